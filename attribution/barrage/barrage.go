@@ -35,14 +35,14 @@ type Barrage struct {
 	// Number is the barrage's position in Reading.Barrages. The newest barrage has number 1.
 	Number int               `json:"number"`
 	Class  treaty.EventClass `json:"class"`
-	// Party is the party that the barrage's BREACH verdicts name, or empty if there are none. It does not apply to the
-	// other verdicts.
+	// Party is the party that the barrage's BREACH verdicts name, or empty if there are none. The barrage's other
+	// verdicts do not accuse that party.
 	Party        treaty.Party `json:"party,omitempty"`
 	Breaches     int          `json:"breaches"`
 	NoBreaches   int          `json:"no_breaches"`
 	Inconclusive int          `json:"inconclusive"`
-	// Rounds bounds the number of judged rounds. The lower bound counts the BREACH and NO_BREACH verdicts whose times
-	// clearly differ, and the upper bound counts every verdict.
+	// Rounds is the range of the number of rounds fired. Its lower bound counts only BREACH and NO_BREACH verdicts, and
+	// counts nearly simultaneous verdicts once. Its upper bound counts every verdict.
 	Rounds Span        `json:"rounds"`
 	First  treaty.Time `json:"first"`
 	Last   treaty.Time `json:"last"`
@@ -51,9 +51,9 @@ type Barrage struct {
 	// Position is the weighted centre of the verdicts' positions, and SpreadM the distance to the farthest of them.
 	Position treaty.Position `json:"position"`
 	SpreadM  int64           `json:"spread_m"`
-	// LandedAt lists the numbers of the barrages that may be the impacts of this barrage's fire. LandingOf lists the
-	// numbers of the barrages whose fire may have caused this barrage. If LandingOf has several numbers, the source is
-	// ambiguous.
+	// A series of impacts is listed as a barrage too. LandedAt holds the Number of each series that this barrage's fire
+	// may have caused. If this barrage is a series of impacts, LandingOf holds the Number of each barrage that may have
+	// fired them; several numbers mean that the source is ambiguous.
 	LandedAt  []int `json:"landed_at,omitempty"`
 	LandingOf []int `json:"landing_of,omitempty"`
 	// Verdicts holds the IDs of the barrage's verdicts, oldest first.
@@ -157,7 +157,8 @@ func (r *reader) add(i int, kind treaty.EventClass) {
 		}
 	}
 	if twoParties && best.party != x.Party {
-		best = nil // both parties fired from here, so an unattributed round joins neither's barrage
+		// Both parties have fired from this place, so a round that names no party joins neither party's barrage.
+		best = nil
 	}
 	if best == nil {
 		if len(r.open) == maxOpen {
@@ -182,9 +183,9 @@ func (r *reader) add(i int, kind treaty.EventClass) {
 	best.north += num.Mul(n-best.north, w/best.weight)
 }
 
-// distinctMoments returns the incidents of s that the given filter accepts. If the times of several incidents agree
-// within their errors, it returns only the first, because two verdicts may concern one event, and the guns of a battery
-// fire together.
+// distinctMoments returns the indexes of the incidents in s that the filter `of` accepts. Incidents whose times agree
+// within their errors count as one, and only the first is returned. Such incidents may be two verdicts on one event, or
+// guns of a battery that fired together.
 func (r *reader) distinctMoments(s *series, of func(*Incident) bool) (out []int) {
 	for _, i := range s.members {
 		if !of(&r.in[i]) {

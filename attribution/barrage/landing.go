@@ -27,13 +27,14 @@ type Shot struct {
 	RangeM   int64       `json:"range_m"`
 }
 
-// land links each barrage to the barrages that may be its impacts. It returns the shots whose launch and impact can be
-// paired unambiguously. A launch and its impact are judged as separate events, and their verdicts do not refer to each
-// other.
+// land links each barrage of launches to the series of impacts that it may have caused. It returns the shots whose
+// launch and impact can be paired unambiguously. The links must be inferred, because a launch and its impact get
+// separate verdicts that do not refer to each other.
 func (r *reader) land() []Shot {
 	var found []landing
 	var flying []*series
-	// until this time, a barrage that was dropped at the limit maxOpen may still have rounds in the air
+	// `flying` holds at most maxOpen barrages. Until the time in `busy`, a barrage that was evicted from `flying` may
+	// still have rounds in the air, so impacts are not traced to a source.
 	busy := treaty.Time(0)
 	for _, y := range r.all {
 		y.moments = r.distinctMoments(y, func(*Incident) bool { return true })
@@ -55,19 +56,20 @@ func (r *reader) land() []Shot {
 	return r.shots(settle(found))
 }
 
-// landing is the hypothesis that one barrage (the field impacts) is where the rounds of another (the field fire)
-// landed. The field explained counts the impacts that fit a single time of flight. The field pairs holds the
-// launch-impact pairs if they are unambiguous.
+// landing is the hypothesis that the rounds of the barrage `fire` caused the series `impacts`. `explained` counts the
+// impacts that fit a single time of flight. `pairs` holds the launch-impact pairs if they are unambiguous.
 type landing struct {
 	fire, impacts *series
 	explained     int
 	pairs         []pair
 }
 
-// settle accepts hypotheses about which fire caused which impacts, beginning with those that explain the most impacts.
-// It returns the unambiguous launch-impact pairs. A hypothesis is accepted only if its source fired enough rounds: each
-// round lands once, but one launch in four may have gone unheard. If two sources explain the same impacts equally well,
-// both are listed and neither yields pairs.
+// settle decides which barrages caused which series of impacts, and returns the unambiguous launch-impact pairs. It
+// takes the hypotheses in `found` in order, beginning with those that explain the most impacts.
+//
+// A hypothesis is accepted only if its barrage fired enough rounds for the impacts, allowing that one launch in four
+// may have gone unheard. If two barrages explain the same impacts equally well, both are linked to the impacts, but
+// neither yields pairs.
 func settle(found []landing) (told []pair) {
 	slices.SortStableFunc(found, func(a, b landing) int { return cmp.Compare(b.explained, a.explained) })
 	var all []landing
@@ -106,7 +108,7 @@ type candidate struct {
 	shortest, longest float64 // seconds
 }
 
-// trace returns a hypothesis for each barrage in the list flying that may have caused the impacts y.
+// trace returns a hypothesis for each barrage in `flying` that may have caused the series of impacts y.
 func (r *reader) trace(y *series, flying []*series) (found []landing) {
 	var candidates []candidate
 	for _, x := range flying {
@@ -135,10 +137,12 @@ type pair struct {
 	flightS, rangeM float64
 }
 
-// match finds the time of flight that pairs the most impacts of y with launches of v. It returns the number of those
-// impacts, or 0 if they are fewer than three in four. It also returns the pairs if that time of flight explains all
-// impacts, and more than twice as many as any other time. Fire at regular intervals gives no pairs, because each impact
-// fits the previous round nearly as well.
+// match finds the time of flight that pairs the most impacts of the series y with launches of the candidate barrage v.
+// It returns the number of paired impacts, or 0 if fewer than three impacts in four are paired.
+//
+// It returns the pairs themselves only if that time of flight explains all impacts, and explains more than twice as
+// many as any other time of flight. Fire at regular intervals therefore gives no pairs, because each impact fits the
+// previous launch nearly as well.
 func (r *reader) match(v *candidate, y *series) (n int, told []pair) {
 	var ps []pair
 	for _, i := range y.moments {
@@ -173,8 +177,9 @@ func (r *reader) match(v *candidate, y *series) (n int, told []pair) {
 	return n, told
 }
 
-// fullest returns the slice ps[from:to] that covers the most distinct impacts, and their number. The times of flight in
-// the slice differ by at most flightSpreadS. In a tie the first slice wins. ps must be sorted by time of flight.
+// fullest finds the group of launch-impact pairs, ps[from:to], that contains the most distinct impacts while its times
+// of flight differ by at most flightSpreadS. `most` is the number of those impacts. In a tie the first group wins. ps
+// must be sorted by time of flight.
 func fullest(ps []pair) (from, to, most int) {
 	seen, lo := map[int]int{}, 0
 	for hi, p := range ps {

@@ -28,7 +28,7 @@ func (f *plane) at(p treaty.Position) (east, north float64) {
 		num.Mul(float64(p.LatE7-f.from.LatE7), metresPerLatE7)
 }
 
-// place is the inverse of at. The result has the height of the plane's origin.
+// place converts coordinates in the plane back to a position. The result has the height of the plane's origin.
 func (f *plane) place(east, north float64) treaty.Position {
 	return treaty.Position{
 		LatE7: min(max(f.from.LatE7+int64(math.Round(north/metresPerLatE7)), -90e7), 90e7),

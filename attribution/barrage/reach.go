@@ -5,11 +5,12 @@ import "truceline/treaty"
 // Reach is the longest time between a launch and its impact.
 const Reach = maxFlight
 
-// MayBeLandingOf reports whether Read could treat b as the impacts of the given fire. The two barrages may come from
-// different calls of Read, if the incidents came from [Of]. Barrages that this method links neither directly nor
-// through other barrages can be passed to Read separately.
+// MayBeLandingOf reports whether [Read] could treat b as the series of impacts that the barrage `fire` caused. The two
+// barrages may come from different calls of Read, provided that their incidents came from [Of]. A caller can use it to
+// split the work: if no chain of such links connects two barrages, their incidents can go to separate calls of Read.
 func (b *Barrage) MayBeLandingOf(fire *Barrage) bool {
-	// Both margins exceed those of the method trace, which uses the actual variance of each position.
+	// These margins of distance and time exceed the margins that reader.trace computes from the variance of each
+	// position.
 	const metres, seconds = 1000, 3
 	if b.Party != "" || b.Class == treaty.ClassSmallArms || b.First < fire.First || b.First.Sub(fire.Last) > Reach {
 		return false

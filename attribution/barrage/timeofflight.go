@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// flight is a row of a time-of-flight table: the shortest and longest times, in seconds, over all charges and
-// elevations that reach the range km.
+// flight is a row of a time-of-flight table. For a range in kilometres, it holds the shortest and the longest time of
+// flight in seconds, over all propellant charges and elevations that reach that range.
 type flight struct{ km, shortest, longest float64 }
 
 // The tables were computed with package ballistic, in the standard atmosphere with the G7 drag curve. K is a

@@ -28,9 +28,9 @@ const pieceKm = int(treaty.CoveragePieceMm / treaty.CoverageKmMm)
 // DayQuarters is the number of quarter-hours in a day.
 const DayQuarters = 24 * hourQuarters
 
-// Hours returns, for each piece of the line, the number of hours of the day in which the piece was fully covered for
-// one kind of fire: every kilometre, on both sides, in all four quarter-hours. km is the length of the whole line. A
-// nil Map in day stands for a quarter-hour without data.
+// Hours returns, for each piece of the line (pieceKm kilometres), how many hours of the day were fully covered for one
+// kind of fire. An hour counts if every kilometre of the piece was covered on both sides in all four quarter-hours.
+// `km` is the length of the whole line. `day` holds one Map for each quarter-hour, or nil where there is no data.
 func Hours(kind, km int, day *[DayQuarters]Map) []uint8 {
 	out := make([]uint8, (km+pieceKm-1)/pieceKm)
 	for piece := range out {
@@ -43,8 +43,9 @@ func Hours(kind, km int, day *[DayQuarters]Map) []uint8 {
 	return out
 }
 
-// DenseHours returns, for each piece of the line, the number of hours in which fire was too dense to judge in some
-// kilometre and quarter-hour. day flags dense fire by quarter-hour and kilometre; a nil slice means none.
+// DenseHours returns, for each piece of the line (pieceKm kilometres), the number of hours in which fire was too dense
+// to judge anywhere in the piece. `day` has a flag for each quarter-hour and kilometre, which is set for dense fire. A
+// nil slice is a quarter-hour without dense fire.
 func DenseHours(pieces int, day *[DayQuarters][]bool) []uint8 {
 	out := make([]uint8, pieces)
 	for piece := range out {

@@ -13,15 +13,15 @@ type Ears struct {
 	sounds map[Device][]treaty.Time // each microphone's arrival times, until Forget drops them
 }
 
-// hits holds two counts for a microphone. near counts the shots so close that the microphone should detect nearly all
-// of them, and heard counts those that it did detect.
+// hits holds two counts for a microphone. `near` counts the shots that were so close that the microphone should detect
+// nearly all of them. `heard` counts how many of these shots the microphone did detect.
 type hits struct{ near, heard int }
 
 const (
 	// sureReachPermille is the fraction of its range within which a microphone detects about nine shots in ten.
 	sureReachPermille = 500
-	// A microphone is rated only after fewShots nearby shots. After manyShots its counts are halved, so that the rating
-	// of a repaired microphone recovers.
+	// A microphone can count as deaf only after fewShots nearby shots. After manyShots nearby shots, its counts of
+	// nearby and of detected shots are halved, so that old misses fade once the microphone is repaired.
 	fewShots, manyShots = 5, 40
 	// Sound travels a kilometre in 2.6 to 3.4 s in any weather and wind. slackNs covers the remaining timing errors.
 	fastestNsPerKm, slowestNsPerKm, slackNs = 2_600_000_000, 3_400_000_000, 1_000_000_000

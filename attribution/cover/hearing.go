@@ -94,7 +94,8 @@ func (h *Hearing) Cells() []Cell {
 	return out
 }
 
-// Add counts a microphone, unless its nation's microphones do not count as evidence at the place where it stands.
+// Add counts a microphone towards the coverage of the places in its range. It ignores a microphone that stands in an
+// area where its nation's evidence does not count.
 func (h *Hearing) Add(m Microphone) {
 	if !h.mayStand(m) {
 		return
@@ -121,9 +122,10 @@ func (h *Hearing) eachNear(m Microphone, f func(place int)) {
 	}
 	for km, wide := range h.radiusCm {
 		first := km * cellsOfKm * placesOfCell
-		// Skip a kilometre that is out of range. Each sample point measures distances in its own local plane. The
-		// factor 3/4 on the squared distance allows neighbouring planes to disagree by an eighth, which is far more
-		// than they do.
+		// Skip a kilometre of the line if all its sample points are out of the microphone's range. Only the distance to
+		// the first sample point is tested, and the other points use slightly different local projections. To be safe,
+		// the squared distance is reduced by a quarter, which shortens the distance by about an eighth: far more than
+		// the projections differ.
 		if d := squaredDistance(&h.places[first], m.At); d-d/4 > (farthest+wide)*(farthest+wide) {
 			continue
 		}
@@ -144,8 +146,8 @@ func squaredDistance(from *treaty.Plane, to treaty.Position) int64 {
 // Covered reports whether fire from the cell with the given index would reach a verdict.
 func (h *Hearing) Covered(cell int) bool { return h.Lacking(cell) == 0 }
 
-// Resilience returns e, the number of nations that may lie, at the near edge and at the far edge of the cell with the
-// given index.
+// Resilience returns e, the number of nations that may lie, for the cell with the given index. A cell covers a strip of
+// ground beside the line, and the result has one value for the strip's near edge and one for its far edge.
 func (h *Hearing) Resilience(cell int) (edges [placesOfCell]int) {
 	for i, counts := range h.Near(cell) {
 		near := 0

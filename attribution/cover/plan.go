@@ -72,17 +72,18 @@ type Proposal struct {
 	At   treaty.Position
 	Km   int
 	Side int // index into the accord's Parties of the party that holds the ground
-	// Cells is the net number of cells that the microphone would newly cover. Helps is the number of cells that the
-	// microphone brings closer to coverage, but that still need other nations' microphones.
+	// Cells is the number of cells (see [Cell]) that the microphone would newly cover, minus any that would lose their
+	// coverage. Helps is the number of cells that the microphone brings closer to coverage, but that still need other
+	// nations' microphones.
 	Cells, Helps int
 	score        int // progress towards covering the cells counted in Helps; breaks ties
 }
 
-// besideMm is the distance from the line of the candidate sites.
+// besideMm is the distance between the line and the candidate sites for new microphones.
 const besideMm = 1_000_000
 
-// Plan greedily proposes sites for up to count microphones of a nation, each where it adds the most coverage. It stops
-// early if no site helps.
+// Plan proposes sites for up to `count` new microphones of a nation. It chooses one site at a time, each where it adds
+// the most coverage, and stops early if no site helps.
 func (h *Hearing) Plan(stops []treaty.Stop, nation int, reachM int64, count int) (out []Proposal) {
 	h = h.With(nil)
 	for range count {
@@ -110,11 +111,12 @@ func (p Proposal) better(q Proposal) bool {
 	return cmp.Or(cmp.Compare(p.Cells, q.Cells), cmp.Compare(p.score, q.score)) > 0
 }
 
-// The method Plan tries to give each place three microphones from each of four nations, so that enough microphones
+// [Hearing.Plan] tries to give each place three microphones from each of four nations, so that enough microphones
 // remain when two nations are left out.
 const wantedNations, wantedOfEach = 4, 3
 
-// weigh computes the Cells, Helps and score of p for the additional microphone m.
+// weigh rates the proposed site p by the coverage that the new microphone m would add. It sets p.Cells, p.Helps and
+// p.score.
 func (h *Hearing) weigh(p *Proposal, m Microphone) {
 	var near []int
 	h.eachNear(m, func(place int) { near = append(near, place) })
@@ -139,7 +141,9 @@ func (h *Hearing) weigh(p *Proposal, m Microphone) {
 		switch {
 		case after && !before:
 			p.Cells++
-		case before && !after: // a further nation here can raise e, so that more nations must be left out
+		// A new microphone can remove coverage. If its nation had none in range, e may rise, and more nations must then
+		// be left out.
+		case before && !after:
 			p.Cells--
 		case !before && score > 0:
 			p.Helps++

@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// Witness adds a detection of modality m by nation i. It comes from a new sensor at the position from, at t seconds,
-// with the time error sigma. The callback set fills in the measurement.
+// Witness adds a detection of modality m by a new sensor of nation i, which stands at `from`. The detection's time is
+// t, with the standard error `sigma`, both in seconds. `set` is called to fill in the measurement.
 func (w *World) Witness(
 	i int, from ground.Vec, t, sigma float64, m treaty.Modality, set func(d *treaty.Detection),
 ) treaty.Ref {
@@ -23,8 +23,8 @@ func (w *World) Witness(
 	return w.Evidence[len(w.Evidence)-1].Ref
 }
 
-// Angle returns the azimuth from one point to another. The argument off is the actual error that is added, and sigma is
-// the error that the result states. Both are in radians.
+// Angle returns the azimuth from one point to another, as a sensor would report it. `off` is an error that is added to
+// the true azimuth, and `sigma` is the standard error that the result states. Both are in radians.
 func Angle(from, to ground.Vec, off, sigma float64) treaty.Angle {
 	return treaty.Angle{
 		Urad:      int64((math.Atan2(to[0]-from[0], to[1]-from[1]) + off) * 1e6),
@@ -40,8 +40,8 @@ func (w *World) Location(at ground.Vec, sigma float64) *treaty.Location {
 	}
 }
 
-// Radar adds nation i's radar track of a shell fired from the position gun. The track begins at a height of 300 m and
-// lasts span seconds. Radar also returns the true impact point.
+// Radar adds nation i's radar track of a shell. The radar stands at `from`, and the shell is fired at `gun`. The track
+// begins at a height of 300 m and lasts `span` seconds. Radar also returns the true impact point.
 func (w *World) Radar(i int, from, gun ground.Vec, t, speed, el, az, span float64) (ref treaty.Ref, fall ground.Vec) {
 	b := ballistic.Shell{K: 2.1e-4}
 	se, ce := math.Sincos(el)
@@ -72,9 +72,9 @@ func (w *World) Radar(i int, from, gun ground.Vec, t, speed, el, az, span float6
 	return ref, down.P
 }
 
-// Kinds returns, for each kind of sensor, a function that adds that sensor's detection of a shot at the position gun
-// and the time t. The argument off is the error of the bearings in radians, and shift moves the positions north, in
-// metres.
+// Kinds returns, for each kind of sensor, a function that adds that sensor's detection of one shot. The shot is fired
+// at `gun`, at t seconds. `off` is added to the reported bearings, in radians, and `shift` moves the reported positions
+// north, in metres.
 func Kinds(w *World, gun ground.Vec, t, off, shift float64) map[string]func() treaty.Ref {
 	post := ground.Vec{gun[0] - 5000, gun[1] + 500, 0}
 	near := ground.Vec{gun[0] - 6000, gun[1], 0}

@@ -27,8 +27,8 @@ type World struct {
 	status   bool
 }
 
-// New returns a world with randomly placed sensors, along length metres of the line and up to depth metres on each
-// side.
+// New returns a world with randomly placed sensors. They stand along `length` metres of the line, and up to `depth`
+// metres away from it on either side.
 func New(seed uint64, nations, sensors int, length, depth float64) *World {
 	w := &World{
 		Rand:    rand.New(rand.NewPCG(seed, 7)),
@@ -100,8 +100,9 @@ type Source struct {
 // Howitzer is a loud source that is audible at 15 km.
 var Howitzer = Source{Class: treaty.ClassArtillery, Level: 185, Period: 0.05, Reach: 15_000}
 
-// Shoot adds a shot's arrival at each sensor that is in range and that the callback hear accepts. It returns the number
-// of arrivals. If hear is nil, each sensor in range detects the shot with probability 0.85.
+// Shoot fires a shot at (x, y), and adds the arrival of its sound at each sensor that is in range and for which `hear`
+// returns true. It returns the number of arrivals. If `hear` is nil, each sensor in range detects the shot with
+// probability 0.85.
 func (w *World) Shoot(x, y, t float64, k Source, hear func(i int) bool) (heard int) {
 	c := 331.3 * math.Sqrt(1+w.Temp/273.15) * (1 + 0.005*w.Rand.NormFloat64())
 	we, wn := 2*w.Rand.NormFloat64(), 2*w.Rand.NormFloat64()
@@ -128,7 +129,7 @@ func (w *World) Clutter(n int, span float64) {
 	}
 }
 
-// Echo adds a later, quieter echo to some of the arrivals. The argument part is the fraction of arrivals that get one.
+// Echo adds a later, quieter echo to some of the sound arrivals. `part` is the fraction of arrivals that get an echo.
 func (w *World) Echo(part float64) {
 	for i := range w.Evidence {
 		d := w.Evidence[i].Detection

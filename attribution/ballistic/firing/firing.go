@@ -68,8 +68,8 @@ func Naval16(lines [][4]float64) Table {
 // Fall is in degrees, for the rows that have an angle of fall.
 type Errors struct{ Range, Time, Fall []float64 }
 
-// Errors computes the trajectory of every row in the world w, and returns the differences from the table. form is the
-// shell's form factor, which scales its drag.
+// Errors computes the trajectory of every table row under the conditions in w, and returns the differences from the
+// table. `form` is the shell's form factor, which scales its drag.
 func (t Table) Errors(w *ballistic.World, form float64) (e Errors, err error) {
 	k, err := ballistic.DragK(form, t.Diameter, t.Mass)
 	if err != nil {
