@@ -46,7 +46,7 @@ func (a *Archive) Dir() string { return a.fs.PathJoin(a.root, a.accord) }
 // Root returns the folder that the archives of all accords share.
 func (a *Archive) Root() string { return a.root }
 
-// Guard sets an additional check for the method Mounted. Every write to the archive must pass that check.
+// Guard sets an additional check that [Archive.Mounted] runs. Every write to the archive must pass that check.
 func (a *Archive) Guard(check func() error) { a.guard.Store(&check) }
 
 // Mounted returns an error unless the root folder exists and passes the check set by Guard. The folder is never

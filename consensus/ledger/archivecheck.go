@@ -25,7 +25,8 @@ const (
 // FailedReads delivers the numbers of files that the ledger could not read or verify. A slow receiver misses some.
 func (a *Archive) FailedReads() <-chan uint64 { return a.failedReads }
 
-// reportFailedRead sends a file's number to FailedReads, without blocking. The receiver may be nil.
+// reportFailedRead sends an archive file's number to the channel [Archive.FailedReads], without blocking. It may be
+// called on a nil Archive.
 func (a *Archive) reportFailedRead(file uint64) {
 	if a == nil {
 		return
@@ -64,8 +65,8 @@ func (l *Ledger) CheckFile(file uint64) error {
 	return err
 }
 
-// RepairFile replaces an archive file below PrunedSize, after verifying the given entries against the Merkle tree. It
-// may run concurrently with Prune. Errors: ErrMismatch.
+// RepairFile replaces an archive file whose entries are already pruned (they lie below PrunedSize). It first verifies
+// the given entries against the Merkle tree. It may run concurrently with Prune. Errors: ErrMismatch.
 func (l *Ledger) RepairFile(file uint64, entries [][]byte) error {
 	row, err := l.prunedRow(file)
 	if err != nil {
@@ -85,10 +86,12 @@ func (l *Ledger) prunedRow(tile uint64) (*prunedTile, error) {
 	return row, err
 }
 
-// RepairCheckpoint writes the last cosigned checkpoint within PrunedSize to the archive, and reports whether it must be
-// called again. A ledger that began with a snapshot or as a copy has no checkpoint that old. In that case
-// RepairCheckpoint uses the ledger's first checkpoint, and copies all entries under it to the archive, although they
-// are not pruned yet. It must not run concurrently with itself or with Prune.
+// RepairCheckpoint gives the archive a cosigned checkpoint against which its files can be verified: the last one whose
+// size is at most PrunedSize. It reports whether it must be called again to finish. It must not run concurrently with
+// itself or with Prune.
+//
+// A ledger that began with a snapshot or as a copy has no checkpoint that old. In that case RepairCheckpoint uses the
+// ledger's first checkpoint, and copies all entries under it to the archive, although they are not pruned yet.
 func (l *Ledger) RepairCheckpoint() (more bool, err error) {
 	a, pruned := l.cfg.Archive, l.PrunedSize()
 	if pruned == 0 || l.Missing().Len() > 0 {
@@ -128,8 +131,9 @@ func (l *Ledger) noteNear(limit uint64) (size uint64, note []byte, err error) {
 	return size, note, errors.Join(err, it.Error(), it.Close())
 }
 
-// copyAhead archives a tile (256 entries) that is not pruned yet, beginning at the index from. If the ledger ends
-// within the tile, copyAhead writes only the entries below size, as an uncompressed partial bundle.
+// copyAhead copies a tile (256 entries) to the archive before that tile is pruned. `from` is the index of the tile's
+// first entry. If the ledger ends within the tile, copyAhead writes only the entries below index `size`, as an
+// uncompressed partial file.
 func (l *Ledger) copyAhead(from, size uint64) error {
 	to := from + tileWidth
 	if to > l.FinalSize() {

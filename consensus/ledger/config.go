@@ -14,8 +14,9 @@ import (
 // further entries from them.
 type Machine interface {
 	// Apply applies one record, and reports whether the record enters the ledger. A rejected record must neither change
-	// the state nor derive anything, so that a replay of the entries rebuilds the state. The result derived holds the
-	// entries that follow the record, each of at most treaty.MaxRecord bytes. The ledger takes ownership of them.
+	// the state nor derive anything, so that a replay of the entries rebuilds the state. `derived` holds the entries,
+	// such as verdicts, that follow the record in the ledger. Each has at most treaty.MaxRecord bytes, and the ledger
+	// takes ownership of them.
 	Apply(r *treaty.Record) (taken bool, derived [][]byte)
 	// LedgerTime returns the current ledger time. It never decreases, so a record that met a deadline cannot miss it
 	// later.

@@ -14,8 +14,8 @@ import (
 	"truceline/treaty"
 )
 
-// A peer that started from a snapshot lacks the earlier entries. This file serves it those entries, without the uncited
-// seals. The code with which the peer stores them is in excerptstore.go.
+// A peer that started from a snapshot lacks the earlier entries. This file sends the peer those entries, except for the
+// seals that no record cites. The receiving side is in excerptstore.go.
 
 const (
 	// maxExcerptEntries bounds the range of an Excerpt, and so the work of one request.
@@ -24,8 +24,8 @@ const (
 	MaxExcerptBudget = 8 << 20
 	// MaxExcerpt bounds the size of an encoded Excerpt. It leaves room for a last tile (256 entries) beyond the budget.
 	MaxExcerpt = MaxExcerptBudget + (tileWidth+16)*treaty.MaxRecord
-	// certificateEvery is the number of entries between an Excerpt's certificates, which let peers replay the ledger in
-	// steps.
+	// certificateEvery is the number of entries between two of the certificates that an Excerpt includes. The receiver
+	// stores these certificates, so that other peers can later replay its ledger in steps.
 	certificateEvery = 1 << 16
 )
 
@@ -33,7 +33,8 @@ const (
 type ExcerptRequest struct {
 	From uint64 `cbor:"1,keyasint"`
 	To   uint64 `cbor:"2,keyasint"`
-	// PublicTo is the size of the public log at To, or 0 if the requester lacks none of its entries.
+	// PublicTo is the size that the public log had when the ledger had `To` entries. It is 0 if the requester lacks no
+	// entry of the public log.
 	PublicTo uint64 `cbor:"3,keyasint"`
 	// Budget is the size in bytes after which the sender stops adding entries to the Excerpt.
 	Budget uint64 `cbor:"4,keyasint"`
@@ -42,8 +43,8 @@ type ExcerptRequest struct {
 // Excerpt holds the entries of a range, without the seals that pruning removes. It also holds the hashes that prove
 // those entries against the Merkle tree at the end of the range.
 type Excerpt struct {
-	// Start and Public are the right edges of the Merkle trees of the ledger and of the public log, at the start of the
-	// range.
+	// Start and Public describe the Merkle trees of the ledger and of the public log just before the range begins. Each
+	// holds the roots of its tree's full subtrees, which suffice to append the range's entries.
 	Start  edge `cbor:"1,keyasint"`
 	Public edge `cbor:"2,keyasint"`
 	// Tiles holds whole tiles (runs of 256 entries), the newest first. If the range ends within a tile, Tiles is empty
@@ -107,7 +108,8 @@ func (l *Ledger) Excerpt(ctx context.Context, req ExcerptRequest) (x *Excerpt, e
 	return x, err
 }
 
-// addTiles adds tiles and certificates to x, the newest first, and returns the index at which they begin.
+// addTiles fills x with tiles (runs of 256 entries) and certificates from the requested range, the newest first. It
+// returns the index of the first entry of the oldest tile that it added.
 func (l *Ledger) addTiles(
 	ctx context.Context, x *Excerpt, req ExcerptRequest, added func(uint64, []byte),
 ) (from uint64, err error) {
@@ -151,8 +153,9 @@ func (l *Ledger) addTiles(
 	return from, err
 }
 
-// excerptTile returns the tile that begins at the index from, without the seals that pruning removes, even if the tile
-// is not pruned yet. pinned holds the indexes of the seals to keep.
+// excerptTile returns a tile (256 entries) in the form in which an Excerpt sends it: without the seals that pruning
+// removes, even if the tile is not pruned yet. `from` is the index of the tile's first entry, and `pinned` holds the
+// indexes of the seals to keep.
 func (s store) excerptTile(from uint64, pinned map[uint64]bool) (t excerptTile, err error) {
 	stored, err := s.prunedTile(from / tileWidth)
 	if err != nil {
@@ -190,8 +193,8 @@ func (s store) excerptTile(from uint64, pinned map[uint64]bool) (t excerptTile, 
 
 func (p *prunedTile) isEmpty() bool { return p.retained == [len(p.retained)]byte{} }
 
-// provingNodes returns the Merkle nodes whose hashes are needed, besides the entries that are still stored, to compute
-// the tile's root.
+// provingNodes returns the Merkle nodes whose hashes stand in for the tile's archived seals. With these hashes and the
+// entries that are still stored, the tile's root can be computed.
 func (p *prunedTile) provingNodes() []int {
 	if p.isEmpty() {
 		return []int{1}
@@ -199,8 +202,9 @@ func (p *prunedTile) provingNodes() []int {
 	return p.siblingNodes()
 }
 
-// A contentsHash hashes the indexes of all entries that are not seals. Merkle proofs show only that an Excerpt's
-// entries are genuine. If an honest nation confirms this digest, the Excerpt also omits no entry.
+// A contentsHash hashes the indexes of all entries that are not seals. It is needed because Merkle proofs show only
+// that the entries in an Excerpt are genuine, and not that they are complete. If an honest nation computes the same
+// digest for the range, the Excerpt has omitted nothing but seals.
 type contentsHash []byte
 
 func (c *contentsHash) add(index uint64, entry []byte) {
@@ -241,9 +245,9 @@ type SealedDay struct {
 // MaxSealedDays bounds the result of SealedDays.
 const MaxSealedDays = 128
 
-// SealedDays returns the summaries of up to MaxSealedDays days, beginning with the first day that starts at or after
-// the time from. It returns ErrNotFound unless the scan that builds the summaries (see survey.go) has covered at least
-// size entries.
+// SealedDays returns up to MaxSealedDays daily summaries of which nations sealed when. The first is for the first day
+// that starts at or after `from`. It returns ErrNotFound unless the scan that builds the summaries (see survey.go) has
+// covered at least `size` entries.
 func (l *Ledger) SealedDays(size uint64, from treaty.Time) (days []SealedDay, err error) {
 	if err := l.checkSurveyed(Range{0, size}); err != nil {
 		return nil, err

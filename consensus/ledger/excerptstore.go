@@ -13,10 +13,13 @@ import (
 	"truceline/treaty"
 )
 
-// Excerpts fill the gap (the entries that a snapshot skipped) from its end backwards. The node knows the Merkle tree's
-// right edge (the roots of its full subtrees) at the end of the gap. An Excerpt states the edge at its own start, and
-// appending its entries to that edge must yield the known edge. This proves both the entries and the stated edge. An
-// Excerpt's tiles are stored in pruned form, without a file in the archive.
+// A node that started from a snapshot lacks a range of entries, called the gap. This file fills the gap with Excerpts
+// from peers, from its end backwards.
+//
+// The node knows the Merkle tree's edge (the roots of its full subtrees) at the end of the gap. An Excerpt states the
+// edge at which it starts. Appending the Excerpt's entries to the stated edge must yield the known edge, which proves
+// both the entries and the stated edge. The entries are stored as if they had been pruned, but without a file in the
+// archive.
 
 // NextExcerpt returns the request for the newest missing entries.
 func (l *Ledger) NextExcerpt(budget uint64) ExcerptRequest {
@@ -28,16 +31,18 @@ func (l *Ledger) NextExcerpt(budget uint64) ExcerptRequest {
 	return req
 }
 
-// StoreExcerpt verifies a peer's answer to NextExcerpt, and stores it durably. The peer could omit entries, so the
-// callback confirm must return an error unless an honest nation has the same ContentsDigest for the range. StoreExcerpt
-// may run concurrently with any method but itself and Backfill. Errors: ErrMismatch, ErrNotFinal, and the errors of
-// confirm.
+// StoreExcerpt verifies a peer's answer to NextExcerpt, and stores it durably. The peer could omit entries, so
+// `confirm` must return an error unless an honest nation has the same ContentsDigest for the range. StoreExcerpt may
+// run concurrently with any method but itself and Backfill. Errors: ErrMismatch, ErrNotFinal, and any error from
+// `confirm`.
 func (l *Ledger) StoreExcerpt(x *Excerpt, confirm func(Range, treaty.Hash) error) error {
 	g, err := l.store.gap()
 	if err != nil {
 		return err
 	}
-	if l.CosignedSize() < g.End.Size { // an earlier cosigned checkpoint may lie in a tile that the Excerpt replaces
+	// Wait until a checkpoint after the missing range is cosigned. An Excerpt replaces whole tiles (runs of 256
+	// entries), which could delete an earlier cosigned checkpoint while it is still being served.
+	if l.CosignedSize() < g.End.Size {
 		return fmt.Errorf("%w: no checkpoint after the snapshot is cosigned", ErrNotFinal)
 	}
 	w := &excerptWriter{store: l.store, batch: l.cfg.DB.NewBatch(), gap: g}
@@ -89,7 +94,8 @@ func (w *excerptWriter) track(index uint64, lf leaf) {
 	}
 }
 
-// addEntries adds the newest missing entries, in the case that they fill only the first part of a tile.
+// addEntries adds the newest missing entries to the batch. It is used when the missing range ends in the middle of a
+// tile (a run of 256 entries), and adds only the entries of that tile.
 func (w *excerptWriter) addEntries(x *Excerpt) error {
 	if end := w.gap.End.Size; x.Start.Size != max(w.gap.From, end-end%tileWidth) || len(x.Entries) >= tileWidth {
 		return fmt.Errorf("%w: %d entries from %d are not the gap's partial tile", ErrMismatch,
@@ -103,8 +109,9 @@ func (w *excerptWriter) addEntries(x *Excerpt) error {
 	return w.store.putBefore(w.batch, w.gap, x.Start, leaves)
 }
 
-// putBefore adds to b the leaves that end the missing range g. It fails unless appending them to the Merkle tree start
-// yields the known hashes at the end of g.
+// putBefore adds to b the given leaves, which must be the last entries of the missing range g. `start` describes the
+// Merkle tree just before these leaves. putBefore fails unless appending the leaves to `start` yields the known hashes
+// at the end of g.
 func (s store) putBefore(b *pebble.Batch, g gap, start edge, leaves []leaf) error {
 	if start.Size < g.From || start.Size+uint64(len(leaves)) != g.End.Size ||
 		len(start.Hashes) != bits.OnesCount64(start.Size) {
@@ -124,7 +131,8 @@ func (s store) putBefore(b *pebble.Batch, g gap, start edge, leaves []leaf) erro
 	return s.keepLaterIDs(b, leaves, g.End.Size)
 }
 
-// fillGapEnd is like putBefore, and also shortens the stored range of missing entries.
+// fillGapEnd verifies the last entries of the missing range and adds them to b, as putBefore does. It also shortens the
+// stored range of missing entries.
 func (s store) fillGapEnd(b *pebble.Batch, start edge, leaves []leaf) error {
 	g, err := s.gap()
 	if err != nil {
@@ -167,8 +175,8 @@ func (w *excerptWriter) addTiles(x *Excerpt) error {
 	return nil
 }
 
-// verify checks the tile's structure, and returns its prunedTile and its root. The caller must still set
-// prunedTile.upper.
+// verify checks the structure of a received tile (256 entries). It returns the tile in the form in which it is stored,
+// and its Merkle root. The caller must still set prunedTile.upper, which depends on the earlier tiles.
 func (t *excerptTile) verify() (row *prunedTile, root tlog.Hash, err error) {
 	row = new(prunedTile)
 	if len(t.Offsets) == 0 && len(t.Entries) == 0 && len(t.Hashes) == tlog.HashSize {
@@ -212,9 +220,10 @@ func (w *excerptWriter) putTile(from uint64, t *excerptTile, row *prunedTile) er
 	return errors.Join(err, s.keepLaterIDs(w.batch, leaves, w.gap.End.Size))
 }
 
-// dropPartialTile removes this node's own hashes and seals from the tile in which the missing range begins, because the
-// Excerpt replaces that whole tile. It also removes the certificates and cosigned checkpoints that end in the tile,
-// because the Excerpt may lack the hashes for their roots.
+// dropPartialTile handles the tile (256 entries) in which the missing range begins. This node already has the first
+// part of that tile, but the Excerpt replaces the whole tile. So dropPartialTile deletes this node's hashes and seals
+// there. It also deletes the certificates and cosigned checkpoints that end in that part, because the Excerpt may lack
+// the hashes for their roots.
 func (w *excerptWriter) dropPartialTile(from uint64) (err error) {
 	s, to := w.store, w.gap.From
 	if from >= to {
@@ -275,8 +284,9 @@ func (l *Ledger) stageExcerptCertificates(b *pebble.Batch, x *Excerpt) error {
 	return nil
 }
 
-// AddSealedDays merges a peer's summaries of which nations sealed when into the stored summaries. They stand in for the
-// seals that this node skipped. An honest nation must have confirmed them.
+// AddSealedDays merges a peer's daily summaries of which nations sealed when into this node's own. The summaries
+// replace the seals that this node skipped by starting from a snapshot. An honest nation must have confirmed the
+// summaries.
 func (l *Ledger) AddSealedDays(days []SealedDay) error {
 	l.surveyMu.Lock()
 	defer l.surveyMu.Unlock()
@@ -297,8 +307,9 @@ func (l *Ledger) AddSealedDays(days []SealedDay) error {
 	return nil
 }
 
-// skipFetchedTiles advances st.Pruned over the tiles that came from a peer's Excerpts, because those are already in
-// pruned form. It does not go beyond st.Surveyed. It returns the index at which the next fetched tile begins, or ok =
+// skipFetchedTiles advances the progress of pruning (st.Pruned) over the tiles that were fetched from peers. Such tiles
+// (runs of 256 entries) arrive without their uncited seals, so they need no pruning. It does not go beyond the entries
+// that were scanned for citations (st.Surveyed). It returns the index at which the next fetched tile begins; ok is
 // false if there is none.
 func (l *Ledger) skipFetchedTiles(st *pruneState) (next uint64, ok bool, err error) {
 	s, from := l.store, st.Pruned
@@ -334,15 +345,17 @@ func (l *Ledger) skipFetchedTiles(st *pruneState) (next uint64, ok bool, err err
 	return next, ok, nil
 }
 
-// pruneLimit returns the size beyond which nothing may be pruned. It sets r.Keep to zero while tiles from a peer's
-// Excerpts lie beyond the pruned size.
+// pruneLimit returns the ledger size beyond which nothing may be pruned. While entries that were fetched from peers lie
+// beyond the pruned size, it also sets r.Keep to zero, so that pruning reaches them sooner.
 func (l *Ledger) pruneLimit(st *pruneState, r *Retention) (uint64, error) {
 	fetched, anyFetched, err := l.skipFetchedTiles(st)
 	limit := l.markSize.Load() // Open replays the entries after the stored tally state, and must not need the archive
 	if err != nil {
 		return 0, err
 	}
-	if anyFetched { // prune up to the fetched tiles at once: they get archive files only below PrunedSize
+	// Entries that were fetched from peers get their archive files only once PrunedSize has passed them. So prune the
+	// entries before them without waiting for the configured age.
+	if anyFetched {
 		limit, r.Keep = min(limit, fetched), 0
 	}
 	if r.Now == 0 {

@@ -31,9 +31,9 @@ type checker struct {
 	levels       [65]tlog.Hash         // for each level, the root of the last full subtree checked so far
 }
 
-// Check verifies the whole store in bounded memory, and adds each fault to out. It writes nothing, so the database may
-// be read-only. It returns the opened ledger if the store is sound, and nil otherwise. It returns an error only if
-// reading fails, or the callback progress returns one.
+// Check verifies the whole store in bounded memory, and adds each fault to `out`. It writes nothing, so the database
+// may be read-only. It returns the opened ledger if the store is sound, and nil otherwise. It returns an error only if
+// reading fails, or if `progress` returns an error.
 func Check(cfg Config, out *fsck.Report, progress fsck.Progress) (*Ledger, error) {
 	cfg = cfg.withDefaults()
 	c := &checker{cfg: cfg, store: store{db: cfg.DB, prefix: cfg.Prefix}, out: out, progress: progress}
@@ -99,7 +99,7 @@ var keyLengths = map[byte]int{
 	kindGap: 2, kindSnapshotInfo: numberedKey, kindSnapshot: numberedKey + 8,
 }
 
-// progressEvery is the number of entries between two calls of progress.
+// progressEvery is the number of entries that are checked between two progress reports.
 const progressEvery = 1 << 14
 
 // checkKeys reports unknown keys, and verifies certificates and snapshots. For the later steps, it collects the
@@ -185,8 +185,9 @@ func (c *checker) checkEntries() error {
 	return nil
 }
 
-// checkUpTo checks the entries up to the given index. Every tile below the size pruned must be in pruned form. A later
-// tile may also be in pruned form, if it was fetched from a peer.
+// checkUpTo checks the entries below index `to`. `pruned` is the ledger size that pruning has reached. Every tile (256
+// entries) below that size must be stored in pruned form. A later tile may also be in pruned form, if it was fetched
+// from a peer.
 func (c *checker) checkUpTo(to, pruned uint64) error {
 	for c.next < to {
 		tile := c.next / tileWidth
@@ -236,7 +237,8 @@ func (c *checker) checkPrunedTile(tile uint64) error {
 	return c.advance(tileWidth)
 }
 
-// checkID checks that raw, the value stored under the id of entry n, points to that entry or to a later one.
+// checkID checks the index by id for entry n. `raw` is the entry number that is stored under the entry's id. It must be
+// n, or the number of a later entry, which may have the same bytes.
 func (c *checker) checkID(n uint64, raw []byte) {
 	if at, err := decodeNumber("index", raw); err != nil || at < n {
 		c.damage(fmt.Sprintf("index of entry %d", n), errors.New("the index by id does not lead to the entry"))
@@ -271,7 +273,8 @@ func (c *checker) checkEntry(n uint64, e []byte) error {
 // subtrees that it completes (RFC 6962 section 2.1).
 func (c *checker) push(n uint64, h tlog.Hash) []byte { return c.pushSubtree(n, 0, h) }
 
-// pushSubtree is like push, for a full subtree of the given level that begins at leaf n.
+// pushSubtree adds a full subtree to the Merkle tree that the checker recomputes. The subtree has the root h and the
+// given level, and begins at leaf n. The result holds h, followed by the roots of the larger subtrees that h completes.
 func (c *checker) pushSubtree(n uint64, level int, h tlog.Hash) (stored []byte) {
 	stored = append(stored, h[:]...)
 	for ; n>>level&1 == 1; level++ {

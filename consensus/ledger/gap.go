@@ -77,9 +77,10 @@ func (l *tree) loadGap() error {
 	return err
 }
 
-// gapHash returns a hash of entry n after a lookup has found neither stored hashes nor a pruned tile. If n is missing,
-// the hash must be among those stored for the end of the missing range. Otherwise a concurrent fetch has just added the
-// entry, and gapHash reads the store again.
+// gapHash is the last resort for a Merkle hash that ends with entry n, after a lookup has found nothing in the store.
+// If the entry was skipped by a start from a snapshot and is still missing, the hash can only be one of the subtree
+// roots that the snapshot supplied. Otherwise a concurrent fetch has just added the entry, so gapHash reads the store
+// again.
 func (s store) gapHash(n uint64, level int) (tlog.Hash, error) {
 	g, err := s.gap()
 	if err != nil {
@@ -88,7 +89,7 @@ func (s store) gapHash(n uint64, level int) (tlog.Hash, error) {
 	if g.From <= n && n < g.End.Size {
 		return g.End.hash(n, level)
 	}
-	raw, ok, err := s.get(s.numberKey(kindHashes, n)) // a concurrent Backfill may have stored it
+	raw, ok, err := s.get(s.numberKey(kindHashes, n)) // a concurrent Backfill may have stored the hashes
 	if err != nil {
 		return tlog.Hash{}, err
 	}
@@ -175,9 +176,9 @@ func (s store) fillGap(b *pebble.Batch, leaves []leaf) (*layer, error) {
 	return t, errors.Join(s.keepLaterIDs(b, leaves, g.End.Size), s.putGap(b, gap{t.end(), g.End}))
 }
 
-// keepLaterIDs repairs the index by id after older leaves were added to b. The tally can derive the same entry twice,
-// and the id must point to the last copy. So if a leaf has a copy at or after the index end, its id is pointed back at
-// that copy.
+// keepLaterIDs repairs the index from ids to entries, after older leaves were added to b. The tally can derive the same
+// entry twice, and the id must then point to the last copy. Adding an older leaf overwrites that pointer, so
+// keepLaterIDs restores every pointer to an entry at or after `end`.
 func (s store) keepLaterIDs(b *pebble.Batch, leaves []leaf, end uint64) error {
 	for _, lf := range leaves {
 		if !treaty.IsDerived(lf.entry) {

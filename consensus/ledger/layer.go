@@ -28,13 +28,13 @@ type mark struct {
 // only lengthens a later replay.
 const maxMarks = 16
 
-// layer is the end of the log in memory: the entries from index base on, and the tally's state after the last one. It
-// is not safe for concurrent use.
+// layer is the newest part of the ledger, held in memory. It has the entries from index `base` on, and the tally's
+// state after the last entry. It is not safe for concurrent use.
 type layer struct {
 	cfg     *Config
 	machine Machine
-	// base is the index of the first entry that is not final. edgeHashes holds the roots of the full subtrees below
-	// base, which are the only earlier hashes that extending the tree needs.
+	// `base` is the index of the first entry that is not final. edgeHashes holds the roots of the full Merkle subtrees
+	// before that entry. No other earlier hash is needed to extend the tree.
 	base       uint64
 	edgeHashes map[int64]tlog.Hash
 
@@ -45,15 +45,15 @@ type layer struct {
 	// records counts each nation's records in the layer.
 	records map[treaty.Nation]uint64
 
-	// bounds holds a checkpoint for each Raft entry that changed the ledger's size, in ascending order. clocks holds
-	// the tally's clockReading at each of those checkpoints. Roots are computed lazily: a root is zero until it is
-	// needed, and never changes afterwards.
+	// `bounds` holds a checkpoint for each Raft entry that changed the ledger's size, in ascending order. A
+	// checkpoint's Merkle root is zero until it is first needed, and never changes afterwards. `clocks` holds the
+	// ledger time and the tally's other counters at each checkpoint.
 	bounds       []treaty.Checkpoint
 	clocks       []clockReading
-	rootsKnown   int // the length of the prefix of bounds whose roots are all computed
+	rootsKnown   int // how many of the first checkpoints in `bounds` have their roots computed
 	marks        []mark
 	lastMark     uint64      // ledger size at the last copy of the tally's state, in memory or stored
-	lastMarkTime treaty.Time // ledger time at that copy; zero until this layer has made one
+	lastMarkTime treaty.Time // ledger time at the last copy of the tally's state; zero before this layer's first
 
 	snapshots []mark // tally states for snapshots that are not stored yet, oldest first
 
@@ -207,7 +207,7 @@ func (t *layer) root(size uint64) (treaty.Hash, error) {
 	return treaty.Hash(h), err
 }
 
-// checkpoint returns bounds[i], and computes its root if necessary.
+// checkpoint returns the layer's i-th checkpoint, and computes its Merkle root if necessary.
 func (t *layer) checkpoint(i int) (treaty.Checkpoint, error) {
 	if t.bounds[i].Root.IsZero() {
 		root, err := t.root(t.bounds[i].Size)
@@ -219,7 +219,7 @@ func (t *layer) checkpoint(i int) (treaty.Checkpoint, error) {
 	return t.bounds[i], nil
 }
 
-// find returns the index of the checkpoint in bounds that equals c.
+// find returns the index of the checkpoint c in t.bounds, and reports whether the layer has that checkpoint.
 func (t *layer) find(c treaty.Checkpoint) (i int, ok bool) {
 	i, ok = slices.BinarySearchFunc(t.bounds, c.Size, func(b treaty.Checkpoint, size uint64) int {
 		return cmp.Compare(b.Size, size)
@@ -231,7 +231,7 @@ func (t *layer) find(c treaty.Checkpoint) (i int, ok bool) {
 	return i, err == nil && own == c
 }
 
-// boundaries returns all checkpoints in bounds, with their roots computed.
+// boundaries returns all of the layer's checkpoints, with their Merkle roots computed.
 func (t *layer) boundaries() ([]treaty.Checkpoint, error) {
 	for ; t.rootsKnown < len(t.bounds); t.rootsKnown++ {
 		if _, err := t.checkpoint(t.rootsKnown); err != nil {

@@ -19,14 +19,14 @@ type Leaf struct {
 // Ledger is one node's Merkle log. It supports this concurrent use:
 //
 //   - Raft's state machine calls Apply;
-//   - the finality driver, a single goroutine, calls Stage, Graft, SetCosigned, Done, Drop and Reset;
+//   - the single goroutine that runs finality calls Stage, Graft, SetCosigned, Done, Drop and Reset;
 //   - one goroutine calls Prune, and one calls Backfill and StoreExcerpt;
 //   - any goroutine may read.
 //
-// The mutex is normally not held during disk I/O: Stage takes immutable slices of the tentative layer under it, and
-// fills the batch after unlocking. There are exceptions. Reset replays entries under the mutex, because the ledger
-// has nothing to serve meanwhile. Stage and Graft read stored hashes under it, to check an older checkpoint for a
-// conflict.
+// The mutex is normally not held during disk I/O. Stage holds it to take immutable slices of the uncertified entries,
+// and fills the batch after unlocking. There are two exceptions. Reset replays entries under the mutex, because the
+// ledger has nothing to serve meanwhile. Stage and Graft read stored hashes under the mutex, to check an older
+// checkpoint for a conflict.
 type Ledger struct {
 	cfg Config
 	// tree holds the certified entries. Its mutex also guards the fields below, and is held for a few microseconds per
@@ -44,13 +44,14 @@ type Ledger struct {
 	// only Staged.Done changes these two fields and finalSize.
 	cert       *treaty.Certificate
 	finalClock clockReading
-	// staged is the certificate's update that awaits Staged.Done or Staged.Drop. While staged is set, the field
-	// tentative must not be replaced.
+	// `staged` is the update for a new certificate, while that update awaits Staged.Done or Staged.Drop. As long as
+	// `staged` is set, `tentative` must not be replaced.
 	staged *Staged
 	// stagedNote is the cosigned checkpoint that awaits Done or Drop.
 	stagedNote *Staged
-	// lastKeptSize is the ledger size at the newest old certificate that pruneCertificates has kept, or 0. It is valid
-	// once lastKeptRead is set. Only Stage and Graft use these two fields, and they do not lock mu.
+	// lastKeptSize helps pruneCertificates to keep old certificates at regular distances. It is the ledger size at the
+	// last old certificate that was kept, or 0, and is valid once lastKeptRead is set. Only Stage and Graft use these
+	// two fields, and they do not lock mu.
 	lastKeptSize uint64
 	lastKeptRead bool
 
@@ -60,9 +61,9 @@ type Ledger struct {
 	surveyMu   sync.Mutex // serializes updates of the stored Quarters (which nations sealed when)
 }
 
-// Open loads and verifies the final layer. It checks the last certificate's signatures and root, replays the entries
-// since the last stored tally state, and checks the last cosigned checkpoint. An empty store opens as an empty ledger.
-// Errors: ErrCorrupt, and I/O errors.
+// Open loads and verifies the certified part of the ledger. It checks the last certificate's signatures and root,
+// replays the entries since the last stored tally state, and checks the last cosigned checkpoint. An empty store opens
+// as an empty ledger. Errors: ErrCorrupt, and I/O errors.
 func Open(cfg Config) (*Ledger, error) {
 	l, err := openLedger(cfg)
 	if err != nil || !cfg.Net.Accord.Policy.HasPublicLog() {
@@ -198,8 +199,9 @@ func (l *Ledger) Boundaries() []treaty.Checkpoint {
 }
 
 // Reach returns the largest ledger size that the next certificate should cover. The limit exists because a node that
-// catches up holds all entries between two certificates in memory. One certificate may add an eighth of MaxTentative
-// entries and a quarter of MaxTentativeBytes, but always at least one Raft entry.
+// catches up holds all entries between two certificates in memory. One certificate may add up to Config.MaxTentative/8
+// entries and Config.MaxTentativeBytes/4 bytes. The records of one Raft entry are always allowed, even beyond these
+// limits.
 func (l *Ledger) Reach() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -19,7 +19,8 @@ type Retention struct {
 	// Keep is the age in ledger time up to which every seal stays in the store. Prune uses at least the sum of the
 	// accord's Policy.Horizon and Policy.Deadline, because a record can cite a seal until then.
 	Keep time.Duration
-	// Now replaces ledger time once the ledger has ended. It must be zero while the ledger can grow.
+	// Now is the current time, for a ledger that has ended. Its ledger time has stopped, so the age of seals is
+	// measured against Now instead. Now must be zero while the ledger can grow.
 	Now treaty.Time
 	// Checkpoints, if set, returns the sizes in (from, to] of checkpoints that are stored outside the ledger. Prune
 	// keeps the hashes that are needed to prove entries against those checkpoints without the archive.
@@ -92,7 +93,8 @@ func (l *Ledger) archiveTiles(b *pebble.Batch, st *pruneState, r Retention) (uin
 		return 0, err
 	}
 	policy := &l.cfg.Net.Accord.Policy
-	// the median of the nations' times; never later than ledger time at st.Surveyed
+	// Estimate ledger time as the median, over the nations, of the time of each nation's latest scanned seal. The
+	// estimate is never later than the true ledger time at the end of the scanned entries (st.Surveyed).
 	now := st.reachedBy(l.cfg.Net.N/2 + 1)
 	if st.Surveyed == l.FinalSize() {
 		now = max(now, r.Now)
@@ -119,8 +121,9 @@ func (l *Ledger) archiveTiles(b *pebble.Batch, st *pruneState, r Retention) (uin
 	return from, nil
 }
 
-// pinned returns the indexes in [from, to) of the entries that must stay in the store: the cited seals, and the last
-// entry of every checkpoint. That entry's Merkle path is needed to compute the checkpoint's root.
+// pinned returns the indexes in [from, to) of the entries that pruning must leave in the store: the seals that a record
+// cites, and the last entry of every checkpoint. Keeping a checkpoint's last entry also keeps the Merkle hashes from
+// which the checkpoint's root is computed.
 func (l *Ledger) pinned(from, to uint64, r Retention) (map[uint64]bool, error) {
 	cited, errCited := l.store.numbers(kindCited, from, to)
 	sizes, errNotes := l.store.numbers(kindNote, from+1, to+1)
@@ -154,9 +157,9 @@ func (l *Ledger) pinned(from, to uint64, r Retention) (map[uint64]bool, error) {
 	return pinned, nil
 }
 
-// planTile reads and verifies the tile that begins at the index from, and selects the entries that stay in the store.
-// It returns a nil prunedTile if the tile is too recent, which means that f+1 nations have a seal in it for the cutoff
-// window or a later window.
+// planTile reads and verifies a tile (256 entries), and selects the entries that stay in the store when the tile is
+// pruned. `from` is the index of the tile's first entry. The returned prunedTile is nil if the tile is too recent to
+// prune: f+1 nations have a seal in it for the window `cutoff` or a later window.
 func (l *Ledger) planTile(
 	from uint64, cutoff treaty.Window, pinned func() (map[uint64]bool, error),
 ) ([][]byte, *prunedTile, error) {
@@ -241,8 +244,9 @@ func (l *Ledger) archiveCheckpoint(from, to uint64) error {
 	return l.cfg.Archive.writeFile(checkpointName, note)
 }
 
-// raiseVersion sets the store's format version to sparseVersion. It returns false if a certificate is being stored,
-// because that batch might write the old version back. The batches of later certificates write the new version.
+// raiseVersion sets the store's format version to sparseVersion, which allows absent entries. It returns false while a
+// batch with a new certificate awaits its commit, because that batch might write the old version back. The batches of
+// later certificates write the new version.
 func (l *Ledger) raiseVersion() (bool, error) {
 	if l.PrunedSize() > 0 {
 		return true, nil

@@ -44,7 +44,7 @@ func (t *tileTree) known(node int) bool { return t[node] != tlog.Hash{} }
 type prunedTile struct {
 	retained [tileWidth / 8]byte // a bit for each entry that is still stored
 	upper    []byte              // the tile's root, then the roots of the larger subtrees that end with this tile
-	siblings []byte              // the hashes of siblingNodes
+	siblings []byte              // the hashes of the Merkle nodes that siblingNodes lists, in that order
 }
 
 func (p *prunedTile) retain(index uint64) { p.retained[index%tileWidth/8] |= 1 << (index % 8) }
@@ -54,8 +54,8 @@ func (p *prunedTile) retains(index uint64) bool {
 func (p *prunedTile) root() tlog.Hash { return tlog.Hash(p.upper) }
 func (p *prunedTile) encode() []byte  { return slices.Concat(p.retained[:], p.upper, p.siblings) }
 
-// siblingNodes returns the Merkle nodes that the inclusion proofs of the stored entries need. Such a node has no stored
-// entry below it, but its sibling has one.
+// siblingNodes returns the Merkle nodes whose hashes are needed to prove the tile's entries that pruning has left in
+// the store. Every entry below such a node is archived, but some entry below the node's sibling is still stored.
 func (p *prunedTile) siblingNodes() (nodes []int) {
 	var onPath [2 * tileWidth]bool
 	for i := range uint64(tileWidth) {
@@ -113,9 +113,9 @@ func (s store) archivedTile(tile uint64, p *prunedTile) ([][]byte, *tileTree, er
 	return entries, t, err
 }
 
-// prunedHash returns the root of the subtree of the given level that ends with entry n, for an entry whose own hashes
-// are not stored. It reads the archive only if the hash cannot be computed from the entries that are still stored. The
-// map trees caches the tiles between calls.
+// prunedHash returns the root of the Merkle subtree of the given level that ends with entry n. It is used when pruning
+// has removed that entry's stored hashes. It reads the archive only if the root cannot be computed from the entries
+// that are still stored. `trees` caches the Merkle trees of tiles (runs of 256 entries) between calls.
 func (s store) prunedHash(n uint64, level int, trees map[uint64]*tileTree) (h tlog.Hash, err error) {
 	tile := n / tileWidth
 	p, err := s.prunedTile(tile)

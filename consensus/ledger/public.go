@@ -100,8 +100,8 @@ func (p *PublicLog) rebuild(from, to uint64) error {
 	return b.Commit(pebble.NoSync) // after a power cut, the same entries are rebuilt again
 }
 
-// stage adds to b those of the given leaves that the tally derived, and returns the public log's new size. ledgerSize
-// is the ledger's size including the leaves. stage does nothing if p is nil.
+// stage adds the public log's new entries to b: those of the ledger's new leaves that the tally derived. It returns the
+// public log's new size. ledgerSize is the ledger's size including the new leaves. stage does nothing if p is nil.
 func (p *PublicLog) stage(b *pebble.Batch, base treeBase, leaves []leaf, ledgerSize uint64) (size uint64, err error) {
 	if p == nil {
 		return 0, nil
@@ -187,8 +187,8 @@ func (p *PublicLog) SetCosigned(note []byte) error {
 	return nil
 }
 
-// Find returns the index of the cosigned entry whose treaty.EntryID is id. final always equals ok, because the public
-// log has no tentative entries.
+// Find returns the index of the cosigned entry whose treaty.EntryID is id. The results `final` and `ok` are always
+// equal, because the public log has no tentative entries.
 func (p *PublicLog) Find(id treaty.Hash) (index uint64, final, ok bool) {
 	if index, ok = p.findBelow(id, p.CosignedSize()); !ok {
 		return 0, false, false

@@ -14,9 +14,9 @@ import (
 // publicName is the name of the public log in fsck findings.
 const publicName = "public log"
 
-// checkPublicLog compares the public log with a sound ledger. The repair for damaged entries removes them, and Open
-// then rebuilds them from the ledger. The repair keeps a valid cosigned checkpoint, because after the accord has ended
-// no nation would cosign a replacement.
+// checkPublicLog compares the public log with a ledger that has passed its own check, and adds the faults to `out`.
+// Damaged entries are repaired by deleting the public log's entries, which Open then rebuilds from the ledger. That
+// repair keeps a valid cosigned checkpoint, because after the accord has ended no nation would cosign a replacement.
 func checkPublicLog(l *Ledger, out *fsck.Report) error {
 	if !l.cfg.Net.Accord.Policy.HasPublicLog() {
 		return nil

@@ -70,8 +70,8 @@ func (l *Ledger) CertificateUpTo(size uint64) (*treaty.Certificate, error) {
 		return nil, err
 	}
 	defer it.Close() // read only
-	// Sizes rise with heights, so a binary search by height works. Some heights are not stored, so the function below
-	// returns the first certificate at or above a height.
+	// A certificate's size rises with its height, so a binary search by height works. Some heights are not stored, so
+	// `at` returns the first stored certificate at or above the given height.
 	at := func(height uint64) (*treaty.Certificate, error) {
 		if !it.SeekGE(l.store.numberKey(kindCertificate, height)) {
 			return nil, cmp.Or(it.Error(), ErrNotFound)
@@ -80,11 +80,13 @@ func (l *Ledger) CertificateUpTo(size uint64) (*treaty.Certificate, error) {
 		if err != nil {
 			return nil, err
 		}
-		// use the iterator's copy: the certificate may have been pruned since
+		// Decode the iterator's value instead of reading the store again, because a concurrent writer may have deleted
+		// the certificate since the iterator was opened.
 		return decodeCertificate(next, it.Value())
 	}
 	var best *treaty.Certificate
-	// Invariant: the first height h for which at(h) covers more than size entries lies in [lo, hi].
+	// The search looks for the lowest height whose certificate covers more than `size` entries. That height always lies
+	// in [lo, hi].
 	for lo, hi := uint64(0), last.Height; lo < hi; {
 		mid := lo + (hi-lo)/2
 		c, err := at(mid)

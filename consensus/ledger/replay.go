@@ -61,9 +61,9 @@ func (l *Ledger) load() error {
 	return l.loadCosigned()
 }
 
-// removeIfHoles deletes the whole ledger if it has a kindHole key, so that the node fetches the ledger from peers
-// again. Release 1 wrote that key when a repair removed a bad entry. The key remained if the node stopped before it had
-// fetched the entry again.
+// removeIfHoles deletes the whole ledger if any entry is marked as missing by a key of kindHole. The node then fetches
+// the ledger from peers again. Only release 1 wrote such keys, when a repair removed a bad entry. A key remained if the
+// node stopped before it had fetched that entry again.
 func (l *Ledger) removeIfHoles() error {
 	it, err := l.store.db.NewIter(&pebble.IterOptions{
 		LowerBound: l.store.key(kindHole),
@@ -94,8 +94,8 @@ func (l *Ledger) storeMark() error {
 	return err
 }
 
-// checkEmpty returns ErrCorrupt if the store has any ledger key. It is called when the store has no finalPointer to a
-// last certificate.
+// checkEmpty returns ErrCorrupt if the store has any ledger key. It is called when the store names no last certificate,
+// in which case the ledger must be empty.
 func (s store) checkEmpty() error {
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{s.prefix}, UpperBound: []byte{s.prefix + 1}})
 	if err != nil {
@@ -120,9 +120,10 @@ func (l *Ledger) checkCertificate(c *treaty.Certificate) error {
 // errReplay means that replaying the stored records does not reproduce the stored entries.
 var errReplay = errors.New("replay")
 
-// rebuild returns an empty layer at the last certificate. It replays the entries since the last stored tally state, and
-// verifies the result against the certificate. It does not modify l. The goroutine that runs finality may call it
-// without the lock, because no other goroutine changes cert, finalSize or finalClock.
+// rebuild restores the tally's state at the last certificate, and returns it in a layer without entries. It replays the
+// entries since the last stored tally state, and verifies the result against the certificate. It does not modify l. The
+// goroutine that runs finality may call it without the lock, because no other goroutine changes l.cert, l.finalSize or
+// l.finalClock.
 func (l *Ledger) rebuild() (*layer, error) {
 	size, m, err := l.loadMark()
 	if err != nil {
@@ -188,11 +189,13 @@ func (l *Ledger) loadMark() (uint64, Machine, error) {
 const replayGroup = 256
 
 // replay runs entries through the tally. Each entry must be either a record that the tally accepts, or exactly the
-// entry that the tally derives next. For a peer's entries, the callback verify checks the records' signatures first,
-// and the layer keeps all entries. For this node's own entries the callback is nil, and the layer drops the entries
-// that it has replayed.
+// entry that the tally derives next.
+//
+// For a peer's entries, `verify` checks the records' signatures first, and the layer keeps all entries. For this node's
+// own entries, `verify` is nil, and the layer drops each entry after replaying it.
 func (t *layer) replay(entries iter.Seq2[[]byte, error], verify func([]*treaty.Record) error) error {
-	// index of the next input entry; below t.end() if the tally's derived entries are still to be matched
+	// `next` is the ledger index of the next input entry. It is below t.end() when the tally has derived entries that
+	// have not yet been compared with the input.
 	next := t.end()
 	var group [][]byte
 	flush := func() error {

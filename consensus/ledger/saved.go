@@ -51,7 +51,8 @@ func (s *Saved) Append(entries [][]byte) error {
 	return errors.Join(err, b.Commit(pebble.NoSync), b.Close())
 }
 
-// Seal completes the log: it sets the cosigned checkpoint that covers all entries, and their ledger time.
+// Seal marks the log as complete, and is unrelated to a nation's seals. It sets the cosigned checkpoint that covers all
+// entries, and the ledger time at the last entry.
 func (s *Saved) Seal(checkpoint []byte, at treaty.Time) {
 	s.cosignedSize, s.cosignedNote, s.time = s.finalSize, checkpoint, at
 }

@@ -91,7 +91,8 @@ type absentEntries struct {
 	archived [][]byte
 }
 
-// get returns ErrCorrupt unless entry i was pruned. It returns the entry only in mode readArchived.
+// get looks up entry i, which is absent from the store. It returns ErrCorrupt unless the entry was moved to the
+// archive. In mode readArchived it returns the entry from the archive, and otherwise nil.
 func (a *absentEntries) get(i uint64) (entry []byte, err error) {
 	if a.row == nil || a.tile != i/tileWidth {
 		a.tile, a.archived = i/tileWidth, nil

@@ -18,8 +18,9 @@ import (
 // same bytes.
 
 const (
-	// keepSnapshots is the number of stored snapshots. At least two of them are older than the horizon and so are
-	// offered to peers. Nodes whose ledgers differ slightly in size therefore offer at least one snapshot in common.
+	// keepSnapshots is the number of stored snapshots. Peers are offered only the snapshots that are older than the
+	// horizon, and with this number there are at least two of those. So two nodes whose ledgers differ slightly in size
+	// still offer at least one snapshot in common.
 	keepSnapshots = 4
 	// SnapshotChunk is the size of the pieces in which a snapshot is stored and sent.
 	SnapshotChunk = 1 << 20
@@ -53,7 +54,7 @@ func (info SnapshotInfo) Decode(raw []byte) (*Snapshot, error) {
 }
 
 // snapshotIfDue copies the tally's state if the last record has moved ledger time past a multiple of half the horizon.
-// The argument before is the ledger time before that record.
+// `before` is the ledger time before that record was applied.
 func (t *layer) snapshotIfDue(before treaty.Time) {
 	period := treaty.Time(t.cfg.Net.Accord.Policy.Horizon() / 2)
 	if t.cfg.Archive == nil || t.machine.LedgerTime()/period == before/period {
@@ -110,8 +111,8 @@ func (s store) snapshotKeys(size uint64) [][2][]byte {
 	return [][2][]byte{fsck.Key(s.numberKey(kindSnapshotInfo, size)), {s.chunkKey(size, 0), s.chunkKey(size+1, 0)}}
 }
 
-// Snapshots lists the stored snapshots that are older than the horizon. A node that starts from one of them replays
-// every seal that can still be cited.
+// Snapshots lists the stored snapshots that are older than the horizon. Newer ones are left out, so that a node that
+// starts from a listed snapshot still receives every seal that a record may yet cite.
 func (l *Ledger) Snapshots() (infos []SnapshotInfo, err error) {
 	newest := l.FinalLedgerTime().Add(-l.cfg.Net.Accord.Policy.Horizon())
 	err = kv.Each(l.cfg.DB, l.store.key(kindSnapshotInfo), l.store.key(kindSnapshotInfo+1), func(_, v []byte) error {
@@ -151,8 +152,8 @@ func (c *checker) checkSnapshot(size uint64, rawInfo []byte) error {
 	return err
 }
 
-// layerAtSnapshot returns a layer that starts at s.snapshot. It adds to b the snapshot's tally state, and the ranges of
-// entries that the ledger and the public log skip.
+// layerAtSnapshot returns an empty in-memory layer that continues the ledger from s.snapshot. It adds to b the
+// snapshot's tally state, and the ranges of entries that the ledger and the public log skip by starting there.
 func (l *Ledger) layerAtSnapshot(b *pebble.Batch, s *Staged) (*layer, error) {
 	snapshot := s.snapshot
 	if l.Missing().Len() > 0 || snapshot.Ledger.Size <= l.finalSize {
@@ -173,7 +174,8 @@ func (l *Ledger) layerAtSnapshot(b *pebble.Batch, s *Staged) (*layer, error) {
 	return newLayer(&l.cfg, m, snapshot.Ledger.Size, snapshot.Ledger)
 }
 
-// publishSnapshot mirrors the writes of layerAtSnapshot in memory. The caller holds l.mu.
+// publishSnapshot updates the ledger's fields in memory after a start from a snapshot has become durable. They then
+// match the values that layerAtSnapshot wrote. The caller holds l.mu.
 func (l *Ledger) publishSnapshot(snapshot *Snapshot) {
 	l.version = sparseVersion
 	l.markSize.Store(snapshot.Ledger.Size)
@@ -191,7 +193,7 @@ func (s *Staged) ledgerBase() treeBase {
 	return treeBase{s.From, s.l.store}
 }
 
-// publicBase is like ledgerBase, for the public log.
+// publicBase returns the Merkle tree of the public log, to which this update's derived entries are appended.
 func (s *Staged) publicBase() treeBase {
 	switch {
 	case s.l.public == nil:

@@ -16,8 +16,8 @@ import (
 // Staged is a ledger update that has been added to a batch, but is not durable yet. Call Done after committing the
 // batch with Sync, or Drop if the batch was not committed. Further calls have no effect.
 type Staged struct {
-	// From and To delimit the entries that Done makes final. If the update came from SetCosigned, they delimit the
-	// entries that Done makes visible to observers.
+	// [From, To) is the range of entries that become final when [Staged.Done] is called. If the update came from
+	// SetCosigned, it is the range of entries that become visible to observers.
 	From, To uint64
 
 	// Beyond applies to an update from Graft, which discards all uncertified entries. Done sets Beyond if this node had
@@ -122,7 +122,7 @@ func (l *Ledger) Stage(b *pebble.Batch, cert *treaty.Certificate) (*Staged, erro
 	return s, nil
 }
 
-// release undoes reserve after staging has failed.
+// release lets the ledger accept another update, after preparing s has failed. It undoes [Ledger.reserve].
 func (s *Staged) release() {
 	s.l.mu.Lock()
 	defer s.l.mu.Unlock()
@@ -131,10 +131,10 @@ func (s *Staged) release() {
 	}
 }
 
-// Graft is like Stage, for a certificate whose entries this node has not applied. The given entries come from an
-// untrusted peer, and cover the range from the final size to the certificate's size. Graft replays them on the last
-// certified state, verifies signatures with Config.Verify, compares each derived entry, and requires the certified root
-// at the end.
+// Graft adds to b a certificate and its entries, for a node that has not applied those entries itself (otherwise see
+// [Ledger.Stage]). The entries come from an untrusted peer, and cover the range from the final size to the
+// certificate's size. Graft replays them on the last certified state, and verifies their signatures with Config.Verify.
+// Each entry that the tally derives must equal the peer's, and the resulting root must be the certified one.
 //
 // Staged.Done then discards all uncertified entries, and Raft must be reopened at the certificate's index. After an
 // error the caller must discard b. Errors: ErrMismatch and those of package treaty (ask another peer), ErrFull (graft
@@ -143,9 +143,9 @@ func (l *Ledger) Graft(b *pebble.Batch, cert *treaty.Certificate, entries iter.S
 	return l.GraftAfter(b, nil, cert, entries)
 }
 
-// GraftAfter is like Graft, but if snapshot is not nil, the entries begin at the snapshot. Ledger.Missing then
-// reports the skipped entries. The certificate proves only the snapshot's ledger hashes and not its other content, so
-// f+1 nations must have confirmed the snapshot's digest.
+// GraftAfter is like Graft, but if `snapshot` is not nil, the entries begin at the snapshot. Ledger.Missing then
+// reports the skipped entries. The certificate proves the snapshot's Merkle hashes of the ledger, but not the rest,
+// such as the tally's state. So f+1 nations must have confirmed the snapshot's digest.
 func (l *Ledger) GraftAfter(
 	b *pebble.Batch, snapshot *Snapshot, cert *treaty.Certificate, entries iter.Seq2[[]byte, error],
 ) (*Staged, error) {
@@ -213,9 +213,9 @@ func (l *Ledger) graft(b *pebble.Batch, s *Staged, cert *treaty.Certificate, ent
 	return nil
 }
 
-// layerToGraft returns a new layer that ends at s.From, to which a peer's entries can be appended. If s has no
-// snapshot, the layer starts at the last certificate. It is copied from l.tentative if that is empty, which is usual
-// while catching up, and otherwise rebuilt from the store.
+// layerToGraft returns a new in-memory layer that ends at s.From, to which a peer's entries can be appended. If s has
+// no snapshot, the layer starts at the last certificate. The tally's state is then copied from memory if the ledger has
+// no uncertified entries, as is usual while catching up. Otherwise the state is rebuilt from the store.
 func (l *Ledger) layerToGraft(b *pebble.Batch, s *Staged) (*layer, error) {
 	if s.snapshot != nil {
 		return l.layerAtSnapshot(b, s)
@@ -252,8 +252,8 @@ func limitEntries(entries iter.Seq2[[]byte, error], n uint64) iter.Seq2[[]byte, 
 	}
 }
 
-// fillBatch adds to b the entries of layer t that cert makes final, and sets s.publish. It holds the mutex only to take
-// immutable slices of t.
+// fillBatch adds to b the entries of t that cert makes final. It also sets s.publish, the function that updates the
+// ledger in memory once b is durable. It holds the mutex only to take immutable slices of t.
 func (l *Ledger) fillBatch(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certificate, clock clockReading) error {
 	l.mu.Lock()
 	leaves := t.leaves.view(s.From, s.To)
@@ -310,17 +310,17 @@ func (l *Ledger) fillBatch(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Ce
 	return nil
 }
 
-// The store keeps the latest keepCertificates certificates, with the cosigned checkpoints of the same sizes. It keeps
-// an older certificate if its height is a multiple of keepCertificates, and also keeps one about every keepEveryLeaves
-// entries (at most 256 MiB of entries). Safety needs only the last certificate; the others let a node catch up in
-// steps. Keeping all certificates would take gigabytes a day.
+// The store keeps the most recent certificates, up to the number keepCertificates, each with its cosigned checkpoint.
+// Of the older certificates it keeps those whose height is a multiple of keepCertificates, and about one for every
+// keepEveryLeaves entries (at most 256 MiB of entries). Safety needs only the last certificate; the others let a node
+// catch up in steps. Keeping all certificates would take gigabytes a day.
 const (
 	keepCertificates = 1024
 	keepEveryLeaves  = 4096
 )
 
-// pruneCertificates adds to b the deletion of the certificate that has just dropped out of the latest keepCertificates,
-// unless it is needed as a step for catching up.
+// pruneCertificates adds to b the deletion of one old certificate: the one that lies keepCertificates heights below the
+// given height. It keeps that certificate if peers need it as an intermediate step for catching up.
 func (l *Ledger) pruneCertificates(b *pebble.Batch, height uint64) error {
 	if height <= keepCertificates {
 		return nil
@@ -346,7 +346,9 @@ func (l *Ledger) pruneCertificates(b *pebble.Batch, height uint64) error {
 		return err
 	}
 	if old.Checkpoint.Size == l.cosignedSize {
-		return nil // cosigning lags far behind, and observers are still served this cosigned checkpoint
+		// Keep this cosigned checkpoint. Cosigning lags so far behind that it is still the latest one, which observers
+		// are served.
+		return nil
 	}
 	return b.Delete(l.store.numberKey(kindNote, old.Checkpoint.Size), nil)
 }

@@ -12,14 +12,15 @@ import (
 	"truceline/treaty"
 )
 
-// The survey is a scan that runs ahead of pruning. It marks the seals that records cite, and records which nations
-// sealed in each quarter-hour.
+// This file scans the ledger ahead of pruning; the code calls that scan the survey. The scan marks the seals that other
+// records cite, because those must stay in the store. It also notes which nations sealed in each quarter-hour.
 
 // pruneState is the stored progress of pruning, and of the survey (the scan for cited seals that precedes pruning).
 type pruneState struct {
 	Pruned   uint64 `cbor:"1,keyasint"` // a multiple of tileWidth
 	Surveyed uint64 `cbor:"2,keyasint"`
-	// Clocks holds the time of each nation's latest seal below Surveyed, in the accord's order of nations.
+	// Clocks holds, in the accord's order of nations, the time of each nation's latest seal among the entries that have
+	// been scanned.
 	Clocks []treaty.Time `cbor:"3,keyasint"`
 }
 
@@ -35,7 +36,8 @@ func (s store) pruneState(net *treaty.Network) (st pruneState, err error) {
 	return st, nil
 }
 
-// reachedBy returns the latest time t such that k nations each have a seal from t or later.
+// reachedBy returns the latest time that the scanned seals of at least k nations have reached: the k-th highest of
+// st.Clocks.
 func (st *pruneState) reachedBy(k int) treaty.Time {
 	var buf [treaty.MaxNations]treaty.Time
 	clocks := append(buf[:0], st.Clocks...)
@@ -99,8 +101,9 @@ func (l *Ledger) survey(st *pruneState, to uint64) error {
 		case err != nil || l.cfg.Net.Index(r.Nation) < 0:
 			return fmt.Errorf("%w: entry %d is not a member's record", ErrCorrupt, i)
 		case r.Seal != nil:
-			// Skip seals in tiles that were fetched from peers. The peers also supplied the Quarters for those tiles,
-			// and counting the few remaining seals again could make this node's Quarters differ from theirs.
+			// Skip the seals in tiles (runs of 256 entries) that were fetched from peers. The peers also supplied the
+			// summaries of which nations sealed when. Counting the few seals that came with those tiles could make this
+			// node's summaries differ from the peers' summaries.
 			if i/tileWidth != tile {
 				tile = i / tileWidth
 				fetched, err = l.store.prunedTile(tile)

@@ -18,8 +18,8 @@ func (l *tree) checkTile(t tlog.Tile) error {
 		return fmt.Errorf("%w: no tile of height %d, level %d, number %d, width %d", ErrNotFound, t.H, t.L, t.N, t.W)
 	}
 	level := max(t.L, 0) * torchwood.TileHeight
-	// The variable have is the number of cosigned hashes at this level. The first comparison keeps the second from
-	// overflowing.
+	// `have` is the number of hashes at this level that the cosigned checkpoint covers. The first comparison prevents
+	// an overflow in the second.
 	if have := l.CosignedSize() >> level; uint64(t.N) > have/torchwood.TileWidth || uint64(t.N)*torchwood.TileWidth+uint64(t.W) > have {
 		return fmt.Errorf("%w: %s", ErrNotFinal, torchwood.TilePath(t))
 	}

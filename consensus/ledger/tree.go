@@ -62,8 +62,8 @@ func (l *tree) Entry(i uint64) ([]byte, error) {
 }
 
 // Entries returns an iterator over the entries in [from, to) with their indexes, except seals that have moved to the
-// archive. An entry's bytes are valid only until the next iteration. After the loop, call the second result to get any
-// error. Errors: ErrNotFinal, ErrIncomplete, ErrCorrupt.
+// archive. An entry's bytes are valid only until the next iteration. After the loop, call the returned function to get
+// any error. Errors: ErrNotFinal, ErrIncomplete, ErrCorrupt.
 func (l *tree) Entries(from, to uint64) (iter.Seq2[uint64, []byte], func() error) {
 	return l.scan(from, to, skipArchived)
 }
@@ -89,8 +89,8 @@ func (l *tree) scan(from, to uint64, mode scanMode) (iter.Seq2[uint64, []byte], 
 	return seq, func() error { return failed }
 }
 
-// checkCosigned returns ErrNotFinal unless size is between 1 and the cosigned size. The argument what names the request
-// in the error message.
+// checkCosigned returns ErrNotFinal unless `size` is between 1 and the cosigned size. `what` names the request in the
+// error message.
 func (l *tree) checkCosigned(what string, size uint64) error {
 	if have := l.CosignedSize(); size == 0 || size > have {
 		return fmt.Errorf("%w: %s at size %d, the cosigned size is %d", ErrNotFinal, what, size, have)

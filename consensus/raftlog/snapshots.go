@@ -67,9 +67,9 @@ type Snapshots struct {
 	cfg SnapshotsConfig
 
 	mu sync.Mutex
-	// staged holds the snapshot that was accepted from a peer, until Raft has restored from it. listed holds the last
-	// result of List. Open must find both even if a newer certificate has arrived since, because Raft reads a
-	// snapshot's metadata and its bytes in separate calls.
+	// `staged` holds the snapshot that was accepted from a peer, until Raft has restored from it. `listed` holds the
+	// last result of List. Raft reads a snapshot's metadata and its bytes in separate calls, so Open must still find
+	// these two snapshots after a newer certificate has arrived.
 	staged, listed *snapshot
 }
 
@@ -127,7 +127,7 @@ func (s *Snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	return nil, nil, fmt.Errorf("raft snapshots: %s is not the latest certified point any more", id)
 }
 
-// reader reads a snapshot. If that snapshot is Snapshots.staged, closing the reader clears that field.
+// reader reads a snapshot. If the snapshot came from a peer, closing the reader releases the copy in Snapshots.staged.
 type reader struct {
 	*bytes.Reader
 	store  *Snapshots

@@ -22,9 +22,10 @@ type Config struct {
 	// Floor returns the index of the latest certified entry whose state this node holds, or 0 before the first
 	// certificate.
 	Floor func() uint64
-	// OnTruncate is called before the entries from the index min on are removed because a new leader overwrites them.
-	// The node must save the removed entries that it has applied, and rebuild the uncertified part of its ledger. If
-	// OnTruncate returns an error, the entries stay. It runs on Raft's main goroutine, so it must not block.
+	// OnTruncate is called before the entries at index `min` and above are removed, which happens when a new leader
+	// overwrites them. The node must save the removed entries that it has applied, and rebuild the uncertified part of
+	// its ledger. If OnTruncate returns an error, the entries stay. OnTruncate runs on Raft's main goroutine, so it
+	// must not block.
 	OnTruncate func(min uint64) error
 	// OnFatal is called once, when a write has failed. The node must stop.
 	OnFatal func(error)

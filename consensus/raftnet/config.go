@@ -80,8 +80,8 @@ type Config struct {
 	Net *treaty.Network
 	// View is the view in which the group starts.
 	View View
-	// OtherView is called for a member that is in an earlier view than this node, and so needs the proof of the current
-	// view. It must not block.
+	// OtherView is called when a member turns out to be in an earlier view than this node. That member needs to be sent
+	// the proof of the current view. OtherView must not block.
 	OtherView func(member string)
 	// Host carries the streams. Its peerstore must hold the members' addresses.
 	Host      host.Host

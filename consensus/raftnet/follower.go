@@ -12,13 +12,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// follower is the leader's state for one member, in addition to Raft's own: the member's acknowledged index, and the
-// commit index that the member was sent.
+// follower holds what the leader knows about one member, in addition to Raft's own state: the last index that the
+// member has acknowledged, and the last commit index that was sent to the member.
 //
-// Raft announces a commit only with the next AppendEntries, up to CommitTimeout later. So the leader sends a nudge, an
-// empty AppendEntries, as soon as an entry is both committed and acknowledged. This cuts the time until a single record
-// is final from 81 ms to 1.4 ms. A nudge is a request that Raft itself could send: its previous entry is the last entry
-// acknowledged in this term, and its commit index never exceeds that entry.
+// Raft announces a commit only with the next AppendEntries, up to CommitTimeout later. So the leader sends an empty
+// AppendEntries, called a nudge, as soon as an entry is both committed and acknowledged. This cuts the time until a
+// single record is final from 81 ms to 1.4 ms. A nudge is safe, because Raft itself could send the same request: it
+// follows the last entry acknowledged in this term, and its commit index never exceeds that entry.
 type follower struct {
 	t      *Transport
 	id     string
@@ -31,8 +31,8 @@ type follower struct {
 	ackedTerm  uint64 // the term of the entry at index acked
 	sentCommit uint64
 	commit     uint64
-	// minRejected is the lowest PrevLogEntry that the member has rejected in this term. It is reset to 0 when the
-	// member acknowledges new entries.
+	// minRejected is the lowest index at which the member has refused to continue its log in this term (the
+	// PrevLogEntry of a rejected request). It is reset to 0 when the member acknowledges new entries.
 	minRejected uint64
 	progressed  bool          // whether the member has acknowledged new entries since its last rejection
 	nudging     bool          // whether an announcement of the commit index is in flight
@@ -136,11 +136,11 @@ func (f *follower) checkRejection(a *raft.AppendEntriesRequest, resp *raft.Appen
 	}
 	f.nextRewind = now.Add(rewindEvery * f.t.heartbeat)
 	f.acked, f.ackedTerm, f.sentCommit = 0, 0, 0
-	resp.NoRetryBackoff = atOnce // skip Raft's backoff, which may have grown to 10 s
+	resp.NoRetryBackoff = atOnce // allow an immediate retry, because Raft's backoff may have grown to 10 s
 	return nil
 }
 
-// wake prompts the goroutine follower.run to check whether a commit must be announced.
+// wake prompts the goroutine in [follower.run] to check whether a commit must be announced.
 func (f *follower) wake() {
 	select {
 	case f.wakeup <- struct{}{}:

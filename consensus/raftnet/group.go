@@ -233,10 +233,10 @@ func (g *Group) stop() {
 	}
 }
 
-// Reopen stops Raft, calls the callback prepare, and starts Raft again in the view that was last entered. The callback
-// may wipe or align the Raft log, and discard the ledger's uncertified entries. Raft then restores from the latest
-// certificate, and applies the later entries. If the callback fails, the group stays stopped, and Reopen may be called
-// again. Reopen must not be called from the Applier or from a store's callback.
+// Reopen stops Raft, calls `prepare`, and starts Raft again in the view that was last entered. `prepare` may empty the
+// Raft log, and discard the ledger's uncertified entries. Raft then restores from the latest certificate, and applies
+// the later entries. If `prepare` fails, the group stays stopped, and Reopen may be called again. Reopen must not be
+// called from the Applier or from a store's callback.
 func (g *Group) Reopen(ctx context.Context, prepare func() error) error {
 	if err := g.lifecycle.lock(ctx); err != nil {
 		return err

@@ -58,7 +58,8 @@ const (
 	delayedSnapshot refusal = "snapshot-too-soon"
 	delayedBudget   refusal = "more-bytes-than-its-budget"
 	delayedRejected refusal = "entries-that-do-not-fit-too-often"
-	// otherView is not a fault: either the sender or this node has not learned of the later view yet.
+	// otherView means that the request belongs to another view than this node's. That is no misbehaviour: one of the
+	// two nodes has not learned of the later view yet.
 	otherView refusal = "of-another-view"
 	// A reply that is hidden from Raft for one of these reasons is counted and treated as a failed call, but does not
 	// end the stream.
@@ -79,8 +80,8 @@ type guard struct {
 	mu         sync.Mutex
 	refusals   map[string]map[refusal]uint64
 	budgets    map[string]*budget // bytes of entries that each member may still send
-	faults     map[string]*budget // streams of each member that may still be refused
-	rejections map[string]*budget // requests of each member that Raft may still reject
+	faults     map[string]*budget // how many more of each member's streams may be refused in this period
+	rejections map[string]*budget // how many more of each member's requests Raft may reject in this period
 	snaps      map[string]*budget // snapshots that each member may still send: one per period
 }
 

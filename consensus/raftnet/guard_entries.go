@@ -15,7 +15,7 @@ func (g *guard) checkSnapshot(from string, r *snapshotCall, applied uint64) refu
 	case r.SnapshotVersion != 1 || r.LastLogIndex == 0 || r.LastLogTerm == 0 || r.LastLogTerm > r.Term:
 		return refusedSnapshot
 	case r.LastLogIndex <= applied:
-		return refusedSnapshot // restoring it would roll the state machine back
+		return refusedSnapshot // restoring this snapshot would roll the state machine back
 	case g.accept(r.LastLogIndex, r.LastLogTerm, r.data) != nil:
 		return refusedSnapshot
 	case !g.consume(g.snaps, from, 1):

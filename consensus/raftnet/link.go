@@ -12,8 +12,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 )
 
-// call is an outgoing request. If link.send returns nil, the callback done is called exactly once. The callback must
-// not block.
+// call is an outgoing request. If link.send returns nil, `done` is called exactly once. `done` must not block.
 type call struct {
 	req    any
 	data   []byte
@@ -56,7 +55,7 @@ func (t chanMutex) unlock() { <-t }
 // maxKeptBuffer is the largest write buffer that is reused between calls.
 const maxKeptBuffer = 64 << 10
 
-// send writes a call to the stream. If there is no stream, send opens one only if the argument open is true.
+// send writes a call to the stream. If there is no stream, send opens one only if `open` is true.
 func (l *link) send(ctx context.Context, c *call, open bool) error {
 	if err := l.mu.lock(ctx); err != nil {
 		return err
@@ -78,7 +77,7 @@ func (l *link) send(ctx context.Context, c *call, open bool) error {
 	return l.write(c, b, 0)
 }
 
-// ensureStream returns nil if the link has a usable stream. If there is none and the argument open is true, it opens a
+// ensureStream returns nil if a usable stream to the peer exists. If there is none and `open` is true, it opens a
 // stream. The caller holds l.mu.
 func (l *link) ensureStream(ctx context.Context, open bool) error {
 	if l.out != nil && !l.out.isDead() {
@@ -91,8 +90,8 @@ func (l *link) ensureStream(ctx context.Context, open bool) error {
 	return l.open(ctx)
 }
 
-// write adds c to the calls that await a reply, and sends the frame b. A positive pace is the delay between bytes. The
-// caller holds l.mu.
+// write adds c to the calls that await a reply, and sends the frame b. If `pace` is positive, it waits that long before
+// each byte. The caller holds l.mu.
 func (l *link) write(c *call, b []byte, pace time.Duration) error {
 	c.kind = frameType(b[4])
 	c.sentAt = time.Now()

@@ -15,19 +15,19 @@ import (
 // idleStream is the idle timeout of an incoming stream. A leader writes many times a second.
 const idleStream = 2 * time.Minute
 
-// inboundKey identifies an incoming stream. A member has one stream for each class of traffic, and a new stream
-// replaces the old.
+// inboundKey identifies an incoming stream. A member has one stream each for heartbeats, entries and snapshots. A new
+// stream replaces the member's old stream of the same kind.
 type inboundKey struct {
 	from  string
 	class class
 }
 
-// maxServed bounds the handlers that run for one member and class of traffic. The current stream has one handler, and a
-// replaced stream keeps its handler while Raft processes its last request. An honest member needs one handler, and
-// briefly more after a reconnection.
+// maxServed bounds the handlers that run at once for one member and one kind of stream (heartbeats, entries or
+// snapshots). The current stream has one handler, and a replaced stream keeps its handler while Raft processes its last
+// request. An honest member needs one handler, and briefly more after a reconnection.
 const maxServed = 4
 
-// accept returns the handler for incoming streams of class c.
+// accept returns the handler for incoming streams of one kind: heartbeats, entries or snapshots.
 func (t *Transport) accept(c class) network.StreamHandler {
 	return func(s network.Stream) {
 		from, ok := t.byPeer[s.Conn().RemotePeer()]

@@ -23,13 +23,13 @@ type guardedLogs struct {
 
 var errAfterSnapshot = errors.New("entries beyond the certified point that raft was restored to stay in the log")
 
-// DeleteRange refuses two kinds of deletion. Raft logs the error and continues.
+// DeleteRange deletes entries, but returns an error in two cases. Raft logs that error and continues.
 //
-// DeleteRange keeps the entries that follow a snapshot. Raft deletes its whole log after installing a snapshot, but
-// keeps its old last index, and would panic when the missing entries commit.
+// First, it refuses to delete the entries that follow a snapshot. Raft tries to delete its whole log after installing a
+// snapshot, but keeps its old last index, and would panic when the missing entries commit.
 //
-// DeleteRange also keeps applied entries, because Raft never rolls back its state machine. Within a view, no honest
-// leader overwrites them.
+// Second, it refuses to truncate applied entries, because Raft never rolls back its state machine. Within a view, no
+// honest leader overwrites applied entries.
 func (l *guardedLogs) DeleteRange(min, max uint64) error {
 	last, err := l.LastIndex()
 	if err != nil {
@@ -45,8 +45,8 @@ func (l *guardedLogs) DeleteRange(min, max uint64) error {
 	return l.LogStore.DeleteRange(min, max)
 }
 
-// StoreLogs appends entries. It first deletes a log that ends before the restored certificate, because the new entries
-// follow that certificate (see restored.go).
+// StoreLogs appends entries. If Raft was restored from a certificate beyond the end of the stored log, StoreLogs first
+// deletes that log. The new entries follow the certificate, and would otherwise leave a gap (see restored.go).
 func (l *guardedLogs) StoreLogs(es []*raft.Log) error {
 	last, err := l.LastIndex()
 	if err != nil {
@@ -60,9 +60,10 @@ func (l *guardedLogs) StoreLogs(es []*raft.Log) error {
 	return l.LogStore.StoreLogs(es)
 }
 
-// GetLog reads an entry. If the log lacks the entry to which Raft was restored, GetLog returns a placeholder of type
-// raft.LogBarrier with that entry's term, because Raft compares the term. The placeholder is never replicated: a leader
-// would first need the preceding entry, and followers refuse that type.
+// GetLog reads an entry. After a restore from a certificate, the log may lack the certificate's last entry, but Raft
+// still reads that entry to compare its term. GetLog then returns a placeholder of type raft.LogBarrier with the right
+// term. The placeholder is never replicated: a leader would first need the preceding entry, and followers refuse that
+// type.
 //
 // An unreadable entry stops the node. So does a missing entry that Raft is about to apply, on which Raft would panic.
 func (l *guardedLogs) GetLog(i uint64, e *raft.Log) error {
@@ -77,7 +78,9 @@ func (l *guardedLogs) GetLog(i uint64, e *raft.Log) error {
 		l.fatal(err)
 	}
 	if applying {
-		runtime.Goexit() // avoid Raft's panic, as in SetUint64; only processLogs panics on this error
+		// Raft's processLogs would panic on this error and crash the process, so end its goroutine instead. Raft's
+		// other callers do not panic on it.
+		runtime.Goexit()
 	}
 	return err
 }

@@ -17,8 +17,8 @@ type Tamper interface {
 	Ask(to string, frame []byte) [][]byte
 	// Hear intercepts an incoming request. A non-nil result is used as the reply, and Raft never sees the request.
 	Hear(from string, frame []byte) []byte
-	// Answer intercepts an outgoing reply, and returns the frame to send instead. The argument asked is the request's
-	// frame.
+	// Answer intercepts an outgoing reply, and returns the frame to send instead. `asked` is the frame of the request
+	// that is being answered.
 	Answer(to string, asked, frame []byte) []byte
 }
 
@@ -42,8 +42,8 @@ func (l *link) tampered(c *call, frame []byte) error {
 // injectedCall returns a call that does not come from Raft, and whose reply is discarded.
 func injectedCall() *call { return &call{done: func(any, error) {}} }
 
-// Inject sends frames that do not come from Raft, on the stream for the first frame's type. A positive pace is the
-// delay between bytes. Inject fails unless Config.Tamper is set.
+// Inject sends frames that do not come from Raft to the member `to`, on the stream for the first frame's type. If
+// `pace` is positive, it waits that long before each byte. Inject fails unless Config.Tamper is set.
 func (g *Group) Inject(ctx context.Context, to string, pace time.Duration, frames ...[]byte) error {
 	f := g.t.followers[to]
 	if g.cfg.Tamper == nil || f == nil || len(frames) == 0 {
@@ -52,7 +52,9 @@ func (g *Group) Inject(ctx context.Context, to string, pace time.Duration, frame
 	c := classAppend
 	for k := class(0); k < classes; k++ {
 		if k.carries(frameType(frames[0][4])) {
-			c = k // the last match wins, so an append does not use the heartbeat stream
+			// Two kinds of stream carry AppendEntries. Keep the last match, so that the frames use the stream for
+			// entries and not the one for heartbeats.
+			c = k
 		}
 	}
 	l := f.links[c]

@@ -204,8 +204,9 @@ func (s *session) EncodePeer(_ raft.ServerID, a raft.ServerAddress) []byte { ret
 // DecodePeer returns the bytes as an address.
 func (s *session) DecodePeer(b []byte) raft.ServerAddress { return raft.ServerAddress(b) }
 
-// SetHeartbeatHandler does nothing, so heartbeats go through Raft's main loop like other requests. The handler would
-// run concurrently with that loop, and change the term and state without a lock (hashicorp/raft #695).
+// SetHeartbeatHandler ignores the handler, so that heartbeats go through Raft's main loop like other requests. Raft's
+// heartbeat handler would run concurrently with that loop, and change the term and state without a lock (hashicorp/raft
+// #695).
 func (s *session) SetHeartbeatHandler(func(raft.RPC)) {}
 
 // roundTrip sends one call and waits for its answer.
@@ -313,8 +314,8 @@ func (s *session) TimeoutNow(
 // fast.
 const firstPartBytes = 64 << 10
 
-// splitRequest splits a request in two. The head has at least one entry, and otherwise at most room bytes of entries.
-// The rest is nil if the head is the whole request.
+// splitRequest splits a request in two. `head` has as many entries as fit into `room` bytes, but at least one. `rest`
+// has the remaining entries, and is nil if there are none.
 func splitRequest(a *raft.AppendEntriesRequest, room int) (head, rest *raft.AppendEntriesRequest) {
 	for n, e := range a.Entries {
 		room -= len(e.Data) + entryHead

@@ -31,8 +31,9 @@ func (g *Group) Enter(v View) { g.t.view.Store(&v) }
 // View returns the view that was last entered.
 func (g *Group) View() View { return *g.t.view.Load() }
 
-// initTerm stores the term with which Raft starts in the view v. It keeps the stored term if that term belongs to v and
-// no log entry has a later term. Otherwise it uses the last term before v, or the log's last term if that is later.
+// initTerm stores the Raft term with which this node starts in the view v. Each view owns a range of terms. The stored
+// term is kept if it lies in v's range and no log entry has a later term. Otherwise initTerm stores the term just
+// before v's range, or the term of the log's last entry if that is later.
 func (g *Group) initTerm(v View) error {
 	key := []byte("CurrentTerm")
 	term, err := g.cfg.Stable.GetUint64(key)
@@ -49,8 +50,8 @@ func (g *Group) initTerm(v View) error {
 	return g.cfg.Stable.SetUint64(key, last)
 }
 
-// CanLead reports whether this node is leading, or whether its next Raft term would still belong to the current view.
-// It returns false if the leader has used up the view's terms, or if the certified log ends in a later view.
+// CanLead reports whether this node is leading, or could start a Raft term within the range of terms that the current
+// view owns. It returns false if the leader has used up that range, or if the certified log ends in a later view.
 func (g *Group) CanLead() bool {
 	r, ses := g.raft.Load(), g.t.session.Load()
 	return r == nil || ses == nil || ses.view != g.View() || r.State() == raft.Leader ||

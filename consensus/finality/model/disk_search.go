@@ -51,7 +51,9 @@ func (m *DiskModel) violation(s *diskState) string {
 		return fmt.Sprintf("two certificates at height %d", m.Heights)
 	}
 	if int(s.lost) >= m.votes.quorum-m.votes.liars {
-		return "" // every honest signer of a prepare certificate may have lost its disk
+		// So many disks are lost that all honest signers of a prepare certificate may have lost the entries. The check
+		// below, that some nation still holds them, does not apply.
+		return ""
 	}
 	for _, v := range values {
 		holds := func(n diskNation) bool { return n.entries&v != 0 }

@@ -14,15 +14,19 @@ type diskState struct {
 
 // diskNation is the state of one honest nation.
 type diskNation struct {
-	// signed holds all of the nation's statements at the last height, packed as in State. onDisk holds the statements
-	// that the nation has made since it last lost its disk.
+	// `signed` holds every wish and vote that the nation has made at the model's last height, packed as in
+	// State.nation. onDisk holds only the wishes and votes that the nation has made since it last lost its disk.
 	signed, onDisk uint32
-	entries        Value // the set of proposed checkpoints whose entries the nation holds, in its Raft log or saved
-	stored         uint8 // the height of the nation's last stored certificate
-	committed      bool  // the nation has committed at height diskState.certified+1, which is below the last height
-	mode           mode
-	replied        uint8 // in the mode asking: the set of peers that have replied
-	highest        uint8 // in backup mode: the highest certified height in the replies
+	// `entries` is the set of proposed checkpoints whose ledger entries the nation holds, either in its Raft log or in
+	// the copy that it saves at a rollback.
+	entries Value
+	stored  uint8 // the height of the nation's last stored certificate
+	// `committed` is set if the nation has voted to commit at the next uncertified height. It is used only below the
+	// model's last height.
+	committed bool
+	mode      mode
+	replied   uint8 // in backup mode: the set of peers that have reported their last certificate
+	highest   uint8 // in backup mode: the highest certified height that a peer has reported
 }
 
 // mode is a nation's stage of recovery.
@@ -30,8 +34,8 @@ type mode uint8
 
 const (
 	intact  mode = iota
-	asking       // in backup mode, with too few replies
-	waiting      // in backup mode, until it has stored enough certificates
+	asking       // in backup mode, until enough peers have reported their last certificate
+	waiting      // in backup mode, until the nation has stored enough further certificates
 	resumed
 )
 

@@ -6,8 +6,8 @@ import "math/bits"
 type diskAction uint8
 
 const (
-	signLast    diskAction = iota // a wish or vote at the last height
-	commitLower                   // a commit at a lower height
+	signLast    diskAction = iota // sign a wish or vote at the model's last height
+	commitLower                   // vote to commit at an earlier height
 	store
 	lose
 	reply
@@ -19,9 +19,9 @@ const (
 type diskStep struct {
 	action diskAction
 	nation int
-	vote   Step  // for signLast: the wish or vote
-	height uint8 // for store: the height of the certificate
-	peer   int   // for reply: the nation that replies
+	vote   Step  // for the action `signLast`: the wish or vote
+	height uint8 // for the action `store`: the height of the certificate
+	peer   int   // for the action `reply`: the nation that replies
 }
 
 // steps lists the possible next steps, in a fixed order.
@@ -113,12 +113,14 @@ func (m *DiskModel) sign(s *diskState, t Step) {
 	signed, onDisk := s.statements()
 	n := &s.nations[t.Nation]
 	if t.Kind == Prepare && !m.preparedBelow(&signed, t.Round, t.Value) {
-		// no earlier prepare certificate forces this value, so the nation must have applied its entries
+		// No earlier round has a prepare certificate for this checkpoint. An honest nation prepares such a checkpoint
+		// only after applying its entries, so the nation now holds them.
 		n.entries |= t.Value
 	}
 	n.onDisk = uint32(m.votes.Take(onDisk, t).nation[t.Nation])
-	// A nation that has lost its disk may wish twice for one round. Keep the wish with the lower lock (the round of the
-	// prepare certificate that it carries), because that wish allows every proposal that the other allows.
+	// A nation that has lost its disk may wish twice for one round, but the model stores only one wish. Keep the wish
+	// whose prepare certificate (its lock) is from the earlier round, because that wish allows every proposal that the
+	// other wish allows.
 	if earlier := int(signed.get(t.Nation, wished(0, t.Round))); t.Kind == Wish && earlier != 0 {
 		t.Lock = min(t.Lock, earlier-2)
 	}
@@ -135,7 +137,8 @@ func (m *DiskModel) preparedBelow(signed *State, round int, v Value) bool {
 	return false
 }
 
-// certifyLower advances the certified height once a quorum has committed.
+// certifyLower certifies the next height once a quorum has voted to commit there. It handles the heights below the
+// model's last height.
 func (m *DiskModel) certifyLower(s *diskState) {
 	commits := m.votes.liars
 	for _, n := range s.nations {

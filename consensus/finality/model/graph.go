@@ -7,8 +7,9 @@ type graph[S comparable, T any] struct {
 	canonical func(S) S
 }
 
-// walk visits each canonical state (one representative of all symmetric states) once, breadth first, and counts the
-// states and steps. If visit returns false, walk stops and returns the path to that state, in reverse order.
+// walk visits all reachable states breadth first, and counts the states and steps. Of states that are symmetric to each
+// other it visits only one, the canonical state. If `visit` returns false, walk stops and returns the path to the
+// current state, in reverse order.
 func (g graph[S, T]) walk(visit func(s *S, depth int) bool) (path []S, states, steps int) {
 	type node struct {
 		state S
@@ -41,7 +42,8 @@ func (g graph[S, T]) walk(visit func(s *S, depth int) bool) (path []S, states, s
 	return nil, len(nodes), steps
 }
 
-// replay converts a path of canonical states from walk into the steps of a concrete run.
+// replay returns steps that lead from the initial state along a path that [graph.walk] has returned. The path holds
+// only canonical states, so replay chooses each step that leads to a state symmetric to the next one on the path.
 func (g graph[S, T]) replay(path []S) (run []T) {
 	var s S
 	for k := len(path) - 2; k >= 0; k-- {

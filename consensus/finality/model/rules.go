@@ -12,12 +12,12 @@ type Rules struct {
 	// It drops rule R1 in docs/developers/finality.md.
 	VoteTwice bool
 	// NoPrepareRound lets a nation commit a proposal that no quorum has prepared. A wish then reports its signer's
-	// highest commit without a certificate to prove it, so a Byzantine nation can claim any commit. It drops half of
-	// rule R2 in docs/developers/finality.md.
+	// highest commit without a certificate to prove it, so a Byzantine nation can claim any commit. This bug drops the
+	// first half of rule R2 in docs/developers/finality.md.
 	NoPrepareRound bool
-	// Forgetful lets a wish carry an older prepare certificate than that of its signer's last commit. This also models
-	// a nation that commits in a round that it has already given up. It drops half of rule R2, and rule R3, in
-	// docs/developers/finality.md.
+	// Forgetful lets a nation's wish carry an outdated prepare certificate, instead of the certificate behind the
+	// nation's last commit. That also models a nation that commits in a round that it has already given up. This bug
+	// drops rule R3 and half of rule R2 in docs/developers/finality.md.
 	Forgetful bool
 	// NoLock lets any q wishes justify any proposal, whatever prepare certificates they carry. It drops the second half
 	// of rule R4 in docs/developers/finality.md.
@@ -37,9 +37,9 @@ type Order uint8
 
 // The search orders.
 const (
-	// Sorted takes steps in the order of height, then round, then kind, and discards the state that no later step
-	// reads. It finds every conflict that Free finds. The comment on Model.advancePhase explains why, and tests compare
-	// the two orders on small searches.
+	// Sorted explores only the runs whose steps are ordered by height, then round, then kind, and discards the state
+	// that no later step reads. It still finds every conflict that a search of all runs ([Free]) finds. The comment on
+	// Model.advancePhase explains why, and tests compare the two orders on small searches.
 	Sorted Order = iota
 	// SortedWhole is like Sorted, but discards no state.
 	SortedWhole

@@ -47,12 +47,14 @@ func (m *Model) advancePhase(s State, t Step) State {
 	return m.forget(s, t.Height, t.Round)
 }
 
-// forget discards the state that a sorted run (see Sorted) no longer reads once it has reached the given height and
-// round. A round equal to m.Rounds stands for the step Settle.
+// forget shrinks a state by discarding the parts that no later step reads. It requires that steps are taken in sorted
+// order (see [Sorted]), and that the run has reached the given height and round. A round equal to m.Rounds stands for
+// the last step of a height, [Settle].
 //
-// For a finished round, it discards the wishes and prepares, and keeps only which values have a prepare certificate.
-// Later wishes need nothing else. For a finished height, it keeps only the settled values, because a conflict among the
-// commits would already have been found. Under CosignInCommit the commits are kept, since they carry cosignatures.
+// For a finished round, it discards the wishes and prepare votes, and keeps only which values have a prepare
+// certificate. Later wishes need nothing else. For a finished height, it keeps only the value that each nation has
+// cosigned, because a conflict among the commit votes would already have been found. With the seeded bug
+// Rules.CosignInCommit, the commit votes are kept, since they carry cosignatures.
 func (m *Model) forget(s State, height, round int) State {
 	for h := range height + 1 {
 		past := h < height
@@ -141,8 +143,8 @@ func (m *Model) Search() (res Result) {
 	return res
 }
 
-// walk calls show for each canonical state. If show returns false, walk stops and returns the path to that state, last
-// state first.
+// walk calls `show` for each reachable state, counting symmetric states once. If `show` returns false, walk stops and
+// returns the path to the current state, last state first.
 func (m *Model) walk(show func(s *State, depth int) bool, res *Result) (path []State) {
 	path, res.States, res.Steps = m.graph().walk(show)
 	return path

@@ -19,17 +19,18 @@ var values = [...]Value{V1, V2}
 // NoLock is the Lock of a wish that carries no prepare certificate.
 const NoLock = -1
 
-// State holds the statements and settled values of the honest nations. Byzantine statements are not stored, because
-// those nations can sign anything at any time. State is a comparable value of 56 bytes.
+// State holds each honest nation's wishes and votes, and the value (checkpoint) that it has cosigned at each height.
+// The statements of Byzantine nations are not stored, because those nations can sign anything at any time. State is a
+// comparable value of 56 bytes.
 type State struct {
-	// nation holds 30 bits for each honest nation and height. Each round has the set of prepared values (2 bits), the
-	// set of committed values (2 bits) and the wish (3 bits: 0 for none, 1 for a wish without a lock, else 2 plus the
-	// lock's round). The last 2 bits are the settled value.
+	// `nation` holds 30 bits for each honest nation and height. Each round has the set of prepared values (2 bits), the
+	// set of committed values (2 bits) and the wish (3 bits). The wish is 0 if there is none, 1 if it carries no
+	// prepare certificate, and otherwise 2 plus the round of that certificate. The last 2 bits are the cosigned value.
 	nation [maxHonest]uint64
-	// proven holds, for each round whose votes the method forget has discarded, the set of values with a prepare
-	// certificate.
+	// `proven` holds the set of values that have a prepare certificate. It is filled only for the rounds whose votes
+	// [Model.forget] has discarded.
 	proven [maxHeights][maxRounds]uint8
-	// phase is the sort key of the last step.
+	// `phase` is the last step's position in the sorted order of steps (see [Model.sortKey]).
 	phase uint8
 }
 
@@ -52,7 +53,8 @@ func (s *State) set(i int, f field, v uint8) {
 	s.nation[i] = s.nation[i]&^(uint64(f.mask)<<f.shift) | uint64(v)<<f.shift
 }
 
-// count returns the number of honest nations whose set of values in field f contains v.
+// count returns the number of honest nations that have the value v in the bit field f, such as their prepare votes of
+// one round.
 func (m *Model) count(s *State, f field, v Value) (n int) {
 	for i := range m.honest {
 		if s.get(i, f)&uint8(v) != 0 {
@@ -103,7 +105,8 @@ func (m *Model) canonical(s State) State {
 	return best
 }
 
-// lowBits masks the low bit of each 2-bit set of values within one height.
+// lowBits has a bit set wherever the bits of one height store the value V1. The bit for V2 is always the next higher
+// one.
 const lowBits = 1 | 1<<2 | 1<<roundBits | 1<<(roundBits+2) | 1<<(2*roundBits) | 1<<(2*roundBits+2) |
 	1<<(3*roundBits) | 1<<(3*roundBits+2) | 1<<(maxRounds*roundBits)
 

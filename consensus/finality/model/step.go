@@ -109,7 +109,8 @@ func (m *Model) commits(s *State, t Step) bool {
 	return m.count(s, prepared(t.Height, t.Round), t.Value)+m.liars >= m.quorum
 }
 
-// mayCarryLock reports whether wish t carries its signer's true lock: the highest earlier round in which it committed.
+// mayCarryLock reports whether the wish t states its signer's lock correctly. A nation's lock is the highest earlier
+// round in which that nation voted to commit.
 func (m *Model) mayCarryLock(s *State, t Step) bool {
 	if m.Rules.Forgetful {
 		return t.Lock == NoLock || s.get(t.Nation, committed(t.Height, t.Lock)) != 0
@@ -117,8 +118,8 @@ func (m *Model) mayCarryLock(s *State, t Step) bool {
 	return t.Lock == m.Lock(s, t.Nation, t.Height, t.Round)
 }
 
-// Lock returns the highest round in which nation i committed at height h, or NoLock. It considers only rounds lower
-// than the argument below.
+// Lock returns the highest round in which nation i voted to commit at height h, or NoLock if there is none. It
+// considers only the rounds before round `below`.
 func (m *Model) Lock(s *State, i, h, below int) int {
 	for r := below - 1; r >= 0; r-- {
 		if s.get(i, committed(h, r)) != 0 {
@@ -166,7 +167,9 @@ func (m *Model) justified(s *State, h, r int, v Value) *Proof {
 			}
 			if int(w)-2 == high && high != NoLock && s.get(i, committed(h, high))&uint8(v) != 0 && !shows {
 				shows = true
-				p.Wishes = append([]int{i}, p.Wishes...) // put this wish first, so that truncating to q keeps it
+				// This wish carries the decisive prepare certificate. Put it first, so that it stays when the list is
+				// cut to q wishes.
+				p.Wishes = append([]int{i}, p.Wishes...)
 				continue
 			}
 			p.Wishes = append(p.Wishes, i)
@@ -179,7 +182,8 @@ func (m *Model) justified(s *State, h, r int, v Value) *Proof {
 			need--
 		}
 		if shows && len(p.Wishes)+m.liars >= need {
-			// use honest wishes where possible, but leave room for the Byzantine wish with the certificate
+			// List as many honest wishes as possible. If the decisive prepare certificate comes from a Byzantine
+			// nation, leave room for that nation's wish.
 			honestNeeded := need
 			if p.Liar {
 				honestNeeded--
