@@ -1,8 +1,8 @@
 package basemap
 
-// Within returns the part of the map that is near a box. The arguments low and high are the box's south-western and
-// north-eastern corners. Lines are clipped to the segments that may touch the box, and areas stay whole. The result
-// shares its points with m.
+// Within returns the part of the map that is near a box. `low` and `high` are the box's south-western and north-eastern
+// corners. Lines are clipped to the segments that may touch the box, and areas stay whole. The result shares its points
+// with m.
 func (m *Map) Within(low, high Place) *Map {
 	out := &Map{Credit: m.Credit}
 	for _, t := range m.Towns {
@@ -18,7 +18,7 @@ func (m *Map) Within(low, high Place) *Map {
 			}
 			continue
 		}
-		ps, start := s.Places, -1 // start is the first point of the current stretch near the box, or -1
+		ps, start := s.Places, -1 // `start` is the index at which the current run of points near the box began, or -1
 		for i := 1; i <= len(ps); i++ {
 			near := i < len(ps) && touches(low, high, ps[i-1], ps[i])
 			switch {

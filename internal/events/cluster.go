@@ -18,7 +18,7 @@ type cluster struct {
 	first, last treaty.Time
 	component   *component
 
-	read     bool // whether barrages is up to date
+	read     bool // whether `barrages` is up to date
 	barrages []barrage.Barrage
 	visit    uint64 // the number of the last search that visited the cluster
 }
@@ -135,8 +135,8 @@ func merge(a, b *cluster) *cluster {
 
 // eachNeighbour calls the given function for each verdict that may concern the same barrage, act or flight as v.
 func (x *clusterIndex) eachNeighbour(v *treaty.Verdict, do func(*clustered)) {
-	// Successive rounds of a barrage lie within 1.5 km of each other. So do the verdicts that two successive accords
-	// have given on the same act.
+	// northE7 is about 1.5 km, in 1e-7 degrees of latitude. Successive rounds of a barrage lie within that distance of
+	// each other, and so do two accords' verdicts on the same act. turnE7 is 360 degrees.
 	const northE7, turnE7 = 150_000, 3_600_000_000
 	p := v.Position
 	eastE7 := int64(northE7 / max(0.01, math.Cos(float64(p.LatE7)/1e7*math.Pi/180)))
@@ -160,7 +160,8 @@ func mayBeOneFlight(a, b *treaty.Verdict) bool {
 	return roleOf(a) == RoleCrossing && roleOf(b) == RoleStrike && flown >= 0 && flown <= trackedFor && mayReach(a, b)
 }
 
-// inReachOf returns the other clusters in which c's rounds may have landed, or whose rounds may have landed in c.
+// inReachOf returns the other clusters (groups of nearby verdicts) that may hold the impacts of the fire in c, or the
+// fire that caused the impacts in c.
 func (x *clusterIndex) inReachOf(c *cluster) (linked []*cluster) {
 	own := c.readBarrages()
 	for i := range own {

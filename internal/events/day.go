@@ -20,7 +20,8 @@ type Day struct {
 	events   []joinedEvent // newest first
 }
 
-// component is a set of clusters whose verdicts were passed to Join together.
+// component is a set of clusters (groups of nearby verdicts) whose verdicts are joined into events together, because
+// one cluster may hold the impacts of another's fire.
 type component struct {
 	clusters []*cluster
 	outdated bool
@@ -37,8 +38,8 @@ func NewDay(start treaty.Time) *Day { return &Day{start: start, clusters: newClu
 // Has reports whether the verdict with an id has been added.
 func (d *Day) Has(id treaty.Hash) bool { return d.clusters.find(id) != nil }
 
-// Add adds a verdict. If the verdict is already known, Add updates the other fields of its Judged, such as Harm. As
-// with Join, the caller should add the verdicts of the adjacent days too.
+// Add adds a verdict. If the verdict is already known, Add updates the facts that accompany it, such as j.Harm. As with
+// Join, the caller should add the verdicts of the adjacent days too.
 func (d *Day) Add(j Judged) {
 	if known := d.clusters.find(j.ID); known == nil {
 		d.changed = append(d.changed, d.clusters.insert(j)...)
@@ -62,7 +63,7 @@ func (d *Day) Events() []Event {
 
 func (d *Day) rejoin() {
 	pending := d.changed
-	if !d.joined { // the first time, start only from clusters that overlap this day
+	if !d.joined { // on the first call, skip the clusters of verdicts that lie wholly outside this day
 		pending = slices.DeleteFunc(pending, func(c *cluster) bool { return !d.touches(c) })
 	}
 	for _, c := range pending {
@@ -83,7 +84,8 @@ func (d *Day) touches(c *cluster) bool {
 	return c.last >= d.start && c.first < d.start.Add(24*time.Hour)
 }
 
-// dissolve marks the component that contains c as outdated, and returns all clusters of that component.
+// dissolve marks c's component (the clusters whose verdicts were joined into events together with c's) as outdated. It
+// returns all clusters of that component, which must be joined again.
 func (c *cluster) dissolve() []*cluster {
 	old := c.component
 	if old == nil {
@@ -96,8 +98,9 @@ func (c *cluster) dissolve() []*cluster {
 	return old.clusters
 }
 
-// componentOf returns a new component with all clusters that fire and its impacts link to c, directly or indirectly. It
-// dissolves and absorbs any existing component that it reaches.
+// componentOf collects all clusters (groups of nearby verdicts) that are linked to c, directly or indirectly, and
+// returns them as a new component. Two clusters are linked if one may hold the impacts of the other's fire. Any
+// existing component that contains such a cluster is dissolved and absorbed.
 func (d *Day) componentOf(c *cluster) *component {
 	k := &component{clusters: []*cluster{c}}
 	c.component = k

@@ -26,8 +26,9 @@ type Judged struct {
 	Harm *treaty.HarmCount `json:"harm,omitempty"`
 	// UncertaintyM is the radius of the position's 95 % region in metres, or 0 if it is unknown.
 	UncertaintyM uint32 `json:"uncertainty_m,omitempty"`
-	// Reports holds the nations' statements from which Harm was counted. If Reports is nil in all verdicts of an event,
-	// the event adds up their Harm instead.
+	// Reports holds the nations' statements from which the figures in Harm were computed. An event normally computes
+	// its harm from these statements. If no verdict of the event has Reports, the event adds up the verdicts' Harm
+	// instead.
 	Reports *Reports `json:"-"`
 	// YieldsTo is set for an INCONCLUSIVE verdict that does not count because an earlier verdict on the same act
 	// remains valid. It is the id of that earlier verdict (see standing.Status).
@@ -67,7 +68,8 @@ const (
 // Outside is the origin of a flight from the sea or a third state.
 const Outside treaty.Party = "outside"
 
-// Member is one of an event's verdicts. Superseded verdicts appear only in its Replaces.
+// Member is one of an event's verdicts. A superseded verdict is not a Member of its own: its id appears in the Replaces
+// list of the verdict that took its place.
 type Member struct {
 	Judged
 	Role Role `json:"role"`
@@ -92,7 +94,8 @@ type Event struct {
 	Basis    treaty.Basis      `json:"basis"`
 	Class    treaty.EventClass `json:"class"`
 	Position treaty.Position   `json:"position"`
-	// Origin is the party from whose ground the event came: OriginOf for the verdict in Lead. It is not an accusation.
+	// Origin is the party from whose ground the fire or flight came, according to the event's main verdict (see
+	// [OriginOf]). It is not an accusation.
 	Origin treaty.Party `json:"origin,omitempty"`
 	// Time and Last are the times of the first and last act. An event belongs to the period that contains Time.
 	Time treaty.Time `json:"time"`
@@ -100,8 +103,8 @@ type Event struct {
 	// From is the firing position or the crossing, and Hit the impact or strike. Each is nil if it is unknown.
 	From *End `json:"from,omitempty"`
 	Hit  *End `json:"hit,omitempty"`
-	// Size counts the acts whose verdicts have the same outcome as the verdict in Lead. It is zero in the responses of
-	// nodes of version 1.1.
+	// Size counts the event's rounds, strikes and other acts. It includes only the verdicts with the same outcome as
+	// the main verdict (Lead). Nodes of version 1.1 leave it zero.
 	Size Size `json:"size"`
 	// Harm is nil unless a nation has reported harm.
 	Harm *Harm `json:"harm,omitempty"`
@@ -115,14 +118,16 @@ type End struct {
 	Verdicts int             `json:"verdicts"`
 	// Verdict is the id of the verdict that gives the position.
 	Verdict treaty.Hash `json:"verdict,omitzero"`
-	// Likely is true if only time and place link this end to the verdict in Event.Lead.
+	// Likely is true if this place is linked to the event's main verdict only by closeness in time and space, and not
+	// by any signed verdict.
 	Likely bool `json:"likely,omitempty"`
 }
 
 // LeadVerdict returns the verdict with the id e.Lead.
 func (e *Event) LeadVerdict() *treaty.Verdict { return e.Member(e.Lead).Verdict }
 
-// Member returns the element of e.Members that is or replaces the verdict with the given id, or nil.
+// Member returns the event's verdict with the given id or, if that verdict is superseded, the verdict that replaces it.
+// It returns nil if the event has neither.
 func (e *Event) Member(id treaty.Hash) *Member {
 	for i := range e.Members {
 		if m := &e.Members[i]; m.ID == id || slices.Contains(m.Replaces, id) {
@@ -142,9 +147,9 @@ func (e *Event) Breaches() (n int) {
 	return n
 }
 
-// OriginOf returns the party from whose ground a flight or proven fire came. It returns Outside for the sea or a third
-// state, and "" if the origin is unknown. INCONCLUSIVE fire has no origin, since the supposed shot may be an impact on
-// the victim's ground.
+// OriginOf returns the party from whose ground a flight or proven fire came. It returns [Outside] for the sea or a
+// third state, and "" if the origin is unknown. Fire that is judged INCONCLUSIVE has no origin, because the sound may
+// have been an impact on the victim's ground and not a shot.
 func OriginOf(v *treaty.Verdict) treaty.Party {
 	switch f := v.Flight; {
 	case v.Withdrawn:
@@ -196,9 +201,9 @@ func (m *Member) status() Status {
 	return Undecided
 }
 
-// isUnconfirmed reports whether v is INCONCLUSIVE because no nation attested the incident, or because the honest
-// nations found nothing there. If a third of the nations reached a finding, at least one of them is honest, and the
-// incident counts as Undecided instead.
+// isUnconfirmed reports whether v is INCONCLUSIVE because no nation attested the incident, or because the nations could
+// not confirm that anything happened. The second case requires that fewer than a third of the nations dissented with a
+// finding. Otherwise at least one honest nation saw something, and the event counts as [Undecided] instead.
 func isUnconfirmed(v *treaty.Verdict) bool {
 	attested := len(v.Attesters) + len(v.Dissents)
 	notFound := slices.Contains(v.Reasons, treaty.ReasonNotConfirmed) && 3*len(v.Dissents) < attested+len(v.Missing)

@@ -9,7 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// joinFire joins the rounds of each barrage, and adds the impacts that fit only that barrage.
+// joinFire joins the verdicts on the rounds of each barrage into one event. It adds a series of impacts to that event
+// if no other barrage can have caused them.
 func (g *groups) joinFire(withRuns bool) {
 	for reading := range readFire(g.members) {
 		for _, b := range reading.Barrages {
@@ -78,8 +79,9 @@ func (g *groups) joinRounds(b *barrage.Barrage) {
 	}
 }
 
-// joinImpacts joins impacts to the fire that may have caused them, if all such fire belongs to one event. It ignores
-// fire from the side that was hit, because the impacts are more probably the enemy's reply to that fire.
+// joinImpacts adds a series of impacts to the event of the fire that caused them. It does so only if all fire that may
+// have caused them belongs to one event. It ignores fire from the side that was hit, because the impacts are then more
+// probably the enemy's reply to that fire.
 func (g *groups) joinImpacts(reading *barrage.Reading, impacts *barrage.Barrage) {
 	var guns []int
 	for _, number := range impacts.LandingOf {

@@ -6,8 +6,8 @@ import (
 	"truceline/treaty"
 )
 
-// Nodes link a strike to a crossing only if the crossing is at most trackedFor earlier. The speeds bound the distance
-// that a flight covers in that time.
+// Nodes link a strike to a crossing of the line only if the crossing came at most trackedFor before the strike. The two
+// speeds bound the distance that a drone or another munition can fly between its crossing and its strike.
 const (
 	trackedFor    = 180 * time.Second
 	droneSpeed    = 70 // m/s
@@ -15,9 +15,9 @@ const (
 	positionSlack = 500 // metres
 )
 
-// joinFlights joins each strike to the crossing that its verdict cites. A strike that was decided before its crossing
-// states an origin but cites no crossing. Such a strike is joined only if exactly one crossing fits it and belongs to
-// no other strike.
+// joinFlights joins each strike to the crossing of the line that the strike's verdict cites. If a strike was decided
+// before its crossing, its verdict states an origin but cites no crossing. Such a strike is joined only if exactly one
+// crossing fits it, not counting the crossings that belong to other strikes.
 func (g *groups) joinFlights() {
 	taken := map[int]bool{}
 	var uncited []int

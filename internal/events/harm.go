@@ -19,7 +19,7 @@ type Toll struct {
 
 // Harm is the harm that nations have reported. No verdict depends on it.
 type Harm struct {
-	// Confirmed is the toll that so many nations report at first hand that at least one of them must be honest.
+	// Confirmed is the toll that enough nations report at first hand to include at least one honest nation.
 	Confirmed Toll `json:"confirmed"`
 	// Reported is the highest figure from any source.
 	Reported Toll `json:"reported"`
@@ -64,8 +64,8 @@ func (j *Judged) SetHarm(net *treaty.Network, said []treaty.SaidHarm) {
 	}
 }
 
-// followedBy combines the harm reports on one act from two accords' ledgers. If both are from the same ledger, it
-// returns only the later reports. Either argument may be nil.
+// followedBy combines the harm reports r with later reports on the same act. Reports from two accords' ledgers are
+// concatenated. If both come from the same ledger, only `later` is returned. Either r or `later` may be nil.
 func (r *Reports) followedBy(later *Reports) *Reports {
 	if r == nil || later == nil || r.Net == later.Net {
 		return cmp.Or(later, r)
@@ -81,9 +81,9 @@ func stricter(a, b *treaty.Network) *treaty.Network {
 	return a
 }
 
-// keepHarmWithBarrage handles a round whose verdict was withdrawn, or cleared by an inquiry. Such a round becomes an
-// event of its own, so the barrage's victims could count in two events. To prevent that, the round's harm reports move
-// to another round of the same barrage, if there is one.
+// keepHarmWithBarrage keeps a barrage's victims from being counted in two events. If the verdict on one round is
+// withdrawn, or an inquiry clears that round, the round becomes an event of its own. Its harm reports are therefore
+// moved to another round of the same barrage, if there is one.
 func keepHarmWithBarrage(members []*Member) {
 	const samePlaceM = 500
 	for _, m := range members {
@@ -107,8 +107,8 @@ func keepHarmWithBarrage(members []*Member) {
 	}
 }
 
-// plus returns the reports of r followed by the given reports on another act, which may be nil. If a nation has
-// reported on both acts, its report on the second prevails.
+// plus returns the harm reports in r, followed by those in `other`, which may be nil. If a nation has reported in both,
+// its report in `other` prevails.
 func (r *Reports) plus(other *Reports) *Reports {
 	if other == nil {
 		return r
@@ -139,9 +139,10 @@ func (e *Event) HarmCount() *treaty.HarmCount {
 	return countHarm(members)
 }
 
-// countHarm first adds up, over all verdicts, each nation's reports from each source. Only then does it compare the
-// nations to confirm the sums. It is unknown which round of a barrage caused a death, so different nations may report
-// the same victims under different verdicts.
+// countHarm returns the harm of an event with the given verdicts. It first adds up each nation's reports over all
+// verdicts, separately for each source of information. Only then does it compare the nations' sums to find the
+// confirmed figures. The order matters because it is unknown which round of a barrage caused a death, so different
+// nations may report the same victims under different verdicts.
 func countHarm(members []*Member) *treaty.HarmCount {
 	type witness struct {
 		nation treaty.Nation
@@ -189,8 +190,9 @@ func combine(a, b treaty.HarmNumbers, operation func(a, b int64) int64) treaty.H
 	}
 }
 
-// end returns 0 for a verdict on the origin of its event (fire or a crossing), and 1 for any other verdict. Callers
-// count only the end with more harm, since a nation may report the same victims both under a gun and under its impact.
+// end returns 0 if the verdict concerns the start of its event (fire or a crossing), and 1 otherwise, as for an impact.
+// Callers add up the harm separately for these two groups and use the larger sum, because a nation may report the same
+// victims both under a shot and under its impact.
 func (m *Member) end() int {
 	if m.Role == RoleFire || m.Role == RoleCrossing {
 		return 0

@@ -13,8 +13,8 @@ import (
 // the verdicts of the day before and the day after, and keep the events whose Time is in the period.
 func Join(judged []Judged) []Event { return join(judged, true) }
 
-// join implements Join. withRuns enables the step joinRuns, which matches parts of a series of impacts to their gun.
-// Version 1.1 lacks that step.
+// join implements Join. If withRuns is set, it also splits a series of impacts at long pauses, and matches each part to
+// its gun (see joinRuns). Version 1.1 lacks that step.
 func join(judged []Judged, withRuns bool) []Event {
 	g := newGroups(standingMembers(judged))
 	keepHarmWithBarrage(g.members)
@@ -100,8 +100,8 @@ var (
 	rolesByWeight = []Role{RoleStrike, RoleFire, RoleCrossing, RoleImpact, RoleOther}
 )
 
-// byWeight orders verdicts by their claim to be an event's main verdict (Event.Lead): breaches first, by the strength
-// of their basis, and then by role and time.
+// byWeight orders verdicts so that the first becomes the event's main verdict (Event.Lead). Breaches come first, those
+// with the strongest basis leading. Ties are decided by [Role], and then by time.
 func byWeight(a, b *Member) int {
 	proof := func(m *Member) int {
 		if m.Verdict.Outcome != treaty.Breach {
@@ -130,8 +130,9 @@ func newEvent(members []*Member) Event {
 	return e
 }
 
-// isCertain reports whether signed verdicts link m to the main verdict of its event. The link of a strike without a
-// BREACH is only likely, even if its crossing is a breach, because the nations did not find the strike proven.
+// isCertain reports whether signed verdicts, and not just time and place, link the verdict m to its event's main
+// verdict, `lead`. A strike counts as certainly linked only if it is itself a BREACH. A breach by its crossing is not
+// enough, because the nations did not find the strike proven.
 func isCertain(m, lead *Member) bool {
 	switch {
 	case m == lead:

@@ -67,7 +67,9 @@ func newMember(chain []standing.Entry, byID map[treaty.Hash]Judged) *Member {
 		m.Harm, m.Reports = cmp.Or(byID[e.ID].Harm, m.Harm), m.Reports.followedBy(byID[e.ID].Reports)
 	}
 	if m.Role == RoleFire && m.Verdict.Basis == treaty.BasisInquiry && m.Verdict.Party != m.sensed.Party {
-		m.Role = RoleOther // the inquiry may have found that the supposed gun was an impact
+		// An inquiry does not confirm the party that the sensors named, so this may not be a firing position: the
+		// supposed shot may have been an impact.
+		m.Role = RoleOther
 	}
 	return m
 }

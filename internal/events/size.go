@@ -26,9 +26,10 @@ func (s Size) Plus(t Size) Size {
 	return Size{s.Rounds + t.Rounds, s.Strikes + t.Strikes, s.Blasts + t.Blasts, s.Other + t.Other}
 }
 
-// IsBlast reports whether a verdict has the class of a weapon or an impact although nothing shows that a weapon was
-// fired. A demolition sounds the same, so texts must not state the class as a fact. Any of these shows that a weapon
-// was fired: a breach, a round tracked by radar, an observed interception, or an inquiry's finding.
+// IsBlast reports whether a verdict concerns a mere blast: the sensors classified it as a weapon's fire or as an
+// impact, but nothing proves that a weapon was fired. A demolition sounds the same, so texts must not state that
+// classification as a fact. Any of these proves that a weapon was fired: a breach, a round tracked by radar, an
+// observed interception, or an inquiry's finding.
 func IsBlast(v *treaty.Verdict) bool {
 	if role := roleOf(v); role != RoleFire && role != RoleImpact {
 		return false
@@ -41,9 +42,10 @@ func IsBlast(v *treaty.Verdict) bool {
 // IsBlast reports whether no act of the event is shown to be fire.
 func (e *Event) IsBlast() bool { return IsBlast(e.LeadVerdict()) && e.Size.Rounds == 0 }
 
-// sizeOf returns the size of an event. It counts only the verdicts with the same outcome as the main verdict, so that a
-// party is charged only with the rounds attributed to it. A shot and its impact must count once, so sizeOf counts each
-// role separately and returns the largest count.
+// sizeOf counts the rounds, strikes and other acts of an event. It counts only the verdicts with the same outcome as
+// the main verdict, `lead`, so that a party is charged only with the rounds attributed to it. A shot and its impact
+// must count as one round, so sizeOf counts each [Role] (fire, impact and so on) separately, and returns the largest
+// count.
 func sizeOf(members []*Member, lead *Member) (largest Size) {
 	for _, role := range rolesByWeight {
 		var size Size

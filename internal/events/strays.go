@@ -8,9 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// runsOf splits a series of impacts into runs at its unusually long pauses. It returns only the runs that are unlikely
-// to fit a gun by chance: those with at least three impacts, or at least half of the series. It returns nil if the
-// series has no such pause.
+// runsOf splits a series of impacts at its unusually long pauses, and returns the parts (runs). It omits short parts,
+// which might fit a gun's fire by chance: a part must have at least three impacts, or at least half of the series. It
+// returns nil if the series has no such pause.
 func runsOf(series *barrage.Barrage, timeOf func(treaty.Hash) treaty.Time) (runs []barrage.Barrage) {
 	ids := series.Verdicts
 	if !isImpacts(series) || len(ids) < 2 {
@@ -40,9 +40,9 @@ func runsOf(series *barrage.Barrage, timeOf func(treaty.Hash) treaty.Time) (runs
 	return runs
 }
 
-// joinRuns handles a series of impacts that, taken as a whole, fits no fire. That happens if one stray impact comes
-// minutes before or after a barrage has landed. All the impacts would then be separated from their gun, and their
-// victims would count in two events.
+// joinRuns handles a series of impacts that, taken as a whole, matches no gun's fire. That happens if one stray impact
+// comes minutes before or after a barrage has landed. Without this step, the impacts and their gun would form two
+// events, and the same victims could count in both.
 //
 // joinRuns splits the series at its long pauses, and matches each part separately. It returns the impacts that remain
 // without a gun.

@@ -79,8 +79,8 @@ func (t *Totals) sizeFor(a *treaty.Accord, e *Event) *Size {
 	return nil
 }
 
-// Count is like Measure, but leaves the sizes zero. Texts for people should use Measure, because one event may be a
-// hundred rounds.
+// Count counts events like [Measure], but does not add up their sizes (rounds, strikes and so on). Texts for people
+// should use Measure, because one event may consist of a hundred rounds.
 func Count(a *treaty.Accord, list []Event) (t Totals) {
 	for i := range t.Parties {
 		t.Parties[i].Party = a.Parties[i].Code

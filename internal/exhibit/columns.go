@@ -20,7 +20,7 @@ const (
 	fieldName
 	fieldNote
 	fieldStatus
-	fieldConfidence // also any name that namesConfidence accepts
+	fieldConfidence // also any column whose name contains a word for confidence (see namesConfidence)
 	fieldLat
 	fieldLon
 	fieldPlace
@@ -45,8 +45,8 @@ var fieldNames = [fieldCount]*regexp.Regexp{
 	fieldNote: whole(`description|descriptio|(?:note|remark|comment)s?|опис|описание|примітк[аи]|примечани[ея]|` +
 		`коментар|комментарий|remarques?|commentaire|beschreibung|bemerkung|opis|uwagi`),
 	fieldStatus: whole(`status|state|condition|assessment|статус|стан|состояние|état|statut|zustand|stan`),
-	// A Shapefile truncates names to ten characters, hence the cut-off words. The capture group matches the name of a
-	// yes-or-no column, in which 1 means yes.
+	// Some words are cut off, because a Shapefile truncates column names to ten characters. The capture group matches
+	// the names of yes-or-no columns, such as "confirmed", in which 1 means yes.
 	fieldConfidence: whole(`probabilit|reliabilit|рівеньвпевненості|уровеньуверенности|` +
 		`(?:is)?(confirmed|verified|certain|підтверджено|подтверждено)`),
 	fieldLat:     whole(`(?:lat|latitude|y|широта|breite|szerokość)(?:deg|dd)?`),
@@ -135,7 +135,7 @@ func fullCircle(units ...string) (float64, error) {
 }
 
 // parseAngle returns an angle in degrees, and the unit that it was given in. A unit in the text takes precedence over
-// the units argument.
+// those in `units`.
 func parseAngle(text string, units ...string) (degrees float64, unit string, err error) {
 	if m := dashedMils.FindStringSubmatch(text); m != nil {
 		text, units = m[1]+m[2]+" mils", append(units, "6000")

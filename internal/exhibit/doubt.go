@@ -24,7 +24,7 @@ var (
 		`висок(?:а|ий)|підтверджен(?:о|а|ий)|точно|так|высок(?:ая|ий)|подтвержд[её]н[оа]?|да|` +
 		`élevée?|haute|certaine|confirmée?|oui|hoch|sicher|bestätigt|ja|wysok[ai]|pewn[eay]|potwierdzon[eay]|tak)` +
 		`(?:confidence)?`)
-	// The pattern present matches the statuses of a weapon that is real and intact.
+	// `present` matches the words by which a status column describes a weapon as real and intact.
 	present = whole(`active|operational|deployed|present|intact|firing|emplaced|dugin|camouflaged|parked|moving|` +
 		`(?:in)?(?:firing)?position|observed|seen|new|активн(?:а|ий|ая|ый)|діюч(?:а|ий)|напозиції|напозиции|` +
 		`actif|opérationnel|aktiv|einsatzbereit|aktywn[ay]`)
@@ -104,7 +104,8 @@ func hasReservation(text string) bool {
 			if len(slices.DeleteFunc(confidenceValue.FindAllString(text, -1), isLow)) == 0 {
 				return true
 			}
-			// Remove the word, or "ймовірність" (probability) would match one of the reservationStems below.
+			// Remove this word for confidence before the text is searched for reservationStems below. Otherwise the
+			// Ukrainian word "ймовірність" (probability) would match a stem that means "probably".
 			text = strings.ReplaceAll(text, word, " ")
 		case slices.Contains(reservationWords, word):
 			return true

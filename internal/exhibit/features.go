@@ -18,7 +18,7 @@ type feature struct {
 	where      string
 	attributes []Metadata
 	shape      []treaty.Position // nil if the attributes give the position
-	doubts     []string          // signs of doubt that are not in the field values, such as a column "decoy"
+	doubts     []string          // signs of doubt from further columns, such as one named "decoy"
 	err        error
 
 	values, units [fieldCount]string
@@ -96,8 +96,8 @@ func (d *Description) readFeatures(features []feature) error {
 // displayAttributes are those that GDAL and QGIS add to a layer that came from KML.
 var displayAttributes = strings.Fields("altitudeMode tessellate extrude visibility drawOrder")
 
-// assignFields stores each attribute's value in f.values under its meaning, and adds the attribute's name to the map
-// columns.
+// assignFields recognizes the meaning of each attribute by its name, and stores the attribute's value in f.values under
+// that meaning. It also adds each name and its meaning to `columns`.
 func (f *feature) assignFields(columns map[string]column) {
 	if len(f.attributes) > maxAttributes {
 		f.err = fmt.Errorf("it has more than %d attributes", maxAttributes)
@@ -122,14 +122,16 @@ func (f *feature) assignFields(columns map[string]column) {
 		case value == "" || value == earlier || c.field == fieldUnknown:
 		case earlier == "":
 			f.values[c.field], f.units[c.field] = value, c.unit
-		// every further column of these kinds must be certain too
+		// If there are several confidence or status columns, each of them must express certainty.
 		case c.field == fieldConfidence || c.field == fieldStatus:
 			if !(confidenceScale{oneIsCertain: c.unit != ""}).isHigh(value) {
 				f.doubts = append(slices.Clip(f.doubts), a.Name+": "+value)
 			}
 		case slices.Contains([]field{fieldID, fieldName, fieldNote, fieldTime, fieldClass, fieldWeapon}, c.field):
 			f.values[c.field], f.units[c.field] = earlier+" "+value, cmp.Or(c.unit, f.units[c.field])
-		default: // a second column for one number, such as both X and lon
+		// A second column gives a different value for the same quantity, such as "X" and "lon". Ignore that column from
+		// now on.
+		default:
 			columns[a.Name] = column{}
 		}
 	}

@@ -123,13 +123,15 @@ func (g geoTIFF) corners() (corners [][2]float64, exact bool) {
 	return corners, exact
 }
 
-// sensorBox returns the longitudes and latitudes for which the image's rational polynomials are valid, or nil.
+// sensorBox returns the image's approximate corners as longitude and latitude, or nil. It takes them from the area of
+// validity of the image's camera model (rational polynomial coefficients, RPC).
 func (g geoTIFF) sensorBox() [][2]float64 {
 	rpc := g.tags[tagRPC]
 	if len(rpc) != 92 {
 		return nil
 	}
-	south, north, west, east := rpc[4]-rpc[9], rpc[4]+rpc[9], rpc[5]-rpc[10], rpc[5]+rpc[10] // offsets and scales
+	// The RPC tag holds the latitude and longitude of the centre at 4 and 5, and the half-extents at 9 and 10.
+	south, north, west, east := rpc[4]-rpc[9], rpc[4]+rpc[9], rpc[5]-rpc[10], rpc[5]+rpc[10]
 	return [][2]float64{{west, north}, {east, north}, {east, south}, {west, south}}
 }
 
@@ -142,7 +144,8 @@ func (g geoTIFF) inverseProjection(d *Description) (inverse, error) {
 	const geographic, userDefined, metre, utmScale = 2, 32767, 9001, 0.9996
 	code, datum := g.keys[keyProjectedCRS], g.keys[keyGeodeticCRS]
 	if projection := g.keys[keyProjection]; code == userDefined && datum == 4326 && projection/200 == 80 {
-		code = projection - 16000 + 32600 // a UTM zone that is given as a datum and a projection
+		// The file gives a UTM zone as a separate datum and projection. Convert them to the zone's EPSG code.
+		code = projection - 16000 + 32600
 	}
 	if g.keys[keyModel] == geographic {
 		code = datum

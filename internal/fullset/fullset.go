@@ -16,7 +16,7 @@ const Variable = "TRUCELINE_FULL"
 // On reports whether the full set of tests is enabled.
 func On() bool { return os.Getenv(Variable) != "" }
 
-// Only skips the test unless the full set of tests is enabled. The argument why is shown in the skip message.
+// Only skips the test unless the full set of tests is enabled. `why` is shown in the skip message.
 func Only(t testing.TB, why string) {
 	t.Helper()
 	if !On() {
@@ -32,8 +32,8 @@ func InCI(t testing.TB) {
 	}
 }
 
-// OldestBeside is the commit of the oldest release whose nodes can share a network with this version. Before advancing
-// it, instruct operators to upgrade to an intermediate release first.
+// OldestBeside is the commit of the oldest release whose nodes can share a network with this version. Before changing
+// it to a later commit, instruct operators to upgrade to an intermediate release first.
 const OldestBeside = "2b6a075"
 
 // HasCommit reports whether the git repository contains a commit. A source tree without history cannot build older
@@ -42,7 +42,7 @@ func HasCommit(commit string) bool {
 	return exec.Command("git", "cat-file", "-e", commit+"^{commit}").Run() == nil
 }
 
-// Build builds the program truceline as of the given commit, in the folder dir. It returns the program's path.
+// Build builds the truceline program from the given commit, in the folder `dir`. It returns the program's path.
 func Build(commit, dir string) (program string, err error) {
 	program = filepath.Join(dir, "truceline")
 	build := exec.Command("sh", "-ec", `git -C "$(git rev-parse --show-toplevel)" archive "$1" | tar -x -C "$2"

@@ -27,8 +27,8 @@ type Town struct {
 // Names maps a language code to a name.
 type Names map[string]string
 
-// The method in returns the name in the given language, or else the given Latin name. Few places have a Russian name,
-// so Russian falls back to Ukrainian, which has the same script.
+// `in` returns the name in the given language, or else the given Latin name. Few places have a Russian name, so Russian
+// falls back to Ukrainian, which has the same script.
 func (n Names) in(language, latin string) string {
 	if language == "ru" {
 		return cmp.Or(n["ru"], n["uk"], latin)

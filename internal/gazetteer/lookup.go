@@ -16,8 +16,8 @@ func (l *List) Named(name string) []*Town { return l.orBuiltIn().byName()[key(na
 // Russian, Ukrainian and their transliterations. For example, Работино and Rabotino find Robotyne.
 func (l *List) Similar(name string) []*Town { return l.orBuiltIn().bySound()[phonetic(name)] }
 
-// indexBy maps the normalized form of each name to its towns. Towns without a code are included only if the argument
-// all is true.
+// indexBy maps the normalized form of each name to its towns. Towns without a Ukrainian settlement code are included
+// only if `all` is true.
 func indexBy(towns []*Town, normalize func(string) string, all bool) map[string][]*Town {
 	index, russian := map[string][]*Town{}, russianNames(towns)
 	for _, t := range towns {
@@ -37,12 +37,12 @@ func indexBy(towns []*Town, normalize func(string) string, all bool) map[string]
 	return index
 }
 
-// russianNames maps settlement codes and Ukrainian names to Russian names. The Russian names serve only for lookup,
-// since some predate a renaming.
+// russianNames maps settlement codes and Ukrainian names to Russian names. The Russian names are used only to find a
+// settlement and are never shown, since some are outdated by a renaming.
 //
-// Only a tenth of the settlements have a Russian name. So a translation is also applied to all settlements with the
-// same Ukrainian name, which a search would otherwise miss. A pair of names counts as a translation if they sound
-// alike, or if two settlements have that pair.
+// Only a tenth of the settlements have a Russian name in the data. So a known translation is also applied to all other
+// settlements with the same Ukrainian name, which a search would otherwise miss. A Russian name counts as a translation
+// of a Ukrainian name if the two sound alike, or if two settlements have that same pair of names.
 func russianNames(towns []*Town) map[string][]string {
 	names, seen := map[string][]string{}, map[[2]string]bool{}
 	for _, t := range embedded("names_ru") {

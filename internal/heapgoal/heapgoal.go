@@ -54,8 +54,7 @@ func (p *pacer) stop() {
 	debug.SetGCPercent(p.original)
 }
 
-// percentFor returns the GOGC that lets the heap grow from the given live size to the constant goal before the next
-// collection.
+// percentFor returns the GOGC that lets the heap grow from `live` bytes to `goal` bytes before the next collection.
 func percentFor(live int64) int {
 	return int(min(max(100*(goal-live)/max(live, 1), minPercent), maxPercent))
 }

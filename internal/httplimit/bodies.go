@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Limits on large requests. With bodies of 4 MiB, the concurrent ones take at most 32 MiB.
+// Limits on requests with large bodies. If each body has 4 MiB, the requests that are served at once take at most 32
+// MiB.
 const (
 	smallBody             = 64 << 10 // requests up to this size, such as a sensor's usual ones, never wait
 	largeBodies           = 8
@@ -26,7 +27,8 @@ type Bodies struct {
 	by map[string]*share
 }
 
-// share is the semaphore of one client address. It limits how many slots of Bodies.all that address can take.
+// share is the semaphore of one client address. It limits how many of the server's slots for large requests that
+// address can take.
 type share struct {
 	room  chan struct{}
 	users int
@@ -38,7 +40,7 @@ func NewBodies() *Bodies {
 }
 
 // Handler returns a handler that makes a large request wait for a free slot before it calls h. If the wait times out,
-// it calls the handler busy instead. A client that stalls while sending a large body is disconnected.
+// it calls `busy` instead. A client that stalls while sending a large body is disconnected.
 func (b *Bodies) Handler(h, busy http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ContentLength >= 0 && r.ContentLength <= smallBody {
@@ -56,8 +58,8 @@ func (b *Bodies) Handler(h, busy http.Handler) http.Handler {
 	})
 }
 
-// turn waits for a slot for a large request from address. It returns the function that releases the slot, or nil after
-// a timeout.
+// turn waits for a slot for a large request from the given client address. It returns the function that releases the
+// slot, or nil after a timeout.
 func (b *Bodies) turn(ctx context.Context, address string) (leave func()) {
 	ctx, cancel := context.WithTimeout(ctx, turnWithin)
 	defer cancel()
@@ -99,11 +101,12 @@ type deadlineBody struct {
 }
 
 func (m *deadlineBody) Read(p []byte) (int, error) {
-	_ = m.conn.SetReadDeadline(time.Now().Add(bodyStallsFor)) // fails only in tests, whose recorder has no connection
+	// SetReadDeadline fails only in tests, because httptest.ResponseRecorder has no connection.
+	_ = m.conn.SetReadDeadline(time.Now().Add(bodyStallsFor))
 	n, err := m.ReadCloser.Read(p)
 	if err == io.EOF { //nolint:errorlint // readers return it bare
-		// Extend the deadline. The server keeps reading to detect a disconnect, and would mistake a timeout for a
-		// disconnect.
+		// The body is complete, so extend the read deadline. While the handler runs, net/http keeps reading to detect a
+		// disconnect, and would mistake an expired deadline for one.
 		_ = m.conn.SetReadDeadline(time.Now().Add(answerAfterBodyWithin))
 	}
 	return n, err

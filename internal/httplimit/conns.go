@@ -54,8 +54,8 @@ type connection struct {
 	waits   time.Time // since when it has been idle or sending a request; zero while it is being answered
 }
 
-// New returns a limiter without connections. The callback unlimited reports whether a HOST:PORT is exempt from the
-// limit per address. It may be nil.
+// New returns a limiter without connections. `unlimited` reports whether a HOST:PORT is exempt from the limit per
+// address, and may be nil.
 func New(unlimited func(remote string) bool) *Conns {
 	if unlimited == nil {
 		unlimited = func(string) bool { return false }
@@ -83,7 +83,7 @@ func (c *Conns) Protect(s *http.Server) {
 	})
 }
 
-// body is a request body that calls the callback arrived when it has been read to its end.
+// body is a request body that calls `arrived` when it has been read to its end.
 type body struct {
 	io.ReadCloser
 	arrived func()
@@ -132,8 +132,9 @@ func (c *Conns) state(conn net.Conn, s http.ConnState) {
 	}
 }
 
-// makeRoom closes the given address's connection that has waited longest, and reports whether it found one to close. If
-// the address is "", it chooses among the addresses with the most connections.
+// makeRoom closes one connection of the given address, and reports whether it found one to close. It chooses the
+// connection that has been idle, or sending its request, for the longest time. If the address is "", it chooses among
+// the addresses with the most connections.
 func (c *Conns) makeRoom(address string) bool {
 	var oldest net.Conn
 	for conn, o := range c.open {

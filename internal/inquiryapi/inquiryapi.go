@@ -103,7 +103,7 @@ type Exhibit struct {
 	// RetractedLater is true if the exhibit was retracted after the inquiry had ended. The inquiry's verdict then
 	// remains valid until a quorum withdraws it.
 	RetractedLater bool `json:"retracted_later,omitempty"`
-	// NotCounted is the reason why the exhibit is not one of Case.Sources.
+	// NotCounted is the reason why the exhibit does not count as a source of evidence (see Case.Sources).
 	NotCounted string `json:"not_counted,omitempty"`
 }
 
@@ -123,8 +123,9 @@ type Determination struct {
 	Record treaty.Hash   `json:"record"`
 	Nation treaty.Nation `json:"nation"`
 	*treaty.Determination
-	// Lapsed is true, under rules 3, for a determination on a verdict that is now superseded. It is also true for the
-	// placeholder with which a node cancels such a determination (see treaty.PlaceholderReasons).
+	// Lapsed is true, under rules 3, if the determination concerns a verdict that is now superseded. A node cancels
+	// such a determination by filing a placeholder (see treaty.PlaceholderReasons), and Lapsed is true for that
+	// placeholder too.
 	Lapsed bool `json:"lapsed,omitempty"`
 }
 
@@ -194,11 +195,12 @@ type Determine struct {
 	Confidence treaty.Confidence `json:"confidence,omitempty"`
 	Exhibits   []treaty.Hash     `json:"exhibits,omitempty"`
 	Reasons    string            `json:"reasons,omitempty"`
-	// Subject is the verdict that the officer has read. If Subject is set and that verdict has been superseded, the
-	// node refuses the request.
+	// Subject is the id of the verdict under inquiry, as the officer last saw it. If Subject is set and that verdict
+	// has since been superseded, the node refuses the request.
 	Subject treaty.Hash `json:"subject,omitzero"`
-	// SameAct lists the Overlaps that concern the same act as the inquiry, and OtherAct lists those that do not. An
-	// element is an id, its first eight or more characters, or "all".
+	// SameAct and OtherAct sort the verdicts and inquiries in Case.Overlaps: SameAct lists those that concern the same
+	// act as this inquiry, and OtherAct those that do not. An element is an id, its first eight or more characters, or
+	// "all".
 	SameAct  []string `json:"same_act,omitempty"`
 	OtherAct []string `json:"other_act,omitempty"`
 }

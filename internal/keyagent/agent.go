@@ -31,7 +31,7 @@ const (
 	askAgainAfter = time.Second
 )
 
-// Prefix marks the path of an agent's socket in a setting that otherwise names a key folder.
+// Prefix begins a setting that names an ssh-agent's socket. Without the prefix, the setting names a folder of keys.
 const Prefix = "agent:"
 
 // Agent is a client of an ssh-agent on a Unix socket. It connects on first use, and reconnects if the connection is
@@ -47,7 +47,7 @@ type Agent struct {
 	err    error // the error of the last attempt, or nil if it succeeded
 }
 
-// New returns a client for the agent at the given socket, without connecting. The second argument is the timeout for a
+// New returns a client for the ssh-agent at the given socket, without connecting. `signs` is the timeout for a
 // signature: ForNode or ForPerson.
 func New(socket string, signs time.Duration) *Agent { return &Agent{socket: socket, signs: signs} }
 
@@ -76,8 +76,8 @@ func (a *Agent) askOnce(within time.Duration, question func(agent.ExtendedAgent)
 		if err != nil {
 			return err
 		}
-		// Hide the connection's Close method. Given an io.Closer, the client reads continuously, and one request's
-		// deadline would end the connection before the next request.
+		// Hide the connection's Close method. Given an io.Closer, the ssh-agent client also reads between requests. The
+		// previous request's deadline would then expire during that read, and end the connection.
 		a.conn, a.client = conn, agent.NewClient(struct{ io.ReadWriter }{conn})
 	}
 	err := a.conn.SetDeadline(time.Now().Add(within))
@@ -118,13 +118,13 @@ func cause(err error, within time.Duration) error {
 	return err
 }
 
-// Key is one Ed25519 key in the agent.
+// Key is one Ed25519 key in the ssh-agent.
 type Key struct {
 	Public  ed25519.PublicKey
 	Comment string
 }
 
-// Keys returns the agent's Ed25519 keys. It returns an error if the agent lists no key of any type.
+// Keys returns the ssh-agent's Ed25519 keys. It returns an error if the agent lists no key of any type.
 func (a *Agent) Keys() (keys []Key, err error) {
 	err = a.ask(listWithin, func(c agent.ExtendedAgent) error {
 		all, err := c.List()
@@ -166,7 +166,7 @@ func public(k *agent.Key) (pub ed25519.PublicKey, ok bool) {
 	return pub, ok
 }
 
-// Add puts a private key into the agent. Some agents ask the person for a passphrase first.
+// Add puts a private key into the ssh-agent. Some agents ask the user for a passphrase first.
 func (a *Agent) Add(private ed25519.PrivateKey, comment string) error {
 	return a.ask(ForPerson, func(c agent.ExtendedAgent) error {
 		err := c.Add(agent.AddedKey{PrivateKey: private, Comment: comment})
@@ -178,8 +178,8 @@ func (a *Agent) Add(private ed25519.PrivateKey, comment string) error {
 	})
 }
 
-// Find returns a signer for the agent's key with the given public key. If that public key is nil or not in the agent,
-// Find uses the key with the given comment. If neither key exists, the error lists the agent's keys.
+// Find returns a signer for the ssh-agent's key with the given public key. If that public key is nil or not in the
+// agent, Find uses the key with the given comment. If neither key exists, the error lists the agent's keys.
 func (a *Agent) Find(public ed25519.PublicKey, comment string) (crypto.Signer, error) {
 	keys, err := a.Keys()
 	if err != nil {
@@ -214,8 +214,8 @@ func fingerprint(pub ed25519.PublicKey) string {
 	return ssh.FingerprintSHA256(key)
 }
 
-// Signer returns a signer for the agent's key with the public key pub. It does not contact the agent, so a missing key
-// is reported only by Sign.
+// Signer returns a signer for the ssh-agent's key with the public key pub. It does not contact the agent, so a missing
+// key is reported only by Sign.
 func (a *Agent) Signer(pub ed25519.PublicKey) crypto.Signer { return signer{a, slices.Clone(pub)} }
 
 type signer struct {
@@ -250,7 +250,8 @@ func (s signer) Sign(_ io.Reader, message []byte, opts crypto.SignerOpts) ([]byt
 	return sig.Blob, nil
 }
 
-// refused returns the likely reason why the agent refused to sign, judging by the keys that it lists.
+// refused returns the likely reason why the ssh-agent refused to sign. It infers the reason from the agent's list of
+// keys.
 func (s signer) refused(c agent.ExtendedAgent) error {
 	all, err := c.List()
 	has := func(k *agent.Key) bool { pub, ok := public(k); return ok && s.pub.Equal(pub) }

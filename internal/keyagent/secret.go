@@ -11,12 +11,14 @@ import (
 	"strings"
 )
 
-// The agent protocol has no ML-DSA keys, so an agent stores such a key's seed as a secret. An Ed25519 key, the carrier,
-// is derived from the secret, and the encrypted secret is stored in the carrier's comment. The encryption key is the
-// hash of the carrier's signature of a fixed text. The agent can reproduce that signature, because Ed25519 is
-// deterministic. Neither the carrier's public key nor its comment is ever published.
+// The ssh-agent protocol has no ML-DSA keys, so this file stores such a key's seed in the agent as an encrypted secret.
+// An Ed25519 key, called the carrier, is derived from the secret and added to the agent. The encrypted secret is stored
+// in the carrier's comment.
+//
+// The encryption key is the hash of the carrier's signature of a fixed text. The agent can reproduce that signature,
+// because Ed25519 is deterministic. Neither the carrier's public key nor its comment is ever published.
 
-// Secret is the seed of a key that an agent cannot sign with.
+// Secret is the seed of a key of a type that an ssh-agent cannot sign with, such as ML-DSA.
 type Secret [sha256.Size]byte
 
 func (s Secret) carrier() ed25519.PrivateKey {
@@ -32,7 +34,7 @@ func (s Secret) crypt(carrier crypto.Signer) (Secret, error) {
 	return s, err
 }
 
-// AddSecret stores a secret in the agent under a name.
+// AddSecret stores a secret in the ssh-agent under a name.
 func (a *Agent) AddSecret(s Secret, name string) error {
 	encrypted, err := s.crypt(s.carrier())
 	if err != nil {
@@ -41,8 +43,8 @@ func (a *Agent) AddSecret(s Secret, name string) error {
 	return a.Add(s.carrier(), name+" "+hex.EncodeToString(encrypted[:]))
 }
 
-// Secrets returns the secrets stored under the given name, in the agent's order. Decrypting each secret takes one
-// signature from the agent.
+// Secrets returns the secrets that the ssh-agent stores under the given name, in the order in which it lists them.
+// Decrypting each secret takes one signature from the agent.
 func (a *Agent) Secrets(name string) (secrets []Secret, err error) {
 	keys, err := a.Keys()
 	if err != nil {

@@ -8,12 +8,13 @@ import (
 
 //go:generate go run ./generate
 
-// Truceline is the text for the program truceline. It also covers truceline-node, which contains a part of that code.
+// Truceline holds the licence texts for the program `truceline`. They also cover `truceline-node`, which contains a
+// part of that code.
 //
 //go:embed truceline.LICENCES
 var Truceline string
 
-// Verifier is the text for the program truceline-verify.
+// Verifier holds the licence texts for the program `truceline-verify`.
 //
 //go:embed truceline-verify.LICENCES
 var Verifier string

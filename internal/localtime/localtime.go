@@ -60,8 +60,8 @@ func named(name string) (*time.Location, error) {
 	return loc, nil
 }
 
-// Read returns the zone for two configuration options, of which at most one may be set: offset, such as +03:00, or
-// zone, such as Europe/Kyiv.
+// Read returns the Zone that two configuration options select. At most one may be set: `offset`, such as +03:00, or
+// `zone`, such as Europe/Kyiv.
 func Read(offset, zone string) (z Zone, err error) {
 	switch {
 	case offset != "" && zone != "":

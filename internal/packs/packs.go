@@ -12,8 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// files holds the packs. Each pack is a text template. The template's data is a bool: whether the accord has clauses on
-// flights.
+// files holds the rule packs: ready-made zones, weapons, clauses and triggers for an accord. Each pack is a text
+// template. The template's data is a bool: whether the accord has clauses on flights.
 //
 //go:embed *.yaml flights.tmpl
 var files embed.FS
@@ -29,7 +29,8 @@ func Names() (names []string) {
 	return names
 }
 
-// Text returns a pack as part of an accord file. founded is the accord's founding time, as the file writes it.
+// Text returns a rule pack (ready-made zones, weapons, clauses and triggers) as YAML for an accord file. `founded` is
+// the accord's founding time, in the file's notation.
 func Text(pack string, flights bool, rules uint32, founded string) ([]byte, error) {
 	if !slices.Contains(Names(), pack) {
 		return nil, fmt.Errorf("there is no pack %q: use one of %s", pack, strings.Join(Names(), ", "))

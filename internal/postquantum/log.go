@@ -177,7 +177,8 @@ func (l *Log) format(cosigs []*treaty.Cosignature) ([]byte, error) {
 		raw := append(binary.BigEndian.AppendUint32(nil, v.KeyHash()), sig...)
 		out = fmt.Appendf(out, "— %s %s\n", v.Name(), base64.StdEncoding.EncodeToString(raw))
 	}
-	line(l.logKey, ed25519.Sign(l.net.LogKey(), text)) // C2SP tools require the log's signature; it adds no trust
+	// C2SP tools require a signature by the log itself. It adds no trust: only the nations' cosignatures count.
+	line(l.logKey, ed25519.Sign(l.net.LogKey(), text))
 	for i, c := range cosigs {
 		if c.Size != first.Size || c.Root != first.Root || i > 0 && cosigs[i-1].Nation >= c.Nation {
 			return nil, fmt.Errorf("%w: cosignatures of different checkpoints, or not in ascending order of nation",
@@ -224,7 +225,8 @@ func (l *Log) VerifyNote(b []byte) (*Checkpoint, error) {
 		if i < 0 {
 			continue
 		}
-		// already verified; it holds key id, timestamp and signature
+		// The signature is already verified, so decoding cannot fail. It consists of a key id (4 bytes), a timestamp (8
+		// bytes) and the ML-DSA-44 signature.
 		raw, _ := base64.StdEncoding.DecodeString(opened.Sigs[i].Base64)
 		unix := binary.BigEndian.Uint64(raw[4:])
 		cosigs = append(cosigs, &treaty.Cosignature{Nation: k, Size: c.Size, Root: c.Root, Unix: unix, Sig: raw[12:]})

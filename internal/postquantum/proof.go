@@ -12,9 +12,9 @@ import (
 	"truceline/treaty"
 )
 
-// Two kinds of proof tie files to a checkpoint with ML-DSA-44 cosignatures. An entry proof covers one entry, and is a
-// C2SP tlog-proof. A tree proof covers all entries under an ordinary (Ed25519) checkpoint. It is an RFC 6962
-// consistency proof, in the format of a C2SP tlog-witness request.
+// Two kinds of proof show that data is covered by a checkpoint with ML-DSA-44 cosignatures. An entry proof covers one
+// entry, and is a C2SP tlog-proof. A tree proof covers all entries under a checkpoint that has only the ordinary
+// Ed25519 cosignatures. A tree proof is an RFC 6962 consistency proof, in the format of a C2SP tlog-witness request.
 
 // proofFile is a parsed but unverified proof, either of one entry or of a whole Merkle tree.
 type proofFile struct {
@@ -38,8 +38,8 @@ func FormatTreeProof(size uint64, hashes []tlog.Hash, note []byte) []byte {
 	return append(append(b, '\n'), note...)
 }
 
-// parseProof parses a proof, and accepts only the exact bytes that the function format would write. proofFile.number is
-// the last word of the line with the index numberLine.
+// parseProof parses a proof, and accepts only the exact bytes that `format` would write. numberLine is the index of the
+// line that ends with the proof's number: the entry's index, or the tree's size.
 func parseProof(b []byte, numberLine int, format func(uint64, []tlog.Hash, []byte) []byte) (p proofFile, err error) {
 	if len(b) > MaxProof {
 		return p, fmt.Errorf("%w: post-quantum proof of %d bytes, at most %d", treaty.ErrTooLarge, len(b), MaxProof)

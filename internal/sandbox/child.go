@@ -16,7 +16,8 @@ const fromParent, toParent = 3, 4
 // the file.
 func (p *Parser) serve() {
 	f := &remoteFile{in: os.NewFile(fromParent, "from parent"), out: os.NewFile(toParent, "to parent")}
-	debug.SetMemoryLimit(p.limits.Memory / 2) // collect garbage early, so that it does not count against the hard limit
+	// Make the garbage collector run early, so that garbage does not take the process to its hard memory limit.
+	debug.SetMemoryLimit(p.limits.Memory / 2)
 	unconfined := ""
 	if err := confine(p.limits); err != nil {
 		unconfined = err.Error()

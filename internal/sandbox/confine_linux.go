@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// checkPlatform returns an error if the node was built as a library or plugin, because starting the running executable
-// again would then not reach Register.
+// checkPlatform returns an error if the node was built as a library or plugin. The sandbox starts the running
+// executable again as a child process, and in such a build that child would never call [Register].
 func checkPlatform() error {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {

@@ -7,8 +7,9 @@ import (
 	"truceline/treaty"
 )
 
-// Grounds returns the breaches that met a trigger, in the order in which the tally counted them. The set must hold the
-// verdicts from the start of the trigger's period up to the consultation c in the ledger, and no later verdicts.
+// Grounds returns the breaches that met the trigger and opened the consultation c, in the order in which the tally
+// counted them. The set must hold all verdicts from the start of the trigger's period up to c's entry in the ledger,
+// and no later verdicts.
 func (s *Set) Grounds(c *treaty.Consultation, trigger *treaty.Trigger) (breaches []Entry) {
 	for id, v := range s.verdicts {
 		if MeetsTrigger(v, c, trigger) && !s.Superseded(id) {

@@ -33,8 +33,9 @@ func (s *Set) Add(id treaty.Hash, v *treaty.Verdict) {
 	}
 }
 
-// AddIncident records which earlier incident the given incident amends, if any. The method Status needs that link for
-// verdicts whose field Case is not set.
+// AddIncident records which earlier incident the given incident amends (reopens with late evidence), if any.
+// [Set.Status] follows these references to an event's first incident when a verdict does not name that incident in
+// Verdict.Case.
 func (s *Set) AddIncident(id treaty.Hash, incident *treaty.Incident) {
 	if !incident.Amends.IsZero() {
 		put(&s.amends, id, incident.Amends)
@@ -47,13 +48,13 @@ func (s *Set) Verdict(id treaty.Hash) *treaty.Verdict { return s.verdicts[id] }
 // Superseded reports whether a verdict of the set amends the given one.
 func (s *Set) Superseded(id treaty.Hash) bool { return !s.successor[id].IsZero() }
 
-// Status is like StatusOf for a verdict of the set.
+// Status returns how a verdict of the set relates to the other verdicts on its event, as [StatusOf] does.
 func (s *Set) Status(id treaty.Hash) Status {
 	status, _ := StatusOf(setHistory{s}, id, s.verdicts[id])
 	return status
 }
 
-// Fate is like the function Fate, for a verdict of the set.
+// Fate returns the verdict that now takes the place of a finding in the set. See the package-level [Fate].
 func (s *Set) Fate(finding treaty.Hash) Entry {
 	fate, _ := Fate(setHistory{s}, finding, s.verdicts[finding])
 	return fate

@@ -29,7 +29,8 @@ func (e Entry) Overturns(finding *treaty.Verdict) bool {
 	return e.Verdict != nil && e.Verdict.Basis == treaty.BasisInquiry && e.Verdict.Overturns(finding)
 }
 
-// Annuls reports whether e withdraws or overturns the given finding. e must be a later amendment of that finding.
+// Annuls reports whether e withdraws or overturns the given finding. e must supersede that finding, directly or through
+// other verdicts.
 func (e Entry) Annuls(finding *treaty.Verdict) bool { return e.IsWithdrawal() || e.Overturns(finding) }
 
 // History looks up the verdicts of a ledger. Both methods return the zero value if they find nothing.
@@ -70,7 +71,8 @@ func StatusOf(h History, id treaty.Hash, v *treaty.Verdict) (s Status, err error
 	return s, err
 }
 
-// Current returns the currently valid verdict on e's event: the last amendment of e, or e itself.
+// Current returns the currently valid verdict on e's event: the last in the chain of verdicts that supersede e, or e
+// itself.
 func Current(h History, e Entry) (Entry, error) {
 	later, err := successors(h, e.ID)
 	if len(later) == 0 {
@@ -79,8 +81,9 @@ func Current(h History, e Entry) (Entry, error) {
 	return later[len(later)-1], err
 }
 
-// Fate returns the verdict that now takes the place of a finding: the first amendment that withdraws or overturns the
-// finding, or else the last amendment. It returns the zero value if nothing supersedes the finding.
+// Fate returns the verdict that now takes the place of a finding. It follows the chain of verdicts that supersede the
+// finding, and returns the first that withdraws or overturns the finding, or else the last of the chain. It returns the
+// zero value if nothing supersedes the finding.
 func Fate(h History, id treaty.Hash, finding *treaty.Verdict) (Entry, error) {
 	later, err := successors(h, id)
 	if err != nil || len(later) == 0 {
@@ -92,8 +95,8 @@ func Fate(h History, id treaty.Hash, finding *treaty.Verdict) (Entry, error) {
 	return later[len(later)-1], nil
 }
 
-// successors returns the chain of amendments after a verdict. The chain has no cycle, since each amendment contains the
-// hash of the previous verdict.
+// successors returns the chain of verdicts that supersede the given verdict, oldest first. The chain has no cycle,
+// since each verdict contains the hash of the verdict that it supersedes.
 func successors(h History, id treaty.Hash) (chain []Entry, err error) {
 	for {
 		next, err := h.Successor(id)
@@ -104,7 +107,8 @@ func successors(h History, id treaty.Hash) (chain []Entry, err error) {
 	}
 }
 
-// Upholds reports whether an amendment repeats the outcome and party of the verdict that it supersedes.
+// Upholds reports whether a superseding verdict keeps the given outcome and party, which are those of the verdict that
+// it supersedes.
 func Upholds(amendment *treaty.Verdict, outcome treaty.Finding, party treaty.Party) bool {
 	return amendment.Outcome == outcome && amendment.Party == party
 }

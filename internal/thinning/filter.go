@@ -11,19 +11,20 @@ const (
 	// were tested with radars that scan every 2 to 4 s. The extra tenth of a second allows for the jitter of a radar
 	// that reports every second.
 	usualStep = 3100 * time.Millisecond
-	// closeStep is the time between kept plots while each plot may affect a finding (see isCritical). Judging ignores
-	// plots that are closer in time.
+	// closeStep is the time between kept plots (a radar's position reports) in the parts of a track where every plot
+	// may affect a finding (see isCritical). A shorter step would be useless, because judging ignores plots that are
+	// closer in time.
 	closeStep = 950 * time.Millisecond
-	// heldStep is the least time between the plots that wait in filter.held to be kept or dropped. It bounds their
-	// number.
+	// heldStep is the least time between two of the radar plots that wait in filter.held for the decision to keep or
+	// drop them. It bounds the number of waiting plots.
 	heldStep = 90 * time.Millisecond
 	// clockReset is how far back a track's time must jump to begin a new track.
 	clockReset = 10 * time.Second
 	// fastSpeed is the speed in m/s above which a track may be a missile or a jet, which a radar sees for only a few
 	// seconds.
 	fastSpeed = 110
-	// A plot counts as off its course, or away from a line, only if the distance exceeds sigmas·σ + margin metres,
-	// where σ is the plot's standard error.
+	// A radar plot counts as off the track's course, or as clear of the accord's lines, only if its distance from them
+	// exceeds sigmas*σ + margin metres. σ is the plot's standard error.
 	sigmas, margin = 3, 20
 )
 
@@ -36,7 +37,7 @@ type fix[T any] struct {
 	item  T
 }
 
-// filter thins one track. It keeps or drops each plot exactly once, in the method add or the method end.
+// filter thins one radar track. It calls `decide` exactly once for each plot (position report), to keep or drop it.
 type filter[T any] struct {
 	lines  Lines
 	decide func(item T, keep bool)
@@ -44,12 +45,12 @@ type filter[T any] struct {
 	begin  treaty.Time // the time of the track's first plot; zero until then
 	kept   fix[T]
 	latest treaty.Time
-	held   []fix[T] // plots after f.kept that are not decided yet, by time; the newest may end the track
-	dense  bool     // whether any plot of this track has had to wait in f.held
+	held   []fix[T] // undecided plots since the last kept one, by time; the newest is kept if the track ends
+	dense  bool     // whether plots have ever come so close together that one had to wait in `held`
 	owner  treaty.Party
 
-	// clearance is the distance in metres from f.surveyed to the nearest line. It is cached, because a line has
-	// thousands of segments.
+	// `clearance` is the distance in metres from the position `surveyed` to the nearest line of the accord. It is
+	// cached, because a line has thousands of segments.
 	surveyed  vec
 	clearance float64
 }
@@ -76,7 +77,7 @@ func (f *filter[T]) add(x fix[T]) {
 	f.latest = x.t
 }
 
-// end keeps the newest waiting plot, because it is the track's last.
+// end finishes the track. It keeps the newest undecided plot, because a track's last plot is always kept.
 func (f *filter[T]) end() {
 	if n := len(f.held); n > 0 {
 		last := f.held[n-1]
@@ -99,8 +100,9 @@ func (f *filter[T]) keep(x fix[T]) {
 	f.decide(x.item, true)
 }
 
-// turn returns the index in f.held of the plot that deviates most from the straight path to x, or -1 if no plot
-// deviates. The plot's neighbours must deviate too, so that a radar's outliers are not kept as turns.
+// turn looks for a change of course among the undecided plots in f.held. It returns the index of the plot that deviates
+// most from the straight path between the last kept plot and x, or -1 if no plot deviates. The plot's neighbours must
+// deviate too, so that a radar's outliers are not kept as turns.
 func (f *filter[T]) turn(x *fix[T]) int {
 	from, way := &f.kept, x.at.sub(f.kept.at)
 	off := func(i int) float64 {
@@ -120,13 +122,15 @@ func (f *filter[T]) turn(x *fix[T]) int {
 	return turn
 }
 
-// isCritical reports whether a plot may affect a finding: it names a new party as the object's owner, or the object is
-// fast, or may reach a line within usualStep.
+// isCritical reports whether a radar plot may affect a finding. That is so if the plot names a new party as the
+// object's owner, if the object is fast, or if the object may reach a line of the accord within usualStep.
 func (f *filter[T]) isCritical(x *fix[T]) bool {
 	if x.owner != "" && x.owner != f.owner {
 		return true
 	}
-	if n := len(f.held); n > 0 { // use the previous plot, so that an outlier is not kept because of its own error
+	// Judge by the previous plot if one is waiting. Otherwise an outlier would seem fast or close to a line, and be
+	// kept because of its own error.
+	if n := len(f.held); n > 0 {
 		x = &f.held[n-1]
 	}
 	speed := max(0, x.at.distance(f.kept.at)-sigmas*x.sigma) / x.t.Sub(f.kept.t).Seconds()

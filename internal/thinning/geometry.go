@@ -28,7 +28,7 @@ func centred(p treaty.Position) vec {
 	return vec{x, y, z}
 }
 
-// position converts v to latitude, longitude and height. It is the inverse of the function centred.
+// position converts v to latitude, longitude and height. It is the inverse of `centred`.
 func (v vec) position() treaty.Position {
 	const e2 = wgs84.Ecc2
 	fromAxis := math.Hypot(v[0], v[1])
@@ -77,7 +77,7 @@ func LinesOf(a *treaty.Accord) (l Lines) {
 	return l
 }
 
-// With returns l with one more line.
+// With returns a copy of l that also has the line through the given vertices.
 func (l Lines) With(vertices []treaty.Position) Lines {
 	all := l.segments[:len(l.segments):len(l.segments)]
 	for i := 1; i < len(vertices); i++ {
@@ -105,6 +105,7 @@ func (l Lines) distance(at vec) float64 {
 	if len(l.segments) == 0 {
 		return least
 	}
-	// raise the nearest point to the surface, because a long straight segment runs underground
+	// The segments are straight in three dimensions, so a long one runs below the Earth's curved surface. Raise the
+	// nearest point to the surface before measuring the distance.
 	return onSurface(foot.position()).distance(below)
 }

@@ -58,11 +58,12 @@ type round[T any] struct {
 	plots            []report[T] // by time
 	origins, impacts []report[T] // by arrival: a radar may refine its estimates
 
-	// closed is set once the reports have been passed on. Further plots are thinned like those of any other track.
+	// `closed` is set once the projectile's reports have been passed on. Further plots with its track number are
+	// thinned like those of any other track.
 	closed  bool
 	removed bool
-	// hasRival is set if this round has only an origin or only an impact, and other unpaired reports were waiting at
-	// the same time. It is then ambiguous which origin belongs to which impact.
+	// hasRival is set if the radar reported only this projectile's origin or only its impact, while other such unpaired
+	// reports were waiting. It is then ambiguous which origin belongs to which impact.
 	hasRival bool
 }
 
@@ -71,8 +72,8 @@ const (
 	roundQuiet = 5 * time.Second
 	// longestRound bounds the wait for the end of a projectile's track, so that its trajectory is sealed in time.
 	longestRound = 40 * time.Second
-	// A projectile's track needs at least leastPlots plots. A track is not a projectile's if it has lasted speedKnown
-	// or longer, and its average speed is at most slowestRound m/s.
+	// A track counts as a projectile's only if it has at least leastPlots plots. Once a track has lasted for the
+	// duration speedKnown, its average speed must also exceed slowestRound, in m/s.
 	leastPlots, slowestRound, speedKnown = 3, 30, 2 * time.Second
 	// roundPoints is the most points in a trajectory. The ballistic fit uses no more than that.
 	roundPoints = 16
@@ -117,8 +118,8 @@ func (t *Thinner[T]) addToRound(now treaty.Time, x report[T], p part) {
 	}
 }
 
-// isOver reports whether a new report belongs to a different projectile, although it has r's track number. Radars reuse
-// their track numbers.
+// isOver reports whether a new report with r's track number belongs to a different projectile than r. That can happen
+// because radars reuse their track numbers.
 func (r *round[T]) isOver(at treaty.Time, p part) bool {
 	apart := func(earlier []report[T]) bool {
 		return len(earlier) > 0 && at.Sub(earlier[len(earlier)-1].Time.Value).Abs() > roundQuiet
@@ -133,16 +134,17 @@ func (r *round[T]) span() time.Duration {
 	return r.plots[len(r.plots)-1].Time.Value.Sub(r.plots[0].Time.Value)
 }
 
-// isFast reports whether the plots move like a projectile, and not like a bird or repeated reports of a gun's position.
+// isFast reports whether the radar plots move as fast as a projectile. This excludes birds, and repeated reports of a
+// gun's position.
 func (r *round[T]) isFast() bool {
 	first, _ := placeOf(r.plots[0].Detection)
 	last, _ := placeOf(r.plots[len(r.plots)-1].Detection)
 	return first.distance(last) > slowestRound*r.span().Seconds()
 }
 
-// changesHeight reports whether the plots rise or fall by more than their errors. A few seconds of an aircraft's level
-// flight also fit a shell at its apex. So plots that are not classified as a projectile must change height to count as
-// one.
+// changesHeight reports whether the radar plots rise or fall by more than their errors. A track that the radar has not
+// classified as a projectile must pass this test to count as one. Otherwise a few seconds of an aircraft's level flight
+// could be taken for a shell at its apex.
 func (r *round[T]) changesHeight() bool {
 	const least, heightSigmas = 100, 4
 	lowestTop, highestBottom := math.Inf(1), math.Inf(-1)
@@ -172,8 +174,8 @@ func (t *Thinner[T]) remove(r *round[T]) {
 	}
 }
 
-// sole handles a round for which the radar reported only an origin or only an impact. It returns which of the two it
-// is, and its time. For any other round it returns noPart.
+// sole reports whether the radar gave only the origin or only the impact of this projectile. If so, it returns
+// originPart or impactPart, with the time of that report. Otherwise it returns noPart.
 func (r *round[T]) sole() (part, treaty.Time) {
 	switch {
 	case r.removed || len(r.plots) > 0 || (len(r.origins) > 0) == (len(r.impacts) > 0):
@@ -184,9 +186,9 @@ func (r *round[T]) sole() (part, treaty.Time) {
 	return impactPart, r.impacts[0].Time.Value
 }
 
-// partner finds the other half of a round that has only an origin or only an impact, in case the radar reported that
-// half under another track number. The two halves must be the sensor's only unpaired reports, or its only unpaired
-// reports with that time. Otherwise partner returns nil.
+// partner pairs a projectile's origin with its impact if the radar reported them under different track numbers. r holds
+// one of the two reports, and the result holds the other. The two must be the sensor's only unpaired reports, or its
+// only unpaired reports with that time. Otherwise partner returns nil.
 func (t *Thinner[T]) partner(r *round[T]) *round[T] {
 	own, at := r.sole()
 	if own == noPart {
@@ -217,7 +219,8 @@ func (t *Thinner[T]) partner(r *round[T]) *round[T] {
 	return nil
 }
 
-// closeRound emits a round's reports as one trajectory. If they do not form a trajectory, it thins them separately.
+// closeRound emits the reports of one projectile as a single trajectory. If they do not form a trajectory, it thins
+// them like other reports.
 func (t *Thinner[T]) closeRound(now treaty.Time, r *round[T]) {
 	plots, ends := r.plots, slices.Concat(r.origins, r.impacts)
 	if len(plots) >= leastPlots && r.isFast() && (len(ends) > 0 || isRound(commonClass(plots)) || r.changesHeight()) {
@@ -235,11 +238,11 @@ func (t *Thinner[T]) closeRound(now treaty.Time, r *round[T]) {
 		t.thin(now, x)
 	}
 	r.closed, r.origins, r.impacts = true, nil, nil
-	r.plots = slices.Clone(r.plots[max(0, len(r.plots)-1):]) // the method isOver still needs the last plot
+	r.plots = slices.Clone(r.plots[max(0, len(r.plots)-1):]) // keep the last plot, for round.isOver
 }
 
-// trajectory returns the round as one detection. The detection has the time, id and raw digest of the round's first
-// report, so that the node can show that report's message as evidence.
+// trajectory combines the reports of one projectile into one detection. The detection has the time, id and raw digest
+// of the first report, so that the node can show that report's original message as evidence.
 func (r *round[T]) trajectory(plots []report[T]) *treaty.Detection {
 	all := slices.Concat(plots, r.origins, r.impacts)
 	d := *all[0].Detection
@@ -273,8 +276,8 @@ func commonClass[T any](plots []report[T]) treaty.EventClass {
 	return class
 }
 
-// newest returns the position in the last of the given estimates of a round's origin or impact, or nil if there are
-// none.
+// newest returns the position in the radar's latest estimate of a projectile's origin or impact, or nil if there are no
+// estimates.
 func newest[T any](estimates []report[T]) *treaty.Location {
 	if len(estimates) == 0 {
 		return nil

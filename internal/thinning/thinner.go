@@ -40,8 +40,8 @@ type Thinner[T any] struct {
 	due  treaty.Time
 }
 
-// key identifies a sensor's track. It includes the mode, so that reports from exercises and real reports never share a
-// track.
+// key identifies a sensor's track. It includes the detection's mode (such as real or simulated), so that reports from
+// exercises and real reports never share a track.
 type key struct {
 	sensor treaty.SensorID
 	mode   treaty.Mode
@@ -61,7 +61,8 @@ const (
 	trackQuiet = 2 * time.Second
 	// sweepEvery is the least time between two searches for tracks that have ended.
 	sweepEvery = 250 * time.Millisecond
-	// At maxTracks open tracks and rounds, or maxHeld held reports, the Thinner flushes everything.
+	// To bound its memory, the Thinner ends all tracks and passes on their reports when it has maxTracks open tracks
+	// (including those of projectiles), or maxHeld undecided reports.
 	maxTracks, maxHeld = 8192, 65_536
 )
 
@@ -73,7 +74,8 @@ func New[T any](cfg Config, sink Sink[T]) *Thinner[T] {
 	}
 }
 
-// Add takes a valid detection that arrived at the time now. The caller must not change the detection afterwards.
+// Add takes a valid detection. `now` is the time at which it arrived. The caller must not change the detection
+// afterwards.
 func (t *Thinner[T]) Add(now treaty.Time, d *treaty.Detection, tag T) {
 	t.Expire(now)
 	if len(t.tracks)+len(t.rounds) >= maxTracks || t.held >= maxHeld {
@@ -96,7 +98,9 @@ func (t *Thinner[T]) Due() treaty.Time { return t.due }
 
 // Expire ends the tracks, including those of projectiles, that have had no report for some seconds.
 func (t *Thinner[T]) Expire(now treaty.Time) {
-	if t.due == 0 || now < t.due && t.due.Sub(now) <= 2*roundQuiet { // a longer wait means that the clock was set back
+	// Return if nothing is due yet. A due time more than 2*roundQuiet ahead means that the clock was set back, and does
+	// not delay the search.
+	if t.due == 0 || now < t.due && t.due.Sub(now) <= 2*roundQuiet {
 		return
 	}
 	t.sweep(now, func(heard treaty.Time, quiet time.Duration) bool {

@@ -13,7 +13,7 @@ type track[T any] struct {
 	key   key
 	heard treaty.Time // when its newest report arrived
 
-	// These fields are used only for a track without a number.
+	// These fields are used only if the sensor gives its plots no track number.
 	first treaty.Time
 	last  fix[report[T]]
 	plots int
@@ -23,8 +23,9 @@ const (
 	// A plot without a track number continues a track if it comes within repeatWithin of the track's last plot. The
 	// distance between the two plots must also be explained by their errors and a speed of repeatSpeed m/s.
 	repeatWithin, repeatSpeed = 500 * time.Millisecond, 300
-	// A track without a number is thinned only once it has lasted provenAfter and has provenPlots plots, because a
-	// radar beam that sweeps over a swarm briefly looks like one track.
+	// If the sensor gives no track numbers, a track is thinned only after it has lasted for the duration provenAfter
+	// and has at least provenPlots plots. The reason is that a radar beam that sweeps over a swarm briefly looks like
+	// one track.
 	provenAfter, provenPlots = time.Second, 4
 	// maxUnnumbered bounds how many tracks without a number one sensor can have.
 	maxUnnumbered = 256

@@ -35,8 +35,8 @@ func addressOf(a net.Addr) string {
 	return "tcp:" + host
 }
 
-// CheckClient validates the arguments for Dial, and returns all errors. The argument server names the other end in the
-// error messages.
+// CheckClient validates the arguments for Dial, and returns all errors. `server` names the other end in the error
+// messages.
 func CheckClient(server, addr string, conf *tls.Config, plaintext bool) []error {
 	errs := checkAddress(addr)
 	switch {
@@ -84,7 +84,7 @@ type Server struct {
 	TLS *tls.Config
 	// Most bounds the concurrent connections, including those in their handshake.
 	Most int
-	// Serve handles one connection. It must return at the latest when the channel done is closed.
+	// Serve handles one connection. It must return when `done` is closed, if not earlier.
 	Serve func(c net.Conn, peer string, done <-chan struct{})
 
 	mu       sync.Mutex

@@ -8,8 +8,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Replace atomically and durably replaces the file name in the folder dir. After a crash, the file has either the old
-// bytes or the new.
+// Replace atomically and durably replaces the file at the path `name`, which must lie in the folder `dir`. After a
+// crash, the file has either the old bytes or the new.
 func Replace(fs vfs.FS, dir, name string, b []byte) error {
 	tmp := name + ".tmp"
 	f, err := fs.Create(tmp, vfs.WriteCategoryUnspecified)

@@ -186,11 +186,13 @@ func isolate(s string) string {
 		case r >= '\u2066' && r <= '\u2068':
 			open++
 		case r == '\u2069' && open == 1:
-			return -1 // drop it, because it would end the isolation that this function adds
+			// Drop this unmatched closing mark, because it would end the isolation that this function puts around the
+			// text.
+			return -1
 		case r == '\u2069':
 			open--
 		case r == '\n' || r == '\r' || r == '\u2029' || r == '\u0085':
-			return ' ' // a paragraph break would end that isolation too
+			return ' ' // a paragraph break would also end the isolation around the text
 		}
 		return r
 	}, s)

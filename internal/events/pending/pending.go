@@ -43,14 +43,16 @@ func AsVerdict(accord *treaty.Accord, a *treaty.Assessment) *treaty.Verdict {
 	}
 	if a.Flight != nil {
 		v.Flight = new(*a.Flight)
-		v.Flight.Passage = treaty.Hash{} // Passage would be a verdict's id, but Join knows only the ids of incidents
+		// Clear the reference to the passage. [events.Join] would look it up as a verdict's id, but here the verdicts
+		// are identified by the ids of their incidents.
+		v.Flight.Passage = treaty.Hash{}
 	}
 	return v
 }
 
-// IDs returns several ids for the event, one per attestation, so that an id stays valid when more rounds join the
-// event. All ids change when the event gains a new BREACH or NO_BREACH finding, so that an officer's decision cannot
-// cover a finding that the officer has not seen.
+// IDs returns the ids by which an officer's decision can refer to the event. There is one id for each attestation, so
+// that a known id stays valid when more rounds join the event. All ids change when the event gains a new BREACH or
+// NO_BREACH finding, so that a decision cannot cover a finding that the officer has not seen.
 func (e *Event) IDs() []treaty.Hash {
 	var findings []string
 	for _, m := range e.Members {

@@ -16,10 +16,10 @@ type FiringArea struct {
 	// Sectors has an entry for each crater that was made by a ballistic weapon and has a back azimuth (the direction
 	// towards the weapon).
 	Sectors []Sector `json:"sectors,omitempty"`
-	// Shares is the share of each party's ground, averaged over the sectors.
+	// Shares gives the fraction of a crater's sector that each party holds, averaged over all sectors.
 	Shares Shares `json:"shares"`
-	// AssumedError counts the craters for which the file gives no error of the azimuth, and AssumedRange those for
-	// which it names no weapon. Defaults were used for them.
+	// AssumedError counts the craters for which the file gives no error of the azimuth, so that a default error was
+	// used. AssumedRange counts the craters for which the file names no weapon, so that a default range was used.
 	AssumedError int `json:"assumed_error"`
 	AssumedRange int `json:"assumed_range"`
 }

@@ -25,7 +25,8 @@ type Ruling struct {
 	Possible []treaty.ClauseID `json:"possible,omitempty"`
 }
 
-// sure is the least probability at which a side or a breach is stated without reservation.
+// sure is the least probability at which the report states without reservation who holds a place, or that a clause is
+// breached.
 const sure = treaty.Whole / 100 * 99
 
 // periodShown returns when an exhibit's objects were present. It uses the exhibit's own time, or else the time of the
@@ -67,7 +68,8 @@ func (in *Input) rulings(atlas *ground.Atlas, rules *treaty.Rules, x Exhibit) (r
 	return rulings
 }
 
-// rule applies the clauses on presence to an object at the time t.
+// rule judges whether an object that an analyst has marked breaches the accord's clauses on the presence of weapons. It
+// uses the clauses and the line that are in force at t.
 func (in *Input) rule(atlas *ground.Atlas, rules *treaty.Rules, o exhibit.Object, t treaty.Time) Ruling {
 	frame := ground.NewFrame(o.Position)
 	here := atlas.At(&frame, t).Here()

@@ -29,10 +29,11 @@ type Event struct {
 	CameFrom  treaty.Party      `json:"came_from,omitempty"`
 	Time      treaty.Time       `json:"time"`
 	Position  treaty.Position   `json:"position"`
-	DistanceM int64             `json:"distance_m"` // from the centre of the subject
+	DistanceM int64             `json:"distance_m"` // from the centre of the area under inquiry
 }
 
-// events returns the verdicts from sensors that the function match accepts, the nearest first.
+// events returns the verdicts that rest on sensors and for which `match` returns true. The verdict nearest to the area
+// under inquiry comes first.
 func (in *Input) events(match func(*treaty.Verdict) bool) (events []Event) {
 	for _, v := range in.Verdicts {
 		if v.Basis == treaty.BasisInquiry || v.Withdrawn || !match(v.Verdict) {
@@ -60,14 +61,14 @@ func (in *Input) nearby() (nearest []Event, count int) {
 	return events[:min(len(events), maxEvents)], len(events)
 }
 
-// Crossings counts the passages over the line that could have reached the subject.
+// Crossings counts the passages over the line that could have reached the area under inquiry.
 type Crossings struct {
 	// Tracked is false if the nodes do not look for passages under the accord.
 	Tracked bool `json:"tracked"`
 	// ByOrigin has an entry for each party, and a third entry for passages from the sea and third states.
 	ByOrigin [3]Origin `json:"by_origin"`
-	// StruckElsewhere counts the other passages that could have reached the subject, but that the sensors followed to a
-	// blast elsewhere.
+	// StruckElsewhere counts the passages that could have reached the area under inquiry, but that the sensors followed
+	// to a blast elsewhere. They are not included in ByOrigin.
 	StruckElsewhere int     `json:"struck_elsewhere"`
 	Nearest         []Event `json:"nearest,omitempty"`
 }

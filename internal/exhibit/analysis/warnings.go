@@ -16,8 +16,11 @@ import (
 type Warning struct {
 	Exhibit treaty.Hash `json:"exhibit"`
 	File    string      `json:"file"`
-	Kind    string      `json:"kind"` // time, place, reused, unread or source
-	Text    string      `json:"text"`
+	// Kind is the topic of the warning: "time" or "place" if the exhibit may not fit the inquiry, "reused" if the same
+	// file was filed more than once, "unread" if some content was not analysed, or "source" if all exhibits come from
+	// one nation.
+	Kind string `json:"kind"`
+	Text string `json:"text"`
 }
 
 const (
@@ -66,7 +69,9 @@ func (in *Input) warnings(x Exhibit, duplicate bool) (warnings []Warning) {
 		warn("time", "its time is uncertain: "+content.TimeUncertain)
 	}
 	count := len(content.Objects) + len(content.Craters)
-	if count > 0 { // a skipped row or column may change the results
+	// Objects or craters were read from the file, so warn of any part that was skipped: it might have changed the
+	// results.
+	if count > 0 {
 		for _, problem := range content.Problems {
 			warn("unread", problem)
 		}

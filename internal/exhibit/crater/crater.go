@@ -26,8 +26,8 @@ type Sector struct {
 	FarM         float64         `json:"far_m"`
 }
 
-// NewSector returns the sector within two standard errors of a back azimuth. The last three arguments are zero if they
-// are unknown.
+// NewSector returns the sector within two standard errors of a back azimuth (the direction from the crater to the
+// weapon). Pass zero for sigmaDeg, `class` or calibreMm if the value is unknown.
 func NewSector(at treaty.Position, azimuthDeg, sigmaDeg float64, class treaty.EventClass, calibreMm uint32) Sector {
 	near, far := weaponRange(class, calibreMm)
 	return Sector{at, azimuthDeg, min(180, 2*cmp.Or(sigmaDeg, DefaultSigmaDeg)), near, far}
@@ -67,8 +67,8 @@ func (s Sector) Deviation(p treaty.Position) (degrees float64, inside bool) {
 	return degrees, degrees < s.HalfWidthDeg && distance > s.NearM && distance < s.FarM
 }
 
-// point returns a point of the sector in the crater's local frame. The argument across runs from -1 at one edge of the
-// sector to 1 at the other.
+// point returns a point of the sector, in local coordinates centred on the crater. `across` selects the direction, from
+// -1 at one edge of the sector to 1 at the other.
 func (s Sector) point(across, distance float64) ground.Vec {
 	sin, cos := num.Sincos(num.Mul(s.AzimuthDeg+num.Mul(across, s.HalfWidthDeg), radiansPerDegree))
 	return ground.Vec{num.Mul(sin, distance), num.Mul(cos, distance)}

@@ -108,7 +108,9 @@ func generate(program string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	files := map[string]string{} // by label; capital letters sort Truceline's own files before the modules
+	// `files` maps each licence file's label to its path. The label "Truceline" sorts before the modules' paths,
+	// because it begins with a capital letter.
+	files := map[string]string{}
 	for _, p := range packages {
 		found, err := licenceFiles(p)
 		if err != nil {
@@ -122,8 +124,8 @@ func generate(program string) (string, error) {
 			}
 			name := strings.TrimPrefix(file, m.Dir+"/")
 			files[m.Path+"@"+m.Version+": "+name] = file
-			// Use this module's licence files for Go itself too. Go's own files are identical, and some distributions
-			// omit them from GOROOT.
+			// Use the licence files of golang.org/x/sys for the Go standard library too. Go's own files are identical,
+			// and some distributions omit them from GOROOT.
 			if m.Path == "golang.org/x/sys" {
 				files["the Go standard library and runtime: "+name] = file
 			}
