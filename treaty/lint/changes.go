@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// Change is one difference between an accord and its successor. The field Was is empty for an addition, and the field
-// Now for a removal.
+// Change is one difference between an accord and its successor. `Was` is empty for an addition, and `Now` is empty for
+// a removal.
 type Change struct {
 	About string   `json:"about"`
 	Was   []string `json:"was,omitempty"`
@@ -123,8 +123,8 @@ func members(before, after *treaty.Accord, add func(string, []string, []string))
 	add("quorum", quorum(before), quorum(after))
 }
 
-// byID compares one list, such as the zones, between two accords. It matches the items by id, and calls the callback
-// add for each item.
+// byID compares one list, such as the zones, between two accords. It matches the items by id, and calls `add` with each
+// item's old and new description.
 func byID[T any](before, after *treaty.Accord, kind string, list func(*treaty.Accord) []T, id func(*T) string, words func(*treaty.Accord, *T) []string, add func(string, []string, []string)) {
 	old, now := list(before), list(after)
 	find := func(in []T, of string) *T {

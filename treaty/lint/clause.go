@@ -84,7 +84,7 @@ func (l *linter) clause(c *treaty.Clause) {
 }
 
 // checkClauseZones checks that a clause's zones are in force whenever the clause is, and that they agree with the zones
-// of its parent clause (the argument up).
+// of its parent clause, `up`.
 func (l *linter) checkClauseZones(
 	c, up *treaty.Clause, s span, where string, never func(do, format string, args ...any),
 ) {
@@ -163,7 +163,7 @@ func covers(x, z *treaty.Zone) bool {
 	return len(span{z.From, z.Until}.subtract([]span{{x.From, x.Until}})) == 0
 }
 
-// weapon is one class with calibres in the range [from, below). If the field below is 0, there is no upper bound.
+// weapon is one class of weapon with calibres in the range [from, below). If `below` is 0, there is no upper bound.
 type weapon struct {
 	class       treaty.EventClass
 	from, below uint32

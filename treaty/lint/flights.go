@@ -41,15 +41,16 @@ func (l *linter) flights() {
 	}
 }
 
-// exceptsAirDefence reports whether a clause, or any clause above it, excepts air defence. It is also true for a
-// subclause of a ban on fire, because the warning about a missing exception is given for that ban instead.
+// exceptsAirDefence reports whether a clause, or any clause above it, has an exception for air defence. It also returns
+// true for every subclause of a ban on fire. If that ban lacks the exception, the warning is then given once for the
+// ban, and not again for each subclause.
 func (l *linter) exceptsAirDefence(c *treaty.Clause) bool {
 	up := l.clauseByID[c.ID.Parent()]
 	return c.Excepts(treaty.ExceptAirDefence) || up != nil && (up.Act == treaty.ActFire || l.exceptsAirDefence(up))
 }
 
-// accusesInterceptors reports whether a clause on the presence of weapons could be breached by air defence, although
-// the accord excepts air defence from a ban on fire. That happens if the clause covers weapons that sound like air
+// accusesInterceptors reports whether air defence could breach c, a clause on the presence of weapons, although another
+// clause has an exception for air defence. That happens if c covers mortars or rocket artillery, which sound like air
 // defence.
 func (l *linter) accusesInterceptors(c *treaty.Clause) bool {
 	excepts := func(c treaty.Clause) bool { return c.Excepts(treaty.ExceptAirDefence) }

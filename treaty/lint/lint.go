@@ -76,7 +76,7 @@ func (l *linter) add(level Level, code, where, do, format string, args ...any) {
 	l.found = append(l.found, Problem{level, code, where, fmt.Sprintf(format, args...), do})
 }
 
-// span is the period [from, until). If the field until is 0, the period has no end.
+// span is the period [from, until). If `until` is 0, the period has no end.
 type span struct{ from, until treaty.Time }
 
 func (s span) empty() bool { return s.until != 0 && s.until <= s.from }

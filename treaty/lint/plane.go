@@ -118,8 +118,8 @@ func signedDistanceM(line []treaty.Position, p treaty.Position) float64 {
 		u := min(1, max(0, (px*bx+py*by)/l2))
 		d := math.Hypot(px-u*bx, py-u*by)
 		o := math.Abs(px*by-py*bx) / math.Sqrt(l2)
-		// If the nearest point is a vertex, two segments are equally near. Take the side from the segment whose
-		// straight extension passes further from p.
+		// If the nearest point of the line is a vertex, two segments are equally near, and may disagree about the side
+		// on which p lies. Use the segment whose straight extension passes further from p.
 		if d < best-1e-6 || d < best+1e-6 && o > off {
 			best, off, side = min(best, d), o, orientation(a, b, p)
 		}

@@ -16,7 +16,8 @@ type Exposure struct {
 	Watchers []treaty.Nation `json:"watchers"` // if empty, every nation's evidence counts
 	// Neighbours are the other nations whose evidence may count in a part of the area.
 	Neighbours []treaty.Nation `json:"neighbours"`
-	// e, the nations that may lie here; without watchers, the least possible e
+	// Resilience is e, the number of nations that may lie in this area. If the area has no watchers, it is the lowest
+	// value that e can take there.
 	Resilience  int `json:"resilience"`
 	Microphones int `json:"microphones"`
 	// Invent is the smallest number of nations that can fabricate a breach, and Hide the smallest that can suppress a
@@ -64,8 +65,8 @@ func watchedAreas(a *treaty.Accord) (out []*area) {
 	return out
 }
 
-// witnessesNeeded returns the number of nations that must detect a shot. Two of them must remain after any e nations
-// are left out.
+// witnessesNeeded returns the number of nations that must detect a shot for a finding. At least two of them must remain
+// after any e nations are left out.
 func witnessesNeeded(a *treaty.Accord, e int) int { return max(e+2, int(a.Policy.OneModalityNations)) }
 
 // Exposures returns the exposure of every stretch, and of every zone with watchers.
@@ -167,8 +168,8 @@ func (l *linter) unwatched() {
 		}
 		at = s.ToMm
 	}
-	// A stretch must extend past the line's end, because any place beyond the end is assigned exactly the line's
-	// length.
+	// The last stretch must extend beyond the line's end, and not just up to it. Every place beyond the end is assigned
+	// a distance along the line that equals the line's length, and that distance must lie within a stretch.
 	if at <= length {
 		warn(length)
 	}

@@ -69,8 +69,8 @@ func (f *Fixture) Coverage(hours map[treaty.Nation]uint8) (records [][]byte) {
 	return records
 }
 
-// Note returns a checkpoint that the first q nations cosigned at the given Unix time. The argument log is f.Net or
-// f.Net.Ledger().
+// Note returns a checkpoint that the first q nations cosigned at the given Unix time. `log` selects the log, and is
+// f.Net or f.Net.Ledger().
 func (f *Fixture) Note(log *treaty.Network, c treaty.Checkpoint, unix uint64) []byte {
 	var cosigs []*treaty.Cosignature
 	for _, k := range log.Nations()[:log.Q] {

@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// Next returns a network of n nations with new keys. Its accord succeeds the given network's accord 30 days after that
-// one was founded.
+// Next returns a network of n nations with new keys. Its accord succeeds the accord of `before`, 30 days after that
+// accord was founded.
 func Next(before *Fixture, n int, change func(*treaty.Accord)) *Fixture {
 	return NextOf(before, before.Net.Accord.Founded.Add(30*24*time.Hour), Names[:n], change)
 }
@@ -74,8 +74,8 @@ func (f *Fixture) Founding(by ...treaty.Nation) []byte {
 	return doc.Encode()
 }
 
-// Prove returns the proof and the checkpoint of a ledger that holds only the given entry. signers is the number of
-// cosigners.
+// Prove returns the proof and the checkpoint of a ledger that holds only the given entry. `signers` is the number of
+// nations that cosign the checkpoint.
 func (f *Fixture) Prove(entry []byte, signers int) (proof, checkpoint []byte) {
 	var cosigs []*treaty.Cosignature
 	for _, k := range f.Net.Nations()[:signers] {

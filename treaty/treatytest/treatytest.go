@@ -22,7 +22,7 @@ var Founded = treaty.TimeOf(time.Date(1999, 12, 31, 0, 0, 0, 0, time.UTC))
 // Keys are one nation's private keys.
 type Keys struct {
 	Treaty, Cosign, Node ed25519.PrivateKey
-	Government, Spare    ed25519.PrivateKey // the accord lists these only if the function Consulting was applied
+	Government, Spare    ed25519.PrivateKey // the accord lists these keys only if [Consulting] was applied to it
 }
 
 // Fixture is a network with the private keys of all its nations.
@@ -84,9 +84,9 @@ func Accord(n int, change func(*treaty.Accord)) *treaty.Accord {
 	return a
 }
 
-// Consulting adds consultations to a test accord. A consultation opens on any breach of clause 1.2, or on breaches of
-// clause 1 in three quarter-hours within two hours, in both halves of the line. The deadlines are one day and three
-// days, and the quiet period is a week.
+// Consulting adds consultations to a test accord, with two triggers. The first is any breach of clause 1.2. The second
+// is breaches of clause 1 in three different quarter-hours within two hours, spread over both halves of the line. The
+// two deadlines for the governments' answers are one day and three days, and Accord.QuietNs is a week.
 func Consulting(a *treaty.Accord) {
 	for i := range a.Members {
 		m := &a.Members[i]
