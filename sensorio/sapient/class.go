@@ -146,7 +146,9 @@ func (n *Node) distribute(t taxon, prefix string, inherited treaty.EventClass, p
 		sum += share
 	}
 	for i, share := range shares {
-		if sum > p { // the shares exceed p, so they must be conditional on t: scale them to sum to p
+		// If the sub-classes' probabilities add up to more than their parent's probability p, the sensor must have
+		// stated them relative to the parent. Scale them so that they add up to p.
+		if sum > p {
 			share = share / sum * p
 		}
 		out = append(out, n.distribute(t.subs[i], key+"/", class, share)...)
@@ -154,8 +156,8 @@ func (n *Node) distribute(t taxon, prefix string, inherited treaty.EventClass, p
 	return append(out, belief.Candidate{Class: class, P: max(0, p-sum)})
 }
 
-// unknownClasses appends to names a description of each reported class for which the configuration lists neither the
-// class itself nor any of its parents.
+// unknownClasses appends to `names` a description of each reported class that has no event class in the configuration,
+// neither directly nor through a parent class.
 func (n *Node) unknownClasses(names []string, taxa []taxon, prefix string, inherits bool) []string {
 	for _, t := range taxa {
 		key := t.key(prefix)

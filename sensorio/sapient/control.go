@@ -97,7 +97,7 @@ func (r *reader) texts(v value, field string, to *[]string) {
 	*to = append(*to, string(v.bytes))
 }
 
-// repeated parses one element of a repeated message field by calling read, and counts it in n.
+// repeated parses one element of a repeated message field by calling `read`, and counts the element in *n.
 func (r *reader) repeated(v value, field string, n *int, read func(r *reader, b []byte)) {
 	if *n++; v.typ != protowire.BytesType || *n > maxRepeated {
 		r.bad(field, "must be at most %d messages", maxRepeated)

@@ -124,9 +124,10 @@ func (s *StatusReport) parseStatusEntry(r *reader, v value) {
 }
 
 // setCoverage stores in *to the area that the sensor observes, minus its blind regions. Outside that area, a lack of
-// detections is not evidence of quiet. It sets RangeM if the sensor covers every direction, and Sectors otherwise.
+// detections is not evidence of quiet. It sets to.RangeM if the sensor covers every direction, and to.Sectors
+// otherwise.
 //
-// If the report s lists no coverage, *to is unchanged. If it lists coverage but no direction remains covered, the
+// If the status report s lists no coverage, *to is unchanged. If s lists coverage but no direction remains covered, the
 // status becomes ERROR.
 func (n *Node) setCoverage(to *treaty.SensorStatus, s *StatusReport) error {
 	cover, err1 := n.shapes(s.Coverage, false)
@@ -193,7 +194,9 @@ func sectors(rangeM *[fullCircleDeg]float64) (out []treaty.Sector) {
 		if len(out) <= treaty.MaxSectors {
 			return out
 		}
-		if maxRatio > maxDistanceM { // uncovered gaps keep too many sectors apart for any tolerance: keep the widest
+		// Sectors never merge across an uncovered direction, so even a huge tolerance may leave too many. In that case
+		// keep only the widest sectors.
+		if maxRatio > maxDistanceM {
 			slices.SortStableFunc(out, func(a, b treaty.Sector) int { return cmp.Compare(b.WidthUrad, a.WidthUrad) })
 			return out[:treaty.MaxSectors]
 		}
@@ -206,9 +209,9 @@ type shape struct {
 	corners                          [][2]float64 // a polygon's corners, as east and north
 }
 
-// shapes converts regions to shapes relative to the sensor. hidden is true if the regions are blind regions, and false
-// if they are coverage. A cone's missing fields are read pessimistically: they make coverage smaller, and a blind
-// region larger.
+// shapes converts regions to shapes relative to the sensor. `hidden` is true if the sensor is blind in these regions,
+// and false if it observes them. If a cone lacks a field, shapes assumes the pessimistic value: the one that makes an
+// observed region smaller, or a blind region larger.
 func (n *Node) shapes(rs []Region, hidden bool) (out []shape, err error) {
 	lat0, lon0 := n.Pose.Position.Degrees()
 	for _, r := range rs {
@@ -233,8 +236,9 @@ func (n *Node) shapes(rs []Region, hidden bool) (out []shape, err error) {
 			}
 			if c.Extent != nil && c.Azimuth != nil || c.Extent != nil && *c.Extent >= 360 {
 				if s.halfWidthDeg = min(180, math.Abs(*c.Extent)/2); hidden {
-					// If the cone's other angles are in radians, its extent may be too. For a blind region, assume that
-					// wider reading.
+					// The cone's width should be in degrees. But a sensor that sends its other angles in radians may
+					// send the width in radians too. For a blind region, assume that it does, because that makes the
+					// region wider.
 					s.halfWidthDeg = min(180, s.halfWidthDeg*toDeg)
 				}
 			}
@@ -276,8 +280,8 @@ func (s *shape) castRay(deg float64) (in bool, edge float64) {
 	edge = math.Inf(1)
 	for i, a := range s.corners {
 		b := s.corners[(i+1)%len(s.corners)]
-		// Rotate the polygon's edge from a to b so that the y axis runs along the ray. The edge crosses the ray's line
-		// if the x values of its two ends differ in sign.
+		// Rotate the coordinates of the corners a and b so that the y axis runs along the ray. The polygon's edge
+		// between these corners crosses the ray's line if their x values differ in sign.
 		ax, bx := a[0]*cos-a[1]*sin, b[0]*cos-b[1]*sin
 		ay, by := a[0]*sin+a[1]*cos, b[0]*sin+b[1]*cos
 		if (ax > 0) == (bx > 0) {

@@ -85,7 +85,7 @@ func parseMediaType(mediaType string) (s Said) {
 				}
 			}
 		case "latency":
-			s.latency, _ = time.ParseDuration(value) // the method Said.Note wrote the value, so it is valid
+			s.latency, _ = time.ParseDuration(value) // [Said.Note] wrote the value, so it is valid
 		case "zone":
 			s.zone = value
 		case "place":

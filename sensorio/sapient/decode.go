@@ -14,7 +14,7 @@ import (
 const MediaType = "application/x-protobuf; messageType=sapient_msg.bsi_flex_335_v2_0.SapientMessage"
 
 // A Node describes a sensor, which SAPIENT calls a node. It holds the facts that the sensor's reports lack. The
-// operator takes them from the sensor's registration message and from a survey of its site.
+// operator takes those facts from the sensor's registration message and from measurements at its site.
 type Node struct {
 	Sensor     treaty.SensorID
 	Modality   treaty.Modality
@@ -121,7 +121,7 @@ func (c Decoder) Decode(raw sensorio.Raw) ([]treaty.Detection, error) {
 			d.Status.System = "WARNING"
 		}
 		if s.NotDetecting && s.System < 3 {
-			// the sensor may be healthy, but it is not detecting, so its silence proves nothing
+			// The sensor may be healthy, but it is not detecting, so its lack of detections is no evidence of quiet.
 			d.Status.System = "ERROR"
 		}
 		if err := n.setCoverage(d.Status, s); err != nil { // the rest of the status is still valid
@@ -331,9 +331,10 @@ func (n *Node) angle(name string, deg float64, sent *float64, toDeg float64) (a 
 	return a, err
 }
 
-// sigma returns the standard deviation of the named measurement as an integer. If the sensor sent an error, that error
-// is converted to degrees or metres by the factor unit, and to one sigma by SigmaPerError. Otherwise the default
-// standIn is used. The factor perUnit then converts to the result's unit, such as millimetres.
+// sigma returns the standard deviation of the named measurement as an integer. If the sensor stated an error (`sent`),
+// that error is multiplied by `unit` to get degrees or metres, and by SigmaPerError to get one sigma. Otherwise the
+// default, `standIn`, is used. Either value is then multiplied by `perUnit` to get the result's unit, such as
+// millimetres.
 func (n *Node) sigma(name string, sent *float64, unit, standIn, perUnit float64) (int64, error) {
 	s := standIn
 	if sent != nil {

@@ -92,7 +92,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	return p, nil
 }
 
-// AppendFrame appends message, with its length prefix, to the slice to.
+// AppendFrame appends the message, with its length prefix, to `to`.
 func AppendFrame(to, message []byte) ([]byte, error) {
 	if n := len(message); n == 0 || n > MaxMessage {
 		return to, fmt.Errorf("%w: SAPIENT message of %d bytes, must be 1 to %d", treaty.ErrTooLarge, n, MaxMessage)

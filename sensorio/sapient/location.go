@@ -13,9 +13,9 @@ import (
 // and y, degrees confused with radians, or a wrong zone of the UTM map grid. Published sample data has such mistakes.
 const maxDistanceM = 1_000_000
 
-// degrees converts a Location to latitude and longitude. The results east and north are the factors that convert the
-// location's x_error and y_error to metres. The axes of a UTM map grid are treated as east and north, from which they
-// differ by at most 3 degrees.
+// degrees converts a Location to latitude and longitude. It also returns `east` and `north`, the factors that convert
+// the location's x_error and y_error to metres. The axes of a UTM map grid are treated as pointing east and north,
+// which is wrong by at most 3 degrees.
 func (n *Node) degrees(p *Location) (lat, lon, east, north float64, err error) {
 	lat, lon, east, north = *p.Y, *p.X, 1, 1
 	switch p.System {
@@ -71,9 +71,9 @@ func (n *Node) grid(p *Location) (lat, lon float64, err error) {
 // receiver. The sensor's own error estimate is ignored, because the standard does not define its unit.
 const gnssSigmaM = 10
 
-// move sets the sensor's pose to the position that it reports for itself, if that differs from the configured position
-// by more than three sigma. Otherwise it keeps the configured position, because a survey is more accurate than the
-// sensor's satellite receiver.
+// move sets the sensor's pose to the position that the sensor reports for itself, if the reported and the configured
+// position differ by more than three sigma. Otherwise the configured position stays, because it was measured more
+// accurately than the sensor's satellite receiver can.
 func (n *Node) move(reported *Location) error {
 	if *reported.X == 0 && *reported.Y == 0 {
 		return nil // a satellite receiver without a fix reports latitude and longitude 0

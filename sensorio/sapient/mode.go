@@ -57,9 +57,9 @@ func modeIn[T string | []byte](text T) treaty.Mode {
 	return 0
 }
 
-// modeOfObjectInfo returns the mode that a key-value pair in a report's object_info declares, or 0. If the key typ is
-// "mode", the value names the mode. Otherwise the key itself may name a mode, as in simulated=true, unless the value is
-// a negation such as "false".
+// modeOfObjectInfo returns the mode, such as TEST, that a key-value pair in a report's object_info declares, or 0.
+// `typ` is the key. If the key is "mode", the value names the mode. Otherwise the key itself may name a mode, as in
+// simulated=true, unless the value is a negation such as "false".
 func modeOfObjectInfo(typ, value []byte) treaty.Mode {
 	if bytes.EqualFold(typ, []byte("mode")) {
 		return modeIn(value)

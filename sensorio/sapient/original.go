@@ -8,8 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// originals keeps the report's values, as the sensor sent them, in d's Originals for audits. It keeps only those that
-// needed conversion: values with another reference for north, height or position, and errors that are not one sigma.
+// originals keeps the report's values, as the sensor sent them, in d.Originals for audits. It keeps only the values
+// that needed conversion: directions, heights and positions that use another reference system than Truceline's, and
+// errors that are not one sigma.
 func (n *Node) originals(d *treaty.Detection, p *DetectionReport) {
 	statistic := ""
 	if n.SigmaPerError != 1 {
@@ -52,8 +53,9 @@ func (n *Node) originals(d *treaty.Detection, p *DetectionReport) {
 	if l.Datum == 2 {
 		add("location.hae_m", l.Z, "m", "geoid", "")
 	}
-	// Errors are read in the unit of the coordinates, although a sensor that sends degrees may have meant metres. Keep
-	// the errors as sent, so that an auditor can explain the huge error ellipse.
+	// The decoder reads a position's errors in the unit of its coordinates. If a sensor sends coordinates in degrees
+	// but means its errors in metres, the position gets a huge uncertainty. Keep the errors as sent, so that an auditor
+	// can see why.
 	if unit := [...]string{1: "deg", 2: "rad", 5: "m"}[l.System]; unit != "m" || statistic != "" {
 		add("location.cov_ee_m2", l.XError, unit, "", statistic)
 		if l.XError == nil || l.YError == nil || *l.XError != *l.YError {

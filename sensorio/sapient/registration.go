@@ -79,8 +79,7 @@ func (p *Registration) statusDefinition(b []byte, zone *string) error {
 	return r.err()
 }
 
-// duration parses a Duration message into *to. The duration must be no shorter than the argument least, and no longer
-// than one day.
+// duration parses a Duration message into *to. The duration must lie between `least` and one day.
 func (r *reader) duration(v value, field string, least time.Duration, to *time.Duration) {
 	r.message(v, field, func(b []byte) error {
 		in := reader{name: field}

@@ -59,7 +59,8 @@ func parseDetection(b []byte) (*DetectionReport, error) {
 	return d, nil
 }
 
-// lost reports whether the report announces the end of a track. Its position is then an old one, not a new sighting.
+// lost reports whether the report announces that the sensor has lost the object. The report's position is then an old
+// one, not a new measurement.
 func (d *DetectionReport) lost() bool { return strings.Contains(strings.ToLower(d.State), "lost") }
 
 // unobserved reports whether the report's state marks it as predicted, extrapolated or retracted.

@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// isEndOfRound reports whether p is a weapon radar's report of one end of a projectile's flight. The argument class
-// selects the end: launch or impact.
+// isEndOfRound reports whether p is a weapon radar's report of one end of a projectile's flight. `class` selects the
+// end: launch or impact.
 func (n *Node) isEndOfRound(p *DetectionReport, class treaty.EventClass) bool {
 	if n.Modality != treaty.ModalityWeaponRadar || p.Location == nil {
 		return false

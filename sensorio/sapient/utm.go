@@ -21,9 +21,9 @@ func zoneOf(lat, lon float64) zone {
 	return zone{number: min(max(n, 0), 59) + 1, south: lat < 0}
 }
 
-// parseZone parses a zone of the UTM map grid: a number and the hemisphere N or S, as in "30N". The other common
-// notation, with a letter for the latitude band, is not accepted. Its band S lies in the northern hemisphere, so "S"
-// would be ambiguous.
+// parseZone parses a zone of the UTM map grid: a number and the hemisphere N or S, as in "30N". It does not accept the
+// other common notation, in which the letter names a band of latitude. In that notation S is a band in the northern
+// hemisphere, so accepting both would make "S" ambiguous.
 func parseZone(s string) (z zone, err error) {
 	half := strings.ToUpper(s[max(0, len(s)-1):])
 	if n, err := fmt.Sscanf(s[:max(0, len(s)-1)], "%d", &z.number); n != 1 || err != nil || z.number < 1 || z.number > 60 ||

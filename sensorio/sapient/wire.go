@@ -35,7 +35,7 @@ func (r *reader) bad(field, format string, args ...any) {
 // for every two bytes.
 const maxFieldErrors = 16
 
-// each calls visit for every field of b. It stops at an invalid tag or a protobuf group.
+// each calls `visit` for every field of b. It stops at an invalid tag or a protobuf group.
 func (r *reader) each(b []byte, visit func(value)) {
 	for len(b) > 0 && len(r.errs) < maxFieldErrors {
 		num, typ, n := protowire.ConsumeTag(b)
@@ -111,8 +111,8 @@ func (r *reader) finite(f float64, field string, to **float64) {
 	*to = &f
 }
 
-// enum parses an enumeration value into *to. The argument most is the highest valid value. The caller must reject 0 and
-// any unassigned values.
+// enum parses an enumeration value into *to. `most` is the highest valid value. The caller must reject 0 and any
+// unassigned values.
 func (r *reader) enum(v value, field string, most uint64, to *int) {
 	if !r.once(v, field, protowire.VarintType) {
 		return

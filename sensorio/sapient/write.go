@@ -55,8 +55,8 @@ func (w *writer) flag(n protowire.Number, v bool) {
 	w.number(n, bit)
 }
 
-// Append appends the encoding of m to the slice to, without a length prefix. It encodes only the fields that Truceline
-// sends as a receiver of reports. For detection reports and alerts it copies m.Body unchanged.
+// Append appends the encoding of m to `to`, without a length prefix. It encodes only the fields that Truceline sends as
+// a receiver of reports. For detection reports and alerts it copies m.Body unchanged.
 func Append(to []byte, m *Message) []byte {
 	w := writer(to)
 	w.message(1, func(w *writer) {
@@ -148,12 +148,12 @@ func (p *Registration) fill(w *writer) {
 // DefaultMode is the only operating mode that Truceline declares in its own SAPIENT registration.
 const DefaultMode = "Default"
 
-// crockford is Crockford's base-32 alphabet, in which the function ULID writes identifiers.
+// crockford is Crockford's base-32 alphabet, in which [ULID] writes identifiers.
 const crockford = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 
-// ULID returns a unique identifier that sorts by time, in the ULID format that SAPIENT requires. It consists of the
-// given time and a hash over a name, such as our node_id, and a counter. It uses no random bits, so that a session's
-// outputs are deterministic.
+// ULID returns a unique identifier that sorts by time, in the ULID format that SAPIENT requires. The identifier
+// consists of the given time and a hash. The hash covers a counter and the name `of`, such as our node_id. No random
+// bits are used, so that a session's outputs are deterministic.
 func ULID(at treaty.Time, of string, count uint64) string {
 	sum := sha256.Sum256(binary.BigEndian.AppendUint64([]byte(of), count))
 	var b [16]byte

@@ -36,8 +36,8 @@ func (c ClientConfig) Validate() error {
 		c.Session.Self, c.Session.Interval)
 }
 
-// validateConfig checks our own node_id and status interval. It returns any errors joined with those in the argument
-// all, which come from checking the connection's settings.
+// validateConfig checks our own node_id and status interval. `all` holds the errors already found in the connection's
+// settings. The result joins those errors with any new ones.
 func validateConfig(all []error, self string, interval time.Duration) error {
 	if !sapient.IsNodeID(self) {
 		all = append(all, fmt.Errorf("node_id %q: our own must be a UUID of version 4 in lower case", self))
@@ -61,7 +61,7 @@ type Client struct {
 
 	link *link
 	done chan struct{} // closed by Close, to unblock the goroutines that wait to hand a message to Read
-	lost chan struct{} // closed when the link has ended
+	lost chan struct{} // closed when the connection has ended
 	work sync.WaitGroup
 }
 
@@ -95,7 +95,7 @@ func (c *Client) Connect(ctx context.Context) error {
 func (c *Client) start(k *link) {
 	c.link, c.done, c.lost = k, make(chan struct{}), make(chan struct{})
 	done, lost := c.done, c.lost
-	_, outs := c.x.open(k, 1) // cannot fail: Close has waited for the previous link to end
+	_, outs := c.x.open(k, 1) // cannot fail: Close has waited for the previous connection to end
 	_ = c.x.perform(outs, done)
 	c.work.Go(func() { defer close(lost); c.x.run(k, done) })
 	c.work.Go(func() { c.x.runTicker(done) })

@@ -88,11 +88,11 @@ func (x *exchange) lost(k *link) []session.Output {
 	return x.machine.Lost(k.id, now())
 }
 
-// run serves a link until it ends, and returns after the link's goroutines have exited.
+// run serves a connection until it ends, and returns after the connection's goroutines have exited.
 func (x *exchange) run(k *link, done <-chan struct{}) {
 	var writer sync.WaitGroup
 	writer.Go(k.write)
-	_ = k.read(func(b []byte) error { // the link is closed whatever the error
+	_ = k.read(func(b []byte) error { // the connection is closed whatever the error
 		x.mu.Lock()
 		outs := x.machine.Receive(k.id, b, now())
 		x.mu.Unlock()
@@ -105,7 +105,7 @@ func (x *exchange) run(k *link, done <-chan struct{}) {
 }
 
 // perform executes the actions that the session's state machine has returned, in order. It blocks while writes to the
-// raw log are slow, and returns an error only if the channel done is closed.
+// raw log are slow, and returns an error only if `done` is closed.
 func (x *exchange) perform(outs []session.Output, done <-chan struct{}) error {
 	for _, o := range outs {
 		x.counts.event(o.Event)
@@ -138,7 +138,7 @@ func (x *exchange) deliver(o session.Output, done <-chan struct{}) error {
 			outs := x.machine.Unkept(k.Link)
 			x.mu.Unlock()
 			for _, o := range outs {
-				x.post(o) // these outputs only close the connection, so nothing must be stored first
+				x.post(o) // these actions only close the connection, so no message has to be stored first
 			}
 			return nil
 		},
@@ -179,7 +179,7 @@ func (x *exchange) post(o session.Output) {
 	}
 }
 
-// runTicker calls tick once per tickInterval until done is closed.
+// runTicker calls x.tick once per tickInterval until `done` is closed.
 func (x *exchange) runTicker(done <-chan struct{}) {
 	x.mu.Lock()
 	x.lastTick = now()
@@ -216,7 +216,8 @@ func (x *exchange) tick(at treaty.Time) []session.Output {
 	return x.machine.Tick(at)
 }
 
-// read returns the next message to store. It returns ErrNotConnected if the channel lost is nil or closed.
+// read returns the next message to store. `lost` is a channel that is closed when the source disconnects. If it is nil
+// or closed, read returns ErrNotConnected.
 func (x *exchange) read(ctx context.Context, lost <-chan struct{}) (sensorio.Raw, sensorio.Ack, error) {
 	if lost == nil {
 		return sensorio.Raw{}, nil, sensorio.ErrNotConnected

@@ -34,8 +34,8 @@ func newLink(c net.Conn, peer string) *link {
 	return &link{conn: c, peer: peer, out: make(chan []byte, sendQueueSize), gone: make(chan struct{})}
 }
 
-// read calls the function do for each message until the connection ends. It also stops at an invalid frame, because the
-// next frame cannot be located.
+// read calls `do` for each message until the connection ends. It also stops at an invalid frame, because the next frame
+// cannot be located.
 func (l *link) read(do func([]byte) error) error {
 	r := bufio.NewReaderSize(l.conn, 16<<10)
 	for {
@@ -54,7 +54,7 @@ func (l *link) read(do func([]byte) error) error {
 	}
 }
 
-// write sends the queued messages until the link is closed.
+// write sends the queued messages until the connection is closed.
 func (l *link) write() {
 	for {
 		select {

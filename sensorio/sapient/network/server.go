@@ -37,7 +37,7 @@ func (c ServerConfig) Validate() error {
 }
 
 // A Server accepts connections from SAPIENT sensors and receives their reports. The standard calls this role a fusion
-// node. Connect, Read and Close must be called from one goroutine. The method Order is safe for concurrent use.
+// node. Connect, Read and Close must be called from one goroutine. [Server.Order] is safe for concurrent use.
 type Server struct {
 	cfg    ServerConfig
 	fusion *session.Fusion // guarded by x.mu

@@ -61,7 +61,7 @@ func NewChild(cfg ChildConfig, now treaty.Time) *Child {
 	return c
 }
 
-// Open starts a session on a new link by sending our registration.
+// Open starts a session on a new connection by sending our registration.
 func (c *Child) Open(l Link, peer string, now treaty.Time) []Output {
 	c.link, c.peer, c.phase, c.since, c.errs = l, peer, registering, now, 0
 	return []Output{{Send: []Letter{letter(l, &sapient.Message{
@@ -201,7 +201,7 @@ func (c *Child) status(now treaty.Time, news, goodbye bool) Output {
 	}
 }
 
-// Goodbye returns the outputs that send a GOODBYE status and close the link, or nil if we are not registered.
+// Goodbye returns the actions that send a GOODBYE status and close the connection, or nil if we are not registered.
 func (c *Child) Goodbye(now treaty.Time) []Output {
 	if c.phase != admitted {
 		return nil

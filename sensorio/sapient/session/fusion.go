@@ -27,14 +27,14 @@ type FusionConfig struct {
 // fusion node. It is not safe for concurrent use.
 type Fusion struct {
 	cfg   FusionConfig
-	ids   []string // the keys of the map nodes, sorted
+	ids   []string // the keys of `nodes`, sorted
 	nodes map[string]*node
 	links map[Link]*linkState
 	tasks map[string]*pendingTask
 	count uint64 // the number of task IDs generated
 }
 
-// linkState is the state of one open link.
+// linkState is the state of one open connection.
 type linkState struct {
 	peer   string
 	since  treaty.Time
@@ -46,10 +46,10 @@ type linkState struct {
 type pendingTask struct {
 	node     string
 	accepted bool
-	deadline treaty.Time // the task is dropped if the node has not answered by then
+	deadline treaty.Time // the task is dropped if the sensor has not answered by then
 }
 
-// NewFusion returns a Fusion. Each configured sensor's timeout starts to run at the time now.
+// NewFusion returns a Fusion. Each configured sensor's timeout starts to run at the given time.
 func NewFusion(cfg FusionConfig, now treaty.Time) *Fusion {
 	f := &Fusion{
 		cfg: cfg, ids: slices.Sorted(maps.Keys(cfg.Nodes)), nodes: map[string]*node{}, links: map[Link]*linkState{},
@@ -61,13 +61,13 @@ func NewFusion(cfg FusionConfig, now treaty.Time) *Fusion {
 	return f
 }
 
-// Open records a new link from the given peer.
+// Open records a new connection from the given peer.
 func (f *Fusion) Open(l Link, peer string, now treaty.Time) []Output {
 	f.links[l] = &linkState{peer: peer, since: now}
 	return nil
 }
 
-// Lost records that a link has ended.
+// Lost records that a connection has ended.
 func (f *Fusion) Lost(l Link, now treaty.Time) []Output {
 	delete(f.links, l)
 	for _, id := range f.ids {
@@ -82,8 +82,8 @@ func (f *Fusion) Lost(l Link, now treaty.Time) []Output {
 // on that connection must then register again and resend.
 func (f *Fusion) Unkept(l Link) []Output {
 	if l == 0 {
-		// The message was our own report of a timeout, which has no connection to close. After a restart the timeout
-		// begins again.
+		// The unstored message was our own report that a sensor has timed out, so there is no connection to close.
+		// After this process restarts, the sensor's timeout begins again.
 		return nil
 	}
 	for _, id := range f.ids {
@@ -94,7 +94,7 @@ func (f *Fusion) Unkept(l Link) []Output {
 	return []Output{{Close: l, Note: "a message could not be kept: its link is closed, so that it is sent again"}}
 }
 
-// Receive handles one message from link l.
+// Receive handles one message from the connection l.
 func (f *Fusion) Receive(l Link, b []byte, now treaty.Time) []Output {
 	d := f.links[l]
 	if d == nil {
@@ -121,12 +121,12 @@ func (f *Fusion) Receive(l Link, b []byte, now treaty.Time) []Output {
 }
 
 // resume reports whether the sensor n is registered, and if so assigns it to the connection l. After a sensor loses its
-// connection, its registration stays valid for the period that the constant Away sets.
+// connection, its registration stays valid for as long as [Away].
 func (f *Fusion) resume(n *node, l Link, d *linkState, now treaty.Time) bool {
 	if !n.registered || n.link == 0 && now.Sub(n.lostAt) > Away {
 		return false
 	}
-	if n.link != l { // the node has reconnected, possibly before we noticed that its old link ended
+	if n.link != l { // the sensor has reconnected, possibly before we noticed that its old connection ended
 		n.link, d.used = l, true
 	}
 	return true
@@ -180,7 +180,7 @@ func statisticWarning(m *sapient.Message) string {
 	return ""
 }
 
-// sharesLink reports whether another node uses the same link as n.
+// sharesLink reports whether another sensor uses the same connection as the sensor n.
 func (f *Fusion) sharesLink(n *node) bool {
 	for _, o := range f.nodes {
 		if o != n && o.link == n.link {
@@ -190,7 +190,7 @@ func (f *Fusion) sharesLink(n *node) bool {
 	return false
 }
 
-// accept handles a message from a node that is authorized and registered.
+// accept handles a message from a sensor that is authorized and registered.
 func (f *Fusion) accept(l Link, d *linkState, n *node, m *sapient.Message, b []byte, now treaty.Time) []Output {
 	reply := &sapient.Message{Time: now, Node: f.cfg.Self, Destination: m.Node}
 	out := Output{}
@@ -237,8 +237,8 @@ func rejectTask(t *sapient.Task) *sapient.TaskAck {
 	}
 }
 
-// malformed replies to an unparsable message with an Error. If a node has registered on the link, the message is also
-// stored, so that the decoder turns it into a dead letter.
+// malformed replies to an unparsable message with an Error. If a sensor has registered on the connection, the message
+// is also stored, so that the decoder turns it into a dead letter.
 func (f *Fusion) malformed(l Link, d *linkState, to string, b []byte, err error, now treaty.Time) Output {
 	out := f.countError(l, d)
 	out.Send, out.Event = []Letter{errorReply(f.cfg.Self, to, l, now, b, errorTexts(err)...)}, EventMalformed
@@ -296,7 +296,7 @@ func (f *Fusion) Hold(now treaty.Time) {
 	}
 }
 
-// Tick handles the timeouts of nodes, tasks and links. Call it at least once a second.
+// Tick handles the timeouts of sensors, tasks and connections. Call it at least once a second.
 func (f *Fusion) Tick(now treaty.Time) (outs []Output) {
 	for _, id := range f.ids {
 		if out, due := f.nodes[id].overdue(id, now); due {

@@ -20,7 +20,7 @@ const (
 	Missed = 3
 	// MaxTasks bounds the number of unfinished tasks.
 	MaxTasks = 256
-	// MaxErrors is the number of consecutive rejected messages after which a link is closed.
+	// MaxErrors is the number of consecutive rejected messages after which a connection is closed.
 	MaxErrors = 32
 	// maxPacket bounds how many bytes of the offending message an Error reply quotes. maxErrorText bounds each of the
 	// reply's explanations, in bytes.
@@ -36,7 +36,7 @@ type Output struct {
 	// Keep, if not nil, is a message that must be synced to the raw log before the messages in Send are sent.
 	Keep *Keep
 	Send []Letter
-	// Close, if not 0, is the link to close after sending.
+	// Close, if not 0, is the connection to close after sending.
 	Close Link
 	// Note, if not empty, is a message for the operator's log.
 	Note string
@@ -52,7 +52,7 @@ type Keep struct {
 	Bytes     []byte
 }
 
-// A Letter is an outgoing message for one link, without its length prefix.
+// A Letter is an outgoing message for one connection, without its length prefix.
 type Letter struct {
 	Link  Link
 	Bytes []byte
@@ -73,20 +73,20 @@ const (
 	EventPeerError  Event = "peer_error" // the peer sent an Error
 )
 
-// state is the liveness of a node.
+// state is the liveness of a sensor.
 type state uint8
 
 const (
-	expected state = iota // no message has arrived from the node yet
+	expected state = iota // no message has arrived from the sensor yet
 	up
 	silent
-	gone // the node has sent a GOODBYE status
+	gone // the sensor has sent a GOODBYE status
 )
 
 // node is the session state of one SAPIENT node.
 type node struct {
-	peer     string // the only peer that may send for the node; empty for any
-	lastPeer string // the peer that sent the node's last message
+	peer     string // the only peer that may send for the sensor; empty for any
+	lastPeer string // the peer that sent the sensor's last message
 	state    state
 	// registered is true from the acceptance of the sensor's registration until the sensor sends a GOODBYE status, or
 	// until one of its messages cannot be stored.
@@ -94,8 +94,8 @@ type node struct {
 	link       Link
 	interval   time.Duration
 	lastHeard  treaty.Time // the time of the last message, or the start of the session
-	heldAt     treaty.Time // when the method hold last restarted the sensor's timeout
-	lostAt     treaty.Time // when the node's link ended; meaningful only while link is 0
+	heldAt     treaty.Time // when [node.hold] last restarted the sensor's timeout
+	lostAt     treaty.Time // when the sensor's connection ended; meaningful only while `link` is 0
 	said       sapient.Said
 }
 
