@@ -34,11 +34,11 @@ func packFixed(b []byte, e Encoding, s Samples, little bool) (int, error) {
 }
 
 // A wordLayout is one way in which Steim compression packs differences between samples into a 32-bit word. The word
-// holds count differences, each of width bits. code is the layout's two-bit code, which is stored in the first word of
-// the frame.
+// holds `count` differences of `width` bits each. `code` is the layout's two-bit code, which is stored in the first
+// word of each 64-byte frame.
 //
-// In Steim 2 several layouts share a code. For those, hasDnib is set, and the word's own two highest bits hold dnib
-// ("decode nibble"), which tells the layouts apart.
+// In Steim 2 several layouts share a code. For those layouts hasDnib is set, and the word's own two highest bits hold a
+// second code, `dnib` ("decode nibble"), which tells the layouts apart.
 type wordLayout struct {
 	count, width int
 	code, dnib   uint32

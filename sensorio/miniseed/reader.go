@@ -13,7 +13,7 @@ import (
 type Reader struct {
 	r         *bufio.Reader
 	offset    int64 // the number of bytes consumed
-	outOfSync bool  // the data at offset is invalid, so Next must search for a record
+	outOfSync bool  // the data at r.offset is invalid, so Next must search for a record
 	wasted    int64 // the bytes examined in failed attempts to parse a record
 }
 

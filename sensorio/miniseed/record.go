@@ -82,8 +82,8 @@ type Header struct {
 	Encoding Encoding
 
 	// TimeQuestionable and ClockLocked are the standard's flags of those names. TimingQuality is a vendor-specific
-	// percentage, or NoQuality. Version 2 stores it in an optional header block (blockette 1001), and version 3 in the
-	// extra header FDSN.Time.Quality.
+	// percentage, or NoQuality. A version 2 record stores that percentage in an optional header block (blockette 1001),
+	// and a version 3 record in the extra header FDSN.Time.Quality.
 	TimeQuestionable bool
 	ClockLocked      bool
 	TimingQuality    int8

@@ -34,7 +34,9 @@ const (
 	tick             = 100 * time.Microsecond // the unit of the start time's fraction and of the time correction
 	firstYear        = 1900
 	lastYear         = 2199
-	blocketteHead    = 4 // the bytes that begin each optional header block: its type and the next one's offset
+	// blocketteHead is the size of the start of each blockette (optional header block), which holds the blockette's
+	// type and the offset of the next blockette.
+	blocketteHead    = 4
 	blockette100Len  = 12
 	blockette1000Len = 8
 	blockette1001Len = 8

@@ -161,9 +161,9 @@ func (h *Header) seedFactors() (factor, multiplier int16, exact bool) {
 	return int16(max(1, min(math.Round(h.Rate), math.MaxInt16))), 1, false
 }
 
-// Append3 appends one version 3 record, and returns the number of samples in it. The argument room limits the size of
-// the encoded samples in bytes. Append3 ignores h.Samples, h.Version, h.Quality and h.Sequence. The timing quality
-// comes only from h.Extra, and the rate is written as given.
+// Append3 appends one version 3 miniSEED record, and returns the number of samples in it. `room` limits the size of the
+// encoded samples in bytes. Append3 ignores h.Samples, h.Version, h.Quality and h.Sequence. The timing quality comes
+// only from h.Extra, and the rate is written as given.
 func Append3(dst []byte, h Header, s Samples, room int) ([]byte, int, error) {
 	if err := h.Source.Check(); err != nil {
 		return dst, 0, err

@@ -56,8 +56,8 @@ func (b *Book) get(key string) (uint64, bool) {
 	return seq, ok
 }
 
-// set notes that a station's miniSEED records are stored up to the sequence number seq. It writes the file once
-// saveRecords updates are unsaved, or once the period saveEvery has passed since the last write.
+// set notes that a station's miniSEED records are stored up to the sequence number seq. It rewrites the file if the
+// number of unsaved updates has reached saveRecords, or if the time since the last write has reached saveEvery.
 func (b *Book) set(key string, seq uint64) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()

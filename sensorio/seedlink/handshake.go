@@ -65,8 +65,8 @@ func (h handshaker) ask(format string, args ...any) error {
 	return nil
 }
 
-// hello negotiates the protocol version and returns it. The argument want is the required version, or 0 for the highest
-// version that the server supports.
+// hello negotiates the protocol version and returns it. `want` is the required version, or 0 for the highest version
+// that the server supports.
 func (h handshaker) hello(want int) (int, error) {
 	if err := h.send("HELLO"); err != nil {
 		return 0, err
@@ -102,9 +102,9 @@ func (h handshaker) hello(want int) (int, error) {
 	return 4, nil
 }
 
-// requestStation requests a station's data. If the flag have is true, the argument last is a sequence number at which
-// to resume. The request names that number itself, not the next one: servers differ in whether they include the named
-// record, and a duplicate is better than a loss.
+// requestStation requests a station's data. If `have` is true, the data resumes at the sequence number `last`. The
+// request names that number itself, not the next one: servers differ in whether they include the named miniSEED record,
+// and a duplicate is better than a loss.
 func (h handshaker) requestStation(version int, s Station, last uint64, have bool, from treaty.Time) error {
 	if version == 3 {
 		return h.requestStationV3(s, last, have, from)

@@ -17,8 +17,10 @@ type resumePoint struct {
 	stored bool // the record numbered seq was already delivered, so it can be skipped if the server repeats it
 }
 
-// resume returns the sequence number at which a station's stream resumes. It prefers that of the last miniSEED record
-// that Read returned, then the number saved in the Book, and last that of the first record that could not be stored.
+// resume returns the sequence number at which a station's stream resumes. It takes the first of these that exists:
+//   - the number of the last miniSEED record that Read returned;
+//   - the number that was saved to disk (see Book);
+//   - the number of the first record that could not be stored.
 func (s *Source) resume(station string) resumePoint {
 	s.mu.Lock()
 	defer s.mu.Unlock()

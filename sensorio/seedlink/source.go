@@ -27,7 +27,7 @@ type Source struct {
 	mayRepeat map[string]bool
 
 	mu            sync.Mutex
-	queues        map[string]*stationQueue // keyed by protocol version and station, as the method key returns
+	queues        map[string]*stationQueue // keyed by protocol version and station: see [Source.key]
 	firstUnstored map[string]uint64        // each station's first record that failed to be stored
 	storeErr      error                    // set if a record could not be stored, which forces a resend
 	// generation is incremented whenever rewindAfterLoss forgets the unacknowledged records. Acks from an earlier
@@ -36,12 +36,12 @@ type Source struct {
 	inFlight   int
 }
 
-// A stationQueue holds one station's miniSEED records in order, from when Read returns them until they and all earlier
-// ones are stored.
+// A stationQueue holds one station's miniSEED records in order. A record enters the queue when Read returns it, and
+// leaves once it and all earlier records are stored.
 type stationQueue struct {
 	last    uint64 // the sequence number of the last record returned
 	unacked []record
-	base    int // the number of records removed from the front of unacked
+	base    int // the number of records removed from the front of `unacked`
 }
 
 type record struct {
@@ -182,8 +182,8 @@ func (s *Source) next(ctx context.Context) (packet, error) {
 	}
 }
 
-// packet reads one packet. If the server is silent for half of the timeout, the method sends the command INFO ID once,
-// as a keepalive.
+// packet reads one packet. If the server is silent for half of the timeout, it sends the command "INFO ID" once, as a
+// keepalive.
 func (s *Source) packet(ctx context.Context) (packet, error) {
 	defer s.closeOnCancel(ctx)()
 	for asked := false; ; asked = true {

@@ -104,8 +104,8 @@ func (c *channel) channel(network, station string) (out Channel, err error) {
 	return out, out.check()
 }
 
-// fixed returns the number as an integer multiple of unit. It returns an error if the XML element declares a unit other
-// than the one that the argument "in" names, or a geodetic datum other than WGS 84.
+// fixed returns the number as an integer multiple of `unit`. `in` is the name of the unit that the standard prescribes,
+// such as "METERS". It is an error if the XML element declares another unit, or a geodetic datum other than WGS 84.
 func (n *number) fixed(name string, unit *big.Rat, in string) (int64, error) {
 	if n.Unit != "" && !strings.EqualFold(n.Unit, in) {
 		return 0, malformed("%s in %.20q: the standard has %s", name, n.Unit, in)

@@ -42,7 +42,8 @@ type Channel struct {
 	Sensitivity *Sensitivity
 }
 
-// A Sensitivity is a channel's gain: Value units of Output for each unit of Input, measured at Frequency.
+// A Sensitivity is a channel's gain. Value is the gain, in output units per input unit, as measured at Frequency. Input
+// and Output name those units.
 type Sensitivity struct {
 	Value, Frequency float64 // Frequency is in Hz
 	Input, Output    string  // such as "m/s", "Pa" and "count"
@@ -144,14 +145,14 @@ func (c *Channel) check() error {
 	return nil
 }
 
-// sortAndDropOverlaps sorts the channels. It removes all descriptions of a channel whose periods overlap, because the
-// sensor's position is ambiguous during them. It returns an error for each overlap.
+// sortAndDropOverlaps sorts the channels. If two descriptions of the same channel cover overlapping periods, it removes
+// both, because the sensor's position is then ambiguous. It returns an error for each overlap.
 func (inv *Inventory) sortAndDropOverlaps() (errs []error) {
 	slices.SortStableFunc(inv.Channels, func(a, b Channel) int {
 		return cmp.Or(compareID(a.ID, b.ID), cmp.Compare(a.Begin, b.Begin))
 	})
 	overlaps := make([]bool, len(inv.Channels))
-	last := 0 // of the channel's entries before i, the index of the one whose period ends last
+	last := 0 // the index of the entry whose period ends last, among the current channel's entries so far
 	for i := 1; i < len(inv.Channels); i++ {
 		a, b := &inv.Channels[last], &inv.Channels[i]
 		if a.ID == b.ID && (a.End == 0 || a.End > b.Begin) {

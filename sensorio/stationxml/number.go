@@ -16,7 +16,7 @@ import (
 // big.Rat would expand a large one into a huge integer.
 var numberPattern = regexp.MustCompile(`^[+-]?[0-9]{1,20}(\.[0-9]{0,30})?([eE][+-]?[0-9]{1,2})?$`)
 
-// fixed parses text and returns it as a multiple of unit, rounded half away from zero.
+// fixed parses a decimal number and returns it as an integer multiple of `unit`, rounded half away from zero.
 func fixed(name, text string, unit *big.Rat) (int64, error) {
 	text = strings.TrimSpace(text)
 	if !numberPattern.MatchString(text) {
@@ -37,7 +37,7 @@ var (
 	microradian = big.NewRat(57295779513082, 1e18)
 )
 
-// text formats the value v times unit as a decimal of at most 12 places. It is the inverse of the function fixed.
+// text formats v multiplied by `unit` as a decimal of at most 12 places. It is the inverse of [fixed].
 func text(v int64, unit *big.Rat) string {
 	s := new(big.Rat).Mul(new(big.Rat).SetInt64(v), unit).FloatString(12)
 	return strings.TrimRight(strings.TrimRight(s, "0"), ".")

@@ -28,8 +28,8 @@ type Config struct {
 	Now func() treaty.Time
 	// Sensors has one sensor for each channel, in order.
 	Sensors []picker.Sensor
-	// Guest, if not nil, is a template for the sensors of channels beyond those that Sensors lists. It serves to
-	// inspect a file whose microphones are not configured. Each copy has a number appended to its ID.
+	// Guest, if not nil, is the default sensor for audio channels that have no entry in Sensors. It lets a user inspect
+	// a file whose microphones are not configured. Each such channel gets a copy, with a number appended to its ID.
 	Guest *picker.Sensor
 	// Before and After are the durations of audio that are stored before and after each pulse (an impulsive sound). The
 	// defaults of 0.1 s and 0.4 s suffice to hear a shot and its echo, and to measure their arrival times again. Each
@@ -109,8 +109,8 @@ type cutter struct {
 	buffer  buffer
 	pending []pendingDetection
 	dead    []deadRun // indexed by channel
-	// statusPeriod holds, for each channel, the number of the time slot in which it last reported an OK status. There
-	// is at most one such status in each slot.
+	// statusPeriod limits routine OK statuses to one per channel in each fixed interval of time. It holds, for each
+	// channel, the number of the interval in which the last such status was sent.
 	statusPeriod  []treaty.Time
 	out           []sensorio.Piece
 	err           error
@@ -188,8 +188,8 @@ func (c *cutter) block() {
 			if k.Time = c.live.date(k.Time); k.Time == 0 {
 				return
 			}
-			// Cell, which identifies the sound, is normally its time rounded down to a grid. A restarted live stream
-			// would align that grid differently, so use the exact time.
+			// k.Cell identifies the sound. It is normally the sound's time, rounded down to a fixed step. Live audio
+			// uses the exact time instead, because a restarted stream would round to different boundaries.
 			k.Cell = k.Time
 		}
 		c.pending = append(c.pending, pendingDetection{ch, at, c.sensors[ch].Detection(k, treaty.Hash{})})
@@ -264,8 +264,8 @@ func (c *cutter) reportOmitted(n int, g treaty.Gap) {
 const OpenGapCause = "samples stand still, or are no numbers"
 
 // trackDeadRun reports one gap when a channel's outage begins and another when it ends, but none for the blocks of
-// samples in between. The argument lost is the number of unusable samples in the current block, and from is that
-// block's start time.
+// samples in between. `lost` is the number of unusable samples in the current block, and `from` is that block's start
+// time.
 func (c *cutter) trackDeadRun(ch, lost int, from treaty.Time, last bool) {
 	until := c.pulses.time(c.pulses.done)
 	was := &c.dead[ch]
@@ -322,11 +322,11 @@ func (c *cutter) emit(w pendingDetection) {
 }
 
 // A liveClock dates the samples of a live stream by their arrival. For each block of samples it measures a delay: the
-// arrival time minus the time obtained by counting samples. No sample arrives before it was taken, so the smallest
-// recent delay is the best correction to the counted time.
+// arrival time minus the time obtained by counting samples. Buffering can only make a block late, never early, so the
+// smallest recent delay is the best correction to the counted time.
 //
-// The sensor's clock sigma must cover the latency that remains. After a stream loses samples, its times are too early
-// until liveBlocks more blocks have arrived.
+// Even the fastest block has some latency, which the configured sigma of the sensor's clock must cover. If the stream
+// loses samples, the count falls behind, and the times are too early until liveBlocks more blocks have arrived.
 type liveClock struct {
 	now    func() treaty.Time
 	start  treaty.Time
@@ -343,8 +343,7 @@ const (
 	liveSettle = 16
 )
 
-// observe records the arrival of a block of samples. The argument end is the block's end time, as counted from the
-// sample rate.
+// observe records the arrival of a block of samples. `end` is the block's end time, as counted from the sample rate.
 func (l *liveClock) observe(end treaty.Time) {
 	l.delays[l.blocks%liveBlocks] = l.now() - end
 	l.blocks++
@@ -393,7 +392,7 @@ func (t *buffer) discardBefore(before int64) {
 	}
 }
 
-// excerpt returns a mono WAV file with a channel's audio around frame at.
+// excerpt returns a mono WAV file with a channel's audio around the frame whose number is `at`.
 func (c *cutter) excerpt(channel int, at int64) []byte {
 	t := &c.buffer
 	from := max(t.first(), at-t.frames(c.cfg.Before))

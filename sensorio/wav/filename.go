@@ -73,8 +73,8 @@ func stampInName(name string) (s stamp, ok bool, err error) {
 // TimeInName returns the time in a file name, which recorders set to the time of the first sample. ok is false if the
 // name contains no time.
 //
-// If the name states a UTC offset, that is used. Otherwise the argument offset must give local time minus UTC, and it
-// is an error if that argument is nil.
+// If the name states a UTC offset, TimeInName uses it. Otherwise `offset` must give local time minus UTC, and a nil
+// `offset` is an error.
 func TimeInName(name string, offset *time.Duration) (t treaty.Time, ok bool, err error) {
 	s, ok, err := stampInName(name)
 	if !ok || err != nil {
@@ -88,9 +88,9 @@ func TimeInName(name string, offset *time.Duration) (t treaty.Time, ok bool, err
 	return t, true, err
 }
 
-// localTimeOriginal returns the file name as an Original, for audits, if the recording's start was converted from a
-// local time in that name. It assumes so if the name's time differs from start by a valid UTC offset other than 0.
-// Otherwise it returns the zero value.
+// localTimeOriginal returns the file name as a treaty.Original, for audits, if the recording's start was converted from
+// a local time in that name. Such a conversion is assumed if the name's time differs from `start` by a valid UTC offset
+// other than 0. Otherwise the result is the zero value.
 func localTimeOriginal(name string, start treaty.Time) treaty.Original {
 	s, _, ok := localTime(name)
 	apart := s.local.Sub(start.Std())

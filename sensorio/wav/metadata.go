@@ -83,9 +83,10 @@ func stampInFile(r io.ReadSeeker) (s stamp, ok bool) {
 	return timecode(broadcast, rate)
 }
 
-// timecode returns the time of the first sample from a Broadcast Wave chunk ("bext", EBU Tech 3285). The chunk has an
-// origination time in whole seconds, and a TimeReference that counts samples since midnight. It is accepted only if the
-// two agree. If they disagree, a sound editor wrote them as the time of export and a position in its project.
+// timecode returns the time of the first sample from a Broadcast Wave chunk ("bext", EBU Tech 3285). The chunk states
+// that time twice: as an origination time in whole seconds, and as a count of samples since midnight (TimeReference).
+// ok is true only if the two agree. If they disagree, they come from a sound editor, which writes the time of export in
+// the first and a position within its project in the second.
 func timecode(b []byte, rate int64) (s stamp, ok bool) {
 	const date, samples, end = 320, 338, 346
 	if len(b) < end || rate == 0 || !s.set("20060102150405", separators.ReplaceAllString(string(b[date:samples]), ""), "") {

@@ -20,9 +20,10 @@ type Pulses struct {
 	start   treaty.Time
 	done    int64 // the number of frames processed
 	pickers []*picker.Picker
-	cell    treaty.Time // a sound's time is rounded down to a multiple of this, to identify the sound
-	block   [][]float64
-	joints  []picker.Joint // each channel's unusable samples in the last block
+	// `cell` is a step of time. A sound is identified by its time, rounded down to a multiple of this step.
+	cell   treaty.Time
+	block  [][]float64
+	joints []picker.Joint // each channel's unusable samples in the last block
 	// A triggered recorder omits quiet audio from its file. lastOmissionFrame is the first frame after the latest
 	// omission. omittedTotal is the duration of all omissions so far, and omittedBefore is the same without the latest
 	// one.
@@ -47,8 +48,8 @@ func NewPulses(r *Reader, start treaty.Time, cfg picker.Config) (*Pulses, error)
 	return p, nil
 }
 
-// time returns the time of a frame. It accounts for any quiet audio that the recorder omitted before that frame. The
-// method frame is its inverse.
+// time returns the time of a frame. It accounts for any quiet audio that the recorder omitted before that frame.
+// [Pulses.frame] is its inverse.
 func (p *Pulses) time(frame int64) treaty.Time { return p.addOmitted(p.start + p.duration(frame)) }
 
 func (p *Pulses) frame(at treaty.Time) int64 {

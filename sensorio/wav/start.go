@@ -12,7 +12,7 @@ import (
 // A stamp is a start time that a recorder wrote into a file's name or metadata.
 type stamp struct {
 	local  time.Time      // the wall-clock time, represented as if it were UTC
-	unit   time.Duration  // the resolution of local
+	unit   time.Duration  // the resolution of `local`
 	offset *time.Duration // the UTC offset, or nil if none is stated
 	// byAudioMoth is set if the recorder is an AudioMoth. That model starts exactly on a full second, unless it states
 	// milliseconds.
@@ -20,8 +20,9 @@ type stamp struct {
 	// number is the three-digit number that follows the time in a file name, or -1 if there is none. AudioMoth
 	// recorders write milliseconds there, and other recorders write the recording's serial number.
 	number int
-	// timeReference is the first sample's time according to the sample count in a Broadcast Wave ("bext") chunk. It is
-	// set only if it disagrees with the same chunk's origination time, which the field local then holds.
+	// timeReference is the first sample's time according to the sample count in a Broadcast Wave ("bext") chunk. That
+	// chunk also states an origination time. timeReference is set only if the two times disagree, and `local` then
+	// holds the origination time.
 	timeReference time.Time
 	err           error // set if the stated offset is unreadable
 }
@@ -44,9 +45,9 @@ type Start struct {
 	Sigma time.Duration
 }
 
-// StartOf returns the start time of a recording, from its file name and its metadata. file is nil if the input cannot
-// be read twice. zone applies to local times without a UTC offset. ok is false if neither the name nor the metadata has
-// a time.
+// StartOf returns the start time of a recording, from its file name and its metadata. Pass nil for `file` if the input
+// cannot be read twice. `zone` applies to local times without a UTC offset. ok is false if neither the name nor the
+// metadata has a time.
 func StartOf(name string, file io.ReadSeeker, zone localtime.Zone) (at Start, ok bool, err error) {
 	inName, named, err := stampInName(name)
 	if err != nil {
@@ -100,8 +101,8 @@ func (s stamp) utc(name string, zone localtime.Zone) (treaty.Time, error) {
 // mergeStamps combines the start time n from a file's name with the start time c from its metadata. It keeps the time
 // with the finer resolution, and the UTC offset that either states.
 //
-// It returns an error unless the two times agree. If exactly one of them states an offset, they may be in different
-// time zones, so they may then differ by a multiple of 15 minutes.
+// It returns an error unless the two times agree. If exactly one of them states a UTC offset, the other may be in a
+// different time zone, so a difference of a multiple of 15 minutes is accepted.
 func mergeStamps(name string, n, c stamp) (stamp, error) {
 	if c.byAudioMoth && c.unit == time.Second && n.number >= 0 {
 		n.local, n.unit = n.local.Add(time.Duration(n.number)*time.Millisecond), time.Millisecond

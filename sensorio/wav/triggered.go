@@ -41,7 +41,7 @@ func (r *Reader) enableTriggered() {
 }
 
 // skipMarkers consumes any markers of omitted audio at the current position, and sets omittedFrames. It returns the
-// number of bytes that can be read before the next marker, up to the limit want.
+// number of bytes that can be read before the next marker, but no more than `want`.
 func (r *Reader) skipMarkers(want int64) (int64, error) {
 	r.omittedFrames = 0
 	for {

@@ -29,7 +29,7 @@ var (
 	counter = regexp.MustCompile(`^[ _(\[]*-\d\d(?:[^\d:]|$)`)
 )
 
-// offsetInName returns the UTC offset that a file name states, or nil if it states none. rest is the part of the name
+// offsetInName returns the UTC offset that a file name states, or nil if it states none. `rest` is the part of the name
 // after its time. An ambiguous offset is an error, because a mistake of one hour could attribute a shot to the wrong
 // artillery unit.
 func offsetInName(name, rest string) (*time.Duration, error) {

@@ -73,8 +73,8 @@ type Reader struct {
 	left int64 // the remaining bytes of samples, or -1 to read until EOF
 	torn bool  // tolerate an incomplete last frame
 	buf  []byte
-	// These fields serve a triggered recording, in which markers replace quiet audio. The field named ahead buffers r,
-	// so that the markers can be found. omittedFrames is the number of frames that the recorder omitted just before the
+	// Some recorders omit quiet audio, and write a marker in its place. For such a file, `ahead` buffers the input so
+	// that the markers can be found. omittedFrames is the number of frames that the recorder omitted just before the
 	// frames of the last Read.
 	ahead         *bufio.Reader
 	omittedFrames int64
@@ -104,7 +104,8 @@ func NewReader(r io.Reader) (*Reader, error) {
 	if id != "RIFF" && id != "RF64" || string(head[8:]) != "WAVE" {
 		return nil, malformed("it begins with %q and %q, not RIFF or RF64 and WAVE", id, head[8:])
 	}
-	out, data := &Reader{r: r}, int64(-1) // data is the samples' 64-bit size from an RF64 file's ds64 chunk, or -1
+	// `data` is the size of the samples as stated by the ds64 chunk of an RF64 file (the 64-bit variant of WAV), or -1.
+	out, data := &Reader{r: r}, int64(-1)
 	at := int64(len(head))
 	for skipped, chunks := int64(0), 0; ; chunks++ {
 		if chunks == maxChunks {
@@ -163,10 +164,10 @@ func isPlaceholderSize(size int64) bool {
 }
 
 // begin validates the sizes at the start of the data chunk, and sets the number of bytes to read. Its arguments are:
-//   - n, the size in the data chunk's header;
-//   - data, the 64-bit size of the samples from an RF64 file's ds64 chunk;
-//   - size, the file's size as its RIFF header states it, which excludes the first 8 bytes;
-//   - at, the current offset in the file.
+//   - `n`, the size in the data chunk's header;
+//   - `data`, the 64-bit size of the samples from an RF64 file's ds64 chunk;
+//   - `size`, the file's size as its RIFF header states it, which excludes the first 8 bytes;
+//   - `at`, the current offset in the file.
 func (r *Reader) begin(n, data, size, at int64, rf64 bool) error {
 	if r.Rate == 0 {
 		return malformed("samples before any format")

@@ -38,9 +38,9 @@ type ackQueue struct {
 }
 
 // An unacknowledged miniSEED record is acknowledged anyway once maxBehind later records, of any channel, have arrived.
-// This is checked every sweepEvery records. Otherwise a channel that has stopped would hold its last records forever,
-// and its station's saved sequence number could never advance. A crash just after such a forced acknowledgement may
-// lose that channel's last wave arrival.
+// Otherwise a channel that has stopped would hold its last records forever, and the saved position from which its
+// station resumes could never advance. A crash just after such a forced acknowledgement may lose that channel's last
+// wave arrival. The check runs every sweepEvery records.
 const (
 	maxBehind  = 4096
 	sweepEvery = 256
@@ -71,8 +71,8 @@ func (h *ackQueue) failed() error {
 	return h.storeErr
 }
 
-// add queues a miniSEED record's Ack under the channel id, and acknowledges the earlier records that are no longer
-// needed. onsets is the number of detections that the record has produced.
+// add queues the acknowledgement (Ack) of a miniSEED record of the given channel, and acknowledges the earlier records
+// that are no longer needed. `onsets` is the number of detections that the record has produced.
 func (h *ackQueue) add(
 	ctx context.Context, id miniseed.SourceID, end, lookback treaty.Time, onsets int, ack sensorio.Ack,
 ) error {
@@ -93,8 +93,8 @@ func (h *ackQueue) add(
 	return acknowledge(ctx, acks)
 }
 
-// onsetAck returns the Ack for one detection of the channel id. Once all of the channel's detections are stored, that
-// Ack also acknowledges the channel's miniSEED records that are no longer needed.
+// onsetAck returns the Ack to call when one detection of the given channel has been stored. Once all of the channel's
+// detections are stored, that Ack also acknowledges the channel's miniSEED records that are no longer needed.
 func (h *ackQueue) onsetAck(id miniseed.SourceID) sensorio.Ack {
 	h.mu.Lock()
 	round := h.generation
@@ -127,8 +127,8 @@ func (h *ackQueue) releaseUnneeded(l *lane) (acks []sensorio.Ack) {
 	return acks
 }
 
-// releaseStale removes each miniSEED record after which more than maxBehind others have arrived, and returns their
-// Acks. It skips channels that have a detection that is not stored yet. h.mu must be held.
+// releaseStale removes the miniSEED records that are more than maxBehind records old, and returns their Acks. It skips
+// each channel that still has an unstored detection. h.mu must be held.
 func (h *ackQueue) releaseStale() (acks []sensorio.Ack) {
 	for _, l := range h.lanes {
 		for l.unstored == 0 && h.storeErr == nil && len(l.queue) > 0 && l.queue[0].order < h.added-maxBehind {

@@ -49,8 +49,9 @@ func (a Array) maxLag() time.Duration {
 	return time.Duration(far / minTraceVelocityMps * 1e9)
 }
 
-// span returns the duration over which the elements are cross-correlated. It is the interval that the detector examines
-// around a wave's arrival, plus maxLag on each side.
+// span returns the length of the data that is cross-correlated to find the delays between the array's sensors. It is
+// the interval that the detector examines around a wave's arrival, extended on each side by the longest possible delay
+// (maxLag).
 func (a Array) span() time.Duration { return a.Picker.Before + a.Picker.After + 2*a.maxLag() }
 
 // samples converts d to a number of samples, rounded up.
@@ -95,7 +96,7 @@ type pendingOnset struct {
 	sensor        picker.Sensor
 	previousOnset treaty.Time // the time of the previous wave arrival on this channel, or 0
 
-	calibration, glitches bool // the arrival lies in a miniSEED record that has the flag of this name
+	calibration, glitches bool // the digitiser flagged the arrival's data as a calibration, or as having glitches
 }
 
 // onsetOf converts a wave's arrival to a detection, and corrects its time by the station's delays. An arrival in data
@@ -114,14 +115,14 @@ func (c Channel) onsetOf(w pendingOnset) treaty.Detection {
 	return d
 }
 
-// A trace holds the most recent contiguous samples of an element.
+// A trace holds the most recent contiguous samples of one channel of an array.
 type trace struct {
 	start treaty.Time
 	x     []float64
 }
 
-// push appends the samples x, which start at the given time. The argument keep is the number of most recent samples to
-// retain. After a gap in the data, the trace starts afresh.
+// push appends the samples x, which start at the given time, and retains only the latest `keep` samples. After a gap in
+// the data, it discards all earlier samples.
 func (t *trace) push(at treaty.Time, x []float64, rate float64, keep int) {
 	next := t.start + treaty.Time(math.Round(float64(len(t.x))/rate*1e9))
 	if off := float64(at-next) / 1e9 * rate; len(t.x) == 0 || off > 0.5 || off < -0.5-float64(len(x)) {
@@ -141,8 +142,8 @@ func (t *trace) end(rate float64) treaty.Time {
 	return t.start + treaty.Time(math.Round(float64(len(t.x))/rate*1e9))
 }
 
-// window returns n consecutive samples, starting with the sample nearest to the time from, and the time of that first
-// sample. It reports whether all n are buffered.
+// window returns n consecutive samples, starting with the sample nearest to `from`, and the time of that first sample.
+// It reports whether all n are buffered.
 func (t *trace) window(from treaty.Time, n int, rate float64) ([]float64, treaty.Time, bool) {
 	i := int(math.Round(float64(from-t.start) / 1e9 * rate))
 	if i < 0 || i+n > len(t.x) {
@@ -151,15 +152,15 @@ func (t *trace) window(from treaty.Time, n int, rate float64) ([]float64, treaty
 	return t.x[i : i+n], t.start + treaty.Time(math.Round(float64(i)/rate*1e9)), true
 }
 
-// push buffers samples of element i.
+// push buffers samples of the array's channel number i.
 func (l *arrayState) push(i int, at treaty.Time, x []float64) {
 	l.traces[i].push(at, x, l.Picker.Rate, 4*l.samples(l.span())+l.samples(elementTimeout))
 	l.newest = max(l.newest, l.traces[i].end(l.Picker.Rate))
 }
 
-// ready removes the pending wave arrivals for which all elements have delivered enough data, or which have timed out,
-// and returns them as detections. Where possible it adds the direction from which the wave came. If end is true, it
-// returns all pending arrivals.
+// ready returns the pending wave arrivals that can now become detections, and removes them from the queue. An arrival
+// is ready once all of the array's channels have delivered enough data, or once the wait has timed out. If `end` is
+// true, all arrivals are ready. Where possible, a detection includes the direction from which the wave came.
 func (l *arrayState) ready(end bool) (out []treaty.Detection) {
 	rest := l.pending[:0]
 	for _, w := range l.pending {
@@ -180,8 +181,8 @@ func (l *arrayState) ready(end bool) (out []treaty.Detection) {
 	return out
 }
 
-// direction returns the direction from which a wave came (its back azimuth). It cross-correlates the elements' samples
-// over the interval that starts at the time from.
+// direction returns the direction from which a wave came (its back azimuth). It cross-correlates the samples of the
+// array's channels over the interval that starts at `from`.
 func (l *arrayState) direction(from treaty.Time) (*treaty.Angle, error) {
 	rate, n := l.Picker.Rate, l.samples(l.span())
 	var waves [][]float64

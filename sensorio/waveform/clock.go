@@ -57,9 +57,11 @@ func (st *stream) updateClock(rec *miniseed.Record, sensor *picker.Sensor) (d tr
 	return d, true
 }
 
-// indexReporters lists, for each sensor, the streams on which wave arrivals are detected, sorted by channel name. Of
-// the streams that are valid at a given time, only the first reports the sensor's status. The channels of a digitiser
-// share its clock, but their data shows a change at different times, so their statuses would conflict.
+// indexReporters decides which channel reports each sensor's status. For each sensor it lists the channels on which
+// wave arrivals are detected, sorted by name. At any time, only the first listed channel that is valid then reports.
+//
+// Only one may report because a digitiser's channels share its clock, but show a change of that clock's state at
+// different times. Their statuses would therefore conflict.
 func (s *Source) indexReporters() {
 	s.reporters = map[treaty.SensorID][]*stream{}
 	for _, all := range s.streams {

@@ -33,12 +33,13 @@ const (
 	maxDelay, maxDelaySigma = 10 * time.Second, time.Second
 )
 
-// Correct subtracts the station's delay from the time of a wave's arrival, and keeps the recorded time in d's
-// Originals. The argument before is the recorded time of the channel's previous arrival, or 0 if there was none.
+// Correct subtracts the station's delay from the time of a wave's arrival, and keeps the recorded time in d.Originals.
+// `before` is the recorded time of the channel's previous arrival, or 0 if there was none.
 //
-// The detector cannot tell P waves from the slower S waves, so an arrival soon after another counts as an S wave. If
-// the earlier arrival was noise, both the P and the S wave get the S delay. If the S delay is unknown, both get the P
-// delay. In either case the time between the two waves, which gives the distance, stays as recorded.
+// A blast causes a fast P wave and a slower S wave, each with its own delay. The detector cannot tell them apart, so an
+// arrival soon after another counts as an S wave. If noise precedes a P wave, both waves thus get the S delay. If the S
+// delay is unknown, both get the P delay. These mistakes do not change the time between the two waves, from which the
+// distance is computed.
 func (s Delays) Correct(d *treaty.Detection, before treaty.Time) {
 	by := s.P
 	if s.S.Sigma > 0 && before != 0 && d.Time.Value.Sub(before) <= maxSMinusP {

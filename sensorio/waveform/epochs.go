@@ -15,12 +15,12 @@ import (
 	"truceline/treaty"
 )
 
-// Config reads the StationXML inventory and returns a Source's configuration, complete except for the field Records. A
+// Config reads the StationXML inventory and returns a Source's configuration, complete except for cfg.Records. A
 // relative path is resolved against dir.
 //
 // The result covers every epoch (period of unchanged metadata) of each channel, so that old data gets the position that
-// was valid at its time. The argument at is the node's start time. The epochs valid at that time go into cfg.Channels,
-// and come first among each sensor's entries in cfg.Arrays.
+// was valid at its time. `at` is the node's start time. The epochs valid at that time go into cfg.Channels, and come
+// first among each sensor's entries in cfg.Arrays.
 func (o *Options) Config(dir string, mode treaty.Mode, trust treaty.Trust, at treaty.Time) (cfg Config, err error) {
 	path := o.Inventory
 	if !filepath.IsAbs(path) {
@@ -113,8 +113,8 @@ func (c Channel) delaysAt(p treaty.Pose) Delays {
 	return c.Delays
 }
 
-// channelInEpoch returns the Channel for the configured sensor l during one epoch (period of unchanged metadata). The
-// argument where is the inventory's entry for that epoch.
+// channelInEpoch returns the Channel for the configured sensor l during one epoch (period of unchanged metadata).
+// `where` is the inventory's entry for that epoch.
 func (b builder) channelInEpoch(l Listen, where stationxml.Channel) Channel {
 	k := kinds[l.As]
 	return Channel{

@@ -36,8 +36,8 @@ func (f *File) Connect(context.Context) error {
 	return nil
 }
 
-// Read returns the next record. For invalid data it returns the first bytes, which become a dead letter, and the next
-// call resumes at the following record.
+// Read returns the next miniSEED record. If the data is invalid, Read returns the start of that data, which becomes a
+// dead letter. The next call then resumes at the following record.
 func (f *File) Read(context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	if f.r == nil {
 		return sensorio.Raw{}, nil, sensorio.ErrNotConnected

@@ -28,8 +28,8 @@ type message struct {
 // bytes, which even in base64 stay far below the raw log's limit for a message.
 const maxEvidence = 64 << 10
 
-// Decoder decodes this package's messages. A Source passes on a miniSEED record that it cannot use unchanged, and for
-// such a record the Decoder returns an error that gives the reason.
+// Decoder decodes this package's messages. If a Source cannot use a miniSEED record, it passes that record on
+// unchanged. For such a record the Decoder returns an error that gives the reason.
 type Decoder struct{}
 
 // Name returns the decoder's name and version.

@@ -60,8 +60,8 @@ func (c Config) all(id miniseed.SourceID) []Channel {
 	return append([]Channel{c.Channels[id]}, c.Moved[id]...)
 }
 
-// Hears sets each sensor's HearsM, the range at which the sensor detects a howitzer. The function reach returns that
-// range for a sensor's ID.
+// Hears sets each sensor's HearsM, the range at which the sensor detects a howitzer. `reach` returns that range for a
+// sensor's ID.
 func (c *Config) Hears(reach func(treaty.SensorID) int64) {
 	for id, ch := range c.Channels {
 		ch.Sensor.HearsM = reach(ch.Sensor.ID)
@@ -127,8 +127,8 @@ func (c Channel) Validate() error {
 type Source struct {
 	cfg     Config
 	streams map[miniseed.SourceID][]*stream // for each channel, one stream for each period of unchanged metadata
-	// reporters lists each sensor's streams. The first stream that is valid at a given time reports the sensor's
-	// status.
+	// reporters lists the channels of each sensor. Only the first channel that is valid at a given time reports the
+	// sensor's status.
 	reporters     map[treaty.SensorID][]*stream
 	arrays        []*arrayState
 	samples       miniseed.Samples
@@ -136,14 +136,14 @@ type Source struct {
 	out           []queuedMessage // the messages that Read has not returned yet
 	newDetections int             // the number of detections from the current record
 	ended         bool            // cfg.Records has no more records
-	// until holds the end time of each channel's data from earlier connections. If the data of the new connection
-	// begins later, the server has lost samples, and the interval between is reported as a gap.
+	// `until` holds the end time of each channel's data from earlier connections. If the data of the new connection
+	// begins later, the server has lost samples, and the missing interval is reported as a gap.
 	until map[miniseed.SourceID]treaty.Time
 
 	acks ackQueue
 }
 
-// A queuedMessage is a message that Read will return. The field lane names the channel whose miniSEED records stay
+// A queuedMessage is a message that Read will return. `lane` names the channel whose miniSEED records stay
 // unacknowledged until the message is stored.
 type queuedMessage struct {
 	raw  sensorio.Raw
@@ -299,8 +299,8 @@ func (s *Source) pick(st *stream, rec miniseed.Record, raw sensorio.Raw) {
 	}
 }
 
-// emit queues a message with the detection d and the stream's recent miniSEED records. The argument from is the record
-// that produced d.
+// emit queues a message with the detection d and the stream's recent miniSEED records. `from` is the record that
+// produced d.
 func (s *Source) emit(st *stream, d treaty.Detection, from sensorio.Raw) {
 	d.AddOriginal(st.Height)
 	line, err := ndjson.Encode(&d)

@@ -11,15 +11,17 @@ import (
 // A stream is the processing state of one channel during one period of unchanged metadata (an epoch).
 type stream struct {
 	Channel
-	// lane is the key under which the ackQueue holds this stream's unacknowledged data. It is the channel's ID or, in
-	// an array, the ID of the first element.
-	lane         miniseed.SourceID
-	picker       *picker.Picker // detects wave arrivals; in an array, nil for all elements but the first
-	evidence     *evidence      // shared by the elements of an array
-	dead         deadRun
-	end          treaty.Time // the end time of the latest record, or 0
-	clock        clock
-	statusPeriod treaty.Time // the number of the time slot in which the last routine OK status was sent
+	// `lane` is the key under which this stream's miniSEED records wait to be acknowledged. It is the channel's ID or,
+	// in an array of sensors, the ID of the array's first channel.
+	lane     miniseed.SourceID
+	picker   *picker.Picker // detects wave arrivals; in an array, nil for all elements but the first
+	evidence *evidence      // shared by the elements of an array
+	dead     deadRun
+	end      treaty.Time // the end time of the latest record, or 0
+	clock    clock
+	// statusPeriod limits routine OK statuses to one in each fixed interval of time. It is the number of the interval
+	// in which the last such status was sent.
+	statusPeriod treaty.Time
 	onset        treaty.Time // the uncorrected time of the latest wave arrival, or 0
 	// calibrationEnd and glitchesEnd are the end times of the latest miniSEED records flagged as a calibration and as
 	// having glitches. They must be remembered, because a wave arrival in such a record may be detected only when a
@@ -33,7 +35,7 @@ type stream struct {
 // evidence holds a stream's most recent miniSEED records, which are stored with each detection.
 type evidence struct {
 	recent []evidenceRecord
-	size   int // the total size of recent, in bytes
+	size   int // the total size of `recent`, in bytes
 }
 
 type evidenceRecord struct {
@@ -108,8 +110,8 @@ func (st *stream) lookback() treaty.Time {
 	return treaty.Time(d)
 }
 
-// keep adds a miniSEED record to the evidence. It drops the records that end before the time from, and then the oldest
-// ones until the total size is at most maxEvidence bytes.
+// keep adds a miniSEED record to the evidence. It drops the records that end before `from`, and then the oldest ones
+// until the total size is at most maxEvidence bytes.
 func (e *evidence) keep(k evidenceRecord, from treaty.Time) {
 	e.recent, e.size = append(e.recent, k), e.size+len(k.record)
 	for len(e.recent) > 1 && (e.recent[0].end < from || e.size > maxEvidence) {
