@@ -4,8 +4,8 @@ package asterix
 // drones identify themselves.
 //
 // The specification contradicts itself on the size of item 120 (risk levels): one octet in its table, three in its
-// text. The items after item 120 could not be located, so this list omits it, and an ASTERIX record that contains it is
-// rejected.
+// text. Without that size, a parser cannot find the items that follow item 120. So this list omits item 120, and an
+// ASTERIX record that contains that item is rejected.
 func cat129() []item {
 	return []item{
 		fixedItem("010", "SAC:8 SIC:8"),

@@ -21,8 +21,9 @@ func (s Source) String() string { return fmt.Sprintf("%d/%d", s.SAC, s.SIC) }
 // A Sensor describes a radar, tracker or direction finder. It holds the facts that ASTERIX does not transmit.
 type Sensor struct {
 	Source Source
-	// Unit selects one of several direction finders that share a Source, by its number in item 170 of category 205. If
-	// Unit is nil, this Sensor applies to every direction finder that has no Sensor of its own.
+	// Unit tells apart several radio direction finders that send under the same Source codes. It is the finder's
+	// number, which its reports carry in item 170 of category 205. If Unit is nil, this Sensor is the default for all
+	// finders of that Source that are not configured separately.
 	Unit *uint8
 
 	ID         treaty.SensorID
@@ -35,14 +36,14 @@ type Sensor struct {
 	// Pose is the point that ranges and azimuths are measured from.
 	Pose treaty.Pose
 
-	// NorthDeg and RangeBiasM calibrate the site. NorthDeg is the sensor's north, clockwise from true north. RangeBiasM
-	// is subtracted from each measured range.
+	// NorthDeg and RangeBiasM calibrate the site. NorthDeg is the direction that the sensor reports as north, in
+	// degrees clockwise from true north. RangeBiasM is subtracted from each measured range.
 	NorthDeg, RangeBiasM float64
 	// AngleSigmaDeg, RangeSigmaM and PlaceSigmaM are the default standard deviations for reports that state no error,
 	// which includes every report of category 048. A report is rejected if it needs a default that is 0.
 	AngleSigmaDeg, RangeSigmaM, PlaceSigmaM float64
-	// ReachM is the range at which the sensor detects a small drone in any direction. If it is 0, the sensor does not
-	// count as watching the line for flights.
+	// ReachM is the range at which the sensor detects a small drone in any direction. If ReachM is 0, the sensor does
+	// not count towards the coverage of flights across the contact line.
 	ReachM float64
 	// Confidence is the confidence of the sensor's detections. ASTERIX has no field for it.
 	Confidence treaty.PPM

@@ -89,9 +89,9 @@ func (p *report) skip(why string) error {
 	return nil
 }
 
-// An interpreter converts the ASTERIX records of one category to detections. The field timeItem names the data item
-// that holds the time of day, and is "" if the category has several such items. The function read adds the current
-// record's detections, if any, to the report.
+// An interpreter converts the ASTERIX records of one category to detections. `timeItem` names the data item that holds
+// the time of day, and is "" if the category has several such items. `read` adds the current record's detections, if
+// any, to the results of decoding.
 type interpreter struct {
 	timeItem string
 	read     func(*report) error
@@ -156,7 +156,7 @@ func (p *report) add(err error) error {
 	if err := p.d.Check(); err != nil {
 		return fmt.Errorf(": %w", err)
 	}
-	if len(p.out) == MaxRecords { // Parse limits only the records, and one record can yield two detections
+	if len(p.out) == MaxRecords { // Parse limits only ASTERIX records, and each can yield two detections
 		return fmt.Errorf(": %w: more than %d detections in one message: send fewer", treaty.ErrTooLarge, MaxRecords)
 	}
 	p.out = append(p.out, p.d)
@@ -202,8 +202,9 @@ func (r *Record) anySet(names ...string) bool {
 	return false
 }
 
-// downgradeModeIf marks the detection with the given mode, such as TEST, if the condition holds. It keeps the larger of
-// the two modes. REAL has the smallest value, so a report can never turn a detection into a REAL one.
+// downgradeModeIf marks the detection with the given mode, such as TEST, if the condition holds. If the detection
+// already has a mode with a larger numeric value, that mode stays. REAL has the smallest value, so a report can never
+// turn a detection into a REAL one.
 func (p *report) downgradeModeIf(is bool, mode treaty.Mode) {
 	if is {
 		p.d.Mode = max(p.d.Mode, mode)
@@ -244,8 +245,8 @@ func (p *report) azimuth(deg, sigma float64) (treaty.Angle, error) {
 }
 
 // addAzimuthOriginal keeps the azimuth as the sensor sent it in the detection's Originals, for audits. It does nothing
-// if the azimuth was measured from true north. datum names the north from which it was measured; "" means the sensor's
-// north.
+// if the azimuth was measured from true north. `datum` names the reference direction of the azimuth; "" means the
+// direction that the sensor takes for north.
 func (p *report) addAzimuthOriginal(field string, deg float64, datum string) {
 	if datum == "" && p.sensor.NorthDeg != 0 {
 		datum = "north of the sensor"
@@ -275,8 +276,8 @@ func (p *report) heightMm(item string) int64 {
 	return n * 1905
 }
 
-// setLocation sets the detection's location. east and north are sigmas in metres; if either is 0, the sensor's default
-// applies.
+// setLocation sets the detection's location. `east` and `north` are the position's standard deviations in metres. If
+// either is 0, the sensor's default applies to both.
 func (p *report) setLocation(at treaty.Position, east, north, correlation float64) error {
 	if east == 0 || north == 0 {
 		east, north, correlation = p.sensor.PlaceSigmaM, p.sensor.PlaceSigmaM, 0

@@ -7,8 +7,8 @@ import (
 )
 
 // Encode encodes ASTERIX records as one data block of the given category. Each record's values must be in wire order,
-// as Record.Values lists them. Omitted bit fields and spare bits are written as 0. In an item that can repeat, a name
-// that occurs again starts the next repetition.
+// as Record.Values lists them. Omitted bit fields and spare bits are written as 0. Some data items can repeat: in such
+// an item, a second value with the same name starts the next repetition.
 func Encode(number uint8, records ...[]Value) ([]byte, error) {
 	c := categories()[number]
 	if c == nil {

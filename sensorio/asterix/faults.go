@@ -23,7 +23,8 @@ const (
 	jammed
 	solarStorm
 
-	// latched faults last until the radar revokes them. Other faults also expire when the radar stops repeating them.
+	// `latched` is the set of faults that last until the radar reports their end. The other faults also expire when the
+	// radar stops repeating them.
 	latched = inhibited | primaryOff | secondaryOff | clockInvalid
 )
 
@@ -100,7 +101,8 @@ func (r *Record) statedFaults() (reported, revoked faults) {
 // decoded without the earlier ones.
 const faultParameter = "%d.%d=%d"
 
-// faultsIn returns each radar's faults, as the parameters of a media type list them in the format faultParameter.
+// faultsIn parses the parameters of a message's media type, and returns the faults that they list for each radar.
+// faultParameter is the format of each parameter.
 func faultsIn(mediaType string) map[Source]faults {
 	all := map[Source]faults{}
 	for _, parameter := range strings.Split(mediaType, "; ")[1:] {
@@ -148,9 +150,9 @@ func (s *radarFaults) update(r *Record, now int64) {
 // A faultTracker tracks the faults of the radars in one stream. Radars without a fault have no entry.
 type faultTracker map[Source]radarFaults
 
-// next updates the tracker with a message. It returns a media type whose parameters list the faults that the message's
-// radars had before it, or "" if they had none. It ignores a radar's records unless the given peer is authorized to
-// send for that radar.
+// next updates the tracked faults from a message. It returns the media type to store with that message. The media
+// type's parameters list the faults that the sending radars had before the message. If they had none, the result is "".
+// A radar's ASTERIX records are ignored unless the given peer is authorized to send for that radar.
 func (t faultTracker) next(message []byte, peer string, speaks Speakers) string {
 	// Errors are ignored here, because the decoder reports malformed records later.
 	records, _ := Parse(message, func(category uint8) bool { return category != 34 && len(t) == 0 })
@@ -190,12 +192,12 @@ type Speakers func(peer string, radar Source) bool
 
 func (s Speakers) allow(peer string, radar Source) bool { return s == nil || s(peer, radar) }
 
-// Join wraps the live source s. In each message's media type it notes the faults that the sending radars reported
-// earlier, so that the message can be decoded on its own. Cut does the same for a file.
+// Join wraps the live source s so that each message can be decoded on its own. The wrapper adds parameters to each
+// message's media type, which list the faults that the sending radars reported earlier. Cut does the same for a file.
 func Join(s sensorio.Source) sensorio.Source { return JoinFrom(s, nil) }
 
-// JoinFrom is like Join, but accepts a report of a radar's faults, or of their end, only from a peer that the function
-// speaks authorizes for that radar.
+// JoinFrom is like Join, but also checks who sent each message. A report that a radar's fault has begun or ended counts
+// only if `speaks` authorizes the sending peer for that radar.
 func JoinFrom(s sensorio.Source, speaks Speakers) sensorio.Source {
 	tracker := faultTracker{}
 	return sensorio.RewriteRaw(s, func(r *sensorio.Raw) {

@@ -54,7 +54,9 @@ type itemRef struct {
 	item     *item  // the top-level item
 	subfield *item  // nil if the path is not inside a compound item
 	field    *field // nil if the path does not name a single bit field
-	whole    bool   // the path names a whole item or subfield; field is also set if that has one unnamed bit field
+	// `whole` is true if the path names a whole item or subfield. If that consists of a single unnamed bit field, the
+	// path names the bit field too, and `field` is also set.
+	whole bool
 }
 
 // String returns the category's number in the standard's notation, such as 048.
@@ -82,8 +84,8 @@ var categories = sync.OnceValue(func() *[256]*category {
 	return all
 })
 
-// indexItem adds the data item top to byPath, with its bit fields and subfields. If part is not nil, it adds only part,
-// which is a subfield of top.
+// indexItem adds the data item `top`, with its bit fields and subfields, to the index byPath. If `part` is not nil, it
+// is a subfield of `top`, and only that subfield is added.
 func (c *category) indexItem(top, part *item, path string) {
 	it := top
 	if part != nil {
@@ -143,7 +145,7 @@ func repetitiveItem(name, text string) item   { return newItem(repetitive, name,
 func repetitiveFXItem(name, text string) item { return newItem(repetitiveFX, name, text, 1) }
 
 // extendedItem returns an item of the extended form, in which an extension bit (FX) follows every seven bits of data.
-// The layout in text lists only the data bits.
+// `text` describes only the data bits, not the extension bits.
 func extendedItem(name, text string) item {
 	it, bits := parseGroup(name, text)
 	if it.form, it.octets = extended, bits/7; bits%7 != 0 {
@@ -169,7 +171,7 @@ func compoundItem(name string, of ...item) item {
 	return item{name: name, form: compound, subfields: of}
 }
 
-// octetSubfields returns a compound item whose subfields, named in text, have one octet each.
+// octetSubfields returns a compound item whose subfields have one octet each. `text` lists their names.
 func octetSubfields(name, text string) item {
 	it := item{name: name, form: compound}
 	for part := range strings.FieldsSeq(text) {

@@ -36,9 +36,9 @@ type itemData struct {
 // Category returns the record's category, such as 48.
 func (r *Record) Category() uint8 { return r.category.number }
 
-// Parse parses a message of consecutive data blocks. After an invalid record it skips the rest of that block, because
-// the next record cannot be located, and continues with the next block. It returns the valid records together with the
-// errors. Blocks are ignored if skip, which may be nil, returns true for their category.
+// Parse parses a message of consecutive data blocks. After an invalid ASTERIX record it skips the rest of that block,
+// because the next record cannot be located, and continues with the next block. It returns the valid records together
+// with the errors. If `skip` is not nil, Parse ignores the blocks of each category for which `skip` returns true.
 func Parse(b []byte, skip func(category uint8) bool) (out []Record, err error) {
 	if len(b) > maxMessage {
 		return nil, fmt.Errorf("%w: a message of %d bytes, at most %d", treaty.ErrTooLarge, len(b), maxMessage)
@@ -78,7 +78,7 @@ func blockSize(b []byte) (int, error) {
 	return n, nil
 }
 
-// records appends to out the records of one data block, which span b[at:].
+// records parses the ASTERIX records of one data block, which span b[at:], and appends them to `out`.
 func (c *category) records(out []Record, b []byte, at int) ([]Record, error) {
 	for at < len(b) {
 		if len(out) == MaxRecords {
@@ -96,8 +96,8 @@ func (c *category) records(out []Record, b []byte, at int) ([]Record, error) {
 }
 
 // parseFSPEC parses the bitmap of present items (the FSPEC) at b[at:], and the items that follow it. It returns the
-// offset after the last item and, if list is true, the items. The text of an error is written to be appended to the
-// name of the enclosing category or item.
+// offset after the last item and, if `list` is true, the items. An error's text is only a suffix: the caller puts the
+// name of the enclosing category or item in front of it.
 func parseFSPEC(slots []item, b []byte, at int, list bool) (out []itemData, end int, err error) {
 	begin, count := at, 0
 	for more := true; more; at++ {

@@ -37,11 +37,12 @@ func (p *report) applyWarnings() bool {
 	return true
 }
 
-// The values of element SDS (surveillance data status) in I062/080.
+// The values of the surveillance data status (SDS, in item 080 of category 062) that say which sensors see a track:
+// only those that need a signal from the target, or only those that need none.
 const cooperativeOnly, nonCooperativeOnly = 1, 2
 
-// recentAge is the greatest age at which a sensor's update of a track counts as recent. It is in quarter seconds, like
-// the ages in item 290 of category 062, and equals one turn of a slow antenna.
+// recentAge is the greatest age at which a sensor's update of a track counts as recent: 15 s, or one turn of a slow
+// antenna. Its unit is a quarter of a second, as for the ages in item 290 of category 062.
 const recentAge = 15 * 4
 
 // hasTransponder reports whether the target of a track (category 062) has a transponder that replies to secondary
@@ -78,9 +79,9 @@ func (r *Record) broadcastOnly() bool {
 	if r.is("080/SDS", nonCooperativeOnly) {
 		return false
 	}
-	// Item 080 has a flag for each kind of sensor, which is set if the last update from that kind is old. A tracker may
-	// also leave the flag at 0 for a kind of sensor that it lacks. The ages of the updates, in item 290, therefore take
-	// precedence.
+	// For each kind of sensor, item 080 has a flag that means "the last update from this kind is old". A flag of 0 does
+	// not prove a recent update, because a tracking system may also leave it at 0 if it has no such sensor. So check
+	// the ages of the updates, in item 290, first.
 	const never = math.MaxInt32
 	broadcast, measured := int64(never), int64(never)
 	for _, kind := range []string{"ADS", "ES", "VDL", "UAT"} {
@@ -97,8 +98,9 @@ func (r *Record) broadcastOnly() bool {
 		return measured > broadcast+recentAge
 	}
 	primary := !r.anySet("080/PSR") && !r.is("080/SDS", cooperativeOnly)
-	// Secondary radar counts as recent only if exactly one of its two "old" flags is set. If both are 0, the tracker
-	// may simply never set them.
+	// Secondary radar (replies of the target's transponder) has two flags that mean "the last update is old". It counts
+	// as recent only if exactly one is set. If both are set, all replies are old. If neither is set, the tracking
+	// system may simply not use these flags.
 	secondary := r.anySet("080/SSR") != r.anySet("080/MDS")
 	return r.is("080/ADS", 0) && !primary && !secondary && measured > recentAge
 }

@@ -39,8 +39,8 @@ type sender struct {
 	deadline time.Time // when the sender times out; zero if it already has
 }
 
-// NewWatch returns a Watch over the source s. Each of the given sensors times out once it has sent nothing for the
-// duration patience.
+// NewWatch returns a Watch over the source s. Each of the given sensors times out once it has sent nothing for as long
+// as `patience`.
 func NewWatch(s sensorio.Source, sensors []Sensor, patience time.Duration) *Watch {
 	w := &Watch{Source: s, timeout: patience}
 	for i := range sensors {

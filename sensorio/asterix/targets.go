@@ -340,8 +340,8 @@ func (p *report) directionFinder() error {
 	return err
 }
 
-// setBearing sets the detection's bearing. If placed is true, the bearing starts at the position given as from.
-// Otherwise it starts at the sensor's configured position.
+// setBearing sets the detection's bearing. If `placed` is true, the bearing was taken at the position `from`. Otherwise
+// it was taken at the sensor's configured position.
 func (p *report) setBearing(from treaty.Position, placed bool) error {
 	if placed {
 		from.HAEmm = p.d.Pose.Position.HAEmm
@@ -353,8 +353,9 @@ func (p *report) setBearing(from treaty.Position, placed bool) error {
 		if n, ok = p.Get("080"); !ok {
 			return errors.New("/070 is missing, and so is 080: a bearing report needs one of them")
 		}
-		// Item 080 is measured from the north of the system's flat map. That is true north only at the configured
-		// position, so correct for the angle between the meridians here and there.
+		// The bearing in item 080 is measured from the north of the sending system's flat map. Map north equals true
+		// north only at the map's centre, the configured position. So add the angle between the meridians at that
+		// centre and at the place where the bearing was taken.
 		here, centre := p.d.Pose.Position, p.sensor.Pose.Position
 		datum = "north of the system's plane"
 		deg = float64(n)/100 + float64(here.LonE7-centre.LonE7)/1e7*math.Sin(float64(here.LatE7)/1e7*math.Pi/180)

@@ -35,7 +35,7 @@ func (d *Decoder) Unused(raw sensorio.Raw) []string {
 			}
 		}
 	}
-	if len(p.out) > 0 { // if there is no detection at all, the method PassedOver gives these reasons
+	if len(p.out) > 0 { // if there is no detection at all, [Decoder.PassedOver] gives these reasons
 		for _, why := range p.skipped {
 			names.Add("some records (" + why + ")")
 		}

@@ -115,8 +115,8 @@ func modeOf(e *Event, f detailFields) (m treaty.Mode, ok bool) {
 	return max(m, f.mode), true
 }
 
-// howIs reports whether the event's attribute "how", which states how the position was obtained, equals branch or is a
-// subtype of it. For example, "h-t" is a subtype of "h".
+// howIs reports whether the CoT event's attribute "how", which states how the position was obtained, equals `branch` or
+// is a subtype of it. For example, "h-t" is a subtype of "h".
 func (e *Event) howIs(branch string) bool { return strings.HasPrefix(e.How+"-", branch+"-") }
 
 // maxAhead is how far a CoT event's attribute "start" may lie after its attribute "time" (its creation). A later start

@@ -51,9 +51,9 @@ type Station struct {
 	Modality treaty.Modality
 	Pose     treaty.Pose
 	CE       Statistic
-	// PlaceSigmaMm is the default sigma of positions without an error estimate. If it is 0, such positions are
-	// rejected, except for markers that a person placed on a map. Markers never have an estimate, and then get a sigma
-	// of 100 m.
+	// PlaceSigmaMm is the default sigma of positions without an error estimate. If PlaceSigmaMm is 0, such positions
+	// are rejected. The exception is a marker that a person placed on a map, which never has an estimate and gets 100 m
+	// instead.
 	PlaceSigmaMm int64
 	SigmaNs      int64 // the 1-sigma error of the station's clock
 	TimeSource   treaty.TimeSource
@@ -133,7 +133,7 @@ func (*Decoder) Unused(r sensorio.Raw) (names []string) {
 	return names
 }
 
-// read converts an event to a detection. If it skips the event, passed holds the reason.
+// read converts a CoT event to a detection. If it skips the event, `passed` holds the reason.
 func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err error) {
 	e, err := Parse(r.Bytes)
 	if errors.Is(err, ErrControl) {
@@ -231,8 +231,8 @@ func (s *Station) detection(at treaty.Time, c treaty.EventClass, m treaty.Modali
 	}
 }
 
-// nearM is the distance in metres within which a CoT event counts as located at the station that sent it. Four sigma of
-// the station's own position are added to this distance.
+// nearM is the distance in metres within which a CoT event counts as located at the station that sent it. The check
+// also allows for the uncertainty of the station's own position, by adding four times its sigma.
 const nearM = 50
 
 // measure sets the detection's bearing or its location. If the CoT event is located at its station and has a <sensor>

@@ -12,10 +12,11 @@ import (
 
 // detailFields holds the parts of an event's <detail> that the decoder uses.
 type detailFields struct {
-	mode           treaty.Mode       // EXERCISE or SIMULATED if an element marks the event so, else 0
-	parents        []string          // the uids of the event's producers, from its parent links: <link relation="p-p">
-	linked         string            // the uid in the first <link> element that does not name a producer
-	productionTime string            // when a person placed the map marker, from the first producer's <link>
+	mode    treaty.Mode // EXERCISE or SIMULATED if an element marks the event so, else 0
+	parents []string    // the uids of the event's producers, from its parent links: <link relation="p-p">
+	linked  string      // the uid in the first <link> element that does not name a producer
+	// productionTime is when a person placed the map marker. It comes from the first <link> that names a producer.
+	productionTime string
 	remarks        string            // the text of all <remarks>
 	sensor         *xml.StartElement // the last <sensor> that has an azimuth
 	unread         []string          // the names of the other top-level elements
@@ -93,7 +94,8 @@ func parseSensorView(x xml.StartElement) (s sensorView, err error) {
 	return s, nil
 }
 
-// hasAttribute reports whether the XML text detail contains the given element, with its attribute name set to value.
+// hasAttribute reports whether the XML text `detail` contains the given element with an attribute of the given name and
+// value.
 func hasAttribute(detail, element, name, value string) bool {
 	p, err := newPullParser([]byte("<d>" + detail + "</d>"))
 	for err == nil {

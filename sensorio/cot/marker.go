@@ -17,11 +17,11 @@ const maxMarkerAge = 24 * time.Hour
 // humanEntered reports whether a person, not a machine, created the event.
 func humanEntered(e *Event) bool { return e.howIs("h") }
 
-// widenToProductionTime widens the time t of a map marker to cover the interval from when a person placed the marker,
-// given as the text made, until t. The Android client ATAK resends a marker with a new start time each time, so the
-// observation may lie anywhere in that interval.
+// widenToProductionTime widens the uncertainty of a map marker's time t. The Android client ATAK gives a marker a new
+// start time whenever it resends the marker. So the observation may lie anywhere between t and `made`, the time at
+// which a person placed the marker. The function moves t to the middle of that interval, and raises its sigma to match.
 //
-// The result is false if the interval exceeds maxMarkerAge. A production time that is invalid or after t is ignored.
+// The result is false if the interval exceeds maxMarkerAge. If `made` is invalid or after t, t is unchanged.
 func widenToProductionTime(t *treaty.TimeQuantity, made string) bool {
 	var from treaty.Time
 	if from.UnmarshalText([]byte(made)) != nil || from > t.Value {

@@ -49,8 +49,8 @@ func (p *Point) set(lat, lon, hae, ce, le float64) (err error) {
 	return nil
 }
 
-// values returns p's latitude and longitude in degrees, and its height, circular error and linear error in metres. The
-// argument unknown replaces each value that p lacks.
+// values returns p's latitude and longitude in degrees, and its height, circular error and linear error in metres. It
+// returns `unknown` in place of each value that p lacks.
 func (p Point) values(unknown float64) (lat, lon, hae, ce, le float64) {
 	metres := func(mm int64, known bool) float64 {
 		if !known {

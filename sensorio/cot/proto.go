@@ -25,7 +25,7 @@ const (
 	fixed32         = 5
 )
 
-// eachField calls do for each field of the protobuf message b.
+// eachField calls `do` for each field of the protobuf message b.
 func eachField(b []byte, do func(number int, kind byte, v uint64, chunk []byte) error) error {
 	for n := 0; len(b) > 0; n++ {
 		if n == maxElements {

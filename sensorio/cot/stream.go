@@ -31,7 +31,7 @@ type link struct {
 	name   string // the peer's name, as in Raw.Peer
 	server bool
 
-	mu    sync.Mutex // serializes writes, and guards proto
+	mu    sync.Mutex // serializes writes, and guards `proto`
 	proto bool
 }
 
@@ -80,8 +80,8 @@ func (l *link) send(e *Event) error {
 
 func (l *link) switchToProto() { l.mu.Lock(); l.proto = true; l.mu.Unlock() }
 
-// read answers control messages, and calls the function do for every other CoT event, until the stream ends. That
-// function blocks while writes to the raw log are slow, which throttles the sender.
+// read answers control messages, and calls `do` for every other CoT event, until the stream ends. `do` blocks while
+// writes to the raw log are slow, which throttles the sender.
 func (l *link) read(do func(sensorio.Raw) error) error {
 	r := bufio.NewReaderSize(l.conn, 4096)
 	for {

@@ -17,7 +17,8 @@ import (
 // task's accuracy). A full cache is cleared, which is harmless because aircraft resend both within minutes.
 const maxFlights = 256
 
-// maxCachedSegment bounds a cached segment in bytes. Valid mission segments and job definitions are smaller.
+// maxCachedSegment bounds the size in bytes of a packet's segment that is cached for later packets. The two cached
+// kinds, the mission segment and the job definition, are smaller than this if they are valid.
 const maxCachedSegment = 128
 
 // A segmentCache holds the segments that aircraft send only occasionally, in encoded form: each flight's latest mission

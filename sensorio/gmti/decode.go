@@ -225,8 +225,9 @@ func (c Decoder) dwell(
 		if d.Class = t.class(s.Mask); d.Class == 0 {
 			continue
 		}
-		// Scale the confidence by the probability that the radar's class is right. Most of the radar's classes map to
-		// VEHICLE, so the confidence of a VEHICLE is scaled only if that probability is under 50 %.
+		// Multiply the confidence by the probability that the radar classified the target correctly. Most of the
+		// radar's classes map to VEHICLE, so a misclassified VEHICLE is usually still a VEHICLE. Its confidence is
+		// therefore lowered only if that probability is under 50 %.
 		if s.Mask.Has(TargetClassPercent) && t.hasClass(s.Mask) &&
 			(d.Class != treaty.ClassVehicle || t.ClassPercent < 50) {
 			d.Confidence = treaty.PPM(int64(d.Confidence) * int64(min(t.ClassPercent, 100)) / 100)
@@ -254,12 +255,12 @@ func (t *Target) hasClass(m Mask) bool {
 	return m.Has(TargetClass) && t.Class&0x7f != 0 && t.Class&0x7f != 127
 }
 
-// class maps the radar's classification of the target (field D32.10) to an event class, or to 0 if the target is to be
-// skipped.
+// class maps the radar's classification of the target (STANAG 4607 field D32.10) to an event class, or to 0 if the
+// target is to be skipped.
 //
 // An unclassified target becomes VEHICLE, because that class never counts as evidence of fire, whereas OTHER and
-// UNDETERMINED could. A target that is not classified as a vehicle or person is skipped, however unsure the radar is: a
-// helicopter mistaken for a vehicle would appear to cross the line.
+// UNDETERMINED could. A target that the radar classifies as anything but a vehicle or a person is skipped, even if the
+// radar is unsure. Otherwise a helicopter in flight could appear to be a vehicle that crosses the line.
 func (t *Target) class(m Mask) treaty.EventClass {
 	if !m.Has(TargetClass) {
 		return treaty.ClassVehicle

@@ -72,7 +72,8 @@ type Dwell struct {
 // A Target is a report of one moving target (STANAG 4607 fields D32.1 to D32.18).
 type Target struct {
 	Index uint16
-	// The position is either Lat and Lon, or DeltaLat and DeltaLon from the dwell's centre, according to Dwell.Mask.
+	// A target's position is either absolute (Lat and Lon) or an offset from the centre of the observed area (DeltaLat
+	// and DeltaLon). Dwell.Mask states which pair is present.
 	Lat                SA32
 	Lon                BA32
 	DeltaLat, DeltaLon int16
@@ -98,8 +99,8 @@ type Target struct {
 // Type returns the segment type number.
 func (*Dwell) Type() uint8 { return 2 }
 
-// masked reads or writes each of the given fields whose bit is set in m. The argument first is the number of the bit
-// for fields[0], and each later field has the next lower bit.
+// masked reads or writes each of the given fields whose bit is set in m. `first` is the number of the bit for
+// fields[0], and each later field has the next lower bit.
 func (w *wire) masked(m Mask, first int, fields ...any) {
 	for i, f := range fields {
 		if m>>(first-i)&1 == 1 {
@@ -127,7 +128,7 @@ func (d *Dwell) fields(w *wire) error {
 		&d.VerticalSigmaCmS, &d.Heading, &d.Pitch, &d.Roll, &d.CentreLat, &d.CentreLon, &d.RangeHalf, &d.AngleHalf,
 		&d.SensorHeading, &d.SensorPitch, &d.SensorRoll, &d.MDVDmS)
 	if count == 0 {
-		return nil // without targets, the mask's bits for target fields are irrelevant
+		return nil // there are no targets, so it does not matter which target fields the mask lists
 	}
 	if at, off := d.Mask.Has(TargetPlace), d.Mask.Has(TargetDelta|ScaleFactors); at == off {
 		return malformed("a dwell's targets have no place, or two (existence mask %016x)", uint64(d.Mask))

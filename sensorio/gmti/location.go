@@ -14,11 +14,12 @@ const groundSigmaM = 18
 // maxSigmaM is the largest sigma of a usable position.
 const maxSigmaM = 10_000
 
-// locate returns a target's position and covariance. The covariance has three parts: the error along the line of sight,
-// the error across it, and the error of the aircraft's position.
+// locate returns a target's position and covariance. The covariance has three parts: the error along the radar's line
+// of sight, the error across that line, and the error of the aircraft's position.
 //
-// The error along the line of sight is projected onto the ground. If g is the angle between that line and the ground,
-// the result combines the range error divided by cos(g) with the height error times tan(g).
+// The radar looks down at an angle g to the ground, so the first part must be projected onto the ground. An error in
+// the range moves the target by that error divided by cos(g). An error in the target's height moves it by that error
+// times tan(g). The two are combined as independent errors.
 func (c Decoder) locate(s *Dwell, t *Target, job *JobDefinition, pose *treaty.Pose) (*treaty.Location, error) {
 	lat, lon := s.Place(t)
 	at := treaty.Position{LatE7: lat, LonE7: lon}

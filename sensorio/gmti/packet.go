@@ -160,7 +160,7 @@ func nextSegment(w *wire) (kind uint8, body []byte, err error) {
 	return kind, w.take(int(n) - segmentHeaderSize), nil
 }
 
-// Append appends the encoding of p to the slice to.
+// Append appends the encoding of p to `to`.
 func Append(to []byte, p *Packet) ([]byte, error) {
 	var n uint32
 	w := wire{write: true, b: to}

@@ -43,8 +43,8 @@ func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: STANAG 4607: %s", treaty.ErrMalformed, fmt.Sprintf(format, args...))
 }
 
-// A wire reads fields from b, or appends them to b if write is set. Each segment lists its fields once for both
-// directions, so that reading and writing cannot disagree.
+// A wire decodes fields from b or, if `write` is set, encodes them and appends them to b. Each segment of a packet
+// lists its fields once for both directions, so that reading and writing cannot disagree.
 type wire struct {
 	b         []byte
 	write     bool
@@ -57,7 +57,7 @@ type fixedText struct {
 	n int
 }
 
-// take consumes and returns the next n bytes. If fewer remain, it sets truncated and returns zeros.
+// take consumes and returns the next n bytes. If fewer remain, it sets w.truncated and returns zeros.
 func (w *wire) take(n int) []byte {
 	if len(w.b) < n {
 		w.b, w.truncated = nil, true

@@ -50,7 +50,7 @@ func (m itemCache) join(set []byte) []byte {
 		b, last, lasts := s.Bytes(t), m[t], slices.Contains(persistentTags, t)
 		switch {
 		case len(b) > maxItemSize:
-		case b != nil || s.has(t) && !lasts: // an empty item means unknown
+		case b != nil || s.has(t) && !lasts: // a metadata item that is present but empty means "unknown"
 			m[t] = cachedItem{bytes.Clone(b), now}
 		case last.value != nil && (lasts || now >= last.sentUs && now-last.sentUs <= onChangeUs):
 			before = append(before, Item{t, last.value})

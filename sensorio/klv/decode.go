@@ -36,9 +36,9 @@ type Decoder struct {
 	GeoidM float64
 }
 
-// Metadata arrives with every video frame, which is far too often. So equal statuses within one period of statusEvery
-// get the same NativeID, as do all targets within one period of targetEvery. The sensor intake drops detections that
-// repeat a NativeID.
+// Metadata arrives with every video frame, which is far too often to keep it all. The sensor intake drops detections
+// that repeat a NativeID, so the decoder thins the data by reusing IDs. Equal statuses share an ID within each period
+// of statusEvery, and all targets share one within each period of targetEvery.
 const (
 	statusEvery = 10 * time.Second
 	targetEvery = time.Second
@@ -73,7 +73,8 @@ var usedTags = []Tag{
 	CorrectionOffset,
 }
 
-// Unused names the items that the decoder does not read, and a target that it skips.
+// Unused names the metadata items that the decoder does not read. It also notes if the message has a target position
+// that yields no detection.
 func (c Decoder) Unused(r sensorio.Raw) (names []string) {
 	hasTarget := false
 	for s, rest, err := Parse(r.Bytes); err == nil; s, rest, err = Parse(rest) {
@@ -90,8 +91,8 @@ func (c Decoder) Unused(r sensorio.Raw) (names []string) {
 	return names
 }
 
-// Decode converts a message's last set (the metadata of one video frame) to detections. If another set precedes it,
-// that earlier set supplies the items that the last one omits.
+// Decode converts a message to detections. The message ends with a set: the metadata items of one video frame. An extra
+// set may come first, with earlier values for the items that the frame's own set omits.
 func (c Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	var before Set
 	for b := r.Bytes; ; {
@@ -224,7 +225,7 @@ func (s Set) time(before Set) (at treaty.Time, late time.Duration, err error) {
 	return treaty.Time(us * 1000).Add(late), late, nil
 }
 
-// bytesOr returns the value of item t in s. If s has none, it returns the value in the earlier set, before.
+// bytesOr returns the value of item t in s. If s has none, it returns the value in `before`, the earlier metadata.
 func (s Set) bytesOr(before Set, t Tag) []byte {
 	if b := s.Bytes(t); b != nil {
 		return b
@@ -232,7 +233,8 @@ func (s Set) bytesOr(before Set, t Tag) []byte {
 	return before.Bytes(t)
 }
 
-// mode returns the mode that the operational mode (item 77) states, or REAL if the item is absent.
+// mode returns the mode, such as EXERCISE, that the metadata declares in its item "operational mode" (tag 77). It
+// returns REAL if that item is absent.
 func (s Set) mode(before Set) treaty.Mode {
 	b := s.bytesOr(before, OperationalMode)
 	switch {
@@ -254,8 +256,8 @@ func (s Set) position(lat, lon Tag) (p treaty.Position, ok bool) {
 	return treaty.Position{LatE7: e7(integer(a, true), 90e7), LonE7: e7(integer(b, true), 180e7)}, true
 }
 
-// e7 converts an encoded angle to 1e-7 degree, rounded. The encoded value is steps, and its maximum, 2^31-1, stands for
-// the angle span.
+// e7 converts an encoded angle to 1e-7 degree, rounded. `steps` is the encoded integer. `span` is the angle, in 1e-7
+// degree, that the largest such integer (2^31-1) stands for.
 func e7(steps, span int64) int64 {
 	half := int64(math.MaxInt32 / 2)
 	if steps < 0 {

@@ -156,7 +156,7 @@ func parseItem(b []byte) (it Item, rest []byte, err error) {
 	return it, nil, malformed("item %d is cut off", it.Tag)
 }
 
-// Append appends the encoding of s, with its checksum, to the slice to.
+// Append appends the encoding of s, with its checksum, to `to`.
 func Append(to []byte, s Set) []byte {
 	var value []byte
 	for _, it := range s {

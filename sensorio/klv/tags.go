@@ -54,8 +54,9 @@ const (
 	ImageInvalid = 0x20
 )
 
-// A field describes the encoding of a number: an integer of size bytes whose range maps linearly to [low, high]. If low
-// is -high, the integer is signed, and its minimum means "out of range".
+// A field describes how a number is encoded: as an integer of `size` bytes, whose range maps linearly to the values
+// from `low` to `high`. If those values are symmetric around 0, the integer is signed, and the most negative integer
+// means "out of range".
 type field struct {
 	size      int
 	low, high float64
@@ -73,7 +74,7 @@ var fields = map[Tag]field{
 	TargetCE90: {2, 0, 4095}, TargetLE90: {2, 0, 4095}, SensorHeight: {2, -900, 19000},
 }
 
-// integer decodes b as a big-endian integer, in two's complement if signed is true.
+// integer decodes b as a big-endian integer, in two's complement if `signed` is true.
 func integer(b []byte, signed bool) (v int64) {
 	if signed && len(b) > 0 && b[0] >= 0x80 {
 		v = -1

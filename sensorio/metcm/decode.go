@@ -115,9 +115,9 @@ func (z Zone) addOriginals(d *treaty.Detection) {
 	}
 }
 
-// validFrom returns the start of the message's validity. The message gives only a day of the month, so validFrom picks
-// the latest such day that is less than 24 hours after the reception. The result is capped at the reception, because a
-// detection must not lie in the future.
+// validFrom returns the start of the weather message's validity. The message gives a day and a time but no month, so
+// validFrom picks the latest month that puts the start less than 24 hours after the reception. If that start is after
+// the reception, it returns the time of reception, because a detection must not lie in the future.
 func (m *Message) validFrom(received treaty.Time) (at treaty.Time) {
 	y, now, _ := received.Std().Date()
 	for month := now - 2; month <= now+1; month++ {

@@ -163,8 +163,8 @@ func (m *Message) Position() (latE7, lonE7 int64, ok bool) {
 	return lat * 1e6, lon * 1e6, true
 }
 
-// Append appends m to the slice to, with one line for the header and one for each zone. It returns an error if Parse
-// would not read back the same message.
+// Append appends m to `to`, with one line for the header and one for each zone (layer of air). It returns an error if
+// Parse would not read back the same message.
 func Append(to []byte, m Message) ([]byte, error) {
 	hours := m.Hours
 	if hours == 12 {

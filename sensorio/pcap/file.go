@@ -132,8 +132,8 @@ func (f *frameReader) malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: after packet %d: %s", treaty.ErrMalformed, f.packets, fmt.Sprintf(format, args...))
 }
 
-// packet counts a packet and returns its Frame. The argument units is the packet's timestamp, in the resolution of the
-// capture interface i.
+// packet counts a packet and returns its Frame. `units` is the packet's timestamp, in the resolution of the capture
+// interface i.
 func (f *frameReader) packet(i captureInterface, units uint64, whole uint32, b []byte) Frame {
 	f.packets++
 	return Frame{Number: f.packets, Time: i.time(units), Link: i.link, Bytes: b, Whole: int(whole)}

@@ -149,10 +149,12 @@ func (d Decoder) detections(h *reception, rec Receiver) (ds []treaty.Detection, 
 					Value: fmt.Sprintf("%v s", float64(m.TenthsAccuracy)/10), Statistic: "half width",
 				})
 			}
-			// A drone broadcasts every second, to every receiver. The sensor intake drops detections that repeat a
-			// NativeID, so this ID, which changes every ten seconds, keeps one position per ten seconds. The ID also
-			// includes the position to 0.01 degree. A transmitter that spoofs a drone's name can thus suppress the
-			// drone's detections only within that small area.
+			// A drone broadcasts every second, to every receiver, which is more than is needed. The sensor intake drops
+			// detections that repeat a NativeID. This ID changes every ten seconds, so one position per ten seconds is
+			// kept.
+			//
+			// An attacker could broadcast under the drone's name to get the real positions dropped as repeats. The ID
+			// therefore also includes the position to 0.01 degree, which confines that attack to a small area.
 			x.NativeID = nativeID(fmt.Sprintf("%s@%d,%d@%d", name, m.LatE7/1e5, m.LonE7/1e5, at/1e10))
 			x.SetTrack(name)
 			ds = append(ds, x)
@@ -207,8 +209,9 @@ var horizontalMm = [lastHorizontal + 1]int64{
 	0, 18_520_000, 7_408_000, 3_704_000, 1_852_000, 926_000, 555_600, 185_200, 92_600, 30_000, 10_000, 3_000, 1_000,
 }
 
-// sigmaMm returns the sigma of each coordinate. If the message states no accuracy, it returns the argument unknown. The
-// 95 % radius of a circular normal distribution is sqrt(-2 ln 0.05) = 2.4477 sigma.
+// sigmaMm returns the sigma of each horizontal coordinate, or `unknown` if the message states no accuracy. The message
+// states a radius that contains 95 % of positions. For a circular normal distribution that radius is sqrt(-2 ln 0.05) =
+// 2.4477 sigma.
 func (m Location) sigmaMm(unknown int64) int64 {
 	if r := horizontalMm[m.Horizontal]; r > 0 {
 		return r * 10_000 / 24_477
@@ -233,8 +236,8 @@ const (
 // timestamp picks the hour nearest to the reception. It treats the stated accuracy as the half width of a uniform
 // distribution.
 //
-// If the drone's clock is wrong, at is the time of reception instead, and the result ahead is the offset of the drone's
-// clock.
+// If the drone's clock appears to be wrong, timestamp returns the time of reception instead. `ahead` is then how far
+// the drone's timestamp lies after the reception.
 func (m Location) timestamp(received treaty.Time) (at treaty.Time, sigma, ahead time.Duration, err error) {
 	if m.Tenths == Unknown {
 		return received, time.Second, 0, nil
@@ -255,7 +258,8 @@ func (m Location) timestamp(received treaty.Time) (at treaty.Time, sigma, ahead 
 		)
 	case (off - gpsAhead).Abs() <= maxAhead:
 		return received, time.Second, off, nil
-	case off > maxAhead || off < -maxBehind: // either clock may be wrong, so the sigma covers the offset
+	case off > maxAhead || off < -maxBehind: // either the drone's or the receiver's clock is wrong
+		// The sigma is the difference between the two clocks, so that it covers both readings.
 		return received, off.Abs(), off, nil
 	}
 	tenths := m.TenthsAccuracy

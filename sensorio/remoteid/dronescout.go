@@ -60,13 +60,14 @@ type uasData []byte
 
 func (b uasData) valid(part int) bool { return b[uasValid+part] == 1 }
 
-// code returns the enumeration value at the given offset. It returns 0 (undeclared) if the value exceeds last, the
-// highest defined one.
+// code returns the enumeration value at the given offset. It returns 0 (undeclared) if the value exceeds `last`, the
+// highest value that the enumeration defines.
 func (b uasData) code(at int, last byte) byte {
 	return definedOrZero(byte(min(le32(b[at:]), 0xFF)), last)
 }
 
-// float returns the float32 at offset at, multiplied by unit and rounded, or Unknown if that is outside [low, high].
+// float returns the float32 at the given offset, multiplied by `unit` and rounded. It returns Unknown if that result is
+// outside [low, high].
 func (b uasData) float(at int, unit float64, low, high int32) int32 {
 	return scaled(float64(math.Float32frombits(le32(b[at:]))), unit, low, high)
 }

@@ -36,8 +36,8 @@ type Location struct {
 	// above the ellipsoid. HeightDm is above the ground if AboveGround is set, and otherwise above the take-off point.
 	PressureDm, GeodeticDm, HeightDm int32
 	AboveGround                      bool
-	// The accuracy classes of the position, the height, the pressure altitude and the speed. Class 0 means unknown. The
-	// table horizontalMm gives the error radius for each class of Horizontal.
+	// Each of these fields is a code for the accuracy of one measurement: the position, the height, the pressure
+	// altitude and the speed. The code 0 means unknown. horizontalMm maps the codes of Horizontal to error radii.
 	Horizontal, Vertical, Pressure, Speed byte
 	// Tenths is the time in tenths of a second after the full UTC hour. TenthsAccuracy is its accuracy in the same
 	// unit, or 0 if unknown.

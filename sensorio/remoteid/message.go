@@ -35,7 +35,7 @@ type Message interface {
 	put(b *[Size]byte) (typ byte, err error)
 }
 
-// Append appends the encoding of m to the slice to. It returns an error if a value does not fit the format.
+// Append appends the encoding of m to `to`. It returns an error if a value does not fit the format.
 func Append(to []byte, m Message) ([]byte, error) {
 	var b [Size]byte
 	typ, err := m.put(&b)
@@ -46,7 +46,7 @@ func Append(to []byte, m Message) ([]byte, error) {
 	return append(to, b[:]...), nil
 }
 
-// AppendPack appends a message pack that contains ms to the slice to.
+// AppendPack appends the messages ms to `to` as a pack: several messages in one broadcast.
 func AppendPack(to []byte, ms []Message) ([]byte, error) {
 	if len(ms) < 1 || len(ms) > MaxPack {
 		return to, fmt.Errorf("%w: a Remote ID pack of %d messages, must be 1 to %d", treaty.ErrMalformed, len(ms),
@@ -66,8 +66,9 @@ func AppendPack(to []byte, ms []Message) ([]byte, error) {
 // type, a second Basic ID message, and 16 pages of authentication data.
 const maxMessages = 24
 
-// Parse parses a message pack or a sequence of messages. The two bytes that begin a Bluetooth or Wi-Fi payload, appCode
-// and a counter, may come first. Parse returns the valid messages together with the errors of the rest.
+// Parse parses a sequence of messages, or a pack (several messages under one header). The input may begin with the
+// two-byte prefix of a Bluetooth or Wi-Fi payload, which consists of appCode and a counter. Parse returns the valid
+// messages together with the errors of the invalid ones.
 func Parse(b []byte) (ms []Message, err error) {
 	if len(b) > 2 && b[0] == appCode { // no message begins with this byte, which would mean protocol version 13
 		b = b[2:]
@@ -120,7 +121,7 @@ func parse(b *[Size]byte) (Message, error) {
 	return nil, fmt.Errorf("its type %d is reserved", b[0]>>4)
 }
 
-// definedOrZero returns v, or 0 if v exceeds last, the highest defined value of its enumeration. In each of the
+// definedOrZero returns v, or 0 if v exceeds `last`, the highest defined value of its enumeration. In each of the
 // standard's enumerations, 0 means none or undeclared.
 func definedOrZero(v, last byte) byte {
 	if v > last {

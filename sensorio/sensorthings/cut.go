@@ -46,8 +46,8 @@ func Cut(r io.Reader) sensorio.Cutter {
 	return c
 }
 
-// A limitedReader reads at most the number of bytes in its field left, and then fails with ErrTooLarge. The cutter
-// resets that allowance for each JSON value.
+// A limitedReader reads at most `left` more bytes, and then fails with ErrTooLarge. Its user resets that allowance for
+// each JSON value.
 type limitedReader struct {
 	r    io.Reader
 	left int
@@ -74,9 +74,9 @@ type valueCutter struct {
 	done               bool
 }
 
-// Next returns the next Observation. In a service's response, the URL of the next page may be the only mention of the
-// Datastream (the series of measurements). If that URL names a Datastream, Next preserves it by wrapping the
-// Observation in a response of its own.
+// Next returns the next Observation (one measurement). The decoder needs to know its Datastream (series of
+// measurements), but a service's response may name the Datastream only in the URL of the next page. If that URL names a
+// Datastream, Next wraps the Observation in a response of its own that repeats the URL.
 func (c *valueCutter) Next() (sensorio.Piece, error) {
 	var o json.RawMessage
 	var err error

@@ -21,8 +21,8 @@ import (
 )
 
 // MediaType is the media type of an Observation, one measurement in the OGC SensorThings API. An Observation that was
-// posted over HTTP also gets the media type parameter "stream". It holds the part of the request's path that names the
-// series of measurements, such as Datastreams(7), and is empty if the path names none.
+// posted over HTTP also gets the media type parameter "stream". That parameter holds the series of measurements that
+// the request's path names, such as Datastreams(7). It is empty if the path names none.
 const (
 	MediaType       = "application/json; profile=sensorthings"
 	streamParameter = "; stream="
@@ -98,7 +98,7 @@ type entity struct {
 	Link    string          `json:"@iot.selfLink"`
 	Feature json.RawMessage `json:"feature"` // only in a FeatureOfInterest
 	Unit    unit            `json:"unitOfMeasurement"`
-	// only in a MultiDatastream, whose Observations have several results: one unit for each
+	// Units is set only in a MultiDatastream, whose Observations have several results. It has one unit for each result.
 	Units []unit `json:"unitOfMeasurements"`
 }
 
@@ -152,8 +152,8 @@ func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 	return ds, errors.Join(errs...)
 }
 
-// decodeObservation converts one Observation to detections. If the Observation came in a response to a query, link is
-// the URL of that response's next page, which may name the Datastream.
+// decodeObservation converts one Observation to detections. If the Observation came in a response to a query, `link` is
+// the URL of that response's next page. That URL may name the Observation's Datastream (series of measurements).
 func (d Decoder) decodeObservation(text []byte, r *sensorio.Raw, link string) ([]treaty.Detection, error) {
 	if len(text) > MaxObservation {
 		return nil, fmt.Errorf("%w: an Observation of over %d bytes", treaty.ErrTooLarge, MaxObservation)
@@ -344,7 +344,7 @@ func (d Decoder) place(e entity) (p treaty.Position, err error) {
 	return p, p.Check()
 }
 
-// results stores an Observation's result, or each element of a list of results, in x. happened is false if a result
+// results stores an Observation's result, or each element of a list of results, in x. `happened` is false if a result
 // states that nothing was detected.
 func (s *Stream) results(x *treaty.Detection, raw json.RawMessage) (happened bool, err error) {
 	items := []json.RawMessage{raw}

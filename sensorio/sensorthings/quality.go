@@ -42,8 +42,8 @@ func (o *observation) forecast(at treaty.TimeQuantity) bool {
 }
 
 var (
-	// affirming lists the results that mean that something was detected. denying lists the results that mean that
-	// nothing was.
+	// `affirming` lists the words with which a sensor states that it has detected something. `denying` lists the words
+	// with which it states that it has not.
 	affirming = strings.Fields("true yes on detected alarm event gunshot gunfire shot explosion blast bang fire smoke")
 	denying   = strings.Fields("false no off none")
 )

@@ -56,8 +56,8 @@ func normalizeUnit(text string) string {
 	return strings.NewReplacer("°", "deg", "º", "deg", " ", "", "_", "", "[", "", "]", "").Replace(text)
 }
 
-// check returns an error if u, the unit that the service declares, contradicts the configured quantity q. The argument
-// known lists additional accepted spellings. If the service declares no unit, the check passes.
+// check returns an error if u, the unit that the service declares, contradicts the configured quantity q. `known` lists
+// additional accepted spellings. If the service declares no unit, the check passes.
 func (u unit) check(q Quantity, known []string) error {
 	if units[q] == nil {
 		return nil
