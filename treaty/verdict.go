@@ -49,7 +49,8 @@ type Verdict struct {
 	// Withdrawn, under rules 1, means that this entry is not a new finding, but withdraws the verdict whose id is in
 	// the field `Amends`. The field `Attesters` then lists the quorum that voted for the withdrawal.
 	Withdrawn bool `cbor:"21,keyasint,omitempty" json:"withdrawn,omitempty"`
-	// EarlierAccord, under rules 2, is set if the superseded verdict and its incident are in an earlier accord's ledger.
+	// EarlierAccord, under rules 2, is set if the superseded verdict and its incident are in an earlier accord's
+	// ledger.
 	EarlierAccord Hash `cbor:"22,keyasint,omitzero" json:"earlier_accord,omitzero"`
 	// Flight, under rules 2, is set for a passage or a strike. It holds the description on which more than f of the
 	// attesting nations agree.

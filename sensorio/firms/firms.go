@@ -123,8 +123,8 @@ func satellite(s string) string {
 	return s
 }
 
-// acquisitionTime returns a row's time and its sigma. FIRMS truncates times to the minute, so the result is the middle
-// of that minute. If the time has nonzero seconds, it is the middle of that second.
+// acquisitionTime returns a row's time and its sigma. FIRMS usually truncates times to the minute, so the result is the
+// middle of that minute. For a row that does give seconds, the result is the middle of that second.
 func acquisitionTime(r *table.Row) (t treaty.Time, sigma time.Duration) {
 	date, clock := r.Text("acq_date"), r.Text("acq_time")
 	day, err := time.Parse("2006-01-02", date)

@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// MediaType is the media type of a STANAG 4607 packet of ground radar reports. An extra packet may precede it, with the
-// earlier segments that give its date and accuracy.
+// MediaType is the media type of a STANAG 4607 packet of ground radar reports. A message may begin with an extra
+// packet, which repeats the previously received segments that give the reports' date and accuracy.
 const MediaType = "application/vnd.nato.stanag-4607"
 
 // A Decoder converts packets to detections. Its result depends only on the message and these settings. A detection's

@@ -165,8 +165,8 @@ func TestBuild(t *testing.T) {
 	}
 }
 
-// Would catch a node that cannot start, or stop, before somebody writes into its pipe, and a pipe that ends with its first
-// writer.
+// Would catch a node that cannot start, or stop, before somebody writes into its pipe, and a pipe that ends with its
+// first writer.
 func TestNamedPipe(t *testing.T) {
 	dir := t.TempDir()
 	if err := syscall.Mkfifo(filepath.Join(dir, "pipe"), 0o600); err != nil {

@@ -15,8 +15,8 @@ const (
 	waveLength, waveKm                  = 10 * time.Minute, 50
 )
 
-// raidWave returns one wave of a mass raid by A. A fifth of the drones strike within 3 km of the line, and the others fly
-// on. B fires at every third drone, with rifles, an autocannon that sounds like a mortar, or a missile.
+// raidWave returns one wave of a mass raid by A. A fifth of the drones strike within 3 km of the line, and the others
+// fly on. B fires at every third drone, with rifles, an autocannon that sounds like a mortar, or a missile.
 func raidWave(seed uint64) (*feed.Scenario, error) {
 	s, err := newReferenceScene(seed)
 	if err != nil {

@@ -20,8 +20,8 @@ func (s *airScene) mustPlay(t *testing.T, nations int) *night {
 	return n
 }
 
-// A rifle fires at a drone that is in sight for 15 s, under an accord without the exception for air defence. Would catch
-// a defender that is accused although the short tracks cannot be one radar's clutter and a liar's copy of it.
+// A rifle fires at a drone that is in sight for 15 s, under an accord without the exception for air defence. Would
+// catch a defender that is accused although the short tracks cannot be one radar's clutter and a liar's copy of it.
 func TestBrieflyTrackedTarget(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

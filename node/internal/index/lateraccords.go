@@ -31,8 +31,8 @@ func (w *writer) addEarlierAmendment(i uint64, v *treaty.Verdict) error {
 	return w.set(w.key(kindEarlier, kv.Uint64(i)), nil)
 }
 
-// loadEarlierAmendments loads the verdicts that supersede earlier accords' verdicts into memory. The earlier accords'
-// indexes can then read them even after this accord's store has closed.
+// loadEarlierAmendments keeps in memory those of this accord's verdicts that supersede a verdict of an earlier accord.
+// The earlier accords' indexes can then read them even after this accord's store has closed.
 func (x *Index) loadEarlierAmendments() error {
 	indexes, err := scanAscending(x.db, x.key(kindEarlier), 0, End, math.MaxInt)
 	if err != nil {

@@ -161,7 +161,7 @@ func (c *eventCache) evict() {
 	}
 }
 
-// source returns this log's verdicts on the acts of a day. If there are none, the result's `journal` field is nil.
+// source returns the verdicts in the index x about the acts of a day. It returns the zero value if there are none.
 func (c *eventCache) source(x *index.Index, day treaty.Time) (source, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -134,7 +134,7 @@ func (s *Abandoned) Put(u ledger.Unfinal) error {
 		if o.Prepared || !l.Prepared {
 			return nil
 		}
-		o.Prepared = true // the nation cast its prepare vote after the layer was saved
+		o.Prepared = true // the nation cast its prepare vote after these entries were saved
 		return s.db.Set(o.key(), treaty.Encode(&o.layerHeader), pebble.NoSync)
 	}
 	s.hasRows = true

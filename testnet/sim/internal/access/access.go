@@ -114,8 +114,8 @@ func (t *Tools) GetPublic(ctx context.Context, k treaty.Nation, path string) ([]
 	return t.get(ctx, t.Sites[k].Public, path, "")
 }
 
-// GetLedger reads a path of the API over an accord's whole ledger, which only members may see. It uses a nation's
-// operator listener.
+// GetLedger reads a path of the members' API, which shows an accord's whole ledger. It uses a nation's operator
+// listener.
 func (t *Tools) GetLedger(ctx context.Context, k treaty.Nation, accord treaty.Hash, path string) ([]byte, error) {
 	return t.get(ctx, t.Sites[k].Operator, "/ledger/accords/"+accord.String()+path, t.Sites[k].Token)
 }

@@ -82,7 +82,7 @@ type drawer struct {
 	opts      Options
 	inForce   *Accord
 	now       treaty.Time // the beginning of the next episode: a few acts, and a fault or change of accord
-	lastRound treaty.Time // time of the last round fired; a barrage can outlast its episode
+	lastRound treaty.Time // time of the last round fired, which may be after the next act is due
 }
 
 // Draw generates the random Plot for a seed.

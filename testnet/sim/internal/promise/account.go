@@ -151,8 +151,8 @@ func (c *Checker) expectComplete(r reading, all ledgers, superseded map[treaty.H
 	}
 }
 
-// expectTrueHarm checks a site's counts of the dead. The confirmed count must not exceed the true one. The reported
-// count must not exceed the sum of the highest figures that officers reported for each act.
+// expectTrueHarm checks the counts of the dead on a node's website. The confirmed count must not exceed the true one.
+// The reported count must not exceed the sum of the highest figures that officers reported for each act.
 func (c *Checker) expectTrueHarm(r reading) {
 	dead, claimed := 0, 0
 	for _, act := range c.plot.Acts {
