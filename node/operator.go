@@ -93,7 +93,12 @@ func (n *Node) Exhibit(verdict treaty.Hash, sensor treaty.SensorID, public bool)
 // Notices returns the notices, FINAL or tentative, that cover acts within the accord's horizon.
 func (n *Node) Notices() []NoticeItem { return n.filer.Notices() }
 
-// FileNotice signs a party's notice, unless it could have no effect.
+// FileNotice signs a party's notice, unless it could have no effect. A notice without an area covers the whole line.
+// From rules 3 on, that may take several records, of which FileNotice returns the last.
 func (n *Node) FileNotice(ctx context.Context, b *treaty.Notice) (*treaty.Record, error) {
-	return n.filer.Notice(ctx, b)
+	filed, err := n.filer.Notice(ctx, b)
+	if err != nil {
+		return nil, err
+	}
+	return filed.Record, nil
 }

@@ -18,12 +18,19 @@ func (f *Filer) Notices() []casefile.Notice {
 	f.Tally(func(s *tally.State) { now = s.LedgerTime(); d = s.Docket(now) })
 	oldest := now.Add(-f.Net.Accord.Policy.Horizon())
 	carried := casefile.CarriedNotices(f.CarriedNotices(), func(x *treaty.Notice) bool { return x.Until >= oldest })
-	return append(casefile.GroupFilings(f.Net, d), carried...)
+	return append(mergeParts(f.Net.Accord, casefile.GroupFilings(f.Net, d)), carried...)
+}
+
+// FiledNotice is the result of filing a notice.
+type FiledNotice struct {
+	ID      treaty.Hash    // the notice's id in the list of Notices
+	Record  *treaty.Record // of the last part, if the notice was signed in parts
+	Warning string         // for the officer; may be empty
 }
 
 // Notice files a party's notice. By filing it, the nation confirms that it has received the notice. A notice takes
-// effect once f+1 nations have filed it.
-func (f *Filer) Notice(ctx context.Context, b *treaty.Notice) (*treaty.Record, error) {
+// effect once f+1 nations have filed it. A notice without an area covers the whole line.
+func (f *Filer) Notice(ctx context.Context, b *treaty.Notice) (*FiledNotice, error) {
 	a := f.Net.Accord
 	// A client written for earlier rules does not say which classes of event the notice excuses. Use all the classes
 	// that this kind of notice can excuse.
@@ -51,23 +58,52 @@ func (f *Filer) Notice(ctx context.Context, b *treaty.Notice) (*treaty.Record, e
 		return nil, errors.New("the notice is too late for every act in its time span: " +
 			"truceline accord show says how long before or after an act a notice is due")
 	}
-	if err := b.CheckRules(a.Policy); err != nil {
+	if !isWholeLine(a, b) {
+		return f.submitNotices(ctx, b, []treaty.Notice{*b})
+	}
+	parts := wholeLineParts(a, *b)
+	if len(parts) == 1 {
+		b = &parts[0]
+	}
+	filed, err := f.submitNotices(ctx, b, parts)
+	if err == nil {
+		filed.Warning = wholeLineWarning(parts)
+	}
+	return filed, err
+}
+
+// submitNotices signs those parts of the notice b that the nation has not filed yet, if its quota has room for all.
+func (f *Filer) submitNotices(ctx context.Context, b *treaty.Notice, parts []treaty.Notice) (*FiledNotice, error) {
+	a := f.Net.Accord
+	if err := parts[0].CheckRules(a.Policy); err != nil {
 		return nil, err
 	}
-	own := 0
-	for _, it := range f.Notices() {
-		if !slices.ContainsFunc(it.Filed, func(x treaty.Filing) bool { return x.Nation == f.Nation }) {
-			continue
-		}
-		own++
-		if it.Notice == *b {
-			return nil, errors.New("this nation has filed it already: truceline node notice list")
+	parts, own := slices.Clone(parts), 0
+	var d *treaty.Docket
+	f.Tally(func(s *tally.State) { d = s.Docket(s.LedgerTime()) })
+	for _, x := range d.Filings {
+		if x.Nation == f.Nation {
+			own++
+			parts = slices.DeleteFunc(parts, func(n treaty.Notice) bool { return n == x.Notice })
 		}
 	}
-	if own >= treaty.MaxFilings {
+	switch {
+	case len(parts) == 0:
+		return nil, errors.New("this nation has filed it already: truceline node notice list")
+	case own >= treaty.MaxFilings:
 		return nil, fmt.Errorf("this nation has %d active notices, which is the limit: "+
 			"file one for a longer time or a larger area, or wait until one has been over for %s",
 			own, a.Policy.Horizon())
+	case own+len(parts) > treaty.MaxFilings:
+		return nil, fmt.Errorf("a notice for the whole line takes %d circles, and this nation may file only %d more "+
+			"notices: add --zone or --near", len(parts), treaty.MaxFilings-own)
 	}
-	return f.Submit(ctx, b)
+	filed := &FiledNotice{ID: treaty.HashOf(treaty.Encode(b))}
+	for i := range parts {
+		var err error
+		if filed.Record, err = f.Submit(ctx, &parts[i]); err != nil {
+			return nil, err
+		}
+	}
+	return filed, nil
 }

@@ -41,17 +41,19 @@ func (s *api) postNotice(w http.ResponseWriter, r *http.Request) {
 	if !readJSON(w, r, "notice", &b) {
 		return
 	}
-	rec, err := s.Filer.Notice(r.Context(), &b)
+	filed, err := s.Filer.Notice(r.Context(), &b)
 	if err != nil {
 		writeError(w, http.StatusBadRequest, err)
 		return
 	}
+	rec := filed.Record
 	s.audit(r, "a notice is signed", slog.String("record", rec.ID.String()), slog.String("kind", b.Kind.String()),
 		slog.String("party", string(b.Party)))
-	writeJSON(w, http.StatusOK, map[string]string{
-		"record": rec.ID.String(),
-		"notice": treaty.HashOf(treaty.Encode(rec.Notice)).String(),
-	})
+	answer := map[string]string{"record": rec.ID.String(), "notice": filed.ID.String()}
+	if filed.Warning != "" {
+		answer["warning"] = filed.Warning
+	}
+	writeJSON(w, http.StatusOK, answer)
 }
 
 // postAnswer files a government's answer. The body is the file that truceline consultation answer writes.

@@ -59,7 +59,7 @@ paths:
     post: {summary: Withdraw this nation's support for a verdict., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/notices:
     get: {summary: The parties' notices., responses: {"200": {$ref: "#/components/responses/Answer"}}}
-    post: {summary: File a notice., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
+    post: {summary: "File a notice. One without an area covers the whole line, and the answer may then have a warning.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/answers:
     post: {summary: "A government's answer, the file of truceline consultation answer.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/requests: {post: {summary: "A request, {party, text}.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
