@@ -12,7 +12,10 @@ func (l *linter) flights() {
 	if !l.a.Policy.JudgesFlights() {
 		return
 	}
-	if len(l.a.Flights) > 0 {
+	// Templates state the default limits, for programs that read them. Only a changed limit shows that the drafter
+	// expects an effect.
+	changed := func(f treaty.FlightLimit) bool { return f != new(treaty.Accord).FlightLimit(f.Kind) }
+	if slices.ContainsFunc(l.a.Flights, changed) {
 		l.add(Warning, "no-effect", "flights", "remove `flights:` from the next accord",
 			"open_for and open_within have no effect: a drone or an aircraft that only crosses the line names nobody")
 	}

@@ -20,7 +20,10 @@ func TestFlights(t *testing.T) {
 			clause(a, "6", treaty.ActPassage)
 			clause(a, "7", treaty.ActStrike)
 		},
-		"no-effect": func(a *treaty.Accord) { a.Flights = a.ReturnLimits(treaty.FlightUnknown) },
+		"no-effect": func(a *treaty.Accord) {
+			a.Flights = a.ReturnLimits(treaty.FlightUnknown)
+			a.Flights[0].OpenForNs *= 2
+		},
 		"counted-twice": func(a *treaty.Accord) {
 			clause(a, "5", treaty.ActCrossing, treaty.ClassUAV, treaty.ClassPerson)
 			clause(a, "6", treaty.ActPassage)
