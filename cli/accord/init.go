@@ -20,6 +20,28 @@ const defaultPack = "plain"
 type features struct {
 	exercise, flights, inquiries bool
 	watchers                     []string
+	rules                        uint
+}
+
+// policy returns a policy with the chosen version of the rules, or an error if that version lacks a chosen feature.
+func (f features) policy() (treaty.Policy, error) {
+	if f.rules > treaty.NewestRules {
+		return treaty.Policy{}, term.Usagef("--rules %d: this version of truceline knows rules 0 to %d", f.rules,
+			treaty.NewestRules)
+	}
+	p := treaty.Policy{Rules: uint32(f.rules)}
+	switch {
+	case f.flights && !p.JudgesFlights():
+		return p, term.Usagef("--flights needs --rules 2 or later")
+	case len(f.watchers) > 0 && !p.NamesWatchers():
+		return p, term.Usagef("--watchers needs --rules 2 or later")
+	case f.inquiries && !p.AllowsInquiries():
+		return p, term.Usagef("--inquiries needs --rules 3 or later")
+	}
+	if err := (&treaty.Accord{Exercise: f.exercise, Policy: p}).CheckRules(); err != nil {
+		return p, term.Usagef("--rules: %v", err)
+	}
+	return p, nil
 }
 
 const guaranteeTemplate = `# guarantee: >- # the treaty's own words, which a consultation's page quotes; needs rules 4
@@ -38,14 +60,18 @@ inquiries: # questions that the nations' officers decide on exhibits, such as sa
 func template(pack, name, origin string, with features, now time.Time) ([]byte, error) {
 	exercise, watchers, day := with.exercise, with.watchers, now.UTC().Format(time.DateOnly)
 	flights := with.flights || len(watchers) > 0
-	rules, err := packs.Text(pack, flights, treaty.DefaultRules, day)
+	policy, err := with.policy()
+	if err != nil {
+		return nil, err
+	}
+	rules, err := packs.Text(pack, flights, policy.Rules, day)
 	if err != nil {
 		return nil, term.Usagef("%v", err)
 	}
 	rules = append(rules, guaranteeTemplate...)
 	// A party can be presumed to have made a drone strike because of where the drone came from. Only an inquiry can
 	// rebut that presumption, so an accord with clauses on flights needs inquiries.
-	if with.inquiries || flights {
+	if with.inquiries || flights && policy.PresumesStrikes() {
 		rules = append(rules, inquiriesTemplate...)
 	}
 	out := fmt.Appendf(nil, `# An accord, to be edited. Members are not here: truceline accord draft takes them from the nations' cards.
@@ -76,7 +102,10 @@ lines:
 	out = fmt.Appendf(out, stretchesTemplate, off, strings.Join(watchers, ", "))
 	out = append(out, policyTemplate...)
 	const about = "the version of the tally's rules; every node must support it"
-	out = fmt.Appendf(out, "  rules: %d # %s\n", treaty.DefaultRules, about)
+	out = fmt.Appendf(out, "  rules: %d # %s\n", policy.Rules, about)
+	if policy.Rules < 2 { // these rules always publish the whole ledger
+		return out, nil
+	}
 	off = "# "
 	// Publish only the findings, except in an exercise without inquiries or clauses on flights. Such an exercise shows
 	// its whole ledger, so that its users can learn from it.
@@ -152,11 +181,9 @@ func accordInit(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := term.MakeDir(dir, 0o755); err != nil {
-		return err
-	}
 	with := features{
 		exercise: !c.Bool("real"), flights: c.Bool("flights"), inquiries: c.Bool("inquiries"), watchers: watchers,
+		rules: c.Uint("rules"),
 	}
 	b, err := template(c.String("pack"), c.String("name"), origin, with, time.Now())
 	if err != nil {
@@ -165,6 +192,9 @@ func accordInit(c *ucli.Context) error {
 	var doc yaml.Node
 	if err := yaml.Unmarshal(b, &doc); err != nil {
 		return term.Usagef("the name or origin cannot be encoded: %w", err)
+	}
+	if err := term.MakeDir(dir, 0o755); err != nil {
+		return err
 	}
 	for name, b := range map[string][]byte{"accord-template.yaml": b, "line.geojson": []byte(lineTemplate)} {
 		if err := term.WriteNew(c, filepath.Join(dir, name), b, 0o644); err != nil {

@@ -25,7 +25,9 @@ clauses:
     within: 10km
     except:
       - {kind: exercise, zones: [range-north], notice_ahead: 24h}
+{{- if airDefence}}
       - {kind: air_defence} # needs no notice; fire then names a party only if it is shown to be aimed across the line
+{{- end}}
     severity: 2
     from: FOUNDED
   - id: "1.1"

@@ -35,14 +35,16 @@ func Text(pack string, flights bool, rules uint32, founded string) ([]byte, erro
 	if !slices.Contains(Names(), pack) {
 		return nil, fmt.Errorf("there is no pack %q: use one of %s", pack, strings.Join(Names(), ", "))
 	}
+	policy := treaty.Policy{Rules: rules}
 	origin := func() string {
-		if (treaty.Policy{Rules: rules}).PresumesStrikes() {
+		if policy.PresumesStrikes() {
 			return "by: origin # a party answers for a drone's strike that comes from its ground"
 		}
 		return "# by: origin # would make a party answer for a drone's strike from its ground; it needs rules 3"
 	}
 	name := pack + ".yaml"
-	t, err := template.New(name).Funcs(template.FuncMap{"origin": origin}).ParseFS(files, name, "flights.tmpl")
+	funcs := template.FuncMap{"origin": origin, "airDefence": policy.JudgesFlights}
+	t, err := template.New(name).Funcs(funcs).ParseFS(files, name, "flights.tmpl")
 	if err != nil {
 		return nil, err
 	}
