@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/attribution"
 	"truceline/sensorio"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -81,7 +82,7 @@ func (n *Session) Scenario(ctx context.Context, s *feed.Scenario) (*Report, erro
 	}
 	began := time.Now()
 	n.Watch.step("making the night up", 0, 1, "night", "")
-	night, err := s.Play(n.Net.Net.Nations())
+	night, err := s.Under(n.Net.Net.Accord).Play(n.Net.Net.Nations())
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +125,7 @@ func (n *Session) judgeNight(
 	if err != nil {
 		return nil, nil, err
 	}
-	verdicts, err := n.play(ctx, night.Feed, start, night.Ends)
+	verdicts, err := n.play(ctx, night.Feed, start, evidenceEnds(n.Net.Net.Accord, night))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -150,6 +151,21 @@ func (n *Session) judgeNight(
 	}
 	r.measure()
 	return r, verdicts, nil
+}
+
+// evidenceEnds returns the time until which nodes wait for evidence on a night's events. Where the accord excepts air
+// defence, they open the incident of a heavy weapon's shot only once its round could have been heard to land.
+func evidenceEnds(a *treaty.Accord, night *feed.Night) treaty.Time {
+	end := night.Ends
+	if !slices.ContainsFunc(a.Clauses, func(c treaty.Clause) bool { return c.Excepts(treaty.ExceptAirDefence) }) {
+		return end
+	}
+	for _, e := range night.Truth {
+		if treaty.ClassLaunch.Covers(e.Class) || e.Class == treaty.ClassExplosion {
+			end = max(end, e.Time.Add(attribution.LandingWait))
+		}
+	}
+	return end
 }
 
 // score compares the true events with the standing verdicts.

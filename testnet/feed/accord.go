@@ -128,9 +128,32 @@ func (t *Terms) movementClauses(withdrawal []string, founded treaty.Time) (out [
 	return out
 }
 
+// Under returns a copy of s whose true events expect only what the accord a can prove. A running network's accord may
+// have other rules and exceptions than the scenario's own.
+func (s *Scenario) Under(a *treaty.Accord) *Scenario {
+	under := *s
+	under.Terms.inForce = a
+	return &under
+}
+
 // exceptsAirDefence reports whether the accord excepts air defence. If so, a party is accused of a shot only if the
 // round is tracked or heard to land.
-func (t *Terms) exceptsAirDefence() bool { return t.NoPassage || t.Pack != "" }
+func (t *Terms) exceptsAirDefence() bool {
+	if t.inForce != nil {
+		return slices.ContainsFunc(t.inForce.Clauses, func(c treaty.Clause) bool {
+			return c.Act == treaty.ActFire && c.Excepts(treaty.ExceptAirDefence)
+		})
+	}
+	return t.NoPassage || t.Pack != "" && t.policy().JudgesFlights()
+}
+
+// policy returns a policy with the accord's version of the rules.
+func (t *Terms) policy() treaty.Policy {
+	if t.inForce != nil {
+		return t.inForce.Policy
+	}
+	return treaty.Policy{Rules: cmp.Or(t.Rules, treaty.DefaultRules)}
+}
 
 // forbidFlights adds the clauses against passages and strikes. It also adds an exception for air defence to the clauses
 // against fire and against heavy weapons near the line.

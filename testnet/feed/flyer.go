@@ -203,7 +203,7 @@ func (p *player) passages(f *flyer) {
 }
 
 // strike generates the blast at the end of f's flight. It is a breach if it is on the other party's ground and the
-// accord forbids strikes.
+// accord forbids strikes. Before rules 3, only the strike of a missile or glide bomb names a party.
 func (p *player) strike(f *flyer) {
 	end := f.where(f.ends())
 	end.z = 0
@@ -216,6 +216,7 @@ func (p *player) strike(f *flyer) {
 	switch {
 	case f.Harmless:
 		e.Party, e.Expect = "", ExpectNoBreach
+	case f.Kind != FlyerMissile && f.Kind != FlyerGlideBomb && !p.s.Terms.policy().PresumesStrikes():
 	case p.s.Terms.NoPassage && f.Path[len(f.Path)-1].OffM < -2*clearMarginM:
 		e.Expect = ExpectBreach
 	}

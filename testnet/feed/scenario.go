@@ -111,6 +111,8 @@ type Terms struct {
 	Pack string `yaml:"pack"`
 	// GuaranteeTerms defines the triggers, consultations and inquiries, in the syntax of an accord file.
 	treaty.GuaranteeTerms `yaml:",inline"`
+
+	inForce *treaty.Accord // set by Scenario.Under
 }
 
 // Sensors holds the number, placement and quality of each kind of sensor.
