@@ -76,7 +76,7 @@ func TestThinLeavesSteps(t *testing.T) {
 			n.open() // a restart must not change which certificates are kept
 		}
 	}
-	if got := n.steps(keepEveryLeaves + 100); got < 3 {
+	if got := n.steps(keepEvery + 100); got < 3 {
 		t.Errorf("%d steps: this tests nothing", got)
 	}
 }

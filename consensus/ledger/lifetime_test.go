@@ -36,7 +36,7 @@ func BenchmarkLifetime(b *testing.B) {
 				s.incident(refs[:12], refs[:12])
 			}
 			// certify as often as a running node keeps old certificates
-			if s.Frontier().Size-s.FinalSize() >= keepEveryLeaves {
+			if s.Frontier().Size-s.FinalSize() >= keepEvery {
 				s.finalize()
 			}
 		}

@@ -312,11 +312,11 @@ func (l *Ledger) fillBatch(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Ce
 
 // The store keeps the most recent certificates, up to the number keepCertificates, each with its cosigned checkpoint.
 // Of the older certificates it keeps those whose height is a multiple of keepCertificates, and about one for every
-// keepEveryLeaves entries (at most 256 MiB of entries). Safety needs only the last certificate; the others let a node
+// keepEvery entries (at most 256 MiB of entries). Safety needs only the last certificate; the others let a node
 // catch up in steps. Keeping all certificates would take gigabytes a day.
 const (
 	keepCertificates = 1024
-	keepEveryLeaves  = 4096
+	keepEvery        = 4096
 )
 
 // pruneCertificates adds to b the deletion of one old certificate: the one that lies keepCertificates heights below the
@@ -338,7 +338,7 @@ func (l *Ledger) pruneCertificates(b *pebble.Batch, height uint64) error {
 			l.lastKeptSize = c.Checkpoint.Size
 		}
 	}
-	if old.Height%keepCertificates == 0 || old.Checkpoint.Size-l.lastKeptSize >= keepEveryLeaves {
+	if old.Height%keepCertificates == 0 || old.Checkpoint.Size-l.lastKeptSize >= keepEvery {
 		l.lastKeptSize = old.Checkpoint.Size
 		return nil
 	}
