@@ -141,6 +141,10 @@ func (p *PublicLog) Due() (treaty.Checkpoint, error) {
 	return treaty.Checkpoint{Size: size, Root: treaty.Hash(root)}, err
 }
 
+// AwaitsFirstCheckpoint reports whether entries are due for publication, but this node has no cosigned checkpoint of
+// them yet. That is the state of a replaced node until its peers' cosignatures arrive.
+func (p *PublicLog) AwaitsFirstCheckpoint() bool { return p.CosignedSize() == 0 && p.published() > 0 }
+
 func (p *PublicLog) published() uint64 {
 	p.ledger.mu.Lock()
 	defer p.ledger.mu.Unlock()

@@ -19,6 +19,9 @@ import (
 const (
 	// repeatPublicAfter is the minimum interval at which a cosignature is repeated for nations that were offline.
 	repeatPublicAfter = 30 * time.Second
+	// answerPublicAfter is the minimum interval between two answers to one nation's cosignature. It keeps two nodes
+	// from answering each other for ever.
+	answerPublicAfter = 5 * time.Second
 	// keepPublic is the number of one nation's cosignatures that are kept, since nations publish each minute's
 	// checkpoint at slightly different times.
 	keepPublic = 3
@@ -29,6 +32,20 @@ type publicCosignatures struct {
 	own    *treaty.Cosignature
 	sentAt time.Time
 	of     map[treaty.Nation][]*treaty.Cosignature // oldest first
+	// answeredAt is when this node last sent its own cosignature to each nation in answer to theirs.
+	answeredAt map[treaty.Nation]time.Time
+}
+
+// answerDue reports whether a nation may be answered now, and if so notes the answer.
+func (p *publicCosignatures) answerDue(k treaty.Nation, now time.Time) bool {
+	if p.own == nil || now.Sub(p.answeredAt[k]) < answerPublicAfter {
+		return false
+	}
+	if p.answeredAt == nil {
+		p.answeredAt = map[treaty.Nation]time.Time{}
+	}
+	p.answeredAt[k] = now
+	return true
 }
 
 // add keeps a verified cosignature, unless the same nation has already cosigned a checkpoint that is at least as large.
@@ -101,6 +118,11 @@ func (f *Finalizer) takePublic(from treaty.Nation, body []byte) error {
 	if log == nil || c.Nation != from {
 		return fmt.Errorf("%w: another nation's cosignature, or one of a public log that the accord lacks",
 			treaty.ErrMalformed)
+	}
+	// A nation that cosigns a checkpoint that is already complete may have been replaced. It shows no verdict until it
+	// has a quorum's cosignatures, so answer it at once.
+	if c.Size <= log.CosignedSize() && !f.machine.Muted() && f.public.answerDue(from, time.Now()) {
+		f.cfg.Send(from, append([]byte{wirePublic}, treaty.Encode(f.public.own)...))
 	}
 	if c.Size <= log.CosignedSize() || !f.public.wants(c) {
 		return nil

@@ -41,6 +41,13 @@ func (x *Index) KnownSince() treaty.Time {
 // entries.
 func (x *Index) LacksHistory() bool { return x.KnownSince() != 0 }
 
+// AwaitsFirstCheckpoint reports whether the log is a public log that has entries, of which none can be shown yet. The
+// empty index must then not pass for a log without verdicts.
+func (x *Index) AwaitsFirstCheckpoint() bool {
+	public, ok := x.log.(*ledger.PublicLog)
+	return ok && public.AwaitsFirstCheckpoint()
+}
+
 // LaterLacksHistory reports whether the index of a later accord in force is incomplete. That accord may then have
 // superseded one of this accord's verdicts without this index knowing.
 func (x *Index) LaterLacksHistory() bool {

@@ -51,7 +51,7 @@ func (r *Reader) uncopied() Uncopied {
 // have. In that case only queries about the earlier accord's period are refused. Queries about this accord are
 // answered, because the missing log may never arrive.
 func (r *Reader) lacksOnlyUnavailable() bool {
-	if r.Index.LacksHistory() {
+	if r.Index.LacksHistory() || r.Index.AwaitsFirstCheckpoint() {
 		return false
 	}
 	u := r.uncopied()
@@ -69,7 +69,7 @@ func (r *Reader) lacksOnlyUnavailable() bool {
 // is superseded. It is 0 if no history is missing, and index.Never if no period is complete.
 func (r *Reader) KnownSince() treaty.Time {
 	u := r.uncopied()
-	if u.Later || r.Index.LaterLacksHistory() {
+	if u.Later || r.Index.LaterLacksHistory() || r.Index.AwaitsFirstCheckpoint() {
 		return index.Never
 	}
 	var earlier treaty.Time
