@@ -28,15 +28,18 @@ func TestReplacedPublicSite(t *testing.T) {
 		w.Play()
 		w.playing.Wait()
 		w.Wait("a public verdict", 5*time.Minute, func() bool { _, n := listed(0); return n > 0 })
-		w.restore(3, vfs.NewCrashableMem())
-		w.Start(3)
-		w.awaitReopen(3, time.Minute) // the node enters backup mode
-		w.awaitReopen(3, time.Minute) // the node leaves backup mode
-		if code, n := listed(3); code == http.StatusOK && n == 0 {
-			t.Error("the replacement has caught up, and lists no verdict")
+		for range 2 { // the peers repeat their cosignatures every 30 s, so one replacement misses them
+			w.restore(3, vfs.NewCrashableMem())
+			w.Start(3)
+			w.awaitReopen(3, time.Minute) // the node enters backup mode
+			w.awaitReopen(3, time.Minute) // the node leaves backup mode
+			if code, n := listed(3); code == http.StatusOK && n == 0 {
+				t.Error("the replacement has caught up, and lists no verdict")
+			}
+			w.SubmitFinal(3, "the replacement votes", time.Minute)
+			w.Wait("the replacement's verdicts", 5*time.Second, func() bool { _, n := listed(3); return n > 0 })
+			time.Sleep(10 * time.Second)
 		}
-		w.SubmitFinal(3, "the replacement votes", time.Minute)
-		w.Wait("the replacement's verdicts", 5*time.Second, func() bool { _, n := listed(3); return n > 0 })
 		w.End()
 	})
 }
