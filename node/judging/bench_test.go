@@ -55,7 +55,7 @@ func newBench(t testing.TB, review bool) *bench { return newBenchOf(t, review, t
 func newBenchOf(t testing.TB, review bool, fix *treatytest.Fixture) *bench {
 	r := &bench{t: t, fix: fix, seq: map[treaty.Nation]uint64{}, prev: map[treaty.Nation]treaty.Hash{}}
 	log := slog.New(slog.DiscardHandler)
-	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem()})
+	db, err := pebble.Open("db", memoryStore())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -338,4 +338,10 @@ func playWith(t *testing.T, change func(*treaty.Accord), test func(t *testing.T,
 		}
 		test(t, r)
 	})
+}
+
+// memoryStore returns the options of a store in memory, with the columnar tables that a node uses. Pebble's older row
+// writer pools channels across stores, which crashes a test that runs in another synctest bubble.
+func memoryStore() *pebble.Options {
+	return &pebble.Options{FS: vfs.NewMem(), FormatMajorVersion: pebble.FormatNewest}
 }

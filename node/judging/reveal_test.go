@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
@@ -36,7 +35,7 @@ func newUnveiling(t *testing.T) *unveiling {
 		prev: map[treaty.Nation]treaty.Hash{},
 	}
 	net, log := u.fix.Net, slog.New(slog.DiscardHandler)
-	u.db = sure(pebble.Open("db", &pebble.Options{FS: vfs.NewMem()}))(t)
+	u.db = sure(pebble.Open("db", memoryStore()))(t)
 	t.Cleanup(func() { _ = u.db.Close() })
 	u.l = sure(ledger.Open(ledger.Config{
 		DB: u.db, Net: net, Log: log, New: func() ledger.Machine { return machine{tally.New(net)} },
