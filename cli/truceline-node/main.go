@@ -37,16 +37,16 @@ func isNodeCommand(args []string) bool {
 }
 
 func app() *ucli.App {
-	commands := func() []*ucli.Command { return []*ucli.Command{run.Command(refuseAdversary), run.HealthCommand()} }
 	return term.NewApp(&ucli.App{
 		Name:  "truceline-node",
 		Usage: "run a nation's node",
 		Description: "The commands are those of truceline node, for example:\n" +
 			"truceline-node run --dir /var/lib/truceline\n" +
 			"Use truceline to set the node up and to operate it.",
-		Commands: append(commands(), version.Command(), term.LicencesCommand(licences.Truceline),
-			// Also accept "node run", so that a script can replace truceline with this program and keep its arguments.
-			&ucli.Command{Name: "node", Hidden: true, Subcommands: commands()}),
+		Commands: []*ucli.Command{
+			run.Command(refuseAdversary), run.HealthCommand(),
+			version.Command(), term.LicencesCommand(licences.Truceline),
+		},
 	})
 }
 
