@@ -18,9 +18,7 @@ const (
 	NewestRules = 4
 	// DefaultRules is the version of the rules for new accords. A released version of the rules never changes, because
 	// two releases of the program would then count one ledger differently.
-	DefaultRules = 3
-	// frozenRules is the newest version that no longer changes. Only exercises may use a later one.
-	frozenRules = 3
+	DefaultRules = 4
 )
 
 // SealsHaveRoots reports whether a seal commits to a Merkle tree of its detections, so that one detection can be
@@ -83,8 +81,12 @@ func (p Policy) PresumesStrikes() bool { return p.Rules >= 3 }
 // NamesGround reports whether a verdict names the party that holds the event's place (Verdict.Ground).
 func (p Policy) NamesGround() bool { return p.Rules >= 3 }
 
-// NarrowsNotices reports whether a notice must name the event classes and the area that it excuses.
+// NarrowsNotices reports whether a notice names the event classes that it excuses, and can be limited to a circle.
 func (p Policy) NarrowsNotices() bool { return p.Rules >= 3 }
+
+// RequiresNoticeArea reports whether a notice must name a zone or a circle. Otherwise a notice without either applies
+// everywhere.
+func (p Policy) RequiresNoticeArea() bool { return p.Rules == 3 }
 
 // AllowsInquiries reports whether the accord can have inquiries.
 func (p Policy) AllowsInquiries() bool { return p.Rules >= 3 }
@@ -215,13 +217,7 @@ var ErrUnknownRules = errors.New("unknown rules")
 
 // CheckRules returns ErrUnknownRules unless this program supports the accord's rules. After that error the program must
 // not found the accord, vote for it as a successor, sign under it or run a node for it.
-func (a *Accord) CheckRules() error {
-	if set := a.Policy.Rules; set > frozenRules && set <= NewestRules && !a.Exercise {
-		return fmt.Errorf("%w: rules %d may still change, so this version of truceline accepts them only in "+
-			"exercises: use rules %d, or upgrade", ErrUnknownRules, set, frozenRules)
-	}
-	return checkRules(a.Policy.Rules)
-}
+func (a *Accord) CheckRules() error { return checkRules(a.Policy.Rules) }
 
 func checkRules(set uint32) error {
 	if set <= NewestRules {

@@ -16,7 +16,7 @@ type Notice struct {
 	Zone  string `cbor:"3,keyasint,omitempty" json:"zone,omitempty"` // the zone covered; empty: anywhere
 	From  Time   `cbor:"4,keyasint" json:"from"`
 	Until Time   `cbor:"5,keyasint" json:"until"`
-	// Classes and Area, under rules 3, limit the notice to those classes and to a circle.
+	// Classes and Area, from rules 3 on, limit the notice to those classes and to a circle.
 	Classes ClassSet `cbor:"6,keyasint,omitempty" json:"classes,omitempty"`
 	Area    Circle   `cbor:"7,keyasint,omitzero" json:"area,omitzero"`
 }

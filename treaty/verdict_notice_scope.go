@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// Under rules 3 a notice names the event classes and the area that it excuses.
+// From rules 3 on, a notice names the event classes that it excuses, and can be limited to a circle.
 
 // ClassSet is a set of classes, with one bit for each. It is not a slice, so that notices can be compared with ==.
 type ClassSet uint64
@@ -103,10 +103,10 @@ func (n *Notice) CheckRules(p Policy) error {
 	switch {
 	case !p.NarrowsNotices() && (n.Classes != 0 || hasCircle):
 		return fmt.Errorf("%w: the classes and the circle of a notice need rules 3: leave them out", ErrMalformed)
-	case p.NarrowsNotices() && n.Zone == "" && !hasCircle:
+	case p.RequiresNoticeArea() && n.Zone == "" && !hasCircle:
 		return fmt.Errorf("%w: under rules 3 a notice names a zone or a circle: add --zone or --near", ErrMalformed)
 	case p.NarrowsNotices() && n.Classes == 0:
-		return fmt.Errorf("%w: under rules 3 a notice names its classes", ErrMalformed)
+		return fmt.Errorf("%w: from rules 3 on a notice names its classes", ErrMalformed)
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// From rules 3 on, the tally refuses a notice that names neither a zone nor a circle. A notice for the whole line is
+// Under rules 3, the tally refuses a notice that names neither a zone nor a circle. A notice for the whole line is
 // therefore signed in parts. A notice counts only if nations file identical bytes, so the parts are computed from the
 // accord alone, in integers, and the computation must not change between releases.
 
@@ -25,14 +25,20 @@ const (
 	stepE7           = 200_000 // lines are sampled every 0.02 degrees
 )
 
-// isWholeLine reports whether the notice has no area, although the accord's rules require one.
+// wholeLine is the warning about a notice without an area.
+const wholeLine = "the notice names no area, so it covers the whole line"
+
+// isWholeLine reports whether the notice has no area, although the accord's rules let an officer give one.
 func isWholeLine(a *treaty.Accord, n *treaty.Notice) bool {
 	return a.Policy.NarrowsNotices() && n.Zone == "" && n.Area == treaty.Circle{}
 }
 
 // wholeLineParts returns notices like n that together cover the places where an exception of its kind applies: the
-// zone, if that is a single one, and otherwise overlapping circles.
+// zone, if that is a single one, and otherwise overlapping circles. If the rules require no area, n is the only part.
 func wholeLineParts(a *treaty.Accord, n treaty.Notice) (parts []treaty.Notice) {
+	if !a.Policy.RequiresNoticeArea() {
+		return []treaty.Notice{n}
+	}
 	zones, reachMm := exceptedPlaces(a, n.Kind)
 	if len(zones) == 1 && reachMm == 0 {
 		n.Zone = zones[0]
@@ -155,12 +161,15 @@ func cover(boxes []box) (centres []treaty.Position) {
 
 // wholeLineWarning tells the officer how a notice without an area was signed.
 func wholeLineWarning(parts []treaty.Notice) string {
-	const start = "the notice names no area, so it covers the whole line"
-	if zone := parts[0].Zone; zone != "" {
-		return fmt.Sprintf("%s; it is filed for zone %s, the only place where the accord allows the exception", start, zone)
+	switch first := parts[0]; {
+	case first.Zone != "":
+		return fmt.Sprintf("%s; it is filed for zone %s, the only place where the accord allows the exception",
+			wholeLine, first.Zone)
+	case first.Area == treaty.Circle{}:
+		return wholeLine + "; --zone or --near would limit it"
 	}
 	return fmt.Sprintf("%s (within %d km of it, for a clause that sets no distance); it uses %d of this nation's %d "+
-		"active notices, each a circle of %d km", start, unboundedReachMm/1_000_000, len(parts), treaty.MaxFilings,
+		"active notices, each a circle of %d km", wholeLine, unboundedReachMm/1_000_000, len(parts), treaty.MaxFilings,
 		partRadiusM/1000)
 }
 

@@ -1,0 +1,44 @@
+package treaty_test
+
+import (
+	"errors"
+	"testing"
+
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// Would catch a ledger under released rules that accepts a seal which older nodes cannot read.
+func TestWaitedNeedsRules4(t *testing.T) {
+	for rules := range uint32(treaty.NewestRules + 1) {
+		f := treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = rules })
+		r := must(f.Signers["BEL"].SignRecord(1, at, &treaty.Seal{Window: 7, Waited: at}))
+		_, err := f.Net.ParseRecord(r.Raw())
+		if (err == nil) != (rules >= 4) || (f.Net.Admit(r) == nil) != (rules >= 4) {
+			t.Errorf("rules %d: parse: %v; admit: %v", rules, err, f.Net.Admit(r))
+		}
+	}
+	if err := (&treaty.Seal{Window: 7, Waited: -1}).Check(); !errors.Is(err, treaty.ErrMalformed) {
+		t.Errorf("a negative time: %v", err)
+	}
+}
+
+// Would catch a new accord that gets older rules, and a real accord that cannot have the newest.
+func TestNewAccordsGetRules4(t *testing.T) {
+	a := treatytest.Accord(4, func(a *treaty.Accord) {
+		a.Policy, a.Exercise, a.Origin = treaty.DefaultPolicy(), false, "verdicts.test/1"
+	})
+	if err := errors.Join(a.Check(), a.CheckRules()); err != nil || a.Policy.Rules != 4 {
+		t.Errorf("rules %d: %v", a.Policy.Rules, err)
+	}
+}
+
+// Would catch rules 4 that refuse a notice for the whole line, which rules 2 accepted.
+func TestNoticeWithoutArea(t *testing.T) {
+	n := treaty.Notice{Kind: treaty.ExceptObserverFly, From: 1, Until: 2, Classes: treaty.ClassesOf(treaty.ClassUAV)}
+	for rules, want := range map[uint32]bool{3: false, 4: true} {
+		if err := n.CheckRules(treaty.Policy{Rules: rules}); (err == nil) != want {
+			t.Errorf("rules %d: %v", rules, err)
+		}
+	}
+}
