@@ -24,4 +24,17 @@
 //	maintainer       compacts the Raft log, and checks the clock and the progress of finality
 //	statusReporter   assembles a Status, with the readings of diskMonitor and keyMonitor
 //	backlogMonitor   measures how long records wait to become FINAL
+//
+// # A start from a snapshot
+//
+// A node with an archive stores the tally's state twice in every horizon, at the same entries as all other nodes. If
+// such a node has an empty disk, or is about five hours behind, it continues as follows:
+//
+//  1. It takes the newest state that is older than the horizon and whose digest f+1 nations confirm. If fewer than f+1
+//     other nations have an archive, it replays all entries instead.
+//  2. It replays the entries since that state. It then votes, seals and judges.
+//  3. It fetches the skipped entries without their uncited seals, newest first (backfill.go). A hostile peer can omit
+//     cited seals, which remain in the archives, but no other entry.
+//  4. Package node does the same for each earlier accord that the machine has no node for, the latest first.
+//  5. The archiver copies the skipped seals, unless skip_old_seals is set. Nothing waits for that.
 package member

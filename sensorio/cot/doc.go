@@ -6,4 +6,7 @@
 // and 999999 in protobuf decode as unknown. TAK does not define the statistical meaning of a position's circular and
 // linear errors (ce and le), so the configuration must state it. A stream is throttled while writes to the raw log are
 // slow.
+//
+// The uid of a flying object, or of a radar's target on the ground, names its track. Remarks that hedge make the class
+// UNDETERMINED.
 package cot

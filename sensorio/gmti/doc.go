@@ -8,4 +8,7 @@
 //
 // The date and the radar's nominal accuracy are sent only occasionally. Cut and Join prepend them to the packets that
 // need them, so that each stored message decodes by itself.
+//
+// A target's position is WGS 84, in full or as differences, and its class becomes the detection's. The probability of a
+// person, and any probability below 50 %, lowers the confidence.
 package gmti

@@ -6,4 +6,7 @@
 //
 // The package demultiplexes the KLV stream itself, because asticode/go-astits assembles all streams in memory,
 // including the video.
+//
+// A set's time is item 2, with leap seconds (136) and correction (137). The camera's position becomes a status once in
+// ten seconds.
 package klv

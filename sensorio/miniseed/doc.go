@@ -5,4 +5,6 @@
 // Lengths are checked before allocation. A record is refused if its CRC is wrong, if it is longer than MaxRecord, or if
 // its compressed differences do not add up to the last sample that it states. A Reader reports and skips data that it
 // cannot read. The optional header blocks (blockettes) for events and calibrations are ignored.
+//
+// A record's time is that of its first sample, with any correction that was not yet applied.
 package miniseed

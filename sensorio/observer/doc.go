@@ -5,4 +5,8 @@
 // Columns are found by name, in every sheet that has them. A free-text description is searched for whole words that
 // name an event, and the words "no" and "not" negate such a word. Nothing is guessed: an unknown column or word is an
 // error that says what to write, and does not affect other rows. Package textio handles the encodings.
+//
+// An interval becomes a uniform distribution. A quoted cell may contain line breaks and commas. If one of its lines
+// looks like a whole row, with numbers in the same columns, the quotation mark counts as a typing error and the row is
+// refused.
 package observer

@@ -4,4 +4,7 @@
 //
 // Reserved values and the standard's "unknown" both decode as unknown. Receiver formats that carry only decoded fields
 // are not supported, because they omit the accuracies. Authentication pages are read and written, but not verified.
+//
+// A message gives its time in tenths of a second after the hour. If that is over 2 s ahead or 10 s behind, the time of
+// reception replaces it.
 package remoteid

@@ -10,4 +10,12 @@
 // mode.go decides whether a message is REAL. In doubt it chooses a mode such as TEST, because a wrongful breach is
 // worse than a missed one. declarations.go attaches a node's UTM map zone, latency and position to each of its
 // messages.
+//
+// A detection's confidence is detection_confidence times the confidence of its class, and the state "tentative" lowers
+// it. Each sub-class has its own confidence, scaled down if together they exceed their parent's. The rest stays with
+// the parent, and confidences that lead to the same class add up.
+//
+// A sensor's status is the field `system`. An entry at warning or error level turns OK into WARNING, and "not
+// detecting" is an ERROR. Velocities, signals, files, associated detections, and coverage that does not start at the
+// sensor are not read.
 package sapient

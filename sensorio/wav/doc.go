@@ -7,4 +7,6 @@
 //
 // A frame is one sample of each channel. Samples are fractions of full scale. Memory is bounded whatever the header
 // claims. A truncated file yields its samples and then an error.
+//
+// A pulse's period is not reported: behind the picker's filter of 150 Hz, a howitzer has the period of a rifle.
 package wav
