@@ -19,7 +19,7 @@ func Notes(a *treaty.Accord) []Note {
 	if p := a.Policy; !p.SealsReportWait() {
 		notes = append(notes, Note{"late-seals", fmt.Sprintf("under rules %d a seal is late once ledger time is %s "+
 			"past its window, so an outage or a hostile Raft leader can make a breach INCONCLUSIVE; "+
-			"rules 4 prevent that (docs/governments/trust.md#outages-and-hostile-leaders)", p.Rules, p.SealWait())})
+			"rules 4 prevent that (docs/governments/older-rules.md#outages)", p.Rules, p.SealWait())})
 	}
 	if a.Answers != nil && a.Policy.QuotesGuarantee() && a.GuaranteeLines() == nil {
 		notes = append(notes, Note{"guarantee-missing", "the accord has no `guarantee`, so a consultation's page " +
