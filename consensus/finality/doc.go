@@ -19,4 +19,7 @@
 // nation delays its prepare vote until it has applied the proposed entries. If the proposer's log has forked, that
 // round fails. A nation that has reached a later round repeats its wish for the earlier round that the others still
 // have to enter.
+//
+// A nation sends its cosignature to all nations once it has waited half a round for the collector. A nation whose
+// records have waited 4 s outside any round asks its peers for their certificate.
 package finality

@@ -9,6 +9,9 @@
 // it, and FINAL once a quorum has cosigned a checkpoint that covers it. Up to f nations may be hostile. A view is the
 // tenure of one Raft leader.
 //
+// Only a node that votes replies to a peer in backup mode. That costs no progress, because the next certificate needs q
+// voters anyway.
+//
 // Member connects its components in open.go. Besides those of the packages below internal, they are:
 //
 //	signingGuard     allows signing once peers have confirmed the disk; enters and leaves backup mode

@@ -19,7 +19,31 @@
 //
 // A rehearsal is a whole ceasefire (docs/developers/rehearsal.md), and its story is the log of its occurrences. Each
 // nation runs node/changeover on a computer. Below internal, package plot draws the true events, package people acts
-// through commands, and package promise checks the result.
+// through commands, and package promise checks the result. A rehearsal's seed draws:
+//
+//   - The network: 7 to 10 nations, rules 2 to 4, and either value of `publish`. Sometimes a link is thin, or the
+//     horizon is so short that nodes prune.
+//   - The line: stretches of 25 km with four to six watchers each. Four is the least that an accord allows, so they are
+//     a minority from nine nations on.
+//   - Acts: single rounds, barrages of 5 to 30 rounds, announced exercises, drone strikes, air defence, deep strikes,
+//     clutter, thunder, quarries and demolitions.
+//   - Faults: an outage of all links for up to 20 minutes, partitions, one-way cuts, slow links, power cuts of some or
+//     all nations, wrong clocks, rolling restarts, a replaced machine, and a lost archive file.
+//   - A change of accord: a nation may join or leave, the line may move, and the draft may fail.
+//   - Hostile nations: up to f, and one in a stretch. Their nodes have a behaviour of testnet/adversary, their sensors
+//     may lie, and their officers work against the others.
+//   - Officers, who report harm, review events, file notices, withdraw verdicts, and hold inquiries: early, late, twice
+//     and on the same subject.
+//   - Administrators, who give the officers tokens with roles. At the end one revokes an officer, reads the audit log,
+//     and takes an encrypted backup.
+//   - Governments, which export, verify and answer consultations. A third get a page of an unknown format.
+//   - Readers, who read pages, downloads and proofs, also from a node that is starting.
+//
+// In a rehearsal a replaced accord ends after three minutes instead of 31 days, and the nodes search every 20 s, as
+// those of a large network do. Every accord has ML-DSA-44 keys. The disks are inspected at the end of each accord.
+//
+// In every run, voteaudit.go checks the honest nations' votes against the rules of finality. It sees a missing sync
+// only if a power cut leads to a conflicting statement.
 //
 // To find liveness faults, use silent adversaries and one-way cuts, and repeat a failing seed many times. A retry
 // without a pause hangs in virtual time.

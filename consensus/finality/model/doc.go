@@ -28,4 +28,10 @@
 // rules (type Rules) do lead to a conflict.
 //
 // DiskModel applies the same rules to nations that can lose their disks. It adds backup mode and saved entries.
+// Its ordinary bound is three heights, with two rounds and one lost disk, or one round and two lost disks. It asserts
+// that no two certificates conflict, and that no nation signs at a height where it has lost its votes. It also asserts
+// that an honest nation holds the entries of every prepared checkpoint. At least q-f honest nations save those entries
+// in a rollback, so they survive the loss of q-f-1 disks. testdata/disks has the shortest run for each seeded bug.
+//
+// The models have no changes of accord, and assume that a node knows when it has lost its disk.
 package model
