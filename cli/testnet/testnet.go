@@ -263,6 +263,9 @@ func testnetRun(c *ucli.Context) error {
 	if !slices.ContainsFunc(p.Seats, p.Running) {
 		return term.Unreachable(fmt.Errorf("no node of this testnet runs: start them with truceline testnet restart --dir %s", p.Dir))
 	}
+	if err := p.UseAccordInForce(c.Context); err != nil {
+		return err
+	}
 	d := term.NewDisplay(c.App.ErrWriter)
 	s := p.Session(newNightView(d).watch())
 	defer s.Close()
