@@ -216,6 +216,34 @@ func rules3Vectors() []vector {
 	}
 }
 
+// rules4Vectors have the fields that rules 4 add, apart from Seal.Waited, and the records to which they give a meaning.
+func rules4Vectors() []vector {
+	f := treatytest.New(4)
+	record := func(b treaty.Body) []byte { return must(f.Signers["BEL"].SignRecord(1, at, b)).Raw() }
+	accord := treatytest.Accord(4, func(a *treaty.Accord) {
+		treatytest.Consulting(a)
+		a.Policy.Rules, a.Guarantee = 4, "Sanctions return.\nShips sail."
+		a.Translations = []treaty.Translation{{Language: "uk", Of: "guarantee", ID: "text", Text: "Санкції."}}
+	})
+	_, _, determination := inquiryBodies()
+	determination.Successor = h("successor")
+	retraction := treaty.ExhibitNote{Exhibit: h("exhibit"), Retracts: true, Text: "It shows another place."}
+	return []vector{
+		{"accord-rules-4", "accord", treaty.Encode(accord)},
+		{"record-determination-rules-4", "record-determination", record(determination)},
+		{"record-remark-retraction", "record-remark", record(retraction.Remark())},
+		{"record-notice-rules-4", "record-notice", record(&treaty.Notice{
+			Kind: treaty.ExceptExercise, Party: "A", From: at, Until: at.Add(time.Hour),
+			Classes: treaty.ExceptExercise.Excusable(),
+		})},
+		{"inquiry-entry-rules-4", "inquiry-entry", f.Net.InquiryEntry(&treaty.Inquiry{
+			Request: treaty.InquiryRequest{Verdict: f.Net.VerdictEntry(fullVerdict()), Question: "Was it staged?"},
+			State:   treaty.InquiryOpen, Joined: f.Net.Nations()[:2], Opened: at, HearingEnds: at + 1, Deadline: at + 2,
+			LedgerTime: at, Exercise: true, Summary: "A is accused.", Successor: h("successor"), Accused: "A",
+		})},
+	}
+}
+
 // vectors returns an example of every encoding. The result is constant, because keys and signatures are deterministic.
 func vectors(t testing.TB) []vector {
 	f := treatytest.New(4)
@@ -235,7 +263,7 @@ func vectors(t testing.TB) []vector {
 	anchor := treaty.Anchor{Earlier: treaty.EarlierAccord{Digest: h("earlier"), Epoch: 1}, Size: 9, Root: h("root")}
 	anchored := f.Net.AnchoredEntry(&treaty.Anchored{Anchor: anchor, Nations: f.Net.Nations()[:3], LedgerTime: at})
 	request := must(s.SignRecord(7, at, &treaty.Request{Party: "B", Text: "What was that?"}))
-	return append(slices.Concat(rules2Vectors(), rules3Vectors(), inquiryVectors()), []vector{
+	return append(slices.Concat(rules2Vectors(), rules3Vectors(), rules4Vectors(), inquiryVectors()), []vector{
 		{"record-anchor", "record-anchor", record(11, &anchor)},
 		{"anchored-entry", "anchored-entry", anchored},
 		{"anchor-proof", "anchor-proof", treaty.Encode(&treaty.AnchorProof{

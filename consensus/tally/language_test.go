@@ -108,7 +108,7 @@ func (h *history) run(f []string) (string, error) {
 			out += s
 		}
 		return fmt.Sprintf("%sledger time %s\n", out, seconds(h.state.LedgerTime())), nil
-	case "seal": // seal <nations> <window> [count=] [prev=] [at=]
+	case "seal": // seal <nations> <window> [count=] [prev=] [waited=] [at=]
 		return h.runSeal(words, a)
 	case "incident": // incident <name> <nation> cites= [amends=] [at=]
 		k, err := h.nation(words[2])
@@ -219,6 +219,7 @@ func (h *history) runSeal(words []string, a args) (string, error) {
 		if b.Count > 0 && a.get("root", strconv.FormatBool(p.SealsHaveRoots())) == "true" {
 			b.Root = treaty.HashOf([]byte("root of " + name))
 		}
+		b.Waited = a.at("waited", 0)
 		if a["prev"] == "none" {
 			b.Prev = treaty.Hash{}
 		}
@@ -361,6 +362,9 @@ func (h *history) runNotice(words []string, a args) (out string, err error) {
 	}
 	if err := b.Kind.UnmarshalText([]byte(words[3])); err != nil {
 		return "", err
+	}
+	if h.Net.Accord.Policy.NarrowsNotices() {
+		b.Classes = b.Kind.Excusable()
 	}
 	for _, k := range ks {
 		s, err := h.apply(k, fmt.Sprintf("%s/%s", words[1], strings.ToLower(string(k[:1]))), a, a.at("at", h.now(k)), b)

@@ -4,8 +4,9 @@
 // An event is a reading aid: only its verdicts are signed. An event accuses a party only if one of its verdicts does.
 // If only time and place link a verdict to its event, the link is marked as likely.
 //
-// Exported case folders verify only if their events are computed as they were at export. So a change to the results of
-// Join must leave those of JoinAsReleased as they are.
+// Exported case folders verify only if their events are computed as they were at export. Case format 4 depends on
+// JoinAsReleased, and format 5 on Join, Measure and the order of gravity. A change to their results therefore needs a
+// new format (cli/internal/casepage), and must keep the old computation for the released ones.
 package events
 
 import (

@@ -1,6 +1,9 @@
 package casepage
 
 import (
+	"crypto/sha256"
+	"fmt"
+	"math/rand/v2"
 	"regexp"
 	"strings"
 	"testing"
@@ -10,22 +13,78 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Would catch a message that is missing in a language, and user text that is not HTML-escaped.
+// addBriefing adds what only format 5 shows to a case: the guarantee, the trigger, the other party's consultation, harm
+// that several nations have reported, and a decided inquiry. The digest in TestFormat5 depends on every line of it.
+func addBriefing(c *Case, seed uint64) {
+	r, a, nations := rand.New(rand.NewPCG(seed, 5)), c.Net.Accord, c.Net.Nations()
+	if a.Policy.Rules = oneOf[uint32](r, 0, 3, 4, 4, 4); a.Policy.QuotesGuarantee() {
+		a.Guarantee = "1. Sanctions <b>returned</b>.\n2. Ships sail."
+		a.Translations = append(a.Translations,
+			treaty.Translation{Language: "uk", Of: "guarantee", ID: "text", Text: "Санкції."})
+	}
+	c.Grounds = oneOf(r, nil, &treaty.Grounds{Trigger: "pattern", Quarters: 4})
+	c.Other = oneOf(r, nil, &OtherConsultation{
+		ID: treaty.Hash{6}, Party: "A", State: oneOf[treaty.ConsultationState](r, 1, 1, 2, 3, 6), Due: c.Last.Full,
+	})
+	if c.Period == nil {
+		return
+	}
+	verdicts := c.Period.Verdicts
+	for i := range verdicts {
+		verdicts[i].Harm = nil
+	}
+	for range seed % 3 * 2 { // without harm, size decides which event is the gravest
+		var said []treaty.SaidHarm
+		for _, k := range nations[:1+r.IntN(4)] {
+			numbers := treaty.HarmNumbers{Killed: new(r.Uint32N(4)), Buildings: oneOf(r, nil, new(uint32(2)))}
+			said = append(said, treaty.SaidHarm{Nation: k, Harm: treaty.Harm{Numbers: numbers, Source: "own-patrol"}})
+		}
+		verdicts[r.IntN(len(verdicts))].SetHarm(c.Net, said)
+	}
+	for _, j := range verdicts {
+		if j.Verdict.Basis != treaty.BasisInquiry {
+			continue
+		}
+		q := Decided{ID: treaty.Hash{5}, Question: "Who hit the <b>school</b>?", Verdict: j.ID}
+		for _, k := range nations[r.IntN(2):] { // the first nation is no attester, so it dissents
+			d := &treaty.Determination{
+				Finding: j.Verdict.Outcome, Party: j.Verdict.Party, Clause: j.Verdict.Clause,
+				Reasons: fmt.Sprint("Fragment ", r.IntN(5), " was <b>returned</b>."),
+			}
+			if kind := treaty.ExhibitKind(r.IntN(10)); kind.Valid() {
+				d.Exhibits = []treaty.CitedExhibit{{File: treaty.Hash{byte(kind)}, Kind: kind}}
+			}
+			q.Determinations = append(q.Determinations, Determination{k, d})
+		}
+		c.Decided = append(c.Decided, q)
+	}
+}
+
+// Would catch any change to format 5, including one in package events, after which exported folders no longer verify.
+// It would also catch a missing message, and user text that is not HTML-escaped. Never change the digest: keep the old
+// code for this format.
 func TestFormat5(t *testing.T) {
 	t.Parallel()
+	digest := sha256.New()
 	unresolved := regexp.MustCompile(`<b>(school|returned)|\{\w+\}|` +
-		`\b(answer|basis|cause|count|decided|event|gravest|guarantee|harm|other|period|size)\.[a-z]`)
-	for seed := range uint64(7) {
+		`\b(answer|basis|cause|count|decided|event|exhibit|gravest|guarantee|harm|other|period|size)\.[a-z]`)
+	for seed := range uint64(12) {
 		c := randomCase(seed)
-		c.Other = &OtherConsultation{Party: "A", State: treaty.ConsultationState(1 + seed%2), Due: c.Last.Full}
-		if seed > 0 {
+		if seed >= 2 {
 			addPeriod(c, seed)
 		}
-		page := must(c.HTML(Format5, languages[seed%6]))
-		_, body, _ := strings.Cut(string(page), "</style>")
-		if found := unresolved.FindString(body); found != "" {
-			t.Errorf("seed %d: the page contains %s", seed, found)
+		addBriefing(c, seed)
+		for _, language := range languages {
+			page := must(c.HTML(Format5, language))
+			_, body, _ := strings.Cut(string(page), "</style>")
+			if found := unresolved.FindString(body); found != "" {
+				t.Errorf("seed %d, %s: the page contains %s", seed, language, found)
+			}
+			digest.Write(page)
 		}
+	}
+	if got := fmt.Sprintf("%.8x", digest.Sum(nil)); got != "5e7c4ac352b59ff1" {
+		t.Errorf("the pages hash to %s", got)
 	}
 }
 

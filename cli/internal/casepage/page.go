@@ -7,7 +7,7 @@
 //
 // To change the page after a release, add a Format and make the change depend on it. A message "KEY@N" replaces KEY
 // from format N on. A new language needs a new format too. When a format is released, add a test that fixes its output,
-// like TestFormat4.
+// like TestFormat5.
 package casepage
 
 import (
@@ -34,8 +34,8 @@ const (
 	Format2                   // release 1.0.0: adds the summary, the map, statuses and harm
 	Format3                   // states its format, the basis of a breach, and the licences of the map
 	Format4                   // release 1.1.0: adds both parties' events, replies and open inquiries
-	// Format5 adds the events' sizes, the gravest event, the wording of the guarantee, the reasons given in inquiries,
-	// and instructions for answering.
+	// Format5, of release 1.2.0, adds the events' sizes, the gravest event, the wording of the guarantee, the reasons
+	// given in inquiries, and instructions for answering.
 	Format5
 
 	Current = Format5
