@@ -139,7 +139,7 @@ func private(ts *testscript.TestScript, _ bool, args []string) {
 // ceremony implements the script command "ceremony NATION...". It runs the founding ceremony with the real commands,
 // and leaves keys/NATION, accord.yaml and founding.cbor. Options before the nations: "government" also makes government
 // keys, in gov/NATION; "older" uses the older program; "every-shot" does not except air defence, so that the sound of a
-// shot is a breach at once, without the wait of 130 s for a landing.
+// shot is a breach at once, without the wait of 130 s for a landing; "pack=NAME" and "rules=N" go to accord init.
 func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
 	run := func(args ...string) { ts.Check(ts.Exec(cmp.Or(ts.Getenv("OLDER"), "truceline"), args...)) }
 	var cards, sigs []string
@@ -149,6 +149,9 @@ func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
 	}
 	if pack, ok := strings.CutPrefix(nations[0], "pack="); ok {
 		accord, nations = append(accord, "--pack", pack), nations[1:]
+	}
+	if rules, ok := strings.CutPrefix(nations[0], "rules="); ok {
+		accord, nations = append(accord, "--rules", rules), nations[1:]
 	}
 	governments := nations[0] == "government"
 	if governments {

@@ -2,6 +2,7 @@ package treaty_test
 
 import (
 	"errors"
+	"slices"
 	"testing"
 
 	"truceline/treaty"
@@ -39,6 +40,26 @@ func TestNoticeWithoutArea(t *testing.T) {
 	for rules, want := range map[uint32]bool{3: false, 4: true} {
 		if err := n.CheckRules(treaty.Policy{Rules: rules}); (err == nil) != want {
 			t.Errorf("rules %d: %v", rules, err)
+		}
+	}
+}
+
+// Would catch a notice without an area that excuses nothing, or that excuses other classes than it names.
+func TestNoticeWithoutAreaExcuses(t *testing.T) {
+	at := treatytest.Founded + 100*hour
+	n := treaty.Notice{
+		Kind: treaty.ExceptExercise, Party: "A", From: at - hour, Until: at + hour,
+		Classes: treaty.ClassesOf(treaty.ClassMortar),
+	}
+	docket := treaty.Docket{Through: at + hour, Filings: filed(at-2*hour, n, "AUT", "BEL")}
+	for class, want := range map[treaty.EventClass]bool{treaty.ClassMortar: true, treaty.ClassArtillery: false} {
+		did := treaty.Conduct{
+			Act: treaty.ActFire, Time: at, Weapons: gun(class, 0), Places: spotOf(0, 1),
+			Region: treaty.Circle{Centre: there, RadiusM: 100},
+		}
+		charges := treaty.NewRules(flightAccord(4)).Weigh(&did, &docket)
+		if got := slices.ContainsFunc(charges, func(c treaty.Charge) bool { return c.Exempt == whole }); got != want {
+			t.Errorf("%s is excused: %v", class, got)
 		}
 	}
 }

@@ -24,14 +24,15 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 			{
 				Name: "file", Usage: "file a notice in this nation's name", Action: noticeFile,
 				Description: "A notice counts once f+1 nations have filed it. The other nations confirm it with truceline " +
-					"node notice join.\n\nUnder rules 3 a notice excuses only its --classes, " +
+					"node notice join.\n\nFrom rules 3 on a notice excuses only its --classes, " +
 					"and only in its --zone or --near a place. Without either it covers the whole line.",
 				Flags: append([]ucli.Flag{
 					term.Text("kind", "", "exercise, return_fire or observer_flight (`KIND`)"),
 					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight"),
 					term.Text("zone", "", "only in this `ZONE` of the accord (default: the whole line)"),
-					term.Text("near", "", "under rules 3: only in this circle, `LAT,LON,KM`"),
-					term.Text("classes", "", "under rules 3: only these `CLASSES`, such as MORTAR,SMALL_ARMS (default: all)"),
+					term.Text("near", "", "from rules 3: only in this circle, `LAT,LON,KM`"),
+					term.Text("classes", "",
+						"from rules 3: only these `CLASSES`, such as MORTAR,SMALL_ARMS (default: all)"),
 					term.Text("from", "", "the start `TIME`, such as 2026-05-01T06:00:00Z"), term.Text("until", "", "the end `TIME`, at most 30 days later"),
 				}, operator...),
 			},

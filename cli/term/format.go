@@ -86,7 +86,11 @@ func NoticeWords(n *treaty.Notice) string {
 	if n.Zone != "" {
 		s += " in " + Printable(n.Zone)
 	}
-	return fmt.Sprintf("%s from %s to %s", s, n.From, n.Until)
+	s += fmt.Sprintf(" from %s to %s", n.From, n.Until)
+	if n.Zone == "" && n.Area.RadiusM == 0 {
+		s += " on the whole line"
+	}
+	return s
 }
 
 // Folded wraps text into printable lines of at most width characters. It breaks at spaces, and splits longer words.

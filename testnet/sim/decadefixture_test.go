@@ -108,8 +108,12 @@ func (d *decade) support(a *accord, i int, founding []byte) {
 // wideNotice returns a notice for all classes and the whole line, in the form that the accord's rules require.
 func (w *World) wideNotice(kind treaty.ExceptionKind, party treaty.Party, from, until treaty.Time) *treaty.Notice {
 	n := &treaty.Notice{Kind: kind, Party: party, From: from, Until: until}
-	if a := w.Net.Accord; a.Policy.NarrowsNotices() {
-		n.Classes, n.Area = kind.Excusable(), treaty.Circle{Centre: a.Lines[0].Vertices[0], RadiusM: 50_000}
+	a := w.Net.Accord
+	if a.Policy.NarrowsNotices() {
+		n.Classes = kind.Excusable()
+	}
+	if a.Policy.RequiresNoticeArea() {
+		n.Area = treaty.Circle{Centre: a.Lines[0].Vertices[0], RadiusM: 50_000}
 	}
 	return n
 }

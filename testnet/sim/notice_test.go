@@ -33,14 +33,17 @@ func TestNotices(t *testing.T) {
 		kind          treaty.ExceptionKind
 		before, after []int // the seats that file before the shot, and after it
 		want          treaty.Finding
+		rules         uint32
 	}{
-		{"training that two nations announce", treaty.ExceptExercise, []int{0, 2}, nil, treaty.NoBreach},
-		{"training that the second announces after it", treaty.ExceptExercise, []int{1}, []int{3}, treaty.Breach},
-		{"return fire that two nations are told of", treaty.ExceptReturnFire, nil, []int{0, 1}, treaty.Inconclusive},
+		{"training that two nations announce", treaty.ExceptExercise, []int{0, 2}, nil, treaty.NoBreach, 0},
+		{"training without an area under rules 4", treaty.ExceptExercise, []int{0, 2}, nil, treaty.NoBreach, 4},
+		{"training that the second announces after it", treaty.ExceptExercise, []int{1}, []int{3}, treaty.Breach, 0},
+		{"return fire that two nations are told of", treaty.ExceptReturnFire, nil, []int{0, 1}, treaty.Inconclusive, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			forEachSeed(t, func(t *testing.T, seed uint64) {
 				w := New(t, Options{Seed: seed, Accord: func(a *treaty.Accord) {
+					a.Policy.Rules = c.rules
 					for i := range a.Clauses {
 						if a.Clauses[i].ID.Parent() == "" {
 							a.Clauses[i].Exceptions = []treaty.Exception{

@@ -166,7 +166,7 @@ func wholeLineWarning(parts []treaty.Notice) string {
 		return fmt.Sprintf("%s; it is filed for zone %s, the only place where the accord allows the exception",
 			wholeLine, first.Zone)
 	case first.Area == treaty.Circle{}:
-		return wholeLine + "; --zone or --near would limit it"
+		return wholeLine
 	}
 	return fmt.Sprintf("%s (within %d km of it, for a clause that sets no distance); it uses %d of this nation's %d "+
 		"active notices, each a circle of %d km", wholeLine, unboundedReachMm/1_000_000, len(parts), treaty.MaxFilings,

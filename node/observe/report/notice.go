@@ -19,8 +19,10 @@ type Notice struct {
 func (n *Notice) Text(w *words.Words, party string) string {
 	kind := w.Text("notice." + n.Kind.String())
 	parts := []string{party}
-	for _, c := range n.Classes.All() {
-		parts = append(parts, w.Text("class."+c.String()))
+	if n.Classes != n.Kind.Excusable() { // a list of all classes would tell the reader nothing
+		for _, c := range n.Classes.All() {
+			parts = append(parts, w.Text("class."+c.String()))
+		}
 	}
 	if n.Area.RadiusM > 0 {
 		parts = append(parts, fmt.Sprintf("%s ± %d m", Place(n.Area.Centre), n.Area.RadiusM))

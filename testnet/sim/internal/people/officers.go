@@ -186,13 +186,14 @@ func (p person) announce(act *plot.Act) {
 		plot.Clock(cmp.Or(notice.Covers, notice.Until)))
 }
 
-// noticeCommand returns the command that announces an exercise on the whole line.
+// noticeCommand returns the command that announces an exercise on the whole line. So that both forms of a notice are
+// rehearsed, party A's notice names no area, and party B's names its zone if the rules narrow notices.
 func (p person) noticeCommand(party treaty.Party, from, until treaty.Time) []string {
 	args := []string{
 		"node", "notice", "file", "--kind", "exercise", "--party", string(party), "--from", stamp(from), "--until", stamp(until),
 	}
-	if a := p.accord().Net.Accord; a.Policy.NarrowsNotices() {
-		args = append(args, "--zone", "withdrawal-"+map[treaty.Party]string{"A": "a", "B": "b"}[party])
+	if party == "B" && p.accord().Net.Accord.Policy.NarrowsNotices() {
+		args = append(args, "--zone", "withdrawal-b")
 	}
 	return args
 }
