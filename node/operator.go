@@ -94,7 +94,7 @@ func (n *Node) Exhibit(verdict treaty.Hash, sensor treaty.SensorID, public bool)
 func (n *Node) Notices() []NoticeItem { return n.filer.Notices() }
 
 // FileNotice signs a party's notice, unless it could have no effect. A notice without an area covers the whole line.
-// From rules 3 on, that may take several records, of which FileNotice returns the last.
+// Under rules 3, that may take several records, of which FileNotice returns the last.
 func (n *Node) FileNotice(ctx context.Context, b *treaty.Notice) (*treaty.Record, error) {
 	filed, err := n.filer.Notice(ctx, b)
 	if err != nil {

@@ -44,7 +44,7 @@ type Accord struct {
 	Flights []FlightLimit `cbor:"18,keyasint,omitempty" json:"flights,omitempty"` // sorted by kind
 	// Translations, under rules 2, are names and clauses in other languages.
 	Translations []Translation `cbor:"19,keyasint,omitempty" json:"translations,omitempty"` // in ascending order
-	// Inquiries, under rules 3, are the terms for inquiries, or nil if the accord allows none.
+	// Inquiries, from rules 3 on, are the terms for inquiries, or nil if the accord allows none.
 	Inquiries *InquiryTerms `cbor:"20,keyasint,omitempty" json:"inquiries,omitempty"`
 	// Guarantee, under rules 4, is the wording of the commitment that a consultation asks about. It is only quoted, and
 	// affects no result.
@@ -157,7 +157,7 @@ type Clause struct {
 	Weapons []string `cbor:"11,keyasint,omitempty" json:"weapons,omitempty"` // in ascending order
 	// Exceptions allow or excuse the act. They are sorted by kind, with at most one of each.
 	Exceptions []Exception `cbor:"12,keyasint,omitempty" json:"exceptions,omitempty"`
-	// By, under rules 3, is the rule for blaming a party for a strike when the owner of the flying object is unknown.
+	// By, from rules 3 on, is the rule for blaming a party for a strike when the flying object's owner is unknown.
 	// Subclauses inherit the rule.
 	By Blame `cbor:"13,keyasint,omitempty" json:"by,omitempty"`
 }

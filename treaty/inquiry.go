@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// InquiryTerms enable inquiries under rules 3. An inquiry is a question that the nations' officers decide on exhibits.
+// InquiryTerms enable inquiries, from rules 3 on. An inquiry is a question that officers decide on exhibits.
 type InquiryTerms struct {
 	HearingNs int64 `cbor:"1,keyasint" json:"hearing_ns"`
 	WithinNs  int64 `cbor:"2,keyasint" json:"within_ns"`

@@ -57,7 +57,7 @@ type Verdict struct {
 	Flight *Flight `cbor:"23,keyasint,omitempty" json:"flight,omitempty"`
 	// Basis is the kind of evidence by which a BREACH names its party.
 	Basis Basis `cbor:"27,keyasint,omitempty" json:"basis"`
-	// Ground, under rules 3, is the party that holds the event's place, if that is certain. It is not an accusation.
+	// Ground, from rules 3 on, is the party that holds the event's place, if that is certain. It is not an accusation.
 	Ground Party `cbor:"28,keyasint,omitempty" json:"ground,omitempty"`
 	// Inquiry is the id of the inquiry that produced this verdict. A withdrawal copies the id from the withdrawn
 	// verdict. In a verdict by inquiry, the field `Independent` lists the nations whose files the officers relied on.

@@ -44,7 +44,7 @@ func (p Policy) BasisOf(finding Finding, f *Flight) Basis {
 // Blame is a clause's rule for assigning responsibility. The zero value requires evidence of who committed the act.
 type Blame uint8
 
-// ByOrigin, under rules 3, makes a party responsible for the strikes that come from its ground.
+// ByOrigin, from rules 3 on, makes a party responsible for the strikes that come from its ground.
 const ByOrigin Blame = 1
 
 var blameNames = names{"", "origin"}

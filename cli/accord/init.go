@@ -38,13 +38,10 @@ func (f features) policy() (treaty.Policy, error) {
 	case f.inquiries && !p.AllowsInquiries():
 		return p, term.Usagef("--inquiries needs --rules 3 or later")
 	}
-	if err := (&treaty.Accord{Exercise: f.exercise, Policy: p}).CheckRules(); err != nil {
-		return p, term.Usagef("--rules: %v", err)
-	}
 	return p, nil
 }
 
-const guaranteeTemplate = `# guarantee: >- # the treaty's own words, which a consultation's page quotes; needs rules 4
+const guaranteeTemplate = `# guarantee: >- # the treaty's own words, which a consultation's page quotes
 #   The guarantors shall restore their sanctions against the party in breach within ten days.
 `
 
@@ -68,7 +65,9 @@ func template(pack, name, origin string, with features, now time.Time) ([]byte, 
 	if err != nil {
 		return nil, term.Usagef("%v", err)
 	}
-	rules = append(rules, guaranteeTemplate...)
+	if policy.QuotesGuarantee() {
+		rules = append(rules, guaranteeTemplate...)
+	}
 	// A party can be presumed to have made a drone strike because of where the drone came from. Only an inquiry can
 	// rebut that presumption, so an accord with clauses on flights needs inquiries.
 	if with.inquiries || flights && policy.PresumesStrikes() {

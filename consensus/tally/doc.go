@@ -36,9 +36,9 @@
 //   - Under rules 2, only a place's watchers and their neighbours count as independent (count.go), the withdrawal of a
 //     finding is final (withdrawals.go), and remarks have a quota (remarks.go).
 //   - Under rules 2, a strike can be a BREACH only by the party that is blamed for its passage, and each passage has
-//     one strike (flights.go). Under rules 3 a strike can also be a presumed BREACH by the party from whose ground it
+//     one strike (flights.go). From rules 3 a strike can also be a presumed BREACH by the party from whose ground it
 //     came.
-//   - Under rules 3, f nations can neither open, block nor decide an inquiry, and one nation's files cannot prove a
+//   - From rules 3 on, f nations can neither open, block nor decide an inquiry, and one nation's files cannot prove a
 //     breach (package inquiry).
 //   - With a public log, no derived entry has an exact ledger time, a sequence number or the name of a nation that
 //     supplied evidence, and entries are released at whole minutes (publication.go).

@@ -96,7 +96,7 @@ func TestBatchOfNobody(t *testing.T) {
 // A nation seals a batch with the wrong Merkle root, so its detections could never be proven. Would catch a node that
 // uses such a batch as evidence.
 func TestRootThatDoesNotFit(t *testing.T) {
-	fix := treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = treaty.DefaultRules })
+	fix := treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = 3 })
 	r := newBenchOf(t, false, fix)
 	w := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)
 	for i, k := range []treaty.Nation{"BEL", "CZE"} {

@@ -45,13 +45,19 @@ func (r *bench) findBreach(e attribution.Event) {
 	r.found(e)
 }
 
-func newestRules(a *treaty.Accord) { a.Policy.Rules = treaty.DefaultRules }
+// playFromRules3 runs a test under rules 3 and under each later version.
+func playFromRules3(t *testing.T, test func(t *testing.T, r *bench)) {
+	for rules := uint32(3); rules <= treaty.NewestRules; rules++ {
+		t.Logf("rules %d", rules)
+		playWith(t, func(a *treaty.Accord) { a.Policy.Rules = rules }, test)
+	}
+}
 
 // New detections reveal the withdrawn act again. Would catch a new incident on that act, and a withdrawal that also
 // suppresses the next shot of the same gun.
 func TestWithdrawnActIsNotProposedAgain(t *testing.T) {
 	for after, want := range map[time.Duration]int{300 * time.Millisecond: 0, 5 * time.Second: 1} {
-		playWith(t, newestRules, func(t *testing.T, r *bench) {
+		playFromRules3(t, func(t *testing.T, r *bench) {
 			r.setStagger(0)
 			e, _, late := r.withdrawnShot()
 			r.certify()
@@ -69,7 +75,7 @@ func TestWithdrawnActIsNotProposedAgain(t *testing.T) {
 func TestActWithdrawnUnderTheAccordBefore(t *testing.T) {
 	var told *Beside
 	var act treaty.Time
-	playWith(t, newestRules, func(t *testing.T, r *bench) {
+	playFromRules3(t, func(t *testing.T, r *bench) {
 		e, _, _ := r.withdrawnShot()
 		r.certify()
 		act, told = e.Time, r.p.TellBeside(e.Time.Add(-time.Minute))
@@ -90,7 +96,7 @@ func TestActWithdrawnUnderTheAccordBefore(t *testing.T) {
 
 // A BREACH awaits review while the other nations withdraw the verdict. Would catch an approval that signs it again.
 func TestWithdrawnBreachCannotBeApproved(t *testing.T) {
-	playWith(t, newestRules, func(t *testing.T, r *bench) {
+	playFromRules3(t, func(t *testing.T, r *bench) {
 		e, in, _ := r.withdrawnShot()
 		r.certify()
 		again := r.propose("BEL", in.ID, e.Members...)

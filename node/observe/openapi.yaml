@@ -1092,7 +1092,7 @@ components:
         inquiry: {description: The inquiry that determined it or the withdrawn finding, $ref: "#/components/schemas/Hash"}
         counts_at: {description: When a breach by inquiry counts for triggers, type: string, format: date-time}
         basis: {enum: [measured, presumed, inquiry], description: "presumed: a strike came from the party's ground, and the accord makes the party answer for that"}
-        ground: {type: string, description: "Under rules 3, the party that holds the place, which alone accuses nobody; absent if that is unsure"}
+        ground: {type: string, description: "From rules 3 on, the party that holds the place, which alone accuses nobody; absent if that is unsure"}
     Flight:
       type: object
       description: A passage over a line, or the strike in which one ended
@@ -1181,7 +1181,7 @@ components:
       type: object
       required: [notice, nations]
       properties:
-        notice: {type: object, description: "Its kind, party, zone, from and until, and under rules 3 its classes and area"}
+        notice: {type: object, description: "Its kind, party, zone, from and until, and from rules 3 on its classes and, if it has one, its area"}
         nations: {type: array, description: Who filed it in time to be weighed, items: {type: string}}
         accord: {allOf: [{$ref: "#/components/schemas/Hash"}], description: An earlier accord under which it was filed; this node says so}
     Notice:

@@ -18,8 +18,8 @@ func TestFuzzer(t *testing.T) {
 	for rules := range uint32(treaty.NewestRules + 1) {
 		for _, consults := range []bool{false, true} {
 			t.Run(fmt.Sprintf("rules=%d,consultations=%t", rules, consults), func(t *testing.T) {
-				if !consults || rules != treaty.DefaultRules {
-					fullset.Only(t, "the same under older rules, or without consultations")
+				if !consults || rules < 3 {
+					fullset.Only(t, "the same under rules 0 to 2, or without consultations")
 				}
 				forEachSeed(t, func(t *testing.T, seed uint64) {
 					w := New(t, Options{

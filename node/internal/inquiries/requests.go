@@ -15,8 +15,8 @@ import (
 func (d *Desk) Open(ctx context.Context, o *api.Open) (*api.Receipt, error) {
 	switch {
 	case d.Net.Accord.Inquiries == nil:
-		return nil, errors.New("this accord has no inquiries: agree on a successor with `rules: 3` and `inquiries` " +
-			"(truceline accord amend)")
+		return nil, errors.New("this accord has no inquiries: agree on a successor with `inquiries` " +
+			"and rules 3 or later (truceline accord amend)")
 	case d.Now() < d.Net.Accord.Founded:
 		return nil, errors.New("this accord is not in force yet")
 	}

@@ -11,7 +11,7 @@ import (
 
 func draw(seed uint64) *Plot {
 	return Draw(seed, Options{
-		Nations: []int{4, 7, 8, 9, 10, 35}[seed%6], Drafts: 1 + int(seed%5)/2, Rules: []uint32{2, treaty.DefaultRules},
+		Nations: []int{4, 7, 8, 9, 10, 35}[seed%6], Drafts: 1 + int(seed%5)/2, Rules: []uint32{2, 3, 4},
 		DrawCast: func(*rand.Rand, []treaty.Nation) string { return "silent" }, Laggards: []string{"slow-leader"},
 	})
 }
