@@ -94,8 +94,11 @@ func (d *Desk) continueCase(ctx context.Context, k *api.Case, old *treaty.Accord
 // refileVote files this nation's determination from the previous accord again, unless the officer has signed a newer
 // one or the verdict under inquiry has been superseded.
 func (d *Desk) refileVote(ctx context.Context, b *treaty.Determination, files []exhibitstore.File) error {
-	d.voting.Lock()
-	defer d.voting.Unlock()
+	unlock, err := d.lockVoting(ctx)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	v, _ := d.pending(b.Inquiry)
 	_, signed := d.lastSigned(b.Inquiry)
 	_, requested := v.Request.Subject()

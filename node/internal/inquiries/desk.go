@@ -40,11 +40,8 @@ type Desk struct {
 
 	upkeep upkeep
 
-	// The lock `voting` keeps a determination that the node signs automatically from replacing one that the officer has
-	// just signed.
-	voting sync.Mutex
-
 	mu      sync.Mutex
+	voting  chan struct{}              // see lockVoting
 	signed  map[treaty.Hash]signedVote // by inquiry: the latest determination that this node has signed since its start
 	changes map[treaty.Hash]Change     // by inquiry
 }
@@ -70,6 +67,23 @@ func (d *Desk) eachIndex(read func(*index.Index) error) error {
 		}
 	}
 	return err
+}
+
+// lockVoting keeps a determination that the node signs automatically from replacing one that the officer has just
+// signed. The holder may wait for as long as signing is suspended, so other callers give up when ctx ends.
+func (d *Desk) lockVoting(ctx context.Context) (unlock func(), _ error) {
+	d.mu.Lock()
+	if d.voting == nil {
+		d.voting = make(chan struct{}, 1)
+	}
+	d.mu.Unlock()
+	select {
+	case d.voting <- struct{}{}:
+		return func() { <-d.voting }, nil
+	case <-ctx.Done():
+		return nil, fmt.Errorf("the determination is not signed, because an earlier one still waits "+
+			"(truceline node status says whether signing is suspended): %w", ctx.Err())
+	}
 }
 
 // pending returns the tally's state of a requested or open inquiry.

@@ -74,8 +74,11 @@ func (d *Desk) draft(k *api.Case, o *api.Determine) (*treaty.Determination, erro
 func (d *Desk) voteAsOfficer(
 	ctx context.Context, k *api.Case, b *treaty.Determination, o *api.Determine, files []exhibitstore.File,
 ) (*treaty.Record, error) {
-	d.voting.Lock()
-	defer d.voting.Unlock()
+	unlock, err := d.lockVoting(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
 	v, pending := d.pending(k.ID)
 	switch seen := cmp.Or(o.Subject, subjectID(k)); {
 	case k.Subject == nil && !seen.IsZero():
@@ -94,7 +97,7 @@ func (d *Desk) voteAsOfficer(
 // time.
 type signedVote struct{ record, subject treaty.Hash }
 
-// vote signs a determination. The caller holds d.voting.
+// vote signs a determination. The caller must have called lockVoting.
 func (d *Desk) vote(
 	ctx context.Context, k *api.Case, b *treaty.Determination, files ...exhibitstore.File,
 ) (*treaty.Record, error) {

@@ -81,8 +81,11 @@ func (d *Desk) protectVote(ctx context.Context, k *api.Case) error {
 	case d.checkSources(k, b) != nil:
 		b.Exhibits = nil
 	}
-	d.voting.Lock()
-	defer d.voting.Unlock()
+	unlock, err := d.lockVoting(ctx)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	v, _ := d.pending(k.ID)
 	current := slices.ContainsFunc(v.Votes, func(x treaty.InquiryVote) bool { return x.Record == own.Record })
 	last, signed := d.lastSigned(k.ID)
