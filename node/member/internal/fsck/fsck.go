@@ -224,7 +224,7 @@ func (f *checker) checkAbandoned(db *pebble.DB) error {
 	return nil
 }
 
-// knownPrefixes are the first bytes of the keys that other packages check. docs/operators/storage.md lists the keys.
+// knownPrefixes are the first bytes of the keys that other packages check. Package node lists the keys.
 var knownPrefixes = []byte{
 	kept.Prefix, 'e', 'l', 'n', 'o', ledger.PublicPrefix, 'q', raftlog.Prefix, order.AbandonedPrefix[0],
 	'O', 'P', 'Q', 'R',

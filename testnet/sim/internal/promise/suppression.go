@@ -142,7 +142,7 @@ func (ls ledgers) near(e *feed.Event) (found []verdict) {
 func (v verdict) String() string { return fmt.Sprint(v.ID.Short(), " ", v.Word(), " ", v.Reasons) }
 
 // leaderMayReorder reports whether a hostile leader may have had a backlog of records to reorder at the time of e.
-// Under rules older than rules 4, such reordering can suppress a breach, as docs/governments/trust.md states. A backlog
+// Before rules 4, such reordering can suppress a breach, as docs/governments/older-rules.md states. A backlog
 // arises from a loss of the quorum, or from another hostile leader.
 func (c *Checker) leaderMayReorder(e *feed.Event) bool {
 	a, hostile := c.plot.InForce(e.Time), len(c.plot.Hostile)
