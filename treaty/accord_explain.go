@@ -188,8 +188,8 @@ func (a *Accord) exceptionWords(e *Exception) string {
 	case ExceptObserverFly:
 		s = "the observers' own flights are allowed"
 	case ExceptAirDefence:
-		s = "air defence is allowed, so fire is a breach only if it is a howitzer's, or its round is tracked over " +
-			"the line or heard to land there"
+		s = "air defence is allowed, so fire is a breach only if its round is tracked over the line or heard to " +
+			"land there"
 	default:
 		s = "return fire may be claimed: then people decide, and nobody is accused by computation"
 	}
