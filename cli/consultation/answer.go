@@ -192,7 +192,7 @@ func consultationFile(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, 1, "the file of a government's answer"); err != nil {
 		return err
 	}
-	raw, err := term.ReadFile(c.Args().First(), treaty.MaxAnswer)
+	raw, err := readAnswer(c.Args().First())
 	if err != nil {
 		return err
 	}
@@ -210,4 +210,18 @@ func consultationFile(c *ucli.Context) error {
 	term.Printf(c, "filed: %s answers %s\nrecord %s\n", term.Printable(string(done.Nation)), done.Stance, done.Record)
 	term.Note(c, "It counts once it is FINAL, in seconds: truceline consultation show %s\n", done.Consultation)
 	return nil
+}
+
+// readAnswer reads the file of a government's answer. The node refuses a founding document in its place, with exit code
+// 1. One with post-quantum keys is too large to be sent, so readAnswer refuses it in the same way.
+func readAnswer(file string) ([]byte, error) {
+	raw, err := term.ReadFile(file, treaty.MaxAnswer)
+	if !errors.Is(err, durable.ErrTooLarge) {
+		return raw, err
+	}
+	const remedy = "send the file of truceline consultation answer as it was written"
+	if b, err := durable.ReadFile(file, treaty.MaxFounding); err == nil && document.Of(b) == document.Founding {
+		return nil, fmt.Errorf("%s is %s: %s", file, document.Founding, remedy)
+	}
+	return nil, fmt.Errorf("%w: %s", err, remedy)
 }
