@@ -74,8 +74,8 @@ func Command() *ucli.Command {
 			lineCommand(out),
 			planCommand(),
 			{
-				Name: "ask", Usage: "show how the rules judge one act at one place", ArgsUsage: "ACCORD|FOUNDING",
-				Action: accordAsk, Flags: askFlags(),
+				Name: "ask", Usage: "show how the rules judge one act at one place",
+				ArgsUsage: "ACCORD|TEMPLATE|FOUNDING", Action: accordAsk, Flags: askFlags(),
 			},
 			{
 				Name: "show", Usage: "show an accord's terms and its fingerprint", ArgsUsage: "ACCORD|FOUNDING",

@@ -2,6 +2,7 @@ package accord
 
 import (
 	"errors"
+	"fmt"
 	"math"
 	"strings"
 	"time"
@@ -9,7 +10,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/attribution"
-	"truceline/cli/document"
+	"truceline/cli/accord/internal/plan"
 	"truceline/cli/term"
 	"truceline/treaty"
 )
@@ -41,16 +42,17 @@ func accordAsk(c *ucli.Context) error {
 	if c.Bool("triggers") {
 		return accordTriggers(c)
 	}
-	if err := term.ArgCount(c, 1, 1, "one accord file or founding document"); err != nil {
+	if err := term.ArgCount(c, 1, 1, "one accord file, template or founding document"); err != nil {
 		return err
 	}
 	if !c.IsSet("lat") || !c.IsSet("lon") {
 		return term.Usagef("%s: give --lat and --lon (try: %s --help)", term.Path(c), term.Path(c))
 	}
-	a, _, err := document.ReadAccord(c.Args().First())
+	net, err := networkOfTerms(c.Args().First())
 	if err != nil {
 		return err
 	}
+	a := net.Accord
 	did := treaty.Conduct{Time: a.Founded}
 	var class treaty.EventClass
 	err = errors.Join(did.Act.UnmarshalText([]byte(c.String("act"))),
@@ -85,10 +87,6 @@ func accordAsk(c *ucli.Context) error {
 		return term.Usagef("party %q is not one of the accord's: %s, %s", c.String("owner"), a.Parties[0].Code,
 			a.Parties[1].Code)
 	}
-	net, err := treaty.NewNetwork(a)
-	if err := errors.Join(a.CheckRules(), err); err != nil {
-		return term.BadInput(err)
-	}
 	j, err := attribution.New(attribution.Config{Net: net})
 	if err != nil {
 		return term.BadInput(err)
@@ -101,6 +99,26 @@ func accordAsk(c *ucli.Context) error {
 		term.Printf(c, "%s\n", term.Printable(s))
 	}
 	return nil
+}
+
+// networkOfTerms reads a template, a draft or a founding document. A template gets placeholder members.
+func networkOfTerms(file string) (*treaty.Network, error) {
+	a, err := readTerms(file)
+	if err != nil {
+		return nil, err
+	}
+	if len(a.Members) == 0 {
+		var more []treaty.Nation
+		for i := len(plan.StandIns(a, nil)); i < treaty.MinNations; i++ {
+			more = append(more, treaty.Nation(fmt.Sprintf("XX%c", 'A'+i)))
+		}
+		a.Members = plan.StandIns(a, more)
+	}
+	net, err := treaty.NewNetwork(a)
+	if err := errors.Join(a.CheckRules(), err); err != nil {
+		return nil, term.BadInput(fmt.Errorf("%s: %w", file, err))
+	}
+	return net, nil
 }
 
 // weaponsOf returns the weapon classes that a verdict's class may stand for. A verdict on fire has the class LAUNCH if

@@ -2,8 +2,6 @@ package accord
 
 import (
 	"cmp"
-	"crypto/ed25519"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -13,7 +11,6 @@ import (
 	"truceline/attribution"
 	"truceline/attribution/barrage"
 	"truceline/cli/client"
-	"truceline/cli/document"
 	"truceline/cli/internal/scenario"
 	"truceline/cli/term"
 	"truceline/consensus/tally/consult"
@@ -82,38 +79,14 @@ func accordTriggers(c *ucli.Context) error {
 	return nil
 }
 
-// triggersOf reads an accord that has triggers. A template gets placeholder members with throwaway keys.
+// triggersOf is like networkOfTerms, but requires that the accord has triggers.
 func triggersOf(file string) (*treaty.Network, error) {
-	b, err := term.ReadFile(file, max(treaty.MaxAccordFile, treaty.MaxFounding))
-	if err != nil {
-		return nil, err
-	}
-	var a *treaty.Accord
-	if a, err = treaty.ParseAccordTerms(b, document.Includes(file)); err != nil || len(a.Members) > 0 {
-		if a, _, err = document.ReadAccord(file); err != nil {
-			return nil, err
-		}
-	}
-	if a.Answers == nil {
+	net, err := networkOfTerms(file)
+	if err == nil && net.Accord.Answers == nil {
 		return nil, term.Usagef("%s has no triggers: add answers, triggers and quiet (truceline accord init shows how)",
 			file)
 	}
-	for i := 0; len(a.Members) < treaty.MinNations; i++ {
-		m := treaty.Member{Nation: treaty.Nation(fmt.Sprintf("XX%c", 'A'+i)), Name: "somebody"}
-		for r := treaty.RoleTreaty; r <= treaty.RoleSpare; r++ {
-			pub, _, err := ed25519.GenerateKey(nil)
-			if err != nil {
-				return nil, err
-			}
-			m.Keys = append(m.Keys, treaty.Key{Role: r, Kind: treaty.KindEd25519, Public: pub})
-		}
-		a.Members = append(a.Members, m)
-	}
-	net, err := treaty.NewNetwork(a)
-	if err := errors.Join(a.CheckRules(), err); err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s: %w", file, err))
-	}
-	return net, nil
+	return net, err
 }
 
 // replayTriggers feeds verdicts, in order of ledger time, to the consultation state machine, and returns the triggers

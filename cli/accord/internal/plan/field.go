@@ -48,8 +48,8 @@ func newField(c Config) (*field, error) {
 	f.world.Start, f.world.Noise.RecorderFalsePerHour = c.At.Std(), recorderFalsePerHour
 	a := *c.Accord
 	if len(a.Members) == 0 {
-		a.Members = standIns(&a, c.Sensors)
 		a.Triggers, a.Answers, a.QuietNs = nil, nil, 0
+		a.Members = StandIns(&a, c.Sensors.nations())
 		if !a.Policy.NamesWatchers() { // under these rules, stretches exist only for consultations
 			a.Stretches = nil
 		}
@@ -73,16 +73,25 @@ func newField(c Config) (*field, error) {
 	return f, nil
 }
 
-// standIns returns placeholder members for an accord's template, which has none: one for every nation that the template
-// or the sensor list names. Nothing is signed with their keys.
-func standIns(a *treaty.Accord, sensors *Sensors) (members []treaty.Member) {
-	var nations []treaty.Nation
-	for _, m := range sensors.Microphones {
-		nations = append(nations, m.Nation)
+// nations returns the owner of each sensor.
+func (s *Sensors) nations() (owners []treaty.Nation) {
+	for _, m := range s.Microphones {
+		owners = append(owners, m.Nation)
 	}
-	for _, r := range sensors.Radars {
-		nations = append(nations, r.Nation)
+	for _, r := range s.Radars {
+		owners = append(owners, r.Nation)
 	}
+	return owners
+}
+
+// StandIns returns placeholder members for an accord's template, which has none: one for each of the given nations, and
+// for each watcher that the template names. Nothing is signed with their keys.
+func StandIns(a *treaty.Accord, nations []treaty.Nation) (members []treaty.Member) {
+	roles := []treaty.KeyRole{treaty.RoleTreaty, treaty.RoleCosign, treaty.RoleNode}
+	if a.Answers != nil {
+		roles = append(roles, treaty.RoleGovernment, treaty.RoleSpare)
+	}
+	nations = slices.Clone(nations)
 	for _, s := range a.Stretches {
 		nations = append(nations, s.Watchers.All()...)
 	}
@@ -92,7 +101,7 @@ func standIns(a *treaty.Accord, sensors *Sensors) (members []treaty.Member) {
 	slices.Sort(nations)
 	for _, nation := range slices.Compact(nations) {
 		m := treaty.Member{Nation: nation, Name: string(nation)}
-		for _, role := range []treaty.KeyRole{treaty.RoleTreaty, treaty.RoleCosign, treaty.RoleNode} {
+		for _, role := range roles {
 			seed := treaty.HashOf(fmt.Append(nil, "plan", nation, role))
 			public := ed25519.NewKeyFromSeed(seed[:]).Public().(ed25519.PublicKey)
 			m.Keys = append(m.Keys, treaty.Key{Role: role, Kind: treaty.KindEd25519, Public: public})
