@@ -15,6 +15,7 @@ import (
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
+	"truceline/internal/fullset"
 	"truceline/internal/recordings"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -195,6 +196,7 @@ func (y *tally) row(name string) string {
 // TestLiveFire catches an association or location that fails on real data: the unlabelled pulses of a live-fire test,
 // most of which are clutter and echoes.
 func TestLiveFire(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	fs := readFirings(t)
 	for _, setup := range []struct {
@@ -295,6 +297,7 @@ func TestLiveFire(t *testing.T) {
 // TestLiveFireSide catches a real shot being blamed on the wrong side, or never on the right one: the line runs 50 m to
 // 300 m from the shooter, on either side.
 func TestLiveFireSide(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	fs := readFirings(t)
 	j := newJudge(t, 7, nil)

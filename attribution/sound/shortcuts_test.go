@@ -10,6 +10,7 @@ import (
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
 	"truceline/attribution/worldtest"
+	"truceline/internal/fullset"
 )
 
 // slowSpacing is the reference implementation of spacing: the largest distance to the third neighbour, over all ways to
@@ -61,6 +62,7 @@ func slowClusters(s *scene, near []float64) (out [][]int) {
 // Would catch a neighbour that the spatial index misses. The sensors form groups of varied density, some share a
 // position, and each scene is tested with all nations and without one.
 func TestClusters(t *testing.T) {
+	fullset.InCI(t)
 	several, compared := 0, 0
 	for seed := range uint64(600) {
 		nations := 4 + int(seed%4)

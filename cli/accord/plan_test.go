@@ -53,6 +53,7 @@ func edited(t *testing.T, file string, pairs ...string) string {
 // Would catch a plan that ignores the layout: it predicts verdicts where two watchers are missing, counts a
 // non-watcher's microphones, or advises more microphones for nations that already have some there.
 func TestPlanFindsTheHole(t *testing.T) {
+	fullset.InCI(t)
 	// In the east, FIN's and IRL's microphones now belong to a nation that does not watch there.
 	sensors := edited(t, exampleSensors, "FIN|IRL", "SWE")
 	out, err := runPlan(t, "--json", "--shots", "4", "--add", "30", exampleAccord, sensors)

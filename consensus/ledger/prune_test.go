@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/fullset"
 	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -148,6 +149,7 @@ func TestPruneKeepsYoungSeals(t *testing.T) {
 
 // Would catch a seal that is deleted before its file is durable, and a prune that cannot resume.
 func TestPruneSurvivesPowerCuts(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	s := newSealedLedger(t)
 	disk := s.disk.CrashClone(vfs.CrashCloneCfg{})

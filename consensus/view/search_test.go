@@ -139,6 +139,7 @@ func TestLiarAloneMovesNobody(t *testing.T) {
 // From every reachable state, the honest nations must converge on one view once their changes are delivered. Otherwise
 // ordering would stall for ever. No honest nation may be in a view that fewer than f+1 honest nations have signed for.
 func TestAllComeTogether(t *testing.T) {
+	fullset.InCI(t)
 	last := uint64(3)
 	if fullset.On() {
 		last++ // this bound takes half a minute

@@ -10,6 +10,7 @@ import (
 
 	"truceline/attribution/cover"
 	"truceline/attribution/worldtest"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -87,6 +88,7 @@ func TestFireBeyondTheSharesIsReported(t *testing.T) {
 // Would catch a search that misses shots without reporting it although all evidence is within the shares, and a false
 // alarm about fire and noise that the search can handle.
 func TestFireBeyondTheSearchIsReported(t *testing.T) {
+	fullset.InCI(t)
 	for shots, want := range map[int][]OverloadCause{4: nil, 50: {Crowded, SearchLimit}} {
 		r, start := hear(t, fire(mortar, shots, 25))
 		r.searchThrough(start.Add(2 * time.Minute))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/internal/fullset"
 	"truceline/internal/recordings"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -174,6 +175,7 @@ func TestPassageTakesTwoMoreThanMayLie(t *testing.T) {
 // strike. Would catch a judge that tolerates only one stretch's e liars. As a control, the same reports from the
 // watchers of a single stretch yield a breach.
 func TestLiarsAtAnEdge(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		reporting []int
@@ -225,6 +227,7 @@ func TestAccusingTheHarmlessIsWrong(t *testing.T) {
 
 // Would catch a watcher that shields a howitzer with copies of false tracks, or convicts a defender with a landing.
 func TestOneLiar(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	rows, err := oneLiar(t.Context(), &run{Config: Config{Seed: 58, Scenes: 100}})
 	if err != nil {
@@ -263,6 +266,7 @@ func TestFlightFromTheSeaNamesNobody(t *testing.T) {
 
 // The demo's raid must show a strike, and an interceptor that is tracked to an intruding drone.
 func TestDemoRaid(t *testing.T) {
+	fullset.InCI(t)
 	s, err := feed.Builtin("raid")
 	if err != nil {
 		t.Fatal(err)
@@ -319,6 +323,7 @@ func TestDecoyDoesNotHideAStrike(t *testing.T) {
 }
 
 func TestRealFlights(t *testing.T) {
+	fullset.InCI(t)
 	rows, err := realFlights(t.Context(), &run{Config: Config{Seed: 58, Data: filepath.Dir(recordings.Path(t, "flights_real"))}})
 	if err != nil {
 		t.Fatal(err)

@@ -3,12 +3,14 @@ package accuracy
 import (
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 )
 
 // Would catch the worst mistake: accusing the victim because a shell's impact on its side is taken for a shot. Only
 // some sensors classify an impact as such; most report an unspecified blast.
 func TestLandingBlamesNobody(t *testing.T) {
+	fullset.InCI(t)
 	for seed := range uint64(4) {
 		s, err := feed.Builtin("impacts")
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -99,6 +100,7 @@ func TestPeace(t *testing.T) {
 }
 
 func TestPeaceScenarioNamesOnlyItsMortar(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	s, err := feed.Builtin("peace")
 	if err != nil {
@@ -133,6 +135,7 @@ func TestPeaceScenesAreValid(t *testing.T) {
 
 // Gusts trigger many microphones at once, and some of these picks fit a position by chance. No verdict may result.
 func TestGustsGetNoVerdict(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	s := newAirScene(12, trickKm, 10*time.Minute)
 	s.listen()

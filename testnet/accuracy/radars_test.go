@@ -8,6 +8,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/attribution/sight"
+	"truceline/internal/fullset"
 	"truceline/internal/thinning"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -67,6 +68,7 @@ func between(a, b *treaty.Detection, i, n int) *treaty.Detection {
 // Each scene has a drone, a munition and a mortar. Would catch a finding that depends on a radar's rate, and thinning
 // that keeps more because more was sent.
 func TestRepeatingChangesNoFinding(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for seed := range uint64(4) {
 		s := newAirScene(seed, 10, 4*time.Minute)

@@ -93,6 +93,7 @@ func TestTrackedInterceptorAccusesNobody(t *testing.T) {
 // Adding honest sensors must not lose a finding. Each scene is played with classifying microphones, and again with two
 // recorders beside each of them. Every second scene has the period that the picker of version 1.0.0 reports.
 func TestRecordersLoseNoFinding(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	found := 0
 	for seed := range uint64(8) {

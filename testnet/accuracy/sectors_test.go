@@ -91,6 +91,7 @@ func TestHostileWatchers(t *testing.T) {
 
 // Would catch a demo that decides fewer shots with 35 nations than with seven, or blames the other party.
 func TestDemoOf35(t *testing.T) {
+	fullset.InCI(t)
 	var counts []trial.Count
 	for _, nations := range []int{7, 35} {
 		s := feed.Default()

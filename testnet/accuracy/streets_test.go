@@ -4,6 +4,7 @@ import "testing"
 
 // Would catch a search that mislocates shots heard by a few microphones among echoes, or takes a chance fit for a shot.
 func TestStreets(t *testing.T) {
+	fullset.InCI(t)
 	rows, err := streets(t.Context(), &run{Config: Config{Scenes: 1500}})
 	if err != nil {
 		t.Fatal(err)

@@ -5,10 +5,13 @@ import (
 	"log/slog"
 	"testing"
 	"time"
+
+	"truceline/internal/fullset"
 )
 
 // Would catch a benchmark that reports figures although no record became FINAL.
 func TestRunMeasures(t *testing.T) {
+	fullset.InCI(t)
 	if testing.Short() {
 		t.Skip("starts four nodes on the disk")
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/testnet/scenarios"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -25,6 +26,7 @@ func play(t *testing.T, s *Scenario, n int) *Night {
 
 // TestBuiltins catches a built-in scenario that no longer parses, plays or makes an accord.
 func TestBuiltins(t *testing.T) {
+	fullset.InCI(t)
 	for _, name := range scenarios.Names() {
 		s, err := Builtin(name)
 		if err != nil {

@@ -208,6 +208,7 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 // A liar repeatedly amends a breach with the same shot's arrivals. Would catch a verdict that is replaced each time by
 // an equal one.
 func TestBreachIsSaidOnce(t *testing.T) {
+	fullset.InCI(t)
 	runClaimant(t, func(ctx context.Context, c *claimant) {
 		sleep.For(ctx, c.shot.Add(45*time.Second).Sub(c.Now()))
 		for range 5 {

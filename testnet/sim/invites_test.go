@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/treaty"
 )
@@ -78,6 +79,7 @@ func (w *World) sealOfOne(i int) (id treaty.Hash) {
 // An observer reports through a personal link, and an incident cites the report. Then the observer's phone is lost, and
 // the link is revoked. Would catch an operator who is not told of the verdicts that rest on that link's reports.
 func TestUninvited(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})

@@ -4,12 +4,15 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"truceline/internal/fullset"
 )
 
 // A node restarts at once in a busy network with thousands of entries. Would catch a deadlock at the start: the replay
 // of the ledger fills the judge's queue, the judge reads the queue only once the node may sign, and the node may sign
 // only after the replay.
 func TestQuickRestart(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("4,500 records")

@@ -8,12 +8,14 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/fullset"
 	"truceline/node/observe/view"
 )
 
 // Would catch a replaced node whose public site lists no verdict while it still lacks the public log's cosignatures,
 // and one that waits for its peers to repeat those.
 func TestReplacedPublicSite(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Accord: publishFindings})

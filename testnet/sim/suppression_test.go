@@ -121,6 +121,7 @@ func replaced(w *World, alarms map[string][]string) {
 
 // Would catch a leader that stays in office because it obtains certificates, however old their records are.
 func TestSlowLeader(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	fewWitnesses{
 		hostile: slices.Repeat([]func(*World, adversary.Self) node.Tamper{playing("slow-leader")}, 2),
@@ -185,6 +186,7 @@ func TestCosignatureKeeper(t *testing.T) {
 // After an outage, two successive leaders order the witnesses' backlog after that of the others, or before it. Would
 // catch seals that count as late because ledger time has jumped ahead, or that are rejected because it has not.
 func TestReorderingLeader(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for name, witnessesLast := range map[string]bool{"witnesses last": true, "witnesses first": false} {
 		reorderer := func(w *World, self adversary.Self) node.Tamper {
@@ -250,6 +252,7 @@ func TestAllNodesStandStill(t *testing.T) {
 
 // Would catch witnesses whose seals count as late after an outage, only because the other nations are the majority.
 func TestOutageWithFewWitnesses(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	s := fewWitnesses{
 		guns:    []time.Duration{30 * time.Second, 90 * time.Second, 150 * time.Second},

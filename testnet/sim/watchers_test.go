@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -13,6 +14,7 @@ import (
 // catch a network in which these outsiders can invent a breach, or raise the local fault bound e until the true breach
 // is undecided.
 func TestOutsiders(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		watchers := treatytest.Names[:4]

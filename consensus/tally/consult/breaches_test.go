@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -42,6 +43,7 @@ func slowlyMet(s *State, i, t int, quarter int64) *treaty.Grounds {
 
 // Would catch a sliding count that differs from counting each span separately.
 func TestMetAsSlowlyMet(t *testing.T) {
+	fullset.InCI(t)
 	for seed := range uint64(2_000) {
 		rng := rand.New(rand.NewPCG(seed, 17))
 		f := treatytest.NewWith(4, func(a *treaty.Accord) {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/internal/words"
 	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
@@ -23,6 +24,7 @@ import (
 )
 
 func TestSecondMonth(t *testing.T) {
+	fullset.InCI(t)
 	w := secondMonth(t, 4)
 	t.Run("Totals", func(t *testing.T) { totalsAddUp(t, w) })
 	t.Run("Lists", func(t *testing.T) { lists(t, w) })

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -28,6 +29,7 @@ func TestPlotsCanBeStaged(t *testing.T) {
 // Would catch a plot outside the limits of docs/governments/trust.md, for which no promise holds. Also catches
 // overlapping faults, which the rehearsal cannot play, and a kind of act or fault that is never drawn.
 func TestPlotsStayWithinTheLimits(t *testing.T) {
+	fullset.InCI(t)
 	acts, faults := map[ActKind]bool{}, map[FaultKind]bool{}
 	for seed := range uint64(300) {
 		p := draw(seed)
