@@ -1,6 +1,10 @@
 package accuracy
 
-import "testing"
+import (
+	"testing"
+
+	"truceline/internal/fullset"
+)
 
 // Would catch a search that mislocates shots heard by a few microphones among echoes, or takes a chance fit for a shot.
 func TestStreets(t *testing.T) {
