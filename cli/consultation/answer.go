@@ -212,16 +212,31 @@ func consultationFile(c *ucli.Context) error {
 	return nil
 }
 
-// readAnswer reads the file of a government's answer. The node refuses a founding document in its place, with exit code
-// 1. One with post-quantum keys is too large to be sent, so readAnswer refuses it in the same way.
+// readAnswer reads the file of a government's answer. A file that is too large gives exit code 2, and any other wrong
+// file exit code 1, from the node. Post-quantum keys do not count towards the size of a founding document, so that
+// adding them to an accord changes no exit code.
 func readAnswer(file string) ([]byte, error) {
 	raw, err := term.ReadFile(file, treaty.MaxAnswer)
 	if !errors.Is(err, durable.ErrTooLarge) {
 		return raw, err
 	}
 	const remedy = "send the file of truceline consultation answer as it was written"
-	if b, err := durable.ReadFile(file, treaty.MaxFounding); err == nil && document.Of(b) == document.Founding {
-		return nil, fmt.Errorf("%s is %s: %s", file, document.Founding, remedy)
+	if b, err := durable.ReadFile(file, treaty.MaxFounding); err == nil {
+		if net, err := treaty.VerifyFounding(b); err == nil && len(b)-postQuantumBytes(net.Accord) <= treaty.MaxAnswer {
+			return nil, fmt.Errorf("%s is %s: %s", file, document.Founding, remedy)
+		}
 	}
 	return nil, fmt.Errorf("%w: %s", err, remedy)
+}
+
+// postQuantumBytes returns the total size of the accord's ML-DSA-44 keys.
+func postQuantumBytes(a *treaty.Accord) (size int) {
+	for _, m := range a.Members {
+		for _, k := range m.Keys {
+			if k.Kind == treaty.KindMLDSA44 {
+				size += len(k.Public)
+			}
+		}
+	}
+	return size
 }
