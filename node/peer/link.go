@@ -139,7 +139,7 @@ func (l *link) await() bool {
 func (l *link) keepConnected() {
 	ctx := l.m.ctx
 	l.m.cfg.Host.Peerstore().AddAddrs(l.id, l.addrs, peerstore.PermanentAddrTTL)
-	failed, missed, wasUp := 0, 0, false
+	failed, missed, wasUp, reopened := 0, 0, false, false
 	for ctx.Err() == nil {
 		up, changed := l.state()
 		if up && !wasUp {
@@ -174,6 +174,13 @@ func (l *link) keepConnected() {
 		switch {
 		case up && l.ping():
 			missed = 0
+			// The peer has started. If its list of protocols is stale, a new connection brings the current one. Try
+			// that only once, because the list of release 0.1 always looks incomplete.
+			complete := l.m.hasAllProtocols(l.id)
+			if !complete && !reopened {
+				_ = l.m.cfg.Host.Network().ClosePeer(l.id) // an error does not matter: the connection is abandoned
+			}
+			reopened = !complete
 		case up:
 			missed++
 			if missed >= deadPings {

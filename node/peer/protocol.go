@@ -77,16 +77,24 @@ func (m *Mesh) Serving(k Method) []treaty.Nation {
 	})
 }
 
-// markerProtocols returns the protocols that only advertise a capability, and carry no messages.
+// hasAllProtocols reports whether the peer's list of protocols is known to be complete. libp2p keeps the list that
+// arrives last, which may be one that the peer sent while it was starting.
+func (m *Mesh) hasAllProtocols(id peer.ID) bool {
+	offered, _ := m.cfg.Host.Peerstore().SupportsProtocols(id, m.protocol(supportsName))
+	return len(offered) > 0
+}
+
+// markerProtocols returns the protocols that only advertise a capability, and carry no messages. supportsName comes
+// last, so that a list that has it has all the others.
 func (m *Mesh) markerProtocols() []protocol.ID {
 	rules := uint32(treaty.NewestRules)
-	all := []protocol.ID{m.protocol(supportsName), m.protocol(rulesName + fmt.Sprint(rules))}
+	all := []protocol.ID{m.protocol(rulesName + fmt.Sprint(rules))}
 	for k := range m.serve {
 		if methods[k].optional {
 			all = append(all, m.protocol(k.String()))
 		}
 	}
-	return all
+	return append(all, m.protocol(supportsName))
 }
 
 // followProtocols updates the peers' states when peers advertise their protocols, as they do on each new connection.
