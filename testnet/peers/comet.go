@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -32,8 +33,8 @@ type comet struct {
 	waiting map[types.TxKey]chan struct{}
 }
 
-// startComet starts n validators with the fastest settings: no wait after a commit, gossip every 5 ms instead of 100
-// ms, frames flushed after 1 ms, 500 MB/s instead of 5 MB/s, no recheck of the mempool, and no indexer.
+// startComet starts n validators with the fastest settings: no wait after a commit, frequent gossip, frames flushed
+// after 1 ms, 500 MB/s instead of 5 MB/s, no recheck of the mempool, and no indexer.
 func startComet(ctx context.Context, n int, dir string) (_ system, err error) {
 	c := &comet{waiting: map[types.TxKey]chan struct{}{}}
 	configs := make([]*cfg.Config, n)
@@ -44,7 +45,7 @@ func startComet(ctx context.Context, n int, dir string) (_ system, err error) {
 	}
 	var addresses []string
 	for i := range n {
-		k := cometConfig(filepath.Join(dir, fmt.Sprint(i)))
+		k := cometConfig(filepath.Join(dir, fmt.Sprint(i)), n)
 		for _, d := range []string{"config", "data"} {
 			if err := os.MkdirAll(filepath.Join(k.RootDir, d), 0o755); err != nil {
 				return nil, err
@@ -104,19 +105,26 @@ func startComet(ctx context.Context, n int, dir string) (_ system, err error) {
 	}
 	wait, stop := context.WithTimeout(ctx, 2*time.Minute)
 	defer stop()
+	var first sync.WaitGroup
+	errs := make([]error, n)
 	for i := range n { // wait until each validator gets a transaction committed
-		if err := c.submit(wait, i, 1<<40); err != nil {
-			return nil, fmt.Errorf("the validators do not make blocks: %w", err)
-		}
+		first.Go(func() { errs[i] = c.submit(wait, i, 1<<40) })
+	}
+	first.Wait()
+	if err := cmp.Or(errs...); err != nil {
+		return nil, fmt.Errorf("the validators do not make blocks: %w", err)
 	}
 	return c, nil
 }
 
-func cometConfig(dir string) *cfg.Config {
+func cometConfig(dir string, n int) *cfg.Config {
 	k := cfg.DefaultConfig()
 	k.SetRoot(dir)
 	k.Consensus.TimeoutCommit = 0
-	k.Consensus.PeerGossipSleepDuration = 5 * time.Millisecond
+	// Each validator polls for each peer. Four validators do so every 5 ms. A larger network gets the same total rate,
+	// down to CometBFT's default, because polling alone would otherwise occupy the machine.
+	gossip := 5 * time.Millisecond * time.Duration(n*(n-1)) / (4 * 3)
+	k.Consensus.PeerGossipSleepDuration = min(gossip, k.Consensus.PeerGossipSleepDuration)
 	k.Consensus.CreateEmptyBlocks = false
 	k.P2P.FlushThrottleTimeout = time.Millisecond
 	k.P2P.SendRate, k.P2P.RecvRate = 500_000_000, 500_000_000
