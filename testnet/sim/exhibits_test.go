@@ -67,3 +67,39 @@ func TestExhibitCrossesSlowLink(t *testing.T) {
 		w.fsckAll()
 	})
 }
+
+// A nation loses its disk when another nation has fetched only one of its two exhibits. The final check of a run must
+// demand the fetched one, and excuse the other.
+func TestReplacedDiskLosesOnlyUnfetchedExhibits(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const filer, other = 0, 1
+		w := New(t, Options{Accord: allowInquiries})
+		w.StartAll()
+		w.Ready()
+		request, _ := w.unseenAct()
+		q := w.openInquiry(request, filer, other)
+		q.add(filer, "unfetched")
+		fetch := api.Fetch{Exhibits: []treaty.Hash{q.add(filer, "fetched")}}
+		q.await(other, "both exhibits", func(k *api.Case) bool { return len(k.Exhibits) == 2 })
+		w.Wait("the transfer", time.Minute, func() bool {
+			var states []api.FileStatus
+			w.mustPost(other, q.path("/fetch"), fetch, &states)
+			return states[0].Held()
+		})
+		w.End()
+
+		s := w.seats[filer]
+		if err := s.disk.mem.RemoveAll("/data/exhibits"); err != nil {
+			t.Fatal(err)
+		}
+		if found, err := w.unexcusedDamage(s); err != nil || len(found) != 2 {
+			t.Errorf("on the original disk: %+v, %v", found, err)
+		}
+		s.newDisk = true
+		found, err := w.unexcusedDamage(s)
+		if err != nil || len(found) != 1 || !strings.HasPrefix(found[0].Key, `"fetched"`) {
+			t.Errorf("on a replaced disk: %+v, %v", found, err)
+		}
+	})
+}
