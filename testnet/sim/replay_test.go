@@ -35,7 +35,9 @@ func playAndReplay(w *World, s *feed.Scenario) (night *feed.Night, ledger, repla
 	time.Sleep(search.LiveDepth)
 	w.Settle(3 * time.Minute)
 	judge := must(attribution.New(attribution.Config{Net: w.Net}))
-	verdicts, _ := trial.Verdicts(w.Net, judge, trial.Evidence(w.Net, night), new(treaty.Docket))
+	// The nodes thin the radars' tracks before sealing. Unthinned plots would exceed the nations' shares in the search.
+	thinned := must(s.PlayThinned(w.Net.Nations()))
+	verdicts, _ := trial.Verdicts(w.Net, judge, trial.Evidence(w.Net, thinned), new(treaty.Docket))
 	return night, feed.Score(night.Truth, w.standing(0)), feed.Score(night.Truth, verdicts)
 }
 
@@ -130,11 +132,11 @@ func scenarioWorld(t *testing.T, seed uint64, nations int, s *feed.Scenario) *Wo
 
 var referenceSeed = flag.Uint64("reference", 0, "the reference night that TestReferenceNight plays to 35 nodes; 0: none")
 
-// Plays one whole reference night through 35 nodes, which takes half an hour and 15 GB. The nodes search at other
+// Plays one whole reference night through 35 nodes, which takes 45 minutes and 15 GB. The nodes search at other
 // moments than the offline replay, so a few faint events may differ.
 func TestReferenceNight(t *testing.T) {
 	if *referenceSeed == 0 {
-		t.Skip("plays 35 nodes for half an hour: -reference SEED runs it")
+		t.Skip("plays 35 nodes for 45 minutes: -reference SEED runs it")
 	}
 	synctest.Test(t, func(t *testing.T) {
 		s := must(accuracy.ReferenceNight(*referenceSeed))
