@@ -62,10 +62,12 @@ func BenchmarkLifetime(b *testing.B) {
 }
 
 // growingBytes returns the size of the compacted store. It first deletes the tally's states, whose size is constant.
+// Without snapshots, pruning also reaches the entries of the last horizon, whose number is constant too.
 func (n *node) growingBytes() int64 {
 	err := errors.Join(
 		n.db.Delete(n.store.key(kindMark), nil),
 		n.db.DeleteRange(n.store.key(kindSnapshot), n.store.key(kindSnapshot+1), nil),
+		n.db.DeleteRange(n.store.key(kindSnapshotInfo), n.store.key(kindSnapshotInfo+1), nil),
 		n.db.Compact(n.t.Context(), []byte{0}, []byte{0xff}, false),
 	)
 	if err != nil {
