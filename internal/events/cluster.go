@@ -47,6 +47,9 @@ func (c *cluster) readBarrages() []barrage.Barrage {
 				c.barrages = append(c.barrages, runsOf(&reading.Barrages[i], timeOf)...)
 			}
 		}
+		for reading := range readWithRemovedRounds(members) {
+			c.barrages = append(c.barrages, reading.Barrages...)
+		}
 	}
 	return c.barrages
 }

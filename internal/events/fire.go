@@ -31,12 +31,17 @@ func (g *groups) joinFire(withRuns bool) {
 	}
 }
 
-// readFire groups verdicts into barrages. It calls barrage.Read once for each chunk of barrage.MaxIncidents, and yields
-// the results.
+// readFire groups the joinable verdicts into barrages.
 func readFire(members []*Member) iter.Seq[*barrage.Reading] {
+	return readSelected(members, (*Member).joinable)
+}
+
+// readSelected groups the selected verdicts into barrages. It calls barrage.Read once for each chunk of
+// barrage.MaxIncidents, and yields the results.
+func readSelected(members []*Member, selected func(*Member) bool) iter.Seq[*barrage.Reading] {
 	var fire []barrage.Judged
 	for _, m := range members {
-		if m.joinable() && m.Role != RoleCrossing && m.Role != RoleStrike {
+		if selected(m) && m.Role != RoleCrossing && m.Role != RoleStrike {
 			fire = append(fire, barrage.Judged{ID: m.ID, Verdict: m.sensed})
 		}
 	}
@@ -86,7 +91,9 @@ func (g *groups) joinImpacts(reading *barrage.Reading, impacts *barrage.Barrage)
 	var guns []int
 	for _, number := range impacts.LandingOf {
 		for _, round := range reading.Barrages[number-1].Verdicts {
-			guns = append(guns, g.leadOf(g.at[round]))
+			if i := g.at[round]; g.members[i].joinable() {
+				guns = append(guns, g.leadOf(i))
+			}
 		}
 	}
 	slices.Sort(guns)

@@ -93,7 +93,9 @@ func keepHarmWithBarrage(members []*Member) {
 		var nearest *Member
 		least := barrage.Pause
 		for _, o := range members {
-			if !o.joinable() || o.Role != roleOf(m.sensed) {
+			// Permitted rounds are a separate event (see joinRounds).
+			sameFinding := (o.status() == NoBreach) == (m.sensed.Outcome == treaty.NoBreach)
+			if !o.joinable() || o.Role != roleOf(m.sensed) || !sameFinding {
 				continue
 			}
 			gap := o.sensed.Time.Sub(m.sensed.Time).Abs()

@@ -14,12 +14,15 @@ import (
 func Join(judged []Judged) []Event { return join(judged, true) }
 
 // join implements Join. If withRuns is set, it also splits a series of impacts at long pauses, and matches each part to
-// its gun (see joinRuns). Version 1.1 lacks that step.
+// its gun (joinRuns), and keeps impacts with a barrage that has lost a round. Version 1.1 lacks those steps.
 func join(judged []Judged, withRuns bool) []Event {
 	g := newGroups(standingMembers(judged))
 	keepHarmWithBarrage(g.members)
 	g.joinFlights()
 	g.joinFire(withRuns)
+	if withRuns {
+		g.joinDespiteRemovedRounds()
+	}
 	all, place := [][]*Member{}, map[int]int{}
 	for i, m := range g.members {
 		lead := g.leadOf(i)

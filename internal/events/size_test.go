@@ -109,6 +109,58 @@ func TestHarmStaysWithABarrageThatLosesARound(t *testing.T) {
 	}
 }
 
+// A notice permits the first rounds of a barrage, which are therefore an event of their own. Would catch the reports
+// under a withdrawn breach moving to that event, while other reports of the same dead stay with the breach.
+func TestHarmDoesNotMoveToPermittedRounds(t *testing.T) {
+	t.Parallel()
+	var n night
+	n.gun("permitted", 0, 6, "").Outcome = treaty.NoBreach
+	n.gun("g0", 10, 6, "A")
+	n.gun("g1", 40, 6, "A")
+	n.report("g0", "AUT", "own-patrol", 2)
+	n.report("g1", "BEL", "own-patrol", 2)
+	v := n.gun("w", 10, 6, "")
+	v.Amends, v.Withdrawn = idOf("g0"), true
+	list := Join(n.judged)
+	if h := Count(twoParties, list).Harm; h.Confirmed.Killed != 2 || h.Reported.Killed != 2 {
+		t.Errorf("%+v in %s, want 2 dead", h, describe(list))
+	}
+}
+
+// Would catch a withdrawn or cleared round that separates a barrage's landings from its gun, so that the dead count
+// twice. Without the first round, the first impact comes before the remaining fire.
+func TestImpactsStayWithABarrageThatLosesARound(t *testing.T) {
+	t.Parallel()
+	for _, lost := range []string{"g0", "g1", "g3"} {
+		for _, withdrawn := range []bool{false, true} {
+			var n night
+			n.barrage(4)
+			for nation, under := range map[treaty.Nation]string{"AUT": lost, "BEL": "g2", "CZE": "i0", "DNK": "i3"} {
+				n.report(under, nation, "own-patrol", 3)
+			}
+			v := n.gun("q", 37*int(lost[1]-'0'), 6, "")
+			if v.Amends, v.Withdrawn = idOf(lost), withdrawn; !withdrawn {
+				v.Basis = treaty.BasisInquiry
+			}
+			list := Join(n.judged)
+			total := Count(twoParties, list)
+			if len(list) != 2 || total.Harm.Confirmed.Killed != 3 || total.Harm.Reported.Killed != 3 {
+				t.Errorf("without %s: %+v in %s, want 3 dead", lost, total.Harm, describe(list))
+			}
+			if e := Gravest(list); e.Member(idOf("q")) != nil || e.Size.Rounds != 3 {
+				t.Errorf("%s still counts in %s", lost, describe(list))
+			}
+			day := NewDay(treaty.DayOf(list[0].Time))
+			for _, j := range n.judged {
+				day.Add(j)
+			}
+			if got := describe(day.Events()); got != describe(list) {
+				t.Errorf("without %s: Day has %s, and Join %s", lost, got, describe(list))
+			}
+		}
+	}
+}
+
 func TestHarmOfAnActThatTwoAccordsJudged(t *testing.T) {
 	t.Parallel()
 	var n night

@@ -83,7 +83,7 @@ func TestFormat5(t *testing.T) {
 			digest.Write(page)
 		}
 	}
-	if got := fmt.Sprintf("%.8x", digest.Sum(nil)); got != "5e7c4ac352b59ff1" {
+	if got := fmt.Sprintf("%.8x", digest.Sum(nil)); got != "29223a15aef8477c" {
 		t.Errorf("the pages hash to %s", got)
 	}
 }
