@@ -41,14 +41,11 @@ func (c *cluster) readBarrages() []barrage.Barrage {
 		members := standingMembers(c.appendTo(nil))
 		at := indexByVerdict(members)
 		timeOf := func(id treaty.Hash) treaty.Time { return members[at[id]].sensed.Time }
-		for reading := range readFire(members) {
+		for reading := range readFire(members, (*Member).isConfirmed) {
 			c.barrages = append(c.barrages, reading.Barrages...)
 			for i := range reading.Barrages {
 				c.barrages = append(c.barrages, runsOf(&reading.Barrages[i], timeOf)...)
 			}
-		}
-		for reading := range readWithRemovedRounds(members) {
-			c.barrages = append(c.barrages, reading.Barrages...)
 		}
 	}
 	return c.barrages

@@ -68,6 +68,11 @@ func TestDayAgreesWithJoin(t *testing.T) {
 			if rng.IntN(10) == 0 && i > 0 {
 				k := rng.IntN(i)
 				n.judged[k].Harm = &treaty.HarmCount{Most: treaty.HarmNumbers{Hurt: new(uint32(i))}}
+				if seed%4 > 0 {
+					hurt := treaty.Harm{Numbers: n.judged[k].Harm.Most, Source: "own-patrol"}
+					nation := []treaty.Nation{"AUT", "BEL", "CZE"}[i%3]
+					n.judged[k].SetHarm(fourNations, []treaty.SaidHarm{{Nation: nation, Harm: hurt}})
+				}
 				day.Add(n.judged[k])
 			}
 			if day.Add(n.judged[i]); rng.IntN(6) > 0 && i < len(n.judged)-1 {

@@ -84,7 +84,7 @@ type Member struct {
 	sensed *treaty.Verdict // the last verdict on the act that rests on sensors, or nil
 }
 
-// Event is a group of verdicts about one occurrence.
+// Event is a group of verdicts about one barrage, flight or other act.
 type Event struct {
 	// ID is the id of the event's first verdict, even if that verdict is superseded.
 	ID     treaty.Hash `json:"id"`
@@ -107,10 +107,12 @@ type Event struct {
 	// Size counts the event's rounds, strikes and other acts. It includes only the verdicts with the same outcome as
 	// the main verdict (Lead). Nodes of version 1.1 leave it zero.
 	Size Size `json:"size"`
-	// Harm is nil unless a nation has reported harm.
+	// Harm is nil unless a nation has reported harm. If a barrage forms several events, only one of them has its harm.
 	Harm *Harm `json:"harm,omitempty"`
 	// Members holds the event's verdicts, ordered by the time of their acts.
 	Members []Member `json:"verdicts"`
+
+	reported []*Member // the verdicts whose harm reports count in this event
 }
 
 // End is the place at which an event began or ended.

@@ -9,36 +9,21 @@ import (
 	"truceline/treaty"
 )
 
-// joinFire joins the verdicts on the rounds of each barrage into one event. It adds a series of impacts to that event
-// if no other barrage can have caused them.
-func (g *groups) joinFire(withRuns bool) {
-	for reading := range readFire(g.members) {
-		for _, b := range reading.Barrages {
-			if !isImpacts(&b) {
-				g.joinRounds(&b)
-			}
-		}
-		for _, b := range reading.Barrages {
-			if !isImpacts(&b) {
-				continue
-			}
-			if withRuns {
-				b.Verdicts = g.joinRuns(reading, &b)
-			}
+// joinGuns joins the rounds of each barrage into one event, and returns copies of the series of impacts.
+func (g *groups) joinGuns(reading *barrage.Reading) (impacts []*barrage.Barrage) {
+	for _, b := range reading.Barrages {
+		if isImpacts(&b) {
+			impacts = append(impacts, &b)
+		} else {
 			g.joinRounds(&b)
-			g.joinImpacts(reading, &b)
 		}
 	}
+	return impacts
 }
 
-// readFire groups the joinable verdicts into barrages.
-func readFire(members []*Member) iter.Seq[*barrage.Reading] {
-	return readSelected(members, (*Member).joinable)
-}
-
-// readSelected groups the selected verdicts into barrages. It calls barrage.Read once for each chunk of
+// readFire groups the selected verdicts into barrages. It calls barrage.Read once for each chunk of
 // barrage.MaxIncidents, and yields the results.
-func readSelected(members []*Member, selected func(*Member) bool) iter.Seq[*barrage.Reading] {
+func readFire(members []*Member, selected func(*Member) bool) iter.Seq[*barrage.Reading] {
 	var fire []barrage.Judged
 	for _, m := range members {
 		if selected(m) && m.Role != RoleCrossing && m.Role != RoleStrike {
@@ -74,8 +59,16 @@ func (g *groups) joinRounds(b *barrage.Barrage) {
 		permitted bool
 	}
 	first := map[finding]int{}
+	// The barrage's occurrence starts from a round that no inquiry has given to another party.
+	usual := max(0, slices.IndexFunc(g.membersOf(b.Verdicts), func(m *Member) bool {
+		return cmp.Or(m.Verdict.Party, b.Party) == b.Party
+	}))
 	for _, id := range b.Verdicts {
 		i := g.at[id]
+		g.occurrences.merge(g.at[b.Verdicts[usual]], i)
+		if !g.members[i].joinable() {
+			continue
+		}
 		f := finding{cmp.Or(g.members[i].Verdict.Party, b.Party), g.members[i].status() == NoBreach}
 		if _, known := first[f]; !known {
 			first[f] = i
@@ -84,17 +77,36 @@ func (g *groups) joinRounds(b *barrage.Barrage) {
 	}
 }
 
-// joinImpacts adds a series of impacts to the event of the fire that caused them. It does so only if all fire that may
-// have caused them belongs to one event. It ignores fire from the side that was hit, because the impacts are then more
-// probably the enemy's reply to that fire.
+// joinImpacts adds a series of impacts to the event of the fire that caused them, if all fire that may have caused them
+// belongs to one event. If it belongs to several events of one occurrence, the impacts join only that occurrence.
 func (g *groups) joinImpacts(reading *barrage.Reading, impacts *barrage.Barrage) {
-	var guns []int
+	var rounds []int
 	for _, number := range impacts.LandingOf {
 		for _, round := range reading.Barrages[number-1].Verdicts {
-			if i := g.at[round]; g.members[i].joinable() {
-				guns = append(guns, g.leadOf(i))
+			rounds = append(rounds, g.at[round])
+		}
+	}
+	if gun, ok := g.onlyGun(g.occurrences, rounds, impacts); ok {
+		for _, id := range impacts.Verdicts {
+			g.occurrences.merge(gun, g.at[id])
+		}
+	}
+	rounds = slices.DeleteFunc(rounds, func(i int) bool { return !g.members[i].joinable() })
+	if gun, ok := g.onlyGun(g.events, rounds, impacts); ok {
+		for _, id := range impacts.Verdicts {
+			if i := g.at[id]; g.members[i].joinable() && g.merge(gun, i) {
+				g.members[i].Role = RoleImpact
 			}
 		}
+	}
+}
+
+// onlyGun returns the main verdict of the one tree of f that holds all the rounds. It ignores fire from the side that
+// was hit, because the impacts are then more probably the enemy's reply to that fire.
+func (g *groups) onlyGun(f forest, rounds []int, impacts *barrage.Barrage) (lead int, ok bool) {
+	guns := make([]int, len(rounds))
+	for i, round := range rounds {
+		guns[i] = f.leadOf(round)
 	}
 	slices.Sort(guns)
 	guns = slices.DeleteFunc(slices.Compact(guns), func(gun int) bool {
@@ -103,11 +115,7 @@ func (g *groups) joinImpacts(reading *barrage.Reading, impacts *barrage.Barrage)
 		return ground != "" && slices.ContainsFunc(impacts.Verdicts, hit)
 	})
 	if len(guns) != 1 || g.members[guns[0]].Role != RoleFire {
-		return
+		return 0, false
 	}
-	for _, id := range impacts.Verdicts {
-		if g.merge(guns[0], g.at[id]) {
-			g.members[g.at[id]].Role = RoleImpact
-		}
-	}
+	return guns[0], true
 }

@@ -5,8 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"truceline/attribution/barrage"
-	"truceline/internal/wgs84"
 	"truceline/treaty"
 )
 
@@ -70,7 +68,7 @@ func (r *Reports) followedBy(later *Reports) *Reports {
 	if r == nil || later == nil || r.Net == later.Net {
 		return cmp.Or(later, r)
 	}
-	return r.plus(later)
+	return &Reports{stricter(r.Net, later.Net), slices.Concat(r.Said, later.Said)}
 }
 
 // stricter returns the network that needs more nations to confirm harm. The first argument may be nil.
@@ -81,67 +79,20 @@ func stricter(a, b *treaty.Network) *treaty.Network {
 	return a
 }
 
-// keepHarmWithBarrage keeps a barrage's victims from being counted in two events. If the verdict on one round is
-// withdrawn, or an inquiry clears that round, the round becomes an event of its own. Its harm reports are therefore
-// moved to another round of the same barrage, if there is one.
-func keepHarmWithBarrage(members []*Member) {
-	const samePlaceM = 500
-	for _, m := range members {
-		if m.Reports == nil || m.sensed == nil || m.joinable() || m.sensed.Flight != nil {
-			continue
-		}
-		var nearest *Member
-		least := barrage.Pause
-		for _, o := range members {
-			// Permitted rounds are a separate event (see joinRounds).
-			sameFinding := (o.status() == NoBreach) == (m.sensed.Outcome == treaty.NoBreach)
-			if !o.joinable() || o.Role != roleOf(m.sensed) || !sameFinding {
-				continue
-			}
-			gap := o.sensed.Time.Sub(m.sensed.Time).Abs()
-			if gap < least && wgs84.Apart(o.sensed.Position, m.sensed.Position) <= samePlaceM {
-				nearest, least = o, gap
-			}
-		}
-		if nearest != nil {
-			nearest.Reports, m.Reports, m.Harm = m.Reports.plus(nearest.Reports), nil, nil
-		}
-	}
+// HarmCount returns the event's harm with its range, nations and sources. It returns nil if no harm reports count in
+// this event.
+func (e *Event) HarmCount() *treaty.HarmCount { return countHarm(e.reported) }
+
+// FirstReported returns the first verdict whose harm reports count in this event. HarmCount must not be nil.
+func (e *Event) FirstReported() *Member { return e.reported[0] }
+
+// HasReports reports whether a nation has reported harm under one of the event's verdicts. That harm may count in
+// another event of the same occurrence.
+func (e *Event) HasReports() bool {
+	return slices.ContainsFunc(e.Members, func(m Member) bool { return m.Harm != nil })
 }
 
-// plus returns the harm reports in r, followed by those in `other`, which may be nil. If a nation has reported in both,
-// its report in `other` prevails.
-func (r *Reports) plus(other *Reports) *Reports {
-	if other == nil {
-		return r
-	}
-	return &Reports{stricter(r.Net, other.Net), slices.Concat(r.Said, other.Said)}
-}
-
-// harmOf returns the harm of an event, without counting the same victims twice.
-func harmOf(members []*Member) *Harm {
-	if !slices.ContainsFunc(members, func(m *Member) bool { return m.Reports != nil }) {
-		return harmByVerdict(members)
-	}
-	count := countHarm(members)
-	if count == nil {
-		return nil
-	}
-	likely := slices.ContainsFunc(members, func(m *Member) bool { return m.Likely && m.Harm != nil })
-	return &Harm{tollOf(count.Confirmed), tollOf(count.Most), likely}
-}
-
-// HarmCount returns the event's harm with its range, nations and sources. It returns nil if the Reports of the event's
-// verdicts state no harm.
-func (e *Event) HarmCount() *treaty.HarmCount {
-	members := make([]*Member, len(e.Members))
-	for i := range e.Members {
-		members[i] = &e.Members[i]
-	}
-	return countHarm(members)
-}
-
-// countHarm returns the harm of an event with the given verdicts. It first adds up each nation's reports over all
+// countHarm returns the harm of verdicts that have Reports. It first adds up each nation's reports over all
 // verdicts, separately for each source of information. Only then does it compare the nations' sums to find the
 // confirmed figures. The order matters because it is unknown which round of a barrage caused a death, so different
 // nations may report the same victims under different verdicts.
@@ -153,9 +104,6 @@ func countHarm(members []*Member) *treaty.HarmCount {
 	var net *treaty.Network
 	sums := map[witness][2]treaty.HarmNumbers{}
 	for _, m := range members {
-		if m.Reports == nil {
-			continue
-		}
 		latest := map[witness]treaty.HarmNumbers{}
 		for _, s := range m.Reports.Said {
 			latest[witness{s.Nation, s.Source}] = s.Numbers

@@ -11,31 +11,19 @@ import (
 //
 // The verdicts may be in any order, and should include the superseded ones. To get the events of a period, also pass
 // the verdicts of the day before and the day after, and keep the events whose Time is in the period.
-func Join(judged []Judged) []Event { return join(judged, true) }
-
-// join implements Join. If withRuns is set, it also splits a series of impacts at long pauses, and matches each part to
-// its gun (joinRuns), and keeps impacts with a barrage that has lost a round. Version 1.1 lacks those steps.
-func join(judged []Judged, withRuns bool) []Event {
+func Join(judged []Judged) []Event {
 	g := newGroups(standingMembers(judged))
-	keepHarmWithBarrage(g.members)
 	g.joinFlights()
-	g.joinFire(withRuns)
-	if withRuns {
-		g.joinDespiteRemovedRounds()
-	}
-	all, place := [][]*Member{}, map[int]int{}
-	for i, m := range g.members {
-		lead := g.leadOf(i)
-		if _, known := place[lead]; !known {
-			place[lead], all = len(all), append(all, nil)
+	// Withdrawn and cleared rounds join no event, but without them the impacts might no longer fit their barrage.
+	for reading := range readFire(g.members, (*Member).isConfirmed) {
+		for _, impacts := range g.joinGuns(reading) {
+			impacts.Verdicts = g.joinRuns(reading, impacts)
+			g.joinRounds(impacts)
+			g.joinImpacts(reading, impacts)
 		}
-		all[place[lead]] = append(all[place[lead]], m)
 	}
-	list := make([]Event, 0, len(all))
-	for _, members := range slices.Backward(all) {
-		list = append(list, newEvent(members))
-	}
-	return list
+	g.linkUnconfirmed()
+	return g.list()
 }
 
 // JoinAsReleased is like Join, but returns the events and the harm that version 1.1 computed, which can count a victim
@@ -45,43 +33,97 @@ func JoinAsReleased(judged []Judged) []Event {
 	for i := range judged {
 		judged[i].Reports = nil
 	}
-	return join(judged, false)
+	g := newGroups(standingMembers(judged))
+	g.joinFlights()
+	for reading := range readFire(g.members, (*Member).joinable) {
+		for _, impacts := range g.joinGuns(reading) {
+			g.joinRounds(impacts)
+			g.joinImpacts(reading, impacts)
+		}
+	}
+	return g.list()
 }
 
-// groups is a disjoint-set forest of verdicts. Each tree is an event, and its root is the event's main verdict
-// (Event.Lead).
+// groups partitions verdicts in two ways: into events, and into the occurrences over which harm is counted.
 type groups struct {
-	members []*Member
-	at      map[treaty.Hash]int
-	parent  []int
+	members             []*Member
+	at                  map[treaty.Hash]int
+	events, occurrences forest
 }
 
 func newGroups(members []*Member) *groups {
-	g := &groups{members, indexByVerdict(members), make([]int, len(members))}
-	for i := range g.parent {
-		g.parent[i] = i
-	}
-	return g
+	return &groups{members, indexByVerdict(members), newForest(members), newForest(members)}
 }
 
-func (g *groups) leadOf(i int) int {
-	for g.parent[i] != i {
-		i = g.parent[i]
+// merge joins the events of two verdicts, unless they accuse different parties. It reports whether it joined them.
+func (g *groups) merge(i, j int) bool {
+	merged := g.events.merge(i, j)
+	if merged {
+		g.occurrences.merge(i, j)
+	}
+	return merged
+}
+
+// list returns the events, newest first.
+func (g *groups) list() []Event {
+	var leads []int
+	members, reported := map[int][]*Member{}, map[int][]*Member{}
+	for i, m := range g.members {
+		lead := g.events.leadOf(i)
+		if members[lead] = append(members[lead], m); len(members[lead]) == 1 {
+			leads = append(leads, lead)
+		}
+		if m.Reports != nil {
+			occurrence := g.occurrences.leadOf(lead)
+			reported[occurrence] = append(reported[occurrence], m)
+		}
+	}
+	slices.Reverse(leads)
+	list, parts := make([]Event, len(leads)), map[int][]*Event{}
+	for i, lead := range leads {
+		list[i] = newEvent(members[lead])
+		if occurrence := g.occurrences.leadOf(lead); reported[occurrence] != nil {
+			parts[occurrence] = append(parts[occurrence], &list[i])
+		}
+	}
+	for occurrence, events := range parts { // occurrences share no event, so their order does not matter
+		poolHarm(events, reported[occurrence])
+	}
+	return list
+}
+
+// forest is a disjoint-set forest of verdicts. The root of each tree is its main verdict (see byWeight).
+type forest struct {
+	members []*Member
+	parent  []int
+}
+
+func newForest(members []*Member) forest {
+	f := forest{members, make([]int, len(members))}
+	for i := range f.parent {
+		f.parent[i] = i
+	}
+	return f
+}
+
+func (f forest) leadOf(i int) int {
+	for f.parent[i] != i {
+		i = f.parent[i]
 	}
 	return i
 }
 
-// merge joins the groups of two verdicts, unless the groups' main verdicts accuse different parties. It reports whether
-// it joined them.
-func (g *groups) merge(i, j int) bool {
-	i, j = g.leadOf(i), g.leadOf(j)
-	if contradict(g.members[i], g.members[j]) {
+// merge joins the trees of two verdicts, unless their main verdicts accuse different parties. It reports whether it
+// joined them.
+func (f forest) merge(i, j int) bool {
+	i, j = f.leadOf(i), f.leadOf(j)
+	if contradict(f.members[i], f.members[j]) {
 		return false
 	}
-	if byWeight(g.members[j], g.members[i]) < 0 {
+	if byWeight(f.members[j], f.members[i]) < 0 {
 		i, j = j, i
 	}
-	g.parent[j] = i
+	f.parent[j] = i
 	return true
 }
 
@@ -90,12 +132,15 @@ func contradict(a, b *Member) bool {
 	return a.Verdict.Party != "" && b.Verdict.Party != "" && a.Verdict.Party != b.Verdict.Party
 }
 
+// isConfirmed reports whether the nations' sensors found the act, whatever later verdicts made of it.
+func (m *Member) isConfirmed() bool { return m.sensed != nil && m.status() != Unconfirmed }
+
 // joinable reports whether m may be in one event with other verdicts. An act whose verdict was withdrawn, or that an
 // inquiry has cleared, must not reappear in an event that accuses a party.
 func (m *Member) joinable() bool {
 	status := m.status()
 	cleared := m.Verdict.Basis == treaty.BasisInquiry && status != Breach
-	return m.sensed != nil && status != Withdrawn && status != Unconfirmed && !cleared
+	return m.isConfirmed() && status != Withdrawn && !cleared
 }
 
 var (
@@ -129,7 +174,7 @@ func newEvent(members []*Member) Event {
 		e.Members = append(e.Members, *m)
 	}
 	e.From, e.Hit = endOf(members, RoleFire, RoleCrossing), endOf(members, RoleImpact, RoleStrike)
-	e.Size, e.Harm = sizeOf(members, lead), harmOf(members)
+	e.Size, e.Harm = sizeOf(members, lead), harmByVerdict(members)
 	return e
 }
 

@@ -2,6 +2,7 @@ package events
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -231,4 +232,84 @@ func TestGravest(t *testing.T) {
 	expect("g0")
 	n.report("blast", "BEL", "own-patrol", 1)
 	expect("blast")
+}
+
+// Would catch victims who count in several events of one barrage.
+func TestOneTollForEachOccurrence(t *testing.T) {
+	t.Parallel()
+	amend := func(n *night, name string, party treaty.Party) *treaty.Verdict {
+		old := n.judged[slices.IndexFunc(n.judged, func(j Judged) bool { return j.ID == idOf(name) })].Verdict
+		v := n.gun("q", 0, 0, party)
+		v.Amends, v.Basis, v.Time, v.Position = idOf(name), treaty.BasisInquiry, old.Time, old.Position
+		return v
+	}
+	permit := func(n *night) {
+		n.barrage(4)
+		n.judged[0].Verdict.Outcome, n.judged[0].Verdict.Party = treaty.NoBreach, ""
+	}
+	for name, c := range map[string]struct {
+		play func(*night)
+		// Five nations each report 3 dead, under these verdicts. The toll belongs to the event of `with`.
+		under, with string
+	}{
+		"a permitted round, and the impacts": {permit, "g1 g2 i0 i1 i3", "i0"},
+		"a permitted round, and a breach":    {permit, "g0 g0 g1 g2 g3", "g1"},
+		"one nation cannot move the toll":    {permit, "g0 g1 g1 g1 g1", "g1"},
+		"a tie adds nothing to a breach":     {permit, "g0 g0 g1 g1 i0", "g0"},
+		"an inquiry into one crater": {func(n *night) {
+			n.impact("i0", 0, -2)
+			n.impact("i1", 30, -2)
+			amend(n, "i0", "A")
+		}, "i0 i0 i0 i1 i1", "q"},
+		"an inquiry clears the deadly blast": {func(n *night) {
+			n.barrage(3)
+			amend(n, "g1", "")
+		}, "g1 g1 g1 g0 g0", "q"},
+		"the only round is withdrawn": {func(n *night) {
+			n.barrage(1)
+			v := amend(n, "g0", "")
+			v.Basis, v.Withdrawn = treaty.BasisMeasured, true
+		}, "g0 g0 g0 g0 i0", "i0"},
+		"an unconfirmed round": {func(n *night) {
+			n.barrage(3)
+			n.gun("u", 50, 6, "").Reasons = []treaty.Reason{treaty.ReasonNotConfirmed}
+		}, "u u g0 g1 i2", "g0"},
+	} {
+		var n night
+		c.play(&n)
+		for i, under := range strings.Fields(c.under) {
+			n.report(under, []treaty.Nation{"AUT", "BEL", "CZE", "DNK", "EST"}[i], "own-patrol", 3)
+		}
+		list := Join(n.judged)
+		if h := Count(twoParties, list).Harm; h.Confirmed.Killed != 3 || h.Reported.Killed != 3 {
+			t.Errorf("%s: %+v in %s, want 3 dead", name, h, describe(list))
+		}
+		for _, e := range list {
+			if (e.Harm != nil) != (e.Member(idOf(c.with)) != nil) {
+				t.Errorf("%s: %s, want the toll with %s", name, describe(list), c.with)
+			}
+		}
+	}
+}
+
+// Would catch the victims of one party that are added to the other party's breach.
+func TestTollsOfBothPartiesStayApart(t *testing.T) {
+	t.Parallel()
+	var n night
+	n.barrage(3)
+	v := n.gun("q", 37, 6, "B")
+	v.Amends, v.Basis = idOf("g1"), treaty.BasisInquiry
+	for _, nation := range []treaty.Nation{"AUT", "BEL"} {
+		n.report("g0", nation, "own-patrol", 2)
+		n.report("g1", nation, "own-patrol", 5)
+	}
+	dead := map[treaty.Party]int{}
+	for _, e := range Join(n.judged) {
+		if e.Harm != nil {
+			dead[e.Party] += e.Harm.Confirmed.Killed
+		}
+	}
+	if dead["A"] != 2 || dead["B"] != 5 {
+		t.Errorf("the dead by party are %v, want 2 for A and 5 for B", dead)
+	}
 }

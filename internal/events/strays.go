@@ -58,7 +58,7 @@ func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage) (re
 				rounds = append(rounds, g.membersOf(fire.Verdicts)...)
 			}
 		}
-		for again := range readFire(append(g.membersOf(run.Verdicts), rounds...)) {
+		for again := range readFire(append(g.membersOf(run.Verdicts), rounds...), (*Member).isConfirmed) {
 			for _, b := range again.Barrages {
 				if isImpacts(&b) {
 					g.joinImpacts(again, &b)
@@ -66,7 +66,7 @@ func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage) (re
 			}
 		}
 		rest = slices.DeleteFunc(slices.Clone(rest), func(id treaty.Hash) bool {
-			return slices.Contains(rounds, g.members[g.leadOf(g.at[id])])
+			return slices.Contains(rounds, g.members[g.events.leadOf(g.at[id])])
 		})
 	}
 	return rest

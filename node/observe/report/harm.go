@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// Harm is the casualties and damage that were reported for one event. Verdict is the event's first verdict that has
-// such a report. The harm is not part of that verdict.
+// Harm is the casualties and damage that were reported for one event. Verdict is the first verdict that has such
+// a report. The harm is not part of that verdict.
 type Harm struct {
 	Verdict treaty.Hash `json:"verdict"`
 	Time    treaty.Time `json:"time"`
@@ -23,7 +23,7 @@ func harmOfEvents(newestFirst []events.Event) (list []Harm) {
 			continue
 		}
 		if count := e.HarmCount(); count != nil {
-			m := e.Members[slices.IndexFunc(e.Members, func(m events.Member) bool { return m.Reports != nil })]
+			m := e.FirstReported()
 			list = append(list, Harm{m.ID, m.Verdict.Time, *count})
 		}
 	}
