@@ -53,7 +53,7 @@ func (c Decoder) Validate() error {
 		errs = append(errs, errors.New("pose_sigma_m and target_sigma_m must be above 0 and below 100,000"))
 	}
 	if !(math.Abs(c.GeoidM) < 200) {
-		errs = append(errs, fmt.Errorf("geoid_m is %v: it must be within 110 m", c.GeoidM))
+		errs = append(errs, fmt.Errorf("geoid_m is %v: it must be above -200 and below 200", c.GeoidM))
 	}
 	return errors.Join(errs...)
 }
