@@ -26,15 +26,33 @@ import (
 // fork returns a new random generator, seeded from the World's, for use by another goroutine.
 func (w *World) fork() *rand.Rand { return rand.New(rand.NewPCG(w.rng.Uint64(), 3)) }
 
+// unpacedNations is the largest network whose leader orders each seal at once (see nextSealSlot in node/member).
+const unpacedNations = 10
+
 // Settle waits until all running honest nations have the same cosigned ledger, and that ledger contains every
 // acknowledged record. It also waits until they have no tentative entry, and no honest nation's record is waiting to be
-// ordered.
+// ordered. In a network of more than unpacedNations, records that arrive after the call may still wait, because some
+// seal always does while a sensor reports.
 func (w *World) Settle(limit time.Duration) {
 	w.t.Helper()
-	w.Wait("settled: every running nation has everything", limit, w.settled)
+	due := w.lastRecords()
+	w.Wait("settled: every running nation has everything", limit, func() bool { return w.settled(due) })
 }
 
-func (w *World) settled() bool {
+// lastRecords returns, for each nation, the number of its last record that an honest node has ordered or holds.
+func (w *World) lastRecords() map[treaty.Nation]uint64 {
+	last := map[treaty.Nation]uint64{}
+	for _, s := range w.seats {
+		if n := s.current(); n != nil && s.tamper == nil {
+			for _, m := range n.Network().Members {
+				last[m.Nation] = max(last[m.Nation], m.LastSeq+uint64(m.Waiting))
+			}
+		}
+	}
+	return last
+}
+
+func (w *World) settled(due map[treaty.Nation]uint64) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	size, first := uint64(0), true
@@ -54,7 +72,8 @@ func (w *World) settled() bool {
 			by := slices.IndexFunc(w.seats, func(s *seat) bool { return s.nation == m.Nation })
 			// Ignore a hostile nation's waiting records. It may have skipped a record number, and its later records
 			// then wait for ever.
-			if m.Waiting != 0 && w.seats[by].tamper == nil {
+			onlyNewer := w.Net.N > unpacedNations && m.LastSeq >= due[m.Nation]
+			if m.Waiting != 0 && !onlyNewer && w.seats[by].tamper == nil {
 				return false
 			}
 		}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -35,5 +36,28 @@ func TestQuietLineRevealsPromptly(t *testing.T) {
 		if picked := treaty.WindowOf(pick.Time.Value, length); l.FinalClosed() <= picked {
 			t.Errorf("the sound is in window %d, and windows are open from %d on", picked, l.FinalClosed())
 		}
+	})
+}
+
+// The leader of a large network holds seals until the next window, so some record always waits while a sensor keeps
+// reporting. Would catch a Settle that waits for a silence that never comes.
+func TestLargeNetworkSettlesWhileASensorReports(t *testing.T) {
+	t.Parallel()
+	forEachSeed(t, func(t *testing.T, seed uint64) {
+		w := New(t, Options{Seed: seed, Nations: unpacedNations + 1})
+		w.StartAll()
+		w.Ready()
+		first := w.seats[0]
+		pick := w.playStatuses(10*time.Second, 10*time.Second, 0)[first.nation][0].Detection
+		pick.Status, pick.Class, pick.Arrival = nil, treaty.ClassUndetermined, &treaty.Arrival{Phase: treaty.PhaseUnknown}
+		var sounds []feed.Timed
+		for i := range 30 {
+			pick.Time.Value, pick.NativeID = w.now().Add(time.Duration(i)*time.Second), fmt.Sprint("pick ", i)
+			sounds = append(sounds, feed.Timed{At: pick.Time.Value, Detection: pick})
+		}
+		w.playing.Go(func() { w.sensors(first, sounds) })
+		time.Sleep(12 * time.Second)
+		w.Settle(15 * time.Second)
+		w.End()
 	})
 }
