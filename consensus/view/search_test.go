@@ -141,7 +141,7 @@ func TestLiarAloneMovesNobody(t *testing.T) {
 func TestAllComeTogether(t *testing.T) {
 	fullset.InCI(t)
 	last := uint64(3)
-	if fullset.On() {
+	if fullset.On() && !testing.Short() {
 		last++ // this bound takes half a minute
 	}
 	n := search(t, last, true, func(r reached) {

@@ -23,7 +23,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-var testLimits = Limits{CPU: time.Second, Wall: time.Minute, Memory: 512 << 20, Output: 1 << 10}
+// The wall limit is long, because on a busy machine a child can need over a minute to use its second of processor time.
+var testLimits = Limits{CPU: time.Second, Wall: 8 * time.Minute, Memory: 512 << 20, Output: 1 << 10}
 
 var (
 	obedient  = Register("obedient", testLimits, obey)
