@@ -207,7 +207,7 @@ func (d *caseDriver) finishJob(r judgeResult) {
 	searched := d.finder.finish(r)
 	switch {
 	case searched:
-		d.notify(cases.EventsFound{Events: d.finder.events})
+		d.notify(cases.EventsFound{Events: d.finder.events, LiveFrom: d.finder.searches.liveFrom})
 	case r.Event != nil:
 		r.assessment.Phase, r.assessment.Failed = r.Phase, r.failure != nil
 		d.notify(cases.EventAssessed{Event: r.Event, Result: r.assessment})

@@ -50,6 +50,8 @@
 //	P7  After a restart, nothing is proposed or amended until the node has the ledger that its peers had by then. A
 //	    second incident on a judged shot would end INCONCLUSIVE beside the BREACH.
 //	P8  An event behind the horizon is not proposed, because its incident may have been forgotten.
+//	P9  An event that leaves the live search without an incident, before it was passed over at its last look, is
+//	    searched for again. After an outage the live search can leap past that look.
 //
 // # Answering
 //

@@ -59,7 +59,7 @@ func TestRecent(t *testing.T) {
 	for i := range 120 {
 		all = append(all, trackOpen(m, i, final.Add(-time.Duration(i)*time.Minute)))
 	}
-	m.Step(time.Time{}, EventsFound{[]event{
+	m.Step(time.Time{}, EventsFound{Events: []event{
 		{Time: final.Add(-time.Hour), Members: []treaty.Ref{{Seal: all[60].id}}},
 		{Time: final.Add(-time.Minute), Members: []treaty.Ref{{Seal: all[1].id}}},
 	}})
@@ -84,7 +84,7 @@ func BenchmarkIncidentFlood(b *testing.B) {
 		}
 	}
 	for b.Loop() {
-		w.machine.Step(w.now, EventsFound{events})
+		w.machine.Step(w.now, EventsFound{Events: events})
 		w.machine.Step(w.now, Tick{})
 	}
 }

@@ -27,7 +27,11 @@ type AnswerRestored struct{ Attestation *treaty.Attestation }
 
 // EventsFound replaces the known events with the result of a search, sorted by time. The caller must not send it while
 // the result of an Assess effect is outstanding.
-type EventsFound struct{ Events []attribution.Event }
+type EventsFound struct {
+	Events []attribution.Event
+	// LiveFrom is the start of the period that the live search covers. Older events are found only on request (Search).
+	LiveFrom treaty.Time
+}
 
 // EventAssessed is the result of an Assess effect.
 type EventAssessed struct {

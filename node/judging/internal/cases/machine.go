@@ -84,6 +84,7 @@ type Machine struct {
 	toAnswer       []*incident // the incidents awaiting attestation that the last Tick has not examined yet
 	reconsideredAt treaty.Time // the result of View.Searched at the last Reconsider input
 	horizon        treaty.Time // the Horizon of the last HorizonMoved input
+	liveFrom       treaty.Time // the LiveFrom of the last EventsFound input
 	newPassage     bool        // a verdict on a passage has arrived since the last Assess effect
 	waits          Waits
 
@@ -113,6 +114,7 @@ func (m *Machine) Step(now time.Time, input Input) []Effect {
 	case AnswerRestored:
 		m.onRestored(in.Attestation)
 	case EventsFound:
+		m.searchOutrunEvents(in.LiveFrom)
 		m.onEvents(in.Events)
 	case EventAssessed:
 		m.onAssessed(in.Event, in.Result)

@@ -17,7 +17,7 @@ import (
 // tally rejected the previous proposal, or a Raft rollback removed it (rule P5 in doc.go).
 const refusalPause = time.Minute
 
-// propose proposes the events that have no incident and whose assessment is ready to sign (rules P1 to P8 in doc.go).
+// propose proposes the events that have no incident and whose assessment is ready to sign (rules P1 to P9 in doc.go).
 // Events with the highest score come first, so that noise does not delay a real shot.
 func (m *Machine) propose() {
 	var due []*event
@@ -80,6 +80,19 @@ func (m *Machine) passOver(e *event, awaitsPhase bool) {
 	a := m.events.assessments[e]
 	m.events.passed[e] = passedOver{m.look(e), awaitsPhase, a.AwaitsPassage()}
 	m.waits.LedgerTime = m.waits.LedgerTime || awaitsPhase
+}
+
+// searchOutrunEvents requests another search for the undecided events that the live search leaves behind when its period
+// moves to liveFrom (rule P9 in doc.go).
+func (m *Machine) searchOutrunEvents(liveFrom treaty.Time) {
+	for i := range m.events.list {
+		e := &m.events.list[i]
+		outrun := e.Time >= max(m.liveFrom, m.horizon) && e.Time < liveFrom
+		if outrun && m.events.passed[e].Phase != search.LastLook && !m.isProposed(e) {
+			m.emit(Search{Time: e.Time, For: m.cfg.Nation})
+		}
+	}
+	m.liveFrom = liveFrom
 }
 
 // settledSince returns the real time at which e first became fit to propose. The first call for e records that time.

@@ -14,6 +14,7 @@ import (
 	"truceline/attribution"
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -232,7 +233,7 @@ func (w *world) deliverEvents() {
 	for _, e := range w.events {
 		found = append(found, e.event)
 	}
-	w.step(EventsFound{found})
+	w.step(EventsFound{Events: found, LiveFrom: w.searched.Add(-search.LiveDepth)})
 }
 
 // scripted returns the history's definition of one of the machine's events.
