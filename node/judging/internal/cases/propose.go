@@ -82,8 +82,8 @@ func (m *Machine) passOver(e *event, awaitsPhase bool) {
 	m.waits.LedgerTime = m.waits.LedgerTime || awaitsPhase
 }
 
-// searchOutrunEvents requests another search for the undecided events that the live search leaves behind when its period
-// moves to liveFrom (rule P9 in doc.go).
+// searchOutrunEvents requests another search for the undecided events that the live search leaves behind when its
+// period moves to liveFrom (rule P9 in doc.go).
 func (m *Machine) searchOutrunEvents(liveFrom treaty.Time) {
 	for i := range m.events.list {
 		e := &m.events.list[i]
