@@ -8,6 +8,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/testnet/feed"
+	"truceline/treaty"
 )
 
 // A nation on a 1 Mbit/s link is cut off for four minutes, and keeps signing records. A gun fires one minute after the
@@ -58,6 +59,36 @@ func TestBacklogCrossesSlowLink(t *testing.T) {
 		w.SubmitFinal(0, "behind the backlog", time.Minute)
 		w.StartAll()
 		w.Settle(time.Minute)
+		w.End()
+	})
+}
+
+// All links fail for five minutes while a mortar round awaits its final assessment. A large network searches only every
+// 20 s, and false detections leave no quiet window, so the search after the outage leaps past the round. Would catch a
+// node that then never proposes it.
+func TestOutageBeforeLastLook(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	forEachSeed(t, func(t *testing.T, seed uint64) {
+		w := New(t, Options{Seed: seed, Timing: realTiming, Nations: 4, Scenario: "raid", LargeNetwork: true})
+		w.StartAll()
+		w.Ready()
+		night := w.playAs(func(s *feed.Scenario) {
+			s.Duration, s.Faults, s.Flights, s.Noise = 7*time.Minute, nil, nil, feed.Noise{FalsePerHour: 10}
+			s.Sensors.Acoustic, s.Sensors.StatusEvery = 100, 5*time.Minute
+			// The round lands in the next minute, so the impact's incident causes no new search of the shot's minute.
+			s.Events = []feed.EventSpec{{
+				ID: "mortar", Kind: feed.KindMortar, Side: "B", At: 55 * time.Second,
+				AlongKm: 20, OffM: 1500, ImpactAlongKm: 20, ImpactOffM: 1500,
+			}}
+		}, nil)
+		// By then the shot's minute counts as searched, and its final assessment is 35 s away.
+		time.Sleep(150 * time.Second)
+		if slices.ContainsFunc(w.standing(0), func(v feed.Judged) bool { return v.Outcome == treaty.Breach }) {
+			t.Fatal("the round was judged before the outage, so the test is vacuous")
+		}
+		allLinksFail(5 * time.Minute)(w)
+		w.expectVerdicts(night)
 		w.End()
 	})
 }
