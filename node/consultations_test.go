@@ -48,6 +48,7 @@ func TestConsultationsRefused(t *testing.T) {
 	}
 	raw := sign(fix.Net, "AUT", fix.Keys["AUT"])
 	foreign := treatytest.NewWith(4, func(a *treaty.Accord) { treatytest.Consulting(a); a.Name = "Another line" })
+	next := treatytest.Next(fix, 4, nil)
 	changed := bytes.Clone(raw)
 	changed[len(changed)-1] ^= 1
 	words := func(v any) []byte {
@@ -68,6 +69,7 @@ func TestConsultationsRefused(t *testing.T) {
 		{n, "/v1/answers", raw, "truceline consultation list"},
 		{n, "/v1/answers", changed, "with the key or the spare key"},
 		{n, "/v1/answers", sign(foreign.Net, "AUT", foreign.Keys["AUT"]), "founding document"},
+		{n, "/v1/answers", sign(next.Net, "AUT", next.Keys["AUT"]), "once this node has changed over"},
 		{n, "/v1/answers", []byte("{}"), "as it was written"},
 		{n, "/v1/answers", make([]byte, treaty.MaxAnswer+1), "at most"},
 		{n, "/v1/requests", words(treaty.Request{Party: "C", Text: "Guns."}), "truceline accord show"},

@@ -62,7 +62,8 @@ func (f *Filer) checkAnswer(raw []byte) (*treaty.Answer, treaty.Nation, error) {
 			"that the accord lists for that government", err)
 	case errors.Is(err, treaty.ErrWrongAccord):
 		return nil, "", fmt.Errorf("%w, this node belongs to accord %s: "+
-			"make the answer with this network's founding document", err, f.Net.Digest.Short())
+			"make the answer with this network's founding document; "+
+			"if it is for the successor accord, file it again once this node has changed over", err, f.Net.Digest.Short())
 	case err != nil:
 		return nil, "", fmt.Errorf("%w: send the file of truceline consultation answer as it was written", err)
 	}
