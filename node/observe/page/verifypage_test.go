@@ -28,7 +28,7 @@ import (
 // A slow phone verifies that a busy day is complete, from the public log alone.
 func publicLog(t *testing.T, c console) {
 	verdicts, slowdown := 10, 1
-	if fullset.On() {
+	if fullset.On() && !testing.Short() {
 		verdicts, slowdown = 10_000, 4 // a phone's processor
 	}
 	w := observetest.NewWith(t, ledgertest.Inquiring(true))
