@@ -32,21 +32,22 @@ func (p person) watchVerdicts() {
 			if act := p.Plot.ActOf(v.Verdict); act != nil && !handled[act] {
 				handled[act] = true
 				p.Say("verdict %s is public: BREACH by %s at %s", v.ID.Short(), v.Party, plot.Clock(v.Time))
-				p.react(act, v)
+				// Each act has its own generator, so that the reaction does not depend on which poll finds the verdict.
+				p.person(p.ctx, 1+uint64(slices.Index(p.Plot.Acts, act))).react(act, v)
 			}
 		}
 	}
 }
 
 func (p person) react(act *plot.Act, v verdict) {
-	if act.Killed > 0 {
-		p.everyNation(func(p person, k treaty.Nation) { p.reportHarm(k, act, v.ID) })
-	}
 	switch {
 	case act.Party == "" || p.chance(0.1):
 		p.everyNation(func(p person, k treaty.Nation) { p.withdraw(k, v) })
 	case p.chance(0.3):
 		p.inquire(act, v.Clause, v.ID.String())
+	}
+	if act.Killed > 0 {
+		p.everyNation(func(p person, k treaty.Nation) { p.reportHarm(k, act, v.ID) })
 	}
 	for k := range p.Plot.Hostile {
 		p.spawn(func(p person) { p.obstruct(k, v) })
