@@ -23,9 +23,10 @@ func (p person) browse() {
 }
 
 // Reload reads the site of a starting node at growing intervals, like a reader whose page has just failed to load.
+// A replaced node fetches its history within seconds, so the first intervals are short.
 func (p *People) Reload(ctx context.Context, k treaty.Nation) {
 	reader := p.person(ctx, uint64(now()))
-	for wait := 500 * time.Millisecond; wait < 20*time.Second && reader.pause(wait, 2*wait); wait *= 3 {
+	for wait := 200 * time.Millisecond; wait < 20*time.Second && reader.pause(wait, 2*wait); wait += wait / 2 {
 		p.Checker.Read(ctx, k)
 	}
 }
