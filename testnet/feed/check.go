@@ -212,6 +212,7 @@ func (s *Scenario) checkEvents(p *problems) {
 		p.bad(e.Charge != 0 && !within(e.Charge, least, most), "event %s: charge %g, must be %g to %g of the usual one",
 			e.ID, e.Charge, least, most)
 		p.bad(!within(e.Misheard, 0, 1), "event %s: misheard %g, must be 0 to 1", e.ID, e.Misheard)
+		p.bad(!within(e.ImpactMisheard, 0, 1), "event %s: impact_misheard %g, must be 0 to 1", e.ID, e.ImpactMisheard)
 		p.bad(e.ImpactOffM < 0 && !e.Harmless, "event %s: only harmless fire lands on its own side", e.ID)
 		p.bad(e.Rounds > 1 && e.Every < time.Second, "event %s: rounds need every, 1s or more", e.ID)
 		p.bad(!within(e.ImpactAlongKm, 0, length) || !within(e.ImpactOffM, -100_000, 100_000),

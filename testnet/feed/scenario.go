@@ -180,6 +180,8 @@ type EventSpec struct {
 	Charge float64 `yaml:"charge"`
 	// Misheard is the share of classifiers that misclassify the event. If it is 0, Noise.Misheard applies.
 	Misheard float64 `yaml:"misheard"`
+	// ImpactMisheard is like Misheard, for the impact of each round.
+	ImpactMisheard float64 `yaml:"impact_misheard"`
 	// ImpactAlongKm and ImpactOffM locate the impact. ImpactOffM is the impact's distance beyond the line; if it is 0,
 	// no impact is simulated. Only harmless fire may land on its own side, at a negative distance.
 	ImpactAlongKm float64 `yaml:"impact_along_km"`

@@ -103,7 +103,8 @@ func (p *player) event(e EventSpec) {
 			land.y += rng.NormFloat64() * 60
 			flight := seconds(math.Hypot(land.x-place.x, land.y-place.y) / roundSpeed)
 			flight = cmp.Or(p.fire(id, e.Kind, at, t.at(place), t.at(land), time.Hour), flight)
-			p.sound(rng, blast{id: id + "-impact", kind: KindImpact, side: e.Side}, at+flight, land)
+			landing := blast{id: id + "-impact", kind: KindImpact, side: e.Side, misheard: e.ImpactMisheard}
+			p.sound(rng, landing, at+flight, land)
 			if impact := &p.truth[len(p.truth)-1]; e.Harmless {
 				impact.Party, impact.Expect = "", ExpectNoBreach
 			}
