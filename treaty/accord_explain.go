@@ -65,6 +65,9 @@ func (r *Rules) step(ch *Charge, c *Conduct) string {
 		say("an exception is claimed or may still be notified, people must decide: %s (%s)", ch.Claimed,
 			ReasonException)
 	}
+	if ch.Unheld > 0 {
+		say("neither party holds the place, so nobody is named or cleared: %s (%s)", ch.Unheld, ReasonOwnerUnknown)
+	}
 	for x, p := range ch.Place {
 		if like := p.times(min(ch.Class, Whole)); like > 0 {
 			say("broken by %s: %s", r.accord.Parties[x].Code, like)

@@ -79,8 +79,9 @@ func (s *ZoneSet) Add(i int) { s[i/64] |= 1 << (i % 64) }
 func (s *ZoneSet) Has(i int) bool { return s[i/64]&(1<<(i%64)) != 0 }
 
 // Charge is the result of applying one clause to an act (a Conduct). Its field `Area` is the probability that the
-// clause applies to the acting party at the act's place. That probability is split three ways: no exception applies
-// (`Place`), an exception allows the act (`Exempt`), or an exception may apply (`Claimed`).
+// clause applies to the acting party at the act's place. That probability is split four ways: no exception applies
+// (`Place`), an exception allows the act (`Exempt`), an exception may apply (`Claimed`), or the place does not show
+// which party acted (`Unheld`).
 type Charge struct {
 	Clause  *Clause
 	Depth   int // 1 for a top-level clause, 2 for its subclauses, and so on
@@ -91,6 +92,7 @@ type Charge struct {
 	Area    PPB
 	Exempt  PPB // probability that an exception allows the act at its place
 	Claimed PPB // probability that an exception is claimed but unproven, or that a notice may still arrive
+	Unheld  PPB // probability that neither party holds the place, and that the act is forbidden there to one of them
 }
 
 // Silence is the reason why a clause does not apply to an act.
@@ -214,11 +216,11 @@ func (a Act) impliedBy(did Act) bool {
 }
 
 // sumSpots computes the probabilities that a clause applies at the act's place, with and without exceptions. It sums
-// over the act's possible places, and sets ch.Place, ch.Area, ch.Exempt and ch.Claimed. The sums cannot overflow: each
-// term is a product of two probabilities in parts per billion, and the total is at most 10^18, which is below 2^60.
+// over the act's possible places, and sets ch.Area and its four parts. The sums cannot overflow: each term is a product
+// of two probabilities in parts per billion, and the total is at most 10^18, which is below 2^60.
 func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *Docket, notices []CountedNotice) {
 	var free [2]uint64
-	var area, exempt, claimed uint64
+	var area, exempt, claimed, unheld uint64
 	for i := range c.Places {
 		s := &c.Places[i]
 		for x := range free {
@@ -237,10 +239,43 @@ func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *Dock
 				free[x] += v
 			}
 		}
+		// Either party may have acted at a place that neither holds, so the act is allowed only if it is allowed to both.
+		if v := uint64(s.Odds) * uint64(c.unheldOdds(s)); v > 0 {
+			switch bound, forbidden := r.bindsEither(chain, s, c, d, notices); {
+			case forbidden:
+				area, unheld = area+v, unheld+v
+			case bound:
+				area, exempt = area+v, exempt+v
+			}
+		}
 	}
 	whole := uint64(Whole)
 	ch.Place = [2]PPB{PPB(free[0] / whole), PPB(free[1] / whole)}
 	ch.Area, ch.Exempt, ch.Claimed = PPB(area/whole), PPB(exempt/whole), PPB(claimed/whole)
+	ch.Unheld = PPB(unheld / whole)
+}
+
+// unheldOdds returns the probability that the act is of a kind that is attributed to the holder of its place, and that
+// neither party holds s.
+func (c *Conduct) unheldOdds(s *Spot) PPB {
+	if c.Act != ActFire && c.Act != ActPresence {
+		return 0
+	}
+	return Whole - min(Whole, s.Holds[0]+s.Holds[1])
+}
+
+// bindsEither reports whether a clause applies to at least one party at the place s, and whether it applies to one
+// whom no exception certainly allows the act.
+func (r *Rules) bindsEither(
+	chain []resolvedClause, s *Spot, c *Conduct, d *Docket, notices []CountedNotice,
+) (bound, forbidden bool) {
+	for x := range s.Holds {
+		if r.binds(chain, s, x, c.Time) {
+			allowed, _ := r.exceptionAt(chain, s, x, c, d, notices)
+			bound, forbidden = true, forbidden || !allowed
+		}
+	}
+	return bound, forbidden
 }
 
 // faultOdds returns the probability that the party with index x is responsible for the act, if it happened at s.

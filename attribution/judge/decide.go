@@ -30,6 +30,7 @@ type chargeSummary struct {
 	area          float64 // the place is in a clause's area
 	exempt        float64 // an exception allows the shot
 	claimed       float64 // an exception is claimed, or may still be notified
+	unheld        float64 // the shot is forbidden, but neither party holds the place
 	maybeClass    float64 // the place is forbidden, but the weapon's calibre or make is unknown
 	nearThreshold bool    // set if the result for some clause is too close to a threshold to call
 }
@@ -108,6 +109,7 @@ func (s *chargeSummary) add(ch *treaty.Charge, happened float64) {
 	class, perhaps := ch.Class.Float(), ch.Maybe.Float()
 	s.area, s.exempt = max(s.area, ch.Area.Float()), max(s.exempt, num.Mul(class+perhaps, ch.Exempt.Float()))
 	s.claimed = max(s.claimed, num.Mul(class+perhaps, ch.Claimed.Float()))
+	s.unheld = max(s.unheld, num.Mul(class+perhaps, ch.Unheld.Float()))
 	notExempt := (ch.Area - ch.Exempt).Float() // an exception that is only claimed does not rule out a breach
 	s.maybeClass = max(s.maybeClass, num.Mul(perhaps, notExempt))
 	s.anyBreach = max(s.anyBreach, float64(happened*(class+perhaps)*notExempt))
@@ -124,17 +126,20 @@ func (c *outcome) addReasons(fire float64, sum chargeSummary, t thresholds) {
 	if sum.exempt > 0.5 || sum.claimed > noBreachBelow {
 		c.reasons[treaty.ReasonException] = true
 	}
-	held := c.control.Neither.Float() < 0.5
-	if held && sum.area < noBreachBelow {
+	if sum.area < noBreachBelow {
 		c.reasons[treaty.ReasonOutsideZones] = true
 	}
-	if held && max(c.control.A.Float(), c.control.B.Float()) < t.minFactor+t.guard {
+	// At the rim of a buffer the holder is in doubt too, but the side of the line is not.
+	if (max(c.control.A, c.control.B) + c.control.Neither).Float() < t.minFactor+t.guard {
 		c.reasons[treaty.ReasonCloseToLine] = true
 	}
 	if c.finding == treaty.NoBreach {
 		return
 	}
 	c.reasons[treaty.ReasonBelowLikelihood] = true
+	if sum.unheld > noBreachBelow && !c.shot.Landed() {
+		c.reasons[treaty.ReasonOwnerUnknown] = true
+	}
 	if sum.nearThreshold || math.Abs(sum.anyBreach-noBreachBelow) < t.guard {
 		c.reasons[treaty.ReasonNearThreshold] = true
 	}
