@@ -54,7 +54,8 @@ type asterixSensor struct {
 	Confidence  float64 `yaml:"confidence"`
 	// ReachM is the range at which the sensor detects a small drone.
 	ReachM float64 `yaml:"reach_m"`
-	// Class is the event class for targets that the sensor does not classify. The default is UNDETERMINED.
+	// Class is the event class for targets that the sensor does not classify. The default is UNDETERMINED. A class
+	// that could accuse a party, such as MISSILE or TANK, is replaced by a neutral one.
 	Class treaty.EventClass `yaml:"class"`
 	// Classes maps the sensor's classification codes (ASTERIX data item I015/300) to event classes.
 	Classes map[int64]treaty.EventClass `yaml:"classes"`
@@ -64,10 +65,7 @@ type asterixSensor struct {
 
 func (s *asterixSensor) sensor(mode treaty.Mode, trust treaty.Trust) (asterix.Sensor, error) {
 	from, err := asterixSource(s.Source)
-	class := s.Class
-	if class == 0 {
-		class = treaty.ClassUndetermined
-	}
+	class := belief.Configured(s.Class, s.Modality)
 	return asterix.Sensor{
 		Source: from, Unit: s.Unit, ID: s.Sensor, Modality: s.Modality, Mode: mode, Trust: trust,
 		TimeSource:  s.TimeSource,

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/sensorio/internal/belief"
 	"truceline/sensorio/observer"
 	"truceline/sensorio/sensorthings"
 	"truceline/sensorio/textio"
@@ -29,7 +30,7 @@ type sensorThingsStream struct {
 	Results   []sensorthings.Quantity `yaml:"results"`
 	timedSite `yaml:",inline"`
 	// Class and Confidence apply to the stream's detections, and default to UNDETERMINED and 0.5. A stream of weather
-	// data needs neither.
+	// data needs neither. A class that could accuse a party, such as LAUNCH, needs the result "event" or "place".
 	Class      treaty.EventClass `yaml:"class"`
 	Confidence *float64          `yaml:"confidence"`
 	// AngleSigma (degrees) and PlaceSigmaM are the standard deviations of directions and positions.
@@ -45,12 +46,17 @@ func (s *sensorThingsStream) stream() sensorthings.Stream {
 	if s.Confidence != nil {
 		confidence = *s.Confidence
 	}
+	// A result of these two kinds is the detector's own answer whether it has recognized the class.
+	class := max(s.Class, treaty.ClassUndetermined)
+	if !slices.Contains(s.Results, "event") && !slices.Contains(s.Results, "place") {
+		class = belief.Configured(class, s.Modality)
+	}
 	return sensorthings.Stream{
 		Results: s.Results,
 		Detection: treaty.Detection{
 			Sensor: s.Sensor, Modality: s.Modality, Time: treaty.TimeQuantity{SigmaNs: s.TimeSigma.Nanoseconds()},
 			TimeSource: s.TimeSource,
-			Pose:       s.pose(), Class: max(s.Class, treaty.ClassUndetermined),
+			Pose:       s.pose(), Class: class,
 			Confidence: treaty.PPM(scaleToInt(confidence, 1e6)),
 		},
 		SigmaUrad: scaleToInt(s.AngleSigma, 17_453.293), PlaceSigmaMm: scaleToInt(s.PlaceSigmaM, 1000), Units: s.Units,
