@@ -45,9 +45,10 @@ func partOf(d *treaty.Detection) part {
 }
 
 // isRound reports whether a class denotes a projectile, or the kind of weapon that fired one.
-func isRound(c treaty.EventClass) bool {
-	return c == treaty.ClassProjectile || c == treaty.ClassArtillery || c == treaty.ClassMortar ||
-		c == treaty.ClassRocketArtillery
+func isRound(c treaty.EventClass) bool { return c == treaty.ClassProjectile || isWeapon(c) }
+
+func isWeapon(c treaty.EventClass) bool {
+	return c == treaty.ClassArtillery || c == treaty.ClassMortar || c == treaty.ClassRocketArtillery
 }
 
 // round collects a weapon radar's reports of one projectile, which share a track number.
@@ -62,6 +63,7 @@ type round[T any] struct {
 	// thinned like those of any other track.
 	closed  bool
 	removed bool
+	moved   bool // set on closing, if the plots are of a moving object
 	// hasRival is set if the radar reported only this projectile's origin or only its impact, while other such unpaired
 	// reports were waiting. It is then ambiguous which origin belongs to which impact.
 	hasRival bool
@@ -98,7 +100,7 @@ func (t *Thinner[T]) addToRound(now treaty.Time, x report[T], p part) {
 	switch {
 	case r.closed:
 		r.plots[0] = x
-		t.thin(now, x)
+		t.thin(now, r.asPlot(x))
 		return
 	case p == originPart:
 		r.origins = append(r.origins, x)
@@ -111,7 +113,8 @@ func (t *Thinner[T]) addToRound(now treaty.Time, x report[T], p part) {
 		r.plots = slices.Insert(r.plots, i, x)
 	}
 	switch {
-	case r.span() >= longestRound || r.span() >= speedKnown && !r.isFast():
+	// Slow plots with a weapon's class wait, because only time tells a drone from repeated reports of a gun's position.
+	case r.span() >= longestRound || r.span() >= speedKnown && !r.isFast() && !isWeapon(x.Class):
 		t.closeRound(now, r)
 	case now.Sub(r.began) >= longestRound+roundQuiet:
 		t.endRound(now, r)
@@ -140,6 +143,24 @@ func (r *round[T]) isFast() bool {
 	first, _ := placeOf(r.plots[0].Detection)
 	last, _ := placeOf(r.plots[len(r.plots)-1].Detection)
 	return first.distance(last) > slowestRound*r.span().Seconds()
+}
+
+// moves reports whether the first and the last plot are further apart than their errors explain.
+func (r *round[T]) moves() bool {
+	const least, sigmas = 100, 4
+	first, sigma1 := placeOf(r.plots[0].Detection)
+	last, sigma2 := placeOf(r.plots[len(r.plots)-1].Detection)
+	return first.distance(last) > max(least, sigmas*math.Hypot(sigma1, sigma2))
+}
+
+// asPlot prepares a report that joins no trajectory. With a weapon's class it would claim that the weapon fired at its
+// place, so the plot of a moving object becomes a projectile's.
+func (r *round[T]) asPlot(x report[T]) report[T] {
+	if r.moved && isWeapon(x.Class) {
+		d := *x.Detection
+		d.Class, x.Detection = treaty.ClassProjectile, &d
+	}
+	return x
 }
 
 // changesHeight reports whether the radar plots rise or fall by more than their errors. A track that the radar has not
@@ -223,6 +244,7 @@ func (t *Thinner[T]) partner(r *round[T]) *round[T] {
 // them like other reports.
 func (t *Thinner[T]) closeRound(now treaty.Time, r *round[T]) {
 	plots, ends := r.plots, slices.Concat(r.origins, r.impacts)
+	r.moved = len(plots) > 0 && r.moves()
 	if len(plots) >= leastPlots && r.isFast() && (len(ends) > 0 || isRound(commonClass(plots)) || r.changesHeight()) {
 		d := r.trajectory(plots)
 		if t.cfg.Extrapolate != nil {
@@ -235,7 +257,7 @@ func (t *Thinner[T]) closeRound(now treaty.Time, r *round[T]) {
 		ends = nil
 	}
 	for _, x := range slices.Concat(plots, ends) {
-		t.thin(now, x)
+		t.thin(now, r.asPlot(x))
 	}
 	r.closed, r.origins, r.impacts = true, nil, nil
 	r.plots = slices.Clone(r.plots[max(0, len(r.plots)-1):]) // keep the last plot, for round.isOver

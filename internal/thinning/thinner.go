@@ -17,7 +17,7 @@ type Config struct {
 // Sink receives a Thinner's results. A tag is the caller's value that was passed to Add with a detection. Each tag
 // reaches exactly one of the three functions, once.
 type Sink[T any] struct {
-	// Keep receives a detection that is to be sealed unchanged.
+	// Keep receives a detection that is to be sealed on its own.
 	Keep func(d *treaty.Detection, tag T)
 	// Replace receives a trajectory that is to be sealed in place of some detections.
 	Replace func(d *treaty.Detection, tags []T)
