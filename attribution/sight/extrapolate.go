@@ -22,6 +22,10 @@ func Extrapolate(d *treaty.Detection) {
 	if !MayBeBallistic(d) || t.Launch != nil && t.Impact != nil {
 		return
 	}
+	// With an extrapolated end, the judge grades the track by its points alone, and would ignore the radar's own end.
+	if gradePoints(t.Points) < gradeTrack(d) {
+		return
+	}
 	f := flightOf(d, maxImpactErrorM)
 	if f == nil {
 		return

@@ -148,12 +148,16 @@ func (w *Line) setPlace(s *Reader, p *treaty.Position, c treaty.Covariance) {
 
 // ends returns the origin and impact of a radar track: from the fitted trajectory f, or else as the radar reports them.
 func (s *Reader) ends(d *treaty.Detection, f *Flight) []Line {
+	grade := gradeTrack(d)
+	if grade == noRound {
+		return nil
+	}
 	out := s.endpoints(d, f)
 	// Record the projectile's flight, so that [Line.ShowsFire] can check that it is outgoing fire. If the radar reports
 	// only a launch point, without plots or an impact, there is no flight to check, and the launch is accepted as
 	// reported.
 	if len(out) > 1 || len(out) == 1 && len(d.Trajectory.Points) > 0 {
-		r := &round{rose: climbs(d), landsSigmaM: -1}
+		r := &round{rose: climbs(d), mayBeAircraft: grade != sureRound, landsSigmaM: -1}
 		if last := &out[len(out)-1]; last.End == Landing {
 			r.lands, r.landsSigmaM = last.At, math.Sqrt(last.Spread2()/2)
 		}

@@ -17,6 +17,8 @@ type round struct {
 	rose        bool       // set if the track climbs from the ground
 	lands       ground.Vec // point of impact
 	landsSigmaM float64    // sigma of the point of impact; negative if the impact is unknown
+
+	mayBeAircraft bool // set if the track alone does not prove a projectile
 }
 
 const (
@@ -39,7 +41,7 @@ func (w *Line) Vague() bool { return !w.NamesPlace() && (w.SigmaT == 0 || w.Sigm
 // line, in metres, as seen from the side on which the blast lies.
 func (w *Line) ShowsFire(overLine func(ground.Vec) float64) bool {
 	if w.round != nil {
-		return w.round.rose || w.LandsOver(overLine)
+		return w.round.rose && !w.round.mayBeAircraft || w.LandsOver(overLine)
 	}
 	if w.Vague() {
 		for _, p := range w.footprint() {
@@ -54,7 +56,7 @@ func (w *Line) ShowsFire(overLine func(ground.Vec) float64) bool {
 // LandsOver reports whether the projectile that w describes lands beyond the contact line by more than two sigmas.
 func (w *Line) LandsOver(overLine func(ground.Vec) float64) bool {
 	r := w.round
-	return r != nil && r.landsSigmaM >= 0 && overLine(r.lands) > float64(2*r.landsSigmaM)
+	return r != nil && !r.mayBeAircraft && r.landsSigmaM >= 0 && overLine(r.lands) > float64(2*r.landsSigmaM)
 }
 
 // Lands returns the projectile's point of impact and that point's sigma in metres. The result `known` is true only if w

@@ -102,11 +102,11 @@ func flightOf(d *treaty.Detection, vaguestImpact float64) *Flight {
 	return &Flight{place(&fix.Origin, tr.OriginHeight), place(&fix.Impact, tr.ImpactHeight), fix.Speed, fix.Elevation}
 }
 
-// MayBeBallistic reports whether a detection has a track that may be a shell's. An air radar tracks every flying
-// object, and only a track that bends under gravity leads back to a gun. A track too short to show that bend must climb
-// or descend, unless the radar itself reports a launch or an impact.
+// MayBeBallistic reports whether a detection has a track that may be a shell's. Any radar tracks other flying objects
+// too, so the track must fly like a round. An air radar's track must also bend under gravity. If it is too short to
+// show that bend it must climb or descend, unless the radar itself reports a launch or an impact.
 func MayBeBallistic(d *treaty.Detection) bool {
-	if d.Trajectory == nil || len(d.Trajectory.Points) == 0 || isMover(d.Class) {
+	if d.Trajectory == nil || len(d.Trajectory.Points) == 0 || isMover(d.Class) || gradeTrack(d) == noRound {
 		return false
 	}
 	ps := d.Trajectory.Points

@@ -12,7 +12,8 @@
 //	F3  Below 40 m/s a passage may be birds. It is an event only if two nations, one of them honest, have seen it with
 //	    something other than a radar, or have heard its engine or radio. Mere bearings must intersect (birds.go).
 //	F4  A passage's kind follows from its speed, its height and the sensors' classifications. A missile or a glide
-//	    bomb must be classified as such by two honest nations. A shell is not a passage (kind.go).
+//	    bomb must be classified as such by two honest nations. A shell is not a passage, and a shell's class makes no
+//	    other object a munition (kind.go).
 //	F5  A blast is the strike of a passage if it follows within 180 s, a chain of honest nations' tracks joins the
 //	    two, and no other flying object fits the chain. A flock of birds causes no strike (strike.go).
 //	F6  A shot had a target if an honest nation tracked a nearby object that cannot be radar clutter (target.go,

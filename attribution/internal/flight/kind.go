@@ -48,9 +48,13 @@ func commonClass(tracks ...*track) treaty.EventClass {
 	return 0
 }
 
+// hasShellClass reports whether most of the track's plots have a shell's class. That class alone shows nothing about
+// the object, because a weapon radar's feed may give it to every target.
+func (tr *track) hasShellClass() bool { return commonClass(tr) == treaty.ClassProjectile }
+
 // flies reports whether the track is of an airborne object, and not of road traffic that a radar left unclassified.
 func (tr *track) flies() bool {
-	if commonClass(tr) != 0 {
+	if c := commonClass(tr); c != 0 && c != treaty.ClassProjectile {
 		return true
 	}
 	height, known := medianHeight(tr.plots)
@@ -90,6 +94,14 @@ func excludesFreeFall(a float64, ps []*plot, noise float64) bool {
 	return a+gravity > num.Mul(sigmas, sigma)
 }
 
+// freeFall reports whether the plots show a free fall, and whether they rule one out. Both are false if the plots have
+// no heights, or are too noisy.
+func freeFall(ps []*plot) (shown, ruledOut bool) {
+	a, known := verticalAcceleration(ps)
+	shown = known && a < -freeFallMps2
+	return shown, known && !shown && excludesFreeFall(a, ps, fit(ps).Noise)
+}
+
 // measured returns the plots from which the track's speed and height at time t are measured.
 func (tr *track) measured(t treaty.Time) []*plot {
 	ps := tr.around(t, measuredPlots)
@@ -103,7 +115,7 @@ type measurement struct {
 	watch         treaty.Watch
 	speed, height float64
 	byClass       map[treaty.EventClass][]treaty.Nation
-	level, falls  []treaty.Nation // nations whose tracks rule out a free fall, and those whose tracks show one
+	falls         []treaty.Nation // nations whose tracks show a free fall
 }
 
 // reading is one nation's value of a quantity.
@@ -116,22 +128,33 @@ type reading struct {
 func measure(tracks []*track, t treaty.Time, w treaty.Watch) measurement {
 	m := measurement{watch: w, byClass: map[treaty.EventClass][]treaty.Nation{}}
 	var speeds, heights []reading
-	for _, k := range nationsOf(tracks, (*track).nation) {
-		own := slices.DeleteFunc(slices.Clone(tracks), func(tr *track) bool { return tr.nation() != k })
-		class := commonClass(own...)
-		m.byClass[class] = append(m.byClass[class], k)
-		ps := slices.MaxFunc(own, func(a, b *track) int {
+	var level []treaty.Nation // nations whose tracks rule out a free fall
+	nations := nationsOf(tracks, (*track).nation)
+	of := func(k treaty.Nation) []*track {
+		return slices.DeleteFunc(slices.Clone(tracks), func(tr *track) bool { return tr.nation() != k })
+	}
+	for _, k := range nations {
+		ps := slices.MaxFunc(of(k), func(a, b *track) int {
 			return cmp.Compare(a.durationS(), b.durationS())
 		}).measured(t)
 		c := fit(ps)
 		height, _ := medianHeight(ps)
 		speeds, heights = append(speeds, reading{k, c.Speed()}), append(heights, reading{k, height})
-		switch a, known := verticalAcceleration(ps); {
-		case known && a < -freeFallMps2:
+		switch shown, ruledOut := freeFall(ps); {
+		case shown:
 			m.falls = append(m.falls, k)
-		case known && excludesFreeFall(a, ps, c.Noise):
-			m.level = append(m.level, k)
+		case ruledOut:
+			level = append(level, k)
 		}
+	}
+	for _, k := range nations {
+		own := of(k)
+		// A shell's class that the flight contradicts must not outvote the classes from the nation's other sensors.
+		if w.Honest(level) >= event.Backing {
+			own = slices.DeleteFunc(own, (*track).hasShellClass)
+		}
+		class := commonClass(own...)
+		m.byClass[class] = append(m.byClass[class], k)
 	}
 	m.speed, m.height = honestMaximum(speeds, w), honestMaximum(heights, w)
 	return m
@@ -159,15 +182,15 @@ func (m *measurement) kind() treaty.FlightKind {
 		m.byClass[treaty.ClassProjectile]
 	some := func(by ...[]treaty.Nation) bool { return m.watch.Honest(slices.Concat(by...)) > 0 }
 	sure := func(by ...[]treaty.Nation) bool { return m.watch.Honest(slices.Concat(by...)) >= event.Backing }
-	oneWay := sure(missile, bomb, shell) && !some(drone, aircraft)
+	oneWay := sure(missile, bomb) && !some(drone, aircraft)
 	switch {
 	case m.speed >= shellSpeedMps:
 		return treaty.FlightMissile
 	case m.speed < fastSpeedMps && !some(shell):
 		return m.slowKind()
-	case sure(missile) && oneWay:
+	case sure(missile) && oneWay && m.speed >= fastSpeedMps:
 		return treaty.FlightMissile
-	case some(m.falls) || some(shell) && !sure(m.level):
+	case some(m.falls) || some(shell):
 		return 0
 	case m.speed >= jetSpeedMps:
 		return treaty.FlightMissile

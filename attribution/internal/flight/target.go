@@ -109,7 +109,9 @@ func (tr *track) mayBeTarget(aim *Aim) bool {
 	if len(tr.plots) < 3 || !tr.flies() {
 		return false
 	}
-	round := class == treaty.ClassProjectile || fast && class != treaty.ClassUAV && class != treaty.ClassAircraft
+	_, level := freeFall(tr.plots)
+	round := class == treaty.ClassProjectile && !level ||
+		fast && class != treaty.ClassUAV && class != treaty.ClassAircraft
 	if !round {
 		return true
 	}
