@@ -150,7 +150,9 @@ func TestOnlyARoundLocatesAGun(t *testing.T) {
 		"a flat round of a light load": {shell, 9, lobbed(2000, 200, 110, 2), gun},
 	} {
 		w := worldtest.New(2, 4, 4, 1000, 1000)
-		radarTrack{modality: treaty.ModalityWeaponRadar, class: c.class, seconds: c.seconds, sigma: 25, where: c.where}.addTo(w)
+		radarTrack{
+			modality: treaty.ModalityWeaponRadar, class: c.class, seconds: c.seconds, sigma: 25, where: c.where,
+		}.addTo(w)
 		if got := findings(t, j, w); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}

@@ -239,7 +239,7 @@ func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *Dock
 				free[x] += v
 			}
 		}
-		// Either party may have acted at a place that neither holds, so the act is allowed only if it is allowed to both.
+		// Either party may have acted at a place that neither holds, so the act must be allowed to both.
 		if v := uint64(s.Odds) * uint64(c.unheldOdds(s)); v > 0 {
 			switch bound, forbidden := r.bindsEither(chain, s, c, d, notices); {
 			case forbidden:

@@ -35,7 +35,7 @@ func TestConfiguredClass(t *testing.T) {
 	}
 }
 
-// Would catch a sound level meter that calls every loud sound a launch, and a detector of launches that loses its class.
+// Would catch a sound level meter that calls every loud sound a launch, and a launch detector that loses its class.
 func TestConfiguredClassOfADatastream(t *testing.T) {
 	for result, want := range map[sensorthings.Quantity]treaty.EventClass{
 		"level_db": treaty.ClassUndetermined, "back_azimuth_deg": treaty.ClassUndetermined, "event": treaty.ClassLaunch,
