@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "d435b84a2dcf203fdf2784ec3853dedb0cef3206217ffbf3674dcd04c57c62ed"
+const golden = "fde483178f7e6bc3ff0e64f2fd6c4fb5873089fb61fcfac6f60f61775e6300a8"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

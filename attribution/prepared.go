@@ -100,14 +100,23 @@ type Context struct {
 	// of detections. It has at least one sample per affected sensor every 20 s. The judge assumes that the omitted
 	// detections would have shown that the event was no breach.
 	Omitted []Evidence
+	// Early is set if the evidence ends less than LandingWait after the event. A shot that is a breach only if it is
+	// heard to land is then INCONCLUSIVE, and must be examined again.
+	Early bool
+	// Memo, unless nil, shares work between the assessments of the same prepared evidence.
+	Memo *Memo
 }
+
+// Memo caches what assessments learn about the blasts around their events. It changes no result. The zero value is
+// ready for use. It is not safe for concurrent use.
+type Memo judge.Memo
 
 // Examine is like Assess, with the further inputs in c. awaitsLanding is true if the finding depends on whether
 // microphones hear the projectile's impact. That sound can arrive up to LandingWait after the event.
 func (p *Prepared) Examine(e Event, docket *treaty.Docket, c Context) (a treaty.Assessment, awaitsLanding bool) {
 	inner := judge.Context{
 		Sightings: p.judge.admitted(c.Sightings), SightingsMissing: c.SightingsMissing,
-		Omitted: p.judge.admitted(c.Omitted),
+		Omitted: p.judge.admitted(c.Omitted), Early: c.Early, Memo: (*judge.Memo)(c.Memo),
 	}
 	if c.Events != nil {
 		inner.Events = []event.Event{}

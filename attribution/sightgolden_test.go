@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "2c9f31b6600d65c1ac2f78ce975c6acbf26af97f8a411c906f7d3e80ff073e91"
+const goldenSights = "b1a2167f711da9f4f91b7ea63522fe22e3a54c9fdb315d817fcf456cd567e9b9"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

@@ -14,7 +14,7 @@ import (
 )
 
 // Method identifies this version of the algorithm and its default parameters. Every assessment records it.
-const Method = "truceline/attribution/37"
+const Method = "truceline/attribution/38"
 
 // noBreachBelow is the probability of a breach below which the finding is NO_BREACH.
 const noBreachBelow = 0.05
@@ -103,17 +103,18 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 		}
 	}
 	q.leaveOut(&a, &base)
-	fire := q.strike == nil
-	if a.Finding == treaty.Breach && fire && q.mayBeEcho(&base, q.watch.Resilience) &&
-		q.watch.Honest(q.landingTrackers(&base)) == 0 {
-		base.reasons[treaty.ReasonMirrorSolution] = true
-		a.Finding = treaty.Inconclusive
-	}
+	fire, accused := a.Finding == treaty.Breach && q.strike == nil, base
 	if blocksFinding(base.reasons) {
 		a.Finding = treaty.Inconclusive
 	}
 	if a.Finding == treaty.Breach && fire {
 		q.judgeFire(&a, &base, &out)
+	}
+	// The search for an echo's source is costly, and can wait if the shot will be assessed again anyway.
+	postponed := q.context.Early && q.awaitsLanding && a.Finding == treaty.Inconclusive
+	if fire && !postponed && q.mayBeEcho(&accused, q.watch.Resilience) && q.watch.Honest(q.landingTrackers(&accused)) == 0 {
+		base.reasons[treaty.ReasonMirrorSolution], base.reasons[treaty.ReasonAirDefence] = true, false
+		a.Finding = treaty.Inconclusive
 	}
 	if a.Finding != treaty.Breach {
 		a.Party, a.Clause = "", ""

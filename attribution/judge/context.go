@@ -24,6 +24,11 @@ type Context struct {
 	// Omitted holds a sample of the plots and sightings that were discarded because their nation exceeded its quota.
 	// For each affected sensor, the sample has at least one detection in every period of length omittedSpan.
 	Omitted []*event.Evidence
+	// Early is set if the evidence ends less than event.LandingWait after the event. A shot that is a breach only if it
+	// is heard to land is then INCONCLUSIVE.
+	Early bool
+	// Memo, unless nil, shares work between assessments.
+	Memo *Memo
 }
 
 const (
@@ -85,7 +90,12 @@ func union(a, b []treaty.Nation) []treaty.Nation {
 
 // groundDistanceM returns the distance between two positions, ignoring their heights.
 func groundDistanceM(a, b treaty.Position) float64 {
-	a.HAEmm, b.HAEmm = 0, 0
-	v := ground.ECEF(a).Sub(ground.ECEF(b))
+	v := onEllipsoid(a).Sub(onEllipsoid(b))
 	return num.Norm3(v[0], v[1], v[2])
+}
+
+// onEllipsoid returns the earth-centred coordinates of a position, ignoring its height.
+func onEllipsoid(p treaty.Position) ground.Vec {
+	p.HAEmm = 0
+	return ground.ECEF(p)
 }

@@ -19,7 +19,8 @@ import (
 //	1  Two honest nations tracked the projectile over the line, or one tracked it to an impact that microphones heard
 //	   (trackedround.go): BREACH. An interceptor may cross the line too, so a rocket needs the heard impact if there
 //	   was a target in the last 30 s.
-//	2  An honest nation saw an intruder from across the line nearby: INCONCLUSIVE.
+//	2  An honest nation saw an intruder from across the line nearby, or shells land at the place (neighbours.go):
+//	   INCONCLUSIVE.
 //	3  The projectile was heard to land beyond the line (landing.go): BREACH. Interceptors sound like rockets, and
 //	   autocannons like mortars, so for any weapon but a howitzer there must also be no target in the last 30 s.
 //	4  The clause excepts air defence: INCONCLUSIVE, or NO_BREACH if two honest nations saw the interception.
@@ -57,15 +58,24 @@ func (q *examination) judgeFire(a *treaty.Assessment, base *outcome, shot *event
 		a.Finding, base.reasons[treaty.ReasonContestedGround] = treaty.Inconclusive, true
 		return
 	}
+	if isHeavy(base) && q.isShelled(shot) {
+		a.Finding, a.Class, base.reasons[treaty.ReasonClassAmbiguous] = treaty.Inconclusive, treaty.ClassExplosion, true
+		q.awaitsLanding = true // later shots from the place can still outnumber the impacts
+		return
+	}
 	q.airDefence = true
 	asDefence := q.judgeAsBaseRun(base.shot)
 	q.airDefence = false
 	accused := asDefence.finding == treaty.Breach && q.excludesDefence(base, shot)
-	if accused && asDefence.clause == base.clause || q.roundLanded(base, shot) {
+	if accused && asDefence.clause == base.clause {
 		return
 	}
 	cleared := asDefence.finding == treaty.NoBreach &&
 		q.watch.Honest(q.scene.air.Interceptions(shot, q.watch)) >= event.Backing
+	// Part of a barrage can mislead, so only the final assessment looks for the landing. A cleared shot gets none.
+	if q.awaitsRound(base) && (!q.context.Early || cleared) && q.roundLanded(base, shot) {
+		return
+	}
 	base.reasons[treaty.ReasonAirDefence] = !accused
 	if !accused && !cleared {
 		a.Finding = treaty.Inconclusive
@@ -91,13 +101,17 @@ func (q *examination) trackedOverLine(base *outcome, shot *event.Event) bool {
 	return shell && rocketProbability(base) < rocketDoubtsHowitzer || !q.hasRecentTarget(base, shot, missileReachM)
 }
 
+// awaitsRound reports whether the shot is a heavy weapon's, whose projectile may be heard to land. If so, it marks the
+// assessment as provisional.
+func (q *examination) awaitsRound(base *outcome) bool {
+	heavy := q.inEveryRun(base, isHeavy)
+	q.awaitsLanding = q.awaitsLanding || heavy
+	return heavy
+}
+
 // roundLanded reports whether a heavy weapon's projectile was heard to land beyond the line (rule 3 at the top of this
 // file).
 func (q *examination) roundLanded(base *outcome, shot *event.Event) bool {
-	if !q.inEveryRun(base, isHeavy) {
-		return false
-	}
-	q.awaitsLanding = true
 	// If radars saw the projectile fall on the firing party's own ground, a blast beyond the line is a coincidence.
 	if q.trackedToOwnGround(base) {
 		return false

@@ -2,10 +2,12 @@ package judge
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
 	"truceline/attribution/event"
+	"truceline/attribution/ground"
 	"truceline/attribution/num"
 	"truceline/attribution/sound"
 	"truceline/treaty"
@@ -25,24 +27,101 @@ var (
 )
 
 const (
-	// Launches more than otherWeaponM apart come from different weapons.
-	otherWeaponM = 500
 	// maxLandings bounds the blasts that are examined as the landing of one shot.
 	maxLandings = 8
+	// Each enemy launch without a landing casts doubt on shotsPerUnlanded supposed shots at one place. The margin covers
+	// a target beside a real weapon, and enemy launches that were misheard too.
+	shotsPerUnlanded = 4
+	// flightStep is the spacing of the times of flight that hasSpareLanding tries.
+	flightStep = 4 * time.Second
 )
 
 // heardLanding reports whether a party's shot was heard to land on the other party's ground.
+//
+// A barrage by the other party supplies the same evidence in reverse, once the classifiers mishear one of its impacts
+// and one of its later shots. So the shot must not be the enemy's landing, and the landing not the enemy's weapon.
 func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds flightBounds) bool {
-	impacts := q.impacts(func(e *event.Event) bool { return e.Impact && bounds.fit(shot, e) })
-	return slices.ContainsFunc(impacts, func(impact *event.Event) bool {
-		// During shelling, some impact fits every shot by chance. An impact therefore proves nothing if a shot from
-		// another weapon explains it too.
-		explained := func(e event.Event) bool {
-			return e.Act == 0 && !e.Impact && mortarFlight.fit(&e, impact) &&
-				groundDistanceM(e.Position, shot.Position) > otherWeaponM && q.isLaunch(&e, party)
-		}
-		return q.isLanding(landing{impact, party, false}) && !slices.ContainsFunc(q.blasts(), explained)
+	near, enemy := q.neighbours(), q.judge.enemyOf(party)
+	launches, impacts := near.split()
+	incoming := near.where(func(b neighbour) bool { return b.holder != enemy && (b.landed || impacts.has(b.Event)) })
+	hostile := near.where(func(b neighbour) bool {
+		fired, landed := near.count(b.Event) // the enemy's weapons may be under fire themselves
+		return b.fired && b.holder == enemy && int(2*fired) >= landed
 	})
+	if others, _ := near.count(shot); mayBeLandingOf(shot, others, hostile, incoming) {
+		return false
+	}
+	isWeapon := func(blast *event.Event) bool {
+		fired, landed := near.count(blast)
+		return fired > landed || q.watch.Honest(q.trackersAt(blast, trackStart)) > 0
+	}
+	rivals := launches.where(func(b neighbour) bool {
+		return b.holder != enemy && groundDistanceM(b.Position, shot.Position) > samePlaceM
+	})
+	landings := impacts.where(func(b neighbour) bool { return b.holder == enemy })
+	candidates := q.impacts(func(e *event.Event) bool {
+		return e.Impact && bounds.fit(shot, e) && !incoming.has(e) && !isWeapon(e)
+	})
+	return slices.ContainsFunc(candidates, func(blast *event.Event) bool {
+		return hasSpareLanding(shot, bounds, rivals, landings.with(blast)) && q.isLanding(landing{blast, party, false})
+	})
+}
+
+// mayBeLandingOf reports whether a supposed shot may be the landing of one of the enemy's launches. One of them must
+// fit it, and enough must lack a landing among the impacts. Terrain can make the classifiers mishear a target in every
+// round, so the other supposed launches at the shot's place do not prove it. They only raise the number needed.
+func mayBeLandingOf(shot *event.Event, othersThere int, launches, impacts neighbourhood) bool {
+	free, unlanded, fits := slices.Clone(impacts), 0, false
+	for _, launch := range launches {
+		bounds := launch.bounds()
+		landed := free.take(func(b neighbour) bool { return bounds.fit(launch.Event, b.Event) })
+		// The landing of a later launch may lie beyond the end of the evidence.
+		due := launch.Time.Sub(shot.Time) < event.LandingWait-mortarFlight.longest
+		if due && !landed && groundDistanceM(launch.Position, shot.Position) <= bounds.rangeM {
+			unlanded++
+		}
+		fits = fits || bounds.fit(launch.Event, shot)
+	}
+	return fits && int(shotsPerUnlanded*unlanded) > othersThere
+}
+
+// bounds returns the limits on the flight of a round that was launched at b.
+func (b neighbour) bounds() flightBounds {
+	if b.ClassGuess == treaty.ClassMortar {
+		return mortarFlight
+	}
+	return shellFlight
+}
+
+// hasSpareLanding reports whether a landing remains for the shot after each launch of the party's other weapons, the
+// rivals, has taken one. During shelling some impact fits every shot by chance, also that of an autocannon.
+//
+// The rivals take the earliest landings that they can reach. If their rounds really fly longer, they would take those
+// of rounds that were fired before the neighbourhood begins, and leave their own. So a landing must remain with every
+// longer time of flight that explains as many landings.
+func hasSpareLanding(shot *event.Event, bounds flightBounds, rivals, landings neighbourhood) bool {
+	bounds.speedMps = math.Inf(1) // a rival may have taken the shot's own landing, and left a slightly earlier one
+	fewest := len(landings)
+	for least := time.Duration(0); least < mortarFlight.longest; least += flightStep {
+		free := slices.Clone(landings)
+		for _, rival := range rivals {
+			free.take(func(b neighbour) bool {
+				return b.Time.Sub(rival.Time) >= least && mortarFlight.fit(rival.Event, b.Event)
+			})
+		}
+		if len(free) > fewest {
+			break
+		}
+		if fewest = len(free); !free.take(func(b neighbour) bool { return bounds.fit(shot, b.Event) }) {
+			return false
+		}
+	}
+	return true
+}
+
+// enemyOf returns the other party.
+func (j *Judge) enemyOf(party treaty.Party) treaty.Party {
+	return j.accord.Parties[1-j.accord.Party(party)].Code
 }
 
 // impacts returns the blasts that satisfy the given predicate, highest score first. It returns at most maxLandings.
@@ -55,24 +134,6 @@ func (q *examination) impacts(fit func(*event.Event) bool) (impacts []*event.Eve
 	}
 	slices.SortStableFunc(impacts, func(a, b *event.Event) int { return cmp.Compare(b.Score, a.Score) })
 	return impacts[:min(len(impacts), maxLandings)]
-}
-
-// blasts returns the events around the examined event. If q.context.Events is nil, it searches the nearby evidence and
-// caches the result.
-func (q *examination) blasts() []event.Event {
-	const reachM = 50_000 // a gun's range, plus the distance at which its impact is audible
-	if q.context.Events != nil {
-		return q.context.Events
-	}
-	if q.searched == nil {
-		near := slices.DeleteFunc(slices.Clone(q.scene.Sounds.Evidence()), func(e *event.Evidence) bool {
-			d := e.Detection
-			return d.Status == nil && !event.Within(d.Time.Value, q.event.Time, event.LandingWait) ||
-				groundDistanceM(d.Pose.Position, q.event.Position) > reachM
-		})
-		q.searched = q.judge.shots.Events(q.judge.shots.Prepare(near))
-	}
-	return q.searched
 }
 
 // fit reports whether the distance and delay from shot to blast are within the bounds.
@@ -96,44 +157,37 @@ type landing struct {
 // isLanding reports whether the blast is an impact on the ground of the firing party's opponent. The answer must also
 // hold with the possible liars left out. The strike of a drone or missile does not count. Results are cached.
 func (q *examination) isLanding(l landing) bool {
-	is, known := q.landings[l]
-	if !known {
-		is = q.testLanding(l)
-		q.landings[l] = is
+	cache := q.memo.landedOn
+	if l.predicted {
+		cache = q.memo.trackedOn
 	}
-	return is
+	holder := cache.get(l.blast, func(e *event.Event) treaty.Party { return q.landedOn(e, l.predicted) })
+	return holder == q.judge.enemyOf(l.party)
 }
 
-func (q *examination) testLanding(l landing) bool {
-	r := q.judge.newExamination(q.scene, l.blast, q.docket, q.context)
-	base, enemy := r.review.Find(r.review.Everybody()), q.judge.accord.Parties[1-q.judge.accord.Party(l.party)].Code
+// landedOn returns the party on whose ground the blast is proven to be an impact, or "".
+func (q *examination) landedOn(blast *event.Event, predicted bool) treaty.Party {
+	r := q.judge.newExamination(q.scene, blast, q.docket, q.context)
+	base := r.review.Find(r.review.Everybody())
+	if base == nil {
+		return ""
+	}
+	holder := q.judge.accord.Holder(ground.Control(r.readMap(nil, base.Places, base.Places[0].Time)))
 	landed := func(o *sound.Shot) bool {
-		return o != nil && (o.Landed() || l.predicted && o.Heard()) && o.Proof() >= minProofNats && base.SamePlace(o) &&
-			r.holds(enemy, o.Places)
+		return o != nil && (o.Landed() || predicted && o.Heard()) && o.Proof() >= minProofNats && base.SamePlace(o) &&
+			r.holds(holder, o.Places)
 	}
-	if !landed(base) {
-		return false
-	}
-	// not a heavy weapon, but perhaps a quarry, thunder or a grenade
-	if classes := base.Classes(); classes.Heavy() <= noBreachBelow {
-		return false
+	// A blast that is no heavy weapon's may be a quarry, thunder or a grenade.
+	if classes := base.Classes(); holder == "" || classes.Heavy() <= noBreachBelow || !landed(base) {
+		return ""
 	}
 	r.prepareLeaveOut(base)
 	sealed, _ := base.Contributors()
-	if r.watch.Honest(sealed) == 0 || q.scene.air.StrikeOf(l.blast, r.watch) != nil {
-		return false
+	if r.watch.Honest(sealed) == 0 || q.scene.air.StrikeOf(blast, r.watch) != nil {
+		return ""
 	}
-	_, held := passesLeaveOut(r, func(keep []bool) (struct{}, bool) { return struct{}{}, landed(r.review.Find(keep)) })
-	return held
-}
-
-// isLaunch reports whether a blast is proven fire of a heavy weapon from a party's ground.
-func (q *examination) isLaunch(blast *event.Event, party treaty.Party) bool {
-	r := q.judge.newExamination(q.scene, blast, q.docket, q.context)
-	c := r.findAndJudge(r.review.Everybody())
-	if c.shot == nil || !isHeavy(&c) || q.judge.accord.Holder(c.control) != party {
-		return false
+	if _, held := passesLeaveOut(r, func(keep []bool) (struct{}, bool) { return struct{}{}, landed(r.review.Find(keep)) }); !held {
+		return ""
 	}
-	r.prepareLeaveOut(c.shot)
-	return r.watch.Honest(blast.Nations) > 0
+	return holder
 }

@@ -51,7 +51,7 @@ type examination struct {
 	awaitsLanding bool    // set if the finding depends on whether the projectile is heard to land
 
 	searched []event.Event // cached result of [examination.blasts]
-	landings map[landing]bool
+	memo     *Memo
 
 	frame  ground.Frame        // local frame at the event
 	maps   map[int]*ground.Map // maps in that frame, keyed by how often a line or zone had changed
@@ -63,8 +63,8 @@ type examination struct {
 func (j *Judge) newExamination(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) *examination {
 	return &examination{
 		judge: j, scene: s, event: e, review: s.Sounds.Review(e), docket: docket, context: c,
-		changes: j.changeTimes(docket),
-		frame:   ground.NewFrame(e.Position), maps: map[int]*ground.Map{}, landings: map[landing]bool{},
+		changes: j.changeTimes(docket), memo: c.Memo.forScene(s),
+		frame: ground.NewFrame(e.Position), maps: map[int]*ground.Map{},
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 // sameRound returns the higher-scoring events that may be the same shot as e. It returns nil unless e was located from
 // radar tracks. Two events are different shots if one radar has a separate track for each.
 func (q *examination) sameRound(e *event.Event) (twins []event.Event) {
-	if !slices.ContainsFunc(e.Members, func(r treaty.Ref) bool { return slices.Contains(e.Tracks, r) }) {
+	if !locatedByTracks(e) {
 		return nil
 	}
 	for _, o := range q.blasts() {
@@ -29,6 +29,11 @@ func (q *examination) sameRound(e *event.Event) (twins []event.Event) {
 		}
 	}
 	return twins
+}
+
+// locatedByTracks reports whether e was located from radar tracks, and not from sound.
+func locatedByTracks(e *event.Event) bool {
+	return slices.ContainsFunc(e.Members, func(r treaty.Ref) bool { return slices.Contains(e.Tracks, r) })
 }
 
 // varianceM2 returns the sum of the east and north variances of an event's position.

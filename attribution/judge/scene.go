@@ -25,6 +25,7 @@ type Scene struct {
 	// The field `drones` holds the sightings of drones, and onGround those of people and vehicles. They are stored
 	// apart from the other evidence because nearly every assessment searches them.
 	drones, onGround []*event.Evidence
+	tracks           []*event.Evidence // the sealed tracks of projectiles
 
 	dropped []treaty.Ref // sightings that the search for forbidden acts ignored because of its limits
 }
@@ -40,6 +41,9 @@ func (j *Judge) Prepare(m *sound.PreparedEvidence) *Scene {
 			s.drones = append(s.drones, e)
 		} else if event.OnGround(e.Detection) {
 			s.onGround = append(s.onGround, e)
+		} else if t := e.Detection.Trajectory; t != nil && (t.Launch != nil || t.Impact != nil) && e.Independent &&
+			event.IsWitness(j.accord, e.Detection) {
+			s.tracks = append(s.tracks, e)
 		}
 	}
 	return s

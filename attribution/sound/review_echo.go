@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"truceline/attribution/event"
 	"truceline/attribution/num"
 	"truceline/internal/sameshot"
 	"truceline/treaty"
@@ -32,7 +33,7 @@ func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
 	if len(f.picks) == 0 {
 		return nil
 	}
-	gate := q.earlierSounds(base)
+	gate := q.withoutOtherBlasts(q.earlierSounds(base), base)
 	if !q.heardWithout(gate, e) {
 		return nil
 	}
@@ -53,6 +54,32 @@ func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
 		}
 	}
 	return out
+}
+
+// withoutOtherBlasts removes the arrivals of the blasts in q.Known that happened clearly before or after `base`, and so
+// cannot be its source. In a barrage those arrivals are so many that some would fit a source by chance.
+func (q *Review) withoutOtherBlasts(gate []gated, base *Shot) []gated {
+	at, variance := base.Places[0].Time, base.found.fit.cov[2][2]
+	explained := map[treaty.Ref]bool{}
+	for _, o := range q.Known {
+		sigma := math.Sqrt(variance + num.Sq(float64(o.TimeSigma)/1e9))
+		if o.Misfit <= maxFindingMisfit && math.Abs(o.Time.Sub(at).Seconds()) > sameshot.EchoSkew+num.Mul(4, sigma) {
+			for _, r := range o.Members {
+				explained[r] = true
+			}
+		}
+	}
+	latest := make([]treaty.Time, len(q.stations)) // by station: the time of its latest explained arrival
+	of := make([]bool, len(q.sounds))
+	for i, k := range q.sounds {
+		x := q.ev[k.ev]
+		if explained[x.Ref] {
+			latest[k.station] = k.at
+		}
+		// An arrival without a class soon afterwards is probably that blast's own echo.
+		of[i] = explained[x.Ref] || k.at.Sub(latest[k.station]).Seconds() < echoTimeS && event.Unclassified(x.Detection)
+	}
+	return slices.DeleteFunc(gate, func(g gated) bool { return of[g.sound] })
 }
 
 // heardWithout reports whether f still has at least MinArrivals arrivals once the e nations with the most arrivals are

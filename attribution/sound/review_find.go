@@ -25,6 +25,8 @@ type Review struct {
 	ByEar bool
 	// Rounds makes Find also use the arrivals of other shots from the same place.
 	Rounds bool
+	// Known lists other blasts that liars cannot have invented. EchoOf ignores the arrivals that they explain.
+	Known []*event.Event
 }
 
 // Review returns a [Review] that locates e again. e must be an event that a search found in m.

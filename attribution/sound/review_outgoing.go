@@ -1,7 +1,9 @@
 package sound
 
 import (
+	"cmp"
 	"slices"
+	"sort"
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
@@ -179,4 +181,43 @@ func (o *Shot) TrackersOverLine(toTheLine bool) (by []treaty.Nation) {
 		}
 	}
 	return by
+}
+
+// Testimony classifies an event that a search found, from the classes of its own arrivals. It is far cheaper than a
+// [Review], which locates the event again. Each result holds without any e nations: `heard` if enough arrivals remain
+// to locate the event, `fired` if they prove outgoing fire, and `landed` if they classify it as an impact.
+func (m *PreparedEvidence) Testimony(of *event.Event, e int) (heard, fired, landed bool) {
+	t, arrivals := new(testimony), make([]int, len(m.nations))
+	first := sort.Search(len(m.ev), func(i int) bool { return m.ev[i].Detection.Time.Value >= of.Time })
+	for i := first; i < len(m.ev) && m.ev[i].Detection.Time.Value <= of.LatestArrival; i++ {
+		x := m.ev[i]
+		if !x.Independent || !event.Heard(x.Detection) || !slices.Contains(of.Members, x.Ref) ||
+			slices.Contains(of.Borrowed, x.Ref) {
+			continue
+		}
+		arrivals[m.nation[i]]++
+		if w, stated := wordOf(x.Detection); stated {
+			t.add(m.nation[i], x.Detection, w)
+		}
+	}
+	if !enoughWithout(arrivals, e) {
+		return false, false, false
+	}
+	// The nations that reported a class, from the one that most supports an impact to the one that most supports fire.
+	var order []int
+	for _, r := range t.reports {
+		order = append(order, r.Nation)
+	}
+	slices.Sort(order)
+	order = slices.Compact(order)
+	support := t.test(len(m.nations)).ByNation
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(support[a], support[b]) })
+	without := func(nations []int) outgoing.Result {
+		rest := slices.DeleteFunc(slices.Clone(t.reports), func(r outgoing.Report) bool {
+			return slices.Contains(nations, r.Nation)
+		})
+		return outgoing.Test(rest, len(m.nations))
+	}
+	e = min(e, len(order))
+	return true, without(order[len(order)-e:]).Fired, without(order[:e]).Landed
 }

@@ -110,7 +110,7 @@ func (in *Inspector) Why(at treaty.Time, near view.Near) (*Why, error) {
 			return nil, err
 		}
 		if a == nil {
-			a = new(searcher.Assess(&snapshot, found.All, e, in.groundsAt(e.Time), search.Complete).Assessment)
+			a = new(searcher.Assess(&snapshot, found.All, e, in.groundsAt(e.Time), search.LastLook).Assessment)
 		}
 		w.Class, w.Finding, w.Party, w.Clause = a.Class, a.Finding, a.Party, a.Clause
 		w.Reasons = append([]treaty.Reason{}, a.Reasons...)

@@ -21,6 +21,7 @@ type Searcher struct {
 	evidence []attribution.Evidence
 	prepared *attribution.Prepared // the preprocessed evidence; outdated while s.stale is true
 	stale    bool
+	memo     attribution.Memo
 	hash     treaty.Hash // caches evidenceHash(s.evidence); zero until first needed
 }
 
@@ -70,6 +71,7 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 	s.use(in)
 	examine := func(c attribution.Context) (treaty.Assessment, bool) {
 		c.Events, c.Omitted = all, slices.Concat(c.Omitted, in.Omitted)
+		c.Early, c.Memo = phase != LastLook, &s.memo
 		return s.prepare().Examine(*e, g.Docket, c)
 	}
 	a := cached(s, &assessmentInputs{e, g.Docket, phase, in.Omitted}, func() Assessment {
@@ -103,7 +105,7 @@ func (s *Searcher) prepare() *attribution.Prepared {
 		s.prepared = s.Judge.Prepare(s.evidence)
 	case s.stale:
 		last := s.prepared
-		s.prepared = nil // lets the old radar tracks be freed while the new ones are built
+		s.prepared, s.memo = nil, attribution.Memo{} // lets the old radar tracks be freed while the new ones are built
 		s.prepared = last.Next(s.evidence)
 	}
 	s.stale = false

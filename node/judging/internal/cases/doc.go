@@ -34,7 +34,8 @@
 //	S4  A withdrawn finding is final: its act is not proposed, confirmed or amended again.
 //	S5  An assessment that failed leads to no record until the next search.
 //	S6  A strike cites the verdict on its passage. Without one it is settled only at the last look.
-//	S7  Heavy fire that is a BREACH only if its projectile is heard to land is settled only at the last look.
+//	S7  Heavy fire that is a BREACH only if its projectile is heard to land is INCONCLUSIVE until the last
+//	    look, and settled only then.
 //
 // # Proposing
 //

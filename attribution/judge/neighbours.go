@@ -1,0 +1,187 @@
+package judge
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"truceline/attribution/event"
+	"truceline/attribution/ground"
+	"truceline/attribution/num"
+	"truceline/attribution/sight"
+	"truceline/internal/sameshot"
+	"truceline/treaty"
+)
+
+// Classifiers sometimes all mishear a blast, and in a barrage that is bound to happen. The other blasts at the same
+// place then show what it was: shells land where other shells land, and a weapon fires again from its position.
+
+const (
+	// Blasts within samePlaceM of each other are at one place: a weapon's position, or a target.
+	samePlaceM = 500
+	// neighbourhoodM is a gun's range, plus the distance at which its impact is audible.
+	neighbourhoodM = 50_000
+)
+
+// neighbour is the blast of a heavy weapon or its projectile, within event.LandingWait of the examined event. Liars
+// cannot have invented it, or decided its class.
+type neighbour struct {
+	*event.Event
+	at            ground.Vec   // its place, as onEllipsoid returns it
+	holder        treaty.Party // the party that holds its place; empty if that is in doubt
+	fired, landed bool         // it sounded like a launch, or like an impact; neither if the classifiers disagree
+}
+
+// neighbourhood is a list of neighbours, sorted by time.
+type neighbourhood []neighbour
+
+// blasts returns the events around the examined event. If q.context.Events is nil, it searches the nearby evidence and
+// caches the result.
+func (q *examination) blasts() []event.Event {
+	if q.context.Events != nil {
+		return q.context.Events
+	}
+	if q.searched == nil {
+		near := slices.DeleteFunc(slices.Clone(q.scene.Sounds.Evidence()), func(e *event.Evidence) bool {
+			d := e.Detection
+			return d.Status == nil && !event.Within(d.Time.Value, q.event.Time, event.LandingWait) ||
+				groundDistanceM(d.Pose.Position, q.event.Position) > neighbourhoodM
+		})
+		q.searched = q.judge.shots.Events(q.judge.shots.Prepare(near))
+	}
+	return q.searched
+}
+
+// neighbours returns the blasts around the examined event, without the event itself.
+func (q *examination) neighbours() (near neighbourhood) {
+	own, events := treaty.NewCites(q.event.Members), q.blasts()
+	for i := range events {
+		e := &events[i]
+		if e.Act != 0 || e.ClassGuess != treaty.ClassLaunch && !e.ClassGuess.IsHeavyWeapon() ||
+			groundDistanceM(e.Position, q.event.Position) > neighbourhoodM ||
+			event.Match(e.Members, own) >= sameshot.MinOverlap {
+			continue
+		}
+		if b := q.memo.neighbours.get(e, q.classify); b.Event != nil {
+			b.Event = e
+			near = append(near, b)
+		}
+	}
+	slices.SortStableFunc(near, func(a, b neighbour) int { return cmp.Compare(a.Time, b.Time) })
+	return near
+}
+
+// classify returns the blast as a neighbour. It returns the zero value if liars could have invented the blast, or if it
+// is the strike of a drone or missile.
+func (q *examination) classify(e *event.Event) neighbour {
+	j := q.judge
+	watch := j.atlas.Watches.At(e.Position, e.Time)
+	watch.Resilience = watch.ResilienceOr(event.Resilience(j.accord, len(e.Nations)))
+	liars := len(e.Nations) - watch.Honest(e.Nations)
+	heard, fired, landed := q.scene.Sounds.Testimony(e, liars)
+	if !heard {
+		// A weapon beyond earshot is located from the tracks of its rounds.
+		if fired = !e.Impact && watch.Honest(e.Nations) > 0 && locatedByTracks(e); !fired {
+			return neighbour{}
+		}
+	}
+	if !fired && q.scene.air.StrikeOf(e, watch) != nil {
+		return neighbour{}
+	}
+	frame, c := ground.NewFrame(e.Position), e.PlaceCovariance()
+	cov := [3][3]float64{{float64(c.EE) / 1e6, float64(c.EN) / 1e6}, {float64(c.EN) / 1e6, float64(c.NN) / 1e6}}
+	control := ground.Control(j.atlas.At(&frame, e.Time).Spread(nil, ground.Vec{}, &cov, 1))
+	return neighbour{e, onEllipsoid(e.Position), j.accord.Holder(control), fired, landed}
+}
+
+// count returns the numbers of launches and of impacts at the place of a blast, without the blast itself.
+func (near neighbourhood) count(blast *event.Event) (launches, impacts int) {
+	at := onEllipsoid(blast.Position)
+	for _, b := range near {
+		switch v := b.at.Sub(at); {
+		case b.Event == blast || v.Dot(v) > num.Sq(samePlaceM):
+		case b.fired:
+			launches++
+		case b.landed:
+			impacts++
+		}
+	}
+	return launches, impacts
+}
+
+// split divides the blasts into those that were impacts, and those that may have been launches. The other blasts at a
+// place outweigh the sound of a single one.
+func (near neighbourhood) split() (launches, impacts neighbourhood) {
+	for _, b := range near {
+		if fired, landed := near.count(b.Event); landed > fired || landed == fired && b.landed {
+			impacts = append(impacts, b)
+		} else {
+			launches = append(launches, b)
+		}
+	}
+	return launches, impacts
+}
+
+// where returns the blasts that satisfy the predicate.
+func (near neighbourhood) where(is func(neighbour) bool) neighbourhood {
+	return slices.DeleteFunc(slices.Clone(near), func(b neighbour) bool { return !is(b) })
+}
+
+// take removes the earliest blast that satisfies the predicate, and reports whether there was one.
+func (near *neighbourhood) take(is func(neighbour) bool) bool {
+	i := slices.IndexFunc(*near, is)
+	if i >= 0 {
+		*near = slices.Delete(*near, i, i+1)
+	}
+	return i >= 0
+}
+
+func (near neighbourhood) has(e *event.Event) bool {
+	return slices.ContainsFunc(near, func(b neighbour) bool { return b.Event == e })
+}
+
+// with returns the blasts, and the given one if they lack it.
+func (near neighbourhood) with(e *event.Event) neighbourhood {
+	if near.has(e) {
+		return near
+	}
+	i, _ := slices.BinarySearchFunc(near, e.Time, func(b neighbour, t treaty.Time) int { return cmp.Compare(b.Time, t) })
+	return slices.Insert(slices.Clone(near), i, neighbour{Event: e})
+}
+
+// isShelled reports whether the place of a supposed shot is a target: an honest nation tracked a projectile to it, or
+// it has more impacts than other launches.
+func (q *examination) isShelled(shot *event.Event) bool {
+	if q.watch.Honest(q.trackersAt(shot, trackEnd)) > 0 {
+		return true
+	}
+	// Finding the neighbours may need a search, which is useless if no microphone reported another impact.
+	if q.context.Events == nil && !slices.ContainsFunc(q.scene.Sounds.Evidence(), func(x *event.Evidence) bool {
+		return sight.EndSaid(x.Detection) == sight.Landing && !slices.Contains(shot.Members, x.Ref) &&
+			event.Within(x.Detection.Time.Value, shot.Time, event.LandingWait)
+	}) {
+		return false
+	}
+	fired, landed := q.neighbours().count(shot)
+	return landed > fired
+}
+
+// trackersAt returns the nations whose radars tracked a projectile from or to the place of a blast, within
+// event.LandingWait of the examined event. `end` selects the end of the track.
+func (q *examination) trackersAt(blast *event.Event, end func(*treaty.Trajectory) *treaty.Location) (by []treaty.Nation) {
+	for _, x := range q.scene.tracks {
+		at := end(x.Detection.Trajectory)
+		if at == nil || slices.Contains(by, x.Nation) ||
+			!event.Within(x.Detection.Time.Value, q.event.Time, event.LandingWait) {
+			continue
+		}
+		sigmaM := math.Sqrt(float64(max(at.Covariance.EE, at.Covariance.NN))) / 1000
+		if groundDistanceM(at.Position, blast.Position) <= min(maxLandingMissM, samePlaceM+num.Mul(2, sigmaM)) {
+			by = append(by, x.Nation)
+		}
+	}
+	return by
+}
+
+func trackStart(t *treaty.Trajectory) *treaty.Location { return t.Launch }
+func trackEnd(t *treaty.Trajectory) *treaty.Location   { return t.Impact }
