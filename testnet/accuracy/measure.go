@@ -40,7 +40,7 @@ const Flights = "flights"
 const MassRaid, Sectors = "mass-raid", "sectors"
 
 // long lists the slow groups of measurements, which run only if Config.Only names them.
-var long = []string{Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup}
+var long = []string{Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup, barrageGroup}
 
 // Groups returns the names of all groups of measurements, in the order in which their results are shown.
 func Groups() []string {
@@ -60,6 +60,7 @@ type group struct {
 
 var groups = []group{
 	{name: "reference", run: reference},
+	{name: barrageGroup, run: barrage},
 	{name: MassRaid, run: massRaid},
 	{name: Sectors, run: sectors},
 	{name: Peace, run: peace},

@@ -5,11 +5,14 @@ import (
 	"context"
 	"fmt"
 	"runtime"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"truceline/internal/wgs84"
 	"truceline/testnet/feed"
 	"truceline/testnet/trial"
 	"truceline/treaty"
@@ -100,24 +103,48 @@ func kindOf(e *feed.Event) (kind int, ok bool) {
 type nightCount struct {
 	kinds     [actKinds]Outcomes
 	onNothing part     // verdicts without a true event, out of all verdicts
+	missions  part     // batteries and salvoes with a named round, out of all
+	singles   part     // single rounds of heavy weapons that are named, out of all
 	wrong     []string // seed and time of each wrong verdict
+	accused   int      // wrong verdicts, except a surplus one at a weapon of the party that it names
 	dropped   int      // detections that the search dropped because of a limit
 }
 
 func countNight(t *feed.Table, s *feed.Scenario) (c nightCount) {
+	missions := map[string]bool{}
 	for _, row := range t.Rows {
 		if row.Result == feed.ResultWrong || row.Result == feed.ResultTwice {
 			at := row.Verdict.Time.Sub(treaty.TimeOf(s.Start)).Round(time.Second)
 			c.wrong = append(c.wrong, fmt.Sprintf("night %d at %s", uint32(s.Seed), at))
 		}
+		c.accused += one(row.Result == feed.ResultWrong && (row.Event != nil || !firedAt(t, row.Verdict)))
 		c.onNothing.n += one(row.Verdict != nil)
 		if row.Event == nil {
 			c.onNothing.k++
 		} else if kind, ok := kindOf(row.Event); ok {
 			c.kinds[kind].take(row)
+			named := row.Result == feed.ResultRight && row.Verdict.Outcome == treaty.Breach
+			switch mission, _, several := strings.Cut(row.Event.ID, "."); {
+			case kind > mortarKind:
+			case several:
+				missions[mission] = missions[mission] || named
+			default:
+				c.singles.k, c.singles.n = c.singles.k+one(named), c.singles.n+1
+			}
 		}
 	}
+	for _, named := range missions {
+		c.missions.k, c.missions.n = c.missions.k+one(named), c.missions.n+1
+	}
 	return c
+}
+
+// firedAt reports whether the party that a verdict names broke the accord within a kilometre of the verdict's place.
+func firedAt(t *feed.Table, v *feed.Judged) bool {
+	return slices.ContainsFunc(t.Rows, func(row feed.Row) bool {
+		e := row.Event
+		return e != nil && e.Expect == feed.ExpectBreach && e.Party == v.Party && wgs84.Apart(e.Position, v.Position) < 1000
+	})
 }
 
 // playNights simulates n scenarios in parallel, with the nations and sensors of the reference night. `draw` returns
@@ -198,6 +225,11 @@ func (nights nightCounts) share(what string, of func(*nightCount) part) Row {
 	return row
 }
 
+// missions returns the share of the batteries and salvoes of which at least one round is named.
+func (nights nightCounts) missions() Row {
+	return nights.share("batteries and salvoes with a named round", func(c *nightCount) part { return c.missions })
+}
+
 // errors returns the rows for wrong verdicts, verdicts without a true event, and dropped detections.
 func (nights nightCounts) errors() (wrong, onNothing, dropped Row) {
 	var when []string
@@ -222,6 +254,8 @@ func reference(ctx context.Context, r *run) ([]Row, error) {
 	wrong, onNothing, dropped := nights.errors()
 	return append(nights.outcomes(),
 		nights.attributed("guns, rockets and mortars", gunKind, rocketKind, mortarKind).atLeast(85),
+		nights.share("single rounds named", func(c *nightCount) part { return c.singles }).reported(),
+		nights.missions().reported(),
 		nights.attributed("drone strikes", droneStrikeKind).atLeast(85),
 		nights.attributed("missiles and glide bombs", munitionKind).atLeast(95),
 		wrong.atMost(0), onNothing.atMost(1), dropped.reported(),

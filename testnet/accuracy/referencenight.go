@@ -2,6 +2,7 @@ package accuracy
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -28,6 +29,8 @@ const (
 	referenceGuns, referenceRockets, referenceMortars       = 6, 3, 6
 	referenceRifles                                         = 7
 	referenceHelicopters, referenceHunters, referenceFlocks = 2, 3, 4
+	// These attacks of heavy weapons have several rounds, and the others one.
+	gunBatteries, rocketSalvoes, mortarBatteries = 3, 2, 2
 	// longestFlight is the time reserved at the end of the night for the last drone's flight.
 	longestFlight = 12 * time.Minute
 )
@@ -64,9 +67,9 @@ func ReferenceNight(seed uint64) (*feed.Scenario, error) {
 		count    int
 		harmless bool
 	}{
-		{trial.FarGuns, referenceGuns, false},
-		{trial.Rockets, referenceRockets, false},
-		{trial.Mortars, referenceMortars, false},
+		{trial.FarGuns, referenceGuns - gunBatteries, false},
+		{trial.Rockets, referenceRockets - rocketSalvoes, false},
+		{trial.Mortars, referenceMortars - mortarBatteries, false},
 		{trial.Rifles, referenceRifles, false},
 		{trial.Rifles, referenceHunters, true},
 	} {
@@ -74,6 +77,7 @@ func ReferenceNight(seed uint64) (*feed.Scenario, error) {
 			s.shoot(w.Weapon, s.anySide(), before(2*time.Minute), s.between(0, s.km)).Harmless = w.harmless
 		}
 	}
+	s.addSustainedFire()
 	harmless := func(kind feed.FlyerKind, speed, height float64) {
 		path := s.over(s.between(5, s.km-5), 2500, 2500, height)
 		s.add(kind, s.anySide(), before(longestFlight), speed, path...).Harmless = kind != feed.FlyerBirds
@@ -85,6 +89,26 @@ func ReferenceNight(seed uint64) (*feed.Scenario, error) {
 		harmless(feed.FlyerBirds, s.between(10, 27), s.between(30, 600))
 	}
 	return s.Scenario, nil
+}
+
+// addSustainedFire adds the batteries and the rocket salvoes. Two of the batteries of guns fight a duel.
+func (s *airScene) addSustainedFire() {
+	draw := func(w trial.Weapon, mostWeapons int) battery {
+		return battery{
+			weapon: w, side: s.anySide(), at: time.Duration(s.between(5e9, float64(s.Duration-6*time.Minute))),
+			km: s.between(3, s.km-3), weapons: 2 + s.IntN(mostWeapons-1), rounds: 2 + s.IntN(3),
+		}
+	}
+	s.addDuel(draw(trial.FarGuns, 3))
+	for range gunBatteries - 2 {
+		s.addBattery(draw(trial.FarGuns, 6))
+	}
+	for range mortarBatteries {
+		s.addBattery(draw(trial.Mortars, 3))
+	}
+	for range rocketSalvoes {
+		s.addSalvo(s.anySide(), s.moment(), s.between(0, s.km), 4+s.IntN(9))
+	}
 }
 
 // shoot adds one round of weapon w at km along the line, and returns it. A shell lands on the other side.
@@ -146,5 +170,19 @@ func (n *sectorNight) copyWatcher(nation int) {
 			e.Detection.Sensor = "copy-" + e.Detection.Sensor
 			n.ev = append(n.ev, e)
 		}
+	}
+}
+
+// firstStretch keeps the first 40 km of the reference layout, with sensors as dense as before.
+func (s *airScene) firstStretch() {
+	whole := s.km
+	s.Terms.LineKm, s.Sectors = s.Terms.LineKm[:3], s.Sectors[:1]
+	s.km = lineKm(s.Scenario)
+	y := &s.Sensors
+	for _, count := range []*int{
+		&y.Acoustic, &y.Arrays, &y.Observers, &y.Holdover, &y.AirRadars, &y.DroneReceivers, &y.Radars, &y.Cameras,
+		&y.WeaponRadars, &s.Noise.Gusts,
+	} {
+		*count = int(math.Round(float64(*count) * s.km / whole))
 	}
 }

@@ -1,0 +1,130 @@
+package accuracy
+
+import (
+	"context"
+	"time"
+
+	"truceline/testnet/feed"
+	"truceline/testnet/trial"
+)
+
+const barrageGroup = "barrage"
+
+// barrageCase is one kind of sustained fire.
+type barrageCase struct {
+	name string
+	// `scenes` is the number of scenes at the default sample size. A scene has 28 rounds on average.
+	scenes               int
+	duel, radars, strict bool // `strict` selects an accord that forbids every shot
+}
+
+var barrageCases = []barrageCase{
+	{name: "batteries without weapon radars", scenes: 160},
+	{name: "duels without weapon radars", scenes: 96, duel: true},
+	{name: "batteries with weapon radars", scenes: 64, radars: true},
+	{name: "duels with weapon radars", scenes: 48, duel: true, radars: true},
+}
+
+// strictBarrages are played under an accord that forbids every shot, where the sound of one shot can name a party.
+var strictBarrages = barrageCase{scenes: 24, strict: true}
+
+// barrage measures sustained fire by two to six guns or mortars, whose impacts are heard.
+func barrage(ctx context.Context, r *run) (rows []Row, err error) {
+	play := func(i int, c barrageCase) (nightCounts, error) {
+		r.progress(i, len(barrageCases)+1)
+		// The number of scenes is even, so that the odd ones have liars in a joined list too.
+		return playNights(ctx, r.silent(), 2*r.scaled(c.scenes/2), func(seed uint64) (*feed.Scenario, error) {
+			return peaceScene(seed+uint64(i)<<20, c.draw)
+		})
+	}
+	var all nightCounts
+	for i, c := range barrageCases {
+		scenes, err := play(i, c)
+		if err != nil {
+			return nil, err
+		}
+		for _, kind := range []int{gunKind, mortarKind} {
+			row := scenes.attributed(c.name+": rounds of "+kindNames[kind], kind).reported()
+			if kind == gunKind && !c.duel {
+				row = row.atLeast(85)
+			}
+			if row.N > 0 {
+				rows = append(rows, row)
+			}
+		}
+		all = append(all, scenes...)
+	}
+	strict, err := play(len(barrageCases), strictBarrages)
+	if err != nil {
+		return nil, err
+	}
+	wrong, onNothing, dropped := all.errors()
+	return append(rows, all.missions().reported(), all.accusations().atMost(0), wrong.reported(), onNothing.reported(),
+		dropped.reported(), with(strict.accusations(), "accusations of the victim if every shot is forbidden").reported()), nil
+}
+
+// draw adds the fire of one scene, on the first stretch of the reference layout. The scene has no flights. Classifiers
+// err anew for each blast in one pair of scenes, and once for each place in the next.
+func (c barrageCase) draw(s *airScene) {
+	s.firstStretch()
+	s.Sensors.AirRadars, s.Sensors.DroneReceivers, s.Sensors.Radars, s.Sensors.Cameras = 0, 0, 0, 0
+	if !c.radars {
+		s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 0, nil
+	}
+	s.Terms.NoPassage = !c.strict
+	b := battery{
+		weapon: trial.Guns, side: s.anySide(), at: 10 * time.Second, km: s.between(6, s.km-6),
+		weapons: 2 + s.IntN(5), rounds: 4 + s.IntN(7),
+	}
+	if s.IntN(3) == 0 {
+		b.weapon = trial.Mortars
+	}
+	if c.duel {
+		b.weapons = 1 + s.IntN(3)
+		s.addDuel(b)
+	} else {
+		s.addBattery(b)
+	}
+	s.Duration = 0
+	for _, e := range s.Events {
+		s.Duration = max(s.Duration, e.At+2*time.Minute)
+	}
+	if s.Seed&2 != 0 {
+		s.mishearByPlace()
+	}
+}
+
+// mishearByPlace draws the classifiers' common errors once for each weapon and each party's target, as terrain would
+// cause them.
+func (s *airScene) mishearByPlace() {
+	type place struct {
+		side          string
+		alongKm, offM float64
+	}
+	shares := map[place]float64{}
+	share := func(p place) float64 {
+		if _, drawn := shares[p]; !drawn {
+			if shares[p] = 0; s.Float64() < s.Noise.Misheard {
+				shares[p] = s.between(0.3, 0.9)
+			}
+		}
+		return shares[p]
+	}
+	for i := range s.Events {
+		e := &s.Events[i]
+		e.Misheard, e.ImpactMisheard = share(place{e.Side, e.AlongKm, e.OffM}), share(place{side: e.Side})
+	}
+	s.Noise.Misheard = 0
+}
+
+// accusations returns the row that counts the BREACH verdicts against a party that was only fired at. Its samples are
+// the rounds.
+func (nights nightCounts) accusations() Row {
+	row := Row{What: "accusations of the victim"}
+	for i := range nights {
+		c := &nights[i]
+		row.Value += float64(c.accused)
+		row.N += c.kinds[gunKind].All() + c.kinds[mortarKind].All() + c.kinds[rocketKind].All()
+	}
+	return row
+}
