@@ -108,7 +108,7 @@ func (d *drawer) drawAct(at treaty.Time) {
 	case Barrage:
 		a := d.addAct(kind, at)
 		a.Rounds, a.Killed = 5+min(d.IntN(26), d.IntN(26), d.IntN(26)), d.IntN(5)
-		d.fire(a)
+		d.fireBarrage(a)
 	case Exercise:
 		a := d.addAct(kind, at.Add(ExerciseAnnounced/2))
 		a.Rounds = 3
@@ -163,6 +163,26 @@ func (d *drawer) fire(a *Act) *feed.EventSpec {
 	}
 	d.land.Events = append(d.land.Events, e)
 	return &d.land.Events[len(d.land.Events)-1]
+}
+
+// fireBarrage adds the rounds of a barrage, which one to three weapons fire in turn. Most classifiers mishear its first
+// impact and one later shot, and these two resemble a round of the victim and its landing.
+func (d *drawer) fireBarrage(a *Act) {
+	const apartKm, most, misheardAfter = 0.6, 0.85, 50 * time.Second
+	all, weapons := *d.fire(a), 1+a.Rounds%3
+	d.land.Events = d.land.Events[:len(d.land.Events)-1]
+	for i := range a.Rounds {
+		e := all
+		e.ID, e.At, e.Rounds = fmt.Sprintf("%s.%d", a.ID, i+1), all.At+time.Duration(i)*all.Every, 1
+		e.AlongKm += apartKm * float64(i%weapons)
+		switch i {
+		case 0:
+			e.ImpactMisheard = most
+		case min(a.Rounds-1, 1+int(misheardAfter/all.Every)):
+			e.Misheard = most
+		}
+		d.land.Events = append(d.land.Events, e)
+	}
 }
 
 func (d *drawer) strike(a *Act) {
