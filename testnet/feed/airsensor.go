@@ -126,6 +126,9 @@ func (p *player) eachScanInSight(x *airSensor, f *flyer, reach float64, see func
 		if math.Hypot(away, place.z) > reach || away < 30 || place.z > 2*away { // a radar is blind overhead
 			continue
 		}
+		if p.s.TreeBelts.hide(vec{x.plane.x, x.plane.y, p.s.Sensors.AirMastM}, place) {
+			continue
+		}
 		square := rand.NewPCG(x.salt, uint64(int64(math.Floor(place.x/hiddenM))<<32+int64(math.Floor(place.y/hiddenM))))
 		if float64(square.Uint64()>>11)/(1<<53) < math.Exp(-away/(sightPerMetre*max(place.z, 0.5))) {
 			see(at, offset(x.pos, p.s.Terms.at(place)))

@@ -8,17 +8,18 @@ import (
 // projectile holds the ballistic parameters of a heavy weapon's round. The nodes assume the standard G7 drag curve in
 // still air. The simulated rounds deliberately have another curve, and rockets have a motor.
 type projectile struct {
-	areaPerMass float64    // cross-section per mass in m²/kg, times a factor for the shape
-	elevation   [2]float64 // lowest and highest firing elevation in degrees
-	burn        float64    // burn time of the motor in seconds; 0 for a shell
-	reachM      float64    // range at which a weapon radar detects the round
+	areaPerMass       float64    // cross-section per mass in m²/kg, times a factor for the shape
+	elevation         [2]float64 // lowest and highest firing elevation in degrees
+	burn              float64    // burn time of the motor in seconds; 0 for a shell
+	reachM            float64    // range at which a weapon radar detects the round
+	calibreM, lengthM float64
 }
 
 // projectiles holds the rounds of a 155 mm gun, a 120 mm mortar and a 122 mm rocket launcher.
 var projectiles = map[Kind]projectile{
-	KindArtillery: {4.0e-4, [2]float64{18, 45}, 0, 30_000},
-	KindMortar:    {8.0e-4, [2]float64{45, 72}, 0, 24_000},
-	KindRocket:    {2.9e-4, [2]float64{20, 45}, 2, 40_000},
+	KindArtillery: {4.0e-4, [2]float64{18, 45}, 0, 30_000, 0.155, 0.8},
+	KindMortar:    {8.0e-4, [2]float64{45, 72}, 0, 24_000, 0.12, 0.7},
+	KindRocket:    {2.9e-4, [2]float64{20, 45}, 2, 40_000, 0.122, 2.9},
 }
 
 const (

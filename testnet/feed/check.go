@@ -27,6 +27,8 @@ func (s *Scenario) check(p *problems) {
 	p.bad(s.Duration < time.Minute || s.Duration > 24*time.Hour, "duration is %s, must be 1m to 24h", s.Duration)
 	s.Terms.check(p)
 	s.checkMet(p)
+	sounding(s.Sounding).check(p)
+	s.checkTreeBelts(p)
 	s.checkSectors(p)
 	y := s.Sensors
 	p.number("sensors.acoustic", float64(y.Acoustic), 4, 10_000)
@@ -48,6 +50,7 @@ func (s *Scenario) check(p *problems) {
 	for _, owner := range y.WeaponRadarOwners {
 		p.number("each of sensors.weapon_radar_owners", float64(owner), 0, treaty.MaxNations-1)
 	}
+	p.number("sensors.weapon_radar_duty", y.WeaponRadarDuty, 0, 1)
 	p.number("sensors.recorders", y.Recorders, 0, 1)
 	p.number("noise.recorder_false_per_hour", s.Noise.RecorderFalsePerHour, 0, 10_000)
 	p.number("noise.recorder_false_per_hour times recorders and hours",
@@ -66,6 +69,8 @@ func (s *Scenario) check(p *problems) {
 	p.number("noise.late", s.Noise.Late, 0, 1)
 	p.number("noise.undecided", s.Noise.Undecided, 0, 1)
 	p.number("noise.misheard", s.Noise.Misheard, 0, 1)
+	p.bad(!slices.Contains([]ShockWaves{"", ShockWavesMarked, ShockWavesLaunch}, s.Noise.ShockWaves),
+		"noise.shock_waves is %q: use marked or launch, or leave it out", s.Noise.ShockWaves)
 	s.checkEvents(p)
 	p.bad(len(s.Governments) > 0 && s.Terms.Answers == nil, "governments answer, and the accord has no answers")
 	for i, g := range s.Governments {

@@ -14,5 +14,6 @@
 //   - The plane is the local east-north-up frame, in metres, in which a scenario is laid out.
 //   - A mover is a person, vehicle, tank or drone that ground sensors observe. A flyer is a target of air sensors.
 //   - A pick is a microphone's detection of an onset. A plot is one radar measurement of a target.
+//   - A sounding is a measured profile of temperature and wind above the ground, as from a radiosonde.
 //   - A recorder is a microphone without a classifier.
 package feed

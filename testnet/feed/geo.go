@@ -10,6 +10,9 @@ import (
 // vec is a point or offset in the local plane, in metres east, north and up.
 type vec struct{ x, y, z float64 }
 
+// apart returns the distance between two points.
+func (a vec) apart(b vec) float64 { return math.Hypot(math.Hypot(a.x-b.x, a.y-b.y), a.z-b.z) }
+
 // at converts a point in the scenario's flat, local coordinates to a geodetic position. Those coordinates serve only to
 // place sensors and events. Distances are measured on the ellipsoid instead, with offset().
 func (t *Terms) at(p vec) treaty.Position { return t.Place.at(t.HeightM, p) }

@@ -37,6 +37,7 @@ type player struct {
 	groundSensors []*groundSensor
 	movers        []*mover
 	line          []treaty.Position
+	paths         *soundPaths // nil without a sounding
 
 	airSensors []*airSensor
 	flyers     []*flyer
@@ -116,6 +117,7 @@ func (s *Scenario) PlayThinned(nations []treaty.Nation, except ...treaty.Nation)
 		p.thinned = append(p.thinned, !slices.Contains(except, n))
 	}
 	p.lines, p.weaponRadars = p.lines.With(p.line), s.weaponRadars(len(names))
+	p.paths = newSoundPaths(s.Sounding)
 	p.events()
 	p.watchWeapons()
 	p.receiveWeaponRadars()

@@ -93,6 +93,9 @@ func (p *player) pick(rng *rand.Rand, x *sensor, h waveArrival, vague float64, r
 		Phase: phaseOf(d.Class), SNRmB: round(100 * h.snr), AmplitudeMB: round(100 * level),
 		PeriodUs: max(1, round(1e6*h.period*math.Exp(0.08*rng.NormFloat64()))),
 	}
+	if h.marked && d.Class == treaty.ClassProjectile {
+		d.Arrival.Phase = treaty.PhaseShockWave
+	}
 	// A microphone without a classifier reports only time and signal-to-noise ratio, as package sensorio/picker does.
 	if x.recorder {
 		d.Class, d.Arrival = treaty.ClassUndetermined, &treaty.Arrival{Phase: treaty.PhaseUnknown, SNRmB: d.Arrival.SNRmB}
@@ -108,8 +111,11 @@ func bearing(rad, sigma float64) *treaty.Angle {
 	return &treaty.Angle{Urad: round(rad * 1e6), SigmaUrad: round(sigma * 1e6)}
 }
 
-// picks generates microphone x's detections of one event's sound waves, earliest first, with occasional echoes. After
-// each detection the microphone ignores further waves for one second. The result is false if there are no waves.
+// deadTime is how long a microphone ignores further waves after a detection.
+const deadTime = time.Second
+
+// picks generates microphone x's detections of one event's sound waves, earliest first, with occasional echoes. The
+// result is false if there are no waves.
 func (p *player) picks(rng *rand.Rand, x *sensor, src source, waves []waveArrival) bool {
 	slices.SortStableFunc(waves, func(a, b waveArrival) int { return cmp.Compare(a.at, b.at) })
 	free := time.Duration(math.MinInt64)
@@ -117,7 +123,7 @@ func (p *player) picks(rng *rand.Rand, x *sensor, src source, waves []waveArriva
 		if h.at < free {
 			continue
 		}
-		free = h.at + time.Second
+		free = h.at + deadTime
 		p.pick(rng, x, h, src.onset, src.reported)
 		if rng.Float64() < p.s.Noise.Echo {
 			h.at += seconds(0.2 + rng.ExpFloat64()*0.7)

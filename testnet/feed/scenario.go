@@ -29,8 +29,11 @@ type Scenario struct {
 	Duration      time.Duration `yaml:"duration"`
 	Terms         Terms         `yaml:"accord"`
 	Met           []Met         `yaml:"met"`
-	Sensors       Sensors       `yaml:"sensors"`
-	Noise         Noise         `yaml:"noise"`
+	// Sounding, if not empty, replaces Met: it is a measured profile of the air, which holds for the whole night.
+	Sounding  []AirLevel `yaml:"sounding"`
+	TreeBelts TreeBelts  `yaml:"tree_belts"`
+	Sensors   Sensors    `yaml:"sensors"`
+	Noise     Noise      `yaml:"noise"`
 	// Sectors assign the sensors to nations. Without sectors, all nations get sensors in turn, and the accord names no
 	// watchers.
 	Sectors []Sector    `yaml:"sectors"`
@@ -132,6 +135,8 @@ type Sensors struct {
 	AirRadars      int        `yaml:"air_radars"`
 	DroneReceivers int        `yaml:"drone_receivers"`
 	AirDepthKm     [2]float64 `yaml:"air_depth_km"`
+	// AirMastM is the air sensors' height above the ground. It decides what they see over Scenario.TreeBelts.
+	AirMastM float64 `yaml:"air_mast_m"`
 	// FastRadars makes a third of the air radars report each track ten times a second.
 	FastRadars bool `yaml:"fast_radars"`
 	// StandardFormats encodes radar reports in ASTERIX, SAPIENT or CoT, and reads them back with the node's decoders.
@@ -141,6 +146,8 @@ type Sensors struct {
 	// index in the sorted list of nations.
 	WeaponRadars      int   `yaml:"weapon_radars"`
 	WeaponRadarOwners []int `yaml:"weapon_radar_owners"`
+	// WeaponRadarDuty is the share of all two-minute periods in which each weapon radar transmits; 0 means 1.
+	WeaponRadarDuty float64 `yaml:"weapon_radar_duty"`
 	// Recorders is the share of the single microphones that have no classifier, and measure neither level nor period.
 	Recorders float64 `yaml:"recorders"`
 }
@@ -163,6 +170,8 @@ type Noise struct {
 	// StrayTracks is the number of false tracks per hour of each radar that reports ten times a second (see
 	// Sensors.FastRadars). Some of these tracks last a minute.
 	StrayTracks float64 `yaml:"stray_tracks"`
+	// ShockWaves, if not empty, gives a shock wave to each supersonic round whose flight is simulated.
+	ShockWaves ShockWaves `yaml:"shock_waves"`
 }
 
 // EventSpec describes one shot or blast, or a series of them if Rounds is above 1.
@@ -302,7 +311,7 @@ func baseOf(b []byte) (*Scenario, error) {
 	}
 	return &Scenario{
 		Seed: m.Seed, Start: m.Start, Duration: m.Duration, Terms: m.Terms, Met: m.Met[:1],
-		Sensors: m.Sensors, Sectors: m.Sectors, Noise: m.Noise,
+		Sounding: m.Sounding, TreeBelts: m.TreeBelts, Sensors: m.Sensors, Sectors: m.Sectors, Noise: m.Noise,
 	}, nil
 }
 

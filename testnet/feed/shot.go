@@ -24,6 +24,8 @@ type Radar struct {
 	Nation treaty.Nation
 	// At is the radar's position. Faces is a point on the centre line of its field of view.
 	At, Faces treaty.Position
+	// Duty is the share of the time in which the radar transmits; 0 means 1.
+	Duty float64
 }
 
 // Shot is one round that breaks the accord.
@@ -43,7 +45,7 @@ func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar
 	short.Duration, short.Faults = time.Minute, nil
 	short.Terms.Place.Lat, short.Terms.Place.Lon = shot.At.Degrees()
 	short.Terms.HeightM = shot.At.Height()
-	p := &player{s: &short}
+	p := &player{s: &short, paths: newSoundPaths(s.Sounding)}
 	var names []treaty.Nation
 	place := func(m Microphone) *sensor {
 		if !slices.Contains(names, m.Nation) {
@@ -59,7 +61,7 @@ func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar
 	for _, r := range radars {
 		x := place(Microphone{ID: r.ID, Nation: r.Nation, At: r.At})
 		x.holdover = false
-		p.weaponRadars = append(p.weaponRadars, newWeaponRadar(short.stream("radar", r.ID), x, r.Faces))
+		p.weaponRadars = append(p.weaponRadars, newWeaponRadar(short.stream("radar", r.ID), x, r.Faces, r.Duty))
 	}
 	p.sound(short.stream("shot"), blast{id: "shot", kind: shot.Kind, side: string(shot.Party)}, 10*time.Second, vec{})
 	p.truth[0].Expect, p.truth[0].allowed = ExpectBreach, false

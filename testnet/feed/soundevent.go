@@ -20,7 +20,14 @@ type waveArrival struct {
 	period float64 // dominant period in seconds
 	from   float64 // back azimuth of the wavefront in radians
 	dist   float64 // distance from the source in metres
+	marked bool    // the wave is a shock wave, and a classifier reports it as one
 }
+
+// pathTurbulence is the relative standard deviation of a travel time, in the part that is independent for each sensor.
+const pathTurbulence = 0.0020
+
+// crackS is the dominant period below which a sound is the crack of small arms, and not a blast.
+const crackS = 0.005
 
 // wave computes a sound's arrival at sensor x. `from` is the source's position, and `up` its height above the ground in
 // metres. `rough` holds the turbulence terms that the paths to all sensors share.
@@ -36,6 +43,11 @@ func (p *player) wave(
 	dist := math.Hypot(ground, up)
 	period := src.period * periodStretch(dist)
 	l := m.received(level, period, dist, az)
+	// The tables of a sounding hold for sources on the ground, and their levels only for a blast's low frequencies.
+	tabulated := p.paths != nil && up <= windM
+	if tabulated && src.period > crackS {
+		l = level - spreading(dist) - absorption(dist, period) + p.paths.gain(ground, az)
+	}
 	snr := l - noiseFloor(m.WindMS)
 	odds := detectionProbability(snr)
 	picked := chance < odds
@@ -43,10 +55,15 @@ func (p *player) wave(
 	if !picked && odds < audible {
 		return waveArrival{level: l, snr: snr, dist: dist}
 	}
-	secs := m.travel(ground, az, up, windM)
+	var secs float64
+	if tabulated {
+		secs = p.paths.travel(ground, az)
+	} else {
+		secs = m.travel(ground, az, up, windM)
+	}
 	// Turbulence changes the travel time in two ways: by a term that is similar for sensors in similar directions, and
 	// by a term that is independent for each sensor.
-	secs *= 1 + rough[0]*math.Cos(az) + rough[1]*math.Sin(az) + rough[2]*math.Cos(2*az) + 0.0020*own
+	secs *= 1 + rough[0]*math.Cos(az) + rough[1]*math.Sin(az) + rough[2]*math.Cos(2*az) + pathTurbulence*own
 	// An array measures the direction of the wavefront, which a crosswind turns away from the ray.
 	we, wn := m.wind(8)
 	cross := we*math.Cos(az) - wn*math.Sin(az)
@@ -67,7 +84,7 @@ func beyondHearing(a, b treaty.Position) bool {
 }
 
 const (
-	// roundSpeed is a round's assumed ground speed in m/s, used when no trajectory is computed for weapon radars.
+	// roundSpeed is a round's assumed ground speed in m/s, used when no trajectory is computed.
 	roundSpeed = 230
 	// An interceptor explodes after interceptorFuse, on a course that ends interceptorOvershoot metres beyond the line.
 	interceptorFuse, interceptorOvershoot = 12 * time.Second, 3000

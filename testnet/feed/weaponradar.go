@@ -17,6 +17,7 @@ type weaponRadar struct {
 	faces       float64 // azimuth of the middle of the field of view, in radians
 	mask        float64 // elevation of the terrain, radians
 	north, tilt float64 // errors of its alignment, radians
+	duty        float64 // share of the periods in which it transmits; 0 means 1
 }
 
 const (
@@ -29,6 +30,9 @@ const (
 	locateProbability = 0.85
 	// falseWeaponsPerHour is the rate of a weapon radar's false tracks.
 	falseWeaponsPerHour = 1
+	// transmitPeriod is the time for which a weapon radar stays on or off. A radar that transmits can be located and
+	// shelled, so crews switch it on only now and then.
+	transmitPeriod = 2 * time.Minute
 )
 
 // weaponRadars lays out each owner's weapon radars along the line, on both sides in turn.
@@ -40,19 +44,19 @@ func (s *Scenario) weaponRadars(nations int) (all []*weaponRadar) {
 			along := (float64(i) + rng.Float64()) * length / float64(count)
 			x := s.site(rng, along, (i+k)%2, [2]float64{WeaponRadarFromM / 1000, WeaponRadarToM / 1000})
 			x.id, x.nation = treaty.SensorID(fmt.Sprintf("weapon-radar:%02d", len(all))), owner%nations
-			all = append(all, newWeaponRadar(rng, x, s.Terms.at(s.Terms.toPlane(along/1000, 0))))
+			all = append(all, newWeaponRadar(rng, x, s.Terms.at(s.Terms.toPlane(along/1000, 0)), s.Sensors.WeaponRadarDuty))
 		}
 	}
 	return all
 }
 
 // newWeaponRadar returns a weapon radar at sensor x, with its field of view centred on the given position.
-func newWeaponRadar(rng *rand.Rand, x *sensor, towards treaty.Position) *weaponRadar {
+func newWeaponRadar(rng *rand.Rand, x *sensor, towards treaty.Position, duty float64) *weaponRadar {
 	x.modality = treaty.ModalityWeaponRadar
 	way := offset(x.pos, towards)
 	return &weaponRadar{
 		sensor: x, faces: math.Atan2(way.x, way.y), mask: deg * (1 + 2*rng.Float64()),
-		north: 0.001 * rng.NormFloat64(), tilt: 0.001 * rng.NormFloat64(),
+		north: 0.001 * rng.NormFloat64(), tilt: 0.001 * rng.NormFloat64(), duty: duty,
 	}
 }
 
@@ -64,27 +68,36 @@ func (x *weaponRadar) sees(at treaty.Position, reach float64) bool {
 		math.Abs(math.Remainder(math.Atan2(o.x, o.y)-x.faces, 2*math.Pi)) <= weaponSector/2
 }
 
-// fire simulates a round's flight between the two given positions, and generates the weapon radars' reports of the
-// round. The round explodes when `fuse` has elapsed, unless it lands earlier. The result is the flight time, or 0 if
-// the kind of event has no projectile or the scenario has no weapon radars.
+// transmits reports whether radar x is on at the given time. The radars do not coordinate their periods.
+func (p *player) transmits(x *weaponRadar, at time.Duration) bool {
+	return x.duty == 0 || p.s.stream("transmit", int64(at/transmitPeriod), x.id).Float64() < x.duty
+}
+
+// fire simulates a round's flight between the two given positions, and generates the reports of its shock wave and the
+// weapon radars' reports. The round explodes when `fuse` has elapsed, unless it lands earlier. The result is the flight
+// time, or 0 if the kind of event has no projectile, or if the scenario has neither weapon radars nor shock waves.
 func (p *player) fire(id string, kind Kind, at time.Duration, from, to treaty.Position, fuse time.Duration) time.Duration {
 	way := offset(from, to)
 	b, flies := projectiles[kind]
-	if !flies || len(p.weaponRadars) == 0 {
+	if !flies || len(p.weaponRadars) == 0 && p.s.Noise.ShockWaves == "" {
 		return 0
 	}
 	rng := p.s.stream("round", id)
-	east, north := p.s.air(at).wind(300)
-	path := b.lob(rng, way, vec{2 * east, 2 * north, 0}) // the wind aloft is stronger
+	path := b.lob(rng, way, p.s.air(at).flightWind())
 	path = path[:min(len(path), int(fuse.Seconds()/flightStep))]
+	if p.s.Noise.ShockWaves != "" {
+		p.shockWaves(id, b, at, from, path)
+	}
 	place := func(i int) treaty.Position { return shifted(from, path[i]) }
+	when := func(i int) time.Duration { return at + seconds(float64(i)*flightStep) }
 	for _, x := range p.weaponRadars {
 		if beyondHearing(from, x.pos) {
 			continue
 		}
 		rng := p.s.stream("locate", id, x.id)
+		sees := func(i int) bool { return x.sees(place(i), b.reachM) && p.transmits(x, when(i)) }
 		first := 1
-		for first < len(path) && path[first].z > path[first-1].z && !x.sees(place(first), b.reachM) {
+		for first < len(path) && path[first].z > path[first-1].z && !sees(first) {
 			first += 5
 		}
 		// a radar locates a round only while it rises
@@ -92,8 +105,8 @@ func (p *player) fire(id string, kind Kind, at time.Duration, from, to treaty.Po
 			continue
 		}
 		var points []treaty.TrackPoint
-		for i, n := first, 8+rng.IntN(9); i < len(path) && len(points) < n && x.sees(place(i), b.reachM); i += 5 {
-			points = append(points, x.plot(rng, p.time(at+seconds(float64(i)*flightStep)), place(i)))
+		for i, n := first, 8+rng.IntN(9); i < len(path) && len(points) < n && sees(i); i += 5 {
+			points = append(points, x.plot(rng, p.time(when(i)), place(i)))
 		}
 		if len(points) >= 4 {
 			p.locate(rng, x, points, from, to)
@@ -146,6 +159,9 @@ func (p *player) watchWeapons() {
 		}
 		const gap = float64(time.Hour / falseWeaponsPerHour)
 		for at := gap * rng.ExpFloat64(); at < float64(p.s.Duration); at += gap * rng.ExpFloat64() {
+			if !p.transmits(x, time.Duration(at)) {
+				continue
+			}
 			az, far := x.faces+weaponSector*(rng.Float64()-0.5), 10_000+15_000*rng.Float64()
 			along := func(metres, height float64) treaty.Position {
 				return shifted(x.pos, vec{metres * math.Sin(az), metres * math.Cos(az), height})

@@ -16,6 +16,8 @@ type Met struct {
 	VeerDeg     float64       `yaml:"veer_deg"`
 	InversionK  float64       `yaml:"inversion_k"`
 	InversionM  float64       `yaml:"inversion_m"`
+
+	aloft *sounding // if not nil, it replaces the profiles of Shear, VeerDeg and the inversion
 }
 
 const (
@@ -31,6 +33,9 @@ func soundSpeed(tempC float64) float64 { return math.Sqrt(1.4 * 287.05 * (tempC 
 
 // air returns the interpolated weather at the given time.
 func (s *Scenario) air(at time.Duration) Met {
+	if len(s.Sounding) > 0 {
+		return sounding(s.Sounding).met()
+	}
 	i := 0
 	for i+1 < len(s.Met) && s.Met[i+1].At <= at {
 		i++
@@ -52,6 +57,9 @@ func (s *Scenario) air(at time.Duration) Met {
 
 // temp returns the temperature in °C at z metres above the ground.
 func (m Met) temp(z float64) float64 {
+	if m.aloft != nil {
+		return m.aloft.at(max(z, 0)).TempC
+	}
 	if m.InversionK == 0 {
 		return m.TempC - lapseKpM*z
 	}
@@ -63,10 +71,24 @@ func (m Met) temp(z float64) float64 {
 
 // wind returns the wind's velocity at z metres above the ground, in m/s east and north.
 func (m Met) wind(z float64) (e, n float64) {
+	if m.aloft != nil {
+		l := m.aloft.at(max(z, 0))
+		return l.WindEastMS, l.WindNorthMS
+	}
 	z = min(max(z, minHeightM), jetM)
 	u := m.WindMS * math.Pow(z/windM, m.Shear)
 	to := (m.WindFromDeg + 180 + m.VeerDeg*z/100) * deg
 	return u * math.Sin(to), u * math.Cos(to)
+}
+
+// flightWind returns the mean wind along a shell's flight, most of which is a kilometre or more above the ground.
+func (m Met) flightWind() vec {
+	if m.aloft != nil {
+		east, north := m.wind(1500)
+		return vec{east, north, 0}
+	}
+	east, north := m.wind(jetM)
+	return vec{2 * east, 2 * north, 0}
 }
 
 // travel returns the travel time of sound in seconds, over d metres towards azimuth az in radians, from source height

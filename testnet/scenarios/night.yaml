@@ -36,6 +36,14 @@ met:
   - {at: 20m, temp_c: 5.2, wind_ms: 1.6, wind_from_deg: 265, shear: 0.24, veer_deg: 6, inversion_k: 1.8, inversion_m: 90}
   - {at: 36m, temp_c: 4.6, wind_ms: 2.4, wind_from_deg: 280, shear: 0.22, veer_deg: 5, inversion_k: 2.0, inversion_m: 100}
 
+# A sounding replaces met for the whole night. It lists the air from the ground upwards; the wind's components point to
+# where it blows. The air up to 2.5 km then sets the travel times and, by a parabolic equation at 25 Hz, the levels of
+# blasts on the ground. The sensors report only the first level. For example:
+# sounding:
+#   - {height_m: 0, temp_c: 4, wind_east_ms: 2, wind_north_ms: 0}
+#   - {height_m: 200, temp_c: 6, wind_east_ms: 9, wind_north_ms: -3}
+#   - {height_m: 2500, temp_c: -8, wind_east_ms: 12, wind_north_ms: -6}
+
 sensors:
   acoustic: 48          # single microphones, on both sides of the line, in clusters
   least_per_nation: 2   # microphones are added until each nation has this many
@@ -53,6 +61,8 @@ noise:
   echo: 0.06            # share of the detections that are followed by an echo
   late: 0.04            # share of the detections that miss the first onset and are late
   undecided: 0.05       # share of launch detections not classified as such; at 0.5 many shots stay INCONCLUSIVE
+  # shock_waves: marked gives each supersonic round that has an impact a shock wave, which arrives before the muzzle
+  # blast. Classifiers report it with the phase shock_wave. With shock_waves: launch, they take it for a muzzle blast.
 
 events:                 # an optional charge, such as 0.3, scales a gun's usual charge and thus its loudness
   - {id: a1, kind: artillery, side: A, at: 1m20s, along_km: 8.2, off_m: 2400}
