@@ -15,8 +15,8 @@ import (
 	"truceline/treaty"
 )
 
-// sectorNights is the number of simulated runs for each behaviour of the nations in `conditions`, at the default sample
-// size.
+// sectorNights is the number of simulated runs for each behaviour of the nations in sectorConditions, at the default
+// sample size.
 const sectorNights = 20
 
 // A condition is the nations' behaviour in a night of the scenario "sectors".
@@ -27,7 +27,7 @@ type condition struct {
 	apply func(*sectorNight) error
 }
 
-var conditions = []condition{
+var sectorConditions = []condition{
 	{name: "all honest"},
 	{name: "e watchers of each stretch are mute", apply: (*sectorNight).mute},
 	{name: "e watchers of each stretch report the other side", apply: (*sectorNight).mirror},
@@ -40,11 +40,11 @@ func sectors(ctx context.Context, r *run) (rows []Row, err error) {
 	nights := r.scaled(sectorNights)
 	// If the sample size scales to less than one night, play one night on a part of the line.
 	portion := min(1, float64(sectorNights*r.Scenes)/defaultScenes)
-	results := make([][]sectorResult, len(conditions))
+	results := make([][]sectorResult, len(sectorConditions))
 	var done atomic.Int64
 	workers, ctx := errgroup.WithContext(ctx)
 	workers.SetLimit(runtime.GOMAXPROCS(0))
-	for i, c := range conditions {
+	for i, c := range sectorConditions {
 		results[i] = make([]sectorResult, nights)
 		for k := range nights {
 			workers.Go(func() error {
@@ -56,7 +56,7 @@ func sectors(ctx context.Context, r *run) (rows []Row, err error) {
 					return err
 				}
 				results[i][k] = n.result()
-				r.progress(int(done.Add(1)), len(conditions)*nights)
+				r.progress(int(done.Add(1)), len(sectorConditions)*nights)
 				return nil
 			})
 		}
@@ -64,7 +64,7 @@ func sectors(ctx context.Context, r *run) (rows []Row, err error) {
 	if err := workers.Wait(); err != nil {
 		return nil, err
 	}
-	for i, c := range conditions {
+	for i, c := range sectorConditions {
 		rows = append(rows, c.rows(results[i])...)
 	}
 	return rows, nil

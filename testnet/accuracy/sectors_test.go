@@ -27,7 +27,7 @@ func playSectors(t *testing.T, c condition) *sectorNight {
 // liars or any number of outsiders.
 func TestSectors(t *testing.T) {
 	fullset.InCI(t)
-	for _, c := range conditions[:4] {
+	for _, c := range sectorConditions[:4] {
 		n := playSectors(t, c)
 		got := n.result()
 		t.Logf("%s: %+v", c.name, got)
@@ -40,7 +40,7 @@ func TestSectors(t *testing.T) {
 // Would catch invented shots that are too implausible to test anything. They must be believed under an accord that
 // makes the outsiders watchers.
 func TestOutsidersAreConvincing(t *testing.T) {
-	n := playSectors(t, conditions[3])
+	n := playSectors(t, sectorConditions[3])
 	claimed := slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool { return e.Detection.Sensor[:7] != "claimed" })
 	a := *n.net.Accord
 	a.Stretches = slices.Clone(a.Stretches)
@@ -71,7 +71,7 @@ func TestHostileWatchers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := playSectors(t, conditions[0])
+	n := playSectors(t, sectorConditions[0])
 	n.scenario = s
 	n.chooseHostile()
 	full := 0
