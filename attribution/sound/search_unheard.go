@@ -98,6 +98,10 @@ func (s *scene) acceptUnheard(trials []found, free []bool, limit int, budget *in
 				s.dropSights(&t.fit)
 				continue
 			}
+			// A fit starts at its first measurement. A listener's report or a bearing may give it no place to start.
+			if i := slices.IndexFunc(left, func(w sight.Line) bool { return w.NamesPlace() }); i > 0 {
+				left[0], left[i] = left[i], left[0]
+			}
 			if g, ok := s.fitSeed(left, free); ok {
 				kept = append(kept, g)
 			}
