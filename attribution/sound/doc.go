@@ -19,7 +19,7 @@
 //	         refine candidates into trials                add other rounds from the same place
 //	         accept the best, revise the doubtful         look for echoes and shifted clocks
 //	         search again without each nation             classify the weapon; launch or impact
-//	         drop duplicates, mark noise                     │
+//	         drop far sound and duplicates, mark noise       │
 //	         add events from sight lines alone               ▼
 //	             │                                          Shot
 //	             ▼
@@ -81,6 +81,8 @@
 //	    F1 in ten minutes of a war's busiest day: 0.628 without, 0.994 with it
 //	removal of duplicate events, search_duplicates.go
 //	    false events in the same ten minutes: 11 without, 0 with it
+//	removal of events made of a distant blast's sound, search_farsound.go
+//	    a gun that the whole line hears gives no false events: TestFarSoundIsNoEvent: fails without, passes with it
 //	alternative modes, fit_modes.go
 //	    no party is accused of a mirror image: TestMirror, TestBesideTheRow, TestWhoOnlySees: fail without, pass with it
 //	rivals from triples of arrivals, search_rivals.go

@@ -294,6 +294,9 @@ func (s *scene) searchAll(cells, limit int) []found {
 		}
 		s.noteUnexplained(free, len(out) >= limit)
 	}
+	if !s.reviewing() {
+		out = slices.DeleteFunc(out, func(f found) bool { return s.isFarSound(&f) })
+	}
 	return s.dropDuplicates(out)
 }
 
