@@ -19,6 +19,7 @@ type PreparedEvidence struct {
 	reports          placeIndex      // positions of the weather reports, with indices into `weather`
 	times            []arrivalTime   // times of all acoustic arrivals, ascending
 	messages         []message       // acoustic arrivals and statuses of working microphones, in the order of ev
+	shockWaves       []message       // acoustic arrivals marked as a shock wave, in the order of ev
 	allSightEvidence []int           // indices into ev of the bearings, radar tracks and other sight lines
 	deviceGaps       [][]treaty.Gap  // by device: the intervals in which its input was lost
 	finder           *Finder
@@ -80,6 +81,11 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 			if k := number(device{n, d.Sensor}); len(m.deviceGaps[k]) < maxGaps {
 				m.deviceGaps[k] = append(m.deviceGaps[k], *d.Gap)
 			}
+		}
+		// A shock wave comes from a round's flight, so neither its time nor its bearing locates the gun.
+		if d.Modality == treaty.ModalityAcoustic && d.Arrival != nil && d.Arrival.Phase == treaty.PhaseShockWave {
+			m.shockWaves = append(m.shockWaves, message{ev: i, at: ground.ECEF(d.Pose.Position)})
+			continue
 		}
 		var at ground.Vec
 		if d.Status != nil {

@@ -18,9 +18,9 @@ import (
 // sameSiteM is the distance within which two nations' sensors count as one site.
 const sameSiteM = 10
 
-// mayBeNoise reports whether an event may be thunder, or a chance match of false alarms. Several nations' sensors at
-// one site count as one. Any three arrivals fit some place, so a liar could otherwise copy three false alarms and make
-// them look like six arrivals that agree.
+// mayBeNoise reports whether an event may be thunder, a shock wave, or a chance match of false alarms. Several nations'
+// sensors at one site count as one. Any three arrivals fit some place, so a liar could otherwise copy three false
+// alarms and make them look like six arrivals that agree.
 func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet int) bool {
 	if len(f.fit.picks) == 0 {
 		return s.trackedFromOneSite(&f.fit)
@@ -29,7 +29,8 @@ func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet int) bool {
 	distinct.fit.picks = s.onePerSite(f.fit.picks)
 	sites := len(distinct.fit.picks)
 	return sites < len(f.fit.picks) && sites < minConfirmable ||
-		f.isVague() || s.isUnrecognized(&distinct.fit, quiet) || s.skipsNearest(&distinct, heardBy)
+		f.isVague() || s.isUnrecognized(&distinct.fit, quiet) || s.skipsNearest(&distinct, heardBy) ||
+		s.isShockWave(&f.fit)
 }
 
 // onePerSite returns the given arrivals with only one nation per site. Where several nations have sensors at a site, it
