@@ -46,7 +46,7 @@
 //	    Threshold  PlaceRadius: the places are within 1 km plus three sigmas, and at most 5 km.
 //	    Reason     Fewer sensors or shifted clocks move a fit by far more than row 3 allows. The upper limit is needed
 //	               because any noise would match a place that is uncertain by more than 5 km.
-//	    Used by    Shot.SamePlace and Review.Twins in attribution/sound.
+//	    Used by    Shot.SamePlace, Review.Twins and Review.Find in attribution/sound.
 //
 //	7   Question   Are two fits of one search the same shot?
 //	    Threshold  The origin times are within MinInterval (0.25 s), and the places within their combined error.
@@ -93,7 +93,7 @@
 //	    Threshold  The origin times are within RoundWindow (5 s) plus three sigmas, and the places match by row 6. But
 //	               the events are different shots if one radar has a separate track for each.
 //	    Reason     A launch is extrapolated from a few seconds of flight, so its time can be seconds off.
-//	    Used by    attribution/judge.
+//	    Used by    attribution/judge; judging, for a launch and its muzzle blast that was misheard as an impact.
 //
 // Rows 1 and 5 affect the entries that the tally derives. A change to row 2 or to rows 6 to 13 changes assessments, and
 // so needs a new attribution.Method.

@@ -77,7 +77,7 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 	a := cached(s, &assessmentInputs{e, g.Docket, phase, in.Omitted}, func() Assessment {
 		a := Assessment{Phase: phase}
 		a.Assessment, a.AwaitsLanding = examine(attribution.Context{})
-		a.NothingToJudge = s.nothingToJudge(e, &a, g.Docket)
+		a.NothingToJudge = s.nothingToJudge(e, &a, all, g.Docket)
 		return a
 	})
 	// Loading the sightings of people and vehicles can take seconds. They are needed only for a BREACH that an intruder
