@@ -23,7 +23,9 @@ func planCommand() *ucli.Command {
 		ArgsUsage: "ACCORD|TEMPLATE|FOUNDING SENSORS.csv",
 		Description: "Simulates shots along the line, and judges them. SENSORS.csv has a row\n" +
 			"for each sensor, with the columns nation, lat and lon in decimal degrees, and\n" +
-			"optionally kind (microphone, array, weapon radar) and classifier (yes, no).\n" +
+			"optionally kind (microphone, array, weapon radar, air radar), classifier\n" +
+			"(yes, no), mast_m (an air radar's height above the ground) and\n" +
+			"transmit_hours (hours a day that a weapon radar transmits).\n" +
 			"Keep the result secret: it shows where fire goes unheard.",
 		Flags: []ucli.Flag{
 			&ucli.IntFlag{Name: "shots", DefaultText: "1 a km, 30 or more", Usage: "`N` shots for each stretch and weapon"},
@@ -136,7 +138,7 @@ func printPlan(c *ucli.Context, r *plan.Report) {
 	paragraph("How far behind the line 85 %% of the shots are attributed, with %s:", term.Count(r.WeaponRadars, "weapon radar"))
 	table(reachTable(r))
 	if len(r.AddRadars) > 0 {
-		paragraph("The rows with more radars add %s (--json has their positions): %s.",
+		paragraph("The rows with more radars add %s, transmitting all day (--json has their positions): %s.",
 			term.Count(len(r.AddRadars), "weapon radar"), strings.Join(owners(r.AddRadars), ", "))
 	}
 	paragraph("The fewest nations that together can invent or hide a breach:")

@@ -169,3 +169,31 @@ func TestPlanRefuses(t *testing.T) {
 		}
 	}
 }
+
+// Would catch transmitting hours that do not reach the simulation, or whose absence the report does not mention.
+func TestPlanTransmitHours(t *testing.T) {
+	run := func(hours string) (far int, warnings string) {
+		t.Helper()
+		rows := "sensor,nation,lat,lon,kind,transmit_hours\n"
+		for _, nation := range []string{"POL", "CAN", "ITA", "NOR", "FIN", "IRL"} {
+			for i := range 16 {
+				rows += fmt.Sprintf("r,%s,%f,%f,weapon radar,%s\n", nation, 45.12+0.16*float64(i%2), 61+0.06*float64(i), hours)
+			}
+		}
+		var r plan.Report
+		out, err := runPlan(t, "--json", "--shots", "1", "--add", "0", exampleAccord, edited(t, exampleSensors, "^sensor,.*\n", rows))
+		if err != nil || json.Unmarshal([]byte(out), &r) != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		for _, d := range slices.Concat(r.Reach[0].Distances[3:], r.Reach[1].Distances[3:]) { // from 15 km on
+			far += d.Right
+		}
+		return far, strings.Join(r.Warnings, "\n")
+	}
+	if far, warnings := run(""); far < 3 || !strings.Contains(warnings, "transmit_hours") {
+		t.Errorf("without hours: %d far shots are named; warnings: %s", far, warnings)
+	}
+	if far, warnings := run("0:05"); far > 0 || strings.Contains(warnings, "transmit_hours") {
+		t.Errorf("with five minutes a day: %d far shots are named; warnings: %s", far, warnings)
+	}
+}

@@ -30,6 +30,8 @@ type Sensors struct {
 	Radars []feed.Radar
 	// Others counts the rows of other sensors, which a plan leaves out.
 	Others int
+	// noMast lists the air radars whose mast's height is not given, and lowMast those whose mast is below clearMastM.
+	noMast, lowMast []treaty.SensorID
 	// Ignored describes the columns that were not read.
 	Ignored []string
 }
@@ -41,6 +43,9 @@ var columnNames = map[string]string{
 	"lon": "lon", "long": "lon", "lng": "lon", "longitude": "lon", "londeg": "lon", "longitudedeg": "lon", "x": "lon",
 	"kind": "kind", "type": "kind", "modality": "kind", "sensortype": "kind",
 	"classifier": "classifier", "classifies": "classifier", "hasclassifier": "classifier",
+	"mast": "mast_m", "mastm": "mast_m", "mastheight": "mast_m", "mastheightm": "mast_m",
+	"transmithours": "transmit_hours", "transmittinghours": "transmit_hours", "transmithoursperday": "transmit_hours",
+	"transmittinghoursperday": "transmit_hours",
 }
 
 // findColumns returns the index of each known column.
@@ -89,8 +94,9 @@ func letters(s string) string {
 	}, s)
 }
 
-// ReadSensors reads a table with the columns nation, lat, lon and optionally kind and classifier. A nation is written
-// as its code or as its name in `members`. If `members` is empty, every code is accepted.
+// ReadSensors reads a table with the columns nation, lat, lon and optionally kind, classifier, mast_m and
+// transmit_hours. A nation is written as its code or as its name in `members`. If `members` is empty, every code is
+// accepted.
 func ReadSensors(b []byte, members []treaty.Member) (*Sensors, error) {
 	if err := textio.Foreign(b); err != nil || bytes.HasPrefix(b, []byte("PK\x03\x04")) {
 		return nil, errors.New("this is not a text file: open it in a spreadsheet program and save the sheet as CSV")
@@ -169,7 +175,10 @@ func (s *Sensors) take(row textio.Row, members []treaty.Member) error {
 		m.Recorder = true
 	case "weaponradar", "weaponlocatingradar", "counterbatteryradar", "wlr":
 		isRadar = true
-	case "radar", "airradar", "camera", "rf", "passiverf", "seismic", "infrasound", "observer", "human", "satellite":
+	case "radar", "airradar":
+		s.Others++
+		return s.takeMast(m.ID, cell("mast_m"))
+	case "camera", "rf", "passiverf", "seismic", "infrasound", "observer", "human", "satellite":
 		s.Others++
 		return nil
 	default:
@@ -192,12 +201,13 @@ func (s *Sensors) take(row textio.Row, members []treaty.Member) error {
 			return err
 		}
 	}
-	if isRadar {
-		s.Radars = append(s.Radars, feed.Radar{ID: m.ID, Nation: m.Nation, At: m.At})
-	} else {
+	if !isRadar {
 		s.Microphones = append(s.Microphones, m)
+		return nil
 	}
-	return nil
+	duty, err := dutyOf(cell("transmit_hours"))
+	s.Radars = append(s.Radars, feed.Radar{ID: m.ID, Nation: m.Nation, At: m.At, Duty: duty})
+	return err
 }
 
 func isFilled(cell string) bool { return cell != "" }

@@ -57,6 +57,7 @@ func (r *Report) countMicrophones() error {
 		}
 	}
 	r.warnOfRows(unused, "The judge ignores weapon radars at a stretch that their nation does not watch")
+	r.warnOfRadars()
 	for i := range r.Stretches {
 		r.assessTrust(&r.Stretches[i])
 	}
