@@ -20,7 +20,7 @@ const maxModes = 4
 // modesOf returns the possible locations of an event with their probabilities, most probable first. Besides the event's
 // own fit, it tries fits from three other starting points: the event's mirror image across the line along which the
 // sensors stand, and two points on the major axis of the error ellipse. It also includes e.rivals, the alternative
-// locations that the search found.
+// locations that the search found. If the sensors are on one side, it adds other plausible ranges (see fit_range.go).
 func (s *scene) modesOf(e *found) []mode {
 	best := mode{weight: 1, state: e.fit.state, cov: e.fit.cov}
 	out := []mode{best}
@@ -79,14 +79,16 @@ func (s *scene) modesOf(e *found) []mode {
 		out[i].weight = num.Exp(-(cost[i] - low) / float64(2*max(1, e.fit.misfit)))
 		sum += out[i].weight
 	}
+	var all []mode
 	for i := range out {
 		out[i].weight /= sum
 		s.widenForFalseArrival(e.cluster, &fits[i])
 		out[i].state, out[i].cov = fits[i].state, fits[i].cov
 		out[i].cov[0][0] += num.Sq(commonErrorM)
 		out[i].cov[1][1] += num.Sq(commonErrorM)
+		all = append(all, s.splitByRange(e.cluster, &fits[i], out[i])...)
 	}
-	slices.SortStableFunc(out, func(a, b mode) int {
+	slices.SortStableFunc(all, func(a, b mode) int {
 		switch {
 		case a.weight > b.weight:
 			return -1
@@ -95,18 +97,25 @@ func (s *scene) modesOf(e *found) []mode {
 		}
 		return 0
 	})
-	return out
+	if len(all) > maxModes {
+		all = all[:maxModes]
+		scaleWeights(all, 1)
+	}
+	return all
 }
+
+// minModeWeight is the probability below which a 95 % region need not cover a mode.
+const minModeWeight = 0.05
 
 // region returns one covariance for all possible locations (modes) of an event, centred on the first location. Its 95 %
 // ellipse also covers the other locations, except those with a probability below 5 %.
 func region(modes []mode, arrivals int) [3][3]float64 {
-	const minWeight, chi2at95 = 0.05, 5.991
+	const chi2at95 = 5.991
 	top := &modes[0]
 	sum := top.cov
 	for i := 1; i < len(modes); i++ {
 		m := &modes[i]
-		if m.weight < minWeight {
+		if m.weight < minModeWeight {
 			continue
 		}
 		off := [3]float64{
