@@ -25,7 +25,7 @@
 //	             ▼
 //	         event.Event
 //
-//	fit_     used by both: least squares, covariance, alternative modes, and the score
+//	fit_     used by both: least squares, covariance, alternative modes and ranges, and the score
 //
 // Begin with search_finder.go and review_find.go, then read search_associate.go, fit_leastsquares.go and fit_score.go.
 //
@@ -43,7 +43,8 @@
 //     accepted trial is an event. A weak trial scores too low to be accepted without support from other shots.
 //   - A score is the log odds, in nats, of an event against false alarms. The rank is a variant that compares fits.
 //   - An arrival's coda is the reverberation that follows it. A round is one shot of a weapon that fires repeatedly.
-//   - A mode is one possible location of an event, such as the mirror image across a row of sensors.
+//   - A mode is one possible location of an event, such as the mirror image across a row of sensors, or a greater
+//     range from sensors that all stand on one side.
 //   - The gate is the set of sounds that a review may fit.
 //   - e is the local fault bound: the number of nations that may lie about an event. A leave-out run repeats a review
 //     without up to e nations, to test whether a finding stands without them.
@@ -85,6 +86,10 @@
 //	    a gun that the whole line hears gives no false events: TestFarSoundIsNoEvent: fails without, passes with it
 //	alternative modes, fit_modes.go
 //	    no party is accused of a mirror image: TestMirror, TestBesideTheRow, TestWhoOnlySees: fail without, pass with it
+//	other ranges of an event heard from one side, fit_range.go
+//	    real explosions within their assessment's region ‡: 45 % without, 81 % with it, required 90 %
+//	the count of discarded arrivals, review_strays.go
+//	    events in real noise that say POOR_FIT ‡: 19 % without it and fit_range.go, 34 % with both
 //	rivals from triples of arrivals, search_rivals.go
 //	    events over 1 km off and outside their region: 0.80 % without, 0.36 % with it, required 0.5 %
 //	    wrong about the side though 95 % sure: 0.41 % without, 0.21 % with it, required 0.5 %

@@ -92,6 +92,7 @@ const maxFindingMisfit = 3
 // ignored if enough others remain, because the fit gives them no weight. The limit on the reduced chi-squared is
 // normally maxFindingMisfit. If nations were left out and few arrivals remain, the limit rises to the 99.9 % quantile
 // of the chi-squared distribution. The judge tests many subsets of nations, and some of them fit badly by chance.
+// With all nations, the arrivals also disagree if the fit had to discard many of them (see review_strays.go).
 func (o *Shot) Disagree() bool {
 	if o.Points() { // the sample points' weights already reflect the residuals
 		return false
@@ -104,7 +105,7 @@ func (o *Shot) Disagree() bool {
 	if o.s.query.goal == leaveOutRun && dof > 0 && dof < len(num.ManyChiSquared) {
 		most = max(most, num.ManyChiSquared[dof]/float64(dof))
 	}
-	return misfit > most
+	return misfit > most || o.s.query.goal == locateEvent && o.s.hasManyStrays(f)
 }
 
 // Witnessed reports whether the evidence of the nations that located the shot includes any sight line, such as a
