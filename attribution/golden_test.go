@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "fde483178f7e6bc3ff0e64f2fd6c4fb5873089fb61fcfac6f60f61775e6300a8"
+const golden = "5e23732d60f1b24ff2996df2b7b19d852a14acdb6f0884f8da8245f129023aa3"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

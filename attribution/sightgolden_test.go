@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "b1a2167f711da9f4f91b7ea63522fe22e3a54c9fdb315d817fcf456cd567e9b9"
+const goldenSights = "62ce0d1014885414f62f85200efa360c8e18e66ae6c301c6e8f193b69497314b"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

@@ -68,7 +68,7 @@ func (q *Review) Find(keep []bool) *Shot {
 				shared++
 			}
 		}
-		if shared > bestShared && !q.strays(s, &fs[i].fit) {
+		if shared > bestShared && !q.isElsewhere(s, &fs[i].fit) {
 			bestShared, best = shared, &fs[i]
 		}
 	}
@@ -83,10 +83,10 @@ func (q *Review) Find(keep []bool) *Shot {
 	return s.shot(best)
 }
 
-// strays reports whether the fit f lies far from an event that was located by sight lines. An acoustic array's
+// isElsewhere reports whether the fit f lies far from an event that was located by sight lines. An acoustic array's
 // detection is both a bearing and an arrival, so such an event may share it with a chance fit of the shot's distant
 // sound. That fit must not replace the place that radars measured.
-func (q *Review) strays(s *scene, f *fit) bool {
+func (q *Review) isElsewhere(s *scene, f *fit) bool {
 	at, c := s.frame.Local(q.event.Position), q.event.PlaceCovariance()
 	return num.Norm3(f.state[iEast]-at[0], f.state[iNorth]-at[1], 0) > sameshot.PlaceRadius(float64(c.EE+c.NN)/1e6) &&
 		slices.ContainsFunc(q.sightEvidence, func(i int) bool {

@@ -159,8 +159,7 @@ func (g *airwaveRegions) add(truth, at treaty.Position, c treaty.Covariance) {
 	if mahalanobis(&attribution.Event{Covariance: c}, east, north) < chi2at95 {
 		g.held++
 	}
-	ee, en, nn := float64(c.EE)/1e12, float64(c.EN)/1e12, float64(c.NN)/1e12 // km^2
-	g.areasKm2 = append(g.areasKm2, math.Pi*chi2at95*math.Sqrt(ee*nn-en*en))
+	g.areasKm2 = append(g.areasKm2, areaKm2(c))
 	g.errorsKm = append(g.errorsKm, math.Hypot(east, north)/1000)
 }
 

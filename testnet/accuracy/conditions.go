@@ -15,6 +15,7 @@ import (
 // above the trees. The group "conditions" drops these assumptions one at a time.
 
 const (
+	conditionsGroup = "conditions"
 	// conditionNights is the number of nights played under each condition, at the default sample size.
 	conditionNights = 4
 	// actsPerNight is the number of rounds or drone strikes in a night of full length.
@@ -92,16 +93,7 @@ func (c nightCondition) measure(ctx context.Context, r *run, full int) ([]Row, e
 // scenario returns one night under the condition, on the first 40 km of the reference layout.
 func (c nightCondition) scenario(seed uint64, acts int) (*feed.Scenario, error) {
 	return peaceScene(seed, func(s *airScene) {
-		const part = 3 // the reference layout has 120 km
-		s.Terms.LineKm, s.Sectors = s.Terms.LineKm[:3], s.Sectors[:1]
-		s.km = lineKm(s.Scenario)
-		y := &s.Sensors
-		for _, count := range []*int{
-			&y.Acoustic, &y.Arrays, &y.Holdover, &y.AirRadars, &y.DroneReceivers, &y.Radars, &y.Cameras, &y.WeaponRadars,
-			&s.Noise.Gusts,
-		} {
-			*count = (*count + part/2) / part
-		}
+		s.firstStretch()
 		c.draw(s, acts)
 	})
 }

@@ -40,7 +40,7 @@ const Flights = "flights"
 const MassRaid, Sectors = "mass-raid", "sectors"
 
 // long lists the slow groups of measurements, which run only if Config.Only names them.
-var long = []string{Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup, barrageGroup}
+var long = []string{Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup, barrageGroup, conditionsGroup}
 
 // Groups returns the names of all groups of measurements, in the order in which their results are shown.
 func Groups() []string {
@@ -61,6 +61,7 @@ type group struct {
 var groups = []group{
 	{name: "reference", run: reference},
 	{name: barrageGroup, run: barrage},
+	{name: conditionsGroup, run: conditions},
 	{name: MassRaid, run: massRaid},
 	{name: Sectors, run: sectors},
 	{name: Peace, run: peace},
@@ -79,6 +80,7 @@ var groups = []group{
 	{name: "movement", run: movers},
 	{name: "coverage", run: coverage},
 	{name: "live-fire", run: liveFire},
+	{name: "airwaves", run: airwaves},
 	{name: "streets", run: streets},
 	{name: "border-strikes", run: borderStrikes},
 	{name: "infrasound", run: infrasound},
