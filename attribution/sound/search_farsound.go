@@ -38,7 +38,7 @@ func (s *scene) isFarSound(f *found) bool {
 		}
 		front, byChance := s.frontThrough(p)
 		switch {
-		case float64(len(front)) < frontOverChance*byChance:
+		case float64(len(front)) < float64(frontOverChance*byChance):
 		case s.contradicts(front, &f.fit, e):
 			left.picks = slices.DeleteFunc(left.picks, func(q int) bool { return slices.Contains(front, q) })
 		case countShared(f.fit.picks, front) >= sameshot.Bulk(all):
@@ -60,5 +60,5 @@ func (s *scene) contradicts(front []int, f *fit, e int) bool {
 			foreign[sn.nation]++
 		}
 	}
-	return countWithout(foreign, e) >= max(len(f.picks), 2*MinArrivals)
+	return countWithout(foreign, e) >= max(len(f.picks), int(2*MinArrivals))
 }

@@ -51,7 +51,7 @@ func (s *scene) frontThrough(p int) (front []int, byChance float64) {
 		due, d := w.predict(n)
 		noise := num.Sq(s.frontSigma(n))
 		gain, variance := w.spread(&d, noise)
-		if _, late := n.nearest(due); num.Sq(late) < frontSigmas*frontSigmas*variance {
+		if _, late := n.nearest(due); num.Sq(late) < float64(frontSigmas*frontSigmas*variance) {
 			w.update(&gain, variance, late)
 		}
 	}
@@ -132,7 +132,8 @@ func (w *wavefront) predict(n nearSensor) (timeS float64, d [frontDim]float64) {
 	ratio := max(1e-3, num.Norm3(ahead, num.Mul(k, across), 0))
 	farther := (float64(2*along) + num.Mul(k, num.Sq(n.apartM))) / (ratio + 1)
 	return w.state[frontTime] + num.Mul(slowness, farther), [frontDim]float64{
-		1, farther, slowness * across / ratio, slowness * num.Sq(across) / max(1e-3, ratio*(ratio+ahead)),
+		1, farther, num.Mul(slowness, across) / ratio,
+		num.Mul(slowness, num.Sq(across)) / max(1e-3, num.Mul(ratio, ratio+ahead)),
 	}
 }
 
