@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "5e23732d60f1b24ff2996df2b7b19d852a14acdb6f0884f8da8245f129023aa3"
+const golden = "a935f6eba02e91455e3226696323fa68ec21b6beace7aea24b9b1c0d85410335"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

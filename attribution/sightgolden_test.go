@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "62ce0d1014885414f62f85200efa360c8e18e66ae6c301c6e8f193b69497314b"
+const goldenSights = "70bf97008f22bc8fe9eda341ec5221ef1282e1a1f69b2e173dacbf7daf144504"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

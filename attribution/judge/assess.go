@@ -119,6 +119,10 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 	if a.Finding != treaty.Breach {
 		a.Party, a.Clause = "", ""
 	}
+	// Sounds that fit places kilometres apart may come from beyond hearing range, where even that region is too small.
+	if a.Finding == treaty.Inconclusive && base.shot.Heard() && max(a.Covariance.EE, a.Covariance.NN) > vagueVarianceMm2 {
+		base.reasons[treaty.ReasonPoorFit] = true
+	}
 	if out.Quiet > len(out.Members) {
 		base.reasons[treaty.ReasonQuietCoverage] = true
 	}
@@ -128,6 +132,9 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 	a.Reasons, a.Confidence = j.listReasons(base.reasons), confidence(&a, &out)
 	return a
 }
+
+// vagueVarianceMm2 is a position variance of (1 km)².
+const vagueVarianceMm2 = 1e12
 
 // poorMisfit is the reduced chi-squared above which the sounds' arrival times fit a shot's position poorly.
 const poorMisfit = 3

@@ -68,6 +68,7 @@ type airwaveRegions struct {
 type airwaveResult struct {
 	draws              int
 	searched, assessed airwaveRegions // of each draw's best event
+	silentMisses       int            // the assessed regions that miss the explosion without saying POOR_FIT
 	// These fields count all events, and their assessments.
 	events, poorFit, breaches, wrong int
 }
@@ -104,13 +105,14 @@ func airwaves(ctx context.Context, r *run) ([]Row, error) {
 				own.add(x.at, a.Position, a.Covariance)
 			}
 		}
-		if x.heard {
+		if len(own.errorsKm) > 0 && x.heard {
 			rows = append(rows, own.row(x.name+": assessments").reported())
 		}
 	}
 	lost := heard.draws - len(heard.searched.errorsKm)
 	return append(rows,
 		heard.assessed.row("heard explosions: assessments").atLeast(90),
+		with(share(heard.silentMisses, len(heard.assessed.errorsKm)), "heard explosions: misses without POOR_FIT").atMost(10),
 		heard.searched.row("heard explosions: events of the search").reported(),
 		with(share(lost, heard.draws), "heard explosions: draws without an event").reported(),
 		heard.poorFitRow("heard explosions"),
@@ -130,7 +132,9 @@ func (g *airwaveResult) add(j *attribution.Judge, x *explosion, ev []attribution
 		if i == 0 {
 			best = &a
 			g.searched.add(x.at, e.Position, e.Covariance)
-			g.assessed.add(x.at, a.Position, a.Covariance)
+			if !g.assessed.add(x.at, a.Position, a.Covariance) && !slices.Contains(a.Reasons, treaty.ReasonPoorFit) {
+				g.silentMisses++
+			}
 		}
 		g.events++
 		if slices.Contains(a.Reasons, treaty.ReasonPoorFit) {
@@ -153,14 +157,14 @@ func (g *airwaveResult) poorFitRow(name string) Row {
 	return row.reported()
 }
 
-// add counts an estimate of the position `truth`.
-func (g *airwaveRegions) add(truth, at treaty.Position, c treaty.Covariance) {
+// add counts an estimate of the position `truth`, and reports whether its region contains that position.
+func (g *airwaveRegions) add(truth, at treaty.Position, c treaty.Covariance) bool {
 	east, north := apartEN(at, truth)
-	if mahalanobis(&attribution.Event{Covariance: c}, east, north) < chi2at95 {
-		g.held++
-	}
+	holds := mahalanobis(&attribution.Event{Covariance: c}, east, north) < chi2at95
+	g.held += one(holds)
 	g.areasKm2 = append(g.areasKm2, areaKm2(c))
 	g.errorsKm = append(g.errorsKm, math.Hypot(east, north)/1000)
+	return holds
 }
 
 // row returns the share of the regions that contain the true position. Its note gives their size, because a vague
