@@ -145,7 +145,9 @@ func TestReferenceNight(t *testing.T) {
 	}
 	nights := nightCounts{countNight(n.score(), s)}
 	wrong, onNothing, _ := nights.errors()
-	shells, strikes := nights.attributed("", gunKind, rocketKind, mortarKind), nights.attributed("", droneStrikeKind)
+	// Ten minutes hold few attacks, so a battery counts once and cannot outweigh the others.
+	shells := nights.share("", func(c *nightCount) part { return part{c.singles.k + c.missions.k, c.singles.n + c.missions.n} })
+	strikes := nights.attributed("", droneStrikeKind)
 	if wrong.Value > 0 || shells.Value < 60 || strikes.Value < 60 || onNothing.Value > 25 {
 		t.Errorf("wrong: %s %s; shells %s; drone strikes %s; on nothing %s", wrong, wrong.Note, shells, strikes, onNothing)
 	}
