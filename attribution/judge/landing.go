@@ -8,6 +8,7 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
+	"truceline/attribution/internal/flight"
 	"truceline/attribution/num"
 	"truceline/attribution/sound"
 	"truceline/treaty"
@@ -46,7 +47,7 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 	incoming := near.where(func(b neighbour) bool { return b.holder != enemy && (b.landed || impacts.has(b.Event)) })
 	hostile := near.where(func(b neighbour) bool {
 		fired, landed := near.count(b.Event) // the enemy's weapons may be under fire themselves
-		return b.fired && b.holder == enemy && int(2*fired) >= landed
+		return b.fired && b.holder == enemy && int(2*fired) >= landed && !q.isAirDefence(b)
 	})
 	if others, _ := near.count(shot); mayBeLandingOf(shot, others, hostile, incoming) {
 		return false
@@ -83,6 +84,20 @@ func mayBeLandingOf(shot *event.Event, othersThere int, launches, impacts neighb
 		fits = fits || bounds.fit(launch.Event, shot)
 	}
 	return fits && int(shotsPerUnlanded*unlanded) > othersThere
+}
+
+// isAirDefence reports whether a launch had a flying target, which explains why it has no landing. Otherwise a party's
+// air defence would excuse the other party's fire.
+func (q *examination) isAirDefence(b neighbour) bool {
+	aim := flight.Aim{
+		Shot: b.Event, Side: ground.Side(q.judge.accord.Party(b.holder)), Reach: gunReachM, Within: recentTarget,
+		IgnoreFixedClutter: true,
+	}
+	if b.ClassGuess == treaty.ClassRocketArtillery {
+		aim.Reach = missileReachM
+	}
+	return q.watch.Honest(q.scene.air.Interceptions(b.Event, q.watch)) > 0 ||
+		b.ClassGuess != treaty.ClassArtillery && q.scene.air.HasTarget(aim, q.watch, nil)
 }
 
 // bounds returns the limits on the flight of a round that was launched at b.

@@ -115,7 +115,11 @@ func TestBatteryIsNamed(t *testing.T) {
 	highArcs := func(s *airScene) { s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 1, []int{0} }
 	mortar := gun("A", 9, 10*sec, 16)
 	mortar.Kind, mortar.OffM, mortar.Every = feed.KindMortar, 1500, 12*sec
-	// The second gun fires just as the first one's shell lands.
+	droneNearby := func(s *airScene) {
+		s.Sensors.AirRadars, s.Sensors.DroneReceivers = 40, 20
+		s.add(feed.FlyerWingedDrone, "B", 0, 50, straight(10.5, 2000, 3000, 500)...)
+	}
+	// This gun fires each round just as its last shell lands.
 	far := gun("A", 10, 10*sec, 3)
 	far.OffM, far.ImpactOffM, far.Every = 4500, 1020, 24*sec
 	for name, c := range map[string]struct {
@@ -126,11 +130,12 @@ func TestBatteryIsNamed(t *testing.T) {
 		"three guns in salvoes": {nil, []feed.EventSpec{
 			gun("A", 9, 10*sec, 2), gun("A", 9.7, 12*sec, 2), gun("A", 10.4, 15*sec, 2),
 		}, 6},
-		"a duel":                               {nil, []feed.EventSpec{gun("A", 9, 10*sec, 3), gun("B", 11, 40*sec, 3)}, 6},
-		"one round and its answer":             {nil, []feed.EventSpec{gun("A", 9, 10*sec, 1), gun("B", 11, 50*sec, 1)}, 2},
-		"a gun that fires as its shells land":  {nil, []feed.EventSpec{far}, 3},
-		"an autocannon beside a gun":           {nil, []feed.EventSpec{gun("A", 9, 10*sec, 4), autocannon(40 * sec)}, 3},
-		"an autocannon as a long barrage ends": {highArcs, []feed.EventSpec{mortar, autocannon(175 * sec)}, 8},
+		"a duel":                                 {nil, []feed.EventSpec{gun("A", 9, 10*sec, 3), gun("B", 11, 40*sec, 3)}, 6},
+		"one round and its answer":               {nil, []feed.EventSpec{gun("A", 9, 10*sec, 1), gun("B", 11, 50*sec, 1)}, 2},
+		"a gun that fires as its shells land":    {nil, []feed.EventSpec{far}, 3},
+		"a round after the victim's air defence": {droneNearby, []feed.EventSpec{autocannon(55 * sec), gun("B", 11, 85*sec, 1)}, 1},
+		"an autocannon beside a gun":             {nil, []feed.EventSpec{gun("A", 9, 10*sec, 4), autocannon(40 * sec)}, 3},
+		"an autocannon as a long barrage ends":   {highArcs, []feed.EventSpec{mortar, autocannon(175 * sec)}, 8},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
