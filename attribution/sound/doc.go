@@ -89,7 +89,7 @@
 //	other ranges of an event heard from one side, fit_range.go
 //	    real explosions within their assessment's region ‡: 45 % without, 81 % with it, required 90 %
 //	the count of discarded arrivals, review_strays.go
-//	    events in real noise that say POOR_FIT ‡: 19 % without it and fit_range.go, 34 % with both
+//	    events in real noise whose fit is poor ‡: 19 % without it and fit_range.go, 34 % with both
 //	rivals from triples of arrivals, search_rivals.go
 //	    events over 1 km off and outside their region: 0.80 % without, 0.36 % with it, required 0.5 %
 //	    wrong about the side though 95 % sure: 0.41 % without, 0.21 % with it, required 0.5 %

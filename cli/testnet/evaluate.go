@@ -22,6 +22,10 @@ func EvaluateCommand() *ucli.Command {
 			"with status 1 if a requirement is missed. With --scenes 200 it is quick, but the intervals are wide.\n" +
 			"The first table is that of the reference night.\n" +
 			"\nThese groups take long, and are measured only when --only names them:\n" +
+			"  barrage     10,000 rounds of batteries and duels\n" +
+			"  conditions  real air, shock waves, radars that are off, and low drones\n" +
+			"  peace       harmless blasts, birds and noise, scaled to a month\n" +
+			"  deep-fire   guns whose shells land too far away to be heard\n" +
 			"  " + accuracy.MassRaid + "   800 drones and 60 missiles, and air defence\n" +
 			"  " + accuracy.Sectors + "     near fire along 1,200 km, with mute, lying and outside nations\n" +
 			"  " + accuracy.Flights + "     7,000 scenes with drones, missiles, birds and false flags\n" +

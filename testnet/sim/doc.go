@@ -25,8 +25,8 @@
 //     horizon is so short that nodes prune.
 //   - The line: stretches of 25 km with four to six watchers each. Four is the least that an accord allows, so they are
 //     a minority from nine nations on.
-//   - Acts: single rounds, barrages of 5 to 30 rounds, announced exercises, drone strikes, air defence, deep strikes,
-//     clutter, thunder, quarries and demolitions.
+//   - Acts: single rounds, barrages of 5 to 30 rounds by up to three weapons with two misheard blasts, announced
+//     exercises, drone strikes, air defence, deep strikes, clutter, thunder, quarries and demolitions.
 //   - Faults: an outage of all links for up to 20 minutes, partitions, one-way cuts, slow links, power cuts of some or
 //     all nations, wrong clocks, rolling restarts, a replaced machine, and a lost archive file.
 //   - A change of accord: a nation may join or leave, the line may move, and the draft may fail.
