@@ -145,8 +145,10 @@ func TestReferenceNight(t *testing.T) {
 	}
 	nights := nightCounts{countNight(n.score(), s)}
 	wrong, onNothing, _ := nights.errors()
-	// Ten minutes hold few attacks, so a battery counts once and cannot outweigh the others.
-	shells := nights.share("", func(c *nightCount) part { return part{c.singles.k + c.missions.k, c.singles.n + c.missions.n} })
+	shells := nights.share("", func(c *nightCount) part { return c.singles })
+	if batteries := nights.missions(); batteries.Value < 60 {
+		t.Errorf("batteries and salvoes with a named round: %s", batteries)
+	}
 	strikes := nights.attributed("", droneStrikeKind)
 	if wrong.Value > 0 || shells.Value < 60 || strikes.Value < 60 || onNothing.Value > 25 {
 		t.Errorf("wrong: %s %s; shells %s; drone strikes %s; on nothing %s", wrong, wrong.Note, shells, strikes, onNothing)
