@@ -112,7 +112,8 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 	}
 	// The search for an echo's source is costly, and can wait if the shot will be assessed again anyway.
 	postponed := q.context.Early && q.awaitsLanding && a.Finding == treaty.Inconclusive
-	if fire && !postponed && q.mayBeEcho(&accused, q.watch.Resilience) && q.watch.Honest(q.landingTrackers(&accused)) == 0 {
+	if fire && !postponed && q.mayBeEcho(&accused, q.watch.Resilience) &&
+		q.watch.Honest(q.landingTrackers(&accused)) == 0 {
 		base.reasons[treaty.ReasonMirrorSolution], base.reasons[treaty.ReasonAirDefence] = true, false
 		a.Finding = treaty.Inconclusive
 	}
@@ -120,7 +121,8 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 		a.Party, a.Clause = "", ""
 	}
 	// Sounds that fit places kilometres apart may come from beyond hearing range, where even that region is too small.
-	if a.Finding == treaty.Inconclusive && base.shot.Heard() && max(a.Covariance.EE, a.Covariance.NN) > vagueVarianceMm2 {
+	if a.Finding == treaty.Inconclusive && base.shot.Heard() &&
+		max(a.Covariance.EE, a.Covariance.NN) > vagueVarianceMm2 {
 		base.reasons[treaty.ReasonPoorFit] = true
 	}
 	if out.Quiet > len(out.Members) {

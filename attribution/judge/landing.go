@@ -30,8 +30,8 @@ var (
 const (
 	// maxLandings bounds the blasts that are examined as the landing of one shot.
 	maxLandings = 8
-	// Each enemy launch without a landing casts doubt on shotsPerUnlanded supposed shots at one place. The margin covers
-	// a target beside a real weapon, and enemy launches that were misheard too.
+	// Each enemy launch without a landing casts doubt on shotsPerUnlanded supposed shots at one place. The margin
+	// covers a target beside a real weapon, and enemy launches that were misheard too.
 	shotsPerUnlanded = 4
 	// flightStep is the spacing of the times of flight that hasSpareLanding tries.
 	flightStep = 4 * time.Second
@@ -201,7 +201,8 @@ func (q *examination) landedOn(blast *event.Event, predicted bool) treaty.Party 
 	if r.watch.Honest(sealed) == 0 || q.scene.air.StrikeOf(blast, r.watch) != nil {
 		return ""
 	}
-	if _, held := passesLeaveOut(r, func(keep []bool) (struct{}, bool) { return struct{}{}, landed(r.review.Find(keep)) }); !held {
+	_, held := passesLeaveOut(r, func(keep []bool) (struct{}, bool) { return struct{}{}, landed(r.review.Find(keep)) })
+	if !held {
 		return ""
 	}
 	return holder

@@ -145,7 +145,9 @@ func (near neighbourhood) with(e *event.Event) neighbourhood {
 	if near.has(e) {
 		return near
 	}
-	i, _ := slices.BinarySearchFunc(near, e.Time, func(b neighbour, t treaty.Time) int { return cmp.Compare(b.Time, t) })
+	i, _ := slices.BinarySearchFunc(near, e.Time, func(b neighbour, t treaty.Time) int {
+		return cmp.Compare(b.Time, t)
+	})
 	return slices.Insert(slices.Clone(near), i, neighbour{Event: e})
 }
 
@@ -168,7 +170,9 @@ func (q *examination) isShelled(shot *event.Event) bool {
 
 // trackersAt returns the nations whose radars tracked a projectile from or to the place of a blast, within
 // event.LandingWait of the examined event. `end` selects the end of the track.
-func (q *examination) trackersAt(blast *event.Event, end func(*treaty.Trajectory) *treaty.Location) (by []treaty.Nation) {
+func (q *examination) trackersAt(
+	blast *event.Event, end func(*treaty.Trajectory) *treaty.Location,
+) (by []treaty.Nation) {
 	for _, x := range q.scene.tracks {
 		at := end(x.Detection.Trajectory)
 		if at == nil || slices.Contains(by, x.Nation) ||

@@ -89,7 +89,7 @@ type roundGrade int
 
 const (
 	noRound       roundGrade = iota
-	possibleRound            // or a climbing aircraft: the track locates a gun, but only a sound can prove that it fired
+	possibleRound            // or a climbing aircraft: the track locates a gun, but only a sound proves a shot
 	sureRound
 )
 

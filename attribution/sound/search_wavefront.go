@@ -104,7 +104,8 @@ func (s *scene) firstFront(timeS float64, near []nearSensor) (best wavefront) {
 	const step, windShare = 2 * math.Pi / frontHeadings, 0.03
 	most := -1.0
 	for i := range frontHeadings {
-		w := wavefront{state: [frontDim]float64{timeS, 1 / s.air.speedMps, num.Mul(step, float64(i)), 1.0 / usualFrontM}}
+		heading := num.Mul(step, float64(i))
+		w := wavefront{state: [frontDim]float64{timeS, 1 / s.air.speedMps, heading, 1.0 / usualFrontM}}
 		votes := 0.0
 		for _, n := range near {
 			due, _ := w.predict(n)
@@ -115,7 +116,8 @@ func (s *scene) firstFront(timeS float64, near []nearSensor) (best wavefront) {
 			best, most = w, votes
 		}
 	}
-	for i, sigma := range [frontDim]float64{s.frontSigma(near[0]), windShare / s.air.speedMps, step, 1.0 / usualFrontM} {
+	sigmas := [frontDim]float64{s.frontSigma(near[0]), windShare / s.air.speedMps, step, 1.0 / usualFrontM}
+	for i, sigma := range sigmas {
 		best.cov[i][i] = num.Sq(sigma)
 	}
 	return best

@@ -112,7 +112,8 @@ func airwaves(ctx context.Context, r *run) ([]Row, error) {
 	lost := heard.draws - len(heard.searched.errorsKm)
 	return append(rows,
 		heard.assessed.row("heard explosions: assessments").atLeast(90),
-		with(share(heard.silentMisses, len(heard.assessed.errorsKm)), "heard explosions: misses without POOR_FIT").atMost(10),
+		with(share(heard.silentMisses, len(heard.assessed.errorsKm)),
+			"heard explosions: misses without POOR_FIT").atMost(10),
 		heard.searched.row("heard explosions: events of the search").reported(),
 		with(share(lost, heard.draws), "heard explosions: draws without an event").reported(),
 		heard.poorFitRow("heard explosions"),

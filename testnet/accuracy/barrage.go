@@ -59,8 +59,9 @@ func barrage(ctx context.Context, r *run) (rows []Row, err error) {
 		return nil, err
 	}
 	wrong, onNothing, dropped := all.errors()
+	ifStrict := with(strict.accusations(), "accusations of the victim if every shot is forbidden")
 	return append(rows, all.missions().reported(), all.accusations().atMost(0), wrong.reported(), onNothing.reported(),
-		dropped.reported(), with(strict.accusations(), "accusations of the victim if every shot is forbidden").reported()), nil
+		dropped.reported(), ifStrict.reported()), nil
 }
 
 // draw adds the fire of one scene, on the first stretch of the reference layout. The scene has no flights. Classifiers

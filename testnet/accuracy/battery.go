@@ -37,7 +37,8 @@ func (s *airScene) addBattery(b battery) feed.EventSpec {
 	for i := range b.weapons {
 		e := feed.EventSpec{
 			Kind: b.weapon.Kind, Side: b.side, At: b.at + time.Duration(s.between(0, every)),
-			AlongKm: s.onLine(b.km + (float64(i)-float64(b.weapons-1)/2)*apartKm), OffM: offM + s.between(0, 400*apartKm),
+			AlongKm:       s.onLine(b.km + (float64(i)-float64(b.weapons-1)/2)*apartKm),
+			OffM:          offM + s.between(0, 400*apartKm),
 			ImpactAlongKm: s.onLine(targetKm + s.between(-0.15, 0.15)), ImpactOffM: targetOffM + s.between(0, 200),
 		}
 		jitter := 0.3
@@ -86,7 +87,8 @@ func (s *airScene) addSalvo(side string, at time.Duration, km float64, rockets i
 	for i := 1; i < rockets; i++ {
 		next := e
 		next.ID, next.At = fmt.Sprintf("%s.%d", e.ID, i), at+time.Duration(i)*time.Second
-		next.ImpactAlongKm, next.ImpactOffM = s.onLine(e.ImpactAlongKm+s.between(-0.3, 0.3)), e.ImpactOffM+s.between(0, 600)
+		next.ImpactAlongKm = s.onLine(e.ImpactAlongKm + s.between(-0.3, 0.3))
+		next.ImpactOffM = e.ImpactOffM + s.between(0, 600)
 		s.Events = append(s.Events, next)
 	}
 }

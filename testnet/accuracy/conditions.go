@@ -74,7 +74,9 @@ func conditions(ctx context.Context, r *run) (rows []Row, err error) {
 // watcher lies.
 func (c nightCondition) measure(ctx context.Context, r *run, full int) ([]Row, error) {
 	n, acts := r.nightsAndActs(full)
-	nights, err := playNights(ctx, r.silent(), n, func(seed uint64) (*feed.Scenario, error) { return c.scenario(seed, acts) })
+	nights, err := playNights(ctx, r.silent(), n, func(seed uint64) (*feed.Scenario, error) {
+		return c.scenario(seed, acts)
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -53,7 +53,9 @@ func readSoundings(file string) (soundings [][]feed.AirLevel, err error) {
 			soundings = append(soundings, nil)
 		}
 		last := &soundings[len(soundings)-1]
-		*last = append(*last, feed.AirLevel{HeightM: height[i], TempC: temp[i], WindEastMS: east[i], WindNorthMS: north[i]})
+		*last = append(*last, feed.AirLevel{
+			HeightM: height[i], TempC: temp[i], WindEastMS: east[i], WindNorthMS: north[i],
+		})
 	}
 	return soundings, nil
 }

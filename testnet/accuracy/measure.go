@@ -40,7 +40,9 @@ const Flights = "flights"
 const MassRaid, Sectors = "mass-raid", "sectors"
 
 // long lists the slow groups of measurements, which run only if Config.Only names them.
-var long = []string{Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup, barrageGroup, conditionsGroup}
+var long = []string{
+	Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup, barrageGroup, conditionsGroup,
+}
 
 // Groups returns the names of all groups of measurements, in the order in which their results are shown.
 func Groups() []string {

@@ -143,7 +143,8 @@ func countNight(t *feed.Table, s *feed.Scenario) (c nightCount) {
 func firedAt(t *feed.Table, v *feed.Judged) bool {
 	return slices.ContainsFunc(t.Rows, func(row feed.Row) bool {
 		e := row.Event
-		return e != nil && e.Expect == feed.ExpectBreach && e.Party == v.Party && wgs84.Apart(e.Position, v.Position) < 1000
+		return e != nil && e.Expect == feed.ExpectBreach && e.Party == v.Party &&
+			wgs84.Apart(e.Position, v.Position) < 1000
 	})
 }
 

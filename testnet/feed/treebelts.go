@@ -39,5 +39,6 @@ func (s *Scenario) checkTreeBelts(p *problems) {
 	}
 	p.number("tree_belts.height_m", s.TreeBelts.HeightM, 1, 60)
 	p.number("tree_belts.every_m", s.TreeBelts.EveryM, 50, 50_000)
-	p.bad(s.Sensors.AirMastM == 0, "tree_belts needs sensors.air_mast_m, the height of the air sensors above the ground")
+	p.bad(s.Sensors.AirMastM == 0,
+		"tree_belts needs sensors.air_mast_m, the height of the air sensors above the ground")
 }

@@ -44,7 +44,8 @@ func (s *Scenario) weaponRadars(nations int) (all []*weaponRadar) {
 			along := (float64(i) + rng.Float64()) * length / float64(count)
 			x := s.site(rng, along, (i+k)%2, [2]float64{WeaponRadarFromM / 1000, WeaponRadarToM / 1000})
 			x.id, x.nation = treaty.SensorID(fmt.Sprintf("weapon-radar:%02d", len(all))), owner%nations
-			all = append(all, newWeaponRadar(rng, x, s.Terms.at(s.Terms.toPlane(along/1000, 0)), s.Sensors.WeaponRadarDuty))
+			faces := s.Terms.at(s.Terms.toPlane(along/1000, 0))
+			all = append(all, newWeaponRadar(rng, x, faces, s.Sensors.WeaponRadarDuty))
 		}
 	}
 	return all

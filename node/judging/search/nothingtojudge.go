@@ -13,7 +13,9 @@ import (
 // nothingToJudge reports whether an assessed event needs no verdict. In the event's final assessment (phase LastLook)
 // the answer must also hold with each nation's evidence left out in turn, so that one Byzantine nation cannot disguise
 // a shot as thunder. `all` holds the events of the same search.
-func (s *Searcher) nothingToJudge(e *attribution.Event, a *Assessment, all []attribution.Event, docket *treaty.Docket) bool {
+func (s *Searcher) nothingToJudge(
+	e *attribution.Event, a *Assessment, all []attribution.Event, docket *treaty.Docket,
+) bool {
 	// Forged evidence can make a shot look like noise or like another round's sound, so a BREACH is always judged.
 	if e.MayBeNoise || a.Flight == nil && isByproduct(e, all) {
 		return a.Finding != treaty.Breach

@@ -19,7 +19,8 @@ func (s *Sensors) takeMast(radar treaty.SensorID, cell string) error {
 	case cell == "":
 		s.noMast = append(s.noMast, radar)
 	case !ok || metres < 0 || metres > highestM:
-		return fmt.Errorf("mast_m %q: write the antenna's height above the ground in metres, from 0 to %d", cell, highestM)
+		return fmt.Errorf("mast_m %q: write the antenna's height above the ground in metres, from 0 to %d",
+			cell, highestM)
 	case metres < clearMastM:
 		s.lowMast = append(s.lowMast, radar)
 	}
@@ -41,8 +42,8 @@ func dutyOf(cell string) (float64, error) {
 		hours, ok = 24*percent/100, true
 	}
 	if !ok || hours <= 0 || hours > 24 {
-		return 0, fmt.Errorf("transmit_hours %q: write the hours a day, above 0 and up to 24; leave out a radar that is never on",
-			cell)
+		return 0, fmt.Errorf("transmit_hours %q: write the hours a day, above 0 and up to 24; "+
+			"leave out a radar that is never on", cell)
 	}
 	return hours / 24, nil
 }
@@ -62,10 +63,10 @@ func (r *Report) warnOfRadars() {
 			always = append(always, radar.ID)
 		}
 	}
-	r.warnOfRows(always, "The plan assumes that weapon radars transmit all day. One that is off tracks no shell, so give "+
-		"the hours a day in the column transmit_hours")
-	r.warnOfRows(list.noMast, "The published accuracy for drones assumes that no trees hide them from the air radars. Give "+
-		"each antenna's height above the ground in the column mast_m")
-	r.warnOfRows(list.lowMast, fmt.Sprintf("Air radars on masts below %d m lose most low drones behind tree belts. Raise "+
-		"them above the trees", clearMastM))
+	r.warnOfRows(always, "The plan assumes that weapon radars transmit all day. One that is off tracks no shell, "+
+		"so give the hours a day in the column transmit_hours")
+	r.warnOfRows(list.noMast, "The published accuracy for drones assumes that no trees hide them from the air "+
+		"radars. Give each antenna's height above the ground in the column mast_m")
+	r.warnOfRows(list.lowMast, fmt.Sprintf("Air radars on masts below %d m lose most low drones behind tree belts. "+
+		"Raise them above the trees", clearMastM))
 }
