@@ -56,7 +56,7 @@ func Summary(v *treaty.Verdict) string {
 	return text
 }
 
-// English formats a size, such as "24 rounds, 1 strike". It returns "" for the zero Size.
+// English formats a size, such as "24 rounds, 1 strike" or "at least 17 rounds". It returns "" if there are no acts.
 func (s Size) English() string {
 	var parts []string
 	for i, n := range [...]int{s.Rounds, s.Strikes, s.Blasts, s.Other} {
@@ -66,6 +66,9 @@ func (s Size) English() string {
 		} else if n > 1 {
 			parts = append(parts, fmt.Sprintf("%d %ss", n, unit))
 		}
+	}
+	if len(parts) > 0 && s.AtLeast != "" {
+		parts[0] = "at least " + parts[0]
 	}
 	return strings.Join(parts, ", ")
 }

@@ -16,6 +16,8 @@ type Size struct {
 	Blasts int `json:"blasts"`
 	// Other counts all remaining acts, such as crossings and vehicles.
 	Other int `json:"other_acts"`
+	// AtLeast is set if there is a reason to think that acts are missing. Join leaves it empty (see [Unjudged]).
+	AtLeast Shortfall `json:"at_least,omitempty"`
 }
 
 // Acts returns the number of acts of any kind.
@@ -23,7 +25,9 @@ func (s Size) Acts() int { return s.Rounds + s.Strikes + s.Blasts + s.Other }
 
 // Plus returns the sum of two sizes.
 func (s Size) Plus(t Size) Size {
-	return Size{s.Rounds + t.Rounds, s.Strikes + t.Strikes, s.Blasts + t.Blasts, s.Other + t.Other}
+	return Size{
+		s.Rounds + t.Rounds, s.Strikes + t.Strikes, s.Blasts + t.Blasts, s.Other + t.Other, s.AtLeast.Or(t.AtLeast),
+	}
 }
 
 // IsBlast reports whether a verdict concerns a mere blast: the sensors classified it as a weapon's fire or as an
