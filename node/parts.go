@@ -65,7 +65,7 @@ func (n *Node) openOperator() error {
 	api := operator.Config{
 		Net: cfg.Net, Nation: cfg.Nation, Places: cfg.Places, Log: n.log,
 		Token: cfg.OperatorToken, Access: cfg.Access, HideSensors: cfg.HideSensors,
-		Status: n.Status, Listening: m.Listening, Metrics: cfg.Registry, Receivers: cfg.Receivers,
+		Status: n.Status, Listening: m.Gaps().Listening, Metrics: cfg.Registry, Receivers: cfg.Receivers,
 		Filer: n.filer, Inspector: n.inspector, Recordings: n.recordings, Backups: n.backups, Decide: m.Decide,
 		Events: m.EventDesk(), Exhibits: n.exhibits, Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
 		ReportListener: func() (address string, usesTLS bool) {

@@ -156,12 +156,8 @@ func (l *eventSearches) requestGaps(t treaty.Time, by treaty.Nation, seq uint64)
 // backfills is full and none may be evicted yet.
 func (l *eventSearches) nextBackfill(t treaty.Time) (s span, by treaty.Nation, ok bool) {
 	for k, want := range l.requested {
-		until := min(k.ends(), l.liveFrom)
-		if k.begins() >= l.liveFrom || until.Add(search.SoundTravel) > t {
+		if min(k.ends(), l.liveFrom).Add(search.SoundTravel) > t || !l.awaitsBackfill(k) {
 			continue
-		}
-		if o := l.backfills[k]; o != nil && o.until == until && o.seq >= slices.Max(slices.Collect(maps.Values(want))) {
-			continue // already searched; the live search covers the rest of the span
 		}
 		for n := range want { // map order does not affect the minimum
 			if !ok || cmp.Or(cmp.Compare(l.lastTurn[n], l.lastTurn[by]), cmp.Compare(n, by), cmp.Compare(k, s)) < 0 {
@@ -175,6 +171,17 @@ func (l *eventSearches) nextBackfill(t treaty.Time) (s span, by treaty.Nation, o
 		}
 	}
 	return s, by, ok
+}
+
+// awaitsBackfill reports whether a requested minute has a part that the live search does not cover, and that no
+// backfill has searched since the last request.
+func (l *eventSearches) awaitsBackfill(s span) bool {
+	if s.begins() >= l.liveFrom {
+		return false
+	}
+	o := l.backfills[s]
+	return o == nil || o.until != min(s.ends(), l.liveFrom) ||
+		o.seq < slices.Max(slices.Collect(maps.Values(l.requested[s])))
 }
 
 // leastRecentlyUsed considers the backfills (searches of an older minute) that hold evidence in memory. It returns the

@@ -11,6 +11,7 @@ import (
 
 	"truceline/attribution/cover"
 	"truceline/consensus/tally"
+	"truceline/internal/events"
 	"truceline/treaty"
 )
 
@@ -32,6 +33,8 @@ type coverage struct {
 
 	mu     sync.Mutex // guards `latest`, which other goroutines read
 	latest Listening
+
+	unjudged unjudged
 }
 
 const (
@@ -49,7 +52,10 @@ type Listening struct {
 }
 
 func newCoverage(cfg *Config, o *overloads) *coverage {
-	return &coverage{cfg: cfg, overloads: o, heard: map[cover.Device]treaty.Time{}, ears: cover.NewEars()}
+	return &coverage{
+		cfg: cfg, overloads: o, heard: map[cover.Device]treaty.Time{}, ears: cover.NewEars(),
+		unjudged: unjudged{dense: map[treaty.Time][]events.DenseFire{}},
+	}
 }
 
 // run computes and files coverage until ctx ends.
@@ -68,6 +74,7 @@ func (c *coverage) run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
+		case <-c.overloads.marked:
 		case <-time.After(min(max(due, 10*time.Second), time.Minute)): // final ledger time is a little behind the clock
 		}
 	}
@@ -199,11 +206,12 @@ func (c *coverage) marks(quarter treaty.Time) (quarterMarks, error) {
 	return marks, err
 }
 
-// saveOverloads stores the new places at which evidence could not be judged. They must survive a restart, because the
-// node may then compute a quarter-hour's coverage without searching it again.
+// saveOverloads publishes and stores the new places at which evidence could not be judged. They must survive a restart,
+// because the node may then compute a quarter-hour's coverage without searching it again.
 func (c *coverage) saveOverloads() (failed error) {
 	for _, quarter := range c.overloads.takeUnsaved() {
 		marks, err := c.marks(quarter)
+		c.noteDense(quarter, marks)
 		if err == nil {
 			err = c.cfg.Store.PutOverloads(quarter, marks.encode())
 		}

@@ -59,6 +59,8 @@ type quarterMarks map[markKey]mark
 // overloads records where evidence was not judged in the recent quarter-hours. It is safe for concurrent use.
 type overloads struct {
 	net *treaty.Network
+	// `marked` signals that takeUnsaved has something to return. One waiting signal suffices, so others are dropped.
+	marked chan struct{}
 
 	mu       sync.Mutex
 	since    treaty.Time // earlier quarter-hours are forgotten
@@ -70,7 +72,7 @@ type overloads struct {
 func newOverloads(net *treaty.Network) *overloads {
 	return &overloads{
 		net: net, since: quarterOf(net.Accord.Founded), quarters: map[treaty.Time]quarterMarks{},
-		unsaved: map[treaty.Time]bool{}, lines: map[treaty.Time]kilometres{},
+		unsaved: map[treaty.Time]bool{}, lines: map[treaty.Time]kilometres{}, marked: make(chan struct{}, 1),
 	}
 }
 
@@ -146,6 +148,10 @@ func (o *overloads) mark(k markKey, cause OverloadCause, d *treaty.Detection) {
 		}
 		if d.Modality == treaty.ModalityAcoustic && !m.microphones {
 			m.microphones, o.unsaved[q] = true, true
+			select {
+			case o.marked <- struct{}{}:
+			default:
+			}
 		}
 		o.quarters[q][k] = m
 	}

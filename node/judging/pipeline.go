@@ -115,7 +115,7 @@ func (c *Config) horizon(final treaty.Time) treaty.Window {
 func New(cfg Config, sealer *seal.Sealer) (*Pipeline, error) {
 	cfg.metrics = newMetrics(cfg.Registerer)
 	p := newPipeline(cfg, sealer)
-	return p, errors.Join(p.predecessor.load(), p.own.resumeRefused())
+	return p, errors.Join(p.predecessor.load(), p.own.resumeRefused(), p.cover.loadDense())
 }
 
 // pruneEvery is the number of windows by which the horizon advances between two prunings of the disk.
@@ -239,6 +239,7 @@ func (p *Pipeline) Run(ctx context.Context) error {
 			if err := p.cases.work(ctx); err != nil {
 				return err
 			}
+			p.noteUnfinished()
 			judged, worked, rest = false, time.Now(), forever
 		}
 		p.finder.startSearch()

@@ -8,6 +8,7 @@ import (
 	"truceline/attribution"
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/internal/events"
 	"truceline/node/evidence"
 	"truceline/node/judging"
 	"truceline/node/member/internal/tallyledger"
@@ -72,11 +73,15 @@ func (n *Member) NoticesBefore() []treaty.CountedNotice { return n.pipeline.Noti
 // Sightings returns the sightings of people and vehicles that may bear on an event.
 func (n *Member) Sightings(e *attribution.Event) attribution.Context { return n.pipeline.Sightings(e) }
 
-// Listening returns which nations have recently had sensors listening along the line.
-func (n *Member) Listening() judging.Listening { return n.pipeline.Listening() }
+// Gaps reports where fire may have got no verdict. [judging.Pipeline] documents the methods.
+type Gaps interface {
+	Listening() judging.Listening
+	Overloads() []judging.Overload
+	Unjudged() events.Unjudged
+}
 
-// Overloads returns where and when evidence was not judged within the last hour.
-func (n *Member) Overloads() []judging.Overload { return n.pipeline.Overloads() }
+// Gaps returns the member's account of what it has not heard or not judged.
+func (n *Member) Gaps() Gaps { return n.pipeline }
 
 // Ended reports whether this network has finished all its work: a successor has taken over, and the period for late
 // evidence has passed.
