@@ -36,7 +36,7 @@ func (c *Config) backupSource(db *pebble.DB) *backup.Source {
 func (n *Node) openObservers() (err error) {
 	n.observers, err = openObservers(&n.cfg, n.member.Ledger(), observe.Config{
 		DB: n.member.DB(), Network: n.Network, Gatherer: n.cfg.Registry, Registerer: n.cfg.Registry, Log: n.log,
-		NoticesBefore: n.member.NoticesBefore, Settled: n.settled,
+		NoticesBefore: n.member.NoticesBefore, Settled: n.settled, Judging: n.member.Gaps().Unjudged,
 	})
 	if err != nil {
 		return err

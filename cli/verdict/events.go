@@ -11,6 +11,8 @@ import (
 	"truceline/cli/client"
 	"truceline/cli/term"
 	"truceline/internal/events"
+	"truceline/internal/words"
+	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -33,17 +35,34 @@ func listEvents(c *ucli.Context, cl *client.Client, chosen client.Filter, limit 
 	}
 	if len(list.Events) == 0 {
 		term.Printf(c, "No event matches (ledger of %d entries).\n", list.Size)
+		explainShortfall(c, list)
 		return nil
 	}
 	showEvents(c, list.Events)
 	if list.Totals != nil {
 		showTotals(c, list.Totals)
 	}
+	explainShortfall(c, list)
 	if list.Next != "" {
 		term.Note(c, "There are older events: see --limit.\n")
 	}
 	term.Note(c, "This is what one node says. Only verdicts are signed: truceline verdict show VERDICT\n")
 	return nil
+}
+
+// explainShortfall prints the weightiest reason why the listed counts may be too low, if there is one.
+func explainShortfall(c *ucli.Context, list *view.EventList) {
+	var why events.Shortfall
+	if list.Totals != nil {
+		why = list.Totals.Shortfall()
+	}
+	for _, e := range list.Events {
+		why = why.Or(e.Size.AtLeast)
+	}
+	if text := report.ShortfallSentence(words.For("en"), why); text != "" {
+		term.Printf(c, "\n")
+		term.Paragraph(c.App.Writer, "", text)
+	}
 }
 
 func fetchEvents(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) (*view.EventList, error) {

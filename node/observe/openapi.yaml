@@ -881,7 +881,11 @@ components:
     EventSize:
       type: object
       description: The acts that have the event's outcome. Blasts are not shown to be fire.
-      properties: {rounds: {type: integer}, strikes: {type: integer}, blasts: {type: integer}, other_acts: {type: integer}}
+      properties: {rounds: {type: integer}, strikes: {type: integer}, blasts: {type: integer}, other_acts: {type: integer},
+        at_least: {$ref: "#/components/schemas/Shortfall"}}
+    Shortfall:
+      enum: [too_dense, pending, undecided]
+      description: Why the counts beside it may be too low. Absent if the node knows no reason
     Toll: {type: object, properties: {killed: {type: integer}, hurt: {type: integer}, buildings: {type: integer}}}
     EventHarm:
       type: object
@@ -897,7 +901,8 @@ components:
             type: object
             description: A party's breaches by basis, their size, and the crossings from its ground that name nobody
             properties: {party: {type: string}, measured: {type: integer}, presumed: {type: integer}, inquiry: {type: integer}, crossings: {type: integer},
-              rounds: {type: integer}, strikes: {type: integer}, blasts: {type: integer}, other_acts: {type: integer}}
+              rounds: {type: integer}, strikes: {type: integer}, blasts: {type: integer}, other_acts: {type: integer},
+              at_least: {$ref: "#/components/schemas/Shortfall"}}
         other_crossings: {type: integer}
         no_breach: {type: integer}
         undecided: {type: integer}

@@ -20,6 +20,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/internal/basemap"
+	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	"truceline/internal/httplimit"
 	"truceline/node/internal/index"
@@ -60,6 +61,8 @@ type Config struct {
 	Uncopied func() view.Uncopied
 	// Settled reports whether no open incident could still supersede a verdict.
 	Settled func(id treaty.Hash, v *treaty.Verdict) bool
+	// Judging reports where and when this node's judging has left evidence without a verdict.
+	Judging func() events.Unjudged
 	// PerSecond limits the requests of one address. The default is 50.
 	PerSecond int
 	// HideSensors hides all metrics except the server's own. The server of a public log always hides them.
@@ -117,6 +120,7 @@ func New(cfg Config) (*Server, error) {
 	views := &view.Reader{
 		Index: x, Notes: postQuantum, Status: cfg.Network, Places: cfg.Places, Licence: cfg.Licence,
 		CarriedNotices: cfg.NoticesBefore, Previous: cfg.Before, Settled: cfg.Settled, Uncopied: cfg.Uncopied,
+		Judging: cfg.Judging,
 	}
 	streams, trusted := newStreamLimit(), proxies(cfg.TrustedProxies)
 	requests, err := newRequestCounter(cfg.Registerer, streams)

@@ -17,6 +17,7 @@ type bar struct {
 	X, Width   float32
 	Top, Total int
 	Title      string // the tooltip, which also states the breaches
+	AtLeast    bool   // Total may be too low
 	Labelled   bool   // there is room for Total
 	Parts      []barPart
 }
@@ -65,6 +66,7 @@ func (p *period) Bars() (bars []bar) {
 			Day: p.ChartStart().Add(time.Duration(i) * oneDay), X: float32(i) * width, Width: width, Top: chartBottom,
 			Total: sum(counts), Title: p.dayTotal(i), Labelled: fit || i == slices.Index(days, tallest),
 		}
+		b.AtLeast = b.Total > 0 && p.HasSizes() && p.daySize(i).AtLeast != ""
 		for party, presumed := range presumedActs[i] {
 			for k, n := range [...]int{counts[party] - presumed, presumed} {
 				if height := (n*chartTallest + most - 1) / most; height > 0 {
@@ -95,6 +97,9 @@ func (p *period) KindBars(row report.KindCount) (bars [2]kindBar) {
 	}
 	for party := range bars {
 		bars[party] = kindBar{(60*acts(row, party) + most - 1) / most, p.l.Number(int64(acts(row, party)))}
+		if row.Sizes[party].AtLeast != "" {
+			bars[party].Text = p.l.acts(row.Sizes[party])
+		}
 	}
 	return bars
 }

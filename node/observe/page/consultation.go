@@ -75,9 +75,12 @@ func (b *Builder) periodOfConsultation(lang *words.Words, c *view.Consultation) 
 			last = latest.LedgerTime
 		}
 		from, last = treaty.DayOf(max(from, since)), treaty.DayOf(last)
-		list, err := b.views.Events(&view.Filter{From: from, Until: last.Add(oneDay)})
+		until := last.Add(oneDay)
+		list, errEvents := b.views.Events(&view.Filter{From: from, Until: until})
+		unjudged, errUnjudged := b.views.Unjudged(from, until)
 		front := report.NewFront(lang, b.views.Accord(), b.views.Places, last, list)
-		return consultationPeriod{&period{Front: front, l: b.in(lang)}, from}, err
+		front.MarkShortfalls(&unjudged, from, until)
+		return consultationPeriod{&period{Front: front, l: b.in(lang)}, from}, errors.Join(errEvents, errUnjudged)
 	})
 }
 

@@ -75,6 +75,8 @@ func (l *locale) functions() template.FuncMap {
 		"origin":     func(f *treaty.Flight) string { return report.FlightOrigin(w, a, f) },
 		"harm":       func(h *events.Harm) string { return report.HarmSentence(w, h) },
 		"size":       func(s events.Size) string { return report.SizeText(w, s) },
+		"acts":       l.acts,
+		"shortfall":  func(why events.Shortfall) string { return report.ShortfallSentence(w, why) },
 		"partyTotal": func(t events.PartyTotals) string { return report.PartyTotal(w, a, t) },
 		"harmRows":   func(h *treaty.HarmCount) [][2]string { return report.HarmRows(w, h) },
 		"harmNote":   func(h *treaty.HarmCount) string { return report.HarmNote(w, h) },
@@ -87,6 +89,14 @@ func (l *locale) functions() template.FuncMap {
 			return (&report.Notice{Notice: n.Notice, Nations: n.Nations, Accord: n.Accord}).Text(w, l.party(n.Notice.Party))
 		},
 	}
+}
+
+// acts formats a size as one number, for a table or a chart that has no room for the words "at least".
+func (l *locale) acts(s events.Size) string {
+	if s.AtLeast == "" || s.Acts() == 0 {
+		return l.Number(int64(s.Acts()))
+	}
+	return "≥" + l.Number(int64(s.Acts()))
 }
 
 // say returns a localized message. `pairs` holds the names and values of its placeholders, alternating.

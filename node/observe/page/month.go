@@ -68,10 +68,20 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 			byDay[day], byStretch[stretch] = append(byDay[day], e), append(byStretch[stretch], e)
 		}
 	}
+	end := p.ChartEnd().Add(oneDay)
+	unjudged, err := b.views.Unjudged(p.firstDay(), end)
+	if err != nil {
+		return nil, err
+	}
+	measure := func(list []events.Event, from, until treaty.Time) events.Totals {
+		t := events.Measure(a, list)
+		t.Mark(unjudged.During(from, until))
+		return t
+	}
 	var days, stretches []monthRow
 	for i, s := range a.Stretches {
 		name := namedPath{Name: a.StretchName(r.Lang.Code, s.ID)}
-		stretches = append(stretches, monthRow{name, events.Measure(a, byStretch[i]), nil})
+		stretches = append(stretches, monthRow{name, measure(byStretch[i], p.firstDay(), end), nil})
 	}
 	whole := monthRow{namedPath{Name: r.Lang.Text("report.line")}, *p.Totals, nil}
 	for _, bar := range slices.Backward(p.Bars()) {
@@ -80,7 +90,7 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 			return nil, err
 		}
 		name := namedPath{p.l.date("short", bar.Day), "day/" + bar.Day.Date()}
-		days = append(days, monthRow{name, events.Measure(a, byDay[bar.Day]), hours})
+		days = append(days, monthRow{name, measure(byDay[bar.Day], bar.Day, bar.Day.Add(oneDay)), hours})
 		whole.hours = append(whole.hours, hours...)
 		if bar.Day < treaty.DayOf(a.Founded) {
 			continue // the day's coverage refers to an earlier accord's line, which may differ
@@ -92,7 +102,7 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 	}
 	if len(stretches) > 0 && len(byStretch[-1]) > 0 {
 		name := namedPath{Name: r.Lang.Text("report.elsewhere")}
-		stretches = append(stretches, monthRow{name, events.Measure(a, byStretch[-1]), nil})
+		stretches = append(stretches, monthRow{name, measure(byStretch[-1], p.firstDay(), end), nil})
 	}
 	p.Tables = []monthTable{
 		{"month.stretches", "report.stretch", append(stretches, whole)}, {"month.days", "filter.day", days},

@@ -252,7 +252,8 @@ func (p *period) DayBefore() string {
 	i := len(p.Days) - 2
 	text := p.l.say("front.before", "n", sum(p.Days[i]))
 	if days, _ := p.acts(); p.HasSizes() && sum(days[i]) > 0 {
-		text += " " + p.l.say("barrages.count", "what", p.l.Text("size.title.acts"), "n", sum(days[i])) + "."
+		count := report.AtLeast(p.l.Words, p.daySize(i), p.l.Number(int64(sum(days[i]))))
+		text += " " + p.l.say("barrages.count", "what", p.l.Text("size.title.acts"), "n", count) + "."
 	}
 	return text
 }
@@ -269,8 +270,11 @@ func (p *period) dayTotal(i int) string {
 	if !p.HasSizes() {
 		return count
 	}
-	return report.WithSize(p.l.Words, count, p.Sizes[i][0].Plus(p.Sizes[i][1]))
+	return report.WithSize(p.l.Words, count, p.daySize(i))
 }
+
+// daySize returns the size of both parties' breaches on one day of the chart. The period must have sizes.
+func (p *period) daySize(i int) events.Size { return p.Sizes[i][0].Plus(p.Sizes[i][1]) }
 
 // sizeRow counts each party's acts of one kind: rounds fired, strikes, or other acts.
 type sizeRow struct {

@@ -63,14 +63,17 @@ func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*
 		return nil, nil, cmp.Or[error](err, errNoDay)
 	}
 	end, lastDay := min(until, now+1), until.Add(-oneDay)
-	all, err := b.views.Events(&view.Filter{From: min(from, end.Add(-report.FrontDays*oneDay)), Until: until})
-	if err != nil {
+	earliest := min(from, end.Add(-report.FrontDays*oneDay))
+	all, errEvents := b.views.Events(&view.Filter{From: earliest, Until: until})
+	unjudged, errUnjudged := b.views.Unjudged(earliest, until)
+	if err := cmp.Or(errEvents, errUnjudged); err != nil {
 		return nil, nil, err
 	}
 	list := slices.DeleteFunc(slices.Clone(all), func(e events.Event) bool { return e.Time < from })
 	f := report.NewFront(lang, a, b.views.Places, lastDay, list)
 	f.Since = since
 	f.CountDays(a, days, end, all)
+	f.MarkShortfalls(&unjudged, from, until)
 	latest := list
 	if now < until { // just after midnight, the latest events are yesterday's
 		f.Until, latest = now, all

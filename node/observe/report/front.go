@@ -214,6 +214,26 @@ func (f *Front) CountDays(a *treaty.Accord, days int, end treaty.Time, list []ev
 	}
 }
 
+// MarkShortfalls notes in the sizes why whole events may be missing from the period [from, until), and from each day
+// that CountDays has counted before `until`.
+func (f *Front) MarkShortfalls(u *events.Unjudged, from, until treaty.Time) {
+	const day = 24 * time.Hour
+	why := u.During(from, until)
+	f.Totals.Mark(why)
+	for party := range f.BasisSizes {
+		for i := range f.BasisSizes[party] {
+			f.BasisSizes[party][i].Mark(why)
+		}
+		for i := range f.Kinds {
+			f.Kinds[i].Sizes[party].Mark(why)
+		}
+		for i := range f.Sizes {
+			start := until.Add(time.Duration(i-len(f.Sizes)) * day)
+			f.Sizes[i][party].Mark(u.During(start, start.Add(day)))
+		}
+	}
+}
+
 // OtherCount counts the events that accuse nobody and that share one status and one origin.
 type OtherCount struct {
 	Name   string

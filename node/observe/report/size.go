@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// SizeText states an event's size, which is its number of shots and other acts, such as "24 rounds, 1 strike". It is
-// empty for the zero Size.
+// SizeText states an event's size, which is its number of shots and other acts, such as "24 rounds, 1 strike" or
+// "at least 17 rounds". It is empty if there are no acts.
 func SizeText(w *words.Words, s events.Size) string {
 	var parts []string
 	keys := [...]string{"barrages.rounds", "size.strikes", "size.blasts", "size.other"}
@@ -19,7 +19,24 @@ func SizeText(w *words.Words, s events.Size) string {
 			parts = append(parts, w.Text(keys[i], words.Args{"n": n}))
 		}
 	}
-	return strings.Join(parts, ", ")
+	return AtLeast(w, s, strings.Join(parts, ", "))
+}
+
+// AtLeast puts "at least" before a text that states a size, if that size may be too low.
+func AtLeast(w *words.Words, s events.Size, text string) string {
+	if s.AtLeast == "" || s.Acts() == 0 {
+		return text
+	}
+	return w.Text("size.atleast", words.Args{"what": text})
+}
+
+// ShortfallSentence explains why counts may be too low. It is empty if there is no reason, or if a later version has
+// sent an unknown one.
+func ShortfallSentence(w *words.Words, why events.Shortfall) string {
+	if key := "size.why." + string(why); w.Has(key) {
+		return w.Text(key)
+	}
+	return ""
 }
 
 // WithSize appends the number of rounds and strikes, such as "24 rounds", to a text that counts events.
@@ -51,7 +68,7 @@ func statedSize(e *events.Event) events.Size {
 // SizeSentence states an event's number of rounds or strikes, and its period. It is empty if the title implies the
 // number.
 func SizeSentence(w *words.Words, e *events.Event) string {
-	size := SizeText(w, statedSize(e))
+	size := Capital(SizeText(w, statedSize(e)))
 	if size == "" {
 		return ""
 	}

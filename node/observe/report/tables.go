@@ -83,6 +83,9 @@ func (r *Report) totals(w *words.Words) []Section {
 		Title: w.Text("nav.events"), Notes: []string{w.Text("totals.note")},
 		Head: append(heads(w, "subject", "party", "day"), w.Text("size")), Numbers: 2,
 	}
+	if why := ShortfallSentence(w, r.Front.Totals.Shortfall()); why != "" {
+		s.Notes = append(s.Notes, why)
+	}
 	for k, p := range r.Front.Totals.Parties {
 		for i, n := range []int{p.Measured, p.Presumed, p.Inquiry} {
 			subject := w.Text("status.breach") + " · " + w.Text("basis."+treaty.Basis(i).String())

@@ -2,6 +2,7 @@ package view
 
 import (
 	"cmp"
+	"math"
 	"strings"
 
 	"truceline/internal/events"
@@ -48,11 +49,14 @@ func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
 func (r *Reader) EventList(lang *words.Words, f *Filter, p Paging) (EventList, error) {
 	list := EventList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed(), Events: []Event{}}
 	if f.From != 0 && cmp.Or(f.Until, r.Index.Log().FinalLedgerTime()).Sub(f.From) <= maxTotalled {
-		all, err := r.Events(f)
-		if err != nil {
+		until := cmp.Or(f.Until, math.MaxInt64)
+		all, errEvents := r.Events(f)
+		unjudged, errUnjudged := r.Unjudged(f.From, until)
+		if err := cmp.Or(errEvents, errUnjudged); err != nil {
 			return list, err
 		}
 		list.Totals = new(events.Measure(r.Accord(), all))
+		list.Totals.Mark(unjudged.During(f.From, until))
 	}
 	page := *f
 	if before := treaty.Time(p.Before); before > 0 && (f.Until == 0 || before < f.Until) {

@@ -150,7 +150,8 @@ func (r *Reader) eventsOn(day treaty.Time, successors map[treaty.Hash]events.Jud
 		}
 		all = append(all, sources...)
 	}
-	return r.events.join(day, all, successors), nil
+	list := r.events.join(day, all, successors)
+	return list, r.markShortfalls(day, list)
 }
 
 // sourcesOn returns the verdicts of this and earlier accords on the acts of a day.

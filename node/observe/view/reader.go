@@ -5,6 +5,7 @@ package view
 import (
 	"fmt"
 
+	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	"truceline/node/internal/index"
 	"truceline/node/internal/notes"
@@ -30,9 +31,12 @@ type Reader struct {
 	Uncopied func() Uncopied
 	// Settled reports whether no open incident could still supersede a verdict.
 	Settled func(id treaty.Hash, v *treaty.Verdict) bool
+	// Judging reports where and when this node's judging has left evidence without a verdict.
+	Judging func() events.Unjudged
 
-	grounds groundsCache
-	events  eventCache
+	grounds  groundsCache
+	events   eventCache
+	unjudged unjudgedCache
 }
 
 // MaxPage is the largest number of items on a page.
@@ -77,7 +81,7 @@ func (r *Reader) Accord() *treaty.Accord { return r.Index.Net().Accord }
 func (r *Reader) Revision() uint64 {
 	// a multiplier that keeps a change in one log's revision from cancelling a change in another's
 	const mix = 0x9e3779b97f4a7c15
-	revision := r.Index.Revision() + r.covered() + uint64(r.KnownSince())
+	revision := r.Index.Revision() + r.covered() + uint64(r.KnownSince()) + r.judgingRevision()
 	_ = r.readPrevious(0, func(previous *Reader) error { // cannot fail: this function literal returns nil
 		revision += mix * previous.Revision()
 		return nil

@@ -117,7 +117,8 @@ func readReport(b []byte) (figures, error) {
 
 var (
 	partyTotal = regexp.MustCompile(`class="total side-([01])"[^>]*>(\d+)<`)
-	partySize  = regexp.MustCompile(`class="total (?:rounds|strikes|other) side-([01])"[^>]*>(\d+)<`)
+	partySize  = regexp.MustCompile(
+		`class="total (?:rounds|strikes|other) side-([01])"[^>]*>(?:<small>at least </small>)?(\d+)<`)
 )
 
 func readHTML(b []byte) (figures, error) {

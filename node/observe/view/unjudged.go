@@ -1,0 +1,113 @@
+package view
+
+import (
+	"slices"
+	"sync"
+
+	"truceline/internal/events"
+	"truceline/treaty"
+)
+
+// unjudgedCache holds what the node and the log say about unjudged evidence.
+type unjudgedCache struct {
+	mu sync.Mutex
+	// `own` is the result of Reader.Judging when the log's time was `at`.
+	own      events.Unjudged
+	at       treaty.Time
+	reported map[treaty.Time]reportedDense // by day
+}
+
+// reportedDense is the dense fire in a day's coverage.
+type reportedDense struct {
+	revision uint64   // of the index
+	reports  []uint64 // the log indexes of the nations' reports
+	dense    []events.DenseFire
+}
+
+// judging returns the node's own account of unjudged evidence. It asks again only when the log's time has advanced. A
+// public log advances at whole minutes, so its readers cannot time what the sensors hear.
+func (r *Reader) judging() events.Unjudged {
+	c, now := &r.unjudged, r.Index.Log().FinalLedgerTime()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if r.Judging != nil && c.at != now {
+		c.own, c.at = r.Judging(), now
+	}
+	return c.own
+}
+
+// judgingRevision returns a number that changes with the result of Reader.judging.
+func (r *Reader) judgingRevision() uint64 {
+	u := r.judging()
+	revision := uint64(u.Since) + uint64(len(u.Dense))<<32
+	if u.Lagging {
+		revision += 1 << 31
+	}
+	return revision
+}
+
+// Unjudged returns what is known about unjudged evidence in the period [from, until). It takes dense fire from this
+// node's own judging, from the nations' coverage reports, and from earlier accords.
+func (r *Reader) Unjudged(from, until treaty.Time) (events.Unjudged, error) {
+	u := r.judging()
+	u.Dense = slices.DeleteFunc(slices.Clone(u.Dense), func(d events.DenseFire) bool {
+		return d.Until <= from || d.From >= until
+	})
+	end := min(until, r.Index.Log().FinalLedgerTime())
+	for day := treaty.DayOf(max(from, r.Accord().Founded)); day < end; day = day.Add(oneDay) {
+		dense, err := r.reportedDense(day)
+		if err != nil {
+			return u, err
+		}
+		u.Dense = append(u.Dense, dense...)
+	}
+	err := r.readPrevious(from, func(previous *Reader) error {
+		earlier, err := previous.Unjudged(from, until)
+		u.Dense = append(u.Dense, earlier.Dense...)
+		return err
+	})
+	return u, err
+}
+
+// reportedDense returns the dense fire in a day's coverage. Coverage does not say which hours were too dense, so each
+// result lasts the whole day.
+func (r *Reader) reportedDense(day treaty.Time) ([]events.DenseFire, error) {
+	c := &r.unjudged
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	known, revision, size := c.reported[day], r.Index.Revision(), r.Index.Indexed()
+	if known.revision == revision {
+		return known.dense, nil
+	}
+	reports, err := r.Index.Coverage(day, size)
+	if err != nil {
+		return nil, err
+	}
+	if !slices.Equal(known.reports, reports) {
+		classes, err := r.CoveredClasses(day, size)
+		if err != nil {
+			return nil, err
+		}
+		var pieces []int
+		for piece, hours := range classes[0].DenseHours { // the same for all classes
+			if hours > 0 {
+				pieces = append(pieces, piece)
+			}
+		}
+		known.dense = events.DenseOn(r.Accord(), day, oneDay, pieces)
+	}
+	if c.reported == nil {
+		c.reported = map[treaty.Time]reportedDense{}
+	}
+	c.reported[day] = reportedDense{revision, reports, known.dense}
+	return known.dense, nil
+}
+
+// markShortfalls notes in the sizes of a day's events why they may be too low.
+func (r *Reader) markShortfalls(day treaty.Time, list []events.Event) error {
+	u, err := r.Unjudged(day.Add(-eventLead), day.Add(2*oneDay)) // an event may last into the next day
+	for i := range list {
+		list[i].Size.Mark(u.Of(&list[i]))
+	}
+	return err
+}
