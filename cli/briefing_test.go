@@ -75,11 +75,13 @@ func TestBriefing(t *testing.T) {
 	folder := c.exportCase("B")
 	text := textOf(folder, "briefing.html")
 	contains(t, text, "Sanctions &lt;return&gt;.", "about the other party, Northern side, is open too",
-		"The gravest event Breach by Southern side", "5 rounds", "Rounds 2 5 Events 2 1", "People killed: 3 confirmed.",
-		"almost certain", "truceline consultation answer FOLDER")
-	if strings.Contains(text, "6 confirmed") || text != textOf(folder, "case.html") {
+		"The gravest event Breach by Southern side", "at least 5 rounds", "Rounds, at least 2 5 Events 2 1",
+		"People killed: 3 confirmed.", "almost certain", "truceline consultation answer FOLDER")
+	if strings.Contains(text, "6 confirmed") {
 		t.Error(text)
 	}
+	// Version 1.2.0 can verify only format 5.
+	contains(t, string(must(os.ReadFile(folder+"/case.html"))), `format" content="5"`)
 
 	edit(t, folder+"/briefing.html", func(b []byte) []byte {
 		return bytes.ReplaceAll(b, []byte("3 confirmed"), []byte("30 confirmed"))
@@ -92,7 +94,8 @@ func TestBriefing(t *testing.T) {
 	}
 	contains(t, exits(t, 0, "consultation", "verify", folder), "case.html is not verified by this version")
 	contains(t, c.signAnswer(0, folder), "briefing.html is not verified by this version", "against Southern side (B)?",
-		"Sanctions <return>.", "breaches by A: 2 (2 measured", "5 rounds", "confirmed: 3 killed", "about A is OPEN")
+		"Sanctions <return>.", "breaches by A: 2 (2 measured", "at least 5 rounds", "confirmed: 3 killed",
+		"about A is OPEN")
 }
 
 // Versions 1.0.0 and 1.1.0 sign only if case.html equals their own rendering: format 2 without period/ under rules 2,
@@ -117,7 +120,8 @@ func TestFolderForOlderSigningMachines(t *testing.T) {
 			if _, err := os.Stat(folder + "/period"); err == nil || strings.Contains(page, "6 confirmed") {
 				t.Errorf("case.html has the period, or would need it: %s", textOf(folder, "case.html"))
 			}
-			contains(t, textOf(folder, "briefing.html"), "Rounds 2 5 Events 2 1", "does not quote its guarantee")
+			contains(t, textOf(folder, "briefing.html"), "Rounds, at least 2 5 Events 2 1",
+				"does not quote its guarantee")
 			contains(t, c.signAnswer(0, folder), "5 rounds")
 			remove(t, folder, "events")
 			contains(t, c.signAnswer(2, folder), "briefing.html is not the page")

@@ -19,7 +19,7 @@ import (
 )
 
 // The folder of an exported consultation has two HTML pages. The file BriefingName is for people to read. The file
-// PageName is for program versions 1.0.0 and 1.1.0, which compare it with their own rendering before they sign an
+// PageName is for program versions 1.0.0 to 1.2.0, which compare it with their own rendering before they sign an
 // answer. That file therefore has the format of the oldest release that supports the accord's rules. Later versions
 // skip a page whose format they do not know.
 
@@ -109,9 +109,12 @@ func Render(done *offline.Consulted, language string) (p Pages, err error) {
 	}
 	old, format := pageOf(done, true), casepage.Format4
 	switch rules := done.Net.Accord.Policy.Rules; {
-	case rules > 3:
+	case rules > 4:
 		p.page = p.briefing
 		return p, nil
+	case rules == 4:
+		p.page, err = Page(done).HTML(casepage.Format5, language)
+		return p, err
 	case rules < 3:
 		format = casepage.Format2
 	}

@@ -25,6 +25,7 @@ func NewResult(done *offline.Consulted) *Result {
 	v := &Result{Consulted: done}
 	if page := Page(done); page.Period != nil {
 		v.Totals = new(events.Measure(done.Net.Accord, page.Events(casepage.Current)))
+		v.Totals.Mark(events.ShortUnproven)
 		v.PeriodFrom = page.Period.From
 	}
 	if !done.Complete {

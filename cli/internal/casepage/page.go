@@ -37,8 +37,11 @@ const (
 	// Format5, of release 1.2.0, adds the events' sizes, the gravest event, the wording of the guarantee, the reasons
 	// given in inquiries, and instructions for answering.
 	Format5
+	// Format6, of release 1.3.0, says "at least" before counts of rounds and blasts, because a folder cannot show that
+	// all fire was judged. It shares the template of format 5.
+	Format6
 
-	Current = Format5
+	Current = Format6
 )
 
 var formatTag = regexp.MustCompile(`<meta name="truceline-case-format" content="(\d{1,6})">`)
@@ -128,7 +131,7 @@ type page struct {
 	Briefing   *briefing
 
 	words  *words.Words
-	events []events.Event // the events of the consultation's period, the gravest first; set only in format 5
+	events []events.Event // the events of the consultation's period, the gravest first; set from format 5 on
 }
 
 // HTML renders the case as one self-contained page.
