@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"encoding/gob"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -24,32 +24,67 @@ import (
 
 	"truceline/consensus/raftnet"
 	"truceline/internal/heapgoal"
+	"truceline/internal/sleep"
 	"truceline/node"
-	"truceline/sensorio/ndjson"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
+// .ci/compare-node compiles this file and standin_test.go with an earlier release too, so they may use only what that
+// release has.
+
 var (
-	nodeMinutes = flag.Int("minutes", 10, "minutes of fire in BenchmarkOneNode")
-	nodeDrones  = flag.Int("passages", 0, "drones a day that cross the line in BenchmarkOneNode")
+	nodeSave    = flag.String("saveload", "", "file to which BenchmarkOneNode writes its load, instead of playing it")
+	nodeReplay  = flag.String("load", "", "file from -saveload, which BenchmarkOneNode plays instead of a new load")
 	nodeProfile = flag.String("nodeprofile", "", "file for BenchmarkOneNode's processor profile; FILE.heap gets its heap")
 )
 
-// busiestSectors combines the fire, microphones and noise of the scenario "busiest" with the line of the scenario
-// "sectors".
-const busiestSectors = `
-name: busiest-sectors
-like: sectors
-duration: %dm
-sensors: {acoustic: 10000, depth_km: [0.6, 8], arrays: 0, observers: 0, holdover: 0, status_every: 30m}
-noise: {false_per_hour: 1, gusts: 0, convoys: 0, echo: 0.05, late: 0.04}
-fire:
-  - {kind: small-arms, per_hour: 2000, off_m: [200, 2000]}
-  - {kind: mortar, per_hour: 350, off_m: [1000, 5000]}
-  - {kind: artillery, per_hour: 150, off_m: [3000, 8000]}
-`
+const nodeNations = 35
+
+// nodeLoad is the whole input of BenchmarkOneNode. Saved in a file, it gives two versions of the node the same
+// detections, although their simulators differ.
+type nodeLoad struct {
+	Name   string
+	Accord []byte
+	// Reports holds each seat's reports: NDJSON lines for the node of seat 0, and encoded detections for the stand-ins.
+	Reports [][]encoded
+	Truth   []feed.Event
+	Fire    time.Duration
+	Ends    treaty.Time
+}
+
+// chosenLoad reads the load of the flag -load, or else draws one.
+func chosenLoad(b *testing.B) *nodeLoad {
+	if *nodeReplay == "" {
+		return drawLoad()
+	}
+	load := new(nodeLoad)
+	raw, err := os.ReadFile(*nodeReplay)
+	if err == nil {
+		err = gob.NewDecoder(bytes.NewReader(raw)).Decode(load)
+	}
+	if err != nil {
+		b.Fatalf("-load needs a file from -saveload: %v", err)
+	}
+	return load
+}
+
+func (l *nodeLoad) String() string {
+	reports := 0
+	for _, own := range l.Reports {
+		reports += len(own)
+	}
+	return fmt.Sprintf("load: %s: %d true events, %d reports", l.Name, len(l.Truth), reports)
+}
+
+func (l *nodeLoad) save(path string) error {
+	var raw bytes.Buffer
+	if err := gob.NewEncoder(&raw).Encode(l); err != nil {
+		return err
+	}
+	return os.WriteFile(path, raw.Bytes(), 0o644)
+}
 
 // standInLabel marks the profile's samples that are not the node's. pprof -tagignore standin=. hides them.
 const standInLabel = "standin"
@@ -59,22 +94,35 @@ const standInLabel = "standin"
 //
 // Time is virtual, and computing takes none of it. So the node searches as often as on the fastest machine, and the
 // figures do not depend on the machine's load. The node's processor time is that of the process, minus the stand-ins'
-// share of the profile. Its memory is the peak of the whole process after the node's start.
+// share of the profile. Its memory is the peak of the whole process after the node's start. Its worst 20 s are an upper
+// bound, because they include the stand-ins.
 func BenchmarkOneNode(b *testing.B) {
 	b.Setenv("GOGC", "")
 	defer heapgoal.Start()() // as truceline node run does
 	for b.Loop() {
+		load := chosenLoad(b)
+		fmt.Println(load)
+		if *nodeSave != "" {
+			if err := load.save(*nodeSave); err != nil {
+				b.Fatal(err)
+			}
+			continue
+		}
 		test := testing.InternalTest{Name: "OneNode", F: func(t *testing.T) { // synctest needs a test
 			var profile bytes.Buffer
 			if err := pprof.StartCPUProfile(&profile); err != nil {
 				t.Fatalf("%v: use -nodeprofile instead of -cpuprofile", err)
 			}
 			before, _ := processUsage()
-			synctest.Test(t, playOneNode)
+			var worst time.Duration
+			synctest.Test(t, func(t *testing.T) { worst = playOneNode(t, load) })
 			pprof.StopCPUProfile()
 			after, peak := processUsage()
 			others := (after - before).Seconds() * labelledShare(profile.Bytes(), standInLabel)
-			b.ReportMetric((after-before).Seconds()-others, "node-cpu-s")
+			own := (after - before).Seconds() - others
+			b.ReportMetric(own, "node-cpu-s")
+			b.ReportMetric(own/load.Fire.Seconds(), "cores")
+			b.ReportMetric(worst.Seconds()/worstSpanS, "worst-20s-cores")
 			b.ReportMetric(others, "stand-ins-cpu-s")
 			b.ReportMetric(float64(peak)/1e6, "peak-MB")
 			if *nodeProfile != "" {
@@ -90,68 +138,36 @@ func BenchmarkOneNode(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// addDrones adds four air radars and one drone receiver per kilometre, and perDay drones a day. Each flies for two
-// minutes.
-func addDrones(s *feed.Scenario, perDay int) {
-	const km, flight = 1200, 2 * time.Minute
-	if perDay == 0 {
-		return
-	}
-	s.Terms.NoPassage = true
-	s.Sensors.AirRadars, s.Sensors.DroneReceivers, s.Noise.Clutter = 4*km, km, 2
-	s.Sensors.FastRadars, s.Noise.StrayTracks = true, 100
-	rng := rand.New(rand.NewPCG(s.Seed, 58))
-	for i := range int(float64(perDay) * s.Duration.Hours() / 24) {
-		along := km * rng.Float64()
-		s.Flights = append(s.Flights, feed.FlightSpec{
-			ID: fmt.Sprint("d", i), Kind: feed.FlyerSmallDrone, Side: s.Terms.Parties[rng.IntN(2)].Code, SpeedMS: 25,
-			At:   time.Duration(rng.Int64N(int64(s.Duration - flight))),
-			Path: []feed.FlightPoint{{AlongKm: along, OffM: 1500, HeightM: 100}, {AlongKm: along, OffM: -1500, HeightM: 100}},
-		})
-	}
-}
-
-// playOneNode plays the fire to the node of seat 0 and to 34 stand-ins, and checks the verdicts.
-func playOneNode(t *testing.T) {
-	const nations, settle = 35, 50 * time.Second
+// playOneNode plays the load to the node of seat 0 and to 34 stand-ins, and checks the verdicts. It returns the
+// process's processor time in the costliest 20 s.
+func playOneNode(t *testing.T, load *nodeLoad) time.Duration {
+	const settle = 50 * time.Second
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var w *World
-	var night *feed.Night
 	var standIns []func()
-	var lines []encoded
 	pprof.Do(ctx, pprof.Labels(standInLabel, "yes"), func(ctx context.Context) {
-		s := must(feed.Parse(fmt.Appendf(nil, busiestSectors, *nodeMinutes)))
-		s.Start = time.Now().Add(10 * time.Second)
-		addDrones(s, *nodeDrones)
-		fix := treatytest.NewWith(nations, func(a *treaty.Accord) { *a = *must(s.Accord(a.Members, a.Founded)) })
+		fix := treatytest.NewWith(nodeNations, func(a *treaty.Accord) { *a = *must(treaty.DecodeAccord(load.Accord)) })
 		dir := t.TempDir()
 		w = New(t, Options{Fixture: fix, Config: func(_ int, c *node.Config) {
 			c.Dir, c.FS, c.Shared, c.CacheBytes, c.MemTableBytes, c.Timing = dir, vfs.Default, nil, 0, 0, raftnet.Timing{}
 			c.Tenure, c.TenureEntries = 48*time.Hour, 1<<40 // a stand-in cannot lead
 			c.Stagger = time.Nanosecond                     // a stand-in cannot propose an incident
 		}})
-		night = must(s.PlayThinned(w.Net.Nations(), w.seats[0].nation)) // a stand-in has no intake to thin its reports
-		for i := 1; i < nations; i++ {
-			standIns = append(standIns, w.startStandIn(ctx, i, night.Feed[w.seats[i].nation]))
+		for i := 1; i < nodeNations; i++ {
+			standIns = append(standIns, w.startStandIn(ctx, i, load.Reports[i]))
 		}
-		lines = encodeAll(night.Feed[w.seats[0].nation], func(d *treaty.Detection) []byte {
-			return append(must(ndjson.Encode(d)), '\n')
-		})
-		night.Feed = nil
 		forgetPeak(t)
 	})
+	worst := make(chan time.Duration, 1)
+	go func() { worst <- worstSpan(ctx) }()
 	w.Start(0)
-	w.postInTime(w.seats[0], lines)
-	time.Sleep(time.Until(night.Ends.Add(settle).Std()))
-	status, table := w.seats[0].node.Status(), feed.Score(night.Truth, w.standing(0))
-	fmt.Printf("%s\n%d entries, %d certificates, %d incidents open, overloads: %+v\n", table.Summary(),
+	w.postInTime(w.seats[0], load.Reports[0])
+	time.Sleep(time.Until(load.Ends.Add(settle).Std()))
+	status, table := w.seats[0].node.Status(), feed.Score(load.Truth, w.standing(0))
+	fmt.Printf("verdicts: %s\n%d entries, %d certificates, %d incidents open, overloads: %+v\n", table.Summary(),
 		status.Network.Node.FinalSize, status.Network.Node.Height, status.Open, status.Overloads)
-	decided := table.Count[feed.ResultRight]
-	if *nodeDrones > 0 { // no round lands and no drone strikes, so only howitzers name a party
-		decided += table.Count[feed.ResultUndecided] / 2
-	}
-	if !table.OK() || decided < len(night.Truth)/3 || len(status.Problems) > 0 {
+	if !table.OK() || table.Count[feed.ResultRight] < len(load.Truth)/3 || len(status.Problems) > 0 {
 		w.dump()
 		t.Errorf("the node did not do its work: %v", status.Problems)
 	}
@@ -169,15 +185,31 @@ func playOneNode(t *testing.T) {
 		wait()
 	}
 	w.Close()
+	return <-worst
+}
+
+const worstSpanS = 20
+
+// worstSpan returns, when ctx ends, the most processor time that the process has used in worstSpanS virtual seconds.
+func worstSpan(ctx context.Context) (worst time.Duration) {
+	// A sample at the instant of a periodic search could fall before it once, and after it 20 s later.
+	const offBeat = 333_333 * time.Microsecond
+	var used []time.Duration
+	for pause := offBeat; sleep.For(ctx, pause); pause = time.Second {
+		cpu, _ := processUsage()
+		used = append(used, cpu)
+		worst = max(worst, cpu-used[max(0, len(used)-1-worstSpanS)])
+	}
+	return worst
 }
 
 // postInTime posts each line at its time, together with the others of the same moment.
 func (w *World) postInTime(s *seat, lines []encoded) {
 	for len(lines) > 0 {
-		time.Sleep(w.until(lines[0].at))
+		time.Sleep(w.until(lines[0].At))
 		var body []byte
-		for now := w.now(); len(lines) > 0 && lines[0].at <= now; lines = lines[1:] {
-			body, lines[0].bytes = append(body, lines[0].bytes...), nil
+		for now := w.now(); len(lines) > 0 && lines[0].At <= now; lines = lines[1:] {
+			body, lines[0].Bytes = append(body, lines[0].Bytes...), nil
 		}
 		for tries := 0; !w.post(s, body); tries++ {
 			if time.Sleep(time.Second); tries == 60 {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"math/rand/v2"
-	"slices"
 	"sync"
 	"time"
 
@@ -20,7 +19,6 @@ import (
 	"truceline/node/finalize"
 	"truceline/node/peer"
 	"truceline/sensorio/seal"
-	"truceline/testnet/feed"
 	"truceline/treaty"
 )
 
@@ -44,7 +42,7 @@ type standIn struct {
 const wireSigned, wireCosignature = 1, 3
 
 // startStandIn starts the stand-in of a seat. It stops when ctx ends; wait returns after that.
-func (w *World) startStandIn(ctx context.Context, i int, items []feed.Timed) (wait func()) {
+func (w *World) startStandIn(ctx context.Context, i int, items []encoded) (wait func()) {
 	k, log := w.seats[i].nation, slog.New(slog.DiscardHandler)
 	s := &standIn{w: w, nation: k, leader: w.seats[0].nation, ctx: ctx}
 	s.signer = must(treaty.NewSigner(w.Net, k, w.keys[k].Treaty))
@@ -75,8 +73,7 @@ func (w *World) startStandIn(ctx context.Context, i int, items []feed.Timed) (wa
 	if err := s.mesh.Start(); err != nil {
 		panic(err)
 	}
-	pending := encodeAll(items, func(d *treaty.Detection) []byte { return treaty.Encode(d) })
-	s.tasks.Go(func() { s.seal(pending) })
+	s.tasks.Go(func() { s.seal(items) })
 	return func() {
 		s.mesh.Close()
 		s.tasks.Wait()
@@ -87,16 +84,8 @@ func (w *World) startStandIn(ctx context.Context, i int, items []feed.Timed) (wa
 // encoded is a serialized report with the time at which to post it. As bytes it adds little to the process's memory,
 // and nothing to the garbage collector's work.
 type encoded struct {
-	at    treaty.Time
-	bytes []byte
-}
-
-func encodeAll(items []feed.Timed, encode func(*treaty.Detection) []byte) []encoded {
-	all := make([]encoded, len(items))
-	for i := range items {
-		all[i] = encoded{items[i].At, slices.Clone(encode(&items[i].Detection))}
-	}
-	return all
+	At    treaty.Time
+	Bytes []byte
 }
 
 // singlePeerHost dials only one peer. The stand-ins learn each other's addresses, and their 561 idle connections
@@ -171,13 +160,13 @@ func (s *standIn) seal(items []encoded) {
 			s.mesh.Send(s.leader, peer.Evidence, raw)
 		}
 		hidden = nil
-		for ; len(items) > 0 && items[0].at < end; items = items[1:] {
+		for ; len(items) > 0 && items[0].At < end; items = items[1:] {
 			var d treaty.Detection
-			if err := treaty.Decode(items[0].bytes, treaty.MaxDetection, &d); err != nil {
+			if err := treaty.Decode(items[0].Bytes, treaty.MaxDetection, &d); err != nil {
 				panic(err)
 			}
-			sealer.Add(items[0].at, d)
-			items[0].bytes = nil
+			sealer.Add(items[0].At, d)
+			items[0].Bytes = nil
 		}
 		for sealer.Due(end) {
 			closed, _ := sealer.Close(end, last, treaty.HashOf(last[:]))
