@@ -107,37 +107,36 @@ func tukey(z float64) float64 {
 // associate selects the arrivals of f: from each sensor, the arrival with the smallest residual, if that residual is at
 // most `cut` sigmas. `set` lists the arrivals to choose from, as indices into s.picks, grouped by sensor.
 func (s *scene) associate(f *fit, set []int, cut float64) {
-	if n := len(set); cap(f.picks) < n {
-		f.picks, f.residualsS, f.sigmasS = make([]int, 0, n), make([]float64, 0, n), make([]float64, 0, n)
+	var room [usualRays]ray
+	s.selectRays(f, s.newRays(room[:], set), cut)
+}
+
+// selectRays is associate for the arrivals of the given rays. It traces them from f's state, and marks those selected.
+func (s *scene) selectRays(f *fit, rays []ray, cut float64) {
+	if n := len(rays); cap(f.picks) < n {
+		both := make([]float64, n+n)
+		f.picks, f.residualsS, f.sigmasS = make([]int, n), both[:n:n], both[n:]
 	}
-	f.picks, f.residualsS, f.sigmasS = f.picks[:0], f.residualsS[:0], f.sigmasS[:0]
-	best, bestRes, bestSig := -1, 0.0, 0.0
-	flush := func() {
-		if best >= 0 {
-			f.picks, f.residualsS, f.sigmasS =
-				append(f.picks, best), append(f.residualsS, bestRes), append(f.sigmasS, bestSig)
-		}
-		best = -1
-	}
-	current := -1
-	var predictedS float64
-	for _, p := range set {
-		k := &s.picks[p]
-		if k.sensor != current {
-			flush()
-			current = k.sensor
-			predictedS = s.predict(&f.state, &s.sensors[current], nil)
-		}
-		sig := s.sigmaAt(k, max(0, predictedS-f.state[iTime]))
-		r := k.timeS - predictedS
-		if math.Abs(r) > float64(cut*sig) {
+	s.trace(&f.state, rays)
+	picks, residualsS, sigmasS := f.picks[:0], f.residualsS[:0], f.sigmasS[:0]
+	var last *ray // the last one selected
+	for i := range rays {
+		y := &rays[i]
+		y.selected = false
+		if math.Abs(y.residualS) > float64(cut*y.sigmaS) {
 			continue
 		}
-		if best < 0 || math.Abs(r) < math.Abs(bestRes) {
-			best, bestRes, bestSig = p, r, sig
+		if last != nil && last.sensor == y.sensor {
+			if !(math.Abs(y.residualS) < math.Abs(last.residualS)) {
+				continue
+			}
+			n := len(picks) - 1
+			last.selected, picks, residualsS, sigmasS = false, picks[:n], residualsS[:n], sigmasS[:n]
 		}
+		y.selected, last = true, y
+		picks, residualsS, sigmasS = append(picks, y.pick), append(residualsS, y.residualS), append(sigmasS, y.sigmaS)
 	}
-	flush()
+	f.picks, f.residualsS, f.sigmasS = picks, residualsS, sigmasS
 }
 
 // tukeyCut is the outlier cutoff of Tukey's biweight, in sigmas, which gives 95 % efficiency for Gaussian noise.
@@ -165,13 +164,18 @@ func (f *fit) costWithoutLate() (dof int, sum float64) {
 func (s *scene) anneal(f *fit, set []int, firstWidening float64, steps int) bool {
 	widening := firstWidening
 	shrink := num.Exp(-num.Log(firstWidening) / float64(max(1, steps-4)))
+	var room [usualRays]ray
+	rays := s.newRays(room[:], set)
 	for range steps {
-		s.associate(f, set, float64(tukeyCut*widening))
+		s.selectRays(f, rays, float64(tukeyCut*widening))
 		if len(f.picks) < MinArrivals {
 			return false
 		}
 		was := f.state
-		if !s.step(f, widening, 0) {
+		var h [packedLen]float64
+		var g [stateDim]float64
+		f.cost = s.addOtherEquations(f, s.addRays(rays, widening, 0, &h, &g), &h, &g)
+		if !f.move(&h, &g, 0) {
 			return false
 		}
 		if widening == 1 && f.converged(&was) { // the set of arrivals can no longer change
@@ -179,7 +183,7 @@ func (s *scene) anneal(f *fit, set []int, firstWidening float64, steps int) bool
 		}
 		widening = max(1, num.Mul(widening, shrink))
 	}
-	s.associate(f, set, tukeyCut)
+	s.selectRays(f, rays, tukeyCut)
 	return len(f.picks) >= MinArrivals
 }
 
@@ -194,20 +198,42 @@ func (f *fit) converged(was *[stateDim]float64) bool {
 // cutoff is multiplied by `widening`.
 func (s *scene) normalEquations(f *fit, widening float64, h *[packedLen]float64, g *[stateDim]float64) float64 {
 	cost := 0.0
-	var d [stateDim]float64
-	for i, p := range f.picks {
-		sn := &s.sensors[s.picks[p].sensor]
-		r := s.picks[p].timeS - s.predict(&f.state, sn, &d)
-		f.residualsS[i] = r
-		z := r / f.sigmasS[i]
-		cut := float64(tukeyCut * widening)
-		if widening == 1 && z > 0 && s.query.goal != leaveOutRun {
-			cut = lateCut
+	var room [8]ray
+	for first := 0; first < len(f.picks); first += len(room) { // in portions, so that a large fit allocates nothing
+		rays := s.newRays(room[:], f.picks[first:min(first+len(room), len(f.picks))])
+		s.trace(&f.state, rays)
+		for i := range rays {
+			y := &rays[i]
+			y.selected, y.sigmaS, f.residualsS[first+i] = true, f.sigmasS[first+i], y.residualS
 		}
-		w := tukey(z / cut)
-		cost += float64(w * z * z)
-		addMeasurement(h, g, &d, w/num.Sq(f.sigmasS[i]), r)
+		cost = s.addRays(rays, widening, cost, h, g)
 	}
+	return s.addOtherEquations(f, cost, h, g)
+}
+
+// addRays adds the selected rays to the normal equations, and returns `cost` plus their cost. The Tukey outlier cutoff
+// is multiplied by `widening`.
+func (s *scene) addRays(rays []ray, widening, cost float64, h *[packedLen]float64, g *[stateDim]float64) float64 {
+	cut := float64(tukeyCut * widening)
+	cuts := [2]float64{cut, cut} // for early and for late arrivals
+	if widening == 1 && s.query.goal != leaveOutRun {
+		cuts[1] = lateCut
+	}
+	var d [stateDim]float64
+	for i := range rays {
+		if y := &rays[i]; y.selected {
+			z := y.residualS / y.sigmaS
+			w := tukey(z / cuts[oneIf(z > 0)])
+			cost += float64(w * z * z)
+			y.derive(s.air.referenceMps, &d)
+			addMeasurement(h, g, &d, w/num.Sq(y.sigmaS), y.residualS)
+		}
+	}
+	return cost
+}
+
+// addOtherEquations adds f's sight lines and priors to the normal equations, and returns `cost` plus their cost.
+func (s *scene) addOtherEquations(f *fit, cost float64, h *[packedLen]float64, g *[stateDim]float64) float64 {
 	if len(f.sights) > 0 {
 		cost += s.addSightEquations(f, h, g)
 	}
@@ -256,16 +282,20 @@ func (s *scene) step(f *fit, widening, damping float64) bool {
 	var h [packedLen]float64
 	var g [stateDim]float64
 	f.cost = s.normalEquations(f, widening, &h, &g)
+	return f.move(&h, &g, damping)
+}
+
+// move is scene.step for normal equations that are already built. It overwrites them.
+func (f *fit) move(h *[packedLen]float64, g *[stateDim]float64, damping float64) bool {
 	for a := range stateDim {
 		h[packedIndex(a, a)] += num.Mul(damping, h[packedIndex(a, a)])
 	}
 	h[packedIndex(iEast, iEast)] += 1e-9
 	h[packedIndex(iNorth, iNorth)] += 1e-9
 	h[packedIndex(iTime, iTime)] += 1e-3
-	if !cholesky(h[:], stateDim) {
+	if !solveState(h, g) {
 		return false
 	}
-	solve(h[:], g[:])
 	if n := math.Sqrt(num.Sq(g[iEast]) + num.Sq(g[iNorth])); n > 3000 {
 		for a := range stateDim {
 			g[a] = float64(g[a] * 3000 / n)
