@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"truceline/attribution/num"
+	"truceline/treaty"
 )
 
 // information is the Fisher information matrix of a fit's measurements and priors. Its unknowns are the state vector
@@ -11,7 +12,7 @@ import (
 type information struct {
 	h          [maxPackedLen]float64 // packed lower triangle; `factor` overwrites it with the Cholesky factor
 	dim        int
-	clockIndex []int // by nation: the row of its clock offset, or 0 if it has none
+	clockIndex [treaty.MaxNations]int // by nation: the row of its clock offset, or 0 if it has none
 }
 
 // factor computes the information matrix at f's current state, and its Cholesky factor. priorWeight multiplies the
@@ -30,7 +31,7 @@ func (m *information) factor(s *scene, f *fit, priorWeight float64) bool {
 	} {
 		m.h[packedIndex(k.a, k.a)] += float64((priorWeight - 1) / num.Sq(k.sigma))
 	}
-	m.dim, m.clockIndex = stateDim, make([]int, len(s.nations))
+	m.dim, m.clockIndex = stateDim, [treaty.MaxNations]int{}
 	var d [stateDim]float64
 	for i, p := range f.picks {
 		sn := &s.sensors[s.picks[p].sensor]

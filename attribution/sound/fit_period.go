@@ -1,11 +1,11 @@
 package sound
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
 	"truceline/attribution/num"
+	"truceline/treaty"
 )
 
 // All sensors measure about the same dominant period for one shot: it grows by only 10 to 50 % over 10 km. An arrival
@@ -18,19 +18,31 @@ const logPeriodSigma = 0.15
 // weight, so that a nation with many sensors cannot make the others' arrivals look like outliers. It returns 0 if fewer
 // than three arrivals have a period, because no outlier can then be identified.
 func (s *scene) medianLogPeriod(f *fit) float64 {
-	measured := make([]int, 0, len(f.picks))
-	by := make([]int, len(s.nations))
+	type period struct {
+		log          float64
+		pick, nation int
+	}
+	measured := make([]period, 0, usualRays)
+	var room [treaty.MaxNations]int
+	by := room[:len(s.nations)]
 	for _, p := range f.picks {
 		if k := &s.picks[p]; k.logPeriod > 0 {
-			measured = append(measured, p)
-			by[s.sensors[k.sensor].nation]++
+			nation := s.sensors[k.sensor].nation
+			measured = append(measured, period{k.logPeriod, p, nation})
+			by[nation]++
 		}
 	}
 	if len(measured) < 3 {
 		return 0
 	}
-	slices.SortFunc(measured, func(a, b int) int {
-		return cmp.Or(cmp.Compare(s.picks[a].logPeriod, s.picks[b].logPeriod), cmp.Compare(a, b))
+	slices.SortFunc(measured, func(a, b period) int {
+		switch {
+		case a.log < b.log:
+			return -1
+		case a.log > b.log:
+			return 1
+		}
+		return a.pick - b.pick
 	})
 	half := 0.0
 	for _, n := range by {
@@ -39,8 +51,8 @@ func (s *scene) medianLogPeriod(f *fit) float64 {
 		}
 	}
 	for _, p := range measured {
-		if half -= 1 / float64(by[s.sensors[s.picks[p].sensor].nation]); half < 1e-9 {
-			return s.picks[p].logPeriod
+		if half -= 1 / float64(by[p.nation]); half < 1e-9 {
+			return p.log
 		}
 	}
 	return 0

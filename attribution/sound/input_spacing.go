@@ -133,18 +133,6 @@ func (b *bundle) neighbours(station, k int) []neighbour {
 // nearest finds the stations in `own` that are nearest to the station `to`. It appends them to `near`, up to that
 // slice's capacity. It ignores a station unless its squared distance is less than `within`.
 func (h *neighbourhoods) nearest(own []located, to located, within float64, near []neighbour) []neighbour {
-	// consider adds o to the result if it is close enough. It reports whether stations farther along the axis could
-	// still be close enough.
-	consider := func(o *located) bool {
-		v := to.at.Sub(o.at)
-		if d2 := v.Dot(v); d2 < within && o.station != to.station {
-			near = insert(near, neighbour{o.station, d2})
-			if len(near) == cap(near) {
-				within = near[len(near)-1].d2
-			}
-		}
-		return num.Sq(v[h.axis]) < within
-	}
 	if len(own) == 0 {
 		return near
 	}
@@ -154,12 +142,24 @@ func (h *neighbourhoods) nearest(own []located, to located, within float64, near
 		return near
 	}
 	first := sort.Search(len(own), func(i int) bool { return own[i].at[h.axis] >= to.at[h.axis] })
-	for up, down := first, first-1; up < len(own) || down >= 0; up, down = up+1, down-1 {
-		if up < len(own) && !consider(&own[up]) {
-			up = len(own)
+	// The scan alternates between the two directions. Each ends at the end of the list, or where the distance along the
+	// axis is too large, and its `next` index is then -1.
+	next, step := [2]int{first, first - 1}, [2]int{1, -1}
+	for side := 0; next[0] >= 0 || next[1] >= 0; side ^= 1 {
+		if next[side] < 0 || next[side] >= len(own) {
+			next[side] = -1
+			continue
 		}
-		if down >= 0 && !consider(&own[down]) {
-			down = -1
+		o := &own[next[side]]
+		next[side] += step[side]
+		d2 := num.Sq(to.at[0]-o.at[0]) + num.Sq(to.at[1]-o.at[1]) + num.Sq(to.at[2]-o.at[2])
+		if d2 < within && o.station != to.station {
+			if near = insert(near, neighbour{o.station, d2}); len(near) == cap(near) {
+				within = near[len(near)-1].d2
+			}
+		}
+		if !(num.Sq(to.at[h.axis]-o.at[h.axis]) < within) {
+			next[side] = -1
 		}
 	}
 	return near
