@@ -47,12 +47,8 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 		}
 	}()
 	score, rank = math.Inf(-1), math.Inf(-1)
-	n, m := len(s.nations), len(f.picks)
-	buffer := make([]float64, n+n+m+m)
-	// For each nation: the log-likelihood ratio of its arrivals, and the probability that all its silent sensors miss.
-	natsByNation, missProbability, buffer := buffer[:n], buffer[n:n+n], buffer[n+n:]
 	// For each arrival: its log density as a false alarm, and the penalty for its residual and its period.
-	logFalseDensity, penalty := buffer[:m], buffer[m:]
+	logFalseDensity, penalty := make([]float64, 0, usualRays), make([]float64, 0, usualRays)
 	logPeriod := s.medianLogPeriod(f)
 	for k, i := range f.picks {
 		sn := &s.sensors[s.picks[i].sensor]
@@ -71,42 +67,47 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 		if s.picks[i].likelyEcho {
 			falseRate = sn.echoRate
 		}
-		logFalseDensity[k] = num.Log(float64(falseRate * f.sigmasS[k] * 2.5066282746310002))
-		penalty[k] = float64((num.Sq(f.residualsS[k]/f.sigmasS[k]) + num.Sq(s.picks[i].periodDeviation(logPeriod))) / 2)
+		logFalseDensity = append(logFalseDensity, num.Log(float64(falseRate*f.sigmasS[k]*2.5066282746310002)))
+		penalty = append(penalty,
+			float64((num.Sq(f.residualsS[k]/f.sigmasS[k])+num.Sq(s.picks[i].periodDeviation(logPeriod)))/2))
 	}
-	relevant := s.scratch.relevant[:0] // the sensors that detected the event, or should have
-	for _, i := range c.sensors {
-		if sn := &s.sensors[i]; used[i] > 0 ||
-			s.distanceTo(sn, f) <= sn.reachM && s.covers(sn, f) && !s.inputLost(sn, f) {
-			relevant = append(relevant, i)
+	// For each nation and range: the log-likelihood ratio of the nation's arrivals, and the probability that all its
+	// silent sensors miss. On a long front, most nations have no sensor in range, and are not `present`.
+	var natsByNation, missProbability [treaty.MaxNations][len(halfRanges)]float64
+	var present nationSet
+	for _, i := range s.sensorsToScore(c, f, used) {
+		sn, k := &s.sensors[i], used[i]-1
+		distanceM := s.distanceTo(sn, f)
+		if k < 0 && !(distanceM <= sn.reachM && s.covers(sn, f) && !s.inputLost(sn, f)) {
+			continue
 		}
-	}
-	s.scratch.relevant = relevant
-	for _, halfRange := range [...]float64{0.125, 0.25, 0.5, 1} {
-		for n := range natsByNation {
-			natsByNation[n], missProbability[n] = 0, 1
+		nats, miss := &natsByNation[sn.nation], &missProbability[sn.nation]
+		if !present.has(sn.nation) {
+			present.add(sn.nation)
+			*miss = [...]float64{1, 1, 1, 1}
 		}
-		for _, i := range relevant {
-			sn := &s.sensors[i]
-			pd := sn.detectionProbability(s.distanceTo(sn, f), halfRange)
-			if k := used[i] - 1; k >= 0 {
-				natsByNation[sn.nation] += max(num.Log(pd)-logFalseDensity[k]-penalty[k], -2)
-			} else {
-				missProbability[sn.nation] = max(minProbability, float64(missProbability[sn.nation]*(1-pd)))
+		for r := range halfRanges {
+			pd := sn.detectionProbability(distanceM, halfRanges[r])
+			if k >= 0 {
+				nats[r] += max(num.Log(pd)-logFalseDensity[k]-penalty[k], -2)
+			} else if miss[r] = float64(miss[r] * (1 - pd)); miss[r] < minProbability {
+				miss[r] = minProbability
 			}
 		}
-		capped, softCapped := 0.0, 0.0
-		for n := range natsByNation {
-			// on a long front, most nations have no sensor in range
-			if natsByNation[n] == 0 && missProbability[n] == 1 {
+	}
+	for r, halfRange := range halfRanges {
+		var capped, softCapped, strongest, second float64
+		for n := range s.nations {
+			if !present.has(n) {
 				continue
 			}
-			quiet := max(-p.QuietCap, num.Log(missProbability[n]))
-			capped += max(-p.QuietCap, min(p.NationCap, natsByNation[n])+quiet)
-			softCapped += max(-p.QuietCap, p.softCap(natsByNation[n])+quiet)
+			nats, quiet := natsByNation[n][r], max(-p.QuietCap, num.Log(missProbability[n][r]))
+			capped += max(-p.QuietCap, min(p.NationCap, nats)+quiet)
+			softCapped += max(-p.QuietCap, p.softCap(nats)+quiet)
+			strongest, second = max(strongest, nats), max(second, min(strongest, nats))
 		}
 		if s.query.goal == leaveOutRun && heard >= manyArrivals {
-			capped += max(0, p.softCap(secondLargest(natsByNation))-p.NationCap)
+			capped += max(0, p.softCap(second)-p.NationCap)
 		}
 		if capped > score {
 			score, f.halfRange = capped, halfRange
@@ -119,6 +120,25 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 	prior := num.Log(float64(p.EventRate * volume))
 	prior -= float64(s.priorCost(f) / 2)
 	return score + prior, rank + prior
+}
+
+// halfRanges are the detection ranges that a score tries, as values of fit.halfRange.
+var halfRanges = [...]float64{0.125, 0.25, 0.5, 1}
+
+// sensorsToScore returns the sensors of c that f uses, according to `used`, and those that may be in range of f. The
+// slice is valid until the next call. The loop has no branch on a sensor, because most of a cluster is out of range, in
+// no predictable order.
+func (s *scene) sensorsToScore(c *cluster, f *fit, used []int) []int {
+	const rounding = 1 + 1e-9
+	s.scratch.relevant = slices.Grow(s.scratch.relevant[:0], len(c.sensors))
+	out, n := s.scratch.relevant[:len(c.sensors)], 0
+	for _, i := range c.sensors {
+		sn := &s.sensors[i]
+		d2 := num.Sq(sn.at[0]-f.state[iEast]) + num.Sq(sn.at[1]-f.state[iNorth])
+		out[n] = i
+		n += oneIf(d2 <= num.Mul(rounding, num.Sq(sn.reachM))) | oneIf(used[i] > 0)
+	}
+	return out[:n]
 }
 
 // manyArrivals is the number of arrivals from which a fit is so well constrained that no single arrival can determine
@@ -158,15 +178,6 @@ func (p *Params) softCap(nats float64) float64 {
 		return nats
 	}
 	return num.Mul(p.NationCap, 1+num.Log(nats/p.NationCap))
-}
-
-// secondLargest returns the second largest value, or 0 if fewer than two are positive.
-func secondLargest(of []float64) (second float64) {
-	first := 0.0
-	for _, v := range of {
-		first, second = max(first, v), max(second, min(first, v))
-	}
-	return second
 }
 
 // priorCost returns the sum of the squared normalized deviations of f's height, speed of sound and wind from their
