@@ -60,7 +60,7 @@ func DecodeBatch(raw []byte) (*Batch, error) {
 	for i, one := range all.Detections {
 		err := Decode(one, MaxDetection, &b.Detections[i])
 		if err == nil {
-			err = b.Detections[i].Check()
+			err = b.Detections[i].checkFields() // Decode has limited the size
 		}
 		if err != nil {
 			return nil, b.detectionError(i, err)

@@ -282,6 +282,17 @@ func (a Angle) check(name string) error {
 
 // Check returns an error unless d may enter a batch. It validates form and bounds, not whether d is true.
 func (d *Detection) Check() error {
+	if err := d.checkFields(); err != nil {
+		return err
+	}
+	if n := len(Encode(d)); n > MaxDetection {
+		return fmt.Errorf("%w: detection of %d bytes, at most %d", ErrTooLarge, n, MaxDetection)
+	}
+	return nil
+}
+
+// checkFields is Check without the limit on the encoded size.
+func (d *Detection) checkFields() error {
 	if d.Sensor == "" {
 		return fmt.Errorf("%w: sensor is empty", ErrMalformed)
 	}
@@ -320,13 +331,7 @@ func (d *Detection) Check() error {
 	if err := d.checkMeasurement(); err != nil {
 		return err
 	}
-	if err := checkOriginals(d.Originals); err != nil {
-		return err
-	}
-	if n := len(Encode(d)); n > MaxDetection {
-		return fmt.Errorf("%w: detection of %d bytes, at most %d", ErrTooLarge, n, MaxDetection)
-	}
-	return nil
+	return checkOriginals(d.Originals)
 }
 
 func (d *Detection) checkMeasurement() error {
