@@ -48,6 +48,7 @@ type player struct {
 	lines   thinning.Lines
 
 	out   []report
+	heard []heardBlast // the detections in `out` that another blast can mask
 	truth []Event
 	err   error
 }
@@ -127,6 +128,7 @@ func (s *Scenario) PlayThinned(nations []treaty.Nation, except ...treaty.Nation)
 	p.statuses()
 	p.playMovers()
 	p.playFlights()
+	p.mergeOverlaps()
 	p.faults()
 	if p.err != nil {
 		return nil, fmt.Errorf("play scenario %s: %w", s.Name, p.err)
@@ -154,6 +156,7 @@ func (p *player) events() {
 	all.Wait()
 	for i := range parts {
 		p.out, p.truth = append(p.out, parts[i].out...), append(p.truth, parts[i].truth...)
+		p.heard = append(p.heard, parts[i].heard...)
 	}
 }
 

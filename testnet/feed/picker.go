@@ -125,6 +125,7 @@ func (p *player) picks(rng *rand.Rand, x *sensor, src source, waves []waveArriva
 		}
 		free = h.at + deadTime
 		p.pick(rng, x, h, src.onset, src.reported)
+		p.heard = append(p.heard, heardBlast{h, p.out[len(p.out)-1].d.Arrival})
 		if rng.Float64() < p.s.Noise.Echo {
 			h.at += seconds(0.2 + rng.ExpFloat64()*0.7)
 			h.level -= 6
