@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "a935f6eba02e91455e3226696323fa68ec21b6beace7aea24b9b1c0d85410335"
+const golden = "2ce8173031a4a26fa15a8fe81f2db8495a8c087596a09fda64abc397330594d4"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

@@ -61,6 +61,16 @@ func New(cfg Config) (*Judge, error) {
 	return &Judge{shots, movers, judge.New(a, rules, atlas, shots, movers), a.Policy}, nil
 }
 
+// WithCancel returns a copy of j whose searches and assessments end early once ctx, which is usually a
+// context.Context, has ended. Their results are then incomplete, and must be discarded; see [Judge.Cancelled].
+func (j *Judge) WithCancel(ctx interface{ Err() error }) *Judge {
+	shots := j.shots.WithCancel(ctx)
+	return &Judge{shots, j.movers, j.judge.WithFinder(shots), j.policy}
+}
+
+// Cancelled reports whether the context that was passed to WithCancel has ended.
+func (j *Judge) Cancelled() bool { return j.shots.Cancelled() }
+
 // Associate groups the evidence of a span of time into events, sorted by time. The order of ev does not matter.
 func (j *Judge) Associate(ev []Evidence) []Event { return j.Prepare(ev).Associate() }
 

@@ -119,12 +119,10 @@ func (p *Prepared) Examine(e Event, docket *treaty.Docket, c Context) (a treaty.
 		Omitted: p.judge.admitted(c.Omitted), Early: c.Early, Memo: (*judge.Memo)(c.Memo),
 	}
 	if c.Events != nil {
-		inner.Events = []event.Event{}
+		inner.Events = make([]event.Event, 0, len(c.Events))
 	}
 	for i := range c.Events {
-		if event.Within(c.Events[i].Time, e.Time, LandingWait) {
-			inner.Events = append(inner.Events, *c.Events[i].toInternal())
-		}
+		inner.Events = append(inner.Events, *c.Events[i].toInternal())
 	}
 	r := p.judge.judge.Examine(p.scene, e.toInternal(), docket, &inner)
 	return r.Assessment, r.AwaitsLanding

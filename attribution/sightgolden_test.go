@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "70bf97008f22bc8fe9eda341ec5221ef1282e1a1f69b2e173dacbf7daf144504"
+const goldenSights = "16b4ecbb1c8a14d53f57ae7725461df25fdcfa3dc6f5516415832aa93b017983"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

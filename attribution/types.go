@@ -53,6 +53,8 @@ type Event struct {
 	MayBeNoise bool
 	ClassGuess treaty.EventClass
 	Impact     bool
+	// Dense marks a blast among so many others that arrivals fit it by chance. Stricter rules then apply to it.
+	Dense bool
 	// Act is the act that sensors saw, such as a crossing. It is 0 for a blast.
 	Act treaty.Act
 	// LatestArrival is the last time at which a known sensor in range could detect the event. No later detection can
@@ -72,7 +74,7 @@ func (e *Event) toInternal() *event.Event {
 		Borrowed:      e.Borrowed,
 		Tracks:        e.Tracks, Landing: (*event.Component)(e.Landing), Nations: e.Nations, Score: e.Score,
 		Misfit: e.Misfit, Quiet: e.Quiet, MayBeNoise: e.MayBeNoise,
-		ClassGuess: e.ClassGuess, Impact: e.Impact, Act: e.Act, LatestArrival: e.LatestArrival,
+		ClassGuess: e.ClassGuess, Impact: e.Impact, Dense: e.Dense, Act: e.Act, LatestArrival: e.LatestArrival,
 	}
 	for _, c := range e.Mixture {
 		out.Mixture = append(out.Mixture, event.Component(c))
@@ -89,7 +91,7 @@ func fromInternal(e *event.Event) Event {
 		Borrowed:      e.Borrowed,
 		Tracks:        e.Tracks, Landing: (*Component)(e.Landing), Nations: e.Nations, Score: e.Score, Misfit: e.Misfit,
 		Quiet: e.Quiet, MayBeNoise: e.MayBeNoise,
-		ClassGuess: e.ClassGuess, Impact: e.Impact, Act: e.Act, LatestArrival: e.LatestArrival,
+		ClassGuess: e.ClassGuess, Impact: e.Impact, Dense: e.Dense, Act: e.Act, LatestArrival: e.LatestArrival,
 	}
 	for _, c := range e.Mixture {
 		out.Mixture = append(out.Mixture, Component(c))

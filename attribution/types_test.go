@@ -18,7 +18,7 @@ func TestEventsKeepTheirFields(t *testing.T) {
 		Covariance: treaty.Covariance{NN: 4}, Mixture: []Component{place},
 		Members: refs(1), Corroborating: refs(2), OfOthers: refs(4), Borrowed: refs(5), Tracks: refs(3), Landing: &place,
 		Nations: []treaty.Nation{"AUT"}, Score: 5, Misfit: 6, Quiet: 7, MayBeNoise: true,
-		ClassGuess: treaty.ClassMortar, Impact: true, Act: treaty.ActFlight, LatestArrival: 9,
+		ClassGuess: treaty.ClassMortar, Impact: true, Dense: true, Act: treaty.ActFlight, LatestArrival: 9,
 	}
 	for v, i := reflect.ValueOf(e), 0; i < v.NumField(); i++ {
 		if v.Field(i).IsZero() {

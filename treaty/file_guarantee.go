@@ -44,7 +44,7 @@ type docWatch struct {
 	// `resilience` in `policy`.
 	Resilience uint32 `yaml:"resilience,omitempty"`
 	// The total number of microphones that the watchers deploy in this area. It raises each watcher's quota to two
-	// sensor statuses per microphone, and to two detections per microphone in 20 s (at most 700 detections).
+	// sensor statuses per microphone, and to 60 sounds per microphone in 20 s (at most 2,100 sounds).
 	Microphones uint32 `yaml:"microphones,omitempty"`
 }
 

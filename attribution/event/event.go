@@ -54,6 +54,8 @@ type Event struct {
 	MayBeNoise bool
 	ClassGuess treaty.EventClass
 	Impact     bool
+	// Dense marks a blast among so many others that arrivals fit it by chance. Stricter rules then apply to it.
+	Dense bool
 	// Act is the kind of act that sensors saw, such as a crossing. It is 0 for a blast, which is weapon fire or a
 	// similar sound.
 	Act treaty.Act

@@ -14,7 +14,7 @@ import (
 )
 
 // Method identifies this version of the algorithm and its default parameters. Every assessment records it.
-const Method = "truceline/attribution/38"
+const Method = "truceline/attribution/39"
 
 // noBreachBelow is the probability of a breach below which the finding is NO_BREACH.
 const noBreachBelow = 0.05
@@ -33,6 +33,13 @@ type Judge struct {
 // New returns a Judge that uses the accord's rules and map, and the given event finders.
 func New(a *treaty.Accord, rules *treaty.Rules, atlas *ground.Atlas, shots *sound.Finder, movers *sight.Finder) *Judge {
 	return &Judge{a, rules, atlas, shots, movers, flight.New(a, atlas)}
+}
+
+// WithFinder returns a copy of j that searches for shots with the given finder.
+func (j *Judge) WithFinder(shots *sound.Finder) *Judge {
+	c := *j
+	c.shots = shots
+	return &c
 }
 
 // Assess judges an event that a search found in the evidence m.
@@ -146,7 +153,7 @@ const poorMisfit = 3
 // fit e belong to a stronger event. Second, the new result either fits poorly or shares few of e's detections.
 func isFragment(e, found *event.Event) bool {
 	left := event.Match(e.Members, treaty.NewCites(found.Members)) < sameshot.MinOverlap
-	return len(e.OfOthers) > 0 && (left || found.Misfit > poorMisfit)
+	return (e.Dense || len(e.OfOthers) > 0) && (left || found.Misfit > poorMisfit)
 }
 
 // blocksFinding reports whether the set r has a reason that forces INCONCLUSIVE.

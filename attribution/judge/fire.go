@@ -52,6 +52,7 @@ const (
 // assessment and `base`, the outcome with all nations.
 func (q *examination) judgeFire(a *treaty.Assessment, base *outcome, shot *event.Event) {
 	if q.trackedOverLine(base, shot) || q.watch.Honest(q.landingTrackers(base)) > 0 {
+		q.awaitsLanding = false
 		return
 	}
 	if q.judge.contested(q.scene.onGround, q.context, shot, base.party, q.watch) {

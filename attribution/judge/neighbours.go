@@ -35,20 +35,24 @@ type neighbour struct {
 // neighbourhood is a list of neighbours, sorted by time.
 type neighbourhood []neighbour
 
-// blasts returns the events around the examined event. If q.context.Events is nil, it searches the nearby evidence and
-// caches the result.
+// blasts returns the events within event.LandingWait of the examined event. If q.context.Events is nil, it searches the
+// nearby evidence. It caches the result.
 func (q *examination) blasts() []event.Event {
+	if q.searched != nil {
+		return q.searched
+	}
 	if q.context.Events != nil {
-		return q.context.Events
-	}
-	if q.searched == nil {
-		near := slices.DeleteFunc(slices.Clone(q.scene.Sounds.Evidence()), func(e *event.Evidence) bool {
-			d := e.Detection
-			return d.Status == nil && !event.Within(d.Time.Value, q.event.Time, event.LandingWait) ||
-				groundDistanceM(d.Pose.Position, q.event.Position) > neighbourhoodM
+		q.searched = slices.DeleteFunc(slices.Clone(q.context.Events), func(e event.Event) bool {
+			return !event.Within(e.Time, q.event.Time, event.LandingWait)
 		})
-		q.searched = q.judge.shots.Events(q.judge.shots.Prepare(near))
+		return q.searched
 	}
+	near := slices.DeleteFunc(slices.Clone(q.scene.Sounds.Evidence()), func(e *event.Evidence) bool {
+		d := e.Detection
+		return d.Status == nil && !event.Within(d.Time.Value, q.event.Time, event.LandingWait) ||
+			groundDistanceM(d.Pose.Position, q.event.Position) > neighbourhoodM
+	})
+	q.searched = q.judge.shots.Events(q.judge.shots.Prepare(near))
 	return q.searched
 }
 

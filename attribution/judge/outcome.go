@@ -61,8 +61,10 @@ type examination struct {
 
 // newExamination starts the assessment of an event that a search found in the scene.
 func (j *Judge) newExamination(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) *examination {
+	review := s.Sounds.Review(e)
+	review.Events = c.Events
 	return &examination{
-		judge: j, scene: s, event: e, review: s.Sounds.Review(e), docket: docket, context: c,
+		judge: j, scene: s, event: e, review: review, docket: docket, context: c,
 		changes: j.changeTimes(docket), memo: c.Memo.forScene(s),
 		frame: ground.NewFrame(e.Position), maps: map[int]*ground.Map{},
 	}

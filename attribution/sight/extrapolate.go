@@ -15,7 +15,7 @@ var extrapolated = treaty.Original{Field: "trajectory.launch_point", Value: "ext
 const maxImpactErrorM = 6000
 
 // Extrapolate adds the missing origin and impact to a trajectory whose points show an unpowered ballistic flight. They
-// are needed because the judge itself fits only MaxFlights trajectories per nation. For any further trajectories, the
+// are needed because the judge itself fits a limited number of trajectories (MaxFlights). For any further ones, the
 // judge relies on the origin and impact that the detection reports.
 func Extrapolate(d *treaty.Detection) {
 	t := d.Trajectory

@@ -65,12 +65,17 @@ func (s *scene) modesOf(e *found) []mode {
 	}
 	for i := range e.rivals {
 		r := &e.rivals[i]
-		if len(out) == maxModes || slices.ContainsFunc(fits, func(f fit) bool { return f.regionContains(&r.fit) }) {
+		own := cost[0] + float64(2*max(1, e.fit.misfit)*max(0, e.rank-r.rank))
+		known := slices.IndexFunc(fits, func(f fit) bool { return f.regionContains(&r.fit) })
+		if known >= 0 && e.dense { // the cost of that fit counts the arrivals that fit e by chance
+			cost[known] = min(cost[known], own)
+		}
+		if len(out) == maxModes || known >= 0 {
 			continue
 		}
 		out = append(out, mode{state: r.fit.state, cov: r.fit.cov})
 		fits = append(fits, r.fit)
-		cost = append(cost, cost[0]+float64(2*max(1, e.fit.misfit)*max(0, e.rank-r.rank)))
+		cost = append(cost, own)
 	}
 	s.fitJointly(fits, cost, e.impact)
 	low := slices.Min(cost)

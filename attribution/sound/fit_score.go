@@ -47,30 +47,7 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 		}
 	}()
 	score, rank = math.Inf(-1), math.Inf(-1)
-	// For each arrival: its log density as a false alarm, and the penalty for its residual and its period.
-	logFalseDensity, penalty := make([]float64, 0, usualRays), make([]float64, 0, usualRays)
-	logPeriod := s.medianLogPeriod(f)
-	for k, i := range f.picks {
-		sn := &s.sensors[s.picks[i].sensor]
-		falseRate := sn.falseAlarmRate
-		// The false-alarm rate was multiplied to allow for the arrivals of other shots from the same place. If those
-		// arrivals are not scored, undo that.
-		if s.query.ownRoundOnly {
-			falseRate /= float64(1 + s.overlaidRounds)
-		}
-		// If the event is real, this arrival is not a false alarm. A search for new events therefore subtracts the
-		// arrival from the sensor's false-alarm rate. When a known event is located again, the rate stays unchanged,
-		// which is more conservative.
-		if !s.reviewing() {
-			falseRate = max(minFalseAlarmRate, falseRate-1/s.spanS)
-		}
-		if s.picks[i].likelyEcho {
-			falseRate = sn.echoRate
-		}
-		logFalseDensity = append(logFalseDensity, num.Log(float64(falseRate*f.sigmasS[k]*2.5066282746310002)))
-		penalty = append(penalty,
-			float64((num.Sq(f.residualsS[k]/f.sigmasS[k])+num.Sq(s.picks[i].periodDeviation(logPeriod)))/2))
-	}
+	arrivalNats := s.arrivalNats(f)
 	// For each nation and range: the log-likelihood ratio of the nation's arrivals, and the probability that all its
 	// silent sensors miss. On a long front, most nations have no sensor in range, and are not `present`.
 	var natsByNation, missProbability [treaty.MaxNations][len(halfRanges)]float64
@@ -89,7 +66,7 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 		for r := range halfRanges {
 			pd := sn.detectionProbability(distanceM, halfRanges[r])
 			if k >= 0 {
-				nats[r] += max(num.Log(pd)-logFalseDensity[k]-penalty[k], -2)
+				nats[r] += max(num.Log(pd)+arrivalNats[k], -2)
 			} else if miss[r] = float64(miss[r] * (1 - pd)); miss[r] < minProbability {
 				miss[r] = minProbability
 			}
@@ -114,12 +91,71 @@ func (s *scene) score(c *cluster, f *fit) (score, rank float64) {
 		}
 		rank = max(rank, softCapped)
 	}
+	prior := s.priorNats(f)
+	return score + prior, rank + prior
+}
+
+// priorNats returns the log of the expected number of events within f's error ellipsoid, less the penalty for unlikely
+// weather.
+func (s *scene) priorNats(f *fit) float64 {
 	det := max(float64(num.Sq(f.broadening)*(num.Mul(f.cov[0][0], f.cov[1][1])-num.Sq(f.cov[0][1]))), 1e-6)
 	volume := float64(2 * math.Pi * math.Sqrt(det) * 2.5066282746310002 *
 		math.Sqrt(max(float64(f.broadening*f.cov[2][2]), 1e-10)))
-	prior := num.Log(float64(p.EventRate * volume))
-	prior -= float64(s.priorCost(f) / 2)
-	return score + prior, rank + prior
+	return num.Log(float64(s.p.EventRate*volume)) - float64(s.priorCost(f)/2)
+}
+
+// arrivalNats returns the log-likelihood ratio of each of f's arrivals, without the detection probability.
+func (s *scene) arrivalNats(f *fit) []float64 {
+	nats, logPeriod := make([]float64, len(f.picks)), s.medianLogPeriod(f)
+	var loud loudness
+	dense := s.inDenseFire(f)
+	if dense {
+		loud = s.loudnessOf(f)
+	}
+	for i, p := range f.picks {
+		k := &s.picks[p]
+		falseRate := s.falseRate(k)
+		if dense {
+			c := s.bundle.clutterOf(k)
+			falseRate, nats[i] = c.rate, loud.nats(k, s.distanceTo(&s.sensors[k.sensor], f), c)
+		}
+		nats[i] -= num.Log(float64(falseRate*f.sigmasS[i]*2.5066282746310002)) +
+			float64((num.Sq(f.residualsS[i]/f.sigmasS[i])+num.Sq(k.periodDeviation(logPeriod)))/2)
+	}
+	return nats
+}
+
+// inDenseFire reports whether f is scored as in dense fire: it comes from the search of dense fire, or most of its
+// arrivals lie in such fire, as those of a rifle may.
+func (s *scene) inDenseFire(f *fit) bool {
+	n := 0
+	for _, p := range f.picks {
+		if s.picks[p].dense {
+			n++
+		}
+	}
+	return s.dense || n > len(f.picks)/2
+}
+
+// falseRate returns the rate per second of the false alarms that could be mistaken for the arrival k.
+func (s *scene) falseRate(k *pick) float64 {
+	sn := &s.sensors[k.sensor]
+	if k.likelyEcho {
+		return sn.echoRate
+	}
+	rate := sn.falseAlarmRate
+	// The false-alarm rate was multiplied to allow for the arrivals of other shots from the same place. If those
+	// arrivals are not scored, undo that.
+	if s.query.ownRoundOnly {
+		rate /= float64(1 + s.overlaidRounds)
+	}
+	// If the event is real, this arrival is not a false alarm. A search for new events therefore subtracts the arrival
+	// from the sensor's false-alarm rate. When a known event is located again, the rate stays unchanged, which is more
+	// conservative.
+	if !s.reviewing() {
+		rate = max(minFalseAlarmRate, rate-1/s.spanS)
+	}
+	return rate
 }
 
 // halfRanges are the detection ranges that a score tries, as values of fit.halfRange.

@@ -1,9 +1,7 @@
 package sound
 
 import (
-	"cmp"
 	"math"
-	"slices"
 	"time"
 
 	"truceline/attribution/event"
@@ -27,14 +25,17 @@ type bundle struct {
 	neighbourIndex *neighbourhoods // the stations' nearest neighbours; built on first use
 	votes          accumulator     // histogram buffer shared by all grid searches
 	sounds         []sound         // the acoustic arrivals, in the order of ev
-	// sightEvidence lists the detections that yield sight lines (bearings, radar tracks and the like), as indices into
-	// ev. Only a limited number of them per nation are used. They are sorted by content hash, so that this limit does
-	// not favour early detections, and selects the same ones whatever other evidence is present.
-	sightEvidence []int
-	flights       map[int]*sight.Flight // ballistic fits of radar tracks, by index into ev
-	land          *ground.Map           // the contact line and zones around the event; built on first use
-	landFrame     ground.Frame
-	events        []event.Event // cached result of allEvents
+	sightEvidence  []int           // the part of allSightEvidence that may concern the event
+	land           *ground.Map     // the contact line and zones around the event; built on first use
+	landFrame      ground.Frame
+	// Events holds the events that a search has found in the evidence. If it is nil and a review needs other events,
+	// it searches again.
+	Events []event.Event
+
+	dense     bool      // the event that is being located again lies in dense fire
+	explained []bool    // by sound: true if it belongs to another event in dense fire
+	clutter   []clutter // by sound: cached results of clutterOf
+	byStation [][]int   // cached results of soundsAt
 }
 
 // nationMedian is the median position and weather of one nation's sensors.
@@ -55,6 +56,7 @@ type station struct {
 	echoCount      int         // number of its arrivals that are likely echoes
 	lastOnset      treaty.Time // time of its latest arrival, not counting repeats within sameOnsetS of an onset
 	lastIsEcho     bool        // the arrival at lastOnset is a likely echo
+	faintest       level       // the lowest level of its arrivals
 	maxSlackS      float64     // six times the largest timing sigma of its arrivals
 	positionVaries bool        // some arrivals report a position that differs slightly from `at`
 	gaps           []treaty.Gap
@@ -98,7 +100,7 @@ func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 	var middle ground.Vec
 	if about != nil {
 		f, middle = ground.NewFrame(about.Position), ground.ECEF(about.Position)
-		b.watch = m.finder.atlas.Watches.At(about.Position, about.Time)
+		b.watch, b.dense = m.finder.atlas.Watches.At(about.Position, about.Time), about.Dense
 	}
 	for _, k := range m.nations {
 		b.outsider = append(b.outsider, !b.watch.Counts(k))
@@ -147,16 +149,17 @@ func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 		}
 	}
 	b.earshot = heard.len()
-	b.prepareSightEvidence(about)
 	return b
 }
 
-// allEvents returns the events in the bundle's evidence. It searches on its first call.
+// allEvents returns the events in the bundle's evidence. It searches for them unless they are known.
 func (b *bundle) allEvents() []event.Event {
-	if b.events == nil {
-		b.events = b.finder.eventsOf(b.sceneOf(b.Everybody(), nil))
+	if b.Events == nil {
+		search := *b
+		search.dense, search.explained, search.clutter = false, nil, nil
+		b.Events = b.finder.eventsOf(search.sceneOf(b.Everybody(), nil))
 	}
-	return b.events
+	return b.Events
 }
 
 // addMessage adds an arrival or a status to the station (a microphone at one position) of the device that sent it. It
@@ -196,6 +199,9 @@ func (b *bundle) addMessage(w *message, distanceM float64, lastStation []int) {
 	if after := d.Time.Value.Sub(st.lastOnset).Seconds(); st.arrivalCount == 0 || after >= sameOnsetS {
 		st.lastIsEcho, st.lastOnset = st.arrivalCount > 0 && after < minIntervalS, d.Time.Value
 	}
+	if l := levelOf(d); st.arrivalCount == 0 || l.db < st.faintest.db {
+		st.faintest = l
+	}
 	st.arrivalCount++
 	if st.lastIsEcho {
 		st.echoCount++
@@ -207,36 +213,6 @@ func (b *bundle) addMessage(w *message, distanceM float64, lastStation []int) {
 
 // maxGaps is the most input gaps that are kept for one sensor.
 const maxGaps = 64
-
-// prepareSightEvidence sorts b.sightEvidence, and fits ballistic trajectories to at most sight.MaxFlights radar tracks
-// per nation. If an event is given, the tracks that begin soon after it have priority.
-func (b *bundle) prepareSightEvidence(about *event.Event) {
-	ids := make(map[int]treaty.Hash, len(b.sightEvidence))
-	for _, i := range b.sightEvidence {
-		ids[i] = b.ev[i].Detection.ID()
-	}
-	slices.SortFunc(b.sightEvidence, func(x, y int) int {
-		return cmp.Or(treaty.CompareHash(ids[x], ids[y]), cmp.Compare(x, y))
-	})
-	b.flights = map[int]*sight.Flight{}
-	flights := make([]int, len(b.nations))
-	for _, soon := range [...]bool{true, false} {
-		for _, i := range b.sightEvidence {
-			d := b.ev[i].Detection
-			if sight.MayBeBallistic(d) && beginsSoonAfter(d, about) == soon && flights[b.nation[i]] < sight.MaxFlights {
-				flights[b.nation[i]]++
-				b.flights[i] = b.flightOf(d)
-			}
-		}
-	}
-}
-
-// beginsSoonAfter reports whether a track begins between 5 s before and 35 s after e. In that interval, a projectile
-// fired at e could rise into a radar's beam.
-func beginsSoonAfter(d *treaty.Detection, e *event.Event) bool {
-	const middle, half = 15 * time.Second, 20 * time.Second
-	return e != nil && event.Within(d.Trajectory.Points[0].Time, e.Time.Add(middle), half)
-}
 
 // medianPosition returns the median of the nations' median sensor positions, for the given indices into b.ev.
 func (b *bundle) medianPosition(evidence []int) treaty.Position {

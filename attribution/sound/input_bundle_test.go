@@ -15,8 +15,8 @@ import (
 func TestTrackBudget(t *testing.T) {
 	w := worldtest.New(1, 6, 6, 16_000, 6_000)
 	for i := range 30 {
-		w.Radar(i%2, ground.Vec{0, -8000, 0}, ground.Vec{float64(i) * 50, 3000, 0}, 100+float64(i), 450, 0.7, math.Pi,
-			6)
+		w.Radar(i%2, ground.Vec{0, -8000, 0}, ground.Vec{float64(i) * 50, 3000, 0}, 100+float64(i)/1000, 450, 0.7,
+			math.Pi, 6)
 	}
 	n := map[treaty.Nation]int{}
 	made := testFinder(6).Prepare(event.Sort(w.Evidence)).bundle(nil)

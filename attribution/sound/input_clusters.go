@@ -16,6 +16,8 @@ type cluster struct {
 	part     *area   // the area to search, if a large cluster was split into parts; otherwise nil
 	air      *air    // the local atmospheric prior; computed on first use
 	overlapM float64 // if the cluster was split into parts: the width by which this part overlaps the next
+	// atFullRange replaces scene.sensors for the events that the search of dense fire finds; otherwise it is nil.
+	atFullRange []sensor
 }
 
 // clusters groups the sensors by their spacing, the distance to the third nearest neighbour. A dense urban array and a
@@ -159,10 +161,7 @@ func (s *scene) setReach(c *cluster, spacing []float64) {
 	}
 	for _, i := range c.sensors {
 		sn := &s.sensors[i]
-		rangeM := s.p.HearingRange
-		if sn.statedRangeM > 0 {
-			rangeM = sn.statedRangeM
-		}
+		rangeM := sn.hearingRangeM(s.p)
 		sn.reachM = min(rangeM, far)
 		direct := float64(sn.arrivalCount - sn.echoCount)
 		sn.falseAlarmRate = min(20, float64(float64(1+s.overlaidRounds)*max(minFalseAlarmRate, (direct+0.5)/s.spanS)))
@@ -171,6 +170,9 @@ func (s *scene) setReach(c *cluster, spacing []float64) {
 		c.reachM = max(c.reachM, min(rangeM, near))
 	}
 }
+
+// hearingRangeM returns the range that the sensor states, or else the default.
+func (sn *sensor) hearingRangeM(p *Params) float64 { return cmp.Or(sn.statedRangeM, p.HearingRange) }
 
 // medianOfNations returns the median of the nations' medians, so that all nations have equal weight.
 func medianOfNations(byNation [][]float64) float64 {

@@ -1,6 +1,10 @@
 package sound
 
 import (
+	"cmp"
+	"slices"
+	"time"
+
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/sight"
@@ -10,21 +14,23 @@ import (
 // PreparedEvidence is sorted evidence with its indexes. It serves both to search for events and to locate each event
 // again (see [Review]). It is immutable.
 type PreparedEvidence struct {
-	accord           *treaty.Accord
-	p                *Params
-	ev               []*event.Evidence // owned by the caller, and never modified
-	nation           []int             // for each element of ev, the index of its nation in `nations`
-	nations          []treaty.Nation
-	weather          []weatherReport // from the statuses of sensors of every modality
-	reports          placeIndex      // positions of the weather reports, with indices into `weather`
-	times            []arrivalTime   // times of all acoustic arrivals, ascending
-	messages         []message       // acoustic arrivals and statuses of working microphones, in the order of ev
-	shockWaves       []message       // acoustic arrivals marked as a shock wave, in the order of ev
-	allSightEvidence []int           // indices into ev of the bearings, radar tracks and other sight lines
-	deviceGaps       [][]treaty.Gap  // by device: the intervals in which its input was lost
-	finder           *Finder
-	// flightCache holds the ballistic fits of each nation's first radar tracks.
-	flightCache map[*treaty.Detection]*sight.Flight
+	accord     *treaty.Accord
+	p          *Params
+	ev         []*event.Evidence // owned by the caller, and never modified
+	nation     []int             // for each element of ev, the index of its nation in `nations`
+	nations    []treaty.Nation
+	weather    []weatherReport // from the statuses of sensors of every modality
+	reports    placeIndex      // positions of the weather reports, with indices into `weather`
+	times      []arrivalTime   // times of all acoustic arrivals, ascending
+	messages   []message       // acoustic arrivals and statuses of working microphones, in the order of ev
+	shockWaves []message       // acoustic arrivals marked as a shock wave, in the order of ev
+	deviceGaps [][]treaty.Gap  // by device: the intervals in which its input was lost
+	finder     *Finder
+	// allSightEvidence lists the detections that yield sight lines (bearings, radar tracks and the like), as indices
+	// into ev. Only a limited number of them per nation are used. They are sorted by content hash, so that this limit
+	// does not favour early detections, and selects the same ones whatever other evidence is present.
+	allSightEvidence []int
+	flights          map[int]*sight.Flight // ballistic fits of radar tracks, by index into ev
 }
 
 // device identifies a sensor by its nation's index and its ID.
@@ -105,37 +111,52 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 		}
 	}
 	m.reports = newPlaceIndex(reports)
+	m.sortSightEvidence()
 	m.computeFlights(earlier)
 	return m
 }
 
-// computeFlights fills flightCache with ballistic fits of radar tracks. It reuses the fits of the previously prepared
-// evidence, which may be nil. It computes at most sight.MaxFlights new fits per nation, because each takes
-// milliseconds.
-func (m *PreparedEvidence) computeFlights(earlier *PreparedEvidence) {
-	m.flightCache = map[*treaty.Detection]*sight.Flight{}
-	var known map[*treaty.Detection]*sight.Flight
-	if earlier != nil {
-		known = earlier.flightCache
-	}
-	added := make([]int, len(m.nations))
+// sortSightEvidence sorts m.allSightEvidence by content hash.
+func (m *PreparedEvidence) sortSightEvidence() {
+	ids := make(map[int]treaty.Hash, len(m.allSightEvidence))
 	for _, i := range m.allSightEvidence {
-		d := m.ev[i].Detection
-		if f, ok := known[d]; ok {
-			m.flightCache[d] = f
-		} else if sight.MayBeBallistic(d) && added[m.nation[i]] < sight.MaxFlights {
-			added[m.nation[i]]++
-			m.flightCache[d] = sight.FlightOf(d)
-		}
+		ids[i] = m.ev[i].Detection.ID()
 	}
+	slices.SortFunc(m.allSightEvidence, func(x, y int) int {
+		return cmp.Or(treaty.CompareHash(ids[x], ids[y]), cmp.Compare(x, y))
+	})
 }
 
-// flightOf returns the ballistic flight that fits a radar track, or nil if there is none.
-func (m *PreparedEvidence) flightOf(d *treaty.Detection) *sight.Flight {
-	if f, ok := m.flightCache[d]; ok {
-		return f
+// flightSlot is the period in which sight.MaxFlights tracks of each nation are fitted.
+const flightSlot = 4 * time.Second
+
+// computeFlights fills m.flights. Each fit takes milliseconds, so it reuses those of the previously prepared evidence,
+// which may be nil.
+func (m *PreparedEvidence) computeFlights(earlier *PreparedEvidence) {
+	known := map[*treaty.Detection]*sight.Flight{}
+	if earlier != nil {
+		for i, f := range earlier.flights {
+			known[earlier.ev[i].Detection] = f
+		}
 	}
-	return sight.FlightOf(d)
+	type slot struct {
+		nation int
+		number treaty.Time
+	}
+	fitted := map[slot]int{}
+	m.flights = map[int]*sight.Flight{}
+	for _, i := range m.allSightEvidence {
+		d := m.ev[i].Detection
+		in := slot{m.nation[i], d.Time.Value / treaty.Time(flightSlot)}
+		f, ok := known[d]
+		if !ok && !sight.MayBeBallistic(d) || fitted[in] == sight.MaxFlights || m.finder.Cancelled() {
+			continue
+		}
+		if fitted[in]++; !ok {
+			f = sight.FlightOf(d)
+		}
+		m.flights[i] = f
+	}
 }
 
 // Evidence returns the evidence from which m was prepared.

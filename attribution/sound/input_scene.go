@@ -15,6 +15,7 @@ import (
 // pick is one time of arrival at a sensor, in seconds since the scene's base time.
 type pick struct {
 	ev         int // index into scene.ev
+	sound      int // index into bundle.sounds
 	sensor     int
 	timeS      float64
 	sigmaS     float64
@@ -22,6 +23,8 @@ type pick struct {
 	otherRound bool    // belongs to another shot from the same place; timeS has that shot's delay subtracted
 	segment    int     // index of its time segment; see cutSilences
 	logPeriod  float64 // log10 of its dominant period in microseconds; 0 if unknown
+	level      level
+	dense      bool // arrived in dense fire; see input_density.go
 }
 
 // sensor is a microphone in a scene's local coordinates, with its arrivals (picks).
@@ -44,6 +47,7 @@ type sensor struct {
 	movedAway      bool // the device has since moved to another station
 
 	station int // index into bundle.stations
+	liars   int // cached result of scene.liarsAround
 
 	sectors []treaty.Sector // the directions that it covers; nil for all
 }
@@ -54,6 +58,7 @@ type scene struct {
 	p      *Params
 	bundle *bundle
 	query  query
+	dense  bool // arrivals are scored as in dense fire, each against its own clutter
 
 	// These fields hold the evidence of the nations that are not left out.
 	ev             []*event.Evidence
@@ -72,9 +77,13 @@ type scene struct {
 	clusterCache   []cluster // cached result of scene.clusters
 
 	// These fields are used only if query.goal is findEvents.
-	settled   []found    // events of the previous search that cannot change
-	spent     []bool     // by arrival: true if no new event may use it; nil unless the search is incremental
-	leftovers *leftovers // a pointer, so that all copies of the scene share it
+	settled      []found      // events of the previous search that cannot change
+	lastArrivalS []float64    // by nation: the time of its latest arrival
+	unsettled    []fit        // the origins of the previous search's other events, except those in dense fire
+	earlier      []ground.Vec // the places of the previous search's events
+	newSinceS    float64      // the time at which the new evidence begins; -Inf unless the search is incremental
+	spent        []bool       // by arrival: true if no new event may use it; nil unless the search is incremental
+	leftovers    *leftovers   // a pointer, so that all copies of the scene share it
 
 	scratch scratch
 }
@@ -101,8 +110,9 @@ type air struct {
 // and a device that moved is used only at its first position.
 func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 	s := &scene{p: b.p, bundle: b, ev: b.ev, air: b.airOf(keep), scratch: scratch{votes: &b.votes}}
+	s.newSinceS = math.Inf(-1)
 	if gate != nil {
-		s.query = b.p.reviewQuery()
+		s.query, s.dense = b.p.reviewQuery(), b.dense
 	} else {
 		s.query, s.leftovers = b.p.searchQuery(), new(leftovers)
 	}
@@ -155,7 +165,9 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 			return
 		}
 		d := b.ev[v.ev].Detection
-		p := pick{ev: v.ev, sensor: sensorOf[v.station], likelyEcho: v.likelyEcho}
+		p := pick{
+			ev: v.ev, sound: k.sound, sensor: sensorOf[v.station], likelyEcho: v.likelyEcho, level: levelOf(d),
+		}
 		p.timeS = s.seconds(d.Time.Value - k.roundDelay)
 		p.segment, _ = slices.BinarySearch(cuts, d.Time.Value-k.roundDelay+1)
 		pose := float64(d.Pose.SigmaMm) / 1000 / s.air.speedMps
@@ -178,6 +190,7 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 	for _, k := range gate {
 		add(k)
 	}
+	s.lastArrivalS = make([]float64, len(s.nations))
 	for i := range s.sensors {
 		sn := &s.sensors[i]
 		sn.at = s.frame.FromECEF(sn.ecef)
@@ -187,6 +200,7 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 		sn.times = make([]float64, len(sn.picks))
 		for k, p := range sn.picks {
 			sn.times[k], sn.maxSigmaS = s.picks[p].timeS, max(sn.maxSigmaS, s.picks[p].sigmaS)
+			s.lastArrivalS[sn.nation] = max(s.lastArrivalS[sn.nation], sn.times[k])
 		}
 	}
 	s.readSights(sightEvidence, b.flights, sight.RockOf(b.accord))

@@ -12,7 +12,7 @@ import (
 
 // maxSightsPerNation limits one nation's sight lines (bearings, radar tracks and the like), because every event is
 // compared with every line.
-const maxSightsPerNation = 512
+const maxSightsPerNation = 1024
 
 // readSights converts detections to sight lines (constraints on an event, such as a bearing or a radar track), and
 // stores them in s.sights. `evidence` lists the detections as indices into s.ev. `flights` maps such an index to the

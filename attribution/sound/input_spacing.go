@@ -73,6 +73,14 @@ func (s *scene) resilienceAround(sn *sensor, near []neighbour) int {
 	return min(s.resilienceAmong(nations.len(), s.bundle.stations[sn.station].at), (nations.len()-1)>>1)
 }
 
+// liarsAround is like resilienceAround, but at least 1, so that no nation decides anything alone.
+func (s *scene) liarsAround(sn *sensor) int {
+	if sn.liars == 0 {
+		sn.liars = max(1, s.resilienceAround(sn, s.bundle.neighbours(sn.station, 1)))
+	}
+	return sn.liars
+}
+
 // neighbourhoods is a nearest-neighbour index of a bundle's stations, with a cache of its results.
 type neighbourhoods struct {
 	axis     int         // the earth-centred axis along which the stations spread most

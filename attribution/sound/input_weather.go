@@ -240,6 +240,9 @@ func (s *scene) withLocalAir(c *cluster) *scene {
 	s.sensorCounts() // allocate this scratch buffer before the scene is copied, so that all copies share it
 	local := *s
 	local.air = *c.air
+	if c.atFullRange != nil {
+		local.sensors, local.dense = c.atFullRange, true
+	}
 	return &local
 }
 

@@ -39,13 +39,8 @@ type impliedOrigin struct {
 // Each may be the same shot as o, seen at another time because some sensors' clocks are shifted. Twins returns nothing
 // if o's own sensors heard at least as many earlier shots from that place as the other sensors did.
 func (q *Review) Twins(o *Shot) (twins []event.Event) {
-	own, others := q.impliedOrigins(o)
-	blasts := q.blastsIn(others, twinOriginS)
-	// A search for all events is expensive. It runs only if the sensors that missed o heard more earlier blasts than
-	// o's own sensors, and one of those blasts forms an event at o's place.
-	if len(blasts) <= len(q.blastsIn(own, sameOriginS)) ||
-		!slices.ContainsFunc(blasts[:min(len(blasts), maxTwins)],
-			func(b []impliedOrigin) bool { return q.formsEventAt(o, b) }) {
+	// In dense fire every sensor has heard blasts that fit the place, so their number says nothing.
+	if !(q.dense && o.Heard()) && !q.othersHeardMore(o) {
 		return nil
 	}
 	station := map[treaty.Ref]int{}
@@ -59,21 +54,34 @@ func (q *Review) Twins(o *Shot) (twins []event.Event) {
 		}
 	}
 	for _, e := range q.allEvents() {
-		shared := 0
+		earlier := q.event.Time.Sub(e.Time).Seconds()
+		if earlier <= 0 || earlier > maxClockShiftS || !o.SamePlace(&Shot{Places: []Place{{Position: e.Position}}}) {
+			continue
+		}
+		arrivals, shared := 0, 0
 		for _, r := range e.Members {
-			if x, ok := station[r]; ok && heard[x] {
-				shared++
+			if x, ok := station[r]; ok {
+				if arrivals++; heard[x] {
+					shared++
+				}
 			}
 		}
-		earlier := q.event.Time.Sub(e.Time).Seconds()
-		if earlier > 0 && earlier <= maxClockShiftS &&
-			int(sharedAtMost*shared) <= min(len(e.Members), len(q.event.Members)) &&
-			o.SamePlace(&Shot{Places: []Place{{Position: e.Position}}}) {
+		if arrivals >= MinArrivals && int(sharedAtMost*shared) <= min(arrivals, len(q.event.Members)) {
 			twins = append(twins, e)
 		}
 	}
 	slices.SortStableFunc(twins, func(a, b event.Event) int { return cmp.Compare(b.Time, a.Time) })
 	return twins[:min(len(twins), maxTwins)]
+}
+
+// othersHeardMore reports whether the sensors that missed o heard more earlier blasts than o's own sensors, and one of
+// those blasts forms an event at o's place.
+func (q *Review) othersHeardMore(o *Shot) bool {
+	own, others := q.impliedOrigins(o)
+	blasts := q.blastsIn(others, twinOriginS)
+	return len(blasts) > len(q.blastsIn(own, sameOriginS)) &&
+		slices.ContainsFunc(blasts[:min(len(blasts), maxTwins)],
+			func(b []impliedOrigin) bool { return q.formsEventAt(o, b) })
 }
 
 // formsEventAt reports whether the given sounds form an event at the place of o.

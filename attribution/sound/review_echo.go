@@ -33,6 +33,9 @@ func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
 	if len(f.picks) == 0 {
 		return nil
 	}
+	if q.dense {
+		return q.echoAmongEvents(base, e)
+	}
 	gate := q.withoutOtherBlasts(q.earlierSounds(base), base)
 	if !q.heardWithout(gate, e) {
 		return nil
@@ -54,6 +57,56 @@ func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
 		}
 	}
 	return out
+}
+
+// echoAmongEvents is like EchoOf, but considers only the events that the search has found. In dense fire a search of
+// the earlier arrivals would find a source by chance.
+//
+// Other blasts can mask a source. But a cliff reflects every round, so `base` is also taken for an echo if at least
+// half of the other events at its place have a source.
+func (q *Review) echoAmongEvents(base *Shot, e int) (out []*Shot) {
+	sources := q.sourcesOf(q.event, base, e)
+	var ofOthers []*event.Event
+	others, here := 0, base.s.frame.Local(q.event.Position)
+	for i := range q.allEvents() {
+		o := &q.Events[i]
+		if o.Time != q.event.Time && event.Within(o.Time, q.event.Time, roundWindow) &&
+			distance(here, base.s.frame.Local(o.Position)) < sameshot.PlaceRadius(0) {
+			found := q.sourcesOf(o, base, e)
+			others, ofOthers = others+1, append(ofOthers, found[:min(1, len(found))]...)
+		}
+	}
+	if len(ofOthers) > 1 && int(2*len(ofOthers)) >= others {
+		sources = append(sources, ofOthers...)
+	}
+	for _, o := range sources {
+		f := base.s.restoreFound(o, nil)
+		f.cluster = new(cluster)
+		out = append(out, base.s.shot(&f))
+	}
+	return out
+}
+
+// sourcesOf returns the events that happened at the same time as `echo`, and nearer than it to the sensors that heard
+// `base`. Each keeps enough arrivals without any e nations.
+func (q *Review) sourcesOf(echo *event.Event, base *Shot, e int) (sources []*event.Event) {
+	fitAt := func(o *event.Event) *fit {
+		at := base.s.frame.Local(o.Position)
+		return &fit{state: [stateDim]float64{at[0], at[1]}, picks: base.found.fit.picks}
+	}
+	for i := range q.allEvents() {
+		o := &q.Events[i]
+		skew := sameshot.EchoSkew + float64(2*num.Norm3(float64(echo.TimeSigma), float64(o.TimeSigma), 0)/1e9)
+		if o.Act != 0 || o.Time.Sub(echo.Time).Abs().Seconds() > skew ||
+			event.Match(o.Members, treaty.NewCites(echo.Members)) >= sameshot.MinOverlap ||
+			base.s.nationsNearer(fitAt(echo), fitAt(o)) > e {
+			continue
+		}
+		if heard, _, _ := q.Testimony(o, e); heard {
+			sources = append(sources, o)
+		}
+	}
+	return sources
 }
 
 // withoutOtherBlasts removes the arrivals of the blasts in q.Known that happened clearly before or after `base`, and so

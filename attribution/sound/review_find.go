@@ -42,29 +42,26 @@ func (q *Review) Nations() []treaty.Nation { return q.nations }
 // Find locates the event from the evidence of the nations for which keep[i] is true. It returns nil if their evidence
 // does not show the event.
 func (q *Review) Find(keep []bool) *Shot {
+	if q.finder.Cancelled() {
+		return nil
+	}
 	gate, rounds := q.soundsNear(keep), 0
-	if q.Rounds {
+	if q.Rounds && !q.dense { // in dense fire any delay between two shots fits by chance
 		gate, rounds = q.withRounds(keep, gate)
 	}
 	s := q.sceneOf(keep, q.withoutBorrowed(gate))
 	s.overlaidRounds = rounds
 	s.query.arrivalsOnly = q.ByEar
-	var fs []found
 	if q.Doubted != nil {
 		s.query.goal = leaveOutRun
-		if f, ok := s.warmStart(q.Doubted); ok {
-			fs = append(fs, f)
-		}
 	}
-	if fs == nil {
-		fs = s.searchAll(reviewCells, 4)
-	}
+	fs := q.fitsIn(s)
 	bestShared := 0
 	var best *found
 	for i := range fs {
 		shared := 0
 		for _, p := range fs[i].fit.picks {
-			if _, ok := slices.BinarySearchFunc(q.event.Members, s.ev[s.picks[p].ev].Ref, treaty.Ref.Compare); ok {
+			if q.isMember(s.picks[p]) {
 				shared++
 			}
 		}
@@ -81,6 +78,43 @@ func (q *Review) Find(keep []bool) *Shot {
 	}
 	s.locate(best)
 	return s.shot(best)
+}
+
+// fitsIn returns the fits to the arrivals of s that may be the event.
+func (q *Review) fitsIn(s *scene) []found {
+	if !slices.ContainsFunc(s.picks, q.isMember) {
+		return nil
+	}
+	if q.dense && !q.isSmallArms(s) {
+		return s.refitDense(q.event)
+	}
+	if q.Doubted != nil {
+		if f, ok := s.warmStart(q.Doubted); ok {
+			return []found{f}
+		}
+	}
+	return s.searchAll(reviewCells, 4)
+}
+
+// isMember reports whether the search assigned the arrival to the event.
+func (q *Review) isMember(k pick) bool {
+	_, ok := slices.BinarySearchFunc(q.event.Members, q.ev[k.ev].Ref, treaty.Ref.Compare)
+	return ok
+}
+
+// isSmallArms reports whether most of the event's arrivals in s are cracks, which no blast can imitate.
+func (q *Review) isSmallArms(s *scene) bool {
+	balance := 0
+	for _, k := range s.picks {
+		switch {
+		case !q.isMember(k):
+		case k.isBlast():
+			balance--
+		default:
+			balance++
+		}
+	}
+	return balance > 0
 }
 
 // isElsewhere reports whether the fit f lies far from an event that was located by sight lines. An acoustic array's

@@ -47,6 +47,9 @@ func (q *Review) soundsNear(keep []bool) []gated {
 		return q.gate
 	}
 	if q.candidates == nil {
+		if q.dense {
+			q.explainOthers()
+		}
 		q.candidates = q.gateCandidates(0, 0, len(q.sounds))
 	}
 	q.gate, q.air = gateIn(&a, q.candidates, 0), a
@@ -99,6 +102,9 @@ func (q *Review) gateCandidates(later treaty.Time, from, until int) []gateCandid
 		}
 	}
 	for i := from; i < until; i++ {
+		if q.explained != nil && q.explained[i] {
+			continue
+		}
 		n := q.sounds[i].station
 		st := &q.stations[n]
 		for k := range mix {

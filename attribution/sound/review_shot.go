@@ -105,7 +105,7 @@ func (o *Shot) Disagree() bool {
 	if o.s.query.goal == leaveOutRun && dof > 0 && dof < len(num.ManyChiSquared) {
 		most = max(most, num.ManyChiSquared[dof]/float64(dof))
 	}
-	return misfit > most || o.s.query.goal == locateEvent && o.s.hasManyStrays(f)
+	return misfit > most || o.s.query.goal == locateEvent && !o.found.dense && o.s.hasManyStrays(f)
 }
 
 // Witnessed reports whether the evidence of the nations that located the shot includes any sight line, such as a

@@ -1,5 +1,11 @@
 package sound
 
+import (
+	"slices"
+
+	"truceline/attribution/event"
+)
+
 // When a finding is tested with some nations left out, the grid search can usually be skipped. The fit starts instead
 // at the place that all nations together found. A grid search would matter only if it found a different event that fits
 // better, and such an event needs nearly as many arrivals as the shot. If few arrivals lie outside the shot's fit, that
@@ -57,4 +63,26 @@ func (s *scene) countArrivals(c *cluster) (n int) {
 		n += len(s.sensors[i].picks)
 	}
 	return n
+}
+
+// refitDense locates an event in dense fire again, starting at the place that the search found. A grid search of the
+// gate would only find chance fits there. The result is empty if the fit fails.
+func (s *scene) refitDense(e *event.Event) []found {
+	c := &cluster{reachM: s.largestCluster().reachM}
+	for i := range s.sensors {
+		c.sensors = append(c.sensors, i)
+	}
+	at, when := s.frame.Local(e.Position), s.seconds(e.Time)
+	t := newTile(s.newDenseGrid(c), c, at[0], at[1], s.resilienceAt(&fit{state: [stateDim]float64{at[0], at[1]}}))
+	free := slices.Repeat([]bool{true}, len(s.picks))
+	set, _ := t.gather(at[0], at[1], when, free)
+	near, ok := t.fitNearest(at[0], at[1], when, set)
+	if !ok {
+		return nil
+	}
+	f, ok := t.fitInRange(near, free)
+	if !ok {
+		return nil
+	}
+	return []found{f.found}
 }

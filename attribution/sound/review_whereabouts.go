@@ -17,7 +17,7 @@ import (
 func (q *Review) Whereabouts(keep []bool) *Shot {
 	own := q.ownSounds(keep)
 	switch {
-	case len(own) < minRoundSensors:
+	case len(own) < minRoundSensors || q.finder.Cancelled():
 		return nil
 	case len(own) >= minArraySize: // enough arrivals for an ordinary fit
 		return q.Find(keep)

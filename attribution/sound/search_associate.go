@@ -13,6 +13,7 @@ type found struct {
 	rank     float64
 	cluster  *cluster
 	impact   bool
+	dense    bool // lies in dense fire
 	revised  bool // searcher.revise has already searched again around this event
 	modes    []mode
 	rivals   []trial      // alternative locations of the event
@@ -119,10 +120,13 @@ func (s *scene) freeSensors(c *cluster, free []bool) (n int) {
 // reverberation that follows those arrivals. It is a branch-and-bound search. It fits the candidates with the most
 // sensors first, until no remaining candidate could beat the best fit, and then accepts that fit as an event.
 func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
-	if s.freeSensors(c, free) < MinArrivals {
+	if s.freeSensors(c, free) < MinArrivals || s.cancelled() {
 		return nil
 	}
 	s = s.withLocalAir(c)
+	if s.spent != nil {
+		s.query.originTimes = s.openOrigins(c)
+	}
 	g := s.newGrid(c, cells)
 	h := searcher{
 		s: s, g: &g, free: free, minSensors: s.fewestSensors(c, &g), limit: limit, budget: s.searchBudget(),
@@ -139,8 +143,18 @@ func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
 	return h.events
 }
 
-// searchBudget returns how many candidate events a search may fit.
-func (s *scene) searchBudget() int { return 4000 + int(20*len(s.picks)) }
+// fitsPerSecond is the number of candidates that a search may fit for each second of the evidence that it examines.
+const fitsPerSecond = 100
+
+// searchBudget returns how many candidate events a search may fit. It grows with the arrivals, up to a limit that no
+// flood can raise.
+func (s *scene) searchBudget() int {
+	newS := s.spanS
+	if n := len(s.picks); n > 0 {
+		newS = min(newS, s.picks[n-1].timeS-s.newSinceS+s.maxOverlapS())
+	}
+	return 4000 + min(int(20*len(s.picks)), int(fitsPerSecond*max(0, newS)))
+}
 
 // run searches the grid repeatedly until it finds no new event. It then searches again around the events that may be
 // false or mislocated.
@@ -174,7 +188,7 @@ func (h *searcher) sweepOnce() {
 	var ready []trial
 	best := -1 // index in `ready` of the fit with the highest rank
 	retried := false
-	for len(h.events) < h.limit {
+	for len(h.events) < h.limit && !s.cancelled() {
 		if c := queue.top(); c != nil && h.budget > 0 && (best < 0 || c.maxSensors >= len(ready[best].fit.picks)-1) {
 			top := queue.pop()
 			x, y := g.centre(top.cell)
@@ -184,7 +198,7 @@ func (h *searcher) sweepOnce() {
 				queue.push(top)
 				continue
 			}
-			if n < h.minSensors {
+			if n < h.minSensors || g.isScattered(x, y, set, n) {
 				continue
 			}
 			key := setKey(set, top.cell/(g.cols*4), (top.cell%g.cols)/4)
@@ -289,10 +303,24 @@ func (s *scene) searchAll(cells, limit int) []found {
 		if n < MinArrivals {
 			continue
 		}
+		var crowded []int
+		if s.query.goal == findEvents {
+			out = append(out, s.searchDense(cs, free, limit-len(out))...)
+			crowded = s.withholdCrowded(free)
+		}
 		for i := range cs {
 			out = append(out, s.searchPart(&cs[i], free, cells, limit-len(out))...)
 		}
+		for _, p := range crowded {
+			free[p] = true
+		}
 		s.noteUnexplained(free, len(out) >= limit)
+	}
+	if s.cancelled() {
+		return nil
+	}
+	for i := range out {
+		out[i].dense = out[i].dense || out[i].previous == nil && s.inDenseFire(&out[i].fit)
 	}
 	if !s.reviewing() {
 		out = slices.DeleteFunc(out, func(f found) bool { return s.isFarSound(&f) })

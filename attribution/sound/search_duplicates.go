@@ -57,12 +57,14 @@ func (h *expectedArrival) explains(s *scene, k *pick, late float64) bool {
 //   - Three quarters are another event's direct sound or echoes, and it has fewer than half as many arrivals as that
 //     event. A real second shot would be heard as widely as the first.
 //   - It is assembled from the arrivals of several events (see isComposite).
+//
+// In dense fire only the first case applies, because other events explain any arrival by chance.
 func (s *scene) dropDuplicates(fs []found) []found {
 	dropped := make([]bool, len(fs))
 	far := s.maxOverlapS()
 	for i := range slices.Backward(fs) { // weakest first: the best events were found first
 		for k := range fs {
-			if k == i || math.Abs(fs[k].fit.state[iTime]-fs[i].fit.state[iTime]) > far {
+			if k == i || fs[i].dense && fs[i].previous != nil || math.Abs(fs[k].fit.state[iTime]-fs[i].fit.state[iTime]) > far {
 				continue
 			}
 			own, echo := s.explainedBy(&fs[i].fit, &fs[k].fit)
@@ -73,11 +75,11 @@ func (s *scene) dropDuplicates(fs []found) []found {
 				mutual, _ := s.explainedBy(&fs[k].fit, &fs[i].fit)
 				own = !mutual
 			}
-			if own || echo && len(fs[i].fit.picks) < len(fs[k].fit.picks)/2 {
+			if own || echo && !fs[i].dense && len(fs[i].fit.picks) < len(fs[k].fit.picks)/2 {
 				dropped[i] = true
 			}
 		}
-		dropped[i] = dropped[i] || s.isComposite(fs, dropped, i)
+		dropped[i] = dropped[i] || !fs[i].dense && s.isComposite(fs, dropped, i)
 	}
 	i := -1
 	return slices.DeleteFunc(fs, func(found) bool { i++; return dropped[i] })

@@ -38,6 +38,14 @@ func (s *scene) rotateCovariance(cov [3][3]float64, at treaty.Position, sense fl
 	return cov
 }
 
+// eventIn is like event, with the ranges of the microphones by which f was found.
+func (s *scene) eventIn(f *found) event.Event {
+	if f.cluster.atFullRange != nil {
+		s = s.withLocalAir(f.cluster)
+	}
+	return s.event(f)
+}
+
 // event converts f to an event.Event, and adds its corroborating detections, radar tracks and weapon class.
 func (s *scene) event(f *found) event.Event {
 	top := &f.modes[0]
@@ -45,7 +53,7 @@ func (s *scene) event(f *found) event.Event {
 	e := event.Event{
 		Time: s.timeAt(top.state[iTime]), TimeSigma: max(1, num.Round(float64(math.Sqrt(top.cov[2][2])*1e9))),
 		Position: at, Covariance: event.RoundCovariance(s.rotateCovariance(region(f.modes, len(f.fit.picks)), at, 1)),
-		Score: f.score, Misfit: f.fit.misfit, Impact: f.impact,
+		Score: f.score, Misfit: f.fit.misfit, Impact: f.impact, Dense: f.dense,
 	}
 	for i := range f.modes {
 		m := &f.modes[i]
@@ -74,6 +82,9 @@ func (s *scene) event(f *found) event.Event {
 	if len(f.fit.picks) == 0 {
 		for i := range f.fit.sights {
 			late = max(late, f.fit.sights[i].T)
+		}
+		if f.dense { // the search may yet find its sound, and one shot must not get two verdicts
+			late = max(late, top.state[iTime]+s.p.HearingRange/2/s.air.speedMps)
 		}
 	} else {
 		late = min(late, s.lastAudibleS(f))

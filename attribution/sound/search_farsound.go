@@ -27,7 +27,7 @@ const (
 // isFarSound reports whether f is made of the sound of other, distant blasts. That is so if their fronts hold three
 // quarters of f's arrivals, or hold a third of them and leave too few for a finding.
 func (s *scene) isFarSound(f *found) bool {
-	if f.previous != nil {
+	if f.previous != nil || f.dense {
 		return false
 	}
 	all, e := len(f.fit.picks), s.resilienceAt(&f.fit)

@@ -13,10 +13,26 @@ type Finder struct {
 	accord *treaty.Accord
 	p      Params
 	atlas  *ground.Atlas
+	ctx    interface{ Err() error } // nil unless set by WithCancel
 }
 
 // New returns a Finder for an accord. p must have passed Validate.
-func New(a *treaty.Accord, p Params) *Finder { return &Finder{a, p, ground.NewAtlas(a)} }
+func New(a *treaty.Accord, p Params) *Finder {
+	return &Finder{accord: a, p: p, atlas: ground.NewAtlas(a)}
+}
+
+// WithCancel returns a copy of j whose searches and reviews end early once ctx.Err returns an error. Their results are
+// then incomplete, and must be discarded.
+func (j *Finder) WithCancel(ctx interface{ Err() error }) *Finder {
+	c := *j
+	c.ctx = ctx
+	return &c
+}
+
+// Cancelled reports whether the context that was passed to WithCancel has ended.
+func (j *Finder) Cancelled() bool { return j.ctx != nil && j.ctx.Err() != nil }
+
+func (s *scene) cancelled() bool { return s.bundle.finder.Cancelled() }
 
 // Events returns the events in m, by a full search.
 func (j *Finder) Events(m *PreparedEvidence) []event.Event { return j.Again(m, nil, 0) }
@@ -25,6 +41,9 @@ func (j *Finder) Events(m *PreparedEvidence) []event.Event { return j.Again(m, n
 // the like) show.
 func (j *Finder) eventsOf(s *scene) []event.Event {
 	fs := s.searchAll(gridCells, j.p.MaxEvents)
+	if s.cancelled() {
+		return []event.Event{}
+	}
 	out := make([]event.Event, 0, len(fs))
 	// `sure` collects the events that are not suspected of being noise. Only those may claim bearings or radar tracks.
 	// Otherwise noise could take the measurements of a real shot that no microphone heard.
@@ -34,7 +53,7 @@ func (j *Finder) eventsOf(s *scene) []event.Event {
 			out = append(out, *f.previous)
 		} else {
 			s.locate(f)
-			out = append(out, s.event(f))
+			out = append(out, s.eventIn(f))
 			out[i].MayBeNoise = out[i].MayBeNoise || s.isPartOfLightning(f, fs)
 		}
 		if !out[i].MayBeNoise {
@@ -48,6 +67,7 @@ func (j *Finder) eventsOf(s *scene) []event.Event {
 		if i := slices.IndexFunc(heard, f.coincides); i >= 0 {
 			out[i].MayBeNoise = false
 		} else if !f.fit.onlyFelt() || !j.beyondGunRange(s, &f) {
+			f.dense = s.isAmidDenseFire(&f, heard)
 			fs, out = append(fs, f), append(out, s.event(&f))
 		}
 	}

@@ -186,6 +186,9 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 	rows := rowVoters{voters: vs, delta: make([]int, g.cols+1)}
 	for cell, col := 0, 0; cell < int(g.cols*g.rows); cell, col = cell+1, col+1 {
 		if cell == 0 || col == g.cols {
+			if g.s.cancelled() {
+				return nil
+			}
 			_, y := g.centre(cell)
 			rows.enter(g, y)
 			col = 0

@@ -42,26 +42,42 @@ func (s *scene) reuseSettled(last []event.Event, since treaty.Time) {
 	}
 	eventOf := map[treaty.Ref]int{}
 	for i := range last {
+		s.earlier = append(s.earlier, s.frame.Local(last[i].Position))
 		for _, r := range last[i].Members {
 			eventOf[r] = i
 		}
 	}
 	heard := make([][]int, len(last)) // for each event of the previous search: its arrivals, as indices into s.picks
 	oldest := s.seconds(since) - float64(1.2*s.p.HearingRange)/s.air.speedMps
-	s.spent = make([]bool, len(s.picks))
+	s.newSinceS, s.spent = s.seconds(since), make([]bool, len(s.picks))
 	for p := range s.picks {
 		i, known := eventOf[s.ev[s.picks[p].ev].Ref]
 		if known {
 			heard[i] = append(heard[i], p)
 		}
-		s.spent[p] = !known && s.picks[p].timeS < oldest
+		s.spent[p] = (!known || last[i].Dense) && s.picks[p].timeS < oldest
 	}
 	for i := range last {
 		if e := &last[i]; len(heard[i]) > 0 && len(heard[i]) == len(e.Members) && !s.mayChange(e, last, since) {
 			s.settled = append(s.settled, s.restoreFound(e, heard[i]))
-			s.markSpent(&s.settled[len(s.settled)-1].fit, oldest)
+			s.markSpent(&s.settled[len(s.settled)-1], oldest)
+		} else if len(heard[i]) > 0 && !e.Dense {
+			at := s.frame.Local(e.Position)
+			s.unsettled = append(s.unsettled, fit{state: [stateDim]float64{at[0], at[1], at[2], s.seconds(e.Time)}})
 		}
 	}
+}
+
+// openOrigins returns the origin times that an incremental search must sweep for the cluster c: those of its unsettled
+// events, and of any event that a new arrival may belong to.
+func (s *scene) openOrigins(c *cluster) *interval {
+	from := s.newSinceS - float64(1.3*c.reachM)/s.air.speedMps
+	for i := range s.unsettled {
+		if f := &s.unsettled[i]; c.contains(f) {
+			from = min(from, f.state[iTime]-originSlackS)
+		}
+	}
+	return &interval{from, s.picks[len(s.picks)-1].timeS}
 }
 
 // unspent reports whether the arrival with index p may still be assigned to a new event.
@@ -74,7 +90,7 @@ func (s *scene) mayChange(e *event.Event, last []event.Event, since treaty.Time)
 	at := s.frame.Local(e.Position)
 	for i := range last {
 		o := &last[i]
-		if o.LatestArrival < since || o.Time > e.LatestArrival || o.LatestArrival < e.Time {
+		if e.Dense || o.LatestArrival < since || o.Time > e.LatestArrival || o.LatestArrival < e.Time {
 			continue
 		}
 		if distance(at, s.frame.Local(o.Position)) < float64(2*s.p.HearingRange) {
@@ -100,18 +116,19 @@ func (s *scene) restoreFound(e *event.Event, picks []int) found {
 	}, e.Position, -1)
 	return found{
 		fit: fit{state: m.state, cov: m.cov, picks: picks, misfit: e.Misfit}, score: e.Score, rank: e.Score,
-		impact: e.Impact, revised: true, modes: []mode{m}, previous: e,
+		impact: e.Impact, dense: e.Dense, revised: true, modes: []mode{m}, previous: e,
 	}
 }
 
 // markSpent marks the arrivals of the reused event f, and their reverberation, so that no new event uses them. The
 // caller has already marked the unassigned arrivals before the time `oldest`. So markSpent skips the reverberation if
 // all of it precedes that time.
-func (s *scene) markSpent(f *fit, oldest float64) {
+func (s *scene) markSpent(e *found, oldest float64) {
+	f := &e.fit
 	for _, p := range f.picks {
 		s.spent[p] = true
 	}
-	if f.state[iTime]+float64(1.2*s.p.HearingRange)/s.air.speedMps < oldest {
+	if e.dense || f.state[iTime]+float64(1.2*s.p.HearingRange)/s.air.speedMps < oldest {
 		return
 	}
 	for i := range s.sensors {

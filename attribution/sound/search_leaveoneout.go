@@ -107,6 +107,9 @@ func (h *searcher) hiddenArrivals(open []bool) [][]bool {
 	for _, c := range h.g.sweep(minConfirmable, open) {
 		x, y := h.g.centre(c.cell)
 		set, sensors := h.g.gather(x, y, c.t, open)
+		if h.g.isScattered(x, y, set, sensors) {
+			continue
+		}
 		clear(by)
 		taken := false // whether an event that rests mostly on one nation has taken any arrival in `set`
 		for k, p := range set {

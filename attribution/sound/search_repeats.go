@@ -40,7 +40,7 @@ func (h *searcher) acceptRepeats() {
 	weak, supportNats := h.weak, make([]float64, len(h.weak))
 	var order []int
 	for i := range weak {
-		if !h.arrivalsFree(&weak[i]) {
+		if !h.arrivalsFree(&weak[i]) || h.s.cancelled() {
 			continue
 		}
 		supportNats[i] = h.support(&weak[i].fit)
@@ -53,7 +53,7 @@ func (h *searcher) acceptRepeats() {
 	})
 	for _, i := range order {
 		t := &weak[i]
-		if len(h.events) >= h.limit || !h.arrivalsFree(t) {
+		if len(h.events) >= h.limit || !h.arrivalsFree(t) || h.s.cancelled() {
 			continue
 		}
 		if by := h.support(&t.fit); t.score+by >= h.s.query.acceptNats {

@@ -28,7 +28,7 @@ func (h *searcher) revise() (load int) {
 	for range maxRevisions {
 		changed := false
 		for i := 0; i < len(h.events); i++ {
-			if load > most {
+			if load > most || h.s.cancelled() {
 				return load
 			}
 			if h.events[i].revised || !h.doubtful(&h.events[i]) {

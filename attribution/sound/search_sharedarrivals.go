@@ -128,6 +128,9 @@ func (s *scene) countSites(picks []int) int {
 // ofOthers returns the arrivals that would fit the event fs[i] but are not assigned to it, if a stronger event explains
 // them. The result is a sorted list of references.
 func (s *scene) ofOthers(fs []found, i int) (refs []treaty.Ref) {
+	if fs[i].dense { // some event explains nearly any arrival by chance, so a review omits only their own arrivals
+		return nil
+	}
 	fits := s.candidateArrivals(&fs[i])
 	left := slices.Clone(fits)
 	for k := range fs {
@@ -185,13 +188,13 @@ func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
 	}
 	left := fit{picks: slices.Clone(f.fit.picks)}
 	for k := range fs {
-		if o := &fs[k]; k != i && s.overlapInTime(o, f) {
+		if o := &fs[k]; k != i && s.overlapInTime(o, f) && (!f.dense || s.explainsThird(&o.fit, &f.fit)) {
 			if own := (fit{picks: s.unexplained(slices.Clone(o.fit.picks), &f.fit, false)}); s.countNations(&own) > e {
 				left.picks = s.withoutLostArrivals(s.unexplained(left.picks, &o.fit, false), &o.fit, e)
 			}
 		}
 	}
-	if s.heardWithout(&left, e) {
+	if !f.dense && s.heardWithout(&left, e) {
 		return nil
 	}
 	for _, p := range f.fit.picks {
@@ -201,4 +204,10 @@ func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
 	}
 	slices.SortFunc(refs, treaty.Ref.Compare)
 	return refs
+}
+
+// explainsThird reports whether the event `by` explains a third of f's arrivals. In dense fire it explains some by
+// chance.
+func (s *scene) explainsThird(by, f *fit) bool {
+	return int(3*len(s.unexplained(slices.Clone(f.picks), by, false))) <= int(2*len(f.picks))
 }

@@ -176,7 +176,7 @@ func (s *scene) seeds(free, tried []bool, directions bool) (out [][]sight.Line) 
 // s.sights that agree with the result.
 func (s *scene) fitSeed(seed []sight.Line, free []bool) (found, bool) {
 	x, y, ok := sight.PlaceOf(seed)
-	if !ok {
+	if !ok || s.cancelled() {
 		return found{}, false
 	}
 	f := s.startAt(x, y, &seed[0])

@@ -66,10 +66,10 @@ func fire(weapon worldtest.Source, shots int, seconds float64) func(*worldtest.W
 // mortar is heard by a third of the microphones.
 var mortar = worldtest.Source{Class: treaty.ClassMortar, Level: 170, Period: 0.02, Reach: 4500}
 
-// 193 shots in 40 seconds exceed the nations' shares. Would catch evidence that is dropped without a report, and a
+// 580 shots in 40 seconds exceed the nations' shares. Would catch evidence that is dropped without a report, and a
 // report of another time or place.
 func TestFireBeyondTheSharesIsReported(t *testing.T) {
-	r, start := hear(t, fire(worldtest.Howitzer, 193, 40))
+	r, start := hear(t, fire(worldtest.Howitzer, 580, 40))
 	got := r.p.finder.overloads.list(start.Add(2 * time.Minute))
 	if len(got) != 1 {
 		t.Fatalf("got %+v, want one overload", got)
@@ -89,7 +89,7 @@ func TestFireBeyondTheSharesIsReported(t *testing.T) {
 // alarm about fire and noise that the search can handle.
 func TestFireBeyondTheSearchIsReported(t *testing.T) {
 	fullset.InCI(t)
-	for shots, want := range map[int][]OverloadCause{4: nil, 50: {Crowded, SearchLimit}} {
+	for shots, want := range map[int][]OverloadCause{4: nil, 50: {Crowded}} {
 		r, start := hear(t, fire(mortar, shots, 25))
 		r.searchThrough(start.Add(2 * time.Minute))
 		var got []OverloadCause
@@ -107,7 +107,7 @@ func TestFireBeyondTheSearchIsReported(t *testing.T) {
 
 // noise returns arrivals at 20 microphones within one window. Their number slightly exceeds a share with f = 2.
 func noise(at func(i int) treaty.Position, w treaty.Window) (ds []treaty.Detection) {
-	for i := range 350 + 20 {
+	for i := range 1050 + 20 {
 		d := shotAt(fmt.Sprint("noisy", i%20), w.End(2*time.Second).Add(-time.Duration(i*7919%2000)*time.Millisecond))
 		d.Pose.Position = at(i % 20)
 		ds = append(ds, d)

@@ -44,7 +44,7 @@ func (w *World) exceedShare(i int, night *feed.Night) {
 		return item.Detection.Modality == treaty.ModalityAcoustic && item.Detection.Arrival != nil
 	})
 	var sounds []feed.Timed
-	for k := range 800 {
+	for k := range 2200 {
 		d := night.Feed[s.nation][heard].Detection
 		d.Time.Value, d.NativeID = w.now().Add(-time.Duration(k)*time.Millisecond), fmt.Sprint("noise ", k)
 		sounds = append(sounds, feed.Timed{At: w.now(), Detection: d})

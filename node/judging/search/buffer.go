@@ -21,6 +21,8 @@ import (
 type buffer struct {
 	length   time.Duration // the duration of a sealing window
 	maxShare int           // the quota of measurements per 20 s for a nation that declares no microphones
+	// maxArrivals is that nation's separate quota of sounds.
+	maxArrivals int
 	// airShare is each nation's quota of radar plots (positions of airborne objects) per 20 s. It is 0 unless the
 	// accord forbids passages or strikes. If it is 0, the ordinary quota applies to plots too.
 	airShare int
@@ -72,18 +74,38 @@ func (s *sensorStatus) through(last treaty.Window) (attribution.Evidence, bool) 
 	return s.previous.Evidence, s.previous.Detection != nil && s.first <= last
 }
 
-// shareKey identifies the measurements to which one quota applies: one nation's ground or airborne measurements in one
-// span of 20 s.
+// shareKey identifies the measurements to which one quota applies: one nation's measurements of one kind, in one span
+// of 20 s.
 type shareKey struct {
 	nation treaty.Nation
 	span   treaty.Window
-	air    bool
+	kind   shareKind
 }
 
-// from returns the time of the oldest measurement of this kind (ground or airborne) that a search needs, if the
+// shareKind is a kind of measurement that has a quota of its own.
+type shareKind uint8
+
+const (
+	arrivals shareKind = iota // sounds at microphones
+	airborne
+	others
+	shareKinds
+)
+
+func kindOf(d *treaty.Detection) shareKind {
+	switch {
+	case attribution.Airborne(d):
+		return airborne
+	case d.Arrival != nil && d.Modality == treaty.ModalityAcoustic:
+		return arrivals
+	}
+	return others
+}
+
+// from returns the time of the oldest measurement of this kind that a search needs, if the
 // search's evidence starts at `begin`. Airborne measurements are needed from an earlier time than ground ones.
 func (k shareKey) from(begin treaty.Time) treaty.Time {
-	if k.air {
+	if k.kind == airborne {
 		return begin.Add(-airLead)
 	}
 	return begin
@@ -98,7 +120,7 @@ type countedDetection struct {
 
 // These limits bound the noise that f flooding nations can add to one search of recent evidence. A quota applies to a
 // span of 20 s, and a search covers 12 spans. So these nations can add at most 12 times their quotas, plus one status
-// for each sensor. A search of that size takes some seconds (see BenchmarkFlood), and delays verdicts by as much. A
+// for each sensor. BenchmarkFlood measures a search of that size, which delays verdicts by as much. A
 // smaller quota would drop shots of a real barrage, which is worse. Spans are short, so that a barrage exhausts a quota
 // for seconds instead of minutes.
 const (
@@ -115,6 +137,9 @@ const (
 	// perMicrophone scales a nation's quotas to the microphones that the accord declares for it. Each microphone allows
 	// this many measurements per 20 s, and this many stored sensor statuses.
 	perMicrophone = 2
+	// floodArrivals and arrivalsPerMicrophone replace floodShare and perMicrophone for sounds. In an opening barrage a
+	// microphone hears up to 40 in 20 s.
+	floodArrivals, arrivalsPerMicrophone = 2100, 60
 )
 
 // airLead is how much longer radar plots are kept than other measurements. The track of an airborne object can excuse a
@@ -134,7 +159,8 @@ func newEvidenceBuffer(net *treaty.Network) *buffer {
 	return &buffer{
 		declared: declared, airShare: airShare, strict: net.Accord.Policy.SealsReportWait(),
 		length: net.Accord.Policy.Window(), maxShare: max(1, floodShare/net.F), sensors: maxSensors / net.N,
-		shares: map[shareKey][]countedDetection{}, status: map[treaty.Nation]map[treaty.SensorID]sensorStatus{},
+		maxArrivals: floodArrivals / net.F,
+		shares:      map[shareKey][]countedDetection{}, status: map[treaty.Nation]map[treaty.SensorID]sensorStatus{},
 		omitted: map[shareKey]map[treaty.SensorID]attribution.Evidence{},
 	}
 }
@@ -144,6 +170,11 @@ func newEvidenceBuffer(net *treaty.Network) *buffer {
 // microphones, up to floodShare.
 func (w *buffer) shareOf(k treaty.Nation) int {
 	return max(w.maxShare, min(floodShare, perMicrophone*w.declared[k]))
+}
+
+// arrivalsOf is like shareOf, for the sounds at a nation's microphones.
+func (w *buffer) arrivalsOf(k treaty.Nation) int {
+	return max(w.maxArrivals, min(floodArrivals, arrivalsPerMicrophone*w.declared[k]))
 }
 
 // sensorsOf returns the number of a nation's sensors whose status is kept.
@@ -169,7 +200,7 @@ func (w *buffer) add(b Batch) (over []attribution.Evidence, statuses int) {
 	if latest < w.since.Add(-airLead) {
 		return nil, 0
 	}
-	var ground, air []countedDetection
+	var added [shareKinds][]countedDetection
 	turns := map[treaty.SensorID]int{}
 	for i := range b.Detections {
 		d := &b.Detections[i]
@@ -191,16 +222,14 @@ func (w *buffer) add(b Batch) (over []attribution.Evidence, statuses int) {
 				statuses++
 			}
 			continue
-		case attribution.Airborne(d):
-			air = append(air, c)
-		default:
-			ground = append(ground, c)
 		}
+		added[kindOf(d)] = append(added[kindOf(d)], c)
 		turns[d.Sensor]++
 	}
-	span := b.Window / w.perSpan()
-	over = w.addToShare(shareKey{b.Nation, span, false}, ground)
-	return append(over, w.addToShare(shareKey{b.Nation, span, true}, air)...), statuses
+	for kind := range shareKinds {
+		over = append(over, w.addToShare(shareKey{b.Nation, b.Window / w.perSpan(), kind}, added[kind])...)
+	}
+	return over, statuses
 }
 
 // addToShare adds measurements to the quota that key identifies, and returns those that do not fit.
@@ -214,10 +243,12 @@ func (w *buffer) addToShare(key shareKey, added []countedDetection) (over []attr
 	})
 	share = slices.CompactFunc(share, func(a, b countedDetection) bool { return a.Ref == b.Ref })
 	fit := min(len(share), w.shareOf(key.nation))
-	if key.air && w.airShare > 0 {
+	if key.kind == arrivals {
+		fit = min(len(share), w.arrivalsOf(key.nation))
+	} else if key.kind == airborne && w.airShare > 0 {
 		fit = fitPlots(share, w.airShare)
 	}
-	if key.air || w.filter != nil {
+	if key.kind == airborne || w.filter != nil {
 		w.noteOmitted(key, share[fit:])
 	}
 	for _, c := range share[fit:] {

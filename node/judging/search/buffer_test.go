@@ -75,7 +75,7 @@ func TestSharesFollowDeclaredMicrophones(t *testing.T) {
 		a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 150e6, Watchers: treaty.ListOf(treatytest.Names[:4]...), Microphones: 900}}
 	}).Net
 	at := treatytest.Founded.Add(time.Hour)
-	for nation, want := range map[int][2]int{0: {0, 0}, 4: {630 - 571, 630 - 63}} {
+	for nation, want := range map[int][2]int{0: {0, 0}, 4: {630 - 571, 630 - floodArrivals/net.F}} {
 		w := newEvidenceBuffer(net)
 		var left [2]int
 		for kind := range left {

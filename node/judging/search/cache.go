@@ -30,7 +30,15 @@ func cached[T any](s *Searcher, q *assessmentInputs, compute func() T) T {
 	if s.hash.IsZero() {
 		s.hash = evidenceHash(s.evidence)
 	}
-	answer, _ := s.Cache(q.key(s.hash), func() any { return compute() }).(T) // the key determines the type
+	answer, ok := s.Cache(q.key(s.hash), func() any {
+		if result := compute(); !s.Judge.Cancelled() {
+			return result
+		}
+		return nil
+	}).(T) // the key determines the type
+	if !ok { // the searcher that computed it was cancelled
+		return compute()
+	}
 	return answer
 }
 

@@ -82,7 +82,7 @@ func TestShare(t *testing.T) {
 		for i, nation := range net.Nations() {
 			b := &treaty.Batch{Nation: nation, Window: start + k}
 			at := b.Window.End(2 * time.Second)
-			for j := range 2 + 61*max(0, 1-i) {
+			for j := range 2 + 189*max(0, 1-i) {
 				b.Detections = append(b.Detections, shotAt("loud", at.Add(-time.Duration(j))))
 			}
 			b.Detections = append(b.Detections, shotAt("mic", at))
@@ -106,9 +106,9 @@ func TestShare(t *testing.T) {
 		return all, by, mics, left
 	}
 	want, by, mics, left := seen(batches)
-	flooder, limit := net.Nations()[0], floodShare/net.F
+	flooder, limit := net.Nations()[0], floodArrivals/net.F
 	// The last span is only half as long.
-	if want := 4*limit + min(limit, 5*64); by[flooder] != want || left != 45*64-want {
+	if want := 4*limit + min(limit, 5*192); by[flooder] != want || left != 45*192-want {
 		t.Errorf("%d detections of the flooder count, %d do not; its share is %d a span", by[flooder], left, limit)
 	}
 	for _, k := range net.Nations()[1:] {

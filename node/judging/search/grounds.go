@@ -19,15 +19,17 @@ type Grounds struct {
 }
 
 // Confirm returns the assessment unchanged, unless it is a BREACH near a change of accord. Such a BREACH is kept only
-// if the predecessor or successor accord also finds a BREACH by the same party.
-func (g *Grounds) Confirm(a treaty.Assessment, ev []attribution.Evidence, e *attribution.Event) treaty.Assessment {
+// if the predecessor or successor accord also finds a BREACH by the same party. `all` holds the events in ev.
+func (g *Grounds) Confirm(
+	a treaty.Assessment, ev []attribution.Evidence, all []attribution.Event, e *attribution.Event,
+) treaty.Assessment {
 	if !g.NearChange || a.Finding != treaty.Breach {
 		return a
 	}
 	if g.Adjacent == nil {
 		return Unconfirmed(a)
 	}
-	other := g.Adjacent.AssessWith(ev, *e, g.AdjacentDocket)
+	other, _ := g.Adjacent.Prepare(ev).Examine(*e, g.AdjacentDocket, attribution.Context{Events: all})
 	switch {
 	case other.Finding != treaty.Breach:
 		return other

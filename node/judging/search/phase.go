@@ -41,6 +41,7 @@ type Phase uint8
 const (
 	Growing  Phase = iota // the event's sound may still reach more sensors
 	Complete              // the event's sound has passed all sensors in range
+	Landed                // the impact that a radar track predicts has been heard
 	LastLook              // the event will soon be too old for the periodic search, and is assessed a final time
 )
 
@@ -49,11 +50,16 @@ func PhaseAt(e *attribution.Event, searched treaty.Time) Phase {
 	switch {
 	case e.LatestArrival > searched:
 		return Growing
-	case e.Time.Add(LastLookAge) > searched:
-		return Complete
+	case e.Time.Add(LastLookAge) <= searched:
+		return LastLook
+	case e.Landing != nil && e.Landing.Time.Add(landingHeardAfter) <= searched:
+		return Landed
 	}
-	return LastLook
+	return Complete
 }
+
+// landingHeardAfter is the time in which the sound of an impact passes the microphones within 5 km.
+const landingHeardAfter = 15 * time.Second
 
 const (
 	// vagueVarianceMm2 is a position variance of (500 m)². A BREACH with a larger variance is not signed before the
@@ -72,7 +78,7 @@ func WorthAssessing(net *treaty.Network, e *attribution.Event, phase Phase) bool
 		return phase == LastLook
 	}
 	if phase == Growing {
-		return e.Act == 0 && soundsLikeWeapon(e) && len(e.Nations) > 2*resilience(net, e) &&
+		return e.Act == 0 && !e.Dense && soundsLikeWeapon(e) && len(e.Nations) > 2*resilience(net, e) &&
 			time.Duration(e.TimeSigma) <= maxEarlySigma
 	}
 	return phase == LastLook || e.ClassGuess != treaty.ClassOther

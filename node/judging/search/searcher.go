@@ -11,6 +11,7 @@ import (
 // the preprocessed evidence of the last snapshot, because events are mostly assessed right after their search. It is
 // not safe for concurrent use.
 type Searcher struct {
+	// Judge may be cancelled (attribution.Judge.WithCancel). The results of Find and Assess must then be discarded.
 	Judge *attribution.Judge
 	// Sightings returns the sightings of people and vehicles that precede an event, as the method Sightings.Before
 	// does. If the field is nil, there are no sightings.
@@ -87,7 +88,7 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 			a.Assessment, a.AwaitsLanding = examine(c)
 		}
 	}
-	a.Assessment = g.Confirm(a.Assessment, in.Evidence, e)
+	a.Assessment = g.Confirm(a.Assessment, in.Evidence, all, e)
 	return a
 }
 

@@ -28,14 +28,15 @@
 //	S1  An event is assessed once the notices that can excuse it are final, so all nations weigh the same notices.
 //	S2  An assessment is settled when its event is complete. A BREACH is settled earlier if its time is known to
 //	    0.5 s and it already tolerates the required number of lying nations. A BREACH whose place is uncertain by
-//	    more than 500 m is settled only at the last look.
+//	    more than 500 m is settled only at the last look, and none is settled early in dense fire.
 //	S3  An accord judges the acts committed while it is in force. Within 10 s of a change of accord, both accords
 //	    must find the BREACH.
 //	S4  A withdrawn finding is final: its act is not proposed, confirmed or amended again.
 //	S5  An assessment that failed leads to no record until the next search.
 //	S6  A strike cites the verdict on its passage. Without one it is settled only at the last look.
 //	S7  Heavy fire that is a BREACH only if its projectile is heard to land is INCONCLUSIVE until the last
-//	    look, and settled only then.
+//	    look, and settled only then. A round that radars tracked is also assessed when its impact is due, and a
+//	    BREACH that rests on the track is settled at once.
 //
 // # Proposing
 //
