@@ -82,7 +82,9 @@ func (n *Node) Briefing(incident treaty.Hash) (*Briefing, error) {
 }
 
 // Why explains what the network detected at a time and place, and what verdict followed, if any.
-func (n *Node) Why(at treaty.Time, near observe.Near) (*Why, error) { return n.inspector.Why(at, near) }
+func (n *Node) Why(at treaty.Time, near observe.Near) (*Why, error) {
+	return n.inspector.Why(context.Background(), at, near)
+}
 
 // Exhibit returns the recording of one sensor that a verdict rests on. If `public` is set, the result discloses only
 // the measurement and its time.

@@ -1,10 +1,12 @@
 package judging
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
 
+	"truceline/attribution/worldtest"
 	"truceline/node/judging/search"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -69,5 +71,34 @@ func TestSearchPanics(t *testing.T) {
 				t.Errorf("the next job is %+v, want a search from scratch", f.job)
 			}
 		})
+	}
+}
+
+// The node stops during a search. Would catch a search that runs on, and an incomplete result that reaches the node or,
+// through the shared cache, another node.
+func TestStopCancelsSearch(t *testing.T) {
+	shared := new(SharedWork)
+	for _, stops := range []bool{true, false} {
+		r, start := hear(t, fire(worldtest.Howitzer, 1, 1))
+		f := r.p.finder
+		f.searcher.Cache = shared.cacheOf(treaty.Hash{})
+		ctx, stop := context.WithCancel(t.Context())
+		found := -1
+		f.runJob = func(job judgeJob) judgeResult {
+			if stops {
+				stop()
+			}
+			defer stop()
+			result := f.compute(job)
+			found = len(result.All)
+			return result
+		}
+		r.p.batches.through = treaty.WindowOf(start.Add(time.Minute), 2*time.Second)
+		f.noteCompleted()
+		f.startSearch()
+		f.runJobs(ctx)
+		if (found == 0) != stops || len(f.results) > 0 {
+			t.Errorf("stopped first: %v; the search found %d events, and passed on %d results", stops, found, len(f.results))
+		}
 	}
 }

@@ -60,14 +60,22 @@ func (f *eventFinder) compute(job judgeJob) judgeResult {
 	return r
 }
 
-// runJobs is the worker goroutine. It runs jobs until ctx ends.
+// runJobs is the worker goroutine. It runs jobs until ctx ends, which also cancels the running job.
 func (f *eventFinder) runJobs(ctx context.Context) {
+	f.searcher.Judge = f.cfg.Judge.WithCancel(ctx)
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case job := <-f.jobs:
-			f.results <- f.runGuarded(f.loadBatches(job)) // never blocks: the previous result has been taken
+			if other := job.Grounds.Adjacent; other != nil {
+				job.Grounds.Adjacent = other.WithCancel(ctx)
+			}
+			r := f.runGuarded(f.loadBatches(job))
+			if ctx.Err() != nil {
+				return // the result is incomplete, and nothing may be signed on it
+			}
+			f.results <- r // never blocks: the previous result has been taken
 		}
 	}
 }

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"math"
 	"slices"
@@ -74,7 +75,7 @@ const (
 
 // Why searches the evidence around a time and place, in the same way as the node searches a past period when late
 // evidence arrives.
-func (in *Inspector) Why(at treaty.Time, near view.Near) (*Why, error) {
+func (in *Inspector) Why(ctx context.Context, at treaty.Time, near view.Near) (*Why, error) {
 	place := treaty.Position{LatE7: int64(math.Round(near.Lat * 1e7)), LonE7: int64(math.Round(near.Lon * 1e7))}
 	out := &Why{At: at, Near: place, Now: in.Now(), Events: []WhyEvent{}}
 	radius := 1000 * near.Km
@@ -96,7 +97,7 @@ func (in *Inspector) Why(at treaty.Time, near view.Near) (*Why, error) {
 		return cmp.Compare(b.Window, w)
 	})
 	snapshot, _ := backfill.Load(slices.Values(batches[:late]), slices.Values(batches[late:]))
-	searcher := search.Searcher{Judge: judge, Sightings: in.Sightings}
+	searcher := search.Searcher{Judge: judge.WithCancel(ctx), Sightings: in.Sightings}
 	found := searcher.Find(&snapshot, nil)
 	for i := range found.Events {
 		e := &found.Events[i]
@@ -115,6 +116,9 @@ func (in *Inspector) Why(at treaty.Time, near view.Near) (*Why, error) {
 		w.Class, w.Finding, w.Party, w.Clause = a.Class, a.Finding, a.Party, a.Clause
 		w.Reasons = append([]treaty.Reason{}, a.Reasons...)
 		out.Events = append(out.Events, w)
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
 	}
 	slices.SortStableFunc(out.Events, func(a, b WhyEvent) int { return cmp.Compare(a.AwayM, b.AwayM) })
 	return out, nil

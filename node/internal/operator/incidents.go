@@ -93,7 +93,7 @@ func (s *api) getWhy(w http.ResponseWriter, r *http.Request) {
 		writeError(w, http.StatusBadRequest, err)
 		return
 	}
-	why, err := s.Inspector.Why(treaty.TimeOf(at), *f.Near)
+	why, err := s.Inspector.Why(r.Context(), treaty.TimeOf(at), *f.Near)
 	writeResult(w, why, err)
 }
 
