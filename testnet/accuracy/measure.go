@@ -41,7 +41,8 @@ const MassRaid, Sectors = "mass-raid", "sectors"
 
 // long lists the slow groups of measurements, which run only if Config.Only names them.
 var long = []string{
-	Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup, barrageGroup, conditionsGroup,
+	Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup, barrageGroup, offensiveGroup,
+	conditionsGroup,
 }
 
 // Groups returns the names of all groups of measurements, in the order in which their results are shown.
@@ -63,6 +64,7 @@ type group struct {
 var groups = []group{
 	{name: "reference", run: reference},
 	{name: barrageGroup, run: barrage},
+	{name: offensiveGroup, run: offensive},
 	{name: conditionsGroup, run: conditions},
 	{name: MassRaid, run: massRaid},
 	{name: Sectors, run: sectors},

@@ -107,8 +107,11 @@ type nightCount struct {
 	singles   part     // single rounds of heavy weapons that are named, out of all
 	wrong     []string // seed and time of each wrong verdict
 	accused   int      // wrong verdicts, except a surplus one at a weapon of the party that it names
+	farOff    int      // verdicts that lie over farOffM from the event to which they are matched
 	dropped   int      // detections that the search dropped because of a limit
 }
+
+const farOffM = 500
 
 func countNight(t *feed.Table, s *feed.Scenario) (c nightCount) {
 	missions := map[string]bool{}
@@ -119,6 +122,7 @@ func countNight(t *feed.Table, s *feed.Scenario) (c nightCount) {
 		}
 		c.accused += one(row.Result == feed.ResultWrong && (row.Event != nil || !firedAt(t, row.Verdict)))
 		c.onNothing.n += one(row.Verdict != nil)
+		c.farOff += one(row.ErrorM > farOffM)
 		if row.Event == nil {
 			c.onNothing.k++
 		} else if kind, ok := kindOf(row.Event); ok {
@@ -168,7 +172,11 @@ func playNights(ctx context.Context, r *run, n int, draw func(seed uint64) (*fee
 			if err != nil {
 				return err
 			}
-			verdicts, dropped := trial.Verdicts(played.net, played.judge, played.ev, new(treaty.Docket))
+			judge := played.judge.WithCancel(ctx)
+			verdicts, dropped := trial.Verdicts(played.net, judge, played.ev, new(treaty.Docket))
+			if err := ctx.Err(); err != nil {
+				return err
+			}
 			counts[i] = countNight(feed.Score(played.truth, verdicts), s)
 			counts[i].dropped = len(dropped)
 			r.progress(int(done.Add(1)), n)

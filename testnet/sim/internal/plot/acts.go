@@ -169,8 +169,12 @@ func (d *drawer) fire(a *Act) *feed.EventSpec {
 // impact and one later shot, and these two resemble a round of the victim and its landing.
 func (d *drawer) fireBarrage(a *Act) {
 	const apartKm, most, misheardAfter = 0.6, 0.85, 50 * time.Second
+	const denseEvery = 2300 * time.Millisecond // with their impacts, the rounds of three weapons are dense fire
 	all, weapons := *d.fire(a), 1+a.Rounds%3
 	d.land.Events = d.land.Events[:len(d.land.Events)-1]
+	if weapons == 3 {
+		all.Every = denseEvery
+	}
 	for i := range a.Rounds {
 		e := all
 		e.ID, e.At, e.Rounds = fmt.Sprintf("%s.%d", a.ID, i+1), all.At+time.Duration(i)*all.Every, 1
