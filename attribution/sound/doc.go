@@ -15,19 +15,21 @@
 //	             ┌───────────────────────────────────────────┤
 //	             ▼                                           ▼
 //	search_  cluster the sensors                 review_  gate the arrivals of one event
-//	         sweep a grid for candidates                  search them, or start at the known place
-//	         refine candidates into trials                add other rounds from the same place
-//	         accept the best, revise the doubtful         look for echoes and shifted clocks
-//	         search again without each nation             classify the weapon; launch or impact
-//	         drop far sound and duplicates, mark noise       │
-//	         add events from sight lines alone               ▼
-//	             │                                          Shot
+//	         search dense fire tile by tile               search them, or start at the known place
+//	         sweep a grid for candidates                  add other rounds from the same place
+//	         refine candidates into trials                look for echoes and shifted clocks
+//	         accept the best, revise the doubtful         classify the weapon; launch or impact
+//	         search again without each nation                │
+//	         drop far sound and duplicates, mark noise       ▼
+//	         add events from sight lines alone              Shot
+//	             │
 //	             ▼
 //	         event.Event
 //
 //	fit_     used by both: least squares, covariance, alternative modes and ranges, and the score
 //
 // Begin with search_finder.go and review_find.go, then read search_associate.go, fit_leastsquares.go and fit_score.go.
+// For dense fire, read input_density.go, search_dense.go and fit_dense.go.
 //
 // # Terms
 //
@@ -45,6 +47,9 @@
 //   - An arrival's coda is the reverberation that follows it. A round is one shot of a weapon that fires repeatedly.
 //   - A mode is one possible location of an event, such as the mirror image across a row of sensors, or a greater
 //     range from sensors that all stand on one side.
+//   - Fire is dense where the microphones hear so many blasts that arrivals fit any place by chance. A tile is a small
+//     grid for such fire. An arrival's clutter is the other sounds at its microphone, and a blast is masked at a
+//     microphone if it merges with another there.
 //   - The gate is the set of sounds that a review may fit.
 //   - e is the local fault bound: the number of nations that may lie about an event. A leave-out run repeats a review
 //     without up to e nations, to test whether a finding stands without them.
@@ -55,8 +60,8 @@
 //
 // Each step was disabled in turn, and the result was measured with `truceline evaluate`. F1 is the harmonic mean of
 // precision and recall, and FP5 is a firing position of the live-fire test. Samples are two fifths of the full size; †
-// marks one fifth, and ‡ the full size. Steps that only save time (search_incremental.go, review_warmstart.go) are
-// omitted.
+// marks one fifth, and ‡ the full size. Steps that only save time (search_incremental.go, search_scattered.go,
+// review_warmstart.go) are omitted.
 //
 //	a fine grid among few sensors, search_grid.go
 //	    shots among simulated houses within 15 m: 85.8 % without, 96.5 % with it, required 96 %
@@ -100,6 +105,9 @@
 //	    nor does an invented shot with borrowed arrivals: TestBorrowedArrivals: fails without, passes with it
 //	spacing without any e nations, input_spacing.go; the leave-one-out search, search_leaveoneout.go
 //	    fake sensors, noise or fake shots hide no shot: TestLiarsHideNoShot: fails without, passes with it
+//	the search and the fit of dense fire, search_dense.go and fit_dense.go
+//	    two batteries are named: TestOpeningBarrage: fails without, passes with it
+//	    no party is accused of a mirror image or an echo there: TestMirrorInBarrage, TestEchoInBarrage: the same
 //	events without acoustic arrivals, search_unheard.go
 //	    radars, cameras or seismic stations find shots: TestRadarsAlone, TestTremor: fail without, pass with it
 package sound

@@ -79,6 +79,7 @@ type sound struct {
 	ev, station int
 	at          treaty.Time
 	likelyEcho  bool // arrived less than minIntervalS after the start of the station's previous sound
+	message     *message
 }
 
 // relevantRanges is the radius around a known event within which sensors are used to locate it again, as a multiple of
@@ -199,8 +200,8 @@ func (b *bundle) addMessage(w *message, distanceM float64, lastStation []int) {
 	if after := d.Time.Value.Sub(st.lastOnset).Seconds(); st.arrivalCount == 0 || after >= sameOnsetS {
 		st.lastIsEcho, st.lastOnset = st.arrivalCount > 0 && after < minIntervalS, d.Time.Value
 	}
-	if l := levelOf(d); st.arrivalCount == 0 || l.db < st.faintest.db {
-		st.faintest = l
+	if st.arrivalCount == 0 || w.level.db < st.faintest.db {
+		st.faintest = w.level
 	}
 	st.arrivalCount++
 	if st.lastIsEcho {
@@ -208,7 +209,7 @@ func (b *bundle) addMessage(w *message, distanceM float64, lastStation []int) {
 	}
 	st.maxSlackS = max(st.maxSlackS, float64(6*float64(d.Time.SigmaNs)/1e9))
 	st.positionVaries = st.positionVaries || d.Pose.Position != st.at
-	b.sounds = append(b.sounds, sound{w.ev, x, d.Time.Value, st.lastIsEcho})
+	b.sounds = append(b.sounds, sound{w.ev, x, d.Time.Value, st.lastIsEcho, w})
 }
 
 // maxGaps is the most input gaps that are kept for one sensor.

@@ -114,14 +114,14 @@ func (b *bundle) clutterOf(k *pick) clutter {
 				spanS = min(spanS, max(apartS, sameOnsetS))
 				break
 			}
-			d := b.ev[o.ev].Detection
-			if k.periodDeviation(logPeriodOf(event.Signature(d).PeriodUs)) < maxPeriodDeviation {
+			if k.periodDeviation(o.message.logPeriod) < maxPeriodDeviation {
 				weight := 1.0
 				if b.explained != nil && b.explained[all[i]] {
 					weight = explainedWeight
 				}
 				similar, sounds = similar+weight, sounds+weight
-				density += num.Mul(weight, max(0, 1-math.Abs(levelOf(d).db-k.level.db)/levelKernelDB)) / levelKernelDB
+				kernel := max(0, 1-math.Abs(o.message.level.db-k.level.db)/levelKernelDB)
+				density += num.Mul(weight, kernel) / levelKernelDB
 			}
 		}
 		c.rate = max(c.rate, similar/spanS)

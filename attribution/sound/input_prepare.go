@@ -51,6 +51,8 @@ type message struct {
 	isArrival bool
 	device    int // index into deviceGaps
 	at        ground.Vec
+	logPeriod float64 // for an arrival, as in pick
+	level     level
 }
 
 // Prepare indexes evidence, so that events can be found and located in it. ev must be in the order of event.Sort.
@@ -105,9 +107,12 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 		switch heard := event.Heard(d); {
 		case heard:
 			m.times = append(m.times, arrivalTime{d.Time.Value, n})
-			m.messages = append(m.messages, message{i, true, number(device{n, d.Sensor}), ground.ECEF(d.Pose.Position)})
+			m.messages = append(m.messages, message{
+				i, true, number(device{n, d.Sensor}), ground.ECEF(d.Pose.Position),
+				logPeriodOf(event.Signature(d).PeriodUs), levelOf(d),
+			})
 		case d.Status != nil && listens(d):
-			m.messages = append(m.messages, message{i, false, number(device{n, d.Sensor}), at})
+			m.messages = append(m.messages, message{ev: i, device: number(device{n, d.Sensor}), at: at})
 		}
 	}
 	m.reports = newPlaceIndex(reports)

@@ -166,7 +166,8 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 		}
 		d := b.ev[v.ev].Detection
 		p := pick{
-			ev: v.ev, sound: k.sound, sensor: sensorOf[v.station], likelyEcho: v.likelyEcho, level: levelOf(d),
+			ev: v.ev, sound: k.sound, sensor: sensorOf[v.station], likelyEcho: v.likelyEcho, level: v.message.level,
+			logPeriod: v.message.logPeriod,
 		}
 		p.timeS = s.seconds(d.Time.Value - k.roundDelay)
 		p.segment, _ = slices.BinarySearch(cuts, d.Time.Value-k.roundDelay+1)
@@ -177,7 +178,6 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 		if k.roundDelay != 0 {
 			p.sigmaS, p.otherRound = float64(math.Sqrt2*p.sigmaS), true
 		}
-		p.logPeriod = logPeriodOf(event.Signature(d).PeriodUs)
 		sn := &s.sensors[p.sensor]
 		sn.picks = append(sn.picks, len(s.picks))
 		s.picks = append(s.picks, p)

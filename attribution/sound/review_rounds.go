@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"truceline/attribution/event"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -90,9 +89,8 @@ func (q *Review) soundsBetween(from, until treaty.Time) (first, last int) {
 
 // similarPeriod reports whether the periods of sounds i and k are close enough for them to come from one weapon.
 func (q *Review) similarPeriod(i, k int) bool {
-	logPeriod := func(i int) float64 { return logPeriodOf(event.Signature(q.ev[q.sounds[i].ev].Detection).PeriodUs) }
-	a := pick{logPeriod: logPeriod(i)}
-	return a.periodDeviation(logPeriod(k)) < maxPeriodDeviation
+	a := pick{logPeriod: q.sounds[i].message.logPeriod}
+	return a.periodDeviation(q.sounds[k].message.logPeriod) < maxPeriodDeviation
 }
 
 // sharedDelays returns the delays on which at least minRoundSensors stations agree, each of which indicates another

@@ -147,7 +147,11 @@ func (h *denseSearcher) sweep(
 		}
 	}
 	for _, t := range tiles {
-		mean, variance := t.markVoting(voting, free, sourceDB)
+		fromS := math.Inf(-1)
+		if how == elsewhere { // an event that the previous search had not found needs a new arrival at some voter
+			fromS = h.s.newSinceS - t.c.reachM/t.s.air.speedMps
+		}
+		mean, variance := t.markVoting(voting, free, sourceDB, fromS)
 		need := max(manyArrivals, int(mean+num.Mul(how.sigmas, math.Sqrt(variance)))+1)
 		for _, c := range t.sweep(need, voting) {
 			if _, votes := t.votesFor(c.cell, c.t, h.free, sourceDB); votes >= how.minVotes(t) {

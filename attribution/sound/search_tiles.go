@@ -120,15 +120,15 @@ func (t *tile) mayVote(k *pick, i int, sourceDB float64) bool {
 }
 
 // markVoting sets voting[p] for each arrival p at the tile's voters: it is true if free[p] is true and the arrival may
-// vote. It returns the mean and the variance of the number of votes that a cell then gets by chance.
-func (t *tile) markVoting(voting, free []bool, sourceDB float64) (mean, variance float64) {
+// vote, and is not earlier than fromS. It returns the mean and the variance of the number of votes that a cell then gets by chance.
+func (t *tile) markVoting(voting, free []bool, sourceDB, fromS float64) (mean, variance float64) {
 	// A vote covers its tolerance on both sides, and is rounded outwards to whole bins.
 	const tolerancesPerVote = 2.5
 	for i, v := range t.active {
 		coveredS, first, last := 0.0, math.Inf(1), math.Inf(-1)
 		for _, p := range v.sensor.picks {
 			k := &t.s.picks[p]
-			if voting[p] = free[p] && t.mayVote(k, i, sourceDB); voting[p] {
+			if voting[p] = free[p] && k.timeS >= fromS && t.mayVote(k, i, sourceDB); voting[p] {
 				coveredS += float64(tolerancesPerVote * t.tolerance(k.sigmaS, t.c.reachM/2))
 				first, last = min(first, k.timeS), k.timeS
 			}
