@@ -71,6 +71,12 @@ func (s *scene) searchDense(cs []cluster, free []bool, limit int) []found {
 	for i := range s.settled {
 		s.explain(s.settled[i].fit.picks)
 	}
+	var withheld []int
+	for i, t := range h.tiles {
+		if i == 0 || t.part != h.tiles[i-1].part {
+			withheld = append(withheld, t.withholdDiscordant(free)...)
+		}
+	}
 	for _, sourceDB := range sourceLevelsDB {
 		h.pass(h.tilesAt(slices.Concat(s.earlier, placesOf(h.events))), sourceDB, atKnownPlaces)
 		known := len(h.events)
@@ -78,6 +84,9 @@ func (s *scene) searchDense(cs []cluster, free []bool, limit int) []found {
 		h.pass(h.tilesAt(placesOf(h.events[known:])), sourceDB, atKnownPlaces)
 	}
 	h.acceptDoubtful(math.Inf(-1))
+	for _, p := range withheld {
+		free[p] = true
+	}
 	return h.events
 }
 

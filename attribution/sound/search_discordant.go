@@ -1,0 +1,53 @@
+package sound
+
+import (
+	"cmp"
+	"slices"
+
+	"truceline/attribution/num"
+)
+
+// A nation can report a whole barrage that never happened. No event takes those arrivals, so they vote in every pass,
+// and the chance candidates that they support exhaust the budget. Such a nation shows in the events found so far: they
+// hold most arrivals of the honest nations, and few of its own. Its arrivals are then withheld, which harms the search
+// no more than its silence could.
+
+// minJudgedArrivals is the fewest arrivals from which a nation's share of explained arrivals is estimated.
+const minJudgedArrivals = 50
+
+// withholdDiscordant finds the nations, at most e, whose share of explained arrivals at the tile's microphones in range
+// is less than half of the median. It sets free[i] to false for their free arrivals there, and returns those.
+func (t *tile) withholdDiscordant(free []bool) (withheld []int) {
+	s := t.s
+	if s.bundle.explained == nil {
+		return nil
+	}
+	all, share := make([]float64, len(s.nations)), make([]float64, len(s.nations))
+	for _, i := range t.part.sensors {
+		sn := &s.sensors[i]
+		for _, p := range sn.picks {
+			if all[sn.nation]++; s.bundle.explained[s.picks[p].sound] {
+				share[sn.nation]++
+			}
+		}
+	}
+	var nations []int
+	var shares []float64
+	for n := range all {
+		if all[n] >= minJudgedArrivals {
+			share[n] /= all[n]
+			nations, shares = append(nations, n), append(shares, share[n])
+		}
+	}
+	slices.SortStableFunc(nations, func(a, b int) int { return cmp.Compare(share[a], share[b]) })
+	median := num.Median(shares)
+	nations = slices.DeleteFunc(nations[:min(len(nations), t.e)], func(n int) bool { return share[n] >= median/2 })
+	for _, i := range t.part.sensors {
+		for _, p := range s.sensors[i].picks {
+			if free[p] && slices.Contains(nations, s.sensors[i].nation) {
+				withheld, free[p] = append(withheld, p), false
+			}
+		}
+	}
+	return withheld
+}
