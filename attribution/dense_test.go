@@ -88,12 +88,14 @@ func (b *barrage) judge(t *testing.T) *Judge {
 	return judgeOfExactly(t, b.Nations, func(a *treaty.Accord) {
 		a.Policy.Rules = 2
 		a.Stretches = []treaty.Stretch{{
-			ID: "all", ToMm: 150e6, Watchers: treaty.ListOf(treatytest.Names[:b.Nations]...), Resilience: uint32(b.liars),
+			ID: "all", ToMm: 150e6, Resilience: uint32(b.liars),
+			Watchers: treaty.ListOf(treatytest.Names[:b.Nations]...),
 		}}
 	})
 }
 
-// assess fails the test for each breach that is not a real shot. It returns the number of real shots that are named.
+// assess fails the test for each breach that is not a real shot, except one that is merely misplaced. It returns the
+// number of real shots that are named.
 func (b *barrage) assess(t *testing.T) (named int) {
 	t.Helper()
 	p := b.judge(t).Prepare(b.evidence())
@@ -117,7 +119,7 @@ func (b *barrage) assess(t *testing.T) (named int) {
 		switch {
 		case firedWithin(1000, 3):
 			named++
-		// Two rounds of neighbouring guns can mix into one at a wrong range. Every false place of these tests is farther.
+		// Two rounds of neighbouring guns can mix into one at a wrong range. The tests' false places are farther.
 		case misplaced == 0 && firedWithin(3000, 9):
 			misplaced++
 			t.Logf("a round of %s is misplaced at %.0f, %.0f", a.Party, at[0], at[1])
@@ -200,7 +202,9 @@ func TestBorrowedArrivalsInBarrage(t *testing.T) {
 func TestEchoInBarrage(t *testing.T) {
 	inBarrages(t, func(t *testing.T, seed uint64, nations, liars int, secondY float64) {
 		const bluff = -800.0
-		b := newBarrage(seed, nations, liars, func(_ int, at *ground.Vec) { at[1] = math.Abs(at[1]-bluff) + bluff + 50 })
+		b := newBarrage(seed, nations, liars, func(_ int, at *ground.Vec) {
+			at[1] = math.Abs(at[1]-bluff) + bluff + 50
+		})
 		b.fire(700, secondY)
 		for _, s := range b.fired {
 			if s.y == 700 {
@@ -238,7 +242,8 @@ func TestLiarsDoNotDecideDensity(t *testing.T) {
 		b := newBarrage(1, r.nations, r.liars, nil)
 		b.Shoot(0, 2_000, 20, fieldGun, b.hears(false))
 		for range 12 { // each liar claims twelve more microphones near the shot
-			b.At = append(b.At, slices.Repeat([]ground.Vec{{4_000 * b.Rand.Float64(), 2_000 * b.Rand.Float64()}}, r.nations)...)
+			site := ground.Vec{4_000 * b.Rand.Float64(), 2_000 * b.Rand.Float64()}
+			b.At = append(b.At, slices.Repeat([]ground.Vec{site}, r.nations)...)
 		}
 		for t := 0.0; t < barrageS; t += 2 {
 			for i := range b.At {

@@ -77,8 +77,8 @@ type scene struct {
 	clusterCache   []cluster // cached result of scene.clusters
 
 	// These fields are used only if query.goal is findEvents.
-	settled      []found      // events of the previous search that cannot change
 	lastArrivalS []float64    // by nation: the time of its latest arrival
+	settled      []found      // events of the previous search that cannot change
 	unsettled    []fit        // the origins of the previous search's other events, except those in dense fire
 	earlier      []ground.Vec // the places of the previous search's events
 	newSinceS    float64      // the time at which the new evidence begins; -Inf unless the search is incremental

@@ -63,8 +63,11 @@ func (s *scene) dropDuplicates(fs []found) []found {
 	dropped := make([]bool, len(fs))
 	far := s.maxOverlapS()
 	for i := range slices.Backward(fs) { // weakest first: the best events were found first
+		if fs[i].dense && fs[i].previous != nil || s.cancelled() { // a settled dense event has passed this test
+			continue
+		}
 		for k := range fs {
-			if k == i || fs[i].dense && fs[i].previous != nil || math.Abs(fs[k].fit.state[iTime]-fs[i].fit.state[iTime]) > far {
+			if k == i || math.Abs(fs[k].fit.state[iTime]-fs[i].fit.state[iTime]) > far {
 				continue
 			}
 			own, echo := s.explainedBy(&fs[i].fit, &fs[k].fit)

@@ -72,7 +72,7 @@ func (j *Finder) eventsOf(s *scene) []event.Event {
 		}
 	}
 	for i := range fs {
-		if fs[i].previous == nil {
+		if fs[i].previous == nil && !s.cancelled() {
 			out[i].OfOthers, out[i].Borrowed = s.ofOthers(fs, i), s.borrowed(fs, i)
 		}
 	}

@@ -87,10 +87,13 @@ func (s *scene) unspent(p int) bool { return s.spent == nil || !s.spent[p] }
 // `last` holds all events of the previous search. e may change if a new arrival may belong to it, or to a nearby event
 // whose arrivals could be confused with those of e.
 func (s *scene) mayChange(e *event.Event, last []event.Event, since treaty.Time) bool {
+	if e.Dense { // some neighbour is always unfinished, and takes only its own arrivals
+		return e.LatestArrival >= since
+	}
 	at := s.frame.Local(e.Position)
 	for i := range last {
 		o := &last[i]
-		if e.Dense || o.LatestArrival < since || o.Time > e.LatestArrival || o.LatestArrival < e.Time {
+		if o.LatestArrival < since || o.Time > e.LatestArrival || o.LatestArrival < e.Time {
 			continue
 		}
 		if distance(at, s.frame.Local(o.Position)) < float64(2*s.p.HearingRange) {
@@ -122,7 +125,7 @@ func (s *scene) restoreFound(e *event.Event, picks []int) found {
 
 // markSpent marks the arrivals of the reused event f, and their reverberation, so that no new event uses them. The
 // caller has already marked the unassigned arrivals before the time `oldest`. So markSpent skips the reverberation if
-// all of it precedes that time.
+// all of it precedes that time. In dense fire it skips the reverberation too, which would hold other events' arrivals.
 func (s *scene) markSpent(e *found, oldest float64) {
 	f := &e.fit
 	for _, p := range f.picks {

@@ -107,7 +107,7 @@ func (h *searcher) hiddenArrivals(open []bool) [][]bool {
 	for _, c := range h.g.sweep(minConfirmable, open) {
 		x, y := h.g.centre(c.cell)
 		set, sensors := h.g.gather(x, y, c.t, open)
-		if h.g.isScattered(x, y, set, sensors) {
+		if sensors < minConfirmable || h.g.isScattered(x, y, set, sensors) {
 			continue
 		}
 		clear(by)

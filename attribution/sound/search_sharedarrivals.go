@@ -181,6 +181,9 @@ func (s *scene) candidateArrivals(f *found) (picks []int) {
 // arrivals from the gun then also fit the invented shot, which may outscore the real one. So the other event need not
 // have a higher score than fs[i]. It only needs arrivals that fs[i] does not explain, from more than e nations, so that
 // at least one of those nations is honest.
+//
+// In dense fire, enough arrivals always remain by chance, so the result does not depend on that test. There the other
+// event must explain a third of the arrivals.
 func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
 	f, e := &fs[i], s.resilienceAt(&fs[i].fit)
 	if !s.heardWithout(&f.fit, e) {

@@ -119,8 +119,9 @@ func (t *tile) mayVote(k *pick, i int, sourceDB float64) bool {
 	return k.isBlast() && (k.level.sigmaDB == 0 || k.level.db+t.spreadingDB[i] >= sourceDB)
 }
 
-// markVoting sets voting[p] for each arrival p at the tile's voters: it is true if free[p] is true and the arrival may
-// vote, and is not earlier than fromS. It returns the mean and the variance of the number of votes that a cell then gets by chance.
+// markVoting sets voting[p] for each arrival p at the tile's voters: it is true if free[p] is true, and the arrival is
+// loud enough and not earlier than fromS. It returns the mean and the variance of the number of votes that a cell then
+// gets by chance.
 func (t *tile) markVoting(voting, free []bool, sourceDB, fromS float64) (mean, variance float64) {
 	// A vote covers its tolerance on both sides, and is rounded outwards to whole bins.
 	const tolerancesPerVote = 2.5

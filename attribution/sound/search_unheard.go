@@ -19,7 +19,7 @@ const (
 	seedPlaces     = 8
 	seedDirections = 24
 	maxSeedFits    = 2000
-	maxUnheard     = 64
+	maxUnheard     = 256
 )
 
 // unheard returns the events that no microphone heard: places where the radars, cameras, direction finders, infrasound

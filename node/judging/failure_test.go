@@ -98,7 +98,7 @@ func TestStopCancelsSearch(t *testing.T) {
 		f.startSearch()
 		f.runJobs(ctx)
 		if (found == 0) != stops || len(f.results) > 0 {
-			t.Errorf("stopped first: %v; the search found %d events, and passed on %d results", stops, found, len(f.results))
+			t.Errorf("stopped first: %v; %d events were found, and %d results passed on", stops, found, len(f.results))
 		}
 	}
 }

@@ -38,7 +38,8 @@ func TestOverlappingBlastsMerge(t *testing.T) {
 	if apart[KindArtillery] < one*18/10 || apart[KindMortar] < one*12/10 {
 		t.Errorf("one shot has %d arrivals, and two that are a second apart %v", one, apart)
 	}
-	for kind, after := range map[Kind]time.Duration{KindArtillery: 100 * time.Millisecond, KindMortar: 250 * time.Millisecond} {
+	const ms = time.Millisecond
+	for kind, after := range map[Kind]time.Duration{KindArtillery: 100 * ms, KindMortar: 250 * ms} {
 		if got := heard(kind, after); got < one || got > one*11/10 {
 			t.Errorf("a shot has %d arrivals, and %d if a weapon of kind %s follows after %v", one, got, kind, after)
 		}
