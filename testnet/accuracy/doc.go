@@ -49,8 +49,9 @@
 //   - Coverage is tested with 0.5 to 7 microphones per km, shots anywhere in the strips, and various winds. Its rule
 //     was tuned on other nights with the same physics. Small arms need more microphones, and are rarely covered.
 //     Results for single shots do not carry over to barrages.
-//   - Microphones never merge overlapping blasts, which flatters the results for barrages. Without weapon radars in
-//     the scene, all rounds of a weapon have the same time of flight.
+//   - Microphones merge blasts that overlap: a blast lasts three periods, and its reverberation fades by 60 dB in
+//     half a second. Both figures are assumptions. Without weapon radars in the scene, all rounds of a weapon have the
+//     same time of flight.
 //
 // # Why movements are missed or undecided
 //
