@@ -94,18 +94,19 @@ func allFinal(s *seat, ids []treaty.Hash) bool {
 // Verdicts returns the verdicts that nation i's API lists, oldest first.
 func (w *World) Verdicts(i int) []view.Verdict {
 	w.t.Helper()
-	var list view.VerdictList
-	code, b := w.get(i, "/v1/verdicts?limit=500")
-	if code != http.StatusOK {
-		w.t.Fatalf("%s: verdicts: %d %s", w.seats[i].nation, code, b)
+	var out []view.Verdict
+	for path := "/v1/verdicts?limit=500"; path != ""; {
+		var list view.VerdictList
+		code, b := w.get(i, path)
+		if code != http.StatusOK {
+			w.t.Fatalf("%s: verdicts: %d %s", w.seats[i].nation, code, b)
+		}
+		if err := json.Unmarshal(b, &list); err != nil {
+			w.t.Fatal(err)
+		}
+		out, path = append(out, list.Verdicts...), list.Next
 	}
-	if err := json.Unmarshal(b, &list); err != nil {
-		w.t.Fatal(err)
-	}
-	out := list.Verdicts
-	for a, b := 0, len(out)-1; a < b; a, b = a+1, b-1 {
-		out[a], out[b] = out[b], out[a]
-	}
+	slices.Reverse(out)
 	return out
 }
 
