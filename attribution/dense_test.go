@@ -85,6 +85,9 @@ func (b *barrage) evidence() (ev []Evidence) {
 
 // judge returns a judge whose accord forbids every shot, and expects as many liars as there are.
 func (b *barrage) judge(t *testing.T) *Judge {
+	if leastRoster > 0 {
+		t.Skip("the tests of barrages have their own roster of 35 nations")
+	}
 	return judgeOfExactly(t, b.Nations, func(a *treaty.Accord) {
 		a.Policy.Rules = 2
 		a.Stretches = []treaty.Stretch{{
