@@ -290,8 +290,14 @@ func (c *checker) checkRoots() error {
 	if c.damaged {
 		return nil
 	}
+	// A root needs the tree of only its last tile, and the sizes ascend. So one cached tree serves all roots in a tile.
+	trees := map[uint64]*tileTree{}
+	hashes := tlog.HashReaderFunc(func(indexes []int64) ([]tlog.Hash, error) { return c.store.readHashes(indexes, trees) })
 	root := func(size uint64) (treaty.Hash, error) {
-		h, err := tlog.TreeHash(int64(size), c.store) //nolint:gosec // counts entries that were read
+		if trees[size/tileWidth] == nil {
+			clear(trees)
+		}
+		h, err := tlog.TreeHash(int64(size), hashes) //nolint:gosec // counts entries that were read
 		return treaty.Hash(h), err
 	}
 	for _, cert := range c.certs {

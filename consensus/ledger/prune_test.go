@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/fsck"
 	"truceline/internal/fullset"
 	"truceline/internal/kv"
 	"truceline/treaty"
@@ -262,5 +263,38 @@ func TestSealedQuarters(t *testing.T) {
 		if got := must(s.SealedQuarters(midnight))[at.Sub(midnight)/treaty.Quarter]; got != want {
 			t.Errorf("at %s nations %b sealed, want %b", at, got, want)
 		}
+	}
+}
+
+// scanCounter counts the iterators that are opened on a database.
+type scanCounter struct {
+	pebble.Reader
+	scans int
+}
+
+func (c *scanCounter) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
+	c.scans++
+	return c.Reader.NewIter(o)
+}
+
+// Would catch a check that rebuilds a pruned tile's tree for each of the tile's certificates.
+func TestCheckReadsAPrunedTileOnce(t *testing.T) {
+	t.Parallel()
+	disk := vfs.NewMem()
+	s := newSealer(archivingNode(t, treatytest.NewWith(4, withPublicLog), disk, disk), func(Leaf) {})
+	for range 280 {
+		s.seal(time.Minute)
+		s.finalize()
+	}
+	if err := s.pruneAll(Retention{}); err != nil || s.PrunedSize() < 2*tileWidth {
+		t.Fatalf("pruned %d entries: %v", s.PrunedSize(), err)
+	}
+	db, report := &scanCounter{Reader: s.db}, new(fsck.Report)
+	c := &checker{cfg: s.Ledger.cfg, store: store{db: db, prefix: s.store.prefix}, out: report}
+	if err := c.run(); err != nil || len(report.Findings) > 0 {
+		t.Fatal(err, report.Findings)
+	}
+	if tiles := int(s.FinalSize()/tileWidth) + 1; db.scans > 5*tiles {
+		t.Errorf("%d scans of %d tiles with %d certificates", db.scans, tiles, len(c.certs))
 	}
 }

@@ -149,8 +149,13 @@ func decodeNumber(what string, b []byte) (uint64, error) {
 
 // ReadHashes implements tlog.HashReader for the final layer.
 func (s store) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
+	return s.readHashes(indexes, map[uint64]*tileTree{})
+}
+
+// readHashes is like ReadHashes, and caches the Merkle trees of pruned tiles in `trees`.
+func (s store) readHashes(indexes []int64, trees map[uint64]*tileTree) ([]tlog.Hash, error) {
 	hashes := make([]tlog.Hash, len(indexes))
-	key, trees := s.numberKey(kindHashes, 0), map[uint64]*tileTree{}
+	key := s.numberKey(kindHashes, 0)
 	for i, index := range indexes {
 		level, k := tlog.SplitStoredHashIndex(index)
 		n := (uint64(k)+1)<<level - 1 // the last leaf of the subtree; the subtree's hash is stored with that leaf
