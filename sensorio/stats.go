@@ -21,6 +21,8 @@ type Stats struct {
 	RawBytes    int64         `json:"raw_bytes"`
 	DeadBytes   int64         `json:"dead_bytes"`
 	Low         bool          `json:"disk_low,omitempty"` // the disk is almost full, so no messages are accepted
+	// RawLost is the number of acknowledged bytes that were missing at the end of the raw log when the node started.
+	RawLost int64 `json:"raw_lost_bytes,omitempty"`
 	// Moved are the fixed sensors whose stated position was refused in the last ten minutes.
 	Moved []treaty.SensorID `json:"moved,omitempty"`
 	// Thinned counts the radar measurements that were accepted but not sealed, because they added nothing to their
@@ -71,7 +73,7 @@ func (in *Intake) Stats() Stats {
 		p.mu.Unlock()
 	}
 	u := in.cfg.RawLog.Usage()
-	s.RawBytes, s.DeadBytes, s.Low = u.RawBytes, u.DeadBytes, u.Low
+	s.RawBytes, s.DeadBytes, s.Low, s.RawLost = u.RawBytes, u.DeadBytes, u.Low, u.LostBytes
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	s.Accepted, s.Duplicates, s.DeadLetters = in.accepted, in.duplicates, in.deadLetters

@@ -93,6 +93,7 @@ type Log struct {
 	cfg  Config
 	raw  *segments
 	dead *segments
+	lost int64 // see Usage.LostBytes
 
 	mu         sync.Mutex
 	check      Checkpoint
@@ -134,6 +135,7 @@ func Open(cfg Config) (*Log, error) {
 	if s := l.raw; s.end < l.check.Sealed {
 		cfg.Log.Error("the raw log ends before its checkpoint: the disk lost synced bytes",
 			slog.Uint64("end", uint64(s.end)), slog.Uint64("sealed", uint64(l.check.Sealed)))
+		l.lost = int64(l.check.Sealed - s.end)
 		s.end, s.synced = l.check.Sealed, l.check.Sealed
 	}
 	l.lastOrigin, err = l.newestOrigin()
@@ -291,8 +293,9 @@ func (l *Log) Wait(ctx context.Context, p Position) error {
 type Usage struct {
 	RawBytes, DeadBytes int64
 	TornBytes           int64
-	DroppedDead         int  // dead-letter segments removed since Open to stay within MaxDeadBytes
-	Low                 bool // the disk is almost full, so Append fails with ErrLow
+	LostBytes           int64 // synced bytes that Open found missing at the end of the log
+	DroppedDead         int   // dead-letter segments removed since Open to stay within MaxDeadBytes
+	Low                 bool  // the disk is almost full, so Append fails with ErrLow
 }
 
 // Usage returns the log's current use of the disk.
@@ -303,7 +306,7 @@ func (l *Log) Usage() Usage {
 	defer l.mu.Unlock()
 	return Usage{
 		RawBytes: raw, DeadBytes: dead, TornBytes: l.raw.torn + l.dead.torn, DroppedDead: l.dropped,
-		Low: l.low,
+		Low: l.low, LostBytes: l.lost,
 	}
 }
 

@@ -32,6 +32,7 @@ func (f *frames) next() (payload []byte, at, end Position, err error) {
 		i := sort.Search(len(l.files), func(i int) bool { return l.files[i].end() > f.pos })
 		if i == len(l.files) || f.pos >= limit {
 			l.mu.Unlock()
+			f.pos = max(f.pos, limit) // skip any bytes that the disk has lost after the last file
 			return nil, 0, 0, io.EOF
 		}
 		seg := l.files[i]

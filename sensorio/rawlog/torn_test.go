@@ -1,6 +1,7 @@
 package rawlog
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -202,5 +203,48 @@ func TestCheckAndMend(t *testing.T) {
 	got := readAll(t, open(t, mem, nil), 0) // fails on damage
 	if n := len(got); n < 40 || string(got[0].Raw.Bytes) != "message 0" || string(got[n-1].Raw.Bytes) != "message 58" {
 		t.Errorf("%d messages", n)
+	}
+}
+
+// Would catch a reader that stays before bytes that the disk has lost. Wait would then never block, and its caller
+// would spin.
+func TestLostLastSegment(t *testing.T) {
+	for _, messages := range []int{3, 300} { // one segment, and several
+		mem := vfs.NewMem()
+		l := open(t, mem, nil)
+		for i := range messages {
+			if err := l.Append(message(i)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		last, end := l.raw.files[len(l.raw.files)-1], l.End()
+		if err := errors.Join(l.SetCheckpoint(Checkpoint{Sealed: end}), l.Close(),
+			mem.Remove(l.raw.name(last.base))); err != nil {
+			t.Fatal(err)
+		}
+		l = open(t, mem, nil)
+		if lost := l.Usage().LostBytes; lost != last.size {
+			t.Errorf("%d bytes are reported as lost, want %d", lost, last.size)
+		}
+		r := l.Reader(0)
+		for _, err := r.Next(); !errors.Is(err, io.EOF); _, err = r.Next() {
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		if r.Position() != end {
+			t.Errorf("the reader stops at %d, and the log ends at %d", r.Position(), end)
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		if err := l.Wait(ctx, r.Position()); err == nil {
+			t.Error("Wait reports more data, and ignores its context")
+		}
+		if err := l.Append(message(messages)); err != nil {
+			t.Fatal(err)
+		}
+		if e, err := r.Next(); err != nil || e.Raw.Recv != message(messages).Recv {
+			t.Errorf("after the gap the reader returns %+v, %v", e, err)
+		}
 	}
 }

@@ -68,6 +68,7 @@ func TestConditions(t *testing.T) {
 		want    string // kind, subject, and since and until in seconds after noon
 	}{
 		{"a quiet night", func(s *Status) { s.FinalAt = at(-50) }, ""},
+		{"the raw log has lost a file", func(s *Status) { s.Sensors.RawLost = 4096 }, "messages-lost raw log"},
 		{"a record has waited for 14 s", func(s *Status) { s.WaitsSince = noon; s.advance(14) }, ""},
 		{"a record has waited for 15 s", func(s *Status) { s.WaitsSince = noon; s.advance(15) }, "finality since 0"},
 		{"one nation is disconnected", func(s *Status) { away(s, 1, -3) }, "no-margin since -3, nations-away since -3"},

@@ -67,6 +67,14 @@ func (c *conditions) sensors() {
 			})
 		}
 	}
+	if n := c.s.Sensors.RawLost; n > 0 {
+		c.add(alert.Condition{
+			Kind: alert.MessagesLost, Class: alert.Task, About: "raw log",
+			What: fmt.Sprintf("sensor messages were lost: the raw log lacks at least %d bytes that the disk had stored", n),
+			Do: "check the disk, and find out what removed files from data/raw; " +
+				"a restart ends this alarm once a sensor has reported again",
+		})
+	}
 	if n := c.s.Sensors.DeadLetters; n > 0 {
 		c.add(alert.Condition{
 			Kind: alert.DeadLetters, Class: alert.Task, What: fmt.Sprintf("%d sensor messages could not be read", n),
