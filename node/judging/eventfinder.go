@@ -71,7 +71,10 @@ func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
 		sightings: newSightings(cfg), overloads: newOverloads(cfg.Net), searches: newEventSearches(),
 		jobs: make(chan judgeJob, 1), results: make(chan judgeResult, 1),
 	}
-	f.searcher = search.Searcher{Judge: cfg.Judge, Sightings: f.sightings.recall, Cache: cfg.Shared.cacheOf(cfg.Net.Digest)}
+	f.searcher = search.Searcher{
+		Judge: cfg.Judge, Sightings: f.sightings.recall, Cache: cfg.Shared.cacheOf(cfg.Net.Digest),
+		Model: cfg.Shared.model(),
+	}
 	f.runJob = f.compute
 	return f
 }

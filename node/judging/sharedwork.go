@@ -14,6 +14,8 @@ type SharedWork struct {
 	// LargeNetwork makes the nodes space their searches as if they had thousands of sensors, however few they have. In
 	// simulated time a search is instant, so they would otherwise search more often than a real machine can.
 	LargeNetwork bool
+	// Model, unless nil, replaces the nodes' judge. They then share no results, because a model costs little.
+	Model search.Model
 
 	mu      sync.Mutex
 	results map[treaty.Hash]func() any
@@ -23,9 +25,17 @@ type SharedWork struct {
 // sharedResults is the number of cached results. It covers the last few minutes of a network.
 const sharedResults = 256
 
-// cacheOf returns the cache for the nodes of one accord, or nil if s is nil.
-func (s *SharedWork) cacheOf(accord treaty.Hash) search.Cache {
+// model returns s.Model, or nil if s is nil.
+func (s *SharedWork) model() search.Model {
 	if s == nil {
+		return nil
+	}
+	return s.Model
+}
+
+// cacheOf returns the cache for the nodes of one accord, or nil if they share no results.
+func (s *SharedWork) cacheOf(accord treaty.Hash) search.Cache {
+	if s == nil || s.Model != nil {
 		return nil
 	}
 	return func(key treaty.Hash, compute func() any) any {

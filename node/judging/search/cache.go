@@ -21,16 +21,35 @@ type assessmentInputs struct {
 	omitted []attribution.Evidence
 }
 
-// cached calls `compute`, unless s.Cache already holds the result. The cache key is made of the searcher's evidence and
-// the assessment's inputs q. q is nil when the result is a search for events.
-func cached[T any](s *Searcher, q *assessmentInputs, compute func() T) T {
+// history holds the events that a search or an assessment takes over from an earlier search, and the time at which the
+// evidence begins that this earlier search lacked. It is part of the cache key.
+type history struct {
+	events []attribution.Event
+	since  treaty.Time
+}
+
+// after returns a digest of the history and of the evidence with the given hash.
+func (h history) after(evidence treaty.Hash) treaty.Hash {
+	b := binary.BigEndian.AppendUint64(evidence[:], uint64(h.since))
+	for i := range h.events {
+		e := &h.events[i]
+		for _, n := range []int64{int64(e.Time), e.Position.LatE7, e.Position.LonE7, int64(len(e.Members))} {
+			b = binary.BigEndian.AppendUint64(b, uint64(n))
+		}
+	}
+	return treaty.HashOf(b)
+}
+
+// cached calls `compute`, unless s.Cache already holds the result. The cache key is made of the searcher's evidence,
+// the history, and the assessment's inputs q. q is nil when the result is a search for events.
+func cached[T any](s *Searcher, h history, q *assessmentInputs, compute func() T) T {
 	if s.Cache == nil {
 		return compute()
 	}
 	if s.hash.IsZero() {
 		s.hash = evidenceHash(s.evidence)
 	}
-	answer, ok := s.Cache(q.key(s.hash), func() any {
+	answer, ok := s.Cache(q.key(h.after(s.hash)), func() any {
 		if result := compute(); !s.Judge.Cancelled() {
 			return result
 		}

@@ -18,10 +18,10 @@ type Grounds struct {
 	AdjacentDocket *treaty.Docket
 }
 
-// Confirm returns the assessment unchanged, unless it is a BREACH near a change of accord. Such a BREACH is kept only
-// if the predecessor or successor accord also finds a BREACH by the same party. `all` holds the events in ev.
-func (g *Grounds) Confirm(
-	a treaty.Assessment, ev []attribution.Evidence, all []attribution.Event, e *attribution.Event,
+// confirm returns the assessment unchanged, unless it is a BREACH near a change of accord. Such a BREACH is kept only
+// if the predecessor or successor accord also finds a BREACH by the same party. `all` holds the events of the same search.
+func (s *Searcher) confirm(
+	a treaty.Assessment, g *Grounds, all []attribution.Event, e *attribution.Event,
 ) treaty.Assessment {
 	if !g.NearChange || a.Finding != treaty.Breach {
 		return a
@@ -29,7 +29,7 @@ func (g *Grounds) Confirm(
 	if g.Adjacent == nil {
 		return Unconfirmed(a)
 	}
-	other, _ := g.Adjacent.Prepare(ev).Examine(*e, g.AdjacentDocket, attribution.Context{Events: all})
+	other, _ := s.analyse(g.Adjacent, s.evidence, nil).Examine(*e, g.AdjacentDocket, attribution.Context{Events: all})
 	switch {
 	case other.Finding != treaty.Breach:
 		return other

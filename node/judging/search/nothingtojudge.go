@@ -23,7 +23,7 @@ func (s *Searcher) nothingToJudge(
 	return e.Act == 0 && a.Flight == nil && !mayBeFire(e, &a.Assessment) &&
 		(a.Phase != LastLook || !slices.ContainsFunc(e.Nations, func(k treaty.Nation) bool {
 			others := slices.DeleteFunc(slices.Clone(s.evidence), func(x attribution.Evidence) bool { return x.Nation == k })
-			b, _ := s.prepare().Next(others).Examine(*e, docket, attribution.Context{Events: all, Early: true})
+			b, _ := s.analyse(s.Judge, others, s.prepare()).Examine(*e, docket, attribution.Context{Events: all, Early: true})
 			return mayBeFire(e, &b)
 		}))
 }

@@ -18,9 +18,11 @@ type Searcher struct {
 	Sightings func(*attribution.Event) attribution.Context
 	// Cache, unless nil, shares results with other searchers under the same accord.
 	Cache Cache
+	// Model, unless nil, replaces the search and the assessments of the judge.
+	Model Model
 
 	evidence []attribution.Evidence
-	prepared *attribution.Prepared // the preprocessed evidence; outdated while s.stale is true
+	prepared Analysis // the preprocessed evidence; outdated while s.stale is true
 	stale    bool
 	memo     attribution.Memo
 	hash     treaty.Hash // caches evidenceHash(s.evidence); zero until first needed
@@ -53,11 +55,18 @@ func (a *Assessment) AwaitsPassage() bool {
 	return f != nil && f.Act == treaty.ActStrike && f.Towards != "" && f.Passage.IsZero()
 }
 
+// DependsOnPassage reports whether a new verdict on a passage may change the assessment. That is also so for an
+// undecided strike whose passage has a verdict, because that verdict may be amended.
+func (a *Assessment) DependsOnPassage() bool {
+	f := a.Flight
+	return a.AwaitsPassage() || f != nil && !f.Passage.IsZero() && a.Finding == treaty.Inconclusive
+}
+
 // Find searches a snapshot for events. `previous` holds the Result.Events of the preceding search of recent evidence,
 // and serves only to speed up this search. That list is nil when a past period is searched again.
 func (s *Searcher) Find(in *Snapshot, previous []attribution.Event) Result {
 	s.use(in)
-	r := cached(s, nil, func() (r Result) {
+	r := cached(s, history{previous, in.NewSince}, nil, func() (r Result) {
 		r.All, r.Unjudged = s.prepare().Search(previous, in.NewSince)
 		return r
 	})
@@ -75,7 +84,7 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 		c.Early, c.Memo = phase != LastLook, &s.memo
 		return s.prepare().Examine(*e, g.Docket, c)
 	}
-	a := cached(s, &assessmentInputs{e, g.Docket, phase, in.Omitted}, func() Assessment {
+	a := cached(s, history{events: all}, &assessmentInputs{e, g.Docket, phase, in.Omitted}, func() Assessment {
 		a := Assessment{Phase: phase}
 		a.Assessment, a.AwaitsLanding = examine(attribution.Context{})
 		a.NothingToJudge = s.nothingToJudge(e, &a, all, g.Docket)
@@ -88,7 +97,7 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 			a.Assessment, a.AwaitsLanding = examine(c)
 		}
 	}
-	a.Assessment = g.Confirm(a.Assessment, in.Evidence, all, e)
+	a.Assessment = s.confirm(a.Assessment, &g, all, e)
 	return a
 }
 
@@ -100,14 +109,10 @@ func (s *Searcher) use(in *Snapshot) {
 	}
 }
 
-func (s *Searcher) prepare() *attribution.Prepared {
-	switch {
-	case s.prepared == nil:
-		s.prepared = s.Judge.Prepare(s.evidence)
-	case s.stale:
-		last := s.prepared
+func (s *Searcher) prepare() Analysis {
+	if last := s.prepared; last == nil || s.stale {
 		s.prepared, s.memo = nil, attribution.Memo{} // lets the old radar tracks be freed while the new ones are built
-		s.prepared = last.Next(s.evidence)
+		s.prepared = s.analyse(s.Judge, s.evidence, last)
 	}
 	s.stale = false
 	return s.prepared

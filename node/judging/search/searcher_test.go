@@ -90,3 +90,30 @@ func TestCacheKeysTellInputsApart(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a cache through which a node gets the result of a node with another history. An incremental search that
+// depends on its history would then go unnoticed in every simulation.
+func TestCacheTellsHistoriesApart(t *testing.T) {
+	net := treatytest.New(4).Net
+	j, err := attribution.New(attribution.Config{Net: net})
+	if err != nil {
+		t.Fatal(err)
+	}
+	results := map[treaty.Hash]any{}
+	s := Searcher{Judge: j, Cache: func(key treaty.Hash, compute func() any) any {
+		if results[key] == nil {
+			results[key] = compute()
+		}
+		return results[key]
+	}}
+	at := treatytest.Founded.Add(time.Hour)
+	in := Snapshot{Evidence: heardShot(net, at), Until: never, NewSince: at.Add(time.Minute)}
+	first := s.Find(&in, nil)
+	s.Find(&in, nil)
+	s.Find(&in, first.Events)
+	in.NewSince = at
+	s.Find(&in, first.Events)
+	if len(first.Events) != 1 || len(results) != 3 {
+		t.Errorf("%d events, and %d results for 3 histories", len(first.Events), len(results))
+	}
+}

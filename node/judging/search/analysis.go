@@ -1,0 +1,27 @@
+package search
+
+import (
+	"truceline/attribution"
+	"truceline/treaty"
+)
+
+// Analysis is a judge's view of one list of evidence. In a real node it is an *attribution.Prepared.
+type Analysis interface {
+	Search(last []attribution.Event, since treaty.Time) ([]attribution.Event, attribution.Unjudged)
+	Examine(attribution.Event, *treaty.Docket, attribution.Context) (a treaty.Assessment, awaitsLanding bool)
+}
+
+// Model replaces Judge.Prepare in a simulation that knows the source of each detection. The judge supplies the accord.
+type Model func(*attribution.Judge, []attribution.Evidence) Analysis
+
+// analyse returns the analysis of ev under a judge. `similar`, unless nil, is that judge's analysis of overlapping
+// evidence, whose work is reused.
+func (s *Searcher) analyse(j *attribution.Judge, ev []attribution.Evidence, similar Analysis) Analysis {
+	if s.Model != nil {
+		return s.Model(j, ev)
+	}
+	if last, ok := similar.(*attribution.Prepared); ok {
+		return last.Next(ev)
+	}
+	return j.Prepare(ev)
+}
