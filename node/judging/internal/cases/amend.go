@@ -96,7 +96,7 @@ func (m *Machine) reconsiderEvent(e *event, about []*incident) (done bool) {
 			return a.Failed
 		}
 		if !m.worthAmending(c, e, &a.Assessment) {
-			c.state, c.reconsidered, c.awaitsPassage = Upheld, m.look(e), a.AwaitsPassage()
+			c.state, c.reconsidered, c.dependsOnPassage = Upheld, m.look(e), a.DependsOnPassage()
 			return true
 		}
 		c.state, c.amendableAt = Amendable, m.now

@@ -69,7 +69,7 @@ func (m *Machine) attest(c *incident, e *event, a treaty.Assessment) {
 			}
 		}
 	}
-	c.awaitsPassage = (&Assessment{Assessment: a}).AwaitsPassage()
+	c.dependsOnPassage = (&Assessment{Assessment: a}).DependsOnPassage()
 	m.incidents.setAnswer(c, given)
 	m.emit(effect)
 }

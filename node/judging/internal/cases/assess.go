@@ -19,7 +19,7 @@ func (m *Machine) onAssessed(e *event, a Assessment) {
 	for _, c := range m.incidentsAbout(e) {
 		delete(m.subjects, c)
 	}
-	if !a.AwaitsPassage() || !m.newPassage {
+	if !a.DependsOnPassage() || !m.newPassage {
 		m.events.assessments[e] = a
 	}
 }
@@ -28,19 +28,19 @@ func (m *Machine) onAssessed(e *event, a Assessment) {
 const strikeAfter = 10 * time.Minute
 
 // reassessStrikes handles a new verdict on a passage (rule M6 in doc.go). It discards the cached assessments that
-// awaited such a verdict. It also schedules the reassessment of the strikes to which this node attested INCONCLUSIVE
-// while that verdict was missing.
+// depend on such a verdict. It also schedules the reassessment of the strikes to which this node attested INCONCLUSIVE
+// before that verdict.
 func (m *Machine) reassessStrikes(passage *treaty.Verdict) {
 	m.newPassage = true
 	for _, c := range m.incidents.since(passage.Time) {
-		if t := m.plausibleTime(c); c.awaitsPassage && c.answer != nil && !c.hasFinding() &&
+		if t := m.plausibleTime(c); c.dependsOnPassage && c.answer != nil && !c.hasFinding() &&
 			m.citedUntil(c) >= passage.Time && t <= passage.Time.Add(strikeAfter) {
-			c.awaitsPassage, c.answer.arrivals, c.reconsidered.Arrivals = false, 0, 0
+			c.dependsOnPassage, c.answer.arrivals, c.reconsidered.Arrivals = false, 0, 0
 			m.emit(Search{Time: t, For: m.cfg.Nation})
 		}
 	}
-	maps.DeleteFunc(m.events.assessments, func(_ *event, a Assessment) bool { return a.AwaitsPassage() })
-	maps.DeleteFunc(m.events.passed, func(_ *event, p passedOver) bool { return p.awaitsPassage })
+	maps.DeleteFunc(m.events.assessments, func(_ *event, a Assessment) bool { return a.DependsOnPassage() })
+	maps.DeleteFunc(m.events.passed, func(_ *event, p passedOver) bool { return p.dependsOnPassage })
 }
 
 // assess returns the cached assessment of e. It makes the result INCONCLUSIVE if a finding on the act was withdrawn, or

@@ -81,5 +81,5 @@
 //	M4  Nothing is amended while an incident of the event can still lead to a finding. Nations take turns as in P1.
 //	M5  If an event leaves the live search before its INCONCLUSIVE verdict, the minute around it is searched again.
 //	M6  An INCONCLUSIVE strike is reassessed when an earlier passage gets a verdict. In a backlog the strike can be
-//	    judged first.
+//	    judged first, or before the verdict on its passage is amended.
 package cases

@@ -16,8 +16,8 @@ type event = attribution.Event
 // and the changes that could make the event fit.
 type passedOver struct {
 	search.Look
-	awaitsPhase   bool // the event may become fit to propose in its next search.Phase
-	awaitsPassage bool // the event may be proposed once a passage has a verdict
+	awaitsPhase      bool // the event may become fit to propose in its next search.Phase
+	dependsOnPassage bool // the event may be proposed once a passage has a verdict
 }
 
 // events holds the result of the last search. A pointer into the field `list` identifies an event until the next

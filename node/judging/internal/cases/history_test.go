@@ -202,6 +202,9 @@ func assessment(c command, finding string, at treaty.Time, cites treaty.Cites) t
 		if c.has("strike") {
 			a.Flight.Act = treaty.ActStrike
 		}
+		if c.has("cites-passage") {
+			a.Flight.Passage = treaty.Hash{1}
+		}
 	}
 	switch finding {
 	case "breach":

@@ -45,8 +45,8 @@ type incident struct {
 	searchSeq    uint64      // the result of View.SearchSeq when all cited batches had arrived, or zero
 	reconsidered search.Look // the event's phase and size when this node last considered an amendment
 	eventTime    treaty.Time // the time of its event; cleared once an amendment has been considered
-	// awaitsPassage is true if this node last assessed the event as a strike whose passage had no verdict yet.
-	awaitsPassage bool
+	// dependsOnPassage is true if a verdict on a passage may change this node's last assessment of the event.
+	dependsOnPassage bool
 
 	seenAt      time.Time // when the incident was proposed, first ordered or found to be rolled back
 	retryAt     time.Time // when to attest again after the officer's review queue was full (rule A8 in doc.go)
@@ -195,7 +195,7 @@ func (m *Machine) onRestored(a *treaty.Attestation) {
 	if attested.Finding == treaty.Breach {
 		restored.breach = &attested
 	}
-	c.awaitsPassage = (&Assessment{Assessment: attested}).AwaitsPassage()
+	c.dependsOnPassage = (&Assessment{Assessment: attested}).DependsOnPassage()
 	m.incidents.setAnswer(c, restored)
 }
 

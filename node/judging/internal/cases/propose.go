@@ -78,7 +78,7 @@ func (m *Machine) worthProposing(e *event) bool {
 // passOver excludes e from proposals until e's evidence changes or e enters its next search.Phase.
 func (m *Machine) passOver(e *event, awaitsPhase bool) {
 	a := m.events.assessments[e]
-	m.events.passed[e] = passedOver{m.look(e), awaitsPhase, a.AwaitsPassage()}
+	m.events.passed[e] = passedOver{m.look(e), awaitsPhase, a.DependsOnPassage()}
 	m.waits.LedgerTime = m.waits.LedgerTime || awaitsPhase
 }
 
