@@ -8,12 +8,16 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // Config configures an Alerter.
 type Config struct {
-	// File is the path of the file that stores the sent alerts and the undelivered events.
+	// File is the path of the file that stores the sent alerts and the undelivered events. FS is its file system; nil
+	// means that of the operating system.
 	File string
+	FS   vfs.FS
 	// Source and Nation identify this node in its alerts.
 	Source, Nation string
 	// Exercise labels all alerts as part of an exercise.
@@ -61,7 +65,10 @@ type Status struct {
 
 // New returns an Alerter with its stored state. It delivers nothing until Run is called.
 func New(cfg Config) (*Alerter, error) {
-	b, err := openJournal(cfg.File)
+	if cfg.FS == nil {
+		cfg.FS = vfs.Default
+	}
+	b, err := openJournal(cfg.FS, cfg.File)
 	if err != nil {
 		return nil, err
 	}
@@ -117,7 +124,7 @@ func (a *Alerter) Take(now time.Time, conditions []Condition) {
 // save writes the journal. A failure is only logged, because an alert about a full disk must still be sent, even at the
 // risk of a duplicate after a restart.
 func (a *Alerter) save() {
-	err := a.journal.save(a.cfg.File)
+	err := a.journal.save(a.cfg.FS, a.cfg.File)
 	if err != nil && !a.unsaved {
 		a.cfg.Log.Error("after a restart alerts may be sent again", slog.Any("error", err))
 	}

@@ -4,11 +4,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"slices"
 	"time"
 
-	"truceline/internal/durable"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"truceline/internal/vfsfile"
 )
 
 // sentAlert is a condition for which an event has been created.
@@ -39,14 +42,14 @@ const (
 	maxJournal = 32 << 20
 )
 
-func openJournal(file string) (*journal, error) {
-	raw, err := durable.ReadFile(file, maxJournal)
+func openJournal(disk vfs.FS, file string) (*journal, error) {
+	f, err := disk.Open(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return &journal{Version: journalVersion}, nil
 	}
 	b := new(journal)
 	if err == nil {
-		err = json.Unmarshal(raw, b)
+		err = errors.Join(json.NewDecoder(io.LimitReader(f, maxJournal)).Decode(b), f.Close())
 	}
 	if err == nil && b.Version != journalVersion {
 		err = fmt.Errorf("it has version %d, this program writes %d", b.Version, journalVersion)
@@ -58,10 +61,10 @@ func openJournal(file string) (*journal, error) {
 	return b, nil
 }
 
-func (b *journal) save(file string) error {
+func (b *journal) save(disk vfs.FS, file string) error {
 	raw, err := json.Marshal(b)
 	if err == nil {
-		err = durable.WriteFile(file, raw, 0o600)
+		err = vfsfile.Replace(disk, disk.PathDir(file), file, raw)
 	}
 	if err != nil {
 		return fmt.Errorf("save the list of sent alerts: %w", err)
