@@ -111,17 +111,27 @@ func (n *Node) lagsBehind(other *Node) bool {
 }
 
 // proxiedRequests keeps a store open while another accord's node reads it.
-type proxiedRequests struct{ sync.RWMutex }
+type proxiedRequests struct {
+	// The lock is embedded because its methods have been released as those of Archive.
+	sync.RWMutex
+	running sync.WaitGroup
+}
 
 // whileOpen calls `read` and returns true. After proxiedRequests.close it returns false without calling `read`.
 func (p *proxiedRequests) whileOpen(read func()) bool {
 	if !p.TryRLock() {
 		return false
 	}
-	defer p.RUnlock()
+	p.running.Add(1)
+	p.RUnlock()
+	defer p.running.Done()
 	read()
 	return true
 }
 
-// close waits for the running requests and refuses new ones.
-func (p *proxiedRequests) close() { p.Lock() }
+// close refuses new requests, and waits for the running ones. It must not wait on a mutex: a request may be waiting for
+// its timeout, and simulated time stands still while any goroutine waits on one.
+func (p *proxiedRequests) close() {
+	p.Lock()
+	p.running.Wait()
+}

@@ -8,6 +8,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -88,6 +90,21 @@ func TestOneListenerForAllAccords(t *testing.T) {
 	if got := ask("/report/old", "x"); got != "unknown: new /report/old x" {
 		t.Errorf("a node that has closed answers %q", got)
 	}
+}
+
+// Would catch a store that closes under a request of another accord's node, and a wait for that request in which
+// simulated time stands still.
+func TestCloseWaitsForProxiedRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var requests proxiedRequests
+		began := time.Now()
+		go requests.whileOpen(func() { time.Sleep(10 * time.Second) })
+		synctest.Wait()
+		requests.close()
+		if time.Since(began) != 10*time.Second || requests.whileOpen(func() {}) {
+			t.Errorf("close returns after %s, or admits another request", time.Since(began))
+		}
+	})
 }
 
 // Would catch a ledger that becomes unreadable once its accord has ended and its keys are destroyed.
