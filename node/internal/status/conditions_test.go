@@ -68,6 +68,11 @@ func TestConditions(t *testing.T) {
 		want    string // kind, subject, and since and until in seconds after noon
 	}{
 		{"a quiet night", func(s *Status) { s.FinalAt = at(-50) }, ""},
+		{"this node's link is congested in one direction", func(s *Status) {
+			for i := range s.Peers {
+				s.Peers[i].ClockAhead, s.Peers[i].RTT = new(-1200*time.Millisecond), 2500*time.Millisecond
+			}
+		}, ""},
 		{"the raw log has lost a file", func(s *Status) { s.Sensors.RawLost = 4096 }, "messages-lost raw log"},
 		{"a record has waited for 14 s", func(s *Status) { s.WaitsSince = noon; s.advance(14) }, ""},
 		{"a record has waited for 15 s", func(s *Status) { s.WaitsSince = noon; s.advance(15) }, "finality since 0"},

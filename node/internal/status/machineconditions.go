@@ -62,13 +62,14 @@ func (c *conditions) keysAndEvidence() {
 	}
 }
 
-// ClockError returns how far this node's clock is ahead of the median of its peers' clocks. ok is false with fewer than
-// 2f+1 readings, because f liars could then control the median.
+// ClockError returns how far this node's clock is surely ahead of the median of its peers' clocks. ok is false with
+// fewer than 2f+1 readings, because f liars could then control the median.
 func ClockError(s *Status) (ahead time.Duration, nations int, ok bool) {
 	var offsets []time.Duration
 	for _, p := range s.Peers {
 		if p.Connected && p.ClockAhead != nil {
-			offsets = append(offsets, *p.ClockAhead)
+			// A congested link delays one direction only, which looks like an offset of up to half the round trip.
+			offsets = append(offsets, *p.ClockAhead-min(max(*p.ClockAhead, -p.RTT/2), p.RTT/2))
 		}
 	}
 	if len(offsets) < 2*s.Network.F+1 {
