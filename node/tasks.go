@@ -47,7 +47,8 @@ func (n *Node) tasks() []task {
 			task{"request the predecessor's open consultations", pollInterval, takeOver})
 	}
 	if !accord.Follows.IsZero() {
-		tasks = append(tasks, task{"fetch earlier accords' post-quantum notes", pollInterval, n.fetchEarlierNotes})
+		tasks = append(tasks, task{"fetch earlier accords' post-quantum notes", pollInterval, n.fetchEarlierNotes},
+			task{"take over the ended accords' invitations", pollInterval, n.inheritInvites()})
 	}
 	if accord.Policy.AnchorsEarlierLogs() && !accord.Follows.IsZero() {
 		tasks = append(tasks, task{"anchor earlier accords", pollInterval, infallible(n.filer.FileAnchors)})

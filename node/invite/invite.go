@@ -116,6 +116,19 @@ func (b *Book) End(name string, now time.Time) error {
 	return b.save(ended(b.list, name, now))
 }
 
+// Inherit adds the invitations of an ended accord, except those of the observers whom this book already names.
+func (b *Book) Inherit(earlier []Invitation) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	unknown := slices.DeleteFunc(slices.Clone(earlier), func(old Invitation) bool {
+		return slices.ContainsFunc(b.list, func(i Invitation) bool { return i.Name == old.Name })
+	})
+	if len(unknown) == 0 {
+		return nil
+	}
+	return b.save(append(unknown, b.list...))
+}
+
 // Who returns the name of the observer whose valid link has this token, or "".
 func (b *Book) Who(token string) string {
 	hash := hashOf(token)

@@ -87,3 +87,24 @@ func TestNames(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a link that stops working when its accord ends, and a revoked or replaced link that works again.
+func TestInherit(t *testing.T) {
+	now := time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
+	old, errOld := Open(vfs.NewMem(), "")
+	next, errNext := Open(vfs.NewMem(), "")
+	tokens := map[string]string{}
+	for _, name := range []string{"kept", "revoked before", "revoked after", "replaced"} {
+		tokens[name], _ = old.Invite(name, now)
+	}
+	_, errInvite := next.Invite("replaced", now)
+	if err := errors.Join(errOld, errNext, errInvite, old.End("revoked before", now), next.Inherit(old.List()),
+		next.End("revoked after", now), next.Inherit(old.List())); err != nil {
+		t.Fatal(err)
+	}
+	for name, token := range tokens {
+		if valid := next.Who(token) != ""; valid != (name == "kept") {
+			t.Errorf("the link of %q is valid: %t", name, valid)
+		}
+	}
+}
