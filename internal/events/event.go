@@ -5,8 +5,8 @@
 // If only time and place link a verdict to its event, the link is marked as likely.
 //
 // Exported case folders verify only if their events are computed as they were at export. Case format 4 depends on
-// JoinAsReleased, and format 5 on Join, Measure and the order of gravity. A change to their results therefore needs a
-// new format (cli/internal/casepage), and must keep the old computation for the released ones.
+// JoinAsReleased, and format 5 on JoinForFormat5, Measure and the order of gravity. A change to their results therefore
+// needs a new format (cli/internal/casepage), and must keep the old computation for the released ones.
 package events
 
 import (
@@ -82,6 +82,8 @@ type Member struct {
 
 	first  Judged          // the first verdict on the act
 	sensed *treaty.Verdict // the last verdict on the act that rests on sensors, or nil
+	// doubtedShot is true if the sensors found a shot, and an inquiry has not confirmed its party.
+	doubtedShot bool
 }
 
 // Event is a group of verdicts about one barrage, flight or other act.

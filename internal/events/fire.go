@@ -86,13 +86,13 @@ func (g *groups) joinImpacts(reading *barrage.Reading, impacts *barrage.Barrage)
 			rounds = append(rounds, g.at[round])
 		}
 	}
-	if gun, ok := g.onlyGun(g.occurrences, rounds, impacts); ok {
+	if gun, ok := g.onlyGun(g.occurrences, rounds, impacts); ok && g.members[gun].isShot() {
 		for _, id := range impacts.Verdicts {
 			g.occurrences.merge(gun, g.at[id])
 		}
 	}
 	rounds = slices.DeleteFunc(rounds, func(i int) bool { return !g.members[i].joinable() })
-	if gun, ok := g.onlyGun(g.events, rounds, impacts); ok {
+	if gun, ok := g.onlyGun(g.events, rounds, impacts); ok && g.members[gun].Role == RoleFire {
 		for _, id := range impacts.Verdicts {
 			if i := g.at[id]; g.members[i].joinable() && g.merge(gun, i) {
 				g.members[i].Role = RoleImpact
@@ -114,7 +114,7 @@ func (g *groups) onlyGun(f forest, rounds []int, impacts *barrage.Barrage) (lead
 		hit := func(id treaty.Hash) bool { return g.members[g.at[id]].sensed.Ground == ground }
 		return ground != "" && slices.ContainsFunc(impacts.Verdicts, hit)
 	})
-	if len(guns) != 1 || g.members[guns[0]].Role != RoleFire {
+	if len(guns) != 1 {
 		return 0, false
 	}
 	return guns[0], true

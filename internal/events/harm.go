@@ -144,7 +144,7 @@ func combine(a, b treaty.HarmNumbers, operation func(a, b int64) int64) treaty.H
 // Callers add up the harm separately for these two groups and use the larger sum, because a nation may report the same
 // victims both under a shot and under its impact.
 func (m *Member) end() int {
-	if m.Role == RoleFire || m.Role == RoleCrossing {
+	if m.isShot() || m.Role == RoleCrossing {
 		return 0
 	}
 	return 1

@@ -11,8 +11,22 @@ import (
 //
 // The verdicts may be in any order, and should include the superseded ones. To get the events of a period, also pass
 // the verdicts of the day before and the day after, and keep the events whose Time is in the period.
-func Join(judged []Judged) []Event {
-	g := newGroups(standingMembers(judged))
+func Join(judged []Judged) []Event { return join(standingMembers(judged)) }
+
+// JoinForFormat5 is like Join, but computes the harm as version 1.2 did, which can count the victims of a round twice
+// after an inquiry. Use it only to reproduce exported case pages.
+func JoinForFormat5(judged []Judged) []Event { return join(releasedMembers(judged)) }
+
+func releasedMembers(judged []Judged) []*Member {
+	members := standingMembers(judged)
+	for _, m := range members {
+		m.doubtedShot = false
+	}
+	return members
+}
+
+func join(members []*Member) []Event {
+	g := newGroups(members)
 	g.joinFlights()
 	// Withdrawn and cleared rounds join no event, but without them the impacts might no longer fit their barrage.
 	for reading := range readFire(g.members, (*Member).isConfirmed) {
@@ -33,7 +47,7 @@ func JoinAsReleased(judged []Judged) []Event {
 	for i := range judged {
 		judged[i].Reports = nil
 	}
-	g := newGroups(standingMembers(judged))
+	g := newGroups(releasedMembers(judged))
 	g.joinFlights()
 	for reading := range readFire(g.members, (*Member).joinable) {
 		for _, impacts := range g.joinGuns(reading) {

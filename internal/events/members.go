@@ -69,10 +69,13 @@ func newMember(chain []standing.Entry, byID map[treaty.Hash]Judged) *Member {
 	if m.Role == RoleFire && m.Verdict.Basis == treaty.BasisInquiry && m.Verdict.Party != m.sensed.Party {
 		// An inquiry does not confirm the party that the sensors named, so this may not be a firing position: the
 		// supposed shot may have been an impact.
-		m.Role = RoleOther
+		m.Role, m.doubtedShot = RoleOther, true
 	}
 	return m
 }
+
+// isShot reports whether the verdict concerns a shot for the purpose of counting harm.
+func (m *Member) isShot() bool { return m.Role == RoleFire || m.Role == RoleOther && m.doubtedShot }
 
 // indexByVerdict maps the id of every verdict, including replaced verdicts, to the index of the Member that represents
 // it.

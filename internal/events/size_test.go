@@ -162,6 +162,27 @@ func TestImpactsStayWithABarrageThatLosesARound(t *testing.T) {
 	}
 }
 
+// An inquiry that does not confirm a shot's party leaves open who fired. It does not make the impact another occurrence.
+func TestHarmOfARoundThatAnInquiryDoubts(t *testing.T) {
+	t.Parallel()
+	for _, party := range []treaty.Party{"", "B"} {
+		var n night
+		n.barrage(1)
+		for _, nation := range []treaty.Nation{"AUT", "BEL"} {
+			n.report("g0", nation, "own-patrol", 3)
+			n.report("i0", nation, "own-patrol", 3)
+		}
+		q := n.gun("q", 0, 6, party)
+		q.Amends, q.Basis = idOf("g0"), treaty.BasisInquiry
+		if list := Join(n.judged); len(list) != 2 || Count(twoParties, list).Harm.Confirmed.Killed != 3 {
+			t.Errorf("%+v in %s, want 3 dead", Count(twoParties, list).Harm, describe(list))
+		}
+		if released := Count(twoParties, JoinForFormat5(n.judged)).Harm; released.Confirmed.Killed != 6 {
+			t.Errorf("released pages change: %+v", released)
+		}
+	}
+}
+
 func TestHarmOfAnActThatTwoAccordsJudged(t *testing.T) {
 	t.Parallel()
 	var n night

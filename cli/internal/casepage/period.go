@@ -45,5 +45,5 @@ func (c *Case) Events(format Format) []events.Event {
 	if format < Format5 {
 		return slices.DeleteFunc(events.JoinAsReleased(c.Period.Verdicts), outside)
 	}
-	return slices.DeleteFunc(events.Join(c.Period.Verdicts), outside)
+	return slices.DeleteFunc(events.JoinForFormat5(c.Period.Verdicts), outside)
 }
