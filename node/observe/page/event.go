@@ -36,7 +36,10 @@ func (b *Builder) Event(r *Request) (*Page, error) {
 	}
 	l := b.in(r.Lang)
 	if earlier := e.Member(e.Lead).Accord; !earlier.IsZero() && e.Time < l.accord.Founded {
-		return r.under(earlier), nil
+		// Both accords judge an act near the change, and the earlier accord's site does not know the later verdict.
+		same := *r
+		same.Path = "event/" + e.Lead.String()
+		return same.under(earlier), nil
 	}
 	p := eventPage{Event: &e, Text: report.LatestOf(r.Lang, l.accord, b.Places, &e), Map: l.newMap(e.Time)}
 	p.Period, p.Ground = report.SizeSentence(r.Lang, &e), report.GroundSentence(r.Lang, l.accord, &e)

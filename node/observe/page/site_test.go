@@ -208,6 +208,24 @@ func TestChangeOfAccord(t *testing.T) {
 	}
 }
 
+// Both accords judge an act near the change. Would catch a redirect to an id that the earlier accord does not know.
+func TestEventThatTwoAccordsJudged(t *testing.T) {
+	old := observetest.New(t)
+	old.Advance(2 * oneDay)
+	w := observetest.NewWith(t, treatytest.NextOf(old.Fixture, old.Now.Add(time.Hour), old.Net.Nations(), nil))
+	w.Config.Before = func(read func(*view.Reader) error) error { return read(old.Server.Views) }
+	w.Restart()
+	var ids []string
+	for _, accord := range []*observetest.World{old, w} {
+		accord.Advance(w.Net.Accord.Founded.Sub(accord.Now) - 10*time.Second)
+		accord.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{})
+		ids = append(ids, accord.Publish().ID.String())
+	}
+	if to := w.Request(http.MethodGet, "/event/"+ids[1]).Header().Get("Location"); !strings.Contains(to, "event/"+ids[0]) {
+		t.Errorf("the later verdict's event is at %q, and the earlier verdict is %s", to, ids[0])
+	}
+}
+
 // Would catch a page that fails or gives no warning while there is no ledger time.
 func TestBeforeFinal(t *testing.T) {
 	w := observetest.New(t)
