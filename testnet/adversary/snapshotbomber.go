@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"truceline/consensus/raftnet"
@@ -88,9 +89,14 @@ func (s *SnapshotBomber) bomb(st node.Status, cert *treaty.Certificate, kind int
 // drip sends a snapshot to all other nations concurrently, one byte every half second.
 func (s *SnapshotBomber) drip(ctx context.Context, h node.AdversaryAPI) error {
 	var wg sync.WaitGroup
+	var leading atomic.Bool // a node's status is costly, so one goroutine watches it for all
+	wg.Go(func() { _ = s.every(ctx, sendInterval, func() { leading.Store(s.leads(h.Status())) }) })
 	for _, k := range s.others() {
 		wg.Go(func() {
 			_ = s.every(ctx, sendInterval, func() {
+				if !leading.Load() {
+					return
+				}
 				if st := h.Status(); s.leads(st) && !s.off.Load() {
 					if b := s.bomb(st, h.Certified(), 4); b != nil && h.Order(ctx, string(k), 500*time.Millisecond, b) == nil {
 						s.lies.Add(1)
