@@ -27,10 +27,12 @@ func campaignCommand(newApp func() *ucli.App) *ucli.Command {
 			"breach, no honest nation convicted, and all records FINAL in time. The exit code is 1 if a " +
 			"run fails. Repeat a run with --seeds 1 --seed N and the same --n. Timers are not seeded, so " +
 			"the repetition is similar but not identical.\n" +
-			"\nWith --rehearsal, each run is a whole ceasefire of 7 to 10 nations, unless --n says otherwise. Both " +
-			"parties fire, links and machines fail, and the accord changes. Officers, governments and readers " +
-			"use the real commands. A separate checker compares what they can read with the truth, and prints " +
-			"a table of eleven promises. A single run also prints its story. A run takes a few minutes.",
+			"\nWith --rehearsal, each run is a ceasefire. Both parties fire, links and machines fail, and the accord " +
+			"changes. Officers, governments and readers use the real commands. A separate checker compares what " +
+			"they can read with the truth, and prints a table of eleven promises. A single run also prints its " +
+			"story. Ten runs or more also fail if they hardly tested a promise.\n" +
+			"\nThe full tier has the real judge, TCP and QUIC, and 7 to 10 nations unless --n says otherwise. A run " +
+			"takes minutes. The protocol tier has a model of the judge and shorter plots. A run takes seconds.",
 		Flags: []ucli.Flag{
 			&ucli.Uint64Flag{Name: "seeds", Value: 100, Usage: "how many runs"},
 			&ucli.Uint64Flag{Name: "seed", Value: 1, Usage: "the seed of the first run; later runs count up"},
@@ -38,6 +40,7 @@ func campaignCommand(newApp func() *ucli.App) *ucli.Command {
 			&ucli.IntFlag{Name: "jobs", Value: runtime.NumCPU(), Usage: "the number of parallel runs, one process each"},
 			&ucli.BoolFlag{Name: "rehearsal", Usage: "play a whole ceasefire in each run, and check every promise"},
 			&ucli.BoolFlag{Name: "decade", Usage: "like --rehearsal, with three changes of accord, and --n as usual"},
+			term.Text("tier", "full", "the tier of a rehearsal: full or protocol"),
 			term.Text("logs", "campaign-logs", "folder for the output of runs that fail"),
 			&ucli.BoolFlag{
 				Name: "alone", Hidden: true,
@@ -51,31 +54,40 @@ func campaignCommand(newApp func() *ucli.App) *ucli.Command {
 
 // campaignLine is the --json output for one run.
 type campaignLine struct {
-	Seed    uint64      `json:"seed"`
-	Nations int         `json:"nations"`
-	Cast    string      `json:"cast"`
-	OK      bool        `json:"ok"`
-	Seconds float64     `json:"seconds"`
+	Seed    uint64  `json:"seed"`
+	Nations int     `json:"nations"`
+	Cast    string  `json:"cast"`
+	OK      bool    `json:"ok"`
+	Seconds float64 `json:"seconds"`
+	// CPU is the run's processor time in seconds.
+	CPU     float64     `json:"cpu_seconds"`
 	Figures sim.Figures `json:"figures"`
 	Log     string      `json:"log,omitempty"`
 	// Promises and Story are set only in a rehearsal of a whole ceasefire: the promises checked, and the timeline.
 	Promises []sim.Promise `json:"promises,omitempty"`
 	Story    []string      `json:"story,omitempty"`
+	Weapons  []sim.Weapon  `json:"weapons,omitempty"`
 }
 
-// rehearsalSizes is the default of --n in a rehearsal.
+// rehearsalSizes is the default of --n in the full tier of a rehearsal.
 const rehearsalSizes = "7,8,9,10"
 
 func runCampaign(c *ucli.Context, newApp func() *ucli.App) error {
 	draw, n, kind := sim.NewRun, c.String("n"), []string{}
-	switch rehearsal, decade := c.Bool("rehearsal"), c.Bool("decade"); {
-	case decade:
-		draw, kind = sim.NewDecade, []string{"--decade"}
-	case rehearsal:
-		draw, kind = sim.NewRehearsal, []string{"--rehearsal"}
-		if !c.IsSet("n") {
+	tier := c.String("tier")
+	rehearsal := sim.Rehearsal{Protocol: tier == "protocol", Decade: c.Bool("decade")}
+	switch {
+	case tier != "full" && tier != "protocol":
+		return term.BadInput(fmt.Errorf("--tier %q: use full or protocol", tier))
+	case rehearsal.Decade:
+		draw, kind = rehearsal.Draw, []string{"--decade", "--tier", tier}
+	case c.Bool("rehearsal"):
+		draw, kind = rehearsal.Draw, []string{"--rehearsal", "--tier", tier}
+		if !c.IsSet("n") && !rehearsal.Protocol {
 			n = rehearsalSizes
 		}
+	case c.IsSet("tier"):
+		return term.BadInput(errors.New("--tier applies only to a rehearsal: add --rehearsal"))
 	}
 	sizes, err := numberList("n", n, 4, sim.MostNations)
 	if err != nil {
@@ -111,10 +123,10 @@ func runCampaign(c *ucli.Context, newApp func() *ucli.App) error {
 		})
 	}
 	progress()
-	var promises promiseTable
+	var promises sim.Score
 	sum, err := cp.Do(c.Context, func(r sim.Result) {
 		done++
-		promises.add(r)
+		promises.Add(r)
 		result := d.Paint(term.Good, "ok")
 		if !r.OK {
 			failed++
@@ -123,8 +135,8 @@ func runCampaign(c *ucli.Context, newApp func() *ucli.App) error {
 		if c.Bool("json") {
 			printing = errors.Join(printing,
 				term.PrintJSON(c, campaignLine{
-					r.Seed, r.Nations, r.String(), r.OK, r.Took.Seconds(), r.Figures,
-					r.Log, r.Promises, r.Story,
+					r.Seed, r.Nations, r.String(), r.OK, r.Took.Seconds(), r.Used.Seconds(), r.Figures,
+					r.Log, r.Promises, r.Story, r.Weapons,
 				}))
 		} else {
 			printStory(d, r, cp.Seeds == 1)
@@ -139,13 +151,13 @@ func runCampaign(c *ucli.Context, newApp func() *ucli.App) error {
 	if c.Bool("json") {
 		summary := struct {
 			sim.Summary
-			Promises promiseTable `json:"promises,omitempty"`
+			sim.Score
 		}{sum, promises}
 		if err := term.PrintJSON(c, summary); err != nil {
 			return err
 		}
 	} else {
-		promises.print(c.App.Writer)
+		printScore(c.App.Writer, promises)
 		t := sum.Total
 		term.Printf(c, "%d runs in %s, %d failed; %s of network time, %d faults, %d ledger entries, %d acknowledged records, %d verdicts, %d convictions; a record waited %s at most\n",
 			sum.Runs, sum.Took.Round(time.Second), len(sum.Failed), t.Virtual.Round(time.Second), t.Faults, t.Entries,
@@ -158,7 +170,7 @@ func runCampaign(c *ucli.Context, newApp func() *ucli.App) error {
 	switch {
 	case c.Context.Err() != nil:
 		return c.Context.Err()
-	case len(sum.Failed) > 0:
+	case len(sum.Failed) > 0 || promises.FallsShort():
 		return term.ErrAnswerIsNo
 	}
 	return nil

@@ -67,54 +67,39 @@ func printStory(d *term.Display, r sim.Result, whole bool) {
 	}
 }
 
-// promiseRow sums up the checks of one promise (docs/governments/trust.md#the-promises) over a series of rehearsals.
-type promiseRow struct {
-	Promise    string `json:"promise"`
-	Checks     int    `json:"checks"`
-	CloseCalls int    `json:"close_calls,omitempty"`
-	// Known lists the seeds of the runs whose violations are all excused by a known fault. Broken lists the seeds of
-	// the runs with any other violation.
-	Known  []uint64 `json:"known,omitempty"`
-	Broken []uint64 `json:"broken,omitempty"`
-}
-
-type promiseTable []promiseRow
-
-func (t *promiseTable) add(r sim.Result) {
-	for i, p := range r.Promises {
-		if i == len(*t) {
-			*t = append(*t, promiseRow{Promise: string(p.Promise)})
-		}
-		row := &(*t)[i]
-		row.Checks += p.Checks
-		row.CloseCalls += p.CloseCalls
-		if p.Broken() {
-			row.Broken = append(row.Broken, r.Seed)
-		} else if len(p.Violations) > 0 {
-			row.Known = append(row.Known, r.Seed)
-		}
-	}
-}
-
-func (t promiseTable) print(w io.Writer) {
-	if len(t) == 0 {
+// printScore prints the result of a series of rehearsals for each promise and weapon.
+func printScore(w io.Writer, t sim.Score) {
+	if len(t.Promises) == 0 {
 		return
 	}
 	rows := [][]string{{"promise", "checks", "result"}}
-	for _, row := range t {
+	for _, p := range t.Promises {
 		result := "kept"
 		switch {
-		case len(row.Broken) > 0:
-			result = "BROKEN with " + seedList(row.Broken)
-		case len(row.Known) > 0:
-			result = "a known fault in " + term.Count(len(row.Known), "run")
-		case row.Checks == 0:
+		case len(p.Broken) > 0:
+			result = "BROKEN with " + seedList(p.Broken)
+		case p.Checks < p.Needed:
+			result = fmt.Sprintf("HARDLY TESTED: %d checks are needed", p.Needed)
+		case len(p.Known) > 0:
+			result = "a known fault in " + term.Count(len(p.Known), "run")
+		case p.Checks == 0:
 			result = "not put to the test"
 		}
-		if row.CloseCalls > 0 {
-			result += "; " + term.Count(row.CloseCalls, "close call") + " in dense fire"
+		rows = append(rows, []string{p.Promise, strconv.Itoa(p.Checks), result})
+	}
+	term.Columns(w, rows)
+	if len(t.Weapons) == 0 {
+		return
+	}
+	rows = [][]string{{"weapon", "rounds", "named", "needed", "result"}}
+	for _, x := range t.Weapons {
+		result := "enough"
+		if x.Named < x.Needed {
+			result = "TOO FEW"
 		}
-		rows = append(rows, []string{row.Promise, strconv.Itoa(row.Checks), result})
+		rows = append(rows, []string{
+			x.Weapon.Weapon, strconv.Itoa(x.Rounds), strconv.Itoa(x.Named), strconv.Itoa(x.Needed), result,
+		})
 	}
 	term.Columns(w, rows)
 }

@@ -28,9 +28,9 @@ func TestReportOfABrokenPromise(t *testing.T) {
 	}
 	var out strings.Builder
 	printStory(term.NewDisplay(&out), r, false)
-	var table promiseTable
-	table.add(r)
-	table.print(&out)
+	var score sim.Score
+	score.Add(r)
+	printScore(&out, score)
 	got := strings.Join(strings.Fields(out.String()), " ")
 	for _, want := range []string{
 		"00:02:00 all links fail", "BROKEN: consent, seed 17, at 00:02:00: two nations overturned it",

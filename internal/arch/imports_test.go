@@ -141,8 +141,9 @@ var libraryRules = []struct {
 	{"truceline/testnet/trucetest", nil, "it belongs to a test"},
 	{"truceline/internal/recordings", nil, "only tests read the recordings"},
 	{"truceline/internal/fullset", []string{"internal/browsertest"}, "it only selects tests"},
-	// The sandbox passes its own filter to the kernel, before it reads any input.
-	{"unsafe", []string{"internal/sandbox"}, "it must never handle untrusted input"},
+	// The sandbox passes its own filter to the kernel, before it reads any input. The simulator measures the memory of
+	// its own nodes.
+	{"unsafe", []string{"internal/sandbox", "testnet/sim"}, "it must never handle untrusted input"},
 	{"math/rand", nil, "use math/rand/v2 with a seed from Config, or crypto/rand"},
 }
 

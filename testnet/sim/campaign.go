@@ -47,13 +47,15 @@ const MostNations = 35
 // Result is the outcome of one run.
 type Result struct {
 	*Run
-	OK      bool
-	Took    time.Duration
-	Figures Figures
+	OK bool
+	// Took is the run's real time, and Used its processor time.
+	Took, Used time.Duration
+	Figures    Figures
 	// Story is a readable account of the run: one line for each occurrence, beginning with the time of day. Only a
-	// rehearsal sets Story and Promises.
+	// rehearsal sets Story and Promises, and only its full tier sets Weapons.
 	Story    []string
 	Promises []Promise
+	Weapons  []Weapon
 	// Log is the path of the file with a failed run's output.
 	Log string
 }
@@ -149,7 +151,7 @@ func (c Campaign) runOne(ctx context.Context, r *Run) (Result, error) {
 	var out bytes.Buffer
 	cmd := c.Command(ctx, r)
 	// The goroutines of a run mostly wait for each other, so threads beyond its share of the cores only add overhead.
-	cmd.Env = append(cmd.Environ(), fmt.Sprintf("GOMAXPROCS=%d", max(1, runtime.NumCPU()/c.Jobs)), "GOGC=400")
+	cmd.Env = append(cmd.Environ(), fmt.Sprintf("GOMAXPROCS=%d", max(1, runtime.NumCPU()/c.Jobs)), "GOGC=800")
 	cmd.Stdout = &limitedWriter{to: &out, left: maxOutput}
 	cmd.Stderr = cmd.Stdout
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGQUIT) } // on SIGQUIT, Go prints all stacks
@@ -161,7 +163,12 @@ func (c Campaign) runOne(ctx context.Context, r *Run) (Result, error) {
 	if err != nil && !errors.As(err, &exit) && !errors.Is(err, context.DeadlineExceeded) {
 		return res, fmt.Errorf("start the run of %s: %w", r, err)
 	}
-	for mark, into := range map[string]any{figuresMark: &res.Figures, promisesMark: &res.Promises} {
+	if state := cmd.ProcessState; state != nil {
+		res.Used = state.UserTime() + state.SystemTime()
+	}
+	for mark, into := range map[string]any{
+		figuresMark: &res.Figures, promisesMark: &res.Promises, weaponsMark: &res.Weapons,
+	} {
 		if at := bytes.LastIndex(out.Bytes(), []byte(mark)); at >= 0 {
 			line, _, _ := bytes.Cut(out.Bytes()[at+len(mark):], []byte("\n"))
 			if err := json.Unmarshal(line, into); err != nil {
@@ -190,6 +197,9 @@ const figuresMark = "campaign-figures: "
 // promisesMark is the prefix of the output line that holds a rehearsal's result for each promise, as JSON.
 const promisesMark = "campaign-promises: "
 
+// weaponsMark is the prefix of the output line that holds a rehearsal's count of each weapon's rounds, as JSON.
+const weaponsMark = "campaign-weapons: "
+
 // storyMark is the prefix of each output line that belongs to Result.Story.
 const storyMark = "story: "
 
@@ -211,8 +221,16 @@ func (r *Run) Alone(stdout io.Writer) {
 		defer func() { // also after a fatal failure
 			report(figuresMark, r.figures)
 			report(promisesMark, r.promises)
+			report(weaponsMark, r.weapons)
 		}()
-		synctest.Test(t, r.Play)
+		go func() {
+			r.watchdog.awaitHang(standstillLimit*time.Duration(1+r.Nations/11), stdout)
+			os.Exit(1)
+		}()
+		synctest.Test(t, func(t *testing.T) {
+			go r.watchdog.tick(t.Context())
+			r.Play(t)
+		})
 	})
 }
 

@@ -33,11 +33,15 @@ type computer struct {
 	fromBackup bool
 	// stopProcess ends the process and waits for it. It is nil while no process runs.
 	stopProcess func()
+	// `off` keeps the process from starting, until switchOn is called.
+	off bool
 
 	mu      sync.Mutex // guards the following fields, which model the node's folder
 	parts   []*part    // oldest accord first
 	active  *part
 	changed bool // whether the folder has changed since the last Load
+	// onHandover, if not nil, is called when the process has made a successor the active accord.
+	onHandover func()
 }
 
 func newComputer(t testing.TB, nation treaty.Nation, say func(string, ...any)) *computer {
@@ -46,9 +50,10 @@ func newComputer(t testing.TB, nation treaty.Nation, say func(string, ...any)) *
 	return c
 }
 
-// start switches the power on and starts the process, unless the folder is empty or the test is over.
+// start switches the power on and starts the process, unless the computer is off, the folder is empty or the test is
+// over.
 func (c *computer) start() {
-	if len(c.parts) == 0 || c.t.Context().Err() != nil {
+	if c.off || len(c.parts) == 0 || c.t.Context().Err() != nil {
 		return
 	}
 	for _, p := range c.parts {
@@ -90,6 +95,17 @@ func (c *computer) cut() {
 	for _, p := range c.parts {
 		p.world.PowerCut(p.seat.i)
 	}
+}
+
+// switchOff cuts the power until switchOn is called.
+func (c *computer) switchOff() {
+	c.cut()
+	c.off = true
+}
+
+func (c *computer) switchOn() {
+	c.off = false
+	c.start()
 }
 
 // join adds an accord to the folder, as `truceline node join` does. A running process finds the accord by itself.
@@ -149,7 +165,7 @@ func (c *computer) remove(w *World) {
 func (c *computer) opening() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	down := func(p *part) bool { return !p.ended && p.seat.up() == nil }
+	down := func(p *part) bool { return !p.ended && p.seat.up() == nil && !p.seat.lostPower() }
 	return c.stopProcess != nil && (c.changed || slices.ContainsFunc(c.parts, down))
 }
 
@@ -199,6 +215,9 @@ func (c *computer) Activate(_, to treaty.Hash) error {
 	defer c.mu.Unlock()
 	c.active = c.parts[slices.IndexFunc(c.parts, func(p *part) bool { return p.world.Net.Digest == to })]
 	c.say("%s hands its sensors over to accord %d", c.nation, c.active.world.Net.Accord.Epoch)
+	if c.onHandover != nil {
+		c.onHandover()
+	}
 	return nil
 }
 

@@ -25,6 +25,8 @@ type disk struct {
 	// `left` counts down to a scheduled power cut: it is the number of operations of d.kind that still succeed.
 	left  int
 	after *vfs.MemFS // the disk's content after the cut; nil while it has power
+	// cutsPower, if not nil, decides about the scheduled cut, which may then come at an operation of any kind.
+	cutsPower func() bool
 }
 
 func newDisk(mem *vfs.MemFS, rng *rand.Rand, onPowerLoss func()) *disk {
@@ -54,6 +56,18 @@ func (r recyclingFS) ReuseForWrite(oldname, newname string, c vfs.DiskWriteCateg
 	})), nil
 }
 
+// measuredFS reports the space on a large disk, of which `free` returns the unused bytes.
+type measuredFS struct {
+	vfs.FS
+	free func() uint64
+}
+
+func (m measuredFS) GetDiskUsage(string) (vfs.DiskUsage, error) {
+	u := vfs.DiskUsage{TotalBytes: 1000 << 30, AvailBytes: m.free()}
+	u.UsedBytes = u.TotalBytes - u.AvailBytes
+	return u, nil
+}
+
 // before is called before every operation, and cuts the power if a cut is scheduled for that operation. It never
 // returns an error, because a machine without power reports none. Writes after the cut go to a file system that is
 // discarded.
@@ -66,12 +80,16 @@ func (d *disk) before(op errorfs.Op) error {
 	defer d.mu.Unlock()
 	d.count[kind]++
 	if kind == "create marker" && d.after == nil {
-		d.syncDir(filepath.Dir(op.Path))
+		syncDir(d.mem, filepath.Dir(op.Path))
 	}
-	if d.after == nil && d.kind == kind {
-		if d.left--; d.left < 0 {
+	if d.after == nil && (d.kind == kind || d.cutsPower != nil) {
+		if d.left--; d.left >= 0 {
+			return nil
+		}
+		if d.cutsPower == nil || d.cutsPower() {
 			d.losePower()
 		}
+		d.cutsPower = nil
 	}
 	return nil
 }
@@ -80,8 +98,8 @@ func (d *disk) before(op errorfs.Op) error {
 // only then syncs the folder. Pebble thus assumes that syncing a file also persists its name, as on ext4, XFS and APFS.
 // The in-memory disk does not persist the name. Without syncDir, a power cut could keep the marker and lose the
 // MANIFEST.
-func (d *disk) syncDir(folder string) {
-	f, err := d.mem.OpenDir(folder)
+func syncDir(disk *vfs.MemFS, folder string) {
+	f, err := disk.OpenDir(folder)
 	if err != nil {
 		return
 	}
@@ -89,10 +107,11 @@ func (d *disk) syncDir(folder string) {
 	_ = f.Close()
 }
 
-// losePower cuts the power. All synced data survives, and a random part of the rest. The caller must hold mu.
+// losePower cuts the power. All synced data survives, and in half of the cuts a random part of the rest. The caller
+// must hold mu.
 func (d *disk) losePower() {
 	d.onPowerLoss()
-	d.after = d.mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: d.rng.IntN(101), RNG: d.rng})
+	d.after = d.mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: d.rng.IntN(101) * d.rng.IntN(2), RNG: d.rng})
 }
 
 // cut cuts the power now, unless it has already failed.
@@ -116,6 +135,13 @@ func (d *disk) arm(kind string, k int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.kind, d.left = kind, k
+}
+
+// notifyBefore calls cutsPower just before the k-th operation from now, and cuts the power if it returns true.
+func (d *disk) notifyBefore(k int, cutsPower func() bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.cutsPower, d.left = cutsPower, k
 }
 
 // kinds returns the number of operations so far, by kind.

@@ -15,36 +15,42 @@
 // (Run.Alone), because virtual time needs it:
 //
 //	truceline testnet campaign --seeds 1000 --n 4,5,6,7
-//	truceline testnet campaign --rehearsal --seeds 1 --seed 17
+//	truceline testnet campaign --rehearsal --tier protocol --seeds 1 --seed 17
 //
-// A rehearsal is a whole ceasefire (docs/developers/rehearsal.md), and its story is the log of its occurrences. Each
-// nation runs node/changeover on a computer. Below internal, package plot draws the true events, package people acts
-// through commands, and package promise checks the result. A rehearsal's seed draws:
+// A rehearsal is a ceasefire (docs/developers/rehearsal.md), and its story is the log of its occurrences. Each nation
+// runs node/changeover on a computer. Below internal, package plot draws the true events, package people acts through
+// commands, package promise checks the result, and package model is the judge of the protocol tier. A rehearsal's seed
+// draws:
 //
-//   - The network: 7 to 10 nations, rules 2 to 4, and either value of `publish`. Sometimes a link is thin, or the
-//     horizon is so short that nodes prune.
-//   - The line: stretches of 25 km with four to six watchers each. Four is the least that an accord allows, so they are
-//     a minority from nine nations on.
-//   - Acts: single rounds, barrages of 5 to 30 rounds by up to three weapons with two misheard blasts, announced
-//     exercises, drone strikes, air defence, deep strikes, clutter, thunder, quarries and demolitions.
-//   - Faults: an outage of all links for up to 20 minutes, partitions, one-way cuts, slow links, power cuts of some or
-//     all nations, wrong clocks, rolling restarts, a replaced machine, and a lost archive file.
+//   - The network: rules 2 to 4, either value of `publish`, the trigger, and the deadlines and threshold for answers.
+//     Sometimes a link is thin, or the horizon is so short that nodes prune.
+//   - The line: stretches of 25 km with four to seven watchers each. Four is the least that an accord allows, so they
+//     can be a minority from nine nations on.
+//   - Acts: single rounds, barrages by up to three weapons with two misheard blasts, announced exercises, drone
+//     strikes, air defence, deep strikes, clutter, thunder, quarries and demolitions.
+//   - Faults, in two or three independent lanes: an outage of all links for up to 20 minutes, partitions, one-way cuts,
+//     slow links, power cuts of some or all nations, pauses, wrong clocks, rolling restarts, a replaced machine, a lost
+//     file of the archive or the raw log, dead sensors, unreadable and late messages, and a low or full disk. Brief
+//     power cuts come in the middle of a write, right after an acknowledgement or a seal, and during a handover.
 //   - A change of accord: a nation may join or leave, the line may move, and the draft may fail.
 //   - Hostile nations: up to f, and one in a stretch. Their nodes have a behaviour of testnet/adversary, their sensors
-//     may lie, and their officers work against the others.
-//   - Officers, who report harm, review events, file notices, withdraw verdicts, and hold inquiries: early, late, twice
-//     and on the same subject.
+//     may lie, and their officers work against the others. They may also go dark.
+//   - Officers, who report harm, review events, file notices, request consultations, withdraw verdicts (also an ended
+//     accord's), and hold inquiries: early, late, twice, on the same subject, and without a result.
+//   - An auditor, who checks a saved ledger and the witnesses' recordings.
 //   - Administrators, who give the officers tokens with roles. At the end one revokes an officer, reads the audit log,
 //     and takes an encrypted backup.
-//   - Governments, which export, verify and answer consultations. A third get a page of an unknown format.
-//   - Readers, who read pages, downloads and proofs, also from a node that is starting.
+//   - Governments, which export, verify and answer consultations: with and without a mandate, too late, or twice. A
+//     third get a page of an unknown format.
+//   - Readers, who read pages, downloads and proofs when there is news, and from a node that is starting.
 //
-// In a rehearsal a replaced accord ends after three minutes instead of 31 days, and the nodes search every 20 s, as
+// In a rehearsal a replaced accord ends after a few minutes instead of 31 days, and the nodes search every 20 s, as
 // those of a large network do. Every accord has ML-DSA-44 keys. The disks are inspected at the end of each accord.
 //
 // In every run, voteaudit.go checks the honest nations' votes against the rules of finality. It sees a missing sync
 // only if a power cut leads to a conflicting statement.
 //
-// To find liveness faults, use silent adversaries and one-way cuts, and repeat a failing seed many times. A retry
-// without a pause hangs in virtual time.
+// To find liveness faults, use silent adversaries and one-way cuts, and repeat a failing seed many times. Virtual time
+// stands still during a retry without a pause, and while a goroutine waits for a mutex whose holder sleeps. A campaign's
+// run then fails, and prints all stacks.
 package sim

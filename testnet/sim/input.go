@@ -190,8 +190,12 @@ func (w *World) sensors(s *seat, items []feed.Timed) {
 // report passes a nation's sensor reports to `post`, each at its time. It retries every second until `post` returns
 // true.
 func (w *World) report(nation treaty.Nation, items []feed.Timed, post func(lines []byte) bool) {
-	for len(items) > 0 {
-		time.Sleep(w.until(items[0].At))
+	w.reportUntil(context.Background(), nation, items, post)
+}
+
+// reportUntil is like report, and returns early if ctx ends.
+func (w *World) reportUntil(ctx context.Context, nation treaty.Nation, items []feed.Timed, post func([]byte) bool) {
+	for len(items) > 0 && sleep.For(ctx, w.until(items[0].At)) {
 		now := w.now()
 		n := 0
 		var body bytes.Buffer
@@ -210,7 +214,9 @@ func (w *World) report(nation treaty.Nation, items []feed.Timed, post func(lines
 				w.t.Errorf("sensors of %s: the node has refused their reports for ten minutes", nation)
 				return
 			}
-			time.Sleep(time.Second)
+			if !sleep.For(ctx, time.Second) {
+				return
+			}
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -15,9 +16,11 @@ import (
 
 	"truceline/internal/sleep"
 	"truceline/node"
+	"truceline/node/alert"
 	"truceline/sensorio"
 	"truceline/testnet/adversary"
 	"truceline/testnet/sim/internal/access"
+	"truceline/testnet/sim/internal/model"
 	"truceline/testnet/sim/internal/people"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/testnet/sim/internal/promise"
@@ -29,45 +32,70 @@ type (
 	Program = access.Program
 	// Promise is the result of a rehearsal for one promise of docs/governments/trust.md.
 	Promise = promise.Outcome
+	// Weapon counts one weapon's true rounds in the full tier of a rehearsal, and those whose party was named.
+	Weapon = promise.Weapon
 )
 
-// NewRehearsal generates a random run of a whole ceasefire with one change of accord. The run must be played alone in
-// its process, because it redirects http.DefaultTransport to the simulated listeners.
-func NewRehearsal(seed uint64, sizes []int) *Run { return newRehearsal(seed, sizes, 1) }
+// Rehearsal selects a kind of rehearsal. The zero value is the full tier, with one change of accord.
+type Rehearsal struct {
+	// Protocol selects the protocol tier: short plots with a model judge, over TCP alone.
+	Protocol bool
+	// Decade gives every run three changes of accord.
+	Decade bool
+}
 
-// NewDecade is like NewRehearsal, with three changes of accord.
-func NewDecade(seed uint64, sizes []int) *Run { return newRehearsal(seed, sizes, 3) }
-
-func newRehearsal(seed uint64, sizes []int, drafts int) *Run {
+// Draw generates a random run of a ceasefire. The run must be played alone in its process, because it redirects
+// http.DefaultTransport to the simulated listeners.
+func (k Rehearsal) Draw(seed uint64, sizes []int) *Run {
 	rng := rand.New(rand.NewPCG(seed, 42))
 	r := &Run{Seed: seed, Nations: sizes[rng.IntN(len(sizes))], rng: rng}
-	r.plot = plot.Draw(seed, plot.Options{
-		Nations: r.Nations, Drafts: drafts, DrawCast: drawCast, Laggards: adversary.Laggards,
-		Rules: []uint32{2, 3, treaty.NewestRules, treaty.NewestRules},
-	})
+	o := plot.Options{
+		Nations: r.Nations, Modelled: k.Protocol, DrawCast: drawCast,
+		Leaders:   append([]string{"censor:NATION", "zombie", "idler", "mumbler", "favourer"}, adversary.Laggards...),
+		Witnesses: []string{"silent", "withholder", "plagiarist", "copycat"},
+		Rules:     []uint32{2, 3, treaty.NewestRules, treaty.NewestRules, treaty.NewestRules, treaty.NewestRules},
+	}
+	switch {
+	case k.Decade:
+		o.Drafts = 3
+	case !k.Protocol:
+		o.Drafts = 1
+	}
+	r.plot = plot.Draw(seed, o)
 	return r
 }
+
+// NewRehearsal draws a run of the full tier.
+func NewRehearsal(seed uint64, sizes []int) *Run { return Rehearsal{}.Draw(seed, sizes) }
+
+// NewDecade is like NewRehearsal, with three changes of accord.
+func NewDecade(seed uint64, sizes []int) *Run { return Rehearsal{Decade: true}.Draw(seed, sizes) }
 
 // rehearsal plays one simulated ceasefire, as package plot has generated it. It starts the nodes and the simulated
 // people, and causes the faults. Its checker judges the result.
 type rehearsal struct {
 	*succession
-	tools   *access.Tools
-	people  *people.People
-	checker *promise.Checker
-	stores  map[treaty.Nation]*node.Access // each machine's officers and audit log
+	tools    *access.Tools
+	people   *people.People
+	checker  *promise.Checker
+	stores   map[treaty.Nation]*node.Access // each machine's officers and audit log
+	networks []*accord                      // the networks of all accords that have been opened
+	agenda   *agenda
+	clockSet map[treaty.Nation]time.Duration // the present offset of each nation's clock
 
 	// ctx ends when the simulated officers and readers are to stop.
 	ctx     context.Context
 	working sync.WaitGroup
 
-	mu         sync.Mutex
-	clockError map[treaty.Nation]time.Duration // each nation's clock offset; applies from its node's next start
+	mu      sync.Mutex
+	active  []*plot.Fault                       // written only by the main goroutine
+	waiting []plot.Fault                        // the faults that wait for their cues
+	clocks  map[treaty.Nation][]*sensorio.Clock // the clocks of each nation's nodes, including stopped ones
 }
 
 func (r *Run) rehearse(t *testing.T) {
 	h := r.newRehearsalFor(t)
-	defer func() { r.promises = h.checker.Outcomes() }()
+	defer func() { r.promises, r.weapons = h.checker.Outcomes(), h.checker.Weapons() }()
 	runtime.MemProfileRate = heapSampleBytes
 	idle := usage()
 	ctx, stop := context.WithCancel(t.Context())
@@ -76,25 +104,22 @@ func (r *Run) rehearse(t *testing.T) {
 	defer stop()
 
 	h.begin()
+	stopSensors := h.startSensors()
+	defer stopSensors()
 	h.sleepUntil(r.plot.QuietUntil)
 	h.checker.ExpectCalm(ctx)
 	// Read a site once before measuring memory, because the first request loads maps and templates that stay in memory.
 	h.checker.Read(ctx, r.plot.Honest(r.plot.Accords[0])[0])
 	first := h.usageSince(idle)
 	h.startPeople()
-	h.playEpisodes()
-	h.sleepUntil(r.plot.End)
+	h.play()
 	stop()
 	h.working.Wait()
 
 	h.say("the people stop, and the audit begins")
-	h.inForce.Settle(5 * time.Minute)
-	if h.inForce.Net.IsPublicLog() {
-		h.sleepUntil(h.now().Add(treaty.PublishEvery + 10*time.Second))
-	}
-	h.people.Conclude(t.Context())
-	h.sleepUntil(h.now().Add(10 * time.Second)) // time for the last answers to become FINAL
-	h.checker.Audit(t.Context())
+	h.checker.ExpectCalm(t.Context())
+	stopSensors()
+	h.audit(t.Context())
 	last := h.usageSince(idle)
 	h.say("a machine holds %s; at first it held %s", last, first)
 	h.checker.ExpectBounded(first, last)
@@ -114,15 +139,30 @@ func (r *Run) rehearse(t *testing.T) {
 	}
 }
 
+// audit waits until all that the people did is FINAL and public, and has the checker examine it.
+func (h *rehearsal) audit(ctx context.Context) {
+	// Within a minute the nodes seal the sensors' last status, and publish what is FINAL.
+	h.sleepUntil(h.now().Add(treaty.PublishEvery + 10*time.Second))
+	h.inForce.Settle(5 * time.Minute)
+	h.people.Conclude(ctx)
+	h.inForce.Settle(5 * time.Minute)
+	h.sleepUntil(h.now().Add(time.Second))
+	if h.plot.Modelled {
+		h.checker.Audit(ctx)
+	} else {
+		h.watchdog.excuse(func() { h.checker.Audit(ctx) }) // the checker repeats the judge's work
+	}
+}
+
 func (r *Run) newRehearsalFor(t *testing.T) *rehearsal {
 	if err := r.plot.Stage(); err != nil {
 		t.Fatal(err)
 	}
-	h := &rehearsal{succession: r.newSuccession(t), clockError: map[treaty.Nation]time.Duration{}}
+	h := &rehearsal{succession: r.newSuccession(t), agenda: newAgenda(), clockSet: map[treaty.Nation]time.Duration{}}
 	h.tools = &access.Tools{
 		Truceline: r.Truceline, Verifier: r.Verifier, Net: access.NewNetwork(), Sites: map[treaty.Nation]*access.Site{},
 	}
-	h.stores = map[treaty.Nation]*node.Access{}
+	h.stores, h.clocks = map[treaty.Nation]*node.Access{}, map[treaty.Nation][]*sensorio.Clock{}
 	http.DefaultTransport = h.tools.Net.Transport()
 	var err error
 	for i, k := range r.plot.Nations {
@@ -137,14 +177,17 @@ func (r *Run) newRehearsalFor(t *testing.T) *rehearsal {
 		h.tools.Sites[k] = site
 	}
 	h.checker = promise.New(r.plot, h.tools)
-	h.people, err = people.New(people.Config{Plot: r.plot, Tools: h.tools, Checker: h.checker, Dir: t.TempDir(), Say: h.say})
+	h.people, err = people.New(people.Config{
+		Plot: r.plot, Tools: h.tools, Checker: h.checker, Dir: t.TempDir(), Say: h.say,
+		Cue: func(k treaty.Nation, cue plot.Cue) { h.cue(k, cue) },
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return h
 }
 
-// begin starts the first accord's network and the sensors.
+// begin starts the first accord's network.
 func (h *rehearsal) begin() {
 	p := h.plot
 	time.Sleep(p.Start.Sub(h.now()))
@@ -156,7 +199,7 @@ func (h *rehearsal) begin() {
 	}
 	for _, k := range first.Nations {
 		if p.IsHostile(k) {
-			h.say("%s is hostile: %s; its sensors lie: %t", k, p.Hostile[k], slices.Contains(p.Liars, k))
+			h.say("%s is hostile: %s; it lies about events: %t", k, p.Hostile[k], slices.Contains(p.Liars, k))
 		}
 		if bits := p.ThinLinks[k]; bits != 0 {
 			h.say("%s has a link of %d Mbit/s", k, bits/1_000_000)
@@ -166,11 +209,33 @@ func (h *rehearsal) begin() {
 		}
 	}
 	h.inForce = h.open(first)
-	for k, reports := range p.Reports {
-		if w, c := h.inForce.World, h.computers[k]; len(reports) > 0 {
-			h.working.Go(func() { w.report(k, reports, c.post) })
+}
+
+// sealedAfter is the time after which a node has usually sealed a detection, but not yet revealed it.
+const sealedAfter = 3 * time.Second
+
+// startSensors has each nation's sensors post their reports, until the returned function is called.
+func (h *rehearsal) startSensors() (stop func()) {
+	ctx, cancel := context.WithCancel(h.t.Context())
+	var sensors sync.WaitGroup
+	for k, reports := range h.plot.Reports {
+		w, c := h.inForce.World, h.computers[k]
+		post := func(lines []byte) bool {
+			if len(h.faultsAt(k, plot.SilentSensors)) > 0 {
+				return true
+			}
+			if len(h.faultsAt(k, plot.Pause)) > 0 || !c.post(lines) {
+				return false
+			}
+			h.checker.Detected(k, bytes.Count(lines, []byte("\n")))
+			if h.cue(k, plot.OnDetections); bytes.Contains(lines, []byte(`"arrival"`)) {
+				time.AfterFunc(sealedAfter, func() { h.cue(k, plot.OnSeal) })
+			}
+			return true
 		}
+		sensors.Go(func() { w.reportUntil(ctx, k, reports, post) })
 	}
+	return func() { cancel(); sensors.Wait() }
 }
 
 func (h *rehearsal) startPeople() {
@@ -193,9 +258,26 @@ func (h *rehearsal) open(a *plot.Accord) *accord {
 	o.MemTable = 256 << 10
 	for i, k := range a.Nations {
 		if h.plot.IsHostile(k) {
-			o.Hostile[i] = func(w *World, i int) node.Tamper { return w.newTamper(i, h.plot.CastUnder(a, k)) }
+			o.Hostile[i] = func(w *World, i int) node.Tamper {
+				if slices.Contains(h.plot.Liars, k) {
+					return adversary.All{newPerjurer(), w.newTamper(i, h.plot.CastUnder(a, k))}
+				}
+				return w.newTamper(i, h.plot.CastUnder(a, k))
+			}
 		}
 		o.Bandwidth[i] = h.plot.ThinLinks[k]
+	}
+	o.addresses = func(i int) []string {
+		switch {
+		case h.plot.Modelled:
+			return []string{tcpAddress(i)}
+		case i%4 == 1: // a firewall blocks TCP
+			return []string{address(i)}
+		}
+		return []string{tcpAddress(i), address(i)}
+	}
+	if h.plot.Modelled {
+		o.model = model.New(h.plot)
 	}
 	if h.plot.Prunes() {
 		// Keep few Raft entries, so that a node with an empty disk needs a snapshot and cannot recover from the Raft
@@ -204,47 +286,52 @@ func (h *rehearsal) open(a *plot.Accord) *accord {
 	}
 	o.LargeNetwork = true
 	o.Config = func(_ int, cfg *node.Config) { h.configure(cfg) }
-	return h.connect(o)
+	network := h.connect(o)
+	h.networks = append(h.networks, network)
+	for _, k := range a.Nations {
+		c := h.computers[k]
+		c.mu.Lock()
+		c.onHandover = func() { h.cue(k, plot.OnHandover) }
+		c.mu.Unlock()
+	}
+	return network
 }
 
 // configure gives a node the settings that truceline node init writes, and the simulated listeners.
 func (h *rehearsal) configure(cfg *node.Config) {
 	k := cfg.Nation
 	site := h.tools.Sites[k]
-	cfg.Observe, cfg.Operator, cfg.OperatorToken, cfg.HideSensors = site.Public, site.Operator, site.Token, true
+	cfg.Observe, cfg.Operator, cfg.OperatorToken = site.Public, site.Operator, site.Token
+	cfg.HideSensors = !slices.Contains(h.plot.ShowsSensors, k)
 	cfg.Review, cfg.Access = k == h.plot.Reviewer, h.stores[k]
-	if len(h.plot.Reports[k]) == 0 {
-		cfg.Silence = map[string]time.Duration{sensorio.PushID: 0}
+	cfg.Silence = map[string]time.Duration{sensorio.PushID: 0}
+	if len(h.plot.Reports[k]) > 0 {
+		cfg.Silence[sensorio.PushID] = h.plot.Silence
 	}
 	disk := cfg.FS.(recyclingFS).d
-	cfg.OpenListener = func(_, address string) (net.Listener,
-		error,
-	) {
-		return h.tools.Net.Listen(address, disk.hasPower)
+	cfg.OpenListener = func(_, address string) (net.Listener, error) { return h.tools.Net.Listen(address, disk.hasPower) }
+	cfg.FS = measuredFS{cfg.FS, func() uint64 { return h.freeSpace(k) }}
+	cfg.Receivers = []alert.Receiver{&promise.Pager{Checker: h.checker, HasPower: disk.hasPower}}
+	var err error
+	if cfg.Clock, err = sensorio.NewClock(time.Now(), h.now().Add(h.clockError(k)), 1); err != nil {
+		h.t.Error(err)
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	var err error
-	if cfg.Clock, err = sensorio.NewClock(time.Now(), h.now().Add(h.clockError[k]), 1); err != nil {
-		h.t.Error(err)
-	}
+	h.clocks[k] = append(h.clocks[k], cfg.Clock)
 }
 
-// playEpisodes injects the rehearsal's faults and performs its changes of accord, in chronological order.
-func (h *rehearsal) playEpisodes() {
-	faults := h.plot.Faults
-	faultsBefore := func(t treaty.Time) {
-		for ; len(faults) > 0 && faults[0].From < t; faults = faults[1:] {
-			h.injectFault(faults[0])
-		}
-	}
+// play causes the faults and performs the changes of accord, until the plot ends.
+func (h *rehearsal) play() {
+	h.scheduleFaults()
 	for _, a := range h.plot.Accords[1:] {
-		faultsBefore(a.Drafted)
+		h.agenda.runUntil(a.Drafted)
 		next := h.draft(a)
-		faultsBefore(a.Judged)
+		h.agenda.runUntil(a.Judged)
 		h.changeOver(a, next)
 	}
-	faultsBefore(h.plot.End)
+	h.agenda.runUntil(h.plot.End)
+	h.awaitComputers()
 }
 
 // draft has the members join a successor accord's network, and sign their support for that accord.
@@ -252,15 +339,18 @@ func (h *rehearsal) draft(a *plot.Accord) *accord {
 	h.sleepUntil(a.Drafted)
 	h.say("accord %d is drafted for %s, with rules %d, the line at %+g km, and %v",
 		a.Net.Accord.Epoch, plot.Clock(a.From), a.Rules, a.NorthKm, a.Nations)
-	began := h.now()
+	restarted := h.checker.Fault(plot.Fault{Kind: plot.Restart, Nations: h.plot.Nations, From: h.now()})
 	next := h.open(a)
-	h.checker.Fault(plot.Fault{Kind: plot.Restart, Nations: a.Nations, From: began, Until: h.now()})
+	restarted()
 	supporters := h.plot.Honest(a.Before)[:h.inForce.Net.Q]
 	if a.Fails {
 		supporters = supporters[1:]
 	}
 	if !h.people.Support(h.ctx, a, supporters) {
 		h.t.Fatalf("VIOLATION: %v cannot support accord %d", supporters, a.Net.Accord.Epoch)
+	}
+	if joiner := a.Nations[len(a.Nations)-1]; !slices.Contains(a.Before.Nations, joiner) && !a.Fails {
+		h.agenda.add(a.From, func() { h.reload(joiner) }) // its node then begins to copy the predecessor's ledger
 	}
 	h.say("%d nations support it, and %d are needed", len(supporters), h.inForce.Net.Q)
 	return next
@@ -272,6 +362,7 @@ func (h *rehearsal) draft(a *plot.Accord) *accord {
 func (h *rehearsal) changeOver(a *plot.Accord, next *accord) {
 	h.sleepUntil(a.Judged)
 	old := h.inForce
+	defer h.checker.Fault(plot.Fault{Kind: plot.Restart, Nations: h.plot.Nations, From: h.now()})()
 	if a.Fails {
 		h.mustStay(old, next)
 		h.leave(next)
@@ -285,12 +376,12 @@ func (h *rehearsal) changeOver(a *plot.Accord, next *accord) {
 			h.computers[k].retire(old.World)
 		}
 		for _, k := range a.Nations {
-			h.start(k)
+			h.computers[k].start()
 		}
+		h.reload(a.Nations[h.rng.IntN(len(a.Nations))])
 		h.inForce = next
 		h.say("accord %d has ended, and the nodes serve its ledger as an archive", old.Net.Accord.Epoch)
 	}
-	h.checker.Fault(plot.Fault{Kind: plot.Restart, Nations: a.Nations, From: a.Judged, Until: h.now()})
 }
 
 func (h *rehearsal) stopComputers() {

@@ -1,117 +1,301 @@
 package sim
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/sensorio"
+	"truceline/sensorio/ndjson"
+	"truceline/testnet/feed"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
 
-// injectFault starts a fault at its time, has the checker look for the matching alarm, and repairs the fault.
-func (h *rehearsal) injectFault(f plot.Fault) {
-	h.sleepUntil(f.From)
-	f.From = h.now()
-	h.say("fault: %s", f)
-	repair := h.cause(f)
-	if repair == nil {
+// Faults overlap, so no fault changes a link or a machine directly. Each is added to rehearsal.active or removed from
+// it, and applyFaults derives the state of all links and machines from that list.
+
+// scheduleFaults puts the beginning of every fault on the agenda.
+func (h *rehearsal) scheduleFaults() {
+	for _, f := range h.plot.Faults {
+		h.agenda.add(f.From, func() {
+			if f.Cue == "" {
+				h.beginFault(f)
+			} else {
+				h.awaitCue(f)
+			}
+		})
+	}
+}
+
+// beginFault starts a fault, and puts its repair on the agenda.
+func (h *rehearsal) beginFault(f plot.Fault) {
+	f.From, f.Until = h.now(), max(f.Until, h.now())
+	undo, happens := h.damage(f)
+	if !happens {
 		return
 	}
+	h.say("fault: %s", f)
 	h.figures.Faults++
-	h.sleepUntil(f.Until)
-	if f.Kind == plot.LostArchive && h.hasArchiveFile(f.Nations[0]) {
-		h.say("%s has fetched the lost archive file", f.Nations[0])
-	} else {
-		h.checker.ExpectAlarm(h.ctx, f)
+	repaired := h.checker.Fault(f)
+	h.setActive(append(slices.Clone(h.active), &f))
+	switch f.Kind {
+	case plot.LostArchive:
+		h.watchArchive(f, repaired)
+	case plot.FullDisk: // a running node looks at its free space only once in several megabytes
+		h.computers[f.Nations[0]].restart()
 	}
-	repair()
-	f.Until = h.now()
-	h.checker.Fault(f)
-	h.say("repaired: %s", f)
+	h.agenda.add(f.Until, func() {
+		h.checker.ExpectAlarms(h.ctx)
+		undo()
+		repaired()
+		h.setActive(slices.DeleteFunc(slices.Clone(h.active), func(other *plot.Fault) bool { return other == &f }))
+		h.say("repaired: %s", f)
+	})
 }
 
-// cause begins a fault, and returns the function that repairs it. It returns nil if the fault cannot happen.
-//
-// It cuts links only in the network of the accord in force. That is enough, because links never fail during a change of
-// accord, when a second network runs.
-func (h *rehearsal) cause(f plot.Fault) (repair func()) {
-	w, first := h.inForce.World, f.Nations[0]
-	var seats []int
-	for _, k := range f.Nations {
-		seats = append(seats, w.Net.Index(k))
-	}
+// damage causes the part of a fault that applyFaults cannot derive, and returns the function that undoes it. It
+// reports false if the fault cannot happen now.
+func (h *rehearsal) damage(f plot.Fault) (undo func(), happens bool) {
 	switch f.Kind {
-	case plot.Outage:
-		w.cutAll()
-	case plot.Partition:
-		w.Cut(seats)
-	case plot.OneWayCut:
-		w.CutOneWay(seats[0], seats[1])
-	case plot.SlowLink:
-		w.Slow(seats[0], f.By)
-	case plot.PowerCut:
-		for _, k := range f.Nations {
-			h.computers[k].cut()
-		}
-		return func() { h.start(f.Nations...) }
-	case plot.WrongClock:
-		h.setClock(first, f.By)
-		return func() { h.setClock(first, 0) }
 	case plot.Restart:
-		for _, k := range f.Nations {
-			h.computers[k].restart()
-			h.sleepUntil(h.now().Add(plot.RestartEvery))
+		for i, k := range f.Nations {
+			h.agenda.add(f.From.Add(time.Duration(i)*plot.RestartEvery), h.computers[k].restart)
 		}
 	case plot.Replacement:
-		h.computers[first].replace()
-		h.working.Go(func() { h.people.Reload(h.ctx, first) })
+		h.computers[f.Nations[0]].replace()
+		h.reload(f.Nations[0])
+	case plot.BadMessages:
+		return func() {}, h.sendBadMessages(f.Nations[0])
 	case plot.LostArchive:
-		return h.loseArchiveFile(w.seats[seats[0]].disk.mem, w.Net.Digest)
+		return h.loseArchiveFile(f.Nations[0])
+	case plot.LostRawLog:
+		c := h.computers[f.Nations[0]]
+		c.stop()
+		happens = h.loseRawFile(h.diskOf(c.nation))
+		c.start()
+		return c.restart, happens
 	}
-	return w.Heal
+	return func() {}, true
 }
 
-// start switches the nations' computers on. It then picks one of these nations at random. If that nation is honest, a
-// simulated reader keeps reloading its site during the start.
-func (h *rehearsal) start(nations ...treaty.Nation) {
-	for _, k := range nations {
-		h.computers[k].start()
+// setActive replaces the list of active faults, and applies it.
+func (h *rehearsal) setActive(faults []*plot.Fault) {
+	h.mu.Lock()
+	h.active = faults
+	h.mu.Unlock()
+	h.applyFaults()
+}
+
+// faultsAt returns the active faults of a kind at a nation. Any goroutine may call it.
+func (h *rehearsal) faultsAt(k treaty.Nation, kind plot.FaultKind) []*plot.Fault {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(h.active), func(f *plot.Fault) bool { return f.Kind != kind || !f.Affects(k) })
+}
+
+// clockError returns the offset of a nation's clock.
+func (h *rehearsal) clockError(k treaty.Nation) (offset time.Duration) {
+	for _, f := range h.faultsAt(k, plot.WrongClock) {
+		offset += f.By
 	}
-	if k := nations[h.rng.IntN(len(nations))]; !h.plot.IsHostile(k) {
+	return offset
+}
+
+// advanceClock makes the clock of a nation's running nodes jump ahead. A sensor clock cannot be set, so it races.
+func (h *rehearsal) advanceClock(k treaty.Nation, by time.Duration) {
+	h.mu.Lock()
+	clocks := slices.Clone(h.clocks[k])
+	h.mu.Unlock()
+	setSpeed := func(speed float64) {
+		for _, c := range clocks {
+			_ = c.SetSpeed(speed) // both speeds are valid
+		}
+	}
+	setSpeed(sensorio.MaxSpeed)
+	time.Sleep(by / (sensorio.MaxSpeed - 1))
+	setSpeed(1)
+}
+
+// freeSpace returns the unused bytes on a nation's disk.
+func (h *rehearsal) freeSpace(k treaty.Nation) uint64 {
+	switch {
+	case len(h.faultsAt(k, plot.FullDisk)) > 0:
+		return 10 << 20
+	case len(h.faultsAt(k, plot.LowDisk)) > 0:
+		return 1900 << 20
+	}
+	return 900 << 30
+}
+
+func (h *rehearsal) applyFaults() {
+	for _, a := range h.networks {
+		a.wire.set(func() { h.applyToLinks(a.World) })
+	}
+	var started []treaty.Nation
+	for _, k := range h.plot.Nations {
+		c := h.computers[k]
+		if c == nil { // the nation has not joined yet
+			continue
+		}
+		off, offset := len(h.faultsAt(k, plot.PowerCut)) > 0, h.clockError(k)
+		switch {
+		case off && !c.off:
+			c.switchOff()
+		case !off && c.off:
+			c.switchOn()
+			started = append(started, k)
+		case offset > h.clockSet[k] && offset != 0:
+			h.advanceClock(k, offset-h.clockSet[k])
+		case offset != h.clockSet[k]:
+			c.restart()
+		}
+		h.clockSet[k] = offset
+		for _, f := range h.faultsAt(k, plot.Pause) {
+			h.tools.Pause(k, f.Until.Std())
+		}
+	}
+	if len(started) > 0 {
+		h.reload(started[h.rng.IntN(len(started))])
+	}
+}
+
+// applyToLinks sets the links of one accord's network. The caller must hold the wire's mutex.
+func (h *rehearsal) applyToLinks(w *World) {
+	clear(w.wire.blocked)
+	clear(w.wire.slow)
+	for _, f := range h.active {
+		for i, a := range w.Net.Nations() {
+			for j, b := range w.Net.Nations() {
+				if f.Cuts(a, b) {
+					w.wire.blocked[[2]int{i, j}] = true
+				}
+			}
+			switch {
+			case !f.Affects(a):
+			case f.Kind == plot.SlowLink:
+				w.wire.slow[i] += f.By
+			case f.Kind == plot.Pause && f.Until.Std().After(w.wire.pausedUntil[i]):
+				w.wire.pausedUntil[i] = f.Until.Std()
+			}
+		}
+	}
+}
+
+// reload has a reader keep reloading the site of a starting node, if its nation is honest.
+func (h *rehearsal) reload(k treaty.Nation) {
+	if !h.plot.IsHostile(k) {
 		h.working.Go(func() { h.people.Reload(h.ctx, k) })
 	}
 }
 
-func (h *rehearsal) setClock(k treaty.Nation, wrongBy time.Duration) {
+// awaitCue has a fault begin at the next occurrence of its cue.
+func (h *rehearsal) awaitCue(f plot.Fault) {
 	h.mu.Lock()
-	h.clockError[k] = wrongBy
+	h.waiting = append(h.waiting, f)
 	h.mu.Unlock()
-	h.computers[k].restart()
+	if f.Cue != plot.OnWrite {
+		return
+	}
+	k := f.Nations[0]
+	if p := h.computers[k].activePart(); p != nil {
+		p.seat.disk.notifyBefore(h.rng.IntN(20), func() bool { return h.cue(k, plot.OnWrite) })
+	}
 }
 
-func firstArchiveFile(accord treaty.Hash) string {
-	return archiveDir + accord.String() + "/tile/entries/000.gz"
+// cue reports an occurrence at a nation. If a fault waits for it, the fault begins at this moment of virtual time, and
+// cue returns true. Any goroutine may call it.
+func (h *rehearsal) cue(k treaty.Nation, cue plot.Cue) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	i := slices.IndexFunc(h.waiting, func(f plot.Fault) bool { return f.Cue == cue && h.now().Add(f.By) <= f.Until })
+	if i < 0 || h.plot.IsHostile(k) {
+		return false
+	}
+	f := h.waiting[i]
+	h.waiting = slices.Delete(h.waiting, i, i+1)
+	f.Nations, f.Until = []treaty.Nation{k}, h.now().Add(f.By)
+	h.agenda.add(h.now(), func() { h.beginFault(f) })
+	return true
+}
+
+// sendBadMessages posts an unreadable message and a detection that is five minutes old. It reports whether the node
+// has stored them.
+func (h *rehearsal) sendBadMessages(k treaty.Nation) bool {
+	reports := h.plot.Reports[k]
+	i := slices.IndexFunc(reports, func(r feed.Timed) bool { return r.Detection.Arrival != nil })
+	if i < 0 {
+		return false
+	}
+	old := reports[i].Detection
+	old.NativeID, old.Time.Value = "delayed", h.now().Add(-5*time.Minute)
+	line, err := ndjson.Encode(&old)
+	if err != nil {
+		h.t.Error(err)
+	}
+	return h.computers[k].post(append(line, "\n{\"sensor\": 7}\n"...))
+}
+
+// diskOf returns a nation's disk for the accord in force.
+func (h *rehearsal) diskOf(k treaty.Nation) *vfs.MemFS {
+	return h.inForce.seats[h.inForce.Net.Index(k)].disk.mem
+}
+
+func (h *rehearsal) firstArchiveFile() string {
+	return archiveDir + h.inForce.Net.Digest.String() + "/tile/entries/000.gz"
 }
 
 // hasArchiveFile reports whether a nation has the file that loseArchiveFile moves away.
 func (h *rehearsal) hasArchiveFile(k treaty.Nation) bool {
-	w := h.inForce.World
-	_, err := w.seats[w.Net.Index(k)].disk.mem.Stat(firstArchiveFile(w.Net.Digest))
+	_, err := h.diskOf(k).Stat(h.firstArchiveFile())
 	return err == nil
 }
 
-// loseArchiveFile moves an archive's first file away. It returns nil if there is none.
-func (h *rehearsal) loseArchiveFile(disk *vfs.MemFS, accord treaty.Hash) (putBack func()) {
-	file := firstArchiveFile(accord)
-	const coldStorage = "/cold-storage.gz"
-	if err := disk.Rename(file, coldStorage); err != nil {
-		h.say("nothing is archived yet")
-		return nil
+// watchArchive calls `repaired` as soon as the node has fetched its lost archive file, until the fault ends.
+func (h *rehearsal) watchArchive(f plot.Fault, repaired func()) {
+	if h.hasArchiveFile(f.Nations[0]) {
+		h.say("%s has fetched the lost archive file", f.Nations[0])
+		repaired()
+	} else if next := h.now().Add(100 * time.Millisecond); next < f.Until {
+		h.agenda.add(next, func() { h.watchArchive(f, repaired) })
 	}
+}
+
+// loseArchiveFile removes an archive's first file, if there is one, and returns the function that puts it back.
+func (h *rehearsal) loseArchiveFile(k treaty.Nation) (putBack func(), lost bool) {
+	file, disk := h.firstArchiveFile(), h.diskOf(k)
+	coldStorage := vfs.NewMem()
+	if vfs.CopyAcrossFS(disk, file, coldStorage, "file") != nil {
+		return nil, false
+	}
+	h.remove(disk, file)
 	return func() {
-		if err := vfs.Copy(disk, coldStorage, file); err != nil {
+		if h.hasArchiveFile(k) {
+			return
+		}
+		if err := vfs.CopyAcrossFS(coldStorage, "file", h.diskOf(k), file); err != nil {
 			h.t.Error(err)
 		}
+	}, true
+}
+
+// loseRawFile removes the last file of a stopped node's raw log, and reports whether there was one.
+func (h *rehearsal) loseRawFile(disk *vfs.MemFS) bool {
+	const dir = "/data/raw/"
+	names, _ := disk.List(dir) // a nation without sensors has no files
+	names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix(name, "raw-") })
+	if len(names) > 0 {
+		h.remove(disk, dir+slices.Max(names))
 	}
+	return len(names) > 0
+}
+
+// remove deletes a file so that no power cut brings it back.
+func (h *rehearsal) remove(disk *vfs.MemFS, file string) {
+	if err := disk.Remove(file); err != nil {
+		h.t.Error(err)
+	}
+	syncDir(disk, disk.PathDir(file))
 }

@@ -41,6 +41,8 @@ type Run struct {
 
 	plot     *plot.Plot // nil unless the run is a rehearsal
 	promises []Promise
+	weapons  []Weapon
+	watchdog watchdog
 	story    io.Writer // receives the readable account of the run; nil means the test's output
 
 	peaceful   bool    // for tests of successive accords: no nation is hostile

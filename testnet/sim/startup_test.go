@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime"
-	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -125,12 +124,6 @@ type startupCost struct {
 
 func (c startupCost) String() string {
 	return fmt.Sprintf("%d allocations, %s of processor time", c.allocations, c.processor.Round(time.Millisecond))
-}
-
-func processorTime() time.Duration {
-	var usage syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // fails only for a wrong argument
-	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
 func memoryStats() (m runtime.MemStats) {

@@ -2,8 +2,11 @@ package sim
 
 import (
 	"math"
+	"path"
 	"runtime"
 	"strings"
+	"testing/synctest"
+	"time"
 
 	"truceline/testnet/sim/internal/promise"
 )
@@ -49,11 +52,42 @@ func isSimulated(stack []uintptr) bool {
 	return false
 }
 
+// goroutinesByFunction counts the goroutines of all nodes by their outermost function of the program.
+func goroutinesByFunction() map[string]int {
+	records := make([]runtime.StackRecord, runtime.NumGoroutine()+100)
+	n, _ := runtime.GoroutineProfile(records) // the slice is large enough while all other goroutines are blocked
+	counts := map[string]int{}
+	for _, r := range records[:n] {
+		outermost, frames := "", runtime.CallersFrames(r.Stack())
+		for more := true; more; {
+			var frame runtime.Frame
+			if frame, more = frames.Next(); strings.HasPrefix(frame.Function, "truceline/") {
+				outermost = path.Base(frame.Function)
+			}
+		}
+		counts[outermost]++
+	}
+	delete(counts, "")
+	return counts
+}
+
 // usageSince returns the growth in goroutines and heap since the given measurement, divided by the number of members of
 // the accord in force.
 func (h *rehearsal) usageSince(idle promise.Usage) promise.Usage {
+	// A leader has goroutines for each follower, and a hostile one may just have been deposed.
+	for waited := 0; h.inForce.Leader() < 0 && waited < 10; waited++ {
+		h.sleepUntil(h.now().Add(time.Second))
+	}
+	synctest.Wait()
+	elements := map[string]int{}
+	for _, i := range h.inForce.honest() {
+		for field, n := range takeCensus(h.inForce.seats[i].up()) {
+			elements[field] = max(elements[field], n)
+		}
+	}
 	now, n := usage(), h.inForce.Net.N
 	return promise.Usage{
 		Goroutines: (now.Goroutines - idle.Goroutines) / n, HeapBytes: (now.HeapBytes - idle.HeapBytes) / int64(n),
+		Elements: elements, Running: goroutinesByFunction(),
 	}
 }

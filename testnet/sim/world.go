@@ -17,6 +17,7 @@ import (
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
 	"truceline/node"
+	"truceline/node/judging/search"
 	"truceline/sensorio"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -41,6 +42,10 @@ type Options struct {
 	// Bandwidth maps a nation's index to its link's capacity in bits per second, in each direction. The default is 100
 	// Mbit/s.
 	Bandwidth map[int]int
+	// addresses, if not nil, returns nation i's addresses, which may include TCP. By default nodes use only QUIC.
+	addresses func(i int) []string
+	// `model` replaces the judge, unless it is nil.
+	model search.Model
 	// Scenario names the built-in scenario that supplies the accord and the events. The default is "breach".
 	Scenario string
 	// Accord, if not nil, modifies the scenario's accord.
@@ -148,7 +153,7 @@ func New(t testing.TB, o Options) *World {
 		t: t, opts: o, rng: rand.New(rand.NewPCG(o.Seed, 1)), wire: newWire(o.Nations+1, o.OneWay),
 		keys: treatytest.New(o.Nations).Keys, log: &journal{}, ackedAt: map[treaty.Hash]time.Time{},
 	}
-	w.shared.LargeNetwork = o.LargeNetwork
+	w.shared.LargeNetwork, w.shared.Model = o.LargeNetwork, o.model
 	t.Logf("seed %d", o.Seed)
 	if o.Fixture != nil {
 		w.Net, w.keys = o.Fixture.Net, o.Fixture.Keys
@@ -198,7 +203,7 @@ func (w *World) found() {
 func (w *World) disk(s *seat, mem *vfs.MemFS) *disk {
 	rng := rand.New(rand.NewPCG(w.rng.Uint64(), 2))
 	return newDisk(mem, rng, func() {
-		w.wire.set(func() { w.wire.unpowered[s.i] = true })
+		w.wire.cutPower(s.i)
 		s.mu.Lock()
 		s.powerLost = true
 		s.mu.Unlock()
@@ -225,9 +230,15 @@ func (w *World) powerOn(s *seat) {
 
 // config returns the configuration for the next start of a nation's node.
 func (w *World) config(s *seat) (node.Config, error) {
-	peers := map[treaty.Nation][]string{}
+	peers, plug := map[treaty.Nation][]string{}, w.wire.plugLimited(w.opts.Bandwidth[s.i])
 	for _, s := range w.seats {
 		peers[s.nation] = []string{address(s.i)}
+	}
+	if w.opts.addresses != nil {
+		for _, s := range w.seats {
+			peers[s.nation] = w.opts.addresses(s.i)
+		}
+		plug = w.wire.plugTCP(s.i, w.opts.Bandwidth[s.i])
 	}
 	clock, err := sensorio.NewClock(time.Now(), treaty.TimeOf(time.Now()).Add(w.opts.Offset[s.i]), 1)
 	if err != nil {
@@ -237,7 +248,7 @@ func (w *World) config(s *seat) (node.Config, error) {
 	cfg := node.Config{
 		Dir: "/data", FS: s.disk.fs(), Net: w.Net, Nation: s.nation,
 		Keys:   node.Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
-		Listen: []string{address(s.i)}, Peers: peers, HostOptions: w.wire.plugLimited(w.opts.Bandwidth[s.i]),
+		Listen: peers[s.nation], Peers: peers, HostOptions: plug,
 		Clock: cmp.Or(w.opts.Clock, clock), Timing: cmp.Or(w.opts.Timing, timing),
 		KeepEntries: w.opts.KeepEntries, Tamper: s.tamper, Shared: &w.shared, CacheBytes: 1 << 20,
 		MemTableBytes: w.opts.MemTable,

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"truceline/treaty"
 )
@@ -106,7 +107,7 @@ type StatusError struct {
 }
 
 func (e *StatusError) Error() string {
-	return fmt.Sprintf("GET %s: status %d: %.200s", e.Path, e.Code, e.Body)
+	return fmt.Sprintf("%s: status %d: %.200s", e.Path, e.Code, e.Body)
 }
 
 // GetPublic reads a path of a nation's public listener.
@@ -114,21 +115,50 @@ func (t *Tools) GetPublic(ctx context.Context, k treaty.Nation, path string) ([]
 	return t.get(ctx, t.Sites[k].Public, path, "")
 }
 
+// GetOperator reads a path of a nation's operator listener, without a token.
+func (t *Tools) GetOperator(ctx context.Context, k treaty.Nation, path string) ([]byte, error) {
+	return t.get(ctx, t.Sites[k].Operator, path, "")
+}
+
+// GetAsAdministrator is like GetOperator, with the administrator's token.
+func (t *Tools) GetAsAdministrator(ctx context.Context, k treaty.Nation, path string) ([]byte, error) {
+	return t.get(ctx, t.Sites[k].Operator, path, t.Sites[k].Token)
+}
+
+// Post sends JSON to a path of a nation's operator listener, with the administrator's token.
+func (t *Tools) Post(ctx context.Context, k treaty.Nation, path, body string) ([]byte, error) {
+	return t.request(ctx, http.MethodPost, t.Sites[k].Operator, path, t.Sites[k].Token, body)
+}
+
+// Pause makes new connections to a nation's listeners wait until the given time.
+func (t *Tools) Pause(k treaty.Nation, until time.Time) {
+	t.Net.pause(t.Sites[k].Public, until)
+	t.Net.pause(t.Sites[k].Operator, until)
+}
+
 // GetLedger reads a path of the members' API, which shows an accord's whole ledger. It uses a nation's operator
 // listener.
 func (t *Tools) GetLedger(ctx context.Context, k treaty.Nation, accord treaty.Hash, path string) ([]byte, error) {
-	return t.get(ctx, t.Sites[k].Operator, "/ledger/accords/"+accord.String()+path, t.Sites[k].Token)
+	return t.GetAsAdministrator(ctx, k, "/ledger/accords/"+accord.String()+path)
 }
 
 func (t *Tools) get(ctx context.Context, address, path, token string) ([]byte, error) {
-	request, err := http.NewRequestWithContext(t.Net.newClient(ctx), http.MethodGet, "http://"+address+path, nil)
+	return t.request(ctx, http.MethodGet, address, path, token, "")
+}
+
+func (t *Tools) request(ctx context.Context, method, address, path, token, content string) ([]byte, error) {
+	request, err := http.NewRequestWithContext(t.Net.newClient(ctx), method, "http://"+address+path,
+		strings.NewReader(content))
 	if err != nil {
 		return nil, err
+	}
+	if content != "" {
+		request.Header.Set("Content-Type", "application/json")
 	}
 	if token != "" {
 		request.Header.Set("Authorization", "Bearer "+token)
 	}
-	response, err := t.Net.Transport().RoundTrip(request)
+	response, err := (&http.Client{Transport: t.Net.Transport()}).Do(request)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"truceline/internal/sleep"
 )
 
 // connectTime is the virtual time that each request takes before it reaches a listener.
@@ -22,11 +24,13 @@ type Network struct {
 
 	mu        sync.Mutex
 	listeners map[string]*listener
+	// pausedUntil holds the time at which a paused process accepts connections to an address again.
+	pausedUntil map[string]time.Time
 }
 
 // NewNetwork returns a network without listeners.
 func NewNetwork() *Network {
-	n := &Network{listeners: map[string]*listener{}}
+	n := &Network{listeners: map[string]*listener{}, pausedUntil: map[string]time.Time{}}
 	n.transport = &http.Transport{DialContext: n.dial, DisableKeepAlives: true, DisableCompression: true}
 	return n
 }
@@ -65,8 +69,21 @@ func (n *Network) Listen(address string, hasPower func() bool) (net.Listener, er
 	return l, nil
 }
 
+func (n *Network) pause(address string, until time.Time) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if until.After(n.pausedUntil[address]) {
+		n.pausedUntil[address] = until
+	}
+}
+
 func (n *Network) dial(ctx context.Context, _, address string) (net.Conn, error) {
-	time.Sleep(connectTime)
+	n.mu.Lock()
+	wait := max(connectTime, time.Until(n.pausedUntil[address]))
+	n.mu.Unlock()
+	if !sleep.For(ctx, wait) {
+		return nil, ctx.Err()
+	}
 	n.mu.Lock()
 	l := n.listeners[address]
 	n.mu.Unlock()

@@ -2,13 +2,16 @@ package people
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
+	"truceline/internal/sleep"
 	"truceline/testnet/sim/internal/access"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
@@ -32,52 +35,128 @@ func (p person) consultations(k treaty.Nation, a *plot.Accord) ([]consultation, 
 	return list.Consultations, err
 }
 
-// watchConsultations polls for new consultations, and has every government answer each new one.
+// watchConsultations polls for new consultations, and has the governments answer each new one.
 func (p person) watchConsultations() {
 	known := map[treaty.Hash]bool{}
 	for p.pause(20*time.Second, 40*time.Second) {
 		a := p.accord()
-		list, _ := p.consultations(p.honestNations()[0], a)
-		for _, c := range list {
+		list, _ := access.JSON[struct{ Consultations []consultation }](
+			p.Tools.GetPublic(p.ctx, p.honestNations()[0], "/accords/"+a.Net.Digest.String()+"/v1/consultations"))
+		for _, c := range list.Consultations {
 			if !known[c.ID] {
 				known[c.ID] = true
 				p.Say("consultation %s about %s is public", c.ID.Short(), c.Party)
-				p.everyNation(func(p person, k treaty.Nation) { p.consult(k, a, c) })
+				p.spawn(func(p person) { p.deliberate(a, c) })
 			}
 		}
 	}
 }
 
-// consult exports a consultation for nation k's government, and files its answer. Some governments never answer.
-func (p person) consult(k treaty.Nation, a *plot.Accord, c consultation) {
-	stance := "affirm"
-	if p.Plot.IsHostile(k) || p.chance(0.1) {
-		stance = "reject"
+// position holds the flags of a government's answer.
+type position []string
+
+var (
+	yes = position{"--stance", "affirm", "--mandate", "not-needed"}
+	no  = position{"--stance", "reject", "--mandate", "not-needed"}
+	// briefYes has a mandate that expires within two minutes of its signing.
+	briefYes = position{"--stance", "affirm", "--mandate", "given", "--measures", "Sanctions."}
+	// notYes lists the answers that affirm nothing, although some look like a yes.
+	notYes = []position{
+		no,
+		{"--stance", "not-yet", "--mandate", "pending"},
+		{"--stance", "affirm", "--mandate", "pending"},
+		{"--stance", "affirm", "--mandate", "refused"},
+		{"--stance", "affirm", "--mandate", "conditional"},
 	}
-	for silent := p.chance(0.15); !silent && p.pause(10*time.Second, 3*time.Minute) && a == p.accord(); {
+)
+
+// deliberate has one government too few, just enough, or all honest ones affirm the guarantee, or sometimes vote to
+// close the consultation. The others answer otherwise, too late, or never.
+func (p person) deliberate(a *plot.Accord, c consultation) {
+	terms, q := a.Net.Accord.Answers, plot.Quorum(len(a.Nations))
+	majority, needed := yes, cmp.Or(int(terms.Affirm), q)
+	if p.chance(0.1) {
+		majority, needed = position{"--stance", "close", "--mandate", "not-needed"}, q
+	}
+	honest := p.shuffled(p.Plot.Honest(a))
+	if p.chance(0.3) {
+		_, _ = p.sign(honest[0], "consultation", "reply", c.ID.String(), "--party", string(c.Party), "--text", "We deny it.")
+	}
+	inFavour := honest[:p.around(needed, len(honest))]
+	for _, k := range a.Nations {
+		p.spawn(func(p person) {
+			switch {
+			case slices.Contains(inFavour, k) && p.chance(0.15):
+				p.consult(k, a, c, briefYes)
+			case slices.Contains(inFavour, k):
+				if p.consult(k, a, c, majority); p.chance(0.15) {
+					p.consult(k, a, c, no)
+				}
+			case p.chance(0.4) && terms.Full() < time.Hour:
+				if sleep.For(p.ctx, terms.Full()-10*time.Second) {
+					p.consult(k, a, c, yes)
+				}
+			case p.chance(0.8):
+				p.consult(k, a, c, notYes[p.IntN(len(notYes))])
+			}
+		})
+	}
+}
+
+// consult exports a consultation for nation k's government, and files its answer at any honest nation's node.
+func (p person) consult(k treaty.Nation, a *plot.Accord, c consultation, says position) {
+	for p.pause(10*time.Second, 90*time.Second) && a == p.accord() {
 		folder, err := p.exportCase(p.honestNations()[0], a, c)
 		if err != nil {
 			p.tolerate("export of a consultation", err)
 			continue
 		}
-		if answer, ok := p.answer(k, a, folder, stance); ok {
-			if _, ok := p.insist(p.honestNations()[0], "consultation", "file", answer); ok {
-				p.Say("the government of %s answers about %s: %s", k, c.Party, stance)
+		if answer, ok := p.answer(k, a, folder, says); ok {
+			if p.fileAnswer(a, c, answer) {
+				p.Say("the government of %s answers about %s: %s", k, c.Party, strings.Join(says, " "))
 			}
 		}
 		return
 	}
 }
 
+// fileAnswer tries one honest node after the other. If all refuse the answer although the consultation is open, that
+// breaks the promise of proof.
+func (p person) fileAnswer(a *plot.Accord, c consultation, file string) (filed bool) {
+	const answerIsNo = 1 // the exit code of a refusal
+	var err error
+	nations, refusals := p.honestNations(), 0
+	for _, k := range nations {
+		if _, err = p.sign(k, "consultation", "file", file); err == nil {
+			return p.Checker.Proved("an answer is refused", nil)
+		}
+		if f, ok := errors.AsType[*access.Failure](err); ok && f.Code == answerIsNo {
+			refusals++
+		}
+	}
+	// The public log may not show yet that the consultation has closed, and the entry that closes it may not be FINAL.
+	if refusals < len(nations) || !sleep.For(p.ctx, 10*time.Second) {
+		return false
+	}
+	list, _ := access.JSON[struct{ Consultations []consultation }](
+		p.Tools.GetLedger(p.ctx, nations[0], a.Net.Digest, "/v1/consultations"))
+	c.State = treaty.ConsultationOpen
+	if a == p.accord() && slices.Contains(list.Consultations, c) {
+		p.Checker.Proved("every node refuses an answer to an open consultation", err)
+	}
+	return false
+}
+
 func (p person) exportCase(from treaty.Nation, a *plot.Accord, c consultation) (folder string, err error) {
 	folder = p.newPath("case")
-	return folder, p.Tools.Run(p.ctx, nil, "consultation", "export", c.ID.String(), "--out", folder, "--from",
-		p.address(from, a))
+	language := []string{"en", "en", "uk", "de"}[p.IntN(4)]
+	return folder, p.Tools.Run(p.ctx, nil, "consultation", "export", c.ID.String(), "--out", folder, "--lang", language,
+		"--from", p.address(from, a))
 }
 
 // answer verifies the folder to which a consultation was exported, and signs a government's answer. Both steps are
 // offline.
-func (p person) answer(k treaty.Nation, a *plot.Accord, folder, stance string) (file string, ok bool) {
+func (p person) answer(k treaty.Nation, a *plot.Accord, folder string, says position) (file string, ok bool) {
 	defer os.RemoveAll(folder)
 	if a.Net.Index(k)%3 == 0 {
 		asFromALaterVersion(filepath.Join(folder, "briefing.html"))
@@ -88,9 +167,11 @@ func (p person) answer(k treaty.Nation, a *plot.Accord, folder, stance string) (
 	p.signing[k] <- struct{}{}
 	defer func() { <-p.signing[k] }()
 	file = p.newPath("answer")
-	err := p.Tools.Run(p.uninterrupted(), nil, "consultation", "answer", folder, "--stance", stance, "--mandate",
-		"not-needed",
-		"--keys", p.governmentKeys(a, k), "--founding", p.founding(a), "--out", file)
+	if slices.Equal(says, briefYes) {
+		says = slices.Concat(says, position{"--until", stamp(now().Add(time.Duration(30+p.IntN(90)) * time.Second))})
+	}
+	err := p.Tools.Run(p.uninterrupted(), nil, slices.Concat([]string{"consultation", "answer", folder}, says,
+		[]string{"--keys", p.governmentKeys(a, k), "--founding", p.founding(a), "--out", file})...)
 	return file, p.Checker.Proved(fmt.Sprintf("the government of %s cannot answer", k), err)
 }
 

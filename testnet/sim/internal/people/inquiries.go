@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"truceline/testnet/sim/internal/plot"
@@ -17,6 +18,8 @@ type inquiry struct {
 	id     string
 	act    *plot.Act
 	clause treaty.ClauseID
+	// `doubts` are the findings among which honest officers choose if the exhibits prove nothing. It is usually empty.
+	doubts []treaty.Finding
 }
 
 // caseFile is the output of truceline inquiry show.
@@ -72,10 +75,14 @@ func (p person) inquire(act *plot.Act, clause treaty.ClauseID, subject ...string
 	if p.accord().Net.Accord.Inquiries == nil {
 		return
 	}
+	q := inquiry{act: act, clause: clause}
+	if p.chance(0.3) {
+		q.doubts = []treaty.Finding{treaty.NoBreach, treaty.Inconclusive}[:1+p.IntN(2)]
+	}
 	for _, question := range []string{"Who fired?", "Which weapon was it?"}[:1+min(1, p.IntN(3))] {
 		p.spawn(func(p person) {
 			if p.pause(time.Second, time.Minute) {
-				p.hold(inquiry{act: act, clause: clause}, slices.Concat(subject, []string{"--question", question}))
+				p.hold(q, slices.Concat(subject, []string{"--question", question}))
 			}
 		})
 	}
@@ -147,12 +154,14 @@ func (p person) examine(k treaty.Nation, q inquiry) {
 	for ; pending; f, pending = p.look(k, q, 20*time.Second, 3*time.Minute) {
 		if done && f.yields(q) && slices.ContainsFunc(f.Determinations,
 			func(d determination) bool { return d.Nation == k && d.Finding == treaty.Breach }) {
-			p.determine(k, q, f, "that another inquiry decides", "--finding", "inconclusive", "--text",
-				"Another inquiry decides this act.")
+			p.doubt(k, q, f, treaty.Inconclusive, "Another inquiry decides this act.")
 			return
 		}
 		if done && !slices.Contains(f.Lapsed, k) {
 			continue
+		}
+		if p.chance(0.4) && !p.pause(10*time.Second, 90*time.Second) { // the case may change while the officer studies it
+			return
 		}
 		var sources []string
 		for _, x := range f.Exhibits {
@@ -165,9 +174,10 @@ func (p person) examine(k treaty.Nation, q inquiry) {
 		})
 		switch {
 		case len(sources) < 4 && hasty:
-			hasty = !p.determine(k, q, f, "inconclusive", "--finding", "inconclusive", "--text",
-				"The exhibits are not in yet.")
+			hasty = !p.doubt(k, q, f, treaty.Inconclusive, "The exhibits are not in yet.")
 		case len(sources) < 4:
+		case len(q.doubts) > 0:
+			done = p.doubt(k, q, f, q.doubts[p.IntN(len(q.doubts))], "The fragments are old.", sources...)
 		case agreed >= 0 && p.chance(0.5):
 			done = p.adopt(k, q, f, f.Determinations[agreed])
 		default:
@@ -176,8 +186,9 @@ func (p person) examine(k treaty.Nation, q inquiry) {
 	}
 }
 
-// sabotage plays a hostile officer in an inquiry. The officer files a forged exhibit, and accuses the wrong party. The
-// officer then copies any other nation's determination that finds no breach, and finally retracts the exhibit.
+// sabotage plays a hostile officer in an inquiry. The officer files a forged exhibit, and accuses the wrong party,
+// perhaps many times. The officer then copies any other nation's determination that finds no breach, and finally
+// retracts the exhibit.
 func (p person) sabotage(k treaty.Nation, q inquiry) {
 	for try := range 4 {
 		f, pending := p.look(k, q, 20*time.Second, 3*time.Minute)
@@ -190,10 +201,13 @@ func (p person) sabotage(k treaty.Nation, q inquiry) {
 		case try == 0:
 			p.addExhibit(k, q)
 			p.accuse(k, q, f, plot.Other(q.act.Party), "--exhibit", "all")
+			for range p.IntN(2) * p.accord().Net.Q { // if every change of mind counted, this would be a quorum
+				p.doubt(k, q, f, treaty.Inconclusive, "Who knows?")
+				p.accuse(k, q, f, plot.Other(q.act.Party), "--exhibit", "all")
+			}
 		case doubt >= 0 && p.adopt(k, q, f, f.Determinations[doubt]):
 		case len(f.Lapsed) > 0: // the node refuses to copy a vote that no longer counts, so cast a new one
-			p.determine(k, q, f, "inconclusive, to join lapsed votes", "--finding", "inconclusive", "--text",
-				"Who knows?")
+			p.doubt(k, q, f, treaty.Inconclusive, "Who knows?")
 		}
 		for _, x := range f.Exhibits {
 			if try == 3 && x.Nation == k {
@@ -209,10 +223,19 @@ func (p person) accuse(k treaty.Nation, q inquiry, seen caseFile, party treaty.P
 	if seen.Subject.ID.IsZero() {
 		flags = append(flags, "--class", "missile", "--time", stamp(q.act.At))
 	}
+	p.Checker.Determining(k, q.id, treaty.Breach, party)
 	return p.determine(k, q, seen, "a breach by "+string(party), flags...)
 }
 
+// doubt signs a determination that names no party.
+func (p person) doubt(k treaty.Nation, q inquiry, seen caseFile, f treaty.Finding, why string, exhibits ...string) bool {
+	p.Checker.Determining(k, q.id, f, "")
+	word := strings.ReplaceAll(strings.ToLower(string(f)), "_", "-")
+	return p.determine(k, q, seen, word+". "+why, append(exhibits, "--finding", word, "--text", why)...)
+}
+
 func (p person) adopt(k treaty.Nation, q inquiry, seen caseFile, d determination) bool {
+	p.Checker.Determining(k, q.id, d.Finding, d.Party)
 	return p.determine(k, q, seen, "like "+string(d.Nation), "--adopt", d.Record.String())
 }
 

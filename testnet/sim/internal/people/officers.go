@@ -1,7 +1,6 @@
 package people
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -24,12 +23,17 @@ type verdict struct {
 // watchVerdicts polls the latest breaches, and has officers react to the first breach of each act.
 func (p person) watchVerdicts() {
 	handled := map[*plot.Act]bool{}
-	for p.pause(10*time.Second, 30*time.Second) {
+	var newest treaty.Hash
+	for {
+		k := p.awaitNews(&newest, 10*time.Second, 30*time.Second)
+		if k == "" {
+			return
+		}
 		var list struct{ Verdicts []verdict }
-		site := p.Tools.Sites[p.honestNations()[0]]
-		_ = p.Tools.Run(p.ctx, &list, "verdict", "list", "--outcome", "BREACH", "--limit", "40", "--from", site.Public)
+		_ = p.Tools.Run(p.ctx, &list, "verdict", "list", "--outcome", "BREACH", "--limit", "40", "--from",
+			p.Tools.Sites[k].Public)
 		for _, v := range slices.Backward(list.Verdicts) {
-			if act := p.Plot.ActOf(v.Verdict); act != nil && !handled[act] {
+			if act := p.Plot.ActOf(v.Verdict); act != nil && act.Kind != plot.DeepStrike && !handled[act] {
 				handled[act] = true
 				p.Say("verdict %s is public: BREACH by %s at %s", v.ID.Short(), v.Party, plot.Clock(v.Time))
 				// Each act has its own generator, so that the reaction does not depend on which poll finds the verdict.
@@ -40,52 +44,110 @@ func (p person) watchVerdicts() {
 }
 
 func (p person) react(act *plot.Act, v verdict) {
-	switch {
-	case act.Party == "" || p.chance(0.1):
-		p.everyNation(func(p person, k treaty.Nation) { p.withdraw(k, v) })
-	case p.chance(0.3):
+	nations := p.shuffled(p.accord().Nations)
+	n := len(nations)
+	disputed := p.chance(0.3) // some nations withdraw the verdict while others hold an inquiry into it
+	if act.Party == "" || disputed || p.chance(0.15) {
+		delay := time.Duration(p.IntN(3)) * time.Minute // an inquiry or a consultation may then be under way
+		for _, k := range nations[:p.around(plot.Quorum(n), n)] {
+			p.spawn(func(p person) { p.withdraw(k, v, delay) })
+		}
+	}
+	if act.Party != "" && (disputed || p.chance(0.15)) {
 		p.inquire(act, v.Clause, v.ID.String())
 	}
 	if act.Killed > 0 {
-		p.everyNation(func(p person, k treaty.Nation) { p.reportHarm(k, act, v.ID) })
+		p.countTheDead(act, v.ID)
 	}
 	for k := range p.Plot.Hostile {
 		p.spawn(func(p person) { p.obstruct(k, v) })
 	}
 }
 
-// reportHarm reports the number of people that an act killed. An act such as a barrage has many verdicts, and officers
-// cannot know which round killed them. So the report names one of those verdicts at random.
-func (p person) reportHarm(k treaty.Nation, act *plot.Act, first treaty.Hash) {
-	if p.chance(0.2) || !p.pause(20*time.Second, 3*time.Minute) {
+// countTheDead has f, f+1 or all nations report an act's dead from their own patrols, and one more from the media. An
+// act has several verdicts, and officers cannot know which round killed. So each names any of those verdicts, or half
+// of all nations name the first shot and the others the last impact.
+func (p person) countTheDead(act *plot.Act, first treaty.Hash) {
+	nations := p.shuffled(p.accord().Nations)
+	firstHand, split := p.around(plot.Faulty(len(nations))+1, len(nations)), p.chance(0.4)
+	second := []string{"", "", "own-medics", "media"}[p.IntN(4)] // a source that counts the same dead again
+	if split {
+		firstHand = len(nations)
+	}
+	for i, k := range nations[:min(len(nations), firstHand+1)] {
+		source, choice := "own-patrol", p.Float64()
+		if i == firstHand {
+			source = "media"
+		}
+		if split {
+			choice = 0.999 * float64(i%2)
+		}
+		p.spawn(func(p person) {
+			if p.reportHarm(k, act, first, source, choice); second != "" && source != "media" {
+				p.reportHarm(k, act, first, second, choice)
+			}
+		})
+	}
+}
+
+// reportHarm reports the number of people that an act killed. `choice`, from 0 to below 1, selects one of the event's
+// verdicts. Hostile nations and the media exaggerate.
+func (p person) reportHarm(k treaty.Nation, act *plot.Act, first treaty.Hash, source string, choice float64) {
+	if !p.pause(time.Minute, 3*time.Minute) {
 		return
 	}
 	event, err := access.JSON[struct{ Verdicts []verdict }](p.Tools.GetPublic(p.ctx, k, "/v1/events/"+first.String()))
 	if err != nil {
 		return
 	}
-	n := len(event.Verdicts)
-	under, killed := event.Verdicts[[]int{0, min(1, n-1), p.IntN(n)}[p.IntN(3)]], act.Killed
-	if p.Plot.IsHostile(k) {
+	under, killed := event.Verdicts[int(choice*float64(len(event.Verdicts)))], act.Killed
+	if p.Plot.ActOf(under.Verdict) != act { // the event has joined a neighbouring act
+		return
+	}
+	if p.Plot.IsHostile(k) || source == "media" {
 		killed += p.IntN(10)
 	}
 	p.Checker.ReportingHarm(k, act, killed)
-	report := []string{"node", "harm", under.ID.String(), "--killed", strconv.Itoa(killed), "--source", "own-patrol"}
-	if _, ok := p.insist(k, append(report, p.inLedgerOf(k, under)...)...); ok {
+	report := func(killed int) bool {
+		args := []string{"node", "harm", under.ID.String(), "--killed", strconv.Itoa(killed), "--source", source}
+		_, ok := p.insist(k, append(args, p.inLedgerOf(k, under)...)...)
+		return ok
+	}
+	if killed > 1 && p.chance(0.2) { // the first count is incomplete
+		report(killed - 1)
+	}
+	if report(killed) {
 		p.Say("%s reports %d dead under verdict %s", k, killed, under.ID.Short())
+		if p.pause(3*time.Second, 6*time.Second) { // the officer looks whether the report has arrived
+			_, _ = p.Tools.GetPublic(p.ctx, k, "/v1/today")
+		}
 	}
 }
 
-// withdraw usually withdraws nation k's support for a verdict. Sometimes it does nothing, so that some withdrawals fall
-// short of a quorum.
-func (p person) withdraw(k treaty.Nation, v verdict) {
-	if p.chance(0.15) || !p.pause(20*time.Second, 2*time.Minute) {
+// withdraw withdraws nation k's support for a verdict.
+func (p person) withdraw(k treaty.Nation, v verdict, delay time.Duration) {
+	if !p.pause(delay+time.Second, delay+time.Minute) {
 		return
 	}
 	p.Checker.Stating(k, v.ID)
 	withdrawal := []string{"verdict", "withdraw", v.ID.String(), "--text", "Our patrol found no firing position."}
-	if _, err := p.sign(k, append(withdrawal, p.inLedgerOf(k, v)...)...); err == nil {
+	if _, ok := p.insist(k, append(withdrawal, p.inLedgerOf(k, v)...)...); ok {
 		p.Say("%s withdraws its support for verdict %s", k, v.ID.Short())
+	}
+}
+
+// reconsider has the nations withdraw a breach of each accord that has ended, in its successor's ledger.
+func (p person) reconsider() {
+	for _, a := range p.Plot.Accords[1:] {
+		if !sleep.For(p.ctx, a.Judged.Sub(now())+5*time.Second) || a.Fails {
+			continue
+		}
+		list, _ := p.verdicts(p.honestNations()[0], a.Before)
+		if i := slices.IndexFunc(list, func(v verdict) bool { return v.Outcome == treaty.Breach }); i >= 0 {
+			for _, k := range p.honestNations() {
+				p.spawn(func(p person) { p.withdraw(k, list[i], 0) })
+			}
+		}
 	}
 }
 
@@ -139,8 +201,42 @@ func (p person) review() {
 	}
 }
 
-// followActs has officers react to the acts that they learn of without sensors: exercises and deep strikes.
+// keepLog has the duty officers file remarks and invite observers while there are faults, so that every fault meets a
+// fresh acknowledgement.
+func (p person) keepLog() {
+	for i := 0; p.pause(30*time.Second, 90*time.Second); i++ {
+		k, observer := p.honestNations()[0], fmt.Sprintf("patrol %03d", i)
+		switch {
+		case !slices.ContainsFunc(p.Plot.Faults, func(f plot.Fault) bool { return f.From <= now() && now() < f.Until }):
+		case p.chance(0.4):
+			if _, err := p.Tools.Post(p.ctx, k, "/v1/invites", `{"name": "`+observer+`"}`); err == nil {
+				p.Checker.Invited(k, observer)
+				p.Cue(k, plot.OnStatement)
+			}
+		default:
+			r, err := access.JSON[receipt](p.Tools.Post(p.ctx, k, "/v1/remarks", `{"text": "`+promise.Confidential+` works."}`))
+			if err == nil {
+				p.acknowledged(k, r.Record, false)
+			}
+		}
+	}
+}
+
+// followActs has officers react to the acts that they learn of without sensors, exercises and deep strikes, and
+// request the plot's consultations.
 func (p person) followActs() {
+	for _, r := range p.Plot.Requests {
+		for _, k := range r.Nations {
+			p.spawn(func(p person) {
+				if !sleep.For(p.ctx, r.At.Sub(now())) {
+					return
+				}
+				if _, ok := p.insist(k, "consultation", "ask", "--party", string(r.Party), "--text", "We are alarmed."); ok {
+					p.Say("%s requests a consultation about %s", k, r.Party)
+				}
+			})
+		}
+	}
 	for _, act := range p.Plot.Acts {
 		p.spawn(func(p person) {
 			switch act.Kind {
@@ -159,32 +255,19 @@ func (p person) followActs() {
 	}
 }
 
-// announce has f+1 nations file the notice of an exercise.
+// announce has the plot's number of nations file the notice of an exercise. Some notices end before its last round.
 func (p person) announce(act *plot.Act) {
 	from := treaty.TimeOf(act.At.Std().Add(-20 * time.Second).Truncate(time.Second))
-	notice := promise.Notice{Party: act.Party, From: from, Until: from.Add(3 * time.Minute)}
-	defer func() { p.Checker.Announced(notice) }()
-	nations := p.honestNations()[:p.accord().Net.F+1]
-	filed, ok := p.insist(nations[0], p.noticeCommand(notice.Party, notice.From, notice.Until)...)
+	until := from.Add([]time.Duration{30 * time.Second, 3 * time.Minute, 3 * time.Minute}[p.IntN(3)])
+	nations := p.honestNations()[:act.Filers]
+	filed, ok := p.insist(nations[0], p.noticeCommand(act.Party, from, until)...)
 	if !ok || !p.pause(3*time.Second, 6*time.Second) {
 		return
 	}
 	for _, k := range nations[1:] {
 		p.insist(k, "node", "notice", "join", filed.Notice.String())
 	}
-	p.pause(5*time.Second, 10*time.Second)
-	var list []struct {
-		ID     treaty.Hash
-		Covers treaty.Time
-	}
-	_ = p.Tools.RunAt(p.ctx, nations[0], &list, "node", "notice", "list")
-	for _, item := range list {
-		if item.ID == filed.Notice {
-			notice.Covers = item.Covers
-		}
-	}
-	p.Say("%v announce an exercise of %s until %s; it counts from %s", nations, notice.Party, plot.Clock(notice.Until),
-		plot.Clock(cmp.Or(notice.Covers, notice.Until)))
+	p.Say("%v announce an exercise of %s from %s to %s", nations, act.Party, plot.Clock(from), plot.Clock(until))
 }
 
 // noticeCommand returns the command that announces an exercise on the whole line. So that both forms of a notice are

@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -32,6 +33,8 @@ type Config struct {
 	Dir string
 	// Say adds a line to the readable account of the rehearsal.
 	Say func(format string, args ...any)
+	// Cue is called at once when a nation's node has acknowledged something, so that a fault can follow.
+	Cue func(treaty.Nation, plot.Cue)
 }
 
 // People are all the people of one rehearsal.
@@ -53,10 +56,13 @@ func New(cfg Config) (*People, error) {
 		for _, k := range a.Nations {
 			p.signing[k] = make(chan struct{}, 1)
 			key := treaty.KeyFile{Nation: k, Role: treaty.RoleGovernment, Private: a.Keys[k].Government}
+			if a.Net.Index(k)%4 == 1 { // this government has lost its first key
+				key.Role, key.Private = treaty.RoleSpare, a.Keys[k].Spare
+			}
 			if err := os.Mkdir(p.governmentKeys(a, k), 0o700); err != nil {
 				return nil, err
 			}
-			if err := os.WriteFile(filepath.Join(p.governmentKeys(a, k), "government.key"), key.Encode(),
+			if err := os.WriteFile(filepath.Join(p.governmentKeys(a, k), key.Role.String()+".key"), key.Encode(),
 				0o600); err != nil {
 				return nil, err
 			}
@@ -84,7 +90,9 @@ func (p *People) Run(ctx context.Context) {
 	first.spawn(person.watchVerdicts)
 	first.spawn(person.watchConsultations)
 	first.spawn(person.browse)
+	first.spawn(person.keepLog)
 	first.spawn(person.review)
+	first.spawn(person.reconsider)
 	first.spawn(person.followActs)
 	p.working.Wait()
 }
@@ -113,8 +121,12 @@ func (p person) everyNation(task func(person, treaty.Nation)) {
 	}
 }
 
-// pause waits for a random time in the given range. It returns false if the rehearsal has stopped its people.
+// pause waits for a random time in the given range. It returns false if the rehearsal has stopped its people. In the
+// short plots of the model judge, people work three times as fast.
 func (p person) pause(least, most time.Duration) bool {
+	if p.Plot.Modelled {
+		least, most = least/3, most/3
+	}
 	return sleep.For(p.ctx, least+time.Duration(p.Int64N(int64(most-least))))
 }
 
@@ -123,8 +135,15 @@ func (p person) chance(probability float64) bool { return p.Float64() < probabil
 func (p person) accord() *plot.Accord { return p.Plot.InForce(now()) }
 
 // honestNations returns the honest members in a random order.
-func (p person) honestNations() []treaty.Nation {
-	nations := p.Plot.Honest(p.accord())
+func (p person) honestNations() []treaty.Nation { return p.shuffled(p.Plot.Honest(p.accord())) }
+
+// around returns a number of nations for a threshold: one too few, just enough, or all that there are.
+func (p person) around(threshold, all int) int {
+	return min(all, []int{threshold - 1, threshold, threshold, all}[p.IntN(4)])
+}
+
+func (p person) shuffled(nations []treaty.Nation) []treaty.Nation {
+	nations = slices.Clone(nations)
 	p.Shuffle(len(nations), func(i, k int) { nations[i], nations[k] = nations[k], nations[i] })
 	return nations
 }
@@ -136,13 +155,21 @@ type receipt struct{ Record, Inquiry, Notice treaty.Hash }
 func (p person) sign(k treaty.Nation, args ...string) (r receipt, err error) {
 	err = p.Tools.RunAt(p.ctx, k, &r, args...)
 	if err == nil && !r.Record.IsZero() {
-		p.Checker.Acknowledged(k, r.Record)
+		p.acknowledged(k, r.Record, slices.Equal(args[:2], []string{"inquiry", "add"}))
 	}
 	return r, err
 }
 
+func (p person) acknowledged(k treaty.Nation, record treaty.Hash, isExhibit bool) {
+	p.Checker.Acknowledged(k, record)
+	if isExhibit {
+		p.Cue(k, plot.OnExhibit)
+	}
+	p.Cue(k, plot.OnStatement)
+}
+
 // attempts is the maximum number of times that a person runs a failing command.
-const attempts = 4
+const attempts = 6
 
 // insist is like sign, but tries again after a failure. It logs a command that never succeeds.
 func (p person) insist(k treaty.Nation, args ...string) (r receipt, ok bool) {

@@ -2,18 +2,37 @@ package people
 
 import (
 	"context"
-	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
 	"time"
 
 	"truceline/testnet/sim/internal/plot"
+	"truceline/testnet/sim/internal/promise"
 	"truceline/treaty"
 )
 
-// browse periodically reads a random honest node's site, and verifies one of its verdicts offline.
-func (p person) browse() {
-	for p.pause(10*time.Second, 50*time.Second) {
+// awaitNews pauses until an honest node's newest verdict differs from `last`, and returns that node's nation. It
+// returns "" if the rehearsal has stopped its people.
+func (p person) awaitNews(last *treaty.Hash, least, most time.Duration) treaty.Nation {
+	for p.pause(least, most) {
 		k := p.honestNations()[0]
+		if id := promise.NewestVerdict(p.Tools.GetPublic(p.ctx, k, promise.NewestPath)); id != *last && !id.IsZero() {
+			*last = id
+			return k
+		}
+	}
+	return ""
+}
+
+// browse reads a random honest node's site whenever it has news, and verifies one of its verdicts offline.
+func (p person) browse() {
+	var newest treaty.Hash
+	for {
+		k := p.awaitNews(&newest, 20*time.Second, 60*time.Second)
+		if k == "" {
+			return
+		}
 		p.Checker.Read(p.ctx, k)
 		a := p.accord()
 		if list, _ := p.verdicts(k, a); len(list) > 0 {
@@ -26,7 +45,7 @@ func (p person) browse() {
 // A replaced node fetches its history within seconds, so the first intervals are short.
 func (p *People) Reload(ctx context.Context, k treaty.Nation) {
 	reader := p.person(ctx, uint64(now()))
-	for wait := 200 * time.Millisecond; wait < 20*time.Second && reader.pause(wait, 2*wait); wait += wait / 2 {
+	for wait := 200 * time.Millisecond; wait < 20*time.Second && reader.pause(wait, 2*wait); wait *= 2 {
 		p.Checker.Read(ctx, k)
 	}
 }
@@ -37,15 +56,22 @@ func (p person) verdicts(k treaty.Nation, a *plot.Accord) ([]verdict, error) {
 	return list.Verdicts, err
 }
 
-// proveVerdict exports a verdict and verifies the file. It returns the error of the export.
+// proveVerdict exports a verdict and verifies its files. It returns the error of the export.
 func (p person) proveVerdict(k treaty.Nation, a *plot.Accord, id treaty.Hash) error {
-	file := p.newPath("verdict.txt")
-	defer os.Remove(file)
-	err := p.Tools.Run(p.ctx, nil, "verdict", "export", id.String(), "--out", file, "--from", p.Tools.Sites[k].Public)
-	if err == nil {
-		p.verify("an exported verdict", "verdict", "verify", file, p.founding(a))
+	out, form := p.newPath("verdict"), []string{"--out", "--dir"}[p.IntN(2)]
+	defer os.RemoveAll(out)
+	err := p.Tools.Run(p.ctx, nil, "verdict", "export", id.String(), form, out, "--from", p.Tools.Sites[k].Public)
+	if err != nil {
+		return err
 	}
-	return err
+	files := []string{out}
+	if form == "--dir" {
+		entries, _ := filepath.Glob(filepath.Join(out, "*.verdict")) // the patterns are valid
+		proofs, _ := filepath.Glob(filepath.Join(out, "*.tlog-proof"))
+		files = append(entries, proofs...)
+	}
+	p.verify("an exported verdict", slices.Concat([]string{"verdict", "verify"}, files, []string{p.founding(a)})...)
+	return nil
 }
 
 // verify runs truceline-verify, and reports whether it accepts the files.
@@ -55,72 +81,3 @@ func (p person) verify(what string, args ...string) bool {
 
 // uninterrupted returns a context that is never cancelled, for offline commands, which take no virtual time.
 func (p person) uninterrupted() context.Context { return context.WithoutCancel(p.ctx) }
-
-// Conclude exports and verifies the results of every accord, and answers each open consultation once more. Call it
-// after all faults have healed: any failure then counts as a violation.
-func (p *People) Conclude(ctx context.Context) {
-	auditor := p.person(ctx, uint64(p.Plot.End))
-	for _, a := range p.Plot.Accords {
-		if a.Fails {
-			continue
-		}
-		auditor.proveVerdicts(a)
-		auditor.proveConsultations(a)
-		if a.Before != nil {
-			err := p.Tools.Run(ctx, nil, "accord", "history", p.founding(a.Before), "--next", p.founding(a),
-				"--from", p.Tools.Sites[auditor.honestNations()[0]].Public, "--out", p.newPath("link"))
-			p.Checker.Proved(fmt.Sprintf("an observer finds no link to accord %d", a.Net.Accord.Epoch), err)
-		}
-	}
-	auditor.proveInquiries()
-}
-
-func (p person) proveVerdicts(a *plot.Accord) {
-	list, err := p.verdicts(p.honestNations()[0], a)
-	p.Checker.Proved("the verdicts cannot be listed", err)
-	for _, v := range list {
-		k := p.honestNations()[0]
-		p.Checker.Proved(fmt.Sprintf("%s cannot export verdict %s", k, v.ID.Short()), p.proveVerdict(k, a, v.ID))
-	}
-}
-
-func (p person) proveConsultations(a *plot.Accord) {
-	list, err := p.consultations(p.honestNations()[0], a)
-	p.Checker.Proved("the consultations cannot be listed", err)
-	for _, c := range list {
-		k := p.honestNations()[0]
-		folder, err := p.exportCase(k, a, c)
-		switch {
-		case !p.Checker.Proved(fmt.Sprintf("%s cannot export consultation %s", k, c.ID.Short()), err):
-		case a != p.accord() || c.State != treaty.ConsultationOpen:
-			p.verify("an exported consultation", "consultation", "verify", folder, "--policy", p.founding(a))
-		default:
-			if answer, ok := p.answer(k, a, folder, "affirm"); ok {
-				_, err := p.sign(k, "consultation", "file", answer)
-				p.Checker.Proved(fmt.Sprintf("%s cannot file its government's answer", k), err)
-			}
-		}
-	}
-}
-
-func (p person) proveInquiries() {
-	var list []struct {
-		ID, Accord treaty.Hash
-		State      treaty.InquiryState
-	}
-	k := p.honestNations()[0]
-	if p.accord().Net.Accord.Inquiries == nil ||
-		!p.Checker.Proved("the inquiries cannot be listed", p.Tools.RunAt(p.ctx, k, &list, "inquiry", "list")) {
-		return
-	}
-	for _, q := range list {
-		if q.State == treaty.InquiryRequested || q.Accord != p.accord().Net.Digest {
-			continue
-		}
-		folder := p.newPath("inquiry")
-		err := p.Tools.RunAt(p.ctx, k, nil, "inquiry", "export", q.ID.String(), "--out", folder)
-		if p.Checker.Proved(fmt.Sprintf("%s cannot export inquiry %s", k, q.ID.Short()), err) {
-			p.verify("an exported inquiry", "inquiry", "verify", folder, "--policy", p.founding(p.accord()))
-		}
-	}
-}

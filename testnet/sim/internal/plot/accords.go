@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"truceline/internal/postquantum/pqtest"
@@ -32,8 +33,14 @@ type Accord struct {
 type terms struct {
 	Publish treaty.Publish
 	Horizon time.Duration
-	// `quarters` is the trigger: a consultation opens when this many quarter-hours contain a breach by fire.
-	quarters uint32
+	// Silence is how long a nation's sensors may be silent before its node raises an alarm.
+	Silence time.Duration
+	// `shelling` is the trigger for breaches by fire.
+	shelling treaty.Trigger
+	answers  treaty.Answers
+	// inquiriesWithin is the time after which an undecided inquiry lapses, and `quiet` the time without a breach after
+	// which an affirmed consultation stands down.
+	inquiriesWithin, quiet time.Duration
 }
 
 const (
@@ -42,11 +49,10 @@ const (
 	minWatchers = 4
 	// shortHorizon is so short that nodes prune their ledgers, and start from snapshots, within one rehearsal.
 	shortHorizon = 5 * time.Minute
-	// noticeAhead is how long a notice must have been in effect before the exercise that it announces may begin.
-	noticeAhead = 10 * time.Second
-	// draftFor is the time from a successor's draft until the successor comes into force. judgeFor is the further time
-	// within which the acts around the change of accord must be judged.
-	draftFor, judgeFor = 100 * time.Second, 180 * time.Second
+	// NoticeAhead is how long a notice must have been in the ledger before the exercise that it announces may begin.
+	NoticeAhead = 10 * time.Second
+	// draftFor is the least time from a successor's draft until the successor comes into force.
+	draftFor = 90 * time.Second
 	// handOverEvery is the interval at which the nations hand their sensors over to a successor.
 	handOverEvery = 10 * time.Second
 )
@@ -58,15 +64,15 @@ func (d *drawer) drawNetwork() {
 	n := d.opts.Nations
 	d.Nations = slices.Clone(treatytest.Names[:n])
 	d.inForce = &Accord{Nations: slices.Clone(d.Nations), Rules: pick(d.dice, d.opts.Rules...)}
-	d.Accords = []*Accord{d.inForce}
-	usual := treaty.DefaultPolicy()
-	d.terms = terms{
-		Publish:  pick(d.dice, treaty.PublishEverything, treaty.PublishFindings),
-		Horizon:  pick(d.dice, usual.Horizon(), usual.Horizon(), shortHorizon),
-		quarters: pick[uint32](d.dice, 1, 2, 2),
+	if d.theme.long && d.chance(0.75) { // older rules promise little in an outage
+		d.inForce.Rules = d.opts.Rules[len(d.opts.Rules)-1]
 	}
+	d.Accords = []*Accord{d.inForce}
 	d.drawLand()
+	d.drawTerms()
 	d.drawHostile()
+	d.addHonestWatchers()
+	d.ShowsSensors = shuffled(d.dice, d.Nations)[:n/2]
 	// Give a nation an officer who reviews its assessments only if the quorum does not depend on that nation. Otherwise
 	// the check for prompt verdicts would measure the officer's pace.
 	if k := pick(d.dice, d.Nations...); d.chance(0.6) && (d.IsHostile(k) || d.canLoseOne(d.inForce)) {
@@ -76,6 +82,38 @@ func (d *drawer) drawNetwork() {
 	// traffic does.
 	if d.chance(0.5) {
 		d.ThinLinks = map[treaty.Nation]int{pick(d.dice, d.Nations...): (1 + d.IntN(2)) * 1_000_000 * ((n + 6) / 7)}
+	}
+}
+
+func (d *drawer) drawTerms() {
+	const day = 24 * time.Hour
+	n, usual := len(d.Nations), treaty.DefaultPolicy().Horizon()
+	d.terms = terms{
+		Publish: []treaty.Publish{treaty.PublishEverything, treaty.PublishFindings}[d.Seed%2],
+		Horizon: pick(d.dice, usual, usual, shortHorizon), Silence: d.land.Sensors.StatusEvery + 20*time.Second,
+		shelling: treaty.Trigger{
+			ID: "shelling", Clauses: []treaty.ClauseID{"1"}, Quarters: pick[uint32](d.dice, 1, 1, 2), WithinNs: int64(day),
+			Stretches: pick[uint32](d.dice, 0, 0, 0, 0, 0, 2),
+		},
+		answers:         treaty.Answers{FirstNs: int64(day), FullNs: int64(3 * day)},
+		inquiriesWithin: pick(d.dice, day, day, day, 150*time.Second),
+	}
+	if d.outlastsTrigger {
+		d.shelling.Quarters, d.shelling.WithinNs = 2, int64(pick(d.dice, 2*treaty.Quarter, 3*treaty.Quarter))
+		d.Horizon = pick(d.dice, usual, shortHorizon, shortHorizon)
+	}
+	if d.theme.long {
+		d.Horizon = usual
+	} else if d.theme.late {
+		d.Horizon = shortHorizon
+	}
+	if d.chance(0.6) {
+		full := d.between(90*time.Second, 150*time.Second).Truncate(time.Second)
+		d.answers.FirstNs, d.answers.FullNs = int64(45*time.Second), int64(full)
+	}
+	d.quiet = pick(d.dice, 7*day, 7*day, 100*time.Second)
+	if d.chance(0.3) { // the range also suits a successor with one member more or less
+		d.answers.Affirm = uint32(Faulty(n+1) + 1 + d.IntN(n-1-Faulty(n+1)))
 	}
 }
 
@@ -103,7 +141,23 @@ func (d *drawer) drawLand() {
 	land.Sensors.Acoustic, land.Sensors.LeastPerNation = 2*km, 0
 	land.Sensors.AirRadars, land.Sensors.DroneReceivers = 2*km, km/2
 	land.Noise.Gusts, land.Noise.Convoys, land.Noise.Clutter = 2, 0, 1
+	if d.Modelled {
+		land.Sensors.Acoustic, land.Sensors.AirRadars, land.Sensors.DroneReceivers = km*2/3, 0, 0
+		land.Sensors.StatusEvery, land.Noise.Gusts, land.Noise.Clutter = 45*time.Second, 0, 0
+	}
 	d.land = land
+}
+
+// addHonestWatchers gives most stretches with a hostile watcher one more honest watcher. With only three honest
+// watchers, every fault at one of them would excuse the stretch's breaches.
+func (d *drawer) addHonestWatchers() {
+	for i := range d.land.Sectors {
+		s := &d.land.Sectors[i]
+		others := slices.DeleteFunc(d.Honest(d.inForce), func(k treaty.Nation) bool { return d.watches(k, *s) })
+		if len(d.Honest(d.inForce))-len(others) < minWatchers && len(others) > 0 && d.chance(0.8) {
+			s.Owners = append(s.Owners, slices.Index(d.Nations, pick(d.dice, others...)))
+		}
+	}
 }
 
 // watches reports whether a nation is a watcher of a stretch.
@@ -115,12 +169,17 @@ func (p *Plot) watches(k treaty.Nation, s feed.Sector) bool {
 // the nations that lead Raft first.
 func (d *drawer) drawHostile() {
 	d.Hostile = map[treaty.Nation]string{}
-	wanted := 1 + d.IntN(treaty.Faulty(len(d.Nations)))
-	if d.chance(0.25) {
+	wanted := 1 + d.IntN(Faulty(len(d.Nations)))
+	if d.theme.hostile {
+		wanted = Faulty(len(d.Nations))
+	} else if d.chance(0.25) && d.theme.kind != "" {
 		wanted = 0
 	}
+	if d.theme.kind == Replacement || d.theme.kind == WrongClock { // these faults need a spare honest nation
+		wanted = min(wanted, Faulty(len(d.Nations))-1)
+	}
 	candidates, leaders := shuffled(d.dice, d.Nations), d.chance(0.4)
-	if leaders {
+	if leaders || d.theme.hostile {
 		candidates = d.Nations
 	}
 	for _, k := range candidates {
@@ -131,55 +190,70 @@ func (d *drawer) drawHostile() {
 		if len(d.Hostile) == wanted || exceedsE {
 			continue
 		}
-		if rng := d.fork(); leaders {
-			d.Hostile[k] = pick(dice{rng}, d.opts.Laggards...)
-		} else {
-			d.Hostile[k] = d.opts.DrawCast(rng, d.Nations)
+		switch rng := (dice{d.fork()}); {
+		case d.theme.hostile:
+			d.Hostile[k] = pick(rng, "withholder", "copycat")
+		case leaders:
+			d.Hostile[k] = strings.ReplaceAll(pick(rng, d.opts.Leaders...), "NATION", string(d.Nations[len(d.Nations)-1]))
+		case rng.chance(0.3):
+			d.Hostile[k] = pick(rng, d.opts.Witnesses...)
+		default:
+			d.Hostile[k] = d.opts.DrawCast(rng.Rand, d.Nations)
 		}
-		if d.chance(0.3) {
+		if d.chance(0.5) {
 			d.Liars = append(d.Liars, k)
 		}
 	}
 }
 
 // canLoseOne reports whether an accord still has a quorum without its hostile nations and one honest nation.
-func (p *Plot) canLoseOne(a *Accord) bool { return len(p.Hostile) < treaty.Faulty(len(a.Nations)) }
+func (p *Plot) canLoseOne(a *Accord) bool { return len(p.Hostile) < Faulty(len(a.Nations)) }
 
 // drawChange generates a random successor accord: a nation may join or leave, the line may move, and guns fire around
 // the change.
 func (d *drawer) drawChange() {
 	old := d.inForce
+	if d.Modelled { // a verdict, and perhaps a consultation, that the successor inherits
+		d.drawRound(d.now.Add(10 * time.Second))
+	}
+	// A hostile leader may delay the nations' support, which must be FINAL a minute before the change.
+	lead := draftFor + time.Duration(len(d.Hostile))*HostileDelay
 	next := &Accord{
 		Nations: slices.Clone(old.Nations), Rules: d.opts.Rules[len(d.opts.Rules)-1], Before: old,
-		Drafted: d.now, From: d.now.Add(draftFor), Fails: d.chance(0.15),
+		Drafted: d.now, From: d.now.Add(lead), Fails: d.chance(0.15),
 		NorthKm: pick(d.dice, -1, 1, old.NorthKm, old.NorthKm),
 	}
 	leaver := pick(d.dice, d.Honest(old)...)
 	needed := slices.ContainsFunc(d.land.Sectors, func(s feed.Sector) bool { return d.watches(leaver, s) })
-	if d.chance(0.5) && !needed && len(d.Hostile) < treaty.Faulty(len(old.Nations)-1) {
+	// The terms, which all accords share, suit one member fewer than at first.
+	if d.chance(0.5) && !needed && len(d.Hostile) < Faulty(len(old.Nations)-1) &&
+		len(old.Nations) >= d.opts.Nations {
 		next.Nations = slices.DeleteFunc(next.Nations, func(k treaty.Nation) bool { return k == leaver })
 	}
-	if d.chance(0.4) {
+	if d.chance(0.4) && len(next.Nations) <= d.opts.Nations {
 		joiner := treatytest.Names[len(d.Nations)]
 		d.Nations, next.Nations = append(d.Nations, joiner), append(next.Nations, joiner)
 	}
-	next.Judged = next.From.Add(max(judgeFor, time.Duration(len(next.Nations))*handOverEvery+time.Minute))
-	d.Accords, d.now = append(d.Accords, next), next.Judged.Add(faultsBetween)
+	d.Accords = append(d.Accords, next)
 	if !next.Fails {
 		d.inForce = next
 	}
-	for range 2 + d.IntN(3) {
+	for range 2 + d.IntN(2) {
 		d.drawRound(next.From.Add(d.between(-45*time.Second, 45*time.Second)))
 	}
-	switch d.IntN(3) {
-	case 0:
-		d.Faults = append(d.Faults, upgrade(next.From.Add(-60*time.Second), shuffled(d.dice, old.Nations)))
-	case 1:
-		d.Faults = append(d.Faults, Fault{
-			Kind: PowerCut, Nations: []treaty.Nation{pick(d.dice, old.Nations...)},
-			From: next.From.Add(-15 * time.Second), Until: next.From.Add(time.Minute),
-		})
+	if d.chance(0.5) { // the notice is filed under the predecessor, and is needed under the successor
+		d.drawExercise(next.From.Add(d.between(0, 15*time.Second)))
 	}
+	if d.chance(0.6) { // its inquiry is under way at the change
+		d.drawDeepStrike(next.From.Add(-d.between(45*time.Second, 75*time.Second)))
+	}
+	healed := next.From
+	if d.theme.kind != "" {
+		healed = max(healed, d.drawFaultsAround(next))
+	}
+	// The predecessor runs until its last act must have been judged, and every nation has had its turn to hand over.
+	next.Judged = healed.Add(max(d.Limit()+10*time.Second, time.Duration(len(next.Nations))*handOverEvery+time.Minute))
+	d.now = next.Judged.Add(faultsBetween)
 }
 
 // found creates an accord's text and its members' keys.
@@ -233,11 +307,13 @@ func (p *Plot) text(a *Accord, members []treaty.Member, founded treaty.Time) (*t
 	if text.Policy.QuotesGuarantee() {
 		text.Guarantee = "The guarantors restore their sanctions against the party in breach."
 	}
-	shelling := treaty.Trigger{ID: "shelling", Clauses: []treaty.ClauseID{"1"}, Quarters: p.quarters, WithinNs: int64(24 * time.Hour)}
-	text.Triggers = append([]treaty.Trigger{shelling}, text.Triggers...)
+	text.Triggers, text.Answers = append([]treaty.Trigger{p.shelling}, text.Triggers...), new(p.answers)
+	if text.QuietNs = int64(p.quiet); text.Inquiries != nil {
+		text.Inquiries.WithinNs = int64(p.inquiriesWithin)
+	}
 	for i := range text.Clauses {
 		if c := &text.Clauses[i]; c.ID == "1" || c.ID == "2" {
-			exercise := treaty.Exception{Kind: treaty.ExceptExercise, AheadNs: int64(noticeAhead)}
+			exercise := treaty.Exception{Kind: treaty.ExceptExercise, AheadNs: int64(NoticeAhead)}
 			c.Exceptions = append([]treaty.Exception{exercise}, c.Exceptions...)
 		}
 	}

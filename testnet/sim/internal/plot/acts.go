@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,6 +21,7 @@ const (
 	Barrage     ActKind = "a barrage"
 	Exercise    ActKind = "an exercise" // rounds that the party has announced to the guarantors
 	DroneStrike ActKind = "a drone strike"
+	Missile     ActKind = "a missile strike"
 	Overflight  ActKind = "a drone over the line"
 	Interceptor ActKind = "an interceptor" // a missile that is fired at an Overflight
 	DeepStrike  ActKind = "a deep strike"  // beyond the reach of all sensors
@@ -40,6 +42,16 @@ type Act struct {
 	Killed int
 	// Place is set for a deep strike.
 	Place treaty.Position
+	// Filers is the number of nations that announce an exercise: f+1, or one too few.
+	Filers int
+
+	// Watchers are the nations that watch the act's stretch.
+	Watchers []treaty.Nation
+
+	// The remaining fields matter only to the model judge. Witnesses are the nations whose sensors detect the act.
+	// Tracked means that its rounds are tracked, so that a verdict need not wait until they are heard to land.
+	Witnesses []treaty.Nation
+	Tracked   bool
 }
 
 // ExerciseAnnounced is how long before an exercise the exercise is announced.
@@ -65,11 +77,10 @@ func (p *Plot) ActOfEvent(e *feed.Event) *Act {
 	return p.Acts[slices.IndexFunc(p.Acts, func(a *Act) bool { return a.ID == id })]
 }
 
-// ActOf returns the true act that a verdict is about, or nil if there is none. Among the true events near the verdict's
-// place and time, it takes the event nearest in time, and returns that event's act.
-func (p *Plot) ActOf(v *treaty.Verdict) *Act {
+// EventOf returns the true event that a verdict is about, or nil. Among the true events near the verdict's place and
+// time, it takes the one nearest in time.
+func (p *Plot) EventOf(v *treaty.Verdict) (nearest *feed.Event) {
 	const nearM, nearTime = 1000, 30 * time.Second
-	var nearest *feed.Event
 	for i := range p.Truth {
 		e := &p.Truth[i]
 		off := e.Time.Sub(v.Time).Abs()
@@ -78,10 +89,20 @@ func (p *Plot) ActOf(v *treaty.Verdict) *Act {
 			nearest = e
 		}
 	}
-	if nearest == nil {
-		return nil
+	return nearest
+}
+
+// ActOf returns the true act that a verdict is about, or nil if there is none.
+func (p *Plot) ActOf(v *treaty.Verdict) *Act {
+	if e := p.EventOf(v); e != nil {
+		return p.ActOfEvent(e)
 	}
-	return p.ActOfEvent(nearest)
+	for _, a := range p.Acts {
+		if a.Kind == DeepStrike && v.Time.Sub(a.At).Abs() < time.Minute && wgs84.Apart(v.Position, a.Place) < 100 {
+			return a
+		}
+	}
+	return nil
 }
 
 // Other returns a party's opponent.
@@ -94,49 +115,87 @@ func Other(party treaty.Party) treaty.Party {
 
 func (d *drawer) addAct(kind ActKind, at treaty.Time) *Act {
 	a := &Act{ID: fmt.Sprintf("act%d", len(d.Acts)+1), Kind: kind, Party: pick[treaty.Party](d.dice, "A", "B"), At: at}
-	d.Acts = append(d.Acts, a)
+	if d.outlastsTrigger && d.chance(0.7) && len(d.Acts) > 0 { // a trigger counts the breaches of one party
+		a.Party = cmp.Or(d.Acts[0].Party, a.Party)
+	}
+	a.Tracked = d.chance(0.7)
+	d.Acts, d.busyUntil = append(d.Acts, a), max(d.busyUntil, at)
 	return a
 }
 
-// alongKm draws a place along the line, away from its ends.
-func (d *drawer) alongKm() float64 { return d.within(6, float64(len(d.land.Sectors)*stretchKm-6)) }
+// LeastWitnesses is e+2 for the rehearsal's stretches: the number of nations that can prove an act.
+const LeastWitnesses = 3
+
+// locate draws an act's place along the line, away from its ends. It also draws the act's witnesses: mostly all
+// watchers of the stretch, and otherwise just enough honest ones, or one too few.
+func (d *drawer) locate(a *Act) (alongKm float64) {
+	alongKm = d.within(6, float64(len(d.land.Sectors)*stretchKm-6))
+	a.Watchers = slices.DeleteFunc(shuffled(d.dice, d.Nations), func(k treaty.Nation) bool {
+		return !d.watches(k, d.land.Sectors[int(alongKm/stretchKm)])
+	})
+	a.Witnesses = slices.Clone(a.Watchers)
+	if few := pick(d.dice, 0, 0, 0, 0, 0, 0, 0, LeastWitnesses, LeastWitnesses, LeastWitnesses-1); few > 0 {
+		a.Witnesses = slices.DeleteFunc(a.Witnesses, d.IsHostile)[:few]
+	}
+	return alongKm
+}
+
+func (d *drawer) drawBarrage(at treaty.Time) {
+	a := d.addAct(Barrage, at)
+	a.Rounds, a.Killed = 10+min(d.IntN(16), d.IntN(16)), d.IntN(5)
+	if d.Modelled {
+		a.Rounds = 3 + d.IntN(4)
+	}
+	d.fireBarrage(a)
+}
+
+func (d *drawer) drawExercise(at treaty.Time) {
+	a := d.addAct(Exercise, at)
+	a.Rounds, a.Filers = 3, Faulty(len(d.InForce(at.Add(-ExerciseAnnounced)).Nations))+pick(d.dice, 0, 1, 1, 1)
+	d.fire(a)
+}
 
 func (d *drawer) drawAct(at treaty.Time) {
-	switch kind := pick(d.dice, Round, Barrage, Barrage, Barrage, Exercise, DroneStrike, Overflight, DeepStrike); kind {
+	kinds := []ActKind{Round, Exercise, DroneStrike, Missile, Overflight, DeepStrike}
+	if d.Modelled {
+		kinds = append(kinds, Round, Round, Barrage, Barrage, Barrage, Exercise, DeepStrike)
+	}
+	switch kind := pick(d.dice, kinds...); kind {
 	case Round:
 		d.drawRound(at)
 	case Barrage:
-		a := d.addAct(kind, at)
-		a.Rounds, a.Killed = 5+min(d.IntN(26), d.IntN(26), d.IntN(26)), d.IntN(5)
-		d.fireBarrage(a)
+		d.drawBarrage(at)
 	case Exercise:
-		a := d.addAct(kind, at.Add(ExerciseAnnounced/2))
-		a.Rounds = 3
-		d.fire(a)
-	case DroneStrike:
+		d.drawExercise(at.Add(ExerciseAnnounced / 2))
+	case DroneStrike, Missile:
 		a := d.addAct(kind, at)
 		a.Killed = d.IntN(4)
 		d.strike(a)
 	case Overflight:
 		d.intercept(d.addAct(kind, at))
 	case DeepStrike:
-		a := d.addAct(kind, at)
-		behind := map[treaty.Party]float64{"A": -1, "B": 1}[a.Party] * d.within(0.8, 1.3) // degrees
-		home := d.land.Terms.Place
-		a.Place = treaty.Position{LatE7: int64((home.Lat + behind) * 1e7), LonE7: int64((home.Lon + d.within(0, 1)) * 1e7)}
+		d.drawDeepStrike(at)
 	}
+}
+
+func (d *drawer) drawDeepStrike(at treaty.Time) {
+	a := d.addAct(DeepStrike, at)
+	behind := map[treaty.Party]float64{"A": -1, "B": 1}[a.Party] * d.within(0.8, 1.3) // degrees
+	home := d.land.Terms.Place
+	a.Place = treaty.Position{LatE7: int64((home.Lat + behind) * 1e7), LonE7: int64((home.Lon + d.within(0, 1)) * 1e7)}
 }
 
 // drawRound generates a single random shot. If a successor accord moves the line, the gun may stand on the ground that
 // changes hands.
 func (d *drawer) drawRound(at treaty.Time) {
 	a := d.addAct(Round, at)
+	a.Killed = d.IntN(3)
 	gun := d.fire(a)
 	next := d.Accords[len(d.Accords)-1]
 	// The gun may stand on ground that changes hands, but not if it fires within seconds of the change of accord. Both
 	// accords would judge such a shot, and neither would name a party.
 	if next.Before == nil || next.NorthKm == next.Before.NorthKm || at.Sub(next.From).Abs() < 15*time.Second ||
-		d.chance(0.4) {
+		at < next.Drafted || d.chance(0.4) {
 		return
 	}
 	northKm := 0.75*next.NorthKm + 0.25*next.Before.NorthKm
@@ -151,15 +210,15 @@ func (d *drawer) drawRound(at treaty.Time) {
 
 // fire adds the rounds of an act to the scenario, and returns the scenario's entry for them.
 func (d *drawer) fire(a *Act) *feed.EventSpec {
-	along := d.alongKm()
+	along := d.locate(a)
 	e := feed.EventSpec{
 		ID: a.ID, Kind: pick(d.dice, feed.KindArtillery, feed.KindArtillery, feed.KindMortar), Side: string(a.Party),
 		At: a.At.Sub(d.Start), AlongKm: along, OffM: d.within(1800, 3500),
 		ImpactAlongKm: along + d.within(-1, 1), ImpactOffM: d.within(1800, 3000),
 	}
 	if a.Rounds > 1 {
-		e.Rounds, e.Every = a.Rounds, d.between(6*time.Second, max(8*time.Second, episodeFor/time.Duration(a.Rounds)))
-		d.lastRound = max(d.lastRound, a.At.Add(time.Duration(e.Rounds)*e.Every))
+		e.Rounds, e.Every = a.Rounds, d.between(6*time.Second, 12*time.Second)
+		d.busyUntil = max(d.busyUntil, a.At.Add(time.Duration(e.Rounds)*e.Every))
 	}
 	d.land.Events = append(d.land.Events, e)
 	return &d.land.Events[len(d.land.Events)-1]
@@ -175,6 +234,9 @@ func (d *drawer) fireBarrage(a *Act) {
 	if weapons == 3 {
 		all.Every = denseEvery
 	}
+	if d.batteries++; !d.Modelled { // the judge's share of each weapon's rounds is checked, so every plot has both
+		all.Kind = []feed.Kind{feed.KindArtillery, feed.KindMortar}[(d.batteries+int(d.Seed%2))%2]
+	}
 	for i := range a.Rounds {
 		e := all
 		e.ID, e.At, e.Rounds = fmt.Sprintf("%s.%d", a.ID, i+1), all.At+time.Duration(i)*all.Every, 1
@@ -189,24 +251,31 @@ func (d *drawer) fireBarrage(a *Act) {
 	}
 }
 
+// strike adds a drone or a missile that crosses the line, and explodes beyond it.
 func (d *drawer) strike(a *Act) {
-	along, height := d.alongKm(), d.within(200, 600)
-	d.land.Flights = append(d.land.Flights, feed.FlightSpec{
+	const longestFlight = 110 * time.Second
+	along, height := d.locate(a), d.within(200, 600)
+	d.busyUntil = max(d.busyUntil, a.At.Add(longestFlight))
+	f := feed.FlightSpec{
 		ID: a.ID, Kind: feed.FlyerWingedDrone, Side: string(a.Party), At: a.At.Sub(d.Start), SpeedMS: 50, Strikes: true,
 		Path: []feed.FlightPoint{
 			{AlongKm: along, OffM: 2500, HeightM: height},
 			{AlongKm: along + 0.5, OffM: -1900, HeightM: height},
 			{AlongKm: along + 0.6, OffM: -2600},
 		},
-	})
+	}
+	if a.Kind == Missile {
+		f.Kind, f.SpeedMS, f.Path[0].OffM = feed.FlyerMissile, 250, 9000
+	}
+	d.land.Flights = append(d.land.Flights, f)
 }
 
 // intercept adds a drone that crosses the line, and a missile with which the other party shoots it down.
 func (d *drawer) intercept(a *Act) {
 	const flight, missileFlight, depthM, heightM = 100 * time.Second, 16 * time.Second, 2000, 900
-	along, at, defender := d.alongKm(), a.At.Sub(d.Start), Other(a.Party)
+	along, at, defender := d.locate(a), a.At.Sub(d.Start), Other(a.Party)
 	defence := d.addAct(Interceptor, a.At.Add(flight-missileFlight))
-	defence.Party = defender
+	defence.Party, defence.Witnesses = defender, a.Witnesses
 	launch := defence.At.Sub(d.Start)
 	d.land.Flights = append(d.land.Flights, feed.FlightSpec{
 		ID: a.ID, Kind: feed.FlyerWingedDrone, Side: string(a.Party), At: at, SpeedMS: 50,
@@ -235,7 +304,7 @@ func (d *drawer) drawBackground(at treaty.Time) {
 	a := d.addAct(pick(d.dice, Thunder, Quarry, Demolition), at)
 	kind := map[ActKind]feed.Kind{Thunder: feed.KindThunder, Quarry: feed.KindQuarry, Demolition: feed.KindArtillery}
 	d.land.Events = append(d.land.Events, feed.EventSpec{
-		ID: a.ID, Kind: kind[a.Kind], Side: string(a.Party), At: at.Sub(d.Start), AlongKm: d.alongKm(),
+		ID: a.ID, Kind: kind[a.Kind], Side: string(a.Party), At: at.Sub(d.Start), AlongKm: d.locate(a),
 		OffM: d.within(2000, 5000), Harmless: a.Kind == Demolition,
 	})
 	a.Party = ""

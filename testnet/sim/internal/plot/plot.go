@@ -1,12 +1,13 @@
 // Package plot generates the true course of a rehearsal from a seed: the accords, the hostile nations, the acts of both
 // parties and the faults. It is pure, and knows nothing of how the network judges.
 //
-// A plot begins and ends with a quiet period. In between, episodes follow one another. Each episode has a few acts. It
-// may also have one fault or a change of accord. Acts and faults are chosen independently, so that no episode is
-// tailored to a mechanism of the node.
+// A plot begins and ends with a quiet period. In between, episodes and changes of accord follow one another. Each has a
+// few acts, and most have faults, which overlap. Acts and faults are chosen independently, so that no episode is
+// tailored to a mechanism of the node. Where the accord has a threshold, the plot draws the cases on both sides of it.
 package plot
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -21,6 +22,8 @@ import (
 // Plot is the true course of one simulated ceasefire. It is immutable once [Plot.Stage] has returned.
 type Plot struct {
 	Seed uint64
+	// Modelled is true if a model replaces the judge. The sensors then report Signals.
+	Modelled bool
 	// Start is when the nodes start. The rehearsal begins and ends with a period without acts or faults. QuietUntil is
 	// the end of the first such period, and End the end of the last.
 	Start, QuietUntil, End treaty.Time
@@ -30,18 +33,26 @@ type Plot struct {
 	Nations []treaty.Nation
 	// Hostile maps each hostile nation to its node's behaviour, in the syntax of adversary.ParseCast.
 	Hostile map[treaty.Nation]string
-	// Liars are the hostile nations whose sensors report every act as the other party's.
+	// Liars are the hostile nations whose sensors report every act as the other party's, and whose nodes misplace it.
 	Liars []treaty.Nation
 	// Reviewer is the nation whose duty officer reviews each assessment, or "".
 	Reviewer treaty.Nation
 	// ThinLinks maps a nation to the capacity of its link, in bits a second.
 	ThinLinks map[treaty.Nation]int
-	Acts      []*Act
-	Faults    []Fault
+	// ShowsSensors lists the nations whose node.yaml lacks hide_sensors.
+	ShowsSensors []treaty.Nation
+	Acts         []*Act
+	// Faults are sorted by their beginning.
+	Faults []Fault
+	// Requests are the officers' requests for a consultation without a trigger.
+	Requests []Request
 
 	// Truth holds the true events, and Reports the messages of each nation's sensors. [Plot.Stage] sets both.
 	Truth   []feed.Event
 	Reports map[treaty.Nation][]feed.Timed
+	// Signals holds what the sensors of a modelled plot report, by the id of the true event. [Plot.Stage] sets it.
+	Signals map[string]*Signal
+	sources map[arrival]*Signal
 
 	land *feed.Scenario
 	terms
@@ -50,14 +61,23 @@ type Plot struct {
 // Options holds the parameters of a plot that do not depend on the seed.
 type Options struct {
 	Nations int
-	// Drafts is the number of successors that are drafted.
+	// Modelled selects short plots for a model judge.
+	Modelled bool
+	// Drafts is the number of successors that are drafted. If it is 0, the seed decides.
 	Drafts int
 	// Rules are the sets of rules to draw from for the first accord. Successors get the last of them.
 	Rules []uint32
 	// DrawCast chooses a hostile node's behaviours at random, in the syntax of adversary.ParseCast.
 	DrawCast func(*rand.Rand, []treaty.Nation) string
-	// Laggards are the behaviours of hostile leaders that delay or reorder records.
-	Laggards []string
+	// Leaders are the behaviours of hostile leaders, and Witnesses those of nations that keep their evidence back.
+	Leaders, Witnesses []string
+}
+
+// Request is a demand of some nations to consult about a party.
+type Request struct {
+	At      treaty.Time
+	Party   treaty.Party
+	Nations []treaty.Nation
 }
 
 const (
@@ -65,12 +85,26 @@ const (
 	// of nations.
 	manyNations = 20
 	episodeFor  = 150 * time.Second
-	firstQuiet  = time.Minute
-	lastQuiet   = 3 * time.Minute
-	// faultsBetween is the least time from the end of a fault to the next episode: a few acts, perhaps with another
-	// fault or a change of accord.
+	firstQuiet  = 40 * time.Second
+	// faultsBetween is the least time from the end of an episode's faults to the next episode.
 	faultsBetween = 20 * time.Second
+	// overtime is how long after Plot.End the sensors still report their status, in case the rehearsal runs late.
+	overtime = 3 * time.Minute
 )
+
+// The promise of promptness limits the time from a breach, or from the repair of a fault, to the FINAL verdict.
+const (
+	// verdictWithin is the limit without hostile nations. It covers the waits for a fired round to land (130 s), for
+	// the next search for events (20 s), for a nation that does not seal (30 s), and for the votes.
+	verdictWithin = 210 * time.Second
+	// HostileDelay is the longest time for which one hostile leader can keep a record from being FINAL.
+	HostileDelay = 34 * time.Second
+)
+
+// Limit returns the time within which a verdict must be FINAL, as docs/governments/trust.md states it.
+func (p *Plot) Limit() time.Duration {
+	return verdictWithin + time.Duration(len(p.Hostile))*HostileDelay
+}
 
 // epoch is the time at which the clock of a synctest bubble starts.
 var epoch = treaty.TimeOf(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
@@ -81,51 +115,125 @@ type drawer struct {
 	dice
 	opts      Options
 	inForce   *Accord
-	now       treaty.Time // the beginning of the next episode: a few acts, and a fault or change of accord
-	lastRound treaty.Time // time of the last round fired, which may be after the next act is due
+	now       treaty.Time // the beginning of the next episode or change of accord
+	busyUntil treaty.Time // the time of the last act or repair so far
+	batteries int         // the number of barrages so far
+	// outlastsTrigger is true if the plot is longer than the shortest period of a trigger.
+	outlastsTrigger bool
+	theme           theme
+	themeDrawn      bool
 }
 
 // Draw generates the random Plot for a seed.
 func Draw(seed uint64, o Options) *Plot {
-	d := &drawer{Plot: &Plot{Seed: seed}, dice: dice{rand.New(rand.NewPCG(seed, 43))}, opts: o}
-	// Start at a random time, so that the boundaries of quarter-hours and hours, by which the ledger counts, can fall
-	// anywhere in the rehearsal.
-	d.Start = epoch.Add(d.between(0, time.Hour).Truncate(time.Second))
+	d := &drawer{Plot: &Plot{Seed: seed, Modelled: o.Modelled}, dice: dice{rand.New(rand.NewPCG(seed, 43))}, opts: o}
+	d.theme = themes[seed%uint64(len(themes))]
+	course := d.drawCourse()
 	d.QuietUntil = d.Start.Add(firstQuiet)
 	d.now = d.QuietUntil
 	d.drawNetwork()
-	episodes := 4
-	if o.Nations > manyNations {
-		episodes = 2
+	for _, drawPart := range course {
+		drawPart()
 	}
-	for _, k := range d.Perm(episodes + o.Drafts) {
-		if k < o.Drafts {
-			d.drawChange()
-		} else {
-			d.drawEpisode()
-		}
-	}
-	d.End = max(d.now, d.lastRound).Add(lastQuiet)
-	d.land.Duration = d.End.Sub(d.Start)
+	d.End = max(d.now.Add(time.Minute), d.busyUntil.Add(d.Limit()))
+	d.land.Duration = d.End.Sub(d.Start) + overtime
+	slices.SortStableFunc(d.Faults, func(a, b Fault) int { return cmp.Compare(a.From, b.From) })
 	return d.Plot
 }
 
+// drawCourse chooses the start, and returns the functions that draw the parts of the plot in their order.
+func (d *drawer) drawCourse() (course []func()) {
+	// The ledger counts by quarter-hours and hours. In most plots a quarter-hour ends among the first acts.
+	quarterEnds := epoch.Add(time.Duration(1+d.IntN(4)) * treaty.Quarter)
+	lead := pick(d.dice, d.between(time.Minute, 2*time.Minute), d.between(0, treaty.Quarter))
+	switch turn := d.Seed % 20; {
+	case d.opts.Drafts > 0:
+		course = slices.Repeat([]func(){d.drawChange}, d.opts.Drafts)
+		course = shuffled(d.dice, append(course, d.drawEpisode))
+		if d.opts.Nations <= manyNations {
+			course = slices.Insert(course, d.IntN(len(course)+1), d.drawEpisode)
+		}
+	case d.theme.late:
+		course = []func(){d.drawPrelude, d.drawEpisode}
+	case turn%5 == 0:
+		course = []func(){d.drawChange}
+	case turn%7 == 2:
+		d.outlastsTrigger, lead = true, d.between(4*time.Minute, 5*time.Minute)
+		course = []func(){d.drawEpisode, d.drawPeace, d.drawEpisode}
+	default:
+		course = []func(){d.drawEpisode}
+	}
+	d.Start = quarterEnds.Add(-lead.Truncate(time.Second))
+	return course
+}
+
+// drawEpisode draws a few acts, and in most episodes faults.
 func (d *drawer) drawEpisode() {
 	begin := d.now
 	d.now = begin.Add(episodeFor)
-	for range 1 + d.IntN(2) {
-		d.drawAct(begin.Add(d.between(20*time.Second, 70*time.Second)))
+	actAt := func() treaty.Time { return begin.Add(d.between(25*time.Second, 80*time.Second)) }
+	if !d.Modelled {
+		d.drawBarrage(actAt())
+		d.strike(d.addAct([]ActKind{Missile, DroneStrike}[d.batteries%2], actAt()))
 	}
-	d.drawBackground(begin.Add(d.between(0, episodeFor)))
-	if d.chance(0.2) {
+	if d.outlastsTrigger {
+		d.drawRound(actAt())
+	}
+	acts := 2 + d.IntN(2)
+	if !d.Modelled || d.outlastsTrigger { // these plots have two episodes, which have acts already
+		acts = 1
+	}
+	for range acts {
+		d.drawAct(actAt())
+	}
+	d.drawBackground(begin.Add(d.between(0, 80*time.Second)))
+	if d.chance(0.25) {
+		d.drawRequest(actAt())
+	}
+	if d.chance(0.5) { // a round may then be under way, or have lapsed or become void
+		d.drawRequest(actAt().Add(d.between(time.Minute, 150*time.Second)))
+	}
+	if d.theme.kind == "" && d.Modelled || d.themeDrawn && d.chance(0.25) {
 		return
 	}
-	f := d.drawFault(begin.Add(d.between(0, 40*time.Second)))
-	d.Faults, d.now = append(d.Faults, f), max(d.now, f.Until.Add(faultsBetween))
-	for at := begin.Add(episodeFor); at < f.Until; at = at.Add(2 * episodeFor) { // acts continue during a long fault
+	healed := d.drawFaults(begin, d.faultKinds(begin))
+	d.now = max(d.now, healed.Add(faultsBetween))
+	for at := begin.Add(2 * episodeFor); at < healed; at = at.Add(2 * episodeFor) { // acts go on during a long fault
 		d.drawAct(at)
 	}
+	if d.Modelled { // no fault excuses a delay or the loss of this round
+		d.drawRound(healed.Add(45 * time.Second))
+		d.now = max(d.now, healed.Add(time.Minute))
+	}
 }
+
+// drawPrelude draws enough acts to fill a file of the archive, and lets so much time pass that the nodes prune them.
+func (d *drawer) drawPrelude() {
+	d.drawRound(d.now.Add(10 * time.Second))
+	d.drawBarrage(d.now.Add(d.between(20*time.Second, 40*time.Second)))
+	d.drawAct(d.now.Add(d.between(30*time.Second, time.Minute)))
+	d.now = d.now.Add(d.Horizon + treaty.DefaultPolicy().Deadline() + 2*time.Minute)
+}
+
+// drawPeace lets a whole quarter-hour pass without an act. A trigger's period then runs out, or just does not.
+func (d *drawer) drawPeace() {
+	d.now = max(d.now, treaty.TimeOf(d.Start.Std().Truncate(treaty.Quarter).Add(2*treaty.Quarter)))
+}
+
+// drawRequest has f or f+1 nations ask for a consultation.
+func (d *drawer) drawRequest(at treaty.Time) {
+	nations := shuffled(d.dice, d.inForce.Nations)
+	d.Requests = append(d.Requests, Request{
+		At: at, Party: pick[treaty.Party](d.dice, "A", "B"), Nations: nations[:Faulty(len(nations))+d.IntN(2)],
+	})
+}
+
+// Faulty returns f for n nations. Faulty and Quorum repeat the formulas of docs/governments/trust.md, so that the
+// rehearsal does not share a mistake of package treaty.
+func Faulty(n int) int { return (n - 1) / 3 }
+
+// Quorum returns q for n nations.
+func Quorum(n int) int { return (n+Faulty(n))/2 + 1 }
 
 // IsHostile reports whether a nation is hostile.
 func (p *Plot) IsHostile(k treaty.Nation) bool { return p.Hostile[k] != "" }
@@ -167,40 +275,13 @@ func (p *Plot) String() string {
 	for _, k := range slices.Sorted(maps.Keys(p.Hostile)) {
 		parts = append(parts, fmt.Sprintf("%s:%s", k, p.Hostile[k]))
 	}
+	if len(p.Accords) > 1 {
+		parts = append(parts, "change-of-accord")
+	}
 	for _, f := range p.Faults {
 		parts = append(parts, string(f.Kind))
 	}
 	return strings.Join(parts, " ")
-}
-
-// Stage founds the accords and simulates the sensors.
-func (p *Plot) Stage() error {
-	for _, a := range p.Accords {
-		if err := p.found(a); err != nil {
-			return err
-		}
-	}
-	night, err := p.land.Play(p.Nations)
-	if err != nil {
-		return err
-	}
-	p.Truth, p.Reports = night.Truth, night.Feed
-	for i := range p.Truth {
-		if e := &p.Truth[i]; e.Party != "" {
-			e.Party = p.ActOfEvent(e).Party // the scenario assigns parties by the first accord's line only
-		}
-	}
-	if len(p.Liars) == 0 {
-		return nil
-	}
-	lie, err := p.land.OtherSide().Play(p.Nations)
-	if err != nil {
-		return err
-	}
-	for _, k := range p.Liars {
-		p.Reports[k] = lie.Feed[k]
-	}
-	return nil
 }
 
 // Clock formats a time of day for the rehearsal's log.

@@ -11,26 +11,32 @@ import (
 )
 
 func draw(seed uint64) *Plot {
-	return Draw(seed, Options{
+	o := Options{
 		Nations: []int{4, 7, 8, 9, 10, 35}[seed%6], Drafts: 1 + int(seed%5)/2, Rules: []uint32{2, 3, 4},
-		DrawCast: func(*rand.Rand, []treaty.Nation) string { return "silent" }, Laggards: []string{"slow-leader"},
-	})
+		DrawCast: func(*rand.Rand, []treaty.Nation) string { return "silent" },
+		Leaders:  []string{"censor:NATION"}, Witnesses: []string{"withholder"},
+	}
+	if seed%7 > 1 {
+		o.Modelled, o.Drafts = true, 0
+	}
+	return Draw(seed, o)
 }
 
 // Would catch a seed whose accord or scenario is invalid: its rehearsal would fail without a fault of the program.
 func TestPlotsCanBeStaged(t *testing.T) {
-	for seed := range uint64(5) {
+	for seed := range uint64(11) {
 		if err := draw(seed).Stage(); err != nil {
 			t.Errorf("seed %d: %v", seed, err)
 		}
 	}
 }
 
-// Would catch a plot outside the limits of docs/governments/trust.md, for which no promise holds. Also catches
-// overlapping faults, which the rehearsal cannot play, and a kind of act or fault that is never drawn.
+// Would catch a plot outside the limits of docs/governments/trust.md, for which no promise holds. Also catches a
+// fault while the rehearsal drafts or ends an accord, a kind of act, fault or cue that is never drawn, and faults that
+// hardly ever overlap.
 func TestPlotsStayWithinTheLimits(t *testing.T) {
 	fullset.InCI(t)
-	acts, faults := map[ActKind]bool{}, map[FaultKind]bool{}
+	acts, faults, cues, overlapping := map[ActKind]bool{}, map[FaultKind]bool{}, map[Cue]bool{}, 0
 	for seed := range uint64(300) {
 		p := draw(seed)
 		if again := draw(seed); again.String() != p.String() || again.End != p.End {
@@ -47,18 +53,24 @@ func TestPlotsStayWithinTheLimits(t *testing.T) {
 				t.Errorf("seed %d: stretch %s has %d hostile watchers", seed, s.ID, len(hostile))
 			}
 		}
-		healed := p.QuietUntil
-		for _, f := range p.Faults {
-			if f.From < healed || f.Until > p.End.Add(-lastQuiet) {
-				t.Errorf("seed %d: the %s overlaps another fault or a quiet period", seed, f)
+		for i, f := range p.Faults {
+			interferes := slices.ContainsFunc(p.Accords[1:], func(a *Accord) bool {
+				return f.From < a.Drafted && f.Until > a.Drafted || f.From < a.Judged && f.Until > a.Judged
+			})
+			if interferes || f.From < p.QuietUntil || f.Until > p.End.Add(-p.Limit()) {
+				t.Errorf("seed %d: the %s overlaps a quiet period, a draft or the end of an accord", seed, f)
 			}
-			healed, faults[f.Kind] = f.Until, true
+			if i > 0 && f.Cue == "" && p.Faults[i-1].Cue == "" && f.From < p.Faults[i-1].Until {
+				overlapping++
+			}
+			faults[f.Kind], cues[f.Cue] = true, true
 		}
 		for _, a := range p.Acts {
 			acts[a.Kind] = true
 		}
 	}
-	if len(acts) != 10 || len(faults) != 9 {
-		t.Errorf("the seeds draw only %v and %v", slices.Sorted(maps.Keys(acts)), slices.Sorted(maps.Keys(faults)))
+	if len(acts) != 11 || len(faults) != 15 || len(cues) != 7 || overlapping < 50 {
+		t.Errorf("the seeds draw only %v, %v and %q, and %d faults overlap", slices.Sorted(maps.Keys(acts)),
+			slices.Sorted(maps.Keys(faults)), slices.Sorted(maps.Keys(cues)), overlapping)
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"maps"
 	"net/http"
-	"slices"
 	"time"
 
 	"truceline/testnet/sim/internal/access"
@@ -19,10 +18,9 @@ import (
 type reading struct {
 	nation treaty.Nation
 	at     treaty.Time
-	// `accord` is the digest of the accord whose node served the site. asOf is the ledger time up to which the site
-	// claims to be complete.
-	accord treaty.Hash
-	asOf   treaty.Time
+	// asOf is the ledger time up to which the site claims to be complete.
+	asOf treaty.Time
+	list eventList
 	figures
 	reportedDead int
 	// shown has an entry for each verdict that the site lists under an event. The value is true if the verdict counts
@@ -32,6 +30,7 @@ type reading struct {
 
 // Read reads a nation's public site, and checks that its pages agree. A node that is down or unavailable is tolerated.
 func (c *Checker) Read(ctx context.Context, k treaty.Nation) {
+	c.download(ctx, k)
 	r, err := c.read(ctx, k)
 	status, answered := errors.AsType[*access.StatusError](err)
 	if err == nil {
@@ -54,26 +53,24 @@ func (c *Checker) read(ctx context.Context, k treaty.Nation) (r reading, err err
 	day := now().Date()
 	listPath := "/v1/events?limit=500&from=" + day
 	var list eventList
-	var network struct{ Accord treaty.Hash }
 	var today struct{ Until treaty.Time }
 	before := get(listPath)
 	pages, bodies := pagesOf(day), [][]byte{}
 	for _, p := range pages {
 		bodies = append(bodies, get(p.path))
 	}
-	networkJSON, after := get("/v1/network"), get(listPath)
+	after := get(listPath)
 	if err != nil {
 		return r, err
 	}
 	if !bytes.Equal(before, after) {
 		return r, errChanged
 	}
-	err = errors.Join(json.Unmarshal(after, &list), json.Unmarshal(networkJSON, &network),
-		json.Unmarshal(bodies[0], &today))
+	err = errors.Join(json.Unmarshal(after, &list), json.Unmarshal(bodies[0], &today))
 	if !c.expect(OneAccount, err == nil, now(), "%s sends unreadable JSON: %v", k, err) {
 		return r, err
 	}
-	r = reading{k, now(), network.Accord, today.Until, list.figures(), list.Totals.Harm.Reported.Killed, list.shown()}
+	r = reading{k, now(), today.Until, list, list.figures(), list.Totals.Harm.Reported.Killed, list.shown()}
 	pages, bodies = append(pages, page{listPath, readTotals}), append(bodies, after)
 	for i, p := range pages {
 		f, err := p.read(bodies[i])
@@ -114,8 +111,8 @@ func (c *Checker) checkAccounts(ctx context.Context, all ledgers) {
 		if first.nation == "" {
 			first = r
 		}
-		c.expect(OneAccount, r.figures == first.figures && maps.Equal(r.shown, first.shown), r.at,
-			"%s shows %+v, and %s shows %+v", k, r.figures, first.nation, first.figures)
+		same := r.figures == first.figures && r.reportedDead == first.reportedDead && maps.Equal(r.shown, first.shown)
+		c.expect(OneAccount, same, r.at, "%s shows %+v, and %s shows %+v", k, r.figures, first.nation, first.figures)
 		for id, counts := range r.shown {
 			if superseded[id] {
 				c.expect(OneAccount, !counts, r.at, "%s counts the superseded breach %s", k, id.Short())
@@ -123,6 +120,11 @@ func (c *Checker) checkAccounts(ctx context.Context, all ledgers) {
 		}
 		c.readings = append(c.readings, r)
 	}
+	if first.nation != "" {
+		c.recountEvents(first, all)
+		c.recountHarm(first, all)
+	}
+	c.checkDownloads(all)
 	for _, r := range c.readings {
 		c.expectComplete(r, all, superseded)
 		c.expectTrueHarm(r)
@@ -134,14 +136,17 @@ func (c *Checker) checkAccounts(ctx context.Context, all ledgers) {
 const publishedWithin = 90 * time.Second
 
 // expectComplete checks that a site, when it was read, showed every standing breach up to the time until which it
-// claimed to be complete.
+// claimed to be complete. That includes the breaches under a successor to which its node had not changed over yet.
 func (c *Checker) expectComplete(r reading, all ledgers, superseded map[treaty.Hash]bool) {
-	own := slices.IndexFunc(all, func(l *ledger) bool { return l.accord.Net.Digest == r.accord })
-	for _, l := range all[:own+1] {
+	lag := publishedWithin
+	if len(all) == 1 {
+		lag = time.Second
+	}
+	for _, l := range all {
 		missing := 0
 		for _, v := range l.verdicts {
 			_, shown := r.shown[v.ID]
-			if !shown && v.Outcome == treaty.Breach && !superseded[v.ID] && v.LedgerTime.Add(publishedWithin) < r.asOf {
+			if !shown && v.Outcome == treaty.Breach && !superseded[v.ID] && v.LedgerTime.Add(lag) < r.asOf {
 				missing++
 			}
 		}
@@ -149,24 +154,4 @@ func (c *Checker) expectComplete(r reading, all ledgers, superseded map[treaty.H
 			"%s shows %v breaches as of %s, without %d standing breaches of accord %d",
 			r.nation, r.Breaches, plot.Clock(r.asOf), missing, l.accord.Net.Accord.Epoch)
 	}
-}
-
-// expectTrueHarm checks the counts of the dead on a node's website. The confirmed count must not exceed the true one.
-// The reported count must not exceed the sum of the highest figures that officers reported for each act.
-func (c *Checker) expectTrueHarm(r reading) {
-	dead, claimed := 0, 0
-	for _, act := range c.plot.Acts {
-		most := 0
-		for _, h := range c.harm {
-			if h.act == act {
-				most = max(most, h.killed)
-			}
-		}
-		if act.At < r.at {
-			dead, claimed = dead+act.Killed, claimed+most
-		}
-	}
-	c.expect(OneAccount, r.Dead <= dead && r.reportedDead <= claimed, r.at,
-		"%s shows %d dead as confirmed and %d as reported; %d died, and the highest reports add up to %d",
-		r.nation, r.Dead, r.reportedDead, dead, claimed)
 }

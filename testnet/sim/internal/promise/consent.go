@@ -10,10 +10,17 @@ import (
 // An attestation proves that knowledge by naming the verdict that it amends. A hostile nation is assumed to know every
 // verdict.
 func (c *Checker) checkConsent(all ledgers) {
-	byID := map[treaty.Hash]treaty.Verdict{}
+	byID, overturned := map[treaty.Hash]treaty.Verdict{}, map[treaty.Hash]bool{}
 	for _, l := range all {
-		for _, v := range l.verdicts {
+		c.checkWithdrawals(l)
+		c.expectDetermined(l)
+		c.checkDeterminations(l)
+		for i, v := range l.verdicts {
 			byID[v.ID] = *v.Verdict
+			if !v.Amends.IsZero() {
+				again := slices.ContainsFunc(l.verdicts[:i], func(earlier verdict) bool { return earlier.Amends == v.Amends })
+				c.expect(Consent, !again, v.LedgerTime, "verdict %s replaces %s, which no longer stood", v, v.Amends.Short())
+			}
 			byOfficers := v.Withdrawn || v.Basis == treaty.BasisInquiry
 			stillUndecided := !byOfficers && v.Outcome == treaty.Inconclusive &&
 				byID[v.Amends].Outcome == treaty.Inconclusive
@@ -23,12 +30,91 @@ func (c *Checker) checkConsent(all ledgers) {
 			knew := slices.DeleteFunc(slices.Clone(v.Attesters), func(k treaty.Nation) bool {
 				return byOfficers && !c.plot.IsHostile(k) && !slices.Contains(c.statements, statement{k, v.Amends})
 			})
+			// A strike's verdict rests on its passage's, and the nodes withdraw it by themselves once that has fallen.
+			if f := byID[v.Amends].Flight; v.Withdrawn && f != nil && overturned[f.Passage] {
+				knew = v.Attesters
+			}
+			overturned[v.Amends] = v.Outcome != treaty.Breach || v.Party != byID[v.Amends].Party
 			excused := !v.Withdrawn && byOfficers && !l.accord.Net.Accord.Policy.BindsDeterminations() &&
-				len(v.Attesters) >= l.accord.Net.Q && staleVotesAllowed(v.Verdict, byID[v.Amends])
-			c.expect(Consent, excused || len(knew) >= l.accord.Net.Q, v.LedgerTime,
+				len(v.Attesters) >= l.q && staleVotesAllowed(v.Verdict, byID[v.Amends])
+			c.expect(Consent, excused || len(knew) >= l.q, v.LedgerTime,
 				"verdict %s (%s) replaces %s, which of its signers %v only %v knew; the quorum is %d",
-				v.ID.Short(), v.Word(), v.Amends.Short(), v.Attesters, knew, l.accord.Net.Q)
+				v.ID.Short(), v.Word(), v.Amends.Short(), v.Attesters, knew, l.q)
 		}
+	}
+}
+
+// expectDetermined checks that honest nodes sign only the determinations of their own officers, also under a successor.
+// Under rules 3 a node replaces its officer's stale vote with one that names no party.
+func (c *Checker) expectDetermined(l *ledger) {
+	binds := l.accord.Net.Accord.Policy.BindsDeterminations()
+	for _, e := range l.entries {
+		r := e.record
+		if r != nil && r.Determination != nil && !c.plot.IsHostile(r.Nation) && (binds || r.Determination.Party != "") {
+			signed := finding{r.Nation, r.Determination.Inquiry.String(), r.Determination.Finding, r.Determination.Party}
+			c.expect(Consent, slices.Contains(c.findings, signed), e.time, "no officer has made the determination %v", signed)
+		}
+	}
+}
+
+// checkDeterminations checks what rules 4 add: a determination names the verdict that has superseded its inquiry's
+// subject, if any. An honest officer must have read that verdict, and the determination counts for no other.
+func (c *Checker) checkDeterminations(l *ledger) {
+	if !l.accord.Net.Accord.Policy.BindsDeterminations() {
+		return
+	}
+	type voter struct {
+		inquiry treaty.Hash
+		nation  treaty.Nation
+	}
+	saw := map[voter][]treaty.Hash{}
+	for _, e := range l.entries {
+		if r := e.record; r != nil && r.Determination != nil {
+			d := r.Determination
+			saw[voter{d.Inquiry, r.Nation}] = append(saw[voter{d.Inquiry, r.Nation}], d.Successor)
+			if !d.Successor.IsZero() && !c.plot.IsHostile(r.Nation) {
+				c.expect(Consent, slices.Contains(c.statements, statement{r.Nation, d.Successor}), e.time,
+					"%s signs a determination on verdict %s, which its officer has not read", r.Nation, d.Successor.Short())
+			}
+		}
+		v := e.verdict
+		if v == nil || v.Basis != treaty.BasisInquiry || v.Withdrawn || v.Amends.IsZero() {
+			continue
+		}
+		named := slices.DeleteFunc(slices.Clone(v.Attesters), func(k treaty.Nation) bool {
+			return !slices.Contains(saw[voter{v.Inquiry, k}], v.Amends)
+		})
+		c.expect(Consent, len(named) == 0 || len(named) == len(v.Attesters), e.time,
+			"verdict %s replaces %s, on which only %v of its signers %v have determined", e.id.Short(), v.Amends.Short(),
+			named, v.Attesters)
+	}
+}
+
+// checkWithdrawals checks that a finding is withdrawn exactly if a quorum has signed withdrawals while it stood.
+func (c *Checker) checkWithdrawals(l *ledger) {
+	seen := map[treaty.Hash]bool{}
+	for _, e := range l.entries {
+		var id treaty.Hash
+		if e.verdict != nil && e.verdict.Withdrawn {
+			id = e.verdict.Amends
+		} else if e.record != nil && e.record.Remark != nil && e.record.Remark.Withdraws != nil {
+			id = e.record.Remark.About
+		}
+		if id.IsZero() || seen[id] || e.record != nil && c.plot.IsHostile(e.record.Nation) {
+			continue
+		}
+		seen[id] = true
+		stoodUntil, withdrawn := uint64(len(l.entries)), false
+		if i := slices.IndexFunc(l.verdicts, func(v verdict) bool { return v.Amends == id }); i >= 0 {
+			stoodUntil, withdrawn = l.verdicts[i].Index, l.verdicts[i].Withdrawn
+		}
+		signers := l.signers(stoodUntil, func(r *treaty.Record) bool {
+			return r.Remark != nil && r.Remark.Withdraws != nil && r.Remark.About == id
+		})
+		// A hostile nation's withdrawal may be rejected, for example because it has exceeded its quota.
+		honest := slices.DeleteFunc(slices.Clone(signers), c.plot.IsHostile)
+		c.expect(Consent, withdrawn && len(signers) >= l.q || !withdrawn && len(honest) < l.q, e.time,
+			"%v have withdrawn verdict %s, and the quorum is %d, but withdrawn is %t", signers, id.Short(), l.q, withdrawn)
 	}
 }
 

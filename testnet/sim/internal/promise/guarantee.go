@@ -3,11 +3,10 @@ package promise
 import (
 	"cmp"
 	"context"
-	"math"
 	"slices"
+	"strings"
 	"time"
 
-	"truceline/internal/wgs84"
 	"truceline/testnet/sim/internal/access"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
@@ -21,11 +20,7 @@ type consultation struct {
 	State     treaty.ConsultationState
 	OpenedAt  treaty.Time `json:"opened_at"`
 	Continues string
-	Events    []struct {
-		Index   uint64
-		Grounds *treaty.Grounds
-	}
-	Earlier string
+	Events    []struct{ Index uint64 }
 }
 
 func (c *Checker) readConsultations(ctx context.Context, l *ledger) (all []consultation, _ error) {
@@ -33,9 +28,6 @@ func (c *Checker) readConsultations(ctx context.Context, l *ledger) (all []consu
 	list, err := access.JSON[struct{ Consultations []consultation }](get("/v1/consultations"))
 	for _, summary := range list.Consultations {
 		whole, err := access.JSON[consultation](get("/v1/consultations/" + summary.ID.String()))
-		for page := whole; err == nil && page.Earlier != ""; whole.Events = append(whole.Events, page.Events...) {
-			page, err = access.JSON[consultation](get(page.Earlier))
-		}
 		if err != nil {
 			return nil, err
 		}
@@ -44,7 +36,7 @@ func (c *Checker) readConsultations(ctx context.Context, l *ledger) (all []consu
 	return all, err
 }
 
-// checkGuarantee compares the consultations with the breaches that stood at each point of each ledger.
+// checkGuarantee recounts the consultations of each ledger, and compares them with those that the API shows.
 func (c *Checker) checkGuarantee(ctx context.Context, all ledgers) {
 	var previous []verdict
 	var heldBefore []consultation
@@ -56,15 +48,33 @@ func (c *Checker) checkGuarantee(ctx context.Context, all ledgers) {
 			return
 		}
 		for _, party := range l.accord.Net.Accord.Parties {
-			c.expectOpened(l, party.Code, held, confirming)
+			c.recount(l, party.Code, confirming)
 			if l.accord.Before != nil {
 				c.expectCarriedOver(l, party.Code, previous, heldBefore, held)
 			}
 		}
+		c.expectShown(l, held)
 		for _, k := range held {
 			c.expectGrounded(l, k, previous)
 		}
 		previous, heldBefore = l.verdicts, held
+	}
+}
+
+// expectShown checks that the API shows each consultation in the state of its last entry.
+func (c *Checker) expectShown(l *ledger, held []consultation) {
+	states := map[treaty.Hash]treaty.ConsultationState{}
+	for _, e := range l.entries {
+		if k := e.consultation; k != nil {
+			states[cmp.Or(k.Opened, e.id)] = k.State
+		}
+	}
+	for id, state := range states {
+		i := slices.IndexFunc(held, func(k consultation) bool { return k.ID == id })
+		// A deadline may have passed since the entries were read.
+		unread := func(e struct{ Index uint64 }) bool { return e.Index >= uint64(len(l.entries)) }
+		shown := i >= 0 && (held[i].State == state || slices.ContainsFunc(held[i].Events, unread))
+		c.expect(Guarantee, shown, now(), "%s does not show consultation %s as %s", l.reader, id.Short(), state)
 	}
 }
 
@@ -88,7 +98,7 @@ func (c *Checker) checkTriggerTimes(all ledgers) (confirming map[treaty.Hash]boo
 			}
 			old, amends := byID[v.Amends]
 			if amends && old.Party == v.Party &&
-				slices.ContainsFunc(accord.Triggers, func(t treaty.Trigger) bool { return t.Covers(old.Clause) }) {
+				slices.ContainsFunc(accord.Triggers, func(t treaty.Trigger) bool { return covers(t, old.Clause) }) {
 				want, confirming[v.ID] = cmp.Or(old.CountsAt, old.Time), !first[old.ID]
 			}
 			first[v.ID] = !confirming[v.ID]
@@ -109,8 +119,7 @@ func (c *Checker) expectCountedOnce(all ledgers) {
 		var breaches []string
 		for _, l := range all {
 			for _, v := range l.verdicts {
-				if v.Outcome == treaty.Breach && !superseded[v.ID] && v.Time.Sub(act.At).Abs() < time.Minute &&
-					wgs84.Apart(v.Position, act.Place) < 100 {
+				if v.Outcome == treaty.Breach && !superseded[v.ID] && c.plot.ActOf(v.Verdict) == act {
 					breaches = append(breaches, v.ID.Short())
 				}
 			}
@@ -123,27 +132,6 @@ func (c *Checker) expectCountedOnce(all ledgers) {
 // below returns the verdicts below a ledger index.
 func (l *ledger) below(index uint64) []verdict {
 	return slices.DeleteFunc(slices.Clone(l.verdicts), func(v verdict) bool { return v.Index >= index })
-}
-
-// expectOpened checks that a consultation opens as soon as a party's breaches in one ledger meet a trigger, before any
-// further verdict. It ignores a verdict that confirms a breach of an earlier accord, because that breach has already
-// counted.
-func (c *Checker) expectOpened(l *ledger, party treaty.Party, held []consultation, confirming map[treaty.Hash]bool) {
-	for i, v := range l.verdicts {
-		own := slices.DeleteFunc(l.below(v.Index+1), func(v verdict) bool { return confirming[v.ID] })
-		met := l.triggersMet(party, own)
-		if v.Party != party || len(met) == 0 {
-			continue
-		}
-		next := uint64(math.MaxUint64)
-		if i+1 < len(l.verdicts) {
-			next = l.verdicts[i+1].Index
-		}
-		opened := slices.ContainsFunc(held, func(k consultation) bool { return k.Party == party && k.Index < next })
-		c.expect(Guarantee, opened, v.LedgerTime, "with verdict %s the breaches of %s meet the triggers %v, and no "+
-			"consultation opens", v.ID.Short(), party, met)
-		return
-	}
 }
 
 // requestWithin is how long the nodes may take to request a consultation whose grounds lie partly in the previous
@@ -166,7 +154,7 @@ func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []ve
 	// Only a rehearsal needs this exemption: in reality the predecessor's node runs for longer than any trigger's
 	// period.
 	settled := slices.DeleteFunc(slices.Concat(previous, l.verdicts), func(v verdict) bool {
-		return v.Outcome == treaty.Breach && v.Amends.IsZero() && v.LedgerTime > l.accord.Judged.Add(-requestWithin)
+		return v.Outcome == treaty.Breach && v.LedgerTime > l.accord.Judged.Add(-requestWithin)
 	})
 	if met := l.triggersMet(party, settled); len(met) > 0 {
 		c.expect(Guarantee, opened, l.accord.Judged,
@@ -175,46 +163,67 @@ func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []ve
 	}
 }
 
-// expectGrounded checks that the breaches met each trigger that a consultation cites. The rehearsal's honest officers
-// never request a consultation. So a consultation that cites no trigger must continue one from the previous accord, or
-// rest on that accord's breaches.
+// expectGrounded checks a consultation that nations have requested. Unless the plot has enough officers ask for it, the
+// nodes have asked. It must then continue a consultation of the previous accord, or rest on that accord's breaches.
 func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) {
+	if l.entries[k.Index].consultation.Event != treaty.EventAsked {
+		return
+	}
 	// Ignore verdicts that withdrew a breach shortly before the consultation opened. The nodes' requests for the
 	// consultation may already have been under way.
 	both := slices.DeleteFunc(slices.Concat(previous, l.below(k.Index)), func(v verdict) bool {
 		return v.Outcome != treaty.Breach && v.LedgerTime > k.OpenedAt.Add(-requestWithin)
 	})
-	grounded := l.accord.Before != nil && (k.Continues != "" || len(l.triggersMet(k.Party, both)) > 0)
-	for _, e := range k.Events {
-		if e.Grounds != nil {
-			c.expect(Guarantee, slices.Contains(l.triggersMet(k.Party, l.below(e.Index)), e.Grounds.Trigger),
-				k.OpenedAt,
-				"consultation %s cites the trigger %q, which the breaches of %s do not meet", k.ID.Short(), e.Grounds.Trigger, k.Party)
-			grounded = grounded || e.Index == k.Index
-		}
-	}
-	c.expect(Guarantee, grounded, k.OpenedAt, "consultation %s about %s opened at %s without a trigger",
-		k.ID.Short(), k.Party, plot.Clock(k.OpenedAt))
+	carried := l.accord.Before != nil && (k.Continues != "" || len(l.triggersMet(k.Party, both)) > 0)
+	asking := slices.DeleteFunc(slices.Clone(l.accord.Nations), func(n treaty.Nation) bool {
+		return !c.plot.IsHostile(n) && !slices.ContainsFunc(c.plot.Requests, func(r plot.Request) bool {
+			return r.Party == k.Party && slices.Contains(r.Nations, n)
+		})
+	})
+	c.expect(Guarantee, carried || len(asking) > l.f, k.OpenedAt,
+		"consultation %s about %s opened at %s without a trigger", k.ID.Short(), k.Party, plot.Clock(k.OpenedAt))
 }
 
 // triggersMet returns the ids of the triggers that a party's standing breaches meet, counting only the given verdicts.
-// It ignores the triggers' periods, which exceed the length of any rehearsal. It trusts Verdict.CountsAt, the time at
-// which a breach counts towards a trigger, which checkTriggerTimes has verified.
 func (l *ledger) triggersMet(party treaty.Party, verdicts []verdict) (ids []string) {
-	superseded := map[treaty.Hash]bool{}
-	for _, v := range verdicts {
-		superseded[v.Amends] = true
-	}
 	for _, t := range l.accord.Net.Accord.Triggers {
-		quarters := map[treaty.Time]bool{}
-		for _, v := range verdicts {
-			if v.Outcome == treaty.Breach && v.Party == party && !superseded[v.ID] && t.Covers(v.Clause) {
-				quarters[cmp.Or(v.CountsAt, v.Time)/treaty.Time(treaty.Quarter)] = true
-			}
-		}
-		if len(quarters) >= int(t.Quarters) {
+		if l.meets(t, counting(t, party, verdicts, 0, never)) {
 			ids = append(ids, t.ID)
 		}
 	}
 	return ids
+}
+
+func covers(t treaty.Trigger, clause treaty.ClauseID) bool {
+	return slices.ContainsFunc(t.Clauses, func(id treaty.ClauseID) bool {
+		return strings.HasPrefix(string(clause)+".", string(id)+".")
+	})
+}
+
+// countsAt returns the time at which a breach counts for triggers. checkTriggerTimes verifies Verdict.CountsAt.
+func (v verdict) countsAt() treaty.Time { return cmp.Or(v.CountsAt, v.Time) }
+
+// counting returns those of the verdicts that are standing breaches of a party, and count for a trigger in a period.
+func counting(t treaty.Trigger, party treaty.Party, verdicts []verdict, from, until treaty.Time) []verdict {
+	superseded := ledgers{{verdicts: verdicts}}.superseded()
+	return slices.DeleteFunc(slices.Clone(verdicts), func(v verdict) bool {
+		return v.Outcome != treaty.Breach || v.Party != party || superseded[v.ID] || !covers(t, v.Clause) ||
+			v.countsAt() < from || v.countsAt() >= until
+	})
+}
+
+// meets reports whether one period of a trigger holds breaches in enough quarter-hours and stretches.
+func (l *ledger) meets(t treaty.Trigger, breaches []verdict) bool {
+	const quarter = treaty.Time(15 * time.Minute)
+	accord := l.accord.Net.Accord
+	return slices.ContainsFunc(breaches, func(first verdict) bool {
+		quarters, stretches := map[treaty.Time]bool{}, map[int]bool{}
+		for _, v := range breaches {
+			if later := v.countsAt()/quarter - first.countsAt()/quarter; later >= 0 && later*quarter < treaty.Time(t.WithinNs) {
+				quarters[later], stretches[accord.StretchOf(v.Position, max(v.Time, accord.Founded))] = true, true
+			}
+		}
+		delete(stretches, -1)
+		return len(quarters) >= int(t.Quarters) && len(stretches) >= int(t.Stretches)
+	})
 }

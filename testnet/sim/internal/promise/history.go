@@ -2,6 +2,7 @@ package promise
 
 import (
 	"slices"
+	"sync"
 
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
@@ -10,20 +11,24 @@ import (
 // history holds the facts of a rehearsal that are known only once it runs, such as the records that nodes acknowledged.
 // Checker.mu guards it until Audit is called.
 type history struct {
-	faults     []plot.Fault
+	faults     faults
 	receipts   []receipt
 	statements []statement
+	findings   []finding
+	downloads  []download
 	harm       []harmReport
-	notices    []Notice
 	readings   []reading
+	alerts     []alert
 	sizes      map[copyKey][]sizeSample
 }
 
-// receipt is a record that a node has acknowledged.
+// receipt is a record, a number of detections or an observer's invitation that a node has acknowledged.
 type receipt struct {
-	nation treaty.Nation
-	record treaty.Hash
-	at     treaty.Time
+	nation     treaty.Nation
+	at         treaty.Time
+	record     treaty.Hash
+	detections int
+	invitation string
 }
 
 // statement notes which verdict a nation's officer had read when signing a determination or a withdrawal.
@@ -32,19 +37,18 @@ type statement struct {
 	saw    treaty.Hash
 }
 
+// finding is what a nation's officer has concluded in an inquiry.
+type finding struct {
+	nation  treaty.Nation
+	inquiry string
+	finding treaty.Finding
+	party   treaty.Party
+}
+
 type harmReport struct {
 	nation treaty.Nation
 	act    *plot.Act
 	killed int
-}
-
-// Notice is an exercise that honest nations have announced.
-type Notice struct {
-	Party       treaty.Party
-	From, Until treaty.Time
-	// Covers is the time from which the notice is in effect, as the node showed it to the officers. It is 0 if the node
-	// did not show it.
-	Covers treaty.Time
 }
 
 func record[T any](c *Checker, list *[]T, item T) {
@@ -53,19 +57,47 @@ func record[T any](c *Checker, list *[]T, item T) {
 	*list = append(*list, item)
 }
 
-// Fault records a fault with the times at which it really began and ended.
-func (c *Checker) Fault(f plot.Fault) { record(c, &c.faults, f) }
+// Fault records that a fault has begun. The first call of the returned function records its repair.
+func (c *Checker) Fault(f plot.Fault) (repaired func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	i := len(c.faults)
+	f.Until = never
+	c.faults = append(c.faults, f)
+	return sync.OnceFunc(func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.faults[i].Until = now()
+	})
+}
+
+// faultsSoFar returns a copy of the faults, for use before the audit.
+func (c *Checker) faultsSoFar() faults {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clone(c.faults)
+}
 
 // Acknowledged notes that a nation's node has told an officer that it stored a record.
 func (c *Checker) Acknowledged(k treaty.Nation, id treaty.Hash) {
-	record(c, &c.receipts, receipt{k, id, now()})
+	record(c, &c.receipts, receipt{nation: k, at: now(), record: id})
+}
+
+// Detected notes that a nation's node has told its sensors that it stored n detections.
+func (c *Checker) Detected(k treaty.Nation, n int) {
+	record(c, &c.receipts, receipt{nation: k, at: now(), detections: n})
+}
+
+// Invited notes that a nation's node has told an officer that it stored an observer's invitation.
+func (c *Checker) Invited(k treaty.Nation, name string) {
+	record(c, &c.receipts, receipt{nation: k, at: now(), invitation: name})
 }
 
 // Receipts returns the number of acknowledged records.
 func (c *Checker) Receipts() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.receipts)
+	return len(slices.DeleteFunc(slices.Clone(c.receipts), func(r receipt) bool { return r.record.IsZero() }))
 }
 
 // Stating notes that an officer has read the given verdict, and is about to sign a determination or a withdrawal on it.
@@ -73,29 +105,12 @@ func (c *Checker) Stating(k treaty.Nation, saw treaty.Hash) {
 	record(c, &c.statements, statement{k, saw})
 }
 
+// Determining notes that an officer is about to sign a determination.
+func (c *Checker) Determining(k treaty.Nation, inquiry string, f treaty.Finding, party treaty.Party) {
+	record(c, &c.findings, finding{k, inquiry, f, party})
+}
+
 // ReportingHarm records that an officer is about to report the dead of an act.
 func (c *Checker) ReportingHarm(k treaty.Nation, act *plot.Act, killed int) {
 	record(c, &c.harm, harmReport{k, act, killed})
-}
-
-// Announced records a notice.
-func (c *Checker) Announced(n Notice) { record(c, &c.notices, n) }
-
-// faultsDuring returns the faults that overlap a period. If kinds are given, it returns only faults of those kinds.
-func (c *Checker) faultsDuring(from, until treaty.Time, kinds ...plot.FaultKind) (found []plot.Fault) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, f := range c.faults {
-		if f.From <= until && f.Until >= from && (len(kinds) == 0 || slices.Contains(kinds, f.Kind)) {
-			found = append(found, f)
-		}
-	}
-	return found
-}
-
-// lostDisk reports whether a nation's machine was replaced within a period.
-func (c *Checker) lostDisk(k treaty.Nation, from, until treaty.Time) bool {
-	return slices.ContainsFunc(c.faultsDuring(from, until, plot.Replacement), func(f plot.Fault) bool {
-		return f.Nations[0] == k && f.From >= from
-	})
 }

@@ -2,21 +2,22 @@ package promise
 
 import (
 	"slices"
-	"time"
 
 	"truceline/testnet/feed"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
 
-// timeError is the maximum difference between a measured time and the true time.
-const timeError = 3 * time.Second
-
 // checkInnocence checks that each BREACH verdict that rests on sensors matches a true act, unless the nodes have
 // amended the verdict. A verdict that officers withdrew is still checked, because it stood for a time and may have
 // opened a consultation.
 func (c *Checker) checkInnocence(all ledgers) {
-	for _, l := range all {
+	for i, l := range all {
+		c.expectAttested(l)
+		until := never
+		if i+1 < len(all) {
+			until = all[i+1].accord.From
+		}
 		amended := map[treaty.Hash]bool{}
 		for _, v := range l.verdicts {
 			amended[v.Amends] = !v.Withdrawn && v.Basis != treaty.BasisInquiry
@@ -27,9 +28,13 @@ func (c *Checker) checkInnocence(all ledgers) {
 				continue
 			}
 			act := c.plot.ActOf(&treaty.Verdict{Time: v.Time, Position: v.Position})
-			c.expect(Innocence, row.Result == feed.ResultRight && !c.surelyExcused(row.Event), v.Time,
+			c.expect(Innocence, row.Result == feed.ResultRight && !c.excused(row.Event, c.timeError()), v.Time,
 				"verdict %.12s accuses %s of %s at %s; the truth is %v (%s)", v.ID, v.Party, v.Class, plot.Clock(v.Time),
 				act, row.Result)
+			// Two ledgers may have a verdict on one act only near the change of accord, where pages count it once.
+			if v.Time < l.accord.From.Add(-bothJudge) || v.Time > until.Add(bothJudge) {
+				c.expect(Innocence, false, v.Time, "%s has judged the act at %s, when it was not in force", l, plot.Clock(v.Time))
+			}
 		}
 	}
 }
@@ -45,15 +50,26 @@ func (l *ledger) sensorBreaches(skip map[treaty.Hash]bool) (judged []feed.Judged
 	return judged
 }
 
-func (c *Checker) surelyExcused(e *feed.Event) bool {
-	return e.Flyer == "" && slices.ContainsFunc(c.notices, func(n Notice) bool {
-		return n.Party == e.Party && n.Covers != 0 && e.Time > n.Covers.Add(timeError) &&
-			e.Time < n.Until.Add(-timeError)
-	})
-}
-
-func (c *Checker) mayBeExcused(e *feed.Event) bool {
-	return slices.ContainsFunc(c.notices, func(n Notice) bool {
-		return n.Party == e.Party && e.Time > n.From.Add(-timeError) && e.Time < n.Until.Add(timeError)
-	})
+// expectAttested checks that a quorum has signed each finding. It also checks that an inquiry accuses the true party.
+func (c *Checker) expectAttested(l *ledger) {
+	for _, v := range l.verdicts {
+		if v.Outcome == treaty.Inconclusive && (v.Basis != treaty.BasisInquiry || v.Withdrawn) {
+			continue
+		}
+		signers := l.signers(v.Index, func(r *treaty.Record) bool {
+			if a := r.Attestation; a != nil && v.Basis != treaty.BasisInquiry {
+				return a.Incident == v.Incident && a.Assessment.Finding == v.Outcome && a.Assessment.Party == v.Party
+			}
+			d := r.Determination
+			return d != nil && d.Inquiry == v.Inquiry && d.Finding == v.Outcome && d.Party == v.Party
+		})
+		forged := slices.ContainsFunc(v.Attesters, func(k treaty.Nation) bool { return !slices.Contains(signers, k) })
+		c.expect(Innocence, len(v.Attesters) >= l.q && !forged, v.LedgerTime,
+			"verdict %s lists the attesters %v, and %v have signed it; the quorum is %d", v, v.Attesters, signers, l.q)
+		if v.Basis == treaty.BasisInquiry && v.Outcome == treaty.Breach {
+			act := c.plot.ActOf(v.Verdict)
+			c.expect(Innocence, act != nil && act.Party == v.Party, v.LedgerTime,
+				"the inquiry of verdict %s accuses %s; the truth is %v", v, v.Party, act)
+		}
+	}
 }

@@ -48,6 +48,7 @@ func (t totals) figures() figures {
 // eventList is the answer of /v1/events.
 type eventList struct {
 	Events []struct {
+		ID       treaty.Hash
 		Status   string
 		Party    treaty.Party
 		Harm     harm
@@ -90,6 +91,7 @@ type page struct {
 	read func([]byte) (figures, error)
 }
 
+// pagesOf returns the pages that a reader compares during the rehearsal. The audit reads all routes.
 func pagesOf(day string) []page {
 	return []page{
 		{"/v1/today", readTotals},
@@ -97,7 +99,7 @@ func pagesOf(day string) []page {
 		{"/day/" + day, readHTML},
 		{"/month", readHTML},
 		{"/report/" + day + "?format=json", readReport},
-		{"/v1/events.csv?from=" + day, readCSV},
+		{"/v1/events.csv?from=" + day, readEventTable},
 	}
 }
 
@@ -137,24 +139,53 @@ func readHTML(b []byte) (figures, error) {
 	return f, nil
 }
 
-func readCSV(b []byte) (f figures, _ error) {
-	rows, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(b, []byte("\ufeff")))).ReadAll()
-	if err != nil || len(rows) == 0 {
-		return f, errors.Join(errors.New("the CSV is unreadable"), err)
+// row is a row of a CSV file, or the properties of a GeoJSON feature, by column.
+type row map[string]string
+
+func (r row) number(column string) int {
+	n, _ := strconv.Atoi(r[column]) // an empty cell is 0
+	return n
+}
+
+// readTable reads a download in CSV or GeoJSON.
+func readTable(b []byte) (rows []row, _ error) {
+	var collection struct {
+		Features []struct{ Properties map[string]any }
 	}
-	for _, row := range rows[1:] {
-		cell := func(column string) string { return row[slices.Index(rows[0], column)] }
-		number := func(column string) int {
-			n, _ := strconv.Atoi(cell(column)) // an empty cell is 0
-			return n
+	if json.Unmarshal(b, &collection) == nil {
+		for _, f := range collection.Features {
+			rows = append(rows, row{})
+			for column, value := range f.Properties {
+				if value != nil {
+					rows[len(rows)-1][column] = fmt.Sprint(value)
+				}
+			}
 		}
-		if cell("status") != "withdrawn" {
-			f.Dead += number("killed_confirmed")
+		return rows, nil
+	}
+	lines, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(b, []byte("\ufeff")))).ReadAll()
+	if err != nil || len(lines) == 0 {
+		return nil, errors.Join(errors.New("the download is unreadable"), err)
+	}
+	for _, line := range lines[1:] {
+		rows = append(rows, row{})
+		for i, column := range lines[0] {
+			rows[len(rows)-1][column] = line[i]
 		}
-		if party := side(treaty.Party(cell("party"))); cell("status") == "breach" {
+	}
+	return rows, nil
+}
+
+func readEventTable(b []byte) (f figures, _ error) {
+	rows, err := readTable(b)
+	for _, r := range rows {
+		if r["status"] != "withdrawn" {
+			f.Dead += r.number("killed_confirmed")
+		}
+		if party := side(treaty.Party(r["party"])); r["status"] == "breach" && party >= 0 {
 			f.Breaches[party]++
-			f.Acts[party] += number("rounds") + number("strikes") + number("other_acts")
+			f.Acts[party] += r.number("rounds") + r.number("strikes") + r.number("other_acts")
 		}
 	}
-	return f, nil
+	return f, err
 }

@@ -43,10 +43,7 @@ var names = []Name{
 type Outcome struct {
 	Promise Name `json:"promise"`
 	// Checks is the number of times that the promise was checked.
-	Checks int `json:"checks"`
-	// CloseCalls counts the rounds that the checker's own search found but the network missed. It includes only the
-	// misses that are tolerated because the sounds of several blasts overlapped.
-	CloseCalls int         `json:"close_calls,omitempty"`
+	Checks     int         `json:"checks"`
 	Violations []Violation `json:"violations,omitempty"`
 }
 
@@ -69,17 +66,25 @@ type Checker struct {
 	tools   *access.Tools
 	secrets []string
 
+	// The audit sets these fields.
+	notices []notice
+	states  map[stateKey]networkState
+	weapons []Weapon
+	entries int // the size of the last ledger
+	// private holds the ids of the records that an accord with a public log keeps from the public.
+	private map[string]bool
+
 	mu       sync.Mutex
-	outcomes map[Name]*Outcome
+	outcomes map[Name]Outcome
 	history
 }
 
 // New returns a checker for a rehearsal. Call p.Stage first.
 func New(p *plot.Plot, tools *access.Tools) *Checker {
-	c := &Checker{plot: p, tools: tools, secrets: secretsOf(p), outcomes: map[Name]*Outcome{}}
-	c.sizes = map[copyKey][]sizeSample{}
+	c := &Checker{plot: p, tools: tools, secrets: secretsOf(p), outcomes: map[Name]Outcome{}}
+	c.sizes, c.states = map[copyKey][]sizeSample{}, map[stateKey]networkState{}
 	for _, name := range names {
-		c.outcomes[name] = &Outcome{Promise: name}
+		c.outcomes[name] = Outcome{Promise: name}
 	}
 	return c
 }
@@ -90,7 +95,7 @@ func (c *Checker) Outcomes() (all []Outcome) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, name := range names {
-		o := *c.outcomes[name]
+		o := c.outcomes[name]
 		o.Violations = slices.SortedStableFunc(slices.Values(o.Violations), func(a, b Violation) int {
 			return cmp.Compare(a.At, b.At)
 		})
@@ -113,6 +118,7 @@ func (c *Checker) expectOr(name Name, s symptom, holds bool, at treaty.Time, for
 	if !holds {
 		o.Violations = append(o.Violations, Violation{at, fmt.Sprintf(format, args...), excuse(name, s)})
 	}
+	c.outcomes[name] = o
 	return holds
 }
 

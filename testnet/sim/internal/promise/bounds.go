@@ -1,0 +1,133 @@
+package promise
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/treaty"
+)
+
+// Usage is the number of goroutines and the live heap of one machine, measured after a period without acts or faults.
+type Usage struct {
+	Goroutines int
+	HeapBytes  int64
+	// Elements holds the sizes of a node's maps and slices by field, such as "pool.Pool.byID", at the node with the most.
+	Elements map[string]int
+	// Running counts the goroutines of all machines by function, such as "pool.(*Pool).Run".
+	Running map[string]int
+}
+
+func (u Usage) String() string {
+	return fmt.Sprintf("%d goroutines and %.1f MB", u.Goroutines, float64(u.HeapBytes)/1e6)
+}
+
+// The growth in goroutines and heap that a machine may show over a rehearsal without breaking the promise Bounds. Some
+// growth is legitimate: caches start empty, evidence stays in memory for the accord's horizon, and each ended accord
+// keeps a store open.
+const (
+	goroutineMargin     = 0.1
+	goroutinesPerAccord = 20
+	// If two nodes dial each other at the same moment, they keep both TCP connections.
+	goroutinesPerPeer = 4
+	heapMargin        = 24e6
+	heapPerAccord     = 8e6
+	// The model judge's sensors report so little that the evidence hardly counts.
+	modelledHeapMargin = 12e6
+)
+
+// bounded lists the prefixes of the fields that may grow, because their limit lies beyond a rehearsal's reach.
+var bounded = []string{
+	// the evidence and the cases within the accord's horizon
+	"tally.", "cases.index.", "cases.incident.", "cases.answer.", "cases.events.byMember", "judging.batchCollector.",
+	"search.Snapshot.", "search.Assessment.", "attribution.Event.", "search.Searcher.evidence", "kept.Keeper.seals",
+	// caches of a fixed size or age
+	"sigcache.", "events.", "observe.limiter.", "misbehaviour.Reporter.recent", "sensorio.dedupe.",
+	"search.buffer.status", "judging.recentAnswer.", "finalize.Finalizer.equivocators",
+	// the accords and their maps
+	"changeover.Accord.", "node.AccordNode.", "ground.Atlas.", "cover.Hearing.",
+	// the microphones of the last day
+	"cover.Roll.", "judging.coverage.",
+}
+
+// cached lists the prefixes of the fields that keep a few elements for each recent verdict, exhibit or checkpoint.
+var cached = []string{
+	"view.", "barrage.", "exhibit.", "exhibitstore.", "finality.Machine.roots", "kept.",
+	"judging.Beside.", "judging.withdrawals.", "judging.searchedEvidence.", "cases.Machine.", "alert.", "cover.",
+}
+
+func hasPrefixIn(s string, prefixes []string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(s, prefix) })
+}
+
+// ExpectBounded checks that a machine's usage at the end of the rehearsal has not grown too much since its beginning.
+func (c *Checker) ExpectBounded(first, last Usage) {
+	ended := 0
+	for a := c.plot.InForce(now()); a.Before != nil; a = a.Before {
+		ended++
+	}
+	// A node has goroutines and buffers for each peer.
+	n := len(c.plot.InForce(now()).Nations)
+	scale := max(1, float64(n)/float64(len(c.plot.Accords[0].Nations)))
+	limit := Usage{
+		Goroutines: int(float64(first.Goroutines)*scale*(1+goroutineMargin)) + ended*goroutinesPerAccord +
+			(n-1)*goroutinesPerPeer,
+		HeapBytes: first.HeapBytes + heapMargin + int64(ended)*heapPerAccord,
+	}
+	if c.plot.Modelled {
+		limit.HeapBytes -= heapMargin - modelledHeapMargin
+		c.expectNoLeak(first, last)
+	}
+	c.expect(Bounds, last.Goroutines <= limit.Goroutines && last.HeapBytes <= limit.HeapBytes, now(),
+		"a machine has grown from %s to %s; the limit is %s", first, last, limit)
+}
+
+// lastArrivals returns the number of the plot's arrivals that a node's last live search may have covered.
+func (c *Checker) lastArrivals() (n int) {
+	const liveFor = 5 * time.Minute
+	var last treaty.Time
+	for _, e := range c.plot.Truth {
+		last = max(last, e.Time)
+	}
+	for _, reports := range c.plot.Reports {
+		for _, r := range reports {
+			if r.Detection.Arrival != nil && last.Sub(r.At) < liveFor {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// perPeer lists the prefixes of the functions that run once for each peer or connection, and start when first needed.
+// Only the limit on all goroutines applies to them.
+var perPeer = []string{"peer.", "raftnet.", "exhibitstore.(*Store).Run", "member.(*signingGuard).askAll"}
+
+// expectNoLeak checks that no map or slice of a node has grown with the ledger, and no kind of goroutine has multiplied.
+func (c *Checker) expectNoLeak(first, last Usage) {
+	var grown []string
+	for _, field := range slices.Sorted(maps.Keys(last.Elements)) {
+		margin := 10*len(c.plot.Nations) + c.entries/100
+		if hasPrefixIn(field, cached) {
+			margin = 120 + c.entries/20
+		} else if field == "search.buffer.shares" {
+			margin += c.lastArrivals()
+		}
+		if was, is := first.Elements[field], last.Elements[field]; is > was+margin && !hasPrefixIn(field, bounded) {
+			grown = append(grown, fmt.Sprintf("%s from %d to %d", field, was, is))
+		}
+	}
+	// Each node may start two more goroutines of a kind. A successor's node has more periodic tasks, and an archive.
+	margin := 2 * len(c.plot.Nations)
+	if len(c.plot.Accords) > 1 {
+		margin *= 5 * len(c.plot.Accords) / 2
+	}
+	for _, function := range slices.Sorted(maps.Keys(last.Running)) {
+		if was, is := first.Running[function], last.Running[function]; is > was+margin && !hasPrefixIn(function, perPeer) {
+			grown = append(grown, fmt.Sprintf("the goroutines of %s from %d to %d", function, was, is))
+		}
+	}
+	c.expect(Bounds, len(grown) == 0, now(), "these have grown: %s", strings.Join(grown, "; "))
+}

@@ -1,0 +1,75 @@
+package promise
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"time"
+
+	"truceline/testnet/sim/internal/plot"
+	"truceline/treaty"
+)
+
+// checkDurability checks that every record that an honest node acknowledged is in a ledger, that the node has
+// sealed as many detections as it acknowledged, and that it still has its observers' invitations.
+func (c *Checker) checkDurability(ctx context.Context, all ledgers) {
+	present, sealed := map[treaty.Hash]bool{}, map[treaty.Nation]int{}
+	for _, l := range all {
+		for _, e := range l.entries {
+			if present[e.id] = true; e.record != nil && e.record.Seal != nil {
+				sealed[e.record.Nation] += int(e.record.Seal.Count)
+			}
+		}
+	}
+	acknowledged := map[treaty.Nation]int{}
+	for _, r := range c.receipts {
+		switch {
+		case c.plot.IsHostile(r.nation) || c.lostUnsent(r, plot.Replacement):
+		case r.invitation != "":
+			c.expectInvited(ctx, r)
+		case r.detections == 0:
+			c.expect(Durability, present[r.record], r.at, "record %s, which %s acknowledged, is in no ledger",
+				r.record.Short(), r.nation)
+		case c.plot.Modelled && !c.lostUnsent(r, plot.LostRawLog): // in the full tier, nodes thin the radars' tracks
+			acknowledged[r.nation] += r.detections
+		}
+	}
+	for k, n := range acknowledged {
+		c.expect(Durability, sealed[k] >= n, now(), "%s acknowledged %d detections, and sealed %d", k, n, sealed[k])
+	}
+}
+
+// Disclosed records the result of a nation's attempt to disclose its recording behind a verdict. It may fail only if
+// the nation has lost data, or a full disk has made its raw log delete sealed messages.
+func (c *Checker) Disclosed(k treaty.Nation, verdict treaty.Hash, err error) {
+	if !c.faultsSoFar().at(k, 0, now(), plot.Replacement, plot.LostRawLog, plot.FullDisk) {
+		c.expect(Durability, err == nil, now(), "%s lacks its recording behind verdict %s: %v", k, verdict.Short(), err)
+	}
+}
+
+func (c *Checker) expectInvited(ctx context.Context, r receipt) {
+	if c.faults.at(r.nation, r.at, never, plot.Replacement) || !slices.Contains(c.honest(), r.nation) {
+		return
+	}
+	list, err := c.tools.GetAsAdministrator(ctx, r.nation, "/v1/invites")
+	c.expect(Durability, bytes.Contains(list, []byte(r.invitation)), r.at, "%s has lost the invitation of %s (%v)",
+		r.nation, r.invitation, err)
+}
+
+// unsentFor returns how long a node may take to send what it has acknowledged, if no fault hinders it. A sensor's status
+// waits for the next seal, which may take a minute.
+func (r receipt) unsentFor() time.Duration {
+	if r.detections > 0 {
+		return 65 * time.Second
+	}
+	return 5 * time.Second
+}
+
+// lostUnsent reports whether a fault of the given kind may have destroyed acknowledged data before its node could send
+// it. The excuse reaches back to the beginning of the faults that overlap that fault.
+func (c *Checker) lostUnsent(r receipt, kind plot.FaultKind) bool {
+	return slices.ContainsFunc(c.faults, func(f plot.Fault) bool {
+		began, _ := c.faults.chainAround(f)
+		return f.Kind == kind && f.Affects(r.nation) && r.at >= began.Add(-r.unsentFor()) && r.at <= f.From
+	})
+}

@@ -1,0 +1,113 @@
+package promise
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"truceline/attribution"
+	"truceline/testnet/feed"
+	"truceline/testnet/sim/internal/plot"
+	"truceline/testnet/trial"
+	"truceline/treaty"
+)
+
+// search runs the nodes' search, without a network, on the evidence of a period. It returns the ids of the true
+// breaches that it finds in the evidence that honest nations delivered on time.
+//
+// A breach that the network has not named is searched for again, because it is due only if every node would find it.
+// It must remain when all other evidence is added, since the nodes cannot tell a liar's evidence from an honest
+// nation's. It must also be found whichever moments the searches fall on, since each node has its own.
+func (c *Checker) search(a *plot.Accord, from, until treaty.Time, named map[string]naming) map[string]bool {
+	var reliable, all []attribution.Evidence
+	for _, e := range trial.Evidence(a.Net, &feed.Night{Feed: c.plot.Reports}) {
+		at := e.Detection.Time.Value
+		outside := at > until.Add(c.plot.Limit()) || at < from.Add(-c.plot.Limit()) && e.Detection.Status == nil
+		if outside || c.faults.at(e.Nation, at, at, plot.SilentSensors) {
+			continue
+		}
+		e.Independent = e.Detection.Status != nil || c.onTime(a, e.Nation, at)
+		if all = append(all, e); e.Independent && !c.plot.IsHostile(e.Nation) {
+			reliable = append(reliable, e)
+		}
+	}
+	found := c.breachesIn(a, reliable, 0)
+	unnamed := func(id string) bool { return named[id].accord == nil }
+	maps.DeleteFunc(found, func(id string, _ bool) bool {
+		e := c.plot.Truth[slices.IndexFunc(c.plot.Truth, func(e feed.Event) bool { return e.ID == id })]
+		return e.Time < from || e.Time >= until || !c.isPromised(&e)
+	})
+	for _, shift := range searchShifts {
+		if !slices.ContainsFunc(slices.Collect(maps.Keys(found)), unnamed) {
+			break
+		}
+		again := c.breachesIn(a, all, shift)
+		maps.DeleteFunc(found, func(id string, _ bool) bool { return unnamed(id) && !again[id] })
+	}
+	return found
+}
+
+// searchShifts spread the moments of the repeated searches over the 20 s between two searches.
+var searchShifts = []time.Duration{0, 10 * time.Second, 4 * time.Second, 14 * time.Second}
+
+// breachesIn returns the ids of the true breaches that one node finds. Its searches are earlier by `shift`.
+func (c *Checker) breachesIn(a *plot.Accord, evidence []attribution.Evidence, shift time.Duration) map[string]bool {
+	judge, err := attribution.New(attribution.Config{Net: a.Net})
+	if err != nil {
+		panic(err) // the nodes have run with this accord
+	}
+	if len(evidence) == 0 {
+		return nil
+	}
+	// The searches are timed from the first detection, which is a status. So add an earlier copy of a status.
+	first := evidence[slices.IndexFunc(evidence, func(e attribution.Evidence) bool { return e.Detection.Status != nil })]
+	first.Detection = new(*first.Detection)
+	first.Detection.Time.Value = c.plot.Start.Add(-shift)
+	docket := &treaty.Docket{Through: c.plot.End.Add(time.Hour)}
+	findings, _ := trial.Verdicts(a.Net, judge, append(slices.Clone(evidence), first), docket)
+	findings = slices.DeleteFunc(findings, func(f feed.Judged) bool { return f.Outcome != treaty.Breach })
+	found := map[string]bool{}
+	for _, row := range feed.Score(c.plot.Truth, findings).Rows {
+		if row.Verdict != nil && row.Result == feed.ResultRight {
+			found[row.Event.ID] = true
+		}
+	}
+	return found
+}
+
+// Weapon counts the true rounds of one weapon that enough honest watchers were there to hear, and those whose party was
+// named. The checker's search shares every mistake of the judge, but these counts do not.
+type Weapon struct {
+	Weapon string `json:"weapon"`
+	Rounds int    `json:"rounds"`
+	Named  int    `json:"named"`
+}
+
+// Weapons returns the counts of an audited rehearsal, or nil if a model has replaced the judge.
+func (c *Checker) Weapons() []Weapon { return c.weapons }
+
+func (c *Checker) countRounds(named map[string]naming) {
+	if c.weapons = nil; c.plot.Modelled {
+		return
+	}
+	for _, kind := range []feed.Kind{feed.KindArtillery, feed.KindMortar} {
+		w := Weapon{Weapon: string(kind)}
+		for i := range c.plot.Truth {
+			e := &c.plot.Truth[i]
+			if e.Kind != kind || e.Party == "" || !c.isPromised(e) {
+				continue
+			}
+			watchers := slices.DeleteFunc(slices.Clone(c.plot.ActOfEvent(e).Watchers), func(k treaty.Nation) bool {
+				a := c.plot.InForce(e.Time)
+				return c.plot.IsHostile(k) || !c.onTime(a, k, e.Time) || !c.onTime(a, k, e.Time.Add(reconnectWithin))
+			})
+			if len(watchers) <= plot.LeastWitnesses {
+				continue
+			}
+			if w.Rounds++; named[e.ID].accord != nil {
+				w.Named++
+			}
+		}
+		c.weapons = append(c.weapons, w)
+	}
+}

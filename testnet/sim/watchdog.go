@@ -1,0 +1,63 @@
+package sim
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"runtime/pprof"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"truceline/internal/sleep"
+)
+
+// standstillLimit is how long virtual time may stand still in a network of up to ten nations.
+const standstillLimit = 30 * time.Second
+
+// watchdog detects that virtual time stands still. That happens if a goroutine spins, or waits for a mutex whose holder
+// sleeps.
+type watchdog struct {
+	ticks     atomic.Uint64
+	suspended atomic.Bool
+}
+
+// tick counts the progress of virtual time until ctx ends. It must run inside the synctest bubble.
+func (w *watchdog) tick(ctx context.Context) {
+	for sleep.For(ctx, 250*time.Millisecond) {
+		w.ticks.Add(1)
+	}
+}
+
+// excuse runs a computation of the simulator that may take longer than the limit.
+func (w *watchdog) excuse(compute func()) {
+	w.suspended.Store(true)
+	defer w.suspended.Store(false)
+	compute()
+}
+
+// awaitHang returns once virtual time has stood still for the given processor time, or for half as much real time in
+// an idle process. It then prints all stacks. It must run outside the synctest bubble.
+func (w *watchdog) awaitHang(limit time.Duration, out io.Writer) {
+	ticks, since, usedThen := w.ticks.Load(), time.Now(), processorTime()
+	for {
+		time.Sleep(limit / 30)
+		used := processorTime() - usedThen
+		switch {
+		case w.ticks.Load() != ticks || w.suspended.Load():
+			ticks, since, usedThen = w.ticks.Load(), time.Now(), processorTime()
+		case used >= limit, time.Since(since) >= limit/2 && used < limit/100:
+			fmt.Fprintf(out, "VIOLATION: the run hangs: virtual time has stood still for %s, with %s of processor time\n",
+				time.Since(since).Round(time.Second), used.Round(time.Second))
+			_ = pprof.Lookup("goroutine").WriteTo(out, 2) // the run fails in any case
+			return
+		}
+	}
+}
+
+// processorTime returns the processor time that this process has used.
+func processorTime() time.Duration {
+	var u syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // fails only for an invalid argument
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
