@@ -11,9 +11,9 @@ import (
 //
 // The verdicts may be in any order, and should include the superseded ones. To get the events of a period, also pass
 // the verdicts of the day before and the day after, and keep the events whose Time is in the period.
-func Join(judged []Judged) []Event { return join(standingMembers(judged)) }
+func Join(judged []Judged) []Event { return join(mergeTwins(standingMembers(judged), haveOneOrigin)) }
 
-// JoinForFormat5 is like Join, but computes the harm as version 1.2 did, which can count the victims of a round twice
+// JoinForFormat5 is like Join, but returns the events as version 1.2 did, which can count the victims of a round twice
 // after an inquiry. Use it only to reproduce exported case pages.
 func JoinForFormat5(judged []Judged) []Event { return join(releasedMembers(judged)) }
 

@@ -40,7 +40,7 @@ func standingMembers(judged []Judged) []*Member {
 		}
 	}
 	slices.SortFunc(members, func(a, b *Member) int { return byAct(a.Judged, b.Judged) })
-	return mergeAcrossAccords(members)
+	return mergeTwins(members, areFromTwoAccords)
 }
 
 func byAct(a, b Judged) int {
@@ -90,10 +90,18 @@ func indexByVerdict(members []*Member) map[treaty.Hash]int {
 	return at
 }
 
-// mergeAcrossAccords keeps only one verdict for an act that both an accord and its successor have judged.
-func mergeAcrossAccords(members []*Member) (merged []*Member) {
+// areFromTwoAccords reports whether both an accord and its successor have judged one act.
+func areFromTwoAccords(a, b *Member) bool {
+	return a.first.Accord != b.first.Accord && a.Verdict.SameAct(b.Verdict)
+}
+
+// haveOneOrigin reports whether both an accord and its successor have superseded one verdict.
+func haveOneOrigin(a, b *Member) bool { return a.first.ID == b.first.ID }
+
+// mergeTwins keeps only one of two verdicts on the same act, unless they accuse different parties.
+func mergeTwins(members []*Member, areTwins func(a, b *Member) bool) (merged []*Member) {
 	for _, m := range members {
-		twin := findTwin(merged, m)
+		twin := findTwin(merged, m, areTwins)
 		if twin == nil {
 			merged = append(merged, m)
 			continue
@@ -107,12 +115,12 @@ func mergeAcrossAccords(members []*Member) (merged []*Member) {
 	return merged
 }
 
-func findTwin(earlier []*Member, m *Member) *Member {
+func findTwin(earlier []*Member, m *Member, areTwins func(a, b *Member) bool) *Member {
 	for _, other := range slices.Backward(earlier) {
 		if m.Verdict.Time.Sub(other.Verdict.Time) > time.Second {
 			break
 		}
-		if other.first.Accord != m.first.Accord && other.Verdict.SameAct(m.Verdict) && !contradict(other, m) {
+		if areTwins(other, m) && !contradict(other, m) {
 			return other
 		}
 	}

@@ -183,6 +183,22 @@ func TestHarmOfARoundThatAnInquiryDoubts(t *testing.T) {
 	}
 }
 
+// While two accords run, one may withdraw a verdict that an inquiry of the other supersedes.
+func TestVerdictThatTwoAccordsSuperseded(t *testing.T) {
+	t.Parallel()
+	var n night
+	n.barrage(1)
+	n.report("g0", "AUT", "own-patrol", 2)
+	n.report("g0", "BEL", "own-patrol", 2)
+	w := n.gun("w", 0, 6, "")
+	w.Amends, w.Withdrawn = idOf("g0"), true
+	q := n.gun("q", 0, 6, n.judged[0].Verdict.Party)
+	q.Amends, q.Basis = idOf("g0"), treaty.BasisInquiry
+	if list := Join(n.judged); len(list) != 1 || Count(twoParties, list).Harm.Confirmed.Killed != 2 {
+		t.Errorf("%+v in %s, want 2 dead in one event", Count(twoParties, list).Harm, describe(list))
+	}
+}
+
 func TestHarmOfAnActThatTwoAccordsJudged(t *testing.T) {
 	t.Parallel()
 	var n night
