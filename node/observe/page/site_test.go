@@ -226,6 +226,25 @@ func TestEventThatTwoAccordsJudged(t *testing.T) {
 	}
 }
 
+// A node that is late for a change of accord still serves the old site. Would catch a count that claims to cover the
+// successor's time.
+func TestCountEndsWithTheAccord(t *testing.T) {
+	w := observetest.New(t)
+	w.Advance(2*oneDay + time.Hour)
+	ends := w.Now.Add(time.Hour)
+	for _, k := range w.Net.Nations() {
+		w.Submit(k, &treaty.Support{Accord: treaty.Hash{1}, From: ends})
+	}
+	for _, step := range []time.Duration{time.Minute, 2 * time.Hour} {
+		w.Advance(step)
+		w.Finish()
+		want := min(w.Server.Index.Log().FinalLedgerTime(), ends)
+		if got := observetest.Get[report.Front](t, w, "/v1/today", http.StatusOK).Until; got != want {
+			t.Errorf("the count is until %s, want %s", got, want)
+		}
+	}
+}
+
 // Would catch a page that fails or gives no warning while there is no ledger time.
 func TestBeforeFinal(t *testing.T) {
 	w := observetest.New(t)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/consensus/ledger"
 	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/node/internal/index"
@@ -26,6 +27,21 @@ func (b *Builder) Today(lang *words.Words) (*report.Front, error) {
 }
 
 func (b *Builder) now() treaty.Time { return b.index.Log().FinalLedgerTime() }
+
+// termEnds returns the time from which a successor judges the acts, or index.Never.
+func (b *Builder) termEnds() (treaty.Time, error) {
+	e, err := view.FindSuccessor(b.index)
+	if _, none := errors.AsType[view.NotFoundError](err); none || errors.Is(err, ledger.ErrIncomplete) {
+		return index.Never, nil
+	} else if err != nil {
+		return 0, err
+	}
+	s, err := b.Net.ParseSuccessor(e.Bytes)
+	if err != nil {
+		return 0, err
+	}
+	return s.From, nil
+}
 
 // startTime is like Index.StartTime, but assumes the accord's start while the first entries are missing.
 func startTime(x *index.Index) (treaty.Time, error) {
@@ -66,7 +82,8 @@ func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*
 	earliest := min(from, end.Add(-report.FrontDays*oneDay))
 	all, errEvents := b.views.Events(&view.Filter{From: earliest, Until: until})
 	unjudged, errUnjudged := b.views.Unjudged(earliest, until)
-	if err := cmp.Or(errEvents, errUnjudged); err != nil {
+	ends, errEnds := b.termEnds()
+	if err := cmp.Or(errEvents, errUnjudged, errEnds); err != nil {
 		return nil, nil, err
 	}
 	list := slices.DeleteFunc(slices.Clone(all), func(e events.Event) bool { return e.Time < from })
@@ -76,7 +93,7 @@ func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*
 	f.MarkShortfalls(&unjudged, from, until)
 	latest := list
 	if now < until { // just after midnight, the latest events are yesterday's
-		f.Until, latest = now, all
+		f.Until, latest = max(from, min(now, ends)), all
 		f.Ballots, err = b.ballots()
 	}
 	var errGaps, errLatest error
