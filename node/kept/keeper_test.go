@@ -398,6 +398,19 @@ func TestMessagesInAdjacentLog(t *testing.T) {
 	}
 }
 
+// After an outage the adjacent node may have sealed a whole backlog before this node seals any of it.
+func TestAdjacentNodeSealsFirst(t *testing.T) {
+	w := newWorld(t)
+	w.adjacent = must(rawlog.Open(rawlog.Config{FS: w.disk, Dir: "beside", Log: slog.New(slog.DiscardHandler)}))
+	w.keeper.cfg.Beside = func() *rawlog.Log { return w.adjacent }
+	seal := w.detect(1, false)
+	w.sealed(w.seals[0].Seal.Window) // the window's range is now empty, as it is after an earlier window of the backlog
+	w.cite("AUT", treaty.Ref{Seal: seal})
+	w.finish()
+	w.catchUp()
+	w.expect(0, 0, nil)
+}
+
 // Would catch messages that count as lost because the adjacent node, which has them, starts later, and a keeper that
 // waits for ever for a node that cannot start.
 func TestAdjacentNodeStartsLater(t *testing.T) {

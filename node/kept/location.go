@@ -100,13 +100,16 @@ func (k *Keeper) locationOf(w treaty.Window) (p location, err error) {
 	return p, errors.Join(it.Error(), it.Close())
 }
 
-// mergeRanges extends each range backwards by the given number of bytes, and returns the sorted union of the ranges. It
-// drops empty ranges, which belong to windows whose detections did not pass through this raw log.
+// mergeRanges extends each range backwards by the given number of bytes, and returns the sorted union of the ranges.
+//
+// A window's range is empty if its detections did not pass through this raw log. It is also empty if the adjacent node
+// had sealed them before this node began to, so an empty range is extended too.
 func mergeRanges(parts []logRange, back rawlog.Position) (out []logRange) {
-	parts = slices.DeleteFunc(slices.Clone(parts), func(s logRange) bool { return s.from >= s.to })
+	parts = slices.Clone(parts)
 	for i := range parts {
 		parts[i].from -= min(back, parts[i].from)
 	}
+	parts = slices.DeleteFunc(parts, func(s logRange) bool { return s.from >= s.to })
 	slices.SortFunc(parts, func(a, b logRange) int { return cmp.Compare(a.from, b.from) })
 	for _, s := range parts {
 		if n := len(out); n > 0 && s.from <= out[n-1].to {
