@@ -44,6 +44,10 @@ type Ledger struct {
 	// only Staged.Done changes these two fields and finalSize.
 	cert       *treaty.Certificate
 	finalClock clockReading
+	// previousSize and previousTime describe the certificate before the last. cosignedTime is the ledger time of the
+	// latest such certificate that has been cosigned. All are zero after Open.
+	previousSize               uint64
+	previousTime, cosignedTime treaty.Time
 	// `staged` is the update for a new certificate, while that update awaits Staged.Done or Staged.Drop. As long as
 	// `staged` is set, `tentative` must not be replaced.
 	staged *Staged
@@ -234,6 +238,24 @@ func (l *Ledger) FinalLedgerTime() treaty.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.finalClock.time
+}
+
+// CosignedLedgerTime is like FinalLedgerTime, but stays behind while the last certificates lack their cosignatures.
+// Readers see only cosigned entries, so their view ends at this time.
+func (l *Ledger) CosignedLedgerTime() treaty.Time {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.cosignedSize == l.finalSize || l.cosignedTime == 0 {
+		return l.finalClock.time
+	}
+	return l.cosignedTime
+}
+
+// advanceCosignedTime must be called, with the mutex held, after a certificate or a cosigned checkpoint is added.
+func (l *Ledger) advanceCosignedTime() {
+	if l.cosignedSize >= l.previousSize {
+		l.cosignedTime = l.previousTime
+	}
 }
 
 // FinalClosed returns the first window for which, at the last certificate, some nation could still submit a seal. The

@@ -65,3 +65,6 @@ func (s *Saved) Find(id treaty.Hash) (index uint64, final, ok bool) {
 
 // FinalLedgerTime returns the ledger time at the last entry.
 func (s *Saved) FinalLedgerTime() treaty.Time { return s.time }
+
+// CosignedLedgerTime equals FinalLedgerTime, because all saved entries are cosigned.
+func (s *Saved) CosignedLedgerTime() treaty.Time { return s.time }

@@ -299,7 +299,9 @@ func (l *Ledger) fillBatch(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Ce
 			l.stalled = err
 			l.cfg.Log.Error("ledger: cannot trim the tentative layer; restart this node", "size", s.To, "err", err)
 		}
+		l.previousSize, l.previousTime = l.finalSize, l.finalClock.time
 		l.cert, l.finalSize, l.finalClock = cert, s.To, clock
+		l.advanceCosignedTime()
 		if due {
 			l.markSize.Store(m.size)
 		}
@@ -373,7 +375,10 @@ func (l *Ledger) SetCosigned(b *pebble.Batch, size uint64, note []byte) (*Staged
 		return nil, err
 	}
 	s := &Staged{l: l, From: l.cosignedSize, To: size}
-	s.publish = func() { l.cosignedSize, l.cosignedNote = size, note }
+	s.publish = func() {
+		l.cosignedSize, l.cosignedNote = size, note
+		l.advanceCosignedTime()
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.stagedNote = s

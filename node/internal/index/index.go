@@ -24,6 +24,7 @@ type Log interface {
 	CosignedSize() uint64
 	Missing() ledger.Range
 	FinalLedgerTime() treaty.Time
+	CosignedLedgerTime() treaty.Time
 	Entry(index uint64) ([]byte, error)
 	Entries(from, to uint64) (iter.Seq2[uint64, []byte], func() error)
 	Find(id treaty.Hash) (index uint64, final, ok bool)

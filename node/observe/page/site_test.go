@@ -226,6 +226,22 @@ func TestEventThatTwoAccordsJudged(t *testing.T) {
 	}
 }
 
+// Would catch a count that claims to cover a breach whose checkpoint is certified, but lacks its cosignatures.
+func TestCountEndsWithTheCosignatures(t *testing.T) {
+	w := observetest.New(t)
+	w.Advance(2*oneDay + time.Hour)
+	w.Finish()
+	want := w.Server.Index.Log().FinalLedgerTime()
+	for range 2 {
+		w.Advance(10 * time.Minute)
+		w.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{})
+		w.Certify()
+		if got := observetest.Get[report.Front](t, w, "/v1/today", http.StatusOK).Until; got != want {
+			t.Errorf("the count is until %s, want %s", got, want)
+		}
+	}
+}
+
 // A node that is late for a change of accord still serves the old site. Would catch a count that claims to cover the
 // successor's time.
 func TestCountEndsWithTheAccord(t *testing.T) {

@@ -93,7 +93,7 @@ func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*
 	f.MarkShortfalls(&unjudged, from, until)
 	latest := list
 	if now < until { // just after midnight, the latest events are yesterday's
-		f.Until, latest = max(from, min(now, ends)), all
+		f.Until, latest = max(from, min(b.index.Log().CosignedLedgerTime(), ends)), all
 		f.Ballots, err = b.ballots()
 	}
 	var errGaps, errLatest error

@@ -18,7 +18,7 @@ const FrontDays, FrontLatest = 14, 6
 // Front summarizes the events of a day, or of a month up to Day, for the top of a page. Each event counts once.
 type Front struct {
 	Day string `json:"day"`
-	// Until is the current ledger time if the day is not over, and otherwise zero. It stops at the accord's end.
+	// Until is the ledger time up to which the events are counted, or zero if the day is over.
 	Until     treaty.Time `json:"until,omitzero"`
 	Kinds     []KindCount `json:"kinds"`
 	Days      [][2]int    `json:"days"` // breaches by party, oldest first; the last is Day
