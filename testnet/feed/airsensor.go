@@ -162,7 +162,7 @@ func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
 			}
 			lost = rng.Float64() < odds
 			scan, missed = at/x.every, lost || rng.Float64() > 0.93
-			if !missed && !p.silent(x.nation, at) {
+			if !missed && p.reports(x.sensor, at) {
 				f.seen = append(f.seen, observation{at: at, by: x.sensor})
 			}
 		}

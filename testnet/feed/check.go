@@ -72,6 +72,7 @@ func (s *Scenario) check(p *problems) {
 	p.bad(!slices.Contains([]ShockWaves{"", ShockWavesMarked, ShockWavesLaunch}, s.Noise.ShockWaves),
 		"noise.shock_waves is %q: use marked or launch, or leave it out", s.Noise.ShockWaves)
 	s.checkEvents(p)
+	s.checkDestroyed(p)
 	p.bad(len(s.Governments) > 0 && s.Terms.Answers == nil, "governments answer, and the accord has no answers")
 	for i, g := range s.Governments {
 		p.bad(g.At < 0 || g.At > s.Duration || !g.Stance.Valid() || len(g.Who) == 0,
@@ -81,7 +82,8 @@ func (s *Scenario) check(p *problems) {
 	p.number("noise.false_per_hour times sensors and hours",
 		s.Noise.FalsePerHour*float64(y.Acoustic)*s.Duration.Hours(), 0, 1e6)
 	groundSensors := float64(y.Radars + y.Cameras + y.RF)
-	p.number("movers times radars, cameras and rf, and hours", float64(len(s.Movers))*groundSensors*s.Duration.Hours(), 0, 1000)
+	p.number("movers times radars, cameras and rf, and hours",
+		float64(s.moverCount())*groundSensors*s.Duration.Hours(), 0, 5000)
 	p.number("noise.clutter times radars and hours", s.Noise.Clutter*float64(y.Radars+y.AirRadars)*s.Duration.Hours(), 0, 1e5)
 	p.bad(len(s.Faults) > 1000 || len(s.Links) > 1000, "%d faults and %d links, at most 1000 each", len(s.Faults),
 		len(s.Links))

@@ -125,7 +125,7 @@ func (p *player) inSight(e *groundSensor, m *mover, at time.Duration) (vec, bool
 
 // playMovers generates the ground sensors' reports, and the true events of all moving people, vehicles and drones.
 func (p *player) playMovers() {
-	for _, m := range p.s.Movers {
+	for _, m := range p.s.singleMovers() {
 		p.movers = append(p.movers, p.s.Terms.mover(m))
 	}
 	p.groundSensors = p.s.groundSensors(p.nations)
@@ -176,7 +176,7 @@ func (p *player) observeMovers(e *groundSensor) {
 				seen = append(seen, seenAt{i, o})
 			}
 		}
-		if e.modality == treaty.ModalityCamera && len(seen) > 0 {
+		if e.modality == treaty.ModalityCamera && len(seen) > 0 && !p.s.Sensors.PanoramicCameras {
 			seen = []seenAt{seen[turn/dwellScans%len(seen)]}
 			turn++
 		}
@@ -194,11 +194,11 @@ func (p *player) observeMovers(e *groundSensor) {
 			drift[i].y = rho*drift[i].y + math.Sqrt(1-rho*rho)*rng.NormFloat64()
 			p.sighting(rng, e, at, w.from, class, drift[i])
 			owner := treaty.Party("")
-			if e.modality == treaty.ModalityCamera {
+			if e.modality == treaty.ModalityCamera && !m.Unmarked {
 				owner = p.markings(e, m, math.Hypot(w.from.x, w.from.y))
 				p.out[len(p.out)-1].d.Owner = owner
 			}
-			if !p.silent(e.nation, at) {
+			if p.reports(e.sensor, at) {
 				m.seen = append(m.seen, observation{at, e.sensor, owner == treaty.Party(m.Side)})
 			}
 		}

@@ -32,6 +32,12 @@ type MoverSpec struct {
 	// With is the ID of another person or vehicle that this one accompanies. True events, such as a crossing, are
 	// generated only for that other one, and stand for both.
 	With string `yaml:"with"`
+	// Unmarked means that no camera can read the owner from the mover.
+	Unmarked bool `yaml:"unmarked"`
+	// Count above 1 makes a column, whose members have the IDs ID.1, ID.2 and so on. They start `Every` apart, by
+	// default 10 s.
+	Count int           `yaml:"count"`
+	Every time.Duration `yaml:"every"`
 }
 
 // Waypoint is a point of a path. OffM is metres from the line on the mover's own side; below 0 it is beyond the line.
@@ -39,6 +45,8 @@ type Waypoint struct {
 	AlongKm float64       `yaml:"along_km"`
 	OffM    float64       `yaml:"off_m"`
 	Wait    time.Duration `yaml:"wait"`
+	// SpreadM is the width, along the line, over which the members of a column are spread at this point.
+	SpreadM float64 `yaml:"spread_m"`
 }
 
 // CoverSpec is a wood or a valley that hides ground targets from all sensors. OffM is a range of distances from the
@@ -155,12 +163,13 @@ func (t *Terms) covered(covers []CoverSpec, p vec) bool {
 
 func (s *Scenario) checkMovers(p *problems, seen map[string]bool) {
 	length := lineLength(s.Terms.LineKm)
-	p.bad(len(s.Movers) > 100 || len(s.Cover) > 100, "%d movers and %d covers, at most 100 each", len(s.Movers),
+	p.bad(s.moverCount() > maxMovers || len(s.Cover) > 100, "%d movers and %d covers, at most 100 each", s.moverCount(),
 		len(s.Cover))
 	for i, m := range s.Movers {
 		b, known := bodies[m.Kind]
 		p.bad(m.ID == "" || len(m.ID) > 16 || seen[m.ID], "mover %d: id %q is missing, too long or used twice", i, m.ID)
 		seen[m.ID] = true
+		s.checkColumn(p, m)
 		p.bad(!known, "mover %s: kind %q: use one of vehicle, person, tank, drone", m.ID, m.Kind)
 		p.bad(m.Strikes && m.Kind != MoverDrone, "mover %s: only drones strike", m.ID)
 		p.bad(m.With != "" && !slices.ContainsFunc(s.Movers[:i], func(o MoverSpec) bool {

@@ -47,7 +47,7 @@ func (p *player) recordActs(m *mover) {
 		}
 		clean = false
 		expect := ExpectBreach
-		if deepest < clearMarginM {
+		if deepest < clearMarginM || m.Unmarked {
 			expect = ExpectOpen
 		}
 		p.recordAct(m, kind, begins, expect)

@@ -130,6 +130,7 @@ func (s *Scenario) PlayThinned(nations []treaty.Nation, except ...treaty.Nation)
 	p.playFlights()
 	p.mergeOverlaps()
 	p.faults()
+	p.dropDestroyed()
 	if p.err != nil {
 		return nil, fmt.Errorf("play scenario %s: %w", s.Name, p.err)
 	}

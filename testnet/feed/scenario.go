@@ -45,6 +45,8 @@ type Scenario struct {
 	Cover   []CoverSpec  `yaml:"cover"`
 	Faults  []Fault      `yaml:"faults"`
 	Links   []Link       `yaml:"links"`
+	// Destroyed lists the stretches in which sensors are destroyed.
+	Destroyed []Destruction `yaml:"destroyed"`
 	// Governments lists the answers given in consultations. Consultations lists, for each party, the consultation
 	// states that are expected as a result.
 	Governments   []GovernmentSpec                            `yaml:"governments"`
@@ -131,6 +133,8 @@ type Sensors struct {
 	SurveySigmaM   float64       `yaml:"survey_sigma_m"`
 	Holdover       int           `yaml:"holdover"`
 	StatusEvery    time.Duration `yaml:"status_every"`
+	// PanoramicCameras makes each camera report all targets in its view, instead of following one at a time.
+	PanoramicCameras bool `yaml:"panoramic_cameras"`
 	// AirRadars and DroneReceivers sense flights. They stand AirDepthKm from the line, by default 0.3 to 1 km.
 	AirRadars      int        `yaml:"air_radars"`
 	DroneReceivers int        `yaml:"drone_receivers"`
@@ -333,6 +337,7 @@ func (s *Scenario) addEventsOfBase(p *problems) {
 		}
 	}
 	s.Events, s.Faults = append(m.Events, s.Events...), append(m.Faults, s.Faults...)
+	s.Destroyed = append(m.Destroyed, s.Destroyed...)
 	if slices.Equal(s.Met, m.Met[:1]) {
 		s.Met = m.Met
 	}

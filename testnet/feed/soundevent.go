@@ -181,7 +181,7 @@ func (p *player) sound(rng *rand.Rand, b blast, at time.Duration, place vec) {
 		if odds >= audible {
 			ev.Audible++
 		}
-		if p.picks(rng, x, src.heardAs(rng, misheard), waves) && !p.silent(x.nation, waves[0].at) {
+		if p.picks(rng, x, src.heardAs(rng, misheard), waves) && p.reports(x, waves[0].at) {
 			ev.Heard++
 			nations[x.nation] = true
 		}

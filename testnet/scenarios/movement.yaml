@@ -38,6 +38,7 @@ sensors:
   observers: 0
   radars: 12            # ground radars: bearing and range of approaching or receding targets, every 2 to 4 s
   cameras: 28           # on masts, with a rangefinder; each follows one target at a time
+  panoramic_cameras: false   # if true, each camera reports all targets in its view
   rf: 8                 # receivers that find drones by their radio
   survey_sigma_m: 2
   holdover: 0
@@ -56,6 +57,9 @@ events: []
 # In a path, off_m is positive on the mover's own side of the line, and negative beyond it. A mover waits at its first
 # point until the time at, then moves at speed_ms, pauses at each point that has a wait, and stays at the last point.
 # A drone exists only while it flies.
+#
+# With unmarked: true, no camera reads the mover's owner. With count: 20, the entry is a column whose members start 10 s
+# apart, or as every says. At a point with spread_m, they fan out over that width along the line.
 movers:
   # These movers break the accord.
   - {id: v1, kind: vehicle, side: B, at: 30s, speed_ms: 9, path: [{along_km: 3.5, off_m: 900}, {along_km: 3.7, off_m: -700}, {along_km: 4.1, off_m: -1900}]}
@@ -76,6 +80,9 @@ movers:
 cover:                  # woods and valleys, which hide ground targets from all sensors
   - {side: A, along_km: [7.1, 7.7], off_m: [-160, 160]}
   - {side: B, along_km: [6.2, 6.5], off_m: [1380, 1700]}
+
+# Destroyed sensors send nothing, not even a status. An entry without side or kinds hits both sides, or all kinds.
+destroyed: []           # such as {at: 2m, along_km: [0, 6], side: A, kinds: [acoustic, camera]}
 
 faults: []
 links: []
