@@ -122,9 +122,17 @@ const (
 	ActCrossing                // being on the other side of the line
 	ActPassage                 // under rules 2: flying over a line
 	ActStrike                  // under rules 2: the blast in which a flight over the line ends
+
+	// The remaining acts need rules 5.
+	ActIncursion    // sending a group of vehicles or people towards the other party's ground
+	ActOccupation   // holding the other party's ground
+	ActInterference // destroying, blinding or jamming the guarantors' sensors
 )
 
-var actNames = names{"", "fire", "presence", "movement", "flight", "crossing", "passage", "strike"}
+var actNames = names{
+	"", "fire", "presence", "movement", "flight", "crossing", "passage", "strike", "incursion", "occupation",
+	"interference",
+}
 
 func (a Act) String() string               { return actNames.text(uint8(a)) }
 func (a Act) Valid() bool                  { return actNames.valid(uint8(a)) }
@@ -326,6 +334,7 @@ func (a *Accord) checkTerms(p *problems) {
 	a.checkStretches(p)
 	a.checkWatchers(p)
 	a.checkFlights(p)
+	a.checkGround(p)
 	a.checkBlame(p)
 	a.checkInquiries(p)
 	a.checkTranslations(p)

@@ -37,9 +37,11 @@ const (
 	ExceptObserverFly                          // the observers' own flights: allowed
 	// ExceptAirDefence, under rules 2, allows fire at an object that has flown over the line. It needs no notice.
 	ExceptAirDefence
+	// ExceptConvoy, under rules 5, allows an announced convoy to cross the line.
+	ExceptConvoy
 )
 
-var exceptionNames = names{"", "exercise", "return_fire", "observer_flight", "air_defence"}
+var exceptionNames = names{"", "exercise", "return_fire", "observer_flight", "air_defence", "convoy"}
 
 func (k ExceptionKind) String() string               { return exceptionNames.text(uint8(k)) }
 func (k ExceptionKind) Valid() bool                  { return exceptionNames.valid(uint8(k)) }
@@ -109,7 +111,8 @@ func (p *problems) checkClauses(cs []Clause, zones map[string]ZoneKind, weapons 
 		p.addIf(i > 0 && cs[i-1].ID >= c.ID, "clauses are not in ascending order at %q", c.ID)
 		p.addIf(c.ID.Parent() != "" && !have[c.ID.Parent()], "clause %q has no parent %q", c.ID, c.ID.Parent())
 		p.addIf(!c.Act.Valid(), "clause %q has no act", c.ID)
-		p.addIf(c.namesNoWeapon() && !c.Act.IsFlight(), "clause %q: classes or weapons must be set", c.ID)
+		p.addIf(c.namesNoWeapon() && !c.Act.IsFlight() && !c.Act.NeedsInquiry(),
+			"clause %q: classes or weapons must be set", c.ID)
 		p.checkClasses(fmt.Sprintf("clause %q", c.ID), c.Classes)
 		p.addIf(c.WithinMm < 0 || c.WithinMm > maxSigmaMm,
 			"clause %q: within_mm %d is outside 0 to 1,000 km", c.ID, c.WithinMm)

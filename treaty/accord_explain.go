@@ -95,6 +95,8 @@ func (a *Accord) Describe(c *Clause) []string {
 	switch {
 	case a.BlamesOrigin(c.ID):
 		out = append(out, "Who: the party from whose ground it came. Unless it is a missile or a glide bomb, that is presumed.")
+	case c.Act.NeedsInquiry():
+		out = append(out, "Who: only an inquiry can name a party.")
 	case c.Act.IsFlight():
 		out = append(out, "Who: for a missile or a glide bomb, the party from whose ground it came. Otherwise nobody is named.")
 	}
@@ -126,6 +128,9 @@ func (a *Accord) actWords(c *Clause) string {
 				what = append(what, a.Weapons[i].words())
 			}
 		}
+	}
+	if c.namesNoWeapon() && c.Act.NeedsInquiry() {
+		return "any " + c.Act.String()
 	}
 	if c.namesNoWeapon() {
 		what = append(what, "anything that flies")
@@ -190,6 +195,8 @@ func (a *Accord) exceptionWords(e *Exception) string {
 		s = "announced training is allowed"
 	case ExceptObserverFly:
 		s = "the observers' own flights are allowed"
+	case ExceptConvoy:
+		s = "an announced convoy is allowed"
 	case ExceptAirDefence:
 		s = "air defence is allowed, so fire is a breach only if its round is tracked over the line or heard to " +
 			"land there"

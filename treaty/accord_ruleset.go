@@ -15,9 +15,9 @@ import (
 const (
 	// NewestRules is the newest version that this program supports. It supports all earlier ones too. An accord that
 	// names no version has rules 0.
-	NewestRules = 4
+	NewestRules = 5
 	// DefaultRules is the version of the rules for new accords. A released version of the rules never changes, because
-	// two releases of the program would then count one ledger differently.
+	// two releases of the program would then count one ledger differently. Only exercises may have later rules.
 	DefaultRules = 4
 )
 
@@ -116,6 +116,10 @@ func (p Policy) HearsNamedParty() bool { return p.Rules >= 4 }
 // breach counts at the time of the verdict.
 func (p Policy) CountsActTimes() bool { return p.Rules >= 4 }
 
+// JudgesGround reports whether the rules define incursions, occupation and interference, and whether the tally keeps
+// the ground that they contest.
+func (p Policy) JudgesGround() bool { return p.Rules >= 5 }
+
 // NearestDetection returns d in a form that the accord's rules allow. It replaces a class or field that only later
 // rules define by its nearest equivalent.
 func (p Policy) NearestDetection(d Detection) Detection {
@@ -202,6 +206,9 @@ func (r *Record) CheckRules(p Policy) error {
 	if d := r.Determination; d != nil && !d.Successor.IsZero() && !p.BindsDeterminations() {
 		return fmt.Errorf("%w: determination: successor needs rules 4", ErrMalformed)
 	}
+	if !p.JudgesGround() && r.needsRules5() {
+		return fmt.Errorf("%w: an incursion or an occupation needs rules 5", ErrMalformed)
+	}
 	if r.Notice != nil {
 		return r.Notice.CheckRules(p)
 	}
@@ -217,7 +224,13 @@ var ErrUnknownRules = errors.New("unknown rules")
 
 // CheckRules returns ErrUnknownRules unless this program supports the accord's rules. After that error the program must
 // not found the accord, vote for it as a successor, sign under it or run a node for it.
-func (a *Accord) CheckRules() error { return checkRules(a.Policy.Rules) }
+func (a *Accord) CheckRules() error {
+	if set := a.Policy.Rules; set > DefaultRules && set <= NewestRules && !a.Exercise {
+		return fmt.Errorf("%w: rules %d may still change, so only an exercise can have them: use rules %d",
+			ErrUnknownRules, set, DefaultRules)
+	}
+	return checkRules(a.Policy.Rules)
+}
 
 func checkRules(set uint32) error {
 	if set <= NewestRules {

@@ -45,6 +45,7 @@ var described = map[string]any{
 	"grounds":           treaty.Grounds{}, "support": treaty.Support{}, "successor": treaty.Successor{},
 	"confidential": treaty.Confidential{}, "opening": treaty.Opening{}, "public-part": treaty.PublicPart{},
 	"hourly-count": treaty.HourlyCount{}, "running-count": treaty.RunningCount{}, "link": treaty.Link{},
+	"incursion": treaty.Incursion{}, "occupation": treaty.Occupation{},
 	"handover": treaty.Handover{}, "flight": treaty.Flight{}, "flight-limit": treaty.FlightLimit{},
 	"anchor": treaty.Anchor{}, "anchored": treaty.Anchored{}, "anchor-proof": treaty.AnchorProof{},
 	"circle": treaty.Circle{}, "public-statement": treaty.Statement{}, "convicts": treaty.Convicts{},

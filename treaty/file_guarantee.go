@@ -80,6 +80,8 @@ type docInquiries struct {
 	WithinNs docDuration `yaml:"within"`
 	// The number of sources (nations whose evidence is relied on) that a breach needs, at least 2.
 	Sources uint32 `yaml:"sources"`
+	// The hearing in an inquiry into a major incursion: 1h by default, and never longer than hearing. From rules 5.
+	UrgentHearingNs docDuration `yaml:"urgent_hearing,omitempty"`
 }
 
 // docKm is a distance along the line in kilometres, exact to a millimetre.

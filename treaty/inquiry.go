@@ -1,6 +1,7 @@
 package treaty
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 )
@@ -11,10 +12,18 @@ type InquiryTerms struct {
 	WithinNs  int64 `cbor:"2,keyasint" json:"within_ns"`
 	// Sources is the minimum number of different nations whose files a BREACH must rely on.
 	Sources uint32 `cbor:"3,keyasint" json:"sources"`
+	// UrgentHearingNs needs rules 5; see UrgentHearing.
+	UrgentHearingNs int64 `cbor:"4,keyasint,omitempty" json:"urgent_hearing_ns,omitempty"`
 }
 
 // Hearing returns the period in which the accused party can reply. The tally derives no BREACH before this period ends.
 func (t *InquiryTerms) Hearing() time.Duration { return time.Duration(t.HearingNs) }
+
+// UrgentHearing returns the hearing in an inquiry into a major incursion. It is one hour by default, and never longer
+// than the ordinary hearing.
+func (t *InquiryTerms) UrgentHearing() time.Duration {
+	return min(t.Hearing(), cmp.Or(time.Duration(t.UrgentHearingNs), time.Hour))
+}
 
 // Within returns the time after the opening at which an undecided inquiry lapses.
 func (t *InquiryTerms) Within() time.Duration { return time.Duration(t.WithinNs) }
@@ -37,11 +46,16 @@ func (a *Accord) DescribeInquiries() []string {
 	if t == nil {
 		return nil
 	}
-	return []string{
+	lines := []string{
 		fmt.Sprintf("Inquiries: a quorum of the nations can decide a question on exhibits within %s.",
 			SpanWords(t.Within())),
 		fmt.Sprintf("A breach by inquiry needs a hearing of %s and %d sources.", SpanWords(t.Hearing()), t.Sources),
 	}
+	if a.Forbids(ActIncursion) {
+		lines = append(lines, fmt.Sprintf("A major incursion opens an inquiry by itself, with a hearing of %s.",
+			SpanWords(t.UrgentHearing())))
+	}
+	return lines
 }
 
 // InquiryRequest asks for an inquiry, which opens when f+1 nations have filed the same request. Its subject is either a
@@ -99,7 +113,7 @@ func (q *InquiryRequest) checkVerdict() error {
 	if v == nil || v.Incident.IsZero() || v.Time <= 0 || v.CountsAt < 0 || !v.Class.Valid() || !v.Basis.Valid() {
 		return fmt.Errorf("%w: the subject of the inquiry is not a verdict", ErrMalformed)
 	}
-	return v.Position.Check()
+	return cmp.Or(v.Position.Check(), v.Incursion.Check(), v.Occupation.Check())
 }
 
 // admitInquiry checks a record that belongs to an inquiry. It returns an error if the accord allows no inquiries, or if

@@ -3,6 +3,7 @@ package treaty
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -24,6 +25,10 @@ type Determination struct {
 	// Successor, under rules 4, is set if the verdict under inquiry had already been superseded. It is the id of the
 	// later verdict, which the officer examined instead.
 	Successor Hash `cbor:"11,keyasint,omitzero" json:"successor,omitzero"`
+	// Occupation, under rules 5, is the ground that the party has taken. Its exhibit must be among Exhibits.
+	Occupation *Occupation `cbor:"12,keyasint,omitempty" json:"occupation,omitempty"`
+	// EndedAt, under rules 5, is when an incursion or an occupation ended. It is zero while the act continues.
+	EndedAt Time `cbor:"13,keyasint,omitempty" json:"ended_at,omitempty"`
 }
 
 const placeholderPrefix = "LAPSED. This is not an officer's conclusion."
@@ -55,6 +60,13 @@ func (d *Determination) Check() error {
 		return fmt.Errorf("%w: a BREACH names a party and a clause, and no other finding does", ErrMalformed)
 	case !d.Class.Valid() || d.Time <= 0:
 		return fmt.Errorf("%w: a determination needs the class and the time of the act", ErrMalformed)
+	case d.Finding != Breach && (d.Occupation != nil || d.EndedAt != 0):
+		return fmt.Errorf("%w: only a BREACH has occupied ground or an end", ErrMalformed)
+	case d.EndedAt != 0 && d.EndedAt < d.Time:
+		return fmt.Errorf("%w: the act ends before it begins", ErrMalformed)
+	case d.Occupation != nil &&
+		!slices.ContainsFunc(d.Exhibits, func(x CitedExhibit) bool { return x.ID == d.Occupation.Exhibit }):
+		return fmt.Errorf("%w: a determination must rely on the exhibit that shows the occupied ground", ErrMalformed)
 	case len(d.Exhibits) > MaxCitedExhibits:
 		return fmt.Errorf("%w: a determination relies on at most %d exhibits", ErrTooLarge, MaxCitedExhibits)
 	}
@@ -66,6 +78,6 @@ func (d *Determination) Check() error {
 			return fmt.Errorf("%w: determination: exhibits are not in ascending order at %s", ErrMalformed, x.ID.Short())
 		}
 	}
-	return cmp.Or(d.Position.Check(), checkText("party", string(d.Party), MaxName),
+	return cmp.Or(d.Position.Check(), d.Occupation.Check(), checkText("party", string(d.Party), MaxName),
 		checkText("clause", string(d.Clause), MaxName), checkText("reasons", d.Reasons, MaxText))
 }

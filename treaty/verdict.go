@@ -66,6 +66,11 @@ type Verdict struct {
 	Inquiry Hash `cbor:"29,keyasint,omitzero" json:"inquiry,omitzero"`
 	// CountsAt is the time at which a BREACH by inquiry counts for triggers; see TriggerTime.
 	CountsAt Time `cbor:"30,keyasint,omitempty" json:"counts_at,omitempty"`
+	// Incursion and Occupation, under rules 5, describe an attack on the ground.
+	Incursion  *Incursion  `cbor:"31,keyasint,omitempty" json:"incursion,omitempty"`
+	Occupation *Occupation `cbor:"32,keyasint,omitempty" json:"occupation,omitempty"`
+	// EndedAt is set if an inquiry has found that the incursion or occupation is over. The breach still stands.
+	EndedAt Time `cbor:"33,keyasint,omitempty" json:"ended_at,omitempty"`
 
 	// The remaining fields are set only under an accord with a public log, whose readers cannot see incidents and
 	// attestations. The field `Witnesses` is the number of nations with independent evidence. It replaces the list of

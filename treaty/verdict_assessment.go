@@ -15,6 +15,8 @@ type Incident struct {
 	Cites    Cites      `cbor:"4,keyasint" json:"cites"`
 	// Amends is the incident that this one reopens with late evidence, or zero for a new event.
 	Amends Hash `cbor:"5,keyasint,omitzero" json:"amends,omitzero"`
+	// IncursionFrom, under rules 5, is set if the event is an incursion. It is the party whose ground the group left.
+	IncursionFrom Party `cbor:"6,keyasint,omitempty" json:"incursion_from,omitempty"`
 }
 
 // Check validates an incident.
@@ -28,7 +30,7 @@ func (i *Incident) Check() error {
 	case !i.Class.Valid():
 		return fmt.Errorf("%w: incident: class %d is missing or unknown", ErrMalformed, i.Class)
 	}
-	return i.Cites.Check()
+	return cmp.Or(checkText("incursion_from", string(i.IncursionFrom), MaxName), i.Cites.Check())
 }
 
 // ClauseID is the dotted number of a clause: "2.1" refines "2". The empty id means no clause.
@@ -72,6 +74,8 @@ type Assessment struct {
 	Method string `cbor:"16,keyasint" json:"method"`
 	// Flight, under rules 2, is set for a passage or a strike.
 	Flight *Flight `cbor:"17,keyasint,omitempty" json:"flight,omitempty"`
+	// Incursion, under rules 5, is set for an incursion. Finding is then Inconclusive.
+	Incursion *Incursion `cbor:"18,keyasint,omitempty" json:"incursion,omitempty"`
 }
 
 // Check validates an assessment's fields and their consistency.
@@ -85,6 +89,8 @@ func (a *Assessment) Check() error {
 		return fmt.Errorf("%w: assessment: confidence %d is missing or unknown", ErrMalformed, a.Confidence)
 	case (a.Finding == Breach) != (a.Party != ""), (a.Finding == Breach) != (a.Clause != ""):
 		return fmt.Errorf("%w: a breach names a party and a clause, nothing else does", ErrMalformed)
+	case a.Incursion != nil && (a.Finding != Inconclusive || a.Flight != nil):
+		return fmt.Errorf("%w: the assessment of an incursion is INCONCLUSIVE, and has no flight", ErrMalformed)
 	case a.Time <= 0:
 		return fmt.Errorf("%w: assessment without time", ErrMalformed)
 	case a.Likelihood > Certain:
@@ -121,7 +127,7 @@ func (a *Assessment) Check() error {
 			return err
 		}
 	}
-	return a.Cites.Check()
+	return cmp.Or(a.Incursion.Check(), a.Cites.Check())
 }
 
 // checkSet returns an error unless an assessment's list is strictly ascending, and holds only valid values.
@@ -182,7 +188,7 @@ func (r *Remark) Check() error {
 	if r.Text == "" {
 		return fmt.Errorf("%w: empty remark", ErrMalformed)
 	}
-	if v := r.Withdraws; v != nil && v.Outcome != Breach && v.Outcome != NoBreach {
+	if v := r.Withdraws; v != nil && v.Outcome != Breach && v.Outcome != NoBreach && v.Incursion == nil {
 		return fmt.Errorf("%w: only a finding can be withdrawn, and this is %s", ErrMalformed, v.Outcome)
 	}
 	if v := r.Withdraws; v == nil && r.Earlier != nil ||

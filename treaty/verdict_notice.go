@@ -41,7 +41,7 @@ func (n *Notice) Check() error {
 		return fmt.Errorf("%w: a notice needs a start, and an end after it, at most 30 days later", ErrMalformed)
 	case int64(n.Until-n.From) > maxNoticeNs:
 		return fmt.Errorf("%w: a notice covers a span of at most 30 days", ErrMalformed)
-	case n.Kind != ExceptObserverFly && n.Party == "":
+	case n.Kind != ExceptObserverFly && n.Kind != ExceptConvoy && n.Party == "":
 		return fmt.Errorf("%w: a notice of %s names the party whose act it is", ErrMalformed, n.Kind)
 	}
 	if err := checkText("party", string(n.Party), MaxName); err != nil {
@@ -71,6 +71,10 @@ type Docket struct {
 	Carried []CountedNotice
 	// Passages are the passages that already have a verdict, and to which a strike may belong.
 	Passages Passages
+	// Contested is the ground on which an invaded party is not accused.
+	Contested Contests
+	// Blind lists the parts of the line that have recently lacked sensors.
+	Blind []BlindSector
 	// Deprecated: PassagesSince has no effect.
 	PassagesSince Time
 }
@@ -86,12 +90,12 @@ const actTimeSlack = 10 * time.Second
 
 // NoticesUntil returns the ledger time up to which filed notices count for an act at t. The result depends only on the
 // accord and t, so every nation considers the same notices. The second result is false if no clause has an exception
-// that needs a notice.
+// that needs a notice. Convoys do not count, because no accusation depends on their notices.
 func (a *Accord) NoticesUntil(t Time) (through Time, asked bool) {
 	wait := int64(0)
 	for i := range a.Clauses {
 		for _, e := range a.Clauses[i].Exceptions {
-			wait, asked = max(wait, e.AfterNs), asked || e.Kind != ExceptAirDefence
+			wait, asked = max(wait, e.AfterNs), asked || e.Kind != ExceptAirDefence && e.Kind != ExceptConvoy
 		}
 	}
 	return t.Add(min(time.Duration(wait), NoticeWait) + actTimeSlack), asked

@@ -69,8 +69,11 @@ var munitions = []EventClass{ClassProjectile, ClassMissile, ClassGlideBomb}
 // Excusable returns the widest set of event classes that a notice of this kind can name. The set omits any class that a
 // broader class in the set already includes.
 func (k ExceptionKind) Excusable() (widest ClassSet) {
-	if k == ExceptObserverFly {
+	switch k {
+	case ExceptObserverFly:
 		return ClassesOf(ClassUAV, ClassAircraft)
+	case ExceptConvoy:
+		return ClassesOf(ClassVehicle, ClassPerson, ClassTank)
 	}
 	all := slices.DeleteFunc((^ClassSet(0)).All(), func(c EventClass) bool { return !c.Valid() })
 	for _, c := range all {
@@ -101,6 +104,10 @@ func (n *Notice) checkScope() error {
 func (n *Notice) CheckRules(p Policy) error {
 	hasCircle := n.Area != Circle{}
 	switch {
+	case n.Kind == ExceptConvoy && !p.JudgesGround():
+		return fmt.Errorf("%w: the notice of a convoy needs rules 5", ErrMalformed)
+	case n.Kind == ExceptConvoy && n.Zone == "" && !hasCircle:
+		return fmt.Errorf("%w: the notice of a convoy names where it crosses: add --zone or --near", ErrMalformed)
 	case !p.NarrowsNotices() && (n.Classes != 0 || hasCircle):
 		return fmt.Errorf("%w: the classes and the circle of a notice need rules 3: leave them out", ErrMalformed)
 	case p.RequiresNoticeArea() && n.Zone == "" && !hasCircle:

@@ -65,8 +65,7 @@ func (w *Weapon) matches(h *Hypothesis) match {
 	return matchMaybe
 }
 
-// namesNoWeapon reports whether a clause lists no classes or weapons. A clause on passages or strikes then covers
-// everything that flies.
+// namesNoWeapon reports whether a clause lists no classes or weapons. Such a clause covers every class.
 func (c *Clause) namesNoWeapon() bool { return len(c.Classes) == 0 && len(c.Weapons) == 0 }
 
 // matches returns how certainly the clause forbids the possible weapon h.

@@ -141,7 +141,9 @@ func (j *Finder) bindsDrones() bool {
 }
 
 // isOnSeenAct reports whether a clause forbids an act that this package finds.
-func isOnSeenAct(c treaty.Clause) bool { return !c.Act.IsFlight() && c.Act != treaty.ActFire }
+func isOnSeenAct(c treaty.Clause) bool {
+	return !c.Act.IsFlight() && !c.Act.NeedsInquiry() && c.Act != treaty.ActFire
+}
 
 // JointAct is one forbidden act as several nations saw it. The field Acts holds each nation's best track of the act. If
 // the act is a parked weapon, the field Over lists the nations that may have seen this weapon come over the line.

@@ -1,0 +1,182 @@
+package treaty
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Sensors attribute an act to the party that holds its place. Near an incursion or an occupation the holder is unknown,
+// and the invaded party may be defending itself. That ground is contested: no verdict of the sensors accuses the
+// invaded party there.
+
+const (
+	// contestReachM and majorReachM are the radii of contested ground. The latter includes the defender's artillery.
+	contestReachM, majorReachM = 5_000, 30_000
+	// ContestLife is how long an incursion contests ground without an inquiry, and how long a blind sector casts doubt
+	// on the owner of a tank.
+	ContestLife = 7 * 24 * time.Hour
+	// contestLead allows for the first vehicles of a group, which the sensors may have missed. contestLag allows for
+	// the last ones to return.
+	contestLead, contestLag = 2 * time.Minute, 30 * time.Minute
+	// sameIncursionM is how far apart two nations may place one incursion.
+	sameIncursionM = 2_000
+)
+
+// ReachM returns the distance from an incursion's crossing point within which ground is contested.
+func (in Incursion) ReachM() uint32 {
+	if in.Major && !in.Light {
+		return majorReachM
+	}
+	return contestReachM
+}
+
+// Contest is the contested ground around one incursion or occupation.
+type Contest struct {
+	// Invaded is the party that sensors must not accuse.
+	Invaded Party `cbor:"1,keyasint" json:"invaded"`
+	// Time and Position are those of the crossing or the occupation.
+	Time     Time     `cbor:"2,keyasint" json:"time"`
+	Position Position `cbor:"3,keyasint" json:"position"`
+	// Until is the end of the contest. It is zero if only an inquiry can end it.
+	Until Time `cbor:"4,keyasint,omitempty" json:"until,omitempty"`
+	// Incursion is zero if there is only an occupation. Ring is the outline of the occupied ground, or empty.
+	Incursion Incursion  `cbor:"5,keyasint,omitzero" json:"incursion,omitzero"`
+	Ring      []Position `cbor:"6,keyasint,omitempty" json:"ring,omitempty"`
+	// Verdict and Incident identify the standing verdict. They are zero in a node's own count.
+	Verdict  Hash `cbor:"7,keyasint,omitzero" json:"verdict,omitzero"`
+	Incident Hash `cbor:"8,keyasint,omitzero" json:"incident,omitzero"`
+	// ClosedAt is when an inquiry or a withdrawal made the verdict final, or zero. Later movement is a new incursion.
+	ClosedAt Time `cbor:"9,keyasint,omitempty" json:"closed_at,omitempty"`
+}
+
+// ContestOf returns the ground that an incursion contests, unless an inquiry decides otherwise.
+//
+// A major incursion does not end when as many vehicles go back, since those may be the defender's counter-attack.
+func (a *Accord) ContestOf(in Incursion, t Time, p Position) Contest {
+	c := Contest{Invaded: a.opponent(in.CameFrom), Time: t, Position: p, Incursion: in}
+	c.Until = in.CountedAt.Add(ContestLife)
+	if in.ReturnedAt != 0 && !in.Major {
+		c.Until = min(c.Until, in.ReturnedAt.Add(contestLag))
+	}
+	return c
+}
+
+func (a *Accord) opponent(p Party) Party {
+	if a.Parties[0].Code == p {
+		return a.Parties[1].Code
+	}
+	return a.Parties[0].Code
+}
+
+// InForce reports whether the ground is contested at time t.
+func (c *Contest) InForce(t Time) bool { return inSpan(c.Time.Add(-contestLead), c.Until, t) }
+
+// Contains reports whether a place is contested at time t.
+func (c *Contest) Contains(t Time, p Position) bool {
+	switch {
+	case !c.InForce(t):
+		return false
+	case c.Incursion.CameFrom != "" && withinM(c.Position, p, int64(c.Incursion.ReachM())):
+		return true
+	case len(c.Ring) == 0 || !withinM(c.Ring[0], p, 2*maxSigmaMm/1000):
+		return false
+	}
+	_, distSq, _ := (&Line{Vertices: c.Ring}).project(p)
+	return inRing(c.Ring, p) || squareRoot(distSq) <= 100*contestReachM
+}
+
+// withinM reports whether two places are at most the given number of metres apart.
+func withinM(a, b Position, metres int64) bool {
+	plane := PlaneAt(a)
+	north, east := plane.Offset(b)
+	north, east = north/100, east/100
+	return north*north+east*east <= metres*metres
+}
+
+// notPortable lists the classes that a group on foot cannot bring. Otherwise three walkers would shield a party's guns.
+var notPortable = []EventClass{
+	ClassArtillery, ClassRocketArtillery, ClassTank, ClassVehicle, ClassMissile, ClassGlideBomb, ClassAircraft,
+	ClassProjectile, ClassImpact,
+}
+
+// Contests is a list of contests, in the order of their first verdicts.
+type Contests []Contest
+
+// Protect reports whether contested ground bars the sensors from accusing a party of an act.
+func (cs Contests) Protect(party Party, class EventClass, t Time, p Position) bool {
+	return slices.ContainsFunc(cs, func(c Contest) bool {
+		walkers := c.Incursion.OnFoot() && len(c.Ring) == 0
+		return c.Invaded == party && c.Contains(t, p) && !(walkers && slices.Contains(notPortable, class))
+	})
+}
+
+// Same returns the latest contest that describes the same incursion as o, or nil. That is an incursion from the same
+// side, at about the same place, and in an overlapping period.
+func (cs Contests) Same(o *Contest) *Contest {
+	for i := len(cs) - 1; i >= 0; i-- {
+		c := &cs[i]
+		if c.Incursion.CameFrom == o.Incursion.CameFrom && withinM(c.Position, o.Position, sameIncursionM) &&
+			c.Time <= o.Incursion.CountedAt && o.Time <= c.Incursion.CountedAt {
+			return c
+		}
+	}
+	return nil
+}
+
+// Index returns the index of the contest whose standing verdict has the given id, or -1.
+func (cs Contests) Index(verdict Hash) int {
+	if verdict.IsZero() {
+		return -1
+	}
+	return slices.IndexFunc(cs, func(c Contest) bool { return c.Verdict == verdict })
+}
+
+// With returns the list, updated with the new standing verdict v, which has the given id. It may modify cs.
+func (cs Contests) With(a *Accord, id Hash, v *Verdict) Contests {
+	i := cs.Index(v.Amends)
+	if v.Incursion == nil && v.Occupation == nil || v.Withdrawn || v.Outcome == NoBreach {
+		if i >= 0 {
+			c := &cs[i]
+			c.Verdict, c.ClosedAt = id, cmp.Or(c.ClosedAt, v.LedgerTime)
+			c.Until = min(cmp.Or(c.Until, v.LedgerTime), v.LedgerTime)
+		}
+		return cs
+	}
+	c := Contest{Time: v.Time, Position: v.Position}
+	if v.Incursion != nil {
+		c = a.ContestOf(*v.Incursion, v.Time, v.Position)
+	}
+	if v.Occupation != nil {
+		c.Ring = v.Occupation.Ring
+	}
+	if v.Outcome == Breach {
+		c.Invaded, c.Until = a.opponent(v.Party), v.EndedAt
+	}
+	if v.Basis == BasisInquiry {
+		c.ClosedAt = v.LedgerTime
+	}
+	c.Verdict, c.Incident = id, v.Incident
+	if i < 0 {
+		return append(cs, c)
+	}
+	if v.Basis == BasisInquiry && v.Incursion != nil { // nodes recognize the incursion by its measured place
+		c.Position = cs[i].Position
+	}
+	c.Time, c.ClosedAt = min(c.Time, cs[i].Time), cmp.Or(cs[i].ClosedAt, c.ClosedAt)
+	cs[i] = c
+	return cs
+}
+
+// BlindSector is a part of the line that the sensors did not watch for some time.
+type BlindSector struct {
+	Area Circle
+	// Until is zero while the sector is blind.
+	From, Until Time
+}
+
+// MayHideEntry reports whether a vehicle that is at p at time t may have crossed the line unseen in the sector.
+func (b BlindSector) MayHideEntry(t Time, p Position) bool {
+	return t >= b.From && (b.Until == 0 || t < b.Until.Add(ContestLife)) &&
+		withinM(b.Area.Centre, p, majorReachM+int64(b.Area.RadiusM))
+}
