@@ -137,7 +137,12 @@ func (s *State) Apply(r *treaty.Record) Result {
 		if !deadlinesFirst {
 			s.advanceConsultations(before, now, &res)
 		}
+		s.advanceContests(before, now)
 		s.prune(now)
+	}
+	if s.contestsGrew {
+		s.contestsGrew = false
+		s.reverseContested(now, &res)
 	}
 	s.countDerived(now, &res)
 	s.publish(before, now, &res)

@@ -43,6 +43,8 @@ type attestation struct {
 	RadiusM uint32 `cbor:"21,keyasint,omitempty"`
 	// Ground is the party that certainly controls the position. It is absent before rules 3.
 	Ground treaty.Party `cbor:"22,keyasint,omitempty"`
+	// Incursion is absent before rules 5.
+	Incursion *treaty.Incursion `cbor:"23,keyasint,omitempty"`
 }
 
 // storedCitations returns the number of cited detections that count against the quota of the attestation's author. It
@@ -80,12 +82,20 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 		}
 		return
 	}
+	if !c.fits(a) {
+		res.Rejected, res.About = RejectedOtherEvent, c.inCase.Incidents[0].ID
+		return
+	}
 	if a.Finding != treaty.Inconclusive && s.concernsClosedAct(c, a) {
 		res.Rejected, res.About = RejectedWithdrawn, c.ID
 		return
 	}
 	if a.Finding == treaty.Breach {
 		if res.Rejected = s.checkAccusation(a); res.Rejected != "" {
+			return
+		}
+		if verdicts.FindClause(s.net, a.Clause).Act.NeedsInquiry() {
+			res.Rejected = RejectedUnknownClause
 			return
 		}
 	}
@@ -112,7 +122,7 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 		Finding: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class, Time: a.Time, Position: a.Position,
 		Likelihood: a.Likelihood, Confidence: a.Confidence, Resilience: a.Resilience,
 		Modalities: setOf(a.Modalities), Reasons: setOf(a.Reasons), Cited: uint32(a.Cites.Len()),
-		Flight: a.Flight,
+		Flight: a.Flight, Incursion: a.Incursion,
 	}
 	if s.public != nil {
 		e.RadiusM = radius95(a.Covariance)

@@ -1,6 +1,7 @@
 package tally
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -142,7 +143,7 @@ func (s *State) checkAttestation(a *attestation) error {
 			return err
 		}
 	}
-	return a.Position.Check()
+	return cmp.Or(a.Incursion.Check(), a.Position.Check())
 }
 
 // validTime reports whether t is a possible ledger time.

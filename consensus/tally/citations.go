@@ -71,7 +71,7 @@ func (s *State) citedTooOften(by treaty.Nation, cites treaty.Cites, amends *inci
 			return true
 		}
 	}
-	if amends == nil {
+	if amends == nil || amends.isIncursion() { // an incursion is amended for as long as it grows
 		return false
 	}
 	k := 0
@@ -104,7 +104,7 @@ func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident
 		}
 		for _, cit := range e.citations[r.Index] {
 			c := cit.incident
-			if !cit.proposed || c.pruned || c.amends != nil ||
+			if !cit.proposed || c.pruned || c.amends != nil || c.isIncursion() ||
 				amends != nil && (c.inCase == amends.inCase || !c.binds()) {
 				continue
 			}

@@ -85,10 +85,11 @@ func (s *State) countBreach(g []*attestation, p treaty.Party) outcome {
 	return c
 }
 
-// withFinding returns the attestations that have finding f and party p and are not withdrawn, in roster order.
+// withFinding returns the attestations that have finding f and party p and are not withdrawn, in roster order. It
+// omits those that report an incursion.
 func withFinding(all []*attestation, f treaty.Finding, p treaty.Party) (g []*attestation) {
 	for _, a := range all {
-		if a.Finding == f && a.Party == p && !a.Withdrawn {
+		if a.Finding == f && a.Party == p && !a.Withdrawn && a.Incursion == nil {
 			g = append(g, a)
 		}
 	}

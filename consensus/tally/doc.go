@@ -40,6 +40,8 @@
 //     came.
 //   - From rules 3 on, f nations can neither open, block nor decide an inquiry, and one nation's files cannot prove a
 //     breach (package inquiry).
+//   - Under rules 5, an incursion needs q attestations, and no BREACH of the sensors stands against the invaded party
+//     on contested ground (incursions.go).
 //   - With a public log, no derived entry has an exact ledger time, a sequence number or the name of a nation that
 //     supplied evidence, and entries are released at whole minutes (publication.go).
 //

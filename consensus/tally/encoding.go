@@ -42,6 +42,8 @@ type storedState struct {
 	// Inquiries and Ended are absent under an accord without inquiries.
 	Inquiries []*inquiry.Pending `cbor:"14,keyasint,omitempty"`
 	Ended     []inquiry.Ended    `cbor:"15,keyasint,omitempty"`
+	// Contests is absent before rules 5.
+	Contests treaty.Contests `cbor:"16,keyasint,omitempty"`
 }
 
 // storedNation is the encoded form of a nation.
@@ -89,7 +91,7 @@ func (s *State) Encode() []byte {
 		Version: versionOf(s.net), Accord: s.net.Digest, Epoch: s.net.Accord.Epoch, Order: s.incidentsTaken,
 		Closed: uint64(s.closedBefore), Consult: s.consult, Hourly: s.hourly, Withdrawals: s.withdrawals,
 		Passages: s.passages, Anchors: s.anchors, Public: s.public,
-		Inquiries: s.inquiries.Pending, Ended: s.inquiries.Ended,
+		Inquiries: s.inquiries.Pending, Ended: s.inquiries.Ended, Contests: s.contests,
 	}
 	if !s.succession.Empty() {
 		w.Succession = s.succession
@@ -148,7 +150,7 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 	s := &State{
 		net: net, nations: make([]nation, net.N), incidentsTaken: w.Order, closedBefore: treaty.Window(w.Closed),
 		seals: map[treaty.Hash]*seal{}, hourly: w.Hourly, withdrawals: w.Withdrawals, passages: w.Passages,
-		anchors: w.Anchors, public: w.Public,
+		anchors: w.Anchors, public: w.Public, contests: w.Contests,
 	}
 	if err := s.restoreSubstates(&w); err != nil {
 		return nil, err
@@ -201,7 +203,7 @@ func (s *State) checkSharedFields() error {
 		return fmt.Errorf("first open window %d is out of range", s.closedBefore)
 	}
 	return cmp.Or(s.hourly.check(s.net.Accord.Policy), s.checkWithdrawals(s.withdrawals), s.checkPassages(s.passages),
-		s.checkAnchors(s.anchors), s.public.check(s.net))
+		s.checkAnchors(s.anchors), s.public.check(s.net), s.checkContests())
 }
 
 // maxWindow returns the window that contains maxTime.

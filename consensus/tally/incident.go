@@ -158,13 +158,17 @@ func (s *State) takeIncident(i int, r *treaty.Record, now treaty.Time) (rejected
 	if why := s.checkCites(b.Cites); why != "" {
 		return why, treaty.Hash{}
 	}
-	if amends != nil && !s.aboutSameEvent(amends.inCase, b.Cites) {
+	if amends != nil && (b.IncursionFrom != amends.Body.IncursionFrom ||
+		!amends.isIncursion() && !s.aboutSameEvent(amends.inCase, b.Cites)) {
 		return RejectedOtherEvent, amends.inCase.Incidents[0].ID
 	}
 	if n.proposals >= MaxProposals || n.cited+b.Cites.Len() > MaxCited || s.citedTooOften(r.Nation, b.Cites, amends) {
 		return RejectedQuota, treaty.Hash{}
 	}
-	if o := s.sameEvent(b.Cites, amends); o != nil {
+	if b.IncursionFrom != "" && s.net.Accord.Party(b.IncursionFrom) < 0 {
+		return RejectedUnknownParty, treaty.Hash{}
+	}
+	if o := s.duplicateOf(b, amends); o != nil {
 		return RejectedSameEvent, o.ID
 	}
 	s.incidentsTaken++
@@ -183,6 +187,22 @@ func (s *State) takeIncident(i int, r *treaty.Record, now treaty.Time) (rejected
 	s.open = append(s.open, c)
 	s.addCitations(c)
 	return "", treaty.Hash{}
+}
+
+// duplicateOf returns the incident that makes a proposal redundant, or nil. For an incursion, that is an undecided
+// incident which asks the same question.
+func (s *State) duplicateOf(b *treaty.Incident, amends *incident) *incident {
+	if b.IncursionFrom == "" {
+		return s.sameEvent(b.Cites, amends)
+	}
+	for _, c := range s.open {
+		o := &c.Body
+		if !c.decided() && o.IncursionFrom == b.IncursionFrom && o.Amends == b.Amends && o.Time == b.Time &&
+			o.Position == b.Position {
+			return c
+		}
+	}
+	return nil
 }
 
 // checkCites returns a rejection reason unless every cited detection is in a stored seal.

@@ -110,7 +110,7 @@ func (t inquiryTally) Adopt(now treaty.Time, id treaty.Hash, v, subject *treaty.
 		c.inCase.Current, c.inCase.Outcome, c.inCase.Closed = id, v.Outcome, true
 	}
 	t.dropWithdrawal(v.Amends)
-	t.passages = t.passages.With(id, v)
+	t.noteStanding(id, v)
 	if t.consult == nil {
 		return nil
 	}

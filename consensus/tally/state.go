@@ -43,6 +43,8 @@ type State struct {
 	hourly         *hourlyCounter // nil if the accord's rules write no hourly count of entries
 	withdrawals    []withdrawal   // sorted by verdict id
 	passages       treaty.Passages
+	contests       treaty.Contests
+	contestsGrew   bool          // set within one Apply, once a verdict has contested more ground
 	anchors        []anchorVotes // statements about earlier accords' logs, sorted by the accord's number
 	public         *publication  // nil under an accord without a public log
 	inquiries      *inquiry.State
@@ -170,7 +172,7 @@ func (s *State) Clone() *State {
 		closedBefore: s.closedBefore, seals: make(map[treaty.Hash]*seal, len(s.seals)),
 		succession: s.succession.Clone(), withdrawals: slices.Clone(s.withdrawals), passages: slices.Clone(s.passages),
 		anchors: cloneAnchors(s.anchors), public: s.public.clone(),
-		inquiries: s.inquiries.Clone(),
+		inquiries: s.inquiries.Clone(), contests: slices.Clone(s.contests),
 	}
 	if s.consult != nil {
 		c.consult = s.consult.Clone()

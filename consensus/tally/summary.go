@@ -23,8 +23,10 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 	where := fmt.Sprintf("%s at %s, %s",
 		verdicts.CodeText(what), verdicts.PositionText(v.Position), verdicts.TimeText(v.Time))
 	nations := fmt.Sprintf("%d of %d nations", len(v.Attesters), s.net.N)
-	switch v.Outcome {
-	case treaty.Breach:
+	switch {
+	case v.Incursion != nil:
+		b.WriteString(s.incursionText(v))
+	case v.Outcome == treaty.Breach:
 		breach := "Breach"
 		if v.Basis == treaty.BasisPresumed {
 			breach = "Presumed breach"
@@ -32,7 +34,7 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 		fmt.Fprintf(&b, "%s by %s of clause %s, %s: %s; it is %s (%s) that the accord was broken, say %s.",
 			breach, verdicts.PartyText(s.net, v.Party), v.Clause, verdicts.ClauseText(s.net, v.Clause), where,
 			treaty.Likelihood(v.Likelihood), verdicts.PercentText(v.Likelihood), nations)
-	case treaty.NoBreach:
+	case v.Outcome == treaty.NoBreach:
 		fmt.Fprintf(&b, "No breach: %s; it is %s (%s) that the accord was not broken, say %s.",
 			where, treaty.Likelihood(v.Likelihood), verdicts.PercentText(v.Likelihood), nations)
 	default:

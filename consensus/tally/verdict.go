@@ -22,8 +22,17 @@ import (
 //     an amendment has reached a finding by then.
 //   - Only the verdict on an amendment supersedes a BREACH or NO_BREACH.
 //   - From rules 2 on, no incident supersedes the withdrawal of a finding, or the verdict of an inquiry.
+//   - From rules 5 on, only a higher count supersedes an incursion, and contested ground supersedes a BREACH by the
+//     invaded party (incursions.go).
 func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) {
+	if c.isIncursion() && s.decideIncursion(c, now, res) {
+		return
+	}
 	inCase, count := c.inCase, s.countVotes(c.Attestations)
+	if count.finding == treaty.Breach && s.isContested(&count) {
+		count.finding = 0
+		count.failed.add(int(treaty.ReasonContestedGround))
+	}
 	if count.finding == treaty.Breach && s.strikeLacksPassage(inCase, &count) {
 		count.finding = 0
 		count.failed.add(int(treaty.ReasonOwnerUnknown))
@@ -45,11 +54,20 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 	}
 	v := s.buildVerdict(c, count, now, carried, expired)
 	stands := count.finding != treaty.Inconclusive || inCase.Outcome == 0 ||
-		inCase.Outcome == treaty.Inconclusive && !inCase.Closed
-	other := treaty.Hash{} // the earlier verdict, if v does not supersede it
+		inCase.Outcome == treaty.Inconclusive && !inCase.Closed && s.contests.Index(inCase.Current) < 0
 	if stands {
 		v.Amends = inCase.Current
-		s.dropWithdrawal(inCase.Current)
+	}
+	s.enterVerdict(c, v, stands, now, res)
+}
+
+// enterVerdict derives the ledger entry of a verdict on incident c, and the entries that it causes. If `stands` is
+// true, the verdict supersedes v.Amends.
+func (s *State) enterVerdict(c *incident, v *treaty.Verdict, stands bool, now treaty.Time, res *Result) {
+	inCase := c.inCase
+	other := treaty.Hash{} // the earlier verdict, if v does not supersede it
+	if stands {
+		s.dropWithdrawal(v.Amends)
 	} else {
 		other = inCase.Current
 	}
@@ -58,7 +76,7 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 	c.Verdict, c.Outcome = treaty.HashOf(entry), v.Outcome
 	if stands {
 		inCase.Current, inCase.Outcome = c.Verdict, v.Outcome
-		s.passages = s.passages.With(c.Verdict, v)
+		s.noteStanding(c.Verdict, v)
 	}
 	inCase.LastAt = now
 	s.pruneQueue = append(s.pruneQueue, decidedCase{inCase, now})

@@ -132,7 +132,7 @@ func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, n
 	if k != nil {
 		k.Current, k.Outcome, k.Closed = id, v.Outcome, final
 	}
-	s.passages = s.passages.With(id, v)
+	s.noteStanding(id, v)
 	res.Derived = append(res.Derived, entry)
 	res.Derived = append(res.Derived, s.inquiries.ReplaceSubject(now, v.Amends, entry)...)
 	if s.consult != nil {
@@ -145,6 +145,9 @@ func (s *State) withdrawnSummary(v, old *treaty.Verdict) string {
 	exercise, what := "", "that it was no breach"
 	if v.Exercise {
 		exercise = "EXERCISE. "
+	}
+	if old.Outcome == treaty.Inconclusive {
+		what = "that there was an incursion"
 	}
 	if old.Outcome == treaty.Breach {
 		what = fmt.Sprintf("that %s broke clause %s", verdicts.PartyText(s.net, old.Party), old.Clause)
