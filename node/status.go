@@ -84,6 +84,7 @@ func (n *Node) localStatus() Status {
 		KeysAt: cfg.KeysAt, KeysGone: cfg.KeysPresent != nil && !cfg.KeysPresent(),
 		Founded: cfg.Net.Accord.Founded, Hostile: cfg.Tamper != nil, Version: peer.Version(),
 	}
+	s.BlindSectors = n.member.Gaps().BlindSectors()
 	s.PostQuantum = new(n.cosigner.Status(n.member.Mesh()))
 	status.AddDialErrors(s.Network.Members, s.Peers)
 	for i := range s.Peers {

@@ -63,6 +63,10 @@ func explainShortfall(c *ucli.Context, list *view.EventList) {
 		term.Printf(c, "\n")
 		term.Paragraph(c.App.Writer, "", text)
 	}
+	if t := list.Totals; t != nil && t.BlindKm > 0 {
+		term.Printf(c, "\n")
+		term.Paragraph(c.App.Writer, "", words.For("en").Text("totals.blind", words.Args{"km": t.BlindKm}))
+	}
 }
 
 func fetchEvents(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) (*view.EventList, error) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"truceline/attribution/barrage"
+	"truceline/attribution/cover"
 	"truceline/treaty"
 )
 
@@ -38,6 +39,18 @@ type Unjudged struct {
 	// Lagging means that Since lies further back than judging normally needs.
 	Lagging bool
 	Dense   []DenseFire
+	// Blind lists the days on which sectors were blind. It is shared, and must not be modified.
+	Blind []cover.BlindDay
+}
+
+// BlindKm returns the most kilometres that were blind at once on the days that the period [from, until) touches.
+func (u *Unjudged) BlindKm(from, until treaty.Time) (km int) {
+	for _, d := range u.Blind {
+		if d.Day < until && from < d.Day.Add(treaty.CoverageDay) {
+			km = max(km, d.Km)
+		}
+	}
+	return km
 }
 
 // DenseFire is a period in which fire was too dense to judge on a 10 km piece of the line. It lies within one day.

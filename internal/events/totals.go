@@ -17,6 +17,8 @@ type Totals struct {
 	// Sizes holds the sizes of the events that accuse no party. Only Measure sets it. Crossings need no size, because
 	// each is one act.
 	Sizes OtherSizes `json:"sizes"`
+	// BlindKm is the length of line that lost its coverage (see Unjudged.BlindKm). Only a node sets it.
+	BlindKm int `json:"blind_km,omitempty"`
 }
 
 // OtherSizes holds, for each status that accuses no party, the total size of the events with that status.

@@ -60,6 +60,7 @@ const (
 	DiskLow       Kind = "disk-low"
 	DiskFilling   Kind = "disk-filling"
 	SensorsSilent Kind = "sensors-silent"
+	SectorBlind   Kind = "sector-blind"
 	SourceDown    Kind = "source-down"
 	MessagesLost  Kind = "messages-lost"
 	SensorsLate   Kind = "sensors-late"
@@ -113,7 +114,7 @@ func Kinds() []Kind {
 	return []Kind{
 		BackupStale, CertificateExpiring, CertificateExpired,
 		Finality, NoMargin, Away, Dropped, Twice, Flood, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,
-		SensorsSilent, SensorsMoved, SourceDown, PostQuantum,
+		SensorsSilent, SensorsMoved, SourceDown, PostQuantum, SectorBlind,
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,

@@ -22,6 +22,7 @@
 //	e d incident                 the duty officer's decision (Decision)
 //	e q time                     where fire was covered in the quarter-hour from then on, until it is filed
 //	e u time                     where evidence went unjudged in that quarter-hour, until it is filed
+//	e s                          the sensors' latest statuses and the blind sectors, as package judging encodes them
 //	e p                          the predecessor and its notices, as package judging encodes them
 //
 // Numbers in keys are big-endian, so that key order is number order.

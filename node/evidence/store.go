@@ -33,6 +33,7 @@ const (
 	kindBefore     = 'p'
 	kindCoverage   = 'q'
 	kindOverloads  = 'u'
+	kindBlind      = 's'
 )
 
 // The errors of this package, apart from I/O errors.

@@ -3,6 +3,7 @@ package judging
 import (
 	"slices"
 
+	"truceline/attribution/cover"
 	"truceline/consensus/tally"
 	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
@@ -17,6 +18,8 @@ type Beside struct {
 	// withdrawn lists the findings withdrawn in that accord's ledger. The list is neither stored nor sent to peers, so
 	// it is set only if this nation runs its own node under that accord.
 	withdrawn []*treaty.Verdict
+	// monitor holds that node's sensors and blind sectors. Like `withdrawn`, it is neither stored nor sent.
+	monitor *cover.Monitor
 }
 
 // ownNodeIn returns the notices and withdrawals that this nation's node under an adjacent accord reports, or nil.
@@ -55,7 +58,10 @@ func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
 		notices[i].Accord = p.cfg.Net.Digest
 	}
 	notices = append(notices, p.predecessor.carried()...) // a notice may outlast two accords
-	return &Beside{Accord: p.cfg.Net.Accord, Notices: notices, withdrawn: p.cases.withdrawals.findings()}
+	return &Beside{
+		Accord: p.cfg.Net.Accord, Notices: notices, withdrawn: p.cases.withdrawals.findings(),
+		monitor: p.blind.latest.Load(),
+	}
 }
 
 // successorWaits reports whether the successor is waiting for this accord's notices to become final. This node must

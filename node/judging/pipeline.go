@@ -18,13 +18,14 @@ import (
 	"truceline/treaty"
 )
 
-// Pipeline turns detections into attestations. It connects five parts, none of which refers to the Pipeline:
+// Pipeline turns detections into attestations. It connects six parts, none of which refers to the Pipeline:
 //
 //	own      seals and reveals this nation's detections
 //	batches  collects the batches that all nations reveal
 //	finder   finds events in those batches, and assesses them
 //	cases    drives the state machine that proposes, answers and amends incidents
 //	cover    computes where fire would have been detected
+//	blind    finds the sectors that have lost their sensors
 //
 // The goroutine of Run owns the first four, and a worker computes for it (judgejobs.go). Three bounded queues apply
 // backpressure:
@@ -42,6 +43,7 @@ type Pipeline struct {
 	cases       *caseDriver
 	predecessor *predecessor
 	cover       *coverage
+	blind       *blindWatch
 
 	prunedAt     treaty.Time   // the final ledger time at the last call of prune
 	prunedBefore treaty.Window // batches of earlier windows have been deleted from disk
@@ -115,7 +117,7 @@ func (c *Config) horizon(final treaty.Time) treaty.Window {
 func New(cfg Config, sealer *seal.Sealer) (*Pipeline, error) {
 	cfg.metrics = newMetrics(cfg.Registerer)
 	p := newPipeline(cfg, sealer)
-	return p, errors.Join(p.predecessor.load(), p.own.resumeRefused(), p.cover.loadDense())
+	return p, errors.Join(p.predecessor.load(), p.own.resumeRefused(), p.cover.loadDense(), p.blind.load())
 }
 
 // pruneEvery is the number of windows by which the horizon advances between two prunings of the disk.
@@ -129,10 +131,11 @@ func newPipeline(cfg Config, sealer *seal.Sealer) *Pipeline {
 	}
 	p.finder, p.predecessor = newEventFinder(&cfg, p.batches), &predecessor{cfg: &cfg}
 	p.cover = newCoverage(&cfg, p.finder.overloads)
+	p.blind = newBlindWatch(&cfg)
 	p.batches.arrived = p.finder.add
 	p.cases = newCaseDriver(&caseView{
 		cfg: &cfg, batches: p.batches, finder: p.finder, predecessor: p.predecessor,
-		withdrawals: &withdrawals{cfg: &cfg},
+		withdrawals: &withdrawals{cfg: &cfg}, blind: p.blind,
 	}, p.own.mustSeal)
 	p.finder.caseTimes = p.cases.machine.ConfirmedTimes
 	cfg.Store.BoundBy(func(incident treaty.Hash) (binds bool) {
@@ -187,6 +190,7 @@ func (p *Pipeline) Run(ctx context.Context) error {
 	jobs.Go(func() { p.finder.runJobs(ctx) })
 	jobs.Go(func() { p.predecessor.run(ctx) })
 	jobs.Go(func() { p.cover.run(ctx) })
+	jobs.Go(func() { p.blind.run(ctx) })
 	defer jobs.Wait()
 	defer stop()
 	timer := time.NewTimer(0)
@@ -330,6 +334,7 @@ func (p *Pipeline) completeWindows(ctx context.Context) {
 	}
 	if p.batches.advance(ctx, last, p.cfg.horizon(final)) {
 		p.finder.noteCompleted()
+		p.blind.completed(p.batches.completeThrough())
 	}
 	p.prune(final)
 }

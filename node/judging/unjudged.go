@@ -35,6 +35,7 @@ func (p *Pipeline) Unjudged() events.Unjudged {
 	since := max(u.since, final.Add(-a.Policy.Horizon()), a.Founded)
 	// Round the time down, because it can be that of a sound which the public is not told about.
 	out := events.Unjudged{Since: since - since%treaty.Time(time.Minute), Lagging: final.Sub(since) > usualDelay}
+	out.Blind = p.blind.latest.Load().Days
 	for _, quarter := range slices.Sorted(maps.Keys(u.dense)) {
 		out.Dense = append(out.Dense, u.dense[quarter]...)
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"truceline/attribution"
+	"truceline/attribution/cover"
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
 	"truceline/internal/events"
@@ -76,6 +77,7 @@ func (n *Member) Sightings(e *attribution.Event) attribution.Context { return n.
 // Gaps reports where fire may have got no verdict. [judging.Pipeline] documents the methods.
 type Gaps interface {
 	Listening() judging.Listening
+	BlindSectors() []cover.BlindSector
 	Overloads() []judging.Overload
 	Unjudged() events.Unjudged
 }

@@ -904,6 +904,7 @@ components:
               rounds: {type: integer}, strikes: {type: integer}, blasts: {type: integer}, other_acts: {type: integer},
               at_least: {$ref: "#/components/schemas/Shortfall"}}
         other_crossings: {type: integer}
+        blind_km: {type: integer, description: "The most kilometres of the line that had lost coverage at once on the period's days, as this node saw it. Absent if none"}
         no_breach: {type: integer}
         undecided: {type: integer}
         impacts: {type: integer}

@@ -20,6 +20,7 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 		return c.all
 	}
 	c.finality()
+	c.blindSectors()
 	c.nations()
 	c.machine()
 	c.keysAndEvidence()

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/attribution/cover"
 	"truceline/consensus/tally"
 	"truceline/internal/events/pending"
 	"truceline/node/alert"
@@ -97,6 +98,8 @@ type Status struct {
 	KeysGone bool `json:"keys_gone,omitempty"`
 	// Coverage is the current sensor coverage, or nil if it is not known yet.
 	Coverage *CoverageStatus `json:"coverage,omitempty"`
+	// BlindSectors lists the parts of the line that have lost their coverage.
+	BlindSectors []cover.BlindSector `json:"blind_sectors,omitempty"`
 	// Silence is how long each sensor source may send nothing before an alarm is raised, measured by Clock.
 	Silence map[string]time.Duration `json:"silence_ns,omitempty"`
 	// SensorsExposed means that the accord is not an exercise, and that node.yaml lacks hide_sensors.

@@ -312,6 +312,9 @@ func (p *period) Others() []report.OtherCount { return p.OtherCounts(p.l.Words, 
 
 // Gaps describes where fire could have gone undetected.
 func (p *period) Gaps() string {
+	if p.Totals.BlindKm > 0 {
+		return p.l.say("totals.blind", "km", p.Totals.BlindKm)
+	}
 	if p.Unheard == nil {
 		return p.l.Text("today.heard.none")
 	}

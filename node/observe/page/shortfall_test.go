@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	coverage "truceline/attribution/cover"
 	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/node/observe/internal/observetest"
@@ -78,4 +79,27 @@ func TestCountsSayAtLeast(t *testing.T) {
 	}
 	says("fire was too dense to judge")
 	reads(t, w, "/day/"+day.Add(oneDay).Date(), "Rounds and strikes: at least 3.", "!too low")
+}
+
+// Would catch totals that hide a blind sector, or show it on another day, and a report that still claims full coverage.
+func TestTotalsStateLostCoverage(t *testing.T) {
+	t.Parallel()
+	w := observetest.NewWith(t, treatytest.NewWith(4, orikhiv))
+	var unjudged events.Unjudged
+	w.Config.Judging = func() events.Unjudged { return unjudged }
+	w.Restart()
+	w.Advance(26 * time.Hour)
+	w.Publish()
+	reads(t, w, "/", "!lost coverage")
+
+	day := treaty.DayOf(w.Now)
+	unjudged.Blind = []coverage.BlindDay{{Day: day, Km: 15}}
+	w.Publish()
+	for _, path := range []string{"/", "/month", "/report/" + day.Date(), "/report/" + day.Date() + "?format=csv"} {
+		reads(t, w, path, "15 km of the line lost coverage", "!None among")
+	}
+	if list := observetest.Get[view.EventList](t, w, "/v1/events?from="+day.Date(), 200); list.Totals.BlindKm != 15 {
+		t.Errorf("the totals are %+v", list.Totals)
+	}
+	reads(t, w, "/day/"+day.Add(-oneDay).Date(), "!lost coverage")
 }

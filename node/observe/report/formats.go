@@ -134,6 +134,9 @@ func (r *Report) CSV(w *words.Words) ([]byte, error) {
 	for _, s := range r.Uncovered {
 		write(w.Text("report.uncovered"), "", "", "", "", "", "", "", "", stamp(s.From.Std()), stamp(s.Until.Std()))
 	}
+	if km := r.blindKm(); km > 0 {
+		write(w.Text("totals.blind", words.Args{"km": km}))
+	}
 	if r.Coverage != nil {
 		for _, p := range r.Coverage.Rows {
 			write(w.Text("report.coverage")+": "+p.says(w), p.where(w), "", "", w.Text("class."+p.Class.String()))

@@ -220,6 +220,7 @@ func (f *Front) MarkShortfalls(u *events.Unjudged, from, until treaty.Time) {
 	const day = 24 * time.Hour
 	why := u.During(from, until)
 	f.Totals.Mark(why)
+	f.Totals.BlindKm = u.BlindKm(from, until)
 	for party := range f.BasisSizes {
 		for i := range f.BasisSizes[party] {
 			f.BasisSizes[party][i].Mark(why)

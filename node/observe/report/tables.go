@@ -156,6 +156,12 @@ func (r *Report) Sections(w *words.Words) []Section {
 	if len(r.Uncovered) > 0 {
 		uncovered.Notes = []string{w.Text("report.uncovered.note", words.Args{"n": r.Needed})}
 	}
+	if km := r.blindKm(); km > 0 {
+		if len(r.Uncovered) == 0 && !r.UncoveredWithheld {
+			uncovered.Notes = nil
+		}
+		uncovered.Notes = append(uncovered.Notes, w.Text("totals.blind", words.Args{"km": km}))
+	}
 	for _, s := range r.Uncovered {
 		uncovered.Rows = append(uncovered.Rows, []string{w.Time(s.From.Std()), w.Time(s.Until.Std())})
 	}

@@ -57,6 +57,7 @@ func (r *Reader) EventList(lang *words.Words, f *Filter, p Paging) (EventList, e
 		}
 		list.Totals = new(events.Measure(r.Accord(), all))
 		list.Totals.Mark(unjudged.During(f.From, until))
+		list.Totals.BlindKm = unjudged.BlindKm(f.From, until)
 	}
 	page := *f
 	if before := treaty.Time(p.Before); before > 0 && (f.Until == 0 || before < f.Until) {

@@ -40,6 +40,9 @@ func (r *Reader) judging() events.Unjudged {
 func (r *Reader) judgingRevision() uint64 {
 	u := r.judging()
 	revision := uint64(u.Since) + uint64(len(u.Dense))<<32
+	for _, d := range u.Blind {
+		revision += uint64(d.Km)
+	}
 	if u.Lagging {
 		revision += 1 << 31
 	}
