@@ -178,3 +178,23 @@ func inside(ring []point, p point) bool {
 	}
 	return in
 }
+
+// Excerpt returns a smaller map that gives the same answers within `radius` metres of the frame's origin.
+func (g *Map) Excerpt(radius float64) *Map {
+	near, corner := g.near(point{}, radius), pointOf(Vec{radius, radius})
+	near.cropAreas(point{-corner.x, -corner.y}, corner)
+	return near
+}
+
+// NearestContact returns the point of the contact line that is nearest to a point of the map's frame. ok is false if
+// no line is in force, or if the nearest line is a border.
+func (g *Map) NearestContact(at Vec) (foot Vec, ok bool) {
+	_, s := g.nearest(pointOf(at), true)
+	if s == nil || s.isBorder() {
+		return foot, false
+	}
+	a := Vec{float64(s.a.x) / 1000, float64(s.a.y) / 1000}
+	way := Vec{float64(s.b.x) / 1000, float64(s.b.y) / 1000}.Sub(a)
+	part := min(1, max(0, at.Sub(a).Dot(way)/way.Dot(way)))
+	return Vec{a[0] + num.Mul(part, way[0]), a[1] + num.Mul(part, way[1])}, true
+}

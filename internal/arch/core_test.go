@@ -23,7 +23,7 @@ var corePackages = []string{
 	"attribution", "attribution/ballistic", "attribution/event", "attribution/ground", "attribution/judge",
 	"attribution/num", "attribution/sight", "attribution/sound", "attribution/weapon",
 	"attribution/internal/flight", "attribution/internal/motion", "attribution/internal/outgoing",
-	"node/judging/search", "node/judging/internal/cases",
+	"node/judging/search", "node/judging/internal/cases", "node/judging/internal/incursion",
 	"internal/decimal", "internal/geojson", "internal/sameshot", "internal/sigcache", "internal/yamltext",
 }
 

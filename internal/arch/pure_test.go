@@ -15,7 +15,7 @@ var pure = []string{
 	"sensorio/detect", "sensorio/decode",
 	"sensorio/sapient/session", "node/judging/internal/cases", "node/judging/search", "internal/sameshot",
 	"internal/decimal", "internal/exhibit/analysis", "internal/exhibit/crater", "internal/events",
-	"internal/sigcache",
+	"internal/sigcache", "node/judging/internal/incursion",
 }
 
 const whyPure = "every nation must compute the same result: pass time, randomness and I/O in as arguments"

@@ -1,0 +1,183 @@
+package incursion
+
+import (
+	"math"
+	"time"
+
+	"truceline/attribution/ground"
+	"truceline/attribution/num"
+	"truceline/treaty"
+)
+
+const (
+	// Gates lie gateStepM apart, up to gateReachM beyond the widest buffer.
+	gateStepM, gateReachM = 250, 2000
+	// minMarginM is the least distance from a gate at which an object is clearly on one side of it. Without a margin, a
+	// vehicle that is parked on a gate would pass it again and again.
+	minMarginM = 10
+	// maxLeap bounds the gates that a track passes between two plots. The distance from the line jumps beyond its ends.
+	maxLeap = 3
+	// longestApproach bounds the time for which a track is extrapolated back to the line.
+	longestApproach = 30 * time.Minute
+	// The map is cut into cubes of tileM, so that the cost of a plot does not depend on the length of the line.
+	tileM, maxTiles = 4000, 2048
+)
+
+// pass is one track crossing one gate.
+type pass struct {
+	sensor sensorKey
+	ref    treaty.Ref
+	class  treaty.EventClass
+	// `time` is when the object passed the gate. `crossed` is when it crossed the line, or `time` if it has not yet.
+	time, crossed treaty.Time
+	// `from` is the index of the party from whose side the object moves away.
+	from int
+	// gate is the gate's distance beyond the line in the direction of travel, in steps.
+	gate int
+	// held is true if the gate lies on a party's ground or on its edge.
+	held bool
+	// place and foot are the nearest point of the line.
+	place treaty.Position
+	foot  ground.Vec
+}
+
+// gates finds the passes of tracks.
+type gates struct {
+	accord *treaty.Accord
+	rules  *treaty.Rules
+	atlas  *ground.Atlas
+	last   int // the number of gates on each side of the line
+	tiles  map[tileKey]*tile
+}
+
+type tileKey struct {
+	centre  ground.Vec
+	redrawn int
+}
+
+type tile struct {
+	frame ground.Frame
+	land  *ground.Map
+}
+
+func newGates(a *treaty.Accord) *gates {
+	var bufferMm int64
+	for _, z := range a.Zones {
+		if z.Kind != treaty.ZoneBuffer {
+			continue
+		}
+		if z.Band != nil {
+			bufferMm = max(bufferMm, z.Band.ToMm)
+		}
+		for _, p := range z.Ring {
+			mm, _ := a.FromLine(p, max(z.From, a.Founded))
+			bufferMm = max(bufferMm, mm)
+		}
+	}
+	return &gates{
+		accord: a, rules: treaty.NewRules(a), atlas: ground.NewAtlas(a),
+		last: int(bufferMm/1000+gateReachM) / gateStepM, tiles: map[tileKey]*tile{},
+	}
+}
+
+// redrawn returns how often the map has changed by time t.
+func (g *gates) redrawn(t treaty.Time) int { return len(g.atlas.Redrawn.Between(math.MinInt64, t)) }
+
+func (g *gates) tileOf(p *Plot) *tile {
+	key := tileKey{redrawn: g.redrawn(p.time)}
+	for i, x := range p.at {
+		key.centre[i] = num.Mul(math.Round(x/tileM), tileM)
+	}
+	if g.tiles[key] == nil {
+		if len(g.tiles) == maxTiles {
+			clear(g.tiles)
+		}
+		near := ground.NewFrame(p.origin)
+		frame := ground.NewFrame(level(near.Position(near.FromECEF(key.centre))))
+		g.tiles[key] = &tile{frame, g.atlas.At(&frame, p.time).Excerpt(float64(tileM + (g.last+maxLeap)*gateStepM))}
+	}
+	return g.tiles[key]
+}
+
+// stripOf returns the strip in which a point lies. Strip n lies between the gates n and n+1, counted into the first
+// party's side. ok is false if the point's error reaches over a gate.
+func (t *tile) stripOf(at ground.Vec, varianceM2 float64) (strip int, ok bool) {
+	depth, margin := t.land.Depth(t.frame.FromECEF(at), 0), max(minMarginM, num.Mul(2, math.Sqrt(varianceM2)))
+	low, high := math.Floor((depth-margin)/gateStepM), math.Floor((depth+margin)/gateStepM)
+	return int(low), low == high
+}
+
+// passes returns the gates that a track has passed with its latest plot.
+func (g *gates) passes(t *track, notices *treaty.Docket) (out []pass) {
+	tile := g.tileOf(&t.last)
+	if g.redrawn(t.first.time) != g.redrawn(t.last.time) { // the gates have moved, and not the object
+		t.first, t.placed = t.last, false
+	} else if t.plots == confirmPlots {
+		t.strip, t.placed = tile.stripOf(t.first.at, t.first.varianceM2)
+	}
+	strip, ok := tile.stripOf(t.at, t.pp)
+	if !ok {
+		return nil
+	}
+	low, high, from := t.strip, strip, 1
+	if low > high {
+		low, high, from = high, low, 0
+	}
+	counts := t.placed && high-low <= maxLeap && t.class() != 0
+	t.strip, t.placed = strip, true
+	for gate := max(low+1, -g.last); counts && gate <= min(high, g.last); gate++ {
+		if p, ok := g.describe(t, tile, gate, from, notices); ok {
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+// describe returns a track's pass of a gate, which is numbered as in stripOf. ok is false if the pass does not count.
+func (g *gates) describe(t *track, tile *tile, gate, from int, notices *treaty.Docket) (p pass, ok bool) {
+	at := tile.frame.FromECEF(t.at)
+	foot, ok := tile.land.NearestContact(at)
+	if !ok {
+		return p, false
+	}
+	depth := tile.land.Depth(at, 0)
+	behindGate := float64(gate*gateStepM) + math.Copysign(gateStepM/2, float64(gate))
+	probe := advance(foot, at.Sub(foot), behindGate/depth)
+	spots := tile.land.Points(nil, []ground.Vec{probe, foot}, []float64{1, 1})
+	p = pass{
+		sensor: t.last.sensor, ref: t.last.ref, class: t.class(), time: t.last.time, crossed: t.last.time,
+		from: from, gate: gate, held: spots[0].Odds[2] == 0, place: level(tile.frame.Position(foot)),
+	}
+	p.foot = ground.ECEF(p.place)
+	if from == 0 {
+		p.gate = -gate
+	}
+	if p.gate > 0 {
+		seconds := min(math.Abs(depth)/t.speed(), longestApproach.Seconds())
+		p.crossed = p.time.Add(-time.Duration(seconds) * time.Second)
+	}
+	return p, g.atlas.Watches.At(p.place, p.time).Counts(p.sensor.nation) && !g.excused(&p, spots[1].Treaty(), notices)
+}
+
+// excused reports whether the accord expressly allows the object to cross, at a crossing point or after a notice.
+func (g *gates) excused(p *pass, place treaty.Spot, notices *treaty.Docket) (excused bool) {
+	place.Holds[p.from], place.Holds[1-p.from] = 0, treaty.Whole
+	did := treaty.Conduct{
+		Act: treaty.ActIncursion, Time: p.time, Weapons: []treaty.Hypothesis{{Class: p.class, Odds: treaty.Whole}},
+		Places: []treaty.Spot{place}, Region: treaty.Circle{Centre: p.place, RadiusM: 1},
+	}
+	if !g.accord.Forbids(treaty.ActIncursion) {
+		did.Act = treaty.ActCrossing
+	}
+	did.Owner[p.from] = treaty.Whole
+	for _, charge := range g.rules.Weigh(&did, notices) {
+		if charge.Clause.Act != did.Act || charge.Class == 0 || charge.Area == 0 {
+			continue
+		}
+		if charge.Exempt == 0 {
+			return false
+		}
+		excused = true
+	}
+	return excused
+}

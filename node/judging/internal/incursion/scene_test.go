@@ -1,0 +1,148 @@
+package incursion
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"time"
+
+	"truceline/attribution/ground"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+var (
+	start = treatytest.Founded.Add(48 * time.Hour)
+	// road lies on the line, which runs from west to east with party A to its north.
+	road = treaty.Position{LatE7: 48e7, LonE7: 38e7}
+)
+
+// group is a file of objects that moves north or south. Distances are in metres from `road`.
+type group struct {
+	class          treaty.EventClass
+	n              int
+	east, from, to float64
+	// These default to a vehicle's or a walker's pace, five nations, and cameras.
+	speed, spacing float64
+	nations        int
+	sensor         treaty.Modality
+	// hidden, unless nil, reports whether no sensor sees the place.
+	hidden func(north float64) bool
+}
+
+func tanks(n int, from, to float64) group {
+	return group{class: treaty.ClassTank, n: n, from: from, to: to}
+}
+
+func cars(n int, from, to float64) group {
+	return group{class: treaty.ClassVehicle, n: n, from: from, to: to}
+}
+
+func people(n int, from, to float64) group {
+	return group{class: treaty.ClassPerson, n: n, from: from, to: to}
+}
+
+func (g group) with(change func(*group)) group { change(&g); return g }
+
+// scene feeds a counter as a node does. Each nation has one sensor, which scans every 2 s, errs by 6 m, and misses a
+// tenth of the objects.
+type scene struct {
+	net     *treaty.Network
+	counter *Counter
+	queue   Queue
+	docket  treaty.Docket
+	now     treaty.Time
+	rng     *rand.Rand
+	counts  []Count
+	// backlog postpones all updates, as an outage does.
+	backlog bool
+}
+
+func newScene(change func(*treaty.Accord)) *scene {
+	net := treatytest.NewWith(5, func(a *treaty.Accord) {
+		a.Policy.Rules = 5
+		a.Clauses = []treaty.Clause{{ID: "1", Text: "No incursion.", Act: treaty.ActIncursion, From: a.Founded}}
+		if change != nil {
+			change(a)
+		}
+	}).Net
+	return &scene{net: net, counter: New(net, nil), now: start, rng: rand.New(rand.NewPCG(1, 2))}
+}
+
+func (s *scene) wait(d time.Duration) { s.now = s.now.Add(d) }
+
+// move plays the groups one after another, a minute apart.
+func (s *scene) move(groups ...group) {
+	frame := ground.NewFrame(road)
+	for _, g := range groups {
+		g.setDefaults()
+		length := math.Abs(g.to - g.from)
+		for head := 0.0; head < length+float64(g.n)*g.spacing; head += 2 * g.speed {
+			s.wait(2 * time.Second)
+			for _, nation := range s.net.Nations()[:g.nations] {
+				b := &treaty.Batch{Nation: nation, Window: treaty.WindowOf(s.now, 2*time.Second)}
+				for i := range g.n {
+					way := head - (float64(i)+math.Sin(float64(i*i))/5)*g.spacing
+					north := g.from + math.Copysign(way, g.to-g.from)
+					if way >= 0 && way <= length && !g.hidden(north) && s.rng.IntN(10) > 0 {
+						at := frame.Position(ground.Vec{g.east + 6*s.rng.NormFloat64(), north + 6*s.rng.NormFloat64()})
+						b.Detections = append(b.Detections, g.detection(s.now, at))
+					}
+				}
+				s.queue.Add(s.net.Accord, treaty.HashOf(fmt.Append(nil, nation, b.Window)), b)
+			}
+			if !s.backlog {
+				s.update()
+			}
+		}
+		s.wait(time.Minute)
+	}
+}
+
+func (g *group) setDefaults() {
+	speed, spacing := 10.0, 80.0
+	if g.class == treaty.ClassPerson {
+		speed, spacing = 1.5, 50
+	}
+	g.speed, g.spacing = cmp.Or(g.speed, speed), cmp.Or(g.spacing, spacing)
+	g.nations, g.sensor = cmp.Or(g.nations, 5), cmp.Or(g.sensor, treaty.ModalityCamera)
+	if g.hidden == nil {
+		g.hidden = func(float64) bool { return false }
+	}
+}
+
+func (g *group) detection(t treaty.Time, at treaty.Position) treaty.Detection {
+	return treaty.Detection{
+		Sensor: "mast", Modality: g.sensor, Mode: treaty.ModeReal, Class: g.class, Time: treaty.TimeQuantity{Value: t},
+		Location: &treaty.Location{Position: at, Covariance: treaty.Covariance{EE: 36e6, NN: 36e6}},
+	}
+}
+
+func (s *scene) update() {
+	s.docket.Through = s.now
+	plots := s.queue.Take(treaty.WindowOf(s.now, 2*time.Second))
+	s.counts = s.counter.Update(Input{Plots: plots, Now: s.now, Docket: &s.docket}, nil)
+}
+
+// String lists the counts as "origin vehicles/armoured/people depth reach".
+func (s *scene) String() string {
+	var all []string
+	for _, k := range s.counts {
+		in := k.Incursion
+		text := fmt.Sprintf("%s %d/%d/%d %dm %dkm", in.CameFrom, in.Vehicles, in.Armoured, in.People, in.DepthM,
+			in.ReachM()/1000)
+		if in.Major {
+			text += " major"
+		}
+		if in.ReturnedAt != 0 {
+			text += " returned"
+		}
+		if !k.InForce(s.now.Add(time.Hour)) {
+			text += " ended"
+		}
+		all = append(all, text)
+	}
+	return strings.Join(all, "; ")
+}
