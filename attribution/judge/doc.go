@@ -2,7 +2,8 @@
 // Packages sound, sight and flight find the events.
 //
 // A party is accused only on positive evidence: fire.go has the rules for fire, passage.go for flights over the line,
-// strike.go for the blasts in which they end, and sighting.go for crossings and parked weapons.
+// strike.go for the blasts in which they end, and sighting.go for crossings and parked weapons. contested.go
+// protects a party that has been invaded.
 //
 // The code and its comments use these terms:
 //

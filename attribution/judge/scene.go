@@ -143,6 +143,10 @@ func (j *Judge) AssessIn(s *Scene, e *event.Event, docket *treaty.Docket) treaty
 
 // Examine judges one event of a scene.
 func (j *Judge) Examine(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
+	return j.spareDefender(j.examine(s, e, docket, c), e, docket, c)
+}
+
+func (j *Judge) examine(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
 	ev, acts := s.Sounds.Evidence(), s.acts
 	switch {
 	case e.Act == 0:

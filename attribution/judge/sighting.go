@@ -20,7 +20,8 @@ import (
 func (j *Judge) AssessSeen(
 	ev []*event.Evidence, acts []*sight.JointAct, e *event.Event, docket *treaty.Docket,
 ) treaty.Assessment {
-	return j.assessSeen(ev, acts, e, docket, new(Context))
+	c := new(Context)
+	return j.spareDefender(Result{Assessment: j.assessSeen(ev, acts, e, docket, c)}, e, docket, c).Assessment
 }
 
 func (j *Judge) assessSeen(
@@ -115,7 +116,7 @@ func (j *Judge) accuse(
 	}
 	atHome := owner >= 0 && g.Middle().Holds[owner] >= 0.5
 	// A party is not responsible for an invader's tank on its ground.
-	if owner < 0 && !stands || stands && len(g.Over) > need && !atHome {
+	if owner < 0 && !stands || stands && !atHome && (len(g.Over) > need || mayHaveEnteredUnseen(a, docket)) {
 		why[treaty.ReasonOwnerUnknown] = true
 		return
 	}
