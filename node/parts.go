@@ -56,6 +56,7 @@ func (n *Node) openOperator() error {
 	n.inspector = &inspect.Inspector{
 		Net: cfg.Net, Nation: cfg.Nation, Ledger: m.Ledger(), Evidence: m.Evidence(), Pseudonyms: n.pseudonyms,
 		Tally: m.Tally, CarriedNotices: m.NoticesBefore, Sightings: m.Sightings, Now: cfg.Clock.Now,
+		Contested:   m.Contested,
 		FinalEvents: n.observer.Views.Events,
 	}
 	n.recordings = &inspect.Recordings{

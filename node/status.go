@@ -96,6 +96,7 @@ func (n *Node) localStatus() Status {
 	if n.alerter != nil {
 		s.Alerts = new(n.alerter.Status())
 	}
+	s.Incursions = status.Incursions(n.member.Contested(), s.Clock.Now)
 	n.addCases(&s)
 	return s
 }

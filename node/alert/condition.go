@@ -78,6 +78,7 @@ const (
 	AccordEnded     Kind = "accord-ended"    // the old accord has ended
 	NextUnconnected Kind = "successor-unconnected"
 	EarlierStalled  Kind = "earlier-stalled"
+	Incursion       Kind = "incursion"
 	Inquiry         Kind = "inquiry"
 	InquiryDue      Kind = "inquiry-due"
 	VoteLapsed      Kind = "determination-lapsed"
@@ -112,7 +113,7 @@ const (
 // Kinds returns all kinds, so that their metrics can be exported before any condition occurs.
 func Kinds() []Kind {
 	return []Kind{
-		BackupStale, CertificateExpiring, CertificateExpired,
+		BackupStale, CertificateExpiring, CertificateExpired, Incursion,
 		Finality, NoMargin, Away, Dropped, Twice, Flood, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,
 		SensorsSilent, SensorsMoved, SourceDown, PostQuantum, SectorBlind,
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,

@@ -19,6 +19,7 @@
 //	e c seal index               incident on which we last called a breach over this detection
 //	e r incident                 an attestation that waits for the duty officer (Pending)
 //	e n number                   an operator's note (Note)
+//	e g                          contested ground that the ledger lacks, as package judging encodes it
 //	e d incident                 the duty officer's decision (Decision)
 //	e q time                     where fire was covered in the quarter-hour from then on, until it is filed
 //	e u time                     where evidence went unjudged in that quarter-hour, until it is filed

@@ -30,6 +30,7 @@ const (
 	kindReview     = 'r'
 	kindNote       = 'n'
 	kindDecision   = 'd'
+	kindContested  = 'g'
 	kindBefore     = 'p'
 	kindCoverage   = 'q'
 	kindOverloads  = 'u'

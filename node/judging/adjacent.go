@@ -20,6 +20,8 @@ type Beside struct {
 	withdrawn []*treaty.Verdict
 	// monitor holds that node's sensors and blind sectors. Like `withdrawn`, it is neither stored nor sent.
 	monitor *cover.Monitor
+	// contested is that node's contested ground, which is neither stored nor sent either.
+	contested treaty.Contests
 }
 
 // ownNodeIn returns the notices and withdrawals that this nation's node under an adjacent accord reports, or nil.
@@ -60,7 +62,7 @@ func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
 	notices = append(notices, p.predecessor.carried()...) // a notice may outlast two accords
 	return &Beside{
 		Accord: p.cfg.Net.Accord, Notices: notices, withdrawn: p.cases.withdrawals.findings(),
-		monitor: p.blind.latest.Load(),
+		monitor: p.blind.latest.Load(), contested: p.Contested(),
 	}
 }
 

@@ -84,7 +84,8 @@ func (f *eventFinder) noteUnjudged(r *judgeResult) {
 			return e.Detection.Time.Value < r.From
 		})
 	}
-	f.overloads.note(SearchLimit, slices.DeleteFunc(slices.Clone(r.Unjudged.Dropped), func(e attribution.Evidence) bool {
+	dropped := f.incursions.uncounted(r.Unjudged.Dropped)
+	f.overloads.note(SearchLimit, slices.DeleteFunc(dropped, func(e attribution.Evidence) bool {
 		return e.Detection.Time.Value < r.From || e.Detection.Time.Value >= until
 	}))
 }

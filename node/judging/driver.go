@@ -207,7 +207,10 @@ func (d *caseDriver) finishJob(r judgeResult) {
 	searched := d.finder.finish(r)
 	switch {
 	case searched:
-		d.notify(cases.EventsFound{Events: d.finder.events, LiveFrom: d.finder.searches.liveFrom})
+		d.notify(cases.EventsFound{
+			Events: d.finder.events, LiveFrom: d.finder.searches.liveFrom,
+			Counts: d.finder.incursions.state.Load().Counts,
+		})
 	case r.Event != nil:
 		r.assessment.Phase, r.assessment.Failed = r.Phase, r.failure != nil
 		d.notify(cases.EventAssessed{Event: r.Event, Result: r.assessment})

@@ -21,8 +21,9 @@ type eventFinder struct {
 	cfg     *Config
 	batches *batchCollector
 
-	store           *search.Store  // the evidence of the live search, which covers the last few minutes
-	sightings       *sightings     // older sightings of people and vehicles
+	store           *search.Store // the evidence of the live search, which covers the last few minutes
+	sightings       *sightings    // older sightings of people and vehicles
+	incursions      *incursions
 	evidenceChanged bool           // new evidence has arrived since the last live search began
 	windowCompleted bool           // a window has become complete since the last live search began
 	searches        *eventSearches // the periods that are searched or requested
@@ -69,7 +70,7 @@ func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
 	f := &eventFinder{
 		cfg: cfg, batches: batches, store: search.NewStore(cfg.Net), late: lateBatches{},
 		sightings: newSightings(cfg), overloads: newOverloads(cfg.Net), searches: newEventSearches(),
-		jobs: make(chan judgeJob, 1), results: make(chan judgeResult, 1),
+		jobs: make(chan judgeJob, 1), results: make(chan judgeResult, 1), incursions: newIncursions(cfg),
 	}
 	f.searcher = search.Searcher{
 		Judge: cfg.Judge, Sightings: f.sightings.recall, Cache: cfg.Shared.cacheOf(cfg.Net.Digest),
@@ -86,7 +87,8 @@ const latestTime = treaty.Time(math.MaxInt64)
 func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	batch := search.Batch{Batch: b, Seal: s.id, Independent: !s.late}
 	intake := f.store.Add(batch)
-	f.overloads.note(OverShare, intake.OverShare)
+	f.overloads.note(OverShare, f.incursions.uncounted(intake.OverShare))
+	f.incursions.queue.Add(f.cfg.Net.Accord, s.id, b)
 	f.sightings.add(batch)
 	for _, t := range intake.Revisit {
 		f.searches.request(spanOf(t), b.Nation)
@@ -228,6 +230,9 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 		return false
 	}
 	f.assessed = 0
+	if r.failure == nil {
+		f.incursions.counted(r.counts)
+	}
 	f.noteUnjudged(&r)
 	if r.backfill {
 		f.backfill.end(longestBackfillPause)

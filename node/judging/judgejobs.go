@@ -7,6 +7,7 @@ import (
 	"truceline/attribution"
 	"truceline/consensus/tally"
 	"truceline/node/judging/internal/cases"
+	"truceline/node/judging/internal/incursion"
 	"truceline/node/judging/search"
 	"truceline/treaty"
 )
@@ -25,8 +26,9 @@ type judgeJob struct {
 	through      treaty.Window // every batch up to this window is in the evidence, or was given up
 	cases.Assess               // the event to assess; its field Event is nil in a search
 
-	seq  uint64              // eventSearches.seq when a search began
-	last []attribution.Event // the events of the previous live search
+	seq    uint64              // eventSearches.seq when a search began
+	last   []attribution.Event // the events of the previous live search
+	ground incursion.Input     // a search also counts incursions
 
 	backfill bool
 	span     span
@@ -44,6 +46,7 @@ type unloadedBackfill struct {
 type judgeResult struct {
 	judgeJob
 	search.Result
+	counts     []incursion.Count
 	assessment search.Assessment
 	failure    *jobFailure // nil unless the job panicked
 }
@@ -52,6 +55,7 @@ type judgeResult struct {
 func (f *eventFinder) compute(job judgeJob) judgeResult {
 	r := judgeResult{judgeJob: job}
 	if job.Event == nil {
+		r.counts = f.incursions.counter.Update(job.ground, job.Evidence)
 		r.Result = f.searcher.Find(&job.Snapshot, job.last)
 		r.found = r.All
 	} else {
@@ -88,7 +92,7 @@ func (f *eventFinder) loadBatches(job judgeJob) judgeJob {
 	}
 	var over []attribution.Evidence
 	job.Snapshot, over = u.Load(f.stored(u.batches, u.unseen), f.stored(u.late, nil))
-	f.overloads.note(OverShare, over)
+	f.overloads.note(OverShare, f.incursions.uncounted(over))
 	job.unloaded = nil
 	return job
 }
@@ -114,6 +118,9 @@ func (f *eventFinder) stored(refs []batchRef, seals []tally.SealView) iter.Seq[s
 
 // start passes a job to the worker. The caller must take its result before starting another.
 func (f *eventFinder) start(job judgeJob) {
+	if job.Event == nil {
+		job.ground = f.incursions.input(job.through)
+	}
 	f.job = &job
 	f.jobs <- job
 }

@@ -117,7 +117,8 @@ func (c *Config) horizon(final treaty.Time) treaty.Window {
 func New(cfg Config, sealer *seal.Sealer) (*Pipeline, error) {
 	cfg.metrics = newMetrics(cfg.Registerer)
 	p := newPipeline(cfg, sealer)
-	return p, errors.Join(p.predecessor.load(), p.own.resumeRefused(), p.cover.loadDense(), p.blind.load())
+	return p, errors.Join(p.predecessor.load(), p.own.resumeRefused(), p.cover.loadDense(), p.blind.load(),
+		p.finder.incursions.load())
 }
 
 // pruneEvery is the number of windows by which the horizon advances between two prunings of the disk.
@@ -133,6 +134,7 @@ func newPipeline(cfg Config, sealer *seal.Sealer) *Pipeline {
 	p.cover = newCoverage(&cfg, p.finder.overloads)
 	p.blind = newBlindWatch(&cfg)
 	p.batches.arrived = p.finder.add
+	p.finder.incursions.carried = p.predecessor.carried
 	p.cases = newCaseDriver(&caseView{
 		cfg: &cfg, batches: p.batches, finder: p.finder, predecessor: p.predecessor,
 		withdrawals: &withdrawals{cfg: &cfg}, blind: p.blind,
@@ -347,6 +349,7 @@ func (p *Pipeline) prune(final treaty.Time) {
 	p.prunedAt = final
 	policy := p.cfg.Net.Accord.Policy
 	p.finder.forget(final)
+	p.finder.incursions.inherit(final)
 	old := p.cfg.horizon(final)
 	// Before the first ledger time was established, the tally accepted seals of any window. The tally has since
 	// forgotten the seals that lie in the far future, so forget them here too.

@@ -79,6 +79,9 @@ func (o *officer) decide(
 		if d.Finding != treaty.Inconclusive && d.Finding != treaty.NoBreach {
 			return nil, errors.New("a duty officer may change a finding to INCONCLUSIVE or NO_BREACH only")
 		}
+		if a.Assessment.Incursion != nil && d.Finding == treaty.NoBreach {
+			return nil, errors.New("only an inquiry can clear an incursion: approve or decline its count")
+		}
 		a.Assessment.Finding, a.Assessment.Party, a.Assessment.Clause = d.Finding, "", ""
 		a.Assessment.Reasons = search.WithReason(a.Assessment.Reasons, treaty.ReasonOperator)
 	default:

@@ -22,6 +22,8 @@ func (v *caseView) Withdrawn() []*treaty.Verdict  { return v.withdrawals.finding
 func (v *caseView) Searched() treaty.Time         { return v.finder.searchedTime() }
 func (v *caseView) SearchSeq() uint64             { return v.finder.searches.seq }
 
+func (v *caseView) Contested() treaty.Contests { return v.finder.incursions.contested() }
+
 func (v *caseView) Behind() bool { return v.cfg.Behind != nil && v.cfg.Behind() }
 
 func (v *caseView) BlindSectors() []treaty.BlindSector { return v.blind.latest.Load().History() }

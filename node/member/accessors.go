@@ -71,6 +71,9 @@ func (n *Member) TellBeside(change treaty.Time) *judging.Beside { return n.pipel
 // NoticesBefore returns the predecessor's notices that remain valid under this accord.
 func (n *Member) NoticesBefore() []treaty.CountedNotice { return n.pipeline.NoticesBefore() }
 
+// Contested returns the ground on which this node does not accuse an invaded party.
+func (n *Member) Contested() treaty.Contests { return n.pipeline.Contested() }
+
 // Sightings returns the sightings of people and vehicles that may bear on an event.
 func (n *Member) Sightings(e *attribution.Event) attribution.Context { return n.pipeline.Sightings(e) }
 

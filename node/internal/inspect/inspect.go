@@ -27,6 +27,8 @@ type Inspector struct {
 	// Sightings returns the detections of people and vehicles that were made near an event and before it. They are the
 	// same detections that the node's own search uses as context.
 	Sightings func(*attribution.Event) attribution.Context
+	// Contested, unless nil, returns the ground on which an invaded party is not accused.
+	Contested func() treaty.Contests
 	// FinalEvents returns the events of FINAL verdicts, including those of earlier accords.
 	FinalEvents func(*view.Filter) ([]events.Event, error)
 	// Now reads the clock by which sensor data is dated. It differs from the wall clock only in exercises.

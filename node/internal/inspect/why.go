@@ -124,7 +124,7 @@ func (in *Inspector) Why(ctx context.Context, at treaty.Time, near view.Near) (*
 	return out, nil
 }
 
-// groundsAt returns the notices and passages that bear on an act.
+// groundsAt returns the notices, passages and contested ground that bear on an act.
 func (in *Inspector) groundsAt(t treaty.Time) (g search.Grounds) {
 	through, _ := in.Net.Accord.NoticesUntil(t)
 	in.Tally(func(s *tally.State) {
@@ -132,6 +132,9 @@ func (in *Inspector) groundsAt(t treaty.Time) (g search.Grounds) {
 		g.Docket.Passages = s.Passages(t)
 	})
 	g.Docket.Carried = in.CarriedNotices()
+	if in.Contested != nil {
+		g.Docket.Contested = in.Contested()
+	}
 	return g
 }
 

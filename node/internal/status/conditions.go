@@ -19,6 +19,7 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 	if c.retired() {
 		return c.all
 	}
+	c.incursions()
 	c.finality()
 	c.blindSectors()
 	c.nations()

@@ -58,6 +58,8 @@ type Status struct {
 	FollowingReviews map[treaty.Hash]bool `json:"-"`
 	Breaches         []Breach             `json:"breaches,omitempty"`
 	Consultations    []Consultation       `json:"consultations,omitempty"`
+	// Incursions lists the incursions and occupations that contest ground now.
+	Incursions treaty.Contests `json:"incursions,omitempty"`
 	// Withdrawing lists the verdicts that some nations, but not yet a quorum, have withdrawn.
 	Withdrawing []tally.Withdrawal `json:"withdrawing,omitempty"`
 	// Inquiries lists the requested and open inquiries.

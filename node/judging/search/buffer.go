@@ -88,6 +88,7 @@ type shareKind uint8
 const (
 	arrivals shareKind = iota // sounds at microphones
 	airborne
+	onGround // sightings of people and vehicles, of which a column would displace the tracks of its artillery
 	others
 	shareKinds
 )
@@ -96,6 +97,8 @@ func kindOf(d *treaty.Detection) shareKind {
 	switch {
 	case attribution.Airborne(d):
 		return airborne
+	case attribution.OnGround(d):
+		return onGround
 	case d.Arrival != nil && d.Modality == treaty.ModalityAcoustic:
 		return arrivals
 	}

@@ -2,6 +2,7 @@ package search
 
 import (
 	"slices"
+	"time"
 
 	"truceline/attribution"
 	"truceline/treaty"
@@ -52,4 +53,22 @@ func mayBeFire(e *attribution.Event, a *treaty.Assessment) bool {
 
 func isNonRadar(m treaty.Modality) bool {
 	return m != treaty.ModalityRadar && m != treaty.ModalityWeaponRadar
+}
+
+// isUnmarked reports whether an event is an undecided sighting of a person or a vehicle without markings.
+func isUnmarked(e *attribution.Event, a *Assessment) bool {
+	return e.Act != 0 && !e.Act.IsFlight() && a.Finding == treaty.Inconclusive && len(e.Corroborating) == 0 &&
+		attribution.OnGround(&treaty.Detection{Class: e.ClassGuess})
+}
+
+// An incursion's verdict replaces those on its single objects for partOfIncursion after its last change.
+const partOfIncursion = time.Hour
+
+// belongsToIncursion reports whether the verdict on an incursion already describes an unmarked object.
+func belongsToIncursion(e *attribution.Event, a *Assessment, docket *treaty.Docket) bool {
+	return isUnmarked(e, a) && slices.ContainsFunc(docket.Contested, func(c treaty.Contest) bool {
+		c.Incursion.Major = false // the wider reach is that of the defender's guns, and not of the column
+		changed := max(c.Incursion.CountedAt, c.Incursion.ReturnedAt)
+		return !c.Verdict.IsZero() && e.Time.Sub(changed) <= partOfIncursion && c.Contains(e.Time, e.Position)
+	})
 }

@@ -94,6 +94,8 @@ func Settled(net *treaty.Network, e *attribution.Event, a *Assessment, phase Pha
 	switch {
 	case a.AwaitsPassage() || a.AwaitsLanding:
 		return phase == LastLook
+	case isUnmarked(e, a) && net.Accord.Forbids(treaty.ActIncursion): // it may be the first of a group
+		return phase == LastLook
 	case e.Act != 0 || a.Finding != treaty.Breach || a.Flight != nil:
 		return phase != Growing
 	case max(a.Covariance.EE, a.Covariance.NN) > vagueVarianceMm2:

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"truceline/attribution"
+	"truceline/node/judging/internal/incursion"
 	"truceline/treaty"
 )
 
@@ -23,6 +24,7 @@ func Replay(
 		net: net, store: NewStore(net), sightings: NewSightings(net), docket: *notices,
 		byMember: map[treaty.Ref]*finding{}, passed: map[treaty.Ref]passedOver{}, dropped: map[treaty.Ref]attribution.Evidence{},
 	}
+	r.counter, r.notices = incursion.New(net, nil), notices
 	r.searcher = Searcher{Judge: judge, Sightings: r.sightings.Before}
 	length := net.Accord.Policy.Window()
 	step := treaty.Window(max(1, Interval/length))
@@ -36,6 +38,7 @@ func Replay(
 		}
 		r.drop(r.store.Add(b).OverShare)
 		r.sightings.Add(b)
+		r.plots.Add(net.Accord, b.Seal, b.Batch)
 		last = b.Window
 	}
 	for end := last + treaty.Window(LastLookAge/length) + step; last > 0 && through <= end; through += step {
@@ -43,6 +46,9 @@ func Replay(
 	}
 	for _, f := range r.findings {
 		findings = append(findings, f.Assessment)
+	}
+	for i := range r.reported {
+		findings = append(findings, r.reported[i].Assessment())
 	}
 	slices.SortStableFunc(findings, func(a, b treaty.Assessment) int { return cmp.Compare(a.Time, b.Time) })
 	return findings, slices.SortedFunc(maps.Values(r.dropped), compareEvidence)
@@ -54,7 +60,12 @@ type replay struct {
 	store     *Store
 	sightings *Sightings
 	searcher  Searcher
-	docket    treaty.Docket // the notices, and the verdicts on passages so far
+	docket    treaty.Docket // the notices, and the passages and contested ground so far
+	notices   *treaty.Docket
+
+	plots    incursion.Queue
+	counter  *incursion.Counter
+	reported []incursion.Count // the incursions, if the accord gives them verdicts
 
 	snapshot Snapshot // the evidence of the last search
 	found    Result
@@ -95,6 +106,7 @@ func (r *replay) search(through treaty.Window) {
 		r.snapshot = r.store.Live(through)
 		r.found = r.searcher.Find(&r.snapshot, r.found.Events)
 		r.drop(r.found.Unjudged.Dropped)
+		r.countIncursions(incursion.Input{Plots: r.plots.Take(through), Now: searched, Docket: r.notices})
 	}
 	for i := range r.found.Events {
 		e := &r.found.Events[i]
@@ -103,6 +115,29 @@ func (r *replay) search(through treaty.Window) {
 			r.amend(f, e, look)
 		} else if !r.continuesBreach(e) {
 			r.conclude(e, look)
+		}
+	}
+}
+
+// countIncursions updates the contested ground. If incursions get verdicts, it also reverses the earlier breaches on
+// that ground, as the tally does.
+func (r *replay) countIncursions(in incursion.Input) {
+	counts := r.counter.Update(in, r.snapshot.Evidence)
+	reports := r.net.Accord.Forbids(treaty.ActIncursion)
+	for i := range counts {
+		if reports {
+			counts[i].Verdict = treaty.HashOf(treaty.Encode(counts[i].Contest))
+		}
+	}
+	r.docket.Contested = incursion.Contested(counts, r.notices.Contested)
+	if !reports || len(counts) == 0 {
+		return
+	}
+	r.reported = counts
+	for _, f := range r.findings {
+		if r.docket.Contested.Protect(f.Party, f.Class, f.Time, f.Position) {
+			f.Finding, f.Party, f.Clause = treaty.Inconclusive, "", ""
+			f.Reasons = WithReason(f.Reasons, treaty.ReasonContestedGround)
 		}
 	}
 }

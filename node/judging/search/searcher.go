@@ -98,6 +98,7 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 		}
 	}
 	a.Assessment = s.confirm(a.Assessment, &g, all, e)
+	a.NothingToJudge = a.NothingToJudge || belongsToIncursion(e, &a, g.Docket)
 	return a
 }
 

@@ -20,7 +20,7 @@ func (m *Machine) answerOrder() []*incident {
 	for _, c := range m.incidents.openIncidents() {
 		switch {
 		case !m.now.After(c.retryAt):
-		case m.subject(c) != nil:
+		case m.subject(c) != nil || m.countOf(c) != nil:
 			withEvent = append(withEvent, c)
 		default:
 			rest = append(rest, c)
@@ -56,7 +56,7 @@ func (m *Machine) inTally(c *incident) (known bool) {
 // attest stores the given assessment as this node's vote on incident c, and emits an Attest effect. e is the event that
 // was assessed, or nil.
 func (m *Machine) attest(c *incident, e *event, a treaty.Assessment) {
-	given := &answer{finding: a.Finding}
+	given := &answer{finding: a.Finding, incursion: a.Incursion}
 	effect := Attest{Attestation: &treaty.Attestation{Incident: c.id, Assessment: a}}
 	if e != nil {
 		given.cites, given.arrivals = treaty.NewCites(e.Members), len(e.Members)
@@ -78,6 +78,10 @@ func (m *Machine) attest(c *incident, e *event, a treaty.Assessment) {
 // the assessment, and whether the assessment is ready to be signed. The event is nil if the assessment is the
 // INCONCLUSIVE result of [NotConfirmed].
 func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, ready bool) {
+	if c.isIncursion() {
+		a, ready := m.answerIncursion(c)
+		return nil, a, ready
+	}
 	e, overdue, unconfirmed := m.subject(c), m.overdue(c), NotConfirmed(c.Incident)
 	if e == nil {
 		return nil, unconfirmed, overdue || m.searchedFor(c)

@@ -49,7 +49,8 @@ func (m *Machine) reassessStrikes(passage *treaty.Verdict) {
 func (m *Machine) assess(e *event) (a Assessment, ok bool) {
 	a, ok = m.events.assessments[e]
 	switch {
-	case !ok || (a.NothingToJudge || a.AwaitsPassage() || a.AwaitsLanding) && a.Phase != m.phase(e):
+	case !ok || a.Phase != m.phase(e) && (a.NothingToJudge || a.AwaitsPassage() || a.AwaitsLanding ||
+		e.Act != 0 && !a.Failed && !search.Settled(m.cfg.Net, e, &a, search.Complete)):
 		m.requestAssessment(e)
 		return Assessment{}, false
 	case a.Failed:

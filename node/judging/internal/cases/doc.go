@@ -82,4 +82,14 @@
 //	M5  If an event leaves the live search before its INCONCLUSIVE verdict, the minute around it is searched again.
 //	M6  An INCONCLUSIVE strike is reassessed when an earlier passage gets a verdict. In a backlog the strike can be
 //	    judged first, or before the verdict on its passage is amended.
+//
+// # Incursions
+//
+// An incursion is counted beside the search (package incursion). It has no event, so it follows these rules instead:
+//
+//	G1  A count that the ledger lacks is proposed, if the accord forbids incursions. Nations take turns as in P1.
+//	G2  The answer is this node's own count at that place and time, whatever the proposer has cited.
+//	G3  A higher count is proposed as an amendment: at once if it has graver consequences, and otherwise after a pause.
+//	    A node does not propose a count that it has already attested.
+//	G4  An incursion that grows during a change of accord is reported under both accords, so that it gets its inquiry.
 package cases

@@ -41,8 +41,8 @@ type adjacentJudge struct {
 	carried []treaty.CountedNotice // the other accord's notices, converted to apply under this accord
 }
 
-// grounds returns the context in which an act at time t is judged: the notices, the earlier passages and, near a change
-// of accord, the predecessor or successor. ok is false while some of these may still arrive.
+// grounds returns the context in which an act at time t is judged: the notices, the earlier passages, the contested
+// ground and, near a change of accord, the predecessor or successor. ok is false while some of these may still arrive.
 func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 	g.Docket, ok = m.docket(t)
 	if !ok {
@@ -81,7 +81,7 @@ func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 			g.Adjacent, g.AdjacentDocket = other.judge, &treaty.Docket{Through: other.through, Carried: notices}
 		}
 	}
-	g.Docket.Passages = passages
+	g.Docket.Passages, g.Docket.Contested, g.Docket.Blind = passages, m.view.Contested(), m.view.BlindSectors()
 	return g, true
 }
 

@@ -56,10 +56,11 @@ type incident struct {
 
 // answer summarizes this node's attestation on an incident. After a restart, the fields that are unknown are zero.
 type answer struct {
-	finding  treaty.Finding
-	cites    treaty.Cites       // the detections of the assessed event; empty if no event was found
-	arrivals int                // the number of detections of the assessed event
-	breach   *treaty.Assessment // the assessment, if it is a BREACH
+	finding   treaty.Finding
+	cites     treaty.Cites       // the detections of the assessed event; empty if no event was found
+	arrivals  int                // the number of detections of the assessed event
+	breach    *treaty.Assessment // the assessment, if it is a BREACH
+	incursion *treaty.Incursion
 }
 
 func (c *incident) finding() treaty.Finding {
@@ -188,7 +189,7 @@ func (m *Machine) onRestored(a *treaty.Attestation) {
 	if c == nil || c.finding() != 0 {
 		return
 	}
-	restored := &answer{finding: attested.Finding}
+	restored := &answer{finding: attested.Finding, incursion: attested.Incursion}
 	if attested.Finding != treaty.Inconclusive {
 		restored.cites = attested.Cites
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/node/judging/internal/incursion"
 	"truceline/treaty"
 )
 
@@ -31,6 +32,8 @@ type EventsFound struct {
 	Events []attribution.Event
 	// LiveFrom is the start of the period that the live search covers. Older events are found only on request (Search).
 	LiveFrom treaty.Time
+	// Counts holds this node's counts of recent incursions.
+	Counts []incursion.Count
 }
 
 // EventAssessed is the result of an Assess effect.

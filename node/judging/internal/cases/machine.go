@@ -6,6 +6,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/consensus/tally"
+	"truceline/node/judging/internal/incursion"
 	"truceline/treaty"
 )
 
@@ -37,6 +38,10 @@ type View interface {
 	Withdrawn() []*treaty.Verdict
 	// WithdrawnUnder is like Withdrawn for the predecessor or successor.
 	WithdrawnUnder(accord treaty.Hash, change treaty.Time) []*treaty.Verdict
+	// Contested returns the ground on which an invaded party is not accused.
+	Contested() treaty.Contests
+	// BlindSectors returns the parts of the line that have recently lacked sensors.
+	BlindSectors() []treaty.BlindSector
 
 	// Seal looks up an ordered seal by its record id. Seals without detections are unknown.
 	Seal(id treaty.Hash) (s Seal, known bool)
@@ -81,6 +86,9 @@ type Machine struct {
 	proposals map[*event]*incident           // caches the incident that isProposed has found
 	adjacent  map[treaty.Time]*adjacentJudge // the predecessor and successor, by the time of the change of accord
 
+	counts    []incursion.Count
+	countsDue map[countKey]time.Time // since when each count has been fit to propose
+
 	toAnswer       []*incident // the incidents awaiting attestation that the last Tick has not examined yet
 	reconsideredAt treaty.Time // the result of View.Searched at the last Reconsider input
 	horizon        treaty.Time // the Horizon of the last HorizonMoved input
@@ -116,6 +124,7 @@ func (m *Machine) Step(now time.Time, input Input) []Effect {
 	case EventsFound:
 		m.searchOutrunEvents(in.LiveFrom)
 		m.onEvents(in.Events)
+		m.counts = in.Counts
 	case EventAssessed:
 		m.onAssessed(in.Event, in.Result)
 	case ProposalSigned:
@@ -129,6 +138,7 @@ func (m *Machine) Step(now time.Time, input Input) []Effect {
 	case Tick:
 		m.canAssess, m.grace = in.CanAssess, in.Grace
 		m.waits.Soon, m.waits.LedgerTime = false, false
+		m.proposeIncursions()
 		m.propose()
 		m.toAnswer = m.answerOrder()
 		m.answerNext()

@@ -20,7 +20,7 @@ const citedAhead = search.MaxAhead + search.SoundTravel + 10*time.Second
 // subject returns the event that an incident is about, or nil.
 func (m *Machine) subject(c *incident) *event {
 	e, cached := m.subjects[c]
-	if cached {
+	if cached || c.isIncursion() {
 		return e
 	}
 	e = m.events.match(c.Cites)

@@ -111,11 +111,14 @@ func (w *world) newMachine() {
 	w.machine = New(Config{Net: w.fix.Net, Nation: w.self, Judge: judge, View: w, Stagger: w.stagger})
 }
 
-func (w *world) Tally(read func(*tally.State))                             { read(w.tally) }
-func (w *world) FinalTime() treaty.Time                                    { return w.final.LedgerTime() }
-func (w *world) Behind() bool                                              { return w.behind }
-func (w *world) Term() Term                                                { return w.term }
-func (w *world) Adjacent(treaty.Hash, treaty.Time) *Adjacent               { return w.adjacent }
+func (w *world) Tally(read func(*tally.State))               { read(w.tally) }
+func (w *world) FinalTime() treaty.Time                      { return w.final.LedgerTime() }
+func (w *world) Behind() bool                                { return w.behind }
+func (w *world) Term() Term                                  { return w.term }
+func (w *world) Adjacent(treaty.Hash, treaty.Time) *Adjacent { return w.adjacent }
+func (w *world) Contested() treaty.Contests                  { return w.final.Contests() }
+func (w *world) BlindSectors() []treaty.BlindSector          { return nil }
+
 func (w *world) WithdrawnUnder(treaty.Hash, treaty.Time) []*treaty.Verdict { return nil }
 func (w *world) Searched() treaty.Time                                     { return w.searched }
 func (w *world) SearchSeq() uint64                                         { return 1 }

@@ -1,0 +1,71 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/node/alert"
+	"truceline/treaty"
+)
+
+// incursionAlarmFor is how long after its last growth an undecided incursion stays an alarm.
+const incursionAlarmFor = 24 * time.Hour
+
+// Incursions returns the contests that are in force at the given time. An incursion that a later element describes
+// again is omitted.
+func Incursions(all treaty.Contests, now treaty.Time) (current treaty.Contests) {
+	for i := range all {
+		if c := &all[i]; c.InForce(now) && (len(c.Ring) > 0 || all[i+1:].Same(c) == nil) {
+			current = append(current, *c)
+		}
+	}
+	return current
+}
+
+// incursions adds a condition for each recent incursion. Its subject is a serial number, because place and verdict
+// change with every amendment, and each change would alert again.
+func (c *conditions) incursions() {
+	seen := map[string]int{}
+	recent := slices.DeleteFunc(slices.Clone(c.s.Incursions), func(k treaty.Contest) bool {
+		return k.ClosedAt != 0 || c.s.Clock.Now.Sub(k.Incursion.CountedAt) > incursionAlarmFor
+	})
+	for _, k := range recent {
+		in := k.Incursion
+		a := alert.Condition{
+			Kind: alert.Incursion, Class: alert.News, About: "from " + string(in.CameFrom), Since: c.wallTime(k.Time),
+			What: describeIncursion(&k), Do: "tell the government, and decide whether to ask for an inquiry",
+		}
+		if in.Major {
+			a.Class, a.About, a.What = alert.Task, "major, "+a.About, "major "+a.What
+			a.Do = "tell the government at once; only an inquiry can name a party: truceline inquiry list"
+		}
+		if !k.Verdict.IsZero() {
+			a.Do += "; truceline verdict show " + k.Verdict.Short()
+		}
+		seen[a.About]++
+		a.About += fmt.Sprintf(", no. %d", seen[a.About])
+		c.add(a)
+	}
+}
+
+func describeIncursion(k *treaty.Contest) string {
+	in := k.Incursion
+	var who []string
+	if in.Vehicles > 0 {
+		who = append(who, fmt.Sprintf("%d vehicles (%d armoured)", in.Vehicles, in.Armoured))
+	}
+	if in.People > 0 {
+		who = append(who, fmt.Sprintf("%d people", in.People))
+	}
+	text := fmt.Sprintf("incursion at %s: about %s have left the ground of party %s", k.Position,
+		strings.Join(who, " and "), in.CameFrom)
+	if in.DepthM > 0 {
+		text += fmt.Sprintf(", and have gone %d m beyond the line", in.DepthM)
+	}
+	if in.ReturnedAt != 0 {
+		text += "; as many have since crossed the other way"
+	}
+	return text
+}

@@ -1,0 +1,135 @@
+package judging
+
+import (
+	"bytes"
+	"log/slog"
+	"slices"
+	"sync/atomic"
+
+	"truceline/attribution"
+	"truceline/consensus/tally"
+	"truceline/node/judging/internal/incursion"
+	"truceline/treaty"
+)
+
+// incursions keeps the contested ground that is not in this accord's ledger: this node's own counts, and the ground
+// that was contested under the predecessor. Both outlast their evidence, so they are stored.
+type incursions struct {
+	cfg     *Config
+	queue   incursion.Queue               // only the pipeline's goroutine uses it
+	counter *incursion.Counter            // only the worker uses it
+	carried func() []treaty.CountedNotice // the predecessor's notices
+	state   atomic.Pointer[groundState]
+	stored  []byte // the encoded state on disk
+}
+
+// groundState is immutable.
+type groundState struct {
+	Counts    []incursion.Count `cbor:"1,keyasint,omitempty"`
+	Inherited treaty.Contests   `cbor:"2,keyasint,omitempty"`
+	// Superseded holds the inherited contests whose verdicts this accord has superseded.
+	Superseded treaty.Contests `cbor:"3,keyasint,omitempty"`
+}
+
+func newIncursions(cfg *Config) *incursions {
+	g := &incursions{cfg: cfg, counter: incursion.New(cfg.Net, nil), stored: treaty.Encode(groundState{})}
+	g.state.Store(new(groundState))
+	return g
+}
+
+// load reads the stored state. A corrupt value is logged and ignored, because the other nations still withhold their
+// votes from an accusation.
+func (g *incursions) load() error {
+	raw, err := g.cfg.Store.ContestedGround()
+	if err != nil || raw == nil {
+		return err
+	}
+	s := new(groundState)
+	if err := treaty.Decode(raw, len(raw), s); err != nil {
+		g.cfg.Log.Error("the stored incursions are corrupt", slog.Any("error", err))
+		return nil
+	}
+	g.state.Store(s)
+	g.counter, g.stored = incursion.New(g.cfg.Net, s.Counts), raw
+	return nil
+}
+
+// publish stores a new state if it differs. After a failed write, the next call tries again.
+func (g *incursions) publish(s groundState) {
+	if raw := treaty.Encode(s); !bytes.Equal(raw, g.stored) {
+		if err := g.cfg.Store.PutContestedGround(raw); err != nil {
+			g.cfg.Log.Error("the incursions cannot be stored", slog.Any("error", err))
+		} else {
+			g.stored = raw
+		}
+	}
+	g.state.Store(&s)
+}
+
+// input returns the evidence for the next count, up to the given window.
+func (g *incursions) input(through treaty.Window) incursion.Input {
+	in := incursion.Input{
+		Plots: g.queue.Take(through), Now: through.End(g.cfg.Net.Accord.Policy.Window()), Docket: new(treaty.Docket),
+	}
+	if len(in.Plots) > 0 {
+		g.cfg.Tally(func(s *tally.State) { in.Docket = s.Docket(in.Now) })
+		in.Docket.Carried = g.carried()
+	}
+	in.Docket.Contested = g.recorded()
+	return in
+}
+
+// counted adopts the worker's counts.
+func (g *incursions) counted(counts []incursion.Count) {
+	s := *g.state.Load()
+	s.Counts = counts
+	g.publish(s)
+}
+
+// inherit copies the contested ground from this nation's node under the predecessor, for as long as that node runs.
+func (g *incursions) inherit(final treaty.Time) {
+	follows := g.cfg.Net.Accord.Follows
+	if follows.IsZero() {
+		return
+	}
+	s := *g.state.Load()
+	if b := g.cfg.ownNodeIn(follows, 0); b != nil { // without a time of change, it does not wait for notices
+		s.Inherited = b.contested
+	}
+	var closed []treaty.Hash
+	g.cfg.Tally(func(t *tally.State) { closed = t.ClosedVerdicts() })
+	s.Inherited = slices.DeleteFunc(slices.Clone(s.Inherited), func(c treaty.Contest) bool {
+		if slices.Contains(closed, c.Verdict) && s.Superseded.Index(c.Verdict) < 0 {
+			c.Until, c.ClosedAt = final, final
+			s.Superseded = append(slices.Clip(s.Superseded), c)
+		}
+		return s.Superseded.Index(c.Verdict) >= 0 || c.Until != 0 && final.Sub(c.Until) > treaty.ContestLife
+	})
+	g.publish(s)
+}
+
+// recorded returns the contests of the predecessors and of the ledger.
+func (g *incursions) recorded() (all treaty.Contests) {
+	s := g.state.Load()
+	g.cfg.Tally(func(t *tally.State) { all = slices.Concat(s.Inherited, s.Superseded, t.Contests()) })
+	return all
+}
+
+func (g *incursions) contested() treaty.Contests {
+	return incursion.Contested(g.state.Load().Counts, g.recorded())
+}
+
+// uncounted returns the unjudged evidence without the sightings at an incursion, which its count covers.
+func (g *incursions) uncounted(unjudged []attribution.Evidence) []attribution.Evidence {
+	counts := g.state.Load().Counts
+	return slices.DeleteFunc(slices.Clone(unjudged), func(e attribution.Evidence) bool {
+		d := e.Detection
+		return attribution.OnGround(d) && slices.ContainsFunc(counts, func(k incursion.Count) bool {
+			return k.Contains(d.Time.Value, d.Pose.Position)
+		})
+	})
+}
+
+// Contested returns the ground on which this node does not accuse an invaded party, including contests that have ended
+// recently. It is safe for concurrent use.
+func (p *Pipeline) Contested() treaty.Contests { return p.finder.incursions.contested() }
