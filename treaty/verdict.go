@@ -71,6 +71,8 @@ type Verdict struct {
 	Occupation *Occupation `cbor:"32,keyasint,omitempty" json:"occupation,omitempty"`
 	// EndedAt is set if an inquiry has found that the incursion or occupation is over. The breach still stands.
 	EndedAt Time `cbor:"33,keyasint,omitempty" json:"ended_at,omitempty"`
+	// Interference marks a BREACH of a clause that forbids interference with sensors, for readers without the accord.
+	Interference bool `cbor:"34,keyasint,omitempty" json:"interference,omitempty"`
 
 	// The remaining fields are set only under an accord with a public log, whose readers cannot see incidents and
 	// attestations. The field `Witnesses` is the number of nations with independent evidence. It replaces the list of

@@ -152,7 +152,7 @@ func (a *Accord) checkGround(p *problems) {
 }
 
 func (v *Verdict) needsRules5() bool {
-	return v.Incursion != nil || v.Occupation != nil || v.EndedAt != 0
+	return v.Incursion != nil || v.Occupation != nil || v.EndedAt != 0 || v.Interference
 }
 
 // needsRules5 reports whether the record has a field or value that only rules 5 define.

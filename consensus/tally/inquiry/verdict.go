@@ -27,6 +27,9 @@ func (s *State) buildVerdict(q *Pending, quorum []*vote, sources nationSet, now 
 			v.Dissents = append(v.Dissents, treaty.Dissent{Nation: x.Nation, Finding: d.Finding, Party: d.Party})
 		}
 	}
+	if clause := verdicts.FindClause(s.net, v.Clause); clause != nil {
+		v.Interference = clause.Act == treaty.ActInterference
+	}
 	v.Missing = s.net.Missing(voters)
 	v.Position = verdicts.MedianPosition(group, func(d *treaty.Determination) treaty.Position { return d.Position })
 	v.Class = verdicts.Mode(group, func(d *treaty.Determination) treaty.EventClass { return d.Class })

@@ -34,7 +34,7 @@ const terms = (() => {
   const reason = ["", "CLOSE_TO_LINE", "SINGLE_NATION", "NOT_F_RESILIENT", "CLASS_AMBIGUOUS", "LOW_COVERAGE", "EXCEPTION_CLAIMED", "MIRROR_SOLUTION", "NEAR_THRESHOLD",
     "NOT_FIRE", "OUTSIDE_ZONES", "NOT_CONFIRMED", "DEADLINE", "NO_QUORUM", "NOT_INDEPENDENT", "ONE_MODALITY", "NOT_REAL", "OPERATOR", "POOR_FIT", "QUIET_COVERAGE",
     "BELOW_LIKELIHOOD", "OWNER_UNKNOWN", "MAY_BE_RETURNING", "NOT_WATCHED", "AIR_DEFENCE", "CONTESTED_GROUND"];
-  const act = ["", "fire", "presence", "movement", "flight", "crossing", "passage", "strike"];
+  const act = ["", "fire", "presence", "movement", "flight", "crossing", "passage", "strike", "incursion", "occupation", "interference"];
   const flightKind = ["", "small_drone", "winged_drone", "missile", "glide_bomb", "aircraft", "drone", "munition", "unknown"];
 
   const position = record({ 1: ["!lat_e7"], 2: ["!lon_e7"], 3: ["hae_mm"] });
@@ -42,6 +42,12 @@ const terms = (() => {
     1: ["!act", word(act)], 2: ["!kind", word(flightKind)], 3: ["came_from"], 4: ["towards"], 5: ["path", list(position)], 6: ["passage", hex],
     7: ["candidates", list(hex)],
   });
+  const signedIncursion = record({
+    1: ["!came_from"], 2: ["vehicles"], 3: ["armoured"], 4: ["people"], 5: ["depth_m"], 6: ["major"], 7: ["light"],
+    8: ["!counted_at", time], 9: ["returned_at", time],
+  });
+  const incursion = (map) => ({ vehicles: 0, armoured: 0, people: 0, depth_m: 0, major: false, ...signedIncursion(map) });
+  const occupation = record({ 1: ["!exhibit", hex], 2: ["!ring", list(position)], 3: ["!area_m2"] });
   const signedVerdict = record({
     1: ["!incident", hex], 2: ["amends", hex], 3: ["!outcome", word(finding)], 4: ["party"], 5: ["clause"], 6: ["!class", word(eventClass)], 7: ["!time", time],
     8: ["!position", position], 9: ["!likelihood_ppm"], 10: ["!confidence", word(["", "low", "moderate", "high"])], 11: ["!attesters"],
@@ -49,13 +55,14 @@ const terms = (() => {
     15: ["!modalities", words(modality)], 16: ["!resilience"], 17: ["!reasons", words(reason)], 18: ["!ledger_time", time], 19: ["exercise"], 20: ["!summary"], 21: ["withdrawn"],
     22: ["earlier_accord", hex], 23: ["flight", flight], 24: ["witnesses"], 25: ["uncertainty_m"], 26: ["case", hex],
     27: ["basis", word(["", "presumed", "inquiry"])], 28: ["ground"], 29: ["inquiry", hex], 30: ["counts_at", time],
+    31: ["incursion", incursion], 32: ["occupation", occupation], 33: ["ended_at", time], 34: ["interference"],
   });
   const verdict = (map) => ({ basis: "measured", ...signedVerdict(map) });
 
   const runningCount = record({ 1: ["!count"], 2: ["!hash"] });
   const hourlyCount = record({ 1: ["!verdicts", runningCount], 2: ["!others", runningCount], 3: ["!time", time], 4: ["exercise"] });
 
-  const exception = record({ 1: ["!kind", word(["", "exercise", "return_fire", "observer_flight", "air_defence"])], 2: ["zones"], 3: ["notice_ahead_ns"], 4: ["notice_after_ns"] });
+  const exception = record({ 1: ["!kind", word(["", "exercise", "return_fire", "observer_flight", "air_defence", "convoy"])], 2: ["zones"], 3: ["notice_ahead_ns"], 4: ["notice_after_ns"] });
   const stretch = record({
     1: ["!id"], 2: ["from_mm"], 3: ["!to_mm"], 4: ["watchers"], 5: ["resilience"], 6: ["microphones"],
   });
@@ -77,7 +84,7 @@ const terms = (() => {
     11: ["!policy"], 12: ["weapons"], 13: ["stretches", list(stretch)], 14: ["triggers"], 15: ["answers"], 16: ["quiet_ns"], 17: ["follows", hex],
     18: ["flights", list(record({ 1: ["!kind", word(flightKind)], 2: ["!open_for_ns"], 3: ["open_within_mm"] }))],
     19: ["translations", list(record({ 1: ["!language"], 2: ["!of"], 3: ["!id"], 4: ["!text"] }))],
-    20: ["inquiries", record({ 1: ["!hearing_ns"], 2: ["!within_ns"], 3: ["!sources"] })],
+    20: ["inquiries", record({ 1: ["!hearing_ns"], 2: ["!within_ns"], 3: ["!sources"], 4: ["urgent_hearing_ns"] })],
   });
 
   // likelihood is the word of ICD 203 for a probability in millionths.
