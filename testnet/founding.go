@@ -123,7 +123,9 @@ func Found(c Founding) (*Testnet, error) {
 		t.Seats = append(t.Seats, seat)
 	}
 	slices.SortFunc(t.Seats, func(a, b Seat) int { return strings.Compare(string(a.Nation), string(b.Nation)) })
-	accord, err := c.Scenario.Accord(members, c.Founded)
+	land := *c.Scenario
+	land.Terms.NoIncursion = true // other scenarios may be played on this testnet
+	accord, err := land.Accord(members, c.Founded)
 	if err != nil {
 		return nil, fmt.Errorf("testnet: %w", err)
 	}

@@ -213,6 +213,9 @@ func (n *Session) checkAccordFits(s *feed.Scenario) error {
 		return err
 	}
 	for _, c := range want.Clauses {
+		if c.Act.NeedsInquiry() && !s.Terms.NoIncursion {
+			continue // the same pack lacks these clauses under older rules
+		}
 		if !slices.ContainsFunc(has.Clauses, func(h treaty.Clause) bool { return h.Text == c.Text }) {
 			return fmt.Errorf("scenario %s needs a clause that this testnet's accord lacks (%s): "+
 				"found a testnet for it with truceline testnet up --scenario %s", s.Name, c.Text, s.Name)

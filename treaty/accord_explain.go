@@ -96,7 +96,7 @@ func (a *Accord) Describe(c *Clause) []string {
 	case a.BlamesOrigin(c.ID):
 		out = append(out, "Who: the party from whose ground it came. Unless it is a missile or a glide bomb, that is presumed.")
 	case c.Act.NeedsInquiry():
-		out = append(out, "Who: only an inquiry can name a party.")
+		out = append(out, "Who: sensors name nobody; a quorum of officers can name a party.")
 	case c.Act.IsFlight():
 		out = append(out, "Who: for a missile or a glide bomb, the party from whose ground it came. Otherwise nobody is named.")
 	}

@@ -285,6 +285,8 @@ func (c *Conduct) faultOdds(s *Spot, x int) PPB {
 		return s.Holds[x]
 	case ActCrossing, ActStrike:
 		return c.Owner[x].times(s.Holds[1-x])
+	case ActOccupation:
+		return c.Owner[x].times(Whole - min(Whole, s.Holds[x]))
 	}
 	return c.Owner[x]
 }

@@ -17,13 +17,14 @@ import (
 
 func askFlags() []ucli.Flag {
 	return []ucli.Flag{
-		term.Text("act", "fire", "`ACT`: fire, presence, movement, flight, crossing, passage, strike"),
+		term.Text("act", "fire", "`ACT`: fire, presence, movement, flight, crossing, passage, strike, incursion, "+
+			"occupation, interference"),
 		term.Text("class", "ARTILLERY", "the weapon or vehicle (`CLASS`)"),
 		&ucli.UintFlag{Name: "calibre", Usage: "its calibre in `MM`; 0: not known"},
 		&ucli.Float64Flag{Name: "lat", Usage: "latitude in `DEGREES`"},
 		&ucli.Float64Flag{Name: "lon", Usage: "longitude in `DEGREES`"},
 		term.Text("at", "", "`TIME`, RFC 3339 (default: when the accord is founded)"),
-		term.Text("owner", "", "the `PARTY` that owns the vehicle, aircraft or munition"),
+		term.Text("owner", "", "the `PARTY` that owns the vehicle, aircraft, munition or forces"),
 		&ucli.BoolFlag{
 			Name: "triggers",
 			Usage: "show which triggers past verdicts would have met; they come from a node, from files after " +
@@ -68,6 +69,9 @@ func accordAsk(c *ucli.Context) error {
 	if err = errors.Join(err, place.Check()); err != nil {
 		return term.Usagef("%w", err)
 	}
+	if did.Act.NeedsInquiry() && !c.IsSet("class") {
+		class = treaty.ClassVehicle
+	}
 	weapons := weaponsOf(did.Act, class)
 	for i, k := range weapons {
 		odds := treaty.Whole / treaty.PPB(len(weapons))
@@ -92,6 +96,9 @@ func accordAsk(c *ucli.Context) error {
 		return term.BadInput(err)
 	}
 	charges, steps := j.Ask(place, did, new(treaty.Docket))
+	if did.Act.NeedsInquiry() {
+		steps = append(steps, "Sensors name no party for this act. Only an inquiry can, and --owner assumes its result.")
+	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, map[string]any{"charges": charges, "steps": steps})
 	}

@@ -52,6 +52,7 @@ type drafted struct {
 // keys.
 func draft(c *ucli.Context, b []byte, cards []string, staying []treaty.Member, consults bool) (d *drafted, err error) {
 	file := c.String("template")
+	b = preferOwnInquiries(b)
 	d = &drafted{addresses: map[treaty.Nation]string{}}
 	var doc map[string]yaml.Node
 	if err := yaml.Unmarshal(b, &doc); err != nil {

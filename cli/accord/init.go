@@ -1,6 +1,7 @@
 package accord
 
 import (
+	"bytes"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -31,6 +32,9 @@ func (f features) policy() (treaty.Policy, error) {
 	}
 	p := treaty.Policy{Rules: uint32(f.rules)}
 	switch {
+	case !f.exercise && f.rules > treaty.DefaultRules:
+		return p, term.Usagef("--rules %d may still change, so only an exercise can have them: leave out --real, "+
+			"or use --rules %d", f.rules, treaty.DefaultRules)
 	case f.flights && !p.JudgesFlights():
 		return p, term.Usagef("--flights needs --rules 2 or later")
 	case len(f.watchers) > 0 && !p.NamesWatchers():
@@ -52,6 +56,18 @@ inquiries: # questions that the nations' officers decide on exhibits, such as sa
   sources: 2 # a breach rests on the files of this many nations
 `
 
+// defaultInquiries are the terms in a template whose drafter has not asked for inquiries, but whose clauses need them.
+const defaultInquiries = "inquiries: {hearing: 24h, urgent_hearing: 1h, within: 30d, sources: 2} " +
+	"# for clauses G1 to G3; a section of your own replaces this line"
+
+// preferOwnInquiries blanks defaultInquiries in a template to which the drafter has added other terms for inquiries.
+func preferOwnInquiries(template []byte) []byte {
+	if bytes.Count(template, []byte("\ninquiries:")) < 2 {
+		return template
+	}
+	return bytes.Replace(template, []byte("\n"+defaultInquiries), []byte("\n"), 1)
+}
+
 // template returns an editable accord with the rules of the given rule pack (a built-in set of clauses). Its places,
 // parties and names are fictitious.
 func template(pack, name, origin string, with features, now time.Time) ([]byte, error) {
@@ -72,6 +88,11 @@ func template(pack, name, origin string, with features, now time.Time) ([]byte, 
 	// rebut that presumption, so an accord with clauses on flights needs inquiries.
 	if with.inquiries || flights && policy.PresumesStrikes() {
 		rules = append(rules, inquiriesTemplate...)
+		if policy.JudgesGround() {
+			rules = append(rules, "  urgent_hearing: 1h # the hearing after a major incursion\n"...)
+		}
+	} else if policy.JudgesGround() {
+		rules = append(rules, "\n"+defaultInquiries+"\n"...)
 	}
 	out := fmt.Appendf(nil, `# An accord, to be edited. Members are not here: truceline accord draft takes them from the nations' cards.
 # Dates are UTC, or written in full: 2026-11-23T08:00:00Z. Lists may stand in any order, except the two parties.
@@ -94,19 +115,15 @@ lines:
 
 `, name, origin, exercise, day)
 	out = append(out, rules...)
-	off := ""
-	if len(watchers) == 0 {
-		off, watchers = "# ", []string{"AUT", "BEL", "CZE", "DNK"}
-	}
-	out = fmt.Appendf(out, stretchesTemplate, off, strings.Join(watchers, ", "))
+	out = append(out, stretchesTemplate(policy, watchers)...)
 	out = append(out, policyTemplate...)
 	const about = "the version of the tally's rules; every node must support it"
 	out = fmt.Appendf(out, "  rules: %d # %s\n", policy.Rules, about)
 	if policy.Rules < 2 { // these rules always publish the whole ledger
 		return out, nil
 	}
-	off = "# "
-	// Publish only the findings, except in an exercise without inquiries or clauses on flights. Such an exercise shows
+	off := "# "
+	// Publish only the findings, except in an exercise without --inquiries or clauses on flights. Such an exercise shows
 	// its whole ledger, so that its users can learn from it.
 	if flights || with.inquiries || !exercise {
 		off = ""
@@ -115,25 +132,39 @@ lines:
 		"which gives sensors away\n", off), nil
 }
 
-// stretchesTemplate is a format string with two arguments. The first is a prefix: "# " to comment the watchers out, or
-// else "". The second is the list of watchers.
-const stretchesTemplate = `
+// stretchesTemplate divides the template's line into equal stretches. Without watchers it shows some in comments.
+func stretchesTemplate(p treaty.Policy, watchers []string) []byte {
+	const lineKm = 150
+	off, ids := "", []string{"west", "east"}
+	if len(watchers) == 0 {
+		off, watchers = "# ", []string{"AUT", "BEL", "CZE", "DNK"}
+	}
+	if p.JudgesGround() { // the trigger for an offensive needs three
+		ids = []string{"west", "centre", "east"}
+	}
+	out := []byte(`
 # Parts of the line, along it from its beginning. Without watchers, any nation that claims a sensor counts there.
 # truceline accord lint says what the watchers withstand.
 stretches:
-  - id: west
-    from_km: 0
-    to_km: 75
-    %[1]swatchers: [%[2]s] # only their evidence counts here, and their neighbours' as far as they hear
-    %[1]sresilience: 1 # e: how many of them may lie; it takes 2e+2 watchers
-    %[1]smicrophones: 300 # of all watchers together; evidence quotas follow it
-  - id: east
-    from_km: 75
-    to_km: 150
-    %[1]swatchers: [%[2]s]
-    %[1]sresilience: 1
-    %[1]smicrophones: 300
-`
+`)
+	keys := []string{
+		"watchers: [" + strings.Join(watchers, ", ") +
+			"] # only their evidence counts here, and their neighbours' as far as they hear",
+		"resilience: 1 # e: how many of them may lie; it takes 2e+2 watchers",
+		"microphones: 300 # of all watchers together; evidence quotas follow it",
+	}
+	for i, id := range ids {
+		km := lineKm / len(ids)
+		out = fmt.Appendf(out, "  - id: %s\n    from_km: %d\n    to_km: %d\n", id, i*km, (i+1)*km)
+		for _, key := range keys {
+			if i > 0 {
+				key, _, _ = strings.Cut(key, " #")
+			}
+			out = fmt.Appendf(out, "    %s%s\n", off, key)
+		}
+	}
+	return out
+}
 
 // watchersFlag returns the nations of --watchers.
 func watchersFlag(c *ucli.Context) ([]string, error) {
@@ -183,6 +214,9 @@ func accordInit(c *ucli.Context) error {
 	with := features{
 		exercise: !c.Bool("real"), flights: c.Bool("flights"), inquiries: c.Bool("inquiries"), watchers: watchers,
 		rules: c.Uint("rules"),
+	}
+	if !with.exercise && !c.IsSet("rules") {
+		with.rules = treaty.DefaultRules
 	}
 	b, err := template(c.String("pack"), c.String("name"), origin, with, time.Now())
 	if err != nil {

@@ -38,7 +38,7 @@ func accordLint(c *ucli.Context) error {
 	exposures, notes := []lint.Exposure{}, []lint.Note{}
 	var where *landReport // nil if the file cannot be parsed
 	var before *predecessorDiff
-	a, err := treaty.ParseAccordTerms(b, document.Includes(file))
+	a, err := treaty.ParseAccordTerms(preferOwnInquiries(b), document.Includes(file))
 	if wrong := document.Wrong(file, b, document.Draft, document.Template); err != nil && wrong != nil {
 		return wrong
 	}

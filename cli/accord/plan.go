@@ -112,7 +112,7 @@ func readTerms(file string) (*treaty.Accord, error) {
 		a, _, err := document.ReadAccord(file)
 		return a, err
 	}
-	a, err := treaty.ParseAccordTerms(b, document.Includes(file))
+	a, err := treaty.ParseAccordTerms(preferOwnInquiries(b), document.Includes(file))
 	if err != nil {
 		return nil, term.BadInput(document.Explain(err, file, b, document.Draft, document.Template, document.Founding))
 	}

@@ -18,17 +18,18 @@ import (
 
 func noticeCommand(operator []ucli.Flag) *ucli.Command {
 	return &ucli.Command{
-		Name: "notice", Usage: "file notices of exercises, return fire and observers' flights",
+		Name: "notice", Usage: "file notices of exercises, return fire, flights and convoys",
 		Subcommands: []*ucli.Command{
 			{Name: "list", Usage: "list the notices, and whether each counts", Action: noticeList, Flags: operator},
 			{
 				Name: "file", Usage: "file a notice in this nation's name", Action: noticeFile,
 				Description: "A notice counts once f+1 nations have filed it. The other nations confirm it with truceline " +
 					"node notice join.\n\nFrom rules 3 on a notice excuses only its --classes, " +
-					"and only in its --zone or --near a place. Without either it covers the whole line.",
+					"and only in its --zone or --near a place. Without either it covers the whole line. " +
+					"The notice of a convoy needs one of the two.",
 				Flags: append([]ucli.Flag{
-					term.Text("kind", "", "exercise, return_fire or observer_flight (`KIND`)"),
-					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight"),
+					term.Text("kind", "", "exercise, return_fire, observer_flight or convoy (`KIND`)"),
+					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight or a convoy"),
 					term.Text("zone", "", "only in this `ZONE` of the accord (default: the whole line)"),
 					term.Text("near", "", "from rules 3: only in this circle, `LAT,LON,KM`"),
 					term.Text("classes", "",

@@ -67,6 +67,7 @@ clauses:
     classes: [VEHICLE, PERSON, TANK{{if not .}}, UAV{{end}}]
     severity: 5
     from: FOUNDED
+{{- template "ground"}}
 {{- template "flights" .}}
 
 # When a party's breaches are put to the governments. It takes a government key of every nation (truceline keys government); without
@@ -76,5 +77,6 @@ triggers: # quarters: quarter-hours with at least one breach that stands, by one
   - {id: heavy, clauses: ["1.1"], quarters: 4, within: 24h}
   - {id: pattern, clauses: ["1", "2", "3", "4"], quarters: 24, within: 72h, stretches: 2}
 {{- template "strike trigger" .}}
+{{- template "ground triggers" "1.1"}}
 answers: {first: 24h, full: 72h} # after which who is silent is listed; affirm and close: how many governments decide, else a quorum
 quiet: 168h # without such a breach a consultation that was affirmed stands down

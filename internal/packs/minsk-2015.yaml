@@ -79,6 +79,9 @@ clauses:
 {{- template "air defence" .}}
     severity: 5
     from: 2015-03-03
+{{- if ground}}
+  # Clauses G1 to G3 are not in the texts.{{end}}
+{{- template "ground"}}
 {{- if .}}
   # Clauses 6 and 7 are not in the texts.{{end}}
 {{- template "flights" .}}
@@ -89,5 +92,6 @@ triggers: # quarters: quarter-hours with at least one breach that stands, by one
   - {id: heavy, clauses: ["1.1"], quarters: 4, within: 24h}
   - {id: pattern, clauses: ["1"], quarters: 24, within: 24h, stretches: 2}
 {{- template "strike trigger" .}}
+{{- template "ground triggers" "1.1"}}
 answers: {first: 24h, full: 72h} # after which who is silent is listed; affirm and close: how many governments decide, else a quorum
 quiet: 168h # without such a breach a consultation that was affirmed stands down

@@ -15,7 +15,7 @@ import (
 // files holds the rule packs: ready-made zones, weapons, clauses and triggers for an accord. Each pack is a text
 // template. The template's data is a bool: whether the accord has clauses on flights.
 //
-//go:embed *.yaml flights.tmpl
+//go:embed *.yaml *.tmpl
 var files embed.FS
 
 // Names returns the names of all packs.
@@ -43,8 +43,8 @@ func Text(pack string, flights bool, rules uint32, founded string) ([]byte, erro
 		return "# by: origin # would make a party answer for a drone's strike from its ground; it needs rules 3"
 	}
 	name := pack + ".yaml"
-	funcs := template.FuncMap{"origin": origin, "airDefence": policy.JudgesFlights}
-	t, err := template.New(name).Funcs(funcs).ParseFS(files, name, "flights.tmpl")
+	funcs := template.FuncMap{"origin": origin, "airDefence": policy.JudgesFlights, "ground": policy.JudgesGround}
+	t, err := template.New(name).Funcs(funcs).ParseFS(files, name, "*.tmpl")
 	if err != nil {
 		return nil, err
 	}

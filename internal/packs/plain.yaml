@@ -33,6 +33,7 @@ clauses: # "1.1" refines "1"
     except_in: [range-north]
     severity: 4
     from: FOUNDED
+{{- template "ground"}}
 {{- template "flights" .}}
 
 # When a party's breaches are put to the governments. It takes a government key of every nation (truceline keys government); without
@@ -41,5 +42,6 @@ triggers: # quarters: quarter-hours with at least one breach that stands, by one
   - {id: heavy, clauses: ["1.2"], quarters: 2, within: 24h}
   - {id: pattern, clauses: ["1"], quarters: 12, within: 24h, stretches: 2}
 {{- template "strike trigger" .}}
+{{- template "ground triggers" "1.2"}}
 answers: {first: 24h, full: 72h} # after which who is silent is listed; affirm and close: how many governments decide, else a quorum
 quiet: 168h # without such a breach a consultation that was affirmed stands down

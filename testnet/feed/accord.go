@@ -75,7 +75,7 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 	if t.Inquiries != nil {
 		(&treaty.GuaranteeTerms{Inquiries: t.Inquiries}).Fill(a) // inquiries need no government keys
 	}
-	a.Policy.Rules = cmp.Or(t.Rules, a.Policy.Rules)
+	a.Policy.Rules = cmp.Or(t.Rules, treaty.NewestRules)
 	if t.NoPassage {
 		t.forbidFlights(a)
 	}
@@ -87,6 +87,11 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 	// Consultations require every member to have a government key with which to answer.
 	if !slices.ContainsFunc(a.Members, func(m treaty.Member) bool { return !hasGovernment(m) }) {
 		t.GuaranteeTerms.Fill(a)
+	}
+	if a.Policy.JudgesGround() && (t.NoIncursion || t.Pack != "") {
+		if err := forbidGroundAttacks(a); err != nil {
+			return nil, fmt.Errorf("accord of scenario %s: %w", s.Name, err)
+		}
 	}
 	if err := s.nameWatchers(a); err != nil {
 		return nil, err
@@ -152,7 +157,7 @@ func (t *Terms) policy() treaty.Policy {
 	if t.inForce != nil {
 		return t.inForce.Policy
 	}
-	return treaty.Policy{Rules: cmp.Or(t.Rules, treaty.DefaultRules)}
+	return treaty.Policy{Rules: cmp.Or(t.Rules, treaty.NewestRules)}
 }
 
 // forbidFlights adds the clauses against passages and strikes. It also adds an exception for air defence to the clauses

@@ -103,7 +103,10 @@ type Terms struct {
 	// NoPassage forbids flights over the line and strikes, holds a party responsible for strikes from its ground, and
 	// excepts air defence.
 	NoPassage bool `yaml:"no_passage"`
-	// Rules is the accord's set of rules; 0 means treaty.DefaultRules.
+	// NoIncursion, from rules 5, forbids incursion, occupation and interference with sensors. A pack does so anyway,
+	// and so does the accord of a testnet.
+	NoIncursion bool `yaml:"no_incursion"`
+	// Rules is the accord's set of rules; 0 means treaty.NewestRules.
 	Rules uint32 `yaml:"rules"`
 	// OpenFor and OpenWithinKm limit how long after a passage, and how far from it, the same flying object may fly back
 	// over the line (treaty.FlightLimit). They affect no finding.

@@ -75,7 +75,7 @@ func (l *linter) clause(c *treaty.Clause) {
 		l.add(Warning, "severity-falls", where, "make it at least as severe as the clause it refines",
 			"its severity %d is below %d of clause %s, which it refines", c.Severity, up.Severity, up.ID)
 	}
-	if !slices.ContainsFunc(l.weapons(c), func(w weapon) bool {
+	if !c.Act.NeedsInquiry() && !slices.ContainsFunc(l.weapons(c), func(w weapon) bool {
 		return slices.ContainsFunc(detectableClasses(c.Act), w.class.Covers)
 	}) {
 		l.add(Warning, "not-concluded", where, "also name a class that sensors can recognize",
@@ -173,7 +173,7 @@ func (l *linter) weapons(c *treaty.Clause) []weapon {
 	var out []weapon
 	classes := c.Classes
 	if len(classes) == 0 && len(c.Weapons) == 0 {
-		classes = flying
+		classes = detectableClasses(c.Act)
 	}
 	for _, k := range classes {
 		out = append(out, weapon{class: k})

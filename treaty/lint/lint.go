@@ -54,8 +54,11 @@ func Rules(a *treaty.Accord) []Problem {
 		l.clauseByID[a.Clauses[i].ID] = &a.Clauses[i]
 	}
 	if err := a.CheckRules(); err != nil {
-		l.add(Error, "unknown-rules", "policy",
-			"upgrade truceline, or write a set of rules that all members' programs know", "%v", err)
+		do := "upgrade truceline, or write a set of rules that all members' programs know"
+		if a.Policy.Rules <= treaty.NewestRules {
+			do = "begin with the template of truceline accord init --real"
+		}
+		l.add(Error, "unknown-rules", "policy", do, "%v", err)
 	}
 	l.checkLines()
 	l.checkZones()
@@ -68,6 +71,7 @@ func Rules(a *treaty.Accord) []Problem {
 	l.watchers()
 	l.flights()
 	l.inquiries()
+	l.ground()
 	slices.SortStableFunc(l.found, func(x, y Problem) int { return cmp.Compare(x.Level, y.Level) })
 	return l.found
 }

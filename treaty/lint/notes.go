@@ -13,7 +13,7 @@ type Note struct {
 }
 
 // Notes lists the weaknesses of the accord's version of the rules that later versions have removed. It also notes if
-// the accord lacks the wording of the guarantee.
+// the accord lacks consultations or the wording of the guarantee, and if an exercise publishes its inquiries.
 func Notes(a *treaty.Accord) []Note {
 	notes := []Note{}
 	if p := a.Policy; !p.SealsReportWait() {
@@ -24,6 +24,13 @@ func Notes(a *treaty.Accord) []Note {
 	if a.Answers != nil && a.Policy.QuotesGuarantee() && a.GuaranteeLines() == nil {
 		notes = append(notes, Note{"guarantee-missing", "the accord has no `guarantee`, so a consultation's page " +
 			"cannot tell a minister what an affirmation commits the government to"})
+	}
+	if a.Inquiries != nil && !a.Policy.HasPublicLog() && mayShowInquiries(a) {
+		notes = append(notes, Note{"inquiry-public", publicInquiries + "; `publish: findings` prevents that"})
+	}
+	if a.Answers == nil && a.Forbids(treaty.ActIncursion) {
+		notes = append(notes, Note{"invasion-unanswered", "an invasion can open no consultation, because the " +
+			"accord has no `answers`; they need every government's keys"})
 	}
 	return notes
 }
