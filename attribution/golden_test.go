@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "2ce8173031a4a26fa15a8fe81f2db8495a8c087596a09fda64abc397330594d4"
+const golden = "e14d0eff32527b6a2b60d9d5889d774c3e3b1526a16de04e181571f02246c932"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

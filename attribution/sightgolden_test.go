@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "16b4ecbb1c8a14d53f57ae7725461df25fdcfa3dc6f5516415832aa93b017983"
+const goldenSights = "6001e21e51dcfadc632da62148e29ddec5e2735929a178445bb92e4a9d80a91b"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

@@ -82,6 +82,11 @@ func network(t *testing.T, c command) *world {
 			a.Policy.Rules = 2
 			a.Clauses = []treaty.Clause{{ID: "1", Text: "No flights.", Act: treaty.ActPassage, From: a.Founded}}
 		}
+		if c.has("ground") {
+			a.Policy.Rules = 5
+			a.Clauses = append(a.Clauses,
+				treaty.Clause{ID: "2", Text: "No incursion.", Act: treaty.ActIncursion, From: a.Founded})
+		}
 		if c.has("tanks") {
 			a.Clauses = []treaty.Clause{{
 				ID: "1", Text: "No tanks.", Act: treaty.ActPresence, Classes: []treaty.EventClass{treaty.ClassTank},
@@ -110,6 +115,8 @@ func (w *world) do(c command) {
 		}
 		slices.SortStableFunc(w.events, func(a, b scriptedEvent) int { return cmp.Compare(a.event.Time, b.event.Time) })
 		w.deliverEvents()
+	case "count":
+		w.count(w.parseCount(c))
 	case "search":
 		w.pending = false
 		clear(w.asked)
@@ -254,6 +261,7 @@ func (w *world) parseEvent(c command) scriptedEvent {
 
 func (w *world) orderIncident(c command) {
 	in := &treaty.Incident{Class: treaty.ClassOther, Position: north(0), Cites: treaty.NewCites(w.refs(c.args[2]))}
+	in.IncursionFrom = treaty.Party(c.options["from"])
 	switch at := c.options["at"]; at {
 	case "1970":
 		in.Time = 1
@@ -278,7 +286,10 @@ func (w *world) orderAttestations(c command) {
 	}
 	c.options["north"] = "0"
 	for _, k := range w.nations(c.args[1]) {
-		a := assessment(c, c.args[2], r.Incident.Time, cites)
+		a := new(w.parseCount(c)).Assessment()
+		if c.args[2] != "incursion" {
+			a = assessment(c, c.args[2], r.Incident.Time, cites)
+		}
 		w.say(k, 0, &treaty.Attestation{Incident: r.ID, Assessment: a})
 	}
 }

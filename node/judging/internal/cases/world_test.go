@@ -14,6 +14,7 @@ import (
 	"truceline/attribution"
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
+	"truceline/node/judging/internal/incursion"
 	"truceline/node/judging/search"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -51,6 +52,7 @@ type world struct {
 	adjacent *Adjacent
 
 	events    []scriptedEvent // sorted by time
+	counts    []incursion.Count
 	incidents []*treaty.Record
 	names     map[treaty.Hash]string
 	verdicts  map[treaty.Hash]*treaty.Verdict // by id
@@ -195,7 +197,8 @@ func (w *world) order(r *treaty.Record) {
 	for _, entry := range result.Derived {
 		if v, err := w.fix.Net.ParseVerdict(entry); err == nil {
 			w.verdicts[treaty.HashOf(entry)] = v
-			w.printf("verdict on %s: %s", w.names[v.Incident], strings.TrimSpace(v.Outcome.String()+" "+string(v.Party)))
+			w.printf("verdict on %s: %s%s", w.names[v.Incident],
+				strings.TrimSpace(v.Outcome.String()+" "+string(v.Party)), describeIncursion(v.Incursion))
 			w.step(VerdictOrdered{v})
 		}
 	}
@@ -236,7 +239,7 @@ func (w *world) deliverEvents() {
 	for _, e := range w.events {
 		found = append(found, e.event)
 	}
-	w.step(EventsFound{Events: found, LiveFrom: w.searched.Add(-search.LiveDepth)})
+	w.step(EventsFound{Events: found, LiveFrom: w.searched.Add(-search.LiveDepth), Counts: w.counts})
 }
 
 // scripted returns the history's definition of one of the machine's events.
@@ -323,7 +326,7 @@ func (w *world) propose(in *treaty.Incident) {
 
 func (w *world) attest(e Attest) {
 	id, a := e.Attestation.Incident, &e.Attestation.Assessment
-	text := a.Finding.String()
+	text := a.Finding.String() + describeIncursion(a.Incursion)
 	switch {
 	case a.Finding == treaty.Breach:
 		text += " " + string(a.Party) + " " + w.describeCites(a.Cites)

@@ -1,0 +1,83 @@
+package attribution
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"truceline/attribution/ground"
+	"truceline/attribution/worldtest"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// A howitzer of A fires 3 km behind the line. Would catch an accusation of the defender, and also an attacker, or a
+// distant or earlier gun, that an incursion shields.
+func TestContestedGround(t *testing.T) {
+	t.Parallel()
+	j := newJudge(t, 6, nil)
+	w := worldtest.New(4, 6, 24, 12_000, 5000)
+	w.Weather(15_000)
+	w.Shoot(500, 3000, 100, worldtest.Howitzer, nil)
+	p := j.Prepare(of(w.Evidence))
+	shot := p.Associate()[0]
+	few, walkers := treaty.Incursion{CameFrom: "B", Vehicles: 3}, treaty.Incursion{CameFrom: "B", People: 3}
+	for name, c := range map[string]struct {
+		incursion   treaty.Incursion
+		east, lands float64 // of the crossing; north of the line, if the round's impact is heard
+		age         time.Duration
+		spared      bool
+	}{
+		"beside the crossing":     {incursion: few, age: time.Hour, spared: true},
+		"far from it":             {incursion: few, east: 9000},
+		"far from a column":       {incursion: treaty.Incursion{CameFrom: "B", Major: true}, east: 25_000, spared: true},
+		"before it":               {incursion: few, age: -10 * time.Minute},
+		"eight days later":        {incursion: few, age: 8 * 24 * time.Hour},
+		"the attacker":            {incursion: treaty.Incursion{CameFrom: "A", Major: true}},
+		"walkers bring no gun":    {incursion: walkers},
+		"fire at the walkers":     {incursion: walkers, lands: 700, spared: true},
+		"fire beyond the walkers": {incursion: walkers, lands: -700},
+	} {
+		c.incursion.CountedAt = shot.Time.Add(-c.age)
+		contest := treatytest.Accord(6, nil).
+			ContestOf(c.incursion, c.incursion.CountedAt, w.Frame.Position(ground.Vec{c.east}))
+		found := []Event{shot}
+		if c.lands != 0 {
+			impact := shot
+			impact.Impact, impact.Members, impact.Mixture = true, nil, nil
+			impact.Time, impact.Position = shot.Time.Add(20*time.Second), w.Frame.Position(ground.Vec{0, c.lands})
+			found = append(found, impact)
+		}
+		a, _ := p.Examine(shot, &treaty.Docket{Contested: treaty.Contests{contest}}, Context{Events: found})
+		explained := slices.Contains(a.Reasons, j.policy.NearestReason(treaty.ReasonContestedGround))
+		if (a.Party != "A") != c.spared || explained != c.spared || a.Check() != nil {
+			t.Errorf("%s: %s %s %v", name, a.Finding, a.Party, a.Reasons)
+		}
+	}
+}
+
+// Would catch the holder of the ground being accused of a tank that may have come through a blind sector.
+func TestTankBehindABlindSector(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		markings, accused treaty.Party
+		east              float64
+		ended             time.Duration
+	}{
+		"unmarked":       {"", "", 20_000, 6 * 24 * time.Hour},
+		"marked":         {"A", "A", 0, 0},
+		"far away":       {"", "A", 40_000, 0},
+		"eight days ago": {"", "A", 0, 8 * 24 * time.Hour},
+	} {
+		j, w := watching(t, 7)
+		w.Sees(all7, treaty.ClassTank, c.markings, [2]float64{100, 1500}, [2]float64{100, 1500}, 20, 80)
+		blind := treaty.BlindSector{
+			Area: treaty.Circle{Centre: w.Frame.Position(ground.Vec{c.east}), RadiusM: 500}, Until: w.Start.Add(-c.ended),
+		}
+		ev := of(w.Evidence)
+		a := j.AssessWith(ev, j.Associate(ev)[0], &treaty.Docket{Blind: []treaty.BlindSector{blind}})
+		if a.Party != c.accused {
+			t.Errorf("%s: %s %s %v", name, a.Finding, a.Party, a.Reasons)
+		}
+	}
+}
