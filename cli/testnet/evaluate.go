@@ -23,6 +23,7 @@ func EvaluateCommand() *ucli.Command {
 			"The first table is that of the reference night.\n" +
 			"\nThese groups take long, and are measured only when --only names them:\n" +
 			"  barrage     10,000 rounds of batteries and duels\n" +
+			"  ground      5,000 attacks on the ground, civilians, and destroyed sensors\n" +
 			"  offensive   opening barrages of five batteries\n" +
 			"  conditions  real air, shock waves, radars that are off, and low drones\n" +
 			"  peace       harmless blasts, birds and noise, scaled to a month\n" +

@@ -42,7 +42,7 @@ const MassRaid, Sectors = "mass-raid", "sectors"
 // long lists the slow groups of measurements, which run only if Config.Only names them.
 var long = []string{
 	Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup, barrageGroup, offensiveGroup,
-	conditionsGroup,
+	conditionsGroup, groundGroup,
 }
 
 // Groups returns the names of all groups of measurements, in the order in which their results are shown.
@@ -79,6 +79,7 @@ var groups = []group{
 	{name: "liars", run: liars},
 	{name: Pretenders, run: pretenders},
 	{name: Attacks, run: attacks},
+	{name: groundGroup, run: onTheGround},
 	{name: "caution", run: caution},
 	{name: deepFireGroup, run: deepFire},
 	{name: "movement", run: movers},

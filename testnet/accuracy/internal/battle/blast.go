@@ -54,14 +54,19 @@ func (f *field) classify(b blast, recognized float64) treaty.EventClass {
 	return []treaty.EventClass{treaty.ClassExplosion, treaty.ClassUndetermined}[f.IntN(2)]
 }
 
+// weather returns the status of a microphone, with its measurement of the air.
+func (f *field) weather() *treaty.SensorStatus {
+	return &treaty.SensorStatus{
+		System: "OK", RangeM: 9000, HaveTemp: true, TempMC: int64(1000 * (f.celsius + 0.5*f.NormFloat64())),
+		WindMmS: int64(1000 * f.wind.length()), WindFrom: new(angle(f.wind.azimuth()+math.Pi, 0.3)),
+	}
+}
+
 // listen generates each microphone's status and weather report. It also generates some false arrivals, at times in the
 // given range.
 func (f *field) listen(from, until float64) {
 	for _, s := range f.microphones {
-		f.report(s, from, 0.001, treaty.ClassOther).Status = &treaty.SensorStatus{
-			System: "OK", RangeM: 9000, HaveTemp: true, TempMC: int64(1000 * (f.celsius + 0.5*f.NormFloat64())),
-			WindMmS: int64(1000 * f.wind.length()), WindFrom: new(angle(f.wind.azimuth()+math.Pi, 0.3)),
-		}
+		f.report(s, from, 0.001, treaty.ClassOther).Status = f.weather()
 		if f.chance(0.2) {
 			f.report(s, f.between(from, until), 0.03, treaty.ClassUndetermined).Arrival = &treaty.Arrival{
 				Phase: treaty.PhaseUnknown, AmplitudeMB: 7800, PeriodUs: int64(f.logBetween(2e3, 1e5)),

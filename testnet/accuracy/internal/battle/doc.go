@@ -16,4 +16,9 @@
 //   - a drone has no markings, or its victim's.
 //
 // Errors are independent from sensor to sensor. Terrain masks nothing.
+//
+// # Scenes on the ground
+//
+// These have a longer front, with terrain, fog, common errors of the cameras, and a liar. front.go has the sensors, and
+// ground.go the scenes.
 package battle

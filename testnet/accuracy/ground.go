@@ -1,0 +1,130 @@
+package accuracy
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"runtime"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"truceline/testnet/accuracy/internal/battle"
+)
+
+const groundGroup = "ground"
+
+// groundScenes is the number of scenes of each kind, by family, at the default sample size. The attacks add up to 5,000.
+var groundScenes = map[battle.Family]int{
+	battle.Column: 600, battle.OnFoot: 500, battle.Unseen: 150, battle.Harmless: 100,
+	battle.Blinding: 200, battle.Thinning: 200, battle.Deserting: 200,
+}
+
+// searchedWhole is the interval of the scenes that check the screening (see groundAccord.play). It is odd, so that
+// they alternate between the packs.
+const searchedWhole = 75
+
+// onTheGround measures incursions, contested ground and blind sectors. Scenes alternate between a pack with a buffer
+// and a ban on tanks, and the default pack.
+func onTheGround(ctx context.Context, r *run) ([]Row, error) {
+	var accords []groundAccord
+	for _, pack := range []string{"line", "plain"} {
+		g, err := newGroundAccord(pack)
+		if err != nil {
+			return nil, err
+		}
+		accords = append(accords, g)
+	}
+	kinds, total := battle.GroundKinds(), 0
+	results := make([]groundResults, len(kinds))
+	for k, kind := range kinds {
+		results[k] = make(groundResults, r.scaled(groundScenes[kind.Family]))
+		total += len(results[k])
+	}
+	var done atomic.Int64
+	var workers errgroup.Group
+	workers.SetLimit(runtime.GOMAXPROCS(0))
+	for k, kind := range kinds {
+		for i := 0; i < len(results[k]) && ctx.Err() == nil; i++ {
+			workers.Go(func() error {
+				scene := kind.Play(r.seed(k<<24 + i))
+				results[k][i] = accords[i%2].play(ctx, kind.Family, scene, (i+1)%searchedWhole == 0)
+				r.progress(int(done.Add(1)), total)
+				return nil
+			})
+		}
+	}
+	_ = workers.Wait() // no worker fails
+	return groundRows(kinds, results), ctx.Err()
+}
+
+func groundRows(kinds []battle.GroundKind, results []groundResults) []Row {
+	var details []Row
+	of := map[battle.Family]groundResults{}
+	for k, kind := range kinds {
+		of[kind.Family] = append(of[kind.Family], results[k]...)
+		if !kind.Family.LosesSensorsOnly() {
+			details = append(details, results[k].share(kind.Name+": reported", wasReported).reported(),
+				results[k].accusations(kind.Name+": wrongly accused").reported())
+		}
+	}
+	attacks := slices.Concat(of[battle.Column], of[battle.OnFoot], of[battle.Unseen])
+	checked := slices.Concat(attacks, of[battle.Harmless]).where(func(r groundResult) bool { return r.checked })
+	return append([]Row{
+		of[battle.Column].alarms("columns reported within 5 minutes of crossing").atLeast(90),
+		of[battle.Column].share("columns that open an inquiry", func(r groundResult) bool { return r.major }).reported(),
+		of[battle.OnFoot].share("attacks on foot reported", wasReported).atLeast(75),
+		attacks.accusations("attacks in which the defender is accused").atMost(0),
+		attacks.where(wasReported).accusations("the same, of the reported attacks").atMost(0),
+		of[battle.Harmless].accusations("patrols, refugees, farm machines or herds accuse a party").atMost(0),
+		of[battle.Blinding].alarms("15 km of sensors lost: alarm within 5 minutes of the third missed status").atLeast(100),
+		of[battle.Thinning].alarms("the same for 6 km, which neighbouring sensors reach").reported(),
+		of[battle.Deserting].share("the liar alone raises that alarm", wasReported).atMost(0),
+		checked.share("accusations that only a search of the whole scene finds",
+			func(r groundResult) bool { return r.overlooked }).reported(),
+	}, details...)
+}
+
+type groundResults []groundResult
+
+func wasReported(r groundResult) bool { return r.reported }
+
+func (all groundResults) where(holds func(groundResult) bool) groundResults {
+	return slices.DeleteFunc(slices.Clone(all), func(r groundResult) bool { return !holds(r) })
+}
+
+func (all groundResults) share(what string, holds func(groundResult) bool) Row {
+	return with(share(len(all.where(holds)), len(all)), what)
+}
+
+// alarms returns the share of the scenes with a prompt alarm.
+func (all groundResults) alarms(what string) Row {
+	row := all.share(what, groundResult.prompt)
+	var delays []time.Duration
+	for _, r := range all.where(wasReported) {
+		delays = append(delays, r.delay.Round(time.Second))
+	}
+	if slices.Sort(delays); len(delays) > 0 {
+		row.Note = fmt.Sprintf("%d alarms; median delay %s, longest %s", len(delays), delays[len(delays)/2],
+			slices.Max(delays))
+	}
+	return row
+}
+
+// accusations returns the share of the scenes with a wrong accusation, and counts their causes.
+func (all groundResults) accusations(what string) Row {
+	wrong, causes := all.where(func(r groundResult) bool { return r.accused != "" }), map[string]int{}
+	for _, r := range wrong {
+		causes[r.accused]++
+	}
+	var notes []string
+	for _, cause := range slices.Sorted(maps.Keys(causes)) {
+		notes = append(notes, fmt.Sprintf("%d for %s", causes[cause], cause))
+	}
+	row := with(share(len(wrong), len(all)), what)
+	row.Note = strings.Join(notes, ", ")
+	return row
+}
