@@ -19,6 +19,10 @@ type track struct {
 	ambiguousUntil int      // plots before this index may be another object's, so they do not identify the owner
 	confusedWith   []*track // tracks that competed with this one for a plot
 	owner          int      // index of the party whose markings the object bears; -1 if unknown
+
+	// recent caches the course that the first recentOf plots predict. In a column, every plot is tried on every track.
+	recent   motion.Course
+	recentOf int
 }
 
 const (
@@ -94,7 +98,7 @@ func (w *sensor) follow(home func(p *plot) int) (out []*track) {
 			continue
 		}
 		candidates := slices.DeleteFunc(slices.Clone(open), func(tr *track) bool {
-			_, ok := offCourse(tr.before(p), p)
+			_, ok := tr.offCourse(p)
 			return !ok
 		})
 		var own *track // the new track that p starts, if any
@@ -172,8 +176,8 @@ func (tr *track) repeats(p *plot) bool {
 func nearest(trs []*track, p *plot) (best *track) {
 	least := 0.0
 	for _, tr := range trs {
-		if b := tr.before(p); len(b) == len(tr.plots) {
-			if off, _ := offCourse(b, p); best == nil || off < least {
+		if len(tr.before(p)) == len(tr.plots) {
+			if off, _ := tr.offCourse(p); best == nil || off < least {
 				best, least = tr, off
 			}
 		}
@@ -181,15 +185,19 @@ func nearest(trs []*track, p *plot) (best *track) {
 	return best
 }
 
-// offCourse returns the distance of p from the position that the plots ps predict, and whether p is close enough to
-// continue their track.
-func offCourse(ps []plot, p *plot) (off float64, ok bool) {
+// offCourse returns the distance of p from the position that the track's earlier scans predict, and whether p is close
+// enough to continue the track.
+func (tr *track) offCourse(p *plot) (off float64, ok bool) {
+	ps := tr.before(p)
 	if len(ps) == 0 || flies(ps[0].class) != flies(p.class) || ps[0].fast != p.fast {
 		return 0, false
 	}
 	last, recent := &ps[len(ps)-1], ps[max(0, len(ps)-6):]
 	if len(recent) >= 3 && last.t.Sub(recent[0].t) >= 2*time.Second {
-		c := fit(recent)
+		if tr.recentOf != len(ps) {
+			tr.recent, tr.recentOf = fit(recent), len(ps)
+		}
+		c := &tr.recent
 		off = p.distance(c.At(p.t))
 		return off, off <= c.Gate(p.t, p.noise(), maxAccelMps2)
 	}
