@@ -22,6 +22,7 @@ func TestContestedGround(t *testing.T) {
 	p := j.Prepare(of(w.Evidence))
 	shot := p.Associate()[0]
 	few, walkers := treaty.Incursion{CameFrom: "B", Vehicles: 3}, treaty.Incursion{CameFrom: "B", People: 3}
+	column := treaty.Incursion{CameFrom: "B", Major: true}
 	for name, c := range map[string]struct {
 		incursion   treaty.Incursion
 		east, lands float64 // of the crossing; north of the line, if the round's impact is heard
@@ -29,8 +30,9 @@ func TestContestedGround(t *testing.T) {
 		spared      bool
 	}{
 		"beside the crossing":     {incursion: few, age: time.Hour, spared: true},
-		"far from it":             {incursion: few, east: 9000},
-		"far from a column":       {incursion: treaty.Incursion{CameFrom: "B", Major: true}, east: 25_000, spared: true},
+		"far from it":             {incursion: few, east: 9000, age: 2 * time.Hour},
+		"in its first hour":       {incursion: few, east: 9000, spared: true},
+		"far from a column":       {incursion: column, east: 25_000, age: 48 * time.Hour, spared: true},
 		"before it":               {incursion: few, age: -10 * time.Minute},
 		"eight days later":        {incursion: few, age: 8 * 24 * time.Hour},
 		"the attacker":            {incursion: treaty.Incursion{CameFrom: "A", Major: true}},

@@ -13,6 +13,11 @@ import (
 const (
 	// contestReachM and majorReachM are the radii of contested ground. The latter includes the defender's artillery.
 	contestReachM, majorReachM = 5_000, 30_000
+	// heavyArmour is the number of armoured vehicles that gives any incursion the wider reach.
+	heavyArmour = 6
+	// unsettledFor is how long after its last growth any incursion of vehicles has the wider reach. The defender's guns
+	// answer before the count is complete.
+	unsettledFor = time.Hour
 	// ContestLife is how long an incursion contests ground without an inquiry, and how long a blind sector casts doubt
 	// on the owner of a tank.
 	ContestLife = 7 * 24 * time.Hour
@@ -23,9 +28,9 @@ const (
 	sameIncursionM = 2_000
 )
 
-// ReachM returns the distance from an incursion's crossing point within which ground is contested.
+// ReachM returns the distance from an incursion's crossing point within which ground stays contested.
 func (in Incursion) ReachM() uint32 {
-	if in.Major && !in.Light {
+	if in.Major && !in.Light || in.Armoured >= heavyArmour {
 		return majorReachM
 	}
 	return contestReachM
@@ -52,11 +57,11 @@ type Contest struct {
 
 // ContestOf returns the ground that an incursion contests, unless an inquiry decides otherwise.
 //
-// A major incursion does not end when as many vehicles go back, since those may be the defender's counter-attack.
+// A major or armoured incursion does not end when as many vehicles go back, since those may be a counter-attack.
 func (a *Accord) ContestOf(in Incursion, t Time, p Position) Contest {
 	c := Contest{Invaded: a.opponent(in.CameFrom), Time: t, Position: p, Incursion: in}
 	c.Until = in.CountedAt.Add(ContestLife)
-	if in.ReturnedAt != 0 && !in.Major {
+	if in.ReturnedAt != 0 && !in.Major && in.Armoured < heavyArmour {
 		c.Until = min(c.Until, in.ReturnedAt.Add(contestLag))
 	}
 	return c
@@ -74,10 +79,14 @@ func (c *Contest) InForce(t Time) bool { return inSpan(c.Time.Add(-contestLead),
 
 // Contains reports whether a place is contested at time t.
 func (c *Contest) Contains(t Time, p Position) bool {
+	reach := c.Incursion.ReachM()
+	if c.Incursion.Vehicles > 0 && t.Sub(c.Incursion.CountedAt) <= unsettledFor {
+		reach = majorReachM
+	}
 	switch {
 	case !c.InForce(t):
 		return false
-	case c.Incursion.CameFrom != "" && withinM(c.Position, p, int64(c.Incursion.ReachM())):
+	case c.Incursion.CameFrom != "" && withinM(c.Position, p, int64(reach)):
 		return true
 	case len(c.Ring) == 0 || !withinM(c.Ring[0], p, 2*maxSigmaMm/1000):
 		return false

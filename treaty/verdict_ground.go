@@ -15,7 +15,7 @@ func (a Act) NeedsInquiry() bool {
 }
 
 // Incursion describes a group of vehicles or people that has left a party's ground for the other side. Its numbers are
-// lower bounds. In an incursion that officers have established without sensors, they are zero.
+// approximate. In an incursion that officers have established without sensors, they are zero.
 type Incursion struct {
 	// CameFrom is the party whose ground the group left. It is not an accusation, because the group may be retreating.
 	CameFrom Party `cbor:"1,keyasint" json:"came_from"`
@@ -68,7 +68,7 @@ func (in Incursion) Merge(later Incursion) Incursion {
 	out.Vehicles, out.Armoured = max(in.Vehicles, later.Vehicles), max(in.Armoured, later.Armoured)
 	out.People, out.DepthM = max(in.People, later.People), max(in.DepthM, later.DepthM)
 	out.Major = in.Major || later.Major
-	out.Light = out.Major && max(in.ReachM(), later.ReachM()) < majorReachM
+	out.Light = out.Major && (in.Light || !in.Major) && (later.Light || !later.Major)
 	if out != in {
 		out.CountedAt = max(in.CountedAt, later.CountedAt)
 	}

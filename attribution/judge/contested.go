@@ -9,8 +9,8 @@ import (
 	"truceline/treaty"
 )
 
-// longestRoundFlight is the longest time from a shot to its impact.
-const longestRoundFlight = time.Minute
+// An impact may be a shot's if it follows within longestRoundFlight, and within longestRoundRangeM.
+const longestRoundFlight, longestRoundRangeM = time.Minute, 30_000
 
 // spareDefender makes a BREACH INCONCLUSIVE if it accuses an invaded party of an act on contested ground, or of fire
 // into it.
@@ -45,7 +45,8 @@ func (j *Judge) firesInto(contests treaty.Contests, a *treaty.Assessment, e *eve
 		return hits(e.Landing.Time, e.Landing.Position)
 	}
 	return slices.ContainsFunc(c.Events, func(o event.Event) bool {
-		return o.Impact && o.Time > a.Time && o.Time.Sub(a.Time) <= longestRoundFlight && hits(o.Time, o.Position)
+		return o.Impact && o.Time > a.Time && o.Time.Sub(a.Time) <= longestRoundFlight &&
+			groundDistanceM(a.Position, o.Position) <= longestRoundRangeM && hits(o.Time, o.Position)
 	})
 }
 

@@ -187,7 +187,7 @@ func (s *State) incursionText(v *treaty.Verdict) string {
 	if in.DepthM > 0 {
 		depth = fmt.Sprintf("went at least %d m beyond the line", in.DepthM)
 	}
-	text := fmt.Sprintf("%s at %s, %s: at least %s left the ground of %s and %s, say %d of %d nations.",
+	text := fmt.Sprintf("%s at %s, %s: about %s left the ground of %s and %s, say %d of %d nations.",
 		title, verdicts.PositionText(v.Position), verdicts.TimeText(v.Time), strings.Join(who, " and "),
 		verdicts.PartyText(s.net, in.CameFrom), depth, len(v.Attesters), s.net.N)
 	if in.ReturnedAt != 0 {

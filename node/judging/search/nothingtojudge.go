@@ -67,8 +67,9 @@ const partOfIncursion = time.Hour
 // belongsToIncursion reports whether the verdict on an incursion already describes an unmarked object.
 func belongsToIncursion(e *attribution.Event, a *Assessment, docket *treaty.Docket) bool {
 	return isUnmarked(e, a) && slices.ContainsFunc(docket.Contested, func(c treaty.Contest) bool {
-		c.Incursion.Major = false // the wider reach is that of the defender's guns, and not of the column
 		changed := max(c.Incursion.CountedAt, c.Incursion.ReturnedAt)
+		// Without numbers the reach is the narrow one. The wider reach is that of the defender's guns.
+		c.Incursion = treaty.Incursion{CameFrom: c.Incursion.CameFrom}
 		return !c.Verdict.IsZero() && e.Time.Sub(changed) <= partOfIncursion && c.Contains(e.Time, e.Position)
 	})
 }

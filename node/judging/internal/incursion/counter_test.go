@@ -34,10 +34,10 @@ func TestCounts(t *testing.T) {
 	}{
 		{"two tanks", "", []group{tanks(2, -600, 600)}},
 		{"three tanks", "A 3/3/0 500m 5km", []group{tanks(3, 600, -600)}},
-		{"eleven tanks", "B 11/11/0 500m 5km", []group{tanks(11, -600, 600)}},
+		{"eleven tanks", "B 11/11/0 500m 30km", []group{tanks(11, -600, 600)}},
 		{"a column", "B 12/12/0 500m 30km major", []group{column}},
 		{"one witness", "", []group{column.with(seenBy(1))}},
-		{"two witnesses", "B 12/12/0 500m 5km", []group{column.with(seenBy(2))}},
+		{"two witnesses", "B 12/12/0 500m 30km", []group{column.with(seenBy(2))}},
 		{"a liar inflates", "B 3/3/0 500m 5km", []group{tanks(3, -600, 600), tanks(30, -600, 1900).with(seenBy(1))}},
 		{"cars", "B 12/0/0 500m 5km major", []group{cars(12, -600, 600)}},
 		{"radars see no armour", "B 12/0/0 500m 30km major", []group{column.with(radar)}},

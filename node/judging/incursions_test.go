@@ -1,0 +1,51 @@
+package judging
+
+import (
+	"testing"
+	"time"
+
+	"truceline/attribution/ground"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// Three vehicles enter B's ground under rules 0, which give them no verdict. Would catch contested ground that a node
+// forgets with its evidence, at a restart, or at a change of accord.
+func TestContestedGroundIsKept(t *testing.T) {
+	t.Parallel()
+	play(t, func(t *testing.T, r *bench) {
+		w := mortarOfB()
+		for i := range 3 {
+			begin := float64(1000 + 20*i)
+			plot(w, treaty.ClassVehicle, ground.Vec{2000, 600}, ground.Vec{2000, -600}, begin, begin+120)
+		}
+		r.sealAll(w)
+		shot := r.assessAfter(w.Start.Add(shotSecond*time.Second), time.Minute)
+		check := func(when string, r *bench) {
+			t.Helper()
+			if !r.p.Contested().Protect("B", shot.Class, shot.Time.Add(72*time.Hour), shot.Position) {
+				t.Errorf("%s, B's mortar is not on contested ground: %+v", when, r.p.Contested())
+			}
+		}
+		restart := func(r *bench) {
+			r.p = newPipeline(*r.p.cfg, r.p.own.sealer)
+			if err := r.p.finder.incursions.load(); err != nil {
+				t.Fatal(err)
+			}
+		}
+		check("at first", r)
+		restart(r)
+		check("after a restart", r)
+
+		next := newBenchOf(t, false, treatytest.NewWith(4, func(a *treaty.Accord) {
+			a.Follows, a.Epoch = r.fix.Net.Digest, 2
+		}))
+		defer func() { _ = next.db.Close() }()
+		next.p.cfg.Beside = func(_ treaty.Hash, change treaty.Time) *Beside { return r.p.TellBeside(change) }
+		next.p.prune(shot.Time)
+		next.p.cfg.Beside = nil
+		restart(next)
+		next.p.prune(shot.Time)
+		check("after the predecessor's node has stopped", next)
+	})
+}
