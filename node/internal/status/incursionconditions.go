@@ -24,28 +24,28 @@ func Incursions(all treaty.Contests, now treaty.Time) (current treaty.Contests) 
 	return current
 }
 
-// incursions adds a condition for each recent incursion. Its subject is a serial number, because place and verdict
-// change with every amendment, and each change would alert again.
+// incursions adds a condition for each recent incursion. Its subject has a rounded place and time, because the exact
+// ones change with every amendment, and each change would alert again.
 func (c *conditions) incursions() {
-	seen := map[string]int{}
 	recent := slices.DeleteFunc(slices.Clone(c.s.Incursions), func(k treaty.Contest) bool {
 		return k.ClosedAt != 0 || c.s.Clock.Now.Sub(k.Incursion.CountedAt) > incursionAlarmFor
 	})
 	for _, k := range recent {
 		in := k.Incursion
+		lat, lon := k.Position.Degrees()
+		about := fmt.Sprintf("%s/%.1f,%.1f/%s", in.CameFrom, lat, lon,
+			k.Time.Std().UTC().Truncate(treaty.Quarter).Format(time.RFC3339))
 		a := alert.Condition{
-			Kind: alert.Incursion, Class: alert.News, About: "from " + string(in.CameFrom), Since: c.wallTime(k.Time),
+			Kind: alert.Incursion, Class: alert.News, About: about, Since: c.wallTime(k.Time),
 			What: describeIncursion(&k), Do: "tell the government, and decide whether to ask for an inquiry",
 		}
 		if in.Major {
-			a.Class, a.About, a.What = alert.Task, "major, "+a.About, "major "+a.What
+			a.Class, a.About, a.What = alert.Task, about+"/major", "major "+a.What
 			a.Do = "tell the government at once; only an inquiry can name a party: truceline inquiry list"
 		}
 		if !k.Verdict.IsZero() {
 			a.Do += "; truceline verdict show " + k.Verdict.Short()
 		}
-		seen[a.About]++
-		a.About += fmt.Sprintf(", no. %d", seen[a.About])
 		c.add(a)
 	}
 }
