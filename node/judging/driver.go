@@ -33,7 +33,7 @@ const reconsiderEvery = 250 * time.Millisecond
 
 func newCaseDriver(view *caseView, mustSeal func() bool) *caseDriver {
 	cfg := view.cfg
-	o := &officer{cfg: cfg}
+	o := &officer{cfg: cfg, contested: view.Contested}
 	return &caseDriver{
 		caseView: view, officer: o, desk: &EventDesk{officer: o, withdrawals: view.withdrawals}, mustSeal: mustSeal,
 		machine: cases.New(cases.Config{

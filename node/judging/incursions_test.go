@@ -1,10 +1,12 @@
 package judging
 
 import (
+	"errors"
 	"testing"
 	"time"
 
 	"truceline/attribution/ground"
+	"truceline/node/judging/internal/incursion"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -48,4 +50,24 @@ func TestContestedGroundIsKept(t *testing.T) {
 		next.p.prune(shot.Time)
 		check("after the predecessor's node has stopped", next)
 	})
+}
+
+// Would catch an accusation of the defender that is signed because it already waited for the officer.
+func TestQueuedBreachOnContestedGround(t *testing.T) {
+	t.Parallel()
+	r := newBench(t, true)
+	defer func() { _ = r.db.Close() }()
+	a := &treaty.Attestation{Incident: treaty.Hash{1}, Assessment: called(treatytest.Founded, refs(1, 0, 1))}
+	if err := r.p.cfg.Store.PutReview(a, treatytest.Founded); err != nil {
+		t.Fatal(err)
+	}
+	r.p.finder.incursions.counted([]incursion.Count{{Contest: treaty.Contest{
+		Invaded: a.Assessment.Party, Position: a.Assessment.Position, Incursion: treaty.Incursion{CameFrom: "X"},
+	}}})
+	if _, err := r.p.Decide(t.Context(), a.Incident, Decision{Action: "approve"}); !errors.Is(err, errContested) {
+		t.Errorf("the approval gives %v", err)
+	}
+	if _, err := r.p.Decide(t.Context(), a.Incident, Decision{Action: "change", Finding: treaty.Inconclusive}); err != nil {
+		t.Errorf("the remedy gives %v", err)
+	}
 }

@@ -41,13 +41,18 @@ type Decision struct {
 	OnlyWaiting bool `json:"only_waiting,omitempty"`
 }
 
+// errContested refuses the approval of a BREACH that was queued before its ground became contested.
+var errContested = errors.New("an incursion has since made this place contested ground, " +
+	"so the party may be the defender: change the finding to INCONCLUSIVE, or decline it")
+
 // SeenOf returns the digest that identifies an assessment in Decision.Seen.
 func SeenOf(a *treaty.Assessment) treaty.Hash { return treaty.HashOf(treaty.Encode(a)) }
 
 // officer carries out the duty officer's decisions, one at a time.
 type officer struct {
-	mu  sync.Mutex
-	cfg *Config
+	mu        sync.Mutex
+	cfg       *Config
+	contested func() treaty.Contests
 }
 
 // decide executes a decision on an attestation in the review queue. It signs the attestation or, for "decline", removes
@@ -75,6 +80,9 @@ func (o *officer) decide(
 	case "decline":
 		return nil, o.cfg.Store.Decide(kept)
 	case "approve":
+		if b := &a.Assessment; o.contested().Protect(b.Party, b.Class, b.Time, b.Position) {
+			return nil, errContested
+		}
 	case "change":
 		if d.Finding != treaty.Inconclusive && d.Finding != treaty.NoBreach {
 			return nil, errors.New("a duty officer may change a finding to INCONCLUSIVE or NO_BREACH only")
@@ -179,7 +187,7 @@ func (d *caseDriver) review(ctx context.Context, e cases.Attest) error {
 	switch {
 	case errors.Is(err, evidence.ErrNotFound) || errors.Is(err, evidence.ErrAttested): // not queued, or decided already
 		return nil
-	case err != nil && ctx.Err() != nil:
+	case err != nil && ctx.Err() != nil, errors.Is(err, errContested):
 		return nil
 	case err != nil:
 		return fmt.Errorf("carry the duty officer's decision over to incident %s: %w", id.Short(), err)
