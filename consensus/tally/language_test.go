@@ -122,7 +122,7 @@ func (h *history) run(f []string) (string, error) {
 		b := &treaty.Incident{
 			Time: a.at("time", start.Add(time.Second)), Position: treaty.Position{LatE7: 481e6, LonE7: 38e7},
 			Class: treaty.ClassExplosion,
-			Cites: cites, Amends: h.ids[a["amends"]],
+			Cites: cites, Amends: h.ids[a["amends"]], IncursionFrom: treaty.Party(a["from"]),
 		}
 		if a["amends"] == "unknown" {
 			b.Amends = treaty.HashOf([]byte("unknown"))
@@ -298,6 +298,12 @@ func (h *history) runAttest(words []string, a args) (string, error) {
 			return "", err
 		}
 		x.Reasons = []treaty.Reason{y}
+	}
+	if n := uint32(a.num("vehicles", 0)); n > 0 {
+		x.Incursion = &treaty.Incursion{
+			CameFrom: treaty.Party(a.get("from", "B")), Vehicles: n, Major: n >= 12, CountedAt: x.Time,
+			ReturnedAt: a.at("returned", 0),
+		}
 	}
 	if act, ok := a["flight"]; ok {
 		f := &treaty.Flight{CameFrom: treaty.Party(a.get("from", "A")), Towards: "B"}

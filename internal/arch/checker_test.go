@@ -16,9 +16,9 @@ func TestRehearsalIsIndependent(t *testing.T) {
 	}
 	for _, path := range strings.Fields(string(out)) {
 		pkg, ours := strings.CutPrefix(path, module+"/")
-		// The promise "no suppression" is defined by the results of the search alone, so that package is allowed.
-		if ours && pkg != "node/judging/search" && in(pkg, "consensus", "node", "cli", "internal/events",
-			"internal/standing") {
+		// The promise "no suppression" is defined by the results of the search alone, so its packages are allowed.
+		searches := pkg == "node/judging/search" || pkg == "node/judging/internal/incursion"
+		if ours && !searches && in(pkg, "consensus", "node", "cli", "internal/events", "internal/standing") {
 			t.Errorf("the checker or the people import %s: "+
 				"they must use only commands and HTTP, and count independently", pkg)
 		}

@@ -150,7 +150,7 @@ var libraryRules = []struct {
 // forbiddenImports lists imports that the layers would allow, but that a package must still not have.
 var forbiddenImports = []struct {
 	pkg, not string
-	but      string // the one package below not that is allowed
+	but      string // the packages below `not` that are allowed, separated by spaces
 	why      string
 }{
 	{
@@ -166,10 +166,15 @@ var forbiddenImports = []struct {
 		"judging depends only on the ledger's content, and reports its results through callbacks",
 	},
 	{
-		"node/judging/internal/cases", "truceline/node", "truceline/node/judging/search",
+		"node/judging/internal/cases", "truceline/node",
+		"truceline/node/judging/search truceline/node/judging/internal/incursion",
 		"it is pure: stores, peers and clocks belong to its caller",
 	},
-	{"node/judging/search", "truceline/node", "", "it is pure, and runs without a node"},
+	{
+		"node/judging/search", "truceline/node", "truceline/node/judging/internal/incursion",
+		"it is pure, and runs without a node",
+	},
+	{"node/judging/internal/incursion", "truceline/node", "", "it is pure, and runs without a node"},
 	{"node/judging/search", "truceline/consensus", "", "it is pure, and runs without a ledger"},
 	{"node/judging/internal/cases", "truceline/consensus", "truceline/consensus/tally", "it is pure: it reads a View"},
 	{
@@ -193,7 +198,8 @@ func TestStrangers(t *testing.T) {
 				name = module + "/" + i.path
 			}
 			for _, o := range forbiddenImports {
-				if s.pkg == o.pkg && in(name, o.not) && name != o.but && !in(i.path, o.pkg) {
+				excepted := slices.Contains(strings.Fields(o.but), name)
+				if s.pkg == o.pkg && in(name, o.not) && !excepted && !in(i.path, o.pkg) {
 					t.Errorf("%s:%d imports %s: %s", s.path, i.line, name, o.why)
 				}
 			}
