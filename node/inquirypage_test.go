@@ -69,7 +69,7 @@ func (o officer) do(format string, args ...any) string {
 }
 
 // startInquiring runs four nodes on loopback, under an accord with inquiries whose clause 3 withdraws artillery.
-func startInquiring(t *testing.T, token string) (nodes []*Node) {
+func startInquiring(t *testing.T, token string, rules uint32) (nodes []*Node) {
 	fixture := treatytest.NewWith(4, func(a *treaty.Accord) {
 		treatytest.Consulting(a)
 		treatytest.Inquiring(a)
@@ -79,6 +79,11 @@ func startInquiring(t *testing.T, token string) (nodes []*Node) {
 			Classes:  []treaty.EventClass{treaty.ClassArtillery},
 			WithinMm: 25e6, Severity: 3, From: a.Founded,
 		})
+		if rules >= 5 {
+			a.Clauses = append(a.Clauses,
+				treaty.Clause{ID: "G2", Text: "No occupation.", Act: treaty.ActOccupation, From: a.Founded})
+		}
+		a.Policy.Rules = rules
 	})
 	peers, reserved := map[treaty.Nation][]string{}, map[treaty.Nation]net.Listener{}
 	for _, nation := range fixture.Net.Nations() {
@@ -113,15 +118,9 @@ func startInquiring(t *testing.T, token string) (nodes []*Node) {
 	return nodes
 }
 
-// Three officers in Kyiv's time zone hold an inquiry on their pages alone. Would catch a step that the page cannot do,
-// a time that is read as local, a refresh that erases input, and another nation's text or file that runs as a script.
-func TestInquiryPage(t *testing.T) {
-	browser := browsertest.Open(t)
-	t.Parallel()
-	const token = "the operator's token"
-	nodes := startInquiring(t, token)
-	signIn := func(nation int, path string) officer {
-		o, url := officer{t, browser, browser.OpenTab()}, "http://"+nodes[nation].OperatorAddr()+path+"?lang=en"
+// signInAt opens a page of a node as an officer in Kyiv's time zone.
+func signInAt(t *testing.T, browser *browsertest.Browser, n *Node, token, path string) officer {
+		o, url := officer{t, browser, browser.OpenTab()}, "http://"+n.OperatorAddr()+path+"?lang=en"
 		browser.Call(o.tab, "Page.enable", map[string]any{}, nil)
 		browser.Call(o.tab, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": officerScript}, nil)
 		browser.Call(o.tab, "Emulation.setTimezoneOverride", map[string]any{"timezoneId": "Europe/Kiev"}, nil)
@@ -131,6 +130,17 @@ func TestInquiryPage(t *testing.T) {
 			await submit("signIn", {token: %q});`, token)
 		return o
 	}
+
+// Three officers in Kyiv's time zone hold an inquiry on their pages alone. Would catch a step that the page cannot do,
+// a time that is read as local, a refresh that erases input, and another nation's text or file that runs as a script.
+func TestInquiryPage(t *testing.T) {
+	browser := browsertest.Open(t)
+	t.Parallel()
+	const token = "the operator's token"
+	nodes := startInquiring(t, token, 3)
+	signIn := func(nation int, path string) officer {
+return signInAt(t, browser, nodes[nation], token, path)
+}
 	const markup = `<img src=x onerror=alert(1)>`
 	at := time.Now().UTC().Truncate(time.Minute)
 	typed := at.Format("2006-01-02T15:04")
@@ -187,4 +197,31 @@ func TestInquiryPage(t *testing.T) {
 	if asked != "Breach" || v.Party != "A" || v.Clause != "3" || !v.Time.Std().Equal(at) || v.Position.LatE7 != 481e6 {
 		t.Errorf("the officer confirmed %q, and the verdict is %+v", asked, v)
 	}
+}
+
+// Would catch a page on which an officer cannot see or cite a polygon, or give the end of an occupation.
+func TestOccupationOnInquiryPage(t *testing.T) {
+	browser := browsertest.Open(t)
+	t.Parallel()
+	const token = "the operator's token"
+	nodes, now := startInquiring(t, token, 5), treaty.TimeOf(time.Now())
+	request := &treaty.InquiryRequest{
+		Area: treaty.Circle{Centre: treaty.Position{LatE7: 4802e5, LonE7: 375e6}, RadiusM: 2000},
+		From: now, Until: now, Question: "Who holds the village?",
+	}
+	for _, n := range []*Node{nodes[1], nodes[0]} {
+		if _, err := n.SubmitFinal(t.Context(), request); err != nil {
+			t.Fatal(err)
+		}
+	}
+	o := signInAt(t, browser, nodes[0], token, "/inquiries/"+request.ID().String())
+	o.do(`const triangle = (lon) => [[[37.5, 48], [lon, 48], [37.5, 48.04], [37.5, 48]]];
+		await choose("held.json", JSON.stringify({type: "MultiPolygon", coordinates: [37.45, 37.6].map(triangle)}));
+		await submit("addExhibit", {kind: "aerial", producer: "Analyst"}); await get("#maps .polygon");
+		const ground = (await get("#ground option:nth-child(3)")).value;
+		await submit("determine",
+			{finding: "BREACH", party: "B", clause: "G2", ground, time: %q, ended: %[1]q, reasons: "It was held."});
+		await see("Occupied ground: 16.5"); await see("End of the incursion or occupation: ");`,
+		now.Std().Format("2006-01-02T15:04"))
+	//SHOT
 }

@@ -263,7 +263,8 @@ func vectors(t testing.TB) []vector {
 	anchor := treaty.Anchor{Earlier: treaty.EarlierAccord{Digest: h("earlier"), Epoch: 1}, Size: 9, Root: h("root")}
 	anchored := f.Net.AnchoredEntry(&treaty.Anchored{Anchor: anchor, Nations: f.Net.Nations()[:3], LedgerTime: at})
 	request := must(s.SignRecord(7, at, &treaty.Request{Party: "B", Text: "What was that?"}))
-	return append(slices.Concat(rules2Vectors(), rules3Vectors(), rules4Vectors(), inquiryVectors()), []vector{
+	byRules := slices.Concat(rules2Vectors(), rules3Vectors(), rules4Vectors(), rules5Vectors())
+	return append(slices.Concat(byRules, inquiryVectors()), []vector{
 		{"record-anchor", "record-anchor", record(11, &anchor)},
 		{"anchored-entry", "anchored-entry", anchored},
 		{"anchor-proof", "anchor-proof", treaty.Encode(&treaty.AnchorProof{

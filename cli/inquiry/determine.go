@@ -25,6 +25,9 @@ func determineCommand() *ucli.Command {
 		term.Text("class", "", "the `CLASS` of the act, such as MISSILE or ARTILLERY"),
 		term.Text("time", "", "the `TIME` of the act"),
 		term.Text("place", "", "the place of the act, as `LAT,LON`"),
+		term.Text("occupied", "", "the `EXHIBIT` whose polygon shows the occupied ground"),
+		&ucli.IntFlag{Name: "polygon", Usage: "the `NUMBER` of that polygon", DefaultText: "the only one"},
+		term.Text("ended", "", "the `TIME` at which an incursion or occupation ended"),
 		term.Text("confidence", "", "low, moderate or high (`LEVEL`, default moderate)"),
 		term.Text("text", "", "the reasons, which become public (`TEXT`)"),
 		term.Text("text-file", "", "a `FILE` with the reasons"),
@@ -67,6 +70,13 @@ func determine(c *ucli.Context) error {
 			}
 		}
 	}
+	if name := c.String("occupied"); name != "" {
+		found, err := s.exhibits([]string{name})
+		if err != nil || len(found) != 1 {
+			return cmp.Or(err, term.Usagef("--occupied: name one exhibit"))
+		}
+		d.Occupied, names = found[0].ID, append(names, name)
+	}
 	exhibits, err := s.exhibits(names)
 	if err != nil {
 		return err
@@ -90,7 +100,9 @@ func readDetermination(c *ucli.Context) (d api.Determine, err error) {
 	d.SameAct, d.OtherAct = c.StringSlice("same-act"), c.StringSlice("other-act")
 	d.Party, d.Clause = treaty.Party(c.String("party")), treaty.ClauseID(c.String("clause"))
 	err = cmp.Or(err, wordFlag(c, "finding", &d.Finding), wordFlag(c, "class", &d.Class),
-		wordFlag(c, "confidence", &d.Confidence), timeFlag(c, "time", &d.Time), placeFlag(c, &d.Position))
+		wordFlag(c, "confidence", &d.Confidence), timeFlag(c, "time", &d.Time), placeFlag(c, &d.Position),
+		timeFlag(c, "ended", &d.EndedAt))
+	d.Polygon = c.Int("polygon")
 	return d, err
 }
 
@@ -99,13 +111,15 @@ func readDetermination(c *ucli.Context) (d api.Determine, err error) {
 // verdict and asks the officer to confirm it.
 func (s *session) seenSubject() (treaty.Hash, error) {
 	_, requested := s.Request.Subject()
-	switch named := s.c.String("subject"); {
-	case named != "" && (s.Subject == nil || !hasPrefix(s.Subject.ID, named)):
+	named := s.c.String("subject")
+	isNamed := func(id treaty.Hash) bool { return hasPrefix(id, named) }
+	switch {
+	case named != "" && (s.Subject == nil || !isNamed(s.Subject.ID) && !slices.ContainsFunc(s.EarlierCounts, isNamed)):
 		return treaty.Hash{}, fmt.Errorf("nothing was filed: the inquiry does not concern verdict %q now: "+
 			"see truceline inquiry show %s", named, s.ID.Short())
 	case s.Subject == nil:
 		return treaty.Hash{}, nil
-	case named != "" || s.Subject.ID == requested || !s.Pending():
+	case named != "" || s.Concerns(requested) || !s.Pending():
 		return s.Subject.ID, nil
 	}
 	term.Paragraph(s.c.App.ErrWriter, "", fmt.Sprintf("Verdict %s has superseded the subject: %s",

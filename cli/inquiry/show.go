@@ -9,6 +9,7 @@ import (
 
 	"truceline/cli/term"
 	"truceline/internal/events"
+	"truceline/internal/exhibit"
 	api "truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
@@ -42,7 +43,11 @@ func printCase(w io.Writer, k *api.Case) {
 		fmt.Fprintf(w, "Subject: verdict %s\n", k.Subject.ID.Short())
 		term.Paragraph(w, "  ", events.Summary(k.Subject.Verdict))
 	}
-	term.Paragraph(w, "", "Requested by "+term.Join(k.Joined))
+	if len(k.Joined) == 0 {
+		fmt.Fprintln(w, "Opened without a request, because of a major incursion")
+	} else {
+		term.Paragraph(w, "", "Requested by "+term.Join(k.Joined))
+	}
 	printProgress(w, k)
 	printOverlaps(w, k.Overlaps)
 	for _, r := range k.Replies {
@@ -133,6 +138,11 @@ func printExhibit(w io.Writer, k *api.Case, x api.Exhibit) {
 	term.Paragraph(w, "      ", strings.Join(details, "; "))
 	term.Paragraph(w, "      ", fmt.Sprintf("Held by %s: %s", term.Count(len(x.Holders), "nation"),
 		term.Dash(term.Join(x.Holders))))
+	if x.Content != nil {
+		for _, line := range x.Content.PolygonLines() {
+			term.Paragraph(w, "      ", line)
+		}
+	}
 	if len(x.HeldBy) > 0 {
 		term.Paragraph(w, "      ", "Before filing, held by: "+strings.Join(x.HeldBy, "; then "))
 	}
@@ -153,6 +163,13 @@ func printDetermination(w io.Writer, d api.Determination) {
 	term.Paragraph(w, "  ", fmt.Sprintf("%s %s: %s, %s confidence", d.Record.Short(), d.Nation,
 		term.Finding(d.Finding, d.Party, d.Clause), d.Confidence))
 	term.Paragraph(w, "      ", fmt.Sprintf("%s at %s, %s", d.Class, d.Position, period(d.Time, 0)))
+	if o := d.Occupation; o != nil {
+		polygon := exhibit.Polygon{Name: "exhibit " + o.Exhibit.Short(), Ring: o.Ring, AreaM2: o.AreaM2}
+		term.Paragraph(w, "      ", "Occupied ground: "+polygon.String())
+	}
+	if d.EndedAt != 0 {
+		term.Paragraph(w, "      ", "Ended: "+period(d.EndedAt, 0))
+	}
 	var ids []string
 	for _, x := range d.Exhibits {
 		ids = append(ids, x.ID.Short())

@@ -52,7 +52,11 @@ func (s *State) decideIncursion(c *incident, now treaty.Time, res *Result) bool 
 		v.Amends, v.Time = known.Verdict, min(v.Time, known.Time)
 	}
 	v.Class = v.Incursion.Class()
+	becomesMajor := v.Incursion.Major && (known == nil || !known.Incursion.Major)
 	s.enterVerdict(c, v, true, now, res)
+	if becomesMajor {
+		res.Derived = append(res.Derived, s.inquiries.OpenUrgent(now, s.net.VerdictEntry(v))...)
+	}
 	return true
 }
 

@@ -27,6 +27,9 @@ func (d *Description) Check() error {
 	for _, o := range objects {
 		texts = append(texts, o.Name, o.Note)
 	}
+	for _, p := range d.Polygons {
+		texts = append(texts, p.Name)
+	}
 	isEmpty := func(ring []treaty.Position) bool { return len(ring) == 0 }
 	switch {
 	case d.MediaType == "", !slices.Contains([]string{"", "satellite", "aerial", "photo", "crater"}, d.Kind):
@@ -38,7 +41,7 @@ func (d *Description) Check() error {
 	case slices.ContainsFunc(d.Footprint, isEmpty), d.From > d.Until:
 		return errors.New("a footprint or the period is empty")
 	}
-	err := d.Area.Centre.Check()
+	err := cmp.Or(d.Area.Centre.Check(), d.checkPolygons())
 	for _, p := range d.Places() {
 		err = cmp.Or(err, p.Check())
 	}

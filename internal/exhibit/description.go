@@ -41,8 +41,9 @@ type Description struct {
 	Platforms   []string            `json:"platforms,omitempty"`
 	ResolutionM float64             `json:"resolution_m,omitempty"`
 
-	Objects []Object `json:"objects,omitempty"`
-	Craters []Crater `json:"craters,omitempty"`
+	Objects  []Object  `json:"objects,omitempty"`
+	Craters  []Crater  `json:"craters,omitempty"`
+	Polygons []Polygon `json:"polygons,omitempty"`
 
 	// Missing lists the details that the officer should supply: kind, producer, time and place.
 	Missing []string `json:"missing,omitempty"`
@@ -157,6 +158,9 @@ func (d *Description) Places() []treaty.Position {
 	}
 	for _, c := range d.Craters {
 		places = append(places, c.Position)
+	}
+	for _, p := range d.Polygons {
+		places = append(places, p.Ring...)
 	}
 	return places
 }

@@ -33,6 +33,7 @@ const (
 
 var (
 	errNoPosition      = errors.New("it has no point or polygon")
+	errCrossing        = errors.New("its outline crosses itself: repair it in the map program")
 	errNoPlaces        = errors.New("it lists no places")
 	errTooManyFeatures = fmt.Errorf("it lists more than %d places: split it", maxFeatures)
 )
@@ -73,9 +74,14 @@ func (d *Description) readFeatures(features []feature) error {
 	scale := scaleOf(features)
 	for i := range features {
 		f := &features[i]
-		switch object, err := d.readObject(f); {
+		object, err := d.readObject(f)
+		d.readPolygon(f, object.Name)
+		switch {
 		case err != nil:
 			d.problemf("%s was skipped: %v", f.where, err)
+		case isArea(f.shape):
+			d.problemf("a polygon over %d m across is read as ground: to report weapons, mark each object in it",
+				2*maxOutlineM)
 		case craters:
 			crater := d.readCrater(f, object)
 			f.readDoubt(&crater.Object, scale)
@@ -183,12 +189,13 @@ func (d *Description) checkAngleUnit(features []feature) {
 
 var wktShape = regexp.MustCompile(`(?i)^(?:MULTI)?(?:POINT|POLYGON) ?Z?M? ?\(+([^()]*)\)+$`)
 
+// position returns the feature's centre. If an attribute gives the shape as WKT, it also sets f.shape.
 func (f *feature) position() (p treaty.Position, err error) {
-	shape, place := f.shape, f.values[fieldPlace]
+	place := f.values[fieldPlace]
 	switch {
 	case f.err != nil:
 		return p, f.err
-	case shape != nil:
+	case f.shape != nil:
 	case f.values[fieldLat] != "" && f.values[fieldLon] != "":
 		p, err = observer.ParsePlace(f.values[fieldLat] + ";" + f.values[fieldLon])
 		if err != nil && parseNumber(f.values[fieldLat]) > 90 {
@@ -196,17 +203,13 @@ func (f *feature) position() (p treaty.Position, err error) {
 		}
 		return p, err
 	case wktShape.MatchString(place):
-		shape, err = parseShape(wktShape.FindStringSubmatch(place)[1], ",", " ")
+		f.shape, err = parseShape(wktShape.FindStringSubmatch(place)[1], ",", " ")
 	case place != "":
 		return observer.ParsePlace(printable(place))
 	default:
 		return p, errNoPosition
 	}
-	outline := enclose(shape)
-	if outline.RadiusM > maxOutlineM {
-		return p, fmt.Errorf("it is an area %d m across: mark each object in it", 2*outline.RadiusM)
-	}
-	return outline.Centre, err
+	return enclose(f.shape).Centre, err
 }
 
 func (d *Description) readObject(f *feature) (o Object, err error) {

@@ -45,6 +45,8 @@ func (d *Description) readGeoJSON(text []byte) error {
 	switch {
 	case root.Type == "Feature":
 		root.Features = []json.RawMessage{text}
+	case root.Type == "Polygon", root.Type == "MultiPolygon":
+		root.Features = []json.RawMessage{fmt.Appendf(nil, `{"geometry":%s}`, text)}
 	case root.Type == "FeatureCollection":
 	case root.STACVersion != "":
 		return errors.New("a STAC Catalog or Collection describes no scene: file its Items")
@@ -120,7 +122,7 @@ func (o *geoObject) features(where string) []feature {
 	return f.at(o.Geometry.shapes())
 }
 
-// shapes returns the points of a geometry, or the outer rings of its polygons.
+// shapes returns the points of a geometry, or the outlines of its polygons.
 func (g *geometry) shapes() (shapes [][]treaty.Position, err error) {
 	if g == nil {
 		return nil, nil
@@ -148,10 +150,7 @@ func (g *geometry) shapes() (shapes [][]treaty.Position, err error) {
 		return nil, err
 	}
 	for _, rings := range polygons {
-		if len(rings) == 0 {
-			return nil, errNoPosition
-		}
-		shape, err := shapeOf(rings[0])
+		shape, err := polygonOf(rings, shapeOf[geojson.Position])
 		if err != nil {
 			return nil, err
 		}
@@ -160,13 +159,13 @@ func (g *geometry) shapes() (shapes [][]treaty.Position, err error) {
 	return shapes, nil
 }
 
-// maxVertices bounds the vertices of one ring, and also those of all image outlines in a file together.
-const maxVertices = 10_000
+// maxRingVertices bounds the vertices of one ring, and maxVertices those of all image outlines in a file together.
+const maxRingVertices, maxVertices = 100_000, 10_000
 
 // shapeOf converts coordinates that have the longitude first.
 func shapeOf[P ~[]float64](coordinates []P) (shape []treaty.Position, err error) {
-	if len(coordinates) == 0 || len(coordinates) > maxVertices {
-		return nil, fmt.Errorf("a shape needs 1 to %d points", maxVertices)
+	if len(coordinates) == 0 || len(coordinates) > maxRingVertices {
+		return nil, fmt.Errorf("a shape needs 1 to %d points", maxRingVertices)
 	}
 	for _, c := range coordinates {
 		if len(c) < 2 {

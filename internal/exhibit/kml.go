@@ -33,22 +33,37 @@ type kmlField struct {
 }
 
 type kmlGeometry struct {
-	Points []string      `xml:"Point>coordinates"`
-	Rings  []string      `xml:"Polygon>outerBoundaryIs>LinearRing>coordinates"`
-	Parts  []kmlGeometry `xml:"MultiGeometry"`
+	Points   []string      `xml:"Point>coordinates"`
+	Polygons []kmlPolygon  `xml:"Polygon"`
+	Parts    []kmlGeometry `xml:"MultiGeometry"`
 }
 
-// coordinates returns the coordinate texts of a geometry's points or, if it has no points, of its polygons. If a
-// geometry has both, the polygons only outline the same objects and are ignored.
-func (g *kmlGeometry) coordinates() []string {
-	texts := g.Points
-	if len(texts) == 0 {
-		texts = g.Rings
+type kmlPolygon struct {
+	Boundary string   `xml:"outerBoundaryIs>LinearRing>coordinates"`
+	Holes    []string `xml:"innerBoundaryIs>LinearRing>coordinates"`
+}
+
+// shapes returns a geometry's points and the outlines of its polygons. If it has both, the small polygons only outline
+// the same objects and are ignored.
+func (g *kmlGeometry) shapes() (shapes [][]treaty.Position, failed error) {
+	parse := func(text string) ([]treaty.Position, error) {
+		return parseShape(spacedComma.ReplaceAllString(text, ","), " \t\r\n", ",")
+	}
+	for _, text := range g.Points {
+		shape, err := parse(text)
+		shapes, failed = append(shapes, shape), cmp.Or(failed, err)
+	}
+	for _, p := range g.Polygons {
+		shape, err := polygonOf(append([]string{p.Boundary}, p.Holes...), parse)
+		if len(g.Points) == 0 || isArea(shape) {
+			shapes, failed = append(shapes, shape), cmp.Or(failed, err)
+		}
 	}
 	for i := range g.Parts {
-		texts = append(texts, g.Parts[i].coordinates()...)
+		more, err := g.Parts[i].shapes()
+		shapes, failed = append(shapes, more...), cmp.Or(failed, err)
 	}
-	return texts
+	return shapes, failed
 }
 
 // A kmlSource locates a KML file in its KMZ archive. It is zero for a file on its own.
@@ -179,15 +194,7 @@ func (p *placemark) features(f feature) []feature {
 	for _, field := range slices.Concat(p.Data, p.SchemaData) {
 		f.attributes = append(f.attributes, Metadata{field.Name, cmp.Or(field.Value, field.Text)})
 	}
-	var shapes [][]treaty.Position
-	for _, text := range p.coordinates() {
-		shape, err := parseShape(spacedComma.ReplaceAllString(text, ","), " \t\r\n", ",")
-		if err != nil {
-			return f.at(nil, err)
-		}
-		shapes = append(shapes, shape)
-	}
-	return f.at(shapes, nil)
+	return f.at(p.shapes())
 }
 
 // parseShape reads the coordinates of KML or WKT, given the characters that separate points and their numbers.

@@ -29,6 +29,7 @@ func (d *Description) Lines() (lines []string) {
 	}
 	add(len(d.Objects) > 0, "Marked objects: %d", len(d.Objects))
 	add(len(d.Craters) > 0, "Craters: %d", len(d.Craters))
+	lines = append(lines, d.PolygonLines()...)
 	for _, problem := range d.Problems {
 		add(true, "Note: %s", problem)
 	}
@@ -37,5 +38,13 @@ func (d *Description) Lines() (lines []string) {
 		add(true, "  %s: %s", m.Name, m.Value)
 	}
 	add(len(d.Missing) > 0, "Not established by the file: %s", strings.Join(d.Missing, ", "))
+	return lines
+}
+
+// PolygonLines returns a line for each polygon, with the number by which an officer can cite it.
+func (d *Description) PolygonLines() (lines []string) {
+	for i, p := range d.Polygons {
+		lines = append(lines, fmt.Sprintf("Polygon %d: %s", i+1, p))
+	}
 	return lines
 }

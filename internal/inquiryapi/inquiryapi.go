@@ -33,6 +33,8 @@ type Case struct {
 	// Subject is the verdict in question, or the verdict that has superseded it during the inquiry. It is nil for an
 	// inquiry into an area.
 	Subject *Verdict `json:"subject,omitempty"`
+	// EarlierCounts lists the verdicts on an incursion that Subject has replaced with new numbers, newest first.
+	EarlierCounts []treaty.Hash `json:"earlier_counts,omitempty"`
 	// Decision is the inquiry's verdict.
 	Decision       *Verdict         `json:"decision,omitempty"`
 	Exhibits       []Exhibit        `json:"exhibits"`
@@ -45,6 +47,11 @@ type Case struct {
 	// Sources is set if the largest group of agreeing nations finds a breach.
 	Sources  *Sources  `json:"sources,omitempty"`
 	Overlaps []Overlap `json:"overlaps,omitempty"`
+}
+
+// Concerns reports whether a verdict is the inquiry's subject, or an earlier count of it.
+func (k *Case) Concerns(verdict treaty.Hash) bool {
+	return k.Subject != nil && k.Subject.ID == verdict || slices.Contains(k.EarlierCounts, verdict)
 }
 
 // Sources are the origins of the evidence against a party, as the tally counts them.
@@ -203,6 +210,12 @@ type Determine struct {
 	// "all".
 	SameAct  []string `json:"same_act,omitempty"`
 	OtherAct []string `json:"other_act,omitempty"`
+	// Occupied is the exhibit that shows the occupied ground, and Polygon the number of the polygon in it, from 1. For
+	// a clause on occupation, both default to the only polygon in Exhibits.
+	Occupied treaty.Hash `json:"occupied,omitzero"`
+	Polygon  int         `json:"polygon,omitempty"`
+	// EndedAt is when the incursion or occupation ended.
+	EndedAt treaty.Time `json:"ended_at,omitempty"`
 }
 
 // Receipt confirms that a record is signed and stored.

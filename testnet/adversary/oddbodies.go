@@ -32,6 +32,9 @@ func oneOf[T any](rng *rand.Rand, values ...T) T { return values[rng.IntN(len(va
 func (o *oddBodies) next(now treaty.Time) treaty.Body {
 	for {
 		body := o.plausible(now)
+		if o.rng.IntN(3) == 0 {
+			o.addGround(body, now)
+		}
 		o.distort(body, now)
 		if body.Check() == nil {
 			return body
@@ -120,6 +123,33 @@ func (o *oddBodies) plausible(now treaty.Time) treaty.Body {
 			Class: treaty.ClassMortar, Time: now, Position: place, Confidence: treaty.ConfidenceLow, Reasons: "reasons",
 		},
 	)
+}
+
+// addGround gives a body the fields on incursions and occupation, which only rules 5 allow.
+func (o *oddBodies) addGround(body treaty.Body, now treaty.Time) {
+	accord := o.Net.Accord
+	party, place := oneOf(o.rng, accord.Parties...).Code, accord.Lines[0].Vertices[0]
+	switch b := body.(type) {
+	case *treaty.Incident:
+		b.IncursionFrom = party
+	case *treaty.Attestation:
+		a := &b.Assessment
+		a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
+		a.Incursion = &treaty.Incursion{CameFrom: party, Vehicles: 20, Major: true, CountedAt: now}
+	case *treaty.Notice:
+		b.Kind, b.Classes = treaty.ExceptConvoy, treaty.ExceptConvoy.Excusable()
+		b.Area = treaty.Circle{Centre: place, RadiusM: 1}
+	case *treaty.Determination:
+		b.Finding, b.Party, b.Clause = treaty.Breach, party, oneOf(o.rng, accord.Clauses...).ID
+		b.EndedAt = oneOf(o.rng, 0, now)
+		if size := oneOf[int64](o.rng, 0, 1e3, 8e7); size > 0 {
+			ring := []treaty.Position{place, place, place, place}
+			ring[1].LatE7 += size
+			ring[2].LonE7 += size
+			b.Exhibits = []treaty.CitedExhibit{{ID: o.anyID(), File: o.anyID(), Kind: treaty.ExhibitAerial}}
+			b.Occupation, _ = treaty.NewOccupation(b.Exhibits[0].ID, ring) // `next` discards an invalid body
+		}
+	}
 }
 
 // earlierWithdrawal returns a remark that withdraws a verdict, and claims that the verdict belongs to the previous

@@ -91,7 +91,7 @@ func (q *Pending) largestAgreement() (largest []*vote) {
 
 // decide ends an inquiry if its votes suffice for a verdict, and returns the resulting entries. Otherwise it returns
 // nil. A verdict needs q agreeing votes. A BREACH also needs a completed hearing and enough independent sources of
-// evidence.
+// evidence, and an occupation needs agreement on its place.
 func (s *State) decide(t Tally, q *Pending, now treaty.Time) (entries [][]byte) {
 	group := q.largestAgreement()
 	if len(group) < s.net.Q {
@@ -99,7 +99,7 @@ func (s *State) decide(t Tally, q *Pending, now treaty.Time) (entries [][]byte) 
 	}
 	sources := s.sourcesOf(q, group)
 	mayAccuse := s.hearingOver(q, group[0].Body.Party, now) && sources.Count() >= int(s.net.Accord.Inquiries.Sources)
-	if group[0].Body.Finding == treaty.Breach && !mayAccuse {
+	if group[0].Body.Finding == treaty.Breach && (!mayAccuse || s.lacksGround(q, group)) {
 		return nil
 	}
 	var nations nationSet

@@ -42,6 +42,8 @@ func (s *State) closingEntry(q *Pending, state treaty.InquiryState, verdict trea
 		event = "has lapsed without a verdict. " + count
 		switch {
 		case len(group) < s.net.Q:
+		case s.lacksGround(q, group):
+			event += " The quorum did not agree on the occupied ground."
 		case s.hearingOver(q, group[0].Body.Party, now):
 			event += " The quorum relied on too few sources."
 		default:

@@ -3,6 +3,7 @@ package inquiry
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"truceline/consensus/tally/internal/verdicts"
 	"truceline/treaty"
@@ -12,6 +13,8 @@ import (
 type hearing struct {
 	Party treaty.Party `cbor:"1,keyasint"`
 	Since treaty.Time  `cbor:"2,keyasint"`
+	// Urgent, under rules 5, selects the shorter hearing for a major incursion.
+	Urgent bool `cbor:"3,keyasint,omitempty"`
 }
 
 // hearings returns the hearings that have started, oldest first. Before rules 4, the hearings of both parties start
@@ -21,11 +24,18 @@ func (s *State) hearings(q *Pending) []hearing {
 		return q.Hearings
 	}
 	parties := s.net.Accord.Parties
-	return []hearing{{parties[0].Code, q.Since}, {parties[1].Code, q.Since}}
+	return []hearing{{Party: parties[0].Code, Since: q.Since}, {Party: parties[1].Code, Since: q.Since}}
 }
 
 func (s *State) hearingEnd(h hearing) treaty.Time {
-	return h.Since.Add(s.net.Accord.Inquiries.Hearing())
+	return h.Since.Add(s.hearingLength(h.Urgent))
+}
+
+func (s *State) hearingLength(urgent bool) time.Duration {
+	if urgent {
+		return s.net.Accord.Inquiries.UrgentHearing()
+	}
+	return s.net.Accord.Inquiries.Hearing()
 }
 
 // hearingOver reports whether a party's hearing has ended.
@@ -49,8 +59,7 @@ func (s *State) startHearing(q *Pending, party treaty.Party, now treaty.Time) (e
 	if naming <= s.net.F {
 		return nil
 	}
-	// The hearing starts when its ledger entry is published, so that the accused party can read it.
-	h := hearing{party, min(s.net.Accord.Policy.EntryTime(now), maxTime)}
+	h := hearing{party, s.publishedAt(now), q.isUrgent()}
 	q.Hearings = append(slices.Clip(q.Hearings), h)
 	return [][]byte{s.openEntry(q, now, fmt.Sprintf(
 		"hears %s, which %d nations have named. That is not a verdict. The hearing ends at %s.",

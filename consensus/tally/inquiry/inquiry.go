@@ -1,7 +1,7 @@
 package inquiry
 
 import (
-	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -70,6 +70,9 @@ type Pending struct {
 	// void. Lapsed is the set of nations that lost their vote in this way and have not voted again.
 	Hearings []hearing `cbor:"8,keyasint,omitempty"`
 	Lapsed   nationSet `cbor:"9,keyasint,omitempty"`
+	// Recounted, under rules 5, is set if Subject is a later count of an incursion (see IsCount). It is the id of the
+	// first count that the inquiry concerned. Determinations keep referring to that one.
+	Recounted treaty.Hash `cbor:"10,keyasint,omitzero"`
 
 	id, subjectID treaty.Hash
 }
@@ -151,17 +154,27 @@ func (s *State) TakeRequest(t Tally, now treaty.Time, r *treaty.Record) (entries
 	}
 	q := s.find(b.ID())
 	if q == nil {
-		q = &Pending{Request: *b, Since: now, id: b.ID()}
-		q.setSubject(b.Verdict)
-		s.Pending = append(s.Pending, q)
+		q = s.add(b, now)
 	}
 	q.Joined.add(s.net.Index(r.Nation))
 	if !q.Open && q.Joined.count() > s.net.F {
-		// The deadlines run from the publication of the opening entry, when the parties can first read it.
-		q.Open, q.Since = true, min(s.net.Accord.Policy.EntryTime(now), maxTime)
+		q.Open, q.Since = true, s.publishedAt(now)
 		entries = append(entries, s.openEntry(q, now, s.openingText(q)))
 	}
 	return entries, ""
+}
+
+// add stores a request that no nation has joined yet.
+func (s *State) add(b *treaty.InquiryRequest, now treaty.Time) *Pending {
+	q := &Pending{Request: *b, Since: now, id: b.ID()}
+	q.setSubject(b.Verdict)
+	s.Pending = append(s.Pending, q)
+	return q
+}
+
+// publishedAt returns when the parties can first read an entry that is derived now. Deadlines run from that time.
+func (s *State) publishedAt(now treaty.Time) treaty.Time {
+	return min(s.net.Accord.Policy.EntryTime(now), maxTime)
 }
 
 // RefusesExhibit returns the reason why a member's exhibit would be rejected now, or "".
@@ -250,13 +263,19 @@ func (s *State) end(q *Pending, state treaty.InquiryState, e Ended, now treaty.T
 // ReplaceSubject runs when the new verdict, encoded in the ledger entry `entry`, supersedes an older verdict. Every
 // inquiry into the older verdict becomes an inquiry into the new one, so that an incident never has two verdicts in
 // force. Under rules 4 the votes in those inquiries become void, because the officers have not seen the new verdict.
-// ReplaceSubject returns the ledger entries that announce the voided votes.
+// A new count of an incursion voids nothing. ReplaceSubject returns the ledger entries that announce the voided votes.
 func (s *State) ReplaceSubject(now treaty.Time, superseded treaty.Hash, entry []byte) (entries [][]byte) {
 	for _, q := range s.Pending {
 		if superseded.IsZero() || q.subjectID != superseded {
 			continue
 		}
+		before, _ := q.subject()
 		q.setSubject(entry)
+		if after, _ := q.subject(); IsCount(before) && IsCount(after) {
+			q.Recounted = cmp.Or(q.Recounted, superseded)
+			continue
+		}
+		q.Recounted = treaty.Hash{}
 		if !q.Open || !s.net.Accord.Policy.BindsDeterminations() {
 			continue
 		}
@@ -273,12 +292,13 @@ func (s *State) ReplaceSubject(now treaty.Time, superseded treaty.Hash, entry []
 
 // successorOf returns the verdict id that a determination in inquiry q must name in its Successor field. Under rules 4,
 // if the verdict named in the request has since been superseded, this is the id of that verdict's latest replacement.
-// Otherwise it is zero.
+// Otherwise it is zero. Later counts of an incursion are not replacements.
 func (s *State) successorOf(q *Pending) treaty.Hash {
-	if !s.net.Accord.Policy.BindsDeterminations() || bytes.Equal(q.Subject, q.Request.Verdict) {
+	id := cmp.Or(q.Recounted, q.subjectID)
+	if !s.net.Accord.Policy.BindsDeterminations() || id == treaty.HashOf(q.Request.Verdict) {
 		return treaty.Hash{}
 	}
-	return q.subjectID
+	return id
 }
 
 // superseded reports whether a verdict on an incident is known to have been superseded or withdrawn.

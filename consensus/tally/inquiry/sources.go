@@ -100,8 +100,8 @@ func WeighSources(
 
 func subjectIsSource(p treaty.Policy, v *treaty.Verdict, accused treaty.Party) bool {
 	// A single nation can cause an INCONCLUSIVE verdict with invented detections. So a verdict counts as a source of
-	// evidence only if it rests on the sensors of at least two nations.
-	if v == nil || v.Basis == treaty.BasisInquiry || v.IndependentNations() < 2 {
+	// evidence only if it rests on the sensors of at least two nations, or if a quorum has counted an incursion.
+	if v == nil || v.Basis == treaty.BasisInquiry || v.IndependentNations() < 2 && !IsCount(v) {
 		return false
 	}
 	return !p.WeighsSources() || v.Outcome == treaty.Inconclusive || v.Outcome == treaty.Breach && v.Party == accused

@@ -45,6 +45,7 @@ func (s *State) buildVerdict(q *Pending, quorum []*vote, sources nationSet, now 
 			v.EarlierAccord = accord
 		}
 	}
+	s.addGround(v, q, quorum)
 	v.Summary = s.verdictSummary(v, subject)
 	return v
 }
@@ -83,6 +84,9 @@ func (s *State) conclude(t Tally, q *Pending, v *treaty.Verdict, now treaty.Time
 // either the verdict under inquiry, or that of another inquiry. It returns that verdict's id, and the time at which the
 // breach was counted as occurring. Otherwise both results are zero.
 func (s *State) alreadyCounted(t Tally, v, subject *treaty.Verdict) (treaty.Hash, treaty.Time) {
+	if subject != nil && s.actOf(v.Clause).NeedsInquiry() && !s.actOf(subject.Clause).NeedsInquiry() {
+		return treaty.Hash{}, 0 // the subject may have counted as a crossing, but not as an invasion
+	}
 	if subject != nil && subject.Party == v.Party && t.CountsForTrigger(subject) {
 		return v.Amends, subject.TriggerTime()
 	}
@@ -111,9 +115,14 @@ func (s *State) verdictSummary(v, subject *treaty.Verdict) string {
 	default:
 		b.WriteString("Inconclusive")
 	}
+	what := verdicts.CodeText(v.Class.String())
+	if act := s.actOf(v.Clause); act.NeedsInquiry() {
+		what = act.String()
+	}
 	fmt.Fprintf(&b, ": %s at %s, %s; determined by %d of %d nations in inquiry %s. Confidence is %s.",
-		verdicts.CodeText(v.Class.String()), verdicts.PositionText(v.Position), verdicts.TimeText(v.Time),
+		what, verdicts.PositionText(v.Position), verdicts.TimeText(v.Time),
 		len(v.Attesters), s.net.N, v.Inquiry.Short(), v.Confidence)
+	b.WriteString(groundText(v))
 	switch {
 	case subject == nil:
 	case subject.Outcome != treaty.Breach:

@@ -2,6 +2,7 @@ package inquiry
 
 import (
 	"slices"
+	"time"
 
 	"truceline/treaty"
 )
@@ -24,6 +25,12 @@ type View struct {
 	// Lapsed lists the nations whose votes became void when the verdict under inquiry was superseded, and that have not
 	// voted again. It is set only under rules 4.
 	Lapsed []treaty.Nation
+	// Recounted is Pending.Recounted.
+	Recounted treaty.Hash
+	// Hearing is the length of a hearing that starts now.
+	Hearing time.Duration
+	// LacksGround is true if a quorum finds an occupation, but its polygons differ too much. Only State.View sets it.
+	LacksGround bool
 }
 
 // Views returns the requested and open inquiries, oldest first.
@@ -37,7 +44,9 @@ func (s *State) Views() (views []View) {
 // View returns the requested or open inquiry with the given id.
 func (s *State) View(id treaty.Hash) (View, bool) {
 	if q := s.find(id); q != nil {
-		return s.view(q), true
+		v := s.view(q)
+		v.LacksGround = s.lacksGround(q, q.largestAgreement())
+		return v, true
 	}
 	return View{}, false
 }
@@ -50,6 +59,7 @@ func (s *State) view(q *Pending) View {
 	for _, x := range group {
 		v.Agreeing = append(v.Agreeing, x.Nation)
 	}
+	v.Recounted, v.Hearing = q.Recounted, s.hearingLength(q.isUrgent())
 	v.Sources, v.Lapsed = s.sourcesOf(q, group).Count(), s.nationsOf(q.Lapsed)
 	for _, h := range s.hearings(q) {
 		if len(group) > 0 && h.Party == group[0].Body.Party {
@@ -66,7 +76,7 @@ func (s *State) describe(q *Pending) treaty.Inquiry {
 		Successor: s.successorOf(q),
 	}
 	if q.Open {
-		e.State, e.Opened, e.HearingEnds = treaty.InquiryOpen, q.Since, s.hearingEnd(hearing{Since: q.Since})
+		e.State, e.Opened, e.HearingEnds = treaty.InquiryOpen, q.Since, q.Since.Add(s.hearingLength(q.isUrgent()))
 	}
 	for _, h := range q.Hearings {
 		e.Accused, e.HearingEnds = h.Party, s.hearingEnd(h)

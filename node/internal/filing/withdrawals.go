@@ -48,7 +48,7 @@ func (f *Filer) completeWithdrawal(q *treaty.Remark) error {
 		return fmt.Errorf("%s is not a FINAL verdict on this node: copy the id from truceline verdict list", id.Short())
 	}
 	switch {
-	case q.Withdraws.Outcome == treaty.Inconclusive:
+	case q.Withdraws.Outcome == treaty.Inconclusive && q.Withdraws.Incursion == nil:
 		return fmt.Errorf("verdict %s has no finding, so there is nothing to withdraw", id.Short())
 	case q.Earlier != nil && !net.Accord.Policy.WithdrawsEarlierVerdicts():
 		return fmt.Errorf("verdict %s is of the earlier accord %s, and only an accord with rules 2 can withdraw it",

@@ -144,7 +144,7 @@ func (d *Desk) load(id treaty.Hash) (k *api.Case, err error) {
 		k.Exhibits = slices.DeleteFunc(k.Exhibits,
 			func(x api.Exhibit) bool { return !slices.Contains(v.Exhibits, x.Record) })
 	}
-	err = cmp.Or(d.addVerdicts(k, cmp.Or(v.Subject, k.Successor)),
+	err = cmp.Or(d.addVerdicts(k, cmp.Or(v.Recounted, v.Subject, k.Successor)),
 		d.eachIndex(func(x *index.Index) error { return addNotes(x, k) }))
 	if isPending && k.Pending() {
 		k.Lapsed = v.Lapsed
@@ -182,7 +182,10 @@ func (d *Desk) addVerdicts(k *api.Case, current treaty.Hash) (err error) {
 	if k.Decision != nil {
 		current = k.Decision.Amends
 	}
-	k.Subject, _, err = d.findVerdict(cmp.Or(current, id))
+	k.Subject, _, err = d.latestCount(cmp.Or(current, id))
+	if err == nil {
+		k.EarlierCounts, err = d.earlierCounts(k.Subject)
+	}
 	if k.Subject == nil { // a nation that joined later may lack the earlier accord's ledger
 		k.Subject = &api.Verdict{ID: id, Verdict: requested}
 	}

@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 
+	"truceline/consensus/tally/inquiry"
 	api "truceline/internal/inquiryapi"
 	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/index"
@@ -80,7 +81,9 @@ func (d *Desk) continueCase(ctx context.Context, k *api.Case, old *treaty.Accord
 		}
 	}
 	own := slices.IndexFunc(k.Determinations, func(x api.Determination) bool { return x.Nation == d.Nation })
-	if own < 0 || id != k.ID || !sameClause(old, d.Net.Accord, k.Determinations[own].Clause) {
+	subject, _ := k.Request.Subject()
+	superseded := id != k.ID && !inquiry.IsCount(subject)
+	if own < 0 || superseded || !sameClause(old, d.Net.Accord, k.Determinations[own].Clause) {
 		return err
 	}
 	b := k.Determinations[own].Determination
@@ -88,7 +91,7 @@ func (d *Desk) continueCase(ctx context.Context, k *api.Case, old *treaty.Accord
 	if findErr != nil {
 		return errors.Join(err, findErr)
 	}
-	return errors.Join(err, d.refileVote(ctx, b, filesOf(exhibits)))
+	return errors.Join(err, d.refileVote(ctx, movedTo(id, k, *b), filesOf(exhibits)))
 }
 
 // refileVote files this nation's determination from the previous accord again, unless the officer has signed a newer

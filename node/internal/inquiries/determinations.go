@@ -34,13 +34,17 @@ func (d *Desk) Determine(ctx context.Context, id treaty.Hash, o *api.Determine) 
 	if err != nil {
 		return nil, err
 	}
+	groundNotes, err := d.addGround(k, b, o)
+	if err != nil {
+		return nil, err
+	}
 	d.awaitPlaceholders(ctx, k, b)
 	r, err := d.voteAsOfficer(ctx, k, b, o, filesOf(exhibits))
 	if err != nil {
 		return nil, err
 	}
 	receipt := d.receipt(ctx, r)
-	receipt.Notes = notes
+	receipt.Notes = append(notes, groundNotes...)
 	return receipt, nil
 }
 
@@ -50,18 +54,25 @@ func (d *Desk) draft(k *api.Case, o *api.Determine) (*treaty.Determination, erro
 	if err != nil {
 		return nil, err
 	}
-	ids := slices.Compact(slices.SortedFunc(slices.Values(o.Exhibits), treaty.CompareHash))
+	ids := slices.Clone(o.Exhibits)
 	if len(ids) == 0 {
 		ids = citedIDs(base)
 	}
-	exhibits, err := d.findExhibits(k, ids)
+	if !o.Occupied.IsZero() {
+		ids = append(ids, o.Occupied)
+	}
+	slices.SortFunc(ids, treaty.CompareHash)
+	exhibits, err := d.findExhibits(k, slices.Compact(ids))
 	b := &treaty.Determination{
 		Inquiry: k.ID, Finding: cmp.Or(o.Finding, base.Finding),
 		Party: cmp.Or(o.Party, base.Party), Clause: cmp.Or(o.Clause, base.Clause),
 		Class: cmp.Or(o.Class, base.Class), Time: cmp.Or(o.Time, base.Time),
 		Position:   *cmp.Or(o.Position, &base.Position),
 		Confidence: cmp.Or(o.Confidence, base.Confidence), Reasons: cmp.Or(o.Reasons, base.Reasons),
-		Successor: k.Successor,
+		Successor: k.Successor, Occupation: base.Occupation, EndedAt: cmp.Or(o.EndedAt, base.EndedAt),
+	}
+	if d.actOf(b.Clause).NeedsInquiry() { // these acts need no weapon
+		b.Class = cmp.Or(b.Class, treaty.ClassOther)
 	}
 	for _, x := range exhibits {
 		b.Exhibits = append(b.Exhibits, x.Cite(x.Nation))
@@ -83,7 +94,7 @@ func (d *Desk) voteAsOfficer(
 	switch seen := cmp.Or(o.Subject, subjectID(k)); {
 	case k.Subject == nil && !seen.IsZero():
 		return nil, errors.New("the subject of this inquiry is an area, not a verdict")
-	case pending && (seen != v.Subject || subjectID(k) != v.Subject):
+	case pending && k.Subject != nil && !(k.Concerns(seen) && k.Concerns(cmp.Or(v.Recounted, v.Subject))):
 		return nil, fmt.Errorf("the inquiry now concerns verdict %s, not %s: read it again with truceline inquiry show",
 			v.Subject.Short(), seen.Short())
 	}

@@ -38,10 +38,13 @@ func (d *Desk) needs(v *tally.InquiryView, lapsed []treaty.Nation) (needs []stri
 		add("A breach needs %d sources (so far %d). A nation is a source once %d agreeing nations rely on "+
 			"one of its original files.", sources, v.Sources, d.Net.F+1)
 	}
+	if v.LacksGround {
+		add("The polygons differ too much. An occupation needs one that lies within those of %d nations.", d.Net.F+1)
+	}
 	switch end := cmp.Or(v.HeardAt, v.HearingEnds); {
 	case v.HeardAt == 0 && d.Net.Accord.Policy.HearsNamedParty():
 		add("A breach waits for a hearing of %s, which starts when %d nations have named the party.",
-			treaty.SpanWords(d.Net.Accord.Inquiries.Hearing()), d.Net.F+1)
+			treaty.SpanWords(v.Hearing), d.Net.F+1)
 	case d.Index.Log().FinalLedgerTime() < end:
 		add("A breach waits for the hearing, until ledger time reaches %s UTC.", end.Std().Format(time.DateTime))
 	}
@@ -54,7 +57,7 @@ func (d *Desk) checkSubject(v *tally.InquiryView) error {
 	if v.Subject.IsZero() {
 		return nil
 	}
-	subject, _, err := d.findVerdict(v.Subject)
+	subject, _, err := d.latestCount(cmp.Or(v.Recounted, v.Subject))
 	// An unknown verdict is accepted once the inquiry is open: f+1 nations have then requested the inquiry, so at least
 	// one honest nation has checked the verdict.
 	if err != nil || subject == nil && v.State == treaty.InquiryOpen {

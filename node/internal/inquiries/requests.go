@@ -1,12 +1,12 @@
 package inquiries
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
 	"truceline/consensus/tally"
+	"truceline/consensus/tally/inquiry"
 	api "truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
@@ -20,14 +20,27 @@ func (d *Desk) Open(ctx context.Context, o *api.Open) (*api.Receipt, error) {
 	case d.Now() < d.Net.Accord.Founded:
 		return nil, errors.New("this accord is not in force yet")
 	}
-	request := &treaty.InquiryRequest{Area: o.Area, From: o.From, Until: o.Until, Question: o.Question}
-	if !o.Verdict.IsZero() {
-		subject, entry, err := d.findVerdict(o.Verdict)
-		if err := cmp.Or(err, checkStanding(o.Verdict, subject)); err != nil {
+	if o.Verdict.IsZero() {
+		return d.request(ctx, &treaty.InquiryRequest{Area: o.Area, From: o.From, Until: o.Until, Question: o.Question})
+	}
+	// A new count of an incursion can overtake the request, which the tally then rejects.
+	const attempts = 3
+	for range attempts {
+		request, err := d.requestInto(o)
+		if err != nil {
 			return nil, err
 		}
-		request.Verdict = entry
+		receipt, err := d.request(ctx, request)
+		if subject, _ := request.Subject(); !inquiry.IsCount(subject) || d.refusal(request) != tally.RejectedSuperseded {
+			return receipt, err
+		}
+		d.catchUp(ctx)
 	}
+	return nil, d.explain(tally.RejectedSuperseded)
+}
+
+// request files a request, unless it has already led to an inquiry that has ended.
+func (d *Desk) request(ctx context.Context, request *treaty.InquiryRequest) (*api.Receipt, error) {
 	k, err := d.load(request.ID())
 	switch {
 	case errors.Is(err, ErrUnknown):

@@ -123,7 +123,7 @@ paths:
     post:
       summary: >-
         Determine, {finding, party, clause, class, time, position, confidence, exhibits, reasons} or {adopt}.
-        Both take {subject, same_act, other_act}.
+        Both take {subject, same_act, other_act}, and for an attack on the ground {occupied, polygon, ended_at}.
       security: [{operator: [duty-officer]}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
       parameters: [{$ref: "#/components/parameters/id"}]

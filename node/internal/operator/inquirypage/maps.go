@@ -18,6 +18,8 @@ const (
 	// maxOverviewM is the greatest distance, in metres, of a crater that the overview map zooms out for. It keeps a
 	// misplaced exhibit from ruining the map's scale.
 	maxOverviewM = 500_000
+	// maxCloseM is the same for a polygon and the close view.
+	maxCloseM = 50_000
 	// maxCraters bounds the craters that the map draws for one exhibit.
 	maxCraters = 500
 )
@@ -29,6 +31,11 @@ func (v *view) Maps() []template.HTML {
 	centre, radius := report.Subject.Area.Centre, float64(report.Subject.Area.RadiusM)
 	terms := svgmap.TermsAt(v.Accord, max(report.Subject.Until, v.Accord.Founded))
 	shown := []treaty.Position{ground.Shifted(centre, -radius, -radius, 0), ground.Shifted(centre, radius, radius, 0)}
+	for _, ring := range v.rings() {
+		if exhibit.Distance(centre, ring[0]) < radius+maxCloseM {
+			shown = append(shown, ring...)
+		}
+	}
 	closeView := svgmap.Fit(shown, mapWidth, mapHeight, 2000)
 	if line, _ := terms.NearestLine(closeView); line != nil {
 		nearest, _ := closeView.Nearest(line.Vertices)
@@ -53,6 +60,9 @@ func (v *view) drawMap(p svgmap.Projection, terms svgmap.Terms, numbered bool) t
 		c.Stamp(v.Text("exercise"))
 	}
 	circle(c, subject.Centre, max(4, float64(subject.RadiusM)*c.Scale), "subject")
+	for _, ring := range v.rings() {
+		polygon(c, ring, "polygon")
+	}
 	v.drawReport(c)
 	for i, x := range v.Case.Exhibits {
 		polygon(c, x.Footprint, "footprint")

@@ -116,6 +116,7 @@ func (v *view) Verdict(x *inquiryapi.Verdict) string {
 	case x.Basis == treaty.BasisPresumed:
 		text = v.Words.Text("outcome.presumed", words.Args{"party": v.Party(x.Party)})
 	}
+	text += v.Ground(x.Occupation, x.EndedAt)
 	if !x.SupersededBy.IsZero() {
 		text += " · " + v.Text("superseded")
 	}

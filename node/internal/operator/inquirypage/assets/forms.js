@@ -82,11 +82,13 @@ const actions = {
     setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
   },
 
-  determine(form, { time, place, ...fields }) {
+  determine(form, { time, place, ground, ended, ...fields }) {
+    const [occupied, polygon] = ground?.split("/") ?? [];
     const body = {
       ...fields, ...overlaps(), time: utc(time), position: position(place), exhibits: all(form, "exhibits"),
+      occupied, polygon: polygon && Number(polygon), ended_at: utc(ended),
     };
-    const conclusion = ["finding", "party", "clause"].filter((name) => fields[name])
+    const conclusion = ["finding", "party", "clause", "ground"].filter((name) => values(form)[name])
       .map((name) => form.elements[name].selectedOptions[0].text);
     return confirm([texts.confirm, ...conclusion].join("\n")) && sign("determinations", body);
   },

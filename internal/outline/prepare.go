@@ -1,0 +1,112 @@
+package outline
+
+import (
+	"cmp"
+	"slices"
+
+	"truceline/treaty"
+)
+
+// Closed returns the ring, with its first position repeated at the end if necessary. The ring must not be empty.
+func Closed(ring []treaty.Position) []treaty.Position {
+	if ring[0] == ring[len(ring)-1] {
+		return ring
+	}
+	return append(slices.Clip(ring), ring[0])
+}
+
+// WithoutHoles returns a single outline that encloses the ground of `outer` except for the holes. It reaches each hole
+// along a cut of no width. No ring may be empty.
+func WithoutHoles(outer []treaty.Position, holes [][]treaty.Position) (ring []treaty.Position) {
+	if len(holes) == 0 {
+		return outer
+	}
+	outer = Closed(outer)
+	border, detours := project(outer[0], outer), map[int][]treaty.Position{}
+	clockwise := isClockwise(border)
+	for _, hole := range holes {
+		hole = slices.Clone(Closed(hole))
+		points := project(outer[0], hole)
+		if isClockwise(points) == clockwise {
+			slices.Reverse(hole)
+		}
+		nearest := 0
+		for i := range border {
+			if d, best := border[i].minus(points[0]), border[nearest].minus(points[0]); d.dot(d) < best.dot(best) {
+				nearest = i
+			}
+		}
+		detours[nearest] = append(append(detours[nearest], hole...), outer[nearest])
+	}
+	for i, p := range outer {
+		ring = append(append(ring, p), detours[i]...)
+	}
+	return ring
+}
+
+func isClockwise(ring []point) bool {
+	var twiceArea int64
+	for i, p := range ring[1:] {
+		twiceArea += ring[i].cross(p)
+	}
+	return twiceArea < 0
+}
+
+// Simplified returns an outline of at most `limit` of the ring's positions. Like the Douglas-Peucker algorithm, it
+// repeatedly adds the position that lies farthest from the outline so far.
+func Simplified(ring []treaty.Position, limit int) []treaty.Position {
+	if len(ring) <= limit {
+		return ring
+	}
+	type edge struct {
+		from, to, farthest int
+		distanceSq         int64
+	}
+	points := project(ring[0], ring)
+	newEdge := func(from, to int) edge {
+		e := edge{from: from, to: to}
+		for i := from + 1; i < to; i++ {
+			if d := distanceSq(points[i], points[from], points[to]); d > e.distanceSq {
+				e.farthest, e.distanceSq = i, d
+			}
+		}
+		return e
+	}
+	edges := []edge{newEdge(0, len(ring)-1)}
+	for len(edges)+1 < limit {
+		e := slices.MaxFunc(edges, func(a, b edge) int { return cmp.Compare(a.distanceSq, b.distanceSq) })
+		if e.distanceSq == 0 {
+			break
+		}
+		i := slices.Index(edges, e)
+		edges = slices.Replace(edges, i, i+1, newEdge(e.from, e.farthest), newEdge(e.farthest, e.to))
+	}
+	out := []treaty.Position{ring[0]}
+	for _, e := range edges {
+		out = append(out, ring[e.to])
+	}
+	return out
+}
+
+// CrossesItself reports whether two edges of an outline cross, so that it has no defined area. It ignores the cuts of
+// WithoutHoles, and takes quadratic time.
+func CrossesItself(ring []treaty.Position) bool {
+	points, edges := project(ring[0], ring), [][2]point(nil)
+	for i, b := range points[1:] {
+		if back := slices.Index(edges, [2]point{b, points[i]}); back >= 0 {
+			edges = slices.Delete(edges, back, back+1)
+		} else {
+			edges = append(edges, [2]point{points[i], b})
+		}
+	}
+	separates := func(e, o [2]point) bool {
+		side := func(p point) int { return cmp.Compare(e[1].minus(e[0]).cross(p.minus(e[0])), 0) }
+		return side(o[0])*side(o[1]) < 0
+	}
+	for i, e := range edges {
+		if slices.ContainsFunc(edges[:i], func(o [2]point) bool { return separates(e, o) && separates(o, e) }) {
+			return true
+		}
+	}
+	return false
+}
