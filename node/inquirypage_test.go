@@ -120,16 +120,16 @@ func startInquiring(t *testing.T, token string, rules uint32) (nodes []*Node) {
 
 // signInAt opens a page of a node as an officer in Kyiv's time zone.
 func signInAt(t *testing.T, browser *browsertest.Browser, n *Node, token, path string) officer {
-		o, url := officer{t, browser, browser.OpenTab()}, "http://"+n.OperatorAddr()+path+"?lang=en"
-		browser.Call(o.tab, "Page.enable", map[string]any{}, nil)
-		browser.Call(o.tab, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": officerScript}, nil)
-		browser.Call(o.tab, "Emulation.setTimezoneOverride", map[string]any{"timezoneId": "Europe/Kiev"}, nil)
-		browser.Call(o.tab, "Page.navigate", map[string]any{"url": url}, nil)
-		o.do(`await import("/inquiries/assets/forms.js");
+	o, url := officer{t, browser, browser.OpenTab()}, "http://"+n.OperatorAddr()+path+"?lang=en"
+	browser.Call(o.tab, "Page.enable", map[string]any{}, nil)
+	browser.Call(o.tab, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": officerScript}, nil)
+	browser.Call(o.tab, "Emulation.setTimezoneOverride", map[string]any{"timezoneId": "Europe/Kiev"}, nil)
+	browser.Call(o.tab, "Page.navigate", map[string]any{"url": url}, nil)
+	o.do(`await import("/inquiries/assets/forms.js");
 			await submit("signIn", {token: "guess"}); await see("not this node's token");
 			await submit("signIn", {token: %q});`, token)
-		return o
-	}
+	return o
+}
 
 // Three officers in Kyiv's time zone hold an inquiry on their pages alone. Would catch a step that the page cannot do,
 // a time that is read as local, a refresh that erases input, and another nation's text or file that runs as a script.
@@ -139,8 +139,8 @@ func TestInquiryPage(t *testing.T) {
 	const token = "the operator's token"
 	nodes := startInquiring(t, token, 3)
 	signIn := func(nation int, path string) officer {
-return signInAt(t, browser, nodes[nation], token, path)
-}
+		return signInAt(t, browser, nodes[nation], token, path)
+	}
 	const markup = `<img src=x onerror=alert(1)>`
 	at := time.Now().UTC().Truncate(time.Minute)
 	typed := at.Format("2006-01-02T15:04")
@@ -223,5 +223,4 @@ func TestOccupationOnInquiryPage(t *testing.T) {
 			{finding: "BREACH", party: "B", clause: "G2", ground, time: %q, ended: %[1]q, reasons: "It was held."});
 		await see("Occupied ground: 16.5"); await see("End of the incursion or occupation: ");`,
 		now.Std().Format("2006-01-02T15:04"))
-	//SHOT
 }

@@ -47,29 +47,39 @@ type mission struct {
 func Mission(ctx context.Context, c DemoConfig, done func(ctx context.Context, r *MissionReport, page string)) error {
 	m, began := &mission{watch: c.Watch, liar: new(liar)}, time.Now()
 	return runDemo(ctx, c, m.liar, func(ctx context.Context, n *Session, s *feed.Scenario) error {
-		m.Session, n.Watch = n, Watch{Step: c.Watch.Step}
+		m.Session = n
 		n.Hostile = map[treaty.Nation]Hostile{m.liarSeat().Nation: {Cast: "invents a shot and hides another"}}
-		net, page := n.Net.Net, "http://"+n.Clients[0].Observe
-		m.watch.say("%d nations watch a simulated ceasefire between the sides %s and %s. Each runs a real node. "+
-			"A verdict needs %d of them, and %s will lie.",
-			net.N, net.Accord.Parties[0].Code, net.Accord.Parties[1].Code, net.Q, m.liarSeat().Name)
-		if err := n.Join(ctx); err != nil {
-			return err
-		}
-		m.watch.say("Watch the verdicts on the map: %s", page)
-		m.watch.say("")
-		r, err := m.run(ctx, s)
-		if err != nil {
-			return err
-		}
-		r.Took = time.Since(began).Round(time.Millisecond)
-		// Slow the clock to real time, so that the web page keeps showing the day on which the scenario played.
-		if err := n.Clock.SetSpeed(1); err != nil {
-			return err
-		}
-		done(ctx, r, page)
-		return nil
+		return m.narrate(ctx, m.liarSeat().Name+" will lie", began, done,
+			func() (*MissionReport, error) { return m.run(ctx, s) })
 	})
+}
+
+// narrate introduces the network and the plot, runs the steps, and passes their report to `done`.
+func (m *mission) narrate(
+	ctx context.Context, plot string, began time.Time, done func(context.Context, *MissionReport, string),
+	steps func() (*MissionReport, error),
+) error {
+	m.Watch = Watch{Step: m.watch.Step}
+	net, page := m.Net.Net, "http://"+m.Clients[0].Observe
+	m.watch.say("%d nations watch a simulated ceasefire between the sides %s and %s. Each runs a real node. "+
+		"A verdict needs %d of them, and %s.",
+		net.N, net.Accord.Parties[0].Code, net.Accord.Parties[1].Code, net.Q, plot)
+	if err := m.Join(ctx); err != nil {
+		return err
+	}
+	m.watch.say("Watch the verdicts on the map: %s", page)
+	m.watch.say("")
+	r, err := steps()
+	if err != nil {
+		return err
+	}
+	r.Took = time.Since(began).Round(time.Millisecond)
+	// Slow the clock to real time, so that the web page keeps showing the day on which the scenario played.
+	if err := m.Clock.SetSpeed(1); err != nil {
+		return err
+	}
+	done(ctx, r, page)
+	return nil
 }
 
 func (m *mission) liarSeat() *Seat { return &m.Net.Seats[len(m.Net.Seats)-1] }

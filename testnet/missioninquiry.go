@@ -55,24 +55,31 @@ func (m *mission) inquire(ctx context.Context, attacker treaty.Party) (Sighting,
 		}
 		finding.Exhibits = append(finding.Exhibits, id)
 	}
-	for i, c := range officers[:net.Q] {
-		m.watch.step("inquiry", i, net.Q, "officers", "")
-		if err := c.determine(ctx, path, finding); err != nil {
-			return Sighting{}, err
-		}
-	}
-	m.watch.step("inquiry", net.Q, net.Q, "officers", "the accused may reply")
-	s, err := officers[0].awaitDecision(ctx, receipt.Inquiry)
+	s, err := m.decide(ctx, receipt.Inquiry, finding)
 	if err != nil {
 		return s, err
 	}
 	v := s.Verdict
-	if v.Outcome != treaty.Breach || v.Party != attacker {
-		return s, fmt.Errorf("the verdict differs from the officers' finding: %s", v.Summary)
-	}
 	m.tell("A missile hits %.0f km behind the line. An inquiry on %d sources: %s by %s.",
 		wgs84.Apart(front, v.Position)/1000, v.IndependentNations(), v.Outcome, v.Party)
 	return s, nil
+}
+
+// decide has a quorum of honest officers sign a finding, and returns the inquiry's verdict.
+func (m *mission) decide(ctx context.Context, inquiry treaty.Hash, finding api.Determine) (Sighting, error) {
+	officers := m.honest()[:m.Net.Net.Q]
+	for i, c := range officers {
+		m.watch.step("inquiry", i, len(officers), "officers", "")
+		if err := c.determine(ctx, "/v1/inquiries/"+inquiry.String(), finding); err != nil {
+			return Sighting{}, err
+		}
+	}
+	m.watch.step("inquiry", len(officers), len(officers), "officers", "the accused may reply")
+	s, err := officers[0].awaitDecision(ctx, inquiry)
+	if v := s.Verdict; err == nil && (v.Outcome != finding.Finding || v.Party != finding.Party) {
+		err = fmt.Errorf("the verdict differs from the officers' finding: %s", v.Summary)
+	}
+	return s, err
 }
 
 type exhibitFile struct {

@@ -41,6 +41,7 @@ func DemoCommand() *ucli.Command {
 			},
 			term.Text("scenario", scenarios.Default,
 				"built-in scenario or YAML file; mission: what demo plays without flags; "+
+					"invasion: an attack on the ground, from the barrage to the consultation; "+
 					"raid: the night with a drone strike and air defence; "+
 					"escalation: two weeks in which breaches come to the governments"),
 			term.Text("dir", "", "keep the network's files in this folder"),
@@ -75,7 +76,7 @@ func runDemo(c *ucli.Context) error {
 	if err := cfg.Validate(); err != nil {
 		return term.BadInput(err)
 	}
-	if mission {
+	if mission || c.String("scenario") == testnet.InvasionScenario {
 		return demoMission(c, cfg)
 	}
 	d := term.NewDisplay(c.App.ErrWriter)
@@ -205,8 +206,12 @@ func caseRow(d *term.Display, k testnet.Case) []string {
 		at, place, class = r.Time, r.Position, r.Class
 		verdict = d.Paint(caseColour(r.Outcome), outcomeWords(r)+presumedMark(r.Basis))
 	}
+	what := strings.ToLower(class.String())
+	if k.Incident.IncursionFrom != "" {
+		what = "incursion"
+	}
 	return []string{
-		at.Std().Format(time.TimeOnly), strings.ToLower(class.String()), strconv.Itoa(len(k.Attested)), verdict, placeName(place),
+		at.Std().Format(time.TimeOnly), what, strconv.Itoa(len(k.Attested)), verdict, placeName(place),
 	}
 }
 
@@ -252,10 +257,14 @@ func verdictLine(s testnet.Sighting) string {
 	return line
 }
 
-// verdictNote explains why a verdict on a flight or on air defence does or does not name a party.
+// verdictNote explains why a verdict on a flight, air defence or an incursion does or does not name a party.
 func verdictNote(v *treaty.Verdict) string {
 	defence := slices.Contains(v.Reasons, treaty.ReasonAirDefence)
 	switch f := v.Flight; {
+	case v.Incursion != nil && v.Basis != treaty.BasisInquiry:
+		return incursionNote(v.Incursion)
+	case v.Outcome == treaty.Inconclusive && slices.Contains(v.Reasons, treaty.ReasonContestedGround):
+		return "nobody is named: the ground is contested"
 	case v.Basis == treaty.BasisPresumed:
 		return fmt.Sprintf("presumed: the strike came from the ground of %s", v.Party)
 	case defence && v.Outcome == treaty.NoBreach:
@@ -266,4 +275,15 @@ func verdictNote(v *treaty.Verdict) string {
 		return fmt.Sprintf("nobody is named: it came from the ground of %s, but may be anybody's", f.CameFrom)
 	}
 	return ""
+}
+
+func incursionNote(in *treaty.Incursion) string {
+	title, who := "incursion", fmt.Sprintf("%d vehicles (%d armoured)", in.Vehicles, in.Armoured)
+	if in.Major {
+		title = "major incursion"
+	}
+	if in.OnFoot() {
+		who = fmt.Sprintf("%d people", in.People)
+	}
+	return fmt.Sprintf("%s from %s: %s, %d m deep", title, in.CameFrom, who, in.DepthM)
 }

@@ -62,8 +62,13 @@ func reportRow(r *feed.Row) []string {
 	cells := []string{"", "nothing", "", "", "-", "", string(r.Result)}
 	if v := r.Verdict; v != nil {
 		cells[0], cells[4] = v.Time.Std().Format(time.TimeOnly), strings.TrimSpace(fmt.Sprintf("%s %s", v.Outcome, v.Party))
-		if v.Basis == treaty.BasisPresumed {
+		switch {
+		case v.Basis == treaty.BasisPresumed:
 			cells[4] = "presumed " + string(v.Party)
+		case v.Incursion && v.Outcome == treaty.Inconclusive:
+			cells[4] = "incursion from " + string(v.CameFrom)
+		case v.Contested:
+			cells[4] = "contested ground"
 		}
 	}
 	if e := r.Event; e != nil {

@@ -24,7 +24,8 @@ func playsMission(c *ucli.Context) bool {
 	return !slices.ContainsFunc([]string{"nations", "seed", "speed"}, c.IsSet)
 }
 
-// demoMission prints the mission's steps and its conclusion. In a terminal it then serves the page until interrupted.
+// demoMission prints the steps and the conclusion of the mission or the invasion. In a terminal it then serves the page
+// until interrupted.
 func demoMission(c *ucli.Context, cfg testnet.DemoConfig) error {
 	asJSON, d := c.Bool("json"), term.NewDisplay(c.App.Writer)
 	if asJSON {
@@ -39,7 +40,11 @@ func demoMission(c *ucli.Context, cfg testnet.DemoConfig) error {
 		}
 	}}
 	var result error
-	err := testnet.Mission(c.Context, cfg, func(ctx context.Context, r *testnet.MissionReport, page string) {
+	play := testnet.Mission
+	if cfg.Scenario.Name == testnet.InvasionScenario {
+		play = testnet.Invasion
+	}
+	err := play(c.Context, cfg, func(ctx context.Context, r *testnet.MissionReport, page string) {
 		finished = true
 		d.Show(nil)
 		d.Close()

@@ -12,7 +12,7 @@ import (
 // from that group.
 func scenarioUsage() string {
 	further := []string{"peace", "shelling"}
-	inquiries := []string{"deep-strike", "false-flag", "howitzers", "mission"}
+	inquiries := []string{"deep-strike", "false-flag", "howitzers", "invasion", "mission"}
 	first := slices.DeleteFunc(scenarios.Names(), func(name string) bool {
 		return slices.Contains(further, name) || slices.Contains(inquiries, name)
 	})

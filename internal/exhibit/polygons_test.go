@@ -27,11 +27,13 @@ func TestPolygonAreas(t *testing.T) {
 		file  string
 		areas []float64 // in π km²
 	}{
-		"long":  {`{"type":"Polygon","coordinates":[` + json(5, 20_000) + `]}`, []float64{25}},
-		"hole":  {`{"type":"Polygon","coordinates":[` + json(5, 900) + "," + json(3, 900) + `]}`, []float64{16}},
-		"parts": {`{"type":"MultiPolygon","coordinates":[[` + json(1, 99) + "],[" + json(2, 99) + `]]}`, []float64{1, 4}},
-		"WKT":   {"name,WKT\nheld,\"POLYGON((" + circleText(2, 99, "%f %f", ",") + "))\"", []float64{4}},
-		"KML with a label and a hole": {"<kml><Placemark><MultiGeometry><Point><coordinates>37,48</coordinates></Point>" +
+		"long": {`{"type":"Polygon","coordinates":[` + json(5, 20_000) + `]}`, []float64{25}},
+		"hole": {`{"type":"Polygon","coordinates":[` + json(5, 900) + "," + json(3, 900) + `]}`, []float64{16}},
+		"parts": {
+			`{"type":"MultiPolygon","coordinates":[[` + json(1, 99) + "],[" + json(2, 99) + `]]}`, []float64{1, 4},
+		},
+		"WKT": {"name,WKT\nheld,\"POLYGON((" + circleText(2, 99, "%f %f", ",") + "))\"", []float64{4}},
+		"KML, label and hole": {"<kml><Placemark><MultiGeometry><Point><coordinates>37,48</coordinates></Point>" +
 			"<Polygon><outerBoundaryIs>" + kml(2) + "</outerBoundaryIs><innerBoundaryIs>" + kml(1) +
 			"</innerBoundaryIs></Polygon></MultiGeometry></Placemark></kml>", []float64{3}},
 	} {

@@ -143,6 +143,7 @@ func (p *player) playMovers() {
 		}
 		p.recordActs(m)
 	}
+	p.recordIncursions()
 }
 
 // seenAt is a detected person, vehicle or drone: its index in player.movers, and its offset from the sensor in metres.

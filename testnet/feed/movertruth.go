@@ -29,7 +29,7 @@ const (
 // moves reports whether the event is a movement on the ground or in the air, rather than a sound.
 func (e *Event) moves() bool {
 	return e.Kind == KindCrossing || e.Kind == KindFlight || e.Kind == KindPresence || e.Kind == KindMovement ||
-		e.Kind == KindPassage
+		e.Kind == KindPassage || e.Kind == KindIncursion
 }
 
 // recordActs adds a true event for each clause that m breaks. If m breaks none, it adds a KindMovement event at the

@@ -28,6 +28,9 @@ type Judged struct {
 	// Ground is the party that holds the event's place. It is empty if that is uncertain, or if verdicts under the
 	// accord's rules do not state it.
 	Ground treaty.Party
+	// Incursion marks a verdict on a group that left the ground of CameFrom. Contested marks a verdict that names
+	// nobody because the ground is contested.
+	Incursion, Contested bool
 }
 
 // JudgedOf converts a verdict for scoring. `final` is the time at which the verdict became FINAL, or 0 if unknown.
@@ -40,6 +43,10 @@ func JudgedOf(id string, v *treaty.Verdict, final treaty.Time) Judged {
 	if f := v.Flight; f != nil {
 		j.Passage, j.CameFrom = f.Act == treaty.ActPassage, f.CameFrom
 	}
+	if in := v.Incursion; in != nil {
+		j.Incursion, j.CameFrom = true, in.CameFrom
+	}
+	j.Contested = v.Outcome == treaty.Inconclusive && slices.Contains(v.Reasons, treaty.ReasonContestedGround)
 	return j
 }
 
@@ -94,6 +101,9 @@ func gate(e *Event) (time.Duration, float64) {
 	if e.Kind == KindPassage {
 		return 30 * time.Second, 2000
 	}
+	if e.Kind == KindIncursion {
+		return groupLead, groupWidthM
+	}
 	if e.moves() {
 		return 90 * time.Second, 1500
 	}
@@ -120,8 +130,12 @@ func category(c treaty.EventClass) string {
 	return "sounds"
 }
 
-// sameCategory reports whether v and e are both passages, or otherwise have the same category.
+// sameCategory reports whether v and e are both passages, both incursions from one side, or otherwise have the same
+// category.
 func sameCategory(e *Event, v *Judged) bool {
+	if e.Kind == KindIncursion || v.Incursion {
+		return e.Kind == KindIncursion && v.Incursion && e.CameFrom == v.CameFrom
+	}
 	if e.Kind == KindPassage || v.Passage {
 		return e.Kind == KindPassage && v.Passage
 	}
@@ -211,11 +225,16 @@ func Score(truth []Event, verdicts []Judged) *Table {
 		ev := &truth[i]
 		q, ok := ofEvent[i]
 		if !ok {
-			out.add(Row{Event: ev, Result: unjudged(ev)})
+			if !ev.inGroup {
+				out.add(Row{Event: ev, Result: unjudged(ev)})
+			}
 			continue
 		}
 		ju := &verdicts[q.Verdict]
 		r := Row{Event: ev, Verdict: ju, Result: compare(ev, ju), ErrorM: q.ErrorM, Class: ev.Class == ju.Class}
+		if sparesDefender(truth, ev, ju) {
+			r.Result = ResultRight
+		}
 		r.Coarse = !r.Class && coarser(ju.Class, ev.Class)
 		if ju.Final != 0 {
 			r.Beyond = ju.Final.Sub(ev.LastArrival)

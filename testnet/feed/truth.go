@@ -37,6 +37,7 @@ type Event struct {
 	Expect   Expect
 	LineM    float64 // distance from the contact line
 	allowed  bool    // the event is outside the ceasefire zone
+	inGroup  bool    // the verdict on an incursion stands for this event
 	// Audible counts the microphones with a detection probability of at least 0.5. Heard counts the sensors that
 	// reported the event. Nations counts the nations that own those sensors. For a movement, only detections within
 	// noticeWithin after Event.Time count.
