@@ -214,7 +214,8 @@ func consultationFile(c *ucli.Context) error {
 
 // readAnswer reads the file of a government's answer. A file that is too large gives exit code 2, and any other wrong
 // file exit code 1, from the node. Post-quantum keys do not count towards the size of a founding document, so that
-// adding them to an accord changes no exit code.
+// adding them to an accord changes no exit code. For the same reason the size does not matter from rules 5 on, whose
+// templates have more clauses.
 func readAnswer(file string) ([]byte, error) {
 	raw, err := term.ReadFile(file, treaty.MaxAnswer)
 	if !errors.Is(err, durable.ErrTooLarge) {
@@ -222,7 +223,8 @@ func readAnswer(file string) ([]byte, error) {
 	}
 	const remedy = "send the file of truceline consultation answer as it was written"
 	if b, err := durable.ReadFile(file, treaty.MaxFounding); err == nil {
-		if net, err := treaty.VerifyFounding(b); err == nil && len(b)-postQuantumBytes(net.Accord) <= treaty.MaxAnswer {
+		net, err := treaty.VerifyFounding(b)
+		if err == nil && (net.Accord.Policy.JudgesGround() || len(b)-postQuantumBytes(net.Accord) <= treaty.MaxAnswer) {
 			return nil, fmt.Errorf("%s is %s: %s", file, document.Founding, remedy)
 		}
 	}

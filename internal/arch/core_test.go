@@ -25,6 +25,7 @@ var corePackages = []string{
 	"attribution/internal/flight", "attribution/internal/motion", "attribution/internal/outgoing",
 	"node/judging/search", "node/judging/internal/cases", "node/judging/internal/incursion",
 	"internal/decimal", "internal/geojson", "internal/sameshot", "internal/sigcache", "internal/yamltext",
+	"internal/outline",
 }
 
 var coreModules = []string{

@@ -11,7 +11,7 @@ import (
 var layers = [][]string{
 	{"internal"},
 	{"treaty"},
-	{"internal/standing", "internal/packs", "internal/thinning", "internal/postquantum"},
+	{"internal/standing", "internal/packs", "internal/thinning", "internal/postquantum", "internal/outline"},
 	{"sensorio", "attribution", "consensus", "internal/svgmap"},
 	{"internal/exhibit", "internal/events"},
 	{"internal/inquiryapi"},

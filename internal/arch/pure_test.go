@@ -14,7 +14,7 @@ var pure = []string{
 	"treaty", "attribution", "consensus/tally", "consensus/finality", "consensus/view", "sensorio/seal",
 	"sensorio/detect", "sensorio/decode",
 	"sensorio/sapient/session", "node/judging/internal/cases", "node/judging/search", "internal/sameshot",
-	"internal/decimal", "internal/exhibit/analysis", "internal/exhibit/crater", "internal/events",
+	"internal/decimal", "internal/exhibit/analysis", "internal/exhibit/crater", "internal/events", "internal/outline",
 	"internal/sigcache", "node/judging/internal/incursion",
 }
 

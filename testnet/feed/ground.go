@@ -40,3 +40,11 @@ func forbidGroundAttacks(a *treaty.Accord) error {
 	}
 	return nil
 }
+
+// inBuffer reports whether the accord in force has a buffer at a distance from the line. Fire from it names nobody.
+func (t *Terms) inBuffer(lineM float64) bool {
+	return t.inForce != nil && slices.ContainsFunc(t.inForce.Zones, func(z treaty.Zone) bool {
+		return z.Kind == treaty.ZoneBuffer && z.Band != nil &&
+			within(lineM*1000, float64(z.Band.FromMm), float64(z.Band.ToMm))
+	})
+}

@@ -77,7 +77,7 @@ func (p *player) trueEvent(id string, kind Kind, side string, at time.Duration, 
 	switch {
 	case e.extended(), kind == KindDemolition, kind == KindFirework:
 		e.Party, e.Expect = "", ExpectNoBreach
-	case e.lands(), e.LineM < max(5*t.LineSigmaM, 250), edge < 500:
+	case e.lands(), e.LineM < max(5*t.LineSigmaM, 250), edge < 500, t.inBuffer(e.LineM):
 		e.Expect = ExpectOpen
 	case e.allowed:
 		e.Expect = ExpectNoBreach // far from the line fire is allowed, in an exercise zone or not
