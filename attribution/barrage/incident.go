@@ -79,7 +79,9 @@ func Of(vs []Judged) []Incident {
 	}
 	out := make([]Incident, 0, len(vs))
 	for _, v := range vs {
-		if x := v.Verdict; !all.Superseded(v.ID) && (x.Flight == nil || x.Flight.Act != treaty.ActPassage) {
+		x := v.Verdict
+		onGround := x.Incursion != nil || x.Occupation != nil || x.Interference
+		if !all.Superseded(v.ID) && !onGround && (x.Flight == nil || x.Flight.Act != treaty.ActPassage) {
 			out = append(out, Incident{
 				Verdict: v.ID, Time: x.Time, SigmaNs: verdictSigmaNs, Position: x.Position,
 				Covariance: treaty.Covariance{EE: verdictSigmaMm * verdictSigmaMm, NN: verdictSigmaMm * verdictSigmaMm},

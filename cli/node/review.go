@@ -137,6 +137,9 @@ func printEventFindings(c *ucli.Context, f *node.Briefing) {
 }
 
 func whatAndWhen(a *treaty.Assessment) string {
+	if a.Incursion != nil {
+		return fmt.Sprintf("%s at %s", casefile.Incursion(words.For("en"), a), a.Time)
+	}
 	if casefile.ShownClass(a) != a.Class {
 		return fmt.Sprintf("blast (sounds like %s) at %s", a.Class, a.Time)
 	}

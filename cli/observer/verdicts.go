@@ -14,6 +14,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 	"golang.org/x/sync/errgroup"
 
+	"truceline/internal/events"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -46,7 +47,7 @@ func (p *Page) view(ctx context.Context, v *view.Verdict) error {
 		return p.refuse("verdict "+v.ID.Short(), err)
 	}
 	v.Status, v.Withdrawn, v.Exercise, v.Likelihood = "FINAL", false, v.Verdict.Exercise, view.LikelihoodOf(v.Verdict)
-	v.Place = view.PlaceOf(nil, v.Verdict.Position)
+	v.Place, v.Contested = view.PlaceOf(nil, v.Verdict.Position), false
 	at := "/v1/verdicts/" + v.ID.String()
 	v.Links = view.Links{
 		Entry: at + "/entry", Proof: at + "/proof", Policy: "/v1/policy",
@@ -73,6 +74,7 @@ func (p *Page) view(ctx context.Context, v *view.Verdict) error {
 			return p.refuse("verdict "+v.ID.Short(), err)
 		}
 		v.Status, v.Withdrawn = "SUPERSEDED", later.Withdrawn
+		v.Contested = v.Verdict.Outcome == treaty.Breach && events.IsContested(later)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -104,7 +105,7 @@ func showEvents(c *ucli.Context, list []view.Event) {
 		if e.Status != events.Withdrawn && e.Status != events.Unconfirmed {
 			basis, bases[e.Basis] = e.Basis.String(), true
 		}
-		class := e.Class.String()
+		class := cmp.Or(groundClass(e.GroundRole()), e.Class.String())
 		// Check for nil, because the untrusted node may omit the event's main verdict.
 		if lead := e.Member(e.Lead); lead != nil && lead.Verdict != nil && e.IsBlast() {
 			class, blasts = blast, true
@@ -141,6 +142,7 @@ func showTotals(c *ucli.Context, t *events.Totals) {
 			rows = append(rows, []string{name, strings.TrimSuffix(fmt.Sprint(n, ", ", size.English()), ", ")})
 		}
 	}
+	add("incursions that name nobody", t.Incursions, events.Size{})
 	add("crossings from elsewhere", t.OtherCrossings, events.Size{})
 	add("no breach", t.NoBreach, t.Sizes.NoBreach)
 	add("undecided", t.Undecided, t.Sizes.Undecided)

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -133,10 +134,20 @@ func printVerdicts(c *ucli.Context, list []view.Verdict) {
 				class = blast
 			}
 		}
+		if !isWide(c) {
+			class = cmp.Or(groundClass(events.GroundRole(v)), class)
+		}
 		t.Rows = append(t.Rows, append(row, term.Basis(v), class, status, listedID(c, shown.ID)))
 	}
 	for _, line := range t.Lines(0) {
 		term.Printf(c, "%s\n", line)
+	}
+	for _, shown := range list {
+		if events.GroundRole(shown.Verdict) != "" && shown.SupersededBy.IsZero() {
+			for _, line := range term.Folded(shown.ID.Short()+": "+groundText(shown.Verdict), 80) {
+				term.Note(c, "%s\n", line)
+			}
+		}
 	}
 	explainBases(c, bases)
 	if blasts && isWide(c) {

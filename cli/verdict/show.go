@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"truceline/cli/client"
 	"truceline/cli/term"
 	"truceline/internal/events"
+	"truceline/internal/words"
 	"truceline/node/casefile"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -50,6 +52,9 @@ func verdictShow(c *ucli.Context) error {
 	}
 	if v.Withdrawn {
 		term.Printf(c, "WITHDRAWN: the nations no longer stand by this finding.\n")
+	}
+	if v.Contested {
+		term.Paragraph(c.App.Writer, "", "SUPERSEDED. "+words.For("en").Text("contested.why"))
 	}
 	showVerdict(c, v.Verdict, late)
 	rows := [][]string{{"status", statusOf(&v)}, {"ledger index", fmt.Sprint(v.Index)}, {"id", id.String()}}
@@ -113,7 +118,11 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 	d := term.NewDisplay(c.App.Writer)
 	term.Printf(c, "%s\n%s\n\n", d.Paint(outcomeColour(v.Outcome), term.Outcome(v)),
 		term.Printable(events.SignedSummary(v)))
-	what := v.Class.String()
+	if text := groundText(v); text != "" {
+		term.Paragraph(c.App.Writer, "", text)
+		term.Printf(c, "\n")
+	}
+	what := cmp.Or(groundClass(events.GroundRole(v)), v.Class.String())
 	if events.IsBlast(v) {
 		what = "a blast, cause not established (signed class " + what + ")"
 	}
@@ -131,7 +140,7 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 		switch a := late[k]; {
 		case a == nil:
 			missing = append(missing, k)
-		case a.Finding == v.Outcome && a.Party == v.Party:
+		case a.Finding == v.Outcome && a.Party == v.Party && (a.Incursion == nil) == (v.Incursion == nil):
 			later = append(later, term.Printable(string(k))+" (agrees)")
 		default:
 			later = append(later, fmt.Sprintf("%s (%s)", term.Printable(string(k)),

@@ -14,6 +14,7 @@ var layers = [][]string{
 	{"internal/standing", "internal/packs", "internal/thinning", "internal/postquantum", "internal/outline"},
 	{"sensorio", "attribution", "consensus", "internal/svgmap"},
 	{"internal/exhibit", "internal/events"},
+	{"internal/attacks"},
 	{"internal/inquiryapi"},
 	{"node/internal/index", "node/internal/notes", "node/internal/ledgertest"},
 	{"node/peer", "node/pool", "node/evidence", "node/observe", "node/casefile", "node/alert", "node/kept", "node/invite"},

@@ -25,6 +25,9 @@ func ExplainBasis(b treaty.Basis) string {
 func Agreement(v *treaty.Verdict) string {
 	answered := len(v.Attesters) + len(v.Dissents)
 	nations := answered + len(v.Missing)
+	if IsContested(v) {
+		return "set aside by the rule on contested ground"
+	}
 	if len(v.Attesters) < treaty.Quorum(nations) {
 		return fmt.Sprintf("closed without a finding when %d of %d nations had answered", answered, nations)
 	}

@@ -49,10 +49,12 @@ const (
 	Impact      Status = "impact"      // shells landed, and no single firing position fits them
 	Unconfirmed Status = "unconfirmed" // an incident that the other nations could not confirm
 	Withdrawn   Status = "withdrawn"
+	// Incursion is an incursion for which no party is named.
+	Incursion Status = "incursion"
 )
 
 // Statuses lists all statuses.
-var Statuses = []Status{Breach, NoBreach, Undecided, Crossing, Impact, Unconfirmed, Withdrawn}
+var Statuses = []Status{Breach, NoBreach, Undecided, Crossing, Impact, Unconfirmed, Withdrawn, Incursion}
 
 // Role is the part of an event that a verdict concerns.
 type Role string
@@ -64,6 +66,10 @@ const (
 	RoleCrossing Role = "crossing"
 	RoleStrike   Role = "strike"
 	RoleOther    Role = "other" // such as a vehicle, a blast of unknown cause, or an inquiry into an area
+
+	RoleIncursion    Role = "incursion"
+	RoleOccupation   Role = "occupation"
+	RoleInterference Role = "interference"
 )
 
 // Outside is the origin of a flight from the sea or a third state.
@@ -152,12 +158,14 @@ func (e *Event) Breaches() (n int) {
 	return n
 }
 
-// OriginOf returns the party from whose ground a flight or proven fire came. It returns [Outside] for the sea or a
-// third state, and "" if the origin is unknown. Fire that is judged INCONCLUSIVE has no origin, because the sound may
-// have been an impact on the victim's ground and not a shot.
+// OriginOf returns the party from whose ground a flight, an incursion or proven fire came. It returns [Outside] for the
+// sea or a third state, and "" if the origin is unknown. Fire that is judged INCONCLUSIVE has no origin, because the
+// sound may have been an impact on the victim's ground and not a shot.
 func OriginOf(v *treaty.Verdict) treaty.Party {
 	switch f := v.Flight; {
 	case v.Withdrawn:
+	case v.Incursion != nil:
+		return v.Incursion.CameFrom
 	case f != nil && f.CameFrom == "" && f.Towards != "":
 		return Outside
 	case f != nil:
@@ -170,6 +178,8 @@ func OriginOf(v *treaty.Verdict) treaty.Party {
 
 func roleOf(v *treaty.Verdict) Role {
 	switch {
+	case GroundRole(v) != "":
+		return GroundRole(v)
 	case v.Flight != nil && v.Flight.Act == treaty.ActPassage:
 		return RoleCrossing
 	case v.Flight != nil:
@@ -196,6 +206,8 @@ func (m *Member) status() Status {
 		return Breach
 	case v.Outcome == treaty.NoBreach:
 		return NoBreach
+	case v.Incursion != nil:
+		return Incursion
 	case isUnconfirmed(v):
 		return Unconfirmed
 	case m.Role == RoleImpact:

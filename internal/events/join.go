@@ -154,12 +154,12 @@ func (m *Member) isConfirmed() bool { return m.sensed != nil && m.status() != Un
 func (m *Member) joinable() bool {
 	status := m.status()
 	cleared := m.Verdict.Basis == treaty.BasisInquiry && status != Breach
-	return m.isConfirmed() && status != Withdrawn && !cleared
+	return m.isConfirmed() && status != Withdrawn && !cleared && !m.isGround()
 }
 
 var (
 	basesByWeight = []treaty.Basis{treaty.BasisMeasured, treaty.BasisInquiry, treaty.BasisPresumed}
-	rolesByWeight = []Role{RoleStrike, RoleFire, RoleCrossing, RoleImpact, RoleOther}
+	rolesByWeight = append([]Role{RoleStrike, RoleFire, RoleCrossing, RoleImpact, RoleOther}, GroundRoles...)
 )
 
 // byWeight orders verdicts so that the first becomes the event's main verdict (Event.Lead). Breaches come first, those

@@ -40,7 +40,7 @@ func standingMembers(judged []Judged) []*Member {
 		}
 	}
 	slices.SortFunc(members, func(a, b *Member) int { return byAct(a.Judged, b.Judged) })
-	return mergeTwins(members, areFromTwoAccords)
+	return mergeTwins(mergeIncursions(members), areFromTwoAccords)
 }
 
 func byAct(a, b Judged) int {
@@ -64,6 +64,10 @@ func newMember(chain []standing.Entry, byID map[treaty.Hash]Judged) *Member {
 		if e.Verdict.Basis != treaty.BasisInquiry && !e.Verdict.Withdrawn {
 			m.sensed, m.Role = e.Verdict, roleOf(e.Verdict)
 		}
+		if m.isGround() && e.Verdict.Outcome == treaty.Breach { // a later inquiry can find another act
+			m.Role = RoleOther
+		}
+		m.Role = cmp.Or(GroundRole(e.Verdict), m.Role)
 		m.Harm, m.Reports = cmp.Or(byID[e.ID].Harm, m.Harm), m.Reports.followedBy(byID[e.ID].Reports)
 	}
 	if m.Role == RoleFire && m.Verdict.Basis == treaty.BasisInquiry && m.Verdict.Party != m.sensed.Party {
@@ -92,7 +96,7 @@ func indexByVerdict(members []*Member) map[treaty.Hash]int {
 
 // areFromTwoAccords reports whether both an accord and its successor have judged one act.
 func areFromTwoAccords(a, b *Member) bool {
-	return a.first.Accord != b.first.Accord && a.Verdict.SameAct(b.Verdict)
+	return a.first.Accord != b.first.Accord && a.isGround() == b.isGround() && a.Verdict.SameAct(b.Verdict)
 }
 
 // haveOneOrigin reports whether both an accord and its successor have superseded one verdict.
@@ -109,10 +113,15 @@ func mergeTwins(members []*Member, areTwins func(a, b *Member) bool) (merged []*
 		if byWeight(m, twin) < 0 {
 			*m, *twin = *twin, *m
 		}
-		twin.Replaces = append(append(twin.Replaces, m.ID), m.Replaces...)
-		twin.Harm, twin.Reports = cmp.Or(twin.Harm, m.Harm), m.Reports.followedBy(twin.Reports)
+		twin.absorb(m)
 	}
 	return merged
+}
+
+// absorb makes m stand for another verdict on the same act.
+func (m *Member) absorb(other *Member) {
+	m.Replaces = append(append(m.Replaces, other.ID), other.Replaces...)
+	m.Harm, m.Reports = cmp.Or(m.Harm, other.Harm), other.Reports.followedBy(m.Reports)
 }
 
 func findTwin(earlier []*Member, m *Member, areTwins func(a, b *Member) bool) *Member {

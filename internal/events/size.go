@@ -44,7 +44,9 @@ func IsBlast(v *treaty.Verdict) bool {
 }
 
 // IsBlast reports whether no act of the event is shown to be fire.
-func (e *Event) IsBlast() bool { return IsBlast(e.LeadVerdict()) && e.Size.Rounds == 0 }
+func (e *Event) IsBlast() bool {
+	return IsBlast(e.LeadVerdict()) && e.Size.Rounds == 0 && e.GroundRole() == ""
+}
 
 // sizeOf counts the rounds, strikes and other acts of an event. It counts only the verdicts with the same outcome as
 // the main verdict, `lead`, so that a party is charged only with the rounds attributed to it. A shot and its impact
@@ -69,7 +71,7 @@ func (m *Member) size() Size {
 	v := m.Verdict
 	munition := v.Class == treaty.ClassMissile || v.Class == treaty.ClassGlideBomb
 	switch role := roleOf(v); {
-	case m.Role == RoleCrossing:
+	case m.Role == RoleCrossing || m.isGround():
 		return Size{Other: 1}
 	case m.Role == RoleStrike || role == RoleStrike:
 		return Size{Strikes: 1}
@@ -83,12 +85,13 @@ func (m *Member) size() Size {
 	return Size{Other: 1}
 }
 
-// ByGravity orders events, the gravest first: by confirmed dead and injured, then breaches before others, then by
-// destroyed buildings and size. It ignores unconfirmed harm, because otherwise a single nation could choose the
-// headline.
+// ByGravity orders events, the gravest first: grave attacks on the ground, then by confirmed dead and injured, then
+// breaches before others, then by destroyed buildings and size. It ignores unconfirmed harm, because otherwise a single
+// nation could choose the headline.
 func ByGravity(a, b *Event) int {
 	x, y := a.gravity(), b.gravity()
-	return cmp.Or(slices.Compare(y[:], x[:]), cmp.Compare(b.Time, a.Time), treaty.CompareHash(a.ID, b.ID))
+	return cmp.Or(ByAttack(a.LeadVerdict(), b.LeadVerdict()), slices.Compare(y[:], x[:]), cmp.Compare(b.Time, a.Time),
+		treaty.CompareHash(a.ID, b.ID))
 }
 
 func (e *Event) gravity() [6]int {
@@ -102,10 +105,12 @@ func (e *Event) gravity() [6]int {
 	return [6]int{toll.Killed, toll.Hurt, 1, toll.Buildings, e.Size.Rounds + e.Size.Strikes, e.Size.Other}
 }
 
-// Gravest returns the gravest of some events, or nil if none is a breach or did confirmed harm.
+// Gravest returns the gravest of some events, or nil if none is a breach or a grave attack, or did confirmed harm.
 func Gravest(list []Event) (gravest *Event) {
 	for i := range list {
-		if e := &list[i]; e.gravity() != [6]int{} && (gravest == nil || ByGravity(e, gravest) < 0) {
+		e := &list[i]
+		grave := e.gravity() != [6]int{} || IsGraveAttack(e.LeadVerdict())
+		if grave && (gravest == nil || ByGravity(e, gravest) < 0) {
 			gravest = e
 		}
 	}

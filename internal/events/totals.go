@@ -12,6 +12,8 @@ type Totals struct {
 	Undecided      int `json:"undecided"`
 	Impacts        int `json:"impacts"`
 	Unconfirmed    int `json:"unconfirmed"`
+	// Incursions counts the incursions for which no party is named.
+	Incursions int `json:"incursions,omitempty"`
 	// Harm is not split by party, since it is seldom proven which gun caused it.
 	Harm Harm `json:"harm"`
 	// Sizes holds the sizes of the events that accuse no party. Only Measure sets it. Crossings need no size, because
@@ -115,6 +117,8 @@ func (t *Totals) add(a *treaty.Accord, e *Event) {
 		t.Impacts++
 	case Unconfirmed:
 		t.Unconfirmed++
+	case Incursion:
+		t.Incursions++
 	}
 	if e.Harm != nil {
 		t.Harm.add(e.Harm.Confirmed, e.Harm.Reported)

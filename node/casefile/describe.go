@@ -6,8 +6,10 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/attacks"
 	"truceline/internal/events"
 	"truceline/internal/plain"
+	"truceline/internal/words"
 	"truceline/treaty"
 )
 
@@ -141,6 +143,11 @@ func ShownClass(a *treaty.Assessment) treaty.EventClass {
 		return treaty.ClassExplosion
 	}
 	return a.Class
+}
+
+// Incursion names an assessment's incursion and its size, such as "Major incursion · about 20 vehicles".
+func Incursion(w *words.Words, a *treaty.Assessment) string {
+	return attacks.Heading(w, nil, &treaty.Verdict{Incursion: a.Incursion})
 }
 
 // Reasons returns the codes of a finding's reasons.

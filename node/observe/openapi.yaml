@@ -824,7 +824,7 @@ components:
         size: {type: integer, description: Ledger entries that were read for this answer}
         verdicts: {type: array, items: {$ref: "#/components/schemas/VerdictView"}}
         next: {type: string, description: Path of the next page}
-    EventStatus: {enum: [breach, no_breach, undecided, crossing, impact, unconfirmed, withdrawn]}
+    EventStatus: {enum: [breach, no_breach, undecided, crossing, impact, unconfirmed, withdrawn, incursion]}
     EventList:
       type: object
       required: [exercise, size, events]
@@ -864,7 +864,7 @@ components:
       properties:
         id: {$ref: "#/components/schemas/Hash"}
         verdict: {$ref: "#/components/schemas/Verdict"}
-        role: {enum: [fire, impact, crossing, strike, other]}
+        role: {enum: [fire, impact, crossing, strike, other, incursion, occupation, interference]}
         likely: {$ref: "#/components/schemas/Likely"}
         harm: {$ref: "#/components/schemas/Harm"}
         uncertainty_m: {type: integer, description: "The radius of the position's 95 % region"}
@@ -904,6 +904,7 @@ components:
               rounds: {type: integer}, strikes: {type: integer}, blasts: {type: integer}, other_acts: {type: integer},
               at_least: {$ref: "#/components/schemas/Shortfall"}}
         other_crossings: {type: integer}
+        incursions: {type: integer, description: The incursions for which no party is named. Absent if none}
         blind_km: {type: integer, description: "The most kilometres of the line that had lost coverage at once on the period's days, as this node saw it. Absent if none"}
         no_breach: {type: integer}
         undecided: {type: integer}
@@ -1003,6 +1004,7 @@ components:
         since: {type: string, format: date-time, description: The start of the record. The zeros of earlier days mean nothing}
         weeks: {type: array, description: "For each party, its breaches in the last 7 days and in the 7 before", items: {type: array}}
         hit: {type: array, description: Impacts and strikes by nearest settlement, items: {type: object}}
+        attacks: {type: array, description: "The incursions and occupations that began in the period, and the grave ones that last into it; the gravest first", items: {type: object}}
         gravest: {type: object, description: "Like an item of latest, with a headline. Absent if no event stands out"}
         landings: {type: array, description: "Acts by party and by the settlement nearest to their landing, or else to their origin", items: {type: object}}
         day_sizes: {type: array, description: The size of each count in days, items: {type: array, items: {$ref: "#/components/schemas/EventSize"}}}
@@ -1036,6 +1038,7 @@ components:
         superseded_by: {$ref: "#/components/schemas/Hash"}
         replied: {type: boolean, description: A party has replied; the incident lists the replies}
         withdrawn: {type: boolean, description: The later verdict withdraws this one; absent for false}
+        contested: {type: boolean, description: "The later verdict sets this breach aside, because its ground is contested; absent for false"}
         superseded_later:
           description: Like withdrawn_later, for the verdict of a later accord's inquiry
           type: object
@@ -1096,9 +1099,34 @@ components:
         case: {description: "With `publish: findings`, the first incident on the event, if incident amends it", $ref: "#/components/schemas/Hash"}
         flight: {$ref: "#/components/schemas/Flight"}
         inquiry: {description: The inquiry that determined it or the withdrawn finding, $ref: "#/components/schemas/Hash"}
+        incursion: {$ref: "#/components/schemas/Incursion"}
+        occupation: {$ref: "#/components/schemas/Occupation"}
+        ended_at: {description: When the incursion or occupation ended, type: string, format: date-time}
+        interference: {type: boolean, description: The breach is interference with sensors; absent for false}
         counts_at: {description: When a breach by inquiry counts for triggers, type: string, format: date-time}
         basis: {enum: [measured, presumed, inquiry], description: "presumed: a strike came from the party's ground, and the accord makes the party answer for that"}
         ground: {type: string, description: "From rules 3 on, the party that holds the place, which alone accuses nobody; absent if that is unsure"}
+    Incursion:
+      type: object
+      description: A group that left a party's ground. The counts are estimates, and zero if no sensor counted it
+      required: [came_from, vehicles, armoured, people, depth_m, major, counted_at]
+      properties:
+        came_from: {type: string, description: "The party whose ground it left, which accuses nobody"}
+        vehicles: {type: integer, description: Including the armoured ones}
+        armoured: {type: integer}
+        people: {type: integer}
+        depth_m: {type: integer, description: At least how far beyond the line; 0 if it only entered a buffer}
+        major: {type: boolean}
+        light: {type: boolean, description: Under a third of a major incursion's vehicles are armoured}
+        counted_at: {description: When a number last grew, type: string, format: date-time}
+        returned_at: {description: When as many had crossed the other way, type: string, format: date-time}
+    Occupation:
+      type: object
+      required: [exhibit, ring, area_m2]
+      properties:
+        exhibit: {$ref: "#/components/schemas/Hash"}
+        ring: {type: array, description: The closed outline, items: {$ref: "#/components/schemas/Position"}}
+        area_m2: {type: integer}
     Flight:
       type: object
       description: A passage over a line, or the strike in which one ended
@@ -1305,6 +1333,8 @@ components:
         position: {$ref: "#/components/schemas/Position"}
         confidence: {enum: [low, moderate, high]}
         reasons: {type: string}
+        occupation: {$ref: "#/components/schemas/Occupation"}
+        ended_at: {description: When the incursion or occupation ended, type: string, format: date-time}
         successor: {description: "Under rules 4, the verdict that the officer saw in place of the requested one", $ref: "#/components/schemas/Hash"}
         exhibits:
           type: array
@@ -1460,7 +1490,7 @@ components:
         zones: {type: [array, "null"], items: {type: object}}
         clauses: {type: array, items: {type: object}}
         stretches: {type: array, items: {type: object}}
-        inquiries: {type: object, description: "The terms for inquiries, if any: hearing_ns, within_ns, sources"}
+        inquiries: {type: object, description: "The terms for inquiries, if any: hearing_ns, within_ns, sources, urgent_hearing_ns"}
         translations: {type: array, description: The accord's names and clauses in other languages, items: {type: object}}
         publish: {const: findings, description: "Set if this is a public log. Members and node then say nothing of connections, sequence numbers or progress"}
         members: {type: array, items: {type: object}}

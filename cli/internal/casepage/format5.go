@@ -29,6 +29,10 @@ type briefing struct {
 	Decided   []decidedInquiry
 	// Answerable is false once the consultation is closed.
 	Answerable bool
+
+	// These are set from format 6 on.
+	Attacks, MoreAttacks []card
+	WhoBegan             string
 }
 
 // sizeRow is a row of both parties' counts.
@@ -47,6 +51,11 @@ func (p *page) brief() {
 	if p.Period != nil {
 		p.events = p.Events(p.Format)
 		slices.SortStableFunc(p.events, func(a, b events.Event) int { return events.ByGravity(&a, &b) })
+	}
+	if p.Format >= Format6 {
+		p.briefOnGround()
+	}
+	if p.Period != nil {
 		p.Comparison = p.compareSizes()
 	}
 	p.Briefing.Decided = p.decidedInquiries()
@@ -142,14 +151,14 @@ func (p *page) compareSizes() *comparison {
 			"size", p.SizeText(t.Sizes.Undecided.Plus(t.Sizes.Impacts)))
 	}
 	p.addRepliesAndInquiries(c)
-	c.Map = template.HTML(p.drawEvents(breaches))
+	c.Map = template.HTML(p.drawEvents(p.withoutAttacks(breaches)))
 	return c
 }
 
 // gravest returns the gravest event (group of related verdicts). If that event has no confirmed harm and the other
 // party has a breach at least as large, it returns nil, so that the page does not single out one party.
 func (p *page) gravest() *events.Event {
-	e := events.Gravest(p.events)
+	e := events.Gravest(p.withoutAttacks(p.events))
 	if e == nil || e.Harm != nil && e.Harm.Confirmed != (events.Toll{}) {
 		return e
 	}
@@ -173,6 +182,9 @@ func (p *page) sizedCard(e *events.Event) card {
 		k.Title += " · " + p.Text("kind."+kindOf(e.Class))
 		k.Tags, k.Lines = p.texts("basis."+e.Basis.String()), p.ends(e)
 		k.Note = p.sureness(v) + " " + p.Text("event.verdict", "id", e.Lead.Short(), "clause", string(v.Clause))
+	}
+	if p.Format >= Format6 && (events.IsAttack(v) || v.Interference) {
+		k = p.groundCard(e.Member(e.Lead).Judged)
 	}
 	if len(k.Lines) == 0 {
 		where := cmp.Or(e.Hit, &events.End{Position: e.Position}).Position

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"truceline/internal/attacks"
 	"truceline/internal/basemap"
 	"truceline/internal/gazetteer"
 	"truceline/internal/svgmap"
@@ -78,8 +79,8 @@ func (p *page) draw(clusters []cluster, shots []shot) string {
 			lines, shown = append(lines, l), append(shown, l.Vertices...)
 		}
 	}
-	if len(clusters) > 0 {
-		shown = nil
+	if len(clusters)+len(p.symbols) > 0 {
+		shown = attacks.Positions(p.symbols)
 	}
 	for _, c := range clusters {
 		shown = append(shown, svgmap.Degrees(c.lat, c.lon))
@@ -110,6 +111,7 @@ func (p *page) draw(clusters []cluster, shots []shot) string {
 		d.Reserve(d.Width-40, 0, d.Width, d.Height) // labels are wider on a phone
 		d.Reserve(0, 590, 240, d.Height)            // the scale
 	}
+	d.svg.WriteString(attacks.SVG(d.Projection, p.symbols))
 	d.shots(shots)
 	d.circles(clusters)
 	if len(lines) > 0 {
@@ -222,6 +224,7 @@ func (d *drawing) circles(clusters []cluster) {
 		}
 		d.Reserve(c.x-r, c.y-r, c.x+r, c.y+r)
 	}
+	attacks.Label(&d.Layout, d.symbols, func(name string, x, y, r float64) { d.label("named", name, x, y, r) })
 	for _, c := range all {
 		if c.name != "" {
 			x, y := d.Point(svgmap.Degrees(c.town.Lat, c.town.Lon))

@@ -2,7 +2,7 @@
 //
 // A verifier renders the page again from the folder's proofs and compares the bytes, so the output of a released format
 // must never change. The package therefore has its own template, styles, messages and rules for place names. It shares
-// only three things with other pages: the geometry, the built-in map data and the package "events". Its tests fail if
+// only the geometry, the built-in map data and the packages "events" and "attacks" with other pages. Its tests fail if
 // any of them changes the output.
 //
 // To change the page after a release, add a Format and make the change depend on it. A message "KEY@N" replaces KEY
@@ -20,6 +20,7 @@ import (
 	"strconv"
 	"sync"
 
+	"truceline/internal/attacks"
 	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/treaty"
@@ -38,7 +39,8 @@ const (
 	// given in inquiries, and instructions for answering.
 	Format5
 	// Format6, of release 1.3.0, says "at least" before counts of rounds and blasts, because a folder cannot show that
-	// all fire was judged. It shares the template of format 5.
+	// all fire was judged. It leads with incursions and occupations (package attacks), and says whose breaches began
+	// first. It shares the template of format 5.
 	Format6
 
 	Current = Format6
@@ -130,8 +132,9 @@ type page struct {
 	Comparison *comparison
 	Briefing   *briefing
 
-	words  *words.Words
-	events []events.Event // the events of the consultation's period, the gravest first; set from format 5 on
+	words   *words.Words
+	events  []events.Event   // the events of the consultation's period, the gravest first; set from format 5 on
+	symbols []attacks.Symbol // set from format 6 on
 }
 
 // HTML renders the case as one self-contained page.

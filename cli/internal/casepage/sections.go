@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"truceline/consensus/tally/consult"
+	"truceline/internal/events"
 	"truceline/internal/standing"
 	"truceline/treaty"
 )
@@ -106,6 +107,8 @@ func (p *page) status(b *Breach) string {
 		return p.Text("case.overturned", "id", b.LatestID.Short(), "finding", p.finding(b.Latest))
 	case b.Withdrawn:
 		return p.Text("outcome.WITHDRAWN")
+	case p.Format >= Format6 && b.Latest != nil && events.IsContested(b.Latest):
+		return p.Text("case.superseded", "id", b.LatestID.Short(), "finding", p.Text("contested.why"))
 	case b.Latest != nil:
 		return p.Text("case.superseded", "id", b.LatestID.Short(), "finding", p.finding(b.Latest))
 	case p.Format >= Format4:

@@ -139,6 +139,9 @@ func ContextRows(v *casefolder.Result) [][]string {
 		for _, p := range t.Parties {
 			rows = append(rows, []string{"breaches by " + term.Printable(string(p.Party)), p.ByBasis()})
 		}
+		if t.Incursions > 0 {
+			rows = append(rows, []string{"incursions", fmt.Sprint(t.Incursions, " for which no party is named")})
+		}
 		if h := t.Harm; h.Reported.Killed+h.Reported.Hurt > 0 {
 			toll := fmt.Sprintf("confirmed: %d killed, %d injured; reported: up to %d and %d",
 				h.Confirmed.Killed, h.Confirmed.Hurt, h.Reported.Killed, h.Reported.Hurt)

@@ -39,7 +39,7 @@ func AsVerdict(accord *treaty.Accord, a *treaty.Assessment) *treaty.Verdict {
 	v := &treaty.Verdict{
 		Outcome: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class, Time: a.Time, Position: a.Position,
 		Modalities: a.Modalities, Reasons: a.Reasons, Ground: accord.Holder(a.Control),
-		Attesters: make([]treaty.Nation, len(accord.Members)),
+		Attesters: make([]treaty.Nation, len(accord.Members)), Incursion: a.Incursion,
 	}
 	if a.Flight != nil {
 		v.Flight = new(*a.Flight)

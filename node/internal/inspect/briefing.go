@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
+	"truceline/internal/attacks"
 	"truceline/internal/words"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
@@ -49,6 +50,9 @@ type Meaning struct {
 	Round  uint32   `json:"round,omitempty"`
 	// Consulted is true if a consultation about the party is already in progress.
 	Consulted bool `json:"consulted,omitempty"`
+	// Incursion is set if the finding is an incursion. Origin is then the name of the party whose ground it left.
+	Incursion *treaty.Incursion `json:"incursion,omitempty"`
+	Origin    string            `json:"origin,omitempty"`
 }
 
 // Briefing returns the briefing for an incident, or ErrNoIncident.
@@ -89,6 +93,9 @@ func (in *Inspector) meaning(s *tally.State, f *casefile.File, current treaty.Ha
 			m.Agree++
 		}
 	}
+	if a.Incursion != nil {
+		m.Incursion, m.Origin = a.Incursion, PartyName(accord, a.Incursion.CameFrom)
+	}
 	if a.Finding != treaty.Breach {
 		return m
 	}
@@ -124,6 +131,10 @@ func PartyName(a *treaty.Accord, code treaty.Party) string {
 // Words returns the consequences as localized sentences.
 func (m *Meaning) Words(w *words.Words) []string {
 	votes := w.Text("review.means.votes", words.Args{"a": m.Agree, "needed": m.Needed})
+	if m.Incursion != nil {
+		movement := attacks.Movement(w, m.Origin, m.Incursion)
+		return []string{movement, w.Text("attack.nobody"), w.Text("review.means.incursion")}
+	}
 	if m.Claim.Finding != treaty.Breach {
 		return []string{w.Text("review.means.nobody"), votes}
 	}

@@ -71,6 +71,9 @@ func (in *Inspector) isSettled(s *tally.State, v *tally.IncidentView, own *treat
 		}
 		return in.Net.N-against >= in.Net.Q
 	}
+	if own.Incursion != nil { // a late count can still complete a quorum, or raise the numbers
+		return false
+	}
 	return !canCarry(treaty.NoBreach, "") && (own.Finding != treaty.Breach || !canCarry(treaty.Breach, own.Party))
 }
 
@@ -83,6 +86,8 @@ func byUrgency(a, b ReviewItem) int {
 			return 2
 		case it.Outcome != 0:
 			return 1
+		case it.Assessment.Incursion != nil: // the defender can be accused until it has a verdict
+			return -1
 		}
 		return 0
 	}

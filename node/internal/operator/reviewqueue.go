@@ -34,7 +34,7 @@ func (s *api) fillQueue(p *reviewPage, q *ReviewQueue) {
 		e := &q.Waiting[i]
 		lead, urgent := &e.Item(e.Lead).Assessment, e.MostUrgent()
 		row := waitingRow{
-			ID: e.ID.String(), Query: p.Query, Head: s.formatClaim(t, evidence.ClaimOf(lead)), About: aboutEvent(t, e),
+			ID: e.ID.String(), Query: p.Query, Head: s.formatAssessment(t, lead), About: aboutEvent(t, e),
 			State: urgent.Words(t), Said: t.Text("review.said", words.Args{"a": len(urgent.Nations), "of": s.Net.N}),
 			Findings: s.findingCounts(t, e),
 		}
@@ -112,5 +112,8 @@ func (s *api) findingCounts(t *words.Words, e *inspect.ReviewEvent) (lines []str
 }
 
 func shownClass(t *words.Words, a *treaty.Assessment) string {
+	if a.Incursion != nil {
+		return t.Text("role.incursion")
+	}
 	return t.Text("class." + casefile.ShownClass(a).String())
 }

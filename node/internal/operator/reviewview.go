@@ -2,6 +2,7 @@ package operator
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"truceline/internal/words"
@@ -87,11 +88,14 @@ func (s *api) fillCase(p *reviewPage, b *inspect.Briefing) {
 	}
 	p.Head = shownClass(t, &treaty.Assessment{Finding: treaty.Inconclusive, Class: b.Proposed.Class})
 	if b.Own != nil {
-		p.Head, c.Means = s.formatClaim(t, b.Means.Claim), b.Means.Words(t)
+		p.Head, c.Means = s.formatAssessment(t, b.Own), b.Means.Words(t)
 		c.addFacts(t, b.Own)
 		if !b.Signed {
 			c.Seen = judging.SeenOf(b.Own).String()
 			c.addChoices(t, t.Text("review.approve", words.Args{"finding": p.Head}), b.Own.Finding)
+			if b.Own.Incursion != nil { // only an inquiry can clear an incursion
+				c.Choices = slices.Delete(c.Choices, 1, len(c.Choices)-1)
+			}
 			for _, d := range b.Decisions {
 				c.Earlier = append(c.Earlier, s.decisionRow(p, inspect.DecidedEvent{Decision: d}))
 			}
@@ -195,6 +199,14 @@ func (s *api) decisionRow(p *reviewPage, d inspect.DecidedEvent) decidedRow {
 		row.Again = p.Words.Text("review.decided.others", words.Args{"n": d.Others})
 	}
 	return row
+}
+
+// formatAssessment is like formatClaim, but does not call an incursion merely inconclusive.
+func (s *api) formatAssessment(t *words.Words, a *treaty.Assessment) string {
+	if a.Incursion != nil {
+		return casefile.Incursion(t, a)
+	}
+	return s.formatClaim(t, evidence.ClaimOf(a))
 }
 
 // formatClaim describes a finding, with the party and clause of a breach.

@@ -25,6 +25,8 @@ type Breach struct {
 	// Withdrawn is true if a later verdict has reversed the finding. Party is then empty if the reversed breach is over
 	// a day old, because that breach is no longer cached.
 	Withdrawn bool `json:"withdrawn,omitempty"`
+	// Contested is true if the finding was reversed because its ground is contested.
+	Contested bool `json:"contested,omitempty"`
 	// Explained is Summary, followed in plain words by how many nations agreed and by the verdict's basis.
 	Explained string `json:"explained,omitempty"`
 }
@@ -151,7 +153,7 @@ func addVerdict(all []Breach, v index.FinalVerdict) []Breach {
 			old.Verdict, old.Summary, old.Explained = b.Verdict, b.Summary, b.Explained
 			return all
 		}
-		old.Withdrawn, old.Verdict = true, b.Verdict
+		old.Withdrawn, old.Verdict, old.Contested = true, b.Verdict, events.IsContested(v.Verdict)
 	}
 	switch {
 	case v.Verdict.Outcome == treaty.Breach:

@@ -84,7 +84,7 @@ func (c *conditions) breaches() {
 	if len(c.s.Breaches) >= maxBreaches {
 		listedFrom = c.s.Breaches[0].Decided
 	}
-	last := map[treaty.Party]treaty.Time{}
+	last, lastContested := map[treaty.Party]treaty.Time{}, map[treaty.Party]treaty.Time{}
 	for _, b := range c.s.Breaches {
 		k := alert.Condition{
 			Kind: alert.Breach, Class: alert.News, About: b.ID.String(), Since: c.wallTime(b.Decided),
@@ -99,6 +99,11 @@ func (c *conditions) breaches() {
 		if b.Withdrawn {
 			k.Kind, k.What = alert.BreachUndone,
 				fmt.Sprintf("verdict %s is superseded by a later one", b.ID.Short())
+			if b.Contested { // one incursion can reverse a whole series
+				k.What = fmt.Sprintf("verdict %s no longer accuses party %s: its ground is contested, "+
+					"so the act may have been the intruders', or defence against them", b.ID.Short(), b.Party)
+				k.Silent, lastContested[b.Party] = b.Decided < lastContested[b.Party].Add(barragePause), b.Decided
+			}
 			c.add(k)
 		}
 	}

@@ -3,6 +3,7 @@ package match
 import (
 	"slices"
 
+	"truceline/internal/events"
 	"truceline/node/observe/report"
 	"truceline/treaty"
 )
@@ -10,6 +11,8 @@ import (
 // isImpact reports whether a verdict locates a place that was or may have been hit.
 func (m *Matcher) isImpact(v *treaty.Verdict) bool {
 	switch {
+	case events.GroundRole(v) != "":
+		return false
 	case v.Basis == treaty.BasisInquiry && v.Outcome != treaty.Breach:
 		return true
 	// The verdict of an inquiry has the class of the weapon, even if its position is that of the craters. Treat the
@@ -28,6 +31,9 @@ func (m *Matcher) isImpact(v *treaty.Verdict) bool {
 // kindOf returns a verdict's kind of weapon. A missile's strike has the class IMPACT, so it is recognized by the
 // verdict's Flight instead.
 func kindOf(v *treaty.Verdict) string {
+	if events.IsAttack(v) { // its class may be TANK, but it is not fire
+		return report.KindOf(treaty.ClassVehicle)
+	}
 	if v.Flight != nil && v.Flight.Kind.IsMunition() {
 		return report.KindOf(treaty.ClassMissile)
 	}
@@ -36,7 +42,8 @@ func kindOf(v *treaty.Verdict) string {
 
 // hasUnknownWeapon reports whether an event may be of any weapon.
 func hasUnknownWeapon(v *treaty.Verdict) bool {
-	return kindOf(v) == "other" && v.Class != treaty.ClassVehicle && v.Class != treaty.ClassPerson
+	return kindOf(v) == "other" && v.Class != treaty.ClassVehicle && v.Class != treaty.ClassPerson &&
+		!events.IsAttack(v)
 }
 
 // isAttack reports whether a verdict is a breach by fire or by a strike, as opposed to a movement or a flight.
@@ -70,7 +77,9 @@ func (m *Matcher) corroborated(v *treaty.Verdict) bool {
 // gun stood, if that is clear. Otherwise it returns "".
 func (m *Matcher) actor(v *treaty.Verdict) treaty.Party {
 	isGun := rangeKm[v.Class] > 0 && !m.isImpact(v)
-	if v.Party == "" && isGun && !slices.Contains(v.Reasons, treaty.ReasonCloseToLine) {
+	unclear := v.Incursion != nil || slices.Contains(v.Reasons, treaty.ReasonCloseToLine) ||
+		slices.Contains(v.Reasons, treaty.ReasonContestedGround)
+	if v.Party == "" && isGun && !unclear {
 		return m.holder(v.Position, v.Time)
 	}
 	return v.Party

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"truceline/internal/attacks"
 	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -13,7 +14,8 @@ import (
 // consultationPeriod presents both parties' events in the period of a consultation.
 type consultationPeriod struct {
 	*period
-	From treaty.Time
+	From     treaty.Time
+	WhoBegan string
 }
 
 // Events returns a link to the period's breaches by a party.
@@ -80,7 +82,10 @@ func (b *Builder) periodOfConsultation(lang *words.Words, c *view.Consultation) 
 		unjudged, errUnjudged := b.views.Unjudged(from, until)
 		front := report.NewFront(lang, b.views.Accord(), b.views.Places, last, list)
 		front.MarkShortfalls(&unjudged, from, until)
-		return consultationPeriod{&period{Front: front, l: b.in(lang)}, from}, errors.Join(errEvents, errUnjudged)
+		front.Attacks, err = b.attacksDuring(lang, from, until, list)
+		p.period, p.From = &period{Front: front, l: b.in(lang)}, from
+		p.WhoBegan = attacks.WhoBegan(lang, b.views.Accord(), list)
+		return p, errors.Join(err, errEvents, errUnjudged)
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"truceline/internal/attacks"
 	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -94,7 +95,7 @@ func (s *Site) Dossier(r *Request, d *Dossier) (*Page, error) {
 		}
 		p.Remarks = append(p.Remarks, record)
 	}
-	title, id := report.Title(r.Lang, l.accord, v), d.View.ID.String()
+	title, id := report.VerdictHeading(r.Lang, l.accord, v), d.View.ID.String()
 	if d.View.Withdrawn {
 		title = l.Text("list.withdrawn") + ": " + title
 	} else if !d.View.SupersededBy.IsZero() {
@@ -149,7 +150,8 @@ func (p *dossierPage) AgreedLater() (n int) {
 	v := p.View.Verdict
 	for _, nation := range v.Missing {
 		a := p.attestations[nation].Attestation
-		if a != nil && a.Assessment.Finding == v.Outcome && a.Assessment.Party == v.Party {
+		if a != nil && a.Assessment.Finding == v.Outcome && a.Assessment.Party == v.Party &&
+			(a.Assessment.Incursion == nil) == (v.Incursion == nil) {
 			n++
 		}
 	}
@@ -175,6 +177,11 @@ func (p *dossierPage) Votes() (votes []vote) {
 		}
 		if slices.Contains(v.Attesters, nation) {
 			row.Finding = report.Title(l.Words, l.accord, v)
+		}
+		if r := p.attestations[nation].Attestation; r != nil && r.Assessment.Incursion != nil {
+			row.Finding = attacks.Heading(l.Words, l.accord, &treaty.Verdict{Incursion: r.Assessment.Incursion})
+		} else if v.Incursion != nil && v.Inquiry.IsZero() && slices.Contains(v.Attesters, nation) {
+			row.Finding = l.Text("role.incursion")
 		}
 		votes = append(votes, row)
 	}

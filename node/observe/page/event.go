@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"truceline/internal/attacks"
 	"truceline/internal/events"
 	"truceline/node/internal/index"
 	"truceline/node/observe/report"
@@ -69,7 +70,7 @@ func (b *Builder) Event(r *Request) (*Page, error) {
 // includes proven fire.
 func (p eventPage) RoleKey(m events.Member) string {
 	landing := m.Role == events.RoleImpact && !p.IsBlast()
-	if events.IsBlast(m.Verdict) && !landing {
+	if events.IsBlast(m.Verdict) && !landing && p.GroundRole() == "" {
 		return "role.blast"
 	}
 	return "role." + string(m.Role)
@@ -88,8 +89,12 @@ func (p eventPage) Ends() (ends []events.Member) {
 	return ends
 }
 
-// mark adds a verdict's place and flight path to a map.
+// mark adds a verdict's place and flight path, or its attack, to a map.
 func (l *locale) mark(m *report.Overview, v *treaty.Verdict, label string, radiusM uint32) {
+	if events.IsAttack(v) {
+		m.Attacks = append(m.Attacks, attacks.SymbolOf(l.Words, l.accord, v))
+		return
+	}
 	if p := l.site.Places.Near(v.Position.Degrees()); p != nil && p.Km == 0 { // the marker would hide the town's name
 		label += " · " + p.Town.NameIn(l.Code)
 	}

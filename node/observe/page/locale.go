@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/internal/attacks"
 	"truceline/internal/events"
 	"truceline/internal/style"
 	"truceline/internal/words"
@@ -68,7 +69,10 @@ func (l *locale) functions() template.FuncMap {
 		"second":   func(t treaty.Time) string { return report.Second(w, t) },
 		"exercise": func(text string) string { return report.MarkExercise(w, a, text) },
 
-		"title":      func(v *treaty.Verdict) string { return report.Title(w, a, v) },
+		"title":      func(v *treaty.Verdict) string { return report.VerdictHeading(w, a, v) },
+		"whyNobody":  func(v *treaty.Verdict) string { return report.WhyNobody(w, v) },
+		"attack":     func(v *treaty.Verdict) string { return attacks.Story(w, a, v) },
+		"area":       func(o *treaty.Occupation) string { return attacks.Area(w, o) },
 		"agreement":  func(v *treaty.Verdict) string { return report.Agreement(w, v) },
 		"finding":    func(f treaty.Finding, p treaty.Party) string { return report.FindingText(w, a, f, p) },
 		"likelihood": func(f treaty.Finding, p treaty.PPM) string { return report.LikelihoodText(w, f, p) },
@@ -163,7 +167,8 @@ func (l *locale) date(form string, at treaty.Time) string {
 // what returns the name of a verdict's class of act. For an INCONCLUSIVE it is worded as "possible".
 func (l *locale) what(v *treaty.Verdict) string {
 	class := report.ClassText(l.Words, v)
-	if v.Outcome == treaty.Inconclusive && v.Class != treaty.ClassUndetermined && !events.IsBlast(v) {
+	if v.Outcome == treaty.Inconclusive && v.Class != treaty.ClassUndetermined && !events.IsBlast(v) &&
+		v.Incursion == nil {
 		return l.say("list.possible", "what", class)
 	}
 	return report.Capital(class)

@@ -147,7 +147,8 @@ func (p *period) page(section string) Page {
 		sentences = append(sentences, report.PartyTotal(p.l.Words, p.l.accord, party)+".")
 	}
 	page := Page{
-		Title: p.Headline() + " · " + p.Dateline(), Section: section, Live: p.Until != 0 && !p.IsMonth,
+		Title: cmp.Or(p.graveAttack(), p.Headline()) + " · " + p.Dateline(), Section: section,
+		Live:        p.Until != 0 && !p.IsMonth,
 		Description: strings.Join(append(sentences, report.HarmSentence(p.l.Words, &p.Totals.Harm)), " "),
 		Permalink:   p.linkTo(startOf(p.Day)).Path, Filter: p.Filter(),
 	}
@@ -223,13 +224,13 @@ func (p *period) Headline() string {
 	return report.WithSize(p.l.Words, p.l.say(key, "n", n), p.Totals.Parties[0].Plus(p.Totals.Parties[1].Size))
 }
 
-// Lead returns the page's first line: the gravest event, or else the counts. A month without casualties leads with its
-// counts, because a headline about a single shell would make the month look violent.
+// Lead returns the page's first line: the gravest event, or else a grave attack that lasts, or else the counts. A month
+// does not lead with fire that had no casualties, because a single shell would make the month look violent.
 func (p *period) Lead() string {
-	if g := p.Gravest; g != nil && (!p.IsMonth || g.Killed+g.Hurt > 0) {
+	if g := p.Gravest; g != nil && (!p.IsMonth || g.Killed+g.Hurt > 0 || p.gravestIsAttack()) {
 		return g.Headline
 	}
-	return p.Headline()
+	return cmp.Or(p.graveAttack(), p.Headline())
 }
 
 // OtherHarm states the casualties and damage of the whole period, unless the gravest event accounts for all of them.
@@ -343,6 +344,9 @@ func (p *period) Map() *report.Overview {
 	}
 	if !p.HasSizes() {
 		m.Villages = p.Linked(p.Villages, len(p.Villages))
+	}
+	for _, x := range p.Attacks {
+		m.Attacks = append(m.Attacks, x.Symbol)
 	}
 	if p.Unheard != nil && !p.IsMonth {
 		m.Hatched = p.Unheard.Paths

@@ -96,10 +96,11 @@ func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*
 		f.Until, latest = max(from, min(b.index.Log().CosignedLedgerTime(), ends)), all
 		f.Ballots, err = b.ballots()
 	}
-	var errGaps, errLatest error
+	var errAttacks, errGaps, errLatest error
+	f.Attacks, errAttacks = b.attacksDuring(lang, from, until, all)
 	f.Unheard, errGaps = b.coverageGaps(min(lastDay, treaty.DayOf(now).Add(-2*oneDay)))
 	f.Latest, errLatest = b.latest(lang, latest)
-	return f, list, errors.Join(err, errGaps, errLatest)
+	return f, list, errors.Join(err, errAttacks, errGaps, errLatest)
 }
 
 // coverageGaps returns where artillery could have gone undetected on a day, or nil if no nation has reported.

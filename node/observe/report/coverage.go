@@ -3,6 +3,7 @@ package report
 import (
 	"slices"
 
+	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -75,7 +76,7 @@ func Covered(a *treaty.Accord, day treaty.Time, said []CoveredClass, judged []Ju
 // mayBeFire reports whether a verdict is about fire of the given class or of an unidentified class. If so, the report
 // must not state that no fire of the given class was found.
 func mayBeFire(v *treaty.Verdict, class treaty.EventClass) bool {
-	if v.Outcome == treaty.NoBreach && slices.Contains(v.Reasons, treaty.ReasonNotFire) {
+	if events.GroundRole(v) != "" || v.Outcome == treaty.NoBreach && slices.Contains(v.Reasons, treaty.ReasonNotFire) {
 		return false
 	}
 	switch v.Class {

@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -55,7 +56,7 @@ func (r *Report) Markdown(w *words.Words) []byte {
 	for _, n := range notes {
 		fmt.Fprintf(&b, "\n%s\n", markdown.Replace(n))
 	}
-	for _, s := range append(r.totals(w), r.Sections(w)...) {
+	for _, s := range slices.Concat(r.attackSections(w), r.totals(w), r.Sections(w)) {
 		fmt.Fprintf(&b, "\n## %s\n", s.Title)
 		for _, n := range s.Notes {
 			fmt.Fprintf(&b, "\n%s\n", markdown.Replace(n))
@@ -124,6 +125,12 @@ func (r *Report) CSV(w *words.Words) ([]byte, error) {
 	for _, s := range r.totals(w) {
 		for _, row := range s.Rows {
 			write(s.Title+": "+row[0], "", row[1], "", "", row[2], "", "", "", "", "", row[3])
+		}
+	}
+	for _, s := range r.attackSections(w) {
+		for i, row := range s.Rows {
+			x := &r.Front.Attacks[i]
+			write(row[3], x.Place, string(x.Party), "", "", "", "", "", "", x.Time.Std().Format("2006-01-02 15:04"))
 		}
 	}
 	for _, x := range r.Reasons {

@@ -1,11 +1,13 @@
 package report
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
 	"time"
 
+	"truceline/internal/attacks"
 	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	"truceline/internal/words"
@@ -57,6 +59,9 @@ type Front struct {
 	WeekActs     [][2]int         `json:"week_acts,omitempty"`
 	// BasisSizes counts the rounds and strikes in each party's breaches, by treaty.Basis.
 	BasisSizes [2][3]events.Size `json:"basis_sizes"`
+
+	// Attacks lists the period's incursions and occupations, and the grave ones that last into it, gravest first.
+	Attacks []Attack `json:"attacks,omitempty"`
 }
 
 // KindCount counts each party's breaches with one kind of weapon.
@@ -108,7 +113,7 @@ func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *event
 		Party: v.Party, Class: v.Class, Likelihood: v.Likelihood, Basis: v.Basis, Withdrawn: v.Withdrawn,
 		Place: PlaceName(w, places, v.Position), Title: EventTitle(w, a, e), Story: EventSentence(w, a, places, e),
 		Harm: HarmSentence(w, e.Harm), Agreement: Agreement(w, v), What: eventClass(w, e),
-		Size: e.Size, SizeText: SizeText(w, statedSize(e)),
+		Size: e.Size, SizeText: cmp.Or(attacks.Size(w, v), SizeText(w, statedSize(e))),
 	}
 	if e.Harm != nil {
 		l.Killed, l.Hurt = e.Harm.Confirmed.Killed, e.Harm.Confirmed.Hurt
@@ -176,9 +181,15 @@ func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day trea
 		if e.Class == treaty.ClassLaunch { // radars alone cannot distinguish a distant gun from a rocket launcher
 			kind = KindOf(treaty.ClassArtillery)
 		}
+		kind = cmp.Or(string(e.GroundRole()), kind)
 		k := byKind[kind]
 		k.Kind, k.Counts[party], k.Sizes[party] = kind, k.Counts[party]+1, k.Sizes[party].Plus(e.Size)
 		byKind[kind], f.BasisSizes[party][e.Basis] = k, f.BasisSizes[party][e.Basis].Plus(e.Size)
+	}
+	for _, role := range events.GroundRoles {
+		if k, ok := byKind[string(role)]; ok {
+			f.Kinds = append(f.Kinds, k)
+		}
 	}
 	for _, kind := range Kinds {
 		if k, ok := byKind[kind]; ok {
@@ -249,6 +260,7 @@ type OtherCount struct {
 // OtherCounts returns the counts of the events that are not breaches. It omits counts of zero.
 func (f *Front) OtherCounts(w *words.Words, a *treaty.Accord) (counts []OtherCount) {
 	t := f.Totals
+	counts = append(counts, OtherCount{Name: w.Text("status.incursion"), Status: events.Incursion, Count: t.Incursions})
 	for _, p := range t.Parties {
 		name := w.Text("totals.crossings", words.Args{"party": a.PartyName(w.Code, p.Party)})
 		counts = append(counts, OtherCount{name, events.Crossing, p.Party, p.Crossings, events.Size{}})

@@ -36,7 +36,7 @@ func gravestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []
 	equals := func(o events.Event) bool {
 		return o.Status == events.Breach && o.Party != e.Party && o.Size.Acts() >= e.Size.Acts()
 	}
-	if toll == (events.Toll{}) && slices.ContainsFunc(list, equals) {
+	if toll == (events.Toll{}) && !events.IsGraveAttack(e.LeadVerdict()) && slices.ContainsFunc(list, equals) {
 		return nil
 	}
 	g := &Gravest{Latest: LatestOf(w, a, places, e), Certainty: certainty(w, e.LeadVerdict())}
@@ -62,7 +62,7 @@ func gravestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []
 
 func certainty(w *words.Words, v *treaty.Verdict) string {
 	if v.Outcome == treaty.Inconclusive {
-		return w.Text("verdict.says.INCONCLUSIVE")
+		return WhyNobody(w, v)
 	}
 	likelihood := ""
 	if v.Outcome == treaty.Breach && HasLikelihood(v) {

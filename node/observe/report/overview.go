@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/internal/attacks"
 	"truceline/internal/basemap"
 	"truceline/internal/gazetteer"
 	"truceline/internal/svgmap"
@@ -21,7 +22,8 @@ type Overview struct {
 	Marks    []Mark              `json:"marks,omitempty"`
 	Arrows   []Arrow             `json:"arrows,omitempty"`
 	Hatched  [][]treaty.Position `json:"hatched,omitempty"` // parts of the line that are poorly covered
-	Numbered []treaty.Position   `json:"-"`                 // places marked 1, 2, 3 and so on
+	Attacks  []attacks.Symbol    `json:"attacks,omitempty"`
+	Numbered []treaty.Position   `json:"-"` // places marked 1, 2, 3 and so on
 	// Landings is true if the counts in Villages are rounds and strikes at the place where they landed. Otherwise they
 	// are breaches.
 	Landings bool `json:"-"`
@@ -35,6 +37,16 @@ func (m *Overview) HasOrigins() bool {
 // HasUnattributed reports whether any circle stands for impacts that are attributed to no party.
 func (m *Overview) HasUnattributed() bool {
 	return slices.ContainsFunc(m.Villages, func(v Village) bool { return v.Party < 0 })
+}
+
+// HasIncursions reports whether the map has the arrow of an incursion.
+func (m *Overview) HasIncursions() bool {
+	return slices.ContainsFunc(m.Attacks, func(s attacks.Symbol) bool { return s.Path != nil })
+}
+
+// HasOccupations reports whether the map has occupied ground.
+func (m *Overview) HasOccupations() bool {
+	return slices.ContainsFunc(m.Attacks, func(s attacks.Symbol) bool { return s.Ring != nil })
 }
 
 // Mark is the place of an act. Party is the index of the accused party, or -1.
@@ -65,7 +77,7 @@ func (m *Overview) SVG(w *words.Words, width, height float64) string {
 
 func (m *Overview) draw(w *words.Words, width, height float64) *svgmap.Canvas {
 	terms := svgmap.TermsAt(m.Accord.In(w.Code), max(m.At, m.Accord.Founded))
-	var shown []treaty.Position
+	shown := attacks.Positions(m.Attacks)
 	for _, v := range m.Villages {
 		shown = append(shown, svgmap.Degrees(v.Lat, v.Lon))
 	}
@@ -85,6 +97,7 @@ func (m *Overview) draw(w *words.Words, width, height float64) *svgmap.Canvas {
 	if m.Accord.Exercise {
 		c.Stamp(w.Text("exercise"))
 	}
+	c.Printf("%s", attacks.SVG(c.Projection, m.Attacks))
 	for _, a := range m.Arrows {
 		c.Arrow(a.Path, a.Likely)
 	}
@@ -102,7 +115,7 @@ func (m *Overview) draw(w *words.Words, width, height float64) *svgmap.Canvas {
 }
 
 // drawVillages merges a party's overlapping circles, and moves those of different parties apart, so that the visible
-// counts add up.
+// counts add up. It then labels the attacks and the villages, in the room that remains.
 func (m *Overview) drawVillages(c *svgmap.Canvas) {
 	type circle struct {
 		Village
@@ -137,6 +150,7 @@ func (m *Overview) drawVillages(c *svgmap.Canvas) {
 			c.Count(o.x, o.y, radius(*o), o.Party, o.Count)
 		}
 	}
+	attacks.Label(&c.Layout, m.Attacks, func(name string, x, y, radius float64) { c.Label(name, x, y, radius, true) })
 	for _, o := range all {
 		x, y := c.Point(svgmap.Degrees(o.TownLat, o.TownLon))
 		if math.Hypot(x-o.x, y-o.y) < radius(o)+3 || !c.Label(o.Name, x, y, 0, true) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/internal/attacks"
 	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	"truceline/internal/words"
@@ -14,6 +15,10 @@ import (
 func EventTitle(w *words.Words, a *treaty.Accord, e *events.Event) string {
 	class, finding := eventClass(w, e), w.Text("status."+string(e.Status))
 	switch {
+	case e.Status == events.Incursion || e.Status == events.Breach && e.GroundRole() != "":
+		return attacks.Title(w, a, e.LeadVerdict())
+	case events.IsContested(e.LeadVerdict()):
+		return Capital(class) + " · " + w.Text("contested.title")
 	case e.Status == events.Breach && e.Basis == treaty.BasisMeasured:
 		return Capital(w.Text("front.by", words.Args{"what": class, "party": a.PartyName(w.Code, e.Party)}))
 	case e.Status == events.Breach:
@@ -27,6 +32,9 @@ func EventTitle(w *words.Words, a *treaty.Accord, e *events.Event) string {
 }
 
 func eventClass(w *words.Words, e *events.Event) string {
+	if role := e.GroundRole(); role != "" {
+		return w.Text("role." + string(role))
+	}
 	if e.IsBlast() {
 		return ClassText(w, e.LeadVerdict())
 	}
@@ -41,6 +49,9 @@ func EventSentence(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *
 		sentences = append(sentences, w.Text(key, words.Args{"place": PlaceName(w, places, end.Position)}))
 	}
 	location := Capital(PlaceName(w, places, e.Position)) + "."
+	if story := attacks.Story(w, a, e.LeadVerdict()); story != "" {
+		return location + " " + story
+	}
 	dismissed := e.Status == events.Withdrawn || e.Status == events.Unconfirmed
 	if dismissed || e.From == nil && (e.Hit == nil || e.IsBlast()) {
 		return location

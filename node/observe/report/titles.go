@@ -4,6 +4,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"truceline/internal/attacks"
 	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/treaty"
@@ -36,6 +37,8 @@ func Title(lang *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
 // instead of a weapon's.
 func ClassText(lang *words.Words, v *treaty.Verdict) string {
 	switch {
+	case events.GroundRole(v) != "":
+		return attacks.Name(lang, v)
 	case !events.IsBlast(v):
 		return lang.Text("class." + v.Class.String())
 	case KindOf(v.Class) == "small_arms":

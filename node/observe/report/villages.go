@@ -44,6 +44,7 @@ func (f *Front) locate(w *words.Words, a *treaty.Accord, places *gazetteer.List,
 		}
 		switch {
 		case e.Status == events.Withdrawn || e.Status == events.Unconfirmed || e.Status == events.NoBreach:
+		case events.IsAttack(e.LeadVerdict()): // it has a symbol of its own
 		case e.Hit != nil:
 			hits = append(hits, spot{position: e.Hit.Position, party: -1, acts: e.Hit.Verdicts})
 			landings = append(landings, spot{position: e.Hit.Position, party: party, acts: acts})

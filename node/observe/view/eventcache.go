@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"truceline/internal/events"
+	"truceline/internal/standing"
 	"truceline/node/internal/index"
 	"truceline/treaty"
 )
@@ -29,6 +30,7 @@ type eventCache struct {
 	// `inquired` holds the verdicts of inquiries, keyed by the verdict that each supersedes. An inquiry can date an act
 	// to any other day, and the original day must then no longer count the act.
 	inquired map[treaty.Hash]events.Judged
+	attacks  []standing.Entry // the inquiries' verdicts on incursions and occupations; append-only
 	days     map[treaty.Time]*cachedDay
 	uses     uint64
 }
@@ -71,7 +73,7 @@ func (c *eventCache) update(x *index.Index) error {
 	floor, size := x.Floor(), x.Indexed()
 	if c.indexes == nil || floor != c.floor || size < c.next {
 		c.next, c.floor, c.inquired = 0, floor, map[treaty.Hash]events.Judged{}
-		c.indexes, c.days = map[treaty.Time][]uint64{}, map[treaty.Time]*cachedDay{}
+		c.indexes, c.days, c.attacks = map[treaty.Time][]uint64{}, map[treaty.Time]*cachedDay{}, nil
 	}
 	if size == c.next {
 		return nil
@@ -111,6 +113,9 @@ func (c *eventCache) updateInquired(x *index.Index, size uint64) error {
 				return err
 			}
 			c.inquired[v.Verdict.Amends] = events.Judged{ID: v.ID, Verdict: v.Verdict}
+			if events.IsAttack(v.Verdict) {
+				c.attacks = append(c.attacks, standing.Entry{ID: v.ID, Verdict: v.Verdict})
+			}
 		}
 	}
 	return nil

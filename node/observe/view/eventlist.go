@@ -41,6 +41,9 @@ func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
 	if e.Hit != nil && e.Hit.Likely || e.From != nil && e.From.Likely || e.Harm != nil && e.Harm.Likely {
 		text = strings.TrimSpace(text) + " " + lang.Text("story.likely.note")
 	}
+	if v := e.LeadVerdict(); e.Status == events.Incursion || events.IsContested(v) {
+		text = strings.TrimSpace(text) + " " + report.WhyNobody(lang, v)
+	}
 	return Event{*e, a.Exercise, report.MarkExercise(lang, a, report.EventTitle(lang, a, e)), strings.TrimSpace(text)}
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	"truceline/node/internal/index"
 	"truceline/node/observe/report"
@@ -21,6 +22,8 @@ type Verdict struct {
 	SupersededBy treaty.Hash `json:"superseded_by,omitzero"`
 	// Withdrawn is true if SupersededBy is a withdrawal.
 	Withdrawn bool `json:"withdrawn,omitempty"`
+	// Contested is true if SupersededBy has set this breach aside, because its ground is contested.
+	Contested bool `json:"contested,omitempty"`
 	// WithdrawnLater is set if a later accord withdrew the verdict. This accord's keys cannot prove that, so a
 	// verifying page shows the withdrawal as unverified.
 	WithdrawnLater *LaterSuccessor `json:"withdrawn_later,omitempty"`
@@ -160,6 +163,7 @@ func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
 		return out, nil
 	}
 	out.Status, out.SupersededBy, out.Withdrawn = "SUPERSEDED", status.Successor.ID, status.Successor.IsWithdrawal()
+	out.Contested = v.Outcome == treaty.Breach && events.IsContested(status.Successor.Verdict)
 	switch later, accord := r.Index.LaterSuccessor(id); {
 	case later.ID != out.SupersededBy:
 	case out.Withdrawn:

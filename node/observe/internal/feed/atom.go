@@ -137,7 +137,7 @@ func (a Atom) Verdicts(f *view.Filter, p view.Paging) ([]byte, error) {
 
 func (a Atom) title(shown *view.Verdict) string {
 	v, lang, accord := shown.Verdict, a.Lang, a.Views.Accord()
-	what := fmt.Sprintf("%s (%s), %s", report.MarkExercise(lang, accord, report.Title(lang, accord, v)),
+	what := fmt.Sprintf("%s (%s), %s", report.MarkExercise(lang, accord, report.VerdictHeading(lang, accord, v)),
 		report.ClassText(lang, v), report.PlaceName(lang, shown.Gazetteer(), v.Position))
 	when := lang.Time(v.Time.Std()) + " UTC"
 	if !shown.SupersededBy.IsZero() {

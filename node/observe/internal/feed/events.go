@@ -37,7 +37,8 @@ var eventColumns = strings.Fields(`time last exercise status party basis origin 
 	killed_confirmed killed_reported hurt_confirmed hurt_reported buildings_confirmed buildings_reported harm_link
 	verdicts breach_verdicts agreement event lead_verdict
 	rounds strikes blasts other_acts likelihood likelihood_percent confidence
-	uncertainty_m from_uncertainty_m hit_uncertainty_m`)
+	uncertainty_m from_uncertainty_m hit_uncertainty_m
+	act vehicles armoured people depth_m major area_m2 ended_at`)
 
 // eventValues returns an event's values by column. An unknown value is absent.
 func eventValues(views *view.Reader, lang *words.Words, e *events.Event) map[string]any {
@@ -60,6 +61,7 @@ func eventValues(views *view.Reader, lang *words.Words, e *events.Event) map[str
 	if lead.Clause != "" {
 		values["clause"] = lead.Clause
 	}
+	addGround(values, e)
 	addPlace := func(prefix string, m *events.Member) {
 		at := m.Verdict.Position
 		if m.UncertaintyM > 0 {
@@ -82,6 +84,24 @@ func eventValues(views *view.Reader, lang *words.Words, e *events.Event) map[str
 		values["harm_link"] = linkName(h.Likely)
 	}
 	return values
+}
+
+// addGround adds the values of an incursion, an occupation or interference.
+func addGround(values map[string]any, e *events.Event) {
+	v := e.LeadVerdict()
+	if role := e.GroundRole(); role != "" {
+		values["act"] = role
+	}
+	if in := v.Incursion; in != nil {
+		values["vehicles"], values["armoured"], values["people"] = in.Vehicles, in.Armoured, in.People
+		values["depth_m"], values["major"] = in.DepthM, in.Major
+	}
+	if v.Occupation != nil {
+		values["area_m2"] = v.Occupation.AreaM2
+	}
+	if v.EndedAt != 0 {
+		values["ended_at"] = v.EndedAt
+	}
 }
 
 // percent is a percentage with one decimal, truncated as in the summary that the nations sign.

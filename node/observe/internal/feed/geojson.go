@@ -3,6 +3,7 @@ package feed
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 
 	"truceline/internal/events"
 	"truceline/internal/words"
@@ -11,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// feature is a verdict or an event as a GeoJSON point (RFC 7946), or its flight path as a line.
+// feature is a verdict or an event as a GeoJSON point (RFC 7946), its flight path as a line, or its occupied ground.
 type feature struct {
 	Type       string   `json:"type"`
 	ID         string   `json:"id"`
@@ -56,11 +57,20 @@ type featureProperties struct {
 	Origin    treaty.Party `json:"origin,omitempty"`
 	Agreement string       `json:"agreement,omitempty"`
 	Ground    treaty.Party `json:"ground,omitempty"`
-	// These are set for a passage or a strike.
-	Act      treaty.Act        `json:"act,omitempty"`
+	// These are set for a passage or a strike. An act on the ground has Act too, and an incursion CameFrom.
+	Act      string            `json:"act,omitempty"`
 	Kind     treaty.FlightKind `json:"flight_kind,omitempty"`
 	CameFrom treaty.Party      `json:"came_from,omitempty"`
 	Passage  treaty.Hash       `json:"passage,omitzero"`
+
+	// These are set for an incursion or an occupation.
+	Vehicles uint32      `json:"vehicles,omitempty"`
+	Armoured uint32      `json:"armoured,omitempty"`
+	People   uint32      `json:"people,omitempty"`
+	DepthM   uint32      `json:"depth_m,omitempty"`
+	Major    bool        `json:"major,omitempty"`
+	AreaM2   uint64      `json:"area_m2,omitempty"`
+	EndedAt  treaty.Time `json:"ended_at,omitempty"`
 }
 
 type geoJSONEncoder struct {
@@ -79,15 +89,37 @@ func (*geoJSONEncoder) End(b *bytes.Buffer) { b.WriteString("\n]}\n") }
 func (e *geoJSONEncoder) Add(b *bytes.Buffer, shown *view.Verdict) error {
 	v := shown.Verdict
 	f := feature{"Feature", shown.ID.String(), geometry{"Point", coordinates(v.Position)}, e.properties(shown)}
-	if err := e.write(b, &f); err != nil || v.Flight == nil || len(v.Flight.Path) == 0 {
+	if err := e.write(b, &f); err != nil {
 		return err
 	}
-	var path [][2]float64
-	for _, p := range v.Flight.Path {
-		path = append(path, coordinates(p))
+	switch {
+	case v.Occupation != nil:
+		f.ID, f.Geometry = f.ID+"-area", polygon(v.Occupation.Ring)
+	case v.Flight != nil && len(v.Flight.Path) > 0:
+		f.ID, f.Geometry = f.ID+"-path", geometry{"LineString", allCoordinates(v.Flight.Path)}
+	default:
+		return nil
 	}
-	f.ID, f.Geometry = f.ID+"-path", geometry{"LineString", path}
 	return e.write(b, &f)
+}
+
+func allCoordinates(positions []treaty.Position) (all [][2]float64) {
+	for _, p := range positions {
+		all = append(all, coordinates(p))
+	}
+	return all
+}
+
+// polygon returns the area within a closed ring. RFC 7946 requires the ring to run counterclockwise.
+func polygon(ring []treaty.Position) geometry {
+	outline, clockwise := allCoordinates(ring), 0.0
+	for i := 1; i < len(outline); i++ {
+		clockwise += (outline[i][0] - outline[i-1][0]) * (outline[i][1] + outline[i-1][1])
+	}
+	if clockwise > 0 {
+		slices.Reverse(outline)
+	}
+	return geometry{"Polygon", [][][2]float64{outline}}
 }
 
 func (e *geoJSONEncoder) properties(shown *view.Verdict) featureProperties {
@@ -100,12 +132,20 @@ func (e *geoJSONEncoder) properties(shown *view.Verdict) featureProperties {
 		Uncertainty: nilIfZero(shown.Uncertainty), SupersededBy: nilIfZero(shown.SupersededBy),
 		Standing: nilIfZero(shown.Standing), Inquiry: v.Inquiry,
 		Origin: events.OriginOf(v), Agreement: report.Agreement(e.lang, v),
+		Act: string(events.GroundRole(v)), EndedAt: v.EndedAt,
 	}
 	if report.HasLikelihood(v) {
 		p.Likelihood = new(float64(v.Likelihood) / 1e4)
 	}
 	if f := v.Flight; f != nil {
-		p.Act, p.Kind, p.CameFrom, p.Passage = f.Act, f.Kind, f.CameFrom, f.Passage
+		p.Act, p.Kind, p.CameFrom, p.Passage = f.Act.String(), f.Kind, f.CameFrom, f.Passage
+	}
+	if in := v.Incursion; in != nil {
+		p.Vehicles, p.Armoured, p.People = in.Vehicles, in.Armoured, in.People
+		p.CameFrom, p.DepthM, p.Major = in.CameFrom, in.DepthM, in.Major
+	}
+	if v.Occupation != nil {
+		p.AreaM2 = v.Occupation.AreaM2
 	}
 	return p
 }

@@ -3,10 +3,11 @@
 
 const chart = { view: null, content: null, moved: false };
 const centreOf = (village) => positionOf(village.lat, village.lon);
+const extentOf = (attack) => [...attack.path ?? [], ...attack.ring ?? []];
 
 // showMap draws content in the element "map". The view follows the content until the reader moves it.
 function showMap(content) {
-  chart.content = { villages: [], marks: [], arrows: [], ...content };
+  chart.content = { villages: [], marks: [], arrows: [], attacks: [], ...content };
   if (!chart.view) {
     chart.view = new LandMap(byId("map"), drawMap);
     chart.view.leaflet.on("movestart", () => { chart.moved ||= !chart.view.fitting; });
@@ -15,15 +16,16 @@ function showMap(content) {
 }
 
 function drawMap() {
-  const { view, content } = chart, { villages, marks, arrows } = content;
+  const { view, content } = chart, { villages, marks, arrows, attacks } = content;
   const signs = [...villages.map(centreOf), ...marks.map((m) => m.position)];
-  const shown = [...signs, ...arrows.flatMap((a) => a.path)];
+  const shown = [...signs, ...arrows.flatMap((a) => a.path), ...attacks.flatMap(extentOf)];
   if (!chart.moved) view.show(shown.length ? shown : network.lines.flatMap((l) => l.vertices), 12_000);
   view.keepFree([...signs, ...villages.filter((v) => v.name).map((v) => positionOf(v.town_lat, v.town_lon))]);
   drawLand(view, content, () => {
+    drawAttacks(view, attacks);
     for (const a of arrows) drawArrow(view, a);
     drawMarks(view, marks);
-    drawCircles(view, villages);
+    drawCircles(view, villages, () => labelAttacks(view, attacks));
   });
   const isCredited = withoutTags(view.credit).split(/[,\u00a9]/).every((s) => t("map.sources").includes(s.trim()));
   if (!isCredited) byId("map-credit").replaceChildren(...creditNodes(view.credit));
@@ -34,6 +36,30 @@ function drawArrow(view, { path: positions, likely }) {
   const barb = (turn) => [x - 20 * Math.cos(angle + turn), y - 20 * Math.sin(angle + turn)];
   view.svg.append(draw("path", { class: likely ? "arrow likely" : "arrow", d: path(points) }),
     draw("path", { class: "arrow", d: path([barb(0.3), [x, y], barb(-0.3)]) }));
+}
+
+// drawAttacks and labelAttacks follow attacks.SVG and attacks.Label.
+function drawAttacks(view, attacks) {
+  for (const a of attacks.filter((a) => a.ring).reverse()) {
+    view.svg.append(draw("path", { class: `occupied side-${a.party}`, d: path(a.ring.map(view.pixel)) + "Z" }));
+  }
+  for (const a of attacks.filter((a) => a.path).reverse()) {
+    const [from, to] = a.path, [[x, y], [toX, toY]] = a.path.map(view.pixel);
+    // On a map of the whole line both ends may be one pixel, so the angle comes from the coordinates.
+    const east = (to.lon_e7 - from.lon_e7) * Math.cos(from.lat_e7 / 1e7 * Math.PI / 180);
+    const angle = Math.atan2(from.lat_e7 - to.lat_e7, east) * 180 / Math.PI;
+    const d = `M-22-5H${Math.max(22, Math.hypot(toX - x, toY - y)) - 14}v-7l14 12l-14 12v-7H-22Z`;
+    view.taken.push([x - 22, y - 22, x + 22, y + 22]);
+    view.svg.append(draw("path",
+      { class: `incursion side-${a.party}`, d, transform: `translate(${x} ${y}) rotate(${angle})` }));
+  }
+}
+
+function labelAttacks(view, attacks) {
+  for (const a of attacks.filter((a) => a.path || a.ring)) {
+    const box = L.bounds(extentOf(a).map(view.pixel)), centre = box.getCenter(), size = box.getSize();
+    label(view, "named", a.name, [centre.x, centre.y], Math.max(22, size.x / 2, size.y / 2));
+  }
 }
 
 function drawMarks(view, marks) {
@@ -49,8 +75,8 @@ function drawMarks(view, marks) {
 }
 
 // drawCircles merges a party's overlapping circles, and moves those of different parties apart, so that the visible
-// counts add up.
-function drawCircles(view, villages) {
+// counts add up. labelFirst places the labels that take precedence over the villages' names.
+function drawCircles(view, villages, labelFirst) {
   const circles = [], maxRadius = clamp(view.width / 30, 15, 26), named = new Set([""]);
   for (const v of villages) {
     const [x, y] = view.pixel(centreOf(v));
@@ -65,6 +91,7 @@ function drawCircles(view, villages) {
     for (const step = covering()?.y > o.y ? -2 : 2; covering();) o.y += step;
     view.taken.push([o.x - o.r, o.y - o.r, o.x + o.r, o.y + o.r]);
   });
+  labelFirst();
   for (const o of circles) {
     const town = view.pixel(positionOf(o.town_lat, o.town_lon));
     if (!named.has(o.name) && !label(view, "named", o.name, town)) label(view, "named", o.name, [o.x, o.y], o.r);

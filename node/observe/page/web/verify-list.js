@@ -21,21 +21,31 @@ function statusKey(v, successor) {
   return v.standing ? "list.standing" : "";
 }
 
+// groundKey returns the message for an occupation, interference or an incursion, or "". It follows attacks.Name.
+function groundKey(x) {
+  if (x.occupation) return "role.occupation";
+  if (x.interference) return "role.interference";
+  if (!x.incursion) return "";
+  return x.incursion.major && x.outcome !== "NO_BREACH" ? "attack.major" : "role.incursion";
+}
+
 // blastKey returns the message for a blast that is not shown to be fire, or "". It follows events.IsBlast.
 function blastKey(x) {
   const small = ["SMALL_ARMS", "SHOT", "BURST"].includes(x.class);
   const heavy = ["ARTILLERY", "MORTAR", "ROCKET_ARTILLERY", "TANK", "MISSILE", "LAUNCH", "IMPACT"].includes(x.class);
   const cleared = x.outcome === "NO_BREACH" && (x.basis === "inquiry" || x.reasons?.includes("AIR_DEFENCE"));
-  if (x.flight || x.outcome === "BREACH" || cleared || x.modalities?.includes("weapon_radar")) return "";
+  if (x.flight || x.incursion || x.outcome === "BREACH" || cleared || x.modalities?.includes("weapon_radar")) return "";
   return small ? "class.bang" : heavy ? "class.blast" : "";
 }
 
 function verdictRow(v, status) {
   const x = v.verdict, later = v.withdrawn_later ?? v.superseded_later, lang = `?lang=${words.code}`;
-  const blast = blastKey(x), what = t(blast || `class.${x.class}`), clause = network.clauses.find((c) => c.id === x.clause);
-  const facts = [clock(x.time), x.outcome === "INCONCLUSIVE" && !blast ? t("list.possible", { what }) : what,
+  const blast = blastKey(x), ground = groundKey(x), what = t(ground || blast || `class.${x.class}`);
+  const clause = network.clauses.find((c) => c.id === x.clause);
+  const facts = [clock(x.time), x.outcome === "INCONCLUSIVE" && !blast && !ground ? t("list.possible", { what }) : what,
     v.place?.names?.[words.code], !x.withdrawn && t(`basis.${x.basis ?? "measured"}`)];
-  const title = el("summary", {}, el(status ? "s" : "strong", {}, outcome(x)), " ",
+  const heading = x.incursion && x.basis !== "inquiry" ? t("status.incursion") : outcome(x);
+  const title = el("summary", {}, el(status ? "s" : "strong", {}, heading), " ",
     status || later ? el("span", { class: "tag" }, status ? t(status) : `${t("list.superseded")}?`) : "",
     el("small", {}, facts.filter(Boolean).join(" \u00b7 ")));
   const laterLink = later && el("a", { href: `/accords/${later.accord}/verdict/${later.verdict}${lang}` },
@@ -44,7 +54,8 @@ function verdictRow(v, status) {
   return el("details", { "data-id": v.id }, title, later ? el("p", { class: "problem" }, laterLink) : "",
     agreed ? paragraph("agreement", { a: x.attesters.length, of: network.n }) : "",
     clause ? el("p", {}, `${t("detail.clause", { id: clause.id })}: `, clause.text) : "",
-    ...(x.reasons ?? []).map((r) => paragraph(`reason.${r}`)), el("blockquote", { lang: "en" }, x.summary),
+    ...(!x.incursion && x.reasons || []).map((r) => paragraph(`reason.${r}`)),
+    el("blockquote", { lang: "en" }, x.summary),
     blast ? paragraph("blast.note") : "",
     el("p", { class: "links" }, el("a", { href: `/verdict/${v.id}${lang}` }, t("verdict.title"),
       " ", v.id.slice(0, 12)),

@@ -1,0 +1,63 @@
+package casepage
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"truceline/internal/attacks"
+	"truceline/internal/events"
+	"truceline/treaty"
+)
+
+// attacksAtOnce is the number of incursions and occupations that the page shows; the rest are collapsed.
+const attacksAtOnce = 4
+
+// briefOnGround adds the incursions and occupations with which format 6 leads, and who began.
+func (p *page) briefOnGround() {
+	accord, b := p.Net.Accord, p.Briefing
+	var triggering []events.Judged
+	for _, x := range p.Breaches {
+		if !x.Withdrawn {
+			current := events.Judged{ID: cmp.Or(x.LatestID, x.ID), Verdict: cmp.Or(x.Latest, x.Verdict)}
+			triggering = append(triggering, current)
+		}
+	}
+	var cards []card
+	for _, j := range attacks.During(accord, 0, math.MaxInt64, p.events, triggering) {
+		k := p.groundCard(j)
+		if i := slices.IndexFunc(p.events, func(e events.Event) bool { return e.Lead == j.ID }); i >= 0 {
+			k = p.sizedCard(&p.events[i])
+		}
+		cards, p.symbols = append(cards, k), append(p.symbols, attacks.SymbolOf(p.words, accord, j.Verdict))
+	}
+	n := min(len(cards), attacksAtOnce)
+	b.Attacks, b.MoreAttacks, b.WhoBegan = cards[:n], cards[n:], attacks.WhoBegan(p.words, accord, p.events)
+}
+
+// groundCard returns the box that describes an incursion, an occupation or interference.
+func (p *page) groundCard(j events.Judged) card {
+	v, accord := j.Verdict, p.Net.Accord
+	where := p.minute(v.Time) + " UTC. " + p.Text("event.place", "place", p.shortPlace(v.Position))
+	k := card{
+		Title: attacks.Heading(p.words, accord, v), Tags: p.texts("basis." + v.Basis.String()),
+		Lines: []string{strings.TrimSpace(where + " " + attacks.Story(p.words, accord, v))},
+	}
+	switch {
+	case v.Outcome == treaty.Breach:
+		k.Note = p.sureness(v) + " " + p.Text("event.verdict", "id", j.ID.Short(), "clause", string(v.Clause))
+	case v.Basis == treaty.BasisInquiry:
+		k.Note = p.Text("attack.undecided")
+	default:
+		k.Note = p.Text("attack.nobody") + " " + p.agreement(v)
+	}
+	return k
+}
+
+// withoutAttacks omits the incursions and occupations, which format 6 presents and draws separately.
+func (p *page) withoutAttacks(list []events.Event) []events.Event {
+	return slices.DeleteFunc(slices.Clone(list), func(e events.Event) bool {
+		return p.Format >= Format6 && events.IsAttack(e.LeadVerdict())
+	})
+}

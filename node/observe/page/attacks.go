@@ -1,0 +1,47 @@
+package page
+
+import (
+	"slices"
+
+	"truceline/internal/attacks"
+	"truceline/internal/events"
+	"truceline/internal/words"
+	"truceline/node/observe/report"
+	"truceline/treaty"
+)
+
+// attacksDuring describes the incursions and occupations of the period [from, until). `list` holds the events of that
+// period, and may hold earlier ones.
+func (b *Builder) attacksDuring(
+	lang *words.Words, from, until treaty.Time, list []events.Event,
+) ([]report.Attack, error) {
+	established, err := b.views.EstablishedAttacks()
+	a := b.views.Accord()
+	return report.AttacksOf(lang, a, b.views.Places, attacks.During(a, from, until, list, established)), err
+}
+
+// attackList is a list of attacks, of which Rest is collapsed.
+type attackList struct{ First, Rest []report.Attack }
+
+// OtherAttacks returns the period's incursions and occupations, except for the gravest event.
+func (p *period) OtherAttacks() attackList {
+	const shownAtOnce = 3
+	others := slices.DeleteFunc(slices.Clone(p.Attacks), func(x report.Attack) bool {
+		return p.Gravest != nil && x.Verdict == p.Gravest.ID
+	})
+	n := min(len(others), shownAtOnce)
+	return attackList{others[:n], others[n:]}
+}
+
+// graveAttack returns the title of the period's gravest attack, or "" if none is grave. It may have begun earlier.
+func (p *period) graveAttack() string {
+	if len(p.Attacks) == 0 || !p.Attacks[0].Grave {
+		return ""
+	}
+	return p.Attacks[0].Title
+}
+
+// gravestIsAttack reports whether the period's gravest event is an incursion or an occupation.
+func (p *period) gravestIsAttack() bool {
+	return slices.ContainsFunc(p.Attacks, func(x report.Attack) bool { return x.Verdict == p.Gravest.ID })
+}
