@@ -16,6 +16,7 @@ import (
 	"truceline/node/observe/internal/observetest"
 	"truceline/node/observe/view"
 	"truceline/treaty"
+	"truceline/treaty/treatytest"
 )
 
 // Would catch a route without a description, a description without a route, and an answer with fields that its
@@ -24,16 +25,7 @@ func TestOpenAPI(t *testing.T) {
 	t.Parallel()
 	w := observetest.NewWith(t, ledgertest.Inquiring(false))
 	w.Night()
-	var doc map[string]any
-	if err := yaml.Unmarshal(w.Request("GET", "/openapi.yaml").Body.Bytes(), &doc); err != nil {
-		t.Fatal(err)
-	}
-	closed(doc["components"])
-	schemas := jsonschema.NewCompiler()
-	schemas.AssertFormat()
-	if err := schemas.AddResource("openapi.json", ledgertest.Must(jsonschema.UnmarshalJSON(bytes.NewReader(ledgertest.Must(json.Marshal(doc)))))); err != nil {
-		t.Fatal(err)
-	}
+	doc, schemas := readOpenAPI(t, w)
 	source, err := os.ReadFile("routes.go")
 	if err != nil {
 		t.Fatal(err)
@@ -56,7 +48,7 @@ func TestOpenAPI(t *testing.T) {
 	covered := w.Cover(treaty.DayOf(w.Now), 20, 3)
 	w.Finish()
 	v := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[5]
-	for path, name := range map[string]string{
+	validate(t, w, schemas, map[string]string{
 		"/v1/verdicts?limit=1": "VerdictList", "/v1/verdicts/" + v.ID.String(): "VerdictView",
 		"/v1/checkpoint": "CheckpointView",
 		"/v1/barrages":   "BarrageList",
@@ -73,7 +65,25 @@ func TestOpenAPI(t *testing.T) {
 		"/v1/inquiries": "InquiryList", "/v1/verdicts": "VerdictList",
 		"/v1/events?month=" + v.Verdict.Time.Date()[:7]: "EventList", "/v1/events/" + v.ID.String(): "Event",
 		"/none": "Problem",
-	} {
+	})
+}
+
+func readOpenAPI(t *testing.T, w *observetest.World) (map[string]any, *jsonschema.Compiler) {
+	var doc map[string]any
+	if err := yaml.Unmarshal(w.Request("GET", "/openapi.yaml").Body.Bytes(), &doc); err != nil {
+		t.Fatal(err)
+	}
+	closed(doc["components"])
+	schemas := jsonschema.NewCompiler()
+	schemas.AssertFormat()
+	if err := schemas.AddResource("openapi.json", ledgertest.Must(jsonschema.UnmarshalJSON(bytes.NewReader(ledgertest.Must(json.Marshal(doc)))))); err != nil {
+		t.Fatal(err)
+	}
+	return doc, schemas
+}
+
+func validate(t *testing.T, w *observetest.World, schemas *jsonschema.Compiler, schemaByPath map[string]string) {
+	for path, name := range schemaByPath {
 		got, err := jsonschema.UnmarshalJSON(w.Request("GET", path).Body)
 		if err == nil {
 			err = ledgertest.Must(schemas.Compile("openapi.json#/components/schemas/" + name)).Validate(got)
@@ -82,6 +92,30 @@ func TestOpenAPI(t *testing.T) {
 			t.Errorf("%s: %v", path, err)
 		}
 	}
+}
+
+// Would catch a key of an incursion, an occupation or a reversed breach that its schema does not name.
+func TestOpenAPIDescribesAttacks(t *testing.T) {
+	t.Parallel()
+	w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+		treatytest.Consulting(a)
+		treatytest.Inquiring(a)
+		ledgertest.ForbidAttacks(a)
+	}))
+	at := ledgertest.Place(48.01, 37.9)
+	w.Judge(treaty.Breach, "A", at, treaty.Hash{})
+	day := w.Now.Date()
+	w.Cross(at, treaty.Incursion{CameFrom: "B", Vehicles: 20, Major: true, Light: true, ReturnedAt: w.Now})
+	d := w.OpenInquiry(w.AreaRequest())
+	d.EndedAt = w.Now
+	ring := []treaty.Position{d.Position, ledgertest.Place(49.36, 37.9), ledgertest.Place(49.36, 38), d.Position}
+	w.Occupy(d, "B", ring)
+	w.Publish()
+	_, schemas := readOpenAPI(t, w)
+	validate(t, w, schemas, map[string]string{
+		"/v1/verdicts": "VerdictList", "/v1/today": "Front", "/v1/inquiries": "InquiryList",
+		"/v1/events?from=" + day: "EventList", "/v1/consultations": "ConsultationList",
+	})
 }
 
 // closed makes every object schema reject unknown keys. Clients must tolerate new keys, but this test must not.

@@ -2,10 +2,13 @@ package casepage
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"truceline/internal/events"
 	"truceline/internal/words"
+	"truceline/treaty"
 )
 
 // Would catch a count of rounds or blasts that a briefing states as exact, in any language.
@@ -32,6 +35,46 @@ func TestFormat6SaysAtLeast(t *testing.T) {
 			if m[1] == "" {
 				t.Errorf("%s: the page says %q", w.Code, m[0])
 			}
+		}
+	}
+}
+
+// Would catch a briefing that buries lost ground, omits an incursion because it names nobody, counts occupying tanks
+// as a round, or does not say why a breach was set aside.
+func TestFormat6LeadsWithAttacks(t *testing.T) {
+	t.Parallel()
+	c := sampleCase()
+	held, crossed, reversed := *c.Breaches[0].Verdict, *c.Breaches[0].Verdict, *c.Breaches[0].Verdict
+	ring := []treaty.Position{held.Position, {LatE7: 483e6, LonE7: 378e6}, {LatE7: 483e6, LonE7: 379e6}, held.Position}
+	held.Party, held.Basis, held.Class = "B", treaty.BasisInquiry, treaty.ClassTank
+	held.Occupation = must(treaty.NewOccupation(treaty.Hash{1}, ring))
+	crossed.Incident, crossed.Outcome, crossed.Party = treaty.Hash{2}, treaty.Inconclusive, ""
+	crossed.Incursion = &treaty.Incursion{CameFrom: "B", Vehicles: 20, Armoured: 16, People: 5, Major: true}
+	reversed.Outcome, reversed.Party, reversed.Attesters = treaty.Inconclusive, "", nil
+	reversed.Reasons = []treaty.Reason{treaty.ReasonContestedGround}
+	reversed.Dissents = slices.Repeat([]treaty.Dissent{{Finding: treaty.Breach, Party: "B"}}, 4)
+	c.Breaches[0].Latest = &reversed
+	c.Period = &Period{Verdicts: []events.Judged{
+		{ID: treaty.Hash{3}, Verdict: &crossed}, {ID: treaty.Hash{4}, Verdict: &held},
+	}}
+	rest := string(must(c.HTML(Format6, "en")))
+	if strings.Contains(rest, "1 round") {
+		t.Error("the occupation counts as a round")
+	}
+	for _, want := range []string{
+		"km² occupied by Southern side", "Major incursion", "20 vehicles, 16 of them armoured, and 5 people",
+		"nobody is accused", `class="ballot"`, "only Southern side", `class="occupied"`, `class="incursion"`,
+		"Broad arrows", "The accusation does not stand",
+	} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, want); !found {
+			t.Fatalf("%q is missing or out of order", want)
+		}
+	}
+	unresolved := regexp.MustCompile(`\{\w+\}|%!|\b(attack|role|first|contested|decimal)\.[a-z]`)
+	for _, language := range languages {
+		if found := unresolved.Find(must(c.HTML(Format6, language))); found != nil {
+			t.Errorf("%s: the page contains %s", language, found)
 		}
 	}
 }

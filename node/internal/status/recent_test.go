@@ -2,9 +2,11 @@ package status
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	"truceline/node/alert"
 	"truceline/node/internal/index"
 	"truceline/treaty"
 )
@@ -46,5 +48,25 @@ func TestAddVerdict(t *testing.T) {
 		if fmt.Sprint(got) != fmt.Sprint(strings.Split(c.want, ", ")) {
 			t.Errorf("%s: %v, want %s", c.verdicts, got, c.want)
 		}
+	}
+}
+
+// Would catch a defender that is cleared without a reason, or with one alert for each of its rounds.
+func TestContestedSeriesAlertsOnce(t *testing.T) {
+	c := conditions{s: new(Status)}
+	for i := range byte(20) {
+		breach := &treaty.Verdict{Outcome: treaty.Breach, Party: "A", LedgerTime: 1e18 + treaty.Time(i)}
+		reversal := &treaty.Verdict{
+			Amends: treaty.Hash{1, i}, Outcome: treaty.Inconclusive,
+			Reasons:  []treaty.Reason{treaty.ReasonContestedGround},
+			Dissents: slices.Repeat([]treaty.Dissent{{Finding: treaty.Breach, Party: "A"}}, 4),
+		}
+		c.s.Breaches = addVerdict(c.s.Breaches, index.FinalVerdict{ID: reversal.Amends, Verdict: breach})
+		c.s.Breaches = addVerdict(c.s.Breaches, index.FinalVerdict{ID: treaty.Hash{2, i}, Verdict: reversal})
+	}
+	c.breaches()
+	sent := slices.DeleteFunc(c.all, func(k alert.Condition) bool { return k.Kind != alert.BreachUndone || k.Silent })
+	if len(sent) != 1 || !strings.Contains(sent[0].What, "no longer accuses party A: its ground is contested") {
+		t.Errorf("%+v", sent)
 	}
 }

@@ -32,6 +32,7 @@ func TestInBrowser(t *testing.T) {
 		run  func(*testing.T, console)
 	}{
 		{"FiveQuestions", fiveQuestions},
+		{"Attacks", attacksOnTheMap},
 		{"OldLinks", oldLinks},
 		{"Live", liveUpdates},
 		{"OperatorsMap", operatorsMap},

@@ -195,8 +195,20 @@ func browserKnowsAllWords(t *testing.T, c console) {
 			all = append(all, w)
 		}
 	}
+	v.Incursion = &treaty.Incursion{CameFrom: "A", CountedAt: v.Time}
+	all = append(all, v)
+	v.Incursion = &treaty.Incursion{
+		CameFrom: "B", Vehicles: 20, Armoured: 2, People: 3, DepthM: 250, Major: true, Light: true, CountedAt: v.Time,
+		ReturnedAt: v.Time + 1,
+	}
+	v.Occupation, v.EndedAt, v.Interference = ledgertest.Must(treaty.NewOccupation(v.Amends, village)), v.Time, true
+	all = append(all, v)
 	lines := func(a *treaty.Accord) {
 		treatytest.Consulting(a)
+		treatytest.Inquiring(a)
+		ledgertest.ForbidAttacks(a)
+		a.Inquiries.UrgentHearingNs = 1e9
+		a.Clauses[len(a.Clauses)-3].Exceptions = []treaty.Exception{{Kind: treaty.ExceptConvoy, AheadNs: 8}}
 		strips(a)
 		a.Zones = append(a.Zones, treaty.Zone{
 			ID: "z", Name: "Range", Kind: treaty.ZoneExercise, From: 5, Until: 7,

@@ -1,0 +1,203 @@
+package page_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/internal/events"
+	"truceline/internal/words"
+	"truceline/node/internal/index"
+	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/internal/observetest"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// invadable returns the line south of Orikhiv at 04:00, under an accord that forbids attacks on the ground.
+func invadable(t *testing.T, publicLog bool) *observetest.World {
+	w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+		orikhiv(a)
+		ledgertest.ForbidAttacks(a)
+		if publicLog {
+			a.Policy.Publish = treaty.PublishFindings
+		}
+	}))
+	w.Advance(treaty.DayOf(w.Now).Add(28 * time.Hour).Sub(w.Now))
+	return w
+}
+
+var (
+	crossing = ledgertest.Place(47.485, 35.85)
+	column   = treaty.Incursion{CameFrom: "B", Vehicles: 20, Armoured: 16, DepthM: 1500, Major: true}
+	// village is 4.5 km by 2.8 km, and its outline runs clockwise.
+	village = []treaty.Position{
+		ledgertest.Place(47.49, 35.82), ledgertest.Place(47.515, 35.82), ledgertest.Place(47.515, 35.88),
+		ledgertest.Place(47.49, 35.88), ledgertest.Place(47.49, 35.82),
+	}
+)
+
+const (
+	columnStory = "About 20 vehicles, 16 of them armoured, crossed from Southern side’s ground and went at least " +
+		"1.5 km beyond the line."
+	occupied = "12.6 km² occupied by Southern side"
+)
+
+// occupy has an inquiry into an area find that the Southern side holds the village.
+func occupy(w *observetest.World) view.Verdict {
+	w.Seal()
+	request := w.AreaRequest()
+	request.Area.Centre = ledgertest.Place(47.5, 35.85)
+	w.Occupy(w.OpenInquiry(request), "B", village)
+	return w.Publish()
+}
+
+func symbols(t *testing.T, document string, arrows, rings int) {
+	t.Helper()
+	const widths = 2
+	a, r := strings.Count(document, `<path class="incursion"`), strings.Count(document, `<path class="occupied"`)
+	if a != widths*arrows || r != widths*rings {
+		t.Errorf("the map has %d arrows and %d outlines, want %d and %d", a/widths, r/widths, arrows, rings)
+	}
+}
+
+// Would catch an incursion that is hidden behind deadly fire, counted once for each count, or blamed on a party, and a
+// defender who stays accused or is cleared without a reason.
+func TestIncursionLeadsTheDay(t *testing.T) {
+	t.Parallel()
+	for _, publicLog := range []bool{false, true} {
+		w := invadable(t, publicLog)
+		day, barrage := w.Now.Date(), fire(w, 0)
+		for _, nation := range w.Net.Nations() {
+			w.Submit(nation, &treaty.Remark{About: barrage, Text: "HARM killed=2 source=own-patrol"})
+		}
+		gun := ledgertest.Place(47.58, 35.85)
+		defence, _ := w.TallyVerdict(w.Judge(treaty.Breach, "A", gun, treaty.Hash{}).ID)
+		incident := w.Cross(crossing, treaty.Incursion{CameFrom: "B", Vehicles: 4, DepthM: 250}, column)
+		counted, _ := w.TallyVerdict(incident)
+		w.Judge(treaty.Inconclusive, "", crossing, incident)
+		w.Publish()
+
+		home := reads(t, w, "/", columnStory, "nobody is accused", "Incursion that names nobody 1",
+			"black if no party is named", "2 people are confirmed dead", "No accusation: contested ground",
+			"!4 vehicles")
+		if !strings.Contains(home, "<h1>Major incursion · about 20 vehicles</h1>") {
+			t.Error("the incursion is not the headline")
+		}
+		symbols(t, home, 1, 0)
+		for _, path := range []string{
+			"/month", "/events?status=incursion&origin=B", "/event/" + counted.String(), "/verdict/" + counted.String(),
+			"/report/" + day + "?format=markdown", "/report/" + day + "?format=csv",
+			"/v1/events.atom", "/v1/events.csv",
+		} {
+			reads(t, w, path, columnStory, "!Possible", "!incursion by")
+		}
+		for _, l := range words.Languages() {
+			reads(t, w, "/?lang="+l.Code, "!attack.", "!role.", "!contested.", "!{")
+		}
+		reads(t, w, "/v1/events.csv", ",incursion,20,16,0,1500,true,,")
+		reads(t, w, "/v1/barrages", "!"+counted.String())
+		reads(t, w, "/verdict/"+defence.String(), "The accusation does not stand", "!more evidence")
+		reads(t, w, "/event/"+defence.String(), "The accusation does not stand", "!by Northern side")
+		reads(t, w, "/v1/match?party=B&place=47.58,35.85&kind=artillery&time="+day, "seen but undecided")
+		inquiry := observetest.Get[view.InquiryList](t, w, "/v1/inquiries", 200).Inquiries[0]
+		reads(t, w, "/inquiry/"+inquiry.ID.String(), "opens an inquiry by itself")
+		front := observetest.Get[report.Front](t, w, "/v1/today", 200)
+		if n := front.Totals; n.Incursions != 1 || n.Undecided != 1 || n.Parties[0].Breaches() != 0 {
+			t.Errorf("totals: %+v", n)
+		}
+
+		w.Advance(oneDay)
+		w.Publish()
+		symbols(t, reads(t, w, "/", columnStory), 1, 0)
+		w.Withdraw(w.Net.VerdictEntry(ledgertest.Must(w.Server.Views.Verdict(counted)).Verdict))
+		w.Publish()
+		symbols(t, reads(t, w, "/day/"+day, "Withdrawn: Incursion", "!20 vehicles"), 0, 0)
+	}
+}
+
+// Would catch a stray patrol that makes the headline, or stays on the map for a week.
+func TestSmallIncursionsAreListed(t *testing.T) {
+	t.Parallel()
+	w := invadable(t, false)
+	for i := range 5 {
+		w.Cross(ledgertest.Place(47.515, 35.3+0.05*float64(i)), treaty.Incursion{CameFrom: "A", People: 3})
+	}
+	w.Publish()
+	home := reads(t, w, "/", "About 3 people entered the buffer zone", "Further incursions and occupations: 2")
+	if symbols(t, home, 5, 0); !strings.Contains(home, "<h1>No breach found today") {
+		t.Error("a patrol is the headline")
+	}
+	w.Advance(oneDay)
+	w.Publish()
+	symbols(t, reads(t, w, "/"), 0, 0)
+}
+
+// Would catch occupied ground that leaves the map with its day or its accord, or that stays after its end.
+func TestOccupationLasts(t *testing.T) {
+	t.Parallel()
+	w := invadable(t, false)
+	fire(w, 1)
+	w.Advance(time.Hour)
+	v := occupy(w)
+	first := "/day/" + v.Verdict.Time.Date()
+	symbols(t, reads(t, w, first, occupied, "Occupations 0 1", "Rounds 1 0", "Occupied ground, in the"), 0, 1)
+	reads(t, w, "/v1/verdicts.geojson", `"Polygon","coordinates":[[[35.82,47.49],[35.88,47.49]`, `"act":"occupation"`)
+	reads(t, w, "/inquiry/"+v.Verdict.Inquiry.String(), "12.6 km² occupied")
+	reads(t, w, "/v1/match?party=B&place=47.5,35.85&kind=artillery&time="+v.Verdict.Time.Date(), "not found")
+	c := observetest.Get[view.ConsultationList](t, w, "/v1/consultations?party=B", 200).Consultations[0]
+	reads(t, w, "/consultation/"+c.ID.String(), occupied, "Northern side’s breaches began first")
+
+	w.Advance(12 * oneDay) // with the hearing and the next accord, more than the days of the chart
+	w.Publish()
+	next := observetest.NewWith(t, treatytest.NextOf(w.Fixture, w.Now.Add(time.Minute), w.Net.Nations(), nil))
+	w.Config.Later = func() []*index.Index { return []*index.Index{next.Server.Index} }
+	next.Config.Before = func(read func(*view.Reader) error) error { return read(w.Server.Views) }
+	w.Restart()
+	next.Restart()
+	next.Advance(w.Now.Add(2 * oneDay).Sub(next.Now))
+	next.Publish()
+	symbols(t, reads(t, next, "/", occupied), 0, 1)
+
+	d := next.OpenInquiry(&treaty.InquiryRequest{Verdict: w.Net.VerdictEntry(v.Verdict), Question: "Have they left?"})
+	d.EndedAt = next.Now
+	next.Occupy(d, "B", village)
+	next.Publish()
+	symbols(t, reads(t, next, "/", "!km²"), 0, 0)
+	symbols(t, reads(t, next, "/day/"+d.EndedAt.Date(), occupied+" (ended)"), 0, 1)
+	symbols(t, reads(t, w, first, "It ended on"), 0, 1)
+}
+
+// Would catch a shelled sensor that counts as a round, or that disappears in the barrage that hit it.
+func TestInterferenceIsNoRound(t *testing.T) {
+	t.Parallel()
+	w := invadable(t, false)
+	for range 3 {
+		w.Judge(treaty.Breach, "B", ledgertest.Place(47.445, 35.84), treaty.Hash{})
+	}
+	round := w.Publish().Verdict
+	d := w.OpenInquiry(&treaty.InquiryRequest{Verdict: w.Net.VerdictEntry(round), Question: "Who shelled the radar?"})
+	w.FindBreach(d, "B", "interference")
+	w.Publish()
+	list := observetest.Get[view.EventList](t, w, "/v1/events?from="+round.Time.Date(), 200)
+	named := func(e view.Event) bool {
+		return strings.HasSuffix(e.Title, "Interference with sensors by Southern side")
+	}
+	if size := list.Totals.Parties[1].Size; !slices.ContainsFunc(list.Events, named) ||
+		size != (events.Size{Rounds: 2, Other: 1}) {
+		t.Errorf("%d events of size %+v", len(list.Events), size)
+	}
+}
+
+// Would catch an interactive map that loses the attacks of the node's map, or an arrow that points the wrong way.
+func attacksOnTheMap(t *testing.T, c console) {
+	w := invadable(t, false)
+	w.Cross(crossing, column)
+	occupy(w)
+	c.open(serve(t, w) + "/?lang=en")
+	c.wait(`document.querySelector(".over .occupied.side-1")`)
+	c.expect(`document.querySelector(".over .incursion").getCTM().b < -0.9`, true) // northwards
+}
