@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"truceline/internal/events"
@@ -24,7 +25,11 @@ type EventEncoder interface {
 // NewEventEncoder is like NewEncoder, for events.
 func NewEventEncoder(name string, views *view.Reader, lang *words.Words) EventEncoder {
 	if strings.HasSuffix(name, ".csv") {
-		return &eventCSV{csvEncoder{views.Accord(), lang}, views}
+		columns := eventColumns
+		if views.Accord().Policy.JudgesGround() {
+			columns = slices.Concat(columns, groundColumns)
+		}
+		return &eventCSV{csvEncoder{views.Accord(), lang}, views, columns}
 	}
 	return &eventGeoJSON{geoJSONEncoder{lang: lang}, views}
 }
@@ -37,8 +42,10 @@ var eventColumns = strings.Fields(`time last exercise status party basis origin 
 	killed_confirmed killed_reported hurt_confirmed hurt_reported buildings_confirmed buildings_reported harm_link
 	verdicts breach_verdicts agreement event lead_verdict
 	rounds strikes blasts other_acts likelihood likelihood_percent confidence
-	uncertainty_m from_uncertainty_m hit_uncertainty_m
-	act vehicles armoured people depth_m major area_m2 ended_at`)
+	uncertainty_m from_uncertainty_m hit_uncertainty_m`)
+
+// groundColumns follow eventColumns, if the accord's rules define attacks on the ground.
+var groundColumns = strings.Fields(`act vehicles armoured people depth_m major area_m2 ended_at`)
 
 // eventValues returns an event's values by column. An unknown value is absent.
 func eventValues(views *view.Reader, lang *words.Words, e *events.Event) map[string]any {
@@ -116,17 +123,18 @@ func linkName(likely bool) string {
 
 type eventCSV struct {
 	csvEncoder
-	views *view.Reader
+	views   *view.Reader
+	columns []string
 }
 
 func (c *eventCSV) Begin(b *bytes.Buffer) {
 	b.WriteString("\ufeff")
-	_ = c.writeRow(b, eventColumns) // writing to a buffer cannot fail
+	_ = c.writeRow(b, c.columns) // writing to a buffer cannot fail
 }
 
 func (c *eventCSV) Add(b *bytes.Buffer, e *events.Event) error {
-	values, row := eventValues(c.views, c.lang, e), make([]string, len(eventColumns))
-	for i, column := range eventColumns {
+	values, row := eventValues(c.views, c.lang, e), make([]string, len(c.columns))
+	for i, column := range c.columns {
 		switch value := values[column].(type) {
 		case nil:
 		case treaty.Time:
