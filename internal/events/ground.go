@@ -41,8 +41,8 @@ func IsAttack(v *treaty.Verdict) bool {
 	return (v.Incursion != nil || v.Occupation != nil) && v.Outcome != treaty.NoBreach
 }
 
-// IsGraveAttack reports whether a verdict states an occupation, or an incursion that is major or a breach. Other
-// incursions may be a stray patrol or a herd.
+// IsGraveAttack reports whether a verdict states an occupation, or an incursion that is major, armoured or a breach.
+// Other incursions may be a stray patrol or a herd.
 func IsGraveAttack(v *treaty.Verdict) bool { return attackGravity(v)[0] > 0 }
 
 // ByAttack orders verdicts by the gravity of their attacks, the gravest first. All that are not grave are equal.
@@ -56,10 +56,15 @@ func attackGravity(v *treaty.Verdict) (rankAndSize [2]uint64) {
 	case !IsAttack(v):
 	case v.Occupation != nil:
 		return [2]uint64{2, v.Occupation.AreaM2}
-	case v.Incursion.Major || v.Outcome == treaty.Breach:
+	case v.Incursion.Major || isArmoured(v.Incursion) || v.Outcome == treaty.Breach:
 		return [2]uint64{1, uint64(v.Incursion.Vehicles)}
 	}
 	return rankAndSize
+}
+
+// isArmoured reports whether an incursion has enough armour to contest more ground than a patrol does.
+func isArmoured(in *treaty.Incursion) bool {
+	return treaty.Incursion{Armoured: in.Armoured}.ReachM() > treaty.Incursion{}.ReachM()
 }
 
 // IsContested reports whether a quorum attested a breach, which the tally has set aside because its ground is

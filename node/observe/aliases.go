@@ -37,6 +37,7 @@ type VerdictView struct {
 	Status          string            `json:"status"`
 	SupersededBy    treaty.Hash       `json:"superseded_by,omitzero"`
 	Withdrawn       bool              `json:"withdrawn,omitempty"`
+	Contested       bool              `json:"contested,omitempty"`
 	WithdrawnLater  *LaterWithdrawal  `json:"withdrawn_later,omitempty"`
 	SupersededLater *LaterWithdrawal  `json:"superseded_later,omitempty"`
 	Standing        treaty.Hash       `json:"standing,omitzero"`

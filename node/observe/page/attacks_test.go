@@ -119,7 +119,7 @@ func TestIncursionLeadsTheDay(t *testing.T) {
 	}
 }
 
-// Would catch a stray patrol that makes the headline, or stays on the map for a week.
+// Would catch a stray patrol that makes the headline, or stays on the map for a week, and tanks that do not.
 func TestSmallIncursionsAreListed(t *testing.T) {
 	t.Parallel()
 	w := invadable(t, false)
@@ -134,6 +134,9 @@ func TestSmallIncursionsAreListed(t *testing.T) {
 	w.Advance(oneDay)
 	w.Publish()
 	symbols(t, reads(t, w, "/"), 0, 0)
+	w.Cross(crossing, treaty.Incursion{CameFrom: "B", Vehicles: 8, Armoured: 8})
+	w.Publish()
+	reads(t, w, "/", "The gravest event")
 }
 
 // Would catch occupied ground that leaves the map with its day or its accord, or that stays after its end.

@@ -16,7 +16,7 @@ type Attack struct {
 	Title   string       `json:"title"`
 	Place   string       `json:"place"`
 	Story   string       `json:"story"`
-	// Grave is true for an occupation, and for an incursion that is major or a breach.
+	// Grave is true for an occupation, and for an incursion that is major, armoured or a breach.
 	Grave  bool           `json:"grave,omitempty"`
 	Symbol attacks.Symbol `json:"symbol"`
 }
