@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"truceline/internal/events"
 	"truceline/internal/svgmap"
 	"truceline/internal/words"
 	"truceline/treaty"
@@ -14,6 +15,8 @@ import (
 type Symbol struct {
 	Party int    `json:"party"` // the index of the party in breach, or -1
 	Name  string `json:"name"`
+	// Grave is false for an incursion that may be a stray patrol. Its arrow is half as wide.
+	Grave bool `json:"grave,omitempty"`
 	// Path leads from an incursion's crossing to its depth, at a right angle to the line. It is not the group's track.
 	Path []treaty.Position `json:"path,omitempty"`
 	// Ring is the outline of occupied ground.
@@ -22,7 +25,7 @@ type Symbol struct {
 
 // SymbolOf returns the symbol of a verdict for which events.IsAttack is true.
 func SymbolOf(w *words.Words, a *treaty.Accord, v *treaty.Verdict) Symbol {
-	s := Symbol{Party: a.Party(v.Party), Name: Name(w, v)}
+	s := Symbol{Party: a.Party(v.Party), Name: Name(w, v), Grave: events.IsGraveAttack(v)}
 	if v.Occupation != nil {
 		s.Ring, s.Name = v.Occupation.Ring, Area(w, v.Occupation)
 	}
@@ -80,9 +83,14 @@ func SVG(p svgmap.Projection, symbols []Symbol) string {
 			x, y := p.Point(s.Path[0])
 			toX, toY := p.Point(s.Path[1])
 			neck := max(arrowReach, math.Hypot(toX-x, toY-y)) - arrowHead
+			angle := int(math.Round(math.Atan2(toY-y, toX-x) * 180 / math.Pi))
+			transform := fmt.Sprintf("translate(%.0f %.0f) rotate(%d)", x, y, angle)
+			if !s.Grave {
+				transform += " scale(1 .5)"
+			}
 			arrows += fmt.Sprintf(`<path class="incursion" d="M-%d-5H%.0fv-7l%d 12l-%[3]d 12v-7H-%[1]dZ" fill="%[4]s" `+
-				`stroke="#fff" stroke-width="1.5" transform="translate(%.0f %.0f) rotate(%d)"><title>%s</title></path>`,
-				arrowTail, neck, arrowHead, colour, x, y, int(math.Round(math.Atan2(toY-y, toX-x)*180/math.Pi)), title)
+				`stroke="#fff" stroke-width="1.5" transform="%s"><title>%s</title></path>`,
+				arrowTail, neck, arrowHead, colour, transform, title)
 		}
 	}
 	return rings + arrows

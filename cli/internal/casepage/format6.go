@@ -33,6 +33,9 @@ func (p *page) briefOnGround() {
 		cards, p.symbols = append(cards, k), append(p.symbols, attacks.SymbolOf(p.words, accord, j.Verdict))
 	}
 	n := min(len(cards), attacksAtOnce)
+	if i := slices.IndexFunc(p.symbols, func(s attacks.Symbol) bool { return !s.Grave }); i > 0 {
+		n = min(n, i) // a stray patrol must not look like the other party's equal of an invasion
+	}
 	b.Attacks, b.MoreAttacks, b.WhoBegan = cards[:n], cards[n:], attacks.WhoBegan(p.words, accord, p.events)
 }
 

@@ -115,6 +115,8 @@ var (
 	styleFormat4 string
 	//go:embed assets/format5.css
 	styleFormat5 string
+	//go:embed assets/format6.css
+	styleFormat6 string
 
 	catalogue = sync.OnceValue(func() []*words.Words { return words.MustLoad(assets, "assets") })
 	layout    = template.Must(template.ParseFS(assets, "assets/*.html"))
@@ -164,6 +166,9 @@ func (c *Case) HTML(format Format, language string) ([]byte, error) {
 		if c.Period != nil {
 			p.Comparison = p.compare()
 		}
+	}
+	if format >= Format6 {
+		p.Style += template.CSS(styleFormat6)
 	}
 	var b bytes.Buffer
 	err := layout.ExecuteTemplate(&b, name, p)

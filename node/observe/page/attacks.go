@@ -21,7 +21,10 @@ func (b *Builder) attacksDuring(
 }
 
 // attackList is a list of attacks, of which Rest is collapsed.
-type attackList struct{ First, Rest []report.Attack }
+type attackList struct {
+	Title       string
+	First, Rest []report.Attack
+}
 
 // OtherAttacks returns the period's incursions and occupations, except for the gravest event.
 func (p *period) OtherAttacks() attackList {
@@ -30,7 +33,11 @@ func (p *period) OtherAttacks() attackList {
 		return p.Gravest != nil && x.Verdict == p.Gravest.ID
 	})
 	n := min(len(others), shownAtOnce)
-	return attackList{others[:n], others[n:]}
+	title := p.l.Text("attack.title")
+	if len(others) < len(p.Attacks) {
+		title = p.l.say("attack.more", "n", len(others))
+	}
+	return attackList{title, others[:n], others[n:]}
 }
 
 // graveAttack returns the title of the period's gravest attack, or "" if none is grave. It may have begun earlier.

@@ -50,7 +50,8 @@ func EventSentence(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *
 	}
 	location := Capital(PlaceName(w, places, e.Position)) + "."
 	if story := attacks.Story(w, a, e.LeadVerdict()); story != "" {
-		return location + " " + story
+		at := words.Args{"what": strings.TrimSuffix(location, "."), "time": e.Time.Std().Format("15:04")}
+		return w.Text("story.at", at) + " " + story
 	}
 	dismissed := e.Status == events.Withdrawn || e.Status == events.Unconfirmed
 	if dismissed || e.From == nil && (e.Hit == nil || e.IsBlast()) {

@@ -50,8 +50,8 @@ function drawAttacks(view, attacks) {
     const angle = Math.atan2(from.lat_e7 - to.lat_e7, east) * 180 / Math.PI;
     const d = `M-22-5H${Math.max(22, Math.hypot(toX - x, toY - y)) - 14}v-7l14 12l-14 12v-7H-22Z`;
     view.taken.push([x - 22, y - 22, x + 22, y + 22]);
-    view.svg.append(draw("path",
-      { class: `incursion side-${a.party}`, d, transform: `translate(${x} ${y}) rotate(${angle})` }));
+    const transform = `translate(${x} ${y}) rotate(${angle}) scale(1 ${a.grave ? 1 : 0.5})`;
+    view.svg.append(draw("path", { class: `incursion side-${a.party}`, d, transform }));
   }
 }
 
