@@ -201,8 +201,7 @@ func TestInquiryPage(t *testing.T) {
 
 // Would catch a page on which an officer cannot see or cite a polygon, or give the end of an occupation.
 func TestOccupationOnInquiryPage(t *testing.T) {
-	browser := browsertest.Open(t)
-	t.Parallel()
+	browser := browsertest.Open(t) // not parallel, because TestInquiryPage uses the same browser
 	const token = "the operator's token"
 	nodes, now := startInquiring(t, token, 5), treaty.TimeOf(time.Now())
 	request := &treaty.InquiryRequest{
