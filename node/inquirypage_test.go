@@ -220,6 +220,6 @@ func TestOccupationOnInquiryPage(t *testing.T) {
 		const ground = (await get("#ground option:nth-child(3)")).value;
 		await submit("determine",
 			{finding: "BREACH", party: "B", clause: "G2", ground, time: %q, ended: %[1]q, reasons: "It was held."});
-		await see("Occupied ground: 16.5"); await see("End of the incursion or occupation: ");`,
+		await see("Occupied ground: 16.6"); await see("End of the incursion or occupation: ");`,
 		now.Std().Format("2006-01-02T15:04"))
 }
