@@ -130,7 +130,11 @@ func (c *computer) replace() {
 	c.parts = []*part{c.active}
 	c.mu.Unlock()
 	w, s := c.active.world, c.active.seat
-	s.disk, s.newDisk, c.fromBackup = w.disk(s, vfs.NewCrashableMem()), true, true
+	empty := vfs.NewCrashableMem()
+	if err := moveSecondDisk(s.disk.mem, empty); err != nil {
+		c.t.Error(err)
+	}
+	s.disk, s.newDisk, c.fromBackup = w.disk(s, empty), true, true
 	c.start()
 }
 

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -14,7 +15,7 @@ import (
 
 // perjurer is the node of a nation whose sensors lie. It proposes only half of its incidents. It misplaces those, and
 // every event that it attests, in one direction after the other. It turns every third BREACH against the other party,
-// and tries to reopen the others.
+// and tries to reopen the others. Two in five of its attestations cite only one detection.
 type perjurer struct {
 	lies     atomic.Int64
 	breaches chan *treaty.Attestation // the breaches to reopen; further ones are dropped while it is full
@@ -56,7 +57,11 @@ func (p *perjurer) Author(body treaty.Body) treaty.Body {
 	case *treaty.Attestation:
 		lie := *b
 		a := &lie.Assessment
-		if n := misplace(&a.Time, &a.Position); a.Finding == treaty.Breach && n%3 == 0 {
+		n := misplace(&a.Time, &a.Position)
+		if n%5 < 2 && a.Cites.Len() > 1 {
+			a.Cites = treaty.NewCites(slices.Collect(a.Cites.All())[:1])
+		}
+		if a.Finding == treaty.Breach && n%3 == 0 {
 			a.Party = plot.Other(a.Party)
 		} else if a.Finding == treaty.Breach {
 			select {

@@ -80,6 +80,7 @@ type rehearsal struct {
 	checker  *promise.Checker
 	stores   map[treaty.Nation]*node.Access // each machine's officers and audit log
 	networks []*accord                      // the networks of all accords that have been opened
+	brokers  map[treaty.Nation]broker
 	agenda   *agenda
 	clockSet map[treaty.Nation]time.Duration // the present offset of each nation's clock
 
@@ -163,6 +164,10 @@ func (r *Run) newRehearsalFor(t *testing.T) *rehearsal {
 		Truceline: r.Truceline, Verifier: r.Verifier, Net: access.NewNetwork(), Sites: map[treaty.Nation]*access.Site{},
 	}
 	h.stores, h.clocks = map[treaty.Nation]*node.Access{}, map[treaty.Nation][]*sensorio.Clock{}
+	h.brokers = map[treaty.Nation]broker{}
+	for _, k := range r.plot.HasBroker {
+		h.brokers[k] = make(broker)
+	}
 	http.DefaultTransport = h.tools.Net.Transport()
 	var err error
 	for i, k := range r.plot.Nations {
@@ -208,6 +213,10 @@ func (h *rehearsal) begin() {
 			h.say("the duty officer of %s reviews every assessment", k)
 		}
 	}
+	h.say("%v keep a second copy, and %v read their sensors from a broker", p.KeepsCopy, p.HasBroker)
+	if p.Tenure != 0 {
+		h.say("the leader changes every %s", p.Tenure)
+	}
 	h.inForce = h.open(first)
 }
 
@@ -219,12 +228,15 @@ func (h *rehearsal) startSensors() (stop func()) {
 	ctx, cancel := context.WithCancel(h.t.Context())
 	var sensors sync.WaitGroup
 	for k, reports := range h.plot.Reports {
-		w, c := h.inForce.World, h.computers[k]
+		w, send := h.inForce.World, h.computers[k].post
+		if b := h.brokers[k]; b != nil {
+			send = b.post
+		}
 		post := func(lines []byte) bool {
 			if len(h.faultsAt(k, plot.SilentSensors)) > 0 {
 				return true
 			}
-			if len(h.faultsAt(k, plot.Pause)) > 0 || !c.post(lines) {
+			if len(h.faultsAt(k, plot.Pause)) > 0 || !send(lines) {
 				return false
 			}
 			h.checker.Detected(k, bytes.Count(lines, []byte("\n")))
@@ -304,11 +316,9 @@ func (h *rehearsal) configure(cfg *node.Config) {
 	cfg.Observe, cfg.Operator, cfg.OperatorToken = site.Public, site.Operator, site.Token
 	cfg.HideSensors = !slices.Contains(h.plot.ShowsSensors, k)
 	cfg.Review, cfg.Access = k == h.plot.Reviewer, h.stores[k]
-	cfg.Silence = map[string]time.Duration{sensorio.PushID: 0}
-	if len(h.plot.Reports[k]) > 0 {
-		cfg.Silence[sensorio.PushID] = h.plot.Silence
-	}
+	cfg.Tenure = h.plot.Tenure
 	disk := cfg.FS.(recyclingFS).d
+	h.equip(cfg, disk)
 	cfg.OpenListener = func(_, address string) (net.Listener, error) { return h.tools.Net.Listen(address, disk.hasPower) }
 	cfg.FS = measuredFS{cfg.FS, func() uint64 { return h.freeSpace(k) }}
 	cfg.Receivers = []alert.Receiver{&promise.Pager{Checker: h.checker, HasPower: disk.hasPower}}
@@ -332,62 +342,4 @@ func (h *rehearsal) play() {
 	}
 	h.agenda.runUntil(h.plot.End)
 	h.awaitComputers()
-}
-
-// draft has the members join a successor accord's network, and sign their support for that accord.
-func (h *rehearsal) draft(a *plot.Accord) *accord {
-	h.sleepUntil(a.Drafted)
-	h.say("accord %d is drafted for %s, with rules %d, the line at %+g km, and %v",
-		a.Net.Accord.Epoch, plot.Clock(a.From), a.Rules, a.NorthKm, a.Nations)
-	restarted := h.checker.Fault(plot.Fault{Kind: plot.Restart, Nations: h.plot.Nations, From: h.now()})
-	next := h.open(a)
-	restarted()
-	supporters := h.plot.Honest(a.Before)[:h.inForce.Net.Q]
-	if a.Fails {
-		supporters = supporters[1:]
-	}
-	if !h.people.Support(h.ctx, a, supporters) {
-		h.t.Fatalf("VIOLATION: %v cannot support accord %d", supporters, a.Net.Accord.Epoch)
-	}
-	if joiner := a.Nations[len(a.Nations)-1]; !slices.Contains(a.Before.Nations, joiner) && !a.Fails {
-		h.agenda.add(a.From, func() { h.reload(joiner) }) // its node then begins to copy the predecessor's ledger
-	}
-	h.say("%d nations support it, and %d are needed", len(supporters), h.inForce.Net.Q)
-	return next
-}
-
-// changeOver completes a change of accord. Normally it ends the network of the replaced accord. If the drafted
-// successor has failed to get a quorum, it ends the successor's network instead. Either way, all nations' processes
-// restart.
-func (h *rehearsal) changeOver(a *plot.Accord, next *accord) {
-	h.sleepUntil(a.Judged)
-	old := h.inForce
-	defer h.checker.Fault(plot.Fault{Kind: plot.Restart, Nations: h.plot.Nations, From: h.now()})()
-	if a.Fails {
-		h.mustStay(old, next)
-		h.leave(next)
-		h.say("the draft has failed, and its network is removed")
-	} else {
-		h.mustHaveChangedOver(old, next)
-		h.figures.Verdicts += len(old.Verdicts(old.honest()[0]))
-		old.unload = h.stopComputers
-		h.inspect(old)
-		for _, k := range a.Before.Nations {
-			h.computers[k].retire(old.World)
-		}
-		for _, k := range a.Nations {
-			h.computers[k].start()
-		}
-		h.reload(a.Nations[h.rng.IntN(len(a.Nations))])
-		h.inForce = next
-		h.say("accord %d has ended, and the nodes serve its ledger as an archive", old.Net.Accord.Epoch)
-	}
-}
-
-func (h *rehearsal) stopComputers() {
-	var all sync.WaitGroup
-	for _, c := range h.computers {
-		all.Go(c.stop)
-	}
-	all.Wait()
 }

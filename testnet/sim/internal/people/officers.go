@@ -17,6 +17,7 @@ import (
 // verdict is a verdict as commands print it.
 type verdict struct {
 	ID              treaty.Hash
+	Index           uint64
 	*treaty.Verdict `json:"verdict"`
 }
 

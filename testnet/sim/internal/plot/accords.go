@@ -73,6 +73,10 @@ func (d *drawer) drawNetwork() {
 	d.drawHostile()
 	d.addHonestWatchers()
 	d.ShowsSensors = shuffled(d.dice, d.Nations)[:n/2]
+	d.KeepsCopy, d.HasBroker = shuffled(d.dice, d.Nations)[1:], shuffled(d.dice, d.Nations)[:n/2]
+	if len(d.Hostile) == 0 && d.chance(0.4) { // the limit of promptness allows each hostile nation one term
+		d.Tenure = d.between(10*time.Second, 20*time.Second).Truncate(time.Second)
+	}
 	// Give a nation an officer who reviews its assessments only if the quorum does not depend on that nation. Otherwise
 	// the check for prompt verdicts would measure the officer's pace.
 	if k := pick(d.dice, d.Nations...); d.chance(0.6) && (d.IsHostile(k) || d.canLoseOne(d.inForce)) {

@@ -30,6 +30,7 @@ const (
 	LowDisk       FaultKind = "low-disk"       // other programs have almost filled the disk
 	FullDisk      FaultKind = "full-disk"      // the node restarts on a disk that has no room for sensors' messages
 	BadMessages   FaultKind = "bad-messages"   // a sensor sends an unreadable message, and one that is minutes old
+	LockedKeys    FaultKind = "locked-keys"    // the key agent signs no record, vote or checkpoint
 )
 
 // Cue is an occurrence at a node that sets off a fault.
@@ -70,6 +71,15 @@ func (f Fault) Affects(k treaty.Nation) bool {
 	return f.Kind == Outage || slices.Contains(f.Nations, k)
 }
 
+// Lingers returns how long after the repair the nation's evidence may still be late. A node cannot seal a window twice,
+// so it must wait until its corrected clock has reached the time that the fast clock showed.
+func (f Fault) Lingers() time.Duration {
+	if f.Kind == WrongClock {
+		return max(0, f.By)
+	}
+	return 0
+}
+
 // Cuts reports whether the fault stops the packets from one nation to another.
 func (f Fault) Cuts(from, to treaty.Nation) bool {
 	switch f.Kind {
@@ -92,7 +102,7 @@ const LongestOutage = 20 * time.Minute
 // anyTime lists the kinds of fault that need no precondition, each as often as its weight.
 var anyTime = []FaultKind{
 	Outage, Outage, Partition, Partition, OneWayCut, SlowLink, PowerCut, PowerCut, Pause, Pause, WrongClock, WrongClock,
-	Restart, SilentSensors, SilentSensors, LowDisk, BadMessages,
+	Restart, SilentSensors, SilentSensors, LowDisk, BadMessages, LockedKeys,
 }
 
 // theme is the main fault of a plot's first episode with faults. Consecutive seeds take the themes in turn, so that a
@@ -105,10 +115,12 @@ type theme struct {
 	hostile bool
 	// `late` faults come when the nodes have pruned their ledgers, so that a new machine starts from a snapshot.
 	late bool
+	// A `far` clock is so far ahead that the tally refuses its nation's seals.
+	far bool
 }
 
 // The number of themes is prime, so that in time each meets every course of a plot.
-var themes = [19]theme{
+var themes = [23]theme{
 	{},
 	{kind: Outage, long: true},
 	{kind: Partition},
@@ -128,6 +140,10 @@ var themes = [19]theme{
 	{kind: Outage, long: true},
 	{kind: LostRawLog},
 	{kind: Restart},
+	{kind: LockedKeys},
+	{kind: WrongClock, far: true},
+	{kind: SlowLink},
+	{kind: LowDisk},
 }
 
 // faultKinds returns the kinds of fault for an episode, each as often as its weight.
@@ -163,14 +179,14 @@ func (d *drawer) drawFaults(begin treaty.Time, kinds []FaultKind) (healed treaty
 			kinds = slices.DeleteFunc(slices.Clone(anyTime), func(k FaultKind) bool { return k == WrongClock })
 		}
 		d.Faults = append(d.Faults, f)
-		if f.Kind == WrongClock && d.chance(0.7) { // one clock is fast, and another slow
+		if f.Kind == WrongClock && !d.theme.far && d.chance(0.7) { // one clock is fast, and another slow
 			others := slices.DeleteFunc(d.Honest(d.InForce(f.From)), f.Affects)
 			f.Nations, f.By = []treaty.Nation{pick(d.dice, others...)}, -f.By
 			d.Faults = append(d.Faults, f)
 		}
 	}
 	for _, f := range d.Faults[first:] {
-		healed = max(healed, f.Until)
+		healed = max(healed, f.Until.Add(f.Lingers()))
 	}
 	d.busyUntil = max(d.busyUntil, healed)
 	return healed
@@ -219,6 +235,8 @@ func (d *drawer) drawTheme(begin treaty.Time) Fault {
 		} else if f.Kind == PowerCut && d.chance(0.7) {
 			f.Nations = slices.Clone(all)
 		}
+	case d.theme.far:
+		f.By, f.Until = d.between(130*time.Second, 150*time.Second), f.From.Add(80*time.Second)
 	case f.Kind == Replacement && !d.theme.late: // the new machine lacks verdicts that readers already know
 		f.From, f.Until = f.From.Add(episodeFor), f.Until.Add(episodeFor)
 	case f.Kind != Restart:

@@ -41,7 +41,13 @@ type Plot struct {
 	ThinLinks map[treaty.Nation]int
 	// ShowsSensors lists the nations whose node.yaml lacks hide_sensors.
 	ShowsSensors []treaty.Nation
-	Acts         []*Act
+	// KeepsCopy lists the nations with a second copy of their cited evidence.
+	KeepsCopy []treaty.Nation
+	// HasBroker lists the nations whose nodes read their sensors over a live connection. The other sensors post.
+	HasBroker []treaty.Nation
+	// Tenure is the time after which the Raft leader changes, or 0 for the default.
+	Tenure time.Duration
+	Acts   []*Act
 	// Faults are sorted by their beginning.
 	Faults []Fault
 	// Requests are the officers' requests for a consultation without a trigger.

@@ -69,7 +69,7 @@ func TestPlotsStayWithinTheLimits(t *testing.T) {
 			acts[a.Kind] = true
 		}
 	}
-	if len(acts) != 11 || len(faults) != 15 || len(cues) != 7 || overlapping < 50 {
+	if len(acts) != 11 || len(faults) != 16 || len(cues) != 7 || overlapping < 50 {
 		t.Errorf("the seeds draw only %v, %v and %q, and %d faults overlap", slices.Sorted(maps.Keys(acts)),
 			slices.Sorted(maps.Keys(faults)), slices.Sorted(maps.Keys(cues)), overlapping)
 	}

@@ -109,6 +109,10 @@ func (c *Checker) dueAlarms(fs faults, k treaty.Nation, t treaty.Time) (due []du
 	add(steady(lasting) && lasted(lasting, func(then treaty.Time) bool {
 		return has(plot.WrongClock)(then) && fs.reach(k, c.plot.Honest(a), then)-1 > 2*plot.Faulty(len(a.Nations))
 	}), "clock", "")
+	// The node notices a locked agent when it next signs, which a node that has started without a quorum does not.
+	add(steady(lasting) && lasted(lasting+5*time.Second, func(then treaty.Time) bool {
+		return has(plot.LockedKeys)(then) && fs.reach(k, c.plot.Honest(a), then) >= plot.Quorum(len(a.Nations))
+	}) && !fs.at(k, t.Add(-lasting), t, plot.Replacement), "keys-away", "")
 	silence := c.plot.Silence + 30*time.Second
 	add(len(c.plot.Reports[k]) > 0 && steady(silence) && lasted(silence, has(plot.SilentSensors)), "sensors-silent", "")
 	add(lasted(lasting, has(plot.LowDisk)) && !has(plot.FullDisk)(t), "disk-low", "")
@@ -184,7 +188,7 @@ var (
 	// hostileKinds are the kinds of alarm that a hostile nation can cause without being named in them.
 	hostileKinds = []string{"no-margin", "finality"}
 	// ownKinds are the kinds of alarm that no hostile nation can cause, even for a while.
-	ownKinds = []string{"no-quorum", "clock", "disk-low", "disk-full", "sensors-silent", "archive"}
+	ownKinds = []string{"no-quorum", "clock", "disk-low", "disk-full", "sensors-silent", "archive", "keys-away"}
 )
 
 // ExpectCalm checks that no honest node has an alarm, apart from those that hostile nations cause, and that each has

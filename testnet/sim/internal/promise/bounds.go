@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"truceline/treaty"
 )
 
 // Usage is the number of goroutines and the live heap of one machine, measured after a period without acts or faults.
@@ -84,16 +82,13 @@ func (c *Checker) ExpectBounded(first, last Usage) {
 		"a machine has grown from %s to %s; the limit is %s", first, last, limit)
 }
 
-// lastArrivals returns the number of the plot's arrivals that a node's last live search may have covered.
-func (c *Checker) lastArrivals() (n int) {
-	const liveFor = 5 * time.Minute
-	var last treaty.Time
-	for _, e := range c.plot.Truth {
-		last = max(last, e.Time)
-	}
+// recentArrivals returns the number of the plot's arrivals that a node may still hold for its live search.
+func (c *Checker) recentArrivals() (n int) {
+	// The search keeps 350 s of ledger time, which in a quiet network lags by up to a minute.
+	const liveFor = 7 * time.Minute
 	for _, reports := range c.plot.Reports {
 		for _, r := range reports {
-			if r.Detection.Arrival != nil && last.Sub(r.At) < liveFor {
+			if r.Detection.Arrival != nil && now().Sub(r.At) < liveFor {
 				n++
 			}
 		}
@@ -113,7 +108,7 @@ func (c *Checker) expectNoLeak(first, last Usage) {
 		if hasPrefixIn(field, cached) {
 			margin = 120 + c.entries/20
 		} else if field == "search.buffer.shares" {
-			margin += c.lastArrivals()
+			margin += c.recentArrivals()
 		}
 		if was, is := first.Elements[field], last.Elements[field]; is > was+margin && !hasPrefixIn(field, bounded) {
 			grown = append(grown, fmt.Sprintf("%s from %d to %d", field, was, is))

@@ -97,8 +97,11 @@ func (fs faults) takesPart(k treaty.Nation, a *plot.Accord, t treaty.Time) bool 
 		_, until := fs.chainAround(f)
 		return t < until
 	})
-	return fs.reach(k, a.Nations, t) >= plot.Quorum(len(a.Nations)) && !inBackupMode &&
-		!fs.at(k, t, t, plot.OneWayCut, plot.WrongClock)
+	lingers := slices.ContainsFunc(fs, func(f plot.Fault) bool {
+		return f.Affects(k) && f.Until <= t && t < f.Until.Add(f.Lingers())
+	})
+	return fs.reach(k, a.Nations, t) >= plot.Quorum(len(a.Nations)) && !inBackupMode && !lingers &&
+		!fs.at(k, t, t, plot.OneWayCut, plot.WrongClock, plot.LockedKeys)
 }
 
 // networkState says which nations take part in one second, and whether anything becomes FINAL.
@@ -139,7 +142,8 @@ const awaited = 10 * time.Second
 
 // onTime reports whether an honest nation has surely delivered its evidence of time t on time. As
 // docs/governments/trust.md says, it must have been connected whenever finality advanced, until the evidence was
-// revealed, apart from a brief absence. Before rules 4, a fault of all links is the only absence that cannot make evidence late.
+// revealed, apart from a brief absence. Before rules 4, a fault of all links is the only absence that cannot make
+// evidence late.
 func (c *Checker) onTime(a *plot.Accord, k treaty.Nation, t treaty.Time) bool {
 	if c.faults.at(k, t.Add(-time.Second), t.Add(plot.HeardWithin+time.Second), plot.SilentSensors, plot.FullDisk) {
 		return false

@@ -45,6 +45,18 @@ func (c *Checker) sampleSize(ctx context.Context, of copyKey) {
 	}
 }
 
+// finalAt returns the time of the first sample in which a ledger had the entry at an index, or `never`.
+func (c *Checker) finalAt(in copyKey, index uint64) treaty.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, s := range c.sizes[in] {
+		if s.size > index {
+			return s.at
+		}
+	}
+	return never
+}
+
 // checkPromptness checks that the verdict at a ledger index became FINAL at every honest node within the time that the
 // promise Promptness allows. If faults interfere, that time begins at their last repair.
 func (c *Checker) checkPromptness(e *feed.Event, a *plot.Accord, index uint64) {

@@ -21,6 +21,7 @@ type site struct {
 	ctx    context.Context
 	nation treaty.Nation
 	l      *ledger
+	others ledgers
 	// `base` is the prefix of the accord's routes.
 	base string
 	// `verdicts` are the published verdicts of the accord, oldest first. `events` is what all accords add up to.
@@ -72,6 +73,7 @@ func (c *Checker) checkRoutes(ctx context.Context, all ledgers) {
 		s := site{
 			Checker: c, ctx: ctx, nation: c.newcomer(), l: l, base: "/accords/" + l.accord.Net.Digest.String(),
 			superseded: all.superseded(),
+			others:     slices.DeleteFunc(slices.Clone(all), func(other *ledger) bool { return other == l }),
 		}
 		if len(c.readings) == 0 || !s.readVerdicts() {
 			return
@@ -229,10 +231,15 @@ const sampled = 3
 
 func (s site) hasEachVerdict(route string) {
 	for _, v := range s.breaches()[:min(len(s.breaches()), sampled)] {
-		if route == "/event/{id}" && s.l.accord.Before != nil && v.Time < s.l.accord.From {
-			continue // the event's page may be the predecessor's, which has its own verdict on the act
+		path := s.base + strings.Replace(route, "{id}", v.ID.String(), 1)
+		body, err := s.get(path)
+		wanted := []verdict{v}
+		if e := s.plot.EventOf(v.Verdict); e != nil && route == "/event/{id}" {
+			// If two accords have judged the act, its event's page shows only one of their verdicts.
+			wanted = append(wanted, s.others.near(e)...)
 		}
-		s.mentions(s.base+strings.Replace(route, "{id}", v.ID.String(), 1), []treaty.Hash{v.ID})
+		shown := slices.ContainsFunc(wanted, func(v verdict) bool { return bytes.Contains(body, []byte(v.ID.Short())) })
+		s.expect(OneAccount, shown, now(), "%s", s.wrong(path, "it shows none of %v (%v)", wanted, err))
 	}
 }
 
