@@ -81,7 +81,16 @@ func (h *rehearsal) usageSince(idle promise.Usage) promise.Usage {
 	synctest.Wait()
 	elements := map[string]int{}
 	for _, i := range h.inForce.honest() {
-		for field, n := range takeCensus(h.inForce.seats[i].up()) {
+		running := h.inForce.seats[i].up()
+		counts := takeCensus(running)
+		// A hostile nation's records wait for ever behind one that it keeps back. The pool's quota bounds them.
+		for _, m := range running.Network().Members {
+			if h.plot.IsHostile(m.Nation) {
+				counts["pool.Pool.byID"] -= m.Waiting
+				counts["pool.authorQueue.held"] -= m.Waiting
+			}
+		}
+		for field, n := range counts {
 			elements[field] = max(elements[field], n)
 		}
 	}
