@@ -22,16 +22,20 @@
 // commands, package promise checks the result, and package model is the judge of the protocol tier. A rehearsal's seed
 // draws:
 //
-//   - The network: rules 2 to 4, either value of `publish`, the trigger, and the deadlines and threshold for answers.
-//     Sometimes a link is thin, or the horizon is so short that nodes prune.
+//   - The network: rules 2 to 5, either value of `publish`, the trigger, and the deadlines and threshold for answers.
+//     Sometimes a link is thin, or the horizon is so short that nodes prune, or the leader changes every few seconds.
+//     Most nations keep a second copy of their evidence, and half read their sensors from a broker.
 //   - The line: stretches of 25 km with four to seven watchers each. Four is the least that an accord allows, so they
 //     can be a minority from nine nations on.
 //   - Acts: single rounds, barrages by up to three weapons with two misheard blasts, announced exercises, drone
 //     strikes, air defence, deep strikes, clutter, thunder, quarries and demolitions.
+//   - An attack on the ground: 6 or 18 unmarked tanks cross the line, both parties fire beside them, and the sensors
+//     of up to 22 km are destroyed. Officers take up the inquiry that opens by itself.
 //   - Faults, in two or three independent lanes: an outage of all links for up to 20 minutes, partitions, one-way cuts,
 //     slow links, power cuts of some or all nations, pauses, wrong clocks, rolling restarts, a replaced machine, a lost
-//     file of the archive or the raw log, dead sensors, unreadable and late messages, and a low or full disk. Brief
-//     power cuts come in the middle of a write, right after an acknowledgement or a seal, and during a handover.
+//     file of the archive or the raw log, dead sensors, unreadable and late messages, a low or full disk, a locked key
+//     agent, and a clock so fast that its seals are refused. Brief power cuts come in the middle of a write, right
+//     after an acknowledgement or a seal, and during a handover.
 //   - A change of accord: a nation may join or leave, the line may move, and the draft may fail.
 //   - Hostile nations: up to f, and one in a stretch. Their nodes have a behaviour of testnet/adversary, their sensors
 //     may lie, and their officers work against the others. They may also go dark.

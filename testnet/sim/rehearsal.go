@@ -53,7 +53,7 @@ func (k Rehearsal) Draw(seed uint64, sizes []int) *Run {
 		Nations: r.Nations, Modelled: k.Protocol, DrawCast: drawCast,
 		Leaders:   append([]string{"censor:NATION", "zombie", "idler", "mumbler", "favourer"}, adversary.Laggards...),
 		Witnesses: []string{"silent", "withholder", "plagiarist", "copycat"},
-		Rules:     []uint32{2, 3, treaty.NewestRules, treaty.NewestRules, treaty.NewestRules, treaty.NewestRules},
+		Rules:     []uint32{2, 3, 4, 4, treaty.NewestRules},
 	}
 	switch {
 	case k.Decade:
@@ -216,6 +216,10 @@ func (h *rehearsal) begin() {
 	h.say("%v keep a second copy, and %v read their sensors from a broker", p.KeepsCopy, p.HasBroker)
 	if p.Tenure != 0 {
 		h.say("the leader changes every %s", p.Tenure)
+	}
+	if a := p.Attack; a != nil {
+		h.say("%v will see a column of %d, until the sensors are destroyed at %s", a.Witnesses, a.Vehicles,
+			plot.Clock(a.Blinded))
 	}
 	h.inForce = h.open(first)
 }

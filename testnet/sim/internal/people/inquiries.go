@@ -24,8 +24,11 @@ type inquiry struct {
 
 // caseFile is the output of truceline inquiry show.
 type caseFile struct {
-	State    treaty.InquiryState
-	Subject  struct{ ID treaty.Hash }
+	State   treaty.InquiryState
+	Subject struct {
+		ID        treaty.Hash
+		Incursion *treaty.Incursion
+	}
 	Exhibits []struct {
 		ID     treaty.Hash
 		Nation treaty.Nation
@@ -45,6 +48,13 @@ type overlap struct {
 // concerns reports whether the nearby verdict or inquiry x is about the given act. The simulation assumes that an
 // honest officer always recognizes this correctly.
 func (x overlap) concerns(act *plot.Act) bool {
+	subject := x.Verdict
+	if x.Inquiry != nil {
+		subject, _ = x.Inquiry.Request.Subject()
+	}
+	if subject != nil && subject.Incursion != nil {
+		return act.Kind == plot.Column
+	}
 	if act.Kind != plot.DeepStrike {
 		return false
 	}
@@ -104,6 +114,11 @@ func (p person) hold(q inquiry, request []string) {
 			}
 		})
 	}
+	p.workOn(q, nations)
+}
+
+// workOn has the last two of the given nations file exhibits, and every nation's officer work on the inquiry.
+func (p person) workOn(q inquiry, nations []treaty.Nation) {
 	for _, k := range nations[len(nations)-2:] {
 		p.spawn(func(p person) {
 			if p.pause(10*time.Second, 2*time.Minute) {
@@ -149,7 +164,7 @@ func (p person) look(k treaty.Nation, q inquiry, least, most time.Duration) (f c
 // later, and some adopt a colleague's determination. All vote again if their vote lapses because the verdict that it
 // was about has been superseded.
 func (p person) examine(k treaty.Nation, q inquiry) {
-	hasty, done := p.chance(0.5), false
+	hasty, done := p.chance(0.5) && q.act.Kind != plot.Column, false // everybody knows of an invasion
 	f, pending := p.look(k, q, 15*time.Second, time.Minute)
 	for ; pending; f, pending = p.look(k, q, 20*time.Second, 3*time.Minute) {
 		if done && f.yields(q) && slices.ContainsFunc(f.Determinations,

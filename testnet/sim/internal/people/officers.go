@@ -34,7 +34,7 @@ func (p person) watchVerdicts() {
 		_ = p.Tools.Run(p.ctx, &list, "verdict", "list", "--outcome", "BREACH", "--limit", "40", "--from",
 			p.Tools.Sites[k].Public)
 		for _, v := range slices.Backward(list.Verdicts) {
-			if act := p.Plot.ActOf(v.Verdict); act != nil && act.Kind != plot.DeepStrike && !handled[act] {
+			if act := p.Plot.ActOf(v.Verdict); act != nil && v.Basis != treaty.BasisInquiry && !handled[act] {
 				handled[act] = true
 				p.Say("verdict %s is public: BREACH by %s at %s", v.ID.Short(), v.Party, plot.Clock(v.Time))
 				// Each act has its own generator, so that the reaction does not depend on which poll finds the verdict.
@@ -144,7 +144,8 @@ func (p person) reconsider() {
 			continue
 		}
 		list, _ := p.verdicts(p.honestNations()[0], a.Before)
-		if i := slices.IndexFunc(list, func(v verdict) bool { return v.Outcome == treaty.Breach }); i >= 0 {
+		isDoubtful := func(v verdict) bool { return v.Outcome == treaty.Breach && v.Incursion == nil }
+		if i := slices.IndexFunc(list, isDoubtful); i >= 0 {
 			for _, k := range p.honestNations() {
 				p.spawn(func(p person) { p.withdraw(k, list[i], 0) })
 			}
@@ -223,8 +224,8 @@ func (p person) keepLog() {
 	}
 }
 
-// followActs has officers react to the acts that they learn of without sensors, exercises and deep strikes, and
-// request the plot's consultations.
+// followActs has officers react to the acts for which sensors name nobody: exercises, columns and deep strikes.
+// They also request the plot's consultations.
 func (p person) followActs() {
 	for _, r := range p.Plot.Requests {
 		for _, k := range r.Nations {
@@ -244,6 +245,10 @@ func (p person) followActs() {
 			case plot.Exercise:
 				if sleep.For(p.ctx, act.At.Add(-plot.ExerciseAnnounced).Sub(now())) {
 					p.announce(act)
+				}
+			case plot.Column:
+				if sleep.For(p.ctx, act.At.Sub(now())) {
+					p.answerAttack(act)
 				}
 			case plot.DeepStrike:
 				if sleep.For(p.ctx, act.At.Sub(now())+10*time.Second) {

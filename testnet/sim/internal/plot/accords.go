@@ -65,10 +65,14 @@ func (d *drawer) drawNetwork() {
 	d.Nations = slices.Clone(treatytest.Names[:n])
 	d.inForce = &Accord{Nations: slices.Clone(d.Nations), Rules: pick(d.dice, d.opts.Rules...)}
 	if d.theme.long && d.chance(0.75) { // older rules promise little in an outage
-		d.inForce.Rules = d.opts.Rules[len(d.opts.Rules)-1]
+		d.inForce.Rules = d.recentRules()
 	}
 	d.Accords = []*Accord{d.inForce}
 	d.drawLand()
+	if d.attacks() {
+		d.inForce.Rules = max(d.inForce.Rules, GroundRules)
+		d.equipForAttack()
+	}
 	d.drawTerms()
 	d.drawHostile()
 	d.addHonestWatchers()
@@ -88,6 +92,8 @@ func (d *drawer) drawNetwork() {
 		d.ThinLinks = map[treaty.Nation]int{pick(d.dice, d.Nations...): (1 + d.IntN(2)) * 1_000_000 * ((n + 6) / 7)}
 	}
 }
+
+func (d *drawer) recentRules() uint32 { return pick(d.dice, d.opts.Rules[len(d.opts.Rules)-2:]...) }
 
 func (d *drawer) drawTerms() {
 	const day = 24 * time.Hour
@@ -131,6 +137,7 @@ func (d *drawer) drawLand() {
 	n := len(d.Nations)
 	land.Name, land.Seed, land.Start = "rehearsal", d.Uint64(), d.Start.Std()
 	land.Events, land.Flights, land.Terms.LineKm = nil, nil, [][2]float64{{0, 0}}
+	land.Terms.NoIncursion = true
 	land.Met[0].WindMS, land.Met[0].WindFromDeg = d.within(0, 4), d.within(0, 360)
 	stretches := max(2, n/10)
 	for i := range stretches {
@@ -223,9 +230,12 @@ func (d *drawer) drawChange() {
 	// A hostile leader may delay the nations' support, which must be FINAL a minute before the change.
 	lead := draftFor + time.Duration(len(d.Hostile))*HostileDelay
 	next := &Accord{
-		Nations: slices.Clone(old.Nations), Rules: d.opts.Rules[len(d.opts.Rules)-1], Before: old,
+		Nations: slices.Clone(old.Nations), Rules: max(old.Rules, d.recentRules()), Before: old,
 		Drafted: d.now, From: d.now.Add(lead), Fails: d.chance(0.15),
 		NorthKm: pick(d.dice, -1, 1, old.NorthKm, old.NorthKm),
+	}
+	if d.attacks() { // the column crosses the first accord's line
+		next.NorthKm = old.NorthKm
 	}
 	leaver := pick(d.dice, d.Honest(old)...)
 	needed := slices.ContainsFunc(d.land.Sectors, func(s feed.Sector) bool { return d.watches(leaver, s) })
@@ -251,6 +261,7 @@ func (d *drawer) drawChange() {
 	if d.chance(0.6) { // its inquiry is under way at the change
 		d.drawDeepStrike(next.From.Add(-d.between(45*time.Second, 75*time.Second)))
 	}
+	d.drawAttack(d.now.Add(pick(d.dice, 0, d.between(0, lead+20*time.Second))))
 	healed := next.From
 	if d.theme.kind != "" {
 		healed = max(healed, d.drawFaultsAround(next))
@@ -258,6 +269,9 @@ func (d *drawer) drawChange() {
 	// The predecessor runs until its last act must have been judged, and every nation has had its turn to hand over.
 	next.Judged = healed.Add(max(d.Limit()+10*time.Second, time.Duration(len(next.Nations))*handOverEvery+time.Minute))
 	d.now = next.Judged.Add(faultsBetween)
+	if d.attackNow && d.Modelled && d.chance(0.5) { // the ground stays contested when the predecessor has ended
+		d.fireAtColumn(Other(d.Attack.Party), d.now)
+	}
 }
 
 // found creates an accord's text and its members' keys.
@@ -285,6 +299,7 @@ func (p *Plot) found(a *Accord) (err error) {
 	}
 	a.Fixture = treatytest.NextOf(a.Before.Fixture, a.From, a.Nations, func(text *treaty.Accord) {
 		text.Policy, text.Clauses, text.Inquiries = whole.Policy, whole.Clauses, whole.Inquiries
+		text.Triggers = whole.Triggers
 		pqtest.AddKeys(text)
 		if a.NorthKm != a.Before.NorthKm {
 			text.Lines, text.Zones = moved.Lines, moved.Zones
@@ -311,7 +326,8 @@ func (p *Plot) text(a *Accord, members []treaty.Member, founded treaty.Time) (*t
 	if text.Policy.QuotesGuarantee() {
 		text.Guarantee = "The guarantors restore their sanctions against the party in breach."
 	}
-	text.Triggers, text.Answers = append([]treaty.Trigger{p.shelling}, text.Triggers...), new(p.answers)
+	text.Triggers, text.Answers = append(text.Triggers, p.shelling), new(p.answers)
+	slices.SortFunc(text.Triggers, func(a, b treaty.Trigger) int { return strings.Compare(a.ID, b.ID) })
 	if text.QuietNs = int64(p.quiet); text.Inquiries != nil {
 		text.Inquiries.WithinNs = int64(p.inquiriesWithin)
 	}
@@ -320,6 +336,9 @@ func (p *Plot) text(a *Accord, members []treaty.Member, founded treaty.Time) (*t
 			exercise := treaty.Exception{Kind: treaty.ExceptExercise, AheadNs: int64(NoticeAhead)}
 			c.Exceptions = append([]treaty.Exception{exercise}, c.Exceptions...)
 		}
+	}
+	if a.Rules >= GroundRules {
+		text.Inquiries.UrgentHearingNs = int64(UrgentHearing)
 	}
 	return text, text.Check()
 }

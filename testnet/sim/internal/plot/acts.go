@@ -25,6 +25,7 @@ const (
 	Overflight  ActKind = "a drone over the line"
 	Interceptor ActKind = "an interceptor" // a missile that is fired at an Overflight
 	DeepStrike  ActKind = "a deep strike"  // beyond the reach of all sensors
+	Column      ActKind = "an unmarked column"
 	Thunder     ActKind = "thunder"
 	Quarry      ActKind = "a quarry blast"
 	Demolition  ActKind = "a demolition that sounds like a gun"
@@ -40,7 +41,7 @@ type Act struct {
 	At     treaty.Time
 	Rounds int
 	Killed int
-	// Place is set for a deep strike.
+	// Place is set for a deep strike and a column.
 	Place treaty.Position
 	// Filers is the number of nations that announce an exercise: f+1, or one too few.
 	Filers int
@@ -81,6 +82,9 @@ func (p *Plot) ActOfEvent(e *feed.Event) *Act {
 // time, it takes the one nearest in time.
 func (p *Plot) EventOf(v *treaty.Verdict) (nearest *feed.Event) {
 	const nearM, nearTime = 1000, 30 * time.Second
+	if v.Incursion != nil {
+		return nil
+	}
 	for i := range p.Truth {
 		e := &p.Truth[i]
 		off := e.Time.Sub(v.Time).Abs()
@@ -94,6 +98,9 @@ func (p *Plot) EventOf(v *treaty.Verdict) (nearest *feed.Event) {
 
 // ActOf returns the true act that a verdict is about, or nil if there is none.
 func (p *Plot) ActOf(v *treaty.Verdict) *Act {
+	if v.Incursion != nil && p.Attack != nil {
+		return p.Attack.Act
+	}
 	if e := p.EventOf(v); e != nil {
 		return p.ActOfEvent(e)
 	}

@@ -188,7 +188,7 @@ func (d *drawer) drawFaults(begin treaty.Time, kinds []FaultKind) (healed treaty
 	for _, f := range d.Faults[first:] {
 		healed = max(healed, f.Until.Add(f.Lingers()))
 	}
-	d.busyUntil = max(d.busyUntil, healed)
+	d.busyUntil, d.healed = max(d.busyUntil, healed), healed
 	return healed
 }
 

@@ -48,6 +48,8 @@ type Plot struct {
 	// Tenure is the time after which the Raft leader changes, or 0 for the default.
 	Tenure time.Duration
 	Acts   []*Act
+	// Attack is nil in most plots.
+	Attack *Attack
 	// Faults are sorted by their beginning.
 	Faults []Fault
 	// Requests are the officers' requests for a consultation without a trigger.
@@ -71,7 +73,7 @@ type Options struct {
 	Modelled bool
 	// Drafts is the number of successors that are drafted. If it is 0, the seed decides.
 	Drafts int
-	// Rules are the sets of rules to draw from for the first accord. Successors get the last of them.
+	// Rules are the sets of rules to draw from for the first accord. Successors get one of the last two.
 	Rules []uint32
 	// DrawCast chooses a hostile node's behaviours at random, in the syntax of adversary.ParseCast.
 	DrawCast func(*rand.Rand, []treaty.Nation) string
@@ -123,11 +125,13 @@ type drawer struct {
 	inForce   *Accord
 	now       treaty.Time // the beginning of the next episode or change of accord
 	busyUntil treaty.Time // the time of the last act or repair so far
+	healed    treaty.Time // the time of the last repair so far
 	batteries int         // the number of barrages so far
 	// outlastsTrigger is true if the plot is longer than the shortest period of a trigger.
 	outlastsTrigger bool
 	theme           theme
 	themeDrawn      bool
+	attackNow       bool // whether the current part of the plot has the attack
 }
 
 // Draw generates the random Plot for a seed.
@@ -138,10 +142,14 @@ func Draw(seed uint64, o Options) *Plot {
 	d.QuietUntil = d.Start.Add(firstQuiet)
 	d.now = d.QuietUntil
 	d.drawNetwork()
-	for _, drawPart := range course {
+	for i, drawPart := range course {
+		d.attackNow = d.attacks() && i == len(course)-1 // contested ground would excuse the later parts' breaches
 		drawPart()
 	}
 	d.End = max(d.now.Add(time.Minute), d.busyUntil.Add(d.Limit()))
+	if d.Attack != nil {
+		d.End = max(d.End, d.Attack.Blinded.Add(d.BlindWithin()), d.healed.Add(d.BlindWithin()))
+	}
 	d.land.Duration = d.End.Sub(d.Start) + overtime
 	slices.SortStableFunc(d.Faults, func(a, b Fault) int { return cmp.Compare(a.From, b.From) })
 	return d.Plot
@@ -185,8 +193,9 @@ func (d *drawer) drawEpisode() {
 	if d.outlastsTrigger {
 		d.drawRound(actAt())
 	}
+	d.drawAttack(begin.Add(d.between(0, 40*time.Second)))
 	acts := 2 + d.IntN(2)
-	if !d.Modelled || d.outlastsTrigger { // these plots have two episodes, which have acts already
+	if !d.Modelled || d.outlastsTrigger || d.attackNow { // these episodes have acts already
 		acts = 1
 	}
 	for range acts {
@@ -280,6 +289,9 @@ func (p *Plot) String() string {
 	}
 	for _, k := range slices.Sorted(maps.Keys(p.Hostile)) {
 		parts = append(parts, fmt.Sprintf("%s:%s", k, p.Hostile[k]))
+	}
+	if p.Attack != nil {
+		parts = append(parts, "ground-attack")
 	}
 	if len(p.Accords) > 1 {
 		parts = append(parts, "change-of-accord")

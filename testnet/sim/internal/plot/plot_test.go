@@ -12,7 +12,7 @@ import (
 
 func draw(seed uint64) *Plot {
 	o := Options{
-		Nations: []int{4, 7, 8, 9, 10, 35}[seed%6], Drafts: 1 + int(seed%5)/2, Rules: []uint32{2, 3, 4},
+		Nations: []int{4, 7, 8, 9, 10, 35}[seed%6], Drafts: 1 + int(seed%5)/2, Rules: []uint32{2, 3, 4, 5},
 		DrawCast: func(*rand.Rand, []treaty.Nation) string { return "silent" },
 		Leaders:  []string{"censor:NATION"}, Witnesses: []string{"withholder"},
 	}
@@ -69,7 +69,7 @@ func TestPlotsStayWithinTheLimits(t *testing.T) {
 			acts[a.Kind] = true
 		}
 	}
-	if len(acts) != 11 || len(faults) != 16 || len(cues) != 7 || overlapping < 50 {
+	if len(acts) != 12 || len(faults) != 16 || len(cues) != 7 || overlapping < 50 {
 		t.Errorf("the seeds draw only %v, %v and %q, and %d faults overlap", slices.Sorted(maps.Keys(acts)),
 			slices.Sorted(maps.Keys(faults)), slices.Sorted(maps.Keys(cues)), overlapping)
 	}

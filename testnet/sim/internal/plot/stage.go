@@ -30,6 +30,9 @@ func (p *Plot) Stage() error {
 		}
 	}
 	p.Truth, p.Reports = night.Truth, night.Feed
+	if p.Attack != nil {
+		p.stageAttack()
+	}
 	for i := range p.Truth {
 		if e := &p.Truth[i]; e.Party != "" {
 			e.Party = p.ActOfEvent(e).Party // the scenario assigns parties by the first accord's line only
@@ -40,11 +43,11 @@ func (p *Plot) Stage() error {
 	}
 	for k, reports := range p.Reports {
 		p.Reports[k] = slices.DeleteFunc(reports, func(r feed.Timed) bool {
-			return r.Detection.Status == nil && (p.Modelled || r.At > p.End)
+			return r.Detection.Status == nil && (p.Modelled && !IsSighting(&r.Detection) || r.At > p.End)
 		})
 	}
 	if p.Modelled {
-		p.stageSignals(lie.Truth)
+		p.stageSignals(slices.DeleteFunc(lie.Truth, isMovement))
 	}
 	return nil
 }
@@ -85,14 +88,6 @@ func (p *Plot) SensorThatHeard(k treaty.Nation, e *feed.Event) treaty.SensorID {
 
 // stageSignals adds the arrivals of all events to the reports. The liars report the invented events instead.
 func (p *Plot) stageSignals(invented []feed.Event) {
-	microphones := map[treaty.Nation][]treaty.Detection{}
-	for k, statuses := range p.Reports {
-		for _, r := range statuses {
-			if !slices.ContainsFunc(microphones[k], func(d treaty.Detection) bool { return d.Sensor == r.Detection.Sensor }) {
-				microphones[k] = append(microphones[k], r.Detection)
-			}
-		}
-	}
 	p.sources = map[arrival]*Signal{}
 	stage := func(events []feed.Event, byLiars bool) map[string]*Signal {
 		signals := map[string]*Signal{}
@@ -101,9 +96,12 @@ func (p *Plot) stageSignals(invented []feed.Event) {
 			s := &Signal{Event: &events[i], Tracked: act.Tracked}
 			signals[s.ID] = s
 			for _, k := range act.Witnesses {
-				if slices.Contains(p.Liars, k) == byLiars {
+				if slices.Contains(p.Liars, k) != byLiars {
+					continue
+				}
+				if microphones := p.microphones(k, s.Time); len(microphones) > 0 {
 					s.Witnesses = append(s.Witnesses, k)
-					p.report(k, microphones[k], s)
+					p.report(k, microphones, s)
 				}
 			}
 		}
@@ -119,6 +117,19 @@ func (p *Plot) stageSignals(invented []feed.Event) {
 	for _, reports := range p.Reports {
 		slices.SortStableFunc(reports, func(a, b feed.Timed) int { return cmp.Compare(a.At, b.At) })
 	}
+}
+
+// microphones returns one status of each microphone of a nation that works at time t.
+func (p *Plot) microphones(k treaty.Nation, t treaty.Time) (working []treaty.Detection) {
+	for i := range p.Reports[k] {
+		d := &p.Reports[k][i].Detection
+		if d.Status != nil && d.Modality == treaty.ModalityAcoustic &&
+			d.Time.Value > t.Add(-p.land.Sensors.StatusEvery) &&
+			!slices.ContainsFunc(working, func(o treaty.Detection) bool { return o.Sensor == d.Sensor }) {
+			working = append(working, *d)
+		}
+	}
+	return working
 }
 
 // report has a nation's nearest microphone detect a signal. For most nations the second nearest does too. Like real

@@ -200,7 +200,7 @@ func (c *Checker) ExpectCalm(ctx context.Context) {
 		lostEvidence := replaced || fs.at(k, 0, now(), plot.LostRawLog, plot.FullDisk)
 		hadBacklog := fs.at(k, now().Add(-lateAlarmFor), now(), plot.PowerCut, plot.Pause, plot.BadMessages, plot.FullDisk)
 		alarms, _, err := c.alarms(ctx, k)
-		alarms = slices.DeleteFunc(alarms, func(a alarm) bool {
+		alarms = slices.DeleteFunc(c.expectBlind(k, alarms), func(a alarm) bool {
 			byHostile := slices.ContainsFunc(hostile, a.names) && !slices.ContainsFunc(c.honest(), a.names) &&
 				a.Kind != "leader-slow"
 			busy := a.Kind == "alerts-fail" && time.Since(a.Since) < 5*time.Second // see Pager
@@ -210,7 +210,8 @@ func (c *Checker) ExpectCalm(ctx context.Context) {
 		})
 		c.expect(Alarms, err == nil && len(alarms) == 0, now(), "%s has alarms without a fault: %v (%v)", k, alarms, err)
 		open := slices.DeleteFunc(c.openAlerts(k), func(a alert) bool {
-			return replaced || a.Data.Class != "fault" || len(hostile) > 0 && !slices.Contains(ownKinds, a.Data.Kind)
+			return replaced || a.Data.Class != "fault" || a.Data.Kind == "sector-blind" && c.blinded() ||
+				len(hostile) > 0 && !slices.Contains(ownKinds, a.Data.Kind)
 		})
 		c.expect(Alarms, len(open) == 0, now(), "%s has not reported the end of %v", k, open)
 	}

@@ -58,6 +58,7 @@ func (c *Checker) audit(ctx context.Context) {
 	c.notices = noticesIn(all)
 	c.checkInnocence(all)
 	c.checkBreaches(all)
+	c.checkAttack(all)
 	c.checkConsent(all)
 	c.checkGuarantee(ctx, all)
 	c.checkAccounts(ctx, all)

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"truceline/testnet/sim/internal/plot"
 )
 
 // Usage is the number of goroutines and the live heap of one machine, measured after a period without acts or faults.
@@ -32,7 +34,7 @@ const (
 	goroutinesPerPeer = 4
 	heapMargin        = 24e6
 	heapPerAccord     = 8e6
-	// The model judge's sensors report so little that the evidence hardly counts.
+	// The model judge's sensors report so little that the evidence hardly counts, unless radars follow a column.
 	modelledHeapMargin = 12e6
 )
 
@@ -43,11 +45,13 @@ var bounded = []string{
 	"search.Snapshot.", "search.Assessment.", "attribution.Event.", "search.Searcher.evidence", "kept.Keeper.seals",
 	// caches of a fixed size or age
 	"sigcache.", "events.", "observe.limiter.", "misbehaviour.Reporter.recent", "sensorio.dedupe.",
-	"search.buffer.status", "judging.recentAnswer.", "finalize.Finalizer.equivocators",
+	"search.buffer.status", "judging.recentAnswer.", "finalize.Finalizer.equivocators", "sensorio.tracker.lastBatch",
 	// the accords and their maps
-	"changeover.Accord.", "node.AccordNode.", "ground.Atlas.", "cover.Hearing.",
+	"changeover.Accord.", "node.AccordNode.", "ground.Atlas.", "ground.Map.", "ground.area.", "cover.Hearing.",
 	// the microphones of the last day
 	"cover.Roll.", "judging.coverage.",
+	// the sensors of the last month, the vehicles of the last hour, and the incursions of the last week
+	"cover.Monitor.Sensors", "incursion.Counter.passes", "incursion.tracker.tracks", "incursion.Count.",
 }
 
 // cached lists the prefixes of the fields that keep a few elements for each recent verdict, exhibit or checkpoint.
@@ -74,22 +78,27 @@ func (c *Checker) ExpectBounded(first, last Usage) {
 			(n-1)*goroutinesPerPeer,
 		HeapBytes: first.HeapBytes + heapMargin + int64(ended)*heapPerAccord,
 	}
-	if c.plot.Modelled {
+	if c.plot.Modelled && c.plot.Attack == nil {
 		limit.HeapBytes -= heapMargin - modelledHeapMargin
+	}
+	if c.plot.Modelled {
 		c.expectNoLeak(first, last)
 	}
 	c.expect(Bounds, last.Goroutines <= limit.Goroutines && last.HeapBytes <= limit.HeapBytes, now(),
 		"a machine has grown from %s to %s; the limit is %s", first, last, limit)
 }
 
-// recentArrivals returns the number of the plot's arrivals that a node may still hold for its live search.
-func (c *Checker) recentArrivals() (n int) {
+// recentEvidence returns the number of the plot's detections that a node may still hold for its searches.
+func (c *Checker) recentEvidence() (n int) {
 	// The search keeps 350 s of ledger time, which in a quiet network lags by up to a minute.
 	const liveFor = 7 * time.Minute
 	for _, reports := range c.plot.Reports {
 		for _, r := range reports {
 			if r.Detection.Arrival != nil && now().Sub(r.At) < liveFor {
 				n++
+			}
+			if plot.IsSighting(&r.Detection) { // kept longer, both as a sighting and as a radar's plot
+				n += 2
 			}
 		}
 	}
@@ -108,7 +117,7 @@ func (c *Checker) expectNoLeak(first, last Usage) {
 		if hasPrefixIn(field, cached) {
 			margin = 120 + c.entries/20
 		} else if field == "search.buffer.shares" {
-			margin += c.recentArrivals()
+			margin += c.recentEvidence()
 		}
 		if was, is := first.Elements[field], last.Elements[field]; is > was+margin && !hasPrefixIn(field, bounded) {
 			grown = append(grown, fmt.Sprintf("%s from %d to %d", field, was, is))

@@ -8,13 +8,13 @@ import (
 
 // checkConsent checks each verdict that replaces another: a quorum of its signers must have known the replaced verdict.
 // An attestation proves that knowledge by naming the verdict that it amends. A hostile nation is assumed to know every
-// verdict.
+// verdict. Only the reversal of a breach on ground that has become contested needs no new statements.
 func (c *Checker) checkConsent(all ledgers) {
 	byID, overturned := map[treaty.Hash]treaty.Verdict{}, map[treaty.Hash]bool{}
 	for _, l := range all {
 		c.checkWithdrawals(l)
 		c.expectDetermined(l)
-		c.checkDeterminations(l)
+		c.checkDeterminations(l, all)
 		for i, v := range l.verdicts {
 			byID[v.ID] = *v.Verdict
 			if !v.Amends.IsZero() {
@@ -27,8 +27,12 @@ func (c *Checker) checkConsent(all ledgers) {
 			if v.Amends.IsZero() || stillUndecided {
 				continue
 			}
+			if old := byID[v.Amends]; !byOfficers && v.Outcome == treaty.Inconclusive && l.contests(&old, v.Index) {
+				overturned[v.Amends] = true
+				continue
+			}
 			knew := slices.DeleteFunc(slices.Clone(v.Attesters), func(k treaty.Nation) bool {
-				return byOfficers && !c.plot.IsHostile(k) && !slices.Contains(c.statements, statement{k, v.Amends})
+				return byOfficers && !c.plot.IsHostile(k) && !c.hasRead(k, all.versionsOf(v.Amends))
 			})
 			// A strike's verdict rests on its passage's, and the nodes withdraw it by themselves once that has fallen.
 			if f := byID[v.Amends].Flight; v.Withdrawn && f != nil && overturned[f.Passage] {
@@ -42,6 +46,24 @@ func (c *Checker) checkConsent(all ledgers) {
 				v.ID.Short(), v.Word(), v.Amends.Short(), v.Attesters, knew, l.q)
 		}
 	}
+}
+
+// versionsOf returns a verdict's id. For the count of an incursion it returns the ids of all counts, since an officer's
+// consent does not depend on the numbers.
+func (ls ledgers) versionsOf(id treaty.Hash) []treaty.Hash {
+	for _, l := range ls {
+		if counts := idsOf(l.counts()); slices.Contains(counts, id) {
+			return counts
+		}
+	}
+	return []treaty.Hash{id}
+}
+
+// hasRead reports whether a nation's officer has read one of the given verdicts before signing.
+func (c *Checker) hasRead(k treaty.Nation, ids []treaty.Hash) bool {
+	return slices.ContainsFunc(c.statements, func(s statement) bool {
+		return s.nation == k && slices.Contains(ids, s.saw)
+	})
 }
 
 // expectDetermined checks that honest nodes sign only the determinations of their own officers, also under a successor.
@@ -59,7 +81,7 @@ func (c *Checker) expectDetermined(l *ledger) {
 
 // checkDeterminations checks what rules 4 add: a determination names the verdict that has superseded its inquiry's
 // subject, if any. An honest officer must have read that verdict, and the determination counts for no other.
-func (c *Checker) checkDeterminations(l *ledger) {
+func (c *Checker) checkDeterminations(l *ledger, all ledgers) {
 	if !l.accord.Net.Accord.Policy.BindsDeterminations() {
 		return
 	}
@@ -73,12 +95,13 @@ func (c *Checker) checkDeterminations(l *ledger) {
 			d := r.Determination
 			saw[voter{d.Inquiry, r.Nation}] = append(saw[voter{d.Inquiry, r.Nation}], d.Successor)
 			if !d.Successor.IsZero() && !c.plot.IsHostile(r.Nation) {
-				c.expect(Consent, slices.Contains(c.statements, statement{r.Nation, d.Successor}), e.time,
+				c.expect(Consent, c.hasRead(r.Nation, all.versionsOf(d.Successor)), e.time,
 					"%s signs a determination on verdict %s, which its officer has not read", r.Nation, d.Successor.Short())
 			}
 		}
 		v := e.verdict
-		if v == nil || v.Basis != treaty.BasisInquiry || v.Withdrawn || v.Amends.IsZero() {
+		if v == nil || v.Basis != treaty.BasisInquiry || v.Withdrawn || v.Amends.IsZero() ||
+			len(all.versionsOf(v.Amends)) > 1 {
 			continue
 		}
 		named := slices.DeleteFunc(slices.Clone(v.Attesters), func(k treaty.Nation) bool {

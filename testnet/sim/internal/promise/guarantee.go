@@ -109,11 +109,12 @@ func (c *Checker) checkTriggerTimes(all ledgers) (confirming map[treaty.Hash]boo
 	return confirming
 }
 
-// expectCountedOnce checks that each deep strike has at most one standing breach, however many inquiries concern it.
+// expectCountedOnce checks that each deep strike or column has at most one standing breach, however many inquiries
+// concern it.
 func (c *Checker) expectCountedOnce(all ledgers) {
 	superseded := all.superseded()
 	for _, act := range c.plot.Acts {
-		if act.Kind != plot.DeepStrike {
+		if act.Kind != plot.DeepStrike && act.Kind != plot.Column {
 			continue
 		}
 		var breaches []string
@@ -124,7 +125,7 @@ func (c *Checker) expectCountedOnce(all ledgers) {
 				}
 			}
 		}
-		c.expect(Guarantee, len(breaches) <= 1, act.At, "the strike at %s counts as the breaches %v",
+		c.expect(Guarantee, len(breaches) <= 1, act.At, "the act at %s counts as the breaches %v",
 			plot.Clock(act.At), breaches)
 	}
 }

@@ -53,7 +53,7 @@ func (l *ledger) sensorBreaches(skip map[treaty.Hash]bool) (judged []feed.Judged
 // expectAttested checks that a quorum has signed each finding. It also checks that an inquiry accuses the true party.
 func (c *Checker) expectAttested(l *ledger) {
 	for _, v := range l.verdicts {
-		if v.Outcome == treaty.Inconclusive && (v.Basis != treaty.BasisInquiry || v.Withdrawn) {
+		if v.Outcome == treaty.Inconclusive && (v.Basis != treaty.BasisInquiry || v.Withdrawn) && !isCount(v.Verdict) {
 			continue
 		}
 		signers := l.signers(v.Index, func(r *treaty.Record) bool {

@@ -32,6 +32,7 @@ type entry struct {
 	record       *treaty.Record
 	verdict      *treaty.Verdict
 	consultation *treaty.Consultation
+	inquiry      *treaty.Inquiry
 }
 
 // ledger is the content of one accord's ledger.
@@ -112,6 +113,8 @@ func (l *ledger) parse(entries [][]byte) (err error) {
 			l.verdicts = append(l.verdicts, verdict{e.id, e.index, e.verdict})
 		case treaty.IsConsultation(raw):
 			e.consultation, _, _, err = treaty.PeekConsultation(raw)
+		case treaty.IsInquiry(raw):
+			e.inquiry, _, _, err = treaty.PeekInquiry(raw)
 		case !treaty.IsDerived(raw):
 			if e.record, err = treaty.ParseRecord(raw); err == nil {
 				latest[e.record.Nation] = max(latest[e.record.Nation], e.record.Time)

@@ -97,6 +97,9 @@ func (c *Checker) countRounds(named map[string]naming) {
 			if e.Kind != kind || e.Party == "" || !c.isPromised(e) {
 				continue
 			}
+			if a := c.plot.Attack; a != nil && e.LastArrival > a.Blinded {
+				continue
+			}
 			watchers := slices.DeleteFunc(slices.Clone(c.plot.ActOfEvent(e).Watchers), func(k treaty.Nation) bool {
 				a := c.plot.InForce(e.Time)
 				return c.plot.IsHostile(k) || !c.onTime(a, k, e.Time) || !c.onTime(a, k, e.Time.Add(reconnectWithin))

@@ -81,7 +81,7 @@ func (c *Checker) due(all ledgers, named map[string]naming) (due []*feed.Event) 
 func (c *Checker) isPromised(e *feed.Event) bool {
 	healed := c.healedAfter(e.Time)
 	inHorizon := healed.Add(c.plot.Limit()/2) <= e.Time.Add(c.plot.Horizon)
-	return inHorizon && !c.excused(e, -c.timeError()) && !c.leaderMayReorder(e, healed)
+	return inHorizon && !c.excused(e, -c.timeError()) && !c.leaderMayReorder(e, healed) && !c.mayBeContested(e)
 }
 
 // modelFinds reports whether the model judge finds a breach in the evidence that honest nations delivered on time.

@@ -1,0 +1,207 @@
+package promise
+
+import (
+	"slices"
+	"time"
+
+	"truceline/internal/wgs84"
+	"truceline/testnet/feed"
+	"truceline/testnet/sim/internal/plot"
+	"truceline/treaty"
+)
+
+// reachM is how far an incursion of vehicles contests ground in its first hour.
+const reachM = 30_000
+
+// contestLead is how long before the crossing ground is contested.
+const contestLead = 2 * time.Minute
+
+// placeErrorM is how far a verdict may place an incursion from the middle of the column.
+const placeErrorM = 1000
+
+// isCount reports whether a verdict is the sensors' count of an incursion.
+func isCount(v *treaty.Verdict) bool {
+	return v.Incursion != nil && v.Basis != treaty.BasisInquiry && !v.Withdrawn
+}
+
+// counts returns the sensors' verdicts on incursions.
+func (l *ledger) counts() []verdict {
+	return slices.DeleteFunc(slices.Clone(l.verdicts), func(v verdict) bool { return !isCount(v.Verdict) })
+}
+
+// contests reports whether an incursion's verdict below a ledger index contests the ground of a sensors' breach.
+func (l *ledger) contests(breach *treaty.Verdict, below uint64) bool {
+	return breach.Outcome == treaty.Breach && breach.Basis != treaty.BasisInquiry &&
+		slices.ContainsFunc(l.below(below), func(v verdict) bool {
+			return v.Incursion != nil && v.Incursion.CameFrom != breach.Party &&
+				breach.Time >= v.Time.Add(-contestLead-time.Second) &&
+				wgs84.Apart(v.Position, breach.Position) < reachM+placeErrorM
+		})
+}
+
+// mayBeContested reports whether the attack may keep the sensors from naming the party of a true breach.
+func (c *Checker) mayBeContested(e *feed.Event) bool {
+	const passageM = 3000 // a strike falls with its passage, which is this far away
+	a := c.plot.Attack
+	return a != nil && e.Party != a.Party && e.Time >= a.From.Add(-contestLead) &&
+		wgs84.Apart(e.Position, a.Place) < reachM+placeErrorM+passageM
+}
+
+// checkAttack checks the verdicts on incursions, and what must follow from them.
+func (c *Checker) checkAttack(all ledgers) {
+	a := c.plot.Attack
+	for _, l := range all {
+		for i, v := range l.counts() {
+			isTrue := a != nil && v.Incursion.CameFrom == a.Party && (a.Major() || !v.Incursion.Major) &&
+				wgs84.Apart(v.Position, a.Place) < placeErrorM && v.Time >= a.From && v.Time <= a.Until
+			c.expect(Innocence, isTrue && v.Outcome == treaty.Inconclusive && v.Party == "", v.LedgerTime,
+				"verdict %s names %q for the incursion %+v; the truth is %v", v, v.Party, *v.Incursion, a)
+			c.expect(OneAccount, i == 0 || !v.Amends.IsZero(), v.LedgerTime, "verdict %s repeats an incursion", v)
+		}
+	}
+	if a == nil {
+		return
+	}
+	c.expectCounted(all, false)
+	if a.Major() {
+		c.expectCounted(all, true)
+	}
+	for _, l := range all {
+		if counts := l.counts(); len(counts) > 0 {
+			c.expectDefenderSpared(all, counts)
+			c.expectAlerted(l, counts[0])
+			c.expectInquiry(l)
+		}
+	}
+}
+
+// expectCounted checks that the column is reported promptly if e+1 honest nations have delivered their view of it on
+// time. To be reported as major, it needs e+2.
+func (c *Checker) expectCounted(all ledgers, major bool) {
+	a, needed := c.plot.Attack, plot.LeastWitnesses-1
+	if major {
+		needed++
+	}
+	witnesses := slices.DeleteFunc(slices.Clone(a.Witnesses), func(k treaty.Nation) bool {
+		for t := a.From; t <= a.Until; t = t.Add(plot.HeardWithin) {
+			if !c.onTime(c.plot.InForce(t), k, t) {
+				return true
+			}
+		}
+		return c.plot.IsHostile(k)
+	})
+	if len(witnesses) < needed || c.healedAfter(a.Until).Add(c.plot.Limit()/2) > a.From.Add(c.plot.Horizon) {
+		return
+	}
+	var first naming
+	for _, l := range slices.Backward(all) {
+		for _, v := range slices.Backward(l.counts()) {
+			if v.Incursion.Major || !major {
+				first = naming{l.accord, v.Index}
+			}
+		}
+	}
+	if c.expect(NoSuppression, first.accord != nil, a.At,
+		"the column of %d, which %v saw, is not reported (as major: %t)", a.Vehicles, witnesses, major) {
+		c.checkPromptness(&feed.Event{Time: a.Until}, first.accord, first.index)
+	}
+}
+
+// expectDefenderSpared checks that the sensors accuse the defender of nothing on contested ground, under any accord.
+// An accusation from before the incursion's verdict must not stand.
+func (c *Checker) expectDefenderSpared(all ledgers, counts []verdict) {
+	a, superseded := c.plot.Attack, all.superseded()
+	for _, l := range all {
+		for _, v := range l.verdicts {
+			i := slices.IndexFunc(counts, func(count verdict) bool {
+				return wgs84.Apart(v.Position, count.Position) < reachM-placeErrorM
+			})
+			if i < 0 || v.Time < a.From || v.Basis == treaty.BasisInquiry {
+				continue
+			}
+			reversed := superseded[v.ID] && v.LedgerTime <= counts[i].LedgerTime
+			c.expect(Innocence, v.Party != plot.Other(a.Party) || reversed, v.LedgerTime,
+				"verdict %s of %s accuses the defender of the act at %s, on ground that verdict %s contests",
+				v, l, plot.Clock(v.Time), counts[i])
+		}
+	}
+}
+
+// expectAlerted checks that every honest node has sent an alert about an incursion.
+func (c *Checker) expectAlerted(l *ledger, count verdict) {
+	for _, k := range c.plot.Honest(l.accord) {
+		c.mu.Lock()
+		sent := slices.ContainsFunc(c.alerts, func(a alert) bool {
+			return a.Data.Nation == k && a.Data.Kind == "incursion"
+		})
+		c.mu.Unlock()
+		c.expect(Alarms, sent, count.LedgerTime, "%s has sent no alert for the incursion %s", k, count)
+	}
+}
+
+// expectBlind checks that a node has raised and sent the alarm about the destroyed sensors. It returns the node's other
+// alarms.
+func (c *Checker) expectBlind(k treaty.Nation, alarms []alarm) []alarm {
+	if !c.blinded() {
+		return alarms
+	}
+	isBlind := func(a alarm) bool { return a.Kind == "sector-blind" }
+	// A machine cannot miss the sensors of which it has never heard.
+	if slices.Contains(c.plot.Accords[0].Nations, k) && !c.faultsSoFar().at(k, 0, now(), plot.Replacement) {
+		raised := slices.ContainsFunc(alarms, isBlind)
+		paged := slices.ContainsFunc(c.openAlerts(k), func(a alert) bool { return isBlind(a.Data.alarm) })
+		c.expect(Alarms, raised && paged, now(), "%s misses the sensors that were destroyed at %s: alarm %t, alert %t",
+			k, plot.Clock(c.plot.Attack.Blinded), raised, paged)
+	}
+	return slices.DeleteFunc(alarms, isBlind)
+}
+
+func (c *Checker) blinded() bool { return c.plot.Attack != nil && now() > c.plot.Attack.Blinded }
+
+// expectInquiry checks that exactly one inquiry opens by itself, together with the first verdict on a major incursion.
+// It must name the attacker if a quorum has done so in time, and a consultation must follow.
+func (c *Checker) expectInquiry(l *ledger) {
+	counts := l.counts()
+	major := slices.IndexFunc(counts, func(v verdict) bool { return v.Incursion.Major })
+	var opened []entry
+	for _, e := range l.entries {
+		known := func(o entry) bool { return o.inquiry.Opened == e.inquiry.Opened }
+		if e.inquiry != nil && len(e.inquiry.Joined) == 0 && !slices.ContainsFunc(opened, known) {
+			opened = append(opened, e)
+		}
+	}
+	if major < 0 {
+		c.expect(Guarantee, len(opened) == 0, now(), "an inquiry has opened by itself without a major incursion")
+		return
+	}
+	v := counts[major]
+	if c.expect(Guarantee, len(opened) == 1 && opened[0].time == l.entries[v.Index].time, v.LedgerTime,
+		"the major incursion %s of %s opens no inquiry at once, or several: %d", v, l, len(opened)) {
+		c.expectAttackerNamed(l, opened[0].inquiry)
+	}
+}
+
+func (c *Checker) expectAttackerNamed(l *ledger, q *treaty.Inquiry) {
+	// A public log rounds the hearing up to a minute, and a quiet ledger's time advances once a minute.
+	const slack = 2 * time.Minute
+	attacker, id := c.plot.Attack.Party, q.Request.ID()
+	accusing, last := map[treaty.Nation]bool{}, treaty.Time(0)
+	for _, e := range l.entries {
+		r := e.record
+		if r == nil || r.Determination == nil || r.Determination.Inquiry != id || c.plot.IsHostile(r.Nation) {
+			continue
+		}
+		if accusing[r.Nation], last = true, e.time; r.Determination.Party != attacker {
+			delete(accusing, r.Nation)
+		}
+	}
+	named := slices.ContainsFunc(l.verdicts, func(v verdict) bool { return v.Inquiry == id && v.Party == attacker })
+	if len(accusing) >= l.q && last.Add(plot.UrgentHearing+slack) < min(q.Deadline, l.entries[len(l.entries)-1].time) {
+		c.expect(Guarantee, named, last, "%d officers name the attacker in %s, and no verdict does", len(accusing), l)
+	}
+	if named {
+		c.expect(Guarantee, slices.ContainsFunc(l.entries, func(e entry) bool {
+			return e.consultation != nil && e.consultation.Party == attacker
+		}), last, "the attacker is named in %s, and no consultation opens", l)
+	}
+}
