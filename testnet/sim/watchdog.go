@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"runtime/metrics"
 	"runtime/pprof"
 	"sync/atomic"
 	"syscall"
@@ -46,13 +47,22 @@ func (w *watchdog) awaitHang(limit time.Duration, out io.Writer) {
 		switch {
 		case w.ticks.Load() != ticks || w.suspended.Load():
 			ticks, since, usedThen = w.ticks.Load(), time.Now(), processorTime()
-		case used >= limit, time.Since(since) >= limit/2 && used < limit/100:
+		case used >= limit, time.Since(since) >= limit/2 && used < limit/100 && !hasWork():
 			fmt.Fprintf(out, "VIOLATION: the run hangs: virtual time has stood still for %s, with %s of processor time\n",
 				time.Since(since).Round(time.Second), used.Round(time.Second))
 			_ = pprof.Lookup("goroutine").WriteTo(out, 2) // the run fails in any case
 			return
 		}
 	}
+}
+
+// hasWork reports whether another goroutine runs or could run. Such a process is not idle, but starved by a busy machine.
+func hasWork() bool {
+	counts := []metrics.Sample{
+		{Name: "/sched/goroutines/runnable:goroutines"}, {Name: "/sched/goroutines/running:goroutines"},
+	}
+	metrics.Read(counts)
+	return counts[0].Value.Uint64()+counts[1].Value.Uint64() > 1
 }
 
 // processorTime returns the processor time that this process has used.
