@@ -56,7 +56,7 @@ func (w *watchdog) awaitHang(limit time.Duration, out io.Writer) {
 	}
 }
 
-// hasWork reports whether another goroutine runs or could run. Such a process is not idle, but starved by a busy machine.
+// hasWork reports whether another goroutine runs or could run. The process is then starved, and not idle.
 func hasWork() bool {
 	counts := []metrics.Sample{
 		{Name: "/sched/goroutines/runnable:goroutines"}, {Name: "/sched/goroutines/running:goroutines"},

@@ -94,15 +94,15 @@ func (c *Checker) recentEvidence() (n int) {
 	const liveFor = 7 * time.Minute
 	for _, reports := range c.plot.Reports {
 		for _, r := range reports {
-			if r.Detection.Arrival != nil && now().Sub(r.At) < liveFor {
+			if r.Detection.Status == nil && now().Sub(c.healedAfter(r.At)) < liveFor { // a fault delays the seal
 				n++
 			}
-			if plot.IsSighting(&r.Detection) { // kept longer, both as a sighting and as a radar's plot
-				n += 2
+			if plot.IsSighting(&r.Detection) { // a second buffer keeps these beyond the end of any plot
+				n++
 			}
 		}
 	}
-	return n
+	return n * (1 + len(c.plot.Hostile)) // a hostile nation may seal copies
 }
 
 // perPeer lists the prefixes of the functions that run once for each peer or connection, and start when first needed.

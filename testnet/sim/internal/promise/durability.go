@@ -40,15 +40,16 @@ func (c *Checker) checkDurability(ctx context.Context, all ledgers) {
 }
 
 // Disclosed records the result of a nation's attempt to disclose its recording behind the verdict at an index of the
-// ledger in force. A recording is safe from faults of the raw log once the verdict is FINAL at that nation. If the nation
-// keeps a second copy, the recording is then also safe from the loss of the machine.
+// ledger in force. A recording is safe from faults of the raw log once the verdict is FINAL at that nation. If the
+// nation keeps a second copy, the recording is then also safe from the loss of the machine.
 func (c *Checker) Disclosed(k treaty.Nation, v *treaty.Verdict, index uint64, err error) {
 	const keptWithin = 5 * time.Second
 	kept := c.finalAt(copyKey{k, c.plot.InForce(now())}, index).Add(keptWithin)
 	fs := c.faultsSoFar()
 	if !fs.at(k, v.Time, kept, plot.Replacement, plot.LostRawLog, plot.FullDisk) &&
 		(slices.Contains(c.plot.KeepsCopy, k) || !fs.at(k, v.Time, now(), plot.Replacement)) {
-		c.expect(Durability, err == nil, now(), "%s lacks its recording of the act at %s: %v", k, plot.Clock(v.Time), err)
+		c.expect(Durability, err == nil, now(), "%s lacks its recording of the act at %s: %v",
+			k, plot.Clock(v.Time), err)
 	}
 }
 
