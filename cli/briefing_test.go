@@ -92,7 +92,9 @@ func TestBriefing(t *testing.T) {
 			return bytes.Replace(b, []byte(`format" content="`), []byte(`format" content="9`), 1)
 		})
 	}
-	contains(t, exits(t, 0, "consultation", "verify", folder), "case.html is not verified by this version")
+	contains(t, exits(t, 1, "consultation", "verify", folder), "case.html is not verified by this version",
+		"The signed files hold")
+	contains(t, exits(t, 1, "consultation", "verify", folder, "--json"), `"valid": false`)
 	contains(t, c.signAnswer(0, folder), "briefing.html is not verified by this version", "against Southern side (B)?",
 		"Sanctions <return>.", "breaches by A: 2 (2 measured", "at least 5 rounds", "confirmed: 3 killed",
 		"about A is OPEN")

@@ -21,7 +21,7 @@ import (
 // The folder of an exported consultation has two HTML pages. The file BriefingName is for people to read. The file
 // PageName is for program versions 1.0.0 to 1.2.0, which compare it with their own rendering before they sign an
 // answer. That file therefore has the format of the oldest release that supports the accord's rules. Later versions
-// skip a page whose format they do not know.
+// can sign beside a page whose format they do not know, but do not vouch for it.
 
 // maxPage bounds a case page: a row of 500 bytes for each of 100,000 breaches.
 const maxPage = 64 << 20
@@ -159,14 +159,19 @@ func (v *Result) checkPages(dir string) error {
 		}
 		switch {
 		case format > casepage.Current:
+			v.laterPages = append(v.laterPages, name)
 			v.NotChecked = append(v.NotChecked, fmt.Sprintf("%s is not verified by this version: it has format %d, "+
 				"and this program knows formats up to %d. Compare its question and counts with those above, which "+
 				"come from the signed files.", name, format, casepage.Current))
+		case len(v.laterPages) > 0:
+			return fmt.Errorf("%s states a later format than %s, which no known version writes: export the "+
+				"consultation again or, if this program is outdated, verify it with a newer one", PageName, name)
 		case (name == PageName || format >= casepage.Format5) && v.matchesRendering(stored, format, dir):
 		case name == PageName && !v.Complete && v.matchesRendering(stored, casepage.Format1, dir):
 			v.NotChecked = append(v.NotChecked, "the present status of the breaches on "+name+
 				". The page is unaltered, but an earlier version wrote it: it shows neither withdrawals nor harm.")
 		case name == BriefingName && !hadPage && !v.Complete && v.Net.Accord.Policy.CountsHourly():
+			v.UnprovenPage = name
 			v.NotChecked = append(v.NotChecked, name+", because the folder has lost proofs from which it was made. "+
 				"Do not rely on that page: export the consultation again.")
 		default:
@@ -177,6 +182,17 @@ func (v *Result) checkPages(dir string) error {
 		hadPage = true
 	}
 	return nil
+}
+
+// CheckFormats returns an error if a page states a later format than this program knows. Anybody can put that statement
+// into a forged page.
+func (v *Result) CheckFormats() error {
+	if len(v.laterPages) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%s is not verified by this version, because it states a later format. The signed files hold: "+
+		"they are about %s, %s. Do not rely on the page until a newer version has verified it",
+		v.laterPages[0], term.Printable(PartyName(v.Consulted)), v.State)
 }
 
 // matchesRendering reports whether the stored page equals the page that the exported consultation in dir yields in the

@@ -17,6 +17,10 @@ type Result struct {
 	Totals     *events.Totals `json:"totals,omitempty"`
 	PeriodFrom treaty.Time    `json:"period_from,omitempty"`
 	NotChecked []string       `json:"not_checked,omitempty"`
+	// UnprovenPage names a page that cannot be compared, because the folder has lost some of its proofs.
+	UnprovenPage string `json:"unproven_page,omitempty"`
+
+	laterPages []string // the pages whose format this program does not know
 }
 
 // NewResult returns the Result for a verified consultation. It lists in NotChecked the checks for which the export

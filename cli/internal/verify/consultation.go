@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"fmt"
 
 	ucli "github.com/urfave/cli/v2"
@@ -20,7 +21,7 @@ func Consultation() *ucli.Command {
 		Description: "It shows that a quorum signed all of it, and that exactly these breaches met the triggers:\n" +
 			"none was left out or put in.\n" +
 			"It fails if an entry, or a verdict on either party, is missing up to the time that it states, or if " +
-			"a page was altered. A page of a later format is reported as not verified by this version.\n" +
+			"a page was altered or states a later format.\n" +
 			"The result depends on the policy. Compare its fingerprint with a source that you trust, or " +
 			"give the founding document.",
 		Flags: trustFlags(),
@@ -48,7 +49,7 @@ func verifyConsultation(c *ucli.Context) error {
 		done, err = casefolder.Verify(c.Args().First(), d)
 	}
 	if err == nil {
-		err = Demand(c, done.PostQuantum)
+		err = cmp.Or(done.CheckFormats(), Demand(c, done.PostQuantum))
 	}
 	if err == nil && c.Bool(postQuantum) {
 		done.RestOnPostQuantum(d)
@@ -58,6 +59,9 @@ func verifyConsultation(c *ucli.Context) error {
 	}
 	if err != nil {
 		return fmt.Errorf("NOT VERIFIED: %w", err)
+	}
+	if page := done.UnprovenPage; page != "" {
+		term.Printf(c, "DO NOT RELY ON %s: only the signed files can be checked.\n", page)
 	}
 	term.Printf(c, "%s: ", term.NewDisplay(c.App.Writer).Paint(term.Good, "VERIFIED"))
 	ShowConsultation(c, done)
