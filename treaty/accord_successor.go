@@ -58,16 +58,12 @@ func (a *Accord) CheckFollows(before *Accord) error {
 }
 
 // Successor returns a draft of an accord that replaces the receiver at the given time. The draft has the same terms,
-// with the rules raised to at least DefaultRules, or NewestRules in an exercise. It omits the members, and the lines
-// that have ended by that time.
+// with the rules raised to at least DefaultRules. It omits the members, and the lines that have ended by that time.
 func (a *Accord) Successor(at Time) *Accord {
 	next := *a
 	next.Follows, next.Epoch, next.Founded, next.Origin, next.Members = a.Digest(), a.Epoch+1, at, nextOrigin(a.Origin),
 		nil
 	next.Policy.Rules = max(a.Policy.Rules, DefaultRules)
-	if a.Exercise {
-		next.Policy.Rules = max(a.Policy.Rules, NewestRules)
-	}
 	next.Lines = slices.DeleteFunc(slices.Clone(a.Lines), func(l Line) bool { return l.Until != 0 && l.Until <= at })
 	return &next
 }

@@ -215,9 +215,6 @@ func accordInit(c *ucli.Context) error {
 		exercise: !c.Bool("real"), flights: c.Bool("flights"), inquiries: c.Bool("inquiries"), watchers: watchers,
 		rules: c.Uint("rules"),
 	}
-	if !with.exercise && !c.IsSet("rules") {
-		with.rules = treaty.DefaultRules
-	}
 	b, err := template(c.String("pack"), c.String("name"), origin, with, time.Now())
 	if err != nil {
 		return err
