@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"runtime"
 	"slices"
 	"strings"
@@ -23,9 +24,8 @@ var groundScenes = map[battle.Family]int{
 	battle.Blinding: 200, battle.Thinning: 200, battle.Deserting: 200,
 }
 
-// searchedWhole is the interval of the scenes that check the screening (see groundAccord.play). It is odd, so that
-// they alternate between the packs.
-const searchedWhole = 75
+// One scene in searchedWhole checks the screening (see groundAccord.play).
+const searchedWhole = 50
 
 // onTheGround measures incursions, contested ground and blind sectors. Scenes alternate between a pack with a buffer
 // and a ban on tanks, and the default pack.
@@ -50,8 +50,9 @@ func onTheGround(ctx context.Context, r *run) ([]Row, error) {
 	for k, kind := range kinds {
 		for i := 0; i < len(results[k]) && ctx.Err() == nil; i++ {
 			workers.Go(func() error {
-				scene := kind.Play(r.seed(k<<24 + i))
-				results[k][i] = accords[i%2].play(ctx, kind.Family, scene, (i+1)%searchedWhole == 0)
+				seed := r.seed(k<<24 + i)
+				check := rand.NewPCG(seed, 107).Uint64()%searchedWhole == 0
+				results[k][i] = accords[i%2].play(ctx, kind.Family, kind.Play(seed), check)
 				r.progress(int(done.Add(1)), total)
 				return nil
 			})
