@@ -87,10 +87,13 @@ func TestBriefing(t *testing.T) {
 		return bytes.ReplaceAll(b, []byte("3 confirmed"), []byte("30 confirmed"))
 	})
 	contains(t, c.signAnswer(2, folder), "briefing.html is not the page", "nothing was signed")
-	for _, page := range []string{"briefing.html", "case.html"} {
+	for _, page := range []string{"case.html", "briefing.html"} {
 		edit(t, filepath.Join(folder, page), func(b []byte) []byte {
 			return bytes.Replace(b, []byte(`format" content="`), []byte(`format" content="9`), 1)
 		})
+		if page == "case.html" {
+			contains(t, c.signAnswer(2, folder), "case.html states a later format than briefing.html")
+		}
 	}
 	contains(t, exits(t, 1, "consultation", "verify", folder), "case.html is not verified by this version",
 		"The signed files hold")

@@ -152,9 +152,6 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 		"the first count": {removed: []string{"complete/between.*"}, want: "not those that the ledger counts"},
 		"the last hour":   {removed: []string{"complete/after.*"}, want: "not those that the nations signed"},
 		"a recent entry":  {file: "complete/after.bundle", change: flip, want: "not those that the nations signed"},
-		"a later format": {file: "case.html", want: "verify it with a newer one", change: func(b []byte) []byte {
-			return bytes.Replace(b, []byte(`format" content="`), []byte(`format" content="9`), 1)
-		}},
 		"the party": {file: "case.html", want: "case.html is not the page", change: func(b []byte) []byte {
 			return bytes.ReplaceAll(b, []byte("Northern"), []byte("Southern"))
 		}},
