@@ -74,7 +74,8 @@ func TestTankBehindABlindSector(t *testing.T) {
 		j, w := watching(t, 7)
 		w.Sees(all7, treaty.ClassTank, c.markings, [2]float64{100, 1500}, [2]float64{100, 1500}, 20, 80)
 		blind := treaty.BlindSector{
-			Area: treaty.Circle{Centre: w.Frame.Position(ground.Vec{c.east}), RadiusM: 500}, Until: w.Start.Add(-c.ended),
+			Area:  treaty.Circle{Centre: w.Frame.Position(ground.Vec{c.east}), RadiusM: 500},
+			Until: w.Start.Add(-c.ended),
 		}
 		ev := of(w.Evidence)
 		a := j.AssessWith(ev, j.Associate(ev)[0], &treaty.Docket{Blind: []treaty.BlindSector{blind}})

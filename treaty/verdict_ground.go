@@ -119,7 +119,7 @@ func (o *Occupation) Check() error {
 	return nil
 }
 
-// ringAreaM2 returns the area within a closed ring. It scales each longitude at its own latitude, which preserves areas.
+// ringAreaM2 returns the area within a closed ring. It scales each longitude at its own latitude, to preserve areas.
 func ringAreaM2(ring []Position) uint64 {
 	var twice, lastNorth, lastEast int64 // in dm² and dm
 	for _, p := range ring {

@@ -67,7 +67,8 @@ func TestQueuedBreachOnContestedGround(t *testing.T) {
 	if _, err := r.p.Decide(t.Context(), a.Incident, Decision{Action: "approve"}); !errors.Is(err, errContested) {
 		t.Errorf("the approval gives %v", err)
 	}
-	if _, err := r.p.Decide(t.Context(), a.Incident, Decision{Action: "change", Finding: treaty.Inconclusive}); err != nil {
+	remedy := Decision{Action: "change", Finding: treaty.Inconclusive}
+	if _, err := r.p.Decide(t.Context(), a.Incident, remedy); err != nil {
 		t.Errorf("the remedy gives %v", err)
 	}
 }

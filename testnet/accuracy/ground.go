@@ -81,7 +81,8 @@ func groundRows(kinds []battle.GroundKind, results []groundResults) []Row {
 		attacks.accusations("attacks in which the defender is accused").atMost(0),
 		attacks.where(wasReported).accusations("the same, of the reported attacks").atMost(0),
 		of[battle.Harmless].accusations("patrols, refugees, farm machines or herds accuse a party").atMost(0),
-		of[battle.Blinding].alarms("15 km of sensors lost: alarm within 5 minutes of the third missed status").atLeast(100),
+		of[battle.Blinding].alarms("15 km of sensors lost: alarm within 5 minutes of the third missed status").
+			atLeast(100),
 		of[battle.Thinning].alarms("the same for 6 km, which neighbouring sensors reach").reported(),
 		of[battle.Deserting].share("the liar alone raises that alarm", wasReported).atMost(0),
 		checked.share("accusations that only a search of the whole scene finds",

@@ -144,7 +144,9 @@ func excerpts(acts []battle.Act, all []attribution.Evidence) (out []attribution.
 	for _, e := range all {
 		around := func(times []treaty.Time, before, after time.Duration) bool {
 			at := e.Detection.Time.Value
-			return slices.ContainsFunc(times, func(t treaty.Time) bool { return at > t.Add(-before) && at < t.Add(after) })
+			return slices.ContainsFunc(times, func(t treaty.Time) bool {
+				return at > t.Add(-before) && at < t.Add(after)
+			})
 		}
 		var wanted bool
 		switch {

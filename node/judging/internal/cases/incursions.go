@@ -16,7 +16,7 @@ const (
 	recountPause = time.Minute
 	// incursionRetry is the real time after which a refused proposal of an incursion is repeated.
 	incursionRetry = 10 * time.Second
-	// handoverMargin is the time before a change of accord in which a count may get its verdict too late for an inquiry.
+	// handoverMargin is the time before a change of accord in which a count may be too late for its inquiry.
 	handoverMargin = time.Minute
 )
 
@@ -141,7 +141,8 @@ func (m *Machine) countOf(c *incident) *incursion.Count {
 		return nil
 	}
 	claim := treaty.Contests{{
-		Time: c.Time, Position: c.Position, Incursion: treaty.Incursion{CameFrom: c.IncursionFrom, CountedAt: c.sortTime},
+		Time: c.Time, Position: c.Position,
+		Incursion: treaty.Incursion{CameFrom: c.IncursionFrom, CountedAt: c.sortTime},
 	}}
 	i := slices.IndexFunc(m.counts, func(k incursion.Count) bool { return claim.Same(&k.Contest) != nil })
 	if i < 0 {

@@ -21,7 +21,9 @@ func (w *world) parseCount(c command) incursion.Count {
 
 // count replaces the node's count at the same place.
 func (w *world) count(k incursion.Count) {
-	w.counts = slices.DeleteFunc(slices.Clone(w.counts), func(o incursion.Count) bool { return o.Position == k.Position })
+	w.counts = slices.DeleteFunc(slices.Clone(w.counts), func(o incursion.Count) bool {
+		return o.Position == k.Position
+	})
 	w.counts = append(w.counts, k)
 	w.deliverEvents()
 }

@@ -23,12 +23,12 @@ const (
 	longestPause = time.Hour
 	// stragglers is how long after an incursion's return further objects can still belong to that return.
 	stragglers = 30 * time.Minute
-	// A backlog is counted in steps of countEvery, at places countApartM apart. Otherwise a group that has come and gone
-	// would cancel out. A count includes the passes up to countAhead later, which other nations may have delivered first.
+	// A backlog is counted in steps of countEvery, at places countApartM apart. Otherwise a group that has come and
+	// gone would cancel out. A count includes the passes up to countAhead later, which may have arrived first.
 	countEvery, countAhead = 20 * time.Second, 10 * time.Minute
 	countApartM            = 1000
-	// maxPasses bounds a nation's stored passes; the oldest are dropped. maxSensors bounds its sensors with open tracks;
-	// further ones are ignored.
+	// maxPasses bounds a nation's stored passes; the oldest are dropped. maxSensors bounds its sensors with open
+	// tracks; further ones are ignored.
 	maxPasses, maxSensors = 1 << 14, 512
 	// trackerMemory is how long the tracks of a sensor without plots are kept.
 	trackerMemory = 5 * time.Minute
@@ -142,7 +142,8 @@ func (c *Counter) track(in Input) (fresh []*pass) {
 
 // openUntil returns the time after which passes no longer add to the incursion.
 func (k *Count) openUntil() treaty.Time {
-	return min(k.Incursion.CountedAt.Add(longestPause), cmp.Or(k.Incursion.ReturnedAt, never), cmp.Or(k.ClosedAt, never))
+	in := k.Incursion
+	return min(in.CountedAt.Add(longestPause), cmp.Or(in.ReturnedAt, never), cmp.Or(k.ClosedAt, never))
 }
 
 // countAt counts the movement around a new pass, in its direction. The result amends an incursion, is the return of
@@ -230,7 +231,8 @@ func (c *Counter) passesNear(
 	var near []*pass
 	for _, own := range c.passes {
 		for _, p := range own {
-			if within(p.foot, centre, frontM) && since.Sub(p.time) <= p.span() && p.time.Sub(latest.time) <= countAhead {
+			if within(p.foot, centre, frontM) && since.Sub(p.time) <= p.span() &&
+				p.time.Sub(latest.time) <= countAhead {
 				near = append(near, p)
 			}
 		}

@@ -44,7 +44,7 @@ func TestCounts(t *testing.T) {
 		{"lorries follow", "B 42/12/0 500m 30km major", []group{column, cars(30, -600, 600)}},
 		{"walkers", "B 0/0/4 250m 5km", []group{people(4, -100, 350)}},
 		{"radars count no people", "", []group{people(4, -100, 350).with(radar)}},
-		{"drones taken for cars", "", []group{cars(5, -900, 900).with(func(g *group) { g.speed, g.spacing = 35, 500 })}},
+		{"misread drones", "", []group{cars(5, -900, 900).with(func(g *group) { g.speed, g.spacing = 35, 500 })}},
 		{"a halt before the line", "", []group{tanks(20, -1900, -50)}},
 		{"traffic on both sides", "", []group{cars(5, -1900, -900), cars(5, 900, 1900)}},
 		{"a column through a forest", "B 12/12/0 1250m 30km major", []group{tanks(12, -1400, 1400).with(forest)}},
