@@ -158,11 +158,11 @@ func (p person) exportCase(from treaty.Nation, a *plot.Accord, c consultation) (
 // offline.
 func (p person) answer(k treaty.Nation, a *plot.Accord, folder string, says position) (file string, ok bool) {
 	defer os.RemoveAll(folder)
-	if a.Net.Index(k)%3 == 0 {
-		asFromALaterVersion(filepath.Join(folder, "briefing.html"))
-	}
 	if !p.verify("an exported consultation", "consultation", "verify", folder, "--policy", p.founding(a)) {
 		return "", false
+	}
+	if a.Net.Index(k)%3 == 0 {
+		asFromALaterVersion(filepath.Join(folder, "briefing.html"))
 	}
 	p.signing[k] <- struct{}{}
 	defer func() { <-p.signing[k] }()
