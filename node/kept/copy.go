@@ -100,7 +100,11 @@ func (c *Copy) write(f frames) error {
 			return err
 		}
 	}
-	dir, err := c.fs.OpenDir(c.dir)
+	return c.syncDir(c.dir)
+}
+
+func (c *Copy) syncDir(name string) error {
+	dir, err := c.fs.OpenDir(name)
 	if err != nil {
 		return err
 	}
@@ -158,6 +162,9 @@ func (c *Copy) Reconcile(ctx context.Context, db *pebble.DB) (restored int, err 
 		return 0, fmt.Errorf("the folder for the second copy: %w", err)
 	}
 	if err := c.fs.MkdirAll(c.dir, 0o700); err != nil {
+		return 0, err
+	}
+	if err := c.syncDir(c.root); err != nil { // a power cut would otherwise lose a new folder with all its files
 		return 0, err
 	}
 	ranges, err := c.ranges(db)
