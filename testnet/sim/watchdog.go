@@ -1,10 +1,11 @@
 package sim
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
-	"runtime/metrics"
+	"regexp"
 	"runtime/pprof"
 	"sync/atomic"
 	"syscall"
@@ -56,13 +57,14 @@ func (w *watchdog) awaitHang(limit time.Duration, out io.Writer) {
 	}
 }
 
-// hasWork reports whether another goroutine runs or could run. The process is then starved, and not idle.
+var workingGoroutine = regexp.MustCompile(`(?m)^goroutine \d+ \[(running|runnable|syscall|IO wait).*synctest bubble`)
+
+// hasWork reports whether a goroutine of the run waits only for a processor, the kernel or a child process. The process
+// is then starved by a busy machine, and not idle.
 func hasWork() bool {
-	counts := []metrics.Sample{
-		{Name: "/sched/goroutines/runnable:goroutines"}, {Name: "/sched/goroutines/running:goroutines"},
-	}
-	metrics.Read(counts)
-	return counts[0].Value.Uint64()+counts[1].Value.Uint64() > 1
+	var stacks bytes.Buffer
+	_ = pprof.Lookup("goroutine").WriteTo(&stacks, 2) // writing to a buffer cannot fail
+	return workingGoroutine.Match(stacks.Bytes())
 }
 
 // processorTime returns the processor time that this process has used.
