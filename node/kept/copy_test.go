@@ -114,3 +114,15 @@ func FuzzCopy(f *testing.F) {
 		}
 	})
 }
+
+// Would catch a copy whose files are synced, but not the name of their new folder.
+func TestCopySurvivesAPowerCut(t *testing.T) {
+	w, second := newWorld(t), vfs.NewCrashableMem()
+	c := w.withCopy(second)
+	must(0, c.syncDir("")) // the operator has made the root long ago
+	w.citeNew()
+	w.catchUp()
+	if files, err := second.CrashClone(vfs.CrashCloneCfg{}).List(c.dir); len(files) == 0 {
+		t.Errorf("the copy is empty after a power cut: %v", err)
+	}
+}
