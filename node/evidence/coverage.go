@@ -69,15 +69,3 @@ func (s *Store) ForgetCoverage(before treaty.Time) error {
 	}
 	return nil
 }
-
-// PutBlind replaces the encoded state of the sensors and the blind sectors. The write is synced.
-func (s *Store) PutBlind(raw []byte) error { return s.write(key(kindBlind), raw) }
-
-// Blind returns the value that PutBlind stored, or nil.
-func (s *Store) Blind() ([]byte, error) {
-	raw, err := s.get(key(kindBlind))
-	if errors.Is(err, ErrNotFound) {
-		return nil, nil
-	}
-	return raw, err
-}

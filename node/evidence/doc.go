@@ -19,11 +19,10 @@
 //	e c seal index               incident on which we last called a breach over this detection
 //	e r incident                 an attestation that waits for the duty officer (Pending)
 //	e n number                   an operator's note (Note)
-//	e g                          contested ground that the ledger lacks, as package judging encodes it
 //	e d incident                 the duty officer's decision (Decision)
 //	e q time                     where fire was covered in the quarter-hour from then on, until it is filed
 //	e u time                     where evidence went unjudged in that quarter-hour, until it is filed
-//	e s                          the sensors' latest statuses and the blind sectors, as package judging encodes them
+//	e u 2^63-1, e u 2^63-2       blind sectors, and contested ground that the ledger lacks (ground.go)
 //	e p                          the predecessor and its notices, as package judging encodes them
 //
 // Numbers in keys are big-endian, so that key order is number order.

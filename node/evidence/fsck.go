@@ -30,8 +30,7 @@ var keyFormats = map[byte]struct {
 	kindCited: {38, 32, "breach called on a detection of seal"}, kindReview: {34, 0, "review of"},
 	kindDecision: {34, 0, "decision on"},
 	kindBefore:   {2, 0, "the predecessor's handover"}, kindCoverage: {10, 0, "coverage of the quarter-hour at"},
-	kindOverloads: {10, 0, "overloads of the quarter-hour at"}, kindBlind: {2, 0, "blind sectors"},
-	kindContested: {2, 0, "contested ground"},
+	kindOverloads: {10, 0, "overloads of the quarter-hour at"},
 }
 
 // nameOf returns a key's name in the report of fsck.

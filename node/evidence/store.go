@@ -30,11 +30,9 @@ const (
 	kindReview     = 'r'
 	kindNote       = 'n'
 	kindDecision   = 'd'
-	kindContested  = 'g'
 	kindBefore     = 'p'
 	kindCoverage   = 'q'
 	kindOverloads  = 'u'
-	kindBlind      = 's'
 )
 
 // The errors of this package, apart from I/O errors.
