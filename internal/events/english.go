@@ -42,6 +42,10 @@ func Agreement(v *treaty.Verdict) string {
 // fired (see IsBlast).
 const BlastNote = "The cause of this blast is not established: the sensors only suggested its class."
 
+// UnsourcedNote is the caveat for any text that shows a breach that has lost its sources (see Judged.Unsourced).
+const UnsourcedNote = "This breach has lost its sources: exhibits that it rests on were retracted. " +
+	"It stands until the nations withdraw or replace it."
+
 // SignedSummary returns a verdict's signed summary, followed by BlastNote if it applies.
 func SignedSummary(v *treaty.Verdict) string {
 	if IsBlast(v) && !v.Withdrawn {

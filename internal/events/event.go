@@ -5,8 +5,9 @@
 // If only time and place link a verdict to its event, the link is marked as likely.
 //
 // Exported case folders verify only if their events are computed as they were at export. Case format 4 depends on
-// JoinAsReleased, and format 5 on JoinForFormat5, Measure and the order of gravity. A change to their results therefore
-// needs a new format (cli/internal/casepage), and must keep the old computation for the released ones.
+// JoinAsReleased, format 5 on JoinForFormat5, and format 6 on Join. The last two also depend on Measure and the order
+// of gravity. A change to their results therefore needs a new format (cli/internal/casepage), and must keep the old
+// computation for the released ones.
 package events
 
 import (
@@ -34,6 +35,8 @@ type Judged struct {
 	// YieldsTo is set for an INCONCLUSIVE verdict that does not count because an earlier verdict on the same act
 	// remains valid. It is the id of that earlier verdict (see standing.Status).
 	YieldsTo treaty.Hash `json:"-"`
+	// Unsourced is true for a breach by inquiry that has too few sources left, because exhibits were retracted.
+	Unsourced bool `json:"unsourced,omitempty"`
 }
 
 // Status is the category in which an event is counted.
@@ -90,6 +93,8 @@ type Member struct {
 	sensed *treaty.Verdict // the last verdict on the act that rests on sensors, or nil
 	// doubtedShot is true if the sensors found a shot, and an inquiry has not confirmed its party.
 	doubtedShot bool
+	// released is true if the verdict is counted as in the case pages of formats 4 and 5.
+	released bool
 }
 
 // Event is a group of verdicts about one barrage, flight or other act.
@@ -115,12 +120,13 @@ type Event struct {
 	// Size counts the event's rounds, strikes and other acts. It includes only the verdicts with the same outcome as
 	// the main verdict (Lead). Nodes of version 1.1 leave it zero.
 	Size Size `json:"size"`
-	// Harm is nil unless a nation has reported harm. If a barrage forms several events, only one of them has its harm.
+	// Harm is nil unless a nation has reported harm. If a barrage forms several events, one of them may have all its harm.
 	Harm *Harm `json:"harm,omitempty"`
 	// Members holds the event's verdicts, ordered by the time of their acts.
 	Members []Member `json:"verdicts"`
 
 	reported []*Member // the verdicts whose harm reports count in this event
+	released bool      // see Member
 }
 
 // End is the place at which an event began or ended.
@@ -174,6 +180,22 @@ func OriginOf(v *treaty.Verdict) treaty.Party {
 		return v.Party
 	}
 	return ""
+}
+
+// ClassOf returns the class by which readers know a verdict's act. The strike of a tracked munition is signed as an
+// IMPACT, but is named after the munition.
+func ClassOf(v *treaty.Verdict) treaty.EventClass {
+	if v.Class == treaty.ClassImpact && v.Flight != nil && v.Flight.Kind.IsMunition() {
+		return v.Flight.Kind.Class()
+	}
+	return v.Class
+}
+
+func (m *Member) class() treaty.EventClass {
+	if m.released || m.sensed == nil || m.sensed.Class != m.Verdict.Class {
+		return m.Verdict.Class
+	}
+	return ClassOf(m.sensed)
 }
 
 func roleOf(v *treaty.Verdict) Role {

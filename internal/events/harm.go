@@ -83,6 +83,10 @@ func stricter(a, b *treaty.Network) *treaty.Network {
 // this event.
 func (e *Event) HarmCount() *treaty.HarmCount { return countHarm(e.reported) }
 
+// countsHarm reports whether the event's harm belongs in totals. A withdrawal retracts only the accusation, but released
+// case pages omit the harm too.
+func (e *Event) countsHarm() bool { return !e.released || e.Status != Withdrawn }
+
 // FirstReported returns the first verdict whose harm reports count in this event. HarmCount must not be nil.
 func (e *Event) FirstReported() *Member { return e.reported[0] }
 

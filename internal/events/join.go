@@ -11,21 +11,25 @@ import (
 //
 // The verdicts may be in any order, and should include the superseded ones. To get the events of a period, also pass
 // the verdicts of the day before and the day after, and keep the events whose Time is in the period.
-func Join(judged []Judged) []Event { return join(mergeTwins(standingMembers(judged), haveOneOrigin)) }
+func Join(judged []Judged) []Event {
+	g := join(mergeTwins(standingMembers(judged), haveOneOrigin))
+	g.joinCorrected()
+	return g.list()
+}
 
 // JoinForFormat5 is like Join, but returns the events as version 1.2 did, which can count the victims of a round twice
-// after an inquiry. Use it only to reproduce exported case pages.
-func JoinForFormat5(judged []Judged) []Event { return join(releasedMembers(judged)) }
+// after an inquiry, and omits those of a withdrawn event. Use it only to reproduce exported case pages.
+func JoinForFormat5(judged []Judged) []Event { return join(releasedMembers(judged)).list() }
 
 func releasedMembers(judged []Judged) []*Member {
 	members := standingMembers(judged)
 	for _, m := range members {
-		m.doubtedShot = false
+		m.doubtedShot, m.released = false, true
 	}
 	return members
 }
 
-func join(members []*Member) []Event {
+func join(members []*Member) *groups {
 	g := newGroups(members)
 	g.joinFlights()
 	// Withdrawn and cleared rounds join no event, but without them the impacts might no longer fit their barrage.
@@ -37,7 +41,7 @@ func join(members []*Member) []Event {
 		}
 	}
 	g.linkUnconfirmed()
-	return g.list()
+	return g
 }
 
 // JoinAsReleased is like Join, but returns the events and the harm that version 1.1 computed, which can count a victim
@@ -149,13 +153,9 @@ func contradict(a, b *Member) bool {
 // isConfirmed reports whether the nations' sensors found the act, whatever later verdicts made of it.
 func (m *Member) isConfirmed() bool { return m.sensed != nil && m.status() != Unconfirmed }
 
-// joinable reports whether m may be in one event with other verdicts. An act whose verdict was withdrawn, or that an
-// inquiry has cleared, must not reappear in an event that accuses a party.
-func (m *Member) joinable() bool {
-	status := m.status()
-	cleared := m.Verdict.Basis == treaty.BasisInquiry && status != Breach
-	return m.isConfirmed() && status != Withdrawn && !cleared && !m.isGround()
-}
+// joinable reports whether m may be in one event with any other verdict. An act whose verdict was withdrawn, or
+// that an inquiry has cleared, must not reappear in an event that accuses a party.
+func (m *Member) joinable() bool { return m.isConfirmed() && !m.isCorrected() && !m.isGround() }
 
 var (
 	basesByWeight = []treaty.Basis{treaty.BasisMeasured, treaty.BasisInquiry, treaty.BasisPresumed}
@@ -180,8 +180,9 @@ func newEvent(members []*Member) Event {
 	v := lead.Verdict
 	e := Event{
 		ID:     slices.MinFunc(members, func(a, b *Member) int { return byDecision(a.first, b.first) }).first.ID,
-		Status: lead.status(), Lead: lead.ID, Party: v.Party, Basis: v.Basis, Class: v.Class, Position: v.Position,
+		Status: lead.status(), Lead: lead.ID, Party: v.Party, Basis: v.Basis, Class: lead.class(), Position: v.Position,
 		Origin: OriginOf(v), Time: members[0].Verdict.Time, Last: members[len(members)-1].Verdict.Time,
+		released: lead.released,
 	}
 	for _, m := range members {
 		m.Likely = !isCertain(m, lead)

@@ -35,31 +35,53 @@ func (g *groups) linkUnconfirmed() {
 	}
 }
 
-// poolHarm sets the harm of the events of one occurrence, given with its verdicts that have harm reports. The whole
-// toll goes to one event, and the others get none.
+// poolHarm sets the harm of the events of one occurrence, given with its verdicts that have harm reports. Each event
+// keeps its own toll if those add up to the occurrence's. Otherwise the whole toll goes to one event.
 func poolHarm(list []*Event, reported []*Member) {
+	if len(list) > 1 && !list[0].released && splitHarm(list, reported) {
+		return
+	}
 	home := slices.MaxFunc(list, func(a, b *Event) int {
 		// A tie goes to the event that accuses least.
 		return cmp.Or(cmp.Compare(a.claimToToll(), b.claimToToll()), byWeight(a.Member(a.Lead), b.Member(b.Lead)))
 	})
 	for _, e := range list {
-		e.Harm = nil
+		e.setHarm(nil)
 	}
-	home.reported = reported
-	count := home.HarmCount()
+	home.setHarm(reported)
+}
+
+// splitHarm gives each event the harm that was reported under its own verdicts. It reports whether that neither repeats
+// nor loses a victim.
+func splitHarm(list []*Event, reported []*Member) bool {
+	var sum Harm
+	for _, e := range list {
+		e.setHarm(slices.DeleteFunc(slices.Clone(reported), func(m *Member) bool { return e.Member(m.ID) == nil }))
+		if e.Harm != nil {
+			sum.add(e.Harm.Confirmed, e.Harm.Reported)
+		}
+	}
+	whole := countHarm(reported)
+	return whole != nil && sum.Confirmed == tollOf(whole.Confirmed) && sum.Reported == tollOf(whole.Most)
+}
+
+// setHarm makes the reports under the given verdicts count in e.
+func (e *Event) setHarm(reported []*Member) {
+	e.Harm, e.reported = nil, reported
+	count := e.HarmCount()
 	if count == nil {
 		return
 	}
 	likely := slices.ContainsFunc(reported, func(m *Member) bool {
-		return m.Harm != nil && (m.Likely || home.Member(m.ID) == nil)
+		return m.Harm != nil && (m.Likely || e.Member(m.ID) == nil)
 	})
-	home.Harm = &Harm{tollOf(count.Confirmed), tollOf(count.Most), likely}
+	e.Harm = &Harm{tollOf(count.Confirmed), tollOf(count.Most), likely}
 }
 
-// claimToToll returns the number of nations that reported harm under the event's verdicts. It returns -1 for a
-// withdrawn event, because totals omit those.
+// claimToToll returns the number of nations that reported harm under the event's verdicts. It returns -1 for an
+// event whose harm the totals omit.
 func (e *Event) claimToToll() int {
-	if e.Status == Withdrawn {
+	if !e.countsHarm() {
 		return -1
 	}
 	nations := map[treaty.Nation]bool{}

@@ -96,7 +96,7 @@ func ByGravity(a, b *Event) int {
 
 func (e *Event) gravity() [6]int {
 	var toll Toll
-	if e.Harm != nil && e.Status != Withdrawn {
+	if e.Harm != nil && e.countsHarm() {
 		toll = e.Harm.Confirmed
 	}
 	if e.Status != Breach {

@@ -2,7 +2,7 @@ package events
 
 import "truceline/treaty"
 
-// Totals counts events. Each event is in exactly one count, except that withdrawn events are not counted.
+// Totals counts events. Each event is in exactly one count, except that a withdrawn event adds only its harm.
 type Totals struct {
 	// Parties are in the accord's order.
 	Parties [2]PartyTotals `json:"parties"`
@@ -97,8 +97,6 @@ func Count(a *treaty.Accord, list []Event) (t Totals) {
 
 func (t *Totals) add(a *treaty.Accord, e *Event) {
 	switch e.Status {
-	case Withdrawn:
-		return
 	case Breach:
 		if i := a.Party(e.Party); i >= 0 {
 			t.Parties[i].addBreach(e.Basis)
@@ -120,7 +118,7 @@ func (t *Totals) add(a *treaty.Accord, e *Event) {
 	case Incursion:
 		t.Incursions++
 	}
-	if e.Harm != nil {
+	if e.Harm != nil && e.countsHarm() {
 		t.Harm.add(e.Harm.Confirmed, e.Harm.Reported)
 	}
 }

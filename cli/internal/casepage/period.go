@@ -42,8 +42,11 @@ func (c *Case) Events(format Format) []events.Event {
 		return t >= c.Period.From && (!ended || t <= end)
 	}
 	outside := func(e events.Event) bool { return !slices.ContainsFunc(e.Members, inPeriod) }
+	join := events.Join
 	if format < Format5 {
-		return slices.DeleteFunc(events.JoinAsReleased(c.Period.Verdicts), outside)
+		join = events.JoinAsReleased
+	} else if format == Format5 {
+		join = events.JoinForFormat5
 	}
-	return slices.DeleteFunc(events.JoinForFormat5(c.Period.Verdicts), outside)
+	return slices.DeleteFunc(join(c.Period.Verdicts), outside)
 }

@@ -29,6 +29,8 @@ type Breach struct {
 	Harm         *treaty.HarmCount `json:"harm,omitempty"`
 	// Overturned is true if an inquiry has cleared the party. The breach then also counts as withdrawn.
 	Overturned bool `json:"overturned,omitempty"`
+	// Unsourced is true if the breach, or Latest, stands but has lost its sources.
+	Unsourced bool `json:"unsourced,omitempty"`
 }
 
 // maxBreaches bounds the breaches in a Consultation.

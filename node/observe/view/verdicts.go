@@ -24,6 +24,8 @@ type Verdict struct {
 	Withdrawn bool `json:"withdrawn,omitempty"`
 	// Contested is true if SupersededBy has set this breach aside, because its ground is contested.
 	Contested bool `json:"contested,omitempty"`
+	// Unsourced is true for a standing breach that has lost its sources (see events.Judged).
+	Unsourced bool `json:"unsourced,omitempty"`
 	// WithdrawnLater is set if a later accord withdrew the verdict. This accord's keys cannot prove that, so a
 	// verifying page shows the withdrawal as unverified.
 	WithdrawnLater *LaterSuccessor `json:"withdrawn_later,omitempty"`

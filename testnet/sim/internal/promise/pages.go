@@ -66,9 +66,7 @@ type eventList struct {
 // such as launch or impact, and the highest count is the event's number of acts.
 func (l eventList) figures() (f figures) {
 	for _, e := range l.Events {
-		if e.Status != "withdrawn" {
-			f.Dead += e.Harm.Confirmed.Killed
-		}
+		f.Dead += e.Harm.Confirmed.Killed
 		if e.Status != "breach" {
 			continue
 		}
@@ -179,9 +177,7 @@ func readTable(b []byte) (rows []row, _ error) {
 func readEventTable(b []byte) (f figures, _ error) {
 	rows, err := readTable(b)
 	for _, r := range rows {
-		if r["status"] != "withdrawn" {
-			f.Dead += r.number("killed_confirmed")
-		}
+		f.Dead += r.number("killed_confirmed")
 		if party := side(treaty.Party(r["party"])); r["status"] == "breach" && party >= 0 {
 			f.Breaches[party]++
 			f.Acts[party] += r.number("rounds") + r.number("strikes") + r.number("other_acts")

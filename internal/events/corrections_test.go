@@ -1,0 +1,92 @@
+package events
+
+import (
+	"slices"
+	"testing"
+
+	"truceline/treaty"
+)
+
+// correct supersedes the named verdicts by withdrawals, or else by an inquiry's NO_BREACH. Their names gain an x.
+func (n *night) correct(withdrawn bool, names ...string) {
+	for _, name := range names {
+		old := n.judged[slices.IndexFunc(n.judged, func(j Judged) bool { return j.ID == idOf(name) })].Verdict
+		v := n.add(name+"x", 0, 0, old.Class, "")
+		v.Amends, v.Time, v.Position, v.Withdrawn = idOf(name), old.Time, old.Position, withdrawn
+		if !withdrawn {
+			v.Basis, v.Outcome = treaty.BasisInquiry, treaty.NoBreach
+		}
+	}
+}
+
+func (n *night) confirmDead(under string, dead uint32) {
+	n.report(under, "AUT", "own-patrol", dead)
+	n.report(under, "BEL", "own-patrol", dead)
+}
+
+func TestCorrectedRoundsStayOneEvent(t *testing.T) {
+	t.Parallel()
+	var n night
+	for i, name := range []string{"a", "b", "c", "d", "e"} {
+		n.gun(name, 20*i, 6, "A")
+	}
+	n.gun("far", 30, 16, "A")
+	n.correct(false, "a", "c", "far")
+	n.correct(true, "b", "d")
+	want := "a no_breach: ax cx; b withdrawn: bx dx; far no_breach: farx; e breach A measured: e"
+	if got := describe(Join(n.judged)); got != want {
+		t.Errorf("got %s\nwant %s", got, want)
+	}
+	if list := JoinForFormat5(n.judged); len(list) != 6 {
+		t.Errorf("format 5 has the events %s", describe(list))
+	}
+}
+
+func TestTheDeadOutlastAWithdrawal(t *testing.T) {
+	t.Parallel()
+	for _, withdrawn := range [][]string{{"s"}, {"c"}, {"c", "s"}} {
+		var n night
+		n.crossing("c", 0, "A", "B")
+		n.strike("s", 60, "c")
+		n.confirmDead("c", 3)
+		n.confirmDead("s", 3)
+		n.correct(true, withdrawn...)
+		list := Join(n.judged)
+		if h := Count(twoParties, list).Harm; h.Confirmed.Killed != 3 || Gravest(list).Harm == nil {
+			t.Errorf("%+v in %s, want 3 dead in the gravest event", h, describe(list))
+		}
+		if h := Count(twoParties, JoinForFormat5(n.judged)).Harm; len(withdrawn) == 2 && h != (Harm{}) {
+			t.Errorf("format 5 counts %+v", h)
+		}
+	}
+}
+
+// Would catch a breach that is charged with the victims of a withdrawn round.
+func TestDistinctVictimsStayWithTheirEvents(t *testing.T) {
+	t.Parallel()
+	var n night
+	n.gun("g", 0, 6, "A")
+	n.gun("h", 15, 6, "A")
+	n.confirmDead("g", 2)
+	n.confirmDead("h", 7)
+	n.correct(true, "h")
+	for _, e := range Join(n.judged) {
+		if want := map[Status]int{Breach: 2, Withdrawn: 7}[e.Status]; e.Harm == nil || e.Harm.Confirmed.Killed != want {
+			t.Errorf("the %s event has %+v, want %d dead", e.Status, e.Harm, want)
+		}
+	}
+}
+
+func TestTrackedStrikeIsNamedAfterItsWeapon(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []treaty.FlightKind{treaty.FlightMissile, treaty.FlightGlideBomb} {
+		var n night
+		n.add("s", 0, -2, treaty.ClassImpact, "A").Flight = &treaty.Flight{Act: treaty.ActStrike, Kind: kind}
+		standing, released := Join(n.judged)[0].Class, JoinForFormat5(n.judged)[0].Class
+		n.correct(true, "s")
+		withdrawn := Join(n.judged)[0].Class
+		if standing != kind.Class() || withdrawn != standing || released != treaty.ClassImpact {
+			t.Errorf("%s has class %s, %s when withdrawn, and %s in format 5", kind, standing, withdrawn, released)
+		}
+	}
+}
