@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"log/slog"
-	"slices"
 	"time"
 
 	"truceline/sensorio/rawlog"
@@ -60,9 +59,16 @@ func (in *Intake) consume(ctx context.Context) error {
 			return err
 		}
 		old := e.Position < check.Sealed
-		done, hasLetter := deadLettered[e.Position]
+		m := loggedMessage{Entry: e, source: in.configFor(e.Raw)}
+		m.decodedEarlier, m.hasLetter = deadLettered[e.Position]
 		delete(deadLettered, e.Position)
-		ds, out := in.processMessage(e, old, hasLetter, done)
+		var ds []treaty.Detection
+		var out outcome
+		if old {
+			in.replayMessage(m)
+		} else {
+			ds, out = in.processMessage(m)
+		}
 		if out.letter != nil {
 			// Store the dead letter before the message is marked as processed. A restart does not process a marked
 			// message again, so a crash between the two steps would otherwise lose the dead letter.
@@ -123,123 +129,6 @@ func (in *Intake) throttle(ctx context.Context, flush func() error) error {
 			return ctx.Err()
 		}
 	}
-}
-
-// outcome is the result of processing one message.
-type outcome struct {
-	// `waiting` holds the ids of the message's detections that still have to be sealed. alreadySealed holds the ids of
-	// its detections that were sealed before a crash.
-	waiting, alreadySealed []treaty.Hash
-	letter                 *rawlog.Letter
-}
-
-// processMessage decodes and checks one message, and returns the detections to seal.
-//
-// If `old` is true, the message was completely processed before a restart, and is reread only to rebuild the duplicate
-// filter. If hasLetter is true, an earlier run stored the message as a dead letter. In that case `kept` lists the
-// detections that the earlier run could decode, and only those detections are used.
-func (in *Intake) processMessage(
-	e rawlog.Entry, old, hasLetter bool, kept []treaty.Hash,
-) (ds []treaty.Detection, done outcome) {
-	c := in.configFor(e.Raw)
-	// A message that was sealed before a restart must not change the sensors' reference positions again.
-	good, err := in.admit(c, e.Raw, !old || hasLetter)
-	if err == nil && len(good) == 0 && !old {
-		in.countPassedOver(c, e.Raw)
-	}
-	if len(good) > 0 && !old {
-		in.recordUnused(e.Raw)
-	}
-	if hasLetter {
-		good = slices.DeleteFunc(good, func(d treaty.Detection) bool {
-			// A dead letter identifies its decoded detections by doneKey, but older versions of the program used idOf.
-			// Accept both.
-			return !slices.Contains(kept, doneKey(&d)) && !slices.Contains(kept, idOf(&d))
-		})
-	}
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	var seen []treaty.Hash
-	for i := range good {
-		toSeal := good[i]
-		if in.cfg.Conceal != nil {
-			toSeal = in.cfg.Conceal(toSeal)
-		}
-		id := idOf(&toSeal)
-		if err != nil || len(e.Done) > 0 {
-			seen = append(seen, doneKey(&good[i]))
-		}
-		switch {
-		case len(e.Done) > 0 && (slices.Contains(e.Done, seen[i]) || slices.Contains(e.Done, idOf(&good[i]))):
-		case in.track.has(id) || in.dedupe.isDuplicate(&good[i], e.Raw.Recv, e.Position):
-			if !old {
-				in.duplicates++
-				in.metrics.rejected.WithLabelValues(c.ID, "duplicate").Inc()
-			}
-		case old:
-		case in.track.wasSealed(id):
-			done.alreadySealed = append(done.alreadySealed, id)
-		default:
-			done.waiting = append(done.waiting, id)
-			ds = append(ds, toSeal)
-			in.accepted++
-			in.metrics.accepted(c.ID, e.Raw.Recv, &good[i])
-			if by := lateBy(&good[i], e.Raw.Recv); by > 0 {
-				in.recordLate(c, e.Raw.Recv, by)
-			}
-		}
-	}
-	if err == nil || old || hasLetter {
-		return ds, done
-	}
-	in.deadLetters++
-	reason := reasonOf(err)
-	in.metrics.decodeErrors.WithLabelValues(c.ID, reason).Inc()
-	if isPolicy(reason) {
-		in.metrics.rejected.WithLabelValues(c.ID, reason).Inc()
-	}
-	done.letter = &rawlog.Letter{
-		Origin: e.Position, Decoder: c.Decoder.Name(), Reason: err.Error(), Done: seen,
-		Raw: e.Raw,
-	}
-	return ds, done
-}
-
-// countPassedOver counts a message that yielded no detection, if its decoder gives a reason for skipping it.
-func (in *Intake) countPassedOver(c *SourceConfig, r Raw) {
-	why := PassedOver(c.Decoder, r)
-	if why == "" {
-		return
-	}
-	in.metrics.passed.WithLabelValues(c.ID).Inc()
-	for _, p := range in.inputs {
-		if p.cfg.ID == c.ID {
-			p.mu.Lock()
-			p.passed, p.passedFor = p.passed+1, why
-			p.mu.Unlock()
-		}
-	}
-}
-
-// recordLate records in the source's statistics that a detection arrived late, and by how much.
-func (in *Intake) recordLate(c *SourceConfig, recv treaty.Time, by time.Duration) {
-	in.metrics.late.WithLabelValues(c.ID).Inc()
-	for _, p := range in.inputs {
-		if p.cfg.ID == c.ID {
-			p.mu.Lock()
-			p.lateAt, p.lateBy = recv, by
-			p.mu.Unlock()
-		}
-	}
-}
-
-// doneKey returns the key by which a dead letter remembers a detection that was successfully decoded from its message.
-// The key omits the fields Trust and Mode. They come from the configuration, which the operator may correct before the
-// message is decoded again.
-func doneKey(d *treaty.Detection) treaty.Hash {
-	c := *d
-	c.Trust, c.Mode = 0, 0
-	return keyOf(&c)
 }
 
 // advance records that the message e of the raw log has been processed.
