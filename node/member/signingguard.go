@@ -26,7 +26,7 @@ import (
 )
 
 // signingGuard keeps a node from signing until its peers have confirmed that its disk is current, and that no other
-// node runs with its keys. It enters and leaves backup mode, whose rules are in backup.go.
+// node runs with its keys. It polls the peers, and carries out the decisions of peermemory.Guard.
 type signingGuard struct {
 	net      *treaty.Network
 	nation   treaty.Nation
@@ -61,13 +61,6 @@ func (g *signingGuard) onceAllowed(run func(context.Context) error) func(context
 	}
 }
 
-// peerReply is one peer's report of the statements that it last saw this nation sign.
-type peerReply struct {
-	from         treaty.Nation
-	inBackupMode bool // the peer refused to answer because it is in backup mode
-	peermemory.Answer
-}
-
 // run polls the peers until ctx ends: first to learn whether this node may sign, and then to detect a second process
 // with the same keys. It returns ErrAgain when backup mode begins or ends, and ErrElsewhere if such a process started
 // earlier and is still running.
@@ -75,92 +68,53 @@ func (g *signingGuard) run(ctx context.Context) error {
 	if g.hostile { // a hostile node may contradict itself
 		return g.allowSigning(ctx)
 	}
-	answers := map[treaty.Nation]peermemory.Answer{}
-	inBackupMode := map[treaty.Nation]bool{} // the peers that last reported being in backup mode
-	allowed := false                         // whether this node may sign
-	target := uint64(0)                      // backup mode ends once a certificate of this height is stored
+	state := peermemory.Guard{F: g.net.F, Q: g.net.Q, Backup: g.backup != nil}
 	for {
-		for _, a := range g.askAll(ctx, answers) {
-			if a.inBackupMode { // forget the peer's earlier answer, which may have come from its stale disk
-				delete(answers, a.from)
-				inBackupMode[a.from] = true
-			} else {
-				answers[a.from] = a.Answer
-				delete(inBackupMode, a.from)
-			}
-		}
+		reports := g.askAll(ctx, state.Answers)
 		if ctx.Err() != nil {
 			return nil
 		}
-		reports := map[peermemory.OtherInstances]int{}
-		for _, a := range answers {
-			reports[a.Instances]++
+		var disk peermemory.Disk
+		if !state.Allowed {
+			disk.LastStored, _ = g.store.Last()
+			disk.LastInLedger, disk.Certified = g.ownLast(), certifiedHeight(g.ledger)
 		}
-		credible := g.net.F + 1 // this many reports include an honest one
-		g.newerInstanceRuns.Store(reports[peermemory.NewerInstanceRuns] >= credible)
-		if g.newerInstanceRuns.Load() {
-			now := time.Now()
-			g.elsewhereAt.Store(&now) // the newer instance stops itself, but the operator must still be told
-		}
-		switch {
-		case reports[peermemory.OlderInstanceRuns] >= credible:
-			return ErrElsewhere
-		case allowed:
-		case g.backup != nil:
-			// Compute only once the height (certificate number) at which backup mode ends. Peers' later certificates do
-			// not raise that target, because this node has not voted for them.
-			if target == 0 {
-				g.noteWitnesses(len(answers), g.net.Q, inBackupMode)
-				if len(answers) < g.net.Q {
-					break
-				}
-				for _, a := range answers {
-					target = max(target, a.Height+2)
-				}
-				g.log.Info("enough nations have answered", slog.Uint64("certified", target-2),
-					slog.Uint64("signing after", target))
-			}
-			if certifiedHeight(g.ledger) < target {
-				break
-			}
-			return g.leaveBackup(ctx, answers)
-		default:
-			for _, a := range answers {
-				if a.Unstored != "" {
-					return g.enterBackup(a.Unstored)
-				}
-			}
-			if last, _ := g.store.Last(); g.ownLast() > last {
-				return g.enterBackup(fmt.Sprintf("the ledger holds our record %d, but the last one on this disk is %d",
-					g.ownLast(), last))
-			}
-			g.noteWitnesses(len(answers), g.net.Q-1, inBackupMode)
-			if len(answers) >= g.net.Q-1 && reports[peermemory.OtherInstanceRecent] < credible {
-				for _, a := range answers {
-					g.startHeight.Store(max(g.startHeight.Load(), a.Height))
-				}
-				if err := g.allowSigning(ctx); err != nil {
-					return err
-				}
-				allowed = true
-			}
-		}
-		wait := peermemory.PollInterval
-		if !allowed && len(answers)+len(inBackupMode) < g.net.Q {
-			wait = 200 * time.Millisecond
+		next, decision := state.Step(reports, disk)
+		g.publish(state, next, decision)
+		state = next
+		if err := g.act(ctx, state, decision); err != nil {
+			return err
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(wait):
+		case <-time.After(state.Pause()):
 		}
 	}
 }
 
+// act carries out a decision.
+func (g *signingGuard) act(ctx context.Context, state peermemory.Guard, decision peermemory.Decision) error {
+	switch decision.Action {
+	case peermemory.AllowSigning:
+		g.startHeight.Store(state.Height())
+		return g.allowSigning(ctx)
+	case peermemory.EnterBackup:
+		return g.enterBackup(decision.Reason)
+	case peermemory.LeaveBackup:
+		return g.leaveBackup(ctx, state.Answers)
+	case peermemory.StopForOlderInstance:
+		return ErrElsewhere
+	}
+	return nil
+}
+
 // askAll queries all connected peers concurrently. `before` holds their previous answers.
-func (g *signingGuard) askAll(ctx context.Context, before map[treaty.Nation]peermemory.Answer) (replies []peerReply) {
+func (g *signingGuard) askAll(
+	ctx context.Context, before map[treaty.Nation]peermemory.Answer,
+) (replies []peermemory.Report) {
 	peers := g.mesh.Connected()
-	got := make(chan peerReply, len(peers))
+	got := make(chan peermemory.Report, len(peers))
 	var brief []treaty.Nation // the peers that are asked only whether another process uses this nation's keys
 	select {
 	case <-g.allowed:
@@ -179,7 +133,7 @@ func (g *signingGuard) askAll(ctx context.Context, before map[treaty.Nation]peer
 		}
 		req := peermemory.Request(peermemory.Instance(g.instance), before[k].Token, mode)
 		go func() {
-			a := peerReply{from: k}
+			a := peermemory.Report{From: k}
 			raw, err := g.mesh.Call(ctx, k, peer.MethodMemory, req)
 			if err == nil {
 				last, _ := g.store.Last()
@@ -193,15 +147,15 @@ func (g *signingGuard) askAll(ctx context.Context, before map[treaty.Nation]peer
 					g.mesh.Violation(k, "bad recollection")
 				}
 			}
-			a.inBackupMode = peermemory.PeerInBackupMode(err)
-			if err != nil && !a.inBackupMode {
-				a.from = ""
+			a.InBackupMode = peermemory.PeerInBackupMode(err)
+			if err != nil && !a.InBackupMode {
+				a.From = ""
 			}
 			got <- a
 		}()
 	}
 	for range peers {
-		if a := <-got; a.from != "" {
+		if a := <-got; a.From != "" {
 			replies = append(replies, a)
 		}
 	}
@@ -296,13 +250,23 @@ type witnessShortage struct {
 	inBackupMode    []treaty.Nation
 }
 
-// noteWitnesses records, for the status, whether too few peers have replied for this node to sign.
-func (g *signingGuard) noteWitnesses(replied, needed int, inBackupMode map[treaty.Nation]bool) {
-	if replied >= needed {
-		g.shortage.Store(nil)
-		return
+// publish reports one step in the status and the log.
+func (g *signingGuard) publish(before, after peermemory.Guard, decision peermemory.Decision) {
+	newer := after.Credible(peermemory.NewerInstanceRuns)
+	g.newerInstanceRuns.Store(newer)
+	if newer {
+		now := time.Now()
+		g.elsewhereAt.Store(&now) // the newer instance stops itself, but the operator must still be told
 	}
-	g.shortage.Store(&witnessShortage{replied, needed, slices.Sorted(maps.Keys(inBackupMode))})
+	var shortage *witnessShortage
+	if decision.Needed > 0 {
+		shortage = &witnessShortage{len(after.Answers), decision.Needed, slices.Sorted(maps.Keys(after.InBackupMode))}
+	}
+	g.shortage.Store(shortage)
+	if after.Target != before.Target {
+		g.log.Info("enough nations have answered", slog.Uint64("certified", after.Height()),
+			slog.Uint64("signing after", after.Target))
+	}
 }
 
 func (s *witnessShortage) String() string {
