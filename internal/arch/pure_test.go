@@ -3,20 +3,18 @@ package arch
 import (
 	"fmt"
 	"go/ast"
+	"path"
 	"slices"
 	"strings"
 	"testing"
 )
 
-// pure lists the packages whose results every nation must reproduce. Their output depends only on their state and
-// input.
-var pure = []string{
-	"treaty", "attribution", "consensus/tally", "consensus/finality", "consensus/view", "sensorio/seal",
-	"sensorio/detect", "sensorio/decode",
-	"sensorio/sapient/session", "node/judging/internal/cases", "node/judging/search", "internal/sameshot",
-	"internal/decimal", "internal/exhibit/analysis", "internal/exhibit/crater", "internal/events", "internal/outline",
-	"internal/sigcache", "node/judging/internal/incursion",
-}
+// pure lists the packages whose results every nation must reproduce: the whole core, and some more. Their output
+// depends only on their state and input.
+var pure = append([]string{
+	"sensorio/seal", "sensorio/sapient/session", "internal/exhibit/analysis", "internal/exhibit/crater",
+	"internal/events",
+}, corePackages...)
 
 const whyPure = "every nation must compute the same result: pass time, randomness and I/O in as arguments"
 
@@ -44,6 +42,12 @@ var bannedCalls = map[string][]string{
 func impurities(s source) (found []string) {
 	bad := func(line int, format string, args ...any) {
 		found = append(found, fmt.Sprintf("%s:%d ", s.path, line)+fmt.Sprintf(format, args...))
+	}
+	for _, i := range s.ast.Imports {
+		name := path.Base(strings.Trim(i.Path.Value, `"`))
+		if i.Name != nil && bannedCalls[name] != nil {
+			bad(fset.Position(i.Pos()).Line, "renames %s, which hides its calls from this test", name)
+		}
 	}
 	for _, i := range s.imports {
 		if i.ours || excused[s.pkg+" "+i.path] != "" {
@@ -92,7 +96,7 @@ func TestPureRule(t *testing.T) {
 import (
 	"crypto/rand"
 	"net/http"
-	"time"
+	"time"; clock "time"
 )
 
 func init() {}
@@ -108,7 +112,7 @@ func f() {
 	got := strings.Join(impurities(bad), "\n")
 	for _, want := range []string{
 		":4 imports crypto/rand", ":5 imports net/http", ":9 has an init", ":12 starts a goroutine", ":13 selects",
-		":14 uses time.Now",
+		":14 uses time.Now", ":6 renames time",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q not found in:\n%s", want, got)
