@@ -120,6 +120,17 @@ func (p Policy) CountsActTimes() bool { return p.Rules >= 4 }
 // the ground that they contest.
 func (p Policy) JudgesGround() bool { return p.Rules >= 5 }
 
+// CorrectsEvents reports whether an inquiry can cover all breaches of an event (InquiryRequest.Covers), and whether
+// the quotas let a nation withdraw a long barrage at once.
+func (p Policy) CorrectsEvents() bool { return p.Rules >= 5 }
+
+// AnnouncesLostSources reports whether the tally derives an entry when a breach loses its sources (Inquiry.Unsourced).
+func (p Policy) AnnouncesLostSources() bool { return p.Rules >= 5 }
+
+// RatesPresumptions reports whether the summary of a presumed breach states a likelihood. Readers mistake that figure
+// for the likelihood that the party is responsible.
+func (p Policy) RatesPresumptions() bool { return p.Rules < 5 }
+
 // NearestDetection returns d in a form that the accord's rules allow. It replaces a class or field that only later
 // rules define by its nearest equivalent.
 func (p Policy) NearestDetection(d Detection) Detection {
@@ -208,6 +219,9 @@ func (r *Record) CheckRules(p Policy) error {
 	}
 	if !p.JudgesGround() && r.needsRules5() {
 		return fmt.Errorf("%w: an incursion or an occupation needs rules 5", ErrMalformed)
+	}
+	if q := r.InquiryRequest; q != nil && len(q.Covers) > 0 && !p.CorrectsEvents() {
+		return fmt.Errorf("%w: an inquiry into several verdicts needs rules 5", ErrMalformed)
 	}
 	if r.Notice != nil {
 		return r.Notice.CheckRules(p)

@@ -52,6 +52,7 @@ var described = map[string]any{
 	"inquiry-terms": treaty.InquiryTerms{}, "inquiry-request": treaty.InquiryRequest{}, "inquiry": treaty.Inquiry{},
 	"inquiry-exhibit": treaty.InquiryExhibit{}, "cited-exhibit": treaty.CitedExhibit{},
 	"determination": treaty.Determination{}, "inquiry-vote": treaty.InquiryVote{},
+	"covered-breach": treaty.CoveredBreach{},
 }
 
 // Would catch a field that was added, renumbered or made optional in Go and not in the description, or the reverse.

@@ -68,6 +68,9 @@ type InquiryRequest struct {
 	From     Time   `cbor:"3,keyasint,omitempty" json:"from,omitempty"`
 	Until    Time   `cbor:"4,keyasint,omitempty" json:"until,omitempty"`
 	Question string `cbor:"5,keyasint" json:"question"`
+	// Covers, under rules 5, lists further breaches of the subject's event. Unless the inquiry confirms their party, it
+	// overturns each of them by a verdict of its own.
+	Covers []CoveredBreach `cbor:"6,keyasint,omitempty" json:"covers,omitempty"`
 }
 
 // ID returns the id of the inquiry. It depends on neither nation nor accord, so it survives a change of accord.
@@ -93,6 +96,8 @@ func (q *InquiryRequest) Check() error {
 	switch {
 	case len(q.Verdict) > 0:
 		return q.checkVerdict()
+	case len(q.Covers) > 0:
+		return fmt.Errorf("%w: only an inquiry into a verdict can cover further verdicts", ErrMalformed)
 	case q.Area.RadiusM == 0 || q.Area.RadiusM > maxNoticeRadiusM:
 		return fmt.Errorf("%w: an inquiry needs a verdict, or an area with a radius of 1 m to %d km", ErrMalformed,
 			maxNoticeRadiusM/1000)
@@ -113,7 +118,7 @@ func (q *InquiryRequest) checkVerdict() error {
 	if v == nil || v.Incident.IsZero() || v.Time <= 0 || v.CountsAt < 0 || !v.Class.Valid() || !v.Basis.Valid() {
 		return fmt.Errorf("%w: the subject of the inquiry is not a verdict", ErrMalformed)
 	}
-	return cmp.Or(v.Position.Check(), v.Incursion.Check(), v.Occupation.Check())
+	return cmp.Or(v.Position.Check(), v.Incursion.Check(), v.Occupation.Check(), q.checkCovers())
 }
 
 // admitInquiry checks a record that belongs to an inquiry. It returns an error if the accord allows no inquiries, or if
@@ -191,6 +196,9 @@ type Inquiry struct {
 	// Accused, under rules 4, is the party whose hearing ends at HearingEnds. While this field is empty, no hearing has
 	// started, and HearingEnds is only the earliest possible end.
 	Accused Party `cbor:"13,keyasint,omitempty" json:"accused,omitempty"`
+	// Unsourced, under rules 5, marks a repetition of the entry that decided a BREACH. The tally derives it once, when
+	// retracted exhibits leave that breach with fewer sources than the accord requires. The verdict still stands.
+	Unsourced bool `cbor:"14,keyasint,omitempty" json:"unsourced,omitempty"`
 }
 
 // InquiryVote is the conclusion of a nation's latest determination.

@@ -80,6 +80,9 @@ const (
 	// maxSubject bounds the verdict in a request for an inquiry. It is enough for a verdict that quotes a clause, lists
 	// 40 nations and describes a flight.
 	maxSubject = 12 << 10
+	// maxSubjects bounds that verdict together with the further breaches that the request covers: about 450 rounds. It
+	// leaves room in the inquiry's ledger entry for the question, a summary and 40 votes of 180 bytes.
+	maxSubjects = 49 << 10
 
 	// MaxAccord bounds an accord's canonical encoding. A line of 3,000 vertices takes 60 KiB, and three keys for each
 	// of 40 nations take 6 KiB.

@@ -7,7 +7,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// rules5Vectors have the fields on incursions and occupation.
+// rules5Vectors have the fields on incursions, occupation and corrections.
 func rules5Vectors() []vector {
 	f := treatytest.New(4)
 	record := func(b treaty.Body) []byte { return must(f.Signers["BEL"].SignRecord(1, at, b)).Raw() }
@@ -34,7 +34,18 @@ func rules5Vectors() []vector {
 	determination.EndedAt = determination.Time.Add(time.Hour)
 	verdict := fullVerdict()
 	verdict.Incursion, verdict.Occupation, verdict.EndedAt = incursion, determination.Occupation, determination.EndedAt
+	event := treaty.InquiryRequest{
+		Verdict: f.Net.VerdictEntry(fullVerdict()), Question: "Whose barrage?",
+		Covers: []treaty.CoveredBreach{{
+			Verdict: h("round"), Incident: h("incident"), Case: h("case"), Party: "B", Basis: treaty.BasisPresumed,
+			Class: treaty.ClassMortar, Time: at, Position: there, Accord: h("accord"),
+		}},
+	}
 	return []vector{
+		{"inquiry-entry-unsourced", "inquiry-entry", f.Net.InquiryEntry(&treaty.Inquiry{
+			Request: event, State: treaty.InquiryDecided, Opened: at, HearingEnds: at + 1, Deadline: at + 2,
+			Verdict: h("verdict"), LedgerTime: at + 3, Summary: "It has lost its sources.", Unsourced: true,
+		})},
 		{"accord-rules-5", "accord", treaty.Encode(accord)},
 		{"record-incident-rules-5", "record-incident", record(&treaty.Incident{
 			Time: at, Position: there, Class: treaty.ClassVehicle, Cites: fullCites(), IncursionFrom: "B",

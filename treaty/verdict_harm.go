@@ -62,7 +62,7 @@ func (h *Harm) Check() error {
 }
 
 // Remark returns the report as a Remark, the free-text record in which a nation files it. The argument is the id of the
-// incident or verdict that the report is about.
+// incident, verdict or inquiry that the report is about.
 func (h *Harm) Remark(about Hash) *Remark {
 	text := "HARM"
 	for i, name := range HarmKinds {

@@ -109,7 +109,7 @@ func (s *State) Apply(r *treaty.Record) Result {
 		s.takeWithdrawal(i, r, now, &res)
 	case r.Remark != nil:
 		if res.Rejected = s.takeRemark(i); res.Rejected == "" {
-			s.inquiries.TakeRetraction(r)
+			res.Derived = append(res.Derived, s.inquiries.TakeRetraction(now, r)...)
 		}
 	case r.Misbehaviour != nil:
 		res.Rejected, res.About = s.takeMisbehaviour(r, now)

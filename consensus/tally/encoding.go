@@ -42,8 +42,9 @@ type storedState struct {
 	// Inquiries and Ended are absent under an accord without inquiries.
 	Inquiries []*inquiry.Pending `cbor:"14,keyasint,omitempty"`
 	Ended     []inquiry.Ended    `cbor:"15,keyasint,omitempty"`
-	// Contests is absent before rules 5.
-	Contests treaty.Contests `cbor:"16,keyasint,omitempty"`
+	// Contests and Accusations are absent before rules 5.
+	Contests    treaty.Contests      `cbor:"16,keyasint,omitempty"`
+	Accusations []inquiry.Accusation `cbor:"17,keyasint,omitempty"`
 }
 
 // storedNation is the encoded form of a nation.
@@ -92,6 +93,7 @@ func (s *State) Encode() []byte {
 		Closed: uint64(s.closedBefore), Consult: s.consult, Hourly: s.hourly, Withdrawals: s.withdrawals,
 		Passages: s.passages, Anchors: s.anchors, Public: s.public,
 		Inquiries: s.inquiries.Pending, Ended: s.inquiries.Ended, Contests: s.contests,
+		Accusations: s.inquiries.Accusations,
 	}
 	if !s.succession.Empty() {
 		w.Succession = s.succession
@@ -193,7 +195,7 @@ func (s *State) restoreSubstates(w *storedState) error {
 	} else if err := s.succession.Restore(s.net); err != nil {
 		return err
 	}
-	s.inquiries = &inquiry.State{Pending: w.Inquiries, Ended: w.Ended}
+	s.inquiries = &inquiry.State{Pending: w.Inquiries, Ended: w.Ended, Accusations: w.Accusations}
 	return s.inquiries.Restore(s.net)
 }
 

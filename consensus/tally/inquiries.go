@@ -104,6 +104,13 @@ func (t inquiryTally) CountsForTrigger(v *treaty.Verdict) bool {
 	return v.Outcome == treaty.Breach && t.consult != nil && t.consult.Counts(v.Clause)
 }
 
+// Disregard implements inquiry.Tally.
+func (t inquiryTally) Disregard(verdict treaty.Hash) {
+	if t.consult != nil {
+		t.consult.Disregard(verdict)
+	}
+}
+
 // Adopt implements inquiry.Tally.
 func (t inquiryTally) Adopt(now treaty.Time, id treaty.Hash, v, subject *treaty.Verdict, counted treaty.Hash) [][]byte {
 	if c := t.incidents[v.Incident]; c != nil {

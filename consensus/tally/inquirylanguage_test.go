@@ -20,6 +20,7 @@ func (h *history) runInquiry(words []string, a args) (string, error) {
 			if v := h.verdicts[a["verdict"]]; v != nil {
 				q.Verdict = h.Net.VerdictEntry(v)
 			}
+			q.Cover(h.breaches(a["covers"]))
 			if q.Verdict == nil {
 				q.Area, q.From, q.Until = treaty.Circle{Centre: place, RadiusM: 1000}, start, start.Add(time.Hour)
 			}
@@ -36,6 +37,19 @@ func (h *history) runInquiry(words []string, a args) (string, error) {
 		}
 		return h.determination(h.ids[name], words[3], place, a)
 	})
+}
+
+func (h *history) breaches(names string) (all []treaty.CoveredBreach) {
+	for name := range strings.SplitSeq(names, ",") {
+		entry := h.earlier[name]
+		if v := h.verdicts[name]; v != nil {
+			entry = h.Net.VerdictEntry(v)
+		}
+		if b, ok := treaty.CoveredBreachOf(entry); ok {
+			all = append(all, b)
+		}
+	}
+	return all
 }
 
 func exhibitOf(inquiry treaty.Hash, file string) *treaty.InquiryExhibit {

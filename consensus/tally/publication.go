@@ -64,9 +64,13 @@ func (s *State) Published() uint64 {
 // deriveStatement adds a statement, which is the public copy of an accepted record, ahead of the other entries that the
 // record has caused. Each nation is limited to treaty.MaxRemarks statements an hour, so that it cannot flood the public
 // log. Governments' answers and determinations are exempt, because the entries of consultations and inquiries refer to
-// them.
+// them. Under rules 5 so are withdrawals, which have their own quota: a withdrawn barrage must not crowd out reports of
+// harm.
 func (s *State) deriveStatement(i int, r *treaty.Record, res *Result) {
 	p, limited := s.public, r.Delivery == nil && r.Determination == nil
+	if r.Remark != nil && r.Remark.Withdraws != nil && s.net.Accord.Policy.CorrectsEvents() {
+		limited = false
+	}
 	if p == nil || res.Rejected != "" || limited && p.Statements[i] >= treaty.MaxRemarks {
 		return
 	}

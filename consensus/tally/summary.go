@@ -26,6 +26,9 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 	switch {
 	case v.Incursion != nil:
 		b.WriteString(s.incursionText(v))
+	case v.Basis == treaty.BasisPresumed && !s.net.Accord.Policy.RatesPresumptions():
+		fmt.Fprintf(&b, "Presumed breach by %s of clause %s, %s: %s, say %s.",
+			verdicts.PartyText(s.net, v.Party), v.Clause, verdicts.ClauseText(s.net, v.Clause), where, nations)
 	case v.Outcome == treaty.Breach:
 		breach := "Breach"
 		if v.Basis == treaty.BasisPresumed {

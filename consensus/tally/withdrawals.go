@@ -15,7 +15,20 @@ import (
 // trust that copy: a quorum includes an honest nation, which has checked that the verdict is in the ledger.
 
 // MaxWithdrawals limits how many votes to withdraw a finding one nation may have pending, that is, without a quorum.
-const MaxWithdrawals = 256
+// Under rules 5 the limit is maxEventWithdrawals, since a barrage takes one vote for each round.
+const (
+	MaxWithdrawals      = 256
+	maxEventWithdrawals = 2048
+)
+
+// WithdrawalsLeft returns how many more votes to withdraw a finding a member may have pending.
+func (s *State) WithdrawalsLeft(nation treaty.Nation) int {
+	limit := MaxWithdrawals
+	if s.net.Accord.Policy.CorrectsEvents() {
+		limit = maxEventWithdrawals
+	}
+	return limit - s.pendingWithdrawals(s.net.Index(nation))
+}
 
 // withdrawal records which nations have voted to withdraw a finding. Once they are a quorum it is kept for ever, so
 // that no finding is withdrawn twice.
@@ -85,7 +98,7 @@ func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Re
 	case found && s.withdrawals[at].By.has(i):
 		res.Rejected = RejectedRepeated
 		return
-	case s.pendingWithdrawals(i) >= MaxWithdrawals:
+	case s.WithdrawalsLeft(r.Nation) <= 0:
 		res.Rejected = RejectedQuota
 		return
 	case !found:

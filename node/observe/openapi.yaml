@@ -1311,6 +1311,9 @@ components:
         deadline: {type: string, format: date-time}
         ended_at: {type: string, format: date-time}
         verdict: {$ref: "#/components/schemas/Hash"}
+        covers: {type: array, description: "Under rules 5, the further breaches of the subject's event that the request names", items: {$ref: "#/components/schemas/Hash"}}
+        unsourced: {type: boolean, description: The verdict is a breach that has lost its sources; absent for false}
+        harm: {$ref: "#/components/schemas/Harm"}
         determinations: {type: array, description: The latest of each nation, items: {$ref: "#/components/schemas/Determination"}}
         silent: {$ref: "#/components/schemas/Nations"}
         replies: {type: array, items: {$ref: "#/components/schemas/ReplyView"}}

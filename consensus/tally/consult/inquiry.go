@@ -43,6 +43,14 @@ func (s *State) Determined(
 	return entries
 }
 
+// Disregard stops a breach that is about to be overturned from counting for any trigger. The rounds of a barrage are
+// overturned one by one, and the governments must not be asked anew about those that come last.
+func (s *State) Disregard(verdict treaty.Hash) {
+	if b := s.find(verdict); b != nil {
+		b.Triggers, b.Late = 0, 0
+	}
+}
+
 // passedTriggers returns the bit mask of the triggers for which the breach in v comes too late: they now count only
 // later acts (see party.CountsFrom). This happens because an inquiry takes days, and meanwhile a later act may have met
 // the trigger. The caller stores the mask so that v counts for these triggers nevertheless, and the governments are

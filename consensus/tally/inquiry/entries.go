@@ -12,6 +12,9 @@ import (
 func (s *State) openingText(q *Pending) string {
 	e := s.describe(q)
 	text := fmt.Sprintf("is open at the request of %d nations, which accuses nobody. ", len(e.Joined))
+	if len(q.Covered) > 0 {
+		text += fmt.Sprintf("It covers %d verdicts. ", 1+len(q.Covered))
+	}
 	if s.net.Accord.Policy.HearsNamedParty() {
 		return text + fmt.Sprintf("A party is heard once %d nations name it. The inquiry ends at %s.",
 			s.net.F+1, verdicts.TimeText(e.Deadline))

@@ -34,6 +34,8 @@ type Tally interface {
 	CheckAccusation(d *treaty.Determination) (rejected string)
 	// CountsForTrigger reports whether v is a BREACH that counts toward a consultation.
 	CountsForTrigger(v *treaty.Verdict) bool
+	// Disregard stops a breach from counting for triggers. Adopt must then supersede it at the same ledger time.
+	Disregard(verdict treaty.Hash)
 	// Adopt makes the inquiry's verdict v final for the incident concerned and its amendments. It returns the
 	// consultation entries that follow. `subject` is the verdict that v supersedes, or nil. If the same breach has
 	// already counted toward a consultation through an earlier verdict, `counted` is the id of that verdict. Otherwise
@@ -46,6 +48,8 @@ type State struct {
 	net     *treaty.Network
 	Pending []*Pending // in the order of their first requests
 	Ended   []Ended    // in the order in which they ended
+
+	Accusations []Accusation // in the order of their verdicts
 }
 
 // New returns the state of an empty ledger.
@@ -73,6 +77,8 @@ type Pending struct {
 	// Recounted, under rules 5, is set if Subject is a later count of an incursion (see IsCount). It is the id of the
 	// first count that the inquiry concerned. Determinations keep referring to that one.
 	Recounted treaty.Hash `cbor:"10,keyasint,omitzero"`
+	// Covered, under rules 5, holds the further breaches of the request as they now stand (see FollowAmendment).
+	Covered []treaty.CoveredBreach `cbor:"11,keyasint,omitempty"`
 
 	id, subjectID treaty.Hash
 }
@@ -83,6 +89,7 @@ type Pending struct {
 const endedMemory = 3 * treaty.LongestInquiry
 
 // Ended is an immutable summary of an inquiry that has ended. Only ID and At are set if the inquiry had no verdict.
+// An inquiry with several verdicts has one for each.
 type Ended struct {
 	ID      treaty.Hash         `cbor:"1,keyasint"`
 	At      treaty.Time         `cbor:"2,keyasint"`
@@ -139,7 +146,8 @@ func (s *State) RefusesRequest(t Tally, now treaty.Time, nation treaty.Nation, b
 		return RejectedRepeated
 	case joined >= treaty.MaxInquiries:
 		return RejectedQuota
-	case q == nil && subject != nil && s.superseded(t, subjectID, subject.Incident):
+	case q == nil && subject != nil && s.superseded(t, subjectID, subject.Incident),
+		q == nil && s.anySuperseded(t, b.Covers):
 		return RejectedSuperseded
 	}
 	return ""
@@ -166,7 +174,7 @@ func (s *State) TakeRequest(t Tally, now treaty.Time, r *treaty.Record) (entries
 
 // add stores a request that no nation has joined yet.
 func (s *State) add(b *treaty.InquiryRequest, now treaty.Time) *Pending {
-	q := &Pending{Request: *b, Since: now, id: b.ID()}
+	q := &Pending{Request: *b, Since: now, Covered: b.Covered(), id: b.ID()}
 	q.setSubject(b.Verdict)
 	s.Pending = append(s.Pending, q)
 	return q
@@ -265,8 +273,13 @@ func (s *State) end(q *Pending, state treaty.InquiryState, e Ended, now treaty.T
 // force. Under rules 4 the votes in those inquiries become void, because the officers have not seen the new verdict.
 // A new count of an incursion voids nothing. ReplaceSubject returns the ledger entries that announce the voided votes.
 func (s *State) ReplaceSubject(now treaty.Time, superseded treaty.Hash, entry []byte) (entries [][]byte) {
+	if superseded.IsZero() {
+		return nil
+	}
+	s.dropAccusation(superseded)
 	for _, q := range s.Pending {
-		if superseded.IsZero() || q.subjectID != superseded {
+		q.replaceCovered(superseded, entry)
+		if q.subjectID != superseded {
 			continue
 		}
 		before, _ := q.subject()

@@ -14,7 +14,12 @@ func (s *State) Clone() *State {
 	for _, q := range s.Pending {
 		clone := *q
 		clone.Exhibits, clone.Votes = slices.Clone(q.Exhibits), slices.Clone(q.Votes)
+		clone.Covered = slices.Clone(q.Covered)
 		c.Pending = append(c.Pending, &clone)
+	}
+	for _, a := range s.Accusations {
+		a.Exhibits = slices.Clone(a.Exhibits)
+		c.Accusations = append(c.Accusations, a)
 	}
 	return c
 }
@@ -22,7 +27,7 @@ func (s *State) Clone() *State {
 // Restore validates a decoded state against the accord, and prepares it for use.
 func (s *State) Restore(net *treaty.Network) error {
 	s.net = net
-	if net.Accord.Inquiries == nil && len(s.Pending)+len(s.Ended) > 0 {
+	if net.Accord.Inquiries == nil && len(s.Pending)+len(s.Ended)+len(s.Accusations) > 0 {
 		return fmt.Errorf("%w: tally state has inquiries, but the accord has none", treaty.ErrMalformed)
 	}
 	for i, q := range s.Pending {

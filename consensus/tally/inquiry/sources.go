@@ -116,18 +116,24 @@ func (s *State) sourcesOf(q *Pending, group []*vote) Sources {
 	return WeighSources(s.net.Accord.Policy, s.net.F, q.Exhibits, subject, bodies)
 }
 
-// TakeRetraction applies a remark (a nation's free-text record) if it retracts one of that nation's exhibits. It
-// ignores any other remark.
-func (s *State) TakeRetraction(r *treaty.Record) {
+// TakeRetraction applies a remark (a nation's free-text record) if it retracts one of that nation's exhibits, and
+// returns the resulting ledger entries. It ignores any other remark.
+func (s *State) TakeRetraction(now treaty.Time, r *treaty.Record) (entries [][]byte) {
 	note, ok := treaty.ReadExhibitNote(r.Remark)
 	if !ok || !note.Retracts || !s.net.Accord.Policy.WeighsSources() {
-		return
+		return nil
 	}
 	for _, q := range s.Pending {
-		for i := range q.Exhibits {
-			if x := &q.Exhibits[i]; x.Cite.ID == note.Exhibit && x.Nation == r.Nation {
-				x.Retracted = true
-			}
-		}
+		retract(q.Exhibits, note.Exhibit, r.Nation)
 	}
+	return s.retractSource(now, note.Exhibit, r.Nation)
+}
+
+// retract marks an exhibit as retracted if the given nation has filed it, and reports whether it did.
+func retract(exhibits []Exhibit, id treaty.Hash, by treaty.Nation) bool {
+	i := slices.IndexFunc(exhibits, func(x Exhibit) bool { return x.Cite.ID == id && x.Nation == by })
+	if i >= 0 {
+		exhibits[i].Retracted = true
+	}
+	return i >= 0
 }

@@ -3,6 +3,7 @@ package inquiry
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"truceline/consensus/tally/internal/verdicts"
@@ -65,6 +66,21 @@ func (s *State) conclude(t Tally, q *Pending, v *treaty.Verdict, now treaty.Time
 	entry := s.net.VerdictEntry(v)
 	id := treaty.HashOf(entry)
 
+	if v.Outcome == treaty.Breach && s.net.Accord.Policy.AnnouncesLostSources() {
+		s.keepSources(q, id)
+	}
+	q.Covered = slices.DeleteFunc(q.Covered, func(b treaty.CoveredBreach) bool { return b.Party == v.Party })
+	for _, b := range q.Covered {
+		t.Disregard(b.Verdict)
+	}
+	entries = append([][]byte{entry}, s.end(q, treaty.InquiryDecided, endedBy(t, id, v, subject), now)...)
+	entries = append(entries, s.ReplaceSubject(now, v.Amends, entry)...)
+	entries = append(entries, t.Adopt(now, id, v, subject, counted)...)
+	return append(entries, s.overturnCovered(t, q, v, now)...)
+}
+
+// endedBy summarizes an inquiry's verdict v, and the verdict that it supersedes, which may be nil.
+func endedBy(t Tally, id treaty.Hash, v, subject *treaty.Verdict) Ended {
 	e := Ended{Verdict: id, Subject: v.Amends}
 	if v.Outcome != treaty.Inconclusive {
 		e.Act = verdicts.ActOf(v)
@@ -75,9 +91,7 @@ func (s *State) conclude(t Tally, q *Pending, v *treaty.Verdict, now treaty.Time
 	if subject != nil {
 		e.SubjectAct, e.Overturned = verdicts.ActOf(subject), v.Overturns(subject)
 	}
-	entries = append([][]byte{entry}, s.end(q, treaty.InquiryDecided, e, now)...)
-	entries = append(entries, s.ReplaceSubject(now, v.Amends, entry)...)
-	return append(entries, t.Adopt(now, id, v, subject, counted)...)
+	return e
 }
 
 // alreadyCounted checks whether the breach in v has already counted toward a consultation through an earlier verdict:

@@ -27,6 +27,8 @@ type View struct {
 	Lapsed []treaty.Nation
 	// Recounted is Pending.Recounted.
 	Recounted treaty.Hash
+	// Covered is Pending.Covered.
+	Covered []treaty.CoveredBreach
 	// Hearing is the length of a hearing that starts now.
 	Hearing time.Duration
 	// LacksGround is true if a quorum finds an occupation, but its polygons differ too much. Only State.View sets it.
@@ -59,7 +61,7 @@ func (s *State) view(q *Pending) View {
 	for _, x := range group {
 		v.Agreeing = append(v.Agreeing, x.Nation)
 	}
-	v.Recounted, v.Hearing = q.Recounted, s.hearingLength(q.isUrgent())
+	v.Recounted, v.Covered, v.Hearing = q.Recounted, slices.Clone(q.Covered), s.hearingLength(q.isUrgent())
 	v.Sources, v.Lapsed = s.sourcesOf(q, group).Count(), s.nationsOf(q.Lapsed)
 	for _, h := range s.hearings(q) {
 		if len(group) > 0 && h.Party == group[0].Body.Party {

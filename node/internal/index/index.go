@@ -75,6 +75,9 @@ type Index struct {
 	outcomes    atomic.Pointer[map[treaty.Finding]int]
 	convictions atomic.Pointer[map[treaty.Nation][]Conviction]
 	ofEarlier   atomic.Pointer[amendments]
+
+	unsourced     atomic.Pointer[[]treaty.Hash] // see NoteUnsourced
+	sourceChanges atomic.Uint64                 // see SourcesRevision
 }
 
 // Open opens an index. It deletes a stored index that has another version or is ahead of the log.

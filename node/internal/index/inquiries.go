@@ -44,9 +44,10 @@ func (w *writer) addInquiry(i uint64, entry []byte) error {
 		return err
 	}
 	id := q.Request.ID()
+	w.sourcesChanged = true
 	opened, latest, err := w.currentEntry(id)
 	switch {
-	case err == nil && latest.State == treaty.InquiryOpen:
+	case err == nil && (latest.State == treaty.InquiryOpen || q.Unsourced):
 		return w.set(w.key(kindInquiry, kv.Uint64(opened)), kv.Uint64(i))
 	case err != nil && (q.State != treaty.InquiryOpen || !errors.Is(err, ErrNoInquiry)):
 		return err
@@ -152,6 +153,19 @@ func (x *Index) Inquiries(state treaty.InquiryState, before uint64, limit int) (
 		}
 	}
 	return Load(matching, x.inquiryAt)
+}
+
+// EndOf returns the log index and the ledger time at which an inquiry ended.
+func (x *Index) EndOf(q Inquiry) (uint64, treaty.Time, error) {
+	if !q.Latest.Unsourced {
+		return q.Latest.Index, q.Latest.LedgerTime, nil
+	}
+	i, _, _ := x.log.Find(q.Latest.Verdict)
+	v, err := x.Verdict(i)
+	if err != nil {
+		return 0, 0, err
+	}
+	return i, v.Verdict.LedgerTime, nil
 }
 
 // InquiriesSince returns the inquiries that have an entry whose log index is at least `from`.

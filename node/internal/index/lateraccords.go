@@ -76,7 +76,7 @@ func (x *Index) LaterSuccessor(verdict treaty.Hash) (successor standing.Entry, a
 
 // Revision returns a number that changes whenever the result of a query may change.
 func (x *Index) Revision() uint64 {
-	n := x.Indexed() - x.Floor()
+	n := x.Indexed() - x.Floor() + uint64(len(x.notedUnsourced()))
 	for _, successors := range x.LaterAmendments {
 		n += uint64(len(successors))
 	}

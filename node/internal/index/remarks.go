@@ -24,6 +24,9 @@ func (w *writer) addRemark(i uint64, r *treaty.Record) error {
 			return err
 		}
 	}
+	if note, _ := treaty.ReadExhibitNote(r.Remark); note.Retracts {
+		w.sourcesChanged = true
+	}
 	if c, ok := treaty.ReadCoverage(r); ok && (!c.TooDense || policy.ReportsDenseFire()) {
 		key := w.key(kindCoverage, kv.Uint64(uint64(c.Day)), []byte{byte(c.Class)}, []byte(r.Nation))
 		_, err := w.setOnce(key, kv.Uint64(i))

@@ -2,6 +2,7 @@ package index
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -88,8 +89,11 @@ func (x *Index) caseOf(db pebble.Reader, incident treaty.Hash) (treaty.Hash, err
 	for {
 		i, _, ok := x.log.Find(incident)
 		// An unknown id may come from the verdict of an inquiry. In place of an incident of this log, such a verdict
-		// can name an earlier accord's incident or the inquiry itself.
+		// can name an earlier accord's incident or the inquiry itself. Reports of harm name the inquiry even earlier.
 		if !ok {
+			if _, _, err := x.findInquiry(db, incident); !errors.Is(err, ErrNoInquiry) {
+				return incident, err
+			}
 			first, err := x.firstVerdictOn(db, incident)
 			if first.Verdict == nil {
 				return treaty.Hash{}, err

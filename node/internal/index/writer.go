@@ -15,7 +15,7 @@ type writer struct {
 	*Index
 	batch *pebble.Batch
 
-	newConviction, newEarlierAmendment bool
+	newConviction, newEarlierAmendment, sourcesChanged bool
 }
 
 func (x *Index) indexRange(from, to uint64) (err error) {
@@ -33,6 +33,9 @@ func (x *Index) indexRange(from, to uint64) (err error) {
 	// The batch needs no sync: after a power cut, the same entries are indexed again.
 	if err := w.batch.Commit(pebble.NoSync); err != nil {
 		return err
+	}
+	if w.sourcesChanged {
+		x.sourceChanges.Add(1)
 	}
 	err = x.loadOutcomes()
 	if w.newEarlierAmendment {

@@ -66,7 +66,11 @@ func addNotes(x *index.Index, k *api.Case) error {
 			return !k.Pending() && x.Net().Accord.Founded > k.Opened, nil
 		}
 		q, err := x.Inquiry(k.ID)
-		return r.Index > q.Latest.Index, err
+		if err != nil {
+			return false, err
+		}
+		end, _, err := x.EndOf(q)
+		return r.Index > end, err
 	}
 	for i := range k.Exhibits {
 		e := &k.Exhibits[i]

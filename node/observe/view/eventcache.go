@@ -104,8 +104,8 @@ func (c *eventCache) updateInquired(x *index.Index, size uint64) error {
 			return err
 		}
 		q, _, _, err := treaty.PeekInquiry(entry)
-		if err != nil {
-			continue // another kind of entry
+		if err != nil || q.Unsourced {
+			continue // another kind of entry, or a repetition
 		}
 		if at, _, decided := x.Log().Find(q.Verdict); decided {
 			v, err := x.Verdict(at)

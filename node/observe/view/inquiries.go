@@ -30,6 +30,12 @@ type Inquiry struct {
 	Accused     treaty.Party    `json:"accused,omitempty"` // see treaty.Inquiry
 	EndedAt     treaty.Time     `json:"ended_at,omitempty"`
 	Verdict     treaty.Hash     `json:"verdict,omitzero"`
+	// Covers lists the further breaches of the subject's event that the request names.
+	Covers []treaty.Hash `json:"covers,omitempty"`
+	// Unsourced is true if retracted exhibits have left Verdict, a breach, with too few sources.
+	Unsourced bool `json:"unsourced,omitempty"`
+	// Harm is the harm that nations have reported in an inquiry into an area.
+	Harm *treaty.HarmCount `json:"harm,omitempty"`
 	// Determinations has each nation's latest determination, and Silent the nations that have none.
 	Determinations []Determination `json:"determinations"`
 	Silent         []treaty.Nation `json:"silent"`
@@ -101,7 +107,9 @@ func (r *Reader) inquiryOf(q index.Inquiry) (out Inquiry, err error) {
 		Accused: latest.Accused,
 	}
 	if latest.State != treaty.InquiryOpen {
-		out.EndedAt = latest.LedgerTime
+		if _, out.EndedAt, err = r.Index.EndOf(q); err != nil {
+			return out, err
+		}
 	}
 	position := request.Area.Centre
 	if subject, accord, _, err := treaty.PeekVerdict(request.Verdict); err == nil {
@@ -118,8 +126,14 @@ func (r *Reader) inquiryOf(q index.Inquiry) (out Inquiry, err error) {
 		})
 	}
 	out.Place, out.Silent = PlaceOf(r.Places, position), net.Missing(determined)
+	for _, b := range request.Covers {
+		out.Covers = append(out.Covers, b.Verdict)
+	}
+	var errSources, errHarm error
+	out.Unsourced, errSources = r.Index.Unsourced(latest.Verdict)
+	out.Harm, errHarm = r.Index.Harm(q.ID)
 	out.Replies, err = r.Index.Replies(q.ID)
-	return out, err
+	return out, errors.Join(err, errSources, errHarm)
 }
 
 // FindInquiryEntry is the Finder of the entries and determinations of inquiries that have opened.
