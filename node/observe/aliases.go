@@ -38,6 +38,7 @@ type VerdictView struct {
 	SupersededBy    treaty.Hash       `json:"superseded_by,omitzero"`
 	Withdrawn       bool              `json:"withdrawn,omitempty"`
 	Contested       bool              `json:"contested,omitempty"`
+	Unsourced       bool              `json:"unsourced,omitempty"`
 	WithdrawnLater  *LaterWithdrawal  `json:"withdrawn_later,omitempty"`
 	SupersededLater *LaterWithdrawal  `json:"superseded_later,omitempty"`
 	Standing        treaty.Hash       `json:"standing,omitzero"`
