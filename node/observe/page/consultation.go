@@ -35,7 +35,8 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 	}
 	both, errPeriod := b.periodOfConsultation(r.Lang, &c)
 	others, errOthers := b.ballots()
-	if err := errors.Join(errPeriod, errOthers); err != nil {
+	ballot, errBallot := b.ballotOf(c)
+	if err := errors.Join(errPeriod, errOthers, errBallot); err != nil {
 		return nil, err
 	}
 	others = slices.DeleteFunc(others, func(o report.Ballot) bool { return o.Party == c.Party })
@@ -46,10 +47,10 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 	l := b.in(r.Lang)
 	return b.citable(r, Page{
 		Title: l.say("front.question", "party", l.party(c.Party)), Section: "governments", Live: true,
-		Description: l.say("front.brief", "a", ballotOf(c).Yes, "needed", c.ToAffirm),
+		Description: l.say("front.brief", "a", ballot.Yes, "needed", c.ToAffirm) + " " + l.corrections(ballot),
 		Permalink:   "consultation/" + c.ID.String(),
 	}, "consultation", map[string]any{
-		"Consultation": c, "Current": current, "Earlier": earlier, "Period": both, "Others": others,
+		"Consultation": c, "Ballot": ballot, "Current": current, "Earlier": earlier, "Period": both, "Others": others,
 	})
 }
 

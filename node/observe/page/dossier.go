@@ -183,6 +183,9 @@ func (p *dossierPage) Votes() (votes []vote) {
 		} else if v.Incursion != nil && v.Inquiry.IsZero() && slices.Contains(v.Attesters, nation) {
 			row.Finding = l.Text("role.incursion")
 		}
+		if v.Basis == treaty.BasisPresumed {
+			row.Likelihood = "" // see report.ShowsLikelihood
+		}
 		votes = append(votes, row)
 	}
 	return votes

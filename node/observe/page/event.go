@@ -22,7 +22,7 @@ type eventPage struct {
 	Map            *report.Overview
 	HasLikely      bool
 	Replies        []view.Reply
-	Inquiries      []view.Inquiry // the open inquiries into the event's verdicts
+	Inquiries      []view.Inquiry
 }
 
 // Event returns the page of the event to which a verdict or an incident belongs.
@@ -54,16 +54,47 @@ func (b *Builder) Event(r *Request) (*Page, error) {
 		path := []treaty.Position{e.From.Position, e.Hit.Position}
 		p.Map.Arrows = []report.Arrow{{Path: path, Likely: e.From.Likely || e.Hit.Likely}}
 	}
-	open, errOpen := b.views.Inquiries(treaty.InquiryOpen, firstPage(view.MaxPage))
-	p.Inquiries = slices.DeleteFunc(open.Inquiries, func(q view.Inquiry) bool { return e.Member(q.Subject) == nil })
+	var errInquiries error
+	p.Inquiries, errInquiries = b.inquiriesInto(&e)
 	p.Replies, err = b.index.Replies(subjects...)
-	if err := errors.Join(errOpen, err); err != nil {
+	if err := errors.Join(errInquiries, err); err != nil {
 		return nil, err
 	}
 	return b.citable(r, Page{
-		Title: p.Text.Heading() + " · " + l.date("long", e.Time), Description: p.Text.Story + " " + p.Text.Harm,
+		Title: p.Text.Heading() + " · " + l.date("long", e.Time), Description: l.describe(p.Text),
 		Section: "events", Live: true, Permalink: "event/" + e.ID.String(), Subject: "event=" + e.ID.String(),
 	}, "event", p)
+}
+
+// inquiriesInto returns the open inquiries into an event's verdicts, followed by those that have reached one of them.
+func (b *Builder) inquiriesInto(e *events.Event) ([]view.Inquiry, error) {
+	open, err := b.views.Inquiries(treaty.InquiryOpen, firstPage(view.MaxPage))
+	if err != nil {
+		return nil, err
+	}
+	list := slices.DeleteFunc(open.Inquiries, func(q view.Inquiry) bool { return e.Member(q.Subject) == nil })
+	var decided []treaty.Hash
+	for _, m := range e.Members {
+		decided = append(decided, m.Verdict.Inquiry)
+		for _, id := range m.Replaces {
+			if v, err := b.views.Verdict(id); err == nil {
+				decided = append(decided, v.Verdict.Inquiry)
+			} else if !isUnknown(err) {
+				return nil, err
+			}
+		}
+	}
+	for i, id := range decided {
+		if id.IsZero() || slices.Contains(decided[:i], id) {
+			continue
+		}
+		if q, err := b.views.Inquiry(id); err == nil {
+			list = append(list, q)
+		} else if !isUnknown(err) {
+			return nil, err
+		}
+	}
+	return list, nil
 }
 
 // RoleKey returns the message key for a verdict's role in the event. A blast is called an impact only if the event
@@ -74,6 +105,14 @@ func (p eventPage) RoleKey(m events.Member) string {
 		return "role.blast"
 	}
 	return "role." + string(m.Role)
+}
+
+// describe summarizes an event for a link preview, which is read without its page.
+func (l *locale) describe(e report.Latest) string {
+	if e.Unsourced {
+		return l.Text("corrected.unsourced") + " " + e.Story + " " + e.Harm
+	}
+	return e.Story + " " + e.Harm
 }
 
 // Ends returns the verdicts that locate the event's origin and impact.

@@ -54,7 +54,7 @@ func (l *locale) functions() template.FuncMap {
 	w, a, places := l.Words, l.accord, l.site.Places
 	return template.FuncMap{
 		"t": l.say, "link": l.link, "party": l.party, "nation": l.nation, "nations": l.nations, "date": l.date,
-		"verdictLink": l.verdictLink, "what": l.what, "svg": l.svg, "ballot": ballotOf, "boxes": l.boxes,
+		"verdictLink": l.verdictLink, "what": l.what, "svg": l.svg, "corrections": l.corrections, "boxes": l.boxes,
 		"side": a.Party, "capital": report.Capital, "degrees": report.Place, "languages": words.Languages,
 		"fields": strings.Fields, "day": w.Day, "isBlast": events.IsBlast, "clauses": l.clauses,
 
@@ -193,6 +193,10 @@ func (l *locale) newMap(at treaty.Time) *report.Overview {
 // svg draws a map twice, for wide and for narrow screens, because the names on a scaled-down map would be illegible.
 func (l *locale) svg(m *report.Overview) template.HTML {
 	return template.HTML(m.SVG(l.Words, 800, 620) + m.SVG(l.Words, 360, 360))
+}
+
+func (l *locale) corrections(b report.Ballot) string {
+	return b.Corrections.Text(l.Words, l.party(b.Party))
 }
 
 // boxes returns one CSS class for each government (yes, no or open), for the row of boxes that shows a consultation's

@@ -308,6 +308,9 @@ func (p *period) Trend() (sentences []string) {
 	return sentences
 }
 
+// Correction says whose totals include a breach that has lost its sources.
+func (p *period) Correction() string { return p.UnsourcedNote(p.l.Words, p.l.accord) }
+
 // Others returns the counts of the events that are not breaches.
 func (p *period) Others() []report.OtherCount { return p.OtherCounts(p.l.Words, p.l.accord) }
 

@@ -79,7 +79,7 @@ func (c *card) event(l *locale, e report.Latest) {
 	// below.
 	c.write(28, grey, e.Agreement)
 	c.y += 40
-	c.write(38, ink, e.Story+" "+e.Harm)
+	c.write(38, ink, l.describe(e))
 }
 
 func (c *card) period(p *period) {
@@ -89,6 +89,7 @@ func (c *card) period(p *period) {
 	for i, party := range p.Totals.Parties {
 		c.write(32, partyColours[i], report.PartyTotal(p.l.Words, p.l.accord, party))
 	}
+	c.write(24, ink, p.Correction())
 	const bottom, percent = cardHeight - 60, (cardWidth - 2*cardMargin) / 100.0
 	y := func(inChart int) int { return c.y + inChart*(bottom-c.y)/chartBottom }
 	for _, bar := range p.Bars() {

@@ -118,9 +118,14 @@ func (b *Builder) consultations(lang *words.Words, from, until treaty.Time) ([]r
 		}
 		for _, c := range all {
 			if c.State != treaty.ConsultationClosed || c.Events[len(c.Events)-1].LedgerTime < until {
+				corrections, err := b.views.Corrections(c)
+				if err != nil {
+					return nil, err
+				}
 				listed = append(listed, report.Consultation{
 					ID: c.ID, Party: c.Party, Name: party.Name, State: c.State, Affirmed: c.Counted.Affirm,
 					ToAffirm: c.ToAffirm, Leaving: c.Counted.Leaving, Silent: c.Silent, Deadline: c.FullDeadline,
+					Corrections: corrections,
 				})
 			}
 		}

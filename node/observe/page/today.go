@@ -164,15 +164,20 @@ func (b *Builder) ballots() ([]report.Ballot, error) {
 	}}, view.MaxConsultations)
 	ballots := []report.Ballot{}
 	for _, c := range active {
-		ballots = append(ballots, ballotOf(c))
+		ballot, err := b.ballotOf(c)
+		if err != nil {
+			return nil, err
+		}
+		ballots = append(ballots, ballot)
 	}
 	return ballots, err
 }
 
-func ballotOf(c view.Consultation) report.Ballot {
+func (b *Builder) ballotOf(c view.Consultation) (report.Ballot, error) {
+	corrections, err := b.views.Corrections(c)
 	ballot := report.Ballot{
 		ID: c.ID, Party: c.Party, State: c.State, Yes: c.Counted.Affirm - c.Counted.Leaving, Needed: c.ToAffirm,
-		Deadline: c.FullDeadline, Leaving: c.Counted.Leaving,
+		Deadline: c.FullDeadline, Leaving: c.Counted.Leaving, Corrections: corrections,
 	}
 	for _, a := range c.Answers {
 		if a.Stance == treaty.StanceReject && !slices.Contains(c.Silent, a.Nation) {
@@ -184,5 +189,5 @@ func ballotOf(c view.Consultation) report.Ballot {
 			ballot.Reply = r.Text
 		}
 	}
-	return ballot
+	return ballot, err
 }

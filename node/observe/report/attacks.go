@@ -19,6 +19,8 @@ type Attack struct {
 	// Grave is true for an occupation, and for an incursion that is major, armoured or a breach.
 	Grave  bool           `json:"grave,omitempty"`
 	Symbol attacks.Symbol `json:"symbol"`
+	// Unsourced is true for a breach that has lost its sources.
+	Unsourced bool `json:"unsourced,omitempty"`
 }
 
 // AttacksOf describes the result of attacks.During.
@@ -28,7 +30,7 @@ func AttacksOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []
 		all = append(all, Attack{
 			Verdict: j.ID, Time: v.Time, Party: v.Party, Title: attacks.Heading(w, a, v),
 			Place: Capital(PlaceName(w, places, v.Position)), Story: attacks.Story(w, a, v),
-			Grave: events.IsGraveAttack(v), Symbol: attacks.SymbolOf(w, a, v),
+			Grave: events.IsGraveAttack(v), Symbol: attacks.SymbolOf(w, a, v), Unsourced: j.Unsourced,
 		})
 	}
 	return all
@@ -47,6 +49,9 @@ func (r *Report) attackSections(w *words.Words) []Section {
 		party := string(x.Party)
 		if party == "" {
 			party = w.Text("none")
+		}
+		if x.Unsourced {
+			x.Story = sentences(x.Story, w.Text("corrected.unsourced"))
 		}
 		s.Rows = append(s.Rows, []string{w.Time(x.Time.Std()), x.Place, party, x.Title + ". " + x.Story})
 	}

@@ -154,7 +154,7 @@ func (r *Report) CSV(w *words.Words) ([]byte, error) {
 		if c.Deadline != 0 {
 			until = stamp(c.Deadline.Std())
 		}
-		write(w.Text("report.consultations")+": "+w.Text("state."+c.State.String()), "", named(c.Party, c.Name), "", "",
+		write(w.Text("report.consultations")+": "+c.state(w), "", named(c.Party, c.Name), "", "",
 			"", "", "", "", "", until)
 	}
 	_, notes := r.Heading(w)

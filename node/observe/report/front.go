@@ -62,6 +62,8 @@ type Front struct {
 
 	// Attacks lists the period's incursions and occupations, and the grave ones that last into it, gravest first.
 	Attacks []Attack `json:"attacks,omitempty"`
+	// Unsourced lists the parties whose totals include a breach that has lost its sources.
+	Unsourced []treaty.Party `json:"unsourced,omitempty"`
 }
 
 // KindCount counts each party's breaches with one kind of weapon.
@@ -83,6 +85,7 @@ type Latest struct {
 	Likelihood treaty.PPM        `json:"likelihood_ppm"`
 	Basis      treaty.Basis      `json:"basis"`
 	Withdrawn  bool              `json:"withdrawn,omitempty"`
+	Unsourced  bool              `json:"unsourced,omitempty"`
 	Place      string            `json:"place"`
 	Agree      int               `json:"agree"`
 	Unsure     int               `json:"unsure"`
@@ -110,10 +113,10 @@ func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *event
 	v := e.LeadVerdict()
 	l := Latest{
 		ID: e.Lead, Event: e.ID, Accord: e.Member(e.Lead).Accord, Time: e.Time, Position: v.Position, Outcome: v.Outcome,
-		Party: v.Party, Class: v.Class, Likelihood: v.Likelihood, Basis: v.Basis, Withdrawn: v.Withdrawn,
+		Party: v.Party, Class: e.Class, Likelihood: v.Likelihood, Basis: v.Basis, Withdrawn: v.Withdrawn,
 		Place: PlaceName(w, places, v.Position), Title: EventTitle(w, a, e), Story: EventSentence(w, a, places, e),
 		Harm: HarmSentence(w, e.Harm), Agreement: Agreement(w, v), What: eventClass(w, e),
-		Size: e.Size, SizeText: cmp.Or(attacks.Size(w, v), SizeText(w, statedSize(e))),
+		Size: e.Size, SizeText: cmp.Or(attacks.Size(w, v), SizeText(w, statedSize(e))), Unsourced: e.Unsourced(),
 	}
 	if e.Harm != nil {
 		l.Killed, l.Hurt = e.Harm.Confirmed.Killed, e.Harm.Confirmed.Hurt
@@ -134,6 +137,8 @@ type Ballot struct {
 	Needed   int         `json:"needed"`
 	Deadline treaty.Time `json:"deadline,omitzero"`
 	Reply    string      `json:"reply,omitempty"` // the accused party's latest reply
+
+	Corrections Corrections `json:"corrections,omitzero"`
 }
 
 // Unheard is the part of the line on which artillery would have been detected in fewer than half of a day's hours.
@@ -169,7 +174,7 @@ func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day trea
 	f := &Front{
 		Day: day.Date(), Totals: &totals, Undecided: totals.Undecided, Killed: totals.Harm.Confirmed.Killed,
 		Hurt: totals.Harm.Confirmed.Hurt, Kinds: []KindCount{}, Latest: []Latest{}, Ballots: []Ballot{},
-		Gravest: gravestOf(w, a, places, list),
+		Gravest: gravestOf(w, a, places, list), Unsourced: unsourcedParties(a, list),
 	}
 	byKind := map[string]KindCount{}
 	for _, e := range list {
@@ -180,6 +185,9 @@ func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day trea
 		kind := KindOf(e.Class)
 		if e.Class == treaty.ClassLaunch { // radars alone cannot distinguish a distant gun from a rocket launcher
 			kind = KindOf(treaty.ClassArtillery)
+		}
+		if f := e.LeadVerdict().Flight; f != nil && f.Kind.IsMunition() {
+			kind = KindOf(treaty.ClassMissile)
 		}
 		kind = cmp.Or(string(e.GroundRole()), kind)
 		k := byKind[kind]

@@ -41,15 +41,16 @@ func gravestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []
 	}
 	g := &Gravest{Latest: LatestOf(w, a, places, e), Certainty: certainty(w, e.LeadVerdict())}
 	g.Headline, g.Account = g.Heading(), sentences(SizeSentence(w, e), g.Story)
-	if e.Hit == nil || e.Status == events.Unconfirmed {
+	hit, known := placeHit(e)
+	if !known || e.Status == events.Unconfirmed {
 		return g
 	}
-	if !e.IsBlast() {
+	if e.Hit != nil && !e.IsBlast() && e.Status != events.Withdrawn {
 		g.Account = sentences(SizeSentence(w, e), hitSentence(w, places, e))
 	}
 	g.Account = sentences(g.Account, GroundSentence(w, a, e))
 	headline := func(key string, n int) string {
-		place := Capital(briefPlaceName(w, places, e.Hit.Position))
+		place := Capital(briefPlaceName(w, places, hit))
 		return w.Text("front.finding", words.Args{"finding": place, "what": w.Text(key, words.Args{"n": n})})
 	}
 	if toll.Killed > 0 {
@@ -60,12 +61,28 @@ func gravestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []
 	return g
 }
 
+// placeHit returns the place at which an event did its harm, and whether that is known. An event with neither origin nor
+// impact, such as a strike that an inquiry has found, lies at that place itself.
+func placeHit(e *events.Event) (treaty.Position, bool) {
+	if e.Hit != nil {
+		return e.Hit.Position, true
+	}
+	return e.Position, e.From == nil && !events.IsAttack(e.LeadVerdict())
+}
+
 func certainty(w *words.Words, v *treaty.Verdict) string {
+	if v.Withdrawn {
+		nations := len(v.Attesters) + len(v.Dissents) + len(v.Missing)
+		return w.Text("verdict.says.WITHDRAWN", words.Args{"a": len(v.Attesters), "of": nations})
+	}
+	if v.Basis == treaty.BasisPresumed {
+		return sentences(BasisText(w, v)+".", w.Text("basis.presumed.note"), Agreement(w, v))
+	}
 	if v.Outcome == treaty.Inconclusive {
 		return WhyNobody(w, v)
 	}
 	likelihood := ""
-	if v.Outcome == treaty.Breach && HasLikelihood(v) {
+	if v.Outcome == treaty.Breach && ShowsLikelihood(v) {
 		likelihood = w.Text("story.likelihood", words.Args{"what": LikelihoodText(w, v.Outcome, v.Likelihood)})
 	}
 	return sentences(BasisText(w, v)+".", likelihood, Agreement(w, v))

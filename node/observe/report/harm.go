@@ -19,7 +19,7 @@ type Harm struct {
 // harmOfEvents returns the harm of the events that have any, oldest first.
 func harmOfEvents(newestFirst []events.Event) (list []Harm) {
 	for _, e := range slices.Backward(newestFirst) {
-		if e.Harm == nil || e.Status == events.Withdrawn {
+		if e.Harm == nil {
 			continue
 		}
 		if count := e.HarmCount(); count != nil {

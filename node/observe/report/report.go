@@ -128,6 +128,8 @@ type Consultation struct {
 	ToAffirm int             `json:"to_affirm"`
 	Silent   []treaty.Nation `json:"silent"`
 	Deadline treaty.Time     `json:"deadline,omitempty"` // the final deadline, or 0 once it has passed
+
+	Corrections Corrections `json:"corrections,omitzero"`
 }
 
 // Judged is a verdict with its id. Standing is true if an earlier verdict on the same event remains in force.

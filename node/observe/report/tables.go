@@ -34,6 +34,9 @@ func (r *Report) Heading(w *words.Words) (title string, notes []string) {
 	if r.Open {
 		notes = append(notes, w.Text("report.open"))
 	}
+	if r.Front != nil && r.Accord != nil && r.Front.Unsourced != nil {
+		notes = append(notes, r.Front.UnsourcedNote(w, r.Accord))
+	}
 	return w.Text("report.title", words.Args{"day": r.date(w)}), notes
 }
 
@@ -174,7 +177,7 @@ func (r *Report) Sections(w *words.Words) []Section {
 	}
 	for _, c := range r.Consultations {
 		open.Rows = append(open.Rows, []string{
-			named(c.Party, c.Name), w.Text("state." + c.State.String()),
+			named(c.Party, c.Name), c.state(w),
 			c.affirmed(w), c.silent(w), c.until(w),
 		})
 	}
@@ -188,6 +191,10 @@ func (r *Report) Sections(w *words.Words) []Section {
 		all = append(all, announced)
 	}
 	return all
+}
+
+func (c *Consultation) state(w *words.Words) string {
+	return strings.TrimSuffix(w.Text("state."+c.State.String())+". "+c.Corrections.Text(w, c.Name), ". ")
 }
 
 func (c *Consultation) affirmed(w *words.Words) string {

@@ -40,7 +40,7 @@ func ClassText(lang *words.Words, v *treaty.Verdict) string {
 	case events.GroundRole(v) != "":
 		return attacks.Name(lang, v)
 	case !events.IsBlast(v):
-		return lang.Text("class." + v.Class.String())
+		return lang.Text("class." + events.ClassOf(v).String())
 	case KindOf(v.Class) == "small_arms":
 		return lang.Text("class.bang")
 	}
@@ -59,6 +59,12 @@ func BasisText(lang *words.Words, v *treaty.Verdict) string {
 // either to a breach or to its absence, and an inquiry computes no likelihood.
 func HasLikelihood(v *treaty.Verdict) bool {
 	return v.Outcome != treaty.Inconclusive && v.Basis != treaty.BasisInquiry
+}
+
+// ShowsLikelihood reports whether a text for people may state a verdict's likelihood. That of a presumed breach refers
+// to the strike's origin, but readers would take it for the party's guilt.
+func ShowsLikelihood(v *treaty.Verdict) bool {
+	return HasLikelihood(v) && v.Basis != treaty.BasisPresumed
 }
 
 // MarkExercise prefixes a text with the word for "exercise" if the accord is an exercise. Rows and titles need the

@@ -158,8 +158,14 @@ func (a Atom) Consultations() ([]byte, error) {
 	for _, c := range all {
 		about := a.Lang.Text("consultation.about", words.Args{"party": accord.Parties[accord.Party(c.Party)].Name})
 		title := report.MarkExercise(a.Lang, accord, about+": "+a.Lang.Text("state."+c.State.String()))
+		corrections, err := a.Views.Corrections(c)
+		if err != nil {
+			return nil, err
+		}
+		note := corrections.Text(a.Lang, accord.PartyName(a.Lang.Code, c.Party))
 		feed.Entries = append(feed.Entries, atomEntry{
-			ID: uuidOf(c.ID), Title: title, Summary: latest(c).Summary,
+			ID: uuidOf(c.ID), Title: strings.TrimSuffix(title+". "+note, ". "),
+			Summary: strings.TrimSpace(latest(c).Summary + " " + note),
 			Updated: latest(c).LedgerTime.String(), Published: c.OpenedAt.String(),
 			Links: []atomLink{a.pageLink("/", "#"+c.ID.String())},
 		})

@@ -1,0 +1,57 @@
+package report
+
+import (
+	"slices"
+
+	"truceline/internal/events"
+	"truceline/internal/words"
+	"truceline/treaty"
+)
+
+// Corrections states what has become of the breaches behind a consultation. The governments' answers count until the
+// governments change them, so any text that shows the answers must show this too.
+type Corrections struct {
+	// Undone is true if no breach stands, and Unmet if those that stand no longer meet a trigger.
+	Undone bool `json:"undone,omitempty"`
+	Unmet  bool `json:"unmet,omitempty"`
+	// Withdrawn counts the breaches that were withdrawn or overturned.
+	Withdrawn int `json:"withdrawn,omitempty"`
+	// Unsourced is true if a breach stands, but has lost its sources.
+	Unsourced bool `json:"unsourced,omitempty"`
+}
+
+// Text states the corrections to a consultation about the named party. It is empty if there are none.
+func (c Corrections) Text(w *words.Words, party string) string {
+	if c.Undone {
+		return w.Text("corrected.undone")
+	}
+	var all []string
+	if c.Withdrawn > 0 {
+		all = append(all, w.Text("corrected.withdrawn", words.Args{"n": c.Withdrawn}))
+	}
+	if c.Unmet {
+		all = append(all, w.Text("corrected.unmet"))
+	}
+	if c.Unsourced {
+		all = append(all, w.Text("corrected.unsourced.some", words.Args{"party": party}))
+	}
+	return sentences(all...)
+}
+
+// unsourcedParties returns the parties against which a breach in the list has lost its sources.
+func unsourcedParties(a *treaty.Accord, list []events.Event) (parties []treaty.Party) {
+	for _, p := range a.Parties {
+		if slices.ContainsFunc(list, func(e events.Event) bool { return e.Party == p.Code && e.Unsourced() }) {
+			parties = append(parties, p.Code)
+		}
+	}
+	return parties
+}
+
+// UnsourcedNote says whose totals include a breach that has lost its sources. It is empty if nobody's do.
+func (f *Front) UnsourcedNote(w *words.Words, a *treaty.Accord) (note string) {
+	for _, p := range f.Unsourced {
+		note = sentences(note, Corrections{Unsourced: true}.Text(w, a.PartyName(w.Code, p)))
+	}
+	return note
+}
