@@ -76,6 +76,9 @@ func files(t *testing.T) []string {
 			if rel != "." && (name == ".git" || name == ".artifacts" || name == "testdata" || name == "node_modules") {
 				return fs.SkipDir
 			}
+			if path.Dir(rel) == ".ci/released" { // a release's stored files never change
+				return fs.SkipDir
+			}
 			if _, err := os.Stat(filepath.Join(p, "go.mod")); rel != "." && err == nil {
 				return fs.SkipDir
 			}
