@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"slices"
 
 	"truceline/consensus/tally"
@@ -15,9 +16,19 @@ func (n *Node) openInquiries() error {
 	n.inquiries = &inquiries.Desk{
 		Net: cfg.Net, Nation: cfg.Nation, Index: n.observer.Index, Files: n.exhibits, Tally: m.Tally, Submit: m.Submit,
 		Ordered: func() uint64 { return m.Ledger().Frontier().Size },
-		Earlier: n.earlierIndexes, Now: cfg.Clock.Now, Log: n.log,
+		Events: n.observer.Views, Earlier: n.earlierIndexes, Now: cfg.Clock.Now, Log: n.log,
 	}
 	return nil
+}
+
+// checkSources tells the readers of both logs which breaches have lost their sources.
+func (n *Node) checkSources(context.Context) error {
+	lost, err := n.inquiries.CheckSources()
+	if err == nil {
+		n.observer.Index.NoteUnsourced(lost)
+		n.public.Index.NoteUnsourced(lost)
+	}
+	return err
 }
 
 // earlierIndexes returns the indexes of the machine's earlier accords, for inquiries.Desk.Earlier.

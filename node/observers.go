@@ -28,6 +28,9 @@ type queries struct {
 	*view.Reader
 }
 
+// Inquiry resolves a name that both embedded types have.
+func (q queries) Inquiry(id treaty.Hash) (index.Inquiry, error) { return q.Index.Inquiry(id) }
+
 func queriesOf(s *observe.Server) queries { return queries{s.Index, s.Views} }
 
 // audience selects one of an accord's two servers: the one for the members, or the public one. A server consults only

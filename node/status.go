@@ -119,6 +119,9 @@ func (n *Node) addCases(s *Status) {
 		change := n.inquiries.Change(q.ID)
 		q.Owed, q.Lapsed, q.Retracted = q.Owed || change.Lapsed, change.Lapsed, change.Retracted
 	}
+	for _, v := range n.inquiries.Unsourced() {
+		s.Unsourced = append(s.Unsourced, status.Unsourced{Verdict: v.ID, Inquiry: v.Inquiry, Party: v.Party})
+	}
 	var waiting []*treaty.Attestation
 	for p, err := range n.member.Evidence().Reviews() {
 		if err != nil {
@@ -142,7 +145,7 @@ func (n *Node) addCases(s *Status) {
 		})
 	}
 	if n.consultsElsewhere(s.Clock.Now) {
-		s.Consultations = nil
+		s.Consultations, s.Unsourced = nil, nil
 	}
 }
 

@@ -30,6 +30,7 @@ func (n *Node) tasks() []task {
 	accord, siblings := n.cfg.Net.Accord, n.cfg.siblings()
 	tasks := []task{
 		{"update the conditions", pollInterval, infallible(n.updateConditions)},
+		{"check the sources of breaches", pollInterval, n.checkSources},
 		{"measure the disk", pollInterval, n.disk.update},
 		{"collect post-quantum cosignatures", pollInterval, n.collectNotes},
 		{"record a flood of refusals", pollInterval, func(context.Context) error { return n.flushAudit(false) }},

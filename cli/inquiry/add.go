@@ -115,10 +115,10 @@ func review(c *ucli.Context, a *api.Add, content *exhibit.Description) error {
 	if len(required) > 0 {
 		return term.Usagef("nothing was filed: give %s, which cannot be read from %s", term.Join(required), a.Name)
 	}
-	if len(content.Discloses) > 0 && !interactive(c) && !c.Bool("yes") {
+	if len(content.Discloses) > 0 && !term.Interactive(c) && !c.Bool("yes") {
 		return term.Usagef("nothing was filed: every member would learn the metadata above; add --yes to accept that")
 	}
-	return confirm(c, "File it? Every member can then keep a copy.")
+	return term.Confirm(c, "File it? Every member can then keep a copy.")
 }
 
 func (s *session) upload(file io.Reader, info os.FileInfo) (treaty.Hash, error) {

@@ -124,7 +124,7 @@ func (s *session) seenSubject() (treaty.Hash, error) {
 	}
 	term.Paragraph(s.c.App.ErrWriter, "", fmt.Sprintf("Verdict %s has superseded the subject: %s",
 		s.Subject.ID.Short(), events.Summary(s.Subject.Verdict)))
-	return s.Subject.ID, confirm(s.c, "Determine on that verdict?")
+	return s.Subject.ID, term.Confirm(s.c, "Determine on that verdict?")
 }
 
 // adopt finds another nation's determination, shows it, and asks the officer to confirm adopting it. `name` is that
@@ -138,5 +138,5 @@ func (s *session) adopt(name string) (api.Determination, error) {
 			"see truceline inquiry show %s", name, s.ID.Short())
 	}
 	printDetermination(s.c.App.ErrWriter, s.Determinations[i])
-	return s.Determinations[i], confirm(s.c, "Adopt it in this nation's name?")
+	return s.Determinations[i], term.Confirm(s.c, "Adopt it in this nation's name?")
 }

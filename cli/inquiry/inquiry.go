@@ -3,15 +3,11 @@
 package inquiry
 
 import (
-	"bufio"
-	"errors"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
-	xterm "golang.org/x/term"
 
 	"truceline/cli/client"
 	"truceline/cli/internal/verify"
@@ -154,32 +150,4 @@ func idsOf(exhibits []api.Exhibit) (ids []treaty.Hash) {
 		ids = append(ids, x.ID)
 	}
 	return ids
-}
-
-func interactive(c *ucli.Context) bool {
-	in, isFile := c.App.Reader.(*os.File)
-	return isFile && xterm.IsTerminal(int(in.Fd()))
-}
-
-// confirm asks the officer a yes-or-no question, and returns an error unless the answer is yes. It does not ask if
-// --yes is set or the input is not a terminal.
-func confirm(c *ucli.Context, question string) error {
-	if c.Bool("yes") || !interactive(c) {
-		return nil
-	}
-	term.Note(c, "%s [y/N] ", question)
-	answers := make(chan string, 1)
-	go func() {
-		line, _ := bufio.NewReader(c.App.Reader).ReadString('\n') // the end of input means no
-		answers <- strings.ToLower(strings.TrimSpace(line))
-	}()
-	select {
-	case <-c.Done():
-		return c.Err()
-	case answer := <-answers:
-		if answer != "y" && answer != "yes" {
-			return errors.New("nothing was filed")
-		}
-		return nil
-	}
 }

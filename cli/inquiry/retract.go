@@ -39,7 +39,7 @@ func retract(c *ucli.Context) error {
 		return term.Usagef("name one exhibit: copy its id from truceline inquiry show %s", s.ID.Short())
 	}
 	name = term.Printable(found[0].Name)
-	if err := confirm(c, "Retract "+name+"? That cannot be undone."); err != nil {
+	if err := term.Confirm(c, "Retract "+name+"? That cannot be undone."); err != nil {
 		return err
 	}
 	return s.file(s.path("/retractions"), api.Retract{Exhibit: found[0].ID, Reason: reason}, "retracted "+name)

@@ -11,6 +11,8 @@ import (
 	"truceline/internal/events"
 	"truceline/internal/exhibit"
 	api "truceline/internal/inquiryapi"
+	"truceline/internal/words"
+	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
@@ -49,6 +51,11 @@ func printCase(w io.Writer, k *api.Case) {
 		term.Paragraph(w, "", "Requested by "+term.Join(k.Joined))
 	}
 	printProgress(w, k)
+	if k.Harm != nil {
+		for _, row := range report.HarmRows(words.For("en"), k.Harm) {
+			term.Paragraph(w, "", row[0]+": "+row[1])
+		}
+	}
 	printOverlaps(w, k.Overlaps)
 	for _, r := range k.Replies {
 		term.Paragraph(w, "", fmt.Sprintf("Reply of %s, filed by %s", r.Party, term.Join(r.Nations)))
@@ -78,11 +85,23 @@ func printProgress(w io.Writer, k *api.Case) {
 	case k.Pending():
 		fmt.Fprintf(w, "%s until %s UTC\n", k.State, term.Minute(k.Deadline))
 		printLines(w, k.Needs)
+		if n := len(k.Covered); n > 0 {
+			term.Paragraph(w, "  ", fmt.Sprintf("It also covers %s of the event. Only a finding against the same "+
+				"party leaves them standing.", term.Count(n, "further verdict")))
+		}
+		if k.Uncovered > 0 {
+			term.Paragraph(w, "  ", api.OthersText(k.Uncovered))
+		}
 	case k.Decision != nil:
 		fmt.Fprintf(w, "%s by verdict %s\n", k.State, k.Decision.ID.Short())
 		term.Paragraph(w, "  ", events.Summary(k.Decision.Verdict))
 		if by := k.Decision.SupersededBy; !by.IsZero() {
 			fmt.Fprintf(w, "That verdict no longer stands: verdict %s supersedes it.\n", by.Short())
+		} else if k.Unsourced {
+			fmt.Fprintln(w, "That breach has lost its sources. It stands until it is withdrawn or replaced.")
+		}
+		if n := len(k.Request.Covers); n > 0 {
+			fmt.Fprintf(w, "  The inquiry also covered %s of the event.\n", term.Count(n, "further verdict"))
 		}
 	default:
 		fmt.Fprintln(w, k.State)

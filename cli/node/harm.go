@@ -29,12 +29,35 @@ func harmCommand() *ucli.Command {
 		Description: "The report is shown with the verdict, and does not change it. Numbers that f+1 nations have " +
 			"from their own staff count as confirmed, and the rest as reported. A later report from the " +
 			"same source replaces the earlier one; a report without numbers withdraws it. Do not name " +
-			"people.",
+			"people. If the event has no verdict yet, give the id of its open inquiry.",
 	}
 }
 
+// harmSubject returns the verdict or inquiry that the command's argument names.
+func harmSubject(c *ucli.Context) (treaty.Hash, error) {
+	id, verdictErr := client.VerdictID(c)
+	if verdictErr == nil || c.NArg() != 1 {
+		return id, verdictErr
+	}
+	id, err := client.ID(c, "inquiry", "truceline inquiry list", func() (ids []treaty.Hash, err error) {
+		var all []struct{ ID treaty.Hash }
+		node, err := client.Operator(c)
+		if err == nil {
+			err = node.Read(c.Context, "/v1/inquiries", &all)
+		}
+		for _, q := range all {
+			ids = append(ids, q.ID)
+		}
+		return ids, err
+	})
+	if err != nil {
+		return id, verdictErr
+	}
+	return id, nil
+}
+
 func nodeHarm(c *ucli.Context) error {
-	id, err := client.VerdictID(c)
+	id, err := harmSubject(c)
 	if err != nil {
 		return err
 	}

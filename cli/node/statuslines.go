@@ -341,7 +341,7 @@ func conditionLines(all []alert.Condition, d *term.Display, now time.Time) (out 
 	mustSee := func(c alert.Condition) bool {
 		return c.Kind == alert.Leaving || c.Kind == alert.Withdrawing || c.Kind == alert.NextUnconnected ||
 			c.Kind == alert.Inquiry || c.Kind == alert.CertificateExpiring || c.Kind == alert.FewArchives ||
-			c.Kind == alert.Incursion
+			c.Kind == alert.Incursion || c.Kind == alert.Unsourced
 	}
 	if node.Quiet(all) && !slices.ContainsFunc(all, mustSee) {
 		return []string{d.Paint(term.Good, "Nothing is wrong.")}

@@ -60,7 +60,7 @@ func Command() *ucli.Command {
 					"\nAn accord can withdraw its verdicts until 31 days after its successor takes over. After " +
 					"that, a later accord with rules 2 can. An act within 10 seconds of a change of accord has a " +
 					"verdict under each accord: withdraw both.",
-				Flags: append(client.TextFlags(), from,
+				Flags: append(append(client.TextFlags(), client.EventFlags()...), from,
 					term.Text("verdict", "", "an earlier accord's verdict as a `FILE`, if this node lacks that ledger"),
 					term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag()),
 			},

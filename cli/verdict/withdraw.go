@@ -1,15 +1,21 @@
 package verdict
 
 import (
+"fmt"
+
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/client"
 	"truceline/cli/term"
+	"truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
 
 func verdictWithdraw(c *ucli.Context) error {
-	id, err := client.VerdictID(c)
+	if c.Bool("event") && c.IsSet("verdict") {
+		return term.Usagef("--event needs the event's ledger on this node: give either --event or --verdict")
+	}
+	id, err := client.ToCorrect(c)
 	if err != nil {
 		return err
 	}
@@ -18,6 +24,9 @@ func verdictWithdraw(c *ucli.Context) error {
 		return err
 	}
 	remark := &treaty.Remark{About: id, Text: why}
+	if c.Bool("event") {
+return withdrawEvent(c, remark)
+}
 	if file := c.String("verdict"); file != "" {
 		if err := addVerdict(remark, file); err != nil {
 			return err
@@ -25,6 +34,27 @@ func verdictWithdraw(c *ucli.Context) error {
 	}
 	return client.SpeakWords(c, "/v1/withdrawals", remark,
 		"this nation no longer stands by verdict "+id.Short()+": it is withdrawn once enough nations have said so")
+}
+
+func withdrawEvent(c *ucli.Context, remark *treaty.Remark) error {
+	node, err := client.Operator(c)
+	if err != nil {
+		return err
+	}
+	var done inquiryapi.Withdrawals
+	if err := node.Post(c.Context, "/v1/withdrawals/event", remark, &done); err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		err = term.PrintJSON(c, done)
+	} else {
+		term.Paragraph(c.App.Writer, "", fmt.Sprintf("this nation no longer stands by %s of the event: "+
+			"each is withdrawn once enough nations have said so", term.Count(len(done.Verdicts), "verdict")))
+	}
+	if done.Left > 0 {
+		return fmt.Errorf("this nation still stands by %s: %s", term.Count(done.Left, "verdict"), done.Problem)
+	}
+	return err
 }
 
 // addVerdict reads an earlier accord's verdict from a file that `verdict export` wrote. It adds that verdict to the

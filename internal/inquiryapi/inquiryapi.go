@@ -35,6 +35,12 @@ type Case struct {
 	Subject *Verdict `json:"subject,omitempty"`
 	// EarlierCounts lists the verdicts on an incursion that Subject has replaced with new numbers, newest first.
 	EarlierCounts []treaty.Hash `json:"earlier_counts,omitempty"`
+	// Covered lists the further breaches that a pending inquiry now covers. Uncovered counts the other breaches of the
+	// subject's event.
+	Covered []treaty.Hash `json:"covered,omitempty"`
+	Uncovered int `json:"uncovered,omitempty"`
+	// Harm is the harm that nations have reported in an inquiry into an area.
+	Harm *treaty.HarmCount `json:"harm,omitempty"`
 	// Decision is the inquiry's verdict.
 	Decision       *Verdict         `json:"decision,omitempty"`
 	Exhibits       []Exhibit        `json:"exhibits"`
@@ -60,6 +66,13 @@ type Sources struct {
 	Nations []treaty.Nation `json:"nations"`
 	Subject bool            `json:"subject"` // whether the sensors' verdict in question counts as a source
 	Needed  int             `json:"needed"`
+	// Remaining is the number of sources without the exhibits that are retracted by now.
+	Remaining int `json:"remaining"`
+}
+
+// Reduced reports whether retractions have removed a source that the tally counted.
+func (s *Sources) Reduced() bool {
+	return s.Remaining < len(s.Nations) || s.Subject && s.Remaining == len(s.Nations)
 }
 
 // String returns the sources in plain words.
@@ -71,8 +84,12 @@ func (s *Sources) String() string {
 	if s.Subject {
 		names = append(names, "the sensors' verdict")
 	}
-	return fmt.Sprintf("Sources against %s: %s (%d of %d needed).", s.Party,
+	text := fmt.Sprintf("Sources against %s: %s (%d of %d needed).", s.Party,
 		cmp.Or(strings.Join(names, ", "), "none"), len(names), s.Needed)
+	if s.Reduced() {
+		text += fmt.Sprintf(" Sources that remain after retractions: %d.", s.Remaining)
+	}
+	return text
 }
 
 // Overlap is a valid verdict or another open inquiry that may concern the same act as this inquiry.
@@ -150,6 +167,8 @@ type Open struct {
 	From     treaty.Time   `json:"from,omitempty"`
 	Until    treaty.Time   `json:"until,omitempty"`
 	Question string        `json:"question"`
+	// Event selects the whole event of Verdict: its main verdict is the subject, and its other breaches are covered.
+	Event bool `json:"event,omitempty"`
 }
 
 // Add is a request to submit an uploaded file as an exhibit. Details that are absent are read from the file.

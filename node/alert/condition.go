@@ -85,6 +85,7 @@ const (
 	Consultation    Kind = "consultation"
 	Breach          Kind = "breach"
 	BreachUndone    Kind = "breach-withdrawn"
+	Unsourced Kind = "unsourced" // a standing breach has lost its sources
 	Withdrawing     Kind = "withdrawing" // some nations, but no quorum, have withdrawn a finding
 	OtherProblem    Kind = "problem"     // reported by an older node that gives no kind
 	// The kinds from here to NoLeader are the values of member.ProblemKind.
@@ -117,7 +118,7 @@ func Kinds() []Kind {
 		Finality, NoMargin, Away, Dropped, Twice, Flood, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,
 		SensorsSilent, SensorsMoved, SourceDown, PostQuantum, SectorBlind,
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,
-		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, OtherProblem,
+		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, Unsourced, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,
 		NoLeader, Index, JudgeFailed, TooDense, OverLimit, EvidenceLost, EvidenceCopy, KeysGone, NextUnconnected,
 		EarlierStalled, DiskFilling, Inquiry, InquiryDue, VoteLapsed, Archive, HistoryMissing, LeaderSlow,

@@ -47,6 +47,7 @@ type Index interface {
 	Recent(from, to uint64, since treaty.Time, limit int) ([]index.FinalVerdict, error)
 	StandingEntry(verdict treaty.Hash) ([]byte, error)
 	SupersededBy(verdict treaty.Hash) (treaty.Hash, error)
+	Inquiry(id treaty.Hash) (index.Inquiry, error)
 	StrikeOn(passage treaty.Hash) (treaty.Hash, error)
 	LatestConsultation(treaty.Party) (view.Consultation, bool, error)
 }
@@ -71,7 +72,7 @@ func (f *Filer) checkEventID(id treaty.Hash) error {
 	if err != nil || entry != nil && (treaty.IsVerdict(entry) || treaty.PeekType(entry) == treaty.TypeIncident) {
 		return err
 	}
-	remedy := "copy the id from truceline verdict list"
+	remedy := "copy the id from truceline verdict list, or that of an inquiry that has opened"
 	if previous := f.Net.Accord.Follows; !previous.IsZero() {
 		remedy += fmt.Sprintf("; for a verdict of the previous accord, add /accords/%s to --dir or --operator", previous)
 	}

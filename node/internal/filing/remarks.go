@@ -1,11 +1,13 @@
 package filing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
 	"truceline/consensus/tally"
+	"truceline/node/internal/index"
 	"truceline/treaty"
 )
 
@@ -25,9 +27,22 @@ func (f *Filer) Remark(ctx context.Context, m *treaty.Remark) (*treaty.Record, e
 		return nil, ErrRemarkLimit
 	}
 	if _, isHarm := treaty.ReadHarm(m); isHarm {
-		if err := f.checkEventID(m.About); err != nil {
+		if err := f.addressHarm(m); err != nil {
 			return nil, err
 		}
 	}
 	return f.Submit(ctx, m)
+}
+
+// addressHarm checks the subject of a report of harm. A report in an inquiry into a verdict is filed under a verdict,
+// so that the event has one toll. An inquiry into an area needs no change: its id becomes its verdict's incident.
+func (f *Filer) addressHarm(m *treaty.Remark) error {
+	switch q, err := f.Index.Inquiry(m.About); {
+	case errors.Is(err, index.ErrNoInquiry):
+	case err != nil || len(q.Latest.Request.Verdict) == 0:
+		return err
+	default:
+		m.About = cmp.Or(q.Latest.Verdict, treaty.HashOf(q.Latest.Request.Verdict))
+	}
+	return f.checkEventID(m.About)
 }

@@ -1,12 +1,14 @@
 package filing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 
 	"truceline/consensus/tally"
+	"truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
 
@@ -20,6 +22,44 @@ func (f *Filer) Withdraw(ctx context.Context, q *treaty.Remark) (*treaty.Record,
 	}
 	return f.Submit(ctx, q)
 }
+
+// WithdrawEvent withdraws each finding of an event that the nation still supports. Each takes a record of its own, so
+// the votes add up even if the nations saw the event at different sizes. It fails only if it has signed nothing.
+func (f *Filer) WithdrawEvent(ctx context.Context, s *inquiryapi.Scope, why string) (*inquiryapi.Withdrawals, error) {
+	if v := s.Verdict; len(s.Findings) == 0 || v.Basis == treaty.BasisInquiry && v.Outcome != treaty.Breach {
+		return nil, fmt.Errorf("the event of verdict %s is %s, so it has no breach to withdraw: "+
+			"copy the id of a standing one from truceline verdict list --events", v.ID.Short(), v.Word())
+	}
+	done, room := new(inquiryapi.Withdrawals), 0
+	f.Tally(func(t *tally.State) { room = t.WithdrawalsLeft(f.Nation) })
+	var problem error
+	// The first rounds go last. Otherwise their consultation would become void, and the later rounds would reopen it.
+	for _, id := range slices.Backward(s.Findings) {
+		if f.checkNotWithdrawn(id) != nil {
+			continue
+		}
+		if len(done.Records) >= room {
+			done.Left, problem = done.Left+1, errWithdrawalLimit
+			continue
+		}
+		r, err := f.Withdraw(ctx, &treaty.Remark{About: id, Text: why})
+		if err != nil {
+			done.Left, problem = done.Left+1, err
+			continue
+		}
+		done.Verdicts, done.Records = append(done.Verdicts, id), append(done.Records, r.ID)
+	}
+	if len(done.Records) == 0 {
+		return nil, cmp.Or(problem, errors.New("this nation has already withdrawn every finding of the event"))
+	}
+	if problem != nil {
+		done.Problem = problem.Error()
+	}
+	return done, nil
+}
+
+var errWithdrawalLimit = errors.New("too many of this nation's withdrawals await a quorum: " +
+	"repeat the command once the other nations have followed")
 
 // completeWithdrawal copies the verdict that is to be withdrawn into the remark q. It returns an error if the
 // withdrawal would have no effect. If the machine lacks the ledger of the verdict's accord, q must already contain the

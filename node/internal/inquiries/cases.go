@@ -72,6 +72,7 @@ func (d *Desk) Case(ctx context.Context, id treaty.Hash) (*api.Case, error) {
 	d.addHolders(ctx, k)
 	addSources(k, d.networkOf(k.Accord))
 	if v, ok := d.pending(id); ok && k.Pending() {
+		d.addCovered(k, &v)
 		k.Needs = d.needs(&v, k.Lapsed)
 		var acts []*treaty.Determination
 		for _, x := range k.Determinations {
@@ -167,6 +168,9 @@ func (d *Desk) assemble(x *index.Index, s api.Summary, determinations []index.Re
 		k.Exhibits = append(k.Exhibits, api.Exhibit{
 			ID: r.InquiryExhibit.Cite(r.Nation).ID, Record: r.ID, Nation: r.Nation, InquiryExhibit: r.InquiryExhibit,
 		})
+	}
+	if err == nil {
+		k.Harm, err = x.Harm(s.ID)
 	}
 	return k, err
 }

@@ -34,7 +34,7 @@ func (d *Desk) Continue(ctx context.Context) error {
 		return err
 	})
 	for _, k := range cases {
-		err = errors.Join(err, d.continueCase(ctx, k, old.Net.Accord))
+		err = errors.Join(err, d.continueCase(ctx, k, old.Net.Accord), d.refileHarm(ctx, k, old))
 	}
 	return err
 }
@@ -52,14 +52,23 @@ func (d *Desk) unfinished(x *index.Index, live bool) (cases []*api.Case, err err
 		k, caseErr := d.assemble(x, summarize(x, q), q.Determinations)
 		_, subject := k.Request.Subject()
 		chain, chainErr := verdictChain(x, subject)
-		if err := errors.Join(caseErr, chainErr, addNotes(x, k), addNotes(d.Index, k)); err != nil {
+		end := q.Latest.Index
+		if k.Pending() {
+			end = index.End
+		}
+		covered, coveredErr := coveredBefore(x, &k.Request, end)
+		if err := errors.Join(caseErr, chainErr, coveredErr, addNotes(x, k), addNotes(d.Index, k)); err != nil {
 			return nil, err
 		}
 		for _, v := range chain {
-			if k.Pending() || v.Index < q.Latest.Index {
+			if v.Index < end {
 				k.Request.Verdict = x.Net().VerdictEntry(v.Verdict)
 			}
 		}
+		if !d.Net.Accord.Policy.CorrectsEvents() {
+			covered = nil
+		}
+		k.Request.Cover(covered)
 		cases = append(cases, k)
 	}
 	return cases, err
@@ -110,6 +119,33 @@ func (d *Desk) refileVote(ctx context.Context, b *treaty.Determination, files []
 		return nil
 	}
 	return d.refile(ctx, b, files...)
+}
+
+// refileHarm files this nation's reports of harm in an inquiry again, because the verdict will be in this ledger. It
+// skips a source from which the officer has reported since.
+func (d *Desk) refileHarm(ctx context.Context, k *api.Case, old EarlierAccord) error {
+	if k.Harm == nil {
+		return nil
+	}
+	if _, err := d.Index.Inquiry(k.ID); errors.Is(err, index.ErrNoInquiry) {
+		return nil
+	}
+	var earlier []treaty.SaidHarm
+	readErr := old.ReadIndex(func(x *index.Index) (err error) {
+		earlier, err = x.HarmReports(k.ID)
+		return err
+	})
+	since, err := d.Index.HarmReports(k.ID)
+	if err := errors.Join(readErr, err); err != nil {
+		return err
+	}
+	for _, h := range earlier {
+		replaces := func(o treaty.SaidHarm) bool { return o.Nation == h.Nation && o.Source == h.Source }
+		if h.Nation == d.Nation && !slices.ContainsFunc(since, replaces) {
+			err = errors.Join(err, d.refile(ctx, h.Remark(k.ID)))
+		}
+	}
+	return err
 }
 
 // refileCustody files an exhibit's chain of custody again, because a new member may lack the earlier ledger.

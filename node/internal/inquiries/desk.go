@@ -20,11 +20,12 @@ import (
 )
 
 // A Desk handles inquiries under one accord. Its exported fields are required and must not change after first use.
-// Its methods may run concurrently, except that Continue and Maintain must not overlap with themselves.
+// Its methods may run concurrently, except that Continue, Maintain and CheckSources must not overlap with themselves.
 type Desk struct {
 	Net    *treaty.Network
 	Nation treaty.Nation
 	Index  *index.Index // of the members' ledger
+	Events Events
 	Files  *exhibitstore.Store
 	// Tally calls `read` with the tentative state of the tally, and Ordered returns the tentative size of the ledger.
 	Tally   func(read func(*tally.State))
@@ -39,11 +40,15 @@ type Desk struct {
 	refiled map[treaty.Hash]bool // the hashes of the statements that Continue has submitted
 
 	upkeep upkeep
+	// `lost` is the last result of CheckSources, and lostAt holds the revision of each index at that time.
+	lost []treaty.Hash
+lostAt []uint64
 
 	mu      sync.Mutex
 	voting  chan struct{}              // see lockVoting
 	signed  map[treaty.Hash]signedVote // by inquiry: the latest determination that this node has signed since its start
 	changes map[treaty.Hash]Change     // by inquiry
+	unsourced []api.Verdict // see Unsourced
 }
 
 // EarlierAccord gives access to the ledger of an earlier accord.

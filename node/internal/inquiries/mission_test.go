@@ -16,6 +16,7 @@ import (
 	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -26,6 +27,7 @@ func must[T any](value T, err error) T { return ledgertest.Must(value, err) }
 type mission struct {
 	*ledgertest.World
 	index *index.Index
+	views *view.Reader
 	desks []*Desk
 	// overtake runs once, between the signing of the next statement and its entry into the ledger.
 	overtake func()
@@ -53,16 +55,18 @@ func newMission(t *testing.T, f *treatytest.Fixture, before *mission) *mission {
 		FS: vfs.NewMem(), Dir: "/", Log: log, Earlier: func() []exhibitstore.Earlier { return nil },
 		Filed: func() ([]exhibitstore.File, error) { return nil, nil },
 	})
+	m.views = &view.Reader{Index: m.index}
 	var earlier []EarlierAccord
 	if before != nil {
 		read := func(read func(*index.Index) error) error { return read(before.index) }
+		m.views.Previous = func(read func(*view.Reader) error) error { return read(before.views) }
 		files, earlier = before.desks[0].Files, []EarlierAccord{{Net: before.Net, ReadIndex: read}}
 	}
 	for _, nation := range m.Net.Nations() {
 		m.desks = append(m.desks, &Desk{
 			Net: m.Net, Nation: nation, Index: m.index, Files: files, Log: log, Ordered: m.index.Indexed,
 			Tally: func(read func(*tally.State)) { read(m.Tally()) }, Now: func() treaty.Time { return m.Now },
-			Earlier: func() []EarlierAccord { return earlier },
+			Earlier: func() []EarlierAccord { return earlier }, Events: m.views,
 			Submit: func(_ context.Context, b treaty.Body) (*treaty.Record, error) {
 				if m.overtake != nil {
 					m.overtake()

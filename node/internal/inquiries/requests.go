@@ -20,10 +20,10 @@ func (d *Desk) Open(ctx context.Context, o *api.Open) (*api.Receipt, error) {
 	case d.Now() < d.Net.Accord.Founded:
 		return nil, errors.New("this accord is not in force yet")
 	}
-	if o.Verdict.IsZero() {
+	if o.Verdict.IsZero() && !o.Event {
 		return d.request(ctx, &treaty.InquiryRequest{Area: o.Area, From: o.From, Until: o.Until, Question: o.Question})
 	}
-	// A new count of an incursion can overtake the request, which the tally then rejects.
+	// A new count of an incursion, or an amended round of an event, can overtake the request. The tally then rejects it.
 	const attempts = 3
 	for range attempts {
 		request, err := d.requestInto(o)
@@ -31,7 +31,8 @@ func (d *Desk) Open(ctx context.Context, o *api.Open) (*api.Receipt, error) {
 			return nil, err
 		}
 		receipt, err := d.request(ctx, request)
-		if subject, _ := request.Subject(); !inquiry.IsCount(subject) || d.refusal(request) != tally.RejectedSuperseded {
+		subject, _ := request.Subject()
+if !o.Event && !inquiry.IsCount(subject) || d.refusal(request) != tally.RejectedSuperseded {
 			return receipt, err
 		}
 		d.catchUp(ctx)

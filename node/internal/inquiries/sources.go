@@ -56,7 +56,10 @@ func addSources(k *api.Case, net *treaty.Network) {
 		s := weigh(net.Accord.Policy, net.F, k, leading...)
 		k.Sources = &api.Sources{
 			Party: leading[0].Party, Nations: append([]treaty.Nation{}, s.Nations...), Subject: s.Subject,
-			Needed: int(net.Accord.Inquiries.Sources),
+			Needed: int(net.Accord.Inquiries.Sources), Remaining: remainingSources(k, net, leading),
+		}
+		if k.State == treaty.InquiryDecided && k.Sources.Reduced() && k.Sources.Remaining < k.Sources.Needed {
+			k.Unsourced = true
 		}
 		for i, why := range s.Discounts {
 			if why != tally.DiscountUnrelied || discounts[i] == "" {
@@ -67,6 +70,12 @@ func addSources(k *api.Case, net *treaty.Network) {
 	for i, why := range discounts {
 		k.Exhibits[i].NotCounted = explainDiscount(why, net.F)
 	}
+}
+
+// remainingSources counts the sources of a group of agreeing determinations, without the retracted exhibits.
+func remainingSources(k *api.Case, net *treaty.Network, group []*treaty.Determination) int {
+	kept := slices.DeleteFunc(slices.Clone(k.Exhibits), func(x api.Exhibit) bool { return x.Retracted })
+	return weigh(net.Accord.Policy, net.F, &api.Case{Subject: k.Subject, Exhibits: kept}, group...).Count()
 }
 
 func explainDiscount(why tally.Discount, f int) string {

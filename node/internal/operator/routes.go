@@ -97,6 +97,8 @@ func (s *api) routes() *router {
 	m.HandleFunc("GET /v1/decisions", anybody, list(s.Inspector.Decisions))
 	m.HandleFunc("POST /v1/remarks", dutyAct, signing(file(s, "remark", s.Filer.Remark)))
 	m.HandleFunc("POST /v1/withdrawals", dutyAct, signing(file(s, "withdrawal", s.Filer.Withdraw)))
+	m.HandleFunc("POST /v1/withdrawals/event", dutyAct, signing(s.postEventWithdrawal))
+	m.HandleFunc("GET /v1/scope", reader, s.getScope)
 	m.HandleFunc("GET /v1/notices", anybody, s.getNotices)
 	m.HandleFunc("POST /v1/notices", dutyAct, signing(s.postNotice))
 	m.HandleFunc("POST /v1/answers", dutyAct, signing(s.postAnswer))

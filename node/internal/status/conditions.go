@@ -33,6 +33,7 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 	c.tasks()
 	c.dueInquiries()
 	c.accords()
+	c.unsourced()
 	c.inquiries()
 	c.certificates()
 	c.news()

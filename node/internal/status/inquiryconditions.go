@@ -84,3 +84,23 @@ func (c *conditions) inquiries() {
 		}
 	}
 }
+
+// Unsourced is a standing breach by inquiry that retracted exhibits have left with too few sources.
+type Unsourced struct {
+	Verdict treaty.Hash  `json:"verdict"`
+	Inquiry treaty.Hash  `json:"inquiry"`
+	Party   treaty.Party `json:"party"`
+}
+
+// unsourced reports each such breach until it is withdrawn or replaced. One nation can cause it, so it too is news.
+func (c *conditions) unsourced() {
+	for _, u := range c.s.Unsourced {
+		c.add(alert.Condition{
+			Kind: alert.Unsourced, Class: alert.News, About: u.Verdict.String(),
+			What: fmt.Sprintf("verdict %s still accuses party %s, but has lost its sources: exhibits were retracted",
+				u.Verdict.Short(), u.Party),
+			Do: fmt.Sprintf("read truceline inquiry show %s, then run truceline verdict withdraw %s, "+
+				"or request a new inquiry", u.Inquiry.Short(), u.Verdict.Short()),
+		})
+	}
+}

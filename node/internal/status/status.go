@@ -64,6 +64,8 @@ type Status struct {
 	Withdrawing []tally.Withdrawal `json:"withdrawing,omitempty"`
 	// Inquiries lists the requested and open inquiries.
 	Inquiries []Inquiry `json:"inquiries,omitempty"`
+	// Unsourced lists the standing breaches of this and earlier accords that have lost their sources.
+	Unsourced []Unsourced `json:"unsourced,omitempty"`
 	// Floods lists the nations that add excessive data to the ledger.
 	Floods []index.Flood `json:"floods,omitempty"`
 	// Overloads are the times and places of the last hour at which evidence was not judged.
