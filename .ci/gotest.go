@@ -6,6 +6,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -16,7 +17,10 @@ import (
 )
 
 // event is a line of go test -json.
-type event struct{ Action, Package, Test, Output string }
+type event struct {
+	Action, Package, Test, Output string
+	Elapsed                       float64 // seconds
+}
 
 // place is where a test said something.
 var place = regexp.MustCompile(`^\s*\w+\.go:\d+: `)
@@ -34,6 +38,7 @@ func main() {
 	}
 	said := map[[2]string]string{} // by package and test
 	var skipped []string
+	var passed []event
 	in := bufio.NewReader(out)
 	for {
 		line, err := in.ReadBytes('\n')
@@ -53,6 +58,8 @@ func main() {
 			}
 		case e.Output != "" && !strings.HasPrefix(e.Output, "=== "):
 			said[id] += e.Output
+		case e.Action == "pass" && e.Test != "":
+			passed = append(passed, e)
 		case e.Action == "fail":
 			fmt.Print(said[id])
 		case e.Action == "skip" && e.Test != "":
@@ -66,6 +73,11 @@ func main() {
 		}
 	}
 	failed := cmd.Wait() != nil
+	slices.SortFunc(passed, func(a, b event) int { return cmp.Compare(b.Elapsed, a.Elapsed) })
+	fmt.Println("the slowest tests:")
+	for _, e := range passed[:min(len(passed), 25)] {
+		fmt.Printf("%5.0fs  %s %s\n", e.Elapsed, e.Package, e.Test)
+	}
 	slices.Sort(skipped)
 	if err := os.WriteFile(os.Args[1], []byte(strings.Join(skipped, "")), 0o644); err != nil {
 		fmt.Fprintln(os.Stderr, err)
