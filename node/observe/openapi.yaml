@@ -857,6 +857,7 @@ components:
         exercise: {type: boolean}
         title: {type: string}
         text: {type: string}
+    Unsourced: {type: boolean, description: "The breach stands, but retracted exhibits have left it with too few sources; absent for false"}
     Likely: {type: boolean, description: "Only time and place link this to the event, whose accusation does not cover it; absent for false"}
     EventMember:
       type: object
@@ -869,6 +870,7 @@ components:
         harm: {$ref: "#/components/schemas/Harm"}
         uncertainty_m: {type: integer, description: "The radius of the position's 95 % region"}
         accord: {type: string, description: Set if the verdict is in another accord's ledger}
+        unsourced: {$ref: "#/components/schemas/Unsourced"}
         replaces: {type: array, items: {$ref: "#/components/schemas/Hash"}, description: Verdicts on the same act that do not stand}
     EventEnd:
       type: object
@@ -1020,6 +1022,7 @@ components:
         result: {enum: [confirmed, attributed to the other party, seen but undecided, not found, fire in range, ambiguous place]}
         places: {type: array, items: {type: string}, description: The settlements that the name may mean}
         notes: {type: array, items: {type: string}, description: Assumptions about the place}
+        unsourced: {$ref: "#/components/schemas/Unsourced"}
         caveat:
           enum: [weapon, noattack, unconfirmed, otherfire]
           description: The verdict locates the weapon; the breach is neither fire nor a strike; only one nation reported an event; other fire nearby was not counted
@@ -1038,6 +1041,7 @@ components:
         superseded_by: {$ref: "#/components/schemas/Hash"}
         replied: {type: boolean, description: A party has replied; the incident lists the replies}
         withdrawn: {type: boolean, description: The later verdict withdraws this one; absent for false}
+        unsourced: {$ref: "#/components/schemas/Unsourced"}
         contested: {type: boolean, description: "The later verdict sets this breach aside, because its ground is contested; absent for false"}
         superseded_later:
           description: Like withdrawn_later, for the verdict of a later accord's inquiry
@@ -1390,6 +1394,7 @@ components:
               superseded_by: {description: Id of the latest verdict in its place, $ref: "#/components/schemas/Hash"}
               latest: {description: That verdict, $ref: "#/components/schemas/Verdict"}
               withdrawn: {type: boolean}
+              unsourced: {$ref: "#/components/schemas/Unsourced"}
               overturned: {type: boolean, description: An inquiry has cleared the party; withdrawn is then true too}
               harm: {$ref: "#/components/schemas/Harm"}
         more_breaches: {type: integer, description: How many earlier breaches are not listed}

@@ -8,14 +8,14 @@ import (
 )
 
 // Unsourced reports whether retracted exhibits have left a BREACH by inquiry with too few sources. The verdict must be
-// in this log, and may have been superseded since.
+// in this log or known to NoteUnsourced, and may have been superseded since.
 func (x *Index) Unsourced(verdict treaty.Hash) (bool, error) {
+	if slices.Contains(x.notedUnsourced(), verdict) {
+		return true, nil
+	}
 	i, final, _ := x.log.Find(verdict)
 	if !final {
 		return false, nil
-	}
-	if slices.Contains(x.notedUnsourced(), verdict) {
-		return true, nil
 	}
 	v, err := x.Verdict(i)
 	if err != nil || v.Verdict.Basis != treaty.BasisInquiry || v.Verdict.Outcome != treaty.Breach {

@@ -33,7 +33,11 @@ func (r *Reader) EstablishedAttacks() (all []events.Judged, err error) {
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, events.Judged{ID: current.ID, Verdict: current.Verdict})
+		lost, err := r.unsourced(current.ID, current.Verdict)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, events.Judged{ID: current.ID, Verdict: current.Verdict, Unsourced: lost})
 	}
 	return all, err
 }

@@ -115,11 +115,12 @@ func (r *Reader) breachAt(i uint64) (Breach, error) {
 	}
 	fate, errFate := standing.Fate(r.Index, v.ID, v.Verdict)
 	harm, errHarm := r.Index.Harm(v.Verdict.Incident)
+	lost, errSources := r.unsourced(cmp.Or(fate.ID, v.ID), cmp.Or(fate.Verdict, v.Verdict))
 	return Breach{
 		ID: v.ID, Verdict: v.Verdict, Place: PlaceOf(r.Places, v.Verdict.Position),
-		SupersededBy: fate.ID, Latest: fate.Verdict, Harm: harm,
+		SupersededBy: fate.ID, Latest: fate.Verdict, Harm: harm, Unsourced: lost && !fate.Annuls(v.Verdict),
 		Withdrawn: fate.Annuls(v.Verdict), Overturned: fate.Overturns(v.Verdict),
-	}, errors.Join(errFate, errHarm)
+	}, errors.Join(errFate, errHarm, errSources)
 }
 
 // groundsCache remembers which verdicts met each consultation's triggers. Those verdicts never change, and every open

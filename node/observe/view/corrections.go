@@ -16,6 +16,13 @@ func (r *Reader) Corrections(c Consultation) (out report.Corrections, err error)
 			return out, err
 		}
 	}
+	out = c.BreachCorrections()
+	out.Unmet, err = r.isUndone(c.ID)
+	return out, err
+}
+
+// BreachCorrections returns the corrections that c.Breaches show.
+func (c *Consultation) BreachCorrections() (out report.Corrections) {
 	for _, b := range c.Breaches {
 		if b.Withdrawn || b.Latest != nil && b.Latest.Party != c.Party {
 			out.Withdrawn++
@@ -24,8 +31,7 @@ func (r *Reader) Corrections(c Consultation) (out report.Corrections, err error)
 		}
 	}
 	out.Undone = out.Withdrawn > 0 && out.Withdrawn == len(c.Breaches)+c.MoreBreaches && c.Trigger+c.Continues != ""
-	out.Unmet, err = r.isUndone(c.ID)
-	return out, err
+	return out
 }
 
 // isUndone reports whether a consultation has lost all its triggers since its latest round of answers began.

@@ -44,6 +44,9 @@ func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
 	if v := e.LeadVerdict(); e.Status == events.Incursion || events.IsContested(v) {
 		text = strings.TrimSpace(text) + " " + report.WhyNobody(lang, v)
 	}
+	if e.Unsourced() {
+		text = lang.Text("corrected.unsourced") + " " + strings.TrimSpace(text)
+	}
 	return Event{*e, a.Exercise, report.MarkExercise(lang, a, report.EventTitle(lang, a, e)), strings.TrimSpace(text)}
 }
 

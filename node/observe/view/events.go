@@ -151,7 +151,7 @@ func (r *Reader) eventsOn(day treaty.Time, successors map[treaty.Hash]events.Jud
 		all = append(all, sources...)
 	}
 	list := r.events.join(day, all, successors)
-	return list, r.markShortfalls(day, list)
+	return list, cmp.Or(r.markShortfalls(day, list), r.markUnsourced(list))
 }
 
 // sourcesOn returns the verdicts of this and earlier accords on the acts of a day.

@@ -30,6 +30,8 @@ type Match struct {
 	Places []string     `json:"places,omitempty"`
 	Notes  []string     `json:"notes,omitempty"`
 	Caveat match.Caveat `json:"caveat,omitempty"`
+	// Unsourced is true if Verdict has lost its sources.
+	Unsourced bool `json:"unsourced,omitempty"`
 }
 
 // Allegation is a parsed allegation, with the assumptions made about its place.
@@ -52,6 +54,12 @@ func (r *Reader) Match(a *Allegation) (Match, error) {
 	out := Match{
 		Exercise: r.Accord().Exercise, Result: found.Result, Verdict: found.ID, Km: math.Round(found.Km*10) / 10,
 		InRange: found.Fire, Places: a.Names(), Notes: a.Notes, Caveat: found.Caveat,
+	}
+	if found.Verdict != nil {
+		var err error
+		if out.Unsourced, err = r.unsourced(found.ID, found.Verdict); err != nil {
+			return out, err
+		}
 	}
 	classes = slices.DeleteFunc(classes, func(c CoveredClass) bool { return c.Nations == 0 })
 	if hours, ok := rules.CoveredHours(&a.Allegation, ReportClasses(classes)); ok {

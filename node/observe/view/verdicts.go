@@ -162,7 +162,8 @@ func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
 	out.Replied = len(replies) > 0
 	if !status.Superseded() {
 		out.Settled = r.Settled != nil && r.Settled(id, v)
-		return out, nil
+		out.Unsourced, err = r.unsourced(id, v)
+		return out, err
 	}
 	out.Status, out.SupersededBy, out.Withdrawn = "SUPERSEDED", status.Successor.ID, status.Successor.IsWithdrawal()
 	out.Contested = v.Outcome == treaty.Breach && events.IsContested(status.Successor.Verdict)

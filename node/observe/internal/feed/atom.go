@@ -121,7 +121,7 @@ func (a Atom) Verdicts(f *view.Filter, p view.Paging) ([]byte, error) {
 		}
 		updated := cmp.Or(successor.Verdict, v.Verdict).LedgerTime
 		newest = max(newest, updated)
-		summary := v.Verdict.Summary
+		summary := summaryOf(a.Lang, &v)
 		if events.IsBlast(v.Verdict) {
 			summary += " " + a.Lang.Text("blast.note")
 		}

@@ -77,7 +77,7 @@ func (e *csvEncoder) Add(b *bytes.Buffer, shown *view.Verdict) error {
 		lang.Text("confidence." + v.Confidence.String()), lang.Text(statusKey(shown)),
 		joinNations(v.Attesters), report.Cell(strings.Join(dissents, "; ")), joinNations(v.Missing),
 		strings.Join(reasons, " "), timeCell(v.LedgerTime), hashCell(shown.SupersededBy), shown.ID.String(),
-		report.Cell(v.Summary),
+		report.Cell(summaryOf(lang, shown)),
 	}
 	row = append(row, harmCells(shown.Harm)...)
 	row = append(row, report.Cell(report.FullPlaceName(lang, shown.Gazetteer(), v.Position)))

@@ -39,6 +39,14 @@ func statusKey(v *view.Verdict) string {
 	return "verdict.final"
 }
 
+// summaryOf returns a verdict's signed summary, followed by a warning if the verdict has lost its sources.
+func summaryOf(lang *words.Words, v *view.Verdict) string {
+	if v.Unsourced {
+		return v.Verdict.Summary + " " + lang.Text("corrected.unsourced")
+	}
+	return v.Verdict.Summary
+}
+
 func joinNations(nations []treaty.Nation) string {
 	codes := make([]string, len(nations))
 	for i, nation := range nations {

@@ -54,6 +54,7 @@ type featureProperties struct {
 	Place     string       `json:"place"`
 	Basis     treaty.Basis `json:"basis"`
 	Inquiry   treaty.Hash  `json:"inquiry,omitzero"`
+	Unsourced bool         `json:"unsourced,omitempty"`
 	Origin    treaty.Party `json:"origin,omitempty"`
 	Agreement string       `json:"agreement,omitempty"`
 	Ground    treaty.Party `json:"ground,omitempty"`
@@ -127,7 +128,7 @@ func (e *geoJSONEncoder) properties(shown *view.Verdict) featureProperties {
 	p := featureProperties{
 		Exercise: shown.Exercise, Time: v.Time, Outcome: v.Word(), Party: v.Party, Clause: v.Clause, Class: v.Class,
 		Confidence: v.Confidence, Status: shown.Status, Attesters: joinNations(v.Attesters), Summary: v.Summary,
-		Index: shown.Index, Verdict: shown.ID, Withdrawn: shown.Withdrawn || v.Withdrawn,
+		Index: shown.Index, Verdict: shown.ID, Withdrawn: shown.Withdrawn || v.Withdrawn, Unsourced: shown.Unsourced,
 		Place: report.FullPlaceName(e.lang, shown.Gazetteer(), v.Position), Basis: v.Basis, Ground: v.Ground,
 		Uncertainty: nilIfZero(shown.Uncertainty), SupersededBy: nilIfZero(shown.SupersededBy),
 		Standing: nilIfZero(shown.Standing), Inquiry: v.Inquiry,

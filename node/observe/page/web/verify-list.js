@@ -47,7 +47,8 @@ function verdictRow(v, status) {
   const heading = x.incursion && x.basis !== "inquiry" ? t("status.incursion") : outcome(x);
   const title = el("summary", {}, el(status ? "s" : "strong", {}, heading), " ",
     status || later ? el("span", { class: "tag" }, status ? t(status) : `${t("list.superseded")}?`) : "",
-    el("small", {}, facts.filter(Boolean).join(" \u00b7 ")));
+    el("small", {}, facts.filter(Boolean).join(" \u00b7 ")),
+    v.unsourced ? el("span", { class: "corrected" }, t("corrected.unsourced")) : "");
   const laterLink = later && el("a", { href: `/accords/${later.accord}/verdict/${later.verdict}${lang}` },
     t(v.withdrawn_later ? "detail.withdrawn.later" : "detail.superseded.later"), " ", later.verdict.slice(0, 12));
   const agreed = x.attesters?.length >= network.quorum;
