@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/verify"
 	"truceline/cli/term"
+	"truceline/internal/words"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -145,6 +146,11 @@ func consultationList(c *ucli.Context) error {
 	for _, l := range t.Lines(0) {
 		term.Printf(c, "%s\n", l)
 	}
+	for _, v := range page.Consultations {
+		if note := correctionNote(&v); note != "" {
+			term.Paragraph(c.App.ErrWriter, "", v.ID.Short()+": "+note)
+		}
+	}
 	if page.Next != "" {
 		term.Note(c, "Older ones: %s%s\n", c.String("from"), term.Printable(page.Next))
 	}
@@ -192,6 +198,10 @@ func consultationShow(c *ucli.Context) error {
 	}
 	term.Printf(c, "%s: consultation about %s, round %d\n%s\n\n", v.State, term.Printable(string(v.Party)), v.Round,
 		term.Printable(v.Events[len(v.Events)-1].Summary))
+	if note := correctionNote(&v); note != "" {
+		term.Paragraph(c.App.Writer, "", note)
+		term.Printf(c, "\n")
+	}
 	rows := [][]string{
 		{"silent", term.Dash(term.Join(v.Silent))},
 	}
@@ -247,6 +257,11 @@ func consultationShow(c *ucli.Context) error {
 	return nil
 }
 
+// correctionNote says what has become of the breaches behind a consultation. It is empty if all stand as they did.
+func correctionNote(v *view.Consultation) string {
+	return v.BreachCorrections().Text(words.For("en"), term.Printable(string(v.Party)))
+}
+
 // showBreaches lists the breaches behind a consultation, with their status.
 func showBreaches(c *ucli.Context, v *view.Consultation) {
 	if v.Continues != "" {
@@ -265,6 +280,8 @@ func showBreaches(c *ucli.Context, v *view.Consultation) {
 			status = "OVERTURNED by inquiry: verdict " + b.SupersededBy.Short()
 		case b.Withdrawn:
 			status = "WITHDRAWN"
+		case b.Unsourced:
+			status = "stands, but has lost its sources"
 		case b.Latest != nil && b.Latest.Basis == treaty.BasisInquiry:
 			status = "confirmed by inquiry: verdict " + b.SupersededBy.Short()
 		case b.Latest != nil:

@@ -193,7 +193,7 @@ func collect(
 		d.Period, err = k.period(v, d, counts.Until.Index)
 	}
 	if err == nil {
-		d.Inquiries, d.Determinations, err = k.decidedInquiries()
+		err = k.decidedInquiries(d)
 	}
 	if err == nil {
 		d.Other, err = k.otherConsultation(v.Party)

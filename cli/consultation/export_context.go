@@ -21,40 +21,43 @@ func (k *collector) noteInquiry(v *treaty.Verdict) {
 }
 
 // decidedInquiries handles the inquiries that produced any of the verdicts fetched so far. For each inquiry it fetches
-// the ledger entry that ended it, and its determinations.
-func (k *collector) decidedInquiries() (entries, determinations []offline.Proven, err error) {
+// the ledger entry that ended it and its determinations, and adds them to d.
+func (k *collector) decidedInquiries(d *offline.Dossier) error {
 	for _, v := range k.views {
 		k.noteInquiry(v.Verdict)
 	}
 	for _, id := range slices.SortedFunc(maps.Keys(k.inquiries), treaty.CompareHash) {
 		var shown view.Inquiry
 		if err := k.read("/v1/inquiries/"+id.String(), &shown); err != nil {
-			return nil, nil, err
+			return err
 		}
 		last := strings.TrimSuffix(strings.TrimPrefix(shown.Links.Proof, "/v1/inquiries/"), "/proof")
 		entryID, err := treaty.ParseHash(last)
 		if err != nil {
-			return nil, nil, term.Unreachable(fmt.Errorf("the node shows no proof of inquiry %s: ask another node",
+			return term.Unreachable(fmt.Errorf("the node shows no proof of inquiry %s: ask another node",
 				id.Short()))
 		}
 		entry, err := k.record("inquiries", entryID)
 		if err != nil {
-			return nil, nil, err
+			return err
 		}
 		q, err := k.net.ParseInquiry(entry.Entry)
 		if err != nil {
-			return nil, nil, term.Unreachable(fmt.Errorf("inquiry %s: ask another node: %w", id.Short(), err))
+			return term.Unreachable(fmt.Errorf("inquiry %s: ask another node: %w", id.Short(), err))
 		}
-		entries = append(entries, entry)
+		d.Inquiries = append(d.Inquiries, entry)
+		if shown.Unsourced && !q.Unsourced {
+			d.Unsourced = append(d.Unsourced, q.Verdict)
+		}
 		for _, vote := range q.Votes {
 			p, err := k.record("inquiries", vote.Record)
 			if err != nil {
-				return nil, nil, err
+				return err
 			}
-			determinations = append(determinations, p)
+			d.Determinations = append(d.Determinations, p)
 		}
 	}
-	return entries, determinations, nil
+	return nil
 }
 
 // otherConsultation fetches the last entry of the latest consultation about the other party. It returns nil if there

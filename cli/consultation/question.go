@@ -51,6 +51,9 @@ func consultationNamed(c *ucli.Context, net *treaty.Network) (treaty.Hash, error
 	if status := casefolder.BreachStatus(done.Consulted); status != "" {
 		tell(c, "The breaches behind it: %s.\n", status)
 	}
+	for _, warning := range casefolder.Warnings(done.Consulted) {
+		tell(c, "%s\n", warning)
+	}
 	for _, row := range verify.ContextRows(done) {
 		tell(c, "%s: %s\n", row[0], row[1])
 	}

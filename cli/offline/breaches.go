@@ -20,10 +20,16 @@ type Breach struct {
 	Harm         *treaty.HarmCount `json:"harm,omitempty"`
 	// Overturned is true if an inquiry has cleared the accused party. The breach then also counts as withdrawn.
 	Overturned bool `json:"overturned,omitempty"`
+	// Unsourced is true if the breach, or Latest, stands but is listed in Consulted.Unsourced.
+	Unsourced bool `json:"unsourced,omitempty"`
+	// NoTrigger is true for a breach that was withdrawn during the consultation, but met none of its triggers.
+	NoTrigger bool `json:"no_trigger,omitempty"`
 	// Group is the index of the consultation's entry whose trigger the breach met. Breaches that met no trigger have
 	// higher numbers. Consulted.Breaches is sorted by Group.
 	Group int `json:"-"`
 }
+
+func (b *Breach) currentID() treaty.Hash { return cmp.Or(b.SupersededBy, b.ID) }
 
 func (b *Breach) setFate(fate standing.Entry) {
 	b.SupersededBy, b.Latest = fate.ID, fate.Verdict
@@ -34,92 +40,134 @@ func (b *Breach) setFate(fate standing.Entry) {
 // export's related verdicts and reports of harm. `before` is the previous accord's consultation, or nil. The status of
 // the breaches in `before` is updated too, because this accord may have annulled them.
 func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
-	out, withdrawn := []Breach{}, map[treaty.Hash]bool{}
-	var verdicts standing.Set
-	add := func(entry []byte) error {
-		id := treaty.HashOf(entry)
-		v, err := c.net.ParseVerdict(entry)
-		if err != nil {
-			return fmt.Errorf("verdict %s: %w", id.Short(), err)
-		}
-		verdicts.Add(id, v)
-		return nil
-	}
-	var announced []treaty.Hash // withdrawals announced by the consultation's entries, in order
-	for group, t := range d.Told {
-		told, err := c.net.ParseConsultation(t.Entry)
-		if err != nil {
-			return nil, err
-		}
-		withdrawn[told.Withdrawn], announced = true, append(announced, told.Withdrawn)
-		var grounds []standing.Entry
-		for _, p := range t.Verdicts {
-			id := treaty.HashOf(p.Entry)
-			if verdicts.Verdict(id) != nil {
-				continue
-			}
-			if err := add(p.Entry); err != nil {
-				return nil, err
-			}
-			grounds = append(grounds, standing.Entry{ID: id, Verdict: verdicts.Verdict(id)})
-		}
-		// A folder lists the verdicts by hash. Sort them, so that the page does not depend on that order.
-		slices.SortFunc(grounds, standing.CompareGrounds)
-		for _, e := range grounds {
-			out = append(out, Breach{ID: e.ID, Verdict: e.Verdict, Group: group})
-		}
-	}
-	for _, p := range d.Related {
-		if _, err := c.prove(p); err != nil {
-			return nil, fmt.Errorf("verdict %s: %w", treaty.HashOf(p.Entry).Short(), err)
-		}
-		if err := add(p.Entry); err != nil {
-			return nil, err
-		}
-	}
-	for _, id := range announced { // also list withdrawn breaches that met no trigger
-		v := verdicts.Verdict(id)
-		if v != nil && !slices.ContainsFunc(out, func(b Breach) bool { return b.ID == id || b.ID == v.Amends }) {
-			out = append(out, Breach{ID: id, Verdict: v, Group: len(d.Told) + len(out)})
-		}
-	}
-	for ; before != nil; before = before.Before {
-		for i := range before.Breaches {
-			b := &before.Breaches[i]
-			id := cmp.Or(b.SupersededBy, b.ID)
-			if !b.Withdrawn && verdicts.Superseded(id) {
-				verdicts.Add(id, cmp.Or(b.Latest, b.Verdict))
-				b.setFate(verdicts.Fate(id))
-			}
-			// An entry of this consultation may announce that the earlier accord's breach is withdrawn. Honour that
-			// only from rules 3 on: under rules 2, released programs ignore it, and the bytes of their pages must not
-			// change.
-			b.Withdrawn = b.Withdrawn || withdrawn[id] && c.net.Accord.Policy.AllowsInquiries()
-		}
+	h, err := c.readHistory(d)
+	if err != nil {
+		return nil, err
 	}
 	remarks, err := c.harmRemarks(d.Harm)
 	if err != nil {
 		return nil, err
 	}
-	for i := range out {
-		b := &out[i]
-		b.setFate(verdicts.Fate(b.ID))
-		event := map[treaty.Hash]bool{} // the ids by which a report of harm can refer to this breach
-		for _, e := range verdicts.Chain(b.ID) {
-			event[e.ID], event[e.Verdict.Incident] = true, true
-			// If an entry of the consultation announces the withdrawal of b, or of a verdict that supersedes b, then b
-			// is withdrawn even if the export lacks the withdrawing verdict.
-			b.Withdrawn = b.Withdrawn || event[b.ID] && withdrawn[e.ID]
+	list := h.list()
+	for ; before != nil; before = before.Before {
+		for i := range before.Breaches {
+			h.updateEarlier(&before.Breaches[i], c.net.Accord.Policy)
 		}
-		var said []treaty.SaidHarm
-		for _, r := range remarks {
-			if event[r.about] {
-				said = append(said, r.SaidHarm)
-			}
-		}
-		b.Harm = c.net.CountHarm(said)
 	}
-	return out, nil
+	for i := range list {
+		b := &list[i]
+		b.setFate(h.verdicts.Fate(b.ID))
+		b.Withdrawn = b.Withdrawn || h.isAnnounced(b.ID)
+		b.Harm = c.net.CountHarm(h.harmOf(b.ID, remarks))
+	}
+	return list, nil
+}
+
+// breachHistory holds the verdicts of an exported consultation, and what the consultation's entries say about them.
+type breachHistory struct {
+	verdicts standing.Set
+	// grounds holds, for each entry, the breaches that met its trigger and no earlier one.
+	grounds [][]standing.Entry
+	// announced holds the verdicts whose withdrawal an entry announces, in order.
+	announced []treaty.Hash
+}
+
+// readHistory parses the verdicts of d, and verifies the proofs of the related ones.
+func (c *checked) readHistory(d *Dossier) (*breachHistory, error) {
+	h := new(breachHistory)
+	for _, t := range d.Told {
+		told, err := c.net.ParseConsultation(t.Entry)
+		if err != nil {
+			return nil, err
+		}
+		grounds, err := h.add(c.net, t.Verdicts)
+		if err != nil {
+			return nil, err
+		}
+		// A folder lists the verdicts by hash. Sort them, so that the page does not depend on that order.
+		slices.SortFunc(grounds, standing.CompareGrounds)
+		h.grounds, h.announced = append(h.grounds, grounds), append(h.announced, told.Withdrawn)
+	}
+	for _, p := range d.Related {
+		if _, err := c.prove(p); err != nil {
+			return nil, fmt.Errorf("verdict %s: %w", treaty.HashOf(p.Entry).Short(), err)
+		}
+	}
+	_, err := h.add(c.net, d.Related)
+	return h, err
+}
+
+// add parses verdicts, and returns those that were unknown.
+func (h *breachHistory) add(net *treaty.Network, verdicts []Proven) (added []standing.Entry, _ error) {
+	for _, p := range verdicts {
+		id := treaty.HashOf(p.Entry)
+		if h.verdicts.Verdict(id) != nil {
+			continue
+		}
+		v, err := net.ParseVerdict(p.Entry)
+		if err != nil {
+			return nil, fmt.Errorf("verdict %s: %w", id.Short(), err)
+		}
+		h.verdicts.Add(id, v)
+		added = append(added, standing.Entry{ID: id, Verdict: v})
+	}
+	return added, nil
+}
+
+// list returns the breaches that met a trigger, followed by the withdrawn breaches that met none.
+func (h *breachHistory) list() []Breach {
+	list := []Breach{}
+	for group, grounds := range h.grounds {
+		for _, e := range grounds {
+			list = append(list, Breach{ID: e.ID, Verdict: e.Verdict, Group: group})
+		}
+	}
+	for _, id := range h.announced {
+		v := h.verdicts.Verdict(id)
+		if v != nil && !slices.ContainsFunc(list, func(b Breach) bool { return b.ID == id || b.ID == v.Amends }) {
+			list = append(list, Breach{ID: id, Verdict: v, Group: len(h.grounds) + len(list), NoTrigger: true})
+		}
+	}
+	return list
+}
+
+// updateEarlier applies this accord's verdicts and announcements to a breach of an earlier accord.
+func (h *breachHistory) updateEarlier(b *Breach, p treaty.Policy) {
+	id := b.currentID()
+	if !b.Withdrawn && h.verdicts.Superseded(id) {
+		h.verdicts.Add(id, cmp.Or(b.Latest, b.Verdict))
+		b.setFate(h.verdicts.Fate(id))
+	}
+	// Under rules 2, released programs ignore such an announcement, and the bytes of their pages must not change.
+	b.Withdrawn = b.Withdrawn || p.AllowsInquiries() && slices.Contains(h.announced, id)
+}
+
+// isAnnounced reports whether an entry announces the withdrawal of a breach, or of a verdict that supersedes it. That
+// suffices even if the export lacks the withdrawing verdict.
+func (h *breachHistory) isAnnounced(breach treaty.Hash) bool {
+	for _, e := range slices.Backward(h.verdicts.Chain(breach)) {
+		if slices.Contains(h.announced, e.ID) {
+			return true
+		}
+		if e.ID == breach {
+			break
+		}
+	}
+	return false
+}
+
+// harmOf selects the reports that name any verdict or incident of a breach's act.
+func (h *breachHistory) harmOf(breach treaty.Hash, remarks []harmRemark) (said []treaty.SaidHarm) {
+	names := map[treaty.Hash]bool{}
+	for _, e := range h.verdicts.Chain(breach) {
+		names[e.ID], names[e.Verdict.Incident] = true, true
+	}
+	for _, r := range remarks {
+		if names[r.about] {
+			said = append(said, r.SaidHarm)
+		}
+	}
+	return said
 }
 
 type harmRemark struct {

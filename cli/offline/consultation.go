@@ -47,6 +47,9 @@ type Dossier struct {
 	// from before version 1.2 have none of the three.
 	Inquiries, Determinations []Proven
 	Other                     *Proven
+	// Unsourced lists the breaches that have lost their sources according to the exporting node alone. No entry proves
+	// such a loss before rules 5, or if the exhibits were retracted under a later accord.
+	Unsourced []treaty.Hash
 	// Before is the previous accord's consultation that this one continues, or nil. Before.Policy is ignored: this
 	// accord contains its predecessor's digest, so the policy is derived from the predecessor accord itself.
 	Before *Dossier
@@ -92,6 +95,8 @@ type Consulted struct {
 	// Other is the latest consultation about the other party, or nil.
 	Other       *OtherConsultation `json:"other_consultation,omitempty"`
 	PostQuantum *Protection        `json:"post_quantum"`
+	// Unsourced has a key for each breach that has lost its sources. The value is true if an entry proves that.
+	Unsourced map[treaty.Hash]bool `json:"-"`
 	// Grounds describes the breaches that met the most recent trigger. It is nil if no trigger was met.
 	Grounds *treaty.Grounds `json:"-"`
 	// Period holds both parties' verdicts during the consultation's period. It is nil unless the export proves them.
@@ -256,6 +261,7 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	if out.Inquiries, err = under.decided(d); err != nil {
 		return nil, err
 	}
+	out.markUnsourced(d)
 	if out.Other, err = under.other(d, out.Party); err != nil {
 		return nil, err
 	}

@@ -27,6 +27,7 @@ type Listed struct {
 	Verdict      *treaty.Verdict
 	SupersededBy treaty.Hash
 	Withdrawn    bool        // the verdict in SupersededBy withdraws this one
+	Unsourced bool // the breach stands, but has lost its sources
 	Standing     treaty.Hash // for an INCONCLUSIVE: the earlier verdict on the same event that remains in force
 }
 
@@ -50,12 +51,15 @@ func OpenLedger(checkpoint, policy []byte) (*Ledger, error) {
 func (l *Ledger) Verdicts(entries iter.Seq2[int64, []byte]) ([]Listed, error) {
 	var out []Listed
 	var verdicts standing.Set
-	next := int64(0)
+	next, unsourced := int64(0), map[treaty.Hash]bool{}
 	for i, e := range entries {
 		if i != next {
 			return nil, fmt.Errorf("%w: entry %d comes where %d should", treaty.ErrMalformed, i, next)
 		}
 		next++
+		if id, ok := lostSources(e); ok {
+			unsourced[id] = true
+		}
 		if !treaty.IsVerdict(e) {
 			if r, err := treaty.ParseRecord(e); err == nil && r.Incident != nil {
 				verdicts.AddIncident(r.ID, r.Incident)
@@ -82,6 +86,7 @@ func (l *Ledger) Verdicts(entries iter.Seq2[int64, []byte]) ([]Listed, error) {
 	for i := range out {
 		x, status := &out[i], verdicts.Status(out[i].ID)
 		x.SupersededBy, x.Withdrawn, x.Standing = status.Successor.ID, status.Successor.IsWithdrawal(), status.YieldsTo
+		x.Unsourced = unsourced[x.ID] && status.Stands()
 	}
 	return out, nil
 }

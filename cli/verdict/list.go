@@ -143,6 +143,9 @@ func printVerdicts(c *ucli.Context, list []view.Verdict) {
 		term.Printf(c, "%s\n", line)
 	}
 	for _, shown := range list {
+		if shown.Unsourced {
+			term.Paragraph(c.App.ErrWriter, "", shown.ID.Short()+": "+events.UnsourcedNote)
+		}
 		if events.GroundRole(shown.Verdict) != "" && shown.SupersededBy.IsZero() {
 			for _, line := range term.Folded(shown.ID.Short()+": "+groundText(shown.Verdict), 80) {
 				term.Note(c, "%s\n", line)
@@ -183,7 +186,7 @@ func statusOf(v *view.Verdict) string {
 
 // likelihood returns the term for a verdict's likelihood, or a dash if it has none.
 func likelihood(v *treaty.Verdict) string {
-	if !report.HasLikelihood(v) {
+	if !report.ShowsLikelihood(v) {
 		return "-"
 	}
 	return treaty.Likelihood(v.Likelihood)

@@ -58,14 +58,15 @@ func matchCommand(from ucli.Flag) *ucli.Command {
 
 // matcher answers allegations from verified data.
 type matcher struct {
-	c        *ucli.Context
-	client   *client.Client
-	net      *treaty.Network
-	standing []report.Judged
-	end      treaty.Time                           // the time up to which the ledger is complete
-	coverage map[treaty.Time][]report.CoveredClass // by day
-	places   *gazetteer.List
-	rules    *match.Matcher
+	c         *ucli.Context
+	client    *client.Client
+	net       *treaty.Network
+	standing  []report.Judged
+	unsourced []treaty.Hash
+	end       treaty.Time                           // the time up to which the ledger is complete
+	coverage  map[treaty.Time][]report.CoveredClass // by day
+	places    *gazetteer.List
+	rules     *match.Matcher
 
 	tooRecent int // number of unconfirmed allegations whose period extends past `end`
 }
@@ -101,6 +102,9 @@ func verdictMatch(c *ucli.Context) error {
 	}
 	for _, v := range all.Verdicts {
 		m.end = max(m.end, v.Verdict.Time)
+		if v.Unsourced {
+			m.unsourced = append(m.unsourced, v.ID)
+		}
 		if v.SupersededBy.IsZero() {
 			m.standing = append(m.standing, report.Judged{ID: v.ID, Verdict: v.Verdict})
 		}
@@ -205,6 +209,9 @@ func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) 
 	}
 	if found.Verdict != nil && len(a.Kinds) == 0 {
 		notes = append(notes, "no weapon was compared")
+	}
+	if slices.Contains(m.unsourced, found.ID) {
+		notes = append(notes, english.Text("corrected.unsourced"))
 	}
 	if found.Caveat != "" {
 		notes = append(notes, english.Text("match.caveat."+string(found.Caveat)))

@@ -53,6 +53,9 @@ func verdictShow(c *ucli.Context) error {
 	if v.Withdrawn {
 		term.Printf(c, "WITHDRAWN: the nations no longer stand by this finding.\n")
 	}
+	if v.Unsourced {
+		term.Paragraph(c.App.Writer, "", events.UnsourcedNote)
+	}
 	if v.Contested {
 		term.Paragraph(c.App.Writer, "", "SUPERSEDED. "+words.For("en").Text("contested.why"))
 	}
@@ -127,7 +130,7 @@ func showVerdict(c *ucli.Context, v *treaty.Verdict, late map[treaty.Nation]*tre
 		what = "a blast, cause not established (signed class " + what + ")"
 	}
 	odds := likelihood(v)
-	if report.HasLikelihood(v) {
+	if report.ShowsLikelihood(v) {
 		odds += " (" + term.Percent(v.Likelihood) + ")"
 	}
 	dissents := []string{}
@@ -226,6 +229,8 @@ func noteLaterVerdicts(c *ucli.Context, cl *client.Client, id treaty.Hash) {
 		term.Note(c, "WITHDRAWN, the node says, by %s: pass on that one too.\n", v.SupersededBy)
 	case !v.SupersededBy.IsZero():
 		term.Note(c, "SUPERSEDED, the node says, by %s: pass on that one too.\n", v.SupersededBy)
+	case v.Unsourced:
+		term.Note(c, "The node says: %s\n", events.UnsourcedNote)
 	case !v.Standing.IsZero():
 		term.Note(c, "An earlier verdict on the event stands, the node says: %s\n", v.Standing)
 	}

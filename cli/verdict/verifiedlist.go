@@ -97,7 +97,7 @@ func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 		}
 		v := view.Verdict{
 			ID: f.ID, Index: f.Index, Status: "FINAL", SupersededBy: f.SupersededBy, Standing: f.Standing,
-			Withdrawn: f.Withdrawn, Exercise: f.Verdict.Exercise,
+			Withdrawn: f.Withdrawn, Unsourced: f.Unsourced, Exercise: f.Verdict.Exercise,
 			Likelihood: view.LikelihoodOf(f.Verdict), Verdict: f.Verdict,
 		}
 		if !v.SupersededBy.IsZero() {

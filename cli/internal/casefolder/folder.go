@@ -16,6 +16,7 @@
 //	                          harm/ID.record and replies/ID.record
 //	events/                   the same, instead of period/, if case.html omits these verdicts
 //	inquiries/                the entries that ended inquiries (ID.entry), and their determinations (ID.record)
+//	unsourced.txt             the breaches that have lost their sources, if no entry proves that; not signed
 //	other/last.entry          the last entry of a consultation about the other party
 //	before/                   the consultation under the previous accord that this one continues, without a page
 package casefolder
@@ -53,6 +54,7 @@ const (
 	eventsDir      = "events"
 	inquiriesDir   = "inquiries"
 	otherName      = "other/last"
+	unsourcedName = "unsourced.txt"
 	repliesDir     = "replies"
 	beforeDir      = "before"
 	proofEnding    = ".tlog-proof"
@@ -101,6 +103,17 @@ func (w *folderWriter) bundle(dir, name string, entries [][]byte) {
 	w.file(filepath.Join(dir, name), b)
 }
 
+// ids writes one id in each line, unless there are none.
+func (w *folderWriter) ids(name string, ids []treaty.Hash) {
+	var b []byte
+	for _, id := range ids {
+		b = fmt.Appendln(b, id)
+	}
+	if b != nil {
+		w.file(name, b)
+	}
+}
+
 // Write saves an exported consultation and its HTML pages in dir. The file policy.txt is written last, so a folder
 // without that file is unfinished.
 func Write(c *ucli.Context, dir string, d *offline.Dossier, pages Pages) error {
@@ -143,6 +156,7 @@ func Write(c *ucli.Context, dir string, d *offline.Dossier, pages Pages) error {
 	}
 	w.pairs(inquiriesDir, ".entry", d.Inquiries)
 	w.pairs(inquiriesDir, ".record", d.Determinations)
+	w.ids(unsourcedName, d.Unsourced)
 	if d.Other != nil {
 		w.pair(otherName, ".entry", *d.Other)
 	}
@@ -257,6 +271,21 @@ func (r *folderReader) since(dir string) *offline.Proven {
 	return new(r.pair(name, ".entry"))
 }
 
+// ids reads a list of ids. The file may be absent.
+func (r *folderReader) ids(name string) (ids []treaty.Hash) {
+	if !r.has(name) {
+		return nil
+	}
+	for word := range strings.FieldsSeq(string(offline.Restore(r.file(name, 1<<20)))) {
+		id, err := treaty.ParseHash(word)
+		if err != nil {
+			r.err = term.BadInput(fmt.Errorf("%s is not a list of ids: export the consultation again", name))
+		}
+		ids = append(ids, id)
+	}
+	return ids
+}
+
 // Read loads the exported consultation in dir without verifying it.
 func Read(dir string) (*offline.Dossier, error) {
 	r, d := &folderReader{dir: dir}, new(offline.Dossier)
@@ -289,6 +318,7 @@ func Read(dir string) (*offline.Dossier, error) {
 	}
 	_, d.Inquiries = r.pairs(inquiriesDir, ".entry")
 	_, d.Determinations = r.pairs(inquiriesDir, ".record")
+	d.Unsourced = r.ids(unsourcedName)
 	if r.has(otherName + ".entry") {
 		d.Other = new(r.pair(otherName, ".entry"))
 	}

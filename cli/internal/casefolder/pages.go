@@ -34,7 +34,7 @@ func Page(done *offline.Consulted) *casepage.Case { return pageOf(done, false) }
 func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
 	page := &casepage.Case{
 		ID: done.ID, Net: done.Net, Last: done.Last, Size: done.Checkpoint, Signed: done.Signed,
-		Complete: done.Complete, Period: periodOf(done), Grounds: done.Grounds,
+		Complete: done.Complete, Period: periodOf(done), Grounds: done.Grounds, Unsourced: done.Unsourced,
 	}
 	if o := done.Other; o != nil {
 		page.Other = new(casepage.OtherConsultation(*o))
@@ -55,7 +55,7 @@ func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
 	for _, b := range breaches {
 		page.Breaches = append(page.Breaches, casepage.Breach{
 			ID: b.ID, Verdict: b.Verdict, Harm: b.Harm, Latest: b.Latest, LatestID: b.SupersededBy,
-			Withdrawn: b.Withdrawn,
+			Withdrawn: b.Withdrawn, NoTrigger: b.NoTrigger,
 		})
 	}
 	for _, a := range done.Said {
@@ -94,7 +94,7 @@ func periodOf(done *offline.Consulted) *casepage.Period {
 
 // Pages are the rendered pages of a folder.
 type Pages struct {
-	// `page` (case.html) is nil if releases 1.0.0 and 1.1.0 would render it differently from each other
+	// `page` (case.html) is nil if it would hide a correction, or if releases would render it differently
 	briefing, page []byte
 	// periodDir names the subfolder that holds both parties' verdicts. It is the constant periodDir if case.html shows
 	// those verdicts, and otherwise the constant eventsDir.
@@ -109,8 +109,10 @@ func Render(done *offline.Consulted, language string) (p Pages, err error) {
 	}
 	old, format := pageOf(done, true), casepage.Format4
 	switch rules := done.Net.Accord.Policy.Rules; {
-	case rules > 4:
+	case rules > 4, rules == 4 && len(done.Unsourced) > 0:
 		p.page = p.briefing
+		return p, nil
+	case len(done.Unsourced) > 0: // no format that version 1.1.0 accepts can say so
 		return p, nil
 	case rules == 4:
 		p.page, err = Page(done).HTML(casepage.Format5, language)

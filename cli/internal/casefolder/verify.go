@@ -2,6 +2,8 @@ package casefolder
 
 import (
 	"fmt"
+"maps"
+"slices"
 
 	"truceline/cli/internal/casepage"
 	"truceline/cli/offline"
@@ -40,6 +42,10 @@ func NewResult(done *offline.Consulted) *Result {
 	if done.Before != nil && !done.Before.Complete {
 		v.NotChecked = append(v.NotChecked, "whether entries of the consultation under the previous accord are missing.")
 	}
+	if slices.Contains(slices.Collect(maps.Values(done.Unsourced)), false) {
+		v.NotChecked = append(v.NotChecked, "whether the breaches in "+unsourcedName+" have lost their sources. "+
+			"Only the exporting node says so. Ask your nation's officer to confirm it with truceline inquiry show.")
+	}
 	return v
 }
 
@@ -66,10 +72,18 @@ func PartyName(done *offline.Consulted) string {
 	return string(done.Party)
 }
 
+// Warnings returns a paragraph for each breach behind a consultation that has lost its sources.
+func Warnings(v *offline.Consulted) (paragraphs []string) {
+	for _, id := range Page(v).UnsourcedBreaches() {
+		paragraphs = append(paragraphs, fmt.Sprintf("WARNING, verdict %s: %s", id.Short(), events.UnsourcedNote))
+	}
+	return paragraphs
+}
+
 // BreachStatus returns a line that counts a consultation's breaches by status: standing, withdrawn, superseded or
 // overturned. It returns "" if there are no breaches.
 func BreachStatus(v *offline.Consulted) string {
-	all, withdrawn, superseded, overturned := Page(v).Breaches, 0, 0, 0
+	all, withdrawn, superseded, overturned := Page(v).Triggering(), 0, 0, 0
 	for _, b := range all {
 		switch {
 		case standing.Entry{Verdict: b.Latest}.Overturns(b.Verdict):

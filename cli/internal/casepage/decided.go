@@ -29,7 +29,7 @@ const reasonsAtOnce = 3
 
 // decidedInquiry is an inquiry as the page shows it. Nations that gave the same reasons share one box (a card).
 type decidedInquiry struct {
-	Title, Question, Exhibits, Note string
+	Title, Question, Exhibits, Note, Warning string
 	Reasons, MoreReasons, Dissents  []card
 
 	at treaty.Time
@@ -73,7 +73,7 @@ func (p *page) decidedInquiry(q *Decided, v *treaty.Verdict) decidedInquiry {
 	return decidedInquiry{
 		Title: p.finding(v) + " · " + p.minute(v.Time) + " UTC · " + p.shortPlace(v.Position), Question: q.Question,
 		Exhibits: p.exhibits(majority), Reasons: reasons[:n], MoreReasons: reasons[n:],
-		Dissents: p.reasonCards(dissents, true), at: v.Time,
+		Dissents: p.reasonCards(dissents, true), at: v.Time, Warning: p.sourceWarning(q.Verdict),
 		Note: p.sureness(v) + " " + p.Text("decided.ids", "id", q.ID.Short(), "verdict", q.Verdict.Short()),
 	}
 }

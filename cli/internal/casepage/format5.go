@@ -32,6 +32,7 @@ type briefing struct {
 
 	// These are set from format 6 on.
 	Attacks, MoreAttacks []card
+	Corrections []string
 	WhoBegan             string
 }
 
@@ -54,6 +55,7 @@ func (p *page) brief() {
 	}
 	if p.Format >= Format6 {
 		p.briefOnGround()
+		p.Briefing.Corrections = p.corrections()
 	}
 	if p.Period != nil {
 		p.Comparison = p.compareSizes()
@@ -179,7 +181,7 @@ func (p *page) sizedCard(e *events.Event) card {
 	}
 	k := card{Title: when + " UTC · " + p.SizeText(e.Size)}
 	if e.Status == events.Breach {
-		k.Title += " · " + p.Text("kind."+kindOf(e.Class))
+		k.Title += " · " + p.Text("kind."+p.kindOf(e))
 		k.Tags, k.Lines = p.texts("basis."+e.Basis.String()), p.ends(e)
 		k.Note = p.sureness(v) + " " + p.Text("event.verdict", "id", e.Lead.Short(), "clause", string(v.Clause))
 	}
@@ -193,6 +195,7 @@ func (p *page) sizedCard(e *events.Event) card {
 	if k.Harm = p.Toll(e.Harm); k.Harm != "" && e.Harm.Likely && e.Status == events.Breach {
 		k.Note = p.Text("event.harm.likely") + " " + k.Note
 	}
+	k.Warning = p.eventWarning(e)
 	if p.underInquiry(e) {
 		k.Tags = append(k.Tags, p.Text("event.inquiry"))
 	}

@@ -46,6 +46,7 @@ func (p *page) groundCard(j events.Judged) card {
 	k := card{
 		Title: attacks.Heading(p.words, accord, v), Tags: p.texts("basis." + v.Basis.String()),
 		Lines: []string{strings.TrimSpace(where + " " + attacks.Story(p.words, accord, v))},
+		Warning: p.sourceWarning(j.ID),
 	}
 	switch {
 	case v.Outcome == treaty.Breach:
@@ -56,6 +57,14 @@ func (p *page) groundCard(j events.Judged) card {
 		k.Note = p.Text("attack.nobody") + " " + p.agreement(v)
 	}
 	return k
+}
+
+// kindOf returns an event's kind of weapon. From format 6 on, any tracked munition counts with the missiles.
+func (p *page) kindOf(e *events.Event) string {
+	if f := e.LeadVerdict().Flight; p.Format >= Format6 && f != nil && f.Kind.IsMunition() {
+		return kindOf(treaty.ClassMissile)
+	}
+	return kindOf(e.Class)
 }
 
 // withoutAttacks omits the incursions and occupations, which format 6 presents and draws separately.

@@ -78,3 +78,32 @@ func TestFormat6LeadsWithAttacks(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a correction below the ballot, an unproven claim that reads as proven, a withdrawn breach that is counted
+// although it met no trigger, and any of this in a released format.
+func TestFormat6LeadsWithCorrections(t *testing.T) {
+	t.Parallel()
+	c := sampleCase()
+	v := *c.Breaches[0].Verdict
+	v.Party = c.Last.Party
+	c.Breaches = []Breach{
+		{ID: treaty.Hash{1}, Verdict: &v, Withdrawn: true},
+		{ID: treaty.Hash{2}, Verdict: &v},
+		{ID: treaty.Hash{3}, Verdict: &v, LatestID: treaty.Hash{4}, Latest: &v},
+		{ID: treaty.Hash{5}, Verdict: &v, Withdrawn: true},
+	}
+	released := string(must(c.HTML(Format5, "en")))
+	c.Breaches[3].NoTrigger, c.Unsourced = true, map[treaty.Hash]bool{{1}: true, {2}: true, {4}: false}
+	top, rest, _ := strings.Cut(string(must(c.HTML(Format6, "en"))), `class="ballot"`)
+	for text, want := range map[string]int{"no longer stand: 1 of 3": 1, "lost its sources": 2, "cannot prove it": 1} {
+		if got := strings.Count(top, text); got != want {
+			t.Errorf("%q stands %d times above the ballot, want %d", text, got, want)
+		}
+	}
+	if strings.Contains(rest, treaty.Hash{5}.Short()) || strings.Count(rest, "lost its sources") != 2 {
+		t.Errorf("the table of the trigger's verdicts is wrong: %s", rest)
+	}
+	if string(must(c.HTML(Format5, "en"))) != released {
+		t.Error("format 5 has changed")
+	}
+}

@@ -39,8 +39,8 @@ const (
 	// given in inquiries, and instructions for answering.
 	Format5
 	// Format6, of release 1.3.0, says "at least" before counts of rounds and blasts, because a folder cannot show that
-	// all fire was judged. It leads with incursions and occupations (package attacks), and says whose breaches began
-	// first. It shares the template of format 5.
+	// all fire was judged. It leads with corrections, incursions and occupations (package attacks), and says whose
+	// breaches began first. It shares the template of format 5.
 	Format6
 
 	Current = Format6
@@ -79,6 +79,8 @@ type Case struct {
 	// Other is the latest consultation about the other party, or nil.
 	Other   *OtherConsultation
 	Decided []Decided
+	// Unsourced has a key for each breach that has lost its sources. The value is true if the folder proves that.
+	Unsourced map[treaty.Hash]bool
 }
 
 // Breach is a breach that met one of a consultation's triggers, with its current status.
@@ -91,6 +93,8 @@ type Breach struct {
 	Latest    *treaty.Verdict
 	LatestID  treaty.Hash
 	Withdrawn bool
+	// NoTrigger is true for a withdrawn breach that met no trigger. Formats up to 5 list it with the others.
+	NoTrigger bool
 }
 
 // Answer is a government's answer.
@@ -137,6 +141,8 @@ type page struct {
 	words   *words.Words
 	events  []events.Event   // the events of the consultation's period, the gravest first; set from format 5 on
 	symbols []attacks.Symbol // set from format 6 on
+	// otherWithdrawn counts the breaches that format 6 omits, because they met no trigger.
+	otherWithdrawn int
 }
 
 // HTML renders the case as one self-contained page.
@@ -146,6 +152,9 @@ func (c *Case) HTML(format Format, language string) ([]byte, error) {
 		return nil, fmt.Errorf("there is no case page of format %d in language %q", format, language)
 	}
 	p := &page{Case: c, Format: format, Language: language, words: catalogue()[i]}
+	if format >= Format6 {
+		p.keepTriggering()
+	}
 	p.Title = p.Text("consultation.about", "party", p.party(c.Last.Party)) + ": " + p.state()
 	if format >= Format5 {
 		p.brief()
@@ -154,8 +163,8 @@ func (c *Case) HTML(format Format, language string) ([]byte, error) {
 		p.Style, p.Sections = template.CSS(styleFormat1), p.sectionsFormat1()
 	} else {
 		p.Style, p.Summary, p.Sections = template.CSS(styleFormat1+styleFormat2), p.summary(), p.sections()
-		if n := c.Withdrawn(); n > 0 {
-			p.Title += ". " + p.Text("case.withdrawn", "n", n, "of", len(c.Breaches))
+		if n := p.Withdrawn(); n > 0 {
+			p.Title += ". " + p.Text("case.withdrawn", "n", n, "of", len(p.Breaches))
 		}
 	}
 	name := "page.html"

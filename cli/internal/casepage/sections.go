@@ -88,6 +88,9 @@ func (p *page) breaches() section {
 	case len(p.Breaches) == 0:
 		s.Notes = []string{p.Text("consultation.trigger") + ": " + p.Text("consultation.trigger.asked")}
 	}
+	if p.otherWithdrawn > 0 {
+		s.Notes = append(s.Notes, p.Text("corrected.others", "a", p.otherWithdrawn))
+	}
 	counted := p.countedWithEvents()
 	for _, b := range p.Breaches {
 		v, accord, harm := b.Verdict, cmp.Or(b.Accord, p.Net.Accord).In(p.Language), p.harm(b.Harm)
@@ -102,11 +105,13 @@ func (p *page) breaches() section {
 }
 
 func (p *page) status(b *Breach) string {
-	switch {
+	switch warning := p.sourceWarning(cmp.Or(b.LatestID, b.ID)); {
 	case standing.Entry{Verdict: b.Latest}.Overturns(b.Verdict):
 		return p.Text("case.overturned", "id", b.LatestID.Short(), "finding", p.finding(b.Latest))
 	case b.Withdrawn:
 		return p.Text("outcome.WITHDRAWN")
+	case warning != "":
+		return warning
 	case p.Format >= Format6 && b.Latest != nil && events.IsContested(b.Latest):
 		return p.Text("case.superseded", "id", b.LatestID.Short(), "finding", p.Text("contested.why"))
 	case b.Latest != nil:

@@ -89,6 +89,10 @@ func PolicyFlag(c *ucli.Context) ([]byte, error) {
 func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 	term.Printf(c, "consultation about %s, %s%s\n%s\n\n", term.Printable(string(v.Party)), v.State,
 		term.ExerciseMark(v.Exercise), term.Printable(v.Summary))
+	for _, warning := range casefolder.Warnings(v.Consulted) {
+		term.Paragraph(c.App.Writer, "", warning)
+		term.Printf(c, "\n")
+	}
 	rows := [][]string{
 		{"triggers met", fmt.Sprint(v.Triggers)},
 		{"by breaches", fmt.Sprintf("%d: exactly these, none left out or put in", v.Verdicts)},

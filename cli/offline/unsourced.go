@@ -1,0 +1,51 @@
+package offline
+
+import (
+	"maps"
+	"slices"
+
+	"truceline/treaty"
+)
+
+// lostSources returns the breach that has lost its sources according to a ledger entry, if there is one.
+func lostSources(entry []byte) (verdict treaty.Hash, ok bool) {
+	if !treaty.IsInquiry(entry) {
+		return verdict, false
+	}
+	q, _, _, err := treaty.PeekInquiry(entry)
+	if err != nil {
+		return verdict, false
+	}
+	return q.Verdict, q.Unsourced
+}
+
+// markUnsourced sets out.Unsourced from a verified dossier, and marks those breaches. It also reads the proof of
+// completeness, so that an exporter cannot hide the entry that announces the loss.
+func (out *Consulted) markUnsourced(d *Dossier) {
+	out.Unsourced = map[treaty.Hash]bool{}
+	for _, id := range d.Unsourced {
+		out.Unsourced[id] = false
+	}
+	if out.Before != nil {
+		maps.Copy(out.Unsourced, out.Before.Unsourced)
+	}
+	var entries [][]byte
+	if d.Complete != nil {
+		entries = slices.Concat(d.Complete.Between, d.Complete.After)
+	}
+	for _, p := range d.Inquiries {
+		entries = append(entries, p.Entry)
+	}
+	for _, e := range entries {
+		if id, ok := lostSources(e); ok {
+			out.Unsourced[id] = true
+		}
+	}
+	for c := out; c != nil; c = c.Before {
+		for i := range c.Breaches {
+			b := &c.Breaches[i]
+			_, listed := out.Unsourced[b.currentID()]
+			b.Unsourced = listed && !b.Withdrawn
+		}
+	}
+}
