@@ -29,7 +29,7 @@ func campaignCommand(newApp func() *ucli.App) *ucli.Command {
 			"the repetition is similar but not identical.\n" +
 			"\nWith --rehearsal, each run is a ceasefire. Both parties fire, links and machines fail, and the accord " +
 			"changes. Officers, governments and readers use the real commands. A separate checker compares what " +
-			"they can read with the truth, and prints a table of eleven promises. A single run also prints its " +
+			"they can read with the truth, and prints a table of twelve promises. A single run also prints its " +
 			"story. Ten runs or more also fail if they hardly tested a promise.\n" +
 			"\nThe full tier has the real judge, TCP and QUIC, and 7 to 10 nations unless --n says otherwise. A run " +
 			"takes minutes. The protocol tier has a model of the judge and shorter plots. A run takes seconds.",

@@ -38,7 +38,7 @@ type WeaponScore struct {
 var checksPerTenRuns = map[promise.Name]int{
 	promise.Innocence: 30, promise.NoSuppression: 10, promise.Promptness: 10, promise.Consent: 3, promise.Guarantee: 30,
 	promise.Proof: 100, promise.OneAccount: 1000, promise.Durability: 100, promise.Alarms: 100, promise.Secrecy: 100,
-	promise.Bounds: 10,
+	promise.Bounds: 10, promise.Correction: 20,
 }
 
 // leastShare is the share of each weapon's rounds whose party must be named.

@@ -74,6 +74,13 @@ func (t *Tools) RunAt(ctx context.Context, k treaty.Nation, result any, args ...
 	return t.Run(ctx, result, append(args, "--dir", dir)...)
 }
 
+// Text runs a command of truceline, and returns all that a person would read, on one line.
+func (t *Tools) Text(ctx context.Context, args ...string) string {
+	var out bytes.Buffer
+	t.Truceline(t.Net.newClient(ctx), args, &out, &out)
+	return strings.Join(strings.Fields(out.String()), " ")
+}
+
 // Verify runs a command of truceline-verify.
 func (t *Tools) Verify(ctx context.Context, args ...string) error {
 	return t.run(ctx, t.Verifier, nil, args)

@@ -33,6 +33,7 @@ type caseFile struct {
 		ID     treaty.Hash
 		Nation treaty.Nation
 	}
+	Decision       verdict
 	Determinations []determination
 	Lapsed         []treaty.Nation
 	Overlaps       []overlap
@@ -114,6 +115,9 @@ func (p person) hold(q inquiry, request []string) {
 			}
 		})
 	}
+	if q.act.Kind == plot.DeepStrike && q.act.Killed > 0 {
+		p.spawn(func(p person) { p.countTheDeadIn(q) })
+	}
 	p.workOn(q, nations)
 }
 
@@ -125,6 +129,9 @@ func (p person) workOn(q inquiry, nations []treaty.Nation) {
 				p.addExhibit(k, q)
 			}
 		})
+	}
+	if p.chance(0.5) {
+		p.spawn(func(p person) { p.recant(q, nations[len(nations)-1-min(1, p.IntN(3)):]) })
 	}
 	p.everyNation(func(p person, k treaty.Nation) {
 		if p.Plot.IsHostile(k) {

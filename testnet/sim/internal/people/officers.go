@@ -57,6 +57,9 @@ func (p person) react(act *plot.Act, v verdict) {
 	if act.Party != "" && (disputed || p.chance(0.15)) {
 		p.inquire(act, v.Clause, v.ID.String())
 	}
+	if act.Party != "" && !disputed && p.chance(0.3) {
+		p.spawn(func(p person) { p.correctEvent(act, v) })
+	}
 	if act.Killed > 0 {
 		p.countTheDead(act, v.ID)
 	}

@@ -190,6 +190,7 @@ func (d *drawer) drawDeepStrike(at treaty.Time) {
 	behind := map[treaty.Party]float64{"A": -1, "B": 1}[a.Party] * d.within(0.8, 1.3) // degrees
 	home := d.land.Terms.Place
 	a.Place = treaty.Position{LatE7: int64((home.Lat + behind) * 1e7), LonE7: int64((home.Lon + d.within(0, 1)) * 1e7)}
+	a.Killed = int(a.Place.LatE7 % 30) // as random as the place
 }
 
 // drawRound generates a single random shot. If a successor accord moves the line, the gun may stand on the ground that

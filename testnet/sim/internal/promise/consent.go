@@ -34,6 +34,9 @@ func (c *Checker) checkConsent(all ledgers) {
 			knew := slices.DeleteFunc(slices.Clone(v.Attesters), func(k treaty.Nation) bool {
 				return byOfficers && !c.plot.IsHostile(k) && !c.hasRead(k, all.versionsOf(v.Amends))
 			})
+			if l.isCovered(v, byID) { // every signer's determination names the request that lists the breach
+				knew = v.Attesters
+			}
 			// A strike's verdict rests on its passage's, and the nodes withdraw it by themselves once that has fallen.
 			if f := byID[v.Amends].Flight; v.Withdrawn && f != nil && overturned[f.Passage] {
 				knew = v.Attesters
@@ -46,6 +49,25 @@ func (c *Checker) checkConsent(all ledgers) {
 				v.ID.Short(), v.Word(), v.Amends.Short(), v.Attesters, knew, l.q)
 		}
 	}
+}
+
+// isCovered reports whether v clears a further breach that its inquiry's request lists, or the sensors' amendment of
+// one.
+func (l *ledger) isCovered(v verdict, byID map[treaty.Hash]treaty.Verdict) bool {
+	i := slices.IndexFunc(l.entries, func(e entry) bool { return e.inquiry != nil && e.inquiry.Request.ID() == v.Inquiry })
+	if i < 0 || v.Withdrawn || v.Outcome == treaty.Breach {
+		return false
+	}
+	for id := v.Amends; byID[id].Outcome == treaty.Breach; id = byID[id].Amends {
+		isListed := func(b treaty.CoveredBreach) bool { return b.Verdict == id }
+		if slices.ContainsFunc(l.entries[i].inquiry.Request.Covers, isListed) {
+			return true
+		}
+		if byID[id].Basis == treaty.BasisInquiry {
+			break
+		}
+	}
+	return false
 }
 
 // versionsOf returns a verdict's id. For the count of an incursion it returns the ids of all counts, since an officer's

@@ -45,7 +45,7 @@ func (c *Checker) recountEvents(r reading, all ledgers) {
 
 // expectJoined checks that an event has breaches of one party and place, and that one weapon's rounds are one event.
 func (c *Checker) expectJoined(r reading) {
-	const sameM, otherM, pause = 300, 3000, 4 * time.Minute
+	const otherM = 3000
 	type member struct {
 		verdict
 		event int
@@ -66,8 +66,7 @@ func (c *Checker) expectJoined(r reading) {
 	for i, a := range rounds {
 		for _, b := range rounds[:i] {
 			apart := wgs84.Apart(a.Position, b.Position)
-			same := apart < sameM && a.Party == b.Party && a.Class == b.Class && a.Time.Sub(b.Time).Abs() < pause
-			if same && a.event != b.event || apart > otherM && a.event == b.event {
+			if ofOneWeapon(a.verdict, b.verdict) && a.event != b.event || apart > otherM && a.event == b.event {
 				c.expect(OneAccount, false, r.at, "%s lists the rounds %s and %s, which are %.0f m apart, in the events %d and %d",
 					r.nation, a.verdict, b.verdict, apart, a.event, b.event)
 			}
@@ -132,16 +131,16 @@ func (c *Checker) mayCountTwice(r reading) (h harm) {
 }
 
 // recountHarm checks that a site finally confirms the dead that f+1 nations report from their own people. An act's
-// toll is exact unless one of its verdicts was replaced, it is in two ledgers, or another act may have joined it.
+// toll is exact unless it is in two ledgers, or another act may have joined it. No correction changes it.
 func (c *Checker) recountHarm(r reading, all ledgers) {
 	least, most := 0, 0
 	for _, act := range c.plot.Acts {
-		confirmed, inLedgers, replaced := 0, 0, false
+		confirmed, inLedgers := 0, 0
 		for _, l := range all {
 			about := map[treaty.Hash]bool{}
 			for _, v := range l.verdicts {
 				if c.plot.ActOf(v.Verdict) == act {
-					about[v.ID], replaced = true, replaced || !v.Amends.IsZero()
+					about[v.ID], about[v.Incident] = true, true
 				}
 			}
 			if len(about) > 0 {
@@ -149,7 +148,7 @@ func (c *Checker) recountHarm(r reading, all ledgers) {
 			}
 		}
 		reported := slices.ContainsFunc(c.harm, func(h harmReport) bool { return h.act == act })
-		if reported && (inLedgers > 1 || replaced || c.hasNeighbour(act, joinedM)) {
+		if reported && (inLedgers > 1 || c.hasNeighbour(act, joinedM)) {
 			most += act.Killed
 		} else {
 			least, most = least+confirmed, most+confirmed

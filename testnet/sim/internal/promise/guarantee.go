@@ -20,6 +20,7 @@ type consultation struct {
 	State     treaty.ConsultationState
 	OpenedAt  treaty.Time `json:"opened_at"`
 	Continues string
+	Breaches  []verdict
 	Events    []struct{ Index uint64 }
 }
 

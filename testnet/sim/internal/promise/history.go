@@ -11,15 +11,16 @@ import (
 // history holds the facts of a rehearsal that are known only once it runs, such as the records that nodes acknowledged.
 // Checker.mu guards it until Audit is called.
 type history struct {
-	faults     faults
-	receipts   []receipt
-	statements []statement
-	findings   []finding
-	downloads  []download
-	harm       []harmReport
-	readings   []reading
-	alerts     []alert
-	sizes      map[copyKey][]sizeSample
+	faults           faults
+	receipts         []receipt
+	statements       []statement
+	findings         []finding
+	downloads        []download
+	harm             []harmReport
+	readings         []reading
+	alerts           []alert
+	eventWithdrawals []statement
+	sizes            map[copyKey][]sizeSample
 }
 
 // receipt is a record, a number of detections or an observer's invitation that a node has acknowledged.
@@ -103,6 +104,11 @@ func (c *Checker) Receipts() int {
 // Stating notes that an officer has read the given verdict, and is about to sign a determination or a withdrawal on it.
 func (c *Checker) Stating(k treaty.Nation, saw treaty.Hash) {
 	record(c, &c.statements, statement{k, saw})
+}
+
+// WithdrewEvent notes that a nation's node has acknowledged the withdrawal of a verdict's whole event.
+func (c *Checker) WithdrewEvent(k treaty.Nation, verdict treaty.Hash) {
+	record(c, &c.eventWithdrawals, statement{k, verdict})
 }
 
 // Determining notes that an officer is about to sign a determination.

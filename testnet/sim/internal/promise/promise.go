@@ -33,10 +33,12 @@ const (
 	Alarms        Name = "alarms"
 	Secrecy       Name = "secrecy"
 	Bounds        Name = "bounds"
+	Correction    Name = "correction"
 )
 
 var names = []Name{
 	Innocence, NoSuppression, Promptness, Consent, Guarantee, Proof, OneAccount, Durability, Alarms, Secrecy, Bounds,
+	Correction,
 }
 
 // Outcome is the result for one promise.

@@ -69,6 +69,8 @@ var routeLine = regexp.MustCompile(`(?m)^  (/\S*):$`)
 // TestOpenAPI of package observe keeps that list equal to the router's.
 func (c *Checker) checkRoutes(ctx context.Context, all ledgers) {
 	c.notePrivate(all)
+	corrections := c.readCorrections(all)
+	c.expectSourceAlarms(ctx, all, corrections)
 	for _, l := range all {
 		s := site{
 			Checker: c, ctx: ctx, nation: c.newcomer(), l: l, base: "/accords/" + l.accord.Net.Digest.String(),
@@ -95,6 +97,8 @@ func (c *Checker) checkRoutes(ctx context.Context, all ledgers) {
 			s.probe(route)
 		}
 		s.checkPublicLog()
+		s.checkCorrections(corrections)
+		c.expectEventsCorrected(l, corrections)
 	}
 }
 
