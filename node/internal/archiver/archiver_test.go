@@ -224,6 +224,23 @@ func TestMarker(t *testing.T) {
 	})
 }
 
+// Would catch a complete copy without the hidden marker that is refused, and an outdated copy that is accepted.
+func TestCopyWithoutMarker(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		m := newMachine(t)
+		marker := ledgertest.Must(Mark(m.FS, root, time.Now()))
+		m.wantWhole(m.restart(), 0)
+		newest := m.path(m.files() - 1)
+		m.must(m.FS.Remove(marker), m.FS.Rename(newest, "/newest"))
+		if s := m.restart(); !strings.Contains(s.Problem, "no marker") {
+			t.Errorf("without the newest file: %+v", s)
+		}
+		m.must(m.FS.Rename("/newest", newest))
+		m.wantWhole(m.after(time.Minute), 0)
+	})
+}
+
 // Would catch an alarm after an upgrade, files in cold storage that are fetched again, and a loss that cold storage
 // hides.
 func TestColdStorage(t *testing.T) {

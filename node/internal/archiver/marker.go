@@ -119,10 +119,25 @@ func (a *Archiver) adopt(refusal error) (marker, error) {
 	if theirs, err := a.readMarker(); !errors.As(err, new(noMarkerError)) {
 		return theirs, err
 	}
-	if expected {
+	if expected && !a.hasNewestFile() {
 		return m, refusal
 	}
+	for _, o := range all { // a copy of the archive gets the original's marker, which all accords accept
+		if o == nil {
+			continue
+		}
+		if seen := o.savedState(); seen.Root == a.root && !seen.Marker.Started.Before(m.Started) {
+			m = seen.Marker
+		}
+	}
 	return m, writeJSON(a.cfg.FS, root, markerName, m)
+}
+
+// hasNewestFile reports whether the folder holds the accord's newest archive file, intact. Such a folder is a copy of
+// the archive, as `cp ROOT/*` makes it, and not a mount point.
+func (a *Archiver) hasNewestFile() bool {
+	files := a.files()
+	return files > 0 && a.cfg.Ledger.CheckFile(files-1) == nil
 }
 
 // absolute returns a name for a folder that does not depend on the working directory.
