@@ -32,8 +32,8 @@ func Command() *ucli.Command {
 			{
 				Name: "init", Usage: "write a template of an accord and its line", Action: accordInit,
 				Flags: []ucli.Flag{
-					term.Text("dir", ".", "`FOLDER` to write to"), term.Text("name", "A made-up line", "the accord's `NAME`"),
-					term.Text("origin", "line.example/1", "the ledger's `NAME` without the prefix EXERCISE"),
+					term.Text("dir", ".", "`FOLDER` to write to"), term.Text("name", exampleName, "the accord's `NAME`"),
+					term.Text("origin", exampleOrigin, "the ledger's `NAME` without the prefix EXERCISE"),
 					term.Text("pack", defaultPack, "the `RULES` to begin with: "+strings.Join(packs.Names(), ", ")),
 					term.Text("watchers", "", "the `NATIONS` whose evidence counts, such as POL,NOR,TUR,CAN"),
 					&ucli.BoolFlag{Name: "flights", Usage: "add clauses on drones, missiles and air defence"},

@@ -238,6 +238,9 @@ func accordInit(c *ucli.Context) error {
 		})
 	}
 	term.Printf(c, "%s\n%s\n", filepath.Join(dir, "accord-template.yaml"), filepath.Join(dir, "line.geojson"))
+	if !with.exercise {
+		term.Note(c, "Replace the example values, which truceline accord lint lists.\n")
+	}
 	term.Note(c, "Edit both, gather the nations' cards, then: truceline accord draft --template %s CARD...\n",
 		filepath.Join(dir, "accord-template.yaml"))
 	return nil

@@ -1,6 +1,7 @@
 package accord
 
 import (
+	"bytes"
 	"testing"
 	"time"
 
@@ -35,6 +36,13 @@ func TestTemplatesAreValidUnderTheirRules(t *testing.T) {
 				a, err := treaty.ParseAccordTerms(b, line)
 				if err != nil {
 					t.Fatalf("%s %+v: %v", pack, with, err)
+				}
+				examples := 0
+				if !with.exercise { // the origin, both parties, the line and every outline
+					examples = 4 + bytes.Count(b, []byte("type: Polygon"))
+				}
+				if found := exampleValues(a); len(found) != examples {
+					t.Errorf("%s %+v: want %d example values, got %v", pack, with, examples, found)
 				}
 				if problems := lint.Rules(a); len(problems) > 0 || a.Policy.Rules != uint32(rules) {
 					t.Errorf("%s %+v: rules %d, problems %v", pack, with, a.Policy.Rules, problems)

@@ -1,6 +1,7 @@
 package accord
 
 import (
+	"slices"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
@@ -61,7 +62,7 @@ func accordLint(c *ucli.Context) error {
 		if before, err = diffFromBeforeFlag(c, a); err != nil {
 			return err
 		}
-		found = append(found, before.problems(a)...)
+		found = append(append(found, before.problems(a)...), exampleValues(a)...)
 		for i := range a.Clauses {
 			rules = append(rules, ruleWords{a.Clauses[i].ID, a.Clauses[i].Text, a.Describe(&a.Clauses[i])})
 		}
@@ -144,6 +145,11 @@ func printLint(
 	}
 	if len(found) == 0 {
 		term.Printf(c, "\n%s: no problems\n", file)
+		return
+	}
+	if !slices.ContainsFunc(found, func(p lint.Problem) bool { return p.Code != exampleCode }) {
+		term.Printf(c, "\n%s: NOT READY TO SIGN: replace %s (the rules have no problems)\n", file,
+			term.Count(len(found), "example value"))
 		return
 	}
 	term.Printf(c, "\n%s: %s, %s\n", file, term.Count(errs, "error"), term.Count(len(found)-errs, "warning"))

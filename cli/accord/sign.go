@@ -40,6 +40,7 @@ func Sign(c *ucli.Context, a *treaty.Accord, nation treaty.Nation, keyPlace stri
 	if err != nil {
 		return term.BadInput(err)
 	}
+	noteExampleValues(c, a)
 	if err := confirmFingerprint(c, a); err != nil {
 		return err
 	}

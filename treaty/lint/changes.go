@@ -116,11 +116,41 @@ func members(before, after *treaty.Accord, add func(string, []string, []string))
 	if len(keep) > 0 {
 		add("keys", nil, []string{"an old one is kept by " + plain.List(keep)})
 	}
+	for _, m := range after.Members {
+		var was []treaty.Key
+		if i := slices.IndexFunc(before.Members, func(o treaty.Member) bool { return o.Nation == m.Nation }); i >= 0 {
+			was = before.Members[i].Keys
+		}
+		add("keys of "+string(m.Nation), nil, keyChanges(was, m.Keys))
+	}
 	quorum := func(a *treaty.Accord) []string {
 		n := len(a.Members)
 		return []string{fmt.Sprintf("%d of %d nations; %d may lie", treaty.Quorum(n), n, treaty.Faulty(n))}
 	}
 	add("quorum", quorum(before), quorum(after))
+}
+
+// keyChanges names each key of a nation that is added, replaced or removed, with the start of its fingerprint.
+func keyChanges(before, after []treaty.Key) (out []string) {
+	find := func(in []treaty.Key, k treaty.Key) int {
+		return slices.IndexFunc(in, func(o treaty.Key) bool { return o.Role == k.Role && o.Kind == k.Kind })
+	}
+	short := func(k treaty.Key) string { return treaty.HashOf(k.Public).Short() }
+	name := func(k treaty.Key) string { return fmt.Sprintf("%s key (%s) %s", k.Role, k.Kind, short(k)) }
+	for _, k := range after {
+		switch i := find(before, k); {
+		case i < 0:
+			out = append(out, name(k)+" is added")
+		case !slices.Equal(before[i].Public, k.Public):
+			out = append(out, name(k)+" replaces "+short(before[i]))
+		}
+	}
+	for _, k := range before {
+		if find(after, k) < 0 {
+			out = append(out, name(k)+" is removed")
+		}
+	}
+	return out
 }
 
 // byID compares one list, such as the zones, between two accords. It matches the items by id, and calls `add` with each

@@ -117,3 +117,24 @@ func TestChangesInWords(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a changed key that the nation's other keys hide, also if it only changes its holder.
+func TestEveryKeyIsNamed(t *testing.T) {
+	before := rules()
+	for i, k := range before.Members[0].Keys {
+		swapped, fewer := rules(), rules()
+		a, b := swapped.Members[0].Keys, swapped.Members[1].Keys
+		a[i], b[i] = b[i], a[i]
+		fewer.Members[0].Keys = slices.Delete(fewer.Members[0].Keys, i, i+1)
+		for verb, changes := range map[string][]Change{
+			"replaces": Changes(before, swapped), "removed": Changes(before, fewer), "added": Changes(fewer, before),
+		} {
+			if !slices.ContainsFunc(changes, func(c Change) bool {
+				return c.About == "keys of AUT" && len(c.Now) == 1 &&
+					strings.HasPrefix(c.Now[0], k.Role.String()+" key") && strings.Contains(c.Now[0], verb)
+			}) {
+				t.Errorf("%s key, %s: %v", k.Role, verb, changes)
+			}
+		}
+	}
+}
