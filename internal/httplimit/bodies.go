@@ -43,7 +43,7 @@ func NewBodies() *Bodies {
 // it calls `busy` instead. A client that stalls while sending a large body is disconnected.
 func (b *Bodies) Handler(h, busy http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.ContentLength >= 0 && r.ContentLength <= smallBody {
+		if isSmall(r) {
 			h.ServeHTTP(w, r)
 			return
 		}
@@ -57,6 +57,8 @@ func (b *Bodies) Handler(h, busy http.Handler) http.Handler {
 		h.ServeHTTP(w, r)
 	})
 }
+
+func isSmall(r *http.Request) bool { return r.ContentLength >= 0 && r.ContentLength <= smallBody }
 
 // turn waits for a slot for a large request from the given client address. It returns the function that releases the
 // slot, or nil after a timeout.

@@ -2,6 +2,7 @@ package operator
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
@@ -11,19 +12,24 @@ import (
 
 	"truceline/internal/httplimit"
 	"truceline/node/internal/access"
+	"truceline/sensorio"
 	"truceline/sensorio/form"
 )
 
 // NewServer returns a server with limits on connections, header size and time.
 func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 	srv := &http.Server{
-		Handler: h, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: time.Minute, WriteTimeout: time.Minute,
-		IdleTimeout:    time.Minute,
+		Handler: httplimit.Paced(h), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: httplimit.BodyWithin,
+		WriteTimeout: time.Minute, IdleTimeout: time.Minute,
 		MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 	}
 	httplimit.New(nil).Protect(srv)
 	return srv
 }
+
+// maxBody limits a request. A form with a larger photo, up to maxForm, reaches its handler, which explains the limit
+// in a page.
+const maxBody, maxForm = 8 << 20, 64 << 20
 
 // guard limits the size of request bodies and rejects cross-origin requests.
 func guard(m http.Handler) http.Handler {
@@ -33,10 +39,16 @@ func guard(m http.Handler) http.Handler {
 			errors.New("too many clients are sending large requests; nothing was kept, send it again"))
 	})
 	unlimited := rejectCrossOrigin(m)
-	limited := httplimit.NewBodies().Handler(http.MaxBytesHandler(unlimited, 8<<20), busy)
+	limited := httplimit.NewBodies().Handler(http.MaxBytesHandler(unlimited, maxBody), busy)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == exhibitFilesPath {
 			unlimited.ServeHTTP(w, r)
+			return
+		}
+		isForm := strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data")
+		if r.ContentLength > maxForm || r.ContentLength > maxBody && !isForm {
+			writeError(w, http.StatusRequestEntityTooLarge,
+				fmt.Errorf("a body of %d bytes is too large: send several of at most %d", r.ContentLength, sensorio.MaxBody))
 			return
 		}
 		limited.ServeHTTP(w, r)
