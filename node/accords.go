@@ -7,6 +7,7 @@ import (
 	"truceline/consensus/tally"
 	"truceline/consensus/tally/succession"
 	"truceline/node/internal/filing"
+	"truceline/node/internal/operator"
 	"truceline/node/internal/status"
 	"truceline/treaty"
 )
@@ -31,8 +32,9 @@ type Unfinished = filing.Unfinished
 func UntilLate(replaced treaty.Time) treaty.Time { return status.LateEvidenceDeadline(replaced) }
 
 // status returns the summary of this accord that the nation's other nodes in this process show in their status.
-func (a *AccordNode) status(nation treaty.Nation) AccordStatus {
-	s := AccordStatus{
+// If the accord's node runs, it also returns that node's own status, without what later accords have taken over.
+func (a *AccordNode) status(nation treaty.Nation) (s AccordStatus, own *Status) {
+	s = AccordStatus{
 		Accord: a.Accord, Ended: a.Archive != nil && !a.Growing, Growing: a.Growing,
 		Why: a.Why, Front: a.Front, KeysAt: a.KeysAt,
 	}
@@ -45,7 +47,7 @@ func (a *AccordNode) status(nation treaty.Nation) AccordStatus {
 	}
 	n := a.Node
 	if n == nil {
-		return s
+		return s, nil
 	}
 	n.proxiedRequests.whileOpen(func() {
 		// Read the status through Guard, which returns even if the store of n has failed. A direct call would then
@@ -55,13 +57,53 @@ func (a *AccordNode) status(nation treaty.Nation) AccordStatus {
 			_, next := n.succession()
 			status.Summarize(&s, &local, n.cfg.HandedOver != nil)
 			s.Until = next.From
+			n.dropTakenOver(&local)
+			own = &local
 			return nil
 		})
 		if err != nil {
 			s.Why = err.Error()
 		}
 	})
-	return s
+	return s, own
+}
+
+// dropTakenOver removes from s the verdicts that a later accord has superseded, and the tasks of a stopped network.
+func (n *Node) dropTakenOver(s *Status) {
+	superseded := func(verdict treaty.Hash) bool {
+		_, accord := n.observer.Index.LaterSuccessor(verdict)
+		return !accord.IsZero()
+	}
+	s.Breaches = slices.DeleteFunc(slices.Clone(s.Breaches), func(b BreachStatus) bool { return superseded(b.Verdict) })
+	s.Incursions = slices.DeleteFunc(s.Incursions, func(k treaty.Contest) bool { return superseded(k.Verdict) })
+	if n.cfg.HandedOver != nil {
+		s.Open, s.Review, s.Reviews, s.Consultations, s.Inquiries, s.Withdrawing = 0, 0, nil, nil, nil, nil
+	}
+}
+
+// answersFor reports whether this node's status and lists include another accord: this node has the machine's
+// listeners, and the other accord has been in force and still accepts evidence.
+func (n *Node) answersFor(a *AccordNode) bool {
+	if a.Node == nil || slices.ContainsFunc(n.cfg.siblings().Accords(), func(o AccordNode) bool { return o.Front }) {
+		return false
+	}
+	if a.Node.cfg.Net.Accord.Epoch < n.cfg.Net.Accord.Epoch {
+		return true
+	}
+	_, next := n.succession()
+	return next.Accord == a.Accord && next.From <= n.cfg.Clock.Now()
+}
+
+// otherOperators implements operator.Config.Others.
+func (n *Node) otherOperators(do func(*operator.Config) error) (err error) {
+	for _, a := range slices.Backward(n.cfg.siblings().Accords()) {
+		if other := a.Node; err == nil && n.answersFor(&a) {
+			other.proxiedRequests.whileOpen(func() {
+				err = other.member.Guard(func() error { return do(other.operatorParts) })
+			})
+		}
+	}
+	return err
 }
 
 // succession returns the nations' support for proposed successors, including records that are not FINAL yet. `next` is

@@ -39,6 +39,8 @@
 //	data/exhibits/                 see node/internal/exhibitstore
 //	data/addresses                 the peers' signed addresses; learned again if lost
 //	data/disk-usage.json           a week of hourly samples for the disk's forecast; measured again if lost
+//	data/sensor-faults.json        recent losses and rejections of messages, and when the clock was in doubt
+//	data/evidence-lost.json        when cited evidence was found missing; its alarm ends early if the file is lost
 //	data/archive.json              the archive's last marker and the progress of its check, which restarts if lost
 //	data/place                     an empty file whose inode reveals that the folder was copied or restored
 //	data/backup                    exists while a backup is being taken

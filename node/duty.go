@@ -30,11 +30,17 @@ type duty struct {
 	outcomes func() map[treaty.Finding]int
 	mu       sync.Mutex
 	counts   map[alert.Kind]int
+	tasks    map[alert.Kind]int
 	recent   []BreachStatus
 }
 
 var waitingDesc = prometheus.NewDesc(
 	"truceline_duty_conditions", "Active alarms for the duty officer, by kind, as in truceline node status.",
+	[]string{"kind"}, nil,
+)
+
+var tasksDesc = prometheus.NewDesc(
+	"truceline_duty_tasks", "Those of truceline_duty_conditions that are tasks for a person, by kind.",
 	[]string{"kind"}, nil,
 )
 
@@ -57,6 +63,7 @@ var breachDesc = prometheus.NewDesc(
 
 func (d *duty) Describe(ch chan<- *prometheus.Desc) {
 	ch <- waitingDesc
+	ch <- tasksDesc
 	ch <- alertsDesc
 	ch <- verdictsDesc
 	ch <- breachDesc
@@ -77,6 +84,9 @@ func (d *duty) Collect(ch chan<- prometheus.Metric) {
 	for _, k := range alert.Kinds() {
 		ch <- prometheus.MustNewConstMetric(waitingDesc, prometheus.GaugeValue, float64(d.counts[k]), string(k))
 	}
+	for k, count := range d.tasks {
+		ch <- prometheus.MustNewConstMetric(tasksDesc, prometheus.GaugeValue, float64(count), string(k))
+	}
 	for _, b := range d.recent {
 		if !b.Withdrawn {
 			at := float64(b.Decided.Std().Unix())
@@ -87,15 +97,19 @@ func (d *duty) Collect(ch chan<- prometheus.Metric) {
 }
 
 func (d *duty) set(all []alert.Condition, recent []BreachStatus) {
-	counts := map[alert.Kind]int{}
+	counts, tasks := map[alert.Kind]int{}, map[alert.Kind]int{}
 	for _, c := range all {
-		if !time.Now().Before(c.Tell) { // export a condition only once its alert is due
-			counts[c.Kind]++
+		if time.Now().Before(c.Tell) { // export a condition only once its alert is due
+			continue
+		}
+		counts[c.Kind]++
+		if c.Class == alert.Task {
+			tasks[c.Kind]++
 		}
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.counts, d.recent = counts, recent
+	d.counts, d.tasks, d.recent = counts, tasks, recent
 }
 
 func (n *Node) openDuty() (err error) {
@@ -149,12 +163,13 @@ func silences(sources []sensorio.SourceConfig, set map[string]time.Duration) map
 
 // updateConditions passes the current conditions to the metrics, the log and the alerter.
 func (n *Node) updateConditions(context.Context) {
-	s := n.Status()
+	own, others := n.statusByAccord()
+	s := including(own, others)
 	all := Conditions(&s, s.Now)
 	n.duty.set(all, s.Breaches)
 	n.disconnected = logDisconnected(n.log, n.disconnected, all)
 	if n.alerter != nil {
-		n.alerter.Take(s.Now, all)
+		n.alerter.Take(s.Now, Conditions(&own, s.Now)) // the other accords' nodes send their own alerts
 	}
 	n.checks.Add(1)
 }

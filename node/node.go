@@ -19,6 +19,7 @@ import (
 	"truceline/node/internal/filing"
 	"truceline/node/internal/inquiries"
 	"truceline/node/internal/inspect"
+	"truceline/node/internal/operator"
 	"truceline/node/internal/pseudonym"
 	"truceline/node/internal/status"
 	"truceline/node/invite"
@@ -62,6 +63,9 @@ type Node struct {
 	inquiries  *inquiries.Desk
 	inspector  *inspect.Inspector
 	recordings *inspect.Recordings
+
+	sensorFaults  *status.FaultLog
+	operatorParts *operator.Config
 
 	pseudonyms      *pseudonym.Book
 	invites         *invite.Book

@@ -75,9 +75,10 @@ func (n *Node) openOperator() error {
 			}
 			return n.OperatorAddr(), cfg.OperatorTLS != nil
 		},
-		Inquiries: n.inquiries,
+		Inquiries: n.inquiries, Others: n.otherOperators, Redriven: n.redriven,
 	}
 	n.closers = append(n.closers, func() error { return n.flushAudit(true) })
+	n.operatorParts = &api
 	n.operator, n.sensors = operator.Handler(api), operator.SensorHandler(api)
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/attribution/sight"
+	"truceline/node/internal/status"
 	"truceline/node/judging"
 	"truceline/sensorio"
 	"truceline/sensorio/form"
@@ -45,19 +46,36 @@ func (n *Node) openIntake() error {
 	for i := range sources {
 		sources[i].Line = sensorio.LineOf(n.cfg.Net.Accord)
 	}
+	n.sensorFaults = status.OpenFaultLog(n.cfg.FS, n.cfg.Dir)
 	n.intake, err = sensorio.NewIntake(sensorio.IntakeConfig{
 		RawLog: raw, Clock: n.cfg.Clock, Sources: sources, Hand: n.dispatch, Registerer: n.cfg.Registry, Log: n.log,
 		Positions: positionFile{n.cfg.FS, n.cfg.Dir}, Conceal: n.pseudonyms.Conceal,
-		Accord: n.cfg.Net.Accord, Extrapolate: sight.Extrapolate,
+		Accord: n.cfg.Net.Accord, Extrapolate: sight.Extrapolate, ClockInDoubt: n.sensorFaults.ClockInDoubt,
 	})
 	if err != nil {
 		return err
 	}
+	n.saveSensorFaults() // the next message hides a loss at the end of the raw log
+	n.closers = append(n.closers, func() error { n.saveSensorFaults(); return nil })
 	sealed, err := n.member.LastSealed()
 	if err != nil || len(sealed) == 0 {
 		return err
 	}
 	return n.intake.Sealed(sealed)
+}
+
+// saveSensorFaults stores the latest faults when the node opens or closes. A full disk must prevent neither.
+func (n *Node) saveSensorFaults() {
+	n.sensorFaults.Count(new(n.intake.Stats()), n.cfg.Clock.Now())
+	if err := n.sensorFaults.Save(); err != nil {
+		n.log.Warn("alarms about sensor messages may not survive a restart", slog.Any("error", err))
+	}
+}
+
+// redriven tells the log of faults about a redrive, after the rejections that came before it.
+func (n *Node) redriven(done sensorio.Redriven) {
+	n.sensorFaults.Count(new(n.intake.Stats()), n.cfg.Clock.Now())
+	n.sensorFaults.Redriven(done)
 }
 
 // dispatch passes detections from the sensors to this nation's nodes under other accords, and to this node's own
@@ -130,15 +148,20 @@ func Redrive(
 	for i := range sources {
 		sources[i].Line = line
 	}
+	faults := status.OpenFaultLog(vfs.Default, dir)
 	in, err := sensorio.NewIntake(sensorio.IntakeConfig{
 		RawLog: raw, Clock: sensorio.RealClock(), Sources: sources, Registerer: prometheus.NewRegistry(), Log: log,
-		Positions: positionFile{vfs.Default, dir},
-		Hand:      func(context.Context, []treaty.Detection) error { return errors.New("this intake does not run") },
+		Positions: positionFile{vfs.Default, dir}, ClockInDoubt: faults.ClockInDoubt,
+		Hand: func(context.Context, []treaty.Detection) error { return errors.New("this intake does not run") },
 	})
 	if err != nil {
 		return done, err
 	}
-	return in.Redrive(ctx)
+	if done, err = in.Redrive(ctx); err != nil {
+		return done, err
+	}
+	faults.Redriven(done)
+	return done, faults.Save()
 }
 
 // Letters lists the dead letters in a stopped node's data folder. The caller holds the folder's lock.

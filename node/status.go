@@ -39,6 +39,7 @@ type (
 	PostQuantumStatus  = cosigner.Status
 	ProposedPlace      = status.ProposedPlace
 	ReviewStatus       = status.Review
+	SensorFault        = status.SensorFault
 	SuccessorStatus    = status.Successor
 )
 
@@ -53,17 +54,32 @@ func Quiet(all []alert.Condition) bool { return status.Quiet(all) }
 // 2f+1 readings.
 func ClockError(s *Status) (ahead time.Duration, nations int, ok bool) { return status.ClockError(s) }
 
-// Status returns the node's current status.
-func (n *Node) Status() Status {
-	s := n.localStatus()
+// Status returns the node's current status. That of the node with the machine's listeners includes the findings, tasks
+// and losses of all accords that accept evidence.
+func (n *Node) Status() Status { return including(n.statusByAccord()) }
+
+func including(s Status, others []*Status) Status {
+	for _, other := range others {
+		s.Include(other)
+	}
+	return s
+}
+
+// statusByAccord returns the status of this node's accord, and of the other accords for which this node answers.
+func (n *Node) statusByAccord() (s Status, others []*Status) {
+	s = n.localStatus()
 	for _, a := range n.cfg.siblings().Accords() {
-		s.Accords = append(s.Accords, a.status(n.cfg.Nation))
+		summary, local := a.status(n.cfg.Nation)
+		s.Accords = append(s.Accords, summary)
+		if local != nil && n.answersFor(&a) {
+			others = append(others, local)
+		}
 	}
 	n.addHistoryProblem(&s)
 	s.Beside = slices.ContainsFunc(s.Accords, func(a AccordStatus) bool { return a.Runs })
 	supports, next := n.succession()
 	s.Successors = status.Successors(n.cfg.Net, supports, next, s.Accords)
-	return s
+	return s, others
 }
 
 // localStatus returns the status without the machine's other accords.
@@ -92,6 +108,7 @@ func (n *Node) localStatus() Status {
 			s.Peers[i].ClockAhead = new(cfg.Clock.Real(*ahead))
 		}
 	}
+	s.SensorFaults = n.sensorFaults.Observe(&s)
 	s.Disk, s.DiskForecast = n.disk.usage(), n.disk.forecast.Load()
 	if n.alerter != nil {
 		s.Alerts = new(n.alerter.Status())

@@ -31,6 +31,7 @@ func (n *Node) tasks() []task {
 	tasks := []task{
 		{"update the conditions", pollInterval, infallible(n.updateConditions)},
 		{"check the sources of breaches", pollInterval, n.checkSources},
+		{"save the faults of sensor input", pollInterval, func(context.Context) error { return n.sensorFaults.Save() }},
 		{"measure the disk", pollInterval, n.disk.update},
 		{"collect post-quantum cosignatures", pollInterval, n.collectNotes},
 		{"record a flood of refusals", pollInterval, func(context.Context) error { return n.flushAudit(false) }},

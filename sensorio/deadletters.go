@@ -3,6 +3,7 @@ package sensorio
 import (
 	"context"
 	"fmt"
+	"math"
 	"strings"
 	"unicode"
 
@@ -115,6 +116,7 @@ func (in *Intake) Redrive(ctx context.Context) (done Redriven, err error) {
 			return err
 		}
 		done.Letters++
+		m.Raw.Recv = in.correctedArrival(m.Raw)
 		if _, err := in.admit(in.configFor(m.Raw), m.Raw, false); err != nil {
 			done.Each = appendBounded(done.Each, Redone{letterOf(&m.Raw, err.Error()), false})
 			return nil
@@ -130,4 +132,22 @@ func (in *Intake) Redrive(ctx context.Context) (done Redriven, err error) {
 		return done, fmt.Errorf("redrive dead letters: %w", err)
 	}
 	return done, nil
+}
+
+// correctedArrival returns a message's arrival time. If the node's clock may have been behind, that is no earlier than
+// the message's last detection. Otherwise a sensor whose own clock was ahead could get its wrong times accepted, once
+// they have passed.
+func (in *Intake) correctedArrival(r Raw) treaty.Time {
+	if in.cfg.ClockInDoubt == nil || !in.cfg.ClockInDoubt(r.Recv) {
+		return r.Recv
+	}
+	ds, _ := decodeAndCheck(in.configFor(r), math.MaxInt64, r) // the caller decodes again, and reports the error
+	last := r.Recv
+	for i := range ds {
+		last = max(last, ds[i].Time.Value)
+	}
+	if last.Sub(r.Recv) <= in.cfg.MaxClockError || last.Sub(in.cfg.Clock.Now()) > in.cfg.MaxClockError {
+		return r.Recv
+	}
+	return last
 }

@@ -27,6 +27,9 @@ type IntakeConfig struct {
 	Hand func(context.Context, []treaty.Detection) error
 	// MaxClockError is how far a detection's timestamp may lie after its arrival time. The default is 5 s.
 	MaxClockError time.Duration
+	// ClockInDoubt, if set, reports whether Clock may have been behind when it showed the given time. [Intake.Redrive]
+	// corrects the arrival times of the messages that were rejected then.
+	ClockInDoubt func(treaty.Time) bool
 	// Dedupe is how long the intake remembers a detection after its arrival, in order to drop duplicates of it. The
 	// default is 10 minutes.
 	Dedupe time.Duration

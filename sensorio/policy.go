@@ -90,7 +90,8 @@ func checkPolicy(c *SourceConfig, maxClockError time.Duration, r *Raw, d *treaty
 	// Compare with the arrival time in the raw log, not with the current time, so that decoding the message again gives
 	// the same result.
 	if ahead := d.Time.Value.Sub(r.Recv); ahead > maxClockError {
-		return fmt.Errorf("%w by %s, at most %s is allowed: set the sensor's clock", ErrFuture, ahead, maxClockError)
+		return fmt.Errorf("%w by %s, at most %s is allowed: set the sensor's clock, or the node's",
+			ErrFuture, ahead, maxClockError)
 	}
 	return nil
 }

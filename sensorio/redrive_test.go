@@ -105,3 +105,31 @@ func TestRedriveAfterMend(t *testing.T) {
 		})
 	}
 }
+
+// Would catch a message that stays refused although the node's clock was at fault, and one that is accepted although
+// the sensor's clock was, or its time is still to come.
+func TestRedriveAfterWrongClock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, s, inDoubt := &feed{}, &sealing{}, false
+		for i, ahead := range []time.Duration{10 * time.Minute, time.Hour} {
+			d := detection(i)
+			d.Time.Value = treaty.TimeOf(time.Now().Add(ahead))
+			f.lines = append(f.lines, line(t, d))
+		}
+		in := intake(t, openLog(t, vfs.NewMem()), s.hand, func(c *IntakeConfig) {
+			c.Clock, c.ClockInDoubt = RealClock(), func(treaty.Time) bool { return inDoubt }
+		}, SourceConfig{ID: "a", Source: f, Decoder: NDJSON{}})
+		if err := run(t, in, func() {
+			time.Sleep(11 * time.Minute)
+			for want := range 2 {
+				inDoubt = want == 1
+				r, err := in.Redrive(t.Context())
+				if synctest.Wait(); err != nil || r.Letters != 2 || len(s.open) != want {
+					t.Errorf("in doubt: %t: %+v, %v, %d handed over", inDoubt, r, err, len(s.open))
+				}
+			}
+		}); err != nil {
+			t.Fatal(err)
+		}
+	})
+}

@@ -108,13 +108,14 @@ const (
 const (
 	BackupStale         Kind = "backup-stale"
 	CertificateExpiring Kind = "certificate-expiring"
-	CertificateExpired  Kind = "certificate-expired" // clients cannot connect
+	CertificateExpired  Kind = "certificate-expired"  // clients cannot connect
+	CertificateUnusable Kind = "certificate-unusable" // a listener keeps its previous files
 )
 
 // Kinds returns all kinds, so that their metrics can be exported before any condition occurs.
 func Kinds() []Kind {
 	return []Kind{
-		BackupStale, CertificateExpiring, CertificateExpired, Incursion,
+		BackupStale, CertificateExpiring, CertificateExpired, CertificateUnusable, Incursion,
 		Finality, NoMargin, Away, Dropped, Twice, Flood, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,
 		SensorsSilent, SensorsMoved, SourceDown, PostQuantum, SectorBlind,
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,

@@ -22,6 +22,7 @@ type chunk struct {
 	needsSync bool                       // b holds evidence, and must be synced
 	frames    frames                     // the same evidence, encoded for the copy on a second disk
 	wanted    map[string]*citedDetection // by detectionKey
+	added     map[string]bool            // the batch keys in b, which the store does not show yet
 	// `last` is the seal that was opened last.
 	last *sealed
 	// `batch` caches the batch of the seal that was opened last. It is nil if that batch has been pruned.
@@ -112,7 +113,11 @@ func (p *chunk) open(by treaty.Nation, s *sealed) (known bool, err error) {
 
 func (p *chunk) keepBatch(by treaty.Nation, s *sealed, b *treaty.Batch) (bool, error) {
 	k := batchKey(s.window, s.digest)
+	if p.added[string(k)] {
+		return true, nil
+	}
 	if b == nil {
+		p.added[string(k)] = true
 		p.k.noteLoss(k)
 		return true, p.put(k, nil)
 	}
@@ -124,6 +129,7 @@ func (p *chunk) keepBatch(by treaty.Nation, s *sealed, b *treaty.Batch) (bool, e
 	if !p.k.charge(by, len(raw)+len(note)) {
 		return false, nil
 	}
+	p.added[string(k)] = true
 	p.k.state.Usage.Batches++
 	return true, errors.Join(p.put(k, raw), p.put(key(kindCheckpoint, kv.Uint64(size)), note))
 }
@@ -148,6 +154,7 @@ func (p *chunk) finish(cursor *uint64, next uint64) error {
 }
 
 func (p *chunk) commit() error {
+	p.k.saveLosses() // first, because a loss that the store has marked is not found again
 	how := pebble.NoSync
 	if p.needsSync {
 		how = pebble.Sync

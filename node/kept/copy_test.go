@@ -49,7 +49,7 @@ func TestCopyRepairsARestoredBackup(t *testing.T) {
 	w.catchUp()
 	w.expect(1, 0, nil)
 	w.expect(1, 1, nil)
-	if u := w.keeper.Usage(); u.Gone != 0 || u.Batches != 2 {
+	if u := w.keeper.Usage(); u.Gone != 0 || u.Batches != 2 || len(w.keeper.Lost()) != 0 {
 		t.Errorf("with the copy: %+v", u)
 	}
 }
@@ -124,5 +124,23 @@ func TestCopySurvivesAPowerCut(t *testing.T) {
 	w.catchUp()
 	if files, err := second.CrashClone(vfs.CrashCloneCfg{}).List(c.dir); len(files) == 0 {
 		t.Errorf("the copy is empty after a power cut: %v", err)
+	}
+}
+
+// Would catch a batch that counts once for each citation, and losses that a power cut makes the keeper forget.
+func TestLossesCountOnceAndLast(t *testing.T) {
+	w := newWorld(t)
+	refs := []treaty.Ref{{Seal: w.detect(1, false)}, {Seal: w.detect(1, false)}}
+	clear(w.batches)
+	w.cite("AUT", refs...)
+	w.cite("CZE", refs...)
+	w.finish()
+	w.catchUp()
+	disk := w.disk.CrashClone(vfs.CrashCloneCfg{})
+	w.close()
+	w.open(disk)
+	w.catchUp()
+	if lost, u := w.keeper.Lost(), w.keeper.Usage(); len(lost) != 2 || u.Gone != 2 {
+		t.Errorf("losses %v, usage %+v", lost, u)
 	}
 }

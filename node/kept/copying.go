@@ -38,6 +38,7 @@ func (k *Keeper) reconcile(ctx context.Context) error {
 		return nil
 	}
 	k.cfg.Log.Info("cited evidence was restored from the second copy", slog.Int("values", restored))
+	k.forgetRepaired()
 	stored, err := loadState(k.cfg.DB)
 	if err == nil {
 		k.state.Usage = stored.Usage

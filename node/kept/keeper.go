@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
@@ -29,6 +30,9 @@ type Config struct {
 	Nation treaty.Nation
 	Ledger *ledger.Ledger
 	Raw    *rawlog.Log
+	// Dir is the data folder on FS.
+	FS  vfs.FS
+	Dir string
 	// Beside returns the raw log of the adjacent node: this nation's node under another accord, which shares its
 	// detections. It returns nil while that node is not running. Beside is nil if there is no such node.
 	Beside func() *rawlog.Log
@@ -52,8 +56,8 @@ type Keeper struct {
 	until atomic.Int64 // the ledger time up to which all records are read; see PruneFrom
 	usage atomic.Pointer[Usage]
 
-	mu          sync.Mutex // guards the next two
-	lost        []Loss
+	mu          sync.Mutex  // guards the next two
+	lost        []foundLoss // only Run changes it, and so reads it without the lock
 	copyProblem string
 
 	before           location  // where the sealed messages ended in each raw log when Keeper.Sealed last ran
@@ -73,6 +77,8 @@ type Keeper struct {
 	// copying is set while the second copy is complete. Otherwise the copy is reconciled with the store at retryCopyAt.
 	copying     bool
 	retryCopyAt time.Time
+
+	lossesUnsaved bool
 }
 
 // maxSeals bounds the cache of seals: enough for 40 nations and half an hour. maxEntries bounds the ledger entries that
@@ -107,6 +113,7 @@ func New(cfg Config) (*Keeper, error) {
 	usage := k.state.Usage
 	k.usage.Store(&usage)
 	k.before[0].from = cfg.Raw.Checkpoint().Sealed
+	k.loadLosses()
 	return k, nil
 }
 
@@ -205,7 +212,10 @@ func (k *Keeper) read(cursor *uint64, size uint64) error {
 		clear(k.state.Spent)
 	}
 	next := min(size, *cursor+maxEntries)
-	p := &chunk{k: k, b: k.cfg.DB.NewBatch(), wanted: map[string]*citedDetection{}, frames: frames{}}
+	p := &chunk{
+		k: k, b: k.cfg.DB.NewBatch(), wanted: map[string]*citedDetection{}, frames: frames{},
+		added: map[string]bool{},
+	}
 	defer func() { _ = p.b.Close() }()
 	entries, failed := k.cfg.Ledger.Entries(*cursor, next)
 	for i, e := range entries {

@@ -94,7 +94,7 @@ func (w *world) open(fs vfs.FS) {
 	}))
 	w.raw = must(rawlog.Open(rawlog.Config{FS: fs, Dir: "raw", Log: log}))
 	w.keeper = must(New(Config{
-		DB: w.db, Net: w.f.Net, Nation: self, Ledger: w.ledger, Raw: w.raw,
+		DB: w.db, Net: w.f.Net, Nation: self, Ledger: w.ledger, Raw: w.raw, FS: w.disk, Dir: "/",
 		Begin: func() uint64 { return 0 },
 		Batch: func(d treaty.Hash) (*treaty.Batch, error) { return w.batches[d], nil },
 		Room:  func() bool { return !w.full }, Log: log,

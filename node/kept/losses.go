@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"slices"
 	"time"
@@ -13,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"truceline/internal/kv"
+	"truceline/internal/vfsfile"
 	"truceline/treaty"
 )
 
@@ -21,7 +24,6 @@ type Loss struct {
 	// Sealed is the end of the window in which the evidence was sealed, or 0 if that is unknown.
 	Sealed treaty.Time `json:"sealed,omitempty"`
 	What   string      `json:"what"`
-	found  time.Time
 }
 
 func (l Loss) String() string {
@@ -49,23 +51,77 @@ const (
 	lossShownFor = 24 * time.Hour
 )
 
-// Lost returns the losses that the keeper has found within the last day, oldest first.
-func (k *Keeper) Lost() []Loss {
+// lossesName is the file that lists the recent losses. The store marks a loss too, but not when it was found.
+const lossesName = "evidence-lost.json"
+
+// A foundLoss is an item of that file.
+type foundLoss struct {
+	Key   []byte    `json:"key"`
+	Found time.Time `json:"found"`
+}
+
+// Lost returns the unrepaired losses that were found within the last day, oldest first.
+func (k *Keeper) Lost() (all []Loss) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.lost = slices.DeleteFunc(k.lost, func(l Loss) bool { return time.Since(l.found) > lossShownFor })
-	return slices.Clone(k.lost)
+	for _, l := range k.lost {
+		if time.Since(l.Found) <= lossShownFor {
+			all = append(all, lossOf(l.Key, k.cfg.Net.Accord.Policy.Window()))
+		}
+	}
+	return all
 }
 
 // noteLoss counts, logs and lists the loss of the evidence under a key.
 func (k *Keeper) noteLoss(key []byte) {
 	l := lossOf(key, k.cfg.Net.Accord.Policy.Window())
-	l.found = time.Now()
 	k.state.Usage.Gone++
 	k.cfg.Log.Warn("cited evidence is lost and cannot be shown", slog.String("evidence", l.String()))
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.lost = append(k.lost[max(0, len(k.lost)+1-maxLosses):], l)
+	k.lost = append(k.lost[max(0, len(k.lost)+1-maxLosses):], foundLoss{key, time.Now()})
+	k.lossesUnsaved = true
+}
+
+// saveLosses writes the list of losses if it has grown. A failure must not stop the storing of other evidence.
+func (k *Keeper) saveLosses() {
+	if !k.lossesUnsaved {
+		return
+	}
+	b, err := json.Marshal(k.lost)
+	if err == nil {
+		err = vfsfile.Replace(k.cfg.FS, k.cfg.Dir, k.cfg.FS.PathJoin(k.cfg.Dir, lossesName), b)
+	}
+	if k.lossesUnsaved = err != nil; err != nil {
+		k.cfg.Log.Warn("the alarm about lost evidence may not survive a restart", slog.Any("error", err))
+	}
+}
+
+// loadLosses reads the list of losses. A missing or corrupt file lists none.
+func (k *Keeper) loadLosses() {
+	f, err := k.cfg.FS.Open(k.cfg.FS.PathJoin(k.cfg.Dir, lossesName))
+	if err != nil {
+		return
+	}
+	defer f.Close()
+	if json.NewDecoder(io.LimitReader(f, 1<<20)).Decode(&k.lost) != nil {
+		k.lost = nil
+	}
+	k.forgetRepaired()
+}
+
+// forgetRepaired removes the listed losses that the store does not mark as lost.
+func (k *Keeper) forgetRepaired() {
+	lost := slices.DeleteFunc(slices.Clone(k.lost), func(l foundLoss) bool {
+		if Sound(l.Key, nil) != nil {
+			return true
+		}
+		_, err := k.store.get(l.Key)
+		return !errors.Is(err, ErrGone)
+	})
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.lost = lost
 }
 
 // Recover is the last step of a repair that may have removed cited evidence. It restores values from the second copy,

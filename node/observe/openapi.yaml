@@ -824,6 +824,7 @@ components:
         size: {type: integer, description: Ledger entries that were read for this answer}
         verdicts: {type: array, items: {$ref: "#/components/schemas/VerdictView"}}
         next: {type: string, description: Path of the next page}
+        earlier_accord: {type: string, description: "Digest of the predecessor, whose list is below /accords/DIGEST/"}
     EventStatus: {enum: [breach, no_breach, undecided, crossing, impact, unconfirmed, withdrawn, incursion]}
     EventList:
       type: object
@@ -1239,6 +1240,7 @@ components:
         size: {type: integer, description: Ledger entries that were read for this answer}
         misbehaviour: {type: array, items: {$ref: "#/components/schemas/MisbehaviourView"}}
         next: {type: string, description: Path of the next page}
+        earlier_accord: {type: string, description: "Digest of the predecessor, whose list is below /accords/DIGEST/"}
     MisbehaviourView:
       type: object
       required: [id, index, exercise, accused, kind, text, reporter, time, statements, links]
@@ -1360,6 +1362,7 @@ components:
         size: {type: integer, description: Ledger entries that were read for this answer}
         consultations: {type: array, items: {$ref: "#/components/schemas/ConsultationView"}}
         next: {type: string, description: Path of the next page}
+        earlier_accord: {type: string, description: "Digest of the predecessor, whose list is below /accords/DIGEST/"}
     ConsultationView:
       type: object
       required: [id, index, exercise, party, state, round, counted, words, answers, said, silent, to_affirm, to_close, opened_at, events, links]

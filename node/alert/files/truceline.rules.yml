@@ -1,12 +1,46 @@
 # Alerts of Prometheus for one nation's node, as "truceline node alarms" writes them. Prometheus must read /metrics of the operator's listener:
 # the public one does not tell what waits for the duty officer.
+#
+# "page" means that this nation must act now. "warn" can wait for the next working day, or is another nation's to repair.
 groups:
   - name: truceline
     rules:
+      # Of the last two kinds only the tasks page: a major incursion, and a decided successor that this node has not joined.
       - alert: TrucelineWaits
-        expr: truceline_duty_conditions{kind!~"disk-filling|certificate-expiring|breach|breach-withdrawn|consultation|inquiry|support-missing|change-failed|takeover|leaving|accord-ended|successor-unconnected"} > 0
+        expr: >
+          truceline_duty_conditions{kind=~"review|answer-due|sector-blind|too-dense|sensors-moved|key-elsewhere|keys-away|keys-gone|disk-full|certificate-expired"} > 0
+          or truceline_duty_tasks{kind=~"incursion|successor"} > 0
         for: 15s
         labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }}: {{ $labels.kind }}"
+          description: "truceline node status says what it is and what to do."
+      # A restart, here or elsewhere, can cause these for a moment.
+      - alert: TrucelineFault
+        expr: truceline_duty_conditions{kind=~"finality|no-quorum|no-margin|ledger-stalled|clock|disk-low|sensors-silent|source-down|messages-lost|alerts-fail|index|problem"} > 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }}: {{ $labels.kind }}"
+          description: "truceline node status says what it is and what to do."
+      # These normally end by themselves. A single rejected message raises its alarm for 15 minutes.
+      - alert: TrucelineFaultPersists
+        expr: truceline_duty_conditions{kind=~"backup-mode|behind|no-leader|disk-slow|search-slow|dead-letters|sensors-late"} > 0
+        for: 20m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }}: {{ $labels.kind }}"
+          description: "truceline node status says what it is and what to do."
+      # Every kind that has no prompt alert of its own.
+      - alert: TrucelineWarning
+        expr: >
+          truceline_duty_conditions{
+            kind!~"review|answer-due|sector-blind|too-dense|sensors-moved|key-elsewhere|keys-away|keys-gone|disk-full|certificate-expired",
+            kind!~"finality|no-quorum|no-margin|ledger-stalled|clock|disk-low|sensors-silent|source-down|messages-lost|alerts-fail|index|problem",
+            kind!~"breach|disk-filling|certificate-expiring|inquiry|support-missing|change-failed|takeover|leaving|accord-ended|successor-unconnected"
+          } > 0
+        for: 2m
+        labels: {severity: warn}
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.kind }}"
           description: "truceline node status says what it is and what to do."
@@ -46,14 +80,24 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "Party {{ $labels.party }} has broken the accord; FINAL breaches: {{ $value }}"
-          description: "truceline verdict list --party {{ $labels.party }} --barrages"
+          description: "truceline verdict list --party {{ $labels.party }} --events"
+      # The second term finds a node under a job of any name.
+      - alert: TrucelineNodeDown
+        expr: >
+          up{job="truceline"} == 0
+          or (up == 0 and on (job, instance) last_over_time(truceline_ledger_cosigned_size[7d]))
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} cannot be read"
+          description: "The node has stopped, or Prometheus does not reach the operator's listener."
       - alert: TrucelineNodeSilent
-        expr: absent(truceline_ledger_cosigned_size)
-        for: 1m
+        expr: absent(truceline_ledger_cosigned_size) unless on () ALERTS{alertname="TrucelineNodeDown"}
+        for: 2m
         labels: {severity: page}
         annotations:
           summary: "No node of Truceline can be read"
-          description: "It has stopped, or Prometheus does not reach the operator's listener."
+          description: "Add the operator's listener to the scrape_configs of Prometheus."
       # A leader whose time is over is followed by the next one every ten minutes: that is no alarm.
       - alert: TrucelineLeaderFailed
         expr: increase(truceline_order_deposed_total{about=~"record left out|no progress|two orders"}[15m]) > 0

@@ -77,9 +77,9 @@ func (in *Inspector) isSettled(s *tally.State, v *tally.IncidentView, own *treat
 	return !canCarry(treaty.NoBreach, "") && (own.Finding != treaty.Breach || !canCarry(treaty.Breach, own.Party))
 }
 
-// byUrgency orders reviews: first the incidents without a verdict, then those whose verdict a late vote can change,
+// ByUrgency orders reviews: first the incidents without a verdict, then those whose verdict a late vote can change,
 // then the settled ones. Each group is ordered by deadline.
-func byUrgency(a, b ReviewItem) int {
+func ByUrgency(a, b ReviewItem) int {
 	rank := func(it *ReviewItem) int {
 		switch {
 		case it.Settled:
@@ -101,7 +101,7 @@ func (in *Inspector) Reviews() ([]ReviewItem, error) {
 	for _, e := range list {
 		items = append(items, e.Items...)
 	}
-	slices.SortStableFunc(items, byUrgency)
+	slices.SortStableFunc(items, ByUrgency)
 	return items, err
 }
 

@@ -49,13 +49,13 @@ func (e *ReviewEvent) ClassOf(it *ReviewItem) treaty.EventClass {
 }
 
 // MostUrgent returns the item that needs this nation's vote soonest.
-func (e *ReviewEvent) MostUrgent() *ReviewItem { return new(slices.MinFunc(e.Items, byUrgency)) }
+func (e *ReviewEvent) MostUrgent() *ReviewItem { return new(slices.MinFunc(e.Items, ByUrgency)) }
 
 // Attestations returns the event's pending attestations: first the one for its main incident (e.Lead), and then the
 // others by urgency.
 func (e *ReviewEvent) Attestations() []*treaty.Attestation {
 	all := []*treaty.Attestation{e.Item(e.Lead).attestation()}
-	for _, it := range slices.SortedStableFunc(slices.Values(e.Items), byUrgency) {
+	for _, it := range slices.SortedStableFunc(slices.Values(e.Items), ByUrgency) {
 		if it.Incident != e.Lead {
 			all = append(all, it.attestation())
 		}
@@ -93,7 +93,7 @@ func (in *Inspector) ReviewEvents() ([]ReviewEvent, error) {
 		e.countFindings()
 		list = append(list, e)
 	}
-	slices.SortStableFunc(list, func(a, b ReviewEvent) int { return byUrgency(*urgent[a.ID], *urgent[b.ID]) })
+	slices.SortStableFunc(list, func(a, b ReviewEvent) int { return ByUrgency(*urgent[a.ID], *urgent[b.ID]) })
 	return list, nil
 }
 

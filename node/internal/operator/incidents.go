@@ -93,7 +93,15 @@ func (s *api) getWhy(w http.ResponseWriter, r *http.Request) {
 		writeError(w, http.StatusBadRequest, err)
 		return
 	}
-	why, err := s.Inspector.Why(r.Context(), treaty.TimeOf(at), *f.Near)
+	var why *inspect.Why
+	found := false // the accord that was in force at that time has answered
+	err = s.eachAccord(func(a *Config) (err error) {
+		if begun := a.Net.Accord.Founded <= treaty.TimeOf(at); why == nil || begun && !found {
+			found = begun
+			why, err = a.Inspector.Why(r.Context(), treaty.TimeOf(at), *f.Near)
+		}
+		return err
+	})
 	writeResult(w, why, err)
 }
 

@@ -62,14 +62,37 @@ func (s *api) currentLine() []treaty.Position {
 }
 
 func (s *api) getLetters(w http.ResponseWriter, r *http.Request) {
-	letters, err := s.Intake.Letters(r.Context())
+	var letters sensorio.DeadLetters
+	err := s.eachAccord(func(a *Config) error {
+		older, err := a.Intake.Letters(r.Context())
+		letters.Total += older.Total
+		letters.Letters, letters.LetIn = newest(older.Letters, letters.Letters), cmp.Or(letters.LetIn, older.LetIn)
+		return err
+	})
 	writeResult(w, letters, err)
 }
 
 func (s *api) postRedrive(w http.ResponseWriter, r *http.Request) {
-	result, err := s.Intake.Redrive(r.Context())
+	var result sensorio.Redriven
+	err := s.eachAccord(func(a *Config) error {
+		older, err := a.Intake.Redrive(r.Context())
+		if err != nil {
+			return err
+		}
+		a.Redriven(older)
+		result.Letters += older.Letters
+		result.Again += older.Again
+		result.Each = newest(older.Each, result.Each)
+		return nil
+	})
 	if err == nil {
 		s.audit(r, "dead letters are decoded again")
 	}
 	writeResult(w, result, err)
+}
+
+// newest joins two lists of dead letters, and keeps as many as one response may have.
+func newest[T any](older, newer []T) []T {
+	older = append(older, newer...)
+	return older[max(0, len(older)-sensorio.MaxListed):]
 }

@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -30,7 +31,26 @@ type InviteEnded struct {
 }
 
 func (s *api) getInvites(w http.ResponseWriter, _ *http.Request) {
-	writeJSON(w, http.StatusOK, s.Invites.List())
+	var all []invite.Invitation
+	err := s.eachAccord(func(a *Config) error {
+		all = append(a.Invites.List(), all...)
+		return nil
+	})
+	writeResult(w, all, err)
+}
+
+// endLinks revokes an observer's links under all accords, because each accord serves the links that it has made.
+func (s *api) endLinks(name string) error {
+	unknown := invite.ErrUnknown
+	err := s.eachAccord(func(a *Config) error {
+		err := a.Invites.End(name, time.Now())
+		if errors.Is(err, invite.ErrUnknown) {
+			return nil
+		}
+		unknown = nil
+		return err
+	})
+	return cmp.Or(err, unknown)
 }
 
 func (s *api) postInvite(w http.ResponseWriter, r *http.Request) {
@@ -49,6 +69,10 @@ func (s *api) postInvite(w http.ResponseWriter, r *http.Request) {
 		writeError(w, http.StatusBadRequest, err)
 		return
 	}
+	if err := s.endLinks(request.Name); err != nil && !errors.Is(err, invite.ErrUnknown) {
+		writeError(w, http.StatusInternalServerError, err)
+		return
+	}
 	token, err := s.Invites.Invite(request.Name, time.Now())
 	if err != nil {
 		writeError(w, http.StatusInternalServerError, err)
@@ -62,7 +86,7 @@ func (s *api) postInvite(w http.ResponseWriter, r *http.Request) {
 
 func (s *api) deleteInvite(w http.ResponseWriter, r *http.Request) {
 	name := r.PathValue("name")
-	switch err := s.Invites.End(name, time.Now()); {
+	switch err := s.endLinks(name); {
 	case errors.Is(err, invite.ErrUnknown):
 		writeError(w, http.StatusNotFound, err)
 		return
@@ -71,7 +95,12 @@ func (s *api) deleteInvite(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.audit(r, "an observer's link is revoked", slog.String("observer", name))
-	verdicts, err := s.Recordings.VerdictsCiting(form.InvitedSensor(name))
+	var verdicts []inspect.CitingVerdict
+	err := s.eachAccord(func(a *Config) error {
+		older, err := a.Recordings.VerdictsCiting(form.InvitedSensor(name))
+		verdicts = append(older, verdicts...)
+		return err
+	})
 	if err != nil {
 		writeError(w, http.StatusInternalServerError,
 			fmt.Errorf("the link is revoked, but the verdicts that rest on it cannot be listed: %w", err))

@@ -19,11 +19,16 @@ type ReviewQueue struct {
 }
 
 func (s *api) reviewQueue() (q ReviewQueue, err error) {
-	if q.Waiting, err = s.Inspector.ReviewEvents(); err != nil {
+	if q.Waiting, err = s.reviewEvents(); err != nil {
 		return q, err
 	}
-	q.Continuing = s.Events.Continuing()
-	q.Decided, err = s.Inspector.DecidedEvents()
+	if q.Decided, err = inspectAll(s, (*inspect.Inspector).DecidedEvents); err != nil {
+		return q, err
+	}
+	err = s.eachAccord(func(a *Config) error {
+		q.Continuing += a.Events.Continuing()
+		return nil
+	})
 	return q, err
 }
 
@@ -33,9 +38,13 @@ func (s *api) getReviewQueue(w http.ResponseWriter, _ *http.Request) {
 }
 
 func (s *api) postReviewStop(w http.ResponseWriter, r *http.Request) {
-	n := s.Events.Stop()
+	n := 0
+	err := s.eachAccord(func(a *Config) error {
+		n += a.Events.Stop()
+		return nil
+	})
 	s.audit(r, "decisions on events no longer cover further findings", slog.Int("stopped", n))
-	writeJSON(w, http.StatusOK, map[string]int{"stopped": n})
+	writeResult(w, map[string]int{"stopped": n}, err)
 }
 
 // decideEvent applies a decision to all pending reviews of an event, and writes it to the audit log. The result has the

@@ -69,6 +69,11 @@ type Config struct {
 	InvitesDisabled error
 	// ReportListener describes the listener for observers' reports.
 	ReportListener func() (address string, usesTLS bool)
+	// Redriven receives the result of each redrive.
+	Redriven func(sensorio.Redriven)
+
+	// Others calls `do` for each other accord that accepts evidence, newest first, until it fails. It may be nil.
+	Others func(do func(*Config) error) error
 }
 
 type api struct{ Config }
@@ -85,7 +90,7 @@ func (s *api) routes() *router {
 	m.HandleFunc("GET /openapi.yaml", anybody, getOpenAPI)
 	m.HandleFunc("GET /healthz", anybody, s.getHealth)
 	m.Handle("GET /metrics", anybody, promhttp.HandlerFor(s.Metrics, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
-	m.HandleFunc("GET /v1/review", readerIfHidden, list(s.Inspector.Reviews))
+	m.HandleFunc("GET /v1/review", readerIfHidden, list(s.reviews))
 	m.HandleFunc("GET /v1/review/events", readerIfHidden, s.getReviewQueue)
 	m.HandleFunc("POST /v1/review/stop", dutyAct, s.postReviewStop)
 	m.HandleFunc("POST /v1/review/{incident}", dutyAct, signing(s.postReview))
@@ -93,8 +98,8 @@ func (s *api) routes() *router {
 	m.HandleFunc("GET /v1/why", readerIfHidden, s.getWhy)
 	m.HandleFunc("GET /v1/coverage", reader, s.getCoverage)
 	m.HandleFunc("GET /v1/evidence/{verdict}", auditedReader, s.getExhibit)
-	m.HandleFunc("GET /v1/notes", anybody, list(s.Inspector.Notes))
-	m.HandleFunc("GET /v1/decisions", anybody, list(s.Inspector.Decisions))
+	m.HandleFunc("GET /v1/notes", anybody, list(s.notes))
+	m.HandleFunc("GET /v1/decisions", anybody, list(s.decisions))
 	m.HandleFunc("POST /v1/remarks", dutyAct, signing(file(s, "remark", s.Filer.Remark)))
 	m.HandleFunc("POST /v1/withdrawals", dutyAct, signing(file(s, "withdrawal", s.Filer.Withdraw)))
 	m.HandleFunc("POST /v1/withdrawals/event", dutyAct, signing(s.postEventWithdrawal))

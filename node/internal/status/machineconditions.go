@@ -21,7 +21,8 @@ func (c *conditions) machine() {
 			direction = "ahead of"
 		}
 		c.fault(alert.Clock, time.Time{},
-			"repair this machine's time sources: evidence sealed by a wrong clock does not count as independent",
+			"repair this machine's time sources: evidence sealed by a wrong clock does not count as independent; "+
+				"then truceline sensor redrive recovers the messages that it refused",
 			"this node's clock is %s %s the clocks of %d other nations",
 			off.Abs().Round(100*time.Millisecond), direction, n)
 	}
@@ -36,7 +37,7 @@ func (c *conditions) machine() {
 
 func (c *conditions) keysAndEvidence() {
 	if c.s.KeysGone {
-		c.fault(alert.KeysGone, time.Time{}, "put them back from your offline copy; do not stop the node before",
+		c.fault(alert.KeysGone, time.Time{}, remedies["keys-gone"],
 			"this node's keys are no longer in %s, so it cannot start again", c.s.KeysAt)
 	}
 	if why := cmp.Or(c.s.CitedCopy.Problem, c.s.Exhibits.CopyProblem); why != "" {
@@ -65,16 +66,21 @@ func (c *conditions) keysAndEvidence() {
 // ClockError returns how far this node's clock is surely ahead of the median of its peers' clocks. ok is false with
 // fewer than 2f+1 readings, because f liars could then control the median.
 func ClockError(s *Status) (ahead time.Duration, nations int, ok bool) {
-	var offsets []time.Duration
+	offsets := clockOffsets(s)
+	if len(offsets) < 2*s.Network.F+1 {
+		return 0, len(offsets), false
+	}
+	return -offsets[(len(offsets)-1)/2], len(offsets), true
+}
+
+// clockOffsets returns how far each connected peer's clock is surely ahead of this node's, in ascending order.
+func clockOffsets(s *Status) (offsets []time.Duration) {
 	for _, p := range s.Peers {
 		if p.Connected && p.ClockAhead != nil {
 			// A congested link delays one direction only, which looks like an offset of up to half the round trip.
 			offsets = append(offsets, *p.ClockAhead-min(max(*p.ClockAhead, -p.RTT/2), p.RTT/2))
 		}
 	}
-	if len(offsets) < 2*s.Network.F+1 {
-		return 0, len(offsets), false
-	}
 	slices.Sort(offsets)
-	return -offsets[(len(offsets)-1)/2], len(offsets), true
+	return offsets
 }

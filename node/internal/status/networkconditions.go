@@ -54,6 +54,7 @@ var remedies = map[member.ProblemKind]string{
 		"(docs/operators/storage.md#a-start-from-a-snapshot)",
 	member.NoQuorum: "bring back the nations that are not connected; " +
 		"if too many are in backup mode, see docs/operators/recovery.md#restore",
+	"keys-gone":     "put them back from your offline copy; do not stop the node before",
 	"index":         "restart the node; if that does not help, truceline node fsck",
 	member.NoLeader: "nothing: the nations choose another within seconds; if not, check the connections",
 }

@@ -59,28 +59,31 @@ func (c *conditions) sensors() {
 					src.LateBy.Round(time.Second)),
 			})
 		}
-		if src.Lost > 0 {
-			c.add(alert.Condition{
-				Kind: alert.MessagesLost, Class: alert.Task, About: src.ID,
-				Do:   "datagrams need a larger receive buffer (set net.core.rmem_max to 8388608) or a faster disk",
-				What: fmt.Sprintf("source %s has lost %d messages since the start", src.ID, src.Lost),
-			})
+	}
+	c.sensorFaults()
+}
+
+func (c *conditions) sensorFaults() {
+	faults := c.s.SensorFaults
+	if faults == nil {
+		faults = faultsSinceStart(&c.s.Sensors)
+	}
+	for _, f := range faults {
+		k := alert.Condition{Kind: f.Kind, Class: alert.Task, About: f.About}
+		switch {
+		case f.Kind == alert.DeadLetters:
+			k.What = fmt.Sprintf("%d sensor messages could not be read", f.Count)
+			k.Do = "truceline sensor letters lists them with the reasons; " +
+				"after correcting the cause, truceline sensor redrive"
+		case f.About == rawLog:
+			k.What = fmt.Sprintf(
+				"sensor messages were lost: the raw log lacks at least %d bytes that the disk had stored", f.Count)
+			k.Do = "check the disk, and find out what removed files from data/raw; this alarm ends after an hour"
+		default:
+			k.What = fmt.Sprintf("source %s has lost %d messages", f.About, f.Count)
+			k.Do = "datagrams need a larger receive buffer (set net.core.rmem_max to 8388608) or a faster disk"
 		}
-	}
-	if n := c.s.Sensors.RawLost; n > 0 {
-		c.add(alert.Condition{
-			Kind: alert.MessagesLost, Class: alert.Task, About: "raw log",
-			What: fmt.Sprintf("sensor messages were lost: the raw log lacks at least %d bytes that the disk had stored", n),
-			Do: "check the disk, and find out what removed files from data/raw; " +
-				"a restart ends this alarm once a sensor has reported again",
-		})
-	}
-	if n := c.s.Sensors.DeadLetters; n > 0 {
-		c.add(alert.Condition{
-			Kind: alert.DeadLetters, Class: alert.Task, What: fmt.Sprintf("%d sensor messages could not be read", n),
-			Do: "truceline sensor letters lists them with the reasons; " +
-				"after correcting the cause, truceline sensor redrive",
-		})
+		c.add(k)
 	}
 }
 

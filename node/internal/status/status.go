@@ -106,6 +106,8 @@ type Status struct {
 	BlindSectors []cover.BlindSector `json:"blind_sectors,omitempty"`
 	// Silence is how long each sensor source may send nothing before an alarm is raised, measured by Clock.
 	Silence map[string]time.Duration `json:"silence_ns,omitempty"`
+	// SensorFaults lists the recent losses and rejections of messages. It is nil in the status of an older program.
+	SensorFaults []SensorFault `json:"sensor_faults,omitzero"`
 	// SensorsExposed means that the accord is not an exercise, and that node.yaml lacks hide_sensors.
 	SensorsExposed bool `json:"sensors_exposed,omitempty"`
 	// Alerts is the state of alert delivery, or nil if no receiver is configured.

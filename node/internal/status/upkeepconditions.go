@@ -2,6 +2,7 @@ package status
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"truceline/node/alert"
@@ -15,6 +16,8 @@ type Certificate struct {
 	NotAfter time.Time `json:"not_after"`
 	// Vital means that no client can connect once the certificate has expired.
 	Vital bool `json:"vital,omitempty"`
+	// Problem is why the listener cannot use its present files, and keeps this certificate.
+	Problem string `json:"problem,omitempty"`
 }
 
 // Backup is the state of the machine's backups.
@@ -28,6 +31,14 @@ type Backup struct {
 func (c *conditions) certificates() {
 	const day = 24 * time.Hour
 	for _, cert := range c.s.Certificates {
+		if setting, _, _ := strings.Cut(cert.Use, "."); cert.Problem != "" {
+			c.add(alert.Condition{
+				Kind: alert.CertificateUnusable, Class: alert.Fault, About: setting,
+				What: fmt.Sprintf("the files of %s are unusable, so the previous ones stay in use: %s", setting,
+					strings.ReplaceAll(cert.Problem, "\n", "; ")),
+				Do: "install a matching certificate and key that the node's account can read; it needs no restart",
+			})
+		}
 		left, date := cert.NotAfter.Sub(c.now), cert.NotAfter.UTC().Format("2006-01-02 15:04 UTC")
 		k := alert.Condition{
 			Kind: alert.CertificateExpiring, Class: alert.News,

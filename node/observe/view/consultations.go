@@ -72,6 +72,8 @@ type ConsultationList struct {
 	Consultations []Consultation `json:"consultations"`
 	// Next is the path of the next, older page, if there is one.
 	Next string `json:"next,omitempty"`
+	// EarlierAccord is the predecessor, if any. Its own list is below /accords/DIGEST/.
+	EarlierAccord treaty.Hash `json:"earlier_accord,omitzero"`
 }
 
 const (
@@ -125,7 +127,7 @@ func (r *Reader) Consultation(entry treaty.Hash, before uint64) (c Consultation,
 
 // Consultations returns a page of the consultations that match f.
 func (r *Reader) Consultations(f ConsultationFilter, p Paging) (ConsultationList, error) {
-	list := ConsultationList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed()}
+	list := ConsultationList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed(), EarlierAccord: r.Accord().Follows}
 	rows, err := r.Index.Consultations(min(p.Before, list.Size), p.Limit+1, f.matcher(r.Index))
 	if err != nil {
 		return list, err

@@ -29,6 +29,8 @@ type MisbehaviourList struct {
 	Misbehaviour []Misbehaviour `json:"misbehaviour"`
 	// Next is the path of the next, older page, if there is one.
 	Next string `json:"next,omitempty"`
+	// EarlierAccord is the predecessor, if any. Its own list is below /accords/DIGEST/.
+	EarlierAccord treaty.Hash `json:"earlier_accord,omitzero"`
 }
 
 // Misbehaviour returns the proof with the given id.
@@ -42,7 +44,7 @@ func (r *Reader) Misbehaviour(id treaty.Hash) (Misbehaviour, error) {
 
 // Misbehaviours returns a page of the proofs of misbehaviour.
 func (r *Reader) Misbehaviours(p Paging) (MisbehaviourList, error) {
-	list := MisbehaviourList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed()}
+	list := MisbehaviourList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed(), EarlierAccord: r.Accord().Follows}
 	indexes, err := r.Index.Misbehaviours(min(p.Before, list.Size), p.Limit+1)
 	if err != nil {
 		return list, err

@@ -122,6 +122,8 @@ type VerdictList struct {
 	Verdicts []Verdict `json:"verdicts"`
 	// Next is the path of the next, older page, if there is one.
 	Next string `json:"next,omitempty"`
+	// EarlierAccord is the predecessor, if any. Its own list is below /accords/DIGEST/.
+	EarlierAccord treaty.Hash `json:"earlier_accord,omitzero"`
 }
 
 // Verdict returns the verdict with the given id.
@@ -223,7 +225,7 @@ type Paging struct {
 
 // Verdicts returns a page of the verdicts that match f.
 func (r *Reader) Verdicts(f *Filter, p Paging) (VerdictList, error) {
-	list := VerdictList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed()}
+	list := VerdictList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed(), EarlierAccord: r.Accord().Follows}
 	missing := r.RequireList(f.From)
 	indexes, err := r.Index.Matching(f, 0, min(p.Before, list.Size), p.Limit+1)
 	if err != nil {

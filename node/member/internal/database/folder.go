@@ -90,6 +90,9 @@ func MarkFolder(db *pebble.DB, fs vfs.FS, dir string) error {
 		if err != nil {
 			return fmt.Errorf("mark the data folder: %w", err)
 		}
+		if info, err := fs.Stat(dir); err == nil {
+			inheritOwner(f.Fd(), info.Sys())
+		}
 		folder, err := fs.OpenDir(dir)
 		if err == nil {
 			err = errors.Join(folder.Sync(), folder.Close())

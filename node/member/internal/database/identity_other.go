@@ -4,3 +4,5 @@ package database
 
 // identityOf is implemented only on Linux.
 func identityOf(any) (p FileIdentity, ok bool) { return p, false }
+
+func inheritOwner(uintptr, any) {}

@@ -24,6 +24,12 @@ const pagedWithin = 15 * time.Second
 // lateAlarmFor is how long the alarm about late detections outlasts the last of them.
 const lateAlarmFor = 10*time.Minute + reconnectWithin
 
+// These are the quiet periods after which the alarms about rejected and lost messages end.
+const (
+	rejectedAlarmFor = 15*time.Minute + reconnectWithin
+	lostAlarmFor     = time.Hour
+)
+
 // alarm is one of the conditions that `truceline node status` reports.
 type alarm struct {
 	Kind, Class, About, What string
@@ -125,10 +131,10 @@ func (c *Checker) dueAlarms(fs faults, k treaty.Nation, t treaty.Time) (due []du
 		add(sent, "sensors-late", "")
 	}
 	add(steady(lasting) && lasted(lasting, has(plot.LostArchive)), "archive", "")
-	for _, f := range fs { // the alarm ends with the next restart, and a file that a restart has just begun may be empty
+	for _, f := range fs { // a file that a restart has just begun may be empty
 		before := f.From.Add(-2 * lasting)
 		hadData := !fs.restarted(k, before, f.From-1) && !fs.at(k, before, f.From, plot.Pause, plot.SilentSensors)
-		add(f.Kind == plot.LostRawLog && f.Affects(k) && f.Until > t && !fs.restarted(k, f.From+1, t) && hadData,
+		add(f.Kind == plot.LostRawLog && f.Affects(k) && f.Until > t && t.Sub(f.From) < lostAlarmFor && hadData,
 			"messages-lost", "")
 	}
 	return due
@@ -206,7 +212,8 @@ func (c *Checker) ExpectCalm(ctx context.Context) {
 			busy := a.Kind == "alerts-fail" && time.Since(a.Since) < 5*time.Second // see Pager
 			return byHostile || busy || len(hostile) > 0 && slices.Contains(hostileKinds, a.Kind) ||
 				a.Kind == "evidence-lost" && lostEvidence || a.Kind == "sensors-late" && hadBacklog ||
-				a.Kind == "dead-letters" && fs.at(k, 0, now(), plot.BadMessages)
+				a.Kind == "dead-letters" && fs.at(k, now().Add(-rejectedAlarmFor), now(), plot.BadMessages) ||
+				a.Kind == "messages-lost" && fs.at(k, now().Add(-lostAlarmFor), now(), plot.LostRawLog)
 		})
 		c.expect(Alarms, err == nil && len(alarms) == 0, now(), "%s has alarms without a fault: %v (%v)", k, alarms, err)
 		open := slices.DeleteFunc(c.openAlerts(k), func(a alert) bool {
