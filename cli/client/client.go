@@ -55,11 +55,19 @@ func New(at string) (*Client, error) {
 	if _, err := os.Stat(filepath.Join(at, nodedir.NodeFile)); err == nil && at != "" {
 		return ledgerOf(at)
 	}
+	if machine := nodedir.Machine(at); machine != at && nodedir.RunningIn(machine) != nil {
+		return ledgerOf(at) // the first accord's subfolder has no node.yaml
+	}
 	return atAddress(at)
 }
 
 func ledgerOf(dir string) (*Client, error) {
+	machine := nodedir.Machine(dir)
 	at, err := operatorAddress(dir)
+	if err != nil && machine != dir { // the active node also serves the accords that have ended
+		at, err = operatorAddress(machine)
+		at += "/accords/" + filepath.Base(dir)
+	}
 	if err != nil {
 		return nil, err
 	}

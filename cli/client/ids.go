@@ -68,23 +68,38 @@ func VerdictID(c *ucli.Context) (treaty.Hash, error) {
 		if r := nodedir.RunningIn(c.String("dir")); r != nil && r.Observe != "" && !c.IsSet("from") {
 			from = r.Observe
 		}
-		cl, err := New(from)
-		if err != nil {
-			return nil, err
+		ids, earlier, err := verdictsBeginning(c, from)
+		for n := 0; n < maxEarlierAccords && len(ids) == 0 && !earlier.IsZero(); n++ {
+			ids, earlier, _ = verdictsBeginning(c, ofAccord(from, earlier)) // the node need not have that ledger
 		}
-		all, err := NewestVerdicts(c, cl, Filter{}, someVerdicts)
-		fits := func(v view.Verdict) bool { return strings.HasPrefix(v.ID.String(), c.Args().First()) }
-		if err == nil && all.Next != "" && !slices.ContainsFunc(all.Verdicts, fits) {
-			all, err = NewestVerdicts(c, cl, Filter{}, manyVerdicts)
-		}
-		if err != nil {
-			return nil, err
-		}
-		for _, v := range all.Verdicts {
+		return ids, err
+	})
+}
+
+// maxEarlierAccords bounds the search for an abbreviated id, which a lying node could make endless.
+const maxEarlierAccords = 8
+
+// verdictsBeginning returns the ids of one accord's verdicts that begin with the command's argument, and the accord's
+// predecessor.
+func verdictsBeginning(c *ucli.Context, from string) (ids []treaty.Hash, earlier treaty.Hash, err error) {
+	cl, err := New(from)
+	if err != nil {
+		return nil, earlier, err
+	}
+	all, err := NewestVerdicts(c, cl, Filter{}, someVerdicts)
+	fits := func(v view.Verdict) bool { return strings.HasPrefix(v.ID.String(), c.Args().First()) }
+	if err == nil && all.Next != "" && !slices.ContainsFunc(all.Verdicts, fits) {
+		all, err = NewestVerdicts(c, cl, Filter{}, manyVerdicts)
+	}
+	if err != nil {
+		return nil, earlier, err
+	}
+	for _, v := range all.Verdicts {
+		if fits(v) {
 			ids = append(ids, v.ID)
 		}
-		return ids, nil
-	})
+	}
+	return ids, all.EarlierAccord, nil
 }
 
 // WaitingFor returns the ids of the incidents and events that await the duty officer's review.

@@ -25,7 +25,9 @@ func (c *Client) useLocalTLS(dir string) error {
 	if f.OperatorTLS == nil {
 		return term.Usagef("the node in %s uses TLS, but node.yaml no longer has operator_tls: restart the node", dir)
 	}
-	cfg, err := httptls.Local(nodedir.TLSFiles(dir, f.OperatorTLS))
+	files := nodedir.TLSFiles(dir, f.OperatorTLS)
+	files.InUse = nodedir.TLSInUse(dir, "operator_tls")
+	cfg, err := httptls.Local(files)
 	if err != nil {
 		return term.BadInput(fmt.Errorf("operator_tls: %w", err))
 	}

@@ -82,7 +82,7 @@ func NewestVerdicts(c *ucli.Context, cl *Client, chosen Filter, limit int) (*vie
 				"ask another node"))
 		}
 		if read == 0 {
-			all.Exercise = got.Exercise
+			all.Exercise, all.EarlierAccord = got.Exercise, got.EarlierAccord
 		}
 		for _, v := range got.Verdicts {
 			if v.Verdict == nil {

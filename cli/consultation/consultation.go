@@ -124,6 +124,7 @@ func consultationList(c *ucli.Context) error {
 	if c.Bool("json") {
 		return term.PrintJSON(c, page)
 	}
+	defer client.NoteEarlier(c, page.EarlierAccord)
 	if page.Exercise {
 		term.Printf(c, "EXERCISE: none of this is real.\n")
 	}

@@ -45,6 +45,7 @@ func misbehaviourList(c *ucli.Context) error {
 	if c.Bool("json") {
 		return term.PrintJSON(c, page)
 	}
+	defer client.NoteEarlier(c, page.EarlierAccord)
 	if page.Exercise {
 		term.Printf(c, "EXERCISE: none of this is real.\n")
 	}

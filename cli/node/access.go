@@ -65,7 +65,7 @@ func actOnStopped(c *ucli.Context, act func(*node.Access) (details map[string]st
 		return term.BadInput(err)
 	}
 	defer func() { _ = lock.Unlock() }()
-	return auditCommandOn(c, dir, act)
+	return errors.Join(auditCommandOn(c, dir, act), giveTo(dir, filepath.Join(dir, durable.LockName)))
 }
 
 // auditCommandOn records a command in the audit log of a stopped node, and then calls `act`.

@@ -24,7 +24,8 @@ import (
 
 func backupCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "backup", Usage: "copy the data folder while the node runs", ArgsUsage: "FILE|FOLDER", Action: nodeBackup,
+		Name: "backup", Usage: "copy the data folder while the node runs", ArgsUsage: "FILE|FOLDER",
+		Action: nodedir.ForOwner(nodeBackup),
 		Description: "Writes the data of all accords, the officers and the audit log into one file. The file gets " +
 			"its name only after it has been checked. With recipients, here or under backup in node.yaml, " +
 			"it is encrypted with age before it reaches the disk. " +

@@ -63,6 +63,9 @@ func openAll(c *ucli.Context, dir string, f *nodefile.File) (io.ReadCloser, erro
 		}
 	}
 	all.open = append(all.open, func() (io.ReadCloser, error) {
+		if err := recordCredentials(dir, f); err != nil {
+			return nil, err
+		}
 		r, w := io.Pipe()
 		about := node.BackupInfo{Nation: f.Nation, Taken: time.Now().UTC().Truncate(time.Second)}
 		go func() { w.CloseWithError(node.BackupAccess(w, dir, about)) }()

@@ -18,7 +18,8 @@ import (
 
 func fsckCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "fsck", Usage: "check a stopped node's data, and repair it", Action: nodeFsck,
+		Name: "fsck", Usage: "check a stopped node's data, and repair it",
+		Action: nodedir.ForOwner(nodeFsck),
 		Description: "Lists the faults, and the repair for each. Without --repair it changes nothing. The exit " +
 			"code is 0 if there is no fault or all are repaired, and 1 otherwise. If the node needs a " +
 			"new store, the repair keeps the data that only this nation has. The node fetches the rest " +

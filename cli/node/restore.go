@@ -24,7 +24,8 @@ import (
 
 func restoreCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "restore", Usage: "restore a backup into a node's folder", ArgsUsage: "FILE", Action: nodeRestore,
+		Name: "restore", Usage: "restore a backup into a node's folder", ArgsUsage: "FILE",
+		Action: nodedir.ForOwner(nodeRestore),
 		Description: "The folder must have node.yaml and the keys. Each accord whose data is missing\n" +
 			"is restored; the others stay as they are. The node then starts in backup mode\n" +
 			"and signs nothing until that is safe (docs/operators/recovery.md).",
@@ -136,8 +137,9 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 		}
 		return term.BadInput(fmt.Errorf("%s was not restored: %w", file, err))
 	}
-	if err := errors.Join(restoreAccess(c, dir, accessCopy, about), giveTo(dir, append(made, restored...)...),
-		printBackup(c, file, about, size)); err != nil {
+	if err := errors.Join(renewOperatorToken(c, dir, f), retireCredentials(c, dir, f, accessCopy),
+		restoreAccess(c, dir, accessCopy, about), endReplacedLinks(dir, restored, about.Taken),
+		giveTo(dir, append(made, restored...)...), printBackup(c, file, about, size)); err != nil {
 		return err
 	}
 	for _, data := range skipped {
@@ -216,8 +218,7 @@ func checkSettings(dir string, f nodefile.File) (err error) {
 	_, errPages := run.ObserversConfig(dir, &f)
 	_, _, errSources := nodedir.Sources(dir, &f, slog.New(slog.DiscardHandler))
 	_, errAlerts := run.Receivers(dir, f.Alerts)
-	_, _, errTLS := run.ListenersTLS(dir, &f, slog.New(slog.DiscardHandler))
-	return errors.Join(errTLS, errPages, errSources, errAlerts)
+	return errors.Join(nodedir.CheckTLS(dir, &f), errPages, errSources, errAlerts)
 }
 
 // dataOf returns the data folder, within the node's folder dir, for the accord of backup b.

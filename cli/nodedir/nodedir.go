@@ -149,6 +149,23 @@ func TLSFiles(dir string, t *nodefile.TLS) httptls.Files {
 	return httptls.Files{Cert: resolve(t.Cert), Key: resolve(t.Key), CA: resolve(t.ClientCA)}
 }
 
+// CheckTLS returns an error unless the listeners' TLS files are usable. It writes nothing.
+func CheckTLS(dir string, f *nodefile.File) error {
+	check := func(setting string, t *nodefile.TLS) error {
+		if t == nil {
+			return nil
+		}
+		if _, err := httptls.Load(TLSFiles(dir, t), slog.New(slog.DiscardHandler)); err != nil {
+			return fmt.Errorf("%s: %w", setting, err)
+		}
+		return nil
+	}
+	return errors.Join(check("operator_tls", f.OperatorTLS), check("sensors_tls", f.SensorsTLS))
+}
+
+// TLSInUse returns the file in which a node keeps the last usable TLS files of a setting, such as operator_tls.
+func TLSInUse(dir, setting string) string { return filepath.Join(Machine(dir), "."+setting+".in-use") }
+
 // RelativeKeys converts a key folder or agent:SOCKET to the value of "keys" for a node.yaml in dir.
 func RelativeKeys(dir, keys string) (string, error) {
 	socket, ok := strings.CutPrefix(keys, keyagent.Prefix)
@@ -195,7 +212,7 @@ func lock(log *slog.Logger, nodeLocked bool, node, keys, data string) (unlock fu
 			_ = l.Unlock() // the process is ending; the kernel releases what is left
 		}
 	}
-	if err := os.MkdirAll(data, 0o700); err != nil {
+	if err := makeData(node, data); err != nil {
 		return nil, fmt.Errorf("make the data folder: %w", err)
 	}
 	dirs := []string{node, keys, data}

@@ -115,7 +115,7 @@ func (p *Page) list(w http.ResponseWriter, r *http.Request) {
 		p.fail(w, err)
 		return
 	}
-	v.Exercise = p.cfg.Net.Accord.Exercise
+	v.Exercise, v.EarlierAccord = p.cfg.Net.Accord.Exercise, p.cfg.Net.Accord.Follows
 	if below, all := wholeBelow(r.URL.Query()); all {
 		p.reportOmitted(&v, below)
 	}

@@ -216,6 +216,11 @@ func buildOnly(b []byte, dir string, log *slog.Logger) (n int, warnings []string
 			}
 		}
 	}
+	if list.Node != nil {
+		if unusable := nodedir.CheckTLS(dir, list.Node); unusable != nil {
+			warnings = append(warnings, strings.Split(unusable.Error(), "\n")...)
+		}
+	}
 	if list.Node != nil && inv != nil {
 		// Skip this check if the founding document is unreadable: `node run` reports that error.
 		if net, _, unread := nodedir.Founding(dir, list.Node); unread == nil {

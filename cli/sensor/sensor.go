@@ -7,6 +7,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/nodedir"
 	"truceline/cli/term"
 )
 
@@ -33,12 +34,13 @@ func Command() *ucli.Command {
 				Flags: append(formatFlags(), &ucli.IntFlag{Name: "limit", Usage: "show at most `N` detections; 0 shows all"}, term.JSONFlag()),
 			},
 			{
-				Name: "letters", Usage: "list rejected messages (dead letters) with the reasons", Action: sensorLetters,
-				Flags: nodeFlags(),
+				Name: "letters", Usage: "list rejected messages (dead letters) with the reasons",
+				Action: nodedir.ForOwner(sensorLetters),
+				Flags:  nodeFlags(),
 			},
 			{
 				Name: "redrive", Usage: "decode dead letters again after a correction",
-				Action: sensorRedrive,
+				Action: nodedir.ForOwner(sensorRedrive),
 				Description: "A running node decodes the letters with the configuration that it was started with. If the " +
 					"node is stopped, the command queues the letters according to the present node.yaml, and the " +
 					"next start decodes them.",

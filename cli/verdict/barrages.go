@@ -48,6 +48,7 @@ func verdictBarrages(c *ucli.Context, limit int) error {
 			js = append(js, barrage.Judged{ID: v.ID, Verdict: v.Verdict})
 		}
 		out.Exercise, out.Size = all.Exercise, all.Size
+		defer client.NoteEarlier(c, all.EarlierAccord)
 		if len(js) == limit {
 			defer term.Note(c, "Older verdicts were not read, so the oldest barrages may be cut: see --limit.\n")
 		}

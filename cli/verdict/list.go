@@ -59,6 +59,7 @@ func verdictList(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	defer client.NoteEarlier(c, all.EarlierAccord)
 	return showVerdicts(c, all)
 }
 

@@ -46,10 +46,11 @@ func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 		return nil, err
 	}
 	policy = offline.Restore(policy)
-	name := treaty.HashOf(policy)
+	name, earlier := treaty.HashOf(policy), treaty.Hash{}
 	if net, err := document.FoundingIn(c.String("policy"), policy); err != nil {
 		return nil, err
 	} else if net != nil {
+		earlier = net.Accord.Follows
 		if policy = cl.Log(net).Policy(); cl.Log(net) == net {
 			name = net.Digest // share the checkpoint file with truceline observe
 		}
@@ -89,7 +90,7 @@ func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 		return nil, fmt.Errorf("NOT VERIFIED: %w", err)
 	}
 	bar.Close()
-	all := &view.VerdictList{Size: uint64(l.Tree.N), Verdicts: []view.Verdict{}}
+	all := &view.VerdictList{Size: uint64(l.Tree.N), Verdicts: []view.Verdict{}, EarlierAccord: earlier}
 	for _, f := range slices.Backward(found) {
 		all.Exercise = f.Verdict.Exercise // Ledger.Verdicts has checked that all verdicts agree on this
 		if !chosen.Matches(f.Verdict) {

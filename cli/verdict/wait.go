@@ -65,6 +65,7 @@ func verdictWait(c *ucli.Context) error {
 			}
 		}
 		if time.Now().After(until) {
+			client.NoteEarlier(c, all.EarlierAccord)
 			err := fmt.Errorf("no matching verdict within %s%s: truceline verdict list --from %s lists all verdicts",
 				c.Duration("timeout"), unsettled(open), c.String("from"))
 			return &term.ExitError{Code: term.ExitNo, Err: err}

@@ -6,12 +6,15 @@ package httptls
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
 
 	"truceline/internal/durable"
 )
@@ -22,6 +25,8 @@ type Files struct {
 	Cert, Key string
 	// CA holds the certificate authorities that may issue the other end's certificate. It may be empty.
 	CA string
+	// InUse, if set, is where a Listener keeps a copy of the last usable files, for restarts and for Local.
+	InUse string
 }
 
 // Server loads the files, and returns a server configuration that reloads them when they change.
@@ -33,17 +38,47 @@ func Server(f Files, log *slog.Logger) (*tls.Config, error) {
 	return l.Config(), nil
 }
 
-// version returns the hashes of the files, so that a Listener can detect a change.
-func (f Files) version() (sums [3][sha256.Size]byte) {
-	for i, name := range []string{f.Cert, f.Key, f.CA} {
-		b, _ := readPEM(name) // serverConfig reports the error
-		sums[i] = sha256.Sum256(b)
-	}
-	return sums
+// contents holds what a listener's files contained at one time.
+type contents struct {
+	Paths [3]string `json:"paths"`
+	Cert  string    `json:"cert"`
+	Key   string    `json:"key"`
+	CA    string    `json:"ca,omitempty"`
 }
 
-func (f Files) serverConfig() (*tls.Config, error) {
-	own, err := f.keyPair()
+func (f Files) absolute() [3]string {
+	paths := [3]string{f.Cert, f.Key, f.CA}
+	for i, name := range paths {
+		if abs, err := filepath.Abs(name); name != "" && err == nil {
+			paths[i] = abs
+		}
+	}
+	return paths
+}
+
+func (f Files) read() (c contents, err error) {
+	text := func(name string) string {
+		if name == "" {
+			return ""
+		}
+		b, unread := readPEM(name)
+		err = errors.Join(err, unread)
+		return string(b)
+	}
+	c = contents{Paths: f.absolute(), Cert: text(f.Cert), Key: text(f.Key), CA: text(f.CA)}
+	return c, err
+}
+
+// readInUse returns the listener's copy of the last usable files. It ignores a copy of other files, which might lack an
+// authority that is required now.
+func (f Files) readInUse() (c contents, ok bool) {
+	b, err := durable.ReadKey(f.InUse, 4*maxPEM)
+	ok = err == nil && json.Unmarshal(b, &c) == nil && c.Paths == f.absolute()
+	return c, ok
+}
+
+func (f Files) serverConfig(c contents) (*tls.Config, error) {
+	own, err := f.parseKeyPair(c)
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +86,7 @@ func (f Files) serverConfig() (*tls.Config, error) {
 	if f.CA == "" {
 		return cfg, nil
 	}
-	cfg.ClientCAs, err = f.authorities()
+	cfg.ClientCAs, err = f.parseAuthorities([]byte(c.CA))
 	if err != nil {
 		return nil, err
 	}
@@ -81,23 +116,37 @@ func verifyClient(chain []*x509.Certificate, own *x509.Certificate, authorities 
 }
 
 // Local returns the TLS configuration for a client on the node's machine, which can read the listener's own certificate
-// and key.
+// and key, or its copy of the last usable ones.
 func Local(listener Files) (*tls.Config, error) {
+	var pairs []tls.Certificate
 	own, err := listener.keyPair()
-	if err != nil {
+	if err == nil {
+		pairs = append(pairs, own)
+	}
+	if c, ok := listener.readInUse(); ok {
+		if inUse, err := listener.parseKeyPair(c); err == nil {
+			pairs = append(pairs, inUse)
+		}
+	}
+	if len(pairs) == 0 {
 		return nil, err
 	}
+	var served atomic.Int32 // the index of the pair that the listener has presented
 	return &tls.Config{
 		// Skip the usual verification, because the listener's certificate need not name the local address.
 		// VerifyConnection instead requires exactly that certificate.
 		InsecureSkipVerify: true,
 		VerifyConnection: func(c tls.ConnectionState) error {
-			if !c.PeerCertificates[0].Equal(own.Leaf) {
+			i := slices.IndexFunc(pairs, func(p tls.Certificate) bool { return c.PeerCertificates[0].Equal(p.Leaf) })
+			if i < 0 {
 				return fmt.Errorf("the listener's certificate is not the one in %s", listener.Cert)
 			}
+			served.Store(int32(i))
 			return nil
 		},
-		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &own, nil },
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+			return &pairs[served.Load()], nil
+		},
 	}, nil
 }
 
@@ -122,15 +171,18 @@ func Client(f Files) (cfg *tls.Config, err error) {
 }
 
 func (f Files) keyPair() (tls.Certificate, error) {
+	c, err := Files{Cert: f.Cert, Key: f.Key}.read()
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	return f.parseKeyPair(c)
+}
+
+func (f Files) parseKeyPair(c contents) (tls.Certificate, error) {
 	if f.Cert == "" || f.Key == "" {
 		return tls.Certificate{}, errors.New("give both the certificate and its key")
 	}
-	cert, errCert := readPEM(f.Cert)
-	key, errKey := readPEM(f.Key)
-	if err := errors.Join(errCert, errKey); err != nil {
-		return tls.Certificate{}, err
-	}
-	pair, err := tls.X509KeyPair(cert, key)
+	pair, err := tls.X509KeyPair([]byte(c.Cert), []byte(c.Key))
 	if err != nil {
 		return pair, fmt.Errorf("%s and %s: %w; use a PEM certificate and its unencrypted PEM key", f.Cert, f.Key, err)
 	}
@@ -142,6 +194,10 @@ func (f Files) authorities() (*x509.CertPool, error) {
 	if err != nil {
 		return nil, err
 	}
+	return f.parseAuthorities(b)
+}
+
+func (f Files) parseAuthorities(b []byte) (*x509.CertPool, error) {
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(b) {
 		return nil, fmt.Errorf("%s contains no PEM certificate: convert it with openssl x509 -inform der", f.CA)
@@ -149,8 +205,10 @@ func (f Files) authorities() (*x509.CertPool, error) {
 	return pool, nil
 }
 
+const maxPEM = 1 << 20
+
 // readPEM reads a file without the byte order mark that Windows editors add.
 func readPEM(name string) ([]byte, error) {
-	b, err := durable.ReadFile(name, 1<<20)
+	b, err := durable.ReadFile(name, maxPEM)
 	return bytes.TrimPrefix(b, []byte("\ufeff")), err
 }

@@ -130,3 +130,31 @@ func TestCertificatesInUse(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a failed renewal that goes unreported, locks out local commands or prevents a restart, and a fallback
+// that ignores a newly required authority.
+func TestUnusableFiles(t *testing.T) {
+	ca, log := issue(t, nil, x509.ExtKeyUsageAny, time.Hour), slog.New(slog.DiscardHandler)
+	for i := range 3 {
+		f := issue(t, &ca, x509.ExtKeyUsageServerAuth, time.Hour)
+		f.InUse = f.Key + ".in-use"
+		must(Load(f, log))
+		file := []string{f.Cert, f.Key, f.CA}[i]
+		must(0, os.Rename(file, file+".away"))
+		restarted := must(Load(f, log))
+		if err := restarted.Problem(); err == nil || !strings.Contains(err.Error(), file) {
+			t.Errorf("without %s: %v", file, err)
+		}
+		if !listen(t, f)(must(Local(f))) {
+			t.Errorf("without %s a local client cannot connect", file)
+		}
+		must(0, os.Rename(file+".away", file))
+		if restarted.Certificates(); restarted.Problem() != nil {
+			t.Errorf("after the repair: %v", restarted.Problem())
+		}
+		f.CA += ".other"
+		if _, err := Load(f, log); err == nil {
+			t.Error("the copy stands in for another authority")
+		}
+	}
+}

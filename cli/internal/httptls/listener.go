@@ -1,12 +1,15 @@
 package httptls
 
 import (
-	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/json"
 	"encoding/pem"
 	"log/slog"
+	"os"
 	"sync"
+
+	"truceline/internal/durable"
 )
 
 // A Listener holds a listener's configuration, which requires client certificates if Files.CA is set. It reloads the
@@ -16,36 +19,66 @@ type Listener struct {
 	log   *slog.Logger
 
 	mu                 sync.Mutex
-	version            [3][sha256.Size]byte
+	inUse              contents
+	problem            error // why the files are not those in use
 	config             *tls.Config
 	chain, authorities []*x509.Certificate
 }
 
-// Load reads a listener's files.
+// Load reads a listener's files. If they are unusable, it takes the copy in Files.InUse.
 func Load(f Files, log *slog.Logger) (*Listener, error) {
-	l := &Listener{files: f, log: log, version: f.version()}
-	return l, l.load()
+	l := &Listener{files: f, log: log}
+	if c, ok := f.readInUse(); ok {
+		_ = l.use(c) // a corrupt copy is like none
+	}
+	if l.refresh(); l.config == nil {
+		return nil, l.problem
+	}
+	return l, nil
 }
 
-func (l *Listener) load() error {
-	config, err := l.files.serverConfig()
+func (l *Listener) use(c contents) error {
+	config, err := l.files.serverConfig(c)
 	if err != nil {
 		return err
 	}
-	l.config, l.chain, l.authorities = config, certificatesIn(l.files.Cert), certificatesIn(l.files.CA)
+	l.inUse, l.config, l.chain, l.authorities = c, config, certificatesIn(c.Cert), certificatesIn(c.CA)
 	return nil
 }
 
 // refresh loads changed files. The caller holds l.mu.
 func (l *Listener) refresh() {
-	version := l.files.version()
-	if version == l.version {
-		return
+	c, err := l.files.read()
+	if err == nil && (c != l.inUse || l.config == nil) {
+		if err = l.use(c); err == nil {
+			l.saveInUse()
+		}
 	}
-	l.version = version
-	if err := l.load(); err != nil {
+	if err != nil && l.problem == nil && l.config != nil {
 		l.log.Warn("the changed TLS files are unusable, so the previous ones stay in use", slog.Any("error", err))
 	}
+	l.problem = err
+}
+
+func (l *Listener) saveInUse() {
+	if l.files.InUse == "" {
+		return
+	}
+	b, err := json.Marshal(l.inUse)
+	if err == nil {
+		err = durable.WriteFile(l.files.InUse, b, 0o600)
+	}
+	if err != nil {
+		_ = os.Remove(l.files.InUse) // an outdated copy must not come into use again
+		l.log.Warn("the TLS files cannot be copied, so a failed renewal would prevent a start", slog.Any("error", err))
+	}
+}
+
+// Problem returns why the files were unusable when they were last read, or nil.
+func (l *Listener) Problem() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.problem
 }
 
 // Config returns the configuration for tls.NewListener. It returns nil if l is nil.
@@ -70,9 +103,8 @@ func (l *Listener) Certificates() (chain, authorities []*x509.Certificate) {
 }
 
 // certificatesIn returns the readable certificates of a PEM file.
-func certificatesIn(name string) (all []*x509.Certificate) {
-	text, _ := readPEM(name) // serverConfig has reported the error
-	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+func certificatesIn(text string) (all []*x509.Certificate) {
+	for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
 		if c, err := x509.ParseCertificate(block.Bytes); err == nil {
 			all = append(all, c)
 		}

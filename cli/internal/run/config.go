@@ -53,7 +53,7 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 	if cfg.Receivers, err = Receivers(dir, f.Alerts); err != nil {
 		return cfg, err
 	}
-	operatorTLS, sensorsTLS, errTLS := ListenersTLS(dir, f, log)
+	operatorTLS, sensorsTLS, errTLS := listenersTLS(dir, f, log)
 	interval, errInterval := f.BackupInterval()
 	if err := errors.Join(errTLS, errInterval); err != nil {
 		return cfg, err

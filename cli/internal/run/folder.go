@@ -25,6 +25,7 @@ type folder struct {
 	// Load fails.
 	known    map[treaty.Hash]*nodedir.Accord
 	watchdog watchdog
+	restored bool         // the operator has declared a restore, and the folder's secrets are not dropped yet
 	access   *node.Access // the officers and the audit log; shared by all accords, and kept when their nodes reopen
 }
 
@@ -47,7 +48,11 @@ func (f *folder) Load() (*changeover.Contents, error) {
 	if err != nil {
 		return nil, term.BadInput(err)
 	}
-	if err = f.openAccess(file.Before); err == nil {
+	if err = f.openAccess(file.Before); err == nil && f.restored {
+		f.log.Info("the folder is restored, so its operator's token is replaced")
+		f.restored, err = false, DropSecrets(f.dir)
+	}
+	if err == nil {
 		c.ActiveConfig, err = f.activeConfig(&accords[active])
 	}
 	if err == nil {

@@ -33,7 +33,7 @@ type Adversary func(f *nodefile.File, dir string, net *treaty.Network, keys node
 func Command(adversary Adversary) *ucli.Command {
 	return &ucli.Command{
 		Name: "run", Usage: "run the node",
-		Action: func(c *ucli.Context) error { return runNode(c, adversary) },
+		Action: nodedir.ForOwner(func(c *ucli.Context) error { return runNode(c, adversary) }),
 		Description: "SIGINT or SIGTERM stops the node cleanly; a second signal stops it at once. While it runs, " +
 			"FOLDER/running.json lists its addresses.",
 		Flags: []ucli.Flag{
@@ -82,6 +82,7 @@ func runNode(c *ucli.Context, adversary Adversary) error {
 	defer cancel()
 	defer heapgoal.Start()()
 	folder := newFolder(dir, adversary, log)
+	folder.restored = fromBackup
 	go folder.watchdog.run(ctx, func() { sendHeartbeat(dir, log) })
 	return changeover.Run(ctx, changeover.Config{
 		Folder: folder, Clock: changeover.SystemClock{}, Log: log,

@@ -17,13 +17,15 @@ import (
 	"truceline/node"
 )
 
-// ListenersTLS loads the TLS files of the operator's and the sensors' listeners; nil means plain HTTP.
-func ListenersTLS(dir string, f *nodefile.File, log *slog.Logger) (operator, sensors *httptls.Listener, err error) {
+// listenersTLS loads the TLS files of the operator's and the sensors' listeners; nil means plain HTTP.
+func listenersTLS(dir string, f *nodefile.File, log *slog.Logger) (operator, sensors *httptls.Listener, err error) {
 	load := func(setting string, t *nodefile.TLS) (*httptls.Listener, error) {
 		if t == nil {
 			return nil, nil
 		}
-		l, err := httptls.Load(nodedir.TLSFiles(dir, t), log)
+		files := nodedir.TLSFiles(dir, t)
+		files.InUse = nodedir.TLSInUse(dir, setting)
+		l, err := httptls.Load(files, log)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", setting, err)
 		}
@@ -50,6 +52,9 @@ func certificatesOf(setting string, l *httptls.Listener) (all []node.Certificate
 		// Only the expiry of the leaf certificate locks out all clients, because clients may bypass an expired
 		// intermediate.
 		add("cert", c, i == 0)
+	}
+	if err := l.Problem(); err != nil && len(all) > 0 {
+		all[0].Problem = err.Error()
 	}
 	for _, c := range authorities {
 		outlasts := func(other *x509.Certificate) bool { return other.NotAfter.After(c.NotAfter) }
