@@ -16,7 +16,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
 	ucli "github.com/urfave/cli/v2"
 	"gopkg.in/yaml.v3"
 
@@ -167,7 +166,7 @@ func endReplacedLinks(dir string, restored []string, taken time.Time) error {
 	}
 	later, err := a.Audit.Read(node.AuditQuery{Since: taken})
 	for _, data := range restored {
-		book, unread := invite.Open(vfs.Default, filepath.Join(data, "sources"))
+		book, unread := invite.OpenStopped(data)
 		if unread != nil {
 			return unread
 		}

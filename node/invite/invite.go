@@ -75,6 +75,11 @@ func Open(fs vfs.FS, dir string) (*Book, error) {
 	return b, nil
 }
 
+// OpenStopped is like Open, for the data folder of a stopped node. The caller holds the folder's lock.
+func OpenStopped(data string) (*Book, error) {
+	return Open(vfs.Default, vfs.Default.PathJoin(data, "sources"))
+}
+
 // CheckName returns an error if an observer's name is invalid.
 func CheckName(name string) error {
 	odd := func(r rune) bool {
