@@ -48,7 +48,9 @@ func (d *Description) readArchive(r *io.SectionReader) error {
 		if err != nil {
 			return err
 		}
-		return d.readWorkbook(content)
+		return d.readWorkbook(content, slices.ContainsFunc(a.files, func(f *zip.File) bool {
+			return strings.HasPrefix(entryName(f.Name), "xl/comments")
+		}))
 	case a.find(".kml") != nil:
 		return d.readKMZ(a)
 	case a.find(".shp") != nil:
@@ -113,7 +115,7 @@ func (d *Description) readKMZ(a *archive) error {
 		d.problemf("%s in the archive was not read", list)
 		d.disclose("further files", list)
 	}
-	if d.features == 0 {
+	if d.features+d.overlays == 0 {
 		return errNoPlaces
 	}
 	return nil

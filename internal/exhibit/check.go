@@ -25,7 +25,10 @@ func (d *Description) Check() error {
 		return errors.New("it has too many entries")
 	}
 	for _, o := range objects {
-		texts = append(texts, o.Name, o.Note)
+		texts = append(texts, o.Name)
+		if printableUpTo(o.Note, maxNote) != o.Note || o.From > o.Until {
+			return errors.New("a note is too long or not printable, or an object's period is empty")
+		}
 	}
 	for _, p := range d.Polygons {
 		texts = append(texts, p.Name)

@@ -78,7 +78,27 @@ type column struct {
 	unit  string
 	// negative is true for an otherwise unknown column whose name expresses doubt, such as "decoy".
 	negative bool
+	// dated is true for an otherwise unknown column whose name suggests a date, such as "ImageYear".
+	dated bool
 }
+
+// columnNames caches columnOf, because every feature of a layer repeats the names.
+type columnNames map[string]column
+
+func (n columnNames) column(name string) column {
+	c, ok := n[name]
+	if !ok {
+		c = columnOf(name)
+		n[name] = c
+	}
+	return c
+}
+
+var (
+	camelCase = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
+	dateName  = regexp.MustCompile(`date|time|year|seen|observed|acq|begin|^end$|when|dtg|дата|рік|год|datum|jahr|` +
+		`année|^rok|^data`)
+)
 
 func columnOf(name string) column {
 	normalized := normalize(name)
@@ -87,10 +107,13 @@ func columnOf(name string) column {
 			return column{field: f, unit: strings.Join(match[1:], "")}
 		}
 	}
-	if namesConfidence(name) {
+	if namesConfidence(camelCase.ReplaceAllString(name, "$1 $2")) {
 		return column{field: fieldConfidence}
 	}
-	return column{negative: hasReservation(normalized) && !strings.Contains(normalized, "uncertainty")}
+	return column{
+		negative: hasReservation(normalized) && !strings.Contains(normalized, "uncertainty"),
+		dated:    dateName.MatchString(normalized),
+	}
 }
 
 // parseNumber accepts a decimal point or comma, and returns NaN for anything else.

@@ -55,7 +55,7 @@ type Description struct {
 	// ParserFailure is set if the parser crashed or exceeded a limit, so that nothing is known about the file.
 	ParserFailure string `json:"parser_failure,omitempty"`
 
-	moreProblems, moreMetadata, vertices, features int
+	moreProblems, moreMetadata, vertices, features, overlays, noteBytes int
 }
 
 // Metadata is a named value in a file.
@@ -71,7 +71,10 @@ type Object struct {
 	Class     treaty.EventClass `json:"class,omitempty"` // zero if the label was not understood
 	CalibreMm uint32            `json:"calibre_mm,omitempty"`
 	Time      treaty.Time       `json:"time,omitempty"`
-	Note      string            `json:"note,omitempty"`
+	// From and Until enclose all dates, other than an exact Time, that the file gives for the object.
+	From  treaty.Time `json:"from,omitempty"`
+	Until treaty.Time `json:"until,omitempty"`
+	Note  string      `json:"note,omitempty"`
 	// Doubtful is set if the analyst may not be sure that the object is a real and intact weapon.
 	Doubtful bool `json:"doubtful,omitempty"`
 }
@@ -85,15 +88,20 @@ type Crater struct {
 }
 
 const (
-	maxListed = 40  // the most problems, and items of metadata, that are listed
-	maxText   = 300 // the most characters in a text
+	maxListed    = 40  // the most problems that are listed
+	maxDisclosed = 200 // the most items of metadata that are listed
+	maxText      = 300 // the most characters in a text
+	// An analyst's note may be as long as a spreadsheet's cell, until a file's notes together have maxNoteBytes.
+	maxNote, maxNoteBytes = 32_767, 2 << 20
 )
 
 // printable makes a text from a file safe for a terminal, and shortens it.
-func printable(s string) string {
+func printable(s string) string { return printableUpTo(s, maxText) }
+
+func printableUpTo(s string, limit int) string {
 	var out []rune
 	for _, r := range strings.TrimSpace(s) {
-		if len(out) == maxText {
+		if len(out) == limit {
 			return string(out) + "…"
 		}
 		if !unicode.IsPrint(r) {
@@ -117,10 +125,12 @@ func (d *Description) problemf(format string, args ...any) {
 	}
 }
 
+const notListed = " not shown, so this list is incomplete"
+
 func (d *Description) disclose(name, value string) {
 	switch item := (Metadata{printable(name), printable(value)}); {
 	case item.Value == "" || slices.Contains(d.Discloses, item):
-	case len(d.Discloses) == maxListed:
+	case len(d.Discloses) == maxDisclosed:
 		d.moreMetadata++
 	default:
 		d.Discloses = append(d.Discloses, item)
@@ -130,6 +140,9 @@ func (d *Description) disclose(name, value string) {
 // finish derives the fields that summarize the others.
 func (d *Description) finish() {
 	d.Area = enclose(d.Places())
+	if d.overlays > 0 && d.features == 0 {
+		d.Kind = "satellite"
+	}
 	need := func(detail string, missing bool) {
 		if missing {
 			d.Missing = append(d.Missing, detail)
@@ -143,7 +156,7 @@ func (d *Description) finish() {
 		d.Problems = append(d.Problems, fmt.Sprintf("and %d more problems", d.moreProblems))
 	}
 	if d.moreMetadata > 0 {
-		d.Discloses = append(d.Discloses, Metadata{"further items", fmt.Sprint(d.moreMetadata)})
+		d.Discloses = append(d.Discloses, Metadata{"further items", fmt.Sprint(d.moreMetadata, notListed)})
 	}
 }
 

@@ -1,10 +1,12 @@
 package exhibit
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
 // Analysts express doubt in countless ways. So a confidence or status column counts as doubtful unless its value is
@@ -41,8 +43,19 @@ var (
 		zerstört prawdopodobn możliw przypuszcz niepewn niepotwierdz makieta atrapa zniszcz`)
 	reservationWords = strings.Fields("not low doubt poss prob fake might could не pas nicht nie")
 
-	confidenceValue = regexp.MustCompile(`\d+(?:[.,]\d+)? ?%?|\pL+`)
-	percentage      = regexp.MustCompile(`\d+(?:[.,]\d+)? ?%`)
+	// verificationStems begin the words that a refusal turns into a doubt, as in "Verified: no".
+	verificationStems = strings.Fields(`verif confirm valid підтвердж перевір подтвержд провер vérifi bestätig
+		potwierdz zweryfik`)
+	refusal = whole(`no|n|none|false|0|pending|unknown|ні|нет|non|nein|nie`)
+	// lowGrade matches a value of a confidence that is not high, and filler the words between a name and its value.
+	lowGrade = whole(`\d.*|med|medium|moderate|fair|poor|weak|unknown|середня|низька|средняя|низкая|moyenne|faible|` +
+		`mittel|gering|niedrig|średnia|niska|[:=]`)
+	filler = whole(`[:=]|level|score|status|is|was|of|very|дуже|очень|très|sehr|bardzo`)
+	// harmless matches what expresses no doubt outside a note, as in "cloud: 10 %" or "priority: low".
+	harmless = regexp.MustCompile(`(?i)\w+://\S+|%|\blow\b|\bdo not\b|\bnot (?:for|applicable)\b`)
+
+	leadingNumber = regexp.MustCompile(`^\d+(?:[.,]\d+)?(?: ?%)?`)
+	percentage    = regexp.MustCompile(`\d+(?:[.,]\d+)? ?%`)
 )
 
 // A confidenceScale describes how the confidence values in one map layer or table are to be read.
@@ -98,16 +111,17 @@ func hasReservation(text string) bool {
 		return true
 	}
 	text = strings.ToLower(text)
-	for _, word := range wordsOf(text) {
+	tokens := tokensOf(text)
+	for i, word := range tokens {
 		switch {
 		case slices.Contains(confidenceNames, word):
-			if len(slices.DeleteFunc(confidenceValue.FindAllString(text, -1), isLow)) == 0 {
+			if !statesHigh(tokens[:i], tokens[i+1:]) {
 				return true
 			}
 			// Remove this word for confidence before the text is searched for reservationStems below. Otherwise the
 			// Ukrainian word "ймовірність" (probability) would match a stem that means "probably".
 			text = strings.ReplaceAll(text, word, " ")
-		case slices.Contains(reservationWords, word):
+		case slices.Contains(reservationWords, word), labelsDoubt(word, tokens[i+1:]):
 			return true
 		}
 	}
@@ -115,17 +129,137 @@ func hasReservation(text string) bool {
 		slices.ContainsFunc(reservationStems, func(stem string) bool { return strings.Contains(text, stem) })
 }
 
-// readDoubt sets o.Doubtful, and appends the reasons for doubt to o.Note.
-func (f *feature) readDoubt(o *Object, scale confidenceScale) {
-	status, confidence := f.values[fieldStatus], f.values[fieldConfidence]
-	o.Doubtful = hasReservation(o.Name) || hasReservation(o.Note) || scale.used && !scale.isHigh(confidence) ||
-		status != "" && !scale.isHigh(status) && (!present.MatchString(normalize(status)) || hasReservation(status))
-	notes := []string{o.Note, status, confidence}
+// tokensOf returns the words and numbers of a text, and the punctuation that joins or separates a name and a value.
+func tokensOf(text string) (tokens []string) {
+	for text != "" {
+		r, size := utf8.DecodeRuneInString(text)
+		switch {
+		case unicode.IsLetter(r):
+			size = len(text) - len(strings.TrimLeftFunc(text, unicode.IsLetter))
+		case r >= '0' && r <= '9':
+			size = len(leadingNumber.FindString(text[:min(len(text), 32)]))
+		case !strings.ContainsRune(":=.,;<", r):
+			text = text[size:]
+			continue
+		}
+		tokens, text = append(tokens, text[:size]), text[size:]
+	}
+	return tokens
+}
+
+func namesVerification(word string) bool {
+	word = strings.TrimPrefix(word, "is")
+	return word == "real" || word == "certain" ||
+		slices.ContainsFunc(verificationStems, func(stem string) bool { return strings.HasPrefix(word, stem) })
+}
+
+// valueIn returns the first of the tokens after a name that can be its value.
+func valueIn(after []string) string {
+	for _, word := range after[:min(len(after), 5)] {
+		if !filler.MatchString(word) {
+			return word
+		}
+	}
+	return ""
+}
+
+// statesHigh reports whether the tokens around a word for confidence give it a high value, as in "confidence: 0.95" or
+// "high confidence". A bare number before the word belongs to something else, as in "object 95 confidence 0.3".
+func statesHigh(before, after []string) bool {
+	var unknown confidenceScale
+	if value := valueIn(after); unknown.isHigh(value) || lowGrade.MatchString(value) {
+		return unknown.isHigh(value)
+	}
+	if len(before) == 0 || len(after) > 0 && lowGrade.MatchString(after[0]) {
+		return false
+	}
+	last := before[len(before)-1]
+	return unknown.isHigh(last) && !(parseNumber(last) > 1)
+}
+
+// labelsDoubt reports whether a word and the tokens after it read like "verified no" or "status: abandoned".
+func labelsDoubt(word string, after []string) bool {
+	if namesVerification(word) {
+		return refusal.MatchString(valueIn(after))
+	}
+	if len(after) < 2 || after[0] != ":" && after[0] != "=" || !fieldNames[fieldStatus].MatchString(word) {
+		return false
+	}
+	for n := 2; n <= min(len(after), 4); n++ { // a status has up to three words
+		if isPresent(strings.Join(after[1:n], " "), confidenceScale{}) {
+			return false
+		}
+	}
+	return true
+}
+
+// isPresent reports whether a status is known to describe a real and intact weapon.
+func isPresent(status string, scale confidenceScale) bool {
+	return scale.isHigh(status) || present.MatchString(normalize(status)) && !strings.Contains(status, "?")
+}
+
+// asideDoubts reports whether an attribute without a known meaning expresses doubt, as "FieldVerified: no" and
+// "analyst: probably a decoy" do.
+func asideDoubts(a Metadata) bool {
+	if hasReservation(a.Value) {
+		return hasReservation(harmless.ReplaceAllString(a.Value, " "))
+	}
+	return refusal.MatchString(normalize(a.Value)) &&
+		slices.ContainsFunc(wordsOf(camelCase.ReplaceAllString(a.Name, "$1 $2")), namesVerification)
+}
+
+// readDoubt sets o.Doubtful, and appends the reasons for doubt and the inexact dates to o.Note.
+func (d *Description) readDoubt(f *feature, o *Object, scale confidenceScale) {
+	status, confidence, doubts := f.values[fieldStatus], f.values[fieldConfidence], slices.Clone(f.doubts)
 	if scale.used && confidence == "" {
-		notes = append(notes, "(no confidence given)")
+		doubts = append(doubts, "no confidence given")
 	}
-	for _, reason := range f.doubts {
-		o.Doubtful, notes = true, append(notes, "("+reason+")")
+	for _, name := range f.groups {
+		if hasReservation(name) {
+			doubts = append(doubts, "in "+name)
+		}
 	}
-	o.Note = printable(strings.Join(slices.DeleteFunc(notes, func(s string) bool { return s == "" }), " "))
+	for _, a := range f.asides {
+		if asideDoubts(a) {
+			doubts = append(doubts, a.Name+": "+a.Value)
+		}
+	}
+	name := cmp.Or(f.values[fieldName], o.Name)
+	o.Doubtful = len(doubts) > 0 || hasReservation(name) || hasReservation(o.Note) ||
+		scale.used && !scale.isHigh(confidence) || status != "" && !isPresent(status, scale)
+
+	notes := []string{f.popup}
+	if name != o.Name { // the name was shortened
+		notes = append(notes, name)
+	}
+	for _, text := range []string{o.Note, status, confidence} {
+		if !f.popupShows(text) {
+			notes = append(notes, text)
+		}
+	}
+	for _, reason := range slices.Compact(slices.Concat(doubts, f.dates)) {
+		if !f.popupShows(strings.TrimPrefix(reason, "dated ")) {
+			notes = append(notes, "("+reason+")")
+		}
+	}
+	d.setNote(o, strings.Join(notes, " "))
+}
+
+// popupShows reports whether the popup has every word of a text, which the note then need not repeat.
+func (f *feature) popupShows(text string) bool {
+	return !slices.ContainsFunc(strings.Fields(text), func(word string) bool { return !strings.Contains(f.popup, word) })
+}
+
+// setNote stores an object's note. If the note must be cut, the object is doubtful, because the officer cannot see
+// whether the rest has a reservation.
+func (d *Description) setNote(o *Object, note string) {
+	limit := maxNote
+	if d.noteBytes > maxNoteBytes {
+		limit = maxText
+	}
+	if note = strings.TrimSpace(note); utf8.RuneCountInString(note) > limit {
+		o.Doubtful, note = true, "(too long to show: read it in the file) "+note
+	}
+	o.Note = printableUpTo(note, limit)
+	d.noteBytes += len(o.Note)
 }

@@ -21,6 +21,12 @@ type feature struct {
 	doubts     []string          // signs of doubt from further columns, such as one named "decoy"
 	err        error
 
+	groups []string    // the names of the enclosing folders, or of the sheet
+	asides []Metadata  // the attributes without a known meaning, which are searched for doubts and dates
+	dates  []string    // the inexact dates outside the note, as the file writes them
+	popup  string      // the text of a description that has a table
+	names  columnNames // shared by the features of a layer
+
 	values, units [fieldCount]string
 }
 
@@ -61,8 +67,10 @@ func (d *Description) readFeatures(features []feature) error {
 	if d.features += len(features); d.features > maxFeatures {
 		return errTooManyFeatures
 	}
-	columns := map[string]column{}
+	columns, names := map[string]column{}, columnNames{}
 	for i := range features {
+		features[i].names = names
+		features[i].expandPopups()
 		features[i].assignFields(columns)
 	}
 	craters := listsCraters(columns)
@@ -84,19 +92,29 @@ func (d *Description) readFeatures(features []feature) error {
 				2*maxOutlineM)
 		case craters:
 			crater := d.readCrater(f, object)
-			f.readDoubt(&crater.Object, scale)
+			d.readDoubt(f, &crater.Object, scale)
 			d.Craters = append(d.Craters, crater)
 		default:
-			labels := []string{f.values[fieldClass], f.values[fieldWeapon]}
-			if cmp.Or(labels...) == "" { // Google Earth gives a placemark only a name and a description
-				labels = []string{f.values[fieldName], f.values[fieldNote]}
-			}
-			d.readWeapon(f, &object, labels...)
-			f.readDoubt(&object, scale)
+			d.readWeapon(f, &object, f.labels()...)
+			d.readDoubt(f, &object, scale)
 			d.Objects = append(d.Objects, object)
 		}
 	}
 	return nil
+}
+
+// labels returns the texts that may name an object's weapon.
+func (f *feature) labels() []string {
+	name, class, model := f.values[fieldName], f.values[fieldClass], f.values[fieldWeapon]
+	if class+model == "" { // Google Earth gives a placemark only a name and a description
+		return []string{name, f.values[fieldNote]}
+	}
+	if f.popup != "" { // the name may have the calibre that the table lacks
+		if _, err := parseWeapon(name + " " + class); err == nil {
+			class = strings.TrimSpace(name + " " + class)
+		}
+	}
+	return []string{class, model}
 }
 
 // displayAttributes are those that GDAL and QGIS add to a layer that came from KML.
@@ -120,12 +138,17 @@ func (f *feature) assignFields(columns map[string]column) {
 		}
 		value, earlier := strings.TrimSpace(a.Value), f.values[c.field]
 		if c.field != fieldPlace {
-			value = printable(value)
+			value = printableUpTo(value, maxNote)
+		}
+		if strings.EqualFold(value, "<Null>") { // ArcGIS's empty cell
+			value = ""
 		}
 		switch {
 		case c.negative && !denial.MatchString(normalize(value)):
 			f.doubts = append(slices.Clip(f.doubts), a.Name+": "+value)
-		case value == "" || value == earlier || c.field == fieldUnknown:
+		case value == "" || value == earlier || c.negative:
+		case c.field == fieldUnknown:
+			f.asides = append(slices.Clip(f.asides), Metadata{a.Name, value})
 		case earlier == "":
 			f.values[c.field], f.units[c.field] = value, c.unit
 		// If there are several confidence or status columns, each of them must express certainty.
@@ -149,12 +172,16 @@ func listsCraters(columns map[string]column) bool {
 	var has [fieldCount]bool
 	for name, c := range columns {
 		has[c.field] = true
-		name = normalize(name)
-		if strings.HasPrefix(name, "crater") || strings.HasPrefix(name, "backaz") || strings.HasPrefix(name, "backbear") {
+		if namesCrater(name) {
 			return true
 		}
 	}
 	return has[fieldAzimuth] && !has[fieldClass]
+}
+
+func namesCrater(name string) bool {
+	name = normalize(name)
+	return strings.HasPrefix(name, "crater") || strings.HasPrefix(name, "backaz") || strings.HasPrefix(name, "backbear")
 }
 
 func (d *Description) reportColumns(columns map[string]column, craters bool) {
@@ -214,22 +241,11 @@ func (f *feature) position() (p treaty.Position, err error) {
 
 func (d *Description) readObject(f *feature) (o Object, err error) {
 	o.Name = printable(cmp.Or(f.values[fieldName], f.values[fieldID], f.where))
-	o.Note = printable(f.values[fieldNote])
-	o.Position, err = f.position()
-	if err != nil || f.values[fieldTime] == "" {
-		return o, err
+	o.Note = f.values[fieldNote]
+	if o.Position, err = f.position(); err == nil {
+		d.readDates(f, &o)
 	}
-	t, err := parseTimestamp(f.values[fieldTime])
-	if err != nil {
-		d.problemf("%s: %v", f.where, err)
-		return o, nil
-	}
-	t.zoned = t.zoned || f.units[fieldTime] == "utc"
-	d.addTime(t)
-	if t.zoned && !t.dayOnly {
-		o.Time = t.clock
-	}
-	return o, nil
+	return o, err
 }
 
 func (d *Description) readCrater(f *feature, o Object) Crater {

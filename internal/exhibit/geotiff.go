@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"regexp"
 	"slices"
+	"strings"
 
 	"truceline/internal/wgs84"
 	"truceline/sensorio/sapient"
@@ -18,6 +20,7 @@ const (
 	tagWidth, tagHeight                   = 256, 257
 	tagPixelScale, tagTiepoints           = 33550, 33922
 	tagTransformation, tagGeoKeys, tagRPC = 34264, 34735, 50844
+	tagCitations                          = 34737
 
 	keyModel, keyRaster, keyGeodeticCRS, keyProjectedCRS = 1024, 1025, 2048, 3072
 	keyProjection, keyLinearUnit                         = 3074, 3076
@@ -29,7 +32,7 @@ const aerialBelowM = 0.1
 // readGeoTIFF adds the footprint of a georeferenced TIFF file. It reads no pixels.
 func (d *Description) readGeoTIFF(r *io.SectionReader) {
 	tags, err := readTIFFNumbers(r, tagWidth, tagHeight,
-		tagPixelScale, tagTiepoints, tagTransformation, tagGeoKeys, tagRPC)
+		tagPixelScale, tagTiepoints, tagTransformation, tagGeoKeys, tagCitations, tagRPC)
 	if tags[tagTiepoints] == nil && tags[tagTransformation] == nil && tags[tagRPC] == nil {
 		return
 	}
@@ -150,12 +153,16 @@ func (g geoTIFF) inverseProjection(d *Description) (inverse, error) {
 	if g.keys[keyModel] == geographic {
 		code = datum
 	}
+	if code == 0 || code == userDefined {
+		code = g.citedCode()
+	}
 	within := func(first, last int) bool { return code >= first && code <= last }
 	switch unit := g.keys[keyLinearUnit]; {
 	case code == 4326 || code == 4979 || code == 4258:
 		return unprojected, nil
 	case unit != 0 && unit != metre:
-	case code == 3857:
+		return nil, errors.New("its coordinates are not in metres")
+	case code == 3857 || code == 3785:
 		return fromWebMercator, nil
 	case within(32601, 32660), within(32701, 32760), within(25828, 25838):
 		return func(x, y float64) (treaty.Position, error) { return fromUTM(code%100, code > 32700, x, y) }, nil
@@ -166,10 +173,61 @@ func (g geoTIFF) inverseProjection(d *Description) (inverse, error) {
 			return fromUTM((int(zone)+29)%60+1, false, 500_000+utmScale*(x-zone*1e6-500_000), utmScale*y)
 		}, nil
 	}
-	if code == 0 || code == userDefined {
-		return nil, errors.New("its coordinate system has no EPSG code")
+	if name, _ := g.citedSystem(); code == 0 && name != "" {
+		return nil, fmt.Errorf("its coordinate system %.60q is not supported", name)
+	}
+	if code == 0 {
+		return nil, errors.New("its projection or datum has no EPSG code")
 	}
 	return nil, fmt.Errorf("EPSG:%d is not supported", code)
+}
+
+// The patterns for a coordinate system's name in a citation, and for the normalized names of the supported systems.
+var (
+	projectedName  = regexp.MustCompile(`(?:PROJCS\["|PCS Name = |Projection Name = )([^"|\n]+)`)
+	geographicName = regexp.MustCompile(`(?:GEOGCS\["|GCS Name = )([^"|]+)`)
+
+	degreesName  = whole(`(?:gcs)?(?:wgs(?:19)?84|etrs(?:19)?89)`)
+	mercatorName = whole(`wgs(?:19)?84(?:web|pseudo)mercator(?:auxiliarysphere)?`)
+	utmName      = whole(`(?:wgs(?:19)?84|etrs(?:19)?89)utmzone(\d\d?)([ns])`)
+	krugerName   = whole(`(pulkovo1942|ukraine2000)gkzone(\d\d?)`)
+)
+
+// citedSystem returns the name of the coordinate system in the file's citations. Esri's programs put it there, and mark
+// the keys as user-defined.
+func (g geoTIFF) citedSystem() (name string, projected bool) {
+	const projectedModel, keyMethod = 1, 3075
+	var text strings.Builder
+	for _, b := range g.tags[tagCitations] {
+		text.WriteByte(byte(b))
+	}
+	if m := projectedName.FindStringSubmatch(text.String()); m != nil {
+		return m[1], true
+	}
+	// A projected system also cites its datum, but its coordinates are not degrees.
+	projected = g.keys[keyModel] == projectedModel || g.keys[keyProjection]+g.keys[keyMethod] != 0
+	if m := geographicName.FindStringSubmatch(text.String()); m != nil && !projected {
+		name = m[1]
+	}
+	return name, projected
+}
+
+// citedCode returns the EPSG code of a system that the keys leave user-defined, or 0.
+func (g geoTIFF) citedCode() int {
+	name, projected := g.citedSystem()
+	name = normalize(name)
+	utm, kruger := utmName.FindStringSubmatch(name), krugerName.FindStringSubmatch(name)
+	switch {
+	case !projected && (degreesName.MatchString(name) || g.keys[keyGeodeticCRS] == 4326):
+		return 4326
+	case mercatorName.MatchString(name):
+		return 3857
+	case utm != nil:
+		return map[string]int{"n": 32600, "s": 32700}[utm[2]] + int(parseNumber(utm[1]))
+	case kruger != nil:
+		return map[string]int{"pulkovo1942": 28400, "ukraine2000": 5558}[kruger[1]] + int(parseNumber(kruger[2]))
+	}
+	return 0
 }
 
 func unprojected(lon, lat float64) (treaty.Position, error) {

@@ -18,16 +18,52 @@ import (
 
 type placemark struct {
 	Name        string     `xml:"name"`
-	Description string     `xml:"description"`
-	When        string     `xml:"TimeStamp>when"`
-	Span        *struct{}  `xml:"TimeSpan"`
+	Description kmlHTML    `xml:"description"`
+	Snippet     string     `xml:"Snippet"`
 	Data        []kmlField `xml:"ExtendedData>Data"`
 	SchemaData  []kmlField `xml:"ExtendedData>SchemaData>SimpleData"`
+	kmlTime
 	kmlGeometry
+}
+
+// kmlHTML is a description. Its HTML may be escaped, or stand in the KML as elements.
+type kmlHTML struct {
+	Text     string     `xml:",chardata"`
+	Source   string     `xml:",innerxml"`
+	Elements []struct{} `xml:",any"`
+}
+
+func (h kmlHTML) String() string {
+	switch {
+	case len(h.Elements) > 0:
+		return strings.NewReplacer("<![CDATA[", "", "]]>", "").Replace(h.Source)
+	case htmlLayout.MatchString(h.Text):
+		return h.Text
+	}
+	return html.UnescapeString(h.Text)
+}
+
+// A kmlTime is an instant or a period.
+type kmlTime struct {
+	When  string `xml:"TimeStamp>when"`
+	Begin string `xml:"TimeSpan>begin"`
+	End   string `xml:"TimeSpan>end"`
+}
+
+func (t kmlTime) String() string {
+	text := t.When
+	if t.Begin != "" {
+		text += " from " + t.Begin
+	}
+	if t.End != "" {
+		text += " until " + t.End
+	}
+	return strings.TrimSpace(text)
 }
 
 type kmlField struct {
 	Name  string `xml:"name,attr"`
+	Label string `xml:"displayName"`
 	Value string `xml:"value"`
 	Text  string `xml:",chardata"`
 }
@@ -46,15 +82,12 @@ type kmlPolygon struct {
 // shapes returns a geometry's points and the outlines of its polygons. If it has both, the small polygons only outline
 // the same objects and are ignored.
 func (g *kmlGeometry) shapes() (shapes [][]treaty.Position, failed error) {
-	parse := func(text string) ([]treaty.Position, error) {
-		return parseShape(spacedComma.ReplaceAllString(text, ","), " \t\r\n", ",")
-	}
 	for _, text := range g.Points {
-		shape, err := parse(text)
+		shape, err := parseKMLShape(text)
 		shapes, failed = append(shapes, shape), cmp.Or(failed, err)
 	}
 	for _, p := range g.Polygons {
-		shape, err := polygonOf(append([]string{p.Boundary}, p.Holes...), parse)
+		shape, err := polygonOf(append([]string{p.Boundary}, p.Holes...), parseKMLShape)
 		if len(g.Points) == 0 || isArea(shape) {
 			shapes, failed = append(shapes, shape), cmp.Or(failed, err)
 		}
@@ -89,10 +122,15 @@ type kmlReader struct {
 	open     []kmlElement // the enclosing elements
 	count    int          // the number of placemarks so far
 	features []feature
+	// imageTime is the time of the first overlay that has one.
+	imageTime string
 }
 
-// A kmlElement is an element that has not ended. Placemarks inherit the name and time of a folder.
-type kmlElement struct{ kind, name, when string }
+// A kmlElement is an element that has not ended. Placemarks inherit the name, doubt and time of a folder.
+type kmlElement struct {
+	kind, name, doubt string
+	time              kmlTime
+}
 
 func (d *Description) readKML(text []byte, source kmlSource) error {
 	if xmlRoot(text).Local != "kml" {
@@ -115,6 +153,14 @@ func (d *Description) readKML(text []byte, source kmlSource) error {
 			return err
 		}
 	}
+	if len(r.features) == 0 && d.overlays > 0 {
+		return nil
+	}
+	if r.imageTime != "" {
+		for i, f := range r.features {
+			r.features[i].groups = append(slices.Clip(f.groups), "an image of "+r.imageTime)
+		}
+	}
 	return d.readFeatures(r.features)
 }
 
@@ -122,28 +168,37 @@ func (d *Description) readKML(text []byte, source kmlSource) error {
 // element onto r.open, so that the element's children are read next.
 func (r *kmlReader) element(start *xml.StartElement) (err error) {
 	var e struct {
-		Text string `xml:",chardata"`
-		Name string `xml:"name"`
-		When string `xml:"when"`
-		Link string `xml:"Link>href"`
-		URL  string `xml:"Url>href"`
-		Icon string `xml:"Icon>href"`
+		Text  string `xml:",chardata"`
+		Name  string `xml:"name"`
+		When  string `xml:"when"`
+		Begin string `xml:"begin"`
+		End   string `xml:"end"`
+		Link  string `xml:"Link>href"`
+		URL   string `xml:"Url>href"`
+		Icon  string `xml:"Icon>href"`
 	}
 	parent, kind := &r.open[len(r.open)-1], start.Name.Local
 	inFolder := parent.kind == "Folder" || parent.kind == "Document"
 	switch {
 	case kind == "Placemark":
 		return r.placemark(start)
+	case kind == "GroundOverlay":
+		return r.groundOverlay(start)
+	case kind == "description" && inFolder:
+		err = r.DecodeElement(&e, start)
+		if text := printableUpTo(parsePopup(e.Text).String(), maxNote); asideDoubts(Metadata{Value: text}) {
+			parent.doubt = "in a folder described as: " + text
+		}
 	case kind == "name" && inFolder:
 		err = r.DecodeElement(&e, start)
-		parent.name = e.Text
-	case kind == "TimeStamp" && inFolder:
+		parent.name = printable(e.Text)
+	case (kind == "TimeStamp" || kind == "TimeSpan") && inFolder:
 		err = r.DecodeElement(&e, start)
-		parent.when = e.When
+		parent.time = kmlTime{e.When, e.Begin, e.End}
 	case kind == "author":
 		err = r.DecodeElement(&e, start)
 		r.d.disclose("author", e.Name)
-	case kind == "NetworkLink", kind == "TimeSpan" && inFolder, strings.HasSuffix(kind, "Overlay"):
+	case kind == "NetworkLink", strings.HasSuffix(kind, "Overlay"):
 		err = r.DecodeElement(&e, start)
 		if !r.source.holds(cmp.Or(e.Link, e.URL)) {
 			r.d.problemf("a %s outside a placemark was not read", kind)
@@ -170,31 +225,45 @@ func (r *kmlReader) placemark(start *xml.StartElement) error {
 		f.where += " of " + r.source.name
 	}
 	for _, folder := range slices.Backward(r.open) {
-		p.When = cmp.Or(p.When, folder.when)
-		if name := printable(folder.name); hasReservation(name) {
-			f.doubts = append(f.doubts, "in "+name)
+		if folder.name != "" {
+			f.groups = append(f.groups, folder.name)
+		}
+		if folder.doubt != "" {
+			f.doubts = slices.Clip(append(f.doubts, folder.doubt))
 		}
 	}
+	p.kmlTime = r.inherit(p.kmlTime)
 	r.features = append(r.features, p.features(f)...)
 	return nil
 }
 
-var (
-	htmlTag     = regexp.MustCompile(`<[^>]*>`)
-	spacedComma = regexp.MustCompile(`\s*,\s*`)
-)
+// inherit returns t, or else the time of the nearest enclosing folder that has one.
+func (r *kmlReader) inherit(t kmlTime) kmlTime {
+	for _, folder := range slices.Backward(r.open) {
+		t = cmp.Or(t, folder.time)
+	}
+	return t
+}
 
 // features adds the placemark's attributes to f, and returns a copy of f for each of the placemark's shapes.
 func (p *placemark) features(f feature) []feature {
-	description := html.UnescapeString(htmlTag.ReplaceAllString(p.Description, " "))
-	f.attributes = []Metadata{{"name", p.Name}, {"description", description}, {"time", p.When}}
-	if p.Span != nil {
-		f.attributes = append(f.attributes, Metadata{"TimeSpan", "present"})
+	f.attributes = []Metadata{{"name", p.Name}, {"description", p.Description.String()}, {"time", p.kmlTime.String()}}
+	if p.Snippet != "" {
+		f.asides = []Metadata{{"snippet", p.Snippet}}
 	}
 	for _, field := range slices.Concat(p.Data, p.SchemaData) {
+		if field.Label != "" && columnOf(field.Name) == (column{}) {
+			field.Name = htmlTag.ReplaceAllString(field.Label, "")
+		}
 		f.attributes = append(f.attributes, Metadata{field.Name, cmp.Or(field.Value, field.Text)})
 	}
 	return f.at(p.shapes())
+}
+
+var spacedComma = regexp.MustCompile(`\s*,\s*`)
+
+func parseKMLShape(text string) ([]treaty.Position, error) {
+	return parseShape(spacedComma.ReplaceAllString(text, ","), " \t\r\n", ",")
 }
 
 // parseShape reads the coordinates of KML or WKT, given the characters that separate points and their numbers.

@@ -85,7 +85,7 @@ func (t photoTags) number(name string) float64 {
 	return parseNumber(t.text(name))
 }
 
-func (d *Description) readPhoto(r io.ReadSeeker, format *imageFormat) {
+func (d *Description) readPhoto(r *io.SectionReader, format *imageFormat) {
 	d.Format, d.MediaType, d.Kind = format.name, format.mediaType, "photo"
 	if format.decoder == imagemeta.ImageFormatAuto { // imagemeta cannot read it
 		d.disclose("unknown", "the tags of a "+format.name+" file are not listed")
@@ -96,9 +96,17 @@ func (d *Description) readPhoto(r io.ReadSeeker, format *imageFormat) {
 		sources = imagemeta.EXIF
 		d.disclose("unknown", "a PNG file's text chunks are not listed")
 	}
+	var xmp []Metadata
+	var errXMP error
 	_, err := imagemeta.Decode(imagemeta.Options{
 		R: &budgetReader{r, maxParsed}, ImageFormat: format.decoder, Sources: sources,
 		ShouldHandleTag: func(imagemeta.TagInfo) bool { return true },
+		HandleXMP: func(r io.Reader) error {
+			packet, err := io.ReadAll(r)
+			values, malformed := parseXMP(packet)
+			xmp, errXMP = append(xmp, values...), cmp.Or(errXMP, malformed)
+			return err
+		},
 		HandleTag: func(tag imagemeta.TagInfo) error {
 			if strings.HasPrefix(tag.Namespace, "IFD1") {
 				d.disclose("preview image", "it may show the picture before any editing")
@@ -108,13 +116,18 @@ func (d *Description) readPhoto(r io.ReadSeeker, format *imageFormat) {
 			return nil
 		},
 	})
-	if err != nil {
+	if err := cmp.Or(err, errXMP); err != nil {
 		d.problemf("the metadata was not read completely: %v", err)
+		d.disclose("unknown", "this list is incomplete, because some metadata could not be read")
 	}
-	d.Producer = cmp.Or(tags.text("Artist"), tags.text("Creator"))
-	d.readCameraPosition(tags)
-	d.readCameraTime(tags)
-	d.discloseTags(tags)
+	all := tags.withXMP(xmp)
+	d.Producer = cmp.Or(all.text("Artist"), all.text("Creator"))
+	d.readCameraPosition(all)
+	d.readCameraTime(all)
+	d.discloseTags(tags, xmp)
+	if format.decoder == imagemeta.JPEG {
+		d.discloseSegments(r)
+	}
 }
 
 func (d *Description) readCameraPosition(tags photoTags) {
@@ -187,9 +200,15 @@ func (d *Description) readCameraTime(tags photoTags) {
 // revealingTag matches the tags that can identify a person, a device or a place.
 var revealingTag = regexp.MustCompile(`(?i)^(make|model|software|hostcomputer|datetimeoriginal|gpsaltitude)$|` +
 	`artist|author|creator|owner|copyright|by-?line|contact|serial|uniqueid|comment|description|caption|` +
-	`title|keywords|person|city|location`)
+	`title|keywords|person|city|location|country|province|^state$|address|e-?mail|phone|credit|rights|licensor|` +
+	`headline|subject$|instructions|writer|people|filename|filepath|documentname|areainformation|gpsdestl|` +
+	`region.*name$`)
 
-func (d *Description) discloseTags(tags photoTags) {
+// positionProperty matches the XMP properties that give a place, such as a drone's home point or its laser's target.
+var positionProperty = regexp.MustCompile(`(?i:latitude|longt?itude|altitude|coordinates)$|(Lat|Lon|Lng)$`)
+
+// discloseTags lists the revealing tags and XMP properties, and counts the others.
+func (d *Description) discloseTags(tags photoTags, xmp []Metadata) {
 	others := 0
 	for _, name := range slices.Sorted(maps.Keys(tags)) {
 		_, isRational := tags[name].(interface{ Float64() float64 })
@@ -202,7 +221,23 @@ func (d *Description) discloseTags(tags photoTags) {
 			d.disclose(name, tags.text(name))
 		}
 	}
+	// The items of a list share a line while they fit, so that keywords do not crowd out an address.
+	var lines []Metadata
+	for _, v := range xmp {
+		switch last := len(lines) - 1; {
+		case !revealingTag.MatchString(v.Name) && !positionProperty.MatchString(v.Name):
+			others++
+		case last >= 0 && lines[last].Name == v.Name && len(lines[last].Value+v.Value)+2 <= maxText:
+			lines[last].Value += ", " + v.Value
+		default:
+			lines = append(lines, v)
+		}
+	}
+	for _, line := range lines {
+		d.disclose(line.Name, line.Value)
+	}
 	if others > 0 {
-		d.disclose("other tags", fmt.Sprintf("%d; a manufacturer's private tags may include a serial number", others))
+		d.disclose("other tags",
+			fmt.Sprint(others, notListed, "; a manufacturer's private tags may include a serial number"))
 	}
 }

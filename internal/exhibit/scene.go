@@ -26,14 +26,7 @@ func (d *Description) addScene(where string, s scene) {
 		}
 		d.addTime(t)
 	}
-	d.vertices += len(slices.Concat(s.rings...))
-	if d.vertices > maxVertices {
-		s.rings, s.errRings = nil, fmt.Errorf("only %d vertices of a file are read", maxVertices)
-	}
-	if len(s.rings) == 0 {
-		d.problemf("%s has no footprint: %v", where, cmp.Or(s.errRings, errNoPosition))
-	}
-	d.Footprint = append(d.Footprint, s.rings...)
+	d.addFootprint(where, s.rings, s.errRings)
 	platform := printable(s.platform)
 	if platform != "" && len(d.Platforms) < maxListed && !slices.Contains(d.Platforms, platform) {
 		d.Platforms = append(d.Platforms, platform)
@@ -42,6 +35,17 @@ func (d *Description) addScene(where string, s scene) {
 		d.problemf("%s: clouds cover %.0f %% of the scene", where, s.cloudPercent)
 	}
 	d.addResolution(s.resolutionM)
+}
+
+// addFootprint adds the outlines of an image. If there are none, `cause` may give the reason.
+func (d *Description) addFootprint(where string, rings [][]treaty.Position, cause error) {
+	if d.vertices += len(slices.Concat(rings...)); d.vertices > maxVertices {
+		rings, cause = nil, fmt.Errorf("only %d vertices of a file are read", maxVertices)
+	}
+	if len(rings) == 0 {
+		d.problemf("%s has no footprint: %v", where, cmp.Or(cause, errNoPosition))
+	}
+	d.Footprint = append(d.Footprint, rings...)
 }
 
 func (d *Description) addResolution(metres float64) {

@@ -56,7 +56,7 @@ func (d *Description) readCSV(text []byte) error {
 	return d.readFeatures(features)
 }
 
-func (d *Description) readWorkbook(content []byte) error {
+func (d *Description) readWorkbook(content []byte, hasComments bool) error {
 	d.Format, d.MediaType = "XLSX", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 	rows, err := observer.ReadSheets(content)
 	if err != nil {
@@ -67,7 +67,11 @@ func (d *Description) readWorkbook(content []byte) error {
 	for _, row := range rows {
 		if header := headers[row.Sheet]; header != nil {
 			where := fmt.Sprintf("sheet %q, row %d", row.Sheet, row.Number)
-			features = append(features, tableFeature(where, header, row.Cells, row.Err))
+			f := tableFeature(where, header, row.Cells, row.Err)
+			if f.groups = []string{row.Sheet}; hasComments {
+				f.doubts = []string{"the workbook has comments on cells, which were not read"}
+			}
+			features = append(features, f)
 		} else if _, err := checkHeader(row.Cells); err == nil {
 			headers[row.Sheet] = row.Cells
 		}

@@ -52,6 +52,8 @@ func (f *tiffFile) bytes(at, size uint64) []byte {
 
 func (f *tiffFile) unsigned(at, size uint64) uint64 {
 	switch b := f.bytes(at, size); size {
+	case 1:
+		return uint64(b[0])
 	case 2:
 		return uint64(f.order.Uint16(b))
 	case 4:
@@ -61,11 +63,11 @@ func (f *tiffFile) unsigned(at, size uint64) uint64 {
 	}
 }
 
-// numbers returns the values of a directory's entry, or nil if they are not numbers.
+// numbers returns the values of a directory's entry, the bytes of a text, or nil for any other type.
 func (f *tiffFile) numbers(entry uint64) (values []float64) {
-	const short, long, double, long8 = 3, 4, 12, 16
+	const ascii, short, long, double, long8 = 2, 3, 4, 12, 16
 	kind, count := f.unsigned(entry+2, 2), f.unsigned(entry+4, f.offsetSize)
-	size := map[uint64]uint64{short: 2, long: 4, double: 8, long8: 8}[kind]
+	size := map[uint64]uint64{ascii: 1, short: 2, long: 4, double: 8, long8: 8}[kind]
 	if size == 0 || count > 6*maxVertices {
 		return nil
 	}

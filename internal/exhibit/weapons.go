@@ -123,7 +123,7 @@ func (d *Description) readWeapon(f *feature, o *Object, labels ...string) {
 	w, err := parseWeapon(strings.Join(labels, " "))
 	if _, secondErr := parseWeapon(labels[len(labels)-1]); err != nil && secondErr != nil && len(labels) > 1 {
 		w, err = parseWeapon(cmp.Or(labels...))
-		o.Note = printable(f.values[fieldWeapon] + " " + o.Note)
+		o.Note = strings.TrimSpace(f.values[fieldWeapon] + " " + o.Note)
 	}
 	if err == nil && f.values[fieldCalibre] != "" {
 		err = w.mergeCalibre(f.values[fieldCalibre])

@@ -124,3 +124,25 @@ func TestWarnings(t *testing.T) {
 	mislabelled.From, mislabelled.Position = noon, new(north(0))
 	expect(t, inquiryAt(0, mislabelled), "days before", "111 km outside")
 }
+
+// Would catch a gun that counts at the inquiry's time although the analyst has dated it earlier.
+func TestDatesOfObjects(t *testing.T) {
+	const sure, unsure = "line, breaches clause 2", "line, may breach clause 2"
+	today, old := noon.Std(), noon.Std().AddDate(0, 0, -3)
+	for _, layout := range []string{"2006-01-02", "2006/01/02 15:04", "02.01.2006", "2.1.06", "2 Jan 2006", "Jan 2, 2006"} {
+		for _, column := range []string{"date", "ImageDate", "note", "source"} {
+			table := "lat,lon,class," + column + "\n48.1,38,D-30,%q"
+			expect(t, inquiryAt(11, file(fmt.Sprintf(table, today.Format(layout)))), sure)
+			expect(t, inquiryAt(11, file(fmt.Sprintf(table, old.Format(layout)))), unsure, old.Format(layout))
+		}
+	}
+	const point = "<Point><coordinates>38,48.1</coordinates></Point>"
+	span := "<TimeSpan><begin>" + old.Format(time.RFC3339) + "</begin></TimeSpan>"
+	for _, content := range []string{
+		"lat,lon,class,date\n48.1,38,D-30,last spring",
+		"<kml><Placemark><name>D-30</name>" + span + point + "</Placemark></kml>",
+		"<kml><Folder>" + span + "<Placemark><name>D-30</name>" + point + "</Placemark></Folder></kml>",
+	} {
+		expect(t, inquiryAt(11, file(content)), unsure)
+	}
+}

@@ -3,6 +3,7 @@ package analysis
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"truceline/attribution/ground"
 	"truceline/internal/exhibit"
@@ -43,12 +44,26 @@ func (in *Input) periodShown(x Exhibit) (from, until treaty.Time) {
 	return cmp.Or(from, in.Subject.From), cmp.Or(until, in.Subject.Until)
 }
 
+// longestDay is the length of one date whose time zone is unknown.
+const longestDay = 40 * time.Hour
+
+// periodOf returns when an object may have been present, given the period that its exhibit shows. The analyst's dates
+// extend that period, unless they are a single day that agrees with it.
+func periodOf(o exhibit.Object, from, until treaty.Time) (treaty.Time, treaty.Time) {
+	from, until = cmp.Or(o.Time, from), cmp.Or(o.Time, until)
+	if o.From == 0 || o.Until.Sub(o.From) <= longestDay && o.From <= until && from <= o.Until {
+		return from, until
+	}
+	return min(from, o.From), max(until, o.Until)
+}
+
 func (in *Input) rulings(atlas *ground.Atlas, rules *treaty.Rules, x Exhibit) (rulings []Ruling) {
 	from, until := in.periodShown(x)
 	for _, o := range x.Content.Objects[:min(len(x.Content.Objects), maxComputed)] {
 		// A clause or a line may have changed during the period, so a breach must hold both at its start and at its
 		// end.
-		first, last := in.rule(atlas, rules, o, cmp.Or(o.Time, from)), in.rule(atlas, rules, o, cmp.Or(o.Time, until))
+		start, end := periodOf(o, from, until)
+		first, last := in.rule(atlas, rules, o, start), in.rule(atlas, rules, o, end)
 		r := Ruling{Exhibit: x.ID, File: x.Name, Object: o, LineM: last.LineM}
 		if first.Ground == last.Ground || first.LineM < 0 {
 			r.Ground = last.Ground

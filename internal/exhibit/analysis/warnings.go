@@ -62,9 +62,9 @@ func (in *Input) warnings(x Exhibit, duplicate bool) (warnings []Warning) {
 		warn("unread", "its content was not analysed: "+content.ParserFailure)
 	}
 	warn("time", s.timeMisfit(content.From, content.Until))
-	if len(content.Footprint) == 0 {
-		warn("place", s.placesMisfit(content.Places()...))
-	}
+	marks := *content
+	marks.Footprint = nil // a scene may extend far beyond the subject
+	warn("place", s.placesMisfit(marks.Places()...))
 	if content.TimeUncertain != "" {
 		warn("time", "its time is uncertain: "+content.TimeUncertain)
 	}

@@ -109,7 +109,8 @@ func (d *Desk) describe(a *api.Add) (*treaty.InquiryExhibit, error) {
 // record, or else the bounding box of all places in the file.
 func footprint(content *exhibit.Description) []treaty.Position {
 	places := content.Places()
-	if len(places) == 0 || len(content.Footprint) == 1 && len(places) <= treaty.MaxFootprint {
+	isOutline := len(content.Footprint) == 1 && len(content.Footprint[0]) == len(places)
+	if len(places) == 0 || isOutline && len(places) <= treaty.MaxFootprint {
 		return places
 	}
 	south, west := places[0].LatE7, places[0].LonE7
