@@ -67,6 +67,10 @@ type round[T any] struct {
 	// hasRival is set if the radar reported only this projectile's origin or only its impact, while other such unpaired
 	// reports were waiting. It is then ambiguous which origin belongs to which impact.
 	hasRival bool
+	// inFlight is set while a lone origin waits beyond roundQuiet for the impact with its track name.
+	inFlight bool
+	// nameShared is set if another gun's round with this track name was in flight, so that a later impact may be either's.
+	nameShared bool
 }
 
 const (
@@ -74,6 +78,9 @@ const (
 	roundQuiet = 5 * time.Second
 	// longestRound bounds the wait for the end of a projectile's track, so that its trajectory is sealed in time.
 	longestRound = 40 * time.Second
+	// longestFlight bounds the wait for an origin's impact. It exceeds the longest flight that the judge assumes, and
+	// still lets an origin without an impact be sealed before its shot is assessed for the last time.
+	longestFlight = 2 * time.Minute
 	// A track counts as a projectile's only if it has at least leastPlots plots. Once a track has lasted for the
 	// duration speedKnown, its average speed must also exceed slowestRound, in m/s.
 	leastPlots, slowestRound, speedKnown = 3, 30, 2 * time.Second
@@ -84,19 +91,20 @@ const (
 func (t *Thinner[T]) addToRound(now treaty.Time, x report[T], p part) {
 	k := keyOf(x.Detection)
 	r := t.named[k]
+	nameShared := r != nil && r.inFlight && p == originPart && (r.nameShared || areApart(r.origins[0], x))
 	if r != nil && r.isOver(x.Time.Value, p) {
 		t.endRound(now, r)
 		r = nil
 	}
 	if r == nil {
-		r = &round[T]{key: k, began: now}
+		r = &round[T]{key: k, began: now, nameShared: nameShared}
 		t.rounds = append(t.rounds, r)
 		if k.track != "" {
 			t.named[k] = r
 		}
-		t.wake(now.Add(roundQuiet))
 	}
-	r.heard = now
+	r.heard, r.inFlight = now, false
+	t.wake(now.Add(roundQuiet))
 	switch {
 	case r.closed:
 		r.plots[0] = x
@@ -127,6 +135,10 @@ func (r *round[T]) isOver(at treaty.Time, p part) bool {
 	apart := func(earlier []report[T]) bool {
 		return len(earlier) > 0 && at.Sub(earlier[len(earlier)-1].Time.Value).Abs() > roundQuiet
 	}
+	if r.inFlight && p != originPart {
+		flight := at.Sub(r.origins[0].Time.Value)
+		return p == plotPart || r.nameShared || flight < -roundQuiet || flight > treaty.MaxBehind
+	}
 	return r.closed && p != plotPart || p == plotPart && apart(r.plots) || p == originPart && apart(r.origins)
 }
 
@@ -145,11 +157,11 @@ func (r *round[T]) isFast() bool {
 	return first.distance(last) > slowestRound*r.span().Seconds()
 }
 
-// moves reports whether the first and the last plot are further apart than their errors explain.
-func (r *round[T]) moves() bool {
+// areApart reports whether two reports are further apart than their errors explain.
+func areApart[T any](a, b report[T]) bool {
 	const least, sigmas = 100, 4
-	first, sigma1 := placeOf(r.plots[0].Detection)
-	last, sigma2 := placeOf(r.plots[len(r.plots)-1].Detection)
+	first, sigma1 := placeOf(a.Detection)
+	last, sigma2 := placeOf(b.Detection)
 	return first.distance(last) > max(least, sigmas*math.Hypot(sigma1, sigma2))
 }
 
@@ -177,6 +189,23 @@ func (r *round[T]) changesHeight() bool {
 	return highestBottom > lowestTop
 }
 
+// patience returns how long after its latest report a round ends.
+func (r *round[T]) patience() time.Duration {
+	if !r.inFlight {
+		return roundQuiet
+	}
+	return longestFlight - max(0, r.heard.Sub(r.origins[0].Time.Value))
+}
+
+// awaitImpact keeps a quiet round open if it is a named origin without an impact, and reports whether it did.
+func (t *Thinner[T]) awaitImpact(r *round[T]) bool {
+	if p, _ := r.sole(); p != originPart || r.key.track == "" || t.partner(r) != nil {
+		return false
+	}
+	r.inFlight = true
+	return true
+}
+
 func (t *Thinner[T]) endRound(now treaty.Time, r *round[T]) {
 	if !r.closed {
 		if o := t.partner(r); o != nil {
@@ -196,10 +225,11 @@ func (t *Thinner[T]) remove(r *round[T]) {
 }
 
 // sole reports whether the radar gave only the origin or only the impact of this projectile. If so, it returns
-// originPart or impactPart, with the time of that report. Otherwise it returns noPart.
+// originPart or impactPart, with the time of that report. Otherwise it returns noPart, as it does for a round in
+// flight, which only its track name can complete.
 func (r *round[T]) sole() (part, treaty.Time) {
 	switch {
-	case r.removed || len(r.plots) > 0 || (len(r.origins) > 0) == (len(r.impacts) > 0):
+	case r.removed || r.inFlight || len(r.plots) > 0 || (len(r.origins) > 0) == (len(r.impacts) > 0):
 		return noPart, 0
 	case len(r.origins) > 0:
 		return originPart, r.origins[0].Time.Value
@@ -244,7 +274,7 @@ func (t *Thinner[T]) partner(r *round[T]) *round[T] {
 // them like other reports.
 func (t *Thinner[T]) closeRound(now treaty.Time, r *round[T]) {
 	plots, ends := r.plots, slices.Concat(r.origins, r.impacts)
-	r.moved = len(plots) > 0 && r.moves()
+	r.moved = len(plots) > 0 && areApart(plots[0], plots[len(plots)-1])
 	if len(plots) >= leastPlots && r.isFast() && (len(ends) > 0 || isRound(commonClass(plots)) || r.changesHeight()) {
 		d := r.trajectory(plots)
 		if t.cfg.Extrapolate != nil {

@@ -107,7 +107,7 @@ func (t *Thinner[T]) Expire(now treaty.Time) {
 		if now.Sub(heard).Abs() >= quiet {
 			return true
 		}
-		t.wake(max(heard.Add(quiet), now.Add(sweepEvery)))
+		t.wake(min(max(heard.Add(quiet), now.Add(sweepEvery)), now.Add(2*roundQuiet)))
 		return false
 	})
 }
@@ -122,7 +122,10 @@ func (t *Thinner[T]) Flush() {
 func (t *Thinner[T]) sweep(now treaty.Time, ended func(heard treaty.Time, quiet time.Duration) bool) {
 	t.due = 0
 	for _, r := range t.rounds {
-		if !r.removed && ended(r.heard, roundQuiet) {
+		if r.removed || !ended(r.heard, r.patience()) {
+			continue
+		}
+		if !t.awaitImpact(r) || ended(r.heard, r.patience()) {
 			t.endRound(now, r)
 		}
 	}

@@ -143,6 +143,9 @@ func TestRounds(t *testing.T) {
 	impact := func(name string, t float64) []treaty.Detection {
 		return weapon(treaty.ClassImpact, plot(name, t, place(1000*t, 9000, 0)))
 	}
+	landing := func(name string, fired, t float64) []treaty.Detection {
+		return weapon(treaty.ClassImpact, plot(name, t, place(1000*fired, 9000, 0)))
+	}
 	reused := fly("7", 12, 1, rising)
 	for name, c := range map[string]struct {
 		ds   []treaty.Detection
@@ -164,6 +167,16 @@ func TestRounds(t *testing.T) {
 		},
 		"ends of one time": {
 			slices.Concat(origin("a", 0), impact("x", 0), origin("b", 1), impact("y", 1)), "[0 points, ends 0 points, ends]",
+		},
+		"an impact after its flight": {slices.Concat(origin("a", 0), landing("a", 0, 115)), "[0 points, ends]"},
+		"an impact after any flight": {slices.Concat(origin("a", 0), landing("a", 0, 125)), "[plot plot]"},
+		"a round lands as the next is fired": {
+			slices.Concat(origin("a", 0), origin("b", 30), landing("a", 0, 31), landing("b", 30, 61)),
+			"[0 points, ends 0 points, ends]",
+		},
+		"two guns under one name": {
+			slices.Concat(origin("a", 0), origin("a", 10), landing("a", 0, 40), landing("a", 10, 50)),
+			"[plot plot plot plot]",
 		},
 		"the only ends":        {slices.Concat(origin("", 0), impact("", 0.01)), "[0 points, ends]"},
 		"two origins, one end": {slices.Concat(origin("a", 0), origin("b", 0.1), impact("x", 0.2)), "[plot plot plot]"},
