@@ -87,6 +87,18 @@ func kindOf(typ string) (k kind, ok bool) {
 	return k, k.class != 0
 }
 
+// whyNoEvidence returns the reason for skipping a type that kindOf refuses.
+func whyNoEvidence(typ string) string {
+	why := typ + " reports nothing that happened"
+	switch {
+	case strings.HasPrefix(typ, "a-f-"), strings.HasPrefix(typ, "a-a-"):
+		return why + ": it is a friendly unit; a detected object needs a type such as a-u" + typ[3:]
+	case typ == freeLine, typ == rangeAndBearing:
+		return why + ": a bearing line needs two <link point>, or a <bearing value> in u-rb-a"
+	}
+	return why
+}
+
 // modeOf returns the mode, EXERCISE or SIMULATED, that a CoT event claims, or 0 if it claims none. It checks the
 // event's detail and its attributes "opex" (operation or exercise), "how" and "type". ok is false if opex has an
 // undefined value; such an event must not be treated as real.

@@ -41,7 +41,8 @@ func (s Statistic) divisor() float64 {
 // A Station describes a sensor that is allowed to report. It holds the facts that CoT does not transmit.
 type Station struct {
 	// UID identifies the sensor. A CoT event belongs to this station if the event's own uid equals UID, or if the event
-	// names UID as its producer in a parent link (<link relation="p-p">).
+	// names UID as its producer in a parent link (<link relation="p-p">). A * in UID matches any text, for gateways
+	// that give each track its own uid and name no producer.
 	UID string
 	// Peer is the only network peer (Raw.Peer) that may send the station's events. With TLS it is "tls:" and the
 	// SHA-256 of the client's certificate. If Peer is empty, any peer may send them, which is safe only for the
@@ -62,6 +63,8 @@ type Station struct {
 	Confidence treaty.PPM
 	// Mode is the mode, such as REAL or EXERCISE, of CoT events that claim no mode of their own.
 	Mode treaty.Mode
+	// AngleSigmaDeg is the sigma of a bearing that the station draws as a line. If it is 0, lines are skipped.
+	AngleSigmaDeg float64
 }
 
 // A Decoder converts Cursor on Target (CoT) events to detections. Its result depends only on the message and the
@@ -83,6 +86,9 @@ func NewDecoder(stations []Station) (*Decoder, error) {
 		if s.PlaceSigmaMm < 0 || s.PlaceSigmaMm > 100_000_000 {
 			errs = append(errs, fmt.Errorf("cot: station %q: place_sigma_m must be 0 to 100,000", s.UID))
 		}
+		if !(s.AngleSigmaDeg >= 0 && s.AngleSigmaDeg <= 180) {
+			errs = append(errs, fmt.Errorf("cot: station %q: angle_sigma must be 0 to 180 degrees", s.UID))
+		}
 		if s.UID == "" || s.CE != OneSigma && s.CE != CE90 && s.CE != CE50 {
 			errs = append(errs, fmt.Errorf("cot: station %q: it needs a uid, and ce must be %s, %s or %s", s.UID,
 				OneSigma, CE90, CE50))
@@ -95,7 +101,7 @@ func NewDecoder(stations []Station) (*Decoder, error) {
 }
 
 // Name returns the decoder's name and version.
-func (*Decoder) Name() string { return "cot/1" }
+func (*Decoder) Name() string { return "cot/2" }
 
 // Decode converts one CoT event to a detection. An event that is not evidence, such as a chat message, yields neither a
 // detection nor an error.
@@ -119,6 +125,9 @@ func (*Decoder) Unused(r sensorio.Raw) (names []string) {
 	f, _ := parseDetail(e.Detail)
 	if k, _ := kindOf(strings.TrimPrefix(e.Type, "x-")); k.class == treaty.ClassLaunch || k.class == treaty.ClassImpact {
 		f.unread = slices.DeleteFunc(f.unread, func(name string) bool { return name == "link" })
+	}
+	if isLine(&e, f) {
+		f.unread = slices.DeleteFunc(f.unread, func(name string) bool { return name == "link" || name == "bearing" })
 	}
 	for _, element := range f.unread {
 		names = append(names, "<"+element+">")
@@ -147,8 +156,10 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		return out, "", err
 	}
 	k, ok := kindOf(strings.TrimPrefix(e.Type, "x-"))
-	if !ok {
-		return out, e.Type + " reports nothing that happened", nil
+	if isLine(&e, f) {
+		k = kind{class: treaty.ClassUndetermined}
+	} else if !ok {
+		return out, whyNoEvidence(e.Type), nil
 	}
 	if e.Dropped() {
 		return out, "a track was dropped (stale is not after start)", nil
@@ -163,8 +174,12 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		return out, "", err
 	}
 	if s == nil {
-		return out, fmt.Sprintf("uid %q and its parents are not among the stations: list it if it is a sensor of yours",
-			e.UID), nil
+		return out, fmt.Sprintf("uid %q and its parents are not among the stations: list it if it is a sensor of yours, "+
+			"or a pattern with * if it is a track", e.UID), nil
+	}
+	if isLine(&e, f) && s.AngleSigmaDeg == 0 {
+		return out, fmt.Sprintf("it is a drawn line: if station %q is a direction finder, give it an angle_sigma",
+			s.UID), nil
 	}
 	if k.modality == 0 {
 		k.modality = s.Modality
@@ -182,17 +197,14 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		belief.Doubt(&out)
 	}
 	out.NotFiring = out.Class.IsHeavyWeapon() && out.Class != treaty.ClassTank && strings.Contains(e.Type, "-G-")
-	out.NativeID = e.UID + "@" + e.Start.String()
-	if len(out.NativeID) > treaty.MaxName {
-		out.NativeID = treaty.HashOf([]byte(out.NativeID)).String()
-	}
+	out.NativeID = fitName(e.UID + "@" + e.Start.String())
 	switch atoms := strings.Split(e.Type, "-"); {
 	// A projectile's launch and its impact get the same track ID if one of the two CoT events links to the other, or if
 	// both link to a third event.
 	case endOfRound:
-		out.SetTrack(cmp.Or(f.linked, e.UID))
+		out.SetTrack(fitName(cmp.Or(f.linked, e.UID)))
 	case len(atoms) > 2 && e.UID != s.UID && (atoms[2] == "A" || atoms[2] == "G" && s.Modality == treaty.ModalityRadar):
-		out.SetTrack(e.UID)
+		out.SetTrack(fitName(e.UID))
 	}
 	out.Raw = treaty.HashOf(r.Bytes)
 	if f.productionTime != "" && humanEntered(&e) && !widenToProductionTime(&out.Time, f.productionTime) {
@@ -208,20 +220,12 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 	return out, "", err
 }
 
-// station returns the configured station that produced an event, or nil if there is none. It returns an error if peer
-// is not authorized for that station.
-func (d *Decoder) station(e *Event, f detailFields, peer string) (*Station, error) {
-	for _, uid := range append(slices.Clone(f.parents), e.UID) {
-		for i := range d.stations {
-			if s := &d.stations[i]; s.UID == uid {
-				if s.Peer != "" && s.Peer != peer {
-					return nil, fmt.Errorf("%w: %q does not speak for %q", sensorio.ErrIdentity, peer, uid)
-				}
-				return s, nil
-			}
-		}
+// fitName hashes a name that is too long for a detection. Cutting it could merge tracks that differ only at the end.
+func fitName(name string) string {
+	if len(name) > treaty.MaxName {
+		return treaty.HashOf([]byte(name)).String()
 	}
-	return nil, nil
+	return name
 }
 
 func (s *Station) detection(at treaty.Time, c treaty.EventClass, m treaty.Modality) treaty.Detection {
@@ -235,14 +239,21 @@ func (s *Station) detection(at treaty.Time, c treaty.EventClass, m treaty.Modali
 // also allows for the uncertainty of the station's own position, by adding four times its sigma.
 const nearM = 50
 
+func (s *Station) isAt(p treaty.Position) bool {
+	return inventory.Apart(p, s.Pose.Position) <= nearM+4*float64(s.Pose.SigmaMm)/1000
+}
+
 // measure sets the detection's bearing or its location. If the CoT event is located at its station and has a <sensor>
 // element with an azimuth, that azimuth is the station's bearing to the target. Otherwise the event's position is the
 // target's location. A <sensor> far from the station belongs to the detected object, such as a drone's camera.
 func (s *Station) measure(out *treaty.Detection, e *Event, f detailFields) error {
 	at := treaty.Position{LatE7: e.Point.LatE7, LonE7: e.Point.LonE7, HAEmm: e.Point.HAEmm}
+	if isLine(e, f) {
+		return s.measureLine(out, at, f)
+	}
 	if f.sensor != nil {
 		apart := inventory.Apart(at, s.Pose.Position)
-		if apart <= nearM+4*float64(s.Pose.SigmaMm)/1000 {
+		if s.isAt(at) {
 			return setBearing(out, *f.sensor)
 		}
 		if e.UID == s.UID {
@@ -280,7 +291,6 @@ func setBearing(out *treaty.Detection, x xml.StartElement) error {
 		return err
 	}
 	// Treat the field of view as a uniform distribution, whose sigma is width/sqrt(12).
-	urad := func(deg float64) int64 { return int64(math.Round(deg * math.Pi / 180 * 1e6)) }
 	out.Bearing = &treaty.Bearing{Azimuth: treaty.Angle{
 		Urad:      urad(sensor.azimuth),
 		SigmaUrad: max(1, urad(sensor.fov/math.Sqrt(12))),

@@ -19,6 +19,8 @@ type detailFields struct {
 	productionTime string
 	remarks        string            // the text of all <remarks>
 	sensor         *xml.StartElement // the last <sensor> that has an azimuth
+	vertices       []string          // the points of a drawn shape: <link point="lat,lon">
+	bearing        string            // the value of <bearing>
 	unread         []string          // the names of the other top-level elements
 }
 
@@ -52,6 +54,11 @@ func parseDetail(detail string) (f detailFields, err error) {
 		}
 		if p.depth == 1 && p.elements > 1 {
 			return f, malformed("the detail element is closed too early")
+		}
+		if point := attr(x, "point"); x.Name.Local == "link" && point != "" {
+			f.vertices = append(f.vertices, point)
+		} else if x.Name.Local == "bearing" {
+			f.bearing = attr(x, "value")
 		}
 		switch name := strings.ToLower(strings.TrimLeft(x.Name.Local, "_")); {
 		case strings.HasPrefix(name, "exercise"):

@@ -130,6 +130,8 @@ func ParseXML(b []byte) (e Event, err error) {
 			case p.depth == 2 && x.Name.Local == "point" && !point:
 				point = true
 				err = e.Point.attributes(x.Attr)
+			case p.depth == 2 && x.Name.Local == "point" && e.Type == freeLine:
+				// A gateway for the KrakenSDR direction finder repeats the far end of its line here.
 			case p.depth == 2 && x.Name.Local == "detail" && !detail:
 				detail, detailAt = true, p.d.InputOffset()
 			case p.depth == 2:

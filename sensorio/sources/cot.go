@@ -30,14 +30,16 @@ type cotStation struct {
 	// PlaceSigmaM is the standard deviation to assume for a reported position that states no accuracy.
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
 	Confidence  float64 `yaml:"confidence"`
+	// AngleSigma is the standard deviation, in degrees, of the bearings that a direction finder draws as lines.
+	AngleSigma float64 `yaml:"angle_sigma"`
 }
 
 func (o *cotOptions) stations(mode treaty.Mode, trust treaty.Trust) (out []cot.Station) {
 	for _, s := range o.Stations {
 		out = append(out, cot.Station{
 			UID: s.UID, Peer: s.Peer, Sensor: s.Sensor, Modality: s.Modality, Pose: s.pose(), CE: s.CE,
-			PlaceSigmaMm: scaleToInt(s.PlaceSigmaM, 1000),
-			SigmaNs:      s.TimeSigma.Nanoseconds(), TimeSource: s.TimeSource, Trust: trust, Mode: mode,
+			PlaceSigmaMm: scaleToInt(s.PlaceSigmaM, 1000), AngleSigmaDeg: s.AngleSigma,
+			SigmaNs: s.TimeSigma.Nanoseconds(), TimeSource: s.TimeSource, Trust: trust, Mode: mode,
 			Confidence: cmp.Or(treaty.PPM(scaleToInt(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)),
 		})
 	}
