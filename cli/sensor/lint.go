@@ -94,6 +94,8 @@ func sensorLint(c *ucli.Context) error {
 	}
 	if v.Good+v.Bad+len(v.PassedOver) == 0 {
 		v.Problems = append(v.Problems, lintProblem{Reason: "there is nothing in it"})
+	} else if v.Good+v.Bad == 0 {
+		v.Problems = append(v.Problems, lintProblem{Reason: "none of its messages gives a detection"})
 	}
 	if c.Bool("json") {
 		if err := term.PrintJSON(c, v); err != nil {
@@ -110,7 +112,7 @@ func sensorLint(c *ucli.Context) error {
 		term.Printf(c, "%s", f.passed.lines(v.File))
 		term.Note(c, "%s", f.passed.partsNote(v.File))
 		term.Printf(c, "%s (%s): %d detections%s, %d problems\n", term.Printable(v.File), v.Format, v.Good,
-			counts(v.Kinds), v.Bad)
+			counts(v.Kinds), max(v.Bad, len(v.Problems)))
 	}
 	if len(v.Problems) > 0 {
 		return term.ErrAnswerIsNo

@@ -33,7 +33,7 @@ type Sensor struct {
 	TimeSource treaty.TimeSource
 	// TimeSigmaNs is the 1-sigma error of the sensor's clock.
 	TimeSigmaNs int64
-	// Pose is the point that ranges and azimuths are measured from.
+	// Pose is the point that ranges, azimuths and Cartesian positions are measured from.
 	Pose treaty.Pose
 
 	// NorthDeg and RangeBiasM calibrate the site. NorthDeg is the direction that the sensor reports as north, in

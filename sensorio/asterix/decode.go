@@ -14,7 +14,7 @@ import (
 )
 
 // Name returns the decoder's name and version.
-func (*Decoder) Name() string { return "asterix/3" }
+func (*Decoder) Name() string { return "asterix/4" }
 
 // Decode decodes a message of one or more data blocks. It returns the detections of the valid records together with the
 // errors of the invalid ones.

@@ -20,15 +20,20 @@ func (p *report) plot() error {
 	p.downgradeModeIf(p.anySet("020/SIM"), treaty.ModeSimulated)
 	p.downgradeModeIf(p.anySet("020/TST", "020/RAB"), treaty.ModeTest) // RAB marks a fixed test transponder
 	const none, primary = 0, 1
-	rho, measured := p.Get("040/RHO")
-	if !measured || typ == none || p.anySet("170/GHO") || !p.applyWarnings() {
-		return p.skip("the radar did not detect the target in this turn, or marks it as false")
+	switch {
+	case typ == none:
+		return p.skip("the radar did not detect the target in this turn")
+	case p.anySet("170/GHO") || !p.applyWarnings():
+		return p.skip("the radar did not detect a real target: it marks the echo as false")
+	case !p.Has("040") && !p.Has("042"):
+		return p.skip("the plot has no place: let the radar send I048/040 or I048/042")
 	}
 	// Even if no transponder replied in this antenna turn, the report still carries the transponder's code (item 070)
 	// and address (item 220) from earlier turns. So check those items too.
 	if (typ != primary || p.Has("070") || p.Has("220")) && !p.acceptCooperative(false) {
 		return p.skip(cooperativeTarget)
 	}
+	rho, polar := p.Get("040/RHO")
 	const atLimit = 1<<16 - 1
 	if rho == atLimit || p.anySet("020/ERR") {
 		return errors.New("/040: the target is beyond the range that fits there: limit the radar to 256 NM")
@@ -36,6 +41,9 @@ func (p *report) plot() error {
 	theta, _ := p.Get("040/THETA")
 	p.setTrackNumber("161/TRN")
 	p.capConfidenceIf("170/CNF", "170/DOU")
+	if !polar {
+		return p.add(p.setCartesianPlot())
+	}
 	p.d.AddOriginal(treaty.Original{Field: "range_bearing.range_m", Value: fmt.Sprintf("%v NM", float64(rho)/256)})
 	err := p.setRangeBearing(float64(rho)*1852/256, 0, float64(theta)*360/65536, 0)
 	if err == nil {
@@ -200,10 +208,19 @@ func (p *report) track() error {
 	}
 	p.downgradeModeIf(p.anySet("080/SIM", "340/TYP/SIM"), treaty.ModeSimulated)
 	p.downgradeModeIf(p.anySet("340/TYP/TST", "340/TYP/RAB"), treaty.ModeTest)
-	at, ok := p.position("105/LAT", "105/LON", 25)
-	// Skip tracks that are coasting (CST, only extrapolated) or potentially false (PFT).
-	if !ok || p.anySet("080/CST", "080/PFT") {
-		return p.skip("the track has no place, is extrapolated, or is doubted by its centre")
+	at, geodetic := p.position("105/LAT", "105/LON", 25)
+	switch {
+	case p.anySet("080/CST"):
+		return p.skip("the track is extrapolated")
+	case p.anySet("080/PFT"):
+		return p.skip("the track is doubted by its centre")
+	case !geodetic && !p.Has("100"):
+		return p.skip("the track has no place: let the tracker send I062/105 or I062/100")
+	case !geodetic:
+		var near bool
+		if at, near = p.cartesianTrack(); !near {
+			return errors.New("/100: the track is over 1,000 km from the sensor: let the tracker send I062/105")
+		}
 	}
 	const uav = 13
 	emitter, _ := p.Get("380/EMC")
@@ -231,6 +248,9 @@ func (p *report) track() error {
 	// X is east and Y is north. COV is the square root of the covariance's magnitude, with the covariance's sign.
 	x, _ := p.Get("500/APC/X")
 	y, _ := p.Get("500/APC/Y")
+	if x > 0 && y > 0 && !geodetic && p.sensor.NorthDeg != 0 { // the axes are turned, so use a circle
+		return p.add(p.setLocation(at, float64(max(x, y))/2, float64(max(x, y))/2, 0))
+	}
 	if x > 0 && y > 0 {
 		c, _ := p.Get("500/COV")
 		return p.add(p.setLocation(at, float64(x)/2, float64(y)/2, float64(c)*math.Abs(float64(c))/float64(x*y)))
@@ -273,8 +293,11 @@ func (p *report) adsb() error {
 	if !p.acceptCooperative(emitter == uav) {
 		return p.skip(cooperativeTarget)
 	}
-	if !ok || p.failedValidation() {
-		return p.skip("the aircraft has no place, or is suspected by its station")
+	if !ok {
+		return p.skip("the aircraft has no place: let the station send I021/130 or I021/131")
+	}
+	if p.failedValidation() {
+		return p.skip("the aircraft is suspected by its station")
 	}
 	const vehicleAddress = 2
 	if p.anySet("040/GBS") || p.is("040/ATP", vehicleAddress) || surfaceEmitter(emitter) {

@@ -29,8 +29,10 @@ func (d *Decoder) Unused(raw sensorio.Raw) []string {
 	var names sensorio.UnusedNames
 	names.Add(p.unused...)
 	for _, r := range p.used {
+		cartesian := cartesianItems[r.Category()]
 		for _, c := range r.items {
-			if !strings.Contains(usedItems[r.Category()], c.item.name) {
+			isPlace := c.item.name == cartesian.item && !r.Has(cartesian.unless)
+			if !isPlace && !strings.Contains(usedItems[r.Category()], c.item.name) {
 				names.Add(fmt.Sprintf("I%03d/%s", r.Category(), c.item.name))
 			}
 		}
