@@ -25,6 +25,8 @@ type mention struct {
 	// mayBeRegion marks the name of a city that follows a comma. Such a name may mean the city itself, or the region in
 	// which the previous settlement lies.
 	mayBeRegion bool
+	// seats holds those of the regions that are written like their main town, without a word such as "raion".
+	seats []mention
 }
 
 // Resolve returns the settlements that an address may mean, and notes on each assumption that it made.
@@ -78,7 +80,23 @@ func (r *resolver) mentions() (mentions []mention) {
 			separator = ","
 		}
 	}
-	return mentions
+	return withSeats(mentions, strings.ContainsAny(text, ";/"))
+}
+
+// withSeats adds the towns that were read as regions, if the address is a list of places and not one of settlements
+// with their regions. Such a name stays ambiguous if it is an oblast's, or if the list is not separated by commas.
+func withSeats(mentions []mention, otherSeparator bool) (all []mention) {
+	if !slices.ContainsFunc(mentions, func(m mention) bool { return len(m.regions) == 0 }) {
+		return mentions
+	}
+	for _, m := range mentions {
+		all = append(all, m)
+		for _, seat := range m.seats {
+			seat.mayBeRegion = otherSeparator || len(gazetteer.Regions(gazetteer.Oblast, seat.name)) > 0
+			all = append(all, seat)
+		}
+	}
+	return all
 }
 
 // addPart adds the text after a separator to the mentions, either as a further settlement or as a region of the
@@ -98,6 +116,9 @@ func (r *resolver) addPart(mentions []mention, part, separator string) []mention
 	if bare := separator == "," && next.name == part; bare && !isRegion {
 		isRegion = len(towns) == 0 || r.liesIn(*last, part)
 		next.mayBeRegion = slices.ContainsFunc(towns, func(t *gazetteer.Town) bool { return t.People >= cityPeople })
+		if seat := (mention{name: part, regions: []string{part}}); isRegion && len(r.towns(seat, r.list.Named)) > 0 {
+			last.seats = append(last.seats, seat)
+		}
 	}
 	if isRegion {
 		last.regions = append(last.regions, part)
