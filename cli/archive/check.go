@@ -19,12 +19,15 @@ type checker struct {
 	due    [][]byte     // the entries that the tally derived from the last record, which must come next in the ledger
 	signed []*treaty.Signed
 	at     []int64 // the ledger index of each record in `signed`
+	// consulted holds the ids of the consultations. Each has an entry for every answer and deadline.
+	consulted map[treaty.Hash]bool
 }
 
 func newChecker(net *treaty.Network) *checker {
 	// Start every outcome at zero, because scripts expect all three keys even if the ledger has no such verdict.
 	verdicts := map[string]int{treaty.Breach.String(): 0, treaty.NoBreach.String(): 0, treaty.Inconclusive.String(): 0}
 	k := &checker{Summary: Summary{Origin: net.Origin(), Verdicts: verdicts, Records: map[treaty.Nation]int64{}}, net: net}
+	k.consulted = map[treaty.Hash]bool{}
 	if err := net.Accord.CheckRules(); err != nil {
 		k.NotRecounted = err.Error()
 	} else if net.IsPublicLog() {
@@ -110,7 +113,12 @@ func (k *checker) count(e []byte) error {
 		}
 		k.LedgerTime = max(k.LedgerTime, c.LedgerTime)
 	case treaty.IsConsultation(e):
-		k.Consultations++
+		c, err := k.net.ParseConsultation(e)
+		if err != nil {
+			return err
+		}
+		k.consulted[c.Name(treaty.HashOf(e))] = true
+		k.Consultations = len(k.consulted)
 	case treaty.IsSuccessor(e):
 		s, err := k.net.ParseSuccessor(e)
 		k.Successor = s
