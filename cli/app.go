@@ -12,6 +12,7 @@ import (
 	"truceline/cli/evidence"
 	"truceline/cli/inquiry"
 	"truceline/cli/internal/examples"
+	"truceline/cli/internal/verify"
 	"truceline/cli/internal/version"
 	"truceline/cli/keys"
 	"truceline/cli/ledger"
@@ -27,6 +28,7 @@ import (
 func commands() []*ucli.Command {
 	return []*ucli.Command{
 		testnet.DemoCommand(),
+		verify.Any(),
 		testnet.Command(App),
 		keys.Command(),
 		accord.Command(),
@@ -62,9 +64,11 @@ func App() *ucli.App {
 		Description: "Each guarantor nation runs one node. The nodes exchange sensor evidence, each judges it " +
 			"independently, and a verdict needs a quorum.\n" +
 			"\nWhere to start:\n  to see it work       demo\n" +
-			"  journalist, public   verdict list, verdict verify, verdict match, observe\n" +
+			"  journalist, public   verify, verdict list, verdict match, observe\n" +
+			"  minister             consultation export, verify, consultation answer\n" +
 			"  node operator        node init, node run, node status, node backup\n" +
 			"  duty officer         node review, consultation list, why\n" +
+			"  inquiry officer      inquiry list, inquiry add, inquiry determine\n" +
 			"  negotiator           accord init, accord lint, accord plan\n" +
 			"  sensor engineer      sensor sources, sensor inspect, testnet up\n" +
 			"\nExit codes: 0 success, 1 negative result, 2 wrong usage or unusable file, 3 node not " +

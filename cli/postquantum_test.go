@@ -55,6 +55,9 @@ func both(t *testing.T, want int, args ...string) string {
 	if code, stdout, stderr := runVerifier(t, args...); code != want {
 		t.Fatalf("truceline-verify %v: exit code %d, want %d\n%s%s", args, code, want, stdout, stderr)
 	}
+	if want == 0 && args[1] == "verify" {
+		contains(t, exits(t, 0, args[1:]...), out)
+	}
 	return out
 }
 

@@ -40,6 +40,13 @@ func TestVerifierAgreesWithTruceline(t *testing.T) {
 					out, errs, fullCode, fullOut, fullErrs)
 			}
 			text = out + errs
+			if args[0] == "verify" || args[0] == "prove-fork" || code == term.ExitUsage {
+				continue
+			}
+			anyCode, anyOut, anyErrs := run(t, append([]string{"verify"}, args[2:]...)...)
+			if anyCode != code || anyOut != out || anyErrs != errs {
+				t.Errorf("%v: verify gives exit code %d\n%s%s", args, anyCode, anyOut, anyErrs)
+			}
 		}
 		return text
 	}
@@ -55,6 +62,9 @@ func TestVerifierAgreesWithTruceline(t *testing.T) {
 			"equivocation.misbehaviour",
 		},
 		{"ledger check ledger --policy ledger/v1/founding", "2 BREACH, 3 INCONCLUSIVE", "ledger/tile/entries/000"},
+		{"verify founding.cbor breach.verdict", "VERIFIED: BREACH", "breach.verdict"},
+		{"verify . --policy founding.cbor", "VERIFIED: BREACH", "breach.verdict"},
+		{"verify ledger ledger/v1/founding", "consultations  1\n", "ledger/tile/entries/000"},
 		{"accord verify founding.cbor", "signed by all 4 nations", "founding.cbor"},
 	} {
 		contains(t, agree(t, c.command, 0), c.want)
@@ -65,6 +75,23 @@ func TestVerifierAgreesWithTruceline(t *testing.T) {
 	contains(t, agree(t, "prove-fork checkpoint checkpoint --accord founding.cbor", term.ExitNo), "NO FORK")
 	contains(t, agree(t, "coverage verify day.coverage", term.ExitUsage), "give --policy")
 	contains(t, agree(t, "consultation verify ledger", term.ExitUsage), "not a complete exported consultation")
+
+	// The one command must not drop anything that says whom the reader trusts.
+	for _, args := range []string{"case founding.cbor", "case --fingerprint abcd", "case --post-quantum"} {
+		contains(t, agree(t, "verify "+args, term.ExitNo), "NOT VERIFIED")
+	}
+	for args, want := range map[string]string{
+		"breach.verdict founding.cbor --fingerprint abcd": "--fingerprint does not apply",
+		"predecessor.cbor founding.cbor":                  "only the one that you trust",
+		"case day.coverage":                               "one at a time",
+		"day.coverage":                                    "add the founding document",
+		"case/case.html":                                  "give case",
+		"checkpoint":                                      "not recognized",
+		"ledger/v1":                                       "not an export",
+	} {
+		contains(t, agree(t, "verify "+args, term.ExitUsage), want)
+	}
+	contains(t, exits(t, 0, "verify", "successor.link", "predecessor.cbor"), "confirmed")
 }
 
 // Would catch a verifier that fetches a ledger from an address, or does not say how to get the files.

@@ -29,6 +29,9 @@ const (
 	Proof      Kind = "a proof"
 	Policy     Kind = "a policy"
 	Link       Kind = "a link between accords"
+
+	Misbehaviour Kind = "a proof of misbehaviour"
+	ZIP          Kind = "a ZIP archive or an office document"
 )
 
 // howToObtain maps a kind of file to advice on where to get one.
@@ -47,7 +50,7 @@ var howToObtain = map[Kind]string{
 var kindByContentType = map[treaty.ContentType]Kind{
 	treaty.TypeAccord: Signature, treaty.TypeVerdict: Verdict,
 	treaty.TypeHandover: "a government's handover", treaty.TypeAnswer: "a government's answer",
-	treaty.TypeConsultation: "a consultation's ledger entry", treaty.TypeMisbehaviour: "a proof of misbehaviour",
+	treaty.TypeConsultation: "a consultation's ledger entry", treaty.TypeMisbehaviour: Misbehaviour,
 }
 
 // kindByPrefix lists the kinds of file that are recognized by their first bytes.
@@ -60,7 +63,7 @@ var kindByPrefix = []struct {
 	{"# Truceline: a part of a nation's private keys", "a custodian's share of private keys"},
 	{"# Truceline private key", "a private key, which must not leave its machine"},
 	{"%PDF", "a PDF"},
-	{"PK\x03\x04", "a ZIP archive or an office document"},
+	{"PK\x03\x04", ZIP},
 	{"\x1f\x8b", "a compressed file (gzip)"},
 	{"<", "a web page or XML"},
 	{`{\rtf`, "a word processor's document (RTF)"},

@@ -26,9 +26,10 @@ func App() *ucli.App {
 		Name:  "truceline-verify",
 		Usage: "check the files of a Truceline network, offline",
 		Description: "The commands are those of truceline, for example:\n" +
-			"truceline-verify verdict verify verdict.txt founding.cbor\n" +
+			"truceline-verify verify verdict.txt founding.cbor\n" +
 			"Exit codes: 0 yes, 1 no, 2 wrong usage or unusable file, 130 interrupted.",
 		Commands: []*ucli.Command{
+			Any(),
 			group("verdict", Verdict()),
 			group("consultation", Consultation()),
 			group("inquiry", Inquiry()),
