@@ -51,6 +51,7 @@ func TestLongNotes(t *testing.T) {
 			t.Errorf("%+v: %v", o, d.Check())
 		}
 	}
+	expect(t, "lat,lon,class,note\r48,37,D-30,\"dug in, a decoy\"\r", "122 dug in, a decoy")
 	d := describe(placemarkWith(strings.Repeat(long, 20)))
 	if o := d.Objects[0]; !o.Doubtful || !strings.HasPrefix(o.Note, "(too long") || d.Check() != nil {
 		t.Errorf("%.80s: %v", o.Note, d.Check())

@@ -41,7 +41,7 @@ func (s *splitter) add(line []byte) {
 		case c == s.comma:
 			s.next()
 		case s.at == closed:
-			s.torn = s.torn || c != ' ' && c != '\t'
+			s.torn = s.torn || c != ' ' && c != '\t' && c != '\r' // a file may end with a lone CR
 		case s.at == begin && (c == ' ' || c == '\t'):
 		case s.at == begin && c == '"':
 			s.at = quoted
