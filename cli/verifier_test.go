@@ -64,7 +64,7 @@ func TestVerifierAgreesWithTruceline(t *testing.T) {
 		{"ledger check ledger --policy ledger/v1/founding", "2 BREACH, 3 INCONCLUSIVE", "ledger/tile/entries/000"},
 		{"verify founding.cbor breach.verdict", "VERIFIED: BREACH", "breach.verdict"},
 		{"verify . --policy founding.cbor", "VERIFIED: BREACH", "breach.verdict"},
-		{"verify ledger ledger/v1/founding", "consultations  1\n", "ledger/tile/entries/000"},
+		{"verify ledger ledger/v1/founding", "2 BREACH", "ledger/tile/entries/000"},
 		{"accord verify founding.cbor", "signed by all 4 nations", "founding.cbor"},
 	} {
 		contains(t, agree(t, c.command, 0), c.want)
