@@ -247,7 +247,8 @@ func (d *Description) readDoubt(f *feature, o *Object, scale confidenceScale) {
 
 // popupShows reports whether the popup has every word of a text, which the note then need not repeat.
 func (f *feature) popupShows(text string) bool {
-	return !slices.ContainsFunc(strings.Fields(text), func(word string) bool { return !strings.Contains(f.popup, word) })
+	isNew := func(word string) bool { return !strings.Contains(f.popup, word) }
+	return !slices.ContainsFunc(strings.Fields(text), isNew)
 }
 
 // setNote stores an object's note. If the note must be cut, the object is doubtful, because the officer cannot see

@@ -90,7 +90,8 @@ func TestOverlays(t *testing.T) {
 	const box = "<LatLonBox><north>60.1</north><south>59.9</south><east>30.4</east><west>29.6</west>"
 	const quad = "<gx:LatLonQuad><coordinates>29.6,59.9 30.4,59.9 30.4,60.1 29.6,60.1</coordinates></gx:LatLonQuad>"
 	for _, place := range []string{box + "</LatLonBox>", quad} {
-		expect(t, kmz("doc.kml", overlay(place)), "of 60.000000,30.000000", "Time: 2026-03-01T10:00:00Z", "!kind", "!Note")
+		expect(t, kmz("doc.kml", overlay(place)), "of 60.000000,30.000000", "Time: 2026-03-01T10:00:00Z",
+			"!kind", "!Note")
 	}
 	corner := describe(overlay(box + "<rotation>90</rotation></LatLonBox>")).Footprint[0][0]
 	if corner.LatE7 != 59.8e7 || corner.LonE7 != 29.8e7 {
@@ -145,17 +146,26 @@ func xmpSegment(properties string) string {
 
 // Would catch a person or a place that other nations learn without a warning to the officer.
 func TestPhotographsDisclose(t *testing.T) {
-	for properties, want := range map[string][]string{
-		`p:GpsLatitude="-33.5" p:GpsLongtitude="+18.25" p:GimbalYawDegree="-90">`:                               {"position: -33.500000,18.250000", "270°"},
-		`p:GPSLatitude="33,30.0S" p:GPSLongitude="18,15,36W">`:                                                  {"Place: -33.500000,-18.260000"},
-		`><p:LocationShown p:GPSLatitude="48,6N" p:GPSLongitude="37,0E"/>`:                                      {"48,6N", "!Place"},
-		`><p:creator><r:Seq><r:li>A. Witness</r:li></r:Seq></p:creator>`:                                        {"Producer: A. Witness", "!incomplete"},
-		`><p:CreatorContactInfo r:parseType="Resource"><p:CiAdrPcode>123</p:CiAdrPcode></p:CreatorContactInfo>`: {": 123"},
-		`><p:Regions><r:Bag><r:li p:Name="Ann"/><r:li><r:Description p:Name="Bo"/></r:li></r:Bag></p:Regions>`:  {"Ann, Bo"},
-		`><p:Private p:Unit="7"/>`:  {"incomplete"},
-		`p:City="Lyman"><p:Broken>`: {"Lyman", "incomplete"},
+	for _, c := range [][]string{
+		{
+			`p:GpsLatitude="-33.5" p:GpsLongtitude="+18.25" p:GimbalYawDegree="-90">`,
+			"position: -33.500000,18.250000", "270°",
+		},
+		{`p:GPSLatitude="33,30.0S" p:GPSLongitude="18,15,36W">`, "Place: -33.500000,-18.260000"},
+		{`><p:LocationShown p:GPSLatitude="48,6N" p:GPSLongitude="37,0E"/>`, "48,6N", "!Place"},
+		{`><p:creator><r:Seq><r:li>A. Witness</r:li></r:Seq></p:creator>`, "Producer: A. Witness", "!incomplete"},
+		{
+			`><p:CreatorContactInfo r:parseType="Resource"><p:CiAdrPcode>123</p:CiAdrPcode></p:CreatorContactInfo>`,
+			": 123",
+		},
+		{
+			`><p:Regions><r:Bag><r:li p:Name="Ann"/><r:li><r:Description p:Name="Bo"/></r:li></r:Bag></p:Regions>`,
+			"Ann, Bo",
+		},
+		{`><p:Private p:Unit="7"/>`, "incomplete"},
+		{`p:City="Lyman"><p:Broken>`, "Lyman", "incomplete"},
 	} {
-		expect(t, jpegOf(xmpSegment(properties)), want...)
+		expect(t, jpegOf(xmpSegment(c[0])), c[1:]...)
 	}
 	plain := jpegOf(jpegSegment(0xe0, "JFIF\x00"))
 	expect(t, plain, "!other members")

@@ -204,7 +204,8 @@ func FuzzRead(f *testing.F) {
 		"\xff\xd8\xff\xe1\x00\x36Exif\x00\x00" + photo, "\x00\x00\x00\x0cftypheic\x00\x00\x00\x20meta\x00\x00\x00\x00",
 		planetItem, planetProduct, written(f, "utm.tif"), written(f, "drone.tif"), written(f, "controlled.tif"),
 		kmz("doc.kml", earthKML, "b.kml", qgisKML), "x,y,class,confidence,note\n1,2,gun,0.5,90 %",
-		placemarkWith("<table><tr><td>Date</td><td>1/2/2023</td></tr></table>"), jpegOf(xmpSegment(`p:Latitude="1,2N">`)),
+		placemarkWith("<table><tr><td>Date</td><td>1/2/2023</td></tr></table>"),
+		jpegOf(xmpSegment(`p:Latitude="1,2N">`)),
 	} {
 		f.Add(seed)
 	}

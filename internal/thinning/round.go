@@ -69,7 +69,7 @@ type round[T any] struct {
 	hasRival bool
 	// inFlight is set while a lone origin waits beyond roundQuiet for the impact with its track name.
 	inFlight bool
-	// nameShared is set if another gun's round with this track name was in flight, so that a later impact may be either's.
+	// nameShared is set if another gun's round with this track name was in flight, so an impact may be either's.
 	nameShared bool
 }
 

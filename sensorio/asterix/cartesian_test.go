@@ -30,7 +30,8 @@ func TestCartesianTrack(t *testing.T) {
 // The target is 3 NM west and 4 NM south. Would catch a range along the ground that is taken for the slant range.
 func TestCartesianPlot(t *testing.T) {
 	for items, want := range map[string][2]int64{
-		"": {9260, 50}, "170/TCC=0 110/3DH=400": {9260, 50}, "170/TCC=1 110/3DH=400": {9748, 50}, "110/3DH=400": {9748, 491},
+		"": {9260, 50}, "170/TCC=0 110/3DH=400": {9260, 50}, "170/TCC=1 110/3DH=400": {9748, 50},
+		"110/3DH=400": {9748, 491},
 	} {
 		ds, err := decode(t, 48, plot+"020/TYP=1 042/X=-384 042/Y=-512 "+items, func(s *Sensor) {
 			s.NorthDeg, s.RangeBiasM, s.Pose.Position.HAEmm = 0, 0, 0
@@ -38,7 +39,8 @@ func TestCartesianPlot(t *testing.T) {
 		if err != nil || len(ds) != 1 {
 			t.Fatal(ds, err)
 		}
-		if r := ds[0].RangeBearing; r.Azimuth.Urad != 3785094 || [2]int64{r.RangeMm / 1000, r.SigmaRangeMm / 1000} != want {
+		r := ds[0].RangeBearing
+		if r.Azimuth.Urad != 3785094 || [2]int64{r.RangeMm / 1000, r.SigmaRangeMm / 1000} != want {
 			t.Errorf("%s: %+v", items, r)
 		}
 	}

@@ -174,8 +174,8 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		return out, "", err
 	}
 	if s == nil {
-		return out, fmt.Sprintf("uid %q and its parents are not among the stations: list it if it is a sensor of yours, "+
-			"or a pattern with * if it is a track", e.UID), nil
+		return out, fmt.Sprintf("uid %q and its parents are not among the stations: "+
+			"list it if it is a sensor of yours, or a pattern with * if it is a track", e.UID), nil
 	}
 	if isLine(&e, f) && s.AngleSigmaDeg == 0 {
 		return out, fmt.Sprintf("it is a drawn line: if station %q is a direction finder, give it an angle_sigma",

@@ -12,9 +12,9 @@ import (
 
 // fromGateway returns an event at the place of station().
 func fromGateway(uid, typ, how, rest string) sensorio.Raw {
-	return sensorio.Raw{Bytes: fmt.Appendf(nil, `<event version="2.0" uid=%q type=%q how=%q time="2026-08-02T05:00:09Z" `+
-		`start="2026-08-02T05:00:09Z" stale="2026-08-02T05:01:00Z"><point lat="48" lon="37" hae="90" ce="9" le="9"/>`+
-		`%s</event>`, uid, typ, how, rest)}
+	return sensorio.Raw{Bytes: fmt.Appendf(nil, `<event version="2.0" uid=%q type=%q how=%q `+
+		`time="2026-08-02T05:00:09Z" start="2026-08-02T05:00:09Z" stale="2026-08-02T05:01:00Z">`+
+		`<point lat="48" lon="37" hae="90" ce="9" le="9"/>%s</event>`, uid, typ, how, rest)}
 }
 
 // Would catch a track that goes to the wrong sensor, and a pattern that admits a stranger or a person's edit.
@@ -67,7 +67,7 @@ func TestBearingLines(t *testing.T) {
 	}{
 		{freeLine, line("48,37", "48,36.95"), 3, "4.71 rad ± 52360"},
 		{freeLine, `<point lat="47.9" lon="37"/>` + line("47.9, 37, 0", "48, 37, 0"), 3, "3.14 rad"},
-		{rangeAndBearing, `<detail><range value="9000"/><bearing value="45"/><northRef value="1"/></detail>`, 3, "0.79 rad"},
+		{rangeAndBearing, `<detail><bearing value="45"/><northRef value="1"/></detail>`, 3, "0.79 rad"},
 		{rangeAndBearing, `<detail><bearing value="1600"/></detail>`, 3, "0 to 360"},
 		{freeLine, line("48,37", "48,36.95"), 0, "angle_sigma"},
 		{freeLine, line("48.01,37", "48.1,37"), 3, "starts 1112 m from"},
@@ -75,7 +75,9 @@ func TestBearingLines(t *testing.T) {
 		{freeLine, line("48,37", "48"), 3, "link point"},
 		{freeLine, line("48,37", "48,36.95", "48.1,37"), 3, "needs two"},
 	} {
-		d := decoder(t, func(s *Station) { s.UID, s.Modality, s.AngleSigmaDeg = "df-*", treaty.ModalityPassiveRF, c.sigma })
+		d := decoder(t, func(s *Station) {
+			s.UID, s.Modality, s.AngleSigmaDeg = "df-*", treaty.ModalityPassiveRF, c.sigma
+		})
 		raw := fromGateway("df-81", c.typ, "h-e", c.rest)
 		ds, err := d.Decode(raw)
 		got := fmt.Sprint(err, d.PassedOver(raw))

@@ -90,7 +90,8 @@ func (r *request) add(in input) error {
 	case isSubject:
 		r.subject = in
 	case isTrust && r.trust.path != "":
-		return term.Usagef("%s and %s both say whose keys count: give only the one that you trust", r.trust.path, in.path)
+		return term.Usagef("%s and %s both say whose keys count: give only the one that you trust",
+			r.trust.path, in.path)
 	case isTrust:
 		r.trust = in
 	case slices.Contains([]document.Kind{document.Proof, document.Link, anchorFile, postQuantumFile}, in.kind):

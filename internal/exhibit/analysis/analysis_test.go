@@ -129,7 +129,8 @@ func TestWarnings(t *testing.T) {
 func TestDatesOfObjects(t *testing.T) {
 	const sure, unsure = "line, breaches clause 2", "line, may breach clause 2"
 	today, old := noon.Std(), noon.Std().AddDate(0, 0, -3)
-	for _, layout := range []string{"2006-01-02", "2006/01/02 15:04", "02.01.2006", "2.1.06", "2 Jan 2006", "Jan 2, 2006"} {
+	layouts := []string{"2006-01-02", "2006/01/02 15:04", "02.01.2006", "2.1.06", "2 Jan 2006", "Jan 2, 2006"}
+	for _, layout := range layouts {
 		for _, column := range []string{"date", "ImageDate", "note", "source"} {
 			table := "lat,lon,class," + column + "\n48.1,38,D-30,%q"
 			expect(t, inquiryAt(11, file(fmt.Sprintf(table, today.Format(layout)))), sure)
