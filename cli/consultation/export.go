@@ -49,7 +49,7 @@ func consultationExport(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	d, err := collect(c, cl, &v, policy)
+	d, err := collect(c, cl, &v, policy, laterVerdicts{})
 	if err != nil {
 		return err
 	}
@@ -94,20 +94,27 @@ type collector struct {
 	views  map[treaty.Hash]view.Verdict // the breaches fetched so far, by id
 
 	inquiries map[treaty.Hash]bool // the inquiries that produced the verdicts fetched so far
+	later     laterVerdicts
 }
+
+// laterVerdicts holds, by accord, the verdicts that supersede an earlier accord's breaches. Only the later accord's
+// checkpoint can prove them, and no entry of its consultation need announce them.
+type laterVerdicts map[treaty.Hash][]treaty.Hash
 
 // collect fetches a consultation with its proofs. If the consultation continues one from the previous accord, it
 // fetches that one too. `policy` lists the keys that must have signed the checkpoint; if `policy` is nil, collect uses
 // the node's policy.
 func collect(
-	c *ucli.Context, cl *client.Client, v *view.Consultation, policy []byte,
+	c *ucli.Context, cl *client.Client, v *view.Consultation, policy []byte, later laterVerdicts,
 ) (d *offline.Dossier, err error) {
 	if policy == nil {
 		if policy, err = cl.Get(c.Context, "/v1/policy", treaty.MaxPolicy); err != nil {
 			return nil, err
 		}
 	}
-	k := &collector{c: c, cl: cl, views: map[treaty.Hash]view.Verdict{}, inquiries: map[treaty.Hash]bool{}}
+	k := &collector{
+		c: c, cl: cl, views: map[treaty.Hash]view.Verdict{}, inquiries: map[treaty.Hash]bool{}, later: later,
+	}
 	accord, err := k.readAccord()
 	if err != nil {
 		return nil, err
@@ -185,6 +192,11 @@ func collect(
 		}
 		d.Answers = append(d.Answers, p)
 	}
+	if v.Continues != "" && !k.net.Accord.Follows.IsZero() {
+		if d.Before, err = collectPredecessor(c, cl, v, k.net.Accord, later); err != nil {
+			return nil, err
+		}
+	}
 	if d.Related, d.Harm, err = k.statusAndHarm(withdrawn); err != nil {
 		return nil, err
 	}
@@ -197,9 +209,6 @@ func collect(
 	}
 	if err == nil {
 		d.Other, err = k.otherConsultation(v.Party)
-	}
-	if err == nil && v.Continues != "" && !k.net.Accord.Follows.IsZero() {
-		d.Before, err = collectPredecessor(c, cl, v, k.net.Accord)
 	}
 	return d, err
 }
@@ -223,7 +232,7 @@ func (k *collector) readAccord() ([]byte, error) {
 // collectPredecessor fetches the consultation that v continues. It returns nil if the node does not have the previous
 // accord's ledger, for example because its nation has just joined.
 func collectPredecessor(
-	c *ucli.Context, next *client.Client, v *view.Consultation, terms *treaty.Accord,
+	c *ucli.Context, next *client.Client, v *view.Consultation, terms *treaty.Accord, later laterVerdicts,
 ) (*offline.Dossier, error) {
 	// Strip any /accords/DIGEST suffix from the address.
 	machine, _, _ := strings.Cut(next.Base.String(), "/accords/")
@@ -237,7 +246,7 @@ func collectPredecessor(
 	}
 	for _, earlier := range page.Consultations {
 		if earlier.ID.Short() == v.Continues {
-			return collect(c, cl, &earlier, nil)
+			return collect(c, cl, &earlier, nil, later)
 		}
 	}
 	term.Note(c, "This continues consultation %s under the previous accord, which this node does not have. "+

@@ -132,7 +132,7 @@ func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offl
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := fetch(withdrawn); err != nil {
+	if err := fetch(append(withdrawn, k.later[k.net.Digest]...)); err != nil {
 		return nil, nil, err
 	}
 	for ; len(queue) > 0; queue = queue[1:] {
@@ -140,6 +140,7 @@ func (k *collector) statusAndHarm(withdrawn []treaty.Hash) (related, harm []offl
 		others := []treaty.Hash{v.SupersededBy}
 		if later := v.Later(); later != nil {
 			others = nil // this accord's checkpoint cannot prove a later accord's verdict
+			k.later[later.Accord] = append(k.later[later.Accord], later.Verdict)
 			term.Note(k.c, "The node says that the later accord %s has superseded verdict %s.\n",
 				later.Accord.Short(), v.ID.Short())
 		}

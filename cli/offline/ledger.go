@@ -27,7 +27,7 @@ type Listed struct {
 	Verdict      *treaty.Verdict
 	SupersededBy treaty.Hash
 	Withdrawn    bool        // the verdict in SupersededBy withdraws this one
-	Unsourced bool // the breach stands, but has lost its sources
+	Unsourced    bool        // the breach stands, but has lost its sources
 	Standing     treaty.Hash // for an INCONCLUSIVE: the earlier verdict on the same event that remains in force
 }
 

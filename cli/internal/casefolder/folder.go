@@ -54,7 +54,7 @@ const (
 	eventsDir      = "events"
 	inquiriesDir   = "inquiries"
 	otherName      = "other/last"
-	unsourcedName = "unsourced.txt"
+	unsourcedName  = "unsourced.txt"
 	repliesDir     = "replies"
 	beforeDir      = "before"
 	proofEnding    = ".tlog-proof"

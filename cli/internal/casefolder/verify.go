@@ -2,8 +2,8 @@ package casefolder
 
 import (
 	"fmt"
-"maps"
-"slices"
+	"maps"
+	"slices"
 
 	"truceline/cli/internal/casepage"
 	"truceline/cli/offline"

@@ -30,7 +30,7 @@ const reasonsAtOnce = 3
 // decidedInquiry is an inquiry as the page shows it. Nations that gave the same reasons share one box (a card).
 type decidedInquiry struct {
 	Title, Question, Exhibits, Note, Warning string
-	Reasons, MoreReasons, Dissents  []card
+	Reasons, MoreReasons, Dissents           []card
 
 	at treaty.Time
 }

@@ -40,7 +40,7 @@ type card struct {
 	Trigger      string // the label that marks an event that met a trigger; "" for other events
 	Lines        []string
 	Harm         string // set only in format 5 and later
-	Warning string // set only in format 6 and later
+	Warning      string // set only in format 6 and later
 	Note         string
 }
 

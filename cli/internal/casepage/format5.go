@@ -32,7 +32,7 @@ type briefing struct {
 
 	// These are set from format 6 on.
 	Attacks, MoreAttacks []card
-	Corrections []string
+	Corrections          []string
 	WhoBegan             string
 }
 

@@ -45,7 +45,7 @@ func (p *page) groundCard(j events.Judged) card {
 	where := p.minute(v.Time) + " UTC. " + p.Text("event.place", "place", p.shortPlace(v.Position))
 	k := card{
 		Title: attacks.Heading(p.words, accord, v), Tags: p.texts("basis." + v.Basis.String()),
-		Lines: []string{strings.TrimSpace(where + " " + attacks.Story(p.words, accord, v))},
+		Lines:   []string{strings.TrimSpace(where + " " + attacks.Story(p.words, accord, v))},
 		Warning: p.sourceWarning(j.ID),
 	}
 	switch {
