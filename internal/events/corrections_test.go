@@ -85,7 +85,8 @@ func TestTrackedStrikeIsNamedAfterItsWeapon(t *testing.T) {
 		standing, released := Join(n.judged)[0].Class, JoinForFormat5(n.judged)[0].Class
 		n.correct(true, "s")
 		withdrawn := Join(n.judged)[0].Class
-		if standing != kind.Class() || withdrawn != standing || released != treaty.ClassImpact {
+		if standing != kind.Class() || withdrawn != standing || Join(n.judged)[0].IsBlast() ||
+			released != treaty.ClassImpact {
 			t.Errorf("%s has class %s, %s when withdrawn, and %s in format 5", kind, standing, withdrawn, released)
 		}
 	}

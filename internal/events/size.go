@@ -45,7 +45,8 @@ func IsBlast(v *treaty.Verdict) bool {
 
 // IsBlast reports whether no act of the event is shown to be fire.
 func (e *Event) IsBlast() bool {
-	return IsBlast(e.LeadVerdict()) && e.Size.Rounds == 0 && e.GroundRole() == ""
+	v := e.LeadVerdict()
+	return IsBlast(v) && e.Class == v.Class && e.Size.Rounds == 0 && e.GroundRole() == ""
 }
 
 // sizeOf counts the rounds, strikes and other acts of an event. It counts only the verdicts with the same outcome as
