@@ -78,7 +78,7 @@ func (p person) recant(q inquiry, filers []treaty.Nation) {
 	}
 	if q.act.Kind != plot.Column && p.chance(0.25) {
 		for _, k := range p.honestNations() {
-			p.spawn(func(p person) { p.withdraw(k, f.Decision, 15*time.Second) })
+			p.spawn(func(p person) { p.withdraw(k, verdict{ID: f.Decision.ID, Verdict: f.Decision.Verdict}, 15*time.Second) })
 		}
 	}
 }

@@ -33,7 +33,10 @@ type caseFile struct {
 		ID     treaty.Hash
 		Nation treaty.Nation
 	}
-	Decision       verdict
+	Decision struct {
+		ID treaty.Hash
+		*treaty.Verdict
+	}
 	Determinations []determination
 	Lapsed         []treaty.Nation
 	Overlaps       []overlap

@@ -94,15 +94,17 @@ func (c *Checker) expectCounted(all ledgers, major bool) {
 		return
 	}
 	var first naming
+	var counts []treaty.Incursion
 	for _, l := range slices.Backward(all) {
 		for _, v := range slices.Backward(l.counts()) {
+			counts = append(counts, *v.Incursion)
 			if v.Incursion.Major || !major {
 				first = naming{l.accord, v.Index}
 			}
 		}
 	}
 	if c.expect(NoSuppression, first.accord != nil, a.At,
-		"the column of %d, which %v saw, is not reported (as major: %t)", a.Vehicles, witnesses, major) {
+		"the column of %d, which %v saw, is not reported (as major: %t): %+v", a.Vehicles, witnesses, major, counts) {
 		c.checkPromptness(&feed.Event{Time: a.Until}, first.accord, first.index)
 	}
 }

@@ -76,17 +76,20 @@ func (c *Checker) sourcesLeft(all ledgers, v verdict) (left int, anyRetracted bo
 	return left + len(filers), anyRetracted
 }
 
-// phraseFor returns what must be said beside a breach, or "".
+// phraseFor returns what must be said beside a breach, or "". A breach that the sensors have set aside stands again if
+// a later verdict confirms it, but one that officers have annulled does not.
 func (x corrections) phraseFor(breach verdict) string {
-	for v := breach; v.Party == breach.Party; v = x.successor[v.ID] {
-		if x.unsourced[v.ID] {
+	for v := breach; ; v = x.successor[v.ID] {
+		_, superseded := x.successor[v.ID]
+		switch {
+		case v.Party != breach.Party && (!superseded || v.Withdrawn || v.Basis == treaty.BasisInquiry):
+			return saysFallen
+		case x.unsourced[v.ID]:
 			return saysUnsourced
-		}
-		if _, superseded := x.successor[v.ID]; !superseded {
+		case !superseded:
 			return ""
 		}
 	}
-	return saysFallen
 }
 
 // checkCorrections checks that a site, its exports and the commands that read it state each correction.
