@@ -32,7 +32,8 @@ func Command() *ucli.Command {
 			{
 				Name: "init", Usage: "write a template of an accord and its line", Action: accordInit,
 				Flags: []ucli.Flag{
-					term.Text("dir", ".", "`FOLDER` to write to"), term.Text("name", exampleName, "the accord's `NAME`"),
+					term.Text("dir", ".", "`FOLDER` to write to"),
+					term.Text("name", exampleName, "the accord's `NAME`"),
 					term.Text("origin", exampleOrigin, "the ledger's `NAME` without the prefix EXERCISE"),
 					term.Text("pack", defaultPack, "the `RULES` to begin with: "+strings.Join(packs.Names(), ", ")),
 					term.Text("watchers", "", "the `NATIONS` whose evidence counts, such as POL,NOR,TUR,CAN"),

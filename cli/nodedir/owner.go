@@ -63,7 +63,7 @@ func writtenTrees(dir string) []string {
 }
 
 // giveWritten changes the owner of root's files that were modified since the given time. The account can edit node.yaml
-// and make links, so only a folder that is its own is entered, and never left. Files of its group are shared on purpose.
+// and make links, so only a folder that is its own is entered, and never left. Files shared with its group stay.
 func giveWritten(tree string, owner *syscall.Stat_t, since time.Time) error {
 	root, err := os.OpenRoot(tree)
 	if errors.Is(err, fs.ErrNotExist) {

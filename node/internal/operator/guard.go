@@ -48,7 +48,8 @@ func guard(m http.Handler) http.Handler {
 		isForm := strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data")
 		if r.ContentLength > maxForm || r.ContentLength > maxBody && !isForm {
 			writeError(w, http.StatusRequestEntityTooLarge,
-				fmt.Errorf("a body of %d bytes is too large: send several of at most %d", r.ContentLength, sensorio.MaxBody))
+				fmt.Errorf("a body of %d bytes is too large: send several of at most %d",
+					r.ContentLength, sensorio.MaxBody))
 			return
 		}
 		limited.ServeHTTP(w, r)
