@@ -83,7 +83,7 @@ func Warnings(v *offline.Consulted) (paragraphs []string) {
 // BreachStatus returns a line that counts a consultation's breaches by status: standing, withdrawn, superseded or
 // overturned. It returns "" if there are no breaches.
 func BreachStatus(v *offline.Consulted) string {
-	all, withdrawn, superseded, overturned := Page(v).Triggering(), 0, 0, 0
+	all, withdrawn, superseded, overturned := Page(v).Breaches, 0, 0, 0
 	for _, b := range all {
 		switch {
 		case standing.Entry{Verdict: b.Latest}.Overturns(b.Verdict):
@@ -101,6 +101,9 @@ func BreachStatus(v *offline.Consulted) string {
 		len(all)-withdrawn-superseded-overturned, withdrawn, superseded)
 	if overturned > 0 {
 		counts += fmt.Sprintf(", %d overturned by inquiry", overturned)
+	}
+	if n := len(all) - len(Page(v).Triggering()); n > 0 {
+		counts += fmt.Sprintf("; %d of these met no trigger", n)
 	}
 	return counts
 }
