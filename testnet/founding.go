@@ -132,6 +132,7 @@ func Found(c Founding) (*Testnet, error) {
 	if accord.Policy.Publish = c.Publish; accord.Policy.HasPublicLog() {
 		accord.Policy.Rules = max(accord.Policy.Rules, 2)
 	}
+	translateParties(accord)
 	founding, err := t.sign(accord)
 	if err != nil {
 		return nil, err

@@ -62,7 +62,26 @@ func (m *mission) inquire(ctx context.Context, attacker treaty.Party) (Sighting,
 	v := s.Verdict
 	m.tell("A missile hits %.0f km behind the line. An inquiry on %d sources: %s by %s.",
 		wgs84.Apart(front, v.Position)/1000, v.IndependentNations(), v.Outcome, v.Party)
-	return s, nil
+	return s, m.reportHarm(ctx, s)
+}
+
+// reportHarm has enough nations report a strike's invented casualties to confirm them.
+func (m *mission) reportHarm(ctx context.Context, strike Sighting) error {
+	toll := treaty.HarmNumbers{Killed: new(uint32(3)), Hurt: new(uint32(11))}
+	remark := (&treaty.Harm{Numbers: toll, Source: "own-medics"}).Remark(strike.Verdict.Incident)
+	for _, c := range m.honest()[:m.Net.Net.F+1] {
+		// This node may lag behind the one that has shown the verdict.
+		err := await(ctx, "a report of harm", func() (bool, error) {
+			return true, c.postJSON(ctx, "/v1/remarks", remark, new(struct{}))
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return await(ctx, "the confirmed harm", func() (bool, error) {
+		v, err := getJSON[view.Verdict](ctx, m.Clients[0], "/v1/verdicts/"+strike.ID.String())
+		return v.Harm != nil && v.Harm.Confirmed.Killed != nil, err
+	})
 }
 
 // decide has a quorum of honest officers sign a finding, and returns the inquiry's verdict.

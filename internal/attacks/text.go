@@ -108,7 +108,7 @@ func Movement(w *words.Words, origin string, in *treaty.Incursion) string {
 	return text
 }
 
-func at(w *words.Words, t treaty.Time) words.Args { return words.Args{"time": w.Time(t.Std())} }
+func at(w *words.Words, t treaty.Time) words.Args { return words.Args{"time": w.Moment(t.Std())} }
 
 // squareKm rounds an area to a tenth of a square kilometre, or a small one to a thousandth.
 func squareKm(w *words.Words, m2 uint64) string {
@@ -150,6 +150,6 @@ func WhoBegan(w *words.Words, a *treaty.Accord, list []events.Event) string {
 	case began[0] == began[1]:
 		key = "first.both"
 	}
-	args := words.Args{"party": a.PartyName(w.Code, a.Parties[first].Code), "until": w.Time(began[1-first].Std())}
+	args := words.Args{"party": a.PartyName(w.Code, a.Parties[first].Code), "until": w.Moment(began[1-first].Std())}
 	return w.Text(key, args, at(w, began[first])) + " " + w.Text("first.note")
 }

@@ -214,3 +214,13 @@ func (w *Words) Day(t time.Time) string {
 
 // Time formats a date and a time of day in UTC, to the minute.
 func (w *Words) Time(t time.Time) string { return w.Day(t.UTC()) + " " + t.UTC().Format("15:04") }
+
+// Moment is like Time, but spells out the month for use in a sentence, if the catalogue has a format for that.
+func (w *Words) Moment(t time.Time) string {
+	if !w.Has("date.moment") {
+		return w.Time(t)
+	}
+	year, month, day := t.UTC().Date()
+	date := w.Text("date.long", Args{"d": day, "month": strings.Split(w.Text("months"), ",")[month-1], "y": year})
+	return w.Text("date.moment", Args{"day": date, "time": t.UTC().Format("15:04")})
+}

@@ -621,6 +621,24 @@ paths:
       responses:
         "200": {description: The page, content: {text/html: {}}}
         "404": {description: There is no such page, content: {text/html: {}}}
+  /week:
+    get:
+      summary: The page of the last seven days, compared with the seven before.
+      parameters:
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+  /period:
+    get:
+      summary: Like /week, for the days from one date until another (YYYY-MM-DD), both included.
+      parameters:
+        - {name: from, in: query, schema: {type: string}}
+        - {name: until, in: query, schema: {type: string}}
+        - {$ref: "#/components/parameters/language"}
+      responses:
+        "200": {description: The page, content: {text/html: {}}}
+        "302": {description: The period exceeds 92 days. Location has the list of its events}
+        "404": {description: There is no such page, content: {text/html: {}}}
   /month:
     get:
       summary: The page of the current month.
@@ -711,11 +729,13 @@ paths:
         "200": {description: The page, content: {text/html: {}}}
   /embed/{figure}:
     get:
-      summary: The chart or the map of a day, a month or today, which other sites may frame.
+      summary: The chart or the map of a day, a month, a period or today, which other sites may frame.
       parameters:
         - {name: figure, in: path, required: true, schema: {type: string}}
         - {name: day, in: query, schema: {type: string}}
         - {name: month, in: query, schema: {type: string}}
+        - {name: from, in: query, schema: {type: string}}
+        - {name: until, in: query, schema: {type: string}}
         - {$ref: "#/components/parameters/language"}
       responses:
         "200": {description: The page, content: {text/html: {}}}
@@ -731,11 +751,13 @@ paths:
         "404": {description: There is no such page, content: {text/html: {}}}
   /preview.png:
     get:
-      summary: The picture for links to an event, a day, a month or today.
+      summary: The picture for links to an event, a day, a month, a period or today.
       parameters:
         - {name: event, in: query, schema: {type: string}}
         - {name: day, in: query, schema: {type: string}}
         - {name: month, in: query, schema: {type: string}}
+        - {name: from, in: query, schema: {type: string}}
+        - {name: until, in: query, schema: {type: string}}
         - {$ref: "#/components/parameters/language"}
       responses:
         "200": {description: 1200 by 630 pixels, content: {image/png: {}}}

@@ -80,6 +80,8 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 
 	gzipped("GET /{$}", pages.serve(site.Home))
 	gzipped("GET /day/{day}", pages.serve(site.Day))
+	gzipped("GET /week", pages.serve(site.Range))
+	gzipped("GET /period", pages.serve(site.Range))
 	gzipped("GET /month/{month}", pages.serve(site.Month))
 	gzipped("GET /month", pages.serve(site.Month))
 	gzipped("GET /events", pages.serve(site.Events))

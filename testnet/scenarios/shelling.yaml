@@ -1,5 +1,5 @@
 # Twelve minutes on the line of mission.yaml. B shells one village, and A fires more often, but far fewer rounds.
-# No event here is real. The README's picture shows this night: docs/developers/README.md says how to take it.
+# No event here is real.
 name: shelling
 like: mission
 duration: 12m

@@ -78,7 +78,7 @@ func (c *conditions) accords() {
 		if a.Why != "" {
 			c.add(alert.Condition{
 				Kind: alert.Successor, Class: alert.Fault, About: a.Accord.String(),
-				Do:   "correct that; if it does not start within a minute, restart the node",
+				Do:   "fix the fault; if it does not start within a minute, restart the node",
 				What: fmt.Sprintf("the node for accord %s has a fault: %s", a.Accord.Short(), a.Why),
 			})
 		}
@@ -136,7 +136,7 @@ func (c *conditions) undecided(x *Successor) {
 		k.Kind, k.Until = alert.SupportMissing, c.wallTime(x.DecideBy)
 		k.What = fmt.Sprintf("accord %s is to take over at %s: %d of %d nations support it, and %d must. Missing: %s",
 			x.Accord.Short(), x.From, len(x.Supporters), n.N, n.Quorum, strings.Join(missing, ", "))
-		k.Do = "call them"
+		k.Do = "call the missing nations"
 		if !supported {
 			k.Do = "truceline accord support, if this nation wants it; call the others"
 		}
@@ -148,7 +148,7 @@ func (c *conditions) undecided(x *Successor) {
 		"The present accord stays in force", x.Accord.Short(), len(x.Supporters), n.N, n.Quorum)
 	k.Do = "draft it again for a later time (truceline accord amend)"
 	if supported {
-		k.Do += "; take the support back (truceline accord support --withdraw)"
+		k.Do += "; withdraw this nation's support (truceline accord support --withdraw)"
 	}
 	if joined {
 		k.Do += "; remove accords/" + x.Accord.Short() + "* from the node's folder"
@@ -167,7 +167,7 @@ func (c *conditions) takesOver(x *Successor) {
 		return
 	case a == nil:
 		k.What = takes + ", and this nation's node has not joined it"
-		k.Do = "before that: truceline node join, also if this nation is not a member of it " +
+		k.Do = "before that: truceline node join, even if this nation is not a member of it " +
 			"(docs/governments/accord.md#change-the-accord)"
 	case a.Outside:
 		k.Kind, k.Class, k.Until = alert.Leaving, alert.News, c.wallTime(LateEvidenceDeadline(x.From))
@@ -176,7 +176,7 @@ func (c *conditions) takesOver(x *Successor) {
 		}
 		k.What = takes + ", and " + string(n.Node.Nation) +
 			" is not a member of it: this node takes late evidence for 31 days more"
-		k.Do = "keep it running; then it says which keys to destroy"
+		k.Do = "keep it running until it says which keys to destroy"
 	// c.accords reports the successor's problem, or the successor's node is already the active one
 	case a.Why != "" || !c.isActive():
 		return
@@ -188,7 +188,7 @@ func (c *conditions) takesOver(x *Successor) {
 		k.Do = statusCommand(x.Accord)
 	case c.s.Clock.Now < x.From:
 		k.Kind, k.Class, k.What, k.Do = alert.Takeover, alert.News, takes+", and its node is ready",
-			"nothing: the node changes over by itself"
+			"no action is needed: the node changes over by itself"
 	default:
 		return
 	}

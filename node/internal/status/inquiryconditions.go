@@ -56,8 +56,9 @@ func (c *conditions) dueInquiries() {
 			c.add(alert.Condition{
 				Kind: alert.InquiryDue, Class: alert.Task, About: q.ID.String(),
 				Since: c.wallTime(since), Until: c.wallTime(q.Deadline),
-				What: fmt.Sprintf("inquiry %s will soon lapse, and this nation has not determined", q.ID.Short()),
-				Do:   "truceline inquiry show " + q.ID.Short() + ", then truceline inquiry determine",
+				What: fmt.Sprintf("inquiry %s will soon lapse, and this nation has not signed a determination",
+					q.ID.Short()),
+				Do: "truceline inquiry show " + q.ID.Short() + ", then truceline inquiry determine",
 			})
 		}
 	}
@@ -73,7 +74,7 @@ func (c *conditions) inquiries() {
 			What: fmt.Sprintf("inquiry %s is open", q.ID.Short()), Do: "truceline inquiry show " + q.ID.Short(),
 		}
 		if q.State == treaty.InquiryRequested {
-			k.What = fmt.Sprintf("inquiry %s is requested by %s", q.ID.Short(), plain.List(q.Joined))
+			k.What = fmt.Sprintf("inquiry %s has been requested by %s", q.ID.Short(), plain.List(q.Joined))
 			k.Silent = !q.Owed
 		}
 		c.add(k)

@@ -31,7 +31,7 @@ func (c *conditions) machine() {
 	if a := c.s.Alerts; a != nil && !a.Failing.IsZero() {
 		c.fault(alert.AlertsFail, a.Failing,
 			"check alerts in node.yaml and their receiver; delivery is retried",
-			"%d alerts are not delivered: %s", a.Waiting, a.Error)
+			"%d alerts could not be delivered: %s", a.Waiting, a.Error)
 	}
 }
 

@@ -38,7 +38,8 @@ func finalityStalled(since, now time.Time) *alert.Condition {
 // remedies maps each kind of problem to advice for the operator.
 var remedies = map[member.ProblemKind]string{
 	member.LedgerStalled: "the node recovers automatically; if it does not within minutes, check its log",
-	member.BackupMode: "nothing: backup mode ends once a quorum of other nations has finalized a later checkpoint; " +
+	member.BackupMode: "no action is needed: " +
+		"backup mode ends once a quorum of other nations has finalized a later checkpoint; " +
 		"if too many are down or in backup mode, see docs/operators/recovery.md#restore",
 	member.KeyElsewhere: "find out who started it, and never run a copy of a node's folder; " +
 		"if it was not you, the keys are stolen: tell the other guarantors",
@@ -52,7 +53,7 @@ var remedies = map[member.ProblemKind]string{
 		"a new member fetches them from the other nations",
 	member.HistoryMissing: "wait; if the range does not shrink, correct the stated cause " +
 		"(docs/operators/storage.md#a-start-from-a-snapshot)",
-	member.NoQuorum: "bring back the nations that are not connected; " +
+	member.NoQuorum: "ask the disconnected nations to restore their nodes; " +
 		"if too many are in backup mode, see docs/operators/recovery.md#restore",
 	"keys-gone":     "put them back from your offline copy; do not stop the node before",
 	"index":         "restart the node; if that does not help, truceline node fsck",
@@ -89,8 +90,8 @@ func (c *conditions) finality() {
 	}
 	if v.Margin == 0 {
 		c.fault(alert.NoMargin, c.lostAt(c.s.Network.N-c.s.Network.Quorum),
-			"bring back the nations that are not connected",
-			"no margin: one more nation lost, and nothing becomes FINAL")
+			"ask the disconnected nations to restore their nodes",
+			"no margin: if one more nation goes offline, nothing can become FINAL")
 	}
 	switch lead := &c.s.Lead; {
 	case v.Margin < 0: // a quorum is not connected, so the leader is not to blame
@@ -141,7 +142,7 @@ func (c *conditions) nations() {
 	}
 	if len(away) > 0 {
 		c.fault(alert.Away, c.lostAt(1),
-			"check the addresses under peers in node.yaml, the network, and call those nations", "not connected: %s",
+			"check the addresses under peers in node.yaml and the network, then call those nations", "not connected: %s",
 			strings.Join(away, ", "))
 	}
 	about := func(k alert.Kind, class alert.Class, n treaty.Nation, do, what string, args ...any) {

@@ -41,8 +41,8 @@ func (c *conditions) sensors() {
 			k.Kind, k.Since = alert.SensorsSilent, c.wallTime(lastHeard)
 			k.After = time.Duration(float64(limit) / c.s.Clock.Speed)
 			k.Do = "check the sensors and their connection to this node; " +
-				"silence in node.yaml says how long each source may be quiet"
-			k.What = fmt.Sprintf("nothing has come from source %s for %s", src.ID,
+				"the setting silence in node.yaml says how long each source may be quiet"
+			k.What = fmt.Sprintf("no data has arrived from source %s for %s", src.ID,
 				now.Sub(lastHeard).Round(time.Second))
 			if src.ID == sensorio.PushID {
 				k.What = fmt.Sprintf("no sensor has posted anything for %s",
@@ -101,5 +101,5 @@ func (c *conditions) movedSensors() {
 	c.fault(alert.SensorsMoved, time.Time{},
 		"suspect spoofed satellite navigation, and tell the other nations; if a sensor was really moved, "+
 			"or is mobile, say so in the inventory (docs/integrators/README.md)",
-		"fixed sensors state a position that has jumped, so their detections are refused: %s", names)
+		"fixed sensors report a sudden change of position, so their detections are refused: %s", names)
 }

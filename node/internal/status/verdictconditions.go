@@ -44,7 +44,7 @@ func (c *conditions) tasks() {
 			Tell: began.Add(due.Sub(began) / 2),
 			What: fmt.Sprintf("this nation's government has not answered in consultation %s about party %s",
 				q.ID.Short(), q.Party),
-			Do: "bring it to the government: truceline consultation export " + q.ID.String() + " --out case",
+			Do: "send the case to the government: truceline consultation export " + q.ID.String() + " --out case",
 		})
 	}
 }
@@ -64,7 +64,7 @@ func (c *conditions) news() {
 		c.add(alert.Condition{
 			Kind: alert.Consultation, Class: alert.News, About: fmt.Sprintf("%s/%d", q.ID, q.Round),
 			Since: c.wallTime(q.Began), Until: c.wallTime(q.Due),
-			What: fmt.Sprintf("the governments consult about party %s (%s, round %d)", q.Party, q.State, q.Round),
+			What: fmt.Sprintf("the governments are consulting on party %s (%s, round %d)", q.Party, q.State, q.Round),
 			Do:   "truceline consultation show " + q.ID.String(),
 		})
 	}

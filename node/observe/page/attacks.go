@@ -26,11 +26,14 @@ type attackList struct {
 	First, Rest []report.Attack
 }
 
-// OtherAttacks returns the period's incursions and occupations, except for the gravest event.
+// OtherAttacks returns the period's incursions and occupations, except for the lead story.
 func (p *period) OtherAttacks() attackList {
 	const shownAtOnce = 3
 	others := slices.DeleteFunc(slices.Clone(p.Attacks), func(x report.Attack) bool {
-		return p.Gravest != nil && x.Verdict == p.Gravest.ID
+		if lasting := p.Lasting(); lasting != nil {
+			return x.Verdict == lasting.Verdict
+		}
+		return p.Gravest != nil && x.Verdict == p.Gravest.ID && p.Length == 0
 	})
 	n := min(len(others), shownAtOnce)
 	title := p.l.Text("attack.title")
@@ -46,9 +49,4 @@ func (p *period) graveAttack() string {
 		return ""
 	}
 	return p.Attacks[0].Title
-}
-
-// gravestIsAttack reports whether the period's gravest event is an incursion or an occupation.
-func (p *period) gravestIsAttack() bool {
-	return slices.ContainsFunc(p.Attacks, func(x report.Attack) bool { return x.Verdict == p.Gravest.ID })
 }

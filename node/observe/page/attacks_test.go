@@ -104,7 +104,7 @@ func TestIncursionLeadsTheDay(t *testing.T) {
 		reads(t, w, "/event/"+defence.String(), "The accusation does not stand", "!by Northern side")
 		reads(t, w, "/v1/match?party=B&place=47.58,35.85&kind=artillery&time="+day, "seen but undecided")
 		inquiry := observetest.Get[view.InquiryList](t, w, "/v1/inquiries", 200).Inquiries[0]
-		reads(t, w, "/inquiry/"+inquiry.ID.String(), "opens an inquiry by itself")
+		reads(t, w, "/inquiry/"+inquiry.ID.String(), "Opened automatically")
 		front := observetest.Get[report.Front](t, w, "/v1/today", 200)
 		if n := front.Totals; n.Incursions != 1 || n.Undecided != 1 || n.Parties[0].Breaches() != 0 {
 			t.Errorf("totals: %+v", n)
@@ -136,7 +136,9 @@ func TestSmallIncursionsAreListed(t *testing.T) {
 	symbols(t, reads(t, w, "/"), 0, 0)
 	w.Cross(crossing, treaty.Incursion{CameFrom: "B", Vehicles: 8, Armoured: 8})
 	w.Publish()
-	reads(t, w, "/", "The gravest event")
+	if !strings.Contains(reads(t, w, "/"), "<h1>Incursion · about 8 vehicles") {
+		t.Error("the tanks are not the headline")
+	}
 }
 
 // Would catch occupied ground that leaves the map with its day or its accord, or that stays after its end.
@@ -147,7 +149,8 @@ func TestOccupationLasts(t *testing.T) {
 	w.Advance(time.Hour)
 	v := occupy(w)
 	first := "/day/" + v.Verdict.Time.Date()
-	symbols(t, reads(t, w, first, occupied, "Occupations 0 1", "Rounds 1 0", "Occupied ground, in the"), 0, 1)
+	symbols(t, reads(t, w, first, occupied, "1 other act Occupations", "1 round Mortars", "Occupied ground"), 0, 1)
+	reads(t, w, "/embed/chart?day="+v.Verdict.Time.Date(), "1 round, 1 other act 1 ") // the bar omits the occupation
 	reads(t, w, "/v1/verdicts.geojson", `"Polygon","coordinates":[[[35.82,47.49],[35.88,47.49]`, `"act":"occupation"`)
 	reads(t, w, "/inquiry/"+v.Verdict.Inquiry.String(), "12.6 km² occupied")
 	reads(t, w, "/v1/match?party=B&place=47.5,35.85&kind=artillery&time="+v.Verdict.Time.Date(), "not found")

@@ -48,9 +48,10 @@ func TestBarrageNight(t *testing.T) {
 	day, f := w.Now.Date(), observetest.Get[report.Front](t, w, "/v1/today", 200)
 	event := f.Gravest.Event.String()
 	for _, path := range []string{"/", "/day/" + day, "/month"} {
-		document := reads(t, w, path, "Near Mala Tokmachka: 4 dead Artillery by Southern side. 7 rounds from 02:00 to 02:05",
-			"It probably caused the impact near Mala Tokmachka. That ground is held by Northern side.",
-			"Likelihood of the breach: almost certain", "A Northern side 2 B Southern side 1 Rounds 2 7", "!Most breaches")
+		document := reads(t, w, path, "Near Mala Tokmachka: 4 dead",
+			"Southern side broke the ceasefire with artillery fire at 02:00", "7 rounds, the last at 02:05",
+			"probably landed near Mala Tokmachka. That ground is held by Northern side.",
+			"finding almost certain", "A Northern side 2 breaches 2 rounds", "B Southern side 1 breach 7 rounds")
 		if !strings.Contains(document, `href="event/`+event) {
 			t.Errorf("%s has no link to the gravest event", path)
 		}
@@ -66,7 +67,7 @@ func TestBarrageNight(t *testing.T) {
 	if daily := observetest.Get[report.Report](t, w, "/report/"+day+"?format=json", 200); len(daily.Harm) != 1 {
 		t.Errorf("the report has the harm %d times", len(daily.Harm))
 	}
-	reads(t, w, "/event/"+event, "7 rounds from 02:00 to 02:05 UTC. Fired from near Robotyne.", "almost certain (98.7 %)",
+	reads(t, w, "/event/"+event, "last at 02:05. The fire came from near Robotyne", "almost certain (98.7 %)",
 		"Confidence in the grounds high", "47.53400 N 35.89500 E, within 25 m", "Clause 1.2 No heavy weapons.")
 	for lang, actor := range map[string]string{"uk": "порушник: Південна сторона", "ru": "нарушитель: Southern side"} {
 		reads(t, w, "/event/"+event+"?lang="+lang, actor)
@@ -102,7 +103,7 @@ func TestBlastIsNotCalledFire(t *testing.T) {
 		mortar, blast := in.Text("class.MORTAR"), in.Text("class.blast")[2:] // without the first letter
 		capital := report.Capital(mortar)
 		absent := []string{"!" + capital + ",", "!" + capital + " ·", "!: " + mortar, "!(" + mortar}
-		for _, key := range []string{"story.hit", "story.hit.likely", "story.fire"} {
+		for _, key := range []string{"story.hit", "story.hit.likely", "story.fire", "lede.fire"} {
 			start, _, _ := strings.Cut(in.Text(key), "{")
 			absent = append(absent, "!"+start)
 		}

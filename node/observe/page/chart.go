@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
@@ -43,14 +42,14 @@ func (p *period) ChartTitle() string {
 	return p.l.Text("front.days.size")
 }
 
-// acts returns each party's number of acts (such as shots) on each day, and how many of them are only presumed to be
+// acts returns each party's rounds and strikes on each day, and how many of them are only presumed to be
 // the party's.
 func (p *period) acts() (days, presumed [][2]int) {
 	if !p.HasSizes() {
 		return p.Days, p.Presumed
 	}
 	for _, sizes := range p.Sizes {
-		days = append(days, [2]int{sizes[0].Acts(), sizes[1].Acts()})
+		days = append(days, [2]int{fired(sizes[0]), fired(sizes[1])})
 	}
 	return days, p.PresumedActs
 }
@@ -82,24 +81,7 @@ func (p *period) Bars() (bars []bar) {
 	return bars
 }
 
-// kindBar is one party's use of one kind of weapon.
-type kindBar struct {
-	Width int // in pixels
-	Text  string
-}
-
-// KindBars returns both parties' bars for a row of the table of weapons.
-func (p *period) KindBars(row report.KindCount) (bars [2]kindBar) {
-	acts := func(k report.KindCount, party int) int { return max(k.Sizes[party].Acts(), k.Counts[party]) }
-	most := 1
-	for _, k := range p.Kinds {
-		most = max(most, acts(k, 0), acts(k, 1))
-	}
-	for party := range bars {
-		bars[party] = kindBar{(60*acts(row, party) + most - 1) / most, p.l.Number(int64(acts(row, party)))}
-		if row.Sizes[party].AtLeast != "" {
-			bars[party].Text = p.l.acts(row.Sizes[party])
-		}
-	}
-	return bars
+// HasChart reports whether the chart has something to compare: at least two days with fire.
+func (p *period) HasChart() bool {
+	return len(slices.DeleteFunc(p.Bars(), func(b bar) bool { return b.Total == 0 })) > 1
 }

@@ -18,11 +18,6 @@ type consultationPeriod struct {
 	WhoBegan string
 }
 
-// Events returns a link to the period's breaches by a party.
-func (p consultationPeriod) Events(party treaty.Party) string {
-	return p.l.link("events", "from", p.From.Date(), "until", p.Day, "party", party)
-}
-
 // Consultation returns the page of a consultation.
 func (b *Builder) Consultation(r *Request) (*Page, error) {
 	id, err := r.id()
@@ -47,8 +42,9 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 	l := b.in(r.Lang)
 	return b.citable(r, Page{
 		Title: l.say("front.question", "party", l.party(c.Party)), Section: "governments", Live: true,
-		Description: l.say("front.brief", "a", ballot.Yes, "needed", c.ToAffirm) + " " + l.corrections(ballot),
-		Permalink:   "consultation/" + c.ID.String(),
+		Description: l.say("front.brief", "n", ballot.Yes, "of", b.Net.N, "needed", c.ToAffirm) + " " +
+			l.corrections(ballot),
+		Permalink: "consultation/" + c.ID.String(),
 	}, "consultation", map[string]any{
 		"Consultation": c, "Ballot": ballot, "Current": current, "Earlier": earlier, "Period": both, "Others": others,
 	})
@@ -84,7 +80,7 @@ func (b *Builder) periodOfConsultation(lang *words.Words, c *view.Consultation) 
 		front := report.NewFront(lang, b.views.Accord(), b.views.Places, last, list)
 		front.MarkShortfalls(&unjudged, from, until)
 		front.Attacks, err = b.attacksDuring(lang, from, until, list)
-		p.period, p.From = &period{Front: front, l: b.in(lang)}, from
+		p.period, p.From = &period{Front: front, l: b.in(lang), Length: int(until.Sub(from) / oneDay)}, from
 		p.WhoBegan = attacks.WhoBegan(lang, b.views.Accord(), list)
 		return p, errors.Join(err, errEvents, errUnjudged)
 	})

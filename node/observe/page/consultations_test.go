@@ -42,8 +42,8 @@ func TestPageConsultations(t *testing.T) {
 	consult(w, t)
 	c := observetest.Get[view.ConsultationList](t, w, "/v1/consultations", 200).Consultations[0]
 	reads(t, w, "/consultation/"+c.ID.String(), "About Northern side", "Nation AUT: the guarantee applies",
-		"Sanctions <i>at once</i>.", "Nation CZE: not yet", "mandate of parliament given, until ", "1, 3 needed",
-		"Silent Nation BEL, Nation DNK", "We are <b>innocent</b>.", "Last deadline",
+		"Sanctions <i>at once</i>.", "Nation CZE: not yet", "approved by parliament, until ", "1 (3 needed)",
+		"Yet to answer Nation BEL, Nation DNK", "We are <b>innocent</b>.", "Last deadline",
 		"Reply of Northern side, filed by Nation AUT, Nation BEL")
 	breach := c.Breaches[0]
 	reads(t, w, "/event/"+breach.ID.String(), "It was <b>thunder</b>.")
@@ -69,7 +69,7 @@ func TestPageSaysWhoMayAct(t *testing.T) {
 		Mandate: treaty.MandatePending,
 	})
 	w.Finish()
-	reads(t, w, "/consultation/"+id.String(), "1, 3 needed; 1 more if parliaments agree",
+	reads(t, w, "/consultation/"+id.String(), "1 (3 needed); 1 more if parliaments agree",
 		"Earlier answers Nation AUT: the guarantee does not apply", "Nation AUT: the guarantee applies",
 		"received ", "a government answers")
 }
@@ -101,12 +101,12 @@ func TestPageShowsThePresentState(t *testing.T) {
 	if len(b) != 1 || !b[0].Withdrawn || b[0].Harm == nil {
 		t.Errorf("%+v", b)
 	}
-	const sentence = "2 governments say so, 3 had to. Affirmations that were taken back"
+	const sentence = "2 of 4 governments have said yes; 3 are needed. Yes votes that are being withdrawn"
 	if sent := w.Request("GET", "/").Body.String(); !strings.Contains(sent, sentence) {
 		t.Error(sent)
 	}
 	reads(t, w, "/consultation/"+c.ID.String(), sentence, "A Withdrawn", "7 confirmed", act.String(),
-		"2, 3 needed; 1 more taken back", "Nation BEL: the guarantee does not apply", "Earlier answers")
+		"2 (3 needed); 1 more taken back", "Nation BEL: the guarantee does not apply", "Earlier answers")
 }
 
 // Would catch a consultation that is shown without its breaches after the accord has changed.
@@ -143,7 +143,7 @@ func TestConsultationShowsBothParties(t *testing.T) {
 	}
 	w.Finish()
 	c := observetest.Get[view.ConsultationList](t, w, "/v1/consultations?party=A", 200).Consultations[0]
-	reads(t, w, "/consultation/"+c.ID.String(), "A Northern side 1 B Southern side 1 Rounds 1 3",
-		"The gravest event", "Sanctions <b>return</b>.", "consultation about the other party, Southern side",
+	reads(t, w, "/consultation/"+c.ID.String(), "A Northern side 1 breach 1 round", "B Southern side 1 breach 3 rounds",
+		"The gravest event", "Sanctions <b>return</b>.", "separate consultation concerns Southern side",
 		"truceline consultation export "+c.ID.Short())
 }

@@ -15,14 +15,12 @@ import (
 // eventPage presents an event.
 type eventPage struct {
 	*events.Event
-	Text report.Latest
-	// Period is a sentence on the event's size (such as its number of shots) and times. Ground is a sentence on who
-	// holds the place that was hit.
-	Period, Ground string
-	Map            *report.Overview
-	HasLikely      bool
-	Replies        []view.Reply
-	Inquiries      []view.Inquiry
+	Text      report.Latest
+	Lede      string
+	Map       *report.Overview
+	HasLikely bool
+	Replies   []view.Reply
+	Inquiries []view.Inquiry
 }
 
 // Event returns the page of the event to which a verdict or an incident belongs.
@@ -43,7 +41,7 @@ func (b *Builder) Event(r *Request) (*Page, error) {
 		return same.under(earlier), nil
 	}
 	p := eventPage{Event: &e, Text: report.LatestOf(r.Lang, l.accord, b.Places, &e), Map: l.newMap(e.Time)}
-	p.Period, p.Ground = report.SizeSentence(r.Lang, &e), report.GroundSentence(r.Lang, l.accord, &e)
+	p.Lede = report.Lede(r.Lang, l.accord, b.Places, &e)
 	var subjects []treaty.Hash
 	for _, m := range e.Members {
 		subjects = append(append(subjects, m.Replaces...), m.ID, m.Verdict.Incident)
@@ -53,6 +51,10 @@ func (b *Builder) Event(r *Request) (*Page, error) {
 	if e.From != nil && e.Hit != nil && p.Map.Arrows == nil && !e.IsBlast() {
 		path := []treaty.Position{e.From.Position, e.Hit.Position}
 		p.Map.Arrows = []report.Arrow{{Path: path, Likely: e.From.Likely || e.Hit.Likely}}
+	}
+	if dead := p.Text.Killed; dead > 0 {
+		at, _ := report.PlaceHit(&e)
+		p.Map.MarkDead(r.Lang, at, dead)
 	}
 	var errInquiries error
 	p.Inquiries, errInquiries = b.inquiriesInto(&e)
@@ -72,7 +74,10 @@ func (b *Builder) inquiriesInto(e *events.Event) ([]view.Inquiry, error) {
 	if err != nil {
 		return nil, err
 	}
-	list := slices.DeleteFunc(open.Inquiries, func(q view.Inquiry) bool { return e.Member(q.Subject) == nil })
+	list := slices.DeleteFunc(open.Inquiries, func(q view.Inquiry) bool {
+		inEvent := func(id treaty.Hash) bool { return e.Member(id) != nil }
+		return !inEvent(q.Subject) && !slices.ContainsFunc(q.Covers, inEvent)
+	})
 	var decided []treaty.Hash
 	for _, m := range e.Members {
 		decided = append(decided, m.Verdict.Inquiry)

@@ -24,7 +24,7 @@ func TestPageShowsInquiries(t *testing.T) {
 
 	id := ledgertest.Must(w.Server.Views.Inquiry(review.ID())).Verdict.String()
 	about, _, _ := w.Server.Views.LatestConsultation("A")
-	reads(t, w, "/event/"+id, "Breach by Southern side (by inquiry)", "Determined by inquiry.", "!by Northern side")
+	reads(t, w, "/event/"+id, "Breach by Southern side (by inquiry)", "Determined by inquiry", "!by Northern side")
 	reads(t, w, "/verdict/"+id, "!remote", "later answers are not published")
 	reads(t, w, "/consultation/"+about.ID.String(), "Overturned by an inquiry")
 	reads(t, w, "/governments", "<b>depot</b>?", "Whose gun was it? Decided", "!(missing)",

@@ -65,11 +65,12 @@ func (l *locale) functions() template.FuncMap {
 		"json":     func(v any) string { return string(must(json.Marshal(v))) },
 		"minus":    func(x, y int) int { return x - y },
 		"name":     func(kind string, code any) string { return w.Text(fmt.Sprint(kind, ".", code)) },
-		"time":     func(t treaty.Time) string { return w.Time(t.Std()) },
+		"time":     func(t treaty.Time) string { return l.date("long", t) + t.Std().Format(", 15:04") },
 		"second":   func(t treaty.Time) string { return report.Second(w, t) },
 		"exercise": func(text string) string { return report.MarkExercise(w, a, text) },
 
 		"title":      func(v *treaty.Verdict) string { return report.VerdictHeading(w, a, v) },
+		"reasons":    func(v *treaty.Verdict) []string { return report.Reasons(w, v) },
 		"whyNobody":  func(v *treaty.Verdict) string { return report.WhyNobody(w, v) },
 		"attack":     func(v *treaty.Verdict) string { return attacks.Story(w, a, v) },
 		"area":       func(o *treaty.Occupation) string { return attacks.Area(w, o) },
@@ -79,7 +80,7 @@ func (l *locale) functions() template.FuncMap {
 		"origin":     func(f *treaty.Flight) string { return report.FlightOrigin(w, a, f) },
 		"harm":       func(h *events.Harm) string { return report.HarmSentence(w, h) },
 		"size":       func(s events.Size) string { return report.SizeText(w, s) },
-		"acts":       l.acts,
+		"fired":      func(s events.Size) string { return l.acts(events.Size{Rounds: fired(s), AtLeast: s.AtLeast}) },
 		"shortfall":  func(why events.Shortfall) string { return report.ShortfallSentence(w, why) },
 		"partyTotal": func(t events.PartyTotals) string { return report.PartyTotal(w, a, t) },
 		"harmRows":   func(h *treaty.HarmCount) [][2]string { return report.HarmRows(w, h) },
@@ -162,6 +163,17 @@ func (l *locale) date(form string, at treaty.Time) string {
 		return fmt.Sprint(strings.Split(l.Text("month.names"), ",")[month-1], " ", year)
 	}
 	return l.say("date."+form, "d", day, "month", strings.Split(l.Text("months"), ",")[month-1], "y", year)
+}
+
+// dates formats a range of days. It names a month that both share only once.
+func (l *locale) dates(form string, first, last treaty.Time) string {
+	switch {
+	case first == last:
+		return l.date(form, last)
+	case first.Std().Format("2006-01") == last.Std().Format("2006-01"):
+		return strings.TrimSpace(l.say("date.short", "d", first.Std().Day(), "month", "")) + "–" + l.date(form, last)
+	}
+	return l.date("short", first) + " – " + l.date(form, last)
 }
 
 // what returns the name of a verdict's class of act. For an INCONCLUSIVE it is worded as "possible".

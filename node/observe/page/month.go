@@ -58,6 +58,11 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 	if err != nil {
 		return nil, err
 	}
+	return b.withTables(r, p, "month")
+}
+
+// withTables renders the page of a month or a range, with its breaches by stretch and by day.
+func (b *Builder) withTables(r *Request, p *period, section string) (*Page, error) {
 	if p.Until == 0 && b.precedesAccord(p.ChartEnd()) {
 		return r.under(b.Net.Accord.Follows), nil
 	}
@@ -69,7 +74,7 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 		}
 	}
 	end := p.ChartEnd().Add(oneDay)
-	unjudged, err := b.views.Unjudged(p.firstDay(), end)
+	unjudged, err := b.views.Unjudged(p.FirstDay(), end)
 	if err != nil {
 		return nil, err
 	}
@@ -81,10 +86,13 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 	var days, stretches []monthRow
 	for i, s := range a.Stretches {
 		name := namedPath{Name: a.StretchName(r.Lang.Code, s.ID)}
-		stretches = append(stretches, monthRow{name, measure(byStretch[i], p.firstDay(), end), nil})
+		stretches = append(stretches, monthRow{name, measure(byStretch[i], p.FirstDay(), end), nil})
 	}
 	whole := monthRow{namedPath{Name: r.Lang.Text("report.line")}, *p.Totals, nil}
 	for _, bar := range slices.Backward(p.Bars()) {
+		if bar.Day < p.FirstDay() {
+			break
+		}
 		hours, err := artilleryHours(b.views, bar.Day)
 		if err != nil {
 			return nil, err
@@ -102,12 +110,12 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 	}
 	if len(stretches) > 0 && len(byStretch[-1]) > 0 {
 		name := namedPath{Name: r.Lang.Text("report.elsewhere")}
-		stretches = append(stretches, monthRow{name, measure(byStretch[-1], p.firstDay(), end), nil})
+		stretches = append(stretches, monthRow{name, measure(byStretch[-1], p.FirstDay(), end), nil})
 	}
 	p.Tables = []monthTable{
 		{"month.stretches", "report.stretch", append(stretches, whole)}, {"month.days", "filter.day", days},
 	}
-	return b.citable(r, p.page("month"), "month", p)
+	return b.citable(r, p.page(section), "month", p)
 }
 
 // artilleryHours returns a day's hours of coverage for each 10 km piece of the line, or nil if no nation has reported.

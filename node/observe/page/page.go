@@ -59,7 +59,7 @@ func (r *Request) With(name string, value any) string {
 // under returns a redirect to the same page under an earlier accord, whose site has the line and the records of the
 // requested time.
 func (r *Request) under(accord treaty.Hash) *Page {
-	return &Page{Redirect: link("/accords/"+accord.String()+"/"+r.Path, "lang", r.Lang.Code)}
+	return &Page{Redirect: link("/accords/"+accord.String()+"/"+r.Path+"?"+r.Query.Encode(), "lang", r.Lang.Code)}
 }
 
 // Checkpoint identifies the state of the log from which a page was made.
@@ -129,7 +129,7 @@ func (s *Site) Verifier(r *Request) (*Page, error) {
 func (s *Site) Missing(r *Request, cause error) (*Page, error) {
 	p := Page{Title: r.Lang.Text("page.missing"), Description: r.Lang.Text("link.unknown", words.Args{"id": r.argument()})}
 	switch kind, _, _ := strings.Cut(r.Path, "/"); kind {
-	case "day", "report", "month", "embed":
+	case "day", "report", "month", "week", "period", "embed":
 		p.Description = r.Lang.Text("network.problem", words.Args{"problem": cause})
 	case "verdict":
 		p.Title = r.Lang.Text("verdict.none")
@@ -163,6 +163,7 @@ type Builder struct {
 
 	fronts  index.Cache[*report.Front]      // by language
 	homes   index.Cache[*Page]              // by language
+	weeks   index.Cache[*Page]              // by language
 	months  index.Cache[*Page]              // by language and month
 	periods index.Cache[consultationPeriod] // by language and consultation
 	sealers sealerCache

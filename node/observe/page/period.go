@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"truceline/internal/events"
 	"truceline/internal/words"
@@ -13,11 +14,12 @@ import (
 	"truceline/treaty"
 )
 
-// period presents a day or a month.
+// period presents a day, a month or any range of days.
 type period struct {
 	*report.Front
 	l       *locale
 	IsMonth bool
+	Length  int // in days; set only for a range
 	// A day's page adds its report, and a month's page its tables.
 	Notes    []string
 	Sections []report.Section
@@ -110,8 +112,11 @@ func WriteReport(daily *report.Report, lang *words.Words, format, node string) (
 	return site.Render(FileRequest(lang, node, "day/"+daily.Day), p)
 }
 
-// periodOf returns the day or month that a query names, or else today.
+// periodOf returns the day, month or range that a query names, or else today.
 func (b *Builder) periodOf(r *Request) (*period, error) {
+	if r.Query.Has("from") {
+		return b.rangeOf(r)
+	}
 	if r.Query.Has("month") {
 		return b.month(r.Lang, r.Query.Get("month"))
 	}
@@ -146,44 +151,58 @@ func (p *period) page(section string) Page {
 	for _, party := range p.Totals.Parties {
 		sentences = append(sentences, report.PartyTotal(p.l.Words, p.l.accord, party)+".")
 	}
+	sentences = append(sentences, p.Correction(), report.HarmSentence(p.l.Words, &p.Totals.Harm))
 	page := Page{
 		Title: cmp.Or(p.graveAttack(), p.Headline()) + " · " + p.Dateline(), Section: section,
-		Live:        p.Until != 0 && !p.IsMonth,
-		Description: strings.Join(append(sentences, report.HarmSentence(p.l.Words, &p.Totals.Harm)), " "),
+		Live:        p.Until != 0 && p.IsDay(),
+		Description: strings.Join(sentences, " "),
 		Permalink:   p.linkTo(startOf(p.Day)).Path, Filter: p.Filter(),
 	}
 	page.Subject = strings.Replace(page.Permalink, "/", "=", 1)
+	if p.Length > 0 {
+		page.Subject = page.Filter
+	}
 	return page
 }
 
 // Filter returns the query that selects the period's events.
-func (p *period) Filter() string { return "from=" + p.firstDay().Date() + "&until=" + p.Day }
+func (p *period) Filter() string { return "from=" + p.FirstDay().Date() + "&until=" + p.Day }
 
 // Link returns a link to the period's events that also match some parameters.
 func (p *period) Link(pairs ...any) string { return p.l.link("events?"+p.Filter(), pairs...) }
 
-func (p *period) firstDay() treaty.Time {
+// IsDay reports whether the page is that of a single day.
+func (p *period) IsDay() bool { return !p.IsMonth && p.Length == 0 }
+
+// FirstDay returns the start of the period.
+func (p *period) FirstDay() treaty.Time {
 	if p.IsMonth {
 		return startOf(p.Day[:len("2006-01")] + "-01")
 	}
-	return startOf(p.Day)
+	return addDays(startOf(p.Day), 1-max(1, p.Length))
 }
+
+func addDays(t treaty.Time, days int) treaty.Time { return t.Add(time.Duration(days) * oneDay) }
 
 type namedPath struct{ Name, Path string }
 
+// linkTo returns a link to the period of the same kind that ends with a day, or to that day's month.
 func (p *period) linkTo(day treaty.Time) *namedPath {
-	if p.IsMonth {
+	switch first := addDays(day, 1-p.Length); {
+	case p.IsMonth:
 		return &namedPath{p.l.date("month", day), "month/" + day.Std().Format("2006-01")}
+	case p.Length > 0:
+		return &namedPath{p.l.dates("short", first, day), "period?from=" + first.Date() + "&until=" + day.Date()}
 	}
 	return &namedPath{p.l.date("short", day), "day/" + day.Date()}
 }
 
 // Previous returns a link to the preceding day or month, or nil if that lies before the start of the node's ledgers.
 func (p *period) Previous() *namedPath {
-	if p.firstDay() <= p.Since {
+	if p.FirstDay() <= p.Since {
 		return nil
 	}
-	return p.linkTo(p.firstDay().Add(-oneDay))
+	return p.linkTo(p.FirstDay().Add(-oneDay))
 }
 
 // Next returns a link to the following day or month, or nil if that has not begun.
@@ -191,7 +210,7 @@ func (p *period) Next() *namedPath {
 	if p.Until != 0 {
 		return nil
 	}
-	return p.linkTo(startOf(p.Day).Add(oneDay))
+	return p.linkTo(addDays(startOf(p.Day), max(1, p.Length)))
 }
 
 // Dateline names the period.
@@ -201,6 +220,9 @@ func (p *period) Dateline() string {
 	if p.IsMonth {
 		name, until = p.l.date("month", day), p.l.date("short", day)+" "+until
 	}
+	if p.Length > 0 {
+		name = p.l.dates("long", p.FirstDay(), day)
+	}
 	if p.Until == 0 {
 		return name
 	}
@@ -208,56 +230,6 @@ func (p *period) Dateline() string {
 }
 
 func sum(counts [2]int) int { return counts[0] + counts[1] }
-
-// Headline states the number of breaches, and the rounds and strikes in them.
-func (p *period) Headline() string {
-	n, key := p.Totals.Breaches(), "front.headline"
-	asMany := func(day [2]int) bool { return sum(day) >= n }
-	switch {
-	case p.Until == 0 || p.IsMonth:
-		key += ".day"
-	case n == 0:
-		key += ".none"
-	case n > 1 && p.Weeks != nil && !slices.ContainsFunc(p.Days[:len(p.Days)-1], asMany):
-		key += ".most"
-	}
-	return report.WithSize(p.l.Words, p.l.say(key, "n", n), p.Totals.Parties[0].Plus(p.Totals.Parties[1].Size))
-}
-
-// Lead returns the page's first line: the gravest event, or else a grave attack that lasts, or else the counts. A month
-// does not lead with fire that had no casualties, because a single shell would make the month look violent.
-func (p *period) Lead() string {
-	if g := p.Gravest; g != nil && (!p.IsMonth || g.Killed+g.Hurt > 0 || p.gravestIsAttack()) {
-		return g.Headline
-	}
-	return cmp.Or(p.graveAttack(), p.Headline())
-}
-
-// OtherHarm states the casualties and damage of the whole period, unless the gravest event accounts for all of them.
-func (p *period) OtherHarm() string {
-	all := report.HarmSentence(p.l.Words, &p.Totals.Harm)
-	switch {
-	case p.Gravest == nil:
-		return all
-	case all == p.Gravest.Harm:
-		return ""
-	}
-	return p.l.Text("front.inall") + " " + all
-}
-
-// DayBefore describes the previous day's breaches, unless that day lies before the start of the node's ledgers.
-func (p *period) DayBefore() string {
-	if p.IsMonth || p.Previous() == nil {
-		return ""
-	}
-	i := len(p.Days) - 2
-	text := p.l.say("front.before", "n", sum(p.Days[i]))
-	if days, _ := p.acts(); p.HasSizes() && sum(days[i]) > 0 {
-		count := report.AtLeast(p.l.Words, p.daySize(i), p.l.Number(int64(sum(days[i]))))
-		text += " " + p.l.say("barrages.count", "what", p.l.Text("size.title.acts"), "n", count) + "."
-	}
-	return text
-}
 
 // HasSizes reports whether the data includes the rounds and strikes behind each count of breaches. A report from a node
 // of version 1.1 does not.
@@ -276,37 +248,6 @@ func (p *period) dayTotal(i int) string {
 
 // daySize returns the size of both parties' breaches on one day of the chart. The period must have sizes.
 func (p *period) daySize(i int) events.Size { return p.Sizes[i][0].Plus(p.Sizes[i][1]) }
-
-// sizeRow counts each party's acts of one kind: rounds fired, strikes, or other acts.
-type sizeRow struct {
-	Unit   string // rounds, strikes or other
-	Counts [2]int
-}
-
-// SizeRows returns a row for each kind of act (rounds, strikes or other) with which either party has committed a
-// breach.
-func (p *period) SizeRows() []sizeRow {
-	a, b := p.Totals.Parties[0], p.Totals.Parties[1]
-	rows := []sizeRow{
-		{"rounds", [2]int{a.Rounds, b.Rounds}},
-		{"strikes", [2]int{a.Strikes, b.Strikes}},
-		{"other", [2]int{a.Other, b.Other}},
-	}
-	return slices.DeleteFunc(rows, func(r sizeRow) bool { return sum(r.Counts) == 0 })
-}
-
-// Trend compares each party's last two weeks.
-func (p *period) Trend() (sentences []string) {
-	for i, weeks := range p.Weeks {
-		key := [...]string{"trend.down", "trend.same", "trend.up"}[1+cmp.Compare(weeks[0], weeks[1])]
-		text := p.l.say(key, "party", p.l.accord.Parties[i].Name, "a", weeks[0], "b", weeks[1])
-		if i < len(p.WeekActs) && sum(weeks) > 0 {
-			text += " " + p.l.say("trend.size", "a", p.WeekActs[i][0], "b", p.WeekActs[i][1])
-		}
-		sentences = append(sentences, text)
-	}
-	return sentences
-}
 
 // Correction says whose totals include a breach that has lost its sources.
 func (p *period) Correction() string { return p.UnsourcedNote(p.l.Words, p.l.accord) }
@@ -351,8 +292,9 @@ func (p *period) Map() *report.Overview {
 	for _, x := range p.Attacks {
 		m.Attacks = append(m.Attacks, x.Symbol)
 	}
-	if p.Unheard != nil && !p.IsMonth {
+	if p.Unheard != nil && p.IsDay() {
 		m.Hatched = p.Unheard.Paths
 	}
+	m.Annotate(p.l.Words, p.Front)
 	return m
 }

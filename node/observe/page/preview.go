@@ -90,6 +90,9 @@ func (c *card) period(p *period) {
 		c.write(32, partyColours[i], report.PartyTotal(p.l.Words, p.l.accord, party))
 	}
 	c.write(24, ink, p.Correction())
+	if !p.HasChart() {
+		return
+	}
 	const bottom, percent = cardHeight - 60, (cardWidth - 2*cardMargin) / 100.0
 	y := func(inChart int) int { return c.y + inChart*(bottom-c.y)/chartBottom }
 	for _, bar := range p.Bars() {

@@ -21,6 +21,7 @@ func fiveQuestions(t *testing.T, c console) {
 		c.open(observetest.Serve(t, w.Server.Handler()).URL + "/?lang=" + l.Code)
 		c.expect(`[document.documentElement.scrollWidth <= 390, ...[".total", ".total.rounds", ".brief"]
 			.map((part) => document.querySelector(part).getBoundingClientRect().bottom < 844)].join()`, "true,true,true,true")
+		c.expect(`document.querySelector(".row").offsetTop < 3 * 844`, true)
 	}
 	for _, width := range []int{390, 1400} {
 		home := observetest.Serve(t, w.Server.Handler()).URL + "/?lang=en"
@@ -40,22 +41,22 @@ func fiveQuestions(t *testing.T, c console) {
 		}
 
 		// Is it getting worse, and because of whom?
-		c.shows("120 breaches today, the most in 14 days", "Northern side: 62 in the last 7 days, up from 5",
-			"Southern side: 100 in the last 7 days, up from 7")
+		c.shows("120 breaches today, the most in 14 days", "Northern side had 62 breaches in the last 7 days, up from 5",
+			"Southern side had 100 breaches in the last 7 days, up from 7")
 		// What is proven, and what is presumed?
-		c.shows("observers recorded. 44 67", "not who launched it. The accord makes that party answer for it. 0 9")
+		c.shows("observers recorded. 44 67", "the party holding that ground is responsible. 0 9")
 
 		// What hit this village last night, from where, and who was hurt?
 		c.fill("place", "Mala Tokmachka")
 		c.follow("button", "Show")
 		c.follow(".row", "02:00")
-		c.shows("Artillery by Southern side", "Fired from near Robotyne. It probably caused the impact near Mala Tokmachka.",
+		c.shows("Artillery by Southern side", "from near Robotyne and probably landed near Mala Tokmachka.",
 			"2 people are confirmed dead. 5 people were injured.", "Decided when 3 of 4 nations had agreed.")
 
 		// What do governments have to decide, and by when?
 		c.open(home)
 		c.follow(".brief, .ballot a", "")
-		c.shows("Does the guarantee apply because of Southern side?", "Answers are due by 21 December",
+		c.shows("Do Southern side’s actions trigger the guarantee?", "Answers are due by 21 December",
 			"If 3 of the 4 governments say yes", "Nation BEL: the guarantee does not apply")
 		if width == 1400 {
 			c.checkAccessibility()

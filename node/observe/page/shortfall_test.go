@@ -38,9 +38,9 @@ func TestCountsSayAtLeast(t *testing.T) {
 	says := func(why string) {
 		t.Helper()
 		for _, path := range []string{"/day/" + day.Date(), "/month/" + day.Date()[:7]} {
-			reads(t, w, path, "· at least 3 rounds", "At least 3 rounds from", "Rounds 0 at least 3", "0 ≥3", why)
+			reads(t, w, path, "· at least 3 rounds", "counted at least 3 rounds", "breach at least 3", "0 ≥3", why)
 		}
-		reads(t, w, event, "· at least 3 rounds", "At least 3 rounds from", why)
+		reads(t, w, event, "· at least 3 rounds", "counted at least 3 rounds", why)
 		reads(t, w, "/report/"+day.Date()+"?format=markdown", "| 1 | at least 3 rounds |", why)
 		reads(t, w, "/embed/chart?day="+day.Date(), "1 breach · at least 3 rounds", "≥3")
 		for _, path := range []string{"/events", "/v1/events.atom", "/v1/events.csv"} {
@@ -78,7 +78,7 @@ func TestCountsSayAtLeast(t *testing.T) {
 		}
 	}
 	says("fire was too dense to judge")
-	reads(t, w, "/day/"+day.Add(oneDay).Date(), "Rounds and strikes: at least 3.", "!too low")
+	reads(t, w, "/day/"+day.Add(oneDay).Date(), "1 breach (at least 3 rounds).", "!too low")
 }
 
 // Would catch totals that hide a blind sector, or show it on another day, and a report that still claims full coverage.
@@ -96,7 +96,7 @@ func TestTotalsStateLostCoverage(t *testing.T) {
 	unjudged.Blind = []coverage.BlindDay{{Day: day, Km: 15}}
 	w.Publish()
 	for _, path := range []string{"/", "/month", "/report/" + day.Date(), "/report/" + day.Date() + "?format=csv"} {
-		reads(t, w, path, "15 km of the line lost coverage", "!None among")
+		reads(t, w, path, "15 km of the line lost coverage", "!No gaps")
 	}
 	if list := observetest.Get[view.EventList](t, w, "/v1/events?from="+day.Date(), 200); list.Totals.BlindKm != 15 {
 		t.Errorf("the totals are %+v", list.Totals)

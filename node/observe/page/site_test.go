@@ -48,16 +48,17 @@ func totalsAddUp(t *testing.T, w *observetest.World) {
 	}
 	for _, path := range []string{"/", "/day/2026-12-18", "/report/2026-12-18"} {
 		reads(t, w, path, "120 breaches today", "2 people are confirmed dead.", "Near Mala Tokmachka: 2 dead",
-			"The day before: 14.",
-			"A Northern side 44 B Southern side 76 of which presumed: 9", "Crossings from ground held by Southern side 3",
+			"The previous day saw 14 breaches",
+			"A Northern side 44 breaches", "B Southern side 76 breaches", "9 of the breaches are presumed",
+			"Crossings from ground held by Southern side 3",
 			"Withdrawn, and not counted", "artillery could have gone unheard on 10 km", "Mala Tokmachka (1)", "!Undecided")
 	}
 	reads(t, w, "/?lang=uk", "120 порушень сьогодні", "Південна сторона 76", "Роботине, ", "Переклад зробила мовна модель")
-	reads(t, w, "/report/2026-12-18?format=markdown", "Presumed | Southern side (B) | 9 |", "0 events could not be")
+	reads(t, w, "/report/2026-12-18?format=markdown", "Presumed | Southern side (B) | 9 |", "No event was left")
 	reads(t, w, "/month", "174 breaches found", "18 December 44 76 (9) 44 77 –", "16 December 4 5 4 5 88 %",
 		"west 37 107 (9) 37 108 100 % east 30 0 30 0 75 % Whole line 67 107 (9) 67 108 88 %")
-	reads(t, w, "/month/2026-11", "1 breach found", "11 November: 0", "! 9 November", "!October")
-	reads(t, w, "/day/2026-11-10", "The record begins on 10 November 2026", "!The day before", "!November: 0", "!7 days")
+	reads(t, w, "/month/2026-11", "1 breach found", "11 November 0 0", "! 9 November", "!October")
+	reads(t, w, "/day/2026-11-10", "!per day", "!previous day", "!the day before", "!November: 0", "!7 days")
 	for _, path := range []string{"/day/2026-11-09", "/month/2026-10", "/month/2027-01", "/month/x", "/embed/x"} {
 		if code := w.Request("GET", path).Code; code != http.StatusNotFound {
 			t.Errorf("%s: %d", path, code)
@@ -84,13 +85,13 @@ func lists(t *testing.T, w *observetest.World) {
 	reads(t, w, "/?party=C", `the accord has no party "C"`)
 	reads(t, w, "/events?place=Nowhere", "No settlement has this name")
 	reads(t, w, "/events?place=Novoselivka", "Several settlements", "Polohivskyi")
-	reads(t, w, "/events?basis=presumed", "Presumed breach by Southern side", "It crossed the line", "!probably")
+	reads(t, w, "/events?basis=presumed", "Presumed breach by Southern side", "crossed the line", "!probably")
 }
 
 // Would catch a citation without its checkpoint, a figure that cannot be framed, a page that can, and a slow page.
 func newsroom(t *testing.T, w *observetest.World) {
 	root := observetest.Get[view.Checkpoint](t, w, "/v1/checkpoint", 200).Root.String()
-	reads(t, w, "/", "http://example.com/day/2026-12-18 Accord", root, "Licence of the data: CC BY 4.0",
+	reads(t, w, "/", "http://example.com/day/2026-12-18 Accord", root, "Data licence: CC BY 4.0",
 		`<iframe src="http://example.com/embed/map?day=2026-12-18&lang=en"`)
 	for path, framed := range map[string]bool{"/": false, "/embed/chart": true, "/embed/map?day=2026-12-18": true} {
 		reads(t, w, path, "120 breaches", "EXERCISE", "CC BY 4.0")

@@ -79,7 +79,7 @@ func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*
 		return nil, nil, cmp.Or[error](err, errNoDay)
 	}
 	end, lastDay := min(until, now+1), until.Add(-oneDay)
-	earliest := min(from, end.Add(-report.FrontDays*oneDay))
+	earliest := min(from, end.Add(-report.FrontDays*oneDay), until.Add(-time.Duration(days)*oneDay))
 	all, errEvents := b.views.Events(&view.Filter{From: earliest, Until: until})
 	unjudged, errUnjudged := b.views.Unjudged(earliest, until)
 	ends, errEnds := b.termEnds()
@@ -90,6 +90,7 @@ func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*
 	f := report.NewFront(lang, a, b.views.Places, lastDay, list)
 	f.Since = since
 	f.CountDays(a, days, end, all)
+	f.CountTrend(a, end, all, &unjudged)
 	f.MarkShortfalls(&unjudged, from, until)
 	latest := list
 	if now < until { // just after midnight, the latest events are yesterday's

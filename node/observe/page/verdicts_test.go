@@ -18,9 +18,9 @@ func TestLikelihoodOfWhat(t *testing.T) {
 	for _, path := range []string{"/v1/verdicts.csv", "/verdict/" + id.String()} {
 		reads(t, w, path, "!61.2", "Inconclusive")
 	}
-	reads(t, w, "/verdict/"+id.String(), "None is given: neither a breach nor its absence was established.")
+	reads(t, w, "/verdict/"+id.String(), "Not stated, because the verdict is inconclusive.")
 	w.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{})
-	reads(t, w, "/verdict/"+w.Publish().ID.String(), "the accord was broken (Northern side) almost certain (98.7 %)")
+	reads(t, w, "/verdict/"+w.Publish().ID.String(), "a breach by Northern side almost certain (98.7 %)")
 }
 
 // Would catch a page that calls a nation silent which attested after the verdict, and one that rounds a position
@@ -29,7 +29,7 @@ func TestLateAgreement(t *testing.T) {
 	w := observetest.New(t)
 	w.Judge(treaty.NoBreach, "", treaty.Position{LatE7: 48_0517089, LonE7: 38_1234567}, treaty.Hash{})
 	reads(t, w, "/verdict/"+w.Publish().ID.String(), "Decided when 3 of 4 nations had agreed.", "agreed afterwards: 1.",
-		"Nation DNK No breach (after the decision)", "position 48.05170 N 38.12345 E,", "at 48.05170 N 38.12345 E,")
+		"Nation DNK No breach (after the decision)", "Position 48.05170 N 38.12345 E,", "at 48.05170 N 38.12345 E,")
 }
 
 // Would catch a list whose newest line on an act is a bare INCONCLUSIVE while a breach stands.

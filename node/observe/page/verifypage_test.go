@@ -221,7 +221,7 @@ func withheldVerdicts(t *testing.T, c console) {
 	}{
 		{
 			map[string]func([]byte) []byte{"/v1/verdicts": without},
-			"The node keeps this verdict back: the ledger has it.",
+			"This verdict is in the ledger, but the node is withholding it.",
 		},
 		{map[string]func([]byte) []byte{"/v1/verdicts": without, "/v1/complete": func(b []byte) []byte {
 			return bytes.Replace(b, []byte(`"`+breach.ID.String()+`",`), nil, 1)
@@ -307,10 +307,10 @@ func cannotVerify(t *testing.T, c console) {
 	c.open(srv.URL + "/verify#fingerprint=" + w.Net.Digest.String() + "&other=" + liar.URL)
 	c.wait(`document.querySelector(".compare button")`)
 	c.eval(`document.querySelector(".compare button").click()`)
-	c.wait(`document.body.innerText.includes(` + js(liar.URL+" keeps back a verdict: Breach by Northern side, 1999-12-31") + `)`)
+	c.wait(`document.body.innerText.includes(` + js(liar.URL+" is withholding a verdict: Breach by Northern side, 1999-12-31") + `)`)
 
 	c.open(srv.URL + "/verify#fingerprint=" + treatytest.New(5).Net.Digest.String())
-	c.wait(`document.getElementById("verification")?.textContent.includes("The link brings another fingerprint") && source.net?.name === ` + js(w.Net.Digest))
+	c.wait(`document.getElementById("verification")?.textContent.includes("carries a different fingerprint") && source.net?.name === ` + js(w.Net.Digest))
 
 	// Without HTTPS, browsers treat only localhost as a secure context.
 	at := strings.Replace(srv.URL, "127.0.0.1", "node.example", 1)

@@ -53,7 +53,7 @@ func (r *Report) Markdown(w *words.Words) []byte {
 	if r.Exercise {
 		fmt.Fprintf(&b, "\n**%s**: %s\n", w.Text("exercise"), w.Text("exercise.note"))
 	}
-	for _, n := range notes {
+	for _, n := range append(r.summary(w), notes...) {
 		fmt.Fprintf(&b, "\n%s\n", markdown.Replace(n))
 	}
 	for _, s := range slices.Concat(r.attackSections(w), r.totals(w), r.Sections(w)) {

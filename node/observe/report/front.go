@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"truceline/internal/attacks"
@@ -64,6 +63,10 @@ type Front struct {
 	Attacks []Attack `json:"attacks,omitempty"`
 	// Unsourced lists the parties whose totals include a breach that has lost its sources.
 	Unsourced []treaty.Party `json:"unsourced,omitempty"`
+	// Deaths groups the confirmed dead by settlement, whatever the verdict. Acts holds their number, the highest first.
+	Deaths []Village `json:"deaths,omitempty"`
+	// Trend compares the later half of Days with the earlier half. It is nil unless the ledgers cover both.
+	Trend *Trend `json:"-"`
 }
 
 // KindCount counts each party's breaches with one kind of weapon.
@@ -100,13 +103,20 @@ type Latest struct {
 	Harm      string `json:"harm,omitempty"`
 	Agreement string `json:"agreement,omitempty"`
 	What      string `json:"what"` // the name of the class, or a neutral word for an unexplained blast
+	// Course is the wording of Story for pages. It is empty in a report that was read from JSON.
+	Course string `json:"-"`
 	// SizeText states the number of rounds or strikes. It is empty if the title implies the number.
 	SizeText string      `json:"size_text,omitempty"`
 	Size     events.Size `json:"size"`
 }
 
-// Heading returns the title, followed by the number of rounds or strikes.
-func (l Latest) Heading() string { return strings.TrimSuffix(l.Title+" · "+l.SizeText, " · ") }
+// Heading returns the title, followed by the number of rounds or strikes. The title implies a single strike.
+func (l Latest) Heading() string {
+	if l.SizeText == "" || l.Size == (events.Size{Strikes: 1, AtLeast: l.Size.AtLeast}) {
+		return l.Title
+	}
+	return l.Title + " · " + l.SizeText
+}
 
 // LatestOf describes an event. It leaves Agree, Unsure and Disagree for the caller to fill in.
 func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) Latest {
@@ -116,7 +126,8 @@ func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *event
 		Party: v.Party, Class: e.Class, Likelihood: v.Likelihood, Basis: v.Basis, Withdrawn: v.Withdrawn,
 		Place: PlaceName(w, places, v.Position), Title: EventTitle(w, a, e), Story: EventSentence(w, a, places, e),
 		Harm: HarmSentence(w, e.Harm), Agreement: Agreement(w, v), What: eventClass(w, e),
-		Size: e.Size, SizeText: cmp.Or(attacks.Size(w, v), SizeText(w, statedSize(e))), Unsourced: e.Unsourced(),
+		Course: course(w, a, places, e),
+		Size:   e.Size, SizeText: cmp.Or(attacks.Size(w, v), SizeText(w, statedSize(e))), Unsourced: e.Unsourced(),
 	}
 	if e.Harm != nil {
 		l.Killed, l.Hurt = e.Harm.Confirmed.Killed, e.Harm.Confirmed.Hurt

@@ -20,6 +20,10 @@ type Gravest struct {
 	Account string `json:"account"`
 	// Certainty states the basis and the likelihood of the event's main verdict, and how many nations agreed.
 	Certainty string `json:"certainty"`
+	// Lede is the opening paragraph of the story, and Hit the place that was hit, or else the event's own. Nodes up to
+	// version 1.2 send neither.
+	Lede string          `json:"lede,omitempty"`
+	Hit  treaty.Position `json:"hit,omitzero"`
 }
 
 // gravestOf describes the gravest of the given events. It returns nil if no event stands out: a headline must not
@@ -41,7 +45,8 @@ func gravestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []
 	}
 	g := &Gravest{Latest: LatestOf(w, a, places, e), Certainty: certainty(w, e.LeadVerdict())}
 	g.Headline, g.Account = g.Heading(), sentences(SizeSentence(w, e), g.Story)
-	hit, known := placeHit(e)
+	hit, known := PlaceHit(e)
+	g.Lede, g.Hit = Lede(w, a, places, e), hit
 	if !known || e.Status == events.Unconfirmed {
 		return g
 	}
@@ -61,9 +66,9 @@ func gravestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []
 	return g
 }
 
-// placeHit returns the place at which an event did its harm, and whether that is known. An event with neither origin nor
+// PlaceHit returns where an event did its harm, and whether that is known. An event with neither origin nor
 // impact, such as a strike that an inquiry has found, lies at that place itself.
-func placeHit(e *events.Event) (treaty.Position, bool) {
+func PlaceHit(e *events.Event) (treaty.Position, bool) {
 	if e.Hit != nil {
 		return e.Hit.Position, true
 	}

@@ -24,6 +24,9 @@ type Overview struct {
 	Hatched  [][]treaty.Position `json:"hatched,omitempty"` // parts of the line that are poorly covered
 	Attacks  []attacks.Symbol    `json:"attacks,omitempty"`
 	Numbered []treaty.Position   `json:"-"` // places marked 1, 2, 3 and so on
+	Notes    []Note              `json:"notes,omitempty"`
+	// Frame holds the positions that must be in view. If it is empty, all symbols must.
+	Frame []treaty.Position `json:"frame,omitempty"`
 	// Landings is true if the counts in Villages are rounds and strikes at the place where they landed. Otherwise they
 	// are breaches.
 	Landings bool `json:"-"`
@@ -87,6 +90,9 @@ func (m *Overview) draw(w *words.Words, width, height float64) *svgmap.Canvas {
 	if shown == nil {
 		shown = terms.Vertices()
 	}
+	if m.Frame != nil {
+		shown = m.Frame
+	}
 	c := svgmap.New(svgmap.Fit(shown, width, height, 30_000))
 	c.Shapes(basemap.Detailed())
 	c.Terms(terms)
@@ -123,6 +129,11 @@ func (m *Overview) drawVillages(c *svgmap.Canvas) {
 	}
 	var all []circle
 	most, maxRadius := 10, max(15, c.Width/30)
+	for _, n := range m.Notes {
+		if n.Dead > 0 {
+			c.Halo(n.Position, n.radius(maxRadius))
+		}
+	}
 	for _, v := range m.Villages {
 		x, y := c.Point(svgmap.Degrees(v.Lat, v.Lon))
 		i := slices.IndexFunc(all, func(o circle) bool {
@@ -150,8 +161,16 @@ func (m *Overview) drawVillages(c *svgmap.Canvas) {
 			c.Count(o.x, o.y, radius(*o), o.Party, o.Count)
 		}
 	}
+	for _, n := range m.Notes {
+		if n.Text != "" {
+			c.Callout(n.Position, n.radius(maxRadius), n.Text)
+		}
+	}
 	attacks.Label(&c.Layout, m.Attacks, func(name string, x, y, radius float64) { c.Label(name, x, y, radius, true) })
 	for _, o := range all {
+		if slices.ContainsFunc(m.Notes, func(n Note) bool { return strings.HasPrefix(n.Text, o.Name) }) {
+			continue
+		}
 		x, y := c.Point(svgmap.Degrees(o.TownLat, o.TownLon))
 		if math.Hypot(x-o.x, y-o.y) < radius(o)+3 || !c.Label(o.Name, x, y, 0, true) {
 			c.Label(o.Name, o.x, o.y, radius(o), true)

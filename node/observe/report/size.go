@@ -72,18 +72,29 @@ func SizeSentence(w *words.Words, e *events.Event) string {
 	if size == "" {
 		return ""
 	}
-	lead := e.Member(e.Lead)
-	acts := slices.DeleteFunc(slices.Clone(e.Members), func(m events.Member) bool {
-		return m.Role != lead.Role || m.Verdict.Outcome != lead.Verdict.Outcome
-	})
+	acts := countedActs(e)
 	clock := func(m events.Member) string { return m.Verdict.Time.Std().Format("15:04") }
 	from, until := clock(acts[0]), clock(acts[len(acts)-1])
 	text := w.Text("story.period", words.Args{"what": size, "from": from, "until": until})
 	if from == until {
 		text = w.Text("story.at", words.Args{"what": size, "time": from})
 	}
-	if lead.Role == events.RoleFire && e.Status == events.Breach && e.From.Verdicts > len(acts) {
-		text += " " + w.Text("story.more", words.Args{"n": e.From.Verdicts - len(acts)})
+	return sentences(text, furtherBlasts(w, e))
+}
+
+// countedActs returns the verdicts with the role and the outcome of an event's main verdict.
+func countedActs(e *events.Event) []events.Member {
+	lead := e.Member(e.Lead)
+	return slices.DeleteFunc(slices.Clone(e.Members), func(m events.Member) bool {
+		return m.Role != lead.Role || m.Verdict.Outcome != lead.Verdict.Outcome
+	})
+}
+
+// furtherBlasts counts the blasts at a breach's firing position that accuse nobody. It is empty if there are none.
+func furtherBlasts(w *words.Words, e *events.Event) string {
+	n := len(countedActs(e))
+	if e.Member(e.Lead).Role != events.RoleFire || e.Status != events.Breach || e.From.Verdicts <= n {
+		return ""
 	}
-	return text
+	return w.Text("story.more", words.Args{"n": e.From.Verdicts - n})
 }

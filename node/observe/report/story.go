@@ -35,7 +35,7 @@ func eventClass(w *words.Words, e *events.Event) string {
 	if role := e.GroundRole(); role != "" {
 		return w.Text("role." + string(role))
 	}
-	if e.IsBlast() {
+	if e.IsBlast() || IsAirDefence(e.LeadVerdict()) {
 		return ClassText(w, e.LeadVerdict())
 	}
 	return w.Text("class." + e.Class.String())

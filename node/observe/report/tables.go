@@ -26,7 +26,7 @@ func (s Section) Right(column int) bool { return column >= len(s.Head)-s.Numbers
 // Heading returns the title, and the notes on the checkpoint.
 func (r *Report) Heading(w *words.Words) (title string, notes []string) {
 	notes = []string{w.Text("report.basis",
-		words.Args{"size": r.Size, "root": r.Root, "time": w.Time(r.LedgerTime.Std())})}
+		words.Args{"size": r.Size, "root": r.Root, "time": w.Moment(r.LedgerTime.Std())})}
 	if b := r.Before; b != nil {
 		notes = append(notes, w.Text("report.basis.before",
 			words.Args{"accord": b.Accord.Short(), "size": b.Size, "root": b.Root}))
@@ -139,6 +139,9 @@ func (r *Report) Sections(w *words.Words) []Section {
 		Title: w.Text("report.inconclusive"),
 		Notes: []string{w.Text("report.inconclusive.n", words.Args{"n": r.Undecided})},
 		Head:  []string{w.Text("report.why"), w.Text("nav.events")}, Numbers: 1,
+	}
+	if r.Undecided == 0 {
+		undecided.Notes[0] = w.Text("report.inconclusive.none")
 	}
 	if r.Withdrawn > 0 {
 		undecided.Notes = append(undecided.Notes, w.Text("report.withdrawn", words.Args{"n": r.Withdrawn}))

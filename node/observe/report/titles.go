@@ -39,6 +39,8 @@ func ClassText(lang *words.Words, v *treaty.Verdict) string {
 	switch {
 	case events.GroundRole(v) != "":
 		return attacks.Name(lang, v)
+	case IsAirDefence(v):
+		return lang.Text("class.defence")
 	case !events.IsBlast(v):
 		return lang.Text("class." + events.ClassOf(v).String())
 	case KindOf(v.Class) == "small_arms":

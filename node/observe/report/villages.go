@@ -36,11 +36,14 @@ type spot struct {
 
 // locate groups a period's events by settlement.
 func (f *Front) locate(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []events.Event) {
-	var breaches, hits, landings []spot
+	var breaches, hits, landings, deaths []spot
 	for _, e := range list {
 		party, acts := a.Party(e.Party), e.Size.Acts()
 		if party >= 0 {
 			breaches = append(breaches, spot{position: e.Position, party: party, acts: acts})
+		}
+		if at, _ := PlaceHit(&e); e.Harm != nil && e.Harm.Confirmed.Killed > 0 {
+			deaths = append(deaths, spot{position: at, party: -1, acts: e.Harm.Confirmed.Killed})
 		}
 		switch {
 		case e.Status == events.Withdrawn || e.Status == events.Unconfirmed || e.Status == events.NoBreach:
@@ -56,6 +59,8 @@ func (f *Front) locate(w *words.Words, a *treaty.Accord, places *gazetteer.List,
 	}
 	f.Villages, f.Hit = byVillage(w, places, breaches), byVillage(w, places, hits)
 	slices.SortStableFunc(f.Hit, func(x, y Village) int { return y.Acts - x.Acts })
+	f.Deaths = byVillage(w, places, deaths)
+	slices.SortStableFunc(f.Deaths, func(x, y Village) int { return y.Acts - x.Acts })
 	f.Landings = byVillage(w, places, landings)
 	slices.SortStableFunc(f.Landings, func(x, y Village) int {
 		return cmp.Or(one(x.Party < 0)-one(y.Party < 0), one(x.Origin)-one(y.Origin), y.Acts-x.Acts)

@@ -120,7 +120,7 @@ func TestBreachByInquiry(t *testing.T) {
 		expect(t, w, "/v1/verdicts.geojson", `"basis":"inquiry"`, `"likelihood_percent":null`)
 		expect(t, w, "/v1/verdicts.atom", "Breach by Northern side (by inquiry)")
 		expect(t, w, "/verdict/"+id, "Determined by inquiry", "&lt;i&gt;fragments", "We deny it.", "!remote")
-		expect(t, w, "/report/"+day, "Determined by inquiry. Decided when 3 of 4")
+		expect(t, w, "/report/"+day, "an inquiry has found")
 		expect(t, w, "/report/"+day+"?format=markdown", "Determined by inquiry | Northern side (A) | 1 |")
 		expect(t, w, "/v1/match?party=A&place=49.35,37.9&time="+day, `"confirmed"`)
 		expect(t, w, "/v1/barrages", id)

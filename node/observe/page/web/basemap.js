@@ -94,6 +94,7 @@ class LandMap {
     element.replaceChildren();
     this.leaflet = L.map(element, {
       attributionControl: false, zoomControl: false, zoomAnimation: false, fadeAnimation: false, minZoom: 3, maxZoom: 18,
+      zoomSnap: 0.25, // whole levels could halve the size of what the map shows
       scrollWheelZoom: false, dragging: !L.Browser.mobile, // one finger scrolls the page, and two move the map
     }).setView([0, 0], 3);
     L.control.zoom({ position: "topright", zoomInTitle: t("map.in"), zoomOutTitle: t("map.out") }).addTo(this.leaflet);
@@ -105,6 +106,7 @@ class LandMap {
       if (base.file) {
         this.quietly(() => this.leaflet.setMinZoom(Math.max(3, base.minDataZoom + 1))); // a tile is drawn one level above its own
         const style = tileStyle((zoom, point) => this.isFree(zoom, point));
+        style.devicePixelRatio = Math.max(2, devicePixelRatio); // names stay sharp between two zoom levels
         this.tiles = protomapsL.leafletLayer({ url: base.file, maxDataZoom: base.maxDataZoom, ...style }).addTo(this.leaflet);
       }
       for (const shape of base.shapes ?? []) shapeLayer(shape).addTo(this.leaflet);
@@ -136,7 +138,9 @@ class LandMap {
     if (!places.length) return;
     const bounds = L.latLngBounds(places.map(latLng));
     bounds.extend(bounds.getCenter().toBounds(minWidthM));
-    this.quietly(() => this.leaflet.fitBounds(bounds, { animate: false, padding: [36, 48] }));
+    const zoom = this.leaflet.getBoundsZoom(bounds, false, L.point(88, 104));
+    const maxZoom = zoom % 1 === 0.5 ? zoom - 0.25 : zoom; // between two levels the tiles' names would be too small
+    this.quietly(() => this.leaflet.fitBounds(bounds, { animate: false, maxZoom }));
   }
 
   isFree(zoom, { x, y }) {

@@ -7,7 +7,7 @@ const extentOf = (attack) => [...attack.path ?? [], ...attack.ring ?? []];
 
 // showMap draws content in the element "map". The view follows the content until the reader moves it.
 function showMap(content) {
-  chart.content = { villages: [], marks: [], arrows: [], attacks: [], ...content };
+  chart.content = { villages: [], marks: [], arrows: [], attacks: [], notes: [], ...content };
   if (!chart.view) {
     chart.view = new LandMap(byId("map"), drawMap);
     chart.view.leaflet.on("movestart", () => { chart.moved ||= !chart.view.fitting; });
@@ -16,16 +16,20 @@ function showMap(content) {
 }
 
 function drawMap() {
-  const { view, content } = chart, { villages, marks, arrows, attacks } = content;
-  const signs = [...villages.map(centreOf), ...marks.map((m) => m.position)];
-  const shown = [...signs, ...arrows.flatMap((a) => a.path), ...attacks.flatMap(extentOf)];
+  const { view, content } = chart, { villages, marks, arrows, attacks, notes } = content;
+  const signs = [...villages.map(centreOf), ...[...marks, ...notes].map((m) => m.position)];
+  const shown = content.frame ?? [...signs, ...arrows.flatMap((a) => a.path), ...attacks.flatMap(extentOf)];
   if (!chart.moved) view.show(shown.length ? shown : network.lines.flatMap((l) => l.vertices), 12_000);
   view.keepFree([...signs, ...villages.filter((v) => v.name).map((v) => positionOf(v.town_lat, v.town_lon))]);
   drawLand(view, content, () => {
     drawAttacks(view, attacks);
     for (const a of arrows) drawArrow(view, a);
     drawMarks(view, marks);
-    drawCircles(view, villages, () => labelAttacks(view, attacks));
+    for (const n of notes.filter((n) => n.dead)) drawHalo(view, n);
+    drawCircles(view, villages, notes, () => {
+      for (const n of notes.filter((n) => n.text)) drawCallout(view, n);
+      labelAttacks(view, attacks);
+    });
   });
   const isCredited = withoutTags(view.credit).split(/[,\u00a9]/).every((s) => t("map.sources").includes(s.trim()));
   if (!isCredited) byId("map-credit").replaceChildren(...creditNodes(view.credit));
@@ -74,10 +78,39 @@ function drawMarks(view, marks) {
   }
 }
 
+const largestCircle = (view) => clamp(view.width / 30, 15, 26);
+const noteRadius = (view, { dead }) => dead ? largestCircle(view) + Math.min(14, 2 + 2 * Math.sqrt(dead)) : 12;
+
+// drawHalo and drawCallout follow Halo and Callout of package svgmap.
+function drawHalo(view, note) {
+  const [x, y] = view.pixel(note.position), r = noteRadius(view, note);
+  view.taken.push([x - r, y - r, x + r, y + r]);
+  view.svg.append(draw("circle", { class: "halo", cx: x, cy: y, r }));
+}
+
+function drawCallout(view, note) {
+  const at = view.pixel(note.position), outside = !view.inView(...at, 0), r = noteRadius(view, note);
+  const eighths = Math.round(Math.atan2(at[1] - view.height / 2, at[0] - view.width / 2) * 4 / Math.PI) & 7;
+  const text = outside ? `${"\u2192\u2198\u2193\u2199\u2190\u2196\u2191\u2197"[eighths]} ${note.text}` : note.text;
+  const half = Math.min(8 + 3.7 * text.length, view.width / 2 - 4);
+  const within = (x, y) => [clamp(x, half + 4, view.width - half - 4), clamp(y, 20, view.height - 20)];
+  const [x, y] = outside ? within(...at) : at;
+  const plate = Array.from({ length: 16 }, (_, i) => r + 6 + 10 * i)
+    .flatMap((gap) => [[0, -gap - 12], [gap + half, 0], [-gap - half, 0], [0, gap + 12]])
+    .map(([dx, dy]) => within(x + dx, y + dy)).find(([px, py]) => claim(view, [px - half, py - 12, px + half, py + 12]));
+  if (!plate) return;
+  const rim = Math.min(1, r / (Math.hypot(plate[0] - x, plate[1] - y) + 1));
+  const leader = path([[x + rim * (plate[0] - x), y + rim * (plate[1] - y)], plate]);
+  const callout = draw("g", { class: "callout", transform: `translate(${plate})` },
+    draw("rect", { x: -half, y: -12, width: 2 * half, height: 24 }), draw("text", { y: 4 }, text));
+  callout.onclick = () => view.leaflet.setView(latLng(note.position));
+  view.svg.append(outside ? "" : draw("path", { class: "arrow", d: leader }), callout);
+}
+
 // drawCircles merges a party's overlapping circles, and moves those of different parties apart, so that the visible
 // counts add up. labelFirst places the labels that take precedence over the villages' names.
-function drawCircles(view, villages, labelFirst) {
-  const circles = [], maxRadius = clamp(view.width / 30, 15, 26), named = new Set([""]);
+function drawCircles(view, villages, notes, labelFirst) {
+  const circles = [], maxRadius = largestCircle(view), named = new Set([""]);
   for (const v of villages) {
     const [x, y] = view.pixel(centreOf(v));
     const near = circles.find((o) => o.party === v.party && o.origin === v.origin &&
@@ -94,6 +127,7 @@ function drawCircles(view, villages, labelFirst) {
   labelFirst();
   for (const o of circles) {
     const town = view.pixel(positionOf(o.town_lat, o.town_lon));
+    if (notes.some((n) => n.text?.startsWith(o.name))) named.add(o.name);
     if (!named.has(o.name) && !label(view, "named", o.name, town)) label(view, "named", o.name, [o.x, o.y], o.r);
     named.add(o.name);
     const kind = `count side-${o.party}${o.origin ? " hollow" : ""}`;

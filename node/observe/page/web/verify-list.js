@@ -40,7 +40,8 @@ function blastKey(x) {
 
 function verdictRow(v, status) {
   const x = v.verdict, later = v.withdrawn_later ?? v.superseded_later, lang = `?lang=${words.code}`;
-  const blast = blastKey(x), ground = groundKey(x), what = t(ground || blast || `class.${x.class}`);
+  const defence = x.outcome === "NO_BREACH" && x.reasons?.includes("AIR_DEFENCE") && "class.defence";
+  const blast = blastKey(x), ground = groundKey(x), what = t(ground || blast || defence || `class.${x.class}`);
   const clause = network.clauses.find((c) => c.id === x.clause);
   const facts = [clock(x.time), x.outcome === "INCONCLUSIVE" && !blast && !ground ? t("list.possible", { what }) : what,
     v.place?.names?.[words.code], !x.withdrawn && t(`basis.${x.basis ?? "measured"}`)];
@@ -57,6 +58,7 @@ function verdictRow(v, status) {
     clause ? el("p", {}, `${t("detail.clause", { id: clause.id })}: `, clause.text) : "",
     ...(!x.incursion && x.reasons || []).map((r) => paragraph(`reason.${r}`)),
     el("blockquote", { lang: "en" }, x.summary),
+    v.unsourced ? paragraph("corrected.unsourced", {}, { class: "corrected" }) : "",
     blast ? paragraph("blast.note") : "",
     el("p", { class: "links" }, el("a", { href: `/verdict/${v.id}${lang}` }, t("verdict.title"),
       " ", v.id.slice(0, 12)),

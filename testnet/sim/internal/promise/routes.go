@@ -42,6 +42,7 @@ var shows = map[string]func(s site, route string){
 	"/v1/events.geojson": counts("?from=DAY", readEventTable), "/v1/events.csv": counts("?from=DAY", readEventTable),
 	"/v1/events": counts("?from=DAY", readTotals), "/v1/today": counts("", readTotals), "/": counts("", readHTML),
 	"/day/{day}": counts("", readHTML), "/month": counts("", readHTML), "/month/{month}": counts("", readHTML),
+	"/week": counts("", readHTML), "/period": counts("?from=DAY", readHTML),
 	"/report/{day}": site.reportsTheDay, "/v1/events.atom": site.namesEvents, "/events": site.namesEvents,
 }
 
