@@ -16,7 +16,7 @@ func (n *Node) openInquiries() error {
 	n.inquiries = &inquiries.Desk{
 		Net: cfg.Net, Nation: cfg.Nation, Index: n.observer.Index, Files: n.exhibits, Tally: m.Tally, Submit: m.Submit,
 		Ordered: func() uint64 { return m.Ledger().Frontier().Size },
-		Events: n.observer.Views, Earlier: n.earlierIndexes, Now: cfg.Clock.Now, Log: n.log,
+		Events:  n.observer.Views, Earlier: n.earlierIndexes, Now: cfg.Clock.Now, Log: n.log,
 	}
 	return nil
 }

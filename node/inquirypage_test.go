@@ -100,6 +100,7 @@ func startInquiring(t *testing.T, token string, rules uint32) (nodes []*Node) {
 		cfg.Net, cfg.Nation = fixture.Net, nation
 		cfg.Keys = Keys{Treaty: keys.Treaty, Cosign: keys.Cosign, Node: keys.Node}
 		cfg.Listen, cfg.Peers, cfg.Operator, cfg.OperatorToken = peers[nation], peers, "127.0.0.1:0", token
+		cfg.HideSensors = true
 		_ = reserved[nation].Close()
 		n, err := New(cfg)
 		if err != nil {
@@ -118,13 +119,18 @@ func startInquiring(t *testing.T, token string, rules uint32) (nodes []*Node) {
 	return nodes
 }
 
-// signInAt opens a page of a node as an officer in Kyiv's time zone.
-func signInAt(t *testing.T, browser *browsertest.Browser, n *Node, token, path string) officer {
+// openAt opens a page of a node in a new tab, as an officer in Kyiv's time zone.
+func openAt(t *testing.T, browser *browsertest.Browser, n *Node, path string) officer {
 	o, url := officer{t, browser, browser.OpenTab()}, "http://"+n.OperatorAddr()+path+"?lang=en"
 	browser.Call(o.tab, "Page.enable", map[string]any{}, nil)
 	browser.Call(o.tab, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": officerScript}, nil)
 	browser.Call(o.tab, "Emulation.setTimezoneOverride", map[string]any{"timezoneId": "Europe/Kiev"}, nil)
 	browser.Call(o.tab, "Page.navigate", map[string]any{"url": url}, nil)
+	return o
+}
+
+func signInAt(t *testing.T, browser *browsertest.Browser, n *Node, token, path string) officer {
+	o := openAt(t, browser, n, path)
 	o.do(`await import("/inquiries/assets/forms.js");
 			await submit("signIn", {token: "guess"}); await see("not this node's token");
 			await submit("signIn", {token: %q});`, token)
@@ -188,7 +194,7 @@ func TestInquiryPage(t *testing.T) {
 		if (document.querySelector("[onerror], [name=determine]")) throw new Error(document.body.innerHTML);`)
 	second.do(`await see("Nations that hold the file: 4");
 		await submit("retract", {reason: "It is a monument after all."});`)
-	first.do(`await see("Retracted: It is a monument after all.");`)
+	first.do(`await see("Retracted: It is a monument after all."); await see("remain after retractions: 1");`)
 	k, err := nodes[0].inquiries.Case(t.Context(), id)
 	if err != nil {
 		t.Fatal(err)
@@ -196,6 +202,15 @@ func TestInquiryPage(t *testing.T) {
 	v := k.Decision.Verdict
 	if asked != "Breach" || v.Party != "A" || v.Clause != "3" || !v.Time.Std().Equal(at) || v.Position.LatE7 != 481e6 {
 		t.Errorf("the officer confirmed %q, and the verdict is %+v", asked, v)
+	}
+
+	// Further tabs need no second sign-in, and the form shows the subject of a short id before it signs.
+	openAt(t, browser, nodes[0], "/review/").do(`await see("Nothing waits");`)
+	openAt(t, browser, nodes[0], "/inquiries/").do(`
+		await submit("request", {question: "Was it a monument?", subject: "verdict", verdict: %q});
+		await see("Subject: Breach by");`, k.Decision.ID.Short())
+	if all, err := nodes[0].inquiries.List(); err != nil || len(all) != 1 {
+		t.Errorf("a request is signed before the officer has seen its subject: %v", err)
 	}
 }
 

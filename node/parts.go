@@ -57,7 +57,7 @@ func (n *Node) openOperator() error {
 		Net: cfg.Net, Nation: cfg.Nation, Ledger: m.Ledger(), Evidence: m.Evidence(), Pseudonyms: n.pseudonyms,
 		Tally: m.Tally, CarriedNotices: m.NoticesBefore, Sightings: m.Sightings, Now: cfg.Clock.Now,
 		Contested:   m.Contested,
-		FinalEvents: n.observer.Views.Events,
+		FinalEvents: n.observer.Views.Events, FinalEvent: n.observer.Views.EventOf,
 	}
 	n.recordings = &inspect.Recordings{
 		Net: cfg.Net, Nation: cfg.Nation, DB: m.DB(), Ledger: m.Ledger(), Index: n.observer.Index,

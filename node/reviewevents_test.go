@@ -23,6 +23,7 @@ type reviewDesk struct {
 	seq     map[treaty.Nation]uint64
 	seals   map[treaty.Nation]treaty.Hash
 	applied uint64
+	flight  *treaty.Flight // of the incidents that are queued next
 }
 
 // queue adds an incident that waits for review, and that some other nations have attested alike.
@@ -41,7 +42,11 @@ func (d *reviewDesk) queue(second, km int, class treaty.EventClass, clause treat
 	var cites []treaty.Ref
 	for _, k := range others {
 		w := treaty.WindowOf(at, d.fix.Net.Accord.Policy.Window())
-		d.seals[k] = sign(k, &treaty.Seal{Window: w, Prev: d.seals[k], Digest: treaty.HashOf([]byte(k)), Count: 2})
+		seal := &treaty.Seal{Window: w, Prev: d.seals[k], Digest: treaty.HashOf([]byte(k)), Count: 2}
+		if d.fix.Net.Accord.Policy.SealsHaveRoots() {
+			seal.Root = seal.Digest
+		}
+		d.seals[k] = sign(k, seal)
 		cites = append(cites, treaty.Ref{Seal: d.seals[k]})
 	}
 	a := treaty.Assessment{
@@ -49,7 +54,7 @@ func (d *reviewDesk) queue(second, km int, class treaty.EventClass, clause treat
 		Position:   treaty.Position{LatE7: 479e6, LonE7: 372e6 + int64(km)*134_000},
 		Covariance: treaty.Covariance{EE: 1e8, NN: 1e8}, Control: treaty.PartyOdds{B: treaty.Certain},
 		Contributors: others, Modalities: []treaty.Modality{treaty.ModalityAcoustic}, Cites: treaty.NewCites(cites),
-		Resilience: 1, Method: "test/1",
+		Resilience: 1, Method: "test/1", Flight: d.flight,
 	}
 	if clause != "" {
 		a.Finding, a.Party, a.Clause = treaty.Breach, "B", clause
@@ -103,7 +108,7 @@ func TestReviewByEvent(t *testing.T) {
 	}
 	_, queue := d.page("/review/", nil)
 	inOrder(t, queue, "2 events wait", "vote is needed", "3 × mortar: Breach by Southern side, clause 1.2", "Deadline",
-		"Already decided", "explosion", "The nations have decided: Inconclusive")
+		"Already decided", "blast", "The nations have decided: Inconclusive")
 	if strings.Contains(queue, "artillery") || strings.Contains(queue, "can still change") {
 		t.Error(queue)
 	}
@@ -145,4 +150,41 @@ func TestReviewByEvent(t *testing.T) {
 	}
 	_, queue = d.page("/review/", nil)
 	inOrder(t, queue, "1 finding waits", "Declined, nothing signed: Breach", "this decision covers: 4.")
+}
+
+// Would catch an officer who signs a presumption unawares, a missile that is called an impact, a decided breach that
+// reads as inconclusive, and an alert whose subject decides only a part of its event.
+func TestReviewDescribesEventsAsThePublicPage(t *testing.T) {
+	fix, cfg := treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = 3 }), isolatedConfig(t, vfs.NewMem())
+	cfg.Net, cfg.Review = fix.Net, true
+	d := &reviewDesk{
+		Node: openNode(t, cfg), t: t, fix: fix, seq: map[treaty.Nation]uint64{}, seals: map[treaty.Nation]treaty.Hash{},
+	}
+	d.queue(0, 0, treaty.ClassMortar, "", 3)
+	d.queue(10, 0, treaty.ClassMortar, "1.2", 3)
+	d.queue(20, 0, treaty.ClassMortar, "1.2", 3)
+	d.flight = &treaty.Flight{Act: treaty.ActStrike, Kind: treaty.FlightSmallDrone, CameFrom: "B", Towards: "A"}
+	d.queue(30, 20, treaty.ClassDroneStrike, "1.2", 0)
+	d.flight = &treaty.Flight{Act: treaty.ActStrike, Kind: treaty.FlightMissile, CameFrom: "B", Towards: "A"}
+	d.queue(40, 40, treaty.ClassImpact, "1.2", 0)
+	_, queue := d.page("/review/", nil)
+	inOrder(t, queue, "3 events wait", "Presumed breach by Southern side", "Missile", "have decided: Breach")
+
+	s, presumed := d.Status(), 0
+	for _, c := range Conditions(&s, time.Now()) {
+		if c.Kind != alert.Review || c.Silent {
+			continue
+		}
+		if _, page := d.page("/review/"+c.About, nil); strings.Contains(strings.ToLower(c.What), "presumed") {
+			inOrder(t, page, "<form", "not who launched it", "Approve and sign: Presumed breach")
+			if presumed++; strings.Contains(page, "almost certain") {
+				t.Error("a presumption is called certain")
+			}
+		}
+		d.page("/review/"+c.About,
+			url.Values{"choice": {"decline"}, "officer": {"Desk"}, "why": {"a"}, "seen": {c.About}})
+	}
+	if waiting := d.Status().Review; waiting != 0 || presumed != 1 {
+		t.Errorf("%d findings still wait, and %d alerts name a presumption", waiting, presumed)
+	}
 }

@@ -95,7 +95,7 @@ func TestReviewPage(t *testing.T) {
 			"Southern side has broken clause 1.2: No &lt;b&gt;heavy&lt;/b&gt; weapons.",
 			"with this one: 3. A verdict needs 3.", "counts towards trigger grave, pattern.",
 			"It would meet trigger grave and open a consultation", "BEL: Breach by Southern side, clause 1.2",
-			"Approve and sign: Breach", "48.000000,37.800000 · near Donetsk",
+			"Approve and sign: Breach", "near Donetsk · 48.0000, 37.8000",
 		},
 		page + "?lang=uk": {
 			`<html lang="uk">`, "відкрило б консультації", "Схвалити й підписати: Порушення",

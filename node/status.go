@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
-	"truceline/internal/events/pending"
 	"truceline/node/alert"
 	"truceline/node/internal/archiver"
 	"truceline/node/internal/cosigner"
@@ -151,7 +150,7 @@ func (n *Node) addCases(s *Status) {
 			Incident: a.Incident, Finding: a.Assessment.Finding, Since: p.At, Deadline: deadlines[a.Incident],
 		})
 	}
-	s.FollowingReviews = status.Following(s.Reviews, pending.Join(n.cfg.Net.Accord, waiting))
+	status.GroupReviews(s, n.cfg.Net.Accord, waiting)
 	s.Reviews = status.MostUrgent(s.Reviews)
 
 	var err error

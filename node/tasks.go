@@ -16,6 +16,8 @@ const (
 	// inquiry can change. Under version 3 of the rules, this nation's outdated determination then keeps counting until
 	// the node replaces it.
 	inquiryPollInterval = 250 * time.Millisecond
+	// sourcesPollInterval is shorter than pollInterval, so that a restart does not resolve the alarm for lost sources.
+	sourcesPollInterval = time.Second
 )
 
 // A task is periodic work whose failure does not stop the node.
@@ -30,7 +32,6 @@ func (n *Node) tasks() []task {
 	accord, siblings := n.cfg.Net.Accord, n.cfg.siblings()
 	tasks := []task{
 		{"update the conditions", pollInterval, infallible(n.updateConditions)},
-		{"check the sources of breaches", pollInterval, n.checkSources},
 		{"save the faults of sensor input", pollInterval, func(context.Context) error { return n.sensorFaults.Save() }},
 		{"measure the disk", pollInterval, n.disk.update},
 		{"collect post-quantum cosignatures", pollInterval, n.collectNotes},
@@ -54,6 +55,9 @@ func (n *Node) tasks() []task {
 	}
 	if accord.Policy.AnchorsEarlierLogs() && !accord.Follows.IsZero() {
 		tasks = append(tasks, task{"anchor earlier accords", pollInterval, infallible(n.filer.FileAnchors)})
+	}
+	if accord.Inquiries != nil || !accord.Follows.IsZero() {
+		tasks = append(tasks, task{"check the sources of breaches", sourcesPollInterval, n.checkSources})
 	}
 	if accord.Inquiries != nil {
 		tasks = append(tasks, task{"maintain the open inquiries", inquiryPollInterval, n.inquiries.Maintain})

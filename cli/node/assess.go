@@ -12,6 +12,7 @@ import (
 	"truceline/internal/words"
 	"truceline/node"
 	"truceline/node/casefile"
+	"truceline/node/evidence"
 	"truceline/treaty"
 )
 
@@ -74,8 +75,8 @@ func printCase(c *ucli.Context, f *node.Briefing) {
 		}
 		major, minor, azimuth := casefile.Ellipse95(a.Covariance)
 		term.Columns(c.App.Writer, [][]string{
-			{"  finding", term.Finding(a.Finding, a.Party, a.Clause)},
-			{"  likelihood", likelihoodWords(a)},
+			{"  finding", findingWords(evidence.ClaimOf(a), f.Basis)},
+			{"  likelihood", likelihoodWords(a, f.Basis)},
 			{"  what, when", whatAndWhen(a)},
 			{"  where", a.Position.String()},
 			{"  95 % region", fmt.Sprintf("ellipse of %.0f by %.0f m, long axis towards %.0f deg", major, minor,
@@ -120,9 +121,13 @@ func printCase(c *ucli.Context, f *node.Briefing) {
 	}
 	rows := [][]string{{"NATION", "SAYS", "LIKELIHOOD", "WHERE"}}
 	for _, n := range f.Nations {
+		likelihood := term.Percent(n.Likelihood)
+		if f.Basis == treaty.BasisPresumed && n.Finding == treaty.Breach {
+			likelihood = "presumed"
+		}
 		rows = append(rows, []string{
 			term.Printable(string(n.Nation)), term.Finding(n.Finding, n.Party, n.Clause),
-			term.Percent(n.Likelihood), n.Position.String(),
+			likelihood, n.Position.String(),
 		})
 	}
 	if len(rows) > 1 {

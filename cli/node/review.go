@@ -88,13 +88,13 @@ func readReviewQueue(c *ucli.Context, cl *client.Client) (q node.ReviewQueue, er
 }
 
 // printEvent prints an event (a group of related incidents) that awaits the duty officer's review. It shows the event's
-// id, the assessment of its main incident, and the state of the vote on its most urgent incident.
+// id, the assessment of its main incident, and the state of the vote.
 func printEvent(c *ucli.Context, e *node.ReviewEvent) {
 	lead, urgent := e.Item(e.Lead), e.MostUrgent()
 	a := &lead.Assessment
 	rows := [][]string{
-		{"  finding", term.Finding(a.Finding, a.Party, a.Clause)},
-		{"  likelihood", likelihoodWords(a)},
+		{"  finding", findingWords(evidence.ClaimOf(a), lead.Basis)},
+		{"  likelihood", likelihoodWords(a, lead.Basis)},
 		{"  what, when", whatAndWhen(a)},
 		{"  where", a.Position.String()},
 		{"  heard by", fmt.Sprintf("%s; tested without %d of them", term.Join(a.Contributors), a.Resilience)},
@@ -107,15 +107,21 @@ func printEvent(c *ucli.Context, e *node.ReviewEvent) {
 	} else {
 		label := "  whole event"
 		for _, f := range e.Findings {
-			count := fmt.Sprintf("%d %s: %s", f.Acts, f.Class, term.Finding(f.Finding, f.Party, f.Clause))
+			count := fmt.Sprintf("%d %s: %s", f.Acts, f.Class, findingWords(f.Claim, f.Basis))
 			rows, label = append(rows, []string{label, count}), ""
 		}
 		rows = append(rows, []string{"  last act", e.Items[len(e.Items)-1].Assessment.Time.String()})
 	}
+	if e.Title != "" {
+		rows = append(rows, []string{"  headline", term.Printable(e.Title)})
+	}
 	term.Printf(c, "%s\n", e.ID)
 	term.Columns(c.App.Writer, rows)
 	english, _ := words.In("en")
-	printWrapped(c, "  ", urgent.Words(english))
+	if lead.Basis == treaty.BasisPresumed {
+		printWrapped(c, "  ", english.Text("basis.presumed.note"))
+	}
+	printWrapped(c, "  ", e.Words(english))
 }
 
 // printEventFindings lists all findings that await review in the same event (group of related incidents) as f. It
@@ -130,7 +136,7 @@ func printEventFindings(c *ucli.Context, f *node.Briefing) {
 		a := &it.Assessment
 		rows = append(rows, []string{
 			"  " + it.Incident.Short(), a.Time.Std().UTC().Format(time.TimeOnly), f.Event.ClassOf(&it).String(),
-			term.Finding(a.Finding, a.Party, a.Clause),
+			findingWords(evidence.ClaimOf(a), it.Basis),
 		})
 	}
 	term.Columns(c.App.Writer, rows)
@@ -140,15 +146,27 @@ func whatAndWhen(a *treaty.Assessment) string {
 	if a.Incursion != nil {
 		return fmt.Sprintf("%s at %s", casefile.Incursion(words.For("en"), a), a.Time)
 	}
-	if casefile.ShownClass(a) != a.Class {
+	shown := casefile.ShownClass(a)
+	if shown == treaty.ClassExplosion && shown != a.Class {
 		return fmt.Sprintf("blast (sounds like %s) at %s", a.Class, a.Time)
 	}
-	return fmt.Sprintf("%s at %s", a.Class, a.Time)
+	return fmt.Sprintf("%s at %s", shown, a.Time)
+}
+
+func findingWords(c evidence.Claim, basis treaty.Basis) string {
+	text := term.Finding(c.Finding, c.Party, c.Clause)
+	if basis == treaty.BasisPresumed {
+		text += " (presumed)"
+	}
+	return text
 }
 
 // likelihoodWords describes an assessment's likelihood and confidence. It omits the likelihood of an INCONCLUSIVE
-// assessment, which has no finding for it to refer to.
-func likelihoodWords(a *treaty.Assessment) string {
+// assessment, which has no finding for it to refer to, and that of a presumed breach, which is not about the party.
+func likelihoodWords(a *treaty.Assessment, basis treaty.Basis) string {
+	if basis == treaty.BasisPresumed {
+		return fmt.Sprintf("none for a presumed party; confidence %s", a.Confidence)
+	}
 	if a.Finding == treaty.Inconclusive {
 		return fmt.Sprintf("none without a finding; confidence %s", a.Confidence)
 	}

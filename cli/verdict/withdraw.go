@@ -1,7 +1,7 @@
 package verdict
 
 import (
-"fmt"
+	"fmt"
 
 	ucli "github.com/urfave/cli/v2"
 
@@ -25,8 +25,8 @@ func verdictWithdraw(c *ucli.Context) error {
 	}
 	remark := &treaty.Remark{About: id, Text: why}
 	if c.Bool("event") {
-return withdrawEvent(c, remark)
-}
+		return withdrawEvent(c, remark)
+	}
 	if file := c.String("verdict"); file != "" {
 		if err := addVerdict(remark, file); err != nil {
 			return err

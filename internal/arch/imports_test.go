@@ -12,7 +12,7 @@ var layers = [][]string{
 	{"internal"},
 	{"treaty"},
 	{"internal/standing", "internal/packs", "internal/thinning", "internal/postquantum", "internal/outline"},
-	{"sensorio", "attribution", "consensus", "internal/svgmap"},
+	{"sensorio", "attribution", "consensus", "internal/svgmap", "internal/rounded"},
 	{"internal/exhibit", "internal/events"},
 	{"internal/attacks"},
 	{"internal/inquiryapi"},

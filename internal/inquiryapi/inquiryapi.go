@@ -37,8 +37,8 @@ type Case struct {
 	EarlierCounts []treaty.Hash `json:"earlier_counts,omitempty"`
 	// Covered lists the further breaches that a pending inquiry now covers. Uncovered counts the other breaches of the
 	// subject's event.
-	Covered []treaty.Hash `json:"covered,omitempty"`
-	Uncovered int `json:"uncovered,omitempty"`
+	Covered   []treaty.Hash `json:"covered,omitempty"`
+	Uncovered int           `json:"uncovered,omitempty"`
 	// Harm is the harm that nations have reported in an inquiry into an area.
 	Harm *treaty.HarmCount `json:"harm,omitempty"`
 	// Decision is the inquiry's verdict.

@@ -85,7 +85,7 @@ const (
 	Consultation    Kind = "consultation"
 	Breach          Kind = "breach"
 	BreachUndone    Kind = "breach-withdrawn"
-	Unsourced Kind = "unsourced" // a standing breach has lost its sources
+	Unsourced       Kind = "unsourced"   // a standing breach has lost its sources
 	Withdrawing     Kind = "withdrawing" // some nations, but no quorum, have withdrawn a finding
 	OtherProblem    Kind = "problem"     // reported by an older node that gives no kind
 	// The kinds from here to NoLeader are the values of member.ProblemKind.

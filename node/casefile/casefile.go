@@ -25,6 +25,8 @@ type CaseFile struct {
 	// duty officer's review.
 	Own    *treaty.Assessment `json:"own,omitempty"`
 	Signed bool               `json:"signed"`
+	// Basis is how Own names its party. JSON omits the basis "measured".
+	Basis treaty.Basis `json:"basis,omitzero"`
 	// Nations are the attestations that count, in roster order.
 	Nations []NationSays `json:"nations"`
 	// Cited lists the detections that this nation's assessment cites or, if there is none, that the proposal cites.

@@ -9,6 +9,7 @@ import (
 	"truceline/internal/attacks"
 	"truceline/internal/events"
 	"truceline/internal/plain"
+	"truceline/internal/rounded"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -24,9 +25,10 @@ func Describe(d *treaty.Detection) string {
 	return strings.Join(parts, "; ")
 }
 
-// Brief returns a short description of a detection, with the time of its measurement.
+// Brief returns a short description of a detection, with rounded numbers and the time of its measurement.
 func Brief(d *treaty.Detection) string {
-	return fmt.Sprintf("%s %s, %s UTC", d.Sensor, what(d), d.Time.Value.Std().UTC().Format("15:04:05.00"))
+	return fmt.Sprintf("%s %s, %s UTC", d.Sensor, measurement(d, rounded.Length, rounded.Position),
+		d.Time.Value.Std().UTC().Format("15:04:05.00"))
 }
 
 // Originals returns the values of a detection as its source reported them, before conversion, one on each line.
@@ -44,7 +46,10 @@ func Originals(d *treaty.Detection, indent string) string {
 	return out.String()
 }
 
-func what(d *treaty.Detection) string {
+func what(d *treaty.Detection) string { return measurement(d, plain.Metres, treaty.Position.String) }
+
+// measurement describes what a sensor has measured, with the given formats for numbers.
+func measurement(d *treaty.Detection, length func(mm int64) string, place func(treaty.Position) string) string {
 	switch {
 	case d.Arrival != nil:
 		s := "heard " + article(strings.ReplaceAll(d.Arrival.Phase.String(), "_", " "))
@@ -61,23 +66,23 @@ func what(d *treaty.Detection) string {
 	case d.Bearing != nil:
 		return "saw something towards " + bearing(d.Bearing.Azimuth)
 	case d.RangeBearing != nil:
-		return fmt.Sprintf("found something %s away towards %s", plain.Metres(d.RangeBearing.RangeMm),
+		return fmt.Sprintf("found something %s away towards %s", length(d.RangeBearing.RangeMm),
 			bearing(d.RangeBearing.Azimuth))
 	case d.Location != nil:
-		return "located something at " + d.Location.Position.String()
+		return "located something at " + place(d.Location.Position)
 	case d.Trajectory != nil:
 		s := fmt.Sprintf("tracked a projectile over %d points", len(d.Trajectory.Points))
 		if l := d.Trajectory.Launch; l != nil {
-			s += ", launched at " + l.Position.String()
+			s += ", launched at " + place(l.Position)
 		}
 		if l := d.Trajectory.Impact; l != nil {
-			s += ", impact at " + l.Position.String()
+			s += ", impact at " + place(l.Position)
 		}
 		return s
 	case d.Thermal != nil:
 		return fmt.Sprintf("%s saw a hot pixel of %d by %d m at %s, %.1f K, %.1f MW", d.Thermal.Satellite,
 			d.Thermal.ScanM, d.Thermal.TrackM,
-			d.Thermal.Position, float64(d.Thermal.BrightMK)/1000, float64(d.Thermal.FRPkW)/1000)
+			place(d.Thermal.Position), float64(d.Thermal.BrightMK)/1000, float64(d.Thermal.FRPkW)/1000)
 	case d.Human != nil:
 		s := fmt.Sprintf("%s %s %d to %d", strings.ToLower(d.Human.Means), strings.ToLower(d.Human.Observation),
 			d.Human.CountMin, d.Human.CountMax)
@@ -85,8 +90,8 @@ func what(d *treaty.Detection) string {
 			s += " towards " + bearing(*d.Human.Azimuth)
 		}
 		if d.Human.DistanceMaxMm > 0 {
-			s += fmt.Sprintf(", %s to %s away", plain.Metres(d.Human.DistanceMinMm),
-				plain.Metres(d.Human.DistanceMaxMm))
+			s += fmt.Sprintf(", %s to %s away", length(d.Human.DistanceMinMm),
+				length(d.Human.DistanceMaxMm))
 		}
 		if d.Human.Text != "" {
 			s += fmt.Sprintf(": %q", d.Human.Text)
@@ -135,14 +140,15 @@ func Finding(f treaty.Finding, p treaty.Party, clause treaty.ClauseID) string {
 }
 
 // ShownClass returns the class under which to display an assessment. A blast that the evidence does not identify as
-// weapon fire is displayed as an explosion.
+// weapon fire is displayed as an explosion, and the impact of a tracked munition as that munition.
 func ShownClass(a *treaty.Assessment) treaty.EventClass {
-	if events.IsBlast(&treaty.Verdict{
+	v := &treaty.Verdict{
 		Outcome: a.Finding, Class: a.Class, Modalities: a.Modalities, Reasons: a.Reasons, Flight: a.Flight,
-	}) {
+	}
+	if events.IsBlast(v) {
 		return treaty.ClassExplosion
 	}
-	return a.Class
+	return events.ClassOf(v)
 }
 
 // Incursion names an assessment's incursion and its size, such as "Major incursion · about 20 vehicles".

@@ -1,10 +1,14 @@
 package casefile
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"slices"
 
 	"truceline/internal/basemap"
+	"truceline/internal/events"
+	"truceline/internal/gazetteer"
 	"truceline/internal/plain"
 	"truceline/internal/svgmap"
 	"truceline/treaty"
@@ -13,6 +17,9 @@ import (
 const (
 	pageWidth, pageHeight = 1000, 720
 	maxTowns              = 12
+	unitsPerTown          = 11_000 // of the map's area
+	minLabelledWidth      = 500    // on a narrower map the sensors' labels would hide the event
+	minWidthM             = 8000   // wide enough to show a village
 	sensorColour          = "#225"
 	detectionColour       = "#37c"
 )
@@ -24,6 +31,9 @@ func Draw(f *File) []byte {
 		title = fmt.Sprintf("%s: %s at %s", Finding(a.Finding, a.Party, a.Clause), ShownClass(a), a.Time)
 		subtitle = fmt.Sprintf("%s (%s), confidence %s; heard by %s", treaty.Likelihood(a.Likelihood),
 			plain.Percent(a.Likelihood), a.Confidence, plain.List(a.Contributors))
+		if f.Basis == treaty.BasisPresumed {
+			subtitle = "The breach is " + events.ExplainBasis(f.Basis)
+		}
 		if len(a.Reasons) > 0 {
 			subtitle += "; reasons: " + Reasons(a.Reasons)
 		}
@@ -31,17 +41,30 @@ func Draw(f *File) []byte {
 	if f.Exercise {
 		title = "EXERCISE. " + title
 	}
-	return drawEvent(f, pageWidth, pageHeight).Document(title, subtitle,
+	return MapOptions{}.draw(f, pageWidth, pageHeight).Document(title, subtitle,
 		"Cross: the place, with its 95 % region. Dots: cited sensors, hollow if sealed late. "+
 			"Black: the contact line, with its 95 % band.")
 }
 
 // Map is like Draw, without title and legend.
 func Map(f *File, width, height int) []byte {
-	return []byte(drawEvent(f, float64(width), float64(height)).SVG("map of the event"))
+	return []byte(MapOptions{Label: "map of the event"}.SVG(f, width, height))
 }
 
-func drawEvent(f *File, width, height float64) *svgmap.Canvas {
+// MapOptions adapts a map to a page. The zero value selects the built-in place names in English.
+type MapOptions struct {
+	Places          *gazetteer.List
+	Language, Label string
+	// Flights are paths to draw besides that of the case, such as the passage before a strike.
+	Flights [][]treaty.Position
+}
+
+// SVG is like Map.
+func (o MapOptions) SVG(f *File, width, height int) string {
+	return o.draw(f, float64(width), float64(height)).SVG(o.Label)
+}
+
+func (o MapOptions) draw(f *File, width, height float64) *svgmap.Canvas {
 	at, radiusM := f.Proposed.Position, 300.0
 	if f.Own != nil {
 		major, _, _ := Ellipse95(f.Own.Covariance)
@@ -51,17 +74,28 @@ func drawEvent(f *File, width, height float64) *svgmap.Canvas {
 	if len(f.Line) > 1 {
 		terms.Lines = []treaty.Line{{Vertices: f.Line, SigmaMm: f.LineSD}}
 	}
-	c := svgmap.New(svgmap.Fit(f.extent(at, radiusM), width, height, radiusM))
-	c.Shapes(basemap.NaturalEarth())
+	if f.Own != nil && f.Own.Flight != nil && len(f.Own.Flight.Path) > 0 {
+		o.Flights = append(slices.Clip(o.Flights), f.Own.Flight.Path)
+	}
+	shown := append(f.extent(at, radiusM), slices.Concat(o.Flights...)...)
+	c := svgmap.New(svgmap.Fit(shown, width, height, minWidthM))
+	c.Shapes(basemap.Detailed())
 	c.Terms(terms)
 	for _, cited := range f.Cited {
 		if cited.Detection != nil {
 			drawDetection(c, cited.Detection)
 		}
 	}
+	for _, path := range o.Flights {
+		c.Arrow(path, false)
+	}
 	for _, cited := range f.Cited {
 		if d := cited.Detection; d != nil {
-			drawSensor(c, d.Pose.Position, string(cited.Nation), Describe(d), cited.Late)
+			label := string(cited.Nation)
+			if width < minLabelledWidth {
+				label = ""
+			}
+			drawSensor(c, d.Pose.Position, label, Describe(d), cited.Late)
 		}
 	}
 	if f.Own != nil {
@@ -69,7 +103,7 @@ func drawEvent(f *File, width, height float64) *svgmap.Canvas {
 	}
 	c.Cross(at)
 	c.PartyNames(terms)
-	c.Towns(basemap.NaturalEarth(), maxTowns)
+	c.Settlements(o.Places, cmp.Or(o.Language, "en"), int(width*height/unitsPerTown))
 	return c
 }
 
@@ -90,7 +124,7 @@ func (f *File) extent(at treaty.Position, radiusM float64) []treaty.Position {
 	return shown
 }
 
-// drawDetection draws a detection's bearing as a wedge of one sigma, or its location as an ellipse.
+// drawDetection draws a detection's bearing as a wedge of one sigma, its location as an ellipse, or its track.
 func drawDetection(c *svgmap.Canvas, d *treaty.Detection) {
 	x, y := c.Point(d.Pose.Position)
 	wedge := func(a treaty.Angle, length float64) {
@@ -107,14 +141,30 @@ func drawDetection(c *svgmap.Canvas, d *treaty.Detection) {
 	case d.Arrival != nil && d.Arrival.BackAzimuth != nil:
 		wedge(*d.Arrival.BackAzimuth, c.Width)
 	case d.RangeBearing != nil:
-		wedge(d.RangeBearing.Azimuth, float64(d.RangeBearing.RangeMm)/1000*c.Scale)
+		east, north := math.Sincos(float64(d.RangeBearing.Azimuth.Urad) / 1e6)
+		length := float64(d.RangeBearing.RangeMm) / 1000 * c.Scale
+		if e := d.RangeBearing.Elevation; e != nil {
+			length *= math.Cos(float64(e.Urad) / 1e6)
+		}
+		drawPlot(c, x+length*east, y-length*north)
 	case d.Human != nil && d.Human.Azimuth != nil:
 		wedge(*d.Human.Azimuth, c.Width)
 	case d.Location != nil:
 		drawEllipse(c, d.Location.Position, d.Location.Covariance, detectionColour)
-	case d.Trajectory != nil && d.Trajectory.Launch != nil:
-		drawEllipse(c, d.Trajectory.Launch.Position, d.Trajectory.Launch.Covariance, detectionColour)
+	case d.Trajectory != nil:
+		for _, p := range d.Trajectory.Points {
+			px, py := c.Point(p.Position)
+			drawPlot(c, px, py)
+		}
+		if l := d.Trajectory.Launch; l != nil {
+			drawEllipse(c, l.Position, l.Covariance, detectionColour)
+		}
 	}
+}
+
+// drawPlot draws one position of a tracked object.
+func drawPlot(c *svgmap.Canvas, x, y float64) {
+	c.Printf(`<rect class="plot" x="%.1f" y="%.1f" width="3" height="3" fill="%s"/>`, x-1.5, y-1.5, detectionColour)
 }
 
 func drawSensor(c *svgmap.Canvas, at treaty.Position, label, description string, hollow bool) {
@@ -124,8 +174,8 @@ func drawSensor(c *svgmap.Canvas, at treaty.Position, label, description string,
 		fill = "#fff"
 	}
 	c.Reserve(x-6, y-7, x+8+7*float64(len(label)), y+7)
-	c.Printf(`<circle cx="%.1f" cy="%.1f" r="4" fill="%s" stroke="%s" stroke-width="3"><title>%s</title></circle>`,
-		x, y, fill, sensorColour, svgmap.Escape(description))
+	c.Printf(`<circle cx="%.1f" cy="%.1f" r="4" fill="%s" stroke="%s" stroke-width="3" class="sensor">`+
+		`<title>%s</title></circle>`, x, y, fill, sensorColour, svgmap.Escape(description))
 	c.Text(x+8, y+4, `font-size="11"`, label)
 }
 

@@ -153,3 +153,12 @@ func TestEllipse95(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a range that an officer reads to the millimetre, and a map without the radar's plot.
+func TestRadarPlot(t *testing.T) {
+	d := &treaty.Detection{RangeBearing: &treaty.RangeBearing{RangeMm: 3_456_789}}
+	svg := string(Map(&File{Cited: []CitedDetection{{Detection: d}}}, 400, 400))
+	if !strings.Contains(Brief(d), " 3.5 km away") || !strings.Contains(svg, `class="plot"`) {
+		t.Errorf("%s\n%s", Brief(d), svg)
+	}
+}

@@ -15,6 +15,8 @@ type Event struct {
 	// including Lead, ordered by the time of their acts.
 	Lead    *treaty.Attestation
 	Members []*treaty.Attestation
+	// Public is the event that the public would read about if all nations agreed.
+	Public *events.Event
 }
 
 // Join groups attestations into events, newest first. The attestations must concern distinct incidents.
@@ -25,7 +27,10 @@ func Join(accord *treaty.Accord, all []*treaty.Attestation) []Event {
 	}
 	var list []Event
 	for _, joined := range events.Join(judged) {
-		e := Event{Lead: byIncident[joined.Lead]}
+		e := Event{Lead: byIncident[joined.Lead], Public: &joined}
+		if f := e.Lead.Assessment.Flight; f != nil && !f.Passage.IsZero() && joined.From != nil {
+			joined.From.Likely = false // AsVerdict has hidden that the strike cites its passage
+		}
 		for _, m := range joined.Members {
 			e.Members = append(e.Members, byIncident[m.ID])
 		}
@@ -40,6 +45,7 @@ func AsVerdict(accord *treaty.Accord, a *treaty.Assessment) *treaty.Verdict {
 		Outcome: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class, Time: a.Time, Position: a.Position,
 		Modalities: a.Modalities, Reasons: a.Reasons, Ground: accord.Holder(a.Control),
 		Attesters: make([]treaty.Nation, len(accord.Members)), Incursion: a.Incursion,
+		Basis: accord.Policy.BasisOf(a.Finding, a.Flight),
 	}
 	if a.Flight != nil {
 		v.Flight = new(*a.Flight)

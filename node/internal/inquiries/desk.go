@@ -41,14 +41,14 @@ type Desk struct {
 
 	upkeep upkeep
 	// `lost` is the last result of CheckSources, and lostAt holds the revision of each index at that time.
-	lost []treaty.Hash
-lostAt []uint64
+	lost   []treaty.Hash
+	lostAt []uint64
 
-	mu      sync.Mutex
-	voting  chan struct{}              // see lockVoting
-	signed  map[treaty.Hash]signedVote // by inquiry: the latest determination that this node has signed since its start
-	changes map[treaty.Hash]Change     // by inquiry
-	unsourced []api.Verdict // see Unsourced
+	mu        sync.Mutex
+	voting    chan struct{}              // see lockVoting
+	signed    map[treaty.Hash]signedVote // by inquiry: this node's latest determination since its start
+	changes   map[treaty.Hash]Change     // by inquiry
+	unsourced []api.Verdict              // see Unsourced
 }
 
 // EarlierAccord gives access to the ledger of an earlier accord.

@@ -58,8 +58,8 @@ func (d *Desk) checkSubject(v *tally.InquiryView) error {
 		return nil
 	}
 	if err := d.checkCovered(v); err != nil {
-return err
-}
+		return err
+	}
 	subject, _, err := d.latestCount(cmp.Or(v.Recounted, v.Subject))
 	// An unknown verdict is accepted once the inquiry is open: f+1 nations have then requested the inquiry, so at least
 	// one honest nation has checked the verdict.

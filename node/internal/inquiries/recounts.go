@@ -39,8 +39,8 @@ func (d *Desk) earlierCounts(v *api.Verdict) (ids []treaty.Hash, err error) {
 // earlier count of the same incursion, it returns that nation's request.
 func (d *Desk) requestInto(o *api.Open) (*treaty.InquiryRequest, error) {
 	if o.Event {
-return d.requestIntoEvent(*o)
-}
+		return d.requestIntoEvent(*o)
+	}
 	subject, entry, err := d.latestCount(o.Verdict)
 	if err != nil {
 		return nil, err

@@ -23,7 +23,7 @@ func (d *Desk) Open(ctx context.Context, o *api.Open) (*api.Receipt, error) {
 	if o.Verdict.IsZero() && !o.Event {
 		return d.request(ctx, &treaty.InquiryRequest{Area: o.Area, From: o.From, Until: o.Until, Question: o.Question})
 	}
-	// A new count of an incursion, or an amended round of an event, can overtake the request. The tally then rejects it.
+	// A new count of an incursion, or an amended round, can overtake the request. The tally then rejects it.
 	const attempts = 3
 	for range attempts {
 		request, err := d.requestInto(o)
@@ -32,7 +32,7 @@ func (d *Desk) Open(ctx context.Context, o *api.Open) (*api.Receipt, error) {
 		}
 		receipt, err := d.request(ctx, request)
 		subject, _ := request.Subject()
-if !o.Event && !inquiry.IsCount(subject) || d.refusal(request) != tally.RejectedSuperseded {
+		if !o.Event && !inquiry.IsCount(subject) || d.refusal(request) != tally.RejectedSuperseded {
 			return receipt, err
 		}
 		d.catchUp(ctx)

@@ -35,7 +35,7 @@ func (d *Desk) FindScope(text string, wholeEvent bool) (*api.Scope, error) {
 	id, err := treaty.ParseHash(name[2])
 	if err != nil {
 		if id, err = d.Events.ExpandID(name[2], index.Verdicts); id.IsZero() {
-			return nil, cmp.Or(err, fmt.Errorf("%s is not the short id of exactly one verdict: paste its address", name[2]))
+			return nil, cmp.Or(err, fmt.Errorf("%s fits no verdict, or several: paste its address", name[2]))
 		}
 	}
 	return d.Scope(id, wholeEvent || name[1] == "event")
@@ -87,7 +87,8 @@ func (d *Desk) requestIntoEvent(o api.Open) (*treaty.InquiryRequest, error) {
 			"verdict %s, and afterwards use truceline verdict withdraw --event", 1+len(others), o.Verdict.Short())
 	}
 	for _, v := range d.allPending() {
-		if v.Request.Question == o.Question && v.Subject == o.Verdict && len(v.Covered) > 0 && d.checkCovered(&v) == nil {
+		same := v.Request.Question == o.Question && v.Subject == o.Verdict && len(v.Covered) > 0
+		if same && d.checkCovered(&v) == nil {
 			return &v.Request, nil
 		}
 	}
@@ -105,8 +106,8 @@ func (d *Desk) requestIntoEvent(o api.Open) (*treaty.InquiryRequest, error) {
 }
 
 // checkCovered returns an error unless each further breach of an inquiry stands, and is described truthfully. The tally
-// relies on this check. A request must also keep to one event, or it could clear acts that no officer has examined. Once
-// the inquiry is open an honest nation has checked that, and later verdicts may regroup the event.
+// relies on this check. A request must also keep to one event, or it could clear acts that no officer has examined.
+// Once the inquiry is open an honest nation has checked that, and later verdicts may regroup the event.
 func (d *Desk) checkCovered(v *tally.InquiryView) (err error) {
 	var event events.Event
 	open := v.State == treaty.InquiryOpen
@@ -127,7 +128,8 @@ func (d *Desk) checkCovered(v *tally.InquiryView) (err error) {
 		case !found.SupersededBy.IsZero():
 			return fmt.Errorf("the request's breach %s no longer stands: request a new inquiry", b.Verdict.Short())
 		case !open && event.Member(b.Verdict) == nil:
-			return fmt.Errorf("the request's breach %s belongs to another event: request a new inquiry", b.Verdict.Short())
+			return fmt.Errorf("the request's breach %s belongs to another event: request a new inquiry",
+				b.Verdict.Short())
 		}
 	}
 	return nil

@@ -37,6 +37,7 @@ type Briefing struct {
 // Meaning describes the consequences that a finding would have if it became the verdict now.
 type Meaning struct {
 	Claim evidence.Claim `json:"claim"`
+	Basis treaty.Basis   `json:"basis,omitzero"`
 	// Party and Text are the accused party's name and the clause's text.
 	Party string `json:"party,omitempty"`
 	Text  string `json:"text,omitempty"`
@@ -87,7 +88,7 @@ func (in *Inspector) Briefing(incident treaty.Hash) (*Briefing, error) {
 // meaning computes the consequences of this nation's finding. `current` is the verdict that the finding would replace.
 func (in *Inspector) meaning(s *tally.State, f *casefile.File, current treaty.Hash) *Meaning {
 	a, accord := f.Own, in.Net.Accord
-	m := &Meaning{Claim: evidence.ClaimOf(a), Agree: 1, Needed: in.Net.Q, Counts: []string{}}
+	m := &Meaning{Claim: evidence.ClaimOf(a), Basis: f.Basis, Agree: 1, Needed: in.Net.Q, Counts: []string{}}
 	for _, x := range f.Nations {
 		if x.Nation != in.Nation && x.Finding == a.Finding && x.Party == a.Party {
 			m.Agree++
@@ -142,6 +143,11 @@ func (m *Meaning) Words(w *words.Words) []string {
 		w.Text("review.means.breach", words.Args{"party": m.Party, "id": m.Claim.Clause, "text": m.Text}),
 		votes,
 	}
+	if m.Basis == treaty.BasisPresumed {
+		claim := w.Text("outcome.presumed", words.Args{"party": m.Party})
+		claim = w.Text("review.claim", words.Args{"finding": claim, "id": m.Claim.Clause})
+		out = []string{claim + ": " + m.Text, w.Text("basis.presumed.note"), votes}
+	}
 	if len(m.Counts) == 0 {
 		return append(out, w.Text("review.means.uncounted"))
 	}
@@ -165,6 +171,22 @@ func (b *Briefing) Words(w *words.Words) string {
 // Words returns the outcome of the vote, or the time left for it, as a localized sentence.
 func (it *ReviewItem) Words(w *words.Words) string {
 	return describeVote(w, it.Outcome, it.Settled, it.Deadline, it.Now)
+}
+
+// Words returns the outcome of the event's main verdict, and the time left for the most urgent vote.
+func (e *ReviewEvent) Words(w *words.Words) string {
+	urgent := e.MostUrgent()
+	if e.Outcome == "" || e.Outcome == treaty.Inconclusive.String() && !urgent.Settled || urgent.Deadline == 0 {
+		return urgent.Words(w)
+	}
+	outcome := words.Args{"finding": w.Text("outcome." + e.Outcome)}
+	switch {
+	case urgent.Settled:
+		return w.Text("review.over", outcome)
+	case urgent.Outcome != 0:
+		return w.Text("review.partly", outcome)
+	}
+	return w.Text("review.partly", outcome) + " " + urgent.Words(w)
 }
 
 func describeVote(w *words.Words, outcome treaty.Finding, settled bool, deadline, now treaty.Time) string {

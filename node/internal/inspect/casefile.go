@@ -40,6 +40,7 @@ func (in *Inspector) CaseFile(incident treaty.Hash) (*casefile.File, error) {
 	at, cites := f.Proposed.Time, f.Proposed.Cites
 	if f.Own != nil {
 		at, cites = f.Own.Time, f.Own.Cites
+		f.Basis = in.Net.Accord.Policy.BasisOf(f.Own.Finding, f.Own.Flight)
 	}
 	through, _ := accord.NoticesUntil(at)
 	var docket *treaty.Docket

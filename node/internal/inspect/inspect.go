@@ -31,6 +31,8 @@ type Inspector struct {
 	Contested func() treaty.Contests
 	// FinalEvents returns the events of FINAL verdicts, including those of earlier accords.
 	FinalEvents func(*view.Filter) ([]events.Event, error)
+	// FinalEvent returns the event of an incident that has a FINAL verdict.
+	FinalEvent func(incident treaty.Hash) (events.Event, error)
 	// Now reads the clock by which sensor data is dated. It differs from the wall clock only in exercises.
 	Now func() treaty.Time
 }

@@ -16,6 +16,8 @@ type ReviewItem struct {
 	Since      treaty.Time       `json:"since"`
 	Likelihood string            `json:"likelihood"`
 	Assessment treaty.Assessment `json:"assessment"`
+	// Basis is how the assessment names its party. JSON omits the basis "measured".
+	Basis treaty.Basis `json:"basis,omitzero"`
 	// Deadline is when the attestations are counted. An attestation after the deadline still counts while the outcome
 	// is INCONCLUSIVE. Now is the ledger time. Both are zero once the tally has pruned the incident.
 	Deadline treaty.Time `json:"deadline,omitzero"`

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"truceline/consensus/tally"
+	"truceline/internal/events"
 	"truceline/internal/events/pending"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
@@ -22,9 +23,17 @@ type ReviewEvent struct {
 	Settled  bool           `json:"settled"`
 	Findings []FindingCount `json:"findings"` // the main incident's finding (see Lead) comes first
 	Items    []ReviewItem   `json:"items"`    // ordered by the time of the act
+	// Title is the English headline of AsPublic. Package operator sets it in the queue.
+	Title string `json:"title,omitempty"`
+	// Outcome is the word of the event's main verdict (see treaty.Verdict.Word), or empty if there is none yet.
+	Outcome string `json:"outcome,omitempty"`
 
-	ids []treaty.Hash
+	ids    []treaty.Hash
+	public *events.Event
 }
+
+// AsPublic returns the event that the public would read about if the nations agreed with this node.
+func AsPublic(e *ReviewEvent) *events.Event { return e.public }
 
 // FindingCount counts an event's acts with the same class, finding, party and clause. An act with several incidents
 // counts once.
@@ -32,6 +41,7 @@ type FindingCount struct {
 	evidence.Claim
 	Class treaty.EventClass `json:"class"`
 	Acts  int               `json:"acts"`
+	Basis treaty.Basis      `json:"basis,omitzero"`
 }
 
 // Item returns the pending review of an incident in the event.
@@ -42,7 +52,8 @@ func (e *ReviewEvent) Item(incident treaty.Hash) *ReviewItem {
 // ClassOf returns the class of act under which to show one of the event's pending reviews. This is normally the result
 // of casefile.ShownClass. However, if the event's main finding is a breach, an impact is always shown as an impact.
 func (e *ReviewEvent) ClassOf(it *ReviewItem) treaty.EventClass {
-	if it.Assessment.Class == treaty.ClassImpact && len(e.Findings) > 0 && e.Findings[0].Finding == treaty.Breach {
+	isShell := it.Assessment.Class == treaty.ClassImpact && it.Assessment.Flight == nil
+	if isShell && len(e.Findings) > 0 && e.Findings[0].Finding == treaty.Breach {
 		return treaty.ClassImpact
 	}
 	return casefile.ShownClass(&it.Assessment)
@@ -81,20 +92,33 @@ func (in *Inspector) ReviewEvents() ([]ReviewEvent, error) {
 	})
 	list, urgent := []ReviewEvent{}, map[treaty.Hash]*ReviewItem{}
 	for _, joined := range pending.Join(in.Net.Accord, all) {
-		e := ReviewEvent{Lead: joined.Lead.Incident, ids: joined.IDs()}
+		e := ReviewEvent{Lead: joined.Lead.Incident, ids: joined.IDs(), public: joined.Public}
 		e.ID = e.ids[0]
 		for _, m := range joined.Members {
 			it := items[m.Incident]
-			it.Event = e.ID
+			it.Event, it.Basis = e.ID, e.public.Member(m.Incident).Verdict.Basis
 			e.Items = append(e.Items, it)
 		}
 		urgent[e.ID] = e.MostUrgent()
-		e.Settled = urgent[e.ID].Settled
+		e.Settled, e.Outcome = urgent[e.ID].Settled, in.outcomeOf(&e)
 		e.countFindings()
 		list = append(list, e)
 	}
 	slices.SortStableFunc(list, func(a, b ReviewEvent) int { return ByUrgency(*urgent[a.ID], *urgent[b.ID]) })
 	return list, nil
+}
+
+// outcomeOf returns ReviewEvent.Outcome. The public event decides it, because its main verdict may be an amendment, or
+// concern an act that does not wait here. Until that event is FINAL, the tally's outcome serves.
+func (in *Inspector) outcomeOf(e *ReviewEvent) string {
+	lead := e.Item(e.Lead)
+	if lead.Outcome == 0 {
+		return ""
+	}
+	if final, err := in.FinalEvent(e.Lead); err == nil {
+		return final.LeadVerdict().Word()
+	}
+	return lead.Outcome.String()
 }
 
 // FindReviewEvent looks among the events that await review for one that has the given id, or that contains an incident
@@ -117,7 +141,7 @@ func (e *ReviewEvent) countFindings() {
 	}
 	counted, at := map[act]bool{}, map[FindingCount]int{}
 	for _, it := range slices.Concat([]ReviewItem{*e.Item(e.Lead)}, e.Items) {
-		kind := FindingCount{Claim: evidence.ClaimOf(&it.Assessment), Class: e.ClassOf(&it)}
+		kind := FindingCount{Claim: evidence.ClaimOf(&it.Assessment), Class: e.ClassOf(&it), Basis: it.Basis}
 		if _, known := at[kind]; !known {
 			at[kind], e.Findings = len(e.Findings), append(e.Findings, kind)
 		}

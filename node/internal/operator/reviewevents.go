@@ -5,8 +5,10 @@ import (
 	"net/http"
 	"strconv"
 
+	"truceline/internal/words"
 	"truceline/node/internal/inspect"
 	"truceline/node/judging"
+	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
@@ -34,6 +36,10 @@ func (s *api) reviewQueue() (q ReviewQueue, err error) {
 
 func (s *api) getReviewQueue(w http.ResponseWriter, _ *http.Request) {
 	q, err := s.reviewQueue()
+	for i := range q.Waiting {
+		e := &q.Waiting[i]
+		e.Title = report.EventTitle(words.For("en"), s.Net.Accord, inspect.AsPublic(e))
+	}
 	writeResult(w, q, err)
 }
 

@@ -1,18 +1,15 @@
 package operator
 
 import (
-	"bytes"
 	"context"
 	"embed"
 	"errors"
+	"fmt"
 	"html/template"
 	"net/http"
 	"strconv"
 	"strings"
-	"time"
 
-	"truceline/internal/style"
-	"truceline/internal/words"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
 	"truceline/node/internal/access"
@@ -30,70 +27,71 @@ var reviewTemplate = template.Must(template.ParseFS(reviewFiles, "review/page.ht
 // reviewRoutes adds the duty officer's pages: the review queue, and a page for each incident with a form for the
 // decision. They must stay below /review/, where rejectCrossOrigin admits a page's own requests.
 func (s *api) reviewRoutes(m *router) {
-	page := func(h http.HandlerFunc) http.HandlerFunc {
-		return func(w http.ResponseWriter, r *http.Request) {
-			head := w.Header()
-			head.Set("Content-Security-Policy",
-				"default-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
-			head.Set("X-Content-Type-Options", "nosniff")
-			head.Set("Referrer-Policy", "same-origin") // a stricter policy would suppress the form's Origin
-			head.Set("Cache-Control", "no-store")
-			h(w, r)
-		}
-	}
 	m.Handle("GET /{$}", anybody, http.RedirectHandler("/review/", http.StatusSeeOther))
-	m.HandleFunc("GET /review/{$}", readerIfHidden, page(func(w http.ResponseWriter, r *http.Request) {
+	m.handleReviewPage("GET /review/{$}", func(w http.ResponseWriter, r *http.Request) {
 		s.showReviews(w, r, http.StatusOK, "")
-	}))
-	m.HandleFunc("GET /review/{incident}", readerIfHidden, page(func(w http.ResponseWriter, r *http.Request) {
-		s.showCase(w, r, http.StatusOK, &reviewPage{})
-	}))
+	})
+	m.handleReviewPage("GET /review/{incident}", func(w http.ResponseWriter, r *http.Request) {
+		s.showCase(w, r, http.StatusOK, s.newReviewPage(r))
+	})
 	// The handler itself requires the permission dutyAct.
-	m.HandleFunc("POST /review/{incident}", readerIfHidden, page(s.postDecisionForm))
-	m.HandleFunc("GET /review/{incident}/map.svg", readerIfHidden, page(s.getCaseMap))
-	m.HandleFunc("GET /review/{incident}/recording/{seal}/{index}/{part}", readerIfHidden, page(s.getMedia))
-	files := http.FileServerFS(reviewFiles)
-	m.HandleFunc("GET /review/page.css", readerIfHidden, page(func(w http.ResponseWriter, r *http.Request) {
-		http.ServeContent(w, r, "page.css", time.Time{}, strings.NewReader(style.Sheet))
+	m.handleReviewPage("POST /review/{incident}", s.postDecisionForm)
+	m.HandleFunc("GET /review/{incident}/map.svg", readerIfHidden, withPageHeaders(s.getCaseMap))
+	m.HandleFunc("GET /review/{incident}/recording/{seal}/{index}/{part}", readerIfHidden, withPageHeaders(s.getMedia))
+}
+
+func withPageHeaders(h http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		head := w.Header()
+		head.Set("Content-Security-Policy", "default-src 'self'; img-src 'self' blob: data:; media-src 'self' blob:; "+
+			"form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
+		head.Set("X-Content-Type-Options", "nosniff")
+		head.Set("Referrer-Policy", "same-origin") // a stricter policy would suppress the form's Origin
+		head.Set("Cache-Control", "no-store")
+		h(w, r)
+	}
+}
+
+// handleReviewPage adds a page with the permission readerIfHidden. A refused browser gets the sign-in form that the
+// inquiries have. It gets a challenge for basic authentication only if it asks for one, or has used one.
+func (m *router) handleReviewPage(pattern string, h http.HandlerFunc) {
+	s, guarded := m.api, m.api.require(readerIfHidden, h)
+	m.permissions[pattern] = readerIfHidden
+	m.mux.Handle(pattern, withPageHeaders(func(w http.ResponseWriter, r *http.Request) {
+		_, _, usesBasic := r.BasicAuth()
+		wantsForm := strings.Contains(r.Header.Get("Accept"), "text/html") && !usesBasic && !r.URL.Query().Has("basic")
+		if wantsForm && (s.HideSensors || bearerToken(r) != "") && !s.mayRead(r) {
+			w.Header().Set("WWW-Authenticate", "Bearer")
+			s.newReviewPage(r).SignIn(w, r, http.StatusUnauthorized)
+			return
+		}
+		guarded.ServeHTTP(w, r)
 	}))
-	m.HandleFunc("GET /review/page.js", readerIfHidden, page(files.ServeHTTP))
+}
+
+func (s *api) newReviewPage(r *http.Request) *reviewPage {
+	return &reviewPage{Frame: inquirypage.NewFrame(r, s.Net.Accord, s.Nation, "review")}
 }
 
 func (s *api) writeReview(w http.ResponseWriter, r *http.Request, code int, p *reviewPage) {
-	p.Languages, p.Exercise = words.Languages(), s.Net.Accord.Exercise
-	p.Accord, p.Nation, p.NeedsToken = s.Net.Accord.Name, string(s.Nation), s.Token != ""
-	if c := s.identify(r, browserToken(r)); c.named() && c.Role.Includes(access.DutyOfficer) {
+	p.NeedsToken, p.Scripted = s.Token != "", bearerToken(r) != ""
+	switch c := s.identify(r, browserToken(r)); {
+	case !c.Role.Includes(access.DutyOfficer):
+	case c.named():
 		p.Officer, p.NeedsToken = c.Name, false
+	case p.Scripted: // the script adds its token to the form
+		p.NeedsToken = false
 	}
-	if m, ok := s.Net.Member(s.Nation); ok {
-		p.Nation = m.Name
+	p.Title, p.Screen = p.Head+" - "+p.Text("review.title"), "queue"
+	if c := p.Case; c != nil {
+		p.Screen = fmt.Sprintf("review/%t/%t/%s", len(c.Choices) > 0, p.NeedsToken, p.Officer)
 	}
-	if s.Net.Accord.Inquiries != nil {
-		p.Inquiries = inquirypage.Title(p.Words)
-	}
-	p.Title = p.Head + " - " + p.Text("review.title")
-	var b bytes.Buffer
-	if err := reviewTemplate.Execute(&b, p); err != nil {
-		writeError(w, http.StatusInternalServerError, err)
-		return
-	}
-	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	w.WriteHeader(code)
-	_, _ = w.Write(b.Bytes()) // the client may be gone
-}
-
-// selectLanguage takes the language from the lang parameter, or else from Accept-Language.
-func (p *reviewPage) selectLanguage(r *http.Request) {
-	if chosen, ok := words.In(r.URL.Query().Get("lang")); ok {
-		p.Words, p.Query = chosen, "?lang="+chosen.Code
-		return
-	}
-	p.Words = words.For(r.Header.Get("Accept-Language"))
+	p.Send(w, code, reviewTemplate, p)
 }
 
 func (s *api) showReviews(w http.ResponseWriter, r *http.Request, code int, problem string) {
-	p := &reviewPage{Problem: problem}
-	p.selectLanguage(r)
+	p := s.newReviewPage(r)
+	p.Problem = problem
 	q, err := s.reviewQueue()
 	if err != nil {
 		writeError(w, http.StatusInternalServerError, err)
@@ -105,7 +103,6 @@ func (s *api) showReviews(w http.ResponseWriter, r *http.Request, code int, prob
 
 // showCase adds the incident or event that the request names to p, and sends the page.
 func (s *api) showCase(w http.ResponseWriter, r *http.Request, code int, p *reviewPage) {
-	p.selectLanguage(r)
 	incident, err := treaty.ParseHash(r.PathValue("incident"))
 	var b *inspect.Briefing
 	isEventID := false
@@ -122,7 +119,20 @@ func (s *api) showCase(w http.ResponseWriter, r *http.Request, code int, p *revi
 	}
 	s.fillCase(p, b)
 	s.fillEvent(p, b, isEventID)
+	s.fillMaps(p, b)
 	s.writeReview(w, r, code, p)
+}
+
+// fillMaps adds the incident's map, for wide and for narrow screens.
+func (s *api) fillMaps(p *reviewPage, b *inspect.Briefing) {
+	f, o := b.CaseFile, casefile.MapOptions{Places: s.Places, Language: p.Words.Code, Label: p.Text("map.label")}
+	f.Parties = p.Accord.Parties
+	if b.Event != nil {
+		o.Flights = inquirypage.FlightsOf(inspect.AsPublic(b.Event))
+	}
+	p.Case.Maps = []template.HTML{
+		inquirypage.InlineMap(o.SVG(&f, 800, 560), "wide"), inquirypage.InlineMap(o.SVG(&f, 380, 380), "narrow"),
+	}
 }
 
 func (s *api) getCaseMap(w http.ResponseWriter, r *http.Request) {
@@ -169,8 +179,7 @@ func (s *api) postDecisionForm(w http.ResponseWriter, r *http.Request) {
 		writeError(w, http.StatusBadRequest, err)
 		return
 	}
-	p := &reviewPage{}
-	p.selectLanguage(r)
+	p := s.newReviewPage(r)
 	field := func(name string) string {
 		return strings.TrimSpace(strings.ReplaceAll(r.PostForm.Get(name), "\r\n", "\n"))
 	}

@@ -7,9 +7,10 @@ import (
 	"time"
 
 	"truceline/internal/words"
-	"truceline/node/casefile"
 	"truceline/node/evidence"
 	"truceline/node/internal/inspect"
+	"truceline/node/internal/operator/inquirypage"
+	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
@@ -34,12 +35,13 @@ func (s *api) fillQueue(p *reviewPage, q *ReviewQueue) {
 		e := &q.Waiting[i]
 		lead, urgent := &e.Item(e.Lead).Assessment, e.MostUrgent()
 		row := waitingRow{
-			ID: e.ID.String(), Query: p.Query, Head: s.formatAssessment(t, lead), About: aboutEvent(t, e),
-			State: urgent.Words(t), Said: t.Text("review.said", words.Args{"a": len(urgent.Nations), "of": s.Net.N}),
+			ID: e.ID.String(), Query: p.Query, About: s.aboutEvent(t, e),
+			Head:  report.EventTitle(t, s.Net.Accord, inspect.AsPublic(e)),
+			State: e.Words(t), Said: t.Text("review.said", words.Args{"a": len(urgent.Nations), "of": s.Net.N}),
 			Findings: s.findingCounts(t, e),
 		}
 		if len(e.Items) == 1 {
-			row.ID, row.About, row.Findings = e.Lead.String(), shownClass(t, lead)+" \u00b7 "+row.About, nil
+			row.ID, row.Findings = e.Lead.String(), []string{s.formatAssessment(t, lead)}
 		}
 		if e.Settled {
 			p.Settled = append(p.Settled, row)
@@ -70,19 +72,21 @@ func (s *api) fillEvent(p *reviewPage, b *inspect.Briefing, isEventID bool) {
 	switch {
 	case e == nil:
 		return
-	case len(e.Items) == 1:
-		c.Event = &eventView{ID: e.ID.String()}
-		return
-	case !isEventID:
+	case !isEventID && len(e.Items) > 1:
 		c.PartOf = &struct{ ID, Text string }{e.ID.String(), t.Text("review.event.part", words.Args{"n": len(e.Items)})}
 		return
 	}
-	c.Event = &eventView{ID: e.ID.String(), About: aboutEvent(t, e), Findings: s.findingCounts(t, e)}
-	c.State = e.MostUrgent().Words(t)
+	public := report.LatestOf(t, s.Net.Accord, s.Places, inspect.AsPublic(e))
+	p.Head, c.Story, c.State = public.Title, public.Story, e.Words(t)
+	c.Event = &eventView{ID: e.ID.String(), About: s.aboutEvent(t, e), Findings: s.findingCounts(t, e)}
+	if len(e.Items) == 1 {
+		return
+	}
 	for _, it := range e.Items {
 		a := &it.Assessment
+		c.Presumed = c.Presumed || it.Basis == treaty.BasisPresumed
 		c.Event.Members = append(c.Event.Members, waitingRow{
-			ID: it.Incident.String(), Head: s.formatClaim(t, evidence.ClaimOf(a)),
+			ID: it.Incident.String(), Head: s.formatClaim(t, evidence.ClaimOf(a), it.Basis),
 			About: a.Time.Std().UTC().Format(time.TimeOnly) + " " + t.Text("class."+e.ClassOf(&it).String()),
 		})
 	}
@@ -94,26 +98,19 @@ func (s *api) fillEvent(p *reviewPage, b *inspect.Briefing, isEventID bool) {
 }
 
 // aboutEvent states an event's period, and the place of its main incident.
-func aboutEvent(t *words.Words, e *inspect.ReviewEvent) string {
+func (s *api) aboutEvent(t *words.Words, e *inspect.ReviewEvent) string {
 	period := formatTime(t, e.Items[0].Assessment.Time)
 	if len(e.Items) > 1 {
 		last := e.Items[len(e.Items)-1].Assessment.Time.Std().UTC()
 		period = strings.TrimSuffix(period, " UTC") + last.Format("\u201315:04:05 UTC")
 	}
-	return period + " \u00b7 " + formatPlace(t, e.Item(e.Lead).Assessment.Position)
+	return period + " \u00b7 " + inquirypage.Place(t, s.Places, e.Item(e.Lead).Assessment.Position)
 }
 
 func (s *api) findingCounts(t *words.Words, e *inspect.ReviewEvent) (lines []string) {
 	for _, f := range e.Findings {
 		lines = append(lines, fmt.Sprintf("%s \u00d7 %s: %s", t.Number(int64(f.Acts)),
-			t.Text("class."+f.Class.String()), s.formatClaim(t, f.Claim)))
+			t.Text("class."+f.Class.String()), s.formatClaim(t, f.Claim, f.Basis)))
 	}
 	return lines
-}
-
-func shownClass(t *words.Words, a *treaty.Assessment) string {
-	if a.Incursion != nil {
-		return t.Text("role.incursion")
-	}
-	return t.Text("class." + casefile.ShownClass(a).String())
 }

@@ -2,13 +2,16 @@ package operator
 
 import (
 	"fmt"
+	"html/template"
 	"slices"
 	"strings"
 
+	"truceline/internal/events/pending"
 	"truceline/internal/words"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
 	"truceline/node/internal/inspect"
+	"truceline/node/internal/operator/inquirypage"
 	"truceline/node/judging"
 	"truceline/node/observe/report"
 	"truceline/sensorio/recording"
@@ -17,32 +20,29 @@ import (
 
 // reviewPage is the template's data, for either the review queue or one incident.
 type reviewPage struct {
-	Words                       *words.Words
-	Languages                   []words.Language
-	Query                       string // keeps the language that was chosen
-	Nation, Accord, Title, Head string
-	Inquiries                   string // the link to the inquiries, if the accord has them
-	Exercise                    bool
-	Problem                     string
-	Continuing                  string
-	Waiting, Settled            []waitingRow
-	Decided                     []decidedRow
-	Case                        *caseView
-	Officer                     string // the signed-in duty officer, or ""
-	NeedsToken, BadToken        bool
-	Typed                       struct {
+	inquirypage.Frame
+	Head string
+	// Scripted is true if the page's script has sent the request, with the officer's token.
+	Scripted             bool
+	Continuing           string
+	Waiting, Settled     []waitingRow
+	Decided              []decidedRow
+	Case                 *caseView
+	Officer              string // the signed-in duty officer, or ""
+	NeedsToken, BadToken bool
+	Typed                struct {
 		Choice, Officer, Why string
 		OnlyWaiting          bool
 	}
 }
 
-// Text returns a message in the page's language.
-func (p *reviewPage) Text(key string) string { return p.Words.Text(key) }
-
 type decidedRow struct{ ID, Query, What, Time, Officer, Why, Again string }
 
 type caseView struct {
 	ID, State, Reopened, Said, Seen, More string
+	Story                                 string
+	Presumed, HasRecordings               bool
+	Maps                                  []template.HTML
 	Means, Nations                        []string
 	Grounds                               []detectionView
 	Facts                                 []struct{ Name, Value string }
@@ -73,23 +73,24 @@ const maxDetections, maxRecordings = 60, 6
 func (s *api) fillCase(p *reviewPage, b *inspect.Briefing) {
 	t := p.Words
 	c := &caseView{
-		ID: b.Incident.String(), State: b.Words(t),
+		ID: b.Incident.String(), State: b.Words(t), Presumed: b.Basis == treaty.BasisPresumed,
 		Said: t.Text("review.said", words.Args{"a": len(b.Nations), "of": s.Net.N}),
 	}
 	if b.Standing != 0 {
 		c.Reopened = t.Text("review.reopened", words.Args{"finding": t.Text("outcome." + b.Standing.String())})
 	}
 	for _, x := range b.Nations {
+		claim := evidence.Claim{Finding: x.Finding, Party: x.Party, Clause: x.Clause}
 		c.Nations = append(c.Nations, t.Text("detail.said",
 			words.Args{
 				"nation":  x.Nation,
-				"finding": s.formatClaim(t, evidence.Claim{Finding: x.Finding, Party: x.Party, Clause: x.Clause}),
+				"finding": s.formatClaim(t, claim, b.Basis),
 			}))
 	}
-	p.Head = shownClass(t, &treaty.Assessment{Finding: treaty.Inconclusive, Class: b.Proposed.Class})
+	p.Head = report.Capital(report.ClassText(t, &treaty.Verdict{Outcome: treaty.Inconclusive, Class: b.Proposed.Class}))
 	if b.Own != nil {
 		p.Head, c.Means = s.formatAssessment(t, b.Own), b.Means.Words(t)
-		c.addFacts(t, b.Own)
+		s.addFacts(t, c, b.Own)
 		if !b.Signed {
 			c.Seen = judging.SeenOf(b.Own).String()
 			c.addChoices(t, t.Text("review.approve", words.Args{"finding": p.Head}), b.Own.Finding)
@@ -125,7 +126,7 @@ func (s *api) addDetections(t *words.Words, c *caseView, b *inspect.Briefing) {
 		if recordings < maxRecordings && d.Nation == s.Nation {
 			ground.Recorded = s.mediaLinks(b.Incident, d)
 			if ground.Recorded != nil {
-				recordings++
+				recordings, c.HasRecordings = recordings+1, true
 			}
 		}
 		c.Grounds = append(c.Grounds, ground)
@@ -157,18 +158,21 @@ func (c *caseView) addChoices(t *words.Words, approve string, found treaty.Findi
 	add("decline", t.Text("review.decline"))
 }
 
-func (c *caseView) addFacts(t *words.Words, a *treaty.Assessment) {
+func (s *api) addFacts(t *words.Words, c *caseView, a *treaty.Assessment) {
 	add := func(name, value string) { c.Facts = append(c.Facts, struct{ Name, Value string }{t.Text(name), value}) }
-	class := shownClass(t, a)
-	if casefile.ShownClass(a) != a.Class {
+	v := pending.AsVerdict(s.Net.Accord, a)
+	class := report.ClassText(t, v)
+	if shown := casefile.ShownClass(a); shown == treaty.ClassExplosion && shown != a.Class {
 		class = t.Text("review.blast", words.Args{"class": t.Text("class." + a.Class.String())})
 	}
 	add("detail.class", class)
 	add("detail.when", formatTime(t, a.Time))
-	add("detail.where", formatPlace(t, a.Position))
-	if a.Finding != treaty.Inconclusive { // the likelihood of an INCONCLUSIVE is meaningless
-		add("detail.likelihood", fmt.Sprintf("%s (%d %%)", t.Text("likelihood."+treaty.Likelihood(a.Likelihood)),
-			a.Likelihood/10_000))
+	add("detail.where", inquirypage.Place(t, s.Places, a.Position))
+	if a.Finding == treaty.Breach {
+		add("basis", report.BasisText(t, v))
+	}
+	if report.ShowsLikelihood(v) {
+		add("detail.likelihood", report.LikelihoodText(t, a.Finding, a.Likelihood))
 	}
 	add("detail.confidence", t.Text("confidence."+a.Confidence.String()))
 	by := make([]string, len(a.Contributors))
@@ -185,7 +189,8 @@ func (s *api) decisionRow(p *reviewPage, d inspect.DecidedEvent) decidedRow {
 	row := decidedRow{
 		ID: d.Incident.String(), Query: p.Query, Time: formatTime(p.Words, d.At), Officer: d.Officer, Why: d.Why,
 	}
-	found := s.formatClaim(p.Words, d.Found)
+	// A stored decision has no basis, so its row states none.
+	found := s.formatClaim(p.Words, d.Found, treaty.BasisMeasured)
 	switch {
 	case d.Signed == nil:
 		row.What = p.Words.Text("review.decided.declined", words.Args{"found": found})
@@ -193,7 +198,7 @@ func (s *api) decisionRow(p *reviewPage, d inspect.DecidedEvent) decidedRow {
 		row.What = p.Words.Text("review.decided.approved", words.Args{"finding": found})
 	default:
 		row.What = p.Words.Text("review.decided.changed",
-			words.Args{"finding": s.formatClaim(p.Words, *d.Signed), "found": found})
+			words.Args{"finding": s.formatClaim(p.Words, *d.Signed, treaty.BasisMeasured), "found": found})
 	}
 	if d.Others > 0 {
 		row.Again = p.Words.Text("review.decided.others", words.Args{"n": d.Others})
@@ -206,26 +211,18 @@ func (s *api) formatAssessment(t *words.Words, a *treaty.Assessment) string {
 	if a.Incursion != nil {
 		return casefile.Incursion(t, a)
 	}
-	return s.formatClaim(t, evidence.ClaimOf(a))
+	return s.formatClaim(t, evidence.ClaimOf(a), s.Net.Accord.Policy.BasisOf(a.Finding, a.Flight))
 }
 
-// formatClaim describes a finding, with the party and clause of a breach.
-func (s *api) formatClaim(t *words.Words, c evidence.Claim) string {
+// formatClaim describes a finding, with the party, basis and clause of a breach.
+func (s *api) formatClaim(t *words.Words, c evidence.Claim, basis treaty.Basis) string {
 	if c.Finding != treaty.Breach {
 		return t.Text("outcome." + c.Finding.String())
 	}
-	by := t.Text("outcome.by", words.Args{"party": inspect.PartyName(s.Net.Accord, c.Party)})
+	by := report.Title(t, s.Net.Accord, &treaty.Verdict{Outcome: c.Finding, Party: c.Party, Basis: basis})
 	return t.Text("review.claim", words.Args{"finding": by, "id": c.Clause})
 }
 
 func formatTime(t *words.Words, at treaty.Time) string {
 	return t.Day(at.Std().UTC()) + at.Std().UTC().Format(" 15:04:05 UTC")
-}
-
-// formatPlace returns coordinates, followed by the nearest town if there is one.
-func formatPlace(t *words.Words, at treaty.Position) string {
-	if near := report.PlaceName(t, nil, at); near != report.Place(at) {
-		return at.String() + " \u00b7 " + near
-	}
-	return at.String()
 }

@@ -15,8 +15,8 @@ func TestReviewOfAnIncursion(t *testing.T) {
 	in := &treaty.Incursion{CameFrom: "B", Vehicles: 20, DepthM: 500, Major: true}
 	b := &inspect.Briefing{Means: &inspect.Meaning{Incursion: in, Origin: "Southern side"}}
 	b.Own = &treaty.Assessment{Finding: treaty.Inconclusive, Class: treaty.ClassVehicle, Incursion: in}
-	s, p := new(api), &reviewPage{Words: words.For("en")}
-	s.Net = treatytest.New(4).Net
+	s, p := new(api), new(reviewPage)
+	s.Net, p.Words = treatytest.New(4).Net, words.For("en")
 	s.fillCase(p, b)
 	if p.Head != "Major incursion · about 20 vehicles" || !strings.Contains(p.Case.Means[0], "Southern side’s ground") {
 		t.Errorf("%s: %q", p.Head, p.Case.Means)

@@ -135,7 +135,7 @@ func (s *api) routes() *router {
 	m.HandleFunc("GET /v1/audit", administrator, s.withStore(s.getAudit))
 	m.handleSignIn("/inquiries/", inquirypage.Handler(inquirypage.Config{
 		Net: s.Net, Nation: s.Nation, Places: s.Places,
-		Authorized: s.mayRead, List: s.Inquiries.List, Case: s.Inquiries.Case,
+		Authorized: s.mayRead, List: s.Inquiries.List, Case: s.Inquiries.Case, Scope: s.Inquiries.FindScope,
 	}))
 	s.reviewRoutes(m)
 	return m

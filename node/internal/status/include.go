@@ -3,6 +3,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"truceline/node/alert"
@@ -22,6 +23,10 @@ func (s *Status) Include(other *Status) {
 	s.Open += other.Open
 	s.Review += other.Review
 	s.Reviews = MostUrgent(slices.Concat(s.Reviews, other.Reviews))
+	events := map[treaty.Hash]WaitingEvent{}
+	maps.Copy(events, s.WaitingEvents)
+	maps.Copy(events, other.WaitingEvents)
+	s.WaitingEvents = events
 	s.Consultations = slices.Concat(s.Consultations, other.Consultations)
 	s.Withdrawing = slices.Concat(s.Withdrawing, other.Withdrawing)
 	s.Overloads = slices.Concat(s.Overloads, other.Overloads)

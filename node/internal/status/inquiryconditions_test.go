@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"truceline/consensus/tally"
+	"truceline/node/alert"
 	"truceline/treaty"
 )
 
@@ -30,5 +32,25 @@ func TestInquiryDue(t *testing.T) {
 		if len(found.all) == 0 || Quiet(found.all) == c.due {
 			t.Errorf("%+v: %+v", c, found.all)
 		}
+	}
+}
+
+// Would catch a breach without sources that raises no alarm, and an alert for every round of a withdrawn barrage.
+func TestAlertsOnCorrections(t *testing.T) {
+	s := &Status{Unsourced: []Unsourced{{Verdict: treaty.Hash{1}, Party: "B"}}}
+	s.Clock.Now = treaty.Time(100 * time.Hour)
+	for i := range byte(30) {
+		s.Withdrawing = append(s.Withdrawing, tally.Withdrawal{Verdict: treaty.Hash{2, i}})
+		s.Breaches = append(s.Breaches,
+			Breach{ID: treaty.Hash{3, i}, Party: "B", Decided: s.Clock.Now, Withdrawn: true})
+	}
+	alerts := map[alert.Kind]int{}
+	for _, c := range Conditions(s, s.Clock.Now.Std()) {
+		if !c.Silent {
+			alerts[c.Kind]++
+		}
+	}
+	if alerts[alert.Unsourced] != 1 || alerts[alert.Withdrawing] != 1 || alerts[alert.BreachUndone] != 1 {
+		t.Errorf("alerts: %v", alerts)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"truceline/attribution/cover"
 	"truceline/consensus/tally"
 	"truceline/internal/events/pending"
+	"truceline/internal/words"
 	"truceline/node/alert"
 	"truceline/node/internal/archiver"
 	"truceline/node/internal/cosigner"
@@ -19,6 +20,7 @@ import (
 	"truceline/node/judging"
 	"truceline/node/kept"
 	"truceline/node/member"
+	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/sensorio"
@@ -53,6 +55,8 @@ type Status struct {
 	ElsewhereAt time.Time `json:"elsewhere_at,omitzero"`
 	// Reviews lists the pending reviews, the most urgent first, at most maxReviews.
 	Reviews []Review `json:"reviews,omitempty"`
+	// WaitingEvents holds the event of each review that raises an alarm, by its incident.
+	WaitingEvents map[treaty.Hash]WaitingEvent `json:"-"`
 	// FollowingReviews marks the pending reviews that raise no alarm, because an earlier review of the same event has
 	// raised one.
 	FollowingReviews map[treaty.Hash]bool `json:"-"`
@@ -147,25 +151,34 @@ type Review struct {
 	Deadline treaty.Time `json:"deadline,omitempty"`
 }
 
+// WaitingEvent is an event with pending reviews. A decision on ID covers all of them.
+type WaitingEvent struct {
+	ID    treaty.Hash
+	Title string
+}
+
 // maxReviews limits Status.Reviews.
 const maxReviews = 200
 
-// Following marks the pending reviews that need no alarm of their own: in each event, all but the one that has waited
-// longest.
-func Following(reviews []Review, events []pending.Event) map[treaty.Hash]bool {
-	since, following := map[treaty.Hash]treaty.Time{}, map[treaty.Hash]bool{}
-	for _, r := range reviews {
+// GroupReviews sets s.WaitingEvents and s.FollowingReviews. In each event, the review that has waited longest raises
+// the alarm.
+func GroupReviews(s *Status, accord *treaty.Accord, waiting []*treaty.Attestation) {
+	since := map[treaty.Hash]treaty.Time{}
+	for _, r := range s.Reviews {
 		since[r.Incident] = r.Since
 	}
-	for _, e := range events {
+	s.WaitingEvents, s.FollowingReviews = map[treaty.Hash]WaitingEvent{}, map[treaty.Hash]bool{}
+	for _, e := range pending.Join(accord, waiting) {
 		first := slices.MinFunc(e.Members, func(a, b *treaty.Attestation) int {
 			return cmp.Compare(since[a.Incident], since[b.Incident])
 		})
 		for _, m := range e.Members {
-			following[m.Incident] = m != first
+			s.FollowingReviews[m.Incident] = m != first
+		}
+		s.WaitingEvents[first.Incident] = WaitingEvent{
+			e.IDs()[slices.Index(e.Members, first)], report.EventTitle(words.For("en"), accord, e.Public),
 		}
 	}
-	return following
 }
 
 // MostUrgent sorts reviews by deadline, with overdue ones last, and returns as many as a Status lists.

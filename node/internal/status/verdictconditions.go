@@ -20,6 +20,9 @@ func (c *conditions) tasks() {
 			Silent: c.s.FollowingReviews[r.Incident],
 		}
 		k.What = fmt.Sprintf("incident %s waits for review: %s", r.Incident.Short(), r.Finding)
+		if e, ok := c.s.WaitingEvents[r.Incident]; ok {
+			k.About, k.What = e.ID.String(), fmt.Sprintf("event %s waits for review: %s", e.ID.Short(), e.Title)
+		}
 		if r.Deadline == 0 {
 			k.What += "; its deadline has passed, and an answer counts only while the verdict is INCONCLUSIVE"
 		}
@@ -51,9 +54,10 @@ func (c *conditions) tasks() {
 
 // news reports withdrawals in progress, consultations and breaches.
 func (c *conditions) news() {
+	many := c.manyWithdrawals()
 	for _, w := range c.s.Withdrawing {
 		c.add(alert.Condition{
-			Kind: alert.Withdrawing, Class: alert.News, About: w.Verdict.String(),
+			Kind: alert.Withdrawing, Class: alert.News, About: w.Verdict.String(), Silent: many,
 			What: fmt.Sprintf("%s no longer stand by verdict %s; once %d nations do not, it is withdrawn",
 				plain.List(w.By), w.Verdict.Short(), c.s.Network.Quorum),
 			Do: "read why on its page (truceline verdict show " + w.Verdict.String() +
@@ -71,6 +75,20 @@ func (c *conditions) news() {
 	c.breaches()
 }
 
+// manyWithdrawals adds one condition in place of many alerts, as for a barrage. It reports whether it did.
+func (c *conditions) manyWithdrawals() bool {
+	const maxAlerts = 5
+	n := len(c.s.Withdrawing)
+	if n > maxAlerts {
+		c.add(alert.Condition{
+			Kind: alert.Withdrawing, Class: alert.News, About: fmt.Sprint("more/", n),
+			What: fmt.Sprintf("some nations no longer stand by %d verdicts", n),
+			Do:   "truceline node status --json lists them; for a barrage, use truceline verdict withdraw --event",
+		})
+	}
+	return n > maxAlerts
+}
+
 // barragePause is how long a party must commit no breach before its next breach raises an alert again. The Prometheus
 // alerting rule TrucelineBreach uses the same duration.
 const barragePause = 15 * time.Minute
@@ -85,6 +103,7 @@ func (c *conditions) breaches() {
 		listedFrom = c.s.Breaches[0].Decided
 	}
 	last, lastContested := map[treaty.Party]treaty.Time{}, map[treaty.Party]treaty.Time{}
+	lastWithdrawn := map[treaty.Party]bool{}
 	for _, b := range c.s.Breaches {
 		k := alert.Condition{
 			Kind: alert.Breach, Class: alert.News, About: b.ID.String(), Since: c.wallTime(b.Decided),
@@ -95,7 +114,8 @@ func (c *conditions) breaches() {
 		if b.Party != "" {
 			c.add(k)
 		}
-		k.Silent = false
+		// A barrage that sent one alert is also withdrawn with one.
+		k.Silent, lastWithdrawn[b.Party] = k.Silent && lastWithdrawn[b.Party], b.Withdrawn
 		if b.Withdrawn {
 			k.Kind, k.What = alert.BreachUndone,
 				fmt.Sprintf("verdict %s is superseded by a later one", b.ID.Short())

@@ -3,7 +3,6 @@ package inquirypage
 import (
 	"html/template"
 	"slices"
-	"strings"
 
 	"truceline/attribution/ground"
 	"truceline/internal/basemap"
@@ -48,11 +47,13 @@ func (v *view) Maps() []template.HTML {
 			}
 		}
 	}
-	overview := svgmap.Fit(shown, mapWidth, mapHeight, 40_000)
-	return []template.HTML{v.drawMap(closeView, terms, true), v.drawMap(overview, terms, false)}
+	overview := svgmap.Fit(append(shown, slices.Concat(v.flights...)...), mapWidth, mapHeight, 40_000)
+	return []template.HTML{
+		InlineMap(v.drawMap(closeView, terms, true), "close"), InlineMap(v.drawMap(overview, terms, false), "overview"),
+	}
 }
 
-func (v *view) drawMap(p svgmap.Projection, terms svgmap.Terms, numbered bool) template.HTML {
+func (v *view) drawMap(p svgmap.Projection, terms svgmap.Terms, numbered bool) string {
 	c, subject := svgmap.New(p), v.Case.Report.Subject.Area
 	c.Shapes(basemap.Detailed())
 	c.Terms(terms)
@@ -62,6 +63,9 @@ func (v *view) drawMap(p svgmap.Projection, terms svgmap.Terms, numbered bool) t
 	circle(c, subject.Centre, max(4, float64(subject.RadiusM)*c.Scale), "subject")
 	for _, ring := range v.rings() {
 		polygon(c, ring, "polygon")
+	}
+	for _, path := range v.flights {
+		c.Arrow(path, false)
 	}
 	v.drawReport(c)
 	for i, x := range v.Case.Exhibits {
@@ -77,12 +81,8 @@ func (v *view) drawMap(p svgmap.Projection, terms svgmap.Terms, numbered bool) t
 		}
 	}
 	c.PartyNames(terms)
-	c.Settlements(v.places, v.Words.Code, 12)
-	svg := c.SVG(v.Text("map"))
-	if numbered { // both maps are in one document, so their masks need different ids
-		svg = strings.NewReplacer(`id="`, `id="close-`, `"url(#`, `"url(#close-`).Replace(svg)
-	}
-	return template.HTML(svg) // svgmap escapes all texts
+	c.Settlements(v.places, v.Words.Code, 18)
+	return c.SVG(v.Text("map"))
 }
 
 func (v *view) drawReport(c *svgmap.Canvas) {
@@ -110,6 +110,16 @@ func (v *view) drawReport(c *svgmap.Canvas) {
 		c.Printf(`<rect class="object" x="%.1f" y="%.1f" width="8" height="8" fill="%s"><title>%s</title></rect>`,
 			x-4, y-4, colour, svgmap.Escape(o.Name))
 	}
+}
+
+// FlightsOf returns the paths of an event's flights.
+func FlightsOf(e *events.Event) (paths [][]treaty.Position) {
+	for _, m := range e.Members {
+		if f := m.Verdict.Flight; f != nil && len(f.Path) > 0 {
+			paths = append(paths, f.Path)
+		}
+	}
+	return paths
 }
 
 func circle(c *svgmap.Canvas, at treaty.Position, radius float64, class string) {

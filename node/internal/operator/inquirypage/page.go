@@ -1,17 +1,16 @@
-// Package inquirypage serves the officer's page for inquiries, below /inquiries/.
+// Package inquirypage serves the officer's page for inquiries, below /inquiries/. The review page shares its Frame and
+// its assets.
 //
 // A request without the operator's token gets only the form that asks for it. The page's script then repeats the
 // request with the token, and sends the officer's statements to the routes below /v1/inquiries.
 package inquirypage
 
 import (
-	"bytes"
 	"context"
 	"embed"
 	"html/template"
 	"io"
 	"net/http"
-	"strings"
 	"sync"
 
 	"truceline/internal/gazetteer"
@@ -42,6 +41,7 @@ type Config struct {
 	Authorized func(*http.Request) bool
 	List       func() ([]inquiryapi.Summary, error)
 	Case       func(context.Context, treaty.Hash) (*inquiryapi.Case, error)
+	Scope      func(verdict string, wholeEvent bool) (*inquiryapi.Scope, error)
 }
 
 // Handler returns the page with its script and styles.
@@ -56,8 +56,8 @@ func Handler(cfg Config) http.Handler {
 	})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		head := w.Header()
-		head.Set("Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self'; img-src blob:; "+
-			"connect-src 'self'; form-action 'none'; base-uri 'none'; frame-ancestors 'none'")
+		head.Set("Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self'; "+
+			"img-src blob: data:; connect-src 'self'; form-action 'none'; base-uri 'none'; frame-ancestors 'none'")
 		head.Set("X-Content-Type-Options", "nosniff")
 		head.Set("Referrer-Policy", "same-origin")
 		head.Set("Cache-Control", "no-store")
@@ -66,29 +66,25 @@ func Handler(cfg Config) http.Handler {
 }
 
 func (c *Config) serve(w http.ResponseWriter, r *http.Request) {
-	v := &view{Accord: c.Net.Accord, Nation: c.Nation, places: c.Places}
-	v.selectLanguage(r)
-	if err := c.load(v, r); err != nil {
-		v.Screen, v.Case, v.Problem = "problem", nil, err.Error()
-	}
-	var page bytes.Buffer
-	if err := templates().ExecuteTemplate(&page, "page.html", v); err != nil {
-		http.Error(w, err.Error(), http.StatusInternalServerError)
+	v := &view{Frame: NewFrame(r, c.Net.Accord, c.Nation, "inquiries"), places: c.Places}
+	if !c.Authorized(r) {
+		v.SignIn(w, r, http.StatusOK)
 		return
 	}
-	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_, _ = w.Write(page.Bytes()) // the client may be gone
+	if err := c.load(v, r); err != nil {
+		v.Screen, v.Problem = "problem", err.Error()
+	}
+	v.Title = v.Text("title")
+	v.Send(w, http.StatusOK, templates().Lookup(v.Screen+".html"), v)
 }
 
 // load selects the screen and reads its data.
 func (c *Config) load(v *view, r *http.Request) (err error) {
-	switch {
-	case !c.Authorized(r):
-		v.Screen = "token"
-		if strings.HasPrefix(r.Header.Get("Authorization"), "Bearer ") {
-			v.Problem = v.Text("token.wrong")
-		}
-		return nil
+	switch query := r.URL.Query(); {
+	case query.Has("verdict"):
+		v.Screen, v.WholeEvent = "scope", query.Get("event") == "true"
+		v.Scope, err = c.Scope(query.Get("verdict"), v.WholeEvent)
+		return err
 	case r.PathValue("id") == "":
 		v.Screen = "list"
 		v.List, err = c.List()
@@ -99,6 +95,11 @@ func (c *Config) load(v *view, r *http.Request) (err error) {
 		return err
 	}
 	v.Screen = "case"
-	v.Case, err = c.Case(r.Context(), id)
-	return err
+	if v.Case, err = c.Case(r.Context(), id); err != nil || v.Case.Subject == nil {
+		return err
+	}
+	if s, err := c.Scope(v.Case.Subject.ID.String(), false); err == nil { // a new member may lack the event's ledger
+		v.flights = FlightsOf(s.Event)
+	}
+	return nil
 }

@@ -2,37 +2,28 @@ package inquirypage
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 
-	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	"truceline/internal/inquiryapi"
+	"truceline/internal/rounded"
 	"truceline/internal/words"
+	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
 // A view is the data of the templates, which call its exported methods.
 type view struct {
-	Accord *treaty.Accord
-	Nation treaty.Nation
-	// the screen to show: "token" (sign-in), "list" (all inquiries), "case" (one) or "problem" (an error)
-	Screen  string
-	Problem string
-	List    []inquiryapi.Summary
-	Case    *inquiryapi.Case
+	Frame
+	List []inquiryapi.Summary
+	Case *inquiryapi.Case
+	// Scope is the subject that the officer has typed, and WholeEvent says whether the request would cover its event.
+	Scope      *inquiryapi.Scope
+	WholeEvent bool
 
-	Words  *words.Words
-	Query  string // keeps a chosen language in links
-	places *gazetteer.List
-}
-
-func (v *view) selectLanguage(r *http.Request) {
-	v.Words = words.For(r.Header.Get("Accept-Language"))
-	if chosen, ok := words.In(r.URL.Query().Get("lang")); ok {
-		v.Words, v.Query = chosen, "?lang="+chosen.Code
-	}
+	places  *gazetteer.List
+	flights [][]treaty.Position // of the subject's event
 }
 
 // ownWords returns this page's own catalogue of messages, in the same language as the given shared catalogue.
@@ -40,10 +31,6 @@ func ownWords(shared *words.Words) *words.Words {
 	return catalogues()[slices.Index(words.Languages(), shared.Language)]
 }
 
-// Title returns the page's title, for links to it.
-func Title(language *words.Words) string { return ownWords(language).Text("title") }
-
-func (*view) Languages() []words.Language  { return words.Languages() }
 func (*view) MaxFile() int64               { return treaty.MaxExhibitFile }
 func (*view) Classes() []treaty.EventClass { return allValid[treaty.EventClass]() }
 func (*view) Kinds() []treaty.ExhibitKind  { return allValid[treaty.ExhibitKind]() }
@@ -59,20 +46,30 @@ func allValid[E interface {
 }
 
 // Text returns a message of the page or of the shared catalogue. The parts are joined to form its key.
-func (v *view) Text(parts ...any) string {
+func (f *Frame) Text(parts ...any) string {
 	key := fmt.Sprint(parts...)
-	if own := ownWords(v.Words); own.Has(key) {
+	if own := ownWords(f.Words); own.Has(key) {
 		return own.Text(key)
 	}
-	return v.Words.Text(key)
+	return f.Words.Text(key)
 }
 
-// Class names the class of a verdict's act. An explosion that was not shown to be weapon fire is only called a blast.
-func (v *view) Class(subject *inquiryapi.Verdict) string {
-	if events.IsBlast(subject.Verdict) {
-		return v.Text("class.blast")
+func (v *view) Class(x *inquiryapi.Verdict) string { return report.ClassText(v.Words, x.Verdict) }
+func (v *view) Harm() [][2]string                  { return report.HarmRows(v.Words, v.Case.Harm) }
+func (*view) Metres(m uint32) string               { return rounded.Length(int64(m) * 1000) }
+func (v *view) Place(at treaty.Position) string    { return Place(v.Words, v.places, at) }
+
+// Event describes the event of v.Scope as the public site does.
+func (v *view) Event() report.Latest {
+	return report.LatestOf(v.Words, v.Accord, v.places, v.Scope.Event)
+}
+
+// Place returns the nearest settlement, if there is one, and the coordinates.
+func Place(t *words.Words, places *gazetteer.List, at treaty.Position) string {
+	if near := report.PlaceName(t, places, at); near != report.Place(at) {
+		return near + " · " + rounded.Position(at)
 	}
-	return v.Text("class.", subject.Class)
+	return rounded.Position(at)
 }
 
 func (v *view) Time(t treaty.Time) string { return v.Words.Time(t.Std()) + " UTC" }

@@ -1,8 +1,13 @@
-// Requests to the node. The token stays in this tab, where the review page also finds it.
+// Requests to the node.
 
-export function authorization() {
-  const token = sessionStorage.getItem("token");
-  return token ? { Authorization: `Bearer ${token}` } : {};
+import { authorization } from "./session.js";
+
+// loadPage returns a page of the listener as the officer may see it. It also returns a page that reports an error.
+export async function loadPage(address, options) {
+  const response = await fetch(address, { ...options, headers: { Accept: "text/html", ...authorization() } });
+  const text = await response.text();
+  if (!response.headers.get("Content-Type")?.startsWith("text/html")) throw new Error(text);
+  return new DOMParser().parseFromString(text, "text/html");
 }
 
 async function request(path, options) {

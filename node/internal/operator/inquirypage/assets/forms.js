@@ -1,7 +1,8 @@
 // Turns the officer's forms into requests. Each form runs the action that has its name.
 
-import { fileURL, post, upload } from "./api.js";
+import { fileURL, loadPage, post, upload } from "./api.js";
 import { refresh } from "./live.js";
+import { signIn, token } from "./session.js";
 
 const texts = document.getElementById("main").dataset;
 const inquiry = `inquiries/${location.pathname.split("/").pop()}`;
@@ -40,13 +41,47 @@ function overlaps() {
   return answers;
 }
 
+// readPage is like loadPage, but throws the problem that the page reports.
+async function readPage(address, options) {
+  const page = await loadPage(address, options);
+  const problem = page.getElementById("wrong");
+  if (problem) throw new Error(problem.textContent);
+  return page;
+}
+
+function scopeQuery(form) {
+  const { verdict = "", event } = values(form);
+  return `?${new URLSearchParams({ verdict, event: Boolean(event), lang: document.documentElement.lang })}`;
+}
+
+// showScope shows the verdict that the officer has named, and what a request would cover.
+async function showScope(form) {
+  const query = scopeQuery(form);
+  const old = document.getElementById("scope");
+  old.replaceChildren();
+  delete old.dataset.query;
+  const scope = (await readPage(query)).getElementById("scope");
+  if (query !== scopeQuery(form)) return; // the officer has typed on
+  scope.dataset.query = query;
+  document.getElementById("scope").replaceWith(scope);
+}
+
 // An action may return a message for the officer.
 const actions = {
-  signIn: (_, { token }) => sessionStorage.setItem("token", token),
+  signIn: (_, fields) => signIn(fields.token),
 
-  async request(_, { question, verdict, place, radius, from, until }) {
+  async review(form, fields) {
+    await readPage(form.action, { method: "POST", body: new URLSearchParams({ token: token() ?? "", ...fields }) });
+    if (fields.token) signIn(fields.token);
+    if (fields.officer) sessionStorage.setItem("officer", fields.officer);
+    location.assign(`/review/${location.search}#decided`);
+  },
+
+  async request(form, { question, verdict, event, place, radius, from, until }) {
+    const seen = document.getElementById("scope").dataset;
+    if (verdict && seen.query !== scopeQuery(form)) return showScope(form);
     const subject = verdict
-      ? { verdict: verdict.match(/[0-9a-f]{64}/g).pop() }
+      ? { verdict: seen.verdict, event: Boolean(event) }
       : { area: { centre: position(place), radius_m: Math.round(radius * 1000) }, from: utc(from), until: utc(until) };
     const receipt = await post("inquiries", { question, ...subject });
     if (!receipt.final) return texts.pending;
@@ -139,6 +174,11 @@ async function run(form, action) {
 document.addEventListener("submit", (event) => {
   event.preventDefault();
   run(event.target, actions[event.target.name]);
+});
+
+document.addEventListener("input", ({ target: { form, name } }) => {
+  // An incomplete id is no error yet. Submitting the form reports it.
+  if (name === "verdict" || name === "event") showScope(form).catch(() => {});
 });
 
 document.addEventListener("change", ({ target: { form, type } }) => {

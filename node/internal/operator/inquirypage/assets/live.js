@@ -1,7 +1,8 @@
 // Keeps the page up to date without disturbing what the officer is typing. An element with data-live is replaced when
 // that attribute's value changes on the node or, if the value is empty, when its HTML does.
 
-import { authorization, fileURL } from "./api.js";
+import { fileURL, loadPage } from "./api.js";
+import { authorization, session, token } from "./session.js";
 
 const refreshMs = 3000;
 const photographs = new Map();
@@ -16,8 +17,12 @@ function versions(page) {
 
 function replace(old, fresh) {
   const checked = [...old.querySelectorAll("input:checked")].map((box) => box.value);
-  for (const box of fresh.querySelectorAll("[type=checkbox]")) box.checked = checked.includes(box.value);
+  const focused = old.contains(document.activeElement) && document.activeElement.href;
+  if (old.id !== "main") {
+    for (const box of fresh.querySelectorAll("[type=checkbox]")) box.checked = checked.includes(box.value);
+  }
   old.replaceWith(fresh);
+  [...fresh.querySelectorAll("a")].find((link) => link.href === focused)?.focus();
 }
 
 async function showPhotograph(image) {
@@ -35,14 +40,15 @@ async function showPhotograph(image) {
   }
 }
 
-async function load() {
-  const response = await fetch(location.pathname + location.search, { headers: authorization() });
-  return response.ok ? new DOMParser().parseFromString(await response.text(), "text/html") : null;
+// A media element cannot send the token itself.
+async function showRecording(element) {
+  const response = await fetch(element.dataset.recording, { headers: authorization() });
+  if (response.ok) element.src = URL.createObjectURL(await response.blob());
 }
 
 export async function refresh() {
   const number = ++requested;
-  const page = await load().catch(() => null);
+  const page = await loadPage(location.pathname + location.search).catch(() => null);
   if (number < applied) return;
   applied = number;
   const failed = !page || (shown.get("main") === "case" && versions(page).get("main").startsWith("problem"));
@@ -55,11 +61,21 @@ export async function refresh() {
   }
   shown = latest;
   document.querySelectorAll("img[data-file]:not([src])").forEach(showPhotograph);
+  document.querySelectorAll("[data-recording]:not([src])").forEach(showRecording);
+  for (const name of document.querySelectorAll("[name=officer]:not(:focus)")) {
+    name.value ||= sessionStorage.getItem("officer") ?? "";
+  }
+  document.title = page.title;
+  document.getElementById("sign-out").hidden = !token();
 }
 
 async function poll() {
-  if (!document.hidden || requested === 0) await refresh();
+  // Polling with a refused token would fill the audit log.
+  if (requested === 0 || !document.hidden && !document.forms.signIn) await refresh();
   setTimeout(poll, refreshMs);
 }
 
+// An officer who has signed in should not see the sign-in form while the page loads.
+if (token() && document.forms.signIn) document.getElementById("main").hidden = true;
+session.addEventListener("change", refresh);
 poll();
