@@ -83,12 +83,13 @@ func (p popup) String() string {
 	return strings.TrimPrefix(strings.Join(parts, "; "), "; ")
 }
 
-// expandPopups replaces each attribute in HTML with its plain text and the rows of its tables.
+// expandPopups replaces each attribute in HTML with its plain text and the rows of its tables. A name stays as it is.
 func (f *feature) expandPopups() {
 	original := f.attributes
 	f.attributes = slices.Clone(original) // the parts of a feature share the slice
 	for i, a := range original {
-		if !strings.Contains(a.Value, "<") || !htmlLayout.MatchString(a.Value) {
+		if !strings.Contains(a.Value, "<") || !htmlLayout.MatchString(a.Value) ||
+			f.names.column(a.Name).field == fieldName {
 			continue
 		}
 		p := parsePopup(a.Value)
