@@ -1,7 +1,6 @@
 package casefile
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -51,7 +50,8 @@ func Map(f *File, width, height int) []byte {
 	return []byte(MapOptions{Label: "map of the event"}.SVG(f, width, height))
 }
 
-// MapOptions adapts a map to a page. The zero value selects the built-in place names in English.
+// MapOptions adapts a map to a page. With a Language, the map names villages, and is wide enough to show some. The zero
+// value is a close view that names only cities.
 type MapOptions struct {
 	Places          *gazetteer.List
 	Language, Label string
@@ -78,7 +78,10 @@ func (o MapOptions) draw(f *File, width, height float64) *svgmap.Canvas {
 		o.Flights = append(slices.Clip(o.Flights), f.Own.Flight.Path)
 	}
 	shown := append(f.extent(at, radiusM), slices.Concat(o.Flights...)...)
-	c := svgmap.New(svgmap.Fit(shown, width, height, minWidthM))
+	if o.Language != "" {
+		radiusM = max(radiusM, minWidthM)
+	}
+	c := svgmap.New(svgmap.Fit(shown, width, height, radiusM))
 	c.Shapes(basemap.Detailed())
 	c.Terms(terms)
 	for _, cited := range f.Cited {
@@ -103,7 +106,11 @@ func (o MapOptions) draw(f *File, width, height float64) *svgmap.Canvas {
 	}
 	c.Cross(at)
 	c.PartyNames(terms)
-	c.Settlements(o.Places, cmp.Or(o.Language, "en"), int(width*height/unitsPerTown))
+	if o.Language == "" {
+		c.Towns(basemap.NaturalEarth(), maxTowns)
+	} else {
+		c.Settlements(o.Places, o.Language, int(width*height/unitsPerTown))
+	}
 	return c
 }
 
