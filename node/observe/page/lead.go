@@ -65,8 +65,11 @@ func (p *period) DayBefore() string {
 
 // Calm returns the lead story of a period in which no event stands out.
 func (p *period) Calm() string {
-	if p.Totals.Breaches() > 0 {
+	switch a, b := p.Totals.Parties[0].Breaches(), p.Totals.Parties[1].Breaches(); {
+	case a > 0 && b > 0:
 		return p.l.Text("front.both")
+	case a+b > 0: // a node of version 1.1 names no gravest event
+		return p.l.say("report.summary", "n", a+b)
 	}
 	text := p.l.Text("front.calm.period")
 	if p.IsDay() && p.Until != 0 {

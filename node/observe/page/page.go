@@ -167,6 +167,8 @@ type Builder struct {
 	months  index.Cache[*Page]              // by language and month
 	periods index.Cache[consultationPeriod] // by language and consultation
 	sealers sealerCache
+
+	corrections index.Cache[report.Corrections] // by consultation
 }
 
 // NewBuilder returns a Builder for the log that `views` reads.

@@ -175,7 +175,9 @@ func (b *Builder) ballots() ([]report.Ballot, error) {
 }
 
 func (b *Builder) ballotOf(c view.Consultation) (report.Ballot, error) {
-	corrections, err := b.views.Corrections(c)
+	corrections, err := b.corrections.Get(b.views.Revision(), c.ID.String(), func() (report.Corrections, error) {
+		return b.views.Corrections(c)
+	})
 	ballot := report.Ballot{
 		ID: c.ID, Party: c.Party, State: c.State, Yes: c.Counted.Affirm - c.Counted.Leaving, Needed: c.ToAffirm,
 		Deadline: c.FullDeadline, Leaving: c.Counted.Leaving, Corrections: corrections,
