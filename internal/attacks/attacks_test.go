@@ -42,10 +42,10 @@ func TestArea(t *testing.T) {
 func TestWhoBegan(t *testing.T) {
 	a := treatytest.Accord(4, nil)
 	for want, seconds := range map[string]map[treaty.Party]time.Duration{
-		"Northern side’s breaches began first": {"A": 60, "B": 120},
-		"Southern side’s breaches began first": {"": 0, "A": 120, "B": 60},
-		"only Northern side":                   {"A": 60},
-		"only Southern side":                   {"B": 60},
+		"was by the Northern side": {"A": 60, "B": 120},
+		"was by the Southern side": {"": 0, "A": 120, "B": 60},
+		"only the Northern side":                   {"A": 60},
+		"only the Southern side":                   {"B": 60},
 		"same minute":                          {"A": 61, "B": 62},
 		"":                                     {"": 0},
 	} {

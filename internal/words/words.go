@@ -7,6 +7,8 @@
 // Write each message as a whole sentence with placeholders, and add it to every language. A number n selects the CLDR
 // plural form. The message "translation" states that a model translated the language; change it once a specialist has
 // checked that language.
+//
+// In English, "[the] {party}" gets the article only if the name needs one. The scripts do not support that form.
 package words
 
 import (
@@ -144,7 +146,10 @@ func (w *Words) Text(key string, args ...Args) string {
 					form = w.form(n)
 				}
 			}
-			pairs = append(pairs, "{"+name+"}", s)
+			hole := "{" + name + "}"
+			if pairs = append(pairs, hole, s); strings.Contains(t["other"], "] "+hole) {
+				pairs = append(pairs, "[the] "+hole, withArticle("the", s), "[The] "+hole, withArticle("The", s))
+			}
 		}
 	}
 	s, ok := t[form]
@@ -152,6 +157,16 @@ func (w *Words) Text(key string, args ...Args) string {
 		s = t["other"]
 	}
 	return strings.NewReplacer(pairs...).Replace(s)
+}
+
+// withArticle puts the English article before a name that ends in a common noun, such as "Northern side".
+func withArticle(article, name string) string {
+	parts := strings.Fields(strings.ToLower(name))
+	nouns := []string{"side", "party", "forces", "federation", "republic", "kingdom", "states"}
+	if len(parts) > 1 && parts[0] != "the" && slices.Contains(nouns, parts[len(parts)-1]) {
+		return article + " " + name
+	}
+	return name
 }
 
 func whole(v any) (int64, bool) {

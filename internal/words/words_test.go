@@ -89,3 +89,14 @@ func TestFor(t *testing.T) {
 		}
 	}
 }
+
+// Would catch "the Ukraine", a doubled article, and a missing one.
+func TestArticle(t *testing.T) {
+	for name, want := range map[string]string{
+		"Ukraine": "Ukraine", "Northern side": "the Northern side", "The Northern side": "The Northern side",
+	} {
+		if got := For("en").Text("lede.ground", Args{"party": name}); got != "That ground is held by "+want+"." {
+			t.Errorf("%s: %q", name, got)
+		}
+	}
+}

@@ -78,7 +78,7 @@ func (c *conditions) accords() {
 		if a.Why != "" {
 			c.add(alert.Condition{
 				Kind: alert.Successor, Class: alert.Fault, About: a.Accord.String(),
-				Do:   "fix the fault; if it does not start within a minute, restart the node",
+				Do:   "fix the fault; if that node does not start within a minute, restart the node",
 				What: fmt.Sprintf("the node for accord %s has a fault: %s", a.Accord.Short(), a.Why),
 			})
 		}
@@ -104,7 +104,7 @@ func (c *conditions) connections(a *Accord) {
 		k.Kind, k.Class, k.Until = alert.NextUnconnected, alert.News, c.wallTime(a.From)
 		k.What = fmt.Sprintf("under the next accord, %s, there is no connection yet with %s", a.Accord.Short(),
 			plain.List(a.Away))
-		k.Do = "ask whether they have joined it, and check that its port is open in your firewall"
+		k.Do = "ask whether they have joined that accord, and check that its port is open in your firewall"
 	default:
 		return
 	}
@@ -136,7 +136,7 @@ func (c *conditions) undecided(x *Successor) {
 		k.Kind, k.Until = alert.SupportMissing, c.wallTime(x.DecideBy)
 		k.What = fmt.Sprintf("accord %s is to take over at %s: %d of %d nations support it, and %d must. Missing: %s",
 			x.Accord.Short(), x.From, len(x.Supporters), n.N, n.Quorum, strings.Join(missing, ", "))
-		k.Do = "call the missing nations"
+		k.Do = "call the nations that have not backed it"
 		if !supported {
 			k.Do = "truceline accord support, if this nation wants it; call the others"
 		}
@@ -167,7 +167,7 @@ func (c *conditions) takesOver(x *Successor) {
 		return
 	case a == nil:
 		k.What = takes + ", and this nation's node has not joined it"
-		k.Do = "before that: truceline node join, even if this nation is not a member of it " +
+		k.Do = "before then, run truceline node join, even if this nation is not a member of it " +
 			"(docs/governments/accord.md#change-the-accord)"
 	case a.Outside:
 		k.Kind, k.Class, k.Until = alert.Leaving, alert.News, c.wallTime(LateEvidenceDeadline(x.From))

@@ -21,7 +21,7 @@ func (c *conditions) machine() {
 			direction = "ahead of"
 		}
 		c.fault(alert.Clock, time.Time{},
-			"repair this machine's time sources: evidence sealed by a wrong clock does not count as independent; "+
+			"fix this machine's time sync: evidence sealed by a wrong clock does not count as independent; "+
 				"then truceline sensor redrive recovers the messages that it refused",
 			"this node's clock is %s %s the clocks of %d other nations",
 			off.Abs().Round(100*time.Millisecond), direction, n)
@@ -30,7 +30,7 @@ func (c *conditions) machine() {
 	c.archives()
 	if a := c.s.Alerts; a != nil && !a.Failing.IsZero() {
 		c.fault(alert.AlertsFail, a.Failing,
-			"check alerts in node.yaml and their receiver; delivery is retried",
+			"check the alert settings and the receiving service; delivery is retried",
 			"%d alerts could not be delivered: %s", a.Waiting, a.Error)
 	}
 }

@@ -31,7 +31,7 @@ func finalityStalled(since, now time.Time) *alert.Condition {
 		Kind: alert.Finality, Class: alert.Fault, Since: since, After: stalledAfter,
 		What: fmt.Sprintf("finality has stalled: nothing has become FINAL for %s, although records are waiting",
 			now.Sub(since).Round(time.Second)),
-		Do: "call the nations that are not connected; if all are, look at this node's log, clock and disk",
+		Do: "call any nation that is disconnected; if none is, check this node's log, clock and disk",
 	}
 }
 
@@ -42,10 +42,10 @@ var remedies = map[member.ProblemKind]string{
 		"backup mode ends once a quorum of other nations has finalized a later checkpoint; " +
 		"if too many are down or in backup mode, see docs/operators/recovery.md#restore",
 	member.KeyElsewhere: "find out who started it, and never run a copy of a node's folder; " +
-		"if it was not you, the keys are stolen: tell the other guarantors",
+		"if it was not you, treat the keys as stolen and tell the other guarantors",
 	member.KeysAway:    "restart the key agent, unlock it, or check its token; the node then resumes automatically",
 	member.KeysSlow:    "check the key agent, its token and its other clients",
-	member.DiskSlow:    "check the disk's health and its other load",
+	member.DiskSlow:    "check whether the disk is faulty or busy with other programs",
 	member.JudgeFailed: "send the stack trace in the node's log to the maintainers: a breach may have no verdict",
 	member.SearchSlow: "give this node a faster processor, or reduce the machine's other load; " +
 		"late events are still judged",
@@ -86,7 +86,7 @@ func (c *conditions) finality() {
 		return k.Kind == alert.Finality
 	}) {
 		c.fault(alert.OtherProblem, time.Time{},
-			"the node resumes when the cause is gone; docs/operators/recovery.md lists the causes", "%s", v.Problem)
+			"the node resumes once the problem is fixed; docs/operators/recovery.md lists the causes", "%s", v.Problem)
 	}
 	if v.Margin == 0 {
 		c.fault(alert.NoMargin, c.lostAt(c.s.Network.N-c.s.Network.Quorum),

@@ -44,10 +44,10 @@ func (c *conditions) overloads() {
 		if s.kind == alert.TooDense {
 			k.What = "fire or noise was too dense to judge, so shots may have no verdict: " + overloadPlaces(groups[s])
 			k.Do = "tell the other guarantors that the verdicts there are incomplete; " +
-				"if nobody fired, ask those nations"
+				"if nobody fired, ask what those sensors heard"
 		} else {
 			k.What = fmt.Sprintf("detections of %s were not judged: %s", s.about, overloadPlaces(groups[s]))
-			k.Do = "tell that nation: its sensors report more than the network examines"
+			k.Do = "tell that nation that its sensors send more than the network examines"
 		}
 		c.add(k)
 	}

@@ -21,7 +21,7 @@ func (c *conditions) sensors() {
 	began := now.Add(-time.Duration(float64(c.s.Network.Node.Uptime) * c.s.Clock.Speed))
 	for _, src := range c.s.Sensors.Sources {
 		k := alert.Condition{Class: alert.Fault, About: src.ID}
-		k.Kind, k.Do = alert.SourceDown, "check the source in node.yaml and its sensor"
+		k.Kind, k.Do = alert.SourceDown, "check the sensor and its settings in node.yaml"
 		switch n := len(src.Losses); {
 		case src.Ended:
 		case n == sensorio.KeptLosses && c.now.Sub(src.Losses[0]) < flappingWindow:
@@ -41,7 +41,7 @@ func (c *conditions) sensors() {
 			k.Kind, k.Since = alert.SensorsSilent, c.wallTime(lastHeard)
 			k.After = time.Duration(float64(limit) / c.s.Clock.Speed)
 			k.Do = "check the sensors and their connection to this node; " +
-				"the setting silence in node.yaml says how long each source may be quiet"
+				"`silence` in node.yaml sets how long each source may be quiet"
 			k.What = fmt.Sprintf("no data has arrived from source %s for %s", src.ID,
 				now.Sub(lastHeard).Round(time.Second))
 			if src.ID == sensorio.PushID {
@@ -99,7 +99,7 @@ func (c *conditions) movedSensors() {
 		names += fmt.Sprintf(", and %d more", len(moved)-maxNamed)
 	}
 	c.fault(alert.SensorsMoved, time.Time{},
-		"suspect spoofed satellite navigation, and tell the other nations; if a sensor was really moved, "+
+		"satellite positions may be faked, so tell the other nations; if a sensor was really moved, "+
 			"or is mobile, say so in the inventory (docs/integrators/README.md)",
 		"fixed sensors report a sudden change of position, so their detections are refused: %s", names)
 }

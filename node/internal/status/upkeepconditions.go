@@ -76,7 +76,7 @@ func (c *conditions) backups() {
 	switch due := b.Last.Add(b.Interval + b.Interval/10); {
 	case b.Interval == 0:
 	case b.Last.IsZero():
-		c.fault(alert.BackupStale, time.Time{}, remedy, "node.yaml sets an interval for backups, but none is recorded")
+		c.fault(alert.BackupStale, time.Time{}, remedy, "node.yaml asks for regular backups, but none is recorded")
 	case c.now.After(due):
 		c.fault(alert.BackupStale, due, remedy, "the last backup is stale: it was taken on %s",
 			b.Last.UTC().Format("2006-01-02 15:04 UTC"))

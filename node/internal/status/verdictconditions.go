@@ -16,7 +16,7 @@ func (c *conditions) tasks() {
 		k := alert.Condition{
 			Kind: alert.Review, Class: alert.Task, About: r.Incident.String(), Since: c.wallTime(r.Since),
 			Until:  c.wallTime(r.Deadline),
-			Do:     "truceline node review list, then approve, change or decline it",
+			Do:     "run truceline node review list, then approve, change or decline it",
 			Silent: c.s.FollowingReviews[r.Incident],
 		}
 		k.What = fmt.Sprintf("incident %s waits for review: %s", r.Incident.Short(), r.Finding)
@@ -58,10 +58,10 @@ func (c *conditions) news() {
 	for _, w := range c.s.Withdrawing {
 		c.add(alert.Condition{
 			Kind: alert.Withdrawing, Class: alert.News, About: w.Verdict.String(), Silent: many,
-			What: fmt.Sprintf("%s no longer stand by verdict %s; once %d nations do not, it is withdrawn",
+			What: fmt.Sprintf("%s no longer stand by verdict %s; it is withdrawn if %d nations retract it",
 				plain.List(w.By), w.Verdict.Short(), c.s.Network.Quorum),
-			Do: "read why on its page (truceline verdict show " + w.Verdict.String() +
-				"), and decide whether this nation does: truceline verdict withdraw",
+			Do: "read the reasons (truceline verdict show " + w.Verdict.String() +
+				"); to retract it too, run truceline verdict withdraw",
 		})
 	}
 	for _, q := range c.s.Consultations {

@@ -41,7 +41,7 @@ var (
 )
 
 const (
-	columnStory = "About 20 vehicles, 16 of them armoured, crossed from Southern side’s ground and went at least " +
+	columnStory = "About 20 vehicles, 16 of them armoured, crossed from the Southern side’s ground and went at least " +
 		"1.5 km beyond the line."
 	occupied = "12.6 km² occupied by Southern side"
 )
@@ -155,7 +155,7 @@ func TestOccupationLasts(t *testing.T) {
 	reads(t, w, "/inquiry/"+v.Verdict.Inquiry.String(), "12.6 km² occupied")
 	reads(t, w, "/v1/match?party=B&place=47.5,35.85&kind=artillery&time="+v.Verdict.Time.Date(), "not found")
 	c := observetest.Get[view.ConsultationList](t, w, "/v1/consultations?party=B", 200).Consultations[0]
-	reads(t, w, "/consultation/"+c.ID.String(), occupied, "Northern side’s breaches began first")
+	reads(t, w, "/consultation/"+c.ID.String(), occupied, "period was by the Northern side")
 
 	w.Advance(12 * oneDay) // with the hearing and the next accord, more than the days of the chart
 	w.Publish()

@@ -50,7 +50,7 @@ func TestBarrageNight(t *testing.T) {
 	for _, path := range []string{"/", "/day/" + day, "/month"} {
 		document := reads(t, w, path, "Near Mala Tokmachka: 4 dead",
 			"Southern side broke the ceasefire with artillery fire at 02:00", "7 rounds, the last at 02:05",
-			"probably landed near Mala Tokmachka. That ground is held by Northern side.",
+			"probably landed near Mala Tokmachka. That ground is held by the Northern side.",
 			"finding almost certain", "A Northern side 2 breaches 2 rounds", "B Southern side 1 breach 7 rounds")
 		if !strings.Contains(document, `href="event/`+event) {
 			t.Errorf("%s has no link to the gravest event", path)

@@ -101,7 +101,7 @@ func TestPageShowsThePresentState(t *testing.T) {
 	if len(b) != 1 || !b[0].Withdrawn || b[0].Harm == nil {
 		t.Errorf("%+v", b)
 	}
-	const sentence = "2 of 4 governments have said yes; 3 are needed. Yes votes that are being withdrawn"
+	const sentence = "2 of 4 governments have voted to apply the guarantee; 3 must agree. Yes votes that are being"
 	if sent := w.Request("GET", "/").Body.String(); !strings.Contains(sent, sentence) {
 		t.Error(sent)
 	}
@@ -144,6 +144,6 @@ func TestConsultationShowsBothParties(t *testing.T) {
 	w.Finish()
 	c := observetest.Get[view.ConsultationList](t, w, "/v1/consultations?party=A", 200).Consultations[0]
 	reads(t, w, "/consultation/"+c.ID.String(), "A Northern side 1 breach 1 round", "B Southern side 1 breach 3 rounds",
-		"The gravest event", "Sanctions <b>return</b>.", "separate consultation concerns Southern side",
+		"The gravest event", "Sanctions <b>return</b>.", "separate consultation concerns the Southern side",
 		"truceline consultation export "+c.ID.Short())
 }

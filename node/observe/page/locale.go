@@ -84,7 +84,7 @@ func (l *locale) functions() template.FuncMap {
 		"shortfall":  func(why events.Shortfall) string { return report.ShortfallSentence(w, why) },
 		"partyTotal": func(t events.PartyTotals) string { return report.PartyTotal(w, a, t) },
 		"harmRows":   func(h *treaty.HarmCount) [][2]string { return report.HarmRows(w, h) },
-		"harmNote":   func(h *treaty.HarmCount) string { return report.HarmNote(w, h) },
+		"harmNote":   func(h *treaty.HarmCount) string { return report.HarmNote(w, h, l.nations(h.By)) },
 		"place":      func(p treaty.Position) string { return report.PlaceName(w, places, p) },
 		"fullPlace": func(v *treaty.Verdict) string {
 			return report.OnLine(w, a, v, report.FullPlaceName(w, places, v.Position))

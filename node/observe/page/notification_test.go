@@ -28,7 +28,7 @@ func TestConsultationIsHeardOf(t *testing.T) {
 	if len(v.Asked) != 2 || v.Asked[0].Text != "Why are there guns?" || v.Asked[1].Nation != "CZE" || v.Because != "" {
 		t.Errorf("asked: %+v, because %q", v.Asked, v.Because)
 	}
-	reads(t, w, "/", "governments have said yes", "Do Northern side’s actions trigger the guarantee?")
+	reads(t, w, "/", "governments have voted", "Do the Northern side’s actions trigger the guarantee?")
 	reads(t, w, "/consultation/"+v.ID.String(), "We see <b>them</b> too.")
 	feed := w.Request("GET", "/v1/consultations.atom?lang=en").Body.String()
 	for _, want := range []string{

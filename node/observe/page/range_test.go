@@ -20,14 +20,14 @@ func TestWeekIsComparedFairly(t *testing.T) {
 	at(1, 2)
 	fire(w, 0)
 	w.Finish()
-	reads(t, w, "/week", "Only Southern side was found in breach", "too recently", "!per day", "!▲")
+	reads(t, w, "/week", "Only the Southern side was found in breach", "too recently", "!per day", "!▲")
 	at(8, 2)
 	fire(w, 1)
 	at(8, 20)
 	fire(w, 1)
 	at(10, 2)
 	w.Publish()
-	reads(t, w, "/", "4 nations monitor the ceasefire", "The last recorded breach was on 8 January", "unverified")
+	reads(t, w, "/", "is monitored by 4 nations", "The last recorded breach was on 8 January", "unverified")
 	at(15, 2)
 	for range 3 {
 		shell(w)
@@ -40,7 +40,7 @@ func TestWeekIsComparedFairly(t *testing.T) {
 		reads(t, w, path, "Northern side committed more breaches, but Southern side fired more", "rose to 3, from 1 in",
 			"2 breaches ▲ from 1", "3 rounds ▲ from 0", "most: Mala Tokmachka (3)", "per day", "/period?"+days)
 	}
-	reads(t, w, "/", "Northern side had 2 breaches in the last 7 days, up from 1")
+	reads(t, w, "/", "Northern side was held responsible for 2 breaches in the last 7 days, up from 1")
 	reads(t, w, "/embed/map?"+days, "9–15 January 2000")
 	reads(t, w, "/period?from=2000-01-09&until=2000-01-14", "No breach found", "fell to 0, from 2")
 	reads(t, w, "/period?from=2000-01-09&until=2000-01-08", "choose a first day up to 2000-01-08")
@@ -50,7 +50,7 @@ func TestWeekIsComparedFairly(t *testing.T) {
 		t.Errorf("a year leads to %q", to)
 	}
 	text := w.Request("GET", "/report/2000-01-15?format=markdown").Body.String()
-	if opening, _, _ := strings.Cut(text, "Checkpoint"); !strings.Contains(opening, "found 3 breaches") {
+	if opening, _, _ := strings.Cut(text, "This report"); !strings.Contains(opening, "found 3 breaches") {
 		t.Errorf("the report opens with %q", opening)
 	}
 }

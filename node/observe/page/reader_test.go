@@ -41,8 +41,9 @@ func fiveQuestions(t *testing.T, c console) {
 		}
 
 		// Is it getting worse, and because of whom?
-		c.shows("120 breaches today, the most in 14 days", "Northern side had 62 breaches in the last 7 days, up from 5",
-			"Southern side had 100 breaches in the last 7 days, up from 7")
+		c.shows("120 breaches today, the most in 14 days",
+			"Northern side was held responsible for 62 breaches in the last 7 days, up from 5",
+			"Southern side was held responsible for 100 breaches in the last 7 days, up from 7")
 		// What is proven, and what is presumed?
 		c.shows("observers recorded. 44 67", "the party holding that ground is responsible. 0 9")
 
@@ -56,7 +57,7 @@ func fiveQuestions(t *testing.T, c console) {
 		// What do governments have to decide, and by when?
 		c.open(home)
 		c.follow(".brief, .ballot a", "")
-		c.shows("Do Southern side’s actions trigger the guarantee?", "Answers are due by 21 December",
+		c.shows("Do the Southern side’s actions trigger the guarantee?", "Answers are due by 21 December",
 			"If 3 of the 4 governments say yes", "Nation BEL: the guarantee does not apply")
 		if width == 1400 {
 			c.checkAccessibility()

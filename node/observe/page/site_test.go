@@ -49,7 +49,7 @@ func totalsAddUp(t *testing.T, w *observetest.World) {
 	for _, path := range []string{"/", "/day/2026-12-18", "/report/2026-12-18"} {
 		reads(t, w, path, "120 breaches today", "2 people are confirmed dead.", "Near Mala Tokmachka: 2 dead",
 			"The previous day saw 14 breaches",
-			"A Northern side 44 breaches", "B Southern side 76 breaches", "9 of the breaches are presumed",
+			"A Northern side 44 breaches", "B Southern side 76 breaches", "9 breaches is presumed",
 			"Crossings from ground held by Southern side 3",
 			"Withdrawn, and not counted", "artillery could have gone unheard on 10 km", "Mala Tokmachka (1)", "!Undecided")
 	}

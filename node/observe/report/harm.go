@@ -80,7 +80,7 @@ func (r *Report) harm(w *words.Words) []Section {
 }
 
 // HarmNote names the reporting nations and their sources.
-func HarmNote(w *words.Words, c *treaty.HarmCount) string {
+func HarmNote(w *words.Words, c *treaty.HarmCount, nations string) string {
 	from := ""
 	for _, s := range c.From {
 		if from != "" {
@@ -88,5 +88,5 @@ func HarmNote(w *words.Words, c *treaty.HarmCount) string {
 		}
 		from += w.Text("harm.source." + string(s))
 	}
-	return w.Text("harm.note", words.Args{"nations": codes(c.By), "from": from})
+	return w.Text("harm.note", words.Args{"nations": nations, "from": from})
 }

@@ -13,7 +13,11 @@ import (
 
 // Lede returns the opening paragraph of an event's story: who did what, when and where. It omits the harm.
 func Lede(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
-	story := sentences(course(w, a, places, e), GroundSentence(w, a, e))
+	story := course(w, a, places, e)
+	if GroundSentence(w, a, e) != "" {
+		holder := a.PartyName(w.Code, e.Member(e.Hit.Verdict).Verdict.Ground)
+		story += " " + w.Text("lede.ground", words.Args{"party": holder})
+	}
 	if attacks.Story(w, a, e.LeadVerdict()) != "" {
 		return story
 	}
