@@ -120,7 +120,7 @@ type Event struct {
 	// Size counts the event's rounds, strikes and other acts. It includes only the verdicts with the same outcome as
 	// the main verdict (Lead). Nodes of version 1.1 leave it zero.
 	Size Size `json:"size"`
-	// Harm is nil unless a nation has reported harm. If a barrage forms several events, one of them may have all its harm.
+	// Harm is nil unless a nation has reported harm. One of a barrage's events may have all its harm.
 	Harm *Harm `json:"harm,omitempty"`
 	// Members holds the event's verdicts, ordered by the time of their acts.
 	Members []Member `json:"verdicts"`

@@ -77,8 +77,9 @@ func (p person) recant(q inquiry, filers []treaty.Nation) {
 		}
 	}
 	if q.act.Kind != plot.Column && p.chance(0.25) {
+		breach := verdict{ID: f.Decision.ID, Verdict: f.Decision.Verdict}
 		for _, k := range p.honestNations() {
-			p.spawn(func(p person) { p.withdraw(k, verdict{ID: f.Decision.ID, Verdict: f.Decision.Verdict}, 15*time.Second) })
+			p.spawn(func(p person) { p.withdraw(k, breach, 15*time.Second) })
 		}
 	}
 }
@@ -91,7 +92,8 @@ func (p person) countTheDeadIn(q inquiry) {
 	}
 	for _, k := range nations[:p.around(p.accord().Net.F+1, len(nations))] {
 		p.Checker.ReportingHarm(k, q.act, q.act.Killed)
-		if _, ok := p.insist(k, "node", "harm", q.id, "--killed", strconv.Itoa(q.act.Killed), "--source", "own-medics"); ok {
+		_, ok := p.insist(k, "node", "harm", q.id, "--killed", strconv.Itoa(q.act.Killed), "--source", "own-medics")
+		if ok {
 			p.Say("%s reports %d dead in inquiry %.12s", k, q.act.Killed, q.id)
 		}
 	}

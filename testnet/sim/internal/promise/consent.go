@@ -54,7 +54,9 @@ func (c *Checker) checkConsent(all ledgers) {
 // isCovered reports whether v clears a further breach that its inquiry's request lists, or the sensors' amendment of
 // one.
 func (l *ledger) isCovered(v verdict, byID map[treaty.Hash]treaty.Verdict) bool {
-	i := slices.IndexFunc(l.entries, func(e entry) bool { return e.inquiry != nil && e.inquiry.Request.ID() == v.Inquiry })
+	i := slices.IndexFunc(l.entries, func(e entry) bool {
+		return e.inquiry != nil && e.inquiry.Request.ID() == v.Inquiry
+	})
 	if i < 0 || v.Withdrawn || v.Outcome == treaty.Breach {
 		return false
 	}

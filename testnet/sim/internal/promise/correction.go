@@ -222,7 +222,8 @@ func (c *Checker) expectEventsCorrected(l *ledger, x corrections) {
 		for _, v := range l.verdicts[:i] {
 			if v.Basis == treaty.BasisMeasured && v.Flight == nil && ofOneWeapon(v, subject) {
 				_, superseded := x.successor[v.ID]
-				c.expect(Correction, superseded, by.LedgerTime, "%s corrects the event of %s, but %s stands", by, subject, v)
+				c.expect(Correction, superseded, by.LedgerTime,
+					"%s corrects the event of %s, but %s stands", by, subject, v)
 			}
 		}
 	}
@@ -233,7 +234,8 @@ func (c *Checker) coversEvent(l *ledger, v verdict) bool {
 	if !v.Withdrawn {
 		return slices.ContainsFunc(l.entries, func(e entry) bool {
 			q := e.inquiry
-			return q != nil && q.Verdict == v.ID && q.Successor.IsZero() && strings.HasSuffix(q.Request.Question, WholeEvent)
+			return q != nil && q.Verdict == v.ID && q.Successor.IsZero() &&
+				strings.HasSuffix(q.Request.Question, WholeEvent)
 		})
 	}
 	signers := slices.DeleteFunc(c.plot.Honest(l.accord), func(k treaty.Nation) bool {
