@@ -91,3 +91,16 @@ func TestTrackedStrikeIsNamedAfterItsWeapon(t *testing.T) {
 		}
 	}
 }
+
+// Would catch an impact and its dead that pass to a neighbouring gun once their own gun's verdict is withdrawn.
+func TestCorrectionGivesNoImpactToAnotherGun(t *testing.T) {
+	t.Parallel()
+	var n night
+	n.gun("g", 0, 6, "A")
+	n.gun("h", 1, 8, "A")
+	n.impact("i", 30, -2)
+	n.correct(true, "h")
+	if got, want := describe(Join(n.judged)), "g breach A measured: g; h withdrawn: hx; i impact: i"; got != want {
+		t.Errorf("got %s\nwant %s", got, want)
+	}
+}

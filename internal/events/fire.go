@@ -86,7 +86,11 @@ func (g *groups) joinImpacts(reading *barrage.Reading, impacts *barrage.Barrage)
 			rounds = append(rounds, g.at[round])
 		}
 	}
-	if gun, ok := g.onlyGun(g.occurrences, rounds, impacts); ok && g.members[gun].isShot() {
+	gun, ok := g.onlyGun(g.occurrences, rounds, impacts)
+	if !ok && !g.members[0].released {
+		return // a gun whose verdict was corrected may still have caused the impacts
+	}
+	if ok && g.members[gun].isShot() {
 		for _, id := range impacts.Verdicts {
 			g.occurrences.merge(gun, g.at[id])
 		}
