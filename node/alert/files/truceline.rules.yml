@@ -14,7 +14,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.kind }}"
-          description: "truceline node status says what it is and what to do."
+          description: "Run truceline node status for the cause and the remedy."
       # A restart, here or elsewhere, can cause these for a moment.
       - alert: TrucelineFault
         expr: truceline_duty_conditions{kind=~"finality|no-quorum|no-margin|ledger-stalled|clock|disk-low|sensors-silent|source-down|messages-lost|alerts-fail|index|problem"} > 0
@@ -22,7 +22,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.kind }}"
-          description: "truceline node status says what it is and what to do."
+          description: "Run truceline node status for the cause and the remedy."
       # These normally end by themselves. A single rejected message raises its alarm for 15 minutes.
       - alert: TrucelineFaultPersists
         expr: truceline_duty_conditions{kind=~"backup-mode|behind|no-leader|disk-slow|search-slow|dead-letters|sensors-late"} > 0
@@ -30,7 +30,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.kind }}"
-          description: "truceline node status says what it is and what to do."
+          description: "Run truceline node status for the cause and the remedy."
       # Every kind that has no prompt alert of its own.
       - alert: TrucelineWarning
         expr: >
@@ -43,32 +43,32 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.kind }}"
-          description: "truceline node status says what it is and what to do."
+          description: "Run truceline node status for the cause and the remedy."
       - alert: TrucelineDiskFilling
         expr: truceline_disk_days_left <= 30
         labels: {severity: warn}
         annotations:
           summary: "{{ $labels.instance }}: the disk will be full in {{ $value | humanize }} days"
-          description: "Enlarge the disk of the data folder, or free space on it."
+          description: "Enlarge the data disk, or free up space on it."
       - alert: TrucelineCertificateExpires
         expr: (truceline_certificate_expiry_timestamp_seconds - time()) / 86400 <= 30
         labels: {severity: warn}
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.subject }} ({{ $labels.use }}) expires in {{ $value | humanize }} days"
-          description: "Renew the certificate. The node needs no restart."
+          description: "Renew the certificate. No restart is needed."
       - alert: TrucelineInquiry
         expr: truceline_duty_conditions{kind="inquiry"} > 0
         labels: {severity: warn}
         annotations:
-          summary: "{{ $labels.instance }}: an inquiry is requested or open"
-          description: "truceline inquiry list shows it."
+          summary: "{{ $labels.instance }}: an inquiry has been requested or is open"
+          description: "For details, run truceline inquiry list."
       # A change of the accord leaves days to act.
       - alert: TrucelineAccordChanges
         expr: truceline_duty_conditions{kind=~"support-missing|change-failed|takeover|leaving|accord-ended|successor-unconnected"} > 0
         labels: {severity: warn}
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.kind }}"
-          description: "truceline node status says what it is and what to do."
+          description: "Run truceline node status for the cause and the remedy."
       # One alert for each party, which lasts until it has committed no breach for 15 minutes. The second term catches a breach
       # that Prometheus sees late, after an outage. increase() of a counter would need a sample from before the breach.
       - alert: TrucelineBreach
@@ -90,7 +90,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} cannot be read"
-          description: "The node has stopped, or Prometheus does not reach the operator's listener."
+          description: "The node has stopped, or Prometheus cannot reach the operator's listener."
       - alert: TrucelineNodeSilent
         expr: absent(truceline_ledger_cosigned_size) unless on () ALERTS{alertname="TrucelineNodeDown"}
         for: 2m
@@ -104,17 +104,17 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: "{{ $labels.leader }} was deposed as leader of the order: {{ $labels.about }}"
-          description: "Once is an accident of the network. If it goes on, tell that nation."
+          description: "A single case may be a network fault. If it recurs, tell that nation."
       - alert: TrucelineLeaderStays
         expr: truceline_order_tenure_seconds > 900
         labels: {severity: warn}
         annotations:
           summary: "The order's leader should have changed"
-          description: "Too few nations are connected, or their clocks stand still."
+          description: "Too few nations are connected, or their clocks have stopped."
       - alert: TrucelineSensorClock
         expr: sensorio_clock_error_seconds > 0.001
         for: 5m
         labels: {severity: warn}
         annotations:
           summary: "{{ $labels.sensor }} does not know the time well enough to range sound"
-          description: "Look at its GNSS receiver."
+          description: "Check its GNSS receiver."

@@ -32,26 +32,27 @@ func (c *conditions) archive(s *archiver.Status, about, ofAccord string) {
 	switch {
 	case s.Problem != "":
 		fault.What = fmt.Sprintf("old seals%s are not being archived: %s", ofAccord, s.Problem)
-		fault.Do = "create or mount the folder that archive in node.yaml names, and check its disk; " +
-			"for a new, empty disk run truceline node archive init --dir FOLDER"
+		fault.Do = "create or mount the archive folder set in node.yaml, and check its disk; " +
+			"for a new, empty disk, run truceline node archive init --dir FOLDER"
 		c.add(fault)
 	case s.Unavailable != "":
-		fault.What = fmt.Sprintf("the archive file %s is missing or corrupt, and no connected nation supplies it "+
-			"(%d to fetch in all)", s.Unavailable, s.Wanted)
-		fault.Do = "put it back from your copy, or ask a nation to put its archive online; " +
+		fault.What = fmt.Sprintf("the archive file %s is missing or corrupt, "+
+			"and no connected nation has supplied a copy (%s still to fetch)", s.Unavailable, count(s.Wanted, "file"))
+		fault.Do = "restore the file from your own copy, or ask another nation to put its archive online; " +
 			"if the oldest files are absent on purpose, set skip_old_seals: true in node.yaml"
 		c.add(fault)
 	}
 	if h := s.Holdings; h != nil && len(h.Scarce) > 0 {
 		first := h.Scarce[0]
-		what := fmt.Sprintf("fewer than %d nations hold the old seals%s in entries %d to %d",
+		what := fmt.Sprintf("fewer than %d nations hold the archived seals%s for ledger entries %d to %d",
 			h.Needed, ofAccord, first.From, first.To-1)
 		if more := len(h.Scarce) - 1; more > 0 {
 			what += fmt.Sprintf(", or in %d more of the ranges up to entry %d", more, h.Scarce[more].To-1)
 		}
 		c.add(alert.Condition{
 			Kind: alert.FewArchives, Class: alert.News, About: about, What: what,
-			Do: "agree with the other nations who keeps those files online, or confirm that they are in cold storage",
+			Do: "agree with the other nations on who will keep those archives online, " +
+				"or confirm that copies are in cold storage",
 		})
 	}
 }

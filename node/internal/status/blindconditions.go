@@ -3,7 +3,6 @@ package status
 import (
 	"fmt"
 
-	"truceline/internal/plain"
 	"truceline/node/alert"
 )
 
@@ -25,10 +24,10 @@ func (c *conditions) blindSectors() {
 		c.add(alert.Condition{
 			Kind: alert.SectorBlind, Class: alert.Fault, About: s.ID, Since: c.wallTime(s.Since),
 			What: fmt.Sprintf("%d km of the line have lost coverage of %s on %s: km %d to %d, around %.3f, %.3f. "+
-				"Sensors of %s fell silent after %s UTC", s.Km, lost, side, s.FromKm, s.ToKm, lat, lon,
-				plain.List(s.Nations), s.Since.Std().UTC().Format("2006-01-02 15:04")),
-			Do: "tell your government that an attack there may go unseen, and ask those nations for the cause; " +
-				"do not publish the place",
+				"Sensors of %s fell silent after %s", s.Km, lost, side, s.FromKm, s.ToKm, lat, lon,
+				list(s.Nations), moment(s.Since.Std())),
+			Do: "tell your government that an attack there may go unseen, and ask those nations what happened; " +
+				"do not publish the location",
 		})
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"truceline/internal/plain"
 	"truceline/node/alert"
@@ -30,16 +29,17 @@ func (c *conditions) retired() bool {
 	}
 	c.add(alert.Condition{
 		Kind: alert.AccordEnded, Class: alert.Task, About: c.s.Network.Accord.String(),
-		What: fmt.Sprintf("accord %s has ended, and %s is not a member of the next: this node is no longer needed",
+		What: fmt.Sprintf("accord %s has ended, and %s is not a member of its successor, "+
+			"so this node is no longer needed",
 			c.s.Network.Accord.Short(), c.s.Network.Node.Nation),
-		Do: "stop it; " + destroyKeysAdvice(c.s.KeysAt),
+		Do: "shut down this node, then " + destroyKeysAdvice(c.s.KeysAt),
 	})
 	return true
 }
 
 func destroyKeysAdvice(keysAt string) string {
 	return "destroy treaty.key, cosign*.key and node.key in " + cmp.Or(keysAt, "its keys' folder") +
-		" and all their copies, and keep the data (docs/governments/accord.md#change-the-accord)"
+		" and every copy of those keys, but keep the data (docs/governments/accord.md#change-the-accord)"
 }
 
 // accord returns the state of the machine's node under another accord, or nil.
@@ -78,7 +78,7 @@ func (c *conditions) accords() {
 		if a.Why != "" {
 			c.add(alert.Condition{
 				Kind: alert.Successor, Class: alert.Fault, About: a.Accord.String(),
-				Do:   "fix the fault; if that node does not start within a minute, restart the node",
+				Do:   "fix the fault; if the accord's node is not running a minute later, restart Truceline",
 				What: fmt.Sprintf("the node for accord %s has a fault: %s", a.Accord.Short(), a.Why),
 			})
 		}
@@ -86,7 +86,7 @@ func (c *conditions) accords() {
 		if a.Ended && a.KeysAt != "" {
 			c.add(alert.Condition{
 				Kind: alert.AccordEnded, Class: alert.Task, About: a.Accord.String(), Do: destroyKeysAdvice(a.KeysAt),
-				What: fmt.Sprintf("accord %s has ended, and its keys are still here", a.Accord.Short()),
+				What: fmt.Sprintf("accord %s has ended, but its keys are still here", a.Accord.Short()),
 			})
 		}
 	}
@@ -102,9 +102,10 @@ func (c *conditions) connections(a *Accord) {
 		k.What = fmt.Sprintf("the earlier accord %s cannot take late evidence: %s", a.Accord.Short(), a.Stalled)
 	case a.From > c.s.Clock.Now && len(a.Away) > 0:
 		k.Kind, k.Class, k.Until = alert.NextUnconnected, alert.News, c.wallTime(a.From)
-		k.What = fmt.Sprintf("under the next accord, %s, there is no connection yet with %s", a.Accord.Short(),
-			plain.List(a.Away))
-		k.Do = "ask whether they have joined that accord, and check that its port is open in your firewall"
+		k.What = fmt.Sprintf("the node for the next accord, %s, has no connection yet with %s", a.Accord.Short(),
+			list(a.Away))
+		k.Do = "ask each nation named whether it has joined, " +
+			"and check that the new accord's port is open in your firewall"
 	default:
 		return
 	}
@@ -112,7 +113,7 @@ func (c *conditions) connections(a *Accord) {
 }
 
 func statusCommand(accord treaty.Hash) string {
-	return "truceline node status --dir FOLDER/accords/" + accord.Short() + "*"
+	return "for details, run truceline node status --dir FOLDER/accords/" + accord.Short() + "*"
 }
 
 // undecided adds a condition for a proposed successor that lacks a quorum's support. If this nation has neither
@@ -134,19 +135,21 @@ func (c *conditions) undecided(x *Successor) {
 	k := alert.Condition{Class: alert.Task, About: x.Accord.String()}
 	if now < x.DecideBy {
 		k.Kind, k.Until = alert.SupportMissing, c.wallTime(x.DecideBy)
-		k.What = fmt.Sprintf("accord %s is to take over at %s: %d of %d nations support it, and %d must. Missing: %s",
-			x.Accord.Short(), x.From, len(x.Supporters), n.N, n.Quorum, strings.Join(missing, ", "))
-		k.Do = "call the nations that have not backed it"
+		k.What = fmt.Sprintf("accord %s is due to take over at %s. So far "+
+			"%d of %d nations support it, and %d must. Missing: %s",
+			x.Accord.Short(), moment(x.From.Std()), len(x.Supporters), n.N, n.Quorum, plain.List(missing))
+		k.Do = "call the nations that have not yet backed the new accord"
 		if !supported {
-			k.Do = "truceline accord support, if this nation wants it; call the others"
+			k.Do = "if your government backs the new accord, run truceline accord support and call the other nations"
 		}
 		c.add(k)
 		return
 	}
 	k.Kind, k.Since = alert.ChangeFailed, c.wallTime(x.DecideBy)
-	k.What = fmt.Sprintf("accord %s does not take over: %d of %d nations supported it in time, and %d must. "+
+	k.What = fmt.Sprintf("accord %s will not take over: %d of %d nations supported it in time, "+
+		"and %d must do so for a change to pass. "+
 		"The present accord stays in force", x.Accord.Short(), len(x.Supporters), n.N, n.Quorum)
-	k.Do = "draft it again for a later time (truceline accord amend)"
+	k.Do = "redraft the accord with a later start (truceline accord amend)"
 	if supported {
 		k.Do += "; withdraw this nation's support (truceline accord support --withdraw)"
 	}
@@ -160,23 +163,23 @@ func (c *conditions) undecided(x *Successor) {
 func (c *conditions) takesOver(x *Successor) {
 	a, n := c.accord(x.Accord), &c.s.Network
 	k := alert.Condition{Kind: alert.Successor, Class: alert.Task, About: x.Accord.String(), Until: c.wallTime(x.From)}
-	takes := fmt.Sprintf("accord %s takes over at %s", x.Accord.Short(), x.From)
+	takes := fmt.Sprintf("accord %s takes over at %s", x.Accord.Short(), moment(x.From.Std()))
 	switch {
 	// the status of an older release does not list the machine's other accords
 	case a == nil && len(c.s.Accords) == 0 && c.s.Beside:
 		return
 	case a == nil:
-		k.What = takes + ", and this nation's node has not joined it"
-		k.Do = "before then, run truceline node join, even if this nation is not a member of it " +
+		k.What = takes + ", but this nation's node has not joined it"
+		k.Do = "run truceline node join before the new accord starts, even if this nation is not a member " +
 			"(docs/governments/accord.md#change-the-accord)"
 	case a.Outside:
 		k.Kind, k.Class, k.Until = alert.Leaving, alert.News, c.wallTime(LateEvidenceDeadline(x.From))
 		if c.s.Clock.Now >= x.From {
-			takes = fmt.Sprintf("accord %s took over at %s", x.Accord.Short(), x.From)
+			takes = fmt.Sprintf("accord %s took over at %s", x.Accord.Short(), moment(x.From.Std()))
 		}
-		k.What = takes + ", and " + string(n.Node.Nation) +
-			" is not a member of it: this node takes late evidence for 31 days more"
-		k.Do = "keep it running until it says which keys to destroy"
+		k.What = takes + ", but " + string(n.Node.Nation) +
+			" is not a member of it; this node will accept late evidence for 31 days from that date"
+		k.Do = "this node is still needed, so keep it running until an alert tells you which keys to destroy"
 	// c.accords reports the successor's problem, or the successor's node is already the active one
 	case a.Why != "" || !c.isActive():
 		return
@@ -184,11 +187,11 @@ func (c *conditions) takesOver(x *Successor) {
 	// be setting up their nodes.
 	case a.Wrong != "" && c.s.Clock.Now >= x.DecideBy:
 		k.Class = alert.Fault
-		k.What = takes + ", and its node is not ready: " + a.Wrong
+		k.What = takes + ", but its node is not ready: " + a.Wrong
 		k.Do = statusCommand(x.Accord)
 	case c.s.Clock.Now < x.From:
 		k.Kind, k.Class, k.What, k.Do = alert.Takeover, alert.News, takes+", and its node is ready",
-			"no action is needed: the node changes over by itself"
+			"no action is needed: the node will switch to the new accord automatically"
 	default:
 		return
 	}

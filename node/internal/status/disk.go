@@ -27,17 +27,18 @@ func (c *conditions) disk() {
 	d, f := c.s.Disk, c.s.DiskForecast
 	switch {
 	case c.s.Sensors.Low:
-		c.fault(alert.DiskFull, time.Time{}, "free space on the disk of the data folder; "+
-			"intake then resumes automatically", "the disk is almost full: sensor intake is paused")
+		c.fault(alert.DiskFull, time.Time{},
+			"free up space on the data disk; data collection will then resume automatically",
+			"the disk is almost full, so the node has stopped collecting sensor data")
 	case d.Total > 0 && d.Free < LowDisk && d.Free < d.Total/100*lowDiskPercent:
-		c.fault(alert.DiskLow, time.Time{}, "free space on the disk of the data folder before it is full",
+		c.fault(alert.DiskLow, time.Time{}, "free up space on the data disk before it fills",
 			"the disk has only %d MiB left", d.Free>>20)
 	case f != nil && f.DaysLeft != nil && *f.DaysLeft <= diskWarningDays && c.isActive():
 		c.add(alert.Condition{
 			Kind: alert.DiskFilling, Class: alert.Task,
-			What: fmt.Sprintf("the disk will be full in %.1f days: it fills by %d MiB a day", *f.DaysLeft,
+			What: fmt.Sprintf("the disk will be full in %.1f days at the current rate of %d MiB a day", *f.DaysLeft,
 				f.GrowthPerDay>>20),
-			Do: "enlarge the disk of the data folder, or free space on it (docs/operators/storage.md#the-disk)",
+			Do: "enlarge the data disk, or free up space on it (docs/operators/storage.md#the-disk)",
 		})
 	}
 }

@@ -52,7 +52,7 @@ func (s *Status) includeFaults(other *Status) {
 	}
 	var problems []member.Problem
 	add := func(kind member.ProblemKind, text string) {
-		text = fmt.Sprintf("under accord %s: %s", other.Network.Accord.Short(), text)
+		text = fmt.Sprintf("under accord %s, %s", other.Network.Accord.Short(), text)
 		problems = append(problems, member.Problem{Kind: kind, Text: text})
 	}
 	for _, p := range other.Problems {

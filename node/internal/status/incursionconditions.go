@@ -37,14 +37,15 @@ func (c *conditions) incursions() {
 			k.Time.Std().UTC().Truncate(treaty.Quarter).Format(time.RFC3339))
 		a := alert.Condition{
 			Kind: alert.Incursion, Class: alert.News, About: about, Since: c.wallTime(k.Time),
-			What: describeIncursion(&k), Do: "tell the government, and decide whether to ask for an inquiry",
+			What: describeIncursion(&k), Do: "tell your government, and decide whether to ask for an inquiry",
 		}
 		if in.Major {
 			a.Class, a.About, a.What = alert.Task, about+"/major", "major "+a.What
-			a.Do = "tell the government at once; only an inquiry can name a party: truceline inquiry list"
+			a.Do = "tell your government at once; only an inquiry can name the party responsible " +
+				"(see truceline inquiry list)"
 		}
 		if !k.Verdict.IsZero() {
-			a.Do += "; truceline verdict show " + k.Verdict.Short()
+			a.Do += "; for details, run truceline verdict show " + k.Verdict.Short()
 		}
 		c.add(a)
 	}
@@ -54,15 +55,15 @@ func describeIncursion(k *treaty.Contest) string {
 	in := k.Incursion
 	var who []string
 	if in.Vehicles > 0 {
-		who = append(who, fmt.Sprintf("%d vehicles (%d armoured)", in.Vehicles, in.Armoured))
+		who = append(who, fmt.Sprintf("%s (%d armoured)", count(in.Vehicles, "vehicle"), in.Armoured))
 	}
 	if in.People > 0 {
 		who = append(who, fmt.Sprintf("%d people", in.People))
 	}
-	text := fmt.Sprintf("incursion at %s: about %s have left the ground of party %s", k.Position,
+	text := fmt.Sprintf("incursion at %s: about %s moved out of ground held by party %s", coordinates(k.Position),
 		strings.Join(who, " and "), in.CameFrom)
 	if in.DepthM > 0 {
-		text += fmt.Sprintf(", and have gone %d m beyond the line", in.DepthM)
+		text += fmt.Sprintf(" and went %d m beyond the line", in.DepthM)
 	}
 	if in.ReturnedAt != 0 {
 		text += "; as many have since crossed the other way"

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
-	"truceline/internal/plain"
 	"truceline/node/alert"
 	"truceline/treaty"
 )
@@ -48,20 +47,24 @@ func (c *conditions) dueInquiries() {
 			c.add(alert.Condition{
 				Kind: alert.VoteLapsed, Class: alert.Task, About: q.ID.String(), Until: c.wallTime(q.Deadline),
 				What: fmt.Sprintf("this nation's determination in inquiry %s has lapsed, because another verdict "+
-					"supersedes the subject", q.ID.Short()),
-				Do: "truceline inquiry show " + q.ID.Short() + ", then truceline inquiry determine",
+					"has superseded the one under review", q.ID.Short()),
+				Do: determineAdvice(q.ID),
 			})
 		}
 		if q.State == treaty.InquiryOpen && q.Owed && c.s.Clock.Now >= since {
 			c.add(alert.Condition{
 				Kind: alert.InquiryDue, Class: alert.Task, About: q.ID.String(),
 				Since: c.wallTime(since), Until: c.wallTime(q.Deadline),
-				What: fmt.Sprintf("inquiry %s will soon lapse, and this nation has not signed a determination",
+				What: fmt.Sprintf("inquiry %s will soon lapse, but this nation has not yet signed a determination",
 					q.ID.Short()),
-				Do: "truceline inquiry show " + q.ID.Short() + ", then truceline inquiry determine",
+				Do: determineAdvice(q.ID),
 			})
 		}
 	}
+}
+
+func determineAdvice(inquiry treaty.Hash) string {
+	return "review the evidence (truceline inquiry show " + inquiry.Short() + "), then run truceline inquiry determine"
 }
 
 // inquiries reports requested and open inquiries, and retracted exhibits. They are news, not tasks, because a task
@@ -71,16 +74,17 @@ func (c *conditions) inquiries() {
 		k := alert.Condition{
 			Kind: alert.Inquiry, Class: alert.News, About: q.ID.String() + "/" + q.State.String(),
 			Since: c.wallTime(q.Opened), Until: c.wallTime(q.Deadline),
-			What: fmt.Sprintf("inquiry %s is open", q.ID.Short()), Do: "truceline inquiry show " + q.ID.Short(),
+			What: fmt.Sprintf("inquiry %s is open", q.ID.Short()),
+			Do:   "for details, run truceline inquiry show " + q.ID.Short(),
 		}
 		if q.State == treaty.InquiryRequested {
-			k.What = fmt.Sprintf("inquiry %s has been requested by %s", q.ID.Short(), plain.List(q.Joined))
+			k.What = fmt.Sprintf("inquiry %s has been requested by %s", q.ID.Short(), list(q.Joined))
 			k.Silent = !q.Owed
 		}
 		c.add(k)
 		if q.Retracted > 0 {
 			k.About, k.Since = fmt.Sprintf("%s/retracted/%d", q.ID, q.Retracted), time.Time{}
-			k.What = fmt.Sprintf("exhibits of inquiry %s were retracted (%d so far)", q.ID.Short(), q.Retracted)
+			k.What = fmt.Sprintf("exhibits in inquiry %s were retracted (%d so far)", q.ID.Short(), q.Retracted)
 			c.add(k)
 		}
 	}
@@ -98,10 +102,12 @@ func (c *conditions) unsourced() {
 	for _, u := range c.s.Unsourced {
 		c.add(alert.Condition{
 			Kind: alert.Unsourced, Class: alert.News, About: u.Verdict.String(),
-			What: fmt.Sprintf("verdict %s still accuses party %s, but has lost its sources: exhibits were retracted",
+			What: fmt.Sprintf("verdict %s still accuses party %s, "+
+				"but has lost its sources because exhibits were retracted",
 				u.Verdict.Short(), u.Party),
-			Do: fmt.Sprintf("read truceline inquiry show %s, then run truceline verdict withdraw %s, "+
-				"or request a new inquiry", u.Inquiry.Short(), u.Verdict.Short()),
+			Do: fmt.Sprintf("review the evidence (truceline inquiry show %s), "+
+				"then either withdraw the verdict (truceline verdict withdraw %s) or request a new inquiry",
+				u.Inquiry.Short(), u.Verdict.Short()),
 		})
 	}
 }

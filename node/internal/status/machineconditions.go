@@ -21,17 +21,17 @@ func (c *conditions) machine() {
 			direction = "ahead of"
 		}
 		c.fault(alert.Clock, time.Time{},
-			"fix this machine's time sync: evidence sealed by a wrong clock does not count as independent; "+
-				"then truceline sensor redrive recovers the messages that it refused",
+			"synchronize this machine's clock, then run truceline sensor redrive to recover any rejected "+
+				"messages; evidence sealed with the wrong time does not count as independent",
 			"this node's clock is %s %s the clocks of %d other nations",
-			off.Abs().Round(100*time.Millisecond), direction, n)
+			span(off.Abs()), direction, n)
 	}
 	c.disk()
 	c.archives()
 	if a := c.s.Alerts; a != nil && !a.Failing.IsZero() {
 		c.fault(alert.AlertsFail, a.Failing,
-			"check the alert settings and the receiving service; delivery is retried",
-			"%d alerts could not be delivered: %s", a.Waiting, a.Error)
+			"check the alert settings and the receiving service; the node will keep trying",
+			"%s could not be delivered (%s)", count(a.Waiting, "alert"), a.Error)
 	}
 }
 
@@ -41,13 +41,14 @@ func (c *conditions) keysAndEvidence() {
 			"this node's keys are no longer in %s, so it cannot start again", c.s.KeysAt)
 	}
 	if why := cmp.Or(c.s.CitedCopy.Problem, c.s.Exhibits.CopyProblem); why != "" {
-		c.fault(alert.EvidenceCopy, time.Time{}, "check the folder that evidence_copy in node.yaml names, and its disk",
+		c.fault(alert.EvidenceCopy, time.Time{}, "check the evidence_copy folder set in node.yaml, and its disk",
 			"cited evidence is not being copied: %s", why)
 	}
 	for _, file := range c.s.Exhibits.Damaged[:min(len(c.s.Exhibits.Damaged), 5)] {
 		c.add(alert.Condition{
 			Kind: alert.EvidenceLost, Class: alert.Task, About: file, What: "exhibit " + file,
-			Do: "the node asks the other nations for it; if none has it, copy the original to data/exhibits/SHA256",
+			Do: "the node is asking the other nations for the file; if none has it, " +
+				"copy the original to data/exhibits/SHA256",
 		})
 	}
 	if lost := c.s.CitedLost; len(lost) > 0 {
@@ -57,8 +58,9 @@ func (c *conditions) keysAndEvidence() {
 		}
 		c.add(alert.Condition{
 			Kind: alert.EvidenceLost, Class: alert.Task, About: names[0],
-			What: fmt.Sprintf("cited evidence is lost: %s (%d in all)", strings.Join(names, "; "), len(lost)),
-			Do:   "if a second copy exists, name it under evidence_copy in node.yaml and restart the node",
+			What: fmt.Sprintf("cited evidence is lost: %s (%s in all)", strings.Join(names, "; "),
+				count(len(lost), "item")),
+			Do: "if a second copy exists, set evidence_copy in node.yaml to its folder and restart the node",
 		})
 	}
 }

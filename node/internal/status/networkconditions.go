@@ -29,35 +29,35 @@ func finalityStalled(since, now time.Time) *alert.Condition {
 	}
 	return &alert.Condition{
 		Kind: alert.Finality, Class: alert.Fault, Since: since, After: stalledAfter,
-		What: fmt.Sprintf("finality has stalled: nothing has become FINAL for %s, although records are waiting",
-			now.Sub(since).Round(time.Second)),
-		Do: "call any nation that is disconnected; if none is, check this node's log, clock and disk",
+		What: fmt.Sprintf("finality has stalled: nothing has become final for %s, although records are waiting",
+			span(now.Sub(since))),
+		Do: "call any nation that is disconnected; if all are connected, check this node's log, clock and disk",
 	}
 }
 
 // remedies maps each kind of problem to advice for the operator.
 var remedies = map[member.ProblemKind]string{
-	member.LedgerStalled: "the node recovers automatically; if it does not within minutes, check its log",
+	member.LedgerStalled: "the node should recover within minutes; if it does not, check its log",
 	member.BackupMode: "no action is needed: " +
-		"backup mode ends once a quorum of other nations has finalized a later checkpoint; " +
-		"if too many are down or in backup mode, see docs/operators/recovery.md#restore",
-	member.KeyElsewhere: "find out who started it, and never run a copy of a node's folder; " +
-		"if it was not you, treat the keys as stolen and tell the other guarantors",
-	member.KeysAway:    "restart the key agent, unlock it, or check its token; the node then resumes automatically",
+		"backup mode ends once enough other nations have signed a later checkpoint; " +
+		"if too many nodes are down or in backup mode, see docs/operators/recovery.md#restore",
+	member.KeyElsewhere: "find out who started the second node; if it was not your team, " +
+		"treat the keys as stolen and tell the other nations. Never run a copy of a node's folder",
+	member.KeysAway:    "restart the key agent, unlock it, or check its token; the node will then resume automatically",
 	member.KeysSlow:    "check the key agent, its token and its other clients",
 	member.DiskSlow:    "check whether the disk is faulty or busy with other programs",
 	member.JudgeFailed: "send the stack trace in the node's log to the maintainers: a breach may have no verdict",
 	member.SearchSlow: "give this node a faster processor, or reduce the machine's other load; " +
 		"late events are still judged",
 	member.NoticesAway: "find out why the predecessor's node is not running (truceline node status); " +
-		"a new member fetches them from the other nations",
+		"a new member fetches the notices from the other nations",
 	member.HistoryMissing: "wait; if the range does not shrink, correct the stated cause " +
 		"(docs/operators/storage.md#a-start-from-a-snapshot)",
 	member.NoQuorum: "ask the disconnected nations to restore their nodes; " +
 		"if too many are in backup mode, see docs/operators/recovery.md#restore",
-	"keys-gone":     "put them back from your offline copy; do not stop the node before",
-	"index":         "restart the node; if that does not help, truceline node fsck",
-	member.NoLeader: "nothing: the nations choose another within seconds; if not, check the connections",
+	"keys-gone":     "restore the keys from your offline copy, and keep the node running until you have done so",
+	"index":         "restart the node; if that does not help, run truceline node fsck",
+	member.NoLeader: "a new leader should be elected within seconds; if none is, check the connections",
 }
 
 func (c *conditions) finality() {
@@ -86,12 +86,13 @@ func (c *conditions) finality() {
 		return k.Kind == alert.Finality
 	}) {
 		c.fault(alert.OtherProblem, time.Time{},
-			"the node resumes once the problem is fixed; docs/operators/recovery.md lists the causes", "%s", v.Problem)
+			"the node will resume once the problem is fixed; see docs/operators/recovery.md for possible causes",
+			"%s", v.Problem)
 	}
 	if v.Margin == 0 {
 		c.fault(alert.NoMargin, c.lostAt(c.s.Network.N-c.s.Network.Quorum),
 			"ask the disconnected nations to restore their nodes",
-			"no margin: if one more nation goes offline, nothing can become FINAL")
+			"no margin: if one more nation goes offline, no verdict can become final")
 	}
 	switch lead := &c.s.Lead; {
 	case v.Margin < 0: // a quorum is not connected, so the leader is not to blame
@@ -99,15 +100,15 @@ func (c *conditions) finality() {
 		c.add(alert.Condition{
 			Kind: alert.LeaderSlow, Class: alert.Fault, About: string(lead.Slow), Since: lead.SlowSince,
 			After: stalledAfter,
-			What: fmt.Sprintf("records have waited %s to become FINAL under the Raft leader %s",
-				c.now.Sub(lead.SlowSince).Round(time.Second), lead.Slow),
-			Do: "the nations replace the leader by themselves; tell the other guarantors if one leader is named " +
-				"again and again, and check this node's links and disk if all are",
+			What: fmt.Sprintf("records have been waiting %s to become final while %s has been leading the network",
+				span(c.now.Sub(lead.SlowSince)), lead.Slow),
+			Do: "a slow leader is replaced automatically. If the same leader is often slow, " +
+				"tell the other nations; if every leader is slow, check this node's connections and disk",
 		})
 	case v.TentativeSize > v.CosignedSize+maxBehind:
 		c.fault(alert.Behind, time.Time{},
-			"check this node's disk and clock; it is catching up, or finality has stalled",
-			"%d entries wait to become FINAL", v.TentativeSize-v.CosignedSize)
+			"check this node's disk and clock; either the node is catching up or finality has stalled",
+			"%d entries are waiting to become final", v.TentativeSize-v.CosignedSize)
 	}
 }
 
@@ -142,7 +143,8 @@ func (c *conditions) nations() {
 	}
 	if len(away) > 0 {
 		c.fault(alert.Away, c.lostAt(1),
-			"check the addresses under peers in node.yaml and the network, then call those nations", "not connected: %s",
+			"check your network and the peer addresses in node.yaml, then call the disconnected nations",
+			"not connected: %s",
 			strings.Join(away, ", "))
 	}
 	about := func(k alert.Kind, class alert.Class, n treaty.Nation, do, what string, args ...any) {
@@ -150,29 +152,32 @@ func (c *conditions) nations() {
 	}
 	for _, p := range c.s.Peers {
 		if !p.DroppedUntil.IsZero() {
-			about(alert.Dropped, alert.Fault, p.Nation, "tell that nation: its node breaks the protocol",
-				"no records are accepted from %s until %s: %s",
+			about(alert.Dropped, alert.Fault, p.Nation,
+				"tell "+string(p.Nation)+" that its node is violating the protocol",
+				"no records will be accepted from %s until %s UTC: %s",
 				p.Nation, p.DroppedUntil.UTC().Format(time.TimeOnly), p.LastViolation)
 		}
 	}
 	for _, m := range c.s.Network.Members {
 		if m.Problem == runsTwice {
-			about(alert.Twice, alert.Fault, m.Nation, "tell that nation: it must find and stop one of them", "%s: %s",
+			about(alert.Twice, alert.Fault, m.Nation,
+				"ask "+string(m.Nation)+" to shut down one of its two nodes", "%s: %s",
 				m.Nation, m.Problem)
 		}
 	}
 	for _, f := range c.s.Floods {
-		about(alert.Flood, alert.Task, f.Nation, "tell that nation and the other guarantors, and watch the disk",
-			"%s floods the ledger: %d remarks and similar records, and %d MiB in all, within an hour",
-			f.Nation, f.Statements,
-			f.Bytes>>20)
+		about(alert.Flood, alert.Task, f.Nation,
+			"tell "+string(f.Nation)+" and the other nations, and check that this node has enough disk space",
+			"%s is flooding the ledger: in one hour it has added %d MiB, including %d remarks and similar records",
+			f.Nation, f.Bytes>>20, f.Statements)
 	}
 	for _, k := range c.s.Network.Node.Equivocators {
-		about(alert.VotedTwice, alert.Task, k, "keep the evidence (it is in the log) and tell the other guarantors",
+		about(alert.VotedTwice, alert.Task, k,
+			"keep the node's log, which holds the evidence, and tell the other nations",
 			"%s was caught voting twice", k)
 	}
 	for _, k := range c.s.Network.Node.Contradicting {
-		about(alert.Contradiction, alert.Task, k, "tell the other guarantors",
+		about(alert.Contradiction, alert.Task, k, "tell the other nations",
 			"%s signed two conflicting attestations", k)
 	}
 }
@@ -180,8 +185,10 @@ func (c *conditions) nations() {
 // otherProtocol reports a peer whose protocol version is incompatible with this node's.
 func (c *conditions) otherProtocol(p *peer.PeerStatus) {
 	k := alert.Condition{
-		Kind: alert.Away, Class: alert.Fault, About: string(p.Nation), Do: "ask that nation to upgrade its node",
-		What: fmt.Sprintf("%s counts as not connected: it speaks protocol %d of older programs, and this node %d",
+		Kind: alert.Away, Class: alert.Fault, About: string(p.Nation),
+		Do: "ask " + string(p.Nation) + " to upgrade its node",
+		What: fmt.Sprintf("%s counts as not connected: it speaks protocol %d of older programs, "+
+			"but this node speaks protocol %d",
 			p.Nation, p.OtherProtocol, peer.ProtocolVersion),
 	}
 	if p.OtherProtocol > peer.ProtocolVersion {

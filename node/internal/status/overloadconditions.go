@@ -15,9 +15,9 @@ const maxPlacesListed = 3
 
 // overloadCauses maps each cause to its description.
 var overloadCauses = map[judging.OverloadCause]string{
-	judging.OverShare:   "more detections than a nation's share",
+	judging.OverShare:   "a nation exceeded its quota",
 	judging.SearchLimit: "the search reached its limit",
-	judging.Crowded:     "many sounds fit no event",
+	judging.Crowded:     "many sounds matched no event",
 }
 
 // overloads adds one condition for each quarter-hour with fire that was too dense to judge. If only one nation's
@@ -42,12 +42,14 @@ func (c *conditions) overloads() {
 	for _, s := range subjects {
 		k := alert.Condition{Kind: s.kind, Class: alert.Task, About: s.about, Since: c.wallTime(groups[s][0].From)}
 		if s.kind == alert.TooDense {
-			k.What = "fire or noise was too dense to judge, so shots may have no verdict: " + overloadPlaces(groups[s])
-			k.Do = "tell the other guarantors that the verdicts there are incomplete; " +
-				"if nobody fired, ask what those sensors heard"
+			k.What = "fire or noise was too dense to judge, so some shots may have no verdict " +
+				overloadPlaces(groups[s])
+			k.Do = "tell the other nations that verdicts for that area are incomplete; if nobody fired, " +
+				"ask the nations named what their sensors picked up"
 		} else {
-			k.What = fmt.Sprintf("detections of %s were not judged: %s", s.about, overloadPlaces(groups[s]))
-			k.Do = "tell that nation that its sensors send more than the network examines"
+			k.What = fmt.Sprintf("some detections from %s were not judged %s", list(groups[s][0].Nations),
+				overloadPlaces(groups[s]))
+			k.Do = "tell the nation named that its sensors are sending more detections than the network can examine"
 		}
 		c.add(k)
 	}
@@ -61,15 +63,16 @@ func overloadPlaces(all []judging.Overload) string {
 		for _, cause := range o.Causes {
 			causes = append(causes, overloadCauses[cause])
 		}
-		part := fmt.Sprintf("km %d to %d, %s to %s UTC", o.FromKm, o.ToKm, o.From.Std().UTC().Format(time.TimeOnly),
+		part := fmt.Sprintf("at km %d to %d between %s and %s UTC", o.FromKm, o.ToKm,
+			o.From.Std().UTC().Format(time.TimeOnly),
 			o.Until.Std().UTC().Format(time.TimeOnly))
 		if o.TooDense {
-			part += ", sensors of " + plain.List(o.Nations)
+			part += ", near the sensors of " + list(o.Nations)
 		}
-		parts = append(parts, fmt.Sprintf("%s (%s)", part, strings.Join(causes, ", ")))
+		parts = append(parts, fmt.Sprintf("%s (%s)", part, list(causes)))
 	}
 	if more := len(all) - len(parts); more > 0 {
-		parts = append(parts, fmt.Sprintf("%d more in truceline node status --json", more))
+		parts = append(parts, fmt.Sprintf("truceline node status --json lists %d more", more))
 	}
 	return strings.Join(parts, "; ")
 }

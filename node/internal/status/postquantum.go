@@ -17,6 +17,7 @@ func (c *conditions) postQuantum() {
 	}
 	c.fault(alert.PostQuantum, time.Time{},
 		"ask the other operators whether truceline node status shows their ML-DSA-44 key as missing",
-		"no quorum has cosigned the ledger with ML-DSA-44 for over %d hours, so newer verdicts rest on Ed25519 alone",
+		"too few nations have added post-quantum signatures (ML-DSA-44) for over %d hours, "+
+			"so newer verdicts carry only standard signatures (Ed25519)",
 		cosigner.OverdueAfter/time.Hour)
 }

@@ -27,9 +27,9 @@ func (c *conditions) sensors() {
 		case n == sensorio.KeptLosses && c.now.Sub(src.Losses[0]) < flappingWindow:
 			lost := k
 			lost.Since = src.Losses[0]
-			lost.Do = "repair the source's program or connection: detections may be lost meanwhile; " +
-				"the node's log has its output"
-			lost.What = fmt.Sprintf("source %s disconnects repeatedly, %d times since %s UTC: %s", src.ID, n,
+			lost.Do = "look for the source's errors in the node's log, and fix its software or connection; " +
+				"until then, detections may be lost"
+			lost.What = fmt.Sprintf("source %s has disconnected %d times since %s UTC (%s)", src.ID, n,
 				src.Losses[0].Format(time.TimeOnly), src.LastError)
 			c.add(lost)
 		case !src.Connected:
@@ -41,22 +41,22 @@ func (c *conditions) sensors() {
 			k.Kind, k.Since = alert.SensorsSilent, c.wallTime(lastHeard)
 			k.After = time.Duration(float64(limit) / c.s.Clock.Speed)
 			k.Do = "check the sensors and their connection to this node; " +
-				"`silence` in node.yaml sets how long each source may be quiet"
+				"to allow longer gaps, raise the source's `silence` setting in node.yaml"
 			k.What = fmt.Sprintf("no data has arrived from source %s for %s", src.ID,
-				now.Sub(lastHeard).Round(time.Second))
+				span(now.Sub(lastHeard)))
 			if src.ID == sensorio.PushID {
 				k.What = fmt.Sprintf("no sensor has posted anything for %s",
-					now.Sub(lastHeard).Round(time.Second))
+					span(now.Sub(lastHeard)))
 			}
 			c.add(k)
 		}
 		if ago := now.Sub(src.LateAt); src.LateAt != 0 && ago < lateAlarm {
 			c.add(alert.Condition{
 				Kind: alert.SensorsLate, Class: alert.Task, About: src.ID,
-				Do: "compare its clock and time zone with UTC, and find out what delays its " +
+				Do: "check the source's clock and time zone, and find out what is delaying its " +
 					"messages (docs/integrators/README.md)",
-				What: fmt.Sprintf("detections of source %s arrive %s late, and count for less", src.ID,
-					src.LateBy.Round(time.Second)),
+				What: fmt.Sprintf("detections from source %s are arriving %s late, so they carry less weight", src.ID,
+					span(src.LateBy)),
 			})
 		}
 	}
@@ -72,16 +72,16 @@ func (c *conditions) sensorFaults() {
 		k := alert.Condition{Kind: f.Kind, Class: alert.Task, About: f.About}
 		switch {
 		case f.Kind == alert.DeadLetters:
-			k.What = fmt.Sprintf("%d sensor messages could not be read", f.Count)
-			k.Do = "truceline sensor letters lists them with the reasons; " +
-				"after correcting the cause, truceline sensor redrive"
+			k.What = count(f.Count, "sensor message") + " could not be read"
+			k.Do = "find out why the messages failed (truceline sensor letters lists them), fix the cause, " +
+				"then run truceline sensor redrive"
 		case f.About == rawLog:
 			k.What = fmt.Sprintf(
-				"sensor messages were lost: the raw log lacks at least %d bytes that the disk had stored", f.Count)
-			k.Do = "check the disk, and find out what removed files from data/raw; this alarm ends after an hour"
+				"sensor messages were lost: at least %d bytes are missing from the raw log", f.Count)
+			k.Do = "check the disk, and find out what removed files from data/raw; this alarm will clear after an hour"
 		default:
-			k.What = fmt.Sprintf("source %s has lost %d messages", f.About, f.Count)
-			k.Do = "datagrams need a larger receive buffer (set net.core.rmem_max to 8388608) or a faster disk"
+			k.What = fmt.Sprintf("source %s has lost %s", f.About, count(f.Count, "message"))
+			k.Do = "increase the UDP receive buffer (set net.core.rmem_max to 8388608), or use a faster disk"
 		}
 		c.add(k)
 	}
@@ -94,12 +94,12 @@ func (c *conditions) movedSensors() {
 	if len(moved) == 0 {
 		return
 	}
-	names := plain.List(moved[:min(len(moved), maxNamed)])
+	names := list(moved)
 	if len(moved) > maxNamed {
-		names += fmt.Sprintf(", and %d more", len(moved)-maxNamed)
+		names = fmt.Sprintf("%s and %d more", plain.List(moved[:maxNamed]), len(moved)-maxNamed)
 	}
 	c.fault(alert.SensorsMoved, time.Time{},
-		"satellite positions may be faked, so tell the other nations; if a sensor was really moved, "+
-			"or is mobile, say so in the inventory (docs/integrators/README.md)",
-		"fixed sensors report a sudden change of position, so their detections are refused: %s", names)
+		"warn the other nations that GPS signals may have been spoofed; if a sensor really has moved, "+
+			"or is mobile, update the inventory (docs/integrators/README.md)",
+		"fixed sensors (%s) have reported a sudden change of position, so their detections are being rejected", names)
 }

@@ -36,19 +36,20 @@ func (c *conditions) certificates() {
 				Kind: alert.CertificateUnusable, Class: alert.Fault, About: setting,
 				What: fmt.Sprintf("the files of %s are unusable, so the previous ones stay in use: %s", setting,
 					strings.ReplaceAll(cert.Problem, "\n", "; ")),
-				Do: "install a matching certificate and key that the node's account can read; it needs no restart",
+				Do: "install a matching certificate and key that the node's account can read; no restart is needed",
 			})
 		}
 		left, date := cert.NotAfter.Sub(c.now), cert.NotAfter.UTC().Format("2006-01-02 15:04 UTC")
 		k := alert.Condition{
 			Kind: alert.CertificateExpiring, Class: alert.News,
-			What: fmt.Sprintf("the certificate %s (%s) expires on %s", cert.Subject, cert.Use, date),
-			Do:   "renew it, or remove it if it is no longer needed; the node needs no restart",
+			What: fmt.Sprintf("the certificate %s (%s) expires at %s", cert.Subject, cert.Use, moment(cert.NotAfter)),
+			Do:   "renew the certificate, or remove it if it is no longer used; no restart is needed",
 		}
 		stage := ""
 		switch {
 		case left <= 0:
-			k.What, stage = fmt.Sprintf("the certificate %s (%s) expired on %s", cert.Subject, cert.Use, date), "expired"
+			stage = "expired"
+			k.What = fmt.Sprintf("the certificate %s (%s) expired at %s", cert.Subject, cert.Use, moment(cert.NotAfter))
 			if cert.Vital {
 				k.Kind, k.Class, k.Since = alert.CertificateExpired, alert.Fault, cert.NotAfter
 			}
@@ -71,14 +72,15 @@ func (c *conditions) certificates() {
 // backups reports an overdue backup. It allows 10 % more than the interval, because timers vary and a backup takes
 // time.
 func (c *conditions) backups() {
-	const remedy = "run truceline node backup, and check its timer: systemctl status truceline-backup"
+	const remedy = "run truceline node backup, and check the backup timer with systemctl status truceline-backup"
 	b := c.s.Backup
 	switch due := b.Last.Add(b.Interval + b.Interval/10); {
 	case b.Interval == 0:
 	case b.Last.IsZero():
-		c.fault(alert.BackupStale, time.Time{}, remedy, "node.yaml asks for regular backups, but none is recorded")
+		c.fault(alert.BackupStale, time.Time{}, remedy,
+			"node.yaml calls for regular backups, but none has been recorded")
 	case c.now.After(due):
-		c.fault(alert.BackupStale, due, remedy, "the last backup is stale: it was taken on %s",
-			b.Last.UTC().Format("2006-01-02 15:04 UTC"))
+		c.fault(alert.BackupStale, due, remedy, "a backup is overdue: the last one was taken at %s",
+			moment(b.Last))
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"truceline/internal/plain"
 	"truceline/node/alert"
 	"truceline/treaty"
 )
@@ -16,22 +15,23 @@ func (c *conditions) tasks() {
 		k := alert.Condition{
 			Kind: alert.Review, Class: alert.Task, About: r.Incident.String(), Since: c.wallTime(r.Since),
 			Until:  c.wallTime(r.Deadline),
-			Do:     "run truceline node review list, then approve, change or decline it",
+			Do:     "run truceline node review list, then approve, change or decline the proposed finding",
 			Silent: c.s.FollowingReviews[r.Incident],
 		}
-		k.What = fmt.Sprintf("incident %s waits for review: %s", r.Incident.Short(), r.Finding)
+		k.What = fmt.Sprintf("incident %s waits for review (proposed finding: %s)", r.Incident.Short(),
+			prose(r.Finding))
 		if e, ok := c.s.WaitingEvents[r.Incident]; ok {
 			k.About, k.What = e.ID.String(), fmt.Sprintf("event %s waits for review: %s", e.ID.Short(), e.Title)
 		}
 		if r.Deadline == 0 {
-			k.What += "; its deadline has passed, and an answer counts only while the verdict is INCONCLUSIVE"
+			k.What += "; its deadline has passed, so an answer will count only while the verdict remains inconclusive"
 		}
 		c.add(k)
 	}
 	if more := c.s.Review - len(c.s.Reviews); more > 0 {
 		c.add(alert.Condition{
 			Kind: alert.Review, Class: alert.Task, About: "more",
-			What: fmt.Sprintf("%d more incidents wait for review", more), Do: "truceline node review list",
+			What: "the review queue holds " + count(more, "more incident"), Do: "run truceline node review list",
 		})
 	}
 	for _, q := range c.s.Consultations {
@@ -47,7 +47,8 @@ func (c *conditions) tasks() {
 			Tell: began.Add(due.Sub(began) / 2),
 			What: fmt.Sprintf("this nation's government has not answered in consultation %s about party %s",
 				q.ID.Short(), q.Party),
-			Do: "send the case to the government: truceline consultation export " + q.ID.String() + " --out case",
+			Do: "export the case (truceline consultation export " + q.ID.String() +
+				" --out case) and send it to your government",
 		})
 	}
 }
@@ -58,18 +59,20 @@ func (c *conditions) news() {
 	for _, w := range c.s.Withdrawing {
 		c.add(alert.Condition{
 			Kind: alert.Withdrawing, Class: alert.News, About: w.Verdict.String(), Silent: many,
-			What: fmt.Sprintf("%s no longer stand by verdict %s; it is withdrawn if %d nations retract it",
-				plain.List(w.By), w.Verdict.Short(), c.s.Network.Quorum),
+			What: fmt.Sprintf("officials of %s no longer stand by verdict %s; "+
+				"it will be withdrawn if %d nations retract their support",
+				list(w.By), w.Verdict.Short(), c.s.Network.Quorum),
 			Do: "read the reasons (truceline verdict show " + w.Verdict.String() +
-				"); to retract it too, run truceline verdict withdraw",
+				"); to retract this nation's support too, run truceline verdict withdraw",
 		})
 	}
 	for _, q := range c.s.Consultations {
 		c.add(alert.Condition{
 			Kind: alert.Consultation, Class: alert.News, About: fmt.Sprintf("%s/%d", q.ID, q.Round),
 			Since: c.wallTime(q.Began), Until: c.wallTime(q.Due),
-			What: fmt.Sprintf("the governments are consulting on party %s (%s, round %d)", q.Party, q.State, q.Round),
-			Do:   "truceline consultation show " + q.ID.String(),
+			What: fmt.Sprintf("the governments are consulting on the actions of party %s (round %d, %s)",
+				q.Party, q.Round, prose(q.State)),
+			Do: "for details, run truceline consultation show " + q.ID.String(),
 		})
 	}
 	c.breaches()
@@ -83,7 +86,8 @@ func (c *conditions) manyWithdrawals() bool {
 		c.add(alert.Condition{
 			Kind: alert.Withdrawing, Class: alert.News, About: fmt.Sprint("more/", n),
 			What: fmt.Sprintf("some nations no longer stand by %d verdicts", n),
-			Do:   "truceline node status --json lists them; for a barrage, use truceline verdict withdraw --event",
+			Do: "run truceline node status --json to list the verdicts; to withdraw those on a whole barrage, " +
+				"run truceline verdict withdraw --event",
 		})
 	}
 	return n > maxAlerts
@@ -107,7 +111,7 @@ func (c *conditions) breaches() {
 	for _, b := range c.s.Breaches {
 		k := alert.Condition{
 			Kind: alert.Breach, Class: alert.News, About: b.ID.String(), Since: c.wallTime(b.Decided),
-			What: cmp.Or(b.Explained, b.Summary), Do: "truceline verdict show " + b.Verdict.String(),
+			What: cmp.Or(b.Explained, b.Summary), Do: "for details, run truceline verdict show " + b.Verdict.String(),
 			Silent: b.Decided < max(last[b.Party], listedFrom).Add(barragePause),
 		}
 		last[b.Party] = b.Decided
@@ -121,7 +125,7 @@ func (c *conditions) breaches() {
 				fmt.Sprintf("verdict %s is superseded by a later one", b.ID.Short())
 			if b.Contested { // one incursion can reverse a whole series
 				k.What = fmt.Sprintf("verdict %s no longer accuses party %s: its ground is contested, "+
-					"so the act may have been the intruders', or defence against them", b.ID.Short(), b.Party)
+					"so either the intruders or those resisting them may have been responsible", b.ID.Short(), b.Party)
 				k.Silent, lastContested[b.Party] = b.Decided < lastContested[b.Party].Add(barragePause), b.Decided
 			}
 			c.add(k)
