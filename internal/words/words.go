@@ -159,6 +159,15 @@ func (w *Words) Text(key string, args ...Args) string {
 	return strings.NewReplacer(pairs...).Replace(s)
 }
 
+// List joins items as in "a, b and c".
+func (w *Words) List(items []string) string {
+	last := len(items) - 1
+	if last < 1 {
+		return strings.Join(items, "")
+	}
+	return w.Text("attack.and", Args{"a": strings.Join(items[:last], ", "), "b": items[last]})
+}
+
 // withArticle puts the English article before a name that ends in a common noun, such as "Northern side".
 func withArticle(article, name string) string {
 	parts := strings.Fields(strings.ToLower(name))

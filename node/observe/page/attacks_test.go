@@ -81,7 +81,7 @@ func TestIncursionLeadsTheDay(t *testing.T) {
 		w.Judge(treaty.Inconclusive, "", crossing, incident)
 		w.Publish()
 
-		home := reads(t, w, "/", columnStory, "nobody is accused", "Incursion that names nobody 1",
+		home := reads(t, w, "/", columnStory, "nobody is accused", "Unattributed incursion 1",
 			"black if no party is named", "2 people are confirmed dead", "No accusation: contested ground",
 			"!4 vehicles")
 		if !strings.Contains(home, "<h1>Major incursion · about 20 vehicles</h1>") {

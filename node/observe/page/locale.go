@@ -56,7 +56,7 @@ func (l *locale) functions() template.FuncMap {
 		"t": l.say, "link": l.link, "party": l.party, "nation": l.nation, "nations": l.nations, "date": l.date,
 		"verdictLink": l.verdictLink, "what": l.what, "svg": l.svg, "corrections": l.corrections, "boxes": l.boxes,
 		"side": a.Party, "capital": report.Capital, "degrees": report.Place, "languages": words.Languages,
-		"fields": strings.Fields, "day": w.Day, "isBlast": events.IsBlast, "clauses": l.clauses,
+		"fields": strings.Fields, "day": w.Day, "isBlast": events.IsBlast, "clauses": l.clauses, "trigger": l.trigger,
 
 		"site":     func() *Site { return l.site },
 		"accord":   func() *treaty.Accord { return a },
@@ -84,7 +84,7 @@ func (l *locale) functions() template.FuncMap {
 		"shortfall":  func(why events.Shortfall) string { return report.ShortfallSentence(w, why) },
 		"partyTotal": func(t events.PartyTotals) string { return report.PartyTotal(w, a, t) },
 		"harmRows":   func(h *treaty.HarmCount) [][2]string { return report.HarmRows(w, h) },
-		"harmNote":   func(h *treaty.HarmCount) string { return report.HarmNote(w, h, l.nations(h.By)) },
+		"harmNote":   func(h *treaty.HarmCount) string { return report.HarmNote(w, h, w.List(l.names(h.By))) },
 		"place":      func(p treaty.Position) string { return report.PlaceName(w, places, p) },
 		"fullPlace": func(v *treaty.Verdict) string {
 			return report.OnLine(w, a, v, report.FullPlaceName(w, places, v.Position))
@@ -149,11 +149,14 @@ func (l *locale) nation(code treaty.Nation) string {
 }
 
 func (l *locale) nations(codes []treaty.Nation) string {
-	var names []string
+	return cmp.Or(strings.Join(l.names(codes), ", "), l.Text("none"))
+}
+
+func (l *locale) names(codes []treaty.Nation) (names []string) {
 	for _, code := range codes {
 		names = append(names, l.nation(code))
 	}
-	return cmp.Or(strings.Join(names, ", "), l.Text("none"))
+	return names
 }
 
 // date formats a day in the form "long" or "short", or its month in the form "month".
@@ -196,6 +199,28 @@ func (l *locale) clauses(id treaty.ClauseID) (clauses []treaty.Clause) {
 		clauses = slices.Insert(clauses, 0, clause)
 	}
 	return clauses
+}
+
+// trigger states when a trigger is met. It is empty if the accord has no such trigger.
+func (l *locale) trigger(id string) string {
+	i := slices.IndexFunc(l.accord.Triggers, func(t treaty.Trigger) bool { return t.ID == id })
+	if i < 0 {
+		return ""
+	}
+	t := &l.accord.Triggers[i]
+	ids := string(t.Clauses[0])
+	for _, clause := range t.Clauses[1:] {
+		ids = l.say("trigger.or", "a", ids, "b", clause)
+	}
+	text := l.say("trigger.once", "ids", ids)
+	if t.Quarters > 1 || t.Stretches > 1 {
+		hours := strings.Replace(fmt.Sprint(t.Within().Hours()), ".", l.Text("decimal.separator"), 1)
+		text = l.say("trigger.often", "ids", ids, "a", t.Quarters, "hours", hours)
+	}
+	if t.Stretches > 0 {
+		text += " " + l.say("trigger.stretches", "a", t.Stretches)
+	}
+	return text
 }
 
 func (l *locale) newMap(at treaty.Time) *report.Overview {

@@ -37,8 +37,10 @@ func TestWeekIsComparedFairly(t *testing.T) {
 	w.Publish()
 	const days = "from=2000-01-09&until=2000-01-15"
 	for _, path := range []string{"/week", "/period?" + days, "/period?from=2000-01-09&until=2001-01-01"} {
-		reads(t, w, path, "Northern side committed more breaches, but Southern side fired more", "rose to 3, from 1 in",
-			"2 breaches ▲ from 1", "3 rounds ▲ from 0", "most: Mala Tokmachka (3)", "per day", "/period?"+days)
+		reads(t, w, path, "Northern side committed more breaches, but the Southern side fired more",
+			"rose to 3, from 1 in",
+			"2 breaches ▲ from 1", "3 rounds ▲ from 0", "most often near Mala Tokmachka (3)",
+			"per day", "/period?"+days)
 	}
 	reads(t, w, "/", "Northern side was held responsible for 2 breaches in the last 7 days, up from 1")
 	reads(t, w, "/embed/map?"+days, "9–15 January 2000")

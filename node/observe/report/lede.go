@@ -132,7 +132,8 @@ func share(w *words.Words, a *treaty.Accord, t events.PartyTotals) string {
 	if t.Acts() == 0 { // from a node of version 1.1
 		return PartyTotal(w, a, t) + "."
 	}
-	args := words.Args{"party": a.PartyName(w.Code, t.Party), "n": t.Breaches(), "what": SizeText(w, t.Size)}
+	size := AtLeast(w, t.Size, w.List(sizeParts(w, t.Size)))
+	args := words.Args{"party": a.PartyName(w.Code, t.Party), "n": t.Breaches(), "what": size}
 	text := w.Text("report.summary.party", args)
 	if t.Presumed > 0 {
 		text += " " + w.Text("totals.presumed.breaches", words.Args{"n": t.Presumed}) + "."
@@ -149,5 +150,5 @@ func (f *Front) OtherHarm(w *words.Words) string {
 	case all == f.Gravest.Harm:
 		return ""
 	}
-	return w.Text("front.inall") + " " + all
+	return sentences(all, w.Text("front.inall"))
 }

@@ -12,14 +12,17 @@ import (
 // SizeText states an event's size, which is its number of shots and other acts, such as "24 rounds, 1 strike" or
 // "at least 17 rounds". It is empty if there are no acts.
 func SizeText(w *words.Words, s events.Size) string {
-	var parts []string
+	return AtLeast(w, s, strings.Join(sizeParts(w, s), ", "))
+}
+
+func sizeParts(w *words.Words, s events.Size) (parts []string) {
 	keys := [...]string{"barrages.rounds", "size.strikes", "size.blasts", "size.other"}
 	for i, n := range [...]int{s.Rounds, s.Strikes, s.Blasts, s.Other} {
 		if n > 0 {
 			parts = append(parts, w.Text(keys[i], words.Args{"n": n}))
 		}
 	}
-	return AtLeast(w, s, strings.Join(parts, ", "))
+	return parts
 }
 
 // AtLeast puts "at least" before a text that states a size, if that size may be too low.

@@ -14,6 +14,10 @@ import (
 // EventTitle summarizes an event in a few words, such as "Artillery by Southern side".
 func EventTitle(w *words.Words, a *treaty.Accord, e *events.Event) string {
 	class, finding := eventClass(w, e), w.Text("status."+string(e.Status))
+	if key := "headline." + e.Class.String(); e.Status == events.Breach && w.Has(key) &&
+		class == w.Text("class."+e.Class.String()) {
+		class = w.Text(key)
+	}
 	switch {
 	case e.Status == events.Incursion || e.Status == events.Breach && e.GroundRole() != "":
 		return attacks.Title(w, a, e.LeadVerdict())
@@ -21,6 +25,8 @@ func EventTitle(w *words.Words, a *treaty.Accord, e *events.Event) string {
 		return Capital(class) + " · " + w.Text("contested.title")
 	case e.Status == events.Breach && e.Basis == treaty.BasisMeasured:
 		return Capital(w.Text("front.by", words.Args{"what": class, "party": a.PartyName(w.Code, e.Party)}))
+	case e.Status == events.Breach && e.Basis == treaty.BasisInquiry:
+		return Capital(w.Text("front.inquiry", words.Args{"what": class, "party": a.PartyName(w.Code, e.Party)}))
 	case e.Status == events.Breach:
 		finding = Title(w, a, e.LeadVerdict())
 	case e.Status == events.Impact && e.IsBlast():
