@@ -261,10 +261,10 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	if out.Inquiries, err = under.decided(d); err != nil {
 		return nil, err
 	}
-	out.markUnsourced(d)
 	if out.Other, err = under.other(d, out.Party); err != nil {
 		return nil, err
 	}
+	out.markUnsourced(d)
 	if out.PostQuantum, err = d.protect(net, out.Before); err != nil {
 		return nil, err
 	}

@@ -29,6 +29,9 @@ type OtherConsultation struct {
 	State treaty.ConsultationState `json:"state"`
 	// Due is the last deadline for answers, or zero if it has passed.
 	Due treaty.Time `json:"due,omitempty"`
+	// Corrected is true if the export shows that a breach by that party was annulled during the consultation, or has
+	// lost its sources.
+	Corrected bool `json:"corrected,omitempty"`
 }
 
 // decided verifies the final entries of the inquiries in d. It requires every determination that such an entry names,
@@ -72,7 +75,7 @@ func (c *checked) decided(d *Dossier) (list []Decided, err error) {
 
 // other returns the latest consultation about the opponent of the party `own`, or nil. It prefers the entries in
 // d.Complete, which must be verified already. It uses d.Other only if those entries include no such consultation.
-func (c *checked) other(d *Dossier, own treaty.Party) (*OtherConsultation, error) {
+func (c *checked) other(d *Dossier, own treaty.Party) (o *OtherConsultation, _ error) {
 	var entries [][]byte
 	if d.Other != nil {
 		if _, err := c.prove(*d.Other); err != nil {
@@ -91,9 +94,13 @@ func (c *checked) other(d *Dossier, own treaty.Party) (*OtherConsultation, error
 		if err != nil {
 			return nil, err
 		}
-		if told.Party != own {
-			return &OtherConsultation{told.Name(treaty.HashOf(e)), told.Party, told.State, told.Full}, nil
+		id := told.Name(treaty.HashOf(e))
+		if o == nil && told.Party != own {
+			o = &OtherConsultation{ID: id, Party: told.Party, State: told.State, Due: told.Full}
+		}
+		if o != nil && o.ID == id && (!told.Withdrawn.IsZero() || told.Event == treaty.EventUndone) {
+			o.Corrected = true
 		}
 	}
-	return nil, nil
+	return o, nil
 }

@@ -41,6 +41,12 @@ func (out *Consulted) markUnsourced(d *Dossier) {
 			out.Unsourced[id] = true
 		}
 	}
+	if o := out.Other; o != nil && out.Period != nil {
+		for _, j := range out.Period.Verdicts {
+			_, listed := out.Unsourced[j.ID]
+			o.Corrected = o.Corrected || listed && j.Verdict.Party == o.Party
+		}
+	}
 	for c := out; c != nil; c = c.Before {
 		for i := range c.Breaches {
 			b := &c.Breaches[i]

@@ -16,6 +16,8 @@ type OtherConsultation struct {
 	Party treaty.Party
 	State treaty.ConsultationState
 	Due   treaty.Time // the last deadline for the governments' answers; zero if it has passed
+	// Corrected is true if a breach by that party no longer stands, or has lost its sources.
+	Corrected bool
 }
 
 // briefing is the part of page format 5 that earlier formats lack.
@@ -56,6 +58,9 @@ func (p *page) brief() {
 	if p.Format >= Format6 {
 		p.briefOnGround()
 		p.Briefing.Corrections = p.corrections()
+		if p.Briefing.Other != "" && p.Other.Corrected {
+			p.Briefing.Other += " " + p.Text("corrected.opponent")
+		}
 	}
 	if p.Period != nil {
 		p.Comparison = p.compareSizes()

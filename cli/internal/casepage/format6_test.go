@@ -92,8 +92,10 @@ func TestFormat6LeadsWithCorrections(t *testing.T) {
 		{ID: treaty.Hash{3}, Verdict: &v, LatestID: treaty.Hash{4}, Latest: &v},
 		{ID: treaty.Hash{5}, Verdict: &v, Withdrawn: true},
 	}
+	c.Other = &OtherConsultation{Party: "B", State: treaty.ConsultationAffirmed}
 	released := string(must(c.HTML(Format5, "en")))
 	c.Breaches[3].NoTrigger, c.Unsourced = true, map[treaty.Hash]bool{{1}: true, {2}: true, {4}: false}
+	c.Other.Corrected = true
 	top, rest, _ := strings.Cut(string(must(c.HTML(Format6, "en"))), `class="ballot"`)
 	for text, want := range map[string]int{"no longer stand: 1 of 3": 1, "lost its sources": 2, "cannot prove it": 1} {
 		if got := strings.Count(top, text); got != want {
@@ -102,6 +104,9 @@ func TestFormat6LeadsWithCorrections(t *testing.T) {
 	}
 	if strings.Contains(rest, treaty.Hash{5}.Short()) || strings.Count(rest, "lost its sources") != 2 {
 		t.Errorf("the table of the trigger's verdicts is wrong: %s", rest)
+	}
+	if !strings.Contains(rest, "Affirmed. Some or all") {
+		t.Error("the other party's consultation lacks its correction")
 	}
 	if string(must(c.HTML(Format5, "en"))) != released {
 		t.Error("format 5 has changed")

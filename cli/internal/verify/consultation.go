@@ -159,6 +159,9 @@ func ContextRows(v *casefolder.Result) [][]string {
 	if o := v.Other; o != nil && o.State != treaty.ConsultationClosed {
 		rows = append(rows, []string{"other party", fmt.Sprintf("consultation %s about %s is %s", o.ID.Short(),
 			term.Printable(string(o.Party)), o.State)})
+		if o.Corrected {
+			rows = append(rows, []string{"its breaches", "some or all no longer stand, or have lost their sources"})
+		}
 	}
 	return rows
 }
