@@ -44,10 +44,10 @@ func TestWhoBegan(t *testing.T) {
 	for want, seconds := range map[string]map[treaty.Party]time.Duration{
 		"was by the Northern side": {"A": 60, "B": 120},
 		"was by the Southern side": {"": 0, "A": 120, "B": 60},
-		"only the Northern side":                   {"A": 60},
-		"only the Southern side":                   {"B": 60},
-		"same minute":                          {"A": 61, "B": 62},
-		"":                                     {"": 0},
+		"only the Northern side":   {"A": 60},
+		"only the Southern side":   {"B": 60},
+		"same minute":              {"A": 61, "B": 62},
+		"":                         {"": 0},
 	} {
 		var e events.Event
 		for party, s := range seconds {
