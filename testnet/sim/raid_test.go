@@ -80,7 +80,7 @@ func TestRaid(t *testing.T) {
 		for path, parts := range map[string][]string{
 			"/v1/verdicts.geojson":                                      {`"LineString"`, `"basis":"presumed"`, `"passage":"` + crossing.ID.String()},
 			"/verdict/" + presumed.ID.String():                          {"Presumed breach by Northern side", crossing.ID.Short(), `class="arrow"`},
-			"/verdict/" + found[want[1]].ID.String():                    {"ground held by: Southern side"},
+			"/verdict/" + found[want[1]].ID.String():                    {"ground held by Southern side"},
 			"/v1/verdicts.csv":                                          {"Presumed breach by Northern side"},
 			"/report/" + s.Start.Format(time.DateOnly) + "?format=json": {`"passage_breaches": 1`, `"strike_breaches": 1`},
 		} {
