@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"slices"
 	"time"
 
 	"truceline/node/internal/inspect"
@@ -33,7 +34,13 @@ type InviteEnded struct {
 func (s *api) getInvites(w http.ResponseWriter, _ *http.Request) {
 	var all []invite.Invitation
 	err := s.eachAccord(func(a *Config) error {
-		all = append(a.Invites.List(), all...)
+		listed := func(x invite.Invitation) bool {
+			return slices.ContainsFunc(all, func(y invite.Invitation) bool {
+				return x.Name == y.Name && x.Until.Equal(y.Until)
+			})
+		}
+		// Several accords may hold a link of the same observer.
+		all = append(slices.DeleteFunc(a.Invites.List(), listed), all...)
 		return nil
 	})
 	writeResult(w, all, err)
@@ -41,9 +48,9 @@ func (s *api) getInvites(w http.ResponseWriter, _ *http.Request) {
 
 // endLinks revokes an observer's links under all accords, because each accord serves the links that it has made.
 func (s *api) endLinks(name string) error {
-	unknown := invite.ErrUnknown
+	unknown, now := invite.ErrUnknown, time.Now()
 	err := s.eachAccord(func(a *Config) error {
-		err := a.Invites.End(name, time.Now())
+		err := a.Invites.End(name, now)
 		if errors.Is(err, invite.ErrUnknown) {
 			return nil
 		}
