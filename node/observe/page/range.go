@@ -87,7 +87,7 @@ func (p *period) WhoMore() string {
 // fired counts rounds and strikes, without other acts such as occupations.
 func fired(s events.Size) int { return s.Rounds + s.Strikes }
 
-// Change says whether breaches have risen since the days before. It adds rounds and strikes if they moved otherwise.
+// Change describes the trend in breaches since the previous period, and that in rounds and strikes if it differs.
 func (p *period) Change() string {
 	t := p.Trend
 	if t == nil {
