@@ -86,7 +86,7 @@ func TestUninvited(t *testing.T) {
 		w.StartAll()
 		w.Ready()
 		var anna, other node.InviteMade
-		w.operator(1, http.MethodPost, "/v1/invites", nil, map[string]string{"name": "Anna"}, &anna)
+		w.operator(1, http.MethodPost, "/v1/invites", nil, map[string]string{"name": "Anna Lindqvist"}, &anna)
 		w.operator(1, http.MethodPost, "/v1/invites", nil, map[string]string{"name": "patrol 7"}, &other)
 		at := time.Now().UTC().Add(-time.Minute)
 		line := w.Net.Accord.Lines[0].Vertices[0]
@@ -110,20 +110,23 @@ func TestUninvited(t *testing.T) {
 		w.acknowledge(w.seats[0], w.seats[0].node, r.ID)
 		time.Sleep(10 * time.Minute)
 		var ended, unused node.InviteEnded
-		w.operator(1, http.MethodDelete, "/v1/invites/Anna", nil, nil, &ended)
+		w.operator(1, http.MethodDelete, "/v1/invites/Anna%20Lindqvist", nil, nil, &ended)
 		w.operator(1, http.MethodDelete, "/v1/invites/patrol%207", nil, nil, &unused)
 		if len(ended.Verdicts) != 1 || ended.Verdicts[0].Detections != 1 || len(unused.Verdicts) != 0 {
 			t.Errorf("%+v, %+v", ended, unused)
 		}
 		w.End()
-		if w.storeMentions(0, "anna") || !w.storeMentions(0, treaty.PseudonymPrefix) {
-			t.Error("another nation stores the observer's name, or not the pseudonym")
+		if w.storeMentions(0, "lindqvist") {
+			t.Error("another nation stores the observer's name")
+		}
+		if !w.storeMentions(0, treaty.PseudonymPrefix) {
+			t.Error("another nation does not store the observer's pseudonym")
 		}
 	})
 }
 
 // storeMentions reports whether any value in a stopped node's store contains text, ignoring case. text must be
-// lower-case.
+// lower-case, and too long to occur by chance in the base64 of signatures.
 func (w *World) storeMentions(i int, text string) (found bool) {
 	db, _, err := w.store(w.seats[i])
 	if err != nil {
