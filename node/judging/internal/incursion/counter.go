@@ -124,7 +124,7 @@ func (c *Counter) track(in Input) (fresh []*pass) {
 		}
 		own := c.trackers[c.net.Index(key.nation)]
 		if own[key] == nil && len(own) < maxSensors {
-			own[key] = new(tracker)
+			own[key] = &tracker{gates: c.gates}
 		}
 		if k := own[key]; k != nil {
 			k.usedAt = in.Now

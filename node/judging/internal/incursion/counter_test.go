@@ -171,3 +171,16 @@ func TestAllowedCrossings(t *testing.T) {
 	s.move(tanks(4, -600, 600).with(func(g *group) { g.east = 700 }))
 	s.expect(t, "B 4/4/0 500m 5km")
 }
+
+// Would catch tracks that slide along an evenly spaced formation, so that it is not counted as a column.
+func TestEchelon(t *testing.T) {
+	for _, stagger := range []float64{-55, 40, 50} {
+		s := newScene(nil)
+		s.move(tanks(16, 500, -500).with(func(g *group) {
+			g.stagger, g.spacing, g.speed, g.scan, g.nations = stagger, 40, 16, 4, 3
+		}))
+		if len(s.counts) != 1 || !s.counts[0].Incursion.Major || s.counts[0].Incursion.CameFrom != "A" {
+			t.Errorf("16 tanks, %g m abreast, count as %q", stagger, s)
+		}
+	}
+}

@@ -99,6 +99,17 @@ func (g *gates) tileOf(p *Plot) *tile {
 	return g.tiles[key]
 }
 
+// towardsLine returns the earth-centred unit vector from a plot to the line, or zero if there is none.
+func (g *gates) towardsLine(p *Plot) (unit ground.Vec) {
+	tile := g.tileOf(p)
+	foot, ok := tile.land.NearestContact(tile.frame.FromECEF(p.at))
+	way := ground.ECEF(level(tile.frame.Position(foot))).Sub(p.at)
+	if length := math.Sqrt(way.Dot(way)); ok && length > 1 {
+		unit = advance(unit, way, 1/length)
+	}
+	return unit
+}
+
 // stripOf returns the strip in which a point lies. Strip n lies between the gates n and n+1, counted into the first
 // party's side. ok is false if the point's error reaches over a gate.
 func (t *tile) stripOf(at ground.Vec, varianceM2 float64) (strip int, ok bool) {

@@ -24,6 +24,10 @@ type group struct {
 	class          treaty.EventClass
 	n              int
 	east, from, to float64
+	// Each object is `stagger` further east than the one before.
+	stagger float64
+	// scan is the time between two scans in seconds; 0 means 2.
+	scan float64
 	// These default to a vehicle's or a walker's pace, five nations, and cameras.
 	speed, spacing float64
 	nations        int
@@ -46,7 +50,7 @@ func people(n int, from, to float64) group {
 
 func (g group) with(change func(*group)) group { change(&g); return g }
 
-// scene feeds a counter as a node does. Each nation has one sensor, which scans every 2 s, errs by 6 m, and misses a
+// scene feeds a counter as a node does. Each nation has one sensor, which errs by 6 m, and misses a
 // tenth of the objects.
 type scene struct {
 	net     *treaty.Network
@@ -79,15 +83,16 @@ func (s *scene) move(groups ...group) {
 	for _, g := range groups {
 		g.setDefaults()
 		length := math.Abs(g.to - g.from)
-		for head := 0.0; head < length+float64(g.n)*g.spacing; head += 2 * g.speed {
-			s.wait(2 * time.Second)
+		for head := 0.0; head < length+float64(g.n)*g.spacing; head += g.scan * g.speed {
+			s.wait(time.Duration(g.scan) * time.Second)
 			for _, nation := range s.net.Nations()[:g.nations] {
 				b := &treaty.Batch{Nation: nation, Window: treaty.WindowOf(s.now, 2*time.Second)}
 				for i := range g.n {
 					way := head - (float64(i)+math.Sin(float64(i*i))/5)*g.spacing
 					north := g.from + math.Copysign(way, g.to-g.from)
 					if way >= 0 && way <= length && !g.hidden(north) && s.rng.IntN(10) > 0 {
-						at := frame.Position(ground.Vec{g.east + 6*s.rng.NormFloat64(), north + 6*s.rng.NormFloat64()})
+						east := g.east + float64(i)*g.stagger
+						at := frame.Position(ground.Vec{east + 6*s.rng.NormFloat64(), north + 6*s.rng.NormFloat64()})
 						b.Detections = append(b.Detections, g.detection(s.now, at))
 					}
 				}
@@ -106,7 +111,7 @@ func (g *group) setDefaults() {
 	if g.class == treaty.ClassPerson {
 		speed, spacing = 1.5, 50
 	}
-	g.speed, g.spacing = cmp.Or(g.speed, speed), cmp.Or(g.spacing, spacing)
+	g.speed, g.spacing, g.scan = cmp.Or(g.speed, speed), cmp.Or(g.spacing, spacing), cmp.Or(g.scan, 2)
 	g.nations, g.sensor = cmp.Or(g.nations, 5), cmp.Or(g.sensor, treaty.ModalityCamera)
 	if g.hidden == nil {
 		g.hidden = func(float64) bool { return false }

@@ -28,6 +28,10 @@ const (
 	// A new track takes its first velocity from a confirmed track within companionM. In a dense column the plot nearest
 	// to a vehicle's last position is often the next vehicle's.
 	companionM = 300
+	// Among evenly spaced vehicles, a new track fits a neighbour's next plot as well as its own. It would then slide
+	// along the formation, and half of the vehicles would cross uncounted. So a new track's step along the line has
+	// this additional weight. Neither direction of crossing is preferred, nor movement to rest.
+	sidewaysWeight = 3
 	// topSpeedMps is the speed above which a supposed vehicle is taken to be a drone.
 	topSpeedMps = 28
 	// minVarianceM2 allows for the size of an object.
@@ -39,6 +43,7 @@ type track struct {
 	at, velocity ground.Vec
 	pp, pv, vv   float64 // the covariance of position and velocity
 	first, last  Plot
+	across       ground.Vec // the unit vector from the first plot to the line, or zero
 	// These count the track's plots.
 	plots, people, armoured, airborne int
 
@@ -106,6 +111,7 @@ func (t *track) note(p *Plot) {
 type tracker struct {
 	tracks []*track
 	usedAt treaty.Time // the time of the last update that had plots of the sensor
+	gates  *gates
 }
 
 // follow adds plots, which are sorted by time, to the tracks. It calls `moved` whenever a confirmed track gains one.
@@ -169,6 +175,9 @@ func (t *track) cost(p *Plot) (cost float64, ok bool) {
 	case chi2 > gateChi2:
 		return 0, false
 	}
+	if step := p.at.Sub(t.at); t.plots < confirmPlots && t.across != (ground.Vec{}) {
+		chi2 += num.Mul(sidewaysWeight, step.Dot(step)-num.Sq(step.Dot(t.across))) / total
+	}
 	return chi2 + num.Mul(2, num.Log(total)), true
 }
 
@@ -183,7 +192,7 @@ func (p *Plot) repeats(t *track) bool {
 }
 
 func (k *tracker) start(p *Plot) {
-	t := &track{at: p.at, pp: p.varianceM2 + minVarianceM2, vv: 10 * 10, first: *p}
+	t := &track{at: p.at, pp: p.varianceM2 + minVarianceM2, vv: 10 * 10, first: *p, across: k.gates.towardsLine(p)}
 	t.note(p)
 	if t.walks() {
 		t.vv = 2 * 2
