@@ -54,6 +54,9 @@ type Node struct {
 	checks  atomic.Uint64 // the number of completed status checks; see SelfChecks
 	// disconnected is the last logged list of disconnected nations.
 	disconnected string
+	// These describe the nation's seals when the node opened, if it has an adjacent accord (shareddetections.go).
+	sealedAtStart treaty.Time
+	lastBatches   atomic.Pointer[[]*treaty.Batch]
 
 	archiver   *archiver.Archiver
 	backups    *backup.Source
@@ -105,6 +108,7 @@ func New(cfg Config) (_ *Node, err error) {
 	}{
 		{"backups", n.openBackups},
 		{"sensors", n.openIntake},
+		{"last batches", n.loadLastBatches},
 		{"cited evidence", n.openKeeper},
 		{"observers", n.openObservers},
 		{"post-quantum cosigner", n.openCosigner},
@@ -143,6 +147,7 @@ func (n *Node) Run(ctx context.Context) error {
 		})
 	}
 	start("sensors", n.intake.Run)
+	start("shared detections", n.recoverShared)
 	start("cited evidence", n.keeper.Run)
 	start("exhibits", n.runExhibits)
 	start("observers", n.serve)

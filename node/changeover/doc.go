@@ -25,7 +25,8 @@
 // Exchange between the nodes (siblings.go):
 //
 //  6. A node with an adjacent accord shares its detections with all other nodes that have not ended. Sharing never
-//     blocks: up to 1,024 batches wait per node, in memory, and further batches are dropped and logged.
+//     blocks: up to 1,024 batches wait per node, in memory, and further batches are dropped and logged. After a
+//     crash, a standby recovers from the active node's last batches the detections that it had not sealed.
 //  7. A node learns how far the adjacent networks have closed their windows. It delays its reveals until then, because
 //     a nation could otherwise copy detections from one network into the other.
 //  8. A node gets the terms and notices of an adjacent accord from that accord's node, and the unfinished

@@ -86,6 +86,22 @@ func (s *Store) Batch(digest treaty.Hash) (*treaty.Batch, error) {
 	return s.decodeBatch(digest, raw)
 }
 
+// OwnBatches returns this nation's batches from a window on, hidden or not. After an error the list is incomplete.
+func (s *Store) OwnBatches(from treaty.Window) (batches []*treaty.Batch, err error) {
+	err = s.each(kindByWindow, kv.Uint64(uint64(from)), func(k, _ []byte) (bool, error) {
+		_, nation, digest, err := splitWindowKey(k)
+		if err != nil || nation != s.nation {
+			return err == nil, err
+		}
+		b, err := s.Batch(digest)
+		if err == nil {
+			batches = append(batches, b)
+		}
+		return err == nil, err
+	})
+	return batches, err
+}
+
 // Revealed returns an encoded batch for a peer. It returns ErrNotFound for a hidden batch.
 func (s *Store) Revealed(digest treaty.Hash) ([]byte, error) {
 	hidden, err := s.has(key(kindHidden, digest[:]))
