@@ -9,14 +9,7 @@ import (
 // joinCorrected keeps an occurrence together after its verdicts were withdrawn or cleared. Otherwise a cleared barrage
 // would be one event for each round, and a flight's victims could count under both its crossing and its strike.
 func (g *groups) joinCorrected() {
-	for i, m := range g.members {
-		if m.Role != RoleStrike || !m.isConfirmed() || m.sensed.Flight == nil {
-			continue
-		}
-		if crossing, cited := g.at[m.sensed.Flight.Passage]; cited {
-			g.occurrences.merge(i, crossing)
-		}
-	}
+	g.pairFlights((*Member).isConfirmed, g.occurrences.merge)
 	type correction struct {
 		occurrence int
 		outcome    treaty.Finding

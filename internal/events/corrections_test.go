@@ -104,3 +104,17 @@ func TestCorrectionGivesNoImpactToAnotherGun(t *testing.T) {
 		t.Errorf("got %s\nwant %s", got, want)
 	}
 }
+
+// After an outage a strike can be decided before its crossing, and so cites none.
+func TestUncitedStrikeKeepsOneToll(t *testing.T) {
+	t.Parallel()
+	var n night
+	n.crossing("c", 0, "A", "B")
+	n.strike("s", 60, "")
+	n.confirmDead("c", 4)
+	n.confirmDead("s", 4)
+	n.correct(true, "s")
+	if h := Count(twoParties, Join(n.judged)).Harm; h.Confirmed.Killed != 4 {
+		t.Errorf("4 died, and the totals confirm %d", h.Confirmed.Killed)
+	}
+}

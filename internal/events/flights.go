@@ -15,19 +15,22 @@ const (
 	positionSlack = 500 // metres
 )
 
-// joinFlights joins each strike to the crossing of the line that the strike's verdict cites. If a strike was decided
+// joinFlights makes one event of each strike and its crossing.
+func (g *groups) joinFlights() { g.pairFlights((*Member).joinable, g.merge) }
+
+// pairFlights joins each strike to the crossing of the line that the strike's verdict cites. If a strike was decided
 // before its crossing, its verdict states an origin but cites no crossing. Such a strike is joined only if exactly one
 // crossing fits it, not counting the crossings that belong to other strikes.
-func (g *groups) joinFlights() {
+func (g *groups) pairFlights(eligible func(*Member) bool, merge func(strike, crossing int) bool) {
 	taken := map[int]bool{}
 	var uncited []int
 	for i, m := range g.members {
-		if m.Role != RoleStrike || !m.joinable() || m.sensed.Flight == nil {
+		if m.Role != RoleStrike || !eligible(m) || m.sensed.Flight == nil {
 			continue
 		}
 		switch crossing, cited := g.at[m.sensed.Flight.Passage]; {
-		case cited && g.members[crossing].Role == RoleCrossing && g.members[crossing].joinable():
-			g.merge(i, crossing)
+		case cited && g.members[crossing].Role == RoleCrossing && eligible(g.members[crossing]):
+			merge(i, crossing)
 			taken[crossing] = true
 		case m.sensed.Flight.Passage.IsZero():
 			uncited = append(uncited, i)
@@ -36,12 +39,12 @@ func (g *groups) joinFlights() {
 	for _, i := range uncited {
 		strike, fits := g.members[i].sensed, []int(nil)
 		for j := i - 1; j >= 0 && strike.Time.Sub(g.members[j].Verdict.Time) <= trackedFor; j-- {
-			if m := g.members[j]; m.Role == RoleCrossing && m.joinable() && !taken[j] && mayReach(m.sensed, strike) {
+			if m := g.members[j]; m.Role == RoleCrossing && eligible(m) && !taken[j] && mayReach(m.sensed, strike) {
 				fits = append(fits, j)
 			}
 		}
 		if len(fits) == 1 {
-			taken[fits[0]] = g.merge(i, fits[0])
+			taken[fits[0]] = merge(i, fits[0])
 		}
 	}
 }
