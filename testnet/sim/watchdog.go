@@ -57,10 +57,11 @@ func (w *watchdog) awaitHang(limit time.Duration, out io.Writer) {
 	}
 }
 
-var workingGoroutine = regexp.MustCompile(`(?m)^goroutine \d+ \[(running|runnable|syscall|IO wait).*synctest bubble`)
+var workingGoroutine = regexp.MustCompile(
+	`(?m)^goroutine \d+ \[(running|runnable|preempted|syscall|IO wait|GC |wait for GC).*synctest bubble`)
 
-// hasWork reports whether a goroutine of the run waits only for a processor, the kernel or a child process. The process
-// is then starved by a busy machine, and not idle.
+// hasWork reports whether a goroutine of the run waits only for a processor, the garbage collector, the kernel or a
+// child process. The process is then starved by a busy machine, and not idle.
 func hasWork() bool {
 	var stacks bytes.Buffer
 	_ = pprof.Lookup("goroutine").WriteTo(&stacks, 2) // writing to a buffer cannot fail

@@ -32,8 +32,10 @@ const (
 	goroutinesPerAccord = 20
 	// If two nodes dial each other at the same moment, they keep both TCP connections.
 	goroutinesPerPeer = 4
-	heapMargin        = 24e6
-	heapPerAccord     = 8e6
+	// A node asks a hostile nation for this many of its batches at once.
+	fetchesPerPeer = 4
+	heapMargin     = 24e6
+	heapPerAccord  = 8e6
 	// The model judge's sensors report so little that the evidence hardly counts, unless radars follow a column.
 	modelledHeapMargin = 12e6
 )
@@ -48,6 +50,7 @@ var bounded = []string{
 	"search.buffer.status", "judging.recentAnswer.", "finalize.Finalizer.equivocators", "sensorio.tracker.lastBatch",
 	// the accords and their maps
 	"changeover.Accord.", "node.AccordNode.", "ground.Atlas.", "ground.Map.", "ground.area.", "cover.Hearing.",
+	"judging.overloads.lines",
 	// the microphones of the last day
 	"cover.Roll.", "judging.coverage.",
 	// the sensors of the last month, the vehicles of the last hour, and the incursions of the last week
@@ -129,7 +132,11 @@ func (c *Checker) expectNoLeak(first, last Usage) {
 		margin *= 5 * len(c.plot.Accords) / 2
 	}
 	for _, function := range slices.Sorted(maps.Keys(last.Running)) {
-		if was, is := first.Running[function], last.Running[function]; is > was+margin && !hasPrefixIn(function, perPeer) {
+		was, is, extra := first.Running[function], last.Running[function], 0
+		if strings.HasPrefix(function, "judging.(*batchCollector).fetchMissing") {
+			extra = fetchesPerPeer * len(c.plot.Hostile) * (len(c.plot.Nations) - 1)
+		}
+		if is > was+max(margin, extra) && !hasPrefixIn(function, perPeer) {
 			grown = append(grown, fmt.Sprintf("the goroutines of %s from %d to %d", function, was, is))
 		}
 	}
