@@ -17,8 +17,8 @@ const (
 	// names no version has rules 0.
 	NewestRules = 5
 	// DefaultRules is the version of the rules for new accords. A released version of the rules never changes, because
-	// two releases of the program would then count one ledger differently. Only exercises may have later rules.
-	DefaultRules = 4
+	// two releases of the program would then count one ledger differently.
+	DefaultRules = 5
 )
 
 // SealsHaveRoots reports whether a seal commits to a Merkle tree of its detections, so that one detection can be
@@ -238,13 +238,7 @@ var ErrUnknownRules = errors.New("unknown rules")
 
 // CheckRules returns ErrUnknownRules unless this program supports the accord's rules. After that error the program must
 // not found the accord, vote for it as a successor, sign under it or run a node for it.
-func (a *Accord) CheckRules() error {
-	if set := a.Policy.Rules; set > DefaultRules && set <= NewestRules && !a.Exercise {
-		return fmt.Errorf("%w: rules %d may still change, so only an exercise can have them: use rules %d",
-			ErrUnknownRules, set, DefaultRules)
-	}
-	return checkRules(a.Policy.Rules)
-}
+func (a *Accord) CheckRules() error { return checkRules(a.Policy.Rules) }
 
 func checkRules(set uint32) error {
 	if set <= NewestRules {

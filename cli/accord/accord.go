@@ -41,8 +41,7 @@ func Command() *ucli.Command {
 					&ucli.BoolFlag{Name: "inquiries", Usage: "add inquiries, which officers decide on exhibits"},
 					&ucli.UintFlag{
 						Name: "rules", Value: treaty.DefaultRules,
-						Usage: "the `VERSION` of the tally's rules; Truceline 1.0 runs up to 2, and 1.1 up to 3. " +
-							"An exercise can try 5, for attacks on the ground",
+						Usage: "the `VERSION` of the tally's rules; Truceline 1.0 runs up to 2, 1.1 up to 3, and 1.2 up to 4",
 					},
 					&ucli.BoolFlag{Name: "real", Usage: "not an exercise: only REAL detections count"}, term.JSONFlag(),
 				},

@@ -32,9 +32,6 @@ func (f features) policy() (treaty.Policy, error) {
 	}
 	p := treaty.Policy{Rules: uint32(f.rules)}
 	switch {
-	case !f.exercise && f.rules > treaty.DefaultRules:
-		return p, term.Usagef("--rules %d may still change, so only an exercise can have them: leave out --real, "+
-			"or use --rules %d", f.rules, treaty.DefaultRules)
 	case f.flights && !p.JudgesFlights():
 		return p, term.Usagef("--flights needs --rules 2 or later")
 	case len(f.watchers) > 0 && !p.NamesWatchers():

@@ -40,7 +40,7 @@ func (l *linter) ground() {
 	}
 	switch {
 	case len(bans) == 0:
-		warn("clauses", "copy the clauses G1 and G2 and the trigger `invasion` from truceline accord init --rules 5",
+		warn("clauses", "copy the clauses G1 and G2 and the trigger `invasion` from truceline accord init",
 			"no clause forbids incursion or occupation")
 	case !slices.ContainsFunc(l.a.Triggers, metByOne):
 		warn("triggers", fmt.Sprintf("add `{id: invasion, clauses: [%q], quarters: 1, within: 24h}`", bans[0]),

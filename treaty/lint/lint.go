@@ -54,11 +54,8 @@ func Rules(a *treaty.Accord) []Problem {
 		l.clauseByID[a.Clauses[i].ID] = &a.Clauses[i]
 	}
 	if err := a.CheckRules(); err != nil {
-		do := "upgrade truceline, or write a set of rules that all members' programs know"
-		if a.Policy.Rules <= treaty.NewestRules {
-			do = "begin with the template of truceline accord init --real"
-		}
-		l.add(Error, "unknown-rules", "policy", do, "%v", err)
+		l.add(Error, "unknown-rules", "policy",
+			"upgrade truceline, or write a set of rules that all members' programs know", "%v", err)
 	}
 	l.checkLines()
 	l.checkZones()

@@ -1,15 +1,81 @@
 package casepage
 
 import (
+	"crypto/sha256"
+	"fmt"
+	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
+
+// addGround adds what only format 6 shows to a case with a period: attacks on the ground, and corrections. The digest
+// in TestFormat6 depends on every line of it.
+func addGround(c *Case, seed uint64) {
+	r := rand.New(rand.NewPCG(seed, 6))
+	c.Net.Accord.Policy.Rules, c.Unsourced = 5, map[treaty.Hash]bool{}
+	for i := range c.Breaches {
+		b := &c.Breaches[i]
+		if b.NoTrigger = b.Withdrawn && r.IntN(2) == 0; r.IntN(4) == 0 {
+			c.Unsourced[b.ID] = r.IntN(2) == 0
+		}
+		if b.Latest != nil && r.IntN(2) == 0 {
+			b.Latest.Outcome, b.Latest.Party = treaty.Inconclusive, ""
+			b.Latest.Reasons = []treaty.Reason{treaty.ReasonContestedGround}
+		}
+	}
+	if c.Other != nil {
+		c.Other.Corrected = r.IntN(2) == 0
+	}
+	for i := range min(len(c.Period.Verdicts), int(seed)) {
+		v := c.Period.Verdicts[i].Verdict
+		v.Flight, v.Class, v.Basis = nil, treaty.ClassTank, treaty.BasisInquiry
+		later, at := oneOf(r, 0, v.Time.Add(time.Hour)), v.Position
+		switch r.IntN(5) {
+		case 0:
+			v.Interference = true
+		case 1:
+			v.Outcome, v.Party, v.EndedAt = treaty.Breach, "B", later
+			v.Occupation = must(treaty.NewOccupation(treaty.Hash{1}, []treaty.Position{
+				at, {LatE7: at.LatE7 + 1e4 + r.Int64N(1e6), LonE7: at.LonE7}, {LatE7: at.LatE7, LonE7: at.LonE7 + 1e5}, at,
+			}))
+		default:
+			n := oneOf[uint32](r, 0, 3, 21, 40)
+			v.Incursion = &treaty.Incursion{
+				CameFrom: oneOf[treaty.Party](r, "A", "B"), Vehicles: n, Armoured: oneOf(r, 0, n), Major: n > 12,
+				People: oneOf(r, 40-n, 4), DepthM: 250 * r.Uint32N(7), CountedAt: v.Time, ReturnedAt: later,
+			}
+			if r.IntN(2) == 0 {
+				v.Outcome, v.Party, v.Basis = treaty.Inconclusive, "", 0
+			}
+		}
+	}
+}
+
+// Would catch any change by which a folder of release 1.3.0 no longer verifies, also in the packages attacks and
+// events. Never update the digest: keep the old code for this format.
+func TestFormat6(t *testing.T) {
+	t.Parallel()
+	digest := sha256.New()
+	for seed := range uint64(12) {
+		c := randomCase(seed)
+		addPeriod(c, seed)
+		addBriefing(c, seed)
+		addGround(c, seed)
+		for _, language := range languages {
+			digest.Write(must(c.HTML(Format6, language)))
+		}
+	}
+	if got := fmt.Sprintf("%.8x", digest.Sum(nil)); got != "9ccee7e42c67fa03" {
+		t.Errorf("the pages hash to %s", got)
+	}
+}
 
 // Would catch a count of rounds or blasts that a briefing states as exact, in any language.
 func TestFormat6SaysAtLeast(t *testing.T) {
