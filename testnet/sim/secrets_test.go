@@ -235,14 +235,11 @@ func (s *spy) search(signals []treaty.Time) (guesses []point) {
 					cells = append(cells, c)
 				}
 			}
-			slices.SortStableFunc(cells, func(a, b cell) int { return cmp.Compare(b.score, a.score) })
 			var top []cell
-			for _, c := range cells {
-				if !slices.ContainsFunc(top, func(o cell) bool { return o.at.to(c.at) < 1000 }) {
-					if top = append(top, c); len(top) == 6 {
-						break
-					}
-				}
+			for len(top) < 6 && len(cells) > 0 {
+				c := slices.MaxFunc(cells, func(a, b cell) int { return cmp.Compare(a.score, b.score) })
+				top = append(top, c)
+				cells = slices.DeleteFunc(cells, func(o cell) bool { return o.at.to(c.at) < 1000 })
 			}
 			sum := func(cs []cell) (n int) {
 				for _, c := range cs {
