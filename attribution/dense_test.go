@@ -12,7 +12,6 @@ import (
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/worldtest"
-	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -142,11 +141,8 @@ func (b *barrage) assess(t *testing.T) (named int) {
 // of the second battery north of the line.
 func inBarrages(t *testing.T, play func(t *testing.T, seed uint64, nations, liars int, secondY float64)) {
 	t.Parallel()
-	for i, r := range rosters {
+	for _, r := range rosters {
 		for name, secondY := range map[string]float64{"alone": 3_500, "duel": -3_500} {
-			if (i == 0) != (name == "duel") && !fullset.On() { // each roster and each kind of fire once
-				continue
-			}
 			for seed := range uint64(max(1, worldtest.Scenes(t, 1))) {
 				t.Run(fmt.Sprintf("%d nations, %s, seed %d", r.nations, name, seed), func(t *testing.T) {
 					t.Parallel()

@@ -16,7 +16,7 @@ func TestPlagiarist(t *testing.T) {
 	t.Parallel()
 	fullset.InCI(t)
 	j := newJudge(t, 4, nil)
-	for seed := range uint64(worldtest.Scenes(t, fullset.Size(6, 12))) {
+	for seed := range uint64(worldtest.Scenes(t, 12)) {
 		w := worldtest.New(seed, 4, 60, 25_000, 4_000)
 		w.Weather(6_000)
 		var shots []float64

@@ -32,14 +32,6 @@ func InCI(t testing.TB) {
 	}
 }
 
-// Size returns the size of a random sample, which is larger in the full set.
-func Size(ordinary, full int) int {
-	if On() {
-		return full
-	}
-	return ordinary
-}
-
 // OldestBeside is the commit of the oldest release whose nodes can share a network with this version. Before changing
 // it to a later commit, instruct operators to upgrade to an intermediate release first.
 const OldestBeside = "2b6a075"

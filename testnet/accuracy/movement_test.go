@@ -13,7 +13,7 @@ func TestMovementBlamesNobody(t *testing.T) {
 	fullset.InCI(t)
 	for _, liars := range []int{0, 2} {
 		right, struck := 0, 0
-		for seed := range uint64(fullset.Size(4, 8)) {
+		for seed := range uint64(8) {
 			table, err := scoreMovement(seed+1, liars)
 			if err != nil {
 				t.Fatal(err)
