@@ -41,7 +41,8 @@ func Command() *ucli.Command {
 					&ucli.BoolFlag{Name: "inquiries", Usage: "add inquiries, which officers decide on exhibits"},
 					&ucli.UintFlag{
 						Name: "rules", Value: treaty.DefaultRules,
-						Usage: "the `VERSION` of the tally's rules; Truceline 1.0 runs up to 2, 1.1 up to 3, and 1.2 up to 4",
+						Usage: "the `VERSION` of the tally's rules; " +
+							"Truceline 1.0 runs up to 2, 1.1 up to 3, and 1.2 up to 4",
 					},
 					&ucli.BoolFlag{Name: "real", Usage: "not an exercise: only REAL detections count"}, term.JSONFlag(),
 				},

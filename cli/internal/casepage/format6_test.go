@@ -43,7 +43,10 @@ func addGround(c *Case, seed uint64) {
 		case 1:
 			v.Outcome, v.Party, v.EndedAt = treaty.Breach, "B", later
 			v.Occupation = must(treaty.NewOccupation(treaty.Hash{1}, []treaty.Position{
-				at, {LatE7: at.LatE7 + 1e4 + r.Int64N(1e6), LonE7: at.LonE7}, {LatE7: at.LatE7, LonE7: at.LonE7 + 1e5}, at,
+				at,
+				{LatE7: at.LatE7 + 1e4 + r.Int64N(1e6), LonE7: at.LonE7},
+				{LatE7: at.LatE7, LonE7: at.LonE7 + 1e5},
+				at,
 			}))
 		default:
 			n := oneOf[uint32](r, 0, 3, 21, 40)
