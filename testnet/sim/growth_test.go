@@ -145,7 +145,7 @@ func TestGrowth(t *testing.T) {
 	measured, year := *growthTime, 365*24*time.Hour
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{
-			Seed: seed, Nations: *growthNations, Scenario: "busiest", MemTable: 4 << 20,
+			Seed: seed, Nations: *growthNations, Scenario: "busiest", MemTable: 4 << 20, addresses: onlyQUIC,
 			Accord: func(a *treaty.Accord) { a.Policy.WindowNs = int64(*growthWindow) },
 			Timing: raftnet.DefaultTiming(),
 		})

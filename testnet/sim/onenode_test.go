@@ -149,7 +149,7 @@ func playOneNode(t *testing.T, load *nodeLoad) time.Duration {
 	pprof.Do(ctx, pprof.Labels(standInLabel, "yes"), func(ctx context.Context) {
 		fix := treatytest.NewWith(nodeNations, func(a *treaty.Accord) { *a = *must(treaty.DecodeAccord(load.Accord)) })
 		dir := t.TempDir()
-		w = New(t, Options{Fixture: fix, Config: func(_ int, c *node.Config) {
+		w = New(t, Options{Fixture: fix, addresses: onlyQUIC, Config: func(_ int, c *node.Config) {
 			c.Dir, c.FS, c.Shared, c.CacheBytes, c.MemTableBytes, c.Timing = dir, vfs.Default, nil, 0, 0, raftnet.Timing{}
 			c.Tenure, c.TenureEntries = 48*time.Hour, 1<<40 // a stand-in cannot lead
 			c.Stagger = time.Nanosecond                     // a stand-in cannot propose an incident

@@ -219,7 +219,9 @@ func TestDiskCloners(t *testing.T) {
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		unheeding := func(w *World, i int) node.Tamper { return adversary.NewUnheeding(w.self(i)) }
-		w := New(t, Options{Seed: seed, Hostile: map[int]func(*World, int) node.Tamper{3: unheeding}})
+		w := New(t, Options{
+			Seed: seed, addresses: onlyQUIC, Hostile: map[int]func(*World, int) node.Tamper{3: unheeding},
+		})
 		w.StartAll()
 		w.Ready()
 		stop := w.Chatter(300 * time.Millisecond)
@@ -249,7 +251,7 @@ func TestDiskCloners(t *testing.T) {
 func TestCopiedDisk(t *testing.T) {
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed})
+		w := New(t, Options{Seed: seed, addresses: onlyQUIC})
 		w.StartAll()
 		w.Ready()
 		stop := w.Chatter(300 * time.Millisecond)

@@ -286,9 +286,9 @@ func (h *rehearsal) open(a *plot.Accord) *accord {
 	o.addresses = func(i int) []string {
 		switch {
 		case h.plot.Modelled:
-			return []string{tcpAddress(i)}
+			return onlyTCP(i)
 		case i%4 == 1: // a firewall blocks TCP
-			return []string{address(i)}
+			return onlyQUIC(i)
 		}
 		return []string{tcpAddress(i), address(i)}
 	}

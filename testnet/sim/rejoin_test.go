@@ -18,7 +18,7 @@ func TestQuickRestart(t *testing.T) {
 		t.Skip("4,500 records")
 	}
 	forEachSeed(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed})
+		w := New(t, Options{Seed: seed, addresses: onlyQUIC})
 		w.StartAll()
 		w.Ready()
 		for k := range 4500 {

@@ -136,6 +136,10 @@ func address(i int) string {
 
 func tcpAddress(i int) string { return "/ip4/" + simnet.IntToPublicIPv4(i).String() + "/tcp/9000" }
 
+func onlyTCP(i int) []string { return []string{tcpAddress(i)} }
+
+func onlyQUIC(i int) []string { return []string{address(i)} }
+
 // plugTCP is like plugLimited, and also gives nation i the simulated TCP instead of the operating system's.
 func (w *wire) plugTCP(i, bitsPerSecond int) []libp2p.Option {
 	if bitsPerSecond != 0 {

@@ -42,7 +42,8 @@ type Options struct {
 	// Bandwidth maps a nation's index to its link's capacity in bits per second, in each direction. The default is 100
 	// Mbit/s.
 	Bandwidth map[int]int
-	// addresses, if not nil, returns nation i's addresses, which may include TCP. By default nodes use only QUIC.
+	// addresses, if not nil, returns nation i's addresses. The default is TCP, which real nodes prefer. With a
+	// Bandwidth it is QUIC, because only its simulated links drop packets when their queue is full.
 	addresses func(i int) []string
 	// `model` replaces the judge, unless it is nil.
 	model search.Model
@@ -149,6 +150,11 @@ func New(t testing.TB, o Options) *World {
 	if o.MemTable == 0 {
 		o.MemTable = 64 << 10
 	}
+	if o.addresses == nil {
+		if o.addresses = onlyTCP; len(o.Bandwidth) > 0 {
+			o.addresses = onlyQUIC
+		}
+	}
 	w := &World{
 		t: t, opts: o, rng: rand.New(rand.NewPCG(o.Seed, 1)), wire: newWire(o.Nations+1, o.OneWay),
 		keys: treatytest.New(o.Nations).Keys, log: &journal{}, ackedAt: map[treaty.Hash]time.Time{},
@@ -230,15 +236,9 @@ func (w *World) powerOn(s *seat) {
 
 // config returns the configuration for the next start of a nation's node.
 func (w *World) config(s *seat) (node.Config, error) {
-	peers, plug := map[treaty.Nation][]string{}, w.wire.plugLimited(w.opts.Bandwidth[s.i])
+	peers, plug := map[treaty.Nation][]string{}, w.wire.plugTCP(s.i, w.opts.Bandwidth[s.i])
 	for _, s := range w.seats {
-		peers[s.nation] = []string{address(s.i)}
-	}
-	if w.opts.addresses != nil {
-		for _, s := range w.seats {
-			peers[s.nation] = w.opts.addresses(s.i)
-		}
-		plug = w.wire.plugTCP(s.i, w.opts.Bandwidth[s.i])
+		peers[s.nation] = w.opts.addresses(s.i)
 	}
 	clock, err := sensorio.NewClock(time.Now(), treaty.TimeOf(time.Now()).Add(w.opts.Offset[s.i]), 1)
 	if err != nil {
