@@ -105,6 +105,9 @@ func (x *clusterIndex) insert(j Judged) []*cluster {
 	if v.Flight != nil {
 		references[len(references)-1] = v.Flight.Passage
 	}
+	if isOnArea(v) { // such verdicts are few, and may concern one strike although they are hours apart
+		references[len(references)-1] = treaty.HashOf([]byte("areas"))
+	}
 	for _, id := range references {
 		if other := x.byReference[id]; other != nil {
 			link(other)

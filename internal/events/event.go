@@ -93,6 +93,8 @@ type Member struct {
 	sensed *treaty.Verdict // the last verdict on the act that rests on sensors, or nil
 	// doubtedShot is true if the sensors found a shot, and an inquiry has not confirmed its party.
 	doubtedShot bool
+	// repeatsHarm is true if another verdict of the occurrence may have reports of the same victims (see linkAreas).
+	repeatsHarm bool
 	// released is true if the verdict is counted as in the case pages of formats 4 and 5.
 	released bool
 }

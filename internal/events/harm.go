@@ -114,7 +114,11 @@ func countHarm(members []*Member) *treaty.HarmCount {
 		}
 		for w, numbers := range latest {
 			ends := sums[w]
-			ends[m.end()] = combine(ends[m.end()], numbers, func(a, b int64) int64 { return a + b })
+			if m.repeatsHarm { // an area has no shots, so their sum is free
+				ends[0] = combine(ends[0], numbers, func(x, y int64) int64 { return max(x, y) })
+			} else {
+				ends[m.end()] = combine(ends[m.end()], numbers, func(a, b int64) int64 { return a + b })
+			}
 			sums[w] = ends
 		}
 		net = stricter(net, m.Reports.Net)

@@ -12,9 +12,19 @@ import (
 // The verdicts may be in any order, and should include the superseded ones. To get the events of a period, also pass
 // the verdicts of the day before and the day after, and keep the events whose Time is in the period.
 func Join(judged []Judged) []Event {
+	g := joinWithCorrections(judged)
+	g.linkAreas()
+	return g.list()
+}
+
+// JoinForFormat6 is like Join, but counts the victims of a strike once for each inquiry into its area, as version 1.3.0
+// did. Use it only for case pages.
+func JoinForFormat6(judged []Judged) []Event { return joinWithCorrections(judged).list() }
+
+func joinWithCorrections(judged []Judged) *groups {
 	g := join(mergeTwins(standingMembers(judged), haveOneOrigin))
 	g.joinCorrected()
-	return g.list()
+	return g
 }
 
 // JoinForFormat5 is like Join, but returns the events as version 1.2 did, which can count the victims of a round twice

@@ -42,7 +42,7 @@ func (c *Case) Events(format Format) []events.Event {
 		return t >= c.Period.From && (!ended || t <= end)
 	}
 	outside := func(e events.Event) bool { return !slices.ContainsFunc(e.Members, inPeriod) }
-	join := events.Join
+	join := events.JoinForFormat6
 	if format < Format5 {
 		join = events.JoinAsReleased
 	} else if format == Format5 {

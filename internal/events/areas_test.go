@@ -1,0 +1,46 @@
+package events
+
+import (
+	"testing"
+
+	"truceline/treaty"
+)
+
+// Would catch victims who count once for each inquiry into their strike, and a toll that is lost because another
+// place or another proven strike has an inquiry too.
+func TestInquiriesIntoOneAreaHaveOneToll(t *testing.T) {
+	t.Parallel()
+	type inquiry struct {
+		second, northKm int
+		party           treaty.Party
+	}
+	for name, c := range map[string]struct {
+		inquiries []inquiry
+		dead      int
+	}{
+		"one decides the act":  {[]inquiry{{0, -90, ""}, {7200, -90, "A"}}, 6},
+		"none decides it":      {[]inquiry{{0, -90, ""}, {60, -90, ""}, {120, -90, ""}}, 6},
+		"two places":           {[]inquiry{{0, -90, ""}, {60, -95, "A"}}, 12},
+		"two proven strikes":   {[]inquiry{{0, -90, ""}, {60, -90, "A"}, {7200, -90, "A"}}, 12},
+		"a period after a hit": {[]inquiry{{0, -90, "A"}, {7200, -90, ""}}, 12},
+	} {
+		var n night
+		for i, q := range c.inquiries {
+			id := string(rune('a' + i))
+			n.add(id, q.second, q.northKm, treaty.ClassUndetermined, q.party).Basis = treaty.BasisInquiry
+			n.confirmDead(id, 6)
+		}
+		day := NewDay(treaty.DayOf(n.judged[0].Verdict.Time))
+		for _, j := range n.judged {
+			day.Add(j)
+			day.Events()
+		}
+		dead := func(list []Event) int { return Count(twoParties, list).Harm.Confirmed.Killed }
+		if whole, stepwise := dead(Join(n.judged)), dead(day.Events()); whole != c.dead || stepwise != c.dead {
+			t.Errorf("%s: %d dead, and %d on the day's page; want %d", name, whole, stepwise, c.dead)
+		}
+		if got := dead(JoinForFormat6(n.judged)); got != 6*len(c.inquiries) {
+			t.Errorf("%s: a released page changes to %d dead", name, got)
+		}
+	}
+}
