@@ -63,6 +63,7 @@ type matcher struct {
 	net       *treaty.Network
 	standing  []report.Judged
 	unsourced []treaty.Hash
+	unproven  map[treaty.Hash]string                // see unprovenCorrections
 	end       treaty.Time                           // the time up to which the ledger is complete
 	coverage  map[treaty.Time][]report.CoveredClass // by day
 	places    *gazetteer.List
@@ -97,6 +98,7 @@ func verdictMatch(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	m.unproven = unprovenCorrections(c, m.client, client.Filter{}, all.Verdicts)
 	if !all.signed.IsZero() {
 		m.end = treaty.TimeOf(all.signed)
 	}
@@ -212,6 +214,9 @@ func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) 
 	}
 	if slices.Contains(m.unsourced, found.ID) {
 		notes = append(notes, english.Text("corrected.unsourced"))
+	}
+	if note := m.unproven[found.ID]; note != "" {
+		notes = append(notes, note)
 	}
 	if found.Caveat != "" {
 		notes = append(notes, english.Text("match.caveat."+string(found.Caveat)))

@@ -28,6 +28,12 @@ func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit i
 	if err != nil {
 		return nil, err
 	}
+	notes := unprovenCorrections(c, cl, chosen, ledger.Verdicts)
+	for _, v := range ledger.Verdicts {
+		if note := notes[v.ID]; note != "" {
+			term.Paragraph(c.App.ErrWriter, "", v.ID.Short()+": "+note)
+		}
+	}
 	return ledger.VerdictList, nil
 }
 
