@@ -106,8 +106,11 @@ func (w *blindWatch) run(ctx context.Context) {
 func (w *blindWatch) advance(ctx context.Context, until treaty.Time) error {
 	net, s := w.cfg.Net, &w.state
 	inherited := w.inherit(until)
+	// After the restart of a handover, the successor may inherit the stored state before this node has caught up.
+	handsOver := false
 	if end := w.termEnd(); end != 0 {
 		until = min(until, minuteOf(end))
+		handsOver = until > w.savedAt && end.Sub(until) < blindSaveEvery
 	}
 	interrupted := until.Sub(s.Next) > longestStep
 	// Start before the horizon after a long outage, so that the Monitor learns that minutes went unread.
@@ -119,7 +122,7 @@ func (w *blindWatch) advance(ctx context.Context, until treaty.Time) error {
 	same := slices.EqualFunc(before.Sectors, s.Monitor.Sectors, func(a, b cover.BlindSector) bool {
 		return a.ID == b.ID && a.Km == b.Km
 	})
-	if same && !inherited && (len(s.Monitor.Sensors) == 0 || s.Next.Sub(w.savedAt) < blindSaveEvery) {
+	if same && !inherited && !handsOver && (len(s.Monitor.Sensors) == 0 || s.Next.Sub(w.savedAt) < blindSaveEvery) {
 		return nil
 	}
 	raw, err := json.Marshal(s)
