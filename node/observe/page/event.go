@@ -34,7 +34,11 @@ func (b *Builder) Event(r *Request) (*Page, error) {
 		return nil, err
 	}
 	l := b.in(r.Lang)
-	if earlier := e.Member(e.Lead).Accord; !earlier.IsZero() && e.Time < l.accord.Founded {
+	earlier := e.Member(e.Lead).Accord
+	spansAccords := slices.ContainsFunc(e.Members, func(m events.Member) bool {
+		return m.Accord != earlier && (!m.Accord.IsZero() || m.Verdict.Time >= l.accord.Founded)
+	})
+	if !earlier.IsZero() && e.Time < l.accord.Founded && !spansAccords {
 		// Both accords judge an act near the change, and the earlier accord's site does not know the later verdict.
 		same := *r
 		same.Path = "event/" + e.Lead.String()

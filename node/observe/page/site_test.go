@@ -225,6 +225,14 @@ func TestEventThatTwoAccordsJudged(t *testing.T) {
 	if to := w.Request(http.MethodGet, "/event/"+ids[1]).Header().Get("Location"); !strings.Contains(to, "event/"+ids[0]) {
 		t.Errorf("the later verdict's event is at %q, and the earlier verdict is %s", to, ids[0])
 	}
+	// The gun goes on firing, of which the earlier accord's site knows nothing.
+	w.Advance(time.Minute)
+	w.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{})
+	later := w.Publish().ID.String()
+	page := w.Request(http.MethodGet, "/event/"+later).Body.String()
+	if !strings.Contains(page, "verdict/"+ids[0]) || !strings.Contains(page, "verdict/"+later) {
+		t.Errorf("the event's page lacks the rounds of one accord: %.300s", page)
+	}
 }
 
 // Would catch a count that claims to cover a breach whose checkpoint is certified, but lacks its cosignatures.
