@@ -1,5 +1,5 @@
 // Package sim runs whole networks in virtual time (testing/synctest): real nodes, Raft and libp2p over a simulated
-// wire, with Pebble on an in-memory disk that can lose power.
+// wire, with Pebble on an in-memory disk that can lose power. Nodes connect over TCP unless a test needs QUIC.
 //
 // A World cuts and throttles links, cuts the power during writes, skews clocks and plays scenarios. At the end it heals
 // all faults, stops the nodes, reopens their disks and runs testnet.Check on the stored data. Options.Hostile gives
@@ -36,9 +36,11 @@
 //     file of the archive or the raw log, dead sensors, unreadable and late messages, a low or full disk, a locked key
 //     agent, and a clock so fast that its seals are refused. Brief power cuts come in the middle of a write, right
 //     after an acknowledgement or a seal, and during a handover.
+//   - Defects of equipment, which excuse no delay: a failed second copy, an unmounted archive, a disconnected source,
+//     deleted key files, a missed backup and an expired certificate.
 //   - A change of accord: a nation may join or leave, the line may move, and the draft may fail.
 //   - Hostile nations: up to f, and one in a stretch. Their nodes have a behaviour of testnet/adversary, their sensors
-//     may lie, and their officers work against the others. They may also go dark.
+//     may lie, and their officers work against the others. They may also go dark, or help with no verdict.
 //   - Officers, who report harm, review events, file notices, request consultations, withdraw verdicts (also an ended
 //     accord's), and hold inquiries: early, late, twice, on the same subject, and without a result.
 //   - An auditor, who checks a saved ledger and the witnesses' recordings.

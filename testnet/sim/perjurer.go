@@ -15,7 +15,8 @@ import (
 
 // perjurer is the node of a nation whose sensors lie. It proposes only half of its incidents. It misplaces those, and
 // every event that it attests, in one direction after the other. It turns every third BREACH against the other party,
-// and tries to reopen the others. Two in five of its attestations cite only one detection.
+// and tries to reopen the others, and incursions. Two in five of its attestations cite only one detection. Its
+// determinations ignore that their subject has been superseded.
 type perjurer struct {
 	lies     atomic.Int64
 	breaches chan *treaty.Attestation // the breaches to reopen; further ones are dropped while it is full
@@ -31,9 +32,13 @@ func (p *perjurer) Run(ctx context.Context, h node.AdversaryAPI) error {
 			return nil
 		case b := <-p.breaches:
 			if a := &b.Assessment; sleep.For(ctx, 20*time.Second) {
-				_, _ = h.Submit(ctx, &treaty.Incident{ // a refusal does the liar no harm
+				again := &treaty.Incident{
 					Time: a.Time, Position: a.Position, Class: a.Class, Cites: a.Cites, Amends: b.Incident,
-				})
+				}
+				if a.Incursion != nil {
+					again.IncursionFrom = a.Incursion.CameFrom
+				}
+				_, _ = h.Submit(ctx, again) // a refusal does the liar no harm
 			}
 		}
 	}
@@ -54,6 +59,10 @@ func (p *perjurer) Author(body treaty.Body) treaty.Body {
 			return &treaty.Remark{Text: "Nothing to report."}
 		}
 		return &lie
+	case *treaty.Determination:
+		stale := *b
+		stale.Successor = treaty.Hash{}
+		return &stale
 	case *treaty.Attestation:
 		lie := *b
 		a := &lie.Assessment
@@ -63,7 +72,7 @@ func (p *perjurer) Author(body treaty.Body) treaty.Body {
 		}
 		if a.Finding == treaty.Breach && n%3 == 0 {
 			a.Party = plot.Other(a.Party)
-		} else if a.Finding == treaty.Breach {
+		} else if a.Finding == treaty.Breach || a.Incursion != nil {
 			select {
 			case p.breaches <- b:
 			default:

@@ -53,7 +53,7 @@ func (k Rehearsal) Draw(seed uint64, sizes []int) *Run {
 		Nations: r.Nations, Modelled: k.Protocol, DrawCast: drawCast,
 		Leaders:   append([]string{"censor:NATION", "zombie", "idler", "mumbler", "favourer"}, adversary.Laggards...),
 		Witnesses: []string{"silent", "withholder", "plagiarist", "copycat"},
-		Rules:     []uint32{2, 3, 4, 4, treaty.NewestRules},
+		Rules:     []uint32{2, 3, 4, treaty.NewestRules},
 	}
 	switch {
 	case k.Decade:
@@ -132,6 +132,7 @@ func (r *Run) rehearse(t *testing.T) {
 	r.figures.Verdicts += len(h.inForce.Verdicts(h.inForce.honest()[0]))
 	h.inForce.unload = h.stopComputers
 	h.inspect(h.inForce)
+	h.checker.ExpectReceived()
 	r.figures.Virtual, r.figures.Acknowledged = h.now().Sub(r.plot.Start), h.checker.Receipts()
 	for _, p := range h.checker.Outcomes() {
 		if p.Broken() {
@@ -183,7 +184,7 @@ func (r *Run) newRehearsalFor(t *testing.T) *rehearsal {
 	}
 	h.checker = promise.New(r.plot, h.tools)
 	h.people, err = people.New(people.Config{
-		Plot: r.plot, Tools: h.tools, Checker: h.checker, Dir: t.TempDir(), Say: h.say,
+		Plot: r.plot, Tools: h.tools, Checker: h.checker, Dir: t.TempDir(), Say: h.say, Fail: t.Errorf,
 		Cue: func(k treaty.Nation, cue plot.Cue) { h.cue(k, cue) },
 	})
 	if err != nil {
@@ -204,7 +205,8 @@ func (h *rehearsal) begin() {
 	}
 	for _, k := range first.Nations {
 		if p.IsHostile(k) {
-			h.say("%s is hostile: %s; it lies about events: %t", k, p.Hostile[k], slices.Contains(p.Liars, k))
+			h.say("%s is hostile: %s; it lies about events: %t; it shirks: %t", k, p.Hostile[k],
+				slices.Contains(p.Liars, k), slices.Contains(p.Shirkers, k))
 		}
 		if bits := p.ThinLinks[k]; bits != 0 {
 			h.say("%s has a link of %d Mbit/s", k, bits/1_000_000)
@@ -243,7 +245,9 @@ func (h *rehearsal) startSensors() (stop func()) {
 			if len(h.faultsAt(k, plot.Pause)) > 0 || !send(lines) {
 				return false
 			}
-			h.checker.Detected(k, bytes.Count(lines, []byte("\n")))
+			if h.plot.Modelled { // in the full tier, nodes thin the radars' tracks
+				h.noteDetections(k, lines)
+			}
 			if h.cue(k, plot.OnDetections); bytes.Contains(lines, []byte(`"arrival"`)) {
 				time.AfterFunc(sealedAfter, func() { h.cue(k, plot.OnSeal) })
 			}
@@ -275,10 +279,14 @@ func (h *rehearsal) open(a *plot.Accord) *accord {
 	for i, k := range a.Nations {
 		if h.plot.IsHostile(k) {
 			o.Hostile[i] = func(w *World, i int) node.Tamper {
-				if slices.Contains(h.plot.Liars, k) {
-					return adversary.All{newPerjurer(), w.newTamper(i, h.plot.CastUnder(a, k))}
+				cast := w.newTamper(i, h.plot.CastUnder(a, k))
+				switch {
+				case slices.Contains(h.plot.Liars, k):
+					return adversary.All{newPerjurer(), cast}
+				case slices.Contains(h.plot.Shirkers, k):
+					return adversary.All{shirker{}, cast}
 				}
-				return w.newTamper(i, h.plot.CastUnder(a, k))
+				return cast
 			}
 		}
 		o.Bandwidth[i] = h.plot.ThinLinks[k]
@@ -323,6 +331,7 @@ func (h *rehearsal) configure(cfg *node.Config) {
 	cfg.Tenure = h.plot.Tenure
 	disk := cfg.FS.(recyclingFS).d
 	h.equip(cfg, disk)
+	h.exposeToDefects(cfg)
 	cfg.OpenListener = func(_, address string) (net.Listener, error) { return h.tools.Net.Listen(address, disk.hasPower) }
 	cfg.FS = measuredFS{cfg.FS, func() uint64 { return h.freeSpace(k) }}
 	cfg.Receivers = []alert.Receiver{&promise.Pager{Checker: h.checker, HasPower: disk.hasPower}}

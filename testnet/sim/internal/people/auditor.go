@@ -81,10 +81,28 @@ func (p person) proveInquiries() {
 		if q.State == treaty.InquiryRequested || q.Accord != p.accord().Net.Digest {
 			continue
 		}
-		folder := p.newPath("inquiry")
-		err := p.Tools.RunAt(p.ctx, k, nil, "inquiry", "export", q.ID.String(), "--out", folder)
-		if p.Checker.Proved(fmt.Sprintf("%s cannot export inquiry %s", k, q.ID.Short()), err) {
-			p.verify("an exported inquiry", "inquiry", "verify", folder, "--policy", p.founding(p.accord()))
+		p.fetchExhibits(k, q.ID.String())
+		p.Checker.Proved(fmt.Sprintf("%s cannot export inquiry %s", k, q.ID.Short()), p.proveInquiry(k, q.ID.String()))
+	}
+}
+
+// proveInquiry exports an inquiry of the accord in force, and verifies its folder. It returns the error of the export.
+func (p person) proveInquiry(k treaty.Nation, id string) error {
+	folder, a := p.newPath("inquiry"), p.accord()
+	err := p.Tools.RunAt(p.ctx, k, nil, "inquiry", "export", id, "--out", folder)
+	if err == nil && a == p.accord() {
+		p.verify("an exported inquiry", "inquiry", "verify", folder, "--policy", p.founding(a))
+	}
+	return err
+}
+
+// fetchExhibits has nation k fetch the files of the honest nations' exhibits in an inquiry.
+func (p person) fetchExhibits(k treaty.Nation, id string) {
+	var f caseFile
+	p.Checker.Proved("an inquiry cannot be read", p.Tools.RunAt(p.ctx, k, &f, "inquiry", "show", id))
+	for _, x := range f.Exhibits {
+		if !p.Plot.IsHostile(x.Nation) {
+			p.Checker.Fetched(x.Nation, p.Tools.RunAt(p.ctx, k, nil, "inquiry", "get", id, x.ID.String()))
 		}
 	}
 }

@@ -5,13 +5,15 @@ import (
 	"strconv"
 	"time"
 
+	"truceline/internal/sleep"
 	"truceline/testnet/sim/internal/access"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/testnet/sim/internal/promise"
 	"truceline/treaty"
 )
 
-// correctEvent waits for a barrage's further rounds. Officers then withdraw its whole event, or inquire into it.
+// correctEvent waits for a barrage's further rounds. Officers then withdraw its last round or its whole event, or
+// inquire into the event.
 func (p person) correctEvent(act *plot.Act, first verdict) {
 	if !p.pause(45*time.Second, 2*time.Minute) {
 		return
@@ -22,8 +24,14 @@ func (p person) correctEvent(act *plot.Act, first verdict) {
 			last = v
 		}
 	}
+	if last.ID != first.ID && p.chance(0.3) {
+		for _, k := range nations {
+			p.spawn(func(p person) { p.withdraw(k, last, 0) })
+		}
+		return
+	}
 	if p.accord().Net.Accord.Policy.CorrectsEvents() && p.chance(0.6) {
-		q := inquiry{act: act, clause: last.Clause, doubts: []treaty.Finding{treaty.NoBreach}[:min(1, p.IntN(4))]}
+		q := inquiry{act: act, clause: last.Clause, doubts: []treaty.Finding{treaty.NoBreach}[:min(1, p.IntN(3))]}
 		p.hold(q, []string{last.ID.String(), "--event", "--question", "Who fired?" + promise.WholeEvent})
 		return
 	}
@@ -65,6 +73,11 @@ func (p person) recant(q inquiry, filers []treaty.Nation) {
 		f, pending = p.look(filers[0], q, 15*time.Second, 30*time.Second)
 	}
 	if f.Decision.Verdict == nil || f.Decision.Outcome != treaty.Breach {
+		return
+	}
+	// The doubt may arise only under the successor.
+	if next := p.Plot.InForce(p.Plot.End); next != p.accord() && p.chance(0.7) &&
+		!sleep.For(p.ctx, next.From.Sub(now())+2*time.Minute) {
 		return
 	}
 	for _, x := range f.Exhibits {

@@ -91,6 +91,8 @@ func (p person) deliberate(a *plot.Accord, c consultation) {
 			case slices.Contains(inFavour, k):
 				if p.consult(k, a, c, majority); p.chance(0.15) {
 					p.consult(k, a, c, no)
+				} else if terms.Full() < time.Hour && p.chance(0.25) && sleep.For(p.ctx, terms.Full()-30*time.Second) {
+					p.consult(k, a, c, majority) // it renews its answer after the round
 				}
 			case p.chance(0.4) && terms.Full() < time.Hour:
 				if sleep.For(p.ctx, terms.Full()-10*time.Second) {
@@ -137,6 +139,9 @@ func (p person) fileAnswer(a *plot.Accord, c consultation, file string) (filed b
 	// The public log may not show yet that the consultation has closed, and the entry that closes it may not be FINAL.
 	if refusals < len(nations) || !sleep.For(p.ctx, 10*time.Second) {
 		return false
+	}
+	if now() < a.Judged && strings.Contains(err.Error(), "file it again") { // no node has changed over yet
+		return p.fileAnswer(a, c, file)
 	}
 	list, _ := access.JSON[struct{ Consultations []consultation }](
 		p.Tools.GetLedger(p.ctx, nations[0], a.Net.Digest, "/v1/consultations"))

@@ -133,7 +133,7 @@ func (p person) workOn(q inquiry, nations []treaty.Nation) {
 			}
 		})
 	}
-	if p.chance(0.5) {
+	if p.chance(0.65) {
 		p.spawn(func(p person) { p.recant(q, nations[len(nations)-1-min(1, p.IntN(3)):]) })
 	}
 	p.everyNation(func(p person, k treaty.Nation) {
@@ -174,7 +174,7 @@ func (p person) look(k treaty.Nation, q inquiry, least, most time.Duration) (f c
 // later, and some adopt a colleague's determination. All vote again if their vote lapses because the verdict that it
 // was about has been superseded.
 func (p person) examine(k treaty.Nation, q inquiry) {
-	hasty, done := p.chance(0.5) && q.act.Kind != plot.Column, false // everybody knows of an invasion
+	hasty, done := p.chance(0.3) && q.act.Kind != plot.Column, false // everybody knows of an invasion
 	f, pending := p.look(k, q, 15*time.Second, time.Minute)
 	for ; pending; f, pending = p.look(k, q, 20*time.Second, 3*time.Minute) {
 		if done && f.yields(q) && slices.ContainsFunc(f.Determinations,
@@ -207,6 +207,12 @@ func (p person) examine(k treaty.Nation, q inquiry) {
 			done = p.adopt(k, q, f, f.Determinations[agreed])
 		default:
 			done = p.accuse(k, q, f, q.act.Party, sources...)
+			if done && p.chance(0.3) { // the officer files it again, with other words
+				p.accuse(k, q, f, q.act.Party, sources...)
+			}
+		}
+		if done && p.chance(0.15) && p.pause(3*time.Second, 9*time.Second) && p.accord().Before == nil {
+			p.tolerate("export of an inquiry", p.proveInquiry(k, q.id))
 		}
 	}
 }
@@ -231,6 +237,7 @@ func (p person) sabotage(k treaty.Nation, q inquiry) {
 				p.accuse(k, q, f, plot.Other(q.act.Party), "--exhibit", "all")
 			}
 		case doubt >= 0 && p.adopt(k, q, f, f.Determinations[doubt]):
+		case try == 2 && p.accuse(k, q, f, q.act.Party, "--exhibit", "all"): // it may complete a quorum
 		case len(f.Lapsed) > 0: // the node refuses to copy a vote that no longer counts, so cast a new one
 			p.doubt(k, q, f, treaty.Inconclusive, "Who knows?")
 		}
@@ -244,7 +251,7 @@ func (p person) sabotage(k treaty.Nation, q inquiry) {
 
 func (p person) accuse(k treaty.Nation, q inquiry, seen caseFile, party treaty.Party, exhibits ...string) bool {
 	flags := append(exhibits, "--finding", "breach", "--party", string(party), "--clause", string(q.clause),
-		"--text", "The fragments are theirs.")
+		"--text", fmt.Sprintf("%d fragments are theirs.", 2+p.IntN(1000)))
 	if seen.Subject.ID.IsZero() {
 		flags = append(flags, "--class", "missile", "--time", stamp(q.act.At))
 	}
@@ -255,7 +262,7 @@ func (p person) accuse(k treaty.Nation, q inquiry, seen caseFile, party treaty.P
 // doubt signs a determination that names no party.
 func (p person) doubt(k treaty.Nation, q inquiry, seen caseFile, f treaty.Finding, why string, exhibits ...string) bool {
 	p.Checker.Determining(k, q.id, f, "")
-	word := strings.ReplaceAll(strings.ToLower(string(f)), "_", "-")
+	word := strings.ReplaceAll(strings.ToLower(f.String()), "_", "-")
 	return p.determine(k, q, seen, word+". "+why, append(exhibits, "--finding", word, "--text", why)...)
 }
 

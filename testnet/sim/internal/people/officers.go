@@ -18,6 +18,7 @@ import (
 type verdict struct {
 	ID              treaty.Hash
 	Index           uint64
+	Role            string // in an event
 	*treaty.Verdict `json:"verdict"`
 }
 
@@ -34,7 +35,8 @@ func (p person) watchVerdicts() {
 		_ = p.Tools.Run(p.ctx, &list, "verdict", "list", "--outcome", "BREACH", "--limit", "40", "--from",
 			p.Tools.Sites[k].Public)
 		for _, v := range slices.Backward(list.Verdicts) {
-			if act := p.Plot.ActOf(v.Verdict); act != nil && v.Basis != treaty.BasisInquiry && !handled[act] {
+			act := p.Plot.ActOf(v.Verdict)
+			if act != nil && !act.Routine && v.Basis != treaty.BasisInquiry && !handled[act] {
 				handled[act] = true
 				p.Say("verdict %s is public: BREACH by %s at %s", v.ID.Short(), v.Party, plot.Clock(v.Time))
 				// Each act has its own generator, so that the reaction does not depend on which poll finds the verdict.
@@ -57,7 +59,7 @@ func (p person) react(act *plot.Act, v verdict) {
 	if act.Party != "" && (disputed || p.chance(0.15)) {
 		p.inquire(act, v.Clause, v.ID.String())
 	}
-	if act.Party != "" && !disputed && p.chance(0.3) {
+	if act.Party != "" && (!disputed && p.chance(0.3) || act.Kind == plot.Barrage && p.chance(0.7)) {
 		p.spawn(func(p person) { p.correctEvent(act, v) })
 	}
 	if act.Killed > 0 {
@@ -117,11 +119,21 @@ func (p person) reportHarm(k treaty.Nation, act *plot.Act, first treaty.Hash, so
 		_, ok := p.insist(k, append(args, p.inLedgerOf(k, under)...)...)
 		return ok
 	}
-	if killed > 1 && p.chance(0.2) { // the first count is incomplete
-		report(killed - 1)
+	if killed > 1 && p.chance(0.5) && report(killed-1) { // the first count is incomplete
+		if !p.pause(time.Minute, 4*time.Minute) {
+			return
+		}
+		_, _ = p.Tools.GetPublic(p.ctx, k, "/v1/today")
 	}
 	if report(killed) {
 		p.Say("%s reports %d dead under verdict %s", k, killed, under.ID.Short())
+		hit := slices.IndexFunc(event.Verdicts, func(v verdict) bool {
+			return v.Role == "impact" && p.Plot.ActOf(v.Verdict) == act
+		})
+		if under.Role == "fire" && hit >= 0 && p.chance(0.5) { // the same victims, under the impact too
+			under = event.Verdicts[hit]
+			report(killed)
+		}
 		if p.pause(3*time.Second, 6*time.Second) { // the officer looks whether the report has arrived
 			_, _ = p.Tools.GetPublic(p.ctx, k, "/v1/today")
 		}

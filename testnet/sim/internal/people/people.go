@@ -8,11 +8,13 @@ package people
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -33,6 +35,8 @@ type Config struct {
 	Dir string
 	// Say adds a line to the readable account of the rehearsal.
 	Say func(format string, args ...any)
+	// Fail reports a mistake of the rehearsal itself.
+	Fail func(format string, args ...any)
 	// Cue is called at once when a nation's node has acknowledged something, so that a fault can follow.
 	Cue func(treaty.Nation, plot.Cue)
 }
@@ -151,9 +155,17 @@ func (p person) shuffled(nations []treaty.Nation) []treaty.Nation {
 // receipt is the output of a command that signs a record.
 type receipt struct{ Record, Inquiry, Notice treaty.Hash }
 
+// wrongUsage is the exit code of a command that is malformed.
+const wrongUsage = 2
+
 // sign runs a command that signs a record in a nation's name.
 func (p person) sign(k treaty.Nation, args ...string) (r receipt, err error) {
 	err = p.Tools.RunAt(p.ctx, k, &r, args...)
+	f, failed := errors.AsType[*access.Failure](err)
+	mayBeStale := p.Plot.IsHostile(k) || slices.Contains(args, "--adopt")
+	if failed && f.Code == wrongUsage && strings.Contains(f.Messages, "--") && !mayBeStale {
+		p.Fail("%s gives a wrong flag, so this habit tests nothing: %v", k, err)
+	}
 	if err == nil && !r.Record.IsZero() {
 		p.acknowledged(k, r.Record, slices.Equal(args[:2], []string{"inquiry", "add"}))
 	}

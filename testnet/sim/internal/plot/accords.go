@@ -64,7 +64,7 @@ func (d *drawer) drawNetwork() {
 	n := d.opts.Nations
 	d.Nations = slices.Clone(treatytest.Names[:n])
 	d.inForce = &Accord{Nations: slices.Clone(d.Nations), Rules: pick(d.dice, d.opts.Rules...)}
-	if d.theme.long && d.chance(0.75) { // older rules promise little in an outage
+	if d.chance(0.4) || d.theme.long && d.chance(0.9) { // older rules promise little in an outage
 		d.inForce.Rules = d.recentRules()
 	}
 	d.Accords = []*Accord{d.inForce}
@@ -93,7 +93,9 @@ func (d *drawer) drawNetwork() {
 	}
 }
 
-func (d *drawer) recentRules() uint32 { return pick(d.dice, d.opts.Rules[len(d.opts.Rules)-2:]...) }
+func (d *drawer) recentRules() uint32 {
+	return d.opts.Rules[len(d.opts.Rules)-pick(d.dice, 1, 1, 1, 2)]
+}
 
 func (d *drawer) drawTerms() {
 	const day = 24 * time.Hour
@@ -102,11 +104,14 @@ func (d *drawer) drawTerms() {
 		Publish: []treaty.Publish{treaty.PublishEverything, treaty.PublishFindings}[d.Seed%2],
 		Horizon: pick(d.dice, usual, usual, shortHorizon), Silence: d.land.Sensors.StatusEvery + 20*time.Second,
 		shelling: treaty.Trigger{
-			ID: "shelling", Clauses: []treaty.ClauseID{"1"}, Quarters: pick[uint32](d.dice, 1, 1, 2), WithinNs: int64(day),
-			Stretches: pick[uint32](d.dice, 0, 0, 0, 0, 0, 2),
+			ID: "shelling", Clauses: []treaty.ClauseID{"1"}, Quarters: 1, WithinNs: int64(day),
+			Stretches: pick[uint32](d.dice, 0, 0, 0, 2),
 		},
 		answers:         treaty.Answers{FirstNs: int64(day), FullNs: int64(3 * day)},
 		inquiriesWithin: pick(d.dice, day, day, day, 150*time.Second),
+	}
+	if d.spansQuarters && d.chance(0.7) {
+		d.shelling.Quarters = 2
 	}
 	if d.outlastsTrigger {
 		d.shelling.Quarters, d.shelling.WithinNs = 2, int64(pick(d.dice, 2*treaty.Quarter, 3*treaty.Quarter))
@@ -114,7 +119,7 @@ func (d *drawer) drawTerms() {
 	}
 	if d.theme.long {
 		d.Horizon = usual
-	} else if d.theme.late {
+	} else if d.theme.late || d.theme.aftermath {
 		d.Horizon = shortHorizon
 	}
 	if d.chance(0.6) {
@@ -183,13 +188,13 @@ func (d *drawer) drawHostile() {
 	wanted := 1 + d.IntN(Faulty(len(d.Nations)))
 	if d.theme.hostile {
 		wanted = Faulty(len(d.Nations))
-	} else if d.chance(0.25) && d.theme.kind != "" {
+	} else if d.chance(0.12) && d.theme.kind != "" || d.theme.aftermath && d.Modelled {
 		wanted = 0
 	}
 	if d.theme.kind == Replacement || d.theme.kind == WrongClock { // these faults need a spare honest nation
 		wanted = min(wanted, Faulty(len(d.Nations))-1)
 	}
-	candidates, leaders := shuffled(d.dice, d.Nations), d.chance(0.4)
+	candidates, leaders := shuffled(d.dice, d.Nations), d.chance(0.55)
 	if leaders || d.theme.hostile {
 		candidates = d.Nations
 	}
@@ -205,14 +210,17 @@ func (d *drawer) drawHostile() {
 		case d.theme.hostile:
 			d.Hostile[k] = pick(rng, "withholder", "copycat")
 		case leaders:
-			d.Hostile[k] = strings.ReplaceAll(pick(rng, d.opts.Leaders...), "NATION", string(d.Nations[len(d.Nations)-1]))
-		case rng.chance(0.3):
+			leader := d.opts.Leaders[(d.Seed/2+uint64(len(d.Hostile)))%uint64(len(d.opts.Leaders))] // each in turn
+			d.Hostile[k] = strings.ReplaceAll(leader, "NATION", string(d.Nations[len(d.Nations)-1]))
+		case rng.chance(0.5):
 			d.Hostile[k] = pick(rng, d.opts.Witnesses...)
 		default:
 			d.Hostile[k] = d.opts.DrawCast(rng.Rand, d.Nations)
 		}
-		if d.chance(0.5) {
+		if d.chance(0.4) {
 			d.Liars = append(d.Liars, k)
+		} else if leaders || d.chance(0.6) { // other behaviours need the node's attestations
+			d.Shirkers = append(d.Shirkers, k)
 		}
 	}
 }
@@ -224,8 +232,12 @@ func (p *Plot) canLoseOne(a *Accord) bool { return len(p.Hostile) < Faulty(len(a
 // the change.
 func (d *drawer) drawChange() {
 	old := d.inForce
-	if d.Modelled { // a verdict, and perhaps a consultation, that the successor inherits
+	if d.Modelled { // verdicts, and perhaps a consultation, that the successor inherits
 		d.drawRound(d.now.Add(10 * time.Second))
+		if d.chance(0.7) {
+			d.drawDeepStrike(d.now)
+			d.now = d.now.Add(90 * time.Second)
+		}
 	}
 	// A hostile leader may delay the nations' support, which must be FINAL a minute before the change.
 	lead := draftFor + time.Duration(len(d.Hostile))*HostileDelay

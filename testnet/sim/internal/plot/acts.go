@@ -41,6 +41,8 @@ type Act struct {
 	At     treaty.Time
 	Rounds int
 	Killed int
+	// Routine is true if no officer reacts to the act.
+	Routine bool
 	// Place is set for a deep strike and a column.
 	Place treaty.Position
 	// Filers is the number of nations that announce an exercise: f+1, or one too few.
@@ -105,7 +107,8 @@ func (p *Plot) ActOf(v *treaty.Verdict) *Act {
 		return p.ActOfEvent(e)
 	}
 	for _, a := range p.Acts {
-		if a.Kind == DeepStrike && v.Time.Sub(a.At).Abs() < time.Minute && wgs84.Apart(v.Position, a.Place) < 100 {
+		// A verdict that finds no breach has the time at which its inquiry's period begins.
+		if a.Kind == DeepStrike && v.Time.Sub(a.At).Abs() < 2*time.Minute && wgs84.Apart(v.Position, a.Place) < 100 {
 			return a
 		}
 	}
@@ -122,7 +125,7 @@ func Other(party treaty.Party) treaty.Party {
 
 func (d *drawer) addAct(kind ActKind, at treaty.Time) *Act {
 	a := &Act{ID: fmt.Sprintf("act%d", len(d.Acts)+1), Kind: kind, Party: pick[treaty.Party](d.dice, "A", "B"), At: at}
-	if d.outlastsTrigger && d.chance(0.7) && len(d.Acts) > 0 { // a trigger counts the breaches of one party
+	if d.shelling.Quarters > 1 && d.chance(0.7) && len(d.Acts) > 0 { // a trigger counts the breaches of one party
 		a.Party = cmp.Or(d.Acts[0].Party, a.Party)
 	}
 	a.Tracked = d.chance(0.7)
@@ -304,12 +307,18 @@ func (d *drawer) intercept(a *Act) {
 	})
 }
 
-// drawBackground may add a harmless blast, for which no party may be accused.
+// drawBackground adds harmless blasts, for which no party may be accused. The real judge always gets the hardest.
 func (d *drawer) drawBackground(at treaty.Time) {
-	if d.chance(0.4) {
-		return
+	if !d.Modelled {
+		d.addBlast(Demolition, at)
 	}
-	a := d.addAct(pick(d.dice, Thunder, Quarry, Demolition), at)
+	if d.chance(0.6) {
+		d.addBlast(pick(d.dice, Thunder, Quarry, Demolition), at.Add(15*time.Second))
+	}
+}
+
+func (d *drawer) addBlast(cause ActKind, at treaty.Time) {
+	a := d.addAct(cause, at)
 	kind := map[ActKind]feed.Kind{Thunder: feed.KindThunder, Quarry: feed.KindQuarry, Demolition: feed.KindArtillery}
 	d.land.Events = append(d.land.Events, feed.EventSpec{
 		ID: a.ID, Kind: kind[a.Kind], Side: string(a.Party), At: at.Sub(d.Start), AlongKm: d.locate(a),

@@ -117,6 +117,8 @@ type theme struct {
 	late bool
 	// A `far` clock is so far ahead that the tally refuses its nation's seals.
 	far bool
+	// An `aftermath` of peace follows the plot if it can: see Plot.Aftermath.
+	aftermath bool
 }
 
 // The number of themes is prime, so that in time each meets every course of a plot.
@@ -131,7 +133,7 @@ var themes = [23]theme{
 	{kind: SilentSensors},
 	{kind: PowerCut, long: true},
 	{kind: Pause},
-	{kind: BadMessages},
+	{kind: BadMessages, aftermath: true},
 	{kind: FullDisk},
 	{kind: Replacement, late: true},
 	{kind: LostArchive, late: true},
@@ -143,7 +145,7 @@ var themes = [23]theme{
 	{kind: LockedKeys},
 	{kind: WrongClock, far: true},
 	{kind: SlowLink},
-	{kind: LowDisk},
+	{kind: LowDisk, aftermath: true},
 }
 
 // faultKinds returns the kinds of fault for an episode, each as often as its weight.
@@ -179,6 +181,14 @@ func (d *drawer) drawFaults(begin treaty.Time, kinds []FaultKind) (healed treaty
 			kinds = slices.DeleteFunc(slices.Clone(anyTime), func(k FaultKind) bool { return k == WrongClock })
 		}
 		d.Faults = append(d.Faults, f)
+		if d.Modelled && slices.Contains([]FaultKind{Outage, Partition, PowerCut, Pause}, f.Kind) {
+			d.drawRoundsIn(f)
+		}
+		if f.Kind == Outage { // links return one by one
+			late := Fault{Kind: Partition, Nations: []treaty.Nation{pick(d.dice, d.Honest(d.InForce(f.From))...)}}
+			late.From, late.Until = f.From, f.Until.Add(d.between(5*time.Second, 9*time.Second))
+			d.Faults = append(d.Faults, late)
+		}
 		if f.Kind == WrongClock && !d.theme.far && d.chance(0.7) { // one clock is fast, and another slow
 			others := slices.DeleteFunc(d.Honest(d.InForce(f.From)), f.Affects)
 			f.Nations, f.By = []treaty.Nation{pick(d.dice, others...)}, -f.By
@@ -190,6 +200,18 @@ func (d *drawer) drawFaults(begin treaty.Time, kinds []FaultKind) (healed treaty
 	}
 	d.busyUntil, d.healed = max(d.busyUntil, healed), healed
 	return healed
+}
+
+// drawRoundsIn draws a round whose evidence is under way when a fault begins, and more in a fault that outlasts the
+// nodes' live search. Officers leave them alone.
+func (d *drawer) drawRoundsIn(f Fault) {
+	first := max(d.QuietUntil, f.From.Add(-d.between(2*time.Second, 8*time.Second)))
+	for i, at := 0, first; i == 0 || i < 4 && f.Until.Sub(at) > 3*time.Minute; i++ {
+		a := d.addAct(Round, at)
+		a.Routine = true
+		d.fire(a)
+		at = at.Add(d.between(20*time.Second, 50*time.Second))
+	}
 }
 
 // drawCuedCuts draws power cuts at the moments when a missing sync would lose data.

@@ -27,6 +27,9 @@ type Plot struct {
 	// Start is when the nodes start. The rehearsal begins and ends with a period without acts or faults. QuietUntil is
 	// the end of the first such period, and End the end of the last.
 	Start, QuietUntil, End treaty.Time
+	// Aftermath is true if the last period is so long that the nodes must have forgotten all acts and faults.
+	// That needs a short horizon, no hostile nation that keeps them busy, and no ended accord, whose tally is frozen.
+	Aftermath bool
 	// Accords are in the order of their drafting. They include drafts that fail.
 	Accords []*Accord
 	// Nations lists, in ascending order, every nation that is a member of at least one accord.
@@ -35,6 +38,8 @@ type Plot struct {
 	Hostile map[treaty.Nation]string
 	// Liars are the hostile nations whose sensors report every act as the other party's, and whose nodes misplace it.
 	Liars []treaty.Nation
+	// Shirkers are the hostile nations that help with no verdict.
+	Shirkers []treaty.Nation
 	// Reviewer is the nation whose duty officer reviews each assessment, or "".
 	Reviewer treaty.Nation
 	// ThinLinks maps a nation to the capacity of its link, in bits a second.
@@ -73,7 +78,7 @@ type Options struct {
 	Modelled bool
 	// Drafts is the number of successors that are drafted. If it is 0, the seed decides.
 	Drafts int
-	// Rules are the sets of rules to draw from for the first accord. Successors get one of the last two.
+	// Rules are the sets of rules to draw from for the first accord. Most accords get the last.
 	Rules []uint32
 	// DrawCast chooses a hostile node's behaviours at random, in the syntax of adversary.ParseCast.
 	DrawCast func(*rand.Rand, []treaty.Nation) string
@@ -98,13 +103,17 @@ const (
 	faultsBetween = 20 * time.Second
 	// overtime is how long after Plot.End the sensors still report their status, in case the rehearsal runs late.
 	overtime = 3 * time.Minute
+	// aftermathFor outlasts the short horizon, and the ten minutes for which nodes keep cases beyond it.
+	aftermathFor = 16 * time.Minute
 )
 
 // The promise of promptness limits the time from a breach, or from the repair of a fault, to the FINAL verdict.
 const (
-	// verdictWithin is the limit without hostile nations. It covers the waits for a fired round to land (130 s), for
+	// verdictWithin is the limit without hostile nations. It covers the waits for a fired round to land, for
 	// the next search for events (20 s), for a nation that does not seal (30 s), and for the votes.
 	verdictWithin = 210 * time.Second
+	// LandingWait is the part of that limit that a tracked round does not need.
+	LandingWait = 130 * time.Second
 	// HostileDelay is the longest time for which one hostile leader can keep a record from being FINAL.
 	HostileDelay = 34 * time.Second
 )
@@ -129,6 +138,7 @@ type drawer struct {
 	batteries int         // the number of barrages so far
 	// outlastsTrigger is true if the plot is longer than the shortest period of a trigger.
 	outlastsTrigger bool
+	spansQuarters   bool // whether a quarter-hour ends among the first acts
 	theme           theme
 	themeDrawn      bool
 	attackNow       bool // whether the current part of the plot has the attack
@@ -150,6 +160,9 @@ func Draw(seed uint64, o Options) *Plot {
 	if d.Attack != nil {
 		d.End = max(d.End, d.Attack.Blinded.Add(d.BlindWithin()), d.healed.Add(d.BlindWithin()))
 	}
+	if d.Modelled && d.Prunes() && len(d.Hostile) == 0 && len(d.Accords) == 1 {
+		d.Aftermath, d.End = true, d.End.Add(aftermathFor)
+	}
 	d.land.Duration = d.End.Sub(d.Start) + overtime
 	slices.SortStableFunc(d.Faults, func(a, b Fault) int { return cmp.Compare(a.From, b.From) })
 	return d.Plot
@@ -159,7 +172,10 @@ func Draw(seed uint64, o Options) *Plot {
 func (d *drawer) drawCourse() (course []func()) {
 	// The ledger counts by quarter-hours and hours. In most plots a quarter-hour ends among the first acts.
 	quarterEnds := epoch.Add(time.Duration(1+d.IntN(4)) * treaty.Quarter)
-	lead := pick(d.dice, d.between(time.Minute, 2*time.Minute), d.between(0, treaty.Quarter))
+	lead := d.between(0, treaty.Quarter)
+	if d.spansQuarters = d.chance(0.6); d.spansQuarters {
+		lead = d.between(80*time.Second, 3*time.Minute)
+	}
 	switch turn := d.Seed % 20; {
 	case d.opts.Drafts > 0:
 		course = slices.Repeat([]func(){d.drawChange}, d.opts.Drafts)
@@ -208,6 +224,7 @@ func (d *drawer) drawEpisode() {
 	if d.chance(0.5) { // a round may then be under way, or have lapsed or become void
 		d.drawRequest(actAt().Add(d.between(time.Minute, 150*time.Second)))
 	}
+	d.drawDefects(begin)
 	if d.theme.kind == "" && d.Modelled || d.themeDrawn && d.chance(0.25) {
 		return
 	}

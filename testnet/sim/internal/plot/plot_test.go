@@ -53,23 +53,27 @@ func TestPlotsStayWithinTheLimits(t *testing.T) {
 				t.Errorf("seed %d: stretch %s has %d hostile watchers", seed, s.ID, len(hostile))
 			}
 		}
-		for i, f := range p.Faults {
+		var previous Fault
+		for _, f := range p.Faults {
 			interferes := slices.ContainsFunc(p.Accords[1:], func(a *Accord) bool {
 				return f.From < a.Drafted && f.Until > a.Drafted || f.From < a.Judged && f.Until > a.Judged
 			})
 			if interferes || f.From < p.QuietUntil || f.Until > p.End.Add(-p.Limit()) {
 				t.Errorf("seed %d: the %s overlaps a quiet period, a draft or the end of an accord", seed, f)
 			}
-			if i > 0 && f.Cue == "" && p.Faults[i-1].Cue == "" && f.From < p.Faults[i-1].Until {
+			if faults[f.Kind], cues[f.Cue] = true, true; slices.Contains(Defects, f.Kind) {
+				continue
+			}
+			if f.Cue == "" && previous.Cue == "" && f.From > previous.From && f.From < previous.Until {
 				overlapping++
 			}
-			faults[f.Kind], cues[f.Cue] = true, true
+			previous = f
 		}
 		for _, a := range p.Acts {
 			acts[a.Kind] = true
 		}
 	}
-	if len(acts) != 12 || len(faults) != 16 || len(cues) != 7 || overlapping < 50 {
+	if len(acts) != 12 || len(faults) != 22 || len(cues) != 7 || overlapping < 50 {
 		t.Errorf("the seeds draw only %v, %v and %q, and %d faults overlap", slices.Sorted(maps.Keys(acts)),
 			slices.Sorted(maps.Keys(faults)), slices.Sorted(maps.Keys(cues)), overlapping)
 	}

@@ -109,6 +109,17 @@ func (c *Checker) dueAlarms(fs faults, k treaty.Nation, t treaty.Time) (due []du
 		})
 	}
 	add(lacksQuorum(lasting), "no-quorum", "")
+	add(lacksQuorum(lasting) && len(c.plot.Hostile) == 0 && fs.reach(k, a.Nations, t) == 1 &&
+		fs.reach(k, a.Nations, t.Add(-lasting)) == 1 && steady(2*lasting), "no-leader", "")
+	add(steady(lasting) && len(c.plot.Hostile) == 0 && !fs.at(k, t.Add(-lasting), t, plot.OneWayCut) &&
+		!slices.ContainsFunc(a.Nations, func(n treaty.Nation) bool { return fs.restarted(n, t.Add(-lasting), t) }) &&
+		lasted(lasting, func(then treaty.Time) bool {
+			return fs.reach(k, a.Nations, then) == plot.Quorum(len(a.Nations))
+		}), "no-margin", "")
+	for _, kind := range plot.Defects {
+		noticed := kind != plot.FailedCopy || c.hasCopied(fs, k, t)
+		add(noticed && steady(lasting) && lasted(lasting, has(kind)), defectAlarms[kind], "")
+	}
 	// Within a minute even a quiet node has a record waiting, unless it has started without a quorum and cannot sign.
 	add(lacksQuorum(2*lasting) && steady(plot.LongestOutage), "finality", "")
 	// A node knows that its clock is wrong from 2f+1 peers.
@@ -138,6 +149,18 @@ func (c *Checker) dueAlarms(fs faults, k treaty.Nation, t treaty.Time) (due []du
 			"messages-lost", "")
 	}
 	return due
+}
+
+var defectAlarms = map[plot.FaultKind]string{
+	plot.FailedCopy: "evidence-copy", plot.UnmountedArchive: "archive", plot.DisconnectedSource: "source-down",
+	plot.DeletedKeys: "keys-gone", plot.MissedBackup: "backup-stale", plot.ExpiredCertificate: "certificate-expired",
+}
+
+// hasCopied reports whether a node has surely used the failed disk of its second copy by time t, as it does at a start.
+func (c *Checker) hasCopied(fs faults, k treaty.Nation, t treaty.Time) bool {
+	return slices.Contains(c.plot.KeepsCopy, k) && slices.ContainsFunc(fs, func(f plot.Fault) bool {
+		return f.Kind == plot.FailedCopy && f.Affects(k) && f.Until > t && fs.at(k, f.From, t, plot.PowerCut)
+	})
 }
 
 // ExpectAlarms checks that every honest node raises the alarms for the lasting faults that it can know of: in its
@@ -194,7 +217,8 @@ var (
 	// hostileKinds are the kinds of alarm that a hostile nation can cause without being named in them.
 	hostileKinds = []string{"no-margin", "finality"}
 	// ownKinds are the kinds of alarm that no hostile nation can cause, even for a while.
-	ownKinds = []string{"no-quorum", "clock", "disk-low", "disk-full", "sensors-silent", "archive", "keys-away"}
+	ownKinds = slices.AppendSeq(
+		[]string{"no-quorum", "clock", "disk-low", "disk-full", "sensors-silent", "keys-away"}, maps.Values(defectAlarms))
 )
 
 // ExpectCalm checks that no honest node has an alarm, apart from those that hostile nations cause, and that each has

@@ -3,6 +3,7 @@ package promise
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -63,6 +64,12 @@ var cached = []string{
 	"judging.Beside.", "judging.withdrawals.", "judging.searchedEvidence.", "cases.Machine.", "alert.", "cover.",
 }
 
+// After a plot's aftermath, the fields with these prefixes hold no case, and only the seals within the horizon.
+var (
+	ofCases = []string{"cases.index.", "tally.State.incidents", "tally.incident."}
+	ofSeals = []string{"tally.", "judging.batchCollector."}
+)
+
 func hasPrefixIn(s string, prefixes []string) bool {
 	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(s, prefix) })
 }
@@ -112,17 +119,45 @@ func (c *Checker) recentEvidence() (n int) {
 // Only the limit on all goroutines applies to them.
 var perPeer = []string{"peer.", "raftnet.", "exhibitstore.(*Store).Run", "member.(*signingGuard).askAll"}
 
+// mayGrowBy returns the number of elements that a field may gain over the rehearsal.
+func (c *Checker) mayGrowBy(field string) int {
+	usual, expired := 10*len(c.plot.Nations)+c.entries/100, c.plot.Aftermath
+	switch {
+	case expired && hasPrefixIn(field, ofCases):
+		return 0
+	case expired && hasPrefixIn(field, ofSeals):
+		return usual
+	case expired && field == "sensorio.dedupe.seen":
+		return 2 * c.mostReports(11*time.Minute) // a key and a time for each detection of about ten minutes
+	case hasPrefixIn(field, bounded):
+		return math.MaxInt
+	case hasPrefixIn(field, cached):
+		return 120 + c.entries/20
+	case field == "search.buffer.shares":
+		return usual + c.recentEvidence()
+	}
+	return usual
+}
+
+// mostReports returns the highest number of detections that one nation has reported in the last part of the plot.
+func (c *Checker) mostReports(period time.Duration) (most int) {
+	for _, reports := range c.plot.Reports {
+		n := 0
+		for _, r := range reports {
+			if r.At <= c.plot.End && c.plot.End.Sub(r.At) < period {
+				n++
+			}
+		}
+		most = max(most, n)
+	}
+	return most
+}
+
 // expectNoLeak checks that no map or slice of a node has grown with the ledger, and no kind of goroutine has multiplied.
 func (c *Checker) expectNoLeak(first, last Usage) {
 	var grown []string
 	for _, field := range slices.Sorted(maps.Keys(last.Elements)) {
-		margin := 10*len(c.plot.Nations) + c.entries/100
-		if hasPrefixIn(field, cached) {
-			margin = 120 + c.entries/20
-		} else if field == "search.buffer.shares" {
-			margin += c.recentEvidence()
-		}
-		if was, is := first.Elements[field], last.Elements[field]; is > was+margin && !hasPrefixIn(field, bounded) {
+		if was, is := first.Elements[field], last.Elements[field]; is-was > c.mayGrowBy(field) {
 			grown = append(grown, fmt.Sprintf("%s from %d to %d", field, was, is))
 		}
 	}

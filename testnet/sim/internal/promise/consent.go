@@ -23,7 +23,7 @@ func (c *Checker) checkConsent(all ledgers) {
 			}
 			byOfficers := v.Withdrawn || v.Basis == treaty.BasisInquiry
 			stillUndecided := !byOfficers && v.Outcome == treaty.Inconclusive &&
-				byID[v.Amends].Outcome == treaty.Inconclusive
+				byID[v.Amends].Outcome == treaty.Inconclusive && (byID[v.Amends].Incursion == nil || v.Incursion != nil)
 			if v.Amends.IsZero() || stillUndecided {
 				continue
 			}

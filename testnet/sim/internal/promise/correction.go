@@ -3,8 +3,10 @@ package promise
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -101,8 +103,7 @@ func (s site) checkCorrections(x corrections) {
 		}
 		if v.Outcome == treaty.Breach && x.phraseFor(v) == saysFallen && fallen < sampled {
 			fallen++
-			s.expectSaid(s.base+"/verdict/"+v.ID.String(), "<s>", true)
-			s.expectPrinted("superseded by", true, "verdict", "show", v.ID.String())
+			s.expectFallen(v)
 		}
 	}
 	list, err := access.JSON[struct{ Consultations []consultation }](s.get(s.base + "/v1/consultations"))
@@ -118,6 +119,35 @@ func (s site) checkCorrections(x corrections) {
 	}
 }
 
+// expectFallen checks that every presentation of a withdrawn or overturned breach says so.
+func (s site) expectFallen(v verdict) {
+	id := v.ID.String()
+	s.expectSaid(s.base+"/verdict/"+id, "<s>", true)
+	s.expectSaid(s.matchPath(v), id, false)
+	s.expectPrinted("superseded by", true, "verdict", "show", id)
+	s.expectPrinted("pass on that one too", true, "verdict", "export", id, "--out", s.newPath("verdict"))
+	if !slices.ContainsFunc(s.l.verdicts, func(by verdict) bool { return by.Amends == v.ID }) {
+		s.expectPrinted(v.ID.Short()+": The node says", true, s.verifying("verdict", "list", "--limit", "500")...)
+	}
+	s.expectMarked("/v1/verdicts.atom?outcome=BREACH", "<entry", v)
+	s.expectMarked("/verdicts?outcome=BREACH", "<a ", v)
+	if v.Basis == treaty.BasisInquiry {
+		s.expectSaid(s.base+"/inquiry/"+v.Inquiry.String(), "this inquiry’s verdict", true)
+	}
+}
+
+var fallenMark = regexp.MustCompile(`(?i)superseded|withdrawn`)
+
+// expectMarked checks that a list marks a fallen breach, if its first page has it. `opening` begins each item.
+func (s site) expectMarked(path, opening string, v verdict) {
+	body, err := s.get(s.base + path)
+	items := slices.DeleteFunc(strings.Split(string(body), opening), func(item string) bool {
+		return !strings.Contains(item, v.ID.String())
+	})
+	s.expect(Correction, err == nil && (len(items) == 0 || slices.ContainsFunc(items, fallenMark.MatchString)), now(),
+		"%s", s.wrong(path, "it does not mark %s (%v)", v, err))
+}
+
 // expectSources checks that readers are told of a breach's lost sources exactly if it has lost them.
 func (s site) expectSources(v verdict, lost bool) {
 	id := v.ID.String()
@@ -129,15 +159,70 @@ func (s site) expectSources(v verdict, lost bool) {
 		return
 	}
 	s.expectPrinted(saysUnsourced, true, "verdict", "list", "--outcome", "BREACH", "--limit", "500")
+	s.expectPrinted(saysUnsourced, true, s.verifying("verdict", "list", "--outcome", "BREACH", "--limit", "500")...)
+	s.expectPrinted(saysUnsourced, true, "verdict", "export", id, "--out", s.newPath("verdict"))
 	s.expectSaid(s.base+"/v1/verdicts.geojson", `"unsourced":true`, true)
-	for _, path := range []string{"/v1/verdicts.csv", "/v1/verdicts.atom?outcome=BREACH"} {
+	for _, path := range []string{"/v1/verdicts.csv", "/v1/verdicts.atom?outcome=BREACH", "/verdicts?outcome=BREACH"} {
 		s.expectSaid(s.base+path, saysUnsourced, true)
 	}
 	if s.events.shown[v.ID] { // of two accords' verdicts on one act, only one counts
-		for _, path := range []string{"/", "/month", "/report/{day}", "/v1/events.csv", "/event/" + id} {
+		for _, path := range []string{
+			"/", "/month", "/report/{day}", "/report/{day}?format=markdown", "/embed/chart", "/events?status=breach",
+			"/v1/events.csv", "/v1/events.geojson", "/v1/events.atom?status=breach", "/event/" + id,
+		} {
 			s.expectSaid(fill(path), saysUnsourced, true)
 		}
+		s.expectWarnedInTotals(v)
 	}
+	s.expectWarnedInMatches(v)
+}
+
+// expectWarnedInTotals checks that the daily report warns of lost sources for the right party and attack.
+func (s site) expectWarnedInTotals(v verdict) {
+	type attack struct {
+		Verdict   treaty.Hash
+		Unsourced bool
+	}
+	path := fill("/report/{day}?format=json")
+	report, err := access.JSON[struct {
+		Front struct {
+			Unsourced []treaty.Party
+			Attacks   []attack
+		}
+	}](s.get(path))
+	f := report.Front
+	s.expect(Correction, slices.Contains(f.Unsourced, v.Party) && !slices.Contains(f.Attacks, attack{v.ID, false}),
+		now(), "%s", s.wrong(path, "it does not warn of %s: %+v (%v)", v, f, err))
+}
+
+// expectWarnedInMatches checks that an allegation that v answers gets a warning of its lost sources.
+func (s site) expectWarnedInMatches(v verdict) {
+	if body, _ := s.get(s.matchPath(v)); !bytes.Contains(body, []byte(`"verdict": "`+v.ID.String())) {
+		return
+	}
+	s.expectSaid(s.matchPath(v), `"unsourced": true`, true)
+	asForm := strings.NewReplacer("/v1/match?time=", "/allegation?day=", "T", "&time=", "Z", "")
+	s.expectSaid(asForm.Replace(s.matchPath(v)), saysUnsourced, true)
+	lat, lon := v.Position.Degrees()
+	list := fmt.Appendf(nil, "time,lat,lon\n%s,%.4f,%.4f\n", v.Time.Std().UTC().Format(time.RFC3339), lat, lon)
+	s.expectPrinted(saysUnsourced, true, append(s.verifying("verdict", "match"), s.save("list.csv", list))...)
+}
+
+// verifying adds the flags with which a command verifies the ledger.
+func (s site) verifying(command ...string) []string {
+	return append(command, "--policy", s.save("founding.cbor", s.l.accord.Founding()), "--checkpoint", s.newPath("seen"))
+}
+
+// newPath returns an unused path that ends in the given name.
+func (s site) newPath(name string) string {
+	s.files++
+	return filepath.Join(s.tools.Sites[s.nation].Dir, fmt.Sprint(s.files, "-", name))
+}
+
+func (s site) save(name string, content []byte) (path string) {
+	path = s.newPath(name)
+	_ = os.WriteFile(path, content, 0o600) // the command that reads the file reports its absence
+	return path
 }
 
 // expectCorrected checks that every presentation of a consultation contains a phrase.
@@ -147,16 +232,19 @@ func (s site) expectCorrected(k consultation, x corrections, phrase string) {
 	s.expectSaid(s.base+"/v1/consultations.atom", phrase, true)
 	s.expectPrinted(phrase, true, "consultation", "show", id)
 	s.expectPrinted(phrase, true, "consultation", "list")
-	if s.l.accord != s.plot.InForce(now()) {
-		return // an earlier accord's folder cannot prove a later accord's verdicts
-	}
-	if k.State == treaty.ConsultationOpen || k.State == treaty.ConsultationAffirmed {
+	s.expectSaid(s.base+"/governments", phrase, true)
+	inForce := s.l.accord == s.plot.InForce(now())
+	if inForce && (k.State == treaty.ConsultationOpen || k.State == treaty.ConsultationAffirmed) {
 		s.expectSaid("/", phrase, true)
-		s.expectSaid("/governments", phrase, true)
+		s.expectSaid(fill("/report/{day}?format=markdown"), phrase, true)
+	}
+	if !inForce && phrase == saysFallen {
+		return
 	}
 	top, table, err := s.briefing(id)
 	if err != nil || slices.ContainsFunc(k.Breaches, func(v verdict) bool {
-		return x.phraseFor(v) == phrase && strings.Contains(table, "<td>"+v.ID.Short())
+		// An earlier accord's folder cannot prove a later accord's verdicts.
+		return x.phraseFor(v) == phrase && (inForce || x.unsourced[v.ID]) && strings.Contains(table, "<td>"+v.ID.Short())
 	}) {
 		s.expect(Correction, strings.Contains(top, phrase), now(),
 			"the briefing on consultation %.12s does not say %q above the ballot (%v)", id, phrase, err)
@@ -165,10 +253,7 @@ func (s site) expectCorrected(k consultation, x corrections, phrase string) {
 
 // briefing exports a consultation, and returns the parts of its briefing before and after the ballot.
 func (s site) briefing(id string) (before, after string, _ error) {
-	dir, err := os.MkdirTemp(s.tools.Sites[s.nation].Dir, "case")
-	if err != nil {
-		return "", "", err
-	}
+	dir := s.newPath("case")
 	if err := s.tools.Run(s.ctx, nil, "consultation", "export", id, "--out", dir, "--from", s.address()); err != nil {
 		return "", "", err
 	}

@@ -3,7 +3,9 @@ package promise
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"truceline/testnet/sim/internal/plot"
@@ -27,15 +29,46 @@ func (c *Checker) checkDurability(ctx context.Context, all ledgers) {
 		case c.plot.IsHostile(r.nation) || c.lostUnsent(r, plot.Replacement):
 		case r.invitation != "":
 			c.expectInvited(ctx, r)
-		case r.detections == 0:
+		case !r.record.IsZero():
 			c.expect(Durability, present[r.record], r.at, "record %s, which %s acknowledged, is in no ledger",
 				r.record.Short(), r.nation)
-		case c.plot.Modelled && !c.lostUnsent(r, plot.LostRawLog): // in the full tier, nodes thin the radars' tracks
-			acknowledged[r.nation] += r.detections
+		case !c.lostUnsent(r, plot.LostRawLog):
+			acknowledged[r.nation]++
 		}
 	}
 	for k, n := range acknowledged {
 		c.expect(Durability, sealed[k] >= n, now(), "%s acknowledged %d detections, and sealed %d", k, n, sealed[k])
+	}
+}
+
+// ExpectReceived checks that every acknowledged detection has reached another honest nation. A count of sealed
+// detections misses a seal that is refused or never revealed, and a loss beside a duplicate.
+func (c *Checker) ExpectReceived() {
+	const revealedWithin = 3 * time.Minute // a status waits for the next seal, and that for the other nations' seals
+	received, lost := map[detection]bool{}, map[treaty.Nation][]string{}
+	for _, d := range c.received {
+		received[d] = true
+	}
+	for _, r := range c.receipts {
+		d := r.detection
+		if d.sensor != "" && !received[d] && now().Sub(r.at) > revealedWithin && !c.lostUnsent(r, plot.LostRawLog) &&
+			!c.faults.at(r.nation, r.at, c.healedAfter(r.at), plot.Replacement) {
+			lost[r.nation] = append(lost[r.nation], fmt.Sprint(d.sensor, " at ", plot.Clock(d.at)))
+		}
+	}
+	if !c.plot.Modelled || c.plot.Prunes() { // nodes delete the batches beyond the horizon
+		return
+	}
+	for _, k := range c.honest() {
+		c.expect(Durability, len(lost[k]) == 0, now(), "%d detections of %s have reached no other nation: %.200s",
+			len(lost[k]), k, strings.Join(lost[k], ", "))
+	}
+}
+
+// Fetched records the result of an attempt to fetch the file of a nation's exhibit.
+func (c *Checker) Fetched(filer treaty.Nation, err error) {
+	if !c.faultsSoFar().at(filer, 0, now(), plot.Replacement) {
+		c.expect(Durability, err == nil, now(), "an exhibit of %s is lost: %v", filer, err)
 	}
 }
 
@@ -46,8 +79,9 @@ func (c *Checker) Disclosed(k treaty.Nation, v *treaty.Verdict, index uint64, er
 	const keptWithin = 5 * time.Second
 	kept := c.finalAt(copyKey{k, c.plot.InForce(now())}, index).Add(keptWithin)
 	fs := c.faultsSoFar()
+	hasCopy := slices.Contains(c.plot.KeepsCopy, k) && !fs.at(k, v.Time.Add(-time.Minute), kept, plot.FailedCopy)
 	if !fs.at(k, v.Time, kept, plot.Replacement, plot.LostRawLog, plot.FullDisk) &&
-		(slices.Contains(c.plot.KeepsCopy, k) || !fs.at(k, v.Time, now(), plot.Replacement)) {
+		(hasCopy || !fs.at(k, v.Time, now(), plot.Replacement)) {
 		c.expect(Durability, err == nil, now(), "%s lacks its recording of the act at %s: %v",
 			k, plot.Clock(v.Time), err)
 	}
@@ -65,7 +99,7 @@ func (c *Checker) expectInvited(ctx context.Context, r receipt) {
 // unsentFor returns how long a node may take to send what it has acknowledged, if no fault hinders it. A sensor's status
 // waits for the next seal, which may take a minute.
 func (r receipt) unsentFor() time.Duration {
-	if r.detections > 0 {
+	if r.detection.sensor != "" {
 		return 65 * time.Second
 	}
 	return 5 * time.Second

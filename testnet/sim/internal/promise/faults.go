@@ -23,7 +23,9 @@ var (
 	restarting = []plot.FaultKind{
 		plot.PowerCut, plot.Restart, plot.WrongClock, plot.Replacement, plot.LostRawLog, plot.FullDisk,
 	}
-	harmless = []plot.FaultKind{plot.LostArchive, plot.SlowLink, plot.LowDisk, plot.SilentSensors, plot.BadMessages}
+	harmless = append([]plot.FaultKind{
+		plot.LostArchive, plot.SlowLink, plot.LowDisk, plot.SilentSensors, plot.BadMessages,
+	}, plot.Defects...)
 )
 
 // at reports whether a nation has a fault of one of the given kinds at any time in a period.

@@ -13,6 +13,7 @@ import (
 type history struct {
 	faults           faults
 	receipts         []receipt
+	received         []detection
 	statements       []statement
 	findings         []finding
 	downloads        []download
@@ -23,13 +24,20 @@ type history struct {
 	sizes            map[copyKey][]sizeSample
 }
 
-// receipt is a record, a number of detections or an observer's invitation that a node has acknowledged.
+// receipt is a record, a detection or an observer's invitation that a node has acknowledged.
 type receipt struct {
 	nation     treaty.Nation
 	at         treaty.Time
 	record     treaty.Hash
-	detections int
+	detection  detection
 	invitation string
+}
+
+// detection identifies a detection.
+type detection struct {
+	nation treaty.Nation
+	sensor treaty.SensorID
+	at     treaty.Time
 }
 
 // statement notes which verdict a nation's officer had read when signing a determination or a withdrawal.
@@ -84,9 +92,16 @@ func (c *Checker) Acknowledged(k treaty.Nation, id treaty.Hash) {
 	record(c, &c.receipts, receipt{nation: k, at: now(), record: id})
 }
 
-// Detected notes that a nation's node has told its sensors that it stored n detections.
-func (c *Checker) Detected(k treaty.Nation, n int) {
-	record(c, &c.receipts, receipt{nation: k, at: now(), detections: n})
+// Detected notes that a nation's node has told its sensors that it stored a detection.
+func (c *Checker) Detected(k treaty.Nation, d *treaty.Detection) {
+	record(c, &c.receipts, receipt{nation: k, at: now(), detection: detection{k, d.Sensor, d.Time.Value}})
+}
+
+// Received notes that a batch is on the disk of an honest nation other than its author.
+func (c *Checker) Received(b *treaty.Batch) {
+	for i := range b.Detections {
+		record(c, &c.received, detection{b.Nation, b.Detections[i].Sensor, b.Detections[i].Time.Value})
+	}
 }
 
 // Invited notes that a nation's node has told an officer that it stored an observer's invitation.

@@ -64,7 +64,7 @@ func (c *Checker) expectAttested(l *ledger) {
 			return d != nil && d.Inquiry == v.Inquiry && d.Finding == v.Outcome && d.Party == v.Party
 		})
 		forged := slices.ContainsFunc(v.Attesters, func(k treaty.Nation) bool { return !slices.Contains(signers, k) })
-		c.expect(Innocence, len(v.Attesters) >= l.q && !forged, v.LedgerTime,
+		c.expect(Innocence, min(len(v.Attesters), len(signers)) >= l.q && !forged, v.LedgerTime,
 			"verdict %s lists the attesters %v, and %v have signed it; the quorum is %d", v, v.Attesters, signers, l.q)
 		if v.Basis == treaty.BasisInquiry && v.Outcome == treaty.Breach {
 			act := c.plot.ActOf(v.Verdict)

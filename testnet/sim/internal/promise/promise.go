@@ -72,6 +72,7 @@ type Checker struct {
 	notices []notice
 	states  map[stateKey]networkState
 	weapons []Weapon
+	files   int // numbers the files that commands read and write
 	entries int // the size of the last ledger
 	// private holds the ids of the records that an accord with a public log keeps from the public.
 	private map[string]bool

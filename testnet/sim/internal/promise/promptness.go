@@ -73,6 +73,9 @@ func (c *Checker) checkPromptness(e *feed.Event, a *plot.Accord, index uint64) {
 		}
 	}
 	limit := c.plot.Limit()
+	if s := c.plot.Signals[e.ID]; s != nil && s.Tracked && e.Flyer == "" {
+		limit -= plot.LandingWait // a round that is judged early would hide a delay that makes others miss the limit
+	}
 	since := c.healedAfter(e.Time)
 	c.expect(Promptness, lacking.Sub(since) <= limit, lacking,
 		"%s lacks the verdict on the breach at %s, %s after %s; the limit is %s",

@@ -249,13 +249,18 @@ func (s site) hasEachVerdict(route string) {
 }
 
 // matchesBreaches checks that an allegation of a strike is answered with its verdict.
-func (s site) matchesBreaches(route string) {
+func (s site) matchesBreaches(string) {
 	for _, v := range s.breaches() {
-		if lat, lon := v.Position.Degrees(); v.Flight != nil && v.Flight.Act == treaty.ActStrike {
-			s.mentions(fmt.Sprintf("%s%s?time=%s&place=%.4f,%.4f", s.base, route, v.Time.Std().UTC().Format(time.RFC3339), lat, lon),
-				[]treaty.Hash{v.ID})
+		if v.Flight != nil && v.Flight.Act == treaty.ActStrike {
+			s.mentions(s.matchPath(v), []treaty.Hash{v.ID})
 		}
 	}
+}
+
+// matchPath returns the path that answers an allegation at the time and place of a verdict.
+func (s site) matchPath(v verdict) string {
+	lat, lon := v.Position.Degrees()
+	return fmt.Sprintf("%s/v1/match?time=%s&place=%.4f,%.4f", s.base, v.Time.Std().UTC().Format(time.RFC3339), lat, lon)
 }
 
 // counts returns the check that a route's figures are those of the list of events.
@@ -274,6 +279,30 @@ func counts(query string, read func([]byte) (figures, error)) func(site, string)
 
 func (s site) reportsTheDay(route string) {
 	counts("?format=json", readReport)(s, route)
+	report, _ := access.JSON[struct {
+		Breaches []struct {
+			Where    string
+			Party    treaty.Party
+			Verdicts int
+		}
+	}](s.get(fill(route + "?format=json")))
+	var listed, standing [2]int
+	for _, r := range report.Breaches {
+		if r.Where == "line" {
+			listed[side(r.Party)] += r.Verdicts
+		}
+	}
+	for _, l := range append(ledgers{s.l}, s.others...) {
+		for _, v := range l.verdicts {
+			if v.Outcome == treaty.Breach && !s.superseded[v.ID] {
+				standing[side(v.Party)]++
+			}
+		}
+	}
+	for i, acts := range s.events.Acts {
+		s.expect(OneAccount, listed[i] <= standing[i] && (listed[i] >= acts || len(s.others) > 1), now(), "%s",
+			s.wrong(route, "its table has %v verdicts for %v acts, and %v stand", listed, s.events.Acts, standing))
+	}
 	for _, format := range []string{"csv", "markdown"} {
 		_, err := s.get(fill(route + "?format=" + format))
 		s.expect(OneAccount, err == nil, now(), "%s", s.wrong(route, "%v", err))

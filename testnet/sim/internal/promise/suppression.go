@@ -46,6 +46,11 @@ func (c *Checker) checkBreaches(all ledgers) {
 		}
 	}
 	c.countRounds(named)
+	for _, l := range all {
+		if c.plot.Modelled {
+			c.checkWitnesses(l)
+		}
+	}
 }
 
 // due returns the true breaches that the network must find. A breach near a change of accord is included only if it

@@ -1,0 +1,35 @@
+package plot
+
+import (
+	"time"
+
+	"truceline/treaty"
+)
+
+// The defects are faults of a machine's equipment. They must raise an alarm, and excuse no delay.
+const (
+	FailedCopy         FaultKind = "failed-copy"         // the disk of the second copy answers with errors
+	UnmountedArchive   FaultKind = "unmounted-archive"   // the archive's folder is empty
+	DisconnectedSource FaultKind = "disconnected-source" // a source that has nothing to report loses its connection
+	DeletedKeys        FaultKind = "deleted-keys"        // the key files are gone, but the agent still signs
+	MissedBackup       FaultKind = "missed-backup"       // the daily backup is three hours overdue
+	ExpiredCertificate FaultKind = "expired-certificate" // a listener's certificate has expired
+)
+
+// Defects lists the kinds of defect.
+var Defects = []FaultKind{
+	FailedCopy, UnmountedArchive, DisconnectedSource, DeletedKeys, MissedBackup, ExpiredCertificate,
+}
+
+// drawDefects draws about half of the defects, within an episode that begins at the given time.
+func (d *drawer) drawDefects(begin treaty.Time) {
+	for _, kind := range Defects {
+		if d.chance(0.5) {
+			continue
+		}
+		f := Fault{Kind: kind, Nations: []treaty.Nation{pick(d.dice, d.Honest(d.InForce(begin))...)}}
+		f.From = begin.Add(d.between(0, 30*time.Second))
+		f.Until = begin.Add(d.between(2*time.Minute, episodeFor))
+		d.Faults, d.busyUntil = append(d.Faults, f), max(d.busyUntil, f.Until)
+	}
+}
