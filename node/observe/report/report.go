@@ -170,7 +170,7 @@ func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 		ago := int(day.Sub(v.Time.Std().Truncate(24*time.Hour)) / (24 * time.Hour)) // days before this one
 		inBoth := j.Before != nil && v.Time.Sub(a.Founded).Abs() < time.Minute &&
 			slices.ContainsFunc(judged, func(own Judged) bool {
-				return own.Before == nil && own.Verdict.SameAct(v)
+				return own.Before == nil && own.Verdict.SameAct(v) && (v.Party == "" || v.Party == own.Verdict.Party)
 			})
 		if ago < 0 || ago > 6 || inBoth {
 			continue

@@ -251,3 +251,18 @@ func TestFormatsKeepText(t *testing.T) {
 		t.Errorf("through JSON: %v\n%+v\n%+v", err, r, back)
 	}
 }
+
+// Would catch a table that counts an act of two ledgers twice, or omits a standing breach that the events count.
+func TestActInTwoLedgers(t *testing.T) {
+	a := accord()
+	a.Founded = treaty.TimeOf(day.Add(time.Hour))
+	breach := &treaty.Verdict{Time: a.Founded, Outcome: treaty.Breach, Party: a.Parties[0].Code}
+	for _, own := range []*treaty.Verdict{breach, {Time: a.Founded, Outcome: treaty.Inconclusive}} {
+		var r Report
+		r.Make(a, day, []Judged{{ID: treaty.Hash{1}, Verdict: breach, Before: a}, {ID: treaty.Hash{2}, Verdict: own}})
+		i := slices.IndexFunc(r.Breaches, func(row Row) bool { return row.Where == Line && row.Party == breach.Party })
+		if got := r.Breaches[i].Verdicts; got != 1 {
+			t.Errorf("beside the successor's %s, the breach counts %d times", own.Outcome, got)
+		}
+	}
+}
