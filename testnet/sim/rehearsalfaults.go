@@ -53,6 +53,9 @@ func (h *rehearsal) beginFault(f plot.Fault) {
 		repaired()
 		h.setActive(slices.DeleteFunc(slices.Clone(h.active), func(other *plot.Fault) bool { return other == &f }))
 		h.say("repaired: %s", f)
+		if !slices.Contains(plot.Defects, f.Kind) {
+			h.working.Go(func() { h.checker.ExpectReconnected(h.ctx) })
+		}
 	})
 }
 

@@ -75,12 +75,12 @@ var (
 func (p person) deliberate(a *plot.Accord, c consultation) {
 	terms, q := a.Net.Accord.Answers, plot.Quorum(len(a.Nations))
 	majority, needed := yes, cmp.Or(int(terms.Affirm), q)
-	if p.chance(0.1) {
+	if p.chance(0.2) {
 		majority, needed = position{"--stance", "close", "--mandate", "not-needed"}, q
 	}
 	honest := p.shuffled(p.Plot.Honest(a))
 	if p.chance(0.3) {
-		_, _ = p.sign(honest[0], "consultation", "reply", c.ID.String(), "--party", string(c.Party), "--text", "We deny it.")
+		p.fileDenial(c.Party, c.ID)
 	}
 	inFavour := honest[:p.around(needed, len(honest))]
 	for _, k := range a.Nations {
@@ -102,6 +102,14 @@ func (p person) deliberate(a *plot.Accord, c consultation) {
 				p.consult(k, a, c, notYes[p.IntN(len(notYes))])
 			}
 		})
+	}
+}
+
+// fileDenial has f or more nations file a party's reply to a verdict or a consultation.
+func (p person) fileDenial(party treaty.Party, id treaty.Hash) {
+	nations := p.honestNations()
+	for _, k := range nations[:p.around(p.accord().Net.F+1, len(nations))] {
+		_, _ = p.sign(k, "consultation", "reply", id.String(), "--party", string(party), "--text", "We deny it.")
 	}
 }
 

@@ -176,7 +176,14 @@ func (p person) look(k treaty.Nation, q inquiry, least, most time.Duration) (f c
 func (p person) examine(k treaty.Nation, q inquiry) {
 	hasty, done := p.chance(0.3) && q.act.Kind != plot.Column, false // everybody knows of an invasion
 	f, pending := p.look(k, q, 15*time.Second, time.Minute)
-	for ; pending; f, pending = p.look(k, q, 20*time.Second, 3*time.Minute) {
+	for first := f; pending; f, pending = p.look(k, q, 20*time.Second, 3*time.Minute) {
+		if f.Subject.ID != first.Subject.ID && q.act.Kind != plot.Column && p.chance(0.5) {
+			// The officer sends a form that has been open since before the subject changed, and leaves.
+			if p.doubt(k, q, first, treaty.Inconclusive, "The first verdict is doubtful.") {
+				return
+			}
+			first = f
+		}
 		if done && f.yields(q) && slices.ContainsFunc(f.Determinations,
 			func(d determination) bool { return d.Nation == k && d.Finding == treaty.Breach }) {
 			p.doubt(k, q, f, treaty.Inconclusive, "Another inquiry decides this act.")

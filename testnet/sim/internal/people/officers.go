@@ -62,6 +62,9 @@ func (p person) react(act *plot.Act, v verdict) {
 	if act.Party != "" && (!disputed && p.chance(0.3) || act.Kind == plot.Barrage && p.chance(0.7)) {
 		p.spawn(func(p person) { p.correctEvent(act, v) })
 	}
+	if p.chance(0.4) {
+		p.spawn(func(p person) { p.fileDenial(v.Party, v.ID) })
+	}
 	if act.Killed > 0 {
 		p.countTheDead(act, v.ID)
 	}

@@ -189,6 +189,10 @@ func (d *drawer) drawFaults(begin treaty.Time, kinds []FaultKind) (healed treaty
 			late.From, late.Until = f.From, f.Until.Add(d.between(5*time.Second, 9*time.Second))
 			d.Faults = append(d.Faults, late)
 		}
+		if f.Kind == Replacement { // the new machine then lacks its history for long enough to be read
+			f.Kind, f.By = SlowLink, 400*time.Millisecond
+			d.Faults = append(d.Faults, f)
+		}
 		if f.Kind == WrongClock && !d.theme.far && d.chance(0.7) { // one clock is fast, and another slow
 			others := slices.DeleteFunc(d.Honest(d.InForce(f.From)), f.Affects)
 			f.Nations, f.By = []treaty.Nation{pick(d.dice, others...)}, -f.By
@@ -247,6 +251,9 @@ func (d *drawer) drawFaultsAround(next *Accord) (healed treaty.Time) {
 // drawTheme draws the plot's main fault. It lasts long enough for an alarm, and a long one begins before the acts.
 func (d *drawer) drawTheme(begin treaty.Time) Fault {
 	f := d.drawFault(d.theme.kind, begin.Add(d.between(0, 70*time.Second)))
+	if all := d.InForce(begin).Nations; f.Kind == Partition && !d.theme.long { // the others are one short of a quorum
+		f.Nations = shuffled(d.dice, all)[:len(all)-Quorum(len(all))+1]
+	}
 	switch {
 	case d.theme.long:
 		f.From = begin.Add(d.between(0, 40*time.Second))

@@ -236,6 +236,9 @@ func (d *drawer) drawEpisode() {
 	if d.Modelled { // no fault excuses a delay or the loss of this round
 		d.drawRound(healed.Add(45 * time.Second))
 		d.now = max(d.now, healed.Add(time.Minute))
+		if d.chance(0.5) { // the first round of answers may have ended
+			d.drawRequest(healed.Add(150 * time.Second))
+		}
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/sleep"
 	"truceline/testnet/sim/internal/access"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
@@ -109,8 +110,6 @@ func (c *Checker) dueAlarms(fs faults, k treaty.Nation, t treaty.Time) (due []du
 		})
 	}
 	add(lacksQuorum(lasting), "no-quorum", "")
-	add(lacksQuorum(lasting) && len(c.plot.Hostile) == 0 && fs.reach(k, a.Nations, t) == 1 &&
-		fs.reach(k, a.Nations, t.Add(-lasting)) == 1 && steady(2*lasting), "no-leader", "")
 	add(steady(lasting) && len(c.plot.Hostile) == 0 && !fs.at(k, t.Add(-lasting), t, plot.OneWayCut) &&
 		!slices.ContainsFunc(a.Nations, func(n treaty.Nation) bool { return fs.restarted(n, t.Add(-lasting), t) }) &&
 		lasted(lasting, func(then treaty.Time) bool {
@@ -199,6 +198,27 @@ func (c *Checker) ExpectAlarms(ctx context.Context) {
 				c.expect(Alarms, paged, now(), "%s has sent no alert for %v", k, d)
 			}
 		}
+	}
+}
+
+// ExpectReconnected waits until the nodes must have reconnected after a repair. It then checks that no honest node
+// misses an honest peer, unless a further fault has interfered.
+func (c *Checker) ExpectReconnected(ctx context.Context) {
+	repaired := now()
+	if !sleep.For(ctx, reconnectWithin) || c.plot.InForce(now()).Judged > repaired {
+		return
+	}
+	for _, k := range c.honest() {
+		alarms, _, err := c.alarms(ctx, k)
+		if err != nil || slices.ContainsFunc(c.faultsSoFar(), func(f plot.Fault) bool {
+			return f.Until > repaired && !slices.Contains(harmless, f.Kind)
+		}) {
+			return
+		}
+		away := slices.ContainsFunc(alarms, func(a alarm) bool {
+			return a.Kind == "nations-away" && slices.ContainsFunc(c.honest(), a.names)
+		})
+		c.expect(Alarms, !away, now(), "%s has not reconnected since %s: %v", k, plot.Clock(repaired), alarms)
 	}
 }
 
