@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 )
@@ -25,5 +26,14 @@ func TestReasonIsAwaited(t *testing.T) {
 	awaitExit(t.Context(), dir)
 	if syscall.Kill(pid, 0) == nil {
 		t.Error("awaitExit returned while the process was still running")
+	}
+}
+
+// Would catch a message that depends on whether a failing node was seen to lock its folder.
+func TestRestartReportsAnImmediateExit(t *testing.T) {
+	p := &Processes{Program: "false"}
+	err := p.Restart(t.Context(), Seat{Nation: "XAL", Dir: t.TempDir()})
+	if err == nil || !strings.Contains(err.Error(), "the node of XAL has exited again") {
+		t.Error(err)
 	}
 }

@@ -154,6 +154,8 @@ func (p *Processes) program() (string, error) {
 	return own, nil
 }
 
+var errExitedAtOnce = errors.New("exited at once")
+
 // startIn starts one node's process, and returns when the process has locked its folder or has exited.
 func (p *Processes) startIn(s Seat) error {
 	program, err := p.program()
@@ -186,7 +188,7 @@ func (p *Processes) startIn(s Seat) error {
 	for range 2400 { // up to a minute, for a busy machine
 		select {
 		case err := <-ended:
-			return fmt.Errorf("testnet: the node of %s exited at once (%w): see %s", s.Nation,
+			return fmt.Errorf("testnet: the node of %s %w (%w): see %s", s.Nation, errExitedAtOnce,
 				errors.Join(err, lastLine(log.Name())), log.Name())
 		case <-time.After(25 * time.Millisecond):
 			// Read the lock file instead of calling Running. Running briefly takes the lock, and a node that starts at
@@ -324,7 +326,7 @@ func (p *Processes) Restart(ctx context.Context, s Seat) error {
 	if err := p.Stop(ctx, s); err != nil {
 		return err
 	}
-	if err := p.start(s); err != nil {
+	if err := p.start(s); err != nil && !errors.Is(err, errExitedAtOnce) { // the loop reports every exit alike
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, openWithin)
