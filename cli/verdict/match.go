@@ -102,7 +102,7 @@ func verdictMatch(c *ucli.Context) error {
 	if !all.signed.IsZero() {
 		m.end = treaty.TimeOf(all.signed)
 	}
-	for _, v := range all.Verdicts {
+	for _, v := range slices.Backward(all.Verdicts) { // in log order, so that ties are decided as on the site
 		m.end = max(m.end, v.Verdict.Time)
 		if v.Unsourced {
 			m.unsourced = append(m.unsourced, v.ID)
@@ -111,7 +111,9 @@ func verdictMatch(c *ucli.Context) error {
 			m.standing = append(m.standing, report.Judged{ID: v.ID, Verdict: v.Verdict})
 		}
 	}
-	slices.SortFunc(m.standing, func(x, y report.Judged) int { return cmp.Compare(x.Verdict.Time, y.Verdict.Time) })
+	slices.SortStableFunc(m.standing, func(x, y report.Judged) int {
+		return cmp.Compare(x.Verdict.Time, y.Verdict.Time)
+	})
 	return m.answerAll(list)
 }
 

@@ -49,7 +49,7 @@ func (r *Reader) Match(a *Allegation) (Match, error) {
 	if err := errors.Join(errJudged, errCovered); err != nil {
 		return Match{}, err
 	}
-	slices.SortFunc(judged, func(x, y report.Judged) int { return cmp.Compare(x.Verdict.Time, y.Verdict.Time) })
+	slices.SortStableFunc(judged, func(x, y report.Judged) int { return cmp.Compare(x.Verdict.Time, y.Verdict.Time) })
 	found := rules.Answer(&a.Allegation, judged)
 	out := Match{
 		Exercise: r.Accord().Exercise, Result: found.Result, Verdict: found.ID, Km: math.Round(found.Km*10) / 10,

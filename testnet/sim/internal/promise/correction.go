@@ -273,7 +273,7 @@ func (s site) expectSaid(path, phrase string, want bool) {
 func (s site) expectPrinted(phrase string, want bool, command ...string) {
 	text := s.tools.Text(s.ctx, append(command, "--from", s.address())...)
 	s.expect(Correction, strings.Contains(text, phrase) == want, now(),
-		"whether %v says %q at %s should be %t: %.300s", command, phrase, s.nation, want, text)
+		"whether %v says %q at %s should be %t: %.1000s", command, phrase, s.nation, want, text)
 }
 
 // expectSourceAlarms checks that every nation has an alarm exactly while a standing breach lacks its sources.
