@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "e14d0eff32527b6a2b60d9d5889d774c3e3b1526a16de04e181571f02246c932"
+const golden = "e36fa303aeac3ef65ea4f280bafbcd288855d6a30c5aadd3e7e561316def3122"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

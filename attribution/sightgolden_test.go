@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "6001e21e51dcfadc632da62148e29ddec5e2735929a178445bb92e4a9d80a91b"
+const goldenSights = "59ca20ca76c570393fc483790fb58f2320b64f21b9adec3408642dc56791e348"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

@@ -59,7 +59,8 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 	rivals := launches.where(func(b neighbour) bool {
 		return b.holder != enemy && groundDistanceM(b.Position, shot.Position) > samePlaceM
 	})
-	landings := impacts.where(func(b neighbour) bool { return b.holder == enemy })
+	// A blast among the impacts that sounded like a launch may be the shot of a weapon that is being shelled.
+	landings := impacts.where(func(b neighbour) bool { return b.holder == enemy && !b.fired })
 	candidates := q.impacts(func(e *event.Event) bool {
 		return e.Impact && bounds.fit(shot, e) && !incoming.has(e) && !isWeapon(e)
 	})

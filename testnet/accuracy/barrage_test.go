@@ -145,3 +145,20 @@ func TestBatteryIsNamed(t *testing.T) {
 		})
 	}
 }
+
+// A shells the position of B's gun, and sets off a demolition elsewhere. Would catch a judge that takes B's shot for one
+// more impact there, and so has a landing to spare for the demolition.
+func TestCounterBatteryFireLeavesNoSpareLanding(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 13, OffM: 2500, Harmless: true}
+	shelling := gun("A", 9, 40*sec, 4)
+	shelling.Every = 12 * sec
+	for _, at := range []time.Duration{30 * sec, 72 * sec} {
+		answer := gun("B", 10.1, at, 1)
+		answer.OffM, answer.ImpactOffM = 1500, 6000
+		if named, wrong := playFire(t, nil, demolition, shelling, answer); wrong > 0 || named < 3 {
+			t.Errorf("B fires after %s: %d wrong verdicts and %d rounds named, want none and at least 3", at, wrong, named)
+		}
+	}
+}
