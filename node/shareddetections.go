@@ -46,14 +46,9 @@ func (n *Node) recoverShared(ctx context.Context) error {
 	if n.sealedAtStart == 0 {
 		return nil
 	}
-	for _, a := range n.cfg.siblings().Accords() {
-		if !a.Front || a.Node == nil {
-			continue
-		}
-		if lost := n.sealedOnlyBy(a.Node); len(lost) > 0 {
-			if err := n.Take(ctx, lost); err != nil {
-				return err
-			}
+	if lost := n.lostInCrash(); len(lost) > 0 {
+		if err := n.Take(ctx, lost); err != nil {
+			return err
 		}
 	}
 	select {
@@ -61,6 +56,16 @@ func (n *Node) recoverShared(ctx context.Context) error {
 	case <-time.After(recoveryWait):
 	}
 	n.lastBatches.Store(nil)
+	return nil
+}
+
+// lostInCrash returns the detections that this node must recover. An active node has none.
+func (n *Node) lostInCrash() []treaty.Detection {
+	for _, a := range n.cfg.siblings().Accords() {
+		if a.Front && a.Node != nil {
+			return n.sealedOnlyBy(a.Node)
+		}
+	}
 	return nil
 }
 

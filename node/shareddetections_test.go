@@ -41,9 +41,10 @@ func TestStandbyRecoversDetections(t *testing.T) {
 	seal(standby, 200, treaty.ClassAircraft, 200)
 	standby.sealedAtStart = at(202)
 	active.lastBatches.Store(new(active.ownBatchesSince(0)))
+	standby.cfg.Accords = func() []AccordNode { return []AccordNode{{Node: standby}, {Node: active, Front: true}} }
 
 	var got []treaty.Time
-	for _, d := range standby.sealedOnlyBy(active) {
+	for _, d := range standby.lostInCrash() {
 		got = append(got, d.Time.Value)
 	}
 	if want := []treaty.Time{at(210), at(302)}; !slices.Equal(got, want) {

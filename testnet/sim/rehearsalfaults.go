@@ -44,6 +44,8 @@ func (h *rehearsal) beginFault(f plot.Fault) {
 	switch f.Kind {
 	case plot.LostArchive:
 		h.watchArchive(f, repaired)
+	case plot.Pause: // its end does not wait for the checker
+		h.agenda.add(f.Until.Add(-time.Second), func() { h.checker.ExpectAlarms(h.ctx) })
 	case plot.FullDisk: // a running node looks at its free space only once in several megabytes
 		h.computers[f.Nations[0]].restart()
 	}

@@ -71,7 +71,9 @@ func (c *Checker) Fault(f plot.Fault) (repaired func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	i := len(c.faults)
-	f.Until = never
+	if f.Kind != plot.Pause { // a pause ends by itself
+		f.Until = never
+	}
 	c.faults = append(c.faults, f)
 	return sync.OnceFunc(func() {
 		c.mu.Lock()
@@ -97,10 +99,13 @@ func (c *Checker) Detected(k treaty.Nation, d *treaty.Detection) {
 	record(c, &c.receipts, receipt{nation: k, at: now(), detection: detection{k, d.Sensor, d.Time.Value}})
 }
 
-// Received notes that a batch is on the disk of an honest nation other than its author.
+// Received notes that a batch is on the disk of an honest nation other than its author. A detection counts only
+// under the accord that must judge it.
 func (c *Checker) Received(b *treaty.Batch) {
 	for i := range b.Detections {
-		record(c, &c.received, detection{b.Nation, b.Detections[i].Sensor, b.Detections[i].Time.Value})
+		if d := &b.Detections[i]; c.plot.InForce(d.Time.Value).Net.Digest == b.Accord {
+			record(c, &c.received, detection{b.Nation, d.Sensor, d.Time.Value})
+		}
 	}
 }
 
