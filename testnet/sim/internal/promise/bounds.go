@@ -121,7 +121,7 @@ var perPeer = []string{"peer.", "raftnet.", "exhibitstore.(*Store).Run", "member
 
 // mayGrowBy returns the number of elements that a field may gain over the rehearsal.
 func (c *Checker) mayGrowBy(field string) int {
-	usual, expired := 10*len(c.plot.Nations)+c.entries/100, c.plot.Aftermath
+	usual, inCache, expired := 10*len(c.plot.Nations)+c.entries/100, 120+c.entries/20, c.plot.Aftermath
 	switch {
 	case expired && hasPrefixIn(field, ofCases):
 		return 0
@@ -131,8 +131,10 @@ func (c *Checker) mayGrowBy(field string) int {
 		return 2 * c.mostReports(11*time.Minute) // a key and a time for each detection of about ten minutes
 	case hasPrefixIn(field, bounded):
 		return math.MaxInt
+	case field == "view.journal.entries": // each report of harm, and each correction, repeats its act's verdicts
+		return inCache + 8*len(c.harm)
 	case hasPrefixIn(field, cached):
-		return 120 + c.entries/20
+		return inCache
 	case field == "search.buffer.shares":
 		return usual + c.recentEvidence()
 	}
