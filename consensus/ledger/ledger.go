@@ -45,7 +45,7 @@ type Ledger struct {
 	cert       *treaty.Certificate
 	finalClock clockReading
 	// previousSize and previousTime describe the certificate before the last. cosignedTime is the ledger time of the
-	// latest such certificate that has been cosigned. All are zero after Open.
+	// latest such certificate that has been cosigned. Open can only estimate it.
 	previousSize               uint64
 	previousTime, cosignedTime treaty.Time
 	// `staged` is the update for a new certificate, while that update awaits Staged.Done or Staged.Drop. As long as
@@ -238,24 +238,6 @@ func (l *Ledger) FinalLedgerTime() treaty.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.finalClock.time
-}
-
-// CosignedLedgerTime is like FinalLedgerTime, but stays behind while the last certificates lack their cosignatures.
-// Readers see only cosigned entries, so their view ends at this time.
-func (l *Ledger) CosignedLedgerTime() treaty.Time {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.cosignedSize == l.finalSize || l.cosignedTime == 0 {
-		return l.finalClock.time
-	}
-	return l.cosignedTime
-}
-
-// advanceCosignedTime must be called, with the mutex held, after a certificate or a cosigned checkpoint is added.
-func (l *Ledger) advanceCosignedTime() {
-	if l.cosignedSize >= l.previousSize {
-		l.cosignedTime = l.previousTime
-	}
 }
 
 // FinalClosed returns the first window for which, at the last certificate, some nation could still submit a seal. The

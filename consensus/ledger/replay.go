@@ -288,6 +288,9 @@ func (l *Ledger) loadCosigned() error {
 		return fmt.Errorf("%w: cosigned checkpoint: %w", ErrCorrupt, err)
 	}
 	l.cosignedSize, l.cosignedNote = size, note
+	if size < l.finalSize {
+		l.cosignedTime = l.estimateCosignedTime()
+	}
 	return nil
 }
 

@@ -1,0 +1,42 @@
+package ledger
+
+import (
+	"slices"
+
+	"truceline/treaty"
+)
+
+// CosignedLedgerTime is like FinalLedgerTime, but stays behind while the last certificates lack their cosignatures.
+// Readers see only cosigned entries, so their view ends at this time.
+func (l *Ledger) CosignedLedgerTime() treaty.Time {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.cosignedSize == l.finalSize {
+		return l.finalClock.time
+	}
+	return l.cosignedTime
+}
+
+// advanceCosignedTime must be called, with the mutex held, after a certificate or a cosigned checkpoint is added.
+func (l *Ledger) advanceCosignedTime() {
+	if l.cosignedSize >= l.previousSize {
+		l.cosignedTime = max(l.cosignedTime, l.previousTime)
+	}
+}
+
+// estimateCosignedTime returns a lower bound of the ledger time at the last cosigned entry, which is not stored. Ledger
+// time is the lower median of the nations' latest times, so a record that is old or unreadable can be left out.
+func (l *Ledger) estimateCosignedTime() treaty.Time {
+	const lastEntries = 1024
+	latest := make([]treaty.Time, l.cfg.Net.N)
+	entries, _ := l.Entries(l.cosignedSize-min(l.cosignedSize, lastEntries), l.cosignedSize)
+	for _, entry := range entries {
+		if r, err := treaty.ParseRecord(entry); err == nil {
+			if i := l.cfg.Net.Index(r.Nation); i >= 0 {
+				latest[i] = max(latest[i], r.Time)
+			}
+		}
+	}
+	slices.Sort(latest)
+	return latest[(len(latest)-1)/2]
+}
