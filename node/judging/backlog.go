@@ -70,8 +70,18 @@ func (w *ownWindows) resume(now treaty.Time) (wait bool) {
 		return true
 	}
 	if !b.backdated {
-		w.sealer.Backdate(w.cfg.Ledger.FinalClosed())
+		w.sealer.Backdate(backlogFrom(last, w.cfg.Ledger.FinalClosed(), policy))
 		b.backdated = true
 	}
 	return false
+}
+
+// backlogFrom returns the first window whose detections can still be sealed on time, given this nation's last sealed
+// window and the first open one. A detection may have been under way from its sensor when the node sealed that last
+// window. It belongs in the next one, if that is open.
+func backlogFrom(last, open treaty.Window, policy *treaty.Policy) treaty.Window {
+	if open > last+1 {
+		return open
+	}
+	return open - min(open, treaty.Window(policy.SealWait()/policy.Window()))
 }
