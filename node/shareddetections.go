@@ -6,21 +6,23 @@ import (
 	"slices"
 	"time"
 
+	"truceline/internal/sleep"
 	"truceline/treaty"
 )
 
 // The active node passes its detections to a standby in memory, and its raw log replays only those that it has not
-// sealed itself. So after a crash a standby recovers what it lacks from the active node's last batches.
+// sealed itself. So after a crash a standby recovers what it lacks from the active node's last batches. A handover
+// also stops both nodes, after which the new active node recovers from its predecessor.
 const (
-	// recoveryPeriod bounds the windows that a standby recovers.
+	// recoveryPeriod bounds the windows that a node recovers.
 	recoveryPeriod = 10 * time.Minute
-	// recoveryWait is how long the active node keeps them in memory. It covers a standby's second attempt to start.
+	// recoveryWait is how long a node keeps them in memory. It covers a standby's second attempt to start.
 	recoveryWait = 90 * time.Second
 	// recoveryOverlap allows for a detection that the standby would have sealed in a later window than the active node.
 	recoveryOverlap = 10 * time.Second
 )
 
-// loadLastBatches reads what this nation sealed shortly before the node stopped. A standby cannot read the store
+// loadLastBatches reads what this nation sealed shortly before the node stopped. Another node cannot read the store
 // itself, which may close at any moment.
 func (n *Node) loadLastBatches() error {
 	store := n.member.Evidence()
@@ -41,43 +43,59 @@ func (n *Node) ownBatchesSince(t treaty.Time) []*treaty.Batch {
 	return batches
 }
 
-// recoverShared queues the detections that a crash has kept from a standby. It later frees the node's last batches.
+// recoverShared queues the detections that a stop has kept from this node. It later frees the node's last batches.
 func (n *Node) recoverShared(ctx context.Context) error {
 	if n.sealedAtStart == 0 {
 		return nil
+	}
+	defer n.lastBatches.Store(nil)
+	waiting, cancel := context.WithTimeout(ctx, recoveryWait)
+	defer cancel()
+	for n.sharer() == nil { // a standby starts after the active node
+		if !sleep.For(waiting, 250*time.Millisecond) {
+			return nil
+		}
 	}
 	if lost := n.lostInCrash(); len(lost) > 0 {
 		if err := n.Take(ctx, lost); err != nil {
 			return err
 		}
 	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(recoveryWait):
-	}
-	n.lastBatches.Store(nil)
+	<-waiting.Done()
 	return nil
 }
 
-// lostInCrash returns the detections that this node must recover. An active node has none.
-func (n *Node) lostInCrash() []treaty.Detection {
+// sharer returns the node that may have passed detections to this one: the active node, or else the predecessor's. It
+// returns nil if that node is not running.
+func (n *Node) sharer() (predecessor *Node) {
 	for _, a := range n.cfg.siblings().Accords() {
-		if a.Front && a.Node != nil {
-			return n.sealedOnlyBy(a.Node)
+		if a.Front {
+			return a.Node
+		}
+		if a.Accord == n.cfg.Net.Accord.Follows {
+			predecessor = a.Node
 		}
 	}
+	return predecessor
+}
+
+// lostInCrash returns the detections that this node must recover.
+func (n *Node) lostInCrash() []treaty.Detection {
+	if other := n.sharer(); other != nil {
+		return n.sealedOnlyBy(other)
+	}
 	return nil
 }
 
-// sealedOnlyBy returns the detections that the active node had sealed when it stopped, and this node had not.
-func (n *Node) sealedOnlyBy(active *Node) (lost []treaty.Detection) {
-	batches := active.lastBatches.Load()
+// sealedOnlyBy returns the detections that another node had sealed when it stopped, and this node had not.
+func (n *Node) sealedOnlyBy(other *Node) (lost []treaty.Detection) {
+	batches := other.lastBatches.Load()
 	if batches == nil {
 		return nil
 	}
 	since := n.sealedAtStart.Add(-recoveryOverlap)
 	for _, b := range *batches {
-		if b.Window.End(active.cfg.Net.Accord.Policy.Window()) > since {
+		if b.Window.End(other.cfg.Net.Accord.Policy.Window()) > since {
 			lost = append(lost, b.Detections...)
 		}
 	}
