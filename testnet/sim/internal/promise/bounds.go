@@ -135,6 +135,9 @@ func (c *Checker) mayGrowBy(field string) int {
 		return inCache + 8*len(c.harm)
 	case hasPrefixIn(field, cached):
 		return inCache
+	case field == "cases.events.list" || field == "judging.eventFinder.events":
+		// The last search and twelve backfills can hold all true and invented events, but each only once.
+		return max(usual, len(c.plot.Signals)*(1+min(1, len(c.plot.Liars))))
 	case field == "search.buffer.shares":
 		return usual + c.recentEvidence()
 	}
