@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "59ca20ca76c570393fc483790fb58f2320b64f21b9adec3408642dc56791e348"
+const goldenSights = "93a4107e6c456d6c17d562e0b7170b030016b1d3503faa94d6fbbdafa37ace5f"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

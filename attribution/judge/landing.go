@@ -49,7 +49,8 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 		fired, landed := near.count(b.Event) // the enemy's weapons may be under fire themselves
 		return b.fired && b.holder == enemy && int(2*fired) >= landed && !q.isAirDefence(b)
 	})
-	if others, _ := near.count(shot); mayBeLandingOf(shot, others, hostile, incoming) {
+	others, _ := near.count(shot)
+	if mayBeLandingOf(shot, others, hostile, incoming) {
 		return false
 	}
 	isWeapon := func(blast *event.Event) bool {
@@ -62,11 +63,26 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 	// A blast among the impacts that sounded like a launch may be the shot of a weapon that is being shelled.
 	landings := impacts.where(func(b neighbour) bool { return b.holder == enemy && !b.fired })
 	candidates := q.impacts(func(e *event.Event) bool {
-		return e.Impact && bounds.fit(shot, e) && !incoming.has(e) && !isWeapon(e)
+		return e.Impact && bounds.fit(shot, e) && !incoming.has(e) && !isWeapon(e) &&
+			(others > 0 || !near.isUnderSustainedFire(e, rivals))
 	})
 	return slices.ContainsFunc(candidates, func(blast *event.Event) bool {
 		return hasSpareLanding(shot, bounds, rivals, landings.with(blast)) && q.isLanding(landing{blast, party, false})
 	})
+}
+
+// isUnderSustainedFire reports whether the place of a blast has more impacts than a salvo of single shots explains. Such
+// a blast is no evidence for a single shot, because one unheard launch leaves a landing that fits any demolition.
+func (near neighbourhood) isUnderSustainedFire(blast *event.Event, launches neighbourhood) bool {
+	const margin = 1 // an echo, or an unheard shot of the salvo
+	_, impacts := near.count(blast)
+	return impacts > margin && impacts > margin+len(launches.where(func(b neighbour) bool {
+		if !b.fired || !b.bounds().fit(b.Event, blast) {
+			return false
+		}
+		others, _ := near.count(b.Event)
+		return others == 0
+	}))
 }
 
 // mayBeLandingOf reports whether a supposed shot may be the landing of one of the enemy's launches. One of them must

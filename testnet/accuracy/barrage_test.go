@@ -130,6 +130,9 @@ func TestBatteryIsNamed(t *testing.T) {
 		"three guns in salvoes": {nil, []feed.EventSpec{
 			gun("A", 9, 10*sec, 2), gun("A", 9.7, 12*sec, 2), gun("A", 10.4, 15*sec, 2),
 		}, 6},
+		"three guns in one salvo": {nil, []feed.EventSpec{
+			gun("A", 9, 10*sec, 1), gun("A", 9.7, 12*sec, 1), gun("A", 10.4, 15*sec, 1),
+		}, 3},
 		"a duel":                                 {nil, []feed.EventSpec{gun("A", 9, 10*sec, 3), gun("B", 11, 40*sec, 3)}, 6},
 		"one round and its answer":               {nil, []feed.EventSpec{gun("A", 9, 10*sec, 1), gun("B", 11, 50*sec, 1)}, 2},
 		"a gun that fires as its shells land":    {nil, []feed.EventSpec{far}, 3},
@@ -159,6 +162,24 @@ func TestCounterBatteryFireLeavesNoSpareLanding(t *testing.T) {
 		answer.OffM, answer.ImpactOffM = 1500, 6000
 		if named, wrong := playFire(t, nil, demolition, shelling, answer); wrong > 0 || named < 3 {
 			t.Errorf("B fires after %s: %d wrong verdicts and %d rounds named, want none and at least 3", at, wrong, named)
+		}
+	}
+}
+
+// A shells a target, and some or all of its shots are not heard. Would catch a judge that takes one of their impacts for
+// the landing of A's demolition.
+func TestUnheardFireIsNoLanding(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: 70 * sec, AlongKm: 13, OffM: 2500, Harmless: true}
+	unheard := func(at time.Duration, rounds int) feed.EventSpec {
+		e := gun("A", 10, at, rounds)
+		e.OffM = 19_000
+		return e
+	}
+	for _, fire := range [][]feed.EventSpec{{unheard(10*sec, 4)}, {gun("A", 9, 40*sec, 4), unheard(75*sec, 1)}} {
+		if _, wrong := playFire(t, nil, append(fire, demolition)...); wrong > 0 {
+			t.Errorf("with %d guns: %d wrong verdicts", len(fire), wrong)
 		}
 	}
 }
