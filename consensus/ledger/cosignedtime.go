@@ -40,3 +40,19 @@ func (l *Ledger) estimateCosignedTime() treaty.Time {
 	slices.Sort(latest)
 	return latest[(len(latest)-1)/2]
 }
+
+// CosignedLedgerTime returns the result of Ledger.CosignedLedgerTime, in whole minutes. The public log has cosignatures
+// of its own, so the time also stays before the first verdict that lacks those.
+func (p *PublicLog) CosignedLedgerTime() treaty.Time {
+	t := p.ledger.cfg.Net.Accord.Policy.PublicTime(p.ledger.CosignedLedgerTime())
+	for i, due := p.CosignedSize(), p.published(); i < due; i++ {
+		entry, ok, err := p.store.get(p.store.numberKey(kindEntry, i))
+		if !ok || err != nil {
+			return 0
+		}
+		if v, _, _, err := treaty.PeekVerdict(entry); err == nil {
+			return min(t, v.LedgerTime.Add(-treaty.PublishEvery))
+		}
+	}
+	return t
+}

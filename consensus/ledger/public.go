@@ -200,11 +200,6 @@ func (p *PublicLog) Find(id treaty.Hash) (index uint64, final, ok bool) {
 	return index, true, true
 }
 
-// CosignedLedgerTime returns the result of Ledger.CosignedLedgerTime, in whole minutes.
-func (p *PublicLog) CosignedLedgerTime() treaty.Time {
-	return p.ledger.cfg.Net.Accord.Policy.PublicTime(p.ledger.CosignedLedgerTime())
-}
-
 // FinalLedgerTime returns the ledger time at the last certificate, in whole minutes.
 func (p *PublicLog) FinalLedgerTime() treaty.Time {
 	return p.ledger.cfg.Net.Accord.Policy.PublicTime(p.ledger.FinalLedgerTime())
