@@ -61,7 +61,7 @@ type Front struct {
 
 	// Attacks lists the period's incursions and occupations, and the grave ones that last into it, gravest first.
 	Attacks []Attack `json:"attacks,omitempty"`
-	// Unsourced lists the parties whose totals include a breach that has lost its sources.
+	// Unsourced lists the parties whose totals or days include a breach that has lost its sources.
 	Unsourced []treaty.Party `json:"unsourced,omitempty"`
 	// Deaths groups the confirmed dead by settlement, whatever the verdict. Acts holds their number, the highest first.
 	Deaths []Village `json:"deaths,omitempty"`
@@ -226,9 +226,13 @@ func (f *Front) CountDays(a *treaty.Accord, days int, end treaty.Time, list []ev
 	f.Days, f.Presumed = make([][2]int, days), make([][2]int, days)
 	f.Sizes, f.PresumedActs = make([][2]events.Size, days), make([][2]int, days)
 	weeks, weekActs := make([][2]int, 2), make([][2]int, 2)
+	var unsourced []events.Event
 	for _, e := range list {
 		party, i := a.Party(e.Party), days-1-int(treaty.DayOf(end-1).Sub(treaty.DayOf(e.Time))/day)
 		if party >= 0 && i >= 0 && i < days {
+			if e.Unsourced() {
+				unsourced = append(unsourced, e)
+			}
 			f.Days[i][party]++
 			f.Presumed[i][party] += one(e.Basis == treaty.BasisPresumed)
 			f.Sizes[i][party] = f.Sizes[i][party].Plus(e.Size)
@@ -239,6 +243,7 @@ func (f *Front) CountDays(a *treaty.Accord, days int, end treaty.Time, list []ev
 			weekActs[party][ago] += e.Size.Acts()
 		}
 	}
+	f.Unsourced = slices.Compact(slices.Sorted(slices.Values(append(f.Unsourced, unsourcedParties(a, unsourced)...))))
 	if end.Sub(f.Since) >= 2*week {
 		f.Weeks, f.WeekActs = weeks, weekActs
 	}
