@@ -26,7 +26,7 @@ func (w *withdrawals) findings() (found []*treaty.Verdict) {
 	w.cfg.Tally(func(s *tally.State) { ids = s.ClosedVerdicts() })
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.parsed == nil {
+	if w.parsed == nil || len(w.parsed) > len(ids) { // the tally forgets old inquiries
 		w.parsed = map[treaty.Hash]*treaty.Verdict{}
 	}
 	for _, id := range ids {
