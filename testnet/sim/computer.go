@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,6 +36,8 @@ type computer struct {
 	stopProcess func()
 	// `off` keeps the process from starting, until switchOn is called.
 	off bool
+	// `image` is the disk from which the next replacement starts, or nil.
+	image *vfs.MemFS
 
 	mu      sync.Mutex // guards the following fields, which model the node's folder
 	parts   []*part    // oldest accord first
@@ -122,19 +125,29 @@ func (c *computer) join(w *World) {
 	}
 }
 
-// replace gives the nation an empty machine that knows only the active accord, and starts it with --from-backup, as the
-// manual prescribes.
+// takeImage copies the active accord's disk, as the snapshot of a virtual machine does.
+func (c *computer) takeImage() {
+	c.say("%s takes the disk image for its next machine", c.nation)
+	c.image = c.activePart().seat.disk.mem.CrashClone(vfs.CrashCloneCfg{})
+	if err := c.image.RemoveAll(secondDisk); err != nil {
+		c.t.Error(err)
+	}
+}
+
+// replace gives the nation a machine that knows only the active accord, and has an empty disk or the image. It starts
+// with --from-backup, as the manual prescribes.
 func (c *computer) replace() {
 	c.cut()
 	c.mu.Lock()
 	c.parts = []*part{c.active}
 	c.mu.Unlock()
 	w, s := c.active.world, c.active.seat
-	empty := vfs.NewCrashableMem()
-	if err := moveSecondDisk(s.disk.mem, empty); err != nil {
+	mem := cmp.Or(c.image, vfs.NewCrashableMem())
+	c.image = nil
+	if err := moveSecondDisk(s.disk.mem, mem); err != nil {
 		c.t.Error(err)
 	}
-	s.disk, s.newDisk, c.fromBackup = w.disk(s, empty), true, true
+	s.disk, s.newDisk, c.fromBackup = w.disk(s, mem), true, true
 	c.start()
 }
 

@@ -124,6 +124,7 @@ func (r *Run) rehearse(t *testing.T) {
 	last := h.usageSince(idle)
 	h.say("a machine holds %s; at first it held %s", last, first)
 	h.checker.ExpectBounded(first, last)
+	h.blackOut(t.Context())
 	site := h.tools.Sites[r.plot.Honest(r.plot.InForce(h.now()))[0]]
 	if err := errors.Join(h.checkOfficers(t.Context(), site), h.checkBackup(t.Context(), site)); err != nil {
 		t.Errorf("VIOLATION: the officers or the backup of %s: %v", site.Nation, err)
@@ -154,6 +155,21 @@ func (h *rehearsal) audit(ctx context.Context) {
 	} else {
 		h.watchdog.excuse(func() { h.checker.Audit(ctx) }) // the checker repeats the judge's work
 	}
+}
+
+// blackOut cuts the power of all machines, so that the last checks see only what the nodes have synced and read again.
+func (h *rehearsal) blackOut(ctx context.Context) {
+	h.say("the power fails everywhere, and returns")
+	nations := h.inForce.Net.Nations()
+	for _, k := range nations {
+		h.computers[k].cut()
+	}
+	for _, k := range nations {
+		h.computers[k].start()
+	}
+	h.sleepUntil(h.now().Add(5 * time.Second))
+	h.inForce.Settle(5 * time.Minute)
+	h.checker.AuditAfterRestart(ctx)
 }
 
 func (r *Run) newRehearsalFor(t *testing.T) *rehearsal {

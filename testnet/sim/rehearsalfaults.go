@@ -2,10 +2,7 @@ package sim
 
 import (
 	"slices"
-	"strings"
 	"time"
-
-	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
@@ -20,6 +17,9 @@ import (
 // scheduleFaults puts the beginning of every fault on the agenda.
 func (h *rehearsal) scheduleFaults() {
 	for _, f := range h.plot.Faults {
+		if f.Imaged != 0 {
+			h.agenda.add(f.Imaged, func() { h.computers[f.Nations[0]].takeImage() })
+		}
 		h.agenda.add(f.From, func() {
 			if f.Cue == "" {
 				h.beginFault(f)
@@ -33,6 +33,7 @@ func (h *rehearsal) scheduleFaults() {
 // beginFault starts a fault, and puts its repair on the agenda.
 func (h *rehearsal) beginFault(f plot.Fault) {
 	f.From, f.Until = h.now(), max(f.Until, h.now())
+	file, _ := h.fileToLose(f)
 	undo, happens := h.damage(f)
 	if !happens {
 		return
@@ -42,8 +43,8 @@ func (h *rehearsal) beginFault(f plot.Fault) {
 	repaired := h.checker.Fault(f)
 	h.setActive(append(slices.Clone(h.active), &f))
 	switch f.Kind {
-	case plot.LostArchive:
-		h.watchArchive(f, repaired)
+	case plot.LostArchive, plot.LostExhibit:
+		h.watchFile(f, file, repaired)
 	case plot.Pause: // its end does not wait for the checker
 		h.agenda.add(f.Until.Add(-time.Second), func() { h.checker.ExpectAlarms(h.ctx) })
 	case plot.FullDisk: // a running node looks at its free space only once in several megabytes
@@ -74,8 +75,8 @@ func (h *rehearsal) damage(f plot.Fault) (undo func(), happens bool) {
 		h.reload(f.Nations[0])
 	case plot.BadMessages:
 		return func() {}, h.sendBadMessages(f.Nations[0])
-	case plot.LostArchive:
-		return h.loseArchiveFile(f.Nations[0])
+	case plot.LostArchive, plot.LostExhibit:
+		return h.loseFile(f)
 	case plot.LostRawLog:
 		c := h.computers[f.Nations[0]]
 		c.stop()
@@ -241,66 +242,4 @@ func (h *rehearsal) sendBadMessages(k treaty.Nation) bool {
 		h.t.Error(err)
 	}
 	return h.computers[k].post(append(line, "\n{\"sensor\": 7}\n"...))
-}
-
-// diskOf returns a nation's disk for the accord in force.
-func (h *rehearsal) diskOf(k treaty.Nation) *vfs.MemFS {
-	return h.inForce.seats[h.inForce.Net.Index(k)].disk.mem
-}
-
-func (h *rehearsal) firstArchiveFile() string {
-	return archiveDir + h.inForce.Net.Digest.String() + "/tile/entries/000.gz"
-}
-
-// hasArchiveFile reports whether a nation has the file that loseArchiveFile moves away.
-func (h *rehearsal) hasArchiveFile(k treaty.Nation) bool {
-	_, err := h.diskOf(k).Stat(h.firstArchiveFile())
-	return err == nil
-}
-
-// watchArchive calls `repaired` as soon as the node has fetched its lost archive file, until the fault ends.
-func (h *rehearsal) watchArchive(f plot.Fault, repaired func()) {
-	if h.hasArchiveFile(f.Nations[0]) {
-		h.say("%s has fetched the lost archive file", f.Nations[0])
-		repaired()
-	} else if next := h.now().Add(100 * time.Millisecond); next < f.Until {
-		h.agenda.add(next, func() { h.watchArchive(f, repaired) })
-	}
-}
-
-// loseArchiveFile removes an archive's first file, if there is one, and returns the function that puts it back.
-func (h *rehearsal) loseArchiveFile(k treaty.Nation) (putBack func(), lost bool) {
-	file, disk := h.firstArchiveFile(), h.diskOf(k)
-	coldStorage := vfs.NewMem()
-	if vfs.CopyAcrossFS(disk, file, coldStorage, "file") != nil {
-		return nil, false
-	}
-	h.remove(disk, file)
-	return func() {
-		if h.hasArchiveFile(k) {
-			return
-		}
-		if err := vfs.CopyAcrossFS(coldStorage, "file", h.diskOf(k), file); err != nil {
-			h.t.Error(err)
-		}
-	}, true
-}
-
-// loseRawFile removes the last file of a stopped node's raw log, and reports whether there was one.
-func (h *rehearsal) loseRawFile(disk *vfs.MemFS) bool {
-	const dir = "/data/raw/"
-	names, _ := disk.List(dir) // a nation without sensors has no files
-	names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix(name, "raw-") })
-	if len(names) > 0 {
-		h.remove(disk, dir+slices.Max(names))
-	}
-	return len(names) > 0
-}
-
-// remove deletes a file so that no power cut brings it back.
-func (h *rehearsal) remove(disk *vfs.MemFS, file string) {
-	if err := disk.Remove(file); err != nil {
-		h.t.Error(err)
-	}
-	syncDir(disk, disk.PathDir(file))
 }

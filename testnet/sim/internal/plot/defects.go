@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"slices"
 	"time"
 
 	"truceline/treaty"
@@ -32,4 +33,16 @@ func (d *drawer) drawDefects(begin treaty.Time) {
 		f.Until = begin.Add(d.between(2*time.Minute, episodeFor))
 		d.Faults, d.busyUntil = append(d.Faults, f), max(d.busyUntil, f.Until)
 	}
+}
+
+// drawLostExhibit has a nation lose an exhibit's file as late as possible, when officers are likeliest to have filed
+// one. No other fault may destroy its copies.
+func (d *drawer) drawLostExhibit() {
+	from := d.busyUntil.Add(-100 * time.Second)
+	if from < max(d.QuietUntil, d.Accords[len(d.Accords)-1].Judged) ||
+		slices.ContainsFunc(d.Faults, func(f Fault) bool { return f.Kind == Replacement }) {
+		return
+	}
+	k := pick(d.variants, d.Honest(d.inForce)...)
+	d.Faults = append(d.Faults, Fault{Kind: LostExhibit, Nations: []treaty.Nation{k}, From: from, Until: d.busyUntil})
 }

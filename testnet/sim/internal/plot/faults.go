@@ -23,7 +23,8 @@ const (
 	Pause         FaultKind = "pause"          // the process exchanges nothing, and then gets all that has waited
 	WrongClock    FaultKind = "wrong-clock"    // the clock is off by Fault.By: it jumps ahead, or restarts behind
 	Restart       FaultKind = "restart"        // the nodes restart in turn, as for an upgrade
-	Replacement   FaultKind = "replacement"    // the nation gets an empty machine for the accord in force
+	Replacement   FaultKind = "replacement"    // the nation gets a new machine for the accord in force
+	LostExhibit   FaultKind = "lost-exhibit"   // an exhibit's file is lost: the node must restore it or raise an alarm
 	LostArchive   FaultKind = "lost-archive"   // an archive file is lost: the node must refetch it or raise an alarm
 	LostRawLog    FaultKind = "lost-raw-log"   // the node restarts without the last file of its raw log
 	SilentSensors FaultKind = "silent-sensors" // the nation's sensors are dead
@@ -56,6 +57,8 @@ type Fault struct {
 	From, Until treaty.Time
 	By          time.Duration
 	Cue         Cue
+	// Imaged is the time of the disk image from which a Replacement starts, or 0 if its disk is empty.
+	Imaged treaty.Time
 }
 
 func (f Fault) String() string {
@@ -180,6 +183,9 @@ func (d *drawer) drawFaults(begin treaty.Time, kinds []FaultKind) (healed treaty
 		if slices.Contains([]FaultKind{Replacement, LostArchive, LostRawLog, WrongClock}, f.Kind) {
 			kinds = slices.DeleteFunc(slices.Clone(anyTime), func(k FaultKind) bool { return k == WrongClock })
 		}
+		if since := max(d.Start, d.inForce.Judged); f.Kind == Replacement && !d.theme.late && d.variants.chance(0.5) {
+			f.Imaged = since.Add(d.variants.between(10*time.Second, f.From.Sub(since)))
+		}
 		d.Faults = append(d.Faults, f)
 		if d.Modelled && slices.Contains([]FaultKind{Outage, Partition, PowerCut, Pause}, f.Kind) {
 			d.drawRoundsIn(f)
@@ -190,7 +196,7 @@ func (d *drawer) drawFaults(begin treaty.Time, kinds []FaultKind) (healed treaty
 			d.Faults = append(d.Faults, late)
 		}
 		if f.Kind == Replacement { // the new machine then lacks its history for long enough to be read
-			f.Kind, f.By = SlowLink, 400*time.Millisecond
+			f.Kind, f.By, f.Imaged = SlowLink, 400*time.Millisecond, 0
 			d.Faults = append(d.Faults, f)
 		}
 		if f.Kind == WrongClock && !d.theme.far && d.chance(0.7) { // one clock is fast, and another slow

@@ -130,6 +130,8 @@ var epoch = treaty.TimeOf(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
 type drawer struct {
 	*Plot
 	dice
+	// `variants` makes the choices that leave the rest of a seed's plot as it is.
+	variants  dice
 	opts      Options
 	inForce   *Accord
 	now       treaty.Time // the beginning of the next episode or change of accord
@@ -147,6 +149,7 @@ type drawer struct {
 // Draw generates the random Plot for a seed.
 func Draw(seed uint64, o Options) *Plot {
 	d := &drawer{Plot: &Plot{Seed: seed, Modelled: o.Modelled}, dice: dice{rand.New(rand.NewPCG(seed, 43))}, opts: o}
+	d.variants = dice{rand.New(rand.NewPCG(seed, 45))}
 	d.theme = themes[seed%uint64(len(themes))]
 	course := d.drawCourse()
 	d.QuietUntil = d.Start.Add(firstQuiet)
@@ -156,6 +159,7 @@ func Draw(seed uint64, o Options) *Plot {
 		d.attackNow = d.attacks() && i == len(course)-1 // contested ground would excuse the later parts' breaches
 		drawPart()
 	}
+	d.drawLostExhibit()
 	d.End = max(d.now.Add(time.Minute), d.busyUntil.Add(d.Limit()))
 	if d.Attack != nil {
 		d.End = max(d.End, d.Attack.Blinded.Add(d.BlindWithin()), d.healed.Add(d.BlindWithin()))
@@ -172,6 +176,9 @@ func Draw(seed uint64, o Options) *Plot {
 func (d *drawer) drawCourse() (course []func()) {
 	// The ledger counts by quarter-hours and hours. In most plots a quarter-hour ends among the first acts.
 	quarterEnds := epoch.Add(time.Duration(1+d.IntN(4)) * treaty.Quarter)
+	if d.variants.chance(0.25) { // pages count by days
+		quarterEnds = epoch.Add(24 * time.Hour)
+	}
 	lead := d.between(0, treaty.Quarter)
 	if d.spansQuarters = d.chance(0.6); d.spansQuarters {
 		lead = d.between(80*time.Second, 3*time.Minute)

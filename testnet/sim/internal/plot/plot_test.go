@@ -73,7 +73,7 @@ func TestPlotsStayWithinTheLimits(t *testing.T) {
 			acts[a.Kind] = true
 		}
 	}
-	if len(acts) != 12 || len(faults) != 22 || len(cues) != 7 || overlapping < 50 {
+	if len(acts) != 12 || len(faults) != 23 || len(cues) != 7 || overlapping < 50 {
 		t.Errorf("the seeds draw only %v, %v and %q, and %d faults overlap", slices.Sorted(maps.Keys(acts)),
 			slices.Sorted(maps.Keys(faults)), slices.Sorted(maps.Keys(cues)), overlapping)
 	}

@@ -50,12 +50,13 @@ func (c *Checker) read(ctx context.Context, k treaty.Nation) (r reading, err err
 		}
 		return body
 	}
-	day := now().Date()
-	listPath := "/v1/events?limit=500&from=" + day
+	first := c.plot.Start.Date()
+	listPath := "/v1/events?limit=500&from=" + first
 	var list eventList
 	var today struct{ Until treaty.Time }
-	before := get(listPath)
-	pages, bodies := pagesOf(day), [][]byte{}
+	before, front := get(listPath), get("/v1/today")
+	unreadable := json.Unmarshal(front, &today)
+	pages, bodies := pagesOf(first, today.Until.Date()), [][]byte{}
 	for _, p := range pages {
 		bodies = append(bodies, get(p.path))
 	}
@@ -63,20 +64,22 @@ func (c *Checker) read(ctx context.Context, k treaty.Nation) (r reading, err err
 	if err != nil {
 		return r, err
 	}
-	if !bytes.Equal(before, after) {
+	// The site's day changes up to some minutes after midnight.
+	if !bytes.Equal(before, after) || today.Until.Date() != now().Date() && !bytes.Equal(front, get("/v1/today")) {
 		return r, errChanged
 	}
-	err = errors.Join(json.Unmarshal(after, &list), json.Unmarshal(bodies[0], &today))
+	err = errors.Join(json.Unmarshal(after, &list), unreadable)
 	if !c.expect(OneAccount, err == nil, now(), "%s sends unreadable JSON: %v", k, err) {
 		return r, err
 	}
 	r = reading{k, now(), today.Until, list, list.figures(), list.Totals.Harm.Reported.Killed, list.shown()}
-	pages, bodies = append(pages, page{listPath, readTotals}), append(bodies, after)
+	pages = append(pages, page{listPath, readTotals, ""}, page{"/v1/today", readTotals, today.Until.Date()})
+	bodies = append(bodies, after, front)
 	for i, p := range pages {
 		f, err := p.read(bodies[i])
-		c.expect(OneAccount, err == nil && f.agrees(r.figures), r.at,
-			"%s shows %+v at %s (%v), and lists events with %+v",
-			k, f, p.path, err, r.figures)
+		listed := list.on(p.day).figures()
+		c.expect(OneAccount, err == nil && f.agrees(listed), r.at, "%s shows %+v at %s (%v), and lists events with %+v",
+			k, f, p.path, err, listed)
 	}
 	return r, nil
 }

@@ -141,6 +141,8 @@ func (c *Checker) dueAlarms(fs faults, k treaty.Nation, t treaty.Time) (due []du
 		add(sent, "sensors-late", "")
 	}
 	add(steady(lasting) && lasted(lasting, has(plot.LostArchive)), "archive", "")
+	// The node looks for its exhibits once a minute.
+	add(steady(lasting) && lasted(lasting+5*time.Second, has(plot.LostExhibit)), "evidence-lost", "")
 	for _, f := range fs { // a file that a restart has just begun may be empty
 		before := f.From.Add(-2 * lasting)
 		hadData := !fs.restarted(k, before, f.From-1) && !fs.at(k, before, f.From, plot.Pause, plot.SilentSensors)

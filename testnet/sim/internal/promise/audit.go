@@ -12,12 +12,27 @@ import (
 
 // Audit checks the whole ceasefire. The faults must have healed, and the sensors and the simulated people must have
 // finished.
-func (c *Checker) Audit(ctx context.Context) {
-	// A deadline may still pass, and add a verdict. Pages that were read before and after it would then differ.
+func (c *Checker) Audit(ctx context.Context) { c.withLedgers(ctx, c.audit) }
+
+// AuditAfterRestart repeats the checks whose results a power cut must not change.
+func (c *Checker) AuditAfterRestart(ctx context.Context) {
+	c.readings, c.downloads = nil, nil
+	c.withLedgers(ctx, func(ctx context.Context, all ledgers) {
+		c.checkAccounts(ctx, all)
+		c.checkDurability(ctx, all)
+		c.expectSourceAlarms(ctx, all, c.readCorrections(all))
+	})
+}
+
+// withLedgers runs a check of all ledgers. A deadline may still pass, and add a verdict. Pages that were read before and
+// after it would then differ, so the check begins again.
+func (c *Checker) withLedgers(ctx context.Context, check func(context.Context, ledgers)) {
 	for {
 		c.awaitPublication(ctx)
 		newest, outcomes, readings := c.newestVerdicts(ctx), maps.Clone(c.outcomes), c.readings
-		c.audit(ctx)
+		if all := c.readLedgers(ctx); all != nil {
+			check(ctx, all)
+		}
 		if slices.Equal(newest, c.newestVerdicts(ctx)) {
 			return
 		}
@@ -43,19 +58,23 @@ func (c *Checker) newestVerdicts(ctx context.Context) (ids []treaty.Hash) {
 	return ids
 }
 
-func (c *Checker) audit(ctx context.Context) {
-	var all ledgers
+// readLedgers returns nil if a ledger cannot be read.
+func (c *Checker) readLedgers(ctx context.Context) (all ledgers) {
 	for _, a := range c.plot.Accords {
 		if a.Fails {
 			continue
 		}
 		l := c.readLedger(ctx, a)
 		if l == nil {
-			return
+			return nil
 		}
 		all, c.entries = append(all, l), len(l.entries)
 	}
-	c.notices = noticesIn(all)
+	return all
+}
+
+func (c *Checker) audit(ctx context.Context, all ledgers) {
+	c.notices, c.byOfficers = noticesIn(all), all.byOfficers()
 	c.checkInnocence(all)
 	c.checkBreaches(all)
 	c.checkAttack(all)

@@ -61,7 +61,7 @@ var bounded = []string{
 // cached lists the prefixes of the fields that keep a few elements for each recent verdict, exhibit or checkpoint.
 var cached = []string{
 	"view.", "barrage.", "exhibit.", "exhibitstore.", "finality.Machine.roots", "kept.",
-	"judging.Beside.", "judging.withdrawals.", "judging.searchedEvidence.", "cases.Machine.", "alert.", "cover.",
+	"judging.Beside.", "judging.searchedEvidence.", "cases.Machine.", "alert.", "cover.",
 }
 
 // After a plot's aftermath, the fields with these prefixes hold no case, and only the seals within the horizon.
@@ -133,6 +133,8 @@ func (c *Checker) mayGrowBy(field string) int {
 		return math.MaxInt
 	case field == "view.journal.entries": // each report of harm, and each correction, repeats its act's verdicts
 		return inCache + 8*len(c.harm)
+	case field == "judging.withdrawals.parsed": // a verdict has three lists of nations
+		return 2 * c.byOfficers * (4 + 3*len(c.plot.Nations))
 	case hasPrefixIn(field, cached):
 		return inCache
 	case field == "cases.events.list" || field == "judging.eventFinder.events":

@@ -166,11 +166,12 @@ func (s site) expectSources(v verdict, lost bool) {
 		s.expectSaid(s.base+path, saysUnsourced, true)
 	}
 	if s.events.shown[v.ID] { // of two accords' verdicts on one act, only one counts
+		day := s.events.list.dayOf(v.ID)
 		for _, path := range []string{
-			"/", "/month", "/report/{day}", "/report/{day}?format=markdown", "/embed/chart", "/events?status=breach",
+			"/", "/month", "/report/" + day, "/report/" + day + "?format=markdown", "/embed/chart", "/events?status=breach",
 			"/v1/events.csv", "/v1/events.geojson", "/v1/events.atom?status=breach", "/event/" + id,
 		} {
-			s.expectSaid(fill(path), saysUnsourced, true)
+			s.expectSaid(path, saysUnsourced, true)
 		}
 		s.expectWarnedInTotals(v)
 	}
@@ -183,7 +184,7 @@ func (s site) expectWarnedInTotals(v verdict) {
 		Verdict   treaty.Hash
 		Unsourced bool
 	}
-	path := fill("/report/{day}?format=json")
+	path := "/report/" + s.events.list.dayOf(v.ID) + "?format=json"
 	report, err := access.JSON[struct {
 		Front struct {
 			Unsourced []treaty.Party
@@ -236,7 +237,7 @@ func (s site) expectCorrected(k consultation, x corrections, phrase string) {
 	inForce := s.l.accord == s.plot.InForce(now())
 	if inForce && (k.State == treaty.ConsultationOpen || k.State == treaty.ConsultationAffirmed) {
 		s.expectSaid("/", phrase, true)
-		s.expectSaid(fill("/report/{day}?format=markdown"), phrase, true)
+		s.expectSaid(s.fill("/report/{day}?format=markdown"), phrase, true)
 	}
 	if !inForce && phrase == saysFallen {
 		return
@@ -301,7 +302,7 @@ func (c *Checker) expectSourceAlarms(ctx context.Context, all ledgers, x correct
 func (c *Checker) expectEventsCorrected(l *ledger, x corrections) {
 	for i, subject := range l.verdicts {
 		by, superseded := x.successor[subject.ID]
-		if !superseded || by.Party == subject.Party || !c.coversEvent(l, by) {
+		if !superseded || subject.Outcome != treaty.Breach || by.Party == subject.Party || !c.coversEvent(l, by) {
 			continue
 		}
 		for _, v := range l.verdicts[:i] {

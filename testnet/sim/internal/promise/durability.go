@@ -8,12 +8,13 @@ import (
 	"strings"
 	"time"
 
+	"truceline/testnet/sim/internal/access"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
 
 // checkDurability checks that every record that an honest node acknowledged is in a ledger, that the node has
-// sealed as many detections as it acknowledged, and that it still has its observers' invitations.
+// sealed as many detections as it acknowledged, and that it still has its invitations and dead letters.
 func (c *Checker) checkDurability(ctx context.Context, all ledgers) {
 	present, sealed := map[treaty.Hash]bool{}, map[treaty.Nation]int{}
 	for _, l := range all {
@@ -38,6 +39,13 @@ func (c *Checker) checkDurability(ctx context.Context, all ledgers) {
 	}
 	for k, n := range acknowledged {
 		c.expect(Durability, sealed[k] >= n, now(), "%s acknowledged %d detections, and sealed %d", k, n, sealed[k])
+	}
+	for _, k := range c.honest() {
+		if c.faults.at(k, 0, never, plot.BadMessages) && !c.faults.at(k, 0, never, plot.Replacement, plot.LostRawLog) &&
+			len(all) == 1 {
+			letters, err := access.JSON[struct{ Total int }](c.tools.GetAsAdministrator(ctx, k, "/v1/letters"))
+			c.expect(Durability, letters.Total > 0, now(), "%s has lost the message that it could not read (%v)", k, err)
+		}
 	}
 }
 

@@ -24,7 +24,7 @@ var (
 		plot.PowerCut, plot.Restart, plot.WrongClock, plot.Replacement, plot.LostRawLog, plot.FullDisk,
 	}
 	harmless = append([]plot.FaultKind{
-		plot.LostArchive, plot.SlowLink, plot.LowDisk, plot.SilentSensors, plot.BadMessages,
+		plot.LostArchive, plot.LostExhibit, plot.SlowLink, plot.LowDisk, plot.SilentSensors, plot.BadMessages,
 	}, plot.Defects...)
 )
 

@@ -47,18 +47,38 @@ func (t totals) figures() figures {
 
 // eventList is the answer of /v1/events.
 type eventList struct {
-	Events []struct {
-		ID       treaty.Hash
-		Status   string
-		Party    treaty.Party
-		Harm     harm
-		Verdicts []struct {
-			verdict
-			Role     string
-			Replaces []treaty.Hash
+	Events []listedEvent
+	Totals totals
+}
+
+type listedEvent struct {
+	ID       treaty.Hash
+	Time     treaty.Time
+	Status   string
+	Party    treaty.Party
+	Harm     harm
+	Verdicts []struct {
+		verdict
+		Role     string
+		Replaces []treaty.Hash
+	}
+}
+
+// on returns the events that began on a day, or all if it is "".
+func (l eventList) on(day string) eventList {
+	return eventList{Events: slices.DeleteFunc(slices.Clone(l.Events), func(e listedEvent) bool {
+		return day != "" && e.Time.Date() != day
+	})}
+}
+
+// dayOf returns the day of the event in which a verdict counts, or "".
+func (l eventList) dayOf(id treaty.Hash) string {
+	for i, e := range l.Events {
+		if (eventList{Events: l.Events[i : i+1]}).shown()[id] {
+			return e.Time.Date()
 		}
 	}
-	Totals totals
+	return ""
 }
 
 // figures counts the breaches, acts and dead in the listed events. One round may have two BREACH verdicts, one for its
@@ -87,18 +107,16 @@ func (l eventList) figures() (f figures) {
 type page struct {
 	path string
 	read func([]byte) (figures, error)
+	day  string // the only day that it counts, or ""
 }
 
 // pagesOf returns the pages that a reader compares during the rehearsal. The audit reads all routes.
-func pagesOf(day string) []page {
-	return []page{
-		{"/v1/today", readTotals},
-		{"/", readHTML},
-		{"/day/" + day, readHTML},
-		{"/month", readHTML},
-		{"/report/" + day + "?format=json", readReport},
-		{"/v1/events.csv?from=" + day, readEventTable},
+func pagesOf(first, today string) []page {
+	pages := []page{{"/", readHTML, today}, {"/month", readHTML, ""}, {"/v1/events.csv?from=" + first, readEventTable, ""}}
+	for _, day := range slices.Compact([]string{first, today}) {
+		pages = append(pages, page{"/day/" + day, readHTML, day}, page{"/report/" + day + "?format=json", readReport, day})
 	}
+	return pages
 }
 
 func readTotals(b []byte) (figures, error) {

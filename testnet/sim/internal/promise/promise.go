@@ -74,6 +74,8 @@ type Checker struct {
 	weapons []Weapon
 	files   int // numbers the files that commands read and write
 	entries int // the size of the last ledger
+	// byOfficers counts the withdrawals and the verdicts of inquiries.
+	byOfficers int
 	// private holds the ids of the records that an accord with a public log keeps from the public.
 	private map[string]bool
 

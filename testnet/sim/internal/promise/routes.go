@@ -40,8 +40,7 @@ var shows = map[string]func(s site, route string){
 	"/v1/events/{id}": site.hasEachVerdict, "/v1/match": site.matchesBreaches,
 
 	"/v1/events.geojson": counts("?from=DAY", readEventTable), "/v1/events.csv": counts("?from=DAY", readEventTable),
-	"/v1/events": counts("?from=DAY", readTotals), "/v1/today": counts("", readTotals), "/": counts("", readHTML),
-	"/day/{day}": counts("", readHTML), "/month": counts("", readHTML), "/month/{month}": counts("", readHTML),
+	"/v1/events": counts("?from=DAY", readTotals), "/month": counts("", readHTML), "/month/{month}": counts("", readHTML),
 	"/week": counts("", readHTML), "/period": counts("?from=DAY", readHTML),
 	"/report/{day}": site.reportsTheDay, "/v1/events.atom": site.namesEvents, "/events": site.namesEvents,
 }
@@ -55,7 +54,8 @@ func init() {
 		/v1/consultations/{id}/proof /consultation/{id} /governments /v1/successor/entry /v1/successor/proof
 		/v1/anchors/{id} /v1/checkpoint /v1/consistency/{older}/{newer} /checkpoint /tile/{path}
 		/v1/post-quantum/policy /v1/post-quantum/checkpoint /v1/post-quantum/proof/{id} /v1/post-quantum/path/{id}
-		/v1/network /v1/policy /v1/accord /v1/founding /metrics /healthz /allegation /embed/{figure} /id/{id}`) {
+		/v1/network /v1/policy /v1/accord /v1/founding /metrics /healthz /allegation /embed/{figure} /id/{id}
+		/ /v1/today /day/{day}`) {
 		shows[route] = nil
 	}
 }
@@ -131,9 +131,9 @@ func (s site) get(path string) ([]byte, error) {
 }
 
 // fill replaces the placeholders of a route, except {id}.
-func fill(route string) string {
-	day := now().Date()
-	return strings.NewReplacer("{day}", day, "DAY", day, "{month}", day[:7], "{figure}", "map", "{older}", "1",
+func (s site) fill(route string) string {
+	first, today := s.plot.Start.Date(), s.events.asOf.Date()
+	return strings.NewReplacer("{day}", today, "DAY", first, "{month}", today[:7], "{figure}", "map", "{older}", "1",
 		"{newer}", "2", "{path}", "entries/000.p/1").Replace(route)
 }
 
@@ -266,7 +266,7 @@ func (s site) matchPath(v verdict) string {
 // counts returns the check that a route's figures are those of the list of events.
 func counts(query string, read func([]byte) (figures, error)) func(site, string) {
 	return func(s site, route string) {
-		path := fill(route + query)
+		path := s.fill(route + query)
 		body, err := s.get(path)
 		var f figures
 		if err == nil {
@@ -278,18 +278,19 @@ func counts(query string, read func([]byte) (figures, error)) func(site, string)
 }
 
 func (s site) reportsTheDay(route string) {
-	counts("?format=json", readReport)(s, route)
-	report, _ := access.JSON[struct {
-		Breaches []struct {
-			Where    string
-			Party    treaty.Party
-			Verdicts int
-		}
-	}](s.get(fill(route + "?format=json")))
 	var listed, standing [2]int
-	for _, r := range report.Breaches {
-		if r.Where == "line" {
-			listed[side(r.Party)] += r.Verdicts
+	for _, day := range slices.Compact([]string{s.plot.Start.Date(), s.events.asOf.Date()}) {
+		report, _ := access.JSON[struct {
+			Breaches []struct {
+				Where    string
+				Party    treaty.Party
+				Verdicts int
+			}
+		}](s.get("/report/" + day + "?format=json"))
+		for _, r := range report.Breaches {
+			if r.Where == "line" {
+				listed[side(r.Party)] += r.Verdicts
+			}
 		}
 	}
 	for _, l := range append(ledgers{s.l}, s.others...) {
@@ -304,7 +305,7 @@ func (s site) reportsTheDay(route string) {
 			s.wrong(route, "its table has %v verdicts for %v acts, and %v stand", listed, s.events.Acts, standing))
 	}
 	for _, format := range []string{"csv", "markdown"} {
-		_, err := s.get(fill(route + "?format=" + format))
+		_, err := s.get(s.fill(route + "?format=" + format))
 		s.expect(OneAccount, err == nil, now(), "%s", s.wrong(route, "%v", err))
 	}
 }
@@ -316,7 +317,7 @@ func (s site) probe(route string) {
 		return
 	}
 	if !strings.Contains(route, "{id}") {
-		_, _ = s.get(s.base + fill(route)) // a route that refuses reveals nothing
+		_, _ = s.get(s.base + s.fill(route)) // a route that refuses reveals nothing
 		return
 	}
 	byKind := map[string]treaty.Hash{}
