@@ -62,27 +62,43 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 	})
 	// A blast among the impacts that sounded like a launch may be the shot of a weapon that is being shelled.
 	landings := impacts.where(func(b neighbour) bool { return b.holder == enemy && !b.fired })
+	mayClaim := func(*event.Event) bool { return true }
+	if others == 0 {
+		mayClaim = near.singleShotTest(shot, bounds, rivals, landings)
+	}
 	candidates := q.impacts(func(e *event.Event) bool {
-		return e.Impact && bounds.fit(shot, e) && !incoming.has(e) && !isWeapon(e) &&
-			(others > 0 || !near.isUnderSustainedFire(e, rivals))
+		return e.Impact && bounds.fit(shot, e) && !incoming.has(e) && !isWeapon(e) && mayClaim(e)
 	})
 	return slices.ContainsFunc(candidates, func(blast *event.Event) bool {
 		return hasSpareLanding(shot, bounds, rivals, landings.with(blast)) && q.isLanding(landing{blast, party, false})
 	})
 }
 
-// isUnderSustainedFire reports whether the place of a blast has more impacts than a salvo of single shots explains. Such
-// a blast is no evidence for a single shot, because one unheard launch leaves a landing that fits any demolition.
-func (near neighbourhood) isUnderSustainedFire(blast *event.Event, launches neighbourhood) bool {
-	const margin = 1 // an echo, or an unheard shot of the salvo
-	_, impacts := near.count(blast)
-	return impacts > margin && impacts > margin+len(launches.where(func(b neighbour) bool {
-		if !b.fired || !b.bounds().fit(b.Event, blast) {
-			return false
-		}
+// singleShotTest returns a further test for the landing of the only shot at its place. One unheard launch of a barrage
+// leaves an impact that fits any demolition, so a landing must also remain with all barrages left out.
+func (near neighbourhood) singleShotTest(
+	shot *event.Event, bounds flightBounds, rivals, landings neighbourhood,
+) func(blast *event.Event) bool {
+	const margin = 1 // an echo, or an unheard shot of a salvo
+	singles := rivals.where(func(b neighbour) bool {
 		others, _ := near.count(b.Event)
 		return others == 0
-	}))
+	})
+	// The target of a barrage has more impacts than a salvo of single shots explains.
+	inBarrage := func(blast *event.Event) bool {
+		_, impacts := near.count(blast)
+		salvo := singles.where(func(b neighbour) bool { return b.fired && b.bounds().fit(b.Event, blast) })
+		return impacts > margin+len(salvo)
+	}
+	barrages := landings.where(func(b neighbour) bool { return inBarrage(b.Event) })
+	landings = landings.where(func(b neighbour) bool { return !barrages.has(b.Event) })
+	rivals = rivals.where(func(b neighbour) bool {
+		return singles.has(b.Event) ||
+			!slices.ContainsFunc(barrages, func(impact neighbour) bool { return b.bounds().fit(b.Event, impact.Event) })
+	})
+	return func(blast *event.Event) bool {
+		return !inBarrage(blast) && hasSpareLanding(shot, bounds, rivals, landings.with(blast))
+	}
 }
 
 // mayBeLandingOf reports whether a supposed shot may be the landing of one of the enemy's launches. One of them must

@@ -177,9 +177,13 @@ func TestUnheardFireIsNoLanding(t *testing.T) {
 		e.OffM = 19_000
 		return e
 	}
-	for _, fire := range [][]feed.EventSpec{{unheard(10*sec, 4)}, {gun("A", 9, 40*sec, 4), unheard(75*sec, 1)}} {
+	single := gun("A", 7, 90*sec, 1)
+	single.ImpactAlongKm = 7
+	for i, fire := range [][]feed.EventSpec{
+		{unheard(10*sec, 4)}, {gun("A", 9, 40*sec, 4), unheard(75*sec, 1)}, {unheard(10*sec, 5), single},
+	} {
 		if _, wrong := playFire(t, nil, append(fire, demolition)...); wrong > 0 {
-			t.Errorf("with %d guns: %d wrong verdicts", len(fire), wrong)
+			t.Errorf("case %d: %d wrong verdicts", i, wrong)
 		}
 	}
 }
