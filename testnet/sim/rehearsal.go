@@ -157,21 +157,6 @@ func (h *rehearsal) audit(ctx context.Context) {
 	}
 }
 
-// blackOut cuts the power of all machines, so that the last checks see only what the nodes have synced and read again.
-func (h *rehearsal) blackOut(ctx context.Context) {
-	h.say("the power fails everywhere, and returns")
-	nations := h.inForce.Net.Nations()
-	for _, k := range nations {
-		h.computers[k].cut()
-	}
-	for _, k := range nations {
-		h.computers[k].start()
-	}
-	h.sleepUntil(h.now().Add(5 * time.Second))
-	h.inForce.Settle(5 * time.Minute)
-	h.checker.AuditAfterRestart(ctx)
-}
-
 func (r *Run) newRehearsalFor(t *testing.T) *rehearsal {
 	if err := r.plot.Stage(); err != nil {
 		t.Fatal(err)

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -73,6 +74,9 @@ func (h *rehearsal) damage(f plot.Fault) (undo func(), happens bool) {
 	case plot.Replacement:
 		h.computers[f.Nations[0]].replace()
 		h.reload(f.Nations[0])
+	case plot.DriftingClock:
+		h.slewClock(f.Nations[0], f.By)
+		return func() { h.slewClock(f.Nations[0], -f.By) }, true
 	case plot.BadMessages:
 		return func() {}, h.sendBadMessages(f.Nations[0])
 	case plot.LostArchive, plot.LostExhibit:
@@ -112,17 +116,26 @@ func (h *rehearsal) clockError(k treaty.Nation) (offset time.Duration) {
 
 // advanceClock makes the clock of a nation's running nodes jump ahead. A sensor clock cannot be set, so it races.
 func (h *rehearsal) advanceClock(k treaty.Nation, by time.Duration) {
+	h.setClockSpeed(k, sensorio.MaxSpeed)
+	time.Sleep(by / (sensorio.MaxSpeed - 1))
+	h.setClockSpeed(k, 1)
+}
+
+// slewClock shifts the clock of a nation's running nodes by a second or two, within the next five.
+func (h *rehearsal) slewClock(k treaty.Nation, by time.Duration) {
+	const within = 5 * time.Second
+	h.setClockSpeed(k, 1+by.Seconds()/within.Seconds())
+	time.AfterFunc(within, func() { h.setClockSpeed(k, 1) })
+}
+
+func (h *rehearsal) setClockSpeed(k treaty.Nation, speed float64) {
 	h.mu.Lock()
-	clocks := slices.Clone(h.clocks[k])
-	h.mu.Unlock()
-	setSpeed := func(speed float64) {
-		for _, c := range clocks {
-			_ = c.SetSpeed(speed) // both speeds are valid
+	defer h.mu.Unlock()
+	for _, c := range h.clocks[k] {
+		if err := c.SetSpeed(speed); err != nil {
+			h.t.Error(err)
 		}
 	}
-	setSpeed(sensorio.MaxSpeed)
-	time.Sleep(by / (sensorio.MaxSpeed - 1))
-	setSpeed(1)
 }
 
 // freeSpace returns the unused bytes on a nation's disk.
@@ -242,4 +255,28 @@ func (h *rehearsal) sendBadMessages(k treaty.Nation) bool {
 		h.t.Error(err)
 	}
 	return h.computers[k].post(append(line, "\n{\"sensor\": 7}\n"...))
+}
+
+// blackOut cuts the power of all machines, so that the last checks see only what the nodes have synced and read again.
+// One nation on a slow link is filing remarks at that moment, so that some are FINAL and some are only on its disk.
+func (h *rehearsal) blackOut(ctx context.Context) {
+	honest := h.plot.Honest(h.plot.InForce(h.now()))
+	filer := honest[len(honest)-1:]
+	h.setActive([]*plot.Fault{{Kind: plot.SlowLink, Nations: filer, By: 400 * time.Millisecond}})
+	for range 15 {
+		time.Sleep(200 * time.Millisecond)
+		h.people.Remark(ctx, filer[0])
+	}
+	h.say("the power fails everywhere, and returns")
+	nations := h.inForce.Net.Nations()
+	for _, k := range nations {
+		h.computers[k].cut()
+	}
+	h.setActive(nil)
+	for _, k := range nations {
+		h.computers[k].start()
+	}
+	h.sleepUntil(h.now().Add(5 * time.Second))
+	h.inForce.Settle(5 * time.Minute)
+	h.checker.AuditAfterRestart(ctx)
 }

@@ -234,11 +234,16 @@ func (p person) keepLog() {
 				p.Cue(k, plot.OnStatement)
 			}
 		default:
-			r, err := access.JSON[receipt](p.Tools.Post(p.ctx, k, "/v1/remarks", `{"text": "`+promise.Confidential+` works."}`))
-			if err == nil {
-				p.acknowledged(k, r.Record, false)
-			}
+			p.Remark(p.ctx, k)
 		}
+	}
+}
+
+// Remark has a nation's duty officer file a remark.
+func (p *People) Remark(ctx context.Context, k treaty.Nation) {
+	r, err := access.JSON[receipt](p.Tools.Post(ctx, k, "/v1/remarks", `{"text": "`+promise.Confidential+` works."}`))
+	if err == nil {
+		p.acknowledged(k, r.Record, false)
 	}
 }
 

@@ -172,7 +172,7 @@ func (p person) sign(k treaty.Nation, args ...string) (r receipt, err error) {
 	return r, err
 }
 
-func (p person) acknowledged(k treaty.Nation, record treaty.Hash, isExhibit bool) {
+func (p *People) acknowledged(k treaty.Nation, record treaty.Hash, isExhibit bool) {
 	p.Checker.Acknowledged(k, record)
 	if isExhibit {
 		p.Cue(k, plot.OnExhibit)

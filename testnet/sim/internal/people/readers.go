@@ -2,11 +2,13 @@ package people
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
+	"truceline/internal/sleep"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/testnet/sim/internal/promise"
 	"truceline/treaty"
@@ -41,12 +43,18 @@ func (p person) browse() {
 	}
 }
 
-// Reload reads the site of a starting node at growing intervals, like a reader whose page has just failed to load.
-// A replaced node fetches its history within seconds, so the first intervals are short.
+// Reload reads the site of a starting node whenever its answer changes, like a reader whose page has just failed to
+// load. A replaced node fetches its history within seconds, so the reader looks often.
 func (p *People) Reload(ctx context.Context, k treaty.Nation) {
-	reader := p.person(ctx, uint64(now()))
-	for wait := 200 * time.Millisecond; wait < 20*time.Second && reader.pause(wait, 2*wait); wait *= 2 {
-		p.Checker.Read(ctx, k)
+	const mostReadings = 8
+	var last string
+	until, readings := now().Add(40*time.Second), 0
+	for wait := 50 * time.Millisecond; now() < until && readings < mostReadings && sleep.For(ctx, wait); {
+		if front, err := p.Tools.GetPublic(ctx, k, "/v1/today"); fmt.Sprint(string(front), err) != last {
+			p.Checker.Read(ctx, k)
+			last, readings = fmt.Sprint(string(front), err), readings+1
+		}
+		wait = min(2*wait, time.Second/2)
 	}
 }
 

@@ -164,6 +164,7 @@ func Draw(seed uint64, o Options) *Plot {
 	if d.Attack != nil {
 		d.End = max(d.End, d.Attack.Blinded.Add(d.BlindWithin()), d.healed.Add(d.BlindWithin()))
 	}
+	d.drawDrift()
 	if d.Modelled && d.Prunes() && len(d.Hostile) == 0 && len(d.Accords) == 1 {
 		d.Aftermath, d.End = true, d.End.Add(aftermathFor)
 	}

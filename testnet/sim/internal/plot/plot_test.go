@@ -58,7 +58,7 @@ func TestPlotsStayWithinTheLimits(t *testing.T) {
 			interferes := slices.ContainsFunc(p.Accords[1:], func(a *Accord) bool {
 				return f.From < a.Drafted && f.Until > a.Drafted || f.From < a.Judged && f.Until > a.Judged
 			})
-			if interferes || f.From < p.QuietUntil || f.Until > p.End.Add(-p.Limit()) {
+			if interferes || f.From < p.QuietUntil || f.Until > p.End.Add(-p.Limit()) && f.Kind != DriftingClock {
 				t.Errorf("seed %d: the %s overlaps a quiet period, a draft or the end of an accord", seed, f)
 			}
 			if faults[f.Kind], cues[f.Cue] = true, true; slices.Contains(Defects, f.Kind) {
@@ -73,7 +73,7 @@ func TestPlotsStayWithinTheLimits(t *testing.T) {
 			acts[a.Kind] = true
 		}
 	}
-	if len(acts) != 12 || len(faults) != 23 || len(cues) != 7 || overlapping < 50 {
+	if len(acts) != 12 || len(faults) != 24 || len(cues) != 7 || overlapping < 50 {
 		t.Errorf("the seeds draw only %v, %v and %q, and %d faults overlap", slices.Sorted(maps.Keys(acts)),
 			slices.Sorted(maps.Keys(faults)), slices.Sorted(maps.Keys(cues)), overlapping)
 	}

@@ -115,7 +115,7 @@ func (c *Checker) dueAlarms(fs faults, k treaty.Nation, t treaty.Time) (due []du
 		lasted(lasting, func(then treaty.Time) bool {
 			return fs.reach(k, a.Nations, then) == plot.Quorum(len(a.Nations))
 		}), "no-margin", "")
-	for _, kind := range plot.Defects {
+	for _, kind := range slices.Sorted(maps.Keys(defectAlarms)) {
 		noticed := kind != plot.FailedCopy || c.hasCopied(fs, k, t)
 		add(noticed && steady(lasting) && lasted(lasting, has(kind)), defectAlarms[kind], "")
 	}
@@ -123,7 +123,8 @@ func (c *Checker) dueAlarms(fs faults, k treaty.Nation, t treaty.Time) (due []du
 	add(lacksQuorum(2*lasting) && steady(plot.LongestOutage), "finality", "")
 	// A node knows that its clock is wrong from 2f+1 peers.
 	add(steady(lasting) && lasted(lasting, func(then treaty.Time) bool {
-		return has(plot.WrongClock)(then) && fs.reach(k, c.plot.Honest(a), then)-1 > 2*plot.Faulty(len(a.Nations))
+		return fs.at(k, then, then, plot.WrongClock, plot.DriftingClock) &&
+			fs.reach(k, c.plot.Honest(a), then)-1 > 2*plot.Faulty(len(a.Nations))
 	}), "clock", "")
 	// The node notices a locked agent when it next signs, which a node that has started without a quorum does not.
 	add(steady(lasting) && lasted(lasting+5*time.Second, func(then treaty.Time) bool {

@@ -70,6 +70,9 @@ var (
 	ofSeals = []string{"tally.", "judging.batchCollector."}
 )
 
+// ofEvents lists the fields that hold the events of the latest searches.
+var ofEvents = []string{"cases.events.list", "judging.eventFinder.events", "judging.eventFinder.liveFound"}
+
 func hasPrefixIn(s string, prefixes []string) bool {
 	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(s, prefix) })
 }
@@ -137,7 +140,7 @@ func (c *Checker) mayGrowBy(field string) int {
 		return 2 * c.byOfficers * (4 + 3*len(c.plot.Nations))
 	case hasPrefixIn(field, cached):
 		return inCache
-	case field == "cases.events.list" || field == "judging.eventFinder.events":
+	case slices.Contains(ofEvents, field):
 		// The last search and twelve backfills can hold all true and invented events, but each only once.
 		return max(usual, len(c.plot.Signals)*(1+min(1, len(c.plot.Liars))))
 	case field == "search.buffer.shares":

@@ -31,6 +31,13 @@ func (c *Checker) checkConsent(all ledgers) {
 				overturned[v.Amends] = true
 				continue
 			}
+			// Nodes attest INCONCLUSIVE to whatever they cannot confirm, so that is no consent. Nor can they overrule officers.
+			if old := byID[v.Amends]; !byOfficers && v.Incursion == nil {
+				closed := old.Withdrawn && l.accord.Net.Accord.Inquiries != nil ||
+					old.Basis == treaty.BasisInquiry && old.Outcome != treaty.Inconclusive
+				c.expect(Consent, v.Outcome != treaty.Inconclusive && !closed, v.LedgerTime,
+					"the sensors' verdict %s replaces %s %s", v, v.Amends.Short(), old.Word())
+			}
 			knew := slices.DeleteFunc(slices.Clone(v.Attesters), func(k treaty.Nation) bool {
 				return byOfficers && !c.plot.IsHostile(k) && !c.hasRead(k, all.versionsOf(v.Amends))
 			})
