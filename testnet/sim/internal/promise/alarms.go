@@ -121,10 +121,13 @@ func (c *Checker) dueAlarms(fs faults, k treaty.Nation, t treaty.Time) (due []du
 	}
 	// Within a minute even a quiet node has a record waiting, unless it has started without a quorum and cannot sign.
 	add(lacksQuorum(2*lasting) && steady(plot.LongestOutage), "finality", "")
-	// A node knows that its clock is wrong from 2f+1 peers.
+	// A node knows that its clock is wrong from 2f+1 peers. One that has just restarted need not have answered yet.
+	answering := slices.DeleteFunc(c.plot.Honest(a), func(n treaty.Nation) bool {
+		return fs.restarted(n, t.Add(-10*time.Second), t)
+	})
 	add(steady(lasting) && lasted(lasting, func(then treaty.Time) bool {
 		return fs.at(k, then, then, plot.WrongClock, plot.DriftingClock) &&
-			fs.reach(k, c.plot.Honest(a), then)-1 > 2*plot.Faulty(len(a.Nations))
+			fs.reach(k, answering, then)-1 > 2*plot.Faulty(len(a.Nations))
 	}), "clock", "")
 	// The node notices a locked agent when it next signs, which a node that has started without a quorum does not.
 	add(steady(lasting) && lasted(lasting+5*time.Second, func(then treaty.Time) bool {

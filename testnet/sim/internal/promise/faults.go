@@ -152,12 +152,18 @@ func (c *Checker) onTime(a *plot.Accord, k treaty.Nation, t treaty.Time) bool {
 	}
 	needed := reconnectWithin + time.Duration(len(c.plot.Hostile))*plot.HostileDelay
 	from, until := t.Add(-reconnectWithin), t.Add(-reconnectWithin)
-	wasAbsent, missed := false, time.Duration(0)
+	var missed, catchingUp time.Duration
+	wasAbsent := false
 	for ; needed > 0; until = until.Add(time.Second) {
 		s := c.stateAt(a, until)
 		absent := slices.Contains(s.absent, k)
-		if absent && s.mayFinalize {
+		switch {
+		case absent && s.mayFinalize:
+			missed, catchingUp = missed+time.Second, 5*time.Second
+		case catchingUp > 0 && !s.mayFinalize: // the others' wait has begun, and an outage does not suspend it
 			missed += time.Second
+		default:
+			catchingUp -= time.Second
 		}
 		if missed > awaited {
 			return false
