@@ -118,7 +118,7 @@ type theme struct {
 	hostile bool
 	// `late` faults come when the nodes have pruned their ledgers, so that a new machine starts from a snapshot.
 	late bool
-	// A `far` clock is so far ahead that the tally refuses its nation's seals.
+	// A `far` clock is so far ahead that the tally would refuse its nation's seals.
 	far bool
 	// An `aftermath` of peace follows the plot if it can: see Plot.Aftermath.
 	aftermath bool

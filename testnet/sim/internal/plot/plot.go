@@ -195,6 +195,9 @@ func (d *drawer) drawCourse() (course []func()) {
 		course = []func(){d.drawPrelude, d.drawEpisode}
 	case turn%5 == 0:
 		course = []func(){d.drawChange}
+		if d.theme.kind != "" && !slices.Contains(anyTime, d.theme.kind) { // this main fault needs an episode
+			course = append(course, d.drawEpisode)
+		}
 	case turn%7 == 2:
 		d.outlastsTrigger, lead = true, d.between(4*time.Minute, 5*time.Minute)
 		course = []func(){d.drawEpisode, d.drawPeace, d.drawEpisode}

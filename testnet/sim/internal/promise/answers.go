@@ -270,10 +270,16 @@ func (b *ballot) expectGrounds(g *treaty.Grounds) {
 	fresh := slices.DeleteFunc(slices.Clone(breaches), func(v verdict) bool {
 		return v.countsAt() < b.countsFrom[t.ID] && v.Basis != treaty.BasisInquiry
 	})
-	cited, least := int(g.Count), len(counting(t, b.party, breaches, b.countsFrom[t.ID], never))
+	cited, least := int(g.Count), len(b.uncounted(t, breaches))
 	b.expect(Guarantee, b.l.meets(t, fresh) && cited >= least && cited <= len(breaches), b.now,
 		"a round about %s cites %d breaches from %s to %s for the trigger %+v; the uncounted ones are %v",
 		b.party, g.Count, plot.Clock(g.From), plot.Clock(g.Until), t, fresh)
+}
+
+// uncounted returns the breaches among the verdicts that have not yet counted for a trigger, under any accord.
+func (b *ballot) uncounted(t treaty.Trigger, verdicts []verdict) []verdict {
+	return slices.DeleteFunc(counting(t, b.party, verdicts, b.countsFrom[t.ID], never),
+		func(v verdict) bool { return b.confirming[v.ID] })
 }
 
 // expectNoRoundMissing checks that a round is in progress if a trigger is met, or f+1 nations have asked for one.
@@ -286,9 +292,7 @@ func (b *ballot) expectNoRoundMissing() bool {
 		causes = append(causes, "the requests")
 	}
 	for _, t := range b.l.accord.Net.Accord.Triggers {
-		breaches := slices.DeleteFunc(counting(t, b.party, b.verdicts, b.countsFrom[t.ID], never),
-			func(v verdict) bool { return b.confirming[v.ID] })
-		if b.l.meets(t, breaches) {
+		if b.l.meets(t, b.uncounted(t, b.verdicts)) {
 			causes = append(causes, t.ID)
 		}
 	}

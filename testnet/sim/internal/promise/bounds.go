@@ -71,7 +71,9 @@ var (
 )
 
 // ofEvents lists the fields that hold the events of the latest searches.
-var ofEvents = []string{"cases.events.list", "judging.eventFinder.events", "judging.eventFinder.liveFound"}
+var ofEvents = []string{
+	"cases.events.list", "judging.eventFinder.events", "judging.eventFinder.liveFound", "judging.backfill.events",
+}
 
 func hasPrefixIn(s string, prefixes []string) bool {
 	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(s, prefix) })
@@ -125,6 +127,7 @@ var perPeer = []string{"peer.", "raftnet.", "exhibitstore.(*Store).Run", "member
 // mayGrowBy returns the number of elements that a field may gain over the rehearsal.
 func (c *Checker) mayGrowBy(field string) int {
 	usual, inCache, expired := 10*len(c.plot.Nations)+c.entries/100, 120+c.entries/20, c.plot.Aftermath
+	events := len(c.plot.Signals) * (1 + min(1, len(c.plot.Liars)))
 	switch {
 	case expired && hasPrefixIn(field, ofCases):
 		return 0
@@ -142,7 +145,9 @@ func (c *Checker) mayGrowBy(field string) int {
 		return inCache
 	case slices.Contains(ofEvents, field):
 		// The last search and twelve backfills can hold all true and invented events, but each only once.
-		return max(usual, len(c.plot.Signals)*(1+min(1, len(c.plot.Liars))))
+		return max(usual, events)
+	case field == "judging.searchedEvidence.found": // a backfill also finds the events of the minutes around it
+		return max(inCache, 6*events)
 	case field == "search.buffer.shares":
 		return usual + c.recentEvidence()
 	}

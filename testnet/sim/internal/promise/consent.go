@@ -98,12 +98,13 @@ func (c *Checker) hasRead(k treaty.Nation, ids []treaty.Hash) bool {
 }
 
 // expectDetermined checks that honest nodes sign only the determinations of their own officers, also under a successor.
-// Under rules 3 a node replaces its officer's stale vote with one that names no party.
+// Under rules 3 a node replaces its officer's stale vote with one that cites no exhibit, and so can accuse nobody.
 func (c *Checker) expectDetermined(l *ledger) {
 	binds := l.accord.Net.Accord.Policy.BindsDeterminations()
 	for _, e := range l.entries {
 		r := e.record
-		if r != nil && r.Determination != nil && !c.plot.IsHostile(r.Nation) && (binds || r.Determination.Party != "") {
+		if r != nil && r.Determination != nil && !c.plot.IsHostile(r.Nation) &&
+			(binds || r.Determination.Party != "" && len(r.Determination.Exhibits) > 0) {
 			signed := finding{r.Nation, r.Determination.Inquiry.String(), r.Determination.Finding, r.Determination.Party}
 			c.expect(Consent, slices.Contains(c.findings, signed), e.time, "no officer has made the determination %v", signed)
 		}

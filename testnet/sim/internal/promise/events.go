@@ -135,7 +135,7 @@ func (c *Checker) mayCountTwice(r reading) (h harm) {
 func (c *Checker) recountHarm(r reading, all ledgers) {
 	least, most := 0, 0
 	for _, act := range c.plot.Acts {
-		confirmed, inLedgers := 0, 0
+		surely, confirmed, inLedgers := 0, 0, 0
 		for _, l := range all {
 			about := map[treaty.Hash]bool{}
 			for _, v := range l.verdicts {
@@ -144,25 +144,27 @@ func (c *Checker) recountHarm(r reading, all ledgers) {
 				}
 			}
 			if len(about) > 0 {
-				confirmed, inLedgers = l.confirmedDead(about), inLedgers+1
+				// A hostile nation may have exceeded its quota of remarks.
+				surely, confirmed = l.confirmedDead(about, c.plot.Honest(l.accord)), l.confirmedDead(about, l.accord.Nations)
+				inLedgers++
 			}
 		}
 		reported := slices.ContainsFunc(c.harm, func(h harmReport) bool { return h.act == act })
 		if reported && (inLedgers > 1 || c.hasNeighbour(act, joinedM)) {
 			most += act.Killed
 		} else {
-			least, most = least+confirmed, most+confirmed
+			least, most = least+surely, most+confirmed
 		}
 	}
 	c.expect(OneAccount, r.Dead >= least && r.Dead-c.mayCountTwice(r).Confirmed.Killed <= most, r.at,
 		"%s shows %d dead as confirmed, and the nations' reports confirm %d to %d", r.nation, r.Dead, least, most)
 }
 
-// confirmedDead returns the highest number of dead that f+1 nations report first-hand under the given verdicts.
-func (l *ledger) confirmedDead(about map[treaty.Hash]bool) int {
+// confirmedDead returns the highest number of dead that f+1 of the nations report first-hand under the given verdicts.
+func (l *ledger) confirmedDead(about map[treaty.Hash]bool, nations []treaty.Nation) int {
 	reported := make([]int, len(l.accord.Nations))
 	for _, e := range l.entries {
-		if e.record == nil {
+		if e.record == nil || !slices.Contains(nations, e.record.Nation) {
 			continue
 		}
 		h, ok := treaty.ReadHarm(e.record.Remark)

@@ -153,7 +153,7 @@ func (c *Checker) onTime(a *plot.Accord, k treaty.Nation, t treaty.Time) bool {
 	needed := reconnectWithin + time.Duration(len(c.plot.Hostile))*plot.HostileDelay
 	from, until := t.Add(-reconnectWithin), t.Add(-reconnectWithin)
 	var missed, catchingUp time.Duration
-	wasAbsent := false
+	wasAbsent, stalled, waits := false, false, a.Net.Accord.Policy.SealsReportWait()
 	for ; needed > 0; until = until.Add(time.Second) {
 		s := c.stateAt(a, until)
 		absent := slices.Contains(s.absent, k)
@@ -165,7 +165,8 @@ func (c *Checker) onTime(a *plot.Accord, k treaty.Nation, t treaty.Time) bool {
 		default:
 			catchingUp -= time.Second
 		}
-		if missed > awaited {
+		// Before rules 4, a leader waits only 5 s for a nation that returns from an outage after the others.
+		if stalled = stalled || !s.mayFinalize; missed > awaited || missed > 0 && stalled && !waits {
 			return false
 		}
 		if wasAbsent = wasAbsent || absent; until > t && s.surelyFinalizes {
@@ -177,5 +178,5 @@ func (c *Checker) onTime(a *plot.Accord, k treaty.Nation, t treaty.Time) bool {
 	if stopped || c.faults.at(k, from, until, plot.FullDisk) { // sensors that die lose their backlog
 		lostData = lostData || c.faults.at(k, t, until, plot.SilentSensors)
 	}
-	return !lostData && (a.Net.Accord.Policy.SealsReportWait() || !wasAbsent || !stopped)
+	return !lostData && (waits || !wasAbsent || !stopped)
 }

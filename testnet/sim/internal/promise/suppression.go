@@ -40,6 +40,9 @@ func (c *Checker) checkBreaches(all ledgers) {
 	named := c.named(all)
 	for _, e := range c.due(all, named) {
 		n, ok := named[e.ID]
+		if !ok && c.lostItsPassage(all, e) {
+			continue
+		}
 		if c.expect(NoSuppression, ok, e.Time, "the breach by %s at %s (%s, %s) is not named; the ledger has %v",
 			e.Party, plot.Clock(e.Time), e.Kind, e.ID, all.near(e)) {
 			c.checkPromptness(e, n.accord, n.index)
@@ -51,6 +54,14 @@ func (c *Checker) checkBreaches(all ledgers) {
 			c.checkWitnesses(l)
 		}
 	}
+}
+
+// lostItsPassage reports whether e is a strike whose passage officers have overturned. The strike falls with it.
+func (c *Checker) lostItsPassage(all ledgers, e *feed.Event) bool {
+	i := slices.IndexFunc(c.plot.Truth, func(passage feed.Event) bool { return passage.ID+"-strike" == e.ID })
+	return i >= 0 && slices.ContainsFunc(all.near(&c.plot.Truth[i]), func(v verdict) bool {
+		return v.Outcome != treaty.Breach && (v.Withdrawn || v.Basis == treaty.BasisInquiry)
+	})
 }
 
 // due returns the true breaches that the network must find. A breach near a change of accord is included only if it
