@@ -31,7 +31,8 @@ func (c *Checker) checkConsent(all ledgers) {
 				overturned[v.Amends] = true
 				continue
 			}
-			// Nodes attest INCONCLUSIVE to whatever they cannot confirm, so that is no consent. Nor can they overrule officers.
+			// Nodes attest INCONCLUSIVE to whatever they cannot confirm, so that is no consent. Nor can they overrule
+			// officers.
 			if old := byID[v.Amends]; !byOfficers && v.Incursion == nil {
 				closed := old.Withdrawn && l.accord.Net.Accord.Inquiries != nil ||
 					old.Basis == treaty.BasisInquiry && old.Outcome != treaty.Inconclusive
