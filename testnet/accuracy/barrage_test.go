@@ -155,6 +155,7 @@ func TestCounterBatteryFireLeavesNoSpareLanding(t *testing.T) {
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 13, OffM: 2500, Harmless: true}
+	demolition.Rounds, demolition.Every = 2, 8*sec // a single blast would get no landing in a barrage anyway
 	shelling := gun("A", 9, 40*sec, 4)
 	shelling.Every = 12 * sec
 	for _, at := range []time.Duration{30 * sec, 72 * sec} {
