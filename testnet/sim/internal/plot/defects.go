@@ -26,7 +26,7 @@ var Defects = []FaultKind{
 // drawDefects draws about half of the defects, within an episode that begins at the given time.
 func (d *drawer) drawDefects(begin treaty.Time) {
 	for _, kind := range Defects {
-		if kind == DriftingClock || d.chance(0.5) {
+		if kind == DriftingClock || d.chance(0.5) { // drawDrift draws the clocks
 			continue
 		}
 		f := Fault{Kind: kind, Nations: []treaty.Nation{pick(d.dice, d.Honest(d.InForce(begin))...)}}

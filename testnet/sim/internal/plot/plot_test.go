@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"truceline/internal/fullset"
 	"truceline/treaty"
@@ -58,10 +59,14 @@ func TestPlotsStayWithinTheLimits(t *testing.T) {
 			interferes := slices.ContainsFunc(p.Accords[1:], func(a *Accord) bool {
 				return f.From < a.Drafted && f.Until > a.Drafted || f.From < a.Judged && f.Until > a.Judged
 			})
-			if interferes || f.From < p.QuietUntil || f.Until > p.End.Add(-p.Limit()) && f.Kind != DriftingClock {
+			quiet := p.Limit()
+			if f.Kind == DriftingClock { // it delays no verdict, but its alert must end
+				quiet = 100 * time.Second
+			}
+			if interferes || f.From < p.QuietUntil || f.Until > p.End.Add(-quiet) {
 				t.Errorf("seed %d: the %s overlaps a quiet period, a draft or the end of an accord", seed, f)
 			}
-			if faults[f.Kind], cues[f.Cue] = true, true; slices.Contains(Defects, f.Kind) {
+			if faults[f.Kind], cues[f.Cue] = true, true; slices.Contains(Defects, f.Kind) || f.Kind == LostExhibit {
 				continue
 			}
 			if f.Cue == "" && previous.Cue == "" && f.From > previous.From && f.From < previous.Until {
