@@ -50,7 +50,9 @@ func TestStandbyRecoversDetections(t *testing.T) {
 	if want := []treaty.Time{at(210), at(302)}; !slices.Equal(got, want) {
 		t.Errorf("the standby recovers the detections of %v, want %v", got, want)
 	}
-	standby.cfg.Accords = func() []AccordNode { return []AccordNode{{Node: active, Accord: standby.cfg.Net.Accord.Follows}} }
+	standby.cfg.Accords = func() []AccordNode {
+		return []AccordNode{{Node: active, Accord: standby.cfg.Net.Accord.Follows}}
+	}
 	if lost := standby.lostInCrash(); len(lost) != len(got) {
 		t.Errorf("after a handover it recovers %d detections from its predecessor, want %d", len(lost), len(got))
 	}

@@ -49,7 +49,8 @@ func TestPublicTimeAwaitsCosignatures(t *testing.T) {
 	for _, k := range net.Nations()[:net.Q] {
 		cosigs = append(cosigs, must(net.Cosign(k, s.f.Keys[k].Cosign, must(p.Due()), 1)))
 	}
-	if err := p.SetCosigned(must(net.CheckpointNote(cosigs))); err != nil || p.CosignedLedgerTime() != p.FinalLedgerTime() {
+	err := p.SetCosigned(must(net.CheckpointNote(cosigs)))
+	if err != nil || p.CosignedLedgerTime() != p.FinalLedgerTime() {
 		t.Errorf("with it, the public log ends at %s, want %s (%v)", p.CosignedLedgerTime(), p.FinalLedgerTime(), err)
 	}
 }

@@ -16,6 +16,13 @@ func gun(side string, km float64, at time.Duration, rounds int) feed.EventSpec {
 	}
 }
 
+// farGun returns a gun of A whose impacts are heard, but not its shots.
+func farGun(at time.Duration, rounds int) feed.EventSpec {
+	e := gun("A", 10, at, rounds)
+	e.OffM = 19_000
+	return e
+}
+
 // misheard returns the rounds with the given shares of classifiers that mishear their shots and their impacts.
 func misheard(e feed.EventSpec, shot, impact float64) feed.EventSpec {
 	e.Misheard, e.ImpactMisheard = shot, impact
@@ -51,15 +58,10 @@ func TestShellingDoesNotAccuseItsVictim(t *testing.T) {
 	const sec, most = time.Second, 0.9
 	radars := func(s *airScene) { s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 2, []int{0, 1, 2} }
 	strict := func(s *airScene) { s.Terms.NoPassage = false }
-	// `elsewhere` is a round of A that lands too far away to be heard, and `strike` an impact without a heard launch.
+	// `elsewhere` is a round of A that lands too far away to be heard.
 	elsewhere := func(at time.Duration, rounds int) feed.EventSpec {
 		e := gun("A", 9, at, rounds)
 		e.ImpactOffM = 18_000
-		return e
-	}
-	strike := func(at time.Duration, rounds int) feed.EventSpec {
-		e := gun("A", 10, at, rounds)
-		e.OffM = 19_000
 		return e
 	}
 	besideTarget := gun("B", 10.2, 20*sec, 4)
@@ -76,10 +78,10 @@ func TestShellingDoesNotAccuseItsVictim(t *testing.T) {
 			misheard(gun("A", 12, 10*sec, 1), 0, most), misheard(elsewhere(60*sec, 1), most, 0),
 		}, 0},
 		"a far gun's only impact, and one shot of several": {nil, []feed.EventSpec{
-			misheard(strike(10*sec, 1), 0, most), misheard(elsewhere(125*sec, 1), most, 0), elsewhere(150*sec, 2),
+			misheard(farGun(10*sec, 1), 0, most), misheard(elsewhere(125*sec, 1), most, 0), elsewhere(150*sec, 2),
 		}, 0},
 		"one impact of a far gun's several, and the only shot": {nil, []feed.EventSpec{
-			strike(10*sec, 2), misheard(strike(60*sec, 1), 0, most), misheard(elsewhere(175*sec, 1), most, 0),
+			farGun(10*sec, 2), misheard(farGun(60*sec, 1), 0, most), misheard(elsewhere(175*sec, 1), most, 0),
 		}, 0},
 		"the target and one gun of two in every round": {nil, []feed.EventSpec{
 			misheard(gun("A", 9, 10*sec, 4), most, most), misheard(gun("A", 10, 17*sec, 4), 0, most),
@@ -167,21 +169,18 @@ func TestCounterBatteryFireLeavesNoSpareLanding(t *testing.T) {
 	}
 }
 
-// A shells a target, and some or all of its shots are not heard. Would catch a judge that takes one of their impacts for
-// the landing of A's demolition.
+// A shells a target, and some or all of its shots are not heard. Would catch a judge that takes one of their impacts
+// for the landing of A's demolition.
 func TestUnheardFireIsNoLanding(t *testing.T) {
 	t.Parallel()
 	const sec = time.Second
-	demolition := feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: 70 * sec, AlongKm: 13, OffM: 2500, Harmless: true}
-	unheard := func(at time.Duration, rounds int) feed.EventSpec {
-		e := gun("A", 10, at, rounds)
-		e.OffM = 19_000
-		return e
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 70 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
 	}
 	single := gun("A", 7, 90*sec, 1)
 	single.ImpactAlongKm = 7
 	for i, fire := range [][]feed.EventSpec{
-		{unheard(10*sec, 4)}, {gun("A", 9, 40*sec, 4), unheard(75*sec, 1)}, {unheard(10*sec, 5), single},
+		{farGun(10*sec, 4)}, {gun("A", 9, 40*sec, 4), farGun(75*sec, 1)}, {farGun(10*sec, 5), single},
 	} {
 		if _, wrong := playFire(t, nil, append(fire, demolition)...); wrong > 0 {
 			t.Errorf("case %d: %d wrong verdicts", i, wrong)

@@ -32,8 +32,8 @@
 //   - An attack on the ground: 6 or 18 unmarked tanks cross the line, both parties fire beside them, and the sensors
 //     of up to 22 km are destroyed. Officers take up the inquiry that opens by itself.
 //   - Faults, in two or three independent lanes: an outage of all links for up to 20 minutes, partitions, one-way cuts,
-//     slow links, power cuts of some or all nations, pauses, wrong clocks, rolling restarts, a new machine with an empty
-//     disk or an old image, a lost exhibit or file of the archive or the raw log, dead sensors, unreadable and late
+//     slow links, power cuts of some or all nations, pauses, wrong clocks, rolling restarts, a new machine with an
+//     empty disk or an old image, a lost exhibit or file of the archive or the raw log, dead sensors, unreadable and late
 //     messages, a low or full disk, a locked key agent, and a clock so fast that its node stops sealing. Brief power
 //     cuts come in the middle of a write, right after an acknowledgement or a seal, and during a handover.
 //   - Defects of equipment, which excuse no delay: a failed second copy, an unmounted archive, a disconnected source,

@@ -24,8 +24,8 @@ func (c *Checker) AuditAfterRestart(ctx context.Context) {
 	})
 }
 
-// withLedgers runs a check of all ledgers. A deadline may still pass, and add a verdict. Pages that were read before and
-// after it would then differ, so the check begins again.
+// withLedgers runs a check of all ledgers. A deadline may still pass, and add a verdict. Pages that were read before
+// and after it would then differ, so the check begins again.
 func (c *Checker) withLedgers(ctx context.Context, check func(context.Context, ledgers)) {
 	for {
 		c.awaitPublication(ctx)
