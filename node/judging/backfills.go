@@ -120,9 +120,9 @@ func (l *eventSearches) noteBatch(b *treaty.Batch, end treaty.Time) {
 func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered bool) {
 	const slack = 5 * time.Second
 	covered = true
-	for _, t := range []treaty.Time{t.Add(-slack), t.Add(slack)} {
-		s := spanOf(t)
-		if t >= l.liveFrom {
+	for s := spanOf(t.Add(-slack)); s <= spanOf(t.Add(slack)); s++ {
+		first, last := max(t.Add(-slack), s.begins()), min(t.Add(slack), s.ends()-1)
+		if last >= l.liveFrom {
 			for _, at := range l.requested[s] {
 				// Requests and searches are numbered by one counter. A request is satisfied if the last live search
 				// began after it. Only requests up to the number `seq` matter, but a later request may have overwritten
@@ -130,9 +130,12 @@ func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered b
 				// have begun no earlier than `seq`.
 				covered = covered && (at <= l.liveSeq || l.liveSeq >= seq)
 			}
+		}
+		if first >= l.liveFrom {
 			continue
 		}
-		if o := l.backfills[s]; o != nil && t < o.until && (o.seq >= seq || len(l.requested[s]) == 0) {
+		last = min(last, l.liveFrom-1)
+		if o := l.backfills[s]; o != nil && last < o.until && (o.seq >= seq || len(l.requested[s]) == 0) {
 			continue
 		}
 		spans, covered = append(spans, s), false

@@ -291,3 +291,23 @@ func TestSaysThatItIsTooSlow(t *testing.T) {
 		t.Errorf("too slow when there was nothing to search: %+v", at)
 	}
 }
+
+// A backfill ends where the live search began, which then moves on. Would catch a node that takes the seconds between
+// them for searched, and so denies an event in them.
+func TestSecondsAfterAPartialBackfillAreAGap(t *testing.T) {
+	const second = treaty.Time(time.Second)
+	for until := minute + second; until < 2*minute; until += second {
+		for _, liveFrom := range []treaty.Time{until + 2*second, 3 * minute} {
+			l := newEventSearches()
+			l.liveFrom = liveFrom
+			l.backfills = map[span]*backfill{0: {until: minute}, 1: {until: until}, 2: {until: 3 * minute}}
+			if l.covers(until, "AUT", 1) || len(l.requested[1]) == 0 {
+				t.Fatalf("%s counts as searched, although the live search begins at %s", until, liveFrom)
+			}
+			if l.keepBackfill(1, &backfill{until: min(2*minute, liveFrom), seq: 9}); liveFrom > 2*minute &&
+				!l.covers(until, "AUT", 1) {
+				t.Fatalf("%s is still a gap after another backfill", until)
+			}
+		}
+	}
+}

@@ -83,13 +83,20 @@ func (m *Machine) passOver(e *event, awaitsPhase bool) {
 }
 
 // searchOutrunEvents requests another search for the undecided events that the live search leaves behind when its
-// period moves to liveFrom (rule P9 in doc.go).
+// period moves to liveFrom (rule P9 in doc.go). For an event with an incident, the search waits for the verdict (M5).
 func (m *Machine) searchOutrunEvents(liveFrom treaty.Time) {
 	for i := range m.events.list {
 		e := &m.events.list[i]
-		outrun := e.Time >= max(m.liveFrom, m.horizon) && e.Time < liveFrom
-		if outrun && m.events.passed[e].Phase != search.LastLook && !m.isProposed(e) {
+		if e.Time < max(m.liveFrom, m.horizon) || e.Time >= liveFrom {
+			continue
+		}
+		if m.events.passed[e].Phase != search.LastLook && !m.isProposed(e) {
 			m.emit(Search{Time: e.Time, For: m.cfg.Nation})
+		}
+		for _, c := range m.incidentsAbout(e) {
+			if c.verdict == nil {
+				c.eventTime = e.Time
+			}
 		}
 	}
 	m.liveFrom = liveFrom
