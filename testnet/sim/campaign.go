@@ -224,7 +224,7 @@ func (r *Run) Alone(stdout io.Writer) {
 			report(weaponsMark, r.weapons)
 		}()
 		go func() {
-			r.watchdog.awaitHang(standstillLimit*time.Duration(1+r.Nations/11), stdout)
+			r.watchdog.awaitHang(r.longestStandstill(), stdout)
 			os.Exit(1)
 		}()
 		synctest.Test(t, func(t *testing.T) {

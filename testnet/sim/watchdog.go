@@ -17,6 +17,14 @@ import (
 // standstillLimit is how long virtual time may stand still in a network of up to ten nations.
 const standstillLimit = 30 * time.Second
 
+// longestStandstill returns the processor time for which a run's virtual time may stand still.
+func (r *Run) longestStandstill() time.Duration {
+	if r.plot != nil && !r.plot.Modelled { // after a restart, all nodes search a battery's fire at the same moment
+		return standstillLimit * time.Duration(r.Nations) / 2
+	}
+	return standstillLimit * time.Duration(1+r.Nations/11)
+}
+
 // watchdog detects that virtual time stands still. That happens if a goroutine spins, or waits for a mutex whose holder
 // sleeps.
 type watchdog struct {
