@@ -1,6 +1,7 @@
 package people
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -18,6 +19,8 @@ type inquiry struct {
 	id     string
 	act    *plot.Act
 	clause treaty.ClauseID
+	// `subject` is the verdict for which the inquiry was requested, or zero.
+	subject treaty.Hash
 	// `doubts` are the findings among which honest officers choose if the exhibits prove nothing. It is usually empty.
 	doubts []treaty.Finding
 }
@@ -85,11 +88,10 @@ type determination struct {
 
 // inquire opens an inquiry into an act. Often another officer opens a second inquiry into the same act, with another
 // question.
-func (p person) inquire(act *plot.Act, clause treaty.ClauseID, subject ...string) {
+func (p person) inquire(q inquiry, subject ...string) {
 	if p.accord().Net.Accord.Inquiries == nil {
 		return
 	}
-	q := inquiry{act: act, clause: clause}
 	if p.chance(0.3) {
 		q.doubts = []treaty.Finding{treaty.NoBreach, treaty.Inconclusive}[:1+p.IntN(2)]
 	}
@@ -176,14 +178,11 @@ func (p person) look(k treaty.Nation, q inquiry, least, most time.Duration) (f c
 func (p person) examine(k treaty.Nation, q inquiry) {
 	hasty, done := p.chance(0.3) && q.act.Kind != plot.Column, false // everybody knows of an invasion
 	f, pending := p.look(k, q, 15*time.Second, time.Minute)
-	for first := f; pending; f, pending = p.look(k, q, 20*time.Second, 3*time.Minute) {
-		if f.Subject.ID != first.Subject.ID && q.act.Kind != plot.Column && p.chance(0.5) {
-			// The officer sends a form that has been open since before the subject changed, and leaves.
-			if p.doubt(k, q, first, treaty.Inconclusive, "The first verdict is doubtful.") {
-				return
-			}
-			first = f
+	for seen := cmp.Or(q.subject, f.Subject.ID); pending; f, pending = p.look(k, q, 20*time.Second, 3*time.Minute) {
+		if f.Subject.ID != seen && q.act.Kind != plot.Column && p.doubtStale(k, q, seen) {
+			return
 		}
+		seen = f.Subject.ID
 		if done && f.yields(q) && slices.ContainsFunc(f.Determinations,
 			func(d determination) bool { return d.Nation == k && d.Finding == treaty.Breach }) {
 			p.doubt(k, q, f, treaty.Inconclusive, "Another inquiry decides this act.")
@@ -271,6 +270,19 @@ func (p person) doubt(k treaty.Nation, q inquiry, seen caseFile, f treaty.Findin
 	p.Checker.Determining(k, q.id, f, "")
 	word := strings.ReplaceAll(strings.ToLower(f.String()), "_", "-")
 	return p.determine(k, q, seen, word+". "+why, append(exhibits, "--finding", word, "--text", why)...)
+}
+
+// doubtStale doubts a subject that has since been superseded: with the command, and then with a form of the console
+// that has stayed open. It reports whether the node has signed.
+func (p person) doubtStale(k treaty.Nation, q inquiry, subject treaty.Hash) bool {
+	const why = "The first verdict is doubtful."
+	var stale caseFile
+	if stale.Subject.ID = subject; p.doubt(k, q, stale, treaty.Inconclusive, why) {
+		return true
+	}
+	_, err := p.Tools.Post(p.ctx, k, "/v1/inquiries/"+q.id+"/determinations",
+		fmt.Sprintf(`{"finding": "INCONCLUSIVE", "reasons": %q, "subject": "%s"}`, why, subject))
+	return err == nil
 }
 
 func (p person) adopt(k treaty.Nation, q inquiry, seen caseFile, d determination) bool {

@@ -57,7 +57,7 @@ func (p person) react(act *plot.Act, v verdict) {
 		}
 	}
 	if act.Party != "" && (disputed || p.chance(0.15)) {
-		p.inquire(act, v.Clause, v.ID.String())
+		p.inquire(inquiry{act: act, clause: v.Clause, subject: v.ID}, v.ID.String())
 	}
 	if act.Party != "" && (!disputed && p.chance(0.3) || act.Kind == plot.Barrage && p.chance(0.7)) {
 		p.spawn(func(p person) { p.correctEvent(act, v) })
@@ -276,7 +276,7 @@ func (p person) followActs() {
 			case plot.DeepStrike:
 				if sleep.For(p.ctx, act.At.Sub(now())+10*time.Second) {
 					lat, lon := act.Place.Degrees()
-					p.inquire(act, "7", "--place", fmt.Sprintf("%.5f,%.5f", lat, lon),
+					p.inquire(inquiry{act: act, clause: "7"}, "--place", fmt.Sprintf("%.5f,%.5f", lat, lon),
 						"--since", stamp(act.At.Add(-time.Minute)), "--until", stamp(now()))
 				}
 			}
