@@ -45,6 +45,7 @@ func (h *rehearsal) exposeToDefects(cfg *node.Config) {
 	cfg.FS = errorfs.Wrap(cfg.FS, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		switch {
 		case strings.HasPrefix(op.Path, secondDisk) && has(plot.FailedCopy):
+			h.checker.FailedToCopy(k)
 			return errors.New("input/output error")
 		case isInArchive(op.Path) && has(plot.UnmountedArchive):
 			return fs.ErrNotExist

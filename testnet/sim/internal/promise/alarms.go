@@ -163,8 +163,13 @@ var defectAlarms = map[plot.FaultKind]string{
 
 // hasCopied reports whether a node has surely used the failed disk of its second copy by time t, as it does at a start.
 func (c *Checker) hasCopied(fs faults, k treaty.Nation, t treaty.Time) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	return slices.Contains(c.plot.KeepsCopy, k) && slices.ContainsFunc(fs, func(f plot.Fault) bool {
-		return f.Kind == plot.FailedCopy && f.Affects(k) && f.Until > t && fs.at(k, f.From, t, plot.PowerCut)
+		used := slices.ContainsFunc(c.failedCopies, func(r receipt) bool {
+			return r.nation == k && r.at >= f.From && r.at < t.Add(-time.Second) && !fs.restarted(k, r.at, t)
+		})
+		return f.Kind == plot.FailedCopy && f.Affects(k) && f.Until > t && (used || fs.at(k, f.From, t, plot.PowerCut))
 	})
 }
 

@@ -139,6 +139,25 @@ func (b *ballot) follow(e entry, r *treaty.Record) {
 			b.addAnswer(nation, a)
 		}
 	}
+	b.expectListed(k)
+}
+
+// expectListed checks that an entry lists exactly the answers that still hold. A lost answer would otherwise show only
+// if the outcome happened to depend on it.
+func (b *ballot) expectListed(k *treaty.Consultation) {
+	var holding []treaty.GovernmentStance
+	for _, nation := range b.l.accord.Nations {
+		if a := b.answers[nation]; a.Stance != 0 {
+			holding = append(holding, treaty.GovernmentStance{
+				Nation: nation, Stance: a.Stance, Mandate: a.Mandate, Until: a.Until, Late: a.late,
+			})
+		}
+	}
+	same := slices.EqualFunc(k.Answers, holding, func(listed, held treaty.GovernmentStance) bool {
+		listed.Record, listed.Holds = treaty.Hash{}, 0
+		return listed == held
+	})
+	b.expect(Guarantee, same, b.now, "an entry about %s lists the answers %v, and not %v", b.party, k.Answers, holding)
 }
 
 func (b *ballot) beginRound(id treaty.Hash) {

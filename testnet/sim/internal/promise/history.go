@@ -13,6 +13,7 @@ import (
 type history struct {
 	faults           faults
 	receipts         []receipt
+	failedCopies     []receipt // the operations that the disk of a second copy has refused
 	received         []detection
 	statements       []statement
 	findings         []finding
@@ -107,6 +108,11 @@ func (c *Checker) Received(b *treaty.Batch) {
 			record(c, &c.received, detection{b.Nation, d.Sensor, d.Time.Value})
 		}
 	}
+}
+
+// FailedToCopy notes that the disk of a nation's second copy has refused an operation.
+func (c *Checker) FailedToCopy(k treaty.Nation) {
+	record(c, &c.failedCopies, receipt{nation: k, at: now()})
 }
 
 // Invited notes that a nation's node has told an officer that it stored an observer's invitation.
