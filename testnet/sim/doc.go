@@ -29,6 +29,8 @@
 //     can be a minority from nine nations on.
 //   - Acts: single rounds, barrages by up to three weapons with two misheard blasts, announced exercises, drone
 //     strikes, air defence, deep strikes, clutter, thunder, quarries and demolitions.
+//   - Movements, in the protocol tier: vehicles, drones, missiles and aircraft that cross the line in either direction,
+//     with true, false or no markings, and parked tanks.
 //   - An attack on the ground: 6 or 18 unmarked tanks cross the line, both parties fire beside them, and the sensors
 //     of up to 22 km are destroyed. Officers take up the inquiry that opens by itself.
 //   - Faults, in two or three independent lanes: an outage of all links for up to 20 minutes, partitions, one-way cuts,

@@ -224,6 +224,9 @@ func (h *rehearsal) begin() {
 		h.say("%v will see a column of %d, until the sensors are destroyed at %s", a.Witnesses, a.Vehicles,
 			plot.Clock(a.Blinded))
 	}
+	for _, m := range p.Movements {
+		h.say("%v will track a movement at %s (%s)", m.Watchers, plot.Clock(m.At), m)
+	}
 	h.inForce = h.open(first)
 }
 

@@ -14,6 +14,9 @@ import (
 func (a *analysis) Examine(
 	e attribution.Event, docket *treaty.Docket, c attribution.Context,
 ) (x treaty.Assessment, awaitsLanding bool) {
+	if a.plot.MovementAt(e.Position) != nil {
+		return a.tracked.Examine(e, docket, c)
+	}
 	x = treaty.Assessment{
 		Finding: treaty.Inconclusive, Class: e.ClassGuess, Time: e.Time, Position: e.Position, Covariance: e.Covariance,
 		Confidence: treaty.ConfidenceLow, Control: treaty.PartyOdds{Neither: treaty.Certain},

@@ -6,7 +6,7 @@
 //   - for a round, if the round is tracked, or two nations report its impact;
 //   - for a strike, if as many nations report its passage, and either that is a missile's or the accord presumes strikes.
 //
-// Like the real judge, it sees only the evidence that its node gives it.
+// Like the real judge, it sees only the evidence that its node gives it. It leaves each plot.Movement to the real judge.
 package model
 
 import (
@@ -26,18 +26,24 @@ import (
 func New(p *plot.Plot) search.Model {
 	return func(j *attribution.Judge, evidence []attribution.Evidence) search.Analysis {
 		a := &analysis{judge: j, bySignal: map[*plot.Signal]*reports{}, byRef: map[treaty.Ref]*reports{}}
+		var plots []attribution.Evidence
 		for _, e := range evidence {
 			if s := p.SourceOf(e.Detection); s != nil && slices.Contains(s.Witnesses, e.Nation) {
 				a.add(s, e)
+			} else if at := e.Detection.Location; at != nil && p.MovementAt(at.Position) != nil {
+				plots = append(plots, e)
 			}
 		}
+		a.tracked, a.plot = j.Prepare(plots), p
 		return a
 	}
 }
 
 // analysis holds a node's evidence, grouped by the signals that caused it.
 type analysis struct {
+	plot     *plot.Plot
 	judge    *attribution.Judge
+	tracked  *attribution.Prepared // the real judge's analysis of the movements
 	all      []*reports
 	bySignal map[*plot.Signal]*reports
 	byRef    map[treaty.Ref]*reports
@@ -70,8 +76,9 @@ func insert[T any](set []T, item T, compare func(a, b T) int) []T {
 	return set
 }
 
-// Search returns one event for each signal in the evidence.
+// Search returns one event for each signal in the evidence, and the real judge's events for the movements.
 func (a *analysis) Search([]attribution.Event, treaty.Time) (events []attribution.Event, _ attribution.Unjudged) {
+	events, _ = a.tracked.Search(nil, 0)
 	for _, r := range a.all {
 		events = append(events, r.event())
 	}

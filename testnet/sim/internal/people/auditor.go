@@ -112,7 +112,9 @@ func (p person) fetchExhibits(k treaty.Nation, id string) {
 func (p person) discloseRecordings(a *plot.Accord) {
 	list, _ := access.JSON[struct{ Verdicts []verdict }](
 		p.Tools.GetLedger(p.ctx, p.honestNations()[0], a.Net.Digest, "/v1/verdicts?limit=500&outcome=BREACH"))
-	breaches := slices.DeleteFunc(list.Verdicts, func(v verdict) bool { return v.Basis == treaty.BasisInquiry })
+	breaches := slices.DeleteFunc(list.Verdicts, func(v verdict) bool {
+		return v.Basis == treaty.BasisInquiry || p.Plot.MovementAt(v.Position) != nil
+	})
 	if len(breaches) > 2 {
 		breaches = slices.Delete(breaches, 1, len(breaches)-1)
 	}

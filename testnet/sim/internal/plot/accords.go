@@ -93,6 +93,14 @@ func (d *drawer) drawNetwork() {
 	}
 }
 
+// drawTenure lets hostile nations lead again and again, each time for longer than they may delay a record. Before
+// rules 4, every such term could make evidence late.
+func (d *drawer) drawTenure() {
+	if len(d.Hostile) > 0 && d.Modelled && d.Accords[0].Rules >= 4 && d.variants.chance(0.6) {
+		d.Tenure = 2*HostileDelay + d.variants.between(0, 10*time.Second).Truncate(time.Second)
+	}
+}
+
 func (d *drawer) recentRules() uint32 {
 	return d.opts.Rules[len(d.opts.Rules)-pick(d.dice, 1, 1, 1, 2)]
 }

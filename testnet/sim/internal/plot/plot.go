@@ -55,6 +55,8 @@ type Plot struct {
 	Acts   []*Act
 	// Attack is nil in most plots.
 	Attack *Attack
+	// Movements is empty unless the plot is modelled.
+	Movements []*Movement
 	// Faults are sorted by their beginning.
 	Faults []Fault
 	// Requests are the officers' requests for a consultation without a trigger.
@@ -165,6 +167,8 @@ func Draw(seed uint64, o Options) *Plot {
 		d.End = max(d.End, d.Attack.Blinded.Add(d.BlindWithin()), d.healed.Add(d.BlindWithin()))
 	}
 	d.drawDrift()
+	d.drawMovements()
+	d.drawTenure()
 	if d.Modelled && d.Prunes() && len(d.Hostile) == 0 && len(d.Accords) == 1 {
 		d.Aftermath, d.End = true, d.End.Add(aftermathFor)
 	}

@@ -47,6 +47,7 @@ func (p *Plot) Stage() error {
 		})
 	}
 	if p.Modelled {
+		p.stageMovements()
 		p.stageSignals(slices.DeleteFunc(lie.Truth, isMovement))
 	}
 	return nil

@@ -82,14 +82,7 @@ func (c *Checker) expectCounted(all ledgers, major bool) {
 	if major {
 		needed++
 	}
-	witnesses := slices.DeleteFunc(slices.Clone(a.Witnesses), func(k treaty.Nation) bool {
-		for t := a.From; t <= a.Until; t = t.Add(plot.HeardWithin) {
-			if !c.onTime(c.plot.InForce(t), k, t) {
-				return true
-			}
-		}
-		return c.plot.IsHostile(k)
-	})
+	witnesses := c.timelyWitnesses(a.Witnesses, a.From, a.Until)
 	if len(witnesses) < needed || c.healedAfter(a.Until).Add(c.plot.Limit()/2) > a.From.Add(c.plot.Horizon) {
 		return
 	}

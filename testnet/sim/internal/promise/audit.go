@@ -18,6 +18,8 @@ func (c *Checker) Audit(ctx context.Context) { c.withLedgers(ctx, c.audit) }
 func (c *Checker) AuditAfterRestart(ctx context.Context) {
 	c.readings, c.downloads = nil, nil
 	c.withLedgers(ctx, func(ctx context.Context, all ledgers) {
+		c.checkInnocence(all)
+		c.checkMovements(all)
 		c.checkAccounts(ctx, all)
 		c.checkDurability(ctx, all)
 		c.expectSourceAlarms(ctx, all, c.readCorrections(all))
@@ -78,6 +80,7 @@ func (c *Checker) audit(ctx context.Context, all ledgers) {
 	c.checkInnocence(all)
 	c.checkBreaches(all)
 	c.checkAttack(all)
+	c.checkMovements(all)
 	c.checkConsent(all)
 	c.checkGuarantee(ctx, all)
 	c.checkAccounts(ctx, all)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/testnet/sim/internal/plot"
+	"truceline/attribution"
 )
 
 // Usage is the number of goroutines and the live heap of one machine, measured after a period without acts or faults.
@@ -51,7 +51,7 @@ var bounded = []string{
 	"search.buffer.status", "judging.recentAnswer.", "finalize.Finalizer.equivocators", "sensorio.tracker.lastBatch",
 	// the accords and their maps
 	"changeover.Accord.", "node.AccordNode.", "ground.Atlas.", "ground.Map.", "ground.area.", "cover.Hearing.",
-	"judging.overloads.lines",
+	"judging.overloads.lines", "sight.Finder.",
 	// the microphones of the last day
 	"cover.Roll.", "judging.coverage.",
 	// the sensors of the last month, the vehicles of the last hour, and the incursions of the last week
@@ -109,10 +109,15 @@ func (c *Checker) recentEvidence() (n int) {
 	const liveFor = 7 * time.Minute
 	for _, reports := range c.plot.Reports {
 		for _, r := range reports {
-			if r.Detection.Status == nil && now().Sub(c.healedAfter(r.At)) < liveFor { // a fault delays the seal
+			age := now().Sub(c.healedAfter(r.At)) // a fault delays the seal
+			// The track of an airborne object is kept longer, because it can excuse a later shot.
+			if attribution.Airborne(&r.Detection) {
+				age -= attribution.Lookback
+			}
+			if r.Detection.Status == nil && age < liveFor {
 				n++
 			}
-			if plot.IsSighting(&r.Detection) { // a second buffer keeps these beyond the end of any plot
+			if attribution.OnGround(&r.Detection) { // a second buffer keeps these beyond the end of any plot
 				n++
 			}
 		}

@@ -74,14 +74,18 @@ func (fs faults) chainAround(f plot.Fault) (from, until treaty.Time) {
 	return from, until
 }
 
-// healedAfter returns the first time from t on after which no fault hinders a verdict for as long as that may take. A
-// hostile nation may stop whenever it likes, so that is no fault.
-func (c *Checker) healedAfter(t treaty.Time) treaty.Time {
+// hinders reports whether a fault excuses a delay. A hostile nation may stop whenever it likes, so that is no fault.
+func (c *Checker) hinders(f plot.Fault) bool {
 	isHonest := func(k treaty.Nation) bool { return !c.plot.IsHostile(k) }
+	deserted := slices.Contains(stopping, f.Kind) && !slices.ContainsFunc(f.Nations, isHonest)
+	return !slices.Contains(harmless, f.Kind) && !deserted
+}
+
+// healedAfter returns the first time from t on after which no fault hinders a verdict for as long as that may take.
+func (c *Checker) healedAfter(t treaty.Time) treaty.Time {
 	for range c.faults {
 		for _, f := range c.faults {
-			deserted := slices.Contains(stopping, f.Kind) && !slices.ContainsFunc(f.Nations, isHonest)
-			if !slices.Contains(harmless, f.Kind) && !deserted && f.From <= t.Add(c.plot.Limit()) {
+			if c.hinders(f) && f.From <= t.Add(c.plot.Limit()) {
 				t = max(t, f.Until)
 			}
 		}

@@ -24,7 +24,7 @@ func (c *Checker) checkInnocence(all ledgers) {
 		}
 		for _, row := range feed.Score(c.plot.Truth, l.sensorBreaches(amended)).Rows {
 			v := row.Verdict
-			if v == nil {
+			if v == nil || c.plot.MovementAt(v.Position) != nil {
 				continue
 			}
 			act := c.plot.ActOf(&treaty.Verdict{Time: v.Time, Position: v.Position})

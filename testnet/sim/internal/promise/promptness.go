@@ -57,19 +57,25 @@ func (c *Checker) finalAt(in copyKey, index uint64) treaty.Time {
 	return never
 }
 
+// lackedAt returns the time of the last sample before a ledger first had the entry at an index, or 0.
+func (c *Checker) lackedAt(in copyKey, index uint64) (at treaty.Time) {
+	for _, s := range c.sizes[in] {
+		if s.size > index {
+			break
+		}
+		at = s.at
+	}
+	return at
+}
+
 // checkPromptness checks that the verdict at a ledger index became FINAL at every honest node within the time that the
 // promise Promptness allows. If faults interfere, that time begins at their last repair.
 func (c *Checker) checkPromptness(e *feed.Event, a *plot.Accord, index uint64) {
 	var slowest treaty.Nation
 	var lacking treaty.Time // the last time at which a node lacked the verdict
 	for _, k := range c.plot.Honest(a) {
-		for _, s := range c.sizes[copyKey{k, a}] {
-			if s.size > index {
-				break
-			}
-			if s.at > lacking {
-				slowest, lacking = k, s.at
-			}
+		if at := c.lackedAt(copyKey{k, a}, index); at > lacking {
+			slowest, lacking = k, at
 		}
 	}
 	limit := c.plot.Limit()
@@ -80,4 +86,27 @@ func (c *Checker) checkPromptness(e *feed.Event, a *plot.Accord, index uint64) {
 	c.expect(Promptness, lacking.Sub(since) <= limit, lacking,
 		"%s lacks the verdict on the breach at %s, %s after %s; the limit is %s",
 		slowest, plot.Clock(e.Time), lacking.Sub(since).Round(time.Second), plot.Clock(since), limit)
+}
+
+// checkRecordDelays checks that no leader keeps an honest nation's record from being FINAL for longer than
+// docs/governments/trust.md allows. Most verdicts are so early that they would hide such a delay.
+func (c *Checker) checkRecordDelays(l *ledger) {
+	const usual = 10 * time.Second
+	limit := usual + time.Duration(len(c.plot.Hostile))*plot.HostileDelay
+	for _, e := range l.entries {
+		r := e.record
+		if r == nil || c.plot.IsHostile(r.Nation) || c.lackedAt(copyKey{r.Nation, l.accord}, e.index).Sub(r.Time) <= limit {
+			continue
+		}
+		due := r.Time.Add(limit)
+		disturbed := slices.ContainsFunc(c.faults, func(f plot.Fault) bool {
+			return c.hinders(f) && f.From <= due && f.Until.Add(f.Lingers()+reconnectWithin) >= r.Time
+		})
+		// Each handover restarts a node. Only failures count as checks, because the minimum is meant for breaches.
+		if !disturbed && r.Time > l.accord.Judged && c.plot.InForce(due) == l.accord {
+			c.expect(Promptness, false, due, "the %s that %s signed at %s is not FINAL after %s",
+				r.Type(), r.Nation, plot.Clock(r.Time), limit)
+			return
+		}
+	}
 }

@@ -175,7 +175,7 @@ func (s site) namesVerdicts(route string) {
 
 func (s site) namesBreaches(route string) {
 	s.mentions(s.base+route, idsOf(slices.DeleteFunc(s.breaches(), func(v verdict) bool {
-		return v.Flight != nil || v.Basis == treaty.BasisInquiry
+		return v.Flight != nil || v.Basis == treaty.BasisInquiry || s.plot.MovementAt(v.Position) != nil // no fire
 	})))
 }
 

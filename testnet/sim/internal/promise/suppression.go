@@ -50,6 +50,7 @@ func (c *Checker) checkBreaches(all ledgers) {
 	}
 	c.countRounds(named)
 	for _, l := range all {
+		c.checkRecordDelays(l)
 		if c.plot.Modelled {
 			c.checkWitnesses(l)
 		}

@@ -38,3 +38,15 @@ func (c *Checker) expectIndependent(l *ledger, r *treaty.Record, sealers map[tre
 		}
 	}
 }
+
+// timelyWitnesses returns those of the nations that are honest, and have delivered their evidence of a period on time.
+func (c *Checker) timelyWitnesses(nations []treaty.Nation, from, until treaty.Time) []treaty.Nation {
+	return slices.DeleteFunc(slices.Clone(nations), func(k treaty.Nation) bool {
+		for t := from; t <= until; t = t.Add(plot.HeardWithin) {
+			if !c.onTime(c.plot.InForce(t), k, t) {
+				return true
+			}
+		}
+		return c.plot.IsHostile(k)
+	})
+}
