@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"truceline/internal/sleep"
+	"truceline/testnet/sim/internal/access"
 	"truceline/treaty"
 )
 
@@ -26,16 +27,17 @@ func (c *Checker) AuditAfterRestart(ctx context.Context) {
 	})
 }
 
-// withLedgers runs a check of all ledgers. A deadline may still pass, and add a verdict. Pages that were read before
-// and after it would then differ, so the check begins again.
+// withLedgers runs a check of all ledgers. A deadline may still pass, and add a verdict or end a consultation.
+// Pages that were read before and after it would then differ, so the check begins again.
 func (c *Checker) withLedgers(ctx context.Context, check func(context.Context, ledgers)) {
 	for {
 		c.awaitPublication(ctx)
 		newest, outcomes, readings := c.newestVerdicts(ctx), maps.Clone(c.outcomes), c.readings
+		states := c.consultationStates(ctx)
 		if all := c.readLedgers(ctx); all != nil {
 			check(ctx, all)
 		}
-		if slices.Equal(newest, c.newestVerdicts(ctx)) {
+		if slices.Equal(newest, c.newestVerdicts(ctx)) && slices.Equal(states, c.consultationStates(ctx)) {
 			return
 		}
 		c.outcomes, c.readings = outcomes, readings
@@ -58,6 +60,14 @@ func (c *Checker) newestVerdicts(ctx context.Context) (ids []treaty.Hash) {
 			NewestVerdict(c.tools.GetLedger(ctx, k, c.plot.InForce(now()).Net.Digest, NewestPath)))
 	}
 	return ids
+}
+
+// consultationStates returns the state of each consultation on the site whose routes the checker reads.
+func (c *Checker) consultationStates(ctx context.Context) []struct{ State treaty.ConsultationState } {
+	list, _ := access.JSON[struct {
+		Consultations []struct{ State treaty.ConsultationState }
+	}](c.tools.GetPublic(ctx, c.newcomer(), "/v1/consultations"))
+	return list.Consultations
 }
 
 // readLedgers returns nil if a ledger cannot be read.
