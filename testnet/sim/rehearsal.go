@@ -319,7 +319,10 @@ func (h *rehearsal) open(a *plot.Accord) *accord {
 	for _, k := range a.Nations {
 		c := h.computers[k]
 		c.mu.Lock()
-		c.onHandover = func() { h.cue(k, plot.OnHandover) }
+		c.onHandover = func() {
+			h.checker.HandedOver()
+			h.cue(k, plot.OnHandover)
+		}
 		c.mu.Unlock()
 	}
 	return network

@@ -14,6 +14,7 @@ type history struct {
 	faults           faults
 	receipts         []receipt
 	failedCopies     []receipt // the operations that the disk of a second copy has refused
+	handovers        []treaty.Time
 	received         []detection
 	statements       []statement
 	findings         []finding
@@ -109,6 +110,9 @@ func (c *Checker) Received(b *treaty.Batch) {
 		}
 	}
 }
+
+// HandedOver notes that a nation has handed its sensors over to a successor, which restarts its nodes.
+func (c *Checker) HandedOver() { record(c, &c.handovers, now()) }
 
 // FailedToCopy notes that the disk of a nation's second copy has refused an operation.
 func (c *Checker) FailedToCopy(k treaty.Nation) {

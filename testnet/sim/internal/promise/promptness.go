@@ -78,11 +78,18 @@ func (c *Checker) checkPromptness(e *feed.Event, a *plot.Accord, index uint64) {
 			slowest, lacking = k, at
 		}
 	}
-	limit := c.plot.Limit()
+	limit, since := c.plot.Limit(), c.healedAfter(e.Time)
 	if s := c.plot.Signals[e.ID]; s != nil && s.Tracked && e.Flyer == "" {
-		limit -= plot.LandingWait // a round that is judged early would hide a delay that makes others miss the limit
+		// A round that is judged early would hide a delay that makes others miss the limit. This shorter limit has no
+		// room for the restarts of a handover.
+		early := since.Add(limit - plot.LandingWait)
+		for _, at := range c.handovers {
+			if at > since && at < early {
+				early = at.Add(limit - plot.LandingWait)
+			}
+		}
+		limit = min(limit, early.Sub(since))
 	}
-	since := c.healedAfter(e.Time)
 	c.expect(Promptness, lacking.Sub(since) <= limit, lacking,
 		"%s lacks the verdict on the breach at %s, %s after %s; the limit is %s",
 		slowest, plot.Clock(e.Time), lacking.Sub(since).Round(time.Second), plot.Clock(since), limit)
