@@ -36,7 +36,7 @@ type eventFinder struct {
 
 	events          []attribution.Event            // the events of all searches, in time order
 	lastLive        searchedEvidence               // the evidence of the last live search
-	liveFound       []attribution.Event            // the events of the last live search
+	liveFound       []attribution.Event            // the Result.All of the last live search
 	searchedThrough treaty.Window                  // the last window that has been searched
 	firstCompleted  treaty.Window                  // the first complete window since the node started
 	progress        atomic.Pointer[SearchProgress] // published for other goroutines
@@ -255,7 +255,7 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 	}
 	f.searches.liveFrom, f.searches.liveSeq = max(f.searches.liveFrom, r.From), r.seq
 	f.events = append(f.searches.events(), r.Events...)
-	f.lastLive, f.liveFound = r.searchedEvidence, r.Events
+	f.lastLive, f.liveFound = r.searchedEvidence, r.All
 	f.cfg.metrics.events.Set(float64(len(r.Events)))
 	f.markSearched(r.through)
 	return true

@@ -187,3 +187,22 @@ func TestUnheardFireIsNoLanding(t *testing.T) {
 		}
 	}
 }
+
+// An unheard gun shells its target again after two minutes, just after a demolition. Would catch a live search that has
+// forgotten the first impacts by the demolition's last look, and so takes the new one for a single round's landing.
+func TestLiveSearchRemembersEarlierImpacts(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	first := farGun(10*sec, 2)
+	first.Every = 6 * sec
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 200 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+	}
+	// Without new evidence the search would not be repeated.
+	quarry := feed.EventSpec{
+		Kind: feed.KindQuarry, Side: "B", At: 230 * sec, AlongKm: 4, OffM: 3000, Rounds: 5, Every: 20 * sec,
+	}
+	if _, wrong := playFire(t, nil, first, farGun(150*sec, 1), demolition, quarry); wrong > 0 {
+		t.Errorf("%d wrong verdicts", wrong)
+	}
+}

@@ -104,7 +104,7 @@ func (r *replay) search(through treaty.Window) {
 	r.sightings.Forget(searched)
 	if r.store.HasNews(through) {
 		r.snapshot = r.store.Live(through)
-		r.found = r.searcher.Find(&r.snapshot, r.found.Events)
+		r.found = r.searcher.Find(&r.snapshot, r.found.All)
 		r.drop(r.found.Unjudged.Dropped)
 		r.countIncursions(incursion.Input{Plots: r.plots.Take(through), Now: searched, Docket: r.notices})
 	}

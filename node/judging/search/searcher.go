@@ -62,10 +62,13 @@ func (a *Assessment) DependsOnPassage() bool {
 	return a.AwaitsPassage() || f != nil && !f.Passage.IsZero() && a.Finding == treaty.Inconclusive
 }
 
-// Find searches a snapshot for events. `previous` holds the Result.Events of the preceding search of recent evidence,
-// and serves only to speed up this search. That list is nil when a past period is searched again.
+// Find searches a snapshot for events. `previous` is the Result.All of the preceding search of recent evidence, or nil
+// when a past period is searched again. The search does not look for older events than the new evidence may hold, so
+// the list must include those before the snapshot's period: assessments depend on them.
 func (s *Searcher) Find(in *Snapshot, previous []attribution.Event) Result {
 	s.use(in)
+	expired := func(e attribution.Event) bool { return e.Time < in.From.Add(-Lead) }
+	previous = slices.DeleteFunc(slices.Clone(previous), expired)
 	r := cached(s, history{previous, in.NewSince}, nil, func() (r Result) {
 		r.All, r.Unjudged = s.prepare().Search(previous, in.NewSince)
 		return r
