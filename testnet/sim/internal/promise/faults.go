@@ -146,6 +146,10 @@ type stateKey struct {
 // it needs some of that time to start and reconnect.
 const awaited = 10 * time.Second
 
+// signsAgainWithin bounds the time from a node's stop to its next seal, if it restarts at once. It must not sign while
+// its peers remember the old process, which could still be running.
+const signsAgainWithin = 11 * time.Second
+
 // onTime reports whether an honest nation has surely delivered its evidence of time t on time. As
 // docs/governments/trust.md says, it must have been connected whenever finality advanced, until the evidence was
 // revealed, apart from a brief absence. Before rules 4, a fault of all links is the only absence that cannot make
@@ -163,7 +167,8 @@ func (c *Checker) onTime(a *plot.Accord, k treaty.Nation, t treaty.Time) bool {
 		absent := slices.Contains(s.absent, k)
 		switch {
 		case absent && s.mayFinalize:
-			missed, catchingUp = missed+time.Second, 5*time.Second
+			missed += time.Second
+			catchingUp = max(5*time.Second, signsAgainWithin-missed)
 		case catchingUp > 0 && !s.mayFinalize: // the others' wait has begun, and an outage does not suspend it
 			missed += time.Second
 		default:
