@@ -130,6 +130,15 @@ func TestFlightRules(t *testing.T) {
 			fire(s, feed.KindArtillery, "A", 2*time.Minute, 9, 1000)
 		}},
 		{"a howitzer without a landing", defence, func(s *airScene) { fire(s, feed.KindArtillery, "A", at, 9, 0) }},
+		{
+			"a howitzer without a landing, and a missile that strikes below a drone",
+			defence + "; INCONCLUSIVE passage missile from:A AIR_DEFENCE; INCONCLUSIVE strike missile from:A OWNER_UNKNOWN",
+			func(s *airScene) {
+				fire(s, feed.KindArtillery, "A", at, 11, 0)
+				strike(s.add(feed.FlyerMissile, "A", at, 240, straight(8, 9000, 2000, 300)...))
+				s.add(feed.FlyerWingedDrone, "B", at, 50, straight(8, 4200, -200, 900)...)
+			},
+		},
 		{"a howitzer without a landing or the exception", "BREACH A", func(s *airScene) {
 			s.Terms.NoPassage = false
 			fire(s, feed.KindArtillery, "A", at, 9, 0)

@@ -47,7 +47,13 @@ func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 			dives = append(dives, tr)
 		}
 	}
-	if honest(w, dives) == 0 || p.fliesOn(dives, blast.Time, w) {
+	if honest(w, dives) > 0 && p.fliesOn(dives, p.tracks, blast.Time, w) {
+		// A drone above the blast does not explain where a missile's tracks have ended.
+		if dives = fastTracks(dives); p.fliesOn(dives, fastTracks(p.tracks), blast.Time, w) {
+			return nil
+		}
+	}
+	if honest(w, dives) == 0 {
 		return nil
 	}
 	m := measure(dives, blast.Time, w)
@@ -86,11 +92,16 @@ func (tr *track) endsIn(blast *event.Event) bool {
 	return distance(c.At(blast.Time), surface(blast.Position)) <= near+float64(diveAccelMps2/2*num.Sq(gap))
 }
 
-// fliesOn reports whether an object kept flying after time t, although the given tracks of it ended. At least one
-// honest nation must have continued to track the object.
-func (p *Picture) fliesOn(lost []*track, t treaty.Time, w treaty.Watch) bool {
+// fastTracks returns the tracks that end at a munition's speed.
+func fastTracks(tracks []*track) []*track {
+	return slices.DeleteFunc(slices.Clone(tracks), func(tr *track) bool { return tr.course.Speed() < fastSpeedMps })
+}
+
+// fliesOn reports whether an object kept flying after time t, although the tracks in `lost` ended. At least one honest
+// nation must have continued to track the object, in one of the tracks in `others`.
+func (p *Picture) fliesOn(lost, others []*track, t treaty.Time, w treaty.Watch) bool {
 	var by []treaty.Nation
-	for _, tr := range p.tracks {
+	for _, tr := range others {
 		if motion.Elapsed(t, tr.last().t) <= diveAfterS || slices.Contains(by, tr.nation()) || !w.Counts(tr.nation()) {
 			continue
 		}
