@@ -132,7 +132,8 @@ func TestFlightRules(t *testing.T) {
 		{"a howitzer without a landing", defence, func(s *airScene) { fire(s, feed.KindArtillery, "A", at, 9, 0) }},
 		{
 			"a howitzer without a landing, and a missile that strikes below a drone",
-			defence + "; INCONCLUSIVE passage missile from:A AIR_DEFENCE; INCONCLUSIVE strike missile from:A OWNER_UNKNOWN",
+			defence + "; INCONCLUSIVE passage missile from:A AIR_DEFENCE; " +
+				"INCONCLUSIVE strike missile from:A OWNER_UNKNOWN",
 			func(s *airScene) {
 				fire(s, feed.KindArtillery, "A", at, 11, 0)
 				strike(s.add(feed.FlyerMissile, "A", at, 240, straight(8, 9000, 2000, 300)...))

@@ -6,7 +6,8 @@
 //   - for a round, if the round is tracked, or two nations report its impact;
 //   - for a strike, if as many nations report its passage, and either that is a missile's or the accord presumes strikes.
 //
-// Like the real judge, it sees only the evidence that its node gives it. It leaves each plot.Movement to the real judge.
+// Like the real judge, it sees only the evidence that its node gives it. It leaves each plot.Movement to the real
+// judge.
 package model
 
 import (

@@ -117,7 +117,9 @@ func (d *drawer) drawMovements() {
 		kinds[1].legs = []leg{parkedTank.legs[0], again}
 	}
 	for i, sector := range []feed.Sector{d.land.Sectors[0], d.land.Sectors[len(d.land.Sectors)-1]} {
-		watchers := slices.DeleteFunc(slices.Clone(d.Nations), func(k treaty.Nation) bool { return !d.watches(k, sector) })
+		watchers := slices.DeleteFunc(slices.Clone(d.Nations), func(k treaty.Nation) bool {
+			return !d.watches(k, sector)
+		})
 		d.Movements = append(d.Movements, &Movement{
 			movementKind: kinds[i], Party: pick[treaty.Party](d.variants, "A", "B"), At: at, Watchers: watchers,
 		})

@@ -32,7 +32,8 @@ func (c *Checker) checkMovements(all ledgers) {
 		c.expect(Innocence, standing <= 1, m.At, "%d breaches stand for one act (%s)", standing, m)
 		due := m.Provable && len(witnesses) >= plot.LeastWitnesses && c.isPromised(&feed.Event{Time: m.At}) &&
 			c.isPromised(end)
-		if due && c.expect(NoSuppression, named.accord != nil, m.At, "%v saw a breach that is not named (%s)", witnesses, m) {
+		if due && c.expect(NoSuppression, named.accord != nil, m.At,
+			"%v saw a breach that is not named (%s)", witnesses, m) {
 			c.checkPromptness(end, named.accord, named.index)
 		}
 	}

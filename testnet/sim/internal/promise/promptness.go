@@ -102,7 +102,8 @@ func (c *Checker) checkRecordDelays(l *ledger) {
 	limit := usual + time.Duration(len(c.plot.Hostile))*plot.HostileDelay
 	for _, e := range l.entries {
 		r := e.record
-		if r == nil || c.plot.IsHostile(r.Nation) || c.lackedAt(copyKey{r.Nation, l.accord}, e.index).Sub(r.Time) <= limit {
+		if r == nil || c.plot.IsHostile(r.Nation) ||
+			c.lackedAt(copyKey{r.Nation, l.accord}, e.index).Sub(r.Time) <= limit {
 			continue
 		}
 		due := r.Time.Add(limit)
