@@ -118,11 +118,19 @@ func (l eventList) tolls() string {
 	return strings.Join(all, "; ")
 }
 
-// mayCountTwice returns the dead under those impacts that a site has joined to no gun, and that another act's gun may
-// fit. The promise allows them to count under their own gun too.
+// ambiguousImpactOf returns the act of an impact that a site has joined to no gun, and that another act's gun may fit.
+// It returns nil for other events.
+func (c *Checker) ambiguousImpactOf(e listedEvent) *plot.Act {
+	if act := c.plot.ActOf(e.Verdicts[0].Verdict); e.Status == "impact" && act != nil && c.hasNeighbour(act, rangeM) {
+		return act
+	}
+	return nil
+}
+
+// mayCountTwice returns the dead under ambiguous impacts. The promise allows them to count under their own gun too.
 func (c *Checker) mayCountTwice(r reading) (h harm) {
 	for _, e := range r.list.Events {
-		if act := c.plot.ActOf(e.Verdicts[0].Verdict); e.Status == "impact" && act != nil && c.hasNeighbour(act, rangeM) {
+		if c.ambiguousImpactOf(e) != nil {
 			h.Confirmed.Killed += e.Harm.Confirmed.Killed
 			h.Reported.Killed += e.Harm.Reported.Killed
 		}
@@ -150,14 +158,21 @@ func (c *Checker) recountHarm(r reading, all ledgers) {
 			}
 		}
 		reported := slices.ContainsFunc(c.harm, func(h harmReport) bool { return h.act == act })
-		if reported && (inLedgers > 1 || c.hasNeighbour(act, joinedM)) {
+		divided := slices.ContainsFunc(r.list.Events, func(e listedEvent) bool {
+			return c.ambiguousImpactOf(e) == act && e.Harm.Reported.Killed > 0
+		})
+		switch {
+		case reported && (inLedgers > 1 || c.hasNeighbour(act, joinedM)):
 			most += act.Killed
-		} else {
+		case divided: // neither the impact nor the gun need have enough reports
+			most += confirmed
+		default:
 			least, most = least+surely, most+confirmed
 		}
 	}
 	c.expect(OneAccount, r.Dead >= least && r.Dead-c.mayCountTwice(r).Confirmed.Killed <= most, r.at,
-		"%s shows %d dead as confirmed, and the nations' reports confirm %d to %d", r.nation, r.Dead, least, most)
+		"%s shows %d dead as confirmed, and the nations' reports confirm %d to %d: %s", r.nation, r.Dead, least, most,
+		r.list.tolls())
 }
 
 // confirmedDead returns the highest number of dead that f+1 of the nations report first-hand under the given verdicts.
