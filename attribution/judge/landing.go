@@ -57,14 +57,19 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 		fired, landed := near.count(blast)
 		return fired > landed || q.watch.Honest(q.trackersAt(blast, trackStart)) > 0
 	}
-	rivals := launches.where(func(b neighbour) bool {
+	isRival := func(b neighbour) bool {
 		return b.holder != enemy && groundDistanceM(b.Position, shot.Position) > samePlaceM
-	})
+	}
+	rivals := launches.where(isRival)
 	// A blast among the impacts that sounded like a launch may be the shot of a weapon that is being shelled.
 	landings := impacts.where(func(b neighbour) bool { return b.holder == enemy && !b.fired })
 	mayClaim := func(*event.Event) bool { return true }
 	if others == 0 {
-		mayClaim = near.singleShotTest(shot, bounds, rivals, landings)
+		// A faint launch proves nothing, but explains an impact.
+		withFaint := q.allNeighbours().where(func(b neighbour) bool {
+			return b.faint && isRival(b) || rivals.has(b.Event)
+		})
+		mayClaim = near.singleShotTest(shot, bounds, withFaint, landings)
 	}
 	candidates := q.impacts(func(e *event.Event) bool {
 		return e.Impact && bounds.fit(shot, e) && !incoming.has(e) && !isWeapon(e) && mayClaim(e)

@@ -24,12 +24,14 @@ const (
 )
 
 // neighbour is the blast of a heavy weapon or its projectile, within event.LandingWait of the examined event. Liars
-// cannot have invented it, or decided its class.
+// cannot have invented it, or decided its class, unless it is faint.
 type neighbour struct {
 	*event.Event
 	at            ground.Vec   // its place, as onEllipsoid returns it
 	holder        treaty.Party // the party that holds its place; empty if that is in doubt
 	fired, landed bool         // it sounded like a launch, or like an impact; neither if the classifiers disagree
+	// A `faint` blast is a launch that honest nations heard, but with too few arrivals to locate it without the liars'.
+	faint bool
 }
 
 // neighbourhood is a list of neighbours, sorted by time.
@@ -56,8 +58,12 @@ func (q *examination) blasts() []event.Event {
 	return q.searched
 }
 
-// neighbours returns the blasts around the examined event, without the event itself.
-func (q *examination) neighbours() (near neighbourhood) {
+// neighbours returns the blasts around the examined event, without the event itself and the faint ones.
+func (q *examination) neighbours() neighbourhood {
+	return slices.DeleteFunc(q.allNeighbours(), func(b neighbour) bool { return b.faint })
+}
+
+func (q *examination) allNeighbours() (near neighbourhood) {
 	own, events := treaty.NewCites(q.event.Members), q.blasts()
 	for i := range events {
 		e := &events[i]
@@ -75,17 +81,19 @@ func (q *examination) neighbours() (near neighbourhood) {
 	return near
 }
 
-// classify returns the blast as a neighbour. It returns the zero value if liars could have invented the blast, or if it
-// is the strike of a drone or missile.
+// classify returns the blast as a neighbour. It returns the zero value for the strike of a drone or missile, and for a
+// blast that liars could have invented, unless that is a faint launch.
 func (q *examination) classify(e *event.Event) neighbour {
 	j := q.judge
 	watch := j.atlas.Watches.At(e.Position, e.Time)
 	watch.Resilience = watch.ResilienceOr(event.Resilience(j.accord, len(e.Nations)))
 	liars := len(e.Nations) - watch.Honest(e.Nations)
 	heard, fired, landed := q.scene.Sounds.Testimony(e, liars)
+	faint := false
 	if !heard {
 		// A weapon beyond earshot is located from the tracks of its rounds.
-		if fired = !e.Impact && watch.Honest(e.Nations) > 0 && locatedByTracks(e); !fired {
+		fired = !e.Impact && watch.Honest(e.Nations) > 0 && locatedByTracks(e)
+		if faint = !fired && !e.Impact && watch.Honest(e.Nations) >= event.Backing; !fired && !faint {
 			return neighbour{}
 		}
 	}
@@ -95,7 +103,7 @@ func (q *examination) classify(e *event.Event) neighbour {
 	frame, c := ground.NewFrame(e.Position), e.PlaceCovariance()
 	cov := [3][3]float64{{float64(c.EE) / 1e6, float64(c.EN) / 1e6}, {float64(c.EN) / 1e6, float64(c.NN) / 1e6}}
 	control := ground.Control(j.atlas.At(&frame, e.Time).Spread(nil, ground.Vec{}, &cov, 1))
-	return neighbour{e, onEllipsoid(e.Position), j.accord.Holder(control), fired, landed}
+	return neighbour{e, onEllipsoid(e.Position), j.accord.Holder(control), fired, landed, faint}
 }
 
 // count returns the numbers of launches and of impacts at the place of a blast, without the blast itself.

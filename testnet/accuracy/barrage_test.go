@@ -206,3 +206,18 @@ func TestLiveSearchRemembersEarlierImpacts(t *testing.T) {
 		t.Errorf("%d wrong verdicts", wrong)
 	}
 }
+
+// A mortar fires at the limit of hearing. Would catch a judge that ignores its launch because it cannot prove it, and
+// gives its impact to a demolition.
+func TestFaintLaunchKeepsItsLanding(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 60 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+	}
+	mortar := gun("A", 10, 55*sec, 1)
+	mortar.Kind, mortar.OffM, mortar.Charge = feed.KindMortar, 6100, 0.3
+	if _, wrong := playFire(t, nil, mortar, demolition); wrong > 0 {
+		t.Errorf("%d wrong verdicts", wrong)
+	}
+}
