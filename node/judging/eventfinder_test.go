@@ -127,7 +127,8 @@ func TestSearchKnowsActsOfAccordBefore(t *testing.T) {
 			if len(job.last) != known {
 				t.Errorf("the search knows %d earlier events, want %d", len(job.last), known)
 			}
-			r.p.cases.finishJob(judgeResult{judgeJob: job, Result: search.Result{Events: []attribution.Event{before}}})
+			found := []attribution.Event{before}
+			r.p.cases.finishJob(judgeResult{judgeJob: job, Result: search.Result{Events: found, All: found}})
 			time.Sleep(longestPause)
 		}
 		r.work()
