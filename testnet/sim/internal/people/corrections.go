@@ -53,7 +53,9 @@ func (p person) withdrawEvent(k treaty.Nation, v verdict) {
 	}
 	breaches := p.breachesOfEvent(k, v.ID)
 	for _, b := range breaches {
-		p.Checker.Stating(k, b.ID)
+		for _, id := range append(b.Replaces, b.ID) {
+			p.Checker.Stating(k, id)
+		}
 	}
 	if len(breaches) == 0 {
 		return

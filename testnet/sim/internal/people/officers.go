@@ -18,7 +18,8 @@ import (
 type verdict struct {
 	ID              treaty.Hash
 	Index           uint64
-	Role            string // in an event
+	Role            string        // in an event
+	Replaces        []treaty.Hash // in an event; includes another accord's verdict on the same act
 	*treaty.Verdict `json:"verdict"`
 }
 
