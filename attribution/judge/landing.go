@@ -236,7 +236,7 @@ func (q *examination) landedOn(blast *event.Event, predicted bool) treaty.Party 
 	}
 	r.prepareLeaveOut(base)
 	sealed, _ := base.Contributors()
-	if r.watch.Honest(sealed) == 0 || q.scene.air.StrikeOf(blast, r.watch) != nil {
+	if r.watch.Honest(sealed) == 0 || q.scene.air.MayBeStrike(blast, r.watch) {
 		return ""
 	}
 	_, held := passesLeaveOut(r, func(keep []bool) (struct{}, bool) { return struct{}{}, landed(r.review.Find(keep)) })

@@ -221,3 +221,19 @@ func TestFaintLaunchKeepsItsLanding(t *testing.T) {
 		t.Errorf("%d wrong verdicts", wrong)
 	}
 }
+
+// A's missile strikes just as B's passes overhead, so the radars cannot prove the strike. Would catch a judge that then
+// takes the blast for the landing of a demolition.
+func TestDoubtfulStrikeIsNoLanding(t *testing.T) {
+	t.Parallel()
+	const at = 10 * time.Second
+	demolition := feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: at, AlongKm: 13, OffM: 2500, Harmless: true}
+	missiles := func(s *airScene) {
+		s.Sensors.AirRadars = 40
+		s.add(feed.FlyerMissile, "A", at, 240, dive(straight(8, 9000, 2000, 300))...).Strikes = true
+		s.add(feed.FlyerMissile, "B", at, 240, straight(8, 12_500, 9000, 400)...)
+	}
+	if _, wrong := playFire(t, missiles, demolition); wrong > 0 {
+		t.Errorf("%d wrong verdicts", wrong)
+	}
+}

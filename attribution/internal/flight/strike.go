@@ -40,13 +40,8 @@ type Strike struct {
 
 // StrikeOf returns the flight that ended in a blast, or nil (rule F5 in doc.go).
 func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
-	counts := func(tr *track) bool { return w.Counts(tr.nation()) && tr.last().source.Independent }
-	var dives []*track
-	for _, tr := range p.tracks {
-		if tr.endsIn(blast) && counts(tr) && tr.flies() {
-			dives = append(dives, tr)
-		}
-	}
+	counts := func(tr *track) bool { return tr.countsIn(w) }
+	dives := p.divesInto(blast, w)
 	if honest(w, dives) > 0 && p.fliesOn(dives, p.tracks, blast.Time, w) {
 		// A drone above the blast does not explain where a missile's tracks have ended.
 		if dives = fastTracks(dives); p.fliesOn(dives, fastTracks(p.tracks), blast.Time, w) {
@@ -74,6 +69,32 @@ func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 	}
 	s.Path = path(dives, from, blast.Time, w)
 	return s
+}
+
+// MayBeStrike reports whether a blast is a strike, or an honest nation tracked a munition into it. Another munition
+// that flies on nearby leaves the strike unproven, but does not make the blast a shell's.
+func (p *Picture) MayBeStrike(blast *event.Event, w treaty.Watch) bool {
+	if dives := fastTracks(p.divesInto(blast, w)); honest(w, dives) > 0 {
+		if m := measure(dives, blast.Time, w); m.kind().IsMunition() {
+			return true
+		}
+	}
+	return p.StrikeOf(blast, w) != nil
+}
+
+// divesInto returns the tracks of flying objects that end in a blast.
+func (p *Picture) divesInto(blast *event.Event, w treaty.Watch) (dives []*track) {
+	for _, tr := range p.tracks {
+		if tr.endsIn(blast) && tr.countsIn(w) && tr.flies() {
+			dives = append(dives, tr)
+		}
+	}
+	return dives
+}
+
+// countsIn reports whether the track is a watcher's, and ends with a plot that was sealed on time.
+func (tr *track) countsIn(w treaty.Watch) bool {
+	return w.Counts(tr.nation()) && tr.last().source.Independent
 }
 
 // endsIn reports whether the track's last plots lead to a blast.
