@@ -49,7 +49,12 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 		fired, landed := near.count(b.Event) // the enemy's weapons may be under fire themselves
 		return b.fired && b.holder == enemy && int(2*fired) >= landed && !q.isAirDefence(b)
 	})
-	others, _ := near.count(shot)
+	// A mortar beside a supposed gun is another weapon, and says nothing about the gun.
+	sameWeapon := func(b neighbour) bool {
+		return groundDistanceM(b.Position, shot.Position) <= samePlaceM &&
+			(b.ClassGuess == treaty.ClassMortar) == (shot.ClassGuess == treaty.ClassMortar)
+	}
+	others, _ := near.where(sameWeapon).count(shot)
 	if mayBeLandingOf(shot, others, hostile, incoming) {
 		return false
 	}
@@ -57,9 +62,7 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 		fired, landed := near.count(blast)
 		return fired > landed || q.watch.Honest(q.trackersAt(blast, trackStart)) > 0
 	}
-	isRival := func(b neighbour) bool {
-		return b.holder != enemy && groundDistanceM(b.Position, shot.Position) > samePlaceM
-	}
+	isRival := func(b neighbour) bool { return b.holder != enemy && !sameWeapon(b) }
 	rivals := launches.where(isRival)
 	// A blast among the impacts that sounded like a launch may be the shot of a weapon that is being shelled.
 	landings := impacts.where(func(b neighbour) bool { return b.holder == enemy && !b.fired })

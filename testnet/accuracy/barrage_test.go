@@ -237,3 +237,18 @@ func TestDoubtfulStrikeIsNoLanding(t *testing.T) {
 		t.Errorf("%d wrong verdicts", wrong)
 	}
 }
+
+// A demolition sounds like a gun, and a mortar beside it opens fire a little later. Would catch a judge that takes both
+// for one weapon, and gives the demolition one of the mortar's landings.
+func TestDemolitionIsNoRoundOfMortarBesideIt(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 9.3, OffM: 1500, Harmless: true,
+	}
+	mortar := gun("A", 9, 50*sec, 5)
+	mortar.Kind, mortar.OffM, mortar.Every = feed.KindMortar, 1500, 12*sec
+	if named, wrong := playFire(t, nil, demolition, mortar); wrong > 0 || named < 4 {
+		t.Errorf("%d wrong verdicts and %d rounds named, want none and at least 4", wrong, named)
+	}
+}
