@@ -146,13 +146,13 @@ func (c *Checker) mayGrowBy(field string) int {
 		return inCache + 8*len(c.harm)
 	case field == "judging.withdrawals.parsed": // a verdict has three lists of nations
 		return 2 * c.byOfficers * (4 + 3*len(c.plot.Nations))
+	case field == "judging.searchedEvidence.found": // a backfill also finds the events of the minutes around it
+		return max(inCache, 6*events)
 	case hasPrefixIn(field, cached):
 		return inCache
 	case slices.Contains(ofEvents, field):
 		// The last search and twelve backfills can hold all true and invented events, but each only once.
 		return max(usual, events)
-	case field == "judging.searchedEvidence.found": // a backfill also finds the events of the minutes around it
-		return max(inCache, 6*events)
 	case field == "search.buffer.shares":
 		return usual + c.recentEvidence()
 	}
