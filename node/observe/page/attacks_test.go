@@ -1,6 +1,7 @@
 package page_test
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -206,4 +207,31 @@ func attacksOnTheMap(t *testing.T, c console) {
 	c.open(serve(t, w) + "/?lang=en")
 	c.wait(`document.querySelector(".over .occupied.side-1")`)
 	c.expect(`document.querySelector(".over .incursion").getCTM().b < -0.9`, true) // northwards
+}
+
+// An inquiry can find a breach on a day before its accord began. Would catch pages of that day and its month that come
+// from the earlier accord, whose ledger lacks the breach.
+func TestLaterAccordFindsBreachOnEarlierDay(t *testing.T) {
+	t.Parallel()
+	old := invadable(t, false)
+	fire(old, 1)
+	day := old.Now
+	old.Advance(40 * oneDay)
+	old.Publish()
+	next := observetest.NewWith(t, treatytest.NextOf(old.Fixture, old.Now.Add(time.Minute), old.Net.Nations(), nil))
+	next.Config.Before = func(read func(*view.Reader) error) error { return read(old.Server.Views) }
+	next.Restart()
+	next.Advance(old.Now.Add(oneDay).Sub(next.Now))
+	next.Seal()
+	request := next.AreaRequest()
+	request.Area.Centre, request.From, request.Until = village[0], day, day
+	next.Occupy(next.OpenInquiry(request), "B", village)
+	next.Publish()
+
+	for _, path := range []string{"/day/" + day.Date(), "/month/" + day.Date()[:7], "/report/" + day.Date()} {
+		reads(t, next, path, "1 other act Occupations", "1 round Mortars")
+	}
+	if to := next.Request(http.MethodGet, "/day/"+day.Add(oneDay).Date()).Header().Get("Location"); to == "" {
+		t.Error("the next day is not left to the earlier accord")
+	}
 }

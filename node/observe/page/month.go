@@ -63,7 +63,7 @@ func (b *Builder) renderMonth(r *Request) (*Page, error) {
 
 // withTables renders the page of a month or a range, with its breaches by stretch and by day.
 func (b *Builder) withTables(r *Request, p *period, section string) (*Page, error) {
-	if p.Until == 0 && b.precedesAccord(p.ChartEnd()) {
+	if p.Until == 0 && b.precedesAccord(p.FirstDay(), p.ChartEnd().Add(oneDay)) {
 		return r.under(b.Net.Accord.Follows), nil
 	}
 	a, byDay, byStretch := p.l.accord, map[treaty.Time][]events.Event{}, map[int][]events.Event{}

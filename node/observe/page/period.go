@@ -63,7 +63,7 @@ func (b *Builder) Day(r *Request) (*Page, error) {
 		return nil, view.NotFoundError(err.Error())
 	}
 	// Redirect only /day/ to the earlier accord. For /report/, package accordmux tries the other accords by itself.
-	if strings.HasPrefix(r.Path, "day/") && b.precedesAccord(treaty.TimeOf(day)) {
+	if from := treaty.TimeOf(day); strings.HasPrefix(r.Path, "day/") && b.precedesAccord(from, from.Add(oneDay)) {
 		return r.under(b.Net.Accord.Follows), nil
 	}
 	daily, err := b.Report(day, r.Lang)
@@ -73,11 +73,11 @@ func (b *Builder) Day(r *Request) (*Page, error) {
 	return b.in(r.Lang).report(daily)
 }
 
-// precedesAccord reports whether a day ended before this accord began, and lies in the period of an earlier accord
-// whose log this node has.
-func (b *Builder) precedesAccord(day treaty.Time) bool {
+// precedesAccord reports whether the whole days in [from, until) are left to an earlier accord's site. They must have
+// ended before this accord began, and this node must have an earlier log that knows all their events.
+func (b *Builder) precedesAccord(from, until treaty.Time) bool {
 	since, err := recordStart(b.views)
-	return err == nil && treaty.DayOf(since) <= day && day < treaty.DayOf(b.Net.Accord.Founded)
+	return err == nil && since < until && until <= b.Net.Accord.Founded && !b.views.AddsToPrevious(from, until)
 }
 
 func (l *locale) report(daily *report.Report) (*Page, error) {

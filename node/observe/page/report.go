@@ -40,7 +40,7 @@ func (b *Builder) Report(day time.Time, lang *words.Words) (*report.Report, erro
 	}
 	from, until, now := treaty.TimeOf(day), treaty.TimeOf(day).Add(oneDay), b.index.Log().FinalLedgerTime()
 	start, err := startTime(b.index)
-	if err != nil || from > now || until <= start {
+	if err != nil || from > now || until <= start && !b.views.AddsToPrevious(from, until) {
 		return nil, cmp.Or[error](err, errNoDay)
 	}
 	accord := b.views.Accord()
@@ -68,7 +68,7 @@ func (b *Builder) Report(day time.Time, lang *words.Words) (*report.Report, erro
 		observed := report.Span{From: max(from, start), Until: min(until, now.Add(-p.SealAhead()))}
 		r.Uncovered, errGaps = b.sealers.gaps(b.index, from, observed, r.Size)
 	}
-	if now >= (&treaty.Coverage{Day: from}).Due() {
+	if until > start && now >= (&treaty.Coverage{Day: from}).Due() {
 		r.Coverage, errCoverage = b.coverage(from, r.Size, judged)
 	}
 	r.Consultations, err = b.consultations(lang, from, until)
