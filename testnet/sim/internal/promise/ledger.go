@@ -21,7 +21,10 @@ type verdict struct {
 	*treaty.Verdict `json:"verdict"`
 }
 
-func (v verdict) String() string { return fmt.Sprint(v.ID.Short(), " ", v.Word(), " ", v.Reasons) }
+func (v verdict) String() string {
+	return fmt.Sprintf("%s %s %v (%s at %s, incident %s, decided at %s by %v)", v.ID.Short(), v.Word(), v.Reasons,
+		v.Class, plot.Clock(v.Time), v.Incident.Short(), plot.Clock(v.LedgerTime), v.Attesters)
+}
 
 // entry is one entry of a ledger. At most one of its pointers is set.
 type entry struct {

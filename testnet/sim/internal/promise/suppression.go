@@ -29,10 +29,29 @@ func (c *Checker) named(all ledgers) map[string]naming {
 			if row.Verdict != nil && row.Result == feed.ResultRight {
 				at := slices.IndexFunc(l.verdicts, func(v verdict) bool { return v.ID.String() == row.Verdict.ID })
 				named[row.Event.ID] = naming{l.accord, l.verdicts[at].Index}
+				if strike := c.mistakenStrike(l.verdicts[at], row.Event); strike != nil {
+					named[strike.ID] = named[row.Event.ID]
+				}
 			}
 		}
 	}
 	return named
+}
+
+// mistakenStrike returns the true strike for which a verdict has taken the impact of a shell beside it, or nil. The
+// radars' tracks fit both blasts, and the tally accepts only one strike for each passage.
+func (c *Checker) mistakenStrike(v verdict, blast *feed.Event) *feed.Event {
+	if blast.Kind != feed.KindImpact || v.Flight == nil || v.Flight.Act != treaty.ActStrike {
+		return nil
+	}
+	for i := range c.plot.Truth {
+		e := &c.plot.Truth[i]
+		if e.Kind == feed.KindStrike && e.Party == v.Party && e.Time.Sub(v.Time).Abs() < 12*time.Second &&
+			wgs84.Apart(e.Position, v.Position) < 500 {
+			return e
+		}
+	}
+	return nil
 }
 
 // checkBreaches checks that the network has promptly accused the right party of each breach that is due.
