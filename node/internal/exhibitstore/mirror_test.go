@@ -63,3 +63,15 @@ func TestHoldersAndLog(t *testing.T) {
 		}
 	})
 }
+
+// Would catch a lost file that raises no alarm, because the mirror has asked for it before the store noticed the loss.
+func TestMirrorDoesNotHideLoss(t *testing.T) {
+	s := newStore(t, vfs.NewMem(), "/data")
+	lost, neverHeld := keep(t, s, 100), File{Hash: treaty.Hash{2}, Size: 1, Filer: "DNK"}
+	check(t, s.own.remove(lost.Hash, content))
+	check(t, s.Mirror([]File{lost, neverHeld}))
+	check(t, s.noticeLosses())
+	if damaged := s.Health().Damaged; len(damaged) != 1 || !strings.Contains(damaged[0], lost.Name) {
+		t.Errorf("the damaged files are %q, want only %s", damaged, lost)
+	}
+}

@@ -154,7 +154,11 @@ func (s *Store) noticeLosses() error {
 	defer s.labels.Unlock()
 	files, err := s.own.expected(filed)
 	for _, f := range files {
-		if !s.own.has(f.Hash, content) && !s.own.has(f.Hash, wanted) {
+		if s.own.has(f.Hash, content) {
+			continue
+		}
+		// Fetch may have marked the file as wanted, without knowing that it was lost.
+		if want, _ := s.own.readLabel(f.Hash, wanted); want.Damage == "" {
 			err = errors.Join(err, s.reportDamage(f, ErrMissing))
 		}
 	}
