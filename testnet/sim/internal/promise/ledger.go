@@ -22,8 +22,8 @@ type verdict struct {
 }
 
 func (v verdict) String() string {
-	return fmt.Sprintf("%s %s %v (%s at %s, incident %s, decided at %s by %v)", v.ID.Short(), v.Word(), v.Reasons,
-		v.Class, plot.Clock(v.Time), v.Incident.Short(), plot.Clock(v.LedgerTime), v.Attesters)
+	return fmt.Sprintf("%s %s %v (%s at %s, incident %s, by %v)", v.ID.Short(), v.Word(), v.Reasons, v.Class,
+		plot.Clock(v.Time), v.Incident.Short(), v.Attesters)
 }
 
 // entry is one entry of a ledger. At most one of its pointers is set.

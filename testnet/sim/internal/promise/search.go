@@ -37,18 +37,17 @@ func (c *Checker) search(a *plot.Accord, from, until treaty.Time, named map[stri
 		e := c.plot.Truth[slices.IndexFunc(c.plot.Truth, func(e feed.Event) bool { return e.ID == id })]
 		return e.Time < from || e.Time >= until || !c.isPromised(&e)
 	})
-	for _, shift := range searchShifts {
-		if !slices.ContainsFunc(slices.Collect(maps.Keys(found)), unnamed) {
-			break
-		}
-		again := c.breachesIn(a, all, shift)
+	for i := 0; i < repeatedSearches && slices.ContainsFunc(slices.Collect(maps.Keys(found)), unnamed); i++ {
+		// Steps of 7 s visit each of the 20 seconds between two searches once.
+		again := c.breachesIn(a, [][]attribution.Evidence{all, reliable}[i%2], time.Duration(7*i%20)*time.Second)
 		maps.DeleteFunc(found, func(id string, _ bool) bool { return unnamed(id) && !again[id] })
 	}
 	return found
 }
 
-// searchShifts spread the moments of the repeated searches over the 20 s between two searches.
-var searchShifts = []time.Duration{0, 10 * time.Second, 4 * time.Second, 14 * time.Second}
+// repeatedSearches is the number of searches that must find a breach that the network has not named. A round that the
+// judge separates only at some moments then raises a false alarm with a probability of at most 2 %.
+const repeatedSearches = 20
 
 // breachesIn returns the ids of the true breaches that one node finds. Its searches are earlier by `shift`.
 func (c *Checker) breachesIn(a *plot.Accord, evidence []attribution.Evidence, shift time.Duration) map[string]bool {
