@@ -151,8 +151,9 @@ func (c *Checker) mayGrowBy(field string) int {
 	case hasPrefixIn(field, cached):
 		return inCache
 	case slices.Contains(ofEvents, field):
-		// The last search and twelve backfills can hold all true and invented events, but each only once.
-		return max(usual, events)
+		// The last search and twelve backfills can hold all true and invented events, but each only once. A movement
+		// lasts, so each of them can find it.
+		return max(usual, events+13*len(c.plot.Movements))
 	case field == "search.buffer.shares":
 		return usual + c.recentEvidence()
 	}
