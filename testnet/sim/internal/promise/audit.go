@@ -18,6 +18,7 @@ func (c *Checker) Audit(ctx context.Context) { c.withLedgers(ctx, c.audit) }
 // AuditAfterRestart repeats the checks whose results a power cut must not change.
 func (c *Checker) AuditAfterRestart(ctx context.Context) {
 	c.readings, c.downloads = nil, nil
+	c.awaitHistory(ctx)
 	c.withLedgers(ctx, func(ctx context.Context, all ledgers) {
 		c.checkInnocence(all)
 		c.checkMovements(all)
@@ -25,6 +26,19 @@ func (c *Checker) AuditAfterRestart(ctx context.Context) {
 		c.checkDurability(ctx, all)
 		c.expectSourceAlarms(ctx, all, c.readCorrections(all))
 	})
+}
+
+// awaitHistory waits until all sites list the events of all accords, for at most as long as reconnecting may take. A
+// nation that joined later shows its copy of a recent ledger only after its peers have confirmed that it is current.
+func (c *Checker) awaitHistory(ctx context.Context) {
+	refuses := func(k treaty.Nation) bool {
+		_, err := c.tools.GetPublic(ctx, k, "/v1/events?limit=1&from="+c.plot.Start.Date())
+		return err != nil
+	}
+	deadline := now().Add(reconnectWithin)
+	for len(c.plot.Accords) > 1 && now() < deadline && slices.ContainsFunc(c.honest(), refuses) {
+		time.Sleep(2 * time.Second)
+	}
 }
 
 // withLedgers runs a check of all ledgers. A deadline may still pass, and add a verdict or end a consultation.
