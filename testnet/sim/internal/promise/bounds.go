@@ -46,6 +46,8 @@ var bounded = []string{
 	// the evidence and the cases within the accord's horizon
 	"tally.", "cases.index.", "cases.incident.", "cases.answer.", "cases.events.byMember", "judging.batchCollector.",
 	"search.Snapshot.", "search.Assessment.", "attribution.Event.", "search.Searcher.evidence", "kept.Keeper.seals",
+	// the preprocessed evidence of the last search that needed the real judge
+	"flight.", "sound.PreparedEvidence.",
 	// caches of a fixed size or age
 	"sigcache.", "events.", "observe.limiter.", "misbehaviour.Reporter.recent", "sensorio.dedupe.",
 	"search.buffer.status", "judging.recentAnswer.", "finalize.Finalizer.equivocators", "sensorio.tracker.lastBatch",
