@@ -16,15 +16,19 @@ import (
 // breaches that it finds in the evidence that honest nations delivered on time.
 //
 // A breach that the network has not named is searched for again, because it is due only if every node would find it.
-// It must remain when all other evidence is added, since the nodes cannot tell a liar's evidence from an honest
-// nation's. It must also be found whichever moments the searches fall on, since each node has its own.
+// It must remain when a liar's evidence is added, which the nodes cannot tell from an honest nation's. It must remain
+// if evidence that may have been late was on time, because an enemy's earlier shot can cast doubt on a round. And it
+// must be found whichever moments the searches fall on, since each node has its own.
 func (c *Checker) search(a *plot.Accord, from, until treaty.Time, named map[string]naming) map[string]bool {
-	var reliable, all []attribution.Evidence
+	var reliable, all, honestOnTime, allOnTime []attribution.Evidence
 	for _, e := range trial.Evidence(a.Net, &feed.Night{Feed: c.plot.Reports}) {
 		at := e.Detection.Time.Value
 		outside := at > until.Add(c.plot.Limit()) || at < from.Add(-c.plot.Limit()) && e.Detection.Status == nil
 		if outside || c.faults.at(e.Nation, at, at, plot.SilentSensors) {
 			continue
+		}
+		if allOnTime = append(allOnTime, e); !c.plot.IsHostile(e.Nation) {
+			honestOnTime = append(honestOnTime, e)
 		}
 		e.Independent = e.Detection.Status != nil || c.onTime(a, e.Nation, at)
 		if all = append(all, e); e.Independent && !c.plot.IsHostile(e.Nation) {
@@ -37,9 +41,10 @@ func (c *Checker) search(a *plot.Accord, from, until treaty.Time, named map[stri
 		e := c.plot.Truth[slices.IndexFunc(c.plot.Truth, func(e feed.Event) bool { return e.ID == id })]
 		return e.Time < from || e.Time >= until || !c.isPromised(&e)
 	})
+	variants := [][]attribution.Evidence{all, honestOnTime, allOnTime, reliable}
 	for i := 0; i < repeatedSearches && slices.ContainsFunc(slices.Collect(maps.Keys(found)), unnamed); i++ {
 		// Steps of 7 s visit each of the 20 seconds between two searches once.
-		again := c.breachesIn(a, [][]attribution.Evidence{all, reliable}[i%2], time.Duration(7*i%20)*time.Second)
+		again := c.breachesIn(a, variants[i%len(variants)], time.Duration(7*i%20)*time.Second)
 		maps.DeleteFunc(found, func(id string, _ bool) bool { return unnamed(id) && !again[id] })
 	}
 	return found
