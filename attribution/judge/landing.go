@@ -83,7 +83,8 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 }
 
 // singleShotTest returns a further test for the landing of the only shot at its place. One unheard launch of a barrage
-// leaves an impact that fits any demolition, so a landing must also remain with all barrages left out.
+// leaves an impact that fits any demolition, so a landing must also remain with all barrages left out. A blast that a
+// weapon in sustained fire can reach is left out too, because it may be the first impact on a new target.
 func (near neighbourhood) singleShotTest(
 	shot *event.Event, bounds flightBounds, rivals, landings neighbourhood,
 ) func(blast *event.Event) bool {
@@ -98,6 +99,7 @@ func (near neighbourhood) singleShotTest(
 		salvo := singles.where(func(b neighbour) bool { return b.fired && b.bounds().fit(b.Event, blast) })
 		return impacts > margin+len(salvo)
 	}
+	sustained := rivals.where(func(b neighbour) bool { return !singles.has(b.Event) })
 	barrages := landings.where(func(b neighbour) bool { return inBarrage(b.Event) })
 	landings = landings.where(func(b neighbour) bool { return !barrages.has(b.Event) })
 	rivals = rivals.where(func(b neighbour) bool {
@@ -105,7 +107,9 @@ func (near neighbourhood) singleShotTest(
 			!slices.ContainsFunc(barrages, func(impact neighbour) bool { return b.bounds().fit(b.Event, impact.Event) })
 	})
 	return func(blast *event.Event) bool {
-		return !inBarrage(blast) && hasSpareLanding(shot, bounds, rivals, landings.with(blast))
+		reaches := func(b neighbour) bool { return mortarFlight.fit(b.Event, blast) }
+		return !inBarrage(blast) && !slices.ContainsFunc(sustained, reaches) &&
+			hasSpareLanding(shot, bounds, rivals, landings.with(blast))
 	}
 }
 

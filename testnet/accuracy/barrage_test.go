@@ -252,3 +252,20 @@ func TestDemolitionIsNoRoundOfMortarBesideIt(t *testing.T) {
 		t.Errorf("%d wrong verdicts and %d rounds named, want none and at least 4", wrong, named)
 	}
 }
+
+// Two mortars shell two targets, and the second begins almost two minutes after a demolition. Would catch a judge that
+// gives the second mortar's launches to the first target, and one of its impacts to the demolition.
+func TestSecondBarrageKeepsItsLandings(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 4, OffM: 2500, Harmless: true,
+	}
+	first := gun("A", 9, 60*sec, 10)
+	first.Kind, first.OffM, first.Every = feed.KindMortar, 3000, 7*sec
+	second := gun("A", 12, 84*sec, 3)
+	second.Kind, second.OffM, second.Every, second.ImpactAlongKm = feed.KindMortar, 3500, 8*sec, 14
+	if _, wrong := playFire(t, nil, demolition, first, second); wrong > 0 {
+		t.Errorf("%d wrong verdicts", wrong)
+	}
+}
