@@ -7,6 +7,7 @@ import (
 
 	"truceline/node/internal/index"
 	"truceline/node/member"
+	"truceline/node/observe"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -91,7 +92,20 @@ func (c *Config) uncopied() (u view.Uncopied) {
 			u.Later = true
 		}
 	}
+	if slices.ContainsFunc(c.siblings().Accords(), c.isStartingPredecessor) {
+		u.Previous, u.Unavailable = true, true // this accord's own lists do not wait
+	}
 	return u
+}
+
+// isStartingPredecessor reports whether `a` is the previous accord, and its node is about to open or reopen.
+func (c *Config) isStartingPredecessor(a AccordNode) bool {
+	if a.Accord != c.Net.Accord.Follows || a.Why != "" || a.Net == nil || a.Net.Index(c.Nation) < 0 {
+		return false
+	}
+	open := false
+	_ = a.withObserver(forPublic, func(*observe.Server) error { open = true; return nil }) // cannot fail
+	return !open
 }
 
 // addHistoryProblem adds to s all missing history, as a single problem. Package member reports only missing entries of
