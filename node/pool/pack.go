@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"time"
 
 	"truceline/treaty"
 )
@@ -27,7 +28,7 @@ func (p *Pool) Pack() []byte { return p.PackWithout(nil) }
 func (p *Pool) PackWithout(omit func(*treaty.Record) bool) []byte {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	e := packer{omit: omit}
+	e := packer{omit: omit, waiting: p.byID}
 	var batched, flooded []*cursor
 	for i := range p.nations {
 		switch c := (&cursor{queue: p.queues[p.nations[(p.firstTurn+i)%len(p.nations)]]}); {
@@ -61,21 +62,40 @@ func (p *Pool) PackWithout(omit func(*treaty.Record) bool) []byte {
 
 // packer builds one Raft entry.
 type packer struct {
-	omit  func(*treaty.Record) bool
-	entry []byte
-	full  bool // a record of the current group (see Pack) did not fit into the entry
+	omit    func(*treaty.Record) bool
+	waiting map[treaty.Hash]*treaty.Record // Pool.byID
+	entry   []byte
+	full    bool // a record of the current group (see Pack) did not fit into the entry
 }
 
 // cursor is an author's queue with its next record to propose.
 type cursor struct {
 	queue *authorQueue
 	next  heldRecord
+	due   treaty.Time // the time by which `next` is ordered within its group
 }
 
 // load sets c.next to the author's next record, and reports whether there is one to pack.
 func (e *packer) load(c *cursor) bool {
 	c.next = c.queue.held[c.queue.proposed+1]
-	return c.next.r != nil && (e.omit == nil || !e.omit(c.next.r))
+	if c.next.r == nil || e.omit != nil && e.omit(c.next.r) {
+		return false
+	}
+	c.due = e.dueTime(c.next.r)
+	return true
+}
+
+// maxClockSkew bounds how far an incident can postpone its attestations, since its proposer may have dated it falsely.
+const maxClockSkew = 5 * time.Second
+
+// dueTime returns a record's signed time, but for an attestation a time after that of its incident. After a rollback
+// both wait together, and the attester's clock may be slow. The tally refuses an attestation to an unknown incident, and
+// the nation could then vote again only after the incident's deadline.
+func (e *packer) dueTime(r *treaty.Record) treaty.Time {
+	if r.Attestation == nil || e.waiting[r.Attestation.Incident] == nil {
+		return r.Time
+	}
+	return max(r.Time, min(e.waiting[r.Attestation.Incident].Time, r.Time.Add(maxClockSkew))+1)
 }
 
 // take appends an author's next record if it fits, and reports whether the author may add another.
@@ -92,21 +112,21 @@ func (e *packer) take(c *cursor) bool {
 	return e.load(c)
 }
 
-// earliest returns the index of the cursor whose next record has the earliest signed time, or -1. It considers only
+// earliest returns the index of the cursor whose next record is due first, or -1. It considers only
 // records of the current group, whose arrival numbers are at most batchEnd.
 func earliest(cursors []*cursor, batchEnd uint64) int {
 	first := -1
 	for i, c := range cursors {
-		if c.next.serial <= batchEnd && (first < 0 || c.next.before(cursors[first].next)) {
+		if c.next.serial <= batchEnd && (first < 0 || c.before(cursors[first])) {
 			first = i
 		}
 	}
 	return first
 }
 
-// before orders records by their signed time, and then by their arrival.
-func (h heldRecord) before(o heldRecord) bool {
-	return cmp.Or(cmp.Compare(h.r.Time, o.r.Time), h.at.Compare(o.at)) < 0
+// before orders the cursors' next records by their due time, and then by their arrival.
+func (c *cursor) before(o *cursor) bool {
+	return cmp.Or(cmp.Compare(c.due, o.due), c.next.at.Compare(o.next.at)) < 0
 }
 
 // OnlySeals reports whether all records that Pack would take are seals, and together fill less than half an entry.

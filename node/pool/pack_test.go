@@ -122,3 +122,38 @@ func TestOrderableStopsAtAGap(t *testing.T) {
 		t.Errorf("orderable: %v", got)
 	}
 }
+
+// After a rollback, an incident and its attestations wait together. Would catch a leader that orders the attestation of
+// a nation with a slow clock first, so that the tally refuses it. Would also catch one that lets an incident with a
+// false date hold up an honest nation's records.
+func TestPackOrdersAttestationAfterItsIncident(t *testing.T) {
+	for ahead, want := range map[time.Duration][]treaty.Nation{
+		1500 * time.Millisecond: {"AUT", "BEL", "CZE"}, time.Minute: {"BEL", "CZE", "AUT"},
+	} {
+		a, now := newAuthors(t), treatytest.Founded
+		add := func(k treaty.Nation, at treaty.Time, body treaty.Body) treaty.Hash {
+			r, err := a.fix.Signers[k].SignRecord(1, at, body)
+			if err == nil {
+				_, err = a.pool.Add(r, time.Now())
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			return r.ID
+		}
+		cites := treaty.NewCites([]treaty.Ref{{Seal: treaty.Hash{1}}})
+		incident := add("AUT", now.Add(ahead), &treaty.Incident{Time: now, Class: treaty.ClassMortar, Cites: cites})
+		add("BEL", now, &treaty.Attestation{Incident: incident, Assessment: treaty.Assessment{
+			Finding: treaty.NoBreach, Class: treaty.ClassThunder, Time: now, Confidence: treaty.ConfidenceLow,
+			Control: treaty.PartyOdds{Neither: treaty.Certain}, Covariance: treaty.Covariance{EE: 1, NN: 1}, Cites: cites,
+		}})
+		a.add("CZE", 1, 10*time.Second, 0)
+		var order []treaty.Nation
+		for _, r := range a.pack() {
+			order = append(order, r.Nation)
+		}
+		if !slices.Equal(order, want) {
+			t.Errorf("the proposer's clock is %s ahead: the order is %v, want %v", ahead, order, want)
+		}
+	}
+}
