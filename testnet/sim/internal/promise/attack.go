@@ -122,9 +122,18 @@ func (c *Checker) expectDefenderSpared(all ledgers, counts []verdict) {
 	}
 }
 
-// expectAlerted checks that every honest node has sent an alert about an incursion.
+// expectAlerted checks that every honest node has sent an alert about an incursion, unless it was absent until an
+// inquiry had decided it.
 func (c *Checker) expectAlerted(l *ledger, count verdict) {
+	decided := slices.IndexFunc(l.verdicts, func(v verdict) bool {
+		return v.Basis == treaty.BasisInquiry && v.Index > count.Index &&
+			slices.ContainsFunc(l.counts(), func(c verdict) bool { return c.ID == v.Amends })
+	})
 	for _, k := range c.plot.Honest(l.accord) {
+		absent := func(t treaty.Time) bool { return slices.Contains(c.stateAt(l.accord, t).absent, k) }
+		if decided >= 0 && absent(count.LedgerTime) && absent(l.verdicts[decided].LedgerTime) {
+			continue
+		}
 		c.mu.Lock()
 		sent := slices.ContainsFunc(c.alerts, func(a alert) bool {
 			return a.Data.Nation == k && a.Data.Kind == "incursion"
