@@ -138,7 +138,7 @@ func buildInfo() prometheus.Collector {
 
 func (n *Node) newAlerter() (*alert.Alerter, error) {
 	return alert.New(alert.Config{
-		File: filepath.Join(n.cfg.Dir, "alerts.json"), FS: n.cfg.FS,
+		File: filepath.Join(n.cfg.Dir, "alerts.json"), FS: n.cfg.FS, FromBackup: n.cfg.FromBackup,
 		Source: fmt.Sprintf("/truceline/%s/%s", n.cfg.Net.Digest.Short(), n.cfg.Nation),
 		Nation: string(n.cfg.Nation), Exercise: n.cfg.Net.Accord.Exercise, Receivers: n.cfg.Receivers, Log: n.log,
 	})

@@ -22,6 +22,8 @@ type Config struct {
 	Source, Nation string
 	// Exercise labels all alerts as part of an exercise.
 	Exercise bool
+	// FromBackup means that File may be outdated. Each fault in it is then sent again if it is present.
+	FromBackup bool
 	// Receivers get every alert. Their names must be distinct.
 	Receivers []Receiver
 	Log       *slog.Logger
@@ -87,6 +89,12 @@ func New(cfg Config) (*Alerter, error) {
 		b.Out[i].To = slices.DeleteFunc(b.Out[i].To, func(to string) bool { return a.wake[to] == nil })
 	}
 	b.dropDelivered()
+	if cfg.FromBackup && len(b.Sent) > 0 {
+		for i := range b.Sent {
+			b.Sent[i].Doubtful = b.Sent[i].Condition.Class == Fault
+		}
+		a.save()
+	}
 	return a, nil
 }
 

@@ -54,6 +54,7 @@ func TestEachAlertIsSentOnce(t *testing.T) {
 		wait    time.Duration
 		now     []Condition
 		restart bool
+		backup  bool // the restart is from a backup
 		down    bool
 		want    string // the events delivered in this step
 	}
@@ -88,6 +89,17 @@ func TestEachAlertIsSentOnce(t *testing.T) {
 			{wait: 2 * time.Minute, now: []Condition{breach("1"), breach("2")}, want: "sensors-silent.over array"},
 			{restart: true, now: []Condition{breach("1"), breach("2")}},
 		},
+		// After the backup was made, the lost machine may have reported that these faults were over.
+		"a start from a backup, and a restart": {
+			{now: []Condition{breach("1"), finality, silent}, want: "breach 1"},
+			{wait: 15 * time.Second, now: []Condition{finality, silent}, want: "finality, sensors-silent array"},
+			{restart: true, backup: true, now: []Condition{breach("1")}},
+			{restart: true, now: []Condition{finality}},
+			{wait: 15 * time.Second, now: []Condition{finality}, want: "finality"},
+			{wait: 2 * time.Hour, now: []Condition{finality}, want: "sensors-silent.over array"},
+			{wait: time.Minute},
+			{wait: time.Minute, want: "finality.over"},
+		},
 		"the receiver is down, over a restart too": {
 			{now: []Condition{breach("1")}, down: true},
 			{wait: time.Hour, now: []Condition{breach("1"), breach("2")}, down: true},
@@ -107,10 +119,10 @@ func TestEachAlertIsSentOnce(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "alerts.json")
 			synctest.Test(t, func(t *testing.T) {
 				e := &recorder{}
-				start := func() (*Alerter, func()) {
+				start := func(fromBackup bool) (*Alerter, func()) {
 					a, err := New(Config{
 						File: file, Source: "/x", Nation: "AUT", Receivers: []Receiver{e},
-						Log: slog.New(slog.DiscardHandler),
+						FromBackup: fromBackup, Log: slog.New(slog.DiscardHandler),
 					})
 					if err != nil {
 						t.Fatal(err)
@@ -120,12 +132,12 @@ func TestEachAlertIsSentOnce(t *testing.T) {
 					go func() { done <- a.Run(ctx) }()
 					return a, func() { stop(); <-done }
 				}
-				a, stop := start()
+				a, stop := start(false)
 				defer func() { stop() }()
 				for i, s := range steps {
 					if s.restart {
 						stop()
-						a, stop = start()
+						a, stop = start(s.backup)
 					}
 					e.mu.Lock()
 					e.received, e.down = nil, s.down

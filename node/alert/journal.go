@@ -18,6 +18,8 @@ import (
 type sentAlert struct {
 	Condition Condition `json:"condition"`
 	At        time.Time `json:"at"`
+	// Doubtful marks a fault from a backup. The lost machine may since have reported that it was over.
+	Doubtful bool `json:"doubtful,omitempty"`
 }
 
 // outgoing is an alert, encoded as a CloudEvent, that some receiver has not accepted yet.
@@ -105,8 +107,9 @@ func (b *journal) compare(
 	now, started time.Time, conditions []Condition, presences map[conditionKey]presence,
 ) (changes []change) {
 	present, known, others := map[conditionKey]bool{}, map[conditionKey]bool{}, 0
+	doubtful := map[conditionKey]bool{}
 	for _, t := range b.Sent {
-		known[t.Condition.key()] = true
+		known[t.Condition.key()], doubtful[t.Condition.key()] = true, t.Doubtful
 		if t.Condition.Class != Fault {
 			others++
 		}
@@ -125,14 +128,18 @@ func (b *journal) compare(
 		if c.Since.IsZero() {
 			c.Since = s.seen
 		}
-		if known[c.key()] || c.Silent || now.Before(c.Tell) || c.Class == Fault && now.Sub(c.Since) < raiseAfter ||
+		sent := known[c.key()] && !doubtful[c.key()]
+		if sent || c.Silent || now.Before(c.Tell) || c.Class == Fault && now.Sub(c.Since) < raiseAfter ||
 			c.Class != Fault && others >= maxSent {
 			continue
 		}
 		if c.Class != Fault {
 			others++
 		}
-		b.Sent = append(b.Sent, sentAlert{c, now})
+		if doubtful[c.key()] {
+			b.Sent = slices.DeleteFunc(b.Sent, func(t sentAlert) bool { return t.Condition.key() == c.key() })
+		}
+		b.Sent = append(b.Sent, sentAlert{Condition: c, At: now})
 		changes = append(changes, change{c, false})
 	}
 	b.Sent = slices.DeleteFunc(b.Sent, func(t sentAlert) bool {
