@@ -132,6 +132,8 @@ func (b *ballot) follow(e entry, r *treaty.Record) {
 		b.beginRound(e.id)
 		b.requested = true
 		clear(b.asked)
+	case treaty.EventTooFew: // mandates can expire with the same record that begins a round
+		b.updateAffirmed()
 	case treaty.EventAnswer:
 		a, nation, ok := b.answerIn(r)
 		if b.expect(Guarantee, ok, b.now, "record %s counts, but is no new answer about %s", r.ID.Short(), b.party) {
