@@ -47,13 +47,13 @@ var bounded = []string{
 	"tally.", "cases.index.", "cases.incident.", "cases.answer.", "cases.events.byMember", "judging.batchCollector.",
 	"search.Snapshot.", "search.Assessment.", "attribution.Event.", "search.Searcher.evidence", "kept.Keeper.seals",
 	// the preprocessed evidence of the last search that needed the real judge
-	"flight.", "sound.PreparedEvidence.",
+	"flight.", "sight.", "judge.Scene.", "sound.PreparedEvidence.",
 	// caches of a fixed size or age
 	"sigcache.", "events.", "observe.limiter.", "misbehaviour.Reporter.recent", "sensorio.dedupe.",
 	"search.buffer.status", "judging.recentAnswer.", "finalize.Finalizer.equivocators", "sensorio.tracker.lastBatch",
 	// the accords and their maps
 	"changeover.Accord.", "node.AccordNode.", "ground.Atlas.", "ground.Map.", "ground.area.", "cover.Hearing.",
-	"judging.overloads.lines", "sight.Finder.",
+	"judging.overloads.lines",
 	// the microphones of the last day
 	"cover.Roll.", "judging.coverage.",
 	// the sensors of the last month, the vehicles of the last hour, and the incursions of the last week
