@@ -89,8 +89,8 @@ func (e *packer) load(c *cursor) bool {
 const maxClockSkew = 5 * time.Second
 
 // dueTime returns a record's signed time, but for an attestation a time after that of its incident. After a rollback
-// both wait together, and the attester's clock may be slow. The tally refuses an attestation to an unknown incident, and
-// the nation could then vote again only after the incident's deadline.
+// both wait together, and the attester's clock may be slow. The tally refuses an attestation to an unknown incident,
+// and the nation could then vote again only after the incident's deadline.
 func (e *packer) dueTime(r *treaty.Record) treaty.Time {
 	if r.Attestation == nil || e.waiting[r.Attestation.Incident] == nil {
 		return r.Time
