@@ -91,7 +91,7 @@ func New(cfg Config) (*Alerter, error) {
 	b.dropDelivered()
 	if cfg.FromBackup && len(b.Sent) > 0 {
 		for i := range b.Sent {
-			b.Sent[i].Doubtful = b.Sent[i].Condition.Class == Fault
+			b.Sent[i].Restored = b.Sent[i].Condition.Class == Fault
 		}
 		a.save()
 	}

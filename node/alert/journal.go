@@ -18,8 +18,8 @@ import (
 type sentAlert struct {
 	Condition Condition `json:"condition"`
 	At        time.Time `json:"at"`
-	// Doubtful marks a fault from a backup. The lost machine may since have reported that it was over.
-	Doubtful bool `json:"doubtful,omitempty"`
+	// Restored marks a fault that was read from a backup. The lost machine may since have reported that it was over.
+	Restored bool `json:"restored,omitempty"`
 }
 
 // outgoing is an alert, encoded as a CloudEvent, that some receiver has not accepted yet.
@@ -107,9 +107,9 @@ func (b *journal) compare(
 	now, started time.Time, conditions []Condition, presences map[conditionKey]presence,
 ) (changes []change) {
 	present, known, others := map[conditionKey]bool{}, map[conditionKey]bool{}, 0
-	doubtful := map[conditionKey]bool{}
+	restored := map[conditionKey]bool{}
 	for _, t := range b.Sent {
-		known[t.Condition.key()], doubtful[t.Condition.key()] = true, t.Doubtful
+		known[t.Condition.key()], restored[t.Condition.key()] = true, t.Restored
 		if t.Condition.Class != Fault {
 			others++
 		}
@@ -128,7 +128,7 @@ func (b *journal) compare(
 		if c.Since.IsZero() {
 			c.Since = s.seen
 		}
-		sent := known[c.key()] && !doubtful[c.key()]
+		sent := known[c.key()] && !restored[c.key()]
 		if sent || c.Silent || now.Before(c.Tell) || c.Class == Fault && now.Sub(c.Since) < raiseAfter ||
 			c.Class != Fault && others >= maxSent {
 			continue
@@ -136,7 +136,7 @@ func (b *journal) compare(
 		if c.Class != Fault {
 			others++
 		}
-		if doubtful[c.key()] {
+		if restored[c.key()] {
 			b.Sent = slices.DeleteFunc(b.Sent, func(t sentAlert) bool { return t.Condition.key() == c.key() })
 		}
 		b.Sent = append(b.Sent, sentAlert{Condition: c, At: now})
