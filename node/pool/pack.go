@@ -17,7 +17,7 @@ import (
 // that have arrived by the time the previous group is used up. Within a group, records are ordered by their signed
 // time, so that ledger time does not advance past a seal that is still waiting. The order of arrival would not ensure
 // that, because after an outage each author's backlog arrives in one piece. An author that backdates its records moves
-// ahead only within their group.
+// ahead only within their group. An attestation follows its incident even if it is dated earlier (see packer.dueTime).
 //
 // An author whose waiting records exceed [Share] bytes belongs to no group. It may add one record in each pass over the
 // authors, and so delays only itself.
@@ -112,8 +112,8 @@ func (e *packer) take(c *cursor) bool {
 	return e.load(c)
 }
 
-// earliest returns the index of the cursor whose next record is due first, or -1. It considers only
-// records of the current group, whose arrival numbers are at most batchEnd.
+// earliest returns the index of the cursor whose next record is due first, or -1. It considers only records of the
+// current group, whose arrival numbers are at most batchEnd.
 func earliest(cursors []*cursor, batchEnd uint64) int {
 	first := -1
 	for i, c := range cursors {

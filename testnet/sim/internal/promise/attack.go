@@ -127,7 +127,7 @@ func (c *Checker) expectDefenderSpared(all ledgers, counts []verdict) {
 func (c *Checker) expectAlerted(l *ledger, count verdict) {
 	decided := slices.IndexFunc(l.verdicts, func(v verdict) bool {
 		return v.Basis == treaty.BasisInquiry && v.Index > count.Index &&
-			slices.ContainsFunc(l.counts(), func(c verdict) bool { return c.ID == v.Amends })
+			slices.ContainsFunc(l.counts(), func(earlier verdict) bool { return earlier.ID == v.Amends })
 	})
 	for _, k := range c.plot.Honest(l.accord) {
 		absent := func(t treaty.Time) bool { return slices.Contains(c.stateAt(l.accord, t).absent, k) }
