@@ -23,6 +23,7 @@ type batchCollector struct {
 	orphans      orphans                          // batches whose seal is not ordered here yet
 	through      treaty.Window                    // the last complete window; see completeThrough
 	unresponsive map[treaty.Nation]bool           // nations whose last awaited batch timed out
+	heldBackAt   time.Time                        // when the nations last appeared to delay their reveals
 	fetching     map[treaty.Hash]treaty.Nation    // batches being fetched, and from whom
 	fetched      chan arrivedBatch                // carries the results of those fetches to batchCollector.take
 }

@@ -71,22 +71,39 @@ func (c *batchCollector) advance(ctx context.Context, last, horizon treaty.Windo
 // until the other accord's network has closed the same windows. A nation that is joining or leaving has no node in that
 // other network, so it must infer the delay. The sign is that batches are missing from more than f nations that
 // normally respond.
+//
+// The nations do not end a delay at the same instant, so the last of them get the usual timeout from then on. The brief
+// wait at the close of every window is no such delay.
 func (c *batchCollector) heldBack(last treaty.Window) (yes bool) {
-	if len(c.missing) <= c.cfg.Net.F {
-		return false
+	if c.owingNations(last, 0) > c.cfg.Net.F {
+		c.cfg.Tally(func(s *tally.State) { yes = c.cfg.term(s) != cases.Term{} })
 	}
+	if yes && c.owingNations(last, giveUpAfter/2) > c.cfg.Net.F {
+		c.heldBackAt = time.Now()
+	}
+	return yes || time.Since(c.heldBackAt) <= giveUpAfter
+}
+
+// owingNations counts the nations that normally respond, but whose batch of a window up to `last` has been missing for
+// at least the given time.
+func (c *batchCollector) owingNations(last treaty.Window, least time.Duration) int {
 	owing := map[treaty.Nation]bool{}
 	for _, list := range c.missing {
 		for _, s := range list {
-			if s.window <= last && !s.givenUp && !c.unresponsive[s.nation] {
+			if s.window <= last && !s.givenUp && !c.unresponsive[s.nation] && s.missingFor() >= least {
 				owing[s.nation] = true
 			}
 		}
 	}
-	if len(owing) > c.cfg.Net.F {
-		c.cfg.Tally(func(s *tally.State) { yes = c.cfg.term(s) != cases.Term{} })
+	return len(owing)
+}
+
+// missingFor returns the time since the seal's batch was first found missing, or 0.
+func (s *orderedSeal) missingFor() time.Duration {
+	if s.missingSince.IsZero() {
+		return 0
 	}
-	return yes
+	return time.Since(s.missingSince)
 }
 
 // firstWindow returns the initial value of c.through: the window before the earliest known seal, or `last` if that is
@@ -106,7 +123,7 @@ func (c *batchCollector) fetchMissing(ctx context.Context, s *orderedSeal, heldB
 	if s.missingSince.IsZero() {
 		s.missingSince, s.askAfter = time.Now(), askAfter
 	}
-	waited, patience := time.Since(s.missingSince), giveUpAfter
+	waited, patience := s.missingFor(), giveUpAfter
 	if c.unresponsive[s.nation] {
 		patience = giveUpUnresponsive
 	} else if heldBack {

@@ -103,3 +103,29 @@ func TestNewMemberWaitsForDelayedReveals(t *testing.T) {
 		})
 	}
 }
+
+// The nations end a long delay of their reveals a few seconds apart. Would catch a new member that gives up on the last
+// nation as soon as the others have revealed, and one that lets it prolong the wait.
+func TestNewMemberWaitsForLastDelayedReveal(t *testing.T) {
+	successor := func(a *treaty.Accord) { a.Follows, a.Epoch = treaty.Hash{1}, a.Epoch+1 }
+	const usual, long = time.Second, 20 * time.Second
+	for delay, wait := range map[time.Duration]time.Duration{usual: giveUpAfter, long: long + giveUpAfter} {
+		playWith(t, successor, func(t *testing.T, r *bench) {
+			shot := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)
+			first := r.batch("BEL", shot)
+			r.order(r.sealOf("BEL", shot, first.Digest(), 1), r.sealOf("CZE", shot, treaty.Hash{1}, 3))
+			began := time.Now()
+			for ; !r.p.batches.advance(t.Context(), shot, 0); time.Sleep(time.Second) {
+				if time.Since(began) != delay {
+					continue
+				}
+				if err := r.p.batches.take(arrivedBatch{from: "BEL", raw: treaty.Encode(first)}); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if got := time.Since(began); got != wait+time.Second {
+				t.Errorf("BEL reveals after %s: the wait for CZE ends after %s, want just over %s", delay, got, wait)
+			}
+		})
+	}
+}
