@@ -49,12 +49,8 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 		fired, landed := near.count(b.Event) // the enemy's weapons may be under fire themselves
 		return b.fired && b.holder == enemy && int(2*fired) >= landed && !q.isAirDefence(b)
 	})
-	// A mortar beside a supposed gun is another weapon, and says nothing about the gun.
-	sameWeapon := func(b neighbour) bool {
-		return groundDistanceM(b.Position, shot.Position) <= samePlaceM &&
-			(b.ClassGuess == treaty.ClassMortar) == (shot.ClassGuess == treaty.ClassMortar)
-	}
-	others, _ := near.where(sameWeapon).count(shot)
+	battery := near.batteryOf(shot)
+	others, _ := battery.count(shot)
 	if mayBeLandingOf(shot, others, hostile, incoming) {
 		return false
 	}
@@ -62,7 +58,7 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 		fired, landed := near.count(blast)
 		return fired > landed || q.watch.Honest(q.trackersAt(blast, trackStart)) > 0
 	}
-	isRival := func(b neighbour) bool { return b.holder != enemy && !sameWeapon(b) }
+	isRival := func(b neighbour) bool { return b.holder != enemy && !battery.has(b.Event) }
 	rivals := launches.where(isRival)
 	// A blast among the impacts that sounded like a launch may be the shot of a weapon that is being shelled.
 	landings := impacts.where(func(b neighbour) bool { return b.holder == enemy && !b.fired })
@@ -82,7 +78,7 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 	})
 }
 
-// singleShotTest returns a further test for the landing of the only shot at its place. One unheard launch of a barrage
+// singleShotTest returns a further test for the landing of a weapon's only shot. One unheard launch of a barrage
 // leaves an impact that fits any demolition, so a landing must also remain with all barrages left out. A blast that a
 // weapon in sustained fire can reach is left out too, because it may be the first impact on a new target.
 func (near neighbourhood) singleShotTest(

@@ -19,6 +19,8 @@ import (
 const (
 	// Blasts within samePlaceM of each other are at one place: a weapon's position, or a target.
 	samePlaceM = 500
+	// sameWeaponM is the greatest distance between two shots of one weapon, beyond the errors of their locations.
+	sameWeaponM = 50
 	// neighbourhoodM is a gun's range, plus the distance at which its impact is audible.
 	neighbourhoodM = 50_000
 )
@@ -119,6 +121,32 @@ func (near neighbourhood) count(blast *event.Event) (launches, impacts int) {
 		}
 	}
 	return launches, impacts
+}
+
+// batteryOf returns the other blasts of the battery that fired a shot: those at its place that sound alike. If the
+// weapons there fire repeatedly, a shot that is never repeated from its position may be a demolition near them. It then
+// has no battery.
+func (near neighbourhood) batteryOf(shot *event.Event) neighbourhood {
+	battery := near.where(func(b neighbour) bool {
+		return groundDistanceM(b.Position, shot.Position) <= samePlaceM &&
+			(b.ClassGuess == treaty.ClassMortar) == (shot.ClassGuess == treaty.ClassMortar)
+	})
+	isRepeated := func(a neighbour) bool {
+		return slices.ContainsFunc(battery, func(b neighbour) bool {
+			return a.Event != b.Event && mayBeOneWeapon(a.Event, b.Event)
+		})
+	}
+	if !isRepeated(neighbour{Event: shot}) && slices.ContainsFunc(battery, isRepeated) {
+		return nil
+	}
+	return battery
+}
+
+// mayBeOneWeapon reports whether the locations of two blasts agree within three standard deviations.
+func mayBeOneWeapon(a, b *event.Event) bool {
+	ca, cb := a.PlaceCovariance(), b.PlaceCovariance()
+	sigmaM := math.Sqrt(float64(max(ca.EE, ca.NN))+float64(max(cb.EE, cb.NN))) / 1000
+	return groundDistanceM(a.Position, b.Position) <= sameWeaponM+num.Mul(3, sigmaM)
 }
 
 // split divides the blasts into those that were impacts, and those that may have been launches. The other blasts at a

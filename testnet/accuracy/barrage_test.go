@@ -135,6 +135,9 @@ func TestBatteryIsNamed(t *testing.T) {
 		"three guns in one salvo": {nil, []feed.EventSpec{
 			gun("A", 9, 10*sec, 1), gun("A", 9.7, 12*sec, 1), gun("A", 10.4, 15*sec, 1),
 		}, 3},
+		"four guns 200 m apart in one salvo": {nil, []feed.EventSpec{
+			gun("A", 9, 10*sec, 1), gun("A", 9.2, 12*sec, 1), gun("A", 9.4, 15*sec, 1), gun("A", 9.6, 17*sec, 1),
+		}, 4},
 		"a duel":                                 {nil, []feed.EventSpec{gun("A", 9, 10*sec, 3), gun("B", 11, 40*sec, 3)}, 6},
 		"one round and its answer":               {nil, []feed.EventSpec{gun("A", 9, 10*sec, 1), gun("B", 11, 50*sec, 1)}, 2},
 		"a gun that fires as its shells land":    {nil, []feed.EventSpec{far}, 3},
@@ -244,7 +247,7 @@ func TestDemolitionIsNoRoundOfMortarBesideIt(t *testing.T) {
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{
-		Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 9.3, OffM: 1500, Harmless: true,
+		Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 9.05, OffM: 1500, Harmless: true,
 	}
 	mortar := gun("A", 9, 50*sec, 5)
 	mortar.Kind, mortar.OffM, mortar.Every = feed.KindMortar, 1500, 12*sec
@@ -267,5 +270,18 @@ func TestSecondBarrageKeepsItsLandings(t *testing.T) {
 	second.Kind, second.OffM, second.Every, second.ImpactAlongKm = feed.KindMortar, 3500, 8*sec, 14
 	if _, wrong := playFire(t, nil, demolition, first, second); wrong > 0 {
 		t.Errorf("%d wrong verdicts", wrong)
+	}
+}
+
+// A gun opens fire 350 m from a demolition, and both are located far more precisely. Would catch a judge that takes
+// the demolition for the gun's first round.
+func TestDemolitionIsNoRoundOfGunNearby(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 9.35, OffM: 2800, Harmless: true,
+	}
+	if named, wrong := playFire(t, nil, demolition, gun("A", 9, 40*sec, 4)); wrong > 0 || named < 4 {
+		t.Errorf("%d wrong verdicts and %d rounds named, want none and 4", wrong, named)
 	}
 }
