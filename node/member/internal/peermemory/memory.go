@@ -40,9 +40,14 @@ type Memory struct {
 	started       time.Time
 	mu            sync.Mutex
 	votes         map[treaty.Nation]*[3]signedStatement // each nation's latest prepare vote, commit vote and wish
-	lastRecords   map[treaty.Nation]*treaty.Record      // each nation's record with the highest sequence number
+	lastRecords   map[treaty.Nation]signedRecord        // each nation's record with the highest sequence number
 	instances     map[treaty.Nation][]*instanceSeen
 	backupAskedAt time.Time // when a node in backup mode last sent a request
+}
+
+type signedRecord struct {
+	seq uint64
+	raw []byte
 }
 
 type signedStatement struct {
@@ -68,7 +73,7 @@ const maxInstances = 4
 func New() *Memory {
 	return &Memory{
 		started: time.Now(), votes: map[treaty.Nation]*[3]signedStatement{},
-		lastRecords: map[treaty.Nation]*treaty.Record{}, instances: map[treaty.Nation][]*instanceSeen{},
+		lastRecords: map[treaty.Nation]signedRecord{}, instances: map[treaty.Nation][]*instanceSeen{},
 	}
 }
 
@@ -100,8 +105,8 @@ func (m *Memory) RememberStatement(o *finality.Opened) {
 func (m *Memory) RememberRecord(r *treaty.Record) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if old := m.lastRecords[r.Nation]; old == nil || r.Seq > old.Seq {
-		m.lastRecords[r.Nation] = r
+	if old := m.lastRecords[r.Nation]; old.raw == nil || r.Seq > old.seq {
+		m.lastRecords[r.Nation] = signedRecord{r.Seq, r.Raw()}
 	}
 }
 
@@ -234,9 +239,7 @@ func (m *Memory) Reply(from treaty.Nation, req []byte, last *treaty.Certificate)
 			}
 		}
 	}
-	if rec := m.lastRecords[from]; rec != nil {
-		r.Record = rec.Raw()
-	}
+	r.Record = m.lastRecords[from].raw
 	m.mu.Unlock()
 	return treaty.Encode(r), backup, nil
 }
