@@ -153,31 +153,17 @@ func (w *World) End() {
 		w.Settle(5 * time.Minute)
 	}
 	in := testnet.Inspection{Net: w.Net, Acknowledged: w.acked}
-	evidence := make([]map[treaty.Hash][2][]byte, len(w.seats))
-	for i, s := range w.seats {
-		if s.tamper != nil {
-			continue
-		}
-		in.Reach = max(in.Reach, s.node.Network().Node.CosignedSize)
-		evidence[i] = map[treaty.Hash][2][]byte{}
-		for _, v := range w.Verdicts(i) {
-			var files [2][]byte
-			for k, what := range []string{"entry", "proof"} {
-				code, b := w.get(i, "/v1/verdicts/"+v.ID.String()+"/"+what)
-				if code != http.StatusOK {
-					w.t.Errorf("%s: %s of verdict %s: %d %s", s.nation, what, v.ID.Short(), code, b)
-				}
-				files[k] = b
-			}
-			evidence[i][v.ID] = files
-		}
+	in.Reach = w.seats[w.honest()[0]].node.Network().Node.CosignedSize // all have settled at this size
+	served := make([]*servedProofs, len(w.seats))
+	for _, i := range w.honest() {
+		served[i] = w.fetchProofs(i)
 	}
 	w.Close()
 	for i, s := range w.seats {
 		if s.tamper != nil {
 			continue // no guarantee covers a hostile nation's disk
 		}
-		ch, closeStore, err := w.chain(s, evidence[i])
+		ch, closeStore, err := w.chain(s, served[i])
 		if err != nil {
 			w.t.Errorf("%s: its disk cannot be read: %v", s.nation, err)
 			continue
@@ -278,7 +264,7 @@ func (w *World) ledgerConfig(db *pebble.DB) ledger.Config {
 }
 
 // chain returns a stopped node's stored ledger for testnet.Check, and a function that closes the store.
-func (w *World) chain(s *seat, evidence map[treaty.Hash][2][]byte) (ch testnet.Chain, _ func(), err error) {
+func (w *World) chain(s *seat, served *servedProofs) (ch testnet.Chain, _ func(), err error) {
 	db, l, err := w.store(s)
 	if err != nil {
 		return ch, nil, err
@@ -310,13 +296,7 @@ func (w *World) chain(s *seat, evidence map[treaty.Hash][2][]byte) (ch testnet.C
 			}
 			return storedItems(last.Height, l.CertificateAt)
 		},
-		Prove: func(_ uint64, id treaty.Hash) ([]byte, []byte, error) {
-			files, ok := evidence[id]
-			if !ok {
-				return nil, nil, fmt.Errorf("verdict %s is not listed by the API", id.Short())
-			}
-			return files[0], files[1], nil
-		},
+		Prove: func(index uint64, id treaty.Hash) ([]byte, []byte, error) { return served.prove(l, index, id) },
 		State: func() (n uint64, digest treaty.Hash, err error) {
 			l.With(func(live ledger.Machine, final uint64) { n, digest = final, treaty.HashOf(live.Encode()) })
 			return n, digest, nil
