@@ -95,15 +95,41 @@ func (c *Checker) expectTrueHarm(r reading) {
 		r.nation, r.Dead, r.reportedDead, dead, claimed, r.list.tolls())
 	// In the total, the unreported dead of one act could hide a double count of another.
 	for _, e := range r.list.Events {
-		acts, died := map[*plot.Act]bool{}, 0
-		for _, v := range e.Verdicts {
-			if act := c.plot.ActOf(v.Verdict); act != nil && !acts[act] {
-				acts[act], died = true, died+act.Killed
-			}
+		if e.Harm.Confirmed.Killed == 0 {
+			continue
 		}
+		died := c.trueDeadOf(e, r.list)
 		c.expect(OneAccount, e.Harm.Confirmed.Killed <= died, r.at, "%s confirms %d dead in the event of %s, where %d died",
 			r.nation, e.Harm.Confirmed.Killed, e.Verdicts[0].verdict, died)
 	}
+}
+
+// trueDeadOf returns the number of people whom an event's acts killed. Weapons that stand together are one barrage, whose
+// whole toll may stand with one of its events. So such a neighbour's dead count too, unless its own event has a toll.
+func (c *Checker) trueDeadOf(e listedEvent, list eventList) (died int) {
+	own, withToll := c.actsOf(e), []*plot.Act(nil)
+	for _, other := range list.Events {
+		if other.Harm.Reported.Killed > 0 {
+			withToll = append(withToll, c.actsOf(other)...)
+		}
+	}
+	for _, act := range c.plot.Acts {
+		beside := func(a *plot.Act) bool { return c.areNeighbours(a, act, batteryM) }
+		if slices.Contains(own, act) || !slices.Contains(withToll, act) && slices.ContainsFunc(own, beside) {
+			died += act.Killed
+		}
+	}
+	return died
+}
+
+// actsOf returns the true acts of an event's verdicts.
+func (c *Checker) actsOf(e listedEvent) (acts []*plot.Act) {
+	for _, v := range e.Verdicts {
+		if act := c.plot.ActOf(v.Verdict); act != nil && !slices.Contains(acts, act) {
+			acts = append(acts, act)
+		}
+	}
+	return acts
 }
 
 // tolls describes the events with reported dead.
@@ -192,16 +218,25 @@ func (l *ledger) confirmedDead(about map[treaty.Hash]bool, nations []treaty.Nati
 	return reported[l.f]
 }
 
-// Pages may join the verdicts of two acts that are joinedM apart. A gun may fit an impact that is rangeM away.
-const joinedM, rangeM = 10_000, 40_000
+const (
+	batteryM = 800    // the width of a battery, with the errors of its verdicts' places
+	joinedM  = 10_000 // pages may join the verdicts of two acts that are this far apart
+	rangeM   = 40_000 // a gun may fit an impact at this distance
+)
 
 // hasNeighbour reports whether another act is within the given distance and a few minutes.
 func (c *Checker) hasNeighbour(act *plot.Act, nearM float64) bool {
+	return slices.ContainsFunc(c.plot.Acts, func(other *plot.Act) bool {
+		return other != act && c.areNeighbours(act, other, nearM)
+	})
+}
+
+func (c *Checker) areNeighbours(a, b *plot.Act, nearM float64) bool {
 	const nearTime = 6 * time.Minute
 	return slices.ContainsFunc(c.plot.Truth, func(own feed.Event) bool {
-		return c.plot.ActOfEvent(&own) == act && slices.ContainsFunc(c.plot.Truth, func(other feed.Event) bool {
-			return other.Time.Sub(own.Time).Abs() < nearTime && wgs84.Apart(own.Position, other.Position) < nearM &&
-				c.plot.ActOfEvent(&other) != act
+		return c.plot.ActOfEvent(&own) == a && slices.ContainsFunc(c.plot.Truth, func(other feed.Event) bool {
+			return other.Time.Sub(own.Time).Abs() < nearTime && c.plot.ActOfEvent(&other) == b &&
+				wgs84.Apart(own.Position, other.Position) < nearM
 		})
 	})
 }
