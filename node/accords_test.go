@@ -170,24 +170,28 @@ func TestConsultsElsewhere(t *testing.T) {
 	}
 }
 
-// The nodes of a machine start one by one. Would catch a site that meanwhile shows totals without the previous accord's
-// breaches, and one that waits for a node that will never start.
+// The nodes of a machine start one by one, and can fail one by one. Would catch a site that meanwhile shows totals
+// without the previous accord's breaches, and one that waits although it can read them.
 func TestSiteWaitsForPreviousAccordsNode(t *testing.T) {
 	first := treatytest.New(4)
 	old := openNode(t, isolatedConfig(t, vfs.NewMem()))
 	for name, c := range map[string]struct {
-		previous AccordNode
+		previous []AccordNode
 		nation   treaty.Nation
 		waits    bool
 	}{
-		"starting":     {AccordNode{}, old.cfg.Nation, true},
-		"running":      {AccordNode{Node: old}, old.cfg.Nation, false},
-		"failed":       {AccordNode{Why: "no keys"}, old.cfg.Nation, false},
-		"not a member": {AccordNode{}, treatytest.Names[4], false},
+		"starting":     {[]AccordNode{{Net: first.Net}}, old.cfg.Nation, true},
+		"running":      {[]AccordNode{{Net: first.Net, Node: old}}, old.cfg.Nation, false},
+		"failed":       {[]AccordNode{{Net: first.Net, Why: "no keys"}}, old.cfg.Nation, true},
+		"unreadable":   {[]AccordNode{{Why: "corrupt"}}, old.cfg.Nation, true},
+		"copied":       {[]AccordNode{{Why: "corrupt"}, {Net: first.Net, Node: old}}, old.cfg.Nation, false},
+		"not a member": {[]AccordNode{{Net: first.Net}}, treatytest.Names[4], false},
 	} {
-		c.previous.Accord, c.previous.Net = first.Net.Digest, first.Net
+		for i := range c.previous {
+			c.previous[i].Accord = first.Net.Digest
+		}
 		cfg := Config{Net: treatytest.Next(first, 5, nil).Net, Nation: c.nation}
-		cfg.Accords = func() []AccordNode { return []AccordNode{c.previous} }
+		cfg.Accords = func() []AccordNode { return c.previous }
 		if got := cfg.uncopied(); got.Previous != c.waits {
 			t.Errorf("%s: %+v", name, got)
 		}

@@ -92,20 +92,23 @@ func (c *Config) uncopied() (u view.Uncopied) {
 			u.Later = true
 		}
 	}
-	if slices.ContainsFunc(c.siblings().Accords(), c.isStartingPredecessor) {
+	if !u.Previous && c.predecessorIsDown() {
 		u.Previous, u.Unavailable = true, true // this accord's own lists do not wait
 	}
 	return u
 }
 
-// isStartingPredecessor reports whether `a` is the previous accord, and its node is about to open or reopen.
-func (c *Config) isStartingPredecessor(a AccordNode) bool {
-	if a.Accord != c.Net.Accord.Follows || a.Why != "" || a.Net == nil || a.Net.Index(c.Nation) < 0 {
-		return false
+// predecessorIsDown reports whether this nation's node under the previous accord is starting or has failed, and no copy
+// of its ledger can be read.
+func (c *Config) predecessorIsDown() bool {
+	expected, open := false, false
+	for _, a := range c.siblings().Accords() {
+		if a.Accord == c.Net.Accord.Follows && (a.Net == nil || a.Net.Index(c.Nation) >= 0) {
+			expected = true
+			_ = a.withObserver(forPublic, func(*observe.Server) error { open = true; return nil }) // cannot fail
+		}
 	}
-	open := false
-	_ = a.withObserver(forPublic, func(*observe.Server) error { open = true; return nil }) // cannot fail
-	return !open
+	return expected && !open
 }
 
 // addHistoryProblem adds to s all missing history, as a single problem. Package member reports only missing entries of

@@ -36,7 +36,7 @@ type Uncopied struct {
 	// one is missing.
 	Previous, Later bool
 	// Unavailable is set together with Previous while no peer is known to have the previous accord's log, which may
-	// then be lost for good. It is also set while that accord's node on this machine is starting.
+	// then be lost for good. It is also set while that accord's node on this machine is down.
 	Unavailable bool
 }
 
