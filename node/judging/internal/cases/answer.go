@@ -108,7 +108,9 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 	if !ok {
 		return nil, unconfirmed, false
 	}
-	if !overdue && !m.settled(e, &assessed) {
+	// After an outage, a witness's detections can be sealed long after the event is complete.
+	lacksCited := assessed.Finding == treaty.Inconclusive && m.view.Searched() < m.citedUntil(c)
+	if !overdue && (lacksCited || !m.settled(e, &assessed)) {
 		m.waits.LedgerTime = true
 		return nil, unconfirmed, false
 	}
