@@ -209,13 +209,7 @@ func attacksOnTheMap(t *testing.T, c console) {
 	c.expect(`document.querySelector(".over .incursion").getCTM().b < -0.9`, true) // northwards
 }
 
-// An inquiry can find a breach on a day before its accord began. Would catch pages of that day and its month that come
-// from the earlier accord, whose ledger lacks the breach.
-func TestLaterAccordFindsBreachOnEarlierDay(t *testing.T) {
-	t.Parallel()
-	old := invadable(t, false)
-	fire(old, 1)
-	day := old.Now
+func successorInLaterMonth(t *testing.T, old *observetest.World) *observetest.World {
 	old.Advance(40 * oneDay)
 	old.Publish()
 	next := observetest.NewWith(t, treatytest.NextOf(old.Fixture, old.Now.Add(time.Minute), old.Net.Nations(), nil))
@@ -223,6 +217,17 @@ func TestLaterAccordFindsBreachOnEarlierDay(t *testing.T) {
 	next.Restart()
 	next.Advance(old.Now.Add(oneDay).Sub(next.Now))
 	next.Seal()
+	return next
+}
+
+// An inquiry can find a breach on a day before its accord began. Would catch pages of that day and its month that come
+// from the earlier accord, whose ledger lacks the breach.
+func TestLaterAccordFindsBreachOnEarlierDay(t *testing.T) {
+	t.Parallel()
+	old := invadable(t, false)
+	fire(old, 1)
+	day := old.Now
+	next := successorInLaterMonth(t, old)
 	request := next.AreaRequest()
 	request.Area.Centre, request.From, request.Until = village[0], day, day
 	next.Occupy(next.OpenInquiry(request), "B", village)
@@ -233,5 +238,25 @@ func TestLaterAccordFindsBreachOnEarlierDay(t *testing.T) {
 	}
 	if to := next.Request(http.MethodGet, "/day/"+day.Add(oneDay).Date()).Header().Get("Location"); to == "" {
 		t.Error("the next day is not left to the earlier accord")
+	}
+}
+
+// An inquiry into an area can decide an act that the earlier accord left undecided. The number of acts stays the same.
+// Would catch pages that still come from the earlier accord, and show no breach.
+func TestLaterAccordDecidesActOnEarlierDay(t *testing.T) {
+	t.Parallel()
+	old := invadable(t, false)
+	attest(old, time.Minute, treaty.Assessment{Class: treaty.ClassMortar, Position: village[0]})
+	act := old.Publish().Verdict
+	next := successorInLaterMonth(t, old)
+	request := next.AreaRequest()
+	request.Area.Centre, request.From, request.Until = act.Position, act.Time, act.Time
+	d := next.OpenInquiry(request)
+	d.Class = act.Class
+	next.FindBreach(d, "B", "1")
+	next.Publish()
+
+	for _, path := range []string{"/day/" + act.Time.Date(), "/month/" + act.Time.Date()[:7], "/report/" + act.Time.Date()} {
+		reads(t, next, path, "1 round Mortars")
 	}
 }

@@ -124,24 +124,22 @@ func (r *Reader) readPrevious(from treaty.Time, read func(*Reader) error) error 
 	return r.Previous(read)
 }
 
-// AddsToPrevious reports whether the events of [from, until) include an act that the previous accord's Reader does not
-// know. An inquiry can find one on a day before this accord began. The result is false if a log cannot be read.
+// AddsToPrevious reports whether the events of [from, until) rest on other verdicts than in the previous accord's
+// Reader. An inquiry can find or decide an act on a day before this accord began. The result is false if a log cannot
+// be read.
 func (r *Reader) AddsToPrevious(from, until treaty.Time) (adds bool) {
 	period := &Filter{From: from, Until: until}
 	err := r.readPrevious(from, func(previous *Reader) error {
 		all, errAll := r.Events(period)
 		earlier, errEarlier := previous.Events(period)
-		adds = countMembers(all) > countMembers(earlier)
+		adds = !slices.EqualFunc(all, earlier, haveSameVerdicts)
 		return cmp.Or(errAll, errEarlier)
 	})
 	return adds && err == nil
 }
 
-func countMembers(list []events.Event) (n int) {
-	for i := range list {
-		n += len(list[i].Members)
-	}
-	return n
+func haveSameVerdicts(a, b events.Event) bool {
+	return slices.EqualFunc(a.Members, b.Members, func(x, y events.Member) bool { return x.ID == y.ID })
 }
 
 // daysWithVerdicts returns the days whose acts have verdicts, in ascending order. It may omit days earlier than `from`.
