@@ -63,7 +63,7 @@ var bounded = []string{
 // cached lists the prefixes of the fields that keep a few elements for each recent verdict, exhibit or checkpoint.
 var cached = []string{
 	"view.", "barrage.", "exhibit.", "exhibitstore.", "finality.Machine.roots", "kept.",
-	"judging.Beside.", "judging.searchedEvidence.", "cases.Machine.", "alert.", "cover.",
+	"judging.Beside.", "judging.searchedEvidence.", "judging.EventDesk.recent", "cases.Machine.", "alert.", "cover.",
 }
 
 // After a plot's aftermath, the fields with these prefixes hold no case, and only the seals within the horizon.
