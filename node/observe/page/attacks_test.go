@@ -256,7 +256,8 @@ func TestLaterAccordDecidesActOnEarlierDay(t *testing.T) {
 	next.FindBreach(d, "B", "1")
 	next.Publish()
 
-	for _, path := range []string{"/day/" + act.Time.Date(), "/month/" + act.Time.Date()[:7], "/report/" + act.Time.Date()} {
+	date := act.Time.Date()
+	for _, path := range []string{"/day/" + date, "/month/" + date[:7], "/report/" + date} {
 		reads(t, next, path, "1 round Mortars")
 	}
 }
