@@ -36,6 +36,7 @@ type orderedSeal struct {
 	digest       treaty.Hash
 	root         treaty.Hash // the batch's Merkle root; zero under accords whose seals have none
 	arrived      bool        // the batch has arrived and is stored
+	earliest     treaty.Time // the time of the arrived batch's earliest measurement
 	late         bool
 	missingSince time.Time     // when the batch was first found missing
 	askAfter     time.Duration // when to fetch the batch next, counted from missingSince
@@ -146,7 +147,7 @@ func (c *batchCollector) deliver(digest treaty.Hash, b *treaty.Batch) {
 				"it is not evidence", slog.String("nation", string(s.nation)), slog.Uint64("window", uint64(s.window)))
 			continue
 		}
-		s.arrived = true
+		s.arrived, s.earliest = true, earliestMeasurement(b)
 		if c.unresponsive[s.nation] {
 			delete(c.unresponsive, s.nation)
 			c.askAgain(s.nation)
@@ -155,6 +156,17 @@ func (c *batchCollector) deliver(digest treaty.Hash, b *treaty.Batch) {
 		c.cfg.metrics.revealed.Inc()
 	}
 	delete(c.missing, digest)
+}
+
+// earliestMeasurement returns the time of a batch's earliest measurement, or latestTime if it has only status reports.
+func earliestMeasurement(b *treaty.Batch) treaty.Time {
+	earliest := latestTime
+	for i := range b.Detections {
+		if d := &b.Detections[i]; d.Status == nil {
+			earliest = min(earliest, d.Time.Value)
+		}
+	}
+	return earliest
 }
 
 // findLocally looks for the batch of an ordered seal in the store, and among the batches that arrived before their

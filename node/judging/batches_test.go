@@ -188,3 +188,42 @@ func TestCitedBatchesStay(t *testing.T) {
 		}
 	}
 }
+
+// Would catch an answer that ignores a witness's backlog, or waits for a window that a hostile nation has sealed ahead.
+func TestBacklogUntil(t *testing.T) {
+	play(t, func(t *testing.T, r *bench) {
+		const length = 2 * time.Second
+		shot := treatytest.Founded.Add(time.Hour)
+		first := treaty.WindowOf(shot.Add(30*time.Second), length)
+		reveal := func(k treaty.Nation, w treaty.Window, delayed bool) {
+			b := r.batch(k, w)
+			if delayed {
+				b.Detections[0].Time.Value = shot
+			}
+			r.order(r.sealOf(k, w, b.Digest(), 1))
+			if err := r.p.batches.take(arrivedBatch{from: k, raw: treaty.Encode(b)}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for w := first; w < first+8; w++ {
+			reveal("BEL", w, w == first+1)
+			reveal("CZE", w, w == first+2)
+			r.order(r.sealOf("DNK", w, treaty.HashOf(fmt.Append(nil, w)), 1)) // never revealed
+		}
+		reveal("DNK", first+12, true)
+		r.certify()
+		for _, c := range []struct {
+			searched treaty.Window
+			at, want treaty.Time
+		}{
+			{first, shot, (first + 2).End(length)},
+			{first, shot - 1, 0},
+			{first + 2, shot, 0},
+		} {
+			r.p.finder.searchedThrough = c.searched
+			if got := r.p.cases.BacklogUntil(c.at); got != c.want {
+				t.Errorf("after window %d: BacklogUntil(%s) = %s, want %s", c.searched-first, c.at, got, c.want)
+			}
+		}
+	})
+}

@@ -1,6 +1,8 @@
 package judging
 
 import (
+	"slices"
+
 	"truceline/consensus/tally"
 	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
@@ -57,6 +59,15 @@ func (v *caseView) Seal(id treaty.Hash) (cases.Seal, bool) {
 		return cases.Seal{}, false
 	}
 	return cases.Seal{Nation: s.nation, Window: s.window, Awaited: !s.arrived && !s.givenUp}, true
+}
+
+func (v *caseView) BacklogUntil(t treaty.Time) treaty.Time {
+	for w := v.cfg.Ledger.FinalClosed(); w > v.finder.searchedThrough; w-- {
+		if slices.ContainsFunc(v.batches.windows[w], func(s *orderedSeal) bool { return s.arrived && s.earliest <= t }) {
+			return w.End(v.cfg.Net.Accord.Policy.Window())
+		}
+	}
+	return 0
 }
 
 func (v *caseView) Covers(t treaty.Time, seq uint64) bool {

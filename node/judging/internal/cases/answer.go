@@ -108,9 +108,7 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 	if !ok {
 		return nil, unconfirmed, false
 	}
-	// After an outage, a witness's detections can be sealed long after the event is complete.
-	lacksCited := assessed.Finding == treaty.Inconclusive && m.view.Searched() < m.citedUntil(c)
-	if !overdue && (lacksCited || !m.settled(e, &assessed)) {
+	if !overdue && (!m.settled(e, &assessed) || assessed.Finding == treaty.Inconclusive && m.awaitsSearch(c, e)) {
 		m.waits.LedgerTime = true
 		return nil, unconfirmed, false
 	}
@@ -136,6 +134,16 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 		return nil, unconfirmed, true
 	}
 	return e, a, true
+}
+
+// awaitsSearch reports whether unsearched windows may hold detections of e, the event of incident c. After an outage, a
+// witness seals them long after the event is complete. The first call fixes the windows, so that a Byzantine nation
+// cannot prolong the wait by sealing more.
+func (m *Machine) awaitsSearch(c *incident, e *event) bool {
+	if c.searchUntil == 0 {
+		c.searchUntil = max(m.citedUntil(c), m.view.BacklogUntil(e.LatestArrival))
+	}
+	return m.view.Searched() < c.searchUntil
 }
 
 // settledEarly reports whether the assessment of e is already certain enough to sign, although e's sound may still

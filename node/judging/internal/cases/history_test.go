@@ -123,6 +123,8 @@ func (w *world) do(c command) {
 		w.deliverEvents()
 	case "searched":
 		w.searched = start.Add(arg(0))
+	case "backlog":
+		w.backlog.from, w.backlog.sealed = start.Add(arg(0)), start.Add(arg(1))
 	case "unsearched":
 		w.pending = true
 	case "withhold", "reveal":

@@ -47,6 +47,8 @@ type View interface {
 	Seal(id treaty.Hash) (s Seal, known bool)
 	// Searched returns the time until which all sealed evidence has been searched for events.
 	Searched() treaty.Time
+	// BacklogUntil returns the end of the last unsearched window that holds a measurement from t or earlier, or 0.
+	BacklogUntil(t treaty.Time) treaty.Time
 	// SearchSeq returns a sequence number that increases as evidence arrives.
 	SearchSeq() uint64
 	// Covers reports whether the period around t has been searched with all the evidence that had arrived when

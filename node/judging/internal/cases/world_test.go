@@ -46,6 +46,7 @@ type world struct {
 	seals    map[treaty.Hash]Seal
 	sealOf   map[treaty.Nation]treaty.Hash
 	searched treaty.Time
+	backlog  struct{ from, sealed treaty.Time }
 	pending  bool            // a search is outstanding, so nothing is covered
 	asked    map[Search]bool // the requests that were printed since the last search
 	term     Term
@@ -125,6 +126,13 @@ func (w *world) WithdrawnUnder(treaty.Hash, treaty.Time) []*treaty.Verdict { ret
 func (w *world) Searched() treaty.Time                                     { return w.searched }
 func (w *world) SearchSeq() uint64                                         { return 1 }
 func (w *world) Covers(treaty.Time, uint64) bool                           { return !w.pending }
+
+func (w *world) BacklogUntil(t treaty.Time) treaty.Time {
+	if w.backlog.from > t {
+		return 0
+	}
+	return w.backlog.sealed
+}
 
 func (w *world) Withdrawn() (found []*treaty.Verdict) {
 	for _, id := range w.final.Withdrawn() {
