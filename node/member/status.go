@@ -152,6 +152,10 @@ func (r *statusReporter) status() Status {
 	return s
 }
 
+// leaderGrace is how long Raft may lack a leader before that is a problem. Every rotation leaves a short gap, which
+// must not fail a health check.
+const leaderGrace = 3 * time.Second
+
 // problems returns the node's problems, the most severe first. All other fields of s must be set.
 func (r *statusReporter) problems(s *Status) (all []Problem) {
 	add := func(k ProblemKind, text string) { all = append(all, Problem{k, text}) }
@@ -191,7 +195,7 @@ func (r *statusReporter) problems(s *Status) (all []Problem) {
 	} else if r.signing.backup == nil && shortage != nil && len(shortage.inBackupMode) > 0 {
 		add(NoQuorum, "nothing is signed until other nations confirm that this disk is current: "+shortage.String())
 	}
-	if s.Leader == "" {
+	if s.Leader == "" && !r.pacemaker.HadLeader(leaderGrace) {
 		add(NoLeader, "Raft has no leader")
 	}
 	if missing := r.ledger.Missing(); missing.Len() > 0 {

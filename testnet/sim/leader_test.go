@@ -8,6 +8,7 @@ import (
 	"truceline/consensus/view"
 	"truceline/internal/fullset"
 	"truceline/node"
+	"truceline/node/member"
 	"truceline/testnet/adversary"
 	"truceline/treaty"
 )
@@ -175,6 +176,39 @@ func TestTenure(t *testing.T) {
 		if l := w.Leader(); l != (first+1)%4 {
 			t.Errorf("%d leads; the next of the roster is %d", l, (first+1)%4)
 		}
+		w.End()
+	})
+}
+
+// Would catch a health check that fails whenever the leadership rotates, or that misses a lasting lack of a leader.
+func TestRotationIsNoFault(t *testing.T) {
+	t.Parallel()
+	forEachSeed(t, func(t *testing.T, seed uint64) {
+		w := New(t, Options{Seed: seed})
+		for _, s := range w.seats {
+			s.nextConfig = func(c *node.Config) { c.Tenure = 3 * time.Second }
+		}
+		w.StartAll()
+		w.Ready()
+		time.Sleep(time.Second)
+		n, leaderless := w.seats[0].node, 0
+		for range 1500 { // each nation leads once
+			time.Sleep(10 * time.Millisecond)
+			v := n.Network().Node
+			if v.Problem != "" {
+				t.Fatalf("a healthy node reports %q", v.Problem)
+			}
+			if v.Leader == "" {
+				leaderless++
+			}
+		}
+		if leaderless == 0 {
+			t.Error("no poll fell between two leaders")
+		}
+		w.Cut([]int{0}, []int{1, 2, 3})
+		isAlarm := func(p member.Problem) bool { return p.Kind == member.NoLeader }
+		w.Wait("the alarm", 15*time.Second, func() bool { return slices.ContainsFunc(n.Status().Problems, isAlarm) })
+		w.Heal()
 		w.End()
 	})
 }

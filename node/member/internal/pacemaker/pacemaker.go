@@ -38,6 +38,7 @@ type Pacemaker struct {
 	receivedAt map[slot]time.Time
 	lagging    map[treaty.Nation]bool
 	status     Status
+	ledAt      time.Time // when Raft last had a leader
 }
 
 // slot identifies a sender and a message kind: finalize.WireViewChange or finalize.WireViewProof.
@@ -194,6 +195,13 @@ func (p *Pacemaker) Status() Status {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.status
+}
+
+// HadLeader reports whether Raft has had a leader within the given time.
+func (p *Pacemaker) HadLeader(within time.Duration) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return time.Since(p.ledAt) < within
 }
 
 // Run drives the view machine until ctx ends.
@@ -372,8 +380,12 @@ func (p *Pacemaker) enter(e *view.Entry) error {
 func (p *Pacemaker) updateStatus() {
 	led := p.machine.Led().Seconds()
 	p.cfg.TenureSeconds.Set(led)
+	leader, _ := p.cfg.Raft().Leader()
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if leader != "" {
+		p.ledAt = time.Now()
+	}
 	p.status.Tenure, p.status.Complaining = led, p.machine.Wanting()
 	// Report a slow leader after half of the finality timeout, so that the alarm precedes the view change.
 	switch age, old := p.cfg.Backlog(), p.cfg.Finality/2; {
