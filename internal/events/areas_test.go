@@ -30,17 +30,23 @@ func TestInquiriesIntoOneAreaHaveOneToll(t *testing.T) {
 			n.add(id, q.second, q.northKm, treaty.ClassUndetermined, q.party).Basis = treaty.BasisInquiry
 			n.confirmDead(id, 6)
 		}
-		day := NewDay(treaty.DayOf(n.judged[0].Verdict.Time))
-		for _, j := range n.judged {
-			day.Add(j)
-			day.Events()
-		}
-		dead := func(list []Event) int { return Count(twoParties, list).Harm.Confirmed.Killed }
-		if whole, stepwise := dead(Join(n.judged)), dead(day.Events()); whole != c.dead || stepwise != c.dead {
+		if whole, stepwise := deadIn(Join(n.judged)), n.deadOfDay(); whole != c.dead || stepwise != c.dead {
 			t.Errorf("%s: %d dead, and %d on the day's page; want %d", name, whole, stepwise, c.dead)
 		}
-		if got := dead(JoinForFormat6(n.judged)); got != 6*len(c.inquiries) {
+		if got := deadIn(JoinForFormat6(n.judged)); got != 6*len(c.inquiries) {
 			t.Errorf("%s: a released page changes to %d dead", name, got)
 		}
 	}
+}
+
+func deadIn(list []Event) int { return Count(twoParties, list).Harm.Confirmed.Killed }
+
+// deadOfDay returns the confirmed dead of a Day that is read after each verdict.
+func (n *night) deadOfDay() int {
+	day := NewDay(treaty.DayOf(n.judged[0].Verdict.Time))
+	for _, j := range n.judged {
+		day.Add(j)
+		day.Events()
+	}
+	return deadIn(day.Events())
 }

@@ -14,11 +14,12 @@ import (
 func Join(judged []Judged) []Event {
 	g := joinWithCorrections(judged)
 	g.linkAreas()
+	g.linkBatteries()
 	return g.list()
 }
 
-// JoinForFormat6 is like Join, but counts the victims of a strike once for each inquiry into its area, as version 1.3.0
-// did. Use it only for case pages.
+// JoinForFormat6 is like Join, but counts victims once for each inquiry into their area, and for each barrage of a
+// dispersed battery, as version 1.3.0 did. Use it only for case pages.
 func JoinForFormat6(judged []Judged) []Event { return joinWithCorrections(judged).list() }
 
 func joinWithCorrections(judged []Judged) *groups {
