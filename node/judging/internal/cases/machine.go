@@ -48,6 +48,7 @@ type View interface {
 	// Searched returns the time until which all sealed evidence has been searched for events.
 	Searched() treaty.Time
 	// BacklogUntil returns the end of the last unsearched window that holds a measurement from t or earlier, or 0.
+	// It ignores windows beyond the first open one, which a Byzantine nation could seal far ahead.
 	BacklogUntil(t treaty.Time) treaty.Time
 	// SearchSeq returns a sequence number that increases as evidence arrives.
 	SearchSeq() uint64
