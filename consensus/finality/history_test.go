@@ -95,7 +95,7 @@ func (h *history) do(f []string) error {
 	}
 	need := map[string]int{
 		"apply": 3, "object": 3, "deliver": 2, "drop": 2, "crash": 2, "liar": 2, "fork": 2,
-		"tick": 2, "lie": 3,
+		"tick": 2, "lie": 3, "lead": 2,
 	}
 	if len(f) < need[f[0]] {
 		return fmt.Errorf("%s needs %d words", f[0], need[f[0]])
@@ -117,6 +117,14 @@ func (h *history) do(f []string) error {
 			s.applied = number(f[2])
 			if !s.liar {
 				if err := h.w.carry(s, s.m.Advance(h.w.now)); err != nil {
+					return err
+				}
+			}
+		}
+	case "lead":
+		for _, s := range h.w.nodes {
+			if !s.liar {
+				if err := h.w.carry(s, s.m.Lead(h.w.now, who[0].nation)); err != nil {
 					return err
 				}
 			}

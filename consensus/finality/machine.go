@@ -72,6 +72,9 @@ type Machine struct {
 	deadline time.Duration       // when the current round times out; 0 if no timer runs
 	resendAt time.Duration
 	leader   treaty.Nation // the Raft leader, as far as this node knows
+	// lastLeader is the latest known Raft leader, and baseRound the round of this height in which it took over.
+	lastLeader treaty.Nation
+	baseRound  uint64
 
 	statuses  map[treaty.Nation]treaty.Status
 	proposal  *Proposal           // the current round's valid proposal, or nil
@@ -160,7 +163,7 @@ func (m *Machine) Muted() bool {
 // voting state loaded at startup is for the new height, beginHeight restores it.
 func (m *Machine) beginHeight(height uint64) {
 	m.state = State{Height: height}
-	m.round, m.deadline, m.resendAt = 0, 0, 0
+	m.round, m.baseRound, m.deadline, m.resendAt = 0, 0, 0, 0
 	if s := m.cfg.State; s != nil && s.Height == height {
 		m.state = *s
 		m.round = s.Round
@@ -205,8 +208,15 @@ func (m *Machine) Deadline() (time.Duration, bool) {
 }
 
 // Lead sets the current Raft leader. `leader` is empty if this node knows of none.
+//
+// A new leader resets the backoff of the rounds. They may have failed only because the previous leader withheld
+// entries, and that nation could otherwise waste the longest round as its proposer.
 func (m *Machine) Lead(now time.Duration, leader treaty.Nation) []Effect {
 	m.now, m.leader = now, leader
+	if leader != "" && leader != m.lastLeader {
+		m.lastLeader, m.baseRound = leader, m.round
+		m.deadline = min(m.deadline, now+m.cfg.Timeout)
+	}
 	m.applyRules()
 	return m.takeEffects()
 }

@@ -19,9 +19,12 @@ func (m *Machine) startHeight() {
 	m.enterRound(m.round)
 }
 
-// roundTimeout returns how long a round may take. It doubles with each round, up to 16 times Config.Timeout. That
-// maximum must exceed a full exchange on the slowest supported link (see "Progress" in docs/developers/finality.md).
-func (m *Machine) roundTimeout(round uint64) time.Duration { return m.cfg.Timeout << min(round, 4) }
+// roundTimeout returns how long a round may take. It doubles with each round under one Raft leader, up to 16 times
+// Config.Timeout. That maximum must exceed a full exchange on the slowest supported link (see "Progress" in
+// docs/developers/finality.md).
+func (m *Machine) roundTimeout(round uint64) time.Duration {
+	return m.cfg.Timeout << min(round-m.baseRound, 4)
+}
 
 // enterRound starts a round and its timer. From round 1 on it also reports this node's ledger size to the proposer.
 func (m *Machine) enterRound(round uint64) {

@@ -4,7 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"truceline/consensus/finality"
 	"truceline/internal/fullset"
+	"truceline/node/peer"
 	"truceline/testnet/adversary"
 	"truceline/treaty"
 )
@@ -58,5 +60,39 @@ func TestMumblers(t *testing.T) {
 		stop := w.Chatter(10 * time.Millisecond)
 		time.Sleep(7 * time.Second)
 		stop()
+	})
+}
+
+// talkingFavourer is a favourer that reports its status, so that the others do not shorten its rounds as they do for a
+// dead proposer.
+type talkingFavourer struct{ *adversary.Favourer }
+
+func (f talkingFavourer) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byte {
+	if c == peer.Votes {
+		if o, err := finality.Parse(msg[1:]); err == nil && o.Type == treaty.TypeStatus {
+			return [][]byte{msg}
+		}
+	}
+	return f.Favourer.Out(to, c, msg)
+}
+
+// The rounds of finality grow while a leader blocks them. The deposed leader must not get such a long round as its
+// proposer.
+func TestDeposedLeaderWastesNoLongRound(t *testing.T) {
+	t.Parallel()
+	forEachSeed(t, func(t *testing.T, seed uint64) {
+		w := New(t, switchableOptions(4, seed, func(s adversary.Self) (switchable, error) {
+			return talkingFavourer{adversary.NewFavourer(s)}, nil
+		}))
+		w.StartAll()
+		w.Ready()
+		for range 12 { // each height has another order of proposers
+			w.forceLeader(0)
+			w.Settle(time.Minute)
+			w.behave(false)
+			t.Log("FINAL after", w.SubmitFinal(3, "in spite of it", starvationBound(1, w.opts.OneWay)))
+			w.behave(true)
+		}
+		w.End()
 	})
 }

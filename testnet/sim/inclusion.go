@@ -42,7 +42,7 @@ func deadLeadersBound(f int, oneWay time.Duration) time.Duration {
 // starvationBound is like censorshipBound, for f leaders that order the record but keep the finality vote from reaching
 // a quorum. The nations tolerate such a leader three times as long as a leader that omits the record.
 func starvationBound(f int, oneWay time.Duration) time.Duration {
-	return censorshipBound(f, oneWay) + time.Duration(f)*2*complainAfter + idleRoundsDelay(f+4)
+	return censorshipBound(f, oneWay) + time.Duration(f)*2*complainAfter + idleRoundsDelay(f+2)
 }
 
 // idleRoundsDelay returns the time by which f consecutive proposers delay finality if they propose nothing. The timeout
