@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"truceline/consensus/tally"
+	"truceline/internal/sleep"
 	"truceline/treaty"
 )
 
@@ -23,7 +25,7 @@ type Delivered struct {
 
 // Answer files an answer that a government has signed elsewhere.
 func (f *Filer) Answer(ctx context.Context, raw []byte) (*Delivered, error) {
-	a, nation, err := f.checkAnswer(raw)
+	a, nation, err := f.checkAnswer(ctx, raw)
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +53,7 @@ func (f *Filer) Reply(ctx context.Context, q *treaty.Reply) (*treaty.Record, err
 }
 
 // checkAnswer verifies and decodes a government's answer. It returns an error if the tally would refuse the answer.
-func (f *Filer) checkAnswer(raw []byte) (*treaty.Answer, treaty.Nation, error) {
+func (f *Filer) checkAnswer(ctx context.Context, raw []byte) (*treaty.Answer, treaty.Nation, error) {
 	if f.Net.Accord.Answers == nil {
 		return nil, "", errNoConsultations
 	}
@@ -76,7 +78,7 @@ func (f *Filer) checkAnswer(raw []byte) (*treaty.Answer, treaty.Nation, error) {
 	})
 	switch {
 	case !open:
-		return nil, "", f.notOpenError(a.Consultation)
+		return nil, "", cmp.Or(f.awaitFinalClosing(ctx, a.Consultation), f.notOpenError(a.Consultation))
 	case rejection == tally.RejectedVoidKey:
 		return nil, "", fmt.Errorf("%s has answered with its spare key, so its first key is void: "+
 			"sign with the spare key", nation)
@@ -91,6 +93,30 @@ func (f *Filer) checkAnswer(raw []byte) (*treaty.Answer, treaty.Nation, error) {
 			"make a new one, with --after %d if the clock there is behind", nation, last, a.Number, last)
 	}
 	return a, nation, nil
+}
+
+// closingWait limits the wait for the closing of a consultation to become FINAL.
+const closingWait = 5 * time.Second
+
+// awaitFinalClosing waits while the FINAL ledger shows a consultation that the tentative tally has closed. A new leader
+// may discard that closing, so it is no ground for a definite refusal.
+func (f *Filer) awaitFinalClosing(ctx context.Context, id treaty.Hash) error {
+	opening, err := f.findConsultation(id)
+	if opening == nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, closingWait)
+	defer cancel()
+	for {
+		c, _, err := f.Index.LatestConsultation(opening.Party)
+		if err != nil || c.ID != id || c.State == treaty.ConsultationClosed {
+			return err
+		}
+		if !sleep.For(ctx, 100*time.Millisecond) {
+			return fmt.Errorf("the answer is not filed, because the closing of consultation %s is not FINAL yet; "+
+				"try again later if truceline consultation list still shows it as open: %w", id.Short(), ctx.Err())
+		}
+	}
 }
 
 // notOpenError returns an error that explains why id does not name an open consultation.
