@@ -26,7 +26,11 @@ func withInquiries(terms func(*treaty.Accord)) *treatytest.Fixture {
 
 // blameB has an inquiry find that the act of a verdict was a breach by B. It returns the id of the new verdict.
 func (c *court) blameB(subject []byte) treaty.Hash {
-	request := &treaty.InquiryRequest{Verdict: subject, Question: "Whose gun was it?"}
+	return c.blameBIn(&treaty.InquiryRequest{Verdict: subject, Question: "Whose gun was it?"})
+}
+
+// blameBIn is like blameB, for any request about a verdict. It returns the id of the last verdict.
+func (c *court) blameBIn(request *treaty.InquiryRequest) treaty.Hash {
 	v, _ := request.Subject()
 	d := &treaty.Determination{
 		Inquiry: request.ID(), Finding: treaty.Breach, Party: "B", Clause: v.Clause, Class: v.Class, Time: v.Time,
@@ -116,3 +120,39 @@ func TestCaseFolderAfterLaterInquiry(t *testing.T) {
 
 // only returns a function that lists one value, whose type this package cannot name.
 func only[T any](value T) func() []T { return func() []T { return []T{value} } }
+
+// An inquiry clears the barrage that had opened a consultation, and the party's other breaches begin a new round at
+// once. That round's entry precedes the verdicts on the rest of the barrage, which it nevertheless does not cite.
+func TestRoundBeginsWhileBarrageIsCleared(t *testing.T) {
+	for _, publish := range []func(*treaty.Accord){treatytest.Consulting, treatytest.Findings} {
+		c, dir := newCourt(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+			publish(a)
+			treatytest.Inquiring(a)
+			a.Policy.Rules, a.Inquiries.HearingNs = 5, int64(time.Hour)
+			a.Triggers = []treaty.Trigger{{
+				ID: "pattern", Clauses: []treaty.ClauseID{"1"}, Quarters: 2, WithinNs: int64(2 * time.Hour),
+			}}
+		})), t.TempDir()
+		fireAfter := func(d time.Duration) []byte {
+			c.later(d)
+			c.judge(treaty.Breach, "A", treaty.Hash{})
+			_, v := c.lastVerdict()
+			return c.Net.VerdictEntry(v)
+		}
+		fireAfter(0)
+		request := &treaty.InquiryRequest{Verdict: fireAfter(treaty.Quarter), Question: "Whose guns were they?"}
+		var rest []treaty.CoveredBreach
+		for range 3 {
+			b, _ := treaty.CoveredBreachOf(fireAfter(time.Minute))
+			rest = append(rest, b)
+		}
+		request.Cover(rest)
+		fireAfter(treaty.Quarter)
+		fireAfter(time.Minute)
+		c.blameBIn(request)
+
+		id, _ := c.standing("A")
+		exits(t, 0, "consultation", "export", id.String(), "--out", dir+"/a", "--from", c.open())
+		contains(t, exits(t, 0, "consultation", "verify", dir+"/a"), "3 standing", "4 overturned by inquiry")
+	}
+}

@@ -327,7 +327,18 @@ func (k *collector) breaches(told *treaty.Consultation, before uint64) (out []of
 	if err != nil {
 		return nil, err
 	}
-	for _, breach := range verdicts.Grounds(told, &k.net.Accord.Triggers[i]) {
+	trigger := &k.net.Accord.Triggers[i]
+	breaches, err := verdicts.Grounds(told, trigger, func(id treaty.Hash) (_ standing.Entry, err error) {
+		var next view.Verdict
+		if v := views[id]; !v.SupersededBy.IsZero() && v.Later() == nil {
+			err = k.read("/v1/verdicts/"+v.SupersededBy.String(), &next)
+		}
+		return standing.Entry{ID: next.ID, Verdict: next.Verdict}, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, breach := range breaches {
 		v := views[breach.ID]
 		p, err := k.entry(v.Index)
 		if err != nil {

@@ -187,13 +187,17 @@ func groundsOf(x *index.Index, e index.Event) (indexes []uint64, err error) {
 	}
 	// Skip the verdicts that were decided before the trigger's period, because they concern earlier acts.
 	verdicts, err := x.Recent(0, e.Index, g.From.Add(-x.Net().Accord.Policy.SealAhead()), math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
 	var set standing.Set
 	at := map[treaty.Hash]uint64{}
 	for _, v := range verdicts {
 		set.Add(v.ID, v.Verdict)
 		at[v.ID] = v.Index
 	}
-	for _, breach := range set.Grounds(e.Consultation, trigger) {
+	breaches, err := set.Grounds(e.Consultation, trigger, x.Successor)
+	for _, breach := range breaches {
 		indexes = append(indexes, at[breach.ID])
 	}
 	return indexes, err

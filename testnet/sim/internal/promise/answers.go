@@ -71,9 +71,15 @@ func (b *ballot) apply(e entry, derived []entry) bool {
 		b.asked[r.Nation] = b.elapsed
 	}
 	counted, news := false, false
-	for _, d := range derived {
+	for i, d := range derived {
 		switch k := d.consultation; {
+		case d.verdict != nil && slices.ContainsFunc(derived[:i], d.decidedWith): // added with the first of them
 		case d.verdict != nil:
+			for _, other := range derived[i+1:] {
+				if d.decidedWith(other) {
+					b.verdicts = append(b.verdicts, verdict{other.id, other.index, other.verdict})
+				}
+			}
 			b.addVerdict(verdict{d.id, d.index, d.verdict})
 		case k != nil && k.Party == b.party:
 			b.follow(d, r)
@@ -90,6 +96,12 @@ func (b *ballot) apply(e entry, derived []entry) bool {
 	return !news && b.state == before || b.expect(Guarantee, b.state == b.stated, b.now,
 		"the consultation about %s is %s, but by its answers and breaches it is %s: %d affirm, and %d must",
 		b.party, b.stated, b.state, b.affirming(), b.needed(b.terms.Affirm))
+}
+
+// decidedWith reports whether the other entry is a verdict of the same inquiry as e's verdict. Such verdicts take
+// effect together, so no round may cite one part of a barrage after another is cleared.
+func (e entry) decidedWith(other entry) bool {
+	return other.verdict != nil && !e.verdict.Inquiry.IsZero() && e.verdict.Inquiry == other.verdict.Inquiry
 }
 
 func (b *ballot) advance(now treaty.Time) {
