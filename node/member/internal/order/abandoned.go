@@ -63,8 +63,8 @@ const (
 	AbandonedEnd    = "s0"
 	// maxLayers bounds the saved layers without a prepare vote of this nation. A layer holds the entries that one
 	// rollback has discarded. Beyond the limit, the oldest such layer is evicted. Layers with a prepare vote are never
-	// evicted, but they accumulate slowly. There is at most one for each round of voting, and from the fifth round on,
-	// a round lasts 16 times the initial timeout.
+	// evicted, but they accumulate slowly. There is at most one for each round of voting, and under one leader the
+	// rounds grow to 16 times the initial timeout.
 	maxLayers = 64
 	// maxBounds bounds the checkpoints that are saved in one rollback. The smallest are kept, since the next
 	// certificate can cover only a limited number of entries (ledger.Reach).
@@ -248,6 +248,9 @@ func (s *Abandoned) Prune(height uint64) error {
 	}
 	s.layers = slices.DeleteFunc(s.layers, func(l abandonedLayer) bool { return l.Height <= height })
 	s.hasRows = len(s.layers) > 0
+	if !s.hasRows {
+		s.logged = nil
+	}
 	return s.db.DeleteRange([]byte(AbandonedPrefix), binary.BigEndian.AppendUint64([]byte(AbandonedPrefix), height+1),
 		pebble.NoSync)
 }

@@ -151,3 +151,23 @@ func TestIncompleteLayer(t *testing.T) {
 		t.Errorf("the incomplete layer was not deleted: %v", err)
 	}
 }
+
+// Would catch checkpoints from the startup that stay in memory until the next change of leader.
+func TestPruneForgetsLoggedCheckpoints(t *testing.T) {
+	t.Parallel()
+	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	s, bounds := &Abandoned{db: db}, []treaty.Checkpoint{{Size: 1, Index: 9, Term: 2}}
+	s.SetLogged(bounds)
+	if err := s.Put(ledger.Unfinal{Height: 2, Entries: [][]byte{[]byte("entry")}, Bounds: bounds}); err != nil {
+		t.Fatal(err)
+	}
+	for height, want := range []int{1, 1, 0} {
+		if err := s.Prune(uint64(height)); err != nil || len(s.logged) != want {
+			t.Errorf("after height %d: %d checkpoints, want %d (%v)", height, len(s.logged), want, err)
+		}
+	}
+}
