@@ -75,6 +75,7 @@ func (h *rehearsal) damage(f plot.Fault) (undo func(), happens bool) {
 		h.computers[f.Nations[0]].replace()
 		h.reload(f.Nations[0])
 	case plot.DriftingClock:
+		time.Sleep(time.Millisecond) // a process that has started at this instant has no clock yet
 		h.slewClock(f.Nations[0], f.By)
 		return func() { h.slewClock(f.Nations[0], -f.By) }, true
 	case plot.BadMessages:
