@@ -118,3 +118,47 @@ func TestUncitedStrikeKeepsOneToll(t *testing.T) {
 		t.Errorf("4 died, and the totals confirm %d", h.Confirmed.Killed)
 	}
 }
+
+// Two guns fire at one place, minutes apart. Would catch impacts that lose their guns after a correction, so that one
+// gun's event gets the dead of both.
+func TestCorrectedGunsKeepTheirImpacts(t *testing.T) {
+	t.Parallel()
+	for _, second := range []int{100, 150, 240} {
+		for _, corrected := range [][]string{nil, {"g"}, {"h"}, {"g", "h"}} {
+			var n night
+			n.gun("g", 0, 4, "A")
+			n.impact("i", 25, -2)
+			n.gun("h", second, 3, "A")
+			n.impact("j", second+20, -2)
+			for under, dead := range map[string]uint32{"g": 1, "i": 1, "h": 4, "j": 4} {
+				n.confirmDead(under, dead)
+			}
+			n.correct(false, corrected...)
+			list := Join(n.judged)
+			var tolls []int
+			for _, e := range list {
+				if e.Harm != nil {
+					tolls = append(tolls, e.Harm.Confirmed.Killed)
+				}
+			}
+			if !slices.Equal(tolls, []int{4, 1}) {
+				t.Errorf("after %d s: the tolls are %v in %s", second, tolls, describe(list))
+			}
+		}
+	}
+}
+
+func TestCorrectedBarrageLeavesAStrayImpactApart(t *testing.T) {
+	t.Parallel()
+	var n night
+	n.barrage(3)
+	n.impact("stray", 380, -2)
+	n.correct(true, "g0", "g1", "g2")
+	const guns = "g0 withdrawn: g0x g1x g2x; "
+	if got, want := describe(Join(n.judged)), guns+"i0 impact: i0 i1 i2; stray impact: stray"; got != want {
+		t.Errorf("got %s\nwant %s", got, want)
+	}
+	if got := describe(JoinForFormat6(n.judged)); got != guns+"i0 impact: i0 i1 i2 stray" {
+		t.Errorf("a released page changes to %s", got)
+	}
+}

@@ -5,9 +5,9 @@
 // If only time and place link a verdict to its event, the link is marked as likely.
 //
 // Exported case folders verify only if their events are computed as they were at export. Case format 4 depends on
-// JoinAsReleased, format 5 on JoinForFormat5, and format 6 on Join. The last two also depend on Measure and the order
-// of gravity. A change to their results therefore needs a new format (cli/internal/casepage), and must keep the old
-// computation for the released ones.
+// JoinAsReleased, format 5 on JoinForFormat5, and format 6 on JoinForFormat6. The last two also depend on Measure and
+// the order of gravity. A change to their results therefore needs a new format (cli/internal/casepage), and must keep
+// the old computation for the released ones.
 package events
 
 import (

@@ -12,25 +12,30 @@ import (
 // The verdicts may be in any order, and should include the superseded ones. To get the events of a period, also pass
 // the verdicts of the day before and the day after, and keep the events whose Time is in the period.
 func Join(judged []Judged) []Event {
-	g := joinWithCorrections(judged)
+	g := joinWithCorrections(judged, (*groups).sharesOccurrence)
 	g.linkAreas()
 	g.linkBatteries()
 	return g.list()
 }
 
 // JoinForFormat6 is like Join, but counts victims once for each inquiry into their area, and for each barrage of a
-// dispersed battery, as version 1.3.0 did. Use it only for case pages.
-func JoinForFormat6(judged []Judged) []Event { return joinWithCorrections(judged).list() }
+// dispersed battery, and can give a corrected gun the victims of a neighbour, as version 1.3.0 did. Use it only for
+// case pages.
+func JoinForFormat6(judged []Judged) []Event {
+	return joinWithCorrections(judged, (*groups).leadsEvent).list()
+}
 
-func joinWithCorrections(judged []Judged) *groups {
-	g := join(mergeTwins(standingMembers(judged), haveOneOrigin))
+func joinWithCorrections(judged []Judged, explains explanation) *groups {
+	g := join(mergeTwins(standingMembers(judged), haveOneOrigin), explains)
 	g.joinCorrected()
 	return g
 }
 
 // JoinForFormat5 is like Join, but returns the events as version 1.2 did, which can count the victims of a round twice
 // after an inquiry, and omits those of a withdrawn event. Use it only to reproduce exported case pages.
-func JoinForFormat5(judged []Judged) []Event { return join(releasedMembers(judged)).list() }
+func JoinForFormat5(judged []Judged) []Event {
+	return join(releasedMembers(judged), (*groups).leadsEvent).list()
+}
 
 func releasedMembers(judged []Judged) []*Member {
 	members := standingMembers(judged)
@@ -40,13 +45,13 @@ func releasedMembers(judged []Judged) []*Member {
 	return members
 }
 
-func join(members []*Member) *groups {
+func join(members []*Member, explains explanation) *groups {
 	g := newGroups(members)
 	g.joinFlights()
 	// Withdrawn and cleared rounds join no event, but without them the impacts might no longer fit their barrage.
 	for reading := range readFire(g.members, (*Member).isConfirmed) {
 		for _, impacts := range g.joinGuns(reading) {
-			impacts.Verdicts = g.joinRuns(reading, impacts)
+			impacts.Verdicts = g.joinRuns(reading, impacts, explains)
 			g.joinRounds(impacts)
 			g.joinImpacts(reading, impacts)
 		}

@@ -46,7 +46,7 @@ func runsOf(series *barrage.Barrage, timeOf func(treaty.Hash) treaty.Time) (runs
 //
 // joinRuns splits the series at its long pauses, and matches each part separately. It returns the impacts that remain
 // without a gun.
-func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage) (rest []treaty.Hash) {
+func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage, explains explanation) (rest []treaty.Hash) {
 	rest = series.Verdicts
 	if len(series.LandingOf) > 0 {
 		return rest
@@ -65,12 +65,28 @@ func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage) (re
 				}
 			}
 		}
-		rest = slices.DeleteFunc(slices.Clone(rest), func(id treaty.Hash) bool {
-			return slices.Contains(rounds, g.members[g.events.leadOf(g.at[id])])
+		hasGun := func(id treaty.Hash) bool {
+			return slices.ContainsFunc(rounds, func(m *Member) bool { return explains(g, g.at[m.ID], g.at[id]) })
+		}
+		rest = slices.DeleteFunc(slices.Clone(rest), hasGun)
+		// The impacts of a corrected gun form an event of their own.
+		run.Verdicts = slices.DeleteFunc(slices.Clone(run.Verdicts), func(id treaty.Hash) bool {
+			return !hasGun(id) || g.events.leadOf(g.at[id]) != g.at[id]
 		})
+		g.joinRounds(&run)
 	}
 	return rest
 }
+
+// An explanation reports whether an impact has been assigned to a round. Both are indexes of members.
+type explanation func(g *groups, round, impact int) bool
+
+func (g *groups) sharesOccurrence(round, impact int) bool {
+	return g.occurrences.leadOf(round) == g.occurrences.leadOf(impact)
+}
+
+// leadsEvent is the explanation of released case pages. It is false for a round whose verdict was corrected.
+func (g *groups) leadsEvent(round, impact int) bool { return g.events.leadOf(impact) == round }
 
 func (g *groups) membersOf(ids []treaty.Hash) []*Member {
 	members := make([]*Member, len(ids))
