@@ -74,6 +74,7 @@ type Keeper struct {
 	// Once the keeper has reached targetSize, the result of PruneFrom advances according to targetTime.
 	targetTime treaty.Time
 	targetSize uint64
+	untilSize  uint64 // the entries from this index on were ordered at the ledger time `until` or later
 	// copying is set while the second copy is complete. Otherwise the copy is reconciled with the store at retryCopyAt.
 	copying     bool
 	retryCopyAt time.Time
@@ -131,7 +132,8 @@ func (k *Keeper) Wake() {
 // PruneFrom returns the first window whose batches the evidence store must retain, since unread records may cite them.
 func (k *Keeper) PruneFrom() treaty.Window {
 	policy := k.cfg.Net.Accord.Policy
-	return treaty.WindowOf(max(0, treaty.Time(k.until.Load()).Add(-policy.Horizon())), policy.Window())
+	// The tally still knows a window that ends exactly at the horizon.
+	return treaty.WindowOf(max(0, treaty.Time(k.until.Load()).Add(-policy.Horizon())-1), policy.Window())
 }
 
 // Run stores cited evidence until ctx ends.
@@ -170,7 +172,7 @@ func (k *Keeper) catchUp(ctx context.Context) error {
 		return nil
 	}
 	k.until.Store(int64(k.targetTime))
-	k.targetSize = 0
+	k.untilSize, k.targetSize = k.targetSize, 0
 	return k.pruneLocations(k.targetTime)
 }
 
@@ -228,7 +230,7 @@ func (k *Keeper) read(cursor *uint64, size uint64) error {
 		}
 		for _, c := range citesOf(r) {
 			s, err := k.seal(c.Seal)
-			if err == nil && s != nil && s.entry < i { // a record cannot have used a seal that was ordered after it
+			if err == nil && s != nil && k.mayCite(i, s) {
 				err = p.addCitations(r.Nation, s, c.Indexes)
 			}
 			if err != nil {
@@ -244,6 +246,12 @@ func (k *Keeper) read(cursor *uint64, size uint64) error {
 		return err
 	}
 	return p.finish(cursor, next)
+}
+
+// mayCite reports whether the tally may have known a seal when it counted the given ledger entry. If the seal had
+// passed the horizon, the tally rejected the entry, and the pruned batch is no loss.
+func (k *Keeper) mayCite(entry uint64, s *sealed) bool {
+	return s.entry < entry && (entry < k.untilSize || s.window >= k.PruneFrom())
 }
 
 // citesOf returns a record's citations, even if the tally rejected the record. That is harmless, because a hostile

@@ -487,3 +487,32 @@ func TestCheck(t *testing.T) {
 		}
 	}
 }
+
+// The tally rejects a record that cites a seal from beyond the horizon. Would catch an alarm that any nation can raise
+// with such a record.
+func TestExpiredCitationIsNoLoss(t *testing.T) {
+	for name, c := range map[string]struct {
+		citedInTime bool
+		lost        int
+	}{"cited too late": {false, 0}, "pruned while the disk was full": {true, 1}} {
+		w := newWorld(t)
+		old := treaty.Ref{Seal: w.detect(1, false)}
+		if w.full = c.citedInTime; c.citedInTime {
+			w.cite("BEL", old)
+		}
+		for w.keeper.PruneFrom() <= w.seals[0].Seal.Window {
+			w.now = w.now.Add(time.Minute)
+			w.detect(1, false)
+			w.finish()
+			w.catchUp()
+		}
+		delete(w.batches, w.seals[0].Seal.Digest)
+		w.full = false
+		w.cite("AUT", old)
+		w.finish()
+		w.catchUp()
+		if lost := w.keeper.Lost(); len(lost) != c.lost {
+			t.Errorf("%s: the losses are %v", name, lost)
+		}
+	}
+}
