@@ -24,6 +24,7 @@ type batchCollector struct {
 	through      treaty.Window                    // the last complete window; see completeThrough
 	unresponsive map[treaty.Nation]bool           // nations whose last awaited batch timed out
 	heldBackAt   time.Time                        // when the nations last appeared to delay their reveals
+	recoveredAt  treaty.Time                      // when the nations should have sealed their backlogs of the last outage
 	fetching     map[treaty.Hash]treaty.Nation    // batches being fetched, and from whom
 	fetched      chan arrivedBatch                // carries the results of those fetches to batchCollector.take
 }
@@ -73,6 +74,11 @@ func (c *batchCollector) expect(r *treaty.Record, late bool) {
 	s := &orderedSeal{
 		id: r.ID, nation: r.Nation, window: r.Seal.Window, digest: r.Seal.Digest, root: r.Seal.Root,
 		late: late,
+	}
+	// A window stays open for longer than SealWait only while the network stands still.
+	policy, now := &c.cfg.Net.Accord.Policy, c.cfg.Clock()
+	if !late && now.Sub(s.window.End(policy.Window())) > policy.SealWait() {
+		c.recoveredAt = now.Add(backlogSilence)
 	}
 	c.seals[s.id] = s
 	c.windows[s.window] = append(c.windows[s.window], s)

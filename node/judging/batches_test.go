@@ -227,3 +227,26 @@ func TestBacklogUntil(t *testing.T) {
 		}
 	})
 }
+
+// A witness that restarted during an outage seals its backlog only when the outage ends. Would catch an answer that
+// precedes that seal, and a wait that a late seal can cause.
+func TestBacklogFollowsAnOutage(t *testing.T) {
+	for name, c := range map[string]struct {
+		delay        time.Duration
+		late, awaits bool
+	}{
+		"a slow leader": {20 * time.Second, false, false},
+		"an outage":     {time.Minute, false, true},
+		"a late seal":   {time.Minute, true, false},
+	} {
+		play(t, func(t *testing.T, r *bench) {
+			shot := treatytest.Founded.Add(time.Hour)
+			now := shot.Add(c.delay)
+			r.p.cfg.Clock = func() treaty.Time { return now }
+			r.p.batches.expect(r.sealOf("BEL", treaty.WindowOf(shot, 2*time.Second), treaty.Hash{1}, 1), c.late)
+			if until := r.p.cases.BacklogUntil(shot); (until > now) != c.awaits {
+				t.Errorf("%s: at %s the search must reach %s", name, now, until)
+			}
+		})
+	}
+}

@@ -64,10 +64,10 @@ func (v *caseView) Seal(id treaty.Hash) (cases.Seal, bool) {
 func (v *caseView) BacklogUntil(t treaty.Time) treaty.Time {
 	for w := v.cfg.Ledger.FinalClosed(); w > v.finder.searchedThrough; w-- {
 		if slices.ContainsFunc(v.batches.windows[w], func(s *orderedSeal) bool { return s.arrived && s.earliest <= t }) {
-			return w.End(v.cfg.Net.Accord.Policy.Window())
+			return max(w.End(v.cfg.Net.Accord.Policy.Window()), v.batches.recoveredAt)
 		}
 	}
-	return 0
+	return v.batches.recoveredAt
 }
 
 func (v *caseView) Covers(t treaty.Time, seq uint64) bool {
