@@ -159,9 +159,16 @@ func (a *Archiver) Run(ctx context.Context) {
 		// archive.
 		sleep.For(ctx, startTime)
 	}
+	var failedAt time.Time
 	for ctx.Err() == nil {
 		more, err := a.step()
-		a.report(&a.diskErr, err)
+		if err != nil {
+			failedAt = time.Now()
+		}
+		// A disk that returns without some files keeps its alarm until the peers have had time to supply them.
+		if err != nil || len(a.wantedNow()) == 0 || time.Since(failedAt) >= 2*interval {
+			a.report(&a.diskErr, err)
+		}
 		if !more || err != nil {
 			a.pause(ctx)
 		}

@@ -224,6 +224,28 @@ func TestMarker(t *testing.T) {
 	})
 }
 
+// Would catch an alarm that ends, and then begins again, when a disk returns without one of its files.
+func TestIncompleteDiskKeepsItsAlarm(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		m := newMachine(t)
+		m.restart()
+		m.others.lack(ranges{}.with(3, 4))
+		m.must(m.FS.Remove(m.path(3)), m.FS.Rename(root, "/old"))
+		s := m.after(time.Minute)
+		m.must(m.FS.Rename("/old", root))
+		for range 300 {
+			if s.Problem == "" && s.Unavailable == "" {
+				t.Fatalf("the alarm has ended: %+v", s)
+			}
+			s = m.after(interval / 100)
+		}
+		if s.Problem != "" || s.Unavailable != m.path(3) {
+			t.Errorf("the alarm does not name the file: %+v", s)
+		}
+	})
+}
+
 // Would catch a complete copy without the hidden marker that is refused, and an outdated copy that is accepted.
 func TestCopyWithoutMarker(t *testing.T) {
 	t.Parallel()

@@ -68,10 +68,10 @@ func (a *Archiver) workWithPeers(ctx context.Context) {
 	}
 }
 
-func (r *repairer) wantedNow() ranges {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.wanted()
+func (a *Archiver) wantedNow() ranges {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.wanted()
 }
 
 // repair fetches wanted files, the newest first, until none is left or the peers have failed maxFailures times. It
