@@ -55,6 +55,12 @@ func (b *Backfill) Load(stored, late iter.Seq[Batch]) (s Snapshot, overShare []a
 	}), w.statuses(treaty.WindowOf(b.until.Add(SoundTravel), w.length))...)
 	slices.SortFunc(evidence, compareEvidence)
 	evidence, over := b.withLate(withReports(evidence, b.reports), late, w.shareOf)
+	// The snapshot can stay until the horizon, and a pointer into a batch would keep the whole batch in memory.
+	for i, e := range evidence {
+		if e.Detection.Status == nil { // the buffer has copied the statuses
+			evidence[i].Detection = new(*e.Detection)
+		}
+	}
 	return Snapshot{Evidence: evidence, Omitted: w.allOmitted(), From: b.from, Until: b.until}, append(overShare, over...)
 }
 
