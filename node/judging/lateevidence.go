@@ -27,8 +27,13 @@ const (
 	maxNearCases, maxVague = 8, 16
 )
 
-// lateBatches indexes the batches with late detections, by each minute whose events they may concern and by nation.
-type lateBatches map[span]map[treaty.Nation][]batchRef
+// lateBatches indexes the batches with late detections, by each minute whose events they may concern.
+type lateBatches map[span][]lateBatch
+
+type lateBatch struct {
+	batchRef
+	nation treaty.Nation
+}
 
 // add indexes the late detections of a batch, and returns the minutes to search again. `cases` returns the times of the
 // known incidents. overLimit reports that the nation has exceeded maxLateBatches or maxVague.
@@ -57,17 +62,24 @@ func (l lateBatches) add(
 	slices.Sort(again)
 	again = slices.Compact(again)
 	again = slices.DeleteFunc(again, func(s span) bool {
-		if l[s] == nil {
-			l[s] = map[treaty.Nation][]batchRef{}
-		}
-		full := len(l[s][b.Nation]) >= maxLateBatches
+		full := l.count(s, b.Nation) >= maxLateBatches
 		if !full {
-			l[s][b.Nation] = append(l[s][b.Nation], ref)
+			l[s] = append(l[s], lateBatch{ref, b.Nation})
 		}
 		overLimit = overLimit || full
 		return full
 	})
 	return again, overLimit || vague > maxVague
+}
+
+// count returns the number of a nation's batches that are indexed for a minute.
+func (l lateBatches) count(s span, k treaty.Nation) (n int) {
+	for _, b := range l[s] {
+		if b.nation == k {
+			n++
+		}
+	}
+	return n
 }
 
 // lateDetections returns the late detections of a batch whose window ends at the given time.
@@ -91,8 +103,8 @@ func nearestTimes(ts []treaty.Time, d *treaty.Detection) []treaty.Time {
 
 // of returns the batches with late detections that may concern the given minute.
 func (l lateBatches) of(s span) (refs []batchRef) {
-	for _, rs := range l[s] { // map order is harmless: the evidence is sorted later
-		refs = append(refs, rs...)
+	for _, b := range l[s] {
+		refs = append(refs, b.batchRef)
 	}
 	return refs
 }
