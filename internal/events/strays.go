@@ -46,7 +46,7 @@ func runsOf(series *barrage.Barrage, timeOf func(treaty.Hash) treaty.Time) (runs
 //
 // joinRuns splits the series at its long pauses, and matches each part separately. It returns the impacts that remain
 // without a gun.
-func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage, explains explanation) (rest []treaty.Hash) {
+func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage, test gunTest) (rest []treaty.Hash) {
 	rest = series.Verdicts
 	if len(series.LandingOf) > 0 {
 		return rest
@@ -65,9 +65,7 @@ func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage, exp
 				}
 			}
 		}
-		hasGun := func(id treaty.Hash) bool {
-			return slices.ContainsFunc(rounds, func(m *Member) bool { return explains(g, g.at[m.ID], g.at[id]) })
-		}
+		hasGun := test(g, rounds)
 		rest = slices.DeleteFunc(slices.Clone(rest), hasGun)
 		// The impacts of a corrected gun form an event of their own.
 		run.Verdicts = slices.DeleteFunc(slices.Clone(run.Verdicts), func(id treaty.Hash) bool {
@@ -78,15 +76,21 @@ func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage, exp
 	return rest
 }
 
-// An explanation reports whether an impact has been assigned to a round. Both are indexes of members.
-type explanation func(g *groups, round, impact int) bool
+// A gunTest returns a function that reports whether an impact has been assigned to one of the rounds.
+type gunTest func(g *groups, rounds []*Member) func(impact treaty.Hash) bool
 
-func (g *groups) sharesOccurrence(round, impact int) bool {
-	return g.occurrences.leadOf(round) == g.occurrences.leadOf(impact)
+func (g *groups) sharesOccurrence(rounds []*Member) func(treaty.Hash) bool {
+	occurrences := map[int]bool{}
+	for _, m := range rounds {
+		occurrences[g.occurrences.leadOf(g.at[m.ID])] = true
+	}
+	return func(impact treaty.Hash) bool { return occurrences[g.occurrences.leadOf(g.at[impact])] }
 }
 
-// leadsEvent is the explanation of released case pages. It is false for a round whose verdict was corrected.
-func (g *groups) leadsEvent(round, impact int) bool { return g.events.leadOf(impact) == round }
+// leadsEvent is the gunTest of released case pages. It misses a round whose verdict was corrected.
+func (g *groups) leadsEvent(rounds []*Member) func(treaty.Hash) bool {
+	return func(impact treaty.Hash) bool { return slices.Contains(rounds, g.members[g.events.leadOf(g.at[impact])]) }
+}
 
 func (g *groups) membersOf(ids []treaty.Hash) []*Member {
 	members := make([]*Member, len(ids))

@@ -24,7 +24,7 @@ type batchCollector struct {
 	through      treaty.Window                    // the last complete window; see completeThrough
 	unresponsive map[treaty.Nation]bool           // nations whose last awaited batch timed out
 	heldBackAt   time.Time                        // when the nations last appeared to delay their reveals
-	recoveredAt  treaty.Time                      // when the nations should have sealed their backlogs of the last outage
+	recoveredAt  treaty.Time                      // when the last outage's backlogs should all be sealed
 	fetching     map[treaty.Hash]treaty.Nation    // batches being fetched, and from whom
 	fetched      chan arrivedBatch                // carries the results of those fetches to batchCollector.take
 }
