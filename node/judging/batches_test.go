@@ -247,6 +247,9 @@ func TestBacklogFollowsAnOutage(t *testing.T) {
 			if until := r.p.cases.BacklogUntil(shot); (until > now) != c.awaits {
 				t.Errorf("%s: at %s the search must reach %s", name, now, until)
 			}
+			if now = shot; r.p.cases.BacklogUntil(shot) > now.Add(backlogSilence) {
+				t.Errorf("%s: the wait outlasts a correction of the clock", name)
+			}
 		})
 	}
 }

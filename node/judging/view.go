@@ -62,12 +62,13 @@ func (v *caseView) Seal(id treaty.Hash) (cases.Seal, bool) {
 }
 
 func (v *caseView) BacklogUntil(t treaty.Time) treaty.Time {
+	recovered := min(v.batches.recoveredAt, v.cfg.Clock().Add(backlogSilence)) // the clock may have been set back
 	for w := v.cfg.Ledger.FinalClosed(); w > v.finder.searchedThrough; w-- {
 		if slices.ContainsFunc(v.batches.windows[w], func(s *orderedSeal) bool { return s.arrived && s.earliest <= t }) {
-			return max(w.End(v.cfg.Net.Accord.Policy.Window()), v.batches.recoveredAt)
+			return max(w.End(v.cfg.Net.Accord.Policy.Window()), recovered)
 		}
 	}
-	return v.batches.recoveredAt
+	return recovered
 }
 
 func (v *caseView) Covers(t treaty.Time, seq uint64) bool {
