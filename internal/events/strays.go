@@ -89,7 +89,9 @@ func (g *groups) sharesOccurrence(rounds []*Member) func(treaty.Hash) bool {
 
 // leadsEvent is the gunTest of released case pages. It misses a round whose verdict was corrected.
 func (g *groups) leadsEvent(rounds []*Member) func(treaty.Hash) bool {
-	return func(impact treaty.Hash) bool { return slices.Contains(rounds, g.members[g.events.leadOf(g.at[impact])]) }
+	return func(impact treaty.Hash) bool {
+		return slices.Contains(rounds, g.members[g.events.leadOf(g.at[impact])])
+	}
 }
 
 func (g *groups) membersOf(ids []treaty.Hash) []*Member {
