@@ -68,11 +68,9 @@ func TestAlarmsNameMetrics(t *testing.T) {
 }
 
 // Would catch a public listener that reveals silent sensors or the duty officer's tasks, and an operator's health check
-// that disagrees with the status.
+// or metrics that disagree with the status, even before the first periodic update.
 func TestHealth(t *testing.T) {
 	n := openNode(t, isolatedConfig(t, vfs.NewMem()))
-	s := n.Status()
-	n.duty.set(Conditions(&s, s.Now), s.Breaches)
 	operator, err := n.Operator()
 	if err != nil {
 		t.Fatal(err)

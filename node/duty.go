@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	dto "github.com/prometheus/client_model/go"
 
 	"truceline/node/alert"
 	"truceline/node/internal/status"
@@ -172,6 +173,16 @@ func (n *Node) updateConditions(context.Context) {
 		n.alerter.Take(s.Now, Conditions(&own, s.Now)) // the other accords' nodes send their own alerts
 	}
 	n.checks.Add(1)
+}
+
+// gatherMetrics returns the operator's metrics. Until the first periodic update it computes the conditions itself,
+// because zeros would end a monitor's alarms at every restart.
+func (n *Node) gatherMetrics() ([]*dto.MetricFamily, error) {
+	if n.checks.Load() == 0 {
+		s := n.Status()
+		n.duty.set(Conditions(&s, s.Now), s.Breaches)
+	}
+	return n.cfg.Registry.Gather()
 }
 
 // SelfChecks counts the running node's checks of its own status. The count grows every few seconds, even without peers.

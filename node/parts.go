@@ -5,6 +5,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"truceline/node/internal/backup"
 	"truceline/node/internal/filing"
 	"truceline/node/internal/inspect"
@@ -66,8 +68,9 @@ func (n *Node) openOperator() error {
 	api := operator.Config{
 		Net: cfg.Net, Nation: cfg.Nation, Places: cfg.Places, Log: n.log,
 		Token: cfg.OperatorToken, Access: cfg.Access, HideSensors: cfg.HideSensors,
-		Status: n.Status, Listening: m.Gaps().Listening, Metrics: cfg.Registry, Receivers: cfg.Receivers,
-		Filer: n.filer, Inspector: n.inspector, Recordings: n.recordings, Backups: n.backups, Decide: m.Decide,
+		Status: n.Status, Listening: m.Gaps().Listening, Receivers: cfg.Receivers,
+		Metrics: prometheus.GathererFunc(n.gatherMetrics),
+		Filer:   n.filer, Inspector: n.inspector, Recordings: n.recordings, Backups: n.backups, Decide: m.Decide,
 		Events: m.EventDesk(), Exhibits: n.exhibits, Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
 		ReportListener: func() (address string, usesTLS bool) {
 			if cfg.Sensors != "" {
