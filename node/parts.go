@@ -4,7 +4,6 @@ import (
 	"net/http"
 
 	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/node/internal/backup"
