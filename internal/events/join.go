@@ -25,8 +25,8 @@ func JoinForFormat6(judged []Judged) []Event {
 	return joinWithCorrections(judged, (*groups).leadsEvent).list()
 }
 
-func joinWithCorrections(judged []Judged, test gunTest) *groups {
-	g := join(mergeTwins(standingMembers(judged), haveOneOrigin), test)
+func joinWithCorrections(judged []Judged, match matcher) *groups {
+	g := join(mergeTwins(standingMembers(judged), haveOneOrigin), match)
 	g.joinCorrected()
 	return g
 }
@@ -45,13 +45,13 @@ func releasedMembers(judged []Judged) []*Member {
 	return members
 }
 
-func join(members []*Member, test gunTest) *groups {
+func join(members []*Member, match matcher) *groups {
 	g := newGroups(members)
 	g.joinFlights()
 	// Withdrawn and cleared rounds join no event, but without them the impacts might no longer fit their barrage.
 	for reading := range readFire(g.members, (*Member).isConfirmed) {
 		for _, impacts := range g.joinGuns(reading) {
-			impacts.Verdicts = g.joinRuns(reading, impacts, test)
+			impacts.Verdicts = g.joinRuns(reading, impacts, match)
 			g.joinRounds(impacts)
 			g.joinImpacts(reading, impacts)
 		}

@@ -46,7 +46,7 @@ func runsOf(series *barrage.Barrage, timeOf func(treaty.Hash) treaty.Time) (runs
 //
 // joinRuns splits the series at its long pauses, and matches each part separately. It returns the impacts that remain
 // without a gun.
-func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage, test gunTest) (rest []treaty.Hash) {
+func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage, match matcher) (rest []treaty.Hash) {
 	rest = series.Verdicts
 	if len(series.LandingOf) > 0 {
 		return rest
@@ -65,7 +65,7 @@ func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage, tes
 				}
 			}
 		}
-		hasGun := test(g, rounds)
+		hasGun := match(g, rounds)
 		rest = slices.DeleteFunc(slices.Clone(rest), hasGun)
 		// The impacts of a corrected gun form an event of their own.
 		run.Verdicts = slices.DeleteFunc(slices.Clone(run.Verdicts), func(id treaty.Hash) bool {
@@ -76,8 +76,8 @@ func (g *groups) joinRuns(reading *barrage.Reading, series *barrage.Barrage, tes
 	return rest
 }
 
-// A gunTest returns a function that reports whether an impact has been assigned to one of the rounds.
-type gunTest func(g *groups, rounds []*Member) func(impact treaty.Hash) bool
+// A matcher returns a function that reports whether an impact has been assigned to one of the rounds.
+type matcher func(g *groups, rounds []*Member) func(impact treaty.Hash) bool
 
 func (g *groups) sharesOccurrence(rounds []*Member) func(treaty.Hash) bool {
 	occurrences := map[int]bool{}
@@ -87,7 +87,7 @@ func (g *groups) sharesOccurrence(rounds []*Member) func(treaty.Hash) bool {
 	return func(impact treaty.Hash) bool { return occurrences[g.occurrences.leadOf(g.at[impact])] }
 }
 
-// leadsEvent is the gunTest of released case pages. It misses a round whose verdict was corrected.
+// leadsEvent is the matcher of released case pages. It misses a round whose verdict was corrected.
 func (g *groups) leadsEvent(rounds []*Member) func(treaty.Hash) bool {
 	return func(impact treaty.Hash) bool {
 		return slices.Contains(rounds, g.members[g.events.leadOf(g.at[impact])])
