@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"truceline/consensus/ledger"
 	"truceline/internal/fsck"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
@@ -293,6 +294,23 @@ func TestExpiredCitationIsNoLoss(t *testing.T) {
 		w.catchUp()
 		if lost := w.keeper.Lost(); len(lost) != c.lost {
 			t.Errorf("%s: the losses are %v", name, lost)
+		}
+	}
+}
+
+// Ledger time crosses the horizon window by window. Would catch a batch that is pruned while it can still be cited.
+func TestPruningFollowsTheTally(t *testing.T) {
+	w := newWorld(t)
+	policy := w.f.Net.Accord.Policy
+	seal := w.detect(1, false)
+	w.now = w.now.Add(policy.Horizon() - 3*policy.Window())
+	for step, citable := 0, true; citable; step++ {
+		w.detect(1, false)
+		w.finish()
+		w.catchUp()
+		w.ledger.With(func(live ledger.Machine, _ uint64) { _, citable = live.(machine).Seal(seal) })
+		if retained := w.keeper.PruneFrom() <= w.seals[0].Seal.Window; retained != citable {
+			t.Fatalf("step %d: the batch is retained: %t; its seal can be cited: %t", step, retained, citable)
 		}
 	}
 }
