@@ -86,7 +86,7 @@ func (near neighbourhood) singleShotTest(
 ) func(blast *event.Event) bool {
 	const margin = 1 // an echo, or an unheard shot of a salvo
 	singles := rivals.where(func(b neighbour) bool {
-		others, _ := near.count(b.Event)
+		others, _ := near.batteryOf(b.Event).count(b.Event)
 		return others == 0
 	})
 	// The target of a barrage has more impacts than a salvo of single shots explains.

@@ -36,6 +36,12 @@ type neighbour struct {
 	faint bool
 }
 
+// isAt reports whether the blast is within samePlaceM of a place.
+func (b neighbour) isAt(place ground.Vec) bool {
+	v := b.at.Sub(place)
+	return v.Dot(v) <= num.Sq(samePlaceM)
+}
+
 // neighbourhood is a list of neighbours, sorted by time.
 type neighbourhood []neighbour
 
@@ -112,8 +118,8 @@ func (q *examination) classify(e *event.Event) neighbour {
 func (near neighbourhood) count(blast *event.Event) (launches, impacts int) {
 	at := onEllipsoid(blast.Position)
 	for _, b := range near {
-		switch v := b.at.Sub(at); {
-		case b.Event == blast || v.Dot(v) > num.Sq(samePlaceM):
+		switch {
+		case b.Event == blast || !b.isAt(at):
 		case b.fired:
 			launches++
 		case b.landed:
@@ -123,20 +129,15 @@ func (near neighbourhood) count(blast *event.Event) (launches, impacts int) {
 	return launches, impacts
 }
 
-// batteryOf returns the other blasts of the battery that fired a shot: those at its place that sound alike. If the
-// weapons there fire repeatedly, a shot that is never repeated from its position may be a demolition near them. It then
-// has no battery.
+// batteryOf returns the other blasts of the battery that fired a shot: those at its place that sound alike. A shot that
+// is never repeated from its position has no battery, because it may be a demolition near one.
 func (near neighbourhood) batteryOf(shot *event.Event) neighbourhood {
+	at := onEllipsoid(shot.Position)
 	battery := near.where(func(b neighbour) bool {
-		return groundDistanceM(b.Position, shot.Position) <= samePlaceM &&
+		return b.Event != shot && b.isAt(at) &&
 			(b.ClassGuess == treaty.ClassMortar) == (shot.ClassGuess == treaty.ClassMortar)
 	})
-	isRepeated := func(a neighbour) bool {
-		return slices.ContainsFunc(battery, func(b neighbour) bool {
-			return a.Event != b.Event && mayBeOneWeapon(a.Event, b.Event)
-		})
-	}
-	if !isRepeated(neighbour{Event: shot}) && slices.ContainsFunc(battery, isRepeated) {
+	if !slices.ContainsFunc(battery, func(b neighbour) bool { return mayBeOneWeapon(shot, b.Event) }) {
 		return nil
 	}
 	return battery

@@ -285,3 +285,19 @@ func TestDemolitionIsNoRoundOfGunNearby(t *testing.T) {
 		t.Errorf("%d wrong verdicts and %d rounds named, want none and 4", wrong, named)
 	}
 }
+
+// Guns fire one round each, 300 m from a demolition. Would catch a judge that takes the demolition for one more gun of
+// the salvo, although no landing remains for it.
+func TestDemolitionIsNoRoundOfSalvo(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	fire := []feed.EventSpec{
+		{Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 8.7, OffM: 2800, Harmless: true},
+		gun("A", 9, 14*sec, 1), gun("A", 9.15, 16*sec, 1), gun("A", 9.3, 19*sec, 1),
+	}
+	for _, guns := range []int{1, 3} {
+		if _, wrong := playFire(t, nil, fire[:1+guns]...); wrong > 0 {
+			t.Errorf("%d guns: %d wrong verdicts", guns, wrong)
+		}
+	}
+}
