@@ -11,8 +11,8 @@ import (
 	"truceline/treaty"
 )
 
-// passageTimeMargin is the uncertainty of a passage's time. A passage is INCONCLUSIVE if a line, zone, clause or notice
-// changes within this margin.
+// passageTimeMargin is the uncertainty of a passage's time. A passage is INCONCLUSIVE if its finding varies within this
+// margin, or if the map changes, which may put its origin on other ground.
 const passageTimeMargin = 5 * time.Second
 
 // crossingProbability is the assumed probability that one honest nation's report of a crossing is true.
@@ -79,11 +79,12 @@ func (j *Judge) accusePassage(
 	a *treaty.Assessment, g *flight.Passage, docket *treaty.Docket, why map[treaty.Reason]bool,
 ) {
 	party := j.accord.Party(g.CameFrom)
+	from, until := g.Time.Add(-passageTimeMargin), g.Time.Add(passageTimeMargin)
 	switch {
 	case party < 0:
 		why[treaty.ReasonOwnerUnknown] = true
 		return
-	case len(j.changeTimes(docket).Between(g.Time.Add(-passageTimeMargin), g.Time.Add(passageTimeMargin))) > 0:
+	case len(j.atlas.Redrawn.Between(from, until)) > 0:
 		why[treaty.ReasonNearThreshold] = true
 		return
 	}
@@ -95,9 +96,20 @@ func (j *Judge) accusePassage(
 	for range g.Watch.Honest(g.Contributors) {
 		doubt = num.Mul(doubt, 1-crossingProbability)
 	}
-	did := flightConduct(treaty.ActPassage, g.Kind, party, g.Time, spots)
-	did.Region = regionAround(a)
-	v := j.weighFlight(j.rules.Weigh(did, docket), party, 1-doubt, false)
+	at := func(t treaty.Time) flightFinding {
+		did := flightConduct(treaty.ActPassage, g.Kind, party, t, spots)
+		did.Region = regionAround(a)
+		return j.weighFlight(j.rules.Weigh(did, docket), party, 1-doubt, false)
+	}
+	v := at(g.Time)
+	same := func(t treaty.Time) bool {
+		o := at(t)
+		return o.finding == v.finding && o.clause == v.clause
+	}
+	if variesWithin(j.changeTimes(docket), from, until, same) {
+		why[treaty.ReasonNearThreshold] = true
+		return
+	}
 	a.Finding, a.Party, a.Likelihood = v.finding, v.party, num.PPM(v.likelihood)
 	if v.clause != nil {
 		a.Clause = v.clause.ID

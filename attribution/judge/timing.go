@@ -42,21 +42,22 @@ func (j *Judge) changeTimes(d *treaty.Docket) ground.Times {
 // callback judges the shot as if it had happened at a given time.
 func (q *examination) checkTiming(c *outcome, at func(t treaty.Time) outcome) {
 	from, until := c.shot.When()
-	changes := q.changes.Between(from, until)
-	if len(changes) == 0 {
-		return
-	}
-	same := len(changes) < maxChanges
-	for i := 0; same && i <= len(changes); i++ {
-		t := from
-		if i > 0 {
-			t = changes[i-1]
-		}
+	same := func(t treaty.Time) bool {
 		o := at(t)
-		same = o.finding == c.finding && o.party == c.party && o.clause == c.clause
+		return o.finding == c.finding && o.party == c.party && o.clause == c.clause
 	}
-	if !same {
+	if variesWithin(q.changes, from, until, same) {
 		c.finding, c.party, c.clause = treaty.Inconclusive, "", nil
 		c.reasons[treaty.ReasonNearThreshold] = true
 	}
+}
+
+// variesWithin reports whether a finding may depend on the event's exact time within a period. `same` reports whether
+// the finding holds at a given time.
+func variesWithin(changes ground.Times, from, until treaty.Time, same func(treaty.Time) bool) bool {
+	if changes = changes.Between(from, until); len(changes) == 0 {
+		return false
+	}
+	differs := func(t treaty.Time) bool { return !same(t) }
+	return len(changes) >= maxChanges || differs(from) || slices.ContainsFunc(changes, differs)
 }
