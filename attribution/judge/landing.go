@@ -89,11 +89,10 @@ func (near neighbourhood) singleShotTest(
 		others, _ := near.batteryOf(b.Event).count(b.Event)
 		return others == 0
 	})
-	// The target of a barrage has more impacts than a salvo of single shots explains.
+	// The target of a barrage has more blasts than a salvo of single shots explains, however they sounded.
 	inBarrage := func(blast *event.Event) bool {
-		_, impacts := near.count(blast)
 		salvo := singles.where(func(b neighbour) bool { return b.fired && b.bounds().fit(b.Event, blast) })
-		return impacts > margin+len(salvo)
+		return len(near.beside(blast)) > margin+len(salvo)
 	}
 	sustained := rivals.where(func(b neighbour) bool { return !singles.has(b.Event) })
 	barrages := landings.where(func(b neighbour) bool { return inBarrage(b.Event) })

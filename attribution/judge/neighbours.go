@@ -36,12 +36,6 @@ type neighbour struct {
 	faint bool
 }
 
-// isAt reports whether the blast is within samePlaceM of a place.
-func (b neighbour) isAt(place ground.Vec) bool {
-	v := b.at.Sub(place)
-	return v.Dot(v) <= num.Sq(samePlaceM)
-}
-
 // neighbourhood is a list of neighbours, sorted by time.
 type neighbourhood []neighbour
 
@@ -114,12 +108,21 @@ func (q *examination) classify(e *event.Event) neighbour {
 	return neighbour{e, onEllipsoid(e.Position), j.accord.Holder(control), fired, landed, faint}
 }
 
-// count returns the numbers of launches and of impacts at the place of a blast, without the blast itself.
-func (near neighbourhood) count(blast *event.Event) (launches, impacts int) {
+// beside returns the other blasts at the place of a blast.
+func (near neighbourhood) beside(blast *event.Event) (others neighbourhood) {
 	at := onEllipsoid(blast.Position)
 	for _, b := range near {
+		if v := b.at.Sub(at); b.Event != blast && v.Dot(v) <= num.Sq(samePlaceM) {
+			others = append(others, b)
+		}
+	}
+	return others
+}
+
+// count returns the numbers of launches and of impacts at the place of a blast, without the blast itself.
+func (near neighbourhood) count(blast *event.Event) (launches, impacts int) {
+	for _, b := range near.beside(blast) {
 		switch {
-		case b.Event == blast || !b.isAt(at):
 		case b.fired:
 			launches++
 		case b.landed:
@@ -132,10 +135,8 @@ func (near neighbourhood) count(blast *event.Event) (launches, impacts int) {
 // batteryOf returns the other blasts of the battery that fired a shot: those at its place that sound alike. A shot that
 // is never repeated from its position has no battery, because it may be a demolition near one.
 func (near neighbourhood) batteryOf(shot *event.Event) neighbourhood {
-	at := onEllipsoid(shot.Position)
-	battery := near.where(func(b neighbour) bool {
-		return b.Event != shot && b.isAt(at) &&
-			(b.ClassGuess == treaty.ClassMortar) == (shot.ClassGuess == treaty.ClassMortar)
+	battery := near.beside(shot).where(func(b neighbour) bool {
+		return (b.ClassGuess == treaty.ClassMortar) == (shot.ClassGuess == treaty.ClassMortar)
 	})
 	if !slices.ContainsFunc(battery, func(b neighbour) bool { return mayBeOneWeapon(shot, b.Event) }) {
 		return nil

@@ -184,6 +184,8 @@ func TestUnheardFireIsNoLanding(t *testing.T) {
 	single.ImpactAlongKm = 7
 	for i, fire := range [][]feed.EventSpec{
 		{farGun(10*sec, 4)}, {gun("A", 9, 40*sec, 4), farGun(75*sec, 1)}, {farGun(10*sec, 5), single},
+		{farGun(10*sec, 2), misheard(farGun(58*sec, 1), 0, 0.5)},
+		{farGun(10*sec, 2), misheard(farGun(58*sec, 1), 0, 0.9)},
 	} {
 		if _, wrong := playFire(t, nil, append(fire, demolition)...); wrong > 0 {
 			t.Errorf("case %d: %d wrong verdicts", i, wrong)
