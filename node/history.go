@@ -113,8 +113,7 @@ func (h *History) configOf(ctx context.Context, accord treaty.Hash) (cfg Config,
 	disk := h.cfg.FS
 	cfg = h.cfg
 	cfg.Dir, cfg.EvidenceCopy = disk.PathJoin(h.dir, accord.String()), ""
-	name := disk.PathJoin(cfg.Dir, "founding.cbor")
-	if f, err := disk.Open(name); err == nil {
+	if f, err := disk.Open(disk.PathJoin(cfg.Dir, replicaFounding)); err == nil {
 		cfg.Founding, _ = io.ReadAll(io.LimitReader(f, treaty.MaxFounding)) // a damaged file is fetched again
 		_ = f.Close()
 		if cfg.Net, err = treaty.VerifyFounding(cfg.Founding); err == nil && cfg.Net.Digest == accord {
@@ -133,7 +132,22 @@ func (h *History) configOf(ctx context.Context, accord treaty.Hash) (cfg Config,
 	if cfg.Net, err = treaty.VerifyFounding(cfg.Founding); err != nil {
 		return cfg, err
 	}
-	return cfg, errors.Join(disk.MkdirAll(cfg.Dir, 0o700), vfsfile.Replace(disk, cfg.Dir, name, cfg.Founding))
+	return cfg, h.createFolder(cfg.Dir, cfg.Founding)
+}
+
+const replicaFounding = "founding.cbor"
+
+// createFolder creates a replica's folder with its founding document. It syncs both folders above, because a power cut
+// could otherwise lose the whole replica.
+func (h *History) createFolder(dir string, founding []byte) error {
+	disk := h.cfg.FS
+	if err := disk.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	if err := errors.Join(vfsfile.SyncDir(disk, h.dir), vfsfile.SyncDir(disk, disk.PathDir(h.dir))); err != nil {
+		return err
+	}
+	return vfsfile.Replace(disk, dir, disk.PathJoin(dir, replicaFounding), founding)
 }
 
 // replicate serves one replica and keeps it up to date. `replaced` is the time at which the accord's successor took

@@ -26,6 +26,11 @@ func Replace(fs vfs.FS, dir, name string, b []byte) error {
 	if err := fs.Rename(tmp, name); err != nil {
 		return err
 	}
+	return SyncDir(fs, dir)
+}
+
+// SyncDir makes the names in a folder durable. A new folder survives a power cut only once its parent is synced.
+func SyncDir(fs vfs.FS, dir string) error {
 	d, err := fs.OpenDir(dir)
 	if err != nil {
 		return err
