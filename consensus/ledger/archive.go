@@ -115,11 +115,7 @@ func (a *Archive) writeFile(path string, content []byte) error {
 	}
 	for range strings.Count(path, "/") + 1 {
 		dir = a.fs.PathDir(dir)
-		d, err := a.fs.OpenDir(dir)
-		if err != nil {
-			return err
-		}
-		if err := errors.Join(d.Sync(), d.Close()); err != nil {
+		if err := vfsfile.SyncDir(a.fs, dir); err != nil {
 			return err
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/kv"
+	"truceline/internal/vfsfile"
 	"truceline/treaty"
 )
 
@@ -100,15 +101,7 @@ func (c *Copy) write(f frames) error {
 			return err
 		}
 	}
-	return c.syncDir(c.dir)
-}
-
-func (c *Copy) syncDir(name string) error {
-	dir, err := c.fs.OpenDir(name)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return vfsfile.SyncDir(c.fs, c.dir)
 }
 
 // read calls `do` with each intact key and value in the file whose range of keys begins at `from`. The slices are valid
@@ -164,7 +157,7 @@ func (c *Copy) Reconcile(ctx context.Context, db *pebble.DB) (restored int, err 
 	if err := c.fs.MkdirAll(c.dir, 0o700); err != nil {
 		return 0, err
 	}
-	if err := c.syncDir(c.root); err != nil { // a power cut would otherwise lose a new folder with all its files
+	if err := vfsfile.SyncDir(c.fs, c.root); err != nil {
 		return 0, err
 	}
 	ranges, err := c.ranges(db)

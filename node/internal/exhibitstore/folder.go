@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/vfsfile"
 	"truceline/treaty"
 )
 
@@ -99,13 +100,7 @@ func (d folder) create() error {
 	return d.sync(d.root)
 }
 
-func (d folder) sync(dir string) error {
-	f, err := d.fs.OpenDir(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
-}
+func (d folder) sync(dir string) error { return vfsfile.SyncDir(d.fs, dir) }
 
 // install moves a synced file into the folder.
 func (d folder) install(from string, hash treaty.Hash, suffix string) error {

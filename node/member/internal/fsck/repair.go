@@ -13,6 +13,7 @@ import (
 
 	"truceline/consensus/raftlog"
 	"truceline/internal/fsck"
+	"truceline/internal/vfsfile"
 	"truceline/node/evidence"
 	"truceline/node/kept"
 	"truceline/node/member/internal/database"
@@ -217,9 +218,5 @@ func (f *checker) rename(from, to string) error {
 	if err := f.cfg.FS.Rename(f.path(from), f.path(to)); err != nil {
 		return err
 	}
-	dir, err := f.cfg.FS.OpenDir(f.cfg.Dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return vfsfile.SyncDir(f.cfg.FS, f.cfg.Dir)
 }
