@@ -1,0 +1,160 @@
+package accuracy
+
+import (
+	"testing"
+	"time"
+
+	"truceline/testnet/feed"
+)
+
+// A shells the position of B's gun, and sets off a demolition elsewhere. Would catch a judge that takes B's shot for one
+// more impact there, and so has a landing to spare for the demolition.
+func TestCounterBatteryFireLeavesNoSpareLanding(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 13, OffM: 2500, Harmless: true}
+	demolition.Rounds, demolition.Every = 2, 8*sec // a single blast would get no landing in a barrage anyway
+	shelling := gun("A", 9, 40*sec, 4)
+	shelling.Every = 12 * sec
+	for _, at := range []time.Duration{30 * sec, 72 * sec} {
+		answer := gun("B", 10.1, at, 1)
+		answer.OffM, answer.ImpactOffM = 1500, 6000
+		if named, wrong := playFire(t, nil, demolition, shelling, answer); wrong > 0 || named < 3 {
+			t.Errorf("B fires after %s: %d wrong verdicts and %d rounds named, want none and at least 3", at, wrong, named)
+		}
+	}
+}
+
+// A shells a target, and some or all of its shots are not heard. Would catch a judge that takes one of their impacts
+// for the landing of A's demolition.
+func TestUnheardFireIsNoLanding(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 70 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+	}
+	single := gun("A", 7, 90*sec, 1)
+	single.ImpactAlongKm = 7
+	for i, fire := range [][]feed.EventSpec{
+		{farGun(10*sec, 4)},
+		{gun("A", 9, 40*sec, 4), farGun(75*sec, 1)},
+		{farGun(10*sec, 5), single},
+		{farGun(10*sec, 2), misheard(farGun(58*sec, 1), 0, 0.5)},
+		{farGun(10*sec, 2), misheard(farGun(58*sec, 1), 0, 0.9)},
+	} {
+		if _, wrong := playFire(t, nil, append(fire, demolition)...); wrong > 0 {
+			t.Errorf("case %d: %d wrong verdicts", i, wrong)
+		}
+	}
+}
+
+// An unheard gun shells its target again after two minutes, just after a demolition. Would catch a live search that has
+// forgotten the first impacts by the demolition's last look, and so takes the new one for a single round's landing.
+func TestLiveSearchRemembersEarlierImpacts(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	first := farGun(10*sec, 2)
+	first.Every = 6 * sec
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 200 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+	}
+	// Without new evidence the search would not be repeated.
+	quarry := feed.EventSpec{
+		Kind: feed.KindQuarry, Side: "B", At: 230 * sec, AlongKm: 4, OffM: 3000, Rounds: 5, Every: 20 * sec,
+	}
+	if _, wrong := playFire(t, nil, first, farGun(150*sec, 1), demolition, quarry); wrong > 0 {
+		t.Errorf("%d wrong verdicts", wrong)
+	}
+}
+
+// A mortar fires at the limit of hearing. Would catch a judge that ignores its launch because it cannot prove it, and
+// gives its impact to a demolition.
+func TestFaintLaunchKeepsItsLanding(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 60 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+	}
+	mortar := gun("A", 10, 55*sec, 1)
+	mortar.Kind, mortar.OffM, mortar.Charge = feed.KindMortar, 6100, 0.3
+	if _, wrong := playFire(t, nil, mortar, demolition); wrong > 0 {
+		t.Errorf("%d wrong verdicts", wrong)
+	}
+}
+
+// A's missile strikes just as B's passes overhead, so the radars cannot prove the strike. Would catch a judge that then
+// takes the blast for the landing of a demolition.
+func TestDoubtfulStrikeIsNoLanding(t *testing.T) {
+	t.Parallel()
+	const at = 10 * time.Second
+	demolition := feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: at, AlongKm: 13, OffM: 2500, Harmless: true}
+	missiles := func(s *airScene) {
+		s.Sensors.AirRadars = 40
+		s.add(feed.FlyerMissile, "A", at, 240, dive(straight(8, 9000, 2000, 300))...).Strikes = true
+		s.add(feed.FlyerMissile, "B", at, 240, straight(8, 12_500, 9000, 400)...)
+	}
+	if _, wrong := playFire(t, missiles, demolition); wrong > 0 {
+		t.Errorf("%d wrong verdicts", wrong)
+	}
+}
+
+// A demolition sounds like a gun, and a mortar beside it opens fire a little later. Would catch a judge that takes both
+// for one weapon, and gives the demolition one of the mortar's landings.
+func TestDemolitionIsNoRoundOfMortarBesideIt(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 9.05, OffM: 1500, Harmless: true,
+	}
+	mortar := gun("A", 9, 50*sec, 5)
+	mortar.Kind, mortar.OffM, mortar.Every = feed.KindMortar, 1500, 12*sec
+	if named, wrong := playFire(t, nil, demolition, mortar); wrong > 0 || named < 4 {
+		t.Errorf("%d wrong verdicts and %d rounds named, want none and at least 4", wrong, named)
+	}
+}
+
+// Two mortars shell two targets, and the second begins almost two minutes after a demolition. Would catch a judge that
+// gives the second mortar's launches to the first target, and one of its impacts to the demolition.
+func TestSecondBarrageKeepsItsLandings(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 4, OffM: 2500, Harmless: true,
+	}
+	first := gun("A", 9, 60*sec, 10)
+	first.Kind, first.OffM, first.Every = feed.KindMortar, 3000, 7*sec
+	second := gun("A", 12, 84*sec, 3)
+	second.Kind, second.OffM, second.Every, second.ImpactAlongKm = feed.KindMortar, 3500, 8*sec, 14
+	if _, wrong := playFire(t, nil, demolition, first, second); wrong > 0 {
+		t.Errorf("%d wrong verdicts", wrong)
+	}
+}
+
+// A gun opens fire 350 m from a demolition, and both are located far more precisely. Would catch a judge that takes
+// the demolition for the gun's first round.
+func TestDemolitionIsNoRoundOfGunNearby(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 9.35, OffM: 2800, Harmless: true,
+	}
+	if named, wrong := playFire(t, nil, demolition, gun("A", 9, 40*sec, 4)); wrong > 0 || named < 4 {
+		t.Errorf("%d wrong verdicts and %d rounds named, want none and 4", wrong, named)
+	}
+}
+
+// Guns fire one round each, 300 m from a demolition. Would catch a judge that takes the demolition for one more gun of
+// the salvo, although no landing remains for it.
+func TestDemolitionIsNoRoundOfSalvo(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	fire := []feed.EventSpec{
+		{Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 8.7, OffM: 2800, Harmless: true},
+		gun("A", 9, 14*sec, 1), gun("A", 9.15, 16*sec, 1), gun("A", 9.3, 19*sec, 1),
+	}
+	for _, guns := range []int{1, 3} {
+		if _, wrong := playFire(t, nil, fire[:1+guns]...); wrong > 0 {
+			t.Errorf("%d guns: %d wrong verdicts", guns, wrong)
+		}
+	}
+}
