@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/kv"
+	"truceline/internal/vfsfile"
 	"truceline/treaty"
 )
 
@@ -119,7 +120,7 @@ func FuzzCopy(f *testing.F) {
 func TestCopySurvivesAPowerCut(t *testing.T) {
 	w, second := newWorld(t), vfs.NewCrashableMem()
 	c := w.withCopy(second)
-	must(0, c.syncDir("")) // the operator has made the root long ago
+	must(0, vfsfile.SyncDir(c.fs, "")) // the operator has made the root long ago
 	w.citeNew()
 	w.catchUp()
 	if files, err := second.CrashClone(vfs.CrashCloneCfg{}).List(c.dir); len(files) == 0 {
