@@ -122,6 +122,7 @@ func (r *Run) rehearse(t *testing.T) {
 	stopSensors()
 	h.audit(t.Context())
 	last := h.usageSince(idle)
+	last.Running = lastingGoroutines() // the first measurement cannot wait, because the plot follows it
 	h.say("a machine holds %s; at first it held %s", last, first)
 	h.checker.ExpectBounded(first, last)
 	h.blackOut(t.Context())

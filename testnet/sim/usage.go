@@ -71,6 +71,21 @@ func goroutinesByFunction() map[string]int {
 	return counts
 }
 
+// lastingGoroutines counts the goroutines by function twice, and returns the lower counts. A leak shows in both samples,
+// whereas the requests of a periodic poll show in one at most.
+func lastingGoroutines() map[string]int {
+	const gap = 1500 * time.Millisecond // longer than a request, and out of phase with periods of whole seconds
+	synctest.Wait()
+	counts := goroutinesByFunction()
+	time.Sleep(gap)
+	synctest.Wait()
+	later := goroutinesByFunction()
+	for function, n := range counts {
+		counts[function] = min(n, later[function])
+	}
+	return counts
+}
+
 // usageSince returns the growth in goroutines and heap since the given measurement, divided by the number of members of
 // the accord in force.
 func (h *rehearsal) usageSince(idle promise.Usage) promise.Usage {
