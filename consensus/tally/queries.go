@@ -161,6 +161,16 @@ func (s *State) Incidents() []IncidentView {
 	return vs
 }
 
+// IncidentDeadline returns the earliest deadline of the incidents that have no verdict yet, or zero.
+func (s *State) IncidentDeadline() treaty.Time {
+	for _, c := range s.open {
+		if !c.decided() {
+			return c.Deadline
+		}
+	}
+	return 0
+}
+
 // Kept returns all incidents within the horizon, in ledger order.
 func (s *State) Kept() []IncidentView {
 	var vs []IncidentView

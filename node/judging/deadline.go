@@ -5,13 +5,16 @@ import (
 	"truceline/treaty"
 )
 
-// deadlineOverdue reports whether a consultation's deadline has passed on this node's clock but not in ledger time. The
-// node then seals every window, to advance ledger time. Otherwise a quiet network would seal only once per heartbeat
-// (the longest time between two seals), and a government's late answer would meanwhile count as timely. The function
-// returns false again one heartbeat after the deadline, since more seals would not help.
-func (p *Pipeline) deadlineOverdue() bool {
-	var deadline treaty.Time
-	p.cfg.Tally(func(s *tally.State) { deadline = s.AnswerDeadline() })
+// deadlineOverdue reports whether the deadline of a consultation or an incident has passed on this node's clock but not
+// in ledger time. The node then seals every window, to advance ledger time. Otherwise a quiet network would seal only
+// once per heartbeat (the longest time between two seals). Meanwhile a government's late answer would count as timely,
+// and an incident with a split vote could not be amended. The function returns false again one heartbeat after the
+// deadline, since more seals would not help.
+func (p *Pipeline) deadlineOverdue() (yes bool) {
 	now := p.cfg.Clock()
-	return deadline != 0 && now >= deadline && now < deadline.Add(p.cfg.Net.Accord.Policy.Heartbeat())
+	overdue := func(deadline treaty.Time) bool {
+		return deadline != 0 && now >= deadline && now < deadline.Add(p.cfg.Net.Accord.Policy.Heartbeat())
+	}
+	p.cfg.Tally(func(s *tally.State) { yes = overdue(s.AnswerDeadline()) || overdue(s.IncidentDeadline()) })
+	return yes
 }
