@@ -72,7 +72,8 @@ func TestIncidentsExpireOnQuietNetwork(t *testing.T) {
 				w.SubmitFinal(k, "All is quiet.", time.Minute)
 			}
 			in := &treaty.Incident{
-				Time: w.now(), Class: treaty.ClassUndetermined, Cites: treaty.NewCites([]treaty.Ref{{Seal: seal, Index: i}}),
+				Time: w.now(), Class: treaty.ClassUndetermined,
+				Cites: treaty.NewCites([]treaty.Ref{{Seal: seal, Index: i}}),
 			}
 			if _, err := w.seats[0].node.SubmitFinal(t.Context(), in); err != nil {
 				t.Fatal(err)

@@ -71,8 +71,8 @@ func goroutinesByFunction() map[string]int {
 	return counts
 }
 
-// lastingGoroutines counts the goroutines by function twice, and returns the lower counts. A leak shows in both samples,
-// whereas the requests of a periodic poll show in one at most.
+// lastingGoroutines counts the goroutines by function twice, and returns the lower counts. A leak shows in both
+// samples, whereas the requests of a periodic poll show in one at most.
 func lastingGoroutines() map[string]int {
 	const gap = 1500 * time.Millisecond // longer than a request, and out of phase with periods of whole seconds
 	synctest.Wait()
