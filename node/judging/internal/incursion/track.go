@@ -1,7 +1,6 @@
 package incursion
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -23,15 +22,9 @@ const (
 	maxTracks = 256
 	// confirmPlots is the number of plots from which a track counts.
 	confirmPlots = 3
-	// A plot can continue a track if its squared distance from the prediction is below gateChi2 variances.
-	gateChi2 = 12
 	// A new track takes its first velocity from a confirmed track within companionM. In a dense column the plot nearest
 	// to a vehicle's last position is often the next vehicle's.
 	companionM = 300
-	// Among evenly spaced vehicles, a new track fits a neighbour's next plot as well as its own. It would then slide
-	// along the formation, and half of the vehicles would cross uncounted. So a new track's step along the line has
-	// this additional weight. Neither direction of crossing is preferred, nor movement to rest.
-	sidewaysWeight = 3
 	// topSpeedMps is the speed above which a supposed vehicle is taken to be a drone.
 	topSpeedMps = 28
 	// minVarianceM2 allows for the size of an object.
@@ -77,7 +70,7 @@ func (t *track) lost(now treaty.Time) bool {
 
 // predict returns the position and the covariance at a later time.
 func (t *track) predict(now treaty.Time) (at ground.Vec, pp, pv, vv float64) {
-	dt, agility := now.Sub(t.last.time).Seconds(), 1.0 // m²/s³
+	dt, agility := now.Sub(t.last.time).Seconds(), 0.6 // m²/s³
 	if t.walks() {
 		agility = 0.05
 	}
@@ -86,11 +79,15 @@ func (t *track) predict(now treaty.Time) (at ground.Vec, pp, pv, vv float64) {
 	return advance(t.at, t.velocity, dt), pp, t.pv + num.Mul(dt, t.vv+float64(noise/2)), t.vv + noise
 }
 
-func (t *track) update(p *Plot) {
+// update adds a plot to the track. The more the track's candidate plots disagree, the less its covariance shrinks.
+func (t *track) update(p *Plot, in *innovation) {
 	at, pp, pv, vv := t.predict(p.time)
-	total, miss := pp+p.varianceM2+minVarianceM2, p.at.Sub(at)
+	miss, spreadM2 := in.moments()
+	total := pp + p.varianceM2 + minVarianceM2
 	t.at, t.velocity = advance(at, miss, pp/total), advance(t.velocity, miss, pv/total)
-	t.pp, t.pv, t.vv = pp-num.Sq(pp)/total, pv-num.Mul(pp, pv)/total, vv-num.Sq(pv)/total
+	shrink := (1 - spreadM2/total) / total
+	t.pp, t.vv = pp-num.Mul(shrink, num.Sq(pp)), vv-num.Mul(shrink, num.Sq(pv))
+	t.pv = pv - num.Mul(shrink, num.Mul(pp, pv))
 	t.note(p)
 }
 
@@ -126,22 +123,10 @@ func (k *tracker) follow(plots []Plot, moved func(*track)) {
 	}
 }
 
-// scan assigns the plots of one scan to the tracks, the likeliest pairs first.
+// scan continues the tracks with the plots of one scan, and starts a track from each plot that is left.
 func (k *tracker) scan(plots []Plot, moved func(*track)) {
 	k.tracks = slices.DeleteFunc(k.tracks, func(t *track) bool { return t.lost(plots[0].time) })
-	type pair struct {
-		track, plot int
-		cost        float64
-	}
-	var pairs []pair
-	for i, t := range k.tracks {
-		for j := range plots {
-			if cost, ok := t.cost(&plots[j]); ok {
-				pairs = append(pairs, pair{i, j, cost})
-			}
-		}
-	}
-	slices.SortStableFunc(pairs, func(a, b pair) int { return cmp.Compare(a.cost, b.cost) })
+	pairs, innovations := associate(k.tracks, plots)
 	continued, used := make([]bool, len(k.tracks)), make([]bool, len(plots))
 	for _, p := range pairs {
 		if continued[p.track] || used[p.plot] {
@@ -149,7 +134,7 @@ func (k *tracker) scan(plots []Plot, moved func(*track)) {
 		}
 		continued[p.track], used[p.plot] = true, true
 		t := k.tracks[p.track]
-		t.update(&plots[p.plot])
+		t.update(&plots[p.plot], &innovations[p.track])
 		if t.plots >= confirmPlots {
 			moved(t)
 		}
@@ -161,34 +146,14 @@ func (k *tracker) scan(plots []Plot, moved func(*track)) {
 	}
 }
 
-// cost returns twice the negative log likelihood that a plot continues the track. ok is false if it cannot.
-func (t *track) cost(p *Plot) (cost float64, ok bool) {
-	if p.time <= t.last.time {
-		return 0, false
-	}
-	at, pp, _, _ := t.predict(p.time)
-	total := pp + p.varianceM2 + minVarianceM2
-	chi2 := squaredDistance(at, p.at) / total
-	switch {
-	case p.track != "" && p.track == t.last.track: // the sensor's own tracker has seen more plots
-		return chi2 - 4*gateChi2, chi2 <= 4*gateChi2
-	case chi2 > gateChi2:
-		return 0, false
-	}
-	if step := p.at.Sub(t.at); t.plots < confirmPlots && t.across != (ground.Vec{}) {
-		chi2 += num.Mul(sidewaysWeight, step.Dot(step)-num.Sq(step.Dot(t.across))) / total
-	}
-	return chi2 + num.Mul(2, num.Log(total)), true
-}
-
 // repeats reports whether p shows a track's object again within one scan, as video does.
 func (p *Plot) repeats(t *track) bool {
 	dt := p.time.Sub(t.last.time)
 	if p.track != t.last.track || dt.Abs() >= scanLength {
 		return false
 	}
-	_, fits := t.cost(p)
-	return p.at == t.last.at || dt > 0 && fits
+	odds, _ := t.odds(p)
+	return p.at == t.last.at || odds > 0
 }
 
 func (k *tracker) start(p *Plot) {

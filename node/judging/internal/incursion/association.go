@@ -1,0 +1,120 @@
+package incursion
+
+import (
+	"cmp"
+	"slices"
+
+	"truceline/attribution/ground"
+	"truceline/attribution/num"
+)
+
+// In a dense formation several plots fit each track. A track that trusts the nearest one acquires a false velocity, and
+// then hops from vehicle to vehicle: a column crosses uncounted, or a standing queue seems to move. So the tracker uses
+// joint probabilistic data association, in which a track follows the weighted mean of its candidate plots.
+
+const (
+	// A plot can continue a track if its squared distance from the prediction is below gateChi2 variances.
+	gateChi2 = 12
+	// evenOddsM2 is the variance of a prediction at which a plot on it is as likely to be a new object.
+	evenOddsM2 = 4.5e5
+	// A track's chi² falls by idleCredit for each second without a plot. Otherwise its neighbours take all plots until
+	// it is lost, and its vehicle gets a new track beyond a gate.
+	idleCredit = 0.3
+	// An evenly spaced echelon that crosses the line looks like one that slides along it, except at its ends. So steps
+	// along the line add to chi², and steps across it do not. A new track pays sidewaysWeight for each variance. Every
+	// track pays up to sidewaysChi2, and half of that for a step of sidewaysM. A higher bound loses oblique columns.
+	sidewaysWeight, sidewaysChi2, sidewaysM = 3, 1, 40
+	// beliefRounds is the number of iterations of belief propagation.
+	beliefRounds = 15
+)
+
+// pair is a track and one of its candidate plots, both by index.
+type pair struct {
+	track, plot int
+	miss        ground.Vec // from the prediction to the plot
+	// `odds` ignores the other pairs, and `probability` allows for them.
+	odds, probability float64
+}
+
+// innovation holds the weighted sums of a track's misses and of their squares.
+type innovation struct {
+	weight, squares float64
+	misses          ground.Vec
+}
+
+// moments returns the mean miss, and the variance of the misses along one horizontal axis.
+func (in *innovation) moments() (mean ground.Vec, varianceM2 float64) {
+	mean = advance(mean, in.misses, 1/in.weight)
+	return mean, num.Mul(0.5, in.squares/in.weight-mean.Dot(mean))
+}
+
+// associate returns all possible pairs, the likeliest first, and the innovation of each track.
+func associate(tracks []*track, plots []Plot) (pairs []pair, innovations []innovation) {
+	for i, t := range tracks {
+		for j := range plots {
+			if odds, miss := t.odds(&plots[j]); odds > 0 {
+				pairs = append(pairs, pair{track: i, plot: j, miss: miss, odds: odds})
+			}
+		}
+	}
+	setProbabilities(pairs, len(tracks), len(plots))
+	innovations = make([]innovation, len(tracks))
+	for _, p := range pairs {
+		in := &innovations[p.track]
+		in.weight += p.probability
+		in.misses = advance(in.misses, p.miss, p.probability)
+		in.squares += num.Mul(p.probability, p.miss.Dot(p.miss))
+	}
+	slices.SortStableFunc(pairs, func(a, b pair) int { return cmp.Compare(b.probability, a.probability) })
+	return pairs, innovations
+}
+
+// odds returns how much likelier a plot continues the track than starts a new one, or 0 if it cannot continue it.
+func (t *track) odds(p *Plot) (odds float64, miss ground.Vec) {
+	if p.time <= t.last.time {
+		return 0, miss
+	}
+	at, pp, _, _ := t.predict(p.time)
+	miss, total := p.at.Sub(at), pp+p.varianceM2+minVarianceM2
+	chi2 := miss.Dot(miss) / total
+	switch {
+	case p.track != "" && p.track == t.last.track && chi2 <= 4*gateChi2: // the sensor's own tracker has seen more plots
+		return num.Mul(evenOddsM2, num.Exp(num.Mul(-0.5, chi2-4*gateChi2))), miss
+	case chi2 > gateChi2:
+		return 0, miss
+	}
+	if step := p.at.Sub(t.at); t.across != (ground.Vec{}) {
+		sideways := step.Dot(step) - num.Sq(step.Dot(t.across))
+		chi2 += num.Mul(sidewaysChi2, sideways) / (step.Dot(step) + sidewaysM*sidewaysM)
+		if t.plots < confirmPlots {
+			chi2 += min(num.Mul(sidewaysWeight, sideways)/total, 4*gateChi2) // the bound prevents underflow
+		}
+	}
+	chi2 -= num.Mul(idleCredit, p.time.Sub(t.last.time).Seconds())
+	return num.Mul(evenOddsM2/total, num.Exp(num.Mul(-0.5, chi2))), miss
+}
+
+// setProbabilities approximates the probability of each pair, given that no track or plot is used twice. It uses belief
+// propagation (Williams and Lau, "Approximate evaluation of marginal association probabilities with belief
+// propagation", 2014), since the exact sum has exponentially many terms.
+func setProbabilities(pairs []pair, tracks, plots int) {
+	// A pair's claim is its odds, discounted by the track's other offers. Its offer is its odds, discounted by the
+	// other claims to the plot.
+	claims, offers := make([]float64, len(pairs)), make([]float64, len(pairs))
+	claimed, offered := make([]float64, plots), make([]float64, tracks)
+	for range beliefRounds {
+		clear(offered)
+		for i, p := range pairs {
+			offers[i] = p.odds / (claimed[p.plot] - claims[i] + 1)
+			offered[p.track] += offers[i]
+		}
+		clear(claimed)
+		for i, p := range pairs {
+			claims[i] = p.odds / (offered[p.track] - offers[i] + 1)
+			claimed[p.plot] += claims[i]
+		}
+	}
+	for i, p := range pairs {
+		pairs[i].probability = claims[i] / (claimed[p.plot] + 1)
+	}
+}
