@@ -15,6 +15,8 @@ import (
 const (
 	// A plot can continue a track if its squared distance from the prediction is below gateChi2 variances.
 	gateChi2 = 12
+	// numberedChi2 replaces gateChi2 for plots with the same track number. The sensor's own tracker has seen more.
+	numberedChi2 = 4 * gateChi2
 	// evenOddsM2 is the variance of a prediction at which a plot on it is as likely to be a new object.
 	evenOddsM2 = 4.5e5
 	// A track's chi² falls by idleCredit for each second without a plot. Otherwise its neighbours take all plots until
@@ -78,8 +80,8 @@ func (t *track) odds(p *Plot) (odds float64, miss ground.Vec) {
 	miss, total := p.at.Sub(at), pp+p.varianceM2+minVarianceM2
 	chi2 := miss.Dot(miss) / total
 	switch {
-	case p.track != "" && p.track == t.last.track && chi2 <= 4*gateChi2: // the sensor's own tracker has seen more plots
-		return num.Mul(evenOddsM2, num.Exp(num.Mul(-0.5, chi2-4*gateChi2))), miss
+	case p.track != "" && p.track == t.last.track && chi2 <= numberedChi2:
+		return num.Mul(evenOddsM2, num.Exp(num.Mul(-0.5, chi2-numberedChi2))), miss
 	case chi2 > gateChi2:
 		return 0, miss
 	}

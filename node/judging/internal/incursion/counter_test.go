@@ -184,3 +184,25 @@ func TestEchelon(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a track for each frame, which makes a column of a few cars. Also catches neighbours that are taken for
+// repetitions because a radar's beam reaches them later.
+func TestReportingRates(t *testing.T) {
+	for name, change := range map[string]func(*group){
+		"two frames a second": func(g *group) { g.scan = 0.5 },
+		"video":               func(g *group) { g.scan = 0.04 },
+		"numbered video":      func(g *group) { g.scan, g.numbered = 0.04, true },
+		"staring radar":       func(g *group) { g.scan, g.sensor = 0.1, treaty.ModalityRadar },
+		"rotating radar": func(g *group) {
+			g.spacing, g.stagger, g.sweep, g.sensor = 1, 22, 20*time.Millisecond, treaty.ModalityRadar
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(nil)
+			s.backlog = true // a node's update holds many frames
+			s.move(cars(6, -400, 400).with(change))
+			s.update()
+			s.expect(t, "B 6/0/0 250m 5km")
+		})
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"time"
 
@@ -28,6 +29,9 @@ type group struct {
 	stagger float64
 	// scan is the time between two scans in seconds; 0 means 2.
 	scan float64
+	// A sensor reports each object `sweep` later than the one before, and with a track number if `numbered` is true.
+	sweep    time.Duration
+	numbered bool
 	// These default to a vehicle's or a walker's pace, five nations, and cameras.
 	speed, spacing float64
 	nations        int
@@ -84,7 +88,7 @@ func (s *scene) move(groups ...group) {
 		g.setDefaults()
 		length := math.Abs(g.to - g.from)
 		for head := 0.0; head < length+float64(g.n)*g.spacing; head += g.scan * g.speed {
-			s.wait(time.Duration(g.scan) * time.Second)
+			s.wait(time.Duration(g.scan * float64(time.Second)))
 			for _, nation := range s.net.Nations()[:g.nations] {
 				b := &treaty.Batch{Nation: nation, Window: treaty.WindowOf(s.now, 2*time.Second)}
 				for i := range g.n {
@@ -93,7 +97,7 @@ func (s *scene) move(groups ...group) {
 					if way >= 0 && way <= length && !g.hidden(north) && s.rng.IntN(10) > 0 {
 						east := g.east + float64(i)*g.stagger
 						at := frame.Position(ground.Vec{east + 6*s.rng.NormFloat64(), north + 6*s.rng.NormFloat64()})
-						b.Detections = append(b.Detections, g.detection(s.now, at))
+						b.Detections = append(b.Detections, g.detection(i, s.now, at))
 					}
 				}
 				s.queue.Add(s.net.Accord, treaty.HashOf(fmt.Append(nil, nation, b.Window)), b)
@@ -118,11 +122,16 @@ func (g *group) setDefaults() {
 	}
 }
 
-func (g *group) detection(t treaty.Time, at treaty.Position) treaty.Detection {
-	return treaty.Detection{
+func (g *group) detection(object int, t treaty.Time, at treaty.Position) treaty.Detection {
+	t = t.Add(time.Duration(object) * g.sweep)
+	d := treaty.Detection{
 		Sensor: "mast", Modality: g.sensor, Mode: treaty.ModeReal, Class: g.class, Time: treaty.TimeQuantity{Value: t},
 		Location: &treaty.Location{Position: at, Covariance: treaty.Covariance{EE: 36e6, NN: 36e6}},
 	}
+	if g.numbered {
+		d.SetTrack(strconv.Itoa(object))
+	}
+	return d
 }
 
 func (s *scene) update() {

@@ -11,11 +11,14 @@ import (
 )
 
 // The tracker of package sight ends a track rather than confuse two objects, and starts afresh in every search. A count
-// needs the opposite: it does not matter which vehicle of a column is which, but every plot must be used exactly once.
+// needs the opposite: it does not matter which vehicle of a column is which, but each must have exactly one track.
 
 const (
 	// scanLength is the period within which a sensor's plots are different objects, or repetitions.
 	scanLength = 900 * time.Millisecond
+	// Plots that are closer in time than this belong to one frame, or to one pass of a radar's beam, and so to
+	// different objects.
+	frameRevisit, beamRevisit = 15 * time.Millisecond, 90 * time.Millisecond
 	// A track ends after this long without a plot.
 	vehicleLost, walkerLost = 20 * time.Second, 45 * time.Second
 	// maxTracks bounds a sensor's open tracks. Further objects are not counted.
@@ -118,7 +121,7 @@ func (k *tracker) follow(plots []Plot, moved func(*track)) {
 		for n < min(len(plots), maxTracks) && plots[n].time.Sub(plots[0].time) < scanLength {
 			n++
 		}
-		k.scan(plots[:n], moved)
+		k.scan(distinct(plots[:n]), moved)
 		plots = plots[n:]
 	}
 }
@@ -140,20 +143,39 @@ func (k *tracker) scan(plots []Plot, moved func(*track)) {
 		}
 	}
 	for j := range plots {
-		if !used[j] && len(k.tracks) < maxTracks && !slices.ContainsFunc(k.tracks, plots[j].repeats) {
+		if !used[j] && len(k.tracks) < maxTracks {
 			k.start(&plots[j])
 		}
 	}
 }
 
-// repeats reports whether p shows a track's object again within one scan, as video does.
-func (p *Plot) repeats(t *track) bool {
-	dt := p.time.Sub(t.last.time)
-	if p.track != t.last.track || dt.Abs() >= scanLength {
+// distinct returns the first plot of each object in a scan. A further one would start and feed a second track.
+func distinct(plots []Plot) (first []Plot) {
+	for i := range plots {
+		earlier := 0
+		for earlier < i && !plots[i].repeats(&plots[earlier]) {
+			earlier++
+		}
+		if earlier == i {
+			first = append(first, plots[i])
+		}
+	}
+	return first
+}
+
+// repeats reports whether p shows the object of an earlier plot of its scan again, as video does.
+func (p *Plot) repeats(earlier *Plot) bool {
+	dt, revisit, chi2 := p.time.Sub(earlier.time), frameRevisit, float64(gateChi2)
+	if p.track != "" {
+		chi2 = numberedChi2
+	} else if p.sensor.modality == treaty.ModalityRadar {
+		revisit = beamRevisit
+	}
+	if p.track != earlier.track || dt < revisit && p.at != earlier.at {
 		return false
 	}
-	odds, _ := t.odds(p)
-	return p.at == t.last.at || odds > 0
+	errorM := math.Sqrt(num.Mul(chi2, p.varianceM2+earlier.varianceM2+minVarianceM2))
+	return within(p.at, earlier.at, errorM+num.Mul(topSpeedMps, dt.Seconds()))
 }
 
 func (k *tracker) start(p *Plot) {
