@@ -22,10 +22,11 @@ const (
 	// A track's chi² falls by idleCredit for each second without a plot. Otherwise its neighbours take all plots until
 	// it is lost, and its vehicle gets a new track beyond a gate.
 	idleCredit = 0.3
-	// An evenly spaced echelon that crosses the line looks like one that slides along it, except at its ends. So steps
-	// along the line add to chi², and steps across it do not. A new track pays sidewaysWeight for each variance. Every
-	// track pays up to sidewaysChi2, and half of that for a step of sidewaysM. A higher bound loses oblique columns.
-	sidewaysWeight, sidewaysChi2, sidewaysM = 3, 1, 40
+	// Among evenly spaced vehicles, a new track fits a neighbour's next plot as well as its own. It would then slide
+	// along the formation, and half of the vehicles would cross uncounted. So a new track's step along the line has
+	// this additional weight. Neither direction of crossing is preferred, nor movement to rest. A weight for confirmed
+	// tracks would lose oblique columns.
+	sidewaysWeight = 3
 	// beliefRounds is the number of iterations of belief propagation.
 	beliefRounds = 15
 )
@@ -85,12 +86,9 @@ func (t *track) odds(p *Plot) (odds float64, miss ground.Vec) {
 	case chi2 > gateChi2:
 		return 0, miss
 	}
-	if step := p.at.Sub(t.at); t.across != (ground.Vec{}) {
-		sideways := step.Dot(step) - num.Sq(step.Dot(t.across))
-		chi2 += num.Mul(sidewaysChi2, sideways) / (step.Dot(step) + sidewaysM*sidewaysM)
-		if t.plots < confirmPlots {
-			chi2 += min(num.Mul(sidewaysWeight, sideways)/total, 4*gateChi2) // the bound prevents underflow
-		}
+	if step := p.at.Sub(t.at); t.plots < confirmPlots && t.across != (ground.Vec{}) {
+		const most = 48 // keeps the probabilities from underflowing
+		chi2 += min(num.Mul(sidewaysWeight, step.Dot(step)-num.Sq(step.Dot(t.across)))/total, most)
 	}
 	chi2 -= num.Mul(idleCredit, p.time.Sub(t.last.time).Seconds())
 	return num.Mul(evenOddsM2/total, num.Exp(num.Mul(-0.5, chi2))), miss
