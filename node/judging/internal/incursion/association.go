@@ -34,20 +34,20 @@ const (
 // pair is a track and one of its candidate plots, both by index.
 type pair struct {
 	track, plot int
-	miss        ground.Vec // from the prediction to the plot
+	residual    ground.Vec // from the prediction to the plot
 	// `odds` ignores the other pairs, and `probability` allows for them.
 	odds, probability float64
 }
 
-// innovation holds the weighted sums of a track's misses and of their squares.
+// innovation holds the weighted sums of a track's residuals and of their squares.
 type innovation struct {
 	weight, squares float64
-	misses          ground.Vec
+	residuals       ground.Vec
 }
 
-// moments returns the mean miss, and the variance of the misses along one horizontal axis.
+// moments returns the mean residual, and the variance of the residuals along one horizontal axis.
 func (in *innovation) moments() (mean ground.Vec, varianceM2 float64) {
-	mean = advance(mean, in.misses, 1/in.weight)
+	mean = advance(mean, in.residuals, 1/in.weight)
 	return mean, num.Mul(0.5, in.squares/in.weight-mean.Dot(mean))
 }
 
@@ -55,8 +55,8 @@ func (in *innovation) moments() (mean ground.Vec, varianceM2 float64) {
 func associate(tracks []*track, plots []Plot) (pairs []pair, innovations []innovation) {
 	for i, t := range tracks {
 		for j := range plots {
-			if odds, miss := t.odds(&plots[j]); odds > 0 {
-				pairs = append(pairs, pair{track: i, plot: j, miss: miss, odds: odds})
+			if odds, residual := t.odds(&plots[j]); odds > 0 {
+				pairs = append(pairs, pair{track: i, plot: j, residual: residual, odds: odds})
 			}
 		}
 	}
@@ -65,33 +65,33 @@ func associate(tracks []*track, plots []Plot) (pairs []pair, innovations []innov
 	for _, p := range pairs {
 		in := &innovations[p.track]
 		in.weight += p.probability
-		in.misses = advance(in.misses, p.miss, p.probability)
-		in.squares += num.Mul(p.probability, p.miss.Dot(p.miss))
+		in.residuals = advance(in.residuals, p.residual, p.probability)
+		in.squares += num.Mul(p.probability, p.residual.Dot(p.residual))
 	}
 	slices.SortStableFunc(pairs, func(a, b pair) int { return cmp.Compare(b.probability, a.probability) })
 	return pairs, innovations
 }
 
 // odds returns how much likelier a plot continues the track than starts a new one, or 0 if it cannot continue it.
-func (t *track) odds(p *Plot) (odds float64, miss ground.Vec) {
+func (t *track) odds(p *Plot) (odds float64, residual ground.Vec) {
 	if p.time <= t.last.time {
-		return 0, miss
+		return 0, residual
 	}
 	at, pp, _, _ := t.predict(p.time)
-	miss, total := p.at.Sub(at), pp+p.varianceM2+minVarianceM2
-	chi2 := miss.Dot(miss) / total
+	residual, total := p.at.Sub(at), pp+p.varianceM2+minVarianceM2
+	chi2 := residual.Dot(residual) / total
 	switch {
 	case p.track != "" && p.track == t.last.track && chi2 <= numberedChi2:
-		return num.Mul(evenOddsM2, num.Exp(num.Mul(-0.5, chi2-numberedChi2))), miss
+		return num.Mul(evenOddsM2, num.Exp(num.Mul(-0.5, chi2-numberedChi2))), residual
 	case chi2 > gateChi2:
-		return 0, miss
+		return 0, residual
 	}
 	if step := p.at.Sub(t.at); t.plots < confirmPlots && t.across != (ground.Vec{}) {
-		const most = 48 // keeps the probabilities from underflowing
-		chi2 += min(num.Mul(sidewaysWeight, step.Dot(step)-num.Sq(step.Dot(t.across)))/total, most)
+		const maxPenalty = 48 // keeps the probabilities from underflowing
+		chi2 += min(num.Mul(sidewaysWeight, step.Dot(step)-num.Sq(step.Dot(t.across)))/total, maxPenalty)
 	}
 	chi2 -= num.Mul(idleCredit, p.time.Sub(t.last.time).Seconds())
-	return num.Mul(evenOddsM2/total, num.Exp(num.Mul(-0.5, chi2))), miss
+	return num.Mul(evenOddsM2/total, num.Exp(num.Mul(-0.5, chi2))), residual
 }
 
 // setProbabilities approximates the probability of each pair, given that no track or plot is used twice. It uses belief

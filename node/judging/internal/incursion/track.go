@@ -85,9 +85,9 @@ func (t *track) predict(now treaty.Time) (at ground.Vec, pp, pv, vv float64) {
 // update adds a plot to the track. The more the track's candidate plots disagree, the less its covariance shrinks.
 func (t *track) update(p *Plot, in *innovation) {
 	at, pp, pv, vv := t.predict(p.time)
-	miss, spreadM2 := in.moments()
+	residual, spreadM2 := in.moments()
 	total := pp + p.varianceM2 + minVarianceM2
-	t.at, t.velocity = advance(at, miss, pp/total), advance(t.velocity, miss, pv/total)
+	t.at, t.velocity = advance(at, residual, pp/total), advance(t.velocity, residual, pv/total)
 	shrink := (1 - spreadM2/total) / total
 	t.pp, t.vv = pp-num.Mul(shrink, num.Sq(pp)), vv-num.Mul(shrink, num.Sq(pv))
 	t.pv = pv - num.Mul(shrink, num.Mul(pp, pv))
