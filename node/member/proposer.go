@@ -54,8 +54,15 @@ const reconnectWait = 5 * time.Second
 // would move ledger time past the seals that the missing nations have yet to deliver.
 func (pr *proposer) awaitsReconnection(cutAt time.Time) bool {
 	policy := &pr.net.Accord.Policy
-	return !policy.SealsReportWait() && time.Since(cutAt) < min(reconnectWait, pr.complain/2) &&
-		pr.backlogAge() >= policy.SealWait()/2
+	if policy.SealsReportWait() || time.Since(cutAt) >= min(reconnectWait, pr.complain/2) {
+		return false
+	}
+	outage := pr.backlogAge()
+	// A node that has restarted did not see the backlog grow, but ledger time shows when finality stopped.
+	if final := pr.ledger.FinalLedgerTime(); final > 0 {
+		outage = max(outage, pr.clock.Now().Sub(final))
+	}
+	return outage >= policy.SealWait()/2
 }
 
 // run batches the pool's records into Raft entries while this node is the leader. It pauses while too many ledger
@@ -74,7 +81,7 @@ func (pr *proposer) run(ctx context.Context) error {
 	// backOff is set after Raft refuses a proposal. The loop then waits for the next tick, or for the outcome of an
 	// earlier proposal.
 	backOff := false
-	var cutAt time.Time                             // when this node last lacked a quorum of connections
+	cutAt := time.Now()                             // when this node last lacked a quorum of connections
 	check := time.NewTicker(250 * time.Millisecond) // leadership may change while no record arrives
 	defer check.Stop()
 	for {

@@ -272,6 +272,26 @@ func TestOutageWithFewWitnesses(t *testing.T) {
 	})
 }
 
+// All nodes restart at the end of an outage, and one witness takes 2 s longer. Under rules 3 only the leader's wait
+// keeps its seals timely. Would catch a leader that skips the wait because it has not seen the backlog grow.
+func TestRestartedLeaderAwaitsWitness(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	fewWitnesses{
+		rules: 3, guns: []time.Duration{30 * time.Second}, within: time.Minute,
+		disturb: func(w *World) {
+			last := len(w.seats) - 1
+			w.cutAll()
+			time.Sleep(150 * time.Second)
+			w.Stop(all(len(w.seats))...)
+			w.Heal()
+			w.Start(all(last)...)
+			time.Sleep(2 * time.Second)
+			w.Start(last)
+		},
+	}.play(t)
+}
+
 // One of the three witnesses is stopped or cut off for five minutes while the others continue. Would catch its evidence
 // counting as independent although it could have been copied, and a node that cannot explain the verdict.
 func TestWitnessLateAlone(t *testing.T) {
