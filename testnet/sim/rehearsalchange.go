@@ -1,10 +1,14 @@
 package sim
 
 import (
+	"encoding/json"
+	"net/http"
 	"slices"
 	"sync"
+	"time"
 
 	"truceline/testnet/sim/internal/plot"
+	"truceline/treaty"
 )
 
 // draft has the members join a successor accord's network, and sign their support for that accord.
@@ -43,7 +47,10 @@ func (h *rehearsal) changeOver(a *plot.Accord, next *accord) {
 	} else {
 		h.mustHaveChangedOver(old, next)
 		h.figures.Verdicts += len(old.Verdicts(old.honest()[0]))
-		old.unload = h.stopComputers
+		old.unload = func() {
+			old.awaitHourlyNotes()
+			h.stopComputers()
+		}
 		h.inspect(old)
 		for _, k := range a.Before.Nations {
 			h.computers[k].retire(old.World)
@@ -55,6 +62,32 @@ func (h *rehearsal) changeOver(a *plot.Accord, next *accord) {
 		h.inForce = next
 		h.say("accord %d has ended, and the nodes serve its ledger as an archive", old.Net.Accord.Epoch)
 	}
+}
+
+// awaitHourlyNotes waits until the honest nodes have the post-quantum notes for the last hourly count. Real nodes wait
+// for them before they end an accord (see node.Node.Ended), but the rehearsal ends the accord for them, a month early.
+// If a note does not come, the checker reports it.
+func (w *World) awaitHourlyNotes() {
+	deadline := time.Now().Add(15 * time.Second)
+	for slices.ContainsFunc(w.honest(), w.lacksHourlyNote) && time.Now().Before(deadline) {
+		time.Sleep(time.Second)
+		w.Settle(time.Minute)
+	}
+}
+
+// lacksHourlyNote reports whether nation i serves an hourly count without a post-quantum proof, in the ledger or in the
+// public log.
+func (w *World) lacksHourlyNote(i int) bool {
+	lacks := func(get func(int, string) (int, []byte)) bool {
+		var counts struct{ Until struct{ Entry []byte } }
+		code, body := get(i, "/v1/complete?verdicts=0")
+		if code != http.StatusOK || json.Unmarshal(body, &counts) != nil {
+			return false
+		}
+		code, _ = get(i, "/v1/post-quantum/proof/"+treaty.EntryID(counts.Until.Entry).String())
+		return code == http.StatusNotFound
+	}
+	return lacks(w.get) || lacks(w.getPublic)
 }
 
 func (h *rehearsal) stopComputers() {
