@@ -190,7 +190,7 @@ func (r *statusReporter) problems(s *Status) (all []Problem) {
 		add(NoticesAway, "the predecessor's notices have not arrived: "+
 			"this nation attests no breach that a notice could excuse")
 	}
-	if s.Margin < 0 {
+	if s.Margin < r.mesh.Unconfirmed() {
 		add(NoQuorum, "too few nations are connected for anything to become final")
 	} else if r.signing.backup == nil && shortage != nil && len(shortage.inBackupMode) > 0 {
 		add(NoQuorum, "nothing is signed until other nations confirm that this disk is current: "+shortage.String())

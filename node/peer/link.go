@@ -44,12 +44,14 @@ type link struct {
 	calls  chan struct{} // a semaphore for outgoing calls
 	served chan struct{} // a semaphore for incoming calls
 	redial chan struct{} // signals that an outage may be over
+	probe  chan struct{} // requests a ping at once
 
 	mu          sync.Mutex
 	changed     chan struct{} // closed and replaced whenever the peer connects or disconnects
 	status      PeerStatus
 	up          bool
 	errorLogged bool // an error has been logged since the peer last connected or disconnected
+	unconfirmed bool // see Mesh.Unconfirmed
 	// recent holds the times of the violations within violationWindow.
 	recent []time.Time
 }
@@ -58,7 +60,7 @@ func newLink(m *Mesh, n treaty.Nation) *link {
 	l := &link{
 		m: m, nation: n, id: m.roster.id[n], queues: map[Class]*queue{}, in: map[Class]*inbound{},
 		calls: make(chan struct{}, maxCalls), served: make(chan struct{}, 2*maxCalls), changed: make(chan struct{}),
-		redial: make(chan struct{}, 1),
+		redial: make(chan struct{}, 1), probe: make(chan struct{}, 1),
 	}
 	l.status = PeerStatus{Nation: n, Peer: l.id.String()}
 	for _, c := range Classes {
@@ -74,6 +76,12 @@ func newLink(m *Mesh, n treaty.Nation) *link {
 // connChanged reads the state of the connection from the host.
 func (l *link) connChanged() {
 	conns, caps := l.m.cfg.Host.Network().ConnsToPeer(l.id), l.m.capabilitiesOf(l.id)
+	// Mark the older connections first, so that they never complete a quorum unconfirmed.
+	if up, _ := l.state(); !up && len(conns) > 0 && len(l.m.Connected())+1 < l.m.cfg.Net.Q {
+		for _, other := range l.m.links {
+			other.requestProbe()
+		}
+	}
 	l.setState(conns, caps)
 	if !caps.compatible && caps.other != 0 {
 		l.failed(fmt.Sprintf("its program speaks protocol %d, and this one %d", caps.other, l.m.version))
@@ -102,7 +110,7 @@ func (l *link) setState(conns []network.Conn, caps capabilities) {
 	if up == l.up {
 		return
 	}
-	l.up, l.errorLogged = up, false
+	l.up, l.errorLogged, l.unconfirmed = up, false, false
 	l.status.Connected, l.status.Since = up, time.Now()
 	if !up {
 		l.status.Address, l.status.Transport, l.status.RTT, l.status.ClockAhead = "", "", 0, nil
@@ -146,8 +154,10 @@ func (l *link) keepConnected() {
 			l.m.redialAfterOutage()
 		}
 		wasUp = up
-		var redial <-chan struct{}
-		if !up && failed >= longOutage {
+		var probe, redial <-chan struct{}
+		if up {
+			probe = l.probe
+		} else if failed >= longOutage {
 			redial = l.redial
 		}
 		wait := jitter(pingEvery)
@@ -159,6 +169,8 @@ func (l *link) keepConnected() {
 		timer := time.NewTimer(wait)
 		select {
 		case <-timer.C:
+		case <-probe:
+			timer.Stop()
 		case <-changed:
 			timer.Stop()
 			failed, missed = 0, 0
@@ -208,6 +220,21 @@ func (m *Mesh) redialAfterOutage() {
 		case l.redial <- struct{}{}:
 		default:
 		}
+	}
+}
+
+// requestProbe marks the connection as unconfirmed until it answers a ping. It skips a connection that is too new to
+// have been measured.
+func (l *link) requestProbe() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.up || l.status.RTT == 0 || l.unconfirmed {
+		return
+	}
+	l.unconfirmed = true
+	select {
+	case l.probe <- struct{}{}:
+	default:
 	}
 }
 
@@ -289,7 +316,7 @@ func (l *link) ping() bool {
 	}
 	rtt, answered := time.Since(began), l.m.cfg.Clock()
 	l.mu.Lock()
-	l.status.RTT = rtt
+	l.status.RTT, l.unconfirmed = rtt, false
 	if len(peerTime) == 8 {
 		ahead := treaty.Time(binary.BigEndian.Uint64(peerTime)).Sub(asked.Add(answered.Sub(asked) / 2))
 		l.status.ClockAhead = &ahead

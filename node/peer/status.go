@@ -90,6 +90,19 @@ func (m *Mesh) Connected() []treaty.Nation {
 	return out
 }
 
+// Unconfirmed returns the number of connected peers that have answered no ping since another peer returned from an
+// outage. A dead connection takes up to a minute to time out, so a quorum that depends on these peers may not exist.
+func (m *Mesh) Unconfirmed() (n int) {
+	for _, l := range m.links {
+		l.mu.Lock()
+		if l.unconfirmed {
+			n++
+		}
+		l.mu.Unlock()
+	}
+	return n
+}
+
 // Violation counts a protocol violation against a nation. Callers report the violations that the mesh cannot see
 // itself, such as a malformed record. After maxViolations within violationWindow, the nation's messages are ignored for
 // `barFor`. This node keeps sending to the nation, because the nation still votes independently, and the messages may

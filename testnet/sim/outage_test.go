@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
+	"truceline/node"
+	"truceline/node/alert"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -89,6 +91,37 @@ func TestOutageBeforeLastLook(t *testing.T) {
 		}
 		allLinksFail(5 * time.Minute)(w)
 		w.expectVerdicts(night)
+		w.End()
+	})
+}
+
+// A partition shifts, so that a nation regains one peer and loses the other. Would catch a node that ends its no-quorum
+// alarm because the dead connection has not timed out yet.
+func TestShiftingPartitionKeepsAlarm(t *testing.T) {
+	t.Parallel()
+	forEachSeed(t, func(t *testing.T, seed uint64) {
+		w := New(t, Options{Seed: seed, Nations: 4})
+		w.StartAll()
+		w.Ready()
+		n := w.seats[0].node
+		alarmed := func() bool {
+			return slices.ContainsFunc(node.Conditions(new(n.Status()), time.Now()), func(c alert.Condition) bool {
+				return c.Kind == alert.NoQuorum
+			})
+		}
+		w.Cut([]int{0, 1})
+		w.Wait("the no-quorum alarm", time.Minute, alarmed)
+		w.Cut([]int{0, 2})
+		w.Wait("a quorum of connections", time.Minute, func() bool { return n.Network().Node.Margin == 0 })
+		for i := range 60 {
+			if time.Sleep(time.Second); !alarmed() {
+				t.Errorf("no alarm %d s after the peer returned", i+1)
+				break
+			}
+		}
+		w.Cut([]int{0, 1, 2})
+		w.Wait("a real quorum", time.Minute, func() bool { return n.Network().Node.Margin == 0 })
+		w.Wait("the end of the alarm", time.Second, func() bool { return !alarmed() })
 		w.End()
 	})
 }
