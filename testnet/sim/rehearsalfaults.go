@@ -23,7 +23,7 @@ func (h *rehearsal) scheduleFaults() {
 		}
 		h.agenda.add(f.From, func() {
 			if f.Cue == "" {
-				h.beginFault(f)
+				h.beginFault(f, nil)
 			} else {
 				h.awaitCue(f)
 			}
@@ -31,8 +31,9 @@ func (h *rehearsal) scheduleFaults() {
 	}
 }
 
-// beginFault starts a fault, and puts its repair on the agenda.
-func (h *rehearsal) beginFault(f plot.Fault) {
+// beginFault starts a fault, and puts its repair on the agenda. If the checker already knows of the fault, `repaired`
+// is the result of Checker.Fault, and otherwise nil.
+func (h *rehearsal) beginFault(f plot.Fault, repaired func()) {
 	f.From, f.Until = h.now(), max(f.Until, h.now())
 	file, _ := h.fileToLose(f)
 	undo, happens := h.damage(f)
@@ -41,7 +42,9 @@ func (h *rehearsal) beginFault(f plot.Fault) {
 	}
 	h.say("fault: %s", f)
 	h.figures.Faults++
-	repaired := h.checker.Fault(f)
+	if repaired == nil {
+		repaired = h.checker.Fault(f)
+	}
 	h.setActive(append(slices.Clone(h.active), &f))
 	switch f.Kind {
 	case plot.LostArchive, plot.LostExhibit:
@@ -236,8 +239,12 @@ func (h *rehearsal) cue(k treaty.Nation, cue plot.Cue) bool {
 	}
 	f := h.waiting[i]
 	h.waiting = slices.Delete(h.waiting, i, i+1)
-	f.Nations, f.Until = []treaty.Nation{k}, h.now().Add(f.By)
-	h.agenda.add(h.now(), func() { h.beginFault(f) })
+	f.Nations, f.From, f.Until = []treaty.Nation{k}, h.now(), h.now().Add(f.By)
+	var repaired func()
+	if cue == plot.OnWrite { // the disk cuts the power at once, even while the agenda is busy with a check
+		repaired = h.checker.Fault(f)
+	}
+	h.agenda.add(f.From, func() { h.beginFault(f, repaired) })
 	return true
 }
 
