@@ -57,12 +57,12 @@ func (pr *proposer) awaitsReconnection(cutAt time.Time) bool {
 	if policy.SealsReportWait() || time.Since(cutAt) >= min(reconnectWait, pr.complain/2) {
 		return false
 	}
-	outage := pr.backlogAge()
-	// A node that has restarted did not see the backlog grow, but ledger time shows when finality stopped.
-	if final := pr.ledger.FinalLedgerTime(); final > 0 {
-		outage = max(outage, pr.clock.Now().Sub(final))
+	age := pr.backlogAge()
+	// A node that has restarted did not see the backlog grow, but the records' own times show its age.
+	for _, next := range pr.pool.NextRecords() {
+		age = max(age, pr.clock.Now().Sub(next.Record.Time))
 	}
-	return outage >= policy.SealWait()/2
+	return age >= policy.SealWait()/2
 }
 
 // run batches the pool's records into Raft entries while this node is the leader. It pauses while too many ledger
