@@ -122,7 +122,7 @@ type countedDetection struct {
 }
 
 // These limits bound the noise that f flooding nations can add to one search of recent evidence. A quota applies to a
-// span of 20 s, and a search covers 12 spans. So these nations can add at most 12 times their quotas, plus one status
+// span of 20 s, and a search covers 16 spans. So these nations can add at most 16 times their quotas, plus one status
 // for each sensor. BenchmarkFlood measures a search of that size, which delays verdicts by as much. A
 // smaller quota would drop shots of a real barrage, which is worse. Spans are short, so that a barrage exhausts a quota
 // for seconds instead of minutes.

@@ -24,8 +24,8 @@ const (
 	// again from disk.
 	LiveDepth = 210 * time.Second
 	// Lead is how far a search's evidence reaches back before the oldest event that the search reports. It covers
-	// SoundTravel, and the flight time of an earlier shell that could explain an impact.
-	Lead = time.Minute
+	// SoundTravel, and all earlier blasts that the judge weighs, such as a shot that could explain an impact.
+	Lead = attribution.LandingWait
 	// EvidenceDepth is the age of the oldest evidence that the periodic search of recent evidence uses.
 	EvidenceDepth = LiveDepth + Lead
 	// Interval is the time between two searches of recent evidence in a large network. Searching more often would be

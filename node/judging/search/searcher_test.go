@@ -3,6 +3,7 @@ package search
 import (
 	"fmt"
 	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -34,6 +35,39 @@ func TestTailIsNoEvent(t *testing.T) {
 		s := Searcher{Judge: j}
 		if got := len(s.Find(&c.Snapshot, nil).Events); got != c.events {
 			t.Errorf("%s: %d events, want %d", name, got, c.events)
+		}
+	}
+}
+
+// After an outage, an event may be the oldest of its search when it is first judged. Would catch a search that then
+// lacks the blasts before it, such as the enemy's shot of which it is the landing.
+func TestOldestEventHasItsNeighbours(t *testing.T) {
+	net := treatytest.New(4).Net
+	j, err := attribution.New(attribution.Config{Net: net})
+	if err != nil {
+		t.Fatal(err)
+	}
+	from, length := treatytest.Founded.Add(time.Hour), net.Accord.Policy.Window()
+	at := from.Add(3 * time.Second)
+	store, earlier := NewStore(net), heardShot(net, at.Add(time.Second-attribution.LandingWait))
+	var batches []Batch
+	for i, e := range slices.Concat(earlier, heardShot(net, at)) {
+		b := &treaty.Batch{
+			Nation: e.Nation, Window: treaty.WindowOf(e.Detection.Time.Value, length),
+			Detections: []treaty.Detection{*e.Detection},
+		}
+		batches = append(batches, Batch{Batch: b, Seal: treaty.Hash{byte(i)}, Independent: true})
+		store.Add(batches[i])
+	}
+	through := treaty.WindowOf(from.Add(LiveDepth), length)
+	backfill := store.Backfill(from, from.Add(time.Minute), through)
+	past, _ := backfill.Load(slices.Values(batches), slices.Values([]Batch{}))
+	for name, in := range map[string]Snapshot{"live search": store.Live(through), "backfill": past} {
+		s := Searcher{Judge: j}
+		found := s.Find(&in, nil)
+		if len(found.Events) != 1 || len(found.All) != 2 || len(found.All[0].Members) != len(earlier) {
+			t.Errorf("%s: %d events to judge of %d; want 1, and the whole shot before it",
+				name, len(found.Events), len(found.All))
 		}
 	}
 }
