@@ -27,29 +27,38 @@ func EventFlags() []ucli.Flag {
 // ToCorrect returns the verdict that the command's argument names, and warns if its event has other breaches. With
 // --event it returns the event's main verdict, once the officer has seen the event.
 func ToCorrect(c *ucli.Context) (treaty.Hash, error) {
-	if !c.Bool("event") {
-		id, err := VerdictID(c)
+	if c.Bool("event") {
+		s, err := ConfirmEvent(c)
 		if err != nil {
-			return id, err
+			return treaty.Hash{}, err
 		}
-		// Ignore an error: older nodes lack the route, and a new member may lack the verdict's ledger.
-		if s, err := readScope(c, id.String()); err == nil && len(s.OtherBreaches()) > 0 {
-			term.Paragraph(c.App.ErrWriter, "", fmt.Sprintf("Verdict %s is %s. %s For the whole event, use --event.",
-				id.Short(), s.Verdict.Word(), inquiryapi.OthersText(len(s.OtherBreaches()))))
-		}
-		return id, nil
+		return s.Verdict.ID, nil
 	}
+	id, err := VerdictID(c)
+	if err != nil {
+		return id, err
+	}
+	// Ignore an error: older nodes lack the route, and a new member may lack the verdict's ledger.
+	if s, err := readScope(c, id.String()); err == nil && len(s.OtherBreaches()) > 0 {
+		term.Paragraph(c.App.ErrWriter, "", fmt.Sprintf("Verdict %s is %s. %s For the whole event, use --event.",
+			id.Short(), s.Verdict.Word(), inquiryapi.OthersText(len(s.OtherBreaches()))))
+	}
+	return id, nil
+}
+
+// ConfirmEvent shows the event that the command's argument names, and returns it once the officer has agreed to sign.
+func ConfirmEvent(c *ucli.Context) (*inquiryapi.Scope, error) {
 	if err := term.ArgCount(c, 1, 1, "one event's id or address"); err != nil {
-		return treaty.Hash{}, err
+		return nil, err
 	}
 	s, err := readScope(c, c.Args().First())
 	if err != nil {
-		return treaty.Hash{}, err
+		return nil, err
 	}
 	term.Paragraph(c.App.ErrWriter, "", fmt.Sprintf("The event has %s. Its main verdict is %s:",
 		term.Count(len(s.Findings), "finding"), s.Verdict.ID.Short()))
 	term.Paragraph(c.App.ErrWriter, "  ", events.Summary(s.Verdict.Verdict))
-	return s.Verdict.ID, term.Confirm(c, "Sign for the whole event?")
+	return s, term.Confirm(c, "Sign for the whole event?")
 }
 
 func readScope(c *ucli.Context, verdict string) (*inquiryapi.Scope, error) {

@@ -15,6 +15,9 @@ func verdictWithdraw(c *ucli.Context) error {
 	if c.Bool("event") && c.IsSet("verdict") {
 		return term.Usagef("--event needs the event's ledger on this node: give either --event or --verdict")
 	}
+	if c.Bool("event") {
+		return withdrawEvent(c)
+	}
 	id, err := client.ToCorrect(c)
 	if err != nil {
 		return err
@@ -24,9 +27,6 @@ func verdictWithdraw(c *ucli.Context) error {
 		return err
 	}
 	remark := &treaty.Remark{About: id, Text: why}
-	if c.Bool("event") {
-		return withdrawEvent(c, remark)
-	}
 	if file := c.String("verdict"); file != "" {
 		if err := addVerdict(remark, file); err != nil {
 			return err
@@ -36,13 +36,22 @@ func verdictWithdraw(c *ucli.Context) error {
 		"this nation no longer stands by verdict "+id.Short()+": it is withdrawn once enough nations have said so")
 }
 
-func withdrawEvent(c *ucli.Context, remark *treaty.Remark) error {
+func withdrawEvent(c *ucli.Context) error {
+	shown, err := client.ConfirmEvent(c)
+	if err != nil {
+		return err
+	}
+	why, err := client.GivenText(c)
+	if err != nil {
+		return err
+	}
 	node, err := client.Operator(c)
 	if err != nil {
 		return err
 	}
 	var done inquiryapi.Withdrawals
-	if err := node.Post(c.Context, "/v1/withdrawals/event", remark, &done); err != nil {
+	path := fmt.Sprint("/v1/withdrawals/event?before=", shown.Before)
+	if err := node.Post(c.Context, path, &treaty.Remark{About: shown.Verdict.ID, Text: why}, &done); err != nil {
 		return err
 	}
 	if c.Bool("json") {
@@ -50,6 +59,10 @@ func withdrawEvent(c *ucli.Context, remark *treaty.Remark) error {
 	} else {
 		term.Paragraph(c.App.Writer, "", fmt.Sprintf("this nation no longer stands by %s of the event: "+
 			"each is withdrawn once enough nations have said so", term.Count(len(done.Verdicts), "verdict")))
+	}
+	if done.Later > 0 {
+		term.Paragraph(c.App.ErrWriter, "", fmt.Sprintf("The event has meanwhile gained %s, which this does not cover. "+
+			"Repeat the command to withdraw the rest.", term.Count(done.Later, "finding")))
 	}
 	if done.Left > 0 {
 		return fmt.Errorf("this nation still stands by %s: %s", term.Count(done.Left, "verdict"), done.Problem)

@@ -14,6 +14,9 @@ type Scope struct {
 	// Findings lists the event's standing verdicts that have the outcome of its main verdict, in the order of their
 	// acts. It is empty if that outcome is INCONCLUSIVE.
 	Findings []treaty.Hash `json:"findings"`
+	// Before is the log index after the last of Findings in this accord's ledger. A withdrawal that names it leaves
+	// later findings standing, because the officer has not seen them.
+	Before uint64 `json:"before"`
 }
 
 // OtherBreaches returns the event's standing breaches, except s.Verdict.
@@ -42,4 +45,6 @@ type Withdrawals struct {
 	// Left counts the findings that the nation still supports, and Problem says why.
 	Left    int    `json:"left"`
 	Problem string `json:"problem,omitempty"`
+	// Later counts the findings from Scope.Before on, which the nation still supports too.
+	Later int `json:"later,omitempty"`
 }

@@ -38,6 +38,10 @@ func (f *Filer) WithdrawEvent(ctx context.Context, s *inquiryapi.Scope, why stri
 		if f.checkNotWithdrawn(id) != nil {
 			continue
 		}
+		if i, final, _ := f.Ledger.Find(id); final && i >= s.Before {
+			done.Later++
+			continue
+		}
 		if len(done.Records) >= room {
 			done.Left, problem = done.Left+1, errWithdrawalLimit
 			continue
@@ -48,6 +52,9 @@ func (f *Filer) WithdrawEvent(ctx context.Context, s *inquiryapi.Scope, why stri
 			continue
 		}
 		done.Verdicts, done.Records = append(done.Verdicts, id), append(done.Records, r.ID)
+	}
+	if len(done.Records) == 0 && done.Later > 0 {
+		return nil, cmp.Or(problem, errors.New("the event's remaining findings are new: repeat the command to see them"))
 	}
 	if len(done.Records) == 0 {
 		return nil, cmp.Or(problem, errors.New("this nation has already withdrawn every finding of the event"))

@@ -155,6 +155,29 @@ func TestWithdrawBarrage(t *testing.T) {
 	}
 }
 
+// A barrage goes on while the officers decide. Would catch the withdrawal of rounds that they have not seen.
+func TestWithdrawalCoversOnlyShownRounds(t *testing.T) {
+	m := missionWithRules(t, 5)
+	first := m.barrage(3, 37.5)[0]
+	shown := must(m.desks[0].Scope(first, true))
+	m.barrage(2, 37.5)
+	grown := must(m.desks[0].Scope(first, true))
+	grown.Before = shown.Before
+	for nation := range 3 {
+		done := must(m.filer(nation).WithdrawEvent(t.Context(), grown, "A quarry."))
+		if len(done.Verdicts) != 3 || done.Later != 2 || done.Left != 0 {
+			t.Errorf("nation %d: %+v", nation, done)
+		}
+	}
+	if n := m.breaches(); n != 2 {
+		t.Errorf("%d breaches stand, want the two later rounds", n)
+	}
+	_, err := m.filer(0).WithdrawEvent(t.Context(), grown, "A quarry.")
+	if err == nil || !strings.Contains(err.Error(), "repeat the command") {
+		t.Errorf("with only later rounds left: %v", err)
+	}
+}
+
 // Would catch harm that is refused or lost because its event has no verdict yet, also at a change of accord.
 func TestHarmDuringInquiry(t *testing.T) {
 	old := missionWithRules(t, 4)

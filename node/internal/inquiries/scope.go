@@ -70,6 +70,11 @@ func (d *Desk) Scope(id treaty.Hash, wholeEvent bool) (*api.Scope, error) {
 			}
 		}
 	}
+	for _, id := range s.Findings {
+		if i, final, _ := d.Index.Log().Find(id); final {
+			s.Before = max(s.Before, i+1)
+		}
+	}
 	return s, nil
 }
 

@@ -1,8 +1,10 @@
 package operator
 
 import (
+	"errors"
 	"log/slog"
 	"net/http"
+	"strconv"
 
 	"truceline/internal/inquiryapi"
 	"truceline/treaty"
@@ -25,6 +27,11 @@ func (s *api) postEventWithdrawal(w http.ResponseWriter, r *http.Request) {
 	}
 	var done *inquiryapi.Withdrawals
 	scope, err := s.Inquiries.Scope(body.About, true)
+	if q := r.URL.Query(); err == nil && q.Has("before") {
+		if scope.Before, err = strconv.ParseUint(q.Get("before"), 10, 64); err != nil {
+			err = errors.New("before is not a log index: copy it from the answer of /v1/scope")
+		}
+	}
 	if err == nil {
 		done, err = s.Filer.WithdrawEvent(r.Context(), scope, body.Text)
 	}

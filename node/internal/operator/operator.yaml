@@ -58,7 +58,7 @@ paths:
   /v1/withdrawals:
     post: {summary: Withdraw this nation's support for a verdict., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/withdrawals/event:
-    post: {summary: "Withdraw every finding of a verdict's event, {about, text}. The answer has verdicts, records, and the number left.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    post: {summary: "Withdraw every finding of a verdict's event, {about, text}. The answer has verdicts, records, and the number left. If the query repeats before from /v1/scope, newer findings stand, and later counts them.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/scope:
     get: {summary: "What a correction would cover: a verdict, its event and the event's findings. The query has verdict (an id, short id or address), and event=true for the main verdict.", security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/notices:
