@@ -94,10 +94,11 @@ func (c *coverage) readNext() bool {
 		return false
 	}
 	c.rolls = append(c.rolls, cover.NewRoll(c.cfg.Net.Accord, c.next))
-	c.read(treaty.WindowOf(c.next, policy.Window()), treaty.WindowOf(c.next.Add(cover.Quarter), policy.Window())-1)
+	c.read(c.next, c.next.Add(cover.Quarter), c.rolls)
 	if n := len(c.rolls); n > 1 { // the sound of the previous quarter-hour's last shots has now arrived
 		c.checkReach(c.rolls[n-2])
 	}
+	c.ears.Forget(latestTime) // also arrivals with a future date, which would pile up
 	c.updateListening()
 	if c.next = c.next.Add(cover.Quarter); len(c.rolls) > undecidedQuarters {
 		if err := c.decide(c.rolls[0]); err != nil {
@@ -111,9 +112,10 @@ func (c *coverage) readNext() bool {
 
 func quarterOf(t treaty.Time) treaty.Time { return t - t%treaty.Time(cover.Quarter) }
 
-// read adds the revealed detections of the windows `first` to `last` to all quarter-hours whose coverage is not
-// computed yet.
-func (c *coverage) read(first, last treaty.Window) {
+// read adds the revealed detections that were sealed in [from, until) to c.ears and to the given quarter-hours.
+func (c *coverage) read(from, until treaty.Time, rolls []*cover.Roll) {
+	length := c.cfg.Net.Accord.Policy.Window()
+	first, last := treaty.WindowOf(from, length), treaty.WindowOf(until, length)-1
 	var seals []tally.SealView
 	c.cfg.Tally(func(s *tally.State) { seals = s.SealsBetween(first, last) })
 	for _, s := range seals {
@@ -122,13 +124,13 @@ func (c *coverage) read(first, last treaty.Window) {
 		if err != nil || b.Nation != s.Nation || b.Window != s.Window {
 			continue
 		}
-		nation, sealed := c.cfg.Net.Index(s.Nation), s.Window.End(c.cfg.Net.Accord.Policy.Window())
+		nation, sealed := c.cfg.Net.Index(s.Nation), s.Window.End(length)
 		for i := range b.Detections {
 			d := &b.Detections[i]
 			// a detection that was sealed late does not count towards coverage
 			late := s.Late || sealed.Sub(d.Time.Value) > treaty.MaxBehind
 			c.ears.Hear(nation, d)
-			for _, r := range c.rolls {
+			for _, r := range rolls {
 				r.Take(nation, d, late)
 			}
 		}
@@ -136,7 +138,7 @@ func (c *coverage) read(first, last treaty.Window) {
 }
 
 // checkReach compares the microphones' claimed ranges with the breaches of a quarter-hour. It thus finds the
-// microphones that were in range of a shot but did not detect it.
+// microphones that were in range of a shot but did not detect it. c.ears must hold the next quarter-hour's arrivals.
 func (c *coverage) checkReach(r *cover.Roll) {
 	end := r.Begin().Add(cover.Quarter)
 	var shots []tally.AttestationView // one BREACH attestation for each breach
@@ -150,11 +152,14 @@ func (c *coverage) checkReach(r *cover.Roll) {
 			}
 		}
 	})
+	if len(shots) == 0 {
+		return
+	}
+	c.read(r.Begin(), end, nil)
 	working := r.Microphones()
 	for _, a := range shots {
 		c.ears.Shot(working, a.Position, a.Time, a.Class)
 	}
-	c.ears.Forget(end)
 }
 
 // reliableMicrophones returns the microphones that worked in a quarter-hour, except those that miss shots within their

@@ -3,6 +3,7 @@ package judging
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"testing"
 	"time"
 
@@ -94,13 +95,62 @@ func (r *bench) quarter(end treaty.Time, silent func(treaty.Nation) bool) {
 			d.Pose.Position = stop.Beside(1_000_000 * (2*side - 1) * int64(i))
 			b.Detections = append(b.Detections, d)
 		}
-		raw := treaty.Encode(b)
-		r.order(r.sealOf(k, window, treaty.HashOf(raw), 2))
-		if err := r.p.batches.take(arrivedBatch{from: k, raw: raw}); err != nil {
-			r.t.Fatal(err)
-		}
+		r.deliver(b)
 	}
 	r.certify()
+}
+
+// deliver seals and reveals a batch, and returns the seal's id.
+func (r *bench) deliver(b *treaty.Batch) treaty.Hash {
+	raw := treaty.Encode(b)
+	seal := r.sealOf(b.Nation, b.Window, treaty.HashOf(raw), uint32(len(b.Detections)))
+	r.order(seal)
+	if err := r.p.batches.take(arrivedBatch{from: b.Nation, raw: raw}); err != nil {
+		r.t.Fatal(err)
+	}
+	return seal.ID
+}
+
+// Each nation has two microphones beside a gun, and one of them dates its arrivals a year ahead. Would catch a working
+// microphone that counts as deaf, and arrivals that stay in memory until their date.
+func TestCoverageFindsDeafMicrophones(t *testing.T) {
+	play(t, func(t *testing.T, r *bench) {
+		begin, nations := treatytest.Founded.Add(time.Hour), r.fix.Net.Nations()
+		for shot := range 6 {
+			at := begin.Add(time.Duration(2*shot+1) * time.Minute)
+			var arrivals []treaty.Ref
+			for _, k := range nations {
+				b := r.batch(k, treaty.WindowOf(at, 2*time.Second))
+				b.Detections = []treaty.Detection{shotAt("good", at), shotAt("ahead", at.Add(365*24*time.Hour))}
+				for _, sensor := range []string{"good", "ahead"} {
+					d := shotAt(sensor, at)
+					d.Arrival, d.Status = nil, &treaty.SensorStatus{System: "OK", RangeM: 20_000}
+					b.Detections = append(b.Detections, d)
+				}
+				arrivals = append(arrivals, treaty.Ref{Seal: r.deliver(b)})
+			}
+			a := called(at, arrivals)
+			a.Class, a.Position = treaty.ClassArtillery, shotAt("", at).Pose.Position
+			in := r.make("BEL", at, &treaty.Incident{Time: at, Position: a.Position, Class: a.Class, Cites: a.Cites})
+			r.order(in)
+			for _, k := range nations {
+				r.order(r.make(k, at, &treaty.Attestation{Incident: in.ID, Assessment: a}))
+			}
+		}
+		r.quarter(begin.Add(3*cover.Quarter), func(treaty.Nation) bool { return true })
+		for r.p.cover.readNext() {
+		}
+		ears := r.p.cover.ears
+		for i, k := range nations {
+			deaf := func(sensor treaty.SensorID) bool { return ears.Deaf(cover.Device{Nation: i, Sensor: sensor}) }
+			if deaf("good") || !deaf("ahead") {
+				t.Errorf("%s: the good microphone is deaf: %t; the other: %t", k, deaf("good"), deaf("ahead"))
+			}
+		}
+		if n := reflect.ValueOf(ears).Elem().FieldByName("sounds").Len(); n > 0 {
+			t.Errorf("the arrivals of %d microphones are still in memory", n)
+		}
+	})
 }
 
 // Would catch a coverage goroutine that outlives its node, or that never reads a quarter-hour.
