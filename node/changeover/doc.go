@@ -25,7 +25,7 @@
 // Exchange between the nodes (siblings.go):
 //
 //  6. A node with an adjacent accord shares its detections with all other nodes that have not ended. Sharing never
-//     blocks: up to 1,024 batches wait per node, in memory, and further batches are dropped and logged. After a
+//     blocks: the latest 100,000 detections wait per node, in memory, and older ones are dropped and logged. After a
 //     crash, a standby recovers from the active node's last batches the detections that it had not sealed.
 //  7. A node learns how far the adjacent networks have closed their windows. It delays its reveals until then, because
 //     a nation could otherwise copy detections from one network into the other.

@@ -10,19 +10,15 @@ import (
 	"truceline/treaty"
 )
 
-const (
-	// maxSharedBatches is the number of batches of detections that may wait for a node, for example while it starts.
-	maxSharedBatches = 1024
-	// startPollInterval is the time between two checks whether a node has started.
-	startPollInterval = 100 * time.Millisecond
-)
+// startPollInterval is the time between two checks whether a node has started.
+const startPollInterval = 100 * time.Millisecond
 
 // instance is the state of one accord's node in this process. The other accords' nodes read its atomic fields.
 type instance struct {
 	Accord
 	clock  Clock
 	log    *slog.Logger
-	shared chan []treaty.Detection // detections that the other accords' nodes have passed on
+	shared sharedQueue
 
 	node       atomic.Pointer[node.Node]       // nil while the node is not running
 	archive    atomic.Pointer[node.Archive]    // nil while no archive is running
@@ -37,7 +33,7 @@ type instance struct {
 func newInstance(a Accord, cfg Config) *instance {
 	return &instance{
 		Accord: a, clock: cfg.Clock, log: cfg.Log.With(slog.String("accord", a.Net.Digest.Short())),
-		shared:     make(chan []treaty.Detection, maxSharedBatches),
+		shared:     sharedQueue{added: make(chan struct{}, 1)},
 		fromBackup: cfg.FromBackup, voteAnyway: cfg.VoteAnyway,
 	}
 }
@@ -56,16 +52,14 @@ func (in *instance) awaitNode(ctx context.Context) *node.Node {
 	return nil
 }
 
-// enqueueShared queues detections for the node. It drops them if the queue is full or the accord has ended.
+// enqueueShared queues detections for the node. It drops them if the accord has ended.
 func (in *instance) enqueueShared(ds []treaty.Detection) {
 	if in.ended.Load() {
 		return
 	}
-	select {
-	case in.shared <- ds:
-	default:
+	if dropped := in.shared.add(ds); dropped > 0 {
 		in.log.Error("the queue of this accord's node is full: detections were dropped",
-			slog.Int("detections", len(ds)))
+			slog.Int("detections", dropped))
 	}
 }
 
@@ -75,7 +69,9 @@ func (in *instance) deliverShared(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case ds := <-in.shared:
+		case <-in.shared.added:
+		}
+		for ds := in.shared.take(); len(ds) > 0; ds = in.shared.take() {
 			n := in.awaitNode(ctx)
 			if n == nil {
 				return
