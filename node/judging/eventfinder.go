@@ -272,6 +272,7 @@ func (f *eventFinder) liveEvents() []attribution.Event {
 // markSearched records that all windows up to `through` have been searched.
 func (f *eventFinder) markSearched(through treaty.Window) {
 	f.searchedThrough = through
+	f.store.Release(f.searchedTime())
 	f.searches.finishLive(f.searchedTime())
 	f.noteCrowded()
 	f.noteProgress()

@@ -60,6 +60,12 @@ func (s *Store) Forget(final treaty.Time) {
 	s.weapons.forget(final)
 }
 
+// Release drops the evidence that no live search needs once all windows up to the given time have been searched.
+// [Store.Forget] keeps a further MaxAhead, for a search that lags.
+func (s *Store) Release(searched treaty.Time) {
+	s.buffer.forget(searched.Add(MaxAhead - EvidenceDepth))
+}
+
 // HasNews reports whether any window up to the given one holds a measurement that [Store.Live] has not returned yet.
 func (s *Store) HasNews(last treaty.Window) bool { return s.unsearched.any(last) }
 
