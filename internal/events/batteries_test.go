@@ -42,3 +42,48 @@ func TestDispersedBatteryHasOneToll(t *testing.T) {
 		}
 	}
 }
+
+// A second battery opens fire beside the outer gun of the first. Would catch that gun's later rounds in another event
+// than its earlier ones, and neighbours that are joined although they share no gun.
+func TestRoundsOfOneWeaponAreOneEvent(t *testing.T) {
+	t.Parallel()
+	const split = "g0 breach A measured: g0 g1 g2; g3 breach A measured: g3 g4"
+	for name, c := range map[string]struct {
+		lastNorthM int64
+		lastSecond int
+		party      treaty.Party
+		want       string
+	}{
+		"the outer gun fires again":   {610, 40, "A", "g0 breach A measured: g0 g1 g2 g3 g4"},
+		"it fires after a long pause": {610, 315, "A", split},
+		"the neighbour fires again":   {930, 40, "A", split},
+		"the neighbour is the enemy":  {610, 40, "B", "g0 breach A measured: g0 g1 g2; g3 breach B measured: g3 g4"},
+	} {
+		var n night
+		for i, northM := range []int64{0, 600, 0} {
+			n.gun(fmt.Sprint("g", i), 10*i, 6, "A").Position.LatE7 += northM * 90
+		}
+		n.gun("g3", 30, 6, c.party).Position.LatE7 += 950 * 90
+		n.gun("g4", c.lastSecond, 6, c.party).Position.LatE7 += c.lastNorthM * 90
+		if got := describe(Join(n.judged)); got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
+		if got := JoinForFormat6(n.judged); len(got) != 2 {
+			t.Errorf("%s: a released page changes to %s", name, describe(got))
+		}
+	}
+}
+
+// Would catch a whole front that becomes one event because each weapon is near the next.
+func TestLineOfWeaponsFormsSeveralEvents(t *testing.T) {
+	t.Parallel()
+	var n night
+	for i := range 50 {
+		n.gun(fmt.Sprint("g", i), i, 6, "A").Position.LatE7 += int64(i) * 200 * 90
+	}
+	for _, e := range Join(n.judged) {
+		if lengthM := 200 * (len(e.Members) - 1); lengthM > 2500 {
+			t.Errorf("an event is %d m long", lengthM)
+		}
+	}
+}

@@ -12,21 +12,29 @@ import (
 // The verdicts may be in any order, and should include the superseded ones. To get the events of a period, also pass
 // the verdicts of the day before and the day after, and keep the events whose Time is in the period.
 func Join(judged []Judged) []Event {
-	g := joinWithCorrections(judged, (*groups).sharesOccurrence)
+	g := joinWithCorrections(judged, method{match: (*groups).sharesOccurrence, joinsWeapons: true})
 	g.linkAreas()
 	g.linkBatteries()
 	return g.list()
 }
 
 // JoinForFormat6 is like Join, but counts victims once for each inquiry into their area, and for each barrage of a
-// dispersed battery, and can give a corrected gun the victims of a neighbour, as version 1.3.0 did. Use it only for
-// case pages.
+// dispersed battery, can give a corrected gun the victims of a neighbour, and can divide a weapon's rounds between two
+// events, as version 1.3.0 did. Use it only for case pages.
 func JoinForFormat6(judged []Judged) []Event {
-	return joinWithCorrections(judged, (*groups).leadsEvent).list()
+	return joinWithCorrections(judged, releasedMethod).list()
 }
 
-func joinWithCorrections(judged []Judged, match matcher) *groups {
-	g := join(mergeTwins(standingMembers(judged), haveOneOrigin), match)
+// method holds the rules for fire in which Join differs from the released case pages.
+type method struct {
+	match        matcher
+	joinsWeapons bool
+}
+
+var releasedMethod = method{match: (*groups).leadsEvent}
+
+func joinWithCorrections(judged []Judged, m method) *groups {
+	g := join(mergeTwins(standingMembers(judged), haveOneOrigin), m)
 	g.joinCorrected()
 	return g
 }
@@ -34,7 +42,7 @@ func joinWithCorrections(judged []Judged, match matcher) *groups {
 // JoinForFormat5 is like Join, but returns the events as version 1.2 did, which can count the victims of a round twice
 // after an inquiry, and omits those of a withdrawn event. Use it only to reproduce exported case pages.
 func JoinForFormat5(judged []Judged) []Event {
-	return join(releasedMembers(judged), (*groups).leadsEvent).list()
+	return join(releasedMembers(judged), releasedMethod).list()
 }
 
 func releasedMembers(judged []Judged) []*Member {
@@ -45,13 +53,16 @@ func releasedMembers(judged []Judged) []*Member {
 	return members
 }
 
-func join(members []*Member, match matcher) *groups {
+func join(members []*Member, m method) *groups {
 	g := newGroups(members)
 	g.joinFlights()
 	// Withdrawn and cleared rounds join no event, but without them the impacts might no longer fit their barrage.
 	for reading := range readFire(g.members, (*Member).isConfirmed) {
+		if m.joinsWeapons {
+			g.joinWeapons(reading)
+		}
 		for _, impacts := range g.joinGuns(reading) {
-			impacts.Verdicts = g.joinRuns(reading, impacts, match)
+			impacts.Verdicts = g.joinRuns(reading, impacts, m.match)
 			g.joinRounds(impacts)
 			g.joinImpacts(reading, impacts)
 		}
