@@ -83,5 +83,5 @@ func backlogFrom(last, open treaty.Window, policy *treaty.Policy) treaty.Window 
 	if open > last+1 {
 		return open
 	}
-	return open - min(open, treaty.Window(policy.SealWait()/policy.Window()))
+	return open - min(open, treaty.Window(treaty.MaxBehind/policy.Window()))
 }
