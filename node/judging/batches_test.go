@@ -212,6 +212,14 @@ func TestBacklogUntil(t *testing.T) {
 		}
 		reveal("DNK", first+12, true)
 		r.certify()
+		// DNK's batches may hold a backlog until they are given up. The newest closed window's batch is not due yet.
+		r.p.finder.searchedThrough = first
+		if got, want := r.p.cases.BacklogUntil(shot), (r.l.FinalClosed() - 2).End(length); got != want {
+			t.Errorf("while batches are awaited, BacklogUntil = %s, want %s", got, want)
+		}
+		for _, seals := range r.p.batches.missing {
+			seals[0].givenUp = true
+		}
 		for _, c := range []struct {
 			searched treaty.Window
 			at, want treaty.Time

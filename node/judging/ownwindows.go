@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"sort"
 	"time"
 
 	"truceline/sensorio/seal"
@@ -279,6 +280,8 @@ func (w *ownWindows) restore(r *treaty.Record) {
 		}
 	}
 	if b, err := w.cfg.Store.Batch(r.Seal.Digest); err == nil {
-		w.unrevealed = append(w.unrevealed, newOwnWindow(r, b))
+		// The node may have sealed later windows since the restart.
+		i := sort.Search(len(w.unrevealed), func(i int) bool { return w.unrevealed[i].window > r.Seal.Window })
+		w.unrevealed = slices.Insert(w.unrevealed, i, newOwnWindow(r, b))
 	}
 }

@@ -146,3 +146,19 @@ func TestRevealOnlyWhatIsClosed(t *testing.T) {
 	u.certify()
 	u.reveals("the wait is over in what is final", 2)
 }
+
+// A restarted node seals a new window before its last seal from before the restart is ordered. Would catch the older
+// batch waiting behind the open window, so that the peers give up on it.
+func TestRestoredBatchIsRevealedFirst(t *testing.T) {
+	u := newUnveiling(t)
+	w := treaty.WindowOf(treatytest.Founded.Add(time.Hour), u.fix.Net.Accord.Policy.Window())
+	for _, k := range u.fix.Net.Nations() {
+		u.order(w, 10*time.Second, k)
+	}
+	old := u.p.own.unrevealed[0]
+	u.p.own.unrevealed = nil // the restart
+	u.order(w+6, 0, "AUT")
+	u.p.own.restore(&treaty.Record{ID: old.seal, Seal: &treaty.Seal{Window: w, Digest: old.digest}})
+	u.certify()
+	u.reveals("only the older window is closed", 1)
+}

@@ -63,8 +63,15 @@ func (v *caseView) Seal(id treaty.Hash) (cases.Seal, bool) {
 
 func (v *caseView) BacklogUntil(t treaty.Time) treaty.Time {
 	recovered := min(v.batches.recoveredAt, v.cfg.Clock().Add(backlogSilence)) // the clock may have been set back
-	for w := v.cfg.Ledger.FinalClosed(); w > v.finder.searchedThrough; w-- {
-		if slices.ContainsFunc(v.batches.windows[w], func(s *orderedSeal) bool { return s.arrived && s.earliest <= t }) {
+	open := v.cfg.Ledger.FinalClosed()
+	mayHoldBacklog := func(s *orderedSeal) bool {
+		if s.arrived {
+			return s.earliest <= t
+		}
+		return !s.givenUp && s.window+1 < open // the batches of the newest closed window are normally still under way
+	}
+	for w := open; w > v.finder.searchedThrough; w-- {
+		if slices.ContainsFunc(v.batches.windows[w], mayHoldBacklog) {
 			return max(w.End(v.cfg.Net.Accord.Policy.Window()), recovered)
 		}
 	}

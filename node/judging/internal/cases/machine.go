@@ -47,7 +47,7 @@ type View interface {
 	Seal(id treaty.Hash) (s Seal, known bool)
 	// Searched returns the time until which all sealed evidence has been searched for events.
 	Searched() treaty.Time
-	// BacklogUntil returns the end of the last unsearched window that holds a measurement from t or earlier, or 0.
+	// BacklogUntil returns the end of the last unsearched window that may hold a measurement from t or earlier, or 0.
 	// It ignores windows beyond the first open one, which a Byzantine nation could seal far ahead. After an outage of
 	// the network the result is at least the outage's end, because a witness may have been unable to seal until then.
 	BacklogUntil(t treaty.Time) treaty.Time
