@@ -38,18 +38,28 @@ func PageRequest(w http.ResponseWriter, r *http.Request) *page.Request {
 	return request
 }
 
+// awaitIndex repeats a read for up to a second while the index lags, as it does briefly after every checkpoint.
+func awaitIndex[T any](views *view.Reader, read func() (T, error)) (T, error) {
+	timeout := time.After(time.Second)
+	for {
+		grown := views.Index.Grown()
+		result, err := read()
+		if !errors.Is(err, page.ErrIndexBehind) {
+			return result, err
+		}
+		select {
+		case <-grown:
+		case <-timeout:
+			return result, err
+		}
+	}
+}
+
 // serve responds with a page. People follow these links, so an error also gets an HTML page instead of JSON.
 func (a pageAPI) serve(build func(*page.Request) (*page.Page, error)) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		request, grown, code := PageRequest(w, r), a.views.Index.Grown(), http.StatusOK
-		p, err := build(request)
-		if errors.Is(err, page.ErrIndexBehind) {
-			select {
-			case <-grown:
-				p, err = build(request)
-			case <-time.After(time.Second):
-			}
-		}
+		request, code := PageRequest(w, r), http.StatusOK
+		p, err := awaitIndex(a.views, func() (*page.Page, error) { return build(request) })
 		err = a.views.Explain(err)
 		switch incomplete, lacks := errors.AsType[*view.IncompleteError](err); {
 		case lacks:
@@ -124,7 +134,7 @@ func (a pageAPI) report(w http.ResponseWriter, r *http.Request) error {
 	if name == "html" {
 		return a.serve(a.pages.Day)(w, r)
 	}
-	daily, err := a.pages.Report(day, lang)
+	daily, err := awaitIndex(a.views, func() (*report.Report, error) { return a.pages.Report(day, lang) })
 	if err != nil {
 		return err
 	}
