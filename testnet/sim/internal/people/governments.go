@@ -135,21 +135,20 @@ func (p person) consult(k treaty.Nation, a *plot.Accord, c consultation, says po
 func (p person) fileAnswer(a *plot.Accord, c consultation, file string) (filed bool) {
 	const answerIsNo = 1 // the exit code of a refusal
 	var err error
-	nations, refusals, awaitsHandover := p.honestNations(), 0, false
+	nations, refusals := p.honestNations(), 0
 	for _, k := range nations {
 		if _, err = p.sign(k, "consultation", "file", file); err == nil {
 			return p.Checker.Proved("an answer is refused", nil)
 		}
 		if f, ok := errors.AsType[*access.Failure](err); ok && f.Code == answerIsNo {
 			refusals++
-			awaitsHandover = awaitsHandover || strings.Contains(err.Error(), "file it again")
 		}
 	}
 	// The public log may not show yet that the consultation has closed, and the entry that closes it may not be FINAL.
 	if refusals < len(nations) || !sleep.For(p.ctx, 10*time.Second) {
 		return false
 	}
-	if now() < a.Judged && awaitsHandover {
+	if now() < a.Judged && strings.Contains(err.Error(), "file it again") { // no node has changed over yet
 		return p.fileAnswer(a, c, file)
 	}
 	list, _ := access.JSON[struct{ Consultations []consultation }](
