@@ -65,7 +65,7 @@ func (s *api) postAnswer(w http.ResponseWriter, r *http.Request) {
 				treaty.MaxAnswer, err))
 		return
 	}
-	receipt, err := s.Filer.Answer(r.Context(), raw)
+	receipt, err := s.fileAnswer(r.Context(), raw)
 	if err != nil {
 		writeError(w, http.StatusBadRequest, err)
 		return
@@ -73,6 +73,29 @@ func (s *api) postAnswer(w http.ResponseWriter, r *http.Request) {
 	s.audit(r, "a government's answer is filed", slog.String("record", receipt.Record.String()),
 		slog.String("nation", string(receipt.Nation)), slog.String("stance", receipt.Stance.String()))
 	writeJSON(w, http.StatusOK, receipt)
+}
+
+// fileAnswer files an answer under this accord, or under a successor that is in force: its consultations are public
+// before this node changes over.
+func (s *api) fileAnswer(ctx context.Context, raw []byte) (*filing.Delivered, error) {
+	signed, err := treaty.ParseSigned(raw, treaty.MaxAnswer)
+	if err != nil || signed.Header.Epoch <= s.Net.Accord.Epoch {
+		return s.Filer.Answer(ctx, raw)
+	}
+	var receipt *filing.Delivered
+	err = s.eachAccord(func(a *Config) (err error) {
+		if a.Net.Digest == signed.Header.Accord {
+			receipt, err = a.Filer.Answer(ctx, raw)
+		}
+		return err
+	})
+	switch {
+	case err != nil:
+		return nil, err
+	case receipt == nil:
+		return s.Filer.Answer(ctx, raw) // explains the refusal
+	}
+	return receipt, nil
 }
 
 // postSupport files support for a successor. The body is its founding document, or empty to withdraw the support.

@@ -148,9 +148,6 @@ func (p person) fileAnswer(a *plot.Accord, c consultation, file string) (filed b
 	if refusals < len(nations) || !sleep.For(p.ctx, 10*time.Second) {
 		return false
 	}
-	if now() < a.Judged && strings.Contains(err.Error(), "file it again") { // no node has changed over yet
-		return p.fileAnswer(a, c, file)
-	}
 	list, _ := access.JSON[struct{ Consultations []consultation }](
 		p.Tools.GetLedger(p.ctx, nations[0], a.Net.Digest, "/v1/consultations"))
 	c.State = treaty.ConsultationOpen
