@@ -233,7 +233,7 @@ func exchange(s network.Stream, k Method, rule methodRule, req []byte) ([]byte, 
 // answer serves one call of a peer.
 func (m *Mesh) answer(s network.Stream) {
 	l := m.links[m.roster.nation[s.Conn().RemotePeer()]]
-	if l == nil || l.barred() || !m.enter() {
+	if l == nil || !m.enter() {
 		_ = s.Reset()
 		return
 	}
@@ -258,6 +258,11 @@ func (m *Mesh) answer(s network.Stream) {
 		}
 		return -1
 	})
+	// A barred peer's pings are answered. Otherwise it would reconnect, and resend its backlog.
+	if l.barredFor() > 0 && (err != nil || Method(kind) != MethodPing) {
+		_ = s.Reset()
+		return
+	}
 	if err == nil {
 		var req []byte
 		if req, err = readBody(r, size); err == nil {

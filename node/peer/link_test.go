@@ -2,11 +2,15 @@ package peer
 
 import (
 	"bytes"
+	"context"
+	"errors"
 	"log/slog"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/libp2p/go-libp2p/core/network"
 )
 
 // Would catch a log line for every failed dial of an unreachable peer, when the error texts differ.
@@ -60,5 +64,40 @@ func TestEpochRisesWhenMessagesMayBeLost(t *testing.T) {
 		ms[1] = w.member(1, nil)
 		expect("a restart", true)
 		expect("nothing again", false)
+	})
+}
+
+// Catches a bar that breaks the peer's streams or its connection. The peer would send its backlog again each time, and
+// so fill a slow link that the other nations need.
+func TestBarredPeerDoesNotResend(t *testing.T) {
+	bubble(t, 4, nil, func(_ *wire, ms []*member) {
+		from, to := ms[0], ms[1]
+		for range maxViolations {
+			to.mesh.Violation(from.nation, "a bad record")
+		}
+		before := from.mesh.Queue(to.nation, Records).Epoch
+		for range barFor/time.Second - 5 {
+			from.mesh.Send(to.nation, Records, []byte("while barred"))
+			time.Sleep(time.Second)
+		}
+		if q := from.mesh.Queue(to.nation, Records); q.Epoch != before {
+			t.Errorf("the barred peer must resend %d times", q.Epoch-before)
+		}
+		if _, err := from.mesh.Call(context.Background(), to.nation, MethodPing, nil); err != nil {
+			t.Errorf("a ping of the barred peer: %v", err)
+		}
+		if _, err := from.mesh.Call(context.Background(), to.nation, MethodBatch, nil); !errors.Is(err, network.ErrReset) {
+			t.Errorf("another call of the barred peer: got %v, want a reset stream", err)
+		}
+
+		time.Sleep(10 * time.Second)
+		from.mesh.Send(to.nation, Records, []byte("later"))
+		time.Sleep(time.Second)
+		if q := from.mesh.Queue(to.nation, Records); q.Epoch == before {
+			t.Error("the peer is not told that its messages were lost")
+		}
+		if got := to.list(); len(got) != 1 || got[0].msg != "later" {
+			t.Errorf("heard %v, want only the message after the bar", got)
+		}
 	})
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
+
+	"truceline/internal/sleep"
 )
 
 // bodyTimeout bounds the time between a frame's header and the end of its body.
@@ -23,11 +25,12 @@ type inbound struct {
 
 	mu      sync.Mutex
 	current network.Stream
+	cancel  context.CancelFunc // tells the reader of `current` that the stream is replaced
 	waiting int
 }
 
 // claim makes s the current stream, and waits for the previous reader to finish. It returns false if s must be closed.
-func (in *inbound) claim(ctx context.Context, s network.Stream) bool {
+func (in *inbound) claim(ctx context.Context, s network.Stream, cancel context.CancelFunc) bool {
 	in.mu.Lock()
 	if in.waiting >= maxWaiting {
 		in.mu.Unlock()
@@ -36,8 +39,9 @@ func (in *inbound) claim(ctx context.Context, s network.Stream) bool {
 	in.waiting++
 	if in.current != nil {
 		_ = in.current.Reset() // unblock its reader
+		in.cancel()
 	}
-	in.current = s
+	in.current, in.cancel = s, cancel
 	in.mu.Unlock()
 
 	ok := false
@@ -79,17 +83,24 @@ func (in *inbound) drop() {
 func (m *Mesh) receive(c Class, s network.Stream) {
 	defer func() { _ = s.Reset() }() // release the stream on every path
 	l := m.links[m.roster.nation[s.Conn().RemotePeer()]]
-	if l == nil || l.barred() || !m.enter() {
+	if l == nil || !m.enter() {
 		return
 	}
 	defer m.wg.Done()
 	stop := context.AfterFunc(m.ctx, func() { _ = s.Reset() })
 	defer stop()
 	in := l.in[c]
-	if !in.claim(m.ctx, s) {
+	untilReplaced, cancel := context.WithCancel(m.ctx)
+	defer cancel()
+	if !in.claim(m.ctx, s, cancel) {
 		return
 	}
 	defer in.release(s)
+	if rest := l.barredFor(); rest > 0 {
+		// Leave the stream unread, so that flow control stops the peer. After a reset it would resend its backlog.
+		sleep.For(untilReplaced, rest)
+		return
+	}
 
 	r := bufio.NewReaderSize(s, 16<<10)
 	limit := func(kind uint8) int {

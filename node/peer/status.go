@@ -135,9 +135,9 @@ func (m *Mesh) Violation(n treaty.Nation, reason string) {
 	}
 }
 
-// barred reports whether the peer's messages are currently ignored.
-func (l *link) barred() bool {
+// barredFor returns for how much longer the peer's messages are ignored, or 0.
+func (l *link) barredFor() time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return time.Now().Before(l.status.DroppedUntil)
+	return max(0, time.Until(l.status.DroppedUntil))
 }
