@@ -70,6 +70,11 @@ func TestEachAlertIsSentOnce(t *testing.T) {
 			{wait: time.Second, now: []Condition{finality}},
 			{wait: 15 * time.Second, now: []Condition{finality}, want: "finality"},
 		},
+		"a failed copy": {
+			{now: []Condition{finality, {Kind: EvidenceCopy, Class: Fault}}, want: "evidence-copy"},
+			{wait: time.Minute},
+			{wait: time.Minute, want: "evidence-copy.over"},
+		},
 		"a fault flickers": {
 			{now: []Condition{finality}},
 			{wait: 15 * time.Second, now: []Condition{finality}, want: "finality"},

@@ -92,6 +92,12 @@ const (
 	suppressFor = 25 * time.Hour
 )
 
+// mayBeBrief reports whether c is a fault that may still end within raiseAfter. A failed copy does not, because the
+// node retries it after a minute.
+func (c *Condition) mayBeBrief(now time.Time) bool {
+	return c.Class == Fault && c.Kind != EvidenceCopy && now.Sub(c.Since) < raiseAfter
+}
+
 // change is the start or end of a condition.
 type change struct {
 	Condition
@@ -129,8 +135,7 @@ func (b *journal) compare(
 			c.Since = s.seen
 		}
 		sent := known[c.key()] && !restored[c.key()]
-		if sent || c.Silent || now.Before(c.Tell) || c.Class == Fault && now.Sub(c.Since) < raiseAfter ||
-			c.Class != Fault && others >= maxSent {
+		if sent || c.Silent || now.Before(c.Tell) || c.mayBeBrief(now) || c.Class != Fault && others >= maxSent {
 			continue
 		}
 		if c.Class != Fault {
