@@ -23,6 +23,10 @@ const maxSamples = 1024
 // need not send them again.
 const lostAfter = 10
 
+// minOutage is how long ledger time must stand still, while records wait, to count as an outage. It exceeds the stall
+// that a hostile leader can cause, which must not prolong the wait for seals.
+const minOutage = time.Minute
+
 // Sample is the state of the pool and the ledger at one moment. Its slices are in the order of the roster.
 type Sample struct {
 	// At is a monotonic time since the node's start.
@@ -44,7 +48,7 @@ type Tracker struct {
 	sealWait time.Duration
 
 	last    time.Duration // the time of the last sample
-	running time.Duration // the time since the start, without the periods in which the node was suspended
+	running time.Duration // the time since the start, without outages and periods in which the node was suspended
 	recent  [][]uint64    // Sample.Held of the last lostAfter samples
 	pending []pending     // samples with records that are not FINAL, the oldest first
 	cleared []reading     // samples of the last sealWait whose records are all FINAL, the oldest first
@@ -105,7 +109,21 @@ func (t *Tracker) Add(s Sample) {
 		done++
 	}
 	t.pending = slices.Delete(t.pending, 0, done)
+	t.cleared = slices.Compact(t.cleared) // the readings of an outage are equal
+	t.discountOutage(s)
 	t.updateWaited(s.LedgerTime)
+}
+
+// discountOutage removes a current outage from the running time, because no missing seal can be ordered during it.
+func (t *Tracker) discountOutage(s Sample) {
+	first := slices.IndexFunc(t.pending, func(p pending) bool { return p.ledgerTime == s.LedgerTime })
+	if first < 0 || s.At-t.pending[first].at <= minOutage {
+		return
+	}
+	t.running = t.pending[first].running
+	for i := first; i < len(t.pending); i++ {
+		t.pending[i].running = t.running
+	}
 }
 
 // updateWaited computes the result of [Tracker.Waited]. It starts from the latest sample whose records are all FINAL,

@@ -115,6 +115,25 @@ func TestWaited(t *testing.T) {
 	want("after a suspension", before.Add(wait))
 }
 
+// A nation stops just before an outage, and returns with the others. Would catch a node that has given up on its seals
+// by then, or a hostile leader that can prolong the wait by stalling.
+func TestOutageSuspendsWait(t *testing.T) {
+	for stall, want := range map[int]time.Duration{
+		34: wait, 70: 10 * time.Second, 300: 10 * time.Second, 3 * maxSamples: 10 * time.Second,
+	} {
+		n := runningNode()
+		before := n.ledgerTime
+		n.run(stall, func() { n.held++ })
+		n.run(10, n.healthy)
+		if got := n.Waited().Sub(before); (got - want).Abs() > Interval {
+			t.Errorf("10 s after a stall of %d s, the node has waited %s, want %s", stall, got, want)
+		}
+		if n.run(21, n.healthy); n.Waited() != n.ledgerTime {
+			t.Errorf("31 s after a stall of %d s, the wait lags by %s", stall, n.ledgerTime.Sub(n.Waited()))
+		}
+	}
+}
+
 // Would catch memory that grows with the length of an outage, or a bound that makes the backlog look young.
 func TestLongOutage(t *testing.T) {
 	n := runningNode()
