@@ -57,6 +57,7 @@ type Node struct {
 	// These describe the nation's seals when the node opened, if it has an adjacent accord (shareddetections.go).
 	sealedAtStart treaty.Time
 	lastBatches   atomic.Pointer[[]*treaty.Batch]
+	repeats       repeatFilter
 
 	archiver   *archiver.Archiver
 	backups    *backup.Source

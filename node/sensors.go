@@ -82,11 +82,13 @@ func (n *Node) redriven(done sensorio.Redriven) {
 // pipeline.
 func (n *Node) dispatch(ctx context.Context, ds []treaty.Detection) error {
 	n.cfg.siblings().Share(ds)
-	return n.member.Take(ctx, ds)
+	return n.member.Take(ctx, n.repeats.fromIntake(ds))
 }
 
 // Take accepts detections from this nation's node under another accord. Their raw messages stay in that node's raw log.
-func (n *Node) Take(ctx context.Context, ds []treaty.Detection) error { return n.member.Take(ctx, ds) }
+func (n *Node) Take(ctx context.Context, ds []treaty.Detection) error {
+	return n.member.Take(ctx, n.repeats.fromSibling(ds))
+}
 
 // ClosedUntil returns the time up to which this node's network has closed all windows of detections.
 func (n *Node) ClosedUntil() treaty.Time { return n.member.ClosedUntil() }

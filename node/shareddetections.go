@@ -30,13 +30,15 @@ func (n *Node) loadLastBatches() error {
 		return nil
 	}
 	n.sealedAtStart = store.Sealed().End(n.cfg.Net.Accord.Policy.Window())
-	n.lastBatches.Store(new(n.ownBatchesSince(n.sealedAtStart.Add(-recoveryPeriod))))
+	batches := n.ownBatchesSince(n.sealedAtStart.Add(-recoveryPeriod))
+	n.lastBatches.Store(&batches)
+	n.repeats.start(n.cfg.Net.Accord.Policy, batches)
 	return nil
 }
 
-// ownBatchesSince returns this nation's readable batches from a time on.
+// ownBatchesSince returns this nation's sealed and readable batches from a time on.
 func (n *Node) ownBatchesSince(t treaty.Time) []*treaty.Batch {
-	batches, err := n.member.Evidence().OwnBatches(treaty.WindowOf(max(0, t), n.cfg.Net.Accord.Policy.Window()))
+	batches, err := n.member.SealedBatches(treaty.WindowOf(max(0, t), n.cfg.Net.Accord.Policy.Window()))
 	if err != nil {
 		n.log.Warn("some batches cannot be compared with the adjacent accord's", slog.Any("error", err))
 	}
@@ -49,6 +51,7 @@ func (n *Node) recoverShared(ctx context.Context) error {
 		return nil
 	}
 	defer n.lastBatches.Store(nil)
+	defer n.repeats.stop()
 	waiting, cancel := context.WithTimeout(ctx, recoveryWait)
 	defer cancel()
 	for n.sharer() == nil { // a standby starts after the active node

@@ -1,15 +1,40 @@
 package node
 
 import (
+	"context"
+	"errors"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/sleep"
+	"truceline/node/peer"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
+
+func blast(at treaty.Time, class treaty.EventClass) treaty.Detection {
+	return treaty.Detection{
+		Sensor: "acoustic:1", Modality: treaty.ModalityAcoustic, Mode: treaty.ModeSimulated, Class: class,
+		Time: treaty.TimeQuantity{Value: at, SigmaNs: 1}, TimeSource: treaty.TimeGNSS, Confidence: 1,
+		Pose: treaty.Pose{SigmaMm: 1}, Trust: treaty.TrustChannel,
+		Arrival: &treaty.Arrival{Phase: treaty.PhaseMuzzleBlast},
+	}
+}
+
+// storeBatch stores a batch of the node's own nation without signing its seal.
+func storeBatch(t *testing.T, n *Node, window treaty.Window, ds []treaty.Detection) treaty.Hash {
+	t.Helper()
+	digest, err := n.member.Evidence().PutOwn(&treaty.Batch{
+		Accord: n.cfg.Net.Digest, Nation: n.cfg.Nation, Salt: treaty.Hash{1}, Window: window, Detections: ds,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return digest
+}
 
 // Would catch a standby that loses detections in a crash, or seals again those that it has sealed in another window or
 // in another form.
@@ -17,19 +42,12 @@ func TestStandbyRecoversDetections(t *testing.T) {
 	active, standby := openNode(t, isolatedConfig(t, vfs.NewMem())), openNode(t, isolatedConfig(t, vfs.NewMem()))
 	at := func(second int) treaty.Time { return treatytest.Founded.Add(time.Duration(second) * time.Second) }
 	seal := func(n *Node, second int, class treaty.EventClass, measured ...int) {
-		b := &treaty.Batch{
-			Accord: n.cfg.Net.Digest, Nation: n.cfg.Nation, Salt: treaty.Hash{1},
-			Window: treaty.WindowOf(at(second), n.cfg.Net.Accord.Policy.Window()),
-		}
+		var ds []treaty.Detection
 		for _, m := range measured {
-			b.Detections = append(b.Detections, treaty.Detection{
-				Sensor: "acoustic:1", Modality: treaty.ModalityAcoustic, Mode: treaty.ModeSimulated, Class: class,
-				Time: treaty.TimeQuantity{Value: at(m), SigmaNs: 1}, TimeSource: treaty.TimeGNSS, Confidence: 1,
-				Pose: treaty.Pose{SigmaMm: 1}, Trust: treaty.TrustChannel,
-				Arrival: &treaty.Arrival{Phase: treaty.PhaseMuzzleBlast},
-			})
+			ds = append(ds, blast(at(m), class))
 		}
-		if _, err := n.member.Evidence().PutOwn(b); err != nil {
+		digest := storeBatch(t, n, treaty.WindowOf(at(second), n.cfg.Net.Accord.Policy.Window()), ds)
+		if err := n.member.Evidence().Reveal(digest); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -39,7 +57,9 @@ func TestStandbyRecoversDetections(t *testing.T) {
 	seal(active, 302, older, 302)
 	seal(standby, 100, treaty.ClassAircraft, 100)
 	seal(standby, 200, treaty.ClassAircraft, 200)
-	standby.sealedAtStart = at(202)
+	unsigned := treaty.WindowOf(at(210), standby.cfg.Net.Accord.Policy.Window())
+	storeBatch(t, standby, unsigned, []treaty.Detection{blast(at(210), treaty.ClassAircraft)})
+	standby.sealedAtStart = at(212)
 	active.lastBatches.Store(new(active.ownBatchesSince(0)))
 	standby.cfg.Accords = func() []AccordNode { return []AccordNode{{Node: standby}, {Node: active, Front: true}} }
 
@@ -55,5 +75,65 @@ func TestStandbyRecoversDetections(t *testing.T) {
 	}
 	if lost := standby.lostInCrash(); len(lost) != len(got) {
 		t.Errorf("after a handover it recovers %d detections from its predecessor, want %d", len(lost), len(got))
+	}
+}
+
+// signsAlone changes nothing, but lets a node sign without its peers' confirmation.
+type signsAlone struct{}
+
+func (signsAlone) Author(b treaty.Body) treaty.Body                       { return b }
+func (signsAlone) Out(_ treaty.Nation, _ peer.Class, msg []byte) [][]byte { return [][]byte{msg} }
+func (signsAlone) In(treaty.Nation, peer.Class, []byte) bool              { return true }
+func (signsAlone) Serve(treaty.Nation) bool                               { return true }
+func (signsAlone) Run(context.Context, AdversaryAPI) error                { return nil }
+
+// After a stop, the other node's raw log replays what only this node had sealed, and this node recovers what its own
+// raw log replays too. Would catch a detection that is then sealed twice, or never.
+func TestSharedDetectionsAreSealedOnce(t *testing.T) {
+	t.Parallel()
+	cfg := isolatedConfig(t, vfs.NewMem())
+	cfg.Unfinished, cfg.Tamper = func() *Unfinished { return nil }, signsAlone{}
+	start := treaty.TimeOf(time.Now())
+	numbered := func(i treaty.Time) []treaty.Detection {
+		return []treaty.Detection{blast(start+i, treaty.ClassArtillery)}
+	}
+	// run starts the node, and stops it when it has sealed the last detection.
+	run := func(last treaty.Time, deliver func(context.Context, *Node) error) (sealed []treaty.Time) {
+		n, err := New(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+		defer stop()
+		err = errors.Join(deliver(ctx, n), n.Take(ctx, numbered(last)))
+		done := make(chan error)
+		go func() { done <- n.Run(ctx) }()
+		for err == nil && !slices.Contains(sealed, last) && sleep.For(ctx, 50*time.Millisecond) {
+			var ds []treaty.Detection
+			ds, err = n.member.LastSealed()
+			sealed = nil
+			for _, d := range ds {
+				sealed = append(sealed, d.Time.Value-start)
+			}
+		}
+		stop()
+		if err = errors.Join(err, <-done); err != nil {
+			t.Fatal(err)
+		}
+		return slices.Sorted(slices.Values(sealed))
+	}
+	run(1, func(_ context.Context, n *Node) error {
+		storeBatch(t, n, treaty.WindowOf(start, cfg.Net.Accord.Policy.Window())-2, numbered(2))
+		return nil
+	})
+	got := run(5, func(ctx context.Context, n *Node) error {
+		return errors.Join(
+			n.Take(ctx, numbered(1)), n.Take(ctx, numbered(2)),
+			n.Take(ctx, numbered(3)), n.dispatch(ctx, numbered(3)),
+			n.dispatch(ctx, numbered(4)), n.Take(ctx, numbered(4)),
+		)
+	})
+	if want := []treaty.Time{1, 2, 3, 4, 5}; !slices.Equal(got, want) {
+		t.Errorf("the node has sealed the detections %d, want %d", got, want)
 	}
 }
