@@ -42,18 +42,22 @@ func (s *Store) Backfill(from, until treaty.Time, searched treaty.Window) *Backf
 func (b *Backfill) Load(stored, late iter.Seq[Batch]) (s Snapshot, overShare []attribution.Evidence) {
 	w := newEvidenceBuffer(b.net)
 	w.forget(b.from.Add(-Lead))
-	for _, e := range b.statuses {
-		w.keepStatus(countedDetection{Evidence: e})
-	}
+	lastSound := b.until.Add(SoundTravel)
+	w.statusesThrough = treaty.WindowOf(lastSound, w.length)
 	for batch := range stored {
 		over, _ := w.add(batch)
 		overShare = append(overShare, over...)
 	}
+	for _, e := range b.statuses {
+		// The store may have only a status from after the period, which must not replace one from the batches.
+		if _, loaded := w.status[e.Nation][e.Detection.Sensor]; !loaded || e.Detection.Time.Value <= lastSound {
+			w.keepStatus(countedDetection{Evidence: e})
+		}
+	}
 	end := b.until.Add(attribution.LandingWait)
-	evidence := append(slices.DeleteFunc(w.all(), func(e attribution.Evidence) bool {
-		return e.Detection.Status != nil || e.Detection.Time.Value > end
-	}), w.statuses(treaty.WindowOf(b.until.Add(SoundTravel), w.length))...)
-	slices.SortFunc(evidence, compareEvidence)
+	evidence := slices.DeleteFunc(w.all(), func(e attribution.Evidence) bool {
+		return e.Detection.Status == nil && e.Detection.Time.Value > end
+	})
 	evidence, over := b.withLate(withReports(evidence, b.reports), late, w.shareOf)
 	// The snapshot can stay until the horizon, and a pointer into a batch would keep the whole batch in memory.
 	for i, e := range evidence {

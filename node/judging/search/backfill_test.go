@@ -36,3 +36,45 @@ func TestBackfillReleasesItsBatches(t *testing.T) {
 	}
 	runtime.KeepAlive(s)
 }
+
+// The store keeps only a sensor's last two statuses. Would catch a search after a long outage that uses their weather
+// and health, although the batches hold the statuses of the period.
+func TestBackfillUsesStatusesOfItsPeriod(t *testing.T) {
+	net, from := treatytest.New(4).Net, treatytest.Founded.Add(time.Hour)
+	store := NewStore(net)
+	var batches []Batch
+	for _, report := range []struct {
+		sensor string
+		minute time.Duration
+	}{
+		{"rare", -30},
+		{"dead", -20},
+		{"frequent", -1},
+		{"frequent", 1},
+		{"frequent", 3},
+		{"frequent", 5},
+		{"new", 5},
+		{"rare", 10},
+		{"frequent", 15},
+		{"frequent", 17},
+		{"rare", 20},
+	} {
+		d := shotAt(report.sensor, from.Add(report.minute*time.Minute))
+		d.Arrival, d.Status = nil, &treaty.SensorStatus{}
+		b := Batch{Seal: d.ID(), Batch: &treaty.Batch{
+			Nation: "AUT", Window: treaty.WindowOf(d.Time.Value, store.buffer.length), Detections: []treaty.Detection{d},
+		}}
+		store.buffer.add(b)
+		batches = append(batches, b)
+	}
+	backfill := store.Backfill(from, from.Add(time.Minute), allWindows)
+	batches = slices.DeleteFunc(batches, func(b Batch) bool { return b.Window < backfill.First || b.Window > backfill.Last })
+	s, _ := backfill.Load(slices.Values(batches), slices.Values([]Batch{}))
+	var got []float64
+	for _, e := range s.Evidence {
+		got = append(got, e.Detection.Time.Value.Sub(from).Minutes())
+	}
+	if want := []float64{-20, 1, 10}; !slices.Equal(got, want) {
+		t.Errorf("the statuses are those of minutes %v, want %v", got, want)
+	}
+}

@@ -37,6 +37,8 @@ type buffer struct {
 	since  treaty.Time
 	shares map[shareKey][]countedDetection // each sorted by window, then by countedDetection.ordinal
 	status map[treaty.Nation]map[treaty.SensorID]sensorStatus
+	// statusesThrough is the last window whose statuses are stored.
+	statusesThrough treaty.Window
 	// omitted holds one sample for each sensor whose radar plots or ground sightings exceeded its nation's quota.
 	omitted map[shareKey]map[treaty.SensorID]attribution.Evidence
 	// filter, if set, selects the detections to keep.
@@ -162,8 +164,8 @@ func newEvidenceBuffer(net *treaty.Network) *buffer {
 	return &buffer{
 		declared: declared, airShare: airShare, strict: net.Accord.Policy.SealsReportWait(),
 		length: net.Accord.Policy.Window(), maxShare: max(1, floodShare/net.F), sensors: maxSensors / net.N,
-		maxArrivals: floodArrivals / net.F,
-		shares:      map[shareKey][]countedDetection{}, status: map[treaty.Nation]map[treaty.SensorID]sensorStatus{},
+		maxArrivals: floodArrivals / net.F, statusesThrough: allWindows,
+		shares: map[shareKey][]countedDetection{}, status: map[treaty.Nation]map[treaty.SensorID]sensorStatus{},
 		omitted: map[shareKey]map[treaty.SensorID]attribution.Evidence{},
 	}
 }
@@ -221,7 +223,7 @@ func (w *buffer) add(b Batch) (over []attribution.Evidence, statuses int) {
 		case d.Time.Value > latest:
 			continue
 		case d.Status != nil:
-			if !w.keepStatus(c) {
+			if b.Window <= w.statusesThrough && !w.keepStatus(c) {
 				statuses++
 			}
 			continue
