@@ -207,6 +207,9 @@ func (f *eventFinder) startBackfill(s span, by treaty.Nation) {
 	job := judgeJob{backfill: true, span: s, seq: f.searches.beginBackfill(by), through: f.searchedThrough}
 	job.From, job.Until = s.begins(), min(s.ends(), f.searches.liveFrom)
 	b := f.store.Backfill(job.From, job.Until, f.searchedThrough)
+	for _, o := range f.searches.backfills { // map order is harmless: equal references have equal detections
+		b.Retained = append(b.Retained, o.Evidence)
+	}
 	job.unloaded = &unloadedBackfill{b, f.batches.between(b.First, b.Last), f.late.of(s), f.batches.unseen(b.First, b.Last)}
 	f.start(job)
 }

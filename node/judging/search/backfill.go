@@ -14,6 +14,8 @@ import (
 type Backfill struct {
 	// First and Last are the first and the last window whose batches Load needs.
 	First, Last treaty.Window
+	// Retained may list the evidence of other backfills that are still in memory. Load shares their detections.
+	Retained [][]attribution.Evidence
 
 	net               *treaty.Network
 	from, until       treaty.Time
@@ -59,13 +61,29 @@ func (b *Backfill) Load(stored, late iter.Seq[Batch]) (s Snapshot, overShare []a
 		return e.Detection.Status == nil && e.Detection.Time.Value > end
 	})
 	evidence, over := b.withLate(withReports(evidence, b.reports), late, w.shareOf)
-	// The snapshot can stay until the horizon, and a pointer into a batch would keep the whole batch in memory.
+	evidence = b.detached(evidence)
+	return Snapshot{Evidence: evidence, Omitted: w.allOmitted(), From: b.from, Until: b.until}, append(overShare, over...)
+}
+
+// detached returns a copy of the evidence that points into no batch. A snapshot can stay until the horizon, and such a
+// pointer would keep the whole batch in memory. Backfills of neighbouring minutes have most of their evidence in
+// common, so only the detections that b.Retained lacks are copied.
+func (b *Backfill) detached(evidence []attribution.Evidence) []attribution.Evidence {
+	retained := map[treaty.Ref]*treaty.Detection{}
+	for _, other := range b.Retained {
+		for _, e := range other {
+			retained[e.Ref] = e.Detection
+		}
+	}
+	evidence = slices.Clone(evidence) // frees the spare capacity
 	for i, e := range evidence {
-		if e.Detection.Status == nil { // the buffer has copied the statuses
+		if d := retained[e.Ref]; d != nil {
+			evidence[i].Detection = d
+		} else if e.Detection.Status == nil { // the buffer has copied the statuses
 			evidence[i].Detection = new(*e.Detection)
 		}
 	}
-	return Snapshot{Evidence: evidence, Omitted: w.allOmitted(), From: b.from, Until: b.until}, append(overShare, over...)
+	return evidence
 }
 
 // withLate appends to the evidence ev the detections that were sealed late but may belong to the period, up to each

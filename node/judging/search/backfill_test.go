@@ -7,6 +7,7 @@ import (
 	"time"
 	"weak"
 
+	"truceline/attribution"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -68,7 +69,9 @@ func TestBackfillUsesStatusesOfItsPeriod(t *testing.T) {
 		batches = append(batches, b)
 	}
 	backfill := store.Backfill(from, from.Add(time.Minute), allWindows)
-	batches = slices.DeleteFunc(batches, func(b Batch) bool { return b.Window < backfill.First || b.Window > backfill.Last })
+	batches = slices.DeleteFunc(batches, func(b Batch) bool {
+		return b.Window < backfill.First || b.Window > backfill.Last
+	})
 	s, _ := backfill.Load(slices.Values(batches), slices.Values([]Batch{}))
 	var got []float64
 	for _, e := range s.Evidence {
@@ -76,5 +79,28 @@ func TestBackfillUsesStatusesOfItsPeriod(t *testing.T) {
 	}
 	if want := []float64{-20, 1, 10}; !slices.Equal(got, want) {
 		t.Errorf("the statuses are those of minutes %v, want %v", got, want)
+	}
+}
+
+// Would catch backfills that each hold a copy of the same minutes of evidence, or that confuse two nations' detections.
+func TestBackfillsShareDetections(t *testing.T) {
+	net, at := treatytest.New(4).Net, treatytest.Founded.Add(time.Hour)
+	load := func(from treaty.Time, retained []attribution.Evidence, nations ...treaty.Nation) []attribution.Evidence {
+		var batches []Batch
+		for i, k := range nations {
+			batches = append(batches, Batch{Seal: treaty.HashOf([]byte(k)), Batch: &treaty.Batch{
+				Nation: k, Window: treaty.WindowOf(at, net.Accord.Policy.Window()),
+				Detections: []treaty.Detection{shotAt("a", at+treaty.Time(i))},
+			}})
+		}
+		b := NewStore(net).Backfill(from, from.Add(time.Minute), allWindows)
+		b.Retained = append(b.Retained, retained)
+		s, _ := b.Load(slices.Values(batches), slices.Values([]Batch{}))
+		return s.Evidence
+	}
+	first := load(at, nil, "AUT")
+	second := load(at.Add(time.Minute), first, "AUT", "BEL")
+	if len(second) != 2 || second[0].Detection != first[0].Detection || second[1].Detection.Time.Value != at+1 {
+		t.Errorf("the second backfill has %v, want the detection of %v and one of BEL", second, first)
 	}
 }
