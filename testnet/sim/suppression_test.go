@@ -73,8 +73,10 @@ func (s fewWitnesses) play(t *testing.T) {
 			o.Hostile[i] = func(w *World, i int) node.Tamper { return hostile(w, w.self(i)) }
 		}
 		w := New(t, o)
+		w.behave(true) // or a hostile leader may be replaced before the guns fire
 		w.StartAll()
 		w.Ready()
+		w.behave(false)
 		night := w.playWitnessed(witnesses, s.guns...)
 		if s.disturb != nil {
 			s.disturb(w)
@@ -141,6 +143,9 @@ type starver struct {
 	*adversary.Censor
 	victims []treaty.Nation
 }
+
+// Behave leaves the embedded Censor honest.
+func (starver) Behave(bool) {}
 
 func (s starver) Ask(to string, frame []byte) [][]byte {
 	if slices.Contains(s.victims, treaty.Nation(to)) {
@@ -215,15 +220,18 @@ func TestCrowdingCensor(t *testing.T) {
 	t.Parallel()
 	const room = 64
 	var censor *adversary.Censor
+	var slow *adversary.SlowLeader
 	fewWitnesses{
 		config: func(_ int, cfg *node.Config) { cfg.MaxTentative = 8 * room },
 		hostile: []func(*World, adversary.Self) node.Tamper{func(w *World, self adversary.Self) node.Tamper {
-			censor = adversary.NewCensor(self, w.Net.Nations()[4:]...)
+			slow, censor = adversary.NewSlowLeader(self), adversary.NewCensor(self, w.Net.Nations()[4:]...)
+			slow.Behave(true)
 			censor.Behave(true)
-			return adversary.All{adversary.NewSlowLeader(self), censor}
+			return adversary.All{slow, censor}
 		}},
 		guns: []time.Duration{10 * time.Second}, within: promptly + perLeader, check: replaced,
 		disturb: func(w *World) {
+			slow.Behave(false)
 			for range 8 * room {
 				w.Submit(0, "filler")
 				time.Sleep(10 * time.Millisecond)
