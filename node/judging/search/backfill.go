@@ -27,12 +27,19 @@ type Backfill struct {
 func (s *Store) Backfill(from, until treaty.Time, searched treaty.Window) *Backfill {
 	length := s.buffer.length
 	b := &Backfill{
-		First: treaty.WindowOf(max(0, from.Add(-Lead-airLead-MaxAhead)), length),
+		First: treaty.WindowOf(max(0, evidenceFrom(from, until).Add(-airLead-MaxAhead)), length),
 		Last:  min(treaty.WindowOf(until.Add(attribution.LandingWait+treaty.MaxBehind), length), searched),
 		net:   s.net, from: from, until: until, reports: s.weapons.through(searched),
 	}
 	b.statuses = s.buffer.statuses(min(treaty.WindowOf(until.Add(SoundTravel), length), b.Last))
 	return b
+}
+
+// evidenceFrom returns the start of the evidence for a past period. That evidence spans at least EvidenceDepth, as in a
+// live search, because the judge estimates the sensors' false-alarm rates over all of it. In a shorter span a barrage
+// raises those rates, and so lowers the likelihood of each round.
+func evidenceFrom(from, until treaty.Time) treaty.Time {
+	return min(from.Add(-Lead), until.Add(attribution.LandingWait-EvidenceDepth))
 }
 
 // Load returns the snapshot of evidence for the past period, and the measurements that were left out because they
@@ -43,7 +50,7 @@ func (s *Store) Backfill(from, until treaty.Time, searched treaty.Window) *Backf
 // period did not have them, and both searches must find the same events.
 func (b *Backfill) Load(stored, late iter.Seq[Batch]) (s Snapshot, overShare []attribution.Evidence) {
 	w := newEvidenceBuffer(b.net)
-	w.forget(b.from.Add(-Lead))
+	w.forget(evidenceFrom(b.from, b.until))
 	lastSound := b.until.Add(SoundTravel)
 	w.statusesThrough = treaty.WindowOf(lastSound, w.length)
 	for batch := range stored {

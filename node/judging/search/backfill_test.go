@@ -104,3 +104,22 @@ func TestBackfillsShareDetections(t *testing.T) {
 		t.Errorf("the second backfill has %v, want the detection of %v and one of BEL", second, first)
 	}
 }
+
+// Would catch a backfill with less evidence than a live search, in which a barrage makes the sensors seem noisier.
+func TestBackfillIsAsDeepAsLiveSearch(t *testing.T) {
+	net, from := treatytest.New(4).Net, treatytest.Founded.Add(time.Hour)
+	for _, period := range []time.Duration{10 * time.Second, time.Minute} {
+		b := NewStore(net).Backfill(from, from.Add(period), allWindows)
+		var batches []Batch
+		for w := b.First; w <= b.Last; w++ {
+			d := shotAt("a", w.End(net.Accord.Policy.Window()))
+			batch := &treaty.Batch{Nation: "AUT", Window: w, Detections: []treaty.Detection{d}}
+			batches = append(batches, Batch{Batch: batch, Seal: d.ID()})
+		}
+		s, _ := b.Load(slices.Values(batches), slices.Values([]Batch{}))
+		first, last := s.Evidence[0].Detection, s.Evidence[len(s.Evidence)-1].Detection
+		if depth := last.Time.Value.Sub(first.Time.Value); depth != EvidenceDepth {
+			t.Errorf("a backfill of %s has %s of evidence, want %s", period, depth, EvidenceDepth)
+		}
+	}
+}
