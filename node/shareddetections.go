@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/consensus/tally"
 	"truceline/internal/sleep"
 	"truceline/treaty"
 )
@@ -38,7 +39,11 @@ func (n *Node) loadLastBatches() error {
 
 // ownBatchesSince returns this nation's sealed and readable batches from a time on.
 func (n *Node) ownBatchesSince(t treaty.Time) []*treaty.Batch {
-	batches, err := n.member.SealedBatches(treaty.WindowOf(max(0, t), n.cfg.Net.Accord.Policy.Window()))
+	from := treaty.WindowOf(max(0, t), n.cfg.Net.Accord.Policy.Window())
+	batches, err := n.member.Evidence().SealedBatches(from, func(w treaty.Window) (ordered bool) {
+		n.member.Tally(func(live *tally.State) { _, ordered = live.SealAt(n.cfg.Nation, w) })
+		return ordered
+	})
 	if err != nil {
 		n.log.Warn("some batches cannot be compared with the adjacent accord's", slog.Any("error", err))
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -86,8 +87,34 @@ func (s *Store) Batch(digest treaty.Hash) (*treaty.Batch, error) {
 	return s.decodeBatch(digest, raw)
 }
 
-// OwnBatches returns this nation's batches from a window on, hidden or not. After an error the list is incomplete.
-func (s *Store) OwnBatches(from treaty.Window) (batches []*treaty.Batch, err error) {
+// SealedBatches returns this nation's batches from a window on. It omits a batch whose seal was never signed, because
+// the node stopped first. inLedger reports whether the ledger has the nation's seal of a window. After an error the
+// list is incomplete.
+func (s *Store) SealedBatches(from treaty.Window, inLedger func(treaty.Window) bool) ([]*treaty.Batch, error) {
+	batches, incomplete := s.ownBatches(from)
+	hidden, err := s.Hidden()
+	if err != nil {
+		return nil, err
+	}
+	unsigned := map[treaty.Window]bool{}
+	for _, w := range hidden {
+		unsigned[w] = true
+	}
+	// A seal moves from the outbox to the ledger, so look in that order.
+	for r, err := range s.Outbox() {
+		if err != nil {
+			return nil, err
+		}
+		if r.Seal != nil {
+			delete(unsigned, r.Seal.Window)
+		}
+	}
+	lacksSeal := func(b *treaty.Batch) bool { return unsigned[b.Window] && !inLedger(b.Window) }
+	return slices.DeleteFunc(batches, lacksSeal), incomplete
+}
+
+// ownBatches returns this nation's batches from a window on, hidden or not. After an error the list is incomplete.
+func (s *Store) ownBatches(from treaty.Window) (batches []*treaty.Batch, err error) {
 	err = s.each(kindByWindow, kv.Uint64(uint64(from)), func(k, _ []byte) (bool, error) {
 		_, nation, digest, err := splitWindowKey(k)
 		if err != nil || nation != s.nation {

@@ -3,7 +3,6 @@ package member
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
@@ -54,36 +53,6 @@ func (n *Member) LastSealed() (sealed []treaty.Detection, err error) {
 		}
 	}
 	return sealed, nil
-}
-
-// SealedBatches returns this nation's batches from a window on. It omits a batch whose seal was never signed, because
-// the node stopped first. After an error the list is incomplete.
-func (n *Member) SealedBatches(from treaty.Window) ([]*treaty.Batch, error) {
-	batches, incomplete := n.store.OwnBatches(from)
-	hidden, err := n.store.Hidden()
-	if err != nil {
-		return nil, err
-	}
-	unsigned := map[treaty.Window]bool{}
-	for _, w := range hidden {
-		unsigned[w] = true
-	}
-	// A seal moves from the outbox to the ledger, so look in that order.
-	for r, err := range n.store.Outbox() {
-		if err != nil {
-			return nil, err
-		}
-		if r.Seal != nil {
-			delete(unsigned, r.Seal.Window)
-		}
-	}
-	n.Tally(func(live *tally.State) {
-		batches = slices.DeleteFunc(batches, func(b *treaty.Batch) bool {
-			_, ordered := live.SealAt(n.cfg.Nation, b.Window)
-			return unsigned[b.Window] && !ordered
-		})
-	})
-	return batches, incomplete
 }
 
 // lastSeal returns the id and window of this nation's latest seal. It looks in the ledger, and among the nation's
