@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/attribution/ground"
 	"truceline/internal/wgs84"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -90,12 +91,24 @@ func (p *Plot) EventOf(v *treaty.Verdict) (nearest *feed.Event) {
 	for i := range p.Truth {
 		e := &p.Truth[i]
 		off := e.Time.Sub(v.Time).Abs()
-		if off < nearTime && wgs84.Apart(e.Position, v.Position) < nearM &&
+		if off < nearTime && p.distance(e, v) < nearM &&
 			(nearest == nil || off < nearest.Time.Sub(v.Time).Abs()) {
 			nearest = e
 		}
 	}
 	return nearest
+}
+
+// distance returns the metres between a true event and a verdict. Plot.Truth has each passage on the first accord's
+// line, but a successor's verdict has it on its own.
+func (p *Plot) distance(e *feed.Event, v *treaty.Verdict) float64 {
+	least := wgs84.Apart(e.Position, v.Position)
+	if e.Kind == feed.KindPassage {
+		for _, a := range p.Accords {
+			least = min(least, wgs84.Apart(ground.Shifted(e.Position, 0, 1000*a.NorthKm, 0), v.Position))
+		}
+	}
+	return least
 }
 
 // ActOf returns the true act that a verdict is about, or nil if there is none.

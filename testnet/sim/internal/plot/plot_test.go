@@ -7,7 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"truceline/attribution/ground"
 	"truceline/internal/fullset"
+	"truceline/testnet/feed"
 	"truceline/treaty"
 )
 
@@ -81,5 +83,28 @@ func TestPlotsStayWithinTheLimits(t *testing.T) {
 	if len(acts) != 12 || len(faults) != 24 || len(cues) != 7 || overlapping < 50 {
 		t.Errorf("the seeds draw only %v, %v and %q, and %d faults overlap", slices.Sorted(maps.Keys(acts)),
 			slices.Sorted(maps.Keys(faults)), slices.Sorted(maps.Keys(cues)), overlapping)
+	}
+}
+
+// Would catch a verdict on a crossing that matches no true event because the line has moved, and a misplaced verdict
+// that matches one.
+func TestCrossingOfMovedLine(t *testing.T) {
+	onFirstLine := treaty.Position{LatE7: 475_000_000, LonE7: 358_000_000}
+	for _, c := range []struct {
+		event            feed.Event
+		movedKm, northKm float64
+		matches          bool
+	}{
+		{feed.Event{Kind: feed.KindPassage}, 1, 1.05, true},
+		{feed.Event{Kind: feed.KindPassage}, 1, -1.05, false},
+		{feed.Event{Kind: feed.KindPassage}, 0, 1.05, false},
+		{feed.Event{Kind: feed.KindStrike}, 1, 1.05, false},
+	} {
+		c.event.Position = onFirstLine
+		p := &Plot{Accords: []*Accord{{}, {NorthKm: c.movedKm}}, Truth: []feed.Event{c.event}}
+		v := &treaty.Verdict{Position: ground.Shifted(onFirstLine, 0, 1000*c.northKm, 0)}
+		if got := p.EventOf(v) != nil; got != c.matches {
+			t.Errorf("%s, line at %+g km, verdict at %+g km: matches is %t", c.event.Kind, c.movedKm, c.northKm, got)
+		}
 	}
 }
