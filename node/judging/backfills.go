@@ -90,10 +90,22 @@ func newEventSearches() *eventSearches {
 
 func (l *eventSearches) request(s span, by treaty.Nation) {
 	l.seq++
+	l.setRequest(s, by, l.seq)
+}
+
+func (l *eventSearches) setRequest(s span, by treaty.Nation, seq uint64) {
 	if l.requested[s] == nil {
 		l.requested[s] = map[treaty.Nation]uint64{}
 	}
-	l.requested[s][by] = l.seq
+	l.requested[s][by] = seq
+}
+
+// latestRequest returns the number of the latest request to search a minute, or 0.
+func (l *eventSearches) latestRequest(s span) (latest uint64) {
+	for _, at := range l.requested[s] {
+		latest = max(latest, at)
+	}
+	return latest
 }
 
 // noteBatch requests a search of each minute in which the events that the batch measured may have happened.
@@ -122,20 +134,16 @@ func (l *eventSearches) gaps(t treaty.Time, seq uint64) (spans []span, covered b
 	covered = true
 	for s := spanOf(t.Add(-slack)); s <= spanOf(t.Add(slack)); s++ {
 		first, last := max(t.Add(-slack), s.begins()), min(t.Add(slack), s.ends()-1)
-		if last >= l.liveFrom {
-			for _, at := range l.requested[s] {
-				// Requests and searches are numbered by one counter. A request is satisfied if the last live search
-				// began after it. Only requests up to the number `seq` matter, but a later request may have overwritten
-				// such a request of the same nation. For an unsatisfied request, the last live search must therefore
-				// have begun no earlier than `seq`.
-				covered = covered && (at <= l.liveSeq || l.liveSeq >= seq)
-			}
+		// Only requests up to the number `seq` matter, but a later one may have overwritten such a request.
+		needed := min(seq, l.latestRequest(s))
+		if last >= l.liveFrom && l.liveSeq < needed {
+			covered = false
 		}
 		if first >= l.liveFrom {
 			continue
 		}
 		last = min(last, l.liveFrom-1)
-		if o := l.backfills[s]; o != nil && last < o.until && (o.seq >= seq || len(l.requested[s]) == 0) {
+		if o := l.backfills[s]; o != nil && last < o.until && o.seq >= needed {
 			continue
 		}
 		spans, covered = append(spans, s), false
@@ -149,7 +157,7 @@ func (l *eventSearches) requestGaps(t treaty.Time, by treaty.Nation, seq uint64)
 	spans, _ := l.gaps(t, seq)
 	for _, s := range spans {
 		if _, known := l.requested[s][by]; !known {
-			l.request(s, by)
+			l.setRequest(s, by, 0) // it brings no evidence, so it outdates no search
 		}
 	}
 }
@@ -183,8 +191,7 @@ func (l *eventSearches) awaitsBackfill(s span) bool {
 		return false
 	}
 	o := l.backfills[s]
-	return o == nil || o.until != min(s.ends(), l.liveFrom) ||
-		o.seq < slices.Max(slices.Collect(maps.Values(l.requested[s])))
+	return o == nil || o.until != min(s.ends(), l.liveFrom) || o.seq < l.latestRequest(s)
 }
 
 // leastRecentlyUsed considers the backfills (searches of an older minute) that hold evidence in memory. It returns the

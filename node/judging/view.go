@@ -58,7 +58,11 @@ func (v *caseView) Seal(id treaty.Hash) (cases.Seal, bool) {
 	if s == nil {
 		return cases.Seal{}, false
 	}
-	return cases.Seal{Nation: s.nation, Window: s.window, Awaited: !s.arrived && !s.givenUp}, true
+	seal := cases.Seal{Nation: s.nation, Window: s.window, Awaited: !s.arrived && !s.givenUp}
+	if end := s.window.End(v.cfg.Net.Accord.Policy.Window()); s.arrived && s.earliest < end {
+		seal.Backlog = end.Sub(max(s.earliest, end.Add(-treaty.MaxBehind)))
+	}
+	return seal, true
 }
 
 func (v *caseView) BacklogUntil(t treaty.Time) treaty.Time {

@@ -189,12 +189,31 @@ func (m *Machine) searchedFor(c *incident) bool {
 	if c.searchSeq == 0 {
 		c.searchSeq = max(1, m.view.SearchSeq())
 	}
-	t := m.plausibleTime(c)
-	if m.view.Covers(t, c.searchSeq) {
-		return true
+	for _, t := range m.possibleTimes(c) {
+		if !m.view.Covers(t, c.searchSeq) {
+			m.emit(Search{Time: t, For: c.proposer, Seq: c.searchSeq})
+			return false
+		}
 	}
-	m.emit(Search{Time: t, For: c.proposer, Seq: c.searchSeq})
-	return false
+	return true
+}
+
+// possibleTimes returns the plausible time of c, and a time in each minute in which an event could have caused the
+// cited detections. The first alone would let a Byzantine proposer date a real event into a minute without it.
+func (m *Machine) possibleTimes(c *incident) []treaty.Time {
+	until := m.citedUntil(c)
+	earliest := until
+	for _, cite := range c.Cites {
+		if seal, known := m.view.Seal(cite.Seal); known {
+			earliest = min(earliest, seal.Window.End(m.cfg.Net.Accord.Policy.Window()).Add(-seal.Backlog))
+		}
+	}
+	from := max(earliest, until.Add(-treaty.MaxBehind)).Add(-search.SoundTravel)
+	times := []treaty.Time{m.plausibleTime(c)}
+	for t := until; t > from; t = t.Add(-time.Minute) {
+		times = append(times, t)
+	}
+	return append(times, from)
 }
 
 // citedUntil returns the end of the last window that c cites. It is used instead of c.Time, which a Byzantine proposer

@@ -118,7 +118,7 @@ func (w *world) do(c command) {
 	case "count":
 		w.count(w.parseCount(c))
 	case "search":
-		w.pending = false
+		w.pending.until = w.pending.from
 		clear(w.asked)
 		w.deliverEvents()
 	case "searched":
@@ -126,11 +126,11 @@ func (w *world) do(c command) {
 	case "backlog":
 		w.backlog.from, w.backlog.sealed = start.Add(arg(0)), start.Add(arg(1))
 	case "unsearched":
-		w.pending = true
+		w.pending.from, w.pending.until = start.Add(c.duration("from", "-1h")), start.Add(c.duration("until", "1h"))
 	case "withhold", "reveal":
 		id := w.sealOf[w.nations(c.args[0])[0]]
 		seal := w.seals[id]
-		seal.Awaited = c.verb == "withhold"
+		seal.Awaited, seal.Backlog = c.verb == "withhold", c.duration("backlog", "0s")
 		w.seals[id] = seal
 	case "incident":
 		w.orderIncident(c)

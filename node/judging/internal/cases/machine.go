@@ -69,6 +69,8 @@ type Seal struct {
 	Nation  treaty.Nation
 	Window  treaty.Window
 	Awaited bool // its batch is missing and may still arrive
+	// Backlog is the time from the batch's earliest measurement to the end of its window, up to treaty.MaxBehind.
+	Backlog time.Duration
 }
 
 // Waits lists the reasons for which the caller must call Machine.Step again, even if nothing new has arrived.

@@ -47,8 +47,8 @@ type world struct {
 	sealOf   map[treaty.Nation]treaty.Hash
 	searched treaty.Time
 	backlog  struct{ from, sealed treaty.Time }
-	pending  bool            // a search is outstanding, so nothing is covered
-	asked    map[Search]bool // the requests that were printed since the last search
+	pending  struct{ from, until treaty.Time } // the period whose search is outstanding
+	asked    map[Search]bool                   // the requests that were printed since the last search
 	term     Term
 	adjacent *Adjacent
 
@@ -125,7 +125,10 @@ func (w *world) BlindSectors() []treaty.BlindSector          { return nil }
 func (w *world) WithdrawnUnder(treaty.Hash, treaty.Time) []*treaty.Verdict { return nil }
 func (w *world) Searched() treaty.Time                                     { return w.searched }
 func (w *world) SearchSeq() uint64                                         { return 1 }
-func (w *world) Covers(treaty.Time, uint64) bool                           { return !w.pending }
+
+func (w *world) Covers(t treaty.Time, _ uint64) bool {
+	return t < w.pending.from || t >= w.pending.until
+}
 
 func (w *world) BacklogUntil(t treaty.Time) treaty.Time {
 	if w.backlog.from > t {
