@@ -281,7 +281,7 @@ func (b *ballot) addVerdict(v verdict) {
 	}
 	b.grounds = slices.DeleteFunc(b.grounds, func(g *treaty.Grounds) bool {
 		t := b.trigger(g.Trigger)
-		met := b.l.meets(t, counting(t, b.party, b.verdicts, g.From, g.Until))
+		met := b.l.meets(t, b.breaches(t, b.verdicts, g.From, g.Until))
 		if !met && b.countsFrom[t.ID] == g.Until {
 			b.countsFrom[t.ID] = g.From
 		}
@@ -298,7 +298,7 @@ func (b *ballot) addVerdict(v verdict) {
 // expectGrounds checks that the breaches that a round cites stand, meet its trigger, and have not counted before.
 func (b *ballot) expectGrounds(g *treaty.Grounds) {
 	t := b.trigger(g.Trigger)
-	breaches := counting(t, b.party, b.verdicts, g.From, g.Until)
+	breaches := b.breaches(t, b.verdicts, g.From, g.Until)
 	// An inquiry can prove an act of a period that has already counted.
 	fresh := slices.DeleteFunc(slices.Clone(breaches), func(v verdict) bool {
 		return v.countsAt() < b.countsFrom[t.ID] && v.Basis != treaty.BasisInquiry
@@ -311,7 +311,12 @@ func (b *ballot) expectGrounds(g *treaty.Grounds) {
 
 // uncounted returns the breaches among the verdicts that have not yet counted for a trigger, under any accord.
 func (b *ballot) uncounted(t treaty.Trigger, verdicts []verdict) []verdict {
-	return slices.DeleteFunc(counting(t, b.party, verdicts, b.countsFrom[t.ID], never),
+	return b.breaches(t, verdicts, b.countsFrom[t.ID], never)
+}
+
+// breaches returns those of the verdicts that count for a trigger in a period, under this accord.
+func (b *ballot) breaches(t treaty.Trigger, verdicts []verdict, from, until treaty.Time) []verdict {
+	return slices.DeleteFunc(counting(t, b.party, verdicts, from, until),
 		func(v verdict) bool { return b.confirming[v.ID] })
 }
 
