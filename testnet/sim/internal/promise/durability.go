@@ -117,7 +117,10 @@ func (r receipt) unsentFor() time.Duration {
 // it. The excuse reaches back to the beginning of the faults that overlap that fault.
 func (c *Checker) lostUnsent(r receipt, kind plot.FaultKind) bool {
 	return slices.ContainsFunc(c.faults, func(f plot.Fault) bool {
+		if f.Kind != kind || !f.Affects(r.nation) || r.at > f.From {
+			return false
+		}
 		began, _ := c.faults.chainAround(f)
-		return f.Kind == kind && f.Affects(r.nation) && r.at >= began.Add(-r.unsentFor()) && r.at <= f.From
+		return r.at >= began.Add(-r.unsentFor())
 	})
 }

@@ -49,10 +49,9 @@ var public = func() map[string]bool {
 	return names
 }()
 
-var (
-	hexID      = regexp.MustCompile(`[0-9a-f]{64}`)
-	metricName = regexp.MustCompile(`(?m)^\w+`)
-)
+var metricName = regexp.MustCompile(`(?m)^\w+`)
+
+func isNotHex(r rune) bool { return (r < '0' || r > '9') && (r < 'a' || r > 'f') }
 
 // getPublic reads a public route, and checks that it keeps the accord's secrets.
 func (c *Checker) getPublic(ctx context.Context, k treaty.Nation, path string) ([]byte, error) {
@@ -67,9 +66,11 @@ func (c *Checker) getPublic(ctx context.Context, k treaty.Nation, path string) (
 		}
 	}
 	if c.private != nil {
-		for _, id := range hexID.FindAll(body, -1) {
-			if c.private[string(id)] {
-				leaks = append(leaks, "the private record "+string(id))
+		for digits := range bytes.FieldsFuncSeq(body, isNotHex) {
+			for id := range slices.Chunk(digits, 2*len(treaty.Hash{})) {
+				if c.private[string(id)] {
+					leaks = append(leaks, "the private record "+string(id))
+				}
 			}
 		}
 	}
