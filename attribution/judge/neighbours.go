@@ -210,6 +210,15 @@ func (q *examination) isShelled(shot *event.Event) bool {
 	return landed > fired
 }
 
+// isFiringPosition reports whether a weapon may have fired from the exact place of a blast before it. Later blasts do
+// not count, because a strike can set off ammunition.
+func (q *examination) isFiringPosition(blast *event.Event) bool {
+	launches, _ := q.neighbours().beside(blast).split()
+	return slices.ContainsFunc(launches, func(b neighbour) bool {
+		return b.Time < blast.Time && mayBeOneWeapon(blast, b.Event)
+	})
+}
+
 // trackersAt returns the nations whose radars tracked a projectile from or to the place of a blast, within
 // event.LandingWait of the examined event. `end` selects the end of the track.
 func (q *examination) trackersAt(

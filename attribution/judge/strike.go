@@ -33,6 +33,11 @@ func (q *examination) asStrike(a *treaty.Assessment, base *outcome, blast *event
 		base.finding, base.reasons[treaty.ReasonAirDefence] = treaty.Inconclusive, true
 		return true
 	}
+	// The weapon's next shot explains the blast too, and the object may have come down without exploding.
+	if q.isFiringPosition(blast) {
+		base.finding, a.Class, base.reasons[treaty.ReasonClassAmbiguous] = treaty.Inconclusive, treaty.ClassExplosion, true
+		return true
+	}
 	a.Flight = &treaty.Flight{Act: treaty.ActStrike, Kind: s.Kind, Path: s.Path}
 	a.Class = treaty.ClassImpact
 	if s.Kind.Class() == treaty.ClassUAV {
