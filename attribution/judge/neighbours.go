@@ -210,13 +210,13 @@ func (q *examination) isShelled(shot *event.Event) bool {
 	return landed > fired
 }
 
-// isFiringPosition reports whether a weapon may have fired from the exact place of a blast before it. Later blasts do
-// not count, because a strike can set off ammunition.
-func (q *examination) isFiringPosition(blast *event.Event) bool {
-	launches, _ := q.neighbours().beside(blast).split()
-	return slices.ContainsFunc(launches, func(b neighbour) bool {
-		return b.Time < blast.Time && mayBeOneWeapon(blast, b.Event)
-	})
+// continuesFire reports whether a blast may be the next round of earlier fire: several shells have landed at its place,
+// or a weapon has fired from its exact position. Later blasts do not count, because a strike can set off ammunition.
+func (q *examination) continuesFire(blast *event.Event) bool {
+	earlier := q.neighbours().beside(blast).where(func(b neighbour) bool { return b.Time < blast.Time })
+	launches, impacts := earlier.split()
+	return len(impacts) > 1 ||
+		slices.ContainsFunc(launches, func(b neighbour) bool { return mayBeOneWeapon(blast, b.Event) })
 }
 
 // trackersAt returns the nations whose radars tracked a projectile from or to the place of a blast, within

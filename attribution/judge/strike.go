@@ -33,9 +33,9 @@ func (q *examination) asStrike(a *treaty.Assessment, base *outcome, blast *event
 		base.finding, base.reasons[treaty.ReasonAirDefence] = treaty.Inconclusive, true
 		return true
 	}
-	// The weapon's next shot explains the blast too, and the object may have come down without exploding.
-	if q.isFiringPosition(blast) {
-		base.finding, a.Class, base.reasons[treaty.ReasonClassAmbiguous] = treaty.Inconclusive, treaty.ClassExplosion, true
+	// Other fire explains the blast too, and the object may have come down without exploding.
+	if q.continuesFire(blast) {
+		base.finding, base.reasons[treaty.ReasonClassAmbiguous] = treaty.Inconclusive, true
 		return true
 	}
 	a.Flight = &treaty.Flight{Act: treaty.ActStrike, Kind: s.Kind, Path: s.Path}

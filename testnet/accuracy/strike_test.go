@@ -8,16 +8,19 @@ import (
 	"truceline/testnet/feed"
 )
 
-// B's drone comes down at A's gun without a blast, just as the gun fires a shot that the classifiers take for an
-// impact. Would catch a judge that accuses B of a strike, and one that lets other fire hide a real strike.
-func TestShotIsNoStrike(t *testing.T) {
+// B's drone comes down without exploding, just as a misheard gun fires there, or a round of a barrage lands. Would catch
+// a judge that accuses B of a strike, and one that lets other fire hide a real strike.
+func TestFireIsNoStrike(t *testing.T) {
 	t.Parallel()
 	const km, depthM, arrives = 8, 1500, 130 * time.Second
 	shot := func(at time.Duration, km, misheard float64) feed.EventSpec {
 		return feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: at, AlongKm: km, OffM: depthM, Misheard: misheard}
 	}
-	shell := feed.EventSpec{
-		Kind: feed.KindMortar, Side: "B", At: time.Minute, AlongKm: km, OffM: 1500, ImpactAlongKm: km, ImpactOffM: depthM,
+	shells := func(km float64, rounds int) []feed.EventSpec {
+		return []feed.EventSpec{{
+			Kind: feed.KindArtillery, Side: "B", At: 40 * time.Second, AlongKm: km, OffM: 15_000, Rounds: rounds,
+			Every: 4 * time.Second, ImpactAlongKm: km, ImpactOffM: depthM,
+		}}
 	}
 	for _, c := range []struct {
 		name    string
@@ -28,7 +31,9 @@ func TestShotIsNoStrike(t *testing.T) {
 		{"its earlier shot was unclear", false, []feed.EventSpec{shot(90*time.Second, km, 0.5), shot(arrives, km, 0.9)}},
 		{"a strike 400 m from the gun", true, []feed.EventSpec{shot(90*time.Second, km+0.4, 0)}},
 		{"a strike before the gun fires", true, []feed.EventSpec{shot(170*time.Second, km, 0)}},
-		{"a strike where a shell has landed", true, []feed.EventSpec{shell}},
+		{"a barrage lands there", false, shells(km, 15)},
+		{"a strike 1 km from a barrage", true, shells(km+1, 15)},
+		{"a strike where one shell has landed", true, shells(km, 1)},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
