@@ -8,13 +8,15 @@ import (
 	"truceline/testnet/feed"
 )
 
-// B's drone comes down without exploding, just as a misheard gun fires there, or a round of a barrage lands. Would catch
-// a judge that accuses B of a strike, and one that lets other fire hide a real strike.
+// B's drone comes down without exploding, just as a misheard gun fires there, or a round of a barrage lands. Would
+// catch a judge that accuses B of a strike, and one that lets other fire hide a real strike.
 func TestFireIsNoStrike(t *testing.T) {
 	t.Parallel()
 	const km, depthM, arrives = 8, 1500, 130 * time.Second
 	shot := func(at time.Duration, km, misheard float64) feed.EventSpec {
-		return feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: at, AlongKm: km, OffM: depthM, Misheard: misheard}
+		return feed.EventSpec{
+			Kind: feed.KindArtillery, Side: "A", At: at, AlongKm: km, OffM: depthM, Misheard: misheard,
+		}
 	}
 	shells := func(km float64, rounds int) []feed.EventSpec {
 		return []feed.EventSpec{{
@@ -28,7 +30,7 @@ func TestFireIsNoStrike(t *testing.T) {
 		fire    []feed.EventSpec
 	}{
 		{"the gun has fired before", false, []feed.EventSpec{shot(90*time.Second, km, 0), shot(arrives, km, 0.9)}},
-		{"its earlier shot was unclear", false, []feed.EventSpec{shot(90*time.Second, km, 0.5), shot(arrives, km, 0.9)}},
+		{"its first shot was unclear", false, []feed.EventSpec{shot(90*time.Second, km, 0.5), shot(arrives, km, 0.9)}},
 		{"a strike 400 m from the gun", true, []feed.EventSpec{shot(90*time.Second, km+0.4, 0)}},
 		{"a strike before the gun fires", true, []feed.EventSpec{shot(170*time.Second, km, 0)}},
 		{"a barrage lands there", false, shells(km, 15)},
@@ -41,7 +43,8 @@ func TestFireIsNoStrike(t *testing.T) {
 			s.listen()
 			s.Sensors.Acoustic, s.Noise.FalsePerHour = 2*s.Sensors.Acoustic, 0
 			s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 0, nil
-			s.add(feed.FlyerSmallDrone, "B", 10*time.Second, 25, dive(straight(km, 1500, depthM, 120))...).Strikes = c.strikes
+			path := dive(straight(km, 1500, depthM, 120))
+			s.add(feed.FlyerSmallDrone, "B", 10*time.Second, 25, path...).Strikes = c.strikes
 			for i, e := range c.fire {
 				e.ID = string(rune('a' + i))
 				s.Events = append(s.Events, e)
