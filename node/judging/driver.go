@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
@@ -33,7 +35,7 @@ const reconsiderEvery = 250 * time.Millisecond
 
 func newCaseDriver(view *caseView, mustSeal func() bool) *caseDriver {
 	cfg := view.cfg
-	o := &officer{cfg: cfg, contested: view.Contested}
+	o := &officer{turn: semaphore.NewWeighted(1), cfg: cfg, contested: view.Contested}
 	return &caseDriver{
 		caseView: view, officer: o, desk: &EventDesk{officer: o, withdrawals: view.withdrawals}, mustSeal: mustSeal,
 		machine: cases.New(cases.Config{

@@ -1,6 +1,7 @@
 package judging
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -127,5 +128,40 @@ func TestEventWithAChangedFinding(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "2 of the event's 3 findings") ||
 		!slices.Equal(got, []treaty.Finding{treaty.Breach, 0, treaty.Breach}) {
 		t.Errorf("signed %v; %v", got, err)
+	}
+}
+
+// While the key is locked, a decision that continues waits for its signature without a limit. Would catch an officer's
+// request that waits behind it beyond its own deadline, and is executed after the officer has given up.
+func TestDecisionGivesUpWhileKeyIsLocked(t *testing.T) {
+	g := newReviewedGun(t)
+	first, second := g.fire(0, nil), g.fire(time.Minute, nil)
+	submit, signing, unlocked := g.p.cfg.Submit, make(chan struct{}), make(chan struct{})
+	g.p.cfg.Submit = func(ctx context.Context, b treaty.Body) (*treaty.Record, error) {
+		close(signing)
+		<-unlocked
+		return submit(ctx, b)
+	}
+	approved := make(chan error)
+	go func() {
+		_, err := g.p.Decide(t.Context(), first.Incident, Decision{Action: "approve"})
+		approved <- err
+	}()
+	<-signing
+	unlock := time.AfterFunc(20*time.Second, func() { close(unlocked) }) // ends the test if the request hangs
+	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+	defer cancel()
+	_, err := g.p.Decide(ctx, second.Incident, Decision{Action: "decline"})
+	if !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("the second decision returns %v, want its deadline", err)
+	}
+	if unlock.Stop() {
+		close(unlocked)
+	}
+	if err := <-approved; err != nil || g.signed(first) != treaty.Breach {
+		t.Errorf("the first decision signs %v: %v", g.signed(first), err)
+	}
+	if _, err := g.p.cfg.Store.Review(second.Incident); err != nil {
+		t.Errorf("the second finding no longer awaits review: %v", err)
 	}
 }

@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"sync"
+
+	"golang.org/x/sync/semaphore"
 
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
@@ -50,7 +51,8 @@ func SeenOf(a *treaty.Assessment) treaty.Hash { return treaty.HashOf(treaty.Enco
 
 // officer carries out the duty officer's decisions, one at a time.
 type officer struct {
-	mu        sync.Mutex
+	// turn is not a mutex, because its holder may wait for a locked key, and an officer's request must still time out.
+	turn      *semaphore.Weighted
 	cfg       *Config
 	contested func() treaty.Contests
 }
@@ -62,8 +64,11 @@ type officer struct {
 func (o *officer) decide(
 	ctx context.Context, incident treaty.Hash, d Decision, again treaty.Hash,
 ) (*treaty.Record, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
+	if err := o.turn.Acquire(ctx, 1); err != nil {
+		return nil, fmt.Errorf("the decision is not executed, because an earlier one is not signed yet "+
+			"(truceline node status says whether signing is suspended): %w", err)
+	}
+	defer o.turn.Release(1)
 	p, err := o.cfg.Store.Review(incident)
 	if err != nil {
 		return nil, err
