@@ -60,7 +60,7 @@
 //
 // Each step was disabled in turn, and the result was measured with `truceline evaluate`. F1 is the harmonic mean of
 // precision and recall, and FP5 is a firing position of the live-fire test. Samples are two fifths of the full size; †
-// marks one fifth, and ‡ the full size. Steps that only save time (search_incremental.go, search_scattered.go,
+// marks one fifth, and ‡ the full size. Steps that mainly save time (search_incremental.go, search_scattered.go,
 // review_warmstart.go) are omitted.
 //
 //	a fine grid among few sensors, search_grid.go

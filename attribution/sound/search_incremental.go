@@ -61,7 +61,11 @@ func (s *scene) reuseSettled(last []event.Event, since treaty.Time) {
 		if e := &last[i]; len(heard[i]) > 0 && len(heard[i]) == len(e.Members) && !s.mayChange(e, last, since) {
 			s.settled = append(s.settled, s.restoreFound(e, heard[i]))
 			s.markSpent(&s.settled[len(s.settled)-1], oldest)
-		} else if len(heard[i]) > 0 && !e.Dense {
+		} else if e.Dense {
+			// Its arrivals are free again, but count as little clutter for its neighbours, as in a review. Otherwise
+			// the unsettled events of a barrage would mask each other, and the search could lose them all.
+			s.explain(heard[i])
+		} else if len(heard[i]) > 0 {
 			at := s.frame.Local(e.Position)
 			s.unsettled = append(s.unsettled, fit{state: [stateDim]float64{at[0], at[1], at[2], s.seconds(e.Time)}})
 		}
