@@ -34,7 +34,7 @@ type blindState struct {
 }
 
 const (
-	// blindSaveEvery is the time between two writes while no sector changes. A restart reads the later minutes again.
+	// blindSaveEvery is the longest time between two writes while no sector changes.
 	blindSaveEvery = 10 * time.Minute
 	// longestStep is the most by which evidence advances at once while the network and this node work.
 	longestStep = 3 * time.Minute
@@ -122,7 +122,9 @@ func (w *blindWatch) advance(ctx context.Context, until treaty.Time) error {
 	same := slices.EqualFunc(before.Sectors, s.Monitor.Sectors, func(a, b cover.BlindSector) bool {
 		return a.ID == b.ID && a.Km == b.Km
 	})
-	if same && !inherited && !handsOver && (len(s.Monitor.Sensors) == 0 || s.Next.Sub(w.savedAt) < blindSaveEvery) {
+	// A restart reads the later minutes again, but only those within the horizon.
+	every := min(blindSaveEvery, net.Accord.Policy.Horizon()/5)
+	if same && !inherited && !handsOver && (len(s.Monitor.Sensors) == 0 || s.Next.Sub(w.savedAt) < every) {
 		return nil
 	}
 	raw, err := json.Marshal(s)
