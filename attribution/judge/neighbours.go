@@ -119,6 +119,11 @@ func (near neighbourhood) beside(blast *event.Event) (others neighbourhood) {
 	return others
 }
 
+// isDenseAt reports whether a blast, or another at its place, lies in dense fire.
+func (near neighbourhood) isDenseAt(blast *event.Event) bool {
+	return blast.Dense || slices.ContainsFunc(near.beside(blast), func(b neighbour) bool { return b.Dense })
+}
+
 // count returns the numbers of launches and of impacts at the place of a blast, without the blast itself.
 func (near neighbourhood) count(blast *event.Event) (launches, impacts int) {
 	for _, b := range near.beside(blast) {

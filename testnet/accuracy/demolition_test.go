@@ -1,10 +1,13 @@
 package accuracy
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"truceline/attribution"
 	"truceline/testnet/feed"
+	"truceline/treaty"
 )
 
 // A shells the position of B's gun, and sets off a demolition elsewhere. Would catch a judge that takes B's shot for one
@@ -44,6 +47,47 @@ func TestUnheardFireIsNoLanding(t *testing.T) {
 	} {
 		if _, wrong := playFire(t, nil, append(fire, demolition)...); wrong > 0 {
 			t.Errorf("case %d: %d wrong verdicts", i, wrong)
+		}
+	}
+}
+
+// Unheard guns shell a target so densely that a search may find only one or two of the impacts. Would catch a judge
+// that takes such an impact for an isolated one, and so for the landing of a demolition.
+func TestImpactOfDenseFireIsNoLanding(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	s := newAirScene(5, 20, 3*time.Minute)
+	s.listen()
+	s.Sensors.AirRadars, s.Sensors.DroneReceivers = 0, 0
+	shelling := farGun(10*sec, 10)
+	shelling.ID, shelling.Every = "shelling", 3*sec/2
+	s.Events = append(s.Events, shelling, feed.EventSpec{
+		ID: "demolition", Kind: feed.KindArtillery, Side: "A", At: 20 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+	})
+	n, err := nightOf(s.Scenario, 4)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := n.judge.Prepare(n.ev)
+	all := p.Associate()
+	i := slices.IndexFunc(all, func(e attribution.Event) bool { return !e.Impact && !e.MayBeNoise })
+	impacts := slices.DeleteFunc(slices.Clone(all), func(e attribution.Event) bool { return !e.Impact || !e.Dense })
+	if i < 0 || len(impacts) < 2 {
+		t.Fatalf("the search finds %d events, with %d dense impacts", len(all), len(impacts))
+	}
+	demolition, dense, last := all[i], impacts[0], impacts[len(impacts)-1]
+	last.Dense = false // as the last impact of a barrage may be
+	for name, c := range map[string]struct {
+		found  []attribution.Event
+		breach bool
+	}{
+		"one impact in dense fire":   {[]attribution.Event{demolition, dense}, false},
+		"one more at its place":      {[]attribution.Event{demolition, dense, last}, false},
+		"an impact that is isolated": {[]attribution.Event{demolition, last}, true},
+	} {
+		a, _ := p.Examine(demolition, new(treaty.Docket), attribution.Context{Events: c.found})
+		if (a.Finding == treaty.Breach) != c.breach {
+			t.Errorf("%s: the demolition is %s %v", name, a.Finding, a.Reasons)
 		}
 	}
 }
