@@ -71,7 +71,8 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 		mayClaim = near.singleShotTest(shot, bounds, withFaint, landings)
 	}
 	candidates := q.impacts(func(e *event.Event) bool {
-		return e.Impact && bounds.fit(shot, e) && !incoming.has(e) && !isWeapon(e) && mayClaim(e)
+		return e.Impact && bounds.fit(shot, e) && !incoming.has(e) && !isWeapon(e) && mayClaim(e) &&
+			(others > 0 || !q.isNearDenseFire(e))
 	})
 	return slices.ContainsFunc(candidates, func(blast *event.Event) bool {
 		return hasSpareLanding(shot, bounds, rivals, landings.with(blast)) && q.isLanding(landing{blast, party, false})
@@ -80,8 +81,7 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 
 // singleShotTest returns a further test for the landing of a weapon's only shot. One unheard launch of a barrage
 // leaves an impact that fits any demolition, so a landing must also remain with all barrages left out. A blast that a
-// weapon in sustained fire can reach is left out too, because it may be the first impact on a new target. So is a
-// blast in dense fire, where the search may have missed the rest of its barrage.
+// weapon in sustained fire can reach is left out too, because it may be the first impact on a new target.
 func (near neighbourhood) singleShotTest(
 	shot *event.Event, bounds flightBounds, rivals, landings neighbourhood,
 ) func(blast *event.Event) bool {
@@ -104,7 +104,7 @@ func (near neighbourhood) singleShotTest(
 	})
 	return func(blast *event.Event) bool {
 		reaches := func(b neighbour) bool { return mortarFlight.fit(b.Event, blast) }
-		return !inBarrage(blast) && !near.isDenseAt(blast) && !slices.ContainsFunc(sustained, reaches) &&
+		return !inBarrage(blast) && !slices.ContainsFunc(sustained, reaches) &&
 			hasSpareLanding(shot, bounds, rivals, landings.with(blast))
 	}
 }

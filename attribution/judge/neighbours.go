@@ -23,6 +23,8 @@ const (
 	sameWeaponM = 50
 	// neighbourhoodM is a gun's range, plus the distance at which its impact is audible.
 	neighbourhoodM = 50_000
+	// nearDenseFireM is the distance within which a blast shares most of its microphones with dense fire.
+	nearDenseFireM = 5_000
 )
 
 // neighbour is the blast of a heavy weapon or its projectile, within event.LandingWait of the examined event. Liars
@@ -119,11 +121,6 @@ func (near neighbourhood) beside(blast *event.Event) (others neighbourhood) {
 	return others
 }
 
-// isDenseAt reports whether a blast, or another at its place, lies in dense fire.
-func (near neighbourhood) isDenseAt(blast *event.Event) bool {
-	return blast.Dense || slices.ContainsFunc(near.beside(blast), func(b neighbour) bool { return b.Dense })
-}
-
 // count returns the numbers of launches and of impacts at the place of a blast, without the blast itself.
 func (near neighbourhood) count(blast *event.Event) (launches, impacts int) {
 	for _, b := range near.beside(blast) {
@@ -213,6 +210,14 @@ func (q *examination) isShelled(shot *event.Event) bool {
 	}
 	fired, landed := q.neighbours().count(shot)
 	return landed > fired
+}
+
+// isNearDenseFire reports whether a blast lies in or near dense fire. It may then only seem isolated: the search can
+// miss most of a dense barrage, and fit the leftover arrivals to a place nearby.
+func (q *examination) isNearDenseFire(blast *event.Event) bool {
+	return slices.ContainsFunc(q.blasts(), func(e event.Event) bool {
+		return e.Dense && groundDistanceM(e.Position, blast.Position) <= nearDenseFireM
+	})
 }
 
 // continuesFire reports whether a blast may be the next round of earlier fire: several shells have landed at its place,

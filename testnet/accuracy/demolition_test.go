@@ -51,8 +51,9 @@ func TestUnheardFireIsNoLanding(t *testing.T) {
 	}
 }
 
-// Unheard guns shell a target so densely that a search may find only one or two of the impacts. Would catch a judge
-// that takes such an impact for an isolated one, and so for the landing of a demolition.
+// Unheard guns shell a target so densely that a search may find only one of the impacts, and fit the leftover
+// arrivals to a place nearby. Would catch a judge that takes either for an isolated impact, and so for the landing of
+// a demolition. A single round stands in for the false event.
 func TestImpactOfDenseFireIsNoLanding(t *testing.T) {
 	t.Parallel()
 	const sec = time.Second
@@ -61,8 +62,10 @@ func TestImpactOfDenseFireIsNoLanding(t *testing.T) {
 	s.Sensors.AirRadars, s.Sensors.DroneReceivers = 0, 0
 	shelling := farGun(10*sec, 10)
 	shelling.ID, shelling.Every = "shelling", 3*sec/2
-	s.Events = append(s.Events, shelling, feed.EventSpec{
-		ID: "demolition", Kind: feed.KindArtillery, Side: "A", At: 20 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+	single := farGun(55*sec, 1)
+	single.ID, single.ImpactAlongKm = "single", 12
+	s.Events = append(s.Events, shelling, single, feed.EventSpec{
+		ID: "demolition", Kind: feed.KindArtillery, Side: "A", At: 45 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
 	})
 	n, err := nightOf(s.Scenario, 4)
 	if err != nil {
@@ -70,20 +73,23 @@ func TestImpactOfDenseFireIsNoLanding(t *testing.T) {
 	}
 	p := n.judge.Prepare(n.ev)
 	all := p.Associate()
-	i := slices.IndexFunc(all, func(e attribution.Event) bool { return !e.Impact && !e.MayBeNoise })
-	impacts := slices.DeleteFunc(slices.Clone(all), func(e attribution.Event) bool { return !e.Impact || !e.Dense })
-	if i < 0 || len(impacts) < 2 {
-		t.Fatalf("the search finds %d events, with %d dense impacts", len(all), len(impacts))
+	first := func(impact, dense bool) attribution.Event {
+		i := slices.IndexFunc(all, func(e attribution.Event) bool {
+			return e.Impact == impact && e.Dense == dense && !e.MayBeNoise
+		})
+		if i < 0 {
+			t.Fatalf("none of %d events has Impact %t and Dense %t", len(all), impact, dense)
+		}
+		return all[i]
 	}
-	demolition, dense, last := all[i], impacts[0], impacts[len(impacts)-1]
-	last.Dense = false // as the last impact of a barrage may be
+	demolition, dense, stray := first(false, false), first(true, true), first(true, false)
 	for name, c := range map[string]struct {
 		found  []attribution.Event
 		breach bool
 	}{
 		"one impact in dense fire":   {[]attribution.Event{demolition, dense}, false},
-		"one more at its place":      {[]attribution.Event{demolition, dense, last}, false},
-		"an impact that is isolated": {[]attribution.Event{demolition, last}, true},
+		"one more beside it":         {[]attribution.Event{demolition, dense, stray}, false},
+		"an impact that is isolated": {[]attribution.Event{demolition, stray}, true},
 	} {
 		a, _ := p.Examine(demolition, new(treaty.Docket), attribution.Context{Events: c.found})
 		if (a.Finding == treaty.Breach) != c.breach {
