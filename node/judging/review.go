@@ -65,8 +65,8 @@ func (o *officer) decide(
 	ctx context.Context, incident treaty.Hash, d Decision, again treaty.Hash,
 ) (*treaty.Record, error) {
 	if err := o.turn.Acquire(ctx, 1); err != nil {
-		return nil, fmt.Errorf("the decision is not executed, because an earlier one is not signed yet "+
-			"(truceline node status says whether signing is suspended): %w", err)
+		return nil, fmt.Errorf("the decision is not executed, because an earlier decision awaits its signature; "+
+			"check truceline node status for the alarm keys-away, and decide again: %w", err)
 	}
 	defer o.turn.Release(1)
 	p, err := o.cfg.Store.Review(incident)
