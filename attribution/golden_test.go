@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "076a6ad880a7195c877855b1b84d554c2f0630758df6f13077857e5cac0e0af4"
+const golden = "1fc4ae50f85b235457cd08db817b160e8662fd8dad9c092bdf16a063b76c73f4"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

@@ -2,7 +2,6 @@ package attribution
 
 import (
 	"math"
-	"slices"
 	"testing"
 	"time"
 
@@ -75,32 +74,6 @@ func TestAssociateAgain(t *testing.T) {
 	}
 	if kept < 1000 {
 		t.Errorf("%d times an event stood as it was: nothing was settled", kept)
-	}
-}
-
-// Two distant batteries are heard so faintly that the odds of most rounds depend on how many others are known. Would
-// catch a search that starts the unsettled part of a barrage from nothing, and so loses rounds that it had found.
-func TestBarrageSearchBuildsOnThePrevious(t *testing.T) {
-	t.Parallel()
-	b := newBarrage(1, 4, 1, nil)
-	b.fire(7_500, 7_800)
-	roundsIn := func(events []Event) (n int) {
-		for _, s := range b.fired {
-			if slices.ContainsFunc(events, func(e Event) bool {
-				at := b.Frame.Local(e.Position)
-				return math.Hypot(at[0]-s.x, at[1]-s.y) < 300 && math.Abs(e.Time.Sub(b.Start).Seconds()-s.t) < 0.5
-			}) {
-				n++
-			}
-		}
-		return n
-	}
-	p := b.judge(t).Prepare(b.evidence())
-	first := p.Associate()
-	second := p.AssociateAgain(first, b.Start) // no event is settled
-	if was, is := roundsIn(first), roundsIn(second); is <= was || 4*is < 3*len(b.fired) {
-		t.Errorf("of %d rounds, the first search finds %d and the second %d; want more, and three quarters",
-			len(b.fired), was, is)
 	}
 }
 

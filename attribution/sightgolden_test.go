@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "93a4107e6c456d6c17d562e0b7170b030016b1d3503faa94d6fbbdafa37ace5f"
+const goldenSights = "de29ccda49c60c9c64c82d201c9dca2b4606bd2a4b24270fe968db997cefbc7c"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

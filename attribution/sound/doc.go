@@ -108,6 +108,8 @@
 //	the search and the fit of dense fire, search_dense.go and fit_dense.go
 //	    two batteries are named: TestOpeningBarrage: fails without, passes with it
 //	    no party is accused of a mirror image or an echo there: TestMirrorInBarrage, TestEchoInBarrage: the same
+//	joint weighing of a barrage's rounds, search_densejoint.go
+//	    a faint barrage is found: TestFaintRoundsSupportEachOther: fails without, passes with it
 //	events without acoustic arrivals, search_unheard.go
 //	    radars, cameras or seismic stations find shots: TestRadarsAlone, TestTremor: fail without, pass with it
 package sound

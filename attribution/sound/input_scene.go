@@ -25,6 +25,7 @@ type pick struct {
 	logPeriod  float64 // log10 of its dominant period in microseconds; 0 if unknown
 	level      level
 	dense      bool // arrived in dense fire; see input_density.go
+	discordant bool // has no vote in dense fire; see search_discordant.go
 }
 
 // sensor is a microphone in a scene's local coordinates, with its arrivals (picks).

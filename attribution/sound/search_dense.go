@@ -49,6 +49,7 @@ type denseSearcher struct {
 	limit    int             // the most events to accept
 	extended map[uint64]bool // hashes (setKey) of the fits that were already extended to all microphones
 	doubtful []doubtfulFit
+	weak     []doubtfulFit // see search_densejoint.go
 	events   []found
 }
 
@@ -71,10 +72,9 @@ func (s *scene) searchDense(cs []cluster, free []bool, limit int) []found {
 	for i := range s.settled {
 		s.explain(s.settled[i].fit.picks)
 	}
-	var withheld []int
 	for i, t := range h.tiles {
 		if i == 0 || t.part != h.tiles[i-1].part {
-			withheld = append(withheld, t.withholdDiscordant(free)...)
+			t.markDiscordant()
 		}
 	}
 	for _, sourceDB := range sourceLevelsDB {
@@ -84,9 +84,6 @@ func (s *scene) searchDense(cs []cluster, free []bool, limit int) []found {
 		h.pass(h.tilesAt(placesOf(h.events[known:])), sourceDB, atKnownPlaces)
 	}
 	h.acceptDoubtful(math.Inf(-1))
-	for _, p := range withheld {
-		free[p] = true
-	}
 	return h.events
 }
 
@@ -140,6 +137,8 @@ func (h *denseSearcher) pass(tiles []*tile, sourceDB float64, how effort) {
 		}
 	}
 	h.acceptDoubtful(likelyNats)
+	h.weighJointly()
+	h.acceptDoubtful(likelyNats)
 }
 
 // sweep returns the candidates of the given tiles, and the length of the period that it has searched. The field `cell`
@@ -191,6 +190,9 @@ func (h *denseSearcher) extend(t *tile, near *fit) {
 	h.extended[key] = true
 	switch f, ok := t.fitInRange(*near, h.free); {
 	case !ok:
+		if f.isWeak() {
+			h.weak = append(h.weak, doubtfulFit{f, t})
+		}
 	case f.isComplete() && f.nats >= certainNats:
 		h.accept(&f)
 	default:

@@ -9,18 +9,20 @@ import (
 
 // A nation can report a whole barrage that never happened. No event takes those arrivals, so they vote in every pass,
 // and the chance candidates that they support exhaust the budget. Such a nation shows in the events found so far: they
-// hold most arrivals of the honest nations, and few of its own. Its arrivals are then withheld, which harms the search
-// no more than its silence could.
+// hold most arrivals of the honest nations, and few of its own. Its arrivals then lose their votes.
+//
+// They still count in the fits. While few events are known, the test can pick an honest nation, whose share could never
+// recover if no event took its arrivals.
 
 // minJudgedArrivals is the fewest arrivals from which a nation's share of explained arrivals is estimated.
 const minJudgedArrivals = 50
 
-// withholdDiscordant finds the nations, at most e, whose share of explained arrivals at the tile's microphones in range
-// is less than half of the median. It sets free[i] to false for their free arrivals there, and returns those.
-func (t *tile) withholdDiscordant(free []bool) (withheld []int) {
+// markDiscordant finds the nations, at most e, whose share of explained arrivals at the tile's microphones in range
+// is less than half of the median. It sets pick.discordant for their arrivals there.
+func (t *tile) markDiscordant() {
 	s := t.s
 	if s.bundle.explained == nil {
-		return nil
+		return
 	}
 	all, share := make([]float64, len(s.nations)), make([]float64, len(s.nations))
 	for _, i := range t.part.sensors {
@@ -43,11 +45,10 @@ func (t *tile) withholdDiscordant(free []bool) (withheld []int) {
 	median := num.Median(shares)
 	nations = slices.DeleteFunc(nations[:min(len(nations), t.e)], func(n int) bool { return share[n] >= median/2 })
 	for _, i := range t.part.sensors {
-		for _, p := range s.sensors[i].picks {
-			if free[p] && slices.Contains(nations, s.sensors[i].nation) {
-				withheld, free[p] = append(withheld, p), false
+		if sn := &s.sensors[i]; slices.Contains(nations, sn.nation) {
+			for _, p := range sn.picks {
+				s.picks[p].discordant = true
 			}
 		}
 	}
-	return withheld
 }

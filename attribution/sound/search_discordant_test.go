@@ -7,9 +7,9 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a search that withholds more nations than may lie, or a nation that is merely less well explained, and a
-// liar who has an honest nation withheld by reporting only what is explained.
-func TestWithholdDiscordant(t *testing.T) {
+// Would catch a search that takes the votes of more nations than may lie, or of one that is merely less well explained,
+// and a liar who costs an honest nation its votes by reporting only what is explained.
+func TestMarkDiscordant(t *testing.T) {
 	const arrivals = 100 // at each nation's one microphone
 	for name, c := range map[string]struct {
 		explained []int // by nation
@@ -25,25 +25,25 @@ func TestWithholdDiscordant(t *testing.T) {
 	} {
 		s := &scene{bundle: &bundle{}, nations: make([]treaty.Nation, len(c.explained))}
 		part := &cluster{}
-		var free []bool
 		for n, explained := range c.explained {
 			sn := sensor{nation: n}
 			for i := range arrivals {
 				sn.picks = append(sn.picks, len(s.picks))
 				s.picks = append(s.picks, pick{sound: len(s.picks), sensor: n})
-				s.bundle.explained, free = append(s.bundle.explained, i < explained), append(free, i >= explained)
+				s.bundle.explained = append(s.bundle.explained, i < explained)
 			}
 			s.sensors, part.sensors = append(s.sensors, sn), append(part.sensors, n)
 		}
+		tile := &tile{grid: grid{s: s}, part: part, e: c.e}
+		tile.markDiscordant()
 		var got []int
-		for _, p := range (&tile{grid: grid{s: s}, part: part, e: c.e}).withholdDiscordant(free) {
-			if free[p] || s.bundle.explained[p] {
-				t.Errorf("%s: arrival %d is withheld, but still free or part of an event", name, p)
+		for _, k := range s.picks {
+			if !tile.mayVote(&k, k.sensor, 0) {
+				got = append(got, k.sensor)
 			}
-			got = append(got, s.picks[p].sensor)
 		}
 		if got = slices.Compact(got); !slices.Equal(got, c.want) {
-			t.Errorf("%s: nations %v are withheld, want %v", name, got, c.want)
+			t.Errorf("%s: nations %v have no vote, want %v", name, got, c.want)
 		}
 	}
 }

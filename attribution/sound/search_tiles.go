@@ -114,9 +114,10 @@ func (t *tile) holds(at ground.Vec) bool {
 	return min(x, y) > -2 && max(x, y) < tileCells+2
 }
 
-// mayVote reports whether an arrival at the tile's i-th voter implies a blast of at least the given source level.
+// mayVote reports whether an arrival at the tile's i-th voter has a vote, and implies a blast of at least the given
+// source level.
 func (t *tile) mayVote(k *pick, i int, sourceDB float64) bool {
-	return k.isBlast() && (k.level.sigmaDB == 0 || k.level.db+t.spreadingDB[i] >= sourceDB)
+	return !k.discordant && k.isBlast() && (k.level.sigmaDB == 0 || k.level.db+t.spreadingDB[i] >= sourceDB)
 }
 
 // markVoting sets voting[p] for each arrival p at the tile's voters: it is true if free[p] is true, and the arrival is
