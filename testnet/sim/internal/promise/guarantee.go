@@ -97,17 +97,35 @@ func (c *Checker) checkTriggerTimes(all ledgers) (confirming map[treaty.Hash]boo
 			if accord.Policy.Rules >= 4 {
 				want = v.Time
 			}
-			old, amends := byID[v.Amends]
-			if amends && old.Party == v.Party &&
-				slices.ContainsFunc(accord.Triggers, func(t treaty.Trigger) bool { return covers(t, old.Clause) }) {
+			if old, ok := confirmedBy(v, byID[v.Amends], l.below(v.Index), accord.Triggers); ok {
 				want, confirming[v.ID] = cmp.Or(old.CountsAt, old.Time), !first[old.ID]
 			}
 			first[v.ID] = !confirming[v.ID]
 			c.expect(Guarantee, v.CountsAt == want, v.LedgerTime, "breach %s counts at %s, and not at %s",
-				v.ID.Short(), plot.Clock(v.CountsAt), plot.Clock(want))
+				v.ID.Short(), v.CountsAt, want)
 		}
 	}
 	return confirming
+}
+
+// confirmedBy returns the breach through which the act of an inquiry's verdict v has already counted. That is the
+// inquiry's subject, or else another inquiry's standing breach among the ledger's earlier verdicts. The latter can exist
+// near a change of accord, where one act gets a verdict under each.
+func confirmedBy(v, subject verdict, earlier []verdict, triggers []treaty.Trigger) (verdict, bool) {
+	counts := func(old verdict) bool {
+		return old.Party == v.Party &&
+			slices.ContainsFunc(triggers, func(t treaty.Trigger) bool { return covers(t, old.Clause) })
+	}
+	if subject.Verdict != nil && counts(subject) {
+		return subject, true
+	}
+	superseded := ledgers{{verdicts: earlier}}.superseded()
+	for _, old := range earlier {
+		if old.Basis == treaty.BasisInquiry && !superseded[old.ID] && counts(old) && old.SameAct(v.Verdict) {
+			return old, true
+		}
+	}
+	return verdict{}, false
 }
 
 // expectCountedOnce checks that each deep strike or column has at most one standing breach, however many inquiries
