@@ -64,11 +64,11 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 	landings := impacts.where(func(b neighbour) bool { return b.holder == enemy && !b.fired })
 	mayClaim := func(*event.Event) bool { return true }
 	if others == 0 {
-		// A faint launch proves nothing, but explains an impact.
-		withFaint := q.allNeighbours().where(func(b neighbour) bool {
-			return b.faint && isRival(b) || rivals.has(b.Event)
+		// A possible launch proves nothing, but explains an impact.
+		withUnproven := q.allNeighbours().where(func(b neighbour) bool {
+			return b.unproven && isRival(b) || rivals.has(b.Event)
 		})
-		mayClaim = near.singleShotTest(shot, bounds, withFaint, landings)
+		mayClaim = near.singleShotTest(shot, bounds, withUnproven, landings)
 	}
 	candidates := q.impacts(func(e *event.Event) bool {
 		return e.Impact && bounds.fit(shot, e) && !incoming.has(e) && !isWeapon(e) && mayClaim(e) &&

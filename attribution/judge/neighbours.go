@@ -28,14 +28,15 @@ const (
 )
 
 // neighbour is the blast of a heavy weapon or its projectile, within event.LandingWait of the examined event. Liars
-// cannot have invented it, or decided its class, unless it is faint.
+// cannot have invented it, or decided its class, unless it is unproven.
 type neighbour struct {
 	*event.Event
 	at            ground.Vec   // its place, as onEllipsoid returns it
 	holder        treaty.Party // the party that holds its place; empty if that is in doubt
 	fired, landed bool         // it sounded like a launch, or like an impact; neither if the classifiers disagree
-	// A `faint` blast is a launch that honest nations heard, but with too few arrivals to locate it without the liars'.
-	faint bool
+	// An `unproven` blast is only a possible launch. Either honest nations heard it with too few arrivals to locate it
+	// without the liars', or it is a sound such as thunder, which can drown a launch.
+	unproven bool
 }
 
 // neighbourhood is a list of neighbours, sorted by time.
@@ -62,16 +63,16 @@ func (q *examination) blasts() []event.Event {
 	return q.searched
 }
 
-// neighbours returns the blasts around the examined event, without the event itself and the faint ones.
+// neighbours returns the blasts around the examined event, without the event itself and the unproven ones.
 func (q *examination) neighbours() neighbourhood {
-	return slices.DeleteFunc(q.allNeighbours(), func(b neighbour) bool { return b.faint })
+	return slices.DeleteFunc(q.allNeighbours(), func(b neighbour) bool { return b.unproven })
 }
 
 func (q *examination) allNeighbours() (near neighbourhood) {
 	own, events := treaty.NewCites(q.event.Members), q.blasts()
 	for i := range events {
 		e := &events[i]
-		if e.Act != 0 || e.ClassGuess != treaty.ClassLaunch && !e.ClassGuess.IsHeavyWeapon() ||
+		if e.Act != 0 || !soundsHeavy(e) && !mayDrownLaunch(e) ||
 			groundDistanceM(e.Position, q.event.Position) > neighbourhoodM ||
 			event.Match(e.Members, own) >= sameshot.MinOverlap {
 			continue
@@ -85,6 +86,14 @@ func (q *examination) allNeighbours() (near neighbourhood) {
 	return near
 }
 
+func soundsHeavy(e *event.Event) bool {
+	return e.ClassGuess == treaty.ClassLaunch || e.ClassGuess.IsHeavyWeapon()
+}
+
+func mayDrownLaunch(e *event.Event) bool {
+	return e.ClassGuess == treaty.ClassOther || e.ClassGuess == treaty.ClassUndetermined
+}
+
 // classify returns the blast as a neighbour. It returns the zero value for the strike of a drone or missile, and for a
 // blast that liars could have invented, unless that is a faint launch.
 func (q *examination) classify(e *event.Event) neighbour {
@@ -93,11 +102,16 @@ func (q *examination) classify(e *event.Event) neighbour {
 	watch.Resilience = watch.ResilienceOr(event.Resilience(j.accord, len(e.Nations)))
 	liars := len(e.Nations) - watch.Honest(e.Nations)
 	heard, fired, landed := q.scene.Sounds.Testimony(e, liars)
-	faint := false
-	if !heard {
+	unproven := mayDrownLaunch(e)
+	switch {
+	case unproven && !heard:
+		return neighbour{}
+	case unproven:
+		fired, landed = false, false
+	case !heard:
 		// A weapon beyond earshot is located from the tracks of its rounds.
 		fired = !e.Impact && watch.Honest(e.Nations) > 0 && locatedByTracks(e)
-		if faint = !fired && !e.Impact && watch.Honest(e.Nations) >= event.Backing; !fired && !faint {
+		if unproven = !fired && !e.Impact && watch.Honest(e.Nations) >= event.Backing; !fired && !unproven {
 			return neighbour{}
 		}
 	}
@@ -107,7 +121,7 @@ func (q *examination) classify(e *event.Event) neighbour {
 	frame, c := ground.NewFrame(e.Position), e.PlaceCovariance()
 	cov := [3][3]float64{{float64(c.EE) / 1e6, float64(c.EN) / 1e6}, {float64(c.EN) / 1e6, float64(c.NN) / 1e6}}
 	control := ground.Control(j.atlas.At(&frame, e.Time).Spread(nil, ground.Vec{}, &cov, 1))
-	return neighbour{e, onEllipsoid(e.Position), j.accord.Holder(control), fired, landed, faint}
+	return neighbour{e, onEllipsoid(e.Position), j.accord.Holder(control), fired, landed, unproven}
 }
 
 // beside returns the other blasts at the place of a blast.

@@ -132,6 +132,27 @@ func TestFaintLaunchKeepsItsLanding(t *testing.T) {
 	}
 }
 
+// Thunder or a quarry's blast drowns a mortar's launch. Would catch a judge that gives the mortar's impact to a
+// demolition, and one that lets such a sound excuse a round although it is too late to have drowned the launch.
+func TestDrownedLaunchKeepsItsLanding(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 50 * sec, AlongKm: 15, OffM: 2500, Harmless: true,
+	}
+	mortar := gun("A", 10, 55*sec, 1)
+	mortar.Kind, mortar.OffM, mortar.Charge = feed.KindMortar, 4000, 0.3
+	for _, kind := range []feed.Kind{feed.KindThunder, feed.KindQuarry} {
+		noise := feed.EventSpec{Kind: kind, Side: "A", At: 53 * sec, AlongKm: 10, OffM: 4000}
+		if _, wrong := playFire(t, nil, mortar, noise, demolition); wrong > 0 {
+			t.Errorf("%s: %d wrong verdicts", kind, wrong)
+		}
+		if named, _ := playFire(t, nil, gun("A", 10, 10*sec, 1), noise); named != 1 {
+			t.Errorf("%s excuses a round that had landed before", kind)
+		}
+	}
+}
+
 // A's missile strikes just as B's passes overhead, so the radars cannot prove the strike. Would catch a judge that then
 // takes the blast for the landing of a demolition.
 func TestDoubtfulStrikeIsNoLanding(t *testing.T) {
