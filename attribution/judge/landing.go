@@ -64,11 +64,12 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 	landings := impacts.where(func(b neighbour) bool { return b.holder == enemy && !b.fired })
 	mayClaim := func(*event.Event) bool { return true }
 	if others == 0 {
-		// A possible launch proves nothing, but explains an impact.
-		withUnproven := q.allNeighbours().where(func(b neighbour) bool {
-			return b.unproven && isRival(b) || rivals.has(b.Event)
+		// A possible launch proves nothing, but explains an impact. So does a round of the enemy that was not heard to
+		// land across the line, because it may have landed on the enemy's own ground.
+		claimants := q.allNeighbours().where(func(b neighbour) bool {
+			return b.unproven && isRival(b) || rivals.has(b.Event) || hostile.has(b.Event) && !b.reachesAny(incoming)
 		})
-		mayClaim = near.singleShotTest(shot, bounds, withUnproven, landings)
+		mayClaim = near.singleShotTest(shot, bounds, claimants, landings)
 	}
 	candidates := q.impacts(func(e *event.Event) bool {
 		return e.Impact && bounds.fit(shot, e) && !incoming.has(e) && !isWeapon(e) && mayClaim(e) &&
@@ -98,10 +99,7 @@ func (near neighbourhood) singleShotTest(
 	sustained := rivals.where(func(b neighbour) bool { return !singles.has(b.Event) })
 	barrages := landings.where(func(b neighbour) bool { return inBarrage(b.Event) })
 	landings = landings.where(func(b neighbour) bool { return !barrages.has(b.Event) })
-	rivals = rivals.where(func(b neighbour) bool {
-		return singles.has(b.Event) ||
-			!slices.ContainsFunc(barrages, func(impact neighbour) bool { return b.bounds().fit(b.Event, impact.Event) })
-	})
+	rivals = rivals.where(func(b neighbour) bool { return singles.has(b.Event) || !b.reachesAny(barrages) })
 	return func(blast *event.Event) bool {
 		reaches := func(b neighbour) bool { return mortarFlight.fit(b.Event, blast) }
 		return !inBarrage(blast) && !slices.ContainsFunc(sustained, reaches) &&
@@ -147,6 +145,11 @@ func (b neighbour) bounds() flightBounds {
 		return mortarFlight
 	}
 	return shellFlight
+}
+
+// reachesAny reports whether a round that was launched at b may have landed as one of the impacts.
+func (b neighbour) reachesAny(impacts neighbourhood) bool {
+	return slices.ContainsFunc(impacts, func(impact neighbour) bool { return b.bounds().fit(b.Event, impact.Event) })
 }
 
 // hasSpareLanding reports whether a landing remains for the shot after each launch of the party's other weapons, the

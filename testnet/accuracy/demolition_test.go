@@ -153,6 +153,24 @@ func TestDrownedLaunchKeepsItsLanding(t *testing.T) {
 	}
 }
 
+// B fires a mortar at its own ground just after A's demolition. Would catch a judge that takes that impact for the
+// demolition's landing, and one that lets B's fire across the line excuse a real round of A.
+func TestEnemysOwnRoundIsNoLanding(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 20 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+	}
+	mortar := gun("B", 8, 30*sec, 1)
+	mortar.Kind, mortar.OffM, mortar.ImpactOffM, mortar.Harmless = feed.KindMortar, 1000, -2500, true
+	if _, wrong := playFire(t, nil, demolition, mortar); wrong > 0 {
+		t.Errorf("%d wrong verdicts", wrong)
+	}
+	if named, _ := playFire(t, nil, gun("A", 13, 20*sec, 1), gun("B", 8, 22*sec, 1)); named != 2 {
+		t.Errorf("%d of the 2 rounds of a duel are named", named)
+	}
+}
+
 // A's missile strikes just as B's passes overhead, so the radars cannot prove the strike. Would catch a judge that then
 // takes the blast for the landing of a demolition.
 func TestDoubtfulStrikeIsNoLanding(t *testing.T) {
