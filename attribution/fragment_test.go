@@ -63,3 +63,30 @@ func TestPoorFitBesideASurerEventIsNoBreach(t *testing.T) {
 		t.Fatal("no scene has a breach with a poor fit")
 	}
 }
+
+// Arrivals of different rounds of a salvo can fit one wavefront from far away. Would catch a judge that makes such a
+// mixture one more breach, kilometres from the weapon.
+func TestVagueFitBesideASurerEventIsNoBreach(t *testing.T) {
+	t.Parallel()
+	j := newJudge(t, 4, nil)
+	vague := 0
+	for seed := range uint64(20) {
+		w := worldtest.New(seed, 4, 24, 2_600, 1_200)
+		w.Weather(15_000)
+		w.Shoot(0, 7_000, 60, worldtest.Howitzer, nil)
+		ev := of(w.Evidence)
+		for _, e := range j.Associate(ev) {
+			if a := j.Assess(ev, e); a.Finding != treaty.Breach || a.Covariance.NN <= 1e12 || e.Misfit > 3 {
+				continue
+			}
+			vague++
+			e.OfOthers = []treaty.Ref{{Seal: treaty.HashOf([]byte("another event's"))}}
+			if a := j.Assess(ev, e); a.Finding != treaty.Inconclusive {
+				t.Errorf("seed %d: a vague fit beside a surer event is a %v", seed, a.Finding)
+			}
+		}
+	}
+	if vague == 0 {
+		t.Fatal("no scene has a breach with a vague place")
+	}
+}

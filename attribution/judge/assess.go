@@ -128,8 +128,7 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 		a.Party, a.Clause = "", ""
 	}
 	// Sounds that fit places kilometres apart may come from beyond hearing range, where even that region is too small.
-	if a.Finding == treaty.Inconclusive && base.shot.Heard() &&
-		max(a.Covariance.EE, a.Covariance.NN) > vagueVarianceMm2 {
+	if a.Finding == treaty.Inconclusive && base.shot.Heard() && isVague(a.Covariance) {
 		base.reasons[treaty.ReasonPoorFit] = true
 	}
 	if out.Quiet > len(out.Members) {
@@ -142,18 +141,18 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 	return a
 }
 
-// vagueVarianceMm2 is a position variance of (1 km)².
-const vagueVarianceMm2 = 1e12
+// isVague reports whether a position has a standard deviation above 1 km.
+func isVague(c treaty.Covariance) bool { return max(c.EE, c.NN) > 1e12 }
 
 // poorMisfit is the reduced chi-squared above which the sounds' arrival times fit a shot's position poorly.
 const poorMisfit = 3
 
 // isFragment reports whether the event e is probably not a shot of its own, but made of the sounds and echoes of a
 // stronger event nearby. `found` is the result of locating e again. Two conditions must hold. First, some sounds that
-// fit e belong to a stronger event. Second, the new result either fits poorly or shares few of e's detections.
+// fit e belong to a stronger event. Second, the new result fits poorly, is vague, or shares few of e's detections.
 func isFragment(e, found *event.Event) bool {
 	left := event.Match(e.Members, treaty.NewCites(found.Members)) < sameshot.MinOverlap
-	return (e.Dense || len(e.OfOthers) > 0) && (left || found.Misfit > poorMisfit)
+	return (e.Dense || len(e.OfOthers) > 0) && (left || found.Misfit > poorMisfit || isVague(found.Covariance))
 }
 
 // blocksFinding reports whether the set r has a reason that forces INCONCLUSIVE.

@@ -190,7 +190,7 @@ func (h *denseSearcher) extend(t *tile, near *fit) {
 	h.extended[key] = true
 	switch f, ok := t.fitInRange(*near, h.free); {
 	case !ok:
-		if f.isWeak() {
+		if h.isWeak(&f) {
 			h.weak = append(h.weak, doubtfulFit{f, t})
 		}
 	case f.isComplete() && f.nats >= certainNats:

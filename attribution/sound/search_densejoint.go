@@ -13,9 +13,10 @@ import (
 // gains at most log(1/explainedWeight), so ten arrivals can just lift such a fit to the default AcceptScore.
 const leastWeakNats = -7
 
-// isWeak reports whether f, which is no event on its own, may be one among other rounds.
-func (f *denseFit) isWeak() bool {
-	return len(f.fit.picks) > 0 && f.nats >= leastWeakNats && f.isComplete()
+// isWeak reports whether f, which is no event on its own, may be one among other rounds. A fit whose arrivals lie
+// mostly outside the dense fire is left to the ordinary search.
+func (h *denseSearcher) isWeak(f *denseFit) bool {
+	return f.nats >= leastWeakNats && f.isComplete() && h.s.inDenseFire(&f.fit)
 }
 
 // weighJointly weighs the weak fits again, with the arrivals of all likely rounds explained. Those that are then events
