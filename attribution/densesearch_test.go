@@ -63,7 +63,9 @@ func TestDiscordantNationRecovers(t *testing.T) {
 		p := b.judge(t).Prepare(evidence)
 		first := p.Associate()
 		for i := range first {
-			first[i].Members = slices.DeleteFunc(first[i].Members, func(m treaty.Ref) bool { return nationOf[m] == suspect })
+			first[i].Members = slices.DeleteFunc(first[i].Members, func(m treaty.Ref) bool {
+				return nationOf[m] == suspect
+			})
 		}
 		second := p.AssociateAgain(first, b.Start) // without the suspect's votes
 		third := slices.DeleteFunc(p.AssociateAgain(second, b.Start), func(e Event) bool {

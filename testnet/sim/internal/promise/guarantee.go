@@ -109,8 +109,8 @@ func (c *Checker) checkTriggerTimes(all ledgers) (confirming map[treaty.Hash]boo
 }
 
 // confirmedBy returns the breach through which the act of an inquiry's verdict v has already counted. That is the
-// inquiry's subject, or else another inquiry's standing breach among the ledger's earlier verdicts. The latter can exist
-// near a change of accord, where one act gets a verdict under each.
+// inquiry's subject, or else another inquiry's standing breach among the ledger's earlier verdicts. The latter can
+// exist near a change of accord, where one act gets a verdict under each.
 func confirmedBy(v, subject verdict, earlier []verdict, triggers []treaty.Trigger) (verdict, bool) {
 	counts := func(old verdict) bool {
 		return old.Party == v.Party &&

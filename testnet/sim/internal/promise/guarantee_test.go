@@ -12,7 +12,8 @@ import (
 func TestConfirmedBy(t *testing.T) {
 	breach := func(id byte, party treaty.Party, at time.Duration) verdict {
 		return verdict{ID: treaty.Hash{id}, Verdict: &treaty.Verdict{
-			Outcome: treaty.Breach, Basis: treaty.BasisInquiry, Party: party, Clause: "1", Time: treaty.Time(time.Hour + at),
+			Outcome: treaty.Breach, Basis: treaty.BasisInquiry, Party: party, Clause: "1",
+			Time: treaty.Time(time.Hour + at),
 		}}
 	}
 	first, twin := breach(1, "A", 0), breach(2, "A", time.Millisecond)
