@@ -38,6 +38,7 @@ type orderedSeal struct {
 	root         treaty.Hash // the batch's Merkle root; zero under accords whose seals have none
 	arrived      bool        // the batch has arrived and is stored
 	earliest     treaty.Time // the time of the arrived batch's earliest measurement
+	searchSeq    uint64      // eventSearches.seq after the batch arrived
 	late         bool
 	missingSince time.Time     // when the batch was first found missing
 	askAfter     time.Duration // when to fetch the batch next, counted from missingSince

@@ -95,6 +95,7 @@ func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	}
 	end := b.Window.End(f.cfg.Net.Accord.Policy.Window())
 	f.searches.noteBatch(b, end)
+	s.searchSeq = f.searches.seq
 	f.noteNewEvidence()
 	horizon := end.Add(-f.cfg.Net.Accord.Policy.Horizon())
 	again, overLimit := f.late.add(batchRef{s.id, s.digest, s.late}, b, end, horizon, f.caseTimes)

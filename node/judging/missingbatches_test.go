@@ -214,3 +214,49 @@ func TestFarSealIsNotWaitedFor(t *testing.T) {
 		t.Errorf("waits for a window: %v, for a batch: %v", len(r.p.batches.windows) > 0, r.p.batches.waits())
 	}
 }
+
+// A witness's batch arrives after the search has gone on without it, and another is malformed. Would catch an answer
+// that does not wait for the first batch or its search, and a wait for the malformed batch or for a nation that does
+// not watch the place.
+func TestGivenUp(t *testing.T) {
+	play(t, func(t *testing.T, r *bench) {
+		shot := treatytest.Founded.Add(time.Hour)
+		w := treaty.WindowOf(shot, 2*time.Second)
+		delayed, malformed := r.batch("BEL", w+2), []byte("malformed")
+		r.order(r.sealOf("BEL", w+2, delayed.Digest(), 1), r.sealOf("DNK", w+2, treaty.HashOf(malformed), 1))
+		for _, k := range r.p.cfg.Net.Nations() {
+			r.order(r.sealOf(k, w+20, treaty.Hash{}, 0))
+		}
+		r.certify()
+		r.p.completeWindows(t.Context())
+		time.Sleep(2 * giveUpAfter)
+		r.p.completeWindows(t.Context())
+		reveal := func(k treaty.Nation, raw []byte) {
+			if err := r.p.batches.take(arrivedBatch{from: k, raw: raw}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		reveal("DNK", malformed)
+		end := shot.Add(10 * time.Second)
+		for name, c := range map[string]struct {
+			watchers    []treaty.Nation
+			from, until treaty.Time
+			missing     bool
+		}{
+			"no named watchers": {nil, shot, end, true},
+			"a watcher":         {[]treaty.Nation{"AUT", "BEL"}, shot, end, true},
+			"other watchers":    {[]treaty.Nation{"AUT", "DNK"}, shot, end, false},
+			"an earlier event":  {nil, shot.Add(-time.Minute), shot, false},
+			"a later event":     {nil, end, end.Add(time.Minute), false},
+		} {
+			missing, seq := r.p.cases.GivenUp(treaty.Watch{Watchers: c.watchers}, c.from, c.until)
+			if missing != c.missing || seq != 0 {
+				t.Errorf("%s: GivenUp = %t, %d; want %t, 0", name, missing, seq, c.missing)
+			}
+		}
+		reveal("BEL", treaty.Encode(delayed))
+		if missing, seq := r.p.cases.GivenUp(treaty.Watch{}, shot, end); missing || r.p.cases.Covers(shot, seq) {
+			t.Errorf("after the batch has arrived, GivenUp = %t, %d, which demands no search", missing, seq)
+		}
+	})
+}

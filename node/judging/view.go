@@ -82,6 +82,22 @@ func (v *caseView) BacklogUntil(t treaty.Time) treaty.Time {
 	return recovered
 }
 
+func (v *caseView) GivenUp(watch treaty.Watch, from, until treaty.Time) (missing bool, seq uint64) {
+	length := v.cfg.Net.Accord.Policy.Window()
+	for w := treaty.WindowOf(from, length); w <= treaty.WindowOf(until, length); w++ {
+		for _, s := range v.batches.windows[w] {
+			if !s.givenUp || !watch.Counts(s.nation) {
+				continue
+			}
+			if slices.Contains(v.batches.missing[s.digest], s) { // an invalid batch is given up, but not missing
+				return true, 0
+			}
+			seq = max(seq, s.searchSeq)
+		}
+	}
+	return false, seq
+}
+
 func (v *caseView) Covers(t treaty.Time, seq uint64) bool {
 	_, covered := v.finder.searches.gaps(t, seq)
 	return covered

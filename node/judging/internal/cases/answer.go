@@ -104,11 +104,17 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 	if m.answeredElsewhere(c, e) {
 		return nil, unconfirmed, overdue || !m.accusesElsewhere(c, e)
 	}
+	// Assessing an unchanged event after every search would let one withheld batch starve the newer incidents.
+	if !overdue && c.postponed == m.look(e) && m.awaitsBatch(c, e) {
+		m.waits.LedgerTime = true
+		return nil, unconfirmed, false
+	}
 	assessed, ok := m.assess(e)
 	if !ok {
 		return nil, unconfirmed, false
 	}
-	if !overdue && (!m.settled(e, &assessed) || assessed.Finding == treaty.Inconclusive && m.awaitsSearch(c, e)) {
+	if !overdue && (!m.settled(e, &assessed) ||
+		assessed.Finding == treaty.Inconclusive && (m.awaitsSearch(c, e) || m.awaitsBatch(c, e))) {
 		m.waits.LedgerTime = true
 		return nil, unconfirmed, false
 	}
@@ -144,6 +150,24 @@ func (m *Machine) awaitsSearch(c *incident, e *event) bool {
 		c.searchUntil = max(m.citedUntil(c), m.view.BacklogUntil(e.LatestArrival))
 	}
 	return m.view.Searched() < c.searchUntil
+}
+
+// awaitsBatch reports whether the search has skipped a watcher's sealed batch that may hold detections of e, the event
+// of incident c. The watcher itself may find a BREACH with that batch, and an INCONCLUSIVE answer would then split the
+// vote until the deadline. awaitsBatch records the wait in c.postponed.
+func (m *Machine) awaitsBatch(c *incident, e *event) bool {
+	until := min(max(c.searchUntil, e.LatestArrival), e.LatestArrival.Add(treaty.MaxBehind))
+	missing, seq := m.view.GivenUp(m.cfg.Net.Watches.At(e.Position, e.Time), e.Time, until)
+	if missing {
+		c.postponed = m.look(e)
+		return true
+	}
+	c.postponed = search.Look{}
+	if seq == 0 || m.view.Covers(e.Time, seq) {
+		return false
+	}
+	m.emit(Search{Time: e.Time, For: c.proposer, Seq: seq})
+	return true
 }
 
 // settledEarly reports whether the assessment of e is already certain enough to sign, although e's sound may still

@@ -33,6 +33,7 @@ const strikeAfter = 10 * time.Minute
 func (m *Machine) reassessStrikes(passage *treaty.Verdict) {
 	m.newPassage = true
 	for _, c := range m.incidents.since(passage.Time) {
+		c.postponed = search.Look{}
 		if t := m.plausibleTime(c); c.dependsOnPassage && c.answer != nil && !c.hasFinding() &&
 			m.citedUntil(c) >= passage.Time && t <= passage.Time.Add(strikeAfter) {
 			c.dependsOnPassage, c.answer.arrivals, c.reconsidered.Arrivals = false, 0, 0

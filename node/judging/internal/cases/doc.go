@@ -59,9 +59,10 @@
 //
 //	A1  Each incident is answered once: those about a known event first, then in ledger order.
 //	A2  The answer is the settled assessment of the incident's event. An INCONCLUSIVE assessment waits until the
-//	    cited windows have been searched, any window that may hold a backlog from its time, and the windows up to
-//	    the end of the last outage. Without an event the answer is INCONCLUSIVE, once the cited evidence and the
-//	    following minute have been searched. The proposer's own date is not trusted.
+//	    cited windows have been searched, any window that may hold a backlog from its time, the windows up to the
+//	    end of the last outage, and every batch that a watcher sealed while the event could be heard. Without an
+//	    event the answer is INCONCLUSIVE, once the cited evidence and the following minute have been searched. The
+//	    proposer's own date is not trusted.
 //	A3  After half the deadline and a short grace, an incident is answered with whatever is known.
 //	A4  One event gets one finding, and one case is about one event. Other incidents get INCONCLUSIVE.
 //	A5  Until there is a verdict, this node's vote may move to another incident of the same event. The other incident

@@ -125,6 +125,8 @@ func (w *world) do(c command) {
 		w.searched = start.Add(arg(0))
 	case "backlog":
 		w.backlog.from, w.backlog.sealed = start.Add(arg(0)), start.Add(arg(1))
+	case "skipped":
+		w.givenUp.at, w.givenUp.missing = start.Add(arg(0)), !c.has("arrived")
 	case "unsearched":
 		w.pending.from, w.pending.until = start.Add(c.duration("from", "-1h")), start.Add(c.duration("until", "1h"))
 	case "withhold", "reveal":

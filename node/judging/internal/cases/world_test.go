@@ -51,6 +51,10 @@ type world struct {
 	asked    map[Search]bool                   // the requests that were printed since the last search
 	term     Term
 	adjacent *Adjacent
+	givenUp  struct { // a batch that the search has skipped
+		at      treaty.Time
+		missing bool
+	}
 
 	events    []scriptedEvent // sorted by time
 	counts    []incursion.Count
@@ -135,6 +139,13 @@ func (w *world) BacklogUntil(t treaty.Time) treaty.Time {
 		return 0
 	}
 	return w.backlog.sealed
+}
+
+func (w *world) GivenUp(_ treaty.Watch, from, until treaty.Time) (missing bool, seq uint64) {
+	if w.givenUp.at < from || w.givenUp.at > until {
+		return false, 0
+	}
+	return w.givenUp.missing, w.SearchSeq()
 }
 
 func (w *world) Withdrawn() (found []*treaty.Verdict) {
