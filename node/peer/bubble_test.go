@@ -27,8 +27,9 @@ type wire struct {
 	sim *simnet.Simnet
 	fix *treatytest.Fixture
 
-	mu  sync.Mutex
-	cut map[string]bool // the addresses that are partitioned from the rest
+	mu    sync.Mutex
+	cut   map[string]bool // the addresses that are partitioned from the rest
+	muted string          // an address that still receives packets, but whose own are lost
 }
 
 // oneWay is the wire's delay.
@@ -41,7 +42,7 @@ func newWire(t *testing.T, n int) *wire {
 		LatencyFunc: func(p *simnet.Packet) time.Duration {
 			w.mu.Lock()
 			defer w.mu.Unlock()
-			if w.cut[addrOf(p.From)] != w.cut[addrOf(p.To)] {
+			if w.cut[addrOf(p.From)] != w.cut[addrOf(p.To)] || addrOf(p.From) == w.muted {
 				return 1000 * time.Hour // lost
 			}
 			return oneWay
@@ -58,6 +59,13 @@ func (w *wire) setCut(i int, off bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.cut[ip(i)] = off
+}
+
+// mute drops the packets that nation i sends.
+func (w *wire) mute(i int) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.muted = ip(i)
 }
 
 func ip(i int) string { return simnet.IntToPublicIPv4(i).String() }

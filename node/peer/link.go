@@ -26,8 +26,10 @@ const (
 	// other at once, and keep two connections.
 	passiveWait = 2 * time.Second
 	pingEvery   = 20 * time.Second
-	// deadPings is the number of consecutive unanswered pings after which a connection is closed.
+	// A connection is closed after deadPings consecutive unanswered pings, once its last answer is deadAfter old. The
+	// transport's own timeout does not suffice: if a link fails in one direction, QUIC's can take over a minute.
 	deadPings = 3
+	deadAfter = 45 * time.Second
 	// longOutage is the number of failed dials from which redialAfterOutage may cut a peer's backoff short. By then the
 	// backoff lasts several seconds.
 	longOutage = 5
@@ -148,6 +150,7 @@ func (l *link) keepConnected() {
 	ctx := l.m.ctx
 	l.m.cfg.Host.Peerstore().AddAddrs(l.id, l.addrs, peerstore.PermanentAddrTTL)
 	failed, missed, wasUp, reopened := 0, 0, false, false
+	var answeredAt time.Time // when this connection last answered a ping
 	for ctx.Err() == nil {
 		up, changed := l.state()
 		if up && !wasUp {
@@ -163,7 +166,7 @@ func (l *link) keepConnected() {
 		wait := jitter(pingEvery)
 		if !up {
 			wait = l.backoff(failed)
-		} else if l.rttUnknown() {
+		} else if missed > 0 || l.rttUnknown() {
 			wait = jitter(time.Second)
 		}
 		timer := time.NewTimer(wait)
@@ -173,7 +176,7 @@ func (l *link) keepConnected() {
 			timer.Stop()
 		case <-changed:
 			timer.Stop()
-			failed, missed = 0, 0
+			failed, missed, answeredAt = 0, 0, time.Time{}
 			continue
 		case <-redial:
 			timer.Stop()
@@ -185,7 +188,7 @@ func (l *link) keepConnected() {
 		}
 		switch {
 		case up && l.ping():
-			missed = 0
+			missed, answeredAt = 0, time.Now()
 			// The peer has started. If its list of protocols is stale, a new connection brings the current one. Try
 			// that only once, because the list of release 0.1 always looks incomplete.
 			complete := l.m.hasAllProtocols(l.id)
@@ -195,7 +198,7 @@ func (l *link) keepConnected() {
 			reopened = !complete
 		case up:
 			missed++
-			if missed >= deadPings {
+			if missed >= deadPings && time.Since(answeredAt) >= deadAfter {
 				l.failed("connected, but answers nothing; connection closed to try a new one")
 				// an error does not matter: the connection is abandoned anyway
 				_ = l.m.cfg.Host.Network().ClosePeer(l.id)

@@ -101,3 +101,33 @@ func TestBarredPeerDoesNotResend(t *testing.T) {
 		}
 	})
 }
+
+// A nation still receives packets, so QUIC's idle timeout does not begin until its peers have given up. Would catch a
+// dead connection that counts as connected for a minute, and so delays the alarm.
+func TestOneWayCutDisconnects(t *testing.T) {
+	bubble(t, 7, nil, func(w *wire, ms []*member) {
+		w.mute(0)
+		time.Sleep(55 * time.Second)
+		if peers := ms[0].mesh.Connected(); len(peers) > 0 {
+			t.Errorf("%v still count as connected", peers)
+		}
+	})
+}
+
+// Would catch a connection that is closed for a few lost pings, although it would have recovered.
+func TestBriefOutageKeepsConnections(t *testing.T) {
+	bubble(t, 7, nil, func(w *wire, ms []*member) {
+		began := time.Now()
+		for range 10 {
+			w.setCut(0, true)
+			time.Sleep(8 * time.Second)
+			w.setCut(0, false)
+			time.Sleep(time.Minute)
+		}
+		for _, s := range ms[0].mesh.Status() {
+			if !s.Connected || s.Since.After(began) {
+				t.Errorf("the connection to %s was lost: %s", s.Nation, s.LastError)
+			}
+		}
+	})
+}
