@@ -131,3 +131,32 @@ func TestBriefOutageKeepsConnections(t *testing.T) {
 		}
 	})
 }
+
+// A probe starts the pings at once, so three of them are lost within 20 s. Would catch a connection that is closed
+// for those pings, although its last answer is recent.
+func TestLostPingsKeepRecentlyAnsweredConnection(t *testing.T) {
+	bubble(t, 4, nil, func(w *wire, ms []*member) {
+		probeAll := func() {
+			for _, m := range ms {
+				for _, l := range m.mesh.links {
+					l.requestProbe()
+				}
+			}
+		}
+		time.Sleep(5 * time.Second) // a probe skips a connection that has not answered a ping yet
+		began := time.Now()
+		probeAll()
+		time.Sleep(time.Second)
+
+		w.setCut(0, true)
+		probeAll()
+		time.Sleep(20 * time.Second)
+		w.setCut(0, false)
+		time.Sleep(time.Minute)
+		for _, s := range ms[0].mesh.Status() {
+			if !s.Connected || s.Since.After(began) {
+				t.Errorf("the connection to %s was lost: %s", s.Nation, s.LastError)
+			}
+		}
+	})
+}
