@@ -28,6 +28,8 @@ type ballot struct {
 	asked      map[treaty.Nation]time.Duration // the nations' latest requests
 	// mayBegin is set if the current record's effects include one after which a trigger is counted.
 	mayBegin bool
+	// requestDue is the value of `elapsed` by which the nodes must have requested a first consultation, or 0.
+	requestDue time.Duration
 
 	// The remaining fields describe the current consultation. `state` is zero if there is none.
 	id                 treaty.Hash
@@ -321,8 +323,13 @@ func (b *ballot) breaches(t treaty.Trigger, verdicts []verdict, from, until trea
 }
 
 // expectNoRoundMissing checks that a round is in progress if a trigger is met, or f+1 nations have asked for one.
+// If the trigger needs the stretch of an act before the founding, the tally cannot count it, and the nodes must ask.
 func (b *ballot) expectNoRoundMissing() bool {
-	if b.inRound || !b.mayBegin && b.asking() <= b.l.f {
+	overdue := b.id.IsZero() && b.requestDue != 0 && b.elapsed > b.requestDue
+	if overdue {
+		b.requestDue = 0
+	}
+	if b.inRound || !b.mayBegin && !overdue && b.asking() <= b.l.f {
 		return true
 	}
 	var causes []string
@@ -330,8 +337,12 @@ func (b *ballot) expectNoRoundMissing() bool {
 		causes = append(causes, "the requests")
 	}
 	for _, t := range b.l.accord.Net.Accord.Triggers {
-		if b.l.meets(t, b.uncounted(t, b.verdicts)) {
+		breaches := b.uncounted(t, b.verdicts)
+		switch across := b.l.meetsAcross(t, breaches); {
+		case b.l.meets(t, breaches), across && overdue:
 			causes = append(causes, t.ID)
+		case across:
+			b.requestDue = cmp.Or(b.requestDue, b.elapsed+requestWithin)
 		}
 	}
 	return b.expect(Guarantee, len(causes) == 0, b.now, "no round about %s begins, despite %q", b.party, causes)

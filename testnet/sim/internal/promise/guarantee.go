@@ -207,7 +207,7 @@ func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) 
 // triggersMet returns the ids of the triggers that a party's standing breaches meet, counting only the given verdicts.
 func (l *ledger) triggersMet(party treaty.Party, verdicts []verdict) (ids []string) {
 	for _, t := range l.accord.Net.Accord.Triggers {
-		if l.meets(t, counting(t, party, verdicts, 0, never)) {
+		if l.meetsAcross(t, counting(t, party, verdicts, 0, never)) {
 			ids = append(ids, t.ID)
 		}
 	}
@@ -232,15 +232,25 @@ func counting(t treaty.Trigger, party treaty.Party, verdicts []verdict, from, un
 	})
 }
 
-// meets reports whether one period of a trigger holds breaches in enough quarter-hours and stretches.
-func (l *ledger) meets(t treaty.Trigger, breaches []verdict) bool {
+// meets reports whether the breaches meet a trigger in the ledger's own tally. There an act is in no stretch if the
+// accord's line was not yet in force.
+func (l *ledger) meets(t treaty.Trigger, breaches []verdict) bool { return l.meetsFrom(t, breaches, 0) }
+
+// meetsAcross is like meets, but places the acts before the founding on the accord's first line.
+func (l *ledger) meetsAcross(t treaty.Trigger, breaches []verdict) bool {
+	return l.meetsFrom(t, breaches, l.accord.Net.Accord.Founded)
+}
+
+// meetsFrom reports whether one period of a trigger holds breaches in enough quarter-hours and stretches. It places
+// the acts before the time `line` on the line of that time.
+func (l *ledger) meetsFrom(t treaty.Trigger, breaches []verdict, line treaty.Time) bool {
 	const quarter = treaty.Time(15 * time.Minute)
 	accord := l.accord.Net.Accord
 	return slices.ContainsFunc(breaches, func(first verdict) bool {
 		quarters, stretches := map[treaty.Time]bool{}, map[int]bool{}
 		for _, v := range breaches {
 			if later := v.countsAt()/quarter - first.countsAt()/quarter; later >= 0 && later*quarter < treaty.Time(t.WithinNs) {
-				quarters[later], stretches[accord.StretchOf(v.Position, max(v.Time, accord.Founded))] = true, true
+				quarters[later], stretches[accord.StretchOf(v.Position, max(v.Time, line))] = true, true
 			}
 		}
 		delete(stretches, -1)
