@@ -3,6 +3,7 @@ package member
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"time"
 
 	"truceline/consensus/ledger"
@@ -57,12 +58,14 @@ func (pr *proposer) awaitsReconnection(cutAt time.Time) bool {
 	if policy.SealsReportWait() || time.Since(cutAt) >= min(reconnectWait, pr.complain/2) {
 		return false
 	}
-	age := pr.backlogAge()
-	// A node that has restarted did not see the backlog grow, but the records' own times show its age.
-	for _, next := range pr.pool.NextRecords() {
-		age = max(age, pr.clock.Now().Sub(next.Record.Time))
-	}
-	return age >= policy.SealWait()/2
+	old, now := policy.SealWait()/2, pr.clock.Now()
+	// A node that has restarted did not see the backlog grow, but ledger time shows when finality stopped. A nation may
+	// then have a backlog, unless its next record is here and is recent.
+	recent := slices.DeleteFunc(pr.pool.NextRecords(), func(next pool.NextRecord) bool {
+		return now.Sub(next.Record.Time) >= old
+	})
+	final := pr.ledger.FinalLedgerTime()
+	return pr.backlogAge() >= old || final > 0 && now.Sub(final) >= old && len(recent) < pr.net.N
 }
 
 // run batches the pool's records into Raft entries while this node is the leader. It pauses while too many ledger

@@ -300,6 +300,25 @@ func TestRestartedLeaderAwaitsWitness(t *testing.T) {
 	}.play(t)
 }
 
+// Only the witnesses run through an outage, and they reconnect 2 s after the others restart. Would catch a leader that
+// holds no old record, and so orders the others' fresh seals before the witnesses' backlog has reached it.
+func TestRestartedLeaderAwaitsBacklog(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	fewWitnesses{
+		nations: 10, witnesses: 3, rules: 3, guns: []time.Duration{30 * time.Second}, within: time.Minute,
+		disturb: func(w *World) {
+			others := all(7)
+			w.Cut(others)
+			w.Stop(others...)
+			time.Sleep(100 * time.Second)
+			w.Start(others...)
+			time.Sleep(2 * time.Second)
+			w.Heal()
+		},
+	}.play(t)
+}
+
 // One of the three witnesses is stopped or cut off for five minutes while the others continue. Would catch its evidence
 // counting as independent although it could have been copied, and a node that cannot explain the verdict.
 func TestWitnessLateAlone(t *testing.T) {
