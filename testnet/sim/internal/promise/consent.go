@@ -162,7 +162,7 @@ func (c *Checker) checkWithdrawals(l *ledger) {
 		seen[id] = true
 		stoodUntil, withdrawn := uint64(len(l.entries)), false
 		if i := slices.IndexFunc(l.verdicts, func(v verdict) bool { return v.Amends == id }); i >= 0 {
-			stoodUntil, withdrawn = l.verdicts[i].Index, l.verdicts[i].Withdrawn
+			stoodUntil, withdrawn = l.takesEffectAt(l.verdicts[i]), l.verdicts[i].Withdrawn
 		}
 		signers := l.signers(stoodUntil, func(r *treaty.Record) bool {
 			return r.Remark != nil && r.Remark.Withdraws != nil && r.Remark.About == id
@@ -172,6 +172,19 @@ func (c *Checker) checkWithdrawals(l *ledger) {
 		c.expect(Consent, withdrawn && len(signers) >= l.q || !withdrawn && len(honest) < l.q, e.time,
 			"%v have withdrawn verdict %s, and the quorum is %d, but withdrawn is %t", signers, id.Short(), l.q, withdrawn)
 	}
+}
+
+// takesEffectAt returns the index of the first entry that a verdict precedes in effect. A record that advances ledger
+// time can end an inquiry's hearing, and the inquiry is then decided before that record counts.
+func (l *ledger) takesEffectAt(v verdict) uint64 {
+	cause := v.Index
+	for cause > 0 && l.entries[cause].record == nil {
+		cause--
+	}
+	if v.Basis == treaty.BasisInquiry && !v.Withdrawn && cause > 0 && l.entries[cause].time > l.entries[cause-1].time {
+		return cause
+	}
+	return v.Index
 }
 
 // staleVotesAllowed reports whether, under rules 3, an inquiry's verdict v may replace another verdict although
