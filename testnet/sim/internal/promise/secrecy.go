@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	_ "embed"
+	"encoding/hex"
 	"encoding/json"
 	"maps"
 	"regexp"
@@ -118,7 +119,8 @@ func collectKeys(value any, keys map[string]bool) (isSet bool) {
 	return value != nil && value != "" && value != false && value != 0.0
 }
 
-// notePrivate notes the ids of the honest nations' seals, attestations and batches.
+// notePrivate notes the ids of the honest nations' seals, attestations and batches. It omits those that a hostile
+// government has put into its own answer, which the nodes must publish.
 func (c *Checker) notePrivate(all ledgers) {
 	c.private = map[string]bool{}
 	for _, l := range all {
@@ -129,6 +131,14 @@ func (c *Checker) notePrivate(all ledgers) {
 				c.private[e.id.String()], c.private[r.Seal.Digest.String()] = true, r.Seal.Count > 0
 			case r.Attestation != nil:
 				c.private[e.id.String()] = true
+			}
+		}
+	}
+	for _, l := range all {
+		for _, e := range l.entries {
+			if r := e.record; r != nil && r.Delivery != nil && c.plot.IsHostile(r.Nation) {
+				answer := hex.EncodeToString(r.Delivery.Answer)
+				maps.DeleteFunc(c.private, func(id string, _ bool) bool { return strings.Contains(answer, id) })
 			}
 		}
 	}
