@@ -187,3 +187,23 @@ func TestShortHorizonKeepsLiveBreaches(t *testing.T) {
 		}
 	})
 }
+
+// A node restarts when an intruder's crossing has passed a short horizon, and the shot has not. Would catch a node that
+// then accuses the party on whose ground the intruder stood.
+func TestRestartUnderShortHorizonAccusesNobody(t *testing.T) {
+	t.Parallel()
+	playWith(t, func(a *treaty.Accord) { a.Policy.HorizonNs = int64(5 * time.Minute) }, func(t *testing.T, r *bench) {
+		w := mortarOfB()
+		plot(w, treaty.ClassVehicle, ground.Vec{0, 200, 0}, ground.Vec{0, -1400, 0}, shotSecond-150, shotSecond-90)
+		r.sealAll(w)
+		const age = 260 * time.Second
+		shot := w.Start.Add(shotSecond * time.Second)
+		r.passUntil(treaty.WindowOf(shot.Add(age), 2*time.Second))
+		r.certify()
+		r.p = newPipeline(*r.p.cfg, r.p.own.sealer)
+		r.p.completeWindows(t.Context())
+		if a := r.assessAfter(shot, age+10*time.Second); a.Party != "" || !slices.Contains(a.Reasons, treaty.ReasonOwnerUnknown) {
+			t.Errorf("%s by %q, %v", a.Finding, a.Party, a.Reasons)
+		}
+	})
+}

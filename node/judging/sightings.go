@@ -25,7 +25,8 @@ const (
 
 // sightings caches the sightings of people and vehicles. It is safe for concurrent use.
 type sightings struct {
-	cfg *Config
+	cfg       *Config
+	startedAt treaty.Time // the final ledger time at the node's start
 
 	recalling sync.Mutex // held during a load from disk, so that no caller sees a partly filled cache
 
@@ -37,7 +38,9 @@ type sightings struct {
 }
 
 func newSightings(cfg *Config) *sightings {
-	return &sightings{cfg: cfg, cache: search.NewSightings(cfg.Net), complete: latestTime}
+	return &sightings{
+		cfg: cfg, startedAt: cfg.Ledger.FinalLedgerTime(), cache: search.NewSightings(cfg.Net), complete: latestTime,
+	}
 }
 
 // add keeps the sightings of a revealed batch.
@@ -80,10 +83,11 @@ func (s *sightings) load(t treaty.Time) (known bool) {
 	depth := min(policy.Horizon(), oldestSightings)
 	s.mu.Lock()
 	oldest, until := s.final.Add(-depth), s.complete
-	// Report the sightings as unknown if the event is so old that some sightings before it have been pruned. An event
-	// of the last few minutes never counts as too old, however. Otherwise an accord with a horizon of only minutes
-	// could find no breach, because it never keeps sightings for the whole period attribution.SightingLookback.
-	if s.final.Sub(t) > max(depth-attribution.SightingLookback, depth/2, search.EvidenceDepth) {
+	// Report the sightings as unknown if the event is so old that some sightings before it have been pruned. The cache
+	// still has them for an event of the last few minutes, unless the event was already too old when the node started.
+	// Without that exception an accord with a horizon of only minutes could find no breach at the last look.
+	tooOld := max(depth-attribution.SightingLookback, depth/2)
+	if s.final.Sub(t) > max(tooOld, search.EvidenceDepth) || s.startedAt.Sub(t) > tooOld {
 		s.mu.Unlock()
 		return false
 	}
