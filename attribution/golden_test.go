@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "1fc4ae50f85b235457cd08db817b160e8662fd8dad9c092bdf16a063b76c73f4"
+const golden = "06a1741ca8a2e828f6496959cc3aad291e1d5a6028918e353674ffa591b73439"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

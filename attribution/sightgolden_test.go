@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "de29ccda49c60c9c64c82d201c9dca2b4606bd2a4b24270fe968db997cefbc7c"
+const goldenSights = "6f579857a070ebca1b25eac83ae59aaa7716e94ee50883695661699dbf6b688b"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

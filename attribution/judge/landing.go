@@ -33,6 +33,9 @@ const (
 	// Each enemy launch without a landing casts doubt on shotsPerUnlanded supposed shots at one place. The margin
 	// covers a target beside a real weapon, and enemy launches that were misheard too.
 	shotsPerUnlanded = 4
+	// barrageMargin is the number of further blasts at a place that make no barrage: an echo, or the round of an
+	// unheard shot.
+	barrageMargin = 1
 	// flightStep is the spacing of the times of flight that hasSpareLanding tries.
 	flightStep = 4 * time.Second
 )
@@ -66,8 +69,9 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 	if others == 0 {
 		// A possible launch proves nothing, but explains an impact. So does a round of the enemy that was not heard to
 		// land across the line, because it may have landed on the enemy's own ground.
+		unlanded := near.withoutLanding(hostile, incoming)
 		claimants := q.allNeighbours().where(func(b neighbour) bool {
-			return b.unproven && isRival(b) || rivals.has(b.Event) || hostile.has(b.Event) && !b.reachesAny(incoming)
+			return b.unproven && isRival(b) || rivals.has(b.Event) || unlanded.has(b.Event)
 		})
 		mayClaim = near.singleShotTest(shot, bounds, claimants, landings)
 	}
@@ -80,13 +84,22 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 	})
 }
 
+// withoutLanding returns the launches that none of the impacts fits. The impacts of a barrage prove nothing about a
+// weapon's only shot, because one of them fits almost any launch.
+func (near neighbourhood) withoutLanding(launches, impacts neighbourhood) neighbourhood {
+	isolated := impacts.where(func(b neighbour) bool { return len(near.beside(b.Event)) <= barrageMargin })
+	return launches.where(func(b neighbour) bool {
+		others, _ := near.batteryOf(b.Event).count(b.Event)
+		return !b.reachesAny(impacts) || others == 0 && !b.reachesAny(isolated)
+	})
+}
+
 // singleShotTest returns a further test for the landing of a weapon's only shot. One unheard launch of a barrage
 // leaves an impact that fits any demolition, so a landing must also remain with all barrages left out. A blast that a
 // weapon in sustained fire can reach is left out too, because it may be the first impact on a new target.
 func (near neighbourhood) singleShotTest(
 	shot *event.Event, bounds flightBounds, rivals, landings neighbourhood,
 ) func(blast *event.Event) bool {
-	const margin = 1 // an echo, or an unheard shot of a salvo
 	singles := rivals.where(func(b neighbour) bool {
 		others, _ := near.batteryOf(b.Event).count(b.Event)
 		return others == 0
@@ -94,7 +107,7 @@ func (near neighbourhood) singleShotTest(
 	// The target of a barrage has more blasts than a salvo of single shots explains, however they sounded.
 	inBarrage := func(blast *event.Event) bool {
 		salvo := singles.where(func(b neighbour) bool { return b.fired && b.bounds().fit(b.Event, blast) })
-		return len(near.beside(blast)) > margin+len(salvo)
+		return len(near.beside(blast)) > barrageMargin+len(salvo)
 	}
 	sustained := rivals.where(func(b neighbour) bool { return !singles.has(b.Event) })
 	barrages := landings.where(func(b neighbour) bool { return inBarrage(b.Event) })

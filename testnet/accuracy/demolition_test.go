@@ -171,6 +171,25 @@ func TestEnemysOwnRoundIsNoLanding(t *testing.T) {
 	}
 }
 
+// B fires one round at its own ground just after A's demolition, while another gun of B shells A. Would catch a judge
+// that gives that round one of the barrage's impacts, and its real impact to the demolition.
+func TestEnemysBarrageDoesNotExplainItsOwnRound(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	demolition := feed.EventSpec{
+		Kind: feed.KindArtillery, Side: "A", At: 40 * sec, AlongKm: 16, OffM: 2500, Harmless: true,
+	}
+	mortar := gun("B", 12, 50*sec, 1)
+	mortar.Kind, mortar.OffM, mortar.ImpactOffM, mortar.Harmless = feed.KindMortar, 1000, -2500, true
+	barrage := gun("B", 6, 45*sec, 5)
+	if named, wrong := playFire(t, nil, demolition, mortar, barrage); wrong > 0 || named < 5 {
+		t.Errorf("%d wrong verdicts and %d rounds named, want none and 5", wrong, named)
+	}
+	if named, _ := playFire(t, nil, gun("A", 12, 40*sec, 1), barrage); named != 6 {
+		t.Errorf("%d of the 6 rounds of a barrage and its answer are named", named)
+	}
+}
+
 // A's missile strikes just as B's passes overhead, so the radars cannot prove the strike. Would catch a judge that then
 // takes the blast for the landing of a demolition.
 func TestDoubtfulStrikeIsNoLanding(t *testing.T) {
