@@ -202,7 +202,8 @@ func TestRestartUnderShortHorizonAccusesNobody(t *testing.T) {
 		r.certify()
 		r.p = newPipeline(*r.p.cfg, r.p.own.sealer)
 		r.p.completeWindows(t.Context())
-		if a := r.assessAfter(shot, age+10*time.Second); a.Party != "" || !slices.Contains(a.Reasons, treaty.ReasonOwnerUnknown) {
+		a := r.assessAfter(shot, age+10*time.Second)
+		if a.Party != "" || !slices.Contains(a.Reasons, treaty.ReasonOwnerUnknown) {
 			t.Errorf("%s by %q, %v", a.Finding, a.Party, a.Reasons)
 		}
 	})
