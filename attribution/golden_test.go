@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "06a1741ca8a2e828f6496959cc3aad291e1d5a6028918e353674ffa591b73439"
+const golden = "677636c0cbd48b1038966ce99046fd9ecbf10c2022a3a9a3e50af33cac08986a"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "6f579857a070ebca1b25eac83ae59aaa7716e94ee50883695661699dbf6b688b"
+const goldenSights = "d2571d6eb948de7dc64cb249b2fbfcd973ed0ce7586d0316993b3352ce33ada6"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

@@ -135,6 +135,9 @@ func (t *tile) reassociate(f fit, free []bool) (out denseFit, ok bool) {
 	}
 	out.found = found{fit: f, cluster: c, dense: true}
 	out.weight = s.weigh(c, &f, t.e)
+	if t.support != nil && out.isComplete() { // an incomplete fit near a target may be a mixture of its impacts
+		out.nats += t.support(&f)
+	}
 	return out, out.nats >= s.p.AcceptScore
 }
 

@@ -73,6 +73,7 @@ func (s *scene) searchDense(cs []cluster, free []bool, limit int) []found {
 		s.explain(s.settled[i].fit.picks)
 	}
 	for i, t := range h.tiles {
+		t.support = h.support
 		if i == 0 || t.part != h.tiles[i-1].part {
 			t.markDiscordant()
 		}
@@ -83,6 +84,8 @@ func (s *scene) searchDense(cs []cluster, free []bool, limit int) []found {
 		h.pass(h.tiles, sourceDB, elsewhere)
 		h.pass(h.tilesAt(placesOf(h.events[known:])), sourceDB, atKnownPlaces)
 	}
+	h.acceptDoubtful(math.Inf(-1))
+	h.weighJointly() // the events just accepted support the weak fits at their places
 	h.acceptDoubtful(math.Inf(-1))
 	return h.events
 }

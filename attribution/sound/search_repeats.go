@@ -26,6 +26,8 @@ const (
 	minIntervalS = sameshot.MinInterval
 	// weaponDriftM is the standard deviation of a weapon's movement between two shots.
 	weaponDriftM = 5
+	// dispersionM is the standard deviation of the offset between two impacts on one target, along each axis.
+	dispersionM = 100
 	// maxWeak limits the low-scoring fits that one search keeps in searcher.weak.
 	maxWeak = 4096
 	// maxSupportNats caps the log odds that other shots from the same place add to an event, because three shots at one
@@ -103,19 +105,36 @@ func (h *searcher) support(f *fit) float64 {
 	if h.s.reviewing() {
 		return 0
 	}
-	most := 0.0
-	for _, fs := range [][]found{h.s.settled, h.events} {
-		for k := range fs {
-			most = max(most, repeatRateAt(f, &fs[k].fit))
-		}
-	}
+	most := h.s.highestRepeatRate(f, h.events, weaponDriftM)
 	for k := range h.weak {
 		w := &h.weak[k]
-		if by := repeatRateAt(f, &w.fit); by > most && !shareArrival(f.picks, w.fit.picks) && h.arrivalsFree(w) {
+		by := repeatRateAt(f, &w.fit, weaponDriftM)
+		if by > most && !shareArrival(f.picks, w.fit.picks) && h.arrivalsFree(w) {
 			most = max(most, num.Mul(by, num.Logistic(w.score)))
 		}
 	}
-	return min(maxSupportNats, num.Log(1+most/h.s.p.EventRate))
+	return h.s.supportAt(most)
+}
+
+// support returns the log odds, in nats, that the accepted events around f add to it. The peak is as wide as the
+// dispersion of impacts, which scatter far more than shots. It then adds at most 4 nats.
+func (h *denseSearcher) support(f *fit) float64 {
+	return h.s.supportAt(h.s.highestRepeatRate(f, h.events, dispersionM))
+}
+
+// highestRepeatRate returns the highest rate of events that a settled or an accepted event predicts for f.
+func (s *scene) highestRepeatRate(f *fit, accepted []found, spreadM float64) (most float64) {
+	for _, fs := range [][]found{s.settled, accepted} {
+		for k := range fs {
+			most = max(most, repeatRateAt(f, &fs[k].fit, spreadM))
+		}
+	}
+	return most
+}
+
+// supportAt returns the log odds that a predicted rate of events adds to the uniform prior.
+func (s *scene) supportAt(rate float64) float64 {
+	return min(maxSupportNats, num.Log(1+rate/s.p.EventRate))
 }
 
 // sameShotAs reports whether two fits agree so closely in place and time that they describe the same shot.
@@ -126,14 +145,15 @@ func sameShotAs(f, o *fit) bool {
 }
 
 // repeatRateAt returns the rate of events, per square metre and second, that the shot o predicts at f's place and time.
-func repeatRateAt(f, o *fit) float64 {
+// spreadM is the standard deviation of the true offset between two such events.
+func repeatRateAt(f, o *fit, spreadM float64) float64 {
 	dt := math.Abs(f.state[iTime] - o.state[iTime])
 	if dt < minIntervalS || dt > repeatWindowS {
 		return 0
 	}
 	dx, dy := f.state[iEast]-o.state[iEast], f.state[iNorth]-o.state[iNorth]
-	a, b, d := f.cov[0][0]+o.cov[0][0]+num.Sq(weaponDriftM), f.cov[0][1]+o.cov[0][1],
-		f.cov[1][1]+o.cov[1][1]+num.Sq(weaponDriftM)
+	a, b, d := f.cov[0][0]+o.cov[0][0]+num.Sq(spreadM), f.cov[0][1]+o.cov[0][1],
+		f.cov[1][1]+o.cov[1][1]+num.Sq(spreadM)
 	det := num.Mul(a, d) - num.Sq(b)
 	if det <= 0 || num.Sq(dx)+num.Sq(dy) > float64(num.ChiSquared[2]*(a+d)) {
 		return 0

@@ -23,6 +23,8 @@ type tile struct {
 	e           int       // the number of nations that may lie here
 	voters      int       // the number of voters without those of any e nations
 	spreadingDB []float64 // for each voter in grid.active, from the tile's centre
+	// support returns the log odds that nearby events add to a fit (search_repeats.go). It is nil in a review.
+	support func(*fit) float64
 }
 
 // denseTiles returns tiles that cover the ground around the microphones of c at which fire is dense. It tests only the
