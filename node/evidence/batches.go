@@ -129,6 +129,28 @@ func (s *Store) ownBatches(from treaty.Window) (batches []*treaty.Batch, err err
 	return batches, err
 }
 
+// EachRevealed calls f for each batch of the windows `first` to `last` that is not hidden.
+func (s *Store) EachRevealed(first, last treaty.Window, f func(digest treaty.Hash, b *treaty.Batch)) error {
+	return s.each(kindByWindow, kv.Uint64(uint64(first)), func(k, _ []byte) (bool, error) {
+		window, _, digest, err := splitWindowKey(k)
+		if err != nil || window > last {
+			return false, err
+		}
+		raw, err := s.Revealed(digest)
+		if errors.Is(err, ErrNotFound) { // hidden, or pruned meanwhile
+			return true, nil
+		}
+		if err != nil {
+			return false, err
+		}
+		b, err := s.decodeBatch(digest, raw)
+		if err == nil {
+			f(digest, b)
+		}
+		return err == nil, err
+	})
+}
+
 // Revealed returns an encoded batch for a peer. It returns ErrNotFound for a hidden batch.
 func (s *Store) Revealed(digest treaty.Hash) ([]byte, error) {
 	hidden, err := s.has(key(kindHidden, digest[:]))
@@ -180,9 +202,9 @@ func splitWindowKey(k []byte) (treaty.Window, treaty.Nation, treaty.Hash, error)
 // pruneStep bounds one write batch, so that pruning a long backlog does not stall other writers.
 const pruneStep = 1024
 
-// Cite protects a batch that an incident cites from pruning, until the horizon has passed the given window. The nation
-// can thus reassess the incident, attest to a revised version of it, and show auditors its evidence. After several
-// calls for one batch, the latest window applies. The write is not synced.
+// Cite protects a batch from pruning, until the horizon has passed the given window. If an incident cites the batch,
+// the nation can thus reassess the incident, attest to a revised version of it, and show auditors its evidence. After
+// several calls for one batch, the latest window applies. The write is not synced.
 func (s *Store) Cite(digest treaty.Hash, until treaty.Window) error {
 	old, err := s.citedUntil(digest)
 	if err != nil || old >= until {

@@ -12,7 +12,7 @@
 //	e b digest                   a batch's bytes
 //	e h digest                   window: our own batch, not yet revealed
 //	e w window nation digest     empty: batches by time
-//	e k digest                   window: until then the batch is kept for a case that cites it
+//	e k digest                   window: until then the batch is kept for a case that cites it, or for its sightings
 //	e l                          last number signed, last number final, last window sealed (numbers)
 //	e o number                   our record's bytes, until final
 //	e a incident                 our attestation's record id

@@ -221,7 +221,7 @@ func (c *batchCollector) forget(first, last treaty.Window) {
 // No new incident can cite those batches. A batch that is already cited stays while its incident may still be attested
 // or amended (see retainCited), which is at most one horizon plus one attestation deadline longer. One nation's batches
 // therefore span at most two horizons plus one deadline, with up to 2 MiB for each window. That is 14 GiB under the
-// default policy, whatever the nation cites.
+// default policy, whatever the nation cites. Batches with sightings can outlast a short horizon (sightings.retain).
 func (c *batchCollector) prune(first treaty.Window) {
 	if _, err := c.cfg.Store.Prune(first); err != nil {
 		c.cfg.Log.Error("old batches cannot be pruned; they only take up disk", slog.Any("error", err))

@@ -90,6 +90,7 @@ func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	f.overloads.note(OverShare, f.incursions.uncounted(intake.OverShare))
 	f.incursions.queue.Add(f.cfg.Net.Accord, s.id, b)
 	f.sightings.add(batch)
+	f.sightings.retain(s.digest, b)
 	for _, t := range intake.Revisit {
 		f.searches.request(spanOf(t), b.Nation)
 	}

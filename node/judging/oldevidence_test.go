@@ -188,23 +188,52 @@ func TestShortHorizonKeepsLiveBreaches(t *testing.T) {
 	})
 }
 
-// A node restarts when an intruder's crossing has passed a short horizon, and the shot has not. Would catch a node that
-// then accuses the party on whose ground the intruder stood.
-func TestRestartUnderShortHorizonAccusesNobody(t *testing.T) {
+// A node restarts when the time before a shot has passed a short horizon, and the shot has not. Would catch a node that
+// has then forgotten an intruder, and one that assumes an intruder although nobody saw one.
+func TestRestartUnderShortHorizonKeepsSightings(t *testing.T) {
+	t.Parallel()
+	const age = 260 * time.Second
+	short := func(a *treaty.Accord) { a.Policy.HorizonNs = int64(5 * time.Minute) }
+	for name, secondsBefore := range map[string]float64{"no intruder": 0, "a recent intruder": 150, "an early one": 1700} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			playWith(t, short, func(t *testing.T, r *bench) {
+				w := mortarOfB()
+				if at := shotSecond - secondsBefore; secondsBefore > 0 {
+					plot(w, treaty.ClassVehicle, ground.Vec{0, 200, 0}, ground.Vec{0, -1400, 0}, at, at+60)
+				}
+				r.sealAll(w)
+				shot := w.Start.Add(shotSecond * time.Second)
+				r.passUntil(treaty.WindowOf(shot.Add(age), 2*time.Second))
+				r.certify()
+				r.p = newPipeline(*r.p.cfg, r.p.own.sealer)
+				r.p.completeWindows(t.Context())
+				a := r.assessAfter(shot, age+10*time.Second)
+				excused := a.Party == "" && slices.Contains(a.Reasons, treaty.ReasonOwnerUnknown)
+				if secondsBefore > 0 && !excused || secondsBefore == 0 && a.Party != "B" {
+					t.Errorf("%s by %q, %v", a.Finding, a.Party, a.Reasons)
+				}
+			})
+		})
+	}
+}
+
+// A node that has restarted reads the sightings from disk only when it first needs them. Would catch one that then
+// counts twice what it has received since.
+func TestSightingsBeyondHorizonCountOnce(t *testing.T) {
 	t.Parallel()
 	playWith(t, func(a *treaty.Accord) { a.Policy.HorizonNs = int64(5 * time.Minute) }, func(t *testing.T, r *bench) {
 		w := mortarOfB()
-		plot(w, treaty.ClassVehicle, ground.Vec{0, 200, 0}, ground.Vec{0, -1400, 0}, shotSecond-150, shotSecond-90)
+		plot(w, treaty.ClassVehicle, ground.Vec{0, 200, 0}, ground.Vec{0, -1400, 0}, shotSecond-900, shotSecond-840)
 		r.sealAll(w)
-		const age = 260 * time.Second
-		shot := w.Start.Add(shotSecond * time.Second)
-		r.passUntil(treaty.WindowOf(shot.Add(age), 2*time.Second))
+		shot := &attribution.Event{Time: w.Start.Add(shotSecond * time.Second), Position: w.Location(ground.Vec{}, 4).Position}
 		r.certify()
+		r.p.completeWindows(t.Context())
+		running := len(r.p.Sightings(shot).Sightings)
 		r.p = newPipeline(*r.p.cfg, r.p.own.sealer)
 		r.p.completeWindows(t.Context())
-		a := r.assessAfter(shot, age+10*time.Second)
-		if a.Party != "" || !slices.Contains(a.Reasons, treaty.ReasonOwnerUnknown) {
-			t.Errorf("%s by %q, %v", a.Finding, a.Party, a.Reasons)
+		if restarted := len(r.p.Sightings(shot).Sightings); running == 0 || running != restarted {
+			t.Errorf("a running node has %d sightings, and a restarted one %d", running, restarted)
 		}
 	})
 }

@@ -2,6 +2,7 @@ package judging
 
 import (
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -25,8 +26,7 @@ const (
 
 // sightings caches the sightings of people and vehicles. It is safe for concurrent use.
 type sightings struct {
-	cfg       *Config
-	startedAt treaty.Time // the final ledger time at the node's start
+	cfg *Config
 
 	recalling sync.Mutex // held during a load from disk, so that no caller sees a partly filled cache
 
@@ -38,9 +38,7 @@ type sightings struct {
 }
 
 func newSightings(cfg *Config) *sightings {
-	return &sightings{
-		cfg: cfg, startedAt: cfg.Ledger.FinalLedgerTime(), cache: search.NewSightings(cfg.Net), complete: latestTime,
-	}
+	return &sightings{cfg: cfg, cache: search.NewSightings(cfg.Net), complete: latestTime}
 }
 
 // add keeps the sightings of a revealed batch.
@@ -48,6 +46,20 @@ func (s *sightings) add(b search.Batch) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.cache.Add(b)
+}
+
+// retain keeps a batch with sightings on disk for search.KeepSightings, even if the horizon is shorter. A restarted
+// node would otherwise forget an intruder.
+func (s *sightings) retain(digest treaty.Hash, b *treaty.Batch) {
+	policy := s.cfg.Net.Accord.Policy
+	longer := search.KeepSightings - policy.Horizon()
+	isSighting := func(d treaty.Detection) bool { return attribution.OnGround(&d) }
+	if longer <= 0 || !slices.ContainsFunc(b.Detections, isSighting) {
+		return
+	}
+	if err := s.cfg.Store.Cite(digest, b.Window+treaty.Window(longer/policy.Window())+1); err != nil {
+		s.cfg.Log.Error("sightings cannot be protected from pruning", slog.Any("error", err))
+	}
 }
 
 // forget evicts the sightings that have expired at the given final ledger time.
@@ -79,15 +91,10 @@ func (s *sightings) recall(e *attribution.Event) attribution.Context {
 // load reads from disk the sightings that an event at t needs and the cache lacks. It returns false if some of them
 // have been pruned or cannot be read.
 func (s *sightings) load(t treaty.Time) (known bool) {
-	policy := s.cfg.Net.Accord.Policy
-	depth := min(policy.Horizon(), oldestSightings)
+	depth := min(max(s.cfg.Net.Accord.Policy.Horizon(), search.KeepSightings), oldestSightings)
 	s.mu.Lock()
 	oldest, until := s.final.Add(-depth), s.complete
-	// Report the sightings as unknown if the event is so old that some sightings before it have been pruned. The cache
-	// still has them for an event of the last few minutes, unless the event was already too old when the node started.
-	// Without that exception an accord with a horizon of only minutes could find no breach at the last look.
-	tooOld := max(depth-attribution.SightingLookback, depth/2)
-	if s.final.Sub(t) > max(tooOld, search.EvidenceDepth) || s.startedAt.Sub(t) > tooOld {
+	if t.Add(-attribution.SightingLookback) < oldest {
 		s.mu.Unlock()
 		return false
 	}
@@ -101,22 +108,38 @@ func (s *sightings) load(t treaty.Time) (known bool) {
 	if from >= until {
 		return true
 	}
+	length := s.cfg.Net.Accord.Policy.Window()
+	if err := s.read(treaty.WindowOf(from, length), treaty.WindowOf(until, length)); err != nil {
+		s.cfg.Log.Error("earlier sightings cannot be read: run truceline node fsck", slog.Any("error", err))
+		s.mu.Lock()
+		s.complete = max(s.complete, until)
+		s.mu.Unlock()
+		return false
+	}
+	return true
+}
+
+// read adds the stored sightings of the windows `first` to `last` to the cache.
+func (s *sightings) read(first, last treaty.Window) error {
 	var seals []tally.SealView
-	s.cfg.Tally(func(state *tally.State) {
-		seals = state.SealsBetween(treaty.WindowOf(from, policy.Window()), treaty.WindowOf(until, policy.Window()))
-	})
+	s.cfg.Tally(func(state *tally.State) { seals = state.SealsBetween(first, last) })
 	for _, seal := range seals {
 		b, err := s.cfg.sealedBatch(seal)
 		if err != nil {
-			s.cfg.Log.Error("earlier sightings cannot be read: run truceline node fsck", slog.Any("error", err))
-			s.mu.Lock()
-			s.complete = max(s.complete, until)
-			s.mu.Unlock()
-			return false
+			return err
 		}
 		if b != nil {
 			s.add(search.Batch{Batch: b, Seal: seal.ID})
 		}
 	}
-	return true
+	// The tally has forgotten the seals beyond the horizon. Nothing can cite those batches any more, so a batch's
+	// digest can stand in for the id of its seal.
+	forgotten := min(last, s.cfg.horizon(s.cfg.Ledger.TentativeLedgerTime()))
+	return s.cfg.Store.EachRevealed(first, forgotten, func(digest treaty.Hash, b *treaty.Batch) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if !s.cache.Has(b.Nation, b.Window) {
+			s.cache.Add(search.Batch{Batch: b, Seal: digest})
+		}
+	})
 }

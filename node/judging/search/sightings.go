@@ -30,6 +30,12 @@ func (s *Sightings) Add(b Batch) {
 	s.buffer.add(b)
 }
 
+// Has reports whether the set holds a sighting from a nation's batch of the given window.
+func (s *Sightings) Has(k treaty.Nation, w treaty.Window) bool {
+	share := s.buffer.shares[shareKey{k, w / s.buffer.perSpan(), onGround}]
+	return slices.ContainsFunc(share, func(d countedDetection) bool { return d.window == w })
+}
+
 // Forget drops the sightings that have expired at the given final ledger time, and returns the start of the period that
 // is retained.
 func (s *Sightings) Forget(final treaty.Time) (since treaty.Time) {
