@@ -87,11 +87,16 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 // withoutLanding returns the launches that none of the impacts fits. The impacts of a barrage prove nothing about a
 // weapon's only shot, because one of them fits almost any launch.
 func (near neighbourhood) withoutLanding(launches, impacts neighbourhood) neighbourhood {
-	isolated := impacts.where(func(b neighbour) bool { return len(near.beside(b.Event)) <= barrageMargin })
+	isolated := near.isolated(impacts)
 	return launches.where(func(b neighbour) bool {
 		others, _ := near.batteryOf(b.Event).count(b.Event)
 		return !b.reachesAny(impacts) || others == 0 && !b.reachesAny(isolated)
 	})
+}
+
+// isolated returns the impacts whose place has too few blasts for a barrage.
+func (near neighbourhood) isolated(impacts neighbourhood) neighbourhood {
+	return impacts.where(func(b neighbour) bool { return len(near.beside(b.Event)) <= barrageMargin })
 }
 
 // singleShotTest returns a further test for the landing of a weapon's only shot. One unheard launch of a barrage
@@ -104,10 +109,18 @@ func (near neighbourhood) singleShotTest(
 		others, _ := near.batteryOf(b.Event).count(b.Event)
 		return others == 0
 	})
-	// The target of a barrage has more blasts than a salvo of single shots explains, however they sounded.
+	// The target of a barrage has more blasts than a salvo of single shots explains, however they sounded. A shot that
+	// may have caused an isolated impact is no part of that salvo.
+	isolated := near.isolated(landings)
 	inBarrage := func(blast *event.Event) bool {
-		salvo := singles.where(func(b neighbour) bool { return b.fired && b.bounds().fit(b.Event, blast) })
-		return len(near.beside(blast)) > barrageMargin+len(salvo)
+		free, salvo := slices.Clone(isolated), 0
+		for _, b := range singles {
+			reaches := func(impact *event.Event) bool { return b.fired && b.bounds().fit(b.Event, impact) }
+			if reaches(blast) && !free.take(func(impact neighbour) bool { return reaches(impact.Event) }) {
+				salvo++
+			}
+		}
+		return len(near.beside(blast)) > barrageMargin+salvo
 	}
 	sustained := rivals.where(func(b neighbour) bool { return !singles.has(b.Event) })
 	barrages := landings.where(func(b neighbour) bool { return inBarrage(b.Event) })

@@ -42,6 +42,7 @@ func TestUnheardFireIsNoLanding(t *testing.T) {
 		{farGun(10*sec, 4)},
 		{gun("A", 9, 40*sec, 4), farGun(75*sec, 1)},
 		{farGun(10*sec, 5), single},
+		{farGun(30*sec, 3), single}, // the single round has its own impact, and explains none of these
 		{farGun(10*sec, 2), misheard(farGun(58*sec, 1), 0, 0.5)},
 		{farGun(10*sec, 2), misheard(farGun(58*sec, 1), 0, 0.9)},
 	} {
