@@ -194,7 +194,8 @@ func TestRestartUnderShortHorizonKeepsSightings(t *testing.T) {
 	t.Parallel()
 	const age = 260 * time.Second
 	short := func(a *treaty.Accord) { a.Policy.HorizonNs = int64(5 * time.Minute) }
-	for name, secondsBefore := range map[string]float64{"no intruder": 0, "a recent intruder": 150, "an early one": 1700} {
+	crossings := map[string]float64{"no intruder": 0, "a recent intruder": 150, "an early one": 1700}
+	for name, secondsBefore := range crossings {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			playWith(t, short, func(t *testing.T, r *bench) {
@@ -226,7 +227,8 @@ func TestSightingsBeyondHorizonCountOnce(t *testing.T) {
 		w := mortarOfB()
 		plot(w, treaty.ClassVehicle, ground.Vec{0, 200, 0}, ground.Vec{0, -1400, 0}, shotSecond-900, shotSecond-840)
 		r.sealAll(w)
-		shot := &attribution.Event{Time: w.Start.Add(shotSecond * time.Second), Position: w.Location(ground.Vec{}, 4).Position}
+		place := w.Location(ground.Vec{}, 4).Position
+		shot := &attribution.Event{Time: w.Start.Add(shotSecond * time.Second), Position: place}
 		r.certify()
 		r.p.completeWindows(t.Context())
 		running := len(r.p.Sightings(shot).Sightings)
