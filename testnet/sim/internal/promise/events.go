@@ -58,7 +58,7 @@ func (c *Checker) expectJoined(r reading) {
 			}
 			c.expect(OneAccount, e.Status == "breach" && e.Party == v.Party, r.at,
 				"%s lists the breach %s of %s in an event with the status %s of %q", r.nation, v.verdict, v.Party, e.Status, e.Party)
-			if truth := c.plot.EventOf(v.Verdict); truth != nil && v.Flight == nil && v.Class == truth.Class {
+			if c.isRound(v.verdict) {
 				rounds = append(rounds, member{v.verdict, i})
 			}
 		}
@@ -72,6 +72,14 @@ func (c *Checker) expectJoined(r reading) {
 			}
 		}
 	}
+}
+
+// isRound reports whether a verdict has the class of its true event, and concerns no flight. An inquiry's verdict has
+// no Flight, so the true event must be none either.
+func (c *Checker) isRound(v verdict) bool {
+	truth := c.plot.EventOf(v.Verdict)
+	return truth != nil && v.Class == truth.Class && v.Flight == nil &&
+		truth.Kind != feed.KindPassage && truth.Kind != feed.KindStrike
 }
 
 // expectTrueHarm checks the counts of the dead on a node's website. The confirmed count must not exceed the true one.
