@@ -107,7 +107,7 @@ type SharedWork = judging.SharedWork
 func (n *Node) TellBeside(change treaty.Time) *Beside { return n.member.TellBeside(change) }
 
 // Ended reports whether this node's accord has finished its work: its successor has taken over, the time for late
-// evidence is over, and its last entries have post-quantum cosignatures.
+// evidence is over, and its last entries are published and have post-quantum cosignatures.
 func (n *Node) Ended() bool { return n.member.Ended() && n.cosigner.Finished() }
 
 // withPush adds the built-in source for POST /v1/detections. If a configured source has the same id, only its Bindings

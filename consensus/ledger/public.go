@@ -145,6 +145,13 @@ func (p *PublicLog) Due() (treaty.Checkpoint, error) {
 // them yet. That is the state of a replaced node until its peers' cosignatures arrive.
 func (p *PublicLog) AwaitsFirstCheckpoint() bool { return p.CosignedSize() == 0 && p.published() > 0 }
 
+// AwaitsPublication reports whether the log holds entries that no cosigned checkpoint covers yet. It also returns true
+// if the store cannot be read.
+func (p *PublicLog) AwaitsPublication() bool {
+	at, err := p.pointer()
+	return err != nil || at.Size > p.CosignedSize()
+}
+
 func (p *PublicLog) published() uint64 {
 	p.ledger.mu.Lock()
 	defer p.ledger.mu.Unlock()

@@ -37,8 +37,11 @@ func (c *Config) term(s *tally.State) (t cases.Term) {
 // LateEvidence is how long after the end of its term an accord still accepts evidence about acts within the term.
 const LateEvidence = 31 * 24 * time.Hour
 
-// Ended reports whether this network's work is over: a successor has taken over, and the period for late evidence has
-// passed.
+// maxPublicationWait bounds the wait for the public log's last checkpoint, which a stopped network never cosigns.
+const maxPublicationWait = 10 * time.Minute
+
+// Ended reports whether this network's work is over: a successor has taken over, the period for late evidence has
+// passed, and the last findings are public.
 func (p *Pipeline) Ended() bool {
 	var until treaty.Time
 	p.cfg.Tally(func(s *tally.State) { until = p.cfg.successor(s).From })
@@ -46,5 +49,10 @@ func (p *Pipeline) Ended() bool {
 	if p.cfg.HandedOver != nil { // ledger time may have stopped for good
 		now = max(now, p.cfg.Clock())
 	}
-	return until != 0 && now > until.Add(LateEvidence)
+	end := until.Add(LateEvidence)
+	if until == 0 || now <= end {
+		return false
+	}
+	public := p.cfg.Ledger.Public()
+	return public == nil || !public.AwaitsPublication() || now > end.Add(maxPublicationWait)
 }

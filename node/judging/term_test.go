@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
+	"truceline/node/internal/ledgertest"
 	"truceline/node/judging/internal/cases"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -127,5 +128,35 @@ func TestNewMemberWaitsForLastDelayedReveal(t *testing.T) {
 				t.Errorf("BEL reveals after %s: the wait for CZE ends after %s, want just over %s", delay, got, wait)
 			}
 		})
+	}
+}
+
+// Would catch an accord that ends before its last verdict is in the public log, where it could then never appear, and
+// a stopped network that waits for the publication for ever.
+func TestAccordEndsAfterPublication(t *testing.T) {
+	for _, publicLog := range []bool{false, true} {
+		w := ledgertest.New(t, ledgertest.Inquiring(publicLog))
+		w.Night()
+		w.Cosign(w.Certify())
+		end := w.Now.Add(-time.Second)
+		endedAt := func(now treaty.Time) bool {
+			p := Pipeline{cfg: &Config{
+				Ledger: w.Ledger, Clock: func() treaty.Time { return now },
+				Tally:      func(read func(*tally.State)) { read(w.Tally()) },
+				HandedOver: &HandedOver{From: end.Add(-LateEvidence)},
+			}}
+			return p.Ended()
+		}
+		if ended := endedAt(w.Now); ended == publicLog {
+			t.Errorf("public log %t: right after the last verdict, ended is %t", publicLog, ended)
+		}
+		if !endedAt(w.Now.Add(time.Hour)) {
+			t.Errorf("public log %t: a stopped network does not end", publicLog)
+		}
+		w.Advance(2 * treaty.PublishEvery)
+		w.Cosign(w.Certify())
+		if !endedAt(w.Now) {
+			t.Errorf("public log %t: the accord does not end after the publication", publicLog)
+		}
 	}
 }

@@ -88,8 +88,8 @@ type Gaps interface {
 // Gaps returns the member's account of what it has not heard or not judged.
 func (n *Member) Gaps() Gaps { return n.pipeline }
 
-// Ended reports whether this network has finished all its work: a successor has taken over, and the period for late
-// evidence has passed.
+// Ended reports whether this network has finished all its work: a successor has taken over, the period for late
+// evidence has passed, and the last findings are public.
 func (n *Member) Ended() bool { return n.pipeline.Ended() }
 
 // Tally calls `read` with the tally after the last applied record, which may not be final yet.
