@@ -48,7 +48,7 @@ func (h *rehearsal) changeOver(a *plot.Accord, next *accord) {
 		h.mustHaveChangedOver(old, next)
 		h.figures.Verdicts += len(old.Verdicts(old.honest()[0]))
 		old.unload = func() {
-			old.awaitHourlyNotes()
+			old.awaitEnd()
 			h.stopComputers()
 		}
 		h.inspect(old)
@@ -64,9 +64,28 @@ func (h *rehearsal) changeOver(a *plot.Accord, next *accord) {
 	}
 }
 
-// awaitHourlyNotes waits until the honest nodes have the post-quantum notes for the last hourly count. Real nodes wait
-// for them before they end an accord (see node.Node.Ended), but the rehearsal ends the accord for them, a month early.
-// If a note does not come, the checker reports it.
+// awaitEnd waits for what real nodes wait for before they end an accord (see node.Node.Ended), because the rehearsal
+// ends the accord for them, a month early. A verdict that comes during the wait must be published too.
+func (w *World) awaitEnd() {
+	for known := -1; known != w.countVerdicts(); {
+		known = w.countVerdicts()
+		if w.Net.IsPublicLog() {
+			w.awaitPublication()
+		}
+		w.awaitHourlyNotes()
+	}
+}
+
+// countVerdicts returns the sum of the honest nodes' numbers of verdicts.
+func (w *World) countVerdicts() (n int) {
+	for _, i := range w.honest() {
+		n += len(w.Verdicts(i))
+	}
+	return n
+}
+
+// awaitHourlyNotes waits until the honest nodes have the post-quantum notes for the last hourly count. If a note does
+// not come, the checker reports it.
 func (w *World) awaitHourlyNotes() {
 	deadline := time.Now().Add(15 * time.Second)
 	for slices.ContainsFunc(w.honest(), w.lacksHourlyNote) && time.Now().Before(deadline) {
