@@ -189,7 +189,7 @@ func Grace(p treaty.Policy) time.Duration { return p.Deadline() / 24 }
 // overdue reports whether this node must attest to c now, with the evidence at hand, because the deadline is near (rule
 // A3 in doc.go).
 func (m *Machine) overdue(c *incident) bool {
-	if m.ledgerTime() <= c.orderedAt.Add(m.cfg.Net.Accord.Policy.Deadline()/2) {
+	if m.ledgerTime() <= c.openedAt.Add(m.cfg.Net.Accord.Policy.Deadline()/2) {
 		return false
 	}
 	if c.halfTimeAt.IsZero() {

@@ -38,6 +38,9 @@ type incident struct {
 	caseID    treaty.Hash // the original incident that this one amends, or its own id; set once ordered
 	orderedAt treaty.Time
 	sortTime  treaty.Time // the later of orderedAt and the end of the last cited window
+	// openedAt is the ledger time from which the deadline runs. It is later than orderedAt for this node's own proposal,
+	// which is tracked from its signing, and for an incident that was ordered again after a Raft rollback.
+	openedAt treaty.Time
 
 	answer  *answer         // this node's attestation; nil until it has attested
 	verdict *treaty.Verdict // the latest verdict, or nil
@@ -124,6 +127,7 @@ func (m *Machine) onOrdered(r *treaty.Record, index uint64) {
 		attested, now = s.Attested(r.ID, m.cfg.Nation), s.LedgerTime()
 	})
 	if c := m.incidents.byID[r.ID]; c != nil {
+		c.openedAt, c.halfTimeAt = now, time.Time{}
 		m.reorder(c, index, &view, accepted)
 		return
 	}
@@ -132,7 +136,7 @@ func (m *Machine) onOrdered(r *treaty.Record, index uint64) {
 	}
 	c := &incident{
 		Incident: r.Incident, id: r.ID, proposer: r.Nation, index: index, caseID: view.First, orderedAt: now,
-		seenAt: m.now,
+		openedAt: now, seenAt: m.now,
 	}
 	// After a restart, do not attest to an incident that already has a verdict and is older than the evidence held in
 	// memory. This node could no longer check that verdict.
