@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "677636c0cbd48b1038966ce99046fd9ecbf10c2022a3a9a3e50af33cac08986a"
+const golden = "a6da40acbb168e10871b80ae72462bc9513c879c80cdedb2564f16ff5a4254c5"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

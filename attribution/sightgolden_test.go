@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "d2571d6eb948de7dc64cb249b2fbfcd973ed0ce7586d0316993b3352ce33ada6"
+const goldenSights = "ca3ba70b7cff1e4b886087c106d1adee3264601b540fa7c5732d4c0a1e177d01"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

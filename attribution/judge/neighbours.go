@@ -9,6 +9,7 @@ import (
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
 	"truceline/attribution/sight"
+	"truceline/attribution/sound"
 	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
@@ -111,7 +112,8 @@ func (q *examination) classify(e *event.Event) neighbour {
 	case !heard:
 		// A weapon beyond earshot is located from the tracks of its rounds.
 		fired = !e.Impact && watch.Honest(e.Nations) > 0 && locatedByTracks(e)
-		if unproven = !fired && !e.Impact && watch.Honest(e.Nations) >= event.Backing; !fired && !unproven {
+		unproven = !fired && !e.Impact && watch.Honest(e.Nations) >= event.Backing && !q.needsCopies(e)
+		if !fired && !unproven {
 			return neighbour{}
 		}
 	}
@@ -122,6 +124,26 @@ func (q *examination) classify(e *event.Event) neighbour {
 	cov := [3][3]float64{{float64(c.EE) / 1e6, float64(c.EN) / 1e6}, {float64(c.EN) / 1e6, float64(c.NN) / 1e6}}
 	control := ground.Control(j.atlas.At(&frame, e.Time).Spread(nil, ground.Vec{}, &cov, 1))
 	return neighbour{e, onEllipsoid(e.Position), j.accord.Holder(control), fired, landed, unproven}
+}
+
+// needsCopies reports whether a blast has enough arrivals for an event only if one site counts several times. Any three
+// arrivals fit some place, so a liar can make an event of any false alarms by copying them. Copies of a real blast's
+// arrivals do not change the result.
+func (q *examination) needsCopies(blast *event.Event) bool {
+	var sites []treaty.Position
+	copies := 0
+	for _, x := range q.scene.Sounds.Evidence() {
+		if !event.Heard(x.Detection) || !slices.Contains(blast.Members, x.Ref) {
+			continue
+		}
+		at := x.Detection.Pose.Position
+		if slices.ContainsFunc(sites, func(p treaty.Position) bool { return groundDistanceM(p, at) <= sameshot.SiteM }) {
+			copies++
+		} else {
+			sites = append(sites, at)
+		}
+	}
+	return copies > 0 && len(blast.Members)-copies < sound.MinArrivals
 }
 
 // beside returns the other blasts at the place of a blast.

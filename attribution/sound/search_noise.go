@@ -8,15 +8,13 @@ import (
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
 	"truceline/attribution/sight"
+	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
 
 // A plain recorder reports a hundred false arrivals an hour, with no period or class that would keep them out of a fit.
 // Along 100 km, such arrivals agree by chance several times a minute, with each other or with arrivals that a lying
 // nation has invented.
-
-// sameSiteM is the distance within which two nations' sensors count as one site.
-const sameSiteM = 10
 
 // mayBeNoise reports whether an event may be thunder, a shock wave, or a chance match of false alarms. Several nations'
 // sensors at one site count as one. Any three arrivals fit some place, so a liar could otherwise copy three false
@@ -40,7 +38,7 @@ func (s *scene) onePerSite(picks []int) []int {
 		own := &s.sensors[s.picks[p].sensor]
 		return slices.ContainsFunc(picks, func(o int) bool {
 			other := &s.sensors[s.picks[o].sensor]
-			return other.nation < own.nation && distance(own.at, other.at) <= sameSiteM
+			return other.nation < own.nation && distance(own.at, other.at) <= sameshot.SiteM
 		})
 	})
 }
@@ -118,7 +116,8 @@ func (s *scene) isPartOfLightning(f *found, all []found) bool {
 func (s *scene) trackedFromOneSite(f *fit) bool {
 	site := func(w sight.Line) ground.Vec { return ground.ECEF(s.ev[w.Evidence].Detection.Pose.Position) }
 	return !slices.ContainsFunc(f.sights, func(w sight.Line) bool {
-		return s.ev[w.Evidence].Detection.Trajectory == nil || distance(site(w), site(f.sights[0])) > sameSiteM
+		return s.ev[w.Evidence].Detection.Trajectory == nil ||
+			distance(site(w), site(f.sights[0])) > sameshot.SiteM
 	})
 }
 

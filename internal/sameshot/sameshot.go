@@ -26,6 +26,9 @@ func Overlap(shared, a, b int) float64 {
 // 2 of the table in doc.go).
 func Overlaps(shared, a, b int) bool { return Overlap(shared, a, b) >= MinOverlap }
 
+// SiteM is the distance in metres within which two sensors are at one site, so that one may only copy the other.
+const SiteM = 10
+
 // Origin is the time and place of a shot, in the units of package treaty.
 type Origin struct{ TimeNs, LatE7, LonE7 int64 }
 

@@ -33,6 +33,13 @@ func misheard(e feed.EventSpec, shot, impact float64) feed.EventSpec {
 // wrong verdicts.
 func playFire(t *testing.T, change func(*airScene), fire ...feed.EventSpec) (named, wrong int) {
 	t.Helper()
+	c := countShots(nightOfFire(t, change, fire...))
+	return c.Right, c.Wrong
+}
+
+// nightOfFire returns the evidence that playFire judges.
+func nightOfFire(t *testing.T, change func(*airScene), fire ...feed.EventSpec) *night {
+	t.Helper()
 	s := newAirScene(5, 20, 7*time.Minute)
 	s.listen()
 	s.Sensors.AirRadars, s.Sensors.DroneReceivers = 0, 0
@@ -47,8 +54,7 @@ func playFire(t *testing.T, change func(*airScene), fire ...feed.EventSpec) (nam
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := countShots(n)
-	return c.Right, c.Wrong
+	return n
 }
 
 // A shells B, and the classifiers mishear impacts as shots and shots as impacts. Would catch a judge that takes these

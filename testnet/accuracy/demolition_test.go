@@ -119,7 +119,7 @@ func TestLiveSearchRemembersEarlierImpacts(t *testing.T) {
 }
 
 // A mortar fires at the limit of hearing. Would catch a judge that ignores its launch because it cannot prove it, and
-// gives its impact to a demolition.
+// gives its impact to a demolition, also if a liar makes the launch look like noise by copying its arrivals.
 func TestFaintLaunchKeepsItsLanding(t *testing.T) {
 	t.Parallel()
 	const sec = time.Second
@@ -128,8 +128,32 @@ func TestFaintLaunchKeepsItsLanding(t *testing.T) {
 	}
 	mortar := gun("A", 10, 55*sec, 1)
 	mortar.Kind, mortar.OffM, mortar.Charge = feed.KindMortar, 6100, 0.3
-	if _, wrong := playFire(t, nil, mortar, demolition); wrong > 0 {
-		t.Errorf("%d wrong verdicts", wrong)
+	n := nightOfFire(t, nil, mortar, demolition)
+	if c := countShots(n); c.Wrong > 0 {
+		t.Errorf("%d wrong verdicts", c.Wrong)
+	}
+	for _, liar := range n.net.Nations() {
+		copied := *n
+		copied.ev = slices.Clone(n.ev)
+		copied.plagiarize(liar, isArrival)
+		if c := countShots(&copied); c.Wrong > 0 {
+			t.Errorf("%d wrong verdicts with the copies of %s", c.Wrong, liar)
+		}
+	}
+}
+
+func isArrival(d *treaty.Detection) bool { return d.Arrival != nil }
+
+// A liar copies the other nations' false alarms, so that two or three of them form an event. Would catch a judge that
+// takes such an event for a faint launch, and gives it the landing of a real round.
+func TestCopiedNoiseTakesNoLanding(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	noisy := func(s *airScene) { s.Noise.FalsePerHour = 20 }
+	n := nightOfFire(t, noisy, gun("A", 10, 60*sec, 1), gun("B", 10, 240*sec, 1))
+	n.plagiarize(n.net.Nations()[0], isArrival)
+	if c := countShots(n); c.Right != 2 || c.Wrong > 0 {
+		t.Errorf("%d rounds are named and %d verdicts are wrong, want 2 and 0", c.Right, c.Wrong)
 	}
 }
 

@@ -40,19 +40,23 @@ func crossfire(seed uint64) *airScene {
 	return s
 }
 
-// copyPlots makes the first nation copy every detection of a flying object by the other nations. The copies count as
-// sealed in time, so they pass for independent evidence.
+// copyPlots makes the first nation copy every detection of a flying object by the other nations.
 func (s *airScene) copyPlots(n *night) error {
-	liar := n.net.Nations()[0]
+	n.plagiarize(n.net.Nations()[0], attribution.Airborne)
+	return nil
+}
+
+// plagiarize makes a nation copy the selected detections of the other nations. The copies count as sealed in time, so
+// they pass for independent evidence.
+func (n *night) plagiarize(liar treaty.Nation, selected func(*treaty.Detection) bool) {
 	for i, e := range slices.Clone(n.ev) {
-		if e.Nation != liar && attribution.Airborne(e.Detection) {
+		if e.Nation != liar && selected(e.Detection) {
 			d := *e.Detection
 			d.Sensor = "copy-" + d.Sensor
 			ref := treaty.Ref{Seal: treaty.HashOf([]byte("copies")), Index: uint32(i)}
 			n.ev = append(n.ev, attribution.Evidence{Ref: ref, Nation: liar, Detection: &d, Independent: true})
 		}
 	}
-	return nil
 }
 
 // invent makes the first nation also report a drone that dives at each of A's weapons, and an impact beyond the line
