@@ -42,6 +42,9 @@ const (
 	// evidence must rule out air defence. A third of the simulated howitzer shots with a full propellant charge exceed
 	// this value.
 	rocketDoubtsHowitzer = 0.1
+	// Below rocketOutweighsWeapon, the other rounds from a shot's position decide whether it may be an interceptor. A
+	// tenth of a howitzer's rounds reach rocketMayBeInterceptor, and any distant drone would excuse them.
+	rocketOutweighsWeapon = 0.5
 	// recentTarget is how long before a shot a flying object still counts as its target, if the projectile was heard to
 	// land beyond the line (rule 3 above). With the usual 180 s, a quarter of all mortar shots would stay undecided.
 	recentTarget = 30 * time.Second
@@ -120,7 +123,11 @@ func (q *examination) roundLanded(base *outcome, shot *event.Event) bool {
 	if q.inEveryRun(base, isHowitzer) {
 		return q.heardLanding(shot, base.party, shellFlight)
 	}
-	return !q.hasRecentTarget(base, shot, airDefenceReachM(base)) && q.heardLanding(shot, base.party, mortarFlight)
+	reachM := airDefenceReachM(base)
+	if rocketProbability(base) < rocketOutweighsWeapon && q.isFromHowitzer(shot) {
+		reachM = gunReachM
+	}
+	return !q.hasRecentTarget(base, shot, reachM) && q.heardLanding(shot, base.party, mortarFlight)
 }
 
 // excludesDefence reports whether air defence can be ruled out for a shot: either there was no flying target, or the

@@ -182,6 +182,15 @@ func (near neighbourhood) batteryOf(shot *event.Event) neighbourhood {
 	return battery
 }
 
+// isFromHowitzer reports whether a shot's weapon has fired several other rounds, and most sounded like a howitzer's.
+func (q *examination) isFromHowitzer(shot *event.Event) bool {
+	rounds := q.neighbours().beside(shot).where(func(b neighbour) bool {
+		return b.fired && mayBeOneWeapon(shot, b.Event)
+	})
+	howitzer := rounds.where(func(b neighbour) bool { return b.ClassGuess == treaty.ClassArtillery })
+	return len(howitzer) > 1 && len(howitzer) >= sameshot.Majority(len(rounds))
+}
+
 // mayBeOneWeapon reports whether the locations of two blasts agree within three standard deviations.
 func mayBeOneWeapon(a, b *event.Event) bool {
 	ca, cb := a.PlaceCovariance(), b.PlaceCovariance()

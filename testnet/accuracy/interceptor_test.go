@@ -73,3 +73,26 @@ func TestInterceptorsAndTheirTwins(t *testing.T) {
 		})
 	}
 }
+
+// A howitzer fires six rounds while a drone flies 8 km away, and some of them sound a little like rockets. Would catch
+// a judge that excuses those as interceptors, and one that takes a real interceptor at the gun for a further round.
+func TestDistantDroneExcusesNoHowitzer(t *testing.T) {
+	t.Parallel()
+	const sec = time.Second
+	s := newAirScene(7, 20, 5*time.Minute)
+	s.listen()
+	s.add(feed.FlyerSmallDrone, "B", 0, 15, straight(3, 500, 3000, 120)...)
+	howitzer := gun("A", 11, 60*sec, 6)
+	howitzer.ID, howitzer.Every = "howitzer", 15*sec
+	s.Events = append(s.Events, howitzer, feed.EventSpec{
+		ID: "interceptor", Kind: feed.KindRocket, AirDefence: true, Side: "A", At: 97 * sec, AlongKm: 11,
+		OffM: howitzer.OffM,
+	})
+	n, err := nightOf(s.Scenario, 4)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c := countShots(n); c.Right != 6 || c.Wrong > 0 {
+		t.Errorf("%d rounds are named and %d verdicts are wrong, want 6 and 0", c.Right, c.Wrong)
+	}
+}
