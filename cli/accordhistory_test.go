@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"truceline/cli"
-	"truceline/cli/nodedir"
+	"truceline/cli/internal/nodedir"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

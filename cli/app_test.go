@@ -8,7 +8,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/term"
+	"truceline/cli/internal/term"
 )
 
 // Would catch flags after positional arguments that are lost, or that take an argument as their value.

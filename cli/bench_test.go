@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/cli/term"
+	"truceline/cli/internal/term"
 )
 
 // Would catch a benchmark that starts despite invalid flags, or reports only the first of them.

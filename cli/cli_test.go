@@ -24,8 +24,8 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"truceline/cli"
+	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/cli/term"
 	"truceline/internal/fullset"
 	"truceline/testnet"
 	"truceline/treaty/treatytest"

@@ -8,7 +8,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/term"
+	"truceline/cli/internal/term"
 )
 
 //go:embed completion

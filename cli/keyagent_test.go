@@ -6,7 +6,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"truceline/internal/keyagent"
+	"truceline/cli/internal/keyagent"
 	"truceline/treaty"
 )
 

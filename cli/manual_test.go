@@ -14,8 +14,8 @@ import (
 
 	"truceline/cli/internal/examples"
 	"truceline/cli/internal/reference"
+	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/cli/term"
 	"truceline/treaty"
 )
 

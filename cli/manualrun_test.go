@@ -20,8 +20,8 @@ import (
 
 	"truceline/cli"
 	"truceline/cli/internal/examples"
+	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/cli/term"
 )
 
 // treatment is how TestManual checks a command line.

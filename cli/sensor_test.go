@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/cli/term"
+	"truceline/cli/internal/term"
 	"truceline/treaty"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/cli/term"
 )
 
 // runVerifier is like run, for the program truceline-verify.

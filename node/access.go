@@ -3,8 +3,8 @@ package node
 import (
 	"time"
 
-	"truceline/node/internal/access"
-	"truceline/node/internal/operator"
+	"truceline/node/access"
+	"truceline/node/operator"
 )
 
 // A machine's officers and its audit log. Each type is documented at its definition.

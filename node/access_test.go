@@ -17,7 +17,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"gopkg.in/yaml.v3"
 
-	"truceline/node/internal/access"
+	"truceline/node/access"
 	"truceline/treaty"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/consensus/tally/succession"
-	"truceline/node/internal/filing"
-	"truceline/node/internal/operator"
-	"truceline/node/internal/status"
+	"truceline/node/filing"
+	"truceline/node/operator"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/consensus/ledger"
-	"truceline/node/internal/archiver"
-	"truceline/node/internal/backup"
+	"truceline/node/archiver"
+	"truceline/node/backup"
 	"truceline/node/internal/cosigner"
 	"truceline/node/kept"
 	"truceline/node/member"

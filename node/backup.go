@@ -3,7 +3,7 @@ package node
 import (
 	"io"
 
-	"truceline/node/internal/backup"
+	"truceline/node/backup"
 	"truceline/node/member"
 )
 

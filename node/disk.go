@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/internal/vfsfile"
-	"truceline/node/internal/status"
+	"truceline/node/status"
 )
 
 const (

@@ -16,8 +16,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"truceline/node/alert"
-	"truceline/node/internal/status"
 	"truceline/node/peer"
+	"truceline/node/status"
 	"truceline/sensorio"
 	"truceline/treaty"
 )

@@ -15,8 +15,8 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/internal/sleep"
 	"truceline/internal/vfsfile"
-	"truceline/node/internal/status"
 	"truceline/node/member"
+	"truceline/node/status"
 	"truceline/sensorio"
 	"truceline/treaty"
 )

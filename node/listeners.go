@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"truceline/node/internal/accordmux"
-	"truceline/node/internal/operator"
+	"truceline/node/operator"
 )
 
 type server struct {

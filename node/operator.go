@@ -7,11 +7,11 @@ import (
 	"truceline/node/alert"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
-	"truceline/node/internal/filing"
-	"truceline/node/internal/inspect"
-	"truceline/node/internal/operator"
+	"truceline/node/filing"
+	"truceline/node/inspect"
 	"truceline/node/judging"
 	"truceline/node/observe"
+	"truceline/node/operator"
 	"truceline/treaty"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"truceline/node/internal/status"
+	"truceline/node/status"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

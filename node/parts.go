@@ -6,11 +6,11 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"truceline/node/internal/backup"
-	"truceline/node/internal/filing"
-	"truceline/node/internal/inspect"
-	"truceline/node/internal/operator"
+	"truceline/node/backup"
+	"truceline/node/filing"
+	"truceline/node/inspect"
 	"truceline/node/observe"
+	"truceline/node/operator"
 	"truceline/node/peer"
 	"truceline/treaty"
 )

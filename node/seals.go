@@ -11,7 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
-	"truceline/node/internal/archiver"
+	"truceline/node/archiver"
 	"truceline/node/kept"
 	"truceline/node/peer"
 	"truceline/treaty"

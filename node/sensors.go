@@ -13,8 +13,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/attribution/sight"
-	"truceline/node/internal/status"
 	"truceline/node/judging"
+	"truceline/node/status"
 	"truceline/sensorio"
 	"truceline/sensorio/form"
 	"truceline/sensorio/inventory"

@@ -6,12 +6,12 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/alert"
-	"truceline/node/internal/archiver"
+	"truceline/node/archiver"
 	"truceline/node/internal/cosigner"
-	"truceline/node/internal/status"
 	"truceline/node/member"
 	"truceline/node/observe/view"
 	"truceline/node/peer"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 

@@ -3,7 +3,7 @@ package node
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"truceline/node/internal/status"
+	"truceline/node/status"
 )
 
 // The parts of a Status that Config.Backups and Config.Certificates supply. Each is documented at its definition.

@@ -18,7 +18,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/mod/sumdb/tlog"
 
-	"truceline/internal/sigcache"
+	"truceline/treaty/internal/sigcache"
 )
 
 // This file implements the C2SP formats that observers verify: tlog-checkpoint, -cosignature, -policy and -proof.

@@ -7,7 +7,7 @@ import (
 
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 
-	"truceline/internal/sigcache"
+	"truceline/treaty/internal/sigcache"
 )
 
 // Network is a validated accord with its quorum and parsed keys. It is immutable and safe for concurrent use.

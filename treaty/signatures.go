@@ -5,7 +5,7 @@ import (
 
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 
-	"truceline/internal/sigcache"
+	"truceline/treaty/internal/sigcache"
 )
 
 var zip215 = &voi.Options{Verify: voi.VerifyOptionsZIP_215}

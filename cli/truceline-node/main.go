@@ -10,10 +10,10 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/run"
+	"truceline/cli/internal/term"
 	"truceline/cli/internal/version"
-	"truceline/cli/nodefile"
-	"truceline/cli/term"
 	"truceline/internal/licences"
 	"truceline/node"
 	"truceline/treaty"

@@ -5,8 +5,8 @@ package main
 import (
 	"os"
 
+	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/cli/term"
 )
 
 func main() { os.Exit(term.Main(verify.App())) }

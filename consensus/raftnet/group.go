@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"truceline/internal/hclogx"
+	"truceline/consensus/raftnet/internal/hclogx"
 )
 
 var (

@@ -24,7 +24,7 @@ var corePackages = []string{
 	"attribution/num", "attribution/sight", "attribution/sound", "attribution/weapon",
 	"attribution/internal/flight", "attribution/internal/motion", "attribution/internal/outgoing",
 	"node/judging/search", "node/judging/internal/cases", "node/judging/internal/incursion",
-	"internal/decimal", "internal/geojson", "internal/sameshot", "internal/sigcache", "internal/yamltext",
+	"internal/decimal", "internal/geojson", "internal/sameshot", "treaty/internal/sigcache", "internal/yamltext",
 	"internal/outline",
 }
 
@@ -87,9 +87,10 @@ func TestCoreIsFenced(t *testing.T) {
 // that holds a nation's keys.
 func TestNodeProgramStaysSmall(t *testing.T) {
 	commandPackages := []string{
-		"cli/truceline-node", "cli/internal/run", "cli/internal/version", "cli/term",
-		"cli/nodedir", "cli/nodefile", "cli/document", "cli/internal/mapfile", "cli/internal/httptls",
-		"cli/keys", "cli/custody", "cli/internal/agefile", "cli/internal/hybrid",
+		"cli/truceline-node", "cli/internal/run", "cli/internal/version", "cli/internal/term",
+		"cli/internal/nodedir", "cli/internal/nodefile", "cli/internal/document", "cli/internal/mapfile",
+		"cli/internal/httptls", "cli/internal/keys", "cli/internal/custody", "cli/internal/agefile",
+		"cli/internal/hybrid", "cli/internal/keyagent", "cli/internal/outfile",
 	}
 	for _, p := range linked(t, "./cli/truceline-node") {
 		forTests := in(p.path, "testnet") || strings.HasSuffix(p.path, "test")

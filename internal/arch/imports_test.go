@@ -12,11 +12,14 @@ var layers = [][]string{
 	{"internal"},
 	{"treaty"},
 	{"internal/standing", "internal/packs", "internal/thinning", "internal/postquantum", "internal/outline"},
-	{"sensorio", "attribution", "consensus", "internal/svgmap", "internal/rounded"},
+	{"sensorio", "attribution", "consensus", "internal/svgmap"},
 	{"internal/exhibit", "internal/events"},
 	{"internal/attacks"},
 	{"internal/inquiryapi"},
-	{"node/internal/index", "node/internal/notes", "node/internal/ledgertest"},
+	{
+		"node/internal/index", "node/internal/notes", "node/internal/ledgertest", "node/internal/httplimit",
+		"node/internal/pending", "node/internal/rounded",
+	},
 	{"node/peer", "node/pool", "node/evidence", "node/observe", "node/casefile", "node/alert", "node/kept", "node/invite"},
 	{"node/judging", "node/finalize"},
 	{"node/member"},
@@ -50,6 +53,8 @@ func unitOf(pkg string) string {
 	switch {
 	case parts[0] == "sensorio" || parts[0] == "attribution":
 		return parts[0]
+	case layerOf(pkg) == layerOf("node"):
+		return "" // nodeParts restricts these
 	case slices.Contains(parents, parts[0]) && len(parts) > 1:
 		return parts[0] + "/" + parts[1]
 	}
@@ -163,7 +168,7 @@ var forbiddenImports = []struct {
 		"sensor input belongs to the machine: judging treats the detections of all nations alike",
 	},
 	{
-		"node/judging", "truceline/node", "truceline/node/evidence",
+		"node/judging", "truceline/node", "truceline/node/evidence truceline/node/internal/pending",
 		"judging depends only on the ledger's content, and reports its results through callbacks",
 	},
 	{

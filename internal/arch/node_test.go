@@ -11,20 +11,20 @@ import (
 
 // nodeParts lists, for each part of a node, the packages below node/ that it may import.
 var nodeParts = map[string]string{
-	"internal/archiver":     "",
-	"internal/access":       "",
+	"access":   "",
+	"archiver": "",
+	"backup":   "access internal/exhibitstore member kept internal/index",
+	"filing":   "casefile peer observe/view internal/index",
+	"inspect":  "casefile evidence kept judging/search observe/view internal/index internal/pending internal/pseudonym",
+	"status": "alert archiver judging kept member peer observe/view observe/report internal/cosigner " +
+		"internal/exhibitstore internal/index internal/pending",
+	"operator": "access alert backup casefile evidence filing inspect invite judging observe/view observe/report " +
+		"operator/internal status internal/exhibitstore internal/httplimit internal/inquiries internal/pending",
+
 	"internal/accordmux":    "",
 	"internal/exhibitstore": "peer internal/index",
 	"internal/cosigner":     "peer internal/notes",
-	"internal/backup":       "internal/access internal/exhibitstore member kept internal/index",
-	"internal/filing":       "casefile peer observe/view internal/index",
 	"internal/inquiries":    "internal/exhibitstore internal/index",
-	"internal/inspect":      "casefile evidence kept judging/search observe/view internal/index internal/pseudonym",
-	"internal/status": "internal/exhibitstore alert judging kept member peer observe/view observe/report " +
-		"internal/archiver internal/cosigner internal/index",
-	"internal/operator": "internal/backup internal/exhibitstore internal/filing internal/inquiries internal/inspect internal/status " +
-		"internal/operator/inquirypage alert casefile evidence invite judging observe/view observe/report " +
-		"internal/access",
 
 	"member/internal/author":       "evidence peer pool",
 	"member/internal/database":     "",
@@ -56,7 +56,7 @@ var wholes = map[string][]string{
 // nodeViolations returns a file's violations of nodeParts and wholes.
 func nodeViolations(s source) (found []string) {
 	allowed, isPart := nodeParts[strings.TrimPrefix(s.pkg, "node/")]
-	servesHTTP := in(s.pkg, "node/internal/operator", "node/internal/accordmux")
+	servesHTTP := in(s.pkg, "node/operator", "node/internal/accordmux")
 	packages := map[string]string{} // by their names in the file
 	for _, spec := range s.ast.Imports {
 		target := strings.TrimPrefix(strings.Trim(spec.Path.Value, `"`), module+"/")
@@ -155,14 +155,14 @@ func TestNodePartsRule(t *testing.T) {
 		pkg, code  string
 		violations int
 	}{
-		{"node/internal/status", `import "truceline/node/member"; var _ member.Status`, 0},
-		{"node/internal/status", `import m "truceline/node/member"; var _ *m.Member`, 1},
-		{"node/internal/filing", `import "net/http"`, 1},
-		{"node/internal/inspect", `import "truceline/node/internal/filing"`, 1},
+		{"node/status", `import "truceline/node/member"; var _ member.Status`, 0},
+		{"node/status", `import m "truceline/node/member"; var _ *m.Member`, 1},
+		{"node/filing", `import "net/http"`, 1},
+		{"node/inspect", `import "truceline/node/filing"`, 1},
 		{"node/observe/page", `import "truceline/node/observe"; func f(*observe.Server)`, 2},
 		{"node/observe/view", `import "net/http"`, 1},
 		{"node/internal/index", `import "truceline/node/observe/view"`, 1},
-		{"node/internal/operator", `import "truceline/node"; func f(*node.Node)`, 1},
+		{"node/operator", `import "truceline/node"; func f(*node.Node)`, 1},
 		{"node/member/internal/fsck", `import "truceline/node/member"`, 1},
 		{"node/member", `type proposer struct{ n *Member }; func compact(*Member)`, 2},
 		{"node/member", `type Member struct{}; func New() *Member; func (*Member) Run(); var _ raftnet.Member`, 0},

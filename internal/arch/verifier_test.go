@@ -20,7 +20,8 @@ var verifierModules = []string{
 // verifierPackages are the folders of this module that truceline-verify may contain.
 var verifierPackages = []string{
 	"cli/truceline-verify", "cli/internal/verify", "cli/internal/casefolder", "cli/offline", "cli/archive",
-	"cli/document", "cli/internal/inquiryfolder", "cli/internal/examples", "cli/term", "=treaty", "internal",
+	"cli/internal/document", "cli/internal/inquiryfolder", "cli/internal/examples", "cli/internal/term",
+	"cli/internal/outfile", "=treaty", "treaty/internal/sigcache", "internal",
 	"consensus/tally",       // recounts a saved ledger
 	"cli/internal/casepage", // renders a case folder's page again, for comparison
 	"sensorio/textio",       // decodes files that an editor has saved

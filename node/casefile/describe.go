@@ -9,8 +9,8 @@ import (
 	"truceline/internal/attacks"
 	"truceline/internal/events"
 	"truceline/internal/plain"
-	"truceline/internal/rounded"
 	"truceline/internal/words"
+	"truceline/node/internal/rounded"
 	"truceline/treaty"
 )
 

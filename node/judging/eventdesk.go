@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"truceline/internal/events/pending"
 	"truceline/node/evidence"
+	"truceline/node/internal/pending"
 	"truceline/treaty"
 )
 

@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"sync"
 
-	"truceline/internal/httplimit"
+	"truceline/node/internal/httplimit"
 )
 
 // These bound the number of large responses in memory. A slow client keeps its response in memory for up to

@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"truceline/internal/httplimit"
+	"truceline/node/internal/httplimit"
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"
 	"truceline/treaty"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"truceline/internal/httplimit"
+	"truceline/node/internal/httplimit"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"truceline/internal/httplimit"
+	"truceline/node/internal/httplimit"
 )
 
 // Would catch a rate limit that does not hold, that another address suffers from, that a flood of addresses resets,

@@ -22,7 +22,7 @@ import (
 	"truceline/internal/basemap"
 	"truceline/internal/events"
 	"truceline/internal/gazetteer"
-	"truceline/internal/httplimit"
+	"truceline/node/internal/httplimit"
 	"truceline/node/internal/index"
 	"truceline/node/internal/notes"
 	"truceline/node/observe/view"

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"truceline/internal/httplimit"
+	"truceline/node/internal/httplimit"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	"time"
 	"unicode"
 
-	"truceline/internal/tlslink"
 	"truceline/sensorio"
+	"truceline/sensorio/internal/tlslink"
 )
 
 // ClientConfig configures a Client.

@@ -9,8 +9,8 @@ import (
 	"net"
 	"sync"
 
-	"truceline/internal/tlslink"
 	"truceline/sensorio"
+	"truceline/sensorio/internal/tlslink"
 )
 
 // ServerConfig configures a Server.

@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"io"
 
-	"truceline/internal/strictjson"
 	"truceline/sensorio"
+	"truceline/sensorio/internal/strictjson"
 	"truceline/sensorio/textio"
 	"truceline/treaty"
 )

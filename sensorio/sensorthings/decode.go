@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"truceline/internal/geojson"
-	"truceline/internal/strictjson"
 	"truceline/sensorio"
 	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/strictjson"
 	"truceline/sensorio/ndjson"
 	"truceline/sensorio/textio"
 	"truceline/treaty"

@@ -33,9 +33,9 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/outfile"
+	"truceline/cli/internal/term"
 	"truceline/cli/offline"
-	"truceline/cli/term"
-	"truceline/internal/outfile"
 	"truceline/treaty"
 )
 

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"truceline/cli/internal/casepage"
+	"truceline/cli/internal/term"
 	"truceline/cli/offline"
-	"truceline/cli/term"
 	"truceline/internal/events"
 	"truceline/treaty"
 )

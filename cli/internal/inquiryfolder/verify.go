@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/cli/internal/outfile"
 	"truceline/cli/offline"
-	"truceline/internal/outfile"
 	"truceline/treaty"
 )
 

@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 
-	"truceline/cli/term"
+	"truceline/cli/internal/term"
 	"truceline/internal/basemap"
 	"truceline/internal/gazetteer"
 )

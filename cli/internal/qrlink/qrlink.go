@@ -8,7 +8,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 	"rsc.io/qr"
 
-	"truceline/cli/term"
+	"truceline/cli/internal/term"
 )
 
 // codeBorder is the width of the white border (quiet zone) that a QR scanner needs, in modules.

@@ -24,11 +24,11 @@ var docPath = regexp.MustCompile(`docs/([\w/-]+\.md(?:#[\w-]+)?)`)
 
 // Pages returns the text of each page by its file name. root is the module's folder.
 func Pages(root string, app *ucli.App) (map[string]string, error) {
-	node, nodeErr := keyTables(root, "File", "cli/nodefile", "sensorio/sources")
+	node, nodeErr := keyTables(root, "File", "cli/internal/nodefile", "sensorio/sources")
 	accord, accordErr := keyTables(root, "accordDoc", "treaty")
 	return map[string]string{
 		"commands.md":  page("the commands' help", commandsPage(app)),
-		"node-yaml.md": page("cli/nodefile/nodefile.go", nodeIntro+node),
+		"node-yaml.md": page("cli/internal/nodefile/nodefile.go", nodeIntro+node),
 		"accord.md":    page("treaty/file_fields.go", accordIntro+accord),
 	}, errors.Join(nodeErr, accordErr)
 }

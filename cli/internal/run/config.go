@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"truceline/cli/internal/mapfile"
-	"truceline/cli/nodedir"
-	"truceline/cli/nodefile"
-	"truceline/cli/term"
+	"truceline/cli/internal/nodedir"
+	"truceline/cli/internal/nodefile"
+	"truceline/cli/internal/term"
 	"truceline/consensus/raftnet"
 	"truceline/internal/durable"
 	"truceline/node"

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"truceline/cli/nodedir"
-	"truceline/cli/term"
+	"truceline/cli/internal/nodedir"
+	"truceline/cli/internal/term"
 	"truceline/node"
 	"truceline/node/changeover"
 )

@@ -7,8 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"truceline/cli/nodedir"
-	"truceline/cli/term"
+	"truceline/cli/internal/nodedir"
+	"truceline/cli/internal/term"
 	"truceline/internal/durable"
 	"truceline/node"
 	"truceline/node/changeover"

@@ -12,8 +12,8 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/nodedir"
-	"truceline/cli/term"
+	"truceline/cli/internal/nodedir"
+	"truceline/cli/internal/term"
 	"truceline/internal/sleep"
 )
 

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"sync"
 
-	"truceline/cli/keys"
-	"truceline/cli/term"
-	"truceline/internal/keyagent"
+	"truceline/cli/internal/keyagent"
+	"truceline/cli/internal/keys"
+	"truceline/cli/internal/term"
 	"truceline/internal/postquantum"
 	"truceline/node"
 	"truceline/treaty"

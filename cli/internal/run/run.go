@@ -15,9 +15,9 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/nodedir"
-	"truceline/cli/nodefile"
-	"truceline/cli/term"
+	"truceline/cli/internal/nodedir"
+	"truceline/cli/internal/nodefile"
+	"truceline/cli/internal/term"
 	"truceline/internal/durable"
 	"truceline/internal/heapgoal"
 	"truceline/node"

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"truceline/cli/nodedir"
+	"truceline/cli/internal/nodedir"
 	"truceline/internal/durable"
 	"truceline/node"
 )

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"truceline/cli/internal/httptls"
-	"truceline/cli/nodedir"
-	"truceline/cli/nodefile"
+	"truceline/cli/internal/nodedir"
+	"truceline/cli/internal/nodefile"
 	"truceline/node"
 )
 

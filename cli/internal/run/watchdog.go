@@ -12,7 +12,7 @@ import (
 
 	"github.com/coreos/go-systemd/v22/daemon"
 
-	"truceline/cli/nodedir"
+	"truceline/cli/internal/nodedir"
 	"truceline/internal/sleep"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"truceline/cli/nodedir"
+	"truceline/cli/internal/nodedir"
 )
 
 // Would catch a hung node that still sends heartbeats, and a slow start or a jump of the clock that counts as a hang.

@@ -4,7 +4,7 @@ package scenario
 import (
 	"os"
 
-	"truceline/cli/term"
+	"truceline/cli/internal/term"
 	"truceline/testnet/scenarios"
 )
 

@@ -3,8 +3,8 @@ package verify
 import (
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/document"
-	"truceline/cli/term"
+	"truceline/cli/internal/document"
+	"truceline/cli/internal/term"
 	"truceline/treaty"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/document"
+	"truceline/cli/internal/document"
 	"truceline/cli/internal/examples"
-	"truceline/cli/term"
+	"truceline/cli/internal/term"
 )
 
 // Any returns the command "verify". It checks nothing itself: it runs the program's command for the kind of export.

@@ -8,9 +8,9 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/attribution/cover"
-	"truceline/cli/document"
+	"truceline/cli/internal/document"
+	"truceline/cli/internal/term"
 	"truceline/cli/offline"
-	"truceline/cli/term"
 	"truceline/treaty"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/document"
+	"truceline/cli/internal/document"
+	"truceline/cli/internal/term"
 	"truceline/cli/offline"
-	"truceline/cli/term"
 	"truceline/treaty"
 )
 

@@ -10,7 +10,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/inquiryfolder"
-	"truceline/cli/term"
+	"truceline/cli/internal/term"
 	"truceline/internal/events"
 	"truceline/treaty"
 )

@@ -9,8 +9,8 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/term"
 	"truceline/cli/offline"
-	"truceline/cli/term"
 	"truceline/internal/postquantum"
 	"truceline/treaty"
 )

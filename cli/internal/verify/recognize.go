@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"truceline/cli/archive"
-	"truceline/cli/document"
 	"truceline/cli/internal/casefolder"
+	"truceline/cli/internal/document"
 	"truceline/cli/internal/inquiryfolder"
+	"truceline/cli/internal/term"
 	"truceline/cli/offline"
-	"truceline/cli/term"
 	"truceline/treaty"
 )
 

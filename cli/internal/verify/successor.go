@@ -7,8 +7,8 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/archive"
-	"truceline/cli/document"
-	"truceline/cli/term"
+	"truceline/cli/internal/document"
+	"truceline/cli/internal/term"
 	"truceline/treaty"
 )
 

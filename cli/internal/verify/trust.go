@@ -5,8 +5,8 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/document"
-	"truceline/cli/term"
+	"truceline/cli/internal/document"
+	"truceline/cli/internal/term"
 	"truceline/treaty"
 )
 

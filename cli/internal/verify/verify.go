@@ -10,7 +10,7 @@ import (
 
 	"truceline/cli/archive"
 	"truceline/cli/internal/examples"
-	"truceline/cli/term"
+	"truceline/cli/internal/term"
 	"truceline/internal/licences"
 )
 

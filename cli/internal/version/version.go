@@ -6,7 +6,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/term"
+	"truceline/cli/internal/term"
 	"truceline/internal/release"
 	"truceline/node/observe/page"
 	"truceline/treaty"

@@ -8,7 +8,7 @@ import (
 
 	"truceline/consensus/tally"
 	api "truceline/internal/inquiryapi"
-	"truceline/node/internal/filing"
+	"truceline/node/filing"
 	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/view"

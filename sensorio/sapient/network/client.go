@@ -11,8 +11,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"truceline/internal/tlslink"
 	"truceline/sensorio"
+	"truceline/sensorio/internal/tlslink"
 	"truceline/sensorio/sapient"
 	"truceline/sensorio/sapient/session"
 )

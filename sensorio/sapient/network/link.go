@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"truceline/internal/tlslink"
+	"truceline/sensorio/internal/tlslink"
 	"truceline/sensorio/sapient"
 	"truceline/sensorio/sapient/session"
 )

@@ -1,0 +1,349 @@
+package accord
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/document"
+	"truceline/cli/internal/term"
+	"truceline/treaty"
+	"truceline/treaty/lint"
+)
+
+func amendCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
+	return &ucli.Command{
+		Name: "amend", Usage: "draft the successor of an accord", ArgsUsage: "FOUNDING|URL [CARD...]",
+		Action: accordAmend,
+		Description: "Without cards it writes the terms in force into the template, to be edited.\n" +
+			"With cards or --keep-members it drafts the successor from the template, or\n" +
+			"from the terms in force if there is none, and says what changes. Each member\n" +
+			"then runs truceline node change.\n\n" +
+			"In place of the URL, give your node's folder to get the newest rules that all\nmembers support.",
+		Flags: []ucli.Flag{
+			term.Text("template", "successor-template.yaml", "the template `FILE`"), out("successor.yaml", "the draft (`FILE`)"),
+			term.Text("from-time", "", "when it takes over, as 2027-03-01T00:00:00Z (`TIME`; default: in two weeks)"),
+			&ucli.BoolFlag{Name: "keep-members", Usage: "members without a card stay, with their keys (rules 2)"},
+			term.Text("without", "", "with --keep-members: the `NATIONS` that leave, as POL,NOR"), term.JSONFlag(),
+		},
+	}
+}
+
+func beforeFlag() ucli.Flag {
+	return term.Text("before", "", "list the changes from the predecessor, given as a founding document or a node (`FILE|URL`)")
+}
+
+// accordAmend drafts a successor accord in two steps. Without cards (the nations' files of public keys), it writes a
+// template, as `accord init` does. With cards or --keep-members, it drafts the accord, as `accord draft` does.
+func accordAmend(c *ucli.Context) error {
+	if err := term.ArgCount(c, 1, -1, "the accord in force, then the cards of its successor's members"); err != nil {
+		return err
+	}
+	before, err := accordInForce(c, c.Args().First())
+	if err != nil {
+		return err
+	}
+	if c.Args().Len() == 1 && !c.Bool("keep-members") {
+		return amendTemplate(c, before)
+	}
+	d, err := draftSuccessor(c, before)
+	if err != nil {
+		return err
+	}
+	a, prints := d.accord, d.prints
+	if err := a.CheckFollows(before); err != nil {
+		return term.BadInput(err)
+	}
+	if err := d.write(c); err != nil {
+		return err
+	}
+	changes := changesOf(before, a)
+	if c.Bool("json") {
+		v := draftView(c, a)
+		v["before"] = changes
+		return term.PrintJSON(c, v)
+	}
+	printDiff(c, changes)
+	printDraft(c, a, prints)
+	return nil
+}
+
+// draftSuccessor drafts the successor from the template, the cards and the members that stay. If there is no template,
+// it keeps the terms in force.
+func draftSuccessor(c *ucli.Context, before *treaty.Accord) (*drafted, error) {
+	template, err := term.ReadFile(c.String("template"), treaty.MaxAccordFile)
+	if errors.Is(err, fs.ErrNotExist) && !c.IsSet("template") {
+		template, err = unchangedTerms(c, before)
+	}
+	if err != nil {
+		return nil, err
+	}
+	staying, err := stayingMembers(c, before)
+	if err != nil {
+		return nil, err
+	}
+	d, err := draft(c, template, c.Args().Tail(), staying, before.Answers != nil)
+	if err != nil || !c.IsSet("from-time") {
+		return d, err
+	}
+	if d.accord.Founded, err = takeoverTime(c, before); err != nil {
+		return nil, err
+	}
+	return d, term.BadInput(d.accord.Check())
+}
+
+// unchangedTerms returns the template of a successor that keeps the terms in force. The template has at least version 2
+// of the rules, which lets members keep their keys. It has a newer version only if all members support that version.
+func unchangedTerms(c *ucli.Context, before *treaty.Accord) ([]byte, error) {
+	at, err := takeoverTime(c, before)
+	if err != nil {
+		return nil, err
+	}
+	next, oldest := before.Successor(at), *before
+	oldest.Policy.Rules = max(before.Policy.Rules, 2)
+	_, err = rulesForAll(c, next, &oldest, c.Args().First())
+	return treaty.FormatAccordTerms(next, nil), err
+}
+
+// stayingMembers returns the members that --keep-members carries over to the successor with their current keys.
+func stayingMembers(c *ucli.Context, before *treaty.Accord) ([]treaty.Member, error) {
+	if !c.Bool("keep-members") {
+		return nil, nil
+	}
+	staying := slices.Clone(before.Members)
+	for _, code := range strings.FieldsFunc(c.String("without"), func(r rune) bool { return r == ',' || r == ' ' }) {
+		i := slices.IndexFunc(staying, func(m treaty.Member) bool { return string(m.Nation) == code })
+		if i < 0 {
+			return nil, term.Usagef("--without: %q is not a member of the accord in force", code)
+		}
+		staying = slices.Delete(staying, i, i+1)
+	}
+	return staying, nil
+}
+
+// takeoverTime returns the time at which the successor takes over: --from-time, or midnight UTC in two weeks.
+func takeoverTime(c *ucli.Context, before *treaty.Accord) (treaty.Time, error) {
+	now := time.Now().UTC()
+	at := treaty.TimeOf(now.Truncate(24 * time.Hour).Add(14 * 24 * time.Hour))
+	if s := c.String("from-time"); s != "" {
+		if err := at.UnmarshalText([]byte(s)); err != nil {
+			return 0, term.Usagef("--from-time: %w", err)
+		}
+	}
+	soonest := treaty.TimeOf(now)
+	if before.Exercise { // an exercise may run on a simulated clock
+		soonest = before.Founded
+	}
+	if at < soonest.Add(before.SuccessorLead()) {
+		return 0, term.Usagef("--from-time %s is too soon: the members must have decided %s before", at,
+			treaty.SpanWords(before.SuccessorLead()))
+	}
+	return at, nil
+}
+
+func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
+	at, err := takeoverTime(c, before)
+	if err != nil {
+		return err
+	}
+	file := c.String("template")
+	head := fmt.Sprintf("# Template for the successor of accord %s. Edit the present settings below.\n"+
+		"# Members are not here: truceline accord amend takes them from the nations' new cards.\n", before.Digest())
+	next := before.Successor(at)
+	older, err := rulesForAll(c, next, before, c.Args().First())
+	if err != nil {
+		return err
+	}
+	var lines, paths []string
+	for i := range next.Lines {
+		b, err := json.MarshalIndent(next.Lines[i].LineFeature(), "", " ")
+		if err != nil {
+			return err
+		}
+		lines = append(lines, fmt.Sprintf("%s-line-%d.geojson", strings.TrimSuffix(filepath.Base(file), ".yaml"), i+1))
+		paths = append(paths, filepath.Join(filepath.Dir(file), lines[i]))
+		if err := term.WriteNew(c, paths[i], b, 0o644); err != nil {
+			return err
+		}
+	}
+	if err := term.WriteNew(c, file, append([]byte(head), treaty.FormatAccordTerms(next, lines)...), 0o644); err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, map[string]any{
+			"template": file, "lines": paths, "follows": before.Digest(), "founded": at,
+			"rules": next.Policy.Rules, "older": older,
+		})
+	}
+	term.Printf(c, "%s\n", strings.Join(append([]string{file}, paths...), "\n"))
+	who, keep := "Every member makes new keys and a card", ""
+	if next.Policy.KeepsKeys() {
+		who, keep = "Only new members, and those that change keys, make a card", " --keep-members"
+	}
+	term.Note(c, "Edit them. %s. Then:\n  truceline accord amend %s --template %s%s CARD...\n", who,
+		term.Printable(c.Args().First()), filepath.ToSlash(file), keep)
+	return nil
+}
+
+// accordInForce reads an accord from a file, or fetches it from a node. `at` is the file's path, or the node's URL or
+// folder.
+func accordInForce(c *ucli.Context, at string) (*treaty.Accord, error) {
+	if !strings.Contains(at, "://") && !isNodeFolder(at) {
+		net, err := document.ReadNetwork(at)
+		if err != nil {
+			return nil, err
+		}
+		return net.Accord, nil
+	}
+	cl, err := client.New(at)
+	if err != nil {
+		return nil, err
+	}
+	b, err := cl.Get(c.Context, "/v1/founding", treaty.MaxFounding)
+	if err != nil {
+		return nil, err
+	}
+	net, err := treaty.VerifyFounding(b)
+	if err != nil {
+		return nil, term.Unreachable(fmt.Errorf("%s: %w", at, err))
+	}
+	term.Note(c, "The node says that accord %s is in force: compare its fingerprint with your own founding document.\n",
+		net.Digest.Short())
+	return net.Accord, nil
+}
+
+// predecessorDiff lists the differences between a successor and its predecessor.
+type predecessorDiff struct {
+	Accord  treaty.Hash   `json:"accord"` // the predecessor's digest
+	Changes []lint.Change `json:"changes"`
+	// Problem is the reason why the successor cannot follow the predecessor, if there is one.
+	Problem  string    `json:"problem,omitempty"`
+	Takeover *takeover `json:"takeover"`
+}
+
+// diffFromBeforeFlag compares a with the predecessor that --before names. It returns nil if the flag is not set.
+func diffFromBeforeFlag(c *ucli.Context, a *treaty.Accord) (*predecessorDiff, error) {
+	if c.String("before") == "" {
+		return nil, nil
+	}
+	before, err := accordInForce(c, c.String("before"))
+	if err != nil {
+		return nil, err
+	}
+	return changesOf(before, a), nil
+}
+
+func changesOf(before, a *treaty.Accord) *predecessorDiff {
+	out := &predecessorDiff{
+		Accord: before.Digest(), Changes: append([]lint.Change{}, lint.Changes(before, a)...),
+		Takeover: takeoverOf(before, a),
+	}
+	out.Changes = append(out.Changes, postQuantumChanges(before, a)...)
+	out.Changes = append(out.Changes, townsThatChange(before, a)...)
+	if err := a.CheckFollows(before); err != nil {
+		out.Problem = err.Error()
+	}
+	return out
+}
+
+// maxTowns is the maximum number of towns listed as changing sides. The largest are listed first.
+const maxTowns = 20
+
+// townsThatChange returns the towns near the contact line that lie on a different side of it under the successor `a`.
+func townsThatChange(before, a *treaty.Accord) (out []lint.Change) {
+	old, now := landAt(before, a.Founded), landAt(a, a.Founded)
+	if len(old.lines) == 0 || len(now.lines) == 0 ||
+		len(old.lines) == len(now.lines) &&
+			slices.Equal(before.Lines[old.lines[0]].Vertices, a.Lines[now.lines[0]].Vertices) {
+		return nil
+	}
+	side := func(m landmark) []string {
+		if m.Side == "" {
+			return []string{"on no party's side for sure"}
+		}
+		return []string{"on " + string(m.Side) + "'s side"}
+	}
+	low, high := old.box(5e6)
+	lowNow, highNow := now.box(5e6)
+	low.LatE7, low.LonE7 = min(low.LatE7, lowNow.LatE7), min(low.LonE7, lowNow.LonE7)
+	high.LatE7, high.LonE7 = max(high.LatE7, highNow.LatE7), max(high.LonE7, highNow.LonE7)
+	for _, t := range now.base.Within(low, high).Towns {
+		p := treaty.Position{LatE7: t.LatE7, LonE7: t.LonE7}
+		was, is := old.locate(t.Name, p), now.locate(t.Name, p)
+		if was.Side != is.Side && len(out) < maxTowns {
+			out = append(out, lint.Change{About: t.Name, Was: side(was), Now: side(is)})
+		}
+	}
+	return out
+}
+
+// problems returns the lint problems that accord a has as a successor. The receiver is nil if the user named no
+// predecessor to compare with.
+func (b *predecessorDiff) problems(a *treaty.Accord) (out []lint.Problem) {
+	switch {
+	case b == nil && a.Follows.IsZero():
+		return nil
+	case b == nil:
+		return []lint.Problem{{
+			Level: lint.Warning, Code: "before-unknown", Where: "follows",
+			Text: "it follows accord " + a.Follows.Short() + ", with which it was not compared",
+			Do:   "give that accord's founding document: --before FILE",
+		}}
+	}
+	if b.Problem != "" {
+		for _, s := range problemLines(errors.New(strings.TrimPrefix(b.Problem,
+			treaty.ErrMalformed.Error()+": successor: "))) {
+			out = append(out, lint.Problem{
+				Level: lint.Error, Code: "successor", Where: "follows", Text: s,
+				Do: "correct it: it cannot follow that accord as it is",
+			})
+		}
+	}
+	return out
+}
+
+// describePredecessor names the accord that a replaces.
+func describePredecessor(a *treaty.Accord) string {
+	if a.Follows.IsZero() {
+		return "none: it is the first"
+	}
+	return "accord " + a.Follows.String()
+}
+
+// ShowChanges prints the differences between a draft and its predecessor.
+func ShowChanges(c *ucli.Context, before, draft *treaty.Accord) {
+	printDiff(c, changesOf(before, draft))
+}
+
+func printDiff(c *ucli.Context, b *predecessorDiff) {
+	if b == nil {
+		return
+	}
+	term.Printf(c, "\nWhat changes from accord %s\n", b.Accord.Short())
+	for _, x := range b.Changes {
+		term.Printf(c, "  %s\n", term.Printable(x.About))
+		for _, w := range x.Was {
+			term.Printf(c, "    was  %s\n", term.Printable(w))
+		}
+		for _, w := range x.Now {
+			term.Printf(c, "    now  %s\n", term.Printable(w))
+		}
+		if x.Now == nil {
+			term.Printf(c, "    now  left out\n")
+		}
+	}
+	if b.Problem != "" {
+		term.Printf(c, "  It cannot follow that accord: %s\n", term.Printable(b.Problem))
+	} else {
+		b.Takeover.print(c)
+	}
+	term.Printf(c, "\n")
+}

@@ -1,0 +1,102 @@
+package accord
+
+import (
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/document"
+	"truceline/cli/internal/keyagent"
+	"truceline/cli/internal/keys"
+	"truceline/cli/internal/term"
+	"truceline/internal/postquantum"
+	"truceline/node"
+	"truceline/treaty"
+)
+
+func accordCard(c *ucli.Context) error {
+	if err := term.RequireFlags(c, "nation", "name", "keys"); err != nil {
+		return term.BadInput(err)
+	}
+	nation, err := term.Nation(c)
+	if err != nil {
+		return err
+	}
+	keys, err := keys.LoadCalled(c, c.String("keys"), nation)
+	if err != nil {
+		return err
+	}
+	switch wanted := c.Bool("post-quantum"); {
+	case wanted && keys.PostQuantum == nil:
+		return term.Usagef("%s has no ML-DSA-44 key: run truceline keys post-quantum, and for an agent keys load",
+			c.String("keys"))
+	case !wanted && strings.HasPrefix(c.String("keys"), keyagent.Prefix):
+		// Unlike the Ed25519 keys, the ML-DSA-44 key can be copied by anybody who can use the key agent (ssh-agent). So
+		// the card (the file of public keys) lists that key only if the nation asks for it with --post-quantum.
+		keys.PostQuantum = nil
+	}
+	government, err := GovernmentKeys(c, nation)
+	if err != nil {
+		return err
+	}
+	return WriteCard(c, nation, c.String("name"), keys, government)
+}
+
+// GovernmentKeys returns the public keys in the file that --government names, or nil.
+func GovernmentKeys(c *ucli.Context, nation treaty.Nation) ([]treaty.Key, error) {
+	name := c.String("government")
+	if name == "" {
+		return nil, nil
+	}
+	b, err := term.ReadFile(name, treaty.MaxAccordFile)
+	if err != nil {
+		return nil, err
+	}
+	whose, keys, err := treaty.ParseGovernmentKeys(b)
+	if err != nil {
+		return nil, term.BadInput(document.Explain(err, name, b, document.Government))
+	}
+	if whose != nation {
+		return nil, term.Usagef("%s has the keys of the government of %s, and this is the card of %s", name, whose, nation)
+	}
+	return keys, nil
+}
+
+// WriteCard signs a nation's card (its public keys, and --address if given), and writes the card to the file --out.
+func WriteCard(c *ucli.Context, nation treaty.Nation, name string, keys node.Keys, government []treaty.Key) error {
+	card, err := treaty.MakeGovernmentCard(nation, name, keys.Treaty, keys.Cosign, keys.Identity(),
+		government)
+	if err != nil {
+		return term.BadInput(err)
+	}
+	if keys.PostQuantum != nil {
+		card.Member.Keys = postquantum.WithKey(card.Member.Keys, keys.PostQuantum)
+	}
+	if address := c.String("address"); address != "" || keys.PostQuantum != nil {
+		if err := card.Locate(address, keys.Treaty); err != nil { // Locate also signs the card again
+			return term.Usagef("--address: %v", err)
+		}
+	}
+	file := c.String("out")
+	if file == "" {
+		file = string(nation) + ".card.yaml"
+	}
+	if err := term.WriteNew(c, file, card.Encode(), 0o644); err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, map[string]any{
+			"nation": nation, "file": file,
+			"fingerprint": oneLine(card.Fingerprint()),
+		})
+	}
+	term.Printf(c, "%s\n%s\n", file, term.Indent("  ", card.Fingerprint()))
+	term.Note(c, "Send the card to the drafter and read these groups to each other.\n")
+	if keys.PostQuantum == nil {
+		term.Note(c, "The card has no ML-DSA-44 key. To add one, run truceline keys post-quantum,\n"+
+			"and make the card again; from an agent, with accord card --post-quantum.\n")
+	}
+	return nil
+}
+
+func oneLine(groups string) string { return strings.ReplaceAll(groups, "\n", " ") }

@@ -1,0 +1,65 @@
+package accord
+
+import (
+	"fmt"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/document"
+	"truceline/cli/internal/outfile"
+	"truceline/cli/internal/term"
+	"truceline/cli/internal/verify"
+	"truceline/treaty"
+)
+
+func accordMerge(c *ucli.Context) error {
+	if err := term.ArgCount(c, 1, -1, "signature files"); err != nil {
+		return err
+	}
+	a, _, err := document.ReadAccord(c.String("accord"))
+	if err != nil {
+		return err
+	}
+	f, err := treaty.NewFounding(a)
+	if err != nil {
+		return term.BadInput(err)
+	}
+	file := c.String("out")
+	old, err := outfile.Read(file, treaty.MaxFounding)
+	switch {
+	case err != nil:
+		return term.BadInput(err)
+	case len(old) > 0:
+		if f, err = treaty.DecodeFounding(old); err != nil {
+			return term.BadInput(fmt.Errorf("%s: %w", file, err))
+		}
+		if got := treaty.HashOf(f.Accord); got != a.Digest() {
+			return term.Usagef("%s founds another accord, %s; this is %s: choose another --out", file, got.Short(),
+				a.Digest().Short())
+		}
+	}
+	for _, name := range c.Args().Slice() {
+		sig, err := term.ReadFile(name, treaty.MaxFounding)
+		if err != nil {
+			return err
+		}
+		if err := f.Merge(sig); err != nil {
+			return term.BadInput(document.Explain(err, name, sig, document.Signature))
+		}
+	}
+	net, missing, err := f.Open()
+	if err != nil {
+		return term.BadInput(err)
+	}
+	if err := outfile.Write(c.Context, file, f.Encode(), 0o644); err != nil {
+		return term.BadInput(err)
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, verify.SignersOf(net, missing))
+	}
+	term.Printf(c, "%s: %d of %d have signed\n", file, net.N-len(missing), net.N)
+	if len(missing) > 0 {
+		term.Printf(c, "missing: %s\n", term.Join(missing))
+	}
+	return nil
+}

@@ -1,0 +1,259 @@
+package accord
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/accord/internal/plan"
+	"truceline/cli/internal/document"
+	"truceline/cli/internal/outfile"
+	"truceline/cli/internal/term"
+	"truceline/testnet/trial"
+	"truceline/treaty"
+)
+
+func planCommand() *ucli.Command {
+	return &ucli.Command{
+		Name: "plan", Usage: "predict the accuracy of a sensor layout, offline",
+		ArgsUsage: "ACCORD|TEMPLATE|FOUNDING SENSORS.csv",
+		Description: "Simulates shots along the line, and judges them. SENSORS.csv has a row\n" +
+			"for each sensor, with the columns nation, lat and lon in decimal degrees, and\n" +
+			"optionally kind (microphone, array, weapon radar, air radar), classifier\n" +
+			"(yes, no), mast_m (an air radar's height above the ground) and\n" +
+			"transmit_hours (hours a day that a weapon radar transmits).\n" +
+			"Keep the result secret: it shows where fire goes unheard.",
+		Flags: []ucli.Flag{
+			&ucli.IntFlag{Name: "shots", DefaultText: "1 a km, 30 or more", Usage: "`N` shots for each stretch and weapon"},
+			&ucli.IntFlag{Name: "add", Value: 20, Usage: "try `N` more microphones in each weak 10 km; 0: no advice"},
+			term.Text("svg", "", "write a map to `FILE`, as SVG"),
+			term.Text("at", "", "fire at `TIME`, RFC 3339 (default: the founding)"),
+			&ucli.Uint64Flag{Name: "seed", Usage: "random seed for the shots"},
+			term.JSONFlag(),
+		},
+		Action: accordPlan,
+	}
+}
+
+func accordPlan(c *ucli.Context) error {
+	cfg, err := planConfig(c)
+	if err != nil {
+		return err
+	}
+	d := term.NewDisplay(c.App.ErrWriter)
+	cfg.Progress = func(step string, done, total int) {
+		d.Progress(term.Bar{Label: step, Done: int64(done), Total: int64(total), Unit: "shots"})
+	}
+	r, err := plan.Run(c.Context, cfg)
+	d.Show(func(int) []string { return nil })
+	d.Close()
+	if errors.Is(err, plan.ErrLayout) {
+		return term.BadInput(err)
+	}
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		err = term.PrintJSON(c, r)
+	} else {
+		printPlan(c, r)
+	}
+	if file := c.String("svg"); file != "" && err == nil {
+		if err := outfile.Write(c.Context, file, r.SVG(), 0o600); err != nil {
+			return term.BadInput(fmt.Errorf("write the map: %w", err))
+		}
+	}
+	return err
+}
+
+func planConfig(c *ucli.Context) (cfg plan.Config, err error) {
+	if err := term.ArgCount(c, 2, 2, "an accord and a table of sensors"); err != nil {
+		return cfg, err
+	}
+	cfg = plan.Config{Shots: c.Int("shots"), Add: c.Int("add"), Seed: c.Uint64("seed")}
+	if c.IsSet("shots") && (cfg.Shots < 1 || cfg.Shots > 10_000) {
+		return cfg, term.Usagef("--shots %d: use 1 to 10000", cfg.Shots)
+	}
+	if cfg.Add < 0 || cfg.Add > 200 {
+		return cfg, term.Usagef("--add %d: use 0 to 200", cfg.Add)
+	}
+	if cfg.Accord, err = readTerms(c.Args().Get(0)); err != nil {
+		return cfg, err
+	}
+	cfg.At = cfg.Accord.Founded
+	if s := c.String("at"); s != "" {
+		if err := cfg.At.UnmarshalText([]byte(s)); err != nil {
+			return cfg, term.Usagef("--at: %w; write it in full: 2026-11-23T08:00:00Z", err)
+		}
+	}
+	file := c.Args().Get(1)
+	b, err := term.ReadFile(file, plan.MaxFile)
+	if err != nil {
+		return cfg, err
+	}
+	if cfg.Sensors, err = plan.ReadSensors(b, cfg.Accord.Members); err != nil {
+		return cfg, term.BadInput(fmt.Errorf("%s: %w", file, err))
+	}
+	term.NoteIgnored(c, file, cfg.Sensors.Ignored)
+	return cfg, nil
+}
+
+// readTerms is like document.ReadAccord, but also accepts a template, which has no members yet.
+func readTerms(file string) (*treaty.Accord, error) {
+	b, err := term.ReadFile(file, max(treaty.MaxAccordFile, treaty.MaxFounding))
+	if err != nil {
+		return nil, err
+	}
+	if !document.IsAccordText(b) {
+		a, _, err := document.ReadAccord(file)
+		return a, err
+	}
+	a, err := treaty.ParseAccordTerms(preferOwnInquiries(b), document.Includes(file))
+	if err != nil {
+		return nil, term.BadInput(document.Explain(err, file, b, document.Draft, document.Template, document.Founding))
+	}
+	return a, nil
+}
+
+// planWidth is the width of the report, in columns.
+const planWidth = 80
+
+func printPlan(c *ucli.Context, r *plan.Report) {
+	paragraph := func(format string, args ...any) {
+		text := term.Printable(fmt.Sprintf(format, args...))
+		term.Printf(c, "%s\n\n", strings.Join(term.Folded(text, planWidth), "\n"))
+	}
+	table := func(t term.Table) { term.Printf(c, "%s\n\n", strings.Join(t.Lines(planWidth), "\n")) }
+	var ranges []string
+	for _, w := range trial.Weapons {
+		ranges = append(ranges, fmt.Sprintf("%s %g to %g km", w.Name, w.FromM/1000, w.ToM/1000))
+	}
+	paragraph("%s on %d km. Single shots over open ground, all nations honest, from these distances to the line: %s.",
+		term.Count(r.Microphones, "microphone"), r.Km, strings.Join(ranges, ", "))
+	table(resultTable(r))
+	paragraph("How far behind the line 85 %% of the shots are attributed, with %s:", term.Count(r.WeaponRadars, "weapon radar"))
+	table(reachTable(r))
+	if len(r.AddRadars) > 0 {
+		paragraph("The rows with more radars add %s, transmitting all day (--json has their positions): %s.",
+			term.Count(len(r.AddRadars), "weapon radar"), strings.Join(owners(r.AddRadars), ", "))
+	}
+	paragraph("The fewest nations that together can invent or hide a breach:")
+	table(trustTable(r))
+	for _, w := range r.Warnings {
+		paragraph("Warning: %s", w)
+	}
+	switch {
+	case len(r.Advice) > 0:
+		paragraph("Where %s help most (--json has their positions):",
+			term.Count(len(r.Advice[0].Add), "more microphone"))
+		table(adviceTable(r))
+	case c.Int("add") > 0:
+		paragraph("No place was found where %s would help.", term.Count(c.Int("add"), "more microphone"))
+	}
+}
+
+func percentOf(n int, c trial.Count) string {
+	if c.Shots == 0 {
+		return "    -"
+	}
+	return fmt.Sprintf("%3.0f %%", 100*float64(n)/float64(c.Shots))
+}
+
+// shortName returns a stretch's name, cut so that the figures beside it fit on the line.
+func shortName(name string) string {
+	const most = 16
+	if runes := []rune(term.Printable(name)); len(runes) > most {
+		return string(runes[:most-7]) + "…" + string(runes[len(runes)-6:])
+	}
+	return term.Printable(name)
+}
+
+func resultTable(r *plan.Report) term.Table {
+	t := term.Table{Head: []string{"STRETCH", "WEAPON", "SHOTS", "RIGHT", "UNDECIDED", "MISSED", "WRONG"}}
+	add := func(name string, weapons []plan.WeaponCount) {
+		for _, w := range weapons {
+			t.Rows = append(t.Rows, []string{
+				name, w.Weapon, fmt.Sprintf("%5d", w.Shots), percentOf(w.Right, w.Count),
+				"    " + percentOf(w.Undecided, w.Count), " " + percentOf(w.Missed, w.Count), fmt.Sprintf("%5d", w.Wrong),
+			})
+			name = ""
+		}
+	}
+	for _, s := range r.Stretches {
+		add(shortName(s.Name()), s.Weapons)
+	}
+	add("whole line", r.Weapons)
+	return t
+}
+
+func reachTable(r *plan.Report) term.Table {
+	t := term.Table{Head: []string{"WEAPON", "UP TO", "% RIGHT AT KM"}}
+	add := func(name string, km float64, distances []plan.Distance) {
+		upTo := "nowhere"
+		if km > 0 {
+			upTo = fmt.Sprintf("%g km", km)
+		}
+		var shares []string
+		for _, d := range distances {
+			shares = append(shares, fmt.Sprintf("%g:%d", d.Km, 100*d.Right/d.Shots))
+		}
+		t.Rows = append(t.Rows, []string{name, upTo, strings.Join(shares, " ")})
+	}
+	for _, reach := range r.Reach {
+		add(reach.Weapon, reach.Km, reach.Distances)
+		if reach.KmWithRadars != nil {
+			add(reach.Weapon+", more radars", *reach.KmWithRadars, reach.DistancesWithRadars)
+		}
+	}
+	return t
+}
+
+// owners returns each nation's code with its number of sites.
+func owners(sites []plan.Site) (shares []string) {
+	count := map[treaty.Nation]int{}
+	for _, site := range sites {
+		count[site.Nation]++
+	}
+	for _, nation := range slices.Sorted(maps.Keys(count)) {
+		shares = append(shares, fmt.Sprintf("%s %d", nation, count[nation]))
+	}
+	return shares
+}
+
+func trustTable(r *plan.Report) term.Table {
+	t := term.Table{Head: []string{"STRETCH", "KM", "MICROPHONES", "WATCHERS", "E", "INVENT", "HIDE"}}
+	for _, s := range r.Stretches {
+		microphones := 0
+		for _, n := range s.Microphones {
+			microphones += n
+		}
+		row := []string{shortName(s.Name()), fmt.Sprintf("%.0f-%.0f", s.FromKm, s.ToKm), fmt.Sprint(microphones)}
+		if k := s.Trust; k != nil {
+			row = append(row, fmt.Sprint(len(s.Watchers)), fmt.Sprint(k.Resilience), fmt.Sprint(k.Invent),
+				fmt.Sprint(k.Hide))
+		} else {
+			row = append(row, "-", "-", "-", "-")
+		}
+		t.Rows = append(t.Rows, row)
+	}
+	return t
+}
+
+func adviceTable(r *plan.Report) term.Table {
+	t := term.Table{Head: []string{"", "STRETCH", "KM", "RIGHT", "THEN", "WHOSE"}}
+	for i, a := range r.Advice {
+		row := []string{
+			fmt.Sprint(i + 1), shortName(a.Stretch), fmt.Sprintf("%.0f-%.0f", a.FromKm, a.ToKm),
+			percentOf(a.Before.Right, a.Before), percentOf(a.After.Right, a.After),
+		}
+		for line := range slices.Chunk(owners(a.Add), 4) {
+			t.Rows = append(t.Rows, append(row, strings.Join(line, ", ")))
+			row = make([]string, len(row))
+		}
+	}
+	return t
+}

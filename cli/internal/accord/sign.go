@@ -1,0 +1,89 @@
+package accord
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+	xterm "golang.org/x/term"
+
+	"truceline/cli/internal/document"
+	"truceline/cli/internal/keyagent"
+	"truceline/cli/internal/keys"
+	"truceline/cli/internal/term"
+	"truceline/treaty"
+)
+
+func accordSign(c *ucli.Context) error {
+	if err := errors.Join(term.RequireFlags(c, "nation", "keys"), term.ArgCount(c, 1, 1, "one accord file")); err != nil {
+		return term.BadInput(err)
+	}
+	nation, err := term.Nation(c)
+	if err != nil {
+		return err
+	}
+	a, _, err := document.ReadAccord(c.Args().First())
+	if err != nil {
+		return err
+	}
+	return Sign(c, a, nation, c.String("keys"))
+}
+
+// Sign writes a nation's signature of an accord, once --fingerprint or the person at the terminal confirms it.
+func Sign(c *ucli.Context, a *treaty.Accord, nation treaty.Nation, keyPlace string) error {
+	key, err := keys.Signer(keyPlace, nation, treaty.RoleTreaty, keys.Listed(a, nation), keyagent.ForPerson)
+	if err != nil {
+		return term.BadInput(err)
+	}
+	noteExampleValues(c, a)
+	if err := confirmFingerprint(c, a); err != nil {
+		return err
+	}
+	sig, err := treaty.SignAccord(a, nation, key)
+	if err != nil {
+		return term.BadInput(fmt.Errorf("%w: is %s in this accord, with these keys? (truceline accord show)", err,
+			nation))
+	}
+	file := c.String("out")
+	if file == "" {
+		file = string(nation) + ".accord-sig"
+	}
+	if err := term.WriteNew(c, file, sig, 0o644); err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, map[string]any{"nation": nation, "accord": a.Digest(), "file": file})
+	}
+	term.Printf(c, "%s\n", file)
+	return nil
+}
+
+// confirmFingerprint returns an error unless the signer confirms the whole fingerprint, by flag or at the terminal.
+// Otherwise a nation could sign a different text from the one that the other nations received.
+func confirmFingerprint(c *ucli.Context, a *treaty.Accord) error {
+	d := a.Digest()
+	given, whole := document.OnlyLetters(c.String("fingerprint")), []string{d.String(), document.OnlyLetters(d.Spoken())}
+	in, isFile := c.App.Reader.(*os.File)
+	switch {
+	case slices.Contains(whole, given):
+		return nil
+	case given != "" && (strings.HasPrefix(whole[0], given) || strings.HasPrefix(whole[1], given)):
+		return term.Usagef("that is only the beginning of the fingerprint: do not sign before all 16 groups or words are compared")
+	case given != "":
+		return term.Usagef("the fingerprint given is not this accord's: do not sign; this one is\n%s\nthe same as words\n%s", d.Fingerprint(), d.Spoken())
+	case !isFile || !xterm.IsTerminal(int(in.Fd())):
+		return term.Usagef("compare the fingerprint with the other nations by voice (truceline accord show), then give it: --fingerprint \"all 16 groups or words\"")
+	}
+	term.Note(c, "%s\n\n%s\n\n%s\n\nHave you compared all of it with the other nations, by voice? Type yes: ",
+		term.Printable(a.Name), term.Indent("  ", d.Fingerprint()), term.Indent("  ", d.Spoken()))
+	line, err := bufio.NewReader(io.LimitReader(in, 64)).ReadString('\n')
+	if err != nil || strings.TrimSpace(line) != "yes" {
+		return term.Usagef("not signed")
+	}
+	return nil
+}

@@ -1,0 +1,137 @@
+package client
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/nodedir"
+	"truceline/cli/internal/term"
+	"truceline/node"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// idPrefix matches an abbreviated id. Most output shows 12 characters, and 8 rarely collide by chance.
+var idPrefix = regexp.MustCompile(`^[0-9a-f]{8,63}$`)
+
+// ID parses the command's argument as a full id, or as a prefix that matches exactly one of the ids that `list`
+// returns. `thing` names the kind of id, and `where` names the command that lists such ids; both appear in error
+// messages. A prefix is never sent to a node, because an attacker can generate ids with the same prefix.
+func ID(c *ucli.Context, thing, where string, list func() ([]treaty.Hash, error)) (treaty.Hash, error) {
+	given := c.Args().First()
+	id, err := treaty.ParseHash(given)
+	if err == nil {
+		return id, nil
+	}
+	if !idPrefix.MatchString(given) {
+		return id, term.Usagef("%q is not a valid %s's id: copy it from %s, all 64 characters or at least the first 8", given,
+			thing, where)
+	}
+	all, err := list()
+	if err != nil {
+		return id, err
+	}
+	fit := map[treaty.Hash]bool{}
+	words := []string{}
+	for _, x := range all {
+		if strings.HasPrefix(x.String(), given) && !fit[x] {
+			fit[x], id = true, x
+			words = append(words, x.String())
+		}
+	}
+	switch len(fit) {
+	case 0:
+		return id, term.Usagef("no %s that %s shows begins with %s: give all 64 characters of an older one", thing,
+			where, given)
+	case 1:
+		return id, nil
+	}
+	return id, term.Usagef("the prefix %s matches %d ids: give more characters\n%s", given, len(fit),
+		strings.Join(words, "\n"))
+}
+
+// These constants limit how many of the newest verdicts are searched for an abbreviated id. The search first covers
+// someVerdicts verdicts. If it looks for a verdict's id and finds no match, it is widened to manyVerdicts verdicts.
+const someVerdicts, manyVerdicts = 2000, 30_000
+
+// VerdictID parses the command's only argument as a verdict's id, or a prefix of one.
+func VerdictID(c *ucli.Context) (treaty.Hash, error) {
+	if err := term.ArgCount(c, 1, 1, "one verdict's id"); err != nil {
+		return treaty.Hash{}, err
+	}
+	return ID(c, "verdict", "truceline verdict list", func() (ids []treaty.Hash, err error) {
+		from := c.String("from")
+		if r := nodedir.RunningIn(c.String("dir")); r != nil && r.Observe != "" && !c.IsSet("from") {
+			from = r.Observe
+		}
+		ids, earlier, err := verdictsBeginning(c, from)
+		for n := 0; n < maxEarlierAccords && len(ids) == 0 && !earlier.IsZero(); n++ {
+			ids, earlier, _ = verdictsBeginning(c, ofAccord(from, earlier)) // the node need not have that ledger
+		}
+		return ids, err
+	})
+}
+
+// maxEarlierAccords bounds the search for an abbreviated id, which a lying node could make endless.
+const maxEarlierAccords = 8
+
+// verdictsBeginning returns the ids of one accord's verdicts that begin with the command's argument, and the accord's
+// predecessor.
+func verdictsBeginning(c *ucli.Context, from string) (ids []treaty.Hash, earlier treaty.Hash, err error) {
+	cl, err := New(from)
+	if err != nil {
+		return nil, earlier, err
+	}
+	all, err := NewestVerdicts(c, cl, Filter{}, someVerdicts)
+	fits := func(v view.Verdict) bool { return strings.HasPrefix(v.ID.String(), c.Args().First()) }
+	if err == nil && all.Next != "" && !slices.ContainsFunc(all.Verdicts, fits) {
+		all, err = NewestVerdicts(c, cl, Filter{}, manyVerdicts)
+	}
+	if err != nil {
+		return nil, earlier, err
+	}
+	for _, v := range all.Verdicts {
+		if fits(v) {
+			ids = append(ids, v.ID)
+		}
+	}
+	return ids, all.EarlierAccord, nil
+}
+
+// WaitingFor returns the ids of the incidents and events that await the duty officer's review.
+func WaitingFor(c *ucli.Context, cl *Client) (ids []treaty.Hash, err error) {
+	var items []node.ReviewItem
+	if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
+		return nil, err
+	}
+	for _, it := range items {
+		ids = append(ids, it.Incident, it.Event)
+	}
+	return ids, nil
+}
+
+// IncidentsOf returns the ids of the incidents that await review and, for a node on this machine, those of its newest
+// verdicts.
+func IncidentsOf(c *ucli.Context, cl *Client) ([]treaty.Hash, error) {
+	ids, err := WaitingFor(c, cl)
+	at := nodedir.RunningIn(c.String("dir"))
+	if err != nil || at == nil || at.Observe == "" {
+		return ids, err
+	}
+	public, err := New(at.Observe)
+	if err != nil {
+		return nil, err
+	}
+	var all *view.VerdictList
+	if all, err = NewestVerdicts(c, public, Filter{}, someVerdicts); err != nil {
+		return nil, fmt.Errorf("look for the incident among the verdicts: %w", err)
+	}
+	for _, v := range all.Verdicts {
+		ids = append(ids, v.Verdict.Incident)
+	}
+	return ids, nil
+}

@@ -1,0 +1,66 @@
+package client
+
+import (
+	"io"
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/term"
+	"truceline/sensorio/textio"
+	"truceline/treaty"
+)
+
+// TextFlags returns the flags --text and --text-file, which GivenText reads.
+func TextFlags() []ucli.Flag {
+	return []ucli.Flag{term.Text("text", "", "the `TEXT` of the statement"), term.Text("text-file", "", "read the text from a UTF-8 `FILE`")}
+}
+
+// GivenText returns the statement given by --text or --text-file. It normalizes the text, because several nations, on
+// different operating systems, must file identical bytes.
+func GivenText(c *ucli.Context) (string, error) {
+	said, file := c.String("text"), c.String("text-file")
+	if (said == "") == (file == "") {
+		return "", term.Usagef("%s: give the text, with either --text or --text-file", term.Path(c))
+	}
+	if file != "" {
+		b, err := term.ReadFile(file, 4*treaty.MaxText)
+		if err != nil {
+			return "", err
+		}
+		said = string(b)
+	}
+	if said = OneText(said); said == "" {
+		return "", term.Usagef("%s: the text is empty", term.Path(c))
+	}
+	return said, nil
+}
+
+// OneText returns s in the form that is signed, whatever its encoding and line endings. Signed text has no
+// control characters other than line feeds, so tabs become spaces, and page breaks become line feeds.
+func OneText(s string) string {
+	text, _ := io.ReadAll(textio.NewReader(strings.NewReader(s))) // cannot fail: it reads from memory
+	plain := strings.NewReplacer("\r\n", "\n", "\t", " ", "\f", "\n", "\v", "\n")
+	return strings.TrimSpace(plain.Replace(strings.TrimSuffix(string(text), "\x1a"))) // DOS ends a file with Ctrl-Z
+}
+
+// SpeakWords posts `body` to the node, which signs it in the nation's name and submits it to the ledger. On success it
+// prints the message `done` and the record's id.
+func SpeakWords(c *ucli.Context, path string, body treaty.Body, done string) error {
+	if err := body.Check(); err != nil {
+		return term.Usagef("%v", err)
+	}
+	cl, err := Operator(c)
+	if err != nil {
+		return err
+	}
+	var answer map[string]string
+	if err := cl.Post(c.Context, path, body, &answer); err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, answer)
+	}
+	term.Printf(c, "%s\nrecord %s\n", term.Printable(done), term.Printable(answer["record"]))
+	return nil
+}

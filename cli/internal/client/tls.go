@@ -1,0 +1,66 @@
+package client
+
+import (
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+
+	"truceline/cli/internal/httptls"
+	"truceline/cli/internal/nodedir"
+	"truceline/cli/internal/term"
+)
+
+// useLocalTLS configures a client of the node that runs in dir, from that node's own TLS files.
+func (c *Client) useLocalTLS(dir string) error {
+	if c.Base.Scheme != "https" {
+		return nil
+	}
+	f, err := nodedir.Read(nodedir.Machine(dir))
+	if err != nil {
+		return err
+	}
+	if f.OperatorTLS == nil {
+		return term.Usagef("the node in %s uses TLS, but node.yaml no longer has operator_tls: restart the node", dir)
+	}
+	files := nodedir.TLSFiles(dir, f.OperatorTLS)
+	files.InUse = nodedir.TLSInUse(dir, "operator_tls")
+	cfg, err := httptls.Local(files)
+	if err != nil {
+		return term.BadInput(fmt.Errorf("operator_tls: %w", err))
+	}
+	c.HTTP.Transport = &http.Transport{TLSClientConfig: cfg}
+	return nil
+}
+
+// useRemoteTLS configures a client of an operator's listener from the environment.
+func (c *Client) useRemoteTLS() error {
+	files := httptls.Files{
+		CA: os.Getenv("TRUCELINE_TLS_CA"), Cert: os.Getenv("TRUCELINE_TLS_CERT"), Key: os.Getenv("TRUCELINE_TLS_KEY"),
+	}
+	if files == (httptls.Files{}) {
+		return nil
+	}
+	cfg, err := httptls.Client(files)
+	if err != nil {
+		return term.BadInput(fmt.Errorf("TRUCELINE_TLS_CA, TRUCELINE_TLS_CERT or TRUCELINE_TLS_KEY: %w", err))
+	}
+	c.Base.Scheme = "https" // a forgotten https:// must not send the token in clear
+	c.HTTP.Transport = &http.Transport{TLSClientConfig: cfg, Proxy: http.ProxyFromEnvironment}
+	return nil
+}
+
+// connectionAdvice returns the remedy for a request that got no response.
+func (c *Client) connectionAdvice(err error) string {
+	_, untrusted := errors.AsType[x509.UnknownAuthorityError](err)
+	op, _ := errors.AsType[*net.OpError](err)
+	switch {
+	case c.remote && untrusted:
+		return "set TRUCELINE_TLS_CA to the certificate of the node's authority"
+	case c.remote && op != nil && op.Op == "remote error": // a TLS alert
+		return "set TRUCELINE_TLS_CERT and TRUCELINE_TLS_KEY to a valid client certificate and its key"
+	}
+	return "is the node running, and is this its address?"
+}

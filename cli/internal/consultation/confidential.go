@@ -1,0 +1,162 @@
+package consultation
+
+import (
+	"bytes"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"filippo.io/age"
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/document"
+	"truceline/cli/internal/keys"
+	"truceline/cli/internal/term"
+	"truceline/treaty"
+)
+
+// maxEncrypted is the maximum size of an encrypted file of confidential measures, which a government discloses only to
+// chosen governments. It allows for the content, and a header of 1.6 kB for each government.
+const maxEncrypted = treaty.MaxConfidential + 128<<10
+
+// confidentialOf returns the measures that a government discloses only to some other governments, from the file
+// --confidential. It also returns the age encryption recipients for the governments in --to. It returns nil if those
+// flags are not set.
+func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential, []age.Recipient, error) {
+	file, to := c.String("confidential"), strings.FieldsFunc(c.String("to"), func(r rune) bool {
+		return r == ',' || r == ' '
+	})
+	if (file == "") != (len(to) == 0) {
+		return nil, nil, term.Usagef("%s: --confidential names the file with the measures, and --to the governments that may read it: give both", term.Path(c))
+	}
+	if file == "" && c.IsSet("recipients") {
+		return nil, nil, term.Usagef("--recipients needs --confidential and --to")
+	}
+	if file == "" {
+		return nil, nil, nil
+	}
+	text, err := term.ReadFile(file, treaty.MaxConfidential-treaty.MaxAnswer-64)
+	if err != nil {
+		return nil, nil, err
+	}
+	out := &treaty.Confidential{Text: client.OneText(string(text))}
+	if out.Text == "" {
+		return nil, nil, term.Usagef("%s: the text is empty", file)
+	}
+	_, _ = rand.Read(out.Salt[:]) // crypto/rand never fails
+	if c.IsSet("recipients") {
+		told, err := hybridRecipients(c.String("recipients"), net, to)
+		return out, told, term.BadInput(err)
+	}
+	if !c.Bool("json") {
+		term.Note(c, "A quantum computer could decrypt a copy of the file. --recipients prevents that.\n")
+	}
+	var told []age.Recipient
+	for _, k := range to {
+		more, err := recipients(net, treaty.Nation(strings.ToUpper(k)))
+		if err != nil {
+			return nil, nil, term.BadInput(err)
+		}
+		told = append(told, more...)
+	}
+	if !net.Accord.Policy.HidesRecipients() {
+		if !c.Bool("json") {
+			term.Note(c, "Whoever sees the encrypted file can tell which governments it is for. Under rules 2 nobody can.\n")
+		}
+		return out, told, nil
+	}
+	told, err = anonymous(told, 2*net.N) // each government has two keys
+	return out, told, err
+}
+
+func memberOf(net *treaty.Network, nation treaty.Nation) (treaty.Member, error) {
+	i := net.Index(nation)
+	if i < 0 {
+		return treaty.Member{}, fmt.Errorf("%s is not a member of this accord: its members are %s", nation,
+			term.Join(net.Nations()))
+	}
+	return net.Accord.Members[i], nil
+}
+
+// recipients returns age recipients for a government's main and spare keys, either of which can decrypt.
+func recipients(net *treaty.Network, nation treaty.Nation) (out []age.Recipient, err error) {
+	m, err := memberOf(net, nation)
+	if err != nil {
+		return nil, err
+	}
+	for _, k := range m.Keys {
+		if k.Role != treaty.RoleGovernment && k.Role != treaty.RoleSpare || k.Kind != treaty.KindEd25519 {
+			continue
+		}
+		r, err := recipientOf(k.Public)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, r)
+	}
+	if len(out) == 0 {
+		return nil, fmt.Errorf("the accord has no government's key of %s: confidential measures cannot be encrypted for it", nation)
+	}
+	return out, nil
+}
+
+// encrypt encodes the confidential measures and encrypts them to the given recipients.
+func encrypt(told *treaty.Confidential, to []age.Recipient) ([]byte, error) {
+	var out bytes.Buffer
+	w, err := age.Encrypt(&out, to...)
+	if err != nil {
+		return nil, err
+	}
+	_, err = w.Write(treaty.Encode(told))
+	err = errors.Join(err, w.Close()) // Close flushes the last chunk
+	return out.Bytes(), err
+}
+
+// consultationRead shows the measures that another government has disclosed in confidence with its answer to a
+// consultation.
+func consultationRead(c *ucli.Context) error {
+	if err := errors.Join(term.RequireFlags(c, "keys", "founding"), term.ArgCount(c, 1, 1, "the file with another government's confidential measures")); err != nil {
+		return term.BadInput(err)
+	}
+	net, err := document.ReadNetwork(c.String("founding"))
+	if err != nil {
+		return err
+	}
+	file := c.Args().First()
+	raw, err := term.ReadFile(file, maxEncrypted)
+	if err != nil {
+		return err
+	}
+	own, err := keys.Government(c.String("keys"), net)
+	if err != nil {
+		return term.BadInput(err)
+	}
+	identity, err := identityFor(raw, c.String("keys"), own)
+	if err != nil {
+		return term.BadInput(fmt.Errorf("%s: %w", file, err))
+	}
+	r, err := age.Decrypt(bytes.NewReader(raw), identity)
+	if none := (*age.NoIdentityMatchError)(nil); errors.As(err, &none) {
+		return term.BadInput(fmt.Errorf("%s was not written for %s, or for another of its keys: ask its government for a file that you can open", file, own.Nation))
+	}
+	if err != nil {
+		return term.BadInput(fmt.Errorf("%s holds no confidential measures, or is damaged: %w", file, err))
+	}
+	plain, err := io.ReadAll(io.LimitReader(r, treaty.MaxConfidential+1))
+	if err != nil {
+		return term.BadInput(fmt.Errorf("%s is damaged: copy it again: %w", file, err))
+	}
+	told, a, who, err := net.OpenConfidential(plain)
+	if err != nil {
+		return term.BadInput(fmt.Errorf("%s: %w", file, err))
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, map[string]any{"nation": who, "answer": a, "measures": told.Text})
+	}
+	term.Printf(c, "%s, in answer %d to consultation %s, signed and unchanged:\n\n%s\n", who, a.Number, a.Consultation,
+		term.PrintableLines(told.Text))
+	return nil
+}

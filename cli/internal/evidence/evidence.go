@@ -1,0 +1,172 @@
+// Package evidence implements `truceline evidence`, which discloses one recording behind a verdict and verifies it
+// offline.
+package evidence
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/document"
+	"truceline/cli/internal/term"
+	"truceline/node/casefile"
+	"truceline/sensorio/ndjson"
+	"truceline/treaty"
+)
+
+// Command returns the command `truceline evidence`.
+func Command() *ucli.Command {
+	return &ucli.Command{
+		Name: "evidence", Usage: "disclose and verify a recording behind a verdict", Subcommands: []*ucli.Command{
+			{
+				Name: "open", Usage: "save one of this nation's recordings behind a verdict", ArgsUsage: "VERDICT",
+				Action: open,
+				Description: "The file is meant for one government. It holds the recording, the detection and the " +
+					"sensor's position. With --public it holds only the class and the time. It proves that the " +
+					"detection was sealed at that time, not that the sensor was right.",
+				Flags: []ucli.Flag{
+					term.Text("sensor", "", "the sensor's `ID`; without it the command lists the sensors behind the verdict"),
+					&ucli.BoolFlag{Name: "public", Usage: "leave out the position and the recording"}, term.Text("out", "", "`FILE` to write"),
+					term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API, which completes a short id"),
+					term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
+				},
+			},
+			{
+				Name: "verify", Usage: "verify a disclosed recording, offline", ArgsUsage: "FILE",
+				Action: verify,
+				Flags: []ucli.Flag{
+					term.Text("founding", "", "the founding document `FILE`"), term.Text("recording", "", "write the sensor's raw message to this `FILE`"),
+					term.Text("page", "", "write a page to this `FILE` that plays or shows the recording, and can be printed"), term.JSONFlag(),
+				},
+			},
+		},
+	}
+}
+
+func open(c *ucli.Context) error {
+	id, err := client.VerdictID(c)
+	if err != nil {
+		return err
+	}
+	if c.String("sensor") != "" {
+		if err := term.RequireFlags(c, "out"); err != nil {
+			return err
+		}
+	}
+	cl, err := client.Operator(c)
+	if err == nil {
+		err = cl.Authenticate()
+	}
+	if err != nil {
+		return err
+	}
+	q := url.Values{"sensor": {c.String("sensor")}}
+	if c.Bool("public") {
+		q.Set("public", "true")
+	}
+	b, err := cl.Get(c.Context, "/v1/evidence/"+id.String()+"?"+q.Encode(), treaty.MaxExhibit)
+	if err != nil {
+		return err
+	}
+	if err := term.WriteNew(c, c.String("out"), b, 0o600); err != nil {
+		return err
+	}
+	var x treaty.Exhibit
+	if err := treaty.Decode(b, treaty.MaxExhibit, &x); err != nil {
+		return term.Unreachable(err)
+	}
+	var lost error
+	if x.Message == nil && !c.Bool("public") {
+		lost = fmt.Errorf("the recording itself is lost: %s has only the detection derived from it", c.String("out"))
+	}
+	if c.Bool("json") {
+		return errors.Join(term.PrintJSON(c, map[string]any{"file": c.String("out"), "bytes": len(b)}), lost)
+	}
+	if term.Printf(c, "%s\n", c.String("out")); lost != nil {
+		return lost
+	}
+	term.Note(c, "Whoever gets it checks it offline: truceline evidence verify %s --founding founding.cbor\n",
+		c.String("out"))
+	return nil
+}
+
+func verify(c *ucli.Context) error {
+	if err := errors.Join(term.RequireFlags(c, "founding"), term.ArgCount(c, 1, 1, "the file that a nation has opened")); err != nil {
+		return term.BadInput(err)
+	}
+	net, err := document.ReadNetwork(c.String("founding"))
+	if err != nil {
+		return err
+	}
+	file := c.Args().First()
+	b, err := term.ReadFile(file, treaty.MaxExhibit)
+	if err != nil {
+		return err
+	}
+	x, err := net.OpenExhibit(b, ndjson.Decode)
+	if err != nil {
+		return fmt.Errorf("NOT VERIFIED: %s: %w", file, err)
+	}
+	if out := c.String("recording"); out != "" {
+		if x.Message == nil {
+			return term.BadInput(fmt.Errorf("%s contains no recording, only the detection derived from it", file))
+		}
+		if err := term.WriteNew(c, out, x.Message, 0o600); err != nil {
+			return err
+		}
+	}
+	if out := c.String("page"); out != "" {
+		text, err := pageOf(x, net)
+		if err == nil {
+			err = term.WriteNew(c, out, []byte(text), 0o600)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, x)
+	}
+	show(c, x, net)
+	return nil
+}
+
+func show(c *ucli.Context, x *treaty.Exhibited, net *treaty.Network) {
+	term.Printf(c, "VERIFIED: %s sealed this, and the ledger had it by entry %d%s\n", x.Nation, x.Size,
+		term.ExerciseMark(net.Accord.Exercise))
+	term.Columns(c.App.Writer, facts(x))
+	if x.Message != nil && c.String("recording")+c.String("page") == "" {
+		term.Note(c, "To hear or see the recording: --page FILE.html. To save what the sensor sent: --recording FILE\n")
+	}
+}
+
+// facts returns the details of a disclosed recording as rows of label and value.
+func facts(x *treaty.Exhibited) [][]string {
+	rows := [][]string{}
+	if d := x.Detection; d != nil {
+		rows = append(rows, []string{"detection", casefile.Describe(d)}, []string{"measured", d.Time.Value.String()},
+			[]string{"sensor at", d.Pose.Position.String()})
+		// Add the detection's values as its source reported them, before conversion.
+		for said := range strings.Lines(casefile.Originals(d, "")) {
+			rows = append(rows, []string{"source", strings.TrimSpace(said)})
+		}
+	} else {
+		rows = append(rows, []string{"what", fmt.Sprintf("%s, %s", x.Public.Modality, x.Public.Class)},
+			[]string{"measured", x.Public.Time.Value.String()})
+	}
+	rows = append(rows, []string{"cited by", term.Dash(term.Join(x.By))})
+	for _, i := range x.Incidents {
+		rows = append(rows, []string{"incident", i.String()})
+	}
+	if x.Message != nil {
+		rows = append(rows, []string{
+			"recording",
+			fmt.Sprintf("%d bytes, %s", len(x.Message), term.Printable(x.MediaType)),
+		})
+	}
+	return rows
+}

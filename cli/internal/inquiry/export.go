@@ -1,0 +1,142 @@
+package inquiry
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/cli/archive"
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/inquiryfolder"
+	"truceline/cli/internal/term"
+	"truceline/cli/internal/verify"
+	"truceline/cli/offline"
+	api "truceline/internal/inquiryapi"
+	"truceline/treaty"
+)
+
+func exportCommand() *ucli.Command {
+	return &ucli.Command{
+		Name: "export", Usage: "write an inquiry's case folder", ArgsUsage: "INQUIRY", Action: export,
+		Description: "The folder has the signed entries with their proofs, a summary, and the files that this node " +
+			"holds. It describes the exhibits, so it is confidential even without the files. " +
+			"For the public, use truceline verdict export.",
+		Flags: nodeFlags(term.Text("out", "", "the new `FOLDER` (default inquiry-ID)"),
+			&ucli.BoolFlag{Name: "no-files", Usage: "leave out the exhibits' files"}),
+	}
+}
+
+func export(c *ucli.Context) error {
+	s, err := connect(c, 1, 1, "one inquiry's id")
+	if err != nil {
+		return err
+	}
+	dir := filepath.Clean(cmp.Or(c.String("out"), "inquiry-"+s.ID.Short()))
+	if _, err := os.Lstat(dir); err == nil {
+		return term.Usagef("%s exists: give a new folder with --out", dir)
+	}
+	if err := term.MakeDir(filepath.Dir(dir), 0o755); err != nil {
+		return err
+	}
+	// Write to a temporary folder, and rename it only after it verifies.
+	partial, err := os.MkdirTemp(filepath.Dir(dir), ".partial-")
+	if err != nil {
+		return term.BadInput(err)
+	}
+	defer os.RemoveAll(partial)
+	result, err := s.writeFolder(partial)
+	if err == nil {
+		err = os.Rename(partial, dir)
+	}
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, map[string]any{
+			"folder": dir, "missing_files": result.MissingFiles, "post_quantum": result.PostQuantum,
+		})
+	}
+	term.Printf(c, "wrote %s: %s, %s, %d of %s\n", dir, result.State,
+		term.Count(len(result.Determinations), "determination"), len(result.Exhibits)-len(result.MissingFiles),
+		term.Count(len(result.Exhibits), "file"))
+	verify.NoteProtection(c, result.PostQuantum)
+	if len(result.MissingFiles) > 0 && !c.Bool("no-files") {
+		term.Note(c, "To add the other files: truceline inquiry get %s --out %s\n", s.ID.Short(),
+			filepath.Join(dir, inquiryfolder.Files))
+	}
+	return nil
+}
+
+func (s *session) writeFolder(dir string) (*inquiryfolder.Result, error) {
+	founding, err := s.ledger().File(s.c.Context, archive.FoundingPath, treaty.MaxFounding)
+	if err != nil {
+		return nil, err
+	}
+	net, err := treaty.VerifyFounding(founding)
+	if err != nil {
+		return nil, err
+	}
+	var summary bytes.Buffer
+	printCase(&summary, &s.Case)
+	checkpoint, err := s.writeEntries(filepath.Join(dir, inquiryfolder.Entries))
+	if err != nil {
+		return nil, err
+	}
+	proof, gap := s.ledger().ProveTree(s.c.Context, net, checkpoint)
+	if proof != nil {
+		err = term.WriteNew(s.c, filepath.Join(dir, offline.PostQuantumFile), proof, 0o600)
+	}
+	err = cmp.Or(err,
+		term.WriteNew(s.c, filepath.Join(dir, inquiryfolder.Founding), founding, 0o600),
+		term.WriteNew(s.c, filepath.Join(dir, inquiryfolder.Summary), summary.Bytes(), 0o600))
+	for _, x := range s.Exhibits {
+		if err == nil && x.Status.Held() && !s.c.Bool("no-files") {
+			_, err = s.save(x, filepath.Join(dir, inquiryfolder.Files))
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	result, err := inquiryfolder.Verify(dir, net)
+	if err == nil && gap != nil {
+		result.PostQuantum = gap
+	}
+	return result, err
+}
+
+// ledger returns a client that reads the full ledger (not the public log) of the inquiry's accord. That accord may be
+// older than the one in force.
+func (s *session) ledger() *client.Client {
+	listener := *s.node
+	listener.Base = new(*s.node.Base)
+	listener.Base.Path, _, _ = strings.Cut(listener.Base.Path, "/accords/")
+	listener.Base.Path += "/ledger/accords/" + s.Accord.String()
+	return &listener
+}
+
+// writeEntries writes the inquiry's entries and their inclusion proofs to dir, and returns the proofs' checkpoint.
+func (s *session) writeEntries(dir string) (checkpoint []byte, err error) {
+	var proofs api.Proofs
+	if err := cmp.Or(s.read("/proofs", &proofs), term.MakeDir(dir, 0o700)); err != nil {
+		return nil, err
+	}
+	for _, p := range proofs.Entries {
+		var path tlog.RecordProof
+		for _, hash := range p.Path {
+			path = append(path, tlog.Hash(hash))
+		}
+		name, proof := filepath.Join(dir, fmt.Sprint(p.Index)), treaty.FormatProof(p.Index, path, proofs.Checkpoint)
+		err := cmp.Or(term.WriteNew(s.c, name+inquiryfolder.EntrySuffix, p.Entry, 0o600),
+			term.WriteNew(s.c, name+inquiryfolder.ProofSuffix, proof, 0o600))
+		if err != nil {
+			return nil, err
+		}
+	}
+	return proofs.Checkpoint, nil
+}

@@ -1,0 +1,58 @@
+package inquiry
+
+import (
+	"fmt"
+	"slices"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/term"
+	api "truceline/internal/inquiryapi"
+)
+
+func listCommand() *ucli.Command {
+	return &ucli.Command{Name: "list", Usage: "list requests and inquiries", Action: list, Flags: nodeFlags()}
+}
+
+func readList(c *ucli.Context, node *client.Client) (all []api.Summary, err error) {
+	err = readJSON(c, node, inquiriesPath, &all)
+	return all, err
+}
+
+// questionWidth is the width of the question column that makes the table 80 characters wide.
+const questionWidth = 27
+
+func list(c *ucli.Context) error {
+	if err := term.ArgCount(c, 0, 0, "no arguments"); err != nil {
+		return err
+	}
+	node, err := client.Operator(c)
+	if err != nil {
+		return err
+	}
+	all, err := readList(c, node)
+	switch {
+	case err != nil:
+		return err
+	case c.Bool("json"):
+		return term.PrintJSON(c, all)
+	case len(all) == 0:
+		term.Printf(c, "No inquiry has been requested.\n")
+		return nil
+	}
+	rows := [][]string{{"INQUIRY", "STATE", "DEADLINE (UTC)", "VOTES", "QUESTION"}}
+	for _, q := range all {
+		question, deadline := []rune(term.Printable(q.Request.Question)), "-"
+		if len(question) > questionWidth {
+			question = slices.Concat(question[:questionWidth-3], []rune("..."))
+		}
+		if q.Pending() {
+			deadline = term.Minute(q.Deadline)
+		}
+		rows = append(rows,
+			[]string{q.ID.Short(), q.State.String(), deadline, fmt.Sprint(len(q.Votes)), string(question)})
+	}
+	term.Columns(c.App.Writer, rows)
+	return nil
+}

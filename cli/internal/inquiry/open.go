@@ -1,0 +1,81 @@
+package inquiry
+
+import (
+	"cmp"
+	"math"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/term"
+	api "truceline/internal/inquiryapi"
+	"truceline/treaty"
+)
+
+func openCommand() *ucli.Command {
+	return &ucli.Command{
+		Name: "open", Usage: "request an inquiry into a verdict or a place", ArgsUsage: "[VERDICT]", Action: open,
+		Description: "Give a verdict's id, or --place, --since and --until. The inquiry opens when f other nations " +
+			"have joined. Its question is then public. Exhibits can be filed at once. With --event, give any " +
+			"verdict of the event, or the address of its page. An event with several breaches needs rules 5.",
+		Flags: append(nodeFlags(
+			term.Text("question", "", "the question, in a sentence (`TEXT`)"),
+			term.Text("place", "", "the centre of the area, as `LAT,LON`"),
+			term.Text("radius", "2km", "the radius of the area, at most 50km (`LENGTH`)"),
+			term.Text("since", "", "the beginning of the period (`TIME`)"),
+			term.Text("until", "", "the end of the period (`TIME`)"),
+			term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API, which completes a short id"),
+		), client.EventFlags()...),
+	}
+}
+
+func open(c *ucli.Context) error {
+	request := api.Open{Question: client.OneText(c.String("question")), Event: c.Bool("event")}
+	if err := term.RequireFlags(c, "question"); err != nil {
+		return err
+	}
+	if err := readSubject(c, &request); err != nil {
+		return err
+	}
+	node, err := client.Operator(c)
+	if err != nil {
+		return err
+	}
+	return (&session{c: c, node: node}).file(inquiriesPath, request, "requested")
+}
+
+func readSubject(c *ucli.Context, request *api.Open) (err error) {
+	if c.Args().Present() == (c.IsSet("place") || c.IsSet("since") || c.IsSet("until")) {
+		return term.Usagef("%s: give either a verdict's id, or --place, --since and --until", term.Path(c))
+	}
+	if c.Args().Present() || request.Event {
+		request.Verdict, err = client.ToCorrect(c)
+		return err
+	}
+	var centre *treaty.Position
+	err = cmp.Or(term.RequireFlags(c, "place", "since", "until"), placeFlag(c, &centre),
+		timeFlag(c, "since", &request.From), timeFlag(c, "until", &request.Until))
+	if err != nil {
+		return err
+	}
+	radiusMm, err := treaty.ParseLength(c.String("radius"))
+	if err != nil {
+		return term.Usagef("--radius: %v", err)
+	}
+	request.Area = treaty.Circle{Centre: *centre, RadiusM: uint32(min(max(radiusMm/1000, 0), math.MaxUint32))}
+	return nil
+}
+
+func joinCommand() *ucli.Command {
+	return &ucli.Command{
+		Name: "join", Usage: "join another nation's request", ArgsUsage: "INQUIRY", Flags: nodeFlags(),
+		Description: "Joining accuses nobody. A nation need not join in order to add exhibits or to determine.",
+		Action: func(c *ucli.Context) error {
+			s, err := connect(c, 1, 1, "one inquiry's id")
+			if err != nil {
+				return err
+			}
+			return s.file(s.path("/join"), nil, "joined")
+		},
+	}
+}

@@ -1,0 +1,118 @@
+package node
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"filippo.io/age"
+	ucli "github.com/urfave/cli/v2"
+	xterm "golang.org/x/term"
+
+	"truceline/cli/internal/agefile"
+	"truceline/cli/internal/nodedir"
+	"truceline/cli/internal/nodefile"
+	"truceline/cli/internal/term"
+	"truceline/node"
+	"truceline/sensorio/textio"
+)
+
+// backupRecipients returns the encryption recipients from the flags, or else from node.yaml. It returns nil if neither
+// names any, and the backup is then unencrypted.
+func backupRecipients(c *ucli.Context, dir string, f *nodefile.File) ([]age.Recipient, error) {
+	keys, file := c.StringSlice("recipient"), c.String("recipients-file")
+	switch {
+	case c.IsSet("recipient") || c.IsSet("recipients-file"):
+	case f.Backup != nil && (len(f.Backup.Recipients) > 0 || f.Backup.RecipientsFile != ""):
+		keys, file = f.Backup.Recipients, term.Beside(nodedir.Machine(dir), f.Backup.RecipientsFile)
+	default:
+		return nil, nil
+	}
+	recipients, err := agefile.ParseRecipients(keys)
+	if err != nil {
+		return nil, err
+	}
+	if file != "" {
+		text, err := readKeyFile(file)
+		if err != nil {
+			return nil, err
+		}
+		more, err := agefile.ParseRecipients(strings.Split(string(text), "\n"))
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
+		}
+		recipients = append(recipients, more...)
+	}
+	if len(recipients) == 0 { // an empty file or variable must not switch the encryption off
+		return nil, errors.New("the list of recipients is empty: add the public key of whoever restores the backup")
+	}
+	return recipients, agefile.CheckTogether(recipients)
+}
+
+// readKeyFile reads a file of keys. It also accepts UTF-16, which PowerShell writes.
+func readKeyFile(name string) ([]byte, error) {
+	b, err := term.ReadFile(name, 1<<20)
+	if text, notText := textio.Decode(b, ""); notText == nil && !bytes.HasPrefix(b, []byte(agefile.Magic)) {
+		b = text
+	}
+	return b, err
+}
+
+// decryptBackup returns the plaintext of a backup, with the identities of --identity if it is encrypted.
+func decryptBackup(c *ucli.Context, file string, r io.Reader) (io.Reader, error) {
+	var identities []age.Identity
+	var errPassphrase error
+	for _, name := range c.StringSlice("identity") {
+		text, err := readKeyFile(name)
+		if err != nil {
+			return nil, term.BadInput(err)
+		}
+		more, err := agefile.ParseIdentities(text, func() (secret []byte, err error) {
+			secret, errPassphrase = askPassphrase(c, name)
+			return secret, errPassphrase
+		})
+		if err != nil {
+			return nil, term.Usagef("--identity %s: %v", name, err)
+		}
+		identities = append(identities, more...)
+	}
+	plaintext, encrypted, err := agefile.Open(r, identities)
+	switch {
+	case errors.Is(err, agefile.ErrNoIdentity):
+		return nil, term.Usagef("%s is encrypted: give --identity FILE, the secret key of one of its recipients", file)
+	case errors.Is(err, agefile.ErrWrongIdentity):
+		return nil, term.Usagef("%s is not encrypted to this identity: give the secret key of one of its recipients",
+			file)
+	case errPassphrase != nil:
+		return nil, term.BadInput(errPassphrase)
+	case err != nil:
+		return nil, fmt.Errorf("%s cannot be decrypted: %w", file, err)
+	case encrypted:
+		return authenticated{plaintext}, nil
+	}
+	return plaintext, nil
+}
+
+// authenticated wraps a decrypting reader, and reports an authentication failure as node.ErrNotWhole.
+type authenticated struct{ io.Reader }
+
+func (a authenticated) Read(b []byte) (int, error) {
+	n, err := a.Reader.Read(b)
+	if err != nil && !errors.Is(err, io.EOF) {
+		err = fmt.Errorf("%w (%s)", node.ErrNotWhole, err.Error())
+	}
+	return n, err
+}
+
+func askPassphrase(c *ucli.Context, file string) ([]byte, error) {
+	in, ok := c.App.Reader.(*os.File)
+	if !ok || !xterm.IsTerminal(int(in.Fd())) {
+		return nil, fmt.Errorf("%s has a passphrase: run the command in a terminal", file)
+	}
+	term.Note(c, "Passphrase of %s: ", file)
+	defer term.Note(c, "\n")
+	return xterm.ReadPassword(int(in.Fd()))
+}

@@ -1,0 +1,98 @@
+// Package node implements `truceline node`, `assess` and `why`: setting up, running, backing up and repairing a node,
+// and the duty officer's tasks. It fills a node.Config and prints the node's responses.
+package node
+
+import (
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/run"
+	"truceline/cli/internal/term"
+)
+
+// Command returns the command `truceline node`.
+func Command() *ucli.Command {
+	operator := []ucli.Flag{
+		term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
+	}
+	decide := append([]ucli.Flag{
+		term.Text("officer", "", "the officer's `NAME`, stored with the decision (default: this account); "+
+			"an officer's own credential overrides it"),
+		term.Text("why", "", "the reason, kept with the decision (`TEXT`)"),
+		&ucli.BoolFlag{Name: "only-waiting", Usage: "for an event: do not cover its further rounds"},
+	}, operator...)
+	return &ucli.Command{
+		Name: "node", Usage: "run and maintain a nation's node", Subcommands: []*ucli.Command{
+			{
+				Name: "init", Usage: "make a node's folder with a documented node.yaml", Action: nodeInit,
+				Flags: []ucli.Flag{
+					term.Text("dir", "", "the node's `FOLDER`, made if missing"), term.Text("nation", "", "the nation (`CODE`)"),
+					term.Text("founding", "", "the founding document `FILE`; a copy goes into the folder"), term.Text("keys", "", "the keys' `FOLDER`, or agent:SOCKET"),
+					term.Text("before", "", "the `FOLDER` of this nation's node under the predecessor; both run together around the "+
+						"change"),
+					&ucli.StringSliceFlag{Name: "listen", Usage: "libp2p multi`ADDRESS`; may be repeated (default: TCP and QUIC on port 4701)"},
+					&ucli.StringSliceFlag{Name: "peer", Usage: "another nation's address, as `CODE=MULTIADDRESS`; may be repeated"},
+					peersFlag(),
+					term.Text("observe", "127.0.0.1:8701", "`ADDRESS` of the public API"), term.Text("operator", "127.0.0.1:8702", "`ADDRESS` of the operator's listener"),
+					&ucli.BoolFlag{Name: "review", Usage: "attest nothing before the duty officer approves"},
+					term.JSONFlag(),
+				},
+			},
+			run.Command(hostile),
+			changeCommand(),
+			joinCommand(),
+			run.HealthCommand(),
+			fsckCommand(),
+			backupCommand(),
+			restoreCommand(),
+			archiveCommand(),
+			noticeCommand(operator),
+			{
+				Name: "status", Usage: "show the node's state, its faults and their remedies", Action: nodeStatus,
+				Flags: operator,
+			},
+			{
+				Name: "alert", Usage: "send a test alert to the receivers in node.yaml", Action: nodeAlert,
+				Flags: []ucli.Flag{term.Text("dir", "", "the node's `FOLDER`")},
+			},
+			harmCommand(),
+			officerCommand(operator),
+			auditCommand(operator),
+			{
+				Name: "alarms", Usage: "write rules for Prometheus and a dashboard for Grafana", Action: nodeAlarms,
+				Flags: []ucli.Flag{term.Text("out", "alarms", "the `FOLDER` for the two files, made if missing"), term.JSONFlag()},
+			},
+			{
+				Name: "review", Usage: "review assessments as the duty officer",
+				Description: "A decision on an event covers all its waiting findings, and for up to an hour its " +
+					"further rounds with the same finding. A decision on an incident covers only that incident.",
+				Subcommands: []*ucli.Command{
+					{
+						Name: "list", Usage: "list the waiting events, the most urgent first", Action: reviewList,
+						Flags: operator,
+					},
+					{
+						Name: "show", Usage: "show a case with its finding, evidence and deadline", ArgsUsage: "EVENT|INCIDENT",
+						Action: assessShow, Flags: append([]ucli.Flag{term.Text("svg", "", "draw sensors, bearings, the 95 % ellipse, line and zones into `FILE`")}, operator...),
+					},
+					{
+						Name: "approve", Usage: "attest as computed", ArgsUsage: "EVENT|INCIDENT",
+						Action: reviewDecide("approve"), Flags: decide,
+					},
+					{
+						Name: "change", Usage: "attest INCONCLUSIVE or NO_BREACH instead", ArgsUsage: "EVENT|INCIDENT",
+						Action: reviewDecide("change"),
+						Flags:  append([]ucli.Flag{term.Text("finding", "", "INCONCLUSIVE or NO_BREACH (`FINDING`)")}, decide...),
+					},
+					{
+						Name: "decline", Usage: "attest nothing", ArgsUsage: "EVENT|INCIDENT", Action: reviewDecide("decline"),
+						Flags: decide,
+					},
+					{
+						Name: "stop", Usage: "stop applying earlier decisions to further rounds", Action: reviewStop,
+						Flags: operator,
+					},
+				},
+			},
+		},
+	}
+}

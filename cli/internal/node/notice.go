@@ -1,0 +1,186 @@
+package node
+
+import (
+	"fmt"
+	"math"
+	"net/url"
+	"slices"
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/term"
+	"truceline/node"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+func noticeCommand(operator []ucli.Flag) *ucli.Command {
+	return &ucli.Command{
+		Name: "notice", Usage: "file notices of exercises, return fire, flights and convoys",
+		Subcommands: []*ucli.Command{
+			{Name: "list", Usage: "list the notices, and whether each counts", Action: noticeList, Flags: operator},
+			{
+				Name: "file", Usage: "file a notice in this nation's name", Action: noticeFile,
+				Description: "A notice counts once f+1 nations have filed it. The other nations confirm it with truceline " +
+					"node notice join.\n\nFrom rules 3 on a notice excuses only its --classes, " +
+					"and only in its --zone or --near a place. Without either it covers the whole line. " +
+					"The notice of a convoy needs one of the two.",
+				Flags: append([]ucli.Flag{
+					term.Text("kind", "", "exercise, return_fire, observer_flight or convoy (`KIND`)"),
+					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight or a convoy"),
+					term.Text("zone", "", "only in this `ZONE` of the accord (default: the whole line)"),
+					term.Text("near", "", "from rules 3: only in this circle, `LAT,LON,KM`"),
+					term.Text("classes", "",
+						"from rules 3: only these `CLASSES`, such as MORTAR,SMALL_ARMS (default: all)"),
+					term.Text("from", "", "the start `TIME`, such as 2026-05-01T06:00:00Z"), term.Text("until", "", "the end `TIME`, at most 30 days later"),
+				}, operator...),
+			},
+			{
+				Name: "join", Usage: "confirm a notice that another nation has filed", ArgsUsage: "NOTICE",
+				Action: noticeJoin, Flags: operator,
+			},
+		},
+	}
+}
+
+// noticeState describes who has filed a notice, and whether it counts yet.
+func noticeState(it *node.NoticeItem) string {
+	if len(it.Filed) == 0 {
+		return fmt.Sprintf("filed under accord %s, counts since %s", it.Accord.Short(), it.Since)
+	}
+	by := make([]treaty.Nation, 0, len(it.Filed))
+	for _, f := range it.Filed {
+		by = append(by, f.Nation)
+	}
+	s := "filed by " + term.Join(by)
+	switch {
+	case it.Since == 0:
+		return s + fmt.Sprintf("; does not count: %d nations must file it", it.Needed)
+	case it.Covers == 0:
+		return s + fmt.Sprintf("; counts since %s, too late for any act of that time", it.Since)
+	}
+	return s + fmt.Sprintf("; counts since %s, for acts from %s on", it.Since, it.Covers)
+}
+
+func noticeList(c *ucli.Context) error {
+	cl, err := client.Operator(c)
+	if err != nil {
+		return err
+	}
+	items := []node.NoticeItem{}
+	if err := cl.Read(c.Context, "/v1/notices", &items); err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, items)
+	}
+	if len(items) == 0 {
+		term.Printf(c, "No notices are filed.\n")
+		return nil
+	}
+	for _, it := range items {
+		term.Printf(c, "%s\n  %s\n  %s\n", it.ID, term.NoticeWords(&it.Notice), noticeState(&it))
+	}
+	term.Note(c, "truceline node notice join NOTICE files one of them in this nation's name\n")
+	return nil
+}
+
+func noticeFile(c *ucli.Context) error {
+	if err := term.RequireFlags(c, "kind", "from", "until"); err != nil {
+		return term.BadInput(err)
+	}
+	n := treaty.Notice{Party: treaty.Party(c.String("party")), Zone: c.String("zone")}
+	for _, f := range []struct {
+		name string
+		read func([]byte) error
+	}{{"kind", n.Kind.UnmarshalText}, {"from", n.From.UnmarshalText}, {"until", n.Until.UnmarshalText}} {
+		if err := f.read([]byte(c.String(f.name))); err != nil {
+			return term.Usagef("--%s: %v", f.name, err)
+		}
+	}
+	if err := readScope(c, &n); err != nil {
+		return err
+	}
+	if n.Until <= n.From {
+		return term.Usagef("--until %s is not after --from %s", n.Until, n.From)
+	}
+	if err := n.Check(); err != nil {
+		return term.Usagef("%v", err)
+	}
+	cl, err := client.Operator(c)
+	if err != nil {
+		return err
+	}
+	return fileNotice(c, cl, &n)
+}
+
+// readScope reads --classes and --near into a notice.
+func readScope(c *ucli.Context, n *treaty.Notice) error {
+	for name := range strings.FieldsSeq(strings.ToUpper(strings.ReplaceAll(c.String("classes"), ",", " "))) {
+		var class treaty.EventClass
+		if err := class.UnmarshalText([]byte(name)); err != nil {
+			return term.Usagef("--classes: %v", err)
+		}
+		n.Classes |= treaty.ClassesOf(class)
+	}
+	if c.String("near") == "" {
+		return nil
+	}
+	f, err := view.ParseFilter(url.Values{"near": {c.String("near")}})
+	if err != nil {
+		return term.Usagef("--%v", err)
+	}
+	n.Area = treaty.Circle{
+		Centre:  treaty.Position{LatE7: int64(math.Round(f.Near.Lat * 1e7)), LonE7: int64(math.Round(f.Near.Lon * 1e7))},
+		RadiusM: uint32(math.Round(f.Near.Km * 1000)),
+	}
+	return nil
+}
+
+// noticeJoin files an exact copy of another nation's notice. Any difference, even of one second, would make it a
+// separate notice.
+func noticeJoin(c *ucli.Context) error {
+	if err := term.ArgCount(c, 1, 1, "one notice's id"); err != nil {
+		return err
+	}
+	cl, err := client.Operator(c)
+	if err != nil {
+		return err
+	}
+	var items []node.NoticeItem
+	if err := cl.Read(c.Context, "/v1/notices", &items); err != nil {
+		return err
+	}
+	id, err := client.ID(c, "notice", "truceline node notice list", func() (ids []treaty.Hash, _ error) {
+		for _, it := range items {
+			ids = append(ids, it.ID)
+		}
+		return ids, nil
+	})
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(items, func(it node.NoticeItem) bool { return it.ID == id })
+	if i < 0 {
+		return term.BadInput(fmt.Errorf("no notice %s is filed, or it is over: truceline node notice list", id.Short()))
+	}
+	return fileNotice(c, cl, &items[i].Notice)
+}
+
+func fileNotice(c *ucli.Context, cl *client.Client, n *treaty.Notice) error {
+	var done map[string]string
+	if err := cl.Post(c.Context, "/v1/notices", n, &done); err != nil {
+		return err
+	}
+	if w := done["warning"]; w != "" {
+		term.Note(c, "%s\n", strings.Join(term.Folded("Warning: "+w+". --zone or --near narrows a notice.", 78), "\n"))
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, done)
+	}
+	term.Printf(c, "filed: %s\nnotice %s, record %s\n", term.NoticeWords(n), term.Printable(done["notice"]),
+		term.Printable(done["record"]))
+	return nil
+}

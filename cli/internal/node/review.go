@@ -1,0 +1,261 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/term"
+	"truceline/internal/words"
+	"truceline/node"
+	"truceline/node/casefile"
+	"truceline/node/evidence"
+	"truceline/treaty"
+)
+
+func reviewList(c *ucli.Context) error {
+	cl, err := client.Operator(c)
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		items := []node.ReviewItem{}
+		if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
+			return err
+		}
+		return term.PrintJSON(c, items)
+	}
+	q, err := readReviewQueue(c, cl)
+	if err != nil {
+		return err
+	}
+	for i, e := range q.Waiting {
+		switch {
+		case e.Settled && (i == 0 || !q.Waiting[i-1].Settled):
+			term.Printf(c, "Already decided by the nations:\n")
+		case i == 0:
+			term.Printf(c, "This nation's vote is needed:\n")
+		}
+		printEvent(c, &e)
+	}
+	if len(q.Waiting) == 0 {
+		term.Printf(c, "Nothing waits for review.\n")
+	} else {
+		term.Note(c, "truceline node review show|approve|change|decline EVENT\n")
+	}
+	if q.Continuing > 0 {
+		term.Printf(c, "Decisions that still cover further rounds: %d (truceline node review stop)\n", q.Continuing)
+	}
+	for i, d := range q.Decided {
+		if i == 0 {
+			term.Printf(c, "Decided lately:\n")
+		}
+		printDecision(c, d.Decision)
+		if d.Others > 0 {
+			term.Printf(c, "    other findings of the event that it covers: %d\n", d.Others)
+		}
+	}
+	return nil
+}
+
+// readReviewQueue fetches the pending reviews, grouped by event. For a node of version 1.1 or earlier, it makes each
+// incident its own event.
+func readReviewQueue(c *ucli.Context, cl *client.Client) (q node.ReviewQueue, err error) {
+	lacksRoute := func(err error) bool {
+		s, ok := errors.AsType[*client.Status](err)
+		return ok && (s.StatusCode == http.StatusNotFound || s.StatusCode == http.StatusMethodNotAllowed)
+	}
+	if err := cl.Read(c.Context, "/v1/review/events", &q); !lacksRoute(err) {
+		return q, err
+	}
+	var items []node.ReviewItem
+	if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
+		return q, err
+	}
+	for _, it := range items {
+		q.Waiting = append(q.Waiting, node.ReviewEvent{ID: it.Incident, Lead: it.Incident, Items: []node.ReviewItem{it}})
+	}
+	if err := cl.Read(c.Context, "/v1/decisions", &q.Decided); err != nil && !lacksRoute(err) {
+		return q, err
+	}
+	q.Decided = q.Decided[:min(len(q.Decided), 20)]
+	return q, nil
+}
+
+// printEvent prints an event (a group of related incidents) that awaits the duty officer's review. It shows the event's
+// id, the assessment of its main incident, and the state of the vote.
+func printEvent(c *ucli.Context, e *node.ReviewEvent) {
+	lead, urgent := e.Item(e.Lead), e.MostUrgent()
+	a := &lead.Assessment
+	rows := [][]string{
+		{"  finding", findingWords(evidence.ClaimOf(a), lead.Basis)},
+		{"  likelihood", likelihoodWords(a, lead.Basis)},
+		{"  what, when", whatAndWhen(a)},
+		{"  where", a.Position.String()},
+		{"  heard by", fmt.Sprintf("%s; tested without %d of them", term.Join(a.Contributors), a.Resilience)},
+		{"  reasons", casefile.Reasons(a.Reasons)},
+		{"  waits since", lead.Since.String()},
+		{"  answered", fmt.Sprintf("%d nations", len(urgent.Nations))},
+	}
+	if len(e.Items) == 1 {
+		rows = append(rows, []string{"  incident", lead.Incident.Short()})
+	} else {
+		label := "  whole event"
+		for _, f := range e.Findings {
+			count := fmt.Sprintf("%d %s: %s", f.Acts, f.Class, findingWords(f.Claim, f.Basis))
+			rows, label = append(rows, []string{label, count}), ""
+		}
+		rows = append(rows, []string{"  last act", e.Items[len(e.Items)-1].Assessment.Time.String()})
+	}
+	if e.Title != "" {
+		rows = append(rows, []string{"  headline", term.Printable(e.Title)})
+	}
+	term.Printf(c, "%s\n", e.ID)
+	term.Columns(c.App.Writer, rows)
+	english, _ := words.In("en")
+	if lead.Basis == treaty.BasisPresumed {
+		printWrapped(c, "  ", english.Text("basis.presumed.note"))
+	}
+	printWrapped(c, "  ", e.Words(english))
+}
+
+// printEventFindings lists all findings that await review in the same event (group of related incidents) as f. It
+// prints nothing if there is only one.
+func printEventFindings(c *ucli.Context, f *node.Briefing) {
+	if f.Event == nil || len(f.Event.Items) < 2 {
+		return
+	}
+	term.Printf(c, "A decision on event %s covers these %d findings:\n", f.Event.ID.Short(), len(f.Event.Items))
+	rows := [][]string{{"  INCIDENT", "TIME", "CLASS", "FINDING"}}
+	for _, it := range f.Event.Items {
+		a := &it.Assessment
+		rows = append(rows, []string{
+			"  " + it.Incident.Short(), a.Time.Std().UTC().Format(time.TimeOnly), f.Event.ClassOf(&it).String(),
+			findingWords(evidence.ClaimOf(a), it.Basis),
+		})
+	}
+	term.Columns(c.App.Writer, rows)
+}
+
+func whatAndWhen(a *treaty.Assessment) string {
+	if a.Incursion != nil {
+		return fmt.Sprintf("%s at %s", casefile.Incursion(words.For("en"), a), a.Time)
+	}
+	shown := casefile.ShownClass(a)
+	if shown == treaty.ClassExplosion && shown != a.Class {
+		return fmt.Sprintf("blast (sounds like %s) at %s", a.Class, a.Time)
+	}
+	return fmt.Sprintf("%s at %s", shown, a.Time)
+}
+
+func findingWords(c evidence.Claim, basis treaty.Basis) string {
+	text := term.Finding(c.Finding, c.Party, c.Clause)
+	if basis == treaty.BasisPresumed {
+		text += " (presumed)"
+	}
+	return text
+}
+
+// likelihoodWords describes an assessment's likelihood and confidence. It omits the likelihood of an INCONCLUSIVE
+// assessment, which has no finding for it to refer to, and that of a presumed breach, which is not about the party.
+func likelihoodWords(a *treaty.Assessment, basis treaty.Basis) string {
+	if basis == treaty.BasisPresumed {
+		return fmt.Sprintf("none for a presumed party; confidence %s", a.Confidence)
+	}
+	if a.Finding == treaty.Inconclusive {
+		return fmt.Sprintf("none without a finding; confidence %s", a.Confidence)
+	}
+	return fmt.Sprintf("%s (%s); confidence %s", treaty.Likelihood(a.Likelihood), term.Percent(a.Likelihood),
+		a.Confidence)
+}
+
+func printDecision(c *ucli.Context, d *evidence.Decision) {
+	found := term.Finding(d.Found.Finding, d.Found.Party, d.Found.Clause)
+	what := "approved " + found
+	switch {
+	case d.Signed == nil:
+		what = "declined " + found
+	case *d.Signed != d.Found:
+		what = fmt.Sprintf("signed %s instead of %s", term.Finding(d.Signed.Finding, d.Signed.Party, d.Signed.Clause),
+			found)
+	}
+	printWrapped(c, "  ", fmt.Sprintf("%s %s %s", d.At.Std().UTC().Format("2006-01-02 15:04:05"), d.Incident.Short(),
+		what))
+	by := "by " + cmp.Or(d.Officer, "an officer who gave no name")
+	if d.Why != "" {
+		by += ": " + d.Why
+	}
+	printWrapped(c, "    ", by)
+	if !d.Again.IsZero() {
+		term.Printf(c, "    carried over from incident %s\n", d.Again.Short())
+	}
+}
+
+func reviewDecide(action string) ucli.ActionFunc {
+	return func(c *ucli.Context) error {
+		if err := term.ArgCount(c, 1, 1, "the id of one event or incident"); err != nil {
+			return err
+		}
+		d := node.Decision{
+			Action: action, Why: c.String("why"), Officer: c.String("officer"), OnlyWaiting: c.Bool("only-waiting"),
+		}
+		if action == "change" {
+			if err := d.Finding.UnmarshalText([]byte(c.String("finding"))); err != nil || d.Finding == treaty.Breach {
+				return term.Usagef("--finding %q: want INCONCLUSIVE or NO_BREACH; "+
+					"an officer may weaken the computed finding, but may not add an accusation", c.String("finding"))
+			}
+		}
+		cl, err := client.Operator(c)
+		if err != nil {
+			return err
+		}
+		incident, err := client.ID(c, "incident", "truceline node review list", func() ([]treaty.Hash, error) {
+			return client.WaitingFor(c, cl)
+		})
+		if err != nil {
+			return err
+		}
+		var done map[string]string
+		if err := cl.Post(c.Context, "/v1/review/"+incident.String(), d, &done); err != nil {
+			return err
+		}
+		if c.Bool("json") {
+			return term.PrintJSON(c, done)
+		}
+		if id := done["record"]; id != "" {
+			term.Printf(c, "attested: record %s\n", term.Printable(id))
+		} else {
+			term.Printf(c, "declined: this nation attests nothing about incident %.12s\n",
+				term.Printable(done["declined"]))
+		}
+		if n := done["findings"]; n != "" {
+			term.Printf(c, "findings of the event that this decides: %s\n", term.Printable(n))
+			if !d.OnlyWaiting {
+				term.Note(c, "It also covers further rounds with the same finding, for up to an hour.\n"+
+					"To be asked again: truceline node review stop\n")
+			}
+		}
+		return nil
+	}
+}
+
+func reviewStop(c *ucli.Context) error {
+	cl, err := client.Operator(c)
+	if err != nil {
+		return err
+	}
+	var done map[string]int
+	if err := cl.Post(c.Context, "/v1/review/stop", struct{}{}, &done); err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, done)
+	}
+	term.Printf(c, "decisions that no longer cover further rounds: %d\n", done["stopped"])
+	return nil
+}

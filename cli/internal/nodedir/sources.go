@@ -1,0 +1,61 @@
+package nodedir
+
+import (
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"truceline/cli/internal/nodefile"
+	"truceline/cli/internal/term"
+	"truceline/sensorio"
+	"truceline/sensorio/inventory"
+	"truceline/sensorio/sources"
+	"truceline/treaty"
+)
+
+// Sources builds the sensor sources that node.yaml configures, and loads its sensor inventory.
+func Sources(
+	dir string, f *nodefile.File, log *slog.Logger,
+) (list []sensorio.SourceConfig, inv *inventory.Inventory, err error) {
+	if inv, err = Inventory(dir, f.Inventory); err != nil {
+		return nil, nil, err
+	}
+	LeftOut(log, inv)
+	list, err = sources.Builtin().Build(f.Sources, sources.Env{
+		Dir: dir, State: SourcesState(dir, f), Stdin: os.Stdin, Log: log, Inventory: inv, At: sensorTime(f),
+	})
+	return list, inv, err
+}
+
+// SourcesState returns the folder in which the sensor sources store their state, such as the files already read.
+func SourcesState(dir string, f *nodefile.File) string {
+	return filepath.Join(term.Beside(dir, f.Data), "sources")
+}
+
+// LeftOut logs the unusable entries in the sensor inventory's StationXML (a format that describes seismic stations).
+// inv may be nil.
+func LeftOut(log *slog.Logger, inv *inventory.Inventory) {
+	if inv != nil {
+		sources.LogProblems(log, inv.Problems)
+	}
+}
+
+// Inventory loads the sensor inventory from the file `name`, relative to dir. It returns nil if `name` is empty.
+func Inventory(dir, name string) (*inventory.Inventory, error) {
+	if name == "" {
+		return nil, nil
+	}
+	return inventory.Load(term.Beside(dir, name))
+}
+
+// sensorTime returns the current time on the node's sensor clock.
+func sensorTime(f *nodefile.File) treaty.Time {
+	clock := sensorio.RealClock()
+	if k := f.Clock; k != nil {
+		// Ignore the error: Validate has checked these settings.
+		if made, err := sensorio.NewClock(k.At, treaty.TimeOf(k.Base), k.Speed); err == nil {
+			clock = made
+		}
+	}
+	return clock.Now()
+}

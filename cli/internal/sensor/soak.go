@@ -1,0 +1,97 @@
+package sensor
+
+import (
+	"fmt"
+	"log/slog"
+	"strconv"
+	"time"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/term"
+	"truceline/testnet/bench"
+)
+
+func soakCommand() *ucli.Command {
+	return &ucli.Command{
+		Name: "soak", Usage: "measure sensor intake with one busy day on this disk",
+		Description: "Every detection is logged, decoded, sealed and read back from disk. The run includes a stop " +
+			"with unsealed detections. Exit code 1 means that a detection was lost or duplicated, or " +
+			"that memory keeps growing.",
+		Flags: []ucli.Flag{
+			&ucli.IntFlag{Name: "hours", Value: 24, Usage: "virtual hours"},
+			&ucli.IntFlag{Name: "nations", Value: 7, Usage: "how many nations share the line"},
+			&ucli.IntFlag{Name: "sensors", Value: 10_000, Usage: "the number of sensors of all nations"},
+			&ucli.IntFlag{Name: "detections", Value: 3_000_000, Usage: "the total number of detections"},
+			term.Text("dir", "", "folder on the disk to use, some 1 KB a detection (default: the temporary folder)"),
+			term.JSONFlag(),
+		},
+		Action: runSoak,
+	}
+}
+
+func runSoak(c *ucli.Context) error {
+	d := term.NewDisplay(c.App.ErrWriter)
+	defer d.Close()
+	cfg := bench.SoakConfig{
+		Hours: c.Int("hours"), Nations: c.Int("nations"), Sensors: c.Int("sensors"), Detections: c.Int("detections"),
+		Dir: c.String("dir"),
+		Log: slog.New(slog.NewTextHandler(c.App.ErrWriter, &slog.HandlerOptions{Level: slog.LevelWarn})),
+	}
+	if err := cfg.Validate(); err != nil {
+		return term.BadInput(err)
+	}
+	begin := time.Now()
+	cfg.Progress = func(sealed int64) {
+		b := term.Bar{Label: "soak", Done: sealed, Total: int64(cfg.Detections), Unit: "detections"}
+		if took := time.Since(begin); sealed > 0 && took > time.Second {
+			left := time.Duration(float64(took) * float64(b.Total-sealed) / float64(sealed))
+			b.Note = left.Round(time.Second).String() + " left"
+		}
+		d.Progress(b)
+	}
+	got, err := bench.RunSoak(c.Context, cfg, func(h bench.SoakHour) {
+		d.Line("hour %d: %d detections, live heap %.1f MB, %s", h.Hour, h.Detections, float64(h.Live)/1e6,
+			h.Took.Round(time.Second/10))
+	})
+	if err != nil {
+		return err
+	}
+	d.Close()
+	if c.Bool("json") {
+		if err := term.PrintJSON(c, got); err != nil {
+			return err
+		}
+	} else {
+		for _, l := range soakTable(got.Hours).Lines(0) {
+			term.Printf(c, "%s\n", l)
+		}
+		flat := "memory stays flat"
+		if got.Grows {
+			flat = "MEMORY GROWS"
+		}
+		term.Printf(c, "\n%d detections of %d sensors over %d nations in %s: %d lost, %d twice (%d were sent a second time); %s\n",
+			got.Sent, cfg.Sensors, cfg.Nations, time.Since(begin).Round(time.Second), got.Lost, got.Twice, got.Again,
+			flat)
+	}
+	if !got.Good() {
+		return term.ErrAnswerIsNo
+	}
+	return nil
+}
+
+func soakTable(hours []bench.SoakHour) term.Table {
+	t := term.Table{Head: []string{
+		"hour", "detections", "seals", "live heap", "resident", "raw logs", "batches",
+		"took",
+	}}
+	mb := func(n float64) string { return fmt.Sprintf("%.1f MB", n/1e6) }
+	for _, h := range hours {
+		t.Rows = append(t.Rows, []string{
+			strconv.Itoa(h.Hour), strconv.Itoa(h.Detections), strconv.Itoa(h.Seals), mb(float64(h.Live)),
+			mb(float64(h.Resident)),
+			mb(float64(h.Disk)), mb(float64(h.Batches)), h.Took.Round(time.Second / 10).String(),
+		})
+	}
+	return t
+}

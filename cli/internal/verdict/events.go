@@ -1,0 +1,153 @@
+package verdict
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/term"
+	"truceline/internal/events"
+	"truceline/internal/words"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// listEvents implements verdict list --events.
+func listEvents(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) error {
+	list, err := fetchEvents(c, cl, chosen, limit)
+	if status, ok := errors.AsType[*client.Status](err); ok && status.Code() == http.StatusNotFound {
+		return term.Unreachable(errors.New("the node has no list of events: ask one of version 1.1 or later, " +
+			"or use --barrages"))
+	}
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return term.PrintJSON(c, list)
+	}
+	if list.Exercise {
+		term.Printf(c, "EXERCISE: none of these is a real event.\n")
+	}
+	if len(list.Events) == 0 {
+		term.Printf(c, "No event matches (ledger of %d entries).\n", list.Size)
+		explainShortfall(c, list)
+		return nil
+	}
+	showEvents(c, list.Events)
+	if list.Totals != nil {
+		showTotals(c, list.Totals)
+	}
+	explainShortfall(c, list)
+	if list.Next != "" {
+		term.Note(c, "There are older events: see --limit.\n")
+	}
+	term.Note(c, "This is what one node says. Only verdicts are signed: truceline verdict show VERDICT\n")
+	return nil
+}
+
+// explainShortfall prints the weightiest reason why the listed counts may be too low, if there is one.
+func explainShortfall(c *ucli.Context, list *view.EventList) {
+	var why events.Shortfall
+	if list.Totals != nil {
+		why = list.Totals.Shortfall()
+	}
+	for _, e := range list.Events {
+		why = why.Or(e.Size.AtLeast)
+	}
+	if text := report.ShortfallSentence(words.For("en"), why); text != "" {
+		term.Printf(c, "\n")
+		term.Paragraph(c.App.Writer, "", text)
+	}
+	if t := list.Totals; t != nil && t.BlindKm > 0 {
+		term.Printf(c, "\n")
+		term.Paragraph(c.App.Writer, "", words.For("en").Text("totals.blind", words.Args{"km": t.BlindKm}))
+	}
+}
+
+func fetchEvents(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) (*view.EventList, error) {
+	const perPage = 50 // an event can have hundreds of verdicts
+	all, query := &view.EventList{Events: []view.Event{}}, chosen.Query
+	for {
+		query.Set("limit", fmt.Sprint(min(limit-len(all.Events), perPage)))
+		path, page := "/v1/events?"+query.Encode(), new(view.EventList)
+		body, err := cl.GetWithRetry(c.Context, path, 8*client.MaxAnswer)
+		if err == nil {
+			err = cl.Decode(body, path, page)
+		}
+		if err != nil {
+			return nil, err
+		}
+		last := len(page.Events) == 0 || page.Next == ""
+		page.Events = append(all.Events, page.Events...)
+		all = page
+		if last || len(all.Events) >= limit {
+			return all, nil
+		}
+		query.Set("before", fmt.Sprint(int64(all.Events[len(all.Events)-1].Time)))
+	}
+}
+
+func showEvents(c *ucli.Context, list []view.Event) {
+	d, bases := term.NewDisplay(c.App.Writer), map[treaty.Basis]bool{}
+	t := term.Table{Head: []string{"time", "finding", "basis", "class", "verdicts", "verdict"}}
+	blasts := false
+	for _, e := range list {
+		finding, basis := strings.ToUpper(term.Printable(string(e.Status))), "-"
+		if e.Status == events.Breach {
+			finding = d.Paint(term.Bad, finding) + " by " + term.Printable(string(e.Party))
+		}
+		if e.Status != events.Withdrawn && e.Status != events.Unconfirmed {
+			basis, bases[e.Basis] = e.Basis.String(), true
+		}
+		class := cmp.Or(groundClass(e.GroundRole()), e.Class.String())
+		// Check for nil, because the untrusted node may omit the event's main verdict.
+		if lead := e.Member(e.Lead); lead != nil && lead.Verdict != nil && e.IsBlast() {
+			class, blasts = blast, true
+		}
+		t.Rows = append(t.Rows, []string{
+			term.Minute(e.Time), finding, basis, class, fmt.Sprint(len(e.Members)), listedID(c, e.Lead),
+		})
+	}
+	for i, line := range t.Lines(0) {
+		term.Printf(c, "%s\n", line)
+		if i > 0 {
+			term.Paragraph(c.App.Writer, "    ", list[i-1].Text)
+		}
+	}
+	explainBases(c, bases)
+	if blasts {
+		explainBlast(c)
+	}
+}
+
+func showTotals(c *ucli.Context, t *events.Totals) {
+	var breaches, crossings [][]string
+	for _, p := range t.Parties {
+		code := term.Printable(string(p.Party))
+		breaches = append(breaches, []string{"breaches by " + code, p.ByBasis()})
+		if p.Crossings > 0 {
+			crossings = append(crossings,
+				[]string{"crossings from " + code, fmt.Sprint(p.Crossings, ", accusing nobody")})
+		}
+	}
+	rows := append(breaches, crossings...)
+	add := func(name string, n int, size events.Size) {
+		if n > 0 {
+			rows = append(rows, []string{name, strings.TrimSuffix(fmt.Sprint(n, ", ", size.English()), ", ")})
+		}
+	}
+	add("incursions that name nobody", t.Incursions, events.Size{})
+	add("crossings from elsewhere", t.OtherCrossings, events.Size{})
+	add("no breach", t.NoBreach, t.Sizes.NoBreach)
+	add("undecided", t.Undecided, t.Sizes.Undecided)
+	add("impacts or blasts", t.Impacts, t.Sizes.Impacts)
+	add("unconfirmed", t.Unconfirmed, t.Sizes.Unconfirmed)
+	term.Printf(c, "\nAll matching events:\n")
+	term.Columns(c.App.Writer, rows)
+}

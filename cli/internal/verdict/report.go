@@ -1,0 +1,90 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/outfile"
+	"truceline/cli/internal/term"
+	catalogue "truceline/internal/words"
+	"truceline/node/observe/page"
+	"truceline/node/observe/report"
+)
+
+// ReportCommand returns the command `truceline report`.
+func ReportCommand() *ucli.Command {
+	return &ucli.Command{
+		Name: "report", Usage: "print a day's report",
+		Action: reportDay,
+		Description: "The report counts quarter-hours with breaches by stretch and party, and compares them with " +
+			"the previous day and the week. It uses FINAL entries only, and names its checkpoint. Days " +
+			"are UTC.",
+		Flags: []ucli.Flag{
+			term.Text("day", "", "the `DAY`, such as 2026-12-20"),
+			term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"),
+			term.Text("lang", "en", "`LANGUAGE`: "+languageCodes()),
+			term.Text("format", "markdown", strings.Join(report.Formats, ", ")+" (`FORMAT`); html is for print, csv for spreadsheets"),
+			term.Text("out", "", "write to `FILE`, replacing it"),
+		},
+	}
+}
+
+func reportDay(c *ucli.Context) error {
+	if err := term.RequireFlags(c, "day"); err != nil {
+		return err
+	}
+	day, err := report.ParseDay(c.String("day"))
+	if err != nil {
+		return term.Usagef("--day: %w", err)
+	}
+	in, ok := catalogue.In(c.String("lang"))
+	if !ok {
+		return term.Usagef("--lang %q: unknown language (try: truceline report --help)", c.String("lang"))
+	}
+	format := c.String("format")
+	if !slices.Contains(report.Formats, format) {
+		return term.Usagef("--format %q: use one of %s", format, strings.Join(report.Formats, ", "))
+	}
+	cl, err := client.New(c.String("from"))
+	if err != nil {
+		return err
+	}
+	var r report.Report
+	if err := cl.Read(c.Context, "/report/"+day.Format("2006-01-02")+"?format=json&lang="+in.Code, &r); err != nil {
+		return err
+	}
+	if r.Day != day.Format("2006-01-02") {
+		return term.Unreachable(fmt.Errorf("the node answers with another day: ask another node"))
+	}
+	if r.Front != nil && format != "json" {
+		net, err := networkOf(c, cl)
+		if err != nil {
+			return err
+		}
+		r.Accord = net.Accord
+	}
+	b, err := page.WriteReport(&r, in, format, cl.Base.String())
+	if err != nil {
+		return err
+	}
+	b = []byte(strings.Map(replaceControl, string(b)))
+	if at := c.String("out"); at != "" {
+		return term.BadInput(outfile.Write(c.Context, at, b, 0o644))
+	}
+	_, err = c.App.Writer.Write(b)
+	return err
+}
+
+// replaceControl replaces a character that could move a terminal's cursor. It keeps line breaks, and the byte order
+// mark that spreadsheets need.
+func replaceControl(r rune) rune {
+	if r == '\n' || r == '\r' || r == '\ufeff' || unicode.IsGraphic(r) {
+		return r
+	}
+	return '\uFFFD'
+}

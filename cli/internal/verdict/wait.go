@@ -1,0 +1,87 @@
+package verdict
+
+import (
+	"fmt"
+	"time"
+
+	ucli "github.com/urfave/cli/v2"
+
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/term"
+	"truceline/internal/sleep"
+	"truceline/node/observe/view"
+)
+
+func waitCommand(from ucli.Flag) *ucli.Command {
+	return &ucli.Command{
+		Name: "wait", Usage: "wait for a matching FINAL verdict, and show it", Action: verdictWait,
+		Description: "The exit code is 1 if no verdict arrives in time. Superseded verdicts do not count. The " +
+			"first verdict on an event may be superseded seconds later; --settled waits for one that no " +
+			"open incident could replace.",
+		Flags: append([]ucli.Flag{
+			from, &ucli.BoolFlag{
+				Name:  "settled",
+				Usage: "wait until no open incident could replace the verdict, 5 to 10 seconds longer",
+			},
+			&ucli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "how long to wait"}, term.JSONFlag(),
+		}, client.FilterFlags()...),
+	}
+}
+
+// pollInterval is the time between requests while waiting. A node allows 50 requests per second.
+const pollInterval = 200 * time.Millisecond
+
+func verdictWait(c *ucli.Context) error {
+	if c.Duration("timeout") <= 0 {
+		return term.Usagef("--timeout %s: must be more than 0, such as 60s", c.Duration("timeout"))
+	}
+	cl, err := client.New(c.String("from"))
+	if err != nil {
+		return err
+	}
+	chosen, err := client.FilterIn(c)
+	if err != nil {
+		return err
+	}
+	for until := time.Now().Add(c.Duration("timeout")); ; {
+		all, err := client.NewestVerdicts(c, cl, chosen, someVerdicts)
+		if err != nil {
+			return err
+		}
+		open := 0
+		for i := range all.Verdicts {
+			v := &all.Verdicts[i]
+			switch {
+			case !v.SupersededBy.IsZero():
+			case c.Bool("settled") && !v.Settled:
+				open++
+			case c.Bool("json"):
+				return term.PrintJSON(c, v)
+			default:
+				return showVerdicts(c, &view.VerdictList{
+					Exercise: all.Exercise, Size: all.Size,
+					Verdicts: all.Verdicts[i : i+1],
+				})
+			}
+		}
+		if time.Now().After(until) {
+			client.NoteEarlier(c, all.EarlierAccord)
+			err := fmt.Errorf("no matching verdict within %s%s: truceline verdict list --from %s lists all verdicts",
+				c.Duration("timeout"), unsettled(open), c.String("from"))
+			return &term.ExitError{Code: term.ExitNo, Err: err}
+		}
+		if !sleep.For(c.Context, pollInterval) {
+			return c.Context.Err()
+		}
+	}
+}
+
+// someVerdicts is the number of newest verdicts that each poll fetches.
+const someVerdicts = 200
+
+func unsettled(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf(", %d not settled yet", n)
+}

@@ -1,0 +1,87 @@
+package operator
+
+import (
+	"cmp"
+	"crypto/subtle"
+	"net/http"
+	"strings"
+
+	"truceline/node/access"
+)
+
+// A caller is the authenticated sender of a request.
+type caller struct {
+	// Officer has no role if the caller is refused. Its name may be access.Operator or access.Anonymous.
+	access.Officer
+	// holder is the officer whose certificate the connection uses, if any.
+	holder  access.Officer
+	refused access.Reason
+}
+
+// named reports whether the caller used an officer's personal credential, as opposed to the shared operator's token.
+func (c caller) named() bool { return c.SHA256 != "" }
+
+// identify authenticates a request with a token, which may be empty. A token takes precedence over the connection's
+// certificate, unless that certificate is revoked.
+func (s *api) identify(r *http.Request, token string) caller {
+	var holder, bearer access.Officer
+	if s.Access != nil && r.TLS != nil && len(r.TLS.PeerCertificates) > 0 {
+		holder, _ = s.Access.Officers.WithCertificate(r.TLS.PeerCertificates[0])
+	}
+	if s.Access != nil && token != "" {
+		bearer, _ = s.Access.Officers.WithToken(token)
+	}
+	for _, o := range []access.Officer{holder, bearer} {
+		if !o.Active() {
+			o.Role = ""
+			return caller{Officer: o, holder: holder, refused: access.Revoked}
+		}
+	}
+	c := caller{Officer: access.Officer{Name: cmp.Or(holder.Name, access.Anonymous)}, holder: holder}
+	switch {
+	case bearer.Name != "":
+		c.Officer = bearer
+	case s.Token != "" && subtle.ConstantTimeCompare([]byte(token), []byte(s.Token)) == 1:
+		c.Officer = access.Officer{Name: access.Operator, Role: access.Administrator, Credential: access.ByToken}
+	case s.Token != "" && token != "":
+		c.refused = access.WrongToken
+	case holder.Name != "":
+		c.Officer = holder
+	case s.Token != "":
+		c.refused = access.NoCredential
+	default:
+		c.Role = access.Administrator
+	}
+	return c
+}
+
+func bearerToken(r *http.Request) string {
+	if token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); ok {
+		return token
+	}
+	return ""
+}
+
+// browserToken is like bearerToken, but also accepts the password of basic authentication.
+func browserToken(r *http.Request) string {
+	if _, password, ok := r.BasicAuth(); ok {
+		return password
+	}
+	return bearerToken(r)
+}
+
+// claimedName returns the name in the From header. It is not authenticated, and never enters the audit log.
+func claimedName(r *http.Request) string {
+	name := r.Header.Get("From")
+	return name[:min(len(name), 100)]
+}
+
+// deciderName returns the officer's name to store with a review decision. If the caller has a personal credential, it
+// is the name registered for that credential. The operator's token is shared, so its holder may state any name. Older
+// clients send that name in the From header.
+func deciderName(r *http.Request, stated string) string {
+	if c := trailOf(r).caller; c.named() {
+		return c.Name
+	}
+	return cmp.Or(stated, claimedName(r))
+}
