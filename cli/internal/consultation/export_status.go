@@ -27,13 +27,8 @@ func (k *collector) counts(since func(last treaty.Time) treaty.Time) (*view.Comp
 	// The parameter "hours" counts back from the ledger's last hourly count, whose time is known only from a response.
 	// So ask for one hour first, and then for as many hours as needed.
 	for hours, tries := int64(1), 0; tries < 4; tries++ {
-		path, counts := fmt.Sprintf("/v1/complete?hours=%d", hours), new(view.Complete)
-		b, err := k.cl.GetWithRetry(k.c.Context, path+"&verdicts=0", casefolder.MaxBundle)
-		// An older node refuses verdicts=0, so retry without it. Such a node always lists the verdicts, and refuses
-		// again if there are too many.
-		if refused(err) {
-			b, err = k.cl.GetWithRetry(k.c.Context, path, casefolder.MaxBundle)
-		}
+		path, counts := fmt.Sprintf("/v1/complete?hours=%d&verdicts=0", hours), new(view.Complete)
+		b, err := k.cl.GetWithRetry(k.c.Context, path, casefolder.MaxBundle)
 		if refused(err) {
 			return nil, nil
 		}
