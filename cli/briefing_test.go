@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -80,22 +79,15 @@ func TestBriefing(t *testing.T) {
 	if strings.Contains(text, "6 confirmed") {
 		t.Error(text)
 	}
-	// Version 1.2.0 can verify only format 5.
-	contains(t, string(must(os.ReadFile(folder+"/case.html"))), `format" content="5"`)
 
 	edit(t, folder+"/briefing.html", func(b []byte) []byte {
 		return bytes.ReplaceAll(b, []byte("3 confirmed"), []byte("30 confirmed"))
 	})
 	contains(t, c.signAnswer(2, folder), "briefing.html is not the page", "nothing was signed")
-	for _, page := range []string{"case.html", "briefing.html"} {
-		edit(t, filepath.Join(folder, page), func(b []byte) []byte {
-			return bytes.Replace(b, []byte(`format" content="`), []byte(`format" content="9`), 1)
-		})
-		if page == "case.html" {
-			contains(t, c.signAnswer(2, folder), "case.html states a later format than briefing.html")
-		}
-	}
-	contains(t, exits(t, 1, "consultation", "verify", folder), "case.html is not verified by this version",
+	edit(t, folder+"/briefing.html", func(b []byte) []byte {
+		return bytes.Replace(b, []byte(`format" content="`), []byte(`format" content="9`), 1)
+	})
+	contains(t, exits(t, 1, "consultation", "verify", folder), "briefing.html is not verified by this version",
 		"The signed files hold")
 	contains(t, exits(t, 1, "consultation", "verify", folder, "--json"), `"valid": false`)
 	contains(t, c.signAnswer(0, folder), "briefing.html is not verified by this version", "against Southern side (B)?",
@@ -103,32 +95,16 @@ func TestBriefing(t *testing.T) {
 		"about A is OPEN")
 }
 
-// Versions 1.0.0 and 1.1.0 sign only if case.html equals their own rendering: format 2 without period/ under rules 2,
-// and format 4 under rules 3, both with the breaches sorted by file name. Would catch a folder that they reject, and a
-// misleading case.html.
-func TestFolderForOlderSigningMachines(t *testing.T) {
-	for rules, format := range map[uint32]string{2: "", 3: `format" content="4"`} {
+// Would catch a briefing under older rules that lacks the comparison of the parties.
+func TestBriefingUnderOlderRules(t *testing.T) {
+	for _, rules := range []uint32{2, 3} {
 		t.Run(fmt.Sprint("rules ", rules), func(t *testing.T) {
 			c := unevenNight(t, rules)
 			folder := c.exportCase("B")
-			page := string(must(os.ReadFile(folder + "/case.html")))
-			if got := regexp.MustCompile(`format" content="\d+"`).FindString(page); got != format {
-				t.Errorf("case.html states %q, want %q", got, format)
-			}
-			var places []int
-			for _, file := range must(filepath.Glob(folder + "/0001-trigger/*.verdict")) {
-				places = append(places, strings.Index(page, "<td>"+filepath.Base(file)[:12]))
-			}
-			if len(places) < 4 || places[0] < 0 || !slices.IsSorted(places) {
-				t.Errorf("the breaches are at %v", places)
-			}
-			if _, err := os.Stat(folder + "/period"); err == nil || strings.Contains(page, "6 confirmed") {
-				t.Errorf("case.html has the period, or would need it: %s", textOf(folder, "case.html"))
-			}
 			contains(t, textOf(folder, "briefing.html"), "Rounds, at least 2 5 Events 2 1",
 				"does not quote its guarantee")
 			contains(t, c.signAnswer(0, folder), "5 rounds")
-			remove(t, folder, "events")
+			remove(t, folder, "period")
 			contains(t, c.signAnswer(2, folder), "briefing.html is not the page")
 		})
 	}

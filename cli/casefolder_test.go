@@ -108,7 +108,7 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 	contains(t, exits(t, 0, "consultation", "show", id.String(), "--from", node), "WITHDRAWN", act.String())
 	got := exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", node)
 	contains(t, got, "no entry is missing", "0 standing, 1 withdrawn")
-	page := string(must(os.ReadFile(folder + "/case.html")))
+	page := string(must(os.ReadFile(folder + "/briefing.html")))
 	contains(t, page, "Breaches withdrawn: 1 of 1", "<td>Withdrawn</td>", "People injured: 7 confirmed", act.String(),
 		"2, 3 needed; 1 more taken back", "<td>Nation BEL</td><td>the guarantee does not apply",
 		"<td>Nation DNK</td><td>Silent", "Earlier answers")
@@ -144,15 +144,14 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 		change  func([]byte) []byte
 		want    string
 	}{
-		"last entries":    {removed: []string{"000[78]-*", "case.html"}, want: "the ledger has 2 more"},
-		"a middle entry":  {removed: []string{"0007-*", "case.html"}, want: "the ledger has 1 more"},
+		"last entries":    {removed: []string{"000[78]-*"}, want: "the ledger has 2 more"},
+		"a middle entry":  {removed: []string{"0007-*"}, want: "the ledger has 1 more"},
 		"an older answer": {removed: []string{"000[678]-*", "answers/" + rejection + ".*"}, want: "has 3 more"},
-		"and the proof":   {removed: []string{"000[78]-*", "complete"}, want: "case.html is not the page"},
-		"harm":            {removed: []string{"harm"}, want: "case.html is not the page"},
+		"harm":            {removed: []string{"harm"}, want: "briefing.html is not the page"},
 		"the first count": {removed: []string{"complete/between.*"}, want: "not those that the ledger counts"},
 		"the last hour":   {removed: []string{"complete/after.*"}, want: "not those that the nations signed"},
 		"a recent entry":  {file: "complete/after.bundle", change: flip, want: "not those that the nations signed"},
-		"the party": {file: "case.html", want: "case.html is not the page", change: func(b []byte) []byte {
+		"the party": {file: "briefing.html", want: "briefing.html is not the page", change: func(b []byte) []byte {
 			return bytes.ReplaceAll(b, []byte("Northern"), []byte("Southern"))
 		}},
 	} {
@@ -189,7 +188,7 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 	})
 	t.Run("as the first versions wrote it", func(t *testing.T) {
 		old := duplicate(t)
-		remove(t, old, "complete", "related", "harm", "case.html")
+		remove(t, old, "complete", "related", "harm")
 		contains(t, exits(t, 0, "consultation", "verify", old), "NOT CHECKED: whether entries are missing",
 			"its last entry in this folder", "1 withdrawn", "DO NOT RELY ON briefing.html")
 	})
@@ -281,10 +280,10 @@ func TestCaseFolderAcrossAccords(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "case")
 	exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", both.URL)
 	contains(t, exits(t, 0, "consultation", "verify", folder), "consultation "+first.Short(), "1 standing")
-	contains(t, string(must(os.ReadFile(folder+"/case.html"))), breach.Short(), "continues consultation "+first.Short())
+	contains(t, string(must(os.ReadFile(folder+"/briefing.html"))), breach.Short(), "continues consultation "+first.Short())
 
 	remove(t, folder, "before")
-	contains(t, exits(t, 1, "consultation", "verify", folder), "case.html is not the page")
+	contains(t, exits(t, 1, "consultation", "verify", folder), "briefing.html is not the page")
 	contains(t, exits(t, 0, "consultation", "export", id.String(), "--out", folder+"/before", "--from", alone),
 		"The folder lacks its breaches")
 	contains(t, exits(t, 1, "consultation", "verify", folder), "does not follow accord")

@@ -345,18 +345,18 @@ func TestConsultation(t *testing.T) {
 	exits(t, 2, "consultation", "export", id, "--out", folder, "--from", url)
 
 	// An answer to a folder must concern the case on its page, and an altered page must be rejected.
-	read, err := os.ReadFile(folder + "/case.html")
+	read, err := os.ReadFile(folder + "/briefing.html")
 	if err != nil || !strings.Contains(string(read), "We close the border.") {
 		t.Errorf("%v: %s", err, read)
 	}
 	if got := exits(t, 0, "consultation", "answer", folder, "--keys", in("BEL"), "--founding", accord, "--out", in("by case"), "--stance", "not-yet", "--mandate", "pending"); !strings.Contains(got, id) {
 		t.Error(got)
 	}
-	write("export/case.html", bytes.Replace(read, []byte("We close"), []byte("We open"), 1))
-	if got := exits(t, 1, "consultation", "verify", folder); !strings.Contains(got, "case.html is not the page") {
+	write("export/briefing.html", bytes.Replace(read, []byte("We close"), []byte("We open"), 1))
+	if got := exits(t, 1, "consultation", "verify", folder); !strings.Contains(got, "briefing.html is not the page") {
 		t.Error(got)
 	}
-	write("export/case.html", read)
+	write("export/briefing.html", read)
 
 	// Every entry and proof must verify with a generic C2SP library.
 	policy, err := torchwood.ParsePolicy(c.Net.Policy())

@@ -50,7 +50,7 @@ func TestBothPartiesEvents(t *testing.T) {
 				t.Errorf("%d columns: %s", len(line), line)
 			}
 		}
-		contains(t, string(must(os.ReadFile(folder+"/case.html"))), "Southern side</bdi> <strong>2<", "Met the trigger",
+		contains(t, string(must(os.ReadFile(folder+"/briefing.html"))), "Met the trigger",
 			"People killed: 2 confirmed", "They fired &lt;first&gt;.", "It was thunder.", "Not ours.",
 			"Whose &lt;mortar&gt; was it?", "Decided when 3 of 4 nations had agreed.")
 
@@ -60,8 +60,8 @@ func TestBothPartiesEvents(t *testing.T) {
 			change(dir)
 			contains(t, exits(t, 1, "consultation", "verify", dir), want)
 		}
-		refused("case.html is not the page", func(dir string) { remove(t, dir, "period") })
-		refused("case.html is not the page", func(dir string) { // one nation alone cannot speak for a party
+		refused("briefing.html is not the page", func(dir string) { remove(t, dir, "period") })
+		refused("briefing.html is not the page", func(dir string) { // one nation alone cannot speak for a party
 			remove(t, dir, "period/replies/"+must(os.ReadDir(dir + "/period/replies"))[0].Name())
 		})
 		refused("not those that the ledger counts", func(dir string) {

@@ -81,7 +81,7 @@ func TestCommandsReadAnInquirysVerdict(t *testing.T) {
 		contains(t, run("consultation", "show", aboutA.String()), "OVERTURNED by inquiry: verdict "+id.Short())
 		run("consultation", "export", aboutA.String(), "--out", dir+"/a")
 		contains(t, exits(t, 0, "consultation", "verify", dir+"/a"), "0 standing", "1 overturned by inquiry")
-		contains(t, string(must(os.ReadFile(dir+"/a/case.html"))), "Overturned by an inquiry, in verdict "+id.Short())
+		contains(t, string(must(os.ReadFile(dir+"/a/briefing.html"))), "Overturned by an inquiry, in verdict "+id.Short())
 		run("consultation", "export", aboutB.String(), "--out", dir+"/b")
 		contains(t, exits(t, 0, "consultation", "verify", dir+"/b"), "1 standing")
 	}

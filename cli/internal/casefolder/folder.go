@@ -2,7 +2,7 @@
 // that any C2SP tool can check the pair against the policy. The layout:
 //
 //	briefing.html             all of it as a page to read
-//	case.html                 the page that versions 1.0.0 and 1.1.0 verify (pages.go)
+//	case.html                 the page in an older format; releases up to 1.3.0 wrote it
 //	policy.txt  accord.yaml  checkpoint.txt
 //	checkpoint.post-quantum   ties checkpoint.txt to ML-DSA-44 cosignatures, if they exist
 //	0001-trigger.entry        the consultation's entries, in the ledger's order
@@ -14,7 +14,7 @@
 //	                          between.bundle and after.bundle, both in the form of C2SP entry bundles
 //	period/                   all verdicts since the period began (offline.PeriodProof): since.entry, verdicts.bundle,
 //	                          harm/ID.record and replies/ID.record
-//	events/                   the same, instead of period/, if case.html omits these verdicts
+//	events/                   the same, instead of period/, where a release's case.html omits these verdicts
 //	inquiries/                the entries that ended inquiries (ID.entry), and their determinations (ID.record)
 //	unsourced.txt             the breaches that have lost their sources, if no entry proves that; not signed
 //	other/last.entry          the last entry of a consultation about the other party
@@ -60,8 +60,7 @@ const (
 	proofEnding    = ".tlog-proof"
 )
 
-const readMe = "Read " + BriefingName + ". It also says how to answer.\n" +
-	PageName + " is the page for signing machines with version 1.0 or 1.1, and may show less.\n"
+const readMe = "Read " + BriefingName + ". It also says how to answer.\n"
 
 // MaxBundle is the maximum size of a bundle, which is a file of length-prefixed ledger entries. It fits about ten hours
 // of the ledger of 35 nations.
@@ -114,11 +113,11 @@ func (w *folderWriter) ids(name string, ids []treaty.Hash) {
 	}
 }
 
-// Write saves an exported consultation and its HTML pages in dir. The file policy.txt is written last, so a folder
+// Write saves an exported consultation and its briefing in dir. The file policy.txt is written last, so a folder
 // without that file is unfinished.
-func Write(c *ucli.Context, dir string, d *offline.Dossier, pages Pages) error {
+func Write(c *ucli.Context, dir string, d *offline.Dossier, briefing []byte) error {
 	if d.Before != nil {
-		if err := Write(c, filepath.Join(dir, beforeDir), d.Before, Pages{periodDir: periodDir}); err != nil {
+		if err := Write(c, filepath.Join(dir, beforeDir), d.Before, nil); err != nil {
 			return err
 		}
 	}
@@ -143,7 +142,7 @@ func Write(c *ucli.Context, dir string, d *offline.Dossier, pages Pages) error {
 		w.bundle(completeDir, "between.bundle", p.Between)
 		w.bundle(completeDir, "after.bundle", p.After)
 	}
-	if p, sub := d.Period, pages.periodDir; p != nil {
+	if p, sub := d.Period, periodDir; p != nil {
 		// The README ensures that the subfolder survives e-mail. Its other files can be absent or empty, and some mail
 		// programs drop empty files and folders.
 		w.file(filepath.Join(sub, "README.txt"), []byte("Both parties' verdicts. "+BriefingName+" shows them.\n"))
@@ -160,12 +159,9 @@ func Write(c *ucli.Context, dir string, d *offline.Dossier, pages Pages) error {
 	if d.Other != nil {
 		w.pair(otherName, ".entry", *d.Other)
 	}
-	if pages.briefing != nil {
-		w.file(BriefingName, pages.briefing)
+	if briefing != nil {
+		w.file(BriefingName, briefing)
 		w.file("README.txt", []byte(readMe))
-	}
-	if pages.page != nil {
-		w.file(PageName, pages.page)
 	}
 	if d.PostQuantum != nil {
 		w.file(offline.PostQuantumFile, d.PostQuantum)

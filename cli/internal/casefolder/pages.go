@@ -14,14 +14,8 @@ import (
 	"truceline/cli/internal/casepage"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
-	"truceline/internal/events"
 	"truceline/treaty"
 )
-
-// The folder of an exported consultation has two HTML pages. The file BriefingName is for people to read. The file
-// PageName is for program versions 1.0.0 to 1.2.0, which compare it with their own rendering before they sign an
-// answer. That file therefore has the format of the oldest release that supports the accord's rules. Later versions
-// can sign beside a page whose format they do not know, but do not vouch for it.
 
 // maxPage bounds a case page: a row of 500 bytes for each of 100,000 breaches.
 const maxPage = 64 << 20
@@ -90,57 +84,6 @@ func periodOf(done *offline.Consulted) *casepage.Period {
 		p.Verdicts, p.Replies = slices.Concat(earlier.Verdicts, p.Verdicts), slices.Concat(earlier.Replies, p.Replies)
 	}
 	return &p
-}
-
-// Pages are the rendered pages of a folder.
-type Pages struct {
-	// `page` (case.html) is nil if it would hide a correction, or if releases would render it differently
-	briefing, page []byte
-	// periodDir names the subfolder that holds both parties' verdicts. It is the constant periodDir if case.html shows
-	// those verdicts, and otherwise the constant eventsDir.
-	periodDir string
-}
-
-// Render returns the HTML pages of a verified consultation in a language.
-func Render(done *offline.Consulted, language string) (p Pages, err error) {
-	p.periodDir = periodDir
-	if p.briefing, err = Page(done).HTML(casepage.Current, language); err != nil {
-		return p, err
-	}
-	old, format := pageOf(done, true), casepage.Format4
-	switch rules := done.Net.Accord.Policy.Rules; {
-	case rules > 4, rules == 4 && len(done.Unsourced) > 0:
-		p.page = p.briefing
-		return p, nil
-	case len(done.Unsourced) > 0: // no format that version 1.1.0 accepts can say so
-		return p, nil
-	case rules == 4:
-		p.page, err = Page(done).HTML(casepage.Format5, language)
-		return p, err
-	case rules < 3:
-		format = casepage.Format2
-	}
-	if format == casepage.Format2 || old.Period != nil && format4Misleads(old) {
-		old.Period, p.periodDir = nil, eventsDir
-	}
-	// If a later accord has withdrawn a breach, version 1.1.0 shows that on the page and version 1.0.0 does not. No
-	// page would verify under both versions, so omit case.html.
-	withdrawnLater := func(b casepage.Breach) bool { return b.Latest != nil && !b.Latest.EarlierAccord.IsZero() }
-	if format == casepage.Format2 && slices.ContainsFunc(old.Breaches, withdrawnLater) {
-		return p, nil
-	}
-	p.page, err = old.HTML(format, language)
-	return p, err
-}
-
-// format4Misleads reports whether a page in format 4 would count victims twice, or show more breaches for the party
-// that fired less. Both can happen because format 4 counts harm once per verdict, and ignores how many shots an event
-// has.
-func format4Misleads(c *casepage.Case) bool {
-	then := events.Count(c.Net.Accord, c.Events(casepage.Format4))
-	now := events.Measure(c.Net.Accord, c.Events(casepage.Current))
-	a, b := now.Parties[0], now.Parties[1]
-	return then.Harm != now.Harm || cmp.Compare(a.Breaches(), b.Breaches())*cmp.Compare(a.Acts(), b.Acts()) < 0
 }
 
 // checkPages compares the pages in dir with pages rendered from the verified dossier. It adds the pages that it cannot

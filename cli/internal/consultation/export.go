@@ -15,6 +15,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/casefolder"
+	"truceline/cli/internal/casepage"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
@@ -61,11 +62,11 @@ func consultationExport(c *ucli.Context) error {
 		return fmt.Errorf("the node's answer does not verify; nothing was written; ask another node: %w", err)
 	}
 	done := casefolder.NewResult(proven)
-	pages, err := casefolder.Render(proven, in.Code)
+	briefing, err := casefolder.Page(proven).HTML(casepage.Current, in.Code)
 	if err != nil {
 		return err
 	}
-	if err := casefolder.Write(c, dir, d, pages); err != nil {
+	if err := casefolder.Write(c, dir, d, briefing); err != nil {
 		return err
 	}
 	if c.Bool("json") {
