@@ -2,7 +2,6 @@ package cli_test
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/binary"
 	"encoding/json"
@@ -138,10 +137,10 @@ func private(ts *testscript.TestScript, _ bool, args []string) {
 
 // ceremony implements the script command "ceremony NATION...". It runs the founding ceremony with the real commands,
 // and leaves keys/NATION, accord.yaml and founding.cbor. Options before the nations: "government" also makes government
-// keys, in gov/NATION; "older" uses the older program; "every-shot" does not except air defence, so that the sound of a
-// shot is a breach at once, without the wait of 130 s for a landing; "pack=NAME" and "rules=N" go to accord init.
+// keys, in gov/NATION; "every-shot" does not except air defence, so that the sound of a shot is a breach at once,
+// without the wait of 130 s for a landing; "pack=NAME" goes to accord init, and "template=FILE" replaces its template.
 func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
-	run := func(args ...string) { ts.Check(ts.Exec(cmp.Or(ts.Getenv("OLDER"), "truceline"), args...)) }
+	run := func(args ...string) { ts.Check(ts.Exec("truceline", args...)) }
 	var cards, sigs []string
 	accord, everyShot := []string{"accord", "init"}, nations[0] == "every-shot"
 	if everyShot {
@@ -150,8 +149,9 @@ func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
 	if pack, ok := strings.CutPrefix(nations[0], "pack="); ok {
 		accord, nations = append(accord, "--pack", pack), nations[1:]
 	}
-	if rules, ok := strings.CutPrefix(nations[0], "rules="); ok {
-		accord, nations = append(accord, "--rules", rules), nations[1:]
+	template, ownTemplate := strings.CutPrefix(nations[0], "template=")
+	if ownTemplate {
+		nations = nations[1:]
 	}
 	governments := nations[0] == "government"
 	if governments {
@@ -168,6 +168,9 @@ func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
 		cards, sigs = append(cards, n+".card.yaml"), append(sigs, n+".accord-sig")
 	}
 	run(accord...)
+	if ownTemplate {
+		ts.Check(os.Rename(ts.MkAbs(template), ts.MkAbs("accord-template.yaml")))
+	}
 	if everyShot {
 		exception := regexp.MustCompile(` *except:\n *- \{kind: air_defence\}.*\n`)
 		template := exception.ReplaceAllString(ts.ReadFile("accord-template.yaml"), "")

@@ -11,7 +11,6 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/packs"
-	"truceline/treaty"
 )
 
 // Command returns the command `truceline accord`.
@@ -39,11 +38,6 @@ func Command() *ucli.Command {
 					term.Text("watchers", "", "the `NATIONS` whose evidence counts, such as POL,NOR,TUR,CAN"),
 					&ucli.BoolFlag{Name: "flights", Usage: "add clauses on drones, missiles and air defence"},
 					&ucli.BoolFlag{Name: "inquiries", Usage: "add inquiries, which officers decide on exhibits"},
-					&ucli.UintFlag{
-						Name: "rules", Value: treaty.DefaultRules,
-						Usage: "the `VERSION` of the tally's rules; " +
-							"Truceline 1.0 runs up to 2, 1.1 up to 3, and 1.2 up to 4",
-					},
 					&ucli.BoolFlag{Name: "real", Usage: "not an exercise: only REAL detections count"}, term.JSONFlag(),
 				},
 			},

@@ -21,25 +21,6 @@ const defaultPack = "plain"
 type features struct {
 	exercise, flights, inquiries bool
 	watchers                     []string
-	rules                        uint
-}
-
-// policy returns a policy with the chosen version of the rules, or an error if that version lacks a chosen feature.
-func (f features) policy() (treaty.Policy, error) {
-	if f.rules > treaty.NewestRules {
-		return treaty.Policy{}, term.Usagef("--rules %d: this version of truceline knows rules 0 to %d", f.rules,
-			treaty.NewestRules)
-	}
-	p := treaty.Policy{Rules: uint32(f.rules)}
-	switch {
-	case f.flights && !p.JudgesFlights():
-		return p, term.Usagef("--flights needs --rules 2 or later")
-	case len(f.watchers) > 0 && !p.NamesWatchers():
-		return p, term.Usagef("--watchers needs --rules 2 or later")
-	case f.inquiries && !p.AllowsInquiries():
-		return p, term.Usagef("--inquiries needs --rules 3 or later")
-	}
-	return p, nil
 }
 
 const guaranteeTemplate = `# guarantee: >- # the treaty's own words, which a consultation's page quotes
@@ -51,6 +32,7 @@ inquiries: # questions that the nations' officers decide on exhibits, such as sa
   hearing: 24h # no breach is found before the accused has had this long to reply
   within: 30d # an inquiry without a verdict then lapses
   sources: 2 # a breach rests on the files of this many nations
+  urgent_hearing: 1h # the hearing after a major incursion
 `
 
 // defaultInquiries are the terms in a template whose drafter has not asked for inquiries, but whose clauses need them.
@@ -70,25 +52,16 @@ func preferOwnInquiries(template []byte) []byte {
 func template(pack, name, origin string, with features, now time.Time) ([]byte, error) {
 	exercise, watchers, day := with.exercise, with.watchers, now.UTC().Format(time.DateOnly)
 	flights := with.flights || len(watchers) > 0
-	policy, err := with.policy()
-	if err != nil {
-		return nil, err
-	}
-	rules, err := packs.Text(pack, flights, policy.Rules, day)
+	rules, err := packs.Text(pack, flights, treaty.DefaultRules, day)
 	if err != nil {
 		return nil, term.Usagef("%v", err)
 	}
-	if policy.QuotesGuarantee() {
-		rules = append(rules, guaranteeTemplate...)
-	}
+	rules = append(rules, guaranteeTemplate...)
 	// A party can be presumed to have made a drone strike because of where the drone came from. Only an inquiry can
 	// rebut that presumption, so an accord with clauses on flights needs inquiries.
-	if with.inquiries || flights && policy.PresumesStrikes() {
+	if with.inquiries || flights {
 		rules = append(rules, inquiriesTemplate...)
-		if policy.JudgesGround() {
-			rules = append(rules, "  urgent_hearing: 1h # the hearing after a major incursion\n"...)
-		}
-	} else if policy.JudgesGround() {
+	} else {
 		rules = append(rules, "\n"+defaultInquiries+"\n"...)
 	}
 	out := fmt.Appendf(nil, `# An accord, to be edited. Members are not here: truceline accord draft takes them from the nations' cards.
@@ -112,13 +85,10 @@ lines:
 
 `, name, origin, exercise, day)
 	out = append(out, rules...)
-	out = append(out, stretchesTemplate(policy, watchers)...)
+	out = append(out, stretchesTemplate(watchers)...)
 	out = append(out, policyTemplate...)
 	const about = "the version of the tally's rules; every node must support it"
-	out = fmt.Appendf(out, "  rules: %d # %s\n", policy.Rules, about)
-	if policy.Rules < 2 { // these rules always publish the whole ledger
-		return out, nil
-	}
+	out = fmt.Appendf(out, "  rules: %d # %s\n", treaty.DefaultRules, about)
 	off := "# "
 	// Publish only the findings, except in an exercise without --inquiries or clauses on flights. Such an exercise shows
 	// its whole ledger, so that its users can learn from it.
@@ -130,14 +100,11 @@ lines:
 }
 
 // stretchesTemplate divides the template's line into equal stretches. Without watchers it shows some in comments.
-func stretchesTemplate(p treaty.Policy, watchers []string) []byte {
+func stretchesTemplate(watchers []string) []byte {
 	const lineKm = 150
-	off, ids := "", []string{"west", "east"}
+	off, ids := "", []string{"west", "centre", "east"} // the trigger for an offensive needs three
 	if len(watchers) == 0 {
 		off, watchers = "# ", []string{"AUT", "BEL", "CZE", "DNK"}
-	}
-	if p.JudgesGround() { // the trigger for an offensive needs three
-		ids = []string{"west", "centre", "east"}
 	}
 	out := []byte(`
 # Parts of the line, along it from its beginning. Without watchers, any nation that claims a sensor counts there.
@@ -210,7 +177,6 @@ func accordInit(c *ucli.Context) error {
 	}
 	with := features{
 		exercise: !c.Bool("real"), flights: c.Bool("flights"), inquiries: c.Bool("inquiries"), watchers: watchers,
-		rules: c.Uint("rules"),
 	}
 	b, err := template(c.String("pack"), c.String("name"), origin, with, time.Now())
 	if err != nil {
