@@ -22,8 +22,7 @@ import (
 
 // network implements the script command "network NATION...". It creates a node folder n/NATION for each, on free ports,
 // with all peers configured. Options before the nations: "next" creates next/NATION under the accord successor.cbor;
-// "join" has the nodes in n join that accord, and "join=DIR" the accord in DIR. For "older:NATION" the older program
-// creates the folder; it has no node join, so it uses a folder in next instead.
+// "join" has the nodes in n join that accord, and "join=DIR" the accord in DIR.
 func network(ts *testscript.TestScript, _ bool, nations []string) {
 	dir, keys, founding := "n/", "keys/", "founding.cbor"
 	next, join := nations[0] == "next", nations[0] == "join"
@@ -34,26 +33,18 @@ func network(ts *testscript.TestScript, _ bool, nations []string) {
 		join, keys, founding, nations = true, in+"/keys/", in+"/successor.cbor", nations[1:]
 	}
 	addrs := map[string]string{}
-	byOlder := map[string]bool{}
-	for i, n := range nations {
-		n, byOlder[strings.TrimPrefix(n, "older:")] = strings.CutPrefix(n, "older:")
-		nations[i] = n
+	for _, n := range nations {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		ts.Check(err)
 		defer l.Close() // held until all ports are chosen, so that they differ
 		addrs[n] = fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", l.Addr().(*net.TCPAddr).Port)
 	}
 	for _, n := range nations {
-		program, args := "truceline", []string{
+		args := []string{
 			"node", "init", "--dir", dir + n, "--nation", n, "--founding", founding, "--keys", keys + n,
 			"--listen", addrs[n], "--observe", "127.0.0.1:0", "--operator", "127.0.0.1:0",
 		}
-		if byOlder[n] {
-			program = ts.Getenv("OLDER")
-			if join {
-				args = append(args, "--before", "n/"+n)
-			}
-		} else if join {
+		if join {
 			args = []string{"node", "join", founding, "--dir", "n/" + n, "--keys", keys + n, "--listen", addrs[n]}
 		} else if _, err := os.Stat(ts.MkAbs("n/" + n)); next && err == nil {
 			args = append(args, "--before", "n/"+n)
@@ -65,17 +56,14 @@ func network(ts *testscript.TestScript, _ bool, nations []string) {
 				args = append(args, "--peer", m+"="+addrs[m])
 			}
 		}
-		ts.Check(ts.Exec(program, args...))
+		ts.Check(ts.Exec("truceline", args...))
 	}
 }
 
-// older implements the script command "older [COMMIT]". It sets OLDER to the program of a release, by default the
-// oldest that is compatible with this one. It builds the program unless the variable TRUCELINE_PROGRAM_COMMIT names it.
-func older(ts *testscript.TestScript, _ bool, args []string) {
-	commit := fullset.OldestBeside
-	if len(args) > 0 {
-		commit = args[0]
-	}
+// older implements the script command "older". It sets OLDER to the program of the oldest release that is compatible
+// with this one. It builds the program unless the variable TRUCELINE_PROGRAM_COMMIT names it.
+func older(ts *testscript.TestScript, _ bool, _ []string) {
+	const commit = fullset.OldestBeside
 	if program := os.Getenv("TRUCELINE_PROGRAM_" + commit); program != "" {
 		ts.Setenv("OLDER", program)
 		return

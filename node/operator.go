@@ -10,7 +10,7 @@ import (
 	"truceline/node/filing"
 	"truceline/node/inspect"
 	"truceline/node/judging"
-	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/node/operator"
 	"truceline/treaty"
 )
@@ -82,7 +82,7 @@ func (n *Node) Briefing(incident treaty.Hash) (*Briefing, error) {
 }
 
 // Why explains what the network detected at a time and place, and what verdict followed, if any.
-func (n *Node) Why(at treaty.Time, near observe.Near) (*Why, error) {
+func (n *Node) Why(at treaty.Time, near view.Near) (*Why, error) {
 	return n.inspector.Why(context.Background(), at, near)
 }
 

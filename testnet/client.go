@@ -211,7 +211,7 @@ func (c *Client) Verdicts(ctx context.Context) ([]observe.VerdictView, error) {
 			return nil, err
 		}
 		for _, v := range page.Verdicts {
-			out = append(out, observe.VerdictView(v))
+			out = append(out, v)
 		}
 		if path = page.Next; len(page.Verdicts) == 0 {
 			break

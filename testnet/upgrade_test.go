@@ -4,9 +4,7 @@ package testnet_test
 
 import (
 	"context"
-	"os/exec"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -87,46 +85,4 @@ func buildCommit(t *testing.T, commit string) (program string) {
 	program, err := fullset.Build(commit, t.TempDir())
 	must(t, err)
 	return program
-}
-
-// firstRelease is the commit of the first release, whose protocol differs from that of all later programs.
-const firstRelease = "b49a351"
-
-// Would catch a peer with an incompatible protocol that counts as connected, is not named in the status, or blocks
-// finality. Also catches nations on the first release that cannot upgrade.
-func TestFromFirstRelease(t *testing.T) {
-	fullset.Only(t, "builds an older program and starts processes")
-	l := olderLab(t, buildCommit(t, firstRelease))
-	l.p.Program = build(t, ".")
-	upgrade := func(s testnet.Seat) { must(t, l.p.Restart(t.Context(), s)) }
-	upgrade(l.honest[0])
-	l.expectFinality("one has upgraded", l.honest[1:])
-	l.expectOutdated(l.honest[0], l.honest[1:])
-	upgrade(l.honest[1])
-	upgrade(l.honest[2])
-	l.expectFinality("a quorum has upgraded", l.honest[:3])
-	l.expectOutdated(l.honest[0], l.honest[3:])
-	upgrade(l.honest[3])
-	l.expectFinality("all have upgraded", l.honest)
-	l.end()
-}
-
-// expectOutdated waits until the status of s reports that each of the older nations runs an outdated program.
-func (l *lab) expectOutdated(s testnet.Seat, older []testnet.Seat) {
-	l.t.Helper()
-	ctx, cancel := context.WithTimeout(l.t.Context(), l.bound())
-	defer cancel()
-	for _, o := range older {
-		want := string(o.Nation) + " counts as not connected: it speaks protocol 1 of older programs"
-		for {
-			// The command exits with 1 while there is an alarm, so its error is ignored.
-			out, _ := exec.CommandContext(ctx, l.p.Program, "node", "status", "--dir", s.Dir).CombinedOutput()
-			if strings.Contains(strings.Join(strings.Fields(string(out)), " "), want) {
-				break
-			}
-			if !wait(ctx) {
-				l.t.Fatalf("%s does not say that %s:\n%s", s.Nation, want, out)
-			}
-		}
-	}
 }

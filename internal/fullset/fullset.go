@@ -34,7 +34,7 @@ func InCI(t testing.TB) {
 
 // OldestBeside is the commit of the oldest release whose nodes can share a network with this version. Before changing
 // it to a later commit, instruct operators to upgrade to an intermediate release first.
-const OldestBeside = "2b6a075"
+const OldestBeside = "8cb2ca33"
 
 // HasCommit reports whether the git repository contains a commit. A source tree without history cannot build older
 // releases.

@@ -87,7 +87,7 @@ const (
 	BreachUndone    Kind = "breach-withdrawn"
 	Unsourced       Kind = "unsourced"   // a standing breach has lost its sources
 	Withdrawing     Kind = "withdrawing" // some nations, but no quorum, have withdrawn a finding
-	OtherProblem    Kind = "problem"     // reported by an older node that gives no kind
+	OtherProblem    Kind = "problem"     // a problem that has no kind of its own
 	// The kinds from here to NoLeader are the values of member.ProblemKind.
 	LedgerStalled  Kind = "ledger-stalled"
 	BackupMode     Kind = "backup-mode"

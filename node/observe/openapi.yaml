@@ -609,7 +609,7 @@ paths:
         "304": {description: Unchanged}
   /:
     get:
-      summary: Today's page. With a filter of /v1/verdicts, the list of verdicts.
+      summary: Today's page.
       responses:
         "200": {description: HTML, content: {text/html: {}}}
   /day/{day}:

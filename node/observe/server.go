@@ -72,6 +72,9 @@ type Config struct {
 // Log is a *ledger.Ledger or its *ledger.PublicLog.
 type Log = index.Log
 
+// VerdictView is the name under which package trucetest returns a verdict to users' tests.
+type VerdictView = view.Verdict
+
 // Validate reports all missing fields.
 func (c Config) Validate() error {
 	var errs []error

@@ -40,7 +40,7 @@ paths:
   /metrics: {get: {summary: Prometheus metrics., responses: {"200": {description: Metrics}}}}
   /openapi.yaml: {get: {summary: This description., responses: {"200": {description: OpenAPI 3.1}}}}
   /v1/letters: {get: {summary: Messages that could not be read., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
-  /v1/redrive: {post: {summary: Decode the rejected messages again. It needs no credential until the first officer is added., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/redrive: {post: {summary: Decode the rejected messages again., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/review: {get: {summary: The pending reviews., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/review/events: {get: {summary: "The pending reviews by event, and the latest decisions.", responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/review/stop:

@@ -24,16 +24,11 @@ var (
 	// their own credentials.
 	anybody = permission{role: access.Read, open: func(*api) bool { return true }}
 	// readerIfHidden is for routes that show sensor positions. It requires a credential only if HideSensors is set.
-	readerIfHidden = permission{role: access.Read, basic: true, open: func(s *api) bool { return !s.HideSensors }}
-	reader         = permission{role: access.Read}
-	auditedReader  = permission{role: access.Read, audited: true}
-	dutyOfficer    = permission{role: access.DutyOfficer}
-	dutyAct        = permission{role: access.DutyOfficer, audited: true}
-	// dutyActOnceNamed is like dutyAct, but needs no credential until the nation has added its first officer. It is for
-	// an action that released clients send without a token, so that those clients keep working.
-	dutyActOnceNamed = permission{role: access.DutyOfficer, audited: true, open: func(s *api) bool {
-		return s.Access == nil || len(s.Access.Officers.List()) == 0
-	}}
+	readerIfHidden   = permission{role: access.Read, basic: true, open: func(s *api) bool { return !s.HideSensors }}
+	reader           = permission{role: access.Read}
+	auditedReader    = permission{role: access.Read, audited: true}
+	dutyOfficer      = permission{role: access.DutyOfficer}
+	dutyAct          = permission{role: access.DutyOfficer, audited: true}
 	administrator    = permission{role: access.Administrator}
 	administratorAct = permission{role: access.Administrator, audited: true}
 )

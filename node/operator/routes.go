@@ -121,7 +121,7 @@ func (s *api) routes() *router {
 	m.HandleFunc("POST /v1/inquiries/{id}/determinations", dutyAct,
 		postToInquiry(s, "determination", s.Inquiries.Determine))
 	m.HandleFunc("GET /v1/letters", readerIfHidden, s.getLetters)
-	m.HandleFunc("POST /v1/redrive", dutyActOnceNamed, s.postRedrive)
+	m.HandleFunc("POST /v1/redrive", dutyAct, s.postRedrive)
 	m.HandleFunc("GET /v1/invites", dutyOfficer, s.getInvites)
 	m.HandleFunc("POST /v1/invites", administratorAct, s.postInvite)
 	m.HandleFunc("DELETE /v1/invites/{name}", dutyAct, s.deleteInvite)

@@ -25,7 +25,7 @@ const (
 	MethodEntries                       // a range of ledger entries
 	MethodCertificate                   // the last certificate up to a ledger size
 	MethodMemory                        // the latest statements signed by the caller that the peer has seen
-	MethodReceipt                       // obsolete: a leader's promise to order a record
+	_                                   // this number is retired
 	MethodAddresses                     // the signed addresses of all nations
 	MethodEarlier                       // a part of an earlier accord's ledger
 	MethodExhibit                       // a part of an exhibit's file
@@ -51,7 +51,6 @@ var methods = map[Method]methodRule{
 	MethodEntries:     {name: "entries", request: 64, reply: MaxReply, deadline: 30 * time.Second},
 	MethodCertificate: {name: "certificate", request: 64, reply: treaty.MaxCertificate, deadline: 15 * time.Second},
 	MethodMemory:      {name: "memory", request: 64, reply: MaxMemory, deadline: 5 * time.Second},
-	MethodReceipt:     {name: "receipt", request: 64, reply: treaty.MaxReceipt, deadline: 5 * time.Second},
 	MethodAddresses: {
 		name: "addresses", request: 32, reply: maxAddressBook, deadline: 15 * time.Second, optional: true,
 	},

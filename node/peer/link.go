@@ -190,7 +190,7 @@ func (l *link) keepConnected() {
 		case up && l.ping():
 			missed, answeredAt = 0, time.Now()
 			// The peer has started. If its list of protocols is stale, a new connection brings the current one. Try
-			// that only once, because the list of release 0.1 always looks incomplete.
+			// that only once, because a faulty peer may never advertise a complete list.
 			complete := l.m.hasAllProtocols(l.id)
 			if !complete && !reopened {
 				_ = l.m.cfg.Host.Network().ClosePeer(l.id) // an error does not matter: the connection is abandoned

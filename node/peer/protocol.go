@@ -23,12 +23,12 @@ func (m *Mesh) protocol(what string) protocol.ID {
 	return protocol.ID(fmt.Sprintf("/truceline/%d/%s/%s", m.version, m.cfg.Net.Digest.Short(), what))
 }
 
-// supportsName is the name of a libp2p protocol that carries no messages. It must be advertised because nodes of
-// release 2b6a075 declare support for a successor accord only while a quorum of nodes advertises this protocol.
+// supportsName is the name of a libp2p protocol that carries no messages. A node advertises it last, so it marks
+// a complete list of protocols.
 const supportsName = "supports"
 
 // rulesName, followed by a number, is a protocol without messages that advertises the newest rules that a node
-// supports. Releases that predate numbered rules do not offer it.
+// supports.
 const rulesName = "rules-"
 
 // capabilities summarizes the protocols that a peer advertises for this accord.

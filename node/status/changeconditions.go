@@ -67,7 +67,7 @@ func (c *conditions) accords() {
 		switch x := &c.s.Successors[i]; {
 		case x.Decided:
 			c.takesOver(x)
-		case !decided && x.DecideBy != 0: // older nodes omit DecideBy
+		case !decided:
 			c.undecided(x)
 		}
 	}
@@ -165,9 +165,6 @@ func (c *conditions) takesOver(x *Successor) {
 	k := alert.Condition{Kind: alert.Successor, Class: alert.Task, About: x.Accord.String(), Until: c.wallTime(x.From)}
 	takes := fmt.Sprintf("accord %s takes over at %s", x.Accord.Short(), moment(x.From.Std()))
 	switch {
-	// the status of an older release does not list the machine's other accords
-	case a == nil && len(c.s.Accords) == 0 && c.s.Beside:
-		return
 	case a == nil:
 		k.What = takes + ", but this nation's node has not joined it"
 		k.Do = "run truceline node join before the new accord starts, even if this nation is not a member " +

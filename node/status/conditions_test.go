@@ -201,10 +201,6 @@ func TestConditions(t *testing.T) {
 				{Accord: treaty.Hash{2}, From: treaty.TimeOf(at(90))},
 			}
 		}, "successor " + incident.String() + " until 90"},
-		{"the successor's node already runs", func(s *Status) {
-			s.Beside, s.Successors = true,
-				[]Successor{{Accord: incident, From: treaty.TimeOf(at(90)), Decided: true}}
-		}, ""},
 		{"the webhook is down", func(s *Status) {
 			s.Alerts = &alert.Status{Waiting: 2, Failing: at(-7), Error: "webhook: refused"}
 		}, "alerts-fail since -7"},

@@ -97,7 +97,7 @@ type Status struct {
 	CitedLost []kept.Loss     `json:"cited_evidence_lost,omitempty"`
 	// Exhibits lists the faults in the store of the inquiries' files.
 	Exhibits exhibitstore.Health `json:"exhibits,omitzero"`
-	// PostQuantum describes the checkpoints with ML-DSA-44 cosignatures. It is nil in the status of an older program.
+	// PostQuantum describes the checkpoints with ML-DSA-44 cosignatures.
 	PostQuantum *cosigner.Status `json:"post_quantum,omitempty"`
 	// Certificates lists the TLS certificates of the listeners and the officers.
 	Certificates []Certificate `json:"certificates,omitempty"`
@@ -110,7 +110,7 @@ type Status struct {
 	BlindSectors []cover.BlindSector `json:"blind_sectors,omitempty"`
 	// Silence is how long each sensor source may send nothing before an alarm is raised, measured by Clock.
 	Silence map[string]time.Duration `json:"silence_ns,omitempty"`
-	// SensorFaults lists the recent losses and rejections of messages. It is nil in the status of an older program.
+	// SensorFaults lists the recent losses and rejections of messages.
 	SensorFaults []SensorFault `json:"sensor_faults,omitzero"`
 	// SensorsExposed means that the accord is not an exercise, and that node.yaml lacks hide_sensors.
 	SensorsExposed bool `json:"sensors_exposed,omitempty"`

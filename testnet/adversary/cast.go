@@ -55,9 +55,6 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewCommitLiar(s), nil },
 	},
 	{
-		"confessor", "does nothing: a leader signs no order", "", idle,
-	},
-	{
 		"copycat", "seals the digests that others sealed", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewCopycat(s), nil },
 	},
@@ -94,9 +91,6 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return newFuzzer(s), nil },
 	},
 	{
-		"head-forger", "does nothing: a leader signs no order", "", idle,
-	},
-	{
 		"idler", "as Raft leader, sends heartbeats and no entries", "",
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewIdler(s), nil },
 	},
@@ -124,9 +118,6 @@ var behaviours = []Behaviour{
 		"promise-breaker", "as Raft leader, omits a nation's records, like a censor",
 		"NATION",
 		func(s Self, k treaty.Nation) (node.Tamper, error) { return NewCensor(s, k), nil },
-	},
-	{
-		"pusher", "does nothing: nobody stands for election", "", idle,
 	},
 	{
 		"reorderer", "as Raft leader, orders seals with detections, or a nation's records, 7 s after all others",
@@ -170,9 +161,6 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewUsurper(s), nil },
 	},
 	{
-		"vote-seller", "does nothing: nobody votes for a leader", "", idle,
-	},
-	{
 		"withholder", "seals its batches and shows them to nobody, or to one nation only", "[NATION]",
 		func(s Self, k treaty.Nation) (node.Tamper, error) { return NewWithholder(s, k), nil },
 	},
@@ -181,16 +169,6 @@ var behaviours = []Behaviour{
 		func(s Self, _ treaty.Nation) (node.Tamper, error) { return NewCensor(s), nil },
 	},
 }
-
-// idle returns a Tamper that changes nothing. It stands in for behaviours that attack a mechanism which the protocol
-// does not have. The names of those behaviours are still accepted, so that old exercises still run.
-func idle(s Self, _ treaty.Nation) (node.Tamper, error) {
-	b := newBase(s)
-	return &b, nil
-}
-
-// Idle reports whether a behaviour does nothing.
-func (b Behaviour) Idle() bool { return strings.HasPrefix(b.Does, "does nothing") }
 
 // Cast is the list of one nation's behaviours, as written after --adversary NATION=, such as "censor:POL+flooder".
 type Cast []Role

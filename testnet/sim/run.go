@@ -131,7 +131,7 @@ func drawCast(rng *rand.Rand, nations []treaty.Nation) string {
 	// Leave out "cloner", which needs a second node and is covered by TestDiskCloners, and "framer", which needs an
 	// inquiry.
 	behaviours := slices.DeleteFunc(adversary.Behaviours(), func(b adversary.Behaviour) bool {
-		return b.Name == adversary.Cloner || b.Name == adversary.Framer || b.Idle()
+		return b.Name == adversary.Cloner || b.Name == adversary.Framer
 	})
 	var parts []string
 	for range 1 + rng.IntN(2) {

@@ -2,11 +2,9 @@ package sim
 
 import (
 	"context"
-	"slices"
 	"strings"
 	"time"
 
-	"truceline/node/observe"
 	"truceline/testnet/adversary"
 	"truceline/treaty"
 )
@@ -46,9 +44,12 @@ func (w *World) checkTalkers(cast map[int]string) {
 		}
 		k := w.seats[i].nation
 		w.Wait("the flood of "+string(k)+" is reported", 10*time.Minute, func() bool {
-			return slices.ContainsFunc(reader.Status().Floods, func(f observe.Flood) bool {
-				return f.Nation == k && f.Statements >= adversary.TalkerRemarks
-			})
+			for _, f := range reader.Status().Floods {
+				if f.Nation == k && f.Statements >= adversary.TalkerRemarks {
+					return true
+				}
+			}
+			return false
 		})
 	}
 	if len(verdicts) == 0 {

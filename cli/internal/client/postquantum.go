@@ -106,7 +106,7 @@ func (c *Client) unprotected(ctx context.Context, err error) *offline.Protection
 		return offline.Unprotected("the node's proof is unusable; ask another node: %v", err)
 	}
 	if _, err := c.File(ctx, archive.PostQuantumPolicyPath, postquantum.MaxPolicy); IsNotFound(err) {
-		return offline.Unprotected("the accord has too few ML-DSA-44 keys, or the node is older than version 1.2")
+		return offline.Unprotected("the accord has too few ML-DSA-44 keys")
 	}
 	return offline.Unprotected("it does not exist yet; export again after the next hourly count")
 }

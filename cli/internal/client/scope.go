@@ -38,7 +38,7 @@ func ToCorrect(c *ucli.Context) (treaty.Hash, error) {
 	if err != nil {
 		return id, err
 	}
-	// Ignore an error: older nodes lack the route, and a new member may lack the verdict's ledger.
+	// Ignore an error: a new member may lack the verdict's ledger.
 	if s, err := readScope(c, id.String()); err == nil && len(s.OtherBreaches()) > 0 {
 		term.Paragraph(c.App.ErrWriter, "", fmt.Sprintf("Verdict %s is %s. %s For the whole event, use --event.",
 			id.Short(), s.Verdict.Word(), inquiryapi.OthersText(len(s.OtherBreaches()))))

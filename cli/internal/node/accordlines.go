@@ -44,7 +44,7 @@ func accordState(s *node.Status, a *node.AccordStatus) string {
 			return fmt.Sprintf("takes over at %s, without %s", x.From, s.Network.Node.Nation)
 		case x.Decided:
 			return fmt.Sprintf("takes over at %s%s", x.From, problemHint(a))
-		case x.DecideBy != 0 && now >= x.DecideBy: // older nodes do not report DecideBy
+		case now >= x.DecideBy:
 			return fmt.Sprintf("does not take over: %d of %d nations supported it, and %d are needed",
 				len(x.Supporters), s.Network.N, s.Network.Quorum)
 		default:

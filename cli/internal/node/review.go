@@ -2,9 +2,7 @@ package node
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"net/http"
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
@@ -30,8 +28,8 @@ func reviewList(c *ucli.Context) error {
 		}
 		return term.PrintJSON(c, items)
 	}
-	q, err := readReviewQueue(c, cl)
-	if err != nil {
+	var q node.ReviewQueue
+	if err := cl.Read(c.Context, "/v1/review/events", &q); err != nil {
 		return err
 	}
 	for i, e := range q.Waiting {
@@ -61,30 +59,6 @@ func reviewList(c *ucli.Context) error {
 		}
 	}
 	return nil
-}
-
-// readReviewQueue fetches the pending reviews, grouped by event. For a node of version 1.1 or earlier, it makes each
-// incident its own event.
-func readReviewQueue(c *ucli.Context, cl *client.Client) (q node.ReviewQueue, err error) {
-	lacksRoute := func(err error) bool {
-		s, ok := errors.AsType[*client.Status](err)
-		return ok && (s.StatusCode == http.StatusNotFound || s.StatusCode == http.StatusMethodNotAllowed)
-	}
-	if err := cl.Read(c.Context, "/v1/review/events", &q); !lacksRoute(err) {
-		return q, err
-	}
-	var items []node.ReviewItem
-	if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
-		return q, err
-	}
-	for _, it := range items {
-		q.Waiting = append(q.Waiting, node.ReviewEvent{ID: it.Incident, Lead: it.Incident, Items: []node.ReviewItem{it}})
-	}
-	if err := cl.Read(c.Context, "/v1/decisions", &q.Decided); err != nil && !lacksRoute(err) {
-		return q, err
-	}
-	q.Decided = q.Decided[:min(len(q.Decided), 20)]
-	return q, nil
 }
 
 // printEvent prints an event (a group of related incidents) that awaits the duty officer's review. It shows the event's

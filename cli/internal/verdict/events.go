@@ -2,9 +2,7 @@ package verdict
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"net/http"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
@@ -21,10 +19,6 @@ import (
 // listEvents implements verdict list --events.
 func listEvents(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) error {
 	list, err := fetchEvents(c, cl, chosen, limit)
-	if status, ok := errors.AsType[*client.Status](err); ok && status.Code() == http.StatusNotFound {
-		return term.Unreachable(errors.New("the node has no list of events: ask one of version 1.1 or later, " +
-			"or use --barrages"))
-	}
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,7 @@
 package verdict
 
 import (
-	"fmt"
+	"errors"
 	"slices"
 	"strings"
 	"unicode"
@@ -59,9 +59,12 @@ func reportDay(c *ucli.Context) error {
 		return err
 	}
 	if r.Day != day.Format("2006-01-02") {
-		return term.Unreachable(fmt.Errorf("the node answers with another day: ask another node"))
+		return term.Unreachable(errors.New("the node answers with another day: ask another node"))
 	}
-	if r.Front != nil && format != "json" {
+	if !r.IsComplete() {
+		return term.Unreachable(errors.New("the node's report is incomplete: ask another node, of version 1.3 or later"))
+	}
+	if format != "json" {
 		net, err := networkOf(c, cl)
 		if err != nil {
 			return err

@@ -34,20 +34,9 @@ func (p *period) ChartStart() treaty.Time {
 // ChartEnd returns the last day of the chart.
 func (p *period) ChartEnd() treaty.Time { return startOf(p.Day) }
 
-// ChartTitle returns the chart's title, which says whether the bars count breaches or single acts such as shots.
-func (p *period) ChartTitle() string {
-	if !p.HasSizes() {
-		return p.l.Text("front.days")
-	}
-	return p.l.Text("front.days.size")
-}
-
 // acts returns each party's rounds and strikes on each day, and how many of them are only presumed to be
 // the party's.
 func (p *period) acts() (days, presumed [][2]int) {
-	if !p.HasSizes() {
-		return p.Days, p.Presumed
-	}
 	for _, sizes := range p.Sizes {
 		days = append(days, [2]int{fired(sizes[0]), fired(sizes[1])})
 	}
@@ -65,7 +54,7 @@ func (p *period) Bars() (bars []bar) {
 			Day: p.ChartStart().Add(time.Duration(i) * oneDay), X: float32(i) * width, Width: width, Top: chartBottom,
 			Total: sum(counts), Title: p.dayTotal(i), Labelled: fit || i == slices.Index(days, tallest),
 		}
-		b.AtLeast = b.Total > 0 && p.HasSizes() && p.daySize(i).AtLeast != ""
+		b.AtLeast = b.Total > 0 && p.daySize(i).AtLeast != ""
 		for party, presumed := range presumedActs[i] {
 			for k, n := range [...]int{counts[party] - presumed, presumed} {
 				if height := (n*chartTallest + most - 1) / most; height > 0 {

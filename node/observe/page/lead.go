@@ -57,10 +57,7 @@ func (p *period) DayBefore() string {
 		return p.l.Text("front.before.none")
 	}
 	count := p.l.say("size.breaches", "n", sum(p.Days[i]))
-	if p.HasSizes() {
-		count += " (" + report.SizeText(p.l.Words, p.daySize(i)) + ")"
-	}
-	return p.l.say("front.before", "what", count)
+	return p.l.say("front.before", "what", count+" ("+report.SizeText(p.l.Words, p.daySize(i))+")")
 }
 
 // Calm returns the lead story of a period in which no event stands out.
@@ -68,7 +65,7 @@ func (p *period) Calm() string {
 	switch a, b := p.Totals.Parties[0].Breaches(), p.Totals.Parties[1].Breaches(); {
 	case a > 0 && b > 0:
 		return p.l.Text("front.both")
-	case a+b > 0: // a node of version 1.1 names no gravest event
+	case a+b > 0:
 		return p.l.say("report.summary", "n", a+b)
 	}
 	text := p.l.Text("front.calm.period")

@@ -35,11 +35,8 @@ func startOf(date string) treaty.Time {
 	return treaty.TimeOf(day)
 }
 
-// Home returns today's page. With a filter in the query, as in links of earlier versions, it lists verdicts instead.
+// Home returns today's page.
 func (b *Builder) Home(r *Request) (*Page, error) {
-	if slices.ContainsFunc(view.FilterNames, r.Query.Has) {
-		return b.Verdicts(r)
-	}
 	home, err := b.homes.Get(b.views.Revision(), r.Lang.Code, func() (*Page, error) {
 		front, errFront := b.Today(r.Lang)
 		open, errOpen := b.views.Inquiries(treaty.InquiryOpen, firstPage(3))
@@ -81,13 +78,9 @@ func (b *Builder) precedesAccord(from, until treaty.Time) bool {
 }
 
 func (l *locale) report(daily *report.Report) (*Page, error) {
-	title, notes := daily.Heading(l.Words)
-	p, page := &period{l: l, Notes: notes, Sections: daily.Sections(l.Words)}, Page{Title: title}
-	if f := daily.Front; f == nil || f.Totals == nil || len(f.Days) != report.FrontDays { // from an older node
-		return l.page(page, "plain-report", map[string]any{"Title": title, "Report": p})
-	}
-	p.Front = daily.Front
-	page = p.page("month")
+	_, notes := daily.Heading(l.Words)
+	p := &period{Front: daily.Front, l: l, Notes: notes, Sections: daily.Sections(l.Words)}
+	page := p.page("month")
 	page.Live, page.Checkpoint = false, Checkpoint{daily.Size, daily.Root, daily.LedgerTime}
 	return l.page(page, "day", p)
 }
@@ -97,14 +90,11 @@ func WriteReport(daily *report.Report, lang *words.Words, format, node string) (
 	if format != "html" {
 		return daily.Write(lang, format)
 	}
-	site := &Site{Net: &treaty.Network{Accord: &treaty.Accord{Name: daily.Network, Exercise: daily.Exercise}}}
-	if daily.Accord != nil {
-		net, err := treaty.NewNetwork(daily.Accord)
-		if err != nil {
-			return nil, err
-		}
-		site.Net = net
+	net, err := treaty.NewNetwork(daily.Accord)
+	if err != nil {
+		return nil, err
 	}
+	site := &Site{Net: net}
 	p, err := site.in(lang).report(daily)
 	if err != nil {
 		return nil, err
@@ -231,22 +221,12 @@ func (p *period) Dateline() string {
 
 func sum(counts [2]int) int { return counts[0] + counts[1] }
 
-// HasSizes reports whether the data includes the rounds and strikes behind each count of breaches. A report from a node
-// of version 1.1 does not.
-func (p *period) HasSizes() bool {
-	return len(p.Sizes) == len(p.Days) && len(p.PresumedActs) == len(p.Days)
-}
-
 // dayTotal states the number of breaches on one day of the chart, and the rounds and strikes in them.
 func (p *period) dayTotal(i int) string {
-	count := p.l.Number(int64(sum(p.Days[i])))
-	if !p.HasSizes() {
-		return count
-	}
-	return report.WithSize(p.l.Words, count, p.daySize(i))
+	return report.WithSize(p.l.Words, p.l.Number(int64(sum(p.Days[i]))), p.daySize(i))
 }
 
-// daySize returns the size of both parties' breaches on one day of the chart. The period must have sizes.
+// daySize returns the size of both parties' breaches on one day of the chart.
 func (p *period) daySize(i int) events.Size { return p.Sizes[i][0].Plus(p.Sizes[i][1]) }
 
 // Correction says whose totals include a breach that has lost its sources.
@@ -282,12 +262,9 @@ func (p *period) Linked(villages []report.Village, limit int) []report.Village {
 // Map returns the map of the places that the period's rounds and strikes hit.
 func (p *period) Map() *report.Overview {
 	m := p.l.newMap(cmp.Or(p.Until, startOf(p.Day).Add(oneDay)-1))
-	m.Villages, m.Landings = p.Linked(p.Landings, len(p.Landings)), p.HasSizes()
+	m.Villages = p.Linked(p.Landings, len(p.Landings))
 	for i := range m.Villages {
 		m.Villages[i].Count = m.Villages[i].Acts
-	}
-	if !p.HasSizes() {
-		m.Villages = p.Linked(p.Villages, len(p.Villages))
 	}
 	for _, x := range p.Attacks {
 		m.Attacks = append(m.Attacks, x.Symbol)

@@ -107,7 +107,7 @@ func (c *card) period(p *period) {
 		}
 	}
 	c.y = bottom + 4
-	c.write(24, grey, p.ChartTitle()+", "+p.l.date("short", p.ChartStart())+" – "+p.l.date("short", p.ChartEnd()))
+	c.write(24, grey, p.l.Text("front.days.size")+", "+p.l.date("short", p.ChartStart())+" – "+p.l.date("short", p.ChartEnd()))
 }
 
 func (c *card) fill(area image.Rectangle, colour color.Color) {

@@ -72,14 +72,14 @@ func fiveQuestions(t *testing.T, c console) {
 	}
 }
 
-// Would catch a link of an earlier version that opens nothing, or a damaged one that opens some other verdict.
+// Would catch a link with an id in its fragment that opens nothing, or a damaged one that opens some other verdict.
 func oldLinks(t *testing.T, c console) {
 	w := observetest.New(t)
 	id, _ := w.TallyVerdict(w.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{}).ID)
 	w.Finish()
 	below := "/accords/" + w.Net.Digest.String()
 	root := observetest.Serve(t, http.StripPrefix(below, w.Server.Handler())).URL + below
-	c.open(root + "/?party=B&lang=uk#" + id.String()[:63])
+	c.open(root + "/?lang=uk#" + id.String()[:63])
 	c.shows("Такої сторінки немає")
 	c.eval("location.hash = " + js(strings.ToUpper(id.String())))
 	c.shows("Порушення, винуватець: Northern side")

@@ -79,7 +79,7 @@ func TestReport(t *testing.T) {
 }
 
 // Would catch a report file that needs other files, that loses a part on its way through JSON, or in which a name
-// becomes markup. An older node sends no totals.
+// becomes markup.
 func TestReportAsFile(t *testing.T) {
 	const evil = "<script><b>"
 	w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) { a.Name, a.Parties[0].Name = evil, evil }))
@@ -88,14 +88,13 @@ func TestReportAsFile(t *testing.T) {
 	w.Finish()
 	daily := observetest.Get[report.Report](t, w, "/report/"+day+"?format=json", 200)
 	daily.Accord = w.Net.Accord
-	for _, headline := range []string{"2 breaches found", "Report on 1999-12-31"} {
-		file := string(ledgertest.Must(page.WriteReport(&daily, words.For("en"), "html", "http://node.example")))
-		for _, want := range []string{headline, style.Sheet, "&lt;script&gt;&lt;b&gt; (A)", "none found, in 20 of 24"} {
-			if !strings.Contains(file, want) || strings.Contains(file, "<script") || strings.Contains(file, "<link") {
-				t.Errorf("the file loads others, or lacks %.40q", want)
-			}
+	file := string(ledgertest.Must(page.WriteReport(&daily, words.For("en"), "html", "http://node.example")))
+	for _, want := range []string{
+		"2 breaches found", style.Sheet, "&lt;script&gt;&lt;b&gt; (A)", "none found, in 20 of 24",
+	} {
+		if !strings.Contains(file, want) || strings.Contains(file, "<script") || strings.Contains(file, "<link") {
+			t.Errorf("the file loads others, or lacks %.40q", want)
 		}
-		daily.Front.Totals = nil
 	}
 }
 

@@ -71,7 +71,8 @@ func lists(t *testing.T, w *observetest.World) {
 	older := regexp.MustCompile(`rel="next" href="([^"]+)"`)
 	for first, want := range map[string]int{
 		"events?status=breach&from=2026-12-18&party=": 120, "events?basis=presumed": 9, "events?status=crossing&origin=B": 3,
-		"?party=B&from=2026-12-18": 77, "verdicts?party=C": 0, "events?place=Мала+Токмачка": 1, "events?place=Nowhere": 0,
+		"verdicts?party=B&from=2026-12-18": 77, "verdicts?party=C": 0,
+		"events?place=Мала+Токмачка": 1, "events?place=Nowhere": 0,
 	} {
 		rows := 0
 		for next := []string{"", first}; next != nil; {
@@ -82,7 +83,7 @@ func lists(t *testing.T, w *observetest.World) {
 			t.Errorf("%s has %d rows, want %d", first, rows, want)
 		}
 	}
-	reads(t, w, "/?party=C", `the accord has no party "C"`)
+	reads(t, w, "/verdicts?party=C", `the accord has no party "C"`)
 	reads(t, w, "/events?place=Nowhere", "No settlement has this name")
 	reads(t, w, "/events?place=Novoselivka", "Several settlements", "Polohivskyi")
 	reads(t, w, "/events?basis=presumed", "Presumed breach by Southern side", "crossed the line", "!probably")

@@ -32,7 +32,7 @@ type Front struct {
 	Ballots []Ballot `json:"consultations"`
 	// the poorly covered parts of the line; nil until nations report coverage
 	Unheard *Unheard `json:"unheard,omitempty"`
-	// Totals is nil if the report comes from an older node. Such a report also lacks the fields below.
+	// Totals counts the period's events.
 	Totals *events.Totals `json:"totals"`
 	// Presumed counts the breaches in Days whose party is presumed instead of measured.
 	Presumed [][2]int `json:"presumed_days"`
@@ -44,8 +44,6 @@ type Front struct {
 	// Hit counts impacts and strikes by settlement, whoever caused them. The Party of each element is -1.
 	Hit []Village `json:"hit"`
 
-	// Nodes of version 1.1 send none of the following fields, and no counts of rounds and strikes in Totals.
-	//
 	// Gravest is the period's most serious event. It is nil unless one event stands out.
 	Gravest *Gravest `json:"gravest,omitempty"`
 	// Landings groups the breaches by the place that they hit, followed by the impacts that accuse nobody.

@@ -20,8 +20,7 @@ type Gravest struct {
 	Account string `json:"account"`
 	// Certainty states the basis and the likelihood of the event's main verdict, and how many nations agreed.
 	Certainty string `json:"certainty"`
-	// Lede is the opening paragraph of the story, and Hit the place that was hit, or else the event's own. Nodes up to
-	// version 1.2 send neither.
+	// Lede is the opening paragraph of the story, and Hit the place that was hit, or else the event's own.
 	Lede string          `json:"lede,omitempty"`
 	Hit  treaty.Position `json:"hit,omitzero"`
 }

@@ -92,18 +92,10 @@ func Reasons(w *words.Words, v *treaty.Verdict) (all []string) {
 	return all
 }
 
-// Opening returns the event's opening paragraph, also if it comes from an older node.
-func (g *Gravest) Opening() string {
-	if g.Lede == "" {
-		return sentences(g.Title+".", g.Account)
-	}
-	return g.Lede
-}
-
 // summary returns the paragraphs with which a report opens.
 func (r *Report) summary(w *words.Words) (paragraphs []string) {
 	f := r.Front
-	if f == nil || f.Totals == nil || r.Accord == nil {
+	if f == nil {
 		return nil
 	}
 	totals := w.Text("report.nobreach")
@@ -115,7 +107,7 @@ func (r *Report) summary(w *words.Words) (paragraphs []string) {
 	}
 	paragraphs = []string{sentences(totals, f.UnsourcedNote(w, r.Accord), f.OtherHarm(w))}
 	if g := f.Gravest; g != nil {
-		story := sentences(g.Opening(), g.Harm)
+		story := sentences(g.Lede, g.Harm)
 		if g.Unsourced {
 			story = sentences(story, w.Text("corrected.unsourced"))
 		}
@@ -128,9 +120,6 @@ func (r *Report) summary(w *words.Words) (paragraphs []string) {
 func share(w *words.Words, a *treaty.Accord, t events.PartyTotals) string {
 	if t.Breaches() == 0 {
 		return ""
-	}
-	if t.Acts() == 0 { // from a node of version 1.1
-		return PartyTotal(w, a, t) + "."
 	}
 	size := AtLeast(w, t.Size, w.List(sizeParts(w, t.Size)))
 	args := words.Args{"party": a.PartyName(w.Code, t.Party), "n": t.Breaches(), "what": size}

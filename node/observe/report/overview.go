@@ -27,9 +27,6 @@ type Overview struct {
 	Notes    []Note              `json:"notes,omitempty"`
 	// Frame holds the positions that must be in view. If it is empty, all symbols must.
 	Frame []treaty.Position `json:"frame,omitempty"`
-	// Landings is true if the counts in Villages are rounds and strikes at the place where they landed. Otherwise they
-	// are breaches.
-	Landings bool `json:"-"`
 }
 
 // HasOrigins reports whether any circle on the map marks where breaches began, instead of where they landed.

@@ -55,11 +55,18 @@ type Report struct {
 	Before *Basis `json:"accord_before,omitempty"`
 	// Notices lists the notices that were filed under earlier accords and that excuse acts of the report's day.
 	Notices []Notice `json:"notices_before,omitempty"`
-	// Front is the summary at the top of the day's page. It is nil in the report of an older node.
+	// Front is the summary at the top of the day's page. It is nil until the caller of Make adds it.
 	Front *Front `json:"front,omitempty"`
-	// Accord and Places supply the map and the place names. Without Accord the report is rendered without Front.
+	// Accord and Places supply the map and the place names.
 	Accord *treaty.Accord  `json:"-"`
 	Places *gazetteer.List `json:"-"`
+}
+
+// IsComplete reports whether a report that a node has sent has all the parts that its rendering reads.
+func (r *Report) IsComplete() bool {
+	f := r.Front
+	return f != nil && f.Totals != nil && len(f.Days) == FrontDays && len(f.Presumed) == FrontDays &&
+		len(f.Sizes) == FrontDays && len(f.PresumedActs) == FrontDays
 }
 
 // Basis is the checkpoint of another accord's ledger.

@@ -34,7 +34,7 @@ func (r *Report) Heading(w *words.Words) (title string, notes []string) {
 	if r.Open {
 		notes = append(notes, w.Text("report.open"))
 	}
-	if r.Front != nil && r.Accord != nil && r.Front.Unsourced != nil {
+	if r.Front != nil && r.Front.Unsourced != nil {
 		notes = append(notes, r.Front.UnsourcedNote(w, r.Accord))
 	}
 	return w.Text("report.title", words.Args{"day": r.date(w)}), notes
@@ -77,9 +77,9 @@ func heads(w *words.Words, keys ...string) (out []string) {
 
 func number(w *words.Words, n int) string { return w.Number(int64(n)) }
 
-// totals returns the section that counts the day's events. The report of an older node has none.
+// totals returns the section that counts the day's events.
 func (r *Report) totals(w *words.Words) []Section {
-	if r.Front == nil || r.Front.Totals == nil || r.Accord == nil {
+	if r.Front == nil {
 		return nil
 	}
 	s := Section{

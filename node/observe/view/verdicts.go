@@ -54,7 +54,7 @@ type Verdict struct {
 	Harm  *treaty.HarmCount `json:"harm,omitempty"`
 	Place *Place            `json:"place,omitempty"`
 	Links Links             `json:"links"`
-	// Protection is empty in the answer of an older node.
+	// Protection names the signatures that prove the verdict.
 	Protection Protection `json:"protection,omitempty"`
 }
 

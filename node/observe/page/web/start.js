@@ -1,18 +1,11 @@
 "use strict";
 // Adds the map, live updates and verification to a page that the node has rendered.
 
-// These fragments named sections of the single page of earlier versions.
-const OLD_SECTIONS = {
-  "list": "verdicts", "list-title": "verdicts", "match-title": "allegation", "network-title": "governments",
-  "consultations-title": "governments", "inquiries-title": "governments",
-};
-
 // followFragment opens the page that the URL's fragment names, and reports whether there is one.
 function followFragment() {
   const fragment = location.hash.slice(1), lang = `?lang=${words.code}`, id = fragment.replace("consultation-", "");
   const page = fragment.includes("fingerprint=") ? `verify${location.search}${location.hash}`
-    : /^[0-9a-f]{8}/i.test(id) ? `id/${encodeURIComponent(id.toLowerCase())}${lang}`
-      : Object.hasOwn(OLD_SECTIONS, fragment) && OLD_SECTIONS[fragment] + location.search;
+    : /^[0-9a-f]{8}/i.test(id) && `id/${encodeURIComponent(id.toLowerCase())}${lang}`;
   if (page) location.replace(source.at(`/${page}`));
   return !!page;
 }
