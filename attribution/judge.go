@@ -3,6 +3,7 @@ package attribution
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
@@ -16,7 +17,7 @@ import (
 const Method = judge.Method
 
 // DefaultParams returns the parameters that a node uses.
-func DefaultParams() Params { return Params(sound.DefaultParams()) }
+func DefaultParams() Params { return sound.DefaultParams() }
 
 // Config configures a Judge. Net supplies the accord. A zero Params selects DefaultParams.
 type Config struct {
@@ -33,7 +34,7 @@ func (c Config) Validate() error {
 	if p == (Params{}) {
 		p = DefaultParams()
 	}
-	if err := sound.Params(p).Validate(); err != nil {
+	if err := p.Validate(); err != nil {
 		return fmt.Errorf("attribution parameters: %w", err)
 	}
 	return nil
@@ -57,7 +58,7 @@ func New(cfg Config) (*Judge, error) {
 	}
 	a := cfg.Net.Accord.AroundChange()
 	rules, atlas := treaty.NewRules(a), ground.NewAtlas(a)
-	shots, movers := sound.New(a, sound.Params(cfg.Params)), sight.New(a, rules, atlas)
+	shots, movers := sound.New(a, cfg.Params), sight.New(a, rules, atlas)
 	return &Judge{shots, movers, judge.New(a, rules, atlas, shots, movers), a.Policy}, nil
 }
 
@@ -82,7 +83,7 @@ func (j *Judge) Match(e Event, cites treaty.Cites) float64 { return event.Match(
 // sighting is a repeat if it shows the same parked weapon at any later time, or the same act so soon afterwards that a
 // search would merge the two sightings.
 func (j *Judge) StillThere(e *Event, was *treaty.Assessment) bool {
-	return e.Act != 0 && e.Act != treaty.ActPassage && j.movers.StillThere(e.toInternal(), was)
+	return e.Act != 0 && e.Act != treaty.ActPassage && j.movers.StillThere(e, was)
 }
 
 // Assess judges one event on the evidence around its time. It returns the event's class, place, time and side, the
@@ -96,13 +97,13 @@ func (j *Judge) Assess(ev []Evidence, e Event) treaty.Assessment {
 
 // AssessWith is like Assess, with the notices that the ledger holds.
 func (j *Judge) AssessWith(ev []Evidence, e Event, docket *treaty.Docket) treaty.Assessment {
-	return j.judge.Assess(j.shots.Prepare(j.admitted(ev)), *e.toInternal(), docket)
+	return j.judge.Assess(j.shots.Prepare(j.admitted(ev)), e, docket)
 }
 
 // admitted sorts and filters the evidence. It omits a detection if its nation is not a watcher at the place that the
-// detection concerns.
+// detection concerns. The result points into a copy, because callers reuse their slices.
 func (j *Judge) admitted(ev []Evidence) []*event.Evidence {
-	return j.judge.Admitted(event.Sort(internalEvidence(ev)))
+	return j.judge.Admitted(event.Sort(slices.Clone(ev)))
 }
 
 // Ask applies the accord's rules to a hypothetical act, described by `did`, at an exact position. It returns the

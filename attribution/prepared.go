@@ -3,7 +3,6 @@ package attribution
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"truceline/attribution/event"
 	"truceline/attribution/internal/flight"
@@ -53,7 +52,7 @@ func (p *Prepared) Search(last []Event, since treaty.Time) ([]Event, Unjudged) {
 	var heard []event.Event
 	for i := range last {
 		if last[i].Act == 0 {
-			heard = append(heard, *last[i].toInternal())
+			heard = append(heard, last[i])
 		}
 	}
 	found, left := p.judge.shots.Search(p.scene.Sounds, heard, since)
@@ -63,23 +62,22 @@ func (p *Prepared) Search(last []Event, since treaty.Time) ([]Event, Unjudged) {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Position.LatE7, b.Position.LatE7),
 			cmp.Compare(a.Position.LonE7, b.Position.LonE7))
 	})
-	var out []Event
-	for i := range found {
-		out = append(out, fromInternal(&found[i]))
+	if len(found) == 0 {
+		found = nil // Context.Events distinguishes nil from an empty list
 	}
-	return out, Unjudged{copyEvidence(p.scene.WithDropped(left.Dropped)), copyEvidence(left.Unexplained)}
+	return found, Unjudged{copyEvidence(p.scene.WithDropped(left.Dropped)), copyEvidence(left.Unexplained)}
 }
 
 func copyEvidence(ev []*event.Evidence) (out []Evidence) {
 	for _, e := range ev {
-		out = append(out, Evidence(*e))
+		out = append(out, *e)
 	}
 	return out
 }
 
 // Assess is like Judge.AssessWith for the prepared evidence.
 func (p *Prepared) Assess(e Event, docket *treaty.Docket) treaty.Assessment {
-	return p.judge.judge.AssessIn(p.scene, e.toInternal(), docket)
+	return p.judge.judge.AssessIn(p.scene, &e, docket)
 }
 
 // Lookback, SightingLookback and LandingWait bound the evidence that an assessment depends on: flights up to Lookback
@@ -107,39 +105,19 @@ type Context struct {
 	Memo *Memo
 }
 
-// Memo caches what assessments learn about the blasts around their events. It changes no result. The zero value is
-// ready for use. It is not safe for concurrent use.
-type Memo judge.Memo
-
 // Examine is like Assess, with the further inputs in c. awaitsLanding is true if the finding depends on whether
 // microphones hear the projectile's impact. That sound can arrive up to LandingWait after the event.
 func (p *Prepared) Examine(e Event, docket *treaty.Docket, c Context) (a treaty.Assessment, awaitsLanding bool) {
 	inner := judge.Context{
 		Sightings: p.judge.admitted(c.Sightings), SightingsMissing: c.SightingsMissing,
-		Omitted: p.judge.admitted(c.Omitted), Early: c.Early, Memo: (*judge.Memo)(c.Memo),
+		Omitted: p.judge.admitted(c.Omitted), Early: c.Early, Memo: c.Memo, Events: c.Events,
 	}
-	if c.Events != nil {
-		inner.Events = make([]event.Event, 0, len(c.Events))
-	}
-	for i := range c.Events {
-		inner.Events = append(inner.Events, *c.Events[i].toInternal())
-	}
-	r := p.judge.judge.Examine(p.scene, e.toInternal(), docket, &inner)
+	r := p.judge.judge.Examine(p.scene, &e, docket, &inner)
 	return r.Assessment, r.AwaitsLanding
 }
 
 // Passages returns the confirmed flights over a line in the prepared evidence.
 func (p *Prepared) Passages() treaty.Passages { return p.scene.Passages() }
-
-// AirWatch and StatusLife are no longer used.
-//
-// Deprecated: no finding depends on how long the line was watched.
-const AirWatch, StatusLife = 30 * time.Minute, 15 * time.Minute
-
-// WithHistory returns p.
-//
-// Deprecated: no finding depends on earlier statuses of radars.
-func (p *Prepared) WithHistory([]Evidence) *Prepared { return p }
 
 // OnGround reports whether a detection is the sighting of a person or a vehicle.
 func OnGround(d *treaty.Detection) bool { return event.OnGround(d) }

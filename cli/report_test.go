@@ -6,7 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"truceline/internal/events"
 	"truceline/node/observe/report"
+	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
@@ -14,11 +16,18 @@ import (
 // not written, and a request sent before the flags are checked.
 func TestReport(t *testing.T) {
 	p := treatytest.NewProven(4)
+	days := make([][2]int, report.FrontDays)
 	at := liar(t, p, map[string]any{
+		"/v1/accord": treaty.FormatAccordYAML(p.Net.Accord),
 		"/report/2026-12-20": report.Report{
 			Day: "2026-12-20", LedgerTime: treatytest.Founded, Network: "rude\x1b[2J",
 			Breaches: []report.Row{{Where: report.Line, Party: "A", Name: "=North", Day: 3}},
+			Front: &report.Front{
+				Day: "2026-12-20", Totals: new(events.Totals), Days: days, Presumed: days, PresumedActs: make([][2]int, len(days)),
+				Sizes: make([][2]events.Size, len(days)),
+			},
 		},
+		"/report/2026-12-22": report.Report{Day: "2026-12-22", LedgerTime: treatytest.Founded},
 		"/report/2026-12-21": report.Report{Day: "2026-12-20", LedgerTime: treatytest.Founded},
 	})
 	file := filepath.Join(t.TempDir(), "day.csv")
@@ -31,6 +40,7 @@ func TestReport(t *testing.T) {
 		{"--day 2026-12-20 --lang uk --format html --from " + at, 0, "<td>Уся лінія</td>"},
 		{"--day 2026-12-20 --format csv --out " + file + " --from " + at, 0, ""},
 		{"--day 2026-12-21 --from " + at, 3, "another day"},
+		{"--day 2026-12-22 --from " + at, 3, "incomplete"},
 		{"--day 20.12.2026 --from 127.0.0.1:1", 2, "use YYYY-MM-DD"},
 		{"--day 2026-12-20 --lang xx --from 127.0.0.1:1", 2, "unknown language"},
 		{"--day 2026-12-20 --format pdf --from 127.0.0.1:1", 2, "use one of markdown, html, csv, json"},

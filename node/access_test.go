@@ -18,6 +18,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"truceline/node/access"
+	"truceline/node/judging"
 	"truceline/treaty"
 )
 
@@ -32,7 +33,7 @@ type staffed struct {
 func staff(t *testing.T, n *Node) *staffed {
 	s := &staffed{n, t, t.TempDir(), map[access.Role]string{}}
 	var err error
-	if n.cfg.Access, err = OpenAccess(s.dir); err != nil {
+	if n.cfg.Access, err = access.Open(s.dir); err != nil {
 		t.Fatal(err)
 	}
 	n.cfg.OperatorToken, n.cfg.HideSensors = strings.Repeat("ab", 32), true
@@ -68,7 +69,7 @@ func (s *staffed) ask(request, token, form string, certificates ...*x509.Certifi
 // expect checks the status of a request, and the name and reason of the audit log's last entry.
 func (s *staffed) expect(got, status int, officer string, reason access.Reason) {
 	s.t.Helper()
-	x, err := s.cfg.Access.Audit.Read(AuditQuery{Limit: 1})
+	x, err := s.cfg.Access.Audit.Read(access.Query{Limit: 1})
 	if err != nil || len(x.Entries) == 0 {
 		s.t.Fatal(x, err)
 	}
@@ -143,13 +144,13 @@ func TestRevocation(t *testing.T) {
 func TestDecisionHasTheAuthenticatedName(t *testing.T) {
 	n, incident := nodeWithPendingReview(t)
 	s := staff(t, n)
-	briefing, err := n.Briefing(incident)
+	briefing, err := n.inspector.Briefing(incident)
 	if err != nil {
 		t.Fatal(err)
 	}
 	request, token := "POST /review/"+incident.String(), s.tokens[access.DutyOfficer]
 	form := url.Values{
-		"choice": {"decline"}, "officer": {"the minister"}, "why": {"thunder"}, "seen": {SeenOf(briefing.Own).String()},
+		"choice": {"decline"}, "officer": {"the minister"}, "why": {"thunder"}, "seen": {judging.SeenOf(briefing.Own).String()},
 	}.Encode()
 	s.expect(s.ask(request, s.tokens[access.Read], form), http.StatusForbidden, "read", access.InsufficientRole)
 	page := httptest.NewRequest(http.MethodGet, "http://127.0.0.1/review/"+incident.String(), nil)
@@ -161,7 +162,7 @@ func TestDecisionHasTheAuthenticatedName(t *testing.T) {
 		t.Errorf("the form does not know the officer:\n%s", body)
 	}
 
-	folder := filepath.Join(s.dir, AccessFolder)
+	folder := filepath.Join(s.dir, access.Folder)
 	if os.Rename(folder, folder+".away") != nil || os.WriteFile(folder, nil, 0o600) != nil {
 		t.Fatal("the audit log stays writable")
 	}

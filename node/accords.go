@@ -6,7 +6,6 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/consensus/tally/succession"
-	"truceline/node/filing"
 	"truceline/node/operator"
 	"truceline/node/status"
 	"truceline/treaty"
@@ -24,17 +23,10 @@ type AccordNode struct {
 	Growing bool            // Archive is a copy fetched from peers, and may still receive entries
 }
 
-// Unfinished holds the consultations and verdicts that an accord passes on to its successor.
-type Unfinished = filing.Unfinished
-
-// UntilLate returns the end of the period in which an accord that was replaced at the given time still accepts late
-// evidence. Its members keep their nodes and keys until then.
-func UntilLate(replaced treaty.Time) treaty.Time { return status.LateEvidenceDeadline(replaced) }
-
 // status returns the summary of this accord that the nation's other nodes in this process show in their status.
 // If the accord's node runs, it also returns that node's own status, without what later accords have taken over.
-func (a *AccordNode) status(nation treaty.Nation) (s AccordStatus, own *Status) {
-	s = AccordStatus{
+func (a *AccordNode) status(nation treaty.Nation) (s status.Accord, own *status.Status) {
+	s = status.Accord{
 		Accord: a.Accord, Ended: a.Archive != nil && !a.Growing, Growing: a.Growing,
 		Why: a.Why, Front: a.Front, KeysAt: a.KeysAt,
 	}
@@ -69,12 +61,12 @@ func (a *AccordNode) status(nation treaty.Nation) (s AccordStatus, own *Status) 
 }
 
 // dropTakenOver removes from s the verdicts that a later accord has superseded, and the tasks of a stopped network.
-func (n *Node) dropTakenOver(s *Status) {
+func (n *Node) dropTakenOver(s *status.Status) {
 	superseded := func(verdict treaty.Hash) bool {
 		_, accord := n.observer.Index.LaterSuccessor(verdict)
 		return !accord.IsZero()
 	}
-	s.Breaches = slices.DeleteFunc(slices.Clone(s.Breaches), func(b BreachStatus) bool { return superseded(b.Verdict) })
+	s.Breaches = slices.DeleteFunc(slices.Clone(s.Breaches), func(b status.Breach) bool { return superseded(b.Verdict) })
 	s.Incursions = slices.DeleteFunc(s.Incursions, func(k treaty.Contest) bool { return superseded(k.Verdict) })
 	if n.cfg.HandedOver != nil {
 		s.Open, s.Review, s.Reviews, s.Consultations, s.Inquiries, s.Withdrawing = 0, 0, nil, nil, nil, nil
@@ -154,18 +146,17 @@ func (n *Node) lagsBehind(other *Node) bool {
 
 // proxiedRequests keeps a store open while another accord's node reads it.
 type proxiedRequests struct {
-	// The lock is embedded because its methods have been released as those of Archive.
-	sync.RWMutex
+	closed  sync.RWMutex // locked for ever by close
 	running sync.WaitGroup
 }
 
 // whileOpen calls `read` and returns true. After proxiedRequests.close it returns false without calling `read`.
 func (p *proxiedRequests) whileOpen(read func()) bool {
-	if !p.TryRLock() {
+	if !p.closed.TryRLock() {
 		return false
 	}
 	p.running.Add(1)
-	p.RUnlock()
+	p.closed.RUnlock()
 	defer p.running.Done()
 	read()
 	return true
@@ -174,6 +165,6 @@ func (p *proxiedRequests) whileOpen(read func()) bool {
 // close refuses new requests, and waits for the running ones. It must not wait on a mutex: a request may be waiting for
 // its timeout, and simulated time stands still while any goroutine waits on one.
 func (p *proxiedRequests) close() {
-	p.Lock()
+	p.closed.Lock()
 	p.running.Wait()
 }

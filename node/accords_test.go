@@ -13,6 +13,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/node/judging"
+	"truceline/node/status"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -25,9 +27,7 @@ func TestOneListenerForAllAccords(t *testing.T) {
 	cfg := isolatedConfig(t, vfs.NewMem())
 	cfg.Net = treatytest.NewWith(4, treatytest.Consulting).Net
 	gone := treaty.HashOf(nil)
-	cfg.Accords = func() []AccordNode {
-		return []AccordNode{{Accord: gone, Why: "no keys"}, {Accord: first.Net.Digest, Node: old}}
-	}
+	cfg.Siblings = siblingList{nodes: []AccordNode{{Accord: gone, Why: "no keys"}, {Accord: first.Net.Digest, Node: old}}}
 	n := openNode(t, cfg)
 	h := n.routeByAccord(func(n *Node) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -82,11 +82,11 @@ func TestOneListenerForAllAccords(t *testing.T) {
 		t.Error(got)
 	}
 	s := n.Status()
-	if c := Conditions(&s, s.Now); !strings.Contains(s.Accords[0].Why, "no keys") || Quiet(c) {
+	if c := status.Conditions(&s, s.Now); !strings.Contains(s.Accords[0].Why, "no keys") || status.Quiet(c) {
 		t.Errorf("the status does not report the node that cannot run: %+v", s.Accords)
 	}
 	old.proxiedRequests.close()
-	defer old.proxiedRequests.Unlock()
+	defer old.proxiedRequests.closed.Unlock()
 	if got := ask("/report/old", "x"); got != "unknown: new /report/old x" {
 		t.Errorf("a node that has closed answers %q", got)
 	}
@@ -124,7 +124,7 @@ func TestArchive(t *testing.T) {
 	}
 	now := isolatedConfig(t, vfs.NewMem())
 	now.Net = treatytest.NewWith(4, treatytest.Consulting).Net
-	now.Accords = func() []AccordNode { return []AccordNode{{Accord: cfg.Net.Digest, Archive: a}} }
+	now.Siblings = siblingList{nodes: []AccordNode{{Accord: cfg.Net.Digest, Archive: a}}}
 	h := openNode(t, now).routeByAccord((*Node).Observer, (*Archive).Handler)
 	get := func(path string) (int, string) {
 		w := httptest.NewRecorder()
@@ -162,8 +162,8 @@ func TestConsultsElsewhere(t *testing.T) {
 		{"the next accord has no consultations", silent, from, false},
 	} {
 		cfg := isolatedConfig(t, vfs.NewMem())
-		cfg.HandedOver = &HandedOver{Handover: treaty.Handover{Accord: c.next.Digest}, From: from}
-		cfg.Accords = func() []AccordNode { return []AccordNode{{Accord: c.next.Digest, Net: c.next}} }
+		cfg.HandedOver = &judging.HandedOver{Handover: treaty.Handover{Accord: c.next.Digest}, From: from}
+		cfg.Siblings = siblingList{nodes: []AccordNode{{Accord: c.next.Digest, Net: c.next}}}
 		if got := openNode(t, cfg).consultsElsewhere(c.now); got != c.want {
 			t.Errorf("%s: %v", c.name, got)
 		}
@@ -191,9 +191,19 @@ func TestSiteWaitsForPreviousAccordsNode(t *testing.T) {
 			c.previous[i].Accord = first.Net.Digest
 		}
 		cfg := Config{Net: treatytest.Next(first, 5, nil).Net, Nation: c.nation}
-		cfg.Accords = func() []AccordNode { return c.previous }
+		cfg.Siblings = siblingList{nodes: c.previous}
 		if got := cfg.uncopied(); got.Previous != c.waits {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
 }
+
+// siblingList is a process with a fixed list of other accords.
+type siblingList struct {
+	NoSiblings
+	nodes    []AccordNode
+	adjacent bool
+}
+
+func (s siblingList) Accords() []AccordNode { return s.nodes }
+func (s siblingList) HasAdjacent() bool     { return s.adjacent }

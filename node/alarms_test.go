@@ -16,6 +16,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"truceline/node/alert"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
@@ -71,10 +72,7 @@ func TestAlarmsNameMetrics(t *testing.T) {
 // or metrics that disagree with the status, even before the first periodic update.
 func TestHealth(t *testing.T) {
 	n := openNode(t, isolatedConfig(t, vfs.NewMem()))
-	operator, err := n.Operator()
-	if err != nil {
-		t.Fatal(err)
-	}
+	operator := n.Operator()
 	if code, body := get(operator, "/healthz"); code != 503 ||
 		!strings.Contains(body, "nations-away: not connected: ") || !strings.Contains(body, "no-quorum: ") {
 		t.Errorf("health of an isolated node: %d %s", code, body)
@@ -105,10 +103,10 @@ func TestBreachMetric(t *testing.T) {
 	cfg := isolatedConfig(t, vfs.NewMem())
 	cfg.Registry = prometheus.NewRegistry()
 	n := openNode(t, cfg)
-	withdrawn := BreachStatus{ID: treaty.HashOf([]byte("2")), Party: "B", Clause: "1", Decided: 1, Withdrawn: true}
+	withdrawn := status.Breach{ID: treaty.HashOf([]byte("2")), Party: "B", Clause: "1", Decided: 1, Withdrawn: true}
 	final := treaty.TimeOf(time.Unix(1234, 0))
-	stands := BreachStatus{ID: treaty.HashOf([]byte("1")), Party: "A", Clause: "2.1", Decided: final}
-	n.duty.set(nil, []BreachStatus{stands, withdrawn})
+	stands := status.Breach{ID: treaty.HashOf([]byte("1")), Party: "A", Clause: "2.1", Decided: final}
+	n.duty.set(nil, []status.Breach{stands, withdrawn})
 	families, err := cfg.Registry.Gather()
 	if err != nil {
 		t.Fatal(err)
@@ -136,7 +134,7 @@ func TestLogDisconnected(t *testing.T) {
 	s := n.Status()
 	logged := ""
 	for range 10 {
-		logged = logDisconnected(n.log, logged, Conditions(&s, s.Now))
+		logged = logDisconnected(n.log, logged, status.Conditions(&s, s.Now))
 	}
 	if got := log.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "not connected: BEL, CZE, DNK") {
 		t.Errorf("the log says %q", got)
@@ -155,10 +153,7 @@ func TestNodeTriesItsOwnReceivers(t *testing.T) {
 		t.Fatal(err)
 	}
 	cfg.Receivers = []alert.Receiver{refuses}
-	h, err := openNode(t, cfg).Operator()
-	if err != nil {
-		t.Fatal(err)
-	}
+	h := openNode(t, cfg).Operator()
 	w := httptest.NewRecorder()
 	h.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "http://127.0.0.1/v1/alert", http.NoBody))
 	if w.Code != http.StatusOK || !strings.Contains(w.Body.String(), "/nothing/is/here") {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/node/backup"
 	"truceline/node/member"
 	"truceline/treaty/treatytest"
 )
@@ -21,10 +22,7 @@ import (
 // takeBackup requests a backup through the operator's API.
 func takeBackup(t *testing.T, n *Node) []byte {
 	t.Helper()
-	h, err := n.Operator()
-	if err != nil {
-		t.Fatal(err)
-	}
+	h := n.Operator()
 	w := httptest.NewRecorder()
 	h.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "http://127.0.0.1/v1/backup", http.NoBody))
 	if w.Code != http.StatusOK {
@@ -45,14 +43,14 @@ func TestRestoredNodeEntersBackupMode(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(cfg.Dir, "sources", "east.done"), memory, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	backup := takeBackup(t, n)
+	taken := takeBackup(t, n)
 	if _, err := os.Stat(filepath.Join(cfg.Dir, "backup")); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the temporary snapshot was not removed: %v", err)
 	}
 
 	again := cfg
 	again.Dir = filepath.Join(t.TempDir(), "data")
-	about, size, err := RestoreBackup(bytes.NewReader(backup), again.Dir, nil)
+	about, size, err := backup.Restore(bytes.NewReader(taken), again.Dir, nil)
 	if err != nil || about.Nation != cfg.Nation || size.Files < 5 {
 		t.Fatalf("%+v, %+v, %v", about, size, err)
 	}
@@ -64,7 +62,7 @@ func TestRestoredNodeEntersBackupMode(t *testing.T) {
 	if !slices.ContainsFunc(s.Problems, func(p member.Problem) bool { return p.Kind == member.BackupMode }) {
 		t.Errorf("the restored node is not in backup mode: %+v", s.Problems)
 	}
-	if _, _, err := RestoreBackup(bytes.NewReader(backup), again.Dir, nil); err == nil {
+	if _, _, err := backup.Restore(bytes.NewReader(taken), again.Dir, nil); err == nil {
 		t.Error("a folder with data was replaced")
 	}
 }
@@ -82,28 +80,28 @@ func TestVoteAnywayWithoutBackupMode(t *testing.T) {
 
 // Would catch the acceptance of a truncated or altered backup, and a failed restore that leaves files behind.
 func TestDamagedBackupIsRefused(t *testing.T) {
-	backup := takeBackup(t, openNode(t, isolatedConfig(t, vfs.NewMem())))
-	if _, _, err := CheckBackup(bytes.NewReader(backup), nil); err != nil {
+	taken := takeBackup(t, openNode(t, isolatedConfig(t, vfs.NewMem())))
+	if _, _, err := backup.Check(bytes.NewReader(taken), nil); err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
 	try := func(name string, b []byte) {
 		t.Helper()
-		_, _, err := RestoreBackup(bytes.NewReader(b), filepath.Join(dir, "data"), nil)
-		if !errors.Is(err, ErrNotWhole) {
+		_, _, err := backup.Restore(bytes.NewReader(b), filepath.Join(dir, "data"), nil)
+		if !errors.Is(err, backup.ErrIncomplete) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	for _, size := range []int{0, 1, 511, 512, len(backup) / 2, len(backup) - 1024 - 512} {
-		try("truncated", backup[:size])
+	for _, size := range []int{0, 1, 511, 512, len(taken) / 2, len(taken) - 1024 - 512} {
+		try("truncated", taken[:size])
 	}
 	// These occur in backup.json, in a file of the store, and in the checksums.
 	for _, part := range []string{`"nation"`, "[Options]", "  store/OPTIONS"} {
-		at := bytes.Index(backup, []byte(part))
+		at := bytes.Index(taken, []byte(part))
 		if at < 0 {
 			t.Fatalf("%s is not in the backup", part)
 		}
-		b := bytes.Clone(backup)
+		b := bytes.Clone(taken)
 		b[at+3] ^= 1
 		try("a flipped bit in "+part, b)
 	}
@@ -118,17 +116,14 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 func TestBackupOfSeveralAccords(t *testing.T) {
 	next := isolatedConfig(t, vfs.NewMem())
 	next.Net = treatytest.NewWith(4, treatytest.Consulting).Net
-	h, err := openNode(t, isolatedConfig(t, vfs.NewMem())).Operator()
-	if err != nil {
-		t.Fatal(err)
-	}
+	h := openNode(t, isolatedConfig(t, vfs.NewMem())).Operator()
 	w := httptest.NewRecorder()
 	body := `{"also": ["` + next.Net.Digest.String() + `"], "files": {"accords/current": "eA=="}}`
 	h.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "http://127.0.0.1/v1/backup", strings.NewReader(body)))
 	first, second := w.Body.Bytes(), takeBackup(t, openNode(t, next))
 	dir := t.TempDir()
 	restore := func(b []byte) (found []string, err error) {
-		_, _, err = RestoreBackups(bytes.NewReader(b), func(b BackupInfo) (string, error) {
+		_, _, err = backup.RestoreAll(bytes.NewReader(b), func(b backup.Info) (string, error) {
 			if len(b.Also) == 1 && string(b.Files["accords/current"]) != "x" {
 				t.Errorf("the first part lists the files %v", b.Files)
 			}
@@ -145,12 +140,12 @@ func TestBackupOfSeveralAccords(t *testing.T) {
 		"the second is truncated": slices.Concat(first, second[:len(second)/2]),
 		"the first occurs twice":  slices.Concat(first, first),
 	} {
-		if left, err := restore(b); !errors.Is(err, ErrNotWhole) || len(left) > 0 {
+		if left, err := restore(b); !errors.Is(err, backup.ErrIncomplete) || len(left) > 0 {
 			t.Errorf("%s: %v, and leaves %v", name, err, left)
 		}
 	}
 	both := slices.Concat(first, second)
-	if _, size, err := CheckBackup(bytes.NewReader(both), nil); err != nil || size.Files < 10 {
+	if _, size, err := backup.Check(bytes.NewReader(both), nil); err != nil || size.Files < 10 {
 		t.Errorf("%+v, %v", size, err)
 	}
 	if left, err := restore(both); err != nil || len(left) != 2 {
@@ -169,7 +164,7 @@ func TestBackupOfCorruptStore(t *testing.T) {
 	if err := n.member.DB().Flush(); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := CheckBackup(bytes.NewReader(takeBackup(t, n)), nil); err != nil {
+	if _, _, err := backup.Check(bytes.NewReader(takeBackup(t, n)), nil); err != nil {
 		t.Fatal(err)
 	}
 	tables, _ := filepath.Glob(filepath.Join(cfg.Dir, "store", "*.sst"))
@@ -184,7 +179,7 @@ func TestBackupOfCorruptStore(t *testing.T) {
 	if err := os.WriteFile(tables[0], table, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := CheckBackup(bytes.NewReader(takeBackup(t, n)), nil); !errors.Is(err, ErrStoreDamaged) {
+	if _, _, err := backup.Check(bytes.NewReader(takeBackup(t, n)), nil); !errors.Is(err, backup.ErrStoreCorrupt) {
 		t.Errorf("got %v, want ErrStoreDamaged", err)
 	}
 }

@@ -17,11 +17,13 @@ import (
 	"truceline/consensus/raftnet"
 	"truceline/internal/basemap"
 	"truceline/internal/gazetteer"
+	"truceline/node/access"
 	"truceline/node/alert"
+	"truceline/node/judging"
 	"truceline/node/member"
+	"truceline/node/status"
 	"truceline/sensorio"
 	"truceline/sensorio/inventory"
-	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
 
@@ -74,14 +76,14 @@ type Config struct {
 	OperatorTLS, SensorsTLS *tls.Config
 	// Certificates returns the listeners' TLS certificates, and Backups the state of the machine's backups. The node
 	// derives alarms and metrics from them. Each may be nil.
-	Certificates func() []CertificateStatus
-	Backups      func() BackupStatus
+	Certificates func() []status.Certificate
+	Backups      func() status.Backup
 	// OperatorToken authorizes requests that act for the nation, such as review decisions, notices and remarks. If it
 	// is empty, anybody who reaches the operator's listener is authorized.
 	OperatorToken string
 	// Access holds the list of officers and the audit log (see OpenAccess). All nodes of a machine share it. If it is
 	// nil, only OperatorToken is accepted, and officers' actions appear only in Log.
-	Access *Access
+	Access *access.Store
 	// HideSensors keeps the node's metrics off the public listener, and makes the operator's listener require the token
 	// for the positions of sensors.
 	HideSensors bool
@@ -106,7 +108,7 @@ type Config struct {
 	// Siblings are this nation's nodes under other accords in this process. It is nil if there are none.
 	Siblings Siblings
 	// HandedOver is nil unless the governments have replaced this accord because its network has stopped.
-	HandedOver *HandedOver
+	HandedOver *judging.HandedOver
 	// KeysAt is the location of the keys, for the reminder to destroy them when the accord has ended.
 	KeysAt string
 	// KeysPresent reports whether the keys are still at KeysAt. It may be nil.
@@ -141,29 +143,12 @@ type Config struct {
 	CatchUp, Stagger          time.Duration
 	KeepEntries               uint64
 	Review                    bool
-	Shared                    *SharedWork
+	Shared                    *judging.SharedWork
 	CacheBytes, MemTableBytes int64
 	FromBackup, VoteAnyway    bool
-	Instance                  Instance
+	Instance                  member.Instance
 	Registry                  *prometheus.Registry
 	Log                       *slog.Logger
-
-	// The following functions are ignored if Siblings is set. Each may be nil.
-
-	// Deprecated: use Siblings, with its method Share.
-	Share func([]treaty.Detection)
-	// Deprecated: use Siblings, with its method ClosedUntil.
-	ClosedBeside func() treaty.Time
-	// Deprecated: use Siblings, with its method RawLog.
-	RawBeside func() *rawlog.Log
-	// Deprecated: use Siblings, with its method Notices.
-	Beside func(accord treaty.Hash, change treaty.Time) *Beside
-	// Deprecated: use Siblings, with its method SetUnfinished.
-	TellUnfinished func(*Unfinished)
-	// Deprecated: use Siblings, with its method Unfinished.
-	Unfinished func() *Unfinished
-	// Deprecated: use Siblings, with its method Accords.
-	Accords func() []AccordNode
 }
 
 // member returns the configuration of the node's member.Member, with defaults filled in.

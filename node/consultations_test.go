@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/node/judging"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -78,8 +79,8 @@ func TestAnswerUnderAnotherAccord(t *testing.T) {
 	}
 	nodes := map[*treatytest.Fixture]AccordNode{first: open(first), next: open(next), rival: open(rival)}
 	old, successor := nodes[first].Node, nodes[next].Node
-	old.cfg.Accords = func() []AccordNode { return []AccordNode{nodes[next], nodes[rival]} }
-	successor.cfg.Accords = func() []AccordNode { return []AccordNode{nodes[first]} }
+	old.cfg.Siblings = siblingList{nodes: []AccordNode{nodes[next], nodes[rival]}}
+	successor.cfg.Siblings = siblingList{nodes: []AccordNode{nodes[first]}}
 	now := old.cfg.Clock.Now()
 	for name, c := range map[string]struct {
 		active *Node
@@ -92,7 +93,7 @@ func TestAnswerUnderAnotherAccord(t *testing.T) {
 		"rival draft":        {old, rival, now, refused},
 		"predecessor":        {successor, first, now, refused},
 	} {
-		old.cfg.HandedOver = &HandedOver{Handover: treaty.Handover{Accord: next.Net.Digest}, From: c.change}
+		old.cfg.HandedOver = &judging.HandedOver{Handover: treaty.Handover{Accord: next.Net.Digest}, From: c.change}
 		if got := postRefused(t, c.active, "/v1/answers", signAnswer(t, c.under)); !strings.Contains(got, c.want) {
 			t.Errorf("%s: %s; want %q", name, got, c.want)
 		}
@@ -115,10 +116,7 @@ func signAnswer(t *testing.T, f *treatytest.Fixture) []byte {
 // postRefused posts to the operator's API, expects status 400 and returns the response.
 func postRefused(t *testing.T, n *Node, path string, body []byte) string {
 	t.Helper()
-	h, err := n.Operator()
-	if err != nil {
-		t.Fatal(err)
-	}
+	h := n.Operator()
 	w := httptest.NewRecorder()
 	h.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "http://127.0.0.1"+path, bytes.NewReader(body)))
 	if w.Code != http.StatusBadRequest {

@@ -32,7 +32,7 @@ type duty struct {
 	mu       sync.Mutex
 	counts   map[alert.Kind]int
 	tasks    map[alert.Kind]int
-	recent   []BreachStatus
+	recent   []status.Breach
 }
 
 var waitingDesc = prometheus.NewDesc(
@@ -97,7 +97,7 @@ func (d *duty) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-func (d *duty) set(all []alert.Condition, recent []BreachStatus) {
+func (d *duty) set(all []alert.Condition, recent []status.Breach) {
 	counts, tasks := map[alert.Kind]int{}, map[alert.Kind]int{}
 	for _, c := range all {
 		if time.Now().Before(c.Tell) { // export a condition only once its alert is due
@@ -166,11 +166,11 @@ func silences(sources []sensorio.SourceConfig, set map[string]time.Duration) map
 func (n *Node) updateConditions(context.Context) {
 	own, others := n.statusByAccord()
 	s := including(own, others)
-	all := Conditions(&s, s.Now)
+	all := status.Conditions(&s, s.Now)
 	n.duty.set(all, s.Breaches)
 	n.disconnected = logDisconnected(n.log, n.disconnected, all)
 	if n.alerter != nil {
-		n.alerter.Take(s.Now, Conditions(&own, s.Now)) // the other accords' nodes send their own alerts
+		n.alerter.Take(s.Now, status.Conditions(&own, s.Now)) // the other accords' nodes send their own alerts
 	}
 	n.checks.Add(1)
 }
@@ -180,7 +180,7 @@ func (n *Node) updateConditions(context.Context) {
 func (n *Node) gatherMetrics() ([]*dto.MetricFamily, error) {
 	if n.checks.Load() == 0 {
 		s := n.Status()
-		n.duty.set(Conditions(&s, s.Now), s.Breaches)
+		n.duty.set(status.Conditions(&s, s.Now), s.Breaches)
 	}
 	return n.cfg.Registry.Gather()
 }

@@ -183,7 +183,7 @@ func (h *History) replicate(ctx context.Context, cfg Config, replaced treaty.Tim
 	go func() {
 		defer close(closing)
 		for ctx.Err() == nil {
-			pause, complete, err := h.catchUp(ctx, r, cfg.Net.Accord.Epoch, UntilLate(replaced))
+			pause, complete, err := h.catchUp(ctx, r, cfg.Net.Accord.Epoch, status.LateEvidenceDeadline(replaced))
 			a.growing.Store(!complete)
 			a.observer.Index.Wake()
 			a.public.Index.Wake()

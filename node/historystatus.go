@@ -9,11 +9,11 @@ import (
 	"truceline/node/member"
 	"truceline/node/observe"
 	"truceline/node/observe/view"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
-// IncompleteCopy describes an earlier accord whose ledger a History has not fully copied yet. To list such accords, an
-// implementation of Siblings can add the optional method `IncompleteCopies() []IncompleteCopy`.
+// IncompleteCopy describes an earlier accord whose ledger a History has not fully copied yet.
 type IncompleteCopy struct {
 	Accord treaty.Hash
 	Epoch  uint32
@@ -74,16 +74,9 @@ func (h *History) report(accord treaty.Hash, change func(*copyProgress)) {
 	h.progress[accord] = p
 }
 
-func (c *Config) incompleteCopies() []IncompleteCopy {
-	if s, ok := c.Siblings.(interface{ IncompleteCopies() []IncompleteCopy }); ok {
-		return s.IncompleteCopies()
-	}
-	return nil
-}
-
 // uncopied implements view.Reader.Uncopied: it reports which other accords' logs cannot be read yet.
 func (c *Config) uncopied() (u view.Uncopied) {
-	for _, k := range c.incompleteCopies() {
+	for _, k := range c.siblings().IncompleteCopies() {
 		switch {
 		case k.Readable:
 		case k.Accord == c.Net.Accord.Follows:
@@ -113,7 +106,7 @@ func (c *Config) predecessorIsDown() bool {
 
 // addHistoryProblem adds to s all missing history, as a single problem. Package member reports only missing entries of
 // this accord's ledger, so this function adds incomplete indexes and incomplete copies of earlier accords.
-func (n *Node) addHistoryProblem(s *Status) {
+func (n *Node) addHistoryProblem(s *status.Status) {
 	i := slices.IndexFunc(s.Problems, func(p member.Problem) bool { return p.Kind == member.HistoryMissing })
 	var parts []string
 	if i >= 0 {
@@ -121,7 +114,7 @@ func (n *Node) addHistoryProblem(s *Status) {
 	} else if n.observer.Index.LacksHistory() {
 		parts = append(parts, "this node is indexing the entries that it has fetched")
 	}
-	for _, k := range n.cfg.incompleteCopies() {
+	for _, k := range n.cfg.siblings().IncompleteCopies() {
 		if k.Epoch < n.cfg.Net.Accord.Epoch {
 			parts = append(parts, fmt.Sprintf("this node lacks history of the earlier accord %s: %s", k.Accord.Short(), k.Why))
 		}

@@ -113,7 +113,7 @@ func startInquiring(t *testing.T, token string, rules uint32) (nodes []*Node) {
 		})
 		nodes = append(nodes, n)
 	}
-	if _, err := nodes[0].SubmitFinal(t.Context(), &treaty.Remark{Text: "The network works."}); err != nil {
+	if _, err := nodes[0].member.SubmitFinal(t.Context(), &treaty.Remark{Text: "The network works."}); err != nil {
 		t.Fatal(err)
 	}
 	return nodes
@@ -172,7 +172,7 @@ func TestInquiryPage(t *testing.T) {
 
 	id, _ := treaty.ParseHash(path[len("/inquiries/"):])
 	for _, n := range nodes[:2] {
-		_, err := n.Submit(t.Context(), &treaty.Reply{About: id, Party: "A", Text: "It is a monument."})
+		_, err := n.member.Submit(t.Context(), &treaty.Reply{About: id, Party: "A", Text: "It is a monument."})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -224,7 +224,7 @@ func TestOccupationOnInquiryPage(t *testing.T) {
 		From: now, Until: now, Question: "Who holds the village?",
 	}
 	for _, n := range []*Node{nodes[1], nodes[0]} {
-		if _, err := n.SubmitFinal(t.Context(), request); err != nil {
+		if _, err := n.member.SubmitFinal(t.Context(), request); err != nil {
 			t.Fatal(err)
 		}
 	}

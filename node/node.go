@@ -80,12 +80,6 @@ type Node struct {
 	proxiedRequests                  proxiedRequests
 }
 
-// Run returns ErrAgain if the node must be reopened (see Supervise), and ErrElsewhere if another node has its keys.
-var (
-	ErrAgain     = member.ErrAgain
-	ErrElsewhere = member.ErrElsewhere
-)
-
 // New opens a node: first its member.Member, then the sensors' raw log, then the listeners. They stay idle until Run is
 // called.
 func New(cfg Config) (_ *Node, err error) {
@@ -135,7 +129,8 @@ func (n *Node) close() (err error) {
 	return err
 }
 
-// Run starts all parts of the node, waits until ctx ends or a fatal error occurs, and closes them.
+// Run starts all parts of the node, waits until ctx ends or a fatal error occurs, and closes them. It returns
+// member.ErrAgain if the node must be reopened (see Supervise), and member.ErrElsewhere if another node has its keys.
 func (n *Node) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -169,20 +164,14 @@ func (n *Node) Run(ctx context.Context) error {
 	})
 }
 
-// Submit signs a record for this nation. The record is synced before it is sent, and becomes FINAL even after a crash.
-func (n *Node) Submit(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
-	return n.member.Submit(ctx, body)
-}
+// Member returns the node's member of the network. Simulations and tests use it instead of the listeners.
+func (n *Node) Member() *member.Member { return n.member }
 
-// SubmitFinal is like Submit, but waits until a cosigned checkpoint covers the record.
-func (n *Node) SubmitFinal(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
-	return n.member.SubmitFinal(ctx, body)
-}
+// Inspector returns the part that explains incidents, for the same purpose.
+func (n *Node) Inspector() *inspect.Inspector { return n.inspector }
 
-// WaitFinal returns when the ledger entry with this id is FINAL.
-func (n *Node) WaitFinal(ctx context.Context, id treaty.Hash) error {
-	return n.member.WaitFinal(ctx, id)
-}
+// Filer returns the part that signs the nation's statements, for the same purpose.
+func (n *Node) Filer() *filing.Filer { return n.filer }
 
-// IsFinal reports whether the ledger entry with this id is FINAL here.
-func (n *Node) IsFinal(id treaty.Hash) bool { return n.member.IsFinal(id) }
+// Operator returns the handler of the operator's API, for use without sockets.
+func (n *Node) Operator() http.Handler { return n.operator }

@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/node/alert"
+	"truceline/node/status"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -113,7 +114,7 @@ func TestReviewByEvent(t *testing.T) {
 		t.Error(queue)
 	}
 	s, alerts := d.Status(), 0
-	for _, c := range Conditions(&s, time.Now()) {
+	for _, c := range status.Conditions(&s, time.Now()) {
 		if c.Kind == alert.Review && !c.Silent {
 			alerts++
 		}
@@ -123,7 +124,7 @@ func TestReviewByEvent(t *testing.T) {
 	}
 
 	barrage := func() string {
-		items, err := d.Reviews()
+		items, err := d.inspector.Reviews()
 		if err != nil || items[0].Settled || !items[len(items)-1].Settled {
 			t.Fatalf("%+v, %v", items, err)
 		}
@@ -171,7 +172,7 @@ func TestReviewDescribesEventsAsThePublicPage(t *testing.T) {
 	inOrder(t, queue, "3 events wait", "Presumed breach by Southern side", "Missile", "have decided: Breach")
 
 	s, presumed := d.Status(), 0
-	for _, c := range Conditions(&s, time.Now()) {
+	for _, c := range status.Conditions(&s, time.Now()) {
 		if c.Kind != alert.Review || c.Silent {
 			continue
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/node/judging"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -66,10 +67,7 @@ func nodeWithPendingReview(t *testing.T) (n *Node, incident treaty.Hash) {
 // of a decision without the token, a name or a reason, from another origin, or on a finding that was not displayed.
 func TestReviewPage(t *testing.T) {
 	n, incident := nodeWithPendingReview(t)
-	h, err := n.Operator()
-	if err != nil {
-		t.Fatal(err)
-	}
+	h := n.Operator()
 	ask := func(path string, form url.Values, head ...string) *httptest.ResponseRecorder {
 		method := http.MethodGet
 		if form != nil {
@@ -110,13 +108,13 @@ func TestReviewPage(t *testing.T) {
 			}
 		}
 	}
-	briefing, err := n.Briefing(incident)
+	briefing, err := n.inspector.Briefing(incident)
 	if err != nil {
 		t.Fatal(err)
 	}
 	whole := url.Values{
 		"choice": {"change:NO_BREACH"}, "officer": {"Maj. <i>Nowak</i>"}, "why": {"thunder"},
-		"token": {n.cfg.OperatorToken}, "seen": {SeenOf(briefing.Own).String()},
+		"token": {n.cfg.OperatorToken}, "seen": {judging.SeenOf(briefing.Own).String()},
 	}
 	with := func(name, value string) url.Values {
 		v := url.Values{}

@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
 	"truceline/node/archiver"
@@ -18,16 +16,6 @@ import (
 )
 
 // This file connects each accord's archiver to the peers and to the machine's other accords.
-
-// StartArchive marks an existing folder as the archive of seals, in place of any earlier archive, and returns the path
-// of the marker file. A node whose Config.ArchiveDir names this folder then fetches the archive files that the folder
-// lacks. StartArchive may be called while the node runs.
-func StartArchive(dir string) (marker string, err error) {
-	return archiver.Mark(vfs.Default, dir, time.Now())
-}
-
-// IsArchive reports whether a folder has an archive's marker or files.
-func IsArchive(dir string) bool { return archiver.Exists(vfs.Default, dir) }
 
 func (n *Node) openArchiver() {
 	peers := n.member.Peers().Seals(n.cfg.Net.Digest)

@@ -93,18 +93,9 @@ func (n *Node) Take(ctx context.Context, ds []treaty.Detection) error {
 // ClosedUntil returns the time up to which this node's network has closed all windows of detections.
 func (n *Node) ClosedUntil() treaty.Time { return n.member.ClosedUntil() }
 
-// Beside holds an accord and its notices, for this nation's node under the predecessor or successor.
-type Beside = judging.Beside
-
-// HandedOver records that the governments have replaced an accord whose network could no longer certify entries.
-type HandedOver = judging.HandedOver
-
-// SharedWork lets the nodes in one process share the results of their computations.
-type SharedWork = judging.SharedWork
-
 // TellBeside returns this node's accord and the notices that apply when the accord changes at the given time. It
 // returns nil until those notices are FINAL.
-func (n *Node) TellBeside(change treaty.Time) *Beside { return n.member.TellBeside(change) }
+func (n *Node) TellBeside(change treaty.Time) *judging.Beside { return n.member.TellBeside(change) }
 
 // Ended reports whether this node's accord has finished its work: its successor has taken over, the time for late
 // evidence is over, and its last entries are published and have post-quantum cosignatures.

@@ -61,7 +61,7 @@ func TestStandbyRecoversDetections(t *testing.T) {
 	storeBatch(t, standby, unsigned, []treaty.Detection{blast(at(210), treaty.ClassAircraft)})
 	standby.sealedAtStart = at(212)
 	active.lastBatches.Store(new(active.ownBatchesSince(0)))
-	standby.cfg.Accords = func() []AccordNode { return []AccordNode{{Node: standby}, {Node: active, Front: true}} }
+	standby.cfg.Siblings = siblingList{nodes: []AccordNode{{Node: standby}, {Node: active, Front: true}}}
 
 	var got []treaty.Time
 	for _, d := range standby.lostInCrash() {
@@ -70,9 +70,7 @@ func TestStandbyRecoversDetections(t *testing.T) {
 	if want := []treaty.Time{at(210), at(302)}; !slices.Equal(got, want) {
 		t.Errorf("the standby recovers the detections of %v, want %v", got, want)
 	}
-	standby.cfg.Accords = func() []AccordNode {
-		return []AccordNode{{Node: active, Accord: standby.cfg.Net.Accord.Follows}}
-	}
+	standby.cfg.Siblings = siblingList{nodes: []AccordNode{{Node: active, Accord: standby.cfg.Net.Accord.Follows}}}
 	if lost := standby.lostInCrash(); len(lost) != len(got) {
 		t.Errorf("after a handover it recovers %d detections from its predecessor, want %d", len(lost), len(got))
 	}
@@ -92,7 +90,7 @@ func (signsAlone) Run(context.Context, AdversaryAPI) error                { retu
 func TestSharedDetectionsAreSealedOnce(t *testing.T) {
 	t.Parallel()
 	cfg := isolatedConfig(t, vfs.NewMem())
-	cfg.Unfinished, cfg.Tamper = func() *Unfinished { return nil }, signsAlone{}
+	cfg.Siblings, cfg.Tamper = siblingList{adjacent: true}, signsAlone{}
 	start := treaty.TimeOf(time.Now())
 	numbered := func(i treaty.Time) []treaty.Detection {
 		return []treaty.Detection{blast(start+i, treaty.ClassArtillery)}

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"truceline/node/filing"
+	"truceline/node/judging"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
@@ -20,75 +22,35 @@ type Siblings interface {
 	ClosedUntil() treaty.Time
 	// Notices returns the result of Node.TellBeside for the given adjacent accord, or nil if that accord's node is not
 	// running.
-	Notices(accord treaty.Hash, change treaty.Time) *Beside
+	Notices(accord treaty.Hash, change treaty.Time) *judging.Beside
 	// RawLog returns the raw log of the sibling node that shares its detections with this node. That log holds the
 	// sensor messages behind the detections. RawLog returns nil while that sibling is not running.
 	RawLog() *rawlog.Log
 	// SetUnfinished publishes the consultations and verdicts that the node's accord leaves to its successor.
-	SetUnfinished(*Unfinished)
+	SetUnfinished(*filing.Unfinished)
 	// Unfinished returns the value that the predecessor's node last passed to SetUnfinished, or nil.
-	Unfinished() *Unfinished
+	Unfinished() *filing.Unfinished
+	// IncompleteCopies returns the accords whose ledgers the process is still copying (see History), oldest first.
+	IncompleteCopies() []IncompleteCopy
 }
 
-// siblings returns c.Siblings, or else an adapter for the deprecated fields. It never returns nil.
+// siblings returns c.Siblings. It never returns nil.
 func (c *Config) siblings() Siblings {
 	if c.Siblings != nil {
 		return c.Siblings
 	}
-	return siblingFuncs{c}
+	return NoSiblings{}
 }
 
-// siblingFuncs implements Siblings with the deprecated function fields of a Config. Each of them may be nil.
-type siblingFuncs struct{ cfg *Config }
+// NoSiblings is the Siblings of a process that runs a single accord. Simulations embed it.
+type NoSiblings struct{}
 
-func (s siblingFuncs) Accords() []AccordNode {
-	if s.cfg.Accords == nil {
-		return nil
-	}
-	return s.cfg.Accords()
-}
-
-// HasAdjacent reports whether the Config sets any function that only a node with a predecessor or successor uses.
-func (s siblingFuncs) HasAdjacent() bool {
-	return s.cfg.RawBeside != nil || s.cfg.TellUnfinished != nil || s.cfg.Unfinished != nil
-}
-
-func (s siblingFuncs) Share(ds []treaty.Detection) {
-	if s.cfg.Share != nil {
-		s.cfg.Share(ds)
-	}
-}
-
-func (s siblingFuncs) ClosedUntil() treaty.Time {
-	if s.cfg.ClosedBeside == nil {
-		return 0
-	}
-	return s.cfg.ClosedBeside()
-}
-
-func (s siblingFuncs) Notices(accord treaty.Hash, change treaty.Time) *Beside {
-	if s.cfg.Beside == nil {
-		return nil
-	}
-	return s.cfg.Beside(accord, change)
-}
-
-func (s siblingFuncs) RawLog() *rawlog.Log {
-	if s.cfg.RawBeside == nil {
-		return nil
-	}
-	return s.cfg.RawBeside()
-}
-
-func (s siblingFuncs) SetUnfinished(u *Unfinished) {
-	if s.cfg.TellUnfinished != nil {
-		s.cfg.TellUnfinished(u)
-	}
-}
-
-func (s siblingFuncs) Unfinished() *Unfinished {
-	if s.cfg.Unfinished == nil {
-		return nil
-	}
-	return s.cfg.Unfinished()
-}
+func (NoSiblings) Accords() []AccordNode                            { return nil }
+func (NoSiblings) HasAdjacent() bool                                { return false }
+func (NoSiblings) Share([]treaty.Detection)                         {}
+func (NoSiblings) ClosedUntil() treaty.Time                         { return 0 }
+func (NoSiblings) Notices(treaty.Hash, treaty.Time) *judging.Beside { return nil }
+func (NoSiblings) RawLog() *rawlog.Log                              { return nil }
+func (NoSiblings) SetUnfinished(*filing.Unfinished)                 {}
+func (NoSiblings) Unfinished() *filing.Unfinished                   { return nil }
+func (NoSiblings) IncompleteCopies() []IncompleteCopy               { return nil }

@@ -6,8 +6,6 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/alert"
-	"truceline/node/archiver"
-	"truceline/node/internal/cosigner"
 	"truceline/node/member"
 	"truceline/node/observe/view"
 	"truceline/node/peer"
@@ -15,49 +13,11 @@ import (
 	"truceline/treaty"
 )
 
-// Status is a snapshot of one node for its operator.
-type Status = status.Status
-
-// The parts of a Status and of the coverage map. Each is documented at its definition.
-type (
-	AbsentNation       = status.AbsentNation
-	AccordStatus       = status.Accord
-	ArchiveHolder      = archiver.Holder
-	ArchiveHoldings    = archiver.Holdings
-	ArchiveStatus      = archiver.Status
-	BreachStatus       = status.Breach
-	ClockStatus        = status.Clock
-	ConsultationStatus = status.Consultation
-	CoverageMap        = status.CoverageMap
-	CoverageStatus     = status.CoverageStatus
-	CoveredKind        = status.CoveredKind
-	CoveredSide        = status.CoveredSide
-	DiskForecast       = status.DiskForecast
-	DiskStatus         = status.Disk
-	LeadStatus         = status.Leader
-	PostQuantumStatus  = cosigner.Status
-	ProposedPlace      = status.ProposedPlace
-	ReviewStatus       = status.Review
-	SensorFault        = status.SensorFault
-	SuccessorStatus    = status.Successor
-)
-
-// Conditions returns the faults, tasks and news in a status, the most severe first. now is used only if the status has
-// no time of its own.
-func Conditions(s *Status, now time.Time) []alert.Condition { return status.Conditions(s, now) }
-
-// Quiet reports whether the conditions include no fault and no task.
-func Quiet(all []alert.Condition) bool { return status.Quiet(all) }
-
-// ClockError returns how far a node's clock is ahead of the median of its peers' clocks. ok is false with fewer than
-// 2f+1 readings.
-func ClockError(s *Status) (ahead time.Duration, nations int, ok bool) { return status.ClockError(s) }
-
 // Status returns the node's current status. That of the node with the machine's listeners includes the findings, tasks
 // and losses of all accords that accept evidence.
-func (n *Node) Status() Status { return including(n.statusByAccord()) }
+func (n *Node) Status() status.Status { return including(n.statusByAccord()) }
 
-func including(s Status, others []*Status) Status {
+func including(s status.Status, others []*status.Status) status.Status {
 	for _, other := range others {
 		s.Include(other)
 	}
@@ -65,7 +25,7 @@ func including(s Status, others []*Status) Status {
 }
 
 // statusByAccord returns the status of this node's accord, and of the other accords for which this node answers.
-func (n *Node) statusByAccord() (s Status, others []*Status) {
+func (n *Node) statusByAccord() (s status.Status, others []*status.Status) {
 	s = n.localStatus()
 	for _, a := range n.cfg.siblings().Accords() {
 		summary, local := a.status(n.cfg.Nation)
@@ -75,19 +35,19 @@ func (n *Node) statusByAccord() (s Status, others []*Status) {
 		}
 	}
 	n.addHistoryProblem(&s)
-	s.Beside = slices.ContainsFunc(s.Accords, func(a AccordStatus) bool { return a.Runs })
+	s.Beside = slices.ContainsFunc(s.Accords, func(a status.Accord) bool { return a.Runs })
 	supports, next := n.succession()
 	s.Successors = status.Successors(n.cfg.Net, supports, next, s.Accords)
 	return s, others
 }
 
 // localStatus returns the status without the machine's other accords.
-func (n *Node) localStatus() Status {
+func (n *Node) localStatus() status.Status {
 	cfg, m := &n.cfg, n.member.Status()
-	s := Status{
+	s := status.Status{
 		Network: n.network(&m), Peers: m.Peers, Refused: m.Refused, Floods: n.observer.Index.Floods(),
-		Term: m.Term, Index: m.Index, First: m.First, Lead: LeadStatus(m.Lead),
-		Now: time.Now().UTC(), Clock: ClockStatus{Now: cfg.Clock.Now(), Speed: cfg.Clock.Speed()},
+		Term: m.Term, Index: m.Index, First: m.First, Lead: status.Leader(m.Lead),
+		Now: time.Now().UTC(), Clock: status.Clock{Now: cfg.Clock.Now(), Speed: cfg.Clock.Speed()},
 		FinalAt: m.FinalAt, WaitsSince: m.WaitsSince, Problems: m.Problems, ElsewhereAt: m.ElsewhereAt,
 		Backfilling: m.Searched.Backfilling,
 		Sensors:     n.intake.Stats(), Silence: n.silence, SensorsExposed: !cfg.HideSensors && !cfg.Net.Accord.Exercise,
@@ -118,7 +78,7 @@ func (n *Node) localStatus() Status {
 }
 
 // addCases adds the open incidents, pending reviews, recent breaches and consultations to s.
-func (n *Node) addCases(s *Status) {
+func (n *Node) addCases(s *status.Status) {
 	deadlines := map[treaty.Hash]treaty.Time{}
 	n.member.Tally(func(t *tally.State) {
 		for _, v := range t.Incidents() {
@@ -146,7 +106,7 @@ func (n *Node) addCases(s *Status) {
 		s.Review++
 		a := p.Attestation
 		waiting = append(waiting, &a)
-		s.Reviews = append(s.Reviews, ReviewStatus{
+		s.Reviews = append(s.Reviews, status.Review{
 			Incident: a.Incident, Finding: a.Assessment.Finding, Since: p.At, Deadline: deadlines[a.Incident],
 		})
 	}

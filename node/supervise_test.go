@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/node/member"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -28,7 +29,7 @@ func TestSuperviseReopens(t *testing.T) {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	failed := errors.New("the disk is gone")
-	results := []error{fmt.Errorf("%w: in", ErrAgain), fmt.Errorf("%w: out", ErrAgain), failed, nil}
+	results := []error{fmt.Errorf("%w: in", member.ErrAgain), fmt.Errorf("%w: out", member.ErrAgain), failed, nil}
 	var fromBackup []bool
 	err := Supervise(cfg, func(n *Node) error {
 		fromBackup = append(fromBackup, n.cfg.FromBackup)

@@ -10,6 +10,7 @@ import (
 	"truceline/consensus/raftnet"
 	"truceline/node/member"
 	"truceline/node/peer"
+	"truceline/node/status"
 	"truceline/sensorio"
 	"truceline/treaty"
 )
@@ -52,7 +53,7 @@ type AdversaryAPI struct {
 	Post func(context.Context, []byte) error
 	// Now reads the node's sensor clock.
 	Now    func() treaty.Time
-	Status func() Status
+	Status func() status.Status
 	// Observer is the node's public API.
 	Observer http.Handler
 	// Certified returns the node's last certificate, or nil before the first.
@@ -62,11 +63,6 @@ type AdversaryAPI struct {
 	// Order sends Raft frames that the node's own Raft did not produce.
 	Order func(ctx context.Context, to string, pace time.Duration, frames ...[]byte) error
 }
-
-// Hands is the former name of AdversaryAPI.
-//
-// Deprecated: use AdversaryAPI.
-type Hands = AdversaryAPI
 
 func (n *Node) adversaryAPI() AdversaryAPI {
 	return AdversaryAPI{

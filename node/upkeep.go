@@ -6,15 +6,9 @@ import (
 	"truceline/node/status"
 )
 
-// The parts of a Status that Config.Backups and Config.Certificates supply. Each is documented at its definition.
-type (
-	BackupStatus      = status.Backup
-	CertificateStatus = status.Certificate
-)
-
 // certificates returns the TLS certificates of the listeners and of the active officers. It returns nil if
 // Config.Certificates is unset, as on a node that does not have the machine's listeners.
-func (c *Config) certificates() []CertificateStatus {
+func (c *Config) certificates() []status.Certificate {
 	if c.Certificates == nil {
 		return nil
 	}
@@ -24,15 +18,15 @@ func (c *Config) certificates() []CertificateStatus {
 	}
 	for _, o := range c.Access.Officers.List() {
 		if o.Active() && !o.Expires.IsZero() {
-			all = append(all, CertificateStatus{Use: "officer " + o.Name, Subject: o.Subject, NotAfter: o.Expires})
+			all = append(all, status.Certificate{Use: "officer " + o.Name, Subject: o.Subject, NotAfter: o.Expires})
 		}
 	}
 	return all
 }
 
-func (c *Config) backupStatus() BackupStatus {
+func (c *Config) backupStatus() status.Backup {
 	if c.Backups == nil {
-		return BackupStatus{}
+		return status.Backup{}
 	}
 	return c.Backups()
 }

@@ -19,9 +19,10 @@ import (
 	"filippo.io/torchwood"
 	"golang.org/x/mod/sumdb/tlog"
 
-	"truceline/node"
 	"truceline/node/observe"
 	"truceline/node/observe/view"
+	"truceline/node/operator"
+	"truceline/node/status"
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
 	"truceline/treaty"
@@ -79,7 +80,7 @@ func (c *Client) token() (http.Header, error) {
 	if c.Dir == "" {
 		return header, nil
 	}
-	switch token, err := node.ReadOperatorToken(c.Dir); {
+	switch token, err := operator.ReadToken(c.Dir); {
 	case err == nil:
 		header.Set("Authorization", "Bearer "+token)
 	case !errors.Is(err, fs.ErrNotExist): // a node that requires no token has no token file
@@ -194,12 +195,12 @@ func (c *Client) Network(ctx context.Context) (view.Network, error) {
 }
 
 // Status returns the status that the node shows its operator.
-func (c *Client) Status(ctx context.Context) (node.Status, error) {
+func (c *Client) Status(ctx context.Context) (status.Status, error) {
 	b, err := c.do(ctx, http.MethodGet, c.Operator, "/v1/status", nil, nil)
 	if err != nil {
-		return node.Status{}, err
+		return status.Status{}, err
 	}
-	return decode[node.Status](c, "/v1/status", b)
+	return decode[status.Status](c, "/v1/status", b)
 }
 
 // Verdicts returns all FINAL verdicts, oldest first.

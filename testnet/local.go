@@ -14,6 +14,7 @@ import (
 
 	"truceline/consensus/raftnet"
 	"truceline/node"
+	"truceline/node/judging"
 	"truceline/sensorio"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -110,7 +111,7 @@ func startLocal(
 	// short timeouts would then cause costly changes of leader. Long timeouts are safe here: a node that fails ends the
 	// whole process, so no failed leader needs replacing.
 	pace := PaceFor(t.Net.N).scaled(3)
-	shared := new(node.SharedWork)
+	shared := new(judging.SharedWork)
 	for i, s := range t.Seats {
 		cfg := node.Config{
 			Shared: shared,

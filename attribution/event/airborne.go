@@ -15,11 +15,6 @@ const (
 	LandingWait = 110 * time.Second
 )
 
-// AirWatch and StatusLife are kept for compatibility.
-//
-// Deprecated: no finding depends on how long the line was watched.
-const AirWatch, StatusLife = 30 * time.Minute, 15 * time.Minute
-
 // OnGround reports whether a detection is the sighting of a person or a vehicle.
 func OnGround(d *treaty.Detection) bool {
 	moves := d.Class == treaty.ClassPerson || d.MotionClass() == treaty.ClassVehicle || d.Class == treaty.ClassTank

@@ -91,17 +91,6 @@ func (a *Airspace) Side(at Vec, margin float64) (side Side, depth float64) {
 	return s.sideAt(depth), depth
 }
 
-// Sides returns who holds the near and the far side of the line that is nearest to a point.
-//
-// Deprecated: use Side.
-func (a *Airspace) Sides(at Vec) (near, far Side) {
-	depth, s := a.near.nearest(pointOf(at), true)
-	if s == nil || depth == 0 {
-		return Unsure, Unsure
-	}
-	return s.sideAt(depth), s.sideAt(-depth)
-}
-
 // sideAt returns who holds the ground at the signed distance `depth` from the segment. A positive distance is on the
 // segment's left, and any other on its right.
 func (s *segment) sideAt(depth float64) Side {
@@ -113,41 +102,4 @@ func (s *segment) sideAt(depth float64) Side {
 		return Foreign
 	}
 	return side
-}
-
-// joinedM is the greatest gap between the ends of two lines that count as one line.
-const joinedM = 200
-
-// LineAround returns points along the lines in force, at most `step` metres apart and within `radius` metres of the
-// origin of the frame f. The result `ends` is true if a line stops within that radius without joining another line.
-//
-// Deprecated: no finding depends on how well the line was watched.
-func (m *Atlas) LineAround(f *Frame, t treaty.Time, radius, step float64) (points []Vec, ends bool) {
-	var tips []Vec
-	m.eachLine(t, func(_ *treaty.Line, vs []Vec) {
-		tips = append(tips, f.FromECEF(vs[0]), f.FromECEF(vs[len(vs)-1]))
-		for i := 1; i < len(vs); i++ {
-			a := f.FromECEF(vs[i-1])
-			if num.Norm3(a[0], a[1], 0) > radius+vertexGapM || math.Abs(a[2]) > radius+vertexGapM {
-				continue
-			}
-			way := f.FromECEF(vs[i]).Sub(a)
-			n := int(num.Norm3(way[0], way[1], 0)/step) + 1
-			for k := range n {
-				part := float64(k) / float64(n)
-				p := Vec{a[0] + num.Mul(part, way[0]), a[1] + num.Mul(part, way[1])}
-				if num.Norm3(p[0], p[1], 0) <= radius {
-					points = append(points, p)
-				}
-			}
-		}
-	})
-	for i, tip := range tips {
-		alone := num.Norm3(tip[0], tip[1], 0) <= radius
-		for k, other := range tips {
-			alone = alone && (k == i || num.Norm3(tip[0]-other[0], tip[1]-other[1], 0) > joinedM)
-		}
-		ends = ends || alone
-	}
-	return points, ends
 }

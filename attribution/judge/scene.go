@@ -124,11 +124,6 @@ func (s *Scene) Passages() (all treaty.Passages) {
 	return all
 }
 
-// WithHistory returns s.
-//
-// Deprecated: no finding depends on earlier statuses of radars.
-func (s *Scene) WithHistory([]*event.Evidence) *Scene { return s }
-
 // Result is an assessment, and whether it is provisional.
 type Result struct {
 	treaty.Assessment

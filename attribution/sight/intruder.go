@@ -16,6 +16,8 @@ const (
 	// For the period contestedFor after an intruder is sighted, a shot within contestedRadiusM of the sighting may be
 	// the intruder's.
 	contestedRadiusM, contestedFor = 500, event.SightingLookback
+	// sightedAfter is how long after a shot a sighting can still place an intruder at it.
+	sightedAfter = 15 * time.Second
 	// intruderReachM is the distance from a shot within which people and vehicles are tracked.
 	intruderReachM = 10_000
 	// A track that starts less than borderStripM inside a party's ground and advances by minAdvanceM may have crossed
@@ -42,7 +44,7 @@ func (j *Finder) IntruderWitnesses(ev []*event.Evidence, shot *event.Event, part
 	for _, e := range ev {
 		d, age := e.Detection, shot.Time.Sub(e.Detection.Time.Value)
 		if event.OnGround(d) && !event.SelfReported(d) && event.Counts(j.accord, d) &&
-			age >= -targetAfter && age <= contestedFor {
+			age >= -sightedAfter && age <= contestedFor {
 			seen = append(seen, e)
 		}
 	}

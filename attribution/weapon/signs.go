@@ -1,8 +1,6 @@
 package weapon
 
 import (
-	"math"
-
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -40,11 +38,6 @@ func (s *Signs) Call(nation int, d *treaty.Detection) {
 		s.addReport(nation, &row, d.Confidence.Float())
 	}
 }
-
-// Follow is like FollowPath for a round fired vertically.
-//
-// Deprecated: use FollowPath, which also takes the elevation.
-func (s *Signs) Follow(nation int, speed float64) { s.FollowPath(nation, speed, math.Pi/2) }
 
 // FollowPath adds a round that a nation's radar tracked, given its launch speed in m/s and elevation in radians.
 func (s *Signs) FollowPath(nation int, speed, elevation float64) {

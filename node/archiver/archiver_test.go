@@ -211,11 +211,11 @@ func TestMarker(t *testing.T) {
 			Ledger: ledgertest.Must(ledger.Open(empty)), FS: m.FS, Dir: "/",
 			Siblings: func() []*Archiver { return []*Archiver{m.Archiver, nil} },
 		})
-		if _, err := successor.step(); err == nil || Exists(m.FS, root) {
+		if _, err := successor.step(); err == nil || exists(m.FS, root) {
 			t.Errorf("a successor takes the mount point for a new archive: %v", err)
 		}
 
-		ledgertest.Must(Mark(m.FS, root, time.Now()))
+		ledgertest.Must(mark(m.FS, root, time.Now()))
 		m.wantWhole(m.after(time.Minute), 6)
 		ledgertest.Must(m.FS.Stat(m.Ledger.Archive().Dir() + "/checkpoint"))
 
@@ -251,7 +251,7 @@ func TestCopyWithoutMarker(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMachine(t)
-		marker := ledgertest.Must(Mark(m.FS, root, time.Now()))
+		marker := ledgertest.Must(mark(m.FS, root, time.Now()))
 		m.wantWhole(m.restart(), 0)
 		newest := m.path(m.files() - 1)
 		m.must(m.FS.Remove(marker), m.FS.Rename(newest, "/newest"))
@@ -282,7 +282,7 @@ func TestColdStorage(t *testing.T) {
 		want(m.restart(), 2, 0)
 
 		m.stop()
-		ledgertest.Must(Mark(m.FS, root, time.Now()))
+		ledgertest.Must(mark(m.FS, root, time.Now()))
 		m.skipOld = true
 		want(m.restart(), 2, 0)
 		m.skipOld = false

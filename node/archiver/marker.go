@@ -34,14 +34,18 @@ type marker struct {
 }
 
 // Mark declares an existing folder to be the archive by writing a marker file, and returns that file's path. The new
-// marker supersedes any earlier one.
-func Mark(disk vfs.FS, root string, now time.Time) (string, error) {
+// marker supersedes any earlier one. A node, even a running one, then fetches the files that the folder lacks.
+func Mark(root string) (string, error) { return mark(vfs.Default, root, time.Now()) }
+
+func mark(disk vfs.FS, root string, now time.Time) (string, error) {
 	m := marker{Version: markerVersion, Started: now.UTC()}
 	return disk.PathJoin(root, markerName), writeJSON(disk, root, markerName, m)
 }
 
 // Exists reports whether a folder has an archive's marker or files.
-func Exists(disk vfs.FS, root string) bool {
+func Exists(root string) bool { return exists(vfs.Default, root) }
+
+func exists(disk vfs.FS, root string) bool {
 	_, err := disk.Stat(disk.PathJoin(root, markerName))
 	return err == nil || hasAccords(disk, root)
 }

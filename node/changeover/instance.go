@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"truceline/node"
+	"truceline/node/filing"
 	"truceline/treaty"
 )
 
@@ -20,11 +21,11 @@ type instance struct {
 	log    *slog.Logger
 	shared sharedQueue
 
-	node       atomic.Pointer[node.Node]       // nil while the node is not running
-	archive    atomic.Pointer[node.Archive]    // nil while no archive is running
-	ended      atomic.Bool                     // the node will not run again
-	problem    atomic.Pointer[string]          // why the last start or run failed, or nil
-	unfinished atomic.Pointer[node.Unfinished] // consultations and verdicts left to the successor
+	node       atomic.Pointer[node.Node]         // nil while the node is not running
+	archive    atomic.Pointer[node.Archive]      // nil while no archive is running
+	ended      atomic.Bool                       // the node will not run again
+	problem    atomic.Pointer[string]            // why the last start or run failed, or nil
+	unfinished atomic.Pointer[filing.Unfinished] // consultations and verdicts left to the successor
 
 	fromBackup, voteAnyway bool      // cleared by the first start
 	readySince             time.Time // when group.watch first saw the accord ready to become active

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"truceline/node"
+	"truceline/node/judging"
+	"truceline/node/member"
 	"truceline/treaty"
 )
 
@@ -21,7 +23,7 @@ var errReopen = errors.New("the nodes are being reopened")
 // runs. The exception is `pending`, which only the goroutine of Run uses.
 type process struct {
 	Config
-	id       node.Instance
+	id       member.Instance
 	pending  *change                 // the change whose new active node has not opened yet, or nil
 	failures map[treaty.Hash]failure // changes that were rolled back, by successor
 }
@@ -29,7 +31,7 @@ type process struct {
 // Run runs the nodes of all accords in the folder until ctx ends or the active node stops. It returns after all nodes
 // are closed.
 func Run(ctx context.Context, cfg Config) error {
-	p := &process{Config: cfg, id: node.NewInstance(), failures: map[treaty.Hash]failure{}}
+	p := &process{Config: cfg, id: member.NewInstance(), failures: map[treaty.Hash]failure{}}
 	for {
 		err := p.loadAndRun(ctx)
 		p.FromBackup, p.VoteAnyway = false, false
@@ -134,7 +136,7 @@ func (g *group) supervise(in *instance, cfg node.Config, serve func(*node.Node) 
 
 // handover returns the governments' decision to replace the accord of the given instance. It returns nil unless the
 // link file of a successor contains such a decision.
-func (g *group) handover(in *instance) *node.HandedOver {
+func (g *group) handover(in *instance) *judging.HandedOver {
 	for _, next := range g.instances {
 		if next.Handover == nil || !next.follows(in) {
 			continue
@@ -144,7 +146,7 @@ func (g *group) handover(in *instance) *node.HandedOver {
 			next.log.Error("the link to this accord is invalid: join the accord again with the right link",
 				slog.Any("error", err))
 		} else if h != nil {
-			return &node.HandedOver{Handover: *h, From: next.Net.Accord.Founded}
+			return &judging.HandedOver{Handover: *h, From: next.Net.Accord.Founded}
 		}
 	}
 	return nil

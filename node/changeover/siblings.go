@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"truceline/node"
+	"truceline/node/filing"
+	"truceline/node/judging"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
@@ -53,7 +55,6 @@ func (s *siblings) Accords() []node.AccordNode {
 	return all
 }
 
-// IncompleteCopies is an optional method of node.Siblings.
 func (s *siblings) IncompleteCopies() []node.IncompleteCopy {
 	return s.group.history.IncompleteCopies()
 }
@@ -92,7 +93,7 @@ func (s *siblings) ClosedUntil() treaty.Time {
 	return earliest
 }
 
-func (s *siblings) Notices(accord treaty.Hash, change treaty.Time) *node.Beside {
+func (s *siblings) Notices(accord treaty.Hash, change treaty.Time) *judging.Beside {
 	for _, in := range s.adjacent {
 		if n := in.node.Load(); n != nil && in.Net.Digest == accord {
 			return n.TellBeside(change)
@@ -115,9 +116,9 @@ func (s *siblings) RawLog() *rawlog.Log {
 	return nil
 }
 
-func (s *siblings) SetUnfinished(u *node.Unfinished) { s.self.unfinished.Store(u) }
+func (s *siblings) SetUnfinished(u *filing.Unfinished) { s.self.unfinished.Store(u) }
 
-func (s *siblings) Unfinished() *node.Unfinished {
+func (s *siblings) Unfinished() *filing.Unfinished {
 	if s.predecessor == nil {
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 
 	"truceline/consensus/raftnet"
 	"truceline/node"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
@@ -35,7 +36,7 @@ func reframe(frame []byte, m *raftnet.Message) [][]byte {
 }
 
 // leads reports whether the node's status names this nation as the Raft leader.
-func (b *base) leads(st node.Status) bool { return st.Network.Node.Leader == string(b.Nation) }
+func (b *base) leads(st status.Status) bool { return st.Network.Node.Leader == string(b.Nation) }
 
 // rewriter replaces the data of Raft entries. It remembers each replacement, so that a resent entry is changed
 // identically.

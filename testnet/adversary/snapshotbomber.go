@@ -9,6 +9,7 @@ import (
 
 	"truceline/consensus/raftnet"
 	"truceline/node"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
@@ -52,7 +53,7 @@ func (s *SnapshotBomber) Run(ctx context.Context, h node.AdversaryAPI) error {
 }
 
 // bomb returns a snapshot frame of the given kind, or nil if that kind needs a certificate and there is none yet.
-func (s *SnapshotBomber) bomb(st node.Status, cert *treaty.Certificate, kind int) []byte {
+func (s *SnapshotBomber) bomb(st status.Status, cert *treaty.Certificate, kind int) []byte {
 	m := &raftnet.Message{
 		Kind: raftnet.Snapshot, From: string(s.Nation), Term: st.Term, Index: st.Index + 1000, IndexTerm: st.Term,
 		Config: raftnet.RosterBytes(s.Net), Data: s.noise(1000),

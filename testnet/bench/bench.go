@@ -102,7 +102,7 @@ func runNations(ctx context.Context, cfg Config, n int, each func(Point)) (err e
 		return err
 	}
 	for _, k := range nodes { // wait until every node can get a record finalized
-		if _, err := k.SubmitFinal(ctx, remark(cfg.RecordBytes, 0)); err != nil {
+		if _, err := k.Member().SubmitFinal(ctx, remark(cfg.RecordBytes, 0)); err != nil {
 			return err
 		}
 	}
@@ -138,7 +138,7 @@ func measure(ctx context.Context, cfg Config, nodes []*node.Node, c int) (Point,
 			at := nodes[i%len(nodes)]
 			for k := uint64(1); ctx.Err() == nil; k++ {
 				begin := time.Now()
-				if _, err := at.SubmitFinal(ctx, remark(cfg.RecordBytes, k)); err != nil {
+				if _, err := at.Member().SubmitFinal(ctx, remark(cfg.RecordBytes, k)); err != nil {
 					if ctx.Err() == nil {
 						failed.Store(&err)
 						cancel()
@@ -201,7 +201,7 @@ func foundNetwork(dir string, nations int) (*testnet.Testnet, error) {
 }
 
 // start starts all nodes, and returns a function that waits for them to end. If a node fails, or merely asks to be
-// reopened (node.ErrAgain), `stop` is called, because figures from a network with a missing signer would be invalid.
+// reopened (member.ErrAgain), `stop` is called, because figures from a network with a missing signer would be invalid.
 func start(
 	ctx context.Context, cfg Config, made *testnet.Testnet, stop context.CancelCauseFunc,
 ) (nodes []*node.Node, wait func(), err error) {

@@ -43,7 +43,7 @@ func TestChangeover(t *testing.T) {
 			if changed := d.computers[k].activeWorld() == next.World; changed != (i != unlucky) {
 				t.Errorf("%s has changed over: %v", k, changed)
 			}
-			notices := next.seats[i].up().Notices()
+			notices := next.seats[i].up().Filer().Notices()
 			if len(notices) != 1 || notices[0].Accord != old.Net.Digest {
 				t.Errorf("%s knows these notices under the successor: %v", k, notices)
 			}

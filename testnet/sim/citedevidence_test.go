@@ -13,6 +13,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node"
+	"truceline/node/inspect"
 	citedevidence "truceline/node/kept"
 	"truceline/node/observe/view"
 	"truceline/sensorio/ndjson"
@@ -114,11 +115,11 @@ func whyNamesOldVerdicts(t *testing.T, n *node.Node) {
 	v := list.Verdicts[0]
 	lat, lon := v.Verdict.Position.Degrees()
 	near := view.Near{Lat: lat, Lon: lon, Km: 1}
-	why := must(n.Why(v.Verdict.Time, near))
-	if !why.Expired || !slices.ContainsFunc(why.Verdicts, func(x node.WhyVerdict) bool { return x.ID == v.ID }) {
+	why := must(n.Inspector().Why(t.Context(), v.Verdict.Time, near))
+	if !why.Expired || !slices.ContainsFunc(why.Verdicts, func(x inspect.WhyVerdict) bool { return x.ID == v.ID }) {
 		t.Errorf("why omits the verdict %s: %+v", v.ID.Short(), why)
 	}
-	if why := must(n.Why(v.Verdict.Time.Add(-time.Hour), near)); !why.Expired || len(why.Verdicts) > 0 {
+	if why := must(n.Inspector().Why(t.Context(), v.Verdict.Time.Add(-time.Hour), near)); !why.Expired || len(why.Verdicts) > 0 {
 		t.Errorf("an hour before the act, why answers %+v", why)
 	}
 }

@@ -178,7 +178,7 @@ func (c *claimant) wait(ctx context.Context, k int, want func(attribution.Eviden
 	return found
 }
 
-func status(e attribution.Evidence) bool { return e.Detection.Status != nil }
+func isStatus(e attribution.Evidence) bool { return e.Detection.Status != nil }
 
 // heard returns a filter for the acoustic arrivals within half a minute after t.
 func heard(t treaty.Time) func(attribution.Evidence) bool {

@@ -16,6 +16,7 @@ import (
 
 	"truceline/node"
 	"truceline/node/changeover"
+	"truceline/node/member"
 	"truceline/treaty"
 )
 
@@ -283,7 +284,7 @@ func (p *part) Serve(ctx context.Context, n, _ *node.Node) error {
 	// When a node is closed in order to be reopened, Run returns the cause of ctx's cancellation, which is not a
 	// failure. Compare the error texts, because errors.Is would also match a real error that is joined to that cause.
 	reopening := fmt.Sprintf("%s stopped: %v", s.nation, context.Cause(ctx))
-	if err != nil && err.Error() != reopening && !s.lostPower() && (!s.newDisk || !errors.Is(err, node.ErrAgain)) {
+	if err != nil && err.Error() != reopening && !s.lostPower() && (!s.newDisk || !errors.Is(err, member.ErrAgain)) {
 		p.world.t.Errorf("%s: %v", s.nation, err)
 	}
 	return err

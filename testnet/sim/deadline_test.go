@@ -22,7 +22,7 @@ func TestDeadlinesOnQuietNetwork(t *testing.T) {
 		w.StartAll()
 		w.Ready()
 		for i := range w.Net.F + 1 {
-			if _, err := w.seats[i].node.Submit(t.Context(), &treaty.Request{Party: "A", Text: "Guns."}); err != nil {
+			if _, err := w.seats[i].node.Member().Submit(t.Context(), &treaty.Request{Party: "A", Text: "Guns."}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -75,7 +75,7 @@ func TestIncidentsExpireOnQuietNetwork(t *testing.T) {
 				Time: w.now(), Class: treaty.ClassUndetermined,
 				Cites: treaty.NewCites([]treaty.Ref{{Seal: seal, Index: i}}),
 			}
-			if _, err := w.seats[0].node.SubmitFinal(t.Context(), in); err != nil {
+			if _, err := w.seats[0].node.Member().SubmitFinal(t.Context(), in); err != nil {
 				t.Fatal(err)
 			}
 			deadlines = append(deadlines, w.now().Add(w.Net.Accord.Policy.Deadline()))

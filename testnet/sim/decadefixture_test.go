@@ -10,6 +10,7 @@ import (
 	"truceline/node"
 	"truceline/node/alert"
 	"truceline/node/observe/view"
+	"truceline/node/status"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -135,7 +136,7 @@ func (a *accord) conditions(i int) []alert.Condition {
 		return nil
 	}
 	s := n.Status()
-	return node.Conditions(&s, s.Now)
+	return status.Conditions(&s, s.Now)
 }
 
 func (a *accord) consultations() []view.Consultation {

@@ -11,6 +11,7 @@ import (
 
 	"truceline/internal/sleep"
 	"truceline/node"
+	"truceline/node/status"
 	"truceline/sensorio"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
@@ -29,11 +30,11 @@ func (h *rehearsal) exposeToDefects(cfg *node.Config) {
 		return h.plot.Start.Std().Add(otherwiseIn)
 	}
 	cfg.KeysPresent = func() bool { return !has(plot.DeletedKeys) }
-	cfg.Backups = func() node.BackupStatus {
-		return node.BackupStatus{Last: dueAt(plot.MissedBackup, day/2).Add(-day - 3*time.Hour), Interval: day}
+	cfg.Backups = func() status.Backup {
+		return status.Backup{Last: dueAt(plot.MissedBackup, day/2).Add(-day - 3*time.Hour), Interval: day}
 	}
-	cfg.Certificates = func() []node.CertificateStatus {
-		return []node.CertificateStatus{
+	cfg.Certificates = func() []status.Certificate {
+		return []status.Certificate{
 			{Use: "operator_tls.cert", Subject: "node", NotAfter: dueAt(plot.ExpiredCertificate, 90*day), Vital: true},
 		}
 	}

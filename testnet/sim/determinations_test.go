@@ -11,9 +11,9 @@ import (
 	"time"
 
 	api "truceline/internal/inquiryapi"
-	"truceline/node"
 	"truceline/node/alert"
 	"truceline/node/observe/view"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
@@ -132,7 +132,7 @@ func outlastLapsedVotes(w *World, breach *api.Verdict) {
 	early.refuses(2, "/determinations", stale, "now concerns verdict "+confirmed.ID.Short())
 	hasAlarm := func(i int) bool {
 		s := w.seats[i].up().Status()
-		return slices.ContainsFunc(node.Conditions(&s, s.Now),
+		return slices.ContainsFunc(status.Conditions(&s, s.Now),
 			func(c alert.Condition) bool { return c.Kind == alert.VoteLapsed })
 	}
 	w.Wait("the alarm", time.Minute, func() bool { return hasAlarm(0) && hasAlarm(1) && !hasAlarm(2) })

@@ -199,7 +199,7 @@ func (e *escalationRun) fire(alongKm float64) {
 func (e *escalationRun) submit(i int, b treaty.Body) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	if _, err := e.seats[i].node.Submit(ctx, b); err != nil {
+	if _, err := e.seats[i].node.Member().Submit(ctx, b); err != nil {
 		e.t.Errorf("%s: %v", e.seats[i].nation, err)
 	}
 }

@@ -84,7 +84,7 @@ func (w *World) settled(due map[treaty.Nation]uint64) bool {
 // allFinal reports whether all the given records are FINAL at a nation's node.
 func allFinal(s *seat, ids []treaty.Hash) bool {
 	for _, id := range ids {
-		if !s.node.IsFinal(id) {
+		if !s.node.Member().IsFinal(id) {
 			return false
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"truceline/internal/fsck"
-	"truceline/node"
+	"truceline/node/backup"
 	"truceline/treaty"
 )
 
@@ -26,7 +26,7 @@ func (w *World) fsckAll() {
 // unexcusedDamage returns what fsck finds on a nation's disk. It leaves out an exhibit whose only copy was on a disk
 // that has been replaced, because only its officer can restore that (docs/operators/recovery.md).
 func (w *World) unexcusedDamage(s *seat) ([]fsck.Finding, error) {
-	report, err := node.Fsck(node.FsckConfig{
+	report, err := backup.Fsck(backup.FsckConfig{
 		Dir: "/data", FS: s.disk.mem, Net: w.Net, Nation: s.nation, Log: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

@@ -18,13 +18,14 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"truceline/internal/fullset"
-	"truceline/node"
+	"truceline/node/backup"
+	"truceline/node/member"
 )
 
-// fsck runs node.Fsck on fs as the disk of seat i. The node must be down.
-func (w *World) fsck(i int, fs vfs.FS, repair bool) *node.FsckReport {
+// fsck runs backup.Fsck on fs as the disk of seat i. The node must be down.
+func (w *World) fsck(i int, fs vfs.FS, repair bool) *member.FsckReport {
 	w.t.Helper()
-	r, err := node.Fsck(node.FsckConfig{
+	r, err := backup.Fsck(backup.FsckConfig{
 		Dir: "/data", FS: fs, Net: w.Net, Nation: w.seats[i].nation, Repair: repair,
 		Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
 	})
@@ -35,7 +36,7 @@ func (w *World) fsck(i int, fs vfs.FS, repair bool) *node.FsckReport {
 }
 
 // rows formats each finding of a report as one line.
-func rows(r *node.FsckReport) (lines []string) {
+func rows(r *member.FsckReport) (lines []string) {
 	for _, f := range r.Findings {
 		lines = append(lines, fmt.Sprintf("%s | %s | %s | %s", f.Store, f.Key, f.Wrong, f.Repair))
 	}

@@ -8,6 +8,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node"
+	"truceline/node/judging"
 	"truceline/treaty"
 )
 
@@ -21,17 +22,17 @@ func TestHandover(t *testing.T) {
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		c := undecided(t, seed, nil)
 		c.old.Settle(time.Minute)
-		last := &node.HandedOver{Handover: treaty.Handover{Accord: c.new.Net.Digest}, From: c.at}
+		last := &judging.HandedOver{Handover: treaty.Handover{Accord: c.new.Net.Digest}, From: c.at}
 		if code, b := c.old.get(0, "/v1/checkpoint"); code != 200 || json.Unmarshal(b, &last.Handover) != nil {
 			t.Fatalf("checkpoint: %d %s", code, b)
 		}
 		late := c.old.wideNotice(treaty.ExceptExercise, "A", c.at, c.at.Add(time.Hour))
 		for _, s := range c.old.seats[:2] {
-			r, err := s.node.FileNotice(t.Context(), late)
+			r, err := s.node.Filer().Notice(t.Context(), late)
 			if err != nil {
 				t.Fatal(err)
 			}
-			c.old.acknowledge(s, s.node, r.ID)
+			c.old.acknowledge(s, s.node, r.Record.ID)
 		}
 		c.old.Settle(time.Minute)
 		c.old.Stop(0, 1, 2, 3)

@@ -31,7 +31,7 @@ func TestSmotheredShot(t *testing.T) {
 		id := c.propose(ctx, treaty.Hash{}, first...)
 		for range 3 { // an amendment has no effect before the first verdict, so repeat it
 			sleep.For(ctx, 1500*time.Millisecond)
-			c.propose(ctx, id, append(first, c.wait(ctx, 12, status)[:12]...)...)
+			c.propose(ctx, id, append(first, c.wait(ctx, 12, isStatus)[:12]...)...)
 		}
 	}, playAndCheck)
 }
@@ -61,7 +61,7 @@ func TestCrammedIncident(t *testing.T) {
 func TestHijackedShot(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	runClaimant(t, func(ctx context.Context, c *claimant) {
-		nothing := c.wait(ctx, 1, status)[:1]
+		nothing := c.wait(ctx, 1, isStatus)[:1]
 		id := c.propose(ctx, treaty.Hash{}, nothing...)
 		c.propose(ctx, id, append(nothing, c.wait(ctx, 3, heard(c.shot))...)...)
 	}, playAndCheck)

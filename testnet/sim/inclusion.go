@@ -96,7 +96,7 @@ func (w *World) watchInclusion() (finish func() (time.Duration, error)) {
 		return slices.DeleteFunc(pending, func(a acknowledged) bool {
 			done[a.id] = !slices.ContainsFunc(w.honest(), func(i int) bool {
 				n := w.seats[i].up()
-				return n == nil || !n.IsFinal(a.id)
+				return n == nil || !n.Member().IsFinal(a.id)
 			})
 			return done[a.id]
 		})

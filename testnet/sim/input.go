@@ -52,7 +52,7 @@ func (w *World) Submit(i int, text string) treaty.Hash {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	r, err := n.Submit(ctx, &treaty.Remark{Text: text})
+	r, err := n.Member().Submit(ctx, &treaty.Remark{Text: text})
 	if err != nil {
 		if s.up() == n {
 			w.t.Errorf("submit at %s: %v", s.nation, err)
@@ -74,7 +74,7 @@ func (w *World) SubmitFinal(i int, text string, limit time.Duration) time.Durati
 	defer cancel()
 	began := time.Now()
 	n := s.up()
-	r, err := n.SubmitFinal(ctx, &treaty.Remark{Text: text})
+	r, err := n.Member().SubmitFinal(ctx, &treaty.Remark{Text: text})
 	if err != nil {
 		w.dump()
 		w.t.Fatalf("%s: %v", s.nation, err)
@@ -98,7 +98,7 @@ func (w *World) Chatter(d time.Duration) (stop func()) {
 				continue
 			}
 			ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
-			if r, err := n.Submit(ctx, &treaty.Remark{Text: "chatter"}); err == nil {
+			if r, err := n.Member().Submit(ctx, &treaty.Remark{Text: "chatter"}); err == nil {
 				w.acknowledge(s, n, r.ID)
 			}
 			cancel()
@@ -238,11 +238,7 @@ func (w *World) post(s *seat, lines []byte) bool {
 
 // operate sends a POST request to the operator's listener of a nation's node, as if from localhost.
 func (w *World) operate(s *seat, n *node.Node, path, media string, body []byte) (code int, answer []byte) {
-	h, err := n.Operator()
-	if err != nil {
-		w.t.Errorf("%s: %v", s.nation, err)
-		return 0, nil
-	}
+	h := n.Operator()
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	req := httptest.NewRequestWithContext(ctx, http.MethodPost, "http://localhost"+path, bytes.NewReader(body))

@@ -47,10 +47,7 @@ func (w *World) mustPost(i int, path string, body, into any) {
 
 // readOperator decodes the response to a GET request on a nation's operator API, and reports whether that succeeded.
 func (w *World) readOperator(i int, path string, into any) bool {
-	operator, err := w.seats[i].up().Operator()
-	if err != nil {
-		return false
-	}
+	operator := w.seats[i].up().Operator()
 	code, answer := ask(operator, "http://localhost"+path)
 	return code == http.StatusOK && json.Unmarshal(answer, into) == nil
 }

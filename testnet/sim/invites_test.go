@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/node"
+	"truceline/node/operator"
 	"truceline/treaty"
 )
 
@@ -20,10 +20,7 @@ import (
 // v.
 func (w *World) operator(i int, method, path string, form url.Values, body, v any) {
 	w.t.Helper()
-	h, err := w.seats[i].node.Operator()
-	if err != nil {
-		w.t.Fatal(err)
-	}
+	h := w.seats[i].node.Operator()
 	content, kind := strings.NewReader(form.Encode()), "application/x-www-form-urlencoded"
 	if body != nil {
 		b, err := json.Marshal(body)
@@ -85,7 +82,7 @@ func TestUninvited(t *testing.T) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
-		var anna, other node.InviteMade
+		var anna, other operator.InviteMade
 		w.operator(1, http.MethodPost, "/v1/invites", nil, map[string]string{"name": "Anna Lindqvist"}, &anna)
 		w.operator(1, http.MethodPost, "/v1/invites", nil, map[string]string{"name": "patrol 7"}, &other)
 		at := time.Now().UTC().Add(-time.Minute)
@@ -100,7 +97,7 @@ func TestUninvited(t *testing.T) {
 		seal := w.sealOfOne(1)
 		w.Start(1)
 		w.Settle(time.Minute)
-		r, err := w.seats[0].node.SubmitFinal(t.Context(), &treaty.Incident{
+		r, err := w.seats[0].node.Member().SubmitFinal(t.Context(), &treaty.Incident{
 			Time: treaty.TimeOf(at), Position: line, Class: treaty.ClassExplosion,
 			Cites: treaty.NewCites([]treaty.Ref{{Seal: seal}}),
 		})
@@ -109,7 +106,7 @@ func TestUninvited(t *testing.T) {
 		}
 		w.acknowledge(w.seats[0], w.seats[0].node, r.ID)
 		time.Sleep(10 * time.Minute)
-		var ended, unused node.InviteEnded
+		var ended, unused operator.InviteEnded
 		w.operator(1, http.MethodDelete, "/v1/invites/Anna%20Lindqvist", nil, nil, &ended)
 		w.operator(1, http.MethodDelete, "/v1/invites/patrol%207", nil, nil, &unused)
 		if len(ended.Verdicts) != 1 || ended.Verdicts[0].Detections != 1 || len(unused.Verdicts) != 0 {

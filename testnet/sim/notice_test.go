@@ -13,12 +13,12 @@ import (
 func (w *World) fileNotice(kind treaty.ExceptionKind, from treaty.Time, is ...int) {
 	w.t.Helper()
 	for _, i := range is {
-		r, err := w.seats[i].node.FileNotice(w.t.Context(), w.wideNotice(kind, "B", from, from.Add(10*time.Minute)))
+		r, err := w.seats[i].node.Filer().Notice(w.t.Context(), w.wideNotice(kind, "B", from, from.Add(10*time.Minute)))
 		if err != nil {
 			w.t.Errorf("%s files a notice: %v", w.seats[i].nation, err)
 			continue
 		}
-		w.acknowledge(w.seats[i], w.seats[i].node, r.ID)
+		w.acknowledge(w.seats[i], w.seats[i].node, r.Record.ID)
 	}
 }
 
@@ -77,7 +77,7 @@ func TestNotices(t *testing.T) {
 						if excepted && len(v.Notices) != 1 {
 							t.Errorf("%s shows notices %v", w.seats[i].nation, v.Notices)
 						}
-						f, err := w.seats[i].node.CaseFile(v.Verdict.Incident)
+						f, err := w.seats[i].node.Inspector().CaseFile(v.Verdict.Incident)
 						if err != nil || len(f.Notices) != 1 || len(f.Notices[0].Filed) != len(c.before)+len(c.after) ||
 							(f.Notices[0].Since != 0) != (len(f.Notices[0].Filed) > w.Net.F) {
 							t.Errorf("%s: case file: %v, notices %v", w.seats[i].nation, err, f.Notices)

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/node"
 	"truceline/node/alert"
+	"truceline/node/status"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -105,7 +105,7 @@ func TestShiftingPartitionKeepsAlarm(t *testing.T) {
 		w.Ready()
 		n := w.seats[0].node
 		alarmed := func() bool {
-			return slices.ContainsFunc(node.Conditions(new(n.Status()), time.Now()), func(c alert.Condition) bool {
+			return slices.ContainsFunc(status.Conditions(new(n.Status()), time.Now()), func(c alert.Condition) bool {
 				return c.Kind == alert.NoQuorum
 			})
 		}

@@ -9,7 +9,7 @@ import (
 
 	"truceline/attribution/ground"
 	"truceline/internal/fullset"
-	"truceline/node"
+	"truceline/node/operator"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -27,7 +27,7 @@ func TestPatrolsReportAHowitzer(t *testing.T) {
 		w.Ready()
 		gun := ground.Shifted(w.Net.Accord.Lines[0].Vertices[1], 0, 2000, 0)
 		report := func(nation int, ago time.Duration, east, north float64, direction string) {
-			var link node.InviteMade
+			var link operator.InviteMade
 			w.operator(nation, http.MethodPost, "/v1/invites", nil, map[string]string{"name": "patrol"}, &link)
 			at, post := time.Now().UTC().Add(-ago), ground.Shifted(gun, east, north, 0)
 			w.operator(nation, http.MethodPost, link.Path, url.Values{

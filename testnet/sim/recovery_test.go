@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/node"
+	"truceline/node/member"
 	"truceline/sensorio"
 	"truceline/testnet/adversary"
 	"truceline/treaty"
@@ -36,13 +37,13 @@ func (w *World) restore(i int, disk *vfs.MemFS) {
 	w.seats[i].disk = w.disk(w.seats[i], disk.CrashClone(vfs.CrashCloneCfg{}))
 }
 
-// awaitReopen waits until a node stops with node.ErrAgain, as it does to enter or leave backup mode, and restarts it.
+// awaitReopen waits until a node stops with member.ErrAgain, as it does to enter or leave backup mode, and restarts it.
 func (w *World) awaitReopen(i int, limit time.Duration) {
 	w.t.Helper()
 	s := w.seats[i]
 	select {
 	case err := <-s.done:
-		if !errors.Is(err, node.ErrAgain) {
+		if !errors.Is(err, member.ErrAgain) {
 			w.dump()
 			w.t.Fatalf("%s: %v", s.nation, err)
 		}
@@ -230,7 +231,7 @@ func TestDiskCloners(t *testing.T) {
 		for k := range 10 {
 			time.Sleep(time.Duration(w.rng.Int64N(int64(8 * time.Second))))
 			for _, of := range []*node.Node{n, w.seats[3].node} { // a node that has seen the other's record refuses
-				_, _ = of.Submit(t.Context(), &treaty.Remark{Text: fmt.Sprint(k, rand.Text())})
+				_, _ = of.Member().Submit(t.Context(), &treaty.Remark{Text: fmt.Sprint(k, rand.Text())})
 			}
 			w.SubmitFinal(k%3, fmt.Sprintf("the others go on %d", k), time.Minute)
 		}
@@ -262,7 +263,7 @@ func TestCopiedDisk(t *testing.T) {
 		defer cancel()
 		select {
 		case err := <-done:
-			if !errors.Is(err, node.ErrElsewhere) && !errors.Is(err, node.ErrAgain) {
+			if !errors.Is(err, member.ErrElsewhere) && !errors.Is(err, member.ErrAgain) {
 				t.Errorf("the copy stopped with %v", err)
 			}
 			t.Logf("the copy stopped: %v", err)

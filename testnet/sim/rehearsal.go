@@ -16,7 +16,9 @@ import (
 
 	"truceline/internal/sleep"
 	"truceline/node"
+	officers "truceline/node/access"
 	"truceline/node/alert"
+	"truceline/node/operator"
 	"truceline/sensorio"
 	"truceline/testnet/adversary"
 	"truceline/testnet/sim/internal/access"
@@ -78,8 +80,8 @@ type rehearsal struct {
 	tools    *access.Tools
 	people   *people.People
 	checker  *promise.Checker
-	stores   map[treaty.Nation]*node.Access // each machine's officers and audit log
-	networks []*accord                      // the networks of all accords that have been opened
+	stores   map[treaty.Nation]*officers.Store // each machine's officers and audit log
+	networks []*accord                         // the networks of all accords that have been opened
 	brokers  map[treaty.Nation]broker
 	agenda   *agenda
 	clockSet map[treaty.Nation]time.Duration // the present offset of each nation's clock
@@ -166,7 +168,7 @@ func (r *Run) newRehearsalFor(t *testing.T) *rehearsal {
 	h.tools = &access.Tools{
 		Truceline: r.Truceline, Verifier: r.Verifier, Net: access.NewNetwork(), Sites: map[treaty.Nation]*access.Site{},
 	}
-	h.stores, h.clocks = map[treaty.Nation]*node.Access{}, map[treaty.Nation][]*sensorio.Clock{}
+	h.stores, h.clocks = map[treaty.Nation]*officers.Store{}, map[treaty.Nation][]*sensorio.Clock{}
 	h.brokers = map[treaty.Nation]broker{}
 	for _, k := range r.plot.HasBroker {
 		h.brokers[k] = make(broker)
@@ -176,7 +178,7 @@ func (r *Run) newRehearsalFor(t *testing.T) *rehearsal {
 	for i, k := range r.plot.Nations {
 		host := fmt.Sprintf("127.255.0.%d", i+1)
 		site := &access.Site{Nation: k, Public: host + ":8701", Operator: host + ":8702", Dir: t.TempDir()}
-		if site.Token, err = node.MakeOperatorToken(site.Dir); err != nil {
+		if site.Token, err = operator.EnsureToken(site.Dir); err != nil {
 			t.Fatal(err)
 		}
 		if h.stores[k], err = appoint(site); err != nil {

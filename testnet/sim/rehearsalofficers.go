@@ -12,18 +12,19 @@ import (
 	"filippo.io/age"
 
 	"truceline/internal/durable"
-	"truceline/node"
+	officers "truceline/node/access"
+	"truceline/node/operator"
 	"truceline/testnet/sim/internal/access"
 )
 
 // appoint creates a machine's duty officer and analyst, and stores their tokens. The simulated people act as the duty
 // officer.
-func appoint(site *access.Site) (*node.Access, error) {
-	store, err := node.OpenAccess(site.Dir)
+func appoint(site *access.Site) (*officers.Store, error) {
+	store, err := officers.Open(site.Dir)
 	if err != nil {
 		return nil, err
 	}
-	for _, o := range []node.NewOfficer{
+	for _, o := range []operator.NewOfficer{
 		{Name: access.DutyOfficer, Role: "duty-officer"}, {Name: "analyst", Role: "read"},
 	} {
 		added, err := o.AddTo(store.Officers)
@@ -31,7 +32,7 @@ func appoint(site *access.Site) (*node.Access, error) {
 		if err := errors.Join(err, os.Mkdir(dir, 0o700)); err != nil {
 			return nil, err
 		}
-		if err := os.WriteFile(filepath.Join(dir, node.OperatorTokenFile), []byte(added.Token), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, operator.TokenFile), []byte(added.Token), 0o600); err != nil {
 			return nil, err
 		}
 	}
@@ -52,7 +53,7 @@ func (h *rehearsal) checkOfficers(ctx context.Context, site *access.Site) error 
 	if act(access.DutyOfficer) == nil || act("analyst") == nil {
 		return errors.New("a revoked officer or a reader has acted")
 	}
-	var log node.AuditExtract
+	var log officers.Extract
 	if err := run(site.Dir, &log, "node", "audit", "--refused"); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node"
+	"truceline/node/member"
 	"truceline/treaty"
 )
 
@@ -18,7 +19,7 @@ func TestTurnsHideNoShot(t *testing.T) {
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
 		start := func(i int) {
-			w.seats[i].nextConfig = func(cfg *node.Config) { cfg.Instance = node.Instance{1, byte(i)} }
+			w.seats[i].nextConfig = func(cfg *node.Config) { cfg.Instance = member.Instance{1, byte(i)} }
 			w.Start(i)
 		}
 		for i := range w.seats {

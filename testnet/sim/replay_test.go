@@ -108,11 +108,11 @@ flights:
 		rifle := night.Truth[slices.IndexFunc(night.Truth, func(e feed.Event) bool { return e.ID == "rifle" })]
 		lat, lon := rifle.Position.Degrees()
 		n := w.seats[0].node
-		why := must(n.Why(rifle.Time, view.Near{Lat: lat, Lon: lon, Km: 0.3}))
+		why := must(n.Inspector().Why(t.Context(), rifle.Time, view.Near{Lat: lat, Lon: lon, Km: 0.3}))
 		if len(why.Events) != 1 {
 			t.Fatalf("why finds %+v", why.Events)
 		}
-		got, signed := why.Events[0], must(n.CaseFile(why.Events[0].Incident)).Own
+		got, signed := why.Events[0], must(n.Inspector().CaseFile(why.Events[0].Incident)).Own
 		if got.Finding != signed.Finding || !slices.Equal(got.Reasons, signed.Reasons) || !slices.Contains(got.Reasons, treaty.ReasonAirDefence) {
 			t.Errorf("why says %s %v, and the nation has signed %s %v", got.Finding, got.Reasons, signed.Finding, signed.Reasons)
 		}

@@ -12,9 +12,12 @@ import (
 	"net/http/httptest"
 	"strings"
 
-	"truceline/node"
+	"truceline/node/casefile"
+	"truceline/node/inspect"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
+	"truceline/node/operator"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
@@ -61,8 +64,8 @@ func (w *World) checkRoutes(i int) {
 		public["/v1/complete"] = asJSON[view.Complete]
 	}
 	operator := map[string]decoder{
-		"/v1/status": asJSON[node.Status], "/v1/notices": asJSON[[]node.NoticeItem],
-		"/v1/review": asJSON[[]node.ReviewItem], "/v1/review/events": asJSON[node.ReviewQueue], "/review/": asPage,
+		"/v1/status": asJSON[status.Status], "/v1/notices": asJSON[[]casefile.Notice],
+		"/v1/review": asJSON[[]inspect.ReviewItem], "/v1/review/events": asJSON[operator.ReviewQueue], "/review/": asPage,
 	}
 	for _, entry := range w.entries(i) {
 		id := treaty.HashOf(entry).String()
@@ -75,7 +78,7 @@ func (w *World) checkRoutes(i int) {
 			public["/v1/misbehaviour/"+id] = asJSON[view.Misbehaviour]
 		case treaty.PeekType(entry) == treaty.TypeIncident:
 			public["/v1/incidents/"+id] = asJSON[view.Incident]
-			operator["/v1/incidents/"+id], operator["/review/"+id] = asJSON[node.Briefing], asPage
+			operator["/v1/incidents/"+id], operator["/review/"+id] = asJSON[inspect.Briefing], asPage
 		}
 	}
 	check := func(path string, decode decoder, code int, answer []byte) {
@@ -99,10 +102,7 @@ func (w *World) checkRoutes(i int) {
 			check(path, decode, code, answer)
 		}
 	}
-	handler, err := w.seats[i].node.Operator()
-	if err != nil {
-		w.t.Fatal(err)
-	}
+	handler := w.seats[i].node.Operator()
 	for path, decode := range operator {
 		request, answer := httptest.NewRequest(http.MethodGet, "http://localhost"+path, nil), httptest.NewRecorder()
 		request.RemoteAddr = "127.0.0.1:1"

@@ -104,7 +104,7 @@ func TestFaultyNationsDown(t *testing.T) {
 				before := w.seats[up[0]].node.Network().Node.CosignedSize
 				id := w.Submit(up[0], "too few are up")
 				time.Sleep(30 * time.Second)
-				if w.seats[up[0]].node.IsFinal(id) || w.seats[up[0]].node.Network().Node.CosignedSize < before {
+				if w.seats[up[0]].node.Member().IsFinal(id) || w.seats[up[0]].node.Network().Node.CosignedSize < before {
 					t.Errorf("n = %d: a record is FINAL with %d nations up; the quorum is %d", n, len(up), w.Net.Q)
 				}
 			}

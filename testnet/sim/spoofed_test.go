@@ -9,6 +9,7 @@ import (
 
 	"truceline/node"
 	"truceline/node/alert"
+	"truceline/node/status"
 	"truceline/sensorio/inventory"
 )
 
@@ -40,12 +41,12 @@ func TestSpoofedPosition(t *testing.T) {
 				`"time_source":"GNSS","lat":%s,"lon":37,"pose_sigma_m":2,"class":"OTHER","confidence":1,"trust":"channel",`+
 				`"status":{"system":"OK"}}`, c.mode, w.now(), c.lat))
 			synctest.Wait()
-			status := s.node.Status()
-			told := slices.ContainsFunc(node.Conditions(&status, time.Now()), func(k alert.Condition) bool {
+			state := s.node.Status()
+			told := slices.ContainsFunc(status.Conditions(&state, time.Now()), func(k alert.Condition) bool {
 				return k.Kind == alert.SensorsMoved
 			})
-			if told != c.refused || c.refused && status.Sensors.DeadLetters != 1 {
-				t.Errorf("start %d: alarm %v, %+v", i, told, status.Sensors)
+			if told != c.refused || c.refused && state.Sensors.DeadLetters != 1 {
+				t.Errorf("start %d: alarm %v, %+v", i, told, state.Sensors)
 			}
 			w.PowerCut(0)
 			time.Sleep(time.Hour)

@@ -139,11 +139,13 @@ func archiveOf(old, next *accord) (_ http.Handler, stop func()) {
 	}
 }
 
-// onlySuccessor implements the one method of node.Siblings that an archive uses.
+// onlySuccessor implements the methods of node.Siblings that an archive uses.
 type onlySuccessor struct {
 	node.Siblings
 	next *accord
 }
+
+func (onlySuccessor) IncompleteCopies() []node.IncompleteCopy { return nil }
 
 func (s onlySuccessor) Accords() []node.AccordNode {
 	return []node.AccordNode{{Accord: s.next.Net.Digest, Net: s.next.Net, Node: s.next.seats[0].up()}}

@@ -14,7 +14,9 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node"
+	"truceline/node/inspect"
 	"truceline/node/peer"
+	"truceline/node/status"
 	"truceline/testnet/adversary"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -90,8 +92,8 @@ func (s fewWitnesses) play(t *testing.T) {
 					found[r.Event.ID], longest = true, max(longest, w.now().Sub(max(whole, r.Event.Time)))
 				}
 			}
-			status := w.seats[reader].node.Status()
-			for _, c := range node.Conditions(&status, time.Now()) {
+			state := w.seats[reader].node.Status()
+			for _, c := range status.Conditions(&state, time.Now()) {
 				if k := string(c.Kind); !slices.Contains(alarms[k], c.About) {
 					alarms[k] = append(alarms[k], c.About)
 				}
@@ -357,11 +359,8 @@ func TestWitnessLateAlone(t *testing.T) {
 }
 
 // why returns a node's explanation of an event, from /v1/why.
-func (w *World) why(i int, e *feed.Event) (why node.Why) {
-	h, err := w.seats[i].node.Operator()
-	if err != nil {
-		w.t.Fatal(err)
-	}
+func (w *World) why(i int, e *feed.Event) (why inspect.Why) {
+	h := w.seats[i].node.Operator()
 	query := url.Values{
 		"at":   {e.Time.String()},
 		"near": {fmt.Sprintf("%f,%f,1", float64(e.Position.LatE7)/1e7, float64(e.Position.LonE7)/1e7)},

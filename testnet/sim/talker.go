@@ -33,7 +33,7 @@ func (w *World) checkTalkers(cast map[int]string) {
 	defer cancel()
 	for _, i := range honest[:w.Net.F+1] {
 		harm := &treaty.Remark{About: about, Text: "HARM killed=3 source=own-medics"}
-		if _, err := w.seats[i].node.SubmitFinal(ctx, harm); err != nil {
+		if _, err := w.seats[i].node.Member().SubmitFinal(ctx, harm); err != nil {
 			w.t.Fatalf("%s: %v", w.seats[i].nation, err)
 		}
 	}

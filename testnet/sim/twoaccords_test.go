@@ -8,6 +8,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node"
+	"truceline/node/judging"
 	"truceline/node/observe/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -26,7 +27,7 @@ type change struct {
 func newChange(t *testing.T, seed uint64, terms func(*treaty.Accord), alone ...int) *change {
 	c := undecided(t, seed, terms, alone...)
 	for i, s := range c.old.seats[:c.old.Net.Q] {
-		r, err := s.node.Submit(t.Context(), &treaty.Support{Accord: c.new.Net.Digest, From: c.at})
+		r, err := s.node.Member().Submit(t.Context(), &treaty.Support{Accord: c.new.Net.Digest, From: c.at})
 		if err != nil {
 			t.Fatalf("nation %d supports the successor: %v", i, err)
 		}
@@ -64,15 +65,21 @@ func join(w, beside *World, alone ...int) {
 		if slices.Contains(alone, i) {
 			continue
 		}
-		s.nextConfig = func(cfg *node.Config) {
-			cfg.Beside = func(_ treaty.Hash, at treaty.Time) *node.Beside {
-				if n := beside.seats[i].up(); n != nil {
-					return n.TellBeside(at)
-				}
-				return nil
-			}
-		}
+		s.nextConfig = func(cfg *node.Config) { cfg.Siblings = noticesOf{seat: beside.seats[i]} }
 	}
+}
+
+// noticesOf gives a node the notices of a seat in another network, and nothing else.
+type noticesOf struct {
+	node.NoSiblings
+	seat *seat
+}
+
+func (o noticesOf) Notices(_ treaty.Hash, at treaty.Time) *judging.Beside {
+	if n := o.seat.up(); n != nil {
+		return n.TellBeside(at)
+	}
+	return nil
 }
 
 // gun is a shot by one side. after is its time relative to the change of accord.
@@ -141,11 +148,11 @@ func TestExerciseOutlastsAccord(t *testing.T) {
 			t.Errorf("under the new accord: %v, want %v", got, want)
 		}
 		late := c.old.wideNotice(treaty.ExceptExercise, "A", c.at, c.at.Add(time.Hour))
-		if _, err := c.old.seats[0].node.FileNotice(t.Context(), late); err == nil {
+		if _, err := c.old.seats[0].node.Filer().Notice(t.Context(), late); err == nil {
 			t.Error("the old ledger accepts a notice that can no longer have an effect")
 		}
 		for _, v := range c.new.Verdicts(alone) {
-			f, err := c.new.seats[alone].node.CaseFile(v.Verdict.Incident)
+			f, err := c.new.seats[alone].node.Inspector().CaseFile(v.Verdict.Incident)
 			if err != nil {
 				t.Fatal(err)
 			}

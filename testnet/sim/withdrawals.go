@@ -45,7 +45,7 @@ func (w *World) withdraw(i int, v *view.Verdict) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	n := s.up()
-	r, err := n.Submit(ctx, &treaty.Remark{About: v.ID, Text: "It was a quarry.", Withdraws: v.Verdict})
+	r, err := n.Member().Submit(ctx, &treaty.Remark{About: v.ID, Text: "It was a quarry.", Withdraws: v.Verdict})
 	if err != nil {
 		w.t.Errorf("%s withdraws verdict %s: %v", s.nation, v.ID.Short(), err)
 		return

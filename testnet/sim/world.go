@@ -17,6 +17,7 @@ import (
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
 	"truceline/node"
+	"truceline/node/judging"
 	"truceline/node/judging/search"
 	"truceline/sensorio"
 	"truceline/testnet/feed"
@@ -70,7 +71,7 @@ type Options struct {
 	Timing raftnet.Timing
 	// SteadyPower gives the nodes disks that cannot lose power, and therefore do not copy a file at every sync.
 	SteadyPower bool
-	// LargeNetwork sets node.SharedWork.LargeNetwork.
+	// LargeNetwork sets judging.SharedWork.LargeNetwork.
 	LargeNetwork bool
 	// Fixture supplies the accord and all keys. If it is nil, New founds a network of Nations members.
 	Fixture *treatytest.Fixture
@@ -86,7 +87,7 @@ type World struct {
 	rng  *rand.Rand
 	wire *wire
 
-	shared node.SharedWork // all nodes see the same evidence, so each search runs only once
+	shared judging.SharedWork // all nodes see the same evidence, so each search runs only once
 
 	Net      *treaty.Network
 	Scenario *feed.Scenario

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/node"
+	"truceline/node/inspect"
 	"truceline/node/observe"
 	"truceline/testnet"
 	"truceline/testnet/feed"
@@ -103,7 +103,7 @@ func TestExample(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer res.Body.Close()
-	var why node.Why
+	var why inspect.Why
 	if err := json.NewDecoder(res.Body).Decode(&why); err != nil {
 		t.Fatal(err)
 	}

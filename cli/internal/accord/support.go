@@ -6,7 +6,8 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/filing"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
@@ -46,7 +47,7 @@ func accordSupport(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	var done node.Supported
+	var done filing.Supported
 	if err := cl.PostBytes(c.Context, "/v1/supports", "application/octet-stream", founding, &done); err != nil {
 		return err
 	}
@@ -60,7 +61,7 @@ func accordSupport(c *ucli.Context) error {
 		if len(done.Older) > 0 {
 			term.Note(c, "Must upgrade their nodes before it begins: %s\n", term.Join(done.Older))
 		}
-		var s node.Status
+		var s status.Status
 		if err := cl.Read(c.Context, "/v1/status", &s); err != nil {
 			return err
 		}

@@ -8,7 +8,8 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/filing"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
@@ -29,7 +30,7 @@ type takeover struct {
 func takeoverOf(before, a *treaty.Accord) *takeover {
 	t := &takeover{
 		From: a.Founded, DecideBy: a.Founded.Add(-before.SuccessorLead()), Quorum: treaty.Quorum(len(before.Members)),
-		LateUntil: node.UntilLate(a.Founded),
+		LateUntil: status.LateEvidenceDeadline(a.Founded),
 	}
 	t.TooLate = !before.Exercise && treaty.TimeOf(time.Now()) > t.DecideBy // an exercise may use a simulated clock
 	for _, m := range before.Members {
@@ -62,12 +63,12 @@ func (t *takeover) print(c *ucli.Context) {
 
 // printNextSteps prints what remains to be done after this nation has supported a successor. It counts this nation as a
 // supporter even if the status s does not show that yet.
-func printNextSteps(c *ucli.Context, s *node.Status, done *node.Supported, file string) {
-	own, joined := s.Network.Node.Nation, slices.ContainsFunc(s.Accords, func(a node.AccordStatus) bool {
+func printNextSteps(c *ucli.Context, s *status.Status, done *filing.Supported, file string) {
+	own, joined := s.Network.Node.Nation, slices.ContainsFunc(s.Accords, func(a status.Accord) bool {
 		return a.Accord == done.Accord
 	})
-	x := node.SuccessorStatus{}
-	if i := slices.IndexFunc(s.Successors, func(x node.SuccessorStatus) bool { return x.Accord == done.Accord }); i >= 0 {
+	x := status.Successor{}
+	if i := slices.IndexFunc(s.Successors, func(x status.Successor) bool { return x.Accord == done.Accord }); i >= 0 {
 		x = s.Successors[i]
 	}
 	var missing []treaty.Nation

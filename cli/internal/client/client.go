@@ -25,7 +25,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
 	"truceline/internal/sleep"
-	"truceline/node"
+	"truceline/node/operator"
 	"truceline/treaty"
 )
 
@@ -251,7 +251,7 @@ func (c *Client) Authenticate() error {
 		return term.BadInput(err)
 	}
 	if c.dir != "" {
-		token, err := node.ReadOperatorToken(nodedir.Machine(c.dir))
+		token, err := operator.ReadToken(nodedir.Machine(c.dir))
 		switch {
 		case err == nil:
 			c.authHeader.Set("Authorization", "Bearer "+token)

@@ -10,7 +10,7 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/inspect"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -104,7 +104,7 @@ func verdictsBeginning(c *ucli.Context, from string) (ids []treaty.Hash, earlier
 
 // WaitingFor returns the ids of the incidents and events that await the duty officer's review.
 func WaitingFor(c *ucli.Context, cl *Client) (ids []treaty.Hash, err error) {
-	var items []node.ReviewItem
+	var items []inspect.ReviewItem
 	if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
 		return nil, err
 	}

@@ -19,7 +19,7 @@ import (
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
-	"truceline/node"
+	"truceline/node/filing"
 	"truceline/treaty"
 )
 
@@ -200,7 +200,7 @@ func consultationFile(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	var done node.Delivered
+	var done filing.Delivered
 	if err := cl.PostBytes(c.Context, "/v1/answers", "application/octet-stream", raw, &done); err != nil {
 		return err
 	}

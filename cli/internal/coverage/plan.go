@@ -10,7 +10,7 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/node"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
@@ -40,7 +40,7 @@ func plan(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	var m node.CoverageMap
+	var m status.CoverageMap
 	path := fmt.Sprintf("/v1/coverage?sensors=%d&hears_m=%d", c.Int("sensors"), mm/1000)
 	if err := cl.Read(c.Context, path, &m); err != nil {
 		return err

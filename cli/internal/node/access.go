@@ -13,7 +13,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
-	"truceline/node"
+	"truceline/node/access"
 )
 
 // maxAccessAnswer is a response size limit large enough for a whole audit log.
@@ -27,13 +27,13 @@ func isStopped(c *ucli.Context) bool {
 
 // readAccess fetches path from the running node. If the node is stopped, it opens the officers and audit log on disk,
 // and calls `read`.
-func readAccess[T any](c *ucli.Context, path string, read func(*node.Access) (T, error)) (result T, err error) {
+func readAccess[T any](c *ucli.Context, path string, read func(*access.Store) (T, error)) (result T, err error) {
 	if isStopped(c) {
 		dir := nodedir.Machine(c.String("dir"))
 		if _, err := nodedir.Read(dir); err != nil {
 			return result, err
 		}
-		a, err := node.OpenAccess(dir)
+		a, err := access.Open(dir)
 		if err != nil {
 			return result, term.BadInput(err)
 		}
@@ -52,7 +52,7 @@ func readAccess[T any](c *ucli.Context, path string, read func(*node.Access) (T,
 
 // actOnStopped locks a stopped node's folder, and calls `act` to change its officers. The change is recorded in the
 // audit log.
-func actOnStopped(c *ucli.Context, act func(*node.Access) (details map[string]string, err error)) error {
+func actOnStopped(c *ucli.Context, act func(*access.Store) (details map[string]string, err error)) error {
 	dir := nodedir.Machine(c.String("dir"))
 	if _, err := nodedir.Read(dir); err != nil {
 		return err
@@ -69,13 +69,13 @@ func actOnStopped(c *ucli.Context, act func(*node.Access) (details map[string]st
 }
 
 // auditCommandOn records a command in the audit log of a stopped node, and then calls `act`.
-func auditCommandOn(c *ucli.Context, dir string, act func(*node.Access) (map[string]string, error)) error {
-	a, err := node.OpenAccess(dir)
+func auditCommandOn(c *ucli.Context, dir string, act func(*access.Store) (map[string]string, error)) error {
+	a, err := access.Open(dir)
 	if err != nil {
 		return term.BadInput(err)
 	}
-	id, err := a.Audit.Begin(node.AuditEntry{
-		Time: time.Now(), Officer: node.OperatorName, Credential: "folder", Request: term.Path(c),
+	id, err := a.Audit.Begin(access.Entry{
+		Time: time.Now(), Officer: access.Operator, Credential: "folder", Request: term.Path(c),
 	})
 	if err != nil {
 		return err
@@ -86,5 +86,5 @@ func auditCommandOn(c *ucli.Context, dir string, act func(*node.Access) (map[str
 		status, details = http.StatusBadRequest, nil
 	}
 	return errors.Join(err, a.Audit.End(id, time.Now(), status, details),
-		giveTo(dir, filepath.Join(dir, node.AccessFolder)))
+		giveTo(dir, filepath.Join(dir, access.Folder)))
 }

@@ -11,29 +11,29 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
 // accordsOf returns the accords that a status mentions, oldest first: the node's own accord, the other accords on its
 // machine, and proposed successors. It returns nil if there is only the node's own accord, because the status's title
 // already shows that one.
-func accordsOf(s *node.Status) []node.AccordStatus {
-	all := append(slices.Clone(s.Accords), node.AccordStatus{Accord: s.Network.Accord, Runs: true, From: s.Founded})
+func accordsOf(s *status.Status) []status.Accord {
+	all := append(slices.Clone(s.Accords), status.Accord{Accord: s.Network.Accord, Runs: true, From: s.Founded})
 	for _, x := range s.Successors {
-		if !slices.ContainsFunc(all, func(a node.AccordStatus) bool { return a.Accord == x.Accord }) {
-			all = append(all, node.AccordStatus{Accord: x.Accord, From: x.From})
+		if !slices.ContainsFunc(all, func(a status.Accord) bool { return a.Accord == x.Accord }) {
+			all = append(all, status.Accord{Accord: x.Accord, From: x.From})
 		}
 	}
 	if len(all) == 1 {
 		return nil
 	}
-	slices.SortStableFunc(all, func(a, b node.AccordStatus) int { return cmp.Compare(a.From, b.From) })
+	slices.SortStableFunc(all, func(a, b status.Accord) int { return cmp.Compare(a.From, b.From) })
 	return all
 }
 
 // accordState describes the stage of an accord's life cycle, such as "is in force".
-func accordState(s *node.Status, a *node.AccordStatus) string {
+func accordState(s *status.Status, a *status.Accord) string {
 	now, until := treaty.TimeOf(sensorNow(s, s.Now)), a.Until
 	for _, x := range s.Successors {
 		switch {
@@ -64,13 +64,13 @@ func accordState(s *node.Status, a *node.AccordStatus) string {
 	case a.Outside:
 		return fmt.Sprintf("is in force, without %s", s.Network.Node.Nation)
 	case until != 0 && now >= until:
-		return fmt.Sprintf("takes late evidence until %s%s", node.UntilLate(until), problemHint(a))
+		return fmt.Sprintf("takes late evidence until %s%s", status.LateEvidenceDeadline(until), problemHint(a))
 	}
 	return "is in force" + problemHint(a)
 }
 
 // problemHint returns a pointer to the detailed status if the accord's node reports a problem, and "" otherwise.
-func problemHint(a *node.AccordStatus) string {
+func problemHint(a *status.Accord) string {
 	if a.Wrong == "" {
 		return ""
 	}
@@ -90,11 +90,11 @@ func printStatusWithoutNode(c *ucli.Context) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	var s node.Status
+	var s status.Status
 	if err := cl.Read(c.Context, "/v1/status", &s); err != nil {
 		return false, err
 	}
-	i := slices.IndexFunc(s.Accords, func(a node.AccordStatus) bool { return a.Accord.String() == filepath.Base(dir) })
+	i := slices.IndexFunc(s.Accords, func(a status.Accord) bool { return a.Accord.String() == filepath.Base(dir) })
 	if i < 0 {
 		return false, nil
 	}

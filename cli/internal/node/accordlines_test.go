@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"truceline/cli/internal/term"
-	"truceline/node"
 	"truceline/node/observe/view"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
@@ -18,19 +18,19 @@ func TestStatusShowsAllAccords(t *testing.T) {
 	now := time.Date(2027, 5, 1, 12, 0, 0, 0, time.UTC)
 	in := func(days int) treaty.Time { return treaty.TimeOf(now.AddDate(0, 0, days)) }
 	id := func(name string) treaty.Hash { return treaty.HashOf([]byte(name)) }
-	s := &node.Status{
-		Now: now, Founded: in(-10), Clock: node.ClockStatus{Now: in(0), Speed: 1},
+	s := &status.Status{
+		Now: now, Founded: in(-10), Clock: status.Clock{Now: in(0), Speed: 1},
 		Network: view.Network{
 			Accord: id("ours"), N: 4, F: 1, Quorum: 3,
 			Node: view.Node{Nation: "AUT", Margin: 1},
 		},
-		Accords: []node.AccordStatus{
+		Accords: []status.Accord{
 			{Accord: id("next"), From: in(5), Runs: true},
 			{Accord: id("ended"), From: in(-400), Ended: true},
 			{Accord: id("before"), From: in(-90), Until: in(-10), Runs: true, Wrong: "the disk"},
 			{Accord: id("damaged"), Why: "founding.cbor is missing"},
 		},
-		Successors: []node.SuccessorStatus{
+		Successors: []status.Successor{
 			{Accord: id("next"), From: in(5), DecideBy: in(4), Decided: true},
 			{Accord: id("failed"), From: in(1), DecideBy: in(0), Supporters: []treaty.Nation{"BEL"}},
 		},
@@ -56,11 +56,11 @@ func TestStatusShowsAllAccords(t *testing.T) {
 			t.Errorf("%q is not in the status:\n%s", want, text)
 		}
 	}
-	s.Accords = []node.AccordStatus{{Accord: id("next"), From: in(5), Outside: true}}
+	s.Accords = []status.Accord{{Accord: id("next"), From: in(5), Outside: true}}
 	if text = lines(); !strings.Contains(text, "without AUT") || !strings.Contains(text, "keep it running") || strings.Contains(text, "Nothing is wrong") {
 		t.Errorf("this nation leaves, and reads:\n%s", text)
 	}
-	s.Accords, s.Successors = []node.AccordStatus{{Accord: id("before"), From: in(-10), Runs: true}}, nil
+	s.Accords, s.Successors = []status.Accord{{Accord: id("before"), From: in(-10), Runs: true}}, nil
 	s.Network.Accord, s.Founded = id("next"), in(5)
 	if text = lines(); !strings.Contains(text, "accord "+id("next").Short()+" is to begin at 2027-05-06T12:00:00Z") {
 		t.Errorf("the next accord's node says:\n%s", text)

@@ -11,8 +11,8 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
-	"truceline/node"
 	"truceline/node/alert"
+	"truceline/node/operator"
 )
 
 // nodeAlert sends a test alert to each receiver, and prints the results.
@@ -37,7 +37,7 @@ func nodeAlert(c *ucli.Context) error {
 
 // tryAlerts sends the test alerts. If the node is running, the node sends them, because its service may have fewer
 // permissions than this command.
-func tryAlerts(c *ucli.Context) (tried []node.TriedAlert, err error) {
+func tryAlerts(c *ucli.Context) (tried []operator.TriedAlert, err error) {
 	dir := c.String("dir")
 	if nodedir.RunningIn(dir) != nil {
 		cl, err := client.Operator(c)
@@ -62,7 +62,7 @@ func tryAlerts(c *ucli.Context) (tried []node.TriedAlert, err error) {
 	if err != nil {
 		return nil, term.BadInput(err)
 	}
-	return node.TryAlerts(c.Context, to, f.Nation), nil
+	return operator.TryAlerts(c.Context, to, f.Nation), nil
 }
 
 // nodeAlarms writes alerting rules for Prometheus and a dashboard for Grafana.

@@ -12,7 +12,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/archiver"
 )
 
 func archiveCommand() *ucli.Command {
@@ -55,7 +55,7 @@ func archiveInit(c *ucli.Context) error {
 }
 
 func startArchive(dir, root string) error {
-	marker, err := node.StartArchive(root)
+	marker, err := archiver.Mark(root)
 	if err != nil {
 		return fmt.Errorf("%s cannot be marked as the archive: %w", root, err)
 	}
@@ -78,7 +78,7 @@ func noteArchiveLeftOut(c *ucli.Context) {
 // folder may just be an unmounted disk.
 func prepareRestoredArchive(c *ucli.Context, dir string, f *nodefile.File, allDataWasLost bool) {
 	root := run.ArchiveRoot(dir, f)
-	if root == "" || node.IsArchive(root) {
+	if root == "" || archiver.Exists(root) {
 		return
 	}
 	if allDataWasLost && isSubfolder(root, nodedir.Machine(dir)) && startArchive(dir, root) == nil {

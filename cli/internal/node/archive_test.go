@@ -11,7 +11,7 @@ import (
 
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/run"
-	"truceline/node"
+	"truceline/node/archiver"
 )
 
 // Would catch a restored node that cannot fill its archive, and a restore that marks another disk's mount point.
@@ -28,7 +28,7 @@ func TestRestoreStartsOnlyALostArchive(t *testing.T) {
 	}{{mount, true, false}, {"link", true, false}, {"inside", false, false}, {"inside", true, true}} {
 		f := &nodefile.File{Archive: x.archive}
 		prepareRestoredArchive(c, dir, f, x.allLost)
-		if got := node.IsArchive(run.ArchiveRoot(dir, f)); got != x.want {
+		if got := archiver.Exists(run.ArchiveRoot(dir, f)); got != x.want {
 			t.Errorf("%+v: marked: %v", x, got)
 		}
 	}

@@ -7,13 +7,14 @@ import (
 	"time"
 
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/archiver"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
 // archiveRows adds the status rows on the archive and on which nations hold old seals, for this accord and for each
 // other accord that has archived seals.
-func archiveRows(s *node.Status, row func(name, format string, args ...any)) {
+func archiveRows(s *status.Status, row func(name, format string, args ...any)) {
 	row("archive", "%s", archiveWords(s.Archive))
 	if s.Archive.Holdings != nil {
 		row("holders", "%s", holderWords(s.Archive.Holdings, s.Archive.Archived))
@@ -30,7 +31,7 @@ func archiveRows(s *node.Status, row func(name, format string, args ...any)) {
 }
 
 // archiveWords describes where the ledger's old seals are stored.
-func archiveWords(a node.ArchiveStatus) string {
+func archiveWords(a archiver.Status) string {
 	switch {
 	case a.Dir == "" && a.Archived == 0:
 		return "none, so the store keeps every seal: set archive in node.yaml"
@@ -53,7 +54,7 @@ func archiveWords(a node.ArchiveStatus) string {
 }
 
 // holderWords lists the nations, grouped by the ranges of archived entries that they hold.
-func holderWords(h *node.ArchiveHoldings, archived uint64) string {
+func holderWords(h *archiver.Holdings, archived uint64) string {
 	var groups []string
 	nations := map[string][]treaty.Nation{}
 	for _, n := range h.Nations {
@@ -74,7 +75,7 @@ func holderWords(h *node.ArchiveHoldings, archived uint64) string {
 
 // heldWords describes the ranges of ledger entries that a nation stores. If the last range extends beyond the archived
 // entries, its end is omitted, because that end moves as the ledger grows.
-func heldWords(n node.ArchiveHolder, archived uint64) string {
+func heldWords(n archiver.Holder, archived uint64) string {
 	const maxShown = 3
 	var parts []string
 	for i, r := range n.Ranges {

@@ -10,9 +10,9 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/internal/words"
-	"truceline/node"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
+	"truceline/node/inspect"
 	"truceline/treaty"
 )
 
@@ -47,7 +47,7 @@ func assessShow(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	var f node.Briefing
+	var f inspect.Briefing
 	if err := cl.Read(c.Context, "/v1/incidents/"+incident.String(), &f); err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func assessShow(c *ucli.Context) error {
 }
 
 // printCase prints the duty officer's briefing on an incident: this node's assessment, the verdict, and the evidence.
-func printCase(c *ucli.Context, f *node.Briefing) {
+func printCase(c *ucli.Context, f *inspect.Briefing) {
 	term.Printf(c, "%sIncident proposed by %s:\n%s\n", exerciseWord(f.Exercise), term.Printable(string(f.Proposer)),
 		f.Incident)
 	if a := f.Own; a != nil {
@@ -161,7 +161,7 @@ func printWrapped(c *ucli.Context, in, text string) {
 }
 
 // describeControl lists the probability that each party, or neither, holds the ground, in descending order.
-func describeControl(f *node.CaseFile, o treaty.PartyOdds) string {
+func describeControl(f *casefile.File, o treaty.PartyOdds) string {
 	type odds struct {
 		name string
 		p    treaty.PPM

@@ -13,7 +13,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/access"
 )
 
 func auditCommand(operator []ucli.Flag) *ucli.Command {
@@ -37,7 +37,7 @@ func nodeAudit(c *ucli.Context) error {
 	if err := errors.Join(errSince, errUntil); err != nil {
 		return term.BadInput(err)
 	}
-	q := node.AuditQuery{
+	q := access.Query{
 		Since: since, Until: until, Officer: c.String("officer"), OnlyRefusals: c.Bool("refused"),
 		Limit: int(c.Uint("limit")),
 	}
@@ -45,7 +45,7 @@ func nodeAudit(c *ucli.Context) error {
 		"since": {since.Format(time.RFC3339Nano)}, "until": {until.Format(time.RFC3339Nano)}, "officer": {q.Officer},
 		"refused": {strconv.FormatBool(q.OnlyRefusals)}, "limit": {strconv.Itoa(q.Limit)},
 	}
-	extract, err := readAccess(c, "/v1/audit?"+query.Encode(), func(a *node.Access) (node.AuditExtract, error) {
+	extract, err := readAccess(c, "/v1/audit?"+query.Encode(), func(a *access.Store) (access.Extract, error) {
 		return a.Audit.Read(q)
 	})
 	if err != nil {
@@ -85,7 +85,7 @@ func auditTime(c *ucli.Context, flag string) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("--%s %q: write 2026-12-20, 2026-12-20T03:00:00Z or 24h", flag, text)
 }
 
-func printAuditEntry(c *ucli.Context, e *node.AuditEntry) {
+func printAuditEntry(c *ucli.Context, e *access.Entry) {
 	result := "done"
 	switch {
 	case e.Count > 1:

@@ -18,7 +18,8 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
-	"truceline/node"
+	"truceline/node/access"
+	"truceline/node/backup"
 	"truceline/treaty"
 )
 
@@ -78,9 +79,9 @@ func nodeBackup(c *ucli.Context) error {
 	if _, err := os.Lstat(file); err == nil {
 		return term.Usagef("%s exists, and a backup never overwrites a file: choose another name", file)
 	}
-	var about node.BackupInfo
-	var size node.BackupSize
-	take := func(*node.Access) (details map[string]string, err error) {
+	var about backup.Info
+	var size backup.Size
+	take := func(*access.Store) (details map[string]string, err error) {
 		about, size, err = takeBackup(c, f, file, recipients)
 		return map[string]string{"what": "a backup is taken", "file": file}, err
 	}
@@ -115,7 +116,7 @@ func nodeBackup(c *ucli.Context) error {
 
 func takeBackup(
 	c *ucli.Context, f *nodefile.File, file string, recipients []age.Recipient,
-) (about node.BackupInfo, size node.BackupSize, err error) {
+) (about backup.Info, size backup.Size, err error) {
 	from, err := openAll(c, c.String("dir"), f)
 	if err != nil {
 		return about, size, err
@@ -137,7 +138,7 @@ func looksLikeFolder(name string) bool {
 // the backup is complete.
 func writeBackup(
 	r io.Reader, file string, recipients []age.Recipient,
-) (about node.BackupInfo, size node.BackupSize, err error) {
+) (about backup.Info, size backup.Size, err error) {
 	part, err := os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+".tmp-*") // mode 0600
 	if err != nil {
 		return about, size, err
@@ -155,15 +156,15 @@ func writeBackup(
 // copyChecked copies the backup r to w while verifying it. If there are recipients, it encrypts the copy.
 func copyChecked(
 	w io.Writer, r io.Reader, recipients []age.Recipient,
-) (about node.BackupInfo, size node.BackupSize, err error) {
+) (about backup.Info, size backup.Size, err error) {
 	if len(recipients) == 0 {
-		return node.CheckBackup(io.TeeReader(r, w), nil)
+		return backup.Check(io.TeeReader(r, w), nil)
 	}
 	encrypted, err := age.Encrypt(w, recipients...)
 	if err != nil {
 		return about, size, err
 	}
-	if about, size, err = node.CheckBackup(io.TeeReader(r, encrypted), nil); err != nil {
+	if about, size, err = backup.Check(io.TeeReader(r, encrypted), nil); err != nil {
 		return about, size, err
 	}
 	return about, size, encrypted.Close()
@@ -184,13 +185,13 @@ func (s *syncingWriter) Write(b []byte) (int, error) {
 	return n, err
 }
 
-func printBackup(c *ucli.Context, file string, about node.BackupInfo, size node.BackupSize) error {
+func printBackup(c *ucli.Context, file string, about backup.Info, size backup.Size) error {
 	if c.Bool("json") {
 		about.Files = nil
 		return term.PrintJSON(c, struct {
 			File string `json:"file"`
-			node.BackupInfo
-			node.BackupSize
+			backup.Info
+			backup.Size
 		}{file, about, size})
 	}
 	term.Printf(c, "%s: whole; %s, accord %s, as of %s, %.1f MB in %s\n", file, term.Printable(string(about.Nation)),

@@ -16,7 +16,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/backup"
 	"truceline/sensorio/textio"
 )
 
@@ -96,13 +96,13 @@ func decryptBackup(c *ucli.Context, file string, r io.Reader) (io.Reader, error)
 	return plaintext, nil
 }
 
-// authenticated wraps a decrypting reader, and reports an authentication failure as node.ErrNotWhole.
+// authenticated wraps a decrypting reader, and reports an authentication failure as backup.ErrIncomplete.
 type authenticated struct{ io.Reader }
 
 func (a authenticated) Read(b []byte) (int, error) {
 	n, err := a.Reader.Read(b)
 	if err != nil && !errors.Is(err, io.EOF) {
-		err = fmt.Errorf("%w (%s)", node.ErrNotWhole, err.Error())
+		err = fmt.Errorf("%w (%s)", backup.ErrIncomplete, err.Error())
 	}
 	return n, err
 }

@@ -18,7 +18,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
-	"truceline/node"
+	"truceline/node/backup"
 	"truceline/treaty"
 )
 
@@ -31,7 +31,7 @@ func openAll(c *ucli.Context, dir string, f *nodefile.File) (io.ReadCloser, erro
 		if err != nil {
 			return nil, term.BadInput(err)
 		}
-		return openBackup(c, dir, f, digest, node.BackupFolder{})
+		return openBackup(c, dir, f, digest, backup.BackupFolder{})
 	}
 	accords, current, broken, err := nodedir.Accords(dir)
 	if err != nil {
@@ -48,7 +48,7 @@ func openAll(c *ucli.Context, dir string, f *nodefile.File) (io.ReadCloser, erro
 		if err != nil {
 			return nil, err
 		}
-		with := node.BackupFolder{Files: files}
+		with := backup.BackupFolder{Files: files}
 		if _, err := os.Stat(term.Beside(dir, a.File.Data)); i > 0 && errors.Is(err, fs.ErrNotExist) {
 			continue // the accord was joined, but has no data yet
 		}
@@ -67,8 +67,8 @@ func openAll(c *ucli.Context, dir string, f *nodefile.File) (io.ReadCloser, erro
 			return nil, err
 		}
 		r, w := io.Pipe()
-		about := node.BackupInfo{Nation: f.Nation, Taken: time.Now().UTC().Truncate(time.Second)}
-		go func() { w.CloseWithError(node.BackupAccess(w, dir, about)) }()
+		about := backup.Info{Nation: f.Nation, Taken: time.Now().UTC().Truncate(time.Second)}
+		go func() { w.CloseWithError(backup.WriteAccess(w, dir, about)) }()
 		return r, nil
 	})
 	return all, all.next()
@@ -103,7 +103,7 @@ func (t *streamChain) Read(b []byte) (int, error) {
 
 // openBackup asks the running node for a backup of one accord, or reads the folder of a stopped one.
 func openBackup(
-	c *ucli.Context, dir string, f *nodefile.File, accord treaty.Hash, with node.BackupFolder,
+	c *ucli.Context, dir string, f *nodefile.File, accord treaty.Hash, with backup.BackupFolder,
 ) (io.ReadCloser, error) {
 	data := term.Beside(dir, f.Data)
 	lock, err := durable.LockDir(data)
@@ -143,11 +143,11 @@ func openBackup(
 	r, w := io.Pipe()
 	stop := context.AfterFunc(c.Context, func() { r.CloseWithError(c.Context.Err()) })
 	go func() {
-		about := node.BackupInfo{
+		about := backup.Info{
 			Nation: f.Nation, Accord: accord, Taken: time.Now().UTC().Truncate(time.Second),
 			BackupFolder: with,
 		}
-		err := node.Backup(w, data, about)
+		err := backup.WriteStopped(w, data, about)
 		stop()
 		w.CloseWithError(errors.Join(err, lock.Unlock()))
 	}()

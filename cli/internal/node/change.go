@@ -21,7 +21,8 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/filing"
+	"truceline/node/status"
 	"truceline/treaty"
 )
 
@@ -94,12 +95,12 @@ func nodeChange(c *ucli.Context) error {
 	return ch.sign(draft)
 }
 
-func (ch *change) status() (*client.Client, *node.Status, error) {
+func (ch *change) status() (*client.Client, *status.Status, error) {
 	cl, err := client.Operator(ch.c)
 	if err != nil {
 		return nil, nil, err
 	}
-	s := new(node.Status)
+	s := new(status.Status)
 	return cl, s, cl.Read(ch.c.Context, "/v1/status", s)
 }
 
@@ -273,15 +274,15 @@ func (ch *change) support(f founding) error {
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(s.Successors, func(x node.SuccessorStatus) bool {
+	if slices.ContainsFunc(s.Successors, func(x status.Successor) bool {
 		return x.Accord == f.Digest && (x.Decided || slices.Contains(x.Supporters, ch.nation))
 	}) {
 		return nil
 	}
-	var done node.Supported
+	var done filing.Supported
 	err = cl.PostBytes(ch.c.Context, "/v1/supports", "application/octet-stream", f.document, &done)
 	if err != nil && cl.Read(ch.c.Context, "/v1/status", s) == nil &&
-		slices.ContainsFunc(s.Successors, func(x node.SuccessorStatus) bool { return x.Accord == f.Digest && x.Decided }) {
+		slices.ContainsFunc(s.Successors, func(x status.Successor) bool { return x.Accord == f.Digest && x.Decided }) {
 		return nil // a quorum decided the successor in the meantime
 	}
 	if err == nil && !ch.c.Bool("json") {

@@ -23,8 +23,9 @@ import (
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
-	"truceline/node"
+	"truceline/node/access"
 	"truceline/node/invite"
+	"truceline/node/operator"
 	"truceline/treaty"
 )
 
@@ -32,7 +33,7 @@ import (
 // force, and a restore puts the others out of use.
 
 const (
-	credentialsFile = "credentials.json" // in node.AccessFolder, which every backup has
+	credentialsFile = "credentials.json" // in access.Folder, which every backup has
 	maxCredential   = 1 << 20
 )
 
@@ -91,7 +92,7 @@ func recordCredentials(dir string, f *nodefile.File) error {
 		}
 		all[name] = c
 	}
-	folder := filepath.Join(dir, node.AccessFolder)
+	folder := filepath.Join(dir, access.Folder)
 	b, err := json.Marshal(all)
 	if err := errors.Join(err, os.MkdirAll(folder, 0o700)); err != nil {
 		return err
@@ -105,16 +106,16 @@ func renewOperatorToken(c *ucli.Context, dir string, f *nodefile.File) error {
 		return err
 	}
 	if !c.Bool("json") {
-		term.Note(c, "%s is new. Copies of earlier ones are refused.\n", node.OperatorTokenFile)
+		term.Note(c, "%s is new. Copies of earlier ones are refused.\n", operator.TokenFile)
 	}
-	_, err := node.MakeOperatorToken(dir)
+	_, err := operator.EnsureToken(dir)
 	return err
 }
 
 // retireCredentials compares the folder's credentials with those of a backup, whose access folder is in `from`.
 func retireCredentials(c *ucli.Context, dir string, f *nodefile.File, from string) error {
 	var inForce map[string]credential
-	record := filepath.Join(from, node.AccessFolder, credentialsFile)
+	record := filepath.Join(from, access.Folder, credentialsFile)
 	taken, err := os.Stat(record)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil // an older release took the backup
@@ -160,18 +161,18 @@ func replaceCredential(file string, old, content []byte, mode fs.FileMode) error
 // endReplacedLinks revokes the observers' links in restored data folders that the audit log shows as revoked or
 // replaced after the backup.
 func endReplacedLinks(dir string, restored []string, taken time.Time) error {
-	a, err := node.OpenAccess(dir)
+	a, err := access.Open(dir)
 	if err != nil {
 		return err
 	}
-	later, err := a.Audit.Read(node.AuditQuery{Since: taken})
+	later, err := a.Audit.Read(access.Query{Since: taken})
 	for _, data := range restored {
 		book, unread := invite.OpenStopped(data)
 		if unread != nil {
 			return unread
 		}
 		for _, link := range book.List() {
-			i := slices.IndexFunc(later.Entries, func(e node.AuditEntry) bool {
+			i := slices.IndexFunc(later.Entries, func(e access.Entry) bool {
 				// Times are stored in whole seconds, so the link's own invitation may seem later than the backup.
 				return e.Details["observer"] == link.Name &&
 					(strings.HasPrefix(e.Request, http.MethodDelete) || e.Time.Sub(link.Since) >= time.Second)

@@ -12,7 +12,8 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/backup"
+	"truceline/node/member"
 	"truceline/treaty"
 )
 
@@ -40,9 +41,9 @@ func nodeFsck(c *ucli.Context) error {
 		return err
 	}
 	answer := struct {
-		*node.FsckReport
-		Accords map[string]*node.FsckReport `json:"accords,omitempty"` // the folder's other accords, by digest
-	}{Accords: map[string]*node.FsckReport{}}
+		*member.FsckReport
+		Accords map[string]*member.FsckReport `json:"accords,omitempty"` // the folder's other accords, by digest
+	}{Accords: map[string]*member.FsckReport{}}
 	whole := true
 	for i, part := range append([]string{dir}, others...) {
 		r, err := fsckPart(c, part)
@@ -80,7 +81,7 @@ func inactiveParts(dir string) (parts []string, err error) {
 
 // fsckPart checks the data of one accord: the active one if dir is a node's folder, or else the one whose subfolder is
 // dir.
-func fsckPart(c *ucli.Context, dir string) (*node.FsckReport, error) {
+func fsckPart(c *ucli.Context, dir string) (*member.FsckReport, error) {
 	f, err := nodedir.Read(dir)
 	if err != nil {
 		return nil, err
@@ -108,7 +109,7 @@ func fsckPart(c *ucli.Context, dir string) (*node.FsckReport, error) {
 		return nil, term.BadInput(err)
 	}
 	d := term.NewDisplay(c.App.ErrWriter)
-	r, err := node.Fsck(node.FsckConfig{
+	r, err := backup.Fsck(backup.FsckConfig{
 		Dir: data, Net: net, Nation: f.Nation, Repair: c.Bool("repair"), Log: log, EvidenceCopy: nodedir.EvidenceCopy(dir, f),
 		Progress: func(store string, done, total uint64) error {
 			d.Progress(term.Bar{
@@ -124,7 +125,7 @@ func fsckPart(c *ucli.Context, dir string) (*node.FsckReport, error) {
 	return r, err
 }
 
-func printFsck(c *ucli.Context, net *treaty.Network, nation treaty.Nation, r *node.FsckReport) {
+func printFsck(c *ucli.Context, net *treaty.Network, nation treaty.Nation, r *member.FsckReport) {
 	term.Printf(c, "%s, accord %s%s: %s\n", nation, net.Digest.Short(), term.ExerciseMark(net.Accord.Exercise),
 		term.Count(len(r.Findings)+r.More, "finding"))
 	for _, x := range r.Findings {

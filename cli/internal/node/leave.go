@@ -7,7 +7,7 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/status"
 )
 
 // leave stores a successor accord that does not include this nation in the node's folder. The node can then report how
@@ -23,12 +23,12 @@ func leave(c *ucli.Context, dir string, next *founding, before *nodedir.Accord) 
 	if c.Bool("json") {
 		return term.PrintJSON(c, map[string]any{
 			"file": file, "nation": before.File.Nation, "accord": next.Digest, "from": from, "leaves": true,
-			"until": node.UntilLate(from),
+			"until": status.LateEvidenceDeadline(from),
 		})
 	}
 	term.Printf(c, "%s\n", file)
 	term.Note(c, "%s is not a member of accord %s, which is to take over at %s.\n"+
 		"Keep this node running until %s: it takes late evidence. Then truceline node status says which keys to destroy.\n",
-		before.File.Nation, next.Digest.Short(), from, node.UntilLate(from))
+		before.File.Nation, next.Digest.Short(), from, status.LateEvidenceDeadline(from))
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/casefile"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -46,7 +46,7 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 }
 
 // noticeState describes who has filed a notice, and whether it counts yet.
-func noticeState(it *node.NoticeItem) string {
+func noticeState(it *casefile.Notice) string {
 	if len(it.Filed) == 0 {
 		return fmt.Sprintf("filed under accord %s, counts since %s", it.Accord.Short(), it.Since)
 	}
@@ -69,7 +69,7 @@ func noticeList(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	items := []node.NoticeItem{}
+	items := []casefile.Notice{}
 	if err := cl.Read(c.Context, "/v1/notices", &items); err != nil {
 		return err
 	}
@@ -149,7 +149,7 @@ func noticeJoin(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	var items []node.NoticeItem
+	var items []casefile.Notice
 	if err := cl.Read(c.Context, "/v1/notices", &items); err != nil {
 		return err
 	}
@@ -162,7 +162,7 @@ func noticeJoin(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(items, func(it node.NoticeItem) bool { return it.ID == id })
+	i := slices.IndexFunc(items, func(it casefile.Notice) bool { return it.ID == id })
 	if i < 0 {
 		return term.BadInput(fmt.Errorf("no notice %s is filed, or it is over: truceline node notice list", id.Short()))
 	}

@@ -16,7 +16,8 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
-	"truceline/node"
+	"truceline/node/access"
+	"truceline/node/operator"
 )
 
 func officerCommand(operator []ucli.Flag) *ucli.Command {
@@ -48,7 +49,7 @@ func officerAdd(c *ucli.Context) (err error) {
 	if err := errors.Join(term.ArgCount(c, 1, 1, "the officer's name"), term.RequireFlags(c, "role")); err != nil {
 		return term.BadInput(err)
 	}
-	request, out := node.NewOfficer{Name: c.Args().First(), Role: c.String("role")}, c.String("out")
+	request, out := operator.NewOfficer{Name: c.Args().First(), Role: c.String("role")}, c.String("out")
 	if file := c.String("certificate"); file != "" {
 		if out != "" {
 			return term.Usagef("an officer with --certificate gets no token: omit --out")
@@ -81,7 +82,7 @@ func officerAdd(c *ucli.Context) (err error) {
 	return printAdded(c, added, out)
 }
 
-func addOfficer(c *ucli.Context, request node.NewOfficer) (added node.OfficerAdded, err error) {
+func addOfficer(c *ucli.Context, request operator.NewOfficer) (added operator.OfficerAdded, err error) {
 	if !isStopped(c) {
 		cl, err := client.Operator(c)
 		if err != nil {
@@ -95,9 +96,9 @@ func addOfficer(c *ucli.Context, request node.NewOfficer) (added node.OfficerAdd
 		return added, err
 	}
 	if !f.OperatorToken {
-		return added, node.ErrNoOperatorToken
+		return added, operator.ErrNoToken
 	}
-	err = actOnStopped(c, func(a *node.Access) (details map[string]string, err error) {
+	err = actOnStopped(c, func(a *access.Store) (details map[string]string, err error) {
 		added, err = request.AddTo(a.Officers)
 		return map[string]string{
 			"what": "an officer is added", "name": added.Name, "role": string(added.Role),
@@ -107,7 +108,7 @@ func addOfficer(c *ucli.Context, request node.NewOfficer) (added node.OfficerAdd
 	return added, err
 }
 
-func printAdded(c *ucli.Context, added node.OfficerAdded, tokenFile string) error {
+func printAdded(c *ucli.Context, added operator.OfficerAdded, tokenFile string) error {
 	if c.Bool("json") {
 		return term.PrintJSON(c, added)
 	}
@@ -147,7 +148,7 @@ func readCertificate(file string) (string, error) {
 }
 
 func officerList(c *ucli.Context) error {
-	officers, err := readAccess(c, "/v1/officers", func(a *node.Access) ([]node.Officer, error) {
+	officers, err := readAccess(c, "/v1/officers", func(a *access.Store) ([]access.Officer, error) {
 		return a.Officers.List(), nil
 	})
 	switch {
@@ -191,9 +192,9 @@ func officerRevoke(c *ucli.Context) error {
 	return nil
 }
 
-func revokeOfficer(c *ucli.Context, name string) (revoked node.Officer, err error) {
+func revokeOfficer(c *ucli.Context, name string) (revoked access.Officer, err error) {
 	if isStopped(c) {
-		err = actOnStopped(c, func(a *node.Access) (details map[string]string, err error) {
+		err = actOnStopped(c, func(a *access.Store) (details map[string]string, err error) {
 			revoked, err = a.Officers.Revoke(name, time.Now())
 			return map[string]string{"what": "an officer is revoked", "name": revoked.Name}, err
 		})

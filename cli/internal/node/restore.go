@@ -19,7 +19,8 @@ import (
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
-	"truceline/node"
+	"truceline/node/access"
+	"truceline/node/backup"
 )
 
 func restoreCommand() *ucli.Command {
@@ -64,8 +65,8 @@ func nodeRestore(c *ucli.Context) error {
 }
 
 func checkRestore(c *ucli.Context, file string, r io.Reader) error {
-	var accords []node.BackupInfo
-	about, size, err := node.CheckBackup(r, func(b node.BackupInfo) error {
+	var accords []backup.Info
+	about, size, err := backup.Check(r, func(b backup.Info) error {
 		accords = append(accords, b)
 		return nil
 	})
@@ -100,7 +101,7 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 		return term.BadInput(fmt.Errorf("%w: stop the node first", err))
 	}
 	defer func() { _ = lock.Unlock() }()
-	if _, err := node.OpenAccess(dir); err != nil { // fail now, because restoring the data cannot be repeated
+	if _, err := access.Open(dir); err != nil { // fail now, because restoring the data cannot be repeated
 		return term.BadInput(err)
 	}
 	staging, err := os.MkdirTemp(dir, ".access.tmp-*")
@@ -111,8 +112,8 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 	accessCopy := filepath.Join(staging, "node")
 	made := []string{}
 	var restored, skipped []string
-	var accords []node.BackupInfo
-	about, size, err := node.RestoreBackupsWithAccess(r, func(b node.BackupInfo) (string, error) {
+	var accords []backup.Info
+	about, size, err := backup.RestoreWithAccess(r, func(b backup.Info) (string, error) {
 		accords = append(accords, b)
 		if b.Nation == f.Nation {
 			files, err := nodedir.PutBack(dir, b.Files)
@@ -157,13 +158,13 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 }
 
 // restoreAccess merges a backup's officers and audit log into those of the folder, which may be older or newer.
-func restoreAccess(c *ucli.Context, dir, from string, about node.BackupInfo) error {
+func restoreAccess(c *ucli.Context, dir, from string, about backup.Info) error {
 	if about.Taken.After(nodedir.LastBackup(dir)) {
 		if err := nodedir.SetLastBackup(dir, about.Taken); err != nil {
 			return err
 		}
 	}
-	return auditCommandOn(c, dir, func(a *node.Access) (map[string]string, error) {
+	return auditCommandOn(c, dir, func(a *access.Store) (map[string]string, error) {
 		err := a.Merge(from)
 		if len(a.Officers.List()) > 0 && !c.Bool("json") {
 			term.Note(c, "The backup lacks revocations after it was taken. Check truceline node officer list.\n")
@@ -174,7 +175,7 @@ func restoreAccess(c *ucli.Context, dir, from string, about node.BackupInfo) err
 
 // wouldStart returns an error that lists everything that dir lacks to run the accords of a backup. accords[0] is the
 // active one.
-func wouldStart(dir string, accords []node.BackupInfo) error {
+func wouldStart(dir string, accords []backup.Info) error {
 	var errs []error
 	ended := nodedir.EndedIn(accords[0].Files)
 	for i, b := range accords {
@@ -222,7 +223,7 @@ func checkSettings(dir string, f nodefile.File) (err error) {
 }
 
 // dataOf returns the data folder, within the node's folder dir, for the accord of backup b.
-func dataOf(dir string, f *nodefile.File, b *node.BackupInfo) (string, error) {
+func dataOf(dir string, f *nodefile.File, b *backup.Info) (string, error) {
 	if b.Nation == f.Nation && b.Accord.String() == f.Accord {
 		return term.Beside(dir, f.Data), nil
 	}

@@ -10,9 +10,11 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/internal/words"
-	"truceline/node"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
+	"truceline/node/inspect"
+	"truceline/node/judging"
+	"truceline/node/operator"
 	"truceline/treaty"
 )
 
@@ -22,13 +24,13 @@ func reviewList(c *ucli.Context) error {
 		return err
 	}
 	if c.Bool("json") {
-		items := []node.ReviewItem{}
+		items := []inspect.ReviewItem{}
 		if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
 			return err
 		}
 		return term.PrintJSON(c, items)
 	}
-	var q node.ReviewQueue
+	var q operator.ReviewQueue
 	if err := cl.Read(c.Context, "/v1/review/events", &q); err != nil {
 		return err
 	}
@@ -63,7 +65,7 @@ func reviewList(c *ucli.Context) error {
 
 // printEvent prints an event (a group of related incidents) that awaits the duty officer's review. It shows the event's
 // id, the assessment of its main incident, and the state of the vote.
-func printEvent(c *ucli.Context, e *node.ReviewEvent) {
+func printEvent(c *ucli.Context, e *inspect.ReviewEvent) {
 	lead, urgent := e.Item(e.Lead), e.MostUrgent()
 	a := &lead.Assessment
 	rows := [][]string{
@@ -100,7 +102,7 @@ func printEvent(c *ucli.Context, e *node.ReviewEvent) {
 
 // printEventFindings lists all findings that await review in the same event (group of related incidents) as f. It
 // prints nothing if there is only one.
-func printEventFindings(c *ucli.Context, f *node.Briefing) {
+func printEventFindings(c *ucli.Context, f *inspect.Briefing) {
 	if f.Event == nil || len(f.Event.Items) < 2 {
 		return
 	}
@@ -175,7 +177,7 @@ func reviewDecide(action string) ucli.ActionFunc {
 		if err := term.ArgCount(c, 1, 1, "the id of one event or incident"); err != nil {
 			return err
 		}
-		d := node.Decision{
+		d := judging.Decision{
 			Action: action, Why: c.String("why"), Officer: c.String("officer"), OnlyWaiting: c.Bool("only-waiting"),
 		}
 		if action == "change" {

@@ -7,8 +7,8 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
-	"truceline/node"
 	"truceline/node/alert"
+	"truceline/node/status"
 )
 
 func nodeStatus(c *ucli.Context) error {
@@ -19,7 +19,7 @@ func nodeStatus(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	var s node.Status
+	var s status.Status
 	if err := cl.Read(c.Context, "/v1/status", &s); err != nil {
 		return err
 	}
@@ -27,7 +27,7 @@ func nodeStatus(c *ucli.Context) error {
 	if c.Bool("json") {
 		if err := term.PrintJSON(c, map[string]any{
 			"status": s, "healthy": len(troubles) == 0, "troubles": troubles,
-			"conditions": node.Conditions(&s, time.Now()),
+			"conditions": status.Conditions(&s, time.Now()),
 		}); err != nil {
 			return err
 		}
@@ -49,9 +49,9 @@ type Trouble struct {
 }
 
 // Troubles returns the faults in a status, and the tasks that await a person. It omits purely informational conditions.
-func Troubles(s *node.Status) []Trouble {
+func Troubles(s *status.Status) []Trouble {
 	out := []Trouble{}
-	for _, c := range node.Conditions(s, time.Now()) {
+	for _, c := range status.Conditions(s, time.Now()) {
 		if c.Class != alert.News {
 			out = append(out, Trouble{term.Printable(c.What), term.Printable(c.Do)})
 		}

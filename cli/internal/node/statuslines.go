@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"truceline/cli/internal/term"
-	"truceline/node"
 	"truceline/node/alert"
 	"truceline/node/observe/view"
 	"truceline/node/peer"
+	"truceline/node/status"
 	"truceline/sensorio"
 	"truceline/treaty"
 )
@@ -21,7 +21,7 @@ import (
 const statusWidth = 80
 
 // StatusLines formats a node's status as lines of text, at most 80 columns wide.
-func StatusLines(s *node.Status, d *term.Display, now time.Time) []string {
+func StatusLines(s *status.Status, d *term.Display, now time.Time) []string {
 	now = cmp.Or(s.Now, now)
 	n, v := s.Network, s.Network.Node
 	out := term.Folded(fmt.Sprintf("%s of %s%s, accord %s, epoch %d, up %s", v.Nation, n.Name,
@@ -33,11 +33,11 @@ func StatusLines(s *node.Status, d *term.Display, now time.Time) []string {
 	out = append(append(out, ""), summaryLines(s, d, now)...)
 	out = append(append(out, ""), nationLines(s, d, now)...)
 	out = append(append(out, ""), sourceLines(s, d, now)...)
-	return append(append(out, ""), conditionLines(node.Conditions(s, now), d, now)...)
+	return append(append(out, ""), conditionLines(status.Conditions(s, now), d, now)...)
 }
 
 // summaryLines returns the first section of the status: labelled rows on the node as a whole.
-func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string) {
+func summaryLines(s *status.Status, d *term.Display, now time.Time) (out []string) {
 	row := func(name, format string, args ...any) {
 		for i, l := range term.Folded(fmt.Sprintf(format, args...), statusWidth-10) {
 			if i > 0 {
@@ -77,7 +77,7 @@ func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string)
 	if s.Coverage != nil {
 		row("coverage", "%s", coverageWords(s.Coverage))
 	}
-	if off, k, ok := node.ClockError(s); ok {
+	if off, k, ok := status.ClockError(s); ok {
 		row("clock", "%s from the clocks of %d other nations", off.Abs().Round(time.Millisecond), k)
 	} else {
 		row("clock", "not compared: too few other nations have reported their clocks")
@@ -111,7 +111,7 @@ func summaryLines(s *node.Status, d *term.Display, now time.Time) (out []string)
 
 // coverageWords describes how much of the line is covered now, and which nation's silent microphones reduce the
 // coverage most.
-func coverageWords(v *node.CoverageStatus) string {
+func coverageWords(v *status.CoverageStatus) string {
 	var parts []string
 	for _, k := range v.Covered {
 		parts = append(parts, fmt.Sprintf("%s %d", strings.ReplaceAll(strings.ToLower(k.Class.String()), "_", " "),
@@ -141,19 +141,19 @@ func sizeWords(bytes uint64) string {
 	return fmt.Sprintf("%.0f %s", size, units[0])
 }
 
-func sensorNow(s *node.Status, now time.Time) time.Time {
+func sensorNow(s *status.Status, now time.Time) time.Time {
 	if s.Clock.Now == 0 {
 		return now
 	}
 	return s.Clock.Now.Std()
 }
 
-func reviewWords(s *node.Status, now time.Time) string {
+func reviewWords(s *status.Status, now time.Time) string {
 	if s.Review == 0 {
 		return "none wait"
 	}
 	words := fmt.Sprintf("%d wait", s.Review)
-	for _, c := range node.Conditions(s, now) {
+	for _, c := range status.Conditions(s, now) {
 		if c.Kind == alert.Review && !c.Until.IsZero() {
 			return words + ", the first until " + clockTime(c.Until, now)
 		}
@@ -162,7 +162,7 @@ func reviewWords(s *node.Status, now time.Time) string {
 }
 
 // breachWords describes today's breaches. Like reports, it counts them by the time of the act, in UTC.
-func breachWords(s *node.Status, now time.Time) string {
+func breachWords(s *status.Status, now time.Time) string {
 	today, count, last := sensorNow(s, now).UTC().Truncate(24*time.Hour), 0, treaty.Time(0)
 	for _, b := range s.Breaches {
 		if !b.Withdrawn && !b.Time.Std().Before(today) {
@@ -217,7 +217,7 @@ func since(d time.Duration) string {
 }
 
 // nationLines returns the table of nations, followed by notes that do not fit into a column.
-func nationLines(s *node.Status, d *term.Display, now time.Time) []string {
+func nationLines(s *status.Status, d *term.Display, now time.Time) []string {
 	byNation := map[treaty.Nation]peer.PeerStatus{}
 	for _, p := range s.Peers {
 		byNation[p.Nation] = p
@@ -288,7 +288,7 @@ func nationNote(m *view.Member, p *peer.PeerStatus) string {
 
 // sourceLines returns the table of sensor sources, followed by notes such as why a source has ended. Connection
 // failures appear in conditionLines instead.
-func sourceLines(s *node.Status, d *term.Display, now time.Time) []string {
+func sourceLines(s *status.Status, d *term.Display, now time.Time) []string {
 	var notes []string
 	t := term.Table{Head: []string{"source", "connected", "last heard", "messages", "lost"}}
 	for _, src := range s.Sensors.Sources {
@@ -343,7 +343,7 @@ func conditionLines(all []alert.Condition, d *term.Display, now time.Time) (out 
 			c.Kind == alert.Inquiry || c.Kind == alert.CertificateExpiring || c.Kind == alert.FewArchives ||
 			c.Kind == alert.Incursion || c.Kind == alert.Unsourced
 	}
-	if node.Quiet(all) && !slices.ContainsFunc(all, mustSee) {
+	if status.Quiet(all) && !slices.ContainsFunc(all, mustSee) {
 		return []string{d.Paint(term.Good, "Nothing is wrong.")}
 	}
 	shown := map[alert.Kind]int{}
@@ -377,7 +377,7 @@ func conditionLines(all []alert.Condition, d *term.Display, now time.Time) (out 
 	return out
 }
 
-func describeGrowth(f *node.DiskForecast) string {
+func describeGrowth(f *status.DiskForecast) string {
 	switch {
 	case f == nil:
 		return "not known yet: the disk's forecast needs one day of measurements"

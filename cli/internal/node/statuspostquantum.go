@@ -6,12 +6,12 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/internal/postquantum"
-	"truceline/node"
+	"truceline/node/status"
 )
 
 // describePostQuantum describes the age of the latest post-quantum checkpoint, with advice if a key or an upgrade is
 // missing.
-func describePostQuantum(s *node.Status, now time.Time) string {
+func describePostQuantum(s *status.Status, now time.Time) string {
 	p := s.PostQuantum
 	if p.Keys < s.Network.Quorum {
 		return fmt.Sprintf("no post-quantum proofs: the accord lists ML-DSA-44 keys of %s, and %d are needed; "+

@@ -11,7 +11,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/internal/words"
-	"truceline/node"
+	"truceline/node/inspect"
 	"truceline/treaty"
 )
 
@@ -39,7 +39,7 @@ func why(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	var w node.Why
+	var w inspect.Why
 	asked := url.Values{"at": {c.String("at")}, "near": {c.String("near")}}
 	if err := cl.Read(c.Context, "/v1/why?"+asked.Encode(), &w); err != nil {
 		return err
@@ -52,7 +52,7 @@ func why(c *ucli.Context) error {
 }
 
 // printExpired lists the verdicts that match a time for which the node no longer holds detections.
-func printExpired(c *ucli.Context, w *node.Why) {
+func printExpired(c *ucli.Context, w *inspect.Why) {
 	printWrapped(c, "", "The detections of that time have expired: a node holds them only for the accord's horizon.")
 	if len(w.Verdicts) == 0 {
 		printWrapped(c, "", "No FINAL verdict fits this time and place.")
@@ -69,7 +69,7 @@ func printExpired(c *ucli.Context, w *node.Why) {
 	printWrapped(c, "", "truceline verdict show ID gives a verdict's reasons.")
 }
 
-func printWhy(c *ucli.Context, w *node.Why) {
+func printWhy(c *ucli.Context, w *inspect.Why) {
 	if w.Expired {
 		printExpired(c, w)
 		return
@@ -87,7 +87,7 @@ func printWhy(c *ucli.Context, w *node.Why) {
 		term.Columns(c.App.Writer, rows)
 	}
 	printLateWitnesses(c, w)
-	judged := slices.ContainsFunc(w.Events, func(e node.WhyEvent) bool { return !e.Verdict.IsZero() })
+	judged := slices.ContainsFunc(w.Events, func(e inspect.WhyEvent) bool { return !e.Verdict.IsZero() })
 	if !judged && w.Now < w.At.Add(time.Minute) {
 		printWrapped(c, "", "That was less than a minute ago: more may come. Ask again.")
 	}
@@ -119,7 +119,7 @@ func printWhy(c *ucli.Context, w *node.Why) {
 
 // printLateWitnesses lists the nations whose detections arrived too late to count as independent evidence, with the
 // reason.
-func printLateWitnesses(c *ucli.Context, w *node.Why) {
+func printLateWitnesses(c *ucli.Context, w *inspect.Why) {
 	var afterClose, old []treaty.Nation
 	for _, h := range w.Heard {
 		if h.AfterClose > 0 {

@@ -16,6 +16,8 @@ import (
 	"truceline/internal/durable"
 	"truceline/node"
 	"truceline/node/alert"
+	"truceline/node/operator"
+	"truceline/node/status"
 	"truceline/sensorio"
 	"truceline/treaty"
 )
@@ -59,11 +61,11 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 		return cfg, err
 	}
 	cfg.OperatorTLS, cfg.SensorsTLS = operatorTLS.Config(), sensorsTLS.Config()
-	cfg.Certificates = func() []node.CertificateStatus {
+	cfg.Certificates = func() []status.Certificate {
 		return append(certificatesOf("operator_tls", operatorTLS), certificatesOf("sensors_tls", sensorsTLS)...)
 	}
-	cfg.Backups = func() node.BackupStatus {
-		return node.BackupStatus{Last: nodedir.LastBackup(dir), Interval: interval}
+	cfg.Backups = func() status.Backup {
+		return status.Backup{Last: nodedir.LastBackup(dir), Interval: interval}
 	}
 	if f.Adversary != "" {
 		if cfg.Tamper, err = adversary(f, dir, network, keys); err != nil {
@@ -71,7 +73,7 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 		}
 	}
 	if f.OperatorToken {
-		if cfg.OperatorToken, err = node.MakeOperatorToken(dir); err != nil {
+		if cfg.OperatorToken, err = operator.EnsureToken(dir); err != nil {
 			return cfg, fmt.Errorf("the operator's token: %w", err)
 		}
 	}

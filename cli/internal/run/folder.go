@@ -11,6 +11,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
 	"truceline/node"
+	"truceline/node/access"
 	"truceline/node/changeover"
 	"truceline/treaty"
 )
@@ -25,8 +26,8 @@ type folder struct {
 	// Load fails.
 	known    map[treaty.Hash]*nodedir.Accord
 	watchdog watchdog
-	restored bool         // the operator has declared a restore, and the folder's secrets are not dropped yet
-	access   *node.Access // the officers and the audit log; shared by all accords, and kept when their nodes reopen
+	restored bool          // the operator has declared a restore, and the folder's secrets are not dropped yet
+	access   *access.Store // the officers and the audit log; shared by all accords, and kept when their nodes reopen
 }
 
 func newFolder(dir string, adversary Adversary, log *slog.Logger) *folder {
@@ -74,7 +75,7 @@ func (f *folder) Load() (*changeover.Contents, error) {
 // audit log of that folder are merged in.
 func (f *folder) openAccess(before string) (err error) {
 	if f.access == nil {
-		f.access, err = node.OpenAccess(f.dir)
+		f.access, err = access.Open(f.dir)
 	}
 	if err == nil && before != "" {
 		err = f.access.Merge(term.Beside(f.dir, before))
@@ -130,7 +131,7 @@ type accordPart struct {
 	standbyDir string // the folder for running.json while this accord is not the active one
 	adversary  Adversary
 	watchdog   *watchdog
-	access     *node.Access
+	access     *access.Store
 	processLog *slog.Logger
 	log        *slog.Logger // processLog with the accord as an attribute
 	keysAt     func() string

@@ -8,14 +8,14 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/internal/durable"
-	"truceline/node"
+	"truceline/node/operator"
 )
 
 // DropSecrets removes the secrets that a node makes anew: the operator's token and the copies of
 // the TLS files. In a restored folder they may have been replaced since it was copied. The caller holds its lock.
 func DropSecrets(dir string) error {
 	for _, name := range []string{
-		filepath.Join(dir, node.OperatorTokenFile),
+		filepath.Join(dir, operator.TokenFile),
 		nodedir.TLSInUse(dir, "operator_tls"), nodedir.TLSInUse(dir, "sensors_tls"),
 	} {
 		if err := os.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {

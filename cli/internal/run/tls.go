@@ -14,7 +14,7 @@ import (
 	"truceline/cli/internal/httptls"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
-	"truceline/node"
+	"truceline/node/status"
 )
 
 // listenersTLS loads the TLS files of the operator's and the sensors' listeners; nil means plain HTTP.
@@ -37,12 +37,12 @@ func listenersTLS(dir string, f *nodefile.File, log *slog.Logger) (operator, sen
 }
 
 // certificatesOf describes the certificates that a listener uses. l may be nil.
-func certificatesOf(setting string, l *httptls.Listener) (all []node.CertificateStatus) {
+func certificatesOf(setting string, l *httptls.Listener) (all []status.Certificate) {
 	if l == nil {
 		return nil
 	}
 	add := func(key string, c *x509.Certificate, vital bool) {
-		all = append(all, node.CertificateStatus{
+		all = append(all, status.Certificate{
 			Use: setting + "." + key, Subject: cmp.Or(c.Subject.String(), strings.Join(c.DNSNames, " ")),
 			NotAfter: c.NotAfter, Vital: vital,
 		})

@@ -15,8 +15,8 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/qrlink"
 	"truceline/cli/internal/term"
-	"truceline/node"
 	"truceline/node/invite"
+	"truceline/node/operator"
 )
 
 func inviteCommand() *ucli.Command {
@@ -52,7 +52,7 @@ func sensorInvite(c *ucli.Context) error {
 	if c.Args().Len() == 0 {
 		return listInvited(c, cl)
 	}
-	var made node.InviteMade
+	var made operator.InviteMade
 	if err := cl.Post(c.Context, "/v1/invites", map[string]string{"name": c.Args().First()}, &made); err != nil {
 		return err
 	}
@@ -145,7 +145,7 @@ func sensorUninvite(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	var ended node.InviteEnded
+	var ended operator.InviteEnded
 	if err := json.Unmarshal(b, &ended); err != nil {
 		return term.Unreachable(fmt.Errorf("the answer to %s cannot be read: %w", path, err))
 	}

@@ -28,6 +28,7 @@ type Log interface {
 	Entry(index uint64) ([]byte, error)
 	Entries(from, to uint64) (iter.Seq2[uint64, []byte], func() error)
 	Find(id treaty.Hash) (index uint64, final, ok bool)
+	IDsWithPrefix(prefix []byte) ([]treaty.Hash, error)
 	RootAt(size uint64) (treaty.Hash, error)
 	ProveRecord(index, size uint64) (tlog.RecordProof, error)
 	ProveTree(older, newer uint64) (tlog.TreeProof, error)

@@ -47,13 +47,7 @@ func (x *Index) IDsWithPrefix(prefix []byte, kinds Subject) (ids []treaty.Hash, 
 // verdictsWithPrefix returns the ids of the verdicts that begin with prefix. It ignores other entries, because a nation
 // could craft a record whose id makes a verdict's short id ambiguous.
 func (x *Index) verdictsWithPrefix(prefix []byte) (verdicts []treaty.Hash, err error) {
-	log, ok := x.log.(interface {
-		IDsWithPrefix([]byte) ([]treaty.Hash, error)
-	})
-	if !ok { // the interface Log is released API, so IDsWithPrefix cannot be added to it
-		return nil, nil
-	}
-	ids, err := log.IDsWithPrefix(prefix)
+	ids, err := x.log.IDsWithPrefix(prefix)
 	if err != nil {
 		return nil, err
 	}
