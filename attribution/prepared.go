@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
-	"truceline/attribution/internal/flight"
 	"truceline/attribution/judge"
 	"truceline/treaty"
 )
@@ -124,6 +123,3 @@ func OnGround(d *treaty.Detection) bool { return event.OnGround(d) }
 
 // Airborne reports whether a detection gives the position of an object that may be flying.
 func Airborne(d *treaty.Detection) bool { return event.Airborne(d) }
-
-// SamePassage reports whether two searches have found the same passage.
-func SamePassage(a, b *treaty.Passage) bool { return flight.Same(a, b) }

@@ -31,6 +31,10 @@ func takeBackup(t *testing.T, n *Node) []byte {
 	return w.Body.Bytes()
 }
 
+func into(data string) func(backup.Info) (string, error) {
+	return func(backup.Info) (string, error) { return data, nil }
+}
+
 // Would catch a restored node that lacks data from the backup, or that signs without entering backup mode.
 func TestRestoredNodeEntersBackupMode(t *testing.T) {
 	cfg := isolatedConfig(t, vfs.Default)
@@ -50,7 +54,7 @@ func TestRestoredNodeEntersBackupMode(t *testing.T) {
 
 	again := cfg
 	again.Dir = filepath.Join(t.TempDir(), "data")
-	about, size, err := backup.Restore(bytes.NewReader(taken), again.Dir, nil)
+	about, size, err := backup.Restore(bytes.NewReader(taken), into(again.Dir), "")
 	if err != nil || about.Nation != cfg.Nation || size.Files < 5 {
 		t.Fatalf("%+v, %+v, %v", about, size, err)
 	}
@@ -62,7 +66,7 @@ func TestRestoredNodeEntersBackupMode(t *testing.T) {
 	if !slices.ContainsFunc(s.Problems, func(p member.Problem) bool { return p.Kind == member.BackupMode }) {
 		t.Errorf("the restored node is not in backup mode: %+v", s.Problems)
 	}
-	if _, _, err := backup.Restore(bytes.NewReader(taken), again.Dir, nil); err == nil {
+	if _, _, err := backup.Restore(bytes.NewReader(taken), into(again.Dir), ""); err == nil {
 		t.Error("a folder with data was replaced")
 	}
 }
@@ -87,7 +91,7 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 	dir := t.TempDir()
 	try := func(name string, b []byte) {
 		t.Helper()
-		_, _, err := backup.Restore(bytes.NewReader(b), filepath.Join(dir, "data"), nil)
+		_, _, err := backup.Restore(bytes.NewReader(b), into(filepath.Join(dir, "data")), "")
 		if !errors.Is(err, backup.ErrIncomplete) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -123,12 +127,12 @@ func TestBackupOfSeveralAccords(t *testing.T) {
 	first, second := w.Body.Bytes(), takeBackup(t, openNode(t, next))
 	dir := t.TempDir()
 	restore := func(b []byte) (found []string, err error) {
-		_, _, err = backup.RestoreAll(bytes.NewReader(b), func(b backup.Info) (string, error) {
+		_, _, err = backup.Restore(bytes.NewReader(b), func(b backup.Info) (string, error) {
 			if len(b.Also) == 1 && string(b.Files["accords/current"]) != "x" {
 				t.Errorf("the first part lists the files %v", b.Files)
 			}
 			return filepath.Join(dir, b.Accord.Short()), nil
-		})
+		}, "")
 		left, bad := os.ReadDir(dir)
 		for _, e := range left {
 			found = append(found, e.Name())

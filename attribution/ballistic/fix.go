@@ -64,7 +64,7 @@ func (f *fit) ends() (first, last int) {
 // covariance. It returns ErrVague if the point's error is `vaguest` metres or more.
 func (f *fit) toGround(fl *flight, b Shell, dt, height, vaguest float64, cov *[nPar][nPar]float64) (Place, error) {
 	from := fl.state()
-	if err := f.w.cross(fl, b, dt, height, false); err != nil {
+	if err := f.w.cross(fl, b, dt, height); err != nil {
 		return Place{}, err
 	}
 	// Integrate the extrapolated arc on its own, to find how much the drag constant K affects that part of the flight.

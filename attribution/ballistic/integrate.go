@@ -246,38 +246,24 @@ func (w *World) At(s State, b Shell, t float64) (State, error) {
 // Fall returns the state at which the shell descends through the given height. The height is measured from the level of
 // the frame's origin, and follows the earth's curvature.
 func (w *World) Fall(s State, b Shell, height float64) (State, error) {
-	return w.seek(s, b, w.step(), height, false)
+	return w.seek(s, b, w.step(), height)
 }
 
-// Rise integrates backwards, and returns the state at which the shell climbed through a height.
-func (w *World) Rise(s State, b Shell, height float64) (State, error) {
-	return w.seek(s, b, -w.step(), height, false)
-}
-
-// Apex returns the state at the highest point of the trajectory after s.
-func (w *World) Apex(s State, b Shell) (State, error) { return w.seek(s, b, w.step(), 0, true) }
-
-func (w *World) seek(s State, b Shell, dt, height float64, apex bool) (State, error) {
+func (w *World) seek(s State, b Shell, dt, height float64) (State, error) {
 	if err := w.check(s, b); err != nil {
 		return State{}, err
 	}
 	f := s.flight()
-	if err := w.cross(&f, b, dt, height, apex); err != nil {
+	if err := w.cross(&f, b, dt, height); err != nil {
 		return State{}, err
 	}
 	return f.state(), nil
 }
 
-// cross integrates the flight f in steps of dt until it drops through the given height. If `apex` is true, it stops at
-// the highest point instead.
-func (w *World) cross(f *flight, b Shell, dt, height float64, apex bool) error {
+// cross integrates the flight f in steps of dt until it drops through the given height.
+func (w *World) cross(f *flight, b Shell, dt, height float64) error {
 	radius, _ := w.earth()
-	left := func(f *flight) float64 {
-		if apex {
-			return f.x[5]
-		}
-		return w.heightAbove(f.x[0], f.x[1], f.x[2]) - height
-	}
+	left := func(f *flight) float64 { return w.heightAbove(f.x[0], f.x[1], f.x[2]) - height }
 	for range int(maxFlightS / w.step()) {
 		before, at := left(f), *f
 		var g [6][params]float64
@@ -293,9 +279,6 @@ func (w *World) cross(f *flight, b Shell, dt, height float64, apex bool) error {
 			w.advance(f, b, float64(dt*before)/(before-after))
 			for range 3 {
 				speed := f.x[5] + (num.Mul(f.x[0], f.x[3])+num.Mul(f.x[1], f.x[4]))/radius
-				if apex {
-					speed = -gravity0
-				}
 				if math.Abs(speed) > 1e-3 {
 					w.advance(f, b, min(max(-left(f)/speed, -w.step()), w.step()))
 				}

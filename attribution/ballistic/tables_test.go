@@ -39,7 +39,7 @@ func TestThereAndBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	back, err := w.Rise(e, b, 0)
+	back, err := w.seek(e, b, -w.step(), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,9 +47,6 @@ func TestThereAndBack(t *testing.T) {
 		if math.Abs(back.P[i]) > 0.1 || math.Abs(back.V[i]-s.V[i]) > 0.1 {
 			t.Errorf("back at %v", back)
 		}
-	}
-	if a, err := w.Apex(s, b); err != nil || math.Abs(a.V[2]) > 0.01 {
-		t.Errorf("apex %v, %v", a, err)
 	}
 }
 

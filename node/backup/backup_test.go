@@ -37,7 +37,7 @@ func FuzzRestoreBackup(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		dir := t.TempDir()
 		_, _, checked := Check(bytes.NewReader(b), nil)
-		_, _, restored := Restore(bytes.NewReader(b), filepath.Join(dir, "data"), nil)
+		_, _, restored := Restore(bytes.NewReader(b), into(filepath.Join(dir, "data")), "")
 		left, err := os.ReadDir(dir)
 		if err != nil || restored == nil && checked != nil || restored == nil && len(left) != 1 ||
 			restored != nil && len(left) != 0 {
@@ -71,4 +71,8 @@ func TestFailedSnapshot(t *testing.T) {
 	if err := WriteStopped(&out, dir, Info{}); err == nil {
 		t.Error("an unreadable folder was backed up")
 	}
+}
+
+func into(data string) func(Info) (string, error) {
+	return func(Info) (string, error) { return data, nil }
 }

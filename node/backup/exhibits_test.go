@@ -26,7 +26,7 @@ func TestExhibitsAreRestored(t *testing.T) {
 	err := errors.Join(filedErr, privateErr, store.Keep(exhibitstore.File{Hash: filed, Size: size}),
 		store.Fetch(wanted),
 		WriteStopped(&archive, data, Info{}))
-	if _, _, restoreErr := Restore(&archive, restored, nil); err != nil || restoreErr != nil {
+	if _, _, restoreErr := Restore(&archive, into(restored), ""); err != nil || restoreErr != nil {
 		t.Fatal(err, restoreErr)
 	}
 	store = exhibitstore.New(exhibitstore.Config{FS: vfs.Default, Dir: restored})

@@ -14,26 +14,13 @@ import (
 	"truceline/internal/durable"
 )
 
-// Restore extracts one accord's backup into a data folder, which must be empty or missing. The folder appears
-// atomically, after all files are synced and verified.
-func Restore(r io.Reader, data string, accept func(Info) error) (Info, Size, error) {
-	return RestoreAll(r, func(b Info) (string, error) {
-		if accept == nil {
-			return data, nil
-		}
-		return data, accept(b)
-	})
-}
-
-// RestoreAll extracts each accord's backup into the data folder that `place` returns for it. If `place` returns "", the
-// accord is skipped. On an error, RestoreAll removes all folders that it has restored.
-func RestoreAll(r io.Reader, place func(Info) (data string, err error)) (Info, Size, error) {
-	return RestoreWithAccess(r, place, "")
-}
-
-// RestoreWithAccess is like RestoreAll, but also extracts the officers and the audit log, if the backup has them. They
-// go into the folder accessTo, which must be empty or missing, and gets the layout of a node's folder.
-func RestoreWithAccess(
+// Restore extracts each accord's backup into the data folder that `place` returns for it, which must be empty or
+// missing. If `place` returns "", the accord is skipped. A folder appears atomically, after all its files are synced and
+// verified. On an error, Restore removes all folders that it has restored.
+//
+// Unless accessTo is "", the officers and the audit log go into that folder, which must be empty or missing too. It
+// gets the layout of a node's folder.
+func Restore(
 	r io.Reader, place func(Info) (data string, err error), accessTo string,
 ) (info Info, size Size, err error) {
 	var done []string

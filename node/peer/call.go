@@ -40,8 +40,8 @@ type methodRule struct {
 	name           string
 	request, reply int
 	deadline       time.Duration
-	// optional marks a method that older releases do not know. They count a call of it as a protocol violation, so
-	// callers must first check Mesh.Serving.
+	// optional marks a method that a node advertises when it serves it. A call to any other node counts as a protocol
+	// violation, so callers must first check Mesh.Serving.
 	optional bool
 }
 

@@ -11,7 +11,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"path/filepath"
 	"slices"
 	"sync/atomic"
@@ -27,15 +26,6 @@ type Files struct {
 	CA string
 	// InUse, if set, is where a Listener keeps a copy of the last usable files, for restarts and for Local.
 	InUse string
-}
-
-// Server loads the files, and returns a server configuration that reloads them when they change.
-func Server(f Files, log *slog.Logger) (*tls.Config, error) {
-	l, err := Load(f, log)
-	if err != nil {
-		return nil, err
-	}
-	return l.Config(), nil
 }
 
 // contents holds what a listener's files contained at one time.

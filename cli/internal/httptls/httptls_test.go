@@ -55,7 +55,7 @@ func issue(t *testing.T, issuer *Files, usage x509.ExtKeyUsage, validFor time.Du
 // listen starts a server, and returns a function that reports whether a client gets a response from it.
 func listen(t *testing.T, f Files) func(*tls.Config) bool {
 	s := httptest.NewUnstartedServer(http.NotFoundHandler())
-	s.TLS = must(Server(f, slog.New(slog.DiscardHandler)))
+	s.TLS = must(Load(f, slog.New(slog.DiscardHandler))).Config()
 	s.Config.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, 0)
 	s.StartTLS()
 	t.Cleanup(s.Close)

@@ -113,7 +113,7 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 	made := []string{}
 	var restored, skipped []string
 	var accords []backup.Info
-	about, size, err := backup.RestoreWithAccess(r, func(b backup.Info) (string, error) {
+	about, size, err := backup.Restore(r, func(b backup.Info) (string, error) {
 		accords = append(accords, b)
 		if b.Nation == f.Nation {
 			files, err := nodedir.PutBack(dir, b.Files)
