@@ -1,0 +1,94 @@
+package cli_test
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"gopkg.in/yaml.v3"
+)
+
+// Would catch a command, flag, setting, route or key of output that the manual of 1.3.0 shows, and that has gone
+// without a line in the upgrade guide. Other tests compare the reference files with the program.
+func TestPromised(t *testing.T) {
+	t.Parallel()
+	offered := offeredNames(t, "..")
+	_, breaks, _ := strings.Cut(readText(t, "../docs/operators/upgrade.md"), "## Changes since 1.3.0")
+	breaks, _, _ = strings.Cut(breaks, "\n## ")
+	for line := range strings.Lines(readText(t, "testdata/promised.txt")) {
+		line = strings.TrimSpace(line)
+		_, name, _ := strings.Cut(line, ": ")
+		if !offered[line] && !strings.HasPrefix(line, "#") && !strings.Contains(breaks, "`"+name+"`") {
+			t.Errorf("%s has gone: restore it, or give `%s` a line in docs/operators/upgrade.md", line, name)
+		}
+	}
+}
+
+// offeredNames returns the names of the program in the folder root, each in the form "where: name".
+func offeredNames(t *testing.T, root string) map[string]bool {
+	names := map[string]bool{}
+	command, flag := regexp.MustCompile("^\\| `([a-z-]+(?: [a-z-]+)?)[ `]"), regexp.MustCompile("`(--[a-z-]+)`")
+	for line := range strings.Lines(readText(t, root+"/docs/reference/commands.md")) {
+		if c := command.FindStringSubmatch(line); c != nil {
+			names["command: "+c[1]] = true
+			for _, f := range flag.FindAllStringSubmatch(line, -1) {
+				names["command: "+c[1]+" "+f[1]] = true
+			}
+		}
+	}
+	for _, file := range []string{"node-yaml.md", "accord.md"} {
+		section := ""
+		for line := range strings.Lines(readText(t, root+"/docs/reference/"+file)) {
+			if title, ok := strings.CutPrefix(line, "## "); ok {
+				section = strings.Trim(title, "`\n")
+			} else if key, ok := strings.CutPrefix(line, "| `"); ok {
+				names[file+", "+section+": "+key[:strings.Index(key, "`")]] = true
+			}
+		}
+	}
+	for _, file := range []string{"node/observe/openapi.yaml", "node/operator/operator.yaml"} {
+		var api struct {
+			Paths      map[string]any
+			Components struct {
+				Schemas map[string]struct{ Properties map[string]any }
+			}
+		}
+		if err := yaml.Unmarshal([]byte(readText(t, root+"/"+file)), &api); err != nil {
+			t.Fatal(err)
+		}
+		for path := range api.Paths {
+			names[filepath.Base(file)+": "+path] = true
+		}
+		for name, schema := range api.Components.Schemas {
+			for key := range schema.Properties {
+				names[filepath.Base(file)+", "+name+": "+key] = true
+			}
+		}
+	}
+	// Keys, columns, alarms, metrics and variables are string literals or struct tags.
+	literal := regexp.MustCompile(`"([A-Za-z][\w-]*)[",]`)
+	err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
+		if strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go") {
+			for _, m := range literal.FindAllStringSubmatch(readText(t, path), -1) {
+				names["source: "+m[1]] = true
+			}
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return names
+}
+
+func readText(t *testing.T, path string) string {
+	t.Helper()
+	b, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(b)
+}
