@@ -4,9 +4,6 @@ import (
 	"slices"
 	"sync"
 
-	"truceline/consensus/tally"
-	"truceline/consensus/tally/succession"
-	"truceline/node/operator"
 	"truceline/node/status"
 	"truceline/treaty"
 )
@@ -46,7 +43,7 @@ func (a *AccordNode) status(nation treaty.Nation) (s status.Accord, own *status.
 		// block for ever, and hang the other accord's node that asks for this status.
 		err := n.member.Guard(func() error {
 			local := n.localStatus()
-			_, next := n.succession()
+			_, next := n.others.succession()
 			status.Summarize(&s, &local, n.cfg.HandedOver != nil)
 			s.Until = next.From
 			n.dropTakenOver(&local)
@@ -73,51 +70,6 @@ func (n *Node) dropTakenOver(s *status.Status) {
 	}
 }
 
-// answersFor reports whether this node's status and lists include another accord: this node has the machine's
-// listeners, and the other accord has been in force and still accepts evidence.
-func (n *Node) answersFor(a *AccordNode) bool {
-	if a.Node == nil || slices.ContainsFunc(n.cfg.siblings().Accords(), func(o AccordNode) bool { return o.Front }) {
-		return false
-	}
-	if a.Node.cfg.Net.Accord.Epoch < n.cfg.Net.Accord.Epoch {
-		return true
-	}
-	_, next := n.succession()
-	return next.Accord == a.Accord && next.From <= n.cfg.Clock.Now()
-}
-
-// otherOperators implements operator.Config.Others.
-func (n *Node) otherOperators(do func(*operator.Config) error) (err error) {
-	for _, a := range slices.Backward(n.cfg.siblings().Accords()) {
-		if other := a.Node; err == nil && n.answersFor(&a) {
-			other.proxiedRequests.whileOpen(func() {
-				err = other.member.Guard(func() error { return do(other.operatorParts) })
-			})
-		}
-	}
-	return err
-}
-
-// succession returns the nations' support for proposed successors, including records that are not FINAL yet. `next` is
-// the successor that the nations have chosen in the ledger. If they have chosen none, `next` is the accord that the
-// governments have named to replace a stopped network (Config.HandedOver), or else zero.
-func (n *Node) succession() (s *succession.State, next treaty.Support) {
-	n.member.Tally(func(t *tally.State) { s = t.Succession() })
-	if h := n.cfg.HandedOver; s.Entry.IsZero() && h != nil {
-		return s, treaty.Support{Accord: h.Accord, From: h.From}
-	}
-	return s, s.Successor
-}
-
-// consultsElsewhere reports whether open consultations have moved to the successor.
-func (n *Node) consultsElsewhere(now treaty.Time) bool {
-	_, next := n.succession()
-	return next.From != 0 && now >= next.From &&
-		slices.ContainsFunc(n.cfg.siblings().Accords(), func(a AccordNode) bool {
-			return a.Accord == next.Accord && a.Net != nil && a.Net.Accord.Answers != nil
-		})
-}
-
 // TakenOverBy reports whether this node's accord has been replaced by the accord under which `next` runs. The new
 // accord's start time must have passed in the new ledger, which shows that the new network works. If this node's ledger
 // names no successor, this node's network must also have stopped before that start time. If it kept running, the new
@@ -127,21 +79,11 @@ func (n *Node) TakenOverBy(next *Node) bool {
 	if a.Follows != n.cfg.Net.Digest || now < a.Founded {
 		return false
 	}
-	if _, chosen := n.succession(); !chosen.Accord.IsZero() {
+	if _, chosen := n.others.succession(); !chosen.Accord.IsZero() {
 		return chosen.Accord == next.cfg.Net.Digest
 	}
 	last := n.member.Ledger().FinalLedgerTime()
-	return last < a.Founded && n.lagsBehind(next)
-}
-
-// stalledHeartbeats is the number of missed heartbeats after which a network counts as stopped. A heartbeat is the
-// longest time between two seals of a nation, so ledger time advances that often even when nothing is detected.
-const stalledHeartbeats = 10
-
-// lagsBehind reports whether this node's ledger time is more than stalledHeartbeats heartbeats behind the given node's.
-func (n *Node) lagsBehind(other *Node) bool {
-	last := n.member.Ledger().FinalLedgerTime()
-	return other.member.Ledger().FinalLedgerTime() > last.Add(stalledHeartbeats*n.cfg.Net.Accord.Policy.Heartbeat())
+	return last < a.Founded && n.others.lagsBehind(&next.others)
 }
 
 // proxiedRequests keeps a store open while another accord's node reads it.

@@ -164,7 +164,7 @@ func TestConsultsElsewhere(t *testing.T) {
 		cfg := isolatedConfig(t, vfs.NewMem())
 		cfg.HandedOver = &judging.HandedOver{Handover: treaty.Handover{Accord: c.next.Digest}, From: from}
 		cfg.Siblings = siblingList{nodes: []AccordNode{{Accord: c.next.Digest, Net: c.next}}}
-		if got := openNode(t, cfg).consultsElsewhere(c.now); got != c.want {
+		if got := openNode(t, cfg).others.consultsElsewhere(c.now); got != c.want {
 			t.Errorf("%s: %v", c.name, got)
 		}
 	}

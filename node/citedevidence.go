@@ -65,7 +65,7 @@ func (n *Node) oldestIncident() uint64 {
 // sealed implements member.Config.Sealed. It tells the intake that the detections are sealed, and tells the keeper of
 // cited evidence where their messages are in the raw log.
 func (n *Node) sealed(ds []treaty.Detection) error {
-	n.repeats.sealed(ds)
+	n.shared.repeats.sealed(ds)
 	if err := n.intake.Sealed(ds); err != nil {
 		return err
 	}

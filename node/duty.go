@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -25,14 +26,22 @@ import (
 // silentAfter is the default limit on the silence of a live source.
 const silentAfter = 15 * time.Minute
 
-// duty is a Prometheus collector for the duty officer: it exports alarm conditions, pending alerts and verdicts.
+// duty turns the node's status into alarm conditions, and passes them to the alerter and the log. It is a Prometheus
+// collector of those conditions, the pending alerts and the verdicts.
 type duty struct {
+	status   func() (own status.Status, others []*status.Status)
+	registry prometheus.Gatherer
+	log      *slog.Logger
 	alerter  *alert.Alerter // nil without receivers
 	outcomes func() map[treaty.Finding]int
-	mu       sync.Mutex
-	counts   map[alert.Kind]int
-	tasks    map[alert.Kind]int
-	recent   []status.Breach
+
+	checks       atomic.Uint64 // the number of completed updates; see Node.SelfChecks
+	disconnected string        // the last logged list of disconnected nations
+
+	mu     sync.Mutex
+	counts map[alert.Kind]int
+	tasks  map[alert.Kind]int
+	recent []status.Breach
 }
 
 var waitingDesc = prometheus.NewDesc(
@@ -118,12 +127,12 @@ func (n *Node) openDuty() (err error) {
 		Index: queriesOf(n.observer), Nation: n.cfg.Nation, Overturned: n.overturned, Floor: n.observer.Index.Floor,
 	}
 	n.silence = silences(n.cfg.Sources, n.cfg.Silence)
+	n.duty = &duty{status: n.statusByAccord, registry: n.cfg.Registry, log: n.log, outcomes: n.observer.Index.Outcomes}
 	if len(n.cfg.Receivers) > 0 {
-		if n.alerter, err = n.newAlerter(); err != nil {
+		if n.duty.alerter, err = n.cfg.newAlerter(n.log); err != nil {
 			return err
 		}
 	}
-	n.duty = &duty{alerter: n.alerter, outcomes: n.observer.Index.Outcomes}
 	n.disk = newDiskMonitor(n.cfg.FS, n.cfg.Dir)
 	registry := n.cfg.Registry
 	return errors.Join(registry.Register(n.duty), registry.Register(n.disk.metric()), registry.Register(buildInfo()),
@@ -137,11 +146,11 @@ func buildInfo() prometheus.Collector {
 	}, func() float64 { return 1 })
 }
 
-func (n *Node) newAlerter() (*alert.Alerter, error) {
+func (c *Config) newAlerter(log *slog.Logger) (*alert.Alerter, error) {
 	return alert.New(alert.Config{
-		File: filepath.Join(n.cfg.Dir, "alerts.json"), FS: n.cfg.FS, FromBackup: n.cfg.FromBackup,
-		Source: fmt.Sprintf("/truceline/%s/%s", n.cfg.Net.Digest.Short(), n.cfg.Nation),
-		Nation: string(n.cfg.Nation), Exercise: n.cfg.Net.Accord.Exercise, Receivers: n.cfg.Receivers, Log: n.log,
+		File: filepath.Join(c.Dir, "alerts.json"), FS: c.FS, FromBackup: c.FromBackup,
+		Source: fmt.Sprintf("/truceline/%s/%s", c.Net.Digest.Short(), c.Nation),
+		Nation: string(c.Nation), Exercise: c.Net.Accord.Exercise, Receivers: c.Receivers, Log: log,
 	})
 }
 
@@ -162,32 +171,32 @@ func silences(sources []sensorio.SourceConfig, set map[string]time.Duration) map
 	return out
 }
 
-// updateConditions passes the current conditions to the metrics, the log and the alerter.
-func (n *Node) updateConditions(context.Context) {
-	own, others := n.statusByAccord()
+// update passes the current conditions to the metrics, the log and the alerter.
+func (d *duty) update(context.Context) {
+	own, others := d.status()
 	s := including(own, others)
 	all := status.Conditions(&s, s.Now)
-	n.duty.set(all, s.Breaches)
-	n.disconnected = logDisconnected(n.log, n.disconnected, all)
-	if n.alerter != nil {
-		n.alerter.Take(s.Now, status.Conditions(&own, s.Now)) // the other accords' nodes send their own alerts
+	d.set(all, s.Breaches)
+	d.disconnected = logDisconnected(d.log, d.disconnected, all)
+	if d.alerter != nil {
+		d.alerter.Take(s.Now, status.Conditions(&own, s.Now)) // the other accords' nodes send their own alerts
 	}
-	n.checks.Add(1)
+	d.checks.Add(1)
 }
 
-// gatherMetrics returns the operator's metrics. Until the first periodic update it computes the conditions itself,
+// gather returns the operator's metrics. Until the first periodic update it computes the conditions itself,
 // because zeros would end a monitor's alarms at every restart.
-func (n *Node) gatherMetrics() ([]*dto.MetricFamily, error) {
-	if n.checks.Load() == 0 {
-		s := n.Status()
-		n.duty.set(status.Conditions(&s, s.Now), s.Breaches)
+func (d *duty) gather() ([]*dto.MetricFamily, error) {
+	if d.checks.Load() == 0 {
+		s := including(d.status())
+		d.set(status.Conditions(&s, s.Now), s.Breaches)
 	}
-	return n.cfg.Registry.Gather()
+	return d.registry.Gather()
 }
 
 // SelfChecks counts the running node's checks of its own status. The count grows every few seconds, even without peers.
 // It stops if the ledger, the store, the sensor intake or the peer table is blocked, so a watchdog can detect a hang.
-func (n *Node) SelfChecks() uint64 { return n.checks.Load() }
+func (n *Node) SelfChecks() uint64 { return n.duty.checks.Load() }
 
 // logDisconnected logs which nations are disconnected, if that has changed. `before` is the result of the previous
 // call.

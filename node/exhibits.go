@@ -1,17 +1,14 @@
 package node
 
 import (
-	"context"
-
 	"truceline/node/internal/exhibitstore"
 	"truceline/node/peer"
 )
 
 // earlierFolders returns the data folders of the machine's earlier accords, which may hold exhibits.
 func (c *Config) earlierFolders() (earlier []exhibitstore.Earlier) {
-	for _, a := range c.siblings().Accords() {
+	for _, a := range c.earlierSiblings() {
 		switch {
-		case a.Net == nil || a.Net.Accord.Epoch >= c.Net.Accord.Epoch:
 		case a.Node != nil:
 			earlier = append(earlier, exhibitstore.Earlier{FS: a.Node.cfg.FS, Dir: a.Node.cfg.Dir})
 		case a.Archive != nil:
@@ -30,10 +27,5 @@ func (n *Node) openExhibits() error {
 		},
 	})
 	n.member.Mesh().Handle(peer.MethodExhibit, n.exhibits.Serve)
-	return nil
-}
-
-func (n *Node) runExhibits(ctx context.Context) error {
-	n.exhibits.Run(ctx, n.member.Mesh())
 	return nil
 }

@@ -34,20 +34,18 @@ func (n *Node) invitedSource(others []sensorio.SourceConfig) (*sensorio.SourceCo
 
 // inheritInvites returns a task that takes over the invitations of the earlier accords, once all of them have ended.
 // Until then their own nodes serve those links, and a copy here could outlive a link's revocation.
-func (n *Node) inheritInvites() func(context.Context) error {
+func (c *Config) inheritInvites(invites *invite.Book) func(context.Context) error {
 	done := false
 	return func(context.Context) error {
-		earlier := n.cfg.earlierFolders()
-		running := slices.ContainsFunc(n.cfg.siblings().Accords(), func(a AccordNode) bool {
-			return a.Net != nil && a.Net.Accord.Epoch < n.cfg.Net.Accord.Epoch && a.Archive == nil
-		})
+		earlier := c.earlierFolders()
+		running := slices.ContainsFunc(c.earlierSiblings(), func(a AccordNode) bool { return a.Archive == nil })
 		if done || running {
 			return nil
 		}
 		for _, folder := range slices.Backward(earlier) { // the newest accord's word on an observer counts
 			book, err := invite.Open(folder.FS, folder.FS.PathJoin(folder.Dir, "sources"))
 			if err == nil {
-				err = n.invites.Inherit(book.List())
+				err = invites.Inherit(book.List())
 			}
 			if err != nil {
 				return err

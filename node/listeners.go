@@ -13,41 +13,81 @@ import (
 	"truceline/node/operator"
 )
 
+// listeners holds the node's HTTP servers, and their addresses. An address is "" if the node has no such listener.
+type listeners struct {
+	servers                    []server
+	observe, operator, sensors string
+}
+
 type server struct {
 	srv *http.Server
 	ln  net.Listener
 }
 
-func (n *Node) openListeners() error {
-	listen := n.cfg.OpenListener
+// open listens at the configured addresses.
+func (l *listeners) open(cfg *Config, public, forOperator, forSensors *http.Server) error {
+	listen := cfg.OpenListener
 	if listen == nil {
 		listen = net.Listen
 	}
-	forOperator := operator.AuditHandshakes(operator.NewServer(n.operatorListener(), n.log), n.cfg.Access, n.log)
-	for _, l := range []struct {
+	for _, want := range []struct {
 		addr string
 		tls  *tls.Config
 		srv  *http.Server
-		at   *net.Listener
+		at   *string
 	}{
-		{n.cfg.Observe, nil, n.public.HTTPServer(n.routeByAccord((*Node).Observer, (*Archive).Handler)), &n.observeAt},
-		{n.cfg.Operator, n.cfg.OperatorTLS, forOperator, &n.operatorAt},
-		{n.cfg.Sensors, n.cfg.SensorsTLS, operator.NewServer(n.sensors, n.log), &n.sensorsAt},
+		{cfg.Observe, nil, public, &l.observe},
+		{cfg.Operator, cfg.OperatorTLS, forOperator, &l.operator},
+		{cfg.Sensors, cfg.SensorsTLS, forSensors, &l.sensors},
 	} {
-		if l.addr == "" {
+		if want.addr == "" {
 			continue
 		}
-		ln, err := listen("tcp", l.addr)
+		ln, err := listen("tcp", want.addr)
 		if err != nil {
 			return fmt.Errorf("%w (is another node using this address?)", err)
 		}
-		if l.tls != nil {
-			ln = tls.NewListener(ln, l.tls)
+		if want.tls != nil {
+			ln = tls.NewListener(ln, want.tls)
 		}
-		*l.at = ln
-		n.servers = append(n.servers, server{l.srv, ln})
+		*want.at = ln.Addr().String()
+		l.servers = append(l.servers, server{want.srv, ln})
 	}
 	return nil
+}
+
+// serve runs the servers beside `index`, which keeps their pages current, until either ends.
+func (l *listeners) serve(ctx context.Context, index func(context.Context) error) error {
+	failed := make(chan error, len(l.servers))
+	for _, s := range l.servers {
+		go func() { failed <- s.srv.Serve(s.ln) }()
+	}
+	indexed := make(chan error, 1)
+	go func() { indexed <- index(ctx) }()
+	var err error
+	select {
+	case <-ctx.Done():
+		err = <-indexed
+	case err = <-indexed:
+	case err = <-failed:
+	}
+	for _, s := range l.servers {
+		stop, cancel := context.WithTimeout(context.Background(), 2*time.Second)
+		if s.srv.Shutdown(stop) != nil {
+			_ = s.srv.Close()
+		}
+		cancel()
+	}
+	if errors.Is(err, http.ErrServerClosed) {
+		return nil
+	}
+	return err
+}
+
+func (n *Node) openListeners() error {
+	return n.listeners.open(&n.cfg, n.public.HTTPServer(n.routeByAccord((*Node).Observer, (*Archive).Handler)),
+		operator.AuditHandshakes(operator.NewServer(n.operatorListener(), n.log), n.cfg.Access, n.log),
+		operator.NewServer(n.sensors, n.log))
 }
 
 // operatorListener returns the handler of the operator's listener. It serves the operator's API and the full ledger,
@@ -80,46 +120,11 @@ func (n *Node) routeByAccord(running func(*Node) http.Handler, ended func(*Archi
 	return &accordmux.Mux{Digest: n.cfg.Net.Digest, Own: running(n), Others: others}
 }
 
-// serve runs the HTTP listeners and the observers' index.
-func (n *Node) serve(ctx context.Context) error {
-	failed := make(chan error, len(n.servers))
-	for _, s := range n.servers {
-		go func() { failed <- s.srv.Serve(s.ln) }()
-	}
-	indexed := make(chan error, 1)
-	go func() { indexed <- n.observers.index(ctx) }()
-	var err error
-	select {
-	case <-ctx.Done():
-		err = <-indexed
-	case err = <-indexed:
-	case err = <-failed:
-	}
-	for _, s := range n.servers {
-		stop, cancel := context.WithTimeout(context.Background(), 2*time.Second)
-		if s.srv.Shutdown(stop) != nil {
-			_ = s.srv.Close()
-		}
-		cancel()
-	}
-	if errors.Is(err, http.ErrServerClosed) {
-		return nil
-	}
-	return err
-}
-
 // ObserveAddr returns the address of the public listener, or "" if there is none.
-func (n *Node) ObserveAddr() string { return addr(n.observeAt) }
+func (n *Node) ObserveAddr() string { return n.listeners.observe }
 
 // OperatorAddr returns the address of the operator's listener, or "" if there is none.
-func (n *Node) OperatorAddr() string { return addr(n.operatorAt) }
+func (n *Node) OperatorAddr() string { return n.listeners.operator }
 
 // SensorsAddr returns the address of the sensors' listener, or "" if there is none.
-func (n *Node) SensorsAddr() string { return addr(n.sensorsAt) }
-
-func addr(l net.Listener) string {
-	if l == nil {
-		return ""
-	}
-	return l.Addr().String()
-}
+func (n *Node) SensorsAddr() string { return n.listeners.sensors }

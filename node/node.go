@@ -5,18 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/http"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	"truceline/node/alert"
 	"truceline/node/archiver"
 	"truceline/node/backup"
 	"truceline/node/filing"
 	"truceline/node/inspect"
-	"truceline/node/internal/cosigner"
 	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/inquiries"
 	"truceline/node/internal/pseudonym"
@@ -27,7 +23,6 @@ import (
 	"truceline/node/status"
 	"truceline/sensorio"
 	"truceline/sensorio/rawlog"
-	"truceline/treaty"
 )
 
 // Node is one nation's running machine: its sensors, its listeners, and its member.Member, which takes part in the
@@ -44,40 +39,32 @@ type Node struct {
 	keeper *kept.Keeper
 	observers
 	closers []func() error
-	servers []server
 	started time.Time
 	recent  *status.Recent
 	silence map[string]time.Duration // each source's longest permitted silence
-	alerter *alert.Alerter           // nil without receivers
 	duty    *duty
 	disk    *diskMonitor
-	checks  atomic.Uint64 // the number of completed status checks; see SelfChecks
-	// disconnected is the last logged list of disconnected nations.
-	disconnected string
-	// These describe the nation's seals when the node opened, if it has an adjacent accord (shareddetections.go).
-	sealedAtStart treaty.Time
-	lastBatches   atomic.Pointer[[]*treaty.Batch]
-	repeats       repeatFilter
+	faults  sensorFaults
+	others  otherAccords
+	shared  sharedDetections
+	notes   postQuantumNotes
 
 	archiver   *archiver.Archiver
 	backups    *backup.Source
-	cosigner   *cosigner.Cosigner
 	exhibits   *exhibitstore.Store
 	filer      *filing.Filer
 	inquiries  *inquiries.Desk
 	inspector  *inspect.Inspector
 	recordings *inspect.Recordings
 
-	sensorFaults  *status.FaultLog
-	operatorParts *operator.Config
-
 	pseudonyms      *pseudonym.Book
 	invites         *invite.Book
 	invitesDisabled error // the reason why observers cannot be invited, or nil
 
-	observeAt, operatorAt, sensorsAt net.Listener
-	operator, sensors                http.Handler
-	proxiedRequests                  proxiedRequests
+	listeners         listeners
+	operatorParts     *operator.Config
+	operator, sensors http.Handler
+	proxiedRequests   proxiedRequests
 }
 
 // New opens a node: first its member.Member, then the sensors' raw log, then the listeners. They stay idle until Run is
@@ -96,6 +83,10 @@ func New(cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 	n.log = cfg.Log.With(slog.String("nation", string(cfg.Nation)))
+	n.others = otherAccords{cfg: &n.cfg, tally: n.member.Tally, ledgerTime: n.member.Ledger().FinalLedgerTime}
+	n.shared = sharedDetections{
+		cfg: &n.cfg, log: n.log, store: n.member.Evidence(), tally: n.member.Tally, take: n.member.Take,
+	}
 	n.openArchiver()
 	for _, step := range []struct {
 		name string
@@ -103,7 +94,7 @@ func New(cfg Config) (_ *Node, err error) {
 	}{
 		{"backups", n.openBackups},
 		{"sensors", n.openIntake},
-		{"last batches", n.loadLastBatches},
+		{"last batches", n.shared.load},
 		{"cited evidence", n.openKeeper},
 		{"observers", n.openObservers},
 		{"post-quantum cosigner", n.openCosigner},
@@ -143,16 +134,16 @@ func (n *Node) Run(ctx context.Context) error {
 		})
 	}
 	start("sensors", n.intake.Run)
-	start("shared detections", n.recoverShared)
+	start("shared detections", n.shared.recoverLost)
 	start("cited evidence", n.keeper.Run)
-	start("exhibits", n.runExhibits)
-	start("observers", n.serve)
+	start("observers", func(ctx context.Context) error { return n.listeners.serve(ctx, n.observers.index) })
+	wg.Go(func() { n.exhibits.Run(ctx, n.member.Mesh()) })
 	wg.Go(func() { n.archiver.Run(ctx) })
 	for _, t := range n.tasks() {
 		wg.Go(func() { t.poll(ctx, n.log) })
 	}
-	if n.alerter != nil {
-		start("alerts", n.alerter.Run)
+	if n.duty.alerter != nil {
+		start("alerts", n.duty.alerter.Run)
 	}
 	if t := n.cfg.Tamper; t != nil {
 		start("tamper", func(ctx context.Context) error { return t.Run(ctx, n.adversaryAPI()) })

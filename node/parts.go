@@ -12,10 +12,9 @@ import (
 	"truceline/node/observe"
 	"truceline/node/operator"
 	"truceline/node/peer"
-	"truceline/treaty"
 )
 
-// This file gives each package below node/internal the parts of the node that it needs.
+// This file gives the packages below node the parts of the node that they need.
 
 func (n *Node) openBackups() error {
 	n.backups = n.cfg.backupSource(n.member.DB())
@@ -52,7 +51,7 @@ func (n *Node) openOperator() error {
 		Net: cfg.Net, Nation: cfg.Nation, Ledger: m.Ledger(), Index: queriesOf(n.observer),
 		Tally: m.Tally, Submit: m.Submit,
 		Peers:          func() []peer.PeerStatus { return m.Status().Peers },
-		CarriedNotices: m.NoticesBefore, Earlier: n.earlierAccords, Log: n.log,
+		CarriedNotices: m.NoticesBefore, Earlier: n.others.earlierAccords, Log: n.log,
 	}
 	n.inspector = &inspect.Inspector{
 		Net: cfg.Net, Nation: cfg.Nation, Ledger: m.Ledger(), Evidence: m.Evidence(), Pseudonyms: n.pseudonyms,
@@ -68,7 +67,7 @@ func (n *Node) openOperator() error {
 		Net: cfg.Net, Nation: cfg.Nation, Places: cfg.Places, Log: n.log,
 		Token: cfg.OperatorToken, Access: cfg.Access, HideSensors: cfg.HideSensors,
 		Status: n.Status, Listening: m.Gaps().Listening, Receivers: cfg.Receivers,
-		Metrics: prometheus.GathererFunc(n.gatherMetrics),
+		Metrics: prometheus.GathererFunc(n.duty.gather),
 		Filer:   n.filer, Inspector: n.inspector, Recordings: n.recordings, Backups: n.backups, Decide: m.Decide,
 		Events: m.EventDesk(), Exhibits: n.exhibits, Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
 		ReportListener: func() (address string, usesTLS bool) {
@@ -77,9 +76,9 @@ func (n *Node) openOperator() error {
 			}
 			return n.OperatorAddr(), cfg.OperatorTLS != nil
 		},
-		Inquiries: n.inquiries, Others: n.otherOperators, Redriven: n.redriven,
+		Inquiries: n.inquiries, Others: n.others.operators, Redriven: n.faults.redriven,
 	}
-	n.closers = append(n.closers, func() error { return n.flushAudit(true) })
+	n.closers = append(n.closers, func() error { return cfg.flushAudit(true) })
 	n.operatorParts = &api
 	n.operator, n.sensors = operator.Handler(api), operator.SensorHandler(api)
 	return nil
@@ -94,27 +93,4 @@ func (n *Node) archiveOperator(a *Archive) http.Handler {
 			Pseudonyms: n.pseudonyms,
 		},
 	})
-}
-
-// earlierAccords returns the machine's earlier accords, for filing.Filer.Earlier.
-func (n *Node) earlierAccords() (earlier []filing.EarlierAccord) {
-	for _, a := range n.cfg.siblings().Accords() {
-		if a.Net == nil || a.Net.Accord.Epoch >= n.cfg.Net.Accord.Epoch {
-			continue
-		}
-		earlier = append(earlier, filing.EarlierAccord{
-			Net: a.Net, Live: a.Node != nil && !a.Node.lagsBehind(n), Complete: a.Archive != nil && !a.Growing,
-			ReadIndex: func(read func(filing.Index) error) error {
-				return a.withObserver(forMembers, func(s *observe.Server) error { return read(queriesOf(s)) })
-			},
-			Anchor: func() (anchor treaty.Anchor, ok bool, err error) {
-				err = a.withObserver(forPublic, func(s *observe.Server) (err error) {
-					anchor, ok, err = s.Index.Anchor()
-					return err
-				})
-				return anchor, ok, err
-			},
-		})
-	}
-	return earlier
 }

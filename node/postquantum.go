@@ -20,28 +20,41 @@ func (o *observers) noteStores() []*notes.Store {
 	return slices.Compact([]*notes.Store{o.observer.Views.Notes, o.public.Views.Notes})
 }
 
+// postQuantumNotes collects and serves the notes of this accord, and fetches and serves those of earlier ones.
+type postQuantumNotes struct {
+	cfg       *Config
+	cosigner  *cosigner.Cosigner
+	mesh      *peer.Mesh
+	whileOpen func(read func()) bool
+}
+
 func (n *Node) openCosigner() error {
-	n.cosigner = cosigner.New(cosigner.Config{
-		Logs: n.noteStores(), Nation: n.cfg.Nation, Key: n.cfg.Keys.PostQuantum, Log: n.log,
-		TermEnded: func() bool {
-			_, next := n.succession()
-			return next.From != 0 && n.cfg.Clock.Now() >= next.From
-		},
-	})
-	n.member.Mesh().Handle(peer.MethodPostQuantum, n.serveNotes)
+	n.notes = postQuantumNotes{
+		cfg: &n.cfg, mesh: n.member.Mesh(), whileOpen: n.proxiedRequests.whileOpen,
+		cosigner: cosigner.New(cosigner.Config{
+			Logs: n.noteStores(), Nation: n.cfg.Nation, Key: n.cfg.Keys.PostQuantum, Log: n.log,
+			TermEnded: func() bool {
+				_, next := n.others.succession()
+				return next.From != 0 && n.cfg.Clock.Now() >= next.From
+			},
+		}),
+	}
+	n.member.Mesh().Handle(peer.MethodPostQuantum, n.notes.serve)
 	return n.cfg.Registry.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "truceline_post_quantum_note_age_seconds",
 		Help: "Time since the hourly count in the latest post-quantum note; NaN if there is no note.",
-	}, n.noteAge))
+	}, n.notes.age))
 }
 
-func (n *Node) noteAge() float64 {
+func (p *postQuantumNotes) status() cosigner.Status { return p.cosigner.Status(p.mesh) }
+
+func (p *postQuantumNotes) age() float64 {
 	var at treaty.Time
-	n.proxiedRequests.whileOpen(func() { at = n.cosigner.Status(n.member.Mesh()).Latest })
+	p.whileOpen(func() { at = p.status().Latest })
 	if at == 0 {
 		return math.NaN()
 	}
-	return max(0, n.cfg.Clock.Now().Sub(at).Seconds())
+	return max(0, p.cfg.Clock.Now().Sub(at).Seconds())
 }
 
 // newArchiveCosigner returns the post-quantum cosigner of an ended accord. It has no key, and only fetches and serves
@@ -50,22 +63,15 @@ func newArchiveCosigner(a *Archive) *cosigner.Cosigner {
 	return cosigner.New(cosigner.Config{Logs: a.noteStores(), Log: a.cfg.Log, TermEnded: func() bool { return true }})
 }
 
-// earlierSiblings returns the machine's accords before this node's.
-func (c *Config) earlierSiblings() []AccordNode {
-	return slices.DeleteFunc(slices.Clone(c.siblings().Accords()), func(a AccordNode) bool {
-		return a.Net == nil || a.Net.Accord.Epoch >= c.Net.Accord.Epoch
-	})
-}
-
-// serveNotes answers a peer's request for post-quantum notes (checkpoints with ML-DSA-44 cosignatures) of this or an
+// serve answers a peer's request for post-quantum notes (checkpoints with ML-DSA-44 cosignatures) of this or an
 // earlier accord. It never serves the notes of a later accord, of which the peer may not be a member.
-func (n *Node) serveNotes(_ context.Context, _ treaty.Nation, request []byte) ([]byte, error) {
-	reply, err := n.cosigner.Serve(request)
-	for _, a := range n.cfg.earlierSiblings() {
+func (p *postQuantumNotes) serve(_ context.Context, _ treaty.Nation, request []byte) ([]byte, error) {
+	reply, err := p.cosigner.Serve(request)
+	for _, a := range p.cfg.earlierSiblings() {
 		switch {
 		case !errors.Is(err, peer.ErrNotFound):
 		case a.Node != nil:
-			a.Node.proxiedRequests.whileOpen(func() { reply, err = a.Node.cosigner.Serve(request) })
+			a.Node.proxiedRequests.whileOpen(func() { reply, err = a.Node.notes.cosigner.Serve(request) })
 		case a.Archive != nil:
 			a.Archive.whileOpen(func() { reply, err = a.Archive.cosigner.Serve(request) })
 		}
@@ -73,13 +79,13 @@ func (n *Node) serveNotes(_ context.Context, _ treaty.Nation, request []byte) ([
 	return reply, err
 }
 
-func (n *Node) collectNotes(ctx context.Context) error { return n.cosigner.Step(ctx, n.member.Mesh()) }
+func (p *postQuantumNotes) collect(ctx context.Context) error { return p.cosigner.Step(ctx, p.mesh) }
 
-// fetchEarlierNotes fetches the post-quantum notes that this machine's copies of earlier accords' ledgers lack.
-func (n *Node) fetchEarlierNotes(ctx context.Context) (err error) {
-	for _, a := range n.cfg.earlierSiblings() {
+// fetchEarlier fetches the post-quantum notes that this machine's copies of earlier accords' ledgers lack.
+func (p *postQuantumNotes) fetchEarlier(ctx context.Context) (err error) {
+	for _, a := range p.cfg.earlierSiblings() {
 		if a.Archive != nil {
-			a.Archive.whileOpen(func() { err = errors.Join(err, a.Archive.cosigner.Fetch(ctx, n.member.Mesh())) })
+			a.Archive.whileOpen(func() { err = errors.Join(err, a.Archive.cosigner.Fetch(ctx, p.mesh)) })
 		}
 	}
 	return err

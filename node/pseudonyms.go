@@ -16,8 +16,8 @@ import (
 const pseudonymKeyName = "pseudonyms.key"
 
 // openPseudonyms reads the secret key of the observers' pseudonyms, or creates it at the first start.
-func (n *Node) openPseudonyms() error {
-	disk, dir := n.cfg.FS, n.cfg.FS.PathJoin(n.cfg.Dir, "sources")
+func (c *Config) openPseudonyms() (*pseudonym.Book, error) {
+	disk, dir := c.FS, c.FS.PathJoin(c.Dir, "sources")
 	name, key := disk.PathJoin(dir, pseudonymKeyName), make([]byte, pseudonym.KeySize)
 	f, err := disk.Open(name)
 	switch {
@@ -29,8 +29,7 @@ func (n *Node) openPseudonyms() error {
 		err = errors.Join(err, f.Close())
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w; if it is damaged, remove it: the observers then get new pseudonyms", name, err)
+		return nil, fmt.Errorf("%s: %w; if it is damaged, remove it: the observers then get new pseudonyms", name, err)
 	}
-	n.pseudonyms = pseudonym.New(key)
-	return nil
+	return pseudonym.New(key), nil
 }

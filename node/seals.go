@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -79,13 +78,10 @@ func (n *Node) serveHolding(_ context.Context, _ treaty.Nation, req []byte) ([]b
 	if treaty.Hash(req) == n.cfg.Net.Digest {
 		return n.archiver.Holding()
 	}
-	all := n.cfg.siblings().Accords()
-	i := slices.IndexFunc(all, func(a AccordNode) bool {
-		return a.Accord == treaty.Hash(req) && a.Net != nil && a.Net.Accord.Epoch < n.cfg.Net.Accord.Epoch &&
-			a.archiver() != nil
-	})
-	if i < 0 {
-		return nil, peer.ErrNotFound
+	for _, a := range n.cfg.earlierSiblings() {
+		if a.Accord == treaty.Hash(req) && a.archiver() != nil {
+			return a.archiver().Holding()
+		}
 	}
-	return all[i].archiver().Holding()
+	return nil, peer.ErrNotFound
 }

@@ -32,7 +32,7 @@ func (n *Node) openIntake() error {
 	if err := n.cfg.FS.MkdirAll(n.cfg.FS.PathJoin(n.cfg.Dir, "sources"), 0o700); err != nil {
 		return fmt.Errorf("create the folder for the sources' state: %w", err)
 	}
-	if err := n.openPseudonyms(); err != nil {
+	if n.pseudonyms, err = n.cfg.openPseudonyms(); err != nil {
 		return err
 	}
 	sources := withPush(n.cfg.Sources, n.cfg.Inventory)
@@ -46,17 +46,18 @@ func (n *Node) openIntake() error {
 	for i := range sources {
 		sources[i].Line = sensorio.LineOf(n.cfg.Net.Accord)
 	}
-	n.sensorFaults = status.OpenFaultLog(n.cfg.FS, n.cfg.Dir)
+	faults := status.OpenFaultLog(n.cfg.FS, n.cfg.Dir)
 	n.intake, err = sensorio.NewIntake(sensorio.IntakeConfig{
-		RawLog: raw, Clock: n.cfg.Clock, Sources: sources, Hand: n.dispatch, Registerer: n.cfg.Registry, Log: n.log,
+		RawLog: raw, Clock: n.cfg.Clock, Sources: sources, Hand: n.shared.fromIntake, Registerer: n.cfg.Registry, Log: n.log,
 		Positions: positionFile{n.cfg.FS, n.cfg.Dir}, Conceal: n.pseudonyms.Conceal,
-		Accord: n.cfg.Net.Accord, Extrapolate: sight.Extrapolate, ClockInDoubt: n.sensorFaults.ClockInDoubt,
+		Accord: n.cfg.Net.Accord, Extrapolate: sight.Extrapolate, ClockInDoubt: faults.ClockInDoubt,
 	})
 	if err != nil {
 		return err
 	}
-	n.saveSensorFaults() // the next message hides a loss at the end of the raw log
-	n.closers = append(n.closers, func() error { n.saveSensorFaults(); return nil })
+	n.faults = sensorFaults{FaultLog: faults, stats: n.intake.Stats, now: n.cfg.Clock.Now, log: n.log}
+	n.faults.save() // the next message hides a loss at the end of the raw log
+	n.closers = append(n.closers, func() error { n.faults.save(); return nil })
 	sealed, err := n.member.LastSealed()
 	if err != nil || len(sealed) == 0 {
 		return err
@@ -64,30 +65,9 @@ func (n *Node) openIntake() error {
 	return n.intake.Sealed(sealed)
 }
 
-// saveSensorFaults stores the latest faults when the node opens or closes. A full disk must prevent neither.
-func (n *Node) saveSensorFaults() {
-	n.sensorFaults.Count(new(n.intake.Stats()), n.cfg.Clock.Now())
-	if err := n.sensorFaults.Save(); err != nil {
-		n.log.Warn("alarms about sensor messages may not survive a restart", slog.Any("error", err))
-	}
-}
-
-// redriven tells the log of faults about a redrive, after the rejections that came before it.
-func (n *Node) redriven(done sensorio.Redriven) {
-	n.sensorFaults.Count(new(n.intake.Stats()), n.cfg.Clock.Now())
-	n.sensorFaults.Redriven(done)
-}
-
-// dispatch passes detections from the sensors to this nation's nodes under other accords, and to this node's own
-// pipeline.
-func (n *Node) dispatch(ctx context.Context, ds []treaty.Detection) error {
-	n.cfg.siblings().Share(ds)
-	return n.member.Take(ctx, n.repeats.fromIntake(ds))
-}
-
 // Take accepts detections from this nation's node under another accord. Their raw messages stay in that node's raw log.
 func (n *Node) Take(ctx context.Context, ds []treaty.Detection) error {
-	return n.member.Take(ctx, n.repeats.fromSibling(ds))
+	return n.shared.fromSibling(ctx, ds)
 }
 
 // ClosedUntil returns the time up to which this node's network has closed all windows of detections.
@@ -99,7 +79,7 @@ func (n *Node) TellBeside(change treaty.Time) *judging.Beside { return n.member.
 
 // Ended reports whether this node's accord has finished its work: its successor has taken over, the time for late
 // evidence is over, and its last entries are published and have post-quantum cosignatures.
-func (n *Node) Ended() bool { return n.member.Ended() && n.cosigner.Finished() }
+func (n *Node) Ended() bool { return n.member.Ended() && n.notes.cosigner.Finished() }
 
 // withPush adds the built-in source for POST /v1/detections. If a configured source has the same id, only its Bindings
 // are used, which say which sender may report for which sensors.

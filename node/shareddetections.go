@@ -4,10 +4,12 @@ import (
 	"context"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"truceline/consensus/tally"
 	"truceline/internal/sleep"
+	"truceline/node/evidence"
 	"truceline/treaty"
 )
 
@@ -23,49 +25,72 @@ const (
 	recoveryOverlap = 10 * time.Second
 )
 
-// loadLastBatches reads what this nation sealed shortly before the node stopped. Another node cannot read the store
-// itself, which may close at any moment.
-func (n *Node) loadLastBatches() error {
-	store := n.member.Evidence()
-	if !n.cfg.siblings().HasAdjacent() || store.Sealed() == 0 {
+// sharedDetections keeps a stop during a change of accord from losing or repeating this nation's detections.
+type sharedDetections struct {
+	cfg   *Config
+	log   *slog.Logger
+	store *evidence.Store
+	tally func(read func(*tally.State))
+	take  func(context.Context, []treaty.Detection) error // passes detections to this node's pipeline
+
+	// These describe the nation's seals when the node opened, if it has an adjacent accord.
+	sealedAtStart treaty.Time
+	lastBatches   atomic.Pointer[[]*treaty.Batch]
+	repeats       repeatFilter
+}
+
+// load reads what this nation sealed shortly before the node stopped. Another node cannot read the store itself, which
+// may close at any moment.
+func (s *sharedDetections) load() error {
+	if !s.cfg.siblings().HasAdjacent() || s.store.Sealed() == 0 {
 		return nil
 	}
-	n.sealedAtStart = store.Sealed().End(n.cfg.Net.Accord.Policy.Window())
-	batches := n.ownBatchesSince(n.sealedAtStart.Add(-recoveryPeriod))
-	n.lastBatches.Store(&batches)
-	n.repeats.start(n.cfg.Net.Accord.Policy, batches)
+	s.sealedAtStart = s.store.Sealed().End(s.cfg.Net.Accord.Policy.Window())
+	batches := s.ownBatchesSince(s.sealedAtStart.Add(-recoveryPeriod))
+	s.lastBatches.Store(&batches)
+	s.repeats.start(s.cfg.Net.Accord.Policy, batches)
 	return nil
 }
 
+// fromIntake passes detections from the sensors to this nation's nodes under other accords, and to this node.
+func (s *sharedDetections) fromIntake(ctx context.Context, ds []treaty.Detection) error {
+	s.cfg.siblings().Share(ds)
+	return s.take(ctx, s.repeats.fromIntake(ds))
+}
+
+func (s *sharedDetections) fromSibling(ctx context.Context, ds []treaty.Detection) error {
+	return s.take(ctx, s.repeats.fromSibling(ds))
+}
+
 // ownBatchesSince returns this nation's sealed and readable batches from a time on.
-func (n *Node) ownBatchesSince(t treaty.Time) []*treaty.Batch {
-	from := treaty.WindowOf(max(0, t), n.cfg.Net.Accord.Policy.Window())
-	batches, err := n.member.Evidence().SealedBatches(from, func(w treaty.Window) (ordered bool) {
-		n.member.Tally(func(live *tally.State) { _, ordered = live.SealAt(n.cfg.Nation, w) })
+func (s *sharedDetections) ownBatchesSince(t treaty.Time) []*treaty.Batch {
+	from := treaty.WindowOf(max(0, t), s.cfg.Net.Accord.Policy.Window())
+	batches, err := s.store.SealedBatches(from, func(w treaty.Window) (ordered bool) {
+		s.tally(func(live *tally.State) { _, ordered = live.SealAt(s.cfg.Nation, w) })
 		return ordered
 	})
 	if err != nil {
-		n.log.Warn("some batches cannot be compared with the adjacent accord's", slog.Any("error", err))
+		s.log.Warn("some batches cannot be compared with the adjacent accord's", slog.Any("error", err))
 	}
 	return batches
 }
 
-// recoverShared queues the detections that a stop has kept from this node. It later frees the node's last batches.
-func (n *Node) recoverShared(ctx context.Context) error {
-	if n.sealedAtStart == 0 {
+// recoverLost queues the detections that a stop has kept from this node. It later frees the node's last batches.
+func (s *sharedDetections) recoverLost(ctx context.Context) error {
+	if s.sealedAtStart == 0 {
 		return nil
 	}
-	defer n.lastBatches.Store(nil)
-	defer n.repeats.stop()
+	defer s.lastBatches.Store(nil)
+	defer s.repeats.stop()
 	waiting, cancel := context.WithTimeout(ctx, recoveryWait)
 	defer cancel()
-	for n.sharer() == nil { // a standby starts after the active node
+	for s.sharer() == nil { // a standby starts after the active node
 		if !sleep.For(waiting, 250*time.Millisecond) {
 			return nil
 		}
 	}
-	if lost := n.lostInCrash(); len(lost) > 0 {
-		if err := n.Take(ctx, lost); err != nil {
+	if lost := s.lostInCrash(); len(lost) > 0 {
+		if err := s.fromSibling(ctx, lost); err != nil {
 			return err
 		}
 	}
@@ -75,12 +100,12 @@ func (n *Node) recoverShared(ctx context.Context) error {
 
 // sharer returns the node that may have passed detections to this one: the active node, or else the predecessor's. It
 // returns nil if that node is not running.
-func (n *Node) sharer() (predecessor *Node) {
-	for _, a := range n.cfg.siblings().Accords() {
+func (s *sharedDetections) sharer() (predecessor *Node) {
+	for _, a := range s.cfg.siblings().Accords() {
 		if a.Front {
 			return a.Node
 		}
-		if a.Accord == n.cfg.Net.Accord.Follows {
+		if a.Accord == s.cfg.Net.Accord.Follows {
 			predecessor = a.Node
 		}
 	}
@@ -88,20 +113,20 @@ func (n *Node) sharer() (predecessor *Node) {
 }
 
 // lostInCrash returns the detections that this node must recover.
-func (n *Node) lostInCrash() []treaty.Detection {
-	if other := n.sharer(); other != nil {
-		return n.sealedOnlyBy(other)
+func (s *sharedDetections) lostInCrash() []treaty.Detection {
+	if other := s.sharer(); other != nil {
+		return s.sealedOnlyBy(&other.shared)
 	}
 	return nil
 }
 
 // sealedOnlyBy returns the detections that another node had sealed when it stopped, and this node had not.
-func (n *Node) sealedOnlyBy(other *Node) (lost []treaty.Detection) {
+func (s *sharedDetections) sealedOnlyBy(other *sharedDetections) (lost []treaty.Detection) {
 	batches := other.lastBatches.Load()
 	if batches == nil {
 		return nil
 	}
-	since := n.sealedAtStart.Add(-recoveryOverlap)
+	since := s.sealedAtStart.Add(-recoveryOverlap)
 	for _, b := range *batches {
 		if b.Window.End(other.cfg.Net.Accord.Policy.Window()) > since {
 			lost = append(lost, b.Detections...)
@@ -113,7 +138,7 @@ func (n *Node) sealedOnlyBy(other *Node) (lost []treaty.Detection) {
 	// Each accord seals a detection in the form that its rules allow, so compare the form of the oldest rules.
 	id := func(d treaty.Detection) treaty.Hash { return new(treaty.Policy{}.NearestDetection(d)).ID() }
 	sealed := map[treaty.Hash]bool{}
-	for _, b := range n.ownBatchesSince(since.Add(-recoveryOverlap)) {
+	for _, b := range s.ownBatchesSince(since.Add(-recoveryOverlap)) {
 		for _, d := range b.Detections {
 			sealed[id(d)] = true
 		}

@@ -59,19 +59,19 @@ func TestStandbyRecoversDetections(t *testing.T) {
 	seal(standby, 200, treaty.ClassAircraft, 200)
 	unsigned := treaty.WindowOf(at(210), standby.cfg.Net.Accord.Policy.Window())
 	storeBatch(t, standby, unsigned, []treaty.Detection{blast(at(210), treaty.ClassAircraft)})
-	standby.sealedAtStart = at(212)
-	active.lastBatches.Store(new(active.ownBatchesSince(0)))
+	standby.shared.sealedAtStart = at(212)
+	active.shared.lastBatches.Store(new(active.shared.ownBatchesSince(0)))
 	standby.cfg.Siblings = siblingList{nodes: []AccordNode{{Node: standby}, {Node: active, Front: true}}}
 
 	var got []treaty.Time
-	for _, d := range standby.lostInCrash() {
+	for _, d := range standby.shared.lostInCrash() {
 		got = append(got, d.Time.Value)
 	}
 	if want := []treaty.Time{at(210), at(302)}; !slices.Equal(got, want) {
 		t.Errorf("the standby recovers the detections of %v, want %v", got, want)
 	}
 	standby.cfg.Siblings = siblingList{nodes: []AccordNode{{Node: active, Accord: standby.cfg.Net.Accord.Follows}}}
-	if lost := standby.lostInCrash(); len(lost) != len(got) {
+	if lost := standby.shared.lostInCrash(); len(lost) != len(got) {
 		t.Errorf("after a handover it recovers %d detections from its predecessor, want %d", len(lost), len(got))
 	}
 }
@@ -127,8 +127,8 @@ func TestSharedDetectionsAreSealedOnce(t *testing.T) {
 	got := run(5, func(ctx context.Context, n *Node) error {
 		return errors.Join(
 			n.Take(ctx, numbered(1)), n.Take(ctx, numbered(2)),
-			n.Take(ctx, numbered(3)), n.dispatch(ctx, numbered(3)),
-			n.dispatch(ctx, numbered(4)), n.Take(ctx, numbered(4)),
+			n.Take(ctx, numbered(3)), n.shared.fromIntake(ctx, numbered(3)),
+			n.shared.fromIntake(ctx, numbered(4)), n.Take(ctx, numbered(4)),
 		)
 	})
 	if want := []treaty.Time{1, 2, 3, 4, 5}; !slices.Equal(got, want) {

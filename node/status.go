@@ -30,13 +30,13 @@ func (n *Node) statusByAccord() (s status.Status, others []*status.Status) {
 	for _, a := range n.cfg.siblings().Accords() {
 		summary, local := a.status(n.cfg.Nation)
 		s.Accords = append(s.Accords, summary)
-		if local != nil && n.answersFor(&a) {
+		if local != nil && n.others.answersFor(&a) {
 			others = append(others, local)
 		}
 	}
 	n.addHistoryProblem(&s)
 	s.Beside = slices.ContainsFunc(s.Accords, func(a status.Accord) bool { return a.Runs })
-	supports, next := n.succession()
+	supports, next := n.others.succession()
 	s.Successors = status.Successors(n.cfg.Net, supports, next, s.Accords)
 	return s, others
 }
@@ -60,17 +60,17 @@ func (n *Node) localStatus() status.Status {
 		Founded: cfg.Net.Accord.Founded, Hostile: cfg.Tamper != nil, Version: peer.Version(),
 	}
 	s.BlindSectors = n.member.Gaps().BlindSectors()
-	s.PostQuantum = new(n.cosigner.Status(n.member.Mesh()))
+	s.PostQuantum = new(n.notes.status())
 	status.AddDialErrors(s.Network.Members, s.Peers)
 	for i := range s.Peers {
 		if ahead := s.Peers[i].ClockAhead; ahead != nil {
 			s.Peers[i].ClockAhead = new(cfg.Clock.Real(*ahead))
 		}
 	}
-	s.SensorFaults = n.sensorFaults.Observe(&s)
+	s.SensorFaults = n.faults.Observe(&s)
 	s.Disk, s.DiskForecast = n.disk.usage(), n.disk.forecast.Load()
-	if n.alerter != nil {
-		s.Alerts = new(n.alerter.Status())
+	if n.duty.alerter != nil {
+		s.Alerts = new(n.duty.alerter.Status())
 	}
 	s.Incursions = status.Incursions(n.member.Contested(), s.Clock.Now)
 	n.addCases(&s)
@@ -120,7 +120,7 @@ func (n *Node) addCases(s *status.Status) {
 			Kind: member.ProblemKind(alert.Index), Text: "the index of verdicts cannot be read: " + err.Error(),
 		})
 	}
-	if n.consultsElsewhere(s.Clock.Now) {
+	if n.others.consultsElsewhere(s.Clock.Now) {
 		s.Consultations, s.Unsourced = nil, nil
 	}
 }

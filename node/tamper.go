@@ -66,15 +66,16 @@ type AdversaryAPI struct {
 
 func (n *Node) adversaryAPI() AdversaryAPI {
 	return AdversaryAPI{
-		Send: n.member.Send, Submit: n.member.Submit, Post: n.post, Now: n.cfg.Clock.Now, Status: n.Status,
+		Send: n.member.Send, Submit: n.member.Submit, Now: n.cfg.Clock.Now, Status: n.Status,
 		Certified: n.member.Ledger().Certified, Order: n.member.Inject, Observer: n.Observer(),
 		Checkpoints: n.member.Ledger().Boundaries,
+		Post:        func(ctx context.Context, lines []byte) error { return post(ctx, n.intake, lines) },
 	}
 }
 
 // post passes NDJSON lines to the sensor intake, as POST /v1/detections does.
-func (n *Node) post(ctx context.Context, lines []byte) error {
-	h, err := n.intake.Handler(sensorio.PushID)
+func post(ctx context.Context, intake *sensorio.Intake, lines []byte) error {
+	h, err := intake.Handler(sensorio.PushID)
 	if err != nil {
 		return err
 	}

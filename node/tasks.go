@@ -31,11 +31,11 @@ type task struct {
 func (n *Node) tasks() []task {
 	accord, siblings := n.cfg.Net.Accord, n.cfg.siblings()
 	tasks := []task{
-		{"update the conditions", pollInterval, infallible(n.updateConditions)},
-		{"save the faults of sensor input", pollInterval, func(context.Context) error { return n.sensorFaults.Save() }},
+		{"update the conditions", pollInterval, infallible(n.duty.update)},
+		{"save the faults of sensor input", pollInterval, func(context.Context) error { return n.faults.Save() }},
 		{"measure the disk", pollInterval, n.disk.update},
-		{"collect post-quantum cosignatures", pollInterval, n.collectNotes},
-		{"record a flood of refusals", pollInterval, func(context.Context) error { return n.flushAudit(false) }},
+		{"collect post-quantum cosignatures", pollInterval, n.notes.collect},
+		{"record a flood of refusals", pollInterval, func(context.Context) error { return n.cfg.flushAudit(false) }},
 	}
 	if siblings.HasAdjacent() {
 		handOver := func(context.Context) error {
@@ -50,8 +50,8 @@ func (n *Node) tasks() []task {
 			task{"request the predecessor's open consultations", pollInterval, takeOver})
 	}
 	if !accord.Follows.IsZero() {
-		tasks = append(tasks, task{"fetch earlier accords' post-quantum notes", pollInterval, n.fetchEarlierNotes},
-			task{"take over the ended accords' invitations", pollInterval, n.inheritInvites()})
+		tasks = append(tasks, task{"fetch earlier accords' post-quantum notes", pollInterval, n.notes.fetchEarlier},
+			task{"take over the ended accords' invitations", pollInterval, n.cfg.inheritInvites(n.invites)})
 	}
 	if accord.Policy.AnchorsEarlierLogs() && !accord.Follows.IsZero() {
 		tasks = append(tasks, task{"anchor earlier accords", pollInterval, infallible(n.filer.FileAnchors)})

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"time"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/node/status"
@@ -61,4 +63,11 @@ func (u upkeepMetrics) Collect(ch chan<- prometheus.Metric) {
 	if last := u.cfg.backupStatus().Last; !last.IsZero() {
 		ch <- prometheus.MustNewConstMetric(backupDesc, prometheus.GaugeValue, float64(last.Unix()))
 	}
+}
+
+func (c *Config) flushAudit(stopping bool) error {
+	if c.Access == nil {
+		return nil
+	}
+	return c.Access.Audit.Flush(time.Now(), stopping)
 }

@@ -100,6 +100,35 @@ func TestLayers(t *testing.T) {
 	}
 }
 
+// Would catch a package that is open to the whole program, although only one top-level folder needs it. The
+// subpackages of sensorio and attribution are the formats and models that the manual describes, and stay in sight.
+func TestPrivatePackagesAreInternal(t *testing.T) {
+	top := func(pkg string) string { return strings.Split(pkg, "/")[0] }
+	users := map[string]map[string]bool{} // by the first two elements of an imported path
+	for _, s := range sources(t) {
+		for _, i := range s.imports {
+			parts := strings.Split(i.path, "/")
+			if !i.ours || len(parts) < 2 || parts[1] == "internal" || in(i.path, "sensorio", "attribution") {
+				continue
+			}
+			folder := parts[0] + "/" + parts[1]
+			if users[folder] == nil {
+				users[folder] = map[string]bool{}
+			}
+			if !in(s.pkg, folder) {
+				users[folder][top(s.pkg)] = true
+			}
+		}
+	}
+	for folder, tops := range users {
+		for only := range tops {
+			if len(tops) == 1 && only != "internal" && (only == top(folder) || top(folder) == "internal") {
+				t.Errorf("only %s imports %s: move it to %[1]s/internal", only, folder)
+			}
+		}
+	}
+}
+
 // libraryRules lists the packages that may import each restricted library. Tests may import any library.
 var libraryRules = []struct {
 	library  string

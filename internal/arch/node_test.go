@@ -97,7 +97,7 @@ func wholeMemberUses(s source) (found []string) {
 	visit = func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
-			return !isMemberMethod(n) && n.Name.Name != "New"
+			return !isMethod(n, "*Member") && n.Name.Name != "New"
 		case *ast.TypeSpec:
 			return n.Name.Name != "Member"
 		case *ast.SelectorExpr: // the selected name belongs to another package or type
@@ -115,25 +115,29 @@ func wholeMemberUses(s source) (found []string) {
 	return found
 }
 
-// isMemberMethod reports whether d declares a method of *Member.
-func isMemberMethod(d ast.Decl) bool {
+// isMethod reports whether d declares a method of the given receiver.
+func isMethod(d ast.Decl, receiver string) bool {
 	f, ok := d.(*ast.FuncDecl)
-	return ok && f.Recv != nil && types.ExprString(f.Recv.List[0].Type) == "*Member"
+	return ok && f.Recv != nil && types.ExprString(f.Recv.List[0].Type) == receiver
 }
 
-// Would catch work that is added to Member, instead of to one of its components.
-func TestMemberStaysSmall(t *testing.T) {
-	const maxMethods = 40
-	methods := 0
-	for _, s := range sources(t) {
-		for _, d := range s.ast.Decls {
-			if s.pkg == "node/member" && !s.test && isMemberMethod(d) {
-				methods++
+// Would catch work that is added to Node or Member, instead of to one of their parts.
+func TestWholesStaySmall(t *testing.T) {
+	for _, c := range []struct {
+		pkg, receiver string
+		limit         int
+	}{{"node", "*Node", 55}, {"node/member", "*Member", 40}} {
+		methods := 0
+		for _, s := range sources(t) {
+			for _, d := range s.ast.Decls {
+				if s.pkg == c.pkg && !s.test && isMethod(d, c.receiver) {
+					methods++
+				}
 			}
 		}
-	}
-	if methods == 0 || methods > maxMethods {
-		t.Errorf("Member has %d methods, want 1 to %d: give new work to a component", methods, maxMethods)
+		if methods == 0 || methods > c.limit {
+			t.Errorf("%s has %d methods, want 1 to %d: give new work to a part", c.receiver, methods, c.limit)
+		}
 	}
 }
 
