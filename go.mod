@@ -20,7 +20,7 @@ require (
 	github.com/fxamacker/cbor/v2 v2.10.0 // deterministic CBOR with strict decoding; Faye Amacker
 	github.com/hashicorp/go-hclog v1.6.3 // raft's log
 	github.com/hashicorp/raft v1.8.0 // the order of records
-	github.com/klauspost/compress v1.20.1 // gzip for the page on thin links; Pebble uses it too; kept by Klaus Post
+	github.com/klauspost/compress v1.20.1 // gzip for pages, zstd for the leader's link; Pebble uses it too; kept by Klaus Post
 	github.com/libp2p/go-libp2p v0.51.0 // authenticated streams between nations
 	github.com/marcopolo/simnet v0.0.7 // tests: a simulated UDP wire; Marco Munizaga
 	github.com/multiformats/go-multiaddr v0.16.1 // addresses of libp2p

@@ -82,6 +82,7 @@ type node struct {
 	raftFatal error
 	unread    atomic.Uint64 // the first index that cannot be read, or 0
 	slow      atomic.Int64  // nanoseconds per truncation; applying an entry takes a tenth of that
+	received  atomic.Int64  // the packets sent to this node
 }
 
 // slowLog is a log store that simulates a slow disk and unreadable entries.
@@ -129,6 +130,11 @@ func newCluster(t *testing.T, n int) *cluster {
 		return false
 	}
 	c.net = &simnet.Simnet{Logger: slog.New(slog.DiscardHandler), LatencyFunc: func(p *simnet.Packet) time.Duration {
+		for _, nd := range c.nodes {
+			if p.To.(*net.UDPAddr).IP.Equal(simnet.IntToPublicIPv4(nd.i)) {
+				nd.received.Add(1)
+			}
+		}
 		if far(p.From) || far(p.To) {
 			return 1000 * time.Hour
 		}

@@ -12,6 +12,6 @@
 // at once.
 //
 // Group (group.go) runs Raft, which calls Transport (transport.go). A link (link.go) keeps one stream for each peer and
-// class, and serve.go answers calls. frame.go and codec.go define the bytes, follower.go sends nudges, and view.go
-// makes Raft follow a view.
+// class, and serve.go answers calls. frame.go, codec.go and compress.go define the bytes, follower.go sends nudges,
+// and view.go makes Raft follow a view.
 package raftnet

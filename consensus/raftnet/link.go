@@ -104,7 +104,7 @@ func (l *link) write(c *call, b []byte, pace time.Duration) error {
 	if pace > 0 {
 		err = o.writeSlowly(b, pace)
 	} else {
-		_, err = o.s.Write(b)
+		_, err = o.w.Write(b)
 	}
 	if err != nil {
 		o.fail(fmt.Errorf("write to %s: %w", l.to.ID, err))
@@ -124,7 +124,7 @@ func (l *link) open(ctx context.Context) error {
 	if n, ok := l.t.host.Network().(interface{ Backoff() *swarm.DialBackoff }); ok {
 		n.Backoff().Clear(l.to.Peer)
 	}
-	s, err := l.t.host.NewStream(ctx, l.to.Peer, l.t.protocol(l.class))
+	s, err := l.t.host.NewStream(ctx, l.to.Peer, l.t.protocols(l.class)...)
 	if err != nil {
 		l.redialAt = time.Now().Add(l.t.redialDelay)
 		return fmt.Errorf("open %s stream to %s: %w", l.class, l.to.ID, err)
@@ -133,7 +133,12 @@ func (l *link) open(ctx context.Context) error {
 		_ = s.Reset()
 		return fmt.Errorf("open %s stream to %s: a different peer answered", l.class, l.to.ID)
 	}
-	o := &outStream{l: l, s: s}
+	w, err := requestWriter(s)
+	if err != nil {
+		_ = s.Reset()
+		return fmt.Errorf("open %s stream to %s: %w", l.class, l.to.ID, err)
+	}
+	o := &outStream{l: l, s: s, w: w}
 	if !l.t.spawn(o.read) {
 		_ = s.Reset()
 		return errClosed
@@ -156,6 +161,7 @@ func (l *link) drop() {
 type outStream struct {
 	l *link
 	s network.Stream
+	w io.Writer // writes to s; link.mu guards it
 
 	mu      sync.Mutex
 	pending []*call

@@ -84,10 +84,14 @@ func (t *Transport) refuse(from string, c class, why refusal) error {
 
 // serve answers a stream's requests one at a time, in order.
 func (t *Transport) serve(s network.Stream, from string, c class) error {
+	in, err := requestReader(s)
+	if err != nil {
+		return err
+	}
 	var out []byte
 	for {
 		_ = s.SetReadDeadline(time.Now().Add(idleStream))
-		ft, n, err := readHead(s)
+		ft, n, err := readHead(in)
 		if err != nil {
 			if errors.Is(err, errFrame) {
 				return t.refuse(from, c, refusedFrame)
@@ -100,7 +104,7 @@ func (t *Transport) serve(s network.Stream, from string, c class) error {
 		// Read the whole request within the timeout before Raft sees it, so that a slow sender cannot block Raft.
 		_ = s.SetReadDeadline(time.Now().Add(t.timeout))
 		body := make([]byte, n) // not reused, because the decoded entries alias it
-		if _, err := io.ReadFull(s, body); err != nil {
+		if _, err := io.ReadFull(in, body); err != nil {
 			return err
 		}
 		var asked []byte // the whole request frame, for a Tamper
@@ -118,6 +122,11 @@ func (t *Transport) serve(s network.Stream, from string, c class) error {
 			reply := t.answer(from, req)
 			if why, ok := reply.(refusal); ok {
 				return t.refuse(from, c, why)
+			}
+			if _, failed := reply.(failure); failed {
+				// A few compressed bytes can stand for a frame of megabytes. The token bucket limits only the requests that
+				// reach Raft, so the others are held to its rate here.
+				time.Sleep(time.Duration(n) * time.Second / budgetRate)
 			}
 			if out, err = encodeReply(out, reply); err != nil {
 				return err

@@ -78,7 +78,7 @@ func (o *outStream) writeSlowly(b []byte, pace time.Duration) error {
 	for i := range b {
 		time.Sleep(pace)
 		_ = o.s.SetWriteDeadline(time.Now().Add(o.l.t.timeout))
-		if _, err := o.s.Write(b[i : i+1]); err != nil {
+		if _, err := o.w.Write(b[i : i+1]); err != nil {
 			return err
 		}
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/core/protocol"
 )
 
 var (
@@ -77,14 +76,12 @@ func newTransport(c *Config) *Transport {
 		t.spawn(f.run)
 	}
 	for k := class(0); k < classes; k++ {
-		t.host.SetStreamHandler(t.protocol(k), t.accept(k))
+		for _, id := range t.protocols(k) {
+			t.host.SetStreamHandler(id, t.accept(k))
+		}
 	}
 	return t
 }
-
-// protocol returns the libp2p protocol ID for a class of stream. It includes the accord's digest and the version of the
-// wire format.
-func (t *Transport) protocol(c class) protocol.ID { return protocol.ID(t.prefix + c.String() + "/3") }
 
 // spawn runs f in a goroutine that close waits for. It returns false, and does not run f, if the transport is closed.
 func (t *Transport) spawn(f func()) bool {
@@ -119,7 +116,9 @@ func (t *Transport) close() {
 	t.incoming = map[inboundKey]network.Stream{}
 	t.mu.Unlock()
 	for k := class(0); k < classes; k++ {
-		t.host.RemoveStreamHandler(t.protocol(k))
+		for _, id := range t.protocols(k) {
+			t.host.RemoveStreamHandler(id)
+		}
 	}
 	for _, s := range streams {
 		_ = s.Reset()
