@@ -3,6 +3,7 @@ package treaty
 import (
 	"bytes"
 	"fmt"
+	"math"
 
 	"github.com/fxamacker/cbor/v2"
 )
@@ -21,7 +22,11 @@ var encMode = func() cbor.EncMode {
 	return m
 }()
 
-var decMode = func() cbor.DecMode {
+// A list's elements take far more memory than their encoding, so decMode limits the lists of untrusted input.
+// storedMode has the library's highest limits. The library still refuses a list that is longer than its input.
+var decMode, storedMode = newDecMode(MaxVertices, 64), newDecMode(math.MaxInt32, math.MaxInt32)
+
+func newDecMode(maxElements, maxPairs int) cbor.DecMode {
 	m, err := cbor.DecOptions{
 		DupMapKey:         cbor.DupMapKeyEnforcedAPF,
 		IndefLength:       cbor.IndefLengthForbidden,
@@ -30,14 +35,14 @@ var decMode = func() cbor.DecMode {
 		UTF8:              cbor.UTF8RejectInvalid,
 		BinaryUnmarshaler: cbor.BinaryUnmarshalerNone,
 		MaxNestedLevels:   16,
-		MaxArrayElements:  MaxVertices,
-		MaxMapPairs:       64,
+		MaxArrayElements:  maxElements,
+		MaxMapPairs:       maxPairs,
 	}.DecMode()
 	if err != nil {
 		panic(err)
 	}
 	return m
-}()
+}
 
 // Encode returns the canonical encoding of v. It panics if v cannot be encoded, which is a bug: every type of this
 // package is plain data.
@@ -49,13 +54,21 @@ func Encode(v any) []byte {
 	return b
 }
 
-// Decode decodes b into v. It accepts b only if it has at most limit bytes, and is exactly Encode(v).
-// Errors: ErrTooLarge, ErrMalformed.
+// Decode decodes untrusted input b into v. It accepts b only if it has at most limit bytes, has no list longer than
+// MaxVertices, and is exactly Encode(v). Errors: ErrTooLarge, ErrMalformed.
 func Decode(b []byte, limit int, v any) error {
 	if len(b) > limit {
 		return fmt.Errorf("%w: %T of %d bytes, at most %d", ErrTooLarge, v, len(b), limit)
 	}
-	if err := decMode.Unmarshal(b, v); err != nil {
+	return decodeCanonical(decMode, b, v)
+}
+
+// DecodeStored is like Decode, but limits neither the size of b nor its lists, so it reads whatever Encode wrote. It is
+// for values that this node has stored, or whose digest f+1 nations have confirmed. Errors: ErrMalformed.
+func DecodeStored(b []byte, v any) error { return decodeCanonical(storedMode, b, v) }
+
+func decodeCanonical(mode cbor.DecMode, b []byte, v any) error {
+	if err := mode.Unmarshal(b, v); err != nil {
 		return fmt.Errorf("%w: %T: %v", ErrMalformed, v, err)
 	}
 	again, err := encMode.Marshal(v)

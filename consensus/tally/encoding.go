@@ -13,10 +13,6 @@ import (
 	"truceline/treaty"
 )
 
-// MaxState is the maximum size of an encoded state, in bytes. Under the default policy it is enough for 40 nations that
-// seal every window, and 10,000 events that 35 nations attest.
-const MaxState = 1 << 30
-
 // storedState is the encoded form of a State. Seals are packed into rows, because they are numerous.
 type storedState struct {
 	Version uint64         `cbor:"1,keyasint"`
@@ -143,7 +139,7 @@ func (s *State) Equal(o *State) bool { return bytes.Equal(s.Encode(), o.Encode()
 // consistent, so that no input can cause a panic. It cannot check that the state belongs to the certified ledger.
 func Decode(net *treaty.Network, b []byte) (*State, error) {
 	var w storedState
-	if err := treaty.Decode(b, MaxState, &w); err != nil {
+	if err := treaty.DecodeStored(b, &w); err != nil {
 		return nil, fmt.Errorf("tally state: %w", err)
 	}
 	if err := w.checkHeader(net); err != nil {

@@ -45,7 +45,7 @@ func (g *incursions) load() error {
 		return err
 	}
 	s := new(groundState)
-	if err := treaty.Decode(raw, len(raw), s); err != nil {
+	if err := treaty.DecodeStored(raw, s); err != nil {
 		g.cfg.Log.Error("the stored incursions are corrupt", slog.Any("error", err))
 		return nil
 	}

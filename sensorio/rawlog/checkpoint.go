@@ -28,10 +28,6 @@ type Checkpoint struct {
 	Recent Position `cbor:"3,keyasint"`
 }
 
-// maxCheckpoint bounds the size of the checkpoint file. The file's largest part is Checkpoint.Done, which lists the
-// detections of a few batches at most.
-const maxCheckpoint = 4 << 20
-
 func (l *Log) checkpointName() string { return l.cfg.FS.PathJoin(l.cfg.Dir, "checkpoint") }
 
 func readCheckpoint(fs vfs.FS, name string) (c Checkpoint, err error) {
@@ -42,7 +38,7 @@ func readCheckpoint(fs vfs.FS, name string) (c Checkpoint, err error) {
 	if err != nil {
 		return c, fmt.Errorf("raw log: %w", err)
 	}
-	b, err := io.ReadAll(io.LimitReader(f, maxCheckpoint+1))
+	b, err := io.ReadAll(f)
 	if err = errors.Join(err, f.Close()); err != nil {
 		return c, fmt.Errorf("raw log: read %s: %w", name, err)
 	}
@@ -51,7 +47,7 @@ func readCheckpoint(fs vfs.FS, name string) (c Checkpoint, err error) {
 			"again, and the ledger takes a detection once more in a later window), but find out why the disk lost it",
 			ErrDamaged, name)
 	}
-	if err := treaty.Decode(b[4:], maxCheckpoint, &c); err != nil {
+	if err := treaty.DecodeStored(b[4:], &c); err != nil {
 		return c, fmt.Errorf("%w: %s: %w", ErrDamaged, name, err)
 	}
 	return c, nil

@@ -195,6 +195,18 @@ func TestRetention(t *testing.T) {
 	}
 }
 
+// Would catch a node that cannot start after a long backlog, because it refuses its own checkpoint.
+func TestLongCheckpoint(t *testing.T) {
+	fs := vfs.NewMem()
+	l, want := open(t, fs, nil), Checkpoint{Done: make([]treaty.Hash, 40*treaty.MaxDetections)}
+	if err := l.SetCheckpoint(want); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := readCheckpoint(fs, l.checkpointName()); err != nil || len(got.Done) != len(want.Done) {
+		t.Errorf("%d ids: %v", len(got.Done), err)
+	}
+}
+
 // fullDisk is a disk of a fixed size that holds only the log.
 type fullDisk struct {
 	vfs.FS
