@@ -15,10 +15,10 @@ import (
 const (
 	// NewestRules is the newest version that this program supports. It supports all earlier ones too. An accord that
 	// names no version has rules 0.
-	NewestRules = 5
+	NewestRules = 6
 	// DefaultRules is the version of the rules for new accords. A released version of the rules never changes, because
 	// two releases of the program would then count one ledger differently.
-	DefaultRules = 5
+	DefaultRules = 6
 )
 
 // SealsHaveRoots reports whether a seal commits to a Merkle tree of its detections, so that one detection can be
@@ -130,6 +130,14 @@ func (p Policy) AnnouncesLostSources() bool { return p.Rules >= 5 }
 // RatesPresumptions reports whether the summary of a presumed breach states a likelihood. Readers mistake that figure
 // for the likelihood that the party is responsible.
 func (p Policy) RatesPresumptions() bool { return p.Rules < 5 }
+
+// ChargesByStretch reports whether a nation has separate quotas of incidents and citations in each stretch. Otherwise
+// it has one quota of each for the whole line.
+func (p Policy) ChargesByStretch() bool { return p.Rules >= 6 }
+
+// LimitsRejectedRecords reports whether the tally limits the bytes that a nation adds to the ledger in records without
+// effect.
+func (p Policy) LimitsRejectedRecords() bool { return p.Rules >= 6 }
 
 // NearestDetection returns d in a form that the accord's rules allow. It replaces a class or field that only later
 // rules define by its nearest equivalent.

@@ -25,11 +25,11 @@ func TestWaitedNeedsRules4(t *testing.T) {
 }
 
 // Would catch a new accord that gets older rules, and a real accord that cannot have the newest.
-func TestNewAccordsGetRules5(t *testing.T) {
+func TestNewAccordsGetRules6(t *testing.T) {
 	a := treatytest.Accord(4, func(a *treaty.Accord) {
 		a.Policy, a.Exercise, a.Origin = treaty.DefaultPolicy(), false, "verdicts.test/1"
 	})
-	if err := errors.Join(a.Check(), a.CheckRules()); err != nil || a.Policy.Rules != 5 {
+	if err := errors.Join(a.Check(), a.CheckRules()); err != nil || a.Policy.Rules != 6 {
 		t.Errorf("rules %d: %v", a.Policy.Rules, err)
 	}
 }

@@ -5,7 +5,7 @@ import "slices"
 // WatchMap finds the watchers of any place under an accord. It is immutable and safe for concurrent use.
 type WatchMap struct {
 	accord *Accord // nil if the accord names no watchers
-	lines  []lineIndex
+	line   *StretchMap
 	rings  []lineIndex // each zone's outline, by zone index; empty for a zone without watchers
 }
 
@@ -14,11 +14,8 @@ func NewWatchMap(a *Accord) *WatchMap {
 	if !a.HasWatchers() {
 		return new(WatchMap)
 	}
-	// A successor also judges the last minute before its founding, when its line is not yet in force.
-	m := &WatchMap{accord: a.AroundChange(), rings: make([]lineIndex, len(a.Zones))}
-	for i := range a.Lines {
-		m.lines = append(m.lines, newLineIndex(a.Lines[i].Vertices))
-	}
+	line := NewStretchMap(a)
+	m := &WatchMap{accord: line.accord, line: line, rings: make([]lineIndex, len(a.Zones))}
 	for i := range a.Zones {
 		if z := &a.Zones[i]; len(z.Watchers) > 0 {
 			m.rings[i] = newLineIndex(z.Ring)
@@ -58,7 +55,7 @@ func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
 			near = append(near, area)
 		}
 	}
-	alongCm, distSq := m.project(p, t)
+	alongCm, distSq := m.line.project(p, t)
 	alongMm, haveLine := alongCm*10, distSq >= 0
 	for i := range a.Zones {
 		switch z := &a.Zones[i]; {
@@ -97,22 +94,6 @@ func (w *Watch) addNeighbours(areas []Watch) {
 	}
 	slices.Sort(w.Neighbours)
 	w.Neighbours = slices.Compact(w.Neighbours)
-}
-
-// project is a faster equivalent of Accord.project.
-func (m *WatchMap) project(p Position, t Time) (alongCm, distSq int64) {
-	distSq = -1
-	length := int64(0)
-	for i := range m.lines {
-		if l := &m.accord.Lines[i]; !inSpan(l.From, l.Until, t) {
-			continue
-		}
-		if lineAlongCm, lineDistSq := m.lines[i].project(p); distSq < 0 || lineDistSq < distSq {
-			alongCm, distSq = length+lineAlongCm, lineDistSq
-		}
-		length += m.lines[i].length
-	}
-	return alongCm, distSq
 }
 
 // outside reports whether x lies in the interval [from, to), and returns the distance from x to that interval.

@@ -106,7 +106,7 @@ func Consulting(a *treaty.Accord) {
 	a.QuietNs = int64(7 * 24 * time.Hour)
 }
 
-// ConsultingNewest is Consulting under the newest released set of rules.
+// ConsultingNewest is Consulting under the rules that new accords get.
 func ConsultingNewest(a *treaty.Accord) {
 	Consulting(a)
 	a.Policy.Rules = treaty.DefaultRules

@@ -39,7 +39,7 @@ func (a *Attack) Major() bool { return a.Vehicles >= 12 }
 
 // attacks reports whether the plot has an attack. The period of 7 meets every theme and every course in time.
 func (d *drawer) attacks() bool {
-	return (d.Seed%7 == 3 || d.Seed%7 == 5) && slices.Contains(d.opts.Rules, GroundRules)
+	return (d.Seed%7 == 3 || d.Seed%7 == 5) && slices.Max(d.opts.Rules) >= GroundRules
 }
 
 // equipForAttack adds ground radars, and makes the sensors report so often that their loss is noticed within the plot.
