@@ -1404,6 +1404,10 @@ components:
             type: object
             required: [nation, text, time]
             properties: {nation: {type: string}, text: {type: string}, time: {type: string, format: date-time}}
+        earlier_replies:
+          type: array
+          description: "The replies in the consultations that it continues. Their filings are in those accords' logs"
+          items: {$ref: "#/components/schemas/ReplyView"}
         continues: {type: string, description: Short id of the consultation under the previous accord that this one continues}
         breaches:
           type: array

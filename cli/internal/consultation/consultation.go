@@ -249,7 +249,7 @@ func consultationShow(c *ucli.Context) error {
 		rows = append(rows, []string{term.Minute(e.LedgerTime), e.Event.String(), term.Printable(e.Summary)})
 	}
 	term.Columns(c.App.Writer, rows)
-	for _, r := range v.Replies {
+	for _, r := range v.AllReplies() {
 		term.Printf(c, "\n%s replies, filed by %s:\n  %s\n", term.Printable(string(r.Party)), term.Join(r.Nations),
 			term.PrintableLines(r.Text))
 	}

@@ -30,7 +30,7 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 	}
 	both, errPeriod := b.periodOfConsultation(r.Lang, &c)
 	others, errOthers := b.ballots()
-	ballot, errBallot := b.ballotOf(c)
+	ballot, errBallot := b.ballotOf(b.views, c)
 	if err := errors.Join(errPeriod, errOthers, errBallot); err != nil {
 		return nil, err
 	}

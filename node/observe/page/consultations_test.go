@@ -109,25 +109,28 @@ func TestPageShowsThePresentState(t *testing.T) {
 		"2 (3 needed); 1 more taken back", "Nation BEL: the guarantee does not apply", "Earlier answers")
 }
 
-// Would catch a consultation that is shown without its breaches after the accord has changed.
+// Would catch a consultation that is shown without its breaches or the party's reply after the accord has changed.
 func TestConsultationKeepsItsBreaches(t *testing.T) {
 	old := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
 	old.Judge(treaty.Breach, "A", ledgertest.Place(48.015, 37.902), treaty.Hash{})
 	old.Finish()
 	first := observetest.Get[view.ConsultationList](t, old, "/v1/consultations", 200).Consultations[0]
-	w := observetest.NewWith(t, treatytest.Next(old.Fixture, 4, nil))
-	w.Now = w.Net.Accord.Founded
-	w.Config.Before = func(read func(*view.Reader) error) error { return read(old.Server.Views) }
-	w.Restart()
+	for _, k := range old.Net.Nations()[:2] {
+		old.Submit(k, &treaty.Reply{About: first.ID, Party: "A", Text: "It was a quarry."})
+	}
+	old.Finish()
+	w := succeed(t, old)
 	for _, k := range w.Net.Nations() {
 		w.Submit(k, &treaty.Request{Party: "A", Text: view.ContinueRequest(&first)})
 	}
 	w.Finish()
 	c := observetest.Get[view.ConsultationList](t, w, "/v1/consultations", 200).Consultations[0]
 	if c.Continues != first.ID.Short() || len(c.Breaches) != 1 || c.Breaches[0].ID != first.Breaches[0].ID ||
-		c.Breaches[0].Accord != old.Net.Digest {
+		c.Breaches[0].Accord != old.Net.Digest || len(c.Replies) != 0 || len(c.EarlierReplies) != 1 {
 		t.Errorf("%+v", c)
 	}
+	reads(t, w, "/consultation/"+c.ID.String(), "It was a quarry.", "!No reply has been filed")
+	reads(t, w, "/governments", "It was a quarry.")
 }
 
 // Would catch a consultation's page that shows only the accused party, hides the consultation about the other one, or

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -14,23 +15,33 @@ type listedConsultation struct {
 	OpenedAt treaty.Time
 }
 
+// listConsultations returns the latest consultations of the accord that r reads.
+func (b *Builder) listConsultations(r *view.Reader) ([]listedConsultation, error) {
+	consultations, err := r.ConsultationSummaries(view.ConsultationFilter{}, view.MaxConsultations)
+	if err != nil {
+		return nil, err
+	}
+	return index.Load(consultations, func(c view.Consultation) (listedConsultation, error) {
+		ballot, err := b.ballotOf(r, c)
+		return listedConsultation{ballot, c.OpenedAt}, err
+	})
+}
+
 // Governments returns the page of the consultations, the inquiries and the nations.
 func (b *Builder) Governments(r *Request) (*Page, error) {
-	consultations, errConsultations := b.views.ConsultationSummaries(view.ConsultationFilter{}, view.MaxConsultations)
+	listed, errConsultations := b.listConsultations(b.views)
+	var earlier []earlierList[listedConsultation]
+	errEarlier := b.views.EachEarlier(func(previous *view.Reader) (bool, error) {
+		list, err := b.listConsultations(previous)
+		earlier = append(earlier, earlierList[listedConsultation]{previous.Index.Net().Digest, list})
+		return true, err
+	})
 	ballots, errBallots := b.ballots()
 	open, errOpen := b.views.Inquiries(treaty.InquiryOpen, firstPage(view.MaxPage))
 	recent, errRecent := b.views.Inquiries(0, r.paging("inquiries", view.MaxInquiries))
 	proofs, errProofs := b.views.Misbehaviours(r.paging("misbehaviour", pageSize))
-	if err := errors.Join(errConsultations, errBallots, errOpen, errRecent, errProofs); err != nil {
+	if err := errors.Join(errConsultations, errEarlier, errBallots, errOpen, errRecent, errProofs); err != nil {
 		return nil, err
-	}
-	var listed []listedConsultation
-	for _, c := range consultations {
-		ballot, err := b.ballotOf(c)
-		if err != nil {
-			return nil, err
-		}
-		listed = append(listed, listedConsultation{ballot, c.OpenedAt})
 	}
 	ended := slices.DeleteFunc(recent.Inquiries, func(q view.Inquiry) bool { return q.State == treaty.InquiryOpen })
 	recent.Inquiries = append(open.Inquiries, ended...)
@@ -38,6 +49,7 @@ func (b *Builder) Governments(r *Request) (*Page, error) {
 	p.Live = true
 	return b.in(r.Lang).page(p, "governments", map[string]any{
 		"Ballots": ballots, "Consultations": listed, "Inquiries": recent, "Proofs": proofs, "Network": b.Network(),
+		"Earlier": earlier,
 	})
 }
 

@@ -45,6 +45,12 @@ func (r *Request) paging(parameter string, limit int) view.Paging {
 	return view.Paging{Before: cmp.Or(before, index.End), Limit: limit, Next: next}
 }
 
+// earlierList is the part of a list that comes from an earlier accord's log.
+type earlierList[T any] struct {
+	Accord treaty.Hash
+	Items  []T
+}
+
 // search is a form with its results.
 type search struct {
 	*Request
@@ -59,6 +65,7 @@ type search struct {
 
 	Events   []report.Latest
 	Verdicts []view.Verdict
+	Earlier  []earlierList[view.Verdict]
 	Match    *view.Match
 }
 
@@ -151,13 +158,32 @@ func (b *Builder) listEvents(s *search, f *view.Filter) error {
 func (b *Builder) Verdicts(r *Request) (*Page, error) {
 	s := &search{Request: r, l: b.in(r.Lang), Kind: "verdicts"}
 	if f := s.filter(view.FilterNames, b.now()); f != nil {
-		list, err := b.views.Verdicts(f, r.paging("before", pageSize))
-		if err != nil {
+		if err := b.listVerdicts(s, f); err != nil {
 			return nil, err
 		}
-		s.Verdicts, s.Next = list.Verdicts, list.Next
 	}
 	return s.page("nav.verdicts")
+}
+
+// listVerdicts reads one page. After this accord's oldest verdict, the list continues with those of earlier accords.
+func (b *Builder) listVerdicts(s *search, f *view.Filter) error {
+	list, err := b.views.Verdicts(f, s.paging("before", pageSize))
+	s.Verdicts, s.Next = list.Verdicts, list.Next
+	if err != nil || s.Next != "" {
+		return err
+	}
+	return b.views.EachEarlier(func(previous *view.Reader) (bool, error) {
+		accord := previous.Index.Net().Digest
+		paging := firstPage(pageSize)
+		paging.Next = func(before uint64) string {
+			return s.l.accordLink(accord, link("verdicts?"+s.Filter, "before", before))
+		}
+		list, err := previous.Verdicts(f, paging)
+		if s.Next = list.Next; len(list.Verdicts) > 0 {
+			s.Earlier = append(s.Earlier, earlierList[view.Verdict]{accord, list.Verdicts})
+		}
+		return s.Next == "", err
+	})
 }
 
 // Allegation returns the form for an allegation, with the answer.

@@ -57,6 +57,7 @@ func (l *locale) functions() template.FuncMap {
 		"verdictLink": l.verdictLink, "what": l.what, "svg": l.svg, "corrections": l.corrections, "boxes": l.boxes,
 		"side": a.Party, "capital": report.Capital, "degrees": report.Place, "languages": words.Languages,
 		"fields": strings.Fields, "day": w.Day, "isBlast": events.IsBlast, "clauses": l.clauses, "trigger": l.trigger,
+		"accordLink": l.accordLink,
 
 		"site":     func() *Site { return l.site },
 		"accord":   func() *treaty.Accord { return a },
@@ -132,9 +133,14 @@ func (l *locale) link(target string, pairs ...any) string {
 // site's own accord.
 func (l *locale) verdictLink(id treaty.Hash, accord ...treaty.Hash) string {
 	if other := cmp.Or(accord...); !other.IsZero() {
-		return l.link(fmt.Sprintf("/accords/%s/verdict/%s", other, id))
+		return l.accordLink(other, "verdict/"+id.String())
 	}
 	return l.link("verdict/" + id.String())
+}
+
+// accordLink returns a link to a page on the site of another accord.
+func (l *locale) accordLink(accord treaty.Hash, target string) string {
+	return l.link(fmt.Sprintf("/accords/%s/%s", accord, target))
 }
 
 func (l *locale) party(p treaty.Party) string { return l.accord.PartyName(l.Code, p) }

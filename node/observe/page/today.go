@@ -165,7 +165,7 @@ func (b *Builder) ballots() ([]report.Ballot, error) {
 	}}, view.MaxConsultations)
 	ballots := []report.Ballot{}
 	for _, c := range active {
-		ballot, err := b.ballotOf(c)
+		ballot, err := b.ballotOf(b.views, c)
 		if err != nil {
 			return nil, err
 		}
@@ -174,9 +174,10 @@ func (b *Builder) ballots() ([]report.Ballot, error) {
 	return ballots, err
 }
 
-func (b *Builder) ballotOf(c view.Consultation) (report.Ballot, error) {
+// ballotOf presents a consultation of the accord that r reads.
+func (b *Builder) ballotOf(r *view.Reader, c view.Consultation) (report.Ballot, error) {
 	corrections, err := b.corrections.Get(b.views.Revision(), c.ID.String(), func() (report.Corrections, error) {
-		return b.views.Corrections(c)
+		return r.Corrections(c)
 	})
 	ballot := report.Ballot{
 		ID: c.ID, Party: c.Party, State: c.State, Yes: c.Counted.Affirm - c.Counted.Leaving, Needed: c.ToAffirm,
@@ -187,9 +188,9 @@ func (b *Builder) ballotOf(c view.Consultation) (report.Ballot, error) {
 			ballot.No++
 		}
 	}
-	for _, r := range c.Replies {
-		if r.Party == c.Party {
-			ballot.Reply = r.Text
+	for _, reply := range c.AllReplies() {
+		if reply.Party == c.Party {
+			ballot.Reply = reply.Text
 		}
 	}
 	return ballot, err

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"sync"
 
@@ -36,16 +35,6 @@ type Breach struct {
 // maxBreaches bounds the breaches in a Consultation.
 const maxBreaches = 100
 
-// ContinueRequest returns the text with which a nation asks that the consultation c continue under the next accord.
-// This signed text is the ledger's only link between the two consultations, so the pattern continueRequest must always
-// match it.
-func ContinueRequest(c *Consultation) string {
-	return fmt.Sprintf("Consultation %s under the accord before is %s: it goes on under this one.",
-		c.ID.Short(), c.State)
-}
-
-var continueRequest = regexp.MustCompile(`^Consultation ([0-9a-f]{12}) under the accord before is `)
-
 // addBreaches adds the breaches that triggered the consultation c. If c continues a consultation of the previous
 // accord, that consultation's breaches come first.
 func (r *Reader) addBreaches(c *Consultation) error {
@@ -60,7 +49,7 @@ func (r *Reader) addBreaches(c *Consultation) error {
 	if err != nil {
 		return err
 	}
-	if err := r.addPredecessor(c); err != nil {
+	if err := r.addEarlierBreaches(c); err != nil {
 		return err
 	}
 	skipped := max(0, len(indexes)-maxBreaches)
@@ -71,38 +60,19 @@ func (r *Reader) addBreaches(c *Consultation) error {
 	return err
 }
 
-// addPredecessor names the previous accord's consultation that c continues, if any. It adds that consultation's
-// breaches if this machine has the previous ledger.
-func (r *Reader) addPredecessor(c *Consultation) error {
-	follows := r.Accord().Follows
-	if follows.IsZero() {
+// addEarlierBreaches adds the breaches of the consultation that c continues, if this machine has the previous ledger.
+func (r *Reader) addEarlierBreaches(c *Consultation) error {
+	if c.Continues == "" || r.Previous == nil {
 		return nil
-	}
-	first, err := r.Index.Event(c.Index)
-	if err != nil || first.Event != treaty.EventAsked {
-		return err
-	}
-	requests, err := r.Index.Requests(c.Index, c.Party)
-	for _, request := range requests {
-		if m := continueRequest.FindStringSubmatch(request.Text); m != nil {
-			c.Continues = m[1]
-		}
-	}
-	if err != nil || c.Continues == "" || r.Previous == nil {
-		return err
 	}
 	if err := r.RequireList(r.Accord().Founded); err != nil {
 		return err
 	}
-	return r.Previous(func(previous *Reader) error {
-		earlier, ok, err := previous.LatestConsultation(c.Party)
-		if err != nil || !ok || earlier.ID.Short() != c.Continues {
-			return err
-		}
-		err = previous.addBreaches(&earlier)
+	return r.readContinued(c, func(previous *Reader, earlier *Consultation) error {
+		err := previous.addBreaches(earlier)
 		c.Breaches, c.MoreBreaches = earlier.Breaches, earlier.MoreBreaches
 		for i := range c.Breaches {
-			c.Breaches[i].Accord = cmp.Or(c.Breaches[i].Accord, follows)
+			c.Breaches[i].Accord = cmp.Or(c.Breaches[i].Accord, r.Accord().Follows)
 		}
 		return err
 	})

@@ -27,7 +27,7 @@ type Consultation struct {
 	// Continues is the short id of the consultation under the previous accord that this one continues.
 	Continues string `json:"continues,omitempty"`
 	// Breaches are the latest breaches that met the consultation's triggers, oldest first. MoreBreaches counts the
-	// rest. Reader.ConsultationSummaries omits these fields and Continues.
+	// rest. Reader.ConsultationSummaries omits these fields.
 	Breaches     []Breach `json:"breaches,omitempty"`
 	MoreBreaches int      `json:"more_breaches,omitempty"`
 	// Counted counts the governments by stance, and Words states the count in English.
@@ -51,7 +51,9 @@ type Consultation struct {
 	Events  []ConsultationEvent `json:"events"`
 	Earlier string              `json:"earlier,omitempty"`
 	Replies []Reply             `json:"replies,omitempty"`
-	Links   Links               `json:"links"`
+	// EarlierReplies were filed in the consultations that this one continues. Their filings are in those accords' logs.
+	EarlierReplies []Reply `json:"earlier_replies,omitempty"`
+	Links          Links   `json:"links"`
 }
 
 // ConsultationEvent is an entry about a consultation.
@@ -143,7 +145,7 @@ func (r *Reader) Consultations(f ConsultationFilter, p Paging) (ConsultationList
 }
 
 func (r *Reader) withBreaches(row index.ConsultationRow, before uint64) (Consultation, error) {
-	c, err := summarize(r.Index, row, before)
+	c, err := r.summarize(row, before)
 	if err == nil {
 		err = r.addBreaches(&c)
 	}
@@ -157,7 +159,7 @@ func (r *Reader) ConsultationSummaries(f ConsultationFilter, limit int) ([]Consu
 		return nil, err
 	}
 	return index.Load(rows, func(row index.ConsultationRow) (Consultation, error) {
-		return summarize(r.Index, row, index.End)
+		return r.summarize(row, index.End)
 	})
 }
 
@@ -178,7 +180,8 @@ func (r *Reader) LatestConsultation(about treaty.Party) (c Consultation, ok bool
 
 // summarize returns a consultation without its breaches. Its Events include only entries with a log index less than
 // `before`.
-func summarize(x *index.Index, row index.ConsultationRow, before uint64) (Consultation, error) {
+func (r *Reader) summarize(row index.ConsultationRow, before uint64) (Consultation, error) {
+	x := r.Index
 	events, err := index.Load([]uint64{row.Opened, row.Round, row.Latest}, x.Event)
 	if err != nil {
 		return Consultation{}, err
@@ -192,7 +195,7 @@ func summarize(x *index.Index, row index.ConsultationRow, before uint64) (Consul
 	}
 	c.Replies, err = x.Replies(c.ID)
 	err = errors.Join(err, c.addCause(x, round), c.addAnswers(x, latest), c.addEvents(x, before))
-	return c, err
+	return c, errors.Join(err, r.addPredecessor(&c, first.Event))
 }
 
 // addCause fills in the trigger or the requests that began a round of the governments' voting.

@@ -39,6 +39,20 @@ type Reader struct {
 	unjudged unjudgedCache
 }
 
+// EachEarlier calls `read` with the Reader of each earlier accord whose log can be read, newest first, until `read`
+// returns false or an error.
+func (r *Reader) EachEarlier(read func(*Reader) (more bool, err error)) error {
+	if r.Previous == nil {
+		return nil
+	}
+	return r.Previous(func(previous *Reader) error {
+		if more, err := read(previous); !more || err != nil {
+			return err
+		}
+		return previous.EachEarlier(read)
+	})
+}
+
 // MaxPage is the largest number of items on a page.
 const MaxPage = 500
 
