@@ -41,8 +41,10 @@ func requestWriter(s network.Stream) (io.Writer, error) {
 	if !isCompressed(s) {
 		return s, nil
 	}
+	// What does not repeat is mostly hashes and signatures, so entropy coding would cost time and gain nothing.
 	e, err := zstd.NewWriter(s, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(compressionWindow),
-		zstd.WithEncoderConcurrency(1), zstd.WithEncoderCRC(false), zstd.WithLowerEncoderMem(true))
+		zstd.WithEncoderConcurrency(1), zstd.WithEncoderCRC(false), zstd.WithLowerEncoderMem(true),
+		zstd.WithNoEntropyCompression(true))
 	return flushWriter{e}, err
 }
 
