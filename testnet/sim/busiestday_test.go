@@ -18,7 +18,8 @@ import (
 var (
 	nodeMinutes = flag.Int("minutes", 10, "minutes of fire in BenchmarkOneNode")
 	nodeDrones  = flag.Int("passages", 0, "drones a day that cross the line in BenchmarkOneNode")
-	nodeBarrage = flag.Bool("barrage", false, "add an opening barrage in one sector to BenchmarkOneNode")
+	nodeFronts  = flag.Int("fronts", 0, "opening barrages at once in BenchmarkOneNode, each in its own sector")
+	nodeSeed    = flag.Uint64("loadseed", 0, "added to the seed of BenchmarkOneNode's load")
 )
 
 // busiestSectors combines the rifle fire, microphones and noise of the scenario "busiest" with the line of the scenario
@@ -40,17 +41,18 @@ const busiestKm = 1200
 // drawLoad simulates the load that the flags describe. With the rifle fire, the batteries make 60,000 shots a day.
 func drawLoad() *nodeLoad {
 	s := must(feed.Parse(fmt.Appendf(nil, busiestSectors, *nodeMinutes)))
+	s.Seed += *nodeSeed
 	addBatteries(s, trial.Weapon{Kind: feed.KindMortar, FromM: 1000, ToM: 5000}, 350, 4)
 	addBatteries(s, trial.Weapon{Kind: feed.KindArtillery, FromM: 3000, ToM: 7500}, 150, 6)
-	if *nodeBarrage {
-		addBarrage(s)
+	for front := range *nodeFronts {
+		addBarrage(s, front)
 	}
 	addDrones(s, *nodeDrones)
 	net := treatytest.NewWith(nodeNations, func(a *treaty.Accord) { *a = *must(s.Accord(a.Members, a.Founded)) }).Net
 	nations := net.Nations()
 	night := must(s.PlayThinned(nations, nations[0])) // a stand-in has no intake to thin its reports
 	load := &nodeLoad{
-		Name:   fmt.Sprintf("%d minutes, %d drones a day, barrage %t", *nodeMinutes, *nodeDrones, *nodeBarrage),
+		Name:   fmt.Sprintf("%d minutes, %d drones a day, %d fronts", *nodeMinutes, *nodeDrones, *nodeFronts),
 		Accord: treaty.Encode(net.Accord), Reports: make([][]encoded, nodeNations),
 		Truth: night.Truth, Fire: s.Duration, Ends: night.Ends,
 	}
@@ -92,17 +94,25 @@ func addBatteries(s *feed.Scenario, w trial.Weapon, perHour float64, mostWeapons
 }
 
 // addBarrage adds the opening barrage of an offensive: five batteries of six guns on 22 km fire six rounds a gun, one
-// every 20 s. The measured node's nation is among the watchers of that sector.
-func addBarrage(s *feed.Scenario) {
-	const fromKm, frontKm, batteries, guns, apartKm = 660, 22, 5, 6, 0.25
-	rng := rand.New(rand.NewPCG(s.Seed, 180))
+// every 20 s. Front 0 begins at km 660, in a sector that the measured node's nation watches. Each further front lies
+// three sectors on, and after the line's end they continue from its start.
+func addBarrage(s *feed.Scenario, front int) {
+	const firstKm, firstSector, frontKm, batteries, guns, apartKm = 660, 19, 22, 5, 6, 0.25
+	middleKm := func(sector int) float64 {
+		if sector %= len(s.Sectors); sector > 0 {
+			return (s.Sectors[sector-1].ToKm + s.Sectors[sector].ToKm) / 2
+		}
+		return s.Sectors[0].ToKm / 2
+	}
+	fromKm := firstKm + middleKm(firstSector+3*front) - middleKm(firstSector)
+	rng := rand.New(rand.NewPCG(s.Seed, 180+uint64(front)))
 	for b := range batteries {
 		km, offM := fromKm+float64(b)*frontKm/batteries, 2500+1700*rng.Float64()
 		targetKm, targetOffM := km+2*rng.Float64()-0.5, 1800+1000*rng.Float64()
 		opens := durationBetween(rng, 10*time.Second, 30*time.Second)
 		for g := range guns {
 			s.Events = append(s.Events, feed.EventSpec{
-				ID: fmt.Sprintf("b%dg%d", b+1, g+1), Kind: feed.KindArtillery, Side: s.Terms.Parties[1].Code,
+				ID: fmt.Sprintf("f%db%dg%d", front+1, b+1, g+1), Kind: feed.KindArtillery, Side: s.Terms.Parties[1].Code,
 				At: opens + durationBetween(rng, 0, 16*time.Second), Rounds: 6, Every: 20 * time.Second,
 				AlongKm: km + float64(g)*apartKm, OffM: offM + 300*rng.Float64(),
 				ImpactAlongKm: targetKm + 0.4*rng.Float64(), ImpactOffM: targetOffM + 400*rng.Float64(),

@@ -10,16 +10,20 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"reflect"
 	"runtime"
 	"runtime/debug"
 	"runtime/pprof"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/marcopolo/simnet"
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"truceline/consensus/raftnet"
@@ -31,16 +35,20 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// .ci/compare-node compiles this file and standin_test.go with an earlier release too, so they may use only what that
-// release has.
+// .ci/compare-node compiles this file, standin_test.go and busiestday_test.go with an earlier release too, so they may
+// use only what that release has.
 
 var (
 	nodeSave    = flag.String("saveload", "", "file to which BenchmarkOneNode writes its load, instead of playing it")
 	nodeReplay  = flag.String("load", "", "file from -saveload, which BenchmarkOneNode plays instead of a new load")
+	nodeSettle  = flag.Duration("settle", firstScore, "how long BenchmarkOneNode runs after the last sound")
 	nodeProfile = flag.String("nodeprofile", "", "file for BenchmarkOneNode's processor profile; FILE.heap gets its heap")
 )
 
 const nodeNations = 35
+
+// firstScore is the time after the last sound at which the verdicts are first scored.
+const firstScore = 50 * time.Second
 
 // nodeLoad is the whole input of BenchmarkOneNode. Saved in a file, it gives two versions of the node the same
 // detections, although their simulators differ.
@@ -114,15 +122,17 @@ func BenchmarkOneNode(b *testing.B) {
 				t.Fatalf("%v: use -nodeprofile instead of -cpuprofile", err)
 			}
 			before, _ := processUsage()
-			var worst time.Duration
-			synctest.Test(t, func(t *testing.T) { worst = playOneNode(t, load) })
+			var used *usageLog
+			synctest.Test(t, func(t *testing.T) { used = playOneNode(t, load) })
 			pprof.StopCPUProfile()
 			after, peak := processUsage()
 			others := (after - before).Seconds() * labelledShare(profile.Bytes(), standInLabel)
 			own := (after - before).Seconds() - others
 			b.ReportMetric(own, "node-cpu-s")
 			b.ReportMetric(own/load.Fire.Seconds(), "cores")
-			b.ReportMetric(worst.Seconds()/worstSpanS, "worst-20s-cores")
+			b.ReportMetric(worstRate(used.cpuS), "worst-20s-cores")
+			b.ReportMetric(worstRate(used.sentMbit), "worst-20s-sent-Mbit/s")
+			b.ReportMetric(worstRate(used.receivedMbit), "worst-20s-received-Mbit/s")
 			b.ReportMetric(others, "stand-ins-cpu-s")
 			b.ReportMetric(float64(peak)/1e6, "peak-MB")
 			if *nodeProfile != "" {
@@ -138,10 +148,8 @@ func BenchmarkOneNode(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// playOneNode plays the load to the node of seat 0 and to 34 stand-ins, and checks the verdicts. It returns the
-// process's processor time in the costliest 20 s.
-func playOneNode(t *testing.T, load *nodeLoad) time.Duration {
-	const settle = 50 * time.Second
+// playOneNode plays the load to the node of seat 0 and to 34 stand-ins, and checks the verdicts.
+func playOneNode(t *testing.T, load *nodeLoad) *usageLog {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var w *World
@@ -159,13 +167,19 @@ func playOneNode(t *testing.T, load *nodeLoad) time.Duration {
 		}
 		forgetPeak(t)
 	})
-	worst := make(chan time.Duration, 1)
-	go func() { worst <- worstSpan(ctx) }()
 	w.Start(0)
+	used := new(usageLog)
+	var sampling sync.WaitGroup
+	sampling.Go(func() { used.sample(ctx, w) })
 	w.postInTime(w.seats[0], load.Reports[0])
-	time.Sleep(time.Until(load.Ends.Add(settle).Std()))
-	status, table := w.seats[0].node.Status(), feed.Score(load.Truth, w.standing(0))
-	fmt.Printf("verdicts: %s\n%d entries, %d certificates, %d incidents open, overloads: %+v\n", table.Summary(),
+	var table *feed.Table
+	for _, after := range slices.Compact([]time.Duration{firstScore, max(firstScore, *nodeSettle)}) {
+		time.Sleep(time.Until(load.Ends.Add(after).Std()))
+		table = feed.Score(load.Truth, used.standing(w))
+		fmt.Printf("verdicts: %v after the last sound: %s\n", after, table.Summary())
+	}
+	status := w.seats[0].node.Status()
+	fmt.Printf("%d entries, %d certificates, %d incidents open, overloads: %+v\n",
 		status.Network.Node.FinalSize, status.Network.Node.Height, status.Open, status.Overloads)
 	if !table.OK() || table.Count[feed.ResultRight] < len(load.Truth)/3 || len(status.Problems) > 0 {
 		w.dump()
@@ -180,25 +194,69 @@ func playOneNode(t *testing.T, load *nodeLoad) time.Duration {
 		}
 	}
 	stop()
+	sampling.Wait()
 	w.Stop(0)
 	for _, wait := range standIns {
 		wait()
 	}
 	w.Close()
-	return <-worst
+	return used
 }
 
-const worstSpanS = 20
+// usageLog holds running totals, one for each virtual second.
+type usageLog struct {
+	mu                           sync.Mutex
+	at                           []treaty.Time
+	finalSize                    []uint64
+	cpuS, sentMbit, receivedMbit []float64 // of the process, and of the node's link with IP and UDP headers
+}
 
-// worstSpan returns, when ctx ends, the most processor time that the process has used in worstSpanS virtual seconds.
-func worstSpan(ctx context.Context) (worst time.Duration) {
+// sample fills the log until ctx ends.
+func (u *usageLog) sample(ctx context.Context, w *World) {
+	const headers = 28
+	var sent, received atomic.Int64
+	w.wire.set(func() {
+		w.wire.tap = func(from int, p *simnet.Packet) {
+			bits := 8 * int64(headers+reflect.ValueOf(p).Elem().FieldByName("buf").Len()) // simnet exports no length
+			if from == 0 {
+				sent.Add(bits)
+			} else {
+				received.Add(bits)
+			}
+		}
+	})
+	ledger := w.seats[0].node.Member().Ledger()
 	// A sample at the instant of a periodic search could fall before it once, and after it 20 s later.
 	const offBeat = 333_333 * time.Microsecond
-	var used []time.Duration
 	for pause := offBeat; sleep.For(ctx, pause); pause = time.Second {
 		cpu, _ := processUsage()
-		used = append(used, cpu)
-		worst = max(worst, cpu-used[max(0, len(used)-1-worstSpanS)])
+		u.mu.Lock()
+		u.at, u.finalSize, u.cpuS = append(u.at, w.now()), append(u.finalSize, ledger.FinalSize()), append(u.cpuS, cpu.Seconds())
+		u.sentMbit = append(u.sentMbit, float64(sent.Load())/1e6)
+		u.receivedMbit = append(u.receivedMbit, float64(received.Load())/1e6)
+		u.mu.Unlock()
+	}
+}
+
+// standing is like World.standing, with the second in which each verdict became final.
+func (u *usageLog) standing(w *World) (js []feed.Judged) {
+	verdicts := w.Verdicts(0)
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for _, v := range verdicts {
+		if v.SupersededBy.IsZero() && v.Standing.IsZero() {
+			i, _ := slices.BinarySearch(u.finalSize, v.Index+1)
+			js = append(js, feed.JudgedOf(v.ID.Short(), v.Verdict, u.at[min(i, len(u.at)-1)]))
+		}
+	}
+	return js
+}
+
+// worstRate returns the steepest rise of a running total over 20 s, per second.
+func worstRate(totals []float64) (worst float64) {
+	const spanS = 20
+	for i, total := range totals {
+		worst = max(worst, (total-totals[max(0, i-spanS)])/spanS)
 	}
 	return worst
 }

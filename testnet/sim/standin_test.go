@@ -24,7 +24,8 @@ import (
 
 // standIn gives the node of seat 0 the traffic of an honest nation, at a fraction of a node's cost. It uses the real
 // protocols over QUIC, follows that node in Raft, and seals and reveals its own sensors' detections. It verifies and
-// judges nothing: it votes for the node's proposals, and copies the node's attestations.
+// judges nothing: it votes for the node's proposals, and copies the node's attestations. It has no tally either, so it
+// reads in the node's ledger which windows are closed.
 type standIn struct {
 	w      *World
 	nation treaty.Nation
@@ -36,7 +37,21 @@ type standIn struct {
 
 	mu  sync.Mutex // keeps records in the order of their numbers
 	seq uint64
+
+	batches  sync.Mutex    // guards the next two fields
+	hidden   []sealedBatch // oldest first
+	revealed []sealedBatch // the last servedBatches, oldest first
 }
+
+// sealedBatch is an encoded batch with its seal.
+type sealedBatch struct {
+	seal *treaty.Record
+	raw  []byte
+}
+
+// servedBatches is the number of revealed batches that a stand-in can still serve. A node keeps them on disk, but here
+// they would count as the measured node's memory.
+const servedBatches = 64
 
 // The first bytes of those finality frames that package finalize does not export.
 const wireSigned, wireCosignature = 1, 3
@@ -58,6 +73,7 @@ func (w *World) startStandIn(ctx context.Context, i int, items []encoded) (wait 
 	s.mesh.Handle(peer.MethodMemory, func(context.Context, treaty.Nation, []byte) ([]byte, error) {
 		return treaty.Encode(struct{}{}), nil // an empty memory of the node's signatures
 	})
+	s.mesh.Handle(peer.MethodBatch, s.serveBatch)
 	var members []raftnet.Member
 	for _, m := range w.Net.Members() {
 		members = append(members, raftnet.Member{ID: string(m.Nation), Peer: must(peer.PeerID(m.Node))})
@@ -140,7 +156,7 @@ func (s *standIn) submit(body treaty.Body) *treaty.Record {
 	return r
 }
 
-// seal asks for the first view, and then seals every window and reveals each batch one window later.
+// seal asks for the first view, and then seals every window.
 func (s *standIn) seal(items []encoded) {
 	for len(s.mesh.Connected()) == 0 && sleep.For(s.ctx, 100*time.Millisecond) {
 	}
@@ -150,16 +166,11 @@ func (s *standIn) seal(items []encoded) {
 	sealer := must(seal.New(seal.Config{Accord: s.w.Net.Digest, Nation: s.nation, Policy: policy}))
 	sealer.Unrevealed(true)
 	var last treaty.Hash
-	var hidden [][]byte
 	for {
 		end := treaty.WindowOf(treaty.TimeOf(time.Now()), policy.Window()).End(policy.Window())
 		if !sleep.For(s.ctx, time.Until(end.Std())+rand.N(sealSpread)) {
 			return
 		}
-		for _, raw := range hidden {
-			s.mesh.Send(s.leader, peer.Evidence, raw)
-		}
-		hidden = nil
 		for ; len(items) > 0 && items[0].At < end; items = items[1:] {
 			var d treaty.Detection
 			if err := treaty.Decode(items[0].Bytes, treaty.MaxDetection, &d); err != nil {
@@ -170,12 +181,47 @@ func (s *standIn) seal(items []encoded) {
 		}
 		for sealer.Due(end) {
 			closed, _ := sealer.Close(end, last, treaty.HashOf(last[:]))
-			last = s.submit(&closed.Seal).ID
-			if closed.Seal.Count > 0 {
-				hidden = append(hidden, treaty.Encode(&closed.Batch))
+			r := s.submit(&closed.Seal)
+			if last = r.ID; closed.Seal.Count > 0 {
+				s.batches.Lock()
+				s.hidden = append(s.hidden, sealedBatch{r, treaty.Encode(&closed.Batch)})
+				s.batches.Unlock()
 			}
 		}
 	}
+}
+
+// reveal sends the batches whose seals are final and whose windows are closed, as a node does.
+func (s *standIn) reveal() {
+	seat := s.w.seats[0]
+	seat.mu.Lock()
+	n := seat.node
+	seat.mu.Unlock()
+	if n == nil {
+		return
+	}
+	ledger := n.Member().Ledger()
+	s.batches.Lock()
+	defer s.batches.Unlock()
+	for ; len(s.hidden) > 0 && s.hidden[0].seal.Seal.Window < ledger.FinalClosed(); s.hidden = s.hidden[1:] {
+		b := s.hidden[0]
+		if _, final, _ := ledger.Find(b.seal.ID); !final {
+			return
+		}
+		s.revealed = append(s.revealed[max(0, len(s.revealed)+1-servedBatches):], b)
+		s.mesh.Send(s.leader, peer.Evidence, b.raw)
+	}
+}
+
+func (s *standIn) serveBatch(_ context.Context, _ treaty.Nation, digest []byte) ([]byte, error) {
+	s.batches.Lock()
+	defer s.batches.Unlock()
+	for _, b := range s.revealed {
+		if b.seal.Seal.Digest == treaty.Hash(digest) {
+			return b.raw, nil
+		}
+	}
+	return nil, peer.ErrNotFound
 }
 
 // Nations send their records at random moments within these spreads. That matters, because each record that arrives
@@ -212,6 +258,7 @@ func (s *standIn) receive(_ treaty.Nation, class peer.Class, msg []byte) {
 		}
 		mine := must(s.w.Net.Cosign(s.nation, s.w.keys[s.nation].Cosign, c.Checkpoint, uint64(time.Now().Unix())))
 		s.mesh.Send(s.leader, peer.Votes, append([]byte{wireCosignature}, treaty.Encode(mine)...))
+		s.reveal()
 	}
 }
 
