@@ -29,8 +29,8 @@ type CaseFile struct {
 	Basis treaty.Basis `json:"basis,omitzero"`
 	// Nations are the attestations that count, in roster order.
 	Nations []NationSays `json:"nations"`
-	// Cited lists the detections that this nation's assessment cites or, if there is none, that the proposal cites.
-	// They are in time order, with the unavailable ones last.
+	// Cited lists the detections that this nation's assessment cites or, if it has confirmed nothing, that the
+	// proposal cites. They are in time order, with the unavailable ones last.
 	Cited []CitedDetection `json:"cited"`
 	// Notices lists the notices that cover the incident's time, and were filed early enough to count.
 	Notices []Notice           `json:"notices"`

@@ -10,6 +10,7 @@ import (
 	"truceline/consensus/tally"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -39,7 +40,9 @@ func (in *Inspector) CaseFile(incident treaty.Hash) (*casefile.File, error) {
 	}
 	at, cites := f.Proposed.Time, f.Proposed.Cites
 	if f.Own != nil {
-		at, cites = f.Own.Time, f.Own.Cites
+		if at = f.Own.Time; !search.IsNotConfirmed(f.Own) {
+			cites = f.Own.Cites
+		}
 		f.Basis = in.Net.Accord.Policy.BasisOf(f.Own.Finding, f.Own.Flight)
 	}
 	through, _ := accord.NoticesUntil(at)

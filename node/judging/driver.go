@@ -13,6 +13,7 @@ import (
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
 	"truceline/node/judging/internal/cases"
+	"truceline/node/judging/search"
 	"truceline/treaty"
 )
 
@@ -149,7 +150,7 @@ func (d *caseDriver) propose(ctx context.Context, in *treaty.Incident) error {
 
 // attest signs an attestation. The store refuses a second attestation to the same incident, even after a restart.
 func (d *caseDriver) attest(ctx context.Context, a *treaty.Attestation) error {
-	r, err := d.submitIfValid(ctx, a)
+	r, err := d.submitIfValid(ctx, forLedger(*a))
 	switch {
 	case errors.Is(err, evidence.ErrAttested):
 		d.cfg.Log.Info("not attested", slog.String("incident", a.Incident.Short()), slog.Any("why", err))
@@ -163,6 +164,16 @@ func (d *caseDriver) attest(ctx context.Context, a *treaty.Attestation) error {
 			slog.String("reasons", fmt.Sprint(a.Assessment.Reasons)))
 	}
 	return nil
+}
+
+// forLedger returns an attestation as it is signed. One that does not confirm its incident keeps a single citation,
+// which the tally requires. Otherwise every nation would repeat up to 37 kB of a false incident, and the leader would
+// send all those copies to all nations.
+func forLedger(a treaty.Attestation) *treaty.Attestation {
+	if b := &a.Assessment; search.IsNotConfirmed(b) && len(b.Cites) > 0 {
+		b.Cites = treaty.Cites{{Seal: b.Cites[0].Seal, Indexes: b.Cites[0].Indexes[:1]}}
+	}
+	return &a
 }
 
 // submitIfValid submits a record body. For an invalid body it logs the error and returns nil, nil. The reason is that

@@ -117,3 +117,34 @@ func TestVoiceOutlivesAnOrder(t *testing.T) {
 		}
 	})
 }
+
+// A nation proposes an incident with the most citations. Would catch an answer NOT_CONFIRMED that repeats them, with or
+// without the duty officer, and one that the tally does not count.
+func TestNotConfirmedCitesOneDetection(t *testing.T) {
+	for _, review := range []bool{false, true} {
+		r := newBench(t, review)
+		defer func() { _ = r.db.Close() }()
+		w := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)
+		s := r.sealOf("DNK", w, treaty.Hash{9}, treaty.MaxDetections)
+		r.order(s)
+		r.p.batches.seals[s.ID].givenUp = true
+		var invented []treaty.Ref
+		for i := range uint32(treaty.MaxCites) {
+			invented = append(invented, treaty.Ref{Seal: s.ID, Index: i})
+		}
+		in := r.propose("DNK", treaty.Hash{}, invented...)
+		r.p.finder.searchedThrough = w + 1000
+		r.judge()
+		if review {
+			if _, err := r.p.Decide(t.Context(), in.ID, Decision{Action: "approve"}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		r.order(r.last)
+		var counted bool
+		r.p.cfg.Tally(func(s *tally.State) { counted = s.Attested(in.ID, "AUT") })
+		if n := r.last.Attestation.Assessment.Cites.Len(); n != 1 || !counted {
+			t.Errorf("review %v: the answer cites %d detections, and counts: %v", review, n, counted)
+		}
+	}
+}

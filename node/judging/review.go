@@ -106,7 +106,7 @@ func (o *officer) decide(
 	if err := o.cfg.Store.Decide(kept); err != nil {
 		return nil, err
 	}
-	r, err := o.cfg.Submit(ctx, &a)
+	r, err := o.cfg.Submit(ctx, forLedger(a))
 	if err != nil {
 		return nil, errors.Join(err, o.cfg.Store.Undecide(incident))
 	}

@@ -47,6 +47,11 @@ func Unconfirmed(a treaty.Assessment) treaty.Assessment {
 	return a
 }
 
+// IsNotConfirmed reports whether an assessment says only that the nation could not find the event in the evidence.
+func IsNotConfirmed(a *treaty.Assessment) bool {
+	return a.Finding == treaty.Inconclusive && slices.Contains(a.Reasons, treaty.ReasonNotConfirmed)
+}
+
 // WithReason returns a sorted list of reasons that includes r. It does not modify the given list.
 func WithReason(reasons []treaty.Reason, r treaty.Reason) []treaty.Reason {
 	i, found := slices.BinarySearch(reasons, r)
