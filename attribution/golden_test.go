@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "a6da40acbb168e10871b80ae72462bc9513c879c80cdedb2564f16ff5a4254c5"
+const golden = "2c7e94788fd8c97efe7abc667e13552eac09ba048236188d353573cac1b6c0c6"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

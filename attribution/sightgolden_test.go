@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "ca3ba70b7cff1e4b886087c106d1adee3264601b540fa7c5732d4c0a1e177d01"
+const goldenSights = "7f2ea3539d49904ba94476cf387d86d08450e7c5415c03fdcf54835a0f99eff9"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

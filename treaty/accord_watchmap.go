@@ -41,19 +41,55 @@ func (m *WatchMap) AreaAt(p Position, t Time) Watch { return m.within(p, t, 0) }
 // on a neighbouring area only for sounds that carry into the nation's own area.
 func (m *WatchMap) MicrophonesAt(p Position, t Time) Watch { return m.within(p, t, MicrophoneMarginMm) }
 
+// Area identifies a stretch or zone with watchers. The limits of judging apply to each Area, so that fire or noise in
+// one cannot use up those of another. The zero value stands for all other places together.
+type Area struct {
+	id     string
+	isZone bool
+}
+
+// AreaOf returns the Area that contains a place.
+func (m *WatchMap) AreaOf(p Position, t Time) Area {
+	w := m.AreaAt(p, t)
+	return Area{w.Area, w.IsZone}
+}
+
+// AreaWatchedBy returns the nearest Area that nation k watches, within NeighbourReachMm of a place. A nation therefore
+// gains no further limits by claiming sensors elsewhere.
+func (m *WatchMap) AreaWatchedBy(k Nation, p Position, t Time) (nearest Area) {
+	leastMm := NeighbourReachMm + 1
+	m.eachArea(p, t, NeighbourReachMm, func(w Watch, inside bool, awayMm int64) {
+		if inside {
+			awayMm = -1 // the end of a stretch is at distance 0 from it, but lies inside the next
+		}
+		if awayMm < leastMm && slices.Contains(w.Watchers, k) {
+			nearest, leastMm = Area{w.Area, w.IsZone}, awayMm
+		}
+	})
+	return nearest
+}
+
 func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
-	a := m.accord
-	if a == nil {
-		return w
-	}
 	var near []Watch
-	consider := func(area Watch, inside bool, awayMm int64) {
+	m.eachArea(p, t, reachMm, func(area Watch, inside bool, awayMm int64) {
 		switch {
 		case inside && !w.Named():
 			w = area
 		case awayMm <= reachMm:
 			near = append(near, area)
 		}
+	})
+	if w.Named() {
+		w.addNeighbours(near)
+	}
+	return w
+}
+
+// eachArea calls `consider` for each zone with watchers, and then for each stretch within reachMm of a place.
+func (m *WatchMap) eachArea(p Position, t Time, reachMm int64, consider func(area Watch, inside bool, awayMm int64)) {
+	a := m.accord
+	if a == nil {
+		return
 	}
 	alongCm, distSq := m.line.project(p, t)
 	alongMm, haveLine := alongCm*10, distSq >= 0
@@ -76,10 +112,6 @@ func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
 			consider(a.StretchWatch(s), inside, awayMm)
 		}
 	}
-	if w.Named() {
-		w.addNeighbours(near)
-	}
-	return w
 }
 
 func (w *Watch) addNeighbours(areas []Watch) {

@@ -16,6 +16,17 @@ type Evidence struct {
 	Independent bool
 }
 
+// Watcher is one nation in one area. Each has its own limits on the evidence that is examined.
+type Watcher struct {
+	Nation treaty.Nation
+	Area   treaty.Area
+}
+
+// WatcherOf returns the watcher whose limits apply to a detection of nation k. The sensor's place decides.
+func WatcherOf(m *treaty.WatchMap, k treaty.Nation, d *treaty.Detection) Watcher {
+	return Watcher{k, m.AreaWatchedBy(k, d.Pose.Position, d.Time.Value)}
+}
+
 // Sort returns pointers to the elements of ev, ordered by time, nation, sensor, content hash and reference. If a nation
 // has identical detections, Sort keeps one: the first that is marked Independent, or else the first of all. Hashing is
 // expensive, so it is done only where one sensor has several detections with the same time.

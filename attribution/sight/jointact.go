@@ -30,8 +30,8 @@ const (
 	// sameActRadiusM is how far apart two sightings of one act may be, in addition to the distance that the object
 	// travelled between them.
 	sameActRadiusM = sameshot.SightingRadius
-	// maxActsCompared bounds the acts that one search compares pairwise; every nation has an equal share. maxJointActs
-	// bounds the events that the search forms from those acts.
+	// maxActsCompared bounds the acts of one area that a search compares pairwise; every nation has an equal share.
+	// maxJointActs bounds the events that the search forms from them in that area.
 	maxActsCompared, maxJointActs = 512, 64
 	// maxCluesPerNation bounds how many of one nation's sightings of an owner's markings are compared with one event.
 	maxCluesPerNation = 512
@@ -119,10 +119,14 @@ func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting
 		slices.SortStableFunc(own, func(a, b Act) int {
 			return cmp.Or(cmp.Compare(a.onset, b.onset), cmp.Compare(a.t, b.t))
 		})
-		kept := min(len(own), maxActsCompared/len(by))
-		out = append(out, own[:kept]...)
-		for _, a := range own[kept:] {
-			dropped = append(dropped, a.ref)
+		count := map[treaty.Area]int{}
+		for _, a := range own {
+			area := j.atlas.Watches.AreaWatchedBy(a.Nation, a.position(), a.t)
+			if count[area]++; count[area] > maxActsCompared/len(by) {
+				dropped = append(dropped, a.ref)
+			} else {
+				out = append(out, a)
+			}
 		}
 		for _, m := range marks {
 			if m.owner >= 0 || m.confirmed && m.What == treaty.ActCrossing {
@@ -164,10 +168,14 @@ func (g *JointAct) Middle() *Act { return &g.middle }
 
 // groupActs groups different nations' sightings of the same act, and returns the groups with the most nations first. An
 // act that only one nation saw makes no event: it could accuse no party, and a liar could flood the ledger with such
-// acts. `dropped` lists the plots of the acts that are still ungrouped when the limit of maxJointActs groups is
-// reached.
+// acts. `dropped` lists the plots of the acts that are still ungrouped when their area reaches the limit of
+// maxJointActs groups.
 func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct, dropped []treaty.Ref) {
-	used := make([]bool, len(as))
+	used, alike, groups := make([]bool, len(as)), alikeBeginnings(as), map[treaty.Area]int{}
+	areas := make([]treaty.Area, len(as))
+	for i := range as {
+		areas[i] = j.atlas.Watches.AreaOf(as[i].position(), as[i].t)
+	}
 	for {
 		var best []int
 		seed, nations := 0, 1
@@ -175,31 +183,24 @@ func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct, dr
 			if used[i] || as[i].onset != seenToBegin {
 				continue
 			}
-			var group []int
-			for k := range as {
-				if used[k] || as[k].onset != seenToBegin || as[i].t.Sub(as[k].t).Abs() > sameActWindow ||
-					!mayBeSame(&as[i].sighting, &as[k].sighting) {
-					continue
-				}
-				group = append(group, k)
-			}
-			if n := nationsOf(as, group); n > nations {
-				best, seed, nations = group, i, n
+			alike[i] = slices.DeleteFunc(alike[i], func(k int) bool { return used[k] })
+			if n := nationsOf(as, alike[i]); n > nations {
+				best, seed, nations = alike[i], i, n
 			}
 		}
 		if best == nil {
-			return out, nil
-		}
-		if len(out) == maxJointActs {
-			for i := range as {
-				if !used[i] && as[i].onset == seenToBegin {
-					dropped = append(dropped, as[i].ref)
-				}
-			}
 			return out, dropped
 		}
+		if groups[areas[seed]] == maxJointActs {
+			for i := range as {
+				if !used[i] && as[i].onset == seenToBegin && areas[i] == areas[seed] {
+					used[i], dropped = true, append(dropped, as[i].ref)
+				}
+			}
+			continue
+		}
 		w := j.atlas.Watches.At(as[seed].position(), as[seed].t)
-		best = narrow(as, best, as[seed].Nation, w.ResilienceOr(treaty.Resilience(nations)))
+		best = narrow(as, slices.Clone(best), as[seed].Nation, w.ResilienceOr(treaty.Resilience(nations)))
 		g := &JointAct{}
 		for _, k := range best {
 			g.add(&as[k])
@@ -211,9 +212,24 @@ func (j *Finder) groupActs(as []Act, ownerClues []sighting) (out []*JointAct, dr
 		g.Acts = slices.DeleteFunc(g.Acts, func(a Act) bool { return !mayBeSame(&g.middle.sighting, &a.sighting) })
 		if g.addWitnesses(as, used, w) {
 			g.addOwnerClues(ownerClues)
+			groups[areas[seed]]++
 			out = append(out, g)
 		}
 	}
+}
+
+// alikeBeginnings returns, for each act that was seen to begin, the indices of those that may be the same act.
+func alikeBeginnings(as []Act) [][]int {
+	alike := make([][]int, len(as))
+	for i := range as {
+		for k := range as {
+			if as[i].onset == seenToBegin && as[k].onset == seenToBegin &&
+				as[i].t.Sub(as[k].t).Abs() <= sameActWindow && mayBeSame(&as[i].sighting, &as[k].sighting) {
+				alike[i] = append(alike[i], k)
+			}
+		}
+	}
+	return alike
 }
 
 // findMiddle chooses the nation's act that represents the group g, and stores it in g.middle. It picks the act nearest

@@ -33,9 +33,13 @@ func (g *JointAct) Reported() bool { return g.reported != 0 }
 // reportedWeapons returns the weapons that several nations have reported where a clause forbids them.
 func (j *Finder) reportedWeapons(ev []*event.Evidence) (out []*JointAct) {
 	var acts []Act
-	count := map[treaty.Nation]int{}
+	count := map[event.Watcher]int{}
 	for _, e := range slices.Backward(ev) { // the newest first
-		if !e.Detection.NotFiring || count[e.Nation] == maxActs {
+		if !e.Detection.NotFiring {
+			continue
+		}
+		by := event.WatcherOf(j.atlas.Watches, e.Nation, e.Detection)
+		if count[by] == maxActs {
 			continue
 		}
 		a, ok := j.reportedAct(e)
@@ -43,27 +47,38 @@ func (j *Finder) reportedWeapons(ev []*event.Evidence) (out []*JointAct) {
 			return b.Nation == a.Nation && !a.surer(&b) && sameWeapon(&a, &b)
 		}) {
 			acts = append(acts, a)
-			count[e.Nation]++
+			count[by]++
 		}
 	}
-	for len(out) < maxJointActs {
+	around, groups := map[treaty.Ref]*JointAct{}, map[treaty.Area]int{} // `around` caches reportsAround
+	for {
 		best := &JointAct{}
 		for i := range acts {
-			if g := reportsAround(&acts[i], acts); len(g.Acts) > len(best.Acts) {
+			if around[acts[i].ref] == nil {
+				around[acts[i].ref] = reportsAround(&acts[i], acts)
+			}
+			if g := around[acts[i].ref]; len(g.Acts) > len(best.Acts) {
 				best = g
 			}
 		}
 		if len(best.Acts) < event.Backing {
-			break
+			return out
 		}
 		best.findMiddleReport()
 		acts = slices.DeleteFunc(acts, func(a Act) bool {
 			return slices.ContainsFunc(best.Acts, func(b Act) bool { return a.ref == b.ref }) ||
 				sameWeapon(&a, &best.middle)
 		})
-		out = append(out, best)
+		for i := range acts { // the deleted reports lie within 2*earshotM of the middle
+			if acts[i].distance(&best.middle) <= float64(3*earshotM) {
+				delete(around, acts[i].ref)
+			}
+		}
+		area := j.atlas.Watches.AreaOf(best.middle.position(), best.middle.t)
+		if groups[area]++; groups[area] <= maxJointActs {
+			out = append(out, best)
+		}
 	}
-	return out
 }
 
 // reportedAct converts a patrol's report to an Act that says that a weapon is present. ok is false unless the report

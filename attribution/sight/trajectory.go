@@ -15,8 +15,8 @@ import (
 // number of tracks. These limits bound the work. For further tracks, the judge uses the launch point that the radar
 // reports.
 const (
-	// MaxFlights is the greatest number of one nation's trajectories that are fitted for each 4 s of evidence. That
-	// many fits take about 25 ms on a slow core.
+	// MaxFlights is the greatest number of one nation's trajectories that are fitted for each area and 4 s of
+	// evidence. That many fits take about 25 ms on a slow core.
 	MaxFlights  = 8
 	flightPlots = 16 // plots per fit, spread evenly over the track
 	flightStepS = 0.25

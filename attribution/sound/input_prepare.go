@@ -27,10 +27,11 @@ type PreparedEvidence struct {
 	deviceGaps [][]treaty.Gap  // by device: the intervals in which its input was lost
 	finder     *Finder
 	// allSightEvidence lists the detections that yield sight lines (bearings, radar tracks and the like), as indices
-	// into ev. Only a limited number of them per nation are used. They are sorted by content hash, so that this limit
+	// into ev. Only a limited number of them per watcher are used. They are sorted by content hash, so that this limit
 	// does not favour early detections, and selects the same ones whatever other evidence is present.
 	allSightEvidence []int
 	flights          map[int]*sight.Flight // ballistic fits of radar tracks, by index into ev
+	watchers         map[int]event.Watcher // whose limits apply to each element of allSightEvidence, by index into ev
 }
 
 // device identifies a sensor by its nation's index and its ID.
@@ -62,6 +63,7 @@ func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence { return j.Prep
 // is the result of that call, or nil.
 func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *PreparedEvidence {
 	m := &PreparedEvidence{accord: j.accord, p: &j.p, ev: ev, nation: make([]int, len(ev)), finder: j}
+	m.watchers = map[int]event.Watcher{}
 	var reports []indexedPlace
 	devices := map[device]int{}
 	number := func(k device) int {
@@ -103,6 +105,7 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 		}
 		if sight.HasLine(d) && !(followsFlights && sight.OfFlight(d)) {
 			m.allSightEvidence = append(m.allSightEvidence, i)
+			m.watchers[i] = event.WatcherOf(j.atlas.Watches, e.Nation, d)
 		}
 		switch heard := event.Heard(d); {
 		case heard:
@@ -132,7 +135,7 @@ func (m *PreparedEvidence) sortSightEvidence() {
 	})
 }
 
-// flightSlot is the period in which sight.MaxFlights tracks of each nation are fitted.
+// flightSlot is the period in which sight.MaxFlights tracks of each nation in each area are fitted.
 const flightSlot = 4 * time.Second
 
 // computeFlights fills m.flights. Each fit takes milliseconds, so it reuses those of the previously prepared evidence,
@@ -145,14 +148,14 @@ func (m *PreparedEvidence) computeFlights(earlier *PreparedEvidence) {
 		}
 	}
 	type slot struct {
-		nation int
+		by     event.Watcher
 		number treaty.Time
 	}
 	fitted := map[slot]int{}
 	m.flights = map[int]*sight.Flight{}
 	for _, i := range m.allSightEvidence {
 		d := m.ev[i].Detection
-		in := slot{m.nation[i], d.Time.Value / treaty.Time(flightSlot)}
+		in := slot{m.watchers[i], d.Time.Value / treaty.Time(flightSlot)}
 		f, ok := known[d]
 		if !ok && !sight.MayBeBallistic(d) || fitted[in] == sight.MaxFlights || m.finder.Cancelled() {
 			continue

@@ -10,9 +10,9 @@ import (
 	"truceline/attribution/sight"
 )
 
-// maxSightsPerNation limits one nation's sight lines (bearings, radar tracks and the like), because every event is
+// maxSights limits one nation's sight lines (bearings, radar tracks and the like) in one area, because every event is
 // compared with every line.
-const maxSightsPerNation = 1024
+const maxSights = 1024
 
 // readSights converts detections to sight lines (constraints on an event, such as a bearing or a radar track), and
 // stores them in s.sights. `evidence` lists the detections as indices into s.ev. `flights` maps such an index to the
@@ -22,9 +22,10 @@ func (s *scene) readSights(evidence []int, flights map[int]*sight.Flight, rock s
 	felt := from.Tremors(s.ev, evidence)
 	first, last := math.Inf(1), math.Inf(-1)
 	var lineCounts []float64 // by nation: its number of entries in s.sights, plus 0.5 as a prior
+	read := map[event.Watcher]int{}
 	for _, i := range evidence {
-		e := s.ev[i]
-		if n := slices.Index(s.nations, e.Nation); n >= 0 && n < len(lineCounts) && lineCounts[n] > maxSightsPerNation {
+		e, by := s.ev[i], s.bundle.watchers[i]
+		if read[by] >= maxSights {
 			s.drop(i)
 			continue
 		}
@@ -37,6 +38,7 @@ func (s *scene) readSights(evidence []int, flights map[int]*sight.Flight, rock s
 				lineCounts = append(lineCounts, 0.5)
 			}
 			lineCounts[w.Nation]++
+			read[by]++
 			first, last = min(first, w.T-float64(2*w.SigmaT)), max(last, w.T+float64(2*w.SigmaT))
 			w.Evidence, w.ID = i, len(s.sights)
 			s.sights = append(s.sights, w)

@@ -34,7 +34,7 @@ type Params struct {
 	// EventRate is the prior rate of events per square metre and second. The default is 5 per square kilometre and
 	// hour.
 	EventRate float64
-	// MaxEvents is the most events that one search returns.
+	// MaxEvents is the most new events that a search finds in one part of the line (see search_partition.go).
 	MaxEvents int
 }
 

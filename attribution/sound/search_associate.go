@@ -281,7 +281,7 @@ const gridCells = maxCells
 
 // searchAll returns the events of every cluster of sensors and every time segment, including those reused from the
 // previous search. It ignores how the sensors classified the arrivals. The caller must call scene.locate for each event
-// that it uses.
+// that it uses. `limit` bounds the new events of each part in a search for unknown events, and otherwise all events.
 func (s *scene) searchAll(cells, limit int) []found {
 	out := slices.Clone(s.settled)
 	if len(s.picks) < MinArrivals {
@@ -291,7 +291,7 @@ func (s *scene) searchAll(cells, limit int) []found {
 	if cells == gridCells {
 		cs = s.partitionAll(cs)
 	}
-	free := make([]bool, len(s.picks))
+	free, newEvents := make([]bool, len(s.picks)), make([]int, len(cs))
 	for part := range s.segments {
 		n := 0
 		for p := range free {
@@ -305,16 +305,22 @@ func (s *scene) searchAll(cells, limit int) []found {
 		}
 		var crowded []int
 		if s.query.goal == findEvents {
-			out = append(out, s.searchDense(cs, free, limit-len(out))...)
+			out = append(out, s.searchDense(cs, free, limit, newEvents)...)
 			crowded = s.withholdCrowded(free)
 		}
 		for i := range cs {
-			out = append(out, s.searchPart(&cs[i], free, cells, limit-len(out))...)
+			if s.query.goal != findEvents {
+				newEvents[i] = len(out)
+			}
+			fs := s.searchPart(&cs[i], free, cells, limit-newEvents[i])
+			out, newEvents[i] = append(out, fs...), newEvents[i]+len(fs)
 		}
 		for _, p := range crowded {
 			free[p] = true
 		}
-		s.noteUnexplained(free, len(out) >= limit)
+		if s.query.goal == findEvents {
+			s.noteUnexplained(cs, free, limit, newEvents)
+		}
 	}
 	if s.cancelled() {
 		return nil

@@ -34,7 +34,7 @@ type effort struct {
 	// A candidate's votes must exceed those expected by chance by `sigmas` standard deviations. Without any e nations,
 	// it needs the votes of the given share of the voters.
 	sigmas, share float64
-	fitsPerTile   int // what each tile adds to fitsPerSecond, the budget of the pass
+	fitsPerTile   int // what each tile adds to fitsPerSecond, the budget of its part in a pass
 }
 
 var atKnownPlaces, elsewhere = effort{1, 1.0 / 3, 4}, effort{3, 7.0 / 15, 1}
@@ -43,14 +43,15 @@ func (how effort) minVotes(t *tile) int { return max(minVotes, int(how.share*flo
 
 // denseSearcher holds the state of the search of dense fire.
 type denseSearcher struct {
-	s        *scene
-	tiles    []*tile
-	free     []bool          // by arrival: true if not yet assigned to an event
-	limit    int             // the most events to accept
-	extended map[uint64]bool // hashes (setKey) of the fits that were already extended to all microphones
-	doubtful []doubtfulFit
-	weak     []doubtfulFit // see search_densejoint.go
-	events   []found
+	s         *scene
+	tiles     []*tile
+	free      []bool          // by arrival: true if not yet assigned to an event
+	limit     int             // the most new events of one part
+	newEvents []int           // by part
+	extended  map[uint64]bool // hashes (setKey) of the fits that were already extended to all microphones
+	doubtful  []doubtfulFit
+	weak      []doubtfulFit // see search_densejoint.go
+	events    []found
 }
 
 // doubtfulFit is an event that is not yet accepted, with the tile in which it was found.
@@ -60,11 +61,13 @@ type doubtfulFit struct {
 }
 
 // searchDense returns the events in the dense fire among the free arrivals, and sets free[i] to false for their
-// arrivals.
-func (s *scene) searchDense(cs []cluster, free []bool, limit int) []found {
-	h := denseSearcher{s: s, free: free, limit: limit, extended: map[uint64]bool{}}
+// arrivals. It adds their numbers to newEvents, which counts the events of each part of cs, up to the limit.
+func (s *scene) searchDense(cs []cluster, free []bool, limit int, newEvents []int) []found {
+	h := denseSearcher{s: s, free: free, limit: limit, newEvents: newEvents, extended: map[uint64]bool{}}
 	for i := range cs {
-		h.tiles = append(h.tiles, s.denseTiles(&cs[i], free)...)
+		for _, t := range s.denseTiles(&cs[i], free) {
+			t.partIndex, h.tiles = i, append(h.tiles, t)
+		}
 	}
 	if len(h.tiles) == 0 {
 		return nil
@@ -113,18 +116,27 @@ type start struct {
 // after its fit, or after an event has taken some.
 func (h *denseSearcher) pass(tiles []*tile, sourceDB float64, how effort) {
 	queue, starts, spanS := h.sweep(tiles, sourceDB, how)
-	budget := int(spanS * float64(fitsPerSecond+int(how.fitsPerTile*len(tiles))))
-	for queue.top() != nil && len(h.events) < h.limit && !h.s.cancelled() {
+	budgets := make([]int, len(h.newEvents))
+	for _, t := range tiles {
+		budgets[t.partIndex] += how.fitsPerTile
+	}
+	for i, forTiles := range budgets {
+		budgets[i] = int(spanS * float64(fitsPerSecond+forTiles))
+	}
+	for queue.top() != nil && !h.s.cancelled() {
 		c := queue.pop()
 		st := &starts[c.cell]
 		t := st.tile
+		if h.isFull(t) {
+			continue
+		}
 		if st.fit != nil && h.allFree(st.fit) {
 			h.extend(t, st.fit)
 			continue
 		}
 		set, votes := t.votesFor(st.cell, c.t, h.free, sourceDB)
 		if st.fit = nil; votes >= c.maxSensors {
-			if budget--; budget < 0 {
+			if budgets[t.partIndex]--; budgets[t.partIndex] < 0 {
 				h.giveUp(set, votes)
 				continue
 			}
@@ -197,7 +209,7 @@ func (h *denseSearcher) extend(t *tile, near *fit) {
 			h.weak = append(h.weak, doubtfulFit{f, t})
 		}
 	case f.isComplete() && f.nats >= certainNats:
-		h.accept(&f)
+		h.accept(t, &f)
 	default:
 		h.doubtful = append(h.doubtful, doubtfulFit{f, t})
 	}
@@ -206,7 +218,7 @@ func (h *denseSearcher) extend(t *tile, near *fit) {
 // acceptDoubtful accepts the doubtful events with at least the given log odds, likeliest first. One that has lost
 // arrivals is fitted again.
 func (h *denseSearcher) acceptDoubtful(leastNats float64) {
-	for len(h.doubtful) > 0 && len(h.events) < h.limit && !h.s.cancelled() {
+	for len(h.doubtful) > 0 && !h.s.cancelled() {
 		best := 0
 		for i := range h.doubtful {
 			if h.doubtful[i].nats > h.doubtful[best].nats {
@@ -217,8 +229,9 @@ func (h *denseSearcher) acceptDoubtful(leastNats float64) {
 		switch {
 		case d.nats < leastNats:
 			return
+		case h.isFull(d.tile):
 		case h.allFree(&d.fit):
-			h.accept(&d.denseFit)
+			h.accept(d.tile, &d.denseFit)
 		default:
 			d.denseFit, stays = d.tile.fitInRange(d.fit, h.free)
 		}
@@ -232,7 +245,11 @@ func (h *denseSearcher) allFree(f *fit) bool {
 	return !slices.ContainsFunc(f.picks, func(p int) bool { return !h.free[p] })
 }
 
-func (h *denseSearcher) accept(f *denseFit) {
+// isFull reports whether the tile's part has reached its limit of new events.
+func (h *denseSearcher) isFull(t *tile) bool { return h.newEvents[t.partIndex] >= h.limit }
+
+func (h *denseSearcher) accept(t *tile, f *denseFit) {
+	h.newEvents[t.partIndex]++
 	for _, p := range f.fit.picks {
 		h.free[p] = false
 	}

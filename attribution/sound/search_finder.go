@@ -61,7 +61,7 @@ func (j *Finder) eventsOf(s *scene) []event.Event {
 		}
 	}
 	heard := fs
-	for _, f := range s.unheard(sure, j.p.MaxEvents-len(fs)) {
+	for _, f := range s.unheard(sure) {
 		// If f coincides with an acoustic event that may be noise, f confirms that event and is not added. If both were
 		// kept, one shot would count as two breaches.
 		if i := slices.IndexFunc(heard, f.coincides); i >= 0 {

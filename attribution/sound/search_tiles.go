@@ -20,6 +20,7 @@ const (
 type tile struct {
 	grid
 	part        *cluster  // the microphones to which a fit extends
+	partIndex   int       // its part among those of the search
 	e           int       // the number of nations that may lie here
 	voters      int       // the number of voters without those of any e nations
 	spreadingDB []float64 // for each voter in grid.active, from the tile's centre

@@ -11,10 +11,10 @@ import (
 	"truceline/treaty"
 )
 
-// These limits apply to the search for events that no microphone heard. In each pass, fits start from at most
-// seedPlaces reported positions per nation. Fits also start from the intersections of about seedDirections bearings in
-// total, and each nation may supply at least one bearing. So 40 nations give at most 320 positions and 780
-// intersections. maxSeedFits limits the fits of one search, and maxUnheard its events.
+// These limits apply to the search for events that no microphone heard, in each area. In each pass, fits start from at
+// most seedPlaces reported positions per nation. Fits also start from the intersections of about seedDirections
+// bearings in total, and each nation may supply at least one bearing. maxSeedFits limits the fits of one search, and
+// maxUnheard its events.
 const (
 	seedPlaces     = 8
 	seedDirections = 24
@@ -22,9 +22,22 @@ const (
 	maxUnheard     = 256
 )
 
+// unheardWork counts the fits and the events of each area.
+type unheardWork struct{ fits, events map[treaty.Area]int }
+
+// isSpent reports whether no further fit may start in an area.
+func (u unheardWork) isSpent(a treaty.Area) bool {
+	return u.fits[a] >= maxSeedFits || u.events[a] >= maxUnheard
+}
+
+// areaOf returns the area in which a fit lies.
+func (s *scene) areaOf(f *fit) treaty.Area {
+	return s.bundle.finder.atlas.Watches.AreaOf(s.placeOf(&f.state), s.timeAt(f.state[iTime]))
+}
+
 // unheard returns the events that no microphone heard: places where the radars, cameras, direction finders, infrasound
 // arrays or crater analyses of two or more nations agree. It ignores the measurements that agree with an event in fs.
-func (s *scene) unheard(fs []found, limit int) []found {
+func (s *scene) unheard(fs []found) []found {
 	free := make([]bool, len(s.sights))
 	n := 0
 	for i := range s.sights {
@@ -39,22 +52,19 @@ func (s *scene) unheard(fs []found, limit int) []found {
 		return nil
 	}
 	var out []found
-	tried, budget := make([]bool, len(s.sights)), maxSeedFits
-	trials, seeds := s.seismicTrials(free), s.seeds(free, tried, true)
+	tried, work := make([]bool, len(s.sights)), unheardWork{map[treaty.Area]int{}, map[treaty.Area]int{}}
+	trials, seeds := s.seismicTrials(free), s.seeds(free, tried, true, work)
 	for len(seeds)+len(trials) > 0 {
 		var fitted []found
 		for _, seed := range seeds {
+			work.fits[s.bundle.watchers[seed[0].Evidence].Area]++
 			if f, ok := s.fitSeed(seed, free); ok &&
 				!slices.ContainsFunc(fs, func(o found) bool { return duplicatesHeard(&f, &o) }) {
 				fitted = append(fitted, f)
 			}
 		}
-		budget -= len(seeds)
-		out = append(out, s.acceptUnheard(append(fitted, trials...), free, min(limit, maxUnheard)-len(out), &budget)...)
-		if len(out) >= min(limit, maxUnheard) || budget <= 0 {
-			break
-		}
-		trials, seeds = nil, s.seeds(free, tried, false)
+		out = append(out, s.acceptUnheard(append(fitted, trials...), free, work)...)
+		trials, seeds = nil, s.seeds(free, tried, false, work)
 	}
 	for i := range s.sights {
 		if w := &s.sights[i]; free[i] && !tried[i] && w.NamesPlace() && s.maySeed(w) {
@@ -64,18 +74,24 @@ func (s *scene) unheard(fs []found, limit int) []found {
 	return out
 }
 
-// acceptUnheard accepts up to `limit` of the given candidate events, and returns them, best first. It marks their
-// measurements as assigned, by setting free[i] to false. If a remaining candidate loses a measurement in this way, it
-// is fitted again. Each such fit decrements *budget.
-func (s *scene) acceptUnheard(trials []found, free []bool, limit int, budget *int) (out []found) {
-	for len(out) < limit && len(trials) > 0 {
+// acceptUnheard accepts the given candidate events, up to each area's limit, and returns them, best first. It marks
+// their measurements as assigned, by setting free[i] to false. If a remaining candidate loses a measurement in this
+// way, it is fitted again.
+func (s *scene) acceptUnheard(trials []found, free []bool, work unheardWork) (out []found) {
+	for len(trials) > 0 {
 		best := 0
 		for i := range trials {
 			if trials[i].score > trials[best].score {
 				best = i
 			}
 		}
-		f := trials[best]
+		f, area := trials[best], s.areaOf(&trials[best].fit)
+		if work.events[area] == maxUnheard {
+			s.dropSights(&f.fit)
+			trials = slices.Delete(trials, best, best+1)
+			continue
+		}
+		work.events[area]++
 		out = append(out, f)
 		for i := range free {
 			free[i] = free[i] && !s.agrees(&s.sights[i], &f.modes[0], false)
@@ -93,8 +109,8 @@ func (s *scene) acceptUnheard(trials []found, free []bool, limit int, budget *in
 				kept = append(kept, t)
 				continue
 			}
-			*budget--
-			if *budget < 0 {
+			area := s.areaOf(&t.fit)
+			if work.fits[area]++; work.fits[area] > maxSeedFits {
 				s.dropSights(&t.fit)
 				continue
 			}
@@ -107,9 +123,6 @@ func (s *scene) acceptUnheard(trials []found, free []bool, limit int, budget *in
 			}
 		}
 		trials = kept
-	}
-	for i := range trials {
-		s.dropSights(&trials[i].fit)
 	}
 	return out
 }
@@ -141,28 +154,29 @@ func (s *scene) maySeed(w *sight.Line) bool {
 // seeds returns the sets of measurements from which the fits of one pass start. Each untried measurement that reports a
 // position forms such a set by itself, and is marked in `tried`. If `directions` is true, each pair of intersecting
 // bearings from different nations also forms a set.
-func (s *scene) seeds(free, tried []bool, directions bool) (out [][]sight.Line) {
-	places, bearings := make([]int, len(s.nations)), make([]int, len(s.nations))
+func (s *scene) seeds(free, tried []bool, directions bool, work unheardWork) (out [][]sight.Line) {
+	places, bearings := map[event.Watcher]int{}, map[event.Watcher]int{}
 	most := max(1, int(seedDirections/max(1, len(s.nations))))
 	var lines []sight.Line
 	for i := range s.sights {
 		w := s.sights[i]
-		if !free[i] || tried[i] || !s.maySeed(&w) {
+		by := s.bundle.watchers[w.Evidence]
+		if !free[i] || tried[i] || !s.maySeed(&w) || work.isSpent(by.Area) {
 			continue
 		}
 		if w.NamesPlace() {
-			if places[w.Nation]++; places[w.Nation] <= seedPlaces {
+			if places[by]++; places[by] <= seedPlaces {
 				out, tried[i] = append(out, []sight.Line{w}), true
 			}
 		} else if directions && w.GivesDirection() {
-			if bearings[w.Nation]++; bearings[w.Nation] <= most {
+			if bearings[by]++; bearings[by] <= most {
 				lines = append(lines, w)
 			}
 		}
 	}
 	for i := range lines {
 		for k := range i {
-			if a, b := &lines[i], &lines[k]; a.Nation != b.Nation {
+			if a, b := &lines[i], &lines[k]; a.Nation != b.Nation && s.mayShareSource(a, b) {
 				if _, _, ok := sight.Intersection(a, b); ok {
 					out = append(out, []sight.Line{*a, *b})
 				}
@@ -170,6 +184,15 @@ func (s *scene) seeds(free, tried []bool, directions bool) (out [][]sight.Line) 
 		}
 	}
 	return out
+}
+
+// mayShareSource reports whether two bearings are worth intersecting. Those of distant areas are not: their pairs would
+// use up the fits of each area. Infrasound is heard along the whole line.
+func (s *scene) mayShareSource(a, b *sight.Line) bool {
+	const neighbouringM = 50_000
+	return s.bundle.watchers[a.Evidence].Area == s.bundle.watchers[b.Evidence].Area ||
+		distance(a.At, b.At) < neighbouringM ||
+		sight.Infrasound(s.ev[a.Evidence].Detection) && sight.Infrasound(s.ev[b.Evidence].Detection)
 }
 
 // fitSeed fits an event to the given starting measurements. It then refits the event to all unassigned measurements in

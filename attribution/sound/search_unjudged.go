@@ -34,17 +34,19 @@ func (s *scene) dropSights(f *fit) {
 	}
 }
 
-// noteUnexplained records the arrivals that are still unassigned after a search. `full` is true if the search stopped
-// because it had found MaxEvents events. The arrivals are then recorded as not examined (Unjudged.Dropped), and
-// otherwise as unexplained.
-func (s *scene) noteUnexplained(free []bool, full bool) {
-	if s.query.goal != findEvents {
-		return
+// noteUnexplained records the arrivals that are still unassigned after a search. If a part has reached the limit of new
+// events, the arrivals at its sensors are recorded as not examined (Unjudged.Dropped), and otherwise as unexplained.
+func (s *scene) noteUnexplained(parts []cluster, free []bool, limit int, newEvents []int) {
+	full := make([]bool, len(s.sensors))
+	for i := range parts {
+		for _, sn := range parts[i].sensors {
+			full[sn] = full[sn] || newEvents[i] >= limit
+		}
 	}
 	for p := range free {
 		switch k := &s.picks[p]; {
 		case !free[p]:
-		case full:
+		case full[k.sensor]:
 			s.drop(k.ev)
 		case !k.likelyEcho:
 			s.leftovers.unexplained = append(s.leftovers.unexplained, k.ev)

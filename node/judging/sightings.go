@@ -138,7 +138,7 @@ func (s *sightings) read(first, last treaty.Window) error {
 	return s.cfg.Store.EachRevealed(first, forgotten, func(digest treaty.Hash, b *treaty.Batch) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if !s.cache.Has(b.Nation, b.Window) {
+		if !s.cache.Has(b) {
 			s.cache.Add(search.Batch{Batch: b, Seal: digest})
 		}
 	})

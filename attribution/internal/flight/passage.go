@@ -28,8 +28,8 @@ type Passage struct {
 	signs     []*event.Evidence // non-radar evidence of a drone, one report per nation
 }
 
-// maxCrossings bounds how many of one nation's tracked crossings of the line a Picture holds. The limit is four times
-// as many as the busiest nation needs on a day of 20,000 passages.
+// maxCrossings bounds how many of one nation's tracked crossings of the line a Picture holds in one area. The limit is
+// four times as many as the busiest nation needs on the whole line, on a day of 20,000 passages.
 const maxCrossings = 1024
 
 // findPassages groups the crossings into passages (rule F2 in doc.go), starting with the crossing that most nations
@@ -82,15 +82,16 @@ func (p *Picture) findPassages() {
 // crossings returns the crossings onto a party's ground, sorted by time. It skips tracks of only two plots, which may
 // be false alarms.
 func (p *Picture) crossings() (all []*crossing) {
-	count := map[treaty.Nation]int{}
+	count := map[event.Watcher]int{}
 	for _, tr := range p.tracks {
 		for _, c := range tr.crossings {
-			switch {
-			case len(tr.plots) < 3 || p.party(c.to) == "" || !tr.flies():
-			case count[tr.nation()] == maxCrossings:
+			if len(tr.plots) < 3 || p.party(c.to) == "" || !tr.flies() {
+				continue
+			}
+			by := event.WatcherOf(p.atlas.Watches, tr.nation(), c.after.source.Detection)
+			if count[by]++; count[by] > maxCrossings {
 				p.Dropped = append(p.Dropped, tr.around(c.t, 1)[0].source)
-			default:
-				count[tr.nation()]++
+			} else {
 				all = append(all, c)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/attribution/event"
 	"truceline/treaty"
 )
 
@@ -99,7 +100,7 @@ func (b *Backfill) detached(evidence []attribution.Evidence) []attribution.Evide
 func (b *Backfill) withLate(
 	ev []attribution.Evidence, late iter.Seq[Batch], share func(treaty.Nation) int,
 ) (all, overShare []attribution.Evidence) {
-	here, count := map[treaty.Ref]bool{}, map[treaty.Nation]int{}
+	here, count := map[treaty.Ref]bool{}, map[event.Watcher]int{}
 	for _, e := range ev {
 		here[e.Ref] = true
 	}
@@ -110,12 +111,13 @@ func (b *Backfill) withLate(
 			d := e.Detection
 			near := d.Time.Value.Add(TimeUncertainty(d)) >= b.from.Add(-SoundTravel) &&
 				d.Time.Value.Add(-TimeUncertainty(d)) <= b.until.Add(SoundTravel)
-			switch {
-			case d.Status != nil || here[e.Ref] || !near:
-			case count[e.Nation] >= share(e.Nation):
+			if d.Status != nil || here[e.Ref] || !near {
+				continue
+			}
+			by := event.WatcherOf(b.net.Watches, e.Nation, d)
+			if count[by]++; count[by] > share(e.Nation) {
 				overShare = append(overShare, e)
-			default:
-				count[e.Nation]++
+			} else {
 				ev = append(ev, e)
 			}
 		}

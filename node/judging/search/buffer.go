@@ -8,17 +8,20 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/attribution/event"
 	"truceline/treaty"
 )
 
 // buffer holds the measurements of the last minutes, and the latest status of every sensor, however old.
 //
-// The cost of a search grows with its evidence, so each nation has a quota, called its share. In each span of 20 s,
-// only a limited number of a nation's measurements are searched (see shareOf). To choose them, the buffer ranks the
-// measurements by window, and within a window takes one from each sensor in turn. The ranking depends only on the
-// nation's own batches, and not on the order in which they arrive. It is therefore the same at all nodes, and no
-// nation's noise displaces another's evidence. Measurements over the share remain on disk and in the ledger.
+// The cost of a search grows with its evidence, so each nation has a quota, called its share, in each stretch or zone
+// that it watches, and one for all other places. In each span of 20 s, only that many of its measurements are searched
+// (see shareOf). To choose them, the buffer ranks the measurements by window, and within a window takes one from each
+// sensor in turn. The ranking depends only on the nation's own batches, and not on the order in which they arrive. It
+// is therefore the same at all nodes, and no nation's noise displaces another's evidence. Measurements over the share
+// remain on disk and in the ledger.
 type buffer struct {
+	watches  *treaty.WatchMap
 	length   time.Duration // the duration of a sealing window
 	maxShare int           // the quota of measurements per 20 s for a nation that declares no microphones
 	// maxArrivals is that nation's separate quota of sounds.
@@ -76,12 +79,17 @@ func (s *sensorStatus) through(last treaty.Window) (attribution.Evidence, bool) 
 	return s.previous.Evidence, s.previous.Detection != nil && s.first <= last
 }
 
-// shareKey identifies the measurements to which one quota applies: one nation's measurements of one kind, in one span
-// of 20 s.
+// shareKey identifies the measurements to which one quota applies: one nation's measurements of one kind, by its
+// sensors in one area, in one span of 20 s.
 type shareKey struct {
-	nation treaty.Nation
-	span   treaty.Window
-	kind   shareKind
+	event.Watcher
+	span treaty.Window
+	kind shareKind
+}
+
+// keyOf returns the share to which a measurement of the batch b is charged.
+func (w *buffer) keyOf(b *treaty.Batch, d *treaty.Detection) shareKey {
+	return shareKey{event.WatcherOf(w.watches, b.Nation, d), b.Window / w.perSpan(), kindOf(d)}
 }
 
 // shareKind is a kind of measurement that has a quota of its own.
@@ -92,7 +100,6 @@ const (
 	airborne
 	onGround // sightings of people and vehicles, of which a column would displace the tracks of its artillery
 	others
-	shareKinds
 )
 
 func kindOf(d *treaty.Detection) shareKind {
@@ -124,8 +131,8 @@ type countedDetection struct {
 }
 
 // These limits bound the noise that f flooding nations can add to one search of recent evidence. A quota applies to a
-// span of 20 s, and a search covers 16 spans. So these nations can add at most 16 times their quotas, plus one status
-// for each sensor. BenchmarkFlood measures a search of that size, which delays verdicts by as much. A
+// span of 20 s, and a search covers 16 spans. So these nations can add at most 16 times their quotas in each area, plus
+// one status for each sensor. BenchmarkFlood measures the search of one such area, which delays verdicts by as much. A
 // smaller quota would drop shots of a real barrage, which is worse. Spans are short, so that a barrage exhausts a quota
 // for seconds instead of minutes.
 const (
@@ -162,7 +169,7 @@ func newEvidenceBuffer(net *treaty.Network) *buffer {
 		airShare = min(maxPlots, floodPlots/net.F)
 	}
 	return &buffer{
-		declared: declared, airShare: airShare, strict: net.Accord.Policy.SealsReportWait(),
+		watches: net.Watches, declared: declared, airShare: airShare, strict: net.Accord.Policy.SealsReportWait(),
 		length: net.Accord.Policy.Window(), maxShare: max(1, floodShare/net.F), sensors: maxSensors / net.N,
 		maxArrivals: floodArrivals / net.F, statusesThrough: allWindows,
 		shares: map[shareKey][]countedDetection{}, status: map[treaty.Nation]map[treaty.SensorID]sensorStatus{},
@@ -205,7 +212,8 @@ func (w *buffer) add(b Batch) (over []attribution.Evidence, statuses int) {
 	if latest < w.since.Add(-airLead) {
 		return nil, 0
 	}
-	var added [shareKinds][]countedDetection
+	var keys []shareKey // in the order of the batch
+	added := map[shareKey][]countedDetection{}
 	turns := map[treaty.SensorID]int{}
 	for i := range b.Detections {
 		d := &b.Detections[i]
@@ -228,28 +236,28 @@ func (w *buffer) add(b Batch) (over []attribution.Evidence, statuses int) {
 			}
 			continue
 		}
-		added[kindOf(d)] = append(added[kindOf(d)], c)
+		key := w.keyOf(b.Batch, d)
+		if added[key] = append(added[key], c); len(added[key]) == 1 {
+			keys = append(keys, key)
+		}
 		turns[d.Sensor]++
 	}
-	for kind := range shareKinds {
-		over = append(over, w.addToShare(shareKey{b.Nation, b.Window / w.perSpan(), kind}, added[kind])...)
+	for _, key := range keys {
+		over = append(over, w.addToShare(key, added[key])...)
 	}
 	return over, statuses
 }
 
 // addToShare adds measurements to the quota that key identifies, and returns those that do not fit.
 func (w *buffer) addToShare(key shareKey, added []countedDetection) (over []attribution.Evidence) {
-	if len(added) == 0 {
-		return nil
-	}
 	share := append(w.shares[key], added...)
 	slices.SortFunc(share, func(a, b countedDetection) int {
 		return cmp.Or(cmp.Compare(a.window, b.window), cmp.Compare(a.ordinal, b.ordinal), a.Ref.Compare(b.Ref))
 	})
 	share = slices.CompactFunc(share, func(a, b countedDetection) bool { return a.Ref == b.Ref })
-	fit := min(len(share), w.shareOf(key.nation))
+	fit := min(len(share), w.shareOf(key.Nation))
 	if key.kind == arrivals {
-		fit = min(len(share), w.arrivalsOf(key.nation))
+		fit = min(len(share), w.arrivalsOf(key.Nation))
 	} else if key.kind == airborne && w.airShare > 0 {
 		fit = fitPlots(share, w.airShare)
 	}
@@ -284,7 +292,7 @@ func (w *buffer) noteOmitted(key shareKey, over []countedDetection) {
 		if w.omitted[key] == nil {
 			w.omitted[key] = map[treaty.SensorID]attribution.Evidence{}
 		}
-		if sensors := w.omitted[key]; len(sensors) < w.sensorsOf(key.nation) {
+		if sensors := w.omitted[key]; len(sensors) < w.sensorsOf(key.Nation) {
 			sensors[c.Detection.Sensor] = c.Evidence
 		}
 	}

@@ -13,7 +13,8 @@
 //   - A backfill searches an older period again, from disk.
 //   - An arrival is a sound's detection at one sensor. A plot is one radar position of an airborne object.
 //   - A sighting is a detection of people or vehicles on the ground.
-//   - A nation's share is the number of its measurements that a search considers for each 20 s.
+//   - A nation's share is the number of its measurements that a search considers for each 20 s, in each stretch or
+//     zone that it watches.
 //   - An event's last look is its final assessment, shortly before it leaves the live search (see [Phase]).
 //
 // The package is pure. Its callers own the clock, the disk and all goroutines.

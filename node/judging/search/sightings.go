@@ -30,10 +30,12 @@ func (s *Sightings) Add(b Batch) {
 	s.buffer.add(b)
 }
 
-// Has reports whether the set holds a sighting from a nation's batch of the given window.
-func (s *Sightings) Has(k treaty.Nation, w treaty.Window) bool {
-	share := s.buffer.shares[shareKey{k, w / s.buffer.perSpan(), onGround}]
-	return slices.ContainsFunc(share, func(d countedDetection) bool { return d.window == w })
+// Has reports whether the set holds a sighting from the batch.
+func (s *Sightings) Has(b *treaty.Batch) bool {
+	fromBatch := func(d countedDetection) bool { return d.window == b.Window }
+	return slices.ContainsFunc(b.Detections, func(d treaty.Detection) bool {
+		return attribution.OnGround(&d) && slices.ContainsFunc(s.buffer.shares[s.buffer.keyOf(b, &d)], fromBatch)
+	})
 }
 
 // Forget drops the sightings that have expired at the given final ledger time, and returns the start of the period that

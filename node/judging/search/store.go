@@ -32,7 +32,7 @@ type Store struct {
 
 // NewStore returns an empty store.
 func NewStore(net *treaty.Network) *Store {
-	return &Store{net: net, buffer: newEvidenceBuffer(net), unsearched: unsearched{}}
+	return &Store{net, newEvidenceBuffer(net), weaponReports{watches: net.Watches}, unsearched{}}
 }
 
 // Intake is the result of Store.Add.

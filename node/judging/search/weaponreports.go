@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"truceline/attribution"
+	"truceline/attribution/event"
 	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
@@ -12,13 +13,22 @@ const (
 	// keepReports is how long a report of a weapon is retained. It allows for a patrol's phone that sends its report an
 	// hour late.
 	keepReports = 2 * sameshot.ReportWindow
-	// maxReports bounds the retained reports of one nation. The oldest are dropped first.
+	// maxReports bounds the retained reports of one nation in one area. The oldest are dropped first.
 	maxReports = 64
 )
 
 // weaponReports holds recent reports of heavy weapons that were not firing. Patrols of different nations may see one
 // weapon up to an hour apart, but a search spans only minutes. So these reports are added to every search.
-type weaponReports struct{ list []countedDetection } // sorted by compareEvidence
+type weaponReports struct {
+	watches *treaty.WatchMap
+	list    []weaponReport // sorted by compareEvidence
+}
+
+type weaponReport struct {
+	attribution.Evidence
+	window treaty.Window
+	by     event.Watcher
+}
 
 // add stores a revealed batch's reports of weapons that were not firing. It returns the times that must be searched
 // again. These are the time of each new report, and the times of later reports from nearby, because a new report and a
@@ -30,30 +40,31 @@ func (w *weaponReports) add(b Batch) (times []treaty.Time) {
 		}
 		e, d := b.evidence(i), b.Detections[i]
 		e.Detection = &d // the copy lets the rest of the batch be freed
-		at, known := slices.BinarySearchFunc(w.list, e, func(c countedDetection, e attribution.Evidence) int {
+		at, known := slices.BinarySearchFunc(w.list, e, func(c weaponReport, e attribution.Evidence) int {
 			return compareEvidence(c.Evidence, e)
 		})
 		if known {
 			continue
 		}
-		w.list = slices.Insert(w.list, at, countedDetection{window: b.Window, Evidence: e})
+		by := event.WatcherOf(w.watches, b.Nation, &d)
+		w.list = slices.Insert(w.list, at, weaponReport{e, b.Window, by})
 		for _, later := range w.list[at:] {
 			if later.Detection.Time.Value.Sub(d.Time.Value) <= sameshot.ReportWindow &&
 				isNear(later.Detection.Pose.Position, d.Pose.Position) {
 				times = append(times, later.Detection.Time.Value)
 			}
 		}
-		w.limit(b.Nation)
+		w.limit(by)
 	}
 	slices.Sort(times)
 	return slices.Compact(times)
 }
 
-// limit drops a nation's oldest report if the nation has more than maxReports.
-func (w *weaponReports) limit(k treaty.Nation) {
+// limit drops a watcher's oldest report if it has more than maxReports.
+func (w *weaponReports) limit(by event.Watcher) {
 	n := 0
 	for i := range slices.Backward(w.list) {
-		if w.list[i].Nation != k {
+		if w.list[i].by != by {
 			continue
 		}
 		if n++; n > maxReports {
@@ -65,7 +76,7 @@ func (w *weaponReports) limit(k treaty.Nation) {
 
 // forget drops the reports dated more than keepReports before or after the given final ledger time.
 func (w *weaponReports) forget(final treaty.Time) {
-	w.list = slices.DeleteFunc(w.list, func(c countedDetection) bool {
+	w.list = slices.DeleteFunc(w.list, func(c weaponReport) bool {
 		return c.Detection.Time.Value.Sub(final).Abs() > keepReports
 	})
 }
