@@ -156,6 +156,7 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 	if err := cmp.Or(s.checkSharedFields(), s.restoreNations(w.Nations)); err != nil {
 		return nil, fmt.Errorf("%w: tally state: %w", treaty.ErrMalformed, err)
 	}
+	s.indexWithdrawals()
 	return s, nil
 }
 

@@ -49,7 +49,9 @@ type State struct {
 	public         *publication  // nil under an accord without a public log
 	inquiries      *inquiry.State
 
-	// The remaining fields are not stored. rebuildIndexes derives them from the fields above.
+	withdrawnActs verdicts.ClosedActs // the acts in `withdrawals`; not stored
+
+	// The remaining fields are not stored either. rebuildIndexes derives them from the fields above.
 	incidents  map[treaty.Hash]*incident
 	open       []*incident   // sorted by deadline; a decided incident is removed when it reaches the front
 	pruneQueue []decidedCase // decided incidents with their amendments, in the order of their verdicts
@@ -73,6 +75,8 @@ type nation struct {
 	misbehaviour      []Misbehaviour // proofs against this nation, in ledger order
 	notices           []filing       // sorted by end time, then in ledger order
 	remarks           uint32         // number of free-text records in the current hour; 0 before rules 2
+
+	pendingWithdrawals int // number of this nation's withdrawals that have no quorum yet
 
 	proposals int // number of stored incidents that this nation proposed
 	cited     int // number of detections cited by this nation's stored incidents and BREACH attestations
@@ -172,7 +176,7 @@ func (s *State) Clone() *State {
 		closedBefore: s.closedBefore, seals: make(map[treaty.Hash]*seal, len(s.seals)),
 		succession: s.succession.Clone(), withdrawals: slices.Clone(s.withdrawals), passages: slices.Clone(s.passages),
 		anchors: cloneAnchors(s.anchors), public: s.public.clone(),
-		inquiries: s.inquiries.Clone(), contests: slices.Clone(s.contests),
+		inquiries: s.inquiries.Clone(), contests: slices.Clone(s.contests), withdrawnActs: slices.Clone(s.withdrawnActs),
 	}
 	if s.consult != nil {
 		c.consult = s.consult.Clone()

@@ -27,7 +27,7 @@ func (s *State) WithdrawalsLeft(nation treaty.Nation) int {
 	if s.net.Accord.Policy.CorrectsEvents() {
 		limit = maxEventWithdrawals
 	}
-	return limit - s.pendingWithdrawals(s.net.Index(nation))
+	return limit - s.nations[s.net.Index(nation)].pendingWithdrawals
 }
 
 // withdrawal records which nations have voted to withdraw a finding. Once they are a quorum it is kept for ever, so
@@ -55,8 +55,7 @@ const RejectedWithdrawn = "WITHDRAWN"
 // or an inquiry has decided it. Acts are matched by time and place, not by detections: late evidence can bring other
 // detections, and the tally forgets an incident's detections after the horizon.
 func (s *State) actClosed(t treaty.Time, p treaty.Position) bool {
-	return slices.ContainsFunc(s.withdrawals, func(w withdrawal) bool { return w.Act.Matches(t, p) }) ||
-		s.inquiries.ClosesAct(t, p)
+	return s.withdrawnActs.Matches(t, p) || s.inquiries.ClosesAct(t, p)
 }
 
 // concernsClosedAct reports whether an assessment of incident c would count toward a verdict on an act that may not be
@@ -91,9 +90,7 @@ func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Re
 			return
 		}
 	}
-	at, found := slices.BinarySearchFunc(s.withdrawals, id, func(w withdrawal, id treaty.Hash) int {
-		return treaty.CompareHash(w.Verdict, id)
-	})
+	at, found := s.findWithdrawal(id)
 	switch {
 	case found && s.withdrawals[at].By.has(i):
 		res.Rejected = RejectedRepeated
@@ -105,20 +102,38 @@ func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Re
 		s.withdrawals = slices.Insert(s.withdrawals, at, withdrawal{Verdict: id})
 	}
 	w := &s.withdrawals[at]
+	s.countPending(*w, -1)
 	w.By.add(i)
+	s.countPending(*w, 1)
 	if w.nations() == s.net.Q {
 		s.withdrawFinding(k, r.Remark, w, now, res)
 	}
 }
 
-// pendingWithdrawals returns the number of a nation's withdrawals that have no quorum yet.
-func (s *State) pendingWithdrawals(nation int) (n int) {
-	for _, w := range s.withdrawals {
-		if w.By.has(nation) && w.nations() < s.net.Q {
-			n++
+// findWithdrawal returns the index in s.withdrawals at which a verdict belongs, and reports whether it is there.
+func (s *State) findWithdrawal(verdict treaty.Hash) (int, bool) {
+	return slices.BinarySearchFunc(s.withdrawals, verdict, func(w withdrawal, id treaty.Hash) int {
+		return treaty.CompareHash(w.Verdict, id)
+	})
+}
+
+// countPending adds `change` to the count of pending withdrawals of each nation in w, unless they are a quorum.
+func (s *State) countPending(w withdrawal, change int) {
+	if w.nations() < s.net.Q {
+		for _, i := range w.By.members() {
+			s.nations[i].pendingWithdrawals += change
 		}
 	}
-	return n
+}
+
+// indexWithdrawals derives the counts of pending withdrawals and the list of withdrawn acts for a decoded state.
+func (s *State) indexWithdrawals() {
+	acts := make([]*verdicts.ClosedAct, len(s.withdrawals))
+	for k, w := range s.withdrawals {
+		acts[k] = w.Act
+		s.countPending(w, 1)
+	}
+	s.withdrawnActs = verdicts.SortActs(acts)
 }
 
 // withdrawFinding derives the INCONCLUSIVE verdict that supersedes a finding which a quorum has withdrawn. k holds the
@@ -138,6 +153,7 @@ func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, n
 	}
 	if final {
 		w.Act = verdicts.ActOf(old)
+		s.withdrawnActs.Add(w.Act)
 	}
 	v.Summary = s.withdrawnSummary(v, old)
 	entry := s.net.VerdictEntry(v)
@@ -177,9 +193,10 @@ func (s *State) withdrawnSummary(v, old *treaty.Verdict) string {
 
 // dropWithdrawal discards the votes to withdraw a verdict that has been superseded, unless they have a quorum.
 func (s *State) dropWithdrawal(verdict treaty.Hash) {
-	s.withdrawals = slices.DeleteFunc(s.withdrawals, func(w withdrawal) bool {
-		return w.Verdict == verdict && w.nations() < s.net.Q
-	})
+	if k, ok := s.findWithdrawal(verdict); ok && s.withdrawals[k].nations() < s.net.Q {
+		s.countPending(s.withdrawals[k], -1)
+		s.withdrawals = slices.Delete(s.withdrawals, k, k+1)
+	}
 }
 
 // Withdrawal lists the nations that have voted to withdraw a finding. The finding stays in force until these nations
@@ -209,6 +226,12 @@ func (s *State) Withdrawn() (ids []treaty.Hash) {
 	return ids
 }
 
+// IsWithdrawn reports whether a quorum has withdrawn a finding, however long ago.
+func (s *State) IsWithdrawn(verdict treaty.Hash) bool {
+	k, ok := s.findWithdrawal(verdict)
+	return ok && s.withdrawals[k].nations() >= s.net.Q
+}
+
 // CaseWithdrawn reports whether a finding on the given incident, or on its original or another amendment, was withdrawn
 // and has not been replaced by another finding.
 func (s *State) CaseWithdrawn(id treaty.Hash) bool {
@@ -216,10 +239,7 @@ func (s *State) CaseWithdrawn(id treaty.Hash) bool {
 	if c == nil || c.inCase.Outcome == treaty.Breach || c.inCase.Outcome == treaty.NoBreach {
 		return false
 	}
-	withdrawn := s.Withdrawn()
-	return slices.ContainsFunc(c.inCase.Incidents, func(o *incident) bool {
-		return slices.Contains(withdrawn, o.Verdict)
-	})
+	return slices.ContainsFunc(c.inCase.Incidents, func(o *incident) bool { return s.IsWithdrawn(o.Verdict) })
 }
 
 // checkWithdrawals validates the withdrawals of a decoded state.

@@ -134,7 +134,7 @@ func (f *Filer) checkNotWithdrawn(id treaty.Hash) (err error) {
 		case filed:
 			err = fmt.Errorf("this nation has said already that it no longer stands by verdict %s: "+
 				"it is withdrawn once %d nations have", id.Short(), f.Net.Q)
-		case slices.Contains(s.Withdrawn(), id):
+		case s.IsWithdrawn(id):
 			err = fmt.Errorf("verdict %s is withdrawn", id.Short())
 		}
 	})

@@ -3,7 +3,6 @@ package consult
 import (
 	"cmp"
 	"crypto/sha256"
-	"iter"
 	"slices"
 
 	"truceline/treaty"
@@ -63,26 +62,13 @@ func (s *State) triggerMask(c treaty.ClauseID) (triggers uint32) {
 	return triggers
 }
 
-// remove deletes the breach of a superseded verdict, and returns the index of its party. It returns -1 if the verdict
-// has no stored breach.
-func (s *State) remove(verdict treaty.Hash) (party int) {
-	k := slices.IndexFunc(s.Breaches, func(b breach) bool { return b.Verdict == verdict })
-	if k < 0 {
-		return -1
-	}
-	party = int(s.Breaches[k].Party)
-	s.Breaches = slices.Delete(s.Breaches, k, k+1)
-	return party
-}
-
 // insert stores and returns a breach by party i. The contact line can move, so the breach's stretch is looked up on the
 // line as it ran at the time `line`. A breach that counts for no trigger is returned but not stored.
 func (s *State) insert(i int, id treaty.Hash, v *treaty.Verdict, line treaty.Time) breach {
 	b := breach{Verdict: id, Time: min(v.TriggerTime(), maxTime), Party: uint8(i), Triggers: s.triggerMask(v.Clause)}
 	if b.Triggers != 0 {
 		b.Stretch = uint8(1 + s.net.Accord.StretchOf(v.Position, line))
-		at, _ := slices.BinarySearchFunc(s.Breaches, b, breach.compare)
-		s.Breaches = slices.Insert(s.Breaches, at, b)
+		s.store(b)
 	}
 	return b
 }
@@ -91,20 +77,6 @@ func (s *State) insert(i int, id treaty.Hash, v *treaty.Verdict, line treaty.Tim
 func (s *State) Settled(verdict treaty.Hash) {
 	if b := s.find(verdict); b != nil {
 		b.Settled = true
-	}
-}
-
-// breachesBy yields party i's breaches that count for trigger t and have a time in [from, until).
-func (s *State) breachesBy(i, t int, from, until treaty.Time) iter.Seq[*breach] {
-	k, _ := slices.BinarySearchFunc(s.Breaches, from, func(b breach, at treaty.Time) int {
-		return cmp.Compare(b.Time, at)
-	})
-	return func(yield func(*breach) bool) {
-		for k := k; k < len(s.Breaches) && s.Breaches[k].Time < until; k++ {
-			if b := &s.Breaches[k]; int(b.Party) == i && b.Triggers&(1<<t) != 0 && !yield(b) {
-				return
-			}
-		}
 	}
 }
 
@@ -148,37 +120,27 @@ func (c *breachCounter) meets(t *treaty.Trigger) bool {
 // findGrounds looks for a period that contains the given quarter-hour, and in which party i's breaches meet trigger t.
 // It returns a description of the breaches in the earliest such period, or nil if there is none.
 func (s *State) findGrounds(i, t int, quarter int64) *treaty.Grounds {
-	trigger := &s.net.Accord.Triggers[t]
+	trigger, since := &s.net.Accord.Triggers[t], s.Parties[i].CountsFrom[t]
 	span := int64(trigger.Within() / treaty.Quarter)
-	near := s.breachesBy(i, t, max(s.Parties[i].CountsFrom[t], startOf(quarter-span+1)), startOf(quarter+span))
-	c := newBreachCounter(quarter-span+1, quarter+span)
-	for b := range near {
-		c.add(b)
+	near := slices.Collect(s.index.sample.by(i, t, max(since, startOf(quarter-span+1)), startOf(quarter+span)))
+	k := firstSpan(trigger, near)
+	if k < 0 || quarterOf(near[k].Time) > quarter {
+		return nil
 	}
-	if !c.meets(trigger) {
-		return nil // all nearby breaches together miss the trigger, so no subset can meet it
-	}
-	bs, end := slices.Collect(near), 0
-	c = newBreachCounter(quarter-span+1, quarter+span)
-	for begin := range bs {
-		first := quarterOf(bs[begin].Time)
-		if first > quarter {
-			return nil
-		}
-		for ; end < len(bs) && quarterOf(bs[end].Time) < first+span; end++ {
-			c.add(bs[end])
-		}
-		if c.meets(trigger) {
-			return s.grounds(trigger, c, bs[begin:end])
-		}
-		c.remove(bs[begin])
-	}
-	return nil
+	first := quarterOf(near[k].Time)
+	return s.grounds(i, t, max(since, startOf(first)), startOf(first+span))
 }
 
-func (s *State) grounds(t *treaty.Trigger, c *breachCounter, bs []*breach) *treaty.Grounds {
+// grounds describes party i's breaches that count for trigger t and have a time in [from, until). There must be one.
+func (s *State) grounds(i, t int, from, until treaty.Time) *treaty.Grounds {
+	bs := slices.Collect(s.Breaches.by(i, t, from, until))
+	c := newBreachCounter(quarterOf(from), quarterOf(until))
+	for _, b := range bs {
+		c.add(b)
+	}
 	g := &treaty.Grounds{
-		Trigger: t.ID, From: startOf(quarterOf(bs[0].Time)), Until: startOf(quarterOf(bs[len(bs)-1].Time) + 1),
+		Trigger: s.net.Accord.Triggers[t].ID,
+		From:    startOf(quarterOf(bs[0].Time)), Until: startOf(quarterOf(bs[len(bs)-1].Time) + 1),
 		Quarters: uint32(c.quarters), Count: uint32(len(bs)),
 	}
 	for k := range s.net.Accord.Stretches {
@@ -227,12 +189,16 @@ func firstSpan(t *treaty.Trigger, bs []*breach) int {
 
 // stillMet checks a trigger again after some of party i's breaches may have been superseded. g names the trigger and
 // the period in which it was met. stillMet reports whether the remaining breaches in that period still meet the
-// trigger. If `settled` is true, it counts only the breaches that no amendment can supersede any more.
-func (s *State) stillMet(i int, g ground, settled bool) bool {
-	bs := slices.Collect(s.breachesBy(i, int(g.Trigger), g.From, g.Until))
-	if settled {
-		bs = slices.DeleteFunc(bs, func(b *breach) bool { return !b.Settled })
-	}
+// trigger.
+func (s *State) stillMet(i int, g ground) bool {
+	bs := slices.Collect(s.index.sample.by(i, int(g.Trigger), g.From, g.Until))
+	return firstSpan(&s.net.Accord.Triggers[g.Trigger], bs) >= 0
+}
+
+// firmlyMet is like stillMet, but counts only the breaches that no amendment can supersede any more.
+func (s *State) firmlyMet(i int, g ground) bool {
+	bs := slices.Collect(s.Breaches.by(i, int(g.Trigger), g.From, g.Until))
+	bs = slices.DeleteFunc(bs, func(b *breach) bool { return !b.Settled })
 	return firstSpan(&s.net.Accord.Triggers[g.Trigger], bs) >= 0
 }
 
@@ -261,7 +227,7 @@ func (s *State) prune(now treaty.Time) {
 		// breaches that no amendment can supersede. From rules 1 on a quorum can still withdraw a breach at any time,
 		// so these breaches must also be old enough to be pruned.
 		if slices.ContainsFunc(m.Grounds, func(g ground) bool {
-			return (s.isRules0() || g.From < old) && s.stillMet(i, g, true)
+			return (s.isRules0() || g.From < old) && s.firmlyMet(i, g)
 		}) {
 			m.Firm, m.Grounds = true, []ground{}
 		}
@@ -269,5 +235,5 @@ func (s *State) prune(now treaty.Time) {
 			old = min(old, g.From)
 		}
 	}
-	s.Breaches = slices.DeleteFunc(s.Breaches, func(b breach) bool { return b.Settled && max(b.Time, b.Proven) < old })
+	s.removeExpired(old)
 }

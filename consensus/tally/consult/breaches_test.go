@@ -3,7 +3,6 @@ package consult
 import (
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"testing"
 	"time"
 
@@ -55,14 +54,13 @@ func TestMetAsSlowlyMet(t *testing.T) {
 		began := treatytest.Founded.Add(24 * time.Hour)
 		s.Parties[0].CountsFrom[1] = began.Add(time.Duration(rng.IntN(4)) * time.Hour)
 		for k := range rng.IntN(30) {
-			s.Breaches = append(s.Breaches, breach{
+			s.store(breach{
 				Verdict: treaty.HashOf(fmt.Append(nil, k)),
 				Time:    began.Add(time.Duration(rng.Int64N(int64(8 * time.Hour)))),
 				Party:   uint8(rng.IntN(2)), Stretch: uint8(rng.IntN(3)), Triggers: 2 + uint32(rng.IntN(2)),
 			})
 		}
-		slices.SortFunc(s.Breaches, breach.compare)
-		for b := range s.breachesBy(0, 1, s.Parties[0].CountsFrom[1], maxTime) {
+		for b := range s.Breaches.by(0, 1, s.Parties[0].CountsFrom[1], maxTime) {
 			q := quarterOf(b.Time)
 			got, want := s.findGrounds(0, 1, q), slowlyMet(s, 0, 1, q)
 			if (got == nil) != (want == nil) ||
@@ -144,24 +142,30 @@ func TestMetAcrossCountsOnce(t *testing.T) {
 	}
 }
 
-// BenchmarkJudged measures adding one breach to a month with 5,000 a day. That must not delay the ledger.
+// BenchmarkJudged measures one breach and its amendment after up to 60 days with 5,000 a day, while a trigger stays unmet.
 func BenchmarkJudged(b *testing.B) {
 	f := treatytest.NewWith(4, func(a *treaty.Accord) {
-		treatytest.Consulting(a)
-		a.Triggers[1].Quarters, a.Triggers[1].WithinNs = 2_900, int64(30*24*time.Hour)
+		treatytest.ConsultingNewest(a)
+		treatytest.Inquiring(a)
+		a.Triggers[1].WithinNs = int64(30 * 24 * time.Hour)
 	})
-	s := New(f.Net)
-	at := treatytest.Founded
-	for k := range 150_000 {
-		at = at.Add(17 * time.Second)
-		s.Breaches = append(s.Breaches,
-			breach{Verdict: treaty.HashOf(fmt.Append(nil, k)), Time: at, Party: 1, Stretch: 1, Triggers: 2})
-	}
-	v := &treaty.Verdict{
-		Outcome: treaty.Breach, Party: "B", Clause: "1.1", Time: at,
-		Position: treaty.Position{LatE7: 48e7, LonE7: 371e6},
-	}
-	for i := 0; b.Loop(); i++ {
-		s.Judged(at, treaty.HashOf(fmt.Append(nil, "new", i)), v)
+	for _, n := range []int{3_000, 30_000, 300_000} {
+		s, at := New(f.Net), treatytest.Founded
+		for k := range n {
+			at = at.Add(60 * 24 * time.Hour / time.Duration(n))
+			s.store(breach{Verdict: treaty.HashOf(fmt.Append(nil, k)), Time: at, Party: 1, Stretch: 1, Triggers: 2})
+		}
+		id := treaty.HashOf([]byte("new"))
+		v := &treaty.Verdict{
+			Outcome: treaty.Breach, Party: "B", Clause: "1.1", Time: at,
+			Position: treaty.Position{LatE7: 48e7, LonE7: 371e6},
+		}
+		b.Run(fmt.Sprint(n), func(b *testing.B) {
+			for b.Loop() {
+				s.Judged(at, id, v)
+				s.Settled(id)
+				s.Judged(at, treaty.Hash{}, &treaty.Verdict{Outcome: treaty.NoBreach, Amends: id})
+			}
+		})
 	}
 }

@@ -41,13 +41,13 @@ func MetAcross(
 	}
 	for t := range net.Accord.Triggers {
 		looked := int64(-1)
-		for b := range s.breachesBy(i, t, 0, founded.Add(net.Accord.Triggers[t].Within())) {
+		for b := range s.Breaches.by(i, t, 0, founded.Add(net.Accord.Triggers[t].Within())) {
 			if quarterOf(b.Time) == looked || b.Time < founded && !late[b.Verdict] {
 				continue
 			}
 			looked = quarterOf(b.Time)
 			if g := s.findGrounds(i, t, looked); g != nil {
-				for earlier := range s.breachesBy(i, t, g.From, min(founded, g.Until)) {
+				for earlier := range s.Breaches.by(i, t, g.From, min(founded, g.Until)) {
 					if !late[earlier.Verdict] {
 						return net.Accord.Triggers[t].ID
 					}

@@ -47,13 +47,14 @@ import (
 // State holds the breaches and consultations of both parties. Its exported fields are stored. It is not safe for
 // concurrent use.
 type State struct {
-	net *treaty.Network
+	net   *treaty.Network
+	index breachIndex
 	// Elapsed is the clock for deadlines. It is the ledger time that has passed, except that one jump of ledger time
 	// adds at most treaty.Policy.SealAhead. So the time in which the ledger was stalled does not count.
 	Elapsed time.Duration `cbor:"1,keyasint"`
 	// Breaches holds the breaches that have not been superseded, sorted by time and then by verdict id.
-	Breaches []breach `cbor:"2,keyasint"`
-	Parties  []party  `cbor:"3,keyasint"` // in the order of Accord.Parties
+	Breaches breachList `cbor:"2,keyasint"`
+	Parties  []party    `cbor:"3,keyasint"` // in the order of Accord.Parties
 	// SpareKeyUsers is the bit mask, by roster index, of the governments that have answered with their spare key. Their
 	// first key is void.
 	SpareKeyUsers uint64 `cbor:"4,keyasint,omitempty"`
@@ -136,7 +137,7 @@ const maxTime = treaty.Time(1 << 62)
 
 // New returns the state of an empty ledger. net.Accord.Answers must not be nil.
 func New(net *treaty.Network) *State {
-	s := &State{net: net, Breaches: []breach{}}
+	s := &State{net: net, Breaches: breachList{}}
 	for range net.Accord.Parties {
 		s.Parties = append(s.Parties, party{
 			CountsFrom:  make([]treaty.Time, len(net.Accord.Triggers)),
@@ -144,6 +145,7 @@ func New(net *treaty.Network) *State {
 			RequestedAt: make([]time.Duration, net.N),
 		})
 	}
+	s.rebuildIndex()
 	return s
 }
 
@@ -261,19 +263,16 @@ func (s *State) MaxNumber(now treaty.Time) uint64 {
 	return uint64(now.Add(24*time.Hour) / treaty.Time(time.Second))
 }
 
-// close ends party p's consultation. Earlier acts and requests do not count toward a new one.
-func (s *State) close(p *party, now treaty.Time) {
+// close ends party i's consultation. Earlier acts and requests do not count toward a new one.
+func (s *State) close(i int, now treaty.Time) {
+	p := &s.Parties[i]
 	p.Current = nil
 	for t := range p.CountsFrom {
 		p.CountsFrom[t] = now
 	}
 	clear(p.LastRoundAt)
 	clear(p.RequestedAt)
-	for k := range s.Breaches {
-		if b := &s.Breaches[k]; &s.Parties[b.Party] == p {
-			b.Late = 0
-		}
-	}
+	s.clearLate(i, math.MaxUint32, 0, maxTime+1)
 }
 
 // Standing returns the id of the entry that opened the current consultation about a party, if there is one.

@@ -35,6 +35,7 @@ func (s *State) Determined(
 		return entries
 	}
 	b.Proven, b.Late = now, late&b.Triggers
+	s.resample(b.Time, b.Time)
 	i := int(b.Party)
 	// If a round of answers is in progress, beginNextRound counts the breach when that round ends.
 	if m := s.Parties[i].Current; m == nil || !m.inRound() {
@@ -48,6 +49,7 @@ func (s *State) Determined(
 func (s *State) Disregard(verdict treaty.Hash) {
 	if b := s.find(verdict); b != nil {
 		b.Triggers, b.Late = 0, 0
+		s.resample(b.Time, b.Time)
 	}
 }
 
@@ -64,14 +66,6 @@ func (s *State) passedTriggers(v *treaty.Verdict) (triggers uint32) {
 		}
 	}
 	return triggers
-}
-
-// find returns the breach of a verdict, or nil. The next change of s.Breaches invalidates the result.
-func (s *State) find(verdict treaty.Hash) *breach {
-	if k := slices.IndexFunc(s.Breaches, func(b breach) bool { return b.Verdict == verdict }); k >= 0 {
-		return &s.Breaches[k]
-	}
-	return nil
 }
 
 // inquiryMemory returns the extra time for which breaches are kept, so that they can still meet a trigger together with

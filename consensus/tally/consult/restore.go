@@ -13,7 +13,7 @@ import (
 func (s *State) Clone() *State {
 	c := &State{
 		net: s.net, Elapsed: s.Elapsed, SpareKeyUsers: s.SpareKeyUsers, Breaches: slices.Clone(s.Breaches),
-		Parties: slices.Clone(s.Parties),
+		Parties: slices.Clone(s.Parties), index: s.index.clone(),
 	}
 	for i := range c.Parties {
 		p := &c.Parties[i]
@@ -34,6 +34,10 @@ func (s *State) Restore(net *treaty.Network) error {
 	s.net = net
 	if err := s.check(); err != nil {
 		return fmt.Errorf("%w: tally state: consultations: %w", treaty.ErrMalformed, err)
+	}
+	s.rebuildIndex()
+	if len(s.index.times) != len(s.Breaches) {
+		return fmt.Errorf("%w: tally state: consultations: a verdict has two breaches", treaty.ErrMalformed)
 	}
 	return nil
 }

@@ -119,9 +119,7 @@ func (s *State) beginRound(i int, now treaty.Time, c treaty.Consultation) []byte
 func (s *State) beginTriggeredRound(i, t int, now treaty.Time, g *treaty.Grounds) []byte {
 	p := &s.Parties[i]
 	p.CountsFrom[t] = max(p.CountsFrom[t], g.Until)
-	for b := range s.breachesBy(i, t, g.From, g.Until) {
-		b.Late &^= 1 << t
-	}
+	s.clearLate(i, 1<<t, g.From, g.Until)
 	entry := s.beginRound(i, now, treaty.Consultation{Event: treaty.EventTrigger, Grounds: g})
 	if !p.Current.Firm {
 		p.Current.Grounds = append(p.Current.Grounds, ground{uint8(t), g.From, g.Until})
@@ -146,22 +144,25 @@ func (s *State) beginNextRound(i int, now treaty.Time) (entries [][]byte) {
 // metByUncounted checks trigger t against those breaches of party i that have not yet led to a round of answers. If
 // they meet the trigger, it returns their description. Otherwise it returns nil.
 func (s *State) metByUncounted(i, t int) *treaty.Grounds {
-	trigger, since := &s.net.Accord.Triggers[t], s.Parties[i].CountsFrom[t]
-	bs := slices.DeleteFunc(slices.Collect(s.breachesBy(i, t, 0, maxTime+1)),
-		func(b *breach) bool { return b.Time < since && b.Late&(1<<t) == 0 })
-	first := firstSpan(trigger, bs)
-	if first < 0 {
+	since := s.Parties[i].CountsFrom[t]
+	uncounted := func(l breachList, from, until treaty.Time) (bs []*breach) {
+		for b := range l.by(i, t, from, until) {
+			if b.Time >= since || b.Late&(1<<t) != 0 {
+				bs = append(bs, b)
+			}
+		}
+		return bs
+	}
+	sample := uncounted(s.index.sample, 0, maxTime+1)
+	k := firstSpan(&s.net.Accord.Triggers[t], sample)
+	if k < 0 {
 		return nil
 	}
-	from, before := quarterOf(bs[first].Time), quarterOf(bs[len(bs)-1].Time)+1
+	quarter := quarterOf(sample[k].Time)
+	first := uncounted(s.Breaches, startOf(quarter), startOf(quarter+1))[0]
 	// The ledger entry of a round of answers gives the period of its breaches, but does not list them. So that readers
 	// can reconstruct the set, include every breach in the period, even one that an earlier round has counted.
-	bs = slices.Collect(s.breachesBy(i, t, bs[first].Time, startOf(before)))
-	c := newBreachCounter(from, before)
-	for _, b := range bs {
-		c.add(b)
-	}
-	return s.grounds(trigger, c, bs)
+	return s.grounds(i, t, first.Time, startOf(quarterOf(sample[len(sample)-1].Time)+1))
 }
 
 // beginRequestedRound starts a round of answers if enough nations have requested one and none is in progress. It does
@@ -218,7 +219,7 @@ func (s *State) retractBreach(i int, now treaty.Time) (entries [][]byte) {
 		return nil
 	}
 	m.Grounds = slices.DeleteFunc(m.Grounds, func(g ground) bool {
-		if s.stillMet(i, g, false) {
+		if s.stillMet(i, g) {
 			return false
 		}
 		if p.CountsFrom[g.Trigger] == g.Until {
@@ -274,6 +275,6 @@ func (s *State) answer(i int, now treaty.Time, nation int, a *treaty.Answer, rec
 	}
 	m.State = treaty.ConsultationClosed
 	entries = append(entries, s.entry(i, now, treaty.Consultation{Event: treaty.EventClosed}))
-	s.close(p, now)
+	s.close(i, now)
 	return entries
 }

@@ -90,7 +90,7 @@ func (s *State) answer0(i int, now treaty.Time, nation int, a *treaty.Answer, re
 	case m.count(treaty.StanceClose) >= s.net.ToClose():
 		m.State = treaty.ConsultationClosed
 		entries = append(entries, s.entry0(i, now, treaty.EventClosed, nil))
-		s.close(p, now)
+		s.close(i, now)
 	case m.count(treaty.StanceAffirm) >= s.net.ToAffirm() && m.State != treaty.ConsultationAffirmed &&
 		m.State != treaty.ConsultationStandingDown:
 		m.State, m.Quiet, m.Firm, m.Grounds = treaty.ConsultationAffirmed, 0, true, []ground{}
@@ -147,7 +147,7 @@ func (s *State) retractBreach0(i int, now treaty.Time) (entries [][]byte) {
 		return nil
 	}
 	m.Grounds = slices.DeleteFunc(m.Grounds, func(g ground) bool {
-		if s.stillMet(i, g, false) {
+		if s.stillMet(i, g) {
 			return false
 		}
 		if p.CountsFrom[g.Trigger] == g.Until {

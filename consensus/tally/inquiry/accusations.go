@@ -29,6 +29,7 @@ func (s *State) keepSources(q *Pending, verdict treaty.Hash) {
 		}
 	}
 	s.Accusations = append(s.Accusations, a)
+	s.accused[verdict] = true
 }
 
 // remaining returns the number of sources that are not retracted.
@@ -61,5 +62,9 @@ func (s *State) retractSource(now treaty.Time, exhibit treaty.Hash, by treaty.Na
 }
 
 func (s *State) dropAccusation(verdict treaty.Hash) {
+	if !s.accused[verdict] {
+		return
+	}
+	delete(s.accused, verdict)
 	s.Accusations = slices.DeleteFunc(s.Accusations, func(a Accusation) bool { return a.Decision.Verdict == verdict })
 }

@@ -58,7 +58,7 @@ func (s *State) overturnCovered(t Tally, q *Pending, decision *treaty.Verdict, n
 		entry := s.net.VerdictEntry(v)
 		e := endedBy(t, treaty.HashOf(entry), v, old)
 		e.ID, e.At = q.id, now
-		s.Ended = append(s.Ended, e)
+		s.addEnded(e)
 		entries = append(append(entries, entry), s.ReplaceSubject(now, v.Amends, entry)...)
 		entries = append(entries, t.Adopt(now, e.Verdict, v, old, treaty.Hash{})...)
 	}

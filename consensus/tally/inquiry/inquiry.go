@@ -28,8 +28,8 @@ type Tally interface {
 	// StandingVerdict returns the verdict that is now in force for an incident and its amendments. ok is false for an
 	// unknown incident.
 	StandingVerdict(incident treaty.Hash) (verdict treaty.Hash, ok bool)
-	// Withdrawn returns the ids of the findings that a quorum has withdrawn.
-	Withdrawn() []treaty.Hash
+	// IsWithdrawn reports whether a quorum has withdrawn a finding.
+	IsWithdrawn(verdict treaty.Hash) bool
 	// CheckAccusation returns a rejection reason unless a BREACH names a party of the accord and a clause in force.
 	CheckAccusation(d *treaty.Determination) (rejected string)
 	// CountsForTrigger reports whether v is a BREACH that counts toward a consultation.
@@ -50,10 +50,13 @@ type State struct {
 	Ended   []Ended    // in the order in which they ended
 
 	Accusations []Accusation // in the order of their verdicts
+
+	closedActs verdicts.ClosedActs  // the acts in Ended
+	accused    map[treaty.Hash]bool // the verdicts in Accusations
 }
 
 // New returns the state of an empty ledger.
-func New(net *treaty.Network) *State { return &State{net: net} }
+func New(net *treaty.Network) *State { return &State{net: net, accused: map[treaty.Hash]bool{}} }
 
 // maxTime (the year 2116) caps times, so that adding a duration cannot overflow. Package tally has the same cap.
 const maxTime = treaty.Time(1 << 62)
@@ -251,6 +254,8 @@ func (s *State) Advance(t Tally, before, now treaty.Time) (entries [][]byte) {
 		}
 	}
 	for len(s.Ended) > 0 && s.Ended[0].At.Add(endedMemory) < now {
+		s.closedActs.Remove(s.Ended[0].Act)
+		s.closedActs.Remove(s.Ended[0].SubjectAct)
 		s.Ended = s.Ended[1:]
 	}
 	return entries
@@ -264,8 +269,14 @@ func (s *State) end(q *Pending, state treaty.InquiryState, e Ended, now treaty.T
 		return nil
 	}
 	e.ID, e.At = q.id, now
-	s.Ended = append(s.Ended, e)
+	s.addEnded(e)
 	return [][]byte{s.closingEntry(q, state, e.Verdict, now)}
+}
+
+func (s *State) addEnded(e Ended) {
+	s.Ended = append(s.Ended, e)
+	s.closedActs.Add(e.Act)
+	s.closedActs.Add(e.SubjectAct)
 }
 
 // ReplaceSubject runs when the new verdict, encoded in the ledger entry `entry`, supersedes an older verdict. Every
@@ -319,7 +330,7 @@ func (s *State) superseded(t Tally, verdict, incident treaty.Hash) bool {
 	if standing, ok := t.StandingVerdict(incident); ok {
 		return standing != verdict
 	}
-	return !s.SupersededBy(verdict).IsZero() || slices.Contains(t.Withdrawn(), verdict)
+	return !s.SupersededBy(verdict).IsZero() || t.IsWithdrawn(verdict)
 }
 
 // SupersededBy returns the id of the verdict by which a recent inquiry superseded the given verdict, or zero.

@@ -3,14 +3,16 @@ package inquiry
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
+	"truceline/consensus/tally/internal/verdicts"
 	"truceline/treaty"
 )
 
 // Clone returns a copy that shares no mutable data with s.
 func (s *State) Clone() *State {
-	c := &State{net: s.net, Ended: slices.Clone(s.Ended)}
+	c := &State{net: s.net, Ended: slices.Clone(s.Ended), closedActs: slices.Clone(s.closedActs), accused: maps.Clone(s.accused)}
 	for _, q := range s.Pending {
 		clone := *q
 		clone.Exhibits, clone.Votes = slices.Clone(q.Exhibits), slices.Clone(q.Votes)
@@ -36,6 +38,14 @@ func (s *State) Restore(net *treaty.Network) error {
 		}
 		q.id = q.Request.ID()
 		q.setSubject(q.Subject)
+	}
+	var acts []*verdicts.ClosedAct
+	for _, e := range s.Ended {
+		acts = append(acts, e.Act, e.SubjectAct)
+	}
+	s.closedActs, s.accused = verdicts.SortActs(acts), map[treaty.Hash]bool{}
+	for i := range s.Accusations {
+		s.accused[s.Accusations[i].Decision.Verdict] = true
 	}
 	return nil
 }

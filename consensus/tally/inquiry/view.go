@@ -93,9 +93,7 @@ func (s *State) describe(q *Pending) treaty.Inquiry {
 
 // ClosesAct reports whether a recent inquiry has finally decided the act at time t and position p, so that no node may
 // judge that act again.
-func (s *State) ClosesAct(t treaty.Time, p treaty.Position) bool {
-	return slices.ContainsFunc(s.Ended, func(e Ended) bool { return e.Act.Matches(t, p) || e.SubjectAct.Matches(t, p) })
-}
+func (s *State) ClosesAct(t treaty.Time, p treaty.Position) bool { return s.closedActs.Matches(t, p) }
 
 // ClosedVerdicts returns the ids of the findings of recently decided inquiries, and of the verdicts that those
 // inquiries superseded.

@@ -59,22 +59,6 @@ func sortedValues[V any, T cmp.Ordered](votes []V, field func(V) T) []T {
 	return values
 }
 
-// ClosedAct is the time and place of an act that the nodes may not judge again. It is stored, and immutable.
-type ClosedAct struct {
-	Time     treaty.Time     `cbor:"1,keyasint"`
-	Position treaty.Position `cbor:"2,keyasint"`
-}
-
-// ActOf returns the act that v judges.
-func ActOf(v *treaty.Verdict) *ClosedAct { return &ClosedAct{v.Time, v.Position} }
-
-// Matches reports whether an act at time t and position p is the same as the receiver's act, by treaty.Verdict.SameAct.
-// A nil receiver matches no act.
-func (a *ClosedAct) Matches(t treaty.Time, p treaty.Position) bool {
-	return a != nil &&
-		(&treaty.Verdict{Time: t, Position: p}).SameAct(&treaty.Verdict{Time: a.Time, Position: a.Position})
-}
-
 // FindClause returns the accord's clause with the given id, or nil.
 func FindClause(net *treaty.Network, id treaty.ClauseID) *treaty.Clause {
 	for i := range net.Accord.Clauses {
