@@ -44,8 +44,8 @@ type Config struct {
 	Load func([]byte) (Machine, error)
 	// Verify checks the signatures of records that a peer sent (Graft). nil means Net.VerifyAll.
 	Verify func([]*treaty.Record) error
-	// MarkEvery is the number of entries between two stored tally states; 0 means 4096. Replaying that many in Open
-	// takes about 0.1 s.
+	// MarkEvery is the least number of entries between two stored tally states; 0 means 4096. Replaying that many in
+	// Open takes about 0.1 s. A large state is stored less often (see markBytesPerEntry).
 	MarkEvery uint64
 	// MaxTentative bounds the number of entries in the tentative layer, and in one Graft; 0 means 1<<20, which is half
 	// an hour at 500 entries a second.

@@ -43,6 +43,11 @@ func Check(cfg Config, out *fsck.Report, progress fsck.Progress) (*Ledger, error
 	if c.damaged {
 		return nil, nil
 	}
+	var unreadable error // Open only logs this error, and replays every entry
+	cfg.Load = func(state []byte) (m Machine, err error) {
+		m, unreadable = c.cfg.Load(state)
+		return m, unreadable
+	}
 	l, err := openLedger(cfg)
 	switch {
 	case errors.Is(err, errReplay): // the entries match their certificates, so fetching them again would not help
@@ -60,6 +65,11 @@ func Check(cfg Config, out *fsck.Report, progress fsck.Progress) (*Ledger, error
 		c.damage("final pointer", errors.New("it does not name the last certificate"))
 	case len(c.notes) > 0 && l.cosignedSize != c.notes[len(c.notes)-1]:
 		c.damage("cosigned size", errors.New("it does not name the last cosigned checkpoint"))
+	case unreadable != nil:
+		out.Add(fsck.Finding{
+			Store: StoreName, Key: "tally state", Wrong: "this program cannot read it: " + unreadable.Error(),
+			Repair: "remove it: the next start replays every entry", Remove: [][2][]byte{fsck.Key(c.store.key(kindMark))},
+		})
 	default:
 		return l, checkPublicLog(l, out)
 	}

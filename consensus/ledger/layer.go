@@ -28,6 +28,11 @@ type mark struct {
 // only lengthens a later replay.
 const maxMarks = 16
 
+// markBytesPerEntry bounds the cost of storing the tally's state, which grows to hundreds of megabytes under sustained
+// fire. Between two marks lies at least one entry for this many bytes of the earlier one. Replaying those entries takes
+// about as long as decoding the mark.
+const markBytesPerEntry = 2 << 10
+
 // layer is the newest part of the ledger, held in memory. It has the entries from index `base` on, and the tally's
 // state after the last entry. It is not safe for concurrent use.
 type layer struct {
@@ -53,6 +58,7 @@ type layer struct {
 	rootsKnown   int // how many of the first checkpoints in `bounds` have their roots computed
 	marks        []mark
 	lastMark     uint64      // ledger size at the last copy of the tally's state, in memory or stored
+	markBytes    int         // size of the tally's state when it was last stored
 	lastMarkTime treaty.Time // ledger time at the last copy of the tally's state; zero before this layer's first
 
 	snapshots []mark // tally states for snapshots that are not stored yet, oldest first
@@ -184,7 +190,7 @@ func (t *layer) endRaftEntry(index, term uint64) {
 	// in every horizon, even if it has few new entries.
 	now := t.machine.LedgerTime()
 	stale := t.cfg.Archive != nil && now.Sub(t.lastMarkTime) >= t.cfg.Net.Accord.Policy.Horizon()
-	if t.end()-t.lastMark < t.cfg.MarkEvery && !stale {
+	if t.end()-t.lastMark < t.markEvery() && !stale {
 		return
 	}
 	t.lastMark, t.lastMarkTime = t.end(), now
@@ -199,6 +205,11 @@ func (t *layer) endRaftEntry(index, term uint64) {
 		clear(t.marks[len(kept):])
 		t.marks = kept
 	}
+}
+
+// markEvery returns the number of entries from the last copy of the tally's state to the next.
+func (t *layer) markEvery() uint64 {
+	return max(t.cfg.MarkEvery, uint64(t.markBytes/markBytesPerEntry))
 }
 
 // root returns the Merkle root at a size between base and end.

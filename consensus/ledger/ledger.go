@@ -322,6 +322,10 @@ func (l *Ledger) Reset() error {
 	if l.staged != nil {
 		return fmt.Errorf("reset: %w", ErrBusy)
 	}
+	if l.stalled == nil && l.tentative.end() == l.finalSize { // as after most changes of leader
+		l.tentative.lastIndex = l.certified().Index
+		return nil
+	}
 	t, err := l.rebuild()
 	if err != nil {
 		return fmt.Errorf("reset ledger: %w", err)

@@ -83,7 +83,7 @@ func (l *Ledger) removeIfHoles() error {
 // storeMark stores the tally's state if Open had to replay many entries, as after an upgrade that cannot read the old
 // state. Otherwise every Reset and the next start would repeat that replay.
 func (l *Ledger) storeMark() error {
-	if l.finalSize-l.tentative.lastMark < l.cfg.MarkEvery && l.tentative.lastMark >= l.PrunedSize() {
+	if l.finalSize-l.tentative.lastMark < l.tentative.markEvery() && l.tentative.lastMark >= l.PrunedSize() {
 		return nil
 	}
 	err := l.cfg.DB.Set(l.store.key(kindMark), encodeMark(l.finalSize, l.tentative.machine.Encode()), pebble.Sync)
@@ -125,14 +125,11 @@ var errReplay = errors.New("replay")
 // goroutine that runs finality may call it without the lock, because no other goroutine changes l.cert, l.finalSize or
 // l.finalClock.
 func (l *Ledger) rebuild() (*layer, error) {
-	size, m, err := l.loadMark()
+	t, err := l.layerAtMark()
 	if err != nil {
 		return nil, err
 	}
-	t, err := newLayer(&l.cfg, m, size, l.store)
-	if err != nil {
-		return nil, err
-	}
+	size := t.end()
 	if err := t.replay(l.store.entries(size, l.finalSize), nil); err != nil {
 		return nil, fmt.Errorf("%w: %w of [%d, %d): %w", ErrCorrupt, errReplay, size, l.finalSize, err)
 	}
@@ -144,7 +141,7 @@ func (l *Ledger) rebuild() (*layer, error) {
 		return nil, fmt.Errorf("%w: root at %d is %s, the certificate says %s (%v)", ErrCorrupt, c.Size, root.Short(),
 			c.Root.Short(), err)
 	}
-	if now := m.LedgerTime(); c.Size > 0 && now != l.finalClock.time {
+	if now := t.machine.LedgerTime(); c.Size > 0 && now != l.finalClock.time {
 		return nil, fmt.Errorf("%w: ledger time at %d is %s, it was %s when it was certified", ErrCorrupt, c.Size, now,
 			l.finalClock.time)
 	}
@@ -157,21 +154,21 @@ func (l *Ledger) rebuild() (*layer, error) {
 	return t, t.trim(l.finalSize)
 }
 
-// loadMark returns the stored tally state and its ledger size, or else the initial state at size 0.
-func (l *Ledger) loadMark() (uint64, Machine, error) {
+// layerAtMark returns an empty layer with the stored tally state, or else with the initial state at size 0.
+func (l *Ledger) layerAtMark() (*layer, error) {
 	raw, ok, err := l.store.get(l.store.key(kindMark))
 	if err != nil {
-		return 0, nil, err
+		return nil, err
 	}
 	if !ok {
-		return 0, l.cfg.New(), nil
+		return newLayer(&l.cfg, l.cfg.New(), 0, l.store)
 	}
 	size, state, err := decodeMark(raw)
 	if err != nil {
-		return 0, nil, err
+		return nil, err
 	}
 	if size > l.finalSize {
-		return 0, nil, fmt.Errorf("%w: the tally state is of size %d, the last certificate of %d", ErrCorrupt, size,
+		return nil, fmt.Errorf("%w: the tally state is of size %d, the last certificate of %d", ErrCorrupt, size,
 			l.finalSize)
 	}
 	m, err := l.cfg.Load(state)
@@ -179,9 +176,13 @@ func (l *Ledger) loadMark() (uint64, Machine, error) {
 		// The checksum was right, so another release wrote this state. A replay of all entries rebuilds it.
 		l.cfg.Log.Warn("ledger: this program cannot read the stored tally state; replaying every entry", "size", size,
 			"err", err)
-		return 0, l.cfg.New(), nil
+		return newLayer(&l.cfg, l.cfg.New(), 0, l.store)
 	}
-	return size, m, nil
+	t, err := newLayer(&l.cfg, m, size, l.store)
+	if err == nil {
+		t.markBytes = len(state)
+	}
+	return t, err
 }
 
 // replayGroup is the number of entries that are parsed and verified together. It is enough for batch verification of

@@ -230,7 +230,7 @@ func (l *Ledger) layerToGraft(b *pebble.Batch, s *Staged) (*layer, error) {
 	if err != nil {
 		return nil, err
 	}
-	t.lastMark = l.tentative.lastMark
+	t.lastMark, t.markBytes = l.tentative.lastMark, l.tentative.markBytes
 	return t, nil
 }
 
@@ -276,9 +276,11 @@ func (l *Ledger) fillBatch(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Ce
 	if err != nil {
 		return err
 	}
+	var markBytes int
 	if due {
-		// m.machine is a private clone of the tally, so encoding it needs no lock.
-		if err := b.Set(l.store.key(kindMark), encodeMark(m.size, m.machine.Encode()), nil); err != nil {
+		state := m.machine.Encode() // a private clone of the tally, which needs no lock
+		markBytes = len(state)
+		if err := b.Set(l.store.key(kindMark), encodeMark(m.size, state), nil); err != nil {
 			return err
 		}
 	}
@@ -304,6 +306,7 @@ func (l *Ledger) fillBatch(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Ce
 		l.advanceCosignedTime()
 		if due {
 			l.markSize.Store(m.size)
+			l.tentative.markBytes = markBytes
 		}
 		if l.public != nil {
 			l.public.stored = storedPublic
