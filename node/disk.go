@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"encoding/json"
-	"io"
 	"math"
 	"sync/atomic"
 	"time"
@@ -15,10 +14,7 @@ import (
 	"truceline/node/status"
 )
 
-const (
-	diskHistoryName = "disk-usage.json"
-	maxDiskHistory  = 1 << 20 // bytes
-)
+const diskHistoryName = "disk-usage.json"
 
 // diskMonitor samples the usage of the data folder's file system, and forecasts when it will be full. It stores the
 // samples, so that the forecast survives a restart.
@@ -37,7 +33,7 @@ func newDiskMonitor(disk vfs.FS, dir string) *diskMonitor {
 		return m
 	}
 	defer f.Close()
-	if json.NewDecoder(io.LimitReader(f, maxDiskHistory)).Decode(&m.history) != nil {
+	if json.NewDecoder(f).Decode(&m.history) != nil {
 		m.history = status.DiskHistory{}
 	}
 	if usage := m.usage(); usage.Total > 0 {

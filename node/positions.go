@@ -10,10 +10,7 @@ import (
 	"truceline/internal/vfsfile"
 )
 
-const (
-	positionsName = "positions.json"
-	maxPositions  = 32 << 20 // bytes
-)
+const positionsName = "positions.json"
 
 // positionFile implements sensorio.PositionStore with a file. The file is in the folder "sources", which backups
 // include and the next accord inherits.
@@ -30,7 +27,7 @@ func (p positionFile) Load() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	b, err := io.ReadAll(io.LimitReader(f, maxPositions))
+	b, err := io.ReadAll(f)
 	return b, errors.Join(err, f.Close())
 }
 

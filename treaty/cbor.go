@@ -22,17 +22,20 @@ var encMode = func() cbor.EncMode {
 	return m
 }()
 
-// A list's elements take far more memory than their encoding, so decMode limits the lists of untrusted input.
-// storedMode has the library's highest limits. The library still refuses a list that is longer than its input.
-var decMode, storedMode = newDecMode(MaxVertices, 64), newDecMode(math.MaxInt32, math.MaxInt32)
+var (
+	// decMode limits the lists of untrusted input, because elements take far more memory than their encoding.
+	decMode = newDecMode(MaxVertices, 64, cbor.UTF8RejectInvalid)
+	// storedMode has the library's highest limits. The library still refuses a list that is longer than its input.
+	storedMode = newDecMode(math.MaxInt32, math.MaxInt32, cbor.UTF8DecodeInvalid)
+)
 
-func newDecMode(maxElements, maxPairs int) cbor.DecMode {
+func newDecMode(maxElements, maxPairs int, text cbor.UTF8Mode) cbor.DecMode {
 	m, err := cbor.DecOptions{
 		DupMapKey:         cbor.DupMapKeyEnforcedAPF,
 		IndefLength:       cbor.IndefLengthForbidden,
 		TagsMd:            cbor.TagsForbidden,
 		ExtraReturnErrors: cbor.ExtraDecErrorUnknownField,
-		UTF8:              cbor.UTF8RejectInvalid,
+		UTF8:              text,
 		BinaryUnmarshaler: cbor.BinaryUnmarshalerNone,
 		MaxNestedLevels:   16,
 		MaxArrayElements:  maxElements,
@@ -63,8 +66,9 @@ func Decode(b []byte, limit int, v any) error {
 	return decodeCanonical(decMode, b, v)
 }
 
-// DecodeStored is like Decode, but limits neither the size of b nor its lists, so it reads whatever Encode wrote. It is
-// for values that this node has stored, or whose digest f+1 nations have confirmed. Errors: ErrMalformed.
+// DecodeStored is like Decode, but reads whatever Encode wrote: it limits neither the size of b nor its lists, and takes
+// text that is not UTF-8, such as a file name. It is for values that this node has stored, or whose digest f+1 nations
+// have confirmed. Errors: ErrMalformed.
 func DecodeStored(b []byte, v any) error { return decodeCanonical(storedMode, b, v) }
 
 func decodeCanonical(mode cbor.DecMode, b []byte, v any) error {

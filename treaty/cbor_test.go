@@ -27,3 +27,15 @@ func TestLongLists(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a stored file name that makes its value unreadable, and signed text that is not UTF-8.
+func TestTextThatIsNotUTF8(t *testing.T) {
+	const name = "\xcf\xf3\xf1\xea.csv"
+	raw, got := treaty.Encode(name), ""
+	if err := treaty.DecodeStored(raw, &got); err != nil || got != name {
+		t.Errorf("stored: %q, %v", got, err)
+	}
+	if err := treaty.Decode(raw, len(raw), &got); !errors.Is(err, treaty.ErrMalformed) {
+		t.Errorf("untrusted: %v", err)
+	}
+}

@@ -69,7 +69,7 @@ func (s *State) Encode() []byte { return treaty.Encode(s) }
 // DecodeState decodes a stored state. After an error the store cannot be trusted, and the node must not vote.
 func DecodeState(b []byte) (*State, error) {
 	s := new(State)
-	if err := treaty.Decode(b, treaty.MaxCertificate+1024, s); err != nil {
+	if err := treaty.DecodeStored(b, s); err != nil {
 		return nil, fmt.Errorf("this node's vote state cannot be read, so it must not vote: %w", err)
 	}
 	return s, nil

@@ -54,7 +54,7 @@ func (s store) gap() (g gap, err error) {
 	if err != nil || !ok {
 		return g, err
 	}
-	err = treaty.Decode(raw, len(raw), &g)
+	err = treaty.DecodeStored(raw, &g)
 	if err != nil || g.From >= g.End.Size || len(g.End.Hashes) != bits.OnesCount64(g.End.Size) {
 		return gap{}, fmt.Errorf("%w: the range of missing entries is invalid", ErrCorrupt)
 	}

@@ -72,7 +72,7 @@ func openPublicLog(l *Ledger) (*PublicLog, error) {
 
 func (p *PublicLog) pointer() (at publicPointer, err error) {
 	raw, ok, err := p.store.get(p.store.key(kindFinal))
-	if ok && treaty.Decode(raw, 64, &at) != nil {
+	if ok && treaty.DecodeStored(raw, &at) != nil {
 		err = fmt.Errorf("%w: the public log's pointer cannot be read", ErrCorrupt)
 	}
 	return at, err

@@ -47,7 +47,7 @@ func (info SnapshotInfo) Decode(raw []byte) (*Snapshot, error) {
 		return nil, fmt.Errorf("%w: the snapshot does not match its digest", treaty.ErrMalformed)
 	}
 	s := new(Snapshot)
-	if err := treaty.Decode(raw, len(raw), s); err != nil {
+	if err := treaty.DecodeStored(raw, s); err != nil {
 		return nil, err
 	}
 	return s, nil
@@ -117,7 +117,7 @@ func (l *Ledger) Snapshots() (infos []SnapshotInfo, err error) {
 	newest := l.FinalLedgerTime().Add(-l.cfg.Net.Accord.Policy.Horizon())
 	err = kv.Each(l.cfg.DB, l.store.key(kindSnapshotInfo), l.store.key(kindSnapshotInfo+1), func(_, v []byte) error {
 		var info SnapshotInfo
-		err := treaty.Decode(v, len(v), &info)
+		err := treaty.DecodeStored(v, &info)
 		if info.Time <= newest {
 			infos = append(infos, info)
 		}
@@ -143,7 +143,7 @@ func (c *checker) checkSnapshot(size uint64, rawInfo []byte) error {
 		return nil
 	})
 	var info SnapshotInfo
-	if err == nil && (treaty.Decode(rawInfo, len(rawInfo), &info) != nil || treaty.HashOf(raw) != info.Digest) {
+	if err == nil && (treaty.DecodeStored(rawInfo, &info) != nil || treaty.HashOf(raw) != info.Digest) {
 		c.out.Add(fsck.Finding{
 			Store: StoreName, Key: fmt.Sprintf("snapshot %d", size), Wrong: "it does not match its digest",
 			Repair: "remove it: the node stores newer ones", Remove: c.store.snapshotKeys(size),

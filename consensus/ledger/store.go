@@ -101,7 +101,7 @@ type finalPointer struct {
 
 func decodeFinal(b []byte) (finalPointer, error) {
 	var f finalPointer
-	if err := treaty.Decode(b, 64, &f); err != nil {
+	if err := treaty.DecodeStored(b, &f); err != nil {
 		return f, fmt.Errorf("%w: final pointer: %w", ErrCorrupt, err)
 	}
 	if f.Version != denseVersion && f.Version != sparseVersion {

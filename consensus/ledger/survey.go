@@ -29,7 +29,7 @@ func (s store) pruneState(net *treaty.Network) (st pruneState, err error) {
 	if err != nil || !ok {
 		return pruneState{Clocks: make([]treaty.Time, net.N)}, err
 	}
-	err = treaty.Decode(raw, 1<<10, &st)
+	err = treaty.DecodeStored(raw, &st)
 	if err != nil || len(st.Clocks) != net.N || st.Pruned%tileWidth != 0 || st.Pruned > st.Surveyed {
 		return st, fmt.Errorf("%w: the state of pruning is invalid", ErrCorrupt)
 	}
@@ -77,7 +77,7 @@ func (l *Ledger) FirstSealedQuarter() (treaty.Time, error) {
 }
 
 func decodeQuarters(raw []byte) (q Quarters, err error) {
-	if err := treaty.Decode(raw, 1<<10, &q); err != nil {
+	if err := treaty.DecodeStored(raw, &q); err != nil {
 		return q, fmt.Errorf("%w: summary of a day's seals: %w", ErrCorrupt, err)
 	}
 	return q, nil

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"slices"
 	"time"
@@ -40,8 +39,7 @@ const (
 	journalVersion = 1
 	// maxSent bounds the number of sent tasks and news items that are remembered. Beyond it, new ones are sent only
 	// when older ones have expired. Faults need no limit, because there are few of them.
-	maxSent    = 2000
-	maxJournal = 32 << 20
+	maxSent = 2000
 )
 
 func openJournal(disk vfs.FS, file string) (*journal, error) {
@@ -51,7 +49,7 @@ func openJournal(disk vfs.FS, file string) (*journal, error) {
 	}
 	b := new(journal)
 	if err == nil {
-		err = errors.Join(json.NewDecoder(io.LimitReader(f, maxJournal)).Decode(b), f.Close())
+		err = errors.Join(json.NewDecoder(f).Decode(b), f.Close())
 	}
 	if err == nil && b.Version != journalVersion {
 		err = fmt.Errorf("it has version %d, this program writes %d", b.Version, journalVersion)

@@ -49,7 +49,7 @@ func (d *Decision) check() error {
 
 func decodeDecision(b []byte) (*Decision, error) {
 	d := new(Decision)
-	if err := treaty.Decode(b, treaty.MaxText+maxOfficer+512, d); err != nil {
+	if err := treaty.DecodeStored(b, d); err != nil {
 		return nil, fmt.Errorf("%w: decision: %w", ErrCorrupt, err)
 	}
 	if err := d.check(); err != nil {

@@ -23,7 +23,7 @@ type Pending struct {
 
 func decodePending(b []byte) (*Pending, error) {
 	p := new(Pending)
-	if err := treaty.Decode(b, treaty.MaxPayload+64, p); err != nil {
+	if err := treaty.DecodeStored(b, p); err != nil {
 		return nil, fmt.Errorf("%w: review: %w", ErrCorrupt, err)
 	}
 	if err := p.Attestation.Check(); err != nil {
@@ -120,7 +120,7 @@ type Note struct {
 
 func decodeNote(b []byte) (*Note, error) {
 	n := new(Note)
-	if err := treaty.Decode(b, treaty.MaxText+128, n); err != nil {
+	if err := treaty.DecodeStored(b, n); err != nil {
 		return nil, fmt.Errorf("%w: note: %w", ErrCorrupt, err)
 	}
 	return n, nil

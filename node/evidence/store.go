@@ -114,7 +114,7 @@ type schema struct {
 
 func decodeSchema(b []byte) (schema, error) {
 	var s schema
-	if err := treaty.Decode(b, 128, &s); err != nil {
+	if err := treaty.DecodeStored(b, &s); err != nil {
 		return s, fmt.Errorf("%w: schema: %w", ErrCorrupt, err)
 	}
 	return s, nil
@@ -130,7 +130,7 @@ type numbers struct {
 
 func decodeNumbers(b []byte) (numbers, error) {
 	var n numbers
-	if err := treaty.Decode(b, 32, &n); err != nil {
+	if err := treaty.DecodeStored(b, &n); err != nil {
 		return n, fmt.Errorf("%w: record numbers: %w", ErrCorrupt, err)
 	}
 	if n.Final > n.Last {

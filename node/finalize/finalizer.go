@@ -180,7 +180,7 @@ func New(cfg Config) (*Finalizer, error) {
 	var cosig *treaty.Cosignature
 	if mine != nil {
 		cosig = new(treaty.Cosignature)
-		switch err := treaty.Decode(mine, treaty.MaxCertificate, cosig); {
+		switch err := treaty.DecodeStored(mine, cosig); {
 		case err != nil && cfg.BackupMode:
 			cosig = nil
 		case err != nil:

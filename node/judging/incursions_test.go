@@ -72,3 +72,15 @@ func TestQueuedBreachOnContestedGround(t *testing.T) {
 		t.Errorf("the remedy gives %v", err)
 	}
 }
+
+// Would catch a node that forgets all contested ground at a restart, once a long war has contested much of it.
+func TestMuchContestedGroundIsKept(t *testing.T) {
+	t.Parallel()
+	play(t, func(t *testing.T, r *bench) {
+		r.p.finder.incursions.publish(groundState{Inherited: make(treaty.Contests, 30_000)})
+		g := newIncursions(r.p.cfg)
+		if err := g.load(); err != nil || len(g.state.Load().Inherited) != 30_000 {
+			t.Errorf("%d contests: %v", len(g.state.Load().Inherited), err)
+		}
+	})
+}

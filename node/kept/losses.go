@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"slices"
 	"time"
@@ -104,7 +103,7 @@ func (k *Keeper) loadLosses() {
 		return
 	}
 	defer f.Close()
-	if json.NewDecoder(io.LimitReader(f, 1<<20)).Decode(&k.lost) != nil {
+	if json.NewDecoder(f).Decode(&k.lost) != nil {
 		k.lost = nil
 	}
 	k.forgetRepaired()

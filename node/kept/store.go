@@ -58,11 +58,8 @@ type Usage struct {
 	Gone uint64 `cbor:"3,keyasint" json:"gone"`
 }
 
-// maxState bounds the size of an encoded state, which has a name and a number for each nation.
-const maxState = 128 + treaty.MaxNations*16
-
 func decodeState(b []byte) (s state, err error) {
-	if err := treaty.Decode(b, maxState, &s); err != nil {
+	if err := treaty.DecodeStored(b, &s); err != nil {
 		return s, fmt.Errorf("%w: state: %w", ErrCorrupt, err)
 	}
 	if s.Version != version {
@@ -85,7 +82,7 @@ const maxMessage = rawlog.MaxRaw + 4<<10
 
 func decodeMessage(hash treaty.Hash, b []byte) (*Message, error) {
 	m := new(Message)
-	if err := treaty.Decode(b, maxMessage, m); err != nil {
+	if err := treaty.DecodeStored(b, m); err != nil {
 		return nil, fmt.Errorf("%w: message %s: %w", ErrCorrupt, hash.Short(), err)
 	}
 	if treaty.HashOf(m.Bytes) != hash {

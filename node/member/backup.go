@@ -72,7 +72,7 @@ func (c backupCheck) run() (mark *database.BackupMark, err error) {
 	}
 	if raw != nil {
 		mark = new(database.BackupMark)
-		if err := treaty.Decode(raw, database.MaxMark, mark); err != nil {
+		if err := treaty.DecodeStored(raw, mark); err != nil {
 			mark.Reason = "the backup mode marker cannot be read"
 		}
 	}

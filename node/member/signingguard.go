@@ -238,7 +238,7 @@ func (g *signingGuard) resetUnreadableVotes(b *pebble.Batch) error {
 		}
 	}
 	mine, err := kv.Get(g.db, finalize.KeyCosign)
-	if err != nil || mine == nil || treaty.Decode(mine, treaty.MaxCertificate, new(treaty.Cosignature)) == nil {
+	if err != nil || mine == nil || treaty.DecodeStored(mine, new(treaty.Cosignature)) == nil {
 		return err
 	}
 	return b.Delete(finalize.KeyCosign, nil)

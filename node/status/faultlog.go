@@ -3,7 +3,6 @@ package status
 import (
 	"cmp"
 	"encoding/json"
-	"io"
 	"slices"
 	"sync"
 	"time"
@@ -93,7 +92,7 @@ func OpenFaultLog(disk vfs.FS, dir string) *FaultLog {
 		return l
 	}
 	defer f.Close()
-	if json.NewDecoder(io.LimitReader(f, 1<<20)).Decode(&l.stored) != nil {
+	if json.NewDecoder(f).Decode(&l.stored) != nil {
 		l.stored = storedFaults{}
 	}
 	l.earlier = len(l.stored.Doubts)

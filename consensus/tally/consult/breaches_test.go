@@ -145,8 +145,8 @@ func TestMetAcrossCountsOnce(t *testing.T) {
 // BenchmarkJudged measures one breach and its amendment after up to 60 days with 5,000 a day, while a trigger stays unmet.
 func BenchmarkJudged(b *testing.B) {
 	f := treatytest.NewWith(4, func(a *treaty.Accord) {
-		treatytest.ConsultingNewest(a)
 		treatytest.Inquiring(a)
+		treatytest.ConsultingNewest(a)
 		a.Triggers[1].WithinNs = int64(30 * 24 * time.Hour)
 	})
 	for _, n := range []int{3_000, 30_000, 300_000} {

@@ -20,8 +20,8 @@ func TestSampleAsAllBreaches(t *testing.T) {
 	for seed := range uint64(40) {
 		rng := rand.New(rand.NewPCG(seed, 23))
 		s := New(treatytest.NewWith(4, func(a *treaty.Accord) {
-			treatytest.ConsultingNewest(a)
 			treatytest.Inquiring(a)
+			treatytest.ConsultingNewest(a)
 			a.Inquiries.HearingNs, a.Inquiries.WithinNs = int64(time.Hour), int64(2*time.Hour)
 			a.Answers.FirstNs, a.Answers.FullNs = int64(time.Hour), int64(time.Hour)
 			a.Triggers[1].Quarters, a.Triggers[1].Stretches = 1+uint32(rng.IntN(6)), uint32(rng.IntN(3))

@@ -26,12 +26,12 @@ type BackupMark struct {
 	Reason  string `cbor:"3,keyasint"`
 }
 
-// MaxMark bounds the encoded size of a BackupMark or FileIdentity.
-const MaxMark = 2048
+// maxReason bounds BackupMark.Reason, in bytes.
+const maxReason = 1024
 
 // MarkBackup stores a BackupMark and syncs it.
 func MarkBackup(db *pebble.DB, reason string) (*BackupMark, error) {
-	m := &BackupMark{Version: 1, Since: time.Now().Unix(), Reason: reason[:min(len(reason), MaxMark/2)]}
+	m := &BackupMark{Version: 1, Since: time.Now().Unix(), Reason: reason[:min(len(reason), maxReason)]}
 	if err := db.Set(KeyBackup, treaty.Encode(m), pebble.Sync); err != nil {
 		return nil, fmt.Errorf("record that this node is in backup mode: %w", err)
 	}

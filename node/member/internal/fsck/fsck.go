@@ -200,14 +200,14 @@ func (f *checker) validateOwnKey(k, v []byte) error {
 		return f.cfg.Net.VerifyCertificate(s.Lock)
 	case bytes.Equal(k, finalize.KeyCosign):
 		var c treaty.Cosignature
-		if err := treaty.Decode(v, treaty.MaxCertificate, &c); err != nil {
+		if err := treaty.DecodeStored(v, &c); err != nil {
 			return err
 		}
 		return f.cfg.Net.Ledger().VerifyCosignature(&c)
 	case bytes.Equal(k, database.KeyBackup):
-		return treaty.Decode(v, database.MaxMark, new(database.BackupMark))
+		return treaty.DecodeStored(v, new(database.BackupMark))
 	case bytes.Equal(k, database.KeyFolder):
-		return treaty.Decode(v, database.MaxMark, new(database.FileIdentity))
+		return treaty.DecodeStored(v, new(database.FileIdentity))
 	}
 	return errors.New("the node has no such key")
 }

@@ -71,8 +71,6 @@ const (
 	maxBounds = 1 << 17
 	// batchBytes is the size at which a write batch is committed.
 	batchBytes = 8 << 20
-	// maxHeaderBytes bounds an encoded header or checkpoint.
-	maxHeaderBytes = 128
 )
 
 func (l *abandonedLayer) key() []byte {
@@ -95,14 +93,14 @@ func OpenAbandoned(db *pebble.DB) (*Abandoned, error) {
 		if len(k) == headerKeyLen {
 			headerKey = slices.Clone(k)
 			s.layers = append(s.layers, abandonedLayer{})
-			return treaty.Decode(v, maxHeaderBytes, &s.layers[len(s.layers)-1].layerHeader)
+			return treaty.DecodeStored(v, &s.layers[len(s.layers)-1].layerHeader)
 		}
 		if headerKey == nil || !bytes.HasPrefix(k, append(headerKey, 'c')) {
 			return nil // an entry, or a row of an incomplete layer
 		}
 		l := &s.layers[len(s.layers)-1]
 		l.bounds = append(l.bounds, treaty.Checkpoint{})
-		return treaty.Decode(v, maxHeaderBytes, &l.bounds[len(l.bounds)-1])
+		return treaty.DecodeStored(v, &l.bounds[len(l.bounds)-1])
 	})
 	if err == nil && slices.ContainsFunc(s.layers, func(l abandonedLayer) bool { return len(l.bounds) == 0 }) {
 		err = fmt.Errorf("%w: a layer has no checkpoint", treaty.ErrMalformed)
