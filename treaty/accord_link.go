@@ -4,6 +4,7 @@ import (
 	"crypto"
 	"fmt"
 	"slices"
+	"time"
 )
 
 // Link is the file that proves to an observer which accord follows an accord that the observer already trusts. Normally
@@ -18,6 +19,9 @@ type Link struct {
 	Handovers  [][]byte `cbor:"4,keyasint,omitempty"`
 	Checkpoint []byte   `cbor:"5,keyasint,omitempty"`
 }
+
+// LateEvidence is how long after the end of its term an accord still accepts evidence about acts within the term.
+const LateEvidence = 31 * 24 * time.Hour
 
 // MaxLink bounds an encoded Link.
 const MaxLink = MaxFounding + MaxRecord + MaxProof + MaxNations*maxHandover + MaxCheckpointNote + 64

@@ -34,9 +34,6 @@ func (c *Config) term(s *tally.State) (t cases.Term) {
 	return t
 }
 
-// LateEvidence is how long after the end of its term an accord still accepts evidence about acts within the term.
-const LateEvidence = 31 * 24 * time.Hour
-
 // maxPublicationWait bounds the wait for the public log's last checkpoint, which a stopped network never cosigns.
 const maxPublicationWait = 10 * time.Minute
 
@@ -49,7 +46,7 @@ func (p *Pipeline) Ended() bool {
 	if p.cfg.HandedOver != nil { // ledger time may have stopped for good
 		now = max(now, p.cfg.Clock())
 	}
-	end := until.Add(LateEvidence)
+	end := until.Add(treaty.LateEvidence)
 	if until == 0 || now <= end {
 		return false
 	}

@@ -143,7 +143,7 @@ func TestAccordEndsAfterPublication(t *testing.T) {
 			p := Pipeline{cfg: &Config{
 				Ledger: w.Ledger, Clock: func() treaty.Time { return now },
 				Tally:      func(read func(*tally.State)) { read(w.Tally()) },
-				HandedOver: &HandedOver{From: end.Add(-LateEvidence)},
+				HandedOver: &HandedOver{From: end.Add(-treaty.LateEvidence)},
 			}}
 			return p.Ended()
 		}

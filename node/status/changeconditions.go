@@ -7,7 +7,6 @@ import (
 
 	"truceline/internal/plain"
 	"truceline/node/alert"
-	"truceline/node/judging"
 	"truceline/treaty"
 )
 
@@ -17,7 +16,7 @@ import (
 // LateEvidenceDeadline returns the end of the period in which a replaced accord still accepts evidence. Its members
 // keep their nodes and keys until then.
 func LateEvidenceDeadline(replaced treaty.Time) treaty.Time {
-	return replaced.Add(judging.LateEvidence)
+	return replaced.Add(treaty.LateEvidence)
 }
 
 // retired reports whether the accord has ended and this nation is not a member of its successor. If so, it adds the
