@@ -48,7 +48,7 @@ func TestVerdictOfSuccessor(t *testing.T) {
 		"the last is missing":  {[]string{trusted, one}, 1, "from accord " + second.Net.Digest.Short() + " on"},
 		"the first is missing": {[]string{trusted, two}, 1, "from accord " + first.Net.Digest.Short() + " on"},
 		"a policy alone":       {[]string{policy, one, two}, 2, "give its founding document"},
-		"nothing trusted":      {[]string{one, two}, 2, "three files"},
+		"nothing trusted":      {[]string{one, two}, 2, "name the accord"},
 	} {
 		var out bytes.Buffer
 		code := cli.Run(context.Background(), append(append([]string{"verdict", "verify"}, verdict...), c.files...),

@@ -2,6 +2,7 @@ package cli_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,6 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"truceline/cli/internal/casefolder"
+	"truceline/cli/internal/casepage"
+	"truceline/cli/offline"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -22,20 +26,30 @@ func (c *court) exportCase(party treaty.Party) string {
 	return folder
 }
 
+// verifyCase verifies an exported consultation by the accord's fingerprint, and returns the output.
+func (c *court) verifyCase(t *testing.T, want int, folder string) string {
+	t.Helper()
+	return exits(t, want, "verify", folder, "--fingerprint", c.Net.Digest.Fingerprint())
+}
+
 // signAnswer runs consultation answer on an exported folder, and returns its output.
 func (c *court) signAnswer(want int, folder string) string {
+	return c.signAnswerTrusting(want, folder, c.Net)
+}
+
+func (c *court) signAnswerTrusting(want int, folder string, trusted *treaty.Network) string {
 	dir := c.TempDir()
 	key := treaty.KeyFile{Nation: "DNK", Role: treaty.RoleGovernment, Private: c.Keys["DNK"].Government}
 	must(0, os.WriteFile(dir+"/government.key", key.Encode(), 0o600))
-	return exits(c.T, want, "consultation", "answer", folder, "--keys", dir, "--founding", folder+"/accord.yaml",
+	return exits(c.T, want, "consultation", "answer", folder, "--keys", dir, "--fingerprint", trusted.Digest.String(),
 		"--stance", "affirm", "--mandate", "not-needed", "--out", dir+"/answer")
 }
 
 var markup = regexp.MustCompile(`(?s)<style>.*</style>|<[^>]*>`)
 
-// textOf returns the text of an HTML page in a folder.
-func textOf(folder, page string) string {
-	text := markup.ReplaceAllString(string(must(os.ReadFile(filepath.Join(folder, page)))), " ")
+// briefingText returns the text of the briefing beside a folder.
+func briefingText(folder string) string {
+	text := markup.ReplaceAllString(string(must(os.ReadFile(folder+".briefing.html"))), " ")
 	return strings.Join(strings.Fields(text), " ")
 }
 
@@ -72,7 +86,7 @@ func unevenNight(t *testing.T, rules uint32) *court {
 func TestBriefing(t *testing.T) {
 	c := unevenNight(t, 4)
 	folder := c.exportCase("B")
-	text := textOf(folder, "briefing.html")
+	text := briefingText(folder)
 	contains(t, text, "Sanctions &lt;return&gt;.", "about the other party, Northern side, is open too",
 		"The gravest event Breach by Southern side", "at least 5 rounds", "Rounds, at least 2 5 Events 2 1",
 		"People killed: 3 confirmed.", "almost certain", "truceline consultation answer FOLDER")
@@ -80,17 +94,15 @@ func TestBriefing(t *testing.T) {
 		t.Error(text)
 	}
 
-	edit(t, folder+"/briefing.html", func(b []byte) []byte {
+	edit(t, folder+".briefing.html", func(b []byte) []byte {
 		return bytes.ReplaceAll(b, []byte("3 confirmed"), []byte("30 confirmed"))
 	})
 	contains(t, c.signAnswer(2, folder), "briefing.html is not the page", "nothing was signed")
-	edit(t, folder+"/briefing.html", func(b []byte) []byte {
-		return bytes.Replace(b, []byte(`format" content="`), []byte(`format" content="9`), 1)
-	})
-	contains(t, exits(t, 1, "consultation", "verify", folder), "briefing.html is not verified by this version",
-		"The signed files hold")
-	contains(t, exits(t, 1, "consultation", "verify", folder, "--json"), `"valid": false`)
-	contains(t, c.signAnswer(0, folder), "briefing.html is not verified by this version", "against Southern side (B)?",
+	contains(t, c.verifyCase(t, 0, folder), "Read the briefing: "+folder+".briefing.html")
+	if briefingText(folder) != text {
+		t.Error("verify has not replaced the altered briefing")
+	}
+	contains(t, c.signAnswer(0, folder), "against Southern side (B)?",
 		"Sanctions <return>.", "breaches by A: 2 (2 measured", "at least 5 rounds", "confirmed: 3 killed",
 		"about A is OPEN")
 }
@@ -101,11 +113,11 @@ func TestBriefingUnderOlderRules(t *testing.T) {
 		t.Run(fmt.Sprint("rules ", rules), func(t *testing.T) {
 			c := unevenNight(t, rules)
 			folder := c.exportCase("B")
-			contains(t, textOf(folder, "briefing.html"), "Rounds, at least 2 5 Events 2 1",
+			contains(t, briefingText(folder), "Rounds, at least 2 5 Events 2 1",
 				"does not quote its guarantee")
 			contains(t, c.signAnswer(0, folder), "5 rounds")
 			remove(t, folder, "period")
-			contains(t, c.signAnswer(2, folder), "briefing.html is not the page")
+			contains(t, c.signAnswer(2, folder), ".record is missing")
 		})
 	}
 }
@@ -127,11 +139,77 @@ func TestBriefingGivesAnInquirysReasons(t *testing.T) {
 		})
 		c.blameB(subject)
 		folder := c.exportCase("B")
-		contains(t, textOf(folder, "briefing.html"), "The question Whose gun was it?", "relied on: Wreckage (2).",
+		contains(t, briefingText(folder), "The question Whose gun was it?", "relied on: Wreckage (2).",
 			"Nation AUT, Nation BEL, Nation CZE The fragments show it.",
 			"Dissents Nation DNK Inconclusive The fragments were &lt;moved&gt;.")
-		exits(t, 0, "consultation", "verify", folder)
-		remove(t, folder, "inquiries/"+dissent.String()+".*", "*.html")
-		contains(t, exits(t, 1, "consultation", "verify", folder), "the determination of DNK is missing")
+		c.verifyCase(t, 0, folder)
+		remove(t, folder, "inquiries/"+dissent.String()+".*")
+		contains(t, c.verifyCase(t, 1, folder), "the determination of DNK is missing")
 	}
+}
+
+// Two inquiries concern one strike, and the nations report the same dead in each. Would catch a briefing that counts
+// them twice, and a stored page that does so without a word.
+func TestBriefingCountsTheDeadOnce(t *testing.T) {
+	c := newCourt(t, withInquiries(treatytest.Consulting))
+	c.judge(treaty.Breach, "A", treaty.Hash{})
+	_, v := c.lastVerdict()
+	place := treaty.Position{LatE7: v.Position.LatE7 + 5e6, LonE7: v.Position.LonE7}
+	for _, question := range []string{"What happened?", "What happened, again?"} {
+		q := &treaty.InquiryRequest{
+			Area: treaty.Circle{Centre: place, RadiusM: 1000}, From: v.Time, Until: v.Time + 1, Question: question,
+		}
+		c.sayByTwo(q)
+		for _, k := range c.Net.Nations() {
+			c.say(k, &treaty.Determination{
+				Inquiry: q.ID(), Finding: treaty.Inconclusive, Class: treaty.ClassUndetermined, Time: v.Time,
+				Position: place, Confidence: treaty.ConfidenceLow, Reasons: "Nothing is left.",
+			})
+		}
+		c.later(70 * time.Minute)
+		id, _ := c.lastVerdict()
+		c.sayByTwo(killed(6, id))
+	}
+	folder := c.exportCase("A")
+	contains(t, briefingText(folder), "People killed: 6 confirmed")
+	contains(t, c.verifyCase(t, 0, folder), "confirmed: 6 killed")
+
+	proven := must(must(casefolder.Read(folder, new(offline.Lineage))).Verify())
+	put(t, folder+"/briefing.html", must(casefolder.Page(proven.Consulted).HTML(casepage.Format6, "en")))
+	remove(t, folder, "SHA256SUMS", "accords.txt")
+	said := strings.Join(strings.Fields(c.verifyCase(t, 0, folder)), " ")
+	contains(t, said, "counts victims twice", "12 confirmed dead, and there are 6")
+	contains(t, briefingText(folder), "People killed: 6 confirmed")
+}
+
+// Would catch a breach that is not counted as standing after an inquiry has confirmed it.
+func TestConfirmedBreachStands(t *testing.T) {
+	c := newCourt(t, withInquiries(treatytest.Consulting))
+	c.judge(treaty.Breach, "B", treaty.Hash{})
+	_, v := c.lastVerdict()
+	c.later(time.Minute)
+	confirmation := c.blameB(c.Net.VerdictEntry(v))
+	folder := c.exportCase("B")
+	contains(t, briefingText(folder), confirmation.Short())
+	contains(t, c.verifyCase(t, 0, folder), "1 standing, 0 withdrawn, 0 superseded")
+}
+
+// Would catch a briefing that loses its language, is written through the sender's link, or stays unwritten without a
+// word because its place is taken.
+func TestBriefingBesideTheFolder(t *testing.T) {
+	c := unevenNight(t, 4)
+	folder := c.exportCase("B")
+	page := folder + ".briefing.html"
+	exits(t, 0, "verify", folder+"/", "--fingerprint", c.Net.Digest.String(), "--lang", "pl")
+	c.verifyCase(t, 0, folder)
+	contains(t, string(must(os.ReadFile(page))), `<html lang="pl"`)
+
+	key := save(t, "government.key", []byte("secret"))
+	must(0, errors.Join(os.Remove(page), os.Symlink(key, page)))
+	c.verifyCase(t, 0, folder)
+	contains(t, string(must(os.ReadFile(key))), "secret")
+
+	t.Setenv("TMPDIR", t.TempDir())
+	must(0, errors.Join(os.Remove(page), os.Mkdir(page, 0o755)))
+	contains(t, c.verifyCase(t, 0, folder), "Read the briefing: "+os.TempDir()+"/truceline-")
 }

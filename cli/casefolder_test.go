@@ -108,7 +108,7 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 	contains(t, exits(t, 0, "consultation", "show", id.String(), "--from", node), "WITHDRAWN", act.String())
 	got := exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", node)
 	contains(t, got, "no entry is missing", "0 standing, 1 withdrawn")
-	page := string(must(os.ReadFile(folder + "/briefing.html")))
+	page := string(must(os.ReadFile(folder + ".briefing.html")))
 	contains(t, page, "Breaches withdrawn: 1 of 1", "<td>Withdrawn</td>", "People injured: 7 confirmed", act.String(),
 		"2, 3 needed; 1 more taken back", "<td>Nation BEL</td><td>the guarantee does not apply",
 		"<td>Nation DNK</td><td>Silent", "Earlier answers")
@@ -147,13 +147,12 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 		"last entries":    {removed: []string{"000[78]-*"}, want: "the ledger has 2 more"},
 		"a middle entry":  {removed: []string{"0007-*"}, want: "the ledger has 1 more"},
 		"an older answer": {removed: []string{"000[678]-*", "answers/" + rejection + ".*"}, want: "has 3 more"},
-		"harm":            {removed: []string{"harm"}, want: "briefing.html is not the page"},
+		"harm":            {removed: []string{"harm"}, want: ".record is missing"},
 		"the first count": {removed: []string{"complete/between.*"}, want: "not those that the ledger counts"},
 		"the last hour":   {removed: []string{"complete/after.*"}, want: "not those that the nations signed"},
 		"a recent entry":  {file: "complete/after.bundle", change: flip, want: "not those that the nations signed"},
-		"the party": {file: "briefing.html", want: "briefing.html is not the page", change: func(b []byte) []byte {
-			return bytes.ReplaceAll(b, []byte("Northern"), []byte("Southern"))
-		}},
+		"every proof":     {removed: []string{"complete"}, want: "no entry is missing was removed"},
+		"the list":        {removed: []string{"SHA256SUMS"}, want: "neither SHA256SUMS nor a page"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			doctored := duplicate(t)
@@ -161,7 +160,7 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 			if x.change != nil {
 				edit(t, filepath.Join(doctored, x.file), x.change)
 			}
-			contains(t, exits(t, 1, "consultation", "verify", doctored), x.want)
+			contains(t, c.verifyCase(t, 1, doctored), x.want)
 			contains(t, answer(t, 2, doctored), x.want, "nothing was signed")
 		})
 	}
@@ -173,24 +172,18 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 			until := must(os.ReadFile(doctored + "/complete/until" + ending))
 			edit(t, doctored+"/complete/since"+ending, func([]byte) []byte { return until })
 		}
-		contains(t, exits(t, 1, "consultation", "verify", doctored), "begins after the consultation opened")
+		contains(t, c.verifyCase(t, 1, doctored), "begins after the consultation opened")
 	})
 	t.Run("saved on Windows", func(t *testing.T) {
 		saved := duplicate(t)
-		for _, pattern := range []string{"*.txt", "*.html", "*.yaml", "*.tlog-proof", "*/*.tlog-proof"} {
+		for _, pattern := range []string{"*.txt", "SHA256SUMS", "*.yaml", "*.tlog-proof", "*/*.tlog-proof"} {
 			for _, file := range must(filepath.Glob(filepath.Join(saved, pattern))) {
 				edit(t, file, func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n")) })
 			}
 		}
-		exits(t, 0, "consultation", "verify", saved)
+		c.verifyCase(t, 0, saved)
 		edit(t, saved+"/0006-answer.tlog-proof", func(b []byte) []byte { return b[:len(b)-40] })
-		contains(t, exits(t, 1, "consultation", "verify", saved), "0006-answer.tlog-proof: a signature is cut short")
-	})
-	t.Run("as the first versions wrote it", func(t *testing.T) {
-		old := duplicate(t)
-		remove(t, old, "complete", "related", "harm")
-		contains(t, exits(t, 0, "consultation", "verify", old), "NOT CHECKED: whether entries are missing",
-			"its last entry in this folder", "1 withdrawn", "DO NOT RELY ON briefing.html")
+		contains(t, c.verifyCase(t, 1, saved), "0006-answer.tlog-proof: a signature is cut short")
 	})
 }
 
@@ -226,7 +219,7 @@ func TestCaseFolderOfManyBreaches(t *testing.T) {
 			t.Errorf("breach %d is %s, want %s", i, b.ID.Short(), breaches[i])
 		}
 	}
-	contains(t, exits(t, 0, "consultation", "verify", folder), "VERIFIED")
+	contains(t, c.verifyCase(t, 0, folder), "VERIFIED")
 
 	key := treaty.KeyFile{Nation: "DNK", Role: treaty.RoleGovernment, Private: c.Keys["DNK"].Government}
 	if err := os.WriteFile(filepath.Join(dir, "government.key"), key.Encode(), 0o600); err != nil {
@@ -279,14 +272,14 @@ func TestCaseFolderAcrossAccords(t *testing.T) {
 
 	folder := filepath.Join(t.TempDir(), "case")
 	exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", both.URL)
-	contains(t, exits(t, 0, "consultation", "verify", folder), "consultation "+first.Short(), "1 standing")
-	contains(t, string(must(os.ReadFile(folder+"/briefing.html"))), breach.Short(), "continues consultation "+first.Short())
+	contains(t, next.verifyCase(t, 0, folder), "consultation "+first.Short(), "1 standing")
+	contains(t, string(must(os.ReadFile(folder+".briefing.html"))), breach.Short(), "continues consultation "+first.Short())
 
 	remove(t, folder, "before")
-	contains(t, exits(t, 1, "consultation", "verify", folder), "briefing.html is not the page")
+	contains(t, next.verifyCase(t, 1, folder), "before/0001-trigger.entry is missing")
 	contains(t, exits(t, 0, "consultation", "export", id.String(), "--out", folder+"/before", "--from", alone),
 		"The folder lacks its breaches")
-	contains(t, exits(t, 1, "consultation", "verify", folder), "does not follow accord")
+	contains(t, next.verifyCase(t, 1, folder), "does not follow accord")
 }
 
 // Would catch a one-file export that does not verify, or whose own policy overrules the one that the reader trusts.
@@ -297,7 +290,9 @@ func TestVerdictInOneFile(t *testing.T) {
 	dir := t.TempDir()
 	file, policy := filepath.Join(dir, "verdict.txt"), filepath.Join(dir, "policy.txt")
 	exits(t, 0, "verdict", "export", id.String(), "--out", file, "--from", c.open())
-	contains(t, exits(t, 0, "verdict", "verify", file), "VERIFIED: BREACH by A")
+	contains(t, exits(t, 2, "verdict", "verify", file), "NOT VERIFIED", "name the accord that you trust")
+	contains(t, exits(t, 0, "verify", file, "--fingerprint", c.Net.Digest.Spoken()), "VERIFIED: BREACH by A")
+	contains(t, exits(t, 1, "verify", file, "--fingerprint", treatytest.New(5).Net.Digest.String()), "another accord")
 	for want, net := range map[int]*treaty.Network{0: c.Net, 2: treatytest.New(5).Net} {
 		if err := os.WriteFile(policy, net.Policy(), 0o644); err != nil {
 			t.Fatal(err)

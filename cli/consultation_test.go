@@ -279,9 +279,10 @@ func TestConsultation(t *testing.T) {
 
 	accord := write("accord.yaml", treaty.FormatAccordYAML(c.Net.Accord))
 	act := write("act.pdf", []byte("The parliament agrees."))
+	exits(t, 0, "consultation", "export", id, "--out", in("question"), "--from", url)
 	answer := func(k treaty.Nation, want int, out string, more ...string) string {
 		return exits(t, want, append([]string{
-			"consultation", "answer", id, "--keys", in(string(k)), "--founding",
+			"consultation", "answer", in("question"), "--keys", in(string(k)), "--founding",
 			accord, "--out", in(out),
 		}, more...)...)
 	}
@@ -329,6 +330,9 @@ func TestConsultation(t *testing.T) {
 		}
 	}
 
+	contains(t, exits(t, 2, "consultation", "answer", id, "--keys", in("BEL"), "--founding", accord, "--out", in("by id"),
+		"--stance", "affirm", "--mandate", "not-needed"), "nothing was signed")
+
 	url = c.open()
 	if got := exits(t, 0, "consultation", "show", id[:12], "--from", url); !strings.Contains(got, "AFFIRMED") || !strings.Contains(got, "We close the border.") {
 		t.Error(got)
@@ -345,18 +349,18 @@ func TestConsultation(t *testing.T) {
 	exits(t, 2, "consultation", "export", id, "--out", folder, "--from", url)
 
 	// An answer to a folder must concern the case on its page, and an altered page must be rejected.
-	read, err := os.ReadFile(folder + "/briefing.html")
+	read, err := os.ReadFile(folder + ".briefing.html")
 	if err != nil || !strings.Contains(string(read), "We close the border.") {
 		t.Errorf("%v: %s", err, read)
 	}
 	if got := exits(t, 0, "consultation", "answer", folder, "--keys", in("BEL"), "--founding", accord, "--out", in("by case"), "--stance", "not-yet", "--mandate", "pending"); !strings.Contains(got, id) {
 		t.Error(got)
 	}
-	write("export/briefing.html", bytes.Replace(read, []byte("We close"), []byte("We open"), 1))
-	if got := exits(t, 1, "consultation", "verify", folder); !strings.Contains(got, "briefing.html is not the page") {
+	write("export/briefing.htm", bytes.Replace(read, []byte("We close"), []byte("We open"), 1))
+	if got := c.verifyCase(t, 1, folder); !strings.Contains(got, "briefing.htm is not part of the export") {
 		t.Error(got)
 	}
-	write("export/briefing.html", read)
+	remove(t, folder, "briefing.htm")
 
 	// Every entry and proof must verify with a generic C2SP library.
 	policy, err := torchwood.ParsePolicy(c.Net.Policy())
@@ -396,7 +400,7 @@ func TestConsultation(t *testing.T) {
 		if err := os.Rename(x.file, x.file+".away"); err != nil {
 			t.Fatal(err)
 		}
-		if got := exits(t, 1, "consultation", "verify", folder); !strings.Contains(got, x.want) {
+		if got := c.verifyCase(t, 1, folder); !strings.Contains(got, x.want) {
 			t.Errorf("without %s: %s", x.file, got)
 		}
 		if err := os.Rename(x.file+".away", x.file); err != nil {
@@ -411,7 +415,7 @@ func TestConsultation(t *testing.T) {
 	if err := os.WriteFile(verdicts[0], b, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	exits(t, 1, "consultation", "verify", folder)
+	c.verifyCase(t, 1, folder)
 
 	// After the consultation closes, only later acts count towards a trigger, even within the same quarter-hour.
 	c.judge(treaty.Breach, "A", treaty.Hash{})
@@ -459,7 +463,7 @@ func TestNoAnswerIsMissing(t *testing.T) {
 	url, folder := c.open(), filepath.Join(t.TempDir(), "case")
 	shown := exits(t, 0, "consultation", "show", opened.String(), "--from", url)
 	exits(t, 0, "consultation", "export", opened.String(), "--out", folder, "--from", url)
-	verified := exits(t, 0, "consultation", "verify", folder)
+	verified := c.verifyCase(t, 0, folder)
 	for _, want := range []string{"reject, mandate not-needed", "affirm, mandate pending"} {
 		if !strings.Contains(shown, want) || !strings.Contains(verified, want) {
 			t.Errorf("%s is missing:\n%s\n%s", want, shown, verified)
@@ -477,12 +481,12 @@ func TestNoAnswerIsMissing(t *testing.T) {
 		if err := os.Rename(file, file+".away"); err != nil {
 			t.Fatal(err)
 		}
-		if got := exits(t, 1, "consultation", "verify", folder); !strings.Contains(got, "missing") {
+		if got := c.verifyCase(t, 1, folder); !strings.Contains(got, "missing") {
 			t.Errorf("without %s: %s", file, got)
 		}
 		if err := os.Rename(file+".away", file); err != nil {
 			t.Fatal(err)
 		}
 	}
-	exits(t, 0, "consultation", "verify", folder)
+	c.verifyCase(t, 0, folder)
 }

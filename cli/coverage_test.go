@@ -48,8 +48,9 @@ func TestCoverageExportAndVerify(t *testing.T) {
 		{"export today --from 127.0.0.1:1", 2, "write it as 2026-12-20"},
 		{"verify " + file + " --policy " + founding, 0, "VERIFIED"},
 		{"verify " + file + " --policy " + founding + " --json", 0, `"valid": true`},
-		{"verify " + file, 2, "--policy"},
-		{"verify " + file + " --policy " + save(t, "policy.txt", p.Policy), 2, "founding document"},
+		{"verify " + file, 2, "name the accord"},
+		{"verify " + file + " --policy " + save(t, "policy.txt", p.Policy), 0, "VERIFIED"},
+		{"verify " + file + " --fingerprint " + p.Net.Digest.String(), 0, "VERIFIED"},
 		{"verify " + founding + " --policy " + founding, 1, "NOT VERIFIED"},
 		{"plan --hears 9", 2, "is not a length"},
 	} {

@@ -40,7 +40,7 @@ func TestBothPartiesEvents(t *testing.T) {
 
 		exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", node)
 		listed := exits(t, 0, "verdict", "list", "--events", "--since", c.at.Date(), "--from", node)
-		for _, out := range []string{listed, exits(t, 0, "consultation", "verify", folder)} {
+		for _, out := range []string{listed, c.verifyCase(t, 0, folder)} {
 			contains(t, strings.Join(strings.Fields(out), " "),
 				"breaches by A 1 (1 measured", "breaches by B 2 (2 measured")
 		}
@@ -50,7 +50,7 @@ func TestBothPartiesEvents(t *testing.T) {
 				t.Errorf("%d columns: %s", len(line), line)
 			}
 		}
-		contains(t, string(must(os.ReadFile(folder+"/briefing.html"))), "Met the trigger",
+		contains(t, string(must(os.ReadFile(folder+".briefing.html"))), "Met the trigger",
 			"People killed: 2 confirmed", "They fired &lt;first&gt;.", "It was thunder.", "Not ours.",
 			"Whose &lt;mortar&gt; was it?", "Decided when 3 of 4 nations had agreed.")
 
@@ -58,10 +58,10 @@ func TestBothPartiesEvents(t *testing.T) {
 			dir := t.TempDir()
 			must(0, os.CopyFS(dir, os.DirFS(folder)))
 			change(dir)
-			contains(t, exits(t, 1, "consultation", "verify", dir), want)
+			contains(t, c.verifyCase(t, 1, dir), want)
 		}
-		refused("briefing.html is not the page", func(dir string) { remove(t, dir, "period") })
-		refused("briefing.html is not the page", func(dir string) { // one nation alone cannot speak for a party
+		refused("not those that the ledger counts", func(dir string) { remove(t, dir, "period") })
+		refused("is not part of the export", func(dir string) { // one nation alone cannot speak for a party
 			remove(t, dir, "period/replies/"+must(os.ReadDir(dir + "/period/replies"))[0].Name())
 		})
 		refused("not those that the ledger counts", func(dir string) {

@@ -80,10 +80,10 @@ func TestCommandsReadAnInquirysVerdict(t *testing.T) {
 
 		contains(t, run("consultation", "show", aboutA.String()), "OVERTURNED by inquiry: verdict "+id.Short())
 		run("consultation", "export", aboutA.String(), "--out", dir+"/a")
-		contains(t, exits(t, 0, "consultation", "verify", dir+"/a"), "0 standing", "1 overturned by inquiry")
-		contains(t, string(must(os.ReadFile(dir+"/a/briefing.html"))), "Overturned by an inquiry, in verdict "+id.Short())
+		contains(t, c.verifyCase(t, 0, dir+"/a"), "0 standing", "1 overturned by inquiry")
+		contains(t, string(must(os.ReadFile(dir+"/a.briefing.html"))), "Overturned by an inquiry, in verdict "+id.Short())
 		run("consultation", "export", aboutB.String(), "--out", dir+"/b")
-		contains(t, exits(t, 0, "consultation", "verify", dir+"/b"), "1 standing")
+		contains(t, c.verifyCase(t, 0, dir+"/b"), "1 standing")
 	}
 }
 
@@ -114,7 +114,7 @@ func TestCaseFolderAfterLaterInquiry(t *testing.T) {
 
 	folder := t.TempDir()
 	exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", both.URL)
-	contains(t, exits(t, 0, "consultation", "verify", folder), "0 standing", "1 overturned by inquiry")
+	contains(t, next.verifyCase(t, 0, folder), "0 standing", "1 overturned by inquiry")
 	exits(t, 0, "consultation", "export", id.String(), "--out", t.TempDir(), "--from", newMember)
 }
 
@@ -153,6 +153,6 @@ func TestRoundBeginsWhileBarrageIsCleared(t *testing.T) {
 
 		id, _ := c.standing("A")
 		exits(t, 0, "consultation", "export", id.String(), "--out", dir+"/a", "--from", c.open())
-		contains(t, exits(t, 0, "consultation", "verify", dir+"/a"), "3 standing", "4 overturned by inquiry")
+		contains(t, c.verifyCase(t, 0, dir+"/a"), "3 standing", "4 overturned by inquiry")
 	}
 }

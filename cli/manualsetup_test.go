@@ -18,6 +18,8 @@ import (
 	"testing"
 	"time"
 
+	"truceline/cli/internal/exportdir"
+	"truceline/cli/internal/inquiryfolder"
 	"truceline/internal/postquantum/pqtest"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -124,8 +126,10 @@ var preparations = []struct {
 	}},
 	{`^ledger save .*--out FOLDER`, func(*reader) { must(0, os.RemoveAll("FOLDER")) }},
 	{`^consultation file answer`, func(r *reader) {
-		r.do(fmt.Sprintf("consultation answer %s --stance not-yet --mandate pending --keys AUT "+
-			"--founding founding.cbor --out answer", r.consultation))
+		must(0, os.RemoveAll("question"))
+		r.do(fmt.Sprintf("consultation export %s --out question --from URL", r.consultation))
+		r.do("consultation answer question --stance not-yet --mandate pending --keys AUT " +
+			"--founding founding.cbor --out answer")
 	}},
 	{`^consultation answer `, func(*reader) { _ = os.Remove("answer") }},
 	{`letter.txt`, func(r *reader) { r.write("letter.txt", []byte("We did not fire.\n")) }},
@@ -136,9 +140,9 @@ var preparations = []struct {
 	}},
 	{`^inquiry verify case`, func(r *reader) { // only a running node can export it
 		proof, _ := r.Prove(r.inquiry, r.Net.Q)
-		r.write("case/founding.cbor", r.Founding())
-		r.write("case/entries/0.cbor", r.inquiry)
-		r.write("case/entries/0.tlog-proof", proof)
+		files := exportdir.Files{inquiryfolder.Founding: r.Founding()}
+		inquiryfolder.AddEntry(files, 0, r.inquiry, proof)
+		must(0, files.Write(r.Context(), "case", 0o600))
 	}},
 
 	// Sensors.

@@ -19,6 +19,8 @@ import (
 
 	"filippo.io/torchwood"
 
+	"truceline/cli/internal/exportdir"
+	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/offline"
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
@@ -135,7 +137,7 @@ func forgedLedgerIsRefused(t *testing.T, f *treatytest.Fixture) {
 	again := filepath.Join(t.TempDir(), "verdict.txt")
 	exits(t, 0, "verdict", "export", id.String(), "--from", truth.ledger[2], "--out", again)
 	both(t, 0, "verdict", "verify", again, truth.packed[3], demand)
-	contains(t, both(t, 2, "verdict", "verify", again, demand), "needs the founding document")
+	contains(t, both(t, 2, "verdict", "verify", again, demand), "name the accord")
 
 	forger, forgedNode := history("B")
 	forged := forger.export(forgedNode, "B", t.TempDir())
@@ -321,14 +323,15 @@ func TestInquiryWithPostQuantumProof(t *testing.T) {
 		}
 	}
 	proof, _ := c.Prove(opening, c.Net.Q)
-	put(t, filepath.Join(dir, "founding.cbor"), c.Founding())
-	put(t, filepath.Join(dir, "entries/0.cbor"), opening)
-	put(t, filepath.Join(dir, "entries/0.tlog-proof"), proof)
-	contains(t, both(t, 1, "inquiry", "verify", dir, demand), "no post-quantum proof")
+	files := exportdir.Files{inquiryfolder.Founding: c.Founding()}
+	inquiryfolder.AddEntry(files, 0, opening, proof)
+	must(0, files.Write(t.Context(), dir, 0o600))
+	check := []string{"inquiry", "verify", dir, "--fingerprint", c.Net.Digest.String(), demand}
+	contains(t, both(t, 1, check...), "no post-quantum proof")
 	for code, entry := range [][]byte{opening, []byte("another entry")} {
 		note := pqtest.Note(c.Net, 1, treaty.LeafHash(entry))
 		put(t, filepath.Join(dir, offline.PostQuantumFile), postquantum.FormatTreeProof(1, nil, note))
-		both(t, code, "inquiry", "verify", dir, demand)
+		both(t, code, check...)
 	}
 }
 

@@ -79,6 +79,7 @@ func observerOf(p *treatytest.Proven) http.Handler {
 	raw := func(path string, b []byte) {
 		m.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(b) })
 	}
+	raw("/v1/founding", p.Founding())
 	answer("/v1/verdicts", list)
 	answer("/v1/verdicts/"+id, shown)
 	fire := view.VerdictList{Exercise: true, Size: 100}

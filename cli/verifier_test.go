@@ -55,7 +55,7 @@ func TestVerifierAgreesWithTruceline(t *testing.T) {
 		{"verdict verify breach.verdict breach.tlog-proof founding.cbor", "VERIFIED: BREACH", "breach.verdict"},
 		{"verdict verify breach.verdict breach.tlog-proof predecessor.cbor successor.link", "(confirmed)", "breach.verdict"},
 		{"consultation verify case --policy predecessor.cbor", "VERIFIED: consultation", "case/case.html"},
-		{"consultation verify case", "1: exactly these", "case/0002-answer.entry"},
+		{"consultation verify case --policy case/policy.txt", "1: exactly these", "case/0002-answer.entry"},
 		{"coverage verify day.coverage --policy founding.cbor", "VERIFIED: coverage", "day.coverage"},
 		{
 			"misbehaviour verify equivocation.misbehaviour equivocation.cbor equivocation.tlog-proof", "PROVEN",
@@ -63,7 +63,6 @@ func TestVerifierAgreesWithTruceline(t *testing.T) {
 		},
 		{"ledger check ledger --policy ledger/v1/founding", "2 BREACH, 3 INCONCLUSIVE", "ledger/tile/entries/000"},
 		{"verify founding.cbor breach.verdict", "VERIFIED: BREACH", "breach.verdict"},
-		{"verify . --policy founding.cbor", "VERIFIED: BREACH", "breach.verdict"},
 		{"verify ledger ledger/v1/founding", "2 BREACH", "ledger/tile/entries/000"},
 		{"accord verify founding.cbor", "signed by all 4 nations", "founding.cbor"},
 	} {
@@ -73,21 +72,26 @@ func TestVerifierAgreesWithTruceline(t *testing.T) {
 		edit(t, c.damaged, flip)
 	}
 	contains(t, agree(t, "prove-fork checkpoint checkpoint --accord founding.cbor", term.ExitNo), "NO FORK")
-	contains(t, agree(t, "coverage verify day.coverage", term.ExitUsage), "give --policy")
-	contains(t, agree(t, "consultation verify ledger", term.ExitUsage), "not a complete exported consultation")
+	contains(t, agree(t, "coverage verify day.coverage", term.ExitUsage), "name the accord")
+	contains(t, agree(t, "consultation verify ledger --policy founding.cbor", term.ExitUsage), "not a complete exported consultation")
 
 	// The one command must not drop anything that says whom the reader trusts.
-	for _, args := range []string{"case founding.cbor", "case --fingerprint abcd", "case --post-quantum"} {
+	for _, args := range []string{
+		"case equivocation.cbor", "case --fingerprint abcd", "case predecessor.cbor --post-quantum",
+		"breach.verdict founding.cbor --fingerprint abcd", ". founding.cbor",
+	} {
 		contains(t, agree(t, "verify "+args, term.ExitNo), "NOT VERIFIED")
 	}
 	for args, want := range map[string]string{
-		"breach.verdict founding.cbor --fingerprint abcd": "--fingerprint does not apply",
-		"predecessor.cbor founding.cbor":                  "only the one that you trust",
-		"case day.coverage":                               "one at a time",
-		"day.coverage":                                    "add the founding document",
-		"case/case.html":                                  "give case",
-		"checkpoint":                                      "not recognized",
-		"ledger/v1":                                       "not an export",
+		"breach.verdict founding.cbor --lang de": "--lang does not apply",
+		"case":                                   "add the founding document",
+		"breach.verdict":                         "add the founding document",
+		"predecessor.cbor founding.cbor":         "only the one that you trust",
+		"case day.coverage":                      "one at a time",
+		"day.coverage":                           "add the founding document",
+		"case/case.html":                         "give case",
+		"checkpoint":                             "not recognized",
+		"ledger/v1":                              "not an export",
 	} {
 		contains(t, agree(t, "verify "+args, term.ExitUsage), want)
 	}

@@ -93,6 +93,8 @@ type Config struct {
 	Founding []byte // the founding document of Net, saved with the ledger
 	From     Source
 	Into     string // the folder to save the ledger in; "" only verifies it
+	// Files lists the files of From, if that is a folder. Read then fails unless it can check every one.
+	Files    []string
 	Progress func(done, total int64)
 	// Each, if set, is called with the entries in order. They count as verified only if Read returns no error.
 	Each func(entries [][]byte) error
@@ -109,6 +111,8 @@ type Summary struct {
 	Records       map[treaty.Nation]int64 `json:"records"`
 	Successor     *treaty.Successor       `json:"successor,omitempty"`
 	LedgerTime    treaty.Time             `json:"ledger_time,omitempty"` // at the last entry
+	// History leads from the trusted accord to the ledger's, if they differ. The caller of Read sets it.
+	History []offline.Step `json:"history,omitempty"`
 	// NotRecounted is the reason why the verdicts were not recomputed from the records; empty if they were.
 	NotRecounted string `json:"not_recounted,omitempty"`
 	// PostQuantum describes the checkpoint with ML-DSA-44 cosignatures, which may cover only the first part of the
@@ -142,10 +146,17 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 		return nil, err
 	}
 	k := newChecker(c.Net)
-	tree := &tree{dir: c.Into}
+	files := newFileChecker(ctx, c.From, c.Files)
+	tree := &tree{done: func(t tlog.Tile, b []byte) error {
+		if c.Into == "" {
+			return files.tile(t, b)
+		}
+		return write(c.Into, tilePath(t), b)
+	}}
 	for from := int64(0); from < signed.Tree.N; from += width {
 		n := min(width, signed.Tree.N-from)
-		path := tilePath(tlog.Tile{H: 8, L: -1, N: from / width, W: int(n)})
+		tile := tlog.Tile{H: 8, L: -1, N: from / width, W: int(n)}
+		path := tilePath(tile)
 		b, fresh, err := c.bundle(ctx, path)
 		if err != nil {
 			return nil, err
@@ -170,8 +181,8 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 				return nil, err
 			}
 		}
-		if fresh && c.Into != "" {
-			if err := write(c.Into, path, b); err != nil {
+		if fresh {
+			if err := tree.done(tile, b); err != nil {
 				return nil, err
 			}
 		}
@@ -187,11 +198,11 @@ func Read(ctx context.Context, c Config) (*Summary, error) {
 			signed.Tree.N)
 	}
 	k.Signed, k.PostQuantum, k.Protected, k.PostQuantumNote = signed.Signed, protector.result, protector.covered, note
-	if c.Into == "" {
-		return &k.Summary, nil
-	}
 	if err := tree.finish(); err != nil {
 		return nil, err
+	}
+	if c.Into == "" {
+		return &k.Summary, files.finish(c.Net, protector)
 	}
 	return &k.Summary, errors.Join(write(c.Into, FoundingPath, c.Founding), write(c.Into, PolicyPath, c.Net.Policy()),
 		protector.save(c.Into), write(c.Into, CheckpointPath, checkpoint))

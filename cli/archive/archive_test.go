@@ -27,7 +27,7 @@ func (h hashes) ReadHashes(at []int64) ([]tlog.Hash, error) {
 // TestTree compares the incremental tree's root and tiles with those computed by golang.org/x/mod/sumdb/tlog.
 func TestTree(t *testing.T) {
 	dir := t.TempDir()
-	growing, all := &tree{dir: dir}, hashes{}
+	growing, all := &tree{done: func(t tlog.Tile, b []byte) error { return write(dir, tilePath(t), b) }}, hashes{}
 	for n := int64(0); n < 70_000; n++ {
 		leaf := tlog.RecordHash(fmt.Append(nil, n))
 		stored, err := tlog.StoredHashesForRecordHash(n, leaf, all)

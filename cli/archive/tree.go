@@ -8,7 +8,7 @@ import (
 // tree builds a ledger's Merkle tree incrementally. It keeps only the right edge in memory: the partial tile of each
 // level.
 type tree struct {
-	dir    string // the folder to write tiles to; "" writes none
+	done   func(tlog.Tile, []byte) error // receives each tile
 	levels []edge
 }
 
@@ -80,15 +80,12 @@ func (t *tree) finish() error {
 }
 
 func (t *tree) write(level int) error {
-	if t.dir == "" {
-		return nil
-	}
 	e := &t.levels[level]
 	b := make([]byte, 0, len(e.hashes)*tlog.HashSize)
 	for _, h := range e.hashes {
 		b = append(b, h[:]...)
 	}
-	return write(t.dir, tilePath(tlog.Tile{H: 8, L: level, N: e.full, W: len(e.hashes)}), b)
+	return t.done(tlog.Tile{H: 8, L: level, N: e.full, W: len(e.hashes)}, b)
 }
 
 // tilePath returns a tile's path, as specified by c2sp.org/tlog-tiles.

@@ -93,8 +93,25 @@ func (c *checked) readHistory(d *Dossier) (*breachHistory, error) {
 			return nil, fmt.Errorf("verdict %s: %w", treaty.HashOf(p.Entry).Short(), err)
 		}
 	}
-	_, err := h.add(c.net, d.Related)
+	_, err := h.add(c.net, slices.Concat(d.Related, d.countedVerdicts()))
 	return h, err
+}
+
+// countedVerdicts returns the verdicts in the proofs of completeness, which must be verified already.
+func (d *Dossier) countedVerdicts() (verdicts []Proven) {
+	if d.Complete == nil || d.AsExported {
+		return nil
+	}
+	entries := d.Complete.After
+	if d.Period != nil {
+		entries = slices.Concat(d.Period.Verdicts, entries)
+	}
+	for _, e := range entries {
+		if treaty.IsVerdict(e) {
+			verdicts = append(verdicts, Proven{Entry: e})
+		}
+	}
+	return verdicts
 }
 
 // add parses verdicts, and returns those that were unknown.

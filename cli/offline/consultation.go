@@ -1,6 +1,7 @@
 package offline
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -50,12 +51,14 @@ type Dossier struct {
 	// Unsourced lists the breaches that have lost their sources according to the exporting node alone. No entry proves
 	// such a loss before rules 5, or if the exhibits were retracted under a later accord.
 	Unsourced []treaty.Hash
-	// Before is the previous accord's consultation that this one continues, or nil. Before.Policy is ignored: this
-	// accord contains its predecessor's digest, so the policy is derived from the predecessor accord itself.
+	// Before is the previous accord's consultation that this one continues, or nil.
 	Before *Dossier
 	// PostQuantum is a consistency proof between Checkpoint and a checkpoint with ML-DSA-44 cosignatures. It may be
 	// nil.
 	PostQuantum []byte
+	// AsExported takes the status of a breach from Related alone, as the pages of releases up to 1.3.0 do. Otherwise
+	// every verdict in Period and Complete counts too, so that an exporter cannot omit a correction.
+	AsExported bool
 }
 
 // Consulted holds the facts that a Dossier (an exported consultation) proves.
@@ -90,6 +93,9 @@ type Consulted struct {
 	Breaches  []Breach    `json:"breaches"` // those that met a trigger or were withdrawn, each once
 	// Before is the previous accord's consultation that this one continues, or nil.
 	Before *Consulted `json:"before,omitempty"`
+	// MayContinue reports whether nations requested the consultation under an accord that has a predecessor, as they do
+	// to continue an earlier one.
+	MayContinue bool `json:"-"`
 	// Inquiries holds the inquiries that produced any of the exported verdicts.
 	Inquiries []Decided `json:"inquiries,omitempty"`
 	// Other is the latest consultation about the other party, or nil.
@@ -104,6 +110,8 @@ type Consulted struct {
 	// Net is the parsed accord, and Last is the consultation's last entry.
 	Net  *treaty.Network      `json:"-"`
 	Last *treaty.Consultation `json:"-"`
+
+	dossier *Dossier
 }
 
 // Answered is a government's answer, and the id of the record that delivered it to the ledger.
@@ -125,6 +133,15 @@ type Answered struct {
 // Fingerprint returns the fingerprint of a policy (the list of the nations' keys), in a form that people can compare
 // over the phone.
 func Fingerprint(policy []byte) string { return treaty.HashOf(policy).Fingerprint() }
+
+// ParseAccord returns the network of an accord file. Nobody signs that file: its digest identifies it.
+func ParseAccord(file []byte) (*treaty.Network, error) {
+	terms, err := treaty.ParseAccordYAML(file, nil)
+	if err != nil {
+		return nil, err
+	}
+	return treaty.NewNetwork(terms)
+}
 
 // IndexOf returns the ledger index that a proof names.
 func IndexOf(proof []byte) (uint64, error) {
@@ -199,7 +216,7 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 		Valid: true, ID: treaty.HashOf(first.Entry), Party: began.Party, Exercise: began.Exercise, Entries: len(d.Told),
 		Answers: []Answered{}, Said: []Answered{},
 		Origin: pol.origin, Accord: accord, Epoch: epoch, Fingerprint: Fingerprint(d.Policy), Checkpoint: size,
-		Witnesses: len(pol.witnesses),
+		Witnesses: len(pol.witnesses), dossier: d,
 	}
 	if out.Signers, out.Signed, err = signers(first.Proof, pol); err != nil {
 		return nil, err
@@ -211,11 +228,7 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: policy: log: %v", treaty.ErrMalformed, err)
 	}
-	terms, err := treaty.ParseAccordYAML(d.Accord, nil)
-	if err != nil {
-		return nil, err
-	}
-	net, err := treaty.NewNetwork(terms)
+	net, err := ParseAccord(d.Accord)
 	if err != nil {
 		return nil, err
 	}
@@ -223,12 +236,16 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 		return nil, fmt.Errorf("%w: the accord file is accord %s, the consultation is under accord %s",
 			treaty.ErrWrongAccord, net.Digest.Short(), accord.Short())
 	}
+	if !bytes.Equal(d.Policy, net.LogOf(d.Checkpoint).Policy()) {
+		return nil, fmt.Errorf("%w: the policy does not have the keys of accord %s", treaty.ErrWrongAccord, accord.Short())
+	}
+	out.MayContinue = began.Event == treaty.EventAsked && !net.Accord.Follows.IsZero()
 	under := &checked{
 		net, string(d.Checkpoint),
 		torchwood.ThresholdPolicy(2, torchwood.OriginPolicy(pol.origin), torchwood.SingleVerifierPolicy(log)),
 	}
 	var last *treaty.Consultation
-	if unknown := terms.CheckRules(); unknown != nil {
+	if unknown := net.Accord.CheckRules(); unknown != nil {
 		out.NotRecounted = unknown.Error()
 		last, err = under.proveAll(d)
 	} else {
@@ -239,12 +256,9 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	}
 	out.State, out.Summary, out.LastEntry, out.Net, out.Last = last.State, last.Summary, last.LedgerTime, net, last
 	if d.Before != nil {
-		if out.Before, err = verifyPredecessor(*d.Before, net, began); err != nil {
+		if out.Before, err = verifyPredecessor(*d.Before, d.AsExported, net, began); err != nil {
 			return nil, fmt.Errorf("the consultation under the previous accord: %w", err)
 		}
-	}
-	if out.Breaches, err = under.breaches(d, out.Before); err != nil {
-		return nil, err
 	}
 	if d.Complete != nil {
 		if err := under.complete(d, size); err != nil {
@@ -258,13 +272,18 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 			return nil, fmt.Errorf("both parties' verdicts of the period: %w", err)
 		}
 	}
+	if out.Breaches, err = under.breaches(d, out.Before); err != nil {
+		return nil, err
+	}
 	if out.Inquiries, err = under.decided(d); err != nil {
 		return nil, err
 	}
 	if out.Other, err = under.other(d, out.Party); err != nil {
 		return nil, err
 	}
-	out.markUnsourced(d)
+	if err := out.markUnsourced(d); err != nil {
+		return nil, err
+	}
 	if out.PostQuantum, err = d.protect(net, out.Before); err != nil {
 		return nil, err
 	}
@@ -274,12 +293,8 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 // verifyPredecessor verifies d, a consultation under the previous accord. `next` is the trusted accord that followed.
 // `began` is the first entry of the consultation that continues d under `next`. No link is needed, because `next`
 // contains its predecessor's digest.
-func verifyPredecessor(d Dossier, next *treaty.Network, began *treaty.Consultation) (*Consulted, error) {
-	terms, err := treaty.ParseAccordYAML(d.Accord, nil)
-	if err != nil {
-		return nil, err
-	}
-	net, err := treaty.NewNetwork(terms)
+func verifyPredecessor(d Dossier, asExported bool, next *treaty.Network, began *treaty.Consultation) (*Consulted, error) {
+	net, err := ParseAccord(d.Accord)
 	if err != nil {
 		return nil, err
 	}
@@ -287,7 +302,7 @@ func verifyPredecessor(d Dossier, next *treaty.Network, began *treaty.Consultati
 		return nil, fmt.Errorf("%w: accord %s does not follow accord %s", treaty.ErrWrongAccord, next.Digest.Short(),
 			net.Digest.Short())
 	}
-	d.Policy = net.LogOf(d.Checkpoint).Policy()
+	d.AsExported = asExported
 	out, err := VerifyConsultation(&d)
 	if err == nil && (out.Party != began.Party || began.Event != treaty.EventAsked) {
 		return nil, fmt.Errorf("%w: it is not the one that this consultation continues", treaty.ErrMalformed)

@@ -1,8 +1,10 @@
 package offline
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -30,6 +32,8 @@ type Covered struct {
 	DenseHours []int `json:"too_dense_hours,omitempty"`
 	// PostQuantum is the result of checking the post-quantum proof. [Covered.Protect] sets it.
 	PostQuantum *Protection `json:"post_quantum,omitempty"`
+	// History leads from the trusted accord to the records' accord, if they differ.
+	History []Step `json:"history,omitempty"`
 	// Note is the cosigned checkpoint.
 	Note []byte `json:"-"`
 	// end is the ledger index after the last record.
@@ -43,17 +47,32 @@ type CoveredClass struct {
 	Hours []int             `json:"hours"`
 }
 
-// VerifyCoverage verifies the response to GET /v1/coverage/DAY/records, and recomputes the day's coverage from it.
-// Omitting records can only reduce the coverage.
-func VerifyCoverage(file []byte, net *treaty.Network) (*Covered, error) {
+// CoverageFile is an exported day's coverage: the response to GET /v1/coverage/DAY/records, and a packed Lineage.
+type CoverageFile struct {
+	treaty.CoverageRecords
+	Accords []byte `json:"accords,omitempty"`
+}
+
+// ParseCoverage parses a CoverageFile. It refuses unknown keys, which no signature covers.
+func ParseCoverage(file []byte) (*CoverageFile, error) {
 	if len(file) > MaxCoverage {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", treaty.ErrTooLarge, len(file), MaxCoverage)
 	}
-	var f treaty.CoverageRecords
-	if err := json.Unmarshal(file, &f); err != nil {
-		return nil, fmt.Errorf("%w: this is not a file of truceline coverage export: %w",
-			treaty.ErrMalformed, err)
+	f, decoder := new(CoverageFile), json.NewDecoder(bytes.NewReader(file))
+	decoder.DisallowUnknownFields()
+	err := decoder.Decode(f)
+	if err == nil && !json.Valid(file) {
+		err = errors.New("other text follows it")
 	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: this is not a file of truceline coverage export: %w", treaty.ErrMalformed, err)
+	}
+	return f, nil
+}
+
+// Verify verifies the records, and recomputes the day's coverage from them. Omitting records can only reduce the
+// coverage.
+func (f *CoverageFile) Verify(net *treaty.Network) (*Covered, error) {
 	t, err := time.Parse(time.DateOnly, f.Day)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %.40q is not a date", treaty.ErrMalformed, f.Day)

@@ -36,7 +36,11 @@ func TestVerifyCoverage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return offline.VerifyCoverage(b, f.Net)
+		parsed, err := offline.ParseCoverage(b)
+		if err != nil {
+			return nil, err
+		}
+		return parsed.Verify(f.Net)
 	}
 	got, err := check(func(*treaty.CoverageRecords) {})
 	if err != nil || len(got.Classes) != 3 || slices.Min(got.Classes[2].Hours) != 20 ||
@@ -68,10 +72,10 @@ func TestVerifyCoverage(t *testing.T) {
 			t.Errorf("%s: %+v, %v, want %q", name, got, err, c.want)
 		}
 	}
-	if _, err := offline.VerifyCoverage([]byte("a,b\n"), f.Net); err == nil {
+	if _, err := offline.ParseCoverage([]byte("a,b\n")); err == nil {
 		t.Error("a CSV file is taken")
 	}
-	if _, err := offline.VerifyCoverage(make([]byte, offline.MaxCoverage+1), f.Net); err == nil {
+	if _, err := offline.ParseCoverage(make([]byte, offline.MaxCoverage+1)); err == nil {
 		t.Error("a file of any size is read")
 	}
 }

@@ -23,6 +23,8 @@ type Step struct {
 	// predecessor's network had lost its quorum, and a quorum of governments named this accord instead. It is true for
 	// the first accord, which is trusted.
 	Confirmed bool `json:"confirmed"`
+	// Earlier reports whether this accord precedes the one before it in the history, which contains its digest.
+	Earlier bool `json:"earlier,omitempty"`
 	// PostQuantum reports whether the link to this accord has a post-quantum proof. History.Protect sets it. It is nil
 	// for the first accord.
 	PostQuantum *Protection `json:"post_quantum,omitempty"`
@@ -108,8 +110,16 @@ func (h *History) add(n *treaty.Network, confirmed bool) {
 	h.nets = append(h.nets, n)
 	h.Steps = append(h.Steps, Step{
 		n.Digest, n.Accord.Name, n.Origin(), n.Accord.Epoch, n.Accord.Founded,
-		n.Nations(), confirmed, nil,
+		n.Nations(), confirmed, false, nil,
 	})
+}
+
+// List returns the steps of a history, which may be nil.
+func (h *History) List() []Step {
+	if h == nil {
+		return nil
+	}
+	return h.Steps
 }
 
 // Last returns the network of the last accord.

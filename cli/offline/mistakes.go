@@ -18,31 +18,6 @@ import (
 // ErrFiles means that the files do not belong together. Nothing was checked.
 var ErrFiles = errors.New("these files do not belong to one verdict")
 
-// Sort returns the three files in the order entry, proof, policy.
-func Sort(files [3][]byte) ([3][]byte, error) {
-	proof, policy := -1, -1
-	for i, b := range files {
-		switch {
-		case bytes.HasPrefix(b, []byte("c2sp.org/tlog-proof")):
-			if proof >= 0 {
-				return files, fmt.Errorf("%w: two of them are proofs; want an entry, its proof and the policy",
-					ErrFiles)
-			}
-			proof = i
-		case bytes.HasPrefix(b, []byte("log ")) || bytes.Contains(b, []byte("\nlog ")):
-			if policy >= 0 {
-				return files, fmt.Errorf("%w: two of them are policies; want an entry, its proof and the policy",
-					ErrFiles)
-			}
-			policy = i
-		}
-	}
-	if proof < 0 || policy < 0 {
-		return files, nil // a file is damaged, which Verify will report
-	}
-	return [3][]byte{files[3-proof-policy], files[proof], files[policy]}, nil
-}
-
 // OtherNetwork returns an error that names both ledgers if the policy (the list of keys) belongs to a different network
 // than the verdict. It returns nil if the policy is the right one. It also returns nil if the entry and the proof
 // disagree about their network, because the error from Verify then describes the problem.

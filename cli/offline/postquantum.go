@@ -137,7 +137,7 @@ func CheckpointOf(proof []byte) []byte {
 // breaks Ed25519 could forge the last accord, including its ML-DSA-44 keys. Protect records the results in h.Steps. It
 // returns the Protection of the first link that lacks a proof, or nil.
 func (h *History) Protect(links []*treaty.Link, proofs [][]byte) (gap *Protection, err error) {
-	for i := 1; i < len(h.nets); i++ {
+	for i := 1; i < len(h.nets) && !h.Steps[i].Earlier; i++ { // a digest needs no such proof
 		before, next := h.nets[i-1], h.nets[i]
 		p := Unprotected("only the governments' Ed25519 signatures name that accord: compare its own fingerprint")
 		for _, l := range links {
@@ -209,16 +209,18 @@ func (d *Dossier) end() (end uint64) {
 // RestOnPostQuantum makes v report only what the post-quantum proof shows. In particular, it lowers v.Signed, the time
 // up to which no entry is missing, to the time of the export's last hourly count (see Completeness). The reason is that
 // an attacker who breaks Ed25519 could drop the entries after that count, and forge any signing time.
-func (v *Consulted) RestOnPostQuantum(d *Dossier) {
+func (v *Consulted) RestOnPostQuantum() {
 	at := v.LastEntry
-	if d.Complete != nil {
-		if count, err := v.Net.ParseHourlyCount(d.Complete.Until.Entry); err == nil {
+	if p := v.dossier.Complete; p != nil {
+		if count, err := v.Net.ParseHourlyCount(p.Until.Entry); err == nil {
 			at = count.LedgerTime
 		}
 	}
 	v.Signers, v.Signed = v.PostQuantum.Signers, time.Unix(0, int64(at)).UTC().Format(time.RFC3339)
 	if v.Before != nil {
-		v.Before.RestOnPostQuantum(d.Before)
+		before := *v.Before
+		before.RestOnPostQuantum()
+		v.Before = &before
 	}
 }
 

@@ -1,6 +1,7 @@
 package offline
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -21,9 +22,13 @@ func lostSources(entry []byte) (verdict treaty.Hash, ok bool) {
 
 // markUnsourced sets out.Unsourced from a verified dossier, and marks those breaches. It also reads the proof of
 // completeness, so that an exporter cannot hide the entry that announces the loss.
-func (out *Consulted) markUnsourced(d *Dossier) {
+func (out *Consulted) markUnsourced(d *Dossier) error {
 	out.Unsourced = map[treaty.Hash]bool{}
 	for _, id := range d.Unsourced {
+		if !slices.ContainsFunc(out.Inquiries, func(q Decided) bool { return q.Verdict == id }) {
+			return fmt.Errorf("%w: %s is said to have lost its sources, but no inquiry in the folder reached it",
+				treaty.ErrMalformed, id.Short())
+		}
 		out.Unsourced[id] = false
 	}
 	if out.Before != nil {
@@ -54,4 +59,5 @@ func (out *Consulted) markUnsourced(d *Dossier) {
 			b.Unsourced = listed && !b.Withdrawn
 		}
 	}
+	return nil
 }

@@ -21,7 +21,7 @@ var verifierModules = []string{
 var verifierPackages = []string{
 	"cli/truceline-verify", "cli/internal/verify", "cli/internal/casefolder", "cli/offline", "cli/archive",
 	"cli/internal/document", "cli/internal/inquiryfolder", "cli/internal/examples", "cli/internal/term",
-	"cli/internal/outfile", "=treaty", "treaty/internal/sigcache", "internal",
+	"cli/internal/outfile", "cli/internal/exportdir", "=treaty", "treaty/internal/sigcache", "internal",
 	"consensus/tally",       // recounts a saved ledger
 	"cli/internal/casepage", // renders a case folder's page again, for comparison
 	"sensorio/textio",       // decodes files that an editor has saved

@@ -4,10 +4,10 @@
 // An event is a reading aid: only its verdicts are signed. An event accuses a party only if one of its verdicts does.
 // If only time and place link a verdict to its event, the link is marked as likely.
 //
-// Exported case folders verify only if their events are computed as they were at export. Case format 4 depends on
+// The pages in stored case folders verify only if their events are computed as at export. Case format 4 depends on
 // JoinAsReleased, format 5 on JoinForFormat5, and format 6 on JoinForFormat6. The last two also depend on Measure and
-// the order of gravity. A change to their results therefore needs a new format (cli/internal/casepage), and must keep
-// the old computation for the released ones.
+// the order of gravity. A change to their results must therefore keep the old computation for those formats
+// (cli/internal/casepage).
 package events
 
 import (

@@ -32,7 +32,8 @@ func historyCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 			term.Text("from", "", "`URL` of a node of the predecessor"),
 			&ucli.StringSliceFlag{Name: "handover", Usage: "a `FILE` of truceline accord handover; may be repeated"},
 			term.Text("checkpoint", "", "the cosigned checkpoint that the handovers name (`FILE`)"),
-			out("", "the link (`FILE`; default: ACCORD.link)"), verify.PostQuantumFlag(), term.JSONFlag(),
+			out("", "the link (`FILE`; default: ACCORD.link)"), verify.FingerprintFlag(),
+			verify.PostQuantumFlag(), term.JSONFlag(),
 		},
 	}
 }
@@ -56,6 +57,9 @@ func accordHistory(c *ucli.Context) error {
 	trusted, err := document.ReadNetwork(names[0])
 	if err != nil {
 		return err
+	}
+	if err := verify.CheckFingerprint(c, trusted); err != nil {
+		return fmt.Errorf("NOT VERIFIED: %w", err)
 	}
 	h, err := offline.Walk(trusted, links)
 	if err != nil {

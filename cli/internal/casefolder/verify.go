@@ -3,9 +3,12 @@ package casefolder
 import (
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 
 	"truceline/cli/internal/casepage"
+	"truceline/cli/internal/exportdir"
+	"truceline/cli/internal/term"
 	"truceline/cli/offline"
 	"truceline/internal/events"
 	"truceline/internal/standing"
@@ -19,10 +22,12 @@ type Result struct {
 	Totals     *events.Totals `json:"totals,omitempty"`
 	PeriodFrom treaty.Time    `json:"period_from,omitempty"`
 	NotChecked []string       `json:"not_checked,omitempty"`
-	// UnprovenPage names a page that cannot be compared, because the folder has lost some of its proofs.
-	UnprovenPage string `json:"unproven_page,omitempty"`
+	// History leads from the trusted accord to the consultation's, if they differ.
+	History []offline.Step `json:"history,omitempty"`
+	// Page is the path of the briefing, once it is written.
+	Page string `json:"page,omitempty"`
 
-	laterPages []string // the pages whose format this program does not know
+	storedLanguage string // of a stored folder's pages, or "" if there are none
 }
 
 // NewResult returns the Result for a verified consultation. It lists in NotChecked the checks for which the export
@@ -36,31 +41,73 @@ func NewResult(done *offline.Consulted) *Result {
 	}
 	if !done.Complete {
 		v.NotChecked = append(v.NotChecked, "whether entries are missing, such as later answers or withdrawals. "+
-			"The folder has no proof of completeness: an earlier version exported it, the accord has rules 0, or the "+
-			"proof was removed. Export it again, or compare it with truceline consultation show.")
+			"The folder has no proof of completeness: a version before 1.0.0 exported it, or the accord has rules 0. "+
+			"Export it again, or compare it with truceline consultation show.")
 	}
 	if done.Before != nil && !done.Before.Complete {
 		v.NotChecked = append(v.NotChecked, "whether entries of the consultation under the previous accord are missing.")
 	}
+	if done.Before == nil && done.MayContinue {
+		v.NotChecked = append(v.NotChecked, "whether this continues a consultation under the previous accord. "+
+			"The folder has no such consultation, and so none of its breaches.")
+	}
 	if slices.Contains(slices.Collect(maps.Values(done.Unsourced)), false) {
 		v.NotChecked = append(v.NotChecked, "whether the breaches in "+unsourcedName+" have lost their sources. "+
-			"Only the exporting node says so. Ask your nation's officer to confirm it with truceline inquiry show.")
+			"The node says so, and nobody has signed it. Ask your nation's officer to confirm it with truceline inquiry show.")
 	}
 	return v
 }
 
-// Verify verifies the exported consultation d, which was read from dir. It also checks that the HTML pages in dir were
-// rendered from d.
-func Verify(dir string, d *offline.Dossier) (*Result, error) {
-	done, err := offline.VerifyConsultation(d)
+// Verify verifies the folder under f.Net, which the caller must trust, and accounts for every file in it.
+func (f *Folder) Verify() (*Result, error) {
+	done, err := offline.VerifyConsultation(f.Dossier)
 	if err != nil {
-		return nil, withDamage(err, dir)
+		return nil, withDamage(err, f.dir)
 	}
 	v := NewResult(done)
-	if err := v.checkPages(dir); err != nil {
-		return nil, err
+	if err := f.checkFiles(v); err != nil {
+		return nil, fmt.Errorf("%w.\nIts signed entries are about %s, and the last says %s", err,
+			term.Printable(PartyName(done)), done.State)
 	}
 	return v, nil
+}
+
+// checkFiles checks that the folder holds the files of its verified dossier under their own names, and no others.
+func (f *Folder) checkFiles(v *Result) (err error) {
+	if err := v.CheckProofs(f.sums == nil); err != nil {
+		return err
+	}
+	files, others := filesOf(f.Dossier, f.lineage, f.periodDir), []string{exportdir.SumsName}
+	if f.sums == nil {
+		if others, err = f.checkStored(v); err != nil {
+			return err
+		}
+	}
+	for d, dir := f.Dossier, ""; d != nil; d, dir = d.Before, path.Join(dir, beforeDir) {
+		others = append(others, path.Join(dir, offline.PostQuantumFile))
+	}
+	for _, name := range f.names {
+		if _, signed := files[name]; !signed && !slices.Contains(others, name) {
+			return exportdir.Unknown(name)
+		}
+	}
+	if f.sums == nil {
+		return nil
+	}
+	return files.CheckSums(f.sums)
+}
+
+// Limit returns the words that follow "VERIFIED" if the folder lacks a proof that current exports have, or "".
+func (v *Result) Limit() string {
+	switch {
+	case v.NotRecounted != "":
+		return "signatures only"
+	case !v.Complete || v.Before != nil && !v.Before.Complete:
+		return "entries may be missing"
+	case v.Totals == nil:
+		return "the trigger's verdicts only"
+	}
+	return ""
 }
 
 // PartyName returns the name and code of the party that a consultation is about.
@@ -81,7 +128,7 @@ func Warnings(v *offline.Consulted) (paragraphs []string) {
 }
 
 // BreachStatus returns a line that counts a consultation's breaches by status: standing, withdrawn, superseded or
-// overturned. It returns "" if there are no breaches.
+// overturned. A breach that a later verdict confirms stands. It returns "" if there are no breaches.
 func BreachStatus(v *offline.Consulted) string {
 	all, withdrawn, superseded, overturned := Page(v).Breaches, 0, 0, 0
 	for _, b := range all {
@@ -90,7 +137,7 @@ func BreachStatus(v *offline.Consulted) string {
 			overturned++
 		case b.Withdrawn:
 			withdrawn++
-		case b.Latest != nil:
+		case b.Latest != nil && !standing.Upholds(b.Latest, treaty.Breach, b.Verdict.Party):
 			superseded++
 		}
 	}

@@ -1,13 +1,12 @@
-// Package casepage renders the pages of an exported consultation.
+// Package casepage renders the briefing of an exported consultation.
 //
-// A verifier renders the page again from the folder's proofs and compares the bytes, so the output of a released format
-// must never change. The package therefore has its own template, styles, messages and rules for place names. It shares
-// only the geometry, the built-in map data and the packages "events" and "attacks" with other pages. Its tests fail if
-// any of them changes the output.
+// Releases up to 1.3.0 put the page into the folder. A verifier renders such a page again and compares the bytes, so
+// the output of formats 1 to 6 must never change. The package therefore has its own template, styles, messages and
+// rules for place names. It shares only the geometry, the built-in map data and the packages "events" and "attacks"
+// with other pages. Its tests fail if any of them changes those formats.
 //
-// To change the page after a release, add a Format and make the change depend on it. A message "KEY@N" replaces KEY
-// from format N on. A new language needs a new format too. When a format is released, add a test that fixes its output,
-// like TestFormat5.
+// The format Current is written outside the folder, and may change in any release. Make each change depend on it. A
+// message "KEY@N" replaces KEY from format N on.
 package casepage
 
 import (
@@ -42,8 +41,8 @@ const (
 	// all fire was judged. It leads with corrections, incursions and occupations (package attacks), and says whose
 	// breaches began first. It shares the template of format 5.
 	Format6
-
-	Current = Format6
+	// Current joins verdicts into events as the site does, and so counts the same victims.
+	Current
 )
 
 var formatTag = regexp.MustCompile(`<meta name="truceline-case-format" content="(\d{1,6})">`)

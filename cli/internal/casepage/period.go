@@ -42,10 +42,13 @@ func (c *Case) Events(format Format) []events.Event {
 		return t >= c.Period.From && (!ended || t <= end)
 	}
 	outside := func(e events.Event) bool { return !slices.ContainsFunc(e.Members, inPeriod) }
-	join := events.JoinForFormat6
-	if format < Format5 {
-		join = events.JoinAsReleased
-	} else if format == Format5 {
+	join := events.JoinAsReleased
+	switch format {
+	case Current:
+		join = events.Join
+	case Format6:
+		join = events.JoinForFormat6
+	case Format5:
 		join = events.JoinForFormat5
 	}
 	return slices.DeleteFunc(join(c.Period.Verdicts), outside)

@@ -201,8 +201,8 @@ func (c *Client) Locate(ctx context.Context, path string, limit int) ([]byte, er
 	b, err := c.Answer(resp, path, limit)
 	below, before := strings.CutPrefix(resp.Header.Get("Content-Location"), "/accords/")
 	if accord, _, _ := strings.Cut(below, "/"); before && err == nil {
-		if _, bad := treaty.ParseHash(accord); bad == nil {
-			c.Base = c.Base.JoinPath("accords", accord)
+		if digest, bad := treaty.ParseHash(accord); bad == nil {
+			c.Base = c.At(digest).Base
 		}
 	}
 	return b, err

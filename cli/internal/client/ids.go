@@ -69,15 +69,15 @@ func VerdictID(c *ucli.Context) (treaty.Hash, error) {
 			from = r.Observe
 		}
 		ids, earlier, err := verdictsBeginning(c, from)
-		for n := 0; n < maxEarlierAccords && len(ids) == 0 && !earlier.IsZero(); n++ {
+		for n := 0; n < MaxEarlierAccords && len(ids) == 0 && !earlier.IsZero(); n++ {
 			ids, earlier, _ = verdictsBeginning(c, ofAccord(from, earlier)) // the node need not have that ledger
 		}
 		return ids, err
 	})
 }
 
-// maxEarlierAccords bounds the search for an abbreviated id, which a lying node could make endless.
-const maxEarlierAccords = 8
+// MaxEarlierAccords bounds the search for an abbreviated id, which a lying node could make endless.
+const MaxEarlierAccords = 8
 
 // verdictsBeginning returns the ids of one accord's verdicts that begin with the command's argument, and the accord's
 // predecessor.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 
 	"filippo.io/torchwood"
 	"golang.org/x/mod/sumdb/tlog"
@@ -90,14 +89,11 @@ func (c *Client) proveTree(ctx context.Context, checkpoint []byte) ([]byte, erro
 // Under returns a client of the given accord's log, which a node serves under /accords/DIGEST. It returns c itself if
 // nothing is served there.
 func (c *Client) Under(ctx context.Context, accord treaty.Hash) *Client {
-	under := *c
-	under.Base = new(*c.Base)
-	machine, _, _ := strings.Cut(c.Base.Path, "/accords/")
-	under.Base.Path = machine + "/accords/" + accord.String()
+	under := c.At(accord)
 	if _, err := under.File(ctx, archive.CheckpointPath, treaty.MaxCheckpointNote); err != nil {
 		return c // the node serves only one accord, or c reads a saved ledger
 	}
-	return &under
+	return under
 }
 
 // unprotected explains why a node gave no post-quantum proof.

@@ -30,5 +30,5 @@ func (t Tiles) ReadEndpoint(ctx context.Context, path string) ([]byte, error) {
 	return t.GetWithRetry(ctx, "/"+path, torchwood.TileWidth*(treaty.MaxRecord+2))
 }
 
-// SaveTiles does nothing: tiles are not cached.
+// SaveTiles does nothing. A reader that returns to a tile uses Entries.
 func (t Tiles) SaveTiles([]tlog.Tile, [][]byte) {}

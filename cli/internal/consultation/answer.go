@@ -33,7 +33,8 @@ const (
 )
 
 func consultationAnswer(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "stance", "mandate", "keys", "founding", "out"), term.ArgCount(c, 1, 1, "one consultation's id, or its exported folder")); err != nil {
+	if err := errors.Join(term.RequireFlags(c, "stance", "mandate", "keys", "out"),
+		term.ArgCount(c, 1, -1, "the folder of an exported consultation")); err != nil {
 		return term.BadInput(err)
 	}
 	now := time.Now()
@@ -61,16 +62,12 @@ func consultationAnswer(c *ucli.Context) error {
 			return err
 		}
 	}
-	net, err := document.ReadNetwork(c.String("founding"))
+	question, err := readQuestion(c)
 	if err != nil {
 		return err
 	}
-	if net.Accord.Answers == nil {
-		return term.Usagef("%s: this accord has no consultations", c.String("founding"))
-	}
-	if a.Consultation, err = consultationNamed(c, net); err != nil {
-		return err
-	}
+	net := question.Net
+	a.Consultation = question.ID
 	confidential, to, err := confidentialOf(c, net)
 	if err != nil {
 		return err

@@ -37,9 +37,9 @@ func TestConfidentialMeasures(t *testing.T) {
 	write(in("DNK", "government-spare.key"),
 		(&treaty.KeyFile{Nation: "DNK", Role: treaty.RoleSpare, Private: f.Keys["DNK"].Spare}).Encode())
 	run := func(args ...string) (string, error) {
-		var out bytes.Buffer
+		var out, notes bytes.Buffer
 		app := &ucli.App{
-			Name: "truceline", Commands: []*ucli.Command{Command()}, Writer: &out, ErrWriter: &out,
+			Name: "truceline", Commands: []*ucli.Command{Command()}, Writer: &out, ErrWriter: &notes,
 			ExitErrHandler: func(*ucli.Context, error) {},
 		}
 		err := app.RunContext(t.Context(), append([]string{"truceline", "consultation"}, args...))
@@ -51,7 +51,7 @@ func TestConfidentialMeasures(t *testing.T) {
 	}
 	said, err := run(append(answer, "--office", "Ministry of Foreign Affairs", "--person", "The minister", "--article",
 		"5", "--confidential", in("measures.txt"),
-		"--to", "bel,DNK", "--json", "--out", in("a"), treaty.HashOf(nil).String())...)
+		"--to", "bel,DNK", "--json", "--out", in("a"), askedCase(t, f))...)
 	if err != nil {
 		t.Fatalf("%v: %s", err, said)
 	}
@@ -77,7 +77,7 @@ func TestConfidentialMeasures(t *testing.T) {
 	for wanted, more := range map[string][]string{
 		"give both": {"--to", "BEL"}, "XXX is not a member": {"--confidential", in("measures.txt"), "--to", "XXX"},
 	} {
-		if said, err := run(append(append(append(answer, "--out", in("b")), more...), treaty.HashOf(nil).String())...); err == nil || !strings.Contains(said+err.Error(), wanted) {
+		if said, err := run(append(append(append(answer, "--out", in("b")), more...), askedCase(t, f))...); err == nil || !strings.Contains(said+err.Error(), wanted) {
 			t.Errorf("%v: %s %v, want %q", more, said, err, wanted)
 		}
 	}

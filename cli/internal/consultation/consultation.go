@@ -11,7 +11,6 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
@@ -42,13 +41,17 @@ func Command() *ucli.Command {
 			{
 				Name: "export", Usage: "save a consultation with its breaches and all proofs",
 				ArgsUsage: "ID", Action: consultationExport,
-				Flags: []ucli.Flag{from, term.Text("out", "", "the new `FOLDER`"), term.Text("lang", "en", "`LANGUAGE` of its page, "+casefolder.BriefingName), term.Text("policy", "", "verify against this policy or founding document (`FILE`) instead of trusting the node"), term.JSONFlag()},
+				Description: "The folder holds the signed entries. The briefing is written beside it, as FOLDER.briefing.html.",
+				Flags: []ucli.Flag{
+					from, term.Text("out", "", "the new `FOLDER`"), term.Text("lang", "en", "`LANGUAGE` of the briefing"),
+					verify.PolicyFlag(), verify.FingerprintFlag(), term.JSONFlag(),
+				},
 			},
 			protectCommand(from),
 			verify.Consultation(),
 			{
 				Name: "answer", Usage: "sign a government's answer, offline",
-				ArgsUsage: "ID|FOLDER", Action: consultationAnswer,
+				ArgsUsage: "FOLDER [LINK...]", Action: consultationAnswer,
 				Description: "FOLDER is an exported consultation. The command verifies it, shows the party and the " +
 					"question, and writes the signed answer. Any nation's node can file the answer with " +
 					"truceline consultation file. A later answer replaces an earlier one, and all stay in the " +
@@ -64,6 +67,7 @@ func Command() *ucli.Command {
 					term.Text("until", "", "the end of the mandate, such as 2027-01-31 or 2027-01-31T12:00:00Z (`DATE`)"),
 					term.Text("act", "", "parliament's act: the answer names this `FILE` by its SHA-256"),
 					term.Text("keys", "", "`FOLDER` with government.key or government-spare.key"), term.Text("agent", "", "a key agent's `SOCKET` that has the key instead"), term.Text("founding", "", "the founding document `FILE`"),
+					verify.FingerprintFlag(),
 					term.Text("confidential", "", "a text `FILE` with measures for some governments only; the public sees its hash"),
 					term.Text("to", "", "the governments that may read the confidential measures, such as POL,DEU (`NATIONS`)"),
 					term.Text("recipients", "",
@@ -158,25 +162,36 @@ func consultationList(c *ucli.Context) error {
 	return nil
 }
 
-// readConsultation fetches the consultation whose id, or id prefix, is the command's only argument.
+// readConsultation fetches the consultation whose id, or id prefix, is the command's only argument. If it belongs to an
+// earlier accord, cl then reads that accord's log.
 func readConsultation(c *ucli.Context, cl *client.Client) (v view.Consultation, err error) {
 	if err := term.ArgCount(c, 1, 1, "one consultation's id"); err != nil {
 		return v, err
 	}
 	id, err := client.ID(c, "consultation", "truceline consultation list", func() (ids []treaty.Hash, _ error) {
 		page, err := listConsultations(c, cl, nil)
-		for _, v := range page.Consultations {
-			ids = append(ids, v.ID)
+		for n := 0; ; n++ {
+			for _, v := range page.Consultations {
+				ids = append(ids, v.ID)
+			}
+			if n == client.MaxEarlierAccords || page.EarlierAccord.IsZero() {
+				return ids, err
+			}
+			page, _ = listConsultations(c, cl.At(page.EarlierAccord), nil) // the node need not have that ledger
 		}
-		return ids, err
 	})
 	if err != nil {
 		return v, err
 	}
-	if err := cl.Read(c.Context, "/v1/consultations/"+id.String(), &v); err != nil {
+	path := "/v1/consultations/" + id.String()
+	b, err := cl.Locate(c.Context, path, client.MaxAnswer)
+	if err == nil {
+		err = cl.Decode(b, path, &v)
+	}
+	if err != nil {
 		return v, err
 	}
-	if v.ID.IsZero() || len(v.Events) == 0 {
+	if v.ID != id || len(v.Events) == 0 {
 		return v, term.Unreachable(errors.New("the node's response is not a consultation: ask another node"))
 	}
 	return v, nil

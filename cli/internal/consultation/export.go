@@ -1,38 +1,31 @@
 package consultation
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
 	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 
-	"filippo.io/torchwood"
 	ucli "github.com/urfave/cli/v2"
+	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/cli/internal/casefolder"
-	"truceline/cli/internal/casepage"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
 	"truceline/internal/standing"
-	"truceline/internal/words"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
 func consultationExport(c *ucli.Context) error {
 	dir := c.String("out")
-	in, ok := words.In(c.String("lang"))
-	if !ok {
-		return term.Usagef("--lang %q: unknown language: use en, uk, ru, fr, de or pl", c.String("lang"))
-	}
-	if err := term.RequireFlags(c, "out"); err != nil {
+	if err := cmp.Or(verify.CheckLanguage(c), term.RequireFlags(c, "out")); err != nil {
 		return err
 	}
 	if there, err := os.ReadDir(dir); err == nil && len(there) > 0 {
@@ -46,42 +39,70 @@ func consultationExport(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	policy, err := verify.PolicyFlag(c)
+	trust, err := verify.ReadTrust(c, c.String("policy"))
 	if err != nil {
 		return err
 	}
-	d, err := collect(c, cl, &v, policy, laterVerdicts{})
+	net, lineage, err := cl.Lineage(c.Context, offline.MaxLineage)
 	if err != nil {
 		return err
 	}
-	proven, err := offline.VerifyConsultation(d)
+	trustsNode := !trust.Given()
+	trust.Assume(net)
+	if _, err = trust.Unpack(lineage); err == nil {
+		_, err = trust.Reach(net)
+	}
+	if err != nil {
+		return fmt.Errorf("NOT VERIFIED: %w", err)
+	}
+	d, err := collect(c, cl, &v, laterVerdicts{})
+	if err != nil {
+		return err
+	}
+	done, err := verifyExport(c, cl, d, v.ID)
 	if err == nil {
-		proven, err = protect(c, cl, d, proven)
+		err = trust.Describe(done)
 	}
 	if err != nil {
 		return fmt.Errorf("the node's answer does not verify; nothing was written; ask another node: %w", err)
 	}
-	done := casefolder.NewResult(proven)
-	briefing, err := casefolder.Page(proven).HTML(casepage.Current, in.Code)
-	if err != nil {
+	if err := casefolder.Write(c.Context, dir, d, lineage); err != nil {
 		return err
 	}
-	if err := casefolder.Write(c, dir, d, briefing); err != nil {
+	if err := done.WriteBriefing(dir, c.String("lang")); err != nil {
 		return err
 	}
 	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{
-			"folder": dir, "page": filepath.Join(dir, casefolder.BriefingName), "verified": done,
-		})
+		return term.PrintJSON(c, map[string]any{"folder": dir, "page": done.Page, "verified": done})
 	}
 	term.Printf(c, "%s\n", dir)
 	verify.ShowConsultation(c, done)
 	if d.PostQuantum != nil && !done.PostQuantum.Protected {
 		term.Note(c, "To add the post-quantum proof later: truceline consultation protect %s\n", dir)
 	}
-	term.Note(c, "To read it: %s\n", filepath.Join(dir, casefolder.BriefingName))
-	term.Note(c, "To check it again, anywhere: truceline consultation verify %s\n", dir)
+	if trustsNode {
+		term.Note(c, "This result is valid only if the node named the true accord.\n")
+	}
+	term.Note(c, "To check it, anywhere: truceline verify %s founding.cbor\n", dir)
 	return nil
+}
+
+// verifyExport verifies the dossier of the consultation with the given id, and adds its post-quantum proofs.
+func verifyExport(c *ucli.Context, cl *client.Client, d *offline.Dossier, id treaty.Hash) (*casefolder.Result, error) {
+	proven, err := offline.VerifyConsultation(d)
+	if err != nil {
+		return nil, err
+	}
+	if proven.ID != id {
+		return nil, fmt.Errorf("it is consultation %s", proven.ID.Short())
+	}
+	if err := proven.CheckProofs(false); err != nil {
+		return nil, err
+	}
+	if proven, err = protect(c, cl, d, proven); err != nil {
+		return nil, err
+	}
+	return casefolder.NewResult(proven), nil
 }
 
 // collector fetches entries with their proofs, all under one checkpoint.
@@ -89,7 +110,7 @@ type collector struct {
 	c      *ucli.Context
 	cl     *client.Client
 	ledger *offline.Ledger
-	tiles  *torchwood.Client
+	tiles  *client.Entries
 	note   []byte
 	net    *treaty.Network
 	views  map[treaty.Hash]view.Verdict // the breaches fetched so far, by id
@@ -103,16 +124,8 @@ type collector struct {
 type laterVerdicts map[treaty.Hash][]treaty.Hash
 
 // collect fetches a consultation with its proofs. If the consultation continues one from the previous accord, it
-// fetches that one too. `policy` lists the keys that must have signed the checkpoint; if `policy` is nil, collect uses
-// the node's policy.
-func collect(
-	c *ucli.Context, cl *client.Client, v *view.Consultation, policy []byte, later laterVerdicts,
-) (d *offline.Dossier, err error) {
-	if policy == nil {
-		if policy, err = cl.Get(c.Context, "/v1/policy", treaty.MaxPolicy); err != nil {
-			return nil, err
-		}
-	}
+// fetches that one too.
+func collect(c *ucli.Context, cl *client.Client, v *view.Consultation, later laterVerdicts) (d *offline.Dossier, err error) {
 	k := &collector{
 		c: c, cl: cl, views: map[treaty.Hash]view.Verdict{}, inquiries: map[treaty.Hash]bool{}, later: later,
 	}
@@ -136,12 +149,11 @@ func collect(
 	if k.note, err = cl.Get(c.Context, "/checkpoint", treaty.MaxCheckpointNote); err != nil {
 		return nil, err
 	}
+	policy := k.net.LogOf(k.note).Policy()
 	if k.ledger, err = offline.OpenLedger(k.note, policy); err != nil {
 		return nil, fmt.Errorf("NOT VERIFIED: %w", err)
 	}
-	if k.tiles, err = torchwood.NewClient(client.Tiles{Client: cl}); err != nil {
-		return nil, err
-	}
+	k.tiles = cl.Entries(k.ledger.Tree)
 	d = &offline.Dossier{Policy: policy, Accord: accord, Checkpoint: k.note}
 	if counts != nil {
 		if d.Complete, err = k.completeness(counts); err != nil {
@@ -220,11 +232,7 @@ func (k *collector) readAccord() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	terms, err := treaty.ParseAccordYAML(file, nil)
-	if err == nil {
-		k.net, err = treaty.NewNetwork(terms)
-	}
-	if err != nil {
+	if k.net, err = offline.ParseAccord(file); err != nil {
 		return nil, term.Unreachable(fmt.Errorf("the node's accord cannot be read: ask another node: %w", err))
 	}
 	return file, nil
@@ -235,19 +243,14 @@ func (k *collector) readAccord() ([]byte, error) {
 func collectPredecessor(
 	c *ucli.Context, next *client.Client, v *view.Consultation, terms *treaty.Accord, later laterVerdicts,
 ) (*offline.Dossier, error) {
-	// Strip any /accords/DIGEST suffix from the address.
-	machine, _, _ := strings.Cut(next.Base.String(), "/accords/")
-	cl, err := client.New(machine + "/accords/" + terms.Follows.String())
-	if err != nil {
-		return nil, err
-	}
+	cl := next.At(terms.Follows)
 	page, err := listConsultations(c, cl, url.Values{"party": {string(v.Party)}})
 	if err != nil && !refused(err) {
 		return nil, err
 	}
 	for _, earlier := range page.Consultations {
 		if earlier.ID.Short() == v.Continues {
-			return collect(c, cl, &earlier, nil, later)
+			return collect(c, cl, &earlier, later)
 		}
 	}
 	term.Note(c, "This continues consultation %s under the previous accord, which this node does not have. "+
@@ -283,7 +286,11 @@ func (k *collector) events(id treaty.Hash) (indexes []uint64, err error) {
 }
 
 func (k *collector) entry(index uint64) (p offline.Proven, err error) {
-	entry, proof, err := k.tiles.Entry(k.c.Context, k.ledger.Tree, int64(index))
+	entry, err := k.tiles.Entry(k.c.Context, int64(index))
+	var proof tlog.RecordProof
+	if err == nil {
+		proof, err = k.tiles.Prove(k.c.Context, int64(index))
+	}
 	if err != nil {
 		return p, term.Unreachable(fmt.Errorf("the node does not show entry %d of the ledger that the nations signed: ask another node: %w", index, err))
 	}

@@ -12,13 +12,9 @@ import (
 	"truceline/treaty"
 )
 
-// maxPeriod is the maximum number of verdicts that an export includes from a consultation's period. It keeps their file
-// below casefolder.MaxBundle.
-const maxPeriod = 100_000
-
 // period fetches all verdicts since the start of a consultation's period (offline.PeriodStart), with the nations'
 // reports of harm and the parties' replies. `until` is the ledger index of the last hourly count (treaty.HourlyCount)
-// in d. The result is nil if there are more than maxPeriod verdicts.
+// in d. The result is nil if there are more than offline.MaxPeriod verdicts.
 func (k *collector) period(v *view.Consultation, d *offline.Dossier, until uint64) (p *offline.PeriodProof, err error) {
 	p, since := new(offline.PeriodProof), uint64(0)
 	// If the consultation continues one from the previous accord, its period began before this ledger did, and all of
@@ -34,13 +30,13 @@ func (k *collector) period(v *view.Consultation, d *offline.Dossier, until uint6
 		if v.Index >= since {
 			verdicts = append(verdicts, v)
 		}
-		return v.Index >= since && len(verdicts) <= maxPeriod
+		return v.Index >= since && len(verdicts) <= offline.MaxPeriod
 	})
 	if err != nil {
 		return nil, err
 	}
-	if len(verdicts) > maxPeriod {
-		term.Note(k.c, "Over %d verdicts have followed, so the folder has only those of the triggers.\n", maxPeriod)
+	if len(verdicts) > offline.MaxPeriod {
+		term.Note(k.c, "Over %d verdicts have followed, so the folder has only those of the triggers.\n", offline.MaxPeriod)
 		return nil, nil
 	}
 	replies, fetched := slices.Clone(v.Replies), map[treaty.Hash]bool{}

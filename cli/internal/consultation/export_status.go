@@ -66,15 +66,16 @@ func (k *collector) completeness(counts *view.Complete) (p *offline.Completeness
 		return nil, err
 	}
 	size := 0
-	for _, e := range k.tiles.AllEntries(k.c.Context, k.ledger.Tree, int64(counts.Until.Index)+1) {
+	for i := int64(counts.Until.Index) + 1; i < k.ledger.Tree.N; i++ {
+		e, err := k.tiles.Entry(k.c.Context, i)
+		if err != nil {
+			return nil, term.Unreachable(fmt.Errorf("the node does not show the signed ledger: ask another node: %w", err))
+		}
 		size += 2 + len(e)
 		if size > casefolder.MaxBundle {
 			return nil, term.Unreachable(errors.New("the node's last hourly count is too old: ask another node"))
 		}
 		p.After = append(p.After, e)
-	}
-	if err := errors.Join(k.tiles.Err(), k.c.Context.Err()); err != nil {
-		return nil, term.Unreachable(fmt.Errorf("the node does not show the signed ledger: ask another node: %w", err))
 	}
 	return p, nil
 }

@@ -58,14 +58,14 @@ func TestHybridRecipients(t *testing.T) {
 	}
 	answer := "consultation answer --stance affirm --mandate not-needed --founding founding.cbor --keys AUT " +
 		"--confidential measures.txt --to BEL "
-	id := " " + treaty.HashOf(nil).String()
+	folder := " " + askedCase(t, f)
 	open := "consultation read --founding founding.cbor --keys "
 
-	run("BEL.recipient is missing", answer+"--recipients to --out a"+id)
+	run("BEL.recipient is missing", answer+"--recipients to --out a"+folder)
 	write("to/BEL.recipient", read("CZE/CZE.recipient"))
-	run("no government key that the accord lists for BEL", answer+"--recipients to --out a"+id)
+	run("no government key that the accord lists for BEL", answer+"--recipients to --out a"+folder)
 	write("to/BEL.recipient", bytes.ReplaceAll(read("BEL/BEL.recipient"), []byte("\n"), []byte("\r\n")))
-	run("a.age", answer+"--recipients to --out a"+id)
+	run("a.age", answer+"--recipients to --out a"+folder)
 	file := read("a.age")
 	n := bytes.Count(file, []byte("\n-> mlkem768x25519 "))
 	if n != f.Net.N || bytes.Contains(file, []byte("ssh-ed25519")) {
@@ -74,7 +74,7 @@ func TestHybridRecipients(t *testing.T) {
 	run("Three ships.", open+"BEL a.age")
 	run("was not written for CZE", open+"CZE a.age")
 
-	run("quantum computer", answer+"--out old"+id)
+	run("quantum computer", answer+"--out old"+folder)
 	run("Three ships.", open+"BEL old.age")
 	if err := os.Remove("BEL/confidential.key"); err != nil {
 		t.Fatal(err)

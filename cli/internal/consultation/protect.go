@@ -27,10 +27,11 @@ func consultationProtect(c *ucli.Context) error {
 		return err
 	}
 	dir := c.Args().First()
-	d, err := casefolder.Read(dir)
+	folder, err := casefolder.Read(dir, new(offline.Lineage))
 	if err != nil {
 		return err
 	}
+	d := folder.Dossier
 	for part := d; part != nil; part = part.Before {
 		part.PostQuantum = nil // discard any existing proof, which may be damaged
 	}
@@ -48,7 +49,7 @@ func consultationProtect(c *ucli.Context) error {
 	if err := proven.PostQuantum.Err(); err != nil {
 		return err
 	}
-	if err := casefolder.WritePostQuantum(c, dir, d); err != nil {
+	if err := casefolder.WritePostQuantum(c.Context, dir, d); err != nil {
 		return err
 	}
 	if c.Bool("json") {

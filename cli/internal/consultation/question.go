@@ -9,33 +9,29 @@ import (
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/treaty"
 )
 
-// consultationNamed returns the consultation id that the argument gives, directly or as an exported folder. For a
-// folder it prints the question to the signer. The folder must verify under `net`, so that a government cannot be
-// tricked into answering a different question from the one on the folder's page.
-func consultationNamed(c *ucli.Context, net *treaty.Network) (treaty.Hash, error) {
-	arg := c.Args().First()
-	if info, err := os.Stat(arg); err != nil || !info.IsDir() {
-		id, err := treaty.ParseHash(arg)
-		if err != nil {
-			return id, term.Usagef("%q is neither an id nor a folder: copy all 64 characters from "+
-				"truceline consultation list, or name the folder of an exported consultation", arg)
-		}
-		if !c.Bool("json") {
-			term.Note(c, "An id does not show which party it is about: name the exported folder to see that.\n")
-		}
-		return id, nil
+// readQuestion verifies the exported consultation that the command's argument names, and prints its question to the
+// signer. A government must not be tricked into answering another question than the one that it has read.
+func readQuestion(c *ucli.Context) (*casefolder.Result, error) {
+	dir := c.Args().First()
+	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
+		return nil, term.Usagef("%q is not a folder, so nothing was signed: an answer needs the verified case. "+
+			"Ask for the folder of truceline consultation export", dir)
 	}
-	d, err := casefolder.Read(arg)
-	if err != nil {
-		return treaty.Hash{}, err
+	if c.String("founding")+c.String("fingerprint") == "" {
+		return nil, term.Usagef("%s: give --founding, or the accord's --fingerprint", term.Path(c))
 	}
-	d.Policy = net.LogOf(d.Checkpoint).Policy()
-	done, err := casefolder.Verify(arg, d)
+	trust, err := verify.RequireTrust(c, c.String("founding"), c.Args().Tail()...)
 	if err != nil {
-		return treaty.Hash{}, term.BadInput(fmt.Errorf("%s: NOT VERIFIED, so nothing was signed: %w", arg, err))
+		return nil, term.BadInput(err)
+	}
+	done, err := verify.CaseFolder(trust, dir)
+	if err == nil {
+		err = done.CheckBriefing(dir)
+	}
+	if err != nil {
+		return nil, term.BadInput(fmt.Errorf("%s: NOT VERIFIED, so nothing was signed: %w", dir, err))
 	}
 	tell := term.Printf
 	if c.Bool("json") {
@@ -54,11 +50,11 @@ func consultationNamed(c *ucli.Context, net *treaty.Network) (treaty.Hash, error
 	for _, warning := range casefolder.Warnings(done.Consulted) {
 		tell(c, "%s\n", warning)
 	}
-	for _, row := range verify.ContextRows(done) {
+	for _, row := range append(verify.ContextRows(done), verify.HistoryRows(done.History)...) {
 		tell(c, "%s: %s\n", row[0], row[1])
 	}
 	for _, gap := range done.NotChecked {
 		tell(c, "NOT CHECKED: %s\n", gap)
 	}
-	return done.ID, nil
+	return done, nil
 }

@@ -5,6 +5,9 @@
 package coverage
 
 import (
+	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -20,7 +23,6 @@ import (
 
 // Command returns the command `truceline coverage`.
 func Command() *ucli.Command {
-	policy := term.Text("policy", "", "the founding document (`FILE`) of the network")
 	return &ucli.Command{
 		Name: "coverage", Usage: "show where fire would have been detected",
 		Subcommands: []*ucli.Command{
@@ -29,7 +31,7 @@ func Command() *ucli.Command {
 				Action:      export,
 				Description: "A day's coverage is available one day after that day ends.",
 				Flags: []ucli.Flag{
-					term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"), policy,
+					term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"), verify.PolicyFlag(), verify.FingerprintFlag(),
 					term.Text("out", "", "`FILE` to write (default DAY.coverage)"), term.JSONFlag(),
 				},
 			},
@@ -44,10 +46,11 @@ func export(c *ucli.Context) error {
 		return err
 	}
 	day := c.Args().First()
-	if _, err := time.Parse(time.DateOnly, day); err != nil {
+	date, err := time.Parse(time.DateOnly, day)
+	if err != nil {
 		return term.Usagef("%s is not a date: write it as 2026-12-20", term.Printable(day))
 	}
-	net, err := verify.FoundingFlag(c)
+	trust, err := verify.ReadTrust(c, c.String("policy"))
 	if err != nil {
 		return err
 	}
@@ -55,39 +58,39 @@ func export(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	trustsNode := net == nil // without --policy, the node is trusted to name the accord
-	if trustsNode {
-		b, err := cl.Get(c.Context, "/v1/founding", treaty.MaxFounding)
-		if err != nil {
-			return err
-		}
-		if net, err = treaty.VerifyFounding(b); err != nil {
-			return fmt.Errorf("the node's founding document is invalid; ask another node: %w", err)
+	net, accords, err := cl.Lineage(c.Context, offline.MaxCoverage/4)
+	// The coverage of an earlier day is in the ledger of the accord that was in force then.
+	for err == nil && treaty.TimeOf(date) < treaty.DayOf(net.Accord.Founded) && !net.Accord.Follows.IsZero() {
+		epoch := net.Accord.Epoch
+		cl = cl.At(net.Accord.Follows)
+		if net, accords, err = cl.Lineage(c.Context, offline.MaxCoverage/4); err == nil && net.Accord.Epoch >= epoch {
+			err = term.Unreachable(errors.New("the node does not show the previous accord: ask another node"))
 		}
 	}
-	if err := verify.IfSuperseded(c, cl.File, cl.Base.String()); err != nil {
-		return err
-	}
-	b, err := cl.Get(c.Context, "/v1/coverage/"+day+"/records", offline.MaxCoverage)
 	if err != nil {
 		return err
 	}
-	done, err := offline.VerifyCoverage(b, net)
+	trustsNode := !trust.Given()
+	trust.Assume(net)
+	file := offline.CoverageFile{Accords: accords}
+	if err := cl.Read(c.Context, "/v1/coverage/"+day+"/records", &file.CoverageRecords); err != nil {
+		return err
+	}
+	b, err := json.Marshal(file)
+	if err != nil {
+		return err
+	}
+	proof, gap := cl.ProveTree(c.Context, net, []byte(file.Checkpoint))
+	done, err := verify.Covered(trust, b, proof)
 	if err != nil {
 		return fmt.Errorf("the node's answer does not verify; nothing was written; ask another node: %w", err)
 	}
-	name := c.String("out")
-	if name == "" {
-		name = day + ".coverage"
-	}
+	done.PostQuantum = cmp.Or(gap, done.PostQuantum)
+	name := cmp.Or(c.String("out"), day+".coverage")
 	if err := term.WriteNew(c, name, b, 0o644); err != nil {
 		return err
 	}
-	proof, gap := cl.ProveTree(c.Context, net, done.Note)
-	if done.PostQuantum = gap; proof != nil {
-		if err := done.Protect(net, proof); err != nil {
-			return err
-		}
+	if proof != nil {
 		if err := outfile.Write(c.Context, name+offline.PostQuantumSuffix, proof, 0o644); err != nil {
 			return term.BadInput(err)
 		}

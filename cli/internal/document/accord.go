@@ -84,16 +84,6 @@ func FoundingIn(file string, b []byte) (*treaty.Network, error) {
 	return net, nil
 }
 
-// PolicyIn returns the verification policy (the nations' keys and the quorum) of a founding document. It returns nil
-// for any other kind of file.
-func PolicyIn(file string, b []byte) ([]byte, error) {
-	net, err := FoundingIn(file, b)
-	if net == nil || err != nil {
-		return nil, err
-	}
-	return net.Policy(), nil
-}
-
 // OnlyLetters returns a fingerprint in lower case and without separators: spaces, dashes, commas, line breaks.
 func OnlyLetters(s string) string {
 	return strings.Map(func(r rune) rune {

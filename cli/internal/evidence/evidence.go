@@ -3,6 +3,7 @@
 package evidence
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -13,6 +14,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
+	"truceline/cli/internal/verify"
 	"truceline/node/casefile"
 	"truceline/sensorio/ndjson"
 	"truceline/treaty"
@@ -37,9 +39,10 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "verify", Usage: "verify a disclosed recording, offline", ArgsUsage: "FILE",
-				Action: verify,
+				Action: verifyRecording,
 				Flags: []ucli.Flag{
-					term.Text("founding", "", "the founding document `FILE`"), term.Text("recording", "", "write the sensor's raw message to this `FILE`"),
+					term.Text("founding", "", "the founding document `FILE`"), verify.FingerprintFlag(),
+					term.Text("recording", "", "write the sensor's raw message to this `FILE`"),
 					term.Text("page", "", "write a page to this `FILE` that plays or shows the recording, and can be printed"), term.JSONFlag(),
 				},
 			},
@@ -94,7 +97,7 @@ func open(c *ucli.Context) error {
 	return nil
 }
 
-func verify(c *ucli.Context) error {
+func verifyRecording(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "founding"), term.ArgCount(c, 1, 1, "the file that a nation has opened")); err != nil {
 		return term.BadInput(err)
 	}
@@ -108,7 +111,7 @@ func verify(c *ucli.Context) error {
 		return err
 	}
 	x, err := net.OpenExhibit(b, ndjson.Decode)
-	if err != nil {
+	if err = cmp.Or(verify.CheckFingerprint(c, net), err); err != nil {
 		return fmt.Errorf("NOT VERIFIED: %s: %w", file, err)
 	}
 	if out := c.String("recording"); out != "" {

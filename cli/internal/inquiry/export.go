@@ -1,18 +1,15 @@
 package inquiry
 
 import (
-	"bytes"
 	"cmp"
-	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
-	"truceline/cli/archive"
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
@@ -24,8 +21,8 @@ import (
 func exportCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "export", Usage: "write an inquiry's case folder", ArgsUsage: "INQUIRY", Action: export,
-		Description: "The folder has the signed entries with their proofs, a summary, and the files that this node " +
-			"holds. It describes the exhibits, so it is confidential even without the files. " +
+		Description: "The folder has the signed entries with their proofs, and the files that this node holds. A summary " +
+			"is written beside it. It describes the exhibits, so it is confidential even without the files. " +
 			"For the public, use truceline verdict export.",
 		Flags: nodeFlags(term.Text("out", "", "the new `FOLDER` (default inquiry-ID)"),
 			&ucli.BoolFlag{Name: "no-files", Usage: "leave out the exhibits' files"}),
@@ -54,17 +51,21 @@ func export(c *ucli.Context) error {
 	if err == nil {
 		err = os.Rename(partial, dir)
 	}
+	if err == nil {
+		err = verify.WriteSummary(dir, result)
+	}
 	if err != nil {
 		return err
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, map[string]any{
-			"folder": dir, "missing_files": result.MissingFiles, "post_quantum": result.PostQuantum,
+			"folder": dir, "page": result.Page, "missing_files": result.MissingFiles, "post_quantum": result.PostQuantum,
 		})
 	}
 	term.Printf(c, "wrote %s: %s, %s, %d of %s\n", dir, result.State,
 		term.Count(len(result.Determinations), "determination"), len(result.Exhibits)-len(result.MissingFiles),
 		term.Count(len(result.Exhibits), "file"))
+	term.Printf(c, "Read the summary: %s\n", result.Page)
 	verify.NoteProtection(c, result.PostQuantum)
 	if len(result.MissingFiles) > 0 && !c.Bool("no-files") {
 		term.Note(c, "To add the other files: truceline inquiry get %s --out %s\n", s.ID.Short(),
@@ -74,27 +75,23 @@ func export(c *ucli.Context) error {
 }
 
 func (s *session) writeFolder(dir string) (*inquiryfolder.Result, error) {
-	founding, err := s.ledger().File(s.c.Context, archive.FoundingPath, treaty.MaxFounding)
+	ctx := s.c.Context
+	net, founding, err := s.ledger().Accord(ctx)
 	if err != nil {
 		return nil, err
 	}
-	net, err := treaty.VerifyFounding(founding)
+	files := exportdir.Files{inquiryfolder.Founding: founding}
+	if _, files[offline.LineageFile], err = s.ledger().Lineage(ctx, offline.MaxLineage); err != nil {
+		return nil, err
+	}
+	checkpoint, err := s.addEntries(files)
 	if err != nil {
 		return nil, err
 	}
-	var summary bytes.Buffer
-	printCase(&summary, &s.Case)
-	checkpoint, err := s.writeEntries(filepath.Join(dir, inquiryfolder.Entries))
-	if err != nil {
-		return nil, err
-	}
-	proof, gap := s.ledger().ProveTree(s.c.Context, net, checkpoint)
-	if proof != nil {
+	proof, gap := s.ledger().ProveTree(ctx, net, checkpoint)
+	if err = files.Write(ctx, dir, 0o600); err == nil && proof != nil {
 		err = term.WriteNew(s.c, filepath.Join(dir, offline.PostQuantumFile), proof, 0o600)
 	}
-	err = cmp.Or(err,
-		term.WriteNew(s.c, filepath.Join(dir, inquiryfolder.Founding), founding, 0o600),
-		term.WriteNew(s.c, filepath.Join(dir, inquiryfolder.Summary), summary.Bytes(), 0o600))
 	for _, x := range s.Exhibits {
 		if err == nil && x.Status.Held() && !s.c.Bool("no-files") {
 			_, err = s.save(x, filepath.Join(dir, inquiryfolder.Files))
@@ -103,7 +100,11 @@ func (s *session) writeFolder(dir string) (*inquiryfolder.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	result, err := inquiryfolder.Verify(dir, net)
+	folder, err := inquiryfolder.Read(dir, new(offline.Lineage))
+	if err != nil {
+		return nil, err
+	}
+	result, err := folder.Verify()
 	if err == nil && gap != nil {
 		result.PostQuantum = gap
 	}
@@ -113,17 +114,15 @@ func (s *session) writeFolder(dir string) (*inquiryfolder.Result, error) {
 // ledger returns a client that reads the full ledger (not the public log) of the inquiry's accord. That accord may be
 // older than the one in force.
 func (s *session) ledger() *client.Client {
-	listener := *s.node
-	listener.Base = new(*s.node.Base)
-	listener.Base.Path, _, _ = strings.Cut(listener.Base.Path, "/accords/")
-	listener.Base.Path += "/ledger/accords/" + s.Accord.String()
-	return &listener
+	listener := s.node.At(treaty.Hash{})
+	listener.Base.Path += "/ledger"
+	return listener.At(s.Accord)
 }
 
-// writeEntries writes the inquiry's entries and their inclusion proofs to dir, and returns the proofs' checkpoint.
-func (s *session) writeEntries(dir string) (checkpoint []byte, err error) {
+// addEntries adds the inquiry's entries and their inclusion proofs to `files`, and returns the proofs' checkpoint.
+func (s *session) addEntries(files exportdir.Files) (checkpoint []byte, err error) {
 	var proofs api.Proofs
-	if err := cmp.Or(s.read("/proofs", &proofs), term.MakeDir(dir, 0o700)); err != nil {
+	if err := s.read("/proofs", &proofs); err != nil {
 		return nil, err
 	}
 	for _, p := range proofs.Entries {
@@ -131,12 +130,7 @@ func (s *session) writeEntries(dir string) (checkpoint []byte, err error) {
 		for _, hash := range p.Path {
 			path = append(path, tlog.Hash(hash))
 		}
-		name, proof := filepath.Join(dir, fmt.Sprint(p.Index)), treaty.FormatProof(p.Index, path, proofs.Checkpoint)
-		err := cmp.Or(term.WriteNew(s.c, name+inquiryfolder.EntrySuffix, p.Entry, 0o600),
-			term.WriteNew(s.c, name+inquiryfolder.ProofSuffix, proof, 0o600))
-		if err != nil {
-			return nil, err
-		}
+		inquiryfolder.AddEntry(files, p.Index, p.Entry, treaty.FormatProof(p.Index, path, proofs.Checkpoint))
 	}
 	return proofs.Checkpoint, nil
 }

@@ -4,21 +4,23 @@
 //	entries/N.cbor        entry N of the members' ledger
 //	entries/N.tlog-proof  its C2SP proof
 //	files/HASH-NAME       the exhibits' files; any may be absent
-//	summary.txt           the exporting node's description and calculations, unsigned
+//	accords.txt           the accord with its predecessors and successors (offline.Lineage)
+//	SHA256SUMS            the list of the files above, without the exhibits' (exportdir.SumsName)
 //	checkpoint.post-quantum  ties the proofs' checkpoint to ML-DSA-44 cosignatures, if they exist
+//
+// Releases up to 1.3.0 wrote neither accords.txt nor SHA256SUMS, but summary.txt: the node's unsigned description.
 package inquiryfolder
 
 import (
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"unicode"
 
+	"truceline/cli/internal/exportdir"
 	"truceline/treaty"
 )
 
@@ -47,6 +49,12 @@ func FileName(x *treaty.InquiryExhibit) string {
 	return x.File.Short() + "-" + string(name[max(0, len(name)-maxNameRunes):])
 }
 
+// AddEntry adds a ledger entry and its proof to the files of a folder.
+func AddEntry(files exportdir.Files, index uint64, entry, proof []byte) {
+	name := fmt.Sprint(Entries, "/", index)
+	files[name+EntrySuffix], files[name+ProofSuffix] = entry, proof
+}
+
 // HashFile returns the SHA-256 of a regular file that is small enough to be an exhibit.
 func HashFile(path string) (treaty.Hash, error) {
 	info, err := os.Stat(path)
@@ -68,13 +76,9 @@ func HashFile(path string) (treaty.Hash, error) {
 
 // checkFiles matches the files in the folder to the inquiry's exhibits by their hashes. A file that the user adds to
 // the folder later may therefore have any name.
-func (r *Result) checkFiles(dir string) error {
-	list, err := os.ReadDir(filepath.Join(dir, Files))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	for _, file := range list {
-		name, known := filepath.Join(Files, file.Name()), false
+func (r *Result) checkFiles(dir string, names []string) error {
+	for _, name := range names {
+		known := false
 		hash, err := HashFile(filepath.Join(dir, name))
 		if err != nil {
 			return err
@@ -82,12 +86,12 @@ func (r *Result) checkFiles(dir string) error {
 		for i, x := range r.Exhibits {
 			if x.File == hash {
 				r.Exhibits[i].Present, known = true, true
-			} else if strings.HasPrefix(file.Name(), x.File.Short()) {
+			} else if strings.HasPrefix(filepath.Base(name), x.File.Short()) {
 				return fmt.Errorf("%s was altered: its SHA-256 is not the one that %s filed", name, x.Nation)
 			}
 		}
 		if !known {
-			r.NotChecked = append(r.NotChecked, name+" is not an exhibit of this inquiry")
+			return exportdir.Unknown(name)
 		}
 	}
 	for _, x := range r.Exhibits {

@@ -1,17 +1,20 @@
 package inquiryfolder
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"truceline/cli/internal/outfile"
+	"truceline/cli/internal/exportdir"
+	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/durable"
 	"truceline/treaty"
 )
 
@@ -29,6 +32,10 @@ type Result struct {
 	MissingFiles   []string            `json:"missing_files"`
 	NotChecked     []string            `json:"not_checked"`
 	PostQuantum    *offline.Protection `json:"post_quantum"`
+	// History leads from the trusted accord to the inquiry's, if they differ.
+	History []offline.Step `json:"history,omitempty"`
+	// Page is the path of the account of this result, once it is written.
+	Page string `json:"page,omitempty"`
 
 	lastVerdict treaty.Hash
 	notes       map[treaty.Nation][]treaty.ExhibitNote
@@ -50,10 +57,45 @@ type Determination struct {
 	*treaty.Determination
 }
 
-// Verify checks the folder of an exported inquiry under an accord that the caller trusts. An exhibit's missing file is
-// only reported in the result. A missing ledger entry or an altered file is an error.
-func Verify(dir string, net *treaty.Network) (*Result, error) {
-	entries, checkpoints, err := readEntries(dir, net.Ledger().Policy())
+// A Folder is an exported inquiry that has not been verified.
+type Folder struct {
+	// Net is the accord that the folder names.
+	Net *treaty.Network
+
+	dir     string
+	names   []string        // of all files
+	sums    []byte          // nil if a release up to 1.3.0 wrote the folder
+	checked exportdir.Files // the files that have been verified, under the names that an export gives them
+}
+
+// Read lists the folder of an exported inquiry, and verifies its founding document. It adds the accords in the folder
+// to `accords`.
+func Read(dir string, accords *offline.Lineage) (f *Folder, err error) {
+	f = &Folder{dir: dir, checked: exportdir.Files{}}
+	if f.names, err = exportdir.List(dir); err != nil {
+		return nil, err
+	}
+	if f.sums, err = exportdir.ReadSums(dir); err != nil {
+		return nil, err
+	}
+	if f.checked[Founding], err = term.ReadFile(filepath.Join(dir, Founding), treaty.MaxFounding); err != nil {
+		return nil, err
+	}
+	if f.Net, err = treaty.VerifyFounding(f.checked[Founding]); err != nil || f.sums == nil {
+		return f, err
+	}
+	lineage, err := accords.ReadFile(filepath.Join(dir, offline.LineageFile))
+	if lineage != nil {
+		f.checked[offline.LineageFile] = lineage
+	}
+	return f, err
+}
+
+// Verify checks the folder under f.Net, which the caller must trust. An exhibit's missing file is only reported in the
+// result. A missing ledger entry, and an altered or unknown file, are errors.
+func (f *Folder) Verify() (*Result, error) {
+	dir, net := f.dir, f.Net
+	entries, checkpoints, err := f.readEntries()
 	if err != nil {
 		return nil, err
 	}
@@ -81,9 +123,45 @@ func Verify(dir string, net *treaty.Network) (*Result, error) {
 	if r.State == treaty.InquiryOpen {
 		later = "whether these are all determinations, and the latest: the folder does not show the inquiry's end"
 	}
-	r.Valid, r.NotChecked = true, []string{later, Summary + ", which nobody signed"}
-	return r, r.checkFiles(dir)
+	r.Valid, r.NotChecked = true, []string{later}
+	return r, f.checkRest(r)
 }
+
+// checkRest accounts for the files that are neither the accord nor entries.
+func (f *Folder) checkRest(r *Result) error {
+	var exhibits []string
+	own := exportdir.SumsName
+	if f.sums == nil {
+		own = Summary
+	}
+	for _, name := range f.names {
+		switch _, checked := f.checked[name]; {
+		case path.Dir(name) == Files:
+			exhibits = append(exhibits, name)
+		case !checked && name != own && name != offline.PostQuantumFile:
+			return exportdir.Unknown(name)
+		}
+	}
+	if err := r.checkFiles(f.dir, exhibits); err != nil {
+		return err
+	}
+	if f.sums != nil {
+		return f.checked.CheckSums(f.sums)
+	}
+	// Most of a stored summary is the node's own account, which the entries cannot confirm.
+	summary, err := durable.ReadFile(filepath.Join(f.dir, Summary), maxSummary)
+	if err != nil {
+		return fmt.Errorf("the folder has neither %s nor its %s, so other files may have been removed too: "+
+			"export the inquiry again", exportdir.SumsName, Summary)
+	}
+	if !bytes.HasPrefix(exportdir.PlainText(summary), []byte("Inquiry "+r.ID.Short())) {
+		return fmt.Errorf("%s is not about this inquiry: export the inquiry again", Summary)
+	}
+	r.NotChecked = append(r.NotChecked, Summary+" in the folder, which is unsigned and may say anything")
+	return nil
+}
+
+const maxSummary = 64 << 20
 
 // protect checks the folder's post-quantum proof against each of the given checkpoints. The proof must cover all ledger
 // entries whose index is less than `end`.
@@ -98,25 +176,21 @@ func protect(dir string, net *treaty.Network, checkpoints []string, end uint64) 
 }
 
 // readEntries returns the entries by their proven indexes, and the distinct checkpoints of their proofs.
-func readEntries(dir string, policy []byte) (entries map[uint64][]byte, checkpoints []string, err error) {
-	list, err := os.ReadDir(filepath.Join(dir, Entries))
-	if err != nil {
-		return nil, nil, err
-	}
-	entries = map[uint64][]byte{}
-	for _, file := range list {
-		name, isEntry := strings.CutSuffix(file.Name(), EntrySuffix)
-		if !isEntry || strings.HasPrefix(name, ".") { // macOS adds hidden files on USB drives
+func (f *Folder) readEntries() (entries map[uint64][]byte, checkpoints []string, err error) {
+	entries, policy := map[uint64][]byte{}, f.Net.Ledger().Policy()
+	for _, file := range f.names {
+		name, isEntry := strings.CutSuffix(file, EntrySuffix)
+		if !isEntry || path.Dir(name) != Entries {
 			continue
 		}
-		path := filepath.Join(dir, Entries, name)
-		entry, entryErr := outfile.Read(path+EntrySuffix, treaty.MaxRecord)
-		proof, proofErr := outfile.Read(path+ProofSuffix, treaty.MaxProof)
+		entry, entryErr := durable.ReadFile(filepath.Join(f.dir, file), treaty.MaxRecord)
+		proof, proofErr := durable.ReadFile(filepath.Join(f.dir, name+ProofSuffix), treaty.MaxProof)
 		proof = offline.Restore(proof)
 		_, index, err := treaty.VerifyEntry(entry, proof, policy)
 		if err := cmp.Or(entryErr, proofErr, err); err != nil {
-			return nil, nil, fmt.Errorf("%s: %w", filepath.Join(Entries, file.Name()), err)
+			return nil, nil, fmt.Errorf("%s: %w", file, err)
 		}
+		AddEntry(f.checked, index, entry, proof)
 		entries[index] = entry
 		if checkpoint := string(offline.CheckpointOf(proof)); !slices.Contains(checkpoints, checkpoint) {
 			checkpoints = append(checkpoints, checkpoint)

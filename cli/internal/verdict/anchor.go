@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"filippo.io/torchwood"
 	ucli "github.com/urfave/cli/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
@@ -56,11 +55,7 @@ func proveAnchored(
 		return nil, err
 	}
 	a := &anchored.Anchor
-	tiles, err := torchwood.NewClient(client.Tiles{Client: cl})
-	if err != nil {
-		return nil, err
-	}
-	_, path, err := tiles.Entry(c.Context, tlog.Tree{N: int64(a.Size), Hash: tlog.Hash(a.Root)}, int64(index))
+	path, err := cl.Entries(tlog.Tree{N: int64(a.Size), Hash: tlog.Hash(a.Root)}).Prove(c.Context, int64(index))
 	if err != nil {
 		return nil, err
 	}

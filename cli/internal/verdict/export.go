@@ -1,13 +1,13 @@
 package verdict
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 
@@ -54,6 +54,13 @@ func verdictExport(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	net, accords, err := cl.Lineage(c.Context, verify.MaxPacked)
+	if err != nil {
+		return err
+	}
+	if !bytes.Equal(policy, net.LogOf(proof).Policy()) {
+		return errors.New("the node's policy is not that of its accord; nothing was written; ask another node")
+	}
 	var ownProof []byte
 	ownProof, v.PostQuantum = cl.ProtectEntry(c.Context, nil, entry)
 	if ownProof == nil && anchorProof != nil {
@@ -63,7 +70,7 @@ func verdictExport(c *ucli.Context) error {
 		if anchor != nil {
 			packed = append(packed, offline.PackAnchor(anchor)...)
 		}
-		packed = slices.Concat(packed, offline.PackPostQuantum(ownProof), offline.PackPostQuantum(anchorProof))
+		packed = slices.Concat(packed, offline.PackPostQuantum(ownProof), offline.PackPostQuantum(anchorProof), accords)
 		return exportPacked(c, cl, v, packed)
 	}
 	files := []string{id.String() + ".verdict", id.String() + ".tlog-proof", "policy.txt"}
@@ -84,7 +91,11 @@ func verdictExport(c *ucli.Context) error {
 	if err := writeProof(c, files[1], proof, entry, policy); err != nil {
 		return err
 	}
-	written := map[string]any{"entry": files[0], "proof": files[1], "policy": files[2], "verified": v}
+	lineage := filepath.Join(dir, offline.LineageFile)
+	if err := outfile.Write(c.Context, lineage, accords, 0o644); err != nil {
+		return term.BadInput(err)
+	}
+	written := map[string]any{"entry": files[0], "proof": files[1], "policy": files[2], "accords": lineage, "verified": v}
 	if file := filepath.Join(dir, id.String()+".anchor"); anchor != nil {
 		// Overwrite an existing anchor proof, which an older accord may have signed.
 		if err := outfile.Write(c.Context, file, anchor, 0o644); err != nil {
@@ -121,8 +132,7 @@ func verdictExport(c *ucli.Context) error {
 	if ownProof != nil {
 		term.Note(c, "Keep it with the other files: %s\n", files[0]+offline.PostQuantumSuffix)
 	}
-	term.Note(c, "Verified against the policy that the same node gave. Compare policy.txt with the founding document's\n"+
-		"(truceline accord policy) or another node's; then: truceline verdict verify %s\n", strings.Join(files, " "))
+	noteHowToVerify(c, files[0])
 	return nil
 }
 
@@ -139,9 +149,13 @@ func exportPacked(c *ucli.Context, cl *client.Client, v *offline.Verified, packe
 	term.Printf(c, "%s\n", file)
 	term.Note(c, "%s%s\n", term.Outcome(v.Verdict), term.ExerciseMark(v.Exercise))
 	verify.NoteProtection(c, v.PostQuantum)
-	term.Note(c, "Verified against the policy that the same node gave. To check it against the founding document:\n"+
-		"truceline verdict verify %s founding.cbor\n", file)
+	noteHowToVerify(c, file)
 	return nil
+}
+
+func noteHowToVerify(c *ucli.Context, file string) {
+	term.Note(c, "Only the node has named the keys so far. To check it against the accord that you trust:\n"+
+		"truceline verify %s founding.cbor\n", file)
 }
 
 // entryOf fetches a verdict's ledger entry, and checks that its hash is id.

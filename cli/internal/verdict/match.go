@@ -248,7 +248,11 @@ func (m *matcher) covered(day treaty.Time) ([]report.CoveredClass, error) {
 	if err != nil {
 		return nil, err
 	}
-	done, err := offline.VerifyCoverage(b, m.net)
+	var records offline.CoverageFile
+	if err := m.client.Decode(b, "/v1/coverage", &records); err != nil {
+		return nil, err
+	}
+	done, err := records.Verify(m.net)
 	if err == nil && done.Day != day.Date() {
 		err = errors.New("the node answers with another day")
 	}

@@ -12,7 +12,7 @@ import (
 func Accord() *ucli.Command {
 	return &ucli.Command{
 		Name: "verify", Usage: "verify a founding document, and list missing signatures", ArgsUsage: "FOUNDING",
-		Action: verifyAccord, Flags: []ucli.Flag{term.JSONFlag()},
+		Action: verifyAccord, Flags: []ucli.Flag{FingerprintFlag(), term.JSONFlag()},
 	}
 }
 
@@ -34,6 +34,9 @@ func verifyAccord(c *ucli.Context) error {
 	var missing []treaty.Nation
 	if err == nil {
 		net, missing, err = f.Open()
+	}
+	if err == nil {
+		err = CheckFingerprint(c, net)
 	}
 	switch {
 	case err != nil && c.Bool("json"):

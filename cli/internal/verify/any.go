@@ -20,12 +20,11 @@ func Any() *ucli.Command {
 		Description: "PATH is a verdict, the case folder of a consultation or an inquiry, a saved ledger, a day's " +
 			"coverage, a disclosed recording, a proof of misbehaviour, a link between accords or a founding " +
 			"document. The output and the exit code are those of its own command, such as verdict verify.\n" +
-			"FOUNDING is the accord's founding document, from a source that you trust. Further files are proofs " +
-			"and links. The order does not matter.",
+			"FOUNDING is the accord's founding document, from a source that you trust; --fingerprint can take its " +
+			"place. Further files are proofs and links. The order does not matter.\n" +
+			"The exit code is 0 only if every file of the export was checked against that accord.",
 		Flags: []ucli.Flag{
-			term.Text("policy", "", "a trusted founding document or policy `FILE`, in place of FOUNDING"),
-			term.Text("fingerprint", "", "for a folder: the `FINGERPRINT` that you trust, in place of FOUNDING"),
-			PostQuantumFlag(), term.JSONFlag(),
+			PolicyFlag(), FingerprintFlag(), languageFlag(), PostQuantumFlag(), term.JSONFlag(),
 		},
 	}
 }
@@ -35,19 +34,18 @@ type check struct {
 	command string
 	// trustFlag takes the founding document. If it is empty, the document and any proofs are arguments.
 	trustFlag string
-	// needsTrust is set if the command cannot run without the document or a fingerprint.
-	needsTrust bool
 }
 
 var checks = map[document.Kind]check{
 	packedVerdict:         {command: "verdict verify"},
-	document.Verdict:      {command: "verdict verify", needsTrust: true},
-	document.Misbehaviour: {command: "misbehaviour verify", needsTrust: true},
+	document.Verdict:      {command: "verdict verify"},
+	verdictFolder:         {command: "verdict verify"},
+	document.Misbehaviour: {command: "misbehaviour verify"},
 	consultationFolder:    {command: "consultation verify", trustFlag: "policy"},
 	inquiryFolder:         {command: "inquiry verify", trustFlag: "policy"},
-	savedLedger:           {command: "ledger check", trustFlag: "policy", needsTrust: true},
-	coverageFile:          {command: "coverage verify", trustFlag: "policy", needsTrust: true},
-	recording:             {command: "evidence verify", trustFlag: "founding", needsTrust: true},
+	savedLedger:           {command: "ledger check", trustFlag: "policy"},
+	coverageFile:          {command: "coverage verify", trustFlag: "policy"},
+	recording:             {command: "evidence verify", trustFlag: "founding"},
 }
 
 // A request holds the arguments of "verify" by their roles.
@@ -135,9 +133,6 @@ func (r *request) completeVerdict() error {
 			r.proofs = append(r.proofs, in)
 		}
 	}
-	if policy := filepath.Join(filepath.Dir(stem), "policy.txt"); r.trust.path == "" && exists(policy) {
-		r.trust = input{policy, document.Policy}
-	}
 	if !r.has(document.Proof) && !r.has(anchorFile) {
 		return term.Usagef("%s is a verdict without its proof: add the file that ends in .tlog-proof", r.subject.path)
 	}
@@ -152,7 +147,7 @@ func (r *request) commandLine(c *ucli.Context, k check) ([]string, error) {
 	if len(rest) > 0 {
 		return nil, term.Usagef("%s cannot check %s: use truceline verify", c.App.Name, r.subject.kind)
 	}
-	for _, name := range []string{"fingerprint", postQuantum, "json"} {
+	for _, name := range []string{"fingerprint", "lang", postQuantum, "json"} {
 		if !c.IsSet(name) {
 			continue
 		}
@@ -163,10 +158,11 @@ func (r *request) commandLine(c *ucli.Context, k check) ([]string, error) {
 		args = append(args, "--"+name+"="+c.String(name))
 	}
 	files := []string{"--", r.subject.path}
+	_, isExport := checks[r.subject.kind]
 	switch {
-	case r.trust.path == "" && k.needsTrust && !c.IsSet("fingerprint"):
-		return nil, term.Usagef("%s is %s: add the founding document that you trust, as in: %s %[1]s founding.cbor",
-			r.subject.path, r.subject.kind, term.Path(c))
+	case r.trust.path == "" && isExport && !c.IsSet("fingerprint"):
+		return nil, term.Usagef("NOT VERIFIED: %s is %s: add the founding document that you trust, or its "+
+			"--fingerprint, as in: %s %[1]s founding.cbor", r.subject.path, r.subject.kind, term.Path(c))
 	case r.trust.path == "":
 	case k.trustFlag != "":
 		args = append(args, "--"+k.trustFlag+"="+r.trust.path)

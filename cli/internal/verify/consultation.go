@@ -3,92 +3,102 @@ package verify
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/casefolder"
-	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
+	"truceline/internal/words"
 	"truceline/treaty"
 )
 
 // Consultation returns the command "consultation verify".
 func Consultation() *ucli.Command {
 	return &ucli.Command{
-		Name: "verify", Usage: "check an exported consultation, offline", ArgsUsage: "FOLDER",
+		Name: "verify", Usage: "check an exported consultation, offline", ArgsUsage: "FOLDER [LINK...]",
 		Action: verifyConsultation,
 		Description: "It shows that a quorum signed all of it, and that exactly these breaches met the triggers:\n" +
-			"none was left out or put in.\n" +
+			"none was left out or put in. It then writes the briefing beside the folder.\n" +
 			"It fails if an entry, or a verdict on either party, is missing up to the time that it states, or if " +
-			"a page was altered or states a later format.\n" +
-			"The result depends on the policy. Compare its fingerprint with a source that you trust, or " +
-			"give the founding document.",
-		Flags: trustFlags(),
+			"the folder has any file that it cannot check.\n" +
+			"Name the accord that you trust, with --policy or --fingerprint.",
+		Flags: append(TrustFlags(), languageFlag(), PostQuantumFlag()),
 	}
 }
 
-func verifyConsultation(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "the folder of an exported consultation"); err != nil {
-		return err
+func languageFlag() ucli.Flag {
+	return term.Text("lang", "", "`LANGUAGE` of a consultation's briefing; by default that of the one it replaces")
+}
+
+// CheckLanguage returns an error if --lang names an unknown language.
+func CheckLanguage(c *ucli.Context) error {
+	if _, ok := words.In(cmp.Or(c.String("lang"), "en")); !ok {
+		return term.Usagef("--lang %q: unknown language: use en, uk, ru, fr, de or pl", c.String("lang"))
 	}
-	d, err := casefolder.Read(c.Args().First())
-	if err != nil {
-		return err
-	}
-	policy, err := PolicyFlag(c)
-	if err != nil {
-		return err
-	}
-	if policy != nil {
-		d.Policy = policy
-	}
-	err = checkFingerprint(c, d.Policy)
-	var done *casefolder.Result
-	if err == nil {
-		done, err = casefolder.Verify(c.Args().First(), d)
-	}
-	if err == nil {
-		err = cmp.Or(done.CheckFormats(), Demand(c, done.PostQuantum))
-	}
-	if err == nil && c.Bool(postQuantum) {
-		done.RestOnPostQuantum(d)
-	}
-	if c.Bool("json") {
-		return printResult(c, done, err)
-	}
-	if err != nil {
-		return fmt.Errorf("NOT VERIFIED: %w", err)
-	}
-	if page := done.UnprovenPage; page != "" {
-		term.Printf(c, "DO NOT RELY ON %s: only the signed files can be checked.\n", page)
-	}
-	term.Printf(c, "%s: ", term.NewDisplay(c.App.Writer).Paint(term.Good, "VERIFIED"))
-	ShowConsultation(c, done)
-	noteUntrusted(c)
 	return nil
 }
 
-// PolicyFlag returns the policy that --policy names, directly or as a founding document; nil if the flag is not set.
-func PolicyFlag(c *ucli.Context) ([]byte, error) {
-	file := c.String("policy")
-	if file == "" {
-		return nil, nil
+func verifyConsultation(c *ucli.Context) error {
+	if err := cmp.Or(term.ArgCount(c, 1, -1, "the folder of an exported consultation"), CheckLanguage(c)); err != nil {
+		return err
 	}
-	b, err := term.ReadFile(file, max(treaty.MaxPolicy, treaty.MaxFounding))
+	dir := c.Args().First()
+	t, err := RequireTrust(c, c.String("policy"), c.Args().Tail()...)
+	var v *casefolder.Result
+	if err == nil {
+		v, err = CaseFolder(t, dir)
+	}
+	if err == nil {
+		err = Demand(c, v.PostQuantum)
+	}
+	if err == nil && c.Bool(postQuantum) {
+		v.RestOnPostQuantum()
+	}
+	if err == nil {
+		err = v.WriteBriefing(dir, c.String("lang"))
+	}
+	return conclude(c, v, err, func() {
+		term.Printf(c, "%s: ", term.NewDisplay(c.App.Writer).Paint(term.Good, "VERIFIED"))
+		ShowConsultation(c, v)
+	})
+}
+
+// CaseFolder checks every file of an exported consultation against the trusted accord.
+func CaseFolder(t *Trust, dir string) (*casefolder.Result, error) {
+	folder, err := casefolder.Read(dir, &t.Lineage)
 	if err != nil {
 		return nil, err
 	}
-	if made, err := document.PolicyIn(file, b); err != nil || made != nil {
-		return made, err
+	// Check the accord first, so that no message quotes a stranger's entries.
+	if _, err := t.Reach(folder.Net); err != nil {
+		return nil, err
 	}
-	return offline.Restore(b), nil
+	v, err := folder.Verify()
+	if err != nil {
+		return nil, err
+	}
+	return v, t.Describe(v)
+}
+
+// Describe adds to v how its accord is connected to the trusted one.
+func (t *Trust) Describe(v *casefolder.Result) error {
+	history, err := t.Reach(v.Net)
+	if err == nil {
+		v.PostQuantum, err = t.Protect(history, v.PostQuantum)
+	}
+	v.History = history.List()
+	return err
 }
 
 // ShowConsultation prints the result of verifying an exported consultation.
 func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
-	term.Printf(c, "consultation about %s, %s%s\n%s\n\n", term.Printable(string(v.Party)), v.State,
-		term.ExerciseMark(v.Exercise), term.Printable(v.Summary))
+	limit := v.Limit()
+	if limit != "" {
+		limit = "; " + limit
+	}
+	term.Printf(c, "consultation about %s, %s%s%s\n%s\n\n", term.Printable(string(v.Party)), v.State,
+		term.ExerciseMark(v.Exercise), limit, term.Printable(v.Summary))
 	for _, warning := range casefolder.Warnings(v.Consulted) {
 		term.Paragraph(c.App.Writer, "", warning)
 		term.Printf(c, "\n")
@@ -131,12 +141,14 @@ func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 		}
 		rows = append(rows, []string{string(a.Nation), said})
 	}
-	term.Columns(c.App.Writer, append(rows, []string{"ledger", term.Printable(v.Origin)},
-		[]string{"accord", fmt.Sprintf("%s, epoch %d", v.Accord, v.Epoch)},
-		[]string{"id", v.ID.String()}, []string{"policy", v.Fingerprint}))
+	term.Columns(c.App.Writer, slices.Concat(rows, [][]string{
+		{"ledger", term.Printable(v.Origin)}, {"accord", fmt.Sprintf("%s, epoch %d", v.Accord, v.Epoch)},
+	}, HistoryRows(v.History), [][]string{{"id", v.ID.String()}}))
 	for _, gap := range v.NotChecked {
-		term.Printf(c, "\nNOT CHECKED: %s\n", gap)
+		term.Printf(c, "\n")
+		term.Paragraph(c.App.Writer, "", "NOT CHECKED: "+gap)
 	}
+	term.Printf(c, "\nRead the briefing: %s\n", term.Printable(v.Page))
 }
 
 // ContextRows returns labelled lines on both parties' breaches, the harm, and a consultation about the other party.

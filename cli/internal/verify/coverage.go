@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,54 +18,76 @@ import (
 // Coverage returns the command "coverage verify".
 func Coverage() *ucli.Command {
 	return &ucli.Command{
-		Name: "verify", Usage: "verify and recount a day's coverage, offline", ArgsUsage: "FILE",
+		Name: "verify", Usage: "verify and recount a day's coverage, offline", ArgsUsage: "FILE [LINK...]",
 		Action: verifyCoverage,
 		Description: "It checks that every record is in a ledger that a quorum signed, and counts the covered hours.\n" +
 			"Leaving out records can only reduce the coverage.",
-		Flags: []ucli.Flag{
-			term.Text("policy", "", "the founding document (`FILE`) of the network"), PostQuantumFlag(), term.JSONFlag(),
-		},
+		Flags: append(TrustFlags(), PostQuantumFlag()),
 	}
 }
 
 func verifyCoverage(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "the file of a day's coverage"); err != nil {
+	if err := term.ArgCount(c, 1, -1, "the file of a day's coverage"); err != nil {
 		return err
 	}
-	if err := term.RequireFlags(c, "policy"); err != nil {
-		return err
-	}
-	net, err := FoundingFlag(c)
+	v, err := checkCoverage(c, c.Args().First())
+	return conclude(c, v, err, func() {
+		term.Printf(c, "%s: ", term.NewDisplay(c.App.Writer).Paint(term.Good, "VERIFIED"))
+		ShowCoverage(c, v)
+	})
+}
+
+func checkCoverage(c *ucli.Context, file string) (*offline.Covered, error) {
+	t, err := RequireTrust(c, c.String("policy"), c.Args().Tail()...)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	b, err := term.ReadFile(c.Args().First(), offline.MaxCoverage)
+	b, err := term.ReadFile(file, offline.MaxCoverage)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	proof, err := offline.ReadPostQuantum(c.Args().First() + offline.PostQuantumSuffix)
+	proof, err := offline.ReadPostQuantum(file + offline.PostQuantumSuffix)
 	if err != nil {
-		return term.BadInput(err)
+		return nil, term.BadInput(err)
 	}
-	done, err := offline.VerifyCoverage(b, net)
+	v, err := Covered(t, b, proof)
+	if err != nil {
+		return nil, err
+	}
+	if v.PostQuantum.Protected && c.Bool(postQuantum) {
+		v.Checkpoint, v.Signed = int64(v.PostQuantum.Checkpoint), v.PostQuantum.Signed
+	}
+	return v, Demand(c, v.PostQuantum)
+}
+
+// Covered checks an exported day's coverage and its post-quantum proof, which may be nil, against the trusted accord.
+func Covered(t *Trust, file, proof []byte) (*offline.Covered, error) {
+	f, err := offline.ParseCoverage(file)
 	if err == nil {
-		err = done.Protect(net, proof)
-	}
-	if err == nil {
-		err = Demand(c, done.PostQuantum)
-	}
-	if err == nil && c.Bool(postQuantum) {
-		done.Checkpoint, done.Signed = int64(done.PostQuantum.Checkpoint), done.PostQuantum.Signed
-	}
-	if c.Bool("json") {
-		return printResult(c, done, err)
+		_, err = t.Unpack(f.Accords)
 	}
 	if err != nil {
-		return fmt.Errorf("NOT VERIFIED: %w", err)
+		return nil, err
 	}
-	term.Printf(c, "%s: ", term.NewDisplay(c.App.Writer).Paint(term.Good, "VERIFIED"))
-	ShowCoverage(c, done)
-	return nil
+	net, err := t.Named()
+	if err != nil {
+		return nil, err
+	}
+	net = cmp.Or(t.SignerOf([]byte(f.Checkpoint)), net)
+	history, err := t.Reach(net)
+	if err != nil {
+		return nil, err
+	}
+	v, err := f.Verify(net)
+	if err == nil {
+		err = v.Protect(net, proof)
+	}
+	if err != nil {
+		return nil, err
+	}
+	v.History = history.List()
+	v.PostQuantum, err = t.Protect(history, v.PostQuantum)
+	return v, err
 }
 
 // FoundingFlag returns the network of the founding document that --policy names; nil if the flag is not set.
@@ -105,6 +128,7 @@ func ShowCoverage(c *ucli.Context, v *offline.Covered) {
 		rows = append(rows, []string{"any fire", "too dense to judge", strings.Join(runs(v.DenseHours), "; ")})
 	}
 	term.Columns(c.App.Writer, rows)
+	term.Columns(c.App.Writer, HistoryRows(v.History))
 	term.Printf(c, "\n")
 	term.Paragraph(c.App.Writer, "", "Post-quantum proof: "+v.PostQuantum.String())
 	term.Printf(c, "\nIn these hours, fire from there would probably have been found. Simulations\n"+

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"truceline/cli/offline"
-	"truceline/treaty"
 )
 
 // StepStatus describes how the accord at index i of a history is proven.
@@ -12,37 +11,25 @@ func StepStatus(i int, s offline.Step) string {
 	switch {
 	case i == 0:
 		return "trusted"
+	case s.Earlier:
+		return "its predecessor"
 	case s.Confirmed:
 		return "confirmed"
 	}
 	return "UNCONFIRMED by the predecessor's ledger; only its governments name it"
 }
 
-// describeHistory lists the accords from the trusted one to the last.
-func describeHistory(h *offline.History) string {
+// HistoryRows returns the table row that leads from the trusted accord to that of a result, or nothing without steps.
+func HistoryRows(steps []offline.Step) [][]string {
+	if len(steps) == 0 {
+		return nil
+	}
 	var words []string
-	for i, s := range h.Steps {
+	for i, s := range steps {
 		words = append(words, s.Accord.Short()+" ("+StepStatus(i, s)+")")
 	}
-	return strings.Join(words, ", then ")
-}
-
-// linkedPolicy follows links from the trusted accord to the accord of a verdict. It returns the chain of accords, and
-// the verification policy (keys and quorum) of the verdict's accord.
-func linkedPolicy(
-	entry, proof []byte, trusted *treaty.Network, links []*treaty.Link,
-) (*offline.History, []byte, error) {
-	h, err := offline.Walk(trusted, links)
-	if err != nil {
-		return nil, nil, err
+	if steps[len(steps)-1].Earlier {
+		return [][]string{{"precedes", strings.Join(words, ", back to ")}}
 	}
-	_, accord, _, err := treaty.PeekVerdict(entry)
-	if err != nil {
-		return nil, nil, err
-	}
-	net, err := h.To(accord)
-	if err != nil {
-		return nil, nil, err
-	}
-	return h, net.LogOf(proof).Policy(), nil
+	return [][]string{{"follows", strings.Join(words, ", then ")}}
 }

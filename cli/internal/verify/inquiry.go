@@ -2,75 +2,80 @@ package verify
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
-	"path/filepath"
+	"io"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
-	"truceline/treaty"
 )
 
 // Inquiry returns the command "inquiry verify".
 func Inquiry() *ucli.Command {
 	return &ucli.Command{
-		Name: "verify", Usage: "check an inquiry's case folder, offline", ArgsUsage: "FOLDER", Action: verifyInquiry,
+		Name: "verify", Usage: "check an inquiry's case folder, offline", ArgsUsage: "FOLDER [LINK...]",
+		Action: verifyInquiry,
 		Description: "The command checks that every entry is FINAL, that no determination of an ended inquiry " +
-			"is missing, and that each file is the one that was filed. It lists the files that the folder lacks.",
-		Flags: trustFlags(),
+			"is missing, and that each file is the one that was filed. It lists the exhibits that the folder lacks, " +
+			"and writes its account beside the folder too.\n" +
+			"Name the accord that you trust, with --policy or --fingerprint.",
+		Flags: append(TrustFlags(), PostQuantumFlag()),
 	}
 }
 
 func verifyInquiry(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "the folder of an exported inquiry"); err != nil {
+	if err := term.ArgCount(c, 1, -1, "the folder of an exported inquiry"); err != nil {
 		return err
 	}
-	founding, err := term.ReadFile(filepath.Join(c.Args().First(), inquiryfolder.Founding), treaty.MaxFounding)
-	if err != nil {
-		return err
-	}
-	policy, err := PolicyFlag(c)
-	if err != nil {
-		return err
-	}
-	result, err := checkInquiry(c, founding, policy)
-	if c.Bool("json") {
-		return printResult(c, result, err)
-	}
-	if err != nil {
-		return fmt.Errorf("NOT VERIFIED: %w", err)
-	}
-	showInquiry(c, result)
-	noteUntrusted(c)
-	return nil
+	r, err := checkInquiry(c, c.Args().First())
+	return conclude(c, r, err, func() {
+		term.Printf(c, "%s: ", term.NewDisplay(c.App.Writer).Paint(term.Good, "VERIFIED"))
+		printInquiry(c.App.Writer, r)
+		term.Printf(c, "\nThis account is also in %s\n", term.Printable(r.Page))
+	})
 }
 
-func checkInquiry(c *ucli.Context, founding, policy []byte) (*inquiryfolder.Result, error) {
-	net, err := treaty.VerifyFounding(founding)
+func checkInquiry(c *ucli.Context, dir string) (*inquiryfolder.Result, error) {
+	t, err := RequireTrust(c, c.String("policy"), c.Args().Tail()...)
 	if err != nil {
 		return nil, err
 	}
-	if policy != nil && !bytes.Equal(policy, net.Policy()) && !bytes.Equal(policy, net.Ledger().Policy()) {
-		return nil, errors.New("the folder belongs to another accord than the one given with --policy")
-	}
-	if err := checkFingerprint(c, net.Policy()); err != nil {
-		return nil, err
-	}
-	r, err := inquiryfolder.Verify(c.Args().First(), net)
+	folder, err := inquiryfolder.Read(dir, &t.Lineage)
 	if err != nil {
 		return nil, err
 	}
-	return r, Demand(c, r.PostQuantum)
+	history, err := t.Reach(folder.Net)
+	if err != nil {
+		return nil, err
+	}
+	r, err := folder.Verify()
+	if err != nil {
+		return nil, err
+	}
+	r.History = history.List()
+	if r.PostQuantum, err = t.Protect(history, r.PostQuantum); err != nil {
+		return nil, err
+	}
+	if err := Demand(c, r.PostQuantum); err != nil {
+		return nil, err
+	}
+	return r, WriteSummary(dir, r)
 }
 
-func showInquiry(c *ucli.Context, r *inquiryfolder.Result) {
-	w := c.App.Writer
-	term.Printf(c, "%s: inquiry %s, %s%s\n", term.NewDisplay(w).Paint(term.Good, "VERIFIED"), r.ID.Short(), r.State,
-		term.ExerciseMark(r.Exercise))
+// WriteSummary writes the account of a verified inquiry beside its folder, and sets r.Page.
+func WriteSummary(dir string, r *inquiryfolder.Result) (err error) {
+	var text bytes.Buffer
+	printInquiry(&text, r)
+	r.Page, err = exportdir.WriteBeside(dir, ".summary.txt", text.Bytes(), 0o600)
+	return err
+}
+
+func printInquiry(w io.Writer, r *inquiryfolder.Result) {
+	fmt.Fprintf(w, "inquiry %s, %s%s\n", r.ID.Short(), r.State, term.ExerciseMark(r.Exercise))
 	term.Paragraph(w, "  ", r.Request.Question)
 	term.Paragraph(w, "", r.Summary)
 	label := "Verdict: "
@@ -78,13 +83,13 @@ func showInquiry(c *ucli.Context, r *inquiryfolder.Result) {
 		term.Paragraph(w, "", label+events.Summary(v))
 		label = "SUPERSEDED by: "
 	}
-	term.Printf(c, "\n")
+	fmt.Fprintf(w, "\n")
 	for _, d := range r.Determinations {
 		term.Paragraph(w, "", fmt.Sprintf("%s: %s, on %s", d.Nation, term.Finding(d.Finding, d.Party, d.Clause),
 			term.Count(len(d.Exhibits), "exhibit")))
 		term.Paragraph(w, "    ", d.Reasons)
 	}
-	term.Printf(c, "\nFiles: %d of %d present and unaltered\n", len(r.Exhibits)-len(r.MissingFiles), len(r.Exhibits))
+	fmt.Fprintf(w, "\nFiles: %d of %d present and unaltered\n", len(r.Exhibits)-len(r.MissingFiles), len(r.Exhibits))
 	var rows [][]string
 	for _, x := range r.Exhibits {
 		state := "  MISSING"
@@ -104,9 +109,9 @@ func showInquiry(c *ucli.Context, r *inquiryfolder.Result) {
 			term.Paragraph(w, "  ", inquiryfolder.FileName(x.InquiryExhibit)+": "+text)
 		}
 	}
-	term.Printf(c, "\n")
+	fmt.Fprintf(w, "\n")
 	term.Paragraph(w, "", "Post-quantum proof: "+r.PostQuantum.String())
-	term.Printf(c, "\nPolicy:\n%s\n", r.Fingerprint)
+	term.Columns(w, append([][]string{{"accord", r.Accord.String()}}, HistoryRows(r.History)...))
 	for _, gap := range r.NotChecked {
 		term.Paragraph(w, "", "NOT CHECKED: "+gap)
 	}

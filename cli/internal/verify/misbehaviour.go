@@ -21,12 +21,12 @@ func Misbehaviour() *ucli.Command {
 		Description: "ACCORD is the founding document or the accord file: the nations' keys in it are all\n" +
 			"that the proof needs. With PROOF the command also checks that the entry is FINAL in the ledger.\n" +
 			"A post-quantum proof of the entry may be given as a further file.",
-		Flags: []ucli.Flag{PostQuantumFlag(), term.JSONFlag()},
+		Flags: []ucli.Flag{FingerprintFlag(), PostQuantumFlag(), term.JSONFlag()},
 	}
 }
 
 func verifyMisbehaviour(c *ucli.Context) error {
-	if err := term.ArgCount(c, 2, 4, "the entry, the accord, and perhaps the proof"); err != nil {
+	if err := term.ArgCount(c, 2, 4, "the entry, the founding document, and perhaps the proof"); err != nil {
 		return err
 	}
 	names, proofs, err := SplitProofs(c.Args().Slice())
@@ -54,7 +54,7 @@ func verifyMisbehaviour(c *ucli.Context) error {
 	proof = offline.Restore(proof)
 	v, err := offline.VerifyMisbehaviour(net, entry, proof)
 	err = offline.Rewritten(offline.Rewritten(err, names[0], entry), names[2], proof)
-	if err == nil {
+	if err = cmp.Or(CheckFingerprint(c, net), err); err == nil {
 		v.PostQuantum, err = offline.ProtectEntry(net, entry, proofs.files...)
 	}
 	if err == nil {

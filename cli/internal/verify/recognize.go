@@ -20,12 +20,14 @@ import (
 // The kinds of export that package document does not recognize.
 const (
 	packedVerdict      document.Kind = "a verdict"
+	verdictFolder      document.Kind = "a verdict's folder"
 	consultationFolder document.Kind = "a consultation's case folder"
 	inquiryFolder      document.Kind = "an inquiry's case folder"
 	savedLedger        document.Kind = "a saved ledger"
 	coverageFile       document.Kind = "a day's coverage"
 	recording          document.Kind = "a disclosed recording"
 	anchorFile         document.Kind = "a verdict's anchor"
+	lineageFile        document.Kind = "an export's list of accords"
 	postQuantumFile    document.Kind = "a post-quantum proof"
 )
 
@@ -49,7 +51,7 @@ func exists(path ...string) bool {
 	return err == nil
 }
 
-// recognize returns the kind of a path. For a folder with one verdict, it returns that verdict's file.
+// recognize returns the kind of a path.
 func recognize(path string) (input, error) {
 	switch info, err := os.Stat(path); {
 	case err != nil && strings.Contains(path, "://"):
@@ -77,6 +79,8 @@ func kindOf(b []byte) document.Kind {
 	}
 	restored := offline.Restore(b)
 	switch parts, err := offline.Unpack(b); {
+	case bytes.HasPrefix(b, []byte(offline.LineageHeader)):
+		return lineageFile
 	case parts != nil || err != nil:
 		return packedVerdict
 	case offline.UnpackAnchor(b) != nil:
@@ -104,14 +108,14 @@ func recognizeFolder(dir string) (input, error) {
 	case isNodeFolder(dir):
 		return input{}, term.Usagef("%s is a node's folder, not an export: use truceline ledger check", dir)
 	// A folder with a minister's page must get the check of that page, whatever else has been put into it.
-	case exists(dir, casefolder.BriefingName) || exists(dir, casefolder.PageName) || len(ending(".entry")) > 0:
+	case exists(dir, casefolder.StoredBriefing) || exists(dir, casefolder.StoredPage) || len(ending(".entry")) > 0:
 		return input{dir, consultationFolder}, nil
 	case exists(dir, inquiryfolder.Entries) || exists(dir, inquiryfolder.Summary) && len(verdicts) == 0:
 		return input{dir, inquiryFolder}, nil
 	case exists(dir, archive.FoundingPath) || exists(dir, "tile"):
 		return input{dir, savedLedger}, nil
 	case len(verdicts) == 1:
-		return input{filepath.Join(dir, verdicts[0].Name()), document.Verdict}, nil
+		return input{dir, verdictFolder}, nil
 	case len(verdicts) > 1:
 		return input{}, term.Usagef("%s holds %d verdicts: name one, such as %s", dir, len(verdicts),
 			filepath.Join(dir, verdicts[0].Name()))
@@ -123,7 +127,7 @@ func recognizeFolder(dir string) (input, error) {
 func (in input) errUnverifiable() error {
 	folder, _ := recognizeFolder(filepath.Dir(in.path))
 	switch {
-	case folder.kind != "" && folder.kind != document.Verdict:
+	case folder.kind != "" && folder.kind != verdictFolder:
 		return term.Usagef("%s is in %s, which is verified as a whole: give %s", in.path, folder.kind, folder.path)
 	case in.kind == "":
 		return term.Usagef("%s was not recognized: %s", in.path, verifiable)

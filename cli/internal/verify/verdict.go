@@ -2,6 +2,8 @@ package verify
 
 import (
 	"bytes"
+	"cmp"
+	"errors"
 	"fmt"
 
 	ucli "github.com/urfave/cli/v2"
@@ -18,20 +20,20 @@ func Verdict() *ucli.Command {
 	return &ucli.Command{
 		Name: "verify", Usage: "verify a verdict from its files, offline",
 		ArgsUsage: "ENTRY PROOF POLICY|FOUNDING [LINK...]", Action: verifyVerdict,
-		Description: "The one file of verdict export --out replaces ENTRY and PROOF, and holds a policy too.\n" +
+		Description: "The one file of verdict export --out, or a folder with one verdict, replaces ENTRY and PROOF.\n" +
 			"Harmless changes by mail programs and editors, such as line ends, are undone first.\n" +
 			"The files may come in any order. No network and no node is needed.\n" +
-			"The policy decides whom you trust: give the founding document in its place, or compare\n" +
-			"the whole policy with another source. That it names the right accord proves nothing.\n" +
-			"With links of truceline accord history, the founding document of a trusted accord is\n" +
-			"enough for the verdicts of all its successors. With the anchor that verdict export adds\n" +
-			"once a verdict's accord has ended, the founding document of the newest accord is enough.\n" +
+			"The founding document, or --fingerprint, decides whom you trust. If you give a policy instead,\n" +
+			"compare all of it with another source. That it names the right accord proves nothing.\n" +
+			"The command follows the links to later accords that are in the export, or that truceline accord\n" +
+			"history has made. With the anchor that verdict export adds once a verdict's accord has ended,\n" +
+			"the newest accord is enough too.\n" +
 			"A post-quantum proof is read from the one file, or from FILE.post-quantum beside the entry,\n" +
-			"anchor or link that it protects. It can be checked only with the founding document.",
+			"anchor or link that it protects. It cannot be checked with a policy.",
 		Flags: []ucli.Flag{&ucli.BoolFlag{
 			Name:  "own-policy",
 			Usage: "accept a policy that you wrote yourself, whatever its quorum",
-		}, PostQuantumFlag(), term.JSONFlag()},
+		}, FingerprintFlag(), PostQuantumFlag(), term.JSONFlag()},
 	}
 }
 
@@ -39,99 +41,119 @@ func verifyVerdict(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "a verdict's one file or three files, and any links"); err != nil {
 		return err
 	}
-	names, proofs, err := SplitProofs(c.Args().Slice())
-	if err != nil {
-		return err
-	}
-	names, links, err := document.SplitLinks(names)
-	if err != nil {
-		return err
-	}
-	names, anchor, err := splitAnchor(names)
-	if err != nil {
-		return err
-	}
-	names, files, err := readProofFiles(names)
-	if err != nil {
-		return err
-	}
-	export := verdictFiles{anchor: anchor, links: links, proofs: proofs}
-	if anchor != nil {
-		if done, err := verifyAnchored(c, export, names, files); done {
-			return err
-		}
-	}
-	if len(files) != 3 {
-		return term.Usagef("%s: want three files beside %s: the entry, its proof and the policy; "+
-			"or the one file of truceline verdict export --out, and the founding document", term.Path(c),
-			term.Count(len(links), "link"))
-	}
-	parts := [3][]byte(files)
-	var trusted *treaty.Network
-	for i, file := range names {
-		net, err := document.FoundingIn(file, parts[i])
-		if err != nil {
-			return err
-		}
-		if net != nil {
-			parts[i], trusted = net.Policy(), net
-		} else if err := document.Wrong(file, parts[i], document.Verdict, document.Proof, document.Policy); err != nil {
-			return err
-		}
-	}
-	founded := trusted != nil
-	if len(links) > 0 && !founded {
-		return term.Usagef("links start from an accord: give its founding document instead of the policy")
-	}
-	if c.Bool(postQuantum) && !founded {
-		return term.Usagef("--post-quantum needs the founding document: a policy has no ML-DSA-44 keys")
-	}
-	given := parts
-	if parts, err = offline.Sort(parts); err != nil {
-		return term.BadInput(err)
-	}
-	if founded && bytes.Equal(parts[2], trusted.Policy()) {
-		parts[2] = trusted.LogOf(parts[1]).Policy()
-	}
-	var history *offline.History
-	if len(links) > 0 {
-		if history, parts[2], err = linkedPolicy(parts[0], parts[1], trusted, links); err != nil {
-			return fmt.Errorf("NOT VERIFIED: %w", err)
-		}
-	}
-	v, err := offline.Verify(parts[0], parts[1], parts[2], c.Bool("own-policy"))
-	if err != nil {
-		if mismatch := offline.OtherNetwork(parts[0], parts[1], parts[2]); mismatch != nil {
-			if founded {
-				mismatch = fmt.Errorf("%w; or, if that accord follows yours, "+
-					"add the links that lead to it (truceline accord history); if it came before yours, "+
-					"export the verdict again, with its anchor", mismatch)
-			}
-			return term.BadInput(mismatch)
-		}
-		for i, b := range given {
-			err = offline.Rewritten(err, names[i], b)
-		}
-	}
-	if err == nil {
-		v.Founded, export.entry = founded, parts[0]
-		err = export.protect(c, v, trusted, history)
-		if history != nil {
-			v.History = history.Steps
-		}
-	}
-	if c.Bool("json") {
-		return printResult(c, v, err)
-	}
-	if err != nil {
-		return fmt.Errorf("NOT VERIFIED: %w", err)
-	}
-	showVerdict(c, v, history)
-	return nil
+	v, err := checkVerdict(c)
+	return conclude(c, v, err, func() { showVerdict(c, v) })
 }
 
-// showVerdict prints a verified verdict. `history` is nil if no links were given.
-func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History) {
+func checkVerdict(c *ucli.Context) (*offline.Verified, error) {
+	f, err := readVerdictFiles(c.Args().Slice())
+	if err != nil {
+		return nil, err
+	}
+	if f.entry.path == "" || f.proof.path == "" && f.anchor == nil {
+		return nil, term.Usagef("%s: want three files: the entry, its proof and the founding document; "+
+			"or the one file of truceline verdict export --out, and the founding document", term.Path(c))
+	}
+	if f.trust.path != "" && document.Of(f.trust.content) != document.Founding && c.String("fingerprint") == "" {
+		return f.checkByPolicy(c)
+	}
+	t, err := RequireTrust(c, f.trust.path)
+	if err == nil {
+		err = cmp.Or(t.addLinks(f.links, f.proofs), f.addAccords(&t.Lineage))
+	}
+	if err != nil {
+		return nil, err
+	}
+	named, err := t.Named()
+	if err != nil {
+		return nil, err
+	}
+	v, err := f.checkByAccord(c, t, named)
+	if err != nil && len(f.links) == 0 && !errors.Is(err, offline.ErrEnded) && !errors.Is(err, offline.ErrUnprotected) {
+		err = f.explain(err, f.ownPolicy(t, named), "; or, if that accord follows yours, add the links that lead to "+
+			"it (truceline accord history); if it came before yours, export the verdict again, with its anchor")
+	}
+	return v, err
+}
+
+// ownPolicy returns the policy of the verdict's accord if the export has that accord, and otherwise the named one's.
+func (f *verdictFiles) ownPolicy(t *Trust, named *treaty.Network) []byte {
+	_, accord, epoch, _ := treaty.PeekVerdict(f.entry.content)
+	if h, err := t.connect(named, accord, epoch); h != nil && err == nil {
+		named = h.Last()
+	}
+	return named.LogOf(f.proof.content).Policy()
+}
+
+// checkByPolicy verifies a verdict with a list of keys alone.
+func (f *verdictFiles) checkByPolicy(c *ucli.Context) (*offline.Verified, error) {
+	switch {
+	case len(f.links) > 0:
+		return nil, term.Usagef("links start from an accord: give its founding document instead of the policy")
+	case c.Bool(postQuantum):
+		return nil, term.Usagef("--post-quantum needs the founding document: a policy has no ML-DSA-44 keys")
+	}
+	v, err := offline.Verify(f.entry.content, f.proof.content, f.trust.content, c.Bool("own-policy"))
+	if err != nil {
+		return nil, f.explain(err, f.trust.content, "")
+	}
+	v.PostQuantum = offline.Unprotected("not checked: only the founding document has the ML-DSA-44 keys")
+	return v, f.proofs.checkAbout(nil, f.entry.content, f.anchorEntry())
+}
+
+func (f *verdictFiles) anchorEntry() []byte {
+	if f.anchor == nil {
+		return nil
+	}
+	return f.anchor.Entry
+}
+
+// checkByAccord verifies a verdict with the keys of an accord that is connected to the named one. That is the verdict's
+// own accord, unless the named one is later and the export has an anchor.
+func (f *verdictFiles) checkByAccord(c *ucli.Context, t *Trust, named *treaty.Network) (v *offline.Verified, err error) {
+	entry, proof := f.entry.content, f.proof.content
+	_, accord, epoch, err := treaty.PeekVerdict(entry)
+	own, proven, anchored := t.Accord(accord), entry, f.anchor != nil && epoch < named.Accord.Epoch
+	if anchored && err == nil {
+		proven = f.anchor.Entry
+		_, accord, epoch, err = treaty.PeekAnchored(proven)
+	}
+	if err != nil {
+		return nil, err
+	}
+	history, err := t.connect(named, accord, epoch)
+	if err != nil {
+		return nil, err
+	}
+	signer := t.Accord(accord)
+	if own != nil && (proof != nil || !anchored) {
+		policy := own.LogOf(proof).Policy()
+		if v, err = offline.Verify(entry, proof, policy, false); err != nil {
+			return nil, err
+		}
+		if f.claimed.path != "" && !bytes.Equal(f.claimed.content, policy) {
+			return nil, fmt.Errorf("the policy in %s is not that of the verdict's accord", f.claimed.path)
+		}
+	}
+	if anchored {
+		if v, err = offline.VerifyAnchored(entry, f.anchor, signer); err != nil {
+			return nil, err
+		}
+	}
+	v.Founded, v.History = true, history.List()
+	if v.PostQuantum, err = offline.ProtectEntry(signer, proven, f.proofs.files...); err != nil {
+		return nil, err
+	}
+	if v.PostQuantum, err = t.Protect(history, v.PostQuantum, entry, f.anchorEntry()); err != nil {
+		return nil, err
+	}
+	if v.PostQuantum.Protected && c.Bool(postQuantum) {
+		v.RestOnPostQuantum()
+	}
+	return v, Demand(c, v.PostQuantum)
+}
+
+func showVerdict(c *ucli.Context, v *offline.Verified) {
 	under := fmt.Sprintf("%s, epoch %d", v.Accord, v.Epoch)
 	if !v.Founded {
 		under += ", by the policy's own word"
@@ -165,43 +187,14 @@ func showVerdict(c *ucli.Context, v *offline.Verified, history *offline.History)
 	if !v.AnchoredBy.IsZero() {
 		rows = append(rows, []string{"anchored by", "the later accord " + v.AnchoredBy.String()})
 	}
-	if history != nil {
-		rows = append(rows, []string{"follows", describeHistory(history)})
-	}
-	term.Columns(c.App.Writer, rows)
-	if v.Founded {
+	term.Columns(c.App.Writer, append(rows, HistoryRows(v.History)...))
+	switch {
+	case c.String("fingerprint") != "":
+	case v.Founded:
 		term.Note(c, "Compare the accord's fingerprint with somebody you trust: anybody can found a network.\n")
-	} else {
+	default:
 		term.Note(c, "This result is valid only if the policy is the network's. Anybody can write one, "+
 			"even one that names the true accord with other keys.\n"+
 			"Give the founding document instead, and compare its fingerprint with somebody you trust.\n")
 	}
-}
-
-// maxProofFile bounds any of the files that prove a verdict.
-const maxProofFile = max(treaty.MaxRecord, treaty.MaxProof, treaty.MaxPolicy, treaty.MaxFounding, treaty.MaxAnchorProof)
-
-// readProofFiles reads a verdict's files, and undoes harmless changes such as converted line endings. A packed
-// (single-file) verdict is split into its entry and its proof. The policy (list of keys) inside the packed verdict is
-// used only if no other file is given. names[i] is the path that files[i] came from.
-func readProofFiles(paths []string) (names []string, files [][]byte, err error) {
-	for _, path := range paths {
-		b, err := term.ReadFile(path, maxProofFile)
-		if err != nil {
-			return nil, nil, err
-		}
-		parts, err := offline.Unpack(b)
-		switch {
-		case err != nil:
-			return nil, nil, term.BadInput(fmt.Errorf("%s: %w", path, err))
-		case parts == nil:
-			parts = [][]byte{offline.Restore(b)}
-		case len(paths) > 1:
-			parts = parts[:2]
-		}
-		for _, part := range parts {
-			names, files = append(names, path), append(files, part)
-		}
-	}
-	return names, files, nil
 }

@@ -6,6 +6,8 @@
 package verify
 
 import (
+	"fmt"
+
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/archive"
@@ -41,6 +43,21 @@ func App() *ucli.App {
 			term.LicencesCommand(licences.Verifier),
 		},
 	}))
+}
+
+// conclude prints the result of a check, with `show` or as JSON. If the check failed, it prints the reason instead.
+// Wrong usage and unreadable files are not results, and keep their own exit code.
+func conclude(c *ucli.Context, result any, failure error, show func()) error {
+	switch {
+	case failure != nil && term.ExitCode(failure) != term.ExitNo:
+		return failure
+	case c.Bool("json"):
+		return printResult(c, result, failure)
+	case failure != nil:
+		return fmt.Errorf("NOT VERIFIED: %w", failure)
+	}
+	show()
+	return nil
 }
 
 // printResult prints the result of a check as JSON. If the check failed, it prints the reason as JSON instead, and

@@ -1,12 +1,10 @@
 package people
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -171,9 +169,6 @@ func (p person) answer(k treaty.Nation, a *plot.Accord, folder string, says posi
 	if !p.verify("an exported consultation", "consultation", "verify", folder, "--policy", p.founding(a)) {
 		return "", false
 	}
-	if a.Net.Index(k)%3 == 0 {
-		asFromALaterVersion(filepath.Join(folder, "briefing.html"))
-	}
 	p.signing[k] <- struct{}{}
 	defer func() { <-p.signing[k] }()
 	file = p.newPath("answer")
@@ -183,14 +178,6 @@ func (p person) answer(k treaty.Nation, a *plot.Accord, folder string, says posi
 	err := p.Tools.Run(p.uninterrupted(), nil, slices.Concat([]string{"consultation", "answer", folder}, says,
 		[]string{"--keys", p.governmentKeys(a, k), "--founding", p.founding(a), "--out", file})...)
 	return file, p.Checker.Proved(fmt.Sprintf("the government of %s cannot answer", k), err)
-}
-
-// asFromALaterVersion marks an exported page with a format number that this version of the program does not know. The
-// government must still be able to answer.
-func asFromALaterVersion(file string) {
-	if page, err := os.ReadFile(file); err == nil {
-		_ = os.WriteFile(file, bytes.Replace(page, []byte(`format" content="`), []byte(`format" content="9`), 1), 0o644)
-	}
 }
 
 // tolerate ignores an export that failed because a node was down or behind. It reports a violation if the export failed

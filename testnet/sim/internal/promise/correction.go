@@ -258,7 +258,7 @@ func (s site) briefing(id string) (before, after string, _ error) {
 	if err := s.tools.Run(s.ctx, nil, "consultation", "export", id, "--out", dir, "--from", s.address()); err != nil {
 		return "", "", err
 	}
-	page, err := os.ReadFile(filepath.Join(dir, "briefing.html"))
+	page, err := os.ReadFile(dir + ".briefing.html")
 	before, after, _ = strings.Cut(string(page), `class="ballot"`)
 	return before, after, err
 }

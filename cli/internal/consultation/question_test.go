@@ -1,0 +1,37 @@
+package consultation
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+
+	"truceline/cli/internal/casefolder"
+	"truceline/cli/offline"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// askedCase returns the folder of a consultation that nations have requested in an otherwise empty ledger.
+func askedCase(t *testing.T, f *treatytest.Fixture) string {
+	at, exercise := treatytest.Founded.Add(time.Hour), f.Net.Accord.Exercise
+	entries := [][]byte{
+		f.Net.HourlyCountEntry(&treaty.HourlyCount{LedgerTime: at, Exercise: exercise}),
+		f.Net.ConsultationEntry(&treaty.Consultation{
+			Party: "A", Event: treaty.EventAsked, State: treaty.ConsultationOpen, Round: 1, LedgerTime: at,
+			Exercise: exercise, Summary: "Nations ask.",
+		}),
+	}
+	checkpoint, paths := f.Ledger(entries)
+	proven := func(i int) offline.Proven {
+		return offline.Proven{Entry: entries[i], Proof: treaty.FormatProof(uint64(i), paths[i], checkpoint)}
+	}
+	dir := filepath.Join(t.TempDir(), "case")
+	if err := casefolder.Write(t.Context(), dir, &offline.Dossier{
+		Policy: f.Net.Policy(), Accord: treaty.FormatAccordYAML(f.Net.Accord), Checkpoint: checkpoint,
+		Told:     []offline.Told{{Proven: proven(1)}},
+		Complete: &offline.Completeness{Until: proven(0), After: entries[1:]}, Period: new(offline.PeriodProof),
+	}, nil); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
