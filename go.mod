@@ -36,6 +36,7 @@ require (
 	golang.org/x/crypto v0.57.0 // keys behind the ssh-agent protocol (ssh/agent)
 	golang.org/x/image v0.38.0 // fonts for the pictures of link previews; the Go project
 	golang.org/x/mod v0.42.0 // Merkle tree and signed notes
+	golang.org/x/net v0.59.0 // the tokenizer for HTML in the descriptions of KML (html); the Go project
 	golang.org/x/sync v0.23.0 // groups of goroutines
 	golang.org/x/sys v0.49.0 // processes, disks and sockets of Linux
 	golang.org/x/term v0.47.0 // passwords from a terminal
@@ -154,7 +155,6 @@ require (
 	go.uber.org/zap v1.28.0 // indirect
 	go.yaml.in/yaml/v3 v3.0.5 // indirect
 	golang.org/x/exp v0.0.0-20260718201538-764159d718ef // indirect
-	golang.org/x/net v0.59.0 // indirect
 	golang.org/x/telemetry v0.0.0-20260924152758-ed294f943157 // indirect
 	golang.org/x/tools v0.51.0 // indirect
 	lukechampine.com/blake3 v1.4.1 // indirect

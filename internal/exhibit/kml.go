@@ -37,7 +37,7 @@ func (h kmlHTML) String() string {
 	switch {
 	case len(h.Elements) > 0:
 		return strings.NewReplacer("<![CDATA[", "", "]]>", "").Replace(h.Source)
-	case htmlLayout.MatchString(h.Text):
+	case isHTML(h.Text):
 		return h.Text
 	}
 	return html.UnescapeString(h.Text)
@@ -253,7 +253,7 @@ func (p *placemark) features(f feature) []feature {
 	}
 	for _, field := range slices.Concat(p.Data, p.SchemaData) {
 		if field.Label != "" && columnOf(field.Name) == (column{}) {
-			field.Name = htmlTag.ReplaceAllString(field.Label, "")
+			field.Name = withoutTags(field.Label)
 		}
 		f.attributes = append(f.attributes, Metadata{field.Name, cmp.Or(field.Value, field.Text)})
 	}

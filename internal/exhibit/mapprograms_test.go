@@ -27,6 +27,8 @@ func TestDoubtInDescriptions(t *testing.T) {
 				`<tr><td>FID</td><td>97</td></tr><TR><TD>%s<TD>%s</table></td></tr></table>]]>`,
 			`<table><tr><th>FID</th><th>Type</th><th>%s</th></tr><tr><td>97</td><td/><td>%s</td></tr></table>`,
 			`<![CDATA[<b>Quality</b> = high<br><b>%s</b> = %s<br>]]>`,
+			`<![CDATA[<table><tr title="a>b?"><td>FID<td>97<tr><td title="a>b?">%s<td>%s</table>]]>`,
+			`<![CDATA[<title>Layer<script src="a.js"/><table><tr><td><!-- </td></tr><tr><td>%s<td>%s</table>]]>`,
 			"FID: 97\n%s: %s",
 		} {
 			d := describe(placemarkWith(fmt.Sprintf(layout, name, value)))

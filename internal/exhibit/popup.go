@@ -1,10 +1,10 @@
 package exhibit
 
 import (
-	"html"
-	"regexp"
 	"slices"
 	"strings"
+
+	"golang.org/x/net/html"
 )
 
 // A popup is a description in HTML. ArcGIS writes all attributes of a mark into a table there, and the table survives a
@@ -14,32 +14,97 @@ type popup struct {
 	text string // everything outside the rows
 }
 
-var (
-	htmlTag       = regexp.MustCompile(`<(/?[a-zA-Z][\w:]*)(?:[\s/][^<>]*)?>`)
-	htmlInvisible = regexp.MustCompile(`<(?is:script\b.*?</script>|style\b.*?</style>|!--.*?-->|[!?][^>]*>)`)
-	htmlLayout    = regexp.MustCompile(`(?i)</[a-z]\w*>|<(?:br|p|td|img|hr)\b`)
-)
+// htmlPart is a tag, and the text before it.
+type htmlPart struct {
+	text string
+	tag  string // in lower case, with a slash before the name of an end tag
+}
+
+// htmlParts tokenizes HTML, and drops comments, scripts and styles. The last part has no tag.
+func htmlParts(source string) (parts []htmlPart) {
+	var text strings.Builder
+	hidden := false
+	for z := html.NewTokenizer(strings.NewReader(escapeUnclosed(source))); ; {
+		kind := z.Next()
+		raw := string(z.Raw())
+		name, _ := z.TagName()
+		switch tag := string(name); {
+		case kind == html.ErrorToken:
+			return append(parts, htmlPart{text: text.String() + html.UnescapeString(raw)})
+		case hidden && kind == html.TextToken, strings.HasPrefix(raw, "<!"), strings.HasPrefix(raw, "<?"):
+			text.WriteByte(' ')
+		case tag == "" || strings.ContainsFunc(tag, notInTagName) || strings.Count(raw, "<") > 1:
+			// A browser hides a remark such as <probably, not sure>, but the remark may state a doubt.
+			text.WriteString(html.UnescapeString(raw))
+		default:
+			if hidden = kind == html.StartTagToken && (tag == "script" || tag == "style"); !hidden {
+				z.NextIsNotRawText() // otherwise a <title> that is not closed would swallow the table
+			}
+			if kind == html.EndTagToken {
+				tag = "/" + tag
+			}
+			parts = append(parts, htmlPart{text.String(), tag})
+			text.Reset()
+		}
+	}
+}
+
+// escapeUnclosed escapes each < that opens something without an end, as in "<about 5 m</td>". The tokenizer would
+// hide the words after it, and they may state a doubt.
+func escapeUnclosed(source string) string {
+	parts := strings.Split(source, "<")
+	var comment, script, style bool // whether such an element ends further on
+	for i := len(parts) - 1; i > 0; i-- {
+		lower := strings.ToLower(parts[i])
+		begins := func(prefix string) bool { return strings.HasPrefix(lower, prefix) }
+		comment, script, style = comment || strings.Contains(lower, "-->"), script || begins("/script>"), style || begins("/style>")
+		closed := strings.Contains(lower, ">") && (script || !begins("script")) && (style || !begins("style"))
+		if begins("!--") {
+			closed = comment
+		}
+		if closed {
+			parts[i] = "<" + parts[i]
+		} else {
+			parts[i] = "&lt;" + parts[i]
+		}
+	}
+	return strings.Join(parts, "")
+}
+
+func notInTagName(r rune) bool {
+	return !(r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || r == '_' || r == ':')
+}
+
+// isHTML reports whether a text has tags that prose with angle brackets would not have.
+func isHTML(text string) bool {
+	return strings.Contains(text, "<") && slices.ContainsFunc(htmlParts(text), func(p htmlPart) bool {
+		return strings.HasPrefix(p.tag, "/") || slices.Contains([]string{"br", "p", "td", "img", "hr"}, p.tag)
+	})
+}
+
+func withoutTags(source string) string {
+	var text strings.Builder
+	for _, p := range htmlParts(source) {
+		text.WriteString(p.text)
+	}
+	return text.String()
+}
 
 // htmlRows splits HTML into the rows of its tables. Text outside a table becomes a row of one cell. isHeader marks the
 // rows that have only <th> cells.
 func htmlRows(source string) (rows [][]string, isHeader []bool) {
-	source = htmlInvisible.ReplaceAllString(source, " ") + "</table>"
-	var row []string
-	var cell strings.Builder
-	start, inCell, hasData := 0, false, false
-	for _, m := range htmlTag.FindAllStringSubmatchIndex(source, -1) {
-		cell.WriteString(source[start:m[0]] + " ")
-		start = m[1]
-		tag := strings.ToLower(source[m[2]:m[3]])
-		opensCell := tag == "td" || tag == "th"
-		if !opensCell && !slices.Contains([]string{"tr", "/tr", "table", "/table"}, tag) {
+	var row, words []string
+	inCell, hasData := false, false
+	for _, p := range htmlParts(source) {
+		words = append(words, strings.Fields(p.text)...)
+		opensCell := p.tag == "td" || p.tag == "th"
+		if !opensCell && !slices.Contains([]string{"tr", "/tr", "table", "/table", ""}, p.tag) {
 			continue
 		}
-		if text := strings.Join(strings.Fields(html.UnescapeString(cell.String())), " "); inCell || text != "" {
-			row = append(row, text)
+		if inCell || words != nil {
+			row = append(row, strings.Join(words, " "))
 		}
-		cell.Reset()
-		inCell, hasData = opensCell, hasData || tag == "td"
+		words, inCell, hasData = nil, opensCell, hasData || p.tag == "td"
 		if !opensCell && row != nil {
 			rows, isHeader = append(rows, row), append(isHeader, !hasData)
 			row, hasData = nil, false
@@ -88,8 +153,7 @@ func (f *feature) expandPopups() {
 	original := f.attributes
 	f.attributes = slices.Clone(original) // the parts of a feature share the slice
 	for i, a := range original {
-		if !strings.Contains(a.Value, "<") || !htmlLayout.MatchString(a.Value) ||
-			f.names.column(a.Name).field == fieldName {
+		if !isHTML(a.Value) || f.names.column(a.Name).field == fieldName {
 			continue
 		}
 		p := parsePopup(a.Value)
