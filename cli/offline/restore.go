@@ -69,8 +69,8 @@ func restore(b []byte) ([]byte, error) {
 // textLines decodes a text and returns its lines, without blank lines, indentation, or the ">" marks of an e-mail
 // reply.
 func textLines(b []byte) (lines []string) {
-	text, _ := io.ReadAll(textio.NewReader(bytes.NewReader(b))) // reads from memory, and replaces what it cannot decode
-	if bytes.Contains(text, []byte("=E2=80=94")) {              // an em dash in quoted-printable
+	text := textio.Convert(b)
+	if bytes.Contains(text, []byte("=E2=80=94")) { // an em dash in quoted-printable
 		if decoded, err := io.ReadAll(quotedprintable.NewReader(bytes.NewReader(text))); err == nil {
 			text = decoded
 		}

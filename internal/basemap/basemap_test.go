@@ -26,7 +26,7 @@ func at(lat, lon float64) basemap.Place {
 // Would catch features of an ordinary GIS file that are lost: properties in another letter case, populations as text,
 // multi-part geometries, and coordinates with heights.
 func TestRead(t *testing.T) {
-	m, err := basemap.Read(append([]byte("\ufeff"), collection(
+	m, err := basemap.Read(collection(
 		one(`"NAME":"Lower  Ford","POP_MAX":"1 200"`, "Point", `[37.5,48.25,120]`),
 		one(`"name":"Mill","population":null`, "MultiPoint", `[[37.75,48.5]]`),
 		one(`"name":"Upper Ford","population":98000.0`, "Point", `[37.25,48.5]`),
@@ -36,7 +36,7 @@ func TestRead(t *testing.T) {
 		one(`"featurecla":"International boundary (verify)"`, "LineString", `[[37,48],[37.5,48.5]]`),
 		one(`"highway":"trunk"`, "LineString", `[[37,48],[37.5,48.5]]`),
 		one(`"natural":"water"`, "Polygon", `[[[37,48],[37.5,48.5],[37,48.5],[37,48]]]`),
-	)...))
+	))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,6 @@
 package basemap
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -27,13 +26,13 @@ func Read(b []byte) (*Map, error) {
 	if len(b) > MaxFile {
 		return nil, fmt.Errorf("the map has %d MB, at most %d: cut it to the land around the line, or simplify its shapes", len(b)>>20, MaxFile>>20)
 	}
-	b, err := geojson.Unwrap(bytes.TrimPrefix(b, []byte("\ufeff")))
+	b, err := geojson.Unwrap(b)
 	if err != nil {
 		return nil, err
 	}
 	var f feature
 	if err := json.Unmarshal(b, &f); err != nil {
-		return nil, fmt.Errorf("this is not GeoJSON: %w; save the map as GeoJSON in UTF-8", err)
+		return nil, fmt.Errorf("this is not GeoJSON: %w; save the map as GeoJSON", err)
 	}
 	r := reader{m: new(Map)}
 	if err := r.feature(&f); err != nil {

@@ -57,7 +57,7 @@ func (d *Description) reportUnread(cause error) {
 
 func (d *Description) read(r *io.SectionReader) error {
 	head, err := io.ReadAll(io.NewSectionReader(r, 0, 512))
-	d.MediaType, _, _ = strings.Cut(http.DetectContentType(textio.Head(head)), ";")
+	d.MediaType, _, _ = strings.Cut(http.DetectContentType(textio.Convert(textio.Stored(head))), ";")
 	if err != nil {
 		return err
 	}
@@ -114,17 +114,18 @@ func (d *Description) readText(content []byte) error {
 // script has no such runs of accented letters.
 var cyrillicWord = regexp.MustCompile(`[À-ÿ]{4}`)
 
-// decodeText converts a text to UTF-8.
+// decodeText converts a text to UTF-8. An exhibit cannot name its code page, and filed exhibits must stay readable, so
+// decodeText chooses between two code pages, and reports the choice as a problem.
 func (d *Description) decodeText(content []byte) ([]byte, error) {
-	raw, err := io.ReadAll(textio.NewReader(bytes.NewReader(content)))
-	if err != nil || utf8.Valid(raw) {
-		return raw, err
+	raw := textio.Convert(textio.Stored(content))
+	if utf8.Valid(raw) {
+		return raw, nil
 	}
 	codePage := "Windows-1252"
-	text, err := textio.Decode(raw, codePage)
+	text, err := textio.DecodeMessage(raw, codePage)
 	if err != nil || cyrillicWord.Match(text) {
 		codePage = "Windows-1251"
-		text, err = textio.Decode(raw, codePage)
+		text, err = textio.DecodeMessage(raw, codePage)
 	}
 	d.problemf("the text is not Unicode and was read as %s: if names look wrong, save it as UTF-8", codePage)
 	return text, err

@@ -1,7 +1,6 @@
 package exhibit
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -37,7 +36,7 @@ func tableFeature(where string, header, cells []string, err error) feature {
 }
 
 func (d *Description) readCSV(text []byte) error {
-	table := textio.NewTable(bytes.NewReader(text), textio.Table{Limit: 64 << 10, Header: checkHeader})
+	table := textio.TableOf(text, textio.Table{Limit: 64 << 10, Header: checkHeader})
 	var features []feature
 	for len(features) <= maxFeatures {
 		row, err := table.Next()

@@ -180,7 +180,8 @@ func (s *Source) logStderr(r io.Reader) {
 	for {
 		p, err := cut.Next()
 		if err != nil {
-			break
+			_, _ = io.Copy(io.Discard, r) // otherwise output that is not text would fill the pipe, and block the program
+			return
 		}
 		if !limit.Allow() {
 			left++

@@ -84,9 +84,9 @@ func readXML(r *bufio.Reader) ([]byte, error) {
 // Parse reads one event in any form: XML, a stream's protobuf frame, or a datagram.
 func Parse(b []byte) (Event, error) {
 	if len(b) == 0 || b[0] != takMagic {
-		if len(b) > 1 && (b[0] == 0 || b[0] >= utf8.RuneSelf) && len(b) <= MaxEvent { // a byte-order mark, or UTF-16
+		if len(b) > 1 && (b[0] == 0 || b[0] >= utf8.RuneSelf) && len(b) <= MaxEvent { // an ASCII event keeps its line endings
 			var err error
-			if b, err = textio.Decode(b, ""); err != nil {
+			if b, err = textio.DecodeMessage(b, ""); err != nil {
 				return Event{}, err
 			}
 		}

@@ -6,12 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strconv"
 	"strings"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding/htmlindex"
 
 	"truceline/sensorio/textio"
 	"truceline/treaty"
@@ -40,24 +36,13 @@ func newPullParser(b []byte) (*pullParser, error) {
 	return &pullParser{d: d}, nil
 }
 
-var declaredEncoding = regexp.MustCompile(`^\s*<\?xml[^>]*\sencoding\s*=\s*["']([^"']*)`)
-
 // toUTF8 converts an event from its declared encoding to UTF-8. The whole event is converted before parsing, because
-// ParseXML extracts the <detail> element by byte offsets. Valid UTF-8 is returned unchanged whatever it declares, since
-// an editor may convert a file but keep its old declaration.
+// ParseXML extracts the <detail> element by byte offsets.
 func toUTF8(b []byte) ([]byte, error) {
-	if len(b) > MaxEvent || utf8.Valid(b) {
-		return b, nil
+	if len(b) > MaxEvent {
+		return b, nil // the parser reports the size
 	}
-	m := declaredEncoding.FindSubmatch(b)
-	if m == nil || bytes.HasPrefix(bytes.ToLower(m[1]), []byte("utf")) {
-		return b, nil // the parser reports the invalid bytes
-	}
-	encoding, err := htmlindex.Get(string(m[1]))
-	if err != nil {
-		return textio.Decode(b, string(m[1]))
-	}
-	return encoding.NewDecoder().Bytes(b)
+	return textio.FromDeclared(b)
 }
 
 // next returns the next start or end element, or io.EOF at the end of the input.

@@ -85,7 +85,7 @@ func Parse(b []byte) (m Message, err error) {
 	if len(b) > maxText {
 		return m, fmt.Errorf("%w: a METCM of over %d bytes", treaty.ErrTooLarge, maxText)
 	}
-	b, err = textio.Decode(b, "")
+	b, err = textio.DecodeMessage(b, "")
 	if err != nil {
 		return m, fmt.Errorf("METCM: %w", err)
 	}

@@ -3,7 +3,6 @@ package ndjson
 import (
 	"encoding/json"
 	"fmt"
-	"unicode/utf8"
 
 	"truceline/sensorio/textio"
 	"truceline/treaty"
@@ -81,12 +80,7 @@ func parse(line []byte) (nodes []node, texts []byte, err error) {
 	if len(line) > MaxLine {
 		return nil, nil, fmt.Errorf("%w: a line of %d bytes, at most %d", treaty.ErrTooLarge, len(line), MaxLine)
 	}
-	// Convert the line to plain UTF-8 if it may begin with a byte-order mark, or may be UTF-16.
-	if n := len(line); n > 1 && (line[0] >= utf8.RuneSelf || line[0] == 0 || line[1] == 0) {
-		line = textio.Head(line)
-	}
-	if !utf8.Valid(line) {
-		_, err := textio.Decode(line, "")
+	if line, err = textio.DecodeMessage(line, ""); err != nil {
 		return nil, nil, fmt.Errorf("the line: %w", err)
 	}
 	p := parser{b: line, texts: line[:len(line):len(line)], nodes: make([]node, 0, typicalNodes)}

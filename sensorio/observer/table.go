@@ -185,7 +185,7 @@ func Cut(r io.Reader) sensorio.Cutter {
 	if err := textio.Foreign(head); err != nil {
 		return &cutter{err: err}
 	}
-	if bytes.HasPrefix(head, zipMagic) || isJSON(textio.Head(head)) {
+	if bytes.HasPrefix(head, zipMagic) || isJSON(textio.Convert(head)) {
 		return sensorio.NewWholeCutter(br)
 	}
 	return &cutter{table: textio.NewTable(br, textio.Table{Limit: maxLine, Header: known})}
@@ -237,7 +237,7 @@ func Sniff(head []byte) bool {
 	if bytes.HasPrefix(head, zipMagic) {
 		return bytes.Contains(head, []byte("[Content_Types].xml")) || bytes.Contains(head, []byte("xl/"))
 	}
-	head = textio.Head(head)
+	head = textio.Convert(head)
 	if isJSON(head) {
 		return bytes.Contains(head, []byte(`"FeatureCollection"`))
 	}
@@ -247,7 +247,7 @@ func Sniff(head []byte) bool {
 		return false
 	}
 	is := false
-	_, _ = textio.NewTable(bytes.NewReader(head),
+	_, _ = textio.TableOf(head,
 		textio.Table{Limit: maxLine, Header: func(cells []string) (int, error) {
 			columns, _ := header(cells)
 			is = is || slices.Contains(columns, "observation") ||
@@ -280,13 +280,14 @@ func (c Decoder) rowsOf(b []byte) (out []entry, err error) {
 		}
 		return out, nil
 	}
-	if isJSON(textio.Head(b[:min(len(b), 64)])) {
-		if b, err = textio.Decode(b, c.CodePage); err != nil {
+	b = textio.Stored(b)
+	if isJSON(textio.Convert(b[:min(len(b), 64)])) {
+		if b, err = textio.DecodeMessage(b, c.CodePage); err != nil {
 			return nil, err
 		}
 		return features(b)
 	}
-	t := textio.NewTable(bytes.NewReader(b), textio.Table{Limit: maxLine, Header: known, CodePage: c.CodePage})
+	t := textio.TableOf(b, textio.Table{Limit: maxLine, Header: known, CodePage: c.CodePage})
 	var columns []string
 	for {
 		r, err := t.Next()

@@ -57,7 +57,7 @@ func readReceptions(b []byte) (out []reception, err error) {
 	if len(b) > maxLine {
 		return nil, fmt.Errorf("%w: a message of over %d bytes", treaty.ErrTooLarge, maxLine)
 	}
-	b, err = textio.Decode(b, "")
+	b, err = textio.DecodeMessage(b, "")
 	if err != nil {
 		return nil, fmt.Errorf("a Remote ID receiver's JSON: %w", err)
 	}

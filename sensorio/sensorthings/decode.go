@@ -130,7 +130,7 @@ func idOf(raw json.RawMessage) string {
 // Decode converts an Observation, or a service's response with a list of them, to detections. An Observation yields no
 // detection if its result states that nothing was detected.
 func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
-	text, err := textio.Decode(r.Bytes, "")
+	text, err := textio.DecodeMessage(r.Bytes, "")
 	if err != nil {
 		return nil, fmt.Errorf("decode the text of an Observation: %w", err)
 	}

@@ -21,7 +21,7 @@ func (Decoder) Unused(r sensorio.Raw) (names []string) {
 		observation
 		Value []observation `json:"value"`
 	}
-	text, err := textio.Decode(r.Bytes, "")
+	text, err := textio.DecodeMessage(r.Bytes, "")
 	if err != nil || json.Unmarshal(text, &message) != nil {
 		return nil
 	}

@@ -16,7 +16,7 @@ import (
 
 // firstLine returns the first non-empty line of head, in lower case.
 func firstLine(head []byte) string {
-	head = bytes.TrimLeft(textio.Head(head), " \t\r\n")
+	head = bytes.TrimLeft(textio.Convert(head), " \t\r\n")
 	line, _, _ := bytes.Cut(head, []byte{'\n'})
 	return string(bytes.ToLower(bytes.TrimSpace(line)))
 }

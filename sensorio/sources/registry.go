@@ -271,6 +271,9 @@ func (r *Registry) Detect(name string, head []byte, folder bool) (*Format, error
 		}
 	}
 	if byName == nil {
+		if err := textio.WideText(head); err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
+		}
 		return nil, fmt.Errorf("%s: the format cannot be detected from content or name: give --format, see truceline sensor sources", name)
 	}
 	return byName, nil

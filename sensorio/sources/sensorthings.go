@@ -94,7 +94,7 @@ func sensorThingsFormat() Format {
 		Sample: `{type: sensorthings, datastreams: {"Datastreams(7)": {sensor: "met:mill", results: [temp_c], lat: 48.01, lon: 37.8, height_m: 210, ` +
 			`pose_sigma_m: 5, time_source: NTP, time_sigma: 1s}}}`,
 		Sniff: func(head []byte) bool {
-			text := strings.ToLower(string(textio.Head(head)))
+			text := strings.ToLower(string(textio.Convert(head)))
 			return hasAll(text, `"result"`) && (hasAll(text, `"phenomenontime"`) || hasAll(text, `"resulttime"`))
 		},
 		Files: true, NeedsMode: true, Placed: placedTimed, Options: func() Options { return new(sensorThingsOptions) },

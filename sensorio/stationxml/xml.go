@@ -9,9 +9,8 @@ import (
 	"strings"
 
 	"golang.org/x/text/encoding/htmlindex"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
+	"truceline/sensorio/textio"
 	"truceline/treaty"
 )
 
@@ -131,7 +130,7 @@ func Decode(r io.Reader) (*Inventory, error) { return decode(r, maxFile) }
 func decode(r io.Reader, maxBytes int64) (*Inventory, error) {
 	limited := &io.LimitedReader{R: &tagLimiter{Reader: r}, N: maxBytes + 1}
 	var d document
-	raw := xml.NewDecoder(transform.NewReader(limited, unicode.BOMOverride(transform.Nop)))
+	raw := xml.NewDecoder(textio.NewReader(limited))
 	raw.CharsetReader = charsetReader
 	dec := xml.NewTokenDecoder(&tokenFilter{TokenReader: raw})
 	err := dec.Decode(&d)

@@ -52,7 +52,7 @@ func (k *Kind) Cut(r io.Reader) sensorio.Cutter { return sensorio.NewTableCutter
 
 // Sniff reports whether a file that begins with head is of this kind. There may be a title above the header.
 func (k *Kind) Sniff(head []byte) bool {
-	for line := range bytes.Lines(textio.Head(head)) {
+	for line := range bytes.Lines(textio.Convert(head)) {
 		line = bytes.ToLower(line)
 		if !slices.ContainsFunc(k.Columns[:min(3, len(k.Columns))], func(c string) bool {
 			return !bytes.Contains(line, []byte(c))
@@ -108,7 +108,7 @@ func (d Decoder) Name() string { return fmt.Sprintf("%s/%d", d.Kind.Name, d.Kind
 
 // Decode reads a header and the rows below it.
 func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
-	t := textio.NewTable(bytes.NewReader(r.Bytes), d.Kind.settings())
+	t := textio.TableOf(textio.Stored(r.Bytes), d.Kind.settings())
 	raw := treaty.HashOf(r.Bytes)
 	var errs []error
 	for n := 0; ; n++ {
@@ -139,7 +139,7 @@ func (d Decoder) Decode(r sensorio.Raw) (ds []treaty.Detection, err error) {
 
 // Unused names the columns of the message that are neither required nor optional in d.Kind.
 func (d Decoder) Unused(r sensorio.Raw) (names []string) {
-	row, _ := textio.NewTable(bytes.NewReader(r.Bytes), d.Kind.settings()).Next() // Decode reports the error
+	row, _ := textio.TableOf(textio.Stored(r.Bytes), d.Kind.settings()).Next() // Decode reports the error
 	known, _ := d.Kind.columns(row.Header)
 	for _, name := range row.Header {
 		name = strings.TrimSpace(name)

@@ -4,13 +4,14 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/htmlindex"
 
 	"truceline/treaty"
 )
@@ -18,23 +19,48 @@ import (
 // ErrCodePage means that a text is not Unicode, and that no code page was given for it.
 var ErrCodePage = errors.New("not UTF-8")
 
-// Decode converts a whole message to UTF-8, as NewReader does. Text that is not Unicode is decoded with the named code
-// page, such as windows-1251, and refused if codePage is empty. Decode does not modify message, but may return it.
-func Decode(message []byte, codePage string) ([]byte, error) {
-	text := message
-	if n := len(text); n > 1 && (text[0] >= utf8.RuneSelf || text[0] == 0 || text[1] == 0) || bytes.IndexByte(text, '\r') >= 0 {
-		text, _ = io.ReadAll(NewReader(bytes.NewReader(message))) // reading from memory cannot fail
+// errZeroBytes reports UTF-32, UTF-16 without a byte-order mark, or a file that is not text.
+var errZeroBytes = fmt.Errorf("%w: the text has zero bytes: save it as UTF-8", treaty.ErrMalformed)
+
+// Decode converts a whole text to UTF-8, as NewReader does. Text that is not Unicode is decoded with the named code
+// page, such as windows-1251, and refused if codePage is empty. Decode does not modify b, but may return it.
+func Decode(b []byte, codePage string) ([]byte, error) {
+	text := Convert(b)
+	if bytes.IndexByte(text, 0) >= 0 {
+		return nil, errZeroBytes
 	}
-	if utf8.Valid(text) {
+	return toUTF8(text, codePage)
+}
+
+// toUTF8 returns valid UTF-8 unchanged, and converts other text from the code page.
+func toUTF8(text []byte, codePage string) ([]byte, error) {
+	switch {
+	case utf8.Valid(text):
 		return text, nil
-	}
-	if codePage == "" {
-		return nil, fmt.Errorf(
-			"%w: %s is %w, and its code page is not known: save it as UTF-8 (in Excel: CSV UTF-8)", treaty.ErrMalformed,
-			sample(text), ErrCodePage,
-		)
+	case codePage == "":
+		return nil, fmt.Errorf("%w: %s is %w, and its code page is not known: save it as UTF-8 (in Excel: CSV UTF-8)",
+			treaty.ErrMalformed, sample(text), ErrCodePage)
 	}
 	return fromCodePage(text, codePage)
+}
+
+var xmlDeclaration = regexp.MustCompile(`^\s*<\?xml[^>]*\sencoding\s*=\s*["']([^"']*)`)
+
+// FromDeclared converts XML from the code page that it declares to UTF-8. It returns any other text unchanged, and also
+// valid UTF-8 whatever it declares, since an editor may convert a file but keep its old declaration.
+func FromDeclared(b []byte) ([]byte, error) {
+	if utf8.Valid(b) {
+		return b, nil
+	}
+	m := xmlDeclaration.FindSubmatch(b)
+	if m == nil || bytes.HasPrefix(bytes.ToLower(m[1]), []byte("utf")) {
+		return b, nil
+	}
+	encoding, err := htmlindex.Get(string(m[1]))
+	if err != nil {
+		return fromCodePage(b, string(m[1]))
+	}
+	return encoding.NewDecoder().Bytes(b)
 }
 
 func fromCodePage(text []byte, codePage string) ([]byte, error) {
@@ -49,13 +75,6 @@ func fromCodePage(text []byte, codePage string) ([]byte, error) {
 		return nil, fmt.Errorf("%w: the text is not in %s: %w", treaty.ErrMalformed, codePage, err)
 	}
 	return text, nil
-}
-
-// Head converts the first bytes of a text to UTF-8, for detecting its format. The result may end in a partial
-// character.
-func Head(head []byte) []byte {
-	text, _ := io.ReadAll(NewReader(bytes.NewReader(head)))
-	return text
 }
 
 // sample returns the quoted text around the first byte that is not valid UTF-8, for an error message.

@@ -3,6 +3,7 @@ package textio
 import (
 	"bytes"
 	"errors"
+	"regexp"
 )
 
 // foreign lists common file types that no format supports. Each has a prefix, a text that occurs further on, and advice
@@ -37,11 +38,22 @@ func Foreign(head []byte) error {
 			head[i] += 'a' - 'A'
 		}
 	}
-	text := bytes.TrimLeft(bytes.TrimPrefix(head, utf8BOM), " \t\r\n")
+	text := bytes.TrimLeft(Convert(head[:min(len(head), 4096)]), " \t\r\n")
 	for _, f := range foreign {
 		if bytes.HasPrefix(text, []byte(f.begin)) && bytes.Contains(head, []byte(f.within)) {
 			return errors.New("it is " + f.advice)
 		}
+	}
+	return nil
+}
+
+var wideText = regexp.MustCompile(`^(?:\x00\x00\x{FFFD}\x{FFFD})?\x00{0,3}(?:[\t-~]\x00{1,3}){2}`)
+
+// WideText returns an error with advice if head looks like UTF-32, or like UTF-16 without a byte-order mark. Binary
+// formats can look the same, so call it only if the input must be text, or if no format has accepted it.
+func WideText(head []byte) error {
+	if wideText.Match(Convert(head[:min(len(head), 64)])) {
+		return errZeroBytes
 	}
 	return nil
 }

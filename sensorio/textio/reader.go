@@ -1,101 +1,87 @@
 package textio
 
 import (
-	"bufio"
 	"bytes"
-	"errors"
 	"io"
-	"unicode/utf8"
 
-	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
+	"golang.org/x/text/transform"
 )
 
-// utf8BOM is the byte-order mark in UTF-8, as Notepad and spreadsheets write it.
-var utf8BOM = []byte("\xef\xbb\xbf")
+// NewReader returns a reader that converts r to UTF-8 without a byte-order mark, and adds a line feed after every lone
+// CR. Text in a code page passes unchanged, for Decode to convert. Reading fails if WideText refuses the first bytes.
+func NewReader(r io.Reader) io.Reader { return &checkedReader{Reader: convert(r)} }
 
-// reader converts text to UTF-8. It detects the encoding only at the first Read, because reading a pipe may block.
-type reader struct {
-	in    io.Reader
-	begun bool
-	cr    bool // the last byte was a CR, so an LF must be inserted unless the next byte is an LF
-	rest  []byte
-	err   error // the read error to return once the bytes in `rest` are consumed
+func convert(r io.Reader) io.Reader {
+	return transform.NewReader(transform.NewReader(r, &eager{Transformer: unicode.BOMOverride(transform.Nop)}), new(lineFeeds))
 }
 
-// NewReader returns a reader that converts r to UTF-8 without a byte-order mark, and adds a line feed after every lone
-// CR. Text in a code page passes unchanged, for Decode to convert.
-func NewReader(r io.Reader) io.Reader { return &reader{in: r} }
+// eager keeps BOMOverride from waiting for three bytes if the first is ASCII. That would hold back a short line in a pipe.
+type eager struct {
+	transform.Transformer
+	begun bool
+}
 
-func (r *reader) Read(p []byte) (int, error) {
-	if !r.begun {
-		r.begun = true
-		br := bufio.NewReader(r.in)
-		r.in = br
-		if e := unicodeOf(br); e != nil {
-			r.in = e.NewDecoder().Reader(br)
-		}
+func (e *eager) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
+	if !e.begun && len(src) > 0 {
+		e.begun, atEOF = true, atEOF || src[0] < 0x80
 	}
-	if len(r.rest) == 0 && r.err == nil {
-		n, err := r.in.Read(p)
-		text := p[:n]
-		if !r.cr && bytes.IndexByte(text, '\r') < 0 {
-			return n, err
-		}
-		r.rest, r.err = r.feed(text), err
+	return e.Transformer.Transform(dst, src, atEOF)
+}
+
+// checkedReader refuses wide text at once, because cutting it at line feeds would split its characters.
+type checkedReader struct {
+	io.Reader
+	begun bool
+	err   error
+}
+
+func (c *checkedReader) Read(p []byte) (n int, err error) {
+	if c.err == nil {
+		n, err = c.Reader.Read(p)
 	}
-	n := copy(p, r.rest)
-	if r.rest = r.rest[n:]; len(r.rest) > 0 {
-		return n, nil
+	if !c.begun && n > 0 {
+		c.begun, c.err = true, WideText(p[:n])
 	}
-	err := r.err
-	if !errors.Is(err, io.EOF) {
-		r.err = nil
+	if c.err != nil {
+		return 0, c.err
 	}
 	return n, err
 }
 
-// feed returns text with a line feed after each lone CR.
-func (r *reader) feed(text []byte) []byte {
-	out := make([]byte, 0, len(text)+len(text)/16+1)
-	for _, c := range text {
-		if r.cr && c != '\n' {
-			out = append(out, '\n')
-		}
-		r.cr = c == '\r'
-		out = append(out, c)
+// Convert is like NewReader, for text in memory. It checks nothing, so b may be the first bytes of any file. It does
+// not modify b, but may return it.
+func Convert(b []byte) []byte {
+	// Sensors send thousands of messages a second, and NewReader would only copy most of them.
+	if len(b) == 0 || b[0] < 0x80 && bytes.IndexByte(b, '\r') < 0 {
+		return b
 	}
-	return out
+	text := bytes.NewBuffer(make([]byte, 0, len(b)+bytes.MinRead))
+	_, _ = text.ReadFrom(convert(bytes.NewReader(b))) // reading from memory cannot fail
+	return text.Bytes()
 }
 
-// unicodeOf detects UTF-16 and UTF-32 by the byte-order mark, or by the zero bytes beside an ASCII character. It
-// returns nil for other text, and discards a UTF-8 byte-order mark. It peeks at no more bytes than it needs.
-func unicodeOf(br *bufio.Reader) encoding.Encoding {
-	head, _ := br.Peek(2) // a read error recurs at the next read
-	if len(head) < 2 {
-		return nil
-	}
-	a, b := head[0], head[1]
-	var narrow, wide encoding.Encoding
-	switch {
-	case a == utf8BOM[0] && b == utf8BOM[1]:
-		if head, _ = br.Peek(len(utf8BOM)); bytes.Equal(head, utf8BOM) {
-			_, _ = br.Discard(len(utf8BOM))
+// lineFeeds is a transform.Transformer that adds an LF after each lone CR.
+type lineFeeds struct{ afterCR bool }
+
+func (l *lineFeeds) Reset() { l.afterCR = false }
+
+func (l *lineFeeds) Transform(dst, src []byte, _ bool) (written, read int, err error) {
+	for read < len(src) {
+		if written == len(dst) {
+			return written, read, transform.ErrShortDst
 		}
-		return nil
-	case a == 0xff && b == 0xfe, b == 0 && a != 0 && a < utf8.RuneSelf:
-		narrow, wide = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
-			utf32.UTF32(utf32.LittleEndian, utf32.UseBOM)
-	case a == 0xfe && b == 0xff, a == 0 && b != 0 && b < utf8.RuneSelf:
-		return unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
-	case a == 0 && b == 0:
-		wide = utf32.UTF32(utf32.BigEndian, utf32.UseBOM)
-	default:
-		return nil
+		if l.afterCR && src[read] != '\n' {
+			dst[written], l.afterCR = '\n', false
+			written++
+			continue
+		}
+		part := src[read:]
+		if i := bytes.IndexByte(part, '\r'); i >= 0 {
+			part = part[:i+1]
+		}
+		n := copy(dst[written:], part)
+		written, read, l.afterCR = written+n, read+n, part[n-1] == '\r'
 	}
-	if head, _ = br.Peek(4); len(head) == 4 && (head[2] == 0 && head[3] == 0) == (narrow != nil) {
-		return wide
-	}
-	return narrow
+	return written, read, nil
 }

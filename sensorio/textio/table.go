@@ -3,9 +3,11 @@ package textio
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -21,8 +23,13 @@ type Table struct {
 	Header func(cells []string) (known int, err error)
 	// CodePage is the encoding of rows that are not UTF-8, as in Decode.
 	CodePage string
+	// MaxMalformed bounds the rows that cannot be parsed. With more, the input is taken not to be a table. The default
+	// is 1,000.
+	MaxMalformed int
 
 	in            *bufio.Reader
+	cells         cellReader
+	titles        []string
 	ahead         []line // lines that were read ahead and then put back
 	number        int
 	read          int64
@@ -46,6 +53,17 @@ type Row struct {
 	Comma byte
 	// Err is set if the row cannot be parsed. Cells is then nil.
 	Err error
+	// Damaged holds the likely cells of a row with a stray quotation mark, for showing the row to its author.
+	Damaged []string
+}
+
+// CheckWidth returns an error if the row has text beyond the header's last column. The usual cause is an unquoted
+// separator, which shifts the later cells.
+func (r Row) CheckWidth() error {
+	if n := len(r.Header); len(r.Cells) > n && strings.Join(r.Cells[n:], "") != "" {
+		return fmt.Errorf("the row has %d cells and the header %d: quote cells that contain %q", len(r.Cells), n, r.Comma)
+	}
+	return nil
 }
 
 // line is one line of input with its terminator. A line that exceeds Table.Limit is truncated to a few bytes more than
@@ -53,28 +71,50 @@ type Row struct {
 type line struct {
 	text   []byte
 	number int
+	below  *continuation
 }
+
+// continuation holds the two ways to read a line below an open quoted cell. The line keeps them when it is put back,
+// because in a file full of stray quotation marks it is read once for each row above it.
+type continuation struct {
+	comma byte
+	own   []string // the cells if the line is a row of its own
+	rest  []string // the cells if the line continues the quoted cell
+	ok    bool     // `rest` is well formed
+}
+
+// content returns the line without its terminator.
+func (l line) content() string { return string(bytes.TrimRight(l.text, "\r\n")) }
 
 const (
 	// maxTitle bounds the lines above a header.
 	maxTitle = 20
 	// minKnownColumns is the number of known names that identifies a row as the header, even if it has errors.
 	minKnownColumns = 3
-	// maxMalformedRows bounds the rows that cannot be parsed. With more, the input is taken not to be a table.
+	// maxMalformedRows is the default of Table.MaxMalformed.
 	maxMalformedRows = 1000
 	// separators are the possible cell separators, in the order in which they are tried.
 	separators = ",;\t|"
+	// bufferSize is the size of the read buffer, in bytes.
+	bufferSize = 64 << 10
 )
 
 // NewTable returns a Table that reads r. It takes its options from the exported fields of `settings`.
 func NewTable(r io.Reader, settings Table) *Table {
-	size := 64 << 10
-	if whole, ok := r.(interface{ Len() int }); ok { // avoid a large buffer for a short input in memory
-		size = min(size, whole.Len()+1)
-	}
-	settings.in = bufio.NewReaderSize(NewReader(r), size)
+	settings.in = bufio.NewReaderSize(NewReader(r), bufferSize)
 	return &settings
 }
+
+// TableOf is like NewTable, for a text in memory. It allocates little, because each row from a sensor is parsed as a
+// table of its own.
+func TableOf(b []byte, settings Table) *Table {
+	b = Convert(b)
+	settings.in = bufio.NewReaderSize(bytes.NewReader(b), min(bufferSize, len(b)+1))
+	return &settings
+}
+
+// Titles returns the lines that Next has skipped above the header.
+func (t *Table) Titles() []string { return t.titles }
 
 // Next returns the next non-empty row, or io.EOF at the end. Any other error concerns the whole table, such as a
 // missing or invalid header.
@@ -95,9 +135,11 @@ func (t *Table) Next() (Row, error) {
 		row := Row{Line: l.number, Header: t.columns, Comma: t.comma}
 		text, cells, _, err := t.record(l)
 		if err != nil {
-			if t.malformedRows++; t.malformedRows > maxMalformedRows {
+			row.Damaged, cells = cells, nil
+			most := cmp.Or(t.MaxMalformed, maxMalformedRows)
+			if t.malformedRows++; t.malformedRows > most {
 				return Row{}, fmt.Errorf("line %d: over %d rows cannot be parsed, and the rest is not read: %w",
-					l.number, maxMalformedRows, err)
+					l.number, most, err)
 			}
 		}
 		if err == nil {
@@ -111,7 +153,6 @@ func (t *Table) Next() (Row, error) {
 
 // findHeader reads up to and including the header, and detects the separator. It skips titles and Excel's sep= line.
 func (t *Table) findHeader() error {
-	var first []byte
 	for range maxTitle {
 		l, err := t.next()
 		if errors.Is(err, io.EOF) {
@@ -119,9 +160,6 @@ func (t *Table) findHeader() error {
 		}
 		if err != nil {
 			return err
-		}
-		if first == nil {
-			first = bytes.TrimSpace(l.text)
 		}
 		for _, comma := range []byte(separators) {
 			t.comma = comma
@@ -137,11 +175,18 @@ func (t *Table) findHeader() error {
 				t.header, t.columns = bytes.TrimRight(text, "\r\n"), cells
 				return nil
 			}
-			t.ahead = append(more, t.ahead...)
+			t.ahead = slices.Insert(t.ahead, 0, more...)
+		}
+		if title := bytes.TrimSpace(l.text); len(title) > 0 {
+			t.titles = append(t.titles, string(title))
 		}
 	}
-	if len(first) == 0 {
+	if len(t.titles) == 0 {
 		return io.EOF
+	}
+	first := t.titles[0]
+	if err := WideText([]byte(first)); err != nil {
+		return err
 	}
 	_, err := t.Header(nil)
 	return fmt.Errorf("there is no header in the first %d lines, which begin with %q: %w", maxTitle,
@@ -152,40 +197,56 @@ func (t *Table) findHeader() error {
 //
 // The cell's opening quotation mark counts as a typing error if the cell never ends, or if it runs into a line that
 // looks like a row of its own. In that case only the first line is reported as malformed, and the other lines are put
-// back to be read again.
+// back to be read again. The cells are then those of the first line.
 func (t *Table) record(first line) (text []byte, cells []string, more []line, err error) {
 	if len(bytes.TrimRight(first.text, "\r\n")) > t.Limit {
 		return first.text, nil, nil, fmt.Errorf("%w: a row has at most %d bytes", treaty.ErrTooLarge, t.Limit)
 	}
-	s := splitter{comma: t.comma}
-	s.add(first.text)
+	cells, ok := t.cells.split(first.content(), t.comma)
+	open := continues(cells)
+	var above []string // the earlier lines of the last cell
 	text = first.text
 	wide := false // a continuation line has as many cells as a whole row
-	for s.open() && len(text) <= t.Limit {
+	for ok && open && len(text) <= t.Limit {
 		l, err := t.next()
 		if err != nil {
 			break // the error recurs at the next read
 		}
+		if l.below == nil || l.below.comma != t.comma {
+			own, _ := t.cells.split(l.content(), t.comma)
+			rest, ok := t.cells.split(`"`+l.content(), t.comma)
+			l.below = &continuation{t.comma, trimmed(own), rest, ok}
+		}
 		more = append(more, l)
-		alone := splitter{comma: t.comma}
-		alone.add(l.text)
-		if own := alone.end(); len(t.columns) >= minKnownColumns && len(own) >= len(t.columns) {
-			if beginsLike(own, s.cells) {
+		last := len(cells) - 1
+		if len(t.columns) >= minKnownColumns && len(l.below.own) >= len(t.columns) {
+			if beginsLike(l.below.own, cells[:last]) {
 				break
 			}
 			wide = true
 		}
 		text = append(text, l.text...)
-		s.add(l.text)
-	}
-	if !s.open() && !s.torn && len(text) <= t.Limit {
-		if cells := s.end(); !wide || len(cells) == len(t.columns) {
-			return text, cells, more, nil
+		above = append(above, cells[last])
+		cells = append(cells[:last], l.below.rest...)
+		if ok, open = l.below.ok, continues(cells); len(l.below.rest) > 1 || !open {
+			cells[last], above = strings.Join(append(above, cells[last]), ""), above[:0]
 		}
 	}
-	t.ahead = append(more, t.ahead...)
-	return first.text, nil, nil, fmt.Errorf(
-		"a quotation mark begins a text that does not end before the next %q: take the mark away, or write it twice within a quoted text", t.comma)
+	if ok && !open && len(text) <= t.Limit && (!wide || len(cells) == len(t.columns)) {
+		return text, trimmed(cells), more, nil
+	}
+	t.ahead = slices.Insert(t.ahead, 0, more...)
+	cells, _ = t.cells.read(first.content(), t.comma)
+	return first.text, trimmed(cells), nil, fmt.Errorf("a quotation mark begins a text that does not end before the "+
+		"next %q: take the mark away, or write it twice within a quoted text", t.comma)
+}
+
+// trimmed removes the outer spaces of cells, in place.
+func trimmed(cells []string) []string {
+	for i, cell := range cells {
+		cells[i] = strings.TrimSpace(cell)
+	}
+	return cells
 }
 
 // beginsLike reports whether the cells of a line look like a new row rather than the continuation of a quoted text.
@@ -211,7 +272,7 @@ func (t *Table) decode(text []byte, cells []string) ([]string, error) {
 		return cells, nil
 	}
 	if t.CodePage == "" {
-		_, err := Decode(text, "")
+		_, err := toUTF8(text, "")
 		return nil, err
 	}
 	for i, c := range cells {

@@ -37,10 +37,6 @@ func TestReader(t *testing.T) {
 		"UTF-8 with a mark":    "\xef\xbb\xbf" + text,
 		"UTF-16LE with a mark": saved(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), text),
 		"UTF-16BE with a mark": saved(t, unicode.UTF16(unicode.BigEndian, unicode.UseBOM), text),
-		"UTF-16LE":             saved(t, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), text),
-		"UTF-16BE":             saved(t, unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), text),
-		"UTF-32LE with a mark": saved(t, utf32.UTF32(utf32.LittleEndian, utf32.UseBOM), text),
-		"UTF-32BE with a mark": saved(t, utf32.UTF32(utf32.BigEndian, utf32.UseBOM), text),
 		"a CR by itself":       strings.ReplaceAll(text, "\r\n", "\r"),
 		"a CR by itself, in UTF-16": saved(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
 			strings.ReplaceAll(text, "\r\n", "\r")),
@@ -65,12 +61,35 @@ func TestReader(t *testing.T) {
 			t.Errorf("%q: %v", text, err)
 		}
 	}
-	if b := Head([]byte("\xff\x00")); string(b) != "\xff\x00" {
+	if b := Convert([]byte("\xff\x00")); string(b) != "\xff\x00" {
 		t.Errorf("no text became %q", b)
 	}
 	broken := errors.New("the disk is gone")
 	if _, err := io.ReadAll(NewReader(io.MultiReader(strings.NewReader("a\rb"), iotest.ErrReader(broken)))); !errors.Is(err, broken) {
 		t.Errorf("an error of the disk: %v", err)
+	}
+}
+
+// Would catch an encoding that is guessed for a person's file, and a stored message that is no longer read.
+func TestWideText(t *testing.T) {
+	const text = "Kyiv, Київ, 北\r\nx"
+	for name, s := range map[string]string{
+		"UTF-16LE":             saved(t, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), text),
+		"UTF-16BE":             saved(t, unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), text),
+		"UTF-32LE with a mark": saved(t, utf32.UTF32(utf32.LittleEndian, utf32.UseBOM), text),
+		"UTF-32BE with a mark": saved(t, utf32.UTF32(utf32.BigEndian, utf32.UseBOM), text),
+		"UTF-32LE":             saved(t, utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM), text),
+		"UTF-32BE":             saved(t, utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM), text),
+	} {
+		if _, err := Decode([]byte(s), "windows-1252"); !errors.Is(err, errZeroBytes) {
+			t.Errorf("%s, as a file: %v", name, err)
+		}
+		if _, err := NewTable(strings.NewReader(s), Table{Limit: 99, Header: abc}).Next(); !errors.Is(err, errZeroBytes) {
+			t.Errorf("%s, as a table: %v", name, err)
+		}
+		if b, err := DecodeMessage([]byte(s), ""); err != nil || string(b) != text {
+			t.Errorf("%s, as a message: %q, %v", name, b, err)
+		}
 	}
 }
 
@@ -144,6 +163,9 @@ func TestTable(t *testing.T) {
 		{"a,b,c\n1,2,\"3\n4,5,6\n7,8,9", "2:bad 3:4/5/6 4:7/8/9"},
 		{"a,b,c\n1,2,\"3\n4,5,6\"\n7,8,9", "2:bad 3:4/5/6\" 4:7/8/9"},
 		{"a,b,c\n1,2,\"hit:\nroof, wall, car\"\n7,8,9", "2:1/2/hit:\nroof, wall, car 4:7/8/9"},
+		{"a,b,c\n1,2,\"3\n\"\n4,5,6", "2:1/2/3 4:4/5/6"},
+		{"a,b,c\n1,\"2\n\",,\"4\",5", "2:1/2//4/5"},
+		{"a,b,c\n1, \"2,\" \"\" , \"3\"", "2:1/2,\"/3"},
 		{"a,b,c\n\"post\n7\",2,3", "2:post\n7/2/3"},
 		{"a,b,c\n\"1,2,3\n4,5,6\"", "2:bad 3:4/5/6\""},
 		{"a,b,c\n1,\"2\" inch,3\n4,5,6", "2:bad 3:4/5/6"},

@@ -79,7 +79,7 @@ func accordAmend(c *ucli.Context) error {
 // draftSuccessor drafts the successor from the template, the cards and the members that stay. If there is no template,
 // it keeps the terms in force.
 func draftSuccessor(c *ucli.Context, before *treaty.Accord) (*drafted, error) {
-	template, err := term.ReadFile(c.String("template"), treaty.MaxAccordFile)
+	template, err := term.ReadText(c.String("template"), treaty.MaxAccordFile)
 	if errors.Is(err, fs.ErrNotExist) && !c.IsSet("template") {
 		template, err = unchangedTerms(c, before)
 	}

@@ -48,7 +48,7 @@ func GovernmentKeys(c *ucli.Context, nation treaty.Nation) ([]treaty.Key, error)
 	if name == "" {
 		return nil, nil
 	}
-	b, err := term.ReadFile(name, treaty.MaxAccordFile)
+	b, err := term.ReadText(name, treaty.MaxAccordFile)
 	if err != nil {
 		return nil, err
 	}

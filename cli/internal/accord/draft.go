@@ -21,7 +21,7 @@ func accordDraft(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, -1, "the nations' cards"); err != nil {
 		return err
 	}
-	template, err := term.ReadFile(c.String("template"), treaty.MaxAccordFile)
+	template, err := term.ReadText(c.String("template"), treaty.MaxAccordFile)
 	if err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ func withoutConsultations(b []byte) []byte {
 
 // readCard verifies a card file. It returns the card, and its YAML as an item of the accord's list of members.
 func readCard(name string) (*treaty.Card, []byte, error) {
-	b, err := term.ReadFile(name, treaty.MaxAccordFile)
+	b, err := term.ReadText(name, treaty.MaxAccordFile)
 	if err != nil {
 		return nil, nil, err
 	}

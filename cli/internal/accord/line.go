@@ -51,7 +51,7 @@ func accordLine(c *ucli.Context) error {
 			points[flag] = &edge.Point{lon, lat}
 		}
 	}
-	b, err := term.ReadFile(c.Args().First(), edge.MaxFile)
+	b, err := term.ReadText(c.Args().First(), edge.MaxFile)
 	if err != nil {
 		return err
 	}

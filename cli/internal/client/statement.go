@@ -1,13 +1,11 @@
 package client
 
 import (
-	"io"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
-	"truceline/sensorio/textio"
 	"truceline/treaty"
 )
 
@@ -24,7 +22,7 @@ func GivenText(c *ucli.Context) (string, error) {
 		return "", term.Usagef("%s: give the text, with either --text or --text-file", term.Path(c))
 	}
 	if file != "" {
-		b, err := term.ReadFile(file, 4*treaty.MaxText)
+		b, err := term.ReadText(file, 4*treaty.MaxText)
 		if err != nil {
 			return "", err
 		}
@@ -36,12 +34,11 @@ func GivenText(c *ucli.Context) (string, error) {
 	return said, nil
 }
 
-// OneText returns s in the form that is signed, whatever its encoding and line endings. Signed text has no
-// control characters other than line feeds, so tabs become spaces, and page breaks become line feeds.
+// OneText returns s in the form that is signed, whatever its line endings. Signed text has no control characters
+// other than line feeds, so tabs become spaces, and page breaks become line feeds.
 func OneText(s string) string {
-	text, _ := io.ReadAll(textio.NewReader(strings.NewReader(s))) // cannot fail: it reads from memory
-	plain := strings.NewReplacer("\r\n", "\n", "\t", " ", "\f", "\n", "\v", "\n")
-	return strings.TrimSpace(plain.Replace(strings.TrimSuffix(string(text), "\x1a"))) // DOS ends a file with Ctrl-Z
+	plain := strings.NewReplacer("\r\n", "\n", "\r", "\n", "\t", " ", "\f", "\n", "\v", "\n")
+	return strings.TrimSpace(plain.Replace(strings.TrimSuffix(s, "\x1a"))) // DOS ends a file with Ctrl-Z
 }
 
 // SpeakWords posts `body` to the node, which signs it in the nation's name and submits it to the ledger. On success it

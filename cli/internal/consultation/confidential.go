@@ -38,7 +38,7 @@ func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential,
 	if file == "" {
 		return nil, nil, nil
 	}
-	text, err := term.ReadFile(file, treaty.MaxConfidential-treaty.MaxAnswer-64)
+	text, err := term.ReadText(file, treaty.MaxConfidential-treaty.MaxAnswer-64)
 	if err != nil {
 		return nil, nil, err
 	}

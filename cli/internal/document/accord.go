@@ -9,6 +9,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/sensorio/textio"
 	"truceline/treaty"
 )
 
@@ -68,7 +69,8 @@ func Includes(accord string) func(string) ([]byte, error) {
 		if !filepath.IsLocal(name) {
 			return nil, fmt.Errorf("%q leads out of the accord's folder: put the file into that folder", name)
 		}
-		return durable.ReadFile(filepath.Join(filepath.Dir(accord), name), treaty.MaxAccordFile)
+		b, err := durable.ReadFile(filepath.Join(filepath.Dir(accord), name), treaty.MaxAccordFile)
+		return textio.Convert(b), err
 	}
 }
 

@@ -5,7 +5,6 @@
 package httptls
 
 import (
-	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
@@ -16,6 +15,7 @@ import (
 	"sync/atomic"
 
 	"truceline/internal/durable"
+	"truceline/sensorio/textio"
 )
 
 // Files holds the paths of PEM files.
@@ -197,8 +197,8 @@ func (f Files) parseAuthorities(b []byte) (*x509.CertPool, error) {
 
 const maxPEM = 1 << 20
 
-// readPEM reads a file without the byte order mark that Windows editors add.
+// readPEM reads a PEM file, also as Windows editors save it.
 func readPEM(name string) ([]byte, error) {
 	b, err := durable.ReadFile(name, maxPEM)
-	return bytes.TrimPrefix(b, []byte("\ufeff")), err
+	return textio.Convert(b), err
 }

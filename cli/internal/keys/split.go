@@ -93,7 +93,7 @@ func keysJoin(c *ucli.Context) error {
 	}
 	var shares []*custody.Share
 	for _, name := range c.Args().Slice() {
-		b, err := term.ReadFile(name, custody.MaxShare)
+		b, err := term.ReadText(name, custody.MaxShare)
 		if err != nil {
 			return err
 		}

@@ -34,7 +34,7 @@ func ReadGeoJSON(name string) (*basemap.Map, error) {
 	if name == "" {
 		return nil, nil
 	}
-	b, err := term.ReadFile(name, basemap.MaxFile)
+	b, err := term.ReadText(name, basemap.MaxFile)
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func ReadPlaces(name string) (*gazetteer.List, error) {
 	if name == "" {
 		return nil, nil
 	}
-	b, err := term.ReadFile(name, gazetteer.MaxFile)
+	b, err := term.ReadText(name, gazetteer.MaxFile)
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"bytes"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
@@ -18,6 +17,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/node/access"
 	"truceline/node/operator"
+	"truceline/sensorio/textio"
 )
 
 func officerCommand(operator []ucli.Flag) *ucli.Command {
@@ -134,7 +134,7 @@ func readCertificate(file string) (string, error) {
 	if err != nil {
 		return "", term.BadInput(err)
 	}
-	block, rest := pem.Decode(bytes.TrimPrefix(der, []byte("\ufeff")))
+	block, rest := pem.Decode(textio.Convert(der))
 	for block != nil && block.Type != "CERTIFICATE" {
 		block, rest = pem.Decode(rest)
 	}

@@ -20,5 +20,5 @@ func Read(name string) ([]byte, error) {
 	if _, missing := os.Stat(name); missing != nil {
 		return nil, term.BadInput(err)
 	}
-	return term.ReadFile(name, maxScenario)
+	return term.ReadText(name, maxScenario)
 }

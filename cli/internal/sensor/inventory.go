@@ -54,7 +54,7 @@ func openInventory(name string) (inv *inventory.Inventory, net *treaty.Network, 
 	if !is {
 		file = name
 	}
-	b, err := term.ReadFile(file, inventory.MaxFile)
+	b, err := term.ReadText(file, inventory.MaxFile)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -151,7 +151,7 @@ func lintConfiguration(c *ucli.Context, file string) error {
 		Problems []lintProblem `json:"problems"`
 		Warnings []string      `json:"warnings,omitempty"`
 	}{File: file, Format: "configuration", Problems: []lintProblem{}}
-	b, err := term.ReadFile(file, inventory.MaxFile)
+	b, err := term.ReadText(file, inventory.MaxFile)
 	if err != nil {
 		return term.BadInput(err)
 	}

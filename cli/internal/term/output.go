@@ -3,6 +3,7 @@
 package term
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/internal/durable"
 	"truceline/internal/plain"
+	"truceline/sensorio/textio"
 )
 
 // PrintJSON prints v to standard output as one indented JSON value.
@@ -81,6 +83,24 @@ func ReadFile(path string, limit int) ([]byte, error) {
 	b, err := durable.ReadFile(path, limit)
 	if err != nil {
 		return nil, BadInput(err)
+	}
+	return b, nil
+}
+
+// ReadText is like ReadFile for a text that a person has saved, and returns it as UTF-8. Only XML can name a code page.
+func ReadText(path string, limit int) ([]byte, error) {
+	b, err := ReadFile(path, limit)
+	if err != nil {
+		return nil, err
+	}
+	if bytes.HasPrefix(b, []byte("PK\x03\x04")) {
+		return nil, BadInput(fmt.Errorf("%s is an archive, such as KMZ or a workbook: unpack it, or save it as text", path))
+	}
+	if b, err = textio.FromDeclared(b); err == nil {
+		b, err = textio.Decode(b, "")
+	}
+	if err != nil {
+		return nil, BadInput(fmt.Errorf("%s: %w", path, err))
 	}
 	return b, nil
 }

@@ -73,8 +73,8 @@ func TestKindsAndPieces(t *testing.T) {
 			"<coordinates>" + ring + "</coordinates></LinearRing></outerBoundaryIs></Polygon></MultiGeometry>" +
 			"</Placemark></Folder>"
 	}
-	kml := `<?xml version="1.0" encoding="windows-1251"?><kml>` + folder("\xde\xe3", "20,0 21,0 21,.99 20,.99") +
-		folder("\xd1\xe5\xe2\xe5\xf0", "20,1 21,1 21,2 20,2") + "</kml>"
+	kml := `<?xml version="1.0" encoding="windows-1251"?><kml>` + folder("Юг", "20,0 21,0 21,.99 20,.99") +
+		folder("Север", "20,1 21,1 21,2 20,2") + "</kml>"
 	for i, c := range []struct{ file, held, refusal string }{
 		{two(`"name":"Held"`, `"name":"Not held"`), "", "--held"},
 		{two(`"name":"Held"`, `"name":"Not held"`), "held", ""},

@@ -14,8 +14,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/encoding/htmlindex"
-
 	"truceline/internal/geojson"
 )
 
@@ -46,9 +44,9 @@ func (p properties) set(key, value string) {
 	}
 }
 
-// Read reads a GeoJSON or KML file.
+// Read reads GeoJSON or KML in UTF-8.
 func Read(b []byte) (m *Map, err error) {
-	m, b = new(Map), bytes.TrimSpace(bytes.TrimPrefix(b, []byte("\ufeff")))
+	m, b = new(Map), bytes.TrimSpace(b)
 	if bytes.HasPrefix(b, []byte("<")) {
 		err = m.readKML(b)
 	} else {
@@ -97,7 +95,7 @@ func (m *Map) readGeoJSON(b []byte) error {
 	}
 	var root object
 	if err := json.Unmarshal(b, &root); err != nil {
-		return fmt.Errorf("it is neither GeoJSON nor KML (unpack a KMZ first): %w", err)
+		return fmt.Errorf("it is neither GeoJSON nor KML: %w", err)
 	}
 	if root.Type == "Topology" || root.Type == "" && root.Features == nil && root.Geometry == nil {
 		return errors.New("it is JSON, but not GeoJSON: convert it, as with ogr2ogr map.geojson FILE")
@@ -179,14 +177,8 @@ type datum struct {
 }
 
 func (m *Map) readKML(b []byte) error {
-	d := xml.NewDecoder(bytes.NewReader(bytes.ToValidUTF8(b, []byte("?"))))
-	d.CharsetReader = func(name string, r io.Reader) (io.Reader, error) {
-		encoding, err := htmlindex.Get(name)
-		if err != nil || strings.HasPrefix(strings.ToLower(name), "utf") {
-			return r, nil // read the bytes unconverted: the coordinates are ASCII
-		}
-		return encoding.NewDecoder().Reader(bytes.NewReader(b[min(d.InputOffset(), int64(len(b))):])), nil
-	}
+	d := xml.NewDecoder(bytes.NewReader(b))
+	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // b is already UTF-8
 	var root element
 	if err := d.Decode(&root); err != nil {
 		return err

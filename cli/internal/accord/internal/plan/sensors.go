@@ -103,7 +103,7 @@ func ReadSensors(b []byte, members []treaty.Member) (*Sensors, error) {
 	}
 	var headerErr error // the error of the row that most resembles a header
 	mostKnown := 0
-	rows := textio.NewTable(bytes.NewReader(b), textio.Table{
+	rows := textio.TableOf(b, textio.Table{
 		// The columns that are used are ASCII, so a wrong guess at the code page can garble only ignored columns.
 		Limit: table.MaxRow, CodePage: "windows-1252",
 		Header: func(cells []string) (int, error) {
