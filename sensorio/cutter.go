@@ -41,15 +41,10 @@ type Cutter interface {
 type LineCutter struct {
 	// Limit bounds a line, in bytes.
 	Limit int
-	// Header, if true, makes the first line a table's header. Each message is then the header, a newline and one row.
-	Header bool
-	// Quoted allows newlines inside quotation marks, as in RFC 4180.
-	Quoted bool
 
-	r      *bufio.Reader
-	header []byte
-	line   int
-	read   int64
+	r    *bufio.Reader
+	line int
+	read int64
 }
 
 // NewLineCutter returns a LineCutter that reads r. It takes its options from the exported fields of `settings`.
@@ -58,44 +53,20 @@ func NewLineCutter(r io.Reader, settings LineCutter) *LineCutter {
 	return &settings
 }
 
-// Next returns the next line. If c.Header is true, the table's header line is put before it.
+// Next returns the next line.
 func (c *LineCutter) Next() (Piece, error) {
 	for {
-		first := c.line + 1
-		text, err := c.row()
+		text, size, err := readLine(c.r, c.Limit)
+		c.read += size
+		c.line++
 		if err != nil && !errors.Is(err, io.EOF) {
 			return Piece{}, err
 		}
-		if text = bytes.TrimRight(text, "\r\n"); len(bytes.TrimSpace(text)) == 0 {
-			if err != nil {
-				return Piece{}, io.EOF
-			}
-			continue
+		if text = bytes.TrimRight(text, "\r\n"); len(bytes.TrimSpace(text)) > 0 {
+			return Piece{Line: c.line, Bytes: text, Read: c.read}, nil
 		}
-		if c.Header && c.header == nil {
-			c.header = text
-			if err != nil {
-				return Piece{}, io.EOF
-			}
-			continue
-		}
-		if c.Header {
-			text = bytes.Join([][]byte{c.header, text}, []byte{'\n'})
-		}
-		return Piece{Line: first, Bytes: text, Read: c.read}, nil
-	}
-}
-
-// row reads one line, and the following ones while a quotation is open.
-func (c *LineCutter) row() (text []byte, err error) {
-	for open := false; ; {
-		part, size, err := readLine(c.r, c.Limit)
-		c.read += size
-		c.line++
-		open = open != (c.Quoted && bytes.Count(part, []byte{'"'})%2 == 1)
-		text = append(text, part[:min(len(part), c.Limit+1-len(text))]...)
-		if err != nil || !open || len(text) > c.Limit {
-			return text, err
+		if err != nil {
+			return Piece{}, io.EOF
 		}
 	}
 }

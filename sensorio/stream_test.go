@@ -44,21 +44,9 @@ func TestStream(t *testing.T) {
 	if got := read(LineCutter{}, "a\r\n\n  \nb"); !slices.Equal(got, []string{"a", "b"}) {
 		t.Errorf("%q", got)
 	}
-	if got := read(LineCutter{Header: true}, "h\n1\n2\n"); !slices.Equal(got, []string{"h\n1", "h\n2"}) {
-		t.Errorf("%q", got)
-	}
-	if got := read(LineCutter{Header: true, Quoted: true}, "h\n1,\"a\n\nb\"\n2"); !slices.Equal(got, []string{"h\n1,\"a\n\nb\"", "h\n2"}) {
-		t.Errorf("%q", got)
-	}
-	for _, quoted := range []bool{false, true} {
-		long := strings.Repeat("x", 10*ndjson.MaxLine)
-		if quoted {
-			long = "\"" + strings.Repeat("x\n", ndjson.MaxLine)
-		}
-		got := read(LineCutter{Quoted: quoted}, long+"\nb\n")
-		if len(got) < 2 || len(got[0]) < ndjson.MaxLine || len(got[0]) > ndjson.MaxLine+1 || got[len(got)-1] != "b" {
-			t.Errorf("quoted %v: %d lines, the first of %d bytes", quoted, len(got), len(got[0]))
-		}
+	got := read(LineCutter{}, strings.Repeat("x", 10*ndjson.MaxLine)+"\nb\n")
+	if len(got) != 2 || len(got[0]) != ndjson.MaxLine+1 || got[1] != "b" {
+		t.Errorf("%d lines, the first of %d bytes", len(got), len(got[0]))
 	}
 }
 
@@ -103,8 +91,8 @@ func TestFileWithoutMessages(t *testing.T) {
 
 // Would catch a line number or a byte count that points elsewhere.
 func TestCutterPlaces(t *testing.T) {
-	const text = "h\n\n1,\"a\nb\"\n2\n"
-	c := NewLineCutter(strings.NewReader(text), LineCutter{Limit: 100, Header: true, Quoted: true})
+	const text = "h\n\n1,a\r\n2\n"
+	c := NewLineCutter(strings.NewReader(text), LineCutter{Limit: 100})
 	var got []string
 	for {
 		p, err := c.Next()
@@ -113,7 +101,7 @@ func TestCutterPlaces(t *testing.T) {
 		}
 		got = append(got, fmt.Sprint(p.Line, " ", p.Read))
 	}
-	if want := []string{"3 11", "5 13"}; !slices.Equal(got, want) {
+	if want := []string{"1 2", "3 8", "4 10"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

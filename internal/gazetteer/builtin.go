@@ -118,9 +118,12 @@ func (x *rowIndex) town(i int) *Town {
 }
 
 // embedded returns all rows of a built-in file.
-func embedded(name string) []*Town {
-	towns, _, err := readCSV(bytes.NewReader(embeddedText(name)), ',')
-	return must(towns, err)
+func embedded(name string) (towns []*Town) {
+	rows, _, err := readTowns(embeddedText(name))
+	for _, row := range must(rows, err) {
+		towns = append(towns, row.Town)
+	}
+	return towns
 }
 
 func embeddedText(name string) []byte {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -57,5 +58,22 @@ func TestOperatorsList(t *testing.T) {
 	}
 	if _, err := Read([]byte("name,lat,lon\nNowhere,95,0\n")); err == nil {
 		t.Error("a latitude of 95 is taken")
+	}
+}
+
+// Would catch a list that is refused for its separator or title, and a place that gets a wrong position.
+func TestListLayouts(t *testing.T) {
+	for list, refusal := range map[string]string{
+		"name\tlat\tlon\nCamp Delta\t-40\t-120\n":                      "",
+		"Our camps\n\nName | Lat | Lon\n\"Camp Delta\" | -40 | -120\n": "",
+		"name,lat,lon\n\nCamp Delta,-40,\n":                            "line 3 needs name, lat and lon",
+		"name,lat,lon\nCamp Delta,-40,0,-120,0\n":                      "line 2: the row has 5 cells",
+		"name,lat,lon\n\"Camp Delta,-40,-120\n":                        "line 2: a quotation mark",
+		"town,north,east\nCamp Delta,-40,-120\n":                       "needs the columns name, lat and lon",
+	} {
+		own, err := Read([]byte(list))
+		if !strings.Contains(fmt.Sprint(err), refusal) || refusal == "" && (err != nil || own.Near(-40, -120) == nil) {
+			t.Errorf("%q: %v", list, err)
+		}
 	}
 }

@@ -1,9 +1,7 @@
 package gazetteer
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
@@ -13,7 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
+
+	"truceline/sensorio/textio"
 )
 
 // MaxFile bounds an operator's list.
@@ -23,15 +22,7 @@ const MaxFile = 32 << 20
 // optionally people, code, and name_uk, name_ru and so on. A row with the code of a built-in settlement only changes
 // that settlement's names.
 func Read(b []byte) (*List, error) {
-	b = bytes.TrimPrefix(b, []byte("\ufeff"))
-	if !utf8.Valid(b) {
-		return nil, errors.New(`it is not in UTF-8: save it as "CSV UTF-8"`)
-	}
-	comma := ','
-	if header, _, _ := bytes.Cut(b, []byte("\n")); bytes.ContainsRune(header, ';') {
-		comma = ';'
-	}
-	own, ignored, err := readCSV(bytes.NewReader(b), comma)
+	own, ignored, err := readTowns(b)
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +30,7 @@ func Read(b []byte) (*List, error) {
 	for i, t := range towns {
 		byCode[t.Code] = i
 	}
-	for row, t := range own {
+	for _, t := range own {
 		switch i, known := byCode[t.Code]; {
 		case known && t.Code != "":
 			renamed := *towns[i]
@@ -49,10 +40,10 @@ func Read(b []byte) (*List, error) {
 			renamed.Name, renamed.Local = cmp.Or(t.Name, renamed.Name), maps.Clone(renamed.Local)
 			maps.Copy(renamed.Local, t.Local)
 			towns[i] = &renamed
-		case t.Name == "" || t.Lat == 0 && t.Lon == 0:
-			return nil, fmt.Errorf("row %d needs name, lat and lon, or the code of a built-in settlement", row+2)
+		case t.Name == "" || !t.located:
+			return nil, fmt.Errorf("line %d needs name, lat and lon, or the code of a built-in settlement", t.line)
 		default:
-			towns = append(towns, t)
+			towns = append(towns, t.Town)
 		}
 	}
 	list := newList(towns)
@@ -62,32 +53,51 @@ func Read(b []byte) (*List, error) {
 
 var knownColumn = regexp.MustCompile(`^(?:name(?:_..)?|code|lat|lon|people)$`)
 
-func readCSV(text io.Reader, comma rune) (towns []*Town, ignored []string, err error) {
-	r := csv.NewReader(text)
-	r.Comma = comma
-	header, err := r.Read()
-	for i, heading := range header {
-		header[i] = strings.ToLower(strings.TrimSpace(heading))
-		if !knownColumn.MatchString(header[i]) {
-			ignored = append(ignored, fmt.Sprintf("the column %q", heading))
+// maxRow bounds a row, in bytes. A layer from a GIS program may have a column with each place's outline.
+const maxRow = 1 << 20
+
+// listed is a row of a list of places.
+type listed struct {
+	*Town
+	line    int
+	located bool // the row gives both lat and lon
+}
+
+func readTowns(b []byte) (towns []listed, ignored []string, err error) {
+	var header []string
+	table := textio.TableOf(b, textio.Table{Limit: maxRow, Header: func(cells []string) (int, error) {
+		header, ignored = nil, nil
+		for _, heading := range cells {
+			column := strings.ToLower(heading)
+			if header = append(header, column); heading != "" && !knownColumn.MatchString(column) {
+				ignored = append(ignored, fmt.Sprintf("the column %q", heading))
+			}
 		}
-	}
-	r.ReuseRecord = true
-	for err == nil {
-		var cells []string
-		if cells, err = r.Read(); err != nil {
-			break
+		has := func(column string) bool { return slices.Contains(header, column) }
+		if len(header) < 2 || !has("code") && !(has("name") && has("lat") && has("lon")) {
+			return 0, errors.New("it needs the columns name, lat and lon, or code")
 		}
-		t, err := parseTown(header, cells)
+		return 0, nil
+	}})
+	for {
+		row, err := table.Next()
+		if errors.Is(err, io.EOF) {
+			return towns, ignored, nil
+		}
 		if err != nil {
-			return nil, nil, fmt.Errorf("row %d: %w", len(towns)+2, err)
+			return nil, nil, err
 		}
-		towns = append(towns, t)
+		cells := row.Cells[:min(len(row.Cells), len(header))]
+		t, err := parseTown(header, cells)
+		if err := cmp.Or(row.Err, row.CheckWidth(), err); err != nil {
+			return nil, nil, fmt.Errorf("line %d: %w", row.Line, err)
+		}
+		gives := func(column string) bool {
+			i := slices.Index(header[:len(cells)], column)
+			return i >= 0 && cells[i] != ""
+		}
+		towns = append(towns, listed{t, row.Line, gives("lat") && gives("lon") && (t.Lat != 0 || t.Lon != 0)})
 	}
-	if !errors.Is(err, io.EOF) {
-		return nil, nil, err
-	}
-	return towns, ignored, nil
 }
 
 func parseTown(header, cells []string) (*Town, error) {

@@ -8,6 +8,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/mapfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verdict/internal/allegation"
 	"truceline/internal/gazetteer"
@@ -78,16 +79,9 @@ func partyFlags(c *ucli.Context, a *treaty.Accord) (map[string]treaty.Party, err
 
 func placesFlag(c *ucli.Context) (*gazetteer.List, error) {
 	name := c.String("places")
-	if name == "" {
-		return nil, nil
-	}
-	b, err := term.ReadFile(name, gazetteer.MaxFile)
-	if err != nil {
+	list, err := mapfile.ReadPlaces(name)
+	if list == nil {
 		return nil, err
-	}
-	list, err := gazetteer.Read(b)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	term.NoteIgnored(c, name, list.Ignored)
 	return list, nil

@@ -84,7 +84,7 @@ var lists = [][2]string{
 	{"date,place,arms\n2027-07-05,Bakhmut,anti-tank mine", "not a known kind"},
 	{"date,place,arms\n2027-07-05,Bakhmut,БМ-21 \"Град\"", "[artillery]"},
 	{"text,date,place\r\n\"one\r\na, b, c, d\",2027-07-05,Bakhmut", "Jul4 23:00-Jul5 22:59"},
-	{"text,date,place\n\"stray,2027-07-01,Bakhmut\n\"a\",2027-07-05,Bakhmut", "double it\nJul4 23:00"},
+	{"text,date,place\n\"stray,2027-07-01,Bakhmut\n\"a\",2027-07-05,Bakhmut", "write it twice within a quoted text\nJul4 23:00"},
 	{"date,place\n2027-07-05,Andriivka, Sumy oblast", "3 cells and the header 2"},
 	{"All times MSK\ndate\tarms\tplace\n2027-07-05\t\tBakhmut", `the title "All times MSK"`},
 	{acledHeader + "2027-07-05,Air/drone strike,Military Forces of Russia (2000-) Air Force,Bakhmut", `missile] by "B"`},

@@ -5,12 +5,12 @@ package allegation
 import (
 	"bytes"
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
+	"io"
+	"math"
 	"slices"
 	"strings"
-	"unicode"
 
 	"truceline/sensorio/textio"
 )
@@ -19,7 +19,10 @@ import (
 // whole export of 300,000 rows has about 250 MB as CSV, and twice that as an unzipped sheet.
 const MaxFile = 1 << 30
 
-// maxTitleLines is the maximum number of lines above the header row.
+// maxRow is the maximum size of a row of CSV.
+const maxRow = 1 << 20
+
+// maxTitleLines is the maximum number of rows above the header of a workbook.
 const maxTitleLines = 20
 
 // Table holds a list's rows as unparsed cells, and the roles of its columns.
@@ -63,68 +66,41 @@ func readCSV(b []byte, codePage string, chosen map[string]string) (*Table, error
 	if err != nil {
 		return nil, err
 	}
-	text := strings.ReplaceAll(strings.ReplaceAll(string(b), "\r\n", "\n"), "\r", "\n")
-	var titles []string
-	for range maxTitleLines {
-		for _, comma := range ",;\t|" {
-			header, rest := nextRow(text, comma)
-			columns, errHeader := columnsOf(header.Cells, chosen)
-			if errHeader == nil {
-				return &Table{columns, readRows(rest, comma, len(header.Cells)), comma, titles}, nil
+	t := new(Table)
+	var errHeader error // the error of the first line that has several cells
+	rows := textio.TableOf(b, textio.Table{
+		Limit: maxRow, MaxMalformed: math.MaxInt,
+		Header: func(cells []string) (_ int, err error) {
+			if t.Columns, err = columnsOf(cells, chosen); len(cells) > 1 {
+				errHeader = cmp.Or(errHeader, err)
 			}
-			if len(header.Cells) > 1 {
-				err = cmp.Or(err, errHeader)
-			}
+			return 0, err
+		},
+	})
+	for {
+		row, err := rows.Next()
+		if t.Columns == nil {
+			return nil, cmp.Or(errHeader, errNoHeader)
 		}
-		title, rest, _ := strings.Cut(text, "\n")
-		text = rest
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		t.Comma, t.Rows = rune(row.Comma), append(t.Rows, rowOf(row))
+	}
+	for _, title := range rows.Titles() {
 		if normalize(title) != "" {
-			titles = append(titles, fmt.Sprintf("the title %.60q", title))
+			t.Skipped = append(t.Skipped, fmt.Sprintf("the title %.60q", title))
 		}
 	}
-	return nil, cmp.Or(err, errNoHeader)
+	return t, nil
 }
 
-func readRows(text string, comma rune, columns int) (rows []Row) {
-	for text != "" {
-		var row Row
-		row, text = nextRow(text, comma)
-		if len(row.Cells) > columns && !isBlank(row.Cells[columns:]) {
-			row.Err = fmt.Errorf("the row has %d cells and the header %d: quote cells that contain %q",
-				len(row.Cells), columns, comma)
-		}
-		if !isBlank(row.Cells) {
-			rows = append(rows, row)
-		}
+func rowOf(row textio.Row) Row {
+	if row.Err != nil {
+		return Row{row.Damaged, row.Err}
 	}
-	return rows
-}
-
-// nextRow reads one RFC 4180 record. If a quotation mark is unbalanced, it reads only the first line, so that the mark
-// cannot swallow later rows.
-func nextRow(text string, comma rune) (row Row, rest string) {
-	read := func(text string, lazy bool) ([]string, int64, error) {
-		r := csv.NewReader(strings.NewReader(text))
-		r.Comma, r.LazyQuotes, r.TrimLeadingSpace = comma, lazy, comma != '\t'
-		cells, err := r.Read()
-		return cells, r.InputOffset(), err
-	}
-	text = strings.TrimLeft(text, "\n")
-	line, rest, _ := strings.Cut(text, "\n")
-	if !strings.Contains(line, `"`) { // fast path, which does not copy the cells
-		row.Cells = strings.Split(line, string(comma))
-		for i := 0; i < len(row.Cells) && comma != '\t'; i++ {
-			row.Cells[i] = strings.TrimLeftFunc(row.Cells[i], unicode.IsSpace)
-		}
-		return row, rest
-	}
-	cells, length, err := read(text, false)
-	if err == nil {
-		return Row{Cells: cells}, text[length:]
-	}
-	row.Cells, _, _ = read(line, true) // fails only on an empty line
-	if errors.Is(err, csv.ErrQuote) {
-		row.Err = errors.New("a quoted cell does not end: remove the quotation mark, or double it")
-	}
-	return row, rest
+	return Row{row.Cells, row.CheckWidth()}
 }
