@@ -139,6 +139,10 @@ func (p Policy) ChargesByStretch() bool { return p.Rules >= 6 }
 // effect.
 func (p Policy) LimitsRejectedRecords() bool { return p.Rules >= 6 }
 
+// IgnoresLoneRequests reports whether a major incursion opens an inquiry of its own unless one is open. Otherwise it
+// opens any pending request, even that of one nation, with that nation's question and list of breaches.
+func (p Policy) IgnoresLoneRequests() bool { return p.Rules >= 6 }
+
 // NearestDetection returns d in a form that the accord's rules allow. It replaces a class or field that only later
 // rules define by its nearest equivalent.
 func (p Policy) NearestDetection(d Detection) Detection {

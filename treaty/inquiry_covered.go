@@ -43,12 +43,27 @@ func (q *InquiryRequest) Covered() []CoveredBreach {
 	return all
 }
 
-// Cover sets q.Covers to as many of the given breaches as fit in a request, from the first. The subject must be set.
+// CoversUnrelated reports whether the request covers a breach although its subject is no breach by the same party.
+// Officers who clear that subject have not examined that act, so an honest nation takes no part in such an inquiry.
+func (q *InquiryRequest) CoversUnrelated() bool {
+	subject, _ := q.Subject()
+	return slices.ContainsFunc(q.Covers, func(b CoveredBreach) bool { return !b.accusesLike(subject) })
+}
+
+func (b CoveredBreach) accusesLike(v *Verdict) bool {
+	return v != nil && v.Outcome == Breach && v.Party == b.Party
+}
+
+// Cover sets q.Covers to as many of the given breaches as fit in a request, from the first. It omits the unrelated
+// ones (see CoversUnrelated), so the subject must be set.
 func (q *InquiryRequest) Cover(breaches []CoveredBreach) {
-	_, accord, _, _ := PeekVerdict(q.Verdict)
+	subject, accord, _, _ := PeekVerdict(q.Verdict)
 	room := maxSubjects - len(q.Verdict)
 	q.Covers = nil
 	for _, b := range breaches {
+		if !b.accusesLike(subject) {
+			continue
+		}
 		if b.Accord == accord {
 			b.Accord = Hash{}
 		}

@@ -32,7 +32,8 @@ func Inquiries(t *tally.State, nation treaty.Nation) (all []Inquiry) {
 		done := slices.ContainsFunc(v.Votes, func(x treaty.InquiryVote) bool { return x.Nation == nation }) ||
 			v.State == treaty.InquiryRequested && slices.Contains(v.Joined, nation)
 		all = append(all, Inquiry{
-			ID: v.ID, State: v.State, Joined: v.Joined, Opened: v.Opened, Deadline: v.Deadline, Owed: !done,
+			ID: v.ID, State: v.State, Joined: v.Joined, Opened: v.Opened, Deadline: v.Deadline,
+			Owed: !done && !v.Request.CoversUnrelated(),
 		})
 	}
 	return all

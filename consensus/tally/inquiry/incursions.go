@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// incursionQuestion is the question of an inquiry that opens without a request. The text is signed.
-const incursionQuestion = "Whose forces made this incursion, and do they hold ground?"
+// IncursionQuestion is the question of an inquiry that opens without a request. The text is signed.
+const IncursionQuestion = "Whose forces made this incursion, and do they hold ground?"
 
 // IsCount reports whether v is the sensors' verdict on an incursion. If one such verdict amends another, only the
 // measurements have changed, so the officers' requests and determinations remain valid.
@@ -34,7 +34,7 @@ func (s *State) OpenUrgent(now treaty.Time, entry []byte) (entries [][]byte) {
 	var chosen *Pending
 	id := treaty.HashOf(entry)
 	for _, q := range s.Pending {
-		if q.subjectID != id {
+		if q.subjectID != id || !q.Open && s.net.Accord.Policy.IgnoresLoneRequests() {
 			continue
 		}
 		entries = append(entries, s.shortenHearings(q, now)...)
@@ -43,7 +43,7 @@ func (s *State) OpenUrgent(now treaty.Time, entry []byte) (entries [][]byte) {
 		}
 	}
 	if chosen == nil {
-		chosen = s.add(&treaty.InquiryRequest{Verdict: entry, Question: incursionQuestion}, now)
+		chosen = s.add(&treaty.InquiryRequest{Verdict: entry, Question: IncursionQuestion}, now)
 	}
 	if chosen.Open {
 		return entries

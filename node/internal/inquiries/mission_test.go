@@ -35,11 +35,13 @@ type mission struct {
 	incursion *treaty.Record // the latest incident
 }
 
-func groundFixture() *treatytest.Fixture {
+func groundFixture() *treatytest.Fixture { return groundFixtureWith(5) }
+
+func groundFixtureWith(rules uint32) *treatytest.Fixture {
 	return treatytest.NewWith(4, func(a *treaty.Accord) {
 		treatytest.Consulting(a)
 		treatytest.Inquiring(a)
-		a.Policy.Rules, a.Triggers[0].Clauses = 5, []treaty.ClauseID{"G1", "G2"}
+		a.Policy.Rules, a.Triggers[0].Clauses = rules, []treaty.ClauseID{"G1", "G2"}
 		for i, act := range []treaty.Act{treaty.ActIncursion, treaty.ActOccupation, treaty.ActInterference} {
 			id := treaty.ClauseID(fmt.Sprint("G", i+1))
 			a.Clauses = append(a.Clauses, treaty.Clause{ID: id, Text: "No.", Act: act, From: a.Founded})

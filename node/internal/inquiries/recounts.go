@@ -51,7 +51,7 @@ func (d *Desk) requestInto(o *api.Open) (*treaty.InquiryRequest, error) {
 	earlier, err := d.earlierCounts(subject)
 	pending := d.allPending()
 	if i := slices.IndexFunc(pending, func(v tally.InquiryView) bool {
-		return v.Request.Question == o.Question && slices.Contains(earlier, v.Recounted)
+		return v.Request.Question == o.Question && len(v.Request.Covers) == 0 && slices.Contains(earlier, v.Recounted)
 	}); i >= 0 {
 		entry = pending[i].Request.Verdict
 	}

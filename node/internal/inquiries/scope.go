@@ -112,8 +112,12 @@ func (d *Desk) requestIntoEvent(o api.Open) (*treaty.InquiryRequest, error) {
 
 // checkCovered returns an error unless each further breach of an inquiry stands, and is described truthfully. The tally
 // relies on this check. A request must also keep to one event, or it could clear acts that no officer has examined.
-// Once the inquiry is open an honest nation has checked that, and later verdicts may regroup the event.
+// Once an inquiry into a breach is open an honest nation has checked that, and later verdicts may regroup the event.
 func (d *Desk) checkCovered(v *tally.InquiryView) (err error) {
+	if v.Request.CoversUnrelated() {
+		return fmt.Errorf("the request lists %d breaches that its subject has nothing to do with, and a finding would "+
+			"clear them: use another inquiry into this verdict (truceline inquiry list)", len(v.Request.Covers))
+	}
 	var event events.Event
 	open := v.State == treaty.InquiryOpen
 	if len(v.Covered) > 0 && !open {

@@ -22,6 +22,8 @@ type upkeep struct {
 	// under inquiry at the last pass.
 	indexed  uint64
 	subjects []treaty.Hash
+	// `requested` holds the ids of the requests that replaceUrgent has signed, which may not be ordered yet.
+	requested []treaty.Hash
 }
 
 // A Change describes developments in an open inquiry of which the nation's officer must be informed.
@@ -37,8 +39,9 @@ func (d *Desk) Change(inquiry treaty.Hash) Change {
 	return d.changes[inquiry]
 }
 
-// Maintain replaces the nation's outdated determinations (see protectVote), and fetches the files that any nation's
-// determination cites. It is called periodically, and returns at once if there is nothing new.
+// Maintain replaces the nation's outdated determinations (see protectVote) and an unusable urgent inquiry (see
+// replaceUrgent), and fetches the files that any nation's determination cites. It is called periodically, and returns
+// at once if there is nothing new.
 func (d *Desk) Maintain(ctx context.Context) error {
 	u, indexed := &d.upkeep, d.Index.Indexed()
 	if indexed == u.indexed {
@@ -59,7 +62,7 @@ func (d *Desk) Maintain(ctx context.Context) error {
 		if loadErr != nil || k.State != treaty.InquiryOpen || k.Accord != d.Net.Digest {
 			continue
 		}
-		err = errors.Join(err, d.protectVote(ctx, k))
+		err = errors.Join(err, d.protectVote(ctx, k), d.replaceUrgent(ctx, k))
 		cases, u.subjects, changes[k.ID] = append(cases, k), append(u.subjects, subjectID(k)), d.changeIn(k)
 	}
 	d.mu.Lock()

@@ -126,8 +126,10 @@ func (r *Reader) inquiryOf(q index.Inquiry) (out Inquiry, err error) {
 		})
 	}
 	out.Place, out.Silent = PlaceOf(r.Places, position), net.Missing(determined)
-	for _, b := range request.Covers {
-		out.Covers = append(out.Covers, b.Verdict)
+	if !request.CoversUnrelated() { // one nation's list must not put breaches in doubt on their pages
+		for _, b := range request.Covers {
+			out.Covers = append(out.Covers, b.Verdict)
+		}
 	}
 	var errSources, errHarm error
 	out.Unsourced, errSources = r.Index.Unsourced(latest.Verdict)

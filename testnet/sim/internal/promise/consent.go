@@ -60,7 +60,8 @@ func (c *Checker) checkConsent(all ledgers) {
 }
 
 // isCovered reports whether v clears a further breach that its inquiry's request lists, or the sensors' amendment of
-// one.
+// one. A list shows consent only if the inquiry's subject is a breach by the same party, and more than f nations had
+// asked for the inquiry when it opened.
 func (l *ledger) isCovered(v verdict, byID map[treaty.Hash]treaty.Verdict) bool {
 	i := slices.IndexFunc(l.entries, func(e entry) bool {
 		return e.inquiry != nil && e.inquiry.Request.ID() == v.Inquiry
@@ -68,9 +69,15 @@ func (l *ledger) isCovered(v verdict, byID map[treaty.Hash]treaty.Verdict) bool 
 	if i < 0 || v.Withdrawn || v.Outcome == treaty.Breach {
 		return false
 	}
+	opened := l.entries[i].inquiry
+	subject, _ := opened.Request.Subject()
+	if subject == nil || subject.Outcome != treaty.Breach || subject.Party != byID[v.Amends].Party ||
+		len(opened.Joined) <= l.f {
+		return false
+	}
 	for id := v.Amends; byID[id].Outcome == treaty.Breach; id = byID[id].Amends {
 		isListed := func(b treaty.CoveredBreach) bool { return b.Verdict == id }
-		if slices.ContainsFunc(l.entries[i].inquiry.Request.Covers, isListed) {
+		if slices.ContainsFunc(opened.Request.Covers, isListed) {
 			return true
 		}
 		if byID[id].Basis == treaty.BasisInquiry {

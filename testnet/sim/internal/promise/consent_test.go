@@ -5,6 +5,7 @@ import (
 
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
+	"truceline/treaty/treatytest"
 )
 
 // Would catch a checker that lets a quorum's withdrawal go unheeded, or that counts a withdrawal whose own record ended
@@ -34,6 +35,31 @@ func TestWithdrawalAtEndOfHearing(t *testing.T) {
 		checker.checkWithdrawals(l)
 		if got := len(checker.outcomes[Consent].Violations) > 0; got != c.broken {
 			t.Errorf("%s: broken is %t", name, got)
+		}
+	}
+}
+
+// Would catch a checker that takes one nation's list of breaches for the officers' consent.
+func TestListedBreachIsConsent(t *testing.T) {
+	net, breach := treatytest.New(4).Net, treaty.Hash{1}
+	accusing := &treaty.Verdict{Outcome: treaty.Breach, Party: "B"}
+	for name, c := range map[string]struct {
+		subject *treaty.Verdict
+		joined  int
+		want    bool
+	}{
+		"two nations ask about a breach":    {accusing, 2, true},
+		"one nation asks":                   {accusing, 1, false},
+		"the subject is no breach":          {&treaty.Verdict{Outcome: treaty.Inconclusive}, 2, false},
+		"the subject accuses another party": {&treaty.Verdict{Outcome: treaty.Breach, Party: "A"}, 2, false},
+	} {
+		q := &treaty.Inquiry{Joined: net.Nations()[:c.joined], Request: treaty.InquiryRequest{
+			Verdict: net.VerdictEntry(c.subject), Covers: []treaty.CoveredBreach{{Verdict: breach, Party: "B"}},
+		}}
+		l := &ledger{f: net.F, entries: []entry{{inquiry: q}}}
+		v := verdict{Verdict: &treaty.Verdict{Amends: breach, Inquiry: q.Request.ID(), Outcome: treaty.NoBreach}}
+		if got := l.isCovered(v, map[treaty.Hash]treaty.Verdict{breach: *accusing}); got != c.want {
+			t.Errorf("%s: got %t", name, got)
 		}
 	}
 }
