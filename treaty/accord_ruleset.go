@@ -143,6 +143,10 @@ func (p Policy) LimitsRejectedRecords() bool { return p.Rules >= 6 }
 // opens any pending request, even that of one nation, with that nation's question and list of breaches.
 func (p Policy) IgnoresLoneRequests() bool { return p.Rules >= 6 }
 
+// KeepsUndecided reports whether an INCONCLUSIVE of the sensors stays in force when an amendment ends INCONCLUSIVE too.
+// Otherwise one nation can replace it, and so make the determinations of an inquiry into it lapse.
+func (p Policy) KeepsUndecided() bool { return p.Rules >= 6 }
+
 // NearestDetection returns d in a form that the accord's rules allow. It replaces a class or field that only later
 // rules define by its nearest equivalent.
 func (p Policy) NearestDetection(d Detection) Detection {

@@ -15,7 +15,7 @@ import (
 //   - INCONCLUSIVE supersedes only INCONCLUSIVE, even with a quorum. Nations attest INCONCLUSIVE to every incident that
 //     they cannot confirm. One nation could otherwise undo a BREACH with an amendment that nobody can confirm, for
 //     example after the evidence has expired. The INCONCLUSIVE is still recorded, and its summary names the verdict in
-//     force.
+//     force. From rules 6 on, it supersedes nothing.
 //   - A BREACH or NO_BREACH on an undecided incident supersedes any verdict. That is safe because it has a quorum of
 //     attestations that all cite the case's event (see takeAttestation).
 //   - Attestations that arrive after an INCONCLUSIVE can still produce a BREACH or NO_BREACH that supersedes it, unless
@@ -53,8 +53,9 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 		count.finding = treaty.Inconclusive
 	}
 	v := s.buildVerdict(c, count, now, carried, expired)
-	stands := count.finding != treaty.Inconclusive || inCase.Outcome == 0 ||
-		inCase.Outcome == treaty.Inconclusive && !inCase.Closed && s.contests.Index(inCase.Current) < 0
+	replaceable := inCase.Outcome == treaty.Inconclusive && !s.net.Accord.Policy.KeepsUndecided() &&
+		!inCase.Closed && s.contests.Index(inCase.Current) < 0
+	stands := count.finding != treaty.Inconclusive || inCase.Outcome == 0 || replaceable
 	if stands {
 		v.Amends = inCase.Current
 	}

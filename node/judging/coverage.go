@@ -141,25 +141,36 @@ func (c *coverage) read(from, until treaty.Time, rolls []*cover.Roll) {
 // microphones that were in range of a shot but did not detect it. c.ears must hold the next quarter-hour's arrivals.
 func (c *coverage) checkReach(r *cover.Roll) {
 	end := r.Begin().Add(cover.Quarter)
-	var shots []tally.AttestationView // one BREACH attestation for each breach
-	c.cfg.Tally(func(s *tally.State) {
-		for _, v := range s.Kept() {
-			i := slices.IndexFunc(v.Attestations,
-				func(a tally.AttestationView) bool { return a.Finding == treaty.Breach })
-			if v.Outcome == treaty.Breach && i >= 0 && v.Attestations[i].Time >= r.Begin() &&
-				v.Attestations[i].Time < end {
-				shots = append(shots, v.Attestations[i])
-			}
-		}
-	})
+	shots := c.breachesBetween(r.Begin(), end)
 	if len(shots) == 0 {
 		return
 	}
 	c.read(r.Begin(), end, nil)
 	working := r.Microphones()
-	for _, a := range shots {
-		c.ears.Shot(working, a.Position, a.Time, a.Class)
+	for _, v := range shots {
+		c.ears.Shot(working, v.Position, v.Time, v.Class)
 	}
+}
+
+// breachesBetween returns the standing breaches in [from, until). It reads the verdicts, because one nation's
+// attestation could name a place or time at which the honest microphones heard nothing.
+func (c *coverage) breachesBetween(from, until treaty.Time) (found []*treaty.Verdict) {
+	var ids []treaty.Hash
+	inPeriod := func(t treaty.Time) bool { return from <= t && t < until }
+	c.cfg.Tally(func(s *tally.State) {
+		for _, v := range s.Kept() {
+			if v.Outcome == treaty.Breach && v.Verdict == v.Current &&
+				slices.ContainsFunc(v.Attestations, func(a tally.AttestationView) bool { return inPeriod(a.Time) }) {
+				ids = append(ids, v.Verdict)
+			}
+		}
+	})
+	for _, id := range ids {
+		if v := c.cfg.finalVerdict(id); v != nil && inPeriod(v.Time) {
+			found = append(found, v)
+		}
+	}
+	return found
 }
 
 // reliableMicrophones returns the microphones that worked in a quarter-hour, except those that miss shots within their

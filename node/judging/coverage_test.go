@@ -111,8 +111,9 @@ func (r *bench) deliver(b *treaty.Batch) treaty.Hash {
 	return seal.ID
 }
 
-// Each nation has two microphones beside a gun, and one of them dates its arrivals a year ahead. Would catch a working
-// microphone that counts as deaf, and arrivals that stay in memory until their date.
+// Each nation has two microphones beside a gun, and one of them dates its arrivals a year ahead. The first nation
+// misdates each shot in its attestation. Would catch a working microphone that counts as deaf, and arrivals that stay
+// in memory until their date.
 func TestCoverageFindsDeafMicrophones(t *testing.T) {
 	play(t, func(t *testing.T, r *bench) {
 		begin, nations := treatytest.Founded.Add(time.Hour), r.fix.Net.Nations()
@@ -133,7 +134,10 @@ func TestCoverageFindsDeafMicrophones(t *testing.T) {
 			a.Class, a.Position = treaty.ClassArtillery, shotAt("", at).Pose.Position
 			in := r.make("BEL", at, &treaty.Incident{Time: at, Position: a.Position, Class: a.Class, Cites: a.Cites})
 			r.order(in)
-			for _, k := range nations {
+			misdated := a
+			misdated.Time = at.Add(30 * time.Second)
+			r.order(r.make(nations[0], at, &treaty.Attestation{Incident: in.ID, Assessment: misdated}))
+			for _, k := range nations[1:] {
 				r.order(r.make(k, at, &treaty.Attestation{Incident: in.ID, Assessment: a}))
 			}
 		}

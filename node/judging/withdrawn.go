@@ -31,7 +31,7 @@ func (w *withdrawals) findings() (found []*treaty.Verdict) {
 	}
 	for _, id := range ids {
 		if w.parsed[id] == nil {
-			w.parsed[id] = w.read(id)
+			w.parsed[id] = w.cfg.finalVerdict(id)
 		}
 		if v := w.parsed[id]; v != nil {
 			found = append(found, v)
@@ -40,18 +40,18 @@ func (w *withdrawals) findings() (found []*treaty.Verdict) {
 	return found
 }
 
-// read returns a final verdict, or nil.
-func (w *withdrawals) read(id treaty.Hash) (v *treaty.Verdict) {
-	index, final, _ := w.cfg.Ledger.Find(id)
+// finalVerdict returns a final verdict, or nil.
+func (c *Config) finalVerdict(id treaty.Hash) (v *treaty.Verdict) {
+	index, final, _ := c.Ledger.Find(id)
 	if !final {
 		return nil
 	}
-	entry, err := w.cfg.Ledger.Entry(index)
+	entry, err := c.Ledger.Entry(index)
 	if err == nil {
-		v, err = w.cfg.Net.ParseVerdict(entry)
+		v, err = c.Net.ParseVerdict(entry)
 	}
 	if err != nil {
-		w.cfg.Log.Error("a withdrawn verdict cannot be read: run truceline node fsck", slog.Any("error", err))
+		c.Log.Error("a verdict cannot be read: run truceline node fsck", slog.Any("error", err))
 	}
 	return v
 }

@@ -27,7 +27,7 @@ func (r *bench) withdrawnShot() (e attribution.Event, in *treaty.Record, late []
 	var id treaty.Hash
 	r.p.cfg.Tally(func(s *tally.State) { id, _, _ = s.Verdict(in.ID) })
 	r.certify()
-	v := r.p.cases.withdrawals.read(id)
+	v := r.p.cfg.finalVerdict(id)
 	if v == nil || v.Outcome != treaty.Breach {
 		r.t.Fatalf("the verdict is %+v", v)
 	}

@@ -56,7 +56,7 @@ func (m *Machine) inTally(c *incident) (known bool) {
 // attest stores the given assessment as this node's vote on incident c, and emits an Attest effect. e is the event that
 // was assessed, or nil.
 func (m *Machine) attest(c *incident, e *event, a treaty.Assessment) {
-	given := &answer{finding: a.Finding, incursion: a.Incursion}
+	given := &answer{finding: a.Finding, time: a.Time, incursion: a.Incursion}
 	effect := Attest{Attestation: &treaty.Attestation{Incident: c.id, Assessment: a}}
 	if e != nil {
 		given.cites, given.arrivals = treaty.NewCites(e.Members), len(e.Members)
@@ -82,7 +82,7 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 		a, ready := m.answerIncursion(c)
 		return nil, a, ready
 	}
-	e, overdue, unconfirmed := m.subject(c), m.overdue(c), NotConfirmed(c.Incident)
+	e, overdue, unconfirmed := m.subject(c), m.overdue(c), m.notConfirmed(c)
 	if e == nil {
 		return nil, unconfirmed, overdue || m.searchedFor(c)
 	}
@@ -140,6 +140,17 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 		return nil, unconfirmed, true
 	}
 	return e, a, true
+}
+
+// notConfirmed returns the answer to an incident that this node cannot confirm. For an amendment it keeps the time and
+// place of the amended verdict. Before rules 6 the answers can supersede an INCONCLUSIVE, and the proposer must not
+// move that verdict, and an inquiry into it, elsewhere.
+func (m *Machine) notConfirmed(c *incident) treaty.Assessment {
+	a := NotConfirmed(c.Incident)
+	if amended := m.incidents.byID[c.Amends]; amended != nil && amended.verdict != nil {
+		a.Time, a.Position = amended.verdict.Time, amended.verdict.Position
+	}
+	return a
 }
 
 // awaitsSearch reports whether unsearched windows may hold detections of e, the event of incident c. After an outage, a

@@ -62,6 +62,7 @@ type incident struct {
 // answer summarizes this node's attestation on an incident. After a restart, the fields that are unknown are zero.
 type answer struct {
 	finding   treaty.Finding
+	time      treaty.Time        // the time of the act, as this node has assessed it
 	cites     treaty.Cites       // the detections of the assessed event; empty if no event was found
 	arrivals  int                // the number of detections of the assessed event
 	breach    *treaty.Assessment // the assessment, if it is a BREACH
@@ -195,7 +196,7 @@ func (m *Machine) onRestored(a *treaty.Attestation) {
 	if c == nil || c.finding() != 0 {
 		return
 	}
-	restored := &answer{finding: attested.Finding, incursion: attested.Incursion}
+	restored := &answer{finding: attested.Finding, time: attested.Time, incursion: attested.Incursion}
 	if attested.Finding != treaty.Inconclusive {
 		restored.cites = attested.Cites
 	}

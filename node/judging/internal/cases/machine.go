@@ -196,12 +196,12 @@ func (m *Machine) Case(id treaty.Hash) (ids []treaty.Hash) {
 	return ids
 }
 
-// ConfirmedTimes returns the times of the incidents for which this node has found an event. The times of other
-// incidents are only their proposers' claims.
+// ConfirmedTimes returns the times of the events that this node has assessed for an incident. An incident's own time
+// is only its proposer's claim.
 func (m *Machine) ConfirmedTimes() (times []treaty.Time) {
 	for _, c := range m.incidents.byTime {
 		if c.answerCites().Len() > 0 {
-			times = append(times, c.Time)
+			times = append(times, c.answer.time)
 		}
 	}
 	return times
