@@ -167,3 +167,31 @@ func (s *hostileScene) isGun(e *Event) bool {
 	return math.Hypot(at[0]-s.gun[0], at[1]-s.gun[1]) < 1_000 &&
 		event.Within(e.Time, s.Start.Add(firedAt*time.Second), 3*time.Second)
 }
+
+// Would catch claimed microphones whose silence makes a blast pass for noise, so that it gets no verdict.
+func TestSilentGhostsHideNoBlast(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(12) {
+		nations := []int{4, 4, 7}[seed%3]
+		s, j := newHostileScene(seed, nations, treaty.Resilience(nations)), newJudge(t, nations, nil)
+		blast := func() (found Event) {
+			for _, e := range j.Prepare(of(s.Evidence)).Associate() {
+				if s.isGun(&e) && !e.MayBeNoise {
+					found = e
+				}
+			}
+			return found
+		}
+		absent := blast()
+		for liar := range s.liars {
+			farthest := 300 * math.Pow(20, s.Rand.Float64())
+			for range int(20 * math.Pow(10, s.Rand.Float64())) {
+				s.ghost(liar, s.gun, 20, farthest)
+			}
+		}
+		if e := blast(); absent.Time == 0 || e.Time == 0 || e.Quiet > len(e.Members) {
+			t.Errorf("scene %d: the blast has %d arrivals; beside the ghosts it has %d, and %d microphones count as quiet",
+				seed, len(absent.Members), len(e.Members), e.Quiet)
+		}
+	}
+}

@@ -1,8 +1,9 @@
 // Package cover computes where along the contact line fire would reach a verdict, from the microphones' statuses. The
 // unit of coverage is a Cell: one kilometre of the line, one kind of fire, and one side.
 //
-// Its arithmetic is portable, so all nodes get the same result. The e nations that may lie near a place cannot change
-// the result by false claims or silence.
+// Its arithmetic is portable, so all nodes get the same result. The e nations that may lie near a place cannot make it
+// count as covered unless the honest nations' microphones suffice. If the accord fixes e, their claims cannot take
+// coverage away either. Their silence can: a silent nation may be honest, so e of the others may still lie.
 //
 // Coverage does not prove that there was no fire; `truceline evaluate --only coverage` measures how often a shot is
 // missed. Crossings, flights and tanks have no coverage, because a camera's range does not show whether it can read

@@ -48,7 +48,8 @@ type Event struct {
 	// Score is the natural log of the odds that the event is real. Misfit is the reduced chi-squared of the fit to the
 	// detections in Members.
 	Score, Misfit float64
-	// Quiet is the number of sensors that missed the event although it was within half their range.
+	// Quiet is the number of sensors that missed the event although it was within half their range. It omits the
+	// e nations that have the most of them, since a liar can claim any number.
 	Quiet int
 	// MayBeNoise marks an event that may be thunder, a gust, or false reports that agree by chance.
 	MayBeNoise bool

@@ -67,7 +67,7 @@ func (s *scene) event(f *found) event.Event {
 		heardBy[s.picks[p].sensor] = true
 	}
 	e.Members, e.Nations = s.members(f)
-	late := top.state[iTime]
+	late, quiet := top.state[iTime], make([]int, len(s.nations))
 	for _, i := range f.cluster.sensors {
 		sn := &s.sensors[i]
 		t := s.predict(&top.state, sn, nil)
@@ -75,7 +75,7 @@ func (s *scene) event(f *found) event.Event {
 		if r <= sn.reachM {
 			late = max(late, t+float64(0.03*(t-top.state[iTime]))+0.5)
 			if !heardBy[i] && r < sn.reachM/2 {
-				e.Quiet++
+				quiet[sn.nation]++
 			}
 		}
 	}
@@ -90,7 +90,9 @@ func (s *scene) event(f *found) event.Event {
 		late = min(late, s.lastAudibleS(f))
 	}
 	e.LatestArrival = s.timeAt(late)
-	e.MayBeNoise = s.mayBeNoise(f, heardBy, e.Quiet)
+	liars := max(1, s.resilienceAt(&f.fit))
+	e.Quiet = countWithout(quiet, liars)
+	e.MayBeNoise = s.mayBeNoise(f, heardBy, e.Quiet, liars)
 	s.addTracks(&e, f)
 	e.Corroborating = event.Refs(s.corroborate(f))
 	cls := s.classify(f)

@@ -19,7 +19,7 @@ import (
 // mayBeNoise reports whether an event may be thunder, a shock wave, or a chance match of false alarms. Several nations'
 // sensors at one site count as one. Any three arrivals fit some place, so a liar could otherwise copy three false
 // alarms and make them look like six arrivals that agree.
-func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet int) bool {
+func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet, liars int) bool {
 	if len(f.fit.picks) == 0 {
 		return s.trackedFromOneSite(&f.fit)
 	}
@@ -27,7 +27,7 @@ func (s *scene) mayBeNoise(f *found, heardBy []bool, quiet int) bool {
 	distinct.fit.picks = s.onePerSite(f.fit.picks)
 	sites := len(distinct.fit.picks)
 	return sites < len(f.fit.picks) && sites < minConfirmable ||
-		f.isVague() || s.isUnrecognized(&distinct.fit, quiet) || s.skipsNearest(&distinct, heardBy) ||
+		f.isVague() || s.isUnrecognized(&distinct.fit, quiet) || s.skipsNearest(&distinct, heardBy, liars) ||
 		s.isShockWave(&f.fit)
 }
 
@@ -123,18 +123,22 @@ func (s *scene) trackedFromOneSite(f *fit) bool {
 
 // skipsNearest reports whether the nearby microphones that missed an event outnumber all the microphones that heard it.
 // A microphone is nearby if it is closer to the event than the median distance of the microphones that heard it.
-func (s *scene) skipsNearest(f *found, heardBy []bool) bool {
+// The result must hold without any `liars` nations, because microphones that do not exist hear nothing.
+func (s *scene) skipsNearest(f *found, heardBy []bool, liars int) bool {
 	distancesM := make([]float64, 0, len(f.fit.picks))
+	excess := make([]int, len(s.nations)) // by nation: nearby microphones that missed it, less those that heard it
 	for _, p := range f.fit.picks {
-		distancesM = append(distancesM, s.distanceTo(&s.sensors[s.picks[p].sensor], &f.fit))
+		sn := &s.sensors[s.picks[p].sensor]
+		distancesM = append(distancesM, s.distanceTo(sn, &f.fit))
+		excess[sn.nation]--
 	}
-	median, skipped := num.Median(distancesM), 0
+	median := num.Median(distancesM)
 	for _, i := range f.cluster.sensors {
 		if sn := &s.sensors[i]; !heardBy[i] && !sn.movedAway && s.distanceTo(sn, &f.fit) < min(median, sn.reachM) {
-			skipped++
+			excess[sn.nation]++
 		}
 	}
-	return skipped > len(distancesM)
+	return countWithout(excess, liars) > 0
 }
 
 // maxSigmaM is the position error in metres above which an event counts as not located. Such large errors arise when
