@@ -20,7 +20,8 @@ var pathsWithoutHistory = []string{
 
 // pathsOfWholeLog are the prefixes of the paths whose answers may draw on any entry of the log.
 var pathsOfWholeLog = []string{
-	"/governments", "/v1/anchors/", "/v1/barrages", "/v1/complete", "/v1/consultations.atom", "/v1/successor/",
+	"/governments", "/v1/anchors/", "/v1/barrages", "/v1/complete", "/v1/consultations.atom", "/v1/entries/",
+	"/v1/successor/",
 }
 
 // listsOfWholeLog are the lists that may draw on any entry of the log. Unlike pathsOfWholeLog they match exactly,

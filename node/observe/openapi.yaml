@@ -244,6 +244,20 @@ paths:
         "304": {description: If-None-Match names what there is}
         "400": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
+  /v1/entries/{kind}:
+    get:
+      summary: Up to 500 entries at once, for a client that verifies them itself.
+      description: >
+        `verdicts` and `others` are the two lists that the hourly counts cover (/v1/complete), oldest first.
+        `latest` is the verdicts, newest first, each with its inclusion proof. A bundle of fewer than 500 entries is the last.
+      parameters:
+        - {name: kind, in: path, required: true, schema: {enum: [verdicts, others, latest]}}
+        - {name: from, in: query, description: The lowest index of the log, schema: {type: integer, minimum: 0}}
+        - {name: before, in: query, description: Only entries below this index, schema: {type: integer, minimum: 0}}
+      responses:
+        "200": {description: The entries, content: {application/json: {schema: {$ref: "#/components/schemas/Bundle"}}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
   /v1/coverage/{day}:
     get:
       summary: Where along the line fire would have been found on a day, and in how many of its hours.
@@ -995,6 +1009,21 @@ components:
               index: {type: integer}
               entry: {type: string, format: byte, description: "A remark (treaty.cddl)"}
               path: {type: array, description: "From the entry's leaf to the checkpoint's root (RFC 6962)", items: {type: string, format: byte}}
+    Bundle:
+      type: object
+      required: [exercise, entries]
+      properties:
+        exercise: {type: boolean}
+        checkpoint: {type: string, description: "For `latest`: cosigned, as GET /checkpoint answers"}
+        entries:
+          type: array
+          items:
+            type: object
+            required: [index, entry]
+            properties:
+              index: {type: integer}
+              entry: {type: string, format: byte, description: "Deterministic CBOR (treaty.cddl)"}
+              path: {type: array, description: "For `latest`: from the entry's leaf to the checkpoint's root (RFC 6962)", items: {type: string, format: byte}}
     CountView:
       type: object
       required: [index, entry, proof]

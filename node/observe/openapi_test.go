@@ -53,6 +53,7 @@ func TestOpenAPI(t *testing.T) {
 		"/v1/checkpoint": "CheckpointView",
 		"/v1/barrages":   "BarrageList",
 		"/v1/today":      "Front", "/v1/match?time=1999-12-31&place=48.015,37.902": "MatchView",
+		"/v1/entries/latest": "Bundle", "/v1/entries/others": "Bundle", "/v1/entries/verdicts?before=0": "Bundle",
 		"/v1/complete":            "CompleteView",
 		"/v1/coverage/" + covered: "CoverageView", "/v1/coverage/" + covered + "/records": "CoverageRecords",
 		"/v1/consultations": "ConsultationList",

@@ -78,6 +78,16 @@ func (a proofAPI) complete(w http.ResponseWriter, r *http.Request) error {
 	return writeJSON(w, complete, err)
 }
 
+func (a proofAPI) bundle(w http.ResponseWriter, r *http.Request) error {
+	p := paramsOf(r)
+	from, before := p.logIndex("from", 0), p.logIndex("before", index.End)
+	if err := p.err(); err != nil {
+		return err
+	}
+	bundle, err := view.NewProver(a.index).Bundle(r.PathValue("kind"), from, before)
+	return writeJSON(w, bundle, err)
+}
+
 func (a proofAPI) coverageRecords(w http.ResponseWriter, r *http.Request) error {
 	p, prover := paramsOf(r), view.NewProver(a.index)
 	day := p.day()

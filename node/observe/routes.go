@@ -57,6 +57,7 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 	direct("GET /v1/successor/proof", proofs.successorProof)
 	queued("GET /v1/anchors/{id}", withKnownParams(proofs.anchor))
 	queued("GET /v1/complete", withKnownParams(proofs.complete, "hours", "verdicts"))
+	gzipped("GET /v1/entries/{kind}", withKnownParams(proofs.bundle, "from", "before"))
 	queued("GET /v1/coverage/{day}/records", withKnownParams(proofs.coverageRecords))
 	direct("GET /v1/consistency/{older}/{newer}", proofs.consistency)
 	direct("GET /v1/checkpoint", withKnownParams(proofs.checkpoint))
