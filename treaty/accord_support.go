@@ -38,16 +38,24 @@ func (n *Network) SuccessorEntry(s *Successor) []byte { return n.derivedEntry(Ty
 
 // ParseSuccessor reads a successor's ledger entry of this network.
 func (n *Network) ParseSuccessor(entry []byte) (*Successor, error) {
-	s := new(Successor)
-	accord, epoch, err := peekDerived(entry, TypeSuccessor, s)
+	s, accord, epoch, err := PeekSuccessor(entry)
 	if err == nil {
 		err = n.checkAccord(accord, epoch)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if s.Accord.IsZero() || s.From <= 0 {
-		return nil, fmt.Errorf("%w: a successor without accord or time", ErrMalformed)
-	}
 	return s, nil
+}
+
+// PeekSuccessor reads a Successor entry of any network. It also returns the accord and epoch that the entry names.
+func PeekSuccessor(entry []byte) (s *Successor, accord Hash, epoch uint32, err error) {
+	s = new(Successor)
+	if accord, epoch, err = peekDerived(entry, TypeSuccessor, s); err != nil {
+		return nil, accord, epoch, err
+	}
+	if s.Accord.IsZero() || s.From <= 0 {
+		return nil, accord, epoch, fmt.Errorf("%w: a successor without accord or time", ErrMalformed)
+	}
+	return s, accord, epoch, nil
 }

@@ -48,6 +48,11 @@ func (s *Set) Verdict(id treaty.Hash) *treaty.Verdict { return s.verdicts[id] }
 // Superseded reports whether a verdict of the set amends the given one.
 func (s *Set) Superseded(id treaty.Hash) bool { return !s.successor[id].IsZero() }
 
+// Successor returns the verdict of the set that amends the given one, or the zero value.
+func (s *Set) Successor(id treaty.Hash) Entry {
+	return Entry{s.successor[id], s.verdicts[s.successor[id]]}
+}
+
 // Status returns how a verdict of the set relates to the other verdicts on its event, as [StatusOf] does.
 func (s *Set) Status(id treaty.Hash) Status {
 	status, _ := StatusOf(setHistory{s}, id, s.verdicts[id])
@@ -74,8 +79,7 @@ func (s *Set) Chain(id treaty.Hash) (chain []Entry) {
 type setHistory struct{ *Set }
 
 func (s setHistory) Successor(verdict treaty.Hash) (Entry, error) {
-	id := s.successor[verdict]
-	return Entry{id, s.verdicts[id]}, nil
+	return s.Set.Successor(verdict), nil
 }
 
 func (s setHistory) FirstOfCase(v *treaty.Verdict) (incident, verdict treaty.Hash, err error) {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
+	"sync"
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
@@ -14,9 +14,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/observer"
 	"truceline/cli/internal/term"
-	"truceline/cli/internal/verify"
 	"truceline/node/observe/page"
-	"truceline/treaty"
 )
 
 // ObserveCommand returns the command `truceline observe`.
@@ -27,9 +25,9 @@ func ObserveCommand() *ucli.Command {
 		Description: "Serves the page on this computer, and shows a verdict only if the accord's nations signed " +
 			"it. Name the accord by its founding document, policy or fingerprint. Take that from a " +
 			"source that you trust, not from the node.\n" +
-			"\nThe command reads the whole ledger in the background, and names verdicts that the node " +
-			"withholds. It saves the largest checkpoint, and refuses a node that later shows a shorter " +
-			"or different ledger.",
+			"\nThe command reads the whole ledger, and builds every list from its entries, so the node " +
+			"cannot withhold a verdict. It follows a change of accord. It saves the largest checkpoint, and " +
+			"refuses a node that later shows a shorter or different ledger.",
 		Flags: []ucli.Flag{
 			term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"),
 			term.Text("policy", "", "the founding document or policy (`FILE`)"), term.Text("fingerprint", "", "the accord's fingerprint instead: all 16 groups or words (`GROUPS`)"),
@@ -61,26 +59,24 @@ func observeHere(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := verify.IfSuperseded(c, cl.File, cl.Base.String()); err != nil {
-		return err
-	}
-	cfg := observer.Config{Node: observedNode{client.Tiles{Client: cl}}, Address: cl.Base.String()}
-	if cfg.Net, cfg.Founding, err = verify.TrustedAccord(c, func() ([]byte, error) { return cl.Get(c.Context, "/v1/founding", treaty.MaxFounding) }); err != nil {
-		return err
-	}
 	if cl.Ledger {
 		return term.Usagef("--from %s: give the address of a node's public API, not a node's folder", c.String("from"))
 	}
-	file := c.String("checkpoint")
-	if file == "" {
-		file = cfg.Net.Digest.Short() + ".checkpoint"
-	}
-	if cfg.Memory, err = observer.MemoryIn(c, file, cfg.Address); err != nil {
+	named, err := observer.Named(c, cl)
+	if err != nil {
 		return err
 	}
+	cfg := observer.Config{Trusted: named.Net.Digest, Pinned: !observer.Pinned(cl).IsZero()}
+	if cfg.Accord, err = named.Reach(c.Context, observer.Pinned(cl)); err != nil {
+		return fmt.Errorf("NOT VERIFIED: %w", err)
+	}
+	cfg.Memory = func(a observer.Accord) (observer.Memory, error) {
+		return observer.MemoryIn(c, observer.CheckpointFile(c, a.Net.Digest, cfg.Trusted), a.Client.Base.String())
+	}
+	accord := cfg.Accord.Net
 	page, err := observer.New(cfg)
 	if err != nil {
-		return term.BadInput(fmt.Errorf("%s: %w", file, err))
+		return term.BadInput(fmt.Errorf("%s: %w", observer.CheckpointFile(c, accord.Digest, cfg.Trusted), err))
 	}
 	if err := page.Begin(c.Context); err != nil {
 		return err
@@ -91,43 +87,20 @@ func observeHere(c *ucli.Context) error {
 	}
 	term.Printf(c, "http://%s/\n", l.Addr())
 	term.Note(c, "%s, accord %s. Open the address in a browser on this computer; Ctrl-C ends it.\n",
-		term.Printable(cfg.Net.Accord.Name), cfg.Net.Digest.Short())
+		term.Printable(accord.Accord.Name), accord.Digest.Short())
+	observer.NoteFollowed(c, cfg.Trusted, accord.Digest)
 	srv := &http.Server{Handler: page, ReadHeaderTimeout: 5 * time.Second, BaseContext: func(net.Listener) context.Context {
 		return c.Context
 	}}
-	go page.ReadAll(c.Context)
+	var reading sync.WaitGroup
+	ctx, stop := context.WithCancel(c.Context)
+	reading.Go(func() { page.Run(ctx) })
+	defer reading.Wait()
+	defer stop()
 	ended := context.AfterFunc(c.Context, func() { _ = srv.Close() })
 	defer ended()
 	if err := srv.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 		return err
 	}
 	return nil
-}
-
-// observedNode adapts a client to the interface through which package observer reads a node.
-type observedNode struct{ client.Tiles }
-
-func (w observedNode) Get(ctx context.Context, path string, limit int) ([]byte, error) {
-	return w.GetWithRetry(ctx, path, limit)
-}
-
-func (w observedNode) Open(ctx context.Context, path, lastEvent string) (io.ReadCloser, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, w.Base.String()+path, http.NoBody)
-	if err != nil {
-		return nil, err
-	}
-	if lastEvent != "" {
-		r.Header.Set("Last-Event-ID", lastEvent)
-	}
-	endless := *w.HTTP
-	endless.Timeout = 0
-	a, err := endless.Do(r)
-	if err != nil {
-		return nil, term.Unreachable(err)
-	}
-	if a.StatusCode != http.StatusOK {
-		a.Body.Close()
-		return nil, term.Unreachable(&client.Status{StatusCode: a.StatusCode, Text: a.Status})
-	}
-	return a.Body, nil
 }

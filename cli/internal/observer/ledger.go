@@ -4,19 +4,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 
 	"filippo.io/torchwood"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/cli/internal/client"
 	"truceline/cli/offline"
 	"truceline/treaty"
 )
 
 // ledger tracks the largest verified checkpoint that the node has served, and verifies entries against it.
 type ledger struct {
-	node   Reader
+	node   *client.Client
 	memory Memory
 	policy []byte
 	tiles  *tiles
@@ -28,8 +28,8 @@ type ledger struct {
 	signed   treaty.Time
 }
 
-func newLedger(node Reader, policy []byte, memory Memory) (*ledger, error) {
-	l := &ledger{node: node, memory: memory, policy: policy, tiles: &tiles{Reader: node}}
+func newLedger(node *client.Client, policy []byte, memory Memory) (*ledger, error) {
+	l := &ledger{node: node, memory: memory, policy: policy, tiles: &tiles{Tiles: client.Tiles{Client: node}}}
 	if memory.Seen == nil {
 		return l, nil
 	}
@@ -52,30 +52,22 @@ func (l *ledger) open(note []byte) (tree tlog.Tree, signed treaty.Time, err erro
 	return o.Tree, signed, nil
 }
 
-// state returns the verified ledger's size, the number of nations that cosigned its checkpoint, and the time of
-// signing.
-func (l *ledger) state() (size uint64, signers int, signed treaty.Time) {
+// now returns the verified tree, its checkpoint, and the time at which the nations signed that.
+func (l *ledger) now() (tree tlog.Tree, note []byte, signed treaty.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	// Count the signature lines, except the log's own signature.
-	return uint64(l.tree.N), max(0, strings.Count(string(l.note), "\n\u2014 ")-1), l.signed
-}
-
-func (l *ledger) now() (tlog.Tree, []byte) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.tree, l.note
+	return l.tree, l.note, l.signed
 }
 
 // update fetches the node's latest checkpoint, and accepts it only if it extends the largest one seen so far.
 func (l *ledger) update(ctx context.Context) error {
 	l.updating.Lock()
 	defer l.updating.Unlock()
-	note, err := l.node.Get(ctx, "/checkpoint", treaty.MaxCheckpointNote)
+	note, err := l.node.GetWithRetry(ctx, "/checkpoint", treaty.MaxCheckpointNote)
 	if err != nil {
 		return err
 	}
-	before, last := l.now()
+	before, last, _ := l.now()
 	if string(note) == string(last) {
 		return nil
 	}
@@ -121,49 +113,14 @@ func (l *ledger) hashes(ctx context.Context, tree tlog.Tree) tlog.HashReader {
 	return torchwood.TileHashReaderWithContext(ctx, tree, l.tiles)
 }
 
-// holding returns a verified tree that includes index, and its checkpoint. It fetches a newer checkpoint if necessary.
-func (l *ledger) holding(ctx context.Context, index uint64) (tlog.Tree, []byte, error) {
-	if tree, note := l.now(); index < uint64(tree.N) {
-		return tree, note, nil
-	}
-	err := l.update(ctx)
-	tree, note := l.now()
-	if err == nil && index >= uint64(tree.N) {
-		err = fmt.Errorf("%w: entry %d is beyond the ledger that the nations signed, of %d entries", errFalse, index,
-			tree.N)
-	}
-	return tree, note, err
-}
-
-// check returns an error unless the ledger holds the given entry at the given index.
-func (l *ledger) check(ctx context.Context, index uint64, entry []byte) error {
-	tree, _, err := l.holding(ctx, index)
-	if err != nil {
-		return err
-	}
-	h, err := l.hashes(ctx, tree).ReadHashes([]int64{tlog.StoredHashIndex(0, int64(index))})
-	if err != nil {
-		return l.classify(err)
-	}
-	if h[0] != tlog.RecordHash(entry) {
-		return fmt.Errorf("%w: the ledger that the nations signed has a different entry at index %d", errFalse, index)
-	}
-	return nil
-}
-
-// entry fetches the entry at index, with its inclusion proof and the checkpoint.
-func (l *ledger) entry(
-	ctx context.Context, index uint64,
-) (entry []byte, proof tlog.RecordProof, note []byte, err error) {
-	tree, note, err := l.holding(ctx, index)
-	if err != nil {
-		return nil, nil, nil, err
-	}
+// entry fetches the entry at an index of the verified tree.
+func (l *ledger) entry(ctx context.Context, index uint64) (entry []byte, err error) {
+	tree, _, _ := l.now()
 	c, err := torchwood.NewClient(l.tiles)
 	if err == nil {
-		entry, proof, err = c.Entry(ctx, tree, int64(index))
+		entry, _, err = c.Entry(ctx, tree, int64(index))
 	}
-	return entry, proof, note, l.classify(err)
+	return entry, l.classify(err)
 }
 
 // classify classifies an error from proving a hash. A failed request is returned unchanged. Any other error means that
@@ -179,9 +136,9 @@ func (l *ledger) classify(err error) error {
 // errFetch marks a failed request for tiles, as opposed to a failed verification.
 var errFetch = errors.New("the node was asked for its ledger")
 
-// tiles caches recently read tiles, because the verdicts in one response are usually close together in the ledger.
+// tiles caches recently read tiles, because the records about one incident are usually close together in the ledger.
 type tiles struct {
-	Reader
+	client.Tiles
 	mu   sync.Mutex
 	held map[tlog.Tile][]byte
 	size int
@@ -203,7 +160,7 @@ func (t *tiles) ReadTiles(ctx context.Context, want []tlog.Tile) ([][]byte, erro
 	if len(missing) == 0 {
 		return out, nil
 	}
-	read, err := t.Reader.ReadTiles(ctx, missing)
+	read, err := t.Tiles.ReadTiles(ctx, missing)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errFetch, err)
 	}

@@ -7,6 +7,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
 	"truceline/treaty"
@@ -19,6 +20,19 @@ type Memory struct {
 	// Remember stores a new checkpoint, and may be nil. `other` is true if the new checkpoint conflicts with the stored
 	// one, which proves a fork.
 	Remember func(checkpoint []byte, other bool) error
+}
+
+// CheckpointFile returns the file that remembers the log with the given name. --checkpoint is for the log that the
+// user named, so another accord's name is appended to it.
+func CheckpointFile(c *ucli.Context, name, named treaty.Hash) string {
+	switch file := c.String("checkpoint"); {
+	case file == "":
+		return name.Short() + ".checkpoint"
+	case name != named:
+		return file + "." + name.Short()
+	default:
+		return file
+	}
 }
 
 // MemoryIn returns a Memory that stores the checkpoint in the given file. A conflicting checkpoint is stored under the
@@ -39,7 +53,7 @@ func MemoryIn(c *ucli.Context, file, address string) (m Memory, err error) {
 
 // Follow fetches a node's latest checkpoint. It checks that the checkpoint is signed as `policy` requires, and extends
 // the one in m.
-func Follow(ctx context.Context, node Reader, policy []byte, m Memory) (checkpoint []byte, err error) {
+func Follow(ctx context.Context, node *client.Client, policy []byte, m Memory) (checkpoint []byte, err error) {
 	l, err := newLedger(node, policy, m)
 	if err == nil {
 		err = l.update(ctx)
@@ -47,6 +61,6 @@ func Follow(ctx context.Context, node Reader, policy []byte, m Memory) (checkpoi
 	if err != nil {
 		return nil, err
 	}
-	_, checkpoint = l.now()
+	_, checkpoint, _ = l.now()
 	return checkpoint, nil
 }

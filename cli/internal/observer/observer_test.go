@@ -3,391 +3,188 @@ package observer_test
 import (
 	"bytes"
 	"context"
-	"encoding/json"
-	"io"
 	"net/http"
 	"net/http/httptest"
-	"slices"
+	"reflect"
 	"strings"
-	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
-	"filippo.io/torchwood"
-	"golang.org/x/mod/sumdb/tlog"
-
-	"truceline/cli/internal/observer"
+	"truceline/internal/liar"
+	"truceline/internal/postquantum"
+	"truceline/internal/postquantum/pqtest"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
-// node is a fake public API over a ledger in memory, whose responses a test can replace.
-type node struct {
-	t       *testing.T
-	mu      sync.Mutex // guards answers while a page reads in the background
-	f       *treatytest.Fixture
-	entries [][]byte
-	hashes  []tlog.Hash
-	size    int64
-	answers map[string][]byte // replacement responses, by path
-}
-
-// unknown is the error for a path that the fake node does not have.
-type unknown string
-
-func (u unknown) Error() string { return "there is no " + string(u) }
-func (unknown) Code() int       { return http.StatusNotFound }
-
-func (n *node) ReadHashes(at []int64) ([]tlog.Hash, error) {
-	out := make([]tlog.Hash, len(at))
-	for i, x := range at {
-		out[i] = n.hashes[x]
-	}
-	return out, nil
-}
-
-func (n *node) add(entry []byte) uint64 {
-	n.t.Helper()
-	h, err := tlog.StoredHashes(int64(len(n.entries)), entry, n)
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	n.entries, n.hashes = append(n.entries, entry), append(n.hashes, h...)
-	n.size = int64(len(n.entries))
-	return uint64(n.size - 1)
-}
-
-func (n *node) checkpoint(signers int) []byte {
-	n.t.Helper()
-	root, err := tlog.TreeHash(n.size, n)
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	var cs []*treaty.Cosignature
-	for _, k := range n.f.Net.Nations() {
-		c, err := n.f.Net.Cosign(k, n.f.Keys[k].Cosign,
-			treaty.Checkpoint{Size: uint64(n.size), Root: treaty.Hash(root)}, 946684800)
-		if err != nil {
-			n.t.Fatal(err)
+// replacing returns a node that answers one route with the given body.
+func replacing(node http.Handler, route string, body []byte) http.Handler {
+	proxy := &liar.Proxy{Node: node}
+	proxy.Tell(func(uri string, a liar.Answer) liar.Answer {
+		if strings.HasSuffix(uri, route) {
+			return liar.Answer{Code: http.StatusOK, Body: body}
 		}
-		cs = append(cs, c)
-	}
-	note, err := n.f.Net.CheckpointNote(cs)
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	lines := bytes.SplitAfter(note, []byte("\n"))
-	return bytes.Join(lines[:5+signers], nil)
+		return a
+	})
+	return proxy
 }
 
-func (n *node) ReadTiles(_ context.Context, want []tlog.Tile) (out [][]byte, err error) {
-	for _, t := range want {
-		if t.L >= 0 {
-			b, err := tlog.ReadTileData(t, n)
-			if err != nil {
-				return nil, err
-			}
-			out = append(out, b)
-			continue
-		}
-		var b []byte
-		for _, e := range n.entries[t.N*torchwood.TileWidth:][:t.W] {
-			if b, err = torchwood.AppendTileEntry(b, e); err != nil {
-				return nil, err
+// Would catch an answer that differs from an honest node's, apart from what the node alone knows.
+func TestAnswersAsANode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, _ := twoAccords()
+		first, mistaken := l.judge("B", nil), l.judge("A", nil)
+		l.judge("B", func(v *treaty.Verdict) { v.Amends = first })
+		l.withdraw(mistaken, treaty.Hash{})
+		node := newMachine(t, l)
+		p, at := mustStart(t, node, l, nil), "/v1/verdicts/"+first.String()
+		incident := get[view.Verdict](t, node, at).Links.Incident
+		for _, path := range []string{
+			"/v1/verdicts", "/v1/verdicts?limit=1&party=B", "/v1/verdicts?before=268&limit=1", "/v1/verdicts?outcome=WITHDRAWN",
+			at, incident, incident + "?from=262", "/v1/checkpoint",
+		} {
+			if got, want := get[any](t, p, path), get[any](t, node, path); !reflect.DeepEqual(got, want) {
+				t.Errorf("%s:\n%v\nwant\n%v", path, got, want)
 			}
 		}
-		out = append(out, b)
-	}
-	return out, nil
-}
-
-func (n *node) SaveTiles([]tlog.Tile, [][]byte)                      {}
-func (n *node) ReadEndpoint(context.Context, string) ([]byte, error) { panic("nobody asks for it") }
-
-func (n *node) Open(context.Context, string, string) (io.ReadCloser, error) {
-	return io.NopCloser(bytes.NewReader(n.answers["stream"])), nil
-}
-
-func (n *node) Get(_ context.Context, path string, limit int) ([]byte, error) {
-	n.mu.Lock()
-	b, ok := n.answers[path]
-	n.mu.Unlock()
-	if !ok && path == "/checkpoint" {
-		b, ok = n.checkpoint(4), true
-	}
-	if !ok || len(b) > limit {
-		return nil, unknown(path)
-	}
-	return b, nil
-}
-
-func asJSON(v any) []byte {
-	b, err := json.Marshal(v)
-	if err != nil {
-		panic(err)
-	}
-	return b
-}
-
-// show adds a verdict to the ledger and to the node's responses.
-func (n *node) show(v treaty.Verdict) view.Verdict {
-	entry := n.f.Net.VerdictEntry(&v)
-	shown := view.Verdict{ID: treaty.HashOf(entry), Index: n.add(entry), Status: "FINAL", Verdict: &v}
-	at := "/v1/verdicts/" + shown.ID.String()
-	n.answers[at], n.answers[at+"/entry"] = asJSON(shown), entry
-	return shown
-}
-
-func newNode(t *testing.T) (*node, view.Verdict) {
-	p := treatytest.NewProven(4)
-	n := &node{t: t, f: p.Fixture, answers: map[string][]byte{}}
-	for i := range 300 {
-		n.add([]byte{byte(i), byte(i >> 8)})
-	}
-	v := n.show(*p.Verdict)
-	n.add([]byte("after"))
-	n.answers["/v1/network"] = asJSON(view.Network{
-		Accord: n.f.Net.Digest, Name: "Another name", N: 99,
-		Members: []view.Member{{Nation: "BEL", Name: "X", Connected: true}},
+		for _, path := range []string{
+			"/v1/verdicts.csv", "/v1/verdicts.geojson?party=B", at + "/entry", at + "/proof", "/checkpoint", "/v1/policy",
+			"/v1/founding", "/v1/consistency/100/270", "/tile/0/001.p/16", "/tile/entries/001.p/16", "/tile/1/000.p/1",
+		} {
+			if got, want := ask(p, path), ask(node, path); got.Code != http.StatusOK || got.Body.String() != want.Body.String() {
+				t.Errorf("%s: %d\n%s\nwant\n%s", path, got.Code, got.Body, want.Body)
+			}
+		}
+		for path, code := range map[string]int{
+			"/tile/0/001": 404, "/tile/x": 404, "/v1/consistency/5/303": 404, "/v1/verdicts/" + treaty.HashOf(nil).String(): 404,
+			"/accords/" + treaty.HashOf(nil).String() + "/v1/verdicts": 502, "/v1/verdicts?party=C": 400,
+			"/v1/verdicts?limit=0": 400, "/v1/verdicts/x": 400, "/report/2026-12-20": 302,
+		} {
+			if w := ask(p, path); w.Code != code {
+				t.Errorf("%s: %d, want %d", path, w.Code, code)
+			}
+		}
+		dossier := ask(p, "/verdict/"+first.String()).Body.String()
+		if !strings.Contains(dossier, "We saw the same.") || !strings.Contains(dossier, "are not verified here") {
+			t.Errorf("the dossier is\n%s", dossier)
+		}
+		if w := ask(p, "/v1/consultations"); w.Code != http.StatusOK || w.Header().Get("X-Truceline-Verified") == "" {
+			t.Errorf("the node's word is not marked: %d %v", w.Code, w.Header())
+		}
 	})
-	return n, v
 }
 
-func page(t *testing.T, n *node, seen []byte) *observer.Page {
-	t.Helper()
-	p, err := observer.New(observer.Config{
-		Net: n.f.Net, Node: n, Address: "http://node.example",
-		Memory: observer.Memory{Seen: seen},
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return p
-}
-
-func ask(h http.Handler, path string) *httptest.ResponseRecorder {
-	w := httptest.NewRecorder()
-	h.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, http.NoBody))
-	return w
-}
-
-// Would catch a page that serves an accusation that is not in the ledger, rejects a true one, or does not report a
-// rejection.
-func TestOnlyWhatHolds(t *testing.T) {
-	n, v := newNode(t)
-	lie := *v.Verdict
-	lie.Party = "B"
-	accusing := v
-	accusing.Verdict = &lie
-	forged := n.f.Net.VerdictEntry(&lie) // a valid id, but not in the ledger
-	ghost := view.Verdict{ID: treaty.HashOf(forged), Index: v.Index, Verdict: &lie}
-	n.answers["/v1/verdicts/"+ghost.ID.String()+"/entry"] = forged
-	n.answers["/v1/verdicts/"+ghost.ID.String()] = asJSON(ghost)
-	beyond := ghost
-	beyond.Index = 5000
-	superseded := v
-	superseded.SupersededBy = n.show(lie).ID // that verdict does not amend this one
-	later := lie
-	later.Amends = v.ID
-	true2 := v
-	true2.SupersededBy = n.show(later).ID
-	for _, x := range []struct {
-		name    string
-		say     view.Verdict
-		party   treaty.Party // "" if the verdict must be rejected
-		refusal string
-	}{
-		{"the truth", v, "A", ""},
-		{"another party under its id", accusing, "A", ""},
-		{"what no ledger has", ghost, "", "has a different entry at index 300"},
-		{"beyond the end", beyond, "", "is beyond the ledger"},
-		{"superseded by a verdict on something else", superseded, "", "its successor does not supersede it"},
-		{"superseded", true2, "A", ""},
-	} {
-		h := page(t, n, nil)
-		n.answers["/v1/verdicts?limit=3"] = asJSON(view.VerdictList{
-			Verdicts: []view.Verdict{x.say},
-			Next:     "https://node.example/",
-		})
-		var list view.VerdictList
-		w := ask(h, "/v1/verdicts?limit=3")
-		if err := json.Unmarshal(w.Body.Bytes(), &list); err != nil || w.Code != http.StatusOK {
-			t.Fatalf("%s: %d %s", x.name, w.Code, w.Body)
-		}
-		refused := strings.Join(h.Report().Refused, "\n")
-		if x.party == "" && (len(list.Verdicts) > 0 || !strings.Contains(refused, x.refusal)) {
-			t.Errorf("%s: shown %+v, refused %q", x.name, list.Verdicts, refused)
-		}
-		if x.party != "" && (len(list.Verdicts) != 1 || list.Verdicts[0].Verdict.Party != x.party || refused != "") {
-			t.Errorf("%s: %s, refused %q", x.name, w.Body, refused)
-		}
-		if list.Next != "" || len(list.Verdicts) == 1 &&
-			(list.Verdicts[0].Status == "SUPERSEDED") != (x.name == "superseded") {
-			t.Errorf("%s: %s", x.name, w.Body)
-		}
-	}
-	n.answers["/v1/network"] = asJSON(view.Network{Accord: treaty.HashOf(nil)})
-	if w := ask(page(t, n, nil), "/v1/network"); w.Code != http.StatusBadGateway {
-		t.Errorf("a node of another accord: %d %s", w.Code, w.Body)
-	}
-}
-
-// Would catch a downloaded file that lacks a listed verdict or has one that is not in the ledger, and a dossier that
-// accuses the wrong party.
-func TestFiles(t *testing.T) {
-	n, v := newNode(t)
-	record, err := n.f.Signers["AUT"].SignRecord(1, treatytest.Founded,
-		&treaty.Remark{About: v.Verdict.Incident, Text: "We saw the same."})
-	if err != nil {
-		t.Fatal(err)
-	}
-	said := view.Record{
-		ID: record.ID, Index: n.add(record.Raw()), Nation: "BEL", Time: treatytest.Founded,
-		Remark: &treaty.Remark{Text: "A lie"},
-	}
-	n.answers["/v1/incidents/"+v.Verdict.Incident.String()+
-		"?limit=500"] = asJSON(view.Incident{Records: []view.Record{said, said}})
-	lie := *v.Verdict
-	lie.Party = "B"
-	accusing, ghost := v, v
-	accusing.Verdict, ghost.ID = &lie, treaty.HashOf(nil)
-	n.answers["/v1/verdicts?party=A"] = asJSON(view.VerdictList{
-		Verdicts: []view.Verdict{accusing},
-		Next:     "/v1/verdicts?party=A&before=3",
-	})
-	n.answers["/v1/verdicts?party=A&before=3"] = asJSON(view.VerdictList{Verdicts: []view.Verdict{accusing}})
-	n.answers["/v1/verdicts?"] = asJSON(view.VerdictList{Verdicts: []view.Verdict{v, ghost}})
-	h := page(t, n, nil)
-	for path, want := range map[string]string{
-		"/v1/verdicts.csv?party=A&lang=en": "Breach by Northern side", "/v1/verdicts.geojson?party=A": v.ID.String(),
-		"/verdict/" + v.ID.String() + "?lang=en": "We saw the same.",
-	} {
-		w := ask(h, path)
-		if w.Code != http.StatusOK || !strings.Contains(w.Body.String(), want) ||
-			strings.Contains(w.Body.String(), "Breach by Southern side") || strings.Contains(w.Body.String(), "A lie") {
-			t.Errorf("%s: %d, want %q in\n%s", path, w.Code, want, w.Body)
-		}
-		if strings.Contains(path, "party") && strings.Count(w.Body.String(), v.ID.String()) < 2 {
-			t.Errorf("%s: the second page is missing\n%s", path, w.Body)
-		}
-	}
-	if w := ask(h, "/v1/verdicts.csv"); w.Code != http.StatusBadGateway {
-		t.Errorf("a file without a verdict that does not hold: %d\n%s", w.Code, w.Body)
-	}
-	if w := ask(h, "/report/2026-12-20?lang=de"); w.Header().Get("Location") != "http://node.example/report/2026-12-20?lang=de" {
-		t.Errorf("a report leads to %s", w.Header().Get("Location"))
-	}
-}
-
-// Would catch a served proof, checkpoint or tile that other tools cannot verify, or that differs from the node's
-// ledger.
-func TestProofsHold(t *testing.T) {
-	n, v := newNode(t)
-	h := page(t, n, nil)
-	at := "/v1/verdicts/" + v.ID.String()
-	entry, proof := ask(h, at+"/entry").Body.Bytes(), ask(h, at+"/proof").Body.Bytes()
-	if size, index, err := treaty.VerifyEntry(entry, proof, ask(h, "/v1/policy").Body.Bytes()); err != nil || index != v.Index || size != 302 {
-		t.Errorf("entry %d of %d: %v", index, size, err)
-	}
-	want, err := n.ReadTiles(t.Context(),
-		[]tlog.Tile{{H: 8, L: 0, N: 1, W: 46}, {H: 8, L: -1, N: 1, W: 46}, {H: 8, L: 1, N: 0, W: 1}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i, path := range []string{"/tile/0/001.p/46", "/tile/entries/001.p/46", "/tile/1/000.p/1"} {
-		if got := ask(h, path); !bytes.Equal(got.Body.Bytes(), want[i]) {
-			t.Errorf("%s: %d, %d bytes, want %d", path, got.Code, got.Body.Len(), len(want[i]))
-		}
-	}
-	for _, path := range []string{
-		"/tile/0/001", "/tile/entries/001.p/47", "/tile/2/000.p/1", "/tile/x",
-		"/v1/consistency/5/303", "/v1/verdicts/" + treaty.HashOf(nil).String(),
-	} {
-		if w := ask(h, path); w.Code != http.StatusNotFound {
-			t.Errorf("%s: %d", path, w.Code)
-		}
-	}
-	large := ask(h, "/checkpoint").Body.Bytes()
-	n.size = 100
-	small := n.checkpoint(4)
-	if f, err := treaty.CheckFork(small, large, n.f.Net.Policy(), ask(h, "/v1/consistency/100/302").Body.Bytes()); err != nil || !f.Consistent {
-		t.Errorf("%+v, %v", f, err)
-	}
-	n.size = 302
-	n.entries = slices.Clone(n.entries)
-	n.entries[260] = []byte("changed")
-	if w := ask(page(t, n, nil), "/v1/network"); w.Code != http.StatusOK {
-		t.Fatal(w.Body)
-	}
-	h = page(t, n, large)
-	if w := ask(h, "/tile/entries/001.p/46"); w.Code != http.StatusBadGateway || len(h.Report().Refused) != 1 {
-		t.Errorf("a changed entry is passed on: %d, refused %q", w.Code, h.Report().Refused)
-	}
-}
-
-// Would catch a page that accepts a shorter ledger than before, a forked one, or one that too few nations signed.
+// Would catch an observer that accepts a shorter ledger than before, a forked one, or one that too few nations signed.
 func TestLedgerOnlyGrows(t *testing.T) {
-	n, _ := newNode(t)
-	seen := n.checkpoint(4)
-	other, _ := newNode(t)
-	other.add([]byte("and"))
-	other.add([]byte("another"))
-	other.entries, other.hashes = nil, nil
-	for i := range 310 {
-		other.add([]byte{1, byte(i)})
-	}
-	short, _ := newNode(t)
-	short.size = 200
-	few, _ := newNode(t)
-	few.add([]byte("more"))
-	few.answers["/checkpoint"] = few.checkpoint(2)
-	longer, _ := newNode(t)
-	longer.add([]byte("more"))
-	for _, x := range []struct {
-		name string
-		node *node
-		size uint64
-		want string
-	}{
-		{"it grows", longer, 303, ""},
-		{"it is shorter", short, 302, "200 entries, but showed 302 before"},
-		{"it is another", other, 302, "there are two conflicting ledgers"},
-		{"too few signed it", few, 302, "checkpoint"},
-	} {
-		h := page(t, x.node, seen)
-		w := ask(h, "/v1/network")
-		r := h.Report()
-		if refused := strings.Join(r.Refused, "\n"); w.Code != http.StatusOK || r.Size != x.size || (refused == "") != (x.want == "") || !strings.Contains(refused, x.want) {
-			t.Errorf("%s: %d, %+v", x.name, w.Code, r)
+	synctest.Test(t, func(t *testing.T) {
+		l, next := twoAccords()
+		short := newMachine(t, l)
+		l.judge("A", nil)
+		seen, _ := l.Ledger(l.entries)
+		l.judge("A", nil)
+		longer := newMachine(t, l)
+		signed := ask(longer, "/checkpoint").Body.Bytes()
+		other := newLog(l.Fixture)
+		other.judge("B", nil)
+		other.judge("B", nil)
+		for want, node := range map[string]http.Handler{
+			"":                                   longer,
+			"260 entries, but showed 263 before": short,
+			"there are two conflicting ledgers":  newMachine(t, other),
+			"checkpoint":                         replacing(longer, "/checkpoint", signed[:bytes.LastIndex(signed, []byte("\u2014"))]),
+		} {
+			p := mustStart(t, node, l, seen)
+			refused, code := strings.Join(report(t, p).Refused, "\n"), ask(p, "/v1/verdicts").Code
+			if (refused == "") != (want == "") || !strings.Contains(refused, want) || (code == http.StatusOK) != (want == "") {
+				t.Errorf("want %q: status %d, refused %q", want, code, refused)
+			}
 		}
-	}
-	if _, err := observer.New(observer.Config{Net: treatytest.New(5).Net, Node: n, Memory: observer.Memory{Seen: seen}}); err == nil {
-		t.Error("another network's checkpoint is taken for this one's")
-	}
+		if _, _, err := start(t, newMachine(t, next), next, seen); err == nil {
+			t.Error("another network's checkpoint is taken for this one's")
+		}
+	})
 }
 
-// Would catch a streamed verdict that is relayed unverified, and a page that takes the accord's texts from the node.
-func TestStreamAndNetwork(t *testing.T) {
-	n, v := newNode(t)
-	lie := *v.Verdict
-	lie.Party = "B"
-	accusing, ghost := v, v
-	accusing.Verdict, ghost.ID = &lie, treaty.HashOf(nil)
-	n.answers["stream"] = []byte("retry: 3000\n\nid: 1\nevent: verdict\ndata: " + string(asJSON(accusing)) +
-		"\n\nid: 2\nevent: verdict\ndata: " + string(asJSON(ghost)) + "\n\n: still here\n\n")
-	got := ask(page(t, n, nil), "/v1/stream").Body.String()
-	if strings.Count(got, "data: ") != 1 || !strings.Contains(got, `"party":"A"`) || !strings.Contains(got, ": still here") {
-		t.Errorf("the stream is\n%s", got)
-	}
-	var net struct {
-		view.Network
-		Checked observer.Report
-	}
-	if err := json.Unmarshal(ask(page(t, n, nil), "/v1/network").Body.Bytes(), &net); err != nil {
-		t.Fatal(err)
-	}
-	if net.Name != n.f.Net.Accord.Name || net.N != 4 || len(net.Members) != 4 || !net.Members[1].Connected ||
-		net.Members[1].Name != "Nation BEL" || net.Checked.Size != 302 || net.Checked.Signers != 4 {
-		t.Errorf("%+v", net)
-	}
+// Would catch an observer that stays on a replaced ledger, that misses a correction under the successor, or whose
+// stream misses a verdict.
+func TestRunsThroughAChangeOfAccord(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		old, next := twoAccords()
+		time.Sleep(24*time.Hour - time.Minute)
+		breach := old.judge("B", nil)
+		node := newMachine(t, old)
+		p, events := mustStart(t, node, old, nil), httptest.NewRecorder()
+		ctx, end := context.WithCancel(t.Context())
+		go p.ServeHTTP(events, httptest.NewRequestWithContext(ctx, http.MethodGet, "/v1/stream", http.NoBody))
+		synctest.Wait()
+
+		late := old.judge("A", nil)
+		old.name(next)
+		node.run(t, old)
+		time.Sleep(5 * time.Second)
+		if r := report(t, p); r.Successor == nil || r.Ended || len(get[view.VerdictList](t, p, "/v1/verdicts").Verdicts) != 2 {
+			t.Errorf("before the change: %+v", r)
+		}
+		time.Sleep(time.Minute)
+		if r := report(t, p); !r.Ended || r.Whole.Until != 0 || r.Refused != nil || !strings.Contains(r.Problem, "has taken over") {
+			t.Errorf("at a node without the successor: %+v", r)
+		}
+
+		withdrawal := next.withdraw(breach, old.Net.Digest)
+		node.run(t, old, next)
+		time.Sleep(5 * time.Second)
+		end()
+		synctest.Wait()
+		list, v := get[view.VerdictList](t, p, "/v1/verdicts"), get[view.Verdict](t, p, "/v1/verdicts/"+breach.String())
+		if len(list.Verdicts) != 1 || list.EarlierAccord != old.Net.Digest || report(t, p).Trusted != old.Net.Digest {
+			t.Errorf("after the change: %+v", list)
+		}
+		if !v.Withdrawn || v.WithdrawnLater == nil || *v.WithdrawnLater != (view.LaterSuccessor{Accord: next.Net.Digest, Verdict: withdrawal}) {
+			t.Errorf("the earlier breach: %+v", v)
+		}
+		if got := events.Body.String(); strings.Count(got, "data: ") != 2 || !strings.Contains(got, late.String()) ||
+			!strings.Contains(got, withdrawal.String()) {
+			t.Errorf("the stream is\n%s", got)
+		}
+
+		// A new member's node lacks the earlier ledger, and cannot say that an id is unknown.
+		p = mustStart(t, newMachine(t, next), next, nil)
+		if r, code := report(t, p), ask(p, "/v1/verdicts/"+breach.String()).Code; r.Whole.Until == 0 || r.Refused != nil || code != http.StatusBadGateway {
+			t.Errorf("without the earlier ledger: status %d, %+v", code, r)
+		}
+	})
+}
+
+// Would catch a claim of post-quantum protection that the observer has not verified.
+func TestProtectionIsVerified(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLog(treatytest.NewWith(4, pqtest.AddKeys))
+		before := get[view.Checkpoint](t, newMachine(t, l), "/v1/checkpoint")
+		at := "/v1/verdicts/" + l.judge("A", nil).String()
+		node := newMachine(t, l)
+		c := get[view.Checkpoint](t, node, "/v1/checkpoint")
+		with := func(note []byte) http.Handler {
+			return mustStart(t, replacing(node, "/v1/post-quantum/checkpoint", note), l, nil)
+		}
+		for name, note := range map[string][]byte{
+			"no note":              nil,
+			"Ed25519 cosignatures": []byte(c.Note),
+			"an earlier tree":      pqtest.Note(l.Net, before.Size, before.Root),
+			"another tree":         pqtest.Note(l.Net, c.Size, treaty.HashOf(nil)),
+		} {
+			if v := get[view.Verdict](t, with(note), at); v.Protection != view.PostQuantumPending || v.Links.PostQuantumProof != "" {
+				t.Errorf("%s: %q with links %+v", name, v.Protection, v.Links)
+			}
+		}
+		p, keys := with(pqtest.Note(l.Net, c.Size, c.Root)), must(postquantum.NewLog(l.Net))
+		v := get[view.Verdict](t, p, at)
+		if v.Protection != view.PostQuantum || ask(p, v.Links.PostQuantumPolicy).Body.String() != string(keys.Policy()) {
+			t.Fatalf("the true note: %+v", v)
+		}
+		if _, _, err := keys.VerifyEntry(l.Net.VerdictEntry(v.Verdict), ask(p, v.Links.PostQuantumProof).Body.Bytes()); err != nil {
+			t.Errorf("the proof: %v", err)
+		}
+	})
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"sync"
+	"time"
 
 	"golang.org/x/mod/sumdb/tlog"
 
@@ -13,99 +13,76 @@ import (
 	"truceline/treaty"
 )
 
-// postQuantumNote caches the largest post-quantum checkpoint that has been verified against the accord and the ledger.
+// postQuantumNote is the largest post-quantum checkpoint that has been verified against the accord and the ledger.
 type postQuantumNote struct {
-	keys *postquantum.Log // nil if the accord lists too few ML-DSA-44 keys
-
-	mu   sync.Mutex // also held during requests to the node
-	size uint64
-	text []byte
+	size  uint64
+	text  []byte
+	asked time.Time
 }
 
-// covering returns a verified post-quantum checkpoint that covers the entry at index. It fetches a newer one if the
-// cached one is too small.
-func (n *postQuantumNote) covering(ctx context.Context, l *ledger, index uint64) (size uint64, text []byte, _ error) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if index < n.size {
-		return n.size, n.text, nil
+// protectInterval is the pause between requests for a newer post-quantum checkpoint, which is large and comes hourly.
+const protectInterval = time.Minute
+
+// protect fetches the node's post-quantum checkpoint, and keeps it if it covers more of the verified ledger. The
+// verdicts are valid without one, so a node's silence is no error.
+func (r *reading) protect(ctx context.Context) error {
+	r.mu.Lock()
+	known := r.protected
+	isDue := r.keys != nil && time.Since(known.asked) >= protectInterval
+	if isDue {
+		r.protected.asked = time.Now()
 	}
-	if n.keys == nil {
-		return 0, nil, fmt.Errorf("%w: the accord has too few ML-DSA-44 keys for a post-quantum proof", errFalse)
+	r.mu.Unlock()
+	if !isDue {
+		return nil
 	}
-	text, err := l.node.Get(ctx, "/v1/post-quantum/checkpoint", postquantum.MaxNote)
+	text, err := r.Client.GetWithRetry(ctx, "/v1/post-quantum/checkpoint", postquantum.MaxNote)
 	if err != nil {
-		return 0, nil, err
+		return nil
 	}
-	c, err := n.keys.VerifyNote(text)
+	c, err := r.keys.VerifyNote(text)
 	if err != nil {
-		return 0, nil, fmt.Errorf("%w: %v", errFalse, err)
+		return fmt.Errorf("%w: the post-quantum checkpoint: %v", errFalse, err)
 	}
-	tree, _, err := l.holding(ctx, c.Size-1)
+	tree, _, _ := r.ledger.now()
+	if c.Size <= known.size || c.Size > uint64(tree.N) {
+		return nil
+	}
+	root, err := tlog.TreeHash(int64(c.Size), r.ledger.hashes(ctx, tree))
 	if err != nil {
-		return 0, nil, err
+		return r.ledger.classify(err)
 	}
-	root, err := tlog.TreeHash(int64(c.Size), l.hashes(ctx, tree))
-	if err != nil {
-		return 0, nil, l.classify(err)
+	if treaty.Hash(root) != c.Root {
+		return fmt.Errorf("%w: the post-quantum checkpoint is of another ledger", errFalse)
 	}
-	if treaty.Hash(root) != c.Root || index >= c.Size {
-		return 0, nil, fmt.Errorf("%w: the node's post-quantum checkpoint does not cover the entry", errFalse)
-	}
-	n.size, n.text = c.Size, text
-	return n.size, n.text, nil
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.protected.size, r.protected.text = c.Size, text
+	return nil
 }
 
-// protect sets whether a verified verdict has a post-quantum proof. It keeps the node's claim to have such a proof only
-// if the claim can be verified.
-func (p *Page) protect(ctx context.Context, v *view.Verdict) {
-	var covered uint64
-	if v.Protection == view.PostQuantum {
-		var err error
-		if covered, _, err = p.note.covering(ctx, p.ledger, v.Index); err != nil {
-			// Only record the failure, because the verdict is valid without a post-quantum proof.
-			_ = p.refuse("the post-quantum proof of verdict "+v.ID.Short(), err)
-		}
+// postQuantumProof serves a verdict's post-quantum proof, which it builds from the verified ledger. For another entry,
+// or a verdict without such a proof so far, the node's response is passed on unverified.
+func (p *Page) postQuantumProof(w http.ResponseWriter, r *http.Request, usual *reading) error {
+	of, found, err := p.search(w, r, usual, hasID)
+	if err != nil || found[0].Protection != view.PostQuantum {
+		return passThrough(w, r, usual)
 	}
-	v.SetProtection(p.note.keys != nil, covered)
-}
-
-// postQuantumProof serves a verdict's post-quantum proof, which it builds from the verified ledger. If the entry is not
-// a verdict, or has no such proof yet, the node's response is passed on unverified.
-func (p *Page) postQuantumProof(w http.ResponseWriter, r *http.Request) {
-	var v view.Verdict
-	id, err := treaty.ParseHash(r.PathValue("id"))
-	if err != nil || p.ask(r, "/v1/verdicts/"+id.String(), &v) != nil || v.Protection != view.PostQuantum {
-		p.passThrough(w, r)
-		return
-	}
-	proof, err := p.provePostQuantum(r.Context(), id, v.Index)
+	of.mu.Lock()
+	note, v := of.protected, found[0]
+	of.mu.Unlock()
+	tree, _, _ := of.ledger.now()
+	path, err := tlog.ProveRecord(int64(note.size), int64(v.Index), of.ledger.hashes(r.Context(), tree))
 	if err != nil {
-		p.fail(w, p.refuse("the post-quantum proof of verdict "+id.Short(), err))
-		return
+		return p.refuse("the post-quantum proof of verdict "+v.ID.Short(), of.ledger.classify(err))
 	}
-	plain(w, "text/plain; charset=utf-8", proof)
-}
-
-func (p *Page) provePostQuantum(ctx context.Context, id treaty.Hash, index uint64) ([]byte, error) {
-	if _, _, err := p.prove(ctx, id, index); err != nil {
-		return nil, err
-	}
-	size, note, err := p.note.covering(ctx, p.ledger, index)
-	if err != nil {
-		return nil, err
-	}
-	tree, _ := p.ledger.now()
-	path, err := tlog.ProveRecord(int64(size), int64(index), p.ledger.hashes(ctx, tree))
-	return treaty.FormatProof(index, path, note), p.ledger.classify(err)
+	return plain(w, textType, treaty.FormatProof(v.Index, path, note.text))
 }
 
 // postQuantumPolicy serves the policy of the trusted accord, never the node's.
-func (p *Page) postQuantumPolicy(w http.ResponseWriter, _ *http.Request) {
-	if p.note.keys == nil {
-		answer(w, http.StatusNotFound,
-			map[string]any{"error": view.ErrNoPostQuantumKeys.Error(), "exercise": p.cfg.Net.Accord.Exercise})
-		return
+func postQuantumPolicy(w http.ResponseWriter, _ *http.Request, of *reading) error {
+	if of.keys == nil {
+		return view.ErrNoPostQuantumKeys
 	}
-	plain(w, "text/plain; charset=utf-8", p.note.keys.Policy())
+	return plain(w, textType, of.keys.Policy())
 }

@@ -1,369 +1,208 @@
 package observer
 
 import (
-	"bufio"
-	"context"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
+	"net/url"
+	"slices"
 	"strconv"
-	"strings"
+	"time"
 
-	"filippo.io/torchwood"
-	"golang.org/x/mod/sumdb/tlog"
-	"golang.org/x/sync/errgroup"
-
+	"truceline/cli/offline"
 	"truceline/internal/events"
+	"truceline/internal/sleep"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
-// prove fetches the verdict with the given id, and verifies that it is in the ledger at index. It returns the verdict
-// and its entry.
-func (p *Page) prove(ctx context.Context, id treaty.Hash, index uint64) (*treaty.Verdict, []byte, error) {
-	entry, err := p.cfg.Node.Get(ctx, "/v1/verdicts/"+id.String()+"/entry", treaty.MaxRecord)
-	if codeOf(err) != 0 {
-		return nil, nil, fmt.Errorf("%w: the node does not provide the proof: %v", errFalse, err)
+// Describe returns the fields of a verdict's JSON that follow from its ledger's entries.
+func Describe(v offline.Listed) view.Verdict {
+	out := view.Verdict{
+		ID: v.ID, Index: v.Index, Status: "FINAL", Standing: v.YieldsTo, Unsourced: v.Unsourced,
+		Exercise: v.Verdict.Exercise, Likelihood: view.LikelihoodOf(v.Verdict), Uncertainty: v.Verdict.UncertaintyM,
+		Verdict: v.Verdict,
 	}
+	if v.Superseded() {
+		out.Status, out.SupersededBy, out.Withdrawn = "SUPERSEDED", v.Successor.ID, v.Successor.IsWithdrawal()
+		out.Contested = v.Verdict.Outcome == treaty.Breach && events.IsContested(v.Successor.Verdict)
+	}
+	return out
+}
+
+// verdicts describes up to `limit` verdicts that lie below an index of of's ledger and that `matches` accepts, newest
+// first. `size` is the number of entries from which they were chosen.
+func (p *Page) verdicts(
+	of *reading, before uint64, limit int, matches func(offline.Listed) bool,
+) (list []view.Verdict, size uint64, _ error) {
+	readings, err := p.from(of)
 	if err != nil {
-		return nil, nil, err
+		return nil, 0, err
 	}
-	if treaty.HashOf(entry) != id {
-		return nil, nil, fmt.Errorf("%w: the node sent an entry that does not match this id", errFalse)
-	}
-	v, err := p.cfg.Net.ParseVerdict(entry)
-	if err == nil {
-		err = p.ledger.check(ctx, index, entry)
-	}
-	return v, entry, err
-}
-
-// view verifies v, the node's description of a verdict, and overwrites the fields of v with the verified values. If v
-// claims that another verdict supersedes it, the superseding verdict is verified too.
-func (p *Page) view(ctx context.Context, v *view.Verdict) error {
-	var err error
-	if v.Verdict, _, err = p.prove(ctx, v.ID, v.Index); err != nil {
-		return p.refuse("verdict "+v.ID.Short(), err)
-	}
-	v.Status, v.Withdrawn, v.Exercise, v.Likelihood = "FINAL", false, v.Verdict.Exercise, view.LikelihoodOf(v.Verdict)
-	v.Place, v.Contested = view.PlaceOf(nil, v.Verdict.Position), false
-	at := "/v1/verdicts/" + v.ID.String()
-	v.Links = view.Links{
-		Entry: at + "/entry", Proof: at + "/proof", Policy: "/v1/policy",
-		Incident: "/v1/incidents/" + v.Verdict.Incident.String(),
-	}
-	p.protect(ctx, v)
-	if v.Later() != nil { // superseded under a later accord, which cannot be verified here
-		v.SupersededBy = treaty.Hash{}
-	}
-	if !v.SupersededBy.IsZero() {
-		var by view.Verdict
-		b, err := p.cfg.Node.Get(ctx, "/v1/verdicts/"+v.SupersededBy.String(), maxAnswer)
-		if err == nil {
-			err = json.Unmarshal(b, &by)
-		}
-		var later *treaty.Verdict
-		if err == nil {
-			later, _, err = p.prove(ctx, v.SupersededBy, by.Index)
-		}
-		if err == nil && later.Amends != v.ID {
-			err = fmt.Errorf("%w: the verdict named as its successor does not supersede it", errFalse)
-		}
-		if err != nil {
-			return p.refuse("verdict "+v.ID.Short(), err)
-		}
-		v.Status, v.Withdrawn = "SUPERSEDED", later.Withdrawn
-		v.Contested = v.Verdict.Outcome == treaty.Breach && events.IsContested(later)
-	}
-	return nil
-}
-
-// views verifies the given verdicts, and returns those that pass. The failures are recorded for the Report.
-func (p *Page) views(ctx context.Context, all []view.Verdict) ([]view.Verdict, error) {
-	var some errgroup.Group
-	some.SetLimit(8) // concurrent requests, to hide the latency of a distant node
-	holds := make([]bool, len(all))
-	for i := range all {
-		some.Go(func() error {
-			err := p.view(ctx, &all[i])
-			if holds[i] = err == nil; isInvalid(err) {
-				return nil
-			}
-			return err
-		})
-	}
-	if err := some.Wait(); err != nil {
-		return nil, err
-	}
-	out := make([]view.Verdict, 0, len(all))
-	for i := range all {
-		if holds[i] {
-			out = append(out, all[i])
-		}
-	}
-	return out, nil
-}
-
-func (p *Page) list(w http.ResponseWriter, r *http.Request) {
-	var v view.VerdictList
-	err := p.ask(r, r.URL.RequestURI(), &v)
-	if err == nil {
-		v.Verdicts, err = p.views(r.Context(), v.Verdicts)
-	}
-	if err != nil {
-		p.fail(w, err)
-		return
-	}
-	v.Exercise, v.EarlierAccord = p.cfg.Net.Accord.Exercise, p.cfg.Net.Accord.Follows
-	if below, all := wholeBelow(r.URL.Query()); all {
-		p.reportOmitted(&v, below)
-	}
-	if !strings.HasPrefix(v.Next, "/v1/verdicts?") {
-		v.Next = ""
-	}
-	answer(w, http.StatusOK, v)
-}
-
-// find fetches and verifies the verdict whose id is in the request's path. On failure it sends the error response and
-// reports false.
-func (p *Page) find(w http.ResponseWriter, r *http.Request) (v view.Verdict, ok bool) {
-	id, err := treaty.ParseHash(r.PathValue("id"))
-	if err != nil {
-		answer(w, http.StatusBadRequest, map[string]any{"error": err.Error(), "exercise": p.cfg.Net.Accord.Exercise})
-		return v, false
-	}
-	if err = p.ask(r, "/v1/verdicts/"+id.String(), &v); err == nil {
-		v.ID = id // verify the requested id, not the one in the response
-		err = p.view(r.Context(), &v)
-	}
-	if err != nil {
-		p.fail(w, err)
-	}
-	return v, err == nil
-}
-
-func (p *Page) verdict(w http.ResponseWriter, r *http.Request) {
-	if v, ok := p.find(w, r); ok {
-		answer(w, http.StatusOK, v)
-	}
-}
-
-func (p *Page) entry(w http.ResponseWriter, r *http.Request) {
-	if v, ok := p.find(w, r); ok {
-		// The encoding is canonical, so encoding the verdict again yields exactly its ledger entry.
-		plain(w, "application/octet-stream", p.cfg.Net.VerdictEntry(v.Verdict))
-	}
-}
-
-func (p *Page) proof(w http.ResponseWriter, r *http.Request) {
-	v, ok := p.find(w, r)
-	if !ok {
-		return
-	}
-	tree, note, err := p.ledger.holding(r.Context(), v.Index)
-	var proof tlog.RecordProof
-	if err == nil {
-		proof, err = tlog.ProveRecord(tree.N, int64(v.Index), p.ledger.hashes(r.Context(), tree))
-	}
-	if err != nil {
-		p.fail(w, p.refuse("verdict "+v.ID.Short(), p.ledger.classify(err)))
-		return
-	}
-	plain(w, "text/plain; charset=utf-8", treaty.FormatProof(v.Index, proof, note))
-}
-
-// incident serves an incident with its records and verdicts verified against the ledger. The parties' replies are not
-// verified.
-func (p *Page) incident(w http.ResponseWriter, r *http.Request) {
-	var v view.Incident
-	err := p.ask(r, r.URL.RequestURI(), &v)
-	if err == nil {
-		v.Verdicts, err = p.views(r.Context(), v.Verdicts)
-	}
-	for i := range v.Records {
-		if err != nil {
+	var found []offline.Listed
+	of.mu.Lock()
+	size, covered := uint64(of.whole), of.protected.size
+	for v := range of.listing.Before(min(before, size)) {
+		if len(found) == limit {
 			break
 		}
-		err = p.record(r.Context(), &v.Records[i])
+		if matches(v) {
+			found = append(found, v)
+		}
 	}
-	// A public log has no record of the incident's proposal, so the incident's id is taken from the verdicts.
-	if v.ID = (treaty.Hash{}); len(v.Records) > 0 && v.Records[0].Incident != nil {
-		v.ID = v.Records[0].ID
-	} else if p.cfg.Net.IsPublicLog() && len(v.Verdicts) > 0 {
-		v.ID = v.Verdicts[0].Verdict.Incident
+	of.mu.Unlock()
+	list = make([]view.Verdict, len(found))
+	for i, v := range found {
+		list[i] = describeAcross(v, readings[1:])
+		list[i].Place, list[i].Links = view.PlaceOf(nil, v.Verdict.Position), view.VerdictLinks(v.ID, v.Verdict)
+		list[i].SetProtection(of.keys != nil, covered)
 	}
-	if err == nil && v.ID.String() != r.PathValue("id") {
-		err = fmt.Errorf("%w: the node shows another incident", errFalse)
-	}
-	if err != nil {
-		p.fail(w, p.refuse("incident "+r.PathValue("id"), err))
-		return
-	}
-	v.Exercise = p.cfg.Net.Accord.Exercise
-	if !strings.HasPrefix(v.Next, "/v1/incidents/"+v.ID.String()+"?") {
-		v.Next = ""
-	}
-	answer(w, http.StatusOK, v)
+	return list, size, nil
 }
 
-func (p *Page) record(ctx context.Context, v *view.Record) error {
-	entry, _, _, err := p.ledger.entry(ctx, v.Index)
+// describeAcross is like Describe, but also applies a correction under one of the later accords.
+func describeAcross(v offline.Listed, later []*reading) view.Verdict {
+	var by *view.LaterSuccessor
+	for _, r := range later {
+		if !v.Superseded() {
+			r.mu.Lock()
+			v.Successor = r.listing.Superseding(v.ID)
+			r.mu.Unlock()
+			by = &view.LaterSuccessor{Accord: r.Net.Digest, Verdict: v.Successor.ID}
+		}
+	}
+	v.Unsourced = v.Unsourced && v.Stands()
+	out := Describe(v)
+	if out.Withdrawn {
+		out.WithdrawnLater = by
+	} else if v.Superseded() {
+		out.SupersededLater = by
+	}
+	return out
+}
+
+// number returns a query's parameter, which must be a whole number in [low, high].
+func number(q url.Values, name string, fallback, low, high int) (int, error) {
+	n, err := strconv.Atoi(q.Get(name))
+	switch {
+	case !q.Has(name):
+		return fallback, nil
+	case err != nil || n < low || n > high:
+		return 0, view.InvalidError(fmt.Sprintf("%s is %q, must be a whole number from %d to %d", name, q.Get(name), low, high))
+	}
+	return n, nil
+}
+
+// page returns the page of verdicts that a query selects.
+func (p *Page) page(q url.Values, of *reading, defaultLimit, maxLimit int) (list view.VerdictList, err error) {
+	filter, errFilter := view.ParseFilter(q)
+	before, errBefore := number(q, "before", math.MaxInt, 0, math.MaxInt)
+	limit, errLimit := number(q, "limit", defaultLimit, 1, maxLimit)
+	if err := errors.Join(errFilter, view.CheckFilter(of.Net.Accord, &filter), errBefore, errLimit); err != nil {
+		return list, view.InvalidError(err.Error())
+	}
+	list = view.VerdictList{Exercise: of.Net.Accord.Exercise, EarlierAccord: of.Net.Accord.Follows}
+	list.Verdicts, list.Size, err = p.verdicts(of, uint64(before), limit+1,
+		func(v offline.Listed) bool { return filter.Matches(v.Verdict) })
+	if len(list.Verdicts) > limit {
+		list.Verdicts = list.Verdicts[:limit]
+		q.Set("before", fmt.Sprint(list.Verdicts[limit-1].Index))
+		q.Set("limit", fmt.Sprint(limit))
+		list.Next = "/v1/verdicts?" + q.Encode()
+	}
+	return list, err
+}
+
+func (p *Page) list(w http.ResponseWriter, r *http.Request, of *reading) error {
+	list, err := p.page(r.URL.Query(), of, 100, view.MaxPage)
 	if err != nil {
 		return err
 	}
-	rec, err := p.cfg.Net.ReadRecord(entry)
+	return answer(w, http.StatusOK, list)
+}
+
+// search returns the verdicts that `matches` accepts for the id in a request's path, from the first accord that has any.
+// Like a node, it names an accord other than `usual` in the header Content-Location.
+func (p *Page) search(
+	w http.ResponseWriter, r *http.Request, usual *reading, matches func(treaty.Hash, offline.Listed) bool,
+) (*reading, []view.Verdict, error) {
+	id, err := treaty.ParseHash(r.PathValue("id"))
 	if err != nil {
-		return err
+		return nil, nil, view.InvalidError(err.Error())
 	}
-	if rec.ID != v.ID {
-		return fmt.Errorf("%w: the ledger has another record at %d", errFalse, v.Index)
-	}
-	*v = view.Record{
-		ID: rec.ID, Index: v.Index, Nation: rec.Nation, Time: rec.Time, Incident: rec.Incident,
-		Attestation: rec.Attestation, Remark: rec.Remark,
-	}
-	return nil
-}
-
-// stream relays the node's server-sent events, and verifies each verdict in them.
-func (p *Page) stream(w http.ResponseWriter, r *http.Request) {
-	from, err := p.cfg.Node.Open(r.Context(), "/v1/stream", r.Header.Get("Last-Event-ID"))
-	if err != nil {
-		p.fail(w, err)
-		return
-	}
-	defer from.Close()
-	w.Header().Set("Content-Type", "text/event-stream")
-	lines, flush := bufio.NewScanner(from), http.NewResponseController(w)
-	lines.Buffer(nil, maxAnswer)
-	for lines.Scan() {
-		line := lines.Text()
-		if data, ok := strings.CutPrefix(line, "data: "); ok {
-			var v view.Verdict
-			err := json.Unmarshal([]byte(data), &v)
-			if err == nil {
-				err = p.view(r.Context(), &v)
-			}
-			b, errJSON := json.Marshal(v)
-			if errors.Join(err, errJSON) != nil {
-				continue // browsers ignore an event that has no data line
-			}
-			line = "data: " + string(b)
+	var unread error
+	candidates := p.candidates(r)
+	for _, of := range candidates {
+		found, _, err := p.verdicts(of, math.MaxInt64, view.MaxPage, func(v offline.Listed) bool { return matches(id, v) })
+		if len(found) == 0 {
+			unread = cmp.Or(unread, err)
+			continue
 		}
-		if _, err := fmt.Fprintln(w, line); err != nil || line == "" && flush.Flush() != nil {
-			return
+		if of != usual {
+			w.Header().Set("Content-Location", "/accords/"+of.Net.Digest.String()+r.URL.Path)
 		}
+		return of, found, nil
 	}
+	earlier := candidates[len(candidates)-1].Net.Accord.Follows
+	if r.Context().Value(accordKey{}) == nil && !earlier.IsZero() {
+		unread = cmp.Or(unread, fmt.Errorf("this id may be in the ledger of accord %s, which is not read", earlier.Short()))
+	}
+	return nil, nil, cmp.Or(unread, error(view.NotFoundError("the verified ledger has no verdict with this id")))
 }
 
-func (p *Page) checkpoint(w http.ResponseWriter, r *http.Request) {
-	if err := p.ledger.update(r.Context()); err != nil {
-		p.fail(w, p.refuse("the ledger", err))
-		return
-	}
-	_, note := p.ledger.now()
-	plain(w, "text/plain; charset=utf-8", note)
-}
+func hasID(id treaty.Hash, v offline.Listed) bool { return v.ID == id }
 
-func (p *Page) checkpointView(w http.ResponseWriter, r *http.Request) {
-	if err := p.ledger.update(r.Context()); err != nil {
-		p.fail(w, p.refuse("the ledger", err))
-		return
-	}
-	tree, note := p.ledger.now()
-	v := view.Checkpoint{
-		Origin: p.cfg.Net.Origin(), Exercise: p.cfg.Net.Accord.Exercise, Size: uint64(tree.N),
-		Root: treaty.Hash(tree.Hash), Note: string(note),
-		Signers: []treaty.Nation{},
-	}
-	for _, k := range p.cfg.Net.Nations() {
-		if strings.Contains(string(note), "\u2014 "+p.cfg.Net.CosignerName(k)+" ") {
-			v.Signers = append(v.Signers, k)
-		}
-	}
-	v.Missing = p.cfg.Net.Missing(v.Signers)
-	answer(w, http.StatusOK, v)
-}
-
-func (p *Page) consistency(w http.ResponseWriter, r *http.Request) {
-	older, errA := strconv.ParseInt(r.PathValue("older"), 10, 64)
-	newer, errB := strconv.ParseInt(r.PathValue("newer"), 10, 64)
-	tree, _ := p.ledger.now()
-	if errA != nil || errB != nil || older < 1 || older >= newer || newer > tree.N {
-		answer(w, http.StatusNotFound,
-			map[string]any{
-				"error":    fmt.Sprintf("want two sizes up to %d, the smaller one first", tree.N),
-				"exercise": p.cfg.Net.Accord.Exercise,
-			})
-		return
-	}
-	hashes := p.ledger.hashes(r.Context(), tree)
-	proof, err := tlog.ProveTree(newer, older, hashes)
-	var root tlog.Hash
-	if err == nil {
-		root, err = tlog.TreeHash(older, hashes)
-	}
-	if err != nil {
-		p.fail(w, p.refuse("the ledger", p.ledger.classify(err)))
-		return
-	}
-	plain(w, "text/plain; charset=utf-8", treaty.FormatConsistency(treaty.Hash(root), proof))
-}
-
-// tile serves a C2SP tile (c2sp.org/tlog-tiles), built from verified hashes and entries.
-func (p *Page) tile(w http.ResponseWriter, r *http.Request) {
-	t, err := torchwood.ParseTilePath("tile/" + r.PathValue("path"))
-	tree, _ := p.ledger.now()
-	level := max(t.L, 0)
-	first := t.N * torchwood.TileWidth
-	if err != nil || first+int64(t.W) > tree.N>>(torchwood.TileHeight*level) {
-		answer(w, http.StatusNotFound,
-			map[string]any{
-				"error":    "there is no such tile, or it is not final yet",
-				"exercise": p.cfg.Net.Accord.Exercise,
-			})
-		return
-	}
-	indexes := make([]int64, t.W)
-	for i := range indexes {
-		indexes[i] = tlog.StoredHashIndex(torchwood.TileHeight*level, first+int64(i))
-	}
-	hashes, err := p.ledger.hashes(r.Context(), tree).ReadHashes(indexes)
-	var out []byte
-	if err == nil && t.L >= 0 {
-		for _, h := range hashes {
-			out = append(out, h[:]...)
-		}
-	}
-	if err == nil && t.L < 0 {
-		var read [][]byte
-		if read, err = p.ledger.tiles.ReadTiles(r.Context(), []tlog.Tile{t}); err == nil {
-			out = read[0]
-			err = checkBundle(out, hashes)
-		}
-	}
-	if err != nil {
-		p.fail(w, p.refuse("the ledger", p.ledger.classify(err)))
-		return
-	}
-	plain(w, "application/octet-stream", out)
-}
-
-// checkBundle returns an error unless a bundle's entries have exactly the given hashes.
-func checkBundle(bundle []byte, hashes []tlog.Hash) error {
-	for i, h := range hashes {
-		entry, rest, err := torchwood.ReadTileEntry(bundle)
+// withVerdict returns a handler that passes on the verdict whose id is in the path.
+func (p *Page) withVerdict(serve func(http.ResponseWriter, *http.Request, *reading, view.Verdict) error) handler {
+	return func(w http.ResponseWriter, r *http.Request, usual *reading) error {
+		of, found, err := p.search(w, r, usual, hasID)
 		if err != nil {
 			return err
 		}
-		if tlog.RecordHash(entry) != h {
-			return fmt.Errorf("entry %d of the bundle does not match its hash", i)
-		}
-		bundle = rest
+		return serve(w, r, of, found[0])
 	}
-	if len(bundle) > 0 {
-		return errors.New("the bundle has more entries")
+}
+
+func serveVerdict(w http.ResponseWriter, _ *http.Request, _ *reading, v view.Verdict) error {
+	return answer(w, http.StatusOK, v)
+}
+
+// serveEntry encodes the verdict again. The encoding is canonical, so that yields exactly its ledger entry.
+func serveEntry(w http.ResponseWriter, _ *http.Request, of *reading, v view.Verdict) error {
+	return plain(w, binaryType, of.Net.VerdictEntry(v.Verdict))
+}
+
+// streamInterval is how often a stream looks for new verdicts.
+const streamInterval = 250 * time.Millisecond
+
+// stream sends each new verdict as a server-sent event, whose id is its index. After a change of accord it continues at
+// the start of the successor's ledger.
+func (p *Page) stream(w http.ResponseWriter, r *http.Request, of *reading) error {
+	_, next, err := p.verdicts(of, 0, 0, nil)
+	if err != nil {
+		return err
+	}
+	if last, err := strconv.ParseUint(r.Header.Get("Last-Event-ID"), 10, 62); err == nil {
+		next = min(next, last+1)
+	}
+	w.Header().Set("Content-Type", "text/event-stream")
+	fmt.Fprintf(w, "retry: 3000\nid: %d\n: waiting for verdicts\n\n", max(next, 1)-1)
+	for http.NewResponseController(w).Flush() == nil && sleep.For(r.Context(), streamInterval) {
+		if r.Context().Value(accordKey{}) == nil && p.current() != of {
+			of, next = p.current(), 0
+		}
+		if _, size, err := p.verdicts(of, 0, 0, nil); err != nil || size == next {
+			continue
+		}
+		list, size, _ := p.verdicts(of, math.MaxInt64, math.MaxInt, func(v offline.Listed) bool { return v.Index >= next })
+		for _, v := range slices.Backward(list) {
+			data, _ := json.Marshal(v) // cannot fail
+			fmt.Fprintf(w, "id: %d\nevent: verdict\ndata: %s\n\n", v.Index, data)
+		}
+		next = max(next, size)
 	}
 	return nil
 }

@@ -25,11 +25,11 @@ func verdictList(c *ucli.Context) error {
 	if limit < 1 || limit > maxList {
 		return term.Usagef("--limit %d: want 1 to %d", limit, maxList)
 	}
-	if c.Bool("events") && (c.Bool("barrages") || c.String("policy") != "") {
+	if c.Bool("events") && (c.Bool("barrages") || isVerified(c)) {
 		return term.Usagef("--events cannot be combined with --barrages or --policy: use one of them")
 	}
 	if c.Bool("barrages") {
-		if c.String("policy") != "" {
+		if isVerified(c) {
 			return term.Usagef("--policy checks a list, not its barrages: use one of the two")
 		}
 		if !c.IsSet("limit") {
@@ -52,7 +52,7 @@ func verdictList(c *ucli.Context) error {
 		return listEvents(c, cl, chosen, limit)
 	}
 	list := client.NewestVerdicts
-	if c.String("policy") != "" {
+	if isVerified(c) {
 		list = wholeList
 	}
 	all, err := list(c, cl, chosen, limit)
@@ -61,6 +61,11 @@ func verdictList(c *ucli.Context) error {
 	}
 	defer client.NoteEarlier(c, all.EarlierAccord)
 	return showVerdicts(c, all)
+}
+
+// isVerified reports whether the user has named an accord to verify the list with.
+func isVerified(c *ucli.Context) bool {
+	return c.String("policy") != "" || c.String("fingerprint") != ""
 }
 
 func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
@@ -82,7 +87,7 @@ func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
 	if all.Next != "" {
 		term.Note(c, "There are older verdicts: see --limit.\n")
 	}
-	if c.Command.Name == "list" && c.String("policy") == "" {
+	if c.Command.Name == "list" && !isVerified(c) {
 		term.Note(c, "This is what one node says, and it may leave verdicts out: "+
 			"--policy FILE checks the whole ledger.\n")
 	}

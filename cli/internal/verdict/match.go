@@ -16,6 +16,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/observer"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verdict/internal/allegation"
@@ -94,14 +95,17 @@ func verdictMatch(c *ucli.Context) error {
 	if m.client, err = client.New(c.String("from")); err != nil {
 		return err
 	}
-	all, err := wholeLedger(c, m.client, client.Filter{}, -1)
+	// The allegations are compared with this accord's terms, so the command does not follow a successor.
+	if err := verify.IfSuperseded(c, m.client.File, m.client.Base.String()); err != nil {
+		return err
+	}
+	all, err := wholeLedger(c, logOf(observer.Accord{Net: m.net, Client: m.client}, treaty.Hash{}), client.Filter{}, -1)
 	if err != nil {
 		return err
 	}
+	term.Note(c, "%s", all.verified)
 	m.unproven = unprovenCorrections(c, m.client, client.Filter{}, all.Verdicts)
-	if !all.signed.IsZero() {
-		m.end = treaty.TimeOf(all.signed)
-	}
+	m.end = all.signed
 	for _, v := range slices.Backward(all.Verdicts) { // in log order, so that ties are decided as on the site
 		m.end = max(m.end, v.Verdict.Time)
 		if v.Unsourced {

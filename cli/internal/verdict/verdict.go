@@ -33,6 +33,7 @@ func Command() *ucli.Command {
 					},
 					term.Text("policy", "", "verify the whole ledger against this policy or founding document (`FILE`), so that the node "+
 						"cannot omit a verdict"),
+					term.Text("fingerprint", "", "like --policy, but name the accord by its fingerprint (`GROUPS`)"),
 					term.Text("checkpoint", "", "`FILE` that remembers the largest ledger seen with --policy (default ACCORD.checkpoint in this folder)"), term.JSONFlag(),
 				}, client.FilterFlags()...),
 			},

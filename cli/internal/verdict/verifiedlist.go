@@ -4,30 +4,52 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"iter"
-	"slices"
-	"time"
+	"os"
+	"path/filepath"
 
 	"filippo.io/torchwood"
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/archive"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/observer"
 	"truceline/cli/internal/term"
-	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
-// wholeList reads a node's whole ledger and verifies it against --policy, so that the list has every matching verdict
-// that was FINAL at the checkpoint. A lying node can only refuse to answer, or serve an old checkpoint.
+// wholeList reads a node's whole ledger and verifies it against the user's accord, so that the list has every matching
+// verdict that was FINAL at the checkpoint. A lying node can only refuse to answer, or serve an old checkpoint.
 func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) (*view.VerdictList, error) {
-	ledger, err := wholeLedger(c, cl, chosen, limit)
+	log, err := trustedLog(c, cl)
 	if err != nil {
 		return nil, err
 	}
+	ledger, err := wholeLedger(c, log, chosen, limit)
+	// A node can deny the successor, but cannot remove its entry from the ledger.
+	for err == nil && observer.HasTakenOver(ledger.successor, ledger.signed) && !isOneAccord(c, cl) {
+		var next observer.Accord
+		if next, err = observer.Open(c.Context, cl, ledger.successor.Accord); errors.Is(err, observer.ErrNotServed) {
+			return nil, term.Unreachable(fmt.Errorf("accord %s has replaced yours, and this node does not have its "+
+				"ledger: ask another node. For the replaced accord's list, add /accords/%s to --from",
+				ledger.successor.Accord.Short(), log.accord))
+		} else if err == nil {
+			log = logOf(next, log.named)
+			ledger, err = wholeLedger(c, log, chosen, limit)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	term.Note(c, "%s", ledger.verified)
+	observer.NoteFollowed(c, log.named, log.name)
+	if s := ledger.successor; s != nil {
+		term.Paragraph(c.App.ErrWriter, "", fmt.Sprintf("Accord %s takes over at %s. Its ledger has the later verdicts, "+
+			"and can withdraw those of this list.", s.Accord.Short(), s.From))
+	}
+	cl = log.client
 	notes := unprovenCorrections(c, cl, chosen, ledger.Verdicts)
 	for _, v := range ledger.Verdicts {
 		if note := notes[v.ID]; note != "" {
@@ -37,38 +59,69 @@ func wholeList(c *ucli.Context, cl *client.Client, chosen client.Filter, limit i
 	return ledger.VerdictList, nil
 }
 
-// A verifiedLedger is a complete list of verdicts, and the time at which the nations signed it.
-type verifiedLedger struct {
-	*view.VerdictList
-	signed time.Time
+// isOneAccord reports whether --from names one accord's ledger, by its address or as a saved copy.
+func isOneAccord(c *ucli.Context, cl *client.Client) bool {
+	_, err := os.Stat(filepath.Join(c.String("from"), archive.FoundingPath))
+	return err == nil || !observer.Pinned(cl).IsZero()
 }
 
-func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) (*verifiedLedger, error) {
-	policy, err := term.ReadFile(c.String("policy"), max(treaty.MaxPolicy, treaty.MaxFounding))
-	if err != nil {
-		return nil, err
+// A verifiable is a log on a node, with the policy that it must satisfy.
+type verifiable struct {
+	client *client.Client
+	policy []byte
+	// accord and earlier are the accord and its predecessor. They are zero if only the policy is known.
+	accord, earlier treaty.Hash
+	// name names the log's checkpoint file. named is the name of the log that the user trusts.
+	name, named treaty.Hash
+}
+
+// logOf returns an accord's log. If `named` is zero, the accord is the one that the user trusts.
+func logOf(a observer.Accord, named treaty.Hash) verifiable {
+	net := a.Client.Log(a.Net)
+	name := a.Net.Digest // share the checkpoint file with truceline observe
+	if net != a.Net {
+		name = treaty.HashOf(net.Policy())
 	}
-	if err := verify.IfSuperseded(c, cl.File, cl.Base.String()); err != nil {
-		return nil, err
-	}
-	policy = offline.Restore(policy)
-	name, earlier := treaty.HashOf(policy), treaty.Hash{}
-	if net, err := document.FoundingIn(c.String("policy"), policy); err != nil {
-		return nil, err
-	} else if net != nil {
-		earlier = net.Accord.Follows
-		if policy = cl.Log(net).Policy(); cl.Log(net) == net {
-			name = net.Digest // share the checkpoint file with truceline observe
+	return verifiable{a.Client, net.Policy(), a.Net.Digest, a.Net.Accord.Follows, name, cmp.Or(named, name)}
+}
+
+// trustedLog returns the log that --from names, or else that of the accord in force, if verified links lead there from
+// the user's accord.
+func trustedLog(c *ucli.Context, cl *client.Client) (verifiable, error) {
+	named, err := observer.Named(c, cl)
+	if err == nil {
+		reached, err := named.Reach(c.Context, observer.Pinned(cl))
+		if err != nil && !isRequestFailure(err) {
+			err = fmt.Errorf("NOT VERIFIED: %w", err)
 		}
+		return logOf(reached, logOf(named, treaty.Hash{}).name), err
 	}
-	memory, err := observer.MemoryIn(c, cmp.Or(c.String("checkpoint"), name.Short()+".checkpoint"), cl.Base.String())
+	// A policy suffices, even if the node shows no founding document.
+	policy, unread := term.ReadFile(c.String("policy"), treaty.MaxPolicy)
+	if policy = offline.Restore(policy); unread != nil || c.IsSet("fingerprint") || document.Of(policy) != document.Policy {
+		return verifiable{}, err
+	}
+	return verifiable{client: cl, policy: policy, name: treaty.HashOf(policy), named: treaty.HashOf(policy)}, nil
+}
+
+// A verifiedLedger is a complete list of verdicts.
+type verifiedLedger struct {
+	*view.VerdictList
+	signed    treaty.Time // by the nations; zero if the cosignatures have no timestamps
+	successor *treaty.Successor
+	verified  string // tells the user what was verified
+}
+
+func wholeLedger(c *ucli.Context, log verifiable, chosen client.Filter, limit int) (*verifiedLedger, error) {
+	cl, policy := log.client, log.policy
+	memory, err := observer.MemoryIn(c, observer.CheckpointFile(c, log.name, log.named), cl.Base.String())
 	if err != nil {
 		return nil, err
 	}
 	if c.String("checkpoint") == "" {
 		memory.Remember = noteFailure(c, memory.Remember)
 	}
-	checkpoint, err := observer.Follow(c.Context, client.Tiles{Client: cl}, policy, memory)
+	checkpoint, err := observer.Follow(c.Context, cl, policy, memory)
 	if isRequestFailure(err) {
 		return nil, err
 	}
@@ -85,7 +138,18 @@ func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 	}
 	bar := term.NewDisplay(c.App.ErrWriter)
 	defer bar.Close()
-	found, err := l.Verdicts(withProgress(bar, l.Tree.N, reader.AllEntries(c.Context, l.Tree, 0)))
+	listing, err := offline.NewListing(policy)
+	if err != nil {
+		return nil, err
+	}
+	for i, entry := range reader.AllEntries(c.Context, l.Tree, 0) {
+		if bar.Live() && i%torchwood.TileWidth == 0 {
+			bar.Progress(term.Bar{Label: "ledger", Done: i, Total: l.Tree.N, Unit: "entries"})
+		}
+		if _, err = listing.Add(i, entry); err != nil {
+			break
+		}
+	}
 	if failed := errors.Join(reader.Err(), c.Context.Err()); failed != nil {
 		err = fmt.Errorf("the node does not show the ledger that the nations signed: ask another node: %w", failed)
 		if isRequestFailure(failed) || c.Context.Err() != nil {
@@ -95,31 +159,24 @@ func wholeLedger(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 	if err != nil {
 		return nil, fmt.Errorf("NOT VERIFIED: %w", err)
 	}
-	bar.Close()
-	all := &view.VerdictList{Size: uint64(l.Tree.N), Verdicts: []view.Verdict{}, EarlierAccord: earlier}
-	for _, f := range slices.Backward(found) {
-		all.Exercise = f.Verdict.Exercise // Ledger.Verdicts has checked that all verdicts agree on this
-		if !chosen.Matches(f.Verdict) {
-			continue
-		}
-		v := view.Verdict{
-			ID: f.ID, Index: f.Index, Status: "FINAL", SupersededBy: f.SupersededBy, Standing: f.Standing,
-			Withdrawn: f.Withdrawn, Unsourced: f.Unsourced, Exercise: f.Verdict.Exercise,
-			Likelihood: view.LikelihoodOf(f.Verdict), Verdict: f.Verdict,
-		}
-		if !v.SupersededBy.IsZero() {
-			v.Status = "SUPERSEDED"
-		}
-		if len(all.Verdicts) == limit {
+	all := &view.VerdictList{Size: uint64(l.Tree.N), Verdicts: []view.Verdict{}, EarlierAccord: log.earlier}
+	total := 0
+	for v := range listing.Before(all.Size) {
+		total++
+		all.Exercise = v.Verdict.Exercise // the listing has checked that all verdicts agree on this
+		switch {
+		case !chosen.Matches(v.Verdict):
+		case len(all.Verdicts) == limit:
 			all.Next = fmt.Sprintf("/v1/verdicts?before=%d", all.Verdicts[limit-1].Index)
-			break
+		default:
+			all.Verdicts = append(all.Verdicts, observer.Describe(v))
 		}
-		all.Verdicts = append(all.Verdicts, v)
 	}
-	term.Note(c, "VERIFIED: all %d verdicts of a ledger of %d entries, as of %s, when the nations signed it.\n",
-		len(found), l.Tree.N, l.Signed)
-	signed, _ := time.Parse(time.RFC3339, l.Signed) // the zero time if the cosignatures have no timestamps
-	return &verifiedLedger{all, signed}, nil
+	out := &verifiedLedger{VerdictList: all, successor: listing.Successor, verified: fmt.Sprintf(
+		"VERIFIED: all %d verdicts of a ledger of %d entries, as of %s, when the nations signed it.\n",
+		total, l.Tree.N, l.Signed)}
+	_ = out.signed.UnmarshalText([]byte(l.Signed))
+	return out, nil
 }
 
 // isRequestFailure reports whether err means that the node did not answer, as opposed to an answer that failed
@@ -128,20 +185,6 @@ func isRequestFailure(err error) bool {
 	_, silent := errors.AsType[*term.ExitError](err)
 	_, refuses := errors.AsType[*client.Status](err)
 	return silent || refuses
-}
-
-// withProgress yields the entries, and updates a progress bar.
-func withProgress(d *term.Display, all int64, entries iter.Seq2[int64, []byte]) iter.Seq2[int64, []byte] {
-	return func(yield func(int64, []byte) bool) {
-		for i, e := range entries {
-			if d.Live() && i%torchwood.TileWidth == 0 {
-				d.Progress(term.Bar{Label: "ledger", Done: i, Total: all, Unit: "entries"})
-			}
-			if !yield(i, e) {
-				return
-			}
-		}
-	}
 }
 
 // noteFailure wraps `remember`, which saves a checkpoint, so that a failure to save the checkpoint is only a warning.

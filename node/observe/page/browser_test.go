@@ -38,10 +38,13 @@ func TestInBrowser(t *testing.T) {
 		{"OperatorsMap", operatorsMap},
 		{"Scripts", scripts},
 		{"SavedPage", savedPage},
-		{"Withheld", withheldVerdicts},
-		{"Recount", recount},
+		{"Growth", growingLedger},
+		{"Claims", siteClaims},
 		{"CannotVerify", cannotVerify},
-		{"EarlierAccord", earlierAccord},
+		{"ChangeOfAccord", changeOfAccord},
+		{"UnlinkedAccord", unlinkedAccord},
+		{"LyingNode", lyingNode},
+		{"Filters", filtersAgree},
 		{"PublicLog", publicLog},
 	} {
 		t.Run(test.name, func(t *testing.T) {

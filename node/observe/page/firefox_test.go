@@ -107,9 +107,9 @@ func TestPageInFirefox(t *testing.T) {
 	f.call("WebDriver:Navigate", map[string]any{"url": srv.URL + "/verify?lang=en#fingerprint=" + w.Net.Digest.String()})
 	got := fmt.Sprint(f.call("WebDriver:ExecuteAsyncScript", map[string]any{"script": `const [tell] = arguments, look = () => {
 		const text = document.body.innerText;
-		if (text.includes("Complete until") && text.includes("Breach by Northern side") && document.querySelector("#map .leaflet-tile-loaded")) tell(text); else if (performance.now() > 50_000) tell("TIMEOUT " + text); else setTimeout(look, 100);
+		if (text.includes("Complete from") && text.includes("Breach by Northern side") && document.querySelector("#map .leaflet-tile-loaded")) tell(text); else if (performance.now() > 50_000) tell("TIMEOUT " + text); else setTimeout(look, 100);
 	}; look();`, "args": []any{}}))
-	if strings.Contains(got, "TIMEOUT ") || !strings.Contains(got, ": 5 verdicts in the day before") {
+	if strings.Contains(got, "TIMEOUT ") || !strings.Contains(got, ": 5 verdicts") {
 		t.Errorf("it shows\n%s", got)
 	}
 	f.call("Marionette:Quit", map[string]any{})

@@ -68,7 +68,7 @@ func fiveQuestions(t *testing.T, c console) {
 		c.fill("fingerprint", w.Net.Digest.Fingerprint())
 		c.follow("button", "Verify")
 		c.shows("3 of 4 nations signed this ledger")
-		c.wait("source.proven.size && !source.refused.size")
+		c.wait("allShown().length && !source.refused.size")
 	}
 }
 

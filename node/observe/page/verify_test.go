@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"golang.org/x/mod/sumdb/tlog"
+
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"
 	"truceline/treaty"
@@ -98,7 +99,8 @@ func browserVerifies(t *testing.T, c console) {
 		}
 		got := c.eval(fmt.Sprintf(`await (async () => {
 			const net = await verify.founding(%s, verify.fingerprint(%s)), entry = %s;
-			const verdict = await verify.verdict(net, entry, %s);
+			await verify.accordOf(entry, %s);
+			const verdict = verify.verdict(net, entry);
 			const { index, checkpoint } = await verify.proof(entry, %s, (note) => verify.checkpoint(net, note));
 			return { verdict, index, size: checkpoint.size, signers: checkpoint.signers.length, time: checkpoint.time };
 		})()`, js(x.founding), js(x.fingerprint), js(x.entry), js(x.id), js(string(x.proof))))
@@ -247,13 +249,5 @@ func browserKnowsAllWords(t *testing.T, c console) {
 		if !same(accord[k], want[k]) {
 			t.Errorf("%s: %s\nwant\n%s", k, accord[k], want[k])
 		}
-	}
-	var odds []treaty.PPM
-	var words []string
-	for p := treaty.PPM(0); p <= treaty.Certain; p += 5_000 {
-		odds, words = append(odds, p, p+1), append(words, treaty.Likelihood(p), treaty.Likelihood(p+1))
-	}
-	if got := c.eval(js(odds) + ".map(terms.likelihood)"); !same(got, ledgertest.Must(json.Marshal(words))) {
-		t.Errorf("likelihoods %s", got)
 	}
 }

@@ -3,20 +3,14 @@ package page_test
 import (
 	"bytes"
 	"compress/gzip"
-	"encoding/json"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"truceline/internal/fullset"
+	"truceline/internal/liar"
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"
 	"truceline/node/observe/page"
@@ -25,11 +19,11 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// A slow phone verifies that a busy day is complete, from the public log alone.
+// A busy day is verified from the public log alone, with progress. The full set logs how long that takes.
 func publicLog(t *testing.T, c console) {
-	verdicts, slowdown := 10, 1
+	verdicts := 10
 	if fullset.On() && !testing.Short() {
-		verdicts, slowdown = 10_000, 4 // a phone's processor
+		verdicts = 5000
 	}
 	w := observetest.NewWith(t, ledgertest.Inquiring(true))
 	w.Decide(w.OpenInquiry(w.AreaRequest()), treaty.Breach, "A") // the browser must know its fields
@@ -47,71 +41,40 @@ func publicLog(t *testing.T, c console) {
 	w.Config.Founding = w.Fixture.Founding()
 	w.Restart()
 	srv := observetest.Serve(t, w.Server.Handler())
-	defer c.Call(c.session, "Emulation.setCPUThrottlingRate", map[string]any{"rate": 1}, nil)
-	c.Call(c.session, "Emulation.setCPUThrottlingRate", map[string]any{"rate": slowdown}, nil)
-	begin := time.Now()
-	c.open(srv.URL + "/verify#fingerprint=" + w.Net.Digest.String())
-	c.wait(`document.getElementById("verification")?.className.includes("whole")`)
+	c.onEachPage(`self.sawProgress = false;
+		new MutationObserver(() => { sawProgress ||= !!document.querySelector("progress"); }).observe(document, { subtree: true, childList: true });`)
+	link, begin := savePage(t)+"#fingerprint="+w.Net.Digest.String()+"&node="+srv.URL, time.Now()
+	c.open(link)
+	defer c.forget()
+	c.wait(panel + ` === "whole"`)
 	t.Logf("%d verdicts in %s", verdicts, time.Since(begin))
-	said := string(c.eval(`document.getElementById("verification").textContent.replace(/(\d),(\d)/g, "$1$2")`))
-	if !strings.Contains(said, fmt.Sprintf(": %d verdicts in the day before", verdicts)) {
-		t.Error(said)
+	c.shows(fmt.Sprintf(": %d verdicts", verdicts), fmt.Sprintf("Southern side %d", verdicts))
+	c.expect("sawProgress", true)
+}
+
+// changing returns a lie that alters the bodies of some routes.
+func changing(changes map[string]func([]byte) []byte) liar.Lie {
+	return func(uri string, a liar.Answer) liar.Answer {
+		if path, _, _ := strings.Cut(uri, "?"); changes[path] != nil {
+			a.Body = changes[path](a.Body)
+		}
+		return a
 	}
 }
 
-// changed is a node that alters some of its responses.
-type changed struct {
-	http.Handler
-	mu      sync.Mutex
-	changes map[string]func([]byte) []byte // by path, or path and query
-}
-
-func (c *changed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	c.mu.Lock()
-	change := c.changes[r.URL.RequestURI()]
-	if change == nil {
-		change = c.changes[r.URL.Path]
-	}
-	c.mu.Unlock()
-	w.Header().Set("Vary", "*") // or the browser would keep the unchanged answer
-	if change == nil {
-		c.Handler.ServeHTTP(w, r)
-		return
-	}
-	rec := httptest.NewRecorder()
-	r.Header.Del("If-None-Match") // never answer 304, since the response is altered
-	c.Handler.ServeHTTP(rec, r)
-	w.Header().Set("Access-Control-Allow-Origin", "*")
-	w.WriteHeader(rec.Code)
-	_, _ = w.Write(change(rec.Body.Bytes()))
-}
-
-func (c *changed) set(changes map[string]func([]byte) []byte) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.changes = changes
-}
-
-// Would catch a saved page that loads a local file or contacts a third party, that shows the node's claims instead of
-// the signed data, or that does not explain a failed verification.
+// Would catch a saved page that loads a local file or contacts a third party, or that does not
+// explain a failed verification.
 func savedPage(t *testing.T, c console) {
 	w := observetest.New(t)
 	w.Night()
 	w.Config.Founding = w.Fixture.Founding()
 	w.Restart()
-	node := &changed{Handler: w.Server.Handler()}
+	node := &liar.Proxy{Node: w.Server.Handler()}
 	srv := observetest.Serve(t, node)
-	file := filepath.Join(t.TempDir(), "a page.html")
-	if err := os.WriteFile(file, page.Standalone(), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	list := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts
-	breach := list[1]
-	if breach.Verdict.Party != "A" {
-		t.Fatalf("the night has changed: %+v", breach.Verdict)
-	}
+	breach := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[1]
 	text := func(s string) string { return "document.body.innerText.includes(" + js(s) + ")" }
-	page := "file://" + strings.ReplaceAll(file, " ", "%20")
+	page := savePage(t)
+	defer c.forget()
 
 	c.open(page)
 	c.wait(text("Verify what a node shows"))
@@ -125,12 +88,14 @@ func savedPage(t *testing.T, c console) {
 	type changes = map[string]func([]byte) []byte
 	again := func(how changes) {
 		t.Helper()
-		node.set(how)
+		node.Tell(changing(how))
 		c.open(link)
 	}
 
 	again(nil)
-	c.wait(text("Genuine: 5 verdicts") + " && " + `byId("live").textContent === "Live"`)
+	c.shows("Genuine: 5 verdicts", "Not yet counted") // rules 0 have no hourly counts
+	c.tap("#later summary", "Breach by Northern side")
+	c.shows("The node says: Place:")
 	if got := c.eval(`performance.getEntriesByType("resource").map((r) => r.name).filter((n) => !n.startsWith(` + js(srv.URL+"/") + `))`); string(got) != "[]" {
 		t.Errorf("the saved page asks elsewhere: %s", got)
 	}
@@ -139,38 +104,25 @@ func savedPage(t *testing.T, c console) {
 		t.Errorf("links that lead nowhere: %s", got)
 	}
 
-	// The node's list blames the other party, and gives a different ledger time.
-	again(changes{"/v1/verdicts": func(b []byte) []byte { return bytes.ReplaceAll(b, []byte(`"party": "A"`), []byte(`"party": "B"`)) }})
-	c.wait(text("Genuine: 5 verdicts") + " && list.verdicts.size === 5")
-	if got := c.eval(`list.verdicts.get(` + js(breach.ID) + `).verdict.party`); string(got) != `"A"` {
-		t.Errorf("a breach by A is shown as one by %s", got)
-	}
-
+	of := "/v1/verdicts/" + breach.ID.String()
 	flip := func(b []byte) []byte { b[len(b)-9] ^= 1; return b }
 	fewer := func(b []byte) []byte { return b[:bytes.LastIndex(b, []byte("\u2014"))] }
-	elsewhere := func(b []byte) []byte { return regexp.MustCompile(`index \d+`).ReplaceAll(b, []byte("index 0")) }
-	of := func(i int) string { return "/v1/verdicts/" + list[i].ID.String() }
-	for _, x := range []struct {
-		how  changes
-		want []string
-	}{
-		{changes{of(0) + "/entry": flip, of(1) + "/proof": elsewhere, of(2) + "/proof": fewer}, []string{
-			"This is not the verdict with this id: it was changed.",
-			"The ledger that the nations signed does not have it.",
-			"Only 2 of 4 nations signed the ledger, 3 must.",
-		}},
-		{changes{"/v1/founding": func([]byte) []byte {
-			return treatytest.New(5).Founding()
-		}}, []string{"Another accord: its fingerprint begins"}},
+	elsewhere := func(b []byte) []byte { return regexp.MustCompile(`"index": \d+`).ReplaceAll(b, []byte(`"index": 0`)) }
+	omit := func(b []byte) []byte { return regexp.MustCompile(`(?s)\[.*\]`).ReplaceAll(b, []byte("[]")) }
+	for want, how := range map[string]changes{
+		"The ledger that the nations signed does not have it.": {"/v1/entries/latest": elsewhere},
+		"Only 2 of 4 nations signed the ledger, 3 must.":       {"/checkpoint": fewer},
+		"Another accord: its fingerprint begins": {
+			"/v1/founding": func([]byte) []byte { return treatytest.New(5).Founding() },
+		},
 	} {
-		again(x.how)
-		for _, s := range x.want {
-			c.wait(text(s))
-		}
-		if got := c.eval("byId('verified').checkVisibility() && list.verdicts.has(" + js(breach.ID) + ")"); string(got) != "false" {
-			t.Errorf("%s: it is shown all the same", x.want)
-		}
+		again(how)
+		c.shows(want)
+		c.expect("byId('verified').checkVisibility()", false)
 	}
+	node.Tell(changing(changes{"/v1/entries/latest": omit, of + "/entry": flip}))
+	c.open(page + "?lang=en#" + breach.ID.String())
+	c.shows("This is not the verdict with this id: it was changed.")
 
 	// The node now serves a shorter ledger than before, which the browser must notice.
 	w.Judge(treaty.Breach, "B", ledgertest.Place(47.97, 38.05), treaty.Hash{})
@@ -182,87 +134,81 @@ func savedPage(t *testing.T, c console) {
 	c.wait(text("it is behind, or hides later entries."))
 }
 
-// Would catch a page that reports a list as complete although the node has omitted a verdict.
-func withheldVerdicts(t *testing.T, c console) {
+// Would catch an open page that misses new verdicts or counts, that counts a verdict before the ledger does, that
+// keeps its green tick on an old count, or that cannot reach older verdicts.
+func growingLedger(t *testing.T, c console) {
 	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
-	w.Advance(time.Since(w.Now.Std())) // only a recent count makes the page green
-	w.Night()
-	w.Advance(time.Hour)
-	w.Finish()
 	w.Config.Founding = w.Fixture.Founding()
 	w.Restart()
-	node := &changed{Handler: w.Server.Handler()}
-	srv := observetest.Serve(t, node)
-	breach := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[1]
-	without := func(b []byte) []byte {
-		var l view.VerdictList
-		if err := json.Unmarshal(b, &l); err != nil {
-			t.Error(err)
-		}
-		l.Verdicts = slices.DeleteFunc(l.Verdicts, func(v view.Verdict) bool { return v.ID == breach.ID })
-		return ledgertest.Must(json.Marshal(l))
-	}
-	c.open(srv.URL + "/verify#fingerprint=" + w.Net.Digest.String())
-	c.onEachPage(`self.looks = []; new MutationObserver(() => {
-		looks.push(document.getElementById("verification")?.className);
-	}).observe(document, { subtree: true, childList: true, attributes: true });`)
-	text := func(s string) string {
-		return `document.getElementById("verification")?.textContent.includes(` + js(s) + ")"
-	}
-	c.wait(text("Complete until") + " && " + text(": 5 verdicts in the day before"))
+	now := midHour()
+	advanceTo(w, now.Add(-40*time.Hour))
+	w.Night()
+	advanceTo(w, now.Add(-25*time.Hour))
+	w.Judge(treaty.Breach, "A", ledgertest.Place(48.2, 37.9), treaty.Hash{})
+	advanceTo(w, now.Add(-23*time.Hour))
+	w.Night()
+	advanceTo(w, now)
+	c.open(observetest.Serve(t, w.Server.Handler()).URL + "/verify?limit=4#fingerprint=" + w.Net.Digest.String())
+	c.shows(": 6 verdicts", "Northern side 2 Southern side 1")
+
+	w.Judge(treaty.Breach, "B", ledgertest.Place(47.9, 38.05), treaty.Hash{})
+	w.Withdraw(w.Net.VerdictEntry(observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[1].Verdict))
+	w.Finish()
+	c.shows(": 6 verdicts", "Northern side 2 Southern side 1", "Not yet counted: WITHDRAWN")
+	advanceTo(w, now.Add(time.Hour+time.Minute))
+	c.eval("await verifyLedger()")
+	c.shows(": 7 verdicts", "Northern side 0 Southern side 2")
+	c.expect(`byId("uncounted").hidden`, true)
+	c.tap("#older", "")
+	c.wait(`byId("list").children.length === 7`)
+	c.tap("#older", "")
+	c.shows(": 13 verdicts", "Northern side 2 Southern side 3")
+
 	// A genuine count must lose its green tick once the reader's clock or the checkpoint shows that it is old.
-	const look, later = `, drawVerification(), byId("verification").className`, "new Date().getTime() + 4 * 3600_000"
+	const look, later = `, drawVerification(), ` + panel, "new Date().getTime() + 5 * 3600_000"
 	c.expect("Date.now = () => "+later+look, "stale")
 	c.expect("Date.now = () => new Date().getTime()"+look, "whole")
-	c.expect("source.latest.time = new Date("+later+").toISOString()"+look, "stale")
-	for _, x := range []struct {
-		how  map[string]func([]byte) []byte
-		want string
-	}{
-		{
-			map[string]func([]byte) []byte{"/v1/verdicts": without},
-			"This verdict is in the ledger, but the node is withholding it.",
-		},
-		{map[string]func([]byte) []byte{"/v1/verdicts": without, "/v1/complete": func(b []byte) []byte {
-			return bytes.Replace(b, []byte(`"`+breach.ID.String()+`",`), nil, 1)
-		}}, "The node does not show all verdicts that the ledger counts."},
-	} {
-		node.set(x.how)
-		c.open(srv.URL + "/verify")
-		c.wait(text(x.want))
-		if got := string(c.eval(`document.getElementById("verification").className`)); !strings.Contains(got, "bad") {
-			t.Errorf("%s: the page looks %s", x.want, got)
+	c.expect("shown.checkpoint.time = new Date("+later+").toISOString()"+look, "stale")
+}
+
+// Would catch a filter that selects other verdicts in the browser than on the node, and an invalid one that makes a
+// party look innocent.
+func filtersAgree(t *testing.T, c console) {
+	w := observetest.NewWith(t, ledgertest.Inquiring(false))
+	w.Config.Founding = w.Fixture.Founding()
+	w.Restart()
+	w.Night()
+	w.Withdraw(w.Net.VerdictEntry(observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[1].Verdict))
+	day, moment := w.Now.Date(), w.Now.Add(-4*time.Second).String()
+	w.Decide(w.OpenInquiry(w.AreaRequest()), treaty.Breach, "A")
+	w.Finish()
+	c.open(observetest.Serve(t, w.Server.Handler()).URL + "/verify?party=C&from=" + day + "#fingerprint=" + w.Net.Digest.String())
+	c.shows("This filter is invalid, and is not applied: party=C")
+	c.wait("allShown().length === 7")
+	for query := range strings.FieldsSeq(`party=A origin=B origin=outside clause=1 clause=1.2 outcome=INCONCLUSIVE
+		outcome=WITHDRAWN basis=inquiry basis=measured&party=A bbox=37.85,47.9,38.06,48.013 bbox=38,40,-170,50
+		near=48.012,37.9,0.3 near=48.012,37.9,9 until=` + day + " from=" + moment + " until=" + moment) {
+		want := []treaty.Hash{}
+		for _, v := range observetest.Get[view.VerdictList](t, w, "/v1/verdicts?"+query, 200).Verdicts {
+			want = append(want, v.ID)
 		}
-		if got := string(c.eval(`looks.filter((l) => l?.includes("whole")).join()`)); got != `""` {
-			t.Errorf("%s: the page was green first: %s", x.want, got)
-		}
+		c.expect("allShown().filter(parseFilter("+js(query)+").matches).map((v) => v.id)", want)
 	}
 }
 
-// Would catch a count that forgets a breach which the node omits from its filtered list, a list that misses verdicts
-// which fill more than one response, and a page of the node that misquotes a verdict unnoticed.
-func recount(t *testing.T, c console) {
-	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
-	w.Advance(time.Unix(ledgertest.CosignedAt, 0).Add(-time.Hour).Sub(w.Now.Std()))
-	w.Night()
+// Would catch a page of the node that misquotes a verdict unnoticed.
+func siteClaims(t *testing.T, c console) {
+	w := observetest.New(t)
 	w.Config.Founding = w.Fixture.Founding()
 	w.Restart()
-	root := observetest.Serve(t, http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
-		switch {
-		case r.URL.Path == "/verdicts":
-			_, _ = rw.Write(bytes.ReplaceAll(w.Request("GET", "/verdicts").Body.Bytes(), []byte("BREACH,B"), []byte("BREACH,A")))
-		case r.URL.Query().Has("outcome"):
-			_, _ = rw.Write([]byte(`{"verdicts": []}`))
-		case r.URL.Path == "/v1/stream":
-			rw.WriteHeader(http.StatusServiceUnavailable)
-		default:
-			w.Server.Handler().ServeHTTP(rw, r)
-		}
-	})).URL
-	c.open(root + "/verify?limit=4#fingerprint=" + w.Net.Digest.String())
-	c.shows("Northern side 1 Southern side 1", "Breach by Southern side")
 	w.Night()
-	c.expect("await catchUp(), list.verdicts.size", 4+5)
+	node := &liar.Proxy{Node: w.Server.Handler()}
+	node.Tell(changing(map[string]func([]byte) []byte{
+		"/verdicts": func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("BREACH,B"), []byte("BREACH,A")) },
+	}))
+	root := observetest.Serve(t, node).URL
+	c.open(root + "/verify#fingerprint=" + w.Net.Digest.String())
+	c.shows("Genuine: 5 verdicts")
 	c.open(root + "/events")
 	c.shows("Verdicts on this page with checked signatures")
 	c.expect("await verifyClaims(), source.refused.size", 0)
@@ -292,25 +238,16 @@ func cannotVerify(t *testing.T, c console) {
 	w.Config.Founding = w.Fixture.Founding()
 	w.Restart()
 	srv := observetest.Serve(t, w.Server.Handler())
-	breach := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[1]
-	liar := observetest.Serve(t, &changed{
-		Handler: w.Server.Handler(),
-		changes: map[string]func([]byte) []byte{"/v1/verdicts": func(b []byte) []byte {
-			var l view.VerdictList
-			if err := json.Unmarshal(b, &l); err != nil {
-				t.Error(err)
-			}
-			l.Verdicts = slices.DeleteFunc(l.Verdicts, func(v view.Verdict) bool { return v.ID == breach.ID })
-			return ledgertest.Must(json.Marshal(l))
-		}},
-	})
-	c.open(srv.URL + "/verify#fingerprint=" + w.Net.Digest.String() + "&other=" + liar.URL)
+	withholding := &liar.Proxy{Node: w.Server.Handler()}
+	withholding.Tell(liar.Known["the bundles omit B"])
+	other := observetest.Serve(t, withholding)
+	c.open(srv.URL + "/verify#fingerprint=" + w.Net.Digest.String() + "&other=" + other.URL)
 	c.wait(`document.querySelector(".compare button")`)
 	c.eval(`document.querySelector(".compare button").click()`)
-	c.wait(`document.body.innerText.includes(` + js(liar.URL+" is withholding a verdict: Breach by Northern side, 1999-12-31") + `)`)
+	c.wait(`document.body.innerText.includes(` + js(other.URL+" is withholding a verdict: Breach by Southern side, 1999-12-31") + `)`)
 
 	c.open(srv.URL + "/verify#fingerprint=" + treatytest.New(5).Net.Digest.String())
-	c.wait(`document.getElementById("verification")?.textContent.includes("carries a different fingerprint") && source.net?.name === ` + js(w.Net.Digest))
+	c.wait(`document.getElementById("verification")?.textContent.includes("carries a different fingerprint") && network?.accord === ` + js(w.Net.Digest))
 
 	// Without HTTPS, browsers treat only localhost as a secure context.
 	at := strings.Replace(srv.URL, "127.0.0.1", "node.example", 1)

@@ -52,7 +52,7 @@ func (r *Reader) Incident(id treaty.Hash, from uint64, limit int) (Incident, err
 	_, missing := errors.AsType[NotFoundError](err)
 	switch {
 	case err == nil:
-		out.Records = append(out.Records, recordOf(r.Index.Net(), proposal))
+		out.Records = append(out.Records, RecordOf(r.Index.Net(), proposal.Record, proposal.Index))
 	case !missing || !withoutProposal:
 		return out, err
 	}
@@ -89,16 +89,17 @@ func findProposal(x *index.Index, id treaty.Hash) (index.Record, error) {
 func (r *Reader) RecordsAbout(subjects []treaty.Hash, from uint64, limit int) (views []Record, err error) {
 	records, err := r.Index.RecordsAbout(subjects, from, r.Index.Indexed(), limit)
 	for _, record := range records {
-		views = append(views, recordOf(r.Index.Net(), record))
+		views = append(views, RecordOf(r.Index.Net(), record.Record, record.Index))
 	}
 	return views, err
 }
 
-func recordOf(net *treaty.Network, r index.Record) Record {
+// RecordOf describes the record at an index of the log.
+func RecordOf(net *treaty.Network, r *treaty.Record, i uint64) Record {
 	// A withdrawal carries a copy of the verdict that it withdraws. If the copy does not match the named verdict, it
 	// may hold any values, and the tally ignores the withdrawal. Do not show such a copy.
 	if m := r.Remark; m != nil && m.Withdraws != nil && net.WithdrawnID(m) != m.About {
 		m.Withdraws, m.Earlier = nil, nil
 	}
-	return Record{r.ID, r.Index, r.Nation, r.Time, r.Incident, r.Attestation, r.Remark}
+	return Record{r.ID, i, r.Nation, r.Time, r.Incident, r.Attestation, r.Remark}
 }

@@ -104,6 +104,13 @@ func LikelihoodOf(v *treaty.Verdict) string {
 	return treaty.Likelihood(v.Likelihood)
 }
 
+// VerdictLinks returns the paths of a verdict's entry, proof and incident.
+func VerdictLinks(id treaty.Hash, v *treaty.Verdict) Links {
+	links := linksOf("verdicts", id)
+	links.Incident = "/v1/incidents/" + v.Incident.String()
+	return links
+}
+
 // Later returns the verdict by which a later accord has superseded this one, or nil.
 func (v *Verdict) Later() *LaterSuccessor { return cmp.Or(v.WithdrawnLater, v.SupersededLater) }
 
@@ -153,9 +160,8 @@ func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
 		ID: id, Index: i, Status: "FINAL", Standing: status.YieldsTo, Exercise: v.Exercise,
 		Likelihood: LikelihoodOf(v), Uncertainty: uncertainty, Verdict: v,
 		Misbehaviour: convictionsOfAttesters(r.Index, v), Notices: notices, Harm: harm,
-		Place: PlaceOf(r.Places, v.Position), Links: linksOf("verdicts", id),
+		Place: PlaceOf(r.Places, v.Position), Links: VerdictLinks(id, v),
 	}
-	out.Links.Incident = "/v1/incidents/" + v.Incident.String()
 	out.SetProtection(r.hasPostQuantumKeys(), r.covered())
 	replies, err := r.Index.Replies(append(out.Subjects(), v.Incident)...)
 	if err != nil {

@@ -41,10 +41,10 @@ async function refresh() {
 
 async function startPage() {
   if (byId("map")) {
-    await readNetwork();
+    useNetwork(await source.json("/v1/network"));
     showMap(JSON.parse(byId("map").dataset.content));
   }
-  if (document.querySelector("[data-verdict]")) await openSource().then(verifyClaims, () => {}); // the panel says why
+  await verifyClaims();
   if (!byId("live")) return;
   const update = throttle(3000, refresh);
   listen(update);
@@ -57,10 +57,8 @@ async function start() {
     await readWords();
     await (byId("verifier") ? startVerifier() : startPage());
   } catch (e) {
-    if (e instanceof Unproven) return; // the panel says why
-    byId("verifier")?.append(el("p", { class: "problem" }, e.status ? e.message : t("live.silent")));
     if (e.status === undefined) throw e;
-    if (e.status !== 400) setTimeout(start, 5000);
+    setTimeout(start, 5000);
   }
 }
 

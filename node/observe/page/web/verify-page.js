@@ -1,89 +1,95 @@
 "use strict";
-// The state of verification, and the remedy if it is off or has failed.
+// Runs the verifying page, and checks the verdicts that the site's other pages state.
 
-const paragraph = (key, args, attrs = {}) => el("p", attrs, t(key, args));
-const whyNot = (e) => t(`verify.${e.reason}`, e.args);
-const isID = (s) => /^[0-9a-f]{64}$/.test(s);
+// show replaces all that the page shows with a new reading.
+function show(reading) {
+  const isFirst = !shown;
+  if (!isFirst && reading.accord.accord !== network.accord) return location.reload(); // the map has another line
+  shown = reading;
+  if (!isLocal) source.node = reading.node;
+  useNetwork(reading.accord);
+  byId("name").textContent = network.name;
+  byId("exercise")?.toggleAttribute("hidden", !network.exercise);
+  if (saved) byId("name").parentElement.href = source.at(`/?lang=${words.code}`);
+  byId("verified").hidden = false;
+  drawAccords();
+  drawList();
+  drawLinked();
+  drawTotals();
+  if (!isFirst) return;
+  byId("verifier").append(comparison());
+  addEventListener("hashchange", showLinked);
+  listen(updateReading);
+}
 
-// verificationState returns the name and the text of the present state.
-function verificationState() {
-  const { net, refused, checked } = source, read = checked?.whole;
-  const complete = read?.until ? { n: read.verdicts, until: read.until } : whole.proven;
-  if (refused.size || checked?.refused?.length) return ["bad", t("verify.bad")];
-  if (!net && !checked) return ["off", t(byId("verifier") ? "verify.begin" : "verify.off")];
-  if (!byId("verifier")) return ["genuine", t("verify.claims", { n: checked ? 1 : source.proven.size })];
-  if (complete) {
-    const name = whole.recent(complete.until) ? "whole" : "stale";
-    return [name, t(`verify.${name}`, { n: complete.n, until: clock(complete.until) })];
+// drawAccords leaves unchanged notices alone, so that their links keep the focus.
+function drawAccords() {
+  const box = byId("accords"), notices = accordNotices();
+  if (box.textContent !== notices.map((n) => n.textContent).join("")) box.replaceChildren(...notices);
+}
+
+// addNodesWords adds the node's unverified claims. Nothing depends on them, so a failure is ignored.
+async function addNodesWords() {
+  const [claims] = await Promise.all([claimedSuccessor(), askForCorrections()].map((asked) => asked.catch(() => [])));
+  byId("unlinked").replaceChildren(...claims);
+  drawList();
+  drawLinked();
+}
+
+// verifyLedger verifies the ledger anew. After a failure the last reading stays, and the panel says what went wrong.
+async function verifyLedger() {
+  const progress = (now) => {
+    work.progress = now;
+    drawVerification();
+  };
+  let reading;
+  try {
+    reading = await source.orRefuse(reader.read(list.hours, progress), "ledger");
+    if (work.failure) Object.assign(byId("live"), { className: "open", textContent: t("live.on") });
+    work.failure = null;
+  } catch (e) {
+    work.failure = e instanceof Unproven ? null : e;
+    progress(null);
+    if (work.failure && !shown) setTimeout(updateReading, 5000);
+    if (work.failure) throw e;
+    return;
   }
-  if (read?.of) return ["genuine", t("verify.reading", { n: read.read, of: read.of })];
-  return ["genuine", t("verify.genuine", { n: source.proven.size })];
+  show(reading);
+  progress(reading.progress);
+  if (reachBack(query.get("from"))) return verifyLedger();
+  if (!list.linked?.verdict || list.linked.isDecided) await showLinked();
+  await addNodesWords();
 }
 
-function drawVerification() {
-  const panel = byId("verification"), { net, latest, refused, checked } = source, [name, text] = verificationState();
-  if (!panel) return;
-  const status = panel.querySelector("[role=status]");
-  panel.className = name;
-  if (status.textContent !== text) status.textContent = text;
-  const lines = [...refused].slice(-20)
-    .map(([id, e]) => el("p", {}, isID(id) ? `${id.slice(0, 12)}: ` : "", whyNot(e)));
-  lines.push(...(checked?.refused ?? []).map((reason) => el("p", { lang: "en" }, reason)));
-  const facts = (a, of, n, time) => lines.push(paragraph("verify.facts", { a, of, n, time: clock(time) }));
-  if (checked) lines.push(paragraph("verify.local", { node: checked.node }));
-  if (checked?.size) facts(checked.signers, checked.nations, checked.size, checked.signed);
-  else if (latest && byId("verifier")) facts(latest.signers.length, net.n, latest.size, latest.time);
-  panel.lastElementChild.replaceChildren(...lines);
-}
-
-// settingsForm returns the form for the fingerprint, or advice if this browser cannot verify.
-function settingsForm() {
-  if (!source.able) {
-    return el("div", { class: "problem" }, paragraph(isSecureContext ? "verify.old" : "verify.plain"),
-      el("pre", {}, `truceline observe --from ${source.node || "URL"} --policy founding.cbor`));
-  }
-  const field = (name, value = "") =>
-    el("label", {}, t(`verify.${name}`), el("input", { name, value, autocomplete: "off", spellcheck: "false" }));
-  const problem = el("p", { class: "problem", role: "alert", hidden: "" });
-  const form = el("form", {}, saved ? field("node", settings.node) : "",
-    field("fingerprint", settings.fingerprint?.replace(/.{4}(?=.)/g, "$& ")), el("button", {}, t("verify.start")));
-  form.addEventListener("submit", (e) => {
-    e.preventDefault();
-    const typed = form.elements.fingerprint.value, fingerprint = verify.fingerprint(typed);
-    const node = saved ? addressOfNode(form.elements.node.value) : "";
-    const error = !fingerprint && (typed.trim() || saved) ? "verify.typo" : saved && !node ? "verify.noaddress" : "";
-    if (error) return Object.assign(problem, { hidden: false, textContent: t(error) });
-    keepSettings({ fingerprint, node });
-    location.reload();
-  });
-  return el("div", {}, paragraph("verify.how"), form, problem);
-}
+const updateReading = throttle(2000, verifyLedger);
 
 // startVerifier runs the page that shows verified verdicts only.
 async function startVerifier() {
-  await takeLink();
-  const isLocal = "local" in document.body.dataset; // truceline observe verifies
-  source.able = await verify.possible();
-  byId("verifier").replaceChildren(isLocal ? "" : settingsForm());
-  if (!isLocal) await openSource();
+  const isAble = isLocal || await verify.possible(), link = takeLink();
+  if (saved) source.node = settings.node ?? "";
+  byId("verifier").replaceChildren(isLocal ? "" : settingsForm(isAble));
+  accords.locate(source.node);
+  work.isOn = isLocal || isAble && !!settings.fingerprint && !!source.node;
+  if (work.isOn && link && !isLocal) await checkLink(link);
   drawVerification();
-  if (!source.net && !isLocal) return;
-  await readNetwork();
-  byId("name").textContent = network.name;
-  byId("exercise").hidden = !network.exercise;
-  if (saved) byId("name").parentElement.href = source.at(`/?lang=${words.code}`);
-  await openList();
-  byId("verifier").append(comparison());
-  whole.watch();
-  setInterval(throttle(0, readNetwork), isLocal ? 5000 : 60_000); // truceline observe reports in this answer
+  if (!work.isOn) return;
+  updateReading();
+  setInterval(updateReading, isLocal ? 2000 : 15_000); // the stream has only verdicts
 }
 
 // verifyClaims compares the findings that a page of the node states with the signed verdicts.
-function verifyClaims() {
+async function verifyClaims() {
+  const claims = [...document.querySelectorAll("[data-verdict]")].map((e) => e.dataset);
+  if (isLocal || !claims.length || !settings.fingerprint || !await verify.possible()) return;
   const check = async ({ verdict: id, claim }) => {
-    const { verdict: v } = await source.prove(id);
+    if (work.claims.has(id + claim)) return;
+    const { verdict: v } = await accords.prove(id);
     if (claim !== [v.outcome, v.party, v.basis].join()) throw new Unproven("damaged");
+    work.claims.add(id + claim);
   };
-  const claims = source.net ? [...document.querySelectorAll("[data-verdict]")] : [];
-  return Promise.allSettled(claims.map((e) => source.orRefuse(check(e.dataset), e.dataset.verdict)));
+  work.isOn = true;
+  accords.locate(source.node);
+  await source.orRefuse(accords.find(document.body.dataset.accord).then((ledger) => ledger.update()), "ledger")
+    .then(() => Promise.allSettled(claims.map((c) => source.orRefuse(check(c), c.verdict))), () => {}); // the panel says why
+  drawVerification();
 }

@@ -17,58 +17,26 @@ function addressOfNode(typed) {
   } catch { return ""; }
 }
 
-// takeLink reads and removes the settings in the URL's fragment, which browsers never send to a server.
-async function takeLink() {
-  const q = new URLSearchParams(location.hash.slice(1)), trusted = settings.fingerprint;
-  if (!q.has("fingerprint")) return;
+// takeLink reads and removes the settings in the URL's fragment, which browsers never send to a server. It returns them
+// if their fingerprint differs from the reader's, which a link must not replace.
+function takeLink() {
+  const q = new URLSearchParams(location.hash.slice(1));
+  if (!q.has("fingerprint")) return undefined;
   history.replaceState(null, "", location.href.split("#")[0]);
   const fingerprint = verify.fingerprint(q.get("fingerprint"));
-  if (!fingerprint) return source.refused.set("link", new Unproven("typo"));
-  if (!trusted) keepSettings({ fingerprint });
-  if (!saved && fingerprint !== document.body.dataset.accord) await leaveFor(fingerprint);
-  if (trusted && trusted !== fingerprint) { // a link must not replace the fingerprint that the reader trusts
-    const args = { got: fingerprint.slice(0, 16), wanted: trusted.slice(0, 16) };
-    return source.refused.set("link", new Unproven("link", args));
+  if (!fingerprint) return void source.refused.set("link", new Unproven("typo"));
+  const addresses = { others: q.getAll("other").map(addressOfNode).filter(Boolean) };
+  if (q.has("node")) addresses.node = addressOfNode(q.get("node"));
+  if (settings.fingerprint && settings.fingerprint !== fingerprint) return { fingerprint, addresses };
+  return void keepSettings({ fingerprint, ...addresses });
+}
+
+// checkLink accepts a link with another fingerprint only if that accord precedes or follows the reader's.
+async function checkLink({ fingerprint, addresses }) {
+  try {
+    await accords.find(fingerprint);
+    keepSettings({ others: addresses.others });
+  } catch {
+    source.refused.set("link", new Unproven("link", { got: fingerprint.slice(0, 16), wanted: settings.fingerprint.slice(0, 16) }));
   }
-  if (q.has("node")) keepSettings({ node: addressOfNode(q.get("node")) });
-  keepSettings({ others: q.getAll("other").map(addressOfNode).filter(Boolean) });
-}
-
-// leaveFor opens the page of another accord. It returns only if the node does not have that accord.
-async function leaveFor(accord) {
-  const root = `${source.top}/accords/${accord}`;
-  if (!(await source.get("/v1/founding", root).catch(() => ({}))).ok) return;
-  location.replace(`${root}/verify${location.search}`);
-  await new Promise(() => {});
-}
-
-// verifyAccord verifies the page's accord, which must have the reader's fingerprint or precede the accord that does.
-async function verifyAccord() {
-  let known = settings.fingerprint;
-  while (!saved && source.top !== source.node && known && known !== document.body.dataset.accord) {
-    const founding = await source.bytes(`/accords/${known}/v1/founding`, source.top);
-    known = (await verify.founding(founding, known)).accord.follows;
-  }
-  return verify.founding(await source.bytes("/v1/founding"), known || settings.fingerprint);
-}
-
-// verifyGrowth compares the node's checkpoint with the largest that this browser has seen: a ledger never shrinks.
-async function verifyGrowth() {
-  const name = `truceline ${source.net.name}`;
-  if (stored(name)) await source.checkpoint(stored(name)).catch(() => {}); // a damaged item proves nothing
-  const answer = await source.get("/checkpoint");
-  if (answer.status === 404 && !source.latest) return; // nothing is final yet
-  if (!answer.ok) throw Object.assign(new Error("checkpoint"), { status: answer.status });
-  const last = source.latest, now = await source.checkpoint(await answer.text());
-  if (last && now.size < last.size) throw new Unproven("older", { a: now.size, b: last.size });
-  stored(name, now.note);
-}
-
-// openSource verifies the accord and the checkpoint, if the reader's settings and browser allow it.
-async function openSource() {
-  source.able = await verify.possible();
-  if (saved) source.node = settings.node ?? "";
-  if (!source.able || !settings.fingerprint || !source.node) return;
-  source.net = await source.orRefuse(verifyAccord(), "founding");
-  await source.orRefuse(verifyGrowth(), "checkpoint");
 }

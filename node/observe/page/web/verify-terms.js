@@ -9,6 +9,7 @@ const terms = (() => {
   // A list of enumerated values is a byte string, with one byte for each value.
   const words = (names) => (v) => v instanceof Uint8Array ? Array.from(v, word(names)) : refuse();
   const hex = (v) => v instanceof Uint8Array ? Array.from(v, (b) => b.toString(16).padStart(2, "0")).join("") : refuse();
+  const unhex = (s) => Uint8Array.from(s.match(/../g), (b) => parseInt(b, 16));
   // record decodes a map with integer keys, and rejects unknown keys. The name of a required field starts with "!".
   const record = (fields) => (map) => {
     if (!(map instanceof Map)) refuse();
@@ -61,6 +62,9 @@ const terms = (() => {
 
   const runningCount = record({ 1: ["!count"], 2: ["!hash"] });
   const hourlyCount = record({ 1: ["!verdicts", runningCount], 2: ["!others", runningCount], 3: ["!time", time], 4: ["exercise"] });
+  const successor = record({
+    1: ["!accord", hex], 2: ["!from", time], 3: ["!supporters"], 4: ["!ledger_time", time], 5: ["exercise"], 6: ["!summary"],
+  });
 
   const exception = record({ 1: ["!kind", word(["", "exercise", "return_fire", "observer_flight", "air_defence", "convoy"])], 2: ["zones"], 3: ["notice_ahead_ns"], 4: ["notice_after_ns"] });
   const stretch = record({
@@ -87,9 +91,5 @@ const terms = (() => {
     20: ["inquiries", record({ 1: ["!hearing_ns"], 2: ["!within_ns"], 3: ["!sources"], 4: ["urgent_hearing_ns"] })],
   });
 
-  // likelihood is the word of ICD 203 for a probability in millionths.
-  const likelihood = (p) => p < 10_000 ? "remote" : p <= 50_000 ? "almost no chance" : p <= 200_000 ? "very unlikely" : p <= 450_000 ? "unlikely"
-    : p <= 550_000 ? "roughly even chance" : p <= 800_000 ? "likely" : p <= 950_000 ? "very likely" : "almost certain";
-
-  return { hex, verdict, hourlyCount, accord, likelihood };
+  return { hex, unhex, verdict, hourlyCount, successor, accord };
 })();

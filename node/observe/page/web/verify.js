@@ -18,7 +18,9 @@ const verify = (() => {
     let b;
     try { b = atob(s); } catch { throw new Unproven("encoding"); }
     if (btoa(b) !== s) throw new Unproven("encoding");
-    return Uint8Array.from(b, (c) => c.charCodeAt(0));
+    const bytes = new Uint8Array(b.length);
+    for (let i = 0; i < b.length; i++) bytes[i] = b.charCodeAt(i);
+    return bytes;
   };
 
   // possible reports whether Ed25519 is available. Browsers offer it only to pages from HTTPS, localhost or a file.
@@ -103,14 +105,20 @@ const verify = (() => {
     return index < k ? node(await rootWith(leaf, index, k, rest), last) : node(last, await rootWith(leaf, index - k, size - k, rest));
   }
 
+  // included checks that a path of hashes in base64 leads from an entry to a checkpoint's root.
+  async function included(entry, index, path, c) {
+    if (!Number.isSafeInteger(index) || index < 0 || path.length > 63) throw new Unproven("encoding");
+    if (index >= c.size || !equal(await rootWith(await hash([0], entry), index, c.size, path.map(base64)), c.root)) throw new Unproven("proof");
+  }
+
   // proof checks that an entry is in the ledger (C2SP tlog-proof), under a checkpoint that a quorum cosigned. check
   // verifies that checkpoint.
   async function proof(entry, written, check) {
     const cut = written.indexOf("\n\n"), [kind, index, ...path] = written.slice(0, cut).split("\n"), at = /^index (0|[1-9]\d{0,15})$/.exec(index);
-    if (cut < 0 || kind !== "c2sp.org/tlog-proof@v1" || !at || path.length > 63) throw new Unproven("encoding");
-    const c = await check(written.slice(cut + 2)), i = Number(at[1]);
-    if (i >= c.size || !equal(await rootWith(await hash([0], entry), i, c.size, path.map(base64)), c.root)) throw new Unproven("proof");
-    return { index: i, checkpoint: c };
+    if (cut < 0 || kind !== "c2sp.org/tlog-proof@v1" || !at) throw new Unproven("encoding");
+    const c = await check(written.slice(cut + 2));
+    await included(entry, Number(at[1]), path, c);
+    return { index: Number(at[1]), checkpoint: c };
   }
 
   // begins checks a consistency proof (GET /v1/consistency): the larger ledger begins with the smaller one.
@@ -135,21 +143,42 @@ const verify = (() => {
     return equal(root, smaller.root);
   }
 
+  const typeOf = (kind) => `application/vnd.truceline.${kind}-v1+cbor`;
+
+  // isKind reports whether a ledger entry begins like one of this kind, as treaty.IsVerdict does.
+  const isKind = (entry, kind) => equal(entry.subarray(3, 3 + typeOf(kind).length), utf8.encode(typeOf(kind)));
+
+  function envelope(entry, kind) {
+    const parts = cbor.decode(entry), [type, accord, epoch, body] = Array.isArray(parts) ? parts : [];
+    if (parts.length !== 4 || type !== typeOf(kind)) throw new Unproven("kind");
+    return { accord, epoch, body };
+  }
+
   // derived reads a ledger entry of this kind and network.
   function derived(net, entry, kind) {
-    const parts = cbor.decode(entry), [type, accord, epoch, body] = Array.isArray(parts) ? parts : [];
-    if (parts.length !== 4 || type !== `application/vnd.truceline.${kind}-v1+cbor`) throw new Unproven("kind");
+    const { accord, epoch, body } = envelope(entry, kind);
     if (!equal(accord, net.digest) || epoch !== net.accord.epoch) throw new Unproven("accord", { wanted: net.name.slice(0, 16), got: terms.hex(accord).slice(0, 16) });
     return body;
   }
 
-  // verdict reads a ledger entry that must be the verdict with this id.
-  async function verdict(net, entry, id) {
+  // accordOf returns the fingerprint of the accord that an entry names. The entry must be the verdict with this id.
+  async function accordOf(entry, id) {
     if (terms.hex(await hash(entry)) !== id) throw new Unproven("damaged");
-    return terms.verdict(derived(net, entry, "verdict"));
+    return terms.hex(envelope(entry, "verdict").accord);
   }
 
+  const verdict = (net, entry) => terms.verdict(derived(net, entry, "verdict"));
   const hourlyCount = (net, entry) => terms.hourlyCount(derived(net, entry, "hourly-count"));
+
+  // successor returns the accord that an entry names as the next one, if it is of that kind.
+  const successor = (net, entry) => isKind(entry, "successor") && terms.successor(derived(net, entry, "successor"));
+
+  // lostSources returns the id of the breach that has lost its sources, if an entry says so (treaty.Inquiry).
+  function lostSources(net, entry) {
+    const inquiry = isKind(entry, "inquiry") && derived(net, entry, "inquiry");
+    return inquiry && inquiry.get(14) && terms.hex(inquiry.get(8));
+  }
+
   const none = { count: 0, hash: new Uint8Array(32) };
 
   // follows reports whether exactly these ids lead from one running count to a later one.
@@ -159,5 +188,8 @@ const verify = (() => {
     return from.count + ids.length === until.count && equal(sum, until.hash);
   }
 
-  return { possible, fingerprint, founding, checkpoint, proof, begins, verdict, hourlyCount, none, follows, id: hash, equal };
+  return {
+    possible, fingerprint, founding, checkpoint, included, proof, begins, accordOf, verdict, hourlyCount, successor,
+    lostSources, none, follows, id: hash, equal, base64,
+  };
 })();

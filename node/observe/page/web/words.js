@@ -3,7 +3,7 @@
 
 const saved = "saved" in document.documentElement.dataset; // the page is the reader's file (truceline observe page)
 const words = { code: document.documentElement.lang, texts: {} };
-let network = null; // the answer of /v1/network, translated
+let network = null; // the accord's terms in the form of /v1/network, translated
 
 // readWords loads the page's language. A saved page takes it from ?lang=, or else from the browser.
 async function readWords() {
@@ -27,10 +27,8 @@ function t(key, args = {}) {
 const day = (at) => t("date", { y: at.slice(0, 4), m: at.slice(5, 7), d: at.slice(8, 10) });
 const clock = (at) => `${day(at)} ${at.slice(11, 19)} UTC`;
 
-// readNetwork loads the accord's geography, names and clauses.
-async function readNetwork() {
-  const n = await ask("/v1/network");
-  if (network && network.accord !== n.accord) location.reload(); // another accord has another ledger
+// useNetwork translates the accord's names and clauses, and makes it the page's accord.
+function useNetwork(n) {
   for (const { language, of, id, text } of n.translations ?? []) {
     const item = language === words.code && n[of]?.find((x) => (x.code ?? x.id) === id);
     if (item) item[of === "clauses" ? "text" : "name"] = text;
