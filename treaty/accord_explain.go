@@ -220,12 +220,6 @@ func (a *Accord) exceptionWords(e *Exception) string {
 	return s + fmt.Sprintf(", with a notice of f+1 nations in the ledger within %s", time.Duration(e.AfterNs))
 }
 
-// DescribeFlights returns nothing.
-//
-// Deprecated: Accord.Flights affects no finding. Use Accord.Describe, which says which party a clause on flights
-// blames.
-func (a *Accord) DescribeFlights() []string { return nil }
-
 // DescribeTrigger returns a trigger's condition and its consequence in plain words.
 func (a *Accord) DescribeTrigger(t *Trigger) []string {
 	ids := make([]string, len(t.Clauses))

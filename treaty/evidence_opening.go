@@ -111,18 +111,6 @@ func (b *Batch) Open(index int, whole bool) (*Opening, error) {
 	return o, nil
 }
 
-// maxOpening bounds an encoded opening: a detection, and a path of at most 13 hashes in a batch's tree.
-const maxOpening = MaxDetection + 1024
-
-// DecodeOpening decodes an opening. Seal.CheckOpening verifies it against a seal.
-func DecodeOpening(b []byte) (*Opening, error) {
-	o := new(Opening)
-	if err := Decode(b, maxOpening, o); err != nil {
-		return nil, fmt.Errorf("opening: %w", err)
-	}
-	return o, nil
-}
-
 // leaf returns the index of the disclosed leaf in the batch's Merkle tree.
 func (o *Opening) leaf() int64 {
 	if o.Detection != nil {

@@ -227,22 +227,11 @@ func TestAccordYAMLRefusals(t *testing.T) {
 }
 
 // Would catch output that is not GeoJSON (RFC 7946), or whose coordinates differ from the accord's.
-func TestGeoJSONViews(t *testing.T) {
-	a := richAccord(4)
-	for _, c := range []struct {
-		view any
-		want string
-	}{
-		{a.LinesFeatureCollection().Features[1], `{"type":"Feature","properties":{"from":"2000-01-11T13:46:40.123456789Z","sigma_mm":1},` +
-			`"geometry":{"type":"LineString","coordinates":[[-179.9999999,-0.0000001],[0.000001,0.0000007],[0,89.9999999]]}}`},
-		{a.ZonesFeatureCollection().Features[1], `{"type":"Feature","id":"w1","properties":{"from":"1999-12-31T00:00:00.123456789Z",` +
-			`"kind":"withdrawal","name":"yes","party":"A"},"geometry":{"type":"Polygon","coordinates":[[[37,48],[37,49],[38,49],[37,48]]]}}`},
-		{treatytest.Accord(4, nil).ZonesFeatureCollection(), `{"type":"FeatureCollection","features":[]}`},
-	} {
-		got, err := json.Marshal(c.view)
-		if err != nil || string(got) != c.want {
-			t.Errorf("%v\n got %s\nwant %s", err, got, c.want)
-		}
+func TestLineFeature(t *testing.T) {
+	const want = `{"type":"Feature","properties":{"from":"2000-01-11T13:46:40.123456789Z","sigma_mm":1},` +
+		`"geometry":{"type":"LineString","coordinates":[[-179.9999999,-0.0000001],[0.000001,0.0000007],[0,89.9999999]]}}`
+	if got, err := json.Marshal(richAccord(4).Lines[1].LineFeature()); err != nil || string(got) != want {
+		t.Errorf("%v\n got %s\nwant %s", err, got, want)
 	}
 }
 

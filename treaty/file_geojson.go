@@ -190,21 +190,14 @@ func (p Position) coordinates() []string {
 // Feature is a GeoJSON Feature for output with encoding/json. Its coordinates are exact decimals.
 type Feature struct {
 	Type       string         `json:"type"`
-	ID         string         `json:"id,omitempty"`
 	Properties map[string]any `json:"properties"`
 	Geometry   Geometry       `json:"geometry"`
 }
 
-// Geometry is a GeoJSON geometry: a LineString, or a Polygon of one ring.
+// Geometry is a GeoJSON geometry.
 type Geometry struct {
 	Type        string `json:"type"`
 	Coordinates any    `json:"coordinates"`
-}
-
-// FeatureCollection is a GeoJSON FeatureCollection.
-type FeatureCollection struct {
-	Type     string    `json:"type"`
-	Features []Feature `json:"features"`
 }
 
 func geoNumbers(ps []Position) [][]json.Number {
@@ -235,36 +228,6 @@ func (l *Line) LineFeature() Feature {
 		Type: "Feature", Properties: m,
 		Geometry: Geometry{Type: "LineString", Coordinates: geoNumbers(l.Vertices)},
 	}
-}
-
-// LinesFeatureCollection returns all the accord's contact lines as GeoJSON.
-func (a *Accord) LinesFeatureCollection() FeatureCollection {
-	c := FeatureCollection{Type: "FeatureCollection", Features: []Feature{}}
-	for i := range a.Lines {
-		c.Features = append(c.Features, a.Lines[i].LineFeature())
-	}
-	return c
-}
-
-// ZonesFeatureCollection returns the accord's zones as GeoJSON. It omits zones that are a Band, because their shape
-// depends on the line.
-func (a *Accord) ZonesFeatureCollection() FeatureCollection {
-	c := FeatureCollection{Type: "FeatureCollection", Features: []Feature{}}
-	for _, z := range a.Zones {
-		if z.Band != nil {
-			continue
-		}
-		m := spanProperties(z.From, z.Until)
-		m["name"], m["kind"] = z.Name, z.Kind
-		if z.Party != "" {
-			m["party"] = z.Party
-		}
-		c.Features = append(c.Features, Feature{
-			Type: "Feature", ID: z.ID, Properties: m,
-			Geometry: Geometry{Type: "Polygon", Coordinates: [][][]json.Number{geoNumbers(z.Ring)}},
-		})
-	}
-	return c
 }
 
 // lineError returns an error at the line of a YAML node. The YAML decoder collects errors of this type and continues.

@@ -133,12 +133,8 @@ type cardDoc struct {
 // characters.
 const MaxCard = 12 << 10
 
-// MakeCard returns a nation's signed card: the file that lists the public halves of the three given keys.
-func MakeCard(nation Nation, name string, treaty, cosign, node crypto.Signer) (*Card, error) {
-	return MakeGovernmentCard(nation, name, treaty, cosign, node, nil)
-}
-
-// MakeGovernmentCard is like MakeCard, but adds the public keys with which the nation's government signs answers.
+// MakeGovernmentCard returns a nation's signed card: the file that lists the public halves of the three given keys, and
+// the public keys with which the nation's government signs answers.
 func MakeGovernmentCard(
 	nation Nation, name string, treaty, cosign, node crypto.Signer, government []Key,
 ) (*Card, error) {

@@ -124,14 +124,3 @@ const Certain PPM = 1_000_000
 
 // Float returns the probability from 0 to 1, for display and for computations that are not signed.
 func (p PPM) Float() float64 { return float64(p) / float64(Certain) }
-
-// PPMOf rounds a probability to millionths, clamping it to [0, 1]. NaN is 0.
-func PPMOf(p float64) PPM {
-	if !(p > 0) {
-		return 0
-	}
-	if p >= 1 {
-		return Certain
-	}
-	return PPM(float64(p*float64(Certain)) + 0.5) // float64() prevents a fused multiply-add
-}

@@ -61,12 +61,6 @@ func NewMisbehaviour(accused Nation, kind MisbehaviourKind, a, b []byte) (*Misbe
 	return m, m.Check()
 }
 
-// NewCensorship returns a Misbehaviour of kind Censorship.
-func NewCensorship(accused Nation, receipt, vote []byte, o *Omission) (*Misbehaviour, error) {
-	m := &Misbehaviour{Accused: accused, Kind: Censorship, Statements: [][]byte{receipt, vote, Encode(o)}}
-	return m, m.Check()
-}
-
 // Check validates the form of a Misbehaviour. Network.CheckMisbehaviour decides whether it convicts the accused.
 func (m *Misbehaviour) Check() error {
 	if !m.Accused.Valid() {

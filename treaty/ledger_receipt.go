@@ -44,9 +44,6 @@ func (r *Receipt) Bound(c Checkpoint) bool { return c.Term == r.Term && c.Index 
 // log that it never had.
 func (v *Vote) Own() bool { return v.Step == StepPrepare && v.Round == 0 }
 
-// SignReceipt signs a receipt. The caller must store the receipt first, and honour it.
-func (s *Signer) SignReceipt(r Receipt) ([]byte, error) { return s.Sign(TypeReceipt, Encode(r)) }
-
 // ParseReceipt parses a signed receipt. Network.Verify checks its signature. Errors: ErrMalformed, ErrTooLarge.
 func ParseReceipt(raw []byte) (s *Signed, r Receipt, err error) {
 	if s, err = ParseSigned(raw, MaxReceipt); err != nil {

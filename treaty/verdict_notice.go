@@ -21,15 +21,6 @@ type Notice struct {
 	Area    Circle   `cbor:"7,keyasint,omitzero" json:"area,omitzero"`
 }
 
-// DecodeNotice decodes and validates the canonical bytes of a notice.
-func DecodeNotice(b []byte) (*Notice, error) {
-	n := new(Notice)
-	if err := Decode(b, MaxNotice, n); err != nil {
-		return nil, fmt.Errorf("notice: %w", err)
-	}
-	return n, n.Check()
-}
-
 // Check validates a notice. Its period is at most 30 days, so that it cannot become a blanket excuse.
 func (n *Notice) Check() error {
 	switch {
@@ -75,8 +66,6 @@ type Docket struct {
 	Contested Contests
 	// Blind lists the parts of the line that have recently lacked sensors.
 	Blind []BlindSector
-	// Deprecated: PassagesSince has no effect.
-	PassagesSince Time
 }
 
 // NoticeWait is the longest time after an act that nations wait for a notice of that act. It is well within the period
