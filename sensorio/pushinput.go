@@ -77,13 +77,3 @@ func (s *PushInput) Keep(ctx context.Context, raw Raw) error {
 		return ctx.Err()
 	}
 }
-
-// Door is the former name of the type [PushInput].
-//
-// Deprecated: use PushInput.
-type Door = PushInput
-
-// Door is the former name of the method PushInput.
-//
-// Deprecated: use PushInput.
-func (in *Intake) Door(id string) (*Door, error) { return in.PushInput(id) }

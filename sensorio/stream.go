@@ -54,24 +54,6 @@ func NewStream(cfg StreamConfig) *Stream { return &Stream{cfg: cfg} }
 // CutNDJSON returns a Cutter that splits r into lines of at most ndjson.MaxLine bytes.
 func CutNDJSON(r io.Reader) Cutter { return NewLineCutter(r, LineCutter{Limit: ndjson.MaxLine}) }
 
-// NDJSONFile returns a source that reads a file of detection lines once, to its end.
-func NDJSONFile(path string) *Stream {
-	return NewStream(StreamConfig{
-		Open: func(context.Context) (io.ReadCloser, error) {
-			return os.Open(path)
-		}, Cut: CutNDJSON, MediaType: MediaNDJSON, Peer: path,
-	})
-}
-
-// NDJSONReader returns a source that reads detection lines from standard input or a pipe once, to the end.
-func NDJSONReader(r io.ReadCloser, peer string) *Stream {
-	return NewStream(StreamConfig{
-		Open: func(context.Context) (io.ReadCloser, error) {
-			return r, nil
-		}, Cut: CutNDJSON, MediaType: MediaNDJSON, Peer: peer,
-	})
-}
-
 // Connect opens the stream, or returns ErrEnd if it has ended. A stream that was closed before its end is read again
 // from the beginning, and the intake drops the duplicates.
 func (s *Stream) Connect(ctx context.Context) error {

@@ -3,7 +3,7 @@
 //
 //	Parse → Record (Get, Values)      the codec, with one table for each category in cat*.go
 //	Decoder.Decode → Detection        the interpretation: targets.go, quality.go, status.go
-//	Cut, Join                         carry a radar's faults to its later messages
+//	Cut, JoinFrom                     carry a radar's faults to its later messages
 //	Encode ← Value                    for tests, simulators and other systems
 //	Watch                             reports sensors that have fallen silent
 //

@@ -192,12 +192,9 @@ type Speakers func(peer string, radar Source) bool
 
 func (s Speakers) allow(peer string, radar Source) bool { return s == nil || s(peer, radar) }
 
-// Join wraps the live source s so that each message can be decoded on its own. The wrapper adds parameters to each
-// message's media type, which list the faults that the sending radars reported earlier. Cut does the same for a file.
-func Join(s sensorio.Source) sensorio.Source { return JoinFrom(s, nil) }
-
-// JoinFrom is like Join, but also checks who sent each message. A report that a radar's fault has begun or ended counts
-// only if `speaks` authorizes the sending peer for that radar.
+// JoinFrom wraps the live source s so that each message can be decoded on its own. It adds parameters to each message's
+// media type, which list the faults that the sending radars reported earlier. Cut does the same for a file. A report
+// that a radar's fault has begun or ended counts only if `speaks` authorizes the sending peer for that radar.
 func JoinFrom(s sensorio.Source, speaks Speakers) sensorio.Source {
 	tracker := faultTracker{}
 	return sensorio.RewriteRaw(s, func(r *sensorio.Raw) {

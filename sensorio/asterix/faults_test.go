@@ -82,7 +82,7 @@ func TestFaults(t *testing.T) {
 		"WARNING untimed OK plot":    {north(0, "050/COM/TSV=1"), echo(1, 201), north(4, ""), echo(5, 201)},
 	} {
 		var inFile, live string
-		file, source := Cut(bytes.NewReader(bytes.Join(history, nil))), Join(&datagrams{left: history})
+		file, source := Cut(bytes.NewReader(bytes.Join(history, nil))), JoinFrom(&datagrams{left: history}, nil)
 		for p, err := file.Next(); err == nil; p, err = file.Next() {
 			inFile += read(p.MediaType, p.Bytes)
 		}

@@ -127,8 +127,3 @@ func AppendFrame(b []byte, e *Event) []byte {
 	m := AppendProto(nil, e)
 	return append(binary.AppendUvarint(append(b, takMagic), uint64(len(m))), m...)
 }
-
-// AppendDatagram appends e to b as a protobuf UDP datagram.
-func AppendDatagram(b []byte, e *Event) []byte {
-	return AppendProto(append(b, takMagic, 1, takMagic), e)
-}

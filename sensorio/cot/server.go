@@ -93,9 +93,6 @@ func (s *Server) serve(c net.Conn, peer string, done <-chan struct{}) {
 	})
 }
 
-// PeerName returns the Raw.Peer of a TLS peer: "tls:" and the SHA-256 of its certificate.
-func PeerName(c tls.ConnectionState) string { return tlslink.PeerName(c) }
-
 // Read returns the next event's bytes. CoT has no acknowledgement.
 func (s *Server) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	lost := s.server.Lost()

@@ -28,6 +28,7 @@ import (
 
 	"truceline/sensorio"
 	"truceline/sensorio/datagram"
+	"truceline/sensorio/internal/tlslink"
 	"truceline/treaty"
 )
 
@@ -121,7 +122,7 @@ func TestMutualTLS(t *testing.T) {
 		}
 		r := next(t, s)
 		proto = r.Bytes[0] == takMagic
-		name := PeerName(tls.ConnectionState{PeerCertificates: []*x509.Certificate{clientLeaf}})
+		name := tlslink.PeerName(tls.ConnectionState{PeerCertificates: []*x509.Certificate{clientLeaf}})
 		ds, err := decoder(t, func(s *Station) { s.Peer = name }).Decode(r)
 		if err != nil || len(ds) != 1 || ds[0].Class != treaty.ClassLaunch {
 			t.Fatalf("%s: %v %v", r.Peer, ds, err)
@@ -437,7 +438,7 @@ func TestNodePeer(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	name := PeerName(tls.ConnectionState{PeerCertificates: []*x509.Certificate{clientLeaf}})
+	name := tlslink.PeerName(tls.ConnectionState{PeerCertificates: []*x509.Certificate{clientLeaf}})
 	for _, mode := range []treaty.Mode{treaty.ModeReal, treaty.ModeExercise} {
 		r := next(t, s)
 		ds, err := decoder(t, func(s *Station) { s.Peer = name }).Decode(r)

@@ -23,6 +23,7 @@ import (
 	"truceline/sensorio"
 	"truceline/sensorio/firms"
 	"truceline/sensorio/rawlog"
+	"truceline/sensorio/table"
 	"truceline/treaty"
 )
 
@@ -319,7 +320,7 @@ func TestRealDays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		// synctest's clock starts in 2000, and rows from the future are refused.
 		time.Sleep(time.Until(time.Date(2026, 6, 28, 0, 0, 0, 0, time.UTC)))
-		f := newFolder(t, func(c *Config) { c.Cut, c.MediaType = firms.Cut, firms.MediaType })
+		f := newFolder(t, func(c *Config) { c.Cut, c.MediaType = firms.Table.Cut, firms.MediaType })
 		head, days := rows[0], map[string][]string{}
 		for _, r := range rows[1:] {
 			days[r[acqDate]] = append(days[r[acqDate]], strings.Join(r, ","))
@@ -340,7 +341,7 @@ func TestRealDays(t *testing.T) {
 				Log: f.cfg.Log,
 				Sources: []sensorio.SourceConfig{{
 					ID: "sky", Source: New(f.cfg), Replay: true,
-					Decoder: firms.Decoder{Mode: treaty.ModeReplay, Trust: treaty.TrustManual},
+					Decoder: table.Decoder{Kind: firms.Table, Mode: treaty.ModeReplay, Trust: treaty.TrustManual},
 				}},
 				Hand: func(_ context.Context, ds []treaty.Detection) error {
 					for i := range ds {

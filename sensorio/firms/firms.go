@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"truceline/sensorio"
 	"truceline/sensorio/table"
 	"truceline/treaty"
 )
@@ -36,27 +35,6 @@ var Table = &table.Kind{
 
 // MediaType marks FIRMS tables: a header line and rows.
 const MediaType = "text/csv; profile=firms"
-
-// Decoder decodes FIRMS tables. Its fields supply the detections' Mode and Trust, which a table does not state.
-type Decoder struct {
-	// Mode of the detections: REAL for a fresh download, REPLAY for a recording.
-	Mode treaty.Mode
-	// Trust is TrustManual for a file that somebody downloaded, TrustNetwork for a fetch by the node.
-	Trust treaty.Trust
-}
-
-func (c Decoder) decoder() table.Decoder {
-	return table.Decoder{Kind: Table, Mode: c.Mode, Trust: c.Trust}
-}
-
-// Name returns the decoder's name and version.
-func (c Decoder) Name() string { return c.decoder().Name() }
-
-// Decode reads a header and the rows below it.
-func (c Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) { return c.decoder().Decode(r) }
-
-// Unused names the columns that the decoder does not read.
-func (c Decoder) Unused(r sensorio.Raw) []string { return c.decoder().Unused(r) }
 
 func row(r *table.Row) treaty.Detection {
 	modis := r.Has("brightness")

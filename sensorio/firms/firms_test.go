@@ -1,6 +1,7 @@
 package firms
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"strings"
@@ -13,7 +14,7 @@ import (
 	"truceline/treaty"
 )
 
-var decoder = Decoder{Mode: treaty.ModeReplay, Trust: treaty.TrustManual}
+var decoder = table.Decoder{Kind: Table, Mode: treaty.ModeReplay, Trust: treaty.TrustManual}
 
 func decode(table string) ([]treaty.Detection, error) {
 	return decoder.Decode(sensorio.Raw{Bytes: []byte(table)})
@@ -134,7 +135,7 @@ func TestLongRow(t *testing.T) {
 	const head = "x,latitude,longitude,bright_ti4,scan,track,acq_date,acq_time,satellite,confidence,frp\n"
 	row := ",48,37,300,0.4,0.4,2025-09-20,112,N20,n,1234"
 	row = strings.Repeat("y", table.MaxRow+1-len(row)+2) + row // cut off after "12"
-	c := Cut(strings.NewReader(head + row + "\n"))
+	c := Table.Cut(strings.NewReader(head + row + "\n"))
 	p, err := c.Next()
 	if err != nil {
 		t.Fatal(err)
@@ -146,22 +147,18 @@ func TestLongRow(t *testing.T) {
 
 // Would catch a real row that is refused, or a source that cuts a table wrong.
 func TestRealFile(t *testing.T) {
-	src := File(recordings.Path(t, "firms_viirs_ukraine/viirs_2026-06-24_25_27.csv"))
-	if err := src.Connect(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	defer src.Close()
+	c := Table.Cut(bytes.NewReader(recordings.Read(t, "firms_viirs_ukraine/viirs_2026-06-24_25_27.csv")))
 	n := 0
 	satellites := map[string]int{}
 	for {
-		raw, _, err := src.Read(t.Context())
-		if errors.Is(err, sensorio.ErrEnd) {
+		raw, err := c.Next()
+		if errors.Is(err, io.EOF) {
 			break
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		ds, err := decoder.Decode(raw)
+		ds, err := decoder.Decode(sensorio.Raw{Bytes: raw.Bytes})
 		if err != nil || len(ds) != 1 {
 			t.Fatalf("%d detections, %v, from:\n%s", len(ds), err, raw.Bytes)
 		}
@@ -217,7 +214,7 @@ func TestSavedFiles(t *testing.T) {
 	} {
 		n := 0
 		var err error
-		for c := Cut(strings.NewReader(c.file)); ; n++ {
+		for c := Table.Cut(strings.NewReader(c.file)); ; n++ {
 			var p sensorio.Piece
 			if p, err = c.Next(); err != nil {
 				break

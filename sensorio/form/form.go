@@ -39,12 +39,8 @@ type handler struct {
 	line func() []treaty.Position
 }
 
-// Handler returns a handler that serves the report forms of an intake's sources. The path value {id} selects the
-// source.
-func Handler(in *sensorio.Intake) http.Handler { return HandlerAt(in, nil) }
-
-// HandlerAt is like Handler, but asks the observer to confirm a position that is far from the contact line. `line`
-// returns the vertices of the contact line.
+// HandlerAt returns a handler that serves the report forms of an intake's sources. The path value {id} selects the
+// source. The observer must confirm a position that is far from the contact line, whose vertices `line` returns.
 func HandlerAt(in *sensorio.Intake, line func() []treaty.Position) http.Handler {
 	return newHandler(in, line)
 }

@@ -44,7 +44,7 @@ func TestInvited(t *testing.T) {
 		go func() { done <- in.Run(ctx) }()
 		m := http.NewServeMux()
 		m.Handle("/report/{token}", Invited(in, nil))
-		m.Handle("/v1/sources/{id}/report", Handler(in))
+		m.Handle("/v1/sources/{id}/report", HandlerAt(in, nil))
 		ask := func(method, path string, form url.Values) (int, string) {
 			r := httptest.NewRequest(method, "http://192.0.2.1:7001"+path, strings.NewReader(form.Encode()))
 			r.Header.Set("Content-Type", "application/x-www-form-urlencoded")

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"truceline/internal/recordings"
@@ -168,9 +167,8 @@ func write(t testing.TB) string {
 	return filepath.Dir(dir)
 }
 
-// Would catch a replay that comes early, late or in another order, weather that is lost, and confidence that falls with
-// the signal.
-func TestSource(t *testing.T) {
+// Would catch a replay in the wrong order, weather that is lost, and confidence that falls with the signal.
+func TestDetections(t *testing.T) {
 	r, err := Load(write(t))
 	if err != nil {
 		t.Fatal(err)
@@ -178,47 +176,29 @@ func TestSource(t *testing.T) {
 	if same, err := Load(filepath.Join(filepath.Dir(write(t)), "FP9", "test_900")); err != nil || len(same.Tests) != 1 {
 		t.Fatalf("one test folder: %v", err)
 	}
-	synctest.Test(t, func(t *testing.T) {
-		clock, err := sensorio.NewClock(time.Now(), plan(r, 1).Start, 10)
-		if err != nil {
-			t.Fatal(err)
-		}
-		s, err := NewSource(r, plan(r, 1), 0, clock)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var kinds []string
-		var conf []treaty.PPM
-		for {
-			raw, _, err := s.Read(t.Context())
-			if err != nil {
-				break
+	nations, err := r.Detections(plan(r, 1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var kinds []string
+	var conf []treaty.PPM
+	for _, d := range nations[0] {
+		kinds = append(kinds, d.Kind())
+		if d.Status != nil {
+			// 270+30 degrees
+			if d.Status.TempMC != -1100 || d.Status.WindMmS != 3000 || d.Status.WindFrom.Urad != 5_235_988 {
+				t.Errorf("weather %+v", d.Status)
 			}
-			ds, err := Decoder{}.Decode(raw)
-			if err != nil {
-				t.Fatal(err)
-			}
-			d := ds[0]
-			if late := clock.Now().Sub(d.Time.Value); late < 0 || late > time.Millisecond {
-				t.Errorf("%s came %s late", d.NativeID, late)
-			}
-			kinds = append(kinds, d.Kind())
-			if d.Status != nil {
-				// 270+30 degrees
-				if d.Status.TempMC != -1100 || d.Status.WindMmS != 3000 || d.Status.WindFrom.Urad != 5_235_988 {
-					t.Errorf("weather %+v", d.Status)
-				}
-				continue
-			}
-			conf = append(conf, d.Confidence)
+			continue
 		}
-		if strings.Join(kinds, " ") != "status status status arrival arrival arrival arrival arrival arrival" {
-			t.Errorf("kinds %v", kinds)
-		}
-		if !slices.IsSortedFunc(conf, func(a, b treaty.PPM) int { return int(b) - int(a) }) || conf[0] <= conf[5] {
-			t.Errorf("confidences %v", conf)
-		}
-	})
+		conf = append(conf, d.Confidence)
+	}
+	if strings.Join(kinds, " ") != "status status status arrival arrival arrival arrival arrival arrival" {
+		t.Errorf("kinds %v", kinds)
+	}
+	if !slices.IsSortedFunc(conf, func(a, b treaty.PPM) int { return int(b) - int(a) }) || conf[0] <= conf[5] {
+		t.Errorf("confidences %v", conf)
+	}
 }
 
 // Would catch a panic, or a detection that does not pass Check or is not a replay.

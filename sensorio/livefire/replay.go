@@ -1,9 +1,7 @@
 package livefire
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -112,46 +110,6 @@ func (r *Recording) Detections(p Plan) ([][]treaty.Detection, error) {
 	}
 	return out, nil
 }
-
-// Source plays one nation's part of a recording on the sensor clock.
-type Source struct {
-	ms    []message
-	clock *sensorio.Clock
-	next  int
-}
-
-// NewSource returns the Source for one nation, numbered from 0 to plan.Nations-1.
-func NewSource(r *Recording, plan Plan, nation int, clock *sensorio.Clock) (*Source, error) {
-	if clock == nil {
-		return nil, errors.New("recording: no clock")
-	}
-	ms, err := r.messages(plan, nation)
-	return &Source{ms: ms, clock: clock}, err
-}
-
-// Config returns the intake's configuration for s, which always marks it as a replay.
-func (s *Source) Config(id string) sensorio.SourceConfig {
-	return sensorio.SourceConfig{ID: id, Source: s, Decoder: Decoder{}, Replay: true, Trust: treaty.TrustManual}
-}
-
-// Connect does nothing, because the recording is already in memory.
-func (s *Source) Connect(context.Context) error { return nil }
-
-// Read waits until the next message is due.
-func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
-	if s.next == len(s.ms) {
-		return sensorio.Raw{}, nil, sensorio.ErrEnd
-	}
-	m := s.ms[s.next]
-	if err := s.clock.SleepUntil(ctx, m.at); err != nil {
-		return sensorio.Raw{}, nil, err
-	}
-	s.next++
-	return sensorio.Raw{Peer: "recording", MediaType: MediaType, Bytes: m.raw}, nil, nil
-}
-
-// Close does nothing.
-func (s *Source) Close() error { return nil }
 
 // CutFolder loads the recording in a folder, and returns a Cutter over the messages of all its sensors in order of
 // time. The replay starts at the recording's own date, with the shooter at the given position.

@@ -351,8 +351,8 @@ func TestRefusedComesAgain(t *testing.T) {
 	if err := ack(t.Context(), nil); err == nil {
 		t.Error("an acknowledgement of the connection before was taken")
 	}
-	if err := again(t.Context(), nil); err != nil || s.SessionsLost() != 0 || !s.Resumed() {
-		t.Errorf("%v, %d sessions lost, resumed: %v", err, s.SessionsLost(), s.Resumed())
+	if err := again(t.Context(), nil); err != nil || !s.Resumed() {
+		t.Errorf("%v, resumed: %v", err, s.Resumed())
 	}
 }
 

@@ -33,7 +33,7 @@ type Source struct {
 	hadSession bool  // an earlier Connect has created a session at the broker
 	resumed    bool  // the last Connect resumed an existing session
 
-	lost, dropped atomic.Uint64
+	dropped atomic.Uint64
 }
 
 // conn is one connection to the broker.
@@ -50,10 +50,6 @@ func NewSource(cfg Config) (*Source, error) {
 	}
 	return &Source{cfg: cfg.withDefaults()}, nil
 }
-
-// SessionsLost returns how often the broker had lost this client's session, and with it any queued messages. It is safe
-// for concurrent use.
-func (s *Source) SessionsLost() uint64 { return s.lost.Load() }
 
 // Dropped returns the number of QoS 0 messages that were dropped because the buffer was full. It is safe for concurrent
 // use.
@@ -101,7 +97,6 @@ func (s *Source) Connect(ctx context.Context) error {
 	close(c.guard.ready)
 	s.conn = c
 	if !ack.SessionPresent && s.hadSession {
-		s.lost.Add(1)
 		s.cfg.Log.Warn("the broker has lost this node's session: messages published while it was " +
 			"disconnected may be lost")
 	}

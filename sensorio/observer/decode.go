@@ -292,9 +292,3 @@ func (c Decoder) pose(r row) (p treaty.Pose, err error) {
 	p.Position, p.SigmaMm = at.Position, at.sigmaMm(p.SigmaMm)
 	return p, err
 }
-
-// CheckOffset returns an error unless s is empty or a valid UTC offset.
-func CheckOffset(s string) error {
-	_, err := localtime.Read(s, "")
-	return err
-}

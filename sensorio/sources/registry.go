@@ -113,11 +113,6 @@ type OpenFormat struct {
 	surveyed map[treaty.SensorID]treaty.Pose
 }
 
-// Reading is the former name of OpenFormat.
-//
-// Deprecated: use OpenFormat.
-type Reading = OpenFormat
-
 // A Transport describes one way in which messages arrive.
 type Transport struct {
 	// `Name` is the transport's name in node.yaml, `About` is a one-sentence description, and `Sample` is an example

@@ -19,11 +19,6 @@ type TypedOptions struct {
 	options *yaml.Node // a YAML mapping, or nil if there are no options
 }
 
-// Part is the former name of TypedOptions.
-//
-// Deprecated: use TypedOptions.
-type Part = TypedOptions
-
 // ParsePart parses a format or transport from YAML, such as "ndjson" or "{type: file, path: a.ndjson}".
 func ParsePart(text string) (p TypedOptions, err error) {
 	err = yaml.Unmarshal([]byte(text), &p)

@@ -12,6 +12,7 @@ import (
 	"truceline/sensorio/metcm"
 	"truceline/sensorio/remoteid"
 	"truceline/sensorio/sensorthings"
+	"truceline/sensorio/table"
 )
 
 // Would catch a reader that drops a part of a message without naming it.
@@ -42,7 +43,7 @@ func TestUnused(t *testing.T) {
 			"authentication pages",
 		},
 		{
-			firms.Decoder{},
+			table.Decoder{Kind: firms.Table},
 			"latitude,longitude,acq_date,acq_time,scan,track,satellite,confidence,Checked,frp,brightness\n" +
 				"48,38,2026-01-02,0112,1,1,T,80,no,5,300",
 			`column "Checked"`,

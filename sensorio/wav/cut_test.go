@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/localtime"
 	"truceline/sensorio"
 	"truceline/sensorio/picker"
 	"truceline/treaty"
@@ -299,4 +300,22 @@ func FuzzCut(f *testing.F) {
 			}
 		}
 	})
+}
+
+// TimeInName returns the time in a file name, which recorders set to the time of the first sample. ok is false if the
+// name contains no time.
+//
+// If the name states a UTC offset, TimeInName uses it. Otherwise `offset` must give local time minus UTC, and a nil
+// `offset` is an error.
+func TimeInName(name string, offset *time.Duration) (t treaty.Time, ok bool, err error) {
+	s, ok, err := stampInName(name)
+	if !ok || err != nil {
+		return 0, ok, err
+	}
+	var zone localtime.Zone
+	if offset != nil {
+		zone = localtime.Fixed(*offset)
+	}
+	t, err = s.utc(name, zone)
+	return t, true, err
 }

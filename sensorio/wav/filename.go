@@ -70,24 +70,6 @@ func stampInName(name string) (s stamp, ok bool, err error) {
 	return s, true, err
 }
 
-// TimeInName returns the time in a file name, which recorders set to the time of the first sample. ok is false if the
-// name contains no time.
-//
-// If the name states a UTC offset, TimeInName uses it. Otherwise `offset` must give local time minus UTC, and a nil
-// `offset` is an error.
-func TimeInName(name string, offset *time.Duration) (t treaty.Time, ok bool, err error) {
-	s, ok, err := stampInName(name)
-	if !ok || err != nil {
-		return 0, ok, err
-	}
-	var zone localtime.Zone
-	if offset != nil {
-		zone = localtime.Fixed(*offset)
-	}
-	t, err = s.utc(name, zone)
-	return t, true, err
-}
-
 // localTimeOriginal returns the file name as a treaty.Original, for audits, if the recording's start was converted from
 // a local time in that name. Such a conversion is assumed if the name's time differs from `start` by a valid UTC offset
 // other than 0. Otherwise the result is the zero value.

@@ -7,8 +7,6 @@ import (
 	"io"
 	"regexp"
 	"time"
-
-	"truceline/treaty"
 )
 
 const (
@@ -35,16 +33,6 @@ var (
 	// numbers of a date or time.
 	separators = regexp.MustCompile(`[-_: .]`)
 )
-
-// Recorded returns the start time in a WAV file's metadata, which may precede or follow the samples. ok is false if the
-// file is not WAV, or has no start time with a UTC offset.
-func Recorded(r io.ReadSeeker) (at treaty.Time, ok bool) {
-	s, ok := stampInFile(r)
-	if !ok || s.offset == nil || s.err != nil {
-		return 0, false
-	}
-	return treaty.TimeOf(s.local.Add(-*s.offset)), true
-}
 
 // stampInFile returns the start time in a WAV file's metadata, and reports whether there is one.
 func stampInFile(r io.ReadSeeker) (s stamp, ok bool) {

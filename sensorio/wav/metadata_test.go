@@ -2,7 +2,10 @@ package wav
 
 import (
 	"bytes"
+	"io"
 	"testing"
+
+	"truceline/treaty"
 )
 
 // Would catch a UTC offset in the metadata that is ignored, which would misdate a shot by hours.
@@ -42,4 +45,14 @@ func TestRecorded(t *testing.T) {
 			t.Errorf("%s: %s, %v, not %s", name, at, ok, c.want)
 		}
 	}
+}
+
+// Recorded returns the start time in a WAV file's metadata, which may precede or follow the samples. ok is false if the
+// file is not WAV, or has no start time with a UTC offset.
+func Recorded(r io.ReadSeeker) (at treaty.Time, ok bool) {
+	s, ok := stampInFile(r)
+	if !ok || s.offset == nil || s.err != nil {
+		return 0, false
+	}
+	return treaty.TimeOf(s.local.Add(-*s.offset)), true
 }

@@ -2,12 +2,10 @@ package network
 
 import (
 	"bufio"
-	"crypto/tls"
 	"net"
 	"sync"
 	"time"
 
-	"truceline/sensorio/internal/tlslink"
 	"truceline/sensorio/sapient"
 	"truceline/sensorio/sapient/session"
 )
@@ -95,6 +93,3 @@ func (l *link) hangUp() {
 	l.once.Do(func() { close(l.gone) })
 	_ = l.conn.Close() // the connection may already be closed
 }
-
-// PeerName returns the Raw.Peer of a TLS peer: "tls:" and the SHA-256 of its certificate.
-func PeerName(c tls.ConnectionState) string { return tlslink.PeerName(c) }

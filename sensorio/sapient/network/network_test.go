@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/sensorio"
+	"truceline/sensorio/internal/tlslink"
 	"truceline/sensorio/sapient"
 	"truceline/sensorio/sapient/session"
 )
@@ -51,7 +52,7 @@ func pair(t *testing.T, name string) (tls.Certificate, *x509.CertPool, string) {
 	}
 	p := x509.NewCertPool()
 	p.AddCert(leaf)
-	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, p, PeerName(tls.ConnectionState{PeerCertificates: []*x509.Certificate{leaf}})
+	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, p, tlslink.PeerName(tls.ConnectionState{PeerCertificates: []*x509.Certificate{leaf}})
 }
 
 func serve(t *testing.T, conf *tls.Config, peer string) *Server {
