@@ -71,7 +71,7 @@ func TestCrashAtEveryStep(t *testing.T) {
 		if i%12 == 5 {
 			s, err = n.Stage(b, cert)
 		} else {
-			s, err = n.Graft(b, cert, peer(h.leaves[n.FinalSize():cert.Checkpoint.Size]))
+			s, err = n.Graft(b, nil, cert, peer(h.leaves[n.FinalSize():cert.Checkpoint.Size]))
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -232,7 +232,7 @@ func TestNothingIsFinalBeforeDone(t *testing.T) {
 		var s *Staged
 		var err error
 		if graft {
-			s, err = n.Graft(b, cert, peer(h.leaves))
+			s, err = n.Graft(b, nil, cert, peer(h.leaves))
 		} else {
 			s, err = n.Stage(b, cert)
 		}

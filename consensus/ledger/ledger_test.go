@@ -69,7 +69,7 @@ func TestAgainstTwin(t *testing.T) {
 					c := ahead[rng.Intn(len(ahead))].checkpoint
 					cert := certify(t, f, n.height()+1+uint64(rng.Intn(3)), c)
 					n.settle(func(b *pebble.Batch) (*Staged, error) {
-						return n.Graft(b, cert, peer(h.leaves[n.FinalSize():c.Size]))
+						return n.Graft(b, nil, cert, peer(h.leaves[n.FinalSize():c.Size]))
 					})
 					rewind()
 				}

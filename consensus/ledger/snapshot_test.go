@@ -31,7 +31,7 @@ func (n *node) graftFrom(source *node, snapshot *Snapshot, cert *treaty.Certific
 		from = snapshot.Ledger.Size
 	}
 	n.settle(func(b *pebble.Batch) (*Staged, error) {
-		return n.GraftAfter(b, snapshot, cert, source.store.entries(from, cert.Checkpoint.Size))
+		return n.Graft(b, snapshot, cert, source.store.entries(from, cert.Checkpoint.Size))
 	})
 }
 
@@ -112,7 +112,7 @@ func TestSnapshotMustLeadToCertificate(t *testing.T) {
 	s := newSealedLedger(t)
 	n, snapshot := archivingNode(t, s.f, vfs.NewMem(), vfs.NewMem()), s.newestSnapshot()
 	snapshot.Ledger.Hashes[0][0] ^= 1
-	_, err := n.GraftAfter(n.db.NewBatch(), snapshot, s.Certified(), peer(s.leaves[snapshot.Ledger.Size:]))
+	_, err := n.Graft(n.db.NewBatch(), snapshot, s.Certified(), peer(s.leaves[snapshot.Ledger.Size:]))
 	if !errors.Is(err, ErrMismatch) || n.Missing().Len() > 0 {
 		t.Errorf("got %v, and %v is missing", err, n.Missing())
 	}

@@ -136,17 +136,14 @@ func (s *Staged) release() {
 // certificate's size. Graft replays them on the last certified state, and verifies their signatures with Config.Verify.
 // Each entry that the tally derives must equal the peer's, and the resulting root must be the certified one.
 //
+// If `snapshot` is not nil, the entries begin at the snapshot, and Ledger.Missing then reports the skipped entries.
+// The certificate proves the snapshot's Merkle hashes of the ledger, but not the rest, such as the tally's state. So
+// f+1 nations must have confirmed the snapshot's digest.
+//
 // Staged.Done then discards all uncertified entries, and Raft must be reopened at the certificate's index. After an
 // error the caller must discard b. Errors: ErrMismatch and those of package treaty (ask another peer), ErrFull (graft
 // an earlier certificate first), ErrOld, ErrConflict, ErrBusy.
-func (l *Ledger) Graft(b *pebble.Batch, cert *treaty.Certificate, entries iter.Seq2[[]byte, error]) (*Staged, error) {
-	return l.GraftAfter(b, nil, cert, entries)
-}
-
-// GraftAfter is like Graft, but if `snapshot` is not nil, the entries begin at the snapshot. Ledger.Missing then
-// reports the skipped entries. The certificate proves the snapshot's Merkle hashes of the ledger, but not the rest,
-// such as the tally's state. So f+1 nations must have confirmed the snapshot's digest.
-func (l *Ledger) GraftAfter(
+func (l *Ledger) Graft(
 	b *pebble.Batch, snapshot *Snapshot, cert *treaty.Certificate, entries iter.Seq2[[]byte, error],
 ) (*Staged, error) {
 	s := &Staged{snapshot: snapshot}

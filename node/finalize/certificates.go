@@ -239,7 +239,7 @@ func (f *Finalizer) graft(got Fetched) ([]finality.Effect, error) {
 	}
 	b := f.cfg.DB.NewBatch()
 	defer func() { _ = b.Close() }()
-	staged, err := f.cfg.Ledger.GraftAfter(b, got.snapshot, got.cert, func(yield func([]byte, error) bool) {
+	staged, err := f.cfg.Ledger.Graft(b, got.snapshot, got.cert, func(yield func([]byte, error) bool) {
 		for _, e := range got.entries {
 			if !yield(e, nil) {
 				return

@@ -173,7 +173,7 @@ func (r *Replica) graft(ctx context.Context, k treaty.Nation, last *treaty.Certi
 		return err
 	}
 	return r.commit(func(b *pebble.Batch) (*ledger.Staged, error) {
-		return r.Ledger.GraftAfter(b, start, cert, func(yield func([]byte, error) bool) {
+		return r.Ledger.Graft(b, start, cert, func(yield func([]byte, error) bool) {
 			for _, e := range entries {
 				if !yield(e, nil) {
 					return

@@ -96,3 +96,9 @@ func TestDeposedLeaderWastesNoLongRound(t *testing.T) {
 		w.End()
 	})
 }
+
+// starvationBound is like censorshipBound, for f leaders that order the record but keep the finality vote from reaching
+// a quorum. The nations tolerate such a leader three times as long as a leader that omits the record.
+func starvationBound(f int, oneWay time.Duration) time.Duration {
+	return censorshipBound(f, oneWay) + time.Duration(f)*2*complainAfter + idleRoundsDelay(f+2)
+}

@@ -34,26 +34,6 @@ func censorshipBound(f int, oneWay time.Duration) time.Duration {
 	return handOver + time.Duration(f)*(complainAfter+viewChange(oneWay)) + 25*oneWay
 }
 
-// deadLeadersBound returns the longest time that it takes to skip f consecutive leaders that are disconnected.
-func deadLeadersBound(f int, oneWay time.Duration) time.Duration {
-	return time.Duration(f) * (timing.Heartbeat/2 + viewChange(oneWay))
-}
-
-// starvationBound is like censorshipBound, for f leaders that order the record but keep the finality vote from reaching
-// a quorum. The nations tolerate such a leader three times as long as a leader that omits the record.
-func starvationBound(f int, oneWay time.Duration) time.Duration {
-	return censorshipBound(f, oneWay) + time.Duration(f)*2*complainAfter + idleRoundsDelay(f+2)
-}
-
-// idleRoundsDelay returns the time by which f consecutive proposers delay finality if they propose nothing. The timeout
-// of a finality round doubles after each such proposer, up to 16 times its initial value.
-func idleRoundsDelay(f int) (d time.Duration) {
-	for r := range f {
-		d += round << min(r, 4)
-	}
-	return d
-}
-
 // includedWithin returns the longest time that an honest nation's record may take to become FINAL, counted from its
 // acknowledgement or from the healing of the last fault. It allows for f leaders that omit the record. It also allows
 // for f+1 finality rounds with the longest timeout, because the timeout grows to its maximum while the network stands

@@ -244,3 +244,17 @@ func TestAccusers(t *testing.T) {
 		})
 	}
 }
+
+// deadLeadersBound returns the longest time that it takes to skip f consecutive leaders that are disconnected.
+func deadLeadersBound(f int, oneWay time.Duration) time.Duration {
+	return time.Duration(f) * (timing.Heartbeat/2 + viewChange(oneWay))
+}
+
+// idleRoundsDelay returns the time by which f consecutive proposers delay finality if they propose nothing. The timeout
+// of a finality round doubles after each such proposer, up to 16 times its initial value.
+func idleRoundsDelay(f int) (d time.Duration) {
+	for r := range f {
+		d += round << min(r, 4)
+	}
+	return d
+}

@@ -67,12 +67,6 @@ func (k Rehearsal) Draw(seed uint64, sizes []int) *Run {
 	return r
 }
 
-// NewRehearsal draws a run of the full tier.
-func NewRehearsal(seed uint64, sizes []int) *Run { return Rehearsal{}.Draw(seed, sizes) }
-
-// NewDecade is like NewRehearsal, with three changes of accord.
-func NewDecade(seed uint64, sizes []int) *Run { return Rehearsal{Decade: true}.Draw(seed, sizes) }
-
 // rehearsal plays one simulated ceasefire, as package plot has generated it. It starts the nodes and the simulated
 // people, and causes the faults. Its checker judges the result.
 type rehearsal struct {

@@ -32,9 +32,9 @@ func (w *World) Replace(source *World) {
 	for i := uint64(0); i*ledger.SnapshotChunk < info.Bytes; i++ {
 		raw = append(raw, Must(l.ReadSnapshot(info.Size, i))...)
 	}
-	entries, _ := l.AllEntries(info.Size, l.FinalSize()) // GraftAfter notices if the entries cannot all be read
+	entries, _ := l.AllEntries(info.Size, l.FinalSize()) // Graft notices if the entries cannot all be read
 	w.commit(func(b *pebble.Batch) (*ledger.Staged, error) {
-		return w.Ledger.GraftAfter(b, Must(info.Decode(raw)), l.Certified(), func(yield func([]byte, error) bool) {
+		return w.Ledger.Graft(b, Must(info.Decode(raw)), l.Certified(), func(yield func([]byte, error) bool) {
 			entries(func(_ uint64, e []byte) bool { return yield(bytes.Clone(e), nil) })
 		})
 	})
