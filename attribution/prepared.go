@@ -86,7 +86,8 @@ const Lookback, SightingLookback, LandingWait = event.Lookback, event.SightingLo
 // Context holds further inputs to an assessment, which a caller supplies if the prepared evidence covers only a limited
 // span of time.
 type Context struct {
-	// Events is the result of Search. If it is nil and the judge needs other events, the evidence is searched again.
+	// Events is the result of Search, and must not be modified later. If it is nil and the judge needs other events,
+	// the evidence is searched again.
 	Events []Event
 	// Sightings are the sightings of people and vehicles near the event (see OnGround), including those older than the
 	// prepared evidence.
@@ -113,6 +114,14 @@ func (p *Prepared) Examine(e Event, docket *treaty.Docket, c Context) (a treaty.
 	}
 	r := p.judge.judge.Examine(p.scene, &e, docket, &inner)
 	return r.Assessment, r.AwaitsLanding
+}
+
+// LocatesWithout reports whether the blast e can be located without the evidence of nation k. If not, Examine would
+// not confirm it on the other nations' evidence. `events` is the result of Search.
+func (p *Prepared) LocatesWithout(k treaty.Nation, e *Event, events []Event) bool {
+	review := p.scene.Sounds.Review(e, k)
+	review.Events = events
+	return review.Find(review.Everybody()) != nil
 }
 
 // Passages returns the confirmed flights over a line in the prepared evidence.

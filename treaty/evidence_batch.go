@@ -1,8 +1,10 @@
 package treaty
 
 import (
+	"encoding/binary"
 	"fmt"
 	"slices"
+	"sort"
 	"time"
 )
 
@@ -156,11 +158,16 @@ type SealCite struct {
 
 // Has reports whether a detection is cited.
 func (c Cites) Has(r Ref) bool {
-	i, ok := slices.BinarySearchFunc(c, r.Seal, func(s SealCite, h Hash) int { return compareHash(s.Seal, h) })
-	if ok {
-		_, ok = slices.BinarySearch(c[i].Indexes, r.Index)
+	// The judge asks this for every pair of neighbouring events. The first eight bytes of a hash nearly always decide.
+	prefix := binary.BigEndian.Uint64(r.Seal[:])
+	i := sort.Search(len(c), func(i int) bool { return binary.BigEndian.Uint64(c[i].Seal[:]) >= prefix })
+	for ; i < len(c) && binary.BigEndian.Uint64(c[i].Seal[:]) == prefix; i++ {
+		if c[i].Seal == r.Seal {
+			_, ok := slices.BinarySearch(c[i].Indexes, r.Index)
+			return ok
+		}
 	}
-	return ok
+	return false
 }
 
 // Check validates the number and the order of the citations.

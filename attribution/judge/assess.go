@@ -70,14 +70,14 @@ func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *
 
 // assess judges the blast e on its own, without checking whether it duplicates another event.
 func (q *examination) assess(e *event.Event) treaty.Assessment {
-	j, ev := q.judge, q.scene.Sounds.Evidence()
+	j := q.judge
 	base := q.proveByLanding(q.findAndJudge(q.review.Everybody()))
 	a := notConfirmed(e)
 	if !a.Class.Valid() {
 		a.Class = treaty.ClassUndetermined
 	}
 	if base.shot == nil {
-		if j.allExcluded(ev, e) {
+		if q.allExcluded(e) {
 			a.Reasons = []treaty.Reason{treaty.ReasonExcluded}
 		}
 		return a
@@ -176,14 +176,10 @@ func confidence(a *treaty.Assessment, e *event.Event) treaty.Confidence {
 
 // allExcluded reports whether the accord rejects all of e's detections as evidence of fire, for example because they
 // are simulated.
-func (j *Judge) allExcluded(ev []*event.Evidence, e *event.Event) bool {
-	for i := range ev {
-		if _, ok := slices.BinarySearchFunc(e.Members, ev[i].Ref, treaty.Ref.Compare); ok &&
-			event.IsWitness(j.accord, ev[i].Detection) {
-			return false
-		}
-	}
-	return true
+func (q *examination) allExcluded(e *event.Event) bool {
+	return !slices.ContainsFunc(q.scene.Sounds.Lookup(e.Members), func(x *event.Evidence) bool {
+		return event.IsWitness(q.judge.accord, x.Detection)
+	})
 }
 
 // checkCorroboration checks that enough nations and sensor types support the assessment. For each shortfall, it adds a

@@ -242,9 +242,9 @@ type landing struct {
 // isLanding reports whether the blast is an impact on the ground of the firing party's opponent. The answer must also
 // hold with the possible liars left out. The strike of a drone or missile does not count. Results are cached.
 func (q *examination) isLanding(l landing) bool {
-	cache := q.memo.landedOn
+	cache := &q.memo.landedOn
 	if l.predicted {
-		cache = q.memo.trackedOn
+		cache = &q.memo.trackedOn
 	}
 	holder := cache.get(l.blast, func(e *event.Event) treaty.Party { return q.landedOn(e, l.predicted) })
 	return holder == q.judge.enemyOf(l.party)

@@ -4,40 +4,42 @@ import (
 	"reflect"
 
 	"truceline/attribution/event"
+	"truceline/internal/memo"
 	"truceline/treaty"
 )
 
 // Memo caches what assessments in one Scene learn about other blasts: in a barrage, every shot asks about the same
-// ones. It changes no result. The zero value is ready for use. It is not safe for concurrent use.
+// ones. It changes no result. The zero value is ready for use. It is safe for concurrent use.
 type Memo struct {
-	scene               *Scene
+	scenes memo.Recent[*Scene, *sceneMemo]
+}
+
+// sceneMemo is the content of a Memo for one scene.
+type sceneMemo struct {
 	neighbours          byEvent[neighbour]
 	landedOn, trackedOn byEvent[treaty.Party] // results of landedOn, without and with a track that leads to the blast
 }
 
-// forScene returns m, emptied if it was filled for another scene. If m is nil, it returns a new Memo.
-func (m *Memo) forScene(s *Scene) *Memo {
+// forScene returns m's content for a scene. If m is nil, the content is new.
+func (m *Memo) forScene(s *Scene) *sceneMemo {
 	if m == nil {
-		m = new(Memo)
+		return new(sceneMemo)
 	}
-	if m.scene != s {
-		*m = Memo{s, byEvent[neighbour]{}, byEvent[treaty.Party]{}, byEvent[treaty.Party]{}}
-	}
-	return m
+	return m.scenes.Get(s, func(*sceneMemo) *sceneMemo { return new(sceneMemo) })
 }
 
 // byEvent caches a function of an event, keyed by the event's time.
-type byEvent[T any] map[treaty.Time]struct {
-	event  *event.Event
+type byEvent[T any] struct {
+	known memo.Table[treaty.Time, *computed[T]]
+}
+
+type computed[T any] struct {
+	event  event.Event
 	result T
 }
 
 // get returns compute(e), which must depend on nothing but e and the Scene.
-func (m byEvent[T]) get(e *event.Event, compute func(*event.Event) T) T {
-	known := m[e.Time]
-	if !reflect.DeepEqual(known.event, e) {
-		known.event, known.result = new(*e), compute(e)
-		m[e.Time] = known
-	}
-	return known.result
+func (m *byEvent[T]) get(e *event.Event, compute func(*event.Event) T) T {
+	isSame := func(c *computed[T]) bool { return reflect.DeepEqual(&c.event, e) }
+	return m.known.Get(e.Time, isSame, func() *computed[T] { return &computed[T]{*e, compute(e)} }).result
 }

@@ -70,11 +70,13 @@ func (q *examination) neighbours() neighbourhood {
 }
 
 func (q *examination) allNeighbours() (near neighbourhood) {
-	own, events := treaty.NewCites(q.event.Members), q.blasts()
+	own, events, here := treaty.NewCites(q.event.Members), q.blasts(), onEllipsoid(q.event.Position)
 	for i := range events {
 		e := &events[i]
-		if e.Act != 0 || !soundsHeavy(e) && !mayDrownLaunch(e) ||
-			groundDistanceM(e.Position, q.event.Position) > neighbourhoodM ||
+		if e.Act != 0 || !soundsHeavy(e) && !mayDrownLaunch(e) {
+			continue
+		}
+		if v := onEllipsoid(e.Position).Sub(here); num.Norm3(v[0], v[1], v[2]) > neighbourhoodM ||
 			event.Match(e.Members, own) >= sameshot.MinOverlap {
 			continue
 		}
@@ -132,8 +134,8 @@ func (q *examination) classify(e *event.Event) neighbour {
 func (q *examination) needsCopies(blast *event.Event) bool {
 	var sites []treaty.Position
 	copies := 0
-	for _, x := range q.scene.Sounds.Evidence() {
-		if !event.Heard(x.Detection) || !slices.Contains(blast.Members, x.Ref) {
+	for _, x := range q.scene.Sounds.Lookup(blast.Members) {
+		if !event.Heard(x.Detection) {
 			continue
 		}
 		at := x.Detection.Pose.Position

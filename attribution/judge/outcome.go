@@ -51,7 +51,7 @@ type examination struct {
 	awaitsLanding bool    // set if the finding depends on whether the projectile is heard to land
 
 	searched []event.Event // cached result of [examination.blasts]
-	memo     *Memo
+	memo     *sceneMemo
 
 	frame  ground.Frame        // local frame at the event
 	maps   map[int]*ground.Map // maps in that frame, keyed by how often a line or zone had changed

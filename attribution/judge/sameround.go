@@ -45,7 +45,7 @@ func varianceM2(e *event.Event) float64 {
 // trackedBoth reports whether one radar has a separate track for each of the two events.
 func (q *examination) trackedBoth(a, b *event.Event) bool {
 	var ofA, ofB []*event.Evidence
-	for _, x := range q.scene.Sounds.Evidence() {
+	for _, x := range q.scene.Sounds.Lookup(slices.Concat(a.Members, b.Tracks)) {
 		switch {
 		case x.Detection.Trajectory == nil:
 		case slices.Contains(a.Members, x.Ref):

@@ -2,6 +2,7 @@ package sound
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"truceline/attribution/event"
@@ -78,8 +79,8 @@ const sameOnsetS = 0.03
 type sound struct {
 	ev, station int
 	at          treaty.Time
-	likelyEcho  bool // arrived less than minIntervalS after the start of the station's previous sound
-	message     *message
+	message     int32 // index into PreparedEvidence.messages; a pointer would make the garbage collector scan all sounds
+	likelyEcho  bool  // arrived less than minIntervalS after the start of the station's previous sound
 }
 
 // relevantRanges is the radius around a known event within which sensors are used to locate it again, as a multiple of
@@ -87,15 +88,9 @@ type sound struct {
 // event may be near enough to confirm or rule out that location.
 const relevantRanges = 2
 
-// nearMessage is a message with its sensor's distance from the event that is being located again.
-type nearMessage struct {
-	*message
-	distanceM float64
-}
-
 // bundle groups the evidence by station (a microphone at one position). If an event is given, bundle keeps only the
-// detections and weather reports near that event.
-func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
+// detections and weather reports near that event, and omits those of the absent nations.
+func (m *PreparedEvidence) bundle(about *event.Event, absent ...treaty.Nation) *bundle {
 	b := &bundle{PreparedEvidence: m}
 	var f ground.Frame
 	var middle ground.Vec
@@ -104,32 +99,38 @@ func (m *PreparedEvidence) bundle(about *event.Event) *bundle {
 		b.watch, b.dense = m.finder.atlas.Watches.At(about.Position, about.Time), about.Dense
 	}
 	for _, k := range m.nations {
-		b.outsider = append(b.outsider, !b.watch.Counts(k))
+		b.outsider = append(b.outsider, !b.watch.Counts(k) || slices.Contains(absent, k))
 	}
 	for _, i := range m.allSightEvidence {
 		if about == nil || !b.outsider[m.nation[i]] && mayConcern(m.ev[i].Detection, about, &f) {
 			b.sightEvidence = append(b.sightEvidence, i)
 		}
 	}
+	distancesM := make([]float64, len(m.places))  // -1 for a place that is left out
 	lastStation := make([]int, len(m.deviceGaps)) // by device: 1 + index of its latest station; <= 0 if none
-	near, devices := make([]nearMessage, 0, 1024), 0
-	for i := range m.messages {
-		w := nearMessage{&m.messages[i], 0}
+	devices := 0
+	for i := range m.places {
+		p := &m.places[i]
 		if about != nil {
-			v := w.at.Sub(middle)
-			w.distanceM = math.Sqrt(v.Dot(v))
-			if w.distanceM > float64(relevantRanges*m.p.HearingRange) || b.outsider[m.nation[w.ev]] {
-				continue
-			}
+			v := p.ecef.Sub(middle)
+			distancesM[i] = math.Sqrt(v.Dot(v))
 		}
-		if near = append(near, w); lastStation[w.device] == 0 {
-			lastStation[w.device] = -1
+		if distancesM[i] > float64(relevantRanges*m.p.HearingRange) || b.outsider[p.nation] {
+			distancesM[i] = -1
+		} else if lastStation[p.device] == 0 {
+			lastStation[p.device] = -1
 			devices++
 		}
 	}
-	b.stations = make([]station, 0, devices)
-	for _, w := range near {
-		b.addMessage(w.message, w.distanceM, lastStation)
+	messages := 0
+	for _, p := range m.placeOf {
+		messages += oneIf(distancesM[p] >= 0)
+	}
+	b.stations, b.sounds = make([]station, 0, devices), make([]sound, 0, messages)
+	for i, p := range m.placeOf {
+		if distancesM[p] >= 0 {
+			b.addMessage(i, distancesM[p], lastStation)
+		}
 	}
 	for k, x := range lastStation {
 		if x > 0 {
@@ -163,33 +164,26 @@ func (b *bundle) allEvents() []event.Event {
 	return b.Events
 }
 
-// addMessage adds an arrival or a status to the station (a microphone at one position) of the device that sent it. It
+// addMessage adds the i-th message to the station (a microphone at one position) of the device that sent it. It
 // creates a station if the device is new or has moved. lastStation holds, by device, 1 + the index of its latest
 // station.
-func (b *bundle) addMessage(w *message, distanceM float64, lastStation []int) {
-	d := b.ev[w.ev].Detection
-	x := lastStation[w.device] - 1
-	ok := x >= 0
-	if !ok {
-		b.stations = append(b.stations,
-			station{
-				nation: b.nation[w.ev], id: d.Sensor, at: d.Pose.Position, ecef: w.at, from: d.Time.Value,
-				previous: -1, distanceM: distanceM,
-			})
-	} else if b.stations[x].hasLeft(&d.Pose) {
-		b.stations = append(b.stations, b.stations[x].movedTo(d, x, distanceM))
-		ok = false
-	}
-	if !ok {
-		x = len(b.stations) - 1
-		lastStation[w.device] = x + 1
+func (b *bundle) addMessage(i int, distanceM float64, lastStation []int) {
+	w, p := &b.messages[i], &b.places[b.placeOf[i]]
+	x := lastStation[p.device] - 1
+	if x < 0 || p.at != b.stations[x].at && b.stations[x].hasLeft(&b.ev[w.ev].Detection.Pose) {
+		if d := b.ev[w.ev].Detection; x < 0 {
+			b.stations = append(b.stations,
+				station{nation: p.nation, id: d.Sensor, at: p.at, ecef: p.ecef, from: w.at, previous: -1, distanceM: distanceM})
+		} else {
+			b.stations = append(b.stations, b.stations[x].movedTo(d, x, distanceM))
+		}
+		x, lastStation[p.device] = len(b.stations)-1, len(b.stations)
 	}
 	st := &b.stations[x]
-	st.until = d.Time.Value
-	st.clockSigmaS = max(st.clockSigmaS, clockSigmaOf(d.TimeSource))
+	st.until, st.clockSigmaS = w.at, max(st.clockSigmaS, w.clockSigmaS)
 	if !w.isArrival {
 		// Messages are in time order, so the latest stated range wins.
-		if d.Status.RangeM > 0 || len(d.Status.Sectors) > 0 {
+		if d := b.ev[w.ev].Detection; d.Status.RangeM > 0 || len(d.Status.Sectors) > 0 {
 			st.statedRangeM, st.sectors = float64(d.Status.RangeM), d.Status.Sectors
 			for _, c := range st.sectors {
 				st.statedRangeM = max(st.statedRangeM, float64(c.RangeM))
@@ -197,8 +191,8 @@ func (b *bundle) addMessage(w *message, distanceM float64, lastStation []int) {
 		}
 		return
 	}
-	if after := d.Time.Value.Sub(st.lastOnset).Seconds(); st.arrivalCount == 0 || after >= sameOnsetS {
-		st.lastIsEcho, st.lastOnset = st.arrivalCount > 0 && after < minIntervalS, d.Time.Value
+	if after := w.at.Sub(st.lastOnset).Seconds(); st.arrivalCount == 0 || after >= sameOnsetS {
+		st.lastIsEcho, st.lastOnset = st.arrivalCount > 0 && after < minIntervalS, w.at
 	}
 	if st.arrivalCount == 0 || w.level.db < st.faintest.db {
 		st.faintest = w.level
@@ -207,9 +201,9 @@ func (b *bundle) addMessage(w *message, distanceM float64, lastStation []int) {
 	if st.lastIsEcho {
 		st.echoCount++
 	}
-	st.maxSlackS = max(st.maxSlackS, float64(6*float64(d.Time.SigmaNs)/1e9))
-	st.positionVaries = st.positionVaries || d.Pose.Position != st.at
-	b.sounds = append(b.sounds, sound{w.ev, x, d.Time.Value, st.lastIsEcho, w})
+	st.maxSlackS = max(st.maxSlackS, w.slackS)
+	st.positionVaries = st.positionVaries || p.at != st.at
+	b.sounds = append(b.sounds, sound{w.ev, x, w.at, int32(i), st.lastIsEcho})
 }
 
 // maxGaps is the most input gaps that are kept for one sensor.

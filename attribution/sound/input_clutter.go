@@ -8,6 +8,7 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/num"
+	"truceline/internal/memo"
 	"truceline/treaty"
 )
 
@@ -71,23 +72,40 @@ func (s *scene) explain(picks []int) {
 	clear(b.clutter)
 }
 
-// explainOthers records which sounds belong to other events than the one that is being located again.
-func (q *Review) explainOthers() {
-	members := map[treaty.Ref]bool{}
-	for _, o := range q.allEvents() {
-		if o.Dense && event.Within(o.Time, q.event.Time, time.Minute) {
-			for _, r := range o.Members {
-				members[r] = true
+// claim says that an arrival belongs to an event in dense fire.
+type claim struct {
+	ev int         // index into PreparedEvidence.ev
+	by treaty.Time // the event's origin time
+}
+
+// claimsOf returns the claims of the dense events, sorted by claim.ev. All reviews of one search share them.
+func (m *PreparedEvidence) claimsOf(events []event.Event) []claim {
+	return m.claims.Get(memo.IDOf(events), func([]claim) (list []claim) {
+		for i := range events {
+			if e := &events[i]; e.Dense {
+				for _, k := range m.indexesOf(e.Members) {
+					list = append(list, claim{k, e.Time})
+				}
 			}
 		}
-	}
-	for _, r := range q.event.Members {
-		delete(members, r)
-	}
+		slices.SortFunc(list, func(a, b claim) int { return a.ev - b.ev })
+		return list
+	})
+}
+
+// explainOthers records which sounds belong to other events than the one that is being located again.
+func (q *Review) explainOthers() {
+	claims, own := q.claimsOf(q.allEvents()), q.indexesOf(q.event.Members)
 	q.explained = make([]bool, len(q.sounds))
 	first, last := q.soundsBetween(q.event.Time.Add(-clutterSpan), q.event.Time.Add(time.Minute))
 	for i := first; i < last; i++ {
-		q.explained[i] = members[q.ev[q.sounds[i].ev].Ref]
+		ev := q.sounds[i].ev
+		for ; len(claims) > 0 && claims[0].ev <= ev; claims = claims[1:] {
+			if claims[0].ev == ev && event.Within(claims[0].by, q.event.Time, time.Minute) {
+				_, isOwn := slices.BinarySearch(own, ev)
+				q.explained[i] = !isOwn
+			}
+		}
 	}
 	clear(q.clutter)
 }
@@ -114,13 +132,13 @@ func (b *bundle) clutterOf(k *pick) clutter {
 				spanS = min(spanS, max(apartS, sameOnsetS))
 				break
 			}
-			if k.periodDeviation(o.message.logPeriod) < maxPeriodDeviation {
+			if k.periodDeviation(b.messages[o.message].logPeriod) < maxPeriodDeviation {
 				weight := 1.0
 				if b.explained != nil && b.explained[all[i]] {
 					weight = explainedWeight
 				}
 				similar, sounds = similar+weight, sounds+weight
-				kernel := max(0, 1-math.Abs(o.message.level.db-k.level.db)/levelKernelDB)
+				kernel := max(0, 1-math.Abs(b.messages[o.message].level.db-k.level.db)/levelKernelDB)
 				density += num.Mul(weight, kernel) / levelKernelDB
 			}
 		}

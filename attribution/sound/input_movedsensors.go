@@ -23,9 +23,6 @@ const (
 
 // hasLeft reports whether a device with the pose p has moved away from st.
 func (st *station) hasLeft(p *treaty.Pose) bool {
-	if p.Position == st.at {
-		return false
-	}
 	v := ground.ECEF(p.Position).Sub(st.ecef)
 	return num.Norm3(v[0], v[1], v[2]) > strayM+float64(straySigmas*float64(p.SigmaMm)/1000)
 }

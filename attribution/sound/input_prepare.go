@@ -8,11 +8,12 @@ import (
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/sight"
+	"truceline/internal/memo"
 	"truceline/treaty"
 )
 
 // PreparedEvidence is sorted evidence with its indexes. It serves both to search for events and to locate each event
-// again (see [Review]). It is immutable.
+// again (see [Review]). It is safe for concurrent use, and changes only in its caches.
 type PreparedEvidence struct {
 	accord     *treaty.Accord
 	p          *Params
@@ -21,11 +22,15 @@ type PreparedEvidence struct {
 	nations    []treaty.Nation
 	weather    []weatherReport // from the statuses of sensors of every modality
 	reports    placeIndex      // positions of the weather reports, with indices into `weather`
-	times      []arrivalTime   // times of all acoustic arrivals, ascending
+	times      []arrivalTime   // times of the acoustic arrivals, ascending; see thinTimes
 	messages   []message       // acoustic arrivals and statuses of working microphones, in the order of ev
-	shockWaves []message       // acoustic arrivals marked as a shock wave, in the order of ev
+	places     []devicePlace   // the places from which the messages came
+	placeOf    []int32         // by message: its index in `places`. It is a list of its own, because every review scans it
+	shockWaves []shockWave     // acoustic arrivals marked as a shock wave, in the order of ev
 	deviceGaps [][]treaty.Gap  // by device: the intervals in which its input was lost
 	finder     *Finder
+	index      func() event.RefIndex                           // maps a reference to its index in ev; built on first use
+	claims     memo.Recent[memo.SliceID[event.Event], []claim] // caches claimsOf
 	// allSightEvidence lists the detections that yield sight lines (bearings, radar tracks and the like), as indices
 	// into ev. Only a limited number of them per watcher are used. They are sorted by content hash, so that this limit
 	// does not favour early detections, and selects the same ones whatever other evidence is present.
@@ -46,14 +51,29 @@ type arrivalTime struct {
 	nation int
 }
 
-// message is an acoustic arrival or a status of a microphone.
+// message is an acoustic arrival or a status of a microphone. It repeats what every review needs of the detection,
+// because following 30,000 pointers would take longer than the review's fits.
 type message struct {
-	ev        int
-	isArrival bool
-	device    int // index into deviceGaps
-	at        ground.Vec
-	logPeriod float64 // for an arrival, as in pick
-	level     level
+	ev          int
+	at          treaty.Time
+	isArrival   bool
+	clockSigmaS float64
+	slackS      float64 // six times the timing sigma
+	logPeriod   float64 // for an arrival, as in pick
+	level       level
+}
+
+// devicePlace is the exact position that a device states in consecutive messages.
+type devicePlace struct {
+	nation, device int // `device` is an index into deviceGaps
+	at             treaty.Position
+	ecef           ground.Vec
+}
+
+// shockWave is the arrival of a projectile's shock wave.
+type shockWave struct {
+	ev int
+	at ground.Vec
 }
 
 // Prepare indexes evidence, so that events can be found and located in it. ev must be in the order of event.Sort.
@@ -63,14 +83,16 @@ func (j *Finder) Prepare(ev []*event.Evidence) *PreparedEvidence { return j.Prep
 // is the result of that call, or nil.
 func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *PreparedEvidence {
 	m := &PreparedEvidence{accord: j.accord, p: &j.p, ev: ev, nation: make([]int, len(ev)), finder: j}
-	m.watchers = map[int]event.Watcher{}
+	m.watchers, m.index = map[int]event.Watcher{}, memo.Once(m.newIndex)
+	m.times, m.messages, m.placeOf = make([]arrivalTime, 0, len(ev)), make([]message, 0, len(ev)), make([]int32, 0, len(ev))
+	var lastPlace []int // by device: the index of its latest place, or -1
 	var reports []indexedPlace
 	devices := map[device]int{}
 	number := func(k device) int {
 		n, ok := devices[k]
 		if !ok {
 			n = len(devices)
-			devices[k], m.deviceGaps = n, append(m.deviceGaps, nil)
+			devices[k], m.deviceGaps, lastPlace = n, append(m.deviceGaps, nil), append(lastPlace, -1)
 		}
 		return n
 	}
@@ -94,34 +116,64 @@ func (j *Finder) PrepareAfter(earlier *PreparedEvidence, ev []*event.Evidence) *
 		}
 		// A shock wave comes from a round's flight, so neither its time nor its bearing locates the gun.
 		if d.Modality == treaty.ModalityAcoustic && d.Arrival != nil && d.Arrival.Phase == treaty.PhaseShockWave {
-			m.shockWaves = append(m.shockWaves, message{ev: i, at: ground.ECEF(d.Pose.Position)})
+			m.shockWaves = append(m.shockWaves, shockWave{i, ground.ECEF(d.Pose.Position)})
 			continue
 		}
-		var at ground.Vec
 		if d.Status != nil {
-			at = ground.ECEF(d.Pose.Position)
-			reports = append(reports, indexedPlace{len(m.weather), at})
+			reports = append(reports, indexedPlace{len(m.weather), ground.ECEF(d.Pose.Position)})
 			m.weather = append(m.weather, weatherOf(n, d.Status))
 		}
 		if sight.HasLine(d) && !(followsFlights && sight.OfFlight(d)) {
 			m.allSightEvidence = append(m.allSightEvidence, i)
 			m.watchers[i] = event.WatcherOf(j.atlas.Watches, e.Nation, d)
 		}
-		switch heard := event.Heard(d); {
-		case heard:
-			m.times = append(m.times, arrivalTime{d.Time.Value, n})
-			m.messages = append(m.messages, message{
-				i, true, number(device{n, d.Sensor}), ground.ECEF(d.Pose.Position),
-				logPeriodOf(event.Signature(d).PeriodUs), levelOf(d),
-			})
-		case d.Status != nil && listens(d):
-			m.messages = append(m.messages, message{ev: i, device: number(device{n, d.Sensor}), at: at})
+		w := message{
+			ev: i, at: d.Time.Value, isArrival: event.Heard(d), clockSigmaS: clockSigmaOf(d.TimeSource),
+			slackS: float64(6 * float64(d.Time.SigmaNs) / 1e9),
 		}
+		if w.isArrival {
+			m.times = append(m.times, arrivalTime{w.at, n})
+			w.logPeriod, w.level = logPeriodOf(event.Signature(d).PeriodUs), levelOf(d)
+		} else if d.Status == nil || !listens(d) {
+			continue
+		}
+		k := number(device{n, d.Sensor})
+		if at := d.Pose.Position; lastPlace[k] < 0 || m.places[lastPlace[k]].at != at {
+			lastPlace[k], m.places = len(m.places), append(m.places, devicePlace{n, k, at, ground.ECEF(at)})
+		}
+		m.messages, m.placeOf = append(m.messages, w), append(m.placeOf, int32(lastPlace[k]))
 	}
-	m.reports = newPlaceIndex(reports)
+	m.reports, m.times = newPlaceIndex(reports), m.thinTimes()
 	m.sortSightEvidence()
 	m.computeFlights(earlier)
 	return m
+}
+
+// thinTimes returns m.times without each arrival that lies between two others of its nation, if those are too close
+// for a silence (see scene.cutSilences). Any set of nations then has the same silences as before, and a review scans a
+// few arrivals a minute instead of the whole line's.
+func (m *PreparedEvidence) thinTimes() (thinned []arrivalTime) {
+	const fasterThanSoundMps = 2000
+	noSilence := treaty.Time(float64(m.p.HearingRange / fasterThanSoundMps * 1e9))
+	needed := make([]bool, len(m.times))
+	kept, last := make([]treaty.Time, len(m.nations)), slices.Repeat([]int{-1}, len(m.nations))
+	for i, a := range m.times {
+		switch before := last[a.nation]; {
+		case before < 0:
+			kept[a.nation] = a.t
+		case a.t-kept[a.nation] > noSilence:
+			kept[a.nation] = m.times[before].t
+		case m.times[before].t != kept[a.nation]:
+			needed[before] = false
+		}
+		needed[i], last[a.nation] = true, i
+	}
+	for i, a := range m.times {
+		if needed[i] {
+			thinned = append(thinned, a)
+		}
+	}
+	return thinned
 }
 
 // sortSightEvidence sorts m.allSightEvidence by content hash.
@@ -169,6 +221,31 @@ func (m *PreparedEvidence) computeFlights(earlier *PreparedEvidence) {
 
 // Evidence returns the evidence from which m was prepared.
 func (m *PreparedEvidence) Evidence() []*event.Evidence { return m.ev }
+
+func (m *PreparedEvidence) newIndex() event.RefIndex {
+	return event.NewRefIndex(func(yield func(treaty.Ref, int) bool) {
+		for i := 0; i < len(m.ev) && yield(m.ev[i].Ref, i); i++ {
+		}
+	})
+}
+
+// indexesOf returns the indices in m.ev of those references that m holds, ascending.
+func (m *PreparedEvidence) indexesOf(refs []treaty.Ref) []int {
+	index, out := m.index(), make([]int, 0, len(refs))
+	for _, r := range refs {
+		out = index.Append(out, r)
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// Lookup returns the evidence with the given references, in the order of Evidence. It skips those that m lacks.
+func (m *PreparedEvidence) Lookup(refs []treaty.Ref) (found []*event.Evidence) {
+	for _, i := range m.indexesOf(refs) {
+		found = append(found, m.ev[i])
+	}
+	return found
+}
 
 // listens reports whether the status in d shows a working microphone.
 func listens(d *treaty.Detection) bool {

@@ -167,8 +167,8 @@ func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
 		}
 		d := b.ev[v.ev].Detection
 		p := pick{
-			ev: v.ev, sound: k.sound, sensor: sensorOf[v.station], likelyEcho: v.likelyEcho, level: v.message.level,
-			logPeriod: v.message.logPeriod,
+			ev: v.ev, sound: k.sound, sensor: sensorOf[v.station], likelyEcho: v.likelyEcho, level: b.messages[v.message].level,
+			logPeriod: b.messages[v.message].logPeriod,
 		}
 		p.timeS = s.seconds(d.Time.Value - k.roundDelay)
 		p.segment, _ = slices.BinarySearch(cuts, d.Time.Value-k.roundDelay+1)

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
-	"truceline/treaty"
 )
 
 // GNSS spoofing shifts the clocks of all sensors in an area by the same amount. One shot then appears twice at one
@@ -43,15 +42,9 @@ func (q *Review) Twins(o *Shot) (twins []event.Event) {
 	if !(q.dense && o.Heard()) && !q.othersHeardMore(o) {
 		return nil
 	}
-	station := map[treaty.Ref]int{}
-	for _, k := range q.sounds {
-		station[q.ev[k.ev].Ref] = k.station
-	}
 	heard := make([]bool, len(q.stations))
-	for _, r := range q.event.Members {
-		if x, ok := station[r]; ok {
-			heard[x] = true
-		}
+	for _, x := range q.stationsOf(q.event) {
+		heard[x] = true
 	}
 	for _, e := range q.allEvents() {
 		earlier := q.event.Time.Sub(e.Time).Seconds()
@@ -59,12 +52,8 @@ func (q *Review) Twins(o *Shot) (twins []event.Event) {
 			continue
 		}
 		arrivals, shared := 0, 0
-		for _, r := range e.Members {
-			if x, ok := station[r]; ok {
-				if arrivals++; heard[x] {
-					shared++
-				}
-			}
+		for _, x := range q.stationsOf(&e) {
+			arrivals, shared = arrivals+1, shared+oneIf(heard[x])
 		}
 		if arrivals >= MinArrivals && int(sharedAtMost*shared) <= min(arrivals, len(q.event.Members)) {
 			twins = append(twins, e)
@@ -72,6 +61,16 @@ func (q *Review) Twins(o *Shot) (twins []event.Event) {
 	}
 	slices.SortStableFunc(twins, func(a, b event.Event) int { return cmp.Compare(b.Time, a.Time) })
 	return twins[:min(len(twins), maxTwins)]
+}
+
+// stationsOf returns the station of each of the review's sounds that belongs to e.
+func (q *Review) stationsOf(e *event.Event) (stations []int) {
+	for _, i := range q.indexesOf(e.Members) {
+		if k, ok := slices.BinarySearchFunc(q.sounds, i, func(v sound, i int) int { return v.ev - i }); ok {
+			stations = append(stations, q.sounds[k].station)
+		}
+	}
+	return stations
 }
 
 // othersHeardMore reports whether the sensors that missed o heard more earlier blasts than o's own sensors, and one of

@@ -113,24 +113,24 @@ func (q *Review) sourcesOf(echo *event.Event, base *Shot, e int) (sources []*eve
 // cannot be its source. In a barrage those arrivals are so many that some would fit a source by chance.
 func (q *Review) withoutOtherBlasts(gate []gated, base *Shot) []gated {
 	at, variance := base.Places[0].Time, base.found.fit.cov[2][2]
-	explained := map[treaty.Ref]bool{}
+	explained := make([]bool, len(q.ev))
 	for _, o := range q.Known {
 		sigma := math.Sqrt(variance + num.Sq(float64(o.TimeSigma)/1e9))
 		if o.Misfit <= maxFindingMisfit && math.Abs(o.Time.Sub(at).Seconds()) > sameshot.EchoSkew+num.Mul(4, sigma) {
-			for _, r := range o.Members {
-				explained[r] = true
+			for _, i := range q.indexesOf(o.Members) {
+				explained[i] = true
 			}
 		}
 	}
 	latest := make([]treaty.Time, len(q.stations)) // by station: the time of its latest explained arrival
 	of := make([]bool, len(q.sounds))
 	for i, k := range q.sounds {
-		x := q.ev[k.ev]
-		if explained[x.Ref] {
+		if explained[k.ev] {
 			latest[k.station] = k.at
 		}
 		// An arrival without a class soon afterwards is probably that blast's own echo.
-		of[i] = explained[x.Ref] || k.at.Sub(latest[k.station]).Seconds() < echoTimeS && event.Unclassified(x.Detection)
+		of[i] = explained[k.ev] ||
+			k.at.Sub(latest[k.station]).Seconds() < echoTimeS && event.Unclassified(q.ev[k.ev].Detection)
 	}
 	return slices.DeleteFunc(gate, func(g gated) bool { return of[g.sound] })
 }

@@ -31,9 +31,10 @@ type Review struct {
 	Known []*event.Event
 }
 
-// Review returns a [Review] that locates e again. e must be an event that a search found in m.
-func (m *PreparedEvidence) Review(e *event.Event) *Review {
-	return &Review{bundle: m.bundle(e), event: e}
+// Review returns a [Review] that locates e again. e must be an event that a search found in m. The review ignores the
+// evidence of the absent nations.
+func (m *PreparedEvidence) Review(e *event.Event, absent ...treaty.Nation) *Review {
+	return &Review{bundle: m.bundle(e, absent...), event: e}
 }
 
 // Nations returns the nations that have evidence. The mask that [Review.Find] takes is indexed like this list.

@@ -3,7 +3,6 @@ package sound
 import (
 	"cmp"
 	"slices"
-	"sort"
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
@@ -188,14 +187,9 @@ func (o *Shot) TrackersOverLine(toTheLine bool) (by []treaty.Nation) {
 // to locate the event, `fired` if they prove outgoing fire, and `landed` if they classify it as an impact.
 func (m *PreparedEvidence) Testimony(of *event.Event, e int) (heard, fired, landed bool) {
 	t, arrivals := new(testimony), make([]int, len(m.nations))
-	var mayBeMember [1024]bool // a quick test by the index alone
-	for _, r := range of.Members {
-		mayBeMember[r.Index%1024] = true
-	}
-	first := sort.Search(len(m.ev), func(i int) bool { return m.ev[i].Detection.Time.Value >= of.Time })
-	for i := first; i < len(m.ev) && m.ev[i].Detection.Time.Value <= of.LatestArrival; i++ {
+	for _, i := range m.indexesOf(of.Members) {
 		x := m.ev[i]
-		if !mayBeMember[x.Ref.Index%1024] || !slices.Contains(of.Members, x.Ref) || !x.Independent ||
+		if at := x.Detection.Time.Value; at < of.Time || at > of.LatestArrival || !x.Independent ||
 			!event.Heard(x.Detection) || slices.Contains(of.Borrowed, x.Ref) {
 			continue
 		}

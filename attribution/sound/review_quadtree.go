@@ -23,6 +23,7 @@ type quadtree struct {
 	c         *cluster
 	own       []bool    // by arrival: true if the search assigned it to the event (Event.Members)
 	detecting []*sensor // the sensors that have arrivals
+	alike     [][]int   // by element of `detecting`: its arrivals whose period agrees with the anchor's
 	anchor    int       // the arrival assumed to belong to the event, which fixes the origin time
 	fit       fit       // the hypothesis of a shot from the current square
 	best      float64   // the highest likelihood ratio so far
@@ -54,7 +55,12 @@ const (
 // explore appends to h.leaves the squares from which the shot may have come. It assumes that the arrival
 // s.picks[anchor] belongs to the shot.
 func (h *quadtree) explore(anchor int) {
-	h.anchor = anchor
+	h.anchor, h.alike = anchor, make([][]int, len(h.detecting))
+	for i, sn := range h.detecting {
+		h.alike[i] = slices.DeleteFunc(slices.Clone(sn.picks), func(p int) bool {
+			return h.s.picks[p].periodDeviation(h.s.picks[anchor].logPeriod) > maxPeriodDeviation
+		})
+	}
 	at := h.s.sensors[h.s.picks[anchor].sensor].at
 	h.fit.state = [stateDim]float64{iUp: at[2], iWindEast: h.s.air.windMps[0], iWindNorth: h.s.air.windMps[1]}
 	for _, p := range h.known { // initialize h.best, so that unlikely squares are pruned early
@@ -124,16 +130,13 @@ func (h *quadtree) timingOdds(x, y, half float64) float64 {
 	relativeVariance := num.Sq(s.air.tolerance()) + num.Sq(s.p.Turbulence)
 	common := num.Sq(anchor.sigmaS) + float64(relativeVariance*num.Sq(anchor.timeS-h.fit.state[iTime])) + within
 	all, secondNation := 1.0, false
-	for _, sn := range h.detecting {
-		if sn == &s.sensors[anchor.sensor] {
+	for i, sn := range h.detecting {
+		if sn == &s.sensors[anchor.sensor] || len(h.alike[i]) == 0 {
 			continue
 		}
 		best, now, travel := 1.0, false, h.travel(sn) // odds of 1 mean that all arrivals at sn are false alarms
-		for _, p := range sn.picks {
+		for _, p := range h.alike[i] {
 			k := &s.picks[p]
-			if k.periodDeviation(anchor.logPeriod) > maxPeriodDeviation {
-				continue
-			}
 			v := num.Sq(k.sigmaS) + float64(relativeVariance*num.Sq(travel)) + common
 			off := max(0, math.Abs(k.timeS-h.fit.state[iTime]-travel)-slack)
 			falseRate := sn.falseAlarmRate

@@ -89,8 +89,8 @@ func (q *Review) soundsBetween(from, until treaty.Time) (first, last int) {
 
 // similarPeriod reports whether the periods of sounds i and k are close enough for them to come from one weapon.
 func (q *Review) similarPeriod(i, k int) bool {
-	a := pick{logPeriod: q.sounds[i].message.logPeriod}
-	return a.periodDeviation(q.sounds[k].message.logPeriod) < maxPeriodDeviation
+	a := pick{logPeriod: q.messages[q.sounds[i].message].logPeriod}
+	return a.periodDeviation(q.messages[q.sounds[k].message].logPeriod) < maxPeriodDeviation
 }
 
 // sharedDelays returns the delays on which at least minRoundSensors stations agree, each of which indicates another

@@ -1,8 +1,10 @@
 package sound
 
 import (
+	"cmp"
 	"math"
 	"slices"
+	"sort"
 
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
@@ -100,9 +102,14 @@ func placesOf(fs []found) (places []ground.Vec) {
 	return places
 }
 
-// tilesAt returns the tiles that hold any of the places.
+// tilesAt returns the tiles that hold any of the places. It sorts the places.
 func (h *denseSearcher) tilesAt(places []ground.Vec) []*tile {
-	return slices.DeleteFunc(slices.Clone(h.tiles), func(t *tile) bool { return !slices.ContainsFunc(places, t.holds) })
+	slices.SortFunc(places, func(a, b ground.Vec) int { return cmp.Compare(a[0], b[0]) })
+	eastOf := func(x float64) int { return sort.Search(len(places), func(i int) bool { return places[i][0] > x }) }
+	return slices.DeleteFunc(slices.Clone(h.tiles), func(t *tile) bool {
+		sideM := float64(tileCells * t.cellM)
+		return !slices.ContainsFunc(places[eastOf(t.x0-sideM):eastOf(t.x0+sideM+sideM)], t.holds)
+	})
 }
 
 // start is the cell of a candidate, with the fit of the nearest microphones once it has been computed.

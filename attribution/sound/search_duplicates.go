@@ -40,6 +40,27 @@ func (s *scene) expectArrival(f *fit, sn *sensor) expectedArrival {
 	return h
 }
 
+// earshot is a square of ground. No sound from outside it can explain an arrival of the event at its centre.
+type earshot struct{ x, y, halfM float64 }
+
+// earshotOf returns the earshot of f's sensors, with a wide margin for wind. It saves comparing the events of
+// different fronts.
+func (s *scene) earshotOf(f *fit) earshot {
+	a := earshot{x: f.state[iEast], y: f.state[iNorth]}
+	for _, p := range f.picks {
+		sn := &s.sensors[s.picks[p].sensor]
+		a.halfM = max(a.halfM, s.distanceTo(sn, f)+float64(2*max(sn.reachM, s.p.HearingRange)))
+	}
+	if len(f.picks) == 0 {
+		a.halfM = math.Inf(1)
+	}
+	return a
+}
+
+func (a *earshot) holds(f *fit) bool {
+	return math.Abs(f.state[iEast]-a.x) <= a.halfM && math.Abs(f.state[iNorth]-a.y) <= a.halfM
+}
+
 // claims reports whether the arrival k is the event's direct sound or part of the reverberation that follows it.
 func (h *expectedArrival) claims(s *scene, k *pick) bool {
 	return !h.outOfReach && h.explains(s, k, codaS)
@@ -66,8 +87,9 @@ func (s *scene) dropDuplicates(fs []found) []found {
 		if fs[i].dense && fs[i].previous != nil || s.cancelled() { // a settled dense event has passed this test
 			continue
 		}
+		near := s.earshotOf(&fs[i].fit)
 		for k := range fs {
-			if k == i || math.Abs(fs[k].fit.state[iTime]-fs[i].fit.state[iTime]) > far {
+			if k == i || math.Abs(fs[k].fit.state[iTime]-fs[i].fit.state[iTime]) > far || !near.holds(&fs[k].fit) {
 				continue
 			}
 			own, echo := s.explainedBy(&fs[i].fit, &fs[k].fit)

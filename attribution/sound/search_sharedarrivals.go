@@ -189,9 +189,10 @@ func (s *scene) borrowed(fs []found, i int) (refs []treaty.Ref) {
 	if !s.heardWithout(&f.fit, e) {
 		return nil
 	}
-	left := fit{picks: slices.Clone(f.fit.picks)}
+	left, near := fit{picks: slices.Clone(f.fit.picks)}, s.earshotOf(&f.fit)
 	for k := range fs {
-		if o := &fs[k]; k != i && s.overlapInTime(o, f) && (!f.dense || s.explainsThird(&o.fit, &f.fit)) {
+		if o := &fs[k]; k != i && s.overlapInTime(o, f) && near.holds(&o.fit) &&
+			(!f.dense || s.explainsThird(&o.fit, &f.fit)) {
 			if own := (fit{picks: s.unexplained(slices.Clone(o.fit.picks), &f.fit, false)}); s.countNations(&own) > e {
 				left.picks = s.withoutLostArrivals(s.unexplained(left.picks, &o.fit, false), &o.fit, e)
 			}

@@ -19,7 +19,7 @@ func (s *scene) isShockWave(f *fit) bool {
 	const slackS = 0.5
 	all := s.bundle.shockWaves
 	firstAt := func(timeS float64) int {
-		i, _ := slices.BinarySearchFunc(all, s.timeAt(timeS), func(w message, t treaty.Time) int {
+		i, _ := slices.BinarySearchFunc(all, s.timeAt(timeS), func(w shockWave, t treaty.Time) int {
 			return cmp.Compare(s.ev[w.ev].Detection.Time.Value, t)
 		})
 		return i

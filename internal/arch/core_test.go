@@ -25,7 +25,7 @@ var corePackages = []string{
 	"attribution/internal/flight", "attribution/internal/motion", "attribution/internal/outgoing",
 	"node/judging/search", "node/judging/internal/cases", "node/judging/internal/incursion",
 	"internal/decimal", "internal/geojson", "internal/sameshot", "treaty/internal/sigcache", "internal/yamltext",
-	"internal/outline",
+	"internal/outline", "internal/memo",
 }
 
 var coreModules = []string{

@@ -29,6 +29,7 @@ var excused = map[string]string{
 	"treaty crypto/rand": "batch verification of Ed25519 draws secret coefficients; its answer does not depend on them " +
 		"(a false accept has a chance of 2^-128, a false reject none)",
 	"treaty/internal/sigcache sync": "the cache of valid signatures saves time, and changes no answer",
+	"internal/memo sync":            "its caches of pure functions serve the judge's workers, and change no answer",
 }
 
 // bannedCalls lists the functions that a pure package must not use, by the name of their package.
