@@ -56,12 +56,8 @@ var fieldGun = worldtest.Source{Level: 185, Period: 0.05, Reach: 10_000}
 // fire adds two batteries of four guns at the given distances north of the line, which fire one round a second in all.
 // Only the honest microphones report them.
 func (b *barrage) fire(firstY, secondY float64) {
-	for g := range 8 {
-		x, y := float64(g/4*5_000+g%4*250-3_000), [...]float64{firstY, secondY}[g/4]
-		for t := 8 * b.Rand.Float64(); t < barrageS; t += 7 + 2*b.Rand.Float64() {
-			b.Shoot(x, y, t, fieldGun, b.hears(false))
-			b.fired = append(b.fired, shot{x, y, t})
-		}
+	for _, r := range b.Barrage(firstY, secondY, barrageS, fieldGun, b.hears(false)) {
+		b.fired = append(b.fired, shot{r[0], r[1], r[2]})
 	}
 }
 

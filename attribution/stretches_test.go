@@ -24,7 +24,7 @@ func TestNoStretchUsesUpTheLimitsOfAnother(t *testing.T) {
 	}
 	barrageOf := func(w *worldtest.World, _ int) {
 		w.Weather(10_000)
-		(&barrage{World: w}).fire(2500, 3000)
+		w.Barrage(2500, 3000, 25, fieldGun, nil)
 	}
 	launchPoints := func(w *worldtest.World, n int) {
 		for i := range n {

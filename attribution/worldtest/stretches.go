@@ -29,3 +29,16 @@ func (w *World) Far(happens func(far *World)) {
 	}
 	w.Evidence = append(w.Evidence, far.Evidence...)
 }
+
+// Barrage lets two batteries of four guns fire about one round a second in all, which is dense fire. They stand north
+// of the line, at the given distances in metres. It returns each round's place and time.
+func (w *World) Barrage(firstY, secondY, seconds float64, gun Source, hear func(i int) bool) (rounds [][3]float64) {
+	for g := range 8 {
+		x, y := float64(g/4*5_000+g%4*250-3_000), [...]float64{firstY, secondY}[g/4]
+		for t := 8 * w.Rand.Float64(); t < seconds; t += 7 + 2*w.Rand.Float64() {
+			w.Shoot(x, y, t, gun, hear)
+			rounds = append(rounds, [3]float64{x, y, t})
+		}
+	}
+	return rounds
+}

@@ -223,11 +223,11 @@ func TestSearchesCompleteWindows(t *testing.T) {
 		f.noteCompleted()
 		f.live = pause{}
 		f.startSearch()
-		if f.job == nil {
+		if len(f.jobs) == 0 {
 			t.Fatalf("window %d is complete, and nobody searches it", through)
 		}
 		job := <-f.jobs
-		f.finish(judgeResult{judgeJob: job})
+		r.p.cases.finishJob(judgeResult{judgeJob: job})
 		return job
 	}
 	add("AUT", w)

@@ -99,6 +99,7 @@ func newBenchOf(t testing.TB, review bool, fix *treatytest.Fixture) *bench {
 			return r.last, nil
 		},
 	}, sealer)
+	r.p.finder.workers = newWorkers(1)
 	return r
 }
 
@@ -140,7 +141,7 @@ func (r *bench) judge() {
 		r.p.finder.skipEmptyWindows()
 		r.work()
 		r.p.finder.startSearch()
-		if r.p.finder.job == nil {
+		if len(r.p.finder.jobs) == 0 {
 			return
 		}
 		r.doJob()
@@ -180,10 +181,10 @@ func (r *bench) turn() {
 		r.work()
 		time.Sleep(judgeEvery)
 		p.finder.startSearch()
-		if p.finder.job == nil && !p.cases.waits() && !p.cases.machine.Waits().Reconsider {
+		if len(p.finder.jobs) == 0 && !p.cases.waits() && !p.cases.machine.Waits().Reconsider {
 			return
 		}
-		if p.finder.job != nil {
+		if len(p.finder.jobs) > 0 {
 			r.doJob()
 		}
 	}

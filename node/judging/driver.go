@@ -26,6 +26,7 @@ type caseDriver struct {
 	desk     *EventDesk
 	mustSeal func() bool // reports whether a window must be sealed before anything else is signed
 
+	unusedResults bool  // an assessment has ended since the last call of decide
 	reconsidering pause // the pause between two cases.Reconsider inputs
 	postponed     bool  // a Reconsider is due as soon as that pause ends
 }
@@ -45,13 +46,27 @@ func newCaseDriver(view *caseView, mustSeal func() bool) *caseDriver {
 	}
 }
 
-// work proposes, attests and amends the incidents for which that is due.
+// work acts on the results so far, and starts the assessments that are missing. If none is left, it continues with the
+// result of the next search.
 func (d *caseDriver) work(ctx context.Context) error {
-	if d.finder.job == nil && d.predecessor.justArrived.Swap(false) {
+	for {
+		if err := d.decide(ctx); err != nil {
+			return err
+		}
+		d.unusedResults = false
+		if d.startAssessments(); !d.adoptSearch() {
+			return nil
+		}
+	}
+}
+
+// decide proposes, attests and amends the incidents for which that is due.
+func (d *caseDriver) decide(ctx context.Context) error {
+	if d.predecessor.justArrived.Swap(false) {
 		d.notify(cases.PredecessorKnown{})
 	}
 	grace := d.cfg.Until(d.cfg.Clock().Add(cases.Grace(d.cfg.Net.Accord.Policy)))
-	if err := d.step(ctx, cases.Tick{CanAssess: d.finder.canAssess(), Grace: grace}); err != nil {
+	if err := d.step(ctx, cases.Tick{Grace: grace}); err != nil {
 		return err
 	}
 	for d.machine.Waits().NextAnswer && !d.mustSeal() {
@@ -66,7 +81,7 @@ func (d *caseDriver) work(ctx context.Context) error {
 	}
 	d.reconsidering.start(reconsiderEvery)
 	defer d.reconsidering.end(longestPause)
-	return d.step(ctx, cases.Reconsider{CanAssess: d.finder.canAssess()})
+	return d.step(ctx, cases.Reconsider{})
 }
 
 // waits reports whether work is due again shortly, even without new input.
@@ -215,17 +230,33 @@ func (d *caseDriver) takeDerived(l ledger.Leaf) {
 	}
 }
 
-// finishJob passes the result of a search or an assessment to the machine.
-func (d *caseDriver) finishJob(r judgeResult) {
-	searched := d.finder.finish(r)
-	switch {
-	case searched:
-		d.notify(cases.EventsFound{
-			Events: d.finder.events, LiveFrom: d.finder.searches.liveFrom,
-			Counts: d.finder.incursions.state.Load().Counts,
-		})
-	case r.Event != nil:
+// finishJob takes the result of a search or an assessment. It reports whether work is due at once. While assessments
+// are outstanding it is not, because work visits every event.
+func (d *caseDriver) finishJob(r judgeResult) (workDue bool) {
+	if d.finder.finish(r); r.Event == nil {
+		d.adoptSearch()
+	} else {
 		r.assessment.Phase, r.assessment.Failed = r.Phase, r.failure != nil
 		d.notify(cases.EventAssessed{Event: r.Event, Result: r.assessment})
+		d.unusedResults = true
+		d.startAssessments()
 	}
+	return d.finder.assessing == 0
+}
+
+func (d *caseDriver) startAssessments() {
+	d.notify(cases.WorkersFree{Assessments: d.finder.freeWorkers()})
+}
+
+// adoptSearch passes the result of a search to the machine, unless there is none, or the machine has yet to use an
+// assessment of its present events. It reports whether it did.
+func (d *caseDriver) adoptSearch() bool {
+	f := d.finder
+	if f.held == nil || f.assessing > 0 || d.unusedResults {
+		return false
+	}
+	if f.adoptSearch() {
+		d.notify(cases.EventsFound{Events: f.events, LiveFrom: f.searches.liveFrom, Counts: f.incursions.state.Load().Counts})
+	}
+	return true
 }

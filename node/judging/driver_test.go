@@ -36,7 +36,7 @@ func TestAnswersHoldUpNoSeal(t *testing.T) {
 		began := time.Now()
 		for range 2 {
 			r.work()
-			if r.p.finder.job != nil {
+			if len(r.p.finder.jobs) > 0 {
 				r.doJob()
 			}
 			if long := time.Since(began); long > 3*time.Second {

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"math"
 	"math/bits"
+	"runtime"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -16,7 +17,7 @@ import (
 )
 
 // eventFinder schedules the searches for events in the evidence of all nations, and the assessments of those events.
-// Only the pipeline's goroutine uses it, and a worker goroutine does the computation (judgejobs.go).
+// Only the pipeline's goroutine uses it, and worker goroutines do the computation (judgejobs.go).
 type eventFinder struct {
 	cfg     *Config
 	batches *batchCollector
@@ -40,14 +41,14 @@ type eventFinder struct {
 	searchedThrough treaty.Window                  // the last window that has been searched
 	firstCompleted  treaty.Window                  // the first complete window since the node started
 	progress        atomic.Pointer[SearchProgress] // published for other goroutines
-	// assessed counts the assessments that were started since the last search ended.
-	assessed int
 
-	job      *judgeJob        // the running job, or nil
-	jobs     chan judgeJob    // carries jobs to runJobs
-	results  chan judgeResult // carries results from runJobs to eventFinder.finish
-	runJob   func(judgeJob) judgeResult
-	searcher search.Searcher // only runJobs uses it
+	workers
+	runJob    func(judgeJob) judgeResult
+	searcher  *search.Searcher // only the workers use it
+	searching bool             // a search is queued or running, or its result is held
+	held      *judgeResult     // the result of a search, until adoptSearch
+	assessing int              // the assessments that are queued or running
+	assessed  int              // the assessments that were started since the last adoptSearch
 
 	failure         atomic.Pointer[jobFailure] // the last failed job, published for other goroutines
 	failureLoggedAt time.Time
@@ -61,18 +62,13 @@ const judgeEvery = 40 * time.Millisecond
 // minutes) counts as large. Large searches begin at least search.Interval apart.
 const largeSearch = 8000
 
-// maxAssessments bounds the assessments that may run in a row while a search is waiting. A flood of incidents thus
-// cannot starve the searches. That many may run between two searches, so a flood of noise cannot starve the assessments
-// either.
-const maxAssessments = 32
-
 func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
 	f := &eventFinder{
 		cfg: cfg, batches: batches, store: search.NewStore(cfg.Net), late: lateBatches{},
 		sightings: newSightings(cfg), overloads: newOverloads(cfg.Net), searches: newEventSearches(),
-		jobs: make(chan judgeJob, 1), results: make(chan judgeResult, 1), incursions: newIncursions(cfg),
+		workers: newWorkers(runtime.GOMAXPROCS(0)), incursions: newIncursions(cfg),
 	}
-	f.searcher = search.Searcher{
+	f.searcher = &search.Searcher{
 		Judge: cfg.Judge, Sightings: f.sightings.recall, Cache: cfg.Shared.cacheOf(cfg.Net.Digest),
 		Model: cfg.Shared.model(),
 	}
@@ -169,10 +165,10 @@ func (f *eventFinder) untilSearch() time.Duration {
 // forever is longer than any real duration.
 const forever = time.Duration(math.MaxInt64)
 
-// startSearch starts a live search (of the last few minutes) or a backfill (of one older minute), if one is due and no
-// job is running. If both are due, they alternate.
+// startSearch starts a live search (of the last few minutes) or a backfill (of one older minute), if one is due and the
+// last one has been adopted. If both are due, they alternate.
 func (f *eventFinder) startSearch() {
-	if f.job != nil {
+	if f.searching {
 		return
 	}
 	live := f.liveSearchDue() && f.live.left() == 0
@@ -218,29 +214,21 @@ func (f *eventFinder) startBackfill(s span, by treaty.Nation) {
 
 // skipEmptyWindows marks complete windows without new evidence as searched, since the last result also holds for them.
 func (f *eventFinder) skipEmptyWindows() {
-	searching := f.job != nil && f.job.Event == nil
-	if f.windowCompleted && !f.liveSearchDue() && !searching {
+	if f.windowCompleted && !f.liveSearchDue() && !f.searching {
 		f.windowCompleted = false
 		f.markSearched(f.batches.completeThrough())
 	}
 }
 
-// finish stores the result of a job, and reports whether it was a search that has updated f.events.
-func (f *eventFinder) finish(r judgeResult) (searched bool) {
-	f.job = nil
-	if r.failure != nil {
-		f.noteFailure(r.failure)
-	}
-	if r.Event != nil {
-		return false
-	}
-	f.assessed = 0
+// adoptSearch stores the result of the search that has ended, and reports whether that has updated f.events.
+func (f *eventFinder) adoptSearch() (updated bool) {
+	r := f.held
+	f.held, f.searching, f.assessed = nil, false, 0
 	if r.failure == nil {
 		f.incursions.counted(r.counts)
 	}
-	f.noteUnjudged(&r)
+	f.noteUnjudged(r)
 	if r.backfill {
-		f.backfill.end(longestBackfillPause)
 		o := &backfill{until: r.Until, seq: r.seq, events: r.Events, usedAt: time.Now()}
 		if len(r.Events) > 0 {
 			o.searchedEvidence = r.searchedEvidence
@@ -250,7 +238,6 @@ func (f *eventFinder) finish(r judgeResult) (searched bool) {
 		f.markSearched(f.searchedThrough)
 		return true
 	}
-	f.live.end(longestPause)
 	// The search panicked. Keep the known events. The next live search starts from scratch, and searches of older
 	// minutes cover any gap.
 	if r.failure != nil {
@@ -313,14 +300,8 @@ func (f *eventFinder) searchedTime() treaty.Time {
 	return f.searchedThrough.End(f.cfg.Net.Accord.Policy.Window())
 }
 
-// canAssess reports whether startAssessment may be called: no job is running, and no search has waited too long.
-func (f *eventFinder) canAssess() bool {
-	return f.job == nil && (f.assessed < maxAssessments || f.untilSearch() > 0)
-}
-
 // startAssessment starts a job that assesses an event, using the evidence in which it was found.
 func (f *eventFinder) startAssessment(a cases.Assess) {
-	f.assessed++
 	f.start(judgeJob{searchedEvidence: f.evidenceFor(a.Event), through: f.searchedThrough, Assess: a})
 }
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/node/judging/internal/cases"
 	"truceline/node/judging/search"
 	"truceline/sensorio/seal"
 	"truceline/treaty"
@@ -132,7 +131,7 @@ func TestSearchKnowsActsOfAccordBefore(t *testing.T) {
 			time.Sleep(longestPause)
 		}
 		r.work()
-		if f.job != nil {
+		if len(f.jobs) > 0 {
 			t.Error("it is judged under this accord")
 		}
 	})
@@ -148,7 +147,7 @@ func TestSearchesRest(t *testing.T) {
 		search := func() bool {
 			f.windowCompleted, f.evidenceChanged = true, true
 			f.startSearch()
-			return f.job != nil
+			return len(f.jobs) > 0
 		}
 		for _, took := range []time.Duration{200 * time.Millisecond, 20 * time.Second} {
 			if !search() {
@@ -159,38 +158,10 @@ func TestSearchesRest(t *testing.T) {
 			r.p.cases.finishJob(judgeResult{judgeJob: job})
 			rest := min(pauseFactor*took, longestPause)
 			time.Sleep(rest - time.Millisecond)
-			if f.assessed = maxAssessments; search() || !f.canAssess() {
+			if f.assessed = maxAssessments; search() || f.freeWorkers() == 0 {
 				t.Errorf("after a search of %s: it rests for less than %s, or no assessment may begin", took, rest)
 			}
 			time.Sleep(time.Millisecond)
-		}
-	})
-}
-
-// Assessments and searches are both always due. Would catch either kind of job starving the other.
-func TestAssessmentsAndSearchesTakeTurns(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := newBench(t, false)
-		defer func() { _ = r.db.Close() }()
-		searches, assessments := 0, 0
-		for range 20 * maxAssessments {
-			e := attribution.Event{Members: refs(1, 0, 1, 2, 3)}
-			r.p.finder.windowCompleted, r.p.finder.evidenceChanged = true, true
-			time.Sleep(2 * judgeEvery)
-			if r.p.finder.canAssess() {
-				r.p.finder.startAssessment(cases.Assess{Event: &e})
-			}
-			r.p.finder.startSearch()
-			if q := <-r.p.finder.jobs; q.Event == nil {
-				searches++
-				r.p.cases.finishJob(judgeResult{judgeJob: q})
-			} else {
-				assessments++
-				r.p.cases.finishJob(judgeResult{judgeJob: q})
-			}
-		}
-		if searches < 10 || assessments < 10*searches {
-			t.Errorf("%d searches for events and %d assessments", searches, assessments)
 		}
 	})
 }
@@ -246,7 +217,7 @@ func TestNobodyLooksIn1970(t *testing.T) {
 			r.p.prunedAt = 0 // as if ledger time had moved on
 			r.p.prune(r.l.FinalLedgerTime())
 			r.work()
-			if r.p.finder.startSearch(); r.p.finder.job != nil {
+			if r.p.finder.startSearch(); len(r.p.finder.jobs) > 0 {
 				looks++
 				r.doJob()
 			}

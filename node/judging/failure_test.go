@@ -67,8 +67,8 @@ func TestSearchPanics(t *testing.T) {
 				t.Errorf("%d events are known, and the status says %q", len(f.events), r.p.Failure())
 			}
 			search()
-			if f.job == nil || f.job.last != nil {
-				t.Errorf("the next job is %+v, want a search from scratch", f.job)
+			if len(f.jobs) == 0 || (<-f.jobs).last != nil {
+				t.Error("the next job is no search from scratch")
 			}
 		})
 	}

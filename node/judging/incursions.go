@@ -17,7 +17,7 @@ import (
 type incursions struct {
 	cfg     *Config
 	queue   incursion.Queue               // only the pipeline's goroutine uses it
-	counter *incursion.Counter            // only the worker uses it
+	counter *incursion.Counter            // only the running search uses it
 	carried func() []treaty.CountedNotice // the predecessor's notices
 	state   atomic.Pointer[groundState]
 	stored  []byte // the encoded state on disk

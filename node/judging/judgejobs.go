@@ -3,6 +3,7 @@ package judging
 import (
 	"context"
 	"iter"
+	"sync"
 
 	"truceline/attribution"
 	"truceline/consensus/tally"
@@ -12,13 +13,30 @@ import (
 	"truceline/treaty"
 )
 
-// A search or an assessment can take seconds when nations flood the network with noise, and the pipeline must keep
-// sealing on time. So both run as jobs on one worker goroutine, on immutable evidence:
+// A search or an assessment can take seconds, and the pipeline must keep sealing on time. So both run as jobs on
+// immutable evidence, on one worker goroutine for each core:
 //
-//	eventFinder ──judgeJob──► runJobs ──judgeResult──► eventFinder
+//	eventFinder ──judgeJob──► workers ──judgeResult──► eventFinder
 //
-// The finder starts a job only after it has taken the previous result, so a send on either channel, of capacity one,
-// never blocks. The pipeline decides only on the basis of the last result, and of the period that it covers.
+// One search runs at a time, because each builds on the last. Beside it run the assessments of the last search's
+// events. A search's result replaces those events, so it is held back until their assessments have ended and were used.
+// No result is therefore wasted, and none depends on the number of workers.
+
+// workers is the queue of jobs. Both channels have room for all jobs that may be outstanding, so no send blocks.
+type workers struct {
+	count   int
+	jobs    chan judgeJob
+	results chan judgeResult
+}
+
+// assessmentsPerWorker bounds the outstanding assessments. The queued ones keep a worker busy while the pipeline writes
+// to disk.
+const assessmentsPerWorker = 3
+
+func newWorkers(count int) workers {
+	room := assessmentsPerWorker*count + 1
+	return workers{count, make(chan judgeJob, room), make(chan judgeResult, room)}
+}
 
 // judgeJob is a unit of work: either a search of some evidence for events, or the assessment of one event.
 type judgeJob struct {
@@ -64,9 +82,17 @@ func (f *eventFinder) compute(job judgeJob) judgeResult {
 	return r
 }
 
-// runJobs is the worker goroutine. It runs jobs until ctx ends, which also cancels the running job.
+// runJobs runs the workers until ctx ends, which also cancels the running jobs.
 func (f *eventFinder) runJobs(ctx context.Context) {
 	f.searcher.Judge = f.cfg.Judge.WithCancel(ctx)
+	var all sync.WaitGroup
+	for range f.workers.count {
+		all.Go(func() { f.runWorker(ctx) })
+	}
+	all.Wait()
+}
+
+func (f *eventFinder) runWorker(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -79,7 +105,7 @@ func (f *eventFinder) runJobs(ctx context.Context) {
 			if ctx.Err() != nil {
 				return // the result is incomplete, and nothing may be signed on it
 			}
-			f.results <- r // never blocks: the previous result has been taken
+			f.results <- r
 		}
 	}
 }
@@ -116,11 +142,43 @@ func (f *eventFinder) stored(refs []batchRef, seals []tally.SealView) iter.Seq[s
 	}
 }
 
-// start passes a job to the worker. The caller must take its result before starting another.
+// start passes a job to the workers.
 func (f *eventFinder) start(job judgeJob) {
 	if job.Event == nil {
-		job.ground = f.incursions.input(job.through)
+		job.ground, f.searching = f.incursions.input(job.through), true
+	} else {
+		f.assessing++
+		f.assessed++
 	}
-	f.job = &job
 	f.jobs <- job
+}
+
+// maxAssessments is the number of assessments since the last search after which the next search's result waits for no
+// further ones. A flood of incidents thus cannot starve the searches, nor a flood of noise the assessments.
+const maxAssessments = 32
+
+// freeWorkers returns the number of assessments that may start now.
+func (f *eventFinder) freeWorkers() int {
+	free := assessmentsPerWorker*f.workers.count - f.assessing
+	if f.held != nil {
+		return max(0, min(free, maxAssessments-f.assessed))
+	}
+	return free
+}
+
+// finish notes that a job has ended. It keeps the result of a search for adoptSearch.
+func (f *eventFinder) finish(r judgeResult) {
+	if r.failure != nil {
+		f.noteFailure(r.failure)
+	}
+	switch {
+	case r.Event != nil:
+		f.assessing--
+		return
+	case r.backfill:
+		f.backfill.end(longestBackfillPause)
+	default:
+		f.live.end(longestPause)
+	}
+	f.held = &r
 }

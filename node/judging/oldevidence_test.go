@@ -108,7 +108,7 @@ func (r *bench) assessAfter(shot treaty.Time, age time.Duration) treaty.Assessme
 	for range 100 {
 		time.Sleep(time.Second)
 		f.startSearch()
-		if f.job != nil {
+		if len(f.jobs) > 0 {
 			r.doJob()
 		}
 	}

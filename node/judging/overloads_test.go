@@ -22,7 +22,12 @@ func hear(t *testing.T, happens func(*worldtest.World)) (*bench, treaty.Time) {
 	w := worldtest.New(1, 7, 42, 24_000, 3000)
 	w.Weather(10_000)
 	happens(w)
-	r := newBenchOf(t, false, treatytest.New(7))
+	return hearWorld(t, treatytest.New(7), w), w.Start
+}
+
+// hearWorld creates one node, and gives it a world's detections.
+func hearWorld(t testing.TB, fix *treatytest.Fixture, w *worldtest.World) *bench {
+	r := newBenchOf(t, false, fix)
 	t.Cleanup(func() { _ = r.db.Close() })
 	batches := map[treaty.Nation]map[treaty.Window][]treaty.Detection{}
 	for _, e := range w.Evidence {
@@ -37,7 +42,7 @@ func hear(t *testing.T, happens func(*worldtest.World)) (*bench, treaty.Time) {
 			r.reveal(nation, window, windows[window])
 		}
 	}
-	return r, w.Start
+	return r
 }
 
 // reveal hands a nation's batch to the event finder.

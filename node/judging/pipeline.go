@@ -27,7 +27,7 @@ import (
 //	cover    computes where fire would have been detected
 //	blind    finds the sectors that have lost their sensors
 //
-// The goroutine of Run owns the first four, and a worker computes for it (judgejobs.go). Three bounded queues apply
+// The goroutine of Run owns the first four, and workers compute for it (judgejobs.go). Three bounded queues apply
 // backpressure:
 //
 //	sensor → decode      sensorio.Intake, bounded per source: the sensor waits
@@ -198,7 +198,7 @@ func (p *Pipeline) Run(ctx context.Context) error {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	var worked time.Time // when p.cases.work last ran
-	judged := false      // whether a search or an assessment has ended since then
+	judged := false      // whether the last outstanding assessment or a search has ended since then
 	for {
 		select {
 		case <-ctx.Done():
@@ -218,8 +218,7 @@ func (p *Pipeline) Run(ctx context.Context) error {
 				return err
 			}
 		case r := <-p.finder.results:
-			p.cases.finishJob(r)
-			judged = true
+			judged = p.cases.finishJob(r)
 		case <-p.wakeups:
 		case <-timer.C:
 		}
@@ -259,7 +258,7 @@ func (p *Pipeline) untilNextWork() time.Duration {
 	if p.cases.waits() || p.batches.waits() {
 		d = min(d, judgeEvery)
 	}
-	if p.finder.job == nil {
+	if !p.finder.searching {
 		d = min(d, p.finder.untilSearch())
 	}
 	return min(max(d, time.Millisecond), time.Second)

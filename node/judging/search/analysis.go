@@ -2,6 +2,7 @@ package search
 
 import (
 	"truceline/attribution"
+	"truceline/internal/memo"
 	"truceline/treaty"
 )
 
@@ -13,6 +14,23 @@ type Analysis interface {
 
 // Model replaces Judge.Prepare in a simulation that knows the source of each detection. The judge supplies the accord.
 type Model func(*attribution.Judge, []attribution.Evidence) Analysis
+
+// prepared holds what the search and the assessments of one snapshot share.
+type prepared struct {
+	Analysis
+	memo attribution.Memo
+}
+
+// prepare returns the prepared evidence of a snapshot.
+func (s *Searcher) prepare(in *Snapshot) *prepared {
+	return s.prepared.Get(memo.IDOf(in.Evidence), func(latest *prepared) *prepared {
+		var similar Analysis
+		if latest != nil {
+			similar = latest.Analysis
+		}
+		return &prepared{Analysis: s.analyse(s.Judge, in.Evidence, similar)}
+	})
+}
 
 // analyse returns the analysis of ev under a judge. `similar`, unless nil, is that judge's analysis of overlapping
 // evidence, whose work is reused.

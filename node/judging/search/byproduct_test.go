@@ -40,7 +40,7 @@ func TestByproducts(t *testing.T) {
 	} {
 		judged := func(finding treaty.Finding, by attribution.Event) bool {
 			a := Assessment{Assessment: treaty.Assessment{Finding: finding}}
-			return !new(Searcher).nothingToJudge(&c.Event, &a, []attribution.Event{by, c.Event}, nil)
+			return !new(Searcher).nothingToJudge(nil, &c.Event, &a, []attribution.Event{by, c.Event}, nil)
 		}
 		if judged(treaty.Inconclusive, launch) == c.byproduct {
 			t.Errorf("%s: want byproduct %t", name, c.byproduct)

@@ -6,6 +6,7 @@ import (
 	"encoding/gob"
 
 	"truceline/attribution"
+	"truceline/internal/memo"
 	"truceline/treaty"
 )
 
@@ -40,16 +41,14 @@ func (h history) after(evidence treaty.Hash) treaty.Hash {
 	return treaty.HashOf(b)
 }
 
-// cached calls `compute`, unless s.Cache already holds the result. The cache key is made of the searcher's evidence,
+// cached calls `compute`, unless s.Cache already holds the result. The cache key is made of the snapshot's evidence,
 // the history, and the assessment's inputs q. q is nil when the result is a search for events.
-func cached[T any](s *Searcher, h history, q *assessmentInputs, compute func() T) T {
+func cached[T any](s *Searcher, in *Snapshot, h history, q *assessmentInputs, compute func() T) T {
 	if s.Cache == nil {
 		return compute()
 	}
-	if s.hash.IsZero() {
-		s.hash = evidenceHash(s.evidence)
-	}
-	answer, ok := s.Cache(q.key(h.after(s.hash)), func() any {
+	evidence := s.hashes.Get(memo.IDOf(in.Evidence), func(treaty.Hash) treaty.Hash { return evidenceHash(in.Evidence) })
+	answer, ok := s.Cache(q.key(h.after(evidence)), func() any {
 		if result := compute(); !s.Judge.Cancelled() {
 			return result
 		}

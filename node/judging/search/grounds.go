@@ -21,7 +21,7 @@ type Grounds struct {
 // confirm returns the assessment unchanged, unless it is a BREACH near a change of accord. Such a BREACH is kept only
 // if the predecessor or successor accord also finds a BREACH by the same party. `all` holds the events of the same search.
 func (s *Searcher) confirm(
-	a treaty.Assessment, g *Grounds, all []attribution.Event, e *attribution.Event,
+	in *Snapshot, a treaty.Assessment, g *Grounds, all []attribution.Event, e *attribution.Event,
 ) treaty.Assessment {
 	if !g.NearChange || a.Finding != treaty.Breach {
 		return a
@@ -29,7 +29,7 @@ func (s *Searcher) confirm(
 	if g.Adjacent == nil {
 		return Unconfirmed(a)
 	}
-	other, _ := s.analyse(g.Adjacent, s.evidence, nil).Examine(*e, g.AdjacentDocket, attribution.Context{Events: all})
+	other, _ := s.analyse(g.Adjacent, in.Evidence, nil).Examine(*e, g.AdjacentDocket, attribution.Context{Events: all})
 	switch {
 	case other.Finding != treaty.Breach:
 		return other

@@ -15,7 +15,7 @@ import (
 // the answer must also hold with each nation's evidence left out in turn, so that one Byzantine nation cannot disguise
 // a shot as thunder. `all` holds the events of the same search.
 func (s *Searcher) nothingToJudge(
-	e *attribution.Event, a *Assessment, all []attribution.Event, docket *treaty.Docket,
+	in *Snapshot, e *attribution.Event, a *Assessment, all []attribution.Event, docket *treaty.Docket,
 ) bool {
 	// Forged evidence can make a shot look like noise or like another round's sound, so a BREACH is always judged.
 	if e.MayBeNoise || a.Flight == nil && isByproduct(e, all) {
@@ -23,8 +23,13 @@ func (s *Searcher) nothingToJudge(
 	}
 	return e.Act == 0 && a.Flight == nil && !mayBeFire(e, &a.Assessment) &&
 		(a.Phase != LastLook || !slices.ContainsFunc(e.Nations, func(k treaty.Nation) bool {
-			others := slices.DeleteFunc(slices.Clone(s.evidence), func(x attribution.Evidence) bool { return x.Nation == k })
-			b, _ := s.analyse(s.Judge, others, s.prepare()).Examine(*e, docket, attribution.Context{Events: all, Early: true})
+			// Preparing the whole line again costs as much as twenty assessments.
+			whole := s.prepare(in).Analysis
+			if p, ok := whole.(*attribution.Prepared); ok && !p.LocatesWithout(k, e, all) {
+				return false
+			}
+			others := slices.DeleteFunc(slices.Clone(in.Evidence), func(x attribution.Evidence) bool { return x.Nation == k })
+			b, _ := s.analyse(s.Judge, others, whole).Examine(*e, docket, attribution.Context{Events: all, Early: true})
 			return mayBeFire(e, &b)
 		}))
 }

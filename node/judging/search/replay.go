@@ -25,7 +25,7 @@ func Replay(
 		byMember: map[treaty.Ref]*finding{}, passed: map[treaty.Ref]passedOver{}, dropped: map[treaty.Ref]attribution.Evidence{},
 	}
 	r.counter, r.notices = incursion.New(net, nil), notices
-	r.searcher = Searcher{Judge: judge, Sightings: r.sightings.Before}
+	r.searcher = &Searcher{Judge: judge, Sightings: r.sightings.Before}
 	length := net.Accord.Policy.Window()
 	step := treaty.Window(max(1, Interval/length))
 	var through, last treaty.Window
@@ -59,7 +59,7 @@ type replay struct {
 	net       *treaty.Network
 	store     *Store
 	sightings *Sightings
-	searcher  Searcher
+	searcher  *Searcher
 	docket    treaty.Docket // the notices, and the passages and contested ground so far
 	notices   *treaty.Docket
 

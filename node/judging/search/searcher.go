@@ -4,12 +4,12 @@ import (
 	"slices"
 
 	"truceline/attribution"
+	"truceline/internal/memo"
 	"truceline/treaty"
 )
 
-// Searcher finds and assesses the events in snapshots. Its results depend only on the arguments of each call. It caches
-// the preprocessed evidence of the last snapshot, because events are mostly assessed right after their search. It is
-// not safe for concurrent use.
+// Searcher finds and assesses the events in snapshots. Its results depend only on the arguments of each call. Once its
+// fields are set, it is safe for concurrent use, if the functions in them are.
 type Searcher struct {
 	// Judge may be cancelled (attribution.Judge.WithCancel). The results of Find and Assess must then be discarded.
 	Judge *attribution.Judge
@@ -21,11 +21,9 @@ type Searcher struct {
 	// Model, unless nil, replaces the search and the assessments of the judge.
 	Model Model
 
-	evidence []attribution.Evidence
-	prepared Analysis // the preprocessed evidence; outdated while s.stale is true
-	stale    bool
-	memo     attribution.Memo
-	hash     treaty.Hash // caches evidenceHash(s.evidence); zero until first needed
+	// Two snapshots are in use at a time: one is searched while the events of the other are assessed.
+	prepared memo.Recent[memo.SliceID[attribution.Evidence], *prepared]
+	hashes   memo.Recent[memo.SliceID[attribution.Evidence], treaty.Hash] // caches evidenceHash
 }
 
 // Result is the outcome of a search.
@@ -66,11 +64,10 @@ func (a *Assessment) DependsOnPassage() bool {
 // when a past period is searched again. The search does not look for older events than the new evidence may hold, so
 // the list must include those before the snapshot's period: assessments depend on them.
 func (s *Searcher) Find(in *Snapshot, previous []attribution.Event) Result {
-	s.use(in)
 	expired := func(e attribution.Event) bool { return e.Time < in.From.Add(-Lead) }
 	previous = slices.DeleteFunc(slices.Clone(previous), expired)
-	r := cached(s, history{previous, in.NewSince}, nil, func() (r Result) {
-		r.All, r.Unjudged = s.prepare().Search(previous, in.NewSince)
+	r := cached(s, in, history{previous, in.NewSince}, nil, func() (r Result) {
+		r.All, r.Unjudged = s.prepare(in).Search(previous, in.NewSince)
 		return r
 	})
 	r.Events = slices.DeleteFunc(slices.Clone(r.All), func(e attribution.Event) bool {
@@ -81,16 +78,16 @@ func (s *Searcher) Find(in *Snapshot, previous []attribution.Event) Result {
 
 // Assess judges the event e. The argument `all` must be the Result.All that Find returned for the same snapshot.
 func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.Event, g Grounds, phase Phase) Assessment {
-	s.use(in)
 	examine := func(c attribution.Context) (treaty.Assessment, bool) {
+		p := s.prepare(in)
 		c.Events, c.Omitted = all, slices.Concat(c.Omitted, in.Omitted)
-		c.Early, c.Memo = phase != LastLook, &s.memo
-		return s.prepare().Examine(*e, g.Docket, c)
+		c.Early, c.Memo = phase != LastLook, &p.memo
+		return p.Examine(*e, g.Docket, c)
 	}
-	a := cached(s, history{events: all}, &assessmentInputs{e, g.Docket, phase, in.Omitted}, func() Assessment {
+	a := cached(s, in, history{events: all}, &assessmentInputs{e, g.Docket, phase, in.Omitted}, func() Assessment {
 		a := Assessment{Phase: phase}
 		a.Assessment, a.AwaitsLanding = examine(attribution.Context{})
-		a.NothingToJudge = s.nothingToJudge(e, &a, all, g.Docket)
+		a.NothingToJudge = s.nothingToJudge(in, e, &a, all, g.Docket)
 		return a
 	})
 	// Loading the sightings of people and vehicles can take seconds. They are needed only for a BREACH that an intruder
@@ -100,24 +97,7 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 			a.Assessment, a.AwaitsLanding = examine(c)
 		}
 	}
-	a.Assessment = s.confirm(a.Assessment, &g, all, e)
+	a.Assessment = s.confirm(in, a.Assessment, &g, all, e)
 	a.NothingToJudge = a.NothingToJudge || belongsToIncursion(e, &a, g.Docket)
 	return a
-}
-
-// use makes a snapshot's evidence the searcher's current evidence. It invalidates the cached preprocessing, unless the
-// snapshot has the same slice of evidence as before.
-func (s *Searcher) use(in *Snapshot) {
-	if n := len(in.Evidence); n != len(s.evidence) || n > 0 && &in.Evidence[0] != &s.evidence[0] {
-		s.evidence, s.stale, s.hash = in.Evidence, true, treaty.Hash{}
-	}
-}
-
-func (s *Searcher) prepare() Analysis {
-	if last := s.prepared; last == nil || s.stale {
-		s.prepared, s.memo = nil, attribution.Memo{} // lets the old radar tracks be freed while the new ones are built
-		s.prepared = s.analyse(s.Judge, s.evidence, last)
-	}
-	s.stale = false
-	return s.prepared
 }

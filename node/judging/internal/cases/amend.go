@@ -252,6 +252,9 @@ func (m *Machine) reassessInconclusive() {
 			m.emit(Search{Time: m.plausibleTime(c), For: m.cfg.Nation})
 		}
 	}
+	for _, changed := range m.queue.running {
+		changed.predecessor = true
+	}
 	clear(m.events.assessments)
 	m.waits.Reconsider = true
 }

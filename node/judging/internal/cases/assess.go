@@ -12,16 +12,18 @@ import (
 // Assessment is the result of an Assess effect.
 type Assessment = search.Assessment
 
-// onAssessed caches the assessment of event e, unless a verdict on a passage has arrived since it was requested and has
-// made it stale. It also forgets which incidents were matched to e, because that match depends on the assessment (see
-// tallyAcceptsBreach).
+// onAssessed caches the assessment of event e, unless it has become stale while it was computed. It also forgets which
+// incidents were matched to e, because that match depends on the assessment (see tallyAcceptsBreach).
 func (m *Machine) onAssessed(e *event, a Assessment) {
+	changed := m.queue.running[e]
+	delete(m.queue.running, e)
+	if changed == nil || changed.predecessor || changed.passage && a.DependsOnPassage() {
+		return
+	}
 	for _, c := range m.incidentsAbout(e) {
 		delete(m.subjects, c)
 	}
-	if !a.DependsOnPassage() || !m.newPassage {
-		m.events.assessments[e] = a
-	}
+	m.events.assessments[e] = a
 }
 
 // strikeAfter is the longest time between a passage and the strike in which it ends. The tally has the same bound.
@@ -31,7 +33,9 @@ const strikeAfter = 10 * time.Minute
 // depend on such a verdict. It also schedules the reassessment of the strikes to which this node attested INCONCLUSIVE
 // before that verdict.
 func (m *Machine) reassessStrikes(passage *treaty.Verdict) {
-	m.newPassage = true
+	for _, changed := range m.queue.running {
+		changed.passage = true
+	}
 	for _, c := range m.incidents.since(passage.Time) {
 		c.postponed = search.Look{}
 		if t := m.plausibleTime(c); c.dependsOnPassage && c.answer != nil && !c.hasFinding() &&
@@ -60,18 +64,6 @@ func (m *Machine) assess(e *event) (a Assessment, ok bool) {
 		return dismissed(a, e), true
 	}
 	return m.view.Term().restrict(a, e), true
-}
-
-// requestAssessment emits an Assess effect for event e. It does so only if the current input permits an assessment
-// (CanAssess), and all notices and accords that apply to e are known.
-func (m *Machine) requestAssessment(e *event) {
-	if !m.canAssess {
-		return
-	}
-	if grounds, ok := m.grounds(e.Time); ok {
-		m.canAssess, m.newPassage = false, false
-		m.emit(Assess{Event: e, Grounds: grounds, Phase: m.phase(e)})
-	}
 }
 
 // dismissed returns a copy of the assessment, changed to INCONCLUSIVE (see [NotConfirmed]) and marked as needing no

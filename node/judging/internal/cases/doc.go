@@ -37,6 +37,7 @@
 //	S7  Heavy fire that is a BREACH only if its projectile is heard to land is INCONCLUSIVE until the last
 //	    look, and settled only then. A round that radars tracked is also assessed when its impact is due, and a
 //	    BREACH that rests on the track is settled at once.
+//	S8  Stretches take turns at the assessments. Within a stretch, they begin in the order in which they were needed.
 //
 // # Proposing
 //

@@ -10,7 +10,7 @@ import (
 type Effect interface{ effect() }
 
 // Assess asks the caller of Machine.Step to assess an event. The caller delivers the result as an EventAssessed input,
-// at any later time.
+// at any later time. Several may be outstanding, and their results may arrive in any order.
 type Assess struct {
 	Event   *attribution.Event
 	Grounds search.Grounds

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	attrevent "truceline/attribution/event"
 	"truceline/node/judging/search"
 	"truceline/treaty"
 )
@@ -23,8 +24,8 @@ type passedOver struct {
 // events holds the result of the last search. A pointer into the field `list` identifies an event until the next
 // search.
 type events struct {
-	list        []event              // sorted by time
-	byMember    map[treaty.Ref][]int // maps a detection to the events that contain it, as indexes into es.list
+	list        []event            // sorted by time
+	byMember    attrevent.RefIndex // maps a detection to the events that contain it, as indexes into es.list
 	assessments map[*event]Assessment
 	passed      map[*event]passedOver
 	settledAt   map[treaty.Ref]time.Time // when each event first became fit to propose, by search.Key
@@ -38,6 +39,7 @@ func newEvents() *events {
 func (m *Machine) onEvents(found []event) {
 	term := m.view.Term()
 	m.events.replace(slices.DeleteFunc(slices.Clone(found), func(e event) bool { return !term.judges(e.Time) }))
+	m.queue.forgetEvents()
 	clear(m.subjects)
 	clear(m.proposals)
 	m.waits.Reconsider = true
@@ -54,17 +56,22 @@ func (es *events) replace(list []event) {
 		}
 	}
 	passed, present := map[*event]passedOver{}, map[treaty.Ref]bool{}
-	es.byMember = map[treaty.Ref][]int{}
 	for i := range list {
 		e := &list[i]
 		present[search.Key(e)] = true
 		if old := wasPassed[search.Key(e)]; old != nil && !search.Changed(old, e, es.passed[old].Look) {
 			passed[e] = es.passed[old]
 		}
-		for _, r := range e.Members {
-			es.byMember[r] = append(es.byMember[r], i)
-		}
 	}
+	es.byMember = attrevent.NewRefIndex(func(yield func(treaty.Ref, int) bool) {
+		for i := range list {
+			for _, r := range list[i].Members {
+				if !yield(r, i) {
+					return
+				}
+			}
+		}
+	})
 	es.list, es.passed = list, passed
 	maps.DeleteFunc(es.settledAt, func(key treaty.Ref, _ time.Time) bool { return !present[key] })
 	clear(es.assessments)

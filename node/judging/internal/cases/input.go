@@ -26,8 +26,8 @@ type VerdictOrdered struct{ Verdict *treaty.Verdict }
 // lets the machine recover its earlier votes after a restart.
 type AnswerRestored struct{ Attestation *treaty.Attestation }
 
-// EventsFound replaces the known events with the result of a search, sorted by time. The caller must not send it while
-// the result of an Assess effect is outstanding.
+// EventsFound replaces the known events with the result of a search, sorted by time. The results of outstanding Assess
+// effects are then ignored.
 type EventsFound struct {
 	Events []attribution.Event
 	// LiveFrom is the start of the period that the live search covers. Older events are found only on request (Search).
@@ -35,6 +35,10 @@ type EventsFound struct {
 	// Counts holds this node's counts of recent incursions.
 	Counts []incursion.Count
 }
+
+// WorkersFree permits the machine to emit up to the given number of Assess effects, for the events whose assessment an
+// earlier input has lacked.
+type WorkersFree struct{ Assessments int }
 
 // EventAssessed is the result of an Assess effect.
 type EventAssessed struct {
@@ -51,8 +55,7 @@ type ProposalSigned struct {
 // ReviewQueueFull reports that the duty officer's queue had no room for an Attest effect.
 type ReviewQueueFull struct{ Incident treaty.Hash }
 
-// PredecessorKnown reports that the notices of the preceding accord have arrived. The caller must not send it while the
-// result of an Assess effect is outstanding.
+// PredecessorKnown reports that the notices of the preceding accord have arrived.
 type PredecessorKnown struct{}
 
 // HorizonMoved reports that the tally has forgotten the incidents that were ordered before Horizon.
@@ -60,8 +63,6 @@ type HorizonMoved struct{ Horizon treaty.Time }
 
 // Tick makes the machine propose the events that are ready, and attest to the first incident whose assessment is ready.
 type Tick struct {
-	// CanAssess permits the machine to emit at most one Assess effect.
-	CanAssess bool
 	// Grace is the result of the function [Grace], converted to real time.
 	Grace time.Duration
 }
@@ -73,12 +74,13 @@ type NextAnswer struct{}
 
 // Reconsider makes the machine propose the amendments that are due. The machine visits every event for this input, so
 // the caller sends Reconsider less often than Tick.
-type Reconsider struct{ CanAssess bool }
+type Reconsider struct{}
 
 func (IncidentOrdered) input()  {}
 func (VerdictOrdered) input()   {}
 func (AnswerRestored) input()   {}
 func (EventsFound) input()      {}
+func (WorkersFree) input()      {}
 func (EventAssessed) input()    {}
 func (ProposalSigned) input()   {}
 func (ReviewQueueFull) input()  {}

@@ -92,6 +92,7 @@ type Machine struct {
 
 	incidents *index
 	events    *events
+	queue     *assessQueue
 	subjects  map[*incident]*event           // caches the event that each incident is about; nil means no event
 	proposals map[*event]*incident           // caches the incident that isProposed has found
 	adjacent  map[treaty.Time]*adjacentJudge // the predecessor and successor, by the time of the change of accord
@@ -103,19 +104,17 @@ type Machine struct {
 	reconsideredAt treaty.Time // the result of View.Searched at the last Reconsider input
 	horizon        treaty.Time // the Horizon of the last HorizonMoved input
 	liveFrom       treaty.Time // the LiveFrom of the last EventsFound input
-	newPassage     bool        // a verdict on a passage has arrived since the last Assess effect
 	waits          Waits
 
-	now       time.Time
-	canAssess bool
-	grace     time.Duration
-	effects   []Effect
+	now     time.Time
+	grace   time.Duration
+	effects []Effect
 }
 
 // New returns a machine that knows no events and no incidents.
 func New(cfg Config) *Machine {
 	return &Machine{
-		cfg: cfg, view: cfg.View, incidents: newIndex(), events: newEvents(),
+		cfg: cfg, view: cfg.View, incidents: newIndex(), events: newEvents(), queue: newAssessQueue(),
 		subjects: map[*incident]*event{}, proposals: map[*event]*incident{},
 		adjacent: map[treaty.Time]*adjacentJudge{},
 	}
@@ -137,6 +136,8 @@ func (m *Machine) Step(now time.Time, input Input) []Effect {
 		m.counts = in.Counts
 	case EventAssessed:
 		m.onAssessed(in.Event, in.Result)
+	case WorkersFree:
+		m.startAssessments(in.Assessments)
 	case ProposalSigned:
 		m.onSigned(in.Incident, in.ID)
 	case ReviewQueueFull:
@@ -146,7 +147,7 @@ func (m *Machine) Step(now time.Time, input Input) []Effect {
 	case HorizonMoved:
 		m.forget(in.Horizon)
 	case Tick:
-		m.canAssess, m.grace = in.CanAssess, in.Grace
+		m.grace = in.Grace
 		m.waits.Soon, m.waits.LedgerTime = false, false
 		m.proposeIncursions()
 		m.propose()
@@ -155,7 +156,6 @@ func (m *Machine) Step(now time.Time, input Input) []Effect {
 	case NextAnswer:
 		m.answerNext()
 	case Reconsider:
-		m.canAssess = in.CanAssess
 		m.waits.Reconsider, m.reconsideredAt = false, m.view.Searched()
 		m.reconsider()
 	default:

@@ -39,11 +39,13 @@ func (m *Machine) subject(c *incident) *event {
 // Citations that are scattered over several events match no event. Otherwise one incident could keep all those events
 // from being proposed.
 func (es *events) match(cites treaty.Cites) *event {
-	counts := make([]int, len(es.list))
+	var containing []int
 	for r := range cites.All() {
-		for _, i := range es.byMember[r] {
-			counts[i]++
-		}
+		containing = es.byMember.Append(containing, r)
+	}
+	counts := make([]int, len(es.list))
+	for _, i := range containing {
+		counts[i]++
 	}
 	var best *event
 	most, second := 0, 0

@@ -275,13 +275,14 @@ func (w *world) scripted(e *event) *scriptedEvent {
 func (w *world) settle() {
 	for range 50 {
 		before := w.out.Len()
-		w.step(Tick{CanAssess: true, Grace: Grace(w.fix.Net.Accord.Policy)})
+		w.step(Tick{Grace: Grace(w.fix.Net.Accord.Policy)})
 		for w.machine.Waits().NextAnswer {
 			w.step(NextAnswer{})
 		}
 		if w.machine.Waits().Reconsider {
-			w.step(Reconsider{CanAssess: true})
+			w.step(Reconsider{})
 		}
+		w.step(WorkersFree{1})
 		if !w.flush() && w.out.Len() == before {
 			return
 		}
