@@ -19,6 +19,7 @@ var (
 	nodeMinutes = flag.Int("minutes", 10, "minutes of fire in BenchmarkOneNode")
 	nodeDrones  = flag.Int("passages", 0, "drones a day that cross the line in BenchmarkOneNode")
 	nodeFronts  = flag.Int("fronts", 0, "opening barrages at once in BenchmarkOneNode, each in its own sector")
+	nodeRules   = flag.Uint("loadrules", treaty.NewestRules, "the version of the rules in BenchmarkOneNode")
 	nodeSeed    = flag.Uint64("loadseed", 0, "added to the seed of BenchmarkOneNode's load")
 )
 
@@ -41,7 +42,7 @@ const busiestKm = 1200
 // drawLoad simulates the load that the flags describe. With the rifle fire, the batteries make 60,000 shots a day.
 func drawLoad() *nodeLoad {
 	s := must(feed.Parse(fmt.Appendf(nil, busiestSectors, *nodeMinutes)))
-	s.Seed += *nodeSeed
+	s.Seed, s.Terms.Rules = s.Seed+*nodeSeed, uint32(*nodeRules)
 	addBatteries(s, trial.Weapon{Kind: feed.KindMortar, FromM: 1000, ToM: 5000}, 350, 4)
 	addBatteries(s, trial.Weapon{Kind: feed.KindArtillery, FromM: 3000, ToM: 7500}, 150, 6)
 	for front := range *nodeFronts {
