@@ -78,7 +78,8 @@ func TestAssessmentsDoNotDependOnTheWorkers(t *testing.T) {
 	}
 }
 
-// BenchmarkTwoBarrages measures the time in which a node judges a backlog of dense fire. Compare -cpu 1,2.
+// BenchmarkTwoBarrages measures the time in which a node judges a backlog of dense fire. Run it separately with
+// -cpu 1 and -cpu 2: given a list, the test runner measures the first entry on the cores of the last.
 func BenchmarkTwoBarrages(b *testing.B) {
 	w := twoFronts(140, func(w *worldtest.World) { w.Barrage(2500, 3000, 120, worldtest.Howitzer, nil) })
 	for b.Loop() {
