@@ -33,7 +33,7 @@ const maxPredecessors = 256
 // Named returns the accord that --policy or --fingerprint names: the node's accord in force, or an earlier one.
 func Named(c *ucli.Context, cl *client.Client) (Accord, error) {
 	var first error
-	for at, i := under(cl, treaty.Hash{}), 0; i < maxPredecessors; i++ {
+	for at, i := cl.At(treaty.Hash{}), 0; i < maxPredecessors; i++ {
 		var served []byte
 		net, founding, err := verify.TrustedAccord(c, func() (_ []byte, err error) {
 			served, err = at.GetWithRetry(c.Context, "/v1/founding", treaty.MaxFounding)
@@ -57,7 +57,7 @@ func Named(c *ucli.Context, cl *client.Client) (Accord, error) {
 		if err != nil || other.Accord.Follows.IsZero() {
 			break
 		}
-		at = under(cl, other.Accord.Follows)
+		at = cl.At(other.Accord.Follows)
 	}
 	return Accord{}, first
 }
@@ -65,7 +65,7 @@ func Named(c *ucli.Context, cl *client.Client) (Accord, error) {
 // Open returns the accord with a trusted digest from the node of `cl`. It prefers the accord's own address, which a
 // change of accord does not move.
 func Open(ctx context.Context, cl *client.Client, digest treaty.Hash) (Accord, error) {
-	for _, at := range []*client.Client{under(cl, digest), under(cl, treaty.Hash{})} {
+	for _, at := range []*client.Client{cl.At(digest), cl.At(treaty.Hash{})} {
 		founding, err := at.GetWithRetry(ctx, "/v1/founding", treaty.MaxFounding)
 		if codeOf(err) == http.StatusNotFound {
 			continue
@@ -157,14 +157,4 @@ func NoteFollowed(c *ucli.Context, named, reached treaty.Hash) {
 		term.Paragraph(c.App.ErrWriter, "", fmt.Sprintf("This is the ledger of accord %s. Signed records link it to "+
 			"your accord, and the link is verified.", reached.Short()))
 	}
-}
-
-// under returns a client of an accord's log at the same node, or of the accord in force if the digest is zero.
-func under(cl *client.Client, accord treaty.Hash) *client.Client {
-	at := *cl
-	at.Base = new(*cl.Base)
-	if at.Base.Path, _, _ = strings.Cut(cl.Base.Path, "/accords/"); !accord.IsZero() {
-		at.Base.Path += "/accords/" + accord.String()
-	}
-	return &at
 }

@@ -131,7 +131,9 @@ func (p *Page) pass(ctx context.Context, r *reading, start func(*reading)) (err 
 		start(neighbour)
 		return nil
 	}
-	if s, hasTakenOver := r.successor(); hasTakenOver && p.of(s.Accord) == nil {
+	// Only the newest accord extends the chain, or a thief of an earlier accord's keys could name a rival successor.
+	all := p.all()
+	if s, hasTakenOver := r.successor(); hasTakenOver && r == all[len(all)-1] {
 		err = errors.Join(err, add(s.Accord, true))
 	}
 	if earlier := r.Net.Accord.Follows; !earlier.IsZero() && p.of(earlier) == nil {

@@ -157,6 +157,20 @@ func TestRunsThroughAChangeOfAccord(t *testing.T) {
 	})
 }
 
+// Would catch an observer that leaves the trusted accord because an earlier accord's ledger names another successor.
+func TestEarlierKeysNameNoRival(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		old, next := twoAccords()
+		rival := newLog(treatytest.NextOf(old.Fixture, next.Net.Accord.Founded.Add(time.Minute), old.Net.Nations(), nil))
+		old.name(rival)
+		time.Sleep(48 * time.Hour)
+		p := mustStart(t, newMachine(t, old, rival, next), next, nil)
+		if got := get[view.Network](t, p, "/v1/network").Accord; got != next.Net.Digest {
+			t.Errorf("it shows accord %s", got.Short())
+		}
+	})
+}
+
 // Would catch a claim of post-quantum protection that the observer has not verified.
 func TestProtectionIsVerified(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
