@@ -69,7 +69,7 @@ const verify = (() => {
     const good = member && h.get(1) === -8 && h.get(3) === "application/vnd.truceline.accord-signature-v1+cbor" && equal(h.get(-65537), digest) &&
       h.get(-65538) === accord.epoch && equal(cbor.decode(payload).get(1), digest) &&
       await signed(key(member, 1), signature, new Uint8Array([0x84, 0x6a, ...utf8.encode("Signature1"), ...cbor.string(head), 0x40, ...cbor.string(payload)]));
-    if (!good) throw new Unproven("founding", { nation: nation || "?" });
+    if (!good) throw new Unproven("founding", { nation: member ? nation : "?" });
     return nation;
   }
 
@@ -78,7 +78,7 @@ const verify = (() => {
   async function checkpoint(net, note) {
     const [body, lines, more] = note.split("\n\n"), [origin, size, root, extension] = body.split("\n");
     if (!lines || more !== undefined || extension !== undefined || !/^[1-9]\d{0,15}$/.test(size)) throw new Unproven("encoding");
-    if (origin !== net.origin) throw new Unproven("origin", { got: origin });
+    if (origin !== net.origin) throw new Unproven("origin");
     const times = new Map();
     for (const line of lines.trimEnd().split("\n")) {
       const [dash, name, signature] = line.split(" "), by = net.cosigners.get(name);
