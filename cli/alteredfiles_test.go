@@ -199,7 +199,8 @@ func foreignFile(honest, accepted tree) string {
 	}
 	for _, name := range slices.Sorted(maps.Keys(accepted)) {
 		// The result names a stored summary as unsigned. An accord is checked by its terms, whatever its layout.
-		excused := name == "summary.txt" && honest[name] != nil || path.Base(name) == "accord.yaml" ||
+		excused := name == "summary.txt" && honest[name] != nil ||
+			path.Base(name) == "accord.yaml" && !bytes.Contains(accepted[name], []byte("#")) ||
 			slices.ContainsFunc(strings.Split(name, "/"), exportdir.IsSystemFile)
 		// A list that has only lost lines says nothing new.
 		shorter := name == exportdir.SumsName && !slices.ContainsFunc(strings.Fields(string(accepted[name])),

@@ -60,7 +60,7 @@ func unevenNight(t *testing.T, rules uint32) *court {
 		treatytest.Consulting(a)
 		a.Policy.Rules, a.Triggers[0].Quarters = rules, 2
 		if a.Policy.QuotesGuarantee() {
-			a.Guarantee = "Sanctions <return>."
+			a.Guarantee = "Sanctions <return>. See #4."
 		}
 	}))
 	c.later(12 * time.Minute)

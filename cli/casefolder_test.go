@@ -151,8 +151,11 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 		"the first count": {removed: []string{"complete/between.*"}, want: "not those that the ledger counts"},
 		"the last hour":   {removed: []string{"complete/after.*"}, want: "not those that the nations signed"},
 		"a recent entry":  {file: "complete/after.bundle", change: flip, want: "not those that the nations signed"},
-		"every proof":     {removed: []string{"complete"}, want: "no entry is missing was removed"},
-		"the list":        {removed: []string{"SHA256SUMS"}, want: "neither SHA256SUMS nor a page"},
+		"a comment": {file: "accord.yaml", want: "has a comment", change: func(b []byte) []byte {
+			return append(b, "# B has confessed.\n"...)
+		}},
+		"every proof": {removed: []string{"complete"}, want: "no entry is missing was removed"},
+		"the list":    {removed: []string{"SHA256SUMS"}, want: "neither SHA256SUMS nor a page"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			doctored := duplicate(t)

@@ -134,15 +134,6 @@ type Answered struct {
 // over the phone.
 func Fingerprint(policy []byte) string { return treaty.HashOf(policy).Fingerprint() }
 
-// ParseAccord returns the network of an accord file. Nobody signs that file: its digest identifies it.
-func ParseAccord(file []byte) (*treaty.Network, error) {
-	terms, err := treaty.ParseAccordYAML(file, nil)
-	if err != nil {
-		return nil, err
-	}
-	return treaty.NewNetwork(terms)
-}
-
 // IndexOf returns the ledger index that a proof names.
 func IndexOf(proof []byte) (uint64, error) {
 	index, _, _, err := splitProof(proof)
