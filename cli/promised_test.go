@@ -21,6 +21,8 @@ func TestPromised(t *testing.T) {
 	for line := range strings.Lines(readText(t, "testdata/promised.txt")) {
 		line = strings.TrimSpace(line)
 		_, name, _ := strings.Cut(line, ": ")
+		// A flag stands apart from its command, because TestManual runs every command line in the manual.
+		name = strings.Replace(name, " --", "` with `--", 1)
 		if !offered[line] && !strings.HasPrefix(line, "#") && !strings.Contains(breaks, "`"+name+"`") {
 			t.Errorf("%s has gone: restore it, or give `%s` a line in docs/operators/upgrade.md", line, name)
 		}
