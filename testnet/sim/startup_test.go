@@ -73,14 +73,18 @@ func (h *history) breach() {
 		h.prev[k] = h.order(k, &treaty.Seal{Window: window, Prev: h.prev[k], Count: 1, Digest: b.Digest()})
 		refs = append(refs, treaty.Ref{Seal: h.prev[k]})
 	}
-	cites := treaty.NewCites(refs)
-	incident := h.order(net.Nations()[window%4],
-		&treaty.Incident{Time: now, Position: at, Class: treaty.ClassArtillery, Cites: cites})
-	for _, k := range net.Nations() {
+	h.convict(net.Nations()[window%4], net.Nations(), at, treaty.NewCites(refs))
+}
+
+// convict adds an incident, and the voters' BREACH attestations to it.
+func (h *history) convict(proposer treaty.Nation, voters []treaty.Nation, at treaty.Position, cites treaty.Cites) {
+	now := treaty.TimeOf(time.Now())
+	incident := h.order(proposer, &treaty.Incident{Time: now, Position: at, Class: treaty.ClassArtillery, Cites: cites})
+	for _, k := range voters {
 		h.order(k, &treaty.Attestation{Incident: incident, Assessment: treaty.Assessment{
 			Finding: treaty.Breach, Party: "A", Clause: "1.2", Class: treaty.ClassArtillery, Time: now, Position: at,
 			Covariance: treaty.Covariance{EE: 1e8, NN: 1e8}, Likelihood: 990_000, Confidence: treaty.ConfidenceModerate,
-			Control: treaty.PartyOdds{A: treaty.Certain}, Contributors: net.Nations(), Resilience: 1, Cites: cites,
+			Control: treaty.PartyOdds{A: treaty.Certain}, Contributors: voters, Resilience: 1, Cites: cites,
 			Modalities: []treaty.Modality{treaty.ModalityAcoustic}, Method: "test",
 		}})
 	}
