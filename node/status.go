@@ -87,7 +87,7 @@ func (n *Node) addCases(s *status.Status) {
 				deadlines[v.ID] = v.Deadline
 			}
 		}
-		s.Withdrawing = t.Withdrawing()
+		s.Withdrawing, s.Paused = t.Withdrawing(), t.PausedSince(t.LedgerTime().Add(-time.Hour))
 		s.Inquiries = status.Inquiries(t, n.cfg.Nation)
 	})
 	for i := range s.Inquiries {

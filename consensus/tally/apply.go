@@ -12,8 +12,8 @@ type Result struct {
 	Taken bool
 	// Duplicate is true if the record's sequence number was already used. The record is ignored.
 	Duplicate bool
-	// Refused is the reason why the record does not enter the ledger. It is empty for a duplicate. After RefusedGap the
-	// record may be applied again later.
+	// Refused is the reason why the record does not enter the ledger. It is empty for a duplicate. After RefusedGap or
+	// RefusedPaused the record may be applied again later.
 	Refused string
 	// Rejected is the reason why a record that enters the ledger has no effect, or "". A rejected record still advances
 	// its author's sequence number, time and chain of seals.
@@ -35,6 +35,7 @@ const (
 	RefusedGap       = "GAP"        // the sequence number is not the author's next
 	RefusedMalformed = "MALFORMED"  // the record is invalid under the accord (treaty.Network.Admit)
 	RefusedStranger  = "NOT_MEMBER" // wrong accord or epoch, or the author is not in the roster
+	RefusedPaused    = "PAUSED"     // the author has exceeded its Allowance
 )
 
 // Values of Result.Rejected. A rejected record enters the ledger, but has no effect.
@@ -83,8 +84,11 @@ func (s *State) Apply(r *treaty.Record) Result {
 	if r.Seq != n.lastSeq+1 {
 		return Result{Refused: RefusedGap}
 	}
-	n.lastSeq = r.Seq
 	before := s.LedgerTime()
+	if n.isPaused(before) {
+		return Result{Refused: RefusedPaused}
+	}
+	n.lastSeq = r.Seq
 	s.advanceTime(i, r.Time)
 	now := s.LedgerTime()
 	if before == 0 && now > 0 {
@@ -130,6 +134,7 @@ func (s *State) Apply(r *treaty.Record) Result {
 	case r.Determination != nil:
 		s.takeDetermination(r, now, &res)
 	}
+	s.spendAllowance(i, r, res.Rejected != "", now)
 	s.deriveStatement(i, r, &res)
 	s.closeWindows(now)
 	if now > before {

@@ -45,9 +45,11 @@ type attestation struct {
 	Ground treaty.Party `cbor:"22,keyasint,omitempty"`
 	// Incursion is absent before rules 5.
 	Incursion *treaty.Incursion `cbor:"23,keyasint,omitempty"`
+	// Area is set for a BREACH under rules 6.
+	Area area `cbor:"24,keyasint,omitempty"`
 }
 
-// storedCitations returns the number of cited detections that count against the quota of the attestation's author. It
+// storedCitations returns the number of cited detections that the tally stores for the attestation. It
 // is zero unless the attestation is a BREACH. The tally does not store the citations of other attestations, and their
 // authors should not be charged for detections that the incident's proposer chose.
 func (a *attestation) storedCitations() int {
@@ -106,8 +108,16 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 		res.Rejected, res.About = RejectedOtherEvent, c.inCase.Incidents[0].ID
 		return
 	}
+	e := &attestation{
+		Nation: r.Nation, Record: r.ID, Content: content, At: now, Reviewed: b.Reviewed,
+		Finding: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class, Time: a.Time, Position: a.Position,
+		Likelihood: a.Likelihood, Confidence: a.Confidence, Resilience: a.Resilience,
+		Modalities: setOf(a.Modalities), Reasons: setOf(a.Reasons), Cited: uint32(a.Cites.Len()),
+		Flight: a.Flight, Incursion: a.Incursion,
+	}
 	if a.Finding == treaty.Breach {
-		if n.cited+a.Cites.Len() > MaxCited {
+		e.Area = s.areaOf(a.Position, a.Time)
+		if !s.hasRoomForVote(c, e) {
 			res.Rejected = RejectedQuota
 			return
 		}
@@ -116,13 +126,6 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 			return
 		}
 		s.withdrawOtherBreaches(i, c, a.Cites)
-	}
-	e := &attestation{
-		Nation: r.Nation, Record: r.ID, Content: content, At: now, Reviewed: b.Reviewed,
-		Finding: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class, Time: a.Time, Position: a.Position,
-		Likelihood: a.Likelihood, Confidence: a.Confidence, Resilience: a.Resilience,
-		Modalities: setOf(a.Modalities), Reasons: setOf(a.Reasons), Cited: uint32(a.Cites.Len()),
-		Flight: a.Flight, Incursion: a.Incursion,
 	}
 	if s.public != nil {
 		e.RadiusM = radius95(a.Covariance)
@@ -141,8 +144,9 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 			}
 		}
 	}
-	n.cited += e.storedCitations()
+	s.charge(c, -1) // a new vote can lower the charges for the earlier ones
 	c.Attestations = slices.Insert(c.Attestations, at, e)
+	s.charge(c, 1)
 	s.decide(c, now, false, res)
 }
 

@@ -84,6 +84,8 @@ func (s *State) checkIncident(c *incident) error {
 		return errors.New("the id is missing")
 	case s.net.Index(c.Proposer) < 0:
 		return fmt.Errorf("proposer %q is not in the roster", c.Proposer)
+	case int(c.Area) >= s.areas():
+		return fmt.Errorf("area %d is not in the accord", c.Area)
 	case !validTime(c.At):
 		return fmt.Errorf("ledger time %d is out of range", c.At)
 	case c.Deadline < 0 || c.Deadline > maxTime.Add(s.net.Accord.Policy.Deadline()):
@@ -113,6 +115,8 @@ func (s *State) checkAttestation(a *attestation) error {
 		return errors.New("it is null")
 	case s.net.Index(a.Nation) < 0:
 		return fmt.Errorf("author %q is not in the roster", a.Nation)
+	case int(a.Area) >= s.areas():
+		return fmt.Errorf("area %d is not in the accord", a.Area)
 	case !a.Finding.Valid():
 		return fmt.Errorf("finding %d is unknown", a.Finding)
 	case a.Withdrawn && a.Finding != treaty.Breach:

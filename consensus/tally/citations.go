@@ -176,11 +176,8 @@ func (s *State) withdrawOtherBreaches(nation int, c *incident, cites treaty.Cite
 	}
 }
 
-// addCitations indexes the detections that incident c cites, and charges them to its proposer's quota.
+// addCitations indexes the detections that incident c cites.
 func (s *State) addCitations(c *incident) {
-	n := &s.nations[s.net.Index(c.Proposer)]
-	n.proposals++
-	n.cited += c.Body.Cites.Len()
 	for _, x := range c.Body.Cites {
 		if e := s.seals[x.Seal]; e != nil {
 			for _, i := range x.Indexes {
@@ -195,12 +192,7 @@ func (s *State) addCitations(c *incident) {
 // its seal is dropped.
 func (s *State) dropCase(k *eventCase) {
 	for _, c := range k.Incidents {
-		n := &s.nations[s.net.Index(c.Proposer)]
-		n.proposals--
-		n.cited -= c.Body.Cites.Len()
-		for _, a := range c.Attestations {
-			s.nations[s.net.Index(a.Nation)].cited -= a.storedCitations()
-		}
+		s.charge(c, -1)
 		c.pruned = true
 		delete(s.incidents, c.ID)
 	}

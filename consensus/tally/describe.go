@@ -19,7 +19,7 @@ func (s *State) Describe(name func(treaty.Hash) string) string {
 		n := &s.nations[i]
 		fmt.Fprintf(&b, "%s: record %d, time %s, %d seals kept, %d proposals, %d cited", s.net.Members()[i].Nation,
 			n.lastSeq,
-			n.lastTime, len(n.seals), n.proposals, n.cited)
+			n.lastTime, len(n.seals), n.used.proposals, n.used.proposalCites+n.used.voteCites)
 		if n.contradictions > 0 {
 			fmt.Fprintf(&b, ", contradicted itself %d times, last %s against %s on %s", n.contradictions,
 				name(n.lastContradiction.Second), name(n.lastContradiction.First), name(n.lastContradiction.Incident))

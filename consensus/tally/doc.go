@@ -42,6 +42,8 @@
 //     breach (package inquiry).
 //   - Under rules 5, an incursion needs q attestations, and no BREACH of the sensors stands against the invaded party
 //     on contested ground (incursions.go).
+//   - Under rules 6, fire in one stretch cannot use up the quotas of another (quotas.go), and a nation's rejected records
+//     cannot fill the ledger (allowance.go).
 //   - With a public log, no derived entry has an exact ledger time, a sequence number or the name of a nation that
 //     supplied evidence, and entries are released at whole minutes (publication.go).
 //
@@ -51,9 +53,9 @@
 // whether a cited detection is plausible. In particular the tally cannot recognize a copied detection that was sealed
 // on time in a later window (docs/governments/trust.md#independent-evidence).
 //
-// The state is bounded. With horizon H and window W, each nation has at most (H + heartbeat + 1 min)/W + 2 seals of
-// about 200 bytes, MaxProposals incidents with n attestations of about 250 bytes each, MaxCited citations of about 60
-// bytes, treaty.MaxFilings notices, and MaxMisbehaviour misbehaviours of each kind. So one of 40 nations can add 41 MB
-// of attestations and 63 MB of citations. The whole state is written every 4,096 entries. One Apply costs at most
-// MaxCites lookups of n*MaxUses incidents, or two signature checks.
+// What one nation can add to the state is bounded. With horizon H and window W, it has at most
+// (H + heartbeat + 1 min)/W + 2 seals of about 200 bytes, treaty.MaxFilings notices, and MaxMisbehaviour misbehaviours of
+// each kind. quotas.go bounds its incidents, which have n attestations of about 250 bytes each, and its citations of
+// about 60 bytes. Breaches, withdrawals and inquiries' verdicts need a quorum, and grow with the fire. One Apply costs at
+// most MaxCites lookups of n*MaxUses incidents, or two signature checks.
 package tally

@@ -64,6 +64,9 @@ type storedNation struct {
 	// Waited is the time until which the nation reports having waited for other nations' seals. It is absent before
 	// rules 4.
 	Waited treaty.Time `cbor:"14,keyasint,omitempty"`
+	// Spent and PausedUntil are absent before rules 6.
+	Spent       uint32      `cbor:"15,keyasint,omitempty"`
+	PausedUntil treaty.Time `cbor:"16,keyasint,omitempty"`
 }
 
 const (
@@ -126,7 +129,7 @@ func (s *State) Encode() []byte {
 			Breaches: breaches,
 			Cases:    n.cases, Contradictions: n.contradictions, LastContradiction: n.lastContradiction,
 			Misbehaviour: n.misbehaviour, LastOrderedSeal: n.lastOrderedSeal, Notices: n.notices, Remarks: n.remarks,
-			Waited: n.waited,
+			Waited: n.waited, Spent: n.spent, PausedUntil: n.pausedUntil,
 		})
 	}
 	return treaty.Encode(w)
@@ -148,7 +151,7 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 	s := &State{
 		net: net, nations: make([]nation, net.N), incidentsTaken: w.Order, closedBefore: treaty.Window(w.Closed),
 		seals: map[treaty.Hash]*seal{}, hourly: w.Hourly, withdrawals: w.Withdrawals, passages: w.Passages,
-		anchors: w.Anchors, public: w.Public, contests: w.Contests,
+		anchors: w.Anchors, public: w.Public, contests: w.Contests, stretches: stretchMapOf(net.Accord),
 	}
 	if err := s.restoreSubstates(&w); err != nil {
 		return nil, err
@@ -257,8 +260,9 @@ func (s *State) restoreNation(i int, m *storedNation) error {
 		lastSeq: m.Seq, lastTime: m.Time, lastSeal: m.LastSeal, lastWindow: m.LastWindow, cases: m.Cases,
 		contradictions: m.Contradictions, lastContradiction: m.LastContradiction, misbehaviour: m.Misbehaviour,
 		lastOrderedSeal: m.LastOrderedSeal, notices: m.Notices, remarks: m.Remarks, waited: m.Waited,
+		spent: m.Spent, pausedUntil: m.PausedUntil,
 	}
-	return cmp.Or(checkNotices(m.Notices), s.checkMisbehaviour(m.Misbehaviour), s.readSeals(i, m.Seals))
+	return cmp.Or(m.checkAllowance(p), checkNotices(m.Notices), s.checkMisbehaviour(m.Misbehaviour), s.readSeals(i, m.Seals))
 }
 
 // readBreaches unpacks and validates the rows that list which nations' BREACH attestations cite each detection of

@@ -22,6 +22,8 @@ type incident struct {
 	// Verdict and Outcome are the id and outcome of the incident's latest verdict, or zero while it is undecided.
 	Verdict treaty.Hash    `cbor:"8,keyasint,omitzero"`
 	Outcome treaty.Finding `cbor:"9,keyasint,omitempty"`
+	// Area is absent before rules 6.
+	Area area `cbor:"10,keyasint,omitempty"`
 
 	inCase *eventCase
 	amends *incident // nil when Body.Amends is zero
@@ -162,7 +164,8 @@ func (s *State) takeIncident(i int, r *treaty.Record, now treaty.Time) (rejected
 		!amends.isIncursion() && !s.aboutSameEvent(amends.inCase, b.Cites)) {
 		return RejectedOtherEvent, amends.inCase.Incidents[0].ID
 	}
-	if n.proposals >= MaxProposals || n.cited+b.Cites.Len() > MaxCited || s.citedTooOften(r.Nation, b.Cites, amends) {
+	place := s.areaOf(b.Position, b.Time)
+	if !s.hasRoom(i, place, usageOf(b)) || s.citedTooOften(r.Nation, b.Cites, amends) {
 		return RejectedQuota, treaty.Hash{}
 	}
 	if b.IncursionFrom != "" && s.net.Accord.Party(b.IncursionFrom) < 0 {
@@ -174,7 +177,7 @@ func (s *State) takeIncident(i int, r *treaty.Record, now treaty.Time) (rejected
 	s.incidentsTaken++
 	c := &incident{
 		ID: r.ID, Proposer: r.Nation, Order: s.incidentsTaken, Body: *b, At: now,
-		Deadline: now.Add(s.net.Accord.Policy.Deadline()), amends: amends,
+		Deadline: now.Add(s.net.Accord.Policy.Deadline()), Area: place, amends: amends,
 	}
 	if amends == nil {
 		c.inCase = &eventCase{}
@@ -186,6 +189,7 @@ func (s *State) takeIncident(i int, r *treaty.Record, now treaty.Time) (rejected
 	s.incidents[c.ID] = c
 	s.open = append(s.open, c)
 	s.addCitations(c)
+	s.charge(c, 1)
 	return "", treaty.Hash{}
 }
 

@@ -10,16 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// These quotas limit the memory that one nation can occupy in every node. Records beyond a quota enter the ledger
-// without effect.
 const (
-	// MaxProposals is the number of incidents that are stored per proposer. With a horizon of 2 hours it allows each
-	// nation one incident every 1.8 seconds.
-	MaxProposals = 4_096
-	// MaxCited is the total number of detections that one nation's stored incidents and BREACH attestations may cite.
-	// It allows a BREACH with 100 detections on each of 10,000 incidents. Other attestations store no citations, and
-	// are bounded by the number of incidents: n times MaxProposals.
-	MaxCited = 1 << 20
 	// MaxUses is the number of one nation's stored incidents, including amendments, that may cite the same detection.
 	// It bounds the search in sameEvent.
 	MaxUses = 8
@@ -29,9 +20,10 @@ const (
 
 // State is the tally after a prefix of the ledger. Create one with New or Decode. It is not safe for concurrent use.
 type State struct {
-	net     *treaty.Network
-	nations []nation      // in roster order
-	times   []treaty.Time // the nations' latest times, sorted
+	net       *treaty.Network
+	stretches *treaty.StretchMap // nil before rules 6, which charge quotas by stretch
+	nations   []nation           // in roster order
+	times     []treaty.Time      // the nations' latest times, sorted
 	// waited holds, for each nation, the ledger time until which it reports having waited for other nations' seals. The
 	// list is sorted.
 	waited         []treaty.Time
@@ -75,11 +67,14 @@ type nation struct {
 	misbehaviour      []Misbehaviour // proofs against this nation, in ledger order
 	notices           []filing       // sorted by end time, then in ledger order
 	remarks           uint32         // number of free-text records in the current hour; 0 before rules 2
+	// spent is the used part of the allowance, in bytes, and pausedUntil the end of the latest pause (see allowance.go).
+	spent       uint32
+	pausedUntil treaty.Time
 
 	pendingWithdrawals int // number of this nation's withdrawals that have no quorum yet
 
-	proposals int // number of stored incidents that this nation proposed
-	cited     int // number of detections cited by this nation's stored incidents and BREACH attestations
+	used   usage   // of the quotas, on the whole line
+	usedIn []usage // the same, by area
 }
 
 // Contradiction identifies two different attestations by one nation to the same incident.
@@ -94,7 +89,7 @@ func New(net *treaty.Network) *State {
 	s := &State{
 		net: net, nations: make([]nation, net.N), seals: map[treaty.Hash]*seal{},
 		succession: succession.New(net), hourly: newHourlyCounter(net.Accord.Policy), public: newPublication(net),
-		inquiries: inquiry.New(net),
+		inquiries: inquiry.New(net), stretches: stretchMapOf(net.Accord),
 	}
 	if net.Accord.Answers != nil {
 		s.consult = consult.New(net)
@@ -110,7 +105,7 @@ func (s *State) rebuildIndexes() {
 	var all []*incident
 	for i := range s.nations {
 		n := &s.nations[i]
-		n.proposals, n.cited = 0, 0
+		n.used, n.usedIn = usage{}, make([]usage, s.areas())
 		s.times, s.waited = append(s.times, n.lastTime), append(s.waited, n.waited)
 		for _, k := range n.cases {
 			for _, c := range k.Incidents {
@@ -129,11 +124,9 @@ func (s *State) rebuildIndexes() {
 		s.incidents[c.ID] = c
 		c.amends = s.incidents[c.Body.Amends] // already indexed, because an incident amends an earlier one
 		s.addCitations(c)
+		s.charge(c, 1)
 		if !c.decided() {
 			s.open = append(s.open, c)
-		}
-		for _, a := range c.Attestations {
-			s.nations[s.net.Index(a.Nation)].cited += a.storedCitations()
 		}
 	}
 	sortByVerdictTime(s.pruneQueue)
@@ -172,7 +165,7 @@ func (s *State) maxSeals() int {
 // Clone returns a copy that shares no mutable data with s.
 func (s *State) Clone() *State {
 	c := &State{
-		net: s.net, nations: make([]nation, len(s.nations)), incidentsTaken: s.incidentsTaken,
+		net: s.net, stretches: s.stretches, nations: make([]nation, len(s.nations)), incidentsTaken: s.incidentsTaken,
 		closedBefore: s.closedBefore, seals: make(map[treaty.Hash]*seal, len(s.seals)),
 		succession: s.succession.Clone(), withdrawals: slices.Clone(s.withdrawals), passages: slices.Clone(s.passages),
 		anchors: cloneAnchors(s.anchors), public: s.public.clone(),

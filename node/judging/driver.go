@@ -144,6 +144,14 @@ func (d *caseDriver) apply(effect cases.Effect) {
 }
 
 func (d *caseDriver) propose(ctx context.Context, in *treaty.Incident) error {
+	// A rejected proposal would use this nation's allowance. The next nation in turn proposes the event instead.
+	var room bool
+	if d.cfg.Tally(func(s *tally.State) { room = s.HasRoomFor(d.cfg.Nation, in) }); !room {
+		d.cfg.Log.Warn("not proposed: this nation's quota of incidents is used up",
+			slog.String("place", in.Position.String()))
+		d.notify(cases.ProposalSigned{Incident: in})
+		return nil
+	}
 	r, err := d.submitIfValid(ctx, in)
 	if err != nil {
 		return fmt.Errorf("propose an incident: %w", err)

@@ -118,7 +118,7 @@ func (n *Member) openAuthor() (err error) {
 		return err
 	}
 	n.pool = pool.New(n.cfg.Net)
-	syncPool(n.ledger, n.cfg.Net, n.pool.Applied)
+	syncPool(n.ledger, n.cfg.Net, n.pool, n.pool.Applied)
 	n.progress = &progress{ledger: n.ledger, pool: n.pool, stalledSeconds: n.metrics.stalled}
 	n.relay = author.NewRelay(n.cfg.Net, n.cfg.Nation, n.pool,
 		func(to treaty.Nation) peer.QueueState { return n.mesh.Queue(to, peer.Records) }, // the mesh opens later

@@ -133,8 +133,8 @@ func (rb *rollbacker) rollBackToCertificate(ctx context.Context, certified *fina
 		return err
 	}
 	// 4. Return the discarded records to the pool.
-	syncPool(rb.ledger, rb.net, rb.pool.Applied)
-	syncPool(rb.ledger, rb.net, rb.pool.Rewind)
+	syncPool(rb.ledger, rb.net, rb.pool, rb.pool.Applied)
+	syncPool(rb.ledger, rb.net, rb.pool, rb.pool.Rewind)
 	if err := rb.requeue(applied.Entries); err != nil {
 		return err
 	}
@@ -180,7 +180,7 @@ func (rb *rollbacker) requeue(entries [][]byte) error {
 // caughtUp is called after the entries [from, to), which end at the given Raft index, were fetched from a peer. Storing
 // them discarded the tentative entries, so Raft must apply any entries after that index again.
 func (rb *rollbacker) caughtUp(from, to, index uint64, beyond bool) {
-	syncPool(rb.ledger, rb.net, rb.pool.Applied)
+	syncPool(rb.ledger, rb.net, rb.pool, rb.pool.Applied)
 	rb.waiters.onRolledBack()
 	if err := rb.replay(from, to); err != nil {
 		rb.fail(err)
@@ -191,9 +191,11 @@ func (rb *rollbacker) caughtUp(from, to, index uint64, beyond bool) {
 	}
 }
 
-// syncPool calls `set` with the sequence number of each nation's last record in the ledger.
-func syncPool(l *ledger.Ledger, net *treaty.Network, set func(treaty.Nation, uint64)) {
+// syncPool gives p the nations' allowances, and calls `set` with the sequence number of each nation's last record in the
+// ledger.
+func syncPool(l *ledger.Ledger, net *treaty.Network, p *pool.Pool, set func(treaty.Nation, uint64)) {
 	tallyledger.Read(l, func(live *tally.State) {
+		p.SetAllowances(live.Allowance, time.Now())
 		for _, k := range net.Nations() {
 			set(k, live.LastSeq(k))
 		}

@@ -78,7 +78,7 @@ type cursor struct {
 // load sets c.next to the author's next record, and reports whether there is one to pack.
 func (e *packer) load(c *cursor) bool {
 	c.next = c.queue.held[c.queue.proposed+1]
-	if c.next.r == nil || e.omit != nil && e.omit(c.next.r) {
+	if c.next.r == nil || c.queue.allowance.Paused || e.omit != nil && e.omit(c.next.r) {
 		return false
 	}
 	c.due = e.dueTime(c.next.r)
@@ -135,7 +135,7 @@ func (p *Pool) OnlySeals() bool {
 	defer p.mu.Unlock()
 	size := 0
 	for _, l := range p.queues {
-		for seq := l.proposed + 1; l.held[seq].r != nil; seq++ {
+		for seq := l.proposed + 1; l.held[seq].r != nil && !l.allowance.Paused; seq++ {
 			r := l.held[seq].r
 			size += len(r.Raw())
 			if r.Seal == nil || size >= packSize/2 {

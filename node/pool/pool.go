@@ -1,8 +1,8 @@
 // Package pool holds signed records until they are ordered, in one bounded queue for each nation. Every node holds
 // every nation's records, so they survive the loss of a node, and a leader that omits one is noticed.
 //
-// The pool admits exactly the records that the tally applies. The caller verifies signatures. The pool is safe for
-// concurrent use.
+// The pool admits exactly the records that the tally applies, and holds back those of a paused nation. The caller
+// verifies signatures. The pool is safe for concurrent use.
 package pool
 
 import (
@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"truceline/consensus/tally"
 	"truceline/treaty"
 )
 
@@ -53,6 +54,18 @@ type authorQueue struct {
 	held      map[uint64]heldRecord
 	bytes     int
 	appliedAt time.Time // when `applied` last increased
+	allowance tally.Allowance
+	resumedAt time.Time // when the author's latest pause ended
+}
+
+// next returns the author's first unordered record, unless the author is paused. The record's wait counts from the end
+// of the pause, since no leader could order it earlier.
+func (l *authorQueue) next() (h heldRecord, ok bool) {
+	h, ok = l.held[l.applied+1]
+	if l.resumedAt.After(h.at) {
+		h.at = l.resumedAt
+	}
+	return h, ok && !l.allowance.Paused
 }
 
 type heldRecord struct {
@@ -70,7 +83,7 @@ func New(net *treaty.Network) *Pool {
 		added: make(chan struct{}, 1),
 	}
 	for _, n := range nations {
-		p.queues[n] = &authorQueue{held: map[uint64]heldRecord{}}
+		p.queues[n] = &authorQueue{held: map[uint64]heldRecord{}, allowance: tally.Allowance{Left: tally.MaxAllowance}}
 	}
 	return p
 }
@@ -154,6 +167,22 @@ func (p *Pool) Applied(n treaty.Nation, seq uint64) {
 	l.proposed = max(l.proposed, seq)
 }
 
+// SetAllowances tells the pool how much each nation may add to the ledger. Call it whenever the tally has changed, before
+// Applied or Rewind.
+func (p *Pool) SetAllowances(of func(treaty.Nation) tally.Allowance, now time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, n := range p.nations {
+		l, a := p.queues[n], of(n)
+		// A pause may have begun and ended within one Raft entry. The tally has refused the records proposed meanwhile.
+		if a.PausedUntil != l.allowance.PausedUntil || a.Paused != l.allowance.Paused {
+			l.proposed, l.resumedAt = l.applied, now
+			p.signal()
+		}
+		l.allowance = a
+	}
+}
+
 // Rewind lowers a nation's last applied sequence number after a rollback. The pool has already dropped the records
 // above it, so the caller must add them again unless Raft redelivers them.
 func (p *Pool) Rewind(n treaty.Nation, seq uint64) {
@@ -183,7 +212,7 @@ func (p *Pool) Overdue(now time.Time, limit time.Duration) *treaty.Record {
 	defer p.mu.Unlock()
 	for _, n := range p.nations {
 		l := p.queues[n]
-		h, ok := l.held[l.applied+1]
+		h, ok := l.next()
 		since := h.at
 		if l.bytes > Share && l.appliedAt.After(since) {
 			since = l.appliedAt
@@ -208,13 +237,13 @@ type NextRecord struct {
 // network orders within seconds.
 const Share = 512 << 10
 
-// NextRecords returns the next record of each author that has one.
+// NextRecords returns the next record of each author that has one and is not paused.
 func (p *Pool) NextRecords() (next []NextRecord) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, n := range p.nations {
 		l := p.queues[n]
-		if h, ok := l.held[l.applied+1]; ok {
+		if h, ok := l.next(); ok {
 			next = append(next, NextRecord{h.r, h.at, l.bytes > Share})
 		}
 	}
@@ -223,7 +252,7 @@ func (p *Pool) NextRecords() (next []NextRecord) {
 
 // Orderable returns, for each author in roster order, the sequence number up to which its records are applied or are in
 // the pool without a gap. Records in the pool count only up to Share bytes, so that a flood of records does not make
-// the leader look slow.
+// the leader look slow. Nor do they count beyond the author's allowance, after which it may be paused.
 func (p *Pool) Orderable() []uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -231,7 +260,7 @@ func (p *Pool) Orderable() []uint64 {
 	for i, n := range p.nations {
 		l := p.queues[n]
 		seqs[i] = l.applied
-		for room := Share; room > 0; seqs[i]++ {
+		for room := min(Share, l.allowance.Left); room > 0 && !l.allowance.Paused; seqs[i]++ {
 			h, ok := l.held[seqs[i]+1]
 			if !ok {
 				break

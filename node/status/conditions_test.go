@@ -146,6 +146,10 @@ func TestConditions(t *testing.T) {
 		{"a nation floods the ledger", func(s *Status) {
 			s.Floods = []index.Flood{{Nation: "BEL"}}
 		}, "nation-floods BEL"},
+		{"a nation is paused", func(s *Status) { s.Paused = []treaty.Nation{"BEL"} }, "nation-floods BEL"},
+		{"a flooding nation is paused", func(s *Status) {
+			s.Floods, s.Paused = []index.Flood{{Nation: "BEL"}}, []treaty.Nation{"BEL"}
+		}, "nation-floods BEL"},
 		{"fire is too dense at two places, and one nation is over its share", func(s *Status) {
 			several := []treaty.Nation{"AUT", "BEL"}
 			s.Overloads = []judging.Overload{

@@ -31,6 +31,7 @@ func (s *Status) Include(other *Status) {
 	s.Withdrawing = slices.Concat(s.Withdrawing, other.Withdrawing)
 	s.Overloads = slices.Concat(s.Overloads, other.Overloads)
 	s.Floods = slices.Concat(s.Floods, other.Floods)
+	s.Paused = slices.Concat(s.Paused, other.Paused)
 	s.Inquiries = union(s.Inquiries, other.Inquiries, func(a, b Inquiry) bool { return a.ID == b.ID })
 	s.Incursions = union(s.Incursions, other.Incursions, func(a, b treaty.Contest) bool {
 		return !a.Verdict.IsZero() && a.Verdict == b.Verdict || treaty.Contests{a}.Same(&b) != nil

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"truceline/node/alert"
+	"truceline/node/internal/index"
 	"truceline/node/member"
 	"truceline/node/peer"
 	"truceline/treaty"
@@ -170,6 +171,12 @@ func (c *conditions) nations() {
 			"tell "+string(f.Nation)+" and the other nations, and check that this node has enough disk space",
 			"%s is flooding the ledger: in one hour it has added %d MiB, including %d remarks and similar records",
 			f.Nation, f.Bytes>>20, f.Statements)
+	}
+	for _, k := range c.s.Paused {
+		if !slices.ContainsFunc(c.s.Floods, func(f index.Flood) bool { return f.Nation == k }) {
+			about(alert.Flood, alert.Task, k, "tell "+string(k)+" and the other nations",
+				"%s is flooding the ledger with records that have no effect, so its records are being delayed", k)
+		}
 	}
 	for _, k := range c.s.Network.Node.Equivocators {
 		about(alert.VotedTwice, alert.Task, k,

@@ -72,6 +72,8 @@ type Status struct {
 	Unsourced []Unsourced `json:"unsourced,omitempty"`
 	// Floods lists the nations that add excessive data to the ledger.
 	Floods []index.Flood `json:"floods,omitempty"`
+	// Paused lists the nations whose records the tally has refused within the last hour, for lack of an allowance.
+	Paused []treaty.Nation `json:"paused,omitempty"`
 	// Overloads are the times and places of the last hour at which evidence was not judged.
 	Overloads []judging.Overload `json:"overloads,omitempty"`
 	// Founded is when this node's accord takes effect.

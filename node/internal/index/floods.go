@@ -8,8 +8,8 @@ import (
 	"truceline/treaty"
 )
 
-// The tally accepts any number of valid records, and every node keeps them for ever. A nation floods the ledger when
-// it reaches either limit within floodWindow.
+// Every node keeps a nation's records for ever. A nation floods the ledger when it reaches either limit within
+// floodWindow.
 const (
 	floodWindow = time.Hour
 	// floodStatements limits the records that people write: all except seals, incidents and attestations.

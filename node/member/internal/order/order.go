@@ -69,6 +69,7 @@ func (a *Applier) Apply(index, term uint64, data []byte) {
 		return // already applied or certified
 	}
 	leaves := a.cfg.Ledger.Apply(index, term, a.Records(index, data))
+	tallyledger.Read(a.cfg.Ledger, func(s *tally.State) { a.cfg.Pool.SetAllowances(s.Allowance, time.Now()) })
 	for _, l := range leaves {
 		if l.Record != nil {
 			a.cfg.OnRecord(l.Record)
