@@ -147,6 +147,11 @@ func (p Policy) IgnoresLoneRequests() bool { return p.Rules >= 6 }
 // Otherwise one nation can replace it, and so make the determinations of an inquiry into it lapse.
 func (p Policy) KeepsUndecided() bool { return p.Rules >= 6 }
 
+// CorrectsJunk reports whether the nation that proposes an incident first can no longer prevent its correction. An
+// amendment must then match the case's finding instead of that proposal, and a withdrawal leaves the act open to a
+// BREACH by a party that the withdrawn finding did not accuse.
+func (p Policy) CorrectsJunk() bool { return p.Rules >= 6 }
+
 // NearestDetection returns d in a form that the accord's rules allow. It replaces a class or field that only later
 // rules define by its nearest equivalent.
 func (p Policy) NearestDetection(d Detection) Detection {

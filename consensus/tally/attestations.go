@@ -104,7 +104,7 @@ func (s *State) takeAttestation(i int, r *treaty.Record, now treaty.Time, res *R
 	if res.Rejected = s.checkCites(a.Cites); res.Rejected != "" {
 		return
 	}
-	if a.Finding != treaty.Inconclusive && c.amends != nil && !s.aboutSameEvent(c.inCase, a.Cites) {
+	if a.Finding != treaty.Inconclusive && c.amends != nil && !s.aboutSameEvent(c.inCase, a.Cites, a.Time, a.Position) {
 		res.Rejected, res.About = RejectedOtherEvent, c.inCase.Incidents[0].ID
 		return
 	}

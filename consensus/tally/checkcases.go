@@ -56,6 +56,8 @@ func (s *State) checkCase(k *eventCase, caseOf map[treaty.Hash]*eventCase) error
 		return fmt.Errorf("time %d of its last verdict is out of range", k.LastAt)
 	case k.Closed && !s.net.Accord.Policy.WithdrawalsAreFinal():
 		return errors.New("it is closed, but the accord's rules do not close cases")
+	case len(k.Withdrawn) > 0 && !s.net.Accord.Policy.CorrectsJunk():
+		return errors.New("a withdrawal leaves it open, but the accord's rules do not allow that")
 	case k.Closed && k.Outcome != treaty.Inconclusive && s.net.Accord.Inquiries == nil:
 		return errors.New("it is closed without a withdrawal, but the accord has no inquiries")
 	}

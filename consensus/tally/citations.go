@@ -127,7 +127,7 @@ func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident
 // splitting the votes over two cases.
 func (c *incident) binds() bool {
 	k := c.inCase
-	return !c.pruned && (k.Outcome == treaty.Breach || k.Outcome == treaty.NoBreach || k.Closed)
+	return !c.pruned && (k.Outcome == treaty.Breach || k.Outcome == treaty.NoBreach || k.Closed || len(k.Withdrawn) > 0)
 }
 
 // findBindingBreach returns an incident on which the nation has cast a BREACH vote that bars it from attesting a BREACH

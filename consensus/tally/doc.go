@@ -44,6 +44,8 @@
 //     on contested ground (incursions.go).
 //   - Under rules 6, fire in one stretch cannot use up the quotas of another (quotas.go), and a nation's rejected records
 //     cannot fill the ledger (allowance.go).
+//   - Under rules 6, an incident's first proposer cannot prevent the amendment of a finding (sameevent.go), and a
+//     withdrawal does not protect the other party (closedacts.go).
 //   - With a public log, no derived entry has an exact ledger time, a sequence number or the name of a nation that
 //     supplied evidence, and entries are released at whole minutes (publication.go).
 //

@@ -2,10 +2,9 @@ package tally
 
 import (
 	"cmp"
-	"math/bits"
 	"slices"
 
-	"truceline/internal/sameshot"
+	"truceline/consensus/tally/internal/verdicts"
 	"truceline/treaty"
 )
 
@@ -40,9 +39,11 @@ type eventCase struct {
 	Outcome treaty.Finding `cbor:"3,keyasint,omitempty"`
 	// LastAt is the ledger time of the latest verdict on any of these incidents.
 	LastAt treaty.Time `cbor:"4,keyasint,omitempty"`
-	// Closed is true if the verdict in force withdraws a finding or comes from an inquiry. No incident can supersede
-	// such a verdict. Closed is never set before rules 2.
+	// Closed is true if no incident can supersede the verdict in force, because it withdraws a finding or comes from an
+	// inquiry. Closed is never set before rules 2.
 	Closed bool `cbor:"5,keyasint,omitempty"`
+	// Withdrawn, under rules 6, holds the withdrawn findings that leave the case open to another party's BREACH.
+	Withdrawn []verdicts.ClosedAct `cbor:"6,keyasint,omitempty"`
 }
 
 // pending returns the number of undecided incidents in the case.
@@ -53,68 +54,6 @@ func (k *eventCase) pending() (n int) {
 		}
 	}
 	return n
-}
-
-// aboutSameEvent reports whether the cited detections describe the same event as k, which is an incident with its
-// amendments. They must include more than half of the detections of k's first incident, so that a chain of amendments
-// cannot drift to another event.
-//
-// If k's current verdict is a BREACH, the cited detections must also share that BREACH's evidence. The first test alone
-// is too weak, because a single nation chose the first incident's detections, and may have chosen a vague report that
-// fits any event within minutes.
-func (s *State) aboutSameEvent(k *eventCase, cites treaty.Cites) bool {
-	return k.sharesFirstCites(cites) && s.sharesGrounds(k, cites)
-}
-
-// sharesGrounds reports whether the cited detections share the evidence of the BREACH that is in force for k (an
-// incident and its amendments). It returns true if the verdict in force is not a BREACH.
-//
-// The cited detections must come from more than half of the nations that gave independent evidence for the BREACH. A
-// detection counts only if f+1 of the BREACH's attesters cited it. Nations are counted instead of detections, because a
-// Byzantine nation can seal many reports that fit two events. Byzantine nations cannot reach that majority alone: a
-// finding must hold with any e nations left out, so most of its contributors are honest.
-func (s *State) sharesGrounds(k *eventCase, cites treaty.Cites) bool {
-	if k.Outcome != treaty.Breach {
-		return true
-	}
-	i := slices.IndexFunc(k.Incidents, func(c *incident) bool { return c.Verdict == k.Current })
-	if i < 0 {
-		return false
-	}
-	grounds, shared := s.countVotes(k.Incidents[i].Attestations).independent, set(0)
-	for r := range cites.All() {
-		e := s.seals[r.Seal]
-		if e == nil || !grounds.has(e.nation) || shared.has(e.nation) {
-			continue
-		}
-		for _, cit := range e.citations[r.Index] {
-			if cit.incident == k.Incidents[i] && bits.OnesCount64(uint64(cit.breachBy)) > s.net.F {
-				shared.add(e.nation)
-			}
-		}
-	}
-	return 2*bits.OnesCount64(uint64(shared)) > bits.OnesCount64(uint64(grounds))
-}
-
-// sharesFirstCites reports whether the cited detections include more than half of the detections of k's first incident.
-// That is the original incident, which the others in k amend.
-func (k *eventCase) sharesFirstCites(cites treaty.Cites) bool {
-	first := k.Incidents[0].Body.Cites
-	shared := 0
-	for _, x := range first {
-		i, found := slices.BinarySearchFunc(cites, x.Seal, func(c treaty.SealCite, id treaty.Hash) int {
-			return treaty.CompareHash(c.Seal, id)
-		})
-		if !found {
-			continue
-		}
-		for _, d := range x.Indexes {
-			if _, found := slices.BinarySearch(cites[i].Indexes, d); found {
-				shared++
-			}
-		}
-	}
-	return shared >= sameshot.Majority(first.Len())
 }
 
 func (k *eventCase) clone() *eventCase {
@@ -161,7 +100,7 @@ func (s *State) takeIncident(i int, r *treaty.Record, now treaty.Time) (rejected
 		return why, treaty.Hash{}
 	}
 	if amends != nil && (b.IncursionFrom != amends.Body.IncursionFrom ||
-		!amends.isIncursion() && !s.aboutSameEvent(amends.inCase, b.Cites)) {
+		!amends.isIncursion() && !s.aboutSameEvent(amends.inCase, b.Cites, b.Time, b.Position)) {
 		return RejectedOtherEvent, amends.inCase.Incidents[0].ID
 	}
 	place := s.areaOf(b.Position, b.Time)

@@ -217,11 +217,11 @@ func (s *State) Binds(incident treaty.Hash) bool {
 	return c != nil && c.binds()
 }
 
-// Concerns reports whether the cited detections describe the same event as the incident `amended`. The tally requires
-// this of every BREACH or NO_BREACH on an amendment to that incident.
-func (s *State) Concerns(amended treaty.Hash, cites treaty.Cites) bool {
+// Concerns reports whether the cited detections, time and position describe the same event as the incident `amended`.
+// The tally requires this of every BREACH or NO_BREACH on an amendment to that incident.
+func (s *State) Concerns(amended treaty.Hash, cites treaty.Cites, t treaty.Time, p treaty.Position) bool {
 	c := s.incidents[amended]
-	return c != nil && s.aboutSameEvent(c.inCase, cites)
+	return c != nil && s.aboutSameEvent(c.inCase, cites, t, p)
 }
 
 // Accusers returns the number of nations that have attested a BREACH on any of the given detections, across all

@@ -21,7 +21,8 @@ import (
 //   - Attestations that arrive after an INCONCLUSIVE can still produce a BREACH or NO_BREACH that supersedes it, unless
 //     an amendment has reached a finding by then.
 //   - Only the verdict on an amendment supersedes a BREACH or NO_BREACH.
-//   - From rules 2 on, no incident supersedes the withdrawal of a finding, or the verdict of an inquiry.
+//   - From rules 2 on, no incident supersedes the withdrawal of a finding, or the verdict of an inquiry. Rules 6
+//     except another party's BREACH (closedacts.go).
 //   - From rules 5 on, only a higher count supersedes an incursion, and contested ground supersedes a BREACH by the
 //     invaded party (incursions.go).
 func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) {
@@ -37,7 +38,8 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 		count.finding = 0
 		count.failed.add(int(treaty.ReasonOwnerUnknown))
 	}
-	if inCase.Closed && s.net.Accord.Inquiries != nil && count.finding != treaty.Inconclusive {
+	closed := inCase.Closed && s.net.Accord.Inquiries != nil || inCase.bars(count.finding, count.party)
+	if closed && count.finding != treaty.Inconclusive {
 		count.finding = 0 // a withdrawal or an inquiry has since made the verdict final, so these votes are outdated
 	}
 	carried := count.finding != 0

@@ -47,30 +47,6 @@ const (
 	RejectedSuperseded   = "SUPERSEDED"    // another verdict has already superseded the finding
 )
 
-// RejectedWithdrawn is the rejection reason for an incident or attestation about an act that may not be judged again.
-// From rules 2 on, that is an act whose finding was withdrawn or that an inquiry has decided.
-const RejectedWithdrawn = "WITHDRAWN"
-
-// actClosed reports whether the act at time t and position p may not be judged again, because its finding was withdrawn
-// or an inquiry has decided it. Acts are matched by time and place, not by detections: late evidence can bring other
-// detections, and the tally forgets an incident's detections after the horizon.
-func (s *State) actClosed(t treaty.Time, p treaty.Position) bool {
-	return s.withdrawnActs.Matches(t, p) || s.inquiries.ClosesAct(t, p)
-}
-
-// concernsClosedAct reports whether an assessment of incident c would count toward a verdict on an act that may not be
-// judged again (see actClosed). It tests the median time and place that the verdict would have. Testing the
-// assessment's own values would not suffice, because a Byzantine nation could name a false place to pass the test, and
-// its vote would still complete a quorum on the real act.
-func (s *State) concernsClosedAct(c *incident, a *treaty.Assessment) bool {
-	if len(s.withdrawals) == 0 && len(s.inquiries.Ended) == 0 {
-		return false
-	}
-	g := append(withFinding(c.Attestations, a.Finding, a.Party), &attestation{Time: a.Time, Position: a.Position})
-	return c.inCase.Closed ||
-		s.actClosed(medianTime(g), medianPosition(g))
-}
-
 // takeWithdrawal counts nation i's vote to withdraw a finding. At q votes it derives the verdict that supersedes the
 // finding.
 func (s *State) takeWithdrawal(i int, r *treaty.Record, now treaty.Time, res *Result) {
@@ -152,14 +128,13 @@ func (s *State) withdrawFinding(k *eventCase, r *treaty.Remark, w *withdrawal, n
 		v.EarlierAccord = r.Earlier.Digest
 	}
 	if final {
-		w.Act = verdicts.ActOf(old)
-		s.withdrawnActs.Add(w.Act)
+		w.Act = s.closeWithdrawn(k, old)
 	}
 	v.Summary = s.withdrawnSummary(v, old)
 	entry := s.net.VerdictEntry(v)
 	id := treaty.HashOf(entry)
 	if k != nil {
-		k.Current, k.Outcome, k.Closed = id, v.Outcome, final
+		k.Current, k.Outcome = id, v.Outcome
 	}
 	s.noteStanding(id, v)
 	res.Derived = append(res.Derived, entry)

@@ -66,8 +66,12 @@ func (w *withdrawals) checkDecision(incident treaty.Hash, d Decision) error {
 	a := &pending.Attestation.Assessment
 	signsFinding := d.Action == "approve" && a.Finding != treaty.Inconclusive ||
 		d.Action == "change" && d.Finding == treaty.NoBreach
-	withdrawn := slices.ContainsFunc(w.findings(), func(v *treaty.Verdict) bool {
-		return cases.SameAct(v, a)
+	withdrawn := slices.ContainsFunc(w.findings(), func(v *treaty.Verdict) (bars bool) {
+		if cases.SameAct(v, a) {
+			id := treaty.HashOf(w.cfg.Net.VerdictEntry(v))
+			w.cfg.Tally(func(s *tally.State) { bars = d.Action != "approve" || s.Bars(id, a.Finding, a.Party) })
+		}
+		return bars
 	})
 	if signsFinding && withdrawn {
 		return errors.New("the nations have withdrawn their finding on this act, or decided it by inquiry, " +

@@ -11,6 +11,7 @@ import (
 	"truceline/attribution"
 	"truceline/internal/sleep"
 	"truceline/node"
+	"truceline/node/judging/search"
 	"truceline/node/peer"
 	"truceline/sensorio/ndjson"
 	"truceline/treaty"
@@ -40,10 +41,17 @@ type claimant struct {
 // runClaimant runs a test in which one of four nations is a claimant. The others must find the shot that is fired 40 s
 // after the scenario starts.
 func runClaimant(t *testing.T, script func(context.Context, *claimant), play func(*World, *claimant)) {
+	runClaimantWith(t, nil, script, play)
+}
+
+// runClaimantWith is like runClaimant, with a model in place of the judge.
+func runClaimantWith(
+	t *testing.T, model search.Model, script func(context.Context, *claimant), play func(*World, *claimant),
+) {
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{
-			Seed: seed,
+			Seed: seed, model: model,
 			Hostile: map[int]func(*World, int) node.Tamper{3: func(w *World, i int) node.Tamper {
 				return &claimant{
 					w: w, me: w.Net.Nations()[i], script: script, seals: map[treaty.Hash]treaty.Hash{},

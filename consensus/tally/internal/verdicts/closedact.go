@@ -11,10 +11,18 @@ import (
 type ClosedAct struct {
 	Time     treaty.Time     `cbor:"1,keyasint"`
 	Position treaty.Position `cbor:"2,keyasint"`
+	// OpenToOthers, under rules 6, leaves the act open to a BREACH by any party but Cleared, which may be empty.
+	OpenToOthers bool         `cbor:"3,keyasint,omitempty"`
+	Cleared      treaty.Party `cbor:"4,keyasint,omitempty"`
+}
+
+// Bars reports whether the act is closed to the given finding.
+func (a *ClosedAct) Bars(f treaty.Finding, p treaty.Party) bool {
+	return !a.OpenToOthers || f != treaty.Breach || p == a.Cleared
 }
 
 // ActOf returns the act that v judges.
-func ActOf(v *treaty.Verdict) *ClosedAct { return &ClosedAct{v.Time, v.Position} }
+func ActOf(v *treaty.Verdict) *ClosedAct { return &ClosedAct{Time: v.Time, Position: v.Position} }
 
 // Matches reports whether an act at time t and position p is the same as the receiver's act, by treaty.Verdict.SameAct.
 // A nil receiver matches no act.
@@ -63,6 +71,11 @@ func (l *ClosedActs) Remove(a *ClosedAct) {
 
 // Matches reports whether any act of the list matches time t and position p.
 func (l ClosedActs) Matches(t treaty.Time, p treaty.Position) bool {
+	return l.MatchesFunc(t, p, func(*ClosedAct) bool { return true })
+}
+
+// MatchesFunc is like Matches, but considers only the acts for which `counts` returns true.
+func (l ClosedActs) MatchesFunc(t treaty.Time, p treaty.Position, counts func(*ClosedAct) bool) bool {
 	// compareTime is 0 for the acts that are close enough in time, wherever they are.
 	compareTime := func(a ClosedAct, t treaty.Time) int {
 		if a.Matches(t, a.Position) {
@@ -71,7 +84,7 @@ func (l ClosedActs) Matches(t treaty.Time, p treaty.Position) bool {
 		return cmp.Compare(a.Time, t)
 	}
 	for k, _ := slices.BinarySearchFunc(l, t, compareTime); k < len(l) && compareTime(l[k], t) == 0; k++ {
-		if l[k].Matches(t, p) {
+		if l[k].Matches(t, p) && counts(&l[k]) {
 			return true
 		}
 	}

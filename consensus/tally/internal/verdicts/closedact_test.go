@@ -12,7 +12,7 @@ import (
 func TestClosedActsAsAScan(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	draw := func() *ClosedAct {
-		return &ClosedAct{treaty.Time(rng.IntN(60)) * 5e8, treaty.Position{LatE7: rng.Int64N(3) * 1e6}}
+		return &ClosedAct{Time: treaty.Time(rng.IntN(60)) * 5e8, Position: treaty.Position{LatE7: rng.Int64N(3) * 1e6}}
 	}
 	var all []*ClosedAct
 	var l ClosedActs

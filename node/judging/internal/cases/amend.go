@@ -129,20 +129,22 @@ func (m *Machine) incidentToAmend(e *event, about []*incident) *incident {
 		ordered = append(ordered, c)
 	}
 	c := m.inconclusiveToAmend(e, ordered, attempts)
-	if c == nil || m.hasFinding(e) {
+	// A NO_BREACH that no amendment can supersede must not keep a BREACH from the event's other incidents.
+	if c == nil || m.hasFinding(e, func(o *incident) bool { return !o.leavesRoomForBreach() || m.canDecide(o, e) }) {
 		c = m.findingToAmend(e, ordered, attempts)
 	}
-	if c == nil || m.hasWithdrawnIncident(e) {
+	// The party is known only after the assessment, so ask whether any party could still be accused.
+	if c == nil || m.hasWithdrawnIncident(e, &treaty.Assessment{Finding: treaty.Breach, Party: "any"}) {
 		return nil
 	}
 	return c
 }
 
 // hasFinding reports whether this node has attested its assessment of e to an incident that ended in BREACH or
-// NO_BREACH.
-func (m *Machine) hasFinding(e *event) bool {
+// NO_BREACH, and for which `counts` returns true.
+func (m *Machine) hasFinding(e *event, counts func(*incident) bool) bool {
 	return slices.ContainsFunc(m.answeredWith(e), func(c *incident) bool {
-		return c.state != Refused && c.hasFinding()
+		return c.state != Refused && c.hasFinding() && counts(c)
 	})
 }
 
@@ -220,12 +222,14 @@ func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (
 		if search.CountCited(e, c.answer.cites) == len(e.Members) {
 			return nil
 		}
-		if m.verdictStands(c) {
-			found = c
-		}
+		m.view.Tally(func(s *tally.State) {
+			if c.verdict != nil && s.Amendable(c.id) {
+				found = c
+			}
+		})
 	}
-	// The tally may not count a finding on e in the amendment, because the incident's proposer may have cited
-	// detections that do not belong to e.
+	// Before rules 6 the tally may not count a finding on e in the amendment, because the incident's proposer may have
+	// cited detections that do not belong to e.
 	if found == nil || !m.concernsCase(found.id, e) {
 		return nil
 	}

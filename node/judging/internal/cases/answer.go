@@ -92,9 +92,9 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 			return nil, unconfirmed, false
 		}
 	}
-	// If an earlier incident about e ended INCONCLUSIVE, assess e first. answeredElsewhere needs the assessment to
+	// If an earlier incident about e ended without a BREACH, assess e first. answeredElsewhere needs the assessment to
 	// decide whether that earlier incident must be amended instead of attesting to c.
-	if !overdue && slices.ContainsFunc(m.answeredWith(e), (*incident).inconclusive) {
+	if !overdue && slices.ContainsFunc(m.answeredWith(e), (*incident).leavesRoomForBreach) {
 		if _, ok := m.assess(e); !ok {
 			return nil, unconfirmed, false
 		}

@@ -31,7 +31,8 @@
 //	    more than 500 m is settled only at the last look, and none is settled early in dense fire.
 //	S3  An accord judges the acts committed while it is in force. Within 10 s of a change of accord, both accords
 //	    must find the BREACH.
-//	S4  A withdrawn finding is final: its act is not proposed, confirmed or amended again.
+//	S4  A withdrawn finding is final: its act is not proposed, confirmed or amended again. Under rules 6 a BREACH
+//	    by a party that the finding did not accuse is excepted, and amends the withdrawal as in M3.
 //	S5  An assessment that failed leads to no record until the next search.
 //	S6  A strike cites the verdict on its passage. Without one it is settled only at the last look.
 //	S7  Heavy fire that is a BREACH only if its projectile is heard to land is INCONCLUSIVE until the last
@@ -47,6 +48,7 @@
 //	    becomes complete, or reaches its last look.
 //	P3  An incident belongs to the event that contains most of the detections that it cites, if the incident can
 //	    still lead to a finding on that event. An event is not proposed if its incident would belong to another event.
+//	    An incident with a finding belongs to the event that this node assessed for it.
 //	P4  A proposal omits the detections of another event's case, for which the tally would refuse it.
 //	P5  A Refused incident blocks a new proposal of its event for one minute. Then the event is proposed again.
 //	P6  An event that continues this node's breach, such as a tank that has not moved, is not a new incident.
@@ -65,7 +67,8 @@
 //	    event the answer is INCONCLUSIVE, once the cited evidence and the following minute have been searched. The
 //	    proposer's own date is not trusted.
 //	A3  After half the deadline and a short grace, an incident is answered with whatever is known.
-//	A4  One event gets one finding, and one case is about one event. Other incidents get INCONCLUSIVE.
+//	A4  One event gets one finding, and one case is about one event. Other incidents get INCONCLUSIVE. Only a BREACH
+//	    that cannot amend the event's NO_BREACH gets a case of its own.
 //	A5  Until there is a verdict, this node's vote may move to another incident of the same event. The other incident
 //	    must either cite the evidence of more than f additional nations, or have more BREACH votes than the present
 //	    one, and more than f of them. A tie goes to the earlier incident.

@@ -87,6 +87,9 @@ func network(t *testing.T, c command) *world {
 			a.Clauses = append(a.Clauses,
 				treaty.Clause{ID: "2", Text: "No incursion.", Act: treaty.ActIncursion, From: a.Founded})
 		}
+		if c.options["rules"] != "" {
+			a.Policy.Rules = uint32(c.number("rules", ""))
+		}
 		if c.has("tanks") {
 			a.Clauses = []treaty.Clause{{
 				ID: "1", Text: "No tanks.", Act: treaty.ActPresence, Classes: []treaty.EventClass{treaty.ClassTank},

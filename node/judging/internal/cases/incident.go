@@ -96,6 +96,12 @@ func (c *incident) inconclusive() bool {
 	return c.verdict != nil && c.verdict.Outcome == treaty.Inconclusive
 }
 
+// leavesRoomForBreach reports whether the verdict is INCONCLUSIVE or NO_BREACH. If no amendment can supersede such a
+// verdict, a BREACH gets an incident of its own.
+func (c *incident) leavesRoomForBreach() bool {
+	return c.verdict != nil && c.verdict.Outcome != treaty.Breach
+}
+
 // hasFinding reports whether the verdict is BREACH or NO_BREACH.
 func (c *incident) hasFinding() bool { return c.verdict != nil && !c.inconclusive() }
 

@@ -17,25 +17,27 @@ import (
 // node has already voted on e in another case, or if c amends a case in which this node has attested a finding on a
 // different event.
 func (m *Machine) answeredElsewhere(c *incident, e *event) bool {
-	same := m.answeredWith(e)
-	if c.isAmendment() {
-		for _, other := range m.incidents.byCase[c.caseID] {
-			found := other.finding() == treaty.Breach || other.finding() == treaty.NoBreach
-			if found && other != c && other.state != Refused && !slices.Contains(same, other) {
-				return true
-			}
-		}
-	}
-	return slices.ContainsFunc(same, func(other *incident) bool {
+	return c.isAmendment() && m.foundOtherEvent(c, e) || slices.ContainsFunc(m.answeredWith(e), func(other *incident) bool {
 		switch {
 		case other == c || other.state == Refused || c.isAmendment() && other.caseID == c.caseID:
 			return false
 		case other.inconclusive(): // e must be judged again by amending the earlier incident, not in a new one
 			return !c.isAmendment() && m.canDecide(other, e)
+		case other.leavesRoomForBreach():
+			return m.events.assessments[e].Finding != treaty.Breach || !c.isAmendment() && m.canDecide(other, e)
 		case other.verdict == nil:
 			return !m.voteMoves(other, c, e)
 		}
 		return true
+	})
+}
+
+// foundOtherEvent reports whether this node has attested a finding on another event than e to another incident of c's
+// case.
+func (m *Machine) foundOtherEvent(c *incident, e *event) bool {
+	return slices.ContainsFunc(m.incidents.byCase[c.caseID], func(other *incident) bool {
+		found := other.finding() == treaty.Breach || other.finding() == treaty.NoBreach
+		return found && other != c && other.state != Refused && !slices.Contains(m.answeredWith(e), other)
 	})
 }
 

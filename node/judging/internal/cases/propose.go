@@ -69,6 +69,9 @@ func (m *Machine) worthProposing(e *event) bool {
 	case a.NothingToJudge:
 		m.passOver(e, false)
 		m.emit(Dismiss{Event: e, Class: a.Class})
+	// Only a BREACH is worth a second verdict on one event.
+	case a.Finding != treaty.Breach && m.hasFinding(e, func(*incident) bool { return true }):
+		m.passOver(e, false)
 	default:
 		return true
 	}
@@ -160,7 +163,8 @@ func (m *Machine) proposal(e *event, amends treaty.Hash) *treaty.Incident {
 // citations returns the detections that an incident on event e should cite (rule P4 in doc.go). The tally rejects an
 // incident that repeats most of the detections of an existing one, so citations omits the detections of such incidents.
 // The overlap can arise because one detection can fit two events, or because a Byzantine nation has proposed each
-// detection as a separate incident. If half of e's detections or fewer would remain, citations returns all of them.
+// detection as a separate incident. If half of e's detections or fewer would remain, or too few for an amendment,
+// citations returns those that e's BREACH rests on, since the others may all be that nation's.
 func (m *Machine) citations(e *event, amends treaty.Hash) treaty.Cites {
 	left := slices.Clone(e.Members)
 	for len(left) >= sameshot.Majority(len(e.Members)) {
@@ -172,14 +176,21 @@ func (m *Machine) citations(e *event, amends treaty.Hash) treaty.Cites {
 			}
 		})
 		if blocker.ID.IsZero() {
-			return cites
+			if amends.IsZero() || m.tallyAcceptsAmendment(amends, e, cites) {
+				return cites
+			}
+			break
 		}
 		if c := m.incidents.byID[blocker.ID]; amends.IsZero() && (c == nil || m.subject(c) == e) {
-			break // the blocking incident is about e itself
+			return treaty.NewCites(e.Members) // the blocking incident is about e itself
 		}
 		left = slices.DeleteFunc(left, blocker.Incident.Cites.Has)
 	}
-	return treaty.NewCites(e.Members)
+	left = slices.Clone(e.Members)
+	if a := m.events.assessments[e]; a.Finding == treaty.Breach && search.CountCited(e, a.Cites) > 0 {
+		left = slices.DeleteFunc(left, func(r treaty.Ref) bool { return !a.Cites.Has(r) })
+	}
+	return treaty.NewCites(left)
 }
 
 // onSigned tracks this node's own proposal until it is ordered.

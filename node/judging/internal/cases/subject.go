@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -23,7 +24,13 @@ func (m *Machine) subject(c *incident) *event {
 	if cached || c.isIncursion() {
 		return e
 	}
-	e = m.events.match(c.Cites)
+	// Once a quorum has judged an event, this node's own answer identifies it better than the proposer's citations.
+	if c.hasFinding() || c.verdict != nil && c.verdict.Withdrawn {
+		e = m.events.match(c.answerCites())
+	}
+	if e == nil {
+		e = m.events.match(c.Cites)
+	}
 	if e != nil && !m.canDecide(c, e) {
 		e = nil
 	}
@@ -65,24 +72,24 @@ func (es *events) match(cites treaty.Cites) *event {
 }
 
 // canDecide reports whether incident c can still lead to a finding on event e. It cannot if this node has attested to c
-// with the assessment of another event. It also cannot if the finding would need an amendment to c that the tally would
+// with the assessment of another event, or has a finding on another event in the case that c amends. It also cannot if the finding would need an amendment to c that the tally would
 // reject. The tally then accepts a new incident on e instead.
 func (m *Machine) canDecide(c *incident, e *event) bool {
 	switch {
 	case c.answerCites().Len() > 0 && !search.Overlaps(e, c.answerCites()):
 		return false
 	case c.isAmendment():
-		return m.concernsCase(c.Amends, e)
-	case c.inconclusive():
+		return m.concernsCase(c.Amends, e) && m.tallyAcceptsBreach(c, e) && !m.foundOtherEvent(c, e)
+	case c.leavesRoomForBreach():
 		return m.concernsCase(c.id, e) && m.tallyAcceptsBreach(c, e)
 	}
 	return true
 }
 
-// tallyAcceptsBreach reports whether the tally would count this node's BREACH on event e in an amendment to incident c.
+// tallyAcceptsBreach reports whether the tally would count this node's BREACH on event e in an amendment in c's case.
 // It returns true if e is not assessed as a BREACH. The tally requires the BREACH to share enough detections with c.
 // The BREACH can fail that test even if the whole event passes, because it cites only the detections that the
-// assessment kept and that no other BREACH has used.
+// assessment kept and that no other BREACH has used. If c has a verdict, the tally must accept that amendment too.
 func (m *Machine) tallyAcceptsBreach(c *incident, e *event) bool {
 	a := m.events.assessments[e]
 	if a.Failed || a.Finding != treaty.Breach {
@@ -90,23 +97,36 @@ func (m *Machine) tallyAcceptsBreach(c *incident, e *event) bool {
 	}
 	takes := true
 	if cites, _ := m.unspentCites(c, e, &a.Assessment); cites != nil {
-		m.view.Tally(func(s *tally.State) { takes = s.Concerns(c.id, cites) })
+		m.view.Tally(func(s *tally.State) { takes = s.Concerns(cmp.Or(c.Amends, c.id), cites, a.Time, a.Position) })
+		takes = takes && (c.verdict == nil || m.tallyAcceptsAmendment(c.id, e, m.citations(e, c.id)))
 	}
 	return takes
 }
 
+// tallyAcceptsAmendment reports whether the tally would accept a proposal of e with the given citations, as an
+// amendment to the incident with the given id.
+func (m *Machine) tallyAcceptsAmendment(id treaty.Hash, e *event, cites treaty.Cites) (yes bool) {
+	m.view.Tally(func(s *tally.State) {
+		_, blocked := s.SameEvent(cites, id)
+		yes = !blocked && s.Concerns(id, cites, e.Time, e.Position)
+	})
+	return yes
+}
+
 // concernsCase reports whether the tally would count a finding on e in an amendment to the incident with the given id.
 func (m *Machine) concernsCase(id treaty.Hash, e *event) (yes bool) {
-	m.view.Tally(func(s *tally.State) { yes = s.Concerns(id, treaty.NewCites(e.Members)) })
+	m.view.Tally(func(s *tally.State) { yes = s.Concerns(id, treaty.NewCites(e.Members), e.Time, e.Position) })
 	return yes
 }
 
 // incidentsAbout returns the incidents that are about event e, according to Machine.subject.
 func (m *Machine) incidentsAbout(e *event) (found []*incident) {
 	for _, r := range e.Members {
-		for _, c := range m.incidents.byCite[r] {
-			if !slices.Contains(found, c) && m.subject(c) == e {
-				found = append(found, c)
+		for _, list := range [...][]*incident{m.incidents.byCite[r], m.incidents.byAnswer[r]} {
+			for _, c := range list {
+				if !slices.Contains(found, c) && m.subject(c) == e {
+					found = append(found, c)
+				}
 			}
 		}
 	}

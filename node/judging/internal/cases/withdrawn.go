@@ -9,13 +9,13 @@ import (
 
 // Nodes never judge an act again after its finding was withdrawn (rule S4 in doc.go), or after an inquiry has decided
 // it. The nodes must enforce this themselves, because the evidence for the first finding still exists, and under rules
-// 0 and 1 the tally would count a new finding.
+// 0 and 1 the tally would count a new finding. Under rules 6 a withdrawal leaves room for another party's BREACH.
 
-// isWithdrawn reports whether a finding on e was withdrawn. Late evidence can change an event's time and place, or
+// isWithdrawn reports whether a withdrawn finding on e bars the assessment. Late evidence can change an event's time and place, or
 // replace its detections. So e matches a withdrawn finding if it has either the same detections, or the same time and
 // place.
 func (m *Machine) isWithdrawn(e *event, a *treaty.Assessment) bool {
-	if m.hasWithdrawnIncident(e) {
+	if m.hasWithdrawnIncident(e, a) {
 		return true
 	}
 	horizon := m.cfg.Net.Accord.Policy.Horizon()
@@ -23,7 +23,11 @@ func (m *Machine) isWithdrawn(e *event, a *treaty.Assessment) bool {
 		// A weapon that has not moved counts as the same act only until the horizon has passed. After that its presence
 		// is a new act. The same limit applies to a finding that was not withdrawn.
 		was := treaty.Assessment{Clause: v.Clause, Class: v.Class, Time: v.Time, Position: v.Position}
-		return SameAct(v, a) || e.Time <= v.Time.Add(horizon) && m.cfg.Judge.StillThere(e, &was)
+		same := SameAct(v, a) || e.Time <= v.Time.Add(horizon) && m.cfg.Judge.StillThere(e, &was)
+		if same {
+			m.view.Tally(func(s *tally.State) { same = s.Bars(treaty.HashOf(m.cfg.Net.VerdictEntry(v)), a.Finding, a.Party) })
+		}
+		return same
 	})
 }
 
@@ -33,8 +37,8 @@ func SameAct(v *treaty.Verdict, a *treaty.Assessment) bool {
 }
 
 // hasWithdrawnIncident reports whether any incident about event e has a verdict that was withdrawn, or that an inquiry
-// has superseded.
-func (m *Machine) hasWithdrawnIncident(e *event) (yes bool) {
+// has superseded, and that bars the assessment.
+func (m *Machine) hasWithdrawnIncident(e *event, a *treaty.Assessment) (yes bool) {
 	var withdrawn []treaty.Hash
 	m.view.Tally(func(s *tally.State) { withdrawn = s.ClosedVerdicts() })
 	if len(withdrawn) == 0 {
@@ -44,7 +48,7 @@ func (m *Machine) hasWithdrawnIncident(e *event) (yes bool) {
 	m.view.Tally(func(s *tally.State) {
 		yes = slices.ContainsFunc(incidents, func(c *incident) bool {
 			verdict, _, _ := s.Verdict(c.id)
-			return slices.Contains(withdrawn, verdict)
+			return slices.Contains(withdrawn, verdict) && s.Bars(verdict, a.Finding, a.Party)
 		})
 	})
 	return yes

@@ -34,7 +34,10 @@ func (c *Checker) checkConsent(all ledgers) {
 			// Nodes attest INCONCLUSIVE to whatever they cannot confirm, so that is no consent. Nor can they overrule
 			// officers.
 			if old := byID[v.Amends]; !byOfficers && v.Incursion == nil {
-				closed := old.Withdrawn && l.accord.Net.Accord.Inquiries != nil ||
+				retracted := byID[old.Amends]
+				otherBreach := l.accord.Net.Accord.Policy.CorrectsJunk() && v.Outcome == treaty.Breach &&
+					v.Party != retracted.Party && retracted.Basis != treaty.BasisInquiry
+				closed := old.Withdrawn && l.accord.Net.Accord.Inquiries != nil && !otherBreach ||
 					old.Basis == treaty.BasisInquiry && old.Outcome != treaty.Inconclusive
 				c.expect(Consent, v.Outcome != treaty.Inconclusive && !closed, v.LedgerTime,
 					"the sensors' verdict %s replaces %s %s", v, v.Amends.Short(), old.Word())
