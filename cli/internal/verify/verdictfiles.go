@@ -148,6 +148,9 @@ func (f *verdictFiles) expandFolders(paths []string) ([]string, error) {
 			f.claimed = namedFile{path, offline.Restore(b)}
 		case slices.Contains(own, strings.TrimSuffix(name, offline.PostQuantumSuffix)):
 			paths = append(paths, path)
+		case filepath.Ext(name) == ".verdict":
+			return nil, term.Usagef("%s has several verdicts: name the file of one, such as %s", dir,
+				filepath.Join(dir, names[k]))
 		case name != offline.LineageFile:
 			return nil, fmt.Errorf("%w; or name the verdict's own file, %s", exportdir.Unknown(name),
 				filepath.Join(dir, names[k]))
