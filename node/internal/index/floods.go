@@ -1,6 +1,7 @@
 package index
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -14,7 +15,8 @@ const (
 	floodWindow = time.Hour
 	// floodStatements limits the records that people write: all except seals, incidents and attestations.
 	floodStatements = 500
-	floodBytes      = 64 << 20
+	// floodBytes limits all records, unless heavy fire raises the limit (see floodMeter.excessive).
+	floodBytes = 64 << 20
 )
 
 // Flood counts the records that one nation added to the ledger within an hour.
@@ -23,8 +25,6 @@ type Flood struct {
 	Statements int           `json:"statements"`
 	Bytes      int64         `json:"bytes"`
 }
-
-func (f Flood) excessive() bool { return f.Statements >= floodStatements || f.Bytes >= floodBytes }
 
 // floodMeter counts each nation's records per hour, to detect a nation that floods the ledger. It counts only records
 // that were indexed since the node started. It is safe for concurrent use.
@@ -69,6 +69,14 @@ func (m *floodMeter) count(r *treaty.Record) {
 	}
 }
 
+// excessive reports whether nation i floods the ledger in the hour with the given counts. Under heavy fire every
+// nation's attestations exceed floodBytes, so a nation must also have twice the bytes that more than f nations reach.
+// One of those is honest, so hostile nations cannot raise that limit.
+func (m *floodMeter) excessive(hour []Flood, i int) bool {
+	byBytes := slices.SortedFunc(slices.Values(hour), func(a, b Flood) int { return cmp.Compare(b.Bytes, a.Bytes) })
+	return hour[i].Statements >= floodStatements || hour[i].Bytes >= max(floodBytes, 2*byBytes[m.net.F].Bytes)
+}
+
 // Floods returns the nations that have flooded the ledger in the current or the previous hour.
 func (x *Index) Floods() (floods []Flood) {
 	m := x.floods
@@ -76,9 +84,9 @@ func (x *Index) Floods() (floods []Flood) {
 	defer m.mu.Unlock()
 	for i, f := range m.current {
 		switch {
-		case f.excessive():
+		case m.excessive(m.current, i):
 			floods = append(floods, f)
-		case m.previous[i].excessive():
+		case m.excessive(m.previous, i):
 			floods = append(floods, m.previous[i])
 		}
 	}
