@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"maps"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -211,16 +212,12 @@ func (c *Client) Verdicts(ctx context.Context) ([]observe.VerdictView, error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, v := range page.Verdicts {
-			out = append(out, v)
-		}
+		out = append(out, page.Verdicts...)
 		if path = page.Next; len(page.Verdicts) == 0 {
 			break
 		}
 	}
-	for i, j := 0, len(out)-1; i < j; i, j = i+1, j-1 {
-		out[i], out[j] = out[j], out[i]
-	}
+	slices.Reverse(out)
 	return out, nil
 }
 
