@@ -31,7 +31,8 @@ func Command() *ucli.Command {
 				Action:      export,
 				Description: "A day's coverage is available one day after that day ends.",
 				Flags: []ucli.Flag{
-					term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"), verify.PolicyFlag(), verify.FingerprintFlag(),
+					term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"),
+					verify.PolicyFlag(), verify.FingerprintFlag(),
 					term.Text("out", "", "`FILE` to write (default DAY.coverage)"), term.JSONFlag(),
 				},
 			},

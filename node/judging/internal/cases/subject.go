@@ -72,8 +72,9 @@ func (es *events) match(cites treaty.Cites) *event {
 }
 
 // canDecide reports whether incident c can still lead to a finding on event e. It cannot if this node has attested to c
-// with the assessment of another event, or has a finding on another event in the case that c amends. It also cannot if the finding would need an amendment to c that the tally would
-// reject. The tally then accepts a new incident on e instead.
+// with the assessment of another event, or has a finding on another event in the case that c amends. It also cannot if
+// the finding would need an amendment to c that the tally would reject. The tally then accepts a new incident on e
+// instead.
 func (m *Machine) canDecide(c *incident, e *event) bool {
 	switch {
 	case c.answerCites().Len() > 0 && !search.Overlaps(e, c.answerCites()):

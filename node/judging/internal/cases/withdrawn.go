@@ -11,9 +11,9 @@ import (
 // it. The nodes must enforce this themselves, because the evidence for the first finding still exists, and under rules
 // 0 and 1 the tally would count a new finding. Under rules 6 a withdrawal leaves room for another party's BREACH.
 
-// isWithdrawn reports whether a withdrawn finding on e bars the assessment. Late evidence can change an event's time and place, or
-// replace its detections. So e matches a withdrawn finding if it has either the same detections, or the same time and
-// place.
+// isWithdrawn reports whether a withdrawn finding on e bars the assessment. Late evidence can change an event's time
+// and place, or replace its detections. So e matches a withdrawn finding if it has either the same detections, or the
+// same time and place.
 func (m *Machine) isWithdrawn(e *event, a *treaty.Assessment) bool {
 	if m.hasWithdrawnIncident(e, a) {
 		return true
