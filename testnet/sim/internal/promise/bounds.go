@@ -44,8 +44,8 @@ const (
 // bounded lists the prefixes of the fields that may grow, because their limit lies beyond a rehearsal's reach.
 var bounded = []string{
 	// the evidence and the cases within the accord's horizon
-	"tally.", "cases.index.", "cases.incident.", "cases.answer.", "cases.events.byMember", "judging.batchCollector.",
-	"search.Snapshot.", "search.Assessment.", "attribution.Event.", "search.Searcher.evidence", "kept.Keeper.seals",
+	"tally.", "cases.index.", "cases.incident.", "cases.answer.", "event.RefIndex.", "judging.batchCollector.",
+	"search.Snapshot.", "search.Assessment.", "event.Event.", "search.Searcher.evidence", "kept.Keeper.seals",
 	// the preprocessed evidence of the last search that needed the real judge
 	"flight.", "sight.", "judge.Scene.", "sound.PreparedEvidence.",
 	// caches of a fixed size or age

@@ -38,6 +38,7 @@ var shows = map[string]func(s site, route string){
 	"/verdicts": site.namesVerdicts, "/v1/barrages": site.namesBreaches,
 	"/v1/verdicts/{id}": site.statesStanding, "/verdict/{id}": site.hasEachVerdict, "/event/{id}": site.hasEachVerdict,
 	"/v1/events/{id}": site.hasEachVerdict, "/v1/match": site.matchesBreaches,
+	"/v1/entries/{kind}": site.bundlesVerdicts,
 
 	"/v1/events.geojson": counts("?from=DAY", readEventTable), "/v1/events.csv": counts("?from=DAY", readEventTable),
 	"/v1/events": counts("?from=DAY", readTotals), "/month": counts("", readHTML), "/month/{month}": counts("", readHTML),
@@ -170,6 +171,24 @@ func (s site) namesVerdicts(route string) {
 		s.mentions(s.base+route+"?from=0", idsOf(s.verdicts))
 	} else {
 		s.mentions(s.base+route, idsOf(s.verdicts[max(0, len(s.verdicts)-shortestPage):]))
+	}
+}
+
+// bundlesVerdicts checks that the bundles begin with the oldest verdicts, and hold no private record.
+func (s site) bundlesVerdicts(route string) {
+	for _, kind := range []string{"verdicts", "others", "latest"} {
+		path := s.base + strings.Replace(route, "{kind}", kind, 1)
+		bundle, err := access.JSON[struct{ Entries []struct{ Entry []byte } }](s.get(path))
+		var ids []treaty.Hash
+		for _, e := range bundle.Entries {
+			ids = append(ids, treaty.HashOf(e.Entry))
+		}
+		leaks := slices.ContainsFunc(ids, func(id treaty.Hash) bool { return s.private[id.String()] })
+		s.expect(Secrecy, !leaks, now(), "%s", s.wrong(path, "it holds a private record"))
+		if want := idsOf(s.verdicts[:min(len(s.verdicts), shortestPage)]); kind == "verdicts" {
+			s.expect(OneAccount, slices.Equal(ids[:min(len(ids), len(want))], want), now(), "%s",
+				s.wrong(path, "it does not begin with %v (%v)", want, err))
+		}
 	}
 }
 
