@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// BlindSector is a part of the line in which at least 5 km have lost coverage, because at least e+2 nations have lost
+// BlindSector is a part of the line in which at least 5 km have lost coverage, because more than e nations have lost
 // sensors there. It is confidential, since it shows where an attack would go unseen.
 type BlindSector struct {
 	// ID stays the same while the sector grows or shrinks.

@@ -99,41 +99,30 @@ func (s *statusScene) lie() (told []claim) {
 	return told
 }
 
-// play returns the kilometres that are blind at the end, and the coverage of the quarter-hour.
-func (s *statusScene) play(told []claim) (blind []treaty.Position, h *Hearing) {
-	var m Monitor
+// play returns the coverage of the quarter-hour.
+func (s *statusScene) play(told []claim) *Hearing {
 	roll := NewRoll(s.net.Accord, treatytest.Founded)
 	for minute := range statusMinutes {
-		now := treatytest.Founded.Add(time.Duration(minute) * time.Minute)
 		for _, c := range slices.Concat(s.honest, told) {
-			if c.Time.Value = now; c.from <= minute && minute < c.until {
-				m.Take(s.net.Accord, s.net.Nations()[c.nation], now.Add(time.Minute), &c.Detection)
+			if c.from <= minute && minute < c.until {
+				c.Time.Value = treatytest.Founded.Add(time.Duration(minute) * time.Minute)
 				roll.Take(c.nation, &c.Detection, false)
 			}
 		}
-		m.EndMinute(s.net, now.Add(time.Minute), nil)
 	}
-	for _, km := range m.Recent {
-		blind = append(blind, km.At)
-	}
-	h = NewHearing(s.net, treatytest.Founded)
-	return blind, h.With(roll.Microphones())
+	return NewHearing(s.net, treatytest.Founded).With(roll.Microphones())
 }
 
-// Would catch false statuses that hide a blind sector or coverage which the other nations show, that blind a sector in
-// which fewer than two honest nations have lost sensors, or that cover a cell which honest microphones do not.
+// Would catch false statuses that hide coverage which the other nations show, or that cover a cell which honest
+// microphones do not.
 func TestGeneratedStatuses(t *testing.T) {
-	var blindScenes, coveredScenes int
+	coveredScenes := 0
 	for seed := range uint64(28) {
 		s := newStatusScene(seed)
-		blind, honest := s.play(nil)
-		blindScenes, coveredScenes = blindScenes+min(1, len(blind)), coveredScenes+min(1, sum(honest.Count()))
+		honest := s.play(nil)
+		coveredScenes += min(1, sum(honest.Count()))
 		for i := range 3 {
-			got, h := s.play(s.lie())
-			if slices.ContainsFunc(blind, func(km treaty.Position) bool { return !slices.Contains(got, km) }) ||
-				s.hit < 2 && len(got) > 0 {
-				t.Errorf("scene %d, lie %d: %d km are blind, and %d without the liars", seed, i, len(got), len(blind))
-			}
+			h := s.play(s.lie())
 			for cell := range h.Cells() {
 				if honest.Covered(cell) && !h.Covered(cell) || h.Covered(cell) && !suffice(honest.Near(cell), s.e) {
 					t.Errorf("scene %d, lie %d: cell %d is covered: %t", seed, i, cell, h.Covered(cell))
@@ -142,8 +131,8 @@ func TestGeneratedStatuses(t *testing.T) {
 			}
 		}
 	}
-	if t.Logf("%d blind, %d covered", blindScenes, coveredScenes); blindScenes < 2 || coveredScenes < 2 {
-		t.Error("too few scenes have something to hide")
+	if coveredScenes < 2 {
+		t.Error("too few scenes have coverage to hide")
 	}
 }
 

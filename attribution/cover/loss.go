@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"truceline/attribution/event"
 	"truceline/attribution/num"
 	"truceline/treaty"
 )
@@ -120,14 +121,19 @@ func (p *point) blind(w treaty.Watch, farEdge bool) bool {
 		if !s.Lost {
 			continue
 		}
-		var then [treaty.MaxNations]uint16
+		var then, lost [treaty.MaxNations]uint16
 		for _, o := range p.sensors {
 			if o.First <= s.Last && (!o.Lost || o.Last >= s.Last) {
-				then[o.nation]++
+				if then[o.nation]++; o.Lost {
+					lost[o.nation]++
+				}
 			}
 		}
+		e := w.ResilienceOr(treaty.Resilience(owners(then[:])))
+		unwatched := owners(then[:]) >= e+event.Backing && owners(p.working[:]) < e+event.Backing
 		// Enough microphones for a cell's near edge do not show that the cell had full coverage.
-		if d := declineOf(&then, &p.working); d.blinds(w, s.Acoustic && farEdge) {
+		hadFull := s.Acoustic && farEdge && lacking(then[:], e) == 0
+		if owners(lost[:]) > e && (unwatched || hadFull && p.staysUncovered(lost, e)) {
 			return true
 		}
 	}
@@ -142,4 +148,34 @@ func (p *point) loss() (l kmLoss) {
 		}
 	}
 	return l
+}
+
+// staysUncovered reports whether the point lacks microphones even if the e nations that help most get their lost ones
+// back. Full coverage often needs every nation, so one nation's outage would otherwise raise the alarm wherever
+// another nation has a broken microphone.
+func (p *point) staysUncovered(lost [treaty.MaxNations]uint16, e int) bool {
+	have := p.working
+	for range e {
+		best, least := 0, math.MaxInt
+		for k, n := range lost {
+			if n == 0 {
+				continue
+			}
+			with := have
+			with[k] += n
+			if need := lacking(with[:], e); need < least || need == least && n > lost[best] {
+				best, least = k, need
+			}
+		}
+		have[best], lost[best] = have[best]+lost[best], 0
+	}
+	return lacking(have[:], e) > 0
+}
+
+// owners returns the number of nations that have a sensor.
+func owners(counts []uint16) (n int) {
+	for _, c := range counts {
+		n += min(1, int(c))
+	}
+	return n
 }
