@@ -178,6 +178,9 @@ func TestVotesByStretch(t *testing.T) {
 	if got := accepted("AUT", 0, 0); got != 0 {
 		t.Errorf("%d more lone votes after a restart", got)
 	}
+	if got := accepted("AUT", 2, 0); got != quota/treaty.MaxCites {
+		t.Errorf("%d lone votes in another stretch, on incidents that are placed like the first", got)
+	}
 	for n := range 2 * quota / treaty.MaxCites {
 		cites := w.hear(treaty.MaxCites / 4)
 		in, _ := w.propose("DNK", 0, cites[:1])

@@ -1,0 +1,27 @@
+package observer_test
+
+import (
+	"errors"
+	"net/http"
+	"net/url"
+	"testing"
+
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/observer"
+	"truceline/treaty/treatytest"
+)
+
+// Would catch a node that passes off a network of its own, with valid signatures, as the reader's accord.
+func TestOpensOnlyTheNamedAccord(t *testing.T) {
+	own, trusted := treatytest.New(4), treatytest.New(5)
+	node := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(own.Founding()) })
+	cl := &client.Client{
+		Base: &url.URL{Scheme: "http", Host: "node.example"}, HTTP: &http.Client{Transport: direct{node}},
+	}
+	if _, err := observer.Open(t.Context(), cl, own.Net.Digest); err != nil {
+		t.Errorf("the node's own accord: %v", err)
+	}
+	if _, err := observer.Open(t.Context(), cl, trusted.Net.Digest); !errors.Is(err, observer.ErrNotServed) {
+		t.Errorf("another accord: %v", err)
+	}
+}
