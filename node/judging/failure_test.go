@@ -68,7 +68,7 @@ func TestSearchPanics(t *testing.T) {
 			}
 			search()
 			if len(f.jobs) == 0 || (<-f.jobs).last != nil {
-				t.Error("the next job is no search from scratch")
+				t.Error("the next job is not a search from scratch")
 			}
 		})
 	}

@@ -20,7 +20,7 @@ import (
 	"truceline/treaty"
 )
 
-// screen is what the verifying page shows, apart from what it marks as the node's words.
+// screen holds the verified content of the page, without the passages marked "The node says".
 type screen struct {
 	State, Accord, Status, Notices, Period, Totals, All string
 	Counted, Uncounted                                  []row

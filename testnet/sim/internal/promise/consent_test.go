@@ -50,7 +50,7 @@ func TestListedBreachIsConsent(t *testing.T) {
 	}{
 		"two nations ask about a breach":    {accusing, 2, true},
 		"one nation asks":                   {accusing, 1, false},
-		"the subject is no breach":          {&treaty.Verdict{Outcome: treaty.Inconclusive}, 2, false},
+		"the subject is not a breach":       {&treaty.Verdict{Outcome: treaty.Inconclusive}, 2, false},
 		"the subject accuses another party": {&treaty.Verdict{Outcome: treaty.Breach, Party: "A"}, 2, false},
 	} {
 		q := &treaty.Inquiry{Joined: net.Nations()[:c.joined], Request: treaty.InquiryRequest{
