@@ -36,7 +36,7 @@ func staff(t *testing.T, n *Node) *staffed {
 	if n.cfg.Access, err = access.Open(s.dir); err != nil {
 		t.Fatal(err)
 	}
-	n.cfg.OperatorToken, n.cfg.HideSensors = strings.Repeat("ab", 32), true
+	n.cfg.OperatorToken = strings.Repeat("ab", 32)
 	if err := n.openOperator(); err != nil {
 		t.Fatal(err)
 	}

@@ -82,9 +82,8 @@ func TestHealth(t *testing.T) {
 		!strings.Contains(body, `{kind="review"} 0`) {
 		t.Errorf("the metrics lack the conditions: %s", body)
 	}
-	if _, body := get(n.Observer(), "/metrics"); strings.Contains(body, "truceline_duty") ||
-		!strings.Contains(body, "truceline_ledger") {
-		t.Error("the public metrics reveal the officer's tasks, or lack the ledger")
+	if _, body := get(n.Observer(), "/metrics"); strings.Contains(body, "truceline_duty") {
+		t.Error("the public metrics reveal the officer's tasks")
 	}
 	if code, body := get(n.Observer(), "/healthz"); code != 503 || !strings.Contains(body, "too few nations") {
 		t.Errorf("observers: %d %s", code, body)

@@ -79,14 +79,13 @@ type Config struct {
 	Certificates func() []status.Certificate
 	Backups      func() status.Backup
 	// OperatorToken authorizes requests that act for the nation, such as review decisions, notices and remarks. If it
-	// is empty, anybody who reaches the operator's listener is authorized.
+	// is empty, anybody who reaches the operator's listener is authorized under an exercise.
 	OperatorToken string
+	// SensorToken only authorizes posting detections, and MonitorToken reading the status and the metrics.
+	SensorToken, MonitorToken string
 	// Access holds the list of officers and the audit log (see OpenAccess). All nodes of a machine share it. If it is
 	// nil, only OperatorToken is accepted, and officers' actions appear only in Log.
 	Access *access.Store
-	// HideSensors keeps the node's metrics off the public listener, and makes the operator's listener require the token
-	// for the positions of sensors.
-	HideSensors bool
 	// Clock is the sensor clock; nil is real time. A demo runs it faster.
 	Clock *sensorio.Clock
 	// Sources are the sensors' inputs, in addition to POST /v1/detections on the operator's listener.

@@ -100,7 +100,6 @@ func startInquiring(t *testing.T, token string, rules uint32) (nodes []*Node) {
 		cfg.Net, cfg.Nation = fixture.Net, nation
 		cfg.Keys = Keys{Treaty: keys.Treaty, Cosign: keys.Cosign, Node: keys.Node}
 		cfg.Listen, cfg.Peers, cfg.Operator, cfg.OperatorToken = peers[nation], peers, "127.0.0.1:0", token
-		cfg.HideSensors = true
 		_ = reserved[nation].Close()
 		n, err := New(cfg)
 		if err != nil {

@@ -96,7 +96,7 @@ func (n *Node) operatorListener() http.Handler {
 	api := n.routeByAccord(func(o *Node) http.Handler { return o.operator }, n.archiveOperator)
 	ledger := n.routeByAccord((*Node).LedgerObserver, func(a *Archive) http.Handler { return a.observer.Handler() })
 	return operator.WithLedger(api, operator.Private(ledger),
-		operator.Config{Token: n.cfg.OperatorToken, Access: n.cfg.Access, Log: n.log})
+		operator.Config{Net: n.cfg.Net, Token: n.cfg.OperatorToken, Access: n.cfg.Access, Log: n.log})
 }
 
 // routeByAccord returns a handler for all accords of the process. `running` returns the handler for an accord whose

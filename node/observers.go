@@ -45,7 +45,7 @@ func forPublic(o *observers) *observe.Server  { return o.public }
 // that are the same for both.
 func openObservers(c *Config, l *ledger.Ledger, shared observe.Config) (o observers, err error) {
 	shared.Places, shared.Licence = c.Places, c.DataLicence
-	shared.Founding, shared.Basemap, shared.HideSensors = c.Founding, c.Basemap, c.HideSensors
+	shared.Founding, shared.Basemap = c.Founding, c.Basemap
 	shared.TrustedProxies, shared.PerSecond = c.TrustedProxies, c.ObserversPerSecond
 	shared.Uncopied = c.uncopied
 	open := func(cfg observe.Config, who audience) (*observe.Server, error) {

@@ -47,8 +47,8 @@ func openNode(t *testing.T, cfg Config) *Node {
 	return n
 }
 
-// Would catch a route that signs for the nation with a missing or wrong token, a token that also locks out the sensors,
-// and a node that demands a token although none is configured.
+// Would catch a route that signs for the nation with a missing or wrong token, and an exercise that
+// demands a token although none is configured.
 func TestOperatorToken(t *testing.T) {
 	cfg := isolatedConfig(t, vfs.NewMem())
 	token := strings.Repeat("ab", 32)
@@ -79,9 +79,6 @@ func TestOperatorToken(t *testing.T) {
 				t.Errorf("%s with %q: %d, want %d", path, header, code, want)
 			}
 		}
-	}
-	if code := ask(protected, "/v1/detections", ""); code == http.StatusUnauthorized {
-		t.Error("a sensor needs the operator's token")
 	}
 }
 
@@ -151,33 +148,55 @@ func TestAddressesAreForTheOperator(t *testing.T) {
 	}
 }
 
-// Would catch sensor positions or the members' ledger without the token, sensor metrics on the public listener, and a
-// node.yaml of an earlier release that stops working.
-func TestHideSensors(t *testing.T) {
-	token := strings.Repeat("ab", 32)
-	for _, hide := range []bool{false, true} {
+// Would catch a route that any account on the machine can use under a real accord, a program's token that can do more
+// than its job, and an exercise that no longer works on loopback.
+func TestWhoMayUseTheOperatorsListener(t *testing.T) {
+	const local, remote = "127.0.0.1:1", "192.0.2.1:1"
+	for _, exercise := range []bool{false, true} {
 		cfg := isolatedConfig(t, vfs.NewMem())
-		cfg.OperatorToken, cfg.HideSensors = token, hide
-		n := openNode(t, cfg)
-		ask := func(h http.Handler, path, header string) *httptest.ResponseRecorder {
-			r, w := httptest.NewRequest(http.MethodGet, "http://127.0.0.1"+path, nil), httptest.NewRecorder()
-			r.Header.Set("Authorization", header)
+		if !exercise {
+			real := *cfg.Net.Accord
+			real.Exercise, real.Origin = false, "test.truceline/1"
+			var err error
+			if cfg.Net, err = treaty.NewNetwork(&real); err != nil {
+				t.Fatal(err)
+			}
+		}
+		cfg.OperatorToken, cfg.SensorToken, cfg.MonitorToken = "operator", "sensor", "monitor"
+		h := openNode(t, cfg).operatorListener()
+		ask := func(request, token, from string) *httptest.ResponseRecorder {
+			method, path, _ := strings.Cut(request, " ")
+			r, w := httptest.NewRequest(method, "http://127.0.0.1"+path, nil), httptest.NewRecorder()
+			r.Header.Set("Authorization", "Bearer "+token)
+			r.RemoteAddr = from
 			h.ServeHTTP(w, r)
 			return w
 		}
-		for path, guarded := range map[string]bool{
-			"/v1/review": hide, "/review/": hide, "/v1/why": hide, "/v1/letters": hide,
-			"/v1/incidents/" + treaty.HashOf(nil).String(): hide, "/ledger/v1/verdicts": true, "/v1/status": false,
+		// The values are the callers that are admitted besides the operator; "local" holds only in an exercise.
+		for request, admitted := range map[string]string{
+			"GET /v1/status": "monitor local", "GET /metrics": "monitor local", "GET /openapi.yaml": "monitor local",
+			"POST /v1/detections": "sensor local", "POST /v1/sources/http/detections": "sensor local",
+			"GET /v1/decisions": "local", "GET /v1/notes": "local", "GET /v1/notices": "local",
+			"GET /v1/review": "", "GET /review/": "", "GET /v1/why": "", "GET /v1/letters": "", "POST /v1/remarks": "",
+			"GET /ledger/v1/verdicts": "",
 		} {
-			without := ask(n.operatorListener(), path, "").Code
-			with := ask(n.operatorListener(), path, "Bearer "+token).Code
-			if (without == http.StatusUnauthorized) != guarded || with == http.StatusUnauthorized {
-				t.Errorf("hide_sensors: %v: %s answers %d without the token and %d with it", hide, path, without, with)
+			for _, token := range []string{"", "wrong", "sensor", "monitor", "operator"} {
+				for _, from := range []string{local, remote} {
+					want := token == "operator" || token != "" && strings.Contains(admitted, token) ||
+						exercise && from == local && strings.Contains(admitted, "local") ||
+						exercise && strings.Contains(request, "detections") // they become dead letters
+					code := ask(request, token, from).Code
+					if refused := code == http.StatusUnauthorized || code == http.StatusForbidden; refused == want {
+						t.Errorf("exercise %t: %s with token %q from %s: %d", exercise, request, token, from, code)
+					}
+				}
 			}
 		}
-		shown := strings.Contains(ask(n.Observer(), "/metrics", "").Body.String(), "truceline_traffic")
-		if shown == hide {
-			t.Errorf("hide_sensors: %v: the public listener shows the node's metrics: %v", hide, shown)
+		for token, want := range map[string]bool{"": exercise, "sensor": exercise, "monitor": true} {
+			w := ask("GET /healthz", token, local)
+			if w.Code != http.StatusServiceUnavailable || w.Body.Len() > 0 != want {
+				t.Errorf("exercise %t: /healthz with token %q: %d %q", exercise, token, w.Code, w.Body)
+			}
 		}
 	}
 }

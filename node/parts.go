@@ -65,7 +65,7 @@ func (n *Node) openOperator() error {
 	}
 	api := operator.Config{
 		Net: cfg.Net, Nation: cfg.Nation, Places: cfg.Places, Log: n.log,
-		Token: cfg.OperatorToken, Access: cfg.Access, HideSensors: cfg.HideSensors,
+		Token: cfg.OperatorToken, SensorToken: cfg.SensorToken, MonitorToken: cfg.MonitorToken, Access: cfg.Access,
 		Status: n.Status, Listening: m.Gaps().Listening, Receivers: cfg.Receivers,
 		Metrics: prometheus.GathererFunc(n.duty.gather),
 		Filer:   n.filer, Inspector: n.inspector, Recordings: n.recordings, Backups: n.backups, Decide: m.Decide,
@@ -87,7 +87,7 @@ func (n *Node) openOperator() error {
 // archiveOperator returns the operator's API for an ended accord, with this node's token and pseudonyms.
 func (n *Node) archiveOperator(a *Archive) http.Handler {
 	return operator.ArchiveHandler(operator.Config{
-		Token: n.cfg.OperatorToken, Access: n.cfg.Access, Log: n.log, Backups: a.backups,
+		Net: a.cfg.Net, Token: n.cfg.OperatorToken, Access: n.cfg.Access, Log: n.log, Backups: a.backups,
 		Recordings: &inspect.Recordings{
 			Net: a.cfg.Net, Nation: a.cfg.Nation, DB: a.db, Ledger: a.ledger, Index: a.observer.Index,
 			Pseudonyms: n.pseudonyms,

@@ -76,6 +76,7 @@ func TestReviewPage(t *testing.T) {
 		r := httptest.NewRequest(method, "http://127.0.0.1:7001"+path, strings.NewReader(form.Encode()))
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 		r.Header.Set("Sec-Fetch-Site", "same-origin")
+		r.Header.Set("Authorization", "Bearer "+n.cfg.OperatorToken)
 		for i := 0; i < len(head); i += 2 {
 			r.Header.Set(head[i], head[i+1])
 		}

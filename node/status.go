@@ -50,7 +50,7 @@ func (n *Node) localStatus() status.Status {
 		Now: time.Now().UTC(), Clock: status.Clock{Now: cfg.Clock.Now(), Speed: cfg.Clock.Speed()},
 		FinalAt: m.FinalAt, WaitsSince: m.WaitsSince, Problems: m.Problems, ElsewhereAt: m.ElsewhereAt,
 		Backfilling: m.Searched.Backfilling,
-		Sensors:     n.intake.Stats(), Silence: n.silence, SensorsExposed: !cfg.HideSensors && !cfg.Net.Accord.Exercise,
+		Sensors:     n.intake.Stats(), Silence: n.silence,
 		Overloads: n.member.Gaps().Overloads(),
 		Coverage:  status.SummarizeCoverage(cfg.Net, cfg.Nation, n.member.Gaps().Listening()),
 		Cited:     n.keeper.Usage(), CitedCopy: n.keeper.CopyStatus(), CitedLost: n.keeper.Lost(),

@@ -12,10 +12,9 @@ import (
 	"truceline/treaty"
 )
 
-// POST /v1/detections accepts lines without a credential. Lines from the node's own machine count as sent by its
-// operator. Lines from any other address become dead letters, unless the configuration allows that address to report
-// for the sensors that the lines name. This check runs when a line is decoded, so the operator can add the address
-// later and have the dead letters decoded again.
+// The sensors' listener accepts lines without a credential at POST /v1/detections. They become dead letters, unless the
+// configuration allows the sender's address to report for the sensors that the lines name. This check runs when a line
+// is decoded, so the operator can add the address later and have the dead letters decoded again.
 
 // ErrUnidentified means that the sender presented no credential, and that its address is not configured.
 var ErrUnidentified = errors.New("credential: the sender is unknown")

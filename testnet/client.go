@@ -197,7 +197,11 @@ func (c *Client) Network(ctx context.Context) (view.Network, error) {
 
 // Status returns the status that the node shows its operator.
 func (c *Client) Status(ctx context.Context) (status.Status, error) {
-	b, err := c.do(ctx, http.MethodGet, c.Operator, "/v1/status", nil, nil)
+	header, err := c.token()
+	if err != nil {
+		return status.Status{}, err
+	}
+	b, err := c.do(ctx, http.MethodGet, c.Operator, "/v1/status", header, nil)
 	if err != nil {
 		return status.Status{}, err
 	}

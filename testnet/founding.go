@@ -46,8 +46,6 @@ type Seat struct {
 	Keys      node.Keys
 	// Hostile describes the node's attacks on the others. It is zero for an honest nation.
 	Hostile Hostile
-	// HideSensors sets node.Config.HideSensors. It is true if the accord has a public log.
-	HideSensors bool
 }
 
 // Testnet is a founded network.
@@ -227,7 +225,7 @@ func (t *Testnet) writeSeats(founding []byte, nodeFile func(Seat) ([]byte, error
 	}
 	for i := range t.Seats {
 		s := &t.Seats[i]
-		s.Peers, s.Observers, s.HideSensors = peers, observers, t.Net.IsPublicLog()
+		s.Peers, s.Observers = peers, observers
 		if err := create(filepath.Join(s.Dir, FoundingName), founding, 0o644); err != nil {
 			return err
 		}

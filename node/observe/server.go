@@ -65,8 +65,6 @@ type Config struct {
 	Judging func() events.Unjudged
 	// PerSecond limits the requests of one address. The default is 50.
 	PerSecond int
-	// HideSensors hides all metrics except the server's own. The server of a public log always hides them.
-	HideSensors bool
 }
 
 // Log is a *ledger.Ledger or its *ledger.PublicLog.

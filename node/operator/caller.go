@@ -3,7 +3,9 @@ package operator
 import (
 	"cmp"
 	"crypto/subtle"
+	"net"
 	"net/http"
+	"net/netip"
 	"strings"
 
 	"truceline/node/access"
@@ -20,6 +22,14 @@ type caller struct {
 
 // named reports whether the caller used an officer's personal credential, as opposed to the shared operator's token.
 func (c caller) named() bool { return c.SHA256 != "" }
+
+// The audit log's names for the holders of the sensors' and the monitor's token. No officer can have such a name.
+const (
+	sensorProgram  = "(sensor)"
+	monitorProgram = "(monitor)"
+)
+
+func (c caller) isProgram() bool { return c.Name == sensorProgram || c.Name == monitorProgram }
 
 // identify authenticates a request with a token, which may be empty. A token takes precedence over the connection's
 // certificate, unless that certificate is revoked.
@@ -41,18 +51,46 @@ func (s *api) identify(r *http.Request, token string) caller {
 	switch {
 	case bearer.Name != "":
 		c.Officer = bearer
-	case s.Token != "" && subtle.ConstantTimeCompare([]byte(token), []byte(s.Token)) == 1:
+	case isToken(token, s.Token):
 		c.Officer = access.Officer{Name: access.Operator, Role: access.Administrator, Credential: access.ByToken}
+	case isToken(token, s.SensorToken):
+		c.Officer = access.Officer{Name: sensorProgram, Credential: access.ByToken}
+	case isToken(token, s.MonitorToken):
+		c.Officer = access.Officer{Name: monitorProgram, Credential: access.ByToken}
 	case s.Token != "" && token != "":
 		c.refused = access.WrongToken
 	case holder.Name != "":
 		c.Officer = holder
-	case s.Token != "":
+	case s.Token != "", !s.Net.Accord.Exercise:
 		c.refused = access.NoCredential
 	default:
 		c.Role = access.Administrator
 	}
 	return c
+}
+
+func isToken(given, token string) bool {
+	return token != "" && subtle.ConstantTimeCompare([]byte(given), []byte(token)) == 1
+}
+
+// isLocal reports whether a request comes from the node's own machine.
+func isLocal(r *http.Request) bool {
+	// With one of these headers, the local sender is only a proxy for somebody else.
+	for _, h := range []string{"Forwarded", "X-Forwarded-For", "Via"} {
+		if r.Header.Get(h) != "" {
+			return false
+		}
+	}
+	from, err := netip.ParseAddrPort(r.RemoteAddr)
+	if err != nil {
+		return false
+	}
+	address := from.Addr().Unmap().WithZone("")
+	if address.IsLoopback() {
+		return true
+	}
+	at, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
+	return ok && at.AddrPort().Addr().Unmap().WithZone("") == address
 }
 
 func bearerToken(r *http.Request) string {

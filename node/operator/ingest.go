@@ -2,21 +2,21 @@ package operator
 
 import (
 	"cmp"
-	"net"
 	"net/http"
-	"net/netip"
 	"time"
 
-	"truceline/node/access"
 	"truceline/sensorio"
 	"truceline/treaty"
 )
 
 // postDetections passes sensor input to the source that the path or the sender's token names, or else to the default
-// source. The default source has no tokens, so it treats every sender but the operator as unidentified. If trustLocal
-// is true, a sender on this machine counts as the operator. It is false on the sensors' listener, where a proxy or VPN
-// can make all senders look local.
-func (s *api) postDetections(trustLocal bool) http.HandlerFunc {
+// source. That source has no tokens of its own, so it needs the permission `sender`. Without it, the operator's
+// listener refuses a sender under a real accord. Otherwise such a sender is unidentified, and only its address in
+// node.yaml can admit it. On the sensors' listener no sender counts as local, because a proxy or VPN can make all look
+// so.
+func (s *api) postDetections(operatorListener bool) http.HandlerFunc {
+	needed := sender
+	needed.localInExercise = operatorListener
 	return func(w http.ResponseWriter, r *http.Request) {
 		id := cmp.Or(r.PathValue("id"), s.Intake.SourceOf(r), sensorio.PushID)
 		push, err := s.Intake.Handler(id)
@@ -24,36 +24,17 @@ func (s *api) postDetections(trustLocal bool) http.HandlerFunc {
 			writeError(w, http.StatusNotFound, err)
 			return
 		}
-		if id == sensorio.PushID && !(trustLocal && s.fromOperator(r)) {
+		switch {
+		case id != sensorio.PushID:
+		case operatorListener && !s.Net.Accord.Exercise:
+			push = s.require(needed, push)
+		case s.Token == "" && !(operatorListener && isLocal(r)), !s.grants(r, s.identify(r, bearerToken(r)), needed):
 			unidentified := *r
 			unidentified.RemoteAddr = sensorio.UnidentifiedPeer(r.RemoteAddr)
 			r = &unidentified
 		}
 		push.ServeHTTP(w, r)
 	}
-}
-
-// fromOperator reports whether a request comes from the node's own machine, or from an administrator.
-func (s *api) fromOperator(r *http.Request) bool {
-	if s.Token != "" && s.identify(r, bearerToken(r)).Role == access.Administrator {
-		return true
-	}
-	// With one of these headers, the local sender is only a proxy for somebody else.
-	for _, h := range []string{"Forwarded", "X-Forwarded-For", "Via"} {
-		if r.Header.Get(h) != "" {
-			return false
-		}
-	}
-	from, err := netip.ParseAddrPort(r.RemoteAddr)
-	if err != nil {
-		return false
-	}
-	address := from.Addr().Unmap().WithZone("")
-	if address.IsLoopback() {
-		return true
-	}
-	at, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
-	return ok && at.AddrPort().Addr().Unmap().WithZone("") == address
 }
 
 // currentLine returns the vertices of the contact line in force.

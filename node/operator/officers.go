@@ -66,17 +66,9 @@ func (s *api) getOfficers(w http.ResponseWriter, _ *http.Request) {
 	writeJSON(w, http.StatusOK, s.Access.Officers.List())
 }
 
-// ErrNoToken is the reason why a node without the operator's token cannot have officers.
-var ErrNoToken = errors.New("anybody can act for the nation here, so roles would have no effect: " +
-	"set operator_token: true in node.yaml, and restart the node")
-
 func (s *api) postOfficer(w http.ResponseWriter, r *http.Request) {
 	var request NewOfficer
 	if !readJSON(w, r, "officer", &request) {
-		return
-	}
-	if s.Token == "" {
-		writeError(w, http.StatusConflict, ErrNoToken)
 		return
 	}
 	switch added, err := request.AddTo(s.Access.Officers); {

@@ -4,15 +4,18 @@ info:
   version: "1"
   summary: For the sensors and the operator of one nation's node. The public API has its own listener and description.
   description: >
-    The listener belongs on loopback or behind TLS with client certificates, and refuses cross-origin requests. A route with the security
+    The listener refuses cross-origin requests. A route with the security
     `operator` needs a credential with the role that it lists: read, duty-officer or administrator. Each role includes the ones before it.
     The credential is an officer's token or client certificate, or the token in the file operator.token of the node's folder, which is an administrator's.
-    A missing, wrong or revoked credential gets 401, and an insufficient role 403. With hide_sensors in node.yaml, routes that show sensor positions need the role read.
-    So does the observers' API on the members' ledger, below /ledger/. An error has the body {"error": "..."}.
+    A missing, wrong or revoked credential gets 401, and an insufficient role 403.
+    The observers' API on the members' ledger, below /ledger/, needs the role read. The token in monitor.token reads /v1/status, /metrics, /healthz and this
+    description, and the one in sensor.token posts to /v1/detections. Under an exercise, the node's own machine needs no credential for those routes,
+    nor to read notes, notices and decisions.
+    An error has the body {"error": "..."}.
 paths:
   /v1/detections:
     post:
-      summary: Detections of programs on the node's own machine, one JSON object a line.
+      summary: Detections, one JSON object a line, with the token in sensor.token.
       description: For sensors that no source claims. The response is sent after the lines are on disk.
       requestBody: {$ref: "#/components/requestBodies/Lines"}
       responses: {"200": {$ref: "#/components/responses/Lines"}, "503": {$ref: "#/components/responses/Later"}}
@@ -28,32 +31,34 @@ paths:
   /v1/status:
     get:
       summary: The status of this node, its sources, and the nations.
+      security: [{operator: [read]}]
       responses: {"200": {description: "clock.now is the sensors' clock; sensors.sources has each source's state", content: {application/json: {}}}}
   /v1/why:
     get:
       summary: The detections, events and verdicts at a time and place.
+      security: [{operator: [read]}]
       parameters:
         - {name: at, in: query, required: true, schema: {type: string, format: date-time}}
         - {name: near, in: query, required: true, description: "LATITUDE,LONGITUDE,KILOMETRES", schema: {type: string}}
       responses: {"200": {description: "The nations with detections, the events found, and the reasons for this node's finding. Beyond the horizon: expired, and the verdicts", content: {application/json: {}}}}
-  /healthz: {get: {summary: Whether any condition needs action., responses: {"200": {description: ok}, "503": {description: One line per condition}}}}
-  /metrics: {get: {summary: Prometheus metrics., responses: {"200": {description: Metrics}}}}
-  /openapi.yaml: {get: {summary: This description., responses: {"200": {description: OpenAPI 3.1}}}}
-  /v1/letters: {get: {summary: Messages that could not be read., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /healthz: {get: {summary: Whether any condition needs action., responses: {"200": {description: ok}, "503": {description: "One line per condition; without a credential, no body"}}}}
+  /metrics: {get: {summary: Prometheus metrics., security: [{operator: [read]}], responses: {"200": {description: Metrics}}}}
+  /openapi.yaml: {get: {summary: This description., security: [{operator: [read]}], responses: {"200": {description: OpenAPI 3.1}}}}
+  /v1/letters: {get: {summary: Messages that could not be read., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/redrive: {post: {summary: Decode the rejected messages again., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
-  /v1/review: {get: {summary: The pending reviews., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
-  /v1/review/events: {get: {summary: "The pending reviews by event, and the latest decisions.", responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/review: {get: {summary: The pending reviews., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/review/events: {get: {summary: "The pending reviews by event, and the latest decisions.", security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/review/stop:
     post: {summary: End the decisions that cover further findings of their events., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/review/{incident}:
     post: {summary: "The duty officer's decision on an incident, or on an event by its id: {action, finding, why, only_waiting}.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
-  /v1/incidents/{incident}: {get: {summary: An incident's case file., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/incidents/{incident}: {get: {summary: An incident's case file., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/coverage:
     get: {summary: "The current sensor coverage; with format=svg as a map.", security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/evidence/{verdict}:
     get: {summary: The measurements behind a verdict., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
-  /v1/notes: {get: {summary: The reasons why reviews were declined or have expired., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
-  /v1/decisions: {get: {summary: The duty officers' latest decisions., responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/notes: {get: {summary: The reasons why reviews were declined or have expired., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
+  /v1/decisions: {get: {summary: The duty officers' latest decisions., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/remarks: {post: {summary: "A remark, {about, text}.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
   /v1/withdrawals:
     post: {summary: Withdraw this nation's support for a verdict., security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
@@ -62,7 +67,7 @@ paths:
   /v1/scope:
     get: {summary: "What a correction would cover: a verdict, its event and the event's findings. The query has verdict (an id, short id or address), and event=true for the main verdict.", security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/notices:
-    get: {summary: The parties' notices., responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    get: {summary: The parties' notices., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
     post: {summary: "File a notice. One without an area covers the whole line, and the answer may then have a warning.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/answers:
     post: {summary: "A government's answer, the file of truceline consultation answer.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}

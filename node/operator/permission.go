@@ -11,8 +11,12 @@ import (
 // A permission specifies who may use a route. Its zero value denies all requests.
 type permission struct {
 	role access.Role
-	// `open` reports whether the route needs no credential at present. It may be nil.
-	open func(*api) bool
+	// `program` is the program whose token the route accepts too, if any.
+	program string
+	// localInExercise means that under an exercise a caller on the node's machine needs no credential.
+	localInExercise bool
+	// `open` means that the handler decides what a caller without a credential gets.
+	open bool
 	// If `basic` is set, the route also accepts the token as the password of HTTP basic authentication, for browsers.
 	basic bool
 	// audited means that a request is written to the audit log before its handler runs.
@@ -20,11 +24,13 @@ type permission struct {
 }
 
 var (
-	// The permission `anybody` requires no credential. It is for the status, and for sensor input, whose handlers check
-	// their own credentials.
-	anybody = permission{role: access.Read, open: func(*api) bool { return true }}
-	// readerIfHidden is for routes that show sensor positions. It requires a credential only if HideSensors is set.
-	readerIfHidden   = permission{role: access.Read, basic: true, open: func(s *api) bool { return !s.HideSensors }}
+	// The permission `anybody` is for routes that show nothing, and for those whose handlers check a credential.
+	anybody = permission{role: access.Read, open: true}
+	monitor = permission{role: access.Read, program: monitorProgram, localInExercise: true}
+	// `sender` is for detections that come without a source's own token.
+	sender           = permission{role: access.Administrator, program: sensorProgram, localInExercise: true}
+	localReader      = permission{role: access.Read, localInExercise: true}
+	browser          = permission{role: access.Read, basic: true}
 	reader           = permission{role: access.Read}
 	auditedReader    = permission{role: access.Read, audited: true}
 	dutyOfficer      = permission{role: access.DutyOfficer}
@@ -107,16 +113,20 @@ type denial struct {
 func (s *api) admit(r *http.Request, c caller, p permission) *denial {
 	t := trailOf(r)
 	t.caller = c
-	switch open := p.open != nil && p.open(s); {
+	switch {
 	case c.refused == access.Revoked:
 		return t.refuse(access.Revoked, http.StatusUnauthorized,
 			fmt.Errorf("the %s of %s is revoked: ask an administrator for a new one", c.Credential, c.Name))
-	case open:
+	case p.open, s.grants(r, c, p):
 	case c.refused == access.WrongToken:
-		return t.refuse(c.refused, http.StatusUnauthorized, fmt.Errorf("the token is wrong: %s", tokenAdvice))
+		return t.refuse(c.refused, http.StatusUnauthorized, fmt.Errorf("the token is wrong: %s", p.advice()))
 	case c.refused != "":
 		return t.refuse(c.refused, http.StatusUnauthorized,
-			fmt.Errorf("this needs the operator's token or an officer's: %s", tokenAdvice))
+			fmt.Errorf("this needs a token: %s", p.advice()))
+	case c.isProgram():
+		return t.refuse(access.InsufficientRole, http.StatusForbidden,
+			fmt.Errorf("%s can only post detections, and %s only read the status and the metrics: %s",
+				SensorTokenFile, MonitorTokenFile, tokenAdvice))
 	case !c.Role.Includes(p.role):
 		return t.refuse(access.InsufficientRole, http.StatusForbidden,
 			fmt.Errorf("this needs the role %s, and %s has the role %s: ask an administrator", p.role, c.Name, c.Role))
@@ -128,6 +138,22 @@ func (s *api) admit(r *http.Request, c caller, p permission) *denial {
 		return &denial{http.StatusServiceUnavailable, fmt.Errorf("nothing was done: %w; check the node's disk", err)}
 	}
 	return nil
+}
+
+// grants reports whether p admits the caller of a request.
+func (s *api) grants(r *http.Request, c caller, p permission) bool {
+	return c.Role.Includes(p.role) || c.isProgram() && c.Name == p.program ||
+		p.localInExercise && c.refused != access.Revoked && s.Net.Accord.Exercise && isLocal(r)
+}
+
+// advice tells a caller which token to send.
+func (p permission) advice() string {
+	if p.program == "" {
+		return tokenAdvice
+	}
+	file := map[string]string{sensorProgram: SensorTokenFile, monitorProgram: MonitorTokenFile}[p.program]
+	return "send Authorization: Bearer TOKEN, with the token in " + file + " of the node's folder, " +
+		"or give the truceline command --dir FOLDER"
 }
 
 const tokenAdvice = "set TRUCELINE_TOKEN_FILE to the file with your token, or give the truceline command " +

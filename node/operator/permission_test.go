@@ -26,12 +26,9 @@ func TestEveryRouteHasARole(t *testing.T) {
 	if err := yaml.Unmarshal(openAPI, &doc); err != nil {
 		t.Fatal(err)
 	}
-	open := []string{
-		"GET /{$}", "GET /v1/status", "GET /openapi.yaml", "GET /healthz", "GET /metrics", "GET /v1/notes",
-		"GET /v1/decisions", "GET /v1/notices",
-	}
+	open := []string{"GET /{$}", "GET /healthz"}
 	const auditsItself = "POST /review/{incident}" // its token is in the form
-	s := &api{Config{HideSensors: true}}
+	s := &api{}
 	forSensors := s.sensorRoutes(true).permissions
 	for _, m := range []*router{s.routes(), s.archiveRoutes()} {
 		for pattern, p := range m.permissions {
@@ -46,9 +43,9 @@ func TestEveryRouteHasARole(t *testing.T) {
 				t.Errorf("%s has no role", pattern)
 			case acts && !(p.audited && p.role.Includes(access.DutyOfficer)):
 				t.Errorf("%s acts, but has %+v", pattern, p)
-			case !acts && (p.open != nil && p.open(s)) != slices.Contains(open, pattern):
+			case !acts && p.open != slices.Contains(open, pattern):
 				t.Errorf("%s is wrongly open or closed", pattern)
-			case documented && len(operation.Security) == 0 && p.open == nil:
+			case documented && len(operation.Security) == 0 && !p.open:
 				t.Errorf("operator.yaml omits the role of %s", pattern)
 			case len(operation.Security) > 0 && !slices.Equal(operation.Security[0].Operator, []access.Role{p.role}):
 				t.Errorf("%s needs %s, but operator.yaml says %v", pattern, p.role, operation.Security)

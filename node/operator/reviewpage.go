@@ -36,8 +36,8 @@ func (s *api) reviewRoutes(m *router) {
 	})
 	// The handler itself requires the permission dutyAct.
 	m.handleReviewPage("POST /review/{incident}", s.postDecisionForm)
-	m.HandleFunc("GET /review/{incident}/map.svg", readerIfHidden, withPageHeaders(s.getCaseMap))
-	m.HandleFunc("GET /review/{incident}/recording/{seal}/{index}/{part}", readerIfHidden, withPageHeaders(s.getMedia))
+	m.HandleFunc("GET /review/{incident}/map.svg", browser, withPageHeaders(s.getCaseMap))
+	m.HandleFunc("GET /review/{incident}/recording/{seal}/{index}/{part}", browser, withPageHeaders(s.getMedia))
 }
 
 func withPageHeaders(h http.HandlerFunc) http.HandlerFunc {
@@ -52,15 +52,15 @@ func withPageHeaders(h http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// handleReviewPage adds a page with the permission readerIfHidden. A refused browser gets the sign-in form that the
+// handleReviewPage adds a page with the permission `browser`. A refused browser gets the sign-in form that the
 // inquiries have. It gets a challenge for basic authentication only if it asks for one, or has used one.
 func (m *router) handleReviewPage(pattern string, h http.HandlerFunc) {
-	s, guarded := m.api, m.api.require(readerIfHidden, h)
-	m.permissions[pattern] = readerIfHidden
+	s, guarded := m.api, m.api.require(browser, h)
+	m.permissions[pattern] = browser
 	m.mux.Handle(pattern, withPageHeaders(func(w http.ResponseWriter, r *http.Request) {
 		_, _, usesBasic := r.BasicAuth()
 		wantsForm := strings.Contains(r.Header.Get("Accept"), "text/html") && !usesBasic && !r.URL.Query().Has("basic")
-		if wantsForm && (s.HideSensors || bearerToken(r) != "") && !s.mayRead(r) {
+		if wantsForm && !s.mayRead(r) {
 			w.Header().Set("WWW-Authenticate", "Bearer")
 			s.newReviewPage(r).SignIn(w, r, http.StatusUnauthorized)
 			return

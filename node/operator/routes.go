@@ -1,9 +1,8 @@
 // Package operator serves the HTTP API of the operator's and the sensors' listeners. A handler decodes the request,
 // calls one function of package status, filing, inspect or backup, and encodes the result.
 //
-// Every route has a permission (permission.go), and acts and refusals go into the audit log (trail.go). The status
-// needs no credential, so the operator's listener belongs on loopback or behind client certificates. Package observe
-// serves the public API.
+// Every route has a permission (permission.go), and acts and refusals go into the audit log (trail.go). Package
+// observe serves the public API.
 package operator
 
 import (
@@ -41,12 +40,13 @@ type Config struct {
 	Places *gazetteer.List // nil means the built-in list
 	Log    *slog.Logger
 
-	// Token is the operator's token, which has the administrator's role. If it is empty, anybody has that role.
+	// Token is the operator's token, which has the administrator's role. If it is empty, anybody has that role under
+	// an exercise.
 	Token string
+	// SensorToken can only post detections, and MonitorToken only read the status and the metrics. Each may be empty.
+	SensorToken, MonitorToken string
 	// Access holds the officers and the audit log. It may be nil.
 	Access *access.Store
-	// HideSensors makes the routes that show sensor positions require a credential.
-	HideSensors bool
 
 	Status    func() status.Status
 	Listening func() judging.Listening
@@ -86,25 +86,25 @@ func Handler(cfg Config) http.Handler {
 
 func (s *api) routes() *router {
 	m := s.sensorRoutes(true)
-	m.HandleFunc("GET /v1/status", anybody, s.getStatus)
-	m.HandleFunc("GET /openapi.yaml", anybody, getOpenAPI)
+	m.HandleFunc("GET /v1/status", monitor, s.getStatus)
+	m.HandleFunc("GET /openapi.yaml", monitor, getOpenAPI)
 	m.HandleFunc("GET /healthz", anybody, s.getHealth)
-	m.Handle("GET /metrics", anybody, promhttp.HandlerFor(s.Metrics, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
-	m.HandleFunc("GET /v1/review", readerIfHidden, list(s.reviews))
-	m.HandleFunc("GET /v1/review/events", readerIfHidden, s.getReviewQueue)
+	m.Handle("GET /metrics", monitor, promhttp.HandlerFor(s.Metrics, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
+	m.HandleFunc("GET /v1/review", browser, list(s.reviews))
+	m.HandleFunc("GET /v1/review/events", browser, s.getReviewQueue)
 	m.HandleFunc("POST /v1/review/stop", dutyAct, s.postReviewStop)
 	m.HandleFunc("POST /v1/review/{incident}", dutyAct, signing(s.postReview))
-	m.HandleFunc("GET /v1/incidents/{incident}", readerIfHidden, s.getCaseFile)
-	m.HandleFunc("GET /v1/why", readerIfHidden, s.getWhy)
+	m.HandleFunc("GET /v1/incidents/{incident}", browser, s.getCaseFile)
+	m.HandleFunc("GET /v1/why", browser, s.getWhy)
 	m.HandleFunc("GET /v1/coverage", reader, s.getCoverage)
 	m.HandleFunc("GET /v1/evidence/{verdict}", auditedReader, s.getExhibit)
-	m.HandleFunc("GET /v1/notes", anybody, list(s.notes))
-	m.HandleFunc("GET /v1/decisions", anybody, list(s.decisions))
+	m.HandleFunc("GET /v1/notes", localReader, list(s.notes))
+	m.HandleFunc("GET /v1/decisions", localReader, list(s.decisions))
 	m.HandleFunc("POST /v1/remarks", dutyAct, signing(file(s, "remark", s.Filer.Remark)))
 	m.HandleFunc("POST /v1/withdrawals", dutyAct, signing(file(s, "withdrawal", s.Filer.Withdraw)))
 	m.HandleFunc("POST /v1/withdrawals/event", dutyAct, signing(s.postEventWithdrawal))
 	m.HandleFunc("GET /v1/scope", reader, s.getScope)
-	m.HandleFunc("GET /v1/notices", anybody, s.getNotices)
+	m.HandleFunc("GET /v1/notices", localReader, s.getNotices)
 	m.HandleFunc("POST /v1/notices", dutyAct, signing(s.postNotice))
 	m.HandleFunc("POST /v1/answers", dutyAct, signing(s.postAnswer))
 	m.HandleFunc("POST /v1/requests", dutyAct, signing(file(s, "request for a consultation", s.Filer.Request)))
@@ -120,7 +120,7 @@ func (s *api) routes() *router {
 	m.HandleFunc("POST /v1/inquiries/{id}/fetch", dutyAct, postToInquiry(s, "list of exhibits", s.Inquiries.Fetch))
 	m.HandleFunc("POST /v1/inquiries/{id}/determinations", dutyAct,
 		postToInquiry(s, "determination", s.Inquiries.Determine))
-	m.HandleFunc("GET /v1/letters", readerIfHidden, s.getLetters)
+	m.HandleFunc("GET /v1/letters", browser, s.getLetters)
 	m.HandleFunc("POST /v1/redrive", dutyAct, s.postRedrive)
 	m.HandleFunc("GET /v1/invites", dutyOfficer, s.getInvites)
 	m.HandleFunc("POST /v1/invites", administratorAct, s.postInvite)
@@ -148,18 +148,18 @@ func SensorHandler(cfg Config) http.Handler {
 }
 
 // sensorRoutes returns the routes for sensors and observers' phones.
-func (s *api) sensorRoutes(trustLocal bool) *router {
+func (s *api) sensorRoutes(operatorListener bool) *router {
 	m := s.newRouter()
-	m.HandleFunc("POST /v1/detections", anybody, s.postDetections(trustLocal))
-	m.HandleFunc("POST /v1/sources/{id}/detections", anybody, s.postDetections(trustLocal))
+	m.HandleFunc("POST /v1/detections", anybody, s.postDetections(operatorListener))
+	m.HandleFunc("POST /v1/sources/{id}/detections", anybody, s.postDetections(operatorListener))
 	m.Handle("/v1/sources/{id}/report", anybody, form.HandlerAt(s.Intake, s.currentLine))
 	m.Handle("/report/{token}", anybody, form.Invited(s.Intake, s.currentLine))
 	m.Handle("/v1/sources/{id}/v1.1/{path...}", anybody, sensorthings.Handler(s.Intake))
 	return m
 }
 
-// ArchiveHandler returns the operator's API for an ended accord. Of cfg it uses only Token, Access, Log, Backups and
-// Recordings.
+// ArchiveHandler returns the operator's API for an ended accord. Of cfg it uses only Net, Token, Access, Log,
+// Backups and Recordings.
 func ArchiveHandler(cfg Config) http.Handler {
 	s := &api{cfg}
 	return s.withTrail(guard(s.archiveRoutes().mux))
@@ -173,7 +173,7 @@ func (s *api) archiveRoutes() *router {
 }
 
 // WithLedger adds the site of the members' full ledger to the operator's API, below /ledger/. Of cfg it uses only
-// Token, Access and Log.
+// Net, Token, Access and Log.
 func WithLedger(operator, ledger http.Handler, cfg Config) http.Handler {
 	s := &api{cfg}
 	ledger = rejectCrossOrigin(s.require(reader, http.StripPrefix("/ledger", ledger)))

@@ -19,6 +19,7 @@ import (
 	"truceline/sensorio"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
+	"truceline/treaty/treatytest"
 )
 
 // Would catch a route that operator.yaml omits, and a documented route that does not exist.
@@ -65,7 +66,7 @@ func TestObservationsRoute(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := Handler(Config{Intake: in, Log: log})
+	h := Handler(Config{Net: treatytest.New(4).Net, Intake: in, Log: log})
 	for _, path := range []string{"Observations", "Datastreams(7)/Observations"} {
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "http://127.0.0.1:7001/v1/sources/lines/v1.1/"+path,

@@ -18,8 +18,9 @@ func (s *api) getStatus(w http.ResponseWriter, _ *http.Request) {
 	writeJSON(w, http.StatusOK, s.Status())
 }
 
-// getHealth responds with 200 if no condition needs action, and otherwise with 503 and one line per condition.
-func (s *api) getHealth(w http.ResponseWriter, _ *http.Request) {
+// getHealth responds with 200 if no condition needs action, and otherwise with 503. The conditions can
+// give sensors away, so only a monitor gets their list.
+func (s *api) getHealth(w http.ResponseWriter, r *http.Request) {
 	current := s.Status()
 	all := status.Conditions(&current, current.Now)
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
@@ -29,6 +30,9 @@ func (s *api) getHealth(w http.ResponseWriter, _ *http.Request) {
 		return
 	}
 	w.WriteHeader(http.StatusServiceUnavailable)
+	if !s.grants(r, s.identify(r, bearerToken(r)), monitor) {
+		return
+	}
 	for _, c := range all {
 		if c.Class != alert.News {
 			_, _ = fmt.Fprintf(w, "%s: %s\n", c.Kind, strings.Join(strings.Fields(c.What), " "))

@@ -15,15 +15,20 @@ import (
 	"truceline/internal/durable"
 )
 
-// TokenFile is the file in a node's folder that holds the operator's token. Anybody who can read it can sign for the
-// nation.
-const TokenFile = "operator.token"
+// The files in a node's folder that hold its tokens.
+const (
+	// TokenFile holds the operator's token. Anybody who can read it can sign for the nation.
+	TokenFile        = "operator.token"
+	SensorTokenFile  = "sensor.token"
+	MonitorTokenFile = "monitor.token"
+)
 
 const minTokenLength, maxTokenLength = 32, 256
 
 // ReadToken reads the operator's token from a node's folder.
-func ReadToken(dir string) (string, error) {
-	file := filepath.Join(dir, TokenFile)
+func ReadToken(dir string) (string, error) { return readToken(filepath.Join(dir, TokenFile)) }
+
+func readToken(file string) (string, error) {
 	b, err := durable.ReadKey(file, maxTokenLength)
 	if err != nil {
 		return "", err
@@ -36,16 +41,17 @@ func ReadToken(dir string) (string, error) {
 	return token, nil
 }
 
-// EnsureToken is like ReadToken, but creates a missing token.
-func EnsureToken(dir string) (string, error) {
-	token, err := ReadToken(dir)
+// EnsureToken reads the token in the named file of a node's folder, and creates a missing one.
+func EnsureToken(dir, name string) (string, error) {
+	file := filepath.Join(dir, name)
+	token, err := readToken(file)
 	if !errors.Is(err, fs.ErrNotExist) {
 		return token, err
 	}
 	secret := make([]byte, 32)
 	_, _ = rand.Read(secret) // never fails
 	token = hex.EncodeToString(secret)
-	return token, durable.CreateNew(filepath.Join(dir, TokenFile), []byte(token+"\n"), 0o600)
+	return token, durable.CreateNew(file, []byte(token+"\n"), 0o600)
 }
 
 // signTimeout limits a request that signs a record. It is shorter than the clients' timeout, so that a client gets an

@@ -13,13 +13,14 @@ import (
 	"testing"
 
 	"truceline/internal/durable"
+	"truceline/treaty/treatytest"
 )
 
 // Would catch an audit log that believes a header, or that a caller can flood with a long name.
 func TestLogNamesWhoDecided(t *testing.T) {
 	t.Parallel()
 	var log bytes.Buffer
-	s := &api{Config{Log: slog.New(slog.NewTextHandler(&log, nil))}}
+	s := &api{Config{Net: treatytest.New(4).Net, Log: slog.New(slog.NewTextHandler(&log, nil))}}
 	r := httptest.NewRequest(http.MethodPost, "/", http.NoBody)
 	r.Header.Set("From", "officer@post"+strings.Repeat("x", 1000))
 	s.audit(r, "a review is decided", slog.String("action", "decline"))
@@ -38,32 +39,32 @@ func TestEnsureToken(t *testing.T) {
 	if _, err := ReadToken(dir); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("none there: %v", err)
 	}
-	first, err := EnsureToken(dir)
+	first, err := EnsureToken(dir, TokenFile)
 	if err != nil || len(first) < minTokenLength {
 		t.Fatalf("%q, %v", first, err)
 	}
-	if again, err := EnsureToken(dir); err != nil || again != first {
+	if again, err := EnsureToken(dir, TokenFile); err != nil || again != first {
 		t.Errorf("%q, %v, want %q", again, err, first)
 	}
 	file := filepath.Join(dir, TokenFile)
 	if err := os.Chmod(file, 0o640); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := EnsureToken(dir); !errors.Is(err, durable.ErrExposed) {
+	if _, err := EnsureToken(dir, TokenFile); !errors.Is(err, durable.ErrExposed) {
 		t.Errorf("open to others: %v", err)
 	}
 	if err := errors.Join(os.Chmod(file, 0o600), os.Truncate(file, 0)); err != nil {
 		t.Fatal(err)
 	}
-	if token, err := EnsureToken(dir); err == nil {
+	if token, err := EnsureToken(dir, TokenFile); err == nil {
 		t.Errorf("an empty file is the token %q", token)
 	}
 }
 
-// Would catch input from another machine, or through a local proxy, that is attributed to the operator.
-func TestFromOperator(t *testing.T) {
+// Would catch input from another machine, or through a local proxy, that is sealed without a token.
+func TestSenderOfAnExercise(t *testing.T) {
 	t.Parallel()
-	s := &api{Config{Token: strings.Repeat("0f", 32)}}
+	s := &api{Config{Net: treatytest.New(4).Net, Token: strings.Repeat("0f", 32)}}
 	for _, c := range []struct {
 		name, from string
 		header     [2]string
@@ -79,7 +80,7 @@ func TestFromOperator(t *testing.T) {
 		r := httptest.NewRequest(http.MethodPost, "http://127.0.0.1/v1/detections", http.NoBody)
 		r.RemoteAddr = c.from
 		r.Header.Set(c.header[0], c.header[1])
-		if got := s.fromOperator(r); got != c.operator {
+		if got := s.grants(r, s.identify(r, bearerToken(r)), sender); got != c.operator {
 			t.Errorf("%s: %v", c.name, got)
 		}
 	}

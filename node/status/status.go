@@ -114,8 +114,6 @@ type Status struct {
 	Silence map[string]time.Duration `json:"silence_ns,omitempty"`
 	// SensorFaults lists the recent losses and rejections of messages.
 	SensorFaults []SensorFault `json:"sensor_faults,omitzero"`
-	// SensorsExposed means that the accord is not an exercise, and that node.yaml lacks hide_sensors.
-	SensorsExposed bool `json:"sensors_exposed,omitempty"`
 	// Alerts is the state of alert delivery, or nil if no receiver is configured.
 	Alerts  *alert.Status `json:"alerts,omitempty"`
 	Version string        `json:"version,omitempty"`

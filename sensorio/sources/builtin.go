@@ -115,7 +115,7 @@ func Builtin() *Registry {
 				Options: func() Options { return new(httpOptions) }, New: newHTTP,
 			},
 			{
-				Name: "posted", About: "lines posted to /v1/detections without a token: says which addresses speak for which sensors",
+				Name: "posted", About: "lines posted to /v1/detections of the sensors' listener without a token: says which addresses speak for which sensors",
 				Sample: "posted", Formats: []string{"ndjson"}, Trust: treaty.TrustNetwork, ID: sensorio.PushID,
 				New: func(Options, OpenFormat, Env) (Input, error) { return Input{}, nil },
 			},

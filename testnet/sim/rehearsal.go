@@ -172,7 +172,7 @@ func (r *Run) newRehearsalFor(t *testing.T) *rehearsal {
 	for i, k := range r.plot.Nations {
 		host := fmt.Sprintf("127.255.0.%d", i+1)
 		site := &access.Site{Nation: k, Public: host + ":8701", Operator: host + ":8702", Dir: t.TempDir()}
-		if site.Token, err = operator.EnsureToken(site.Dir); err != nil {
+		if site.Token, err = operator.EnsureToken(site.Dir, operator.TokenFile); err != nil {
 			t.Fatal(err)
 		}
 		if h.stores[k], err = appoint(site); err != nil {
@@ -330,7 +330,6 @@ func (h *rehearsal) configure(cfg *node.Config) {
 	k := cfg.Nation
 	site := h.tools.Sites[k]
 	cfg.Observe, cfg.Operator, cfg.OperatorToken = site.Public, site.Operator, site.Token
-	cfg.HideSensors = !slices.Contains(h.plot.ShowsSensors, k)
 	cfg.Review, cfg.Access = k == h.plot.Reviewer, h.stores[k]
 	cfg.Tenure = h.plot.Tenure
 	disk := cfg.FS.(recyclingFS).d

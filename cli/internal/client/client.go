@@ -255,7 +255,7 @@ func (c *Client) Authenticate() error {
 		switch {
 		case err == nil:
 			c.authHeader.Set("Authorization", "Bearer "+token)
-		case !errors.Is(err, fs.ErrNotExist): // the file is absent if the node does not use a token
+		case !errors.Is(err, fs.ErrNotExist): // the file is absent before the node's first start
 			return term.BadInput(fmt.Errorf("the operator's token: %w", err))
 		}
 	}
@@ -318,8 +318,8 @@ func operatorAt(at, dir string) (*Client, error) {
 		return nil, err
 	}
 	cl.dir = dir
-	// Tolerate a missing operator's token for now: most requests need no token, and if one does, the node's refusal
-	// says so. But if an officer has set TRUCELINE_TOKEN_FILE, report an unusable file at once.
+	// Tolerate an unreadable operator's token: a certificate or an exercise may admit the caller, and otherwise the
+	// node's refusal gives the remedy. But if an officer has set TRUCELINE_TOKEN_FILE, report an unusable file at once.
 	if err := cl.Authenticate(); err != nil && os.Getenv(tokenVariable) != "" {
 		return nil, err
 	}

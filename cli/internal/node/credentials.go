@@ -54,7 +54,7 @@ type credential struct {
 
 // credentialFiles returns the files that decide whom a node admits, by their names in node.yaml.
 func credentialFiles(f *nodefile.File) map[string]credentialKind {
-	files := map[string]credentialKind{}
+	files := map[string]credentialKind{operator.SensorTokenFile: senderToken, operator.MonitorTokenFile: senderToken}
 	for _, t := range []*nodefile.TLS{f.OperatorTLS, f.SensorsTLS} {
 		if t != nil {
 			files[t.ClientCA] = authority
@@ -101,14 +101,14 @@ func recordCredentials(dir string, f *nodefile.File) error {
 }
 
 // renewOperatorToken replaces the token in any case: no backup can show that it was not replaced later.
-func renewOperatorToken(c *ucli.Context, dir string, f *nodefile.File) error {
-	if err := run.DropSecrets(dir); err != nil || !f.OperatorToken {
+func renewOperatorToken(c *ucli.Context, dir string) error {
+	if err := run.DropSecrets(dir); err != nil {
 		return err
 	}
 	if !c.Bool("json") {
 		term.Note(c, "%s is new. Copies of earlier ones are refused.\n", operator.TokenFile)
 	}
-	_, err := operator.EnsureToken(dir)
+	_, err := operator.EnsureToken(dir, operator.TokenFile)
 	return err
 }
 

@@ -9,9 +9,9 @@ import (
 	"truceline/cli/internal/term"
 )
 
-// inheritSettings copies the settings for reviews, alerts, clock, proxies and maps from the predecessor's folder into a
-// new node.yaml. Sensors are not copied. As long as the new node.yaml lists none, the node reads them from the
-// predecessor's folder at each start (inheritSensors in cli/internal/run).
+// inheritSettings copies the settings of the predecessor's folder into a new node.yaml, except for those that f has
+// for its own accord and folder. Sensors are not copied. As long as the new node.yaml lists none, the node reads them
+// from the predecessor's folder at each start (inheritSensors in cli/internal/run).
 func inheritSettings(f *nodefile.File, dir, before string, next *founding) error {
 	old, err := nodedir.Read(before)
 	if err != nil {
@@ -41,17 +41,42 @@ func inheritSettings(f *nodefile.File, dir, before string, next *founding) error
 		return term.Usagef("--listen: both nodes run together for a while, " +
 			"and the old node uses these addresses: give others")
 	}
-	f.Review, f.Clock, f.Timing, f.LogLevel, f.TrustedProxies = f.Review || old.Review, old.Clock, old.Timing,
-		old.LogLevel, old.TrustedProxies
-	f.Sensors, f.Adversary, f.DataLicence = old.Sensors, old.Adversary, old.DataLicence
-	if f.Alerts = old.Alerts; f.Alerts != nil && f.Alerts.HeaderFile != "" {
-		f.Alerts.HeaderFile, err = nodedir.Relative(dir, term.Beside(before, f.Alerts.HeaderFile))
+	own := *f
+	*f = *old
+	f.Accord, f.Founding, f.Keys, f.Data, f.Before = own.Accord, own.Founding, own.Keys, own.Data, own.Before
+	f.Listen, f.Peers, f.Observe, f.Operator = own.Listen, own.Peers, own.Observe, own.Operator
+	f.Nation, f.Archive, f.Review = own.Nation, own.Archive, own.Review || old.Review
+	f.Sources, f.Inventory, f.Silence = nil, "", nil
+	if f.Operator == "" {
+		f.OperatorTLS = nil
 	}
-	if err == nil && old.Basemap != "" {
-		f.Basemap, err = nodedir.Relative(dir, term.Beside(before, old.Basemap))
+	for _, path := range pathsOf(f) {
+		if *path == "" {
+			continue
+		}
+		if *path, err = nodedir.Relative(dir, term.Beside(before, *path)); err != nil {
+			return term.BadInput(err)
+		}
 	}
-	if err == nil && old.Places != "" {
-		f.Places, err = nodedir.Relative(dir, term.Beside(before, old.Places))
+	return nil
+}
+
+// pathsOf returns the inherited settings that name a file or a folder.
+func pathsOf(f *nodefile.File) []*string {
+	paths := []*string{&f.Basemap, &f.Places, &f.EvidenceCopy}
+	for _, t := range []*nodefile.TLS{f.OperatorTLS, f.SensorsTLS} {
+		if t != nil {
+			paths = append(paths, &t.Cert, &t.Key, &t.ClientCA)
+		}
 	}
-	return term.BadInput(err)
+	if f.Backup != nil {
+		paths = append(paths, &f.Backup.RecipientsFile)
+	}
+	if a := f.Alerts; a != nil {
+		paths = append(paths, &a.HeaderFile)
+		if len(a.Command) > 0 && strings.Contains(a.Command[0], "/") { // a bare name is looked up in PATH
+			paths = append(paths, &a.Command[0])
+		}
+	}
+	return paths
 }

@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
+	"truceline/node/operator"
 	"truceline/treaty"
 )
 
@@ -46,8 +47,8 @@ func nodeInit(c *ucli.Context) error {
 	f := &nodefile.File{
 		Nation: nation, Accord: net.Digest.String(), Founding: nodedir.FoundingFile, Data: "data",
 		Listen: c.StringSlice("listen"),
-		Peers:  peers, Observe: c.String("observe"), Operator: c.String("operator"), OperatorToken: true,
-		HideSensors: true, Review: c.Bool("review"), LogLevel: slog.LevelInfo, Archive: "archive", Keep: "90d",
+		Peers:  peers, Observe: c.String("observe"), Operator: c.String("operator"),
+		Review: c.Bool("review"), LogLevel: slog.LevelInfo, Archive: "archive", Keep: "90d",
 	}
 	if len(f.Listen) == 0 {
 		f.Listen = own
@@ -82,6 +83,14 @@ func nodeInit(c *ucli.Context) error {
 	}
 	if err := giveTo(dir, archive); err != nil {
 		return err
+	}
+	for _, name := range []string{operator.SensorTokenFile, operator.MonitorTokenFile} {
+		if _, err := operator.EnsureToken(dir, name); err != nil {
+			return err
+		}
+		if err := giveTo(dir, filepath.Join(dir, name)); err != nil {
+			return err
+		}
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, map[string]any{

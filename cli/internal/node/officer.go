@@ -91,12 +91,8 @@ func addOfficer(c *ucli.Context, request operator.NewOfficer) (added operator.Of
 		err = cl.Post(c.Context, "/v1/officers", request, &added)
 		return added, err
 	}
-	f, err := nodedir.Read(c.String("dir"))
-	if err != nil {
+	if _, err := nodedir.Read(c.String("dir")); err != nil {
 		return added, err
-	}
-	if !f.OperatorToken {
-		return added, operator.ErrNoToken
 	}
 	err = actOnStopped(c, func(a *access.Store) (details map[string]string, err error) {
 		added, err = request.AddTo(a.Officers)

@@ -138,7 +138,7 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 		}
 		return term.BadInput(fmt.Errorf("%s was not restored: %w", file, err))
 	}
-	if err := errors.Join(renewOperatorToken(c, dir, f), retireCredentials(c, dir, f, accessCopy),
+	if err := errors.Join(renewOperatorToken(c, dir), retireCredentials(c, dir, f, accessCopy),
 		restoreAccess(c, dir, accessCopy, about), endReplacedLinks(dir, restored, about.Taken),
 		giveTo(dir, append(made, restored...)...), printBackup(c, file, about, size)); err != nil {
 		return err

@@ -97,10 +97,6 @@ func summaryLines(s *status.Status, d *term.Display, now time.Time) (out []strin
 	if s.Cited.Gone > 0 {
 		row("lost", "%d cited batches or recordings cannot be shown", s.Cited.Gone)
 	}
-	if s.SensorsExposed {
-		row("warning", "the listeners show when sensors hear something and where they stand: "+
-			"set hide_sensors: true in node.yaml")
-	}
 	if a := s.Alerts; a != nil {
 		row("alerts", "to %s; %d wait", strings.Join(a.Receivers, " and "), a.Waiting)
 	} else {

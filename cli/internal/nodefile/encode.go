@@ -119,14 +119,12 @@ func (f *File) Encode() []byte {
 		put("More place names: CSV with name, lat, lon.\nplaces: places.csv", nil)
 	}
 	put("The operator's own listener: status, review, sensors' input. "+
-		"Keep it on loopback or a guarded network; empty: none.", one("operator", f.Operator))
+		"Beyond loopback it needs TLS; empty: none.", one("operator", f.Operator))
 	put(f.OperatorTLS.encoded("operator"))
-	put("true: reviews, notices and remarks need the token that the node writes to operator.token in this folder.\n"+
-		"false: anybody who reaches the operator's listener can act for the nation.",
-		one("operator_token", f.OperatorToken))
-	put("true: the public listener shows none of the node's metrics, which reveal when its sensors detect something,\n"+
-		"and the operator's listener shows the sensors' positions only with the token.",
-		one("hide_sensors", f.HideSensors))
+	if f.OperatorToken || f.HideSensors {
+		put("Only for going back to version 1.3.0 or earlier.",
+			map[string]bool{"operator_token": f.OperatorToken, "hide_sensors": f.HideSensors})
+	}
 	if f.Sensors != "" {
 		put("A listener for sensors and observers' phones alone; the operator's takes their input too.",
 			one("sensors", f.Sensors))
@@ -135,6 +133,9 @@ func (f *File) Encode() []byte {
 			"sensors: 192.0.2.1:8703", nil)
 	}
 	put(f.SensorsTLS.encoded("sensors"))
+	if f.Plaintext {
+		put("A VPN encrypts the traffic of these two listeners, so they need no TLS.", one("plaintext", true))
+	}
 	put("true: nothing is attested before the duty officer approves it (truceline node review).",
 		one("review", f.Review))
 	if f.Inventory != "" {

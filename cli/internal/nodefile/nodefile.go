@@ -44,11 +44,11 @@ type File struct {
 	OperatorTLS *TLS `yaml:"operator_tls,omitempty"`
 	// Enables HTTPS on the sensors' listener.
 	SensorsTLS *TLS `yaml:"sensors_tls,omitempty"`
-	// Requires the token in `operator.token`, or an officer's credential. Otherwise anybody who reaches the operator's
-	// listener can act for the nation. `node init` sets it.
+	// Lets the operator's and the sensors' listeners serve other machines without TLS. Only for a VPN.
+	Plaintext bool `yaml:"plaintext,omitempty"`
+	// Obsolete: a credential is always needed. Versions up to 1.3.0 need it set.
 	OperatorToken bool `yaml:"operator_token,omitempty"`
-	// Keeps the node's metrics off the public listener, and requires the token for sensor positions. `node init` sets
-	// it.
+	// Obsolete: sensors are always hidden. Versions up to 1.3.0 need it set.
 	HideSensors bool `yaml:"hide_sensors,omitempty"`
 	// The node attests nothing until the duty officer decides (docs/governments/duty-officer.md#reviews).
 	Review bool `yaml:"review,omitempty"`

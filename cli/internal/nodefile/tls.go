@@ -1,7 +1,9 @@
 package nodefile
 
 import (
+	"errors"
 	"fmt"
+	"net"
 )
 
 // TLS names the PEM files of a listener.
@@ -24,6 +26,21 @@ func (t *TLS) validate(listener, address string) error {
 		return fmt.Errorf("%s_tls: give both cert and key", listener)
 	}
 	return nil
+}
+
+// CheckEncrypted returns an error if other machines could reach the operator's or the sensors' listener without TLS,
+// unless Plaintext allows that. Validate does not call it, so that such a folder can still be read and backed up.
+func (f *File) CheckEncrypted() error {
+	check := func(listener, address string, t *TLS) error {
+		host, _, err := net.SplitHostPort(address)
+		if err != nil || t != nil || f.Plaintext || host == "localhost" || net.ParseIP(host).IsLoopback() {
+			return nil
+		}
+		return fmt.Errorf("%s: other machines can reach %s, and tokens and sensors' positions would travel in clear "+
+			"text: set %[1]s_tls in node.yaml (docs/operators/service.md#tls), or `plaintext: true` if a VPN "+
+			"encrypts the traffic", listener, address)
+	}
+	return errors.Join(check("operator", f.Operator, f.OperatorTLS), check("sensors", f.Sensors, f.SensorsTLS))
 }
 
 // encoded returns the comment and the value of a listener's setting. An unset one appears as an example in the comment.

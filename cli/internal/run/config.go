@@ -16,7 +16,6 @@ import (
 	"truceline/internal/durable"
 	"truceline/node"
 	"truceline/node/alert"
-	"truceline/node/operator"
 	"truceline/node/status"
 	"truceline/sensorio"
 	"truceline/treaty"
@@ -49,7 +48,7 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 	if cfg.Sources, cfg.Inventory, err = nodedir.Sources(dir, f, log); err != nil {
 		return cfg, err
 	}
-	cfg.Silence, cfg.HideSensors, cfg.EvidenceCopy = f.Silence, public.HideSensors, public.EvidenceCopy
+	cfg.Silence, cfg.EvidenceCopy = f.Silence, public.EvidenceCopy
 	cfg.ArchiveDir, cfg.KeepSeals, cfg.SkipOldSeals = public.ArchiveDir, public.KeepSeals, public.SkipOldSeals
 	cfg.KeysPresent, cfg.Places, cfg.DataLicence = KeysPresent(cfg.KeysAt), public.Places, public.DataLicence
 	if cfg.Receivers, err = Receivers(dir, f.Alerts); err != nil {
@@ -72,10 +71,8 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 			return cfg, err
 		}
 	}
-	if f.OperatorToken {
-		if cfg.OperatorToken, err = operator.EnsureToken(dir); err != nil {
-			return cfg, fmt.Errorf("the operator's token: %w", err)
-		}
+	if err := loadTokens(dir, &cfg); err != nil {
+		return cfg, err
 	}
 	if f.Clock == nil {
 		return cfg, nil
@@ -91,7 +88,7 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 // ObserversConfig returns the settings for serving a ledger to observers. They apply both to a running node, and to the
 // read-only server of an accord that has ended.
 func ObserversConfig(dir string, f *nodefile.File) (cfg node.Config, err error) {
-	cfg.Observers, cfg.HideSensors, cfg.EvidenceCopy = f.Observers, f.HideSensors, nodedir.EvidenceCopy(dir, f)
+	cfg.Observers, cfg.EvidenceCopy = f.Observers, nodedir.EvidenceCopy(dir, f)
 	cfg.ArchiveDir, cfg.SkipOldSeals = ArchiveRoot(dir, f), f.SkipOldSeals
 	if cfg.KeepSeals, err = f.KeepSeals(); err != nil {
 		return cfg, err
@@ -123,19 +120,6 @@ func raftTiming(t nodefile.Timing) raftnet.Timing {
 
 // warnRisky logs the settings that are allowed, but probably a mistake.
 func warnRisky(log *slog.Logger, f *nodefile.File, network *treaty.Network) {
-	operator := slog.String("operator", f.Operator)
-	if f.Operator != "" && !f.OperatorToken {
-		log.Warn("anybody who reaches the operator's listener can act for the nation: "+
-			"set operator_token: true in node.yaml", operator)
-	}
-	if beyondLoopback(f.Operator) && f.OperatorTLS == nil {
-		log.Warn("the operator's listener is not on loopback: anybody who reaches it sees the pending reviews, "+
-			"and it is not encrypted; set operator_tls in node.yaml", operator)
-	}
-	if beyondLoopback(f.Sensors) && f.SensorsTLS == nil {
-		log.Warn("the sensors' listener is not encrypted: set sensors_tls in node.yaml, unless a VPN protects it",
-			slog.String("sensors", f.Sensors))
-	}
 	for _, k := range network.Missing([]treaty.Nation{f.Nation}) {
 		if len(f.Peers[k]) == 0 {
 			log.Warn("no address of a nation is known: it has to reach this node", slog.String("peer", string(k)))

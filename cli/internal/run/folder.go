@@ -111,6 +111,9 @@ func (f *folder) activeConfig(a *nodedir.Accord) (node.Config, error) {
 	if setting := a.File.Taken(a.File.Listen); setting != "" {
 		return node.Config{}, term.Usagef("listen uses the same port as %s: change one of them", setting)
 	}
+	if err := a.File.CheckEncrypted(); err != nil {
+		return node.Config{}, term.BadInput(err)
+	}
 	cfg, err := nodeConfig(f.dir, a.File, f.adversary, f.log)
 	if err != nil {
 		return cfg, term.BadInput(err)

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"slices"
 	"strings"
 
@@ -75,10 +74,4 @@ func withScheme(address string, t *nodefile.TLS) string {
 		return address
 	}
 	return "https://" + address
-}
-
-// beyondLoopback reports whether other machines can reach a listener's address.
-func beyondLoopback(address string) bool {
-	host, _, err := net.SplitHostPort(address)
-	return err == nil && host != "localhost" && !net.ParseIP(host).IsLoopback()
 }

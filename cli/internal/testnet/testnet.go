@@ -134,7 +134,9 @@ func nodeFileOf(s testnet.Seat, accord treaty.Hash, pace testnet.Pace, clock *te
 		Data:   testnet.DataName,
 		Listen: s.Ports.Multiaddrs(), Peers: map[treaty.Nation][]string{}, Observe: s.Ports.ObserveAddr(),
 		Operator:      s.Ports.OperatorAddr(),
-		OperatorToken: true, HideSensors: s.HideSensors, Timing: nodefile.Timing{
+		Plaintext:     s.Ports.API != "",       // a link between network namespaces never leaves the machine
+		OperatorToken: true, HideSensors: true, // for nodes of version 1.3.0
+		Timing: nodefile.Timing{
 			Heartbeat: pace.Timing.Heartbeat, Election: pace.Timing.Election, Lease: pace.Timing.Lease,
 			Commit: pace.Timing.Commit,
 			Round:  pace.RoundTimeout,

@@ -76,7 +76,7 @@ func (d *drawer) drawNetwork() {
 	d.drawTerms()
 	d.drawHostile()
 	d.addHonestWatchers()
-	d.ShowsSensors = shuffled(d.dice, d.Nations)[:n/2]
+	shuffled(d.dice, d.Nations) // without this draw, the seeds that catch the mutants would give other plots
 	d.KeepsCopy, d.HasBroker = shuffled(d.dice, d.Nations)[1:], shuffled(d.dice, d.Nations)[:n/2]
 	if len(d.Hostile) == 0 && d.chance(0.4) { // the limit of promptness allows each hostile nation one term
 		d.Tenure = d.between(10*time.Second, 20*time.Second).Truncate(time.Second)

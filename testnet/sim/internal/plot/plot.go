@@ -44,8 +44,6 @@ type Plot struct {
 	Reviewer treaty.Nation
 	// ThinLinks maps a nation to the capacity of its link, in bits a second.
 	ThinLinks map[treaty.Nation]int
-	// ShowsSensors lists the nations whose node.yaml lacks hide_sensors.
-	ShowsSensors []treaty.Nation
 	// KeepsCopy lists the nations with a second copy of their cited evidence.
 	KeepsCopy []treaty.Nation
 	// HasBroker lists the nations whose nodes read their sensors over a live connection. The other sensors post.
