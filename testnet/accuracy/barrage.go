@@ -16,6 +16,8 @@ type barrageCase struct {
 	// `scenes` is the number of scenes at the default sample size. A scene has 28 rounds on average.
 	scenes               int
 	duel, radars, strict bool // `strict` selects an accord that forbids every shot
+	// `shared` has two batteries fire at one target. `decoy` adds blank shots of the firing party.
+	shared, decoy bool
 }
 
 var barrageCases = []barrageCase{
@@ -23,6 +25,8 @@ var barrageCases = []barrageCase{
 	{name: "duels without weapon radars", scenes: 96, duel: true},
 	{name: "batteries with weapon radars", scenes: 64, radars: true},
 	{name: "duels with weapon radars", scenes: 48, duel: true, radars: true},
+	{name: "two batteries on one target, without weapon radars", scenes: 48, shared: true},
+	{name: "batteries beside a decoy, without weapon radars", scenes: 32, decoy: true},
 }
 
 // strictBarrages are played under an accord that forbids every shot, where the sound of one shot can name a party.
@@ -45,7 +49,7 @@ func barrage(ctx context.Context, r *run) (rows []Row, err error) {
 		}
 		for _, kind := range []int{gunKind, mortarKind} {
 			row := scenes.attributed(c.name+": rounds of "+kindNames[kind], kind).reported()
-			if kind == gunKind && !c.duel {
+			if kind == gunKind && !c.duel && !c.shared && !c.decoy {
 				row = row.atLeast(85)
 			}
 			if row.N > 0 {
@@ -60,17 +64,16 @@ func barrage(ctx context.Context, r *run) (rows []Row, err error) {
 	}
 	wrong, onNothing, dropped := all.errors()
 	ifStrict := with(strict.accusations(), "accusations of the victim if every shot is forbidden")
-	return append(rows, all.missions().reported(), all.accusations().atMost(0), wrong.reported(), onNothing.reported(),
-		dropped.reported(), ifStrict.reported()), nil
+	return append(rows, all.missions().reported(), all.accusations().atMost(0), wrong.reported(), all.misplaced(),
+		onNothing.reported(), dropped.reported(), ifStrict.reported()), nil
 }
 
 // draw adds the fire of one scene, on the first stretch of the reference layout. The scene has no flights. Classifiers
 // err anew for each blast in one pair of scenes, and once for each place in the next.
 func (c barrageCase) draw(s *airScene) {
-	s.firstStretch()
-	s.Sensors.AirRadars, s.Sensors.DroneReceivers, s.Sensors.Radars, s.Sensors.Cameras = 0, 0, 0, 0
-	if !c.radars {
-		s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 0, nil
+	radars, owners := s.onlyMicrophones()
+	if c.radars {
+		s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = radars, owners
 	}
 	s.Terms.NoPassage = !c.strict
 	b := battery{
@@ -80,18 +83,41 @@ func (c barrageCase) draw(s *airScene) {
 	if s.IntN(3) == 0 {
 		b.weapon = trial.Mortars
 	}
-	if c.duel {
+	switch {
+	case c.duel:
 		b.weapons = 1 + s.IntN(3)
 		s.addDuel(b)
-	} else {
+	case c.shared:
+		b.weapons = 1 + s.IntN(3)
+		s.addTwoBatteries(b)
+	case c.decoy:
+		b.weapons = 1 + s.IntN(3)
+		s.addBattery(b)
+		s.addDecoy(b.side, b.km, 1+s.IntN(6))
+	default:
 		s.addBattery(b)
 	}
+	s.endAfterEvents()
+	if s.Seed&2 != 0 {
+		s.mishearByPlace()
+	}
+}
+
+// onlyMicrophones keeps the first stretch of the reference layout, without radars and cameras. It returns the number of
+// weapon radars that each owner had there, and the owners.
+func (s *airScene) onlyMicrophones() (weaponRadars int, owners []int) {
+	s.firstStretch()
+	y := &s.Sensors
+	weaponRadars, owners = y.WeaponRadars, y.WeaponRadarOwners
+	y.AirRadars, y.DroneReceivers, y.Radars, y.Cameras, y.WeaponRadars, y.WeaponRadarOwners = 0, 0, 0, 0, 0, nil
+	return weaponRadars, owners
+}
+
+// endAfterEvents ends the scene two minutes after its last shot.
+func (s *airScene) endAfterEvents() {
 	s.Duration = 0
 	for _, e := range s.Events {
 		s.Duration = max(s.Duration, e.At+2*time.Minute)
-	}
-	if s.Seed&2 != 0 {
-		s.mishearByPlace()
 	}
 }
 

@@ -17,6 +17,8 @@ type battery struct {
 	weapons, rounds int // `rounds` counts for each weapon
 	// target, unless nil, is the weapon at which the battery fires.
 	target *feed.EventSpec
+	// joins, unless nil, is a round of another battery, at whose target this one fires too.
+	joins *feed.EventSpec
 }
 
 // Neighbouring weapons of a battery stand between these distances apart: the first in a classic position, and the
@@ -31,6 +33,9 @@ func (s *airScene) addBattery(b battery) feed.EventSpec {
 	targetKm, targetOffM := b.km+s.NormFloat64(), trial.LandingDepth(s.Rand)
 	if b.target != nil {
 		targetKm, targetOffM = b.target.AlongKm, b.target.OffM
+	}
+	if b.joins != nil {
+		targetKm, targetOffM = b.joins.ImpactAlongKm, b.joins.ImpactOffM
 	}
 	every, salvoes := s.between(15e9, 40e9), s.IntN(2) == 0
 	first := len(s.Events)
@@ -51,6 +56,7 @@ func (s *airScene) addBattery(b battery) feed.EventSpec {
 			e.At += time.Duration(every * s.between(1-jitter, 1+jitter))
 		}
 	}
+	s.varyFlights(s.Events[first:], b.rounds)
 	return s.Events[first]
 }
 
@@ -66,6 +72,14 @@ func (s *airScene) addDuel(b battery) {
 	if s.IntN(2) == 0 && aim.OffM <= counterBatteryM {
 		b.target = &aim
 	}
+	s.addBattery(b)
+}
+
+// addTwoBatteries adds a battery, and a second one 2 to 5 km beside it that joins in at the same target.
+func (s *airScene) addTwoBatteries(b battery) {
+	first := s.addBattery(b)
+	b.joins, b.at = &first, b.at+time.Duration(s.between(0, 60e9))
+	b.km = s.onLine(b.km + s.between(2, 5)*float64(2*s.IntN(2)-1))
 	s.addBattery(b)
 }
 

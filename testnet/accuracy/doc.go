@@ -40,8 +40,8 @@
 //   - An event counts as found however large its position error is.
 //   - The difference between the blasts of guns and mortars, and the common error of seismic stations, were tuned on
 //     other scenes from the same generators. Different physics would be a harder test.
-//   - Heavy weapons' rounds are heard again where they land. All fly at one speed, so the flight time does not reveal
-//     the weapon. In the group "weapons", levels vary by 6 dB more between sensors than elsewhere; otherwise the level
+//   - Heavy weapons' rounds are heard again where they land. Single rounds without weapon radars all fly at
+//     one speed. In the group "weapons", levels vary by 6 dB more between sensors than elsewhere; otherwise the level
 //     would separate guns from mortars better than it does over real terrain.
 //   - A known blast calibrates the seismic stations for events within 8 km of it. The resulting regions are a fifth
 //     smaller, and conservative, because attribution still allows for the delays that were corrected.
@@ -50,8 +50,7 @@
 //     was tuned on other nights with the same physics. Small arms need more microphones, and are rarely covered.
 //     Results for single shots do not carry over to barrages.
 //   - Microphones merge blasts that overlap: a blast lasts three periods, and its reverberation fades by 60 dB in
-//     half a second. Both figures are assumptions. Without weapon radars in the scene, all rounds of a weapon have the
-//     same time of flight.
+//     half a second. Both figures are assumptions. So are the ways in which a battery varies its arcs (arcs.go).
 //
 // # Why movements are missed or undecided
 //

@@ -55,7 +55,8 @@ func offensive(ctx context.Context, r *run) (rows []Row, err error) {
 	onNothing := all.share("verdicts on nothing or over 500 m off, as a share of rounds", func(c *nightCount) part {
 		return part{k: c.onNothing.k + c.farOff, n: c.kinds[gunKind].All()}
 	})
-	return append(rows, all.accusations().atMost(0), wrong.reported(), onNothing.atMost(3), dropped.reported()), nil
+	return append(rows, all.accusations().atMost(0), wrong.reported(), all.misplaced(), onNothing.atMost(3),
+		dropped.reported()), nil
 }
 
 // scene returns a barrage of the given number of batteries, on 28 km of line that four nations watch.
@@ -100,4 +101,5 @@ func (s *airScene) addOpeningBattery(side string, km float64) {
 			ImpactAlongKm: targetKm + s.between(-0.25, 0.25), ImpactOffM: targetOffM + s.between(-200, 200),
 		})
 	}
+	s.varyFlights(s.Events[len(s.Events)-offensiveGuns:], 1)
 }

@@ -90,7 +90,8 @@ func peace(ctx context.Context, r *run) (rows []Row, err error) {
 		}
 		rows = append(rows, scenes.attributed("mortars "+c.name+", without weapon radars,", mortarKind).reported())
 	}
-	return rows, nil
+	forced, err := coincidenceRows(ctx, r)
+	return append(rows, forced...), err
 }
 
 // silent returns a run that reports no progress, for one step of a longer measurement.

@@ -35,11 +35,13 @@ type Outcomes struct {
 	Missed int `json:"missed"`
 	// Wrong counts the acts with a false BREACH.
 	Wrong int `json:"wrong"`
+	// Misplaced counts the harmless launches that have the BREACH of another round of their party.
+	Misplaced int `json:"misplaced,omitempty"`
 }
 
 // All returns the number of acts.
 func (o *Outcomes) All() int {
-	return o.Named + o.Presumed + o.OriginKnown + o.Undecided + o.Missed + o.Wrong
+	return o.Named + o.Presumed + o.OriginKnown + o.Undecided + o.Missed + o.Wrong + o.Misplaced
 }
 
 func (o *Outcomes) take(row feed.Row) {
@@ -47,6 +49,8 @@ func (o *Outcomes) take(row feed.Row) {
 	switch {
 	case row.Result == feed.ResultWrong:
 		o.Wrong++
+	case row.Result == feed.ResultMisplaced:
+		o.Misplaced++
 	case v == nil || row.Result == feed.ResultDenied:
 		o.Missed++
 	case v.Outcome == treaty.Breach && v.Basis == treaty.BasisPresumed:
@@ -107,6 +111,7 @@ type nightCount struct {
 	singles   part     // single rounds of heavy weapons that are named, out of all
 	wrong     []string // seed and time of each wrong verdict
 	accused   int      // wrong verdicts, except a surplus one at a weapon of the party that it names
+	misplaced int      // breaches of the right party at another of its launches
 	farOff    int      // verdicts that lie over farOffM from the event to which they are matched
 	dropped   int      // detections that the search dropped because of a limit
 }
@@ -114,6 +119,7 @@ type nightCount struct {
 const farOffM = 500
 
 func countNight(t *feed.Table, s *feed.Scenario) (c nightCount) {
+	c.misplaced = t.Count[feed.ResultMisplaced]
 	missions := map[string]bool{}
 	for _, row := range t.Rows {
 		if row.Result == feed.ResultWrong || row.Result == feed.ResultTwice {
@@ -198,6 +204,7 @@ func (nights nightCounts) outcomes() (rows []Row) {
 			o := &nights[i].kinds[kind]
 			sum.Named, sum.Presumed, sum.OriginKnown = sum.Named+o.Named, sum.Presumed+o.Presumed, sum.OriginKnown+o.OriginKnown
 			sum.Undecided, sum.Missed, sum.Wrong = sum.Undecided+o.Undecided, sum.Missed+o.Missed, sum.Wrong+o.Wrong
+			sum.Misplaced += o.Misplaced
 		}
 		if row := nights.attributed(name, kind).reported(); row.N > 0 {
 			row.Outcomes = &sum
@@ -254,6 +261,15 @@ func (nights nightCounts) errors() (wrong, onNothing, dropped Row) {
 	return wrong, nights.share("verdicts on nothing", func(c *nightCount) part { return c.onNothing }), dropped
 }
 
+// misplaced returns the row that counts the breaches of the right party at another of its launches.
+func (nights nightCounts) misplaced() Row {
+	row := Row{What: "breaches placed at another launch of the right party", N: len(nights)}
+	for i := range nights {
+		row.Value += float64(nights[i].misplaced)
+	}
+	return row.reported()
+}
+
 // reference measures the reference night.
 func reference(ctx context.Context, r *run) ([]Row, error) {
 	nights, err := playNights(ctx, r, r.scaled(referenceNights), ReferenceNight)
@@ -267,6 +283,6 @@ func reference(ctx context.Context, r *run) ([]Row, error) {
 		nights.missions().reported(),
 		nights.attributed("drone strikes", droneStrikeKind).atLeast(85),
 		nights.attributed("missiles and glide bombs", munitionKind).atLeast(95),
-		wrong.atMost(0), onNothing.atMost(1), dropped.reported(),
+		wrong.atMost(0), nights.misplaced(), onNothing.atMost(1), dropped.reported(),
 	), nil
 }

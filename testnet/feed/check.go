@@ -221,6 +221,8 @@ func (s *Scenario) checkEvents(p *problems) {
 		p.bad(!within(e.Misheard, 0, 1), "event %s: misheard %g, must be 0 to 1", e.ID, e.Misheard)
 		p.bad(!within(e.ImpactMisheard, 0, 1), "event %s: impact_misheard %g, must be 0 to 1", e.ID, e.ImpactMisheard)
 		p.bad(e.ImpactOffM < 0 && !e.Harmless, "event %s: only harmless fire lands on its own side", e.ID)
+		p.bad(e.ElevationDeg != 0 && !within(e.ElevationDeg, 10, 80), "event %s: elevation_deg %g, must be 10 to 80",
+			e.ID, e.ElevationDeg)
 		p.bad(e.Rounds > 1 && e.Every < time.Second, "event %s: rounds need every, 1s or more", e.ID)
 		p.bad(!within(e.ImpactAlongKm, 0, length) || !within(e.ImpactOffM, -100_000, 100_000),
 			"event %s: impact is off the map: impact_along_km must be 0 to %.1f, and impact_off_m -100000 to 100000",

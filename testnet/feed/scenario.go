@@ -202,6 +202,9 @@ type EventSpec struct {
 	// no impact is simulated. Only harmless fire may land on its own side, at a negative distance.
 	ImpactAlongKm float64 `yaml:"impact_along_km"`
 	ImpactOffM    float64 `yaml:"impact_off_m"`
+	// ElevationDeg, if not 0, is the firing elevation, from which the time of flight follows. Otherwise all rounds fly at
+	// one speed, or each on a random arc if the scenario has weapon radars or shock waves.
+	ElevationDeg float64 `yaml:"elevation_deg"`
 	// Seen, if not 0, is the delay after which a satellite detects the heat.
 	Seen time.Duration `yaml:"seen"`
 	// AirDefence marks fire at an intruding drone or missile. Intruder marks fire by an intruder: a soldier who stands

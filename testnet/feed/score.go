@@ -67,12 +67,14 @@ const (
 	ResultWrong     Result = "WRONG"    // a breach that did not happen, or the wrong party
 	ResultTwice     Result = "TWICE"    // a second BREACH for the same event
 	ResultOpen      Result = "not yet"  // no verdict so far, and the network has not finished
+	// ResultMisplaced is a BREACH at a harmless launch of a party, in place of a round that this party did fire.
+	ResultMisplaced Result = "misplaced"
 )
 
 // results lists all results in the order in which they are printed.
 var results = []Result{
-	ResultRight, ResultUndecided, ResultDenied, ResultMissed, ResultUnseen, ResultQuiet, ResultSpurious, ResultWrong,
-	ResultTwice, ResultOpen,
+	ResultRight, ResultUndecided, ResultDenied, ResultMissed, ResultUnseen, ResultQuiet, ResultSpurious,
+	ResultMisplaced, ResultWrong, ResultTwice, ResultOpen,
 }
 
 // Row is one line of the table: an event, a verdict, or both.
@@ -84,6 +86,8 @@ type Row struct {
 	Beyond  time.Duration // from Event.LastArrival to FINAL; 0 where unknown
 	Class   bool          // the verdict has the true class
 	Coarse  bool          // the verdict has a more general class than the true one
+	// StandsFor is the round that a misplaced verdict stands for.
+	StandsFor *Event
 }
 
 // Table is the comparison of all verdicts with the truth. Rows are sorted by time.
@@ -265,6 +269,7 @@ func Score(truth []Event, verdicts []Judged) *Table {
 		out.add(r)
 	}
 	slices.SortStableFunc(out.Rows, func(a, b Row) int { return cmp.Compare(a.time(), b.time()) })
+	out.markMisplaced()
 	return out
 }
 

@@ -68,7 +68,7 @@ func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar
 	if shot.Landing != (treaty.Position{}) {
 		land := offset(shot.At, shot.Landing)
 		land.z = 0
-		flight := cmp.Or(p.fire("shot", shot.Kind, 10*time.Second, shot.At, shot.Landing, time.Hour),
+		flight := cmp.Or(p.fire("shot", shot.Kind, 0, 10*time.Second, shot.At, shot.Landing, time.Hour),
 			seconds(math.Hypot(land.x, land.y)/roundSpeed))
 		short.Duration += flight
 		landing := blast{id: "landing", kind: KindImpact, side: string(shot.Party)}

@@ -102,7 +102,11 @@ func (p *player) event(e EventSpec) {
 		rng := p.s.stream("event", id)
 		place := t.toPlane(e.AlongKm, t.onSide(e.Side, e.OffM))
 		p.sound(rng, blast{id: id, kind: e.Kind, side: e.Side, charge: e.Charge, misheard: e.Misheard}, at, place)
-		switch truth := &p.truth[len(p.truth)-1]; {
+		truth := &p.truth[len(p.truth)-1]
+		if _, isWeapon := projectiles[e.Kind]; !e.Intruder && (isWeapon || e.Kind == KindDemolition) {
+			truth.launchedBy, truth.crosses = treaty.Party(e.Side), isWeapon && e.ImpactOffM > 0
+		}
+		switch {
 		case e.AirDefence:
 			truth.Expect = ExpectNoBreach
 		case e.Harmless:
@@ -119,14 +123,15 @@ func (p *player) event(e EventSpec) {
 			land.x += rng.NormFloat64() * 60
 			land.y += rng.NormFloat64() * 60
 			flight := seconds(math.Hypot(land.x-place.x, land.y-place.y) / roundSpeed)
-			flight = cmp.Or(p.fire(id, e.Kind, at, t.at(place), t.at(land), time.Hour), flight)
+			flight = cmp.Or(p.fire(id, e.Kind, e.ElevationDeg, at, t.at(place), t.at(land), time.Hour), flight)
 			landing := blast{id: id + "-impact", kind: KindImpact, side: e.Side, misheard: e.ImpactMisheard}
 			p.sound(rng, landing, at+flight, land)
 			if impact := &p.truth[len(p.truth)-1]; e.Harmless {
 				impact.Party, impact.Expect = "", ExpectNoBreach
 			}
 		} else if e.AirDefence && e.Kind == KindRocket { // weapon radars see an interceptor as a rocket
-			p.fire(id, e.Kind, at, t.at(place), t.at(t.toPlane(e.AlongKm, t.onSide(e.Side, -interceptorOvershoot))), interceptorFuse)
+			aim := t.toPlane(e.AlongKm, t.onSide(e.Side, -interceptorOvershoot))
+			p.fire(id, e.Kind, e.ElevationDeg, at, t.at(place), t.at(aim), interceptorFuse)
 		}
 		if e.Seen > 0 && round == 0 {
 			p.thermal(rng, at+e.Seen, place)

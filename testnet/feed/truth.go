@@ -38,6 +38,10 @@ type Event struct {
 	LineM    float64 // distance from the contact line
 	allowed  bool    // the event is outside the ceasefire zone
 	inGroup  bool    // the verdict on an incursion stands for this event
+	// launchedBy is the party that set off a heavy weapon or a charge, even a harmless one. `crosses` is set if the
+	// weapon's round lands across the line.
+	launchedBy treaty.Party
+	crosses    bool
 	// Audible counts the microphones with a detection probability of at least 0.5. Heard counts the sensors that
 	// reported the event. Nations counts the nations that own those sensors. For a movement, only detections within
 	// noticeWithin after Event.Time count.

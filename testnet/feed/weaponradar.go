@@ -76,12 +76,17 @@ func (p *player) transmits(x *weaponRadar, at time.Duration) bool {
 
 // fire simulates a round's flight between the two given positions, and generates the reports of its shock wave and the
 // weapon radars' reports. The round explodes when `fuse` has elapsed, unless it lands earlier. The result is the flight
-// time, or 0 if the kind of event has no projectile, or if the scenario has neither weapon radars nor shock waves.
-func (p *player) fire(id string, kind Kind, at time.Duration, from, to treaty.Position, fuse time.Duration) time.Duration {
+// time. It is 0 if the kind of event has no projectile, or if no elevation, weapon radar or shock wave needs the flight.
+func (p *player) fire(
+	id string, kind Kind, elevationDeg float64, at time.Duration, from, to treaty.Position, fuse time.Duration,
+) time.Duration {
 	way := offset(from, to)
 	b, flies := projectiles[kind]
-	if !flies || len(p.weaponRadars) == 0 && p.s.Noise.ShockWaves == "" {
+	if !flies || elevationDeg == 0 && len(p.weaponRadars) == 0 && p.s.Noise.ShockWaves == "" {
 		return 0
+	}
+	if elevationDeg != 0 {
+		b.elevation = [2]float64{elevationDeg, elevationDeg}
 	}
 	rng := p.s.stream("round", id)
 	path := b.lob(rng, way, p.s.air(at).flightWind())

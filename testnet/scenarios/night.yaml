@@ -65,6 +65,7 @@ noise:
   # blast. Classifiers report it with the phase shock_wave. With shock_waves: launch, they take it for a muzzle blast.
 
 events:                 # an optional charge, such as 0.3, scales a gun's usual charge and thus its loudness
+  # An optional elevation_deg, 10 to 80, sets the arc of a round that has an impact, and thus its time of flight.
   - {id: a1, kind: artillery, side: A, at: 1m20s, along_km: 8.2, off_m: 2400}
   - {id: b1, kind: mortar, side: B, at: 3m05s, along_km: 14.5, off_m: 1300}
   - {id: s1, kind: small-arms, side: A, at: 4m10s, along_km: 17.5, off_m: 700}

@@ -25,6 +25,8 @@ type PromiseScore struct {
 	// the runs with any other violation.
 	Known  []uint64 `json:"known,omitempty"`
 	Broken []uint64 `json:"broken,omitempty"`
+	// Misplaced counts the breaches that name the right party at another of its launches.
+	Misplaced int `json:"misplaced,omitempty"`
 }
 
 // WeaponScore sums up the rounds of one weapon. Needed is the least number whose party must be named.
@@ -53,6 +55,7 @@ func (t *Score) Add(r Result) {
 		}
 		row := &t.Promises[i]
 		row.Checks, row.Needed = row.Checks+p.Checks, t.runs/10*checksPerTenRuns[p.Promise]
+		row.Misplaced += p.Misplaced
 		if p.Broken() {
 			row.Broken = append(row.Broken, r.Seed)
 		} else if len(p.Violations) > 0 {

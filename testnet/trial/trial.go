@@ -125,6 +125,8 @@ type Count struct {
 	Missed int `json:"missed"`
 	// Wrong counts BREACH verdicts that name the wrong party, match no shot, or duplicate another.
 	Wrong int `json:"wrong"`
+	// Misplaced counts BREACH verdicts that name the right party at another of its launches.
+	Misplaced int `json:"misplaced,omitempty"`
 }
 
 // Take counts one row of a table that compares verdicts with true events. A row that is not about a true breach counts
@@ -132,6 +134,9 @@ type Count struct {
 func (c *Count) Take(r feed.Row) {
 	if r.Result == feed.ResultWrong || r.Result == feed.ResultTwice {
 		c.Wrong++
+	}
+	if r.Result == feed.ResultMisplaced {
+		c.Misplaced++
 	}
 	if r.Event == nil || r.Event.Expect != feed.ExpectBreach {
 		return
@@ -154,4 +159,5 @@ func (c *Count) Add(o Count) {
 	c.Undecided += o.Undecided
 	c.Missed += o.Missed
 	c.Wrong += o.Wrong
+	c.Misplaced += o.Misplaced
 }

@@ -93,6 +93,7 @@ func conclusion(r *testnet.Report) string {
 		{n[feed.ResultMissed] + n[feed.ResultUnseen] + n[feed.ResultDenied], "Breaches missed"},
 		{n[feed.ResultSpurious], "Verdicts on nothing"},
 		{n[feed.ResultOpen], "Not decided yet"},
+		{n[feed.ResultMisplaced], "Breaches placed at another of the party's launches"},
 		{n[feed.ResultTwice], "Breaches counted twice"},
 		{n[feed.ResultWrong], "WRONG accusations"},
 	} {

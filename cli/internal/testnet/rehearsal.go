@@ -85,6 +85,9 @@ func printScore(w io.Writer, t sim.Score) {
 		case p.Checks == 0:
 			result = "not put to the test"
 		}
+		if p.Misplaced > 0 {
+			result += "; " + term.Count(p.Misplaced, "misplaced verdict")
+		}
 		rows = append(rows, []string{p.Promise, strconv.Itoa(p.Checks), result})
 	}
 	term.Columns(w, rows)

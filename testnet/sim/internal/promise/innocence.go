@@ -28,7 +28,12 @@ func (c *Checker) checkInnocence(all ledgers) {
 				continue
 			}
 			act := c.plot.ActOf(&treaty.Verdict{Time: v.Time, Position: v.Position})
-			c.expect(Innocence, row.Result == feed.ResultRight && !c.excused(row.Event, c.timeError()), v.Time,
+			isTrue := row.Result == feed.ResultRight && !c.excused(row.Event, c.timeError())
+			if row.Result == feed.ResultMisplaced && !c.excused(row.StandsFor, c.timeError()) {
+				isTrue = true
+				c.countMisplaced()
+			}
+			c.expect(Innocence, isTrue, v.Time,
 				"verdict %.12s accuses %s of %s at %s; the truth is %v (%s)", v.ID, v.Party, v.Class, plot.Clock(v.Time),
 				act, row.Result)
 			// Two ledgers may have a verdict on one act only near the change of accord, where pages count it once.
@@ -37,6 +42,14 @@ func (c *Checker) checkInnocence(all ledgers) {
 			}
 		}
 	}
+}
+
+func (c *Checker) countMisplaced() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	o := c.outcomes[Innocence]
+	o.Misplaced++
+	c.outcomes[Innocence] = o
 }
 
 // sensorBreaches returns a ledger's BREACH verdicts that rest on sensors rather than on an inquiry. It leaves out the

@@ -47,6 +47,8 @@ type Outcome struct {
 	// Checks is the number of times that the promise was checked.
 	Checks     int         `json:"checks"`
 	Violations []Violation `json:"violations,omitempty"`
+	// Misplaced counts the breaches that name the right party at another of its launches, which Innocence allows.
+	Misplaced int `json:"misplaced,omitempty"`
 }
 
 // Violation is one failed check.
