@@ -104,8 +104,11 @@ func judgeScene(s *scene, src place) (got outcome, err error) {
 	return got, nil
 }
 
-// liars measures wrong verdicts when f nations report a shot's mirror image across the line, or shift their arrival
-// times. With 13 or more nations, assessment works differently and is slower, so those networks get an eighth as many
+// The number of generated lies at the default sample size: if Config.Only names the group, and otherwise.
+const manyLies, sampledLies = 5000, 240
+
+// liars measures the effect of generated lies, and wrong verdicts when f nations report a shot's mirror image across
+// the line, or shift their arrival times. With 13 or more nations, assessment works differently and is slower, so those networks get an eighth as many
 // scenes.
 func liars(ctx context.Context, r *run) ([]Row, error) {
 	few, err := r.measureLiars(ctx, "4, 6, 7 and 10 nations", r.Scenes, func(i int) (outcome, error) {
@@ -124,7 +127,15 @@ func liars(ctx context.Context, r *run) ([]Row, error) {
 		max(1, r.Scenes/8), func(i int) (outcome, error) {
 			return shaded(r.seed(i), 4+i%32)
 		})
-	return slices.Concat(few, many, near), err
+	if err != nil {
+		return nil, err
+	}
+	lies := r.scaled(sampledLies)
+	if slices.Contains(r.Only, r.group) {
+		lies = r.scaled(manyLies)
+	}
+	paired, err := r.generatedLies(ctx, lies)
+	return slices.Concat(few, many, near, paired), err
 }
 
 // pretenders measures wrong verdicts when the liars choose their sensors' positions, and also when they claim up to

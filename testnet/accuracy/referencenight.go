@@ -11,14 +11,14 @@ import (
 	"truceline/testnet/trial"
 )
 
-// A lie is a strategy of a hostile watcher.
-type lie int
+// A strategy is the behaviour of a hostile watcher.
+type strategy int
 
 const (
-	mute      lie = iota // send status reports, but no detections
+	mute      strategy = iota // send status reports, but no detections
 	copying              // also report copies of another watcher's detections, which pass for independent evidence
 	otherSide            // report every act as if the other party had done it from its side
-	lies
+	strategies
 )
 
 // The number of acts of each kind in a reference night. Of the 60 attacks, 70 % are drones and 25 % shells and rockets;
@@ -143,9 +143,9 @@ func playReference(s *feed.Scenario, liars bool) (*night, error) {
 	}
 	n := &sectorNight{night: played, scenario: s, rng: rand.New(rand.NewPCG(s.Seed, 73))}
 	n.chooseHostile()
-	var by [lies][]int
+	var by [strategies][]int
 	for _, nation := range n.hostile {
-		chosen := n.rng.IntN(int(lies))
+		chosen := n.rng.IntN(int(strategies))
 		by[chosen] = append(by[chosen], nation)
 	}
 	for _, nation := range by[copying] {
