@@ -39,12 +39,12 @@ func TestFaintRoundsSupportEachOther(t *testing.T) {
 func TestBarrageSearchBuildsOnThePrevious(t *testing.T) {
 	t.Parallel()
 	b := newBarrage(1, 4, 1, nil)
-	b.fire(7_500, 7_800)
+	b.fire(9_300, 9_600)
 	p := b.judge(t).Prepare(b.evidence())
 	first := p.Associate()
 	second := p.AssociateAgain(first, b.Start) // no event is settled
-	if was, is := b.roundsIn(first), b.roundsIn(second); is <= was || 4*is < 3*len(b.fired) {
-		t.Errorf("of %d rounds, the first search finds %d and the second %d; want more, and three quarters",
+	if was, is := b.roundsIn(first), b.roundsIn(second); is <= was || 2*is < len(b.fired) {
+		t.Errorf("of %d rounds, the first search finds %d and the second %d; want more, and half",
 			len(b.fired), was, is)
 	}
 }

@@ -14,6 +14,7 @@
 // num, results are integers, and thresholds have a safety margin.
 //
 // A breach must also be found without the evidence of any e nations, where e is the number of nations that may lie at
-// the event's place. A weapon is named only if the evidence excludes all other weapons. The package cannot detect
-// the collusion of more than e nations, or a weapon that is fired from the other party's ground.
+// the event's place. Prepared.SearchAgain finds the breaches that such nations have hidden. A weapon is named only if
+// the evidence excludes all other weapons. The package cannot detect the collusion of more than e nations, or a weapon
+// that is fired from the other party's ground.
 package attribution

@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "2c7e94788fd8c97efe7abc667e13552eac09ba048236188d353573cac1b6c0c6"
+const golden = "4290005f0d0986c177208d9114664d2f26b1859c52185e71a2705493a8a103fb"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

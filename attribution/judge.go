@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sort"
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
@@ -84,6 +85,22 @@ func (j *Judge) Match(e Event, cites treaty.Cites) float64 { return event.Match(
 // search would merge the two sightings.
 func (j *Judge) StillThere(e *Event, was *treaty.Assessment) bool {
 	return e.Act != 0 && e.Act != treaty.ActPassage && j.movers.StillThere(e, was)
+}
+
+// IsLasting reports whether a breach is an act that StillThere may recognize much later.
+func (j *Judge) IsLasting(breach *treaty.Assessment) bool { return j.judge.IsOnSeenAct(breach) }
+
+// Repeats reports whether the BREACH `a`, which is an assessment of e, counts a shot again that has one of the given
+// other breaches. ev is the evidence of the assessment, sorted by time.
+func (j *Judge) Repeats(ev []Evidence, e *Event, a *treaty.Assessment, others []*treaty.Assessment) bool {
+	between := func(from, until treaty.Time) (part []*Evidence) {
+		first := sort.Search(len(ev), func(i int) bool { return ev[i].Detection.Time.Value >= from })
+		for i := first; i < len(ev) && ev[i].Detection.Time.Value <= until; i++ {
+			part = append(part, &ev[i])
+		}
+		return part
+	}
+	return j.judge.Repeats(between, e, a, others)
 }
 
 // Assess judges one event on the evidence around its time. It returns the event's class, place, time and side, the

@@ -1,7 +1,6 @@
 package attribution
 
 import (
-	"cmp"
 	"slices"
 
 	"truceline/attribution/event"
@@ -55,12 +54,7 @@ func (p *Prepared) Search(last []Event, since treaty.Time) ([]Event, Unjudged) {
 		}
 	}
 	found, left := p.judge.shots.Search(p.scene.Sounds, heard, since)
-	found = append(found, p.scene.Seen()...)
-	found = slices.DeleteFunc(found, func(e event.Event) bool { return !p.judge.judge.Witnessed(&e) })
-	slices.SortStableFunc(found, func(a, b event.Event) int {
-		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Position.LatE7, b.Position.LatE7),
-			cmp.Compare(a.Position.LonE7, b.Position.LonE7))
-	})
+	found = p.judge.judge.EventsOf(p.scene, found)
 	if len(found) == 0 {
 		found = nil // Context.Events distinguishes nil from an empty list
 	}
@@ -122,6 +116,27 @@ func (p *Prepared) LocatesWithout(k treaty.Nation, e *Event, events []Event) boo
 	review := p.scene.Sounds.Review(e, k)
 	review.Events = events
 	return review.Find(review.Everybody()) != nil
+}
+
+// SecondSearch holds the inputs of [Prepared.SearchAgain].
+type SecondSearch = judge.SecondSearch
+
+// SearchAgain returns the breaches that some watchers may have hidden from Search, in time order. Examine judges them
+// without those watchers.
+func (p *Prepared) SearchAgain(in SecondSearch) []Event { return p.judge.judge.SearchAgain(p.scene, in) }
+
+// Around returns the part of the evidence on which the given events of a second search depend.
+func Around(ev []Evidence, events []Event) (near []Evidence) {
+	var tests []func(*Evidence) bool
+	for _, e := range events {
+		tests = append(tests, judge.Within(e.Absence.Around))
+	}
+	for i := range ev {
+		if slices.ContainsFunc(tests, func(inside func(*Evidence) bool) bool { return inside(&ev[i]) }) {
+			near = append(near, ev[i])
+		}
+	}
+	return near
 }
 
 // Passages returns the confirmed flights over a line in the prepared evidence.

@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "7f2ea3539d49904ba94476cf387d86d08450e7c5415c03fdcf54835a0f99eff9"
+const goldenSights = "90706c059083f90cad29497c26fd4113620edb76f50ab16ff18589564ca5d74a"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

@@ -134,7 +134,7 @@ func (m *mission) playNight(ctx context.Context, s *feed.Scenario) (*Report, *fi
 }
 
 // stage simulates the sensors' reports, and tells the lying node which shot to invent and which to hide. The liar's
-// sensors omit the hidden shot, and instead report a shot by the other party a minute earlier.
+// sensors report a shot by the other party a minute before the hidden one, and misdate the sounds of that one.
 func (m *mission) stage(s *feed.Scenario) (*feed.Night, treaty.Time, error) {
 	i := slices.IndexFunc(s.Events, func(e feed.EventSpec) bool { return e.ID == hiddenID })
 	if i < 0 {
@@ -143,7 +143,7 @@ func (m *mission) stage(s *feed.Scenario) (*feed.Night, treaty.Time, error) {
 	story, invented := *s, s.OtherSide().Events[i]
 	invented.ID, invented.At = inventedID, invented.At-time.Minute
 	invented.ImpactAlongKm, invented.ImpactOffM = 0, 0
-	story.Events = slices.Replace(slices.Clone(s.Events), i, i+1, invented)
+	story.Events = append(slices.Clone(s.Events), invented)
 
 	night, err := s.Play(m.Net.Net.Nations())
 	lie, lieErr := story.Play(m.Net.Net.Nations())
@@ -153,6 +153,7 @@ func (m *mission) stage(s *feed.Scenario) (*feed.Night, treaty.Time, error) {
 	start, nation := m.nextStart(), m.liarSeat().Nation
 	night.Postpone(start.Sub(treaty.TimeOf(s.Start)))
 	lie.Postpone(start.Sub(treaty.TimeOf(s.Start)))
+	misdate(lie.Feed[nation], findEvent(night.Truth, hiddenID))
 	night.Feed[nation] = lie.Feed[nation]
 	m.events = append(slices.Clone(night.Truth), findEvent(lie.Truth, inventedID))
 	m.liar.instruct(nation, findEvent(m.events, inventedID), findEvent(m.events, hiddenID))

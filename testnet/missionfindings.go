@@ -98,7 +98,7 @@ func (f *findings) concealment() (string, error) {
 	if v == nil || slices.Contains(v.Independent, f.liar.Nation) || slices.Contains(v.Attesters, f.liar.Nation) {
 		return "", fmt.Errorf("the hidden shot was not attributed without the help of %s", f.liar.Name)
 	}
-	return fmt.Sprintf("%s hides a shot by %s, and fails: %s, heard by %d other nations.",
+	return fmt.Sprintf("%s misdates a shot by %s, and fails: %s, heard by %d other nations.",
 		f.liar.Name, v.Party, v.Outcome, v.IndependentNations()), nil
 }
 

@@ -32,6 +32,16 @@ func (l *liar) instruct(nation treaty.Nation, invented, hidden feed.Event) {
 	l.nation, l.invented, l.hidden = nation, invented, hidden
 }
 
+// misdate dates the sounds of a shot early, and states so large an error that a fit does not discard them.
+func misdate(reports []feed.Timed, shot feed.Event) {
+	const early, statedError = 600 * time.Millisecond, 150 * time.Millisecond
+	for i := range reports {
+		if d := &reports[i].Detection; d.Arrival != nil && d.Time.Value > shot.Time && d.Time.Value <= shot.LastArrival {
+			d.Time = treaty.TimeQuantity{Value: d.Time.Value.Add(-early), SigmaNs: int64(statedError)}
+		}
+	}
+}
+
 // Out collects references to the detections that the lying nation seals after the time of the invented shot. It changes
 // no message.
 func (l *liar) Out(_ treaty.Nation, class peer.Class, msg []byte) [][]byte {

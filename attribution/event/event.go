@@ -63,6 +63,8 @@ type Event struct {
 	// LatestArrival is the last time at which a known sensor could still hear the event. No later detection can belong
 	// to the event.
 	LatestArrival treaty.Time
+	// Absence is set if only a second search has found the event.
+	Absence *Absence
 }
 
 // PlaceCovariance returns the covariance of the most probable location alone. The field Covariance also covers the

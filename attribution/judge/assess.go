@@ -14,7 +14,7 @@ import (
 )
 
 // Method identifies this version of the algorithm and its default parameters. Every assessment records it.
-const Method = "truceline/attribution/47"
+const Method = "truceline/attribution/48"
 
 // noBreachBelow is the probability of a breach below which the finding is NO_BREACH.
 const noBreachBelow = 0.05
@@ -57,15 +57,19 @@ func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *
 	}
 	// Spoofed clocks, or radars that disagree on a trajectory, can turn one shot into two events. If a possible
 	// duplicate of the event e is a breach, e must not count as a second breach.
-	for _, twin := range slices.Concat(q.review.Twins(q.review.Doubted), q.sameRound(e)) {
-		if j.newExamination(s, &twin, docket, c).assess(&twin).Finding == treaty.Breach {
-			a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
-			a.Reasons = append(a.Reasons, treaty.ReasonPoorFit)
-			slices.Sort(a.Reasons)
-			break
-		}
+	if q.anyIsBreach(slices.Concat(q.review.Twins(q.review.Doubted), q.sameRound(e))) || q.isExcusedByAll(&a) {
+		a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
+		a.Reasons = append(a.Reasons, treaty.ReasonPoorFit)
+		slices.Sort(a.Reasons)
 	}
 	return Result{a, q.awaitsLanding}
+}
+
+// anyIsBreach reports whether one of the blasts is a breach when it is judged on its own.
+func (q *examination) anyIsBreach(blasts []event.Event) bool {
+	return slices.ContainsFunc(blasts, func(e event.Event) bool {
+		return q.judge.newExamination(q.scene, &e, q.docket, q.context).assess(&e).Finding == treaty.Breach
+	})
 }
 
 // assess judges the blast e on its own, without checking whether it duplicates another event.
@@ -108,6 +112,10 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 		if len(hits) >= q.watch.Resilience+event.Backing {
 			base.makeDroneStrike(&a, hits)
 		}
+	}
+	// A second search has no use for any finding but a BREACH.
+	if q.scene.whole != nil && (base.finding != treaty.Breach || blocksFinding(base.reasons)) {
+		base.finding = treaty.Inconclusive
 	}
 	q.leaveOut(&a, &base)
 	fire, accused := a.Finding == treaty.Breach && q.strike == nil, base

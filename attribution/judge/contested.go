@@ -44,7 +44,11 @@ func (j *Judge) firesInto(contests treaty.Contests, a *treaty.Assessment, e *eve
 	case e.Landing != nil:
 		return hits(e.Landing.Time, e.Landing.Position)
 	}
-	return slices.ContainsFunc(c.Events, func(o event.Event) bool {
+	events := c.Events
+	if c.whole != nil {
+		events = slices.Concat(events, c.whole.Events)
+	}
+	return slices.ContainsFunc(events, func(o event.Event) bool {
 		return o.Impact && o.Time > a.Time && o.Time.Sub(a.Time) <= longestRoundFlight &&
 			groundDistanceM(a.Position, o.Position) <= longestRoundRangeM && hits(o.Time, o.Position)
 	})

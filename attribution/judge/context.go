@@ -29,6 +29,8 @@ type Context struct {
 	Early bool
 	// Memo, unless nil, shares work between assessments.
 	Memo *Memo
+
+	whole *Context // in a second search, the context of the scene with all nations
 }
 
 const (

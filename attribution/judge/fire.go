@@ -117,7 +117,7 @@ func (q *examination) awaitsRound(base *outcome) bool {
 // file).
 func (q *examination) roundLanded(base *outcome, shot *event.Event) bool {
 	// If radars saw the projectile fall on the firing party's own ground, a blast beyond the line is a coincidence.
-	if q.trackedToOwnGround(base) {
+	if q.trackedToOwnGround(base) || q.whole != nil && q.whole.ownOutcome(base.party, q.whole.trackedToOwnGround) {
 		return false
 	}
 	if q.inEveryRun(base, isHowitzer) {

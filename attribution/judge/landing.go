@@ -75,12 +75,15 @@ func (q *examination) heardLanding(shot *event.Event, party treaty.Party, bounds
 		})
 		mayClaim = near.singleShotTest(shot, bounds, claimants, landings)
 	}
+	// In dense fire the search misses many impacts, and a shortage of them must not clear a battery of howitzers.
+	inBarrage := q.event.Dense && bounds == shellFlight && others > 0
 	candidates := q.impacts(func(e *event.Event) bool {
 		return e.Impact && bounds.fit(shot, e) && !incoming.has(e) && !isWeapon(e) && mayClaim(e) &&
 			(others > 0 || !q.isNearDenseFire(e))
 	})
 	return slices.ContainsFunc(candidates, func(blast *event.Event) bool {
-		return hasSpareLanding(shot, bounds, rivals, landings.with(blast)) && q.isLanding(landing{blast, party, false})
+		return (inBarrage || hasSpareLanding(shot, bounds, rivals, landings.with(blast))) &&
+			q.isLanding(landing{blast, party, false})
 	})
 }
 

@@ -85,6 +85,7 @@ func (q *examination) allNeighbours() (near neighbourhood) {
 			near = append(near, b)
 		}
 	}
+	near = q.withOmitted(near)
 	slices.SortStableFunc(near, func(a, b neighbour) int { return cmp.Compare(a.Time, b.Time) })
 	return near
 }
@@ -262,7 +263,7 @@ func (q *examination) isShelled(shot *event.Event) bool {
 // isNearDenseFire reports whether a blast lies in or near dense fire. It may then only seem isolated: the search can
 // miss most of a dense barrage, and fit the leftover arrivals to a place nearby.
 func (q *examination) isNearDenseFire(blast *event.Event) bool {
-	return slices.ContainsFunc(q.blasts(), func(e event.Event) bool {
+	return q.whole != nil && q.whole.isNearDenseFire(blast) || slices.ContainsFunc(q.blasts(), func(e event.Event) bool {
 		return e.Dense && groundDistanceM(e.Position, blast.Position) <= nearDenseFireM
 	})
 }

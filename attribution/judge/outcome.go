@@ -52,6 +52,8 @@ type examination struct {
 
 	searched []event.Event // cached result of [examination.blasts]
 	memo     *sceneMemo
+	whole    *examination // in a second search, the examination of the same event in the scene with all nations
+	omitted  neighbourhood // cached result of whole.allNeighbours
 
 	frame  ground.Frame        // local frame at the event
 	maps   map[int]*ground.Map // maps in that frame, keyed by how often a line or zone had changed
@@ -63,11 +65,15 @@ type examination struct {
 func (j *Judge) newExamination(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) *examination {
 	review := s.Sounds.Review(e)
 	review.Events = c.Events
-	return &examination{
+	q := &examination{
 		judge: j, scene: s, event: e, review: review, docket: docket, context: c,
 		changes: j.changeTimes(docket), memo: c.Memo.forScene(s),
 		frame: ground.NewFrame(e.Position), maps: map[int]*ground.Map{},
 	}
+	if s.whole != nil {
+		q.whole = j.newExamination(s.whole, e, docket, c.whole)
+	}
+	return q
 }
 
 // prepareLeaveOut prepares q to judge the event again with nations left out. The argument is the shot as located from

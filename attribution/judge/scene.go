@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"sort"
@@ -19,8 +20,14 @@ type Scene struct {
 	// Sounds holds all evidence of the scene, prepared for the search for shots.
 	Sounds *sound.PreparedEvidence
 
+	seen *sight.Acts
 	acts []*sight.JointAct
 	air  *flight.Picture
+
+	// In the scene of a second search, `whole` is the scene with all nations, and `absent` lists those that are omitted.
+	whole       *Scene
+	absent      []treaty.Nation
+	absentSeals map[treaty.Hash]bool
 
 	// The field `drones` holds the sightings of drones, and onGround those of people and vehicles. They are stored
 	// apart from the other evidence because nearly every assessment searches them.
@@ -34,8 +41,8 @@ type Scene struct {
 // several nations saw.
 func (j *Judge) Prepare(m *sound.PreparedEvidence) *Scene {
 	ev := m.Evidence()
-	s := &Scene{Sounds: m, air: j.flights.Follow(ev)}
-	s.acts, s.dropped = j.movers.Search(ev)
+	s := &Scene{Sounds: m, air: j.flights.Follow(ev), seen: j.movers.ActsIn(ev)}
+	s.acts, s.dropped = j.movers.Join(s.seen, s.isPresent)
 	for _, e := range ev {
 		if e.Detection.Class == treaty.ClassUAV {
 			s.drones = append(s.drones, e)
@@ -62,20 +69,27 @@ func (s *Scene) dronesNear(blast *event.Event) []*event.Evidence {
 // plotsWithin returns a copy of ev without the range-and-bearing measurements that are certainly more than radiusM from
 // e. It allows for the errors of the measurement and of e's position.
 func plotsWithin(ev []*event.Evidence, e *event.Event, radiusM float64) (near []*event.Evidence) {
-	const metresPerE7 = 0.011 // length of 1e-7 degree of latitude, rounded down
-	_, shrink := num.Sincos(num.Mul(float64(e.Position.LatE7), math.Pi/180e7))
+	metresTo := roughDistanceFrom(e.Position)
 	radiusM += num.Mul(3, math.Sqrt(float64(e.Covariance.EE+e.Covariance.NN))) / 1000
 	for _, x := range ev {
 		d := x.Detection
-		north := num.Mul(metresPerE7, float64(d.Pose.Position.LatE7-e.Position.LatE7))
-		east := num.Mul(num.Mul(metresPerE7, shrink),
-			float64((d.Pose.Position.LonE7-e.Position.LonE7+540e7)%360e7-180e7))
 		r := d.RangeBearing
-		if r == nil || num.Norm3(east, north, 0) <= radiusM+num.Mul(2, float64(r.RangeMm+r.SigmaRangeMm))/1000 {
+		if r == nil || metresTo(d.Pose.Position) <= radiusM+num.Mul(2, float64(r.RangeMm+r.SigmaRangeMm))/1000 {
 			near = append(near, x)
 		}
 	}
 	return near
+}
+
+// roughDistanceFrom returns a fast estimate of the distance from a position, in metres.
+func roughDistanceFrom(from treaty.Position) func(treaty.Position) float64 {
+	const metresPerE7 = 0.011 // length of 1e-7 degree of latitude, rounded down
+	_, shrink := num.Sincos(num.Mul(float64(from.LatE7), math.Pi/180e7))
+	return func(to treaty.Position) float64 {
+		north := num.Mul(metresPerE7, float64(to.LatE7-from.LatE7))
+		east := num.Mul(num.Mul(metresPerE7, shrink), float64((to.LonE7-from.LonE7+540e7)%360e7-180e7))
+		return num.Norm3(east, north, 0)
+	}
 }
 
 // WithDropped returns ev together with the plots that the trackers ignored because of their size limits. The result is
@@ -94,9 +108,10 @@ func (s *Scene) WithDropped(ev []*event.Evidence) []*event.Evidence {
 	return slices.DeleteFunc(slices.Clone(s.Sounds.Evidence()), func(e *event.Evidence) bool { return !dropped[e.Ref] })
 }
 
-// Seen returns the events that are not blasts: forbidden acts that sensors saw, such as a vehicle crossing the line,
-// and passages.
-func (s *Scene) Seen() (events []event.Event) {
+// EventsOf returns the given blasts, the forbidden acts that sensors saw and the passages, in time order. It omits the
+// events that too few watchers of their place have detected.
+func (j *Judge) EventsOf(s *Scene, blasts []event.Event) []event.Event {
+	events := blasts
 	for _, g := range s.acts {
 		if e := g.Event(); !s.isMistakenFlight(g, &e) {
 			events = append(events, e)
@@ -105,7 +120,14 @@ func (s *Scene) Seen() (events []event.Event) {
 	for _, g := range s.air.Passages {
 		events = append(events, g.Event())
 	}
+	events = slices.DeleteFunc(events, func(e event.Event) bool { return !j.witnessed(&e) })
+	slices.SortStableFunc(events, byOrigin)
 	return events
+}
+
+func byOrigin(a, b event.Event) int {
+	return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Position.LatE7, b.Position.LatE7),
+		cmp.Compare(a.Position.LonE7, b.Position.LonE7))
 }
 
 // isMistakenFlight reports whether a supposed act on the ground is probably a misclassified drone: only radars saw it,
@@ -138,22 +160,20 @@ func (j *Judge) AssessIn(s *Scene, e *event.Event, docket *treaty.Docket) treaty
 
 // Examine judges one event of a scene.
 func (j *Judge) Examine(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
+	if e.Absence != nil && s.whole == nil {
+		return j.examineWithout(s, e, docket, c)
+	}
 	return j.spareDefender(j.examine(s, e, docket, c), e, docket, c)
 }
 
 func (j *Judge) examine(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
-	ev, acts := s.Sounds.Evidence(), s.acts
-	switch {
-	case e.Act == 0:
+	switch e.Act {
+	case 0:
 		return j.assessSound(s, e, docket, c)
-	case e.Act == treaty.ActPassage:
+	case treaty.ActPassage:
 		return j.assessPassage(s, e, docket, c)
-	// For a parked weapon, add older sightings, which may show that it came over the line from the other party.
-	case e.Act == treaty.ActPresence && len(c.Sightings) > 0:
-		ev = c.withSightings(ev)
-		acts = j.movers.JointActs(ev)
 	}
-	return Result{Assessment: j.assessSeen(ev, acts, e, docket, c)}
+	return Result{Assessment: j.assessSeen(s, e, docket, c)}
 }
 
 // notConfirmed returns the INCONCLUSIVE assessment of an event that the judge cannot find again in the evidence.

@@ -11,28 +11,21 @@ import (
 	"truceline/treaty"
 )
 
-// AssessSeen judges an act that sensors saw, such as a crossing. `acts` holds the forbidden acts that
-// [sight.Finder.JointActs] found in ev.
+// assessSeen judges an act that sensors saw, such as a crossing.
 //
 // Each nation's track is judged on its own. A finding needs e+2 nations to agree, so two remain if any e are left out.
 // The object's owner is decided by a separate count, because the nations that track the object over the line are often
 // not those that read its markings.
-func (j *Judge) AssessSeen(
-	ev []*event.Evidence, acts []*sight.JointAct, e *event.Event, docket *treaty.Docket,
-) treaty.Assessment {
-	c := new(Context)
-	return j.spareDefender(Result{Assessment: j.assessSeen(ev, acts, e, docket, c)}, e, docket, c).Assessment
-}
-
-func (j *Judge) assessSeen(
-	ev []*event.Evidence, acts []*sight.JointAct, e *event.Event, docket *treaty.Docket, c *Context,
-) treaty.Assessment {
+func (j *Judge) assessSeen(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) treaty.Assessment {
 	a := notConfirmed(e)
 	w := j.atlas.Watches.At(e.Position, e.Time)
-	if w.Named() {
-		ev = countedEvidence(ev, w)
-		acts = j.movers.JointActs(ev)
+	ev, seen := countedEvidence(cmp.Or(s.whole, s).Sounds.Evidence(), w), s.seen
+	// For a parked weapon, add older sightings, which may show that it came over the line from the other party.
+	if e.Act == treaty.ActPresence && len(c.Sightings) > 0 {
+		ev = countedEvidence(c.withSightings(ev), w)
+		seen = j.movers.ActsIn(ev)
 	}
+	acts, _ := j.movers.Join(seen, func(k treaty.Nation) bool { return w.Counts(k) && s.isPresent(k) })
 	g := j.matchingJointAct(e, acts)
 	if g == nil {
 		return a
@@ -60,7 +53,15 @@ func (j *Judge) assessSeen(
 	if w.Honest(a.Contributors) < event.Backing || !j.satisfiesWatch(&a, now.Nations, w.Resilience) {
 		why[treaty.ReasonNotResilient] = true
 	}
-	j.accuse(&a, g, max(w.Resilience, len(a.Contributors)-w.Honest(a.Contributors)), docket, why)
+	liars := max(w.Resilience, len(a.Contributors)-w.Honest(a.Contributors))
+	views := []*sight.JointAct{g}
+	if s.whole != nil {
+		acts, _ = j.movers.Join(seen, w.Counts)
+		views = append(views, slices.DeleteFunc(acts, func(o *sight.JointAct) bool {
+			return event.Match(o.Event().Members, a.Cites) == 0
+		})...)
+	}
+	j.accuse(&a, views, liars, docket, why)
 	// A patrol cannot tell whether a tank belongs to the party that holds the ground or to an intruder. Nor can a
 	// radar, if the earlier plots that would show the tank's origin are missing.
 	unsure := g.Reported() || e.Act == treaty.ActPresence && c.SightingsMissing
@@ -103,20 +104,23 @@ func (j *Judge) matchingJointAct(e *event.Event, groups []*sight.JointAct) *sigh
 
 // accuse sets the assessment's finding for the forbidden act g. The finding is a BREACH of the most specific subclause
 // on which enough nations agree, or NO_BREACH if they agree that an exception applies. `need` is the number of nations
-// that may lie.
+// that may lie. views[0] is g. In a second search the further views are the same act as all nations saw it, and can
+// only excuse.
 func (j *Judge) accuse(
-	a *treaty.Assessment, g *sight.JointAct, need int, docket *treaty.Docket, why map[treaty.Reason]bool,
+	a *treaty.Assessment, views []*sight.JointAct, need int, docket *treaty.Docket, why map[treaty.Reason]bool,
 ) {
-	p := j.accord.Policy
+	p, g := j.accord.Policy, views[0]
 	owner, stands := g.Owner(need), g.Acts[0].What == treaty.ActPresence
 	// Markings can be faked. Ignore them if the tracks show the object coming from the side opposite to its supposed
 	// owner's.
-	if owner >= 0 && !stands && j.movers.Contradicting(g, owner) > need {
+	contradicted := func(v *sight.JointAct) bool { return !v.Reported() && j.movers.Contradicting(v, owner) > need }
+	if owner >= 0 && !stands && slices.ContainsFunc(views, contradicted) {
 		owner = -1
 	}
 	atHome := owner >= 0 && g.Middle().Holds[owner] >= 0.5
 	// A party is not responsible for an invader's tank on its ground.
-	if owner < 0 && !stands || stands && !atHome && (len(g.Over) > need || mayHaveEnteredUnseen(a, docket)) {
+	cameOver := slices.ContainsFunc(views, func(v *sight.JointAct) bool { return len(v.Over) > need })
+	if owner < 0 && !stands || stands && !atHome && (cameOver || mayHaveEnteredUnseen(a, docket)) {
 		why[treaty.ReasonOwnerUnknown] = true
 		return
 	}

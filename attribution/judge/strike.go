@@ -24,6 +24,10 @@ func (q *examination) asStrike(a *treaty.Assessment, base *outcome, blast *event
 		return false
 	}
 	s := q.scene.air.StrikeOf(blast, q.watch)
+	if whole := q.scene.whole; s == nil && whole != nil && whole.air.StrikeOf(blast, q.watch) != nil {
+		base.finding, base.reasons[treaty.ReasonAirDefence] = treaty.Inconclusive, true
+		return true
+	}
 	if s == nil {
 		return false
 	}
@@ -72,7 +76,7 @@ func (q *examination) joinPassage(f *treaty.Flight, g *flight.Passage, t treaty.
 	}
 	// A passage can end in only one strike, so check whether the ledger already has one for it. A recorded strike at
 	// about time t does not count: it is this same strike, which is being assessed again.
-	struck := !judged.Strike.IsZero() && !event.Within(judged.StruckAt, t, sameshot.SplinterWindow)
+	struck := !judged.Strike.IsZero() && !event.Within(judged.StruckAt, t, sameshot.RefitWindow)
 	switch {
 	case struck || f.CameFrom == "":
 		return false

@@ -73,7 +73,7 @@ func admits(m *treaty.WatchMap, k treaty.Nation, d *treaty.Detection) bool {
 		return t.Launch != nil && counts(t.Launch.Position) || t.Impact != nil && counts(t.Impact.Position) ||
 			len(t.Points) > 0 && (counts(t.Points[0].Position) || counts(t.Points[len(t.Points)-1].Position))
 	case d.Status == nil && (d.Modality == treaty.ModalitySeismic || d.Modality == treaty.ModalityInfrasound):
-		// Seismic and infrasound stations may be hundreds of kilometres from the source. [Judge.Witnessed] checks the
+		// Seismic and infrasound stations may be hundreds of kilometres from the source. [Judge.witnessed] checks the
 		// event's place instead, after the search.
 		return true
 	}
@@ -88,9 +88,9 @@ func plotPosition(d *treaty.Detection) treaty.Position {
 	return ground.Shifted(d.Pose.Position, num.Mul(metres, east), num.Mul(metres, north), 0)
 }
 
-// Witnessed reports whether enough of the nations that detected the event e are watchers of its place. Either all of
+// witnessed reports whether enough of the nations that detected the event e are watchers of its place. Either all of
 // them must be watchers, or at least two (event.Backing).
-func (j *Judge) Witnessed(e *event.Event) bool {
+func (j *Judge) witnessed(e *event.Event) bool {
 	w, n := j.atlas.Watches.At(e.Position, e.Time), 0
 	for _, k := range e.Nations {
 		if w.Counts(k) {

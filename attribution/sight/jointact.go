@@ -358,15 +358,8 @@ func (j *Finder) Events(ev []*event.Evidence) (out []event.Event) {
 
 // JointActs returns the forbidden acts that several nations saw in ev.
 func (j *Finder) JointActs(ev []*event.Evidence) []*JointAct {
-	acts, _ := j.Search(ev)
+	acts, _ := j.Join(j.ActsIn(ev), func(treaty.Nation) bool { return true })
 	return acts
-}
-
-// Search is like JointActs, but also returns the plots of the acts that were ignored because a size limit was reached.
-func (j *Finder) Search(ev []*event.Evidence) (acts []*JointAct, dropped []treaty.Ref) {
-	seen, ownerClues, dropped := j.newActs(ev)
-	acts, left := j.groupActs(seen, ownerClues)
-	return append(acts, j.reportedWeapons(ev)...), append(dropped, left...)
 }
 
 // Event returns g as an event, at the position of the act that [JointAct.Middle] returns.
@@ -376,7 +369,7 @@ func (g *JointAct) Event() event.Event {
 	t := max(m.t, g.reported)
 	e := event.Event{
 		Time: t, TimeSigma: int64(actTimeSigma), Act: m.What, ClassGuess: m.class, Position: m.position(),
-		Covariance:    m.covariance(),
+		Covariance:    g.covariance(),
 		LatestArrival: t.Add(settleTime), Score: float64(len(g.Acts)), Misfit: 1,
 	}
 	e.Mixture = []event.Component{{
@@ -416,6 +409,20 @@ func (j *Finder) StillThere(e *event.Event, was *treaty.Assessment) bool {
 	}
 	return num.Norm3(o[0], o[1], o[2]) <= sameActRadiusM &&
 		(event.Within(e.Time, was.Time, settleTime) || e.Act == treaty.ActPresence && e.Time > was.Time)
+}
+
+// covariance returns the error of g's position, but at most the median of the nations' errors. The error decides how
+// far a later act must be from g to count as another, so a liar must not widen it.
+func (g *JointAct) covariance() treaty.Covariance {
+	byError := slices.Clone(g.Acts)
+	slices.SortStableFunc(byError, func(a, b Act) int {
+		return cmp.Compare(a.course.ee+a.course.nn, b.course.ee+b.course.nn)
+	})
+	median, own := byError[len(byError)/2].covariance(), g.middle.covariance()
+	if own.EE+own.NN < median.EE+median.NN {
+		return own
+	}
+	return median
 }
 
 func (a *Act) position() treaty.Position {

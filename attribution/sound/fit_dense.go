@@ -160,7 +160,8 @@ func (t *tile) atOtherRange(f *fit, factor float64, free []bool) (denseFit, bool
 // microphone, because silence is what exposes a chance fit.
 //
 // Liars must not hide an event, so the e nations that speak most against it do not count. In a search they must not
-// invent one either, so the e nations that speak most for it do not count. A review leaves those out in turn.
+// invent one either, so the e nations that speak most for it count only as much as the next. A review leaves those out
+// in turn.
 func (s *scene) weigh(c *cluster, f *fit, e int) (w weight) {
 	byNation, distancesM := make([]float64, len(s.nations)), make([][]float64, len(s.nations))
 	heard := make([]bool, len(s.sensors))
@@ -194,7 +195,12 @@ func (s *scene) weigh(c *cluster, f *fit, e int) (w weight) {
 	}
 	slices.Sort(byNation)
 	if s.query.goal == findEvents {
-		byNation = byNation[:max(0, len(byNation)-e)]
+		next := len(byNation) - 1 - e
+		for n := max(0, next+1); n < len(byNation); n++ {
+			if byNation[n] = 0; next >= 0 {
+				byNation[n] = max(0, byNation[next])
+			}
+		}
 	}
 	for n, own := range byNation {
 		if n >= e || own > 0 {

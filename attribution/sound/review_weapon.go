@@ -24,7 +24,8 @@ func (o *Shot) Missile() bool {
 			by = append(by, w.Nation)
 		}
 	}
-	return len(by) >= s.bundle.watch.ResilienceOr(treaty.Resilience(len(s.nations)))+event.Backing
+	e := max(treaty.Resilience(len(s.nations)), int(s.bundle.accord.Policy.Resilience))
+	return len(by) >= s.bundle.watch.ResilienceOr(e)+event.Backing
 }
 
 // classify returns the probability of each class of source. It uses f's arrivals, and the sight lines (bearings, radar

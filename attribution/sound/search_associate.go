@@ -134,7 +134,7 @@ func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
 	}
 	wasFree := slices.Clone(free)
 	h.run(cells)
-	if !s.reviewing() {
+	if !s.reviewing() && !s.completing {
 		unfinished := h.searchWithoutEach(wasFree, cells)
 		if h.budget <= 0 {
 			h.noteOutOfBudget(unfinished)

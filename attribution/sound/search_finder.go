@@ -29,6 +29,13 @@ func (j *Finder) WithCancel(ctx interface{ Err() error }) *Finder {
 	return &c
 }
 
+// Under returns a copy of j for an accord that differs from j's only in its policy.
+func (j *Finder) Under(a *treaty.Accord) *Finder {
+	c := *j
+	c.accord = a
+	return &c
+}
+
 // Cancelled reports whether the context that was passed to WithCancel has ended.
 func (j *Finder) Cancelled() bool { return j.ctx != nil && j.ctx.Err() != nil }
 

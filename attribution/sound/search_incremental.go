@@ -33,11 +33,21 @@ func (j *Finder) Search(m *PreparedEvidence, last []event.Event, since treaty.Ti
 	return events, s.unjudged()
 }
 
+// Complete returns the events in m, given some that are certain. It looks for further ones only from the time `since`
+// on, and trusts every nation of m.
+func (j *Finder) Complete(m *PreparedEvidence, certain []event.Event, since treaty.Time) []event.Event {
+	b := m.bundle(nil)
+	s := b.sceneOf(b.Everybody(), nil)
+	s.completing = true
+	s.reuseSettled(certain, since)
+	return j.eventsOf(s)
+}
+
 // reuseSettled copies into s.settled the events of the previous search that new evidence cannot change. It marks their
 // arrivals in s.spent, so that no new event uses them. It also marks the unassigned arrivals that are too old to belong
 // to a new event.
 func (s *scene) reuseSettled(last []event.Event, since treaty.Time) {
-	if len(last) == 0 || len(s.picks) == 0 {
+	if len(last) == 0 && !s.completing || len(s.picks) == 0 {
 		return
 	}
 	eventOf := map[treaty.Ref]int{}
@@ -58,7 +68,8 @@ func (s *scene) reuseSettled(last []event.Event, since treaty.Time) {
 		s.spent[p] = (!known || last[i].Dense) && s.picks[p].timeS < oldest
 	}
 	for i := range last {
-		if e := &last[i]; len(heard[i]) > 0 && len(heard[i]) == len(e.Members) && !s.mayChange(e, last, since) {
+		if e := &last[i]; len(heard[i]) > 0 && len(heard[i]) == len(e.Members) &&
+			(s.completing || !s.mayChange(e, last, since)) {
 			s.settled = append(s.settled, s.restoreFound(e, heard[i]))
 			s.markSpent(&s.settled[len(s.settled)-1], oldest)
 		} else if e.Dense {

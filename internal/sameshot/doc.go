@@ -28,12 +28,13 @@
 //	               shots. The time limit is tight because the next gun of a battery, 0.2 s later, is another shot.
 //	    Used by    judging.
 //
-//	4   Question   Is an event only a fragment of a shot that this node has already assessed as a breach?
-//	    Threshold  Splinter: the event's assessment puts it within 0.5 s and about 300 m of that shot. The assessment
-//	               must also have moved the event from where the search found it, by more than row 3 allows.
-//	    Reason     An early fit can be 0.5 s off. If that tolerance applied to all events, it would merge the shots of
-//	               a battery's guns.
-//	    Used by    judging.
+//	4   Question   Does a breach count a shot again that already has one?
+//	    Threshold  Other breaches cite half of its detections, or one cites most of those of e+1 nations. Or the origins
+//	               are within BreachWindow (1.5 s) and BreachRadius (200 m) plus three sigmas, and fewer than e+1
+//	               nations have sensors with a separate detection for each. Rows 12 and 13 widen that for tracks.
+//	    Reason     A liar can pad a shot's detections with inventions, or split them. The next gun of a battery is as
+//	               near as such a copy, but the same microphones hear it separately.
+//	    Used by    Judge.Repeats in attribution.
 //
 //	5   Question   Are two verdicts about one act, if they belong to successive accords or one has been withdrawn?
 //	    Threshold  Act: the origins are within 1 s and about 1 km.
@@ -95,6 +96,6 @@
 //	    Reason     A launch is extrapolated from a few seconds of flight, so its time can be seconds off.
 //	    Used by    attribution/judge; judging, for a launch and its muzzle blast that was misheard as an impact.
 //
-// Rows 1 and 5 affect the entries that the tally derives. A change to row 2 or to rows 6 to 13 changes assessments, and
+// Rows 1 and 5 affect the entries that the tally derives. A change to rows 2, 4 or 6 to 13 changes assessments, and
 // so needs a new attribution.Method.
 package sameshot

@@ -33,30 +33,23 @@ const SiteM = 10
 type Origin struct{ TimeNs, LatE7, LonE7 int64 }
 
 // These are the largest differences in time at which two origins count as the same shot. The table in doc.go gives the
-// reasons, in rows 3, 4, 5 and 13.
+// reasons, in rows 3, 5 and 13.
 const (
-	ShotWindow     = 100 * time.Millisecond // between a new event and a shot already assessed as a breach
-	SplinterWindow = 500 * time.Millisecond // between an event's assessed origin and a known shot; see Splinter
-	actWindow      = time.Second            // between two verdicts on one act
-	RoundWindow    = 5 * time.Second        // between two events that radars may have found for one projectile
+	ShotWindow  = 100 * time.Millisecond // between a new event and a shot already assessed as a breach
+	RefitWindow = 500 * time.Millisecond // between an early fit of a blast and a later one
+	actWindow   = time.Second            // between two verdicts on one act
+	RoundWindow = 5 * time.Second        // between two events that radars may have found for one projectile
 )
 
 // These are the largest differences in latitude and in longitude at which two origins count as the same, in 1e-7
 // degree.
 const (
-	shotOffsetE7 = 30_000  // about 300 m, for the functions Shot and Splinter
+	shotOffsetE7 = 30_000  // about 300 m, for the function Shot
 	actOffsetE7  = 100_000 // about 1 km, for the function Act
 )
 
 // Shot reports whether two origins are close enough to be the same shot (row 3 of the table in doc.go).
 func Shot(a, b Origin) bool { return within(a, b, ShotWindow, shotOffsetE7) }
-
-// Splinter reports whether an event is only a fragment of a known shot: a separate event that the search formed from
-// some of that shot's sounds. It is a fragment if its assessment has moved it from the origin that the search found to
-// the origin of the known shot (row 4 of the table in doc.go).
-func Splinter(found, assessed, known Origin) bool {
-	return !Shot(found, assessed) && within(assessed, known, SplinterWindow, shotOffsetE7)
-}
 
 // Act reports whether the origins of two verdicts are close enough to be the same act (row 5 of the table in doc.go).
 func Act(a, b Origin) bool { return within(a, b, actWindow, actOffsetE7) }
@@ -66,6 +59,10 @@ func within(a, b Origin, window time.Duration, offsetE7 int64) bool {
 	return near(a.TimeNs, b.TimeNs, int64(window)) &&
 		near(a.LatE7, b.LatE7, offsetE7) && near(a.LonE7, b.LonE7, offsetE7)
 }
+
+// Two breaches are one shot unless sensors tell them apart, if their origins differ by at most BreachWindow and
+// BreachRadius metres, in addition to their errors (row 4 of the table in doc.go).
+const BreachWindow, BreachRadius = 1500 * time.Millisecond, 200.0
 
 // PlaceRadius returns the distance in metres within which a second estimate of a location counts as the same place (row
 // 6 of the table in doc.go). `variance` is the sum of the first estimate's east and north variances, in square metres.

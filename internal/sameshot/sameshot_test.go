@@ -25,7 +25,6 @@ func TestCounts(t *testing.T) {
 
 // Would catch a limit of time or place that differs from the table, or that holds in one direction only.
 func TestOrigins(t *testing.T) {
-	elsewhere := Origin{TimeNs: int64(time.Hour)}
 	for _, c := range []struct {
 		name     string
 		same     func(a, b Origin) bool
@@ -33,7 +32,6 @@ func TestOrigins(t *testing.T) {
 		offsetE7 int64
 	}{
 		{"Shot", Shot, 100 * time.Millisecond, 30_000},
-		{"Splinter", func(a, b Origin) bool { return Splinter(elsewhere, a, b) }, 500 * time.Millisecond, 30_000},
 		{"Act", Act, time.Second, 100_000},
 	} {
 		for o, want := range map[Origin]bool{
@@ -46,9 +44,5 @@ func TestOrigins(t *testing.T) {
 				t.Errorf("%s at %+v: want %v", c.name, o, want)
 			}
 		}
-	}
-	nextGun := Origin{TimeNs: int64(200 * time.Millisecond)}
-	if Splinter(nextGun, nextGun, Origin{}) {
-		t.Error("an event that its assessment confirms is a splinter")
 	}
 }

@@ -54,6 +54,7 @@ func (d *caseDriver) work(ctx context.Context) error {
 			return err
 		}
 		d.unusedResults = false
+		d.finder.startSecondSearch(d.machine.SecondGrounds)
 		if d.startAssessments(); !d.adoptSearch() {
 			return nil
 		}
@@ -260,11 +261,19 @@ func (d *caseDriver) startAssessments() {
 // assessment of its present events. It reports whether it did.
 func (d *caseDriver) adoptSearch() bool {
 	f := d.finder
-	if f.held == nil || f.assessing > 0 || d.unusedResults {
+	if s := f.second.held; s != nil && len(s.Events) == 0 && len(f.second.found) == 0 {
+		f.adoptSecondSearch() // it changes no event, so it need not wait
+		return true
+	}
+	if f.held == nil && f.second.held == nil || f.assessing > 0 || d.unusedResults {
 		return false
 	}
-	if f.adoptSearch() {
-		d.notify(cases.EventsFound{Events: f.events, LiveFrom: f.searches.liveFrom, Counts: f.incursions.state.Load().Counts})
+	changed := f.second.held != nil && f.adoptSecondSearch()
+	if f.held != nil && f.adoptSearch() || changed {
+		d.notify(cases.EventsFound{
+			Events: search.Merge(f.events, f.second.events()), LiveFrom: f.searches.liveFrom,
+			Counts: f.incursions.state.Load().Counts,
+		})
 	}
 	return true
 }

@@ -29,6 +29,7 @@ type eventFinder struct {
 	windowCompleted bool           // a window has become complete since the last live search began
 	searches        *eventSearches // the periods that are searched or requested
 	live, backfill  pause          // the pauses between two live searches, and between two searches of older minutes
+	second *secondSearches
 	late            lateBatches
 	caseTimes       func() []treaty.Time // see cases.Machine.ConfirmedTimes
 
@@ -66,7 +67,7 @@ func newEventFinder(cfg *Config, batches *batchCollector) *eventFinder {
 	f := &eventFinder{
 		cfg: cfg, batches: batches, store: search.NewStore(cfg.Net), late: lateBatches{},
 		sightings: newSightings(cfg), overloads: newOverloads(cfg.Net), searches: newEventSearches(),
-		workers: newWorkers(runtime.GOMAXPROCS(0)), incursions: newIncursions(cfg),
+		workers: newWorkers(runtime.GOMAXPROCS(0)), incursions: newIncursions(cfg), second: newSecondSearches(),
 	}
 	f.searcher = &search.Searcher{
 		Judge: cfg.Judge, Sightings: f.sightings.recall, Cache: cfg.Shared.cacheOf(cfg.Net.Digest),
@@ -156,7 +157,7 @@ func (f *eventFinder) untilSearch() time.Duration {
 	if f.liveSearchDue() {
 		d = f.live.left()
 	}
-	if _, _, due := f.searches.nextBackfill(f.searchedTime()); due {
+	if _, _, due := f.searches.nextBackfill(f.searchedTime()); due && !f.second.isFull() {
 		d = min(d, f.backfill.left())
 	}
 	return d
@@ -173,7 +174,7 @@ func (f *eventFinder) startSearch() {
 	}
 	live := f.liveSearchDue() && f.live.left() == 0
 	s, by, due := f.searches.nextBackfill(f.searchedTime())
-	due = due && f.backfill.left() == 0
+	due = due && f.backfill.left() == 0 && !f.second.isFull()
 	switch {
 	case live && !(due && f.searches.liveWasLast):
 		through := f.nextThrough()
@@ -234,6 +235,9 @@ func (f *eventFinder) adoptSearch() (updated bool) {
 			o.searchedEvidence = r.searchedEvidence
 		}
 		f.searches.keepBackfill(r.span, o)
+		for p := search.PeriodOf(r.From); (p+1).Begins() <= r.Until && r.failure == nil; p++ {
+			f.queuePeriod(p, &r.searchedEvidence)
+		}
 		f.events = append(f.searches.events(), f.liveEvents()...)
 		f.markSearched(f.searchedThrough)
 		return true
@@ -245,6 +249,7 @@ func (f *eventFinder) adoptSearch() (updated bool) {
 		f.markSearched(r.through)
 		return false
 	}
+	f.leavePeriods(r.From)
 	f.searches.liveFrom, f.searches.liveSeq = max(f.searches.liveFrom, r.From), r.seq
 	f.events = append(f.searches.events(), r.Events...)
 	f.lastLive, f.liveFound = r.searchedEvidence, r.All
@@ -266,6 +271,7 @@ func (f *eventFinder) markSearched(through treaty.Window) {
 	f.searchedThrough = through
 	f.store.Release(f.searchedTime())
 	f.searches.finishLive(f.searchedTime())
+	f.queueLivePeriods()
 	f.noteCrowded()
 	f.noteProgress()
 }
@@ -307,6 +313,9 @@ func (f *eventFinder) startAssessment(a cases.Assess) {
 
 // evidenceFor returns the evidence of the search that found e.
 func (f *eventFinder) evidenceFor(e *attribution.Event) searchedEvidence {
+	if e.Absence != nil {
+		return f.second.evidenceFor(e)
+	}
 	if o := f.searches.backfills[spanOf(e.Time)]; o != nil && e.Time < f.searches.liveFrom {
 		o.usedAt = time.Now()
 		return o.searchedEvidence

@@ -28,7 +28,9 @@ func (f *eventFinder) runGuarded(job judgeJob) (r judgeResult) {
 			return
 		}
 		what := "a search for events"
-		if job.Event != nil {
+		if job.second != nil {
+			what = "a second search"
+		} else if job.Event != nil {
 			what = "the assessment of the event at " + job.Event.Time.String()
 		}
 		r = judgeResult{judgeJob: job, failure: &jobFailure{

@@ -34,7 +34,7 @@ type workers struct {
 const assessmentsPerWorker = 3
 
 func newWorkers(count int) workers {
-	room := assessmentsPerWorker*count + 1
+	room := assessmentsPerWorker*count + 2
 	return workers{count, make(chan judgeJob, room), make(chan judgeResult, room)}
 }
 
@@ -47,6 +47,8 @@ type judgeJob struct {
 	seq    uint64              // eventSearches.seq when a search began
 	last   []attribution.Event // the events of the previous live search
 	ground incursion.Input     // a search also counts incursions
+
+	second *secondJob // set in a second search
 
 	backfill bool
 	span     span
@@ -72,7 +74,10 @@ type judgeResult struct {
 // compute runs a search or an assessment.
 func (f *eventFinder) compute(job judgeJob) judgeResult {
 	r := judgeResult{judgeJob: job}
-	if job.Event == nil {
+	if s := job.second; s != nil {
+		r.Events = f.searcher.FindAgain(&job.Snapshot, job.found, s.period, s.docket, s.breaches)
+		r.Evidence = attribution.Around(job.Evidence, r.Events) // the events outlive the snapshot
+	} else if job.Event == nil {
 		r.counts = f.incursions.counter.Update(job.ground, job.Evidence)
 		r.Result = f.searcher.Find(&job.Snapshot, job.last)
 		r.found = r.All
@@ -160,7 +165,7 @@ const maxAssessments = 32
 // freeWorkers returns the number of assessments that may start now.
 func (f *eventFinder) freeWorkers() int {
 	free := assessmentsPerWorker*f.workers.count - f.assessing
-	if f.held != nil {
+	if f.held != nil || f.second.held != nil {
 		return max(0, min(free, maxAssessments-f.assessed))
 	}
 	return free
@@ -172,6 +177,9 @@ func (f *eventFinder) finish(r judgeResult) {
 		f.noteFailure(r.failure)
 	}
 	switch {
+	case r.second != nil:
+		f.second.held = &r
+		return
 	case r.Event != nil:
 		f.assessing--
 		return

@@ -107,6 +107,7 @@ func (r *bench) assessAfter(shot treaty.Time, age time.Duration) treaty.Assessme
 	f.evidenceChanged = true
 	for range 100 {
 		time.Sleep(time.Second)
+		clear(f.second.waiting) // the test runs no second search, and waiting ones would hold up the backfills
 		f.startSearch()
 		if len(f.jobs) > 0 {
 			r.doJob()

@@ -44,7 +44,7 @@ func (p *Pipeline) Unjudged() events.Unjudged {
 
 // noteUnfinished publishes the time of the earliest act that awaits a search, an assessment or a verdict.
 func (p *Pipeline) noteUnfinished() {
-	since, searches := p.cases.machine.UnfinishedSince(), p.finder.searches
+	since, searches := min(p.cases.machine.UnfinishedSince(), p.finder.second.unfinishedSince()), p.finder.searches
 	for s, by := range searches.requested {
 		// Another nation's request does not count alone, since a nation can request any minute.
 		_, own := by[p.cfg.Nation]

@@ -103,6 +103,8 @@ func (v *caseView) Covers(t treaty.Time, seq uint64) bool {
 	return covered
 }
 
+func (v *caseView) AwaitsSecondSearch(t, due treaty.Time) bool { return v.finder.second.awaits(t, due) }
+
 func (v *caseView) Signed(incident treaty.Hash) bool {
 	_, err := v.cfg.Store.Attested(incident)
 	return err == nil

@@ -225,10 +225,8 @@ func caution(ctx context.Context, r *run) (rows []Row, err error) {
 
 // breaches returns the accused party of every breach that j finds in the evidence.
 func breaches(j *attribution.Judge, evidence []attribution.Evidence) (accused []treaty.Party) {
-	p := j.Prepare(evidence)
-	c := attribution.Context{Events: p.Associate(), Memo: new(attribution.Memo)}
-	for _, e := range c.Events {
-		if a, _ := p.Examine(e, new(treaty.Docket), c); a.Finding == treaty.Breach {
+	for _, a := range assessAll(j, evidence, nil) {
+		if a.Finding == treaty.Breach {
 			accused = append(accused, a.Party)
 		}
 	}

@@ -2,6 +2,7 @@ package accuracy
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	"truceline/attribution/worldtest"
@@ -25,5 +26,25 @@ func TestVictimIsNotAccused(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A search without some watchers mistakes an impact for a rifle in the first scene. In the second it places a gun 10 km
+// from the drone at which it fired. Would catch a second search that ignores what all nations together show.
+func TestSecondSearchAccusesNoVictim(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		kind           string
+		scene, nations int
+	}{{"a gun and its shell's impact", 7, 4}, {"a gun against a drone", 10, 7}} {
+		j, err := battleJudge(c.nations, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		kinds := battle.Kinds()
+		kind := kinds[slices.IndexFunc(kinds, func(k battle.Kind) bool { return k.Name == c.kind })]
+		if slices.Contains(breaches(j, kind.Play(90145<<32+uint64(c.scene), c.nations).Evidence), "B") {
+			t.Errorf("%s: B is accused", c.kind)
+		}
 	}
 }

@@ -73,6 +73,7 @@ func (r *run) generatedLies(ctx context.Context, n int) ([]Row, error) {
 	return []Row{
 		lieRow(told, "generated lies in scenes that the others prove", func(l toldLie) bool { return l.proven }, 0).reported(),
 		lieRow(told, "lies that lose a breach", func(l toldLie) bool { return l.lost }, listedLies).atMost(0),
+		lieRow(told, "lies that complete an honest nation's excuse", func(l toldLie) bool { return l.excused }, 0).reported(),
 		lieRow(told, "lies that double a breach", func(l toldLie) bool { return l.doubled }, listedLies).atMost(0),
 		lieRow(told, "lies that invent a breach", func(l toldLie) bool { return l.invented }, listedLies).atMost(0),
 		lieRow(told, "lies that complete the proof of a true breach", func(l toldLie) bool { return l.completed }, 0).reported(),

@@ -91,8 +91,8 @@ func judgeScene(s *scene, src place) (got outcome, err error) {
 	if src.n < 0 {
 		want = "B"
 	}
-	for _, e := range j.Associate(s.ev) {
-		switch a := j.Assess(s.ev, e); {
+	for _, a := range assessAll(j, s.ev, nil) {
+		switch {
 		case a.Finding == treaty.Inconclusive:
 			got = max(got, inconclusive)
 		case a.Finding == treaty.Breach && a.Party == want:
@@ -108,8 +108,8 @@ func judgeScene(s *scene, src place) (got outcome, err error) {
 const manyLies, sampledLies = 5000, 240
 
 // liars measures the effect of generated lies, and wrong verdicts when f nations report a shot's mirror image across
-// the line, or shift their arrival times. With 13 or more nations, assessment works differently and is slower, so those networks get an eighth as many
-// scenes.
+// the line, or shift their arrival times. With 13 or more nations, assessment works differently and is slower, so those
+// networks get an eighth as many scenes.
 func liars(ctx context.Context, r *run) ([]Row, error) {
 	few, err := r.measureLiars(ctx, "4, 6, 7 and 10 nations", r.Scenes, func(i int) (outcome, error) {
 		return mirrored(r.seed(i), []int{4, 6, 7, 10}[i%4])

@@ -24,7 +24,7 @@ type pairedScene struct {
 type sceneVerdicts struct {
 	named        []string // the ids of the true acts that have their BREACH
 	twice, wrong int      // the other breaches: a second one for an act, or a false one
-	outline      string   // all verdicts' outcomes and classes
+	outline      string   // all verdicts' outcomes, classes and contributors
 }
 
 // newPairedScene plays a scenario in which the first e of the given nations will lie.
@@ -66,22 +66,48 @@ func (p *pairedScene) judgeWith(told []attribution.Evidence) (f sceneVerdicts) {
 	n.ev = slices.Concat(p.honest, told)
 	verdicts := n.verdicts()
 	for _, v := range verdicts {
-		f.outline += fmt.Sprintln(v.Outcome, v.Class)
+		f.outline += fmt.Sprintln(v.Outcome, v.Class, v.Contributors)
 	}
 	t := feed.Score(n.truth, slices.DeleteFunc(verdicts, func(v feed.Judged) bool { return v.Outcome != treaty.Breach }))
-	f.twice, f.wrong = t.Count[feed.ResultTwice], t.Count[feed.ResultWrong]
+	f.named, f.twice, f.wrong = namedIn(t), t.Count[feed.ResultTwice], t.Count[feed.ResultWrong]
+	return f
+}
+
+func namedIn(t *feed.Table) (ids []string) {
 	for _, row := range t.Rows {
 		if accuses(row) && row.Result == feed.ResultRight {
-			f.named = append(f.named, row.Event.ID)
+			ids = append(ids, row.Event.ID)
 		}
 	}
-	return f
+	return ids
+}
+
+// excusedBy returns the acts that the second search finds without the liars, and would name if their evidence did not
+// count for excuses. Every excuse needs e+1 nations, so an honest one supports it.
+func (p *pairedScene) excusedBy(told []attribution.Evidence) []string {
+	var excused []feed.Judged
+	honest := p.judge.Prepare(p.honest)
+	assessAll(p.judge, slices.Concat(p.honest, told), func(e *attribution.Event, d *treaty.Docket, a *treaty.Assessment) {
+		if e.Absence == nil || a.Finding == treaty.Breach || !slices.Equal(e.Absence.Nations, p.net.Nations()[:len(p.liars)]) {
+			return
+		}
+		alone := *e
+		alone.Absence = nil
+		if b, _ := honest.Examine(alone, d, attribution.Context{Events: e.Absence.Events}); b.Finding == treaty.Breach {
+			excused = append(excused, feed.JudgedOf("", &treaty.Verdict{
+				Outcome: b.Finding, Party: b.Party, Class: b.Class, Time: b.Time, Position: b.Position, Flight: b.Flight,
+			}, 0))
+		}
+	})
+	return namedIn(feed.Score(p.truth, excused))
 }
 
 // effect is what a lie has done to the findings of a scene.
 type effect struct {
-	lost    bool // an act that the others prove without the liars has no BREACH
-	doubled bool
+	// `lost` means that an act which the others prove without the liars has no BREACH. `excused` replaces it if the liars
+	// have only completed an excuse, for which an honest nation has evidence too.
+	lost, excused bool
+	doubled       bool
 	// `invented` is a false BREACH. `completed` is a true one that neither the liars' absence nor their true detections
 	// give, as when they copy what their own sensors missed.
 	invented, completed bool
@@ -95,8 +121,10 @@ func (p *pairedScene) effectOf(told []attribution.Evidence) effect {
 	lacks := func(have, want []string) bool {
 		return slices.ContainsFunc(want, func(id string) bool { return !slices.Contains(have, id) })
 	}
+	missing := lacks(f.named, p.absent.named)
+	excused := missing && !lacks(slices.Concat(f.named, p.excusedBy(told)), p.absent.named)
 	return effect{
-		lost: lacks(f.named, p.absent.named), completed: lacks(slices.Concat(p.absent.named, p.truthful.named), f.named),
+		lost: missing && !excused, excused: excused, completed: lacks(slices.Concat(p.absent.named, p.truthful.named), f.named),
 		doubled: f.twice > p.absent.twice, invented: f.wrong > max(p.absent.wrong, p.truthful.wrong),
 		stirred: f.outline != p.truthful.outline,
 	}

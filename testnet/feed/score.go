@@ -31,6 +31,8 @@ type Judged struct {
 	// Incursion marks a verdict on a group that left the ground of CameFrom. Contested marks a verdict that names
 	// nobody because the ground is contested.
 	Incursion, Contested bool
+	// Contributors lists the nations on whose evidence the verdict rests. Only a replay sets it.
+	Contributors []treaty.Nation
 }
 
 // JudgedOf converts a verdict for scoring. `final` is the time at which the verdict became FINAL, or 0 if unknown.

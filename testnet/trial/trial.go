@@ -77,6 +77,7 @@ func Verdicts(
 			Outcome: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class, Time: a.Time, Position: a.Position,
 			Flight: a.Flight, Basis: judge.Basis(a), Ground: net.Accord.Holder(a.Control),
 		}, 0))
+		all[i].Contributors = a.Contributors
 	}
 	return all, dropped
 }

@@ -59,7 +59,9 @@ func (p *Picture) signsOf(g *Passage) (signs []*event.Evidence) {
 		if fix.found && agrees[k] || !g.confirms(signOf(e.Detection)) {
 			continue
 		}
-		agrees[k] = true
+		if agrees[k] = true; !p.admits(e) {
+			continue
+		}
 		fix.add(e.Detection)
 		if !reported[e.Nation] {
 			signs, reported[e.Nation] = append(signs, e), true

@@ -65,7 +65,6 @@ type crossing struct {
 	at            ground.Vec
 	sigma         float64
 	before, after *plot    // plots clearly on the old side and on the new side
-	passage       *Passage // the passage that this crossing belongs to, or nil
 }
 
 func (c *crossing) nation() treaty.Nation { return c.track.nation() }

@@ -15,7 +15,8 @@
 //	    bomb must be classified as such by two honest nations. A shell is not a passage, and a shell's class makes no
 //	    other object a munition (kind.go).
 //	F5  A blast is the strike of a passage if it follows within 180 s, a chain of honest nations' tracks joins the
-//	    two, and no other flying object fits the chain. A flock of birds causes no strike (strike.go).
+//	    two, and no other flying object fits the chain. A track whose object flew on is dropped,
+//	    and prevents the strike only if it is an honest nation's. A flock of birds causes no strike (strike.go).
 //	F6  A shot had a target if an honest nation tracked a nearby object that cannot be radar clutter (target.go,
 //	    fixedclutter.go, stray.go).
 //	F7  A munition that ends at another flying object is an interceptor, unless it hits the ground (intercept.go).

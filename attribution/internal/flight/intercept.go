@@ -51,7 +51,15 @@ func (p *Picture) Intercepts(g *Passage) []treaty.Nation {
 	if !g.Kind.IsMunition() && g.Kind != treaty.FlightUnknown {
 		return nil
 	}
-	return p.hits(g.tracks())
+	own := g.tracks()
+	by := p.hits(own)
+	for i := 0; p.whole != nil && i < len(p.whole.followed); i++ {
+		if all := p.whole.followed[i].tracks(); slices.ContainsFunc(all, func(tr *track) bool { return slices.Contains(own, tr) }) {
+			by = append(by, p.hits(all)...)
+		}
+	}
+	slices.Sort(by)
+	return slices.Compact(by)
 }
 
 // hits returns the nations that saw an interception: one of the given projectile tracks ends at another object that the
@@ -64,7 +72,8 @@ func (p *Picture) hits(rounds []*track) []treaty.Nation {
 			return false
 		}
 		return slices.ContainsFunc(p.tracks, func(target *track) bool {
-			itself := func(tr *track) bool { return tr.passesPlot(target.first()) }
+			// Another nation's track must not erase the target.
+			itself := func(tr *track) bool { return tr.nation() == round.nation() && tr.passesPlot(target.first()) }
 			return target.nation() == round.nation() && len(target.plots) >= 3 && round.endsAt(target) &&
 				!slices.ContainsFunc(rounds, itself)
 		})
@@ -103,7 +112,7 @@ const groundHeightM = 100
 func (p *Picture) HitsGround(g *Passage, blast *event.Event, assumed []treaty.Nation) bool {
 	own := g.tracks()
 	var dives []*track
-	for _, tr := range p.tracks {
+	for _, tr := range p.witnesses {
 		if tr.endsIn(blast) && tr.last().source.Independent && g.Watch.Counts(tr.nation()) && tr.isDownBy(blast.Time) &&
 			slices.ContainsFunc(own, func(o *track) bool { return o == tr || o.precedes(tr) }) {
 			dives = append(dives, tr)

@@ -35,7 +35,11 @@ const maxCrossings = 1024
 // findPassages groups the crossings into passages (rule F2 in doc.go), starting with the crossing that most nations
 // confirm.
 func (p *Picture) findPassages() {
+	if !p.accord.FollowsFlights() {
+		return
+	}
 	all := p.crossings()
+	p.passageOf = map[*crossing]*Passage{}
 	near := neighbours(all)
 	support, order := make([]int, len(all)), make([]int, len(all))
 	for i := range all {
@@ -45,7 +49,7 @@ func (p *Picture) findPassages() {
 		return cmp.Or(cmp.Compare(support[b], support[a]), cmp.Compare(all[a].sigma, all[b].sigma))
 	})
 	for _, i := range order {
-		if all[i].passage != nil || support[i] < 2 {
+		if p.passageOf[all[i]] != nil || support[i] < 2 {
 			continue
 		}
 		g := p.gather(all[i], near[i])
@@ -60,13 +64,18 @@ func (p *Picture) findPassages() {
 			p.followed = append(p.followed, g)
 		}
 		for _, c := range g.crossings {
-			c.passage = owner
+			p.passageOf[c] = owner
 		}
 	}
 	slices.SortStableFunc(p.followed, func(a, b *Passage) int { return cmp.Compare(a.Time, b.Time) })
 	for _, g := range p.followed {
 		m := measure(g.tracks(), g.Time, g.Watch)
 		g.Kind = m.kind()
+		if all := p.withOmitted(g.tracks(), g.Watch); g.Kind.IsMunition() && len(all) > len(g.crossings) {
+			if whole := measure(all, g.Time, g.Watch); !whole.kind().IsMunition() {
+				g.Kind = whole.kind()
+			}
+		}
 		if g.Kind == 0 {
 			continue
 		}
@@ -83,7 +92,7 @@ func (p *Picture) findPassages() {
 // be false alarms.
 func (p *Picture) crossings() (all []*crossing) {
 	count := map[event.Watcher]int{}
-	for _, tr := range p.tracks {
+	for _, tr := range p.witnesses {
 		for _, c := range tr.crossings {
 			if len(tr.plots) < 3 || p.party(c.to) == "" || !tr.flies() {
 				continue
@@ -126,7 +135,7 @@ func neighbours(byTime []*crossing) [][]*crossing {
 func (p *Picture) gather(seed *crossing, near []*crossing) *Passage {
 	w := p.watchAt(seed.position(), seed.t, nationsOf(near, (*crossing).nation))
 	near = slices.DeleteFunc(slices.Clone(near), func(c *crossing) bool {
-		return c.passage != nil || !w.Counts(c.nation())
+		return p.passageOf[c] != nil || !w.Counts(c.nation())
 	})
 	slices.SortStableFunc(near, func(a, b *crossing) int {
 		return cmp.Compare(seed.separationM(a), seed.separationM(b))

@@ -28,7 +28,13 @@ type Picture struct {
 	// Dropped lists the plots that were ignored because a sensor had too many tracks, or a nation too many crossings.
 	Dropped []*event.Evidence
 
-	tracks   []*track
+	// `tracks` holds the tracks of all nations, and supplies every excuse. Only those in `witnesses` can prove a passage
+	// or a strike. The two differ in a second search (see [Picture.Only]).
+	tracks, witnesses []*track
+	admits            func(*event.Evidence) bool // reports whether a detection may serve as proof
+	whole             *Picture                   // in a second search, the picture with all witnesses
+	passageOf         map[*crossing]*Passage
+
 	followed []*Passage        // all flights over the line, including birds and shells
 	signs    []sign            // non-radar reports of drones, sorted by time
 	statuses []*event.Evidence // status and outage reports of air-surveillance sensors
@@ -37,7 +43,7 @@ type Picture struct {
 // Follow tracks the flying objects in the evidence, which must be sorted. It looks for passages only if a clause of the
 // accord needs them.
 func (f *Finder) Follow(ev []*event.Evidence) *Picture {
-	p := &Picture{Finder: f}
+	p := &Picture{Finder: f, admits: func(*event.Evidence) bool { return true }}
 	sensors, land := map[sensorKey]*sensor{}, newTiles(f.atlas)
 	var all []*sensor
 	for _, e := range ev {
@@ -68,10 +74,30 @@ func (f *Finder) Follow(ev []*event.Evidence) *Picture {
 		tracks, dropped := s.follow(land)
 		p.tracks, p.Dropped = append(p.tracks, tracks...), append(p.Dropped, dropped...)
 	}
-	if f.accord.FollowsFlights() {
-		p.findPassages()
-	}
+	p.witnesses = p.tracks
+	p.findPassages()
 	return p
+}
+
+// Only returns the picture in which only the detections that `admits` accepts can prove a passage or a strike. The
+// other detections still show targets, birds and objects that fly on.
+func (p *Picture) Only(admits func(*event.Evidence) bool) *Picture {
+	part := &Picture{Finder: p.Finder, whole: p, tracks: p.tracks, admits: admits, signs: p.signs, statuses: p.statuses}
+	part.witnesses = slices.DeleteFunc(slices.Clone(p.tracks), func(tr *track) bool { return !admits(tr.last().source) })
+	part.findPassages()
+	return part
+}
+
+// withOmitted returns the given tracks, followed by those that are no witnesses, but may show the same objects.
+func (p *Picture) withOmitted(tracks []*track, w treaty.Watch) []*track {
+	all := slices.Clip(tracks)
+	for i := 0; i < len(p.tracks) && len(p.witnesses) < len(p.tracks); i++ {
+		tr := p.tracks[i]
+		if !p.admits(tr.last().source) && w.Counts(tr.nation()) && slices.ContainsFunc(tracks, tr.coincides) {
+			all = append(all, tr)
+		}
+	}
+	return all
 }
 
 type sensorKey struct {

@@ -41,21 +41,16 @@ type Strike struct {
 // StrikeOf returns the flight that ended in a blast, or nil (rule F5 in doc.go).
 func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 	counts := func(tr *track) bool { return tr.countsIn(w) }
-	dives := p.divesInto(blast, w)
-	if honest(w, dives) > 0 && p.fliesOn(dives, p.tracks, blast.Time, w) {
+	dives, flownOn := p.endedIn(divesInto(p.witnesses, blast, w), p.tracks, blast.Time, w)
+	if honest(w, flownOn) > 0 {
 		// A drone above the blast does not explain where a missile's tracks have ended.
-		if dives = fastTracks(dives); p.fliesOn(dives, fastTracks(p.tracks), blast.Time, w) {
-			return nil
-		}
+		dives, flownOn = p.endedIn(fastTracks(divesInto(p.witnesses, blast, w)), fastTracks(p.tracks), blast.Time, w)
 	}
-	if honest(w, dives) == 0 {
+	if honest(w, dives) == 0 || honest(w, flownOn) > 0 {
 		return nil
 	}
 	m := measure(dives, blast.Time, w)
 	s := &Strike{Kind: m.kind()}
-	if s.Kind == 0 {
-		return nil
-	}
 	for i, tr := range dives { // the tracks are sorted by nation
 		if i == 0 || dives[i-1].nation() != tr.nation() {
 			s.LastPlots = append(s.LastPlots, tr.last().source.Ref)
@@ -63,28 +58,33 @@ func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 	}
 	from := motion.Later(blast.Time, -pathBeforeS)
 	legs, g := p.traceBack(dives, w, counts)
-	if g != nil && g.Kind != 0 && blast.Time.Sub(g.Time) <= event.Lookback && !legs.ambiguous(w) &&
-		!p.isFlock(g, legs.tracks) {
+	// The last seconds of a munition's dive can pass for a shell's fall. The passage then decides.
+	if g != nil && g.Kind != 0 && (s.Kind != 0 || g.Kind.IsMunition()) && blast.Time.Sub(g.Time) <= event.Lookback &&
+		!ambiguous(p.withOmitted(legs.tracks, w), w) && !p.isFlock(g, legs.tracks) {
 		s.Passage, s.Kind, from, dives = g, g.Kind, g.Time, legs.tracks
+	}
+	if s.Kind == 0 {
+		return nil
 	}
 	s.Path = path(dives, from, blast.Time, w)
 	return s
 }
 
-// MayBeStrike reports whether a blast is a strike, or an honest nation tracked a munition into it. Another munition
-// that flies on nearby leaves the strike unproven, but does not make the blast a shell's.
+// MayBeStrike reports whether a blast is a strike, or an honest nation tracked a munition or a lost drone into it.
+// Another object that flies on nearby leaves the strike unproven, but does not make the blast a shell's.
 func (p *Picture) MayBeStrike(blast *event.Event, w treaty.Watch) bool {
-	if dives := fastTracks(p.divesInto(blast, w)); honest(w, dives) > 0 {
-		if m := measure(dives, blast.Time, w); m.kind().IsMunition() {
-			return true
-		}
+	dives := divesInto(p.tracks, blast, w)
+	ended, _ := p.endedIn(dives, p.tracks, blast.Time, w)
+	fast, lost := measure(fastTracks(dives), blast.Time, w), measure(ended, blast.Time, w)
+	if fast.kind().IsMunition() || honest(w, ended) > 0 && lost.kind() != 0 {
+		return true
 	}
 	return p.StrikeOf(blast, w) != nil
 }
 
-// divesInto returns the tracks of flying objects that end in a blast.
-func (p *Picture) divesInto(blast *event.Event, w treaty.Watch) (dives []*track) {
-	for _, tr := range p.tracks {
+// divesInto returns those of the tracks that show flying objects, and end in a blast.
+func divesInto(tracks []*track, blast *event.Event, w treaty.Watch) (dives []*track) {
+	for _, tr := range tracks {
 		if tr.endsIn(blast) && tr.countsIn(w) && tr.flies() {
 			dives = append(dives, tr)
 		}
@@ -105,7 +105,7 @@ func (tr *track) endsIn(blast *event.Event) bool {
 		return false
 	}
 	gap = max(0, gap)
-	if l.hasHeight && l.height > diveHeightM+num.Mul(c.Speed(), gap+1) {
+	if !tr.mayBeDownAfter(gap) {
 		return false
 	}
 	blastSigma := math.Sqrt(float64(max(blast.Covariance.EE, blast.Covariance.NN))) / 1000
@@ -113,20 +113,38 @@ func (tr *track) endsIn(blast *event.Event) bool {
 	return distance(c.At(blast.Time), surface(blast.Position)) <= near+float64(diveAccelMps2/2*num.Sq(gap))
 }
 
+// mayBeDownAfter reports whether the track's object can have reached the ground the given seconds after its last plot.
+func (tr *track) mayBeDownAfter(s float64) bool {
+	return !tr.last().hasHeight || tr.last().height <= diveHeightM+num.Mul(tr.course.Speed(), s+1)
+}
+
 // fastTracks returns the tracks that end at a munition's speed.
 func fastTracks(tracks []*track) []*track {
 	return slices.DeleteFunc(slices.Clone(tracks), func(tr *track) bool { return tr.course.Speed() < fastSpeedMps })
 }
 
-// fliesOn reports whether an object kept flying after time t, although the tracks in `lost` ended. At least one honest
+// endedIn divides the tracks that end in a blast at time t into those whose objects ended there too, and those whose
+// objects flew on. Each track is tested by itself, because a liar can invent one that leads from any object to the blast.
+func (p *Picture) endedIn(dives, others []*track, t treaty.Time, w treaty.Watch) (ended, flownOn []*track) {
+	for _, tr := range dives {
+		if p.fliesOn(tr, others, t, w) {
+			flownOn = append(flownOn, tr)
+		} else {
+			ended = append(ended, tr)
+		}
+	}
+	return ended, flownOn
+}
+
+// fliesOn reports whether an object kept flying after time t, although its track `lost` ended. At least one honest
 // nation must have continued to track the object, in one of the tracks in `others`.
-func (p *Picture) fliesOn(lost, others []*track, t treaty.Time, w treaty.Watch) bool {
+func (p *Picture) fliesOn(lost *track, others []*track, t treaty.Time, w treaty.Watch) bool {
 	var by []treaty.Nation
 	for _, tr := range others {
 		if motion.Elapsed(t, tr.last().t) <= diveAfterS || slices.Contains(by, tr.nation()) || !w.Counts(tr.nation()) {
 			continue
 		}
-		if slices.ContainsFunc(lost, func(l *track) bool { return tr.passesPlot(l.last()) }) && !p.mayBeStray(tr) {
+		if tr.passesPlot(lost.last()) && !p.mayBeStray(tr) {
 			by = append(by, tr.nation())
 		}
 	}
@@ -136,6 +154,8 @@ func (p *Picture) fliesOn(lost, others []*track, t treaty.Time, w treaty.Watch) 
 // legs is a graph of the tracks that may be consecutive parts of one flight into a blast. The tracks that end in the
 // blast itself come first, and the field `dives` is their number.
 type legs struct {
+	passageOf map[*crossing]*Passage
+
 	tracks  []*track
 	dives   int
 	earlier [][]int // for each track, the indices of the tracks that it may continue
@@ -145,7 +165,7 @@ type legs struct {
 // repeatedly adds earlier tracks that may show the same object. It stops as soon as the tracks lead to a passage,
 // because every further step may bring in the tracks of another object nearby.
 func (p *Picture) traceBack(dives []*track, w treaty.Watch, counts func(*track) bool) (*legs, *Passage) {
-	g := &legs{tracks: slices.Clone(dives), dives: len(dives), earlier: make([][]int, len(dives))}
+	g := &legs{passageOf: p.passageOf, tracks: slices.Clone(dives), dives: len(dives), earlier: make([][]int, len(dives))}
 	taken := map[treaty.Nation]int{}
 	for i := 0; i < len(g.tracks); {
 		if found := g.passage(w); found != nil {
@@ -153,7 +173,7 @@ func (p *Picture) traceBack(dives []*track, w treaty.Watch, counts func(*track) 
 		}
 		for end := len(g.tracks); i < end; i++ {
 			if len(g.tracks[i].crossings) == 0 {
-				g.extend(i, p.tracks, counts, taken)
+				g.extend(i, p.witnesses, counts, taken)
 			}
 		}
 	}
@@ -197,12 +217,12 @@ func (tr *track) precedes(next *track) bool {
 	return tr.passesPlot(begin) && tr.passesPlot(next.last())
 }
 
-// ambiguous reports whether g holds the tracks of more than one object. That is so if one sensor of an honest nation
-// had two of these tracks at the same time.
-func (g *legs) ambiguous(w treaty.Watch) bool {
+// ambiguous reports whether the tracks show more than one object. That is so if one sensor of an honest nation
+// had two of them at the same time.
+func ambiguous(tracks []*track, w treaty.Watch) bool {
 	var twice []*track
-	for i, a := range g.tracks {
-		if slices.ContainsFunc(g.tracks[:i], func(b *track) bool {
+	for i, a := range tracks {
+		if slices.ContainsFunc(tracks[:i], func(b *track) bool {
 			return a.sensor == b.sensor &&
 				motion.Elapsed(max(a.first().t, b.first().t), min(a.last().t, b.last().t)) >= resolvedForS
 		}) {
@@ -254,12 +274,12 @@ func (g *legs) chain(may func(treaty.Nation) bool) (*Passage, []treaty.Nation) {
 	}
 	for ; len(queue) > 0; queue = queue[1:] {
 		i := queue[0]
-		if cs := g.tracks[i].crossings; len(cs) > 0 && cs[len(cs)-1].passage != nil {
+		if cs := g.tracks[i].crossings; len(cs) > 0 && g.passageOf[cs[len(cs)-1]] != nil {
 			var nations []treaty.Nation
 			for ; i >= 0; i = next[i] {
 				nations = append(nations, g.tracks[i].nation())
 			}
-			return cs[len(cs)-1].passage, nations
+			return g.passageOf[cs[len(cs)-1]], nations
 		}
 		for _, k := range g.earlier[i] {
 			visit(k, i)

@@ -22,6 +22,7 @@ func EvaluateCommand() *ucli.Command {
 			"with status 1 if a requirement is missed. With --scenes 200 it is quick, but the intervals are wide.\n" +
 			"The first table is that of the reference night.\n" +
 			"\nThese groups take long, and are measured only when --only names them:\n" +
+			"  liars       5,000 generated lies, instead of 240\n" +
 			"  barrage     10,000 rounds of batteries and duels\n" +
 			"  ground      5,000 attacks on the ground, civilians, and destroyed sensors\n" +
 			"  offensive   opening barrages of five batteries\n" +

@@ -11,6 +11,7 @@
 //
 //   - The live search covers the last minutes, and is repeated as windows complete.
 //   - A backfill searches an older period again, from disk.
+//   - The second search repeats a [Period] without some watchers, to find the breaches that they have hidden.
 //   - An arrival is a sound's detection at one sensor. A plot is one radar position of an airborne object.
 //   - A sighting is a detection of people or vehicles on the ground.
 //   - A nation's share is the number of its measurements that a search considers for each 20 s, in each stretch or

@@ -18,7 +18,7 @@ func (s *Searcher) nothingToJudge(
 	in *Snapshot, e *attribution.Event, a *Assessment, all []attribution.Event, docket *treaty.Docket,
 ) bool {
 	// Forged evidence can make a shot look like noise or like another round's sound, so a BREACH is always judged.
-	if e.MayBeNoise || a.Flight == nil && isByproduct(e, all) {
+	if e.MayBeNoise || a.Flight == nil && (e.Absence != nil || isByproduct(e, all)) {
 		return a.Finding != treaty.Breach
 	}
 	return e.Act == 0 && a.Flight == nil && !mayBeFire(e, &a.Assessment) &&

@@ -68,7 +68,7 @@ const (
 	// maxEarlySigma is the largest standard deviation of an event's time at which a BREACH may be signed early, while
 	// the event's sound may still reach more sensors. Sound travels about 170 m in this time. A verdict fixes the time
 	// and place for good, so a less certain event waits for more detections.
-	maxEarlySigma = sameshot.SplinterWindow
+	maxEarlySigma = sameshot.RefitWindow
 )
 
 // WorthAssessing reports whether an assessment of e in the given phase could be final enough to sign (see [Settled]).

@@ -31,7 +31,7 @@ func Replay(
 	var through, last treaty.Window
 	for b := range batches {
 		if through == 0 {
-			through = b.Window + step - 1
+			through, r.period = b.Window+step-1, PeriodOf(b.Window.End(length).Add(-SoundTravel))
 		}
 		for ; through < b.Window; through += step {
 			r.search(through)
@@ -41,7 +41,7 @@ func Replay(
 		r.plots.Add(net.Accord, b.Seal, b.Batch)
 		last = b.Window
 	}
-	for end := last + treaty.Window(LastLookAge/length) + step; last > 0 && through <= end; through += step {
+	for end := last + treaty.Window((LastLookAge+PeriodLength)/length) + step; last > 0 && through <= end; through += step {
 		r.search(through)
 	}
 	for _, f := range r.findings {
@@ -69,6 +69,7 @@ type replay struct {
 
 	snapshot Snapshot // the evidence of the last search
 	found    Result
+	period   Period // the first period that has not had its second search
 
 	findings []*finding
 	byMember map[treaty.Ref]*finding
@@ -110,13 +111,41 @@ func (r *replay) search(through treaty.Window) {
 	}
 	for i := range r.found.Events {
 		e := &r.found.Events[i]
-		look := Look{PhaseAt(e, searched), len(e.Members)}
+		look := Look{Phase: PhaseAt(e, searched), Arrivals: len(e.Members)}
 		if f := r.findingOn(e); f != nil {
 			r.amend(f, e, look)
 		} else if !r.continuesBreach(e) {
 			r.conclude(e, look)
 		}
 	}
+	for ; r.period.Due() <= searched; r.period++ {
+		r.searchAgain()
+	}
+}
+
+// searchAgain runs the second search of r.period, and records its breaches.
+func (r *replay) searchAgain() {
+	for _, e := range r.searcher.FindAgain(&r.snapshot, r.found.All, r.period, &r.docket, r.breaches(nil)) {
+		a := r.assess(&e, LastLook)
+		if a.Finding != treaty.Breach || r.repeats(nil, &e, &a) {
+			continue
+		}
+		f := r.findingOn(&e)
+		if f == nil || f.Finding != treaty.Inconclusive {
+			f = r.addFinding(&e, Look{Phase: LastLook, Arrivals: len(e.Members)})
+		}
+		r.decide(f, a.Assessment)
+	}
+}
+
+// breaches returns the breaches so far, except that of the given finding.
+func (r *replay) breaches(except *finding) (all []*treaty.Assessment) {
+	for _, f := range r.findings {
+		if f != except && f.Finding == treaty.Breach {
+			all = append(all, &f.Assessment)
+		}
+	}
+	return all
 }
 
 // countIncursions updates the contested ground. If incursions get verdicts, it also reverses the earlier breaches on
@@ -173,35 +202,25 @@ func (r *replay) conclude(e *attribution.Event, look Look) {
 		r.passed[Key(e)] = passedOver{new(*e), look, a.AwaitsPassage()}
 		return
 	}
-	f := &finding{members: treaty.NewCites(e.Members), last: look}
-	r.findings = append(r.findings, f)
-	for _, ref := range e.Members {
-		r.byMember[ref] = f
-	}
+	f := r.addFinding(e, look)
 	if r.repeats(f, e, &a) {
 		a.Assessment = Unconfirmed(a.Assessment)
 	}
 	r.decide(f, a.Assessment)
 }
 
-// repeats reports whether the assessment is a BREACH that duplicates an earlier BREACH of the replay, other than the
-// finding f. A duplicate either relies on detections that earlier breaches have cited, or describes the same shot from
-// that shot's leftover detections (see [Splinter]).
+func (r *replay) addFinding(e *attribution.Event, look Look) *finding {
+	f := &finding{members: treaty.NewCites(e.Members), last: look}
+	r.findings = append(r.findings, f)
+	for _, ref := range e.Members {
+		r.byMember[ref] = f
+	}
+	return f
+}
+
+// repeats reports whether the assessment is a BREACH for a shot that has one already, other than the finding f.
 func (r *replay) repeats(f *finding, e *attribution.Event, a *Assessment) bool {
-	if a.Finding != treaty.Breach {
-		return false
-	}
-	free := slices.Collect(a.Cites.All())
-	for _, other := range r.findings {
-		if other == f || other.Finding != treaty.Breach {
-			continue
-		}
-		if Splinter(e, &a.Assessment, &other.Assessment) {
-			return true
-		}
-		free = slices.DeleteFunc(free, other.Cites.Has)
-	}
-	return Spent(e, &a.Assessment, treaty.NewCites(free))
+	return a.Finding == treaty.Breach && r.searcher.Judge.Repeats(a.Evidence, e, &a.Assessment, r.breaches(f))
 }
 
 // amend reassesses e if it has gained detections, or if its current result f is INCONCLUSIVE and e is due for its final

@@ -15,12 +15,16 @@ func Key(e *attribution.Event) treaty.Ref { return slices.MinFunc(e.Members, tre
 type Look struct {
 	Phase    Phase
 	Arrivals int
+	Second   bool // a second search had found the event
 }
 
 // Changed reports whether the evidence of e differs from that of `old`, which is the same event as an earlier search
 // found it. While its sound is still travelling (phase Growing), an event gains detections with every search. Such an
 // event therefore counts as changed only once it has 25 % more detections than when it was last examined.
 func Changed(old, e *attribution.Event, last Look) bool {
+	if old.Absence != e.Absence {
+		return true
+	}
 	if last.Phase == Growing && 4*len(e.Members) < 5*last.Arrivals {
 		return false
 	}
@@ -50,21 +54,6 @@ func CountCited(e *attribution.Event, cites treaty.Cites) (n int) {
 func Continues(j *attribution.Judge, e *attribution.Event, breach *treaty.Assessment) bool {
 	sameShot := e.Act == 0 && sameshot.Shot(origin(e.Time, e.Position), origin(breach.Time, breach.Position))
 	return sameShot || e.Act != treaty.ActPassage && j.StillThere(e, breach)
-}
-
-// Splinter reports whether the blast e is made only of leftover detections of a shot that is already judged as another
-// breach. That is so if the assessment of e has moved its time and place away from the search's estimate, and onto
-// those of the other shot.
-func Splinter(e *attribution.Event, a, breach *treaty.Assessment) bool {
-	return e.Act == 0 && sameshot.Splinter(origin(e.Time, e.Position), origin(a.Time, a.Position), origin(breach.Time, breach.Position))
-}
-
-// Spent reports whether other breaches have already cited too many of the detections that the assessment cites. `free`
-// holds the assessment's citations that no other breach has used. Only the detections from which event e was located
-// are counted. Reports that merely corroborate e are not, because in a barrage many of them fit several shots.
-func Spent(e *attribution.Event, a *treaty.Assessment, free treaty.Cites) bool {
-	arrivals := CountCited(e, a.Cites)
-	return free.Len() == 0 || arrivals > 0 && CountCited(e, free) < sameshot.Majority(arrivals)
 }
 
 func origin(t treaty.Time, p treaty.Position) sameshot.Origin {

@@ -45,6 +45,8 @@ type Assessment struct {
 	Phase Phase
 	// Failed is set by a caller that has caught an internal error. The other fields are then meaningless.
 	Failed bool
+	// Evidence is the evidence of the assessment, sorted by time.
+	Evidence []attribution.Evidence
 }
 
 // AwaitsPassage reports whether the assessment is of a strike whose passage has no verdict yet.
@@ -97,6 +99,7 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 			a.Assessment, a.AwaitsLanding = examine(c)
 		}
 	}
+	a.Evidence = in.Evidence
 	a.Assessment = s.confirm(in, a.Assessment, &g, all, e)
 	a.NothingToJudge = a.NothingToJudge || belongsToIncursion(e, &a, g.Docket)
 	return a

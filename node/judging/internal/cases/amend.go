@@ -95,7 +95,7 @@ func (m *Machine) reconsiderEvent(e *event, about []*incident) (done bool) {
 		if !ok {
 			return a.Failed
 		}
-		if !m.worthAmending(c, e, &a.Assessment) {
+		if !m.worthAmending(c, e, &a) {
 			c.state, c.reconsidered, c.dependsOnPassage = Upheld, m.look(e), a.DependsOnPassage()
 			return true
 		}
@@ -186,8 +186,9 @@ func (m *Machine) inconclusiveToAmend(e *event, answered []*incident, attempts i
 	// When several guns fire, a finding also depends on the detections of the other events. So an event is assessed
 	// once more just before it leaves the periodic search (phase LastLook), even if it has gained no detections itself.
 	lastLookDue := best.reconsidered.Phase != search.LastLook && m.phase(e) == search.LastLook
+	foundAgain := e.Absence != nil && !best.reconsidered.Second
 	splitVote := accused && best.state != Upheld
-	if len(e.Members) <= knownArrivals && !lastLookDue && !splitVote {
+	if len(e.Members) <= knownArrivals && !lastLookDue && !foundAgain && !splitVote {
 		return nil
 	}
 	if accused && (attempts >= maxAmendments || m.accusers(e) < m.cfg.Net.Q) {
@@ -237,13 +238,13 @@ func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (
 }
 
 // worthAmending reports whether the new assessment of event e justifies an amendment to the verdict on incident c.
-func (m *Machine) worthAmending(c *incident, e *event, a *treaty.Assessment) bool {
+func (m *Machine) worthAmending(c *incident, e *event, a *Assessment) bool {
 	if a.Finding == treaty.Breach {
 		if cites, _ := m.unspentCites(c, e, a); cites == nil {
 			return false
 		}
 	}
-	return search.Overturns(a, c.verdict.Outcome, c.verdict.Party)
+	return search.Overturns(&a.Assessment, c.verdict.Outcome, c.verdict.Party)
 }
 
 // reassessInconclusive schedules the reassessment of all incidents to which this node has attested INCONCLUSIVE. It

@@ -39,6 +39,11 @@ func (m *Machine) answerNext() {
 			continue
 		}
 		e, a, ready := m.decideAnswer(c)
+		// The proposer's second search may have ended before this node's (rule A9 in doc.go).
+		if ready && a.Finding == treaty.Inconclusive && !c.isIncursion() && !m.overdue(c) &&
+			m.view.AwaitsSecondSearch(m.plausibleTime(c), c.orderedAt) {
+			ready, m.waits.LedgerTime = false, true
+		}
 		if ready {
 			m.attest(c, e, a)
 			return
@@ -129,7 +134,7 @@ func (m *Machine) decideAnswer(c *incident) (_ *event, _ treaty.Assessment, read
 		return nil, unconfirmed, false
 	}
 	if a.Finding == treaty.Breach {
-		cites, err := m.unspentCites(c, e, &a)
+		cites, err := m.unspentCites(c, e, &assessed)
 		if cites == nil {
 			return nil, unconfirmed, err == nil
 		}

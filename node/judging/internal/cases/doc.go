@@ -21,7 +21,8 @@
 //
 // An event is growing while its sound may still reach more sensors, and then complete. 130 s after its origin it gets
 // a last look: a final assessment before it leaves the live search, which covers the last minutes of evidence. An
-// assessment is settled when it may be signed.
+// assessment is settled when it may be signed. Up to 30 s after the last look, a second search without some watchers
+// may replace the event, or add one that they have hidden.
 //
 // # Assessing
 //
@@ -74,8 +75,9 @@
 //	    one, and more than f of them. A tie goes to the earlier incident.
 //	A6  Within a case, a finding is not repeated while an earlier answer is undecided, nor once it is the verdict.
 //	A7  A BREACH cites no detection that another BREACH of this node cites. The answer is INCONCLUSIVE if the
-//	    event thereby loses half of its arrivals or more, or if the event is only a part of the other BREACH's shot.
+//	    BREACH counts a shot again (attribution.Judge.Repeats).
 //	A8  If the duty officer's queue is full, the incident is Open again and waits for ten seconds.
+//	A9  An INCONCLUSIVE answer waits for the second searches that were due when the incident was ordered.
 //
 // # Amending
 //
@@ -89,6 +91,7 @@
 //	M5  If an event leaves the live search before its INCONCLUSIVE verdict, the minute around it is searched again.
 //	M6  An INCONCLUSIVE strike is reassessed when an earlier passage gets a verdict. In a backlog the strike can be
 //	    judged first, or before the verdict on its passage is amended.
+//	M7  An INCONCLUSIVE incident is reassessed when a second search has found its event.
 //
 // # Incursions
 //

@@ -80,5 +80,5 @@ func (es *events) replace(list []event) {
 func (m *Machine) phase(e *event) search.Phase { return search.PhaseAt(e, m.view.Searched()) }
 
 func (m *Machine) look(e *event) search.Look {
-	return search.Look{Phase: m.phase(e), Arrivals: len(e.Members)}
+	return search.Look{Phase: m.phase(e), Arrivals: len(e.Members), Second: e.Absence != nil}
 }

@@ -13,6 +13,8 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"truceline/attribution"
+	found "truceline/attribution/event"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -163,6 +165,8 @@ func (w *world) do(c command) {
 		w.order(w.incident(c.args[0]))
 	case "hold", "release":
 		w.holding = c.verb == "hold"
+	case "second":
+		w.secondPending = c.has("running")
 	case "queue":
 		w.queueFull = c.has("full")
 	case "predecessor":
@@ -236,6 +240,7 @@ func assessment(c command, finding string, at treaty.Time, cites treaty.Cites) t
 
 func (w *world) parseEvent(c command) scriptedEvent {
 	at, members := start.Add(c.duration("at", "0s")), w.refs(c.args[1])
+	finds, dated := cmp.Or(c.options["finds"], "breach"), start.Add(c.duration("dated", at.Sub(start).String()))
 	c.options["north"] = cmp.Or(c.options["north"], "0")
 	e := event{
 		Time: at, TimeSigma: int64(c.duration("sigma", "20ms")), Position: north(c.number("north", "")),
@@ -244,10 +249,20 @@ func (w *world) parseEvent(c command) scriptedEvent {
 	}
 	for _, r := range members {
 		e.Nations = append(e.Nations, w.seals[r.Seal].Nation)
+		// Each nation has two sensors, which stand at every event's place.
+		d := &treaty.Detection{Sensor: treaty.SensorID(rune('0' + r.Index%2)), Time: treaty.TimeQuantity{Value: dated}}
+		if !slices.ContainsFunc(w.evidence, func(x attribution.Evidence) bool { return x.Ref == r }) {
+			w.evidence = append(w.evidence, attribution.Evidence{Ref: r, Nation: w.seals[r.Seal].Nation, Detection: d})
+		}
+	}
+	slices.SortStableFunc(w.evidence, func(a, b attribution.Evidence) int {
+		return cmp.Compare(a.Detection.Time.Value, b.Detection.Time.Value)
+	})
+	if c.has("second") {
+		e.Absence = new(found.Absence)
 	}
 	slices.Sort(e.Nations)
 	e.Nations = slices.Compact(e.Nations)
-	finds, dated := cmp.Or(c.options["finds"], "breach"), start.Add(c.duration("dated", at.Sub(start).String()))
 	a := assessment(c, finds, dated, treaty.NewCites(slices.Concat(members, e.Corroborating)))
 	if list := c.options["cites"]; list != "" {
 		a.Cites = treaty.NewCites(w.refs(list))

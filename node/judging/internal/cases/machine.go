@@ -60,6 +60,9 @@ type View interface {
 	// Covers reports whether the period around t has been searched with all the evidence that had arrived when
 	// SearchSeq returned the number `seq`.
 	Covers(t treaty.Time, seq uint64) bool
+	// AwaitsSecondSearch reports whether a second search is unfinished that was due by the given ledger time, and may
+	// find an event at t.
+	AwaitsSecondSearch(t, due treaty.Time) bool
 
 	// Signed reports whether this nation has signed an attestation to an incident.
 	Signed(incident treaty.Hash) bool

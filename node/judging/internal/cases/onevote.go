@@ -131,25 +131,30 @@ func (m *Machine) verdictStands(c *incident) (yes bool) {
 //
 // One detection, such as a report of artillery fire, can fit two shots. It counts only for the first shot, whatever
 // that shot's verdict, because citing it again would make the tally cancel the first vote.
-func (m *Machine) unspentCites(c *incident, e *event, a *treaty.Assessment) (treaty.Cites, error) {
+func (m *Machine) unspentCites(c *incident, e *event, a *Assessment) (treaty.Cites, error) {
 	cites, err := m.view.Unspent(c.id, a.Cites)
 	if err != nil {
 		m.emit(Fault{fmt.Errorf("cannot read this nation's attestations: %w", err)})
 		return nil, err
 	}
 	free, same := slices.Collect(cites.All()), m.answeredWith(e)
+	var others []*treaty.Assessment
 	for _, other := range m.nearInTime(e) {
 		otherBreach := other.breach()
 		if otherBreach == nil || other == c || other.state == Refused || other.caseID == c.caseID ||
 			slices.Contains(same, other) {
 			continue
 		}
-		if other.breachStands() && search.Splinter(e, a, otherBreach) {
-			return nil, nil
+		if other.breachStands() {
+			others = append(others, otherBreach)
 		}
 		free = slices.DeleteFunc(free, otherBreach.Cites.Has)
 	}
-	if cites = treaty.NewCites(free); search.Spent(e, a, cites) {
+	// The detections that are spent without a standing BREACH count like those of one that lies nowhere.
+	cites = treaty.NewCites(free)
+	spent := slices.DeleteFunc(slices.Collect(a.Cites.All()), cites.Has)
+	others = append(others, &treaty.Assessment{Cites: treaty.NewCites(spent)})
+	if len(free) == 0 || m.cfg.Judge.Repeats(a.Evidence, e, &a.Assessment, others) {
 		return nil, nil
 	}
 	return cites, nil

@@ -97,7 +97,7 @@ func (m *Machine) tallyAcceptsBreach(c *incident, e *event) bool {
 		return true
 	}
 	takes := true
-	if cites, _ := m.unspentCites(c, e, &a.Assessment); cites != nil {
+	if cites, _ := m.unspentCites(c, e, &a); cites != nil {
 		m.view.Tally(func(s *tally.State) { takes = s.Concerns(cmp.Or(c.Amends, c.id), cites, a.Time, a.Position) })
 		takes = takes && (c.verdict == nil || m.tallyAcceptsAmendment(c.id, e, m.citations(e, c.id)))
 	}

@@ -26,6 +26,8 @@ var start = treatytest.Founded.Add(time.Hour)
 // world surrounds the machine of nation a with a real tally and a real store of signed records. The history supplies
 // the results of searches and assessments, and the records of the other nations.
 type world struct {
+	secondPending bool // the result of AwaitsSecondSearch
+
 	t       testing.TB
 	fix     *treatytest.Fixture
 	self    treaty.Nation
@@ -57,6 +59,7 @@ type world struct {
 	}
 
 	events    []scriptedEvent // sorted by time
+	evidence []attribution.Evidence // the detections of all events so far, sorted by time
 	counts    []incursion.Count
 	incidents []*treaty.Record
 	names     map[treaty.Hash]string
@@ -138,6 +141,8 @@ func (w *world) SearchSeq() uint64                                         { ret
 func (w *world) Covers(t treaty.Time, _ uint64) bool {
 	return t < w.pending.from || t >= w.pending.until
 }
+
+func (w *world) AwaitsSecondSearch(_, _ treaty.Time) bool { return w.secondPending }
 
 func (w *world) BacklogUntil(t treaty.Time) treaty.Time {
 	if w.backlog.from > t {
@@ -302,7 +307,7 @@ func (w *world) step(in Input) {
 		case Assess:
 			s := w.scripted(e.Event)
 			w.printf("assess %s%s", s.name, w.describeDocket(e.Grounds.Docket))
-			s.result.Phase = e.Phase
+			s.result.Phase, s.result.Evidence = e.Phase, w.evidence
 			defer w.step(EventAssessed{e.Event, s.result})
 		case Propose:
 			w.propose(e.Incident)

@@ -1,0 +1,298 @@
+package judge
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"truceline/attribution/event"
+	"truceline/internal/sameshot"
+	"truceline/treaty"
+)
+
+// Leaving nations out protects only against invention: a liar still takes part in the search and in the first fit, and
+// can spoil both. So the search and the proof are repeated without each set of up to e watchers. One of those sets holds
+// all liars, so no lie can hide what the other nations prove. Each proof still leaves out any e of the remaining
+// nations, so it is as safe as one during an outage.
+
+const (
+	// maxAbsences bounds the sets of watchers that are omitted in turn. Ten watchers have 55 sets of up to two.
+	maxAbsences = 64
+	// contextM is how far from a suspected breach the evidence is searched: its landing, and the microphones around that.
+	contextM = 45_000
+	// A breach may be dated up to soundTravel before the period of its suspicion, or up to laterOrigin after it. The
+	// evidence still holds its landing.
+	laterOrigin = 20 * time.Second
+)
+
+// SecondSearch holds the inputs of [Judge.SearchAgain].
+type SecondSearch struct {
+	// From and Until delimit the period of the suspicions.
+	From, Until treaty.Time
+	// Events holds all events of the first search.
+	Events []event.Event
+	// Breaches holds the breaches around the period that already have their verdicts.
+	Breaches []*treaty.Assessment
+	Docket   *treaty.Docket
+	// Assess returns the final assessment of an event under the given docket. It must use Memo, and pass Events.
+	Assess func(*event.Event, *treaty.Docket) treaty.Assessment
+	Memo   *Memo
+}
+
+// secondSearcher holds the state of one call of [Judge.SearchAgain].
+type secondSearcher struct {
+	SecondSearch
+	judge  *Judge
+	scene  *Scene
+	judged map[treaty.Ref]bool // the detections that belong to a BREACH or a NO_BREACH
+	landed map[treaty.Ref]bool // those that belong to a proven impact
+	// `placed` maps a detection to the place of its blast, if that holds without any e nations but gives no finding.
+	placed map[treaty.Ref]treaty.Circle
+	found  []event.Event
+}
+
+// SearchAgain returns the events that are a new BREACH without some watchers, in time order.
+func (j *Judge) SearchAgain(s *Scene, in SecondSearch) []event.Event {
+	h := &secondSearcher{
+		SecondSearch: in, judge: j, scene: s,
+		judged: map[treaty.Ref]bool{}, landed: map[treaty.Ref]bool{}, placed: map[treaty.Ref]treaty.Circle{},
+	}
+	h.Breaches = nil
+	for _, b := range in.Breaches {
+		h.noteBreach(b)
+	}
+	h.noteImpacts()
+	if sites := h.sites(); len(sites) > 0 {
+		h.assessFirst(sites)
+		for _, site := range h.sites() {
+			h.search(site)
+		}
+	}
+	slices.SortStableFunc(h.found, byOrigin)
+	return h.found
+}
+
+func (h *secondSearcher) noteBreach(b *treaty.Assessment) {
+	h.Breaches = append(h.Breaches, b)
+	h.noteJudged(b)
+}
+
+func (h *secondSearcher) noteJudged(a *treaty.Assessment) {
+	for r := range a.Cites.All() {
+		h.judged[r] = true
+	}
+}
+
+// noteImpacts marks the sounds of the blasts that are impacts without any e nations.
+func (h *secondSearcher) noteImpacts() {
+	for i := range h.Events {
+		e := &h.Events[i]
+		if e.Act != 0 || !e.Impact || !h.isAudible(e) {
+			continue
+		}
+		if _, _, landed := h.scene.Sounds.Testimony(e, h.judge.liarsAmong(e)); landed {
+			for _, r := range e.Members {
+				h.landed[r] = true
+			}
+		}
+	}
+}
+
+// liarsAmong returns how many of the nations that detected an event may lie.
+func (j *Judge) liarsAmong(e *event.Event) int {
+	w := j.atlas.Watches.At(e.Position, e.Time)
+	w.Resilience = w.ResilienceOr(event.Resilience(j.accord, len(e.Nations)))
+	return len(e.Nations) - w.Honest(e.Nations)
+}
+
+// isAudible reports whether an event's detections may be among the leads of the period.
+func (h *secondSearcher) isAudible(e *event.Event) bool {
+	return e.Time >= h.From.Add(-soundTravel) && e.Time < h.Until.Add(soundTravel)
+}
+
+// isInReach reports whether an event may be the breach of a suspicion in the period.
+func (h *secondSearcher) isInReach(e *event.Event) bool {
+	return e.Time >= h.From.Add(-soundTravel) && e.Time < h.Until.Add(laterOrigin)
+}
+
+// assessFirst judges the events of the first search that may explain a suspicion. Their breaches take precedence.
+func (h *secondSearcher) assessFirst(sites []*site) {
+	for i := range h.Events {
+		e := &h.Events[i]
+		if !h.isInReach(e) || h.isJudged(e) || !slices.ContainsFunc(sites, func(s *site) bool { return s.concerns(e) }) {
+			continue
+		}
+		switch a := h.Assess(e, h.Docket); {
+		case a.Finding == treaty.Breach && !h.repeats(e, &a):
+			h.noteBreach(&a)
+		case a.Finding == treaty.NoBreach, a.Finding == treaty.Breach && h.extendsBreach(&a):
+			h.noteJudged(&a)
+		case e.Act == 0 && a.Resilience > 0 && !blocksFinding(reasonSet(a.Reasons)):
+			radiusM := sameshot.PlaceRadius(float64(a.Covariance.EE+a.Covariance.NN) / 1e6)
+			for r := range a.Cites.All() {
+				h.placed[r] = circleAround(a.Position, radiusM)
+			}
+		}
+	}
+}
+
+// extendsBreach reports whether an assessment cites most detections of a known breach. A verdict can come before the
+// shot's sound has reached most microphones, and their detections need no second search.
+func (h *secondSearcher) extendsBreach(a *treaty.Assessment) bool {
+	return slices.ContainsFunc(h.Breaches, func(b *treaty.Assessment) bool {
+		shared := slices.DeleteFunc(slices.Collect(b.Cites.All()), func(r treaty.Ref) bool { return !a.Cites.Has(r) })
+		return len(shared) >= sameshot.Majority(b.Cites.Len())
+	})
+}
+
+func reasonSet(reasons []treaty.Reason) map[treaty.Reason]bool {
+	set := map[treaty.Reason]bool{}
+	for _, r := range reasons {
+		set[r] = true
+	}
+	return set
+}
+
+// isPlacedElsewhere reports whether most of an event's detections belong to blasts that the first search has proven at
+// other places than its assessment `a`. With fewer microphones, a shot can fit a distant place, far from its excuse.
+func (h *secondSearcher) isPlacedElsewhere(e *event.Event, a *treaty.Assessment) bool {
+	elsewhere := 0
+	for _, r := range e.Members {
+		if at, ok := h.placed[r]; ok && groundDistanceM(at.Centre, a.Position) > float64(at.RadiusM) {
+			elsewhere++
+		}
+	}
+	return elsewhere >= sameshot.Majority(len(e.Members))
+}
+
+// isJudged reports whether most of an event's detections belong to findings.
+func (h *secondSearcher) isJudged(e *event.Event) bool {
+	free := slices.DeleteFunc(slices.Clone(e.Members), func(r treaty.Ref) bool { return h.judged[r] })
+	return len(free) < sameshot.Majority(len(e.Members))
+}
+
+func (h *secondSearcher) repeats(e *event.Event, a *treaty.Assessment) bool {
+	continues := func(b *treaty.Assessment) bool { return e.Act != treaty.ActPassage && h.judge.movers.StillThere(e, b) }
+	return slices.ContainsFunc(h.Breaches, continues) || h.judge.Repeats(h.scene.between, e, a, h.Breaches)
+}
+
+// search searches one site without each of its sets of watchers.
+func (h *secondSearcher) search(at *site) {
+	region := at.region(contextM)
+	near := h.scene.evidenceWithin(region)
+	certain := h.certainBlasts(at)
+	for _, absent := range h.absences(at, near) {
+		open := slices.DeleteFunc(slices.Clone(at.suspicions), func(s suspicion) bool {
+			s.leads = slices.DeleteFunc(slices.Clone(s.leads), func(l event.Lead) bool { return h.judged[l.Ref] })
+			return !s.survives(at.watch, absent)
+		})
+		if len(open) == 0 || h.judge.shots.Cancelled() {
+			continue
+		}
+		a := h.judge.without(h.scene, near, &event.Absence{Nations: absent, Resilience: at.watch.Resilience, Around: region})
+		// A munition's passage may need the blast in which it ended.
+		isMunition := func(p treaty.Passage) bool { return p.Kind.IsMunition() && at.isNear(p.Position) }
+		var blasts []event.Event
+		if slices.ContainsFunc(open, func(s suspicion) bool { return s.isBlast }) ||
+			slices.ContainsFunc(a.scene.Passages(), isMunition) {
+			blasts = a.judge.shots.Complete(a.scene.Sounds, a.scene.withoutAbsent(certain), h.From)
+		}
+		a.scene.acts, _ = h.judge.movers.Join(h.scene.seen, a.scene.isPresent)
+		a.of.Events = append([]event.Event{}, a.judge.EventsOf(a.scene, blasts)...)
+		h.Memo.forScene(h.scene).absences.Get(a.of, func(*absence) *absence { return a })
+		docket := presumingPassages(h.Docket, a.scene.Passages())
+		for _, e := range a.of.Events {
+			if e.Absence = a.of; !h.isInReach(&e) || h.isJudged(&e) || !at.concerns(&e) {
+				continue
+			}
+			if b := h.Assess(&e, docket); b.Finding == treaty.Breach && !h.isPlacedElsewhere(&e, &b) && !h.repeats(&e, &b) {
+				h.noteBreach(&b)
+				h.found = append(h.found, e)
+			}
+		}
+	}
+}
+
+// certainBlasts returns the blasts of the first search that need no second, which would cost many times as much with
+// them: those with a finding, and those that no suspicion concerns and that no liar can have displaced.
+func (h *secondSearcher) certainBlasts(at *site) (certain []event.Event) {
+	// maxSigmaMm bounds the error of a certain blast's place. A liar's sensors can shrink it, but then raise the misfit.
+	const maxMisfit, maxSigmaMm = 2, 150_000
+	region := at.region(contextM)
+	for i := range h.Events {
+		e := &h.Events[i]
+		if e.Act != 0 || groundDistanceM(region.Centre, e.Position) > float64(region.RadiusM) {
+			continue
+		}
+		sure := e.Time < h.From.Add(-soundTravel) || h.isJudged(e)
+		if c := e.Covariance; !sure && e.Misfit <= maxMisfit && max(c.EE, c.NN) <= int64(maxSigmaMm*maxSigmaMm) && !at.concerns(e) {
+			sure, _, _ = h.scene.Sounds.Testimony(e, h.judge.liarsAmong(e))
+		}
+		if sure {
+			certain = append(certain, *e)
+		}
+	}
+	return certain
+}
+
+// presumingPassages returns the docket as if all the passages had their BREACH. A strike needs that verdict, which may
+// itself await a second search.
+func presumingPassages(d *treaty.Docket, passages treaty.Passages) *treaty.Docket {
+	presumed := *d
+	presumed.Passages = slices.Clone(d.Passages)
+	for _, p := range passages {
+		p.Verdict = treaty.HashOf(treaty.Encode(&p))
+		presumed.Passages = append(presumed.Passages, p)
+	}
+	for i := range presumed.Passages {
+		presumed.Passages[i].Breach = true
+	}
+	return &presumed
+}
+
+// absences returns the sets of watchers to omit at a site, smallest first. `near` is the evidence around the site.
+func (h *secondSearcher) absences(at *site, near []*event.Evidence) (sets [][]treaty.Nation) {
+	cited, nations := map[treaty.Nation]int{}, nationsOf(near, at.watch)
+	for size := 1; size <= min(len(nations), at.watch.Resilience+at.watch.NeighbourResilience); size++ {
+		var more [][]treaty.Nation
+		for set := firstSet(size); set != nil && len(more) <= maxAbsences; set = nextSet(set, len(nations)) {
+			absent := make([]treaty.Nation, size)
+			for i, k := range set {
+				absent[i] = nations[k]
+			}
+			if at.watch.Honest(absent) == 0 {
+				more = append(more, absent)
+			}
+		}
+		if len(sets)+len(more) > maxAbsences {
+			break
+		}
+		sets = append(sets, more...)
+	}
+	if !slices.ContainsFunc(h.Events, func(e event.Event) bool {
+		return e.Dense && !e.Impact && h.isAudible(&e) && h.isJudged(&e) && at.isNear(e.Position)
+	}) {
+		return sets
+	}
+	// Every search of a barrage finds a few rounds that the others miss, and costs as much as the first. So only those
+	// watchers are omitted who have contributed least to its breaches.
+	for _, x := range near {
+		if h.judged[x.Ref] {
+			cited[x.Nation]++
+		}
+	}
+	own := slices.DeleteFunc(nations, func(k treaty.Nation) bool { return slices.Contains(at.watch.Neighbours, k) })
+	slices.SortStableFunc(own, func(a, b treaty.Nation) int { return cmp.Compare(cited[a], cited[b]) })
+	return [][]treaty.Nation{own[:min(len(own), at.watch.Resilience)]}
+}
+
+// nationsOf returns the nations that have evidence and count under w, sorted.
+func nationsOf(ev []*event.Evidence, w treaty.Watch) (nations []treaty.Nation) {
+	for _, x := range ev {
+		if !slices.Contains(nations, x.Nation) && w.Counts(x.Nation) {
+			nations = append(nations, x.Nation)
+		}
+	}
+	slices.Sort(nations)
+	return nations
+}

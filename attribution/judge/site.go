@@ -1,0 +1,93 @@
+package judge
+
+import (
+	"slices"
+
+	"truceline/attribution/event"
+	"truceline/internal/sameshot"
+	"truceline/treaty"
+)
+
+// siteM is the greatest distance of a suspicion from the first one of its site.
+const siteM = 30_000
+
+// A site holds nearby suspicions that have the same watchers. It is the unit of a second search.
+type site struct {
+	watch      treaty.Watch // Resilience is set even if the accord names no watchers
+	suspicions []suspicion
+	leads      map[treaty.Ref]bool
+}
+
+// sites returns the sites with a suspicion that all their watchers together could prove.
+func (h *secondSearcher) sites() (sites []*site) {
+	watches := map[treaty.Position]treaty.Watch{}
+	for _, s := range h.judge.suspicions(h.scene, &h.SecondSearch, h.judged, h.landed) {
+		seed := s.leads[0]
+		if !s.survives(treaty.Watch{Resilience: 1}, nil) { // a cheap test, before the watchers are looked up
+			continue
+		}
+		w, known := watches[seed.At]
+		if !known {
+			w = h.watchAt(seed)
+			watches[seed.At] = w
+		}
+		if !s.survives(w, nil) {
+			continue
+		}
+		i := slices.IndexFunc(sites, func(o *site) bool {
+			return o.watch.Area == w.Area && o.watch.IsZone == w.IsZone && o.watch.Resilience == w.Resilience &&
+				groundDistanceM(o.suspicions[0].leads[0].At, seed.At) <= siteM
+		})
+		if i < 0 {
+			i, sites = len(sites), append(sites, &site{watch: w, leads: map[treaty.Ref]bool{}})
+		}
+		sites[i].add(s, w)
+	}
+	return sites
+}
+
+// watchAt returns the watchers at a lead. If the accord names none, e follows from the nations within earshot.
+func (h *secondSearcher) watchAt(l event.Lead) treaty.Watch {
+	w := h.judge.atlas.Watches.At(l.At, l.Time)
+	if !w.Named() {
+		near := h.scene.evidenceWithin(treaty.Circle{Centre: l.At, RadiusM: earshotM})
+		w.Resilience = event.Resilience(h.judge.accord, len(nationsOf(near, w)))
+	}
+	return w
+}
+
+// add adds a suspicion, whose place has the given watchers.
+func (s *site) add(o suspicion, w treaty.Watch) {
+	s.suspicions = append(s.suspicions, o)
+	s.watch.Neighbours = union(s.watch.Neighbours, w.Neighbours)
+	s.watch.NeighbourResilience = max(s.watch.NeighbourResilience, w.NeighbourResilience)
+	for _, l := range o.leads {
+		s.leads[l.Ref] = true
+	}
+}
+
+// region returns a circle around the site's suspicions, with the given margin.
+func (s *site) region(marginM float64) treaty.Circle {
+	centre := s.suspicions[0].leads[0].At
+	metresTo, radiusM := roughDistanceFrom(centre), 0.0
+	for _, o := range s.suspicions {
+		radiusM = max(radiusM, metresTo(o.leads[0].At))
+	}
+	return circleAround(centre, radiusM+marginM)
+}
+
+func (s *site) isNear(p treaty.Position) bool {
+	c := s.region(earshotM)
+	return groundDistanceM(c.Centre, p) <= float64(c.RadiusM)
+}
+
+// concerns reports whether an event may be what one of the site's suspicions is about.
+func (s *site) concerns(e *event.Event) bool {
+	if e.Act == 0 {
+		return slices.ContainsFunc(slices.Concat(e.Members, e.Tracks), func(r treaty.Ref) bool { return s.leads[r] })
+	}
+	isDrone := e.Act == treaty.ActPassage && e.ClassGuess == treaty.ClassUAV // its passage is never a breach
+	return !isDrone && slices.ContainsFunc(s.suspicions, func(o suspicion) bool {
+		return !o.isBlast && groundDistanceM(o.leads[0].At, e.Position) <= sameshot.PassageReach
+	})
+}

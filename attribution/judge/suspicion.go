@@ -1,0 +1,219 @@
+package judge
+
+import (
+	"math"
+	"slices"
+	"sort"
+	"time"
+
+	"truceline/attribution/event"
+	"truceline/attribution/sight"
+	"truceline/attribution/sound"
+	"truceline/internal/sameshot"
+	"truceline/treaty"
+)
+
+// A second search is costly, so it runs only where some detections belong to no finding, and could prove a breach. The
+// tests below only count such detections. They use no fit, so whatever a liar adds can only raise the counts.
+
+const (
+	// soundTravel is the longest time from a shot to the detections that prove it, and earshotM their greatest distance.
+	soundTravel, earshotM = 40 * time.Second, 15_000
+	// The speed of sound lies between these bounds, in m/s.
+	slowestSoundMps, fastestSoundMps = 310, 365
+	// maxPairedLeads is the most reports of fire around which the others are grouped.
+	maxPairedLeads = 1000
+	// minFireReports is the fewest microphones that can prove outgoing fire.
+	minFireReports = 3
+)
+
+// A suspicion is a set of leads that may be about one breach.
+type suspicion struct {
+	leads []event.Lead // the first is its seed
+	// A proof needs the leads of `backing` honest nations, and `least` leads without any e nations.
+	backing, least int
+	isBlast        bool
+	// `beside`, unless nil, is a further suspicion that the proof needs.
+	beside *suspicion
+}
+
+// survives reports whether the leads suffice for a proof without the given nations.
+func (s *suspicion) survives(w treaty.Watch, absent []treaty.Nation) bool {
+	var nations []treaty.Nation
+	var counts []int
+	for _, l := range s.leads {
+		if slices.Contains(absent, l.Nation) || !w.Counts(l.Nation) {
+			continue
+		}
+		i := slices.Index(nations, l.Nation)
+		if i < 0 {
+			i, nations, counts = len(nations), append(nations, l.Nation), append(counts, 0)
+		}
+		counts[i]++
+	}
+	slices.Sort(counts)
+	left := 0
+	for _, n := range counts[:max(0, len(counts)-w.Resilience)] {
+		left += n
+	}
+	return w.Honest(nations) >= s.backing && left >= s.least && (s.beside == nil || s.beside.survives(w, absent))
+}
+
+// suspicions returns those about the breaches of a period. `judged` holds the detections that belong to a finding, and
+// `landed` those of proven impacts.
+func (j *Judge) suspicions(s *Scene, in *SecondSearch, judged, landed map[treaty.Ref]bool) []suspicion {
+	var reports, sounds []event.Lead
+	tracked, unclassified := map[treaty.Ref]bool{}, map[treaty.Ref]bool{}
+	ev := s.between(in.From, in.Until.Add(soundTravel))
+	for _, x := range ev {
+		d := x.Detection
+		if judged[x.Ref] || !x.Independent || !event.IsWitness(j.accord, d) {
+			continue
+		}
+		l := event.Lead{Ref: x.Ref, Nation: x.Nation, Time: d.Time.Value, At: d.Pose.Position}
+		switch t := d.Trajectory; {
+		case event.Heard(d):
+			sounds, unclassified[x.Ref] = append(sounds, l), event.Unclassified(d)
+			if sight.EndSaid(d) == sight.Muzzle && !landed[x.Ref] {
+				reports = append(reports, l)
+			}
+		case d.Arrival != nil && d.Modality == treaty.ModalityAcoustic, !sight.HasLine(d), !sight.TellsOfFire(d), sight.OfFlight(d):
+		default:
+			if t != nil && len(t.Points) > 0 {
+				l.At = t.Points[0].Position
+			} else if t != nil && t.Launch != nil {
+				l.At = t.Launch.Position
+			}
+			reports, tracked[x.Ref] = append(reports, l), true
+		}
+	}
+	isJudged := func(members []treaty.Ref) bool {
+		return !slices.ContainsFunc(members, func(r treaty.Ref) bool { return !judged[r] })
+	}
+	// An act has a lead from each sensor, but its breach cites only one of each nation.
+	isKnown := func(l event.Lead) bool {
+		return judged[l.Ref] || slices.ContainsFunc(in.Breaches, func(b *treaty.Assessment) bool {
+			return j.IsOnSeenAct(b) && event.Within(b.Time, l.Time, sameshot.SightingWindow) &&
+				groundDistanceM(b.Position, l.At) <= sameshot.SightingRadius
+		})
+	}
+	return slices.Concat(fireSuspicions(reports, tracked, dueIn(in, ev)),
+		strikeSuspicions(s.air.Dives(in.From, in.Until), sounds, unclassified),
+		grouped(s.air.FastCrossings(isJudged), in, sameshot.SightingWindow, event.Backing),
+		// Further nations can confirm an act whose beginning they missed.
+		grouped(slices.DeleteFunc(j.movers.Leads(s.seen), isKnown), in, sameshot.SightingWindow, 1),
+		grouped(slices.DeleteFunc(j.movers.Reports(s.seen), isKnown), in, sameshot.ReportWindow, event.Backing))
+}
+
+// IsOnSeenAct reports whether a breach is one on the ground that sensors saw, such as a crossing or a parked weapon.
+func (j *Judge) IsOnSeenAct(b *treaty.Assessment) bool {
+	i := slices.IndexFunc(j.accord.Clauses, func(c treaty.Clause) bool { return c.ID == b.Clause })
+	return i >= 0 && b.Flight == nil && j.accord.Clauses[i].Act != treaty.ActFire
+}
+
+// between returns the evidence of a period.
+func (s *Scene) between(from, until treaty.Time) []*event.Evidence {
+	ev := s.Sounds.Evidence()
+	index := func(t treaty.Time) int {
+		return sort.Search(len(ev), func(i int) bool { return ev[i].Detection.Time.Value >= t })
+	}
+	return ev[index(from):index(until+1)]
+}
+
+// around returns the lead `seed`, followed by the other leads that `fits` accepts. `fits` gets a lead's distance from the
+// seed in metres, and its delay in seconds.
+func around(seed event.Lead, leads []event.Lead, fits func(l event.Lead, metres, later float64) bool) []event.Lead {
+	metresTo, group := roughDistanceFrom(seed.At), []event.Lead{seed}
+	for _, l := range leads {
+		if l != seed && fits(l, metresTo(l.At), l.Time.Sub(seed.Time).Seconds()) {
+			group = append(group, l)
+		}
+	}
+	return group
+}
+
+// dueIn returns the detections of ev that may seed a suspicion in the period. A shot's sounds spread over several
+// periods, of which one must suffice. So a detection takes the time of its event in the first search, and an echo that
+// of the sound before it. A liar can thereby move a seed to another period, but not remove it.
+func dueIn(in *SecondSearch, ev []*event.Evidence) map[treaty.Ref]bool {
+	origins := map[treaty.Ref]treaty.Time{}
+	for i := range in.Events {
+		if e := &in.Events[i]; e.Time >= in.From.Add(-soundTravel) {
+			for _, r := range slices.Concat(e.Members, e.Tracks) {
+				origins[r] = e.Time
+			}
+		}
+	}
+	type explained struct{ heard, origin treaty.Time }
+	due, last := map[treaty.Ref]bool{}, map[sensor]explained{}
+	for _, x := range ev {
+		t, k := x.Detection.Time.Value, sensor{x.Nation, x.Detection.Sensor}
+		if origin, ok := origins[x.Ref]; ok && origin <= t && t.Sub(origin) < soundTravel {
+			t, last[k] = origin, explained{t, origin}
+		} else if before, ok := last[k]; ok && t.Sub(before.heard).Seconds() <= sameshot.EchoTime {
+			t = before.origin
+		}
+		due[x.Ref] = t >= in.From && t < in.Until
+	}
+	return due
+}
+
+// fireSuspicions groups reports of outgoing fire, around each that is `due`. `tracked` marks those that are no sounds,
+// such as a round's track.
+func fireSuspicions(reports []event.Lead, tracked, due map[treaty.Ref]bool) (all []suspicion) {
+	for i, seed := range reports {
+		if !due[seed.Ref] || len(reports) > maxPairedLeads && i%(len(reports)/maxPairedLeads+1) > 0 {
+			continue
+		}
+		s := suspicion{backing: event.Backing, least: minFireReports, isBlast: true}
+		s.leads = around(seed, reports[i:], func(l event.Lead, metres, later float64) bool {
+			if tracked[seed.Ref] || tracked[l.Ref] {
+				return metres <= earshotM
+			}
+			return metres <= earshotM && later <= 1+metres/slowestSoundMps
+		})
+		if slices.ContainsFunc(s.leads, func(l event.Lead) bool { return tracked[l.Ref] }) {
+			s.backing, s.least = 1, 1
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+// strikeSuspicions joins the ends of tracks (see flight.Picture.Dives) to the sounds that may have come from there.
+// `unclassified` marks the sounds of plain recorders. Those are mostly false alarms, so only the nearest count.
+func strikeSuspicions(dives [][]event.Lead, sounds []event.Lead, unclassified map[treaty.Ref]bool) (all []suspicion) {
+	const slackS, heardM, recordedM, besideM = 1.5, 8000, 3000, 1000
+	ends := slices.Concat(dives...)
+	for _, dive := range dives {
+		near := around(dive[0], sounds, func(_ event.Lead, metres, _ float64) bool { return metres <= earshotM })[1:]
+		var best []event.Lead
+		for _, end := range dive {
+			if heard := around(end, near, func(l event.Lead, metres, later float64) bool {
+				return metres <= heardM && (metres <= recordedM || !unclassified[l.Ref]) &&
+					later >= metres/fastestSoundMps-slackS && later <= metres/slowestSoundMps+slackS
+			}); len(heard) > len(best) {
+				best = heard
+			}
+		}
+		if len(best) > sound.MinArrivals {
+			tracks := around(best[0], ends, func(_ event.Lead, metres, later float64) bool {
+				return metres <= besideM && math.Abs(later) <= slackS
+			})
+			all = append(all, suspicion{best, 1, sound.MinArrivals, true, &suspicion{leads: tracks, backing: 1}})
+		}
+	}
+	return all
+}
+
+// grouped returns a suspicion for each lead of the period, with the leads nearby.
+func grouped(leads []event.Lead, in *SecondSearch, window time.Duration, backing int) (all []suspicion) {
+	for _, seed := range leads {
+		if seed.Time >= in.From && seed.Time < in.Until {
+			all = append(all, suspicion{backing: backing, leads: around(seed, leads, func(_ event.Lead, metres, later float64) bool {
+				return metres <= sameshot.PassageReach && math.Abs(later) <= window.Seconds()
+			})})
+		}
+	}
+	return all
+}

@@ -1,0 +1,68 @@
+package attribution
+
+import (
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"truceline/treaty"
+)
+
+// allBreaches returns the breaches of both searches, and how many of them only the second has found.
+func allBreaches(j *Judge, ev []Evidence) (breaches []*treaty.Assessment, again int) {
+	p := j.Prepare(ev)
+	c := Context{Events: p.Associate(), Memo: new(Memo)}
+	assess := func(e *Event, docket *treaty.Docket) treaty.Assessment {
+		a, _ := p.Examine(*e, docket, c)
+		return a
+	}
+	ev = slices.SortedFunc(slices.Values(ev), func(a, b Evidence) int {
+		return int(a.Detection.Time.Value - b.Detection.Time.Value)
+	})
+	count := func(events []Event) {
+		for _, e := range events {
+			if a := assess(&e, new(treaty.Docket)); a.Finding == treaty.Breach && !j.Repeats(ev, &e, &a, breaches) {
+				breaches = append(breaches, &a)
+			}
+		}
+	}
+	count(c.Events)
+	hidden := p.SearchAgain(SecondSearch{
+		From: ev[0].Detection.Time.Value.Add(-time.Minute), Until: ev[len(ev)-1].Detection.Time.Value, Events: c.Events,
+		Breaches: breaches, Docket: new(treaty.Docket), Assess: assess, Memo: c.Memo,
+	})
+	count(hidden)
+	return breaches, len(hidden)
+}
+
+// Would catch any attack on the search or on the fit that costs a shot which the other nations prove, or counts it twice.
+func TestLiarsHaveNoVeto(t *testing.T) {
+	t.Parallel()
+	attacks := maps.Clone(attacksOnTheSearch)
+	attacks["misdated arrivals"] = func(s *hostileScene, liar int) {
+		s.Sigma = 0.15
+		for i := liar; i < s.microphones; i += s.Nations {
+			s.hear(i, firedAt+travel(s.gun, s.At[i])-0.6)
+		}
+	}
+	for _, c := range []struct{ nations, liars int }{{4, 1}, {7, 2}} {
+		j, needed := newJudge(t, c.nations, nil), 0
+		for _, name := range slices.Sorted(maps.Keys(attacks)) {
+			s := newHostileScene(101, c.nations, c.liars)
+			absent, _ := allBreaches(j, slices.DeleteFunc(of(s.Evidence), func(e Evidence) bool {
+				return e.Nation == s.Nation(0) || e.Nation == s.Nation(c.liars-1)
+			}))
+			for liar := range c.liars {
+				attacks[name](s, liar)
+			}
+			got, again := allBreaches(j, of(s.Evidence))
+			if needed += again; len(absent) != 1 || len(got) != 1 || got[0].Party != "A" || int(got[0].Resilience) < c.liars {
+				t.Errorf("%s, %d liars: %d breaches, and %d in their absence", name, c.liars, len(got), len(absent))
+			}
+		}
+		if needed == 0 {
+			t.Errorf("%d liars: no attack needs the second search", c.liars)
+		}
+	}
+}

@@ -1,0 +1,40 @@
+package accuracy
+
+import (
+	"truceline/attribution"
+	"truceline/treaty"
+)
+
+// assessAll judges a short scene at once, without a replay. It returns the assessments of the first search, and the
+// breaches that the second adds. `observe`, unless nil, sees each assessment that the second search makes.
+func assessAll(
+	j *attribution.Judge, ev []attribution.Evidence, observe func(*attribution.Event, *treaty.Docket, *treaty.Assessment),
+) (all []treaty.Assessment) {
+	p, docket := j.Prepare(ev), new(treaty.Docket)
+	c := attribution.Context{Events: p.Associate(), Memo: new(attribution.Memo)}
+	assess := func(e *attribution.Event, d *treaty.Docket) treaty.Assessment {
+		a, _ := p.Examine(*e, d, c)
+		if observe != nil {
+			observe(e, d, &a)
+		}
+		return a
+	}
+	second := attribution.SecondSearch{Events: c.Events, Docket: docket, Assess: assess, Memo: c.Memo}
+	for i, e := range ev {
+		if t := e.Detection.Time.Value; i == 0 {
+			second.From, second.Until = t, t
+		} else {
+			second.From, second.Until = min(second.From, t), max(second.Until, t+1)
+		}
+	}
+	for _, e := range c.Events {
+		a, _ := p.Examine(e, docket, c)
+		if all, second.From = append(all, a), min(second.From, e.Time); a.Finding == treaty.Breach {
+			second.Breaches = append(second.Breaches, &a)
+		}
+	}
+	for _, e := range p.SearchAgain(second) {
+		all = append(all, assess(&e, docket))
+	}
+	return all
+}
