@@ -99,30 +99,40 @@ func (s *statusScene) lie() (told []claim) {
 	return told
 }
 
-// play returns the coverage of the quarter-hour.
-func (s *statusScene) play(told []claim) *Hearing {
+// play returns the kilometres that are blind at the end, and the coverage of the quarter-hour.
+func (s *statusScene) play(told []claim) (blind []treaty.Position, h *Hearing) {
+	var m Monitor
 	roll := NewRoll(s.net.Accord, treatytest.Founded)
 	for minute := range statusMinutes {
+		now := treatytest.Founded.Add(time.Duration(minute) * time.Minute)
 		for _, c := range slices.Concat(s.honest, told) {
-			if c.from <= minute && minute < c.until {
-				c.Time.Value = treatytest.Founded.Add(time.Duration(minute) * time.Minute)
+			if c.Time.Value = now; c.from <= minute && minute < c.until {
+				m.Take(s.net.Accord, s.net.Nations()[c.nation], now.Add(time.Minute), &c.Detection)
 				roll.Take(c.nation, &c.Detection, false)
 			}
 		}
+		m.EndMinute(s.net, now.Add(time.Minute), nil)
 	}
-	return NewHearing(s.net, treatytest.Founded).With(roll.Microphones())
+	for _, km := range m.Recent {
+		blind = append(blind, km.At)
+	}
+	h = NewHearing(s.net, treatytest.Founded)
+	return blind, h.With(roll.Microphones())
 }
 
-// Would catch false statuses that hide coverage which the other nations show, or that cover a cell which honest
-// microphones do not.
+// Would catch false statuses that hide coverage which the other nations show, that blind a sector in
+// which no honest nation has lost sensors, or that cover a cell which honest microphones do not.
 func TestGeneratedStatuses(t *testing.T) {
-	coveredScenes := 0
+	var blindScenes, coveredScenes int
 	for seed := range uint64(28) {
 		s := newStatusScene(seed)
-		honest := s.play(nil)
-		coveredScenes += min(1, sum(honest.Count()))
+		blind, honest := s.play(nil)
+		blindScenes, coveredScenes = blindScenes+min(1, len(blind)), coveredScenes+min(1, sum(honest.Count()))
 		for i := range 3 {
-			h := s.play(s.lie())
+			got, h := s.play(s.lie())
+			if s.hit == 0 && len(got) > 0 {
+				t.Errorf("scene %d, lie %d: %d km are blind, and %d without the liars", seed, i, len(got), len(blind))
+			}
 			for cell := range h.Cells() {
 				if honest.Covered(cell) && !h.Covered(cell) || h.Covered(cell) && !suffice(honest.Near(cell), s.e) {
 					t.Errorf("scene %d, lie %d: cell %d is covered: %t", seed, i, cell, h.Covered(cell))
@@ -131,8 +141,28 @@ func TestGeneratedStatuses(t *testing.T) {
 			}
 		}
 	}
-	if coveredScenes < 2 {
-		t.Error("too few scenes have coverage to hide")
+	if t.Logf("%d blind, %d covered", blindScenes, coveredScenes); blindScenes < 2 || coveredScenes < 2 {
+		t.Error("too few scenes have something to hide")
+	}
+}
+
+// Would catch invented sensors that hide the loss of the honest nations' watch over a point.
+func TestLiarsHideNoLoss(t *testing.T) {
+	r, losses := rand.New(rand.NewPCG(1, 2)), 0
+	for range 10_000 {
+		var then, now [treaty.MaxNations]uint16
+		e := 1 + r.IntN(3)
+		for k := range 3*e + 1 + r.IntN(3) {
+			then[k], now[k] = uint16(r.IntN(4)), uint16(r.IntN(2))
+		}
+		if owners(then[e:]) >= e+2 && owners(now[e:]) < e+2 {
+			if losses++; !becameUnwatched(&then, &now, e) {
+				t.Fatalf("the first %d nations hide the change from %v to %v", e, then, now)
+			}
+		}
+	}
+	if losses < 1000 {
+		t.Errorf("only %d scenes have a loss", losses)
 	}
 }
 

@@ -124,20 +124,33 @@ func (p *point) blind(w treaty.Watch, farEdge bool) bool {
 		var then, lost [treaty.MaxNations]uint16
 		for _, o := range p.sensors {
 			if o.First <= s.Last && (!o.Lost || o.Last >= s.Last) {
-				if then[o.nation]++; o.Lost {
-					lost[o.nation]++
-				}
+				then[o.nation]++
 			}
 		}
+		for k := range lost { // a nation that has replaced a sensor has lost nothing
+			lost[k] = then[k] - min(then[k], p.working[k])
+		}
 		e := w.ResilienceOr(treaty.Resilience(owners(then[:])))
-		unwatched := owners(then[:]) >= e+event.Backing && owners(p.working[:]) < e+event.Backing
 		// Enough microphones for a cell's near edge do not show that the cell had full coverage.
 		hadFull := s.Acoustic && farEdge && lacking(then[:], e) == 0
-		if owners(lost[:]) > e && (unwatched || hadFull && p.staysUncovered(lost, e)) {
+		if owners(lost[:]) > e && (becameUnwatched(&then, &p.working, e) || hadFull && p.staysUncovered(lost, e)) {
 			return true
 		}
 	}
 	return false
+}
+
+// becameUnwatched reports whether enough nations for a finding had a sensor at a point, and no longer do. Liars can keep
+// invented sensors alive, so it suffices if that is true without up to e of the nations that remain.
+func becameUnwatched(then, now *[treaty.MaxNations]uint16, e int) bool {
+	needed, newcomers := e+event.Backing, 0
+	for k := range then {
+		if then[k] == 0 && now[k] > 0 {
+			newcomers++
+		}
+	}
+	spare := owners(then[:]) - needed
+	return spare >= 0 && owners(now[:])-min(e, spare+newcomers) < needed
 }
 
 // loss describes the point's lost sensors.
