@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -17,14 +18,16 @@ type AccordNode struct {
 	Why     string          // why the node has failed or cannot run, or ""
 	Front   bool            // this is the active node, which has the machine's listeners and sensors
 	KeysAt  string          // where the keys of an ended accord are still stored, or ""
-	Growing bool            // Archive is a copy fetched from peers, and may still receive entries
 }
+
+// ended reports whether the machine has the whole ledger of an accord that has ended.
+func (a *AccordNode) ended() bool { return a.Archive != nil && !a.Archive.growing.Load() }
 
 // status returns the summary of this accord that the nation's other nodes in this process show in their status.
 // If the accord's node runs, it also returns that node's own status, without what later accords have taken over.
 func (a *AccordNode) status(nation treaty.Nation) (s status.Accord, own *status.Status) {
 	s = status.Accord{
-		Accord: a.Accord, Ended: a.Archive != nil && !a.Growing, Growing: a.Growing,
+		Accord: a.Accord, Ended: a.ended(), Growing: a.Archive != nil && !a.ended(),
 		Why: a.Why, Front: a.Front, KeysAt: a.KeysAt,
 	}
 	if a.Net != nil {
@@ -90,11 +93,27 @@ func (n *Node) TakenOverBy(next *Node) bool {
 type proxiedRequests struct {
 	closed  sync.RWMutex // locked for ever by close
 	running sync.WaitGroup
+	// storeErr, if set, returns the store's fatal error, or nil.
+	storeErr func() error
 }
 
-// whileOpen calls `read` and returns true. After proxiedRequests.close it returns false without calling `read`.
+// use calls `read`, unless the store is closed. If the store has failed, before or during the call, it returns that
+// error, because `read` may have taken a failed read for a missing entry.
+func (p *proxiedRequests) use(read func() error) (err error) {
+	p.whileOpen(func() { err = read() })
+	return cmp.Or(p.failure(), err)
+}
+
+func (p *proxiedRequests) failure() error {
+	if p.storeErr == nil {
+		return nil
+	}
+	return p.storeErr()
+}
+
+// whileOpen calls `read` and returns true. Once the store is closed or has failed, it only returns false.
 func (p *proxiedRequests) whileOpen(read func()) bool {
-	if !p.closed.TryRLock() {
+	if p.failure() != nil || !p.closed.TryRLock() {
 		return false
 	}
 	p.running.Add(1)

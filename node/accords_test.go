@@ -118,7 +118,7 @@ func TestArchive(t *testing.T) {
 		t.Fatal(err)
 	}
 	cfg.Keys = Keys{}
-	a, err := OpenArchive(cfg)
+	a, err := openArchive(cfg, func(err error) { t.Error(err) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -138,7 +138,7 @@ func TestArchive(t *testing.T) {
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	stop()
-	if err := a.Run(ctx); err != nil {
+	if err := a.run(ctx, func(context.Context) {}); err != nil {
 		t.Error(err)
 	}
 	if code, _ := get("/v1/accord"); code != http.StatusNotFound {

@@ -9,8 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/consensus/ledger"
@@ -24,39 +22,44 @@ import (
 	"truceline/treaty"
 )
 
-// Archive serves the ledger of an accord that has ended to observers. It needs no keys, and joins no network.
+// Archive serves the ledger of an earlier accord to observers. It needs no keys, and joins no network. A History opens
+// and completes it.
 type Archive struct {
 	proxiedRequests
 	cfg      Config
 	backups  *backup.Source
-	db       *pebble.DB
+	replica  *member.Replica
 	ledger   *ledger.Ledger
 	cosigner *cosigner.Cosigner
 	archiver *archiver.Archiver
-	// beforeClose, if set, stops the goroutines that write to db, and waits for them.
-	beforeClose func()
-	// growing is set while the ledger is a copy fetched from peers (see History) that may still receive entries.
+	// growing is set while the ledger may still receive entries from the peers.
 	growing atomic.Bool
 	observers
 }
 
-// OpenArchive opens the data folder of a node that will not run again. It uses only cfg.Dir, cfg.Net, cfg.Nation,
-// cfg.Log, cfg.Siblings and the settings of the public API.
-func OpenArchive(cfg Config) (*Archive, error) {
-	if cfg.FS == nil {
-		cfg.FS = vfs.Default
-	}
-	db, l, err := member.OpenArchive(cfg.member())
+// openArchive opens or creates the store in cfg.Dir. It uses only cfg.FS, cfg.Dir, cfg.Net, cfg.Nation, cfg.Log,
+// cfg.Siblings, cfg.FromBackup and the settings of the public API and of storage. `failed` is called once if the store
+// fails.
+func openArchive(cfg Config, failed func(error)) (*Archive, error) {
+	r, err := member.OpenReplica(cfg.member(), failed)
 	if err != nil {
 		return nil, err
 	}
-	return newArchive(cfg, db, l)
+	a := &Archive{cfg: cfg, replica: r, ledger: r.Ledger, backups: cfg.backupSource(r.DB)}
+	a.storeErr = r.StoreErr
+	a.growing.Store(!a.whole())
+	if err := r.Guard(a.openParts); err != nil {
+		return nil, errors.Join(err, r.Close())
+	}
+	return a, nil
 }
 
-// newArchive returns an Archive that owns db. It closes db on an error.
-func newArchive(cfg Config, db *pebble.DB, ledger *ledger.Ledger) (a *Archive, err error) {
-	a = &Archive{cfg: cfg, db: db, ledger: ledger, backups: cfg.backupSource(db)}
-	a.archiver = a.cfg.newArchiver(db, ledger, a.retentionTime, a.laterPeers)
+// whole reports whether the store is known to hold the whole ledger without asking the peers.
+func (a *Archive) whole() bool { return a.replica.Original && a.ledger.Missing().Len() == 0 }
+
+func (a *Archive) openParts() (err error) {
+	cfg, db, ledger := &a.cfg, a.replica.DB, a.ledger
+	a.archiver = cfg.newArchiver(db, ledger, a.retentionTime, a.laterPeers)
 	view := func() view.Network {
 		v := view.DescribeLog(cfg.Net, ledger)
 		v.Node.Nation = cfg.Nation
@@ -65,43 +68,39 @@ func newArchive(cfg Config, db *pebble.DB, ledger *ledger.Ledger) (a *Archive, e
 		}
 		return v
 	}
-	a.observers, err = openObservers(&a.cfg, ledger, observe.Config{
+	a.observers, err = openObservers(cfg, ledger, observe.Config{
 		DB: db, Network: view, Gatherer: prometheus.NewRegistry(),
 		Log: cfg.Log.With(slog.String("nation", string(cfg.Nation))),
 	})
-	if err != nil {
-		return nil, errors.Join(err, db.Close())
+	if err == nil {
+		a.cosigner = newArchiveCosigner(a)
 	}
-	a.cosigner = newArchiveCosigner(a)
-	return a, nil
+	return err
 }
 
 // Handler returns the public API.
 func (a *Archive) Handler() http.Handler { return a.public.Handler() }
 
-// Run serves the archive until ctx ends, and then closes it.
-func (a *Archive) Run(ctx context.Context) error {
-	if second := kept.OpenCopy(a.cfg.FS, a.cfg.EvidenceCopy, a.cfg.Net.Digest); second != nil {
-		var copying sync.WaitGroup
+// run serves the archive, and runs `complete` beside it, until ctx ends. It then closes the archive.
+func (a *Archive) run(ctx context.Context, complete func(context.Context)) error {
+	return a.replica.Guard(func() error {
+		var wg sync.WaitGroup
 		ctx, stop := context.WithCancel(ctx)
-		a.beforeClose = func() { stop(); copying.Wait() }
-		copying.Go(func() {
-			if _, err := second.Reconcile(ctx, a.db); err != nil && ctx.Err() == nil {
-				a.cfg.Log.Error("cited evidence cannot be compared with its second copy", slog.Any("error", err))
-			}
-		})
-	}
-	var archiving sync.WaitGroup
-	ctx, stop := context.WithCancel(ctx)
-	archiving.Go(func() { a.archiver.Run(ctx) })
-	err := a.observers.index(ctx)
-	stop()
-	archiving.Wait()
-	if a.beforeClose != nil {
-		a.beforeClose()
-	}
-	a.proxiedRequests.close()
-	return errors.Join(err, a.db.Close())
+		if second := kept.OpenCopy(a.cfg.FS, a.cfg.EvidenceCopy, a.cfg.Net.Digest); second != nil {
+			wg.Go(func() {
+				if _, err := second.Reconcile(ctx, a.replica.DB); err != nil && ctx.Err() == nil {
+					a.cfg.Log.Error("cited evidence cannot be compared with its second copy", slog.Any("error", err))
+				}
+			})
+		}
+		wg.Go(func() { a.archiver.Run(ctx) })
+		wg.Go(func() { complete(ctx) })
+		err := a.observers.index(ctx)
+		stop()
+		wg.Wait()
+		a.proxiedRequests.close()
+		return errors.Join(err, a.replica.Close())
+	})
 }
 
 // retentionTime returns the time against which the archiver measures the age of seals. It reads the clock, because the

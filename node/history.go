@@ -21,9 +21,9 @@ import (
 	"truceline/treaty"
 )
 
-// History keeps replicas of the ledgers of earlier accords that this machine lacks, for example because its nation
-// joined later. With the replicas, all members show the same verdicts and reports. Each replica is a folder named after
-// its accord, and can be deleted.
+// History serves the ledgers of earlier accords, and fetches from the peers what they lack, so that all members show
+// the same verdicts and reports. The store of an ended accord stays where it is. A ledger for which the machine has no
+// store is copied into a folder named after its accord, which can be deleted.
 type History struct {
 	dir    string
 	cfg    Config
@@ -34,9 +34,9 @@ type History struct {
 	progress map[treaty.Hash]copyProgress
 }
 
-// NewHistory returns a History that keeps its replicas in dir. cfg is the configuration of the active node (the one
-// with the sensors and listeners), and its Siblings must list all accords of the machine. `active` returns the active
-// node, or nil while it is not running. The ledgers are fetched through that node's connections.
+// NewHistory returns a History that keeps its copies in dir, or makes none if dir is empty. cfg is the configuration of
+// the active node (the one with the sensors and listeners), and its Siblings must list all accords of the machine.
+// `active` returns the active node, or nil while it is not running. The ledgers are fetched through its connections.
 func NewHistory(dir string, cfg Config, active func() *Node) *History {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
@@ -56,7 +56,7 @@ func NewHistory(dir string, cfg Config, active func() *Node) *History {
 // is missing.
 func (h *History) nextToCopy(next *treaty.Network) *treaty.Network {
 	own := h.cfg.siblings().Accords()
-	for !next.Accord.Follows.IsZero() {
+	for h.dir != "" && !next.Accord.Follows.IsZero() {
 		digest := next.Accord.Follows
 		i := slices.IndexFunc(own, func(a AccordNode) bool { return a.Accord == digest && a.Net != nil })
 		if i < 0 {
@@ -68,19 +68,16 @@ func (h *History) nextToCopy(next *treaty.Network) *treaty.Network {
 	return nil
 }
 
-// Accords returns the replicas. A nil History has none.
+// Accords returns the copies.
 func (h *History) Accords() []AccordNode {
-	if h == nil {
-		return nil
-	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return slices.Clone(h.replicas)
 }
 
 // A replica polls the peers at intervals of pollRunning while its accord's ledger may still grow, and of pollEnded
-// afterwards. pollStart is the pause after a failed step.
-const pollStart, pollRunning, pollEnded = 2 * time.Second, 5 * time.Second, time.Hour
+// afterwards. The pause after a failed step is pollStart, or pollWhole if the store seems to lack nothing.
+const pollStart, pollRunning, pollWhole, pollEnded = 2 * time.Second, 5 * time.Second, time.Minute, time.Hour
 
 // Run keeps replicas of earlier ledgers until ctx ends. It considers every accord before the given one, and copies the
 // ledger if this machine runs no node for that accord.
@@ -97,11 +94,12 @@ func (h *History) Run(ctx context.Context, next *treaty.Network) {
 		}
 		next = h.nextToCopy(cfg.Net)
 		wg.Go(func() {
-			if err := h.replicate(ctx, cfg, replaced); err != nil && ctx.Err() == nil {
-				h.report(digest, func(p *copyProgress) { p.archive, p.failure = nil, err })
+			show := func(a *Archive) { h.set(AccordNode{Accord: digest, Net: cfg.Net, Archive: a}) }
+			if err := h.Serve(ctx, cfg, replaced, show); err != nil && ctx.Err() == nil {
 				h.set(AccordNode{
 					Accord: digest, Net: cfg.Net,
-					Why: fmt.Sprintf("%v; remove %s, and its ledger is fetched again", err, cfg.Dir),
+					Why: fmt.Sprintf("%v. This store is only a copy, which fsck skips: "+
+						"remove %s and restart, and its ledger is fetched again", err, cfg.Dir),
 				})
 			}
 		})
@@ -150,60 +148,71 @@ func (h *History) createFolder(dir string, founding []byte) error {
 	return vfsfile.Replace(disk, dir, disk.PathJoin(dir, replicaFounding), founding)
 }
 
-// replicate serves one replica and keeps it up to date. `replaced` is the time at which the accord's successor took
-// over.
-func (h *History) replicate(ctx context.Context, cfg Config, replaced treaty.Time) error {
-	r, err := member.OpenReplica(cfg.member())
-	if err != nil {
-		return err
+// Serve opens the store of an earlier accord, passes its Archive to `show`, and keeps it complete until ctx ends or the
+// store fails. `replaced` is the time at which the accord's successor took over.
+func (h *History) Serve(ctx context.Context, cfg Config, replaced treaty.Time, show func(*Archive)) (err error) {
+	if cfg.FS == nil {
+		cfg.FS = vfs.Default
 	}
-	a, err := newArchive(cfg, r.DB, r.Ledger)
-	if err != nil {
-		return err
+	report := func(change func(*copyProgress)) {
+		h.report(cfg.Net.Digest, func(p *copyProgress) { p.epoch = cfg.Net.Accord.Epoch; change(p) })
 	}
+	defer func() {
+		if err != nil {
+			report(func(p *copyProgress) { p.archive, p.failure = nil, errors.New("its store is not usable") })
+		}
+	}()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	a.growing.Store(true)
-	closing := make(chan struct{})
-	a.beforeClose = func() { stop(); <-closing }
-	// The copy on disk can be shown before any peer has answered, if it is nearly complete. It counts as such if its
-	// ledger time has passed the change of accord by the horizon plus the attestation deadline.
-	policy := &cfg.Net.Accord.Policy
-	stored := r.Ledger.CosignedSize() > 0 && r.Ledger.FinalLedgerTime() > replaced.Add(policy.Horizon()+policy.Deadline())
-	publish := func(complete bool, failure error) {
-		h.set(AccordNode{Accord: cfg.Net.Digest, Net: cfg.Net, Archive: a, Growing: !complete})
-		h.report(cfg.Net.Digest, func(p *copyProgress) {
+	a, err := openArchive(cfg, func(error) { stop() })
+	if err != nil {
+		return err
+	}
+	// A store can be shown before any peer has answered, if it is nearly complete. It counts as such if it is the
+	// nation's original, or if its ledger time has passed the change of accord by the horizon plus the attestation
+	// deadline.
+	r, policy := a.replica, &cfg.Net.Accord.Policy
+	stored := r.Original ||
+		r.Ledger.CosignedSize() > 0 && r.Ledger.FinalLedgerTime() > replaced.Add(policy.Horizon()+policy.Deadline())
+	publish := func(failure error) {
+		givenUp := h.dir == "" && errors.Is(failure, member.ErrNotOffered) // the operator does without lost ledgers
+		report(func(p *copyProgress) {
+			if r.StoreErr() != nil {
+				return // keep what the deferred function reports
+			}
 			p.failure, p.offered = failure, r.Offered()
-			if p.archive == nil && (stored || r.Current()) {
+			if p.archive == nil && (stored || r.Current() || givenUp) {
 				p.archive, p.size, p.public = a, r.Ledger.CosignedSize(), a.public.Index.Log().CosignedSize()
 			}
 		})
 	}
-	publish(false, nil)
-	go func() {
-		defer close(closing)
+	publish(nil)
+	show(a)
+	return a.run(ctx, func(ctx context.Context) {
 		for ctx.Err() == nil {
-			pause, complete, err := h.catchUp(ctx, r, cfg.Net.Accord.Epoch, status.LateEvidenceDeadline(replaced))
+			pause, complete, err := h.catchUp(ctx, a, status.LateEvidenceDeadline(replaced))
+			if a.whole() && pause > 0 {
+				complete, pause = true, max(pause, pollWhole)
+			}
 			a.growing.Store(!complete)
 			a.observer.Index.Wake()
 			a.public.Index.Wake()
-			publish(complete, err)
+			publish(err)
 			sleep.For(ctx, pause)
 		}
-	}()
-	return a.Run(ctx)
+	})
 }
 
 // catchUp advances a replica by one step. It returns the pause before the next step, and whether the replica holds the
 // whole ledger of an accord that has ended.
 func (h *History) catchUp(
-	ctx context.Context, r *member.Replica, epoch uint32, ends treaty.Time,
+	ctx context.Context, a *Archive, ends treaty.Time,
 ) (pause time.Duration, complete bool, err error) {
-	n := h.active()
+	n, r, epoch := h.active(), a.replica, a.cfg.Net.Accord.Epoch
 	if n == nil {
 		return pollStart, false, errNotRunning
 	}
-	if u, err := h.cfg.FS.GetDiskUsage(h.dir); err == nil && u.AvailBytes < 2*status.LowDisk {
+	if u, err := a.cfg.FS.GetDiskUsage(a.cfg.Dir); err == nil && u.AvailBytes < 2*status.LowDisk {
 		return pollRunning, false, errors.New("the disk is almost full")
 	}
 	later := func(c IncompleteCopy) bool { return c.Epoch > epoch }

@@ -36,11 +36,8 @@ type copyProgress struct {
 	size, public uint64
 }
 
-// IncompleteCopies returns the accords that are not copied and indexed yet, oldest first. A nil History has none.
+// IncompleteCopies returns the accords that are not copied and indexed yet, oldest first.
 func (h *History) IncompleteCopies() (all []IncompleteCopy) {
-	if h == nil {
-		return nil
-	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for accord, p := range h.progress {
@@ -96,9 +93,9 @@ func (c *Config) uncopied() (u view.Uncopied) {
 func (c *Config) predecessorIsDown() bool {
 	expected, open := false, false
 	for _, a := range c.siblings().Accords() {
-		if a.Accord == c.Net.Accord.Follows && (a.Net == nil || a.Net.Index(c.Nation) >= 0) {
+		if a.Accord == c.Net.Accord.Follows && (a.Net == nil || a.Net.Index(c.Nation) >= 0 || a.Archive != nil) {
 			expected = true
-			_ = a.withObserver(forPublic, func(*observe.Server) error { open = true; return nil }) // cannot fail
+			_ = a.withObserver(forPublic, func(*observe.Server) error { open = true; return nil }) // `open` tells
 		}
 	}
 	return expected && !open

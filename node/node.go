@@ -82,6 +82,7 @@ func New(cfg Config) (_ *Node, err error) {
 	if n.member, err = member.New(m); err != nil {
 		return nil, err
 	}
+	n.proxiedRequests.storeErr = func() error { return n.member.Guard(func() error { return nil }) }
 	n.log = cfg.Log.With(slog.String("nation", string(cfg.Nation)))
 	n.others = otherAccords{cfg: &n.cfg, tally: n.member.Tally, ledgerTime: n.member.Ledger().FinalLedgerTime}
 	n.shared = sharedDetections{

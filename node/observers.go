@@ -105,13 +105,13 @@ func (c *Config) previousViews(who audience, read func(*view.Reader) error) (err
 }
 
 // withObserver calls `read` with the accord's server for the given audience (the members or the public). It does
-// nothing if the accord's ledger cannot be read.
+// nothing if the accord's ledger is not open.
 func (a *AccordNode) withObserver(who audience, read func(*observe.Server) error) (err error) {
 	switch {
 	case a.Node != nil:
-		a.Node.proxiedRequests.whileOpen(func() { err = read(who(&a.Node.observers)) })
+		err = a.Node.proxiedRequests.use(func() error { return read(who(&a.Node.observers)) })
 	case a.Archive != nil:
-		a.Archive.whileOpen(func() { err = read(who(&a.Archive.observers)) })
+		err = a.Archive.use(func() error { return read(who(&a.Archive.observers)) })
 	}
 	return err
 }

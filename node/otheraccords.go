@@ -86,7 +86,7 @@ func (o *otherAccords) lagsBehind(other *otherAccords) bool {
 func (o *otherAccords) earlierAccords() (earlier []filing.EarlierAccord) {
 	for _, a := range o.cfg.earlierSiblings() {
 		earlier = append(earlier, filing.EarlierAccord{
-			Net: a.Net, Live: a.Node != nil && !a.Node.others.lagsBehind(o), Complete: a.Archive != nil && !a.Growing,
+			Net: a.Net, Live: a.Node != nil && !a.Node.others.lagsBehind(o), Complete: a.ended(),
 			ReadIndex: func(read func(filing.Index) error) error {
 				return a.withObserver(forMembers, func(s *observe.Server) error { return read(queriesOf(s)) })
 			},

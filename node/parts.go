@@ -89,7 +89,7 @@ func (n *Node) archiveOperator(a *Archive) http.Handler {
 	return operator.ArchiveHandler(operator.Config{
 		Net: a.cfg.Net, Token: n.cfg.OperatorToken, Access: n.cfg.Access, Log: n.log, Backups: a.backups,
 		Recordings: &inspect.Recordings{
-			Net: a.cfg.Net, Nation: a.cfg.Nation, DB: a.db, Ledger: a.ledger, Index: a.observer.Index,
+			Net: a.cfg.Net, Nation: a.cfg.Nation, DB: a.replica.DB, Ledger: a.ledger, Index: a.observer.Index,
 			Pseudonyms: n.pseudonyms,
 		},
 	})

@@ -55,7 +55,10 @@ type Config struct {
 	// Archive receives the seals that Prune removes. It may be nil, even for a pruned store. A ledger
 	// stores snapshots only if it has an archive.
 	Archive *Archive
-	Log     *slog.Logger
+	// ReadFailed gets the error of a lookup by id, which Find cannot return. It must keep the store from being written
+	// again, because Find then reports no entry. nil only logs the error.
+	ReadFailed func(error)
+	Log        *slog.Logger
 }
 
 // Validate returns an error that lists every missing field.
@@ -87,6 +90,9 @@ func (c Config) withDefaults() Config {
 	if c.MaxTentativeBytes == 0 {
 		c.MaxTentativeBytes = 1 << 30
 	}
+	if c.ReadFailed == nil {
+		c.ReadFailed = logFailure(c.Log)
+	}
 	if c.Verify == nil {
 		net := c.Net
 		c.Verify = func(rs []*treaty.Record) error {
@@ -103,6 +109,10 @@ func (c Config) withDefaults() Config {
 		}
 	}
 	return c
+}
+
+func logFailure(log *slog.Logger) func(error) {
+	return func(err error) { log.Error("ledger: a read failed", "err", err) }
 }
 
 // Errors that the ledger's methods return, usually wrapped.

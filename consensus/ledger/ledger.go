@@ -85,7 +85,7 @@ func openLedger(cfg Config) (*Ledger, error) {
 		return nil, err
 	}
 	l := &Ledger{cfg: cfg.withDefaults(), version: denseVersion}
-	l.store, l.log = store{db: l.cfg.DB, prefix: l.cfg.Prefix, archive: cfg.Archive}, l.cfg.Log
+	l.store, l.failed = store{db: l.cfg.DB, prefix: l.cfg.Prefix, archive: cfg.Archive}, l.cfg.ReadFailed
 	if err := l.load(); err != nil {
 		return nil, fmt.Errorf("open ledger: %w", err)
 	}

@@ -35,7 +35,7 @@ type publicPointer struct {
 func (l *Ledger) Public() *PublicLog { return l.public }
 
 func newPublicLog(l *Ledger) *PublicLog {
-	return &PublicLog{tree: tree{store: store{db: l.cfg.DB, prefix: PublicPrefix}, log: l.cfg.Log}, ledger: l}
+	return &PublicLog{tree: tree{store: store{db: l.cfg.DB, prefix: PublicPrefix}, failed: l.cfg.ReadFailed}, ledger: l}
 }
 
 // openPublicLog opens the public log. If a repair has removed entries, it rebuilds them from the ledger.

@@ -24,7 +24,7 @@ func NewSaved(log *slog.Logger) (*Saved, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Saved{tree: tree{store: store{db: db, prefix: PublicPrefix}, log: log}, db: db}, nil
+	return &Saved{tree: tree{store: store{db: db, prefix: PublicPrefix}, failed: logFailure(log)}, db: db}, nil
 }
 
 type quietLogger struct{ pebble.Logger }

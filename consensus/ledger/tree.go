@@ -3,7 +3,6 @@ package ledger
 import (
 	"fmt"
 	"iter"
-	"log/slog"
 	"sync"
 	"sync/atomic"
 
@@ -15,7 +14,7 @@ import (
 // tree reads and proves the stored entries of a Merkle log: the ledger's final layer, or the public log.
 type tree struct {
 	store   store
-	log     *slog.Logger
+	failed  func(error) // Config.ReadFailed
 	missing atomic.Pointer[Range]
 
 	mu           sync.Mutex
@@ -135,7 +134,7 @@ func (l *tree) RootAt(size uint64) (treaty.Hash, error) {
 func (l *tree) findBelow(id treaty.Hash, size uint64) (index uint64, ok bool) {
 	index, found, err := l.store.indexOf(id)
 	if err != nil {
-		l.log.Error("ledger: cannot look up an entry", "id", id, "err", err)
+		l.failed(fmt.Errorf("look up entry %s: %w", id.Short(), err))
 	}
 	return index, found && index < size
 }

@@ -57,7 +57,7 @@ type Contents struct {
 	// WithoutNode lists the accords that get no node and appear only in the status, because they are unreadable or the
 	// nation is not a member.
 	WithoutNode []node.AccordNode
-	// HistoryDir is the folder for replicas of earlier ledgers (node.History). If it is empty, none are fetched.
+	// HistoryDir is the folder for copies of earlier ledgers (node.History). If it is empty, none are made.
 	HistoryDir string
 	// Release unlocks the folder.
 	Release func()
@@ -82,7 +82,7 @@ type Part interface {
 	// NodeConfig locks this part of the folder, and returns the configuration of its node. It is called before each
 	// attempt to start a standby (a node other than the active one), so that a repair takes effect without a restart.
 	NodeConfig() (cfg node.Config, release func(), err error)
-	// ArchiveConfig is like NodeConfig, for node.OpenArchive. It must work after the keys were destroyed.
+	// ArchiveConfig is like NodeConfig, for node.History.Serve. It must work after the keys were destroyed.
 	ArchiveConfig() (cfg node.Config, release func(), err error)
 	// Serve runs n, and returns when n has stopped. Serve must call n.Run even if one of its other steps fails.
 	// `active` is the node whose listeners also answer the requests for n, or nil if n is itself the active node.

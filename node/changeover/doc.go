@@ -13,8 +13,8 @@
 //
 // Running (run.go, standby.go):
 //
-//  1. The process lives as long as the active node. A standby or archive that fails is retried every minute, the
-//     status shows the reason, and the other nodes continue.
+//  1. The process lives as long as the active node. A standby or archive that fails is retried every minute, unless
+//     its store has failed. The status shows the reason, and the other nodes continue.
 //  2. A standby starts after the active node, whose listeners answer for both. A standby sends no alerts before its
 //     accord is in force, or after the governments have handed its accord over.
 //  3. The folder is polled every 5 seconds. When an accord was added or removed, all nodes are closed and reopened.
@@ -48,8 +48,8 @@
 //
 // History (run.go):
 //
-//  14. The ledger of an earlier accord that has no node here is copied from the active node's peers (node.History), and
-//     served like an archive.
+//  14. node.History runs every archive, and fetches what it lacks from the active node's peers. An earlier accord that
+//     has no folder here gets an archive that starts empty.
 //
 // The networks, not this package, decide which accord follows (consensus/tally/succession) and which accord judges an
 // act (node/judging).

@@ -71,8 +71,8 @@ type group struct {
 	instances   []*instance // oldest accord first
 	active      *instance
 	withoutNode []node.AccordNode
-	history     *node.History // nil if earlier ledgers are not fetched
-	successor   *instance     // set by group.watch when it stops the group for a changeover
+	history     *node.History
+	successor   *instance // set by group.watch when it stops the group for a changeover
 }
 
 func newGroup(p *process, c *Contents) *group {
@@ -83,11 +83,10 @@ func newGroup(p *process, c *Contents) *group {
 		g.instances = append(g.instances, in)
 	}
 	g.active = g.instances[c.Active]
-	if c.HistoryDir != "" {
-		cfg := c.ActiveConfig
-		cfg.Siblings = &siblings{group: g, others: g.instances}
-		g.history = node.NewHistory(c.HistoryDir, cfg, g.active.node.Load)
-	}
+	cfg := c.ActiveConfig
+	cfg.Siblings = &siblings{group: g, others: g.instances}
+	g.history = new(node.History) // NewHistory lists the siblings, which include the history's own copies
+	g.history = node.NewHistory(c.HistoryDir, cfg, g.active.node.Load)
 	return g
 }
 
@@ -104,9 +103,7 @@ func (g *group) run(ctx context.Context, activeConfig node.Config) error {
 		}
 	}
 	wg.Go(func() { g.watch(ctx, stop) })
-	if g.history != nil {
-		wg.Go(func() { g.history.Run(ctx, g.active.Net) })
-	}
+	wg.Go(func() { g.history.Run(ctx, g.active.Net) })
 	err := g.supervise(g.active, activeConfig, func(n *node.Node) error {
 		g.pending = nil
 		return g.active.Part.Serve(ctx, n, nil)

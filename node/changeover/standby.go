@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"truceline/node"
+	"truceline/node/member"
 	"truceline/sensorio"
+	"truceline/treaty"
 )
 
 const (
@@ -29,7 +31,7 @@ func (g *group) superviseStandby(ctx context.Context, in *instance) {
 	for ctx.Err() == nil {
 		var err error
 		if in.ended.Load() {
-			err = in.runArchive(ctx, g.siblingsOf(in))
+			err = g.runArchive(ctx, in)
 		} else {
 			err = g.runStandby(ctx, in)
 		}
@@ -40,8 +42,10 @@ func (g *group) superviseStandby(ctx context.Context, in *instance) {
 		if err != nil && ctx.Err() == nil {
 			problem := err.Error()
 			in.problem.Store(&problem)
-			in.log.Error("this accord's node is not running and is retried every minute; the other nodes continue",
-				slog.Any("error", err))
+			in.log.Error("this accord's node is not running; the other nodes continue", slog.Any("error", err))
+		}
+		if member.StoreFailed(err) {
+			return
 		}
 		sleep(ctx, g.Clock, standbyRetryInterval)
 	}
@@ -122,19 +126,29 @@ func (in *instance) markEnded() {
 }
 
 // runArchive serves the ledger of an ended accord until ctx ends.
-func (in *instance) runArchive(ctx context.Context, siblings node.Siblings) error {
+func (g *group) runArchive(ctx context.Context, in *instance) error {
 	cfg, release, err := in.Part.ArchiveConfig()
 	if err != nil {
 		return err
 	}
 	defer release()
-	cfg.Siblings = siblings // a later accord may withdraw this accord's verdicts
-	archive, err := node.OpenArchive(cfg)
-	if err != nil {
-		return err
-	}
-	in.problem.Store(nil)
-	in.archive.Store(archive)
+	cfg.Siblings = g.siblingsOf(in) // a later accord may withdraw this accord's verdicts
+	cfg.FromBackup = in.fromBackup
 	defer in.archive.Store(nil)
-	return archive.Run(ctx)
+	return g.history.Serve(ctx, cfg, g.replacedAt(in), func(a *node.Archive) {
+		in.problem.Store(nil)
+		in.archive.Store(a)
+	})
+}
+
+// replacedAt returns when the accord of an instance was replaced: the start of the oldest later accord that the active
+// one descends from.
+func (g *group) replacedAt(ended *instance) treaty.Time {
+	next := g.active
+	for _, in := range slices.Backward(g.instances) {
+		if in != ended && next.follows(in) && !next.follows(ended) {
+			next = in
+		}
+	}
+	return next.Net.Accord.Founded
 }

@@ -275,10 +275,12 @@ func (k *Keeper) seal(id treaty.Hash) (*sealed, error) {
 	if !ok || !final { // not cached, because the seal may still become final
 		return nil, nil
 	}
-	k.seals[id] = nil
 	e, err := k.cfg.Ledger.Entry(i)
-	if err != nil || treaty.IsDerived(e) {
+	if err != nil {
 		return nil, err
+	}
+	if k.seals[id] = nil; treaty.IsDerived(e) {
+		return nil, nil
 	}
 	r, err := k.cfg.Net.ParseRecord(e)
 	if err != nil {

@@ -22,6 +22,7 @@ import (
 //
 //	starting ──q-1 replies, all consistent with this disk──────────────────► voting
 //	    └──a statement that this disk lacks──► backup ──► (reopens) ──► starting
+//	voting ──a record in the ledger that this disk lacks──► backup
 //
 // In backup mode the node applies certificates, and signs nothing until every height (certificate number) at which it
 // may have voted is decided. Let h be the height on which the node was voting before it lost data. The node then held a

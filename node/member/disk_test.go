@@ -17,6 +17,7 @@ import (
 
 	"truceline/node/finalize"
 	"truceline/node/member/internal/database"
+	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
@@ -249,4 +250,41 @@ type lineCounter struct{ n atomic.Int64 }
 func (l *lineCounter) Write(p []byte) (int, error) {
 	l.n.Add(1)
 	return len(p), nil
+}
+
+// A read fails while the node runs, and the reader takes that for a missing entry. Would catch a node that continues,
+// and one that still stores what follows from the mistake.
+func TestFailedReadEndsTheNode(t *testing.T) {
+	id := treaty.HashOf([]byte("an entry"))
+	for name, index := range map[string][]byte{"the disk fails": make([]byte, 8), "the value is malformed": {1}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var bad atomic.Bool
+			n, err := New(isolatedConfig(t, errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
+				if bad.Load() && op.Kind == errorfs.OpFileReadAt {
+					return syscall.EIO
+				}
+				return nil
+			}))))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := errors.Join(n.db.Set(append([]byte("li"), id[:]...), index, nil), n.db.Flush()); err != nil {
+				t.Fatal(err)
+			}
+			bad.Store(len(index) == 8)
+			n.ledger.Find(id)
+			var stored atomic.Bool
+			err = n.Guard(func() error {
+				stored.Store(n.db.Set([]byte("test"), nil, pebble.Sync) == nil)
+				return nil
+			})
+			if !StoreFailed(err) || stored.Load() {
+				t.Errorf("a write after the failed read: %v, stored %v", err, stored.Load())
+			}
+			if err := n.Run(t.Context(), nil); !StoreFailed(err) {
+				t.Errorf("the node stops with %v", err)
+			}
+		})
+	}
 }

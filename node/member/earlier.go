@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,21 +13,27 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"truceline/consensus/ledger"
+	"truceline/internal/kv"
+	"truceline/node/member/internal/database"
 	"truceline/node/member/internal/history"
 	"truceline/node/member/internal/snapshot"
 	"truceline/node/peer"
 	"truceline/treaty"
 )
 
-// A new member copies the ledgers of earlier accords from its peers. It need not trust the peers: each accord names the
-// digest of its predecessor, and the predecessor's certificates prove its ledger.
+// A member fetches from its peers what it lacks of the ledgers of earlier accords. It need not trust the peers: each
+// accord names the digest of its predecessor, and the predecessor's certificates prove its ledger.
 
-// Replica is a copy of an earlier accord's ledger. One goroutine at a time may call CatchUp.
+// Replica is the ledger of an earlier accord, without that accord's network. Its store is new, or is the one with
+// which the nation took part. One goroutine at a time may call CatchUp.
 type Replica struct {
-	DB     *pebble.DB // the caller closes it
+	DB     *pebble.DB
 	Ledger *ledger.Ledger
-	net    *treaty.Network
-	fetch  fetcher
+	// Original is true if the nation's node kept this store to the end, and it was not restored or repaired since.
+	Original bool
+	net      *treaty.Network
+	fetch    fetcher
+	failure  *database.Failure
 
 	peers     *Peers // the peers that were last passed to CatchUp
 	snapshots snapshot.Client
@@ -35,14 +42,12 @@ type Replica struct {
 	current   time.Time // when the replica last reached the end of the peers' ledger
 }
 
-// OpenReplica opens or creates a replica. It uses only cfg.FS, cfg.Dir, cfg.Net and cfg.Archive.
-func OpenReplica(cfg Config) (*Replica, error) {
-	cfg.Log = slog.New(slog.DiscardHandler) // Ledger.Graft would log a warning at every step
-	db, l, err := openLedgerOnly(cfg, true)
-	if err != nil {
+// OpenReplica opens or creates a replica. It needs no keys. `failed` is called once if the store fails.
+func OpenReplica(cfg Config, failed func(error)) (*Replica, error) {
+	r := &Replica{net: cfg.Net, failure: database.NewFailure(func(err *database.Error) { failed(err) })}
+	if err := r.Guard(func() error { return r.open(&cfg) }); err != nil {
 		return nil, err
 	}
-	r := &Replica{DB: db, Ledger: l, net: cfg.Net}
 	r.fetch = fetcher{net: cfg.Net, maxBytes: maxFetchBytes, call: r.call}
 	r.skipped.all = fetcher{
 		net: cfg.Net, maxBytes: maxFetchBytes, step: fetchStep, call: r.call,
@@ -52,13 +57,51 @@ func OpenReplica(cfg Config) (*Replica, error) {
 	ask := func(ctx context.Context, k treaty.Nation, req []byte) ([]byte, error) {
 		return r.peers.askHistory(ctx, k, r.net.Digest, req)
 	}
-	r.skipped.retained = history.Client{Ledger: l, Peers: peers, Call: ask}
+	r.skipped.retained = history.Client{Ledger: r.Ledger, Peers: peers, Call: ask}
 	r.snapshots = snapshot.Client{Peers: peers}
 	r.snapshots.Call = func(ctx context.Context, k treaty.Nation, req []byte) ([]byte, error) {
 		return ask(ctx, k, history.SnapshotRequest(req))
 	}
 	return r, nil
 }
+
+func (r *Replica) open(cfg *Config) (err error) {
+	if r.DB, err = cfg.openStore(r.failure, cfg.Log); err != nil {
+		return err
+	}
+	r.Ledger, err = cfg.openLedger(r.DB, r.failure, slog.New(slog.DiscardHandler)) // Graft would warn at every step
+	if err == nil {
+		err = r.checkOriginal(cfg)
+	}
+	if err != nil {
+		return errors.Join(fmt.Errorf("%w: run truceline node fsck --dir D --repair", err), r.Close())
+	}
+	return nil
+}
+
+// checkOriginal sets r.Original. It marks any other store as being in backup mode, because the entries that CatchUp
+// adds may hold records of this nation that the store lacks.
+func (r *Replica) checkOriginal(cfg *Config) error {
+	reason, errCheck := backupCheck{db: r.DB, fs: cfg.FS, dir: cfg.Dir, fromBackup: cfg.FromBackup}.staleReason()
+	mark, errMark := kv.Get(r.DB, database.KeyBackup)
+	if err := errors.Join(errCheck, errMark); err != nil || mark != nil {
+		return err
+	}
+	if r.Original = reason == "" && r.Ledger.FinalSize() > 0; r.Original {
+		return nil
+	}
+	_, err := database.MarkBackup(r.DB, cmp.Or(reason, "the ledger is fetched from other nations"))
+	return err
+}
+
+// Guard is like Member.Guard.
+func (r *Replica) Guard(do func() error) error { return r.failure.Guard(do) }
+
+// StoreErr returns the store's fatal error, or nil.
+func (r *Replica) StoreErr() error { return r.failure.Err() }
+
+// Close closes the store.
+func (r *Replica) Close() error { return r.failure.Close(r.DB) }
 
 // call sends the fetcher's requests to a peer, as requests about the replica's accord.
 func (r *Replica) call(ctx context.Context, k treaty.Nation, m peer.Method, args []byte) ([]byte, error) {
@@ -102,7 +145,7 @@ func (r *Replica) follow(ctx context.Context) (done bool, err error) {
 		return false, fmt.Errorf("only %d of %d nations are connected", connected, net.N)
 	}
 	peers, reached, behind := mesh.Serving(peer.MethodEarlier), 0, 0
-	failure := errors.New("no connected nation has its ledger")
+	failure := ErrNotOffered
 	r.offered = false
 	for _, i := range rand.Perm(len(peers)) {
 		done, err := r.followPeer(ctx, peers[i])
@@ -128,6 +171,9 @@ func (r *Replica) follow(ctx context.Context) (done bool, err error) {
 	}
 	return false, failure
 }
+
+// ErrNotOffered means that the peers were asked, and all lack the ledger.
+var ErrNotOffered = errors.New("no connected nation has its ledger")
 
 // errBehind means that a peer has shown a later certificate, but its entries could not be fetched.
 var errBehind = errors.New("certified entries cannot be fetched")

@@ -32,15 +32,15 @@ type maintainer struct {
 func (m *maintainer) run(ctx context.Context) error {
 	t := time.NewTicker(time.Second)
 	defer t.Stop()
+	var steps clockSteps
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case now := <-t.C:
-			// The host's TLS certificate is valid from an hour before its creation. If the clock was ahead at that time
-			// and has since been set back, peers reject the certificate as not yet valid. The node must then reopen
-			// with a new one.
-			if back := now.Sub(m.started) - now.Round(0).Sub(m.started.Round(0)); back > 30*time.Minute {
+			// What the node has dated while its clock was ahead stays in the future: the host's TLS certificate, which
+			// peers then reject, the period of recent breaches, and the time at which each source was last heard.
+			if back := steps.back(now.Round(0).Sub(m.started.Round(0)) - now.Sub(m.started)); back > maxStepBack {
 				return fmt.Errorf("%w: its clock was set back by %s", ErrAgain, back.Round(time.Second))
 			}
 			_, leader := m.group.Leader()
@@ -53,6 +53,19 @@ func (m *maintainer) run(ctx context.Context) error {
 			m.checkOrder()
 		}
 	}
+}
+
+// maxStepBack is the longest step back of the wall clock that a node outlasts without reopening. It exceeds a leap
+// second.
+const maxStepBack = 2 * time.Second
+
+// clockSteps finds the steps of the wall clock, from its lead over the monotonic clock. Slewing changes both alike.
+type clockSteps struct{ greatest time.Duration }
+
+// back takes the lead that the wall clock has gained since the start, and returns how far it is below its greatest.
+func (c *clockSteps) back(lead time.Duration) time.Duration {
+	c.greatest = max(c.greatest, lead)
+	return c.greatest - lead
 }
 
 // checkOrder requests a rollback to the last certificate if the Raft log contradicts that certificate, or if the ledger

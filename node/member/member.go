@@ -133,7 +133,9 @@ func New(cfg Config) (_ *Member, err error) {
 	defer func() {
 		if err != nil {
 			n.stop(err)
-			err = errors.Join(err, n.storeFailure.Guard(n.closers.closeAll))
+			if closing := n.storeFailure.Guard(n.closers.closeAll); !errors.Is(err, closing) {
+				err = errors.Join(err, closing)
+			}
 		}
 	}()
 	for _, step := range []struct {
@@ -241,8 +243,8 @@ func (n *Member) Close() error {
 	return n.Guard(n.closers.closeAll)
 }
 
-// Guard calls `do` and returns its result. If the store fails meanwhile, Guard returns the store's fatal error instead,
-// because a call into a failed store never returns.
+// Guard calls `do` and returns its result. If the store has failed, Guard returns the store's fatal error instead, and
+// does not wait for a write that will never return.
 func (n *Member) Guard(do func() error) error { return n.storeFailure.Guard(do) }
 
 // errStopped is the cancellation cause of a requested shutdown.

@@ -18,7 +18,6 @@ import (
 	"truceline/node/finalize"
 	"truceline/node/judging"
 	"truceline/node/member/internal/author"
-	"truceline/node/member/internal/database"
 	"truceline/node/member/internal/misbehaviour"
 	"truceline/node/member/internal/order"
 	"truceline/node/member/internal/pacemaker"
@@ -36,14 +35,11 @@ import (
 
 // openStore opens the Pebble database.
 func (n *Member) openStore() (err error) {
-	n.db, err = database.Open(database.Config{
-		FS: n.cfg.FS, Dir: n.cfg.Dir, CacheBytes: n.cfg.CacheBytes, MemTableBytes: n.cfg.MemTableBytes,
-		FlushPatience: n.cfg.FlushPatience, Failure: n.storeFailure, Log: n.log,
-	})
+	n.db, err = n.cfg.openStore(n.storeFailure, n.log)
 	if err != nil {
 		return err
 	}
-	n.closers.add("store", n.db.Close)
+	n.closers.add("store", func() error { return n.storeFailure.Close(n.db) })
 	n.disk = &diskMonitor{
 		db: n.db, quorum: n.cfg.Net.Q, syncSeconds: n.metrics.sync, log: n.log,
 		fastPeers: func(limit time.Duration, since time.Time) int { return n.group.Quick(limit, since) },
@@ -101,9 +97,7 @@ func (n *Member) openLedger() (err error) {
 	if err != nil {
 		return err
 	}
-	cfg := tallyledger.Config(n.db, n.cfg.Net, n.log)
-	cfg.MaxTentative, cfg.Archive = n.cfg.MaxTentative, n.cfg.Archive
-	n.ledger, err = ledger.Open(cfg)
+	n.ledger, err = n.cfg.openLedger(n.db, n.storeFailure, n.log)
 	if err != nil {
 		return err
 	}
@@ -126,6 +120,7 @@ func (n *Member) openAuthor() (err error) {
 	n.author = author.New(author.Config{
 		Net: n.cfg.Net, Signer: n.signer, Store: n.store, Pool: n.pool, Clock: n.cfg.Clock.Now,
 		Send: n.relay.SendOwn, IsFinal: n.IsFinal, Log: n.log,
+		Displaced:      func(seq uint64) error { return n.signing.displaced(seq) }, // the guard opens later
 		ObserveLatency: func(d time.Duration) { n.metrics.lag.Observe(d.Seconds()) },
 	})
 	n.misbehaviour = misbehaviour.New(misbehaviour.Config{
@@ -391,6 +386,7 @@ func (n *Member) connect() {
 	}
 	n.reporter = &statusReporter{
 		net: cfg.Net, nation: cfg.Nation, ledger: n.ledger, pool: n.pool, final: n.final, group: n.group, logs: n.logs,
+		started:   n.started,
 		pacemaker: n.pacemaker, pipeline: n.pipeline, mesh: n.mesh, memory: n.memory, signing: n.signing,
 		progress: n.progress, keys: n.keys, disk: &n.disk.latency, backfill: n.backfill, runsTwice: n.metrics.twice,
 	}

@@ -62,8 +62,8 @@ func (g *signingGuard) onceAllowed(run func(context.Context) error) func(context
 }
 
 // run polls the peers until ctx ends: first to learn whether this node may sign, and then to detect a second process
-// with the same keys. It returns ErrAgain when backup mode begins or ends, and ErrElsewhere if such a process started
-// earlier and is still running.
+// with the same keys, or the records of one. It returns ErrAgain when backup mode begins or ends, and ErrElsewhere if
+// such a process started earlier and is still running.
 func (g *signingGuard) run(ctx context.Context) error {
 	if g.hostile { // a hostile node may contradict itself
 		return g.allowSigning(ctx)
@@ -74,11 +74,9 @@ func (g *signingGuard) run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		var disk peermemory.Disk
-		if !state.Allowed {
-			disk.LastStored, _ = g.store.Last()
-			disk.LastInLedger, disk.Certified = g.ownLast(), certifiedHeight(g.ledger)
-		}
+		// Read the ledger first: a record that this node signs meanwhile is on the disk before it is in the ledger.
+		disk := peermemory.Disk{LastInLedger: g.ownLast(), Certified: certifiedHeight(g.ledger)}
+		disk.LastStored, _ = g.store.Last()
 		next, decision := state.Step(reports, disk)
 		g.publish(state, next, decision)
 		state = next
@@ -184,6 +182,14 @@ func (g *signingGuard) enterBackup(reason string) error {
 		return err
 	}
 	return fmt.Errorf("%w in backup mode: %s", ErrAgain, reason)
+}
+
+// displaced enters backup mode, because the ledger holds another record under the number of one that this node signed.
+func (g *signingGuard) displaced(seq uint64) error {
+	if g.hostile {
+		return nil
+	}
+	return g.enterBackup(fmt.Sprintf("the ledger holds a record %d of ours that this machine did not sign", seq))
 }
 
 // leaveBackup ends backup mode. It first stores the highest sequence number of this nation's records that a peer has

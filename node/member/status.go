@@ -36,10 +36,11 @@ type Status struct {
 	LedgerTime                 treaty.Time
 	// Searched is the progress of the search for events.
 	Searched judging.SearchProgress
-	// Connected lists the connected nations, including this one. Margin is their number minus the quorum.
-	Connected []treaty.Nation
-	Margin    int
-	Peers     []peer.PeerStatus
+	// Connected lists the connected nations, including this one. Silent lists those of them that seal nothing. Margin
+	// is the number of the others, minus the quorum.
+	Connected, Silent []treaty.Nation
+	Margin            int
+	Peers             []peer.PeerStatus
 	// Waiting counts each nation's records that are not ordered yet.
 	Waiting map[treaty.Nation]int
 	// Refused counts rejected Raft frames, by sender and reason.
@@ -90,6 +91,7 @@ const (
 type statusReporter struct {
 	net       *treaty.Network
 	nation    treaty.Nation
+	started   time.Time
 	ledger    *ledger.Ledger
 	pool      *pool.Pool
 	final     *finalize.Finalizer
@@ -120,14 +122,15 @@ func (r *statusReporter) status() Status {
 	}
 	s.Leader, _ = r.group.Leader()
 	s.First, _ = r.logs.FirstIndex() // FirstIndex never fails
-	s.Margin = len(s.Connected) - r.net.Q
 	tallyledger.Read(r.ledger, func(live *tally.State) {
+		s.Silent = r.silent(live, s.Peers)
 		for _, k := range r.net.Nations() {
 			if c, _ := live.Contradictions(k); c > 0 {
 				s.Contradicting = append(s.Contradicting, k)
 			}
 		}
 	})
+	s.Margin = len(s.Connected) - len(s.Silent) - r.net.Q
 	for _, k := range r.net.Nations() {
 		r.runsTwice.WithLabelValues(string(k)).Set(0)
 		if r.memory.RunsTwice(k, time.Now()) {
@@ -150,6 +153,23 @@ func (r *statusReporter) status() Status {
 		s.Problem = s.Problems[0].Text
 	}
 	return s
+}
+
+// silentHeartbeats is the number of heartbeats without a seal after which a connected nation counts as away.
+const silentHeartbeats = 3
+
+// silent returns the nations, this one included, that have been connected for silentHeartbeats, and have had no seal
+// accepted in that much ledger time.
+func (r *statusReporter) silent(live *tally.State, peers []peer.PeerStatus) (nations []treaty.Nation) {
+	policy := &r.net.Accord.Policy
+	limit := silentHeartbeats * policy.Heartbeat()
+	for _, p := range append(slices.Clip(peers), peer.PeerStatus{Nation: r.nation, Connected: true, Since: r.started}) {
+		_, last, _ := live.LastSeal(p.Nation)
+		if p.Connected && time.Since(p.Since) > limit && live.LedgerTime() > last.End(policy.Window()).Add(limit) {
+			nations = append(nations, p.Nation)
+		}
+	}
+	return nations
 }
 
 // leaderGrace is how long Raft may lack a leader before that is a problem. Every rotation leaves a short gap, which
@@ -190,7 +210,7 @@ func (r *statusReporter) problems(s *Status) (all []Problem) {
 		add(NoticesAway, "the predecessor's notices have not arrived: "+
 			"this nation attests no breach that a notice could excuse")
 	}
-	if s.Margin < r.mesh.Unconfirmed() {
+	if len(s.Connected)-r.net.Q < r.mesh.Unconfirmed() {
 		add(NoQuorum, "too few nations are connected for anything to become final")
 	} else if r.signing.backup == nil && shortage != nil && len(shortage.inBackupMode) > 0 {
 		add(NoQuorum, "nothing is signed until other nations confirm that this disk is current: "+shortage.String())

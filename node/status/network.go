@@ -14,6 +14,7 @@ import (
 // Values of MemberView.Problem.
 const (
 	NotConnected = "not connected"
+	SealsNothing = "connected, but none of its seals reaches the ledger"
 	runsTwice    = "two nodes with this nation's keys run at once: a disk or a key was copied"
 )
 
@@ -57,6 +58,8 @@ func DescribeMembers(
 			v.Rules = new(uint32(treaty.NewestRules))
 		}
 		switch {
+		case slices.Contains(m.Silent, g.Nation):
+			v.Problem = SealsNothing
 		case slices.Contains(m.Twice, g.Nation):
 			v.Problem = runsTwice
 		case !v.Connected:
@@ -65,6 +68,16 @@ func DescribeMembers(
 		views = append(views, v)
 	}
 	return views
+}
+
+// Silent returns the connected nations that seal nothing.
+func Silent(members []view.Member) (nations []treaty.Nation) {
+	for _, m := range members {
+		if m.Problem == SealsNothing {
+			nations = append(nations, m.Nation)
+		}
+	}
+	return nations
 }
 
 // AddDialErrors appends the last connection error to each disconnected member's problem. The errors contain addresses,

@@ -90,9 +90,9 @@ func (c *conditions) finality() {
 			"the node will resume once the problem is fixed; see docs/operators/recovery.md for possible causes",
 			"%s", v.Problem)
 	}
-	if v.Margin == 0 {
+	if v.Margin <= 0 && v.Margin+len(Silent(c.s.Network.Members)) >= 0 { // with fewer connected nations, no-quorum applies
 		c.fault(alert.NoMargin, c.lostAt(c.s.Network.N-c.s.Network.Quorum),
-			"ask the disconnected nations to restore their nodes",
+			"ask the nations that are away to restore their nodes",
 			"no margin: if one more nation goes offline, no verdict can become final")
 	}
 	switch lead := &c.s.Lead; {
@@ -150,6 +150,10 @@ func (c *conditions) nations() {
 	}
 	about := func(k alert.Kind, class alert.Class, n treaty.Nation, do, what string, args ...any) {
 		c.add(alert.Condition{Kind: k, Class: class, About: string(n), Do: do, What: fmt.Sprintf(what, args...)})
+	}
+	for _, k := range Silent(c.s.Network.Members) {
+		about(alert.Away, alert.Fault, k, "have "+string(k)+" check its node's status, log and clock, and restart it",
+			"%s counts as away: it is %s", k, SealsNothing)
 	}
 	for _, p := range c.s.Peers {
 		if !p.DroppedUntil.IsZero() {

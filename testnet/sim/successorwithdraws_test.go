@@ -124,14 +124,13 @@ func archiveOf(old, next *accord) (_ http.Handler, stop func()) {
 		old.t.Fatal(err)
 	}
 	cfg.Siblings = onlySuccessor{next: next}
-	archive, err := node.OpenArchive(cfg)
-	if err != nil {
-		old.t.Fatal(err)
-	}
+	history := node.NewHistory("", cfg, func() *node.Node { return nil })
 	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan error)
-	go func() { done <- archive.Run(ctx) }()
-	return archive.Handler(), func() {
+	done, opened := make(chan error), make(chan *node.Archive)
+	go func() {
+		done <- history.Serve(ctx, cfg, next.Net.Accord.Founded, func(a *node.Archive) { opened <- a })
+	}()
+	return (<-opened).Handler(), func() {
 		cancel()
 		if err := <-done; err != nil {
 			old.t.Error(err)

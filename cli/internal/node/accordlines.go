@@ -55,6 +55,8 @@ func accordState(s *status.Status, a *status.Accord) string {
 	switch {
 	case a.Why != "" && !a.Runs:
 		return "cannot run"
+	case a.Growing && !a.Outside:
+		return "has been replaced; its ledger is completed from the others"
 	case a.Growing:
 		return "came before this nation joined; its ledger is copied from the others"
 	case a.Ended:

@@ -158,7 +158,8 @@ func printFsck(c *ucli.Context, net *treaty.Network, nation treaty.Nation, r *me
 	}
 	if r.Backup {
 		term.Printf(c, "\nThe node is in backup mode: it signs nothing until the network has passed everything that "+
-			"it may have signed before. It leaves the mode automatically.\n")
+			"it may have signed before. It leaves the mode automatically. If this accord has ended, the node only "+
+			"fetches what its ledger lacks.\n")
 	}
 	if !r.Repaired && len(r.Findings) > 0 {
 		term.Note(c, "Nothing was changed. Give --repair to repair it; copy the folder first if you want to look into the damage.\n")

@@ -183,8 +183,14 @@ func clockTime(t, now time.Time) string {
 
 func margin(n view.Network, d *term.Display) string {
 	m := n.Node.Margin
-	s := fmt.Sprintf("%d connected of %d, quorum %d: ", m+n.Quorum, n.N, n.Quorum)
+	silent := len(status.Silent(n.Members))
+	s := fmt.Sprintf("%d connected of %d, quorum %d: ", m+n.Quorum+silent, n.N, n.Quorum)
+	if silent > 0 {
+		s += fmt.Sprintf("%d without seals, so ", silent)
+	}
 	switch {
+	case m < 0 && m+silent >= 0:
+		return s + d.Paint(term.Bad, "verdicts may not come")
 	case m < 0:
 		return s + d.Paint(term.Bad, "nothing can become FINAL")
 	case m == 0:

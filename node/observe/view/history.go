@@ -57,7 +57,7 @@ func (r *Reader) lacksOnlyUnavailable() bool {
 	u := r.uncopied()
 	only := u.Unavailable
 	if !u.Previous {
-		_ = r.readPrevious(0, func(p *Reader) error { // cannot fail: this function literal returns nil
+		_ = r.readPrevious(0, func(p *Reader) error { // if that store has failed, `only` stays as it is
 			only = p.lacksOnlyUnavailable()
 			return nil
 		})
@@ -75,11 +75,8 @@ func (r *Reader) KnownSince() treaty.Time {
 	var earlier treaty.Time
 	if u.Previous {
 		earlier = index.Never
-	} else {
-		_ = r.readPrevious(0, func(p *Reader) error { // cannot fail: this function literal returns nil
-			earlier = p.KnownSince()
-			return nil
-		})
+	} else if r.readPrevious(0, func(p *Reader) error { earlier = p.KnownSince(); return nil }) != nil {
+		earlier = index.Never // the previous accord's store has just failed
 	}
 	return max(r.Index.KnownSince(), min(earlier, r.Accord().Founded.Add(time.Minute)))
 }

@@ -73,7 +73,7 @@ type Node struct {
 	SearchedUntil treaty.Time   `json:"searched_until,omitzero"`
 	Waiting       int           `json:"records_waiting"`
 	Uptime        time.Duration `json:"uptime_ns"`
-	// Margin is the number of connected nations, this one included, minus the quorum.
+	// Margin is the number of nations that are connected and seal, this one included, minus the quorum.
 	Margin        int             `json:"margin"`
 	Equivocators  []treaty.Nation `json:"equivocators,omitempty"`
 	Contradicting []treaty.Nation `json:"contradicting,omitempty"`

@@ -26,6 +26,9 @@ type Config struct {
 	// Send sends this nation's new records in the pool to all peers.
 	Send    func()
 	IsFinal func(treaty.Hash) bool
+	// Displaced is called when the ledger has passed the number of a record that was signed in this run, without that
+	// record. Its error ends Run.
+	Displaced func(seq uint64) error
 	// ObserveLatency receives the time that each record took to become FINAL.
 	ObserveLatency func(time.Duration)
 	Log            *slog.Logger
@@ -299,14 +302,24 @@ func (a *Author) markFinal() error {
 		return nil
 	}
 	last := a.pending[k-1].seq
+	var displaced uint64
 	for _, r := range a.pending[:k] {
-		if !r.created.IsZero() {
+		switch {
+		case r.created.IsZero(): // of an earlier run, so a snapshot may have skipped it
+		case a.cfg.IsFinal(r.id):
 			a.cfg.ObserveLatency(time.Since(r.created))
+		default:
+			displaced = r.seq
 		}
 	}
 	a.pending = append(a.pending[:0], a.pending[k:]...)
 	if err := a.cfg.Store.MarkFinal(last); err != nil {
 		return fmt.Errorf("mark records as final: %w", err)
+	}
+	if displaced != 0 {
+		if err := a.cfg.Displaced(displaced); err != nil {
+			return err
+		}
 	}
 	return a.refill()
 }

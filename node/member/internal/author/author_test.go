@@ -3,6 +3,7 @@ package author
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"testing"
 	"testing/synctest"
@@ -89,6 +90,30 @@ func TestAuthorRefillsThePool(t *testing.T) {
 			if p.Held("AUT", seq) == nil {
 				t.Fatalf("record %d never entered the pool, and blocks all later ones", seq)
 			}
+		}
+	})
+}
+
+// Another machine has used the number of this node's first record, and the second record enters the ledger. Would catch
+// an author that takes both for FINAL.
+func TestDisplacedRecord(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		final := map[treaty.Hash]bool{}
+		a := newAuthor(t, func(id treaty.Hash) bool { return final[id] })
+		a.cfg.Displaced = func(seq uint64) error { return fmt.Errorf("displaced %d", seq) }
+		ended := make(chan error)
+		go func() { ended <- a.Run(t.Context()) }()
+		for i := range 2 {
+			r, err := a.Submit(t.Context(), &treaty.Remark{Text: "x"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			final[r.ID] = i == 1
+		}
+		a.NotifyFinal()
+		if err := <-ended; err == nil || err.Error() != "displaced 1" {
+			t.Errorf("Run returns %v", err)
 		}
 	})
 }

@@ -28,11 +28,12 @@ type Config struct {
 	Log           *slog.Logger
 }
 
-// Open opens the store of a running node. It creates one only in a folder that has never had one.
+// Open opens the store of a running node, of an ended accord or of a copied ledger. It creates one only in a folder
+// that has never had one.
 func Open(cfg Config) (*pebble.DB, error) {
 	var opened atomic.Bool
 	opts := &pebble.Options{
-		FS: cfg.FS, MemTableSize: uint64(cfg.MemTableBytes), L0CompactionThreshold: 4,
+		FS: watchedFS{cfg.FS, cfg.Failure}, MemTableSize: uint64(cfg.MemTableBytes), L0CompactionThreshold: 4,
 		MemTableStopWritesThreshold: 4, Logger: logger{QuietLogger{cfg.Failure}, cfg.Log},
 		EventListener:      eventListener(cfg, &opened),
 		FormatMajorVersion: Format,

@@ -1,9 +1,11 @@
 package database
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -19,7 +21,7 @@ type Error struct{ text string }
 func (e *Error) Error() string {
 	return "the store cannot be written or read: " + e.text +
 		"; free space or repair the disk, then start the node again: nothing acknowledged is lost. " +
-		"If bytes are damaged, truceline node fsck says which"
+		"If bytes are damaged, stop the node and run truceline node fsck --dir D --repair"
 }
 
 // IsFull reports whether err means that the disk or quota is full.
@@ -27,39 +29,66 @@ func IsFull(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is
 
 // Failure records the first fatal error of a store, and releases the callers of Guard.
 type Failure struct {
-	once   sync.Once
-	cause  *Error        // set before failed is closed
-	failed chan struct{} // closed by Raise
-	report func(*Error)
+	cause   atomic.Pointer[Error]
+	report  func(*Error)
+	once    sync.Once
+	blocked chan struct{} // closed once a goroutine is blocked for ever
 }
 
 // NewFailure returns a Failure that calls `report` once, with the cause.
 func NewFailure(report func(*Error)) *Failure {
-	return &Failure{failed: make(chan struct{}), report: report}
+	return &Failure{blocked: make(chan struct{}), report: report}
+}
+
+// Note records a failed read as fatal. It returns, because the reader may serve another accord, which must continue.
+func (f *Failure) Note(err error) {
+	text, _, _ := strings.Cut(err.Error(), "\n")
+	if cause := (&Error{text}); f.cause.CompareAndSwap(nil, cause) {
+		f.report(cause)
+	}
 }
 
 // Raise records a fatal error and blocks for ever. If it returned, Pebble would report a failed commit as successful,
 // release a lock that it does not hold, or retry without end.
 func (f *Failure) Raise(text string) {
-	f.once.Do(func() {
-		f.cause = &Error{text}
-		f.report(f.cause)
-		close(f.failed)
-	})
-	select {}
+	f.Note(errors.New(text))
+	f.blockIfFailed()
 }
 
-// Guard calls `do` and returns its result. If the store fails meanwhile, Guard returns the store's fatal error instead,
-// because a call into a failed store never returns.
+func (f *Failure) blockIfFailed() {
+	if f.Err() != nil {
+		f.once.Do(func() { close(f.blocked) })
+		select {}
+	}
+}
+
+// Err returns the store's fatal error, or nil.
+func (f *Failure) Err() error {
+	if cause := f.cause.Load(); cause != nil {
+		return cause
+	}
+	return nil
+}
+
+// Guard calls `do` and returns its result. If the store has failed, Guard returns the store's fatal error instead. It
+// may then return before `do`, because a write to a failed store never returns.
 func (f *Failure) Guard(do func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()
 	select {
 	case err := <-done:
-		return err
-	case <-f.failed:
-		return f.cause
+		return cmp.Or(f.Err(), err)
+	case <-f.blocked:
+		return f.Err()
 	}
+}
+
+// Close closes the store unless it has failed. Closing writes, so a failed store stays open until the process ends.
+func (f *Failure) Close(db *pebble.DB) error {
+	if f.Err() != nil {
+		return nil
+	}
+	return db.Close()
 }
 
 // QuietLogger is a pebble.Logger that discards all messages except fatal ones.
@@ -99,7 +128,11 @@ func eventListener(cfg Config, opened *atomic.Bool) *pebble.EventListener {
 	var flushErr error
 	var flushFailed bool
 	return &pebble.EventListener{
+		DataCorruption: func(c pebble.DataCorruptionInfo) {
+			cfg.Failure.Note(fmt.Errorf("%s is corrupt: %w", c.Path, c.Details))
+		},
 		BackgroundError: func(err error) {
+			cfg.Failure.blockIfFailed()
 			mu.Lock()
 			defer mu.Unlock()
 			now := time.Now()

@@ -66,7 +66,10 @@ type FileIdentity struct {
 // CopyReason explains why the folder appears to be a copy. It returns "" if there is no sign of that.
 func CopyReason(db *pebble.DB, fs vfs.FS, dir string) string {
 	stored, err := kv.Get(db, KeyFolder)
-	if err != nil || stored == nil {
+	if err != nil {
+		return err.Error()
+	}
+	if stored == nil {
 		return ""
 	}
 	current, ok, err := markerIdentity(fs, dir)

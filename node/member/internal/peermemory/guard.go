@@ -28,7 +28,7 @@ type Report struct {
 	Answer
 }
 
-// Disk describes this node's own store. Step ignores it once the node may sign.
+// Disk describes this node's own store.
 type Disk struct {
 	LastStored   uint64 // the sequence number of the last record that this disk knows to have signed
 	LastInLedger uint64 // the sequence number of this nation's last record in the ledger
@@ -60,6 +60,8 @@ func (g Guard) Step(reports []Report, disk Disk) (Guard, Decision) {
 	switch {
 	case g.Credible(OlderInstanceRuns):
 		return g, Decision{Action: StopForOlderInstance}
+	case g.Allowed && disk.behind() != "": // another machine has signed while this one was paused
+		return g, Decision{Action: EnterBackup, Reason: disk.behind()}
 	case g.Allowed:
 		return g, Decision{}
 	case g.Backup:
@@ -119,9 +121,14 @@ func (g Guard) unstored(disk Disk) string {
 			return reason
 		}
 	}
-	if disk.LastInLedger > disk.LastStored {
+	return disk.behind()
+}
+
+// behind describes a record of this nation that the ledger holds and the disk lacks, or returns "".
+func (d Disk) behind() string {
+	if d.LastInLedger > d.LastStored {
 		return fmt.Sprintf("the ledger holds our record %d, but the last one on this disk is %d",
-			disk.LastInLedger, disk.LastStored)
+			d.LastInLedger, d.LastStored)
 	}
 	return ""
 }

@@ -48,6 +48,13 @@ func TestGuardHistories(t *testing.T) {
 				Action: EnterBackup, Reason: "the ledger holds our record 4, but the last one on this disk is 3",
 			}},
 		}},
+		{"the ledger proves the disk stale while the node signs", false, []poll{
+			{from("AB", at(5)), Disk{LastStored: 3, LastInLedger: 3}, allow},
+			{nil, Disk{LastStored: 6, LastInLedger: 5}, wait},
+			{nil, Disk{LastStored: 6, LastInLedger: 9}, Decision{
+				Action: EnterBackup, Reason: "the ledger holds our record 9, but the last one on this disk is 6",
+			}},
+		}},
 		{"a restored peer's earlier answer does not count", false, []poll{
 			{from("A", at(5)), Disk{}, Decision{Needed: 2}},
 			{from("A", restored), Disk{}, Decision{Needed: 2}},
