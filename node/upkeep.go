@@ -15,6 +15,9 @@ func (c *Config) certificates() []status.Certificate {
 		return nil
 	}
 	all := c.Certificates()
+	for _, s := range c.Sources {
+		all = append(all, status.CertificatesOf("source "+s.ID, "ca", s.TLS)...)
+	}
 	if c.Access == nil {
 		return all
 	}

@@ -48,6 +48,7 @@ type outage struct {
 	from        treaty.Time // start of the unreported part of the outage; 0 if there is none
 	until       treaty.Time // end of the outage; 0 while it lasts
 	next        treaty.Time // earliest time of the next report
+	held        treaty.Time // until this time no report is made, because the source may resume
 	wait        time.Duration
 }
 
@@ -59,7 +60,7 @@ func (l *outage) begin(now, known treaty.Time, resumes bool) {
 		l.lastMessage, l.from = min(known, now), min(known, now)
 	}
 	if resumes {
-		l.next = now.Add(maxOutageInterval)
+		l.held = now.Add(maxOutageInterval)
 	}
 }
 
@@ -68,7 +69,7 @@ func (l *outage) down(now treaty.Time, resumes bool) {
 	if l.from == 0 {
 		l.from = min(now, max(l.lastMessage, now.Add(-maxUndetectedOutage)))
 		if resumes {
-			l.next = max(l.next, now.Add(maxOutageInterval))
+			l.held = now.Add(maxOutageInterval)
 		}
 	}
 	l.until = 0
@@ -77,15 +78,15 @@ func (l *outage) down(now treaty.Time, resumes bool) {
 // up records that the source is connected again. A short outage is not reported if `resumed` is true, which means that
 // the messages sent meanwhile will still be delivered.
 func (l *outage) up(now treaty.Time, resumed bool) {
-	if l.until = now; resumed && now.Sub(l.from) <= maxOutageInterval {
+	if l.until, l.held = now, 0; resumed && now.Sub(l.from) <= maxOutageInterval {
 		l.from = 0
 	}
 }
 
 // due returns the Loss messages to store now, and schedules the next report.
 func (l *outage) due(now treaty.Time) (out []Raw) {
-	if l.next.Sub(now) > maxOutageInterval { // the clock was set back
-		l.next = now
+	if max(l.next, l.held).Sub(now) > maxOutageInterval { // the clock was set back
+		l.next, l.held = now, 0
 	}
 	l.lastMessage, l.until = min(l.lastMessage, now), min(l.until, now)
 	l.from = min(l.from, cmp.Or(l.until, now))
@@ -93,7 +94,7 @@ func (l *outage) due(now treaty.Time) (out []Raw) {
 	case l.from == 0 && now > l.next.Add(maxOutageInterval):
 		l.wait = 0
 		return nil
-	case l.from == 0 || now < l.next:
+	case l.from == 0 || now < max(l.next, l.held):
 		return nil
 	}
 	report := func(end treaty.Time) {
@@ -134,11 +135,10 @@ func (in *Intake) reportOutages(ctx context.Context, p *input) error {
 		if safe := p.queue.storedUntil(now); safe > 0 {
 			p.cfg.Live.storeWatermark(min(safe.Add(-outageTick), cmp.Or(unreported, now)))
 		}
-		if len(p.cfg.Stations) == 0 {
-			continue // the source lists no sensors to report the loss for, so a Loss would become a dead letter
-		}
 		for _, r := range raws {
-			in.recordLoss(p, &r)
+			if in.recordLoss(p, &r); len(p.cfg.Stations) == 0 {
+				continue // the source lists no sensors to report the loss for, so a Loss would become a dead letter
+			}
 			if err := p.queue.put(ctx, queued{in.stamp(p, r), nil}); err != nil {
 				return err
 			}

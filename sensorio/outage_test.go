@@ -236,3 +236,17 @@ func TestDeadSinceTheClockWasSetBack(t *testing.T) {
 		t.Errorf("nothing was heard for two minutes, and %s are told", told)
 	}
 }
+
+// Would catch the report of an outage that waits a minute for a resumption, although the source is back without one.
+func TestOutageWithoutResumption(t *testing.T) {
+	const start = treaty.Time(1e18)
+	var l outage
+	l.begin(start, start.Add(-9*time.Second), true)
+	if got := l.due(start.Add(time.Second)); len(got) > 0 {
+		t.Errorf("reported before the source could resume: %v", got)
+	}
+	l.up(start.Add(time.Second), false)
+	if got := l.due(start.Add(2 * time.Second)); len(got) != 1 {
+		t.Errorf("reports: %v", got)
+	}
+}

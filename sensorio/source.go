@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/internal/tlsfiles"
 	"truceline/sensorio/inventory"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
@@ -107,6 +108,8 @@ type SourceConfig struct {
 	// Live, if not nil, makes the intake report the times without a connection as lost input. It is nil if senders wait
 	// or resend, as with files, folders and HTTP.
 	Live *Live
+	// TLS holds the transport's certificates, whose expiry the node watches. It may be nil.
+	TLS *tlsfiles.Set
 
 	all *claims // which source may report for which sensor; set by NewIntake
 }

@@ -81,7 +81,8 @@ func (c *conditions) sensorFaults() {
 			k.Do = "check the disk, and find out what removed files from data/raw; this alarm will clear after an hour"
 		default:
 			k.What = fmt.Sprintf("source %s has lost %s", f.About, count(f.Count, "message"))
-			k.Do = "increase the UDP receive buffer (set net.core.rmem_max to 8388608), or use a faster disk"
+			k.Do = "the node's log has the cause: for UDP increase the receive buffer " +
+				"(set net.core.rmem_max to 8388608); for MQTT publish shorter messages, with QoS 1; or use a faster disk"
 		}
 		c.add(k)
 	}

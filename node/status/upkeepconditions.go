@@ -1,14 +1,20 @@
 package status
 
 import (
+	"bytes"
+	"cmp"
+	"crypto/x509"
 	"fmt"
+	"path"
+	"slices"
 	"strings"
 	"time"
 
+	"truceline/internal/tlsfiles"
 	"truceline/node/alert"
 )
 
-// Certificate is a TLS certificate on which a listener or an officer depends.
+// Certificate is a TLS certificate on which a listener, a source or an officer depends.
 type Certificate struct {
 	// Use says where the certificate is used: a setting such as sensors_tls.client_ca, or "officer NAME".
 	Use      string    `json:"use"`
@@ -16,8 +22,42 @@ type Certificate struct {
 	NotAfter time.Time `json:"not_after"`
 	// Vital means that no client can connect once the certificate has expired.
 	Vital bool `json:"vital,omitempty"`
-	// Problem is why the listener cannot use its present files, and keeps this certificate.
+	// Problem is why the listener or source cannot use its present files, and keeps this certificate.
 	Problem string `json:"problem,omitempty"`
+}
+
+// CertificatesOf describes the certificates that a listener or a source uses. `authority` is the setting's key for the
+// other end's authorities. l may be nil.
+func CertificatesOf(setting, authority string, l *tlsfiles.Set) (all []Certificate) {
+	if l == nil {
+		return nil
+	}
+	add := func(key string, c *x509.Certificate, vital bool) {
+		all = append(all, Certificate{
+			Use: setting + "." + key, Subject: cmp.Or(c.Subject.String(), strings.Join(c.DNSNames, " ")),
+			NotAfter: c.NotAfter, Vital: vital,
+		})
+	}
+	chain, authorities := l.Certificates()
+	for i, c := range chain {
+		// Only the expiry of the leaf certificate locks out all clients, because clients may bypass an expired
+		// intermediate.
+		add("cert", c, i == 0)
+	}
+	for _, c := range authorities {
+		outlasts := func(other *x509.Certificate) bool { return other.NotAfter.After(c.NotAfter) }
+		renews := func(other *x509.Certificate) bool {
+			return outlasts(other) && bytes.Equal(other.RawSubject, c.RawSubject) &&
+				bytes.Equal(other.RawSubjectPublicKeyInfo, c.RawSubjectPublicKeyInfo)
+		}
+		if !slices.ContainsFunc(authorities, renews) {
+			add(authority, c, !slices.ContainsFunc(authorities, outlasts))
+		}
+	}
+	if err := l.Problem(); err != nil && len(all) > 0 {
+		all[0].Problem = err.Error()
+	}
+	return all
 }
 
 // Backup is the state of the machine's backups.
@@ -31,7 +71,8 @@ type Backup struct {
 func (c *conditions) certificates() {
 	const day = 24 * time.Hour
 	for _, cert := range c.s.Certificates {
-		if setting, _, _ := strings.Cut(cert.Use, "."); cert.Problem != "" {
+		if cert.Problem != "" {
+			setting := strings.TrimSuffix(cert.Use, path.Ext(cert.Use))
 			c.add(alert.Condition{
 				Kind: alert.CertificateUnusable, Class: alert.Fault, About: setting,
 				What: fmt.Sprintf("the files of %s are unusable, so the previous ones stay in use: %s", setting,

@@ -20,8 +20,9 @@ import (
 type ClientConfig struct {
 	// Addr is host:port.
 	Addr string
-	// TLS holds the client certificate and the trusted authorities. If it is nil, Plaintext must be set.
-	TLS       *tls.Config
+	// TLS returns the client certificate and the trusted authorities for the next connection. If it is nil, Plaintext
+	// must be set.
+	TLS       func() *tls.Config
 	Plaintext bool
 	// Name is the callsign that other users of the server see. The default is Truceline.
 	Name string

@@ -103,7 +103,7 @@ func TestMutualTLS(t *testing.T) {
 			t.Error("a client without a certificate was served")
 		}
 	}
-	c, err := NewClient(ClientConfig{Addr: s.Addr().String(), TLS: &tls.Config{Certificates: []tls.Certificate{clientPair}, RootCAs: pool(serverLeaf)}, Name: `A "guest"`})
+	c, err := NewClient(ClientConfig{Addr: s.Addr().String(), TLS: (&tls.Config{Certificates: []tls.Certificate{clientPair}, RootCAs: pool(serverLeaf)}).Clone, Name: `A "guest"`})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -344,7 +344,7 @@ func manyPeers(t *testing.T, s *Server, start func(name string, count int) *exec
 		}
 		peers = append(peers, cmd)
 	}
-	rubbish, err := tls.Dial("tcp", ours.Addr, ours.TLS)
+	rubbish, err := tls.Dial("tcp", ours.Addr, ours.TLS())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -425,9 +425,9 @@ func TestNodePeer(t *testing.T) {
 		manyPeers(t, s, func(name string, count int) *exec.Cmd {
 			return exec.CommandContext(ctx, node, script, port, filepath.Join(tmp, "crt"), filepath.Join(tmp, "key"),
 				name, strconv.Itoa(count))
-		}, ClientConfig{Addr: s.Addr().String(), TLS: &tls.Config{
+		}, ClientConfig{Addr: s.Addr().String(), TLS: (&tls.Config{
 			Certificates: []tls.Certificate{clientPair}, RootCAs: pool(serverLeaf),
-		}})
+		}).Clone})
 	})
 	cmd := exec.CommandContext(ctx, node, script, port, filepath.Join(tmp, "crt"), filepath.Join(tmp, "key"))
 	cmd.Stderr = os.Stderr

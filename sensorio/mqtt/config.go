@@ -2,17 +2,14 @@ package mqtt
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 	"net/url"
-	"os"
 	"strings"
 	"time"
 
-	"truceline/internal/durable"
 	"truceline/sensorio/rawlog"
 )
 
@@ -23,8 +20,8 @@ type Config struct {
 	// Plaintext allows mqtt://, over which anyone on the network can read the password and forge detections. Use it
 	// only for a broker on the same machine.
 	Plaintext bool
-	// TLS holds the trusted CA and the client certificate, and is required for mqtts://. See LoadTLS.
-	TLS *tls.Config
+	// TLS returns the trusted CA and the client certificate for the next connection. It is required for mqtts://.
+	TLS func() *tls.Config
 	// ClientID names the session at the broker. It must stay the same over restarts, and no two clients may share it.
 	ClientID       string
 	User, Password string
@@ -36,12 +33,14 @@ type Config struct {
 	// MaxInflight bounds the unacknowledged messages (MQTT's Receive Maximum). Set it to the size of the source's
 	// queue. The default is 1,000.
 	MaxInflight int
-	// MaxMessage bounds a message in bytes. The broker drops longer ones. The default is 64 KiB.
+	// MaxMessage bounds a message in bytes. A longer one is reported as lost. The default is 256 KiB.
 	MaxMessage int
 	// SessionExpiry is how long the broker queues messages for a disconnected client. The default is 24 hours.
 	SessionExpiry time.Duration
 	// KeepAlive is the idle time after which the client pings the broker. The default is 30 s.
 	KeepAlive time.Duration
+	// Memory is the path of a file from which a restarted node learns that a sender uses QoS 0. It may be empty.
+	Memory string
 	// MediaType is used for messages that have no content type.
 	MediaType string
 	Log       *slog.Logger
@@ -49,7 +48,7 @@ type Config struct {
 
 const (
 	defaultMaxInflight   = 1000
-	defaultMaxMessage    = 64 << 10
+	defaultMaxMessage    = 256 << 10
 	defaultSessionExpiry = 24 * time.Hour
 	defaultKeepAlive     = 30 * time.Second
 	// packetOverhead is the allowance for a packet's header and properties, in addition to MaxMessage.
@@ -90,7 +89,7 @@ func (c Config) Validate() error {
 		bad("url %q is not encrypted: use mqtts, or set plaintext for a broker on this machine", c.URL)
 	case u.Scheme == "mqtts" && c.TLS == nil:
 		bad("url %q needs TLS settings: a CA, and a client certificate where the broker asks for one", c.URL)
-	case u.Scheme == "mqtts" && c.TLS.InsecureSkipVerify:
+	case u.Scheme == "mqtts" && c.TLS().InsecureSkipVerify:
 		bad("TLS must verify the broker's certificate")
 	}
 	if c.ClientID == "" || len(c.ClientID) > 64 {
@@ -136,31 +135,10 @@ func (c Config) subscriptions() []string {
 	return out
 }
 
-func (c Config) address() (host, addr string, secure bool) {
+func (c Config) address() (addr string, secure bool) {
 	u, err := url.Parse(c.URL)
 	if err != nil {
-		return "", "", true // unreachable: Validate rejects such a URL
+		return "", true // unreachable: Validate rejects such a URL
 	}
-	return u.Hostname(), net.JoinHostPort(u.Hostname(), u.Port()), u.Scheme == "mqtts"
-}
-
-// LoadTLS builds a TLS configuration from PEM files: the broker's CA, and the client's certificate and key. If cert and
-// key are empty, the client presents no certificate.
-func LoadTLS(ca, cert, key string) (*tls.Config, error) {
-	pem, err := os.ReadFile(ca)
-	if err != nil {
-		return nil, fmt.Errorf("mqtt: the broker's CA: %w", err)
-	}
-	cfg := &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: x509.NewCertPool()}
-	if !cfg.RootCAs.AppendCertsFromPEM(pem) {
-		return nil, fmt.Errorf("mqtt: %s holds no certificate", ca)
-	}
-	if cert != "" || key != "" {
-		pair, err := durable.ReadKeyPair(cert, key)
-		if err != nil {
-			return nil, fmt.Errorf("mqtt: our client certificate: %w", err)
-		}
-		cfg.Certificates = []tls.Certificate{pair}
-	}
-	return cfg, nil
+	return net.JoinHostPort(u.Hostname(), u.Port()), u.Scheme == "mqtts"
 }

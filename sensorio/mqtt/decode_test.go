@@ -1,13 +1,18 @@
 package mqtt
 
 import (
+	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"testing"
+	"testing/iotest"
 	"time"
 
 	"github.com/eclipse/paho.golang/paho"
@@ -164,41 +169,43 @@ func TestConfig(t *testing.T) {
 	}
 }
 
-// Would catch a broker that makes the client allocate more than the agreed packet size.
+// Would catch a broker that makes the client allocate more than the limit, and a skipped message that loses its
+// identifier or takes a part of the next packet with it.
 func TestGuard(t *testing.T) {
-	for _, c := range []struct {
-		bytes []byte
-		ok    bool
-	}{
-		{[]byte{0xd0, 0, 0x30, 2, 1, 2, 0xd0, 0}, true},
-		{[]byte{0x30, 100}, true},
-		{[]byte{0x30, 101}, false},
-		{[]byte{0x30, 0x80, 0x80, 0x80, 0x80}, false},
-		{[]byte{0xd0, 0, 0x30, 0xff, 0xff, 0xff, 0x7f}, false},
+	ping, long := []byte{0xd0, 0}, make([]byte, 96)
+	for _, c := range []struct{ in, want []byte }{
+		{slices.Concat(ping, []byte{0x30, 2, 1, 2}, ping), slices.Concat(ping, []byte{0x30, 2, 1, 2}, ping)},
+		{slices.Concat([]byte{0x30, 101, 0, 3, 'a', 'b', 'c'}, long, ping), []byte{0x30, 4, 0, 1, '#', 0, 0xd0, 0}},
+		{slices.Concat([]byte{0x32, 101, 0, 1, 'a', 7, 9}, long, ping), []byte{0x32, 6, 0, 1, '#', 7, 9, 0, 0xd0, 0}},
+		{slices.Concat(ping, []byte{0x90, 101}, long, long), ping},
+		{slices.Concat([]byte{0x30, 101, 1, 0}, long, long, long), nil},
+		{[]byte{0x30, 0x80, 0x80, 0x80, 0x80, 1}, nil},
 	} {
-		f := framing{limit: 100}
-		if err := f.follow(c.bytes); (err == nil) != c.ok {
-			t.Errorf("%x: %v", c.bytes, err)
+		if got := framed(bytes.NewReader(c.in)); !bytes.Equal(got, c.want) {
+			t.Errorf("%x becomes %x, want %x", c.in, got, c.want)
 		}
 	}
 }
 
-// FuzzGuard checks that the guard passes the same packets however the stream is split into reads.
+// framed returns what passes a limit of 100 bytes, up to the first error.
+func framed(r io.Reader) []byte {
+	b, _ := io.ReadAll(&framing{in: bufio.NewReader(r), limit: 100})
+	return b
+}
+
+// FuzzGuard checks that the guard passes the same packets however the stream is split into reads, and none too long.
 func FuzzGuard(f *testing.F) {
 	f.Add([]byte{0xd0, 0, 0x30, 2, 1, 2, 0xd0, 0})
-	f.Add([]byte{0x30, 0x80, 0x80, 0x80, 0x80})
+	f.Add(append([]byte{0x32, 101}, make([]byte, 103)...))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		whole, bytewise := framing{limit: 1000}, framing{limit: 1000}
-		want := whole.follow(b)
-		var got error
-		for i := 0; i < len(b) && got == nil; i++ {
-			got = bytewise.follow(b[i : i+1])
+		whole := framed(bytes.NewReader(b))
+		if bytewise := framed(iotest.OneByteReader(bytes.NewReader(b))); !bytes.Equal(whole, bytewise) {
+			t.Fatalf("%x, byte by byte %x", whole, bytewise)
 		}
-		if (want == nil) != (got == nil) || want == nil && whole != bytewise {
-			t.Fatalf("%v %+v, byte by byte %v %+v", want, whole, got, bytewise)
-		}
-		if whole.skip > whole.limit {
-			t.Fatalf("%d bytes are let through", whole.skip)
+		for ; len(whole) > 1; whole = whole[min(len(whole), 2+int(whole[1])):] {
+			if whole[1] > 100 {
+				t.Fatalf("a length of %d is let through", whole[1])
+			}
 		}
 	})
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/eclipse/paho.golang/paho"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/internal/tlsfiles"
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
 	"truceline/sensorio/rawlog"
@@ -415,11 +416,11 @@ func TestTLS(t *testing.T) {
 	b := startBroker(t, fmt.Sprintf("cafile %s\ncertfile %s\nkeyfile %s\nrequire_certificate true\nuse_identity_as_username true\nacl_file %s",
 		caFile, cert, key, acl))
 	client := func(ca, cert, key string) *Source {
-		conf, err := LoadTLS(ca, cert, key)
+		conf, err := tlsfiles.Client(tlsfiles.Files{CA: ca, Cert: cert, Key: key})
 		if err != nil {
 			t.Fatal(err)
 		}
-		return source(t, b, func(c *Config) { c.URL, c.TLS = "mqtts://"+b.addr, conf })
+		return source(t, b, func(c *Config) { c.URL, c.TLS = "mqtts://"+b.addr, conf.Clone })
 	}
 	if err := client(caFile, "", "").Connect(t.Context()); err == nil {
 		t.Error("a client without a certificate was let in")
@@ -433,7 +434,7 @@ func TestTLS(t *testing.T) {
 	s := client(caFile, nodeCert, nodeKey)
 	connect(t, s)
 	eastCert, eastKey := ca.files(t, dir, "ac-east")
-	conf, err := LoadTLS(caFile, eastCert, eastKey)
+	conf, err := tlsfiles.Client(tlsfiles.Files{CA: caFile, Cert: eastCert, Key: eastKey})
 	if err != nil {
 		t.Fatal(err)
 	}

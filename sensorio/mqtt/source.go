@@ -2,18 +2,17 @@ package mqtt
 
 import (
 	"context"
-	"crypto/tls"
 	"fmt"
+	"log/slog"
 	"mime"
-	"net"
 	"strings"
-	"sync/atomic"
 	"time"
 	"unicode/utf8"
 
 	"github.com/eclipse/paho.golang/paho"
 
 	"truceline/sensorio"
+	"truceline/sensorio/internal/tlslink"
 )
 
 const (
@@ -21,9 +20,6 @@ const (
 	// ackEvery is the interval at which pending acknowledgements are sent to the broker, in order. The broker sends up
 	// to 1,000 unacknowledged messages by default, so this interval allows 200,000 messages a second.
 	ackEvery = 5 * time.Millisecond
-	// maxReady bounds the messages buffered between the paho library and Read. When the buffer is full, messages of QoS
-	// 0 are dropped, because their senders cannot be throttled.
-	maxReady = 256
 )
 
 // Source is a subscription. One goroutine calls Connect, Read and Close.
@@ -32,15 +28,15 @@ type Source struct {
 	conn       *conn // nil before the first Connect
 	hadSession bool  // an earlier Connect has created a session at the broker
 	resumed    bool  // the last Connect resumed an existing session
-
-	dropped atomic.Uint64
+	unqueued   unqueued
 }
 
 // conn is one connection to the broker.
 type conn struct {
 	client *paho.Client
 	guard  *guard
-	in     chan *paho.Publish
+	in     *inbox
+	check  *time.Ticker // for losses
 }
 
 // NewSource validates cfg, and returns an unconnected Source.
@@ -48,12 +44,8 @@ func NewSource(cfg Config) (*Source, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	return &Source{cfg: cfg.withDefaults()}, nil
+	return &Source{cfg: cfg.withDefaults(), unqueued: loadUnqueued(cfg.Memory)}, nil
 }
-
-// Dropped returns the number of QoS 0 messages that were dropped because the buffer was full. It is safe for concurrent
-// use.
-func (s *Source) Dropped() uint64 { return s.dropped.Load() }
 
 // Connect connects, resumes the session and subscribes.
 func (s *Source) Connect(ctx context.Context) error {
@@ -64,29 +56,21 @@ func (s *Source) Connect(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, brokerTimeout)
 	defer cancel()
-	host, addr, secure := s.cfg.address()
-	nc, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
+	addr, secure := s.cfg.address()
+	current := s.cfg.TLS
+	if !secure {
+		current = nil
+	}
+	nc, _, err := tlslink.Dial(ctx, addr, current)
 	if err != nil {
 		return fmt.Errorf("mqtt: %w", err)
 	}
-	if secure {
-		t := s.cfg.TLS.Clone()
-		if t.ServerName == "" {
-			t.ServerName = host
-		}
-		tc := tls.Client(nc, t)
-		if err := tc.HandshakeContext(ctx); err != nil {
-			_ = nc.Close()
-			return fmt.Errorf("mqtt: TLS with %s: %w", addr, err)
-		}
-		nc = tc
-	}
-	c := &conn{guard: newGuard(nc, s.maxPacket()), in: make(chan *paho.Publish, maxReady)}
+	c := &conn{guard: newGuard(nc, s.cfg.MaxMessage+packetOverhead), in: newInbox(s.cfg.MaxInflight)}
 	c.client = paho.NewClient(paho.ClientConfig{
 		ClientID: s.cfg.ClientID, Conn: c.guard, PacketTimeout: brokerTimeout,
 		EnableManualAcknowledgment: true, SendAcksInterval: ackEvery,
 		OnPublishReceived: []func(paho.PublishReceived) (bool, error){
-			func(p paho.PublishReceived) (bool, error) { s.receive(c, p.Packet); return true, nil },
+			func(p paho.PublishReceived) (bool, error) { c.in.put(p.Packet, c.guard.closed); return true, nil },
 		},
 	})
 	ack, err := c.client.Connect(ctx, s.connectPacket())
@@ -95,6 +79,7 @@ func (s *Source) Connect(ctx context.Context) error {
 		return fmt.Errorf("mqtt: the broker at %s refuses the connection: %w", addr, err)
 	}
 	close(c.guard.ready)
+	c.check = time.NewTicker(lossCheckInterval)
 	s.conn = c
 	if !ack.SessionPresent && s.hadSession {
 		s.cfg.Log.Warn("the broker has lost this node's session: messages published while it was " +
@@ -104,24 +89,18 @@ func (s *Source) Connect(ctx context.Context) error {
 	return s.subscribe(ctx, c)
 }
 
-// Resumed reports whether the last Connect resumed a session, so that the broker delivers the messages published
-// meanwhile. Only the goroutine that calls Connect may call it.
-func (s *Source) Resumed() bool { return s.resumed }
-
-// maxPacket returns the Maximum Packet Size that the client announces to the broker.
-func (s *Source) maxPacket() int { return s.cfg.MaxMessage + packetOverhead }
+// Resumed reports whether the broker delivers the messages that were published before the last Connect: the session was
+// resumed, and no sender is known to use QoS 0. Only the goroutine that calls Connect may call it.
+func (s *Source) Resumed() bool { return s.resumed && !s.unqueued.expected() }
 
 func (s *Source) connectPacket() *paho.Connect {
 	expiry := uint32(s.cfg.SessionExpiry / time.Second)
-	inflight, size := uint16(s.cfg.MaxInflight), uint32(s.maxPacket())
+	inflight := uint16(s.cfg.MaxInflight)
 	return &paho.Connect{
 		ClientID: s.cfg.ClientID, KeepAlive: uint16(s.cfg.KeepAlive / time.Second), CleanStart: false,
 		Username: s.cfg.User, UsernameFlag: s.cfg.User != "", Password: []byte(s.cfg.Password),
 		PasswordFlag: s.cfg.Password != "",
-		Properties: &paho.ConnectProperties{
-			SessionExpiryInterval: &expiry, ReceiveMaximum: &inflight,
-			MaximumPacketSize: &size,
-		},
+		Properties:   &paho.ConnectProperties{SessionExpiryInterval: &expiry, ReceiveMaximum: &inflight},
 	}
 }
 
@@ -147,40 +126,59 @@ func (s *Source) subscribe(ctx context.Context, c *conn) error {
 	return nil
 }
 
-// receive passes a message to Read. It runs on the goroutine of the MQTT library paho. Blocking that goroutine is safe,
-// because the broker sends at most MaxInflight unacknowledged messages.
-func (s *Source) receive(c *conn, p *paho.Publish) {
-	if p.QoS == 0 {
-		select {
-		case c.in <- p:
-		default:
-			s.dropped.Add(1)
-		}
-		return
-	}
-	select {
-	case c.in <- p:
-	case <-c.guard.closed: // the broker will redeliver the message
-	}
-}
-
-// Read returns the next message.
+// Read returns the next message, or a sensorio.Loss if messages were dropped.
 func (s *Source) Read(ctx context.Context) (sensorio.Raw, sensorio.Ack, error) {
 	c := s.conn
 	if c == nil {
 		return sensorio.Raw{}, nil, sensorio.ErrNotConnected
 	}
-	select {
-	case p := <-c.in:
-		if p.QoS == 0 {
-			return s.raw(p), nil, nil
+	for {
+		select {
+		case p := <-c.in.waiting:
+			if raw, ack, ok := s.take(c, p); ok {
+				return raw, ack, nil
+			}
+		case <-c.check.C:
+			if l, ack := c.in.takeLoss(); l.Count > 0 {
+				return l.Raw(), ack, nil
+			}
+		case <-c.guard.closed:
+			return s.drain(c)
+		case <-ctx.Done():
+			return sensorio.Raw{}, nil, ctx.Err()
 		}
-		return s.raw(p), c.ack(p), nil
-	case <-c.guard.closed:
-		return sensorio.Raw{}, nil, sensorio.ErrNotConnected
-	case <-ctx.Done():
-		return sensorio.Raw{}, nil, ctx.Err()
 	}
+}
+
+// drain is Read for a closed connection. It returns what the broker will not send again: messages of QoS 0, and losses.
+func (s *Source) drain(c *conn) (sensorio.Raw, sensorio.Ack, error) {
+	<-c.client.Done() // paho has handed over its last message
+	for len(c.in.waiting) > 0 {
+		if p := <-c.in.waiting; p.QoS == 0 {
+			if raw, _, ok := s.take(c, p); ok {
+				return raw, nil, nil
+			}
+		}
+	}
+	if l, _ := c.in.takeLoss(); l.Count > 0 {
+		return l.Raw(), nil, nil
+	}
+	return sensorio.Raw{}, nil, sensorio.ErrNotConnected
+}
+
+// take converts a message from the inbox. It reports false if the message was too long, and counts it as lost.
+func (s *Source) take(c *conn, p *paho.Publish) (_ sensorio.Raw, ack sensorio.Ack, ok bool) {
+	c.in.bytes.Add(-size(p))
+	if p.QoS > 0 {
+		ack = c.ack(p)
+	} else if err := s.unqueued.note(); err != nil {
+		s.cfg.Log.Warn("after a restart, lost messages of QoS 0 may go unrecorded", slog.Any("error", err))
+	}
+	if p.Topic == tooLong || len(p.Payload) > s.cfg.MaxMessage {
+		c.in.noteLong(ack)
+		return sensorio.Raw{}, nil, false
+	}
+	return s.raw(p), ack, true
 }
 
 // ack returns an Ack that sends PUBACK on success, and closes the connection on failure. In MQTT even a PUBACK with an

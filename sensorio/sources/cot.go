@@ -3,13 +3,12 @@ package sources
 import (
 	"cmp"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math"
-	"os"
 
-	"truceline/internal/durable"
+	"truceline/internal/tlsfiles"
 	"truceline/sensorio"
 	"truceline/sensorio/cot"
 	"truceline/sensorio/internal/belief"
@@ -95,18 +94,13 @@ func (o *cotServerOptions) Validate() error {
 func newCoTServer(o Options, _ OpenFormat, env Env) (Input, error) {
 	so := o.(*cotServerOptions)
 	cfg := so.config()
-	if so.CA != "" {
-		t, err := loadTLS(env.Dir, so.CA, so.Cert, so.Key)
-		if err != nil {
-			return Input{}, err
-		}
-		cfg.TLS = &tls.Config{
-			MinVersion: tls.VersionTLS12, Certificates: t.Certificates, ClientCAs: t.RootCAs,
-			ClientAuth: tls.RequireAndVerifyClientCert,
-		}
+	files, err := loadTLS(env, tlsfiles.SourceServer, so.CA, so.Cert, so.Key)
+	if err != nil {
+		return Input{}, err
 	}
+	cfg.TLS = files.Config()
 	s, err := cot.NewServer(cfg)
-	return Input{Source: s, Live: new(sensorio.Live), Anybody: so.CA == ""}, err
+	return Input{Source: s, Live: new(sensorio.Live), TLS: files, Anybody: so.CA == ""}, err
 }
 
 // cotClientOptions configure a connection to a TAK server.
@@ -135,19 +129,20 @@ func (o *cotClientOptions) Validate() error {
 func newCoTClient(o Options, _ OpenFormat, env Env) (Input, error) {
 	co := o.(*cotClientOptions)
 	cfg := co.config()
-	if co.CA != "" {
-		var err error
-		if cfg.TLS, err = loadTLS(env.Dir, co.CA, co.Cert, co.Key); err != nil {
-			return Input{}, err
-		}
+	files, err := loadTLS(env, tlsfiles.SourceClient, co.CA, co.Cert, co.Key)
+	if err != nil {
+		return Input{}, err
+	}
+	if files != nil {
+		cfg.TLS = files.Current
 	}
 	s, err := cot.NewClient(cfg)
-	return Input{Source: s, Live: new(sensorio.Live)}, err
+	return Input{Source: s, Live: new(sensorio.Live), TLS: files}, err
 }
 
 // noTLS stands in for the real TLS configuration while options are validated, because validation must not read the PEM
 // files. The files are loaded when the source is built.
-var noTLS = &tls.Config{MinVersion: tls.VersionTLS12}
+func noTLS() *tls.Config { return new(tls.Config) }
 
 // checkPEMFiles returns an error unless the paths ca, cert and key are all empty, or are all set while `allowed`
 // permits TLS.
@@ -161,22 +156,22 @@ func checkPEMFiles(ca, cert, key string, allowed bool) error {
 	return nil
 }
 
-// loadTLS builds a TLS configuration from the PEM files of the trusted CA, and of the node's certificate and key.
-func loadTLS(dir, ca, cert, key string) (*tls.Config, error) {
-	pem, err := os.ReadFile(resolvePath(dir, ca))
+// loadTLS loads the PEM files of the trusted CA, and of the node's certificate and key. It returns nil without a CA.
+func loadTLS(env Env, role tlsfiles.Role, ca, cert, key string) (*tlsfiles.Set, error) {
+	if ca == "" {
+		return nil, nil
+	}
+	f := tlsfiles.Files{
+		Role: role, CA: resolvePath(env.Dir, ca), Cert: resolvePath(env.Dir, cert), Key: resolvePath(env.Dir, key),
+	}
+	if env.TLSInUse != nil {
+		f.InUse = env.TLSInUse(env.ID)
+	}
+	files, err := tlsfiles.Load(f, cmp.Or(env.Log, slog.New(slog.DiscardHandler)))
 	if err != nil {
-		return nil, fmt.Errorf("ca: %w", err)
+		return nil, fmt.Errorf("ca, cert and key: %w", err)
 	}
-	cfg := &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: x509.NewCertPool()}
-	if !cfg.RootCAs.AppendCertsFromPEM(pem) {
-		return nil, fmt.Errorf("ca: %s holds no certificate", ca)
-	}
-	pair, err := durable.ReadKeyPair(resolvePath(dir, cert), resolvePath(dir, key))
-	if err != nil {
-		return nil, fmt.Errorf("cert and key: %w", err)
-	}
-	cfg.Certificates = []tls.Certificate{pair}
-	return cfg, nil
+	return files, nil
 }
 
 // noDecoder is a placeholder for validating options before the real decoder is built.

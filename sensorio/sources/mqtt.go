@@ -5,11 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/url"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"truceline/internal/durable"
+	"truceline/internal/tlsfiles"
 	"truceline/sensorio"
 	"truceline/sensorio/mqtt"
 	"truceline/treaty"
@@ -131,13 +134,16 @@ func newMQTT(o Options, r OpenFormat, env Env) (Input, error) {
 	mo := o.(*mqttOptions)
 	cfg := mo.config()
 	cfg.MediaType, cfg.Log = r.MediaType, env.Log
-	var err error
+	if env.State != "" {
+		cfg.Memory = filepath.Join(env.State, url.PathEscape(env.ID)+".qos0")
+	}
+	var files *tlsfiles.Set
 	if strings.HasPrefix(mo.URL, "mqtts:") {
-		cfg.TLS, err = mqtt.LoadTLS(resolvePath(env.Dir, mo.CA), resolvePath(env.Dir, mo.Cert),
-			resolvePath(env.Dir, mo.Key))
-		if err != nil {
+		var err error
+		if files, err = loadTLS(env, tlsfiles.SourceClient, mo.CA, mo.Cert, mo.Key); err != nil {
 			return Input{}, err
 		}
+		cfg.TLS = files.Current
 	}
 	if mo.PasswordFile != "" {
 		b, err := durable.ReadKey(resolvePath(env.Dir, mo.PasswordFile), maxToken)
@@ -151,7 +157,7 @@ func newMQTT(o Options, r OpenFormat, env Env) (Input, error) {
 		return Input{}, err
 	}
 	s, err := mqtt.NewSource(cfg)
-	in := Input{Source: s, Decoder: d, Live: &sensorio.Live{Resumed: s.Resumed}}
+	in := Input{Source: s, Decoder: d, Live: &sensorio.Live{Resumed: s.Resumed}, TLS: files}
 	for _, t := range slices.Sorted(maps.Keys(mo.Topics)) {
 		in.Sensors = append(in.Sensors, mo.Topics[t]...)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/internal/tlsfiles"
 	"truceline/sensorio"
 	"truceline/sensorio/inventory"
 	"truceline/sensorio/textio"
@@ -155,6 +156,8 @@ type Input struct {
 	// Live is set if messages are lost while the transport is disconnected, and is nil if senders wait or resend. The
 	// transport need not set the path Live.Memory, because Registry.Build fills it in.
 	Live *sensorio.Live
+	// TLS holds the transport's certificates, or is nil.
+	TLS *tlsfiles.Set
 	// Sensors are the sensors that the transport's options admit, in addition to those of the source's Identity.
 	Sensors []treaty.SensorID
 	// Anybody is true if the transport accepts messages from anybody, without authenticating the sender.
@@ -173,7 +176,9 @@ type Env struct {
 	Dir string
 	// State is the folder for the sources' persistent state. It exists while the node runs.
 	State string
-	Stdin io.ReadCloser
+	// TLSInUse, if set, returns the value of tlsfiles.Files.InUse for a source.
+	TLSInUse func(id string) string
+	Stdin    io.ReadCloser
 	// Inventory is the nation's list of sensors, or nil.
 	Inventory *inventory.Inventory
 	// At is the time for which the inventory's entries are looked up.

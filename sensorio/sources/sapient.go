@@ -2,7 +2,6 @@ package sources
 
 import (
 	"cmp"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/tlsfiles"
 	"truceline/sensorio"
 	"truceline/sensorio/internal/belief"
 	"truceline/sensorio/sapient"
@@ -192,19 +192,14 @@ func newSapientServer(o Options, r OpenFormat, env Env) (Input, error) {
 	if cfg.Session.Nodes, err = so.nodes(r, so.CA != ""); err != nil {
 		return Input{}, err
 	}
-	if so.CA != "" {
-		t, err := loadTLS(env.Dir, so.CA, so.Cert, so.Key)
-		if err != nil {
-			return Input{}, err
-		}
-		cfg.TLS = &tls.Config{
-			MinVersion: tls.VersionTLS12, Certificates: t.Certificates, ClientCAs: t.RootCAs,
-			ClientAuth: tls.RequireAndVerifyClientCert,
-		}
+	files, err := loadTLS(env, tlsfiles.SourceServer, so.CA, so.Cert, so.Key)
+	if err != nil {
+		return Input{}, err
 	}
+	cfg.TLS = files.Config()
 	s, err := network.NewServer(cfg)
 	bound := !slices.Contains(slices.Collect(maps.Values(cfg.Session.Nodes)), "")
-	return Input{Source: s, Live: new(sensorio.Live), Anybody: !bound}, err
+	return Input{Source: s, Live: new(sensorio.Live), TLS: files, Anybody: !bound}, err
 }
 
 // sapientClientOptions configure a connection to a SAPIENT middleware.
@@ -239,11 +234,13 @@ func newSapientClient(o Options, r OpenFormat, env Env) (Input, error) {
 	if cfg.Session.Nodes, err = co.nodes(r, false); err != nil {
 		return Input{}, err
 	}
-	if co.CA != "" {
-		if cfg.TLS, err = loadTLS(env.Dir, co.CA, co.Cert, co.Key); err != nil {
-			return Input{}, err
-		}
+	files, err := loadTLS(env, tlsfiles.SourceClient, co.CA, co.Cert, co.Key)
+	if err != nil {
+		return Input{}, err
+	}
+	if files != nil {
+		cfg.TLS = files.Current
 	}
 	s, err := network.NewClient(cfg)
-	return Input{Source: s, Live: new(sensorio.Live)}, err
+	return Input{Source: s, Live: new(sensorio.Live), TLS: files}, err
 }

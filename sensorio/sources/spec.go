@@ -268,6 +268,7 @@ func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err 
 	c = s.config()
 	c.Decoder, c.Source, c.Authenticate, c.Stations = reading.Decoder, in.Source, in.Authenticate, in.Stations
 	c.Anybody, c.FreeNames = in.Anybody, b.format.Placed == nil && !b.format.Signs
+	c.TLS = in.TLS
 	if f := s.Identity.SensorsFile; f != "" {
 		list, err := sensorsIn(resolvePath(env.Dir, f))
 		if err != nil {

@@ -8,9 +8,9 @@ import (
 	"net/http"
 	"os"
 
-	"truceline/cli/internal/httptls"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
+	"truceline/internal/tlsfiles"
 )
 
 // useLocalTLS configures a client of the node that runs in dir, from that node's own TLS files.
@@ -27,7 +27,7 @@ func (c *Client) useLocalTLS(dir string) error {
 	}
 	files := nodedir.TLSFiles(dir, f.OperatorTLS)
 	files.InUse = nodedir.TLSInUse(dir, "operator_tls")
-	cfg, err := httptls.Local(files)
+	cfg, err := tlsfiles.Local(files)
 	if err != nil {
 		return term.BadInput(fmt.Errorf("operator_tls: %w", err))
 	}
@@ -37,13 +37,13 @@ func (c *Client) useLocalTLS(dir string) error {
 
 // useRemoteTLS configures a client of an operator's listener from the environment.
 func (c *Client) useRemoteTLS() error {
-	files := httptls.Files{
+	files := tlsfiles.Files{
 		CA: os.Getenv("TRUCELINE_TLS_CA"), Cert: os.Getenv("TRUCELINE_TLS_CERT"), Key: os.Getenv("TRUCELINE_TLS_KEY"),
 	}
-	if files == (httptls.Files{}) {
+	if files == (tlsfiles.Files{}) {
 		return nil
 	}
-	cfg, err := httptls.Client(files)
+	cfg, err := tlsfiles.Client(files)
 	if err != nil {
 		return term.BadInput(fmt.Errorf("TRUCELINE_TLS_CA, TRUCELINE_TLS_CERT or TRUCELINE_TLS_KEY: %w", err))
 	}

@@ -19,11 +19,11 @@ import (
 	"syscall"
 
 	"truceline/cli/internal/document"
-	"truceline/cli/internal/httptls"
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/tlsfiles"
 	"truceline/treaty"
 )
 
@@ -144,9 +144,9 @@ func EvidenceCopy(dir string, f *nodefile.File) string {
 }
 
 // TLSFiles resolves the paths of a listener's TLS files. dir may be an accord's subfolder.
-func TLSFiles(dir string, t *nodefile.TLS) httptls.Files {
+func TLSFiles(dir string, t *nodefile.TLS) tlsfiles.Files {
 	resolve := func(name string) string { return term.Beside(Machine(dir), name) }
-	return httptls.Files{Cert: resolve(t.Cert), Key: resolve(t.Key), CA: resolve(t.ClientCA)}
+	return tlsfiles.Files{Cert: resolve(t.Cert), Key: resolve(t.Key), CA: resolve(t.ClientCA)}
 }
 
 // CheckTLS returns an error unless the listeners' TLS files are usable. It writes nothing.
@@ -155,7 +155,7 @@ func CheckTLS(dir string, f *nodefile.File) error {
 		if t == nil {
 			return nil
 		}
-		if _, err := httptls.Load(TLSFiles(dir, t), slog.New(slog.DiscardHandler)); err != nil {
+		if _, err := tlsfiles.Load(TLSFiles(dir, t), slog.New(slog.DiscardHandler)); err != nil {
 			return fmt.Errorf("%s: %w", setting, err)
 		}
 		return nil

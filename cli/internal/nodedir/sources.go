@@ -2,6 +2,7 @@ package nodedir
 
 import (
 	"log/slog"
+	"net/url"
 	"os"
 	"path/filepath"
 
@@ -14,8 +15,19 @@ import (
 )
 
 // Sources builds the sensor sources that node.yaml configures, and loads its sensor inventory.
-func Sources(
+func Sources(dir string, f *nodefile.File, log *slog.Logger) ([]sensorio.SourceConfig, *inventory.Inventory, error) {
+	return buildSources(dir, f, log, nil)
+}
+
+// RunningSources is like Sources, for a node. Its sources keep a copy of their last usable TLS files.
+func RunningSources(
 	dir string, f *nodefile.File, log *slog.Logger,
+) ([]sensorio.SourceConfig, *inventory.Inventory, error) {
+	return buildSources(dir, f, log, func(id string) string { return TLSInUse(dir, "source-"+url.PathEscape(id)) })
+}
+
+func buildSources(
+	dir string, f *nodefile.File, log *slog.Logger, tlsInUse func(id string) string,
 ) (list []sensorio.SourceConfig, inv *inventory.Inventory, err error) {
 	if inv, err = Inventory(dir, f.Inventory); err != nil {
 		return nil, nil, err
@@ -23,6 +35,7 @@ func Sources(
 	LeftOut(log, inv)
 	list, err = sources.Builtin().Build(f.Sources, sources.Env{
 		Dir: dir, State: SourcesState(dir, f), Stdin: os.Stdin, Log: log, Inventory: inv, At: sensorTime(f),
+		TLSInUse: tlsInUse,
 	})
 	return list, inv, err
 }

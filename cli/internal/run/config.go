@@ -45,7 +45,7 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 		RoundTimeout: f.Timing.Round, Inclusion: f.Timing.Inclusion, CatchUp: f.Timing.CatchUp,
 		Stagger: f.Timing.Stagger,
 	}
-	if cfg.Sources, cfg.Inventory, err = nodedir.Sources(dir, f, log); err != nil {
+	if cfg.Sources, cfg.Inventory, err = nodedir.RunningSources(dir, f, log); err != nil {
 		return cfg, err
 	}
 	cfg.Silence, cfg.EvidenceCopy = f.Silence, public.EvidenceCopy
@@ -61,7 +61,8 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 	}
 	cfg.OperatorTLS, cfg.SensorsTLS = operatorTLS.Config(), sensorsTLS.Config()
 	cfg.Certificates = func() []status.Certificate {
-		return append(certificatesOf("operator_tls", operatorTLS), certificatesOf("sensors_tls", sensorsTLS)...)
+		return append(status.CertificatesOf("operator_tls", "client_ca", operatorTLS),
+			status.CertificatesOf("sensors_tls", "client_ca", sensorsTLS)...)
 	}
 	cfg.Backups = func() status.Backup {
 		return status.Backup{Last: nodedir.LastBackup(dir), Interval: interval}

@@ -95,7 +95,7 @@ func inheritSensors(dir string, a *nodedir.Accord, cfg *node.Config, log *slog.L
 	if len(cfg.Sources) > 0 || cfg.Inventory != nil {
 		return nil
 	}
-	cfg.Sources, cfg.Inventory, err = nodedir.Sources(dir, a.File, log)
+	cfg.Sources, cfg.Inventory, err = nodedir.RunningSources(dir, a.File, log)
 	silence := map[string]time.Duration{}
 	maps.Copy(silence, a.File.Silence)
 	maps.Copy(silence, cfg.Silence)

@@ -37,12 +37,12 @@ func addressOf(a net.Addr) string {
 
 // CheckClient validates the arguments for Dial, and returns all errors. `server` names the other end in the error
 // messages.
-func CheckClient(server, addr string, conf *tls.Config, plaintext bool) []error {
+func CheckClient(server, addr string, conf func() *tls.Config, plaintext bool) []error {
 	errs := checkAddress(addr)
 	switch {
 	case conf == nil && !plaintext:
 		errs = append(errs, fmt.Errorf("no TLS settings: give them, or set plaintext for a %s on this machine", server))
-	case conf != nil && conf.InsecureSkipVerify:
+	case conf != nil && conf().InsecureSkipVerify:
 		errs = append(errs, fmt.Errorf("TLS must verify the %s's certificate", server))
 	}
 	return errs
@@ -55,18 +55,18 @@ func checkAddress(addr string) []error {
 	return nil
 }
 
-// Dial connects to host:port, with TLS unless conf is nil.
-func Dial(ctx context.Context, addr string, conf *tls.Config) (c net.Conn, peer string, err error) {
+// Dial connects to host:port, with TLS unless `current` is nil.
+func Dial(ctx context.Context, addr string, current func() *tls.Config) (c net.Conn, peer string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	c, err = new(net.Dialer).DialContext(ctx, "tcp", addr)
-	if err != nil || conf == nil {
+	if err != nil || current == nil {
 		if err == nil {
 			peer = addressOf(c.RemoteAddr())
 		}
 		return c, peer, err
 	}
-	conf = conf.Clone()
+	conf := current().Clone()
 	if conf.ServerName == "" {
 		conf.ServerName, _, _ = net.SplitHostPort(addr) // the dial succeeded, so addr is valid
 	}

@@ -21,8 +21,9 @@ import (
 type ClientConfig struct {
 	// Addr is host:port.
 	Addr string
-	// TLS holds the client certificate and the trusted authorities. If it is nil, Plaintext must be set.
-	TLS       *tls.Config
+	// TLS returns the client certificate and the trusted authorities for the next connection. If it is nil, Plaintext
+	// must be set.
+	TLS       func() *tls.Config
 	Plaintext bool
 	// Session holds our own SAPIENT node_id, and lists the known sensors whose messages the middleware (the message
 	// broker) forwards.

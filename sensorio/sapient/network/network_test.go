@@ -244,7 +244,7 @@ func TestClientAndServer(t *testing.T) {
 		Certificates: []tls.Certificate{own}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: minePool,
 	}, name)
 	c, err := NewClient(ClientConfig{
-		Addr: s.Addr().String(), TLS: &tls.Config{RootCAs: trust, Certificates: []tls.Certificate{mine}},
+		Addr: s.Addr().String(), TLS: (&tls.Config{RootCAs: trust, Certificates: []tls.Certificate{mine}}).Clone,
 		Session: session.ChildConfig{Self: ear, Name: "child", Interval: time.Minute},
 	})
 	if err != nil {
@@ -482,7 +482,7 @@ func TestValidate(t *testing.T) {
 		"interval":    ServerConfig{Addr: ":1", Session: session.FusionConfig{Self: us}}.Validate(),
 		"no TLS":      ClientConfig{Addr: "a:1", Session: session.ChildConfig{Self: us, Interval: time.Minute}}.Validate(),
 		"no check": ClientConfig{
-			Addr: "a:1", TLS: &tls.Config{InsecureSkipVerify: true},
+			Addr: "a:1", TLS: (&tls.Config{InsecureSkipVerify: true}).Clone,
 			Session: session.ChildConfig{Self: us, Interval: time.Minute},
 		}.Validate(),
 		"child": ClientConfig{Addr: "a", Plaintext: true}.Validate(),

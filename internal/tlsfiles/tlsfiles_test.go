@@ -1,4 +1,4 @@
-package httptls
+package tlsfiles
 
 import (
 	"crypto/ed25519"
@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"errors"
 	"log/slog"
 	"net"
 	"net/http"
@@ -16,6 +17,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"truceline/internal/durable"
 )
 
 func must[T any](v T, err error) T {
@@ -156,5 +159,29 @@ func TestUnusableFiles(t *testing.T) {
 		if _, err := Load(f, log); err == nil {
 			t.Error("the copy stands in for another authority")
 		}
+	}
+}
+
+// Would catch a source that keeps a replaced certificate or authority, takes a key that others can read, or admits its
+// own certificate as a sensor's.
+func TestSources(t *testing.T) {
+	ca, log := issue(t, nil, x509.ExtKeyUsageAny, time.Hour), slog.New(slog.DiscardHandler)
+	other := issue(t, nil, x509.ExtKeyUsageAny, time.Hour)
+	server := issue(t, &ca, x509.ExtKeyUsageServerAuth, time.Hour)
+	client, renewed := issue(t, &other, x509.ExtKeyUsageClientAuth, time.Hour), issue(t, &ca, x509.ExtKeyUsageClientAuth, time.Hour)
+	server.Role, client.Role = SourceServer, SourceClient
+	admits, set := listen(t, server), must(Load(client, log))
+	if admits(set.Current()) || admits(must(Local(server))) {
+		t.Error("a certificate that the authority has not issued to a client is admitted")
+	}
+	for old, fresh := range map[string]string{client.Cert: renewed.Cert, client.Key: renewed.Key, client.CA: renewed.CA} {
+		must(0, os.WriteFile(old, must(os.ReadFile(fresh)), 0o600))
+	}
+	if !admits(set.Current()) {
+		t.Error("the renewed files are not used")
+	}
+	must(0, os.Chmod(client.Key, 0o640))
+	if _, err := Load(client, log); !errors.Is(err, durable.ErrExposed) {
+		t.Errorf("its group can read the key: %v", err)
 	}
 }

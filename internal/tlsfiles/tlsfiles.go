@@ -1,8 +1,9 @@
-// Package httptls builds the TLS configurations of the operator's and the sensors' listeners, and of their clients.
+// Package tlsfiles builds the TLS configurations of the node's listeners, of their clients and of the sensors' sources
+// from PEM files.
 //
 // Commands on the node's machine need no certificate of their own. They accept exactly the listener's certificate, and
 // present the same one; the listener admits a client that holds its private key.
-package httptls
+package tlsfiles
 
 import (
 	"crypto/tls"
@@ -24,11 +25,24 @@ type Files struct {
 	Cert, Key string
 	// CA holds the certificate authorities that may issue the other end's certificate. It may be empty.
 	CA string
-	// InUse, if set, is where a Listener keeps a copy of the last usable files, for restarts and for Local.
+	// InUse, if set, is where a Set keeps a copy of the last usable files, for restarts and for Local.
 	InUse string
+	// Role says which end of a connection the files belong to.
+	Role Role
 }
 
-// contents holds what a listener's files contained at one time.
+// Role is the use of a Set. The key of a source must be readable by its owner alone.
+type Role uint8
+
+// The roles.
+const (
+	// Listener is the operator's or the sensors' listener, which also admits a client with its own certificate.
+	Listener Role = iota
+	SourceServer
+	SourceClient
+)
+
+// contents holds what the files contained at one time.
 type contents struct {
 	Paths [3]string `json:"paths"`
 	Cert  string    `json:"cert"`
@@ -47,15 +61,22 @@ func (f Files) absolute() [3]string {
 }
 
 func (f Files) read() (c contents, err error) {
-	text := func(name string) string {
+	text := func(name string, read func(string, int) ([]byte, error)) string {
 		if name == "" {
 			return ""
 		}
-		b, unread := readPEM(name)
+		b, unread := read(name, maxPEM)
 		err = errors.Join(err, unread)
-		return string(b)
+		return string(textio.Convert(b)) // also as Windows editors save it
 	}
-	c = contents{Paths: f.absolute(), Cert: text(f.Cert), Key: text(f.Key), CA: text(f.CA)}
+	readKey := durable.ReadKey
+	if f.Role == Listener {
+		readKey = durable.ReadFile
+	}
+	c = contents{
+		Paths: f.absolute(), Cert: text(f.Cert, durable.ReadFile), Key: text(f.Key, readKey),
+		CA: text(f.CA, durable.ReadFile),
+	}
 	return c, err
 }
 
@@ -82,18 +103,18 @@ func (f Files) serverConfig(c contents) (*tls.Config, error) {
 	}
 	cfg.ClientAuth = tls.RequireAnyClientCert
 	cfg.VerifyConnection = func(c tls.ConnectionState) error {
-		return verifyClient(c.PeerCertificates, own.Leaf, cfg.ClientCAs)
+		if f.Role == Listener && len(c.PeerCertificates) > 0 && c.PeerCertificates[0].Equal(own.Leaf) {
+			return nil
+		}
+		return verifyClient(c.PeerCertificates, cfg.ClientCAs)
 	}
 	return cfg, nil
 }
 
-// verifyClient accepts the listener's own certificate, or a client certificate that one of the authorities issued.
-func verifyClient(chain []*x509.Certificate, own *x509.Certificate, authorities *x509.CertPool) error {
+// verifyClient accepts a client certificate that one of the authorities issued.
+func verifyClient(chain []*x509.Certificate, authorities *x509.CertPool) error {
 	if len(chain) == 0 {
 		return errors.New("no client certificate")
-	}
-	if chain[0].Equal(own) {
-		return nil
 	}
 	intermediates := x509.NewCertPool()
 	for _, c := range chain[1:] {
@@ -142,16 +163,24 @@ func Local(listener Files) (*tls.Config, error) {
 
 // Client returns the configuration of a remote client. Without f.CA it trusts the system's authorities, and without
 // f.Cert it presents no certificate.
-func Client(f Files) (cfg *tls.Config, err error) {
+func Client(f Files) (*tls.Config, error) {
+	c, err := f.read()
+	if err != nil {
+		return nil, err
+	}
+	return f.clientConfig(c)
+}
+
+func (f Files) clientConfig(c contents) (cfg *tls.Config, err error) {
 	cfg = new(tls.Config)
 	if f.CA != "" {
-		cfg.RootCAs, err = f.authorities()
+		cfg.RootCAs, err = f.parseAuthorities([]byte(c.CA))
 		if err != nil {
 			return nil, err
 		}
 	}
 	if f.Cert != "" || f.Key != "" {
-		own, err := f.keyPair()
+		own, err := f.parseKeyPair(c)
 		if err != nil {
 			return nil, err
 		}
@@ -179,14 +208,6 @@ func (f Files) parseKeyPair(c contents) (tls.Certificate, error) {
 	return pair, nil
 }
 
-func (f Files) authorities() (*x509.CertPool, error) {
-	b, err := readPEM(f.CA)
-	if err != nil {
-		return nil, err
-	}
-	return f.parseAuthorities(b)
-}
-
 func (f Files) parseAuthorities(b []byte) (*x509.CertPool, error) {
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(b) {
@@ -196,9 +217,3 @@ func (f Files) parseAuthorities(b []byte) (*x509.CertPool, error) {
 }
 
 const maxPEM = 1 << 20
-
-// readPEM reads a PEM file, also as Windows editors save it.
-func readPEM(name string) ([]byte, error) {
-	b, err := durable.ReadFile(name, maxPEM)
-	return textio.Convert(b), err
-}
