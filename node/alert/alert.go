@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"truceline/internal/sleep"
 )
 
 // Config configures an Alerter.
@@ -118,7 +120,7 @@ func (a *Alerter) Take(now time.Time, conditions []Condition) {
 	}
 	for _, c := range changes {
 		id, raw := a.cfg.event(c.Condition, c.over, now)
-		a.journal.Out = append(a.journal.Out, outgoing{id, raw, slices.Clone(to)})
+		a.journal.Out = append(a.journal.Out, outgoing{id, raw, slices.Clone(to), c.key()})
 	}
 	a.save()
 	for _, w := range a.wake {
@@ -169,58 +171,57 @@ func (a *Alerter) Run(ctx context.Context) error {
 	return nil
 }
 
-// serve delivers events to one receiver. After a failure it moves on to the next event, so that an event that the
-// receiver always rejects does not block the others.
+// serve delivers events to one receiver, those of each condition in their order. A refused event delays only the later
+// ones of its condition. Refused events are offered again in rounds: after a growing pause, or after a success.
 func (a *Alerter) serve(ctx context.Context, r Receiver) {
 	var pause time.Duration
-	last := ""
-	for ctx.Err() == nil {
-		o, ok := a.next(r.Name(), last)
+	var retry <-chan time.Time
+	lastOffer := map[conditionKey]int{} // for each condition that waits, the round in which it was last refused
+	for round := 1; ctx.Err() == nil; {
+		o, ok := a.next(r.Name(), lastOffer, round)
 		if !ok {
+			if len(lastOffer) == 0 {
+				pause, retry = 0, nil
+			} else if retry == nil {
+				pause = min(max(2*pause, minBackoff), maxBackoff)
+				retry = time.After(pause)
+			}
 			select {
 			case <-ctx.Done():
-				return
 			case <-a.wake[r.Name()]:
-				continue
+			case <-retry:
+				retry, round = nil, round+1
 			}
-		}
-		last = o.ID
-		err := deliver(ctx, r, o.Event)
-		if err == nil {
-			pause = 0
-		}
-		a.recordResult(r.Name(), o.ID, err)
-		if err == nil {
 			continue
 		}
-		pause *= 2
-		if refusal, ok := errors.AsType[*retryAfterError](err); ok {
-			pause = refusal.after
+		err := deliver(ctx, r, o.Event)
+		a.recordResult(r.Name(), o.ID, err)
+		if err == nil {
+			delete(lastOffer, o.condition)
+			round++
+			continue
 		}
-		pause = min(max(pause, minBackoff), maxBackoff)
+		lastOffer[o.condition] = round
 		a.cfg.Log.Warn("an alert was not delivered; retrying", slog.String("receiver", r.Name()),
-			slog.String("event", o.ID), slog.Any("error", err),
-			slog.Duration("in", pause))
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(pause):
+			slog.String("event", o.ID), slog.Any("error", err))
+		if refusal, ok := errors.AsType[*retryAfterError](err); ok { // the receiver wants no event until then
+			sleep.For(ctx, min(max(refusal.after, minBackoff), maxBackoff))
+			round++
 		}
 	}
 }
 
-// next returns the first event that the given receiver has not accepted. The search begins after the event whose id is
-// `last`, and wraps around.
-func (a *Alerter) next(to, last string) (o outgoing, ok bool) {
+// next returns the event that the receiver is offered next. Of the first event of each condition, it is the one that
+// was refused longest ago or never, unless it was refused in this round.
+func (a *Alerter) next(to string, lastOffer map[conditionKey]int, round int) (next outgoing, ok bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	from := 1 + slices.IndexFunc(a.journal.Out, func(o outgoing) bool { return o.ID == last })
-	for i := range a.journal.Out {
-		if o := a.journal.Out[(from+i)%len(a.journal.Out)]; slices.Contains(o.To, to) {
-			return o, true
+	for _, o := range a.journal.Out {
+		if last := lastOffer[o.condition]; last < round && slices.Contains(o.To, to) {
+			next, ok, round = o, true, last
 		}
 	}
-	return o, false
+	return next, ok
 }
 
 // recordResult records the outcome of a delivery.

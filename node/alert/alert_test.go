@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -23,6 +24,7 @@ import (
 type recorder struct {
 	mu       sync.Mutex
 	down     bool
+	refuses  Kind // if set, a kind that is never accepted
 	received []string
 	ids      []string
 }
@@ -38,6 +40,9 @@ func (e *recorder) Deliver(_ context.Context, raw []byte) error {
 	var v event
 	if err := json.Unmarshal(raw, &v); err != nil {
 		return err
+	}
+	if v.Data.Kind == e.refuses {
+		return errors.New("not this kind")
 	}
 	e.received = append(e.received, strings.TrimSpace(strings.TrimPrefix(v.Type, "truceline.")+" "+v.Subject))
 	e.ids = append(e.ids, v.ID)
@@ -294,4 +299,44 @@ func TestCommand(t *testing.T) {
 	if err := run("true"); err != nil {
 		t.Errorf("a program that reads nothing: %v", err)
 	}
+}
+
+// Would catch an alert that waits behind refused ones of other conditions, and the end of a fault that overtakes its
+// start, also after a restart.
+func TestDeliveryOrder(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "alerts.json")
+	synctest.Test(t, func(t *testing.T) {
+		r := &recorder{refuses: Inquiry, down: true}
+		start := func() (*Alerter, func()) {
+			a, err := New(Config{File: file, Receivers: []Receiver{r}, Log: slog.New(slog.DiscardHandler)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			ctx, stop := context.WithCancel(t.Context())
+			go func() { _ = a.Run(ctx) }()
+			return a, func() { stop(); time.Sleep(time.Minute) }
+		}
+		a, stop := start()
+		for i := range 40 {
+			present := []Condition{{Kind: Inquiry, Class: News, About: strconv.Itoa(i % 3)}}
+			if i%20 < 5 {
+				present = append(present, Condition{Kind: DiskLow, Class: Fault})
+			}
+			a.Take(time.Now(), present)
+			time.Sleep(10 * time.Second)
+		}
+		stop()
+		a, stop = start()
+		defer stop()
+		time.Sleep(17 * time.Minute)
+		r.mu.Lock()
+		r.down = false
+		r.mu.Unlock()
+		a.Take(time.Now(), []Condition{{Kind: Breach, Class: News, About: "7"}})
+		synctest.Wait()
+		want := []string{"breach 7", "disk-low", "disk-low.over", "disk-low", "disk-low.over"}
+		if !slices.Equal(r.received, want) || a.Status().Waiting != 3 {
+			t.Errorf("received %q, want %q; %d wait", r.received, want, a.Status().Waiting)
+		}
+	})
 }

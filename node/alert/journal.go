@@ -26,6 +26,8 @@ type outgoing struct {
 	ID    string          `json:"id"`
 	Event json.RawMessage `json:"event"`
 	To    []string        `json:"to"` // the remaining receivers
+
+	condition conditionKey // as in Event
 }
 
 // journal is the Alerter's durable state: the sent alerts and the undelivered events, the oldest first.
@@ -50,6 +52,11 @@ func openJournal(disk vfs.FS, file string) (*journal, error) {
 	b := new(journal)
 	if err == nil {
 		err = errors.Join(json.NewDecoder(f).Decode(b), f.Close())
+	}
+	for i := range b.Out {
+		var e event
+		err = errors.Join(err, json.Unmarshal(b.Out[i].Event, &e))
+		b.Out[i].condition = e.Data.key()
 	}
 	if err == nil && b.Version != journalVersion {
 		err = fmt.Errorf("it has version %d, this program writes %d", b.Version, journalVersion)
