@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"truceline/node/internal/accordmux"
+	"truceline/node/internal/httplimit"
 	"truceline/node/operator"
 )
 
@@ -22,6 +23,18 @@ type listeners struct {
 type server struct {
 	srv *http.Server
 	ln  net.Listener
+}
+
+// OpenFiles returns the number of file descriptors that a node can need: the connections that its listeners admit, and
+// an allowance for stores, peers and sources.
+func (c *Config) OpenFiles() int {
+	need := 2048
+	for _, address := range []string{c.Observe, c.Operator, c.Sensors} {
+		if address != "" {
+			need += httplimit.MaxConns
+		}
+	}
+	return need
 }
 
 // open listens at the configured addresses.

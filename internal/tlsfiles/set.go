@@ -100,7 +100,7 @@ func (s *Set) Config() *tls.Config {
 		return nil
 	}
 	return &tls.Config{
-		ClientAuth:         tls.RequireAndVerifyClientCert, // applies only if GetConfigForClient is removed
+		ClientAuth:         tls.RequireAndVerifyClientCert, // the safe value; each connection takes that of Current
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return s.Current(), nil },
 	}
 }

@@ -145,8 +145,8 @@ func NewHost(c HostConfig) (host.Host, error) {
 	counted := new(traffic)
 	opts := []libp2p.Option{
 		libp2p.Identity(priv),
-		libp2p.ListenAddrStrings(c.Listen...),
-		libp2p.Transport(tcp.NewTCPTransport),
+		libp2p.NoListenAddrs, // libp2p would be content with any one address
+		libp2p.Transport(tcp.NewTCPTransport, tcp.DisableReuseport()), // two nodes could otherwise share a port
 		libp2p.Transport(quic.NewTransport),
 		libp2p.Security(libp2ptls.ID, counted.newTLS),
 		libp2p.Muxer(yamux.ID, yamux.DefaultTransport),
@@ -172,9 +172,15 @@ func NewHost(c HostConfig) (host.Host, error) {
 	}
 	h, err := libp2p.New(append(opts, c.Options...)...)
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("peer host: listen on %v: %w", c.Listen, err), limits.Close())
+		return nil, errors.Join(fmt.Errorf("peer host: %w", err), limits.Close())
 	}
 	h.Network().Notify(counted.meterQUIC())
+	for _, address := range c.Listen {
+		if err := h.Network().Listen(ma.StringCast(address)); err != nil { // Validate has parsed the address
+			return nil, errors.Join(fmt.Errorf("peer host: listen on %s: %w (is another node using this address? "+
+				"If not, correct `listen` in node.yaml)", address, err), h.Close())
+		}
+	}
 	return h, nil
 }
 

@@ -80,7 +80,7 @@ func ledgerOf(dir string) (*Client, error) {
 		return nil, err
 	}
 	cl.dir, cl.Ledger = dir, true
-	return cl, errors.Join(cl.useLocalTLS(dir), cl.Authenticate())
+	return cl, errors.Join(cl.useLocal(dir), cl.Authenticate())
 }
 
 // Log returns `net`, adjusted to the log that the client reads: the members' ledger, or the log that the accord
@@ -309,7 +309,7 @@ func Local(dir string) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return cl, cl.useLocalTLS(dir)
+	return cl, cl.useLocal(dir)
 }
 
 func operatorAt(at, dir string) (*Client, error) {

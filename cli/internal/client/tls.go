@@ -13,8 +13,11 @@ import (
 	"truceline/internal/tlsfiles"
 )
 
-// useLocalTLS configures a client of the node that runs in dir, from that node's own TLS files.
-func (c *Client) useLocalTLS(dir string) error {
+// useLocal configures a client of the node that runs in dir. The client uses that node's own TLS files, and no proxy,
+// which would get the token.
+func (c *Client) useLocal(dir string) error {
+	direct := new(http.Transport)
+	c.HTTP.Transport = direct
 	if c.Base.Scheme != "https" {
 		return nil
 	}
@@ -31,7 +34,7 @@ func (c *Client) useLocalTLS(dir string) error {
 	if err != nil {
 		return term.BadInput(fmt.Errorf("operator_tls: %w", err))
 	}
-	c.HTTP.Transport = &http.Transport{TLSClientConfig: cfg}
+	direct.TLSClientConfig = cfg
 	return nil
 }
 

@@ -115,6 +115,9 @@ func (f *folder) activeConfig(a *nodedir.Accord) (node.Config, error) {
 		return node.Config{}, term.BadInput(err)
 	}
 	cfg, err := nodeConfig(f.dir, a.File, f.adversary, f.log)
+	if err == nil {
+		err = checkOpenFiles(&cfg)
+	}
 	if err != nil {
 		return cfg, term.BadInput(err)
 	}
