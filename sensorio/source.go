@@ -8,9 +8,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"truceline/internal/tlsfiles"
 	"truceline/sensorio/inventory"
 	"truceline/sensorio/rawlog"
+	"truceline/sensorio/tlsfiles"
 	"truceline/treaty"
 )
 

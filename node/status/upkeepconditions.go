@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/tlsfiles"
 	"truceline/node/alert"
+	"truceline/sensorio/tlsfiles"
 )
 
 // Certificate is a TLS certificate on which a listener, a source or an officer depends.

@@ -16,10 +16,10 @@ import (
 	"github.com/eclipse/paho.golang/paho"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"truceline/internal/tlsfiles"
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
 	"truceline/sensorio/rawlog"
+	"truceline/sensorio/tlsfiles"
 	"truceline/treaty"
 )
 

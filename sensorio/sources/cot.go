@@ -8,10 +8,10 @@ import (
 	"log/slog"
 	"math"
 
-	"truceline/internal/tlsfiles"
 	"truceline/sensorio"
 	"truceline/sensorio/cot"
 	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/tlsfiles"
 	"truceline/treaty"
 )
 

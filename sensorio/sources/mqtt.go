@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"truceline/internal/durable"
-	"truceline/internal/tlsfiles"
 	"truceline/sensorio"
 	"truceline/sensorio/mqtt"
+	"truceline/sensorio/tlsfiles"
 	"truceline/treaty"
 )
 

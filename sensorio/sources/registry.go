@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/tlsfiles"
 	"truceline/sensorio"
 	"truceline/sensorio/inventory"
 	"truceline/sensorio/textio"
+	"truceline/sensorio/tlsfiles"
 	"truceline/treaty"
 )
 

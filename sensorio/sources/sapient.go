@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/tlsfiles"
 	"truceline/sensorio"
 	"truceline/sensorio/internal/belief"
 	"truceline/sensorio/sapient"
 	"truceline/sensorio/sapient/network"
 	"truceline/sensorio/sapient/session"
+	"truceline/sensorio/tlsfiles"
 	"truceline/treaty"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
-	"truceline/internal/tlsfiles"
+	"truceline/sensorio/tlsfiles"
 )
 
 // useLocal configures a client of the node that runs in dir. The client uses that node's own TLS files, and no proxy,

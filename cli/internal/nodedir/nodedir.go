@@ -23,7 +23,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
-	"truceline/internal/tlsfiles"
+	"truceline/sensorio/tlsfiles"
 	"truceline/treaty"
 )
 

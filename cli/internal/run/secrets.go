@@ -29,10 +29,13 @@ func loadTokens(dir string, cfg *node.Config) (err error) {
 // DropSecrets removes the secrets that a node makes anew: the operator's token and the copies of
 // the TLS files. In a restored folder they may have been replaced since it was copied. The caller holds its lock.
 func DropSecrets(dir string) error {
-	for _, name := range []string{
-		filepath.Join(dir, operator.TokenFile),
-		nodedir.TLSInUse(dir, "operator_tls"), nodedir.TLSInUse(dir, "sensors_tls"),
-	} {
+	names := []string{filepath.Join(dir, operator.TokenFile)}
+	machine := nodedir.Machine(dir)
+	copies, _ := fs.Glob(os.DirFS(machine), filepath.Base(nodedir.TLSInUse(dir, "*"))) // the pattern is valid
+	for _, name := range copies {
+		names = append(names, filepath.Join(machine, name))
+	}
+	for _, name := range names {
 		if err := os.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

@@ -7,7 +7,7 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
-	"truceline/internal/tlsfiles"
+	"truceline/sensorio/tlsfiles"
 )
 
 // listenersTLS loads the TLS files of the operator's and the sensors' listeners; nil means plain HTTP.
