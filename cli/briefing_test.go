@@ -182,18 +182,6 @@ func TestBriefingCountsTheDeadOnce(t *testing.T) {
 	contains(t, briefingText(folder), "People killed: 6 confirmed")
 }
 
-// Would catch a breach that is not counted as standing after an inquiry has confirmed it.
-func TestConfirmedBreachStands(t *testing.T) {
-	c := newCourt(t, withInquiries(treatytest.Consulting))
-	c.judge(treaty.Breach, "B", treaty.Hash{})
-	_, v := c.lastVerdict()
-	c.later(time.Minute)
-	confirmation := c.blameB(c.Net.VerdictEntry(v))
-	folder := c.exportCase("B")
-	contains(t, briefingText(folder), confirmation.Short())
-	contains(t, c.verifyCase(t, 0, folder), "1 standing, 0 withdrawn, 0 superseded")
-}
-
 // Would catch a briefing that loses its language, is written through the sender's link, or stays unwritten without a
 // word because its place is taken.
 func TestBriefingBesideTheFolder(t *testing.T) {

@@ -95,26 +95,28 @@ func (c *court) say(k treaty.Nation, body treaty.Body) treaty.Hash {
 	return r.ID
 }
 
-// judge has all nations seal evidence and attest the same finding on a new incident. The incident cites that evidence,
-// and the evidence in before.
-func (c *court) judge(
-	finding treaty.Finding, party treaty.Party, amends treaty.Hash, before ...treaty.Ref,
-) (incident treaty.Hash, refs []treaty.Ref) {
-	c.Helper()
+// seal has all nations seal a detection in the next window.
+func (c *court) seal() (refs []treaty.Ref) {
 	w := treaty.WindowOf(c.at, c.Net.Accord.Policy.Window()) + 1
 	c.at = w.End(c.Net.Accord.Policy.Window())
-	refs = before
 	for _, k := range c.Net.Nations() {
-		seal := &treaty.Seal{
-			Window: w, Count: 1, Digest: treaty.HashOf(fmt.Appendf(nil, "%s %d", k, w)),
-			Prev: c.last[k],
-		}
+		seal := &treaty.Seal{Window: w, Count: 1, Digest: treaty.HashOf(fmt.Appendf(nil, "%s %d", k, w)), Prev: c.last[k]}
 		if c.Net.Accord.Policy.SealsHaveRoots() {
 			seal.Root = treaty.HashOf([]byte("root"))
 		}
 		c.last[k] = c.say(k, seal)
 		refs = append(refs, treaty.Ref{Seal: c.last[k]})
 	}
+	return refs
+}
+
+// judge has all nations seal evidence and attest the same finding on a new incident. The incident cites that evidence,
+// and the evidence in before.
+func (c *court) judge(
+	finding treaty.Finding, party treaty.Party, amends treaty.Hash, before ...treaty.Ref,
+) (incident treaty.Hash, refs []treaty.Ref) {
+	c.Helper()
+	refs = append(before, c.seal()...)
 	at, cites := treaty.Position{LatE7: 480_150_000, LonE7: 379_000_000}, treaty.NewCites(refs)
 	incident = c.say("AUT", &treaty.Incident{
 		Time: c.at, Position: at, Class: treaty.ClassMortar, Cites: cites,

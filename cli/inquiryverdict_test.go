@@ -31,9 +31,15 @@ func (c *court) blameB(subject []byte) treaty.Hash {
 
 // blameBIn is like blameB, for any request about a verdict. It returns the id of the last verdict.
 func (c *court) blameBIn(request *treaty.InquiryRequest) treaty.Hash {
+	id, _ := c.blame("B", request)
+	return id
+}
+
+// blame is like blameBIn, for either party. It also returns the exhibits.
+func (c *court) blame(party treaty.Party, request *treaty.InquiryRequest) (treaty.Hash, []treaty.CitedExhibit) {
 	v, _ := request.Subject()
 	d := &treaty.Determination{
-		Inquiry: request.ID(), Finding: treaty.Breach, Party: "B", Clause: v.Clause, Class: v.Class, Time: v.Time,
+		Inquiry: request.ID(), Finding: treaty.Breach, Party: party, Clause: v.Clause, Class: v.Class, Time: v.Time,
 		Position: v.Position, Confidence: treaty.ConfidenceHigh, Reasons: "The fragments show it.",
 	}
 	for _, k := range c.Net.Nations()[:2] {
@@ -51,7 +57,7 @@ func (c *court) blameBIn(request *treaty.InquiryRequest) treaty.Hash {
 	}
 	c.later(70 * time.Minute)
 	id, _ := c.lastVerdict()
-	return id
+	return id, d.Exhibits
 }
 
 // An inquiry clears A and accuses B. Would catch a command that rejects or misreports its verdict, and a case folder

@@ -98,7 +98,7 @@ func (d *duty) Collect(ch chan<- prometheus.Metric) {
 		ch <- prometheus.MustNewConstMetric(tasksDesc, prometheus.GaugeValue, float64(count), string(k))
 	}
 	for _, b := range d.recent {
-		if !b.Withdrawn {
+		if b.Became().Stands() {
 			at := float64(b.Decided.Std().Unix())
 			ch <- prometheus.MustNewConstMetric(breachDesc, prometheus.GaugeValue, at,
 				b.ID.String(), string(b.Party), string(b.Clause))
@@ -123,9 +123,7 @@ func (d *duty) set(all []alert.Condition, recent []status.Breach) {
 }
 
 func (n *Node) openDuty() (err error) {
-	n.recent = &status.Recent{
-		Index: queriesOf(n.observer), Nation: n.cfg.Nation, Overturned: n.overturned, Floor: n.observer.Index.Floor,
-	}
+	n.recent = &status.Recent{Views: n.observer.Views, Nation: n.cfg.Nation}
 	n.silence = silences(n.cfg.Sources, n.cfg.Silence)
 	n.duty = &duty{status: n.statusByAccord, registry: n.cfg.Registry, log: n.log, outcomes: n.observer.Index.Outcomes}
 	if len(n.cfg.Receivers) > 0 {

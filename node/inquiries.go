@@ -2,11 +2,8 @@ package node
 
 import (
 	"context"
-	"slices"
 
-	"truceline/consensus/tally"
 	"truceline/node/internal/inquiries"
-	"truceline/treaty"
 )
 
 func (n *Node) openInquiries() error {
@@ -27,11 +24,4 @@ func (n *Node) checkSources(context.Context) error {
 		n.public.Index.NoteUnsourced(lost)
 	}
 	return err
-}
-
-// overturned reports whether a recent inquiry has overturned or rebutted the given BREACH verdict. It implements
-// status.Recent.Overturned.
-func (n *Node) overturned(verdict treaty.Hash) (yes bool) {
-	n.member.Tally(func(s *tally.State) { yes = slices.Contains(s.Overturned(), verdict) })
-	return yes
 }

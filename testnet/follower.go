@@ -241,7 +241,7 @@ func Standing(all []Sighting) []Sighting {
 			continue
 		}
 		for prev, ok := byID[s.Verdict.Amends]; ok; prev, ok = byID[prev.Verdict.Amends] {
-			if !standing.Upholds(s.Verdict, prev.Verdict.Outcome, prev.Verdict.Party) {
+			if !standing.ChangeBy(prev.Verdict, s.Verdict).Stands() {
 				break // the earlier verdict differs, so its time does not count
 			}
 			s.Final = prev.Final

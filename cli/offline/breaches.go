@@ -13,15 +13,8 @@ import (
 type Breach struct {
 	ID      treaty.Hash     `json:"id"`
 	Verdict *treaty.Verdict `json:"verdict"`
-	// Latest is the last verdict that has superseded the breach, and SupersededBy is its id.
-	SupersededBy treaty.Hash       `json:"superseded_by,omitzero"`
-	Latest       *treaty.Verdict   `json:"latest,omitempty"`
-	Withdrawn    bool              `json:"withdrawn,omitempty"`
-	Harm         *treaty.HarmCount `json:"harm,omitempty"`
-	// Overturned is true if an inquiry has cleared the accused party. The breach then also counts as withdrawn.
-	Overturned bool `json:"overturned,omitempty"`
-	// Unsourced is true if the breach, or Latest, stands but is listed in Consulted.Unsourced.
-	Unsourced bool `json:"unsourced,omitempty"`
+	standing.Keys
+	Harm *treaty.HarmCount `json:"harm,omitempty"`
 	// NoTrigger is true for a breach that was withdrawn during the consultation, but met none of its triggers.
 	NoTrigger bool `json:"no_trigger,omitempty"`
 	// Group is the index of the consultation's entry whose trigger the breach met. Breaches that met no trigger have
@@ -29,11 +22,19 @@ type Breach struct {
 	Group int `json:"-"`
 }
 
-func (b *Breach) currentID() treaty.Hash { return cmp.Or(b.SupersededBy, b.ID) }
+// Result returns what has become of the breach.
+func (b *Breach) Result() standing.Result {
+	return b.Keys.Result(standing.Entry{ID: b.ID, Verdict: b.Verdict})
+}
 
-func (b *Breach) setFate(fate standing.Entry) {
-	b.SupersededBy, b.Latest = fate.ID, fate.Verdict
-	b.Withdrawn, b.Overturned = fate.Annuls(b.Verdict), fate.Overturns(b.Verdict)
+// update applies the verdicts, withdrawals and lost sources of a set to the breaches of c and its predecessors. c may
+// be nil.
+func (c *Consulted) update(set *standing.Set) {
+	for ; c != nil; c = c.Before {
+		for i := range c.Breaches {
+			c.Breaches[i].Keys = set.Continue(c.Breaches[i].Result()).Keys()
+		}
+	}
 }
 
 // breaches returns the breaches of an exported consultation, whose entries must be verified already. It verifies the
@@ -49,15 +50,18 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 		return nil, err
 	}
 	list := h.list()
-	for ; before != nil; before = before.Before {
-		for i := range before.Breaches {
-			h.updateEarlier(&before.Breaches[i], c.net.Accord.Policy)
-		}
+	before.update(&h.verdicts)
+	for _, id := range h.announced {
+		h.verdicts.Announce(id)
+	}
+	// Under rules 2, released programs ignore an announcement about an earlier accord's breach, and the bytes of their
+	// pages must not change.
+	if c.net.Accord.Policy.AllowsInquiries() {
+		before.update(&h.verdicts)
 	}
 	for i := range list {
 		b := &list[i]
-		b.setFate(h.verdicts.Fate(b.ID))
-		b.Withdrawn = b.Withdrawn || h.isAnnounced(b.ID)
+		b.Keys = h.verdicts.Of(b.ID).Keys()
 		b.Harm = c.net.CountHarm(h.harmOf(b.ID, remarks))
 	}
 	return list, nil
@@ -146,31 +150,6 @@ func (h *breachHistory) list() []Breach {
 		}
 	}
 	return list
-}
-
-// updateEarlier applies this accord's verdicts and announcements to a breach of an earlier accord.
-func (h *breachHistory) updateEarlier(b *Breach, p treaty.Policy) {
-	id := b.currentID()
-	if !b.Withdrawn && h.verdicts.Superseded(id) {
-		h.verdicts.Add(id, cmp.Or(b.Latest, b.Verdict))
-		b.setFate(h.verdicts.Fate(id))
-	}
-	// Under rules 2, released programs ignore such an announcement, and the bytes of their pages must not change.
-	b.Withdrawn = b.Withdrawn || p.AllowsInquiries() && slices.Contains(h.announced, id)
-}
-
-// isAnnounced reports whether an entry announces the withdrawal of a breach, or of a verdict that supersedes it. That
-// suffices even if the export lacks the withdrawing verdict.
-func (h *breachHistory) isAnnounced(breach treaty.Hash) bool {
-	for _, e := range slices.Backward(h.verdicts.Chain(breach)) {
-		if slices.Contains(h.announced, e.ID) {
-			return true
-		}
-		if e.ID == breach {
-			break
-		}
-	}
-	return false
 }
 
 // harmOf selects the reports that name any verdict or incident of a breach's act.

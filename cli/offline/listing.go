@@ -20,11 +20,11 @@ type Listing struct {
 	// Successor is the entry that names the next accord, or nil.
 	Successor *treaty.Successor
 
-	text      []byte // the policy
-	policy    *policyFile
-	verdicts  []Listed // oldest first, without their status
-	set       standing.Set
-	unsourced map[treaty.Hash]bool
+	text     []byte // the policy
+	policy   *policyFile
+	verdicts []Listed // oldest first, without their status
+	set      standing.Set
+	lost     int // the number of entries on lost sources
 }
 
 // Listed is a verdict of a ledger, with its status according to later entries.
@@ -33,13 +33,13 @@ type Listed struct {
 	Index   uint64
 	Verdict *treaty.Verdict
 	standing.Status
-	Unsourced bool // the breach stands, but has lost its sources
+	Result standing.Result
 }
 
 // NewListing returns an empty Listing of the ledger with the given policy.
 func NewListing(policy []byte) (*Listing, error) {
 	p, err := readPolicy(policy)
-	return &Listing{text: policy, policy: p, unsourced: map[treaty.Hash]bool{}}, err
+	return &Listing{text: policy, policy: p}, err
 }
 
 // Add adds the next entry. If that is a record or the public form of one, Add returns the record.
@@ -53,7 +53,8 @@ func (l *Listing) Add(i int64, entry []byte) (record *treaty.Record, err error) 
 		l.Successor, _, _, err = treaty.PeekSuccessor(entry)
 	default:
 		if id, ok := lostSources(entry); ok {
-			l.unsourced[id] = true
+			l.set.MarkUnsourced(id)
+			l.lost++
 		} else if r, err := treaty.PeekRecord(entry); err == nil {
 			record = r
 		}
@@ -90,16 +91,21 @@ func (l *Listing) Before(index uint64) iter.Seq[Listed] {
 	n, _ := slices.BinarySearchFunc(l.verdicts, index, func(v Listed, i uint64) int { return cmp.Compare(v.Index, i) })
 	return func(yield func(Listed) bool) {
 		for _, v := range slices.Backward(l.verdicts[:n]) {
-			v.Status = l.set.Status(v.ID)
-			if v.Unsourced = l.unsourced[v.ID] && v.Stands(); !yield(v) {
+			if v.Status, v.Result = l.set.Status(v.ID), l.set.Of(v.ID); !yield(v) {
 				return
 			}
 		}
 	}
 }
 
-// Superseding returns the verdict that supersedes the given one, which may be of an earlier accord, or the zero value.
-func (l *Listing) Superseding(id treaty.Hash) standing.Entry { return l.set.Successor(id) }
+// Continue applies this ledger's verdicts to a verdict of an earlier accord.
+func (l *Listing) Continue(v Listed) Listed {
+	if !v.Superseded() {
+		v.Successor = l.set.Successor(v.ID)
+	}
+	v.Result = l.set.Continue(v.Result)
+	return v
+}
 
 // Revision returns a number that grows whenever a verdict is added or its status changes.
-func (l *Listing) Revision() int { return len(l.verdicts) + len(l.unsourced) }
+func (l *Listing) Revision() int { return len(l.verdicts) + l.lost }

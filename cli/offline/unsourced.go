@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -52,12 +53,10 @@ func (out *Consulted) markUnsourced(d *Dossier) error {
 			o.Corrected = o.Corrected || listed && j.Verdict.Party == o.Party
 		}
 	}
-	for c := out; c != nil; c = c.Before {
-		for i := range c.Breaches {
-			b := &c.Breaches[i]
-			_, listed := out.Unsourced[b.currentID()]
-			b.Unsourced = listed && !b.Withdrawn
-		}
+	var lost standing.Set
+	for id := range out.Unsourced {
+		lost.MarkUnsourced(id)
 	}
+	out.update(&lost)
 	return nil
 }

@@ -33,6 +33,9 @@ func TestInquiriesIntoOneAreaHaveOneToll(t *testing.T) {
 		if whole, stepwise := deadIn(Join(n.judged)), n.deadOfDay(); whole != c.dead || stepwise != c.dead {
 			t.Errorf("%s: %d dead, and %d on the day's page; want %d", name, whole, stepwise, c.dead)
 		}
+		if gravest := Gravest(Join(n.judged)); name == "one decides the act" && (gravest.Party != "A" || gravest.Harm == nil) {
+			t.Errorf("%s: the dead count where nobody is accused", name)
+		}
 		if got := deadIn(JoinForFormat6(n.judged)); got != 6*len(c.inquiries) {
 			t.Errorf("%s: a released page changes to %d dead", name, got)
 		}

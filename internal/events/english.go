@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -25,7 +26,7 @@ func ExplainBasis(b treaty.Basis) string {
 func Agreement(v *treaty.Verdict) string {
 	answered := len(v.Attesters) + len(v.Dissents)
 	nations := answered + len(v.Missing)
-	if IsContested(v) {
+	if standing.IsContested(v) {
 		return "set aside by the rule on contested ground"
 	}
 	if len(v.Attesters) < treaty.Quorum(nations) {

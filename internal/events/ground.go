@@ -67,21 +67,6 @@ func isArmoured(in *treaty.Incursion) bool {
 	return treaty.Incursion{Armoured: in.Armoured}.ReachM() > treaty.Incursion{}.ReachM()
 }
 
-// IsContested reports whether a quorum attested a breach, which the tally has set aside because its ground is
-// contested. Such a verdict lists that quorum as dissenters.
-func IsContested(v *treaty.Verdict) bool {
-	if v.Outcome != treaty.Inconclusive || !slices.Contains(v.Reasons, treaty.ReasonContestedGround) {
-		return false
-	}
-	accusers := 0
-	for _, d := range v.Dissents {
-		if d.Finding == treaty.Breach {
-			accusers++
-		}
-	}
-	return accusers >= treaty.Quorum(len(v.Attesters)+len(v.Dissents)+len(v.Missing))
-}
-
 // mergeIncursions keeps one verdict on a column that crossed during a change of accord, and that both accords counted.
 // The officers' decision prevails over a count, and otherwise the later verdict.
 func mergeIncursions(members []*Member) []*Member {

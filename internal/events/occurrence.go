@@ -79,7 +79,8 @@ func (e *Event) setHarm(reported []*Member) {
 }
 
 // claimToToll returns the number of nations that reported harm under the event's verdicts. It returns -1 for an
-// event whose harm the totals omit.
+// event whose harm the totals omit. An inquiry that found no breach yields to a later one into the same strike, if
+// enough nations report harm there too.
 func (e *Event) claimToToll() int {
 	if !e.countsHarm() {
 		return -1
@@ -91,6 +92,9 @@ func (e *Event) claimToToll() int {
 				nations[s.Nation] = true
 			}
 		}
+	}
+	if lead := e.Member(e.Lead); lead.repeatsHarm && lead.Reports != nil {
+		return min(len(nations), lead.Reports.Net.F)
 	}
 	return len(nations)
 }

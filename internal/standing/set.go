@@ -13,6 +13,8 @@ type Set struct {
 	successor map[treaty.Hash]treaty.Hash // maps an amended verdict to the verdict that amends it
 	first     map[treaty.Hash]treaty.Hash // the first verdict that was added for each incident
 	amends    map[treaty.Hash]treaty.Hash // the incident that each incident amends
+	unsourced map[treaty.Hash]bool
+	announced map[treaty.Hash]bool
 }
 
 func put[V any](m *map[treaty.Hash]V, key treaty.Hash, value V) {
@@ -59,10 +61,19 @@ func (s *Set) Status(id treaty.Hash) Status {
 	return status
 }
 
-// Fate returns the verdict that now takes the place of a finding in the set. See the package-level [Fate].
-func (s *Set) Fate(finding treaty.Hash) Entry {
-	fate, _ := Fate(setHistory{s}, finding, s.verdicts[finding])
-	return fate
+// MarkUnsourced records that a breach has lost its sources.
+func (s *Set) MarkUnsourced(id treaty.Hash) { put(&s.unsourced, id, true) }
+
+// Announce records that a verdict was withdrawn. The set need not contain the withdrawal.
+func (s *Set) Announce(id treaty.Hash) { put(&s.announced, id, true) }
+
+// Of returns what has become of a verdict of the set, as the function [Of] does.
+func (s *Set) Of(id treaty.Hash) Result { return s.Continue(Result{Entry: Entry{id, s.verdicts[id]}}) }
+
+// Continue is like [Result.Continue].
+func (s *Set) Continue(r Result) Result {
+	r, _ = r.Continue(setHistory{s})
+	return r
 }
 
 // Chain returns a verdict of the set with all its predecessors and successors, oldest first.
@@ -89,3 +100,7 @@ func (s setHistory) FirstOfCase(v *treaty.Verdict) (incident, verdict treaty.Has
 	}
 	return incident, s.first[incident], nil
 }
+
+func (s setHistory) Unsourced(verdict treaty.Hash) (bool, error) { return s.unsourced[verdict], nil }
+
+func (s setHistory) Announced(verdict treaty.Hash) bool { return s.announced[verdict] }

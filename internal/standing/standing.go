@@ -6,12 +6,11 @@
 //     later verdict on the same event: by inquiry, or under rules 1. That verdict stands as a new finding, and does not
 //     revive the annulled one.
 //
-// The functions read any History, such as a node's index. A Set is a History in memory.
+// [Of] says what has become of a finding, and every reader switches on its [Change]. The functions read any History,
+// such as a node's index. A Set is a History in memory.
 package standing
 
 import (
-	"slices"
-
 	"truceline/treaty"
 )
 
@@ -24,21 +23,17 @@ type Entry struct {
 // IsWithdrawal reports whether e withdraws an earlier verdict.
 func (e Entry) IsWithdrawal() bool { return e.Verdict != nil && e.Verdict.Withdrawn }
 
-// Overturns reports whether e is an inquiry's verdict that clears the party accused by the given finding.
-func (e Entry) Overturns(finding *treaty.Verdict) bool {
-	return e.Verdict != nil && e.Verdict.Basis == treaty.BasisInquiry && e.Verdict.Overturns(finding)
-}
-
-// Annuls reports whether e withdraws or overturns the given finding. e must supersede that finding, directly or through
-// other verdicts.
-func (e Entry) Annuls(finding *treaty.Verdict) bool { return e.IsWithdrawal() || e.Overturns(finding) }
-
-// History looks up the verdicts of a ledger. Both methods return the zero value if they find nothing.
+// History looks up the verdicts of a ledger. Its methods return the zero value if they find nothing.
 type History interface {
 	// Successor returns the verdict that amends the given one.
 	Successor(verdict treaty.Hash) (Entry, error)
 	// FirstOfCase returns the first incident that was proposed for v's event, and the first verdict on that incident.
 	FirstOfCase(v *treaty.Verdict) (incident, verdict treaty.Hash, err error)
+	// Unsourced reports whether retracted exhibits have left a breach by inquiry with too few sources.
+	Unsourced(verdict treaty.Hash) (bool, error)
+	// Announced reports whether a consultation's entry announces the verdict's withdrawal. A history that has all
+	// verdicts need not say so.
+	Announced(verdict treaty.Hash) bool
 }
 
 // Status relates a verdict to the other verdicts on its event.
@@ -81,20 +76,6 @@ func Current(h History, e Entry) (Entry, error) {
 	return later[len(later)-1], err
 }
 
-// Fate returns the verdict that now takes the place of a finding. It follows the chain of verdicts that supersede the
-// finding, and returns the first that withdraws or overturns the finding, or else the last of the chain. It returns the
-// zero value if nothing supersedes the finding.
-func Fate(h History, id treaty.Hash, finding *treaty.Verdict) (Entry, error) {
-	later, err := successors(h, id)
-	if err != nil || len(later) == 0 {
-		return Entry{}, err
-	}
-	if i := slices.IndexFunc(later, func(e Entry) bool { return e.Annuls(finding) }); i >= 0 {
-		return later[i], nil
-	}
-	return later[len(later)-1], nil
-}
-
 // successors returns the chain of verdicts that supersede the given verdict, oldest first. The chain has no cycle,
 // since each verdict contains the hash of the verdict that it supersedes.
 func successors(h History, id treaty.Hash) (chain []Entry, err error) {
@@ -105,10 +86,4 @@ func successors(h History, id treaty.Hash) (chain []Entry, err error) {
 		}
 		chain, id = append(chain, next), next.ID
 	}
-}
-
-// Upholds reports whether a superseding verdict keeps the given outcome and party, which are those of the verdict that
-// it supersedes.
-func Upholds(amendment *treaty.Verdict, outcome treaty.Finding, party treaty.Party) bool {
-	return amendment.Outcome == outcome && amendment.Party == party
 }

@@ -40,17 +40,18 @@ func TestHistories(t *testing.T) {
 	for _, c := range []struct {
 		after        string // the verdicts after the breach a
 		stands, fate string
-		annulled     bool
+		change       standing.Change
 	}{
-		{"b unsure j -", "a", "-", false},
-		{"b unsure j -; c none j a", "c", "c", false},
-		{"b breach j a; c withdrawal j b", "c", "c", true},
-		{"b withdrawal i a; c unsure j -", "b", "b", true},
-		{"b withdrawal i a; c breach j b; d unsure j -", "c", "b", true},
-		{"b confirms i a", "b", "b", false},
-		{"b confirms i a; c withdrawal i b", "c", "c", true},
-		{"b blamesB i a", "b", "b", true},
-		{"b doubts i a; c confirms i b", "c", "b", true},
+		{"b unsure j -", "a", "-", standing.Unchanged},
+		{"b unsure j -; c none j a", "c", "c", standing.Replaced},
+		{"b none j a; c breach j b", "c", "c", standing.Confirmed},
+		{"b breach j a; c withdrawal j b", "c", "c", standing.Withdrawn},
+		{"b withdrawal i a; c unsure j -", "b", "b", standing.Withdrawn},
+		{"b withdrawal i a; c breach j b; d unsure j -", "c", "b", standing.Withdrawn},
+		{"b confirms i a", "b", "b", standing.Confirmed},
+		{"b confirms i a; c withdrawal i b", "c", "c", standing.Withdrawn},
+		{"b blamesB i a", "b", "b", standing.Overturned},
+		{"b doubts i a; c confirms i b", "c", "b", standing.Overturned},
 	} {
 		set := history("a breach i -; " + c.after)
 		for _, name := range []string{"a", "b", "c", "d"}[:2+strings.Count(c.after, ";")] {
@@ -59,8 +60,17 @@ func TestHistories(t *testing.T) {
 				t.Errorf("%s: %s has status %+v, but %s stands", c.after, name, status, c.stands)
 			}
 		}
-		if fate := set.Fate(id("a")); fate.ID != id(c.fate) || fate.Annuls(set.Verdict(id("a"))) != c.annulled {
-			t.Errorf("%s: the fate of a is %c, want %s, annulled %v", c.after, fate.ID[0], c.fate, c.annulled)
+		r := set.Of(id("a"))
+		if r.Later.ID != id(c.fate) || r.Change != c.change || r.Keys().Result(r.Entry) != r {
+			t.Errorf("%s: a is %s by %c, want %s by %s", c.after, r.Change, r.Later.ID[0], c.change, c.fate)
+		}
+		set.MarkUnsourced(r.InForce().ID)
+		if lost := set.Of(id("a")).Unsourced; lost != (c.after == "b confirms i a") {
+			t.Errorf("%s: a has lost its sources: %t", c.after, lost)
+		}
+		set.Announce(r.InForce().ID)
+		if got := set.Of(id("a")); !got.Change.Annuls() || got.Unsourced {
+			t.Errorf("%s: after an announced withdrawal, a is %+v", c.after, got)
 		}
 	}
 }

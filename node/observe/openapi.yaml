@@ -1091,6 +1091,10 @@ components:
         status: {enum: [FINAL, SUPERSEDED]}
         place: {$ref: "#/components/schemas/Place"}
         superseded_by: {$ref: "#/components/schemas/Hash"}
+        change:
+          enum: [confirmed, set_aside, replaced, overturned, withdrawn]
+          description: What has become of the finding, through all later verdicts. It stands if the key is absent or confirmed
+        changed_by: {description: The verdict that made that change, $ref: "#/components/schemas/Hash"}
         replied: {type: boolean, description: A party has replied; the incident lists the replies}
         withdrawn: {type: boolean, description: The later verdict withdraws this one; absent for false}
         unsourced: {$ref: "#/components/schemas/Unsourced"}

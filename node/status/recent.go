@@ -22,6 +22,8 @@ type Breach struct {
 	Time    treaty.Time     `json:"time"`    // of the act
 	Decided treaty.Time     `json:"decided"` // ledger time
 	Summary string          `json:"summary"`
+	// Change is what has become of the finding. Go code reads the next two fields through Breach.Became.
+	Change standing.Change `json:"change,omitzero"`
 	// Withdrawn is true if a later verdict has reversed the finding. Party is then empty if the reversed breach is over
 	// a day old, because that breach is no longer cached.
 	Withdrawn bool `json:"withdrawn,omitempty"`
@@ -29,6 +31,19 @@ type Breach struct {
 	Contested bool `json:"contested,omitempty"`
 	// Explained is Summary, followed in plain words by how many nations agreed and by the verdict's basis.
 	Explained string `json:"explained,omitempty"`
+}
+
+// supersede records what a later verdict has made of the breach.
+func (b *Breach) supersede(by treaty.Hash, change standing.Change) {
+	b.Verdict, b.Change, b.Withdrawn, b.Contested = by, change, !change.Stands(), change == standing.SetAside
+}
+
+// Became returns what has become of the breach. A node of version 1.3.0 states no Change.
+func (b Breach) Became() standing.Change {
+	if b.Change == standing.Unchanged && b.Withdrawn {
+		return standing.Replaced
+	}
+	return b.Change
 }
 
 // Consultation is a consultation that is open, or in which the governments have affirmed the guarantee.
@@ -50,22 +65,10 @@ const (
 	maxBreaches  = 1000
 )
 
-// Index is the part of the ledger's index that Recent reads.
-type Index interface {
-	Indexed() uint64
-	Recent(from, to uint64, since treaty.Time, limit int) ([]index.FinalVerdict, error)
-	Consulting() ([]view.Consultation, error)
-}
-
 // Recent caches the latest FINAL breaches and the open consultations from the index. It is safe for concurrent use.
 type Recent struct {
-	Index  Index
+	Views  *view.Reader
 	Nation treaty.Nation
-	// Overturned reports whether an inquiry has overturned a breach.
-	Overturned func(verdict treaty.Hash) bool
-	// Floor, if set, returns the log index of the first entry that the index covers. The cache is reloaded when that
-	// number changes.
-	Floor func() uint64
 
 	mu       sync.Mutex
 	floor    uint64
@@ -80,14 +83,14 @@ type Recent struct {
 func (r *Recent) Read(now treaty.Time) ([]Breach, []Consultation, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.Floor != nil && r.Floor() != r.floor {
-		r.floor, r.next, r.loaded, r.breaches = r.Floor(), 0, false, nil
+	if floor := r.Views.Index.Floor(); floor != r.floor { // the index has gained or lost earlier entries
+		r.floor, r.next, r.loaded, r.breaches = floor, 0, false, nil
 	}
 	since := now.Add(-recentWindow)
 	for len(r.breaches) > 0 && r.breaches[0].Decided < since {
 		r.breaches = r.breaches[1:]
 	}
-	to := r.Index.Indexed()
+	to := r.Views.Index.Indexed()
 	if to == r.next && r.loaded {
 		return r.breaches, r.open, r.err
 	}
@@ -96,21 +99,19 @@ func (r *Recent) Read(now treaty.Time) ([]Breach, []Consultation, error) {
 }
 
 func (r *Recent) advance(to uint64, since treaty.Time) error {
-	list, err := r.Index.Recent(r.next, to, since, maxBreaches)
+	list, err := r.Views.Index.Recent(r.next, to, since, maxBreaches)
 	if err != nil {
 		return err
 	}
 	all := slices.Clone(r.breaches)
 	for _, v := range list {
-		listed := func(b Breach) bool { return b.Verdict == v.Verdict.Amends }
-		if w := v.Verdict; w.Basis == treaty.BasisInquiry && !slices.ContainsFunc(all, listed) && r.Overturned(w.Amends) {
-			all = append(all, Breach{
-				ID: w.Amends, Verdict: v.ID, Time: w.Time, Decided: w.LedgerTime, Summary: w.Summary, Withdrawn: true,
-			})
+		earlier, err := r.Views.Predecessor(v.Verdict)
+		if err != nil {
+			return err
 		}
-		all = addVerdict(all, v)
+		all = addVerdict(all, v, earlier)
 	}
-	consulting, err := r.Index.Consulting()
+	consulting, err := r.Views.Consulting()
 	if err != nil {
 		return err
 	}
@@ -134,32 +135,31 @@ func (r *Recent) advance(to uint64, since treaty.Time) error {
 	return nil
 }
 
-// addVerdict applies a verdict to the list of breaches. A verdict that supersedes a listed one with the same finding is
-// not a new breach.
-func addVerdict(all []Breach, v index.FinalVerdict) []Breach {
+// addVerdict applies a verdict to the list of breaches. `earlier` is the verdict that it supersedes, or nil if the node
+// knows none. A verdict that confirms a listed breach is not a new breach.
+func addVerdict(all []Breach, v index.FinalVerdict, earlier *treaty.Verdict) []Breach {
 	b := Breach{
 		ID: v.ID, Verdict: v.ID, Party: v.Verdict.Party, Clause: v.Verdict.Clause, Time: v.Verdict.Time,
 		Decided: v.Verdict.LedgerTime, Summary: v.Verdict.Summary, Explained: events.Summary(v.Verdict),
 	}
-	amended := -1
-	if !v.Verdict.Amends.IsZero() {
-		amended = slices.IndexFunc(all, func(o Breach) bool {
-			return o.Verdict == v.Verdict.Amends && !o.Withdrawn
-		})
+	if earlier == nil && v.Verdict.Withdrawn { // the node lacks the earlier accord's ledger
+		earlier = &treaty.Verdict{Outcome: treaty.Breach}
 	}
-	if amended >= 0 {
-		old := &all[amended]
-		if standing.Upholds(v.Verdict, treaty.Breach, old.Party) && old.Clause == b.Clause {
-			old.Verdict, old.Summary, old.Explained = b.Verdict, b.Summary, b.Explained
-			return all
+	if earlier != nil && earlier.Outcome == treaty.Breach {
+		change := standing.ChangeBy(earlier, v.Verdict)
+		i := slices.IndexFunc(all, func(o Breach) bool { return o.Verdict == v.Verdict.Amends && o.Change.Stands() })
+		if i < 0 && !change.Stands() { // the breach has already left the list
+			i, all = len(all), append(all, Breach{ID: v.Verdict.Amends, Time: b.Time, Decided: b.Decided, Summary: b.Summary})
 		}
-		old.Withdrawn, old.Verdict, old.Contested = true, b.Verdict, events.IsContested(v.Verdict)
+		if i >= 0 {
+			old := &all[i]
+			if old.supersede(v.ID, change); change.Stands() {
+				old.Clause, old.Summary, old.Explained = b.Clause, b.Summary, b.Explained
+				return all
+			}
+		}
 	}
-	switch {
-	case v.Verdict.Outcome == treaty.Breach:
-		all = append(all, b)
-	case v.Verdict.Withdrawn && amended < 0: // the breach has already left the list
-		b.ID, b.Withdrawn = v.Verdict.Amends, true
+	if v.Verdict.Outcome == treaty.Breach {
 		all = append(all, b)
 	}
 	return all

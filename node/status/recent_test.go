@@ -31,15 +31,15 @@ func TestAddVerdict(t *testing.T) {
 		{"1 BREACH A, 2 BREACH A", "1, 2"},
 	} {
 		var all []Breach
-		names := map[treaty.Hash]string{}
+		names, verdicts := map[treaty.Hash]string{}, map[treaty.Hash]*treaty.Verdict{}
 		for s := range strings.SplitSeq(c.verdicts, ", ") {
 			f := append(strings.Fields(s), "", "")
 			v := &treaty.Verdict{Party: treaty.Party(f[2]), Amends: id(f[3])}
 			if err := v.Outcome.UnmarshalText([]byte(f[1])); err != nil {
 				t.Fatal(err)
 			}
-			names[id(f[0])] = f[0]
-			all = addVerdict(all, index.FinalVerdict{ID: id(f[0]), Verdict: v})
+			names[id(f[0])], verdicts[id(f[0])] = f[0], v
+			all = addVerdict(all, index.FinalVerdict{ID: id(f[0]), Verdict: v}, verdicts[v.Amends])
 		}
 		var got []string
 		for _, b := range all {
@@ -61,8 +61,8 @@ func TestContestedSeriesAlertsOnce(t *testing.T) {
 			Reasons:  []treaty.Reason{treaty.ReasonContestedGround},
 			Dissents: slices.Repeat([]treaty.Dissent{{Finding: treaty.Breach, Party: "A"}}, 4),
 		}
-		c.s.Breaches = addVerdict(c.s.Breaches, index.FinalVerdict{ID: reversal.Amends, Verdict: breach})
-		c.s.Breaches = addVerdict(c.s.Breaches, index.FinalVerdict{ID: treaty.Hash{2, i}, Verdict: reversal})
+		c.s.Breaches = addVerdict(c.s.Breaches, index.FinalVerdict{ID: reversal.Amends, Verdict: breach}, nil)
+		c.s.Breaches = addVerdict(c.s.Breaches, index.FinalVerdict{ID: treaty.Hash{2, i}, Verdict: reversal}, breach)
 	}
 	c.breaches()
 	sent := slices.DeleteFunc(c.all, func(k alert.Condition) bool { return k.Kind != alert.BreachUndone || k.Silent })

@@ -47,10 +47,7 @@ func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
 		})
 	}
 	for _, b := range breaches {
-		page.Breaches = append(page.Breaches, casepage.Breach{
-			ID: b.ID, Verdict: b.Verdict, Harm: b.Harm, Latest: b.Latest, LatestID: b.SupersededBy,
-			Withdrawn: b.Withdrawn, NoTrigger: b.NoTrigger,
-		})
+		page.Breaches = append(page.Breaches, casepage.Breach{Result: b.Result(), Harm: b.Harm, NoTrigger: b.NoTrigger})
 	}
 	for _, a := range done.Said {
 		page.Answers = append(page.Answers,

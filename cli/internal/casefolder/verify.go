@@ -130,24 +130,17 @@ func Warnings(v *offline.Consulted) (paragraphs []string) {
 // BreachStatus returns a line that counts a consultation's breaches by status: standing, withdrawn, superseded or
 // overturned. A breach that a later verdict confirms stands. It returns "" if there are no breaches.
 func BreachStatus(v *offline.Consulted) string {
-	all, withdrawn, superseded, overturned := Page(v).Breaches, 0, 0, 0
+	all, n := Page(v).Breaches, map[standing.Change]int{}
 	for _, b := range all {
-		switch {
-		case standing.Entry{Verdict: b.Latest}.Overturns(b.Verdict):
-			overturned++
-		case b.Withdrawn:
-			withdrawn++
-		case b.Latest != nil && !standing.Upholds(b.Latest, treaty.Breach, b.Verdict.Party):
-			superseded++
-		}
+		n[b.Change]++
 	}
 	if len(all) == 0 {
 		return ""
 	}
 	counts := fmt.Sprintf("%d standing, %d withdrawn, %d superseded",
-		len(all)-withdrawn-superseded-overturned, withdrawn, superseded)
-	if overturned > 0 {
-		counts += fmt.Sprintf(", %d overturned by inquiry", overturned)
+		n[standing.Unchanged]+n[standing.Confirmed], n[standing.Withdrawn], n[standing.SetAside]+n[standing.Replaced])
+	if n[standing.Overturned] > 0 {
+		counts += fmt.Sprintf(", %d overturned by inquiry", n[standing.Overturned])
 	}
 	if n := len(all) - len(Page(v).Triggering()); n > 0 {
 		counts += fmt.Sprintf("; %d of these met no trigger", n)

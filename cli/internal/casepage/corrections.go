@@ -16,8 +16,8 @@ func (c *Case) Triggering() []Breach {
 // UnsourcedBreaches returns the standing verdicts behind the consultation that have lost their sources.
 func (c *Case) UnsourcedBreaches() (ids []treaty.Hash) {
 	for _, b := range c.Breaches {
-		id := cmp.Or(b.LatestID, b.ID)
-		if _, lost := c.Unsourced[id]; lost && !b.Withdrawn && !slices.Contains(ids, id) {
+		id := b.InForce().ID
+		if _, lost := c.Unsourced[id]; lost && !b.Change.Annuls() && !slices.Contains(ids, id) {
 			ids = append(ids, id)
 		}
 	}
@@ -35,7 +35,7 @@ func (p *page) keepTriggering() {
 func (p *page) corrections() (warnings []string) {
 	fallen := 0
 	for _, b := range p.Breaches {
-		if b.Withdrawn || cmp.Or(b.Latest, b.Verdict).Party != p.Last.Party {
+		if !b.Change.Stands() {
 			fallen++
 		}
 	}

@@ -40,8 +40,8 @@ type decidedInquiry struct {
 func (p *page) decidedInquiries() (list []decidedInquiry) {
 	standing := map[treaty.Hash]*treaty.Verdict{}
 	for _, b := range p.Breaches {
-		if b.Latest != nil || !b.Withdrawn {
-			standing[cmp.Or(b.LatestID, b.ID)] = cmp.Or(b.Latest, b.Verdict)
+		if now := b.InForce(); now != b.Entry || !b.Change.Annuls() {
+			standing[now.ID] = now.Verdict
 		}
 	}
 	for _, e := range p.events {

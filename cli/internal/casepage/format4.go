@@ -1,7 +1,6 @@
 package casepage
 
 import (
-	"cmp"
 	"html/template"
 	"slices"
 	"strings"
@@ -81,7 +80,7 @@ func (p *page) compare() *comparison {
 func (p *page) triggering() map[treaty.Hash]bool {
 	met := map[treaty.Hash]bool{}
 	for _, b := range p.Breaches {
-		met[cmp.Or(b.LatestID, b.ID)] = !b.Withdrawn && cmp.Or(b.Latest, b.Verdict).Party == p.Last.Party
+		met[b.InForce().ID] = b.Change.Stands()
 	}
 	return met
 }

@@ -65,7 +65,7 @@ func addPeriod(c *Case, seed uint64) {
 			v.Withdrawn = v.Party == ""
 			add(v)
 		case v.Party == c.Last.Party && r.IntN(3) == 0:
-			c.Breaches = append(c.Breaches, Breach{ID: last.ID, Verdict: last.Verdict})
+			c.Breaches = append(c.Breaches, breachOf(last.ID, last.Verdict))
 		}
 	}
 	request := treaty.InquiryRequest{Area: treaty.Circle{Centre: p.Verdicts[0].Verdict.Position}, From: p.From}

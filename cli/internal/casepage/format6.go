@@ -1,7 +1,6 @@
 package casepage
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -19,9 +18,8 @@ func (p *page) briefOnGround() {
 	accord, b := p.Net.Accord, p.Briefing
 	var triggering []events.Judged
 	for _, x := range p.Breaches {
-		if !x.Withdrawn {
-			current := events.Judged{ID: cmp.Or(x.LatestID, x.ID), Verdict: cmp.Or(x.Latest, x.Verdict)}
-			triggering = append(triggering, current)
+		if now := x.InForce(); !x.Change.Annuls() {
+			triggering = append(triggering, events.Judged{ID: now.ID, Verdict: now.Verdict})
 		}
 	}
 	var cards []card

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"truceline/internal/events"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -22,12 +23,12 @@ func addGround(c *Case, seed uint64) {
 	c.Net.Accord.Policy.Rules, c.Unsourced = 5, map[treaty.Hash]bool{}
 	for i := range c.Breaches {
 		b := &c.Breaches[i]
-		if b.NoTrigger = b.Withdrawn && r.IntN(2) == 0; r.IntN(4) == 0 {
+		if b.NoTrigger = b.Change.Annuls() && r.IntN(2) == 0; r.IntN(4) == 0 {
 			c.Unsourced[b.ID] = r.IntN(2) == 0
 		}
-		if b.Latest != nil && r.IntN(2) == 0 {
-			b.Latest.Outcome, b.Latest.Party = treaty.Inconclusive, ""
-			b.Latest.Reasons = []treaty.Reason{treaty.ReasonContestedGround}
+		if b.Later.Verdict != nil && r.IntN(2) == 0 {
+			b.Later.Verdict.Outcome, b.Later.Verdict.Party = treaty.Inconclusive, ""
+			b.Later.Verdict.Reasons = []treaty.Reason{treaty.ReasonContestedGround}
 		}
 	}
 	if c.Other != nil {
@@ -71,6 +72,7 @@ func TestFormat6(t *testing.T) {
 		addPeriod(c, seed)
 		addBriefing(c, seed)
 		addGround(c, seed)
+		settle(c)
 		for _, language := range languages {
 			digest.Write(must(c.HTML(Format6, language)))
 		}
@@ -122,7 +124,7 @@ func TestFormat6LeadsWithAttacks(t *testing.T) {
 	reversed.Outcome, reversed.Party, reversed.Attesters = treaty.Inconclusive, "", nil
 	reversed.Reasons = []treaty.Reason{treaty.ReasonContestedGround}
 	reversed.Dissents = slices.Repeat([]treaty.Dissent{{Finding: treaty.Breach, Party: "B"}}, 4)
-	c.Breaches[0].Latest = &reversed
+	c.Breaches[0].Later.Verdict, c.Breaches[0].Change = &reversed, standing.SetAside
 	c.Period = &Period{Verdicts: []events.Judged{
 		{ID: treaty.Hash{3}, Verdict: &crossed}, {ID: treaty.Hash{4}, Verdict: &held},
 	}}
@@ -155,12 +157,12 @@ func TestFormat6LeadsWithCorrections(t *testing.T) {
 	c := sampleCase()
 	v := *c.Breaches[0].Verdict
 	v.Party = c.Last.Party
-	c.Breaches = []Breach{
-		{ID: treaty.Hash{1}, Verdict: &v, Withdrawn: true},
-		{ID: treaty.Hash{2}, Verdict: &v},
-		{ID: treaty.Hash{3}, Verdict: &v, LatestID: treaty.Hash{4}, Latest: &v},
-		{ID: treaty.Hash{5}, Verdict: &v, Withdrawn: true},
+	c.Breaches = nil
+	for _, id := range []byte{1, 2, 3, 5} {
+		c.Breaches = append(c.Breaches, breachOf(treaty.Hash{id}, &v))
 	}
+	c.Breaches[0].Change, c.Breaches[3].Change = standing.Withdrawn, standing.Withdrawn
+	c.Breaches[2].Change, c.Breaches[2].Later = standing.Confirmed, standing.Entry{ID: treaty.Hash{4}, Verdict: &v}
 	c.Other = &OtherConsultation{Party: "B", State: treaty.ConsultationAffirmed}
 	released := string(must(c.HTML(Format5, "en")))
 	c.Breaches[3].NoTrigger, c.Unsourced = true, map[treaty.Hash]bool{{1}: true, {2}: true, {4}: false}

@@ -21,6 +21,7 @@ import (
 
 	"truceline/internal/attacks"
 	"truceline/internal/events"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -84,14 +85,10 @@ type Case struct {
 
 // Breach is a breach that met one of a consultation's triggers, with its current status.
 type Breach struct {
-	ID      treaty.Hash
-	Verdict *treaty.Verdict
-	Harm    *treaty.HarmCount // nil if none was reported
-	Accord  *treaty.Accord    // the accord under which the breach was judged if that is an earlier one, or else nil
-	// Latest is the latest verdict that supersedes the breach, or nil.
-	Latest    *treaty.Verdict
-	LatestID  treaty.Hash
-	Withdrawn bool
+	standing.Result
+	Harm   *treaty.HarmCount // nil if none was reported
+	Accord *treaty.Accord    // the accord under which the breach was judged if that is an earlier one, or else nil
+
 	// NoTrigger is true for a withdrawn breach that met no trigger. Formats up to 5 list it with the others.
 	NoTrigger bool
 }
@@ -183,10 +180,10 @@ func (c *Case) HTML(format Format, language string) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// Withdrawn counts the withdrawn breaches.
+// Withdrawn counts the breaches that were withdrawn or overturned.
 func (c *Case) Withdrawn() (n int) {
 	for _, b := range c.Breaches {
-		if b.Withdrawn {
+		if b.Change.Annuls() {
 			n++
 		}
 	}

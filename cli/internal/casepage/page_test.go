@@ -22,7 +22,7 @@ func sampleCase() *Case {
 		}
 	}
 	c := &Case{
-		ID: treaty.Hash{7}, Net: f.Net, Breaches: []Breach{{ID: p.ID, Verdict: p.Verdict}},
+		ID: treaty.Hash{7}, Net: f.Net, Breaches: []Breach{breachOf(p.ID, p.Verdict)},
 		Size:   1234,
 		Signed: "2000-01-01T00:00:00Z",
 		Answers: []Answer{
@@ -66,7 +66,7 @@ func TestCurrentFormat(t *testing.T) {
 	for basis := treaty.BasisPresumed; basis.Valid(); basis++ {
 		v := *c.Breaches[0].Verdict
 		v.Basis = basis
-		c.Breaches = append(c.Breaches, Breach{Verdict: &v})
+		c.Breaches = append(c.Breaches, breachOf(treaty.Hash{}, &v))
 	}
 	unresolved := regexp.MustCompile(`<b>|\b(case|breach)\.\w|\{\w+\}`)
 	for _, language := range languages {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"truceline/internal/basemap"
+	"truceline/internal/standing"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -18,6 +19,24 @@ import (
 var languages = []string{"en", "uk", "ru", "fr", "de", "pl"}
 
 func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
+
+func breachOf(id treaty.Hash, v *treaty.Verdict) Breach {
+	return Breach{Result: standing.Result{Entry: standing.Entry{ID: id, Verdict: v}}}
+}
+
+// settle sets the change of a case's random breaches. The golden files also have cases that no ledger can produce, such
+// as a "breach" by the other party, which released pages treat as replaced.
+func settle(c *Case) {
+	for i := range c.Breaches {
+		switch b := &c.Breaches[i]; {
+		case b.Change == standing.Withdrawn:
+		case b.InForce().Verdict.Party != c.Last.Party:
+			b.Change = standing.Replaced
+		case b.Later.Verdict != nil:
+			b.Change = standing.Confirmed
+		}
+	}
+}
 
 // randomCase returns a case that release 1.0.0 could render. The golden files depend on every line of it.
 func randomCase(seed uint64) *Case {
@@ -64,9 +83,12 @@ func randomCase(seed uint64) *Case {
 		}
 	}
 	for i := range []int{12, 1, 0, 3, 90}[seed%5] {
-		b := Breach{ID: treaty.Hash{byte(i)}, Verdict: verdict(), Withdrawn: chance(6)}
+		b := breachOf(treaty.Hash{byte(i)}, verdict())
+		if chance(6) {
+			b.Change = standing.Withdrawn
+		}
 		if chance(4) {
-			b.Latest, b.LatestID, b.Accord = verdict(), treaty.Hash{8}, treatytest.Accord(4, nil)
+			b.Later.Verdict, b.Later.ID, b.Accord = verdict(), treaty.Hash{8}, treatytest.Accord(4, nil)
 		}
 		if chance(3) {
 			n := oneOf[uint32](r, 1, 3, 5, 12_000)
@@ -91,6 +113,7 @@ func randomCase(seed uint64) *Case {
 			Stance: answer.Stance, Mandate: answer.Mandate, Late: chance(5), Holds: oneOf(r, 0, when()),
 		})
 	}
+	settle(c)
 	return c
 }
 

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"truceline/consensus/tally/consult"
-	"truceline/internal/events"
 	"truceline/internal/standing"
 	"truceline/treaty"
 )
@@ -94,7 +93,7 @@ func (p *page) breaches() section {
 	counted := p.countedWithEvents()
 	for _, b := range p.Breaches {
 		v, accord, harm := b.Verdict, cmp.Or(b.Accord, p.Net.Accord).In(p.Language), p.harm(b.Harm)
-		if counted[cmp.Or(b.LatestID, b.ID)] {
+		if counted[b.InForce().ID] {
 			harm = p.Text("harm.event")
 		}
 		s.Rows = append(s.Rows, []string{
@@ -105,17 +104,20 @@ func (p *page) breaches() section {
 }
 
 func (p *page) status(b *Breach) string {
-	switch warning := p.sourceWarning(cmp.Or(b.LatestID, b.ID)); {
-	case standing.Entry{Verdict: b.Latest}.Overturns(b.Verdict):
-		return p.Text("case.overturned", "id", b.LatestID.Short(), "finding", p.finding(b.Latest))
-	case b.Withdrawn:
+	later := b.Later.ID.Short()
+	switch warning := p.sourceWarning(b.InForce().ID); {
+	case b.Change == standing.Overturned:
+		return p.Text("case.overturned", "id", later, "finding", p.finding(b.Later.Verdict))
+	case b.Change == standing.Withdrawn:
 		return p.Text("outcome.WITHDRAWN")
 	case warning != "":
 		return warning
-	case p.Format >= Format6 && b.Latest != nil && events.IsContested(b.Latest):
-		return p.Text("case.superseded", "id", b.LatestID.Short(), "finding", p.Text("contested.why"))
-	case b.Latest != nil:
-		return p.Text("case.superseded", "id", b.LatestID.Short(), "finding", p.finding(b.Latest))
+	case p.Format >= Format6 && b.Change == standing.SetAside:
+		return p.Text("case.superseded", "id", later, "finding", p.Text("contested.why"))
+	case p.Format >= Current && b.Change == standing.Confirmed:
+		return p.Text("case.confirmed", "id", later, "finding", p.finding(b.Later.Verdict))
+	case b.Later.Verdict != nil:
+		return p.Text("case.superseded", "id", later, "finding", p.finding(b.Later.Verdict))
 	case p.Format >= Format4:
 		word := p.finding(b.Verdict)
 		if b.Verdict.Basis == treaty.BasisMeasured {

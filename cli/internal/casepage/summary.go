@@ -1,7 +1,6 @@
 package casepage
 
 import (
-	"cmp"
 	"html/template"
 	"slices"
 
@@ -28,8 +27,8 @@ func (p *page) summary() *summary {
 	s, accord := p.ballot(), p.Net.Accord
 	var standing []*treaty.Verdict
 	for _, b := range p.Breaches {
-		v := cmp.Or(b.Latest, b.Verdict)
-		if !b.Withdrawn && v.Outcome == treaty.Breach && accord.Party(v.Party) >= 0 {
+		v := b.InForce().Verdict
+		if !b.Change.Annuls() && v.Outcome == treaty.Breach && accord.Party(v.Party) >= 0 {
 			standing = append(standing, v)
 			s.Totals[accord.Party(v.Party)]++
 		}

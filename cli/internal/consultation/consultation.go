@@ -14,6 +14,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -288,21 +289,7 @@ func showBreaches(c *ucli.Context, v *view.Consultation) {
 		if b.Verdict == nil {
 			continue
 		}
-		status := "stands"
-		switch {
-		case b.Overturned && b.Verdict.Basis == treaty.BasisPresumed:
-			status = "REBUTTED by inquiry: verdict " + b.SupersededBy.Short()
-		case b.Overturned:
-			status = "OVERTURNED by inquiry: verdict " + b.SupersededBy.Short()
-		case b.Withdrawn:
-			status = "WITHDRAWN"
-		case b.Unsourced:
-			status = "stands, but has lost its sources"
-		case b.Latest != nil && b.Latest.Basis == treaty.BasisInquiry:
-			status = "confirmed by inquiry: verdict " + b.SupersededBy.Short()
-		case b.Latest != nil:
-			status = "superseded by " + b.SupersededBy.Short()
-		}
+		status := breachStatus(b.Result())
 		clause := "breach of clause " + term.Printable(string(b.Verdict.Clause))
 		rows = append(rows, []string{term.Minute(b.Verdict.Time), clause, term.Basis(b.Verdict), status, b.ID.Short()})
 	}
@@ -313,6 +300,29 @@ func showBreaches(c *ucli.Context, v *view.Consultation) {
 	if v.MoreBreaches > 0 {
 		term.Printf(c, "Earlier breaches that only the export lists: %d\n", v.MoreBreaches)
 	}
+}
+
+func breachStatus(r standing.Result) string {
+	by := ": verdict " + r.Later.ID.Short()
+	switch {
+	case r.Change == standing.Overturned && r.Verdict.Basis == treaty.BasisPresumed:
+		return "REBUTTED by inquiry" + by
+	case r.Change == standing.Overturned:
+		return "OVERTURNED by inquiry" + by
+	case r.Change == standing.Withdrawn:
+		return "WITHDRAWN"
+	case r.Change == standing.SetAside:
+		return "SET ASIDE, contested ground" + by
+	case r.Change == standing.Replaced:
+		return "superseded by " + r.Later.ID.Short()
+	case r.Unsourced:
+		return "stands, but has lost its sources"
+	case r.Change == standing.Confirmed && r.Later.Verdict.Basis == treaty.BasisInquiry:
+		return "confirmed by inquiry" + by
+	case r.Change == standing.Confirmed:
+		return "confirmed" + by
+	}
+	return "stands"
 }
 
 func consultationAsk(c *ucli.Context) error {

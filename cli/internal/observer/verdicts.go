@@ -13,25 +13,13 @@ import (
 	"time"
 
 	"truceline/cli/offline"
-	"truceline/internal/events"
 	"truceline/internal/sleep"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
 // Describe returns the fields of a verdict's JSON that follow from its ledger's entries.
-func Describe(v offline.Listed) view.Verdict {
-	out := view.Verdict{
-		ID: v.ID, Index: v.Index, Status: "FINAL", Standing: v.YieldsTo, Unsourced: v.Unsourced,
-		Exercise: v.Verdict.Exercise, Likelihood: view.LikelihoodOf(v.Verdict), Uncertainty: v.Verdict.UncertaintyM,
-		Verdict: v.Verdict,
-	}
-	if v.Superseded() {
-		out.Status, out.SupersededBy, out.Withdrawn = "SUPERSEDED", v.Successor.ID, v.Successor.IsWithdrawal()
-		out.Contested = v.Verdict.Outcome == treaty.Breach && events.IsContested(v.Successor.Verdict)
-	}
-	return out
-}
+func Describe(v offline.Listed) view.Verdict { return describeAcross(v, nil) }
 
 // verdicts describes up to `limit` verdicts that lie below an index of of's ledger and that `matches` accepts, newest
 // first. `size` is the number of entries from which they were chosen.
@@ -63,24 +51,23 @@ func (p *Page) verdicts(
 	return list, size, nil
 }
 
-// describeAcross is like Describe, but also applies a correction under one of the later accords.
+// describeAcross is like Describe, but also applies the corrections under the later accords.
 func describeAcross(v offline.Listed, later []*reading) view.Verdict {
-	var by *view.LaterSuccessor
+	var by treaty.Hash
 	for _, r := range later {
-		if !v.Superseded() {
-			r.mu.Lock()
-			v.Successor = r.listing.Superseding(v.ID)
-			r.mu.Unlock()
-			by = &view.LaterSuccessor{Accord: r.Net.Digest, Verdict: v.Successor.ID}
+		r.mu.Lock()
+		continued := r.listing.Continue(v)
+		r.mu.Unlock()
+		if continued.Successor != v.Successor {
+			by = r.Net.Digest
 		}
+		v = continued
 	}
-	v.Unsourced = v.Unsourced && v.Stands()
-	out := Describe(v)
-	if out.Withdrawn {
-		out.WithdrawnLater = by
-	} else if v.Superseded() {
-		out.SupersededLater = by
+	out := view.Verdict{
+		ID: v.ID, Index: v.Index, Exercise: v.Verdict.Exercise, Likelihood: view.LikelihoodOf(v.Verdict),
+		Uncertainty: v.Verdict.UncertaintyM, Verdict: v.Verdict,
 	}
+	out.SetStanding(v.Status, v.Result, by)
 	return out
 }
 

@@ -115,8 +115,8 @@ func verdictDossier(c *ucli.Context) error {
 			return term.BadInput(err)
 		}
 		what := term.Outcome(v.Verdict)
-		if v.Withdrawn {
-			what += ", WITHDRAWN"
+		if v.Became().Annuls() {
+			what += ", " + strings.ToUpper(v.Became().String())
 		}
 		term.Note(c, "%s. This result is valid only if the accord is the network's: "+
 			"compare the fingerprint in it with somebody you trust.\n", what)

@@ -6,6 +6,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/attacks"
 	"truceline/internal/events"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -18,7 +19,7 @@ func groundClass(role events.Role) string { return strings.ToUpper(string(role))
 func groundText(v *treaty.Verdict) string {
 	english := words.For("en")
 	switch {
-	case events.IsContested(v):
+	case standing.IsContested(v):
 		return english.Text("contested.why")
 	case events.GroundRole(v) == "":
 		return ""

@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -12,6 +13,8 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
+	"truceline/internal/standing"
+	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -181,13 +184,32 @@ func explainBases(c *ucli.Context, shown map[treaty.Basis]bool) {
 	}
 }
 
-// statusOf returns the status that a table shows for a verdict. A withdrawn verdict is shown as WITHDRAWN, although the
-// JSON gives its status as SUPERSEDED and sets the field "withdrawn".
+// statusOf returns the status that a table shows for a verdict. The JSON gives that of a withdrawn verdict as
+// SUPERSEDED.
 func statusOf(v *view.Verdict) string {
-	if v.Withdrawn {
+	if v.Became() == standing.Withdrawn {
 		return "WITHDRAWN"
 	}
 	return term.Printable(v.Status)
+}
+
+// correctionOf says in a sentence what has become of a verdict. It is empty if nothing has.
+func correctionOf(v *view.Verdict) string {
+	switch change, by := v.Fate(); {
+	case change == standing.Withdrawn:
+		return "WITHDRAWN: the nations no longer stand by this finding."
+	case change == standing.Overturned:
+		return fmt.Sprintf("OVERTURNED: an inquiry has cleared the party, in verdict %s.", by.Short())
+	case change == standing.SetAside:
+		return "SUPERSEDED. " + words.For("en").Text("contested.why")
+	case change == standing.Replaced:
+		return fmt.Sprintf("SUPERSEDED: verdict %s takes the place of this one.", by.Short())
+	case change == standing.Confirmed:
+		return fmt.Sprintf("CONFIRMED: the finding stands, in the later verdict %s.", by.Short())
+	case v.Unsourced:
+		return events.UnsourcedNote
+	}
+	return ""
 }
 
 // likelihood returns the term for a verdict's likelihood, or a dash if it has none.

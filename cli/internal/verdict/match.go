@@ -22,6 +22,7 @@ import (
 	"truceline/cli/internal/verdict/internal/allegation"
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
+	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	catalogue "truceline/internal/words"
 	"truceline/node/observe/match"
@@ -62,7 +63,7 @@ type matcher struct {
 	c         *ucli.Context
 	client    *client.Client
 	net       *treaty.Network
-	standing  []report.Judged
+	standing  []events.Judged
 	unsourced []treaty.Hash
 	unproven  map[treaty.Hash]string                // see unprovenCorrections
 	end       treaty.Time                           // the time up to which the ledger is complete
@@ -112,10 +113,10 @@ func verdictMatch(c *ucli.Context) error {
 			m.unsourced = append(m.unsourced, v.ID)
 		}
 		if v.SupersededBy.IsZero() {
-			m.standing = append(m.standing, report.Judged{ID: v.ID, Verdict: v.Verdict})
+			m.standing = append(m.standing, events.Judged{ID: v.ID, Verdict: v.Verdict})
 		}
 	}
-	slices.SortStableFunc(m.standing, func(x, y report.Judged) int {
+	slices.SortStableFunc(m.standing, func(x, y events.Judged) int {
 		return cmp.Compare(x.Verdict.Time, y.Verdict.Time)
 	})
 	return m.answerAll(list)

@@ -11,7 +11,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
-	"truceline/internal/words"
+	"truceline/internal/standing"
 	"truceline/node/casefile"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -50,14 +50,8 @@ func verdictShow(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	if v.Withdrawn {
-		term.Printf(c, "WITHDRAWN: the nations no longer stand by this finding.\n")
-	}
-	if v.Unsourced {
-		term.Paragraph(c.App.Writer, "", events.UnsourcedNote)
-	}
-	if v.Contested {
-		term.Paragraph(c.App.Writer, "", "SUPERSEDED. "+words.For("en").Text("contested.why"))
+	if text := correctionOf(&v); text != "" {
+		term.Paragraph(c.App.Writer, "", text)
 	}
 	showVerdict(c, v.Verdict, late)
 	rows := [][]string{{"status", statusOf(&v)}, {"ledger index", fmt.Sprint(v.Index)}, {"id", id.String()}}
@@ -222,13 +216,13 @@ func outcomeColour(f treaty.Finding) term.Colour {
 func noteLaterVerdicts(c *ucli.Context, cl *client.Client, id treaty.Hash) {
 	var v view.Verdict
 	err := cl.Read(c.Context, "/v1/verdicts/"+id.String(), &v)
-	switch {
+	switch change, by := v.Fate(); {
 	case err != nil || v.ID != id:
 		term.Note(c, "The node does not say whether a later verdict supersedes it.\n")
-	case v.Withdrawn:
-		term.Note(c, "WITHDRAWN, the node says, by %s: pass on that one too.\n", v.SupersededBy)
-	case !v.SupersededBy.IsZero():
-		term.Note(c, "SUPERSEDED, the node says, by %s: pass on that one too.\n", v.SupersededBy)
+	case change == standing.Withdrawn || change == standing.Overturned || change == standing.Confirmed:
+		term.Note(c, "%s, the node says, by %s: pass on that one too.\n", strings.ToUpper(change.String()), by)
+	case change != standing.Unchanged:
+		term.Note(c, "SUPERSEDED, the node says, by %s: pass on that one too.\n", by)
 	case v.Unsourced:
 		term.Note(c, "The node says: %s\n", events.UnsourcedNote)
 	case !v.Standing.IsZero():

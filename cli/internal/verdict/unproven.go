@@ -41,7 +41,7 @@ func unprovenCorrections(
 	for _, v := range said.Verdicts {
 		switch verified, stands := standing[v.ID]; {
 		case !stands:
-		case !v.SupersededBy.IsZero():
+		case !v.Became().Stands():
 			notes[v.ID] = fmt.Sprintf("The node says: This breach was superseded by %s.", v.SupersededBy.Short())
 		case v.Unsourced && !verified.Unsourced:
 			notes[v.ID] = "The node says: " + events.UnsourcedNote

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -18,7 +19,7 @@ func (x *Index) Unsourced(verdict treaty.Hash) (bool, error) {
 		return false, nil
 	}
 	v, err := x.Verdict(i)
-	if err != nil || v.Verdict.Basis != treaty.BasisInquiry || v.Verdict.Outcome != treaty.Breach {
+	if err != nil || !standing.CanLoseSources(v.Verdict) {
 		return false, err
 	}
 	_, at, err := x.findInquiry(x.db, v.Verdict.Inquiry)

@@ -47,6 +47,9 @@ func (x *Index) FirstOfCase(v *treaty.Verdict) (incident, verdict treaty.Hash, e
 	return incident, first.ID, err
 }
 
+// Announced implements standing.History. The index has every withdrawal itself.
+func (*Index) Announced(treaty.Hash) bool { return false }
+
 // SupersededBy returns the id of the verdict that supersedes the given one, or zero.
 func (x *Index) SupersededBy(verdict treaty.Hash) (treaty.Hash, error) {
 	successor, err := x.Successor(verdict)

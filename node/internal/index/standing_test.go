@@ -53,12 +53,12 @@ func TestStandingAgreesWithTally(t *testing.T) {
 				set.Add(v.ID, v.Verdict)
 			}
 			for _, v := range all {
-				status, fate := ledgertest.Must(x.Status(v)), ledgertest.Must(standing.Fate(x, v.ID, v.Verdict))
+				status, fate := ledgertest.Must(x.Status(v)), ledgertest.Must(standing.Of(x, v.Entry()))
 				if status.Stands() != (v.ID == incident.Current) || !reflect.DeepEqual(status, set.Status(v.ID)) {
 					t.Fatalf("seed %d, step %d: verdict %d has status %+v", seed, step, v.Index, status)
 				}
 				annulled := slices.Contains(append(state.Withdrawn(), state.Overturned()...), v.ID)
-				if annulled != (fate.Annuls(v.Verdict) && fate.Verdict.Amends == v.ID) {
+				if annulled != (fate.Change.Annuls() && fate.Later.Verdict.Amends == v.ID) {
 					t.Fatalf("seed %d, step %d: verdict %d has fate %+v", seed, step, v.Index, fate.Verdict)
 				}
 				if status.Stands() {

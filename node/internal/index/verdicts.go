@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"truceline/internal/kv"
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -20,6 +21,9 @@ type FinalVerdict struct {
 	Index   uint64
 	Verdict *treaty.Verdict
 }
+
+// Entry returns the verdict with its id.
+func (v FinalVerdict) Entry() standing.Entry { return standing.Entry{ID: v.ID, Verdict: v.Verdict} }
 
 func (w *writer) addVerdict(i uint64, entry []byte) error {
 	v, err := w.net.ParseVerdict(entry)

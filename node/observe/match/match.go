@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"truceline/attribution/ground"
+	"truceline/internal/events"
 	"truceline/node/observe/report"
 	"truceline/treaty"
 )
@@ -54,7 +55,7 @@ const (
 // Answer is a result and the verdict behind it.
 type Answer struct {
 	Result        Result
-	report.Judged         // the verdict behind the result; zero if there is none
+	events.Judged         // the verdict behind the result; zero if there is none
 	Km            float64 // from the alleged place
 	Caveat        Caveat
 	// Fire is the id of a breach with the alleged kind of weapon, fired within range of the place. Nothing proves that
@@ -114,8 +115,8 @@ func (m *Matcher) Period(a *Allegation) (first, last treaty.Time) {
 // Answer compares an allegation with the given verdicts, which must be sorted by time and not superseded. If a name may
 // mean several settlements, the result is Ambiguous unless all give the same answer. If the allegation names several
 // places, the one with the best result counts.
-func (m *Matcher) Answer(a *Allegation, standing []report.Judged) Answer {
-	byTime := func(j report.Judged, t treaty.Time) int { return cmp.Compare(j.Verdict.Time, t) }
+func (m *Matcher) Answer(a *Allegation, standing []events.Judged) Answer {
+	byTime := func(j events.Judged, t treaty.Time) int { return cmp.Compare(j.Verdict.Time, t) }
 	first, last := m.Period(a)
 	start, _ := slices.BinarySearchFunc(standing, first, byTime)
 	standing = standing[start:]
@@ -133,7 +134,7 @@ func (m *Matcher) Answer(a *Allegation, standing []report.Judged) Answer {
 	return slices.MinFunc(answers, func(x, y Answer) int { return rank(x) - rank(y) })
 }
 
-func (m *Matcher) answerAtAll(a *Allegation, namesakes []Place, verdicts []report.Judged) Answer {
+func (m *Matcher) answerAtAll(a *Allegation, namesakes []Place, verdicts []events.Judged) Answer {
 	answer := m.answerAt(a, namesakes[0].Position, verdicts)
 	for _, p := range namesakes[1:] {
 		other := m.answerAt(a, p.Position, verdicts)
@@ -144,8 +145,8 @@ func (m *Matcher) answerAtAll(a *Allegation, namesakes []Place, verdicts []repor
 	return answer
 }
 
-func (m *Matcher) answerAt(a *Allegation, place treaty.Position, verdicts []report.Judged) Answer {
-	wasHit := slices.ContainsFunc(verdicts, func(j report.Judged) bool {
+func (m *Matcher) answerAt(a *Allegation, place treaty.Position, verdicts []events.Judged) Answer {
+	wasHit := slices.ContainsFunc(verdicts, func(j events.Judged) bool {
 		return m.isImpact(j.Verdict) && m.corroborated(j.Verdict) && m.isNear(place, j.Verdict)
 	})
 	best := Answer{Result: NotFound, Km: math.Inf(1)}

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/events"
 	"truceline/internal/svgmap"
-	"truceline/node/observe/report"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -63,9 +63,9 @@ func TestAnswer(t *testing.T) {
 			results{NotFound, NotFound, NotFound},
 		},
 	} {
-		var standing []report.Judged
+		var standing []events.Judged
 		for i, v := range c.ledger {
-			standing = append(standing, report.Judged{ID: treaty.Hash{byte(i + 1)}, Verdict: v})
+			standing = append(standing, events.Judged{ID: treaty.Hash{byte(i + 1)}, Verdict: v})
 		}
 		for i, accused := range []treaty.Party{"A", "B", ""} {
 			a := &Allegation{noon, noon, []Place{{Position: north(2)}}, []string{"artillery", "missile"}, accused}
@@ -156,7 +156,7 @@ func TestSeveralPlaces(t *testing.T) {
 			Position: hit[0].Position,
 		}
 		a := &Allegation{From: noon, Until: noon, Places: places, Accused: "B"}
-		if got := New(net).Answer(a, []report.Judged{{Verdict: strike}}); got.Result != c.want {
+		if got := New(net).Answer(a, []events.Judged{{Verdict: strike}}); got.Result != c.want {
 			t.Errorf("%s, with a strike on %s: %s, want %s (%v)", c.named, c.hit, got.Result, c.want, a.Names())
 		}
 	}

@@ -105,7 +105,7 @@ func TestPageShowsThePresentState(t *testing.T) {
 	if sent := w.Request("GET", "/").Body.String(); !strings.Contains(sent, sentence) {
 		t.Error(sent)
 	}
-	reads(t, w, "/consultation/"+c.ID.String(), sentence, "A Withdrawn", "7 confirmed", act.String(),
+	reads(t, w, "/consultation/"+c.ID.String(), sentence, "WITHDRAWN", "7 confirmed", act.String(),
 		"2 (3 needed); 1 more taken back", "Nation BEL: the guarantee does not apply", "Earlier answers")
 }
 

@@ -96,10 +96,8 @@ func (s *Site) Dossier(r *Request, d *Dossier) (*Page, error) {
 		p.Remarks = append(p.Remarks, record)
 	}
 	title, id := report.VerdictHeading(r.Lang, l.accord, v), d.View.ID.String()
-	if d.View.Withdrawn {
-		title = l.Text("list.withdrawn") + ": " + title
-	} else if !d.View.SupersededBy.IsZero() {
-		title = l.Text("list.superseded") + ": " + title
+	if change := d.View.Became(); !change.Stands() {
+		title = l.Text(report.ChangeKey(change)) + ": " + title
 	}
 	return l.page(Page{
 		Title: title, Section: "events", Permalink: "verdict/" + id, Subject: "event=" + id, Checkpoint: d.Checkpoint,

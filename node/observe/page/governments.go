@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"truceline/internal/standing"
 	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -84,10 +85,12 @@ type inquiryPage struct {
 
 // correctionOf returns the key of the message on what has become of an inquiry's verdict, or "" if it stands unchanged.
 func correctionOf(v *view.Verdict) string {
-	switch {
-	case v.Withdrawn || v.WithdrawnLater != nil:
+	switch change := v.Became(); {
+	case change == standing.Withdrawn:
 		return "corrected.inquiry.withdrawn"
-	case v.Later() != nil || !v.SupersededBy.IsZero():
+	case change == standing.Confirmed:
+		return "detail.confirmed"
+	case !change.Stands():
 		return "corrected.inquiry.replaced"
 	case v.Unsourced:
 		return "corrected.unsourced"

@@ -57,7 +57,7 @@ func (l *locale) functions() template.FuncMap {
 		"verdictLink": l.verdictLink, "what": l.what, "svg": l.svg, "corrections": l.corrections, "boxes": l.boxes,
 		"side": a.Party, "capital": report.Capital, "degrees": report.Place, "languages": words.Languages,
 		"fields": strings.Fields, "day": w.Day, "isBlast": events.IsBlast, "clauses": l.clauses, "trigger": l.trigger,
-		"accordLink": l.accordLink,
+		"accordLink": l.accordLink, "changeKey": report.ChangeKey,
 
 		"site":     func() *Site { return l.site },
 		"accord":   func() *treaty.Accord { return a },

@@ -50,14 +50,14 @@ func (b *Builder) Report(day time.Time, lang *words.Words) (*report.Report, erro
 		Size: basis.Size, Root: basis.Root, LedgerTime: now, Open: now <= lastMeasuredVerdict,
 		Needed: int(p.OneModalityNations), Uncovered: []report.Span{}, UncoveredWithheld: b.index.Net().IsPublicLog(),
 	}
-	judged, err := b.judgedWithPrevious(r, treaty.TimeOf(report.Since(day)), until)
+	judged, before, err := b.judgedWithPrevious(r, treaty.TimeOf(report.Since(day)), until)
 	if err != nil {
 		return nil, err
 	}
 	for _, n := range b.views.EarlierNotices(from, until) {
 		r.Notices = append(r.Notices, report.Notice{Notice: n.Notice, Accord: n.Accord})
 	}
-	r.Make(accord.In(lang.Code), day, judged)
+	r.Make(accord.In(lang.Code), before, day, judged)
 	r.Accord, r.Places = accord, b.views.Places
 
 	var errFront, errGaps, errCoverage error
@@ -75,32 +75,34 @@ func (b *Builder) Report(day time.Time, lang *words.Words) (*report.Report, erro
 	return r, errors.Join(errFront, errGaps, errCoverage, err)
 }
 
-// judgedWithPrevious returns the verdicts on acts in [from, until), starting with those of the previous accord if its
-// log can be read. It sets r.Before to the checkpoint of the previous accord's log.
-func (b *Builder) judgedWithPrevious(r *report.Report, from, until treaty.Time) ([]report.Judged, error) {
+// judgedWithPrevious returns the verdicts on acts in [from, until), starting with those of the previous accord,
+// `before`, if its log can be read. It sets r.Before to the checkpoint of that log.
+func (b *Builder) judgedWithPrevious(
+	r *report.Report, from, until treaty.Time,
+) (all []events.Judged, before *treaty.Accord, _ error) {
 	own, err := b.views.Judged(from, until, r.Size)
 	if err != nil || b.views.Previous == nil || from >= b.views.Accord().Founded {
-		return own, err
+		return own, nil, err
 	}
-	var earlier []report.Judged
 	err = b.views.Previous(func(previous *view.Reader) (err error) {
 		r.Before, err = basisOf(previous.Index)
 		if err != nil || r.Before == nil {
 			return err
 		}
+		before = previous.Accord()
 		judged, err := previous.Judged(from, until, r.Before.Size)
 		for _, j := range judged {
 			if _, _, inOwnLog := b.index.Log().Find(j.ID); !inOwnLog {
-				j.Before = previous.Accord()
-				earlier = append(earlier, j)
+				j.Accord = r.Before.Accord
+				all = append(all, j)
 			}
 		}
 		return err
 	})
-	return append(earlier, own...), err
+	return append(all, own...), before, err
 }
 
-func (b *Builder) coverage(day treaty.Time, size uint64, judged []report.Judged) (*report.Coverage, error) {
+func (b *Builder) coverage(day treaty.Time, size uint64, judged []events.Judged) (*report.Coverage, error) {
 	classes, err := b.views.CoveredClasses(day, size)
 	return &report.Coverage{
 		FoundPercent: cover.FoundHonest, FoundDespiteLiars: cover.FoundLiars,

@@ -4,6 +4,7 @@ import (
 	"truceline/internal/attacks"
 	"truceline/internal/events"
 	"truceline/internal/gazetteer"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -63,7 +64,7 @@ func VerdictHeading(w *words.Words, a *treaty.Accord, v *treaty.Verdict) string 
 	switch {
 	case isCountBySensors(v):
 		return attacks.Heading(w, a, v)
-	case events.IsContested(v):
+	case standing.IsContested(v):
 		return w.Text("contested.title")
 	}
 	return Title(w, a, v)
@@ -78,7 +79,7 @@ func WhyNobody(w *words.Words, v *treaty.Verdict) string {
 	switch {
 	case isCountBySensors(v):
 		return w.Text("attack.nobody")
-	case events.IsContested(v):
+	case standing.IsContested(v):
 		return w.Text("contested.why")
 	}
 	return w.Text("verdict.says.INCONCLUSIVE")

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"truceline/internal/events"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -54,4 +55,12 @@ func (f *Front) UnsourcedNote(w *words.Words, a *treaty.Accord) (note string) {
 		note = sentences(note, Corrections{Unsourced: true}.Text(w, a.PartyName(w.Code, p)))
 	}
 	return note
+}
+
+// ChangeKey returns the key of the label for a verdict that another has superseded.
+func ChangeKey(c standing.Change) string {
+	if c == standing.Replaced {
+		return "list.superseded"
+	}
+	return "list." + c.String()
 }

@@ -42,7 +42,7 @@ type CoveredClass struct {
 
 // Covered combines the nations' coverage of a day with the day's verdicts. It ignores a verdict that another of the
 // given verdicts supersedes.
-func Covered(a *treaty.Accord, day treaty.Time, said []CoveredClass, judged []Judged) (out []CoveredPieces) {
+func Covered(a *treaty.Accord, day treaty.Time, said []CoveredClass, judged []events.Judged) (out []CoveredPieces) {
 	judged = withoutSuperseded(judged)
 	const pieceKm = int(treaty.CoveragePieceMm / treaty.CoverageKmMm)
 	for _, s := range said {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -15,19 +16,19 @@ func TestCovered(t *testing.T) {
 	a, at := accord(), treaty.TimeOf(day)
 	verdict := func(id byte, lon int64, class treaty.EventClass, outcome treaty.Finding,
 		reasons ...treaty.Reason,
-	) Judged {
+	) events.Judged {
 		v := &treaty.Verdict{
 			Time: at + 5e9, Position: treaty.Position{LatE7: 48e7, LonE7: lon}, Class: class,
 			Outcome: outcome, Reasons: reasons,
 		}
-		return Judged{ID: treaty.Hash{id}, Verdict: v}
+		return events.Judged{ID: treaty.Hash{id}, Verdict: v}
 	}
 	superseded, later := verdict(1, 37_2e6, treaty.ClassMortar, treaty.Breach),
 		verdict(2, 37_2e6, treaty.ClassMortar, treaty.NoBreach, treaty.ReasonNotFire)
 	later.Verdict.Amends = superseded.ID
 	tomorrow := verdict(5, 37_2e6, treaty.ClassMortar, treaty.Breach)
 	tomorrow.Verdict.Time = at.Add(treaty.CoverageDay)
-	judged := []Judged{
+	judged := []events.Judged{
 		superseded, later, tomorrow,
 		verdict(3, 37_3e6, treaty.ClassArtillery, treaty.Breach),                                    // km 22
 		verdict(4, 38_9e6, treaty.ClassUndetermined, treaty.Inconclusive, treaty.ReasonCloseToLine), // km 141

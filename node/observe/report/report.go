@@ -139,32 +139,22 @@ type Consultation struct {
 	Corrections Corrections `json:"corrections,omitzero"`
 }
 
-// Judged is a verdict with its id. Standing is true if an earlier verdict on the same event remains in force.
-type Judged struct {
-	ID       treaty.Hash
-	Verdict  *treaty.Verdict
-	Standing bool
-	Harm     *treaty.HarmCount // nil if no nation has reported harm
-	// Before is the previous accord, if the verdict is in that accord's ledger. Report.Make counts an act only once if
-	// both ledgers have a verdict on it.
-	Before *treaty.Accord
-}
-
 // withoutSuperseded returns the verdicts that no other verdict of the list supersedes.
-func withoutSuperseded(judged []Judged) []Judged {
+func withoutSuperseded(judged []events.Judged) []events.Judged {
 	var all standing.Set
 	for _, j := range judged {
 		all.Add(j.ID, j.Verdict)
 	}
-	return slices.DeleteFunc(slices.Clone(judged), func(j Judged) bool { return all.Superseded(j.ID) })
+	return slices.DeleteFunc(slices.Clone(judged), func(j events.Judged) bool { return all.Superseded(j.ID) })
 }
 
 // Since returns the start of the week that ends with a day.
 func Since(day time.Time) time.Time { return day.AddDate(0, 0, -6) }
 
 // Make fills in the report's counts of quarter-hours with breaches. `judged` must hold all verdicts on acts of the week
-// that ends with the day. Make ignores a verdict that another of those verdicts supersedes.
-func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
+// that ends with the day. Make ignores a verdict that another of those verdicts supersedes. A verdict with an Accord is
+// one of the previous accord, `before`. An act that both accords have judged counts once.
+func (r *Report) Make(a, before *treaty.Accord, day time.Time, judged []events.Judged) {
 	r.Day, r.Network, r.Exercise = day.Format(time.DateOnly), a.Name, a.Exercise
 	r.Breaches, r.Reasons = []Row{}, []Reason{}
 	judged = withoutSuperseded(judged)
@@ -175,17 +165,17 @@ func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 	for _, j := range judged {
 		v := j.Verdict
 		ago := int(day.Sub(v.Time.Std().Truncate(24*time.Hour)) / (24 * time.Hour)) // days before this one
-		inBoth := j.Before != nil && v.Time.Sub(a.Founded).Abs() < time.Minute &&
-			slices.ContainsFunc(judged, func(own Judged) bool {
-				return own.Before == nil && own.Verdict.SameAct(v) && (v.Party == "" || v.Party == own.Verdict.Party)
+		inBoth := !j.Accord.IsZero() && v.Time.Sub(a.Founded).Abs() < time.Minute &&
+			slices.ContainsFunc(judged, func(own events.Judged) bool {
+				return own.Accord.IsZero() && own.Verdict.SameAct(v) && (v.Party == "" || v.Party == own.Verdict.Party)
 			})
 		if ago < 0 || ago > 6 || inBoth {
 			continue
 		}
-		if j.Harm != nil && ago == 0 && !j.Standing {
+		if j.Harm != nil && ago == 0 && j.YieldsTo.IsZero() {
 			r.Harm = append(r.Harm, Harm{j.ID, v.Time, *j.Harm})
 		}
-		if v.Flight != nil && ago == 0 && !j.Standing && !v.Withdrawn {
+		if v.Flight != nil && ago == 0 && j.YieldsTo.IsZero() && !v.Withdrawn {
 			r.countFlight(a, v)
 		}
 		if v.Withdrawn && ago == 0 {
@@ -203,11 +193,15 @@ func (r *Report) Make(a *treaty.Accord, day time.Time, judged []Judged) {
 				at = append(at, place{Elsewhere, len(a.Stretches), party})
 			}
 		}
+		terms := a
+		if !j.Accord.IsZero() {
+			terms = before
+		}
 		for _, p := range at {
 			if counts[p] == nil {
 				counts[p] = newCount()
 			}
-			counts[p].add(v, ago, clauseText(cmp.Or(j.Before, a), v.Clause))
+			counts[p].add(v, ago, clauseText(terms, v.Clause))
 		}
 	}
 	for _, p := range slices.SortedFunc(maps.Keys(counts), place.compare) {

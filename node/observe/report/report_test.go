@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -27,7 +28,7 @@ func accord() *treaty.Accord {
 }
 
 // acts returns verdicts on random acts around the week that ends on day. Some supersede others, or leave them standing.
-func acts(a *treaty.Accord, r *rand.Rand) (out []Judged) {
+func acts(a *treaty.Accord, r *rand.Rand) (out []events.Judged) {
 	line := a.Lines[0].Vertices
 	for i := range 60 {
 		v := &treaty.Verdict{
@@ -45,10 +46,10 @@ func acts(a *treaty.Accord, r *rand.Rand) (out []Judged) {
 		if i > 0 && r.IntN(5) == 0 {
 			v.Amends = out[r.IntN(i)].ID
 		}
-		out = append(out, Judged{
-			treaty.HashOf([]byte{byte(i)}), v, v.Outcome == treaty.Inconclusive && r.IntN(4) == 0,
-			nil, nil,
-		})
+		out = append(out, events.Judged{ID: treaty.HashOf([]byte{byte(i)}), Verdict: v})
+		if v.Outcome == treaty.Inconclusive && r.IntN(4) == 0 {
+			out[i].YieldsTo = treaty.Hash{1}
+		}
 	}
 	return out
 }
@@ -61,7 +62,7 @@ func TestMakeTwin(t *testing.T) {
 	for round := range uint64(40) {
 		judged := acts(a, rand.New(rand.NewPCG(seed, round)))
 		var r Report
-		r.Make(a, day, judged)
+		r.Make(a, a, day, judged)
 		type standingBreach struct {
 			*treaty.Verdict
 			where Where
@@ -73,7 +74,7 @@ func TestMakeTwin(t *testing.T) {
 			if s := a.StretchOf(b.Position, b.Time); s >= 0 {
 				b.where, b.id = Stretch, a.Stretches[s].ID
 			}
-			if b.Outcome == treaty.Breach && !slices.ContainsFunc(judged, func(k Judged) bool {
+			if b.Outcome == treaty.Breach && !slices.ContainsFunc(judged, func(k events.Judged) bool {
 				return k.Verdict.Amends == j.ID
 			}) {
 				breaches = append(breaches, b)
@@ -121,12 +122,12 @@ func TestMakeTwin(t *testing.T) {
 func TestMakeWithoutStretches(t *testing.T) {
 	a := treatytest.New(4).Net.Accord
 	var r Report
-	r.Make(a, day, []Judged{{
-		treaty.HashOf(nil),
-		&treaty.Verdict{
+	r.Make(a, a, day, []events.Judged{{
+		ID: treaty.HashOf(nil),
+		Verdict: &treaty.Verdict{
 			Outcome: treaty.Breach, Party: "B", Clause: "1.2", Class: treaty.ClassMortar,
 			Time: treaty.Time(day.UnixNano()),
-		}, false, nil, nil,
+		},
 	}})
 	if len(r.Breaches) != 2 || r.Breaches[0].Where != Line || r.Breaches[0].Day != 0 || r.Breaches[1].Party != "B" ||
 		r.Breaches[1].Day != 1 {
@@ -138,15 +139,15 @@ func TestMakeWithoutStretches(t *testing.T) {
 func TestReportNamesWatchers(t *testing.T) {
 	a := accord()
 	a.Stretches[0].Watchers = treaty.ListOf(treatytest.Names[:4]...)
-	var breaches []Judged
+	var breaches []events.Judged
 	for _, p := range a.Parties {
-		breaches = append(breaches, Judged{ID: treaty.HashOf([]byte(p.Code)), Verdict: &treaty.Verdict{
+		breaches = append(breaches, events.Judged{ID: treaty.HashOf([]byte(p.Code)), Verdict: &treaty.Verdict{
 			Outcome: treaty.Breach, Party: p.Code, Clause: "1.2", Class: treaty.ClassMortar,
 			Time: treaty.Time(day.UnixNano()), Position: a.Lines[0].Vertices[0],
 		}})
 	}
 	var r Report
-	r.Make(a, day, breaches)
+	r.Make(a, a, day, breaches)
 	w, _ := words.In("en")
 	page := string(r.Markdown(w))
 	if strings.Count(page, "is watched by") != 1 || !strings.Contains(page, "is watched by AUT, BEL, CZE, DNK.") {
@@ -161,17 +162,18 @@ func TestMakeOverChange(t *testing.T) {
 	a.Founded = treaty.Time(day.UnixNano())
 	a.Clauses = slices.Clone(a.Clauses)
 	a.Clauses[1].Text = "said otherwise now"
-	breach := func(id byte, after time.Duration, under *treaty.Accord) Judged {
-		return Judged{treaty.HashOf([]byte{id}), &treaty.Verdict{
+	breach := func(id byte, after time.Duration, under treaty.Hash) events.Judged {
+		return events.Judged{ID: treaty.HashOf([]byte{id}), Accord: under, Verdict: &treaty.Verdict{
 			Outcome: treaty.Breach, Party: "B", Clause: a.Clauses[1].ID, Class: treaty.ClassMortar,
 			Time:     a.Founded.Add(after),
 			Position: a.Lines[0].Vertices[0],
-		}, false, nil, under}
+		}}
 	}
 	var r Report
-	r.Make(a, day, []Judged{
-		breach(1, -time.Hour, before), breach(2, -time.Second/4, before), breach(3, 3*time.Second, before),
-		breach(4, time.Second/4, nil), breach(5, time.Hour, nil),
+	earlier, own := treaty.Hash{9}, treaty.Hash{}
+	r.Make(a, before, day, []events.Judged{
+		breach(1, -time.Hour, earlier), breach(2, -time.Second/4, earlier), breach(3, 3*time.Second, earlier),
+		breach(4, time.Second/4, own), breach(5, time.Hour, own),
 	})
 	i := slices.IndexFunc(r.Breaches, func(row Row) bool { return row.Party == "B" && row.Where == Line })
 	if b := r.Breaches[i]; b.Day != 2 || b.Verdicts != 3 || b.Before != 1 || b.Week != 3 || len(b.Parts) != 2 {
@@ -188,17 +190,17 @@ func nasty() *Report {
 	a := accord()
 	a.Name, a.Parties[0].Name, a.Stretches[0].ID = "<script>alert(1)</script>", "=HYPERLINK(1)", "@west|a"
 	a.Stretches[1].ID = "-1+1"
-	var judged []Judged
+	var judged []events.Judged
 	for i, v := range a.Lines[0].Vertices {
-		judged = append(judged, Judged{
-			treaty.HashOf([]byte{byte(i)}),
-			&treaty.Verdict{
+		judged = append(judged, events.Judged{
+			ID: treaty.HashOf([]byte{byte(i)}),
+			Verdict: &treaty.Verdict{
 				Outcome: treaty.Breach, Party: "A", Clause: "1.2", Class: treaty.ClassTank,
 				Time: treaty.Time(day.UnixNano()), Position: v,
-			}, false, nil, nil,
+			},
 		})
 	}
-	r.Make(a, day, judged)
+	r.Make(a, a, day, judged)
 	r.Uncovered = []Span{{treaty.Time(day.UnixNano()), treaty.Time(day.Add(time.Hour).UnixNano())}}
 	return r
 }
@@ -259,7 +261,7 @@ func TestActInTwoLedgers(t *testing.T) {
 	breach := &treaty.Verdict{Time: a.Founded, Outcome: treaty.Breach, Party: a.Parties[0].Code}
 	for _, own := range []*treaty.Verdict{breach, {Time: a.Founded, Outcome: treaty.Inconclusive}} {
 		var r Report
-		r.Make(a, day, []Judged{{ID: treaty.Hash{1}, Verdict: breach, Before: a}, {ID: treaty.Hash{2}, Verdict: own}})
+		r.Make(a, a, day, []events.Judged{{ID: treaty.Hash{1}, Verdict: breach, Accord: treaty.Hash{9}}, {ID: treaty.Hash{2}, Verdict: own}})
 		i := slices.IndexFunc(r.Breaches, func(row Row) bool { return row.Where == Line && row.Party == breach.Party })
 		if got := r.Breaches[i].Verdicts; got != 1 {
 			t.Errorf("beside the successor's %s, the breach counts %d times", own.Outcome, got)

@@ -7,6 +7,7 @@ import (
 	"truceline/internal/attacks"
 	"truceline/internal/events"
 	"truceline/internal/gazetteer"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -21,7 +22,7 @@ func EventTitle(w *words.Words, a *treaty.Accord, e *events.Event) string {
 	switch {
 	case e.Status == events.Incursion || e.Status == events.Breach && e.GroundRole() != "":
 		return attacks.Title(w, a, e.LeadVerdict())
-	case events.IsContested(e.LeadVerdict()):
+	case standing.IsContested(e.LeadVerdict()):
 		return Capital(class) + " · " + w.Text("contested.title")
 	case e.Status == events.Breach && e.Basis == treaty.BasisMeasured:
 		return Capital(w.Text("front.by", words.Args{"what": class, "party": a.PartyName(w.Code, e.Party)}))

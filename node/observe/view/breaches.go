@@ -13,23 +13,20 @@ import (
 	"truceline/treaty"
 )
 
-// Breach is a breach that helped to meet a consultation's trigger, with its current status.
+// Breach is a breach that helped to meet a consultation's trigger, with what has become of it.
 type Breach struct {
 	ID      treaty.Hash     `json:"id"`
 	Verdict *treaty.Verdict `json:"verdict"`
 	Place   *Place          `json:"place,omitempty"`
 	// Accord is the earlier accord whose ledger holds the verdict. It is zero for this accord.
 	Accord treaty.Hash `json:"accord,omitzero"`
-	// Latest is the verdict that has replaced the breach, if any (see standing.Fate). SupersededBy is that verdict's
-	// id.
-	SupersededBy treaty.Hash       `json:"superseded_by,omitzero"`
-	Latest       *treaty.Verdict   `json:"latest,omitempty"`
-	Withdrawn    bool              `json:"withdrawn,omitempty"`
-	Harm         *treaty.HarmCount `json:"harm,omitempty"`
-	// Overturned is true if an inquiry has cleared the party. The breach then also counts as withdrawn.
-	Overturned bool `json:"overturned,omitempty"`
-	// Unsourced is true if the breach, or Latest, stands but has lost its sources.
-	Unsourced bool `json:"unsourced,omitempty"`
+	standing.Keys
+	Harm *treaty.HarmCount `json:"harm,omitempty"`
+}
+
+// Result returns what has become of the breach. b.Verdict must not be nil.
+func (b Breach) Result() standing.Result {
+	return b.Keys.Result(standing.Entry{ID: b.ID, Verdict: b.Verdict})
 }
 
 // maxBreaches bounds the breaches in a Consultation.
@@ -83,14 +80,11 @@ func (r *Reader) breachAt(i uint64) (Breach, error) {
 	if err != nil {
 		return Breach{}, err
 	}
-	fate, errFate := standing.Fate(r.Index, v.ID, v.Verdict)
+	result, errResult := standing.Of(r.Index, v.Entry())
 	harm, errHarm := r.Index.Harm(v.Verdict.Incident)
-	lost, errSources := r.unsourced(cmp.Or(fate.ID, v.ID), cmp.Or(fate.Verdict, v.Verdict))
 	return Breach{
-		ID: v.ID, Verdict: v.Verdict, Place: PlaceOf(r.Places, v.Verdict.Position),
-		SupersededBy: fate.ID, Latest: fate.Verdict, Harm: harm, Unsourced: lost && !fate.Annuls(v.Verdict),
-		Withdrawn: fate.Annuls(v.Verdict), Overturned: fate.Overturns(v.Verdict),
-	}, errors.Join(errFate, errHarm, errSources)
+		ID: v.ID, Verdict: v.Verdict, Place: PlaceOf(r.Places, v.Verdict.Position), Keys: result.Keys(), Harm: harm,
+	}, errors.Join(errResult, errHarm)
 }
 
 // groundsCache remembers which verdicts met each consultation's triggers. Those verdicts never change, and every open

@@ -24,9 +24,12 @@ func (r *Reader) Corrections(c Consultation) (out report.Corrections, err error)
 // BreachCorrections returns the corrections that c.Breaches show.
 func (c *Consultation) BreachCorrections() (out report.Corrections) {
 	for _, b := range c.Breaches {
-		if b.Withdrawn || b.Latest != nil && b.Latest.Party != c.Party {
+		if b.Verdict == nil { // a client has it from a node
+			continue
+		}
+		if r := b.Result(); !r.Change.Stands() {
 			out.Withdrawn++
-		} else if b.Unsourced {
+		} else if r.Unsourced {
 			out.Unsourced = true
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"truceline/internal/events"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/treaty"
@@ -41,7 +42,7 @@ func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
 	if e.Hit != nil && e.Hit.Likely || e.From != nil && e.From.Likely || e.Harm != nil && e.Harm.Likely {
 		text = strings.TrimSpace(text) + " " + lang.Text("story.likely.note")
 	}
-	if v := e.LeadVerdict(); e.Status == events.Incursion || events.IsContested(v) {
+	if v := e.LeadVerdict(); e.Status == events.Incursion || standing.IsContested(v) {
 		text = strings.TrimSpace(text) + " " + report.WhyNobody(lang, v)
 	}
 	if e.Unsourced() {

@@ -5,9 +5,9 @@ import (
 	"math"
 	"slices"
 
+	"truceline/internal/events"
 	"truceline/internal/standing"
 	"truceline/node/internal/index"
-	"truceline/node/observe/report"
 	"truceline/treaty"
 )
 
@@ -19,7 +19,7 @@ func firstVerdictFor(x *index.Index, t treaty.Time) (uint64, error) {
 // Judged returns the verdicts on acts in [from, until) among the log's first `size` entries, in log order. It omits
 // superseded verdicts, and appends the verdicts by which later accords have superseded any of this log's verdicts. It
 // selects by the time of the act, since a withdrawal or an inquiry can come at any later date.
-func (r *Reader) Judged(from, until treaty.Time, size uint64) ([]report.Judged, error) {
+func (r *Reader) Judged(from, until treaty.Time, size uint64) ([]events.Judged, error) {
 	if err := r.Require(from); err != nil {
 		return nil, err
 	}
@@ -31,7 +31,7 @@ func (r *Reader) Judged(from, until treaty.Time, size uint64) ([]report.Judged, 
 	if err != nil {
 		return nil, err
 	}
-	var judged, elsewhere []report.Judged
+	var judged, elsewhere []events.Judged
 	for _, i := range slices.Backward(indexes) {
 		v, err := r.Index.Verdict(i)
 		if err != nil {
@@ -42,7 +42,7 @@ func (r *Reader) Judged(from, until treaty.Time, size uint64) ([]report.Judged, 
 		if err := errors.Join(errStatus, errHarm); err != nil {
 			return nil, err
 		}
-		j := report.Judged{ID: v.ID, Verdict: v.Verdict, Standing: !status.YieldsTo.IsZero(), Harm: harm}
+		j := events.Judged{ID: v.ID, Verdict: v.Verdict, YieldsTo: status.YieldsTo, Harm: harm}
 		if !status.Superseded() {
 			judged = append(judged, j)
 			continue
@@ -53,7 +53,7 @@ func (r *Reader) Judged(from, until treaty.Time, size uint64) ([]report.Judged, 
 			if err != nil {
 				return nil, err
 			}
-			elsewhere = append(elsewhere, report.Judged{ID: current.ID, Verdict: current.Verdict, Harm: harm})
+			elsewhere = append(elsewhere, events.Judged{ID: current.ID, Verdict: current.Verdict, Harm: harm})
 		case at >= size:
 			judged = append(judged, j)
 		}

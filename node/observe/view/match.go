@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	"truceline/node/observe/match"
 	"truceline/node/observe/report"
@@ -49,7 +50,7 @@ func (r *Reader) Match(a *Allegation) (Match, error) {
 	if err := errors.Join(errJudged, errCovered); err != nil {
 		return Match{}, err
 	}
-	slices.SortStableFunc(judged, func(x, y report.Judged) int { return cmp.Compare(x.Verdict.Time, y.Verdict.Time) })
+	slices.SortStableFunc(judged, func(x, y events.Judged) int { return cmp.Compare(x.Verdict.Time, y.Verdict.Time) })
 	found := rules.Answer(&a.Allegation, judged)
 	out := Match{
 		Exercise: r.Accord().Exercise, Result: found.Result, Verdict: found.ID, Km: math.Round(found.Km*10) / 10,

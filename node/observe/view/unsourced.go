@@ -4,12 +4,13 @@ import (
 	"slices"
 
 	"truceline/internal/events"
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
 // unsourced reports whether a verdict of this or another accord is a breach that has lost its sources.
 func (r *Reader) unsourced(id treaty.Hash, v *treaty.Verdict) (lost bool, err error) {
-	if v.Basis != treaty.BasisInquiry || v.Outcome != treaty.Breach {
+	if !standing.CanLoseSources(v) {
 		return false, nil
 	}
 	lost, err = r.Index.Unsourced(id)

@@ -1,13 +1,12 @@
 package view
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 
-	"truceline/internal/events"
 	"truceline/internal/gazetteer"
+	"truceline/internal/standing"
 	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/treaty"
@@ -18,6 +17,9 @@ type Verdict struct {
 	ID     treaty.Hash `json:"id"`
 	Index  uint64      `json:"index"`
 	Status string      `json:"status"` // FINAL or SUPERSEDED
+	// Change is what has become of the finding, and ChangedBy the verdict that made it so (see standing.Result).
+	Change    standing.Change `json:"change,omitzero"`
+	ChangedBy treaty.Hash     `json:"changed_by,omitzero"`
 	// SupersededBy is the id of the verdict that supersedes this one.
 	SupersededBy treaty.Hash `json:"superseded_by,omitzero"`
 	// Withdrawn is true if SupersededBy is a withdrawal.
@@ -66,13 +68,6 @@ type (
 	Request    = index.Request
 )
 
-// LaterSuccessor identifies a verdict in a later accord's log that supersedes one of this accord. This accord's keys
-// cannot prove it.
-type LaterSuccessor struct {
-	Accord  treaty.Hash `json:"accord"`
-	Verdict treaty.Hash `json:"verdict"` // the superseding verdict's id in the later accord's ledger
-}
-
 // Place names a position in all languages. Names are not signed.
 type Place struct {
 	Town  *gazetteer.Town   `json:"town,omitempty"`
@@ -111,9 +106,6 @@ func VerdictLinks(id treaty.Hash, v *treaty.Verdict) Links {
 	return links
 }
 
-// Later returns the verdict by which a later accord has superseded this one, or nil.
-func (v *Verdict) Later() *LaterSuccessor { return cmp.Or(v.WithdrawnLater, v.SupersededLater) }
-
 // Subjects returns the ids by which remarks and replies can refer to the verdict, apart from its incident.
 func (v *Verdict) Subjects() []treaty.Hash {
 	if v.Verdict.Basis == treaty.BasisInquiry && v.Verdict.Inquiry != v.Verdict.Incident {
@@ -150,14 +142,15 @@ func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
 	}
 	id, v := final.ID, final.Verdict
 	status, errStatus := r.Index.Status(final)
+	result, errResult := standing.Of(r.Index, final.Entry())
 	notices, errNotices := r.noticesBehind(final)
 	uncertainty, errUncertainty := r.Index.UncertaintyM(i)
 	harm, errHarm := r.Index.Harm(v.Incident)
-	if err := errors.Join(errStatus, errNotices, errUncertainty, errHarm); err != nil {
+	if err := errors.Join(errStatus, errResult, errNotices, errUncertainty, errHarm); err != nil {
 		return Verdict{}, fmt.Errorf("verdict at %d: %w", i, err)
 	}
 	out := Verdict{
-		ID: id, Index: i, Status: "FINAL", Standing: status.YieldsTo, Exercise: v.Exercise,
+		ID: id, Index: i, Exercise: v.Exercise,
 		Likelihood: LikelihoodOf(v), Uncertainty: uncertainty, Verdict: v,
 		Misbehaviour: convictionsOfAttesters(r.Index, v), Notices: notices, Harm: harm,
 		Place: PlaceOf(r.Places, v.Position), Links: VerdictLinks(id, v),
@@ -168,20 +161,12 @@ func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
 		return Verdict{}, err
 	}
 	out.Replied = len(replies) > 0
-	if !status.Superseded() {
-		out.Settled = r.Settled != nil && r.Settled(id, v)
-		out.Unsourced, err = r.unsourced(id, v)
-		return out, err
+	out.Settled = !status.Superseded() && r.Settled != nil && r.Settled(id, v)
+	later, accord := r.Index.LaterSuccessor(id)
+	if later.ID != status.Successor.ID {
+		accord = treaty.Hash{}
 	}
-	out.Status, out.SupersededBy, out.Withdrawn = "SUPERSEDED", status.Successor.ID, status.Successor.IsWithdrawal()
-	out.Contested = v.Outcome == treaty.Breach && events.IsContested(status.Successor.Verdict)
-	switch later, accord := r.Index.LaterSuccessor(id); {
-	case later.ID != out.SupersededBy:
-	case out.Withdrawn:
-		out.WithdrawnLater = &LaterSuccessor{accord, later.ID}
-	default:
-		out.SupersededLater = &LaterSuccessor{accord, later.ID}
-	}
+	out.SetStanding(status, result, accord)
 	return out, nil
 }
 

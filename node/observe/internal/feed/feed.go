@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"strings"
 
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -29,7 +30,7 @@ func NewEncoder(name string, accord *treaty.Accord, lang *words.Words) Encoder {
 // statusKey returns the key of the message that states whether a verdict stands.
 func statusKey(v *view.Verdict) string {
 	switch {
-	case v.Withdrawn:
+	case v.Became() == standing.Withdrawn:
 		return "list.withdrawn"
 	case !v.SupersededBy.IsZero():
 		return "list.superseded"

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"truceline/internal/events"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -44,6 +45,7 @@ type featureProperties struct {
 	Confidence   treaty.Confidence `json:"confidence"`
 	Status       string            `json:"status"`
 	Withdrawn    bool              `json:"withdrawn"` // true for a withdrawn finding and for its withdrawal
+	Change       standing.Change   `json:"change,omitzero"`
 	SupersededBy *treaty.Hash      `json:"superseded_by"`
 	Standing     *treaty.Hash      `json:"standing"`
 	Attesters    string            `json:"attesters"`
@@ -128,8 +130,9 @@ func (e *geoJSONEncoder) properties(shown *view.Verdict) featureProperties {
 	p := featureProperties{
 		Exercise: shown.Exercise, Time: v.Time, Outcome: v.Word(), Party: v.Party, Clause: v.Clause, Class: v.Class,
 		Confidence: v.Confidence, Status: shown.Status, Attesters: joinNations(v.Attesters), Summary: v.Summary,
-		Index: shown.Index, Verdict: shown.ID, Withdrawn: shown.Withdrawn || v.Withdrawn, Unsourced: shown.Unsourced,
-		Place: report.FullPlaceName(e.lang, shown.Gazetteer(), v.Position), Basis: v.Basis, Ground: v.Ground,
+		Index: shown.Index, Verdict: shown.ID, Change: shown.Became(), Unsourced: shown.Unsourced,
+		Withdrawn: shown.Became() == standing.Withdrawn || v.Withdrawn,
+		Place:     report.FullPlaceName(e.lang, shown.Gazetteer(), v.Position), Basis: v.Basis, Ground: v.Ground,
 		Uncertainty: nilIfZero(shown.Uncertainty), SupersededBy: nilIfZero(shown.SupersededBy),
 		Standing: nilIfZero(shown.Standing), Inquiry: v.Inquiry,
 		Origin: events.OriginOf(v), Agreement: report.Agreement(e.lang, v),

@@ -136,7 +136,7 @@ func (s site) expectFallen(v verdict) {
 	}
 }
 
-var fallenMark = regexp.MustCompile(`(?i)superseded|withdrawn`)
+var fallenMark = regexp.MustCompile(`(?i)superseded|withdrawn|overturned|set aside`)
 
 // expectMarked checks that a list marks a fallen breach, if its first page has it. `opening` begins each item.
 func (s site) expectMarked(path, opening string, v verdict) {

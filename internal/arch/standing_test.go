@@ -1,0 +1,88 @@
+package arch
+
+import (
+	"go/ast"
+	"go/importer"
+	"go/types"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// standingFlags lists, by package and type, the JSON flags on what has become of a verdict. The one file that may use
+// each converts it to and from a standing.Change.
+var standingFlags = []struct{ pkg, typ, fields, file string }{
+	{"internal/standing", "Keys", "Latest Withdrawn Overturned", "internal/standing/keys.go"},
+	{"node/observe/view", "Verdict", "Withdrawn Contested Change", "node/observe/view/standing.go"},
+	{"node/status", "Breach", "Withdrawn Contested", "node/status/recent.go"},
+}
+
+// typeChecker checks this module's packages from source. It leaves other modules out, and ignores the resulting errors.
+type typeChecker struct {
+	files    map[string][]*ast.File
+	bodies   map[string]bool // the packages whose functions must be checked too
+	packages map[string]*types.Package
+	standard types.Importer
+	info     types.Info
+}
+
+func (c *typeChecker) Import(path string) (*types.Package, error) {
+	pkg, ours := strings.CutPrefix(path, module+"/")
+	switch {
+	case slices.Contains([]string{"cmp", "iter", "maps", "slices"}, path): // their results have this module's types
+		return c.standard.Import(path)
+	case !ours:
+		return nil, types.Error{Fset: fset, Msg: "left out"}
+	case c.packages[pkg] == nil:
+		config := types.Config{Importer: c, IgnoreFuncBodies: !c.bodies[pkg], Error: func(error) {}}
+		c.packages[pkg], _ = config.Check(path, fset, c.files[pkg], &c.info)
+	}
+	return c.packages[pkg], nil
+}
+
+// Would catch a reader that combines the flags itself. Their meanings overlap, so such readers come to disagree.
+func TestReadersSwitchOnChange(t *testing.T) {
+	c := &typeChecker{
+		files: map[string][]*ast.File{}, bodies: map[string]bool{}, packages: map[string]*types.Package{},
+		standard: importer.ForCompiler(fset, "source", nil), info: types.Info{Uses: map[*ast.Ident]types.Object{}},
+	}
+	var names []string
+	for _, f := range standingFlags {
+		names = append(names, strings.Fields(f.fields)...)
+	}
+	suspects := map[*ast.Ident]string{}
+	for _, s := range sources(t) {
+		if s.test {
+			continue
+		}
+		c.files[s.pkg] = append(c.files[s.pkg], s.ast)
+		ast.Inspect(s.ast, func(n ast.Node) bool {
+			if id, ok := n.(*ast.Ident); ok && slices.Contains(names, id.Name) {
+				suspects[id], c.bodies[s.pkg] = s.path, true
+			}
+			return true
+		})
+	}
+	for pkg := range c.bodies {
+		_, _ = c.Import(module + "/" + pkg)
+	}
+	for _, f := range standingFlags {
+		owner := c.packages[f.pkg]
+		for name := range strings.FieldsSeq(f.fields) {
+			field, _, _ := types.LookupFieldOrMethod(owner.Scope().Lookup(f.typ).Type(), true, owner, name)
+			uses := 0
+			for id, file := range suspects {
+				if field == nil || c.info.Uses[id] != field {
+					continue
+				}
+				if uses++; file != f.file {
+					t.Errorf("%s uses %s.%s: switch on the standing.Change that %s makes of it",
+						fset.Position(id.Pos()), f.typ, name, f.file)
+				}
+			}
+			if uses == 0 {
+				t.Errorf("nothing uses %s.%s: the search is broken", f.typ, name)
+			}
+		}
+	}
+}
