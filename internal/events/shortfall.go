@@ -41,16 +41,7 @@ type Unjudged struct {
 	Dense   []DenseFire
 	// Blind lists the days on which sectors were blind. It is shared, and must not be modified.
 	Blind []cover.BlindDay
-}
-
-// BlindKm returns the most kilometres that were blind at once on the days that the period [from, until) touches.
-func (u *Unjudged) BlindKm(from, until treaty.Time) (km int) {
-	for _, d := range u.Blind {
-		if d.Day < until && from < d.Day.Add(treaty.CoverageDay) {
-			km = max(km, d.Km)
-		}
-	}
-	return km
+	Record
 }
 
 // DenseFire is a period in which fire was too dense to judge on a 10 km piece of the line. It lies within one day.

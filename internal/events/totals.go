@@ -19,8 +19,8 @@ type Totals struct {
 	// Sizes holds the sizes of the events that accuse no party. Only Measure sets it. Crossings need no size, because
 	// each is one act.
 	Sizes OtherSizes `json:"sizes"`
-	// BlindKm is the length of line that lost its coverage (see Unjudged.BlindKm). Only a node sets it.
-	BlindKm int `json:"blind_km,omitempty"`
+	// Known is set only by Unjudged.Survey.
+	Known
 }
 
 // OtherSizes holds, for each status that accuses no party, the total size of the events with that status.

@@ -932,7 +932,7 @@ components:
       properties: {confirmed: {$ref: "#/components/schemas/Toll"}, reported: {$ref: "#/components/schemas/Toll"}, likely: {$ref: "#/components/schemas/Likely"}}
     EventTotals:
       type: object
-      description: Counts each matching event of all pages once, and withdrawn ones not at all. Present for a period of at most 62 days.
+      description: Counts each matching event of all pages once, and of a withdrawn one only its harm. Present for a period of at most 62 days.
       properties:
         parties:
           type: array
@@ -945,6 +945,10 @@ components:
         other_crossings: {type: integer}
         incursions: {type: integer, description: The incursions for which no party is named. Absent if none}
         blind_km: {type: integer, description: "The most kilometres of the line that had lost coverage at once on the period's days, as this node saw it. Absent if none"}
+        recorded_hours: {type: integer, description: The hours of the period that lie within the record}
+        unwatched_hours: {type: integer, description: Those of them in which the ledger stood still. Absent if none}
+        uncovered_hours: {type: integer, description: "Those of them on days without any verdict, for which the nations claim no coverage. Absent if none"}
+        continued_until: {type: array, description: "For each party, the time of its last act in the period that belongs to a breach of an earlier period, or else a time in 1970. Absent if none", items: {type: string}}
         no_breach: {type: integer}
         undecided: {type: integer}
         impacts: {type: integer}
@@ -1056,12 +1060,13 @@ components:
         totals: {type: object, description: "Events by party, basis and status"}
         presumed_days: {type: array, description: The part of days that is presumed, items: {type: array, items: {type: integer}}}
         since: {type: string, format: date-time, description: The start of the record. The zeros of earlier days mean nothing}
-        weeks: {type: array, description: "For each party, its breaches in the last 7 days and in the 7 before", items: {type: array}}
+        weeks: {type: array, description: "For each party, its breaches in the last 7 days and in the 7 before. Absent unless nine tenths of both were monitored", items: {type: array}}
         hit: {type: array, description: Impacts and strikes by nearest settlement, items: {type: object}}
         attacks: {type: array, description: "The incursions and occupations that began in the period, and the grave ones that last into it; the gravest first", items: {type: object}}
         gravest: {type: object, description: "Like an item of latest, with a headline. Absent if no event stands out"}
         landings: {type: array, description: "Acts by party and by the settlement nearest to their landing, or else to their origin", items: {type: object}}
         day_sizes: {type: array, description: The size of each count in days, items: {type: array, items: {$ref: "#/components/schemas/EventSize"}}}
+        days_known: {type: array, description: "For each day in days, the keys of EventTotals from blind_km to continued_until. A zero in days is a quiet day only if recorded_hours is the only key", items: {type: object}}
         presumed_acts: {type: array, description: The acts in day_sizes that are presumed, items: {type: array, items: {type: integer}}}
         week_acts: {type: array, description: The acts behind each count in weeks, items: {type: array}}
         basis_sizes: {type: array, description: "For each party, the size of its measured, presumed and inquired breaches", items: {type: array}}

@@ -58,9 +58,18 @@ func explainShortfall(c *ucli.Context, list *view.EventList) {
 		term.Printf(c, "\n")
 		term.Paragraph(c.App.Writer, "", text)
 	}
-	if t := list.Totals; t != nil && t.BlindKm > 0 {
+	if t := list.Totals; t != nil && !t.IsWhole() {
+		// Without the accord, a party's name is its code.
+		codes := &treaty.Accord{Parties: []treaty.PartyInfo{{Code: t.Parties[0].Party}, {Code: t.Parties[1].Party}}}
+		for i, p := range codes.Parties {
+			codes.Parties[i].Name = term.Printable(string(p.Code))
+		}
+		text := report.Reservations(words.For("en"), codes, t)
+		if t.Breaches() == 0 && t.Continued != [2]treaty.Time{} {
+			text = report.NoBreach(words.For("en"), codes, t.Known) + " " + text
+		}
 		term.Printf(c, "\n")
-		term.Paragraph(c.App.Writer, "", words.For("en").Text("totals.blind", words.Args{"km": t.BlindKm}))
+		term.Paragraph(c.App.Writer, "", text)
 	}
 }
 

@@ -3,6 +3,7 @@ package index
 import (
 	"cmp"
 	"errors"
+	"math"
 
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
@@ -27,6 +28,11 @@ func (x *Index) HourlyCount(latest treaty.Time) (index uint64, at treaty.Time, e
 	}
 	index, _, err = getNumber(x.db, x.key(kindHourly, kv.Uint64(times[0])))
 	return index, treaty.Time(times[0]), err
+}
+
+// HourlyCountTimes returns the ledger times of the hourly counts in [from, until), oldest first.
+func (x *Index) HourlyCountTimes(from, until treaty.Time) ([]uint64, error) {
+	return scanAscending(x.db, x.key(kindHourly), uint64(from), uint64(max(from, until)), math.MaxInt)
 }
 
 // StartTime returns the time of the log's first entry. The time is an estimate if the first entry is a seal that this

@@ -19,6 +19,14 @@ func (w *World) Advance(d time.Duration) {
 	}
 }
 
+// Watch is like Advance, but the ledger advances in every hour, as it does while the nodes run.
+func (w *World) Watch(d time.Duration) {
+	w.T.Helper()
+	for ; d > 0; d -= time.Hour {
+		w.Advance(min(d, time.Hour))
+	}
+}
+
 // Answer delivers a government's answer.
 func (w *World) Answer(k treaty.Nation, a treaty.Answer) *treaty.Record {
 	w.T.Helper()

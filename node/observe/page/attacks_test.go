@@ -129,7 +129,7 @@ func TestSmallIncursionsAreListed(t *testing.T) {
 	}
 	w.Publish()
 	home := reads(t, w, "/", "About 3 people entered the buffer zone", "Further incursions and occupations: 2")
-	if symbols(t, home, 5, 0); !strings.Contains(home, "<h1>No breach found today") {
+	if symbols(t, home, 5, 0); !strings.Contains(home, "<h1>No breach found") {
 		t.Error("a patrol is the headline")
 	}
 	w.Advance(oneDay)

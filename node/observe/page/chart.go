@@ -17,7 +17,8 @@ type bar struct {
 	Top, Total int
 	Title      string // the tooltip, which also states the breaches
 	AtLeast    bool   // Total may be too low
-	Labelled   bool   // there is room for Total
+	Labelled   bool   // there is room for Total, and a Total of zero means a quiet day
+	Unwatched  int    // the height of the grey band that shows the share of the day that was not monitored
 	Parts      []barPart
 }
 
@@ -55,6 +56,9 @@ func (p *period) Bars() (bars []bar) {
 			Total: sum(counts), Title: p.dayTotal(i), Labelled: fit || i == slices.Index(days, tallest),
 		}
 		b.AtLeast = b.Total > 0 && p.daySize(i).AtLeast != ""
+		k := p.known(i)
+		b.Labelled = b.Labelled && (b.Total > 0 || k.IsWhole())
+		b.Unwatched = (k.Hours - k.Watched()) * chartBottom / 24
 		for party, presumed := range presumedActs[i] {
 			for k, n := range [...]int{counts[party] - presumed, presumed} {
 				if height := (n*chartTallest + most - 1) / most; height > 0 {
@@ -73,4 +77,9 @@ func (p *period) Bars() (bars []bar) {
 // HasChart reports whether the chart has something to compare: at least two days with fire.
 func (p *period) HasChart() bool {
 	return len(slices.DeleteFunc(p.Bars(), func(b bar) bool { return b.Total == 0 })) > 1
+}
+
+// HasUnwatched reports whether the chart shows time that was not monitored.
+func (p *period) HasUnwatched() bool {
+	return slices.ContainsFunc(p.Bars(), func(b bar) bool { return b.Unwatched > 0 })
 }

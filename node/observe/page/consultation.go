@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"truceline/internal/attacks"
+	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -58,7 +59,7 @@ func (b *Builder) periodOfConsultation(lang *words.Words, c *view.Consultation) 
 		row, errRow := b.index.Consultation(c.ID)
 		first, errFirst := b.index.Event(c.Index)
 		latest, errLatest := b.index.Event(row.Latest)
-		since, errSince := recordStart(b.views)
+		since, _, errSince := b.views.RecordStart()
 		if err := errors.Join(errRow, errFirst, errLatest, errSince); err != nil {
 			return p, err
 		}
@@ -75,10 +76,10 @@ func (b *Builder) periodOfConsultation(lang *words.Words, c *view.Consultation) 
 		}
 		from, last = treaty.DayOf(max(from, since)), treaty.DayOf(last)
 		until := last.Add(oneDay)
-		list, errEvents := b.views.Events(&view.Filter{From: from, Until: until})
+		list, errEvents := b.views.EventsReaching(&view.Filter{From: from, Until: until})
 		unjudged, errUnjudged := b.views.Unjudged(from, until)
-		front := report.NewFront(lang, b.views.Accord(), b.views.Places, last, list)
-		front.MarkShortfalls(&unjudged, from, until)
+		front := report.NewFront(lang, b.views.Accord(), b.views.Places, from, until, list, &unjudged)
+		list = slices.DeleteFunc(list, func(e events.Event) bool { return e.Time < from })
 		front.Attacks, err = b.attacksDuring(lang, from, until, list)
 		p.period, p.From = &period{Front: front, l: b.in(lang), Length: int(until.Sub(from) / oneDay)}, from
 		p.WhoBegan = attacks.WhoBegan(lang, b.views.Accord(), list)

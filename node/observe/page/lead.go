@@ -13,6 +13,8 @@ func (p *period) Count() string {
 	n, key := p.Totals.Breaches(), "front.headline"
 	asMany := func(day [2]int) bool { return sum(day) >= n }
 	switch {
+	case n == 0 && !p.Totals.IsWhole():
+		return report.Silence(p.l.Words, p.l.accord, p.Totals.Known)
 	case n == 0 && p.graveAttack() != "":
 		return p.l.Text("front.headline.nonew")
 	case n == 0 && (p.Until == 0 || !p.IsDay()):
@@ -53,8 +55,12 @@ func (p *period) DayBefore() string {
 		return ""
 	}
 	i := len(p.Days) - 2
-	if sum(p.Days[i]) == 0 {
+	switch k := p.known(i); {
+	case sum(p.Days[i]) > 0:
+	case k.IsWhole():
 		return p.l.Text("front.before.none")
+	default:
+		return p.l.say("known.before", "text", report.Silence(p.l.Words, p.l.accord, k))
 	}
 	count := p.l.say("size.breaches", "n", sum(p.Days[i]))
 	return p.l.say("front.before", "what", count+" ("+report.SizeText(p.l.Words, p.daySize(i))+")")
@@ -69,7 +75,14 @@ func (p *period) Calm() string {
 		return p.l.say("report.summary", "n", a+b)
 	}
 	text := p.l.Text("front.calm.period")
-	if p.IsDay() && p.Until != 0 {
+	switch k := p.Totals.Known; {
+	case k.Continued != [2]treaty.Time{}:
+		return p.l.Text("known.continued.note")
+	case k.IsBlank():
+		return p.l.Text("known.nothing")
+	case !k.IsWhole():
+		text = p.l.Text("known.part.note")
+	case p.IsDay() && p.Until != 0:
 		text = p.l.Text("front.calm")
 	}
 	for i, counts := range slices.Backward(p.Days) {

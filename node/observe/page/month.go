@@ -79,9 +79,7 @@ func (b *Builder) withTables(r *Request, p *period, section string) (*Page, erro
 		return nil, err
 	}
 	measure := func(list []events.Event, from, until treaty.Time) events.Totals {
-		t := events.Measure(a, list)
-		t.Mark(unjudged.During(from, until))
-		return t
+		return unjudged.Survey(a, list, from, until)
 	}
 	var days, stretches []monthRow
 	for i, s := range a.Stretches {
@@ -98,7 +96,9 @@ func (b *Builder) withTables(r *Request, p *period, section string) (*Page, erro
 			return nil, err
 		}
 		name := namedPath{p.l.date("short", bar.Day), "day/" + bar.Day.Date()}
-		days = append(days, monthRow{name, measure(byDay[bar.Day], bar.Day, bar.Day.Add(oneDay)), hours})
+		row := monthRow{name, measure(byDay[bar.Day], bar.Day, bar.Day.Add(oneDay)), hours}
+		row.Known = p.known(int(bar.Day.Sub(p.ChartStart()) / oneDay))
+		days = append(days, row)
 		whole.hours = append(whole.hours, hours...)
 		if bar.Day < treaty.DayOf(a.Founded) {
 			continue // the day's coverage refers to an earlier accord's line, which may differ

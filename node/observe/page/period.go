@@ -73,7 +73,7 @@ func (b *Builder) Day(r *Request) (*Page, error) {
 // precedesAccord reports whether the whole days in [from, until) are left to an earlier accord's site. They must have
 // ended before this accord began, and this node must have an earlier log that knows all their events.
 func (b *Builder) precedesAccord(from, until treaty.Time) bool {
-	since, err := recordStart(b.views)
+	since, _, err := b.views.RecordStart()
 	return err == nil && since < until && until <= b.Net.Accord.Founded && !b.views.AddsToPrevious(from, until)
 }
 
@@ -138,10 +138,10 @@ func (b *Builder) Embed(r *Request) (*Page, error) {
 
 func (p *period) page(section string) Page {
 	var sentences []string
-	for _, party := range p.Totals.Parties {
+	for _, party := range p.PartyTotals() {
 		sentences = append(sentences, report.PartyTotal(p.l.Words, p.l.accord, party)+".")
 	}
-	sentences = append(sentences, p.Correction(), report.HarmSentence(p.l.Words, &p.Totals.Harm))
+	sentences = append(sentences, p.Reservations(), p.Correction(), report.HarmSentence(p.l.Words, &p.Totals.Harm))
 	page := Page{
 		Title: cmp.Or(p.graveAttack(), p.Headline()) + " · " + p.Dateline(), Section: section,
 		Live:        p.Until != 0 && p.IsDay(),
@@ -223,8 +223,30 @@ func sum(counts [2]int) int { return counts[0] + counts[1] }
 
 // dayTotal states the number of breaches on one day of the chart, and the rounds and strikes in them.
 func (p *period) dayTotal(i int) string {
+	if text := report.Silence(p.l.Words, p.l.accord, p.known(i)); text != "" && sum(p.Days[i]) == 0 {
+		return text
+	}
 	return report.WithSize(p.l.Words, p.l.Number(int64(sum(p.Days[i]))), p.daySize(i))
 }
+
+// known returns what else is known of one day of the chart.
+func (p *period) known(i int) events.Known {
+	if i >= len(p.Known) {
+		return events.Known{}
+	}
+	return p.Known[i]
+}
+
+// PartyTotals returns both parties' totals, or nil if they are zero because nobody was watching.
+func (p *period) PartyTotals() []events.PartyTotals {
+	if p.Totals.IsBlank() && p.Totals.Breaches() == 0 {
+		return nil
+	}
+	return p.Totals.Parties[:]
+}
+
+// Reservations returns what must stand beside the totals.
+func (p *period) Reservations() string { return report.Reservations(p.l.Words, p.l.accord, p.Totals) }
 
 // daySize returns the size of both parties' breaches on one day of the chart.
 func (p *period) daySize(i int) events.Size { return p.Sizes[i][0].Plus(p.Sizes[i][1]) }
@@ -237,8 +259,8 @@ func (p *period) Others() []report.OtherCount { return p.OtherCounts(p.l.Words, 
 
 // Gaps describes where fire could have gone undetected.
 func (p *period) Gaps() string {
-	if p.Totals.BlindKm > 0 {
-		return p.l.say("totals.blind", "km", p.Totals.BlindKm)
+	if gaps := report.Gaps(p.l.Words, p.Totals.Known); gaps != "" {
+		return gaps
 	}
 	if p.Unheard == nil {
 		return p.l.Text("today.heard.none")

@@ -86,10 +86,10 @@ func (c *card) period(p *period) {
 	c.write(28, grey, p.Dateline())
 	c.write(48, ink, p.Lead())
 	c.y += 10
-	for i, party := range p.Totals.Parties {
+	for i, party := range p.PartyTotals() {
 		c.write(32, partyColours[i], report.PartyTotal(p.l.Words, p.l.accord, party))
 	}
-	c.write(24, ink, p.Correction())
+	c.write(24, ink, p.Reservations()+" "+p.Correction())
 	if !p.HasChart() {
 		return
 	}
@@ -98,6 +98,7 @@ func (c *card) period(p *period) {
 	for _, bar := range p.Bars() {
 		left, right := cardMargin+int(bar.X*percent), cardMargin+int((bar.X+0.8*bar.Width)*percent)
 		c.fill(image.Rect(left, bottom, right, bottom+2), ink)
+		c.fill(image.Rect(left, y(chartBottom-bar.Unwatched), right, bottom), color.Gray{0xdd})
 		for _, part := range bar.Parts {
 			colour := partyColours[part.Party]
 			if part.Presumed {

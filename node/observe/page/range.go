@@ -71,7 +71,7 @@ func (p *period) WhoMore() string {
 	key := "range.more"
 	switch {
 	case more.Breaches() == 0:
-		key = "range.none"
+		return cmp.Or(report.Silence(p.l.Words, p.l.accord, p.Totals.Known), p.l.Text("range.none"))
 	case more.Breaches() == fewer.Breaches():
 		key = "range.equal"
 	case more.Breaches()-more.Presumed <= fewer.Breaches()-fewer.Presumed:
@@ -90,7 +90,9 @@ func fired(s events.Size) int { return s.Rounds + s.Strikes }
 // Change describes the trend in breaches since the previous period, and that in rounds and strikes if it differs.
 func (p *period) Change() string {
 	t := p.Trend
-	if t == nil {
+	if t == nil && p.Since <= p.ChartStart() {
+		return p.l.Text("known.notrend")
+	} else if t == nil {
 		return p.l.say("range.young", "day", p.l.date("long", p.Since))
 	}
 	both := func(t events.Totals) int { return fired(t.Parties[0].Size) + fired(t.Parties[1].Size) }

@@ -16,7 +16,7 @@ import (
 func TestWeekIsComparedFairly(t *testing.T) {
 	t.Parallel()
 	w := observetest.NewWith(t, treatytest.NewWith(4, orikhiv))
-	at := func(day, hour int) { w.Advance(time.Date(2000, 1, day, hour, 0, 0, 0, time.UTC).Sub(w.Now.Std())) }
+	at := func(day, hour int) { w.Watch(time.Date(2000, 1, day, hour, 0, 0, 0, time.UTC).Sub(w.Now.Std())) }
 	at(1, 2)
 	fire(w, 0)
 	w.Finish()

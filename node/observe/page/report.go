@@ -39,7 +39,7 @@ func (b *Builder) Report(day time.Time, lang *words.Words) (*report.Report, erro
 		return nil, cmp.Or[error](err, errNoDay)
 	}
 	from, until, now := treaty.TimeOf(day), treaty.TimeOf(day).Add(oneDay), b.index.Log().FinalLedgerTime()
-	start, err := startTime(b.index)
+	start, err := b.views.LogStart()
 	if err != nil || from > now || until <= start && !b.views.AddsToPrevious(from, until) {
 		return nil, cmp.Or[error](err, errNoDay)
 	}

@@ -43,30 +43,6 @@ func (b *Builder) termEnds() (treaty.Time, error) {
 	return s.From, nil
 }
 
-// startTime is like Index.StartTime, but assumes the accord's start while the first entries are missing.
-func startTime(x *index.Index) (treaty.Time, error) {
-	if x.LacksHistory() {
-		return x.Net().Accord.Founded, nil
-	}
-	return x.StartTime()
-}
-
-// recordStart returns the start of the period that the site covers: the time at which the oldest readable accord's log
-// begins.
-func recordStart(r *view.Reader) (treaty.Time, error) {
-	start, err := startTime(r.Index)
-	start = max(start, r.Accord().Founded)
-	if err == nil && r.Previous != nil {
-		err = r.Previous(func(previous *view.Reader) (err error) {
-			if previous.Index.Indexed() > 0 {
-				start, err = recordStart(previous)
-			}
-			return err
-		})
-	}
-	return start, err
-}
-
 // front returns the summary and the events of the whole days in [from, until). `days` is the number of days in the
 // summary's chart.
 func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*report.Front, []events.Event, error) {
@@ -74,24 +50,22 @@ func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*
 	if now == 0 || b.index.Indexed() == 0 {
 		return nil, nil, view.ErrNothingFinal
 	}
-	since, err := recordStart(b.views)
+	since, _, err := b.views.RecordStart()
 	if err != nil || from > now || until <= min(since, now) {
 		return nil, nil, cmp.Or[error](err, errNoDay)
 	}
 	end, lastDay := min(until, now+1), until.Add(-oneDay)
 	earliest := min(from, end.Add(-report.FrontDays*oneDay), until.Add(-time.Duration(days)*oneDay))
-	all, errEvents := b.views.Events(&view.Filter{From: earliest, Until: until})
+	all, errEvents := b.views.EventsReaching(&view.Filter{From: earliest, Until: until})
 	unjudged, errUnjudged := b.views.Unjudged(earliest, until)
 	ends, errEnds := b.termEnds()
 	if err := cmp.Or(errEvents, errUnjudged, errEnds); err != nil {
 		return nil, nil, err
 	}
 	list := slices.DeleteFunc(slices.Clone(all), func(e events.Event) bool { return e.Time < from })
-	f := report.NewFront(lang, a, b.views.Places, lastDay, list)
+	f := report.NewFront(lang, a, b.views.Places, from, until, all, &unjudged)
 	f.Since = since
-	f.CountDays(a, days, end, all)
-	f.CountTrend(a, end, all, &unjudged)
-	f.MarkShortfalls(&unjudged, from, until)
+	f.CountDays(a, days, end, all, &unjudged)
 	latest := list
 	if now < until { // just after midnight, the latest events are yesterday's
 		f.Until, latest = max(from, min(b.index.Log().CosignedLedgerTime(), ends)), all

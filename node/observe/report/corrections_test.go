@@ -21,7 +21,7 @@ func TestChartWarnsOfLostSources(t *testing.T) {
 		{Party: "A", Time: now},
 		{Party: "B", Time: now.Add(-day), Members: []events.Member{unsourced}},
 		{Party: "A", Time: now.Add(-10 * day), Members: []events.Member{unsourced}},
-	})
+	}, new(events.Unjudged))
 	if !slices.Equal(f.Unsourced, []treaty.Party{"B"}) {
 		t.Errorf("the chart warns of %q, want B", f.Unsourced)
 	}

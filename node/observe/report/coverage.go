@@ -129,11 +129,3 @@ func (r *Report) coverage(w *words.Words) Section {
 	}
 	return s
 }
-
-// blindKm returns the length of line that lost its coverage on the report's day.
-func (r *Report) blindKm() int {
-	if r.Front == nil {
-		return 0
-	}
-	return r.Front.Totals.BlindKm
-}

@@ -141,8 +141,11 @@ func (r *Report) CSV(w *words.Words) ([]byte, error) {
 	for _, s := range r.Uncovered {
 		write(w.Text("report.uncovered"), "", "", "", "", "", "", "", "", stamp(s.From.Std()), stamp(s.Until.Std()))
 	}
-	if km := r.blindKm(); km > 0 {
-		write(w.Text("totals.blind", words.Args{"km": km}))
+	if f := r.Front; f != nil && !f.Totals.IsWhole() {
+		if f.Totals.Breaches() == 0 {
+			write(NoBreach(w, r.Accord, f.Totals.Known))
+		}
+		write(Reservations(w, r.Accord, f.Totals))
 	}
 	if r.Coverage != nil {
 		for _, p := range r.Coverage.Rows {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"time"
 
 	"truceline/internal/attacks"
 	"truceline/internal/events"
@@ -38,8 +37,8 @@ type Front struct {
 	Presumed [][2]int `json:"presumed_days"`
 	// Since is when the node's ledgers begin. Earlier days have no counts, although Days has zeros for them.
 	Since treaty.Time `json:"since"`
-	// Weeks has each party's breaches in the last seven days and in the seven before. It is nil unless the ledgers
-	// cover both weeks.
+	// Weeks has each party's breaches in the last seven days and in the seven before. It is nil unless the
+	// line was monitored in both weeks (see events.Known.Compares).
 	Weeks [][2]int `json:"weeks,omitempty"`
 	// Hit counts impacts and strikes by settlement, whoever caused them. The Party of each element is -1.
 	Hit []Village `json:"hit"`
@@ -54,6 +53,8 @@ type Front struct {
 	Sizes        [][2]events.Size `json:"day_sizes"`
 	PresumedActs [][2]int         `json:"presumed_acts"`
 	WeekActs     [][2]int         `json:"week_acts,omitempty"`
+	// Known says what else is known of each day in Days. A node of version 1.3.0 does not send it.
+	Known []events.Known `json:"days_known"`
 	// BasisSizes counts the rounds and strikes in each party's breaches, by treaty.Basis.
 	BasisSizes [2][3]events.Size `json:"basis_sizes"`
 
@@ -63,7 +64,7 @@ type Front struct {
 	Unsourced []treaty.Party `json:"unsourced,omitempty"`
 	// Deaths groups the confirmed dead by settlement, whatever the verdict. Acts holds their number, the highest first.
 	Deaths []Village `json:"deaths,omitempty"`
-	// Trend compares the later half of Days with the earlier half. It is nil unless the ledgers cover both.
+	// Trend compares the later half of Days with the earlier half. It is nil unless both were monitored.
 	Trend *Trend `json:"-"`
 }
 
@@ -177,9 +178,14 @@ func KindOf(c treaty.EventClass) string {
 	return "other"
 }
 
-// NewFront counts the events of a period whose last day is given. The caller fills in the remaining fields.
-func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day treaty.Time, list []events.Event) *Front {
-	totals := events.Measure(a, list)
+// NewFront counts the events of the whole days in [from, until). The list may hold earlier events too. The caller fills
+// in the remaining fields.
+func NewFront(
+	w *words.Words, a *treaty.Accord, places *gazetteer.List, from, until treaty.Time, list []events.Event,
+	u *events.Unjudged,
+) *Front {
+	totals, day, why := u.Survey(a, list, from, until), until.Add(-oneDay), u.During(from, until)
+	list = slices.DeleteFunc(slices.Clone(list), func(e events.Event) bool { return e.Time < from })
 	f := &Front{
 		Day: day.Date(), Totals: &totals, Undecided: totals.Undecided, Killed: totals.Harm.Confirmed.Killed,
 		Hurt: totals.Harm.Confirmed.Hurt, Kinds: []KindCount{}, Latest: []Latest{}, Ballots: []Ballot{},
@@ -213,47 +219,6 @@ func NewFront(w *words.Words, a *treaty.Accord, places *gazetteer.List, day trea
 			f.Kinds = append(f.Kinds, k)
 		}
 	}
-	f.locate(w, a, places, list)
-	return f
-}
-
-// CountDays counts each party's breaches on each of the given number of days before `end`, and in each of the two weeks
-// before `end`. f.Since must be set.
-func (f *Front) CountDays(a *treaty.Accord, days int, end treaty.Time, list []events.Event) {
-	const day, week = 24 * time.Hour, 7 * 24 * time.Hour
-	f.Days, f.Presumed = make([][2]int, days), make([][2]int, days)
-	f.Sizes, f.PresumedActs = make([][2]events.Size, days), make([][2]int, days)
-	weeks, weekActs := make([][2]int, 2), make([][2]int, 2)
-	var unsourced []events.Event
-	for _, e := range list {
-		party, i := a.Party(e.Party), days-1-int(treaty.DayOf(end-1).Sub(treaty.DayOf(e.Time))/day)
-		if party >= 0 && i >= 0 && i < days {
-			if e.Unsourced() {
-				unsourced = append(unsourced, e)
-			}
-			f.Days[i][party]++
-			f.Presumed[i][party] += one(e.Basis == treaty.BasisPresumed)
-			f.Sizes[i][party] = f.Sizes[i][party].Plus(e.Size)
-			f.PresumedActs[i][party] += one(e.Basis == treaty.BasisPresumed) * e.Size.Acts()
-		}
-		if ago := end.Sub(e.Time) / week; party >= 0 && ago < 2 {
-			weeks[party][ago]++
-			weekActs[party][ago] += e.Size.Acts()
-		}
-	}
-	f.Unsourced = slices.Compact(slices.Sorted(slices.Values(append(f.Unsourced, unsourcedParties(a, unsourced)...))))
-	if end.Sub(f.Since) >= 2*week {
-		f.Weeks, f.WeekActs = weeks, weekActs
-	}
-}
-
-// MarkShortfalls notes in the sizes why whole events may be missing from the period [from, until), and from each day
-// that CountDays has counted before `until`.
-func (f *Front) MarkShortfalls(u *events.Unjudged, from, until treaty.Time) {
-	const day = 24 * time.Hour
-	why := u.During(from, until)
-	f.Totals.Mark(why)
-	f.Totals.BlindKm = u.BlindKm(from, until)
 	for party := range f.BasisSizes {
 		for i := range f.BasisSizes[party] {
 			f.BasisSizes[party][i].Mark(why)
@@ -261,11 +226,9 @@ func (f *Front) MarkShortfalls(u *events.Unjudged, from, until treaty.Time) {
 		for i := range f.Kinds {
 			f.Kinds[i].Sizes[party].Mark(why)
 		}
-		for i := range f.Sizes {
-			start := until.Add(time.Duration(i-len(f.Sizes)) * day)
-			f.Sizes[i][party].Mark(u.During(start, start.Add(day)))
-		}
 	}
+	f.locate(w, a, places, list)
+	return f
 }
 
 // OtherCount counts the events that accuse nobody and that share one status and one origin.

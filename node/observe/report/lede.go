@@ -98,14 +98,14 @@ func (r *Report) summary(w *words.Words) (paragraphs []string) {
 	if f == nil {
 		return nil
 	}
-	totals := w.Text("report.nobreach")
+	totals := NoBreach(w, r.Accord, f.Totals.Known)
 	if n := f.Totals.Breaches(); n > 0 {
 		totals = w.Text("report.summary", words.Args{"n": n})
 		for _, p := range f.Totals.Parties {
 			totals = sentences(totals, share(w, r.Accord, p))
 		}
 	}
-	paragraphs = []string{sentences(totals, f.UnsourcedNote(w, r.Accord), f.OtherHarm(w))}
+	paragraphs = []string{sentences(totals, Reservations(w, r.Accord, f.Totals), f.UnsourcedNote(w, r.Accord), f.OtherHarm(w))}
 	if g := f.Gravest; g != nil {
 		story := sentences(g.Lede, g.Harm)
 		if g.Unsourced {

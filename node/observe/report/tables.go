@@ -133,7 +133,7 @@ func (r *Report) Sections(w *words.Words) []Section {
 		}
 	}
 	if len(parts.Rows) == 0 {
-		parts.Notes = []string{w.Text("report.nobreach")}
+		parts.Notes = []string{NoBreach(w, r.Accord, r.known())}
 	}
 	undecided := Section{
 		Title: w.Text("report.inconclusive"),
@@ -162,11 +162,11 @@ func (r *Report) Sections(w *words.Words) []Section {
 	if len(r.Uncovered) > 0 {
 		uncovered.Notes = []string{w.Text("report.uncovered.note", words.Args{"n": r.Needed})}
 	}
-	if km := r.blindKm(); km > 0 {
+	if gaps := Gaps(w, r.known()); gaps != "" {
 		if len(r.Uncovered) == 0 && !r.UncoveredWithheld {
 			uncovered.Notes = nil
 		}
-		uncovered.Notes = append(uncovered.Notes, w.Text("totals.blind", words.Args{"km": km}))
+		uncovered.Notes = append(uncovered.Notes, gaps)
 	}
 	for _, s := range r.Uncovered {
 		uncovered.Rows = append(uncovered.Rows, []string{w.Time(s.From.Std()), w.Time(s.Until.Std())})

@@ -8,26 +8,57 @@ import (
 	"truceline/treaty"
 )
 
+const oneDay = 24 * time.Hour
+
 // Trend has the totals of some days, and of as many days before them.
 type Trend struct {
 	Days        int
 	Now, Before events.Totals
 }
 
-// CountTrend sets f.Trend for the days that CountDays has counted up to `end`. If the last day is not over, the earlier
-// period ends at the same time of day, since every morning would otherwise show a fall.
-func (f *Front) CountTrend(a *treaty.Accord, end treaty.Time, list []events.Event, u *events.Unjudged) {
-	const day = 24 * time.Hour
-	days := len(f.Days) / 2
-	length := time.Duration(days) * day
-	start := treaty.DayOf(end - 1).Add(day - length)
-	measure := func(from, until treaty.Time) events.Totals {
-		outside := func(e events.Event) bool { return e.Time < from || e.Time >= until }
-		t := events.Measure(a, slices.DeleteFunc(slices.Clone(list), outside))
-		t.Mark(u.During(from, until))
-		return t
+// CountDays counts each party's breaches on each of the given number of days up to `end`, and compares the later half
+// of those days with the earlier. f.Since must be set.
+func (f *Front) CountDays(a *treaty.Accord, days int, end treaty.Time, list []events.Event, u *events.Unjudged) {
+	f.Days, f.Presumed = make([][2]int, days), make([][2]int, days)
+	f.Sizes, f.PresumedActs, f.Known = make([][2]events.Size, days), make([][2]int, days), make([]events.Known, days)
+	first := treaty.DayOf(end - 1).Add(-time.Duration(days-1) * oneDay)
+	for i := range days {
+		start := first.Add(time.Duration(i) * oneDay)
+		t := u.Survey(a, list, start, start.Add(oneDay))
+		f.Known[i] = t.Known
+		for party, p := range t.Parties {
+			f.Days[i][party], f.Presumed[i][party], f.Sizes[i][party] = p.Breaches(), p.Presumed, p.Size
+		}
 	}
-	if f.Since <= start.Add(-length) {
-		f.Trend = &Trend{days, measure(start, end), measure(start.Add(-length), end.Add(-length))}
+	var unsourced []events.Event
+	for _, e := range list {
+		party, i := a.Party(e.Party), int(treaty.DayOf(e.Time).Sub(first)/oneDay)
+		if party < 0 || i < 0 || i >= days {
+			continue
+		}
+		f.PresumedActs[i][party] += one(e.Basis == treaty.BasisPresumed) * e.Size.Acts()
+		if e.Unsourced() {
+			unsourced = append(unsourced, e)
+		}
+	}
+	f.Unsourced = slices.Compact(slices.Sorted(slices.Values(append(f.Unsourced, unsourcedParties(a, unsourced)...))))
+
+	// compare returns the totals of [start, end), and of the same hours `length` earlier. If the last day is not over,
+	// the earlier period thus ends at the same time of day, since every morning would otherwise show a fall.
+	compare := func(start treaty.Time, length time.Duration) *Trend {
+		now, before := u.Survey(a, list, start, end), u.Survey(a, list, start.Add(-length), end.Add(-length))
+		if f.Since > start.Add(-length) || !now.Compares() || !before.Compares() {
+			return nil
+		}
+		return &Trend{int(length / oneDay), now, before}
+	}
+	half := time.Duration(days/2) * oneDay
+	f.Trend = compare(treaty.DayOf(end-1).Add(oneDay-half), half)
+	if weeks := compare(end.Add(-7*oneDay), 7*oneDay); weeks != nil {
+		for party, now := range weeks.Now.Parties {
+			before := weeks.Before.Parties[party]
+			f.Weeks = append(f.Weeks, [2]int{now.Breaches(), before.Breaches()})
+			f.WeekActs = append(f.WeekActs, [2]int{now.Acts(), before.Acts()})
+		}
 	}
 }

@@ -56,15 +56,11 @@ func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
 func (r *Reader) EventList(lang *words.Words, f *Filter, p Paging) (EventList, error) {
 	list := EventList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed(), Events: []Event{}}
 	if f.From != 0 && cmp.Or(f.Until, r.Index.Log().FinalLedgerTime()).Sub(f.From) <= maxTotalled {
-		until := cmp.Or(f.Until, math.MaxInt64)
-		all, errEvents := r.Events(f)
-		unjudged, errUnjudged := r.Unjudged(f.From, until)
-		if err := cmp.Or(errEvents, errUnjudged); err != nil {
+		totals, err := r.Survey(f)
+		if err != nil {
 			return list, err
 		}
-		list.Totals = new(events.Measure(r.Accord(), all))
-		list.Totals.Mark(unjudged.During(f.From, until))
-		list.Totals.BlindKm = unjudged.BlindKm(f.From, until)
+		list.Totals = &totals
 	}
 	page := *f
 	if before := treaty.Time(p.Before); before > 0 && (f.Until == 0 || before < f.Until) {
@@ -83,4 +79,12 @@ func (r *Reader) EventList(lang *words.Words, f *Filter, p Paging) (EventList, e
 		}
 	}
 	return list, nil
+}
+
+// Survey returns the totals of the events that match f, and what else is known of f's period.
+func (r *Reader) Survey(f *Filter) (events.Totals, error) {
+	until := cmp.Or(f.Until, math.MaxInt64)
+	list, errEvents := r.EventsReaching(f)
+	unjudged, errUnjudged := r.Unjudged(f.From, until)
+	return unjudged.Survey(r.Accord(), list, f.From, until), cmp.Or(errEvents, errUnjudged)
 }

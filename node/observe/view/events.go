@@ -27,6 +27,19 @@ func (r *Reader) Events(f *Filter) ([]events.Event, error) {
 	return list, nil
 }
 
+// EventsReaching is like Events, but adds the events of the day before f's period that last into it.
+func (r *Reader) EventsReaching(f *Filter) ([]events.Event, error) {
+	if err := r.RequireEvents(f.From); err != nil {
+		return nil, err
+	}
+	wider := *f
+	if wider.From = max(0, f.From.Add(-oneDay)); r.KnownSince() != 0 {
+		wider.From = max(wider.From, r.KnownSince().Add(eventLead))
+	}
+	list, err := r.Events(&wider)
+	return slices.DeleteFunc(list, func(e events.Event) bool { return e.Last < f.From }), err
+}
+
 // EventsByDay is like Events, but reads and yields one day at a time. It fails at the first day whose verdicts the node
 // has not fetched yet.
 func (r *Reader) EventsByDay(f *Filter) iter.Seq2[[]events.Event, error] {

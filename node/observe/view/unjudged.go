@@ -14,14 +14,16 @@ type unjudgedCache struct {
 	// `own` is the result of Reader.Judging when the log's time was `at`.
 	own      events.Unjudged
 	at       treaty.Time
-	reported map[treaty.Time]reportedDense // by day
+	reported map[treaty.Time]reportedGaps // by day
 }
 
-// reportedDense is the dense fire in a day's coverage.
-type reportedDense struct {
+// reportedGaps holds the gaps in a day's coverage.
+type reportedGaps struct {
 	revision uint64   // of the index
 	reports  []uint64 // the log indexes of the nations' reports
 	dense    []events.DenseFire
+	// uncovered is true if a quorum has reported, and no place was covered in any hour.
+	uncovered bool
 }
 
 // judging returns the node's own account of unjudged evidence. It asks again only when the log's time has advanced. A
@@ -49,47 +51,56 @@ func (r *Reader) judgingRevision() uint64 {
 	return revision
 }
 
-// Unjudged returns what is known about unjudged evidence in the period [from, until). It takes dense fire from this
-// node's own judging, from the nations' coverage reports, and from earlier accords.
+// Unjudged returns what is known about unjudged evidence and unmonitored time in the period [from, until).
 func (r *Reader) Unjudged(from, until treaty.Time) (events.Unjudged, error) {
+	u, err := r.unjudgedFire(from, until)
+	if err == nil {
+		u.Record, err = r.record(from, until)
+	}
+	return u, err
+}
+
+// unjudgedFire is like Unjudged, without the Record. It takes dense fire from this node's own judging, from the
+// nations' coverage reports, and from earlier accords.
+func (r *Reader) unjudgedFire(from, until treaty.Time) (events.Unjudged, error) {
 	u := r.judging()
 	u.Dense = slices.DeleteFunc(slices.Clone(u.Dense), func(d events.DenseFire) bool {
 		return d.Until <= from || d.From >= until
 	})
 	end := min(until, r.Index.Log().FinalLedgerTime())
 	for day := treaty.DayOf(max(from, r.Accord().Founded)); day < end; day = day.Add(oneDay) {
-		dense, err := r.reportedDense(day)
+		gaps, err := r.reported(day)
 		if err != nil {
 			return u, err
 		}
-		u.Dense = append(u.Dense, dense...)
+		u.Dense = append(u.Dense, gaps.dense...)
 	}
 	err := r.readPrevious(from, func(previous *Reader) error {
-		earlier, err := previous.Unjudged(from, until)
+		earlier, err := previous.unjudgedFire(from, until)
 		u.Dense = append(u.Dense, earlier.Dense...)
 		return err
 	})
 	return u, err
 }
 
-// reportedDense returns the dense fire in a day's coverage. Coverage does not say which hours were too dense, so each
-// result lasts the whole day.
-func (r *Reader) reportedDense(day treaty.Time) ([]events.DenseFire, error) {
+// reported returns the gaps in a day's coverage. Coverage does not say which hours were too dense, so dense fire lasts
+// the whole day.
+func (r *Reader) reported(day treaty.Time) (reportedGaps, error) {
 	c := &r.unjudged
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	known, revision, size := c.reported[day], r.Index.Revision(), r.Index.Indexed()
 	if known.revision == revision {
-		return known.dense, nil
+		return known, nil
 	}
 	reports, err := r.Index.Coverage(day, size)
 	if err != nil {
-		return nil, err
+		return known, err
 	}
 	if !slices.Equal(known.reports, reports) {
 		classes, err := r.CoveredClasses(day, size)
 		if err != nil {
-			return nil, err
+			return known, err
 		}
 		var pieces []int
 		for piece, hours := range classes[0].DenseHours { // the same for all classes
@@ -98,17 +109,24 @@ func (r *Reader) reportedDense(day treaty.Time) ([]events.DenseFire, error) {
 			}
 		}
 		known.dense = events.DenseOn(r.Accord(), day, oneDay, pieces)
+		known.uncovered = slices.ContainsFunc(classes, func(k CoveredClass) bool { return k.Nations >= r.Index.Net().Q }) &&
+			!slices.ContainsFunc(classes, CoveredClass.hasCoverage)
 	}
 	if c.reported == nil {
-		c.reported = map[treaty.Time]reportedDense{}
+		c.reported = map[treaty.Time]reportedGaps{}
 	}
-	c.reported[day] = reportedDense{revision, reports, known.dense}
-	return known.dense, nil
+	known.revision, known.reports = revision, reports
+	c.reported[day] = known
+	return known, nil
+}
+
+func (c CoveredClass) hasCoverage() bool {
+	return slices.ContainsFunc(c.Hours, func(hours int) bool { return hours > 0 })
 }
 
 // markShortfalls notes in the sizes of a day's events why they may be too low.
 func (r *Reader) markShortfalls(day treaty.Time, list []events.Event) error {
-	u, err := r.Unjudged(day.Add(-eventLead), day.Add(2*oneDay)) // an event may last into the next day
+	u, err := r.unjudgedFire(day.Add(-eventLead), day.Add(2*oneDay)) // an event may last into the next day
 	for i := range list {
 		list[i].Size.Mark(u.Of(&list[i]))
 	}

@@ -1,0 +1,77 @@
+package report
+
+import (
+	"strings"
+
+	"truceline/internal/events"
+	"truceline/internal/words"
+	"truceline/treaty"
+)
+
+// Silence returns the headline of a period in which no breach began. It is empty if the whole period was watched and
+// quiet. Only then may a text say without a reservation that no breach was found.
+func Silence(w *words.Words, a *treaty.Accord, k events.Known) string {
+	switch continued := continuations(w, a, k); {
+	case continued != nil:
+		return strings.Join(continued, ". ")
+	case k.IsBlank() && k.Uncovered > 0:
+		return w.Text("known.uncovered.title")
+	case k.IsBlank():
+		return w.Text("known.unwatched.title")
+	case k.Watched() < k.Hours:
+		return w.Text("known.part", words.Args{"a": k.Watched(), "of": k.Hours})
+	case k.BlindKm > 0:
+		return w.Text("known.blind")
+	}
+	return ""
+}
+
+// NoBreach returns a sentence on a day on which no breach began.
+func NoBreach(w *words.Words, a *treaty.Accord, k events.Known) string {
+	if text := Silence(w, a, k); text != "" {
+		return text + "."
+	}
+	return w.Text("report.nobreach")
+}
+
+// continuations names the earlier breaches that reach into a period, without a full stop.
+func continuations(w *words.Words, a *treaty.Accord, k events.Known) (texts []string) {
+	for i, until := range k.Continued {
+		if until != 0 {
+			party := a.PartyName(w.Code, a.Parties[i].Code)
+			texts = append(texts, w.Text("known.continued", words.Args{"party": party, "time": until.Std().Format("15:04")}))
+		}
+	}
+	return texts
+}
+
+// Gaps says when and where the line was not monitored in a period. It is empty if no gap is known.
+func Gaps(w *words.Words, k events.Known) (text string) {
+	if k.Unwatched > 0 {
+		text = w.Text("known.unwatched", words.Args{"n": k.Unwatched})
+	}
+	if k.Uncovered > 0 {
+		text = sentences(text, w.Text("known.uncovered", words.Args{"n": k.Uncovered}))
+	}
+	if k.BlindKm > 0 {
+		text = sentences(text, w.Text("totals.blind", words.Args{"km": k.BlindKm}))
+	}
+	return text
+}
+
+// Reservations returns what must stand beside a period's totals: the gaps, and the earlier breaches that reach into it.
+// It omits the latter if no breach began in the period, because Silence states them then.
+func Reservations(w *words.Words, a *treaty.Accord, t *events.Totals) string {
+	if continued := continuations(w, a, t.Known); continued != nil && t.Breaches() > 0 {
+		return sentences(strings.Join(continued, ". ")+".", Gaps(w, t.Known))
+	}
+	return Gaps(w, t.Known)
+}
+
+// known returns what is known of the report's day beside its events.
+func (r *Report) known() events.Known {
+	if r.Front == nil {
+		return events.Known{}
+	}
+	return r.Front.Totals.Known
+}
