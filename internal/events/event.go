@@ -13,6 +13,7 @@ package events
 import (
 	"slices"
 
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -91,6 +92,10 @@ type Member struct {
 
 	first  Judged          // the first verdict on the act
 	sensed *treaty.Verdict // the last verdict on the act that rests on sensors, or nil
+	// earlier holds the verdicts that this one supersedes, oldest first.
+	earlier []standing.Entry
+	// fallen holds the breaches of the whole occurrence that no longer stand.
+	fallen []standing.Result
 	// doubtedShot is true if the sensors found a shot, and an inquiry has not confirmed its party.
 	doubtedShot bool
 	// repeatsHarm is true if another verdict of the occurrence may have reports of the same victims (see linkAreas).
@@ -124,10 +129,13 @@ type Event struct {
 	Size Size `json:"size"`
 	// Harm is nil unless a nation has reported harm. One of a barrage's events may have all its harm.
 	Harm *Harm `json:"harm,omitempty"`
+	// Corrections are those of the event's whole occurrence. A correction can split an event, and a reader of the
+	// accusation may return to any of the parts.
+	Corrections []Correction `json:"corrections,omitempty"`
 	// Members holds the event's verdicts, ordered by the time of their acts.
 	Members []Member `json:"verdicts"`
 
-	reported []*Member // the verdicts whose harm reports count in this event
+	reported []*Member // // the verdicts whose harm reports count in this event
 	released bool      // see Member
 }
 

@@ -36,6 +36,7 @@ var releasedMethod = method{match: (*groups).leadsEvent}
 func joinWithCorrections(judged []Judged, m method) *groups {
 	g := join(mergeTwins(standingMembers(judged), haveOneOrigin), m)
 	g.joinCorrected()
+	g.shareCorrections()
 	return g
 }
 
@@ -209,7 +210,7 @@ func newEvent(members []*Member) Event {
 		ID:     slices.MinFunc(members, func(a, b *Member) int { return byDecision(a.first, b.first) }).first.ID,
 		Status: lead.status(), Lead: lead.ID, Party: v.Party, Basis: v.Basis, Class: lead.class(), Position: v.Position,
 		Origin: OriginOf(v), Time: members[0].Verdict.Time, Last: members[len(members)-1].Verdict.Time,
-		released: lead.released,
+		Corrections: correctionsOf(lead.fallen), released: lead.released,
 	}
 	for _, m := range members {
 		m.Likely = !isCertain(m, lead)

@@ -56,7 +56,7 @@ func byDecision(a, b Judged) int {
 // not make the crater a firing position.
 func newMember(chain []standing.Entry, byID map[treaty.Hash]Judged) *Member {
 	m := &Member{Judged: byID[chain[len(chain)-1].ID], Role: RoleOther, first: byID[chain[0].ID]}
-	m.Reports = nil
+	m.Reports, m.earlier = nil, chain[:len(chain)-1]
 	for _, e := range chain {
 		if !e.Verdict.Amends.IsZero() {
 			m.Replaces = append(m.Replaces, e.Verdict.Amends)

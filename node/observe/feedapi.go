@@ -28,7 +28,7 @@ const atomType = feed.AtomType + "; charset=utf-8"
 func (a feedAPI) tag(lang *words.Words) string { return revisionTag(a.views) + "-" + lang.Code }
 
 func (a feedAPI) verdictsAtom(w http.ResponseWriter, r *http.Request) error {
-	p := paramsOf(r).only(feedParams...)
+	p := paramsOf(r).only(append([]string{"lang", "before", "limit"}, view.FilterNames...)...)
 	filter, paging := p.verdictList(a.views.Accord(), defaultPage, view.MaxPage)
 	lang := p.language(w)
 	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {

@@ -57,7 +57,7 @@ func withHistory(views *view.Reader, pages pageAPI, errs errorWriter, next http.
 		}
 		if err == nil {
 			next.ServeHTTP(w, r)
-		} else if strings.Contains(r.Header.Get("Accept"), "text/html") {
+		} else if wantsPage(w, r) {
 			return pages.refuse(err)(w, r)
 		}
 		return err

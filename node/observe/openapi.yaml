@@ -25,6 +25,8 @@ paths:
         - {$ref: "#/components/parameters/outcome"}
         - {$ref: "#/components/parameters/from"}
         - {$ref: "#/components/parameters/until"}
+        - {$ref: "#/components/parameters/since"}
+        - {$ref: "#/components/parameters/current"}
         - {$ref: "#/components/parameters/bbox"}
         - {$ref: "#/components/parameters/near"}
         - {$ref: "#/components/parameters/basis"}
@@ -45,6 +47,8 @@ paths:
         - {$ref: "#/components/parameters/outcome"}
         - {$ref: "#/components/parameters/from"}
         - {$ref: "#/components/parameters/until"}
+        - {$ref: "#/components/parameters/since"}
+        - {$ref: "#/components/parameters/current"}
         - {$ref: "#/components/parameters/bbox"}
         - {$ref: "#/components/parameters/near"}
         - {$ref: "#/components/parameters/basis"}
@@ -67,6 +71,8 @@ paths:
         - {$ref: "#/components/parameters/outcome"}
         - {$ref: "#/components/parameters/from"}
         - {$ref: "#/components/parameters/until"}
+        - {$ref: "#/components/parameters/since"}
+        - {$ref: "#/components/parameters/current"}
         - {$ref: "#/components/parameters/bbox"}
         - {$ref: "#/components/parameters/near"}
         - {$ref: "#/components/parameters/basis"}
@@ -80,7 +86,7 @@ paths:
   /v1/verdicts.atom:
     get:
       summary: The same list for feed readers, in pages.
-      description: RFC 4287. A verdict that is superseded comes up again.
+      description: RFC 4287. A verdict that is superseded comes up again, with the verdict that supersedes it.
       parameters:
         - {name: before, in: query, description: Only verdicts below this ledger index, schema: {type: integer, minimum: 0}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 100}}
@@ -565,7 +571,7 @@ paths:
   /v1/stream:
     get:
       summary: Server-sent events, one "verdict" for each that becomes FINAL.
-      description: An event's id is the ledger index. After Last-Event-ID everything later is sent first. Filters can be joined.
+      description: An event's id is the ledger index. After Last-Event-ID everything later is sent first. Filters can be joined. A verdict also matches if it supersedes one that does.
       parameters:
         - {name: from, in: query, description: "Begin with the verdicts from this ledger index on, 0 for all; Last-Event-ID comes before it", schema: {type: integer, minimum: 0}}
         - {name: Last-Event-ID, in: header, schema: {type: integer, minimum: 0}}
@@ -746,6 +752,7 @@ paths:
       summary: The chart or the map of a day, a month, a period or today, which other sites may frame.
       parameters:
         - {name: figure, in: path, required: true, schema: {type: string}}
+        - {name: event, in: query, description: "For the map of one event, the id of any of its verdicts", schema: {type: string}}
         - {name: day, in: query, schema: {type: string}}
         - {name: month, in: query, schema: {type: string}}
         - {name: from, in: query, schema: {type: string}}
@@ -837,6 +844,8 @@ components:
     clause: {name: clause, in: query, description: "Only breaches of this clause and of those that refine it: 1 covers 1.2", schema: {type: string}}
     outcome: {name: outcome, in: query, description: "WITHDRAWN chooses withdrawals, which INCONCLUSIVE leaves out", schema: {enum: [BREACH, NO_BREACH, INCONCLUSIVE, WITHDRAWN]}}
     from: {name: from, in: query, description: "Only acts at this moment or later, such as 2026-12-20T03:00:00Z, or from this day on, such as 2026-12-20 (UTC)", schema: {type: string}}
+    since: {name: since, in: query, description: The same as from, schema: {type: string}}
+    current: {name: current, in: query, description: "With true, only verdicts in force: none that is withdrawn or otherwise superseded", schema: {type: boolean}}
     until: {name: until, in: query, description: Only acts before this moment, or up to the end of this day, schema: {type: string}}
     bbox: {name: bbox, in: query, description: "Only acts within WEST,SOUTH,EAST,NORTH in degrees, as GeoJSON has it", schema: {type: string}, example: "37.5,47.9,38.2,48.1"}
     near: {name: near, in: query, description: "Only acts near a point: LATITUDE,LONGITUDE,KILOMETRES", schema: {type: string}, example: "48.012,37.9,5"}
@@ -879,6 +888,7 @@ components:
         id: {$ref: "#/components/schemas/Hash"}
         status: {$ref: "#/components/schemas/EventStatus"}
         lead: {$ref: "#/components/schemas/Hash"}
+        corrections: {type: array, description: "The accusations that no longer stand: party, size, change, the last verdict to fall, changed_by and changed_at. The parts of one barrage or flight all list them", items: {type: object}}
         party: {type: string, description: Set exactly for a breach}
         basis: {enum: [measured, presumed, inquiry]}
         origin: {type: string, description: "A party's code, or outside. It accuses nobody"}
@@ -1061,6 +1071,7 @@ components:
         presumed_days: {type: array, description: The part of days that is presumed, items: {type: array, items: {type: integer}}}
         since: {type: string, format: date-time, description: The start of the record. The zeros of earlier days mean nothing}
         weeks: {type: array, description: "For each party, its breaches in the last 7 days and in the 7 before. Absent unless nine tenths of both were monitored", items: {type: array}}
+        corrections: {type: array, description: "The corrections of the period's events, the latest first", items: {type: object}}
         hit: {type: array, description: Impacts and strikes by nearest settlement, items: {type: object}}
         attacks: {type: array, description: "The incursions and occupations that began in the period, and the grave ones that last into it; the gravest first", items: {type: object}}
         gravest: {type: object, description: "Like an item of latest, with a headline. Absent if no event stands out"}

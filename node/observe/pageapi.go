@@ -74,8 +74,9 @@ func (a pageAPI) serve(build func(*page.Request) (*page.Page, error)) handler {
 		case err != nil:
 		case p.Invalid:
 			code = http.StatusBadRequest
-		case p.Redirect != "":
-			w.Header().Set("Location", p.Redirect) // http.Redirect would drop the accord's prefix
+		case p.Redirect != "" || p.Moved && wantsPage(w, r):
+			moved := strings.TrimSuffix(request.Root+p.Permalink+"?"+r.URL.RawQuery, "?")
+			w.Header().Set("Location", cmp.Or(p.Redirect, moved)) // http.Redirect would drop the accord's prefix
 			w.WriteHeader(http.StatusFound)
 			return nil
 		case p.Embedded:
@@ -90,6 +91,12 @@ func (a pageAPI) serve(build func(*page.Request) (*page.Page, error)) handler {
 		}
 		return err
 	}
+}
+
+// wantsPage reports whether a browser is navigating to the address, as opposed to a program that fetches it.
+func wantsPage(w http.ResponseWriter, r *http.Request) bool {
+	w.Header().Add("Vary", "Accept")
+	return strings.Contains(r.Header.Get("Accept"), "text/html")
 }
 
 // refuse responds with the page for an error.

@@ -23,7 +23,7 @@ import (
 const defaultPage = 100
 
 // listParams are the parameters of a list of verdicts.
-var listParams = append([]string{"before", "limit"}, view.FilterNames...)
+var listParams = append([]string{"before", "limit"}, view.ListFilterNames...)
 
 // withKnownParams makes a JSON response list the unknown parameters that it ignored, so that no client mistakes an
 // unfiltered list for a filtered one. The routes cannot reject unknown parameters, because released versions accepted
@@ -129,7 +129,7 @@ func (p *params) paging(defaultLimit, maxLimit uint64, keep ...string) view.Pagi
 
 // verdictList reads the filter and the paging of a list of verdicts.
 func (p *params) verdictList(a *treaty.Accord, defaultLimit, maxLimit uint64) (*view.Filter, view.Paging) {
-	return p.filter(a), p.paging(defaultLimit, maxLimit, append([]string{"lang"}, view.FilterNames...)...)
+	return p.filter(a), p.paging(defaultLimit, maxLimit, append([]string{"lang"}, view.ListFilterNames...)...)
 }
 
 func (p *params) filter(a *treaty.Accord) *view.Filter {

@@ -14,7 +14,8 @@ import (
 
 const keepAlive = 20 * time.Second
 
-// stream sends each new verdict that matches a filter as a server-sent event. With the parameter "from", it starts at
+// stream sends each new verdict that matches a filter, or supersedes one that did, as a server-sent event.
+// With the parameter "from", it starts at
 // that log index instead of the present. An event's id is the verdict's log index, so that a client can resume with
 // Last-Event-ID.
 func (a feedAPI) stream(w http.ResponseWriter, r *http.Request) error {
@@ -72,8 +73,8 @@ func (a feedAPI) follow(ctx context.Context, out streamWriter, filter *view.Filt
 // continue.
 func (a feedAPI) sendEvents(ctx context.Context, out streamWriter, filter *view.Filter, next uint64) (uint64, error) {
 	encode := func(b *bytes.Buffer, v *view.Verdict) error {
-		if !filter.Matches(v.Verdict) {
-			return nil
+		if matched, err := a.views.Matched(filter, v.Verdict); !matched {
+			return err
 		}
 		data, err := json.Marshal(v)
 		fmt.Fprintf(b, "id: %d\nevent: verdict\ndata: %s\n\n", v.Index, data)

@@ -98,7 +98,7 @@ func TestStreamFilters(t *testing.T) {
 		w := observetest.New(t)
 		w.Night()
 		for query, want := range map[string]int{
-			"": 5, "&party=B": 1, "&outcome=INCONCLUSIVE": 2,
+			"": 5, "&party=B": 1, "&outcome=INCONCLUSIVE": 3, // a breach supersedes one of the two
 			"&outcome=INCONCLUSIVE&party=B": 0,
 		} {
 			ctx, leave := context.WithCancel(t.Context())

@@ -10,6 +10,7 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
+	"truceline/internal/events"
 	"truceline/node/inspect"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -58,16 +59,43 @@ func ID(c *ucli.Context, thing, where string, list func() ([]treaty.Hash, error)
 // someVerdicts verdicts. If it looks for a verdict's id and finds no match, it is widened to manyVerdicts verdicts.
 const someVerdicts, manyVerdicts = 2000, 30_000
 
-// VerdictID parses the command's only argument as a verdict's id, or a prefix of one.
+// pageAddress matches the address of a verdict's or an event's page.
+var pageAddress = regexp.MustCompile(`/(verdict|event)/([0-9a-f]{64})(?:$|[?#])`)
+
+// NoteMainVerdict names the main verdict of an event that is a breach, if the given verdict of that event is none. The
+// id of an event is often that of an impact or a crossing.
+func NoteMainVerdict(c *ucli.Context, e *events.Event, id treaty.Hash) {
+	if m := e.Member(id); m != nil && m.Verdict != nil && e.Status == events.Breach && m.Verdict.Party != e.Party {
+		term.Paragraph(c.App.ErrWriter, "", fmt.Sprintf("Verdict %s concerns only a part of an event. "+
+			"The event's main verdict is a BREACH by %s, the node says:", id.Short(), term.Printable(string(e.Party))))
+		term.Note(c, "%s\n", e.Lead)
+	}
+}
+
+// VerdictID parses the command's only argument as a verdict's id, a prefix of one, or the address of a page. An event's
+// address means its main verdict.
 func VerdictID(c *ucli.Context) (treaty.Hash, error) {
 	if err := term.ArgCount(c, 1, 1, "one verdict's id"); err != nil {
 		return treaty.Hash{}, err
 	}
-	return ID(c, "verdict", "truceline verdict list", func() (ids []treaty.Hash, err error) {
-		from := c.String("from")
-		if r := nodedir.RunningIn(c.String("dir")); r != nil && r.Observe != "" && !c.IsSet("from") {
-			from = r.Observe
+	from := c.String("from")
+	if r := nodedir.RunningIn(c.String("dir")); r != nil && r.Observe != "" && !c.IsSet("from") {
+		from = r.Observe
+	}
+	if address := pageAddress.FindStringSubmatch(c.Args().First()); address != nil {
+		id, err := treaty.ParseHash(address[2])
+		if err != nil || address[1] == "verdict" {
+			return id, err
 		}
+		cl, err := New(from)
+		if err != nil {
+			return id, err
+		}
+		var e events.Event
+		err = cl.Read(c.Context, "/v1/events/"+id.String(), &e)
+		return e.Lead, err
+	}
+	return ID(c, "verdict", "truceline verdict list", func() (ids []treaty.Hash, err error) {
 		ids, earlier, err := verdictsBeginning(c, from)
 		for n := 0; n < MaxEarlierAccords && len(ids) == 0 && !earlier.IsZero(); n++ {
 			ids, earlier, _ = verdictsBeginning(c, ofAccord(from, earlier)) // the node need not have that ledger

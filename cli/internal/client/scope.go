@@ -34,16 +34,29 @@ func ToCorrect(c *ucli.Context) (treaty.Hash, error) {
 		}
 		return s.Verdict.ID, nil
 	}
-	id, err := VerdictID(c)
+	id, err := verdictToCorrect(c)
 	if err != nil {
 		return id, err
 	}
 	// Ignore an error: a new member may lack the verdict's ledger.
 	if s, err := readScope(c, id.String()); err == nil && len(s.OtherBreaches()) > 0 {
+		NoteMainVerdict(c, s.Event, id)
 		term.Paragraph(c.App.ErrWriter, "", fmt.Sprintf("Verdict %s is %s. %s For the whole event, use --event.",
 			id.Short(), s.Verdict.Word(), inquiryapi.OthersText(len(s.OtherBreaches()))))
 	}
 	return id, nil
+}
+
+// verdictToCorrect is like VerdictID, but has the officer's own node resolve an address.
+func verdictToCorrect(c *ucli.Context) (treaty.Hash, error) {
+	if c.NArg() != 1 || !pageAddress.MatchString(c.Args().First()) {
+		return VerdictID(c)
+	}
+	s, err := readScope(c, c.Args().First())
+	if err != nil {
+		return treaty.Hash{}, err
+	}
+	return s.Verdict.ID, nil
 }
 
 // ConfirmEvent shows the event that the command's argument names, and returns it once the officer has agreed to sign.

@@ -15,7 +15,8 @@ import (
 func openCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "open", Usage: "request an inquiry into a verdict or a place", ArgsUsage: "[VERDICT]", Action: open,
-		Description: "Give a verdict's id, or --place, --since and --until. The inquiry opens when f other nations " +
+		Description: "Give a verdict's id, or --place, --since and --until. The address of an event's page means " +
+			"its main verdict. The inquiry opens when f other nations " +
 			"have joined. Its question is then public. Exhibits can be filed at once. With --event, give any " +
 			"verdict of the event, or the address of its page. An event with several breaches needs rules 5.",
 		Flags: append(nodeFlags(

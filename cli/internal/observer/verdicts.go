@@ -93,7 +93,7 @@ func (p *Page) page(q url.Values, of *reading, defaultLimit, maxLimit int) (list
 	}
 	list = view.VerdictList{Exercise: of.Net.Accord.Exercise, EarlierAccord: of.Net.Accord.Follows}
 	list.Verdicts, list.Size, err = p.verdicts(of, uint64(before), limit+1,
-		func(v offline.Listed) bool { return filter.Matches(v.Verdict) })
+		func(v offline.Listed) bool { return filter.Matches(v.Verdict) && (!filter.Current || v.Stands()) })
 	if len(list.Verdicts) > limit {
 		list.Verdicts = list.Verdicts[:limit]
 		q.Set("before", fmt.Sprint(list.Verdicts[limit-1].Index))

@@ -74,6 +74,7 @@ func verdictShow(c *ucli.Context) error {
 		rows = append(rows, []string{"withdrawn under", "the later accord " + w.Accord.String()})
 	}
 	term.Columns(c.App.Writer, rows)
+	noteEvent(c, cl, &v)
 	term.Note(c, "This is what the node says. To check it: truceline verdict export %s --from %s\n", id,
 		c.String("from"))
 	return nil
@@ -227,5 +228,14 @@ func noteLaterVerdicts(c *ucli.Context, cl *client.Client, id treaty.Hash) {
 		term.Note(c, "The node says: %s\n", events.UnsourcedNote)
 	case !v.Standing.IsZero():
 		term.Note(c, "An earlier verdict on the event stands, the node says: %s\n", v.Standing)
+	}
+	noteEvent(c, cl, &v)
+}
+
+// noteEvent names the main verdict of an INCONCLUSIVE verdict's event. It is silent if the node does not answer.
+func noteEvent(c *ucli.Context, cl *client.Client, v *view.Verdict) {
+	var e events.Event
+	if v.Verdict != nil && v.Verdict.Outcome == treaty.Inconclusive && cl.Read(c.Context, "/v1/events/"+v.ID.String(), &e) == nil {
+		client.NoteMainVerdict(c, &e, v.ID)
 	}
 }

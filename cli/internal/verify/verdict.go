@@ -168,7 +168,7 @@ func showVerdict(c *ucli.Context, v *offline.Verified) {
 	rows := [][]string{
 		{"entry", fmt.Sprintf("%d of a ledger of %d", v.Index, v.Checkpoint)},
 		{"signers", fmt.Sprintf("%d of %d nations, quorum %d", v.Signers, v.Witnesses, treaty.Quorum(v.Witnesses))},
-		{"as of", v.Signed + ", when they signed; a later verdict may supersede or withdraw it"},
+		{"standing", "not shown: the proof shows that this verdict was issued, not whether it still stands"},
 		ProtectionRow(v.PostQuantum),
 		{"ledger", term.Printable(v.Origin)},
 		{"accord", under},

@@ -24,6 +24,8 @@ type Filter struct {
 	Basis       *treaty.Basis
 	Origin      treaty.Party  // see events.OriginOf
 	Status      events.Status // applies to events only
+	// Current omits the verdicts that are not in force. Only Index.Matching can apply it.
+	Current bool
 }
 
 // Box is a bounding box in degrees. It crosses the antimeridian if West is greater than East.
@@ -52,6 +54,24 @@ func (f *Filter) MatchesEvent(e *events.Event) bool {
 	rest.Clause, rest.Box, rest.Near, lead.time = "", nil, nil, e.Time
 	return (f.Status == "" || f.Status == e.Status) && rest.matchesRow(&lead) && f.matchesEntry(e.LeadVerdict()) &&
 		anyVerdict(Filter{Clause: f.Clause}) && anyVerdict(Filter{Box: f.Box, Near: f.Near})
+}
+
+// MatchedEvent reports whether f selects e, or did before one of its verdicts was superseded. A feed must keep such an
+// event, or its subscribers would not learn of the change.
+func (f *Filter) MatchedEvent(e *events.Event) bool {
+	if f.MatchesEvent(e) {
+		return true
+	}
+	period, rest := Filter{From: f.From, Until: f.Until}, *f
+	rest.From, rest.Until, rest.Box, rest.Near = 0, 0, nil, nil
+	place := Filter{Box: f.Box, Near: f.Near}
+	for v, status := range e.Formerly {
+		if (f.Status == "" || f.Status == status) && rest.Matches(v) && period.MatchesEvent(e) &&
+			(place.Matches(v) || place.MatchesEvent(e)) {
+			return true
+		}
+	}
+	return false
 }
 
 func (f *Filter) matchesRow(r *verdictRow) bool {

@@ -100,12 +100,16 @@ func (x *Index) Matching(f *Filter, from, to uint64, limit int) (indexes []uint6
 			return nil, err
 		}
 		i, matches := binary.BigEndian.Uint64(it.Key()[len(prefix):]), f.matchesRow(&row)
-		if matches && (f.Basis != nil || f.Origin != "") {
+		if matches && (f.Basis != nil || f.Origin != "" || f.Current) {
 			v, err := x.Verdict(i)
+			var status standing.Status
+			if err == nil && f.Current {
+				status, err = x.Status(v)
+			}
 			if err != nil {
 				return nil, err
 			}
-			matches = f.matchesEntry(v.Verdict)
+			matches = f.matchesEntry(v.Verdict) && status.Stands()
 		}
 		if matches {
 			indexes = append(indexes, i)

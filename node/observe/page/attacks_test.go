@@ -97,7 +97,7 @@ func TestIncursionLeadsTheDay(t *testing.T) {
 			reads(t, w, path, columnStory, "!Possible", "!incursion by")
 		}
 		for _, l := range words.Languages() {
-			reads(t, w, "/?lang="+l.Code, "!attack.", "!role.", "!contested.", "!{")
+			reads(t, w, "/?lang="+l.Code, "!attack.", "!role.", "!contested.why", "!contested.title", "!corrected.", "!{")
 		}
 		reads(t, w, "/v1/events.csv", ",incursion,20,16,0,1500,true,,")
 		reads(t, w, "/v1/barrages", "!"+counted.String())

@@ -3,6 +3,7 @@ package page
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"truceline/internal/attacks"
 	"truceline/internal/events"
@@ -29,6 +30,12 @@ func (b *Builder) Event(r *Request) (*Page, error) {
 	if err != nil {
 		return nil, err
 	}
+	return b.event(r, id, "event")
+}
+
+// event presents an event with a template. Pages link to an event by its main verdict, because readers pass the id in
+// the address to commands.
+func (b *Builder) event(r *Request, id treaty.Hash, template string) (*Page, error) {
 	e, err := b.views.EventOf(id)
 	if err != nil {
 		return nil, err
@@ -38,7 +45,7 @@ func (b *Builder) Event(r *Request) (*Page, error) {
 	spansAccords := slices.ContainsFunc(e.Members, func(m events.Member) bool {
 		return m.Accord != earlier && (!m.Accord.IsZero() || m.Verdict.Time >= l.accord.Founded)
 	})
-	if !earlier.IsZero() && e.Time < l.accord.Founded && !spansAccords {
+	if !earlier.IsZero() && e.Time < l.accord.Founded && !spansAccords && template == "event" {
 		// Both accords judge an act near the change, and the earlier accord's site does not know the later verdict.
 		same := *r
 		same.Path = "event/" + e.Lead.String()
@@ -68,8 +75,9 @@ func (b *Builder) Event(r *Request) (*Page, error) {
 	}
 	return b.citable(r, Page{
 		Title: p.Text.Heading() + " · " + l.date("long", e.Time), Description: l.describe(p.Text),
-		Section: "events", Live: true, Permalink: "event/" + e.ID.String(), Subject: "event=" + e.ID.String(),
-	}, "event", p)
+		Section: "events", Live: true, Permalink: "event/" + e.Lead.String(), Subject: "event=" + e.Lead.String(),
+		Event: e.Lead, Moved: id != e.Lead && earlier.IsZero() && template == "event",
+	}, template, p)
 }
 
 // inquiriesInto returns the open inquiries into an event's verdicts, followed by those that have reached one of them.
@@ -119,9 +127,9 @@ func (p eventPage) RoleKey(m events.Member) string {
 // describe summarizes an event for a link preview, which is read without its page.
 func (l *locale) describe(e report.Latest) string {
 	if e.Unsourced {
-		return l.Text("corrected.unsourced") + " " + e.Story + " " + e.Harm
+		e.Corrected += " " + l.Text("corrected.unsourced")
 	}
-	return e.Story + " " + e.Harm
+	return strings.TrimSpace(e.Corrected + " " + e.Story + " " + e.Harm)
 }
 
 // Ends returns the verdicts that locate the event's origin and impact.

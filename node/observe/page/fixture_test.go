@@ -1,6 +1,7 @@
 package page_test
 
 import (
+	"cmp"
 	"html"
 	"os"
 	"regexp"
@@ -91,7 +92,7 @@ const oneDay = 24 * time.Hour
 func attest(w *observetest.World, pause time.Duration, a treaty.Assessment) treaty.Hash {
 	w.Advance(pause)
 	a.Cites = w.Seal()
-	a.Finding, a.Time, a.Likelihood, a.Confidence = treaty.Breach, w.Now, 987_654, treaty.ConfidenceHigh
+	a.Finding, a.Time, a.Likelihood, a.Confidence = treaty.Breach, cmp.Or(a.Time, w.Now), 987_654, treaty.ConfidenceHigh
 	a.Covariance, a.Control = treaty.Covariance{EE: 1e8, NN: 1e8}, treaty.PartyOdds{B: treaty.Certain}
 	a.Contributors, a.Resilience, a.Method = w.Net.Nations(), uint32(w.Net.F), "test"
 	a.Modalities = []treaty.Modality{treaty.ModalitySeismic, treaty.ModalityAcoustic}
@@ -101,7 +102,7 @@ func attest(w *observetest.World, pause time.Duration, a treaty.Assessment) trea
 	if a.Party == "" {
 		a.Finding, a.Reasons = treaty.Inconclusive, []treaty.Reason{treaty.ReasonOwnerUnknown}
 	}
-	incident := w.Submit("AUT", &treaty.Incident{Time: w.Now, Position: a.Position, Class: a.Class, Cites: a.Cites})
+	incident := w.Submit("AUT", &treaty.Incident{Time: a.Time, Position: a.Position, Class: a.Class, Cites: a.Cites})
 	for _, nation := range w.Net.Nations() {
 		w.Submit(nation, &treaty.Attestation{Incident: incident.ID, Assessment: a})
 	}

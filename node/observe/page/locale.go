@@ -82,6 +82,7 @@ func (l *locale) functions() template.FuncMap {
 		"harm":       func(h *events.Harm) string { return report.HarmSentence(w, h) },
 		"size":       func(s events.Size) string { return report.SizeText(w, s) },
 		"fired":      func(s events.Size) string { return l.acts(events.Size{Rounds: fired(s), AtLeast: s.AtLeast}) },
+		"correction": func(c events.Correction) string { return report.CorrectionText(w, a, c) },
 		"silence":    func(k events.Known) string { return report.Silence(w, a, k) },
 		"shortfall":  func(why events.Shortfall) string { return report.ShortfallSentence(w, why) },
 		"partyTotal": func(t events.PartyTotals) string { return report.PartyTotal(w, a, t) },

@@ -82,7 +82,11 @@ type Page struct {
 	// that selects the page's events.
 	Subject, Filter string
 
-	Embedded bool   // other sites may show the page in a frame
+	// Event is the main verdict of the event that the page presents, if any.
+	Event treaty.Hash
+
+	Moved    bool   // a browser should show Permalink as the page's address
+	Embedded bool   //   // other sites may show the page in a frame
 	Invalid  bool   // the page explains a mistake in the query
 	Redirect string // the URL of the page to show instead
 

@@ -9,6 +9,7 @@ import (
 
 	"truceline/internal/events"
 	"truceline/internal/words"
+	"truceline/node/internal/index"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -122,18 +123,47 @@ func (b *Builder) periodOf(r *Request) (*period, error) {
 	return &period{Front: front, l: b.in(r.Lang)}, err
 }
 
-// Embed returns the chart or the map of a period, for a frame on another site.
+// Embed returns the chart or the map of a period, or the map of an event, for a frame on another site.
 func (b *Builder) Embed(r *Request) (*Page, error) {
-	if figure := r.argument(); figure != "chart" && figure != "map" {
+	build := b.embedPeriod
+	switch figure := r.argument(); {
+	case figure == "map" && r.Query.Has("event"):
+		build = b.embedEvent
+	case figure != "chart" && figure != "map" || r.Query.Has("event"):
 		return nil, view.NotFoundError("use embed/chart or embed/map")
 	}
+	page, err := build(r)
+	if err == nil {
+		page.Embedded, page.Live = true, false // no live updates: a newspaper's readers would use up the node's streams
+	}
+	return page, err
+}
+
+func (b *Builder) embedEvent(r *Request) (*Page, error) {
+	id, err := b.eventInQuery(r)
+	if err != nil {
+		return nil, err
+	}
+	return b.event(r, id, "embed-event")
+}
+
+func (b *Builder) embedPeriod(r *Request) (*Page, error) {
 	p, err := b.periodOf(r)
 	if err != nil {
 		return nil, err
 	}
-	page := p.page("")
-	page.Embedded, page.Live = true, false // no live updates: a newspaper's readers would use up the node's streams
-	return b.citable(r, page, "embed-"+r.argument(), p)
+	return b.citable(r, p.page(""), "embed-"+r.argument(), p)
+}
+
+// eventInQuery returns the id, whole or abbreviated, in the parameter "event".
+func (b *Builder) eventInQuery(r *Request) (treaty.Hash, error) {
+	id, err := b.views.ExpandID(r.Query.Get("event"), index.Verdicts|index.Incidents)
+	if err == nil && id.IsZero() {
+		if id, err = treaty.ParseHash(r.Query.Get("event")); err != nil {
+			return id, view.InvalidError("event is not an id: use 64 hexadecimal characters")
+		}
+	}
+	return id, err
 }
 
 func (p *period) page(section string) Page {
@@ -253,6 +283,11 @@ func (p *period) daySize(i int) events.Size { return p.Sizes[i][0].Plus(p.Sizes[
 
 // Correction says whose totals include a breach that has lost its sources.
 func (p *period) Correction() string { return p.UnsourcedNote(p.l.Words, p.l.accord) }
+
+// LatestCorrections returns the few corrections that stand beside the totals.
+func (p *period) LatestCorrections() []events.Correction {
+	return p.Corrections[:min(len(p.Corrections), 3)]
+}
 
 // Others returns the counts of the events that are not breaches.
 func (p *period) Others() []report.OtherCount { return p.OtherCounts(p.l.Words, p.l.accord) }

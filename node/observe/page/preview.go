@@ -13,10 +13,7 @@ import (
 	"golang.org/x/image/font/opentype"
 	"golang.org/x/image/math/fixed"
 
-	"truceline/node/internal/index"
 	"truceline/node/observe/report"
-	"truceline/node/observe/view"
-	"truceline/treaty"
 )
 
 // Messengers and social networks expect this size, and do not accept SVG.
@@ -44,14 +41,9 @@ func (b *Builder) Preview(r *Request) ([]byte, error) {
 	c.write(30, ink, report.MarkExercise(r.Lang, l.accord, "Truceline · "+l.accord.Name))
 	c.y += 36
 	if r.Query.Has("event") {
-		id, err := b.views.ExpandID(r.Query.Get("event"), index.Verdicts|index.Incidents)
+		id, err := b.eventInQuery(r)
 		if err != nil {
 			return nil, err
-		}
-		if id.IsZero() {
-			if id, err = treaty.ParseHash(r.Query.Get("event")); err != nil {
-				return nil, view.InvalidError("event is not an id: use 64 hexadecimal characters")
-			}
 		}
 		e, err := b.views.EventOf(id)
 		if err != nil {

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 
 	"truceline/internal/events"
@@ -63,4 +64,33 @@ func ChangeKey(c standing.Change) string {
 		return "list.superseded"
 	}
 	return "list." + c.String()
+}
+
+// CorrectionText says who had been accused, and when and how that changed.
+func CorrectionText(w *words.Words, a *treaty.Accord, c events.Correction) string {
+	what := w.List(sizeParts(w, c.Size))
+	if c.Size.Other > 0 {
+		what = w.Text("size.breaches", words.Args{"n": c.Size.Acts()})
+	}
+	return w.Text("corrected.by."+c.Change.String(),
+		words.Args{"time": w.Moment(c.At.Std()), "party": a.PartyName(w.Code, c.Party), "what": what})
+}
+
+// CorrectionsText joins the texts of some corrections.
+func CorrectionsText(w *words.Words, a *treaty.Accord, list []events.Correction) (text string) {
+	for _, c := range list {
+		text = sentences(text, CorrectionText(w, a, c))
+	}
+	return text
+}
+
+// correctionsIn returns the corrections of some events, each once, the latest first.
+func correctionsIn(list []events.Event) (all []events.Correction) {
+	for _, e := range list {
+		all = append(all, e.Corrections...)
+	}
+	slices.SortFunc(all, func(x, y events.Correction) int {
+		return cmp.Or(cmp.Compare(y.At, x.At), treaty.CompareHash(x.Verdict, y.Verdict))
+	})
+	return slices.Compact(all)
 }

@@ -62,6 +62,8 @@ type Front struct {
 	Attacks []Attack `json:"attacks,omitempty"`
 	// Unsourced lists the parties whose totals or days include a breach that has lost its sources.
 	Unsourced []treaty.Party `json:"unsourced,omitempty"`
+	// Corrections lists the accusations about the period's events that no longer stand, the latest first.
+	Corrections []events.Correction `json:"corrections,omitempty"`
 	// Deaths groups the confirmed dead by settlement, whatever the verdict. Acts holds their number, the highest first.
 	Deaths []Village `json:"deaths,omitempty"`
 	// Trend compares the later half of Days with the earlier half. It is nil unless both were monitored.
@@ -101,6 +103,8 @@ type Latest struct {
 	Story     string `json:"story"`
 	Harm      string `json:"harm,omitempty"`
 	Agreement string `json:"agreement,omitempty"`
+	// Corrected says who had been accused, and when that changed.
+	Corrected string `json:"corrected,omitempty"`
 	What      string `json:"what"` // the name of the class, or a neutral word for an unexplained blast
 	// Course is the wording of Story for pages. It is empty in a report that was read from JSON.
 	Course string `json:"-"`
@@ -125,8 +129,8 @@ func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *event
 		Party: v.Party, Class: e.Class, Likelihood: v.Likelihood, Basis: v.Basis, Withdrawn: v.Withdrawn,
 		Place: PlaceName(w, places, v.Position), Title: EventTitle(w, a, e), Story: EventSentence(w, a, places, e),
 		Harm: HarmSentence(w, e.Harm), Agreement: Agreement(w, v), What: eventClass(w, e),
-		Course: course(w, a, places, e),
-		Size:   e.Size, SizeText: cmp.Or(attacks.Size(w, v), SizeText(w, statedSize(e))), Unsourced: e.Unsourced(),
+		Course: course(w, a, places, e), Corrected: CorrectionsText(w, a, e.Corrections),
+		Size: e.Size, SizeText: cmp.Or(attacks.Size(w, v), SizeText(w, statedSize(e))), Unsourced: e.Unsourced(),
 	}
 	if e.Harm != nil {
 		l.Killed, l.Hurt = e.Harm.Confirmed.Killed, e.Harm.Confirmed.Hurt
@@ -189,7 +193,7 @@ func NewFront(
 	f := &Front{
 		Day: day.Date(), Totals: &totals, Undecided: totals.Undecided, Killed: totals.Harm.Confirmed.Killed,
 		Hurt: totals.Harm.Confirmed.Hurt, Kinds: []KindCount{}, Latest: []Latest{}, Ballots: []Ballot{},
-		Gravest: gravestOf(w, a, places, list), Unsourced: unsourcedParties(a, list),
+		Gravest: gravestOf(w, a, places, list), Unsourced: unsourcedParties(a, list), Corrections: correctionsIn(list),
 	}
 	byKind := map[string]KindCount{}
 	for _, e := range list {

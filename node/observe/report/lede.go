@@ -106,6 +106,9 @@ func (r *Report) summary(w *words.Words) (paragraphs []string) {
 		}
 	}
 	paragraphs = []string{sentences(totals, Reservations(w, r.Accord, f.Totals), f.UnsourcedNote(w, r.Accord), f.OtherHarm(w))}
+	for _, c := range f.Corrections {
+		paragraphs = append(paragraphs, CorrectionText(w, r.Accord, c))
+	}
 	if g := f.Gravest; g != nil {
 		story := sentences(g.Lede, g.Harm)
 		if g.Unsourced {

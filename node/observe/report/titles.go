@@ -57,16 +57,11 @@ func BasisText(lang *words.Words, v *treaty.Verdict) string {
 	return lang.Text("basis." + v.Basis.String())
 }
 
-// HasLikelihood reports whether a verdict's likelihood is meaningful. The likelihood of an INCONCLUSIVE may refer
-// either to a breach or to its absence, and an inquiry computes no likelihood.
-func HasLikelihood(v *treaty.Verdict) bool {
-	return v.Outcome != treaty.Inconclusive && v.Basis != treaty.BasisInquiry
-}
-
-// ShowsLikelihood reports whether a text for people may state a verdict's likelihood. That of a presumed breach refers
-// to the strike's origin, but readers would take it for the party's guilt.
+// ShowsLikelihood reports whether a text or a table may state a verdict's likelihood. That of an INCONCLUSIVE may refer
+// either to a breach or to its absence, and an inquiry computes none. That of a presumed breach refers to the strike's
+// origin, but readers would take it for the party's guilt.
 func ShowsLikelihood(v *treaty.Verdict) bool {
-	return HasLikelihood(v) && v.Basis != treaty.BasisPresumed
+	return v.Outcome != treaty.Inconclusive && v.Basis == treaty.BasisMeasured
 }
 
 // MarkExercise prefixes a text with the word for "exercise" if the accord is an exercise. Rows and titles need the

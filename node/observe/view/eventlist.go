@@ -48,21 +48,25 @@ func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
 	if e.Unsourced() {
 		text = lang.Text("corrected.unsourced") + " " + strings.TrimSpace(text)
 	}
+	text = report.CorrectionsText(lang, a, e.Corrections) + " " + strings.TrimSpace(text)
 	return Event{*e, a.Exercise, report.MarkExercise(lang, a, report.EventTitle(lang, a, e)), strings.TrimSpace(text)}
 }
 
 // EventList returns a page of the events that match f. Here p.Before is a time, not a log index. A page therefore
 // cannot end between two events of the same instant, and may exceed its limit.
 func (r *Reader) EventList(lang *words.Words, f *Filter, p Paging) (EventList, error) {
-	list := EventList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed(), Events: []Event{}}
-	if f.From != 0 && cmp.Or(f.Until, r.Index.Log().FinalLedgerTime()).Sub(f.From) <= maxTotalled {
-		totals, err := r.Survey(f)
-		if err != nil {
-			return list, err
-		}
-		list.Totals = &totals
+	list, err := r.eventPage(lang, f, f.MatchesEvent, p)
+	if err == nil && f.From != 0 && cmp.Or(f.Until, r.Index.Log().FinalLedgerTime()).Sub(f.From) <= maxTotalled {
+		list.Totals = new(events.Totals)
+		*list.Totals, err = r.Survey(f)
 	}
-	page := *f
+	return list, err
+}
+
+// eventPage returns a page of the events in f's period that `matches` accepts.
+func (r *Reader) eventPage(lang *words.Words, f *Filter, matches func(*events.Event) bool, p Paging) (EventList, error) {
+	list := EventList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed(), Events: []Event{}}
+	page := Filter{From: f.From, Until: f.Until}
 	if before := treaty.Time(p.Before); before > 0 && (f.Until == 0 || before < f.Until) {
 		page.Until = before
 	}
@@ -71,6 +75,9 @@ func (r *Reader) EventList(lang *words.Words, f *Filter, p Paging) (EventList, e
 			return list, err
 		}
 		for _, e := range day {
+			if !matches(&e) {
+				continue
+			}
 			if n := len(list.Events); n >= p.Limit && e.Time < list.Events[n-1].Time {
 				list.Next = p.Next(uint64(list.Events[n-1].Time))
 				return list, nil

@@ -22,14 +22,17 @@ type (
 	Near   = index.Near
 )
 
-// FilterNames are the parameters that ParseFilter reads.
+// FilterNames are the parameters that all lists, feeds and commands share.
 var FilterNames = []string{"party", "clause", "outcome", "from", "until", "bbox", "near", "basis", "origin"}
 
 // EventFilterNames are the parameters that ParseEventFilter reads.
 var EventFilterNames = append([]string{"status", "month"}, FilterNames...)
 
+// ListFilterNames are the parameters that ParseFilter reads. "since" is the commands' name for "from".
+var ListFilterNames = append([]string{"current", "since"}, FilterNames...)
+
 // ParseFilter parses a filter from a query, and ignores all other parameters.
-func ParseFilter(q url.Values) (Filter, error) { return parseFilter(q, FilterNames) }
+func ParseFilter(q url.Values) (Filter, error) { return parseFilter(q, ListFilterNames) }
 
 // ParseEventFilter is like ParseFilter, for events.
 func ParseEventFilter(q url.Values) (Filter, error) {
@@ -82,7 +85,11 @@ func setField(f *Filter, name, value string) (err error) {
 		}
 	case "month":
 		f.From, f.Until, err = parseMonth(value)
-	case "from":
+	case "current":
+		if f.Current = value == "true"; !f.Current && value != "false" {
+			err = errors.New("use true or false")
+		}
+	case "from", "since":
 		f.From, _, err = parsePeriod(value)
 	case "until":
 		_, f.Until, err = parsePeriod(value)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"truceline/internal/events"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -108,20 +109,24 @@ func (a Atom) pageLink(path, fragment string) atomLink {
 // Verdicts returns a page of the verdicts that match f. A superseded verdict counts as updated, so that feed readers
 // show it again.
 func (a Atom) Verdicts(f *view.Filter, p view.Paging) ([]byte, error) {
-	list, err := a.Views.Verdicts(f, p)
+	list, err := a.Views.VerdictFeed(f, p)
 	if err != nil {
 		return nil, err
 	}
 	feed := a.filteredFeed("", "page.title", list.Next)
 	newest := a.Views.Accord().Founded
 	for _, v := range list.Verdicts {
-		successor, err := a.Views.Index.Successor(v.ID)
-		if err != nil {
+		result, errResult := standing.Of(a.Views.Index, standing.Entry{ID: v.ID, Verdict: v.Verdict})
+		corrects, errCorrects := a.Views.Correction(&v)
+		if err := cmp.Or(errResult, errCorrects); err != nil {
 			return nil, err
 		}
-		updated := cmp.Or(successor.Verdict, v.Verdict).LedgerTime
+		updated := result.InForce().Verdict.LedgerTime
 		newest = max(newest, updated)
 		summary := summaryOf(a.Lang, &v)
+		if c := cmp.Or(events.CorrectionOf(result), corrects); c != nil {
+			summary = report.CorrectionText(a.Lang, a.Views.Accord(), *c) + " " + summary
+		}
 		if events.IsBlast(v.Verdict) {
 			summary += " " + a.Lang.Text("blast.note")
 		}

@@ -57,7 +57,7 @@ func (e *csvEncoder) Add(b *bytes.Buffer, shown *view.Verdict) error {
 		reasons = append(reasons, lang.Text("reason."+r.String()))
 	}
 	var clause, party, uncertainty, likelihood string
-	if report.HasLikelihood(v) {
+	if report.ShowsLikelihood(v) {
 		likelihood = e.decimal(int64(v.Likelihood)/1000, 1)
 	}
 	if v.Clause != "" { // spreadsheets would read a bare 1.2 as a date

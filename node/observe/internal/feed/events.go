@@ -61,7 +61,7 @@ func eventValues(views *view.Reader, lang *words.Words, e *events.Event) map[str
 		values["rounds"], values["strikes"] = e.Size.Rounds, e.Size.Strikes
 		values["blasts"], values["other_acts"] = e.Size.Blasts, e.Size.Other
 	}
-	if report.HasLikelihood(lead) {
+	if report.ShowsLikelihood(lead) {
 		values["likelihood"] = treaty.Likelihood(lead.Likelihood)
 		values["likelihood_percent"] = percent(lead.Likelihood/1000) / 10
 	}
@@ -163,9 +163,10 @@ func (g *eventGeoJSON) Add(b *bytes.Buffer, e *events.Event) error {
 	return g.write(b, &feature{"Feature", e.ID.String(), point, eventValues(g.views, g.lang, e)})
 }
 
-// Events returns a page of the events that match f. An event counts as updated when it gains a verdict.
+// Events returns a page of the events that match f. An event counts as updated when it gains a verdict or a
+// correction.
 func (a Atom) Events(f *view.Filter, p view.Paging) ([]byte, error) {
-	list, err := a.Views.EventList(a.Lang, f, p)
+	list, err := a.Views.EventFeed(a.Lang, f, p)
 	if err != nil {
 		return nil, err
 	}
@@ -175,10 +176,16 @@ func (a Atom) Events(f *view.Filter, p view.Paging) ([]byte, error) {
 		for _, m := range e.Members {
 			updated = max(updated, m.Verdict.LedgerTime)
 		}
+		for _, c := range e.Corrections {
+			updated = max(updated, c.At)
+		}
 		newest = max(newest, updated)
 		place, title := report.PlaceName(a.Lang, a.Views.Places, e.Position), e.Title
 		if e.Status != events.Withdrawn && e.Size.Acts() > 1 {
 			title = report.WithSize(a.Lang, title, e.Size)
+		}
+		if e.Corrections != nil {
+			title = a.Lang.Text("corrected.title", words.Args{"what": title})
 		}
 		feed.Entries = append(feed.Entries, atomEntry{
 			// Hash the event's id again, so that the feed entry's id differs from that of the event's first verdict.
@@ -186,7 +193,7 @@ func (a Atom) Events(f *view.Filter, p view.Paging) ([]byte, error) {
 			Title:   fmt.Sprintf("%s, %s, %s UTC", title, place, a.Lang.Time(e.Time.Std())),
 			Summary: a.withGrounds(e.Text, e.LeadVerdict()),
 			Updated: updated.String(), Published: e.Time.String(),
-			Links: []atomLink{a.pageLink("/event/"+e.ID.String(), "")},
+			Links: []atomLink{a.pageLink("/event/"+e.Lead.String(), "")},
 		})
 	}
 	feed.Updated = newest.String()

@@ -41,7 +41,7 @@ type featureProperties struct {
 	Clause       treaty.ClauseID   `json:"clause"`
 	Class        treaty.EventClass `json:"class"`
 	Uncertainty  *uint32           `json:"uncertainty_m"`
-	Likelihood   *float64          `json:"likelihood_percent"` // null for an INCONCLUSIVE or an inquiry
+	Likelihood   *float64          `json:"likelihood_percent"` // see report.ShowsLikelihood
 	Confidence   treaty.Confidence `json:"confidence"`
 	Status       string            `json:"status"`
 	Withdrawn    bool              `json:"withdrawn"` // true for a withdrawn finding and for its withdrawal
@@ -138,7 +138,7 @@ func (e *geoJSONEncoder) properties(shown *view.Verdict) featureProperties {
 		Origin: events.OriginOf(v), Agreement: report.Agreement(e.lang, v),
 		Act: string(events.GroundRole(v)), EndedAt: v.EndedAt,
 	}
-	if report.HasLikelihood(v) {
+	if report.ShowsLikelihood(v) {
 		p.Likelihood = new(float64(v.Likelihood) / 1e4)
 	}
 	if f := v.Flight; f != nil {

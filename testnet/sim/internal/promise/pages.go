@@ -52,7 +52,7 @@ type eventList struct {
 }
 
 type listedEvent struct {
-	ID       treaty.Hash
+	ID, Lead treaty.Hash
 	Time     treaty.Time
 	Status   string
 	Party    treaty.Party

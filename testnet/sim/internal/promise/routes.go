@@ -202,7 +202,7 @@ func (s site) namesEvents(route string) {
 	var ids []treaty.Hash
 	for _, e := range s.events.list.Events[:min(len(s.events.list.Events), shortestPage)] {
 		if e.Status == "breach" {
-			ids = append(ids, e.ID)
+			ids = append(ids, e.Lead)
 		}
 	}
 	s.mentions(route, ids)

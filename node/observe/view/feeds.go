@@ -1,0 +1,136 @@
+package view
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"truceline/internal/events"
+	"truceline/internal/standing"
+	"truceline/internal/words"
+	"truceline/node/internal/index"
+	"truceline/treaty"
+)
+
+// Whoever was sent a verdict must be sent the one that supersedes it, although that names no party or another.
+
+// Matched reports whether f selects v, or a verdict that v supersedes. It also does if this machine lacks such a
+// verdict, because a needless correction is better than a missing one.
+func (r *Reader) Matched(f *Filter, v *treaty.Verdict) (bool, error) {
+	for !f.Matches(v) {
+		if v.Amends.IsZero() {
+			return false, nil
+		}
+		var err error
+		if v, err = r.Predecessor(v); v == nil {
+			return err == nil, err
+		}
+	}
+	return true, nil
+}
+
+// repeatedFor is how long a feed's first page shows a correction, however old the corrected act is.
+const repeatedFor = 7 * 24 * time.Hour
+
+// lateCorrections returns the recent withdrawals and verdicts of inquiries that supersede a verdict, newest first. The
+// sensors supersede a verdict within minutes, so a feed's first page has those changes anyway.
+func (r *Reader) lateCorrections() (list []index.FinalVerdict, _ error) {
+	x := r.Index
+	first, err := x.FirstDecidedAt(x.Log().FinalLedgerTime().Add(-repeatedFor))
+	if err != nil {
+		return nil, err
+	}
+	indexes, errWithdrawn := x.Matching(&Filter{Withdrawn: true}, first, index.End, MaxPage)
+	inquired := map[treaty.Hash]events.Judged{}
+	if err := cmp.Or(errWithdrawn, r.events.copyInquired(x, inquired)); err != nil {
+		return nil, err
+	}
+	for superseded, j := range inquired {
+		if i, _, _ := x.Log().Find(j.ID); !superseded.IsZero() && i >= first {
+			indexes = append(indexes, i)
+		}
+	}
+	slices.Sort(indexes)
+	slices.Reverse(indexes)
+	return index.Load(indexes[:min(len(indexes), MaxPage)], x.Verdict)
+}
+
+// VerdictFeed is like Verdicts, but adds the verdicts that supersede a match. The first page also has those of late
+// corrections, with the verdicts that they correct.
+func (r *Reader) VerdictFeed(f *Filter, p Paging) (VerdictList, error) {
+	list, err := r.Verdicts(f, p)
+	var late []index.FinalVerdict
+	if err == nil && p.Before == index.End {
+		late, err = r.lateCorrections()
+	}
+	if err != nil {
+		return list, err
+	}
+	var wanted []treaty.Hash
+	for _, v := range late {
+		if matched, err := r.Matched(f, v.Verdict); err != nil {
+			return list, err
+		} else if matched {
+			wanted = append(wanted, v.ID, v.Verdict.Amends)
+		}
+	}
+	byIndex := map[uint64]Verdict{}
+	for _, v := range list.Verdicts {
+		byIndex[v.Index], wanted = v, append(wanted, v.SupersededBy)
+	}
+	for ; len(wanted) > 0; wanted = wanted[1:] {
+		i, final, _ := r.Index.Log().Find(wanted[0])
+		if _, known := byIndex[i]; known || !final || i >= list.Size {
+			continue
+		}
+		if byIndex[i], err = r.VerdictAt(i); err != nil {
+			return list, err
+		}
+		wanted = append(wanted, byIndex[i].SupersededBy)
+	}
+	list.Verdicts = slices.SortedFunc(maps.Values(byIndex), func(a, b Verdict) int { return cmp.Compare(b.Index, a.Index) })
+	return list, nil
+}
+
+// EventFeed is like EventList, without totals. It keeps the events that once matched f, and its first page also has
+// those of late corrections.
+func (r *Reader) EventFeed(lang *words.Words, f *Filter, p Paging) (EventList, error) {
+	list, err := r.eventPage(lang, f, f.MatchedEvent, p)
+	if err != nil || p.Before != index.End || list.Next == "" {
+		return list, err
+	}
+	late, err := r.lateCorrections()
+	days, oldest := map[treaty.Time]bool{}, list.Events[len(list.Events)-1].Time
+	for _, v := range late {
+		days[treaty.DayOf(v.Verdict.Time)], days[treaty.DayOf(v.Verdict.Time.Add(-eventLead))] = true, true
+	}
+	recent := r.Index.Log().FinalLedgerTime().Add(-repeatedFor)
+	for _, day := range slices.Backward(slices.Sorted(maps.Keys(days))) {
+		if day >= oldest || r.RequireEvents(day) != nil {
+			continue
+		}
+		older, err := r.Events(&Filter{From: day, Until: min(oldest, day.Add(oneDay))})
+		if err != nil {
+			return list, err
+		}
+		for _, e := range older {
+			if slices.ContainsFunc(e.Corrections, func(c events.Correction) bool { return c.At >= recent }) && f.MatchedEvent(&e) {
+				list.Events = append(list.Events, r.Describe(lang, &e))
+			}
+		}
+	}
+	return list, err
+}
+
+// Correction returns what a verdict does to the breach that it supersedes. It is nil unless that breach falls.
+func (r *Reader) Correction(v *Verdict) (*events.Correction, error) {
+	earlier, err := r.Predecessor(v.Verdict)
+	if earlier == nil {
+		return nil, err
+	}
+	return events.CorrectionOf(standing.Result{
+		Entry: standing.Entry{ID: v.Verdict.Amends, Verdict: earlier}, Change: standing.ChangeBy(earlier, v.Verdict),
+		Later: standing.Entry{ID: v.ID, Verdict: v.Verdict},
+	}), nil
+}
