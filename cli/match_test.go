@@ -26,7 +26,7 @@ func matchArgs(t *testing.T, more int) []string {
 		v := *p.Verdict
 		v.Incident, v.Time, v.Class, v.Party = treaty.HashOf(fmt.Append(nil, hour)), treatytest.Founded.Add(24*time.Hour+hour), treaty.ClassMortar, party
 		v.Position = treaty.Position{LatE7: int64(lat * 1e7), LonE7: int64(lon * 1e7)}
-		if party == "A" && hour == 12*time.Hour { // only a strike refutes an allegation
+		if lat < 48 && party != "" { // only a strike confirms or refutes an allegation
 			v.Class = treaty.ClassDroneStrike
 		}
 		if party == "" {
@@ -62,13 +62,13 @@ func resultsOf(t *testing.T, out string, comma rune) (results []string) {
 // UTC, a spreadsheet's export that cannot be read, and a bad row that prevents answers to the others.
 func TestVerdictMatch(t *testing.T) {
 	args := matchArgs(t, 0)
-	want := []string{"confirmed", "attributed to the other party", "seen but undecided", "not found", "not found"}
+	want := []string{"confirmed", "attributed to the other party", "seen but undecided", "seen but undecided", "not found"}
 	rows := [][]string{
 		{"Дата", "Час", "Населений пункт", "Вид зброї", "Сторона"},
-		{"01.01.2000", "12:05", "с. Роботине", "міномет 120 мм", "B"},
+		{"01.01.2000", "12:05", "с. Роботине", "FPV drone", "B"},
 		{"01.01.2000", "13:30-14:30", "Robotyne", "", "Southern side"},
 		{"01.01.2000", "16:00", "47.43, 35.98", "mortar", "B"},
-		{"01.01.2000", "12:05", "Robotyne", "FPV drone", "B"},
+		{"01.01.2000", "12:05", "Robotyne", "міномет 120 мм", "B"},
 		{"01.01.2000", "20:00", "Robotyne", "mortar", "B"},
 	}
 	var text string

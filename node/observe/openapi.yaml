@@ -1087,16 +1087,24 @@ components:
       required: [exercise, result]
       properties:
         exercise: {type: boolean}
-        result: {enum: [confirmed, attributed to the other party, seen but undecided, not found, fire in range, ambiguous place]}
+        result: {enum: [confirmed, presumed, probable, seen but undecided, attributed to the other party, probably the other party, fired from there, not found, ambiguous place]}
         places: {type: array, items: {type: string}, description: The settlements that the name may mean}
         notes: {type: array, items: {type: string}, description: Assumptions about the place}
         unsourced: {$ref: "#/components/schemas/Unsourced"}
         caveat:
-          enum: [weapon, noattack, unconfirmed, otherfire]
-          description: The verdict locates the weapon; the breach is neither fire nor a strike; only one nation reported an event; other fire nearby was not counted
+          enum: [weapon, noattack, unconfirmed, otherfire, otherweapon, unrecorded]
+          description: The verdict locates the weapon; the breach is neither fire nor a strike; only one nation reported an event; other fire nearby was not counted; another kind of weapon hit the place; the time lies outside the record
         verdict: {$ref: "#/components/schemas/Hash"}
         km: {type: number, description: From the alleged place}
-        fire_in_range: {description: A breach of that kind and party farther away but within the weapon's range, $ref: "#/components/schemas/Hash"}
+        event: {description: The main verdict of the event behind the result, $ref: "#/components/schemas/Hash"}
+        party: {type: string, description: The party that the event accuses}
+        size: {$ref: "#/components/schemas/EventSize"}
+        event_at_other_time: {description: "The main verdict of an event there within 12 hours, in case the alleged time was a local one", $ref: "#/components/schemas/Hash"}
+        recorded_hours: {type: integer, description: "As in EventTotals, for the alleged period"}
+        unwatched_hours: {type: integer}
+        uncovered_hours: {type: integer}
+        blind_km: {type: integer}
+        fire_in_range: {description: The breach that probably caused the hit, $ref: "#/components/schemas/Hash"}
         covered_hours: {type: integer, description: Hours of that day in which such fire would have been found there}
     VerdictView:
       type: object

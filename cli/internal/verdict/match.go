@@ -22,7 +22,6 @@ import (
 	"truceline/cli/internal/verdict/internal/allegation"
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
-	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	catalogue "truceline/internal/words"
 	"truceline/node/observe/match"
@@ -35,8 +34,9 @@ func matchCommand(from ucli.Flag) *ucli.Command {
 		Name: "match", Usage: "answer a list of alleged violations", ArgsUsage: "ALLEGATIONS.csv", Action: verdictMatch,
 		Description: "The list is CSV or XLSX with the columns time, place (or lat and lon), kind and accused, or an " +
 			"export of ACLED, UCDP or VIINA. The command first says how it understands the columns. " +
-			"Each row is answered from the whole, verified ledger: confirmed, seen but undecided, fire in range, " +
-			"attributed to the other party, not found, or ambiguous place. The column covered_hours says in how many " +
+			"Each row is answered from the whole, verified ledger: confirmed, presumed, probable, " +
+			"seen but undecided, attributed to the other party, probably the other party, fired from there, " +
+			"not found, or ambiguous place. The column covered_hours says in how many " +
 			"hours of that day such fire would have been found there. \"Not found\" does not prove that nothing happened.",
 		Flags: []ucli.Flag{
 			from, term.Text("policy", "", "the founding document (`FILE`), from a source that you trust"),
@@ -60,16 +60,15 @@ func matchCommand(from ucli.Flag) *ucli.Command {
 
 // matcher answers allegations from verified data.
 type matcher struct {
-	c         *ucli.Context
-	client    *client.Client
-	net       *treaty.Network
-	standing  []events.Judged
-	unsourced []treaty.Hash
-	unproven  map[treaty.Hash]string                // see unprovenCorrections
-	end       treaty.Time                           // the time up to which the ledger is complete
-	coverage  map[treaty.Time][]report.CoveredClass // by day
-	places    *gazetteer.List
-	rules     *match.Matcher
+	c        *ucli.Context
+	client   *client.Client
+	net      *treaty.Network
+	events   *ledgerEvents
+	unproven map[treaty.Hash]string                // see unprovenCorrections
+	end      treaty.Time                           // the time up to which the ledger is complete
+	coverage map[treaty.Time][]report.CoveredClass // by day
+	places   *gazetteer.List
+	rules    *match.Matcher
 
 	tooRecent int // number of unconfirmed allegations whose period extends past `end`
 }
@@ -107,18 +106,10 @@ func verdictMatch(c *ucli.Context) error {
 	term.Note(c, "%s", all.verified)
 	m.unproven = unprovenCorrections(c, m.client, client.Filter{}, all.Verdicts)
 	m.end = all.signed
-	for _, v := range slices.Backward(all.Verdicts) { // in log order, so that ties are decided as on the site
+	for _, v := range all.Verdicts {
 		m.end = max(m.end, v.Verdict.Time)
-		if v.Unsourced {
-			m.unsourced = append(m.unsourced, v.ID)
-		}
-		if v.SupersededBy.IsZero() {
-			m.standing = append(m.standing, events.Judged{ID: v.ID, Verdict: v.Verdict})
-		}
 	}
-	slices.SortStableFunc(m.standing, func(x, y events.Judged) int {
-		return cmp.Compare(x.Verdict.Time, y.Verdict.Time)
-	})
+	m.events = newLedgerEvents(all.Verdicts)
 	return m.answerAll(list)
 }
 
@@ -191,7 +182,7 @@ func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) 
 	if err != nil {
 		return nil, err
 	}
-	found := m.rules.Answer(a, m.standing)
+	found := m.rules.Answer(a, m.events.around(m.rules.Period(a))...)
 	var hours, id, finding, at, place, km, inRange string
 	english, _ := catalogue.In("en")
 	if n, ok := m.rules.CoveredHours(a, classes); ok {
@@ -201,8 +192,8 @@ func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) 
 		id, finding, at = found.ID.String(), term.Outcome(v), v.Time.Std().Format(time.DateTime)
 		place, km = report.FullPlaceName(english, m.places, v.Position), strconv.Itoa(int(math.Round(found.Km)))
 	}
-	if !found.Fire.IsZero() {
-		inRange = found.Fire.String()
+	if !found.Fire().IsZero() {
+		inRange = found.Fire().String()
 	}
 	if m.net.Accord.Exercise {
 		notes = slices.Insert(notes, 0, "EXERCISE")
@@ -213,16 +204,20 @@ func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) 
 	case names != "":
 		notes = append(notes, "read as "+names)
 	}
-	if v := found.Verdict; v != nil && v.Party != "" && a.Accused == "" {
-		notes = append(notes, "the row accuses nobody, and the verdict is against "+m.net.Accord.PartyName("en", v.Party))
+	if e := found.Event; e != nil && e.Party != "" {
+		notes = append(notes, fmt.Sprintf("the event is a breach by %s, of %s", m.net.Accord.PartyName("en", e.Party),
+			e.Size.English()))
+	}
+	if e := found.Event; e != nil && e.Corrections != nil {
+		notes = append(notes, report.CorrectionsText(english, m.net.Accord, e.Corrections))
 	}
 	if found.Verdict != nil && len(a.Kinds) == 0 {
 		notes = append(notes, "no weapon was compared")
 	}
-	if slices.Contains(m.unsourced, found.ID) {
+	if found.Event != nil && found.Event.Unsourced() {
 		notes = append(notes, english.Text("corrected.unsourced"))
 	}
-	if note := m.unproven[found.ID]; note != "" {
+	if note := cmp.Or(m.unproven[found.ID], m.unproven[found.Fire()]); note != "" {
 		notes = append(notes, note)
 	}
 	if found.Caveat != "" {

@@ -1,8 +1,7 @@
-// Package match compares an alleged violation with the verdicts that are not superseded.
+// Package match compares an alleged violation with the events that the site shows.
 //
-// An allegation names the place that was hit, whereas a verdict locates either an impact or a weapon. A verdict that
-// locates a weapon therefore never refutes an allegation. And if that weapon belongs to the party that holds the place,
-// the verdict is no evidence of who hit the place.
+// An allegation names the place that was hit. Only a hit there confirms it: a weapon that fired from that place, or
+// within range of it, does not.
 package match
 
 import (
@@ -30,16 +29,25 @@ type Result string
 
 // The results.
 const (
-	Confirmed  Result = "confirmed"
-	Undecided  Result = "seen but undecided"
-	InRange    Result = "fire in range"
-	OtherParty Result = "attributed to the other party"
-	NotFound   Result = "not found"
-	Ambiguous  Result = "ambiguous place"
+	Confirmed     Result = "confirmed" // a breach by the accused hit the place
+	Presumed      Result = "presumed"  // likewise, but the party is only presumed
+	Probable      Result = "probable"  // only time and place link a hit there to a breach by the accused
+	Undecided     Result = "seen but undecided"
+	OtherParty    Result = "attributed to the other party"
+	ProbablyOther Result = "probably the other party" // like Presumed or Probable, of the other party
+	FiredFrom     Result = "fired from there"
+	NotFound      Result = "not found"
+	Ambiguous     Result = "ambiguous place"
 )
 
-// Results lists all results by precedence. Any verdict that may support an allegation outranks one that contradicts it.
-var Results = []Result{Confirmed, Undecided, InRange, OtherParty, NotFound, Ambiguous}
+// Results lists all results by precedence. Any event that may support an allegation outranks one that contradicts it.
+var Results = []Result{Confirmed, Presumed, Probable, Undecided, OtherParty, ProbablyOther, FiredFrom, Ambiguous, NotFound}
+
+// rank returns a result's precedence. Of two hits that verdicts attribute to the accused, the nearer counts.
+func (r Result) rank() int { return max(slices.Index(Results, r), slices.Index(Results, Presumed)) }
+
+// Supports reports whether a hit that the accused may have caused was found.
+func (r Result) Supports() bool { return r.rank() <= Undecided.rank() }
 
 // Caveat is a warning about what an answer does not prove. Its translated message has the key match.caveat.NAME.
 type Caveat string
@@ -50,17 +58,26 @@ const (
 	NoAttack    Caveat = "noattack"
 	Unconfirmed Caveat = "unconfirmed"
 	OtherFire   Caveat = "otherfire"
+	OtherWeapon Caveat = "otherweapon"
+	Unrecorded  Caveat = "unrecorded" // the time lies outside the record
 )
 
-// Answer is a result and the verdict behind it.
+// Answer is a result, and the event behind it.
 type Answer struct {
-	Result        Result
-	events.Judged         // the verdict behind the result; zero if there is none
-	Km            float64 // from the alleged place
-	Caveat        Caveat
-	// Fire is the id of a breach with the alleged kind of weapon, fired within range of the place. Nothing proves that
-	// this fire hit the place.
-	Fire treaty.Hash
+	Result Result
+	// Event is nil if no event is behind the result. Judged is its verdict on the alleged place, Km from that place.
+	Event *events.Event
+	events.Judged
+	Km     float64
+	Caveat Caveat
+}
+
+// Fire returns the id of the breach that probably caused the hit, or zero.
+func (a *Answer) Fire() (id treaty.Hash) {
+	if e := a.Event; e != nil && e.Status == events.Breach && a.Verdict.Party == "" {
+		id = e.Lead
+	}
+	return id
 }
 
 // The default tolerances.
@@ -68,17 +85,6 @@ const (
 	DefaultKm    = 5
 	DefaultSlack = 15 * time.Minute
 )
-
-const (
-	maxFlightTime = 3 * time.Minute
-	// samePlaceKm is the distance within which a weapon counts as standing at the alleged place.
-	samePlaceKm = 2
-)
-
-// rangeKm holds generous ranges of the usual weapons of each class.
-var rangeKm = map[treaty.EventClass]float64{
-	treaty.ClassMortar: 8, treaty.ClassTank: 12, treaty.ClassArtillery: 40, treaty.ClassRocketArtillery: 90,
-}
 
 // Matcher answers allegations under one accord. It is not safe for concurrent use.
 type Matcher struct {
@@ -107,37 +113,26 @@ func New(net *treaty.Network) *Matcher {
 	}
 }
 
-// Period returns the first and the last time of the verdicts that can bear on an allegation.
+// Period returns the first and the last time of the acts that can bear on an allegation.
 func (m *Matcher) Period(a *Allegation) (first, last treaty.Time) {
-	return a.From.Add(-m.Slack - maxFlightTime), a.Until.Add(m.Slack)
+	return a.From.Add(-m.Slack), a.Until.Add(m.Slack)
 }
 
-// Answer compares an allegation with the given verdicts, which must be sorted by time and not superseded. If a name may
-// mean several settlements, the result is Ambiguous unless all give the same answer. If the allegation names several
-// places, the one with the best result counts.
-func (m *Matcher) Answer(a *Allegation, standing []events.Judged) Answer {
-	byTime := func(j events.Judged, t treaty.Time) int { return cmp.Compare(j.Verdict.Time, t) }
-	first, last := m.Period(a)
-	start, _ := slices.BinarySearchFunc(standing, first, byTime)
-	standing = standing[start:]
-	end, _ := slices.BinarySearchFunc(standing, last+1, byTime)
+// Answer compares an allegation with some lists of events. If a name may mean several settlements, the result is
+// Ambiguous unless all give the same answer. If the allegation names several places, the one with the best result
+// counts.
+func (m *Matcher) Answer(a *Allegation, lists ...[]events.Event) Answer {
 	var answers []Answer
 	for _, namesakes := range a.byMention() {
-		answers = append(answers, m.answerAtAll(a, namesakes, standing[:end]))
+		answers = append(answers, m.answerAtAll(a, namesakes, lists))
 	}
-	rank := func(x Answer) int {
-		if x.Result == NotFound { // Rank NotFound last, below Ambiguous, because an ambiguous place may have been hit.
-			return len(Results)
-		}
-		return slices.Index(Results, x.Result)
-	}
-	return slices.MinFunc(answers, func(x, y Answer) int { return rank(x) - rank(y) })
+	return slices.MinFunc(answers, func(x, y Answer) int { return x.Result.rank() - y.Result.rank() })
 }
 
-func (m *Matcher) answerAtAll(a *Allegation, namesakes []Place, verdicts []events.Judged) Answer {
-	answer := m.answerAt(a, namesakes[0].Position, verdicts)
+func (m *Matcher) answerAtAll(a *Allegation, namesakes []Place, lists [][]events.Event) Answer {
+	answer := m.answerAt(a, namesakes[0].Position, lists)
 	for _, p := range namesakes[1:] {
-		other := m.answerAt(a, p.Position, verdicts)
+		other := m.answerAt(a, p.Position, lists)
 		if other.Result != answer.Result || other.ID != answer.ID {
 			return Answer{Result: Ambiguous}
 		}
@@ -145,80 +140,35 @@ func (m *Matcher) answerAtAll(a *Allegation, namesakes []Place, verdicts []event
 	return answer
 }
 
-func (m *Matcher) answerAt(a *Allegation, place treaty.Position, verdicts []events.Judged) Answer {
-	wasHit := slices.ContainsFunc(verdicts, func(j events.Judged) bool {
-		return m.isImpact(j.Verdict) && m.corroborated(j.Verdict) && m.isNear(place, j.Verdict)
-	})
+func (m *Matcher) answerAt(a *Allegation, place treaty.Position, lists [][]events.Event) Answer {
+	first, last := m.Period(a)
+	byTime := func(x events.Member, t treaty.Time) int { return cmp.Compare(x.Verdict.Time, t) }
 	best := Answer{Result: NotFound, Km: math.Inf(1)}
-	var fire []Answer
-	for _, j := range verdicts {
-		x := Answer{Judged: j, Km: kmBetween(place, j.Verdict.Position)}
-		x.Result, x.Caveat = m.compare(a, place, j.Verdict, wasHit)
-		if x.Result == NotFound && x.Caveat == "" {
-			continue
-		}
-		if x.Result == InRange {
-			fire = append(fire, x)
-		}
-		if cmp.Or(slices.Index(Results, x.Result)-slices.Index(Results, best.Result), cmp.Compare(x.Km, best.Km)) < 0 {
-			best = x
+	for _, list := range lists {
+		for i := range list {
+			e := &list[i]
+			if e.Last < first || e.Time > last {
+				continue
+			}
+			start, _ := slices.BinarySearchFunc(e.Members, first, byTime)
+			for k := start; k < len(e.Members) && e.Members[k].Verdict.Time <= last; k++ {
+				act := &e.Members[k]
+				x := Answer{Event: e, Judged: act.Judged, Km: kmBetween(place, act.Verdict.Position)}
+				if x.Km > m.Km+min(float64(act.Verdict.UncertaintyM)/1000, m.Km) {
+					continue
+				}
+				x.Result, x.Caveat = m.compare(a, place, e, act)
+				better := cmp.Or(x.Result.rank()-best.Result.rank(), cmp.Compare(x.Km, best.Km), treaty.CompareHash(x.ID, best.ID)) < 0
+				if better && (x.Result != NotFound || x.Caveat != "") {
+					best = x
+				}
+			}
 		}
 	}
 	if best.Result == NotFound {
 		return Answer{Result: NotFound, Caveat: best.Caveat}
 	}
-	// Of the breaches by weapons within range of the place, report the last one before the chosen verdict. It is the
-	// likeliest cause of the act in that verdict.
-	for _, f := range fire {
-		if best.Result != Confirmed && (best.Fire.IsZero() || f.Verdict.Time <= best.Verdict.Time) {
-			best.Fire = f.ID
-		}
-	}
 	return best
-}
-
-// compare returns the result of one verdict for an allegation. wasHit reports whether any impact was found at the
-// place.
-func (m *Matcher) compare(a *Allegation, place treaty.Position, v *treaty.Verdict, wasHit bool) (Result, Caveat) {
-	km, near := kmBetween(place, v.Position), m.isNear(place, v) && v.Time >= a.From.Add(-m.Slack)
-	sameKind := len(a.Kinds) == 0 || slices.Contains(a.Kinds, kindOf(v))
-	established := sameKind && m.isAttack(v)
-	inRange := established && !m.isImpact(v) && km <= rangeKm[v.Class]
-	if !near && !inRange || !sameKind && !hasUnknownWeapon(v) {
-		return NotFound, ""
-	}
-	if !m.corroborated(v) {
-		return NotFound, Unconfirmed
-	}
-	actor, holder, caveat := m.actor(v), m.holder(place, v.Time), m.caveat(v)
-	fromAcross := holder != "" && actor != holder
-	var unrelated Caveat
-	if near && established {
-		unrelated = OtherFire
-	}
-	switch {
-	case actor == "":
-		return Undecided, caveat
-	case a.Accused != "" && actor != a.Accused:
-		if established && fromAcross && m.isImpact(v) {
-			return OtherParty, caveat
-		}
-		return NotFound, unrelated
-	case actor == holder && (!near || km > samePlaceKm || wasHit && !m.isImpact(v)):
-		// The weapon belongs to the party that holds the alleged place, so it is unrelated to the allegation. The
-		// exception is a weapon that stands at that place while nothing hit the place: the allegation may then name the
-		// firing position.
-		return NotFound, unrelated
-	case !near:
-		return InRange, caveat
-	case established && (a.Accused != "" || fromAcross):
-		return Confirmed, caveat
-	}
-	return Undecided, caveat
-}
-
-func (m *Matcher) isNear(place treaty.Position, v *treaty.Verdict) bool {
-	return kmBetween(place, v.Position) <= m.Km+min(float64(v.UncertaintyM)/1000, m.Km)
 }
 
 // holder returns the party on whose side a place lies, or "" if there is none.

@@ -40,19 +40,30 @@ func TestAnswer(t *testing.T) {
 	parked.Clause, unanswered.Attesters = "2", net.Nations()[:1]
 	craters := gun("B", 2)
 	craters.Basis = treaty.BasisInquiry
+	presumed := missile("B", 2)
+	presumed.Basis = treaty.BasisPresumed
+	// barrage returns three rounds of a gun, and their impacts at the alleged place.
+	barrage := func(class treaty.EventClass) (all verdicts) {
+		for i := range time.Duration(3) {
+			shot, hit := event(class, "B", -8), impact()
+			shot.Time, hit.Time = noon.Add(i*50*time.Second), noon.Add((i*50+30)*time.Second)
+			all = append(all, shot, hit)
+		}
+		return all
+	}
 	// The alleged place is 2 km inside A's side. want has the results if A, B and nobody is accused.
 	for name, c := range map[string]struct {
 		ledger verdicts
 		want   results
 	}{
-		"a gun just across the line": {verdicts{gun("B", -1)}, results{NotFound, Confirmed, Confirmed}},
-		"a far gun":                  {verdicts{gun("B", -20)}, results{NotFound, InRange, InRange}},
-		"a gun out of range":         {verdicts{gun("B", -60)}, results{NotFound, NotFound, NotFound}},
-		"the holder's gun nearby":    {verdicts{gun("A", 6), gun("", 6)}, results{NotFound, NotFound, NotFound}},
-		"the holder's gun there":     {verdicts{gun("A", 3)}, results{Confirmed, NotFound, Undecided}},
-		"a duel": {
-			verdicts{gun("B", -20), impact(), gun("A", 3)}, results{Undecided, Undecided, Undecided},
-		},
+		"a gun just across the line": {verdicts{gun("B", -1)}, results{NotFound, FiredFrom, FiredFrom}},
+		"a far gun":                  {verdicts{gun("B", -20)}, results{NotFound, NotFound, NotFound}},
+		"the holder's gun there":     {verdicts{gun("A", 3)}, results{FiredFrom, NotFound, FiredFrom}},
+		"an impact":                  {verdicts{impact(), gun("A", 3)}, results{Undecided, Undecided, Undecided}},
+		"a barrage":                  {barrage(treaty.ClassArtillery), results{ProbablyOther, Probable, Probable}},
+		"a gun that radar found":     {barrage(treaty.ClassLaunch), results{ProbablyOther, Probable, Probable}},
+		"a mortar's barrage":         {barrage(treaty.ClassMortar), results{ProbablyOther, Undecided, Undecided}},
+		"a presumed strike":          {verdicts{presumed}, results{ProbablyOther, Presumed, Presumed}},
 		"an inquiry":                 {verdicts{craters}, results{OtherParty, Confirmed, Confirmed}},
 		"a strike":                   {verdicts{missile("B", 2)}, results{OtherParty, Confirmed, Confirmed}},
 		"the holder's strike across": {verdicts{missile("A", -1)}, results{NotFound, NotFound, NotFound}},
@@ -65,22 +76,23 @@ func TestAnswer(t *testing.T) {
 	} {
 		var standing []events.Judged
 		for i, v := range c.ledger {
+			v.Incident = treaty.Hash{byte(i + 1), 1}
 			standing = append(standing, events.Judged{ID: treaty.Hash{byte(i + 1)}, Verdict: v})
 		}
 		for i, accused := range []treaty.Party{"A", "B", ""} {
 			a := &Allegation{noon, noon, []Place{{Position: north(2)}}, []string{"artillery", "missile"}, accused}
-			got := New(net).Answer(a, standing)
+			got := New(net).Answer(a, events.Join(standing))
 			if got.Result != c.want[i] {
 				t.Errorf("%s, accused %q: %s, want %s", name, accused, got.Result, c.want[i])
 			}
-			if name == "a duel" && (got.ID != standing[1].ID || (got.Fire == standing[0].ID) != (accused != "A")) {
+			if (got.Result == Probable) && got.Fire() != standing[0].ID {
 				t.Errorf("%s, accused %q: %+v", name, accused, got)
 			}
-			if name == "the holder's gun nearby" && got.Caveat != OtherFire {
+			if name == "the holder's gun there" && accused == "B" && got.Caveat != OtherFire {
 				t.Errorf("%s, accused %q: the answer does not mention it", name, accused)
 			}
 			a.Places = append(a.Places, Place{Position: north(200)})
-			if got := New(net).Answer(a, standing); (got.Result == Ambiguous) != (c.want[i] != NotFound) {
+			if got := New(net).Answer(a, events.Join(standing)); (got.Result == Ambiguous) != (c.want[i] != NotFound) {
 				t.Errorf("%s, accused %q, with a namesake: %s", name, accused, got.Result)
 			}
 		}
@@ -156,7 +168,7 @@ func TestSeveralPlaces(t *testing.T) {
 			Position: hit[0].Position,
 		}
 		a := &Allegation{From: noon, Until: noon, Places: places, Accused: "B"}
-		if got := New(net).Answer(a, []events.Judged{{Verdict: strike}}); got.Result != c.want {
+		if got := New(net).Answer(a, events.Join([]events.Judged{{ID: treaty.Hash{1}, Verdict: strike}})); got.Result != c.want {
 			t.Errorf("%s, with a strike on %s: %s, want %s (%v)", c.named, c.hit, got.Result, c.want, a.Names())
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/internal/events"
 	"truceline/node/internal/index"
-	"truceline/node/observe/match"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -67,6 +66,7 @@ type search struct {
 	Verdicts []view.Verdict
 	Earlier  []earlierList[view.Verdict]
 	Match    *view.Match
+	Nearby   *report.Latest // see view.Match
 }
 
 func (s *search) page(title string) (*Page, error) {
@@ -184,50 +184,6 @@ func (b *Builder) listVerdicts(s *search, f *view.Filter) error {
 		}
 		return s.Next == "", err
 	})
-}
-
-// Allegation returns the form for an allegation, with the answer.
-func (b *Builder) Allegation(r *Request) (*Page, error) {
-	s, q := &search{Request: r, l: b.in(r.Lang), Kind: "allegation"}, withoutEmpty(r.Query)
-	if !q.Has("place") {
-		return s.page("match.title")
-	}
-	q.Set("time", strings.TrimSuffix(q.Get("day")+"T"+q.Get("time")+"Z", "TZ"))
-	alleged, err := view.ParseAllegation(b.views.Accord(), b.Places, q)
-	if err != nil {
-		s.Problem = err
-		return s.page("match.title")
-	}
-	answer, err := b.views.Match(alleged)
-	if err != nil {
-		return nil, err
-	}
-	s.Match = &answer
-	for _, id := range slices.Compact([]treaty.Hash{answer.Verdict, answer.InRange}) {
-		v, err := b.views.Verdict(id)
-		if err == nil {
-			s.Verdicts = append(s.Verdicts, v)
-		} else if !errors.As(err, new(view.NotFoundError)) {
-			return nil, err
-		}
-	}
-	return s.page("match.title")
-}
-
-// Result states the answer to the allegation.
-func (s *search) Result() string {
-	return s.l.Text(map[match.Result]string{
-		"confirmed": "match.confirmed", "attributed to the other party": "match.other", "not found": "match.none",
-		"seen but undecided": "match.undecided", "fire in range": "match.inrange", "ambiguous place": "match.ambiguous",
-	}[s.Match.Result])
-}
-
-// Coverage states for how many hours of the day the alleged kind of fire would have been detected at the alleged place.
-func (s *search) Coverage() string {
-	if s.Match.Hours == nil {
-		return s.l.Text("match.uncovered")
-	}
-	return s.l.say("match.covered", "hours", *s.Match.Hours)
 }
 
 type menu struct {

@@ -301,16 +301,24 @@ func TestAllegation(t *testing.T) {
 	w.Judge(treaty.Breach, "B", ledgertest.Place(47.445, 35.84), treaty.Hash{})
 	w.Finish()
 	for _, c := range [][4]string{
-		{"Robotyne", "01:05", "B", "Confirmed."},
+		{"Robotyne", "01:05", "B", "No hit was found there. The Southern side fired from near there."},
 		{"Работино", "", "A", "Not found."}, // the holder's own gun refutes nothing
-		{"47.505,35.84", "01:05", "B", "fired within range"},
+		{"47.505,35.84", "01:00", "B", "Not found."},
 		{"Novoselivka, Polohy raion", "09:00", "B", "Compared with: Novoselivka (Polohivskyi"},
-		{"47.445,35.84", "09:00", "B", "Not found."},
+		{"47.445,35.84", "09:00", "B", "outside the record"},
 		{"Nowhere at all", "01:05", "B", "no settlement is named"},
 	} {
 		form := url.Values{"day": {"1999-12-31"}, "place": {c[0]}, "time": {c[1]}, "party": {c[2]}, "kind": {""}}
 		reads(t, w, "/allegation?"+form.Encode(), c[3])
 	}
+	w.Watch(until(w, 1, 22, 30))
+	shelling(w)
+	w.Watch(3 * time.Hour)
+	w.Publish()
+	const hit = "/allegation?place=Mala+Tokmachka&kind=artillery&day=2000-01-0"
+	reads(t, w, hit+"1&party=B", "Probable:", "Artillery by Southern side · 3 rounds", "probably landed", "!Confirmed")
+	reads(t, w, hit+"1&party=A", "points to the other party, the Southern side", "3 rounds")
+	reads(t, w, hit+"2&party=B", "Not found", "If yours was a local time", "3 rounds")
 }
 
 // Would catch a page that ignores the browser's language, and a link preview that hides an exercise.

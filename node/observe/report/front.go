@@ -182,6 +182,19 @@ func KindOf(c treaty.EventClass) string {
 	return "other"
 }
 
+// EventKind returns the kind under which an event is counted: one of Kinds, or of events.GroundRoles.
+func EventKind(e *events.Event) string {
+	switch f := e.LeadVerdict().Flight; {
+	case e.GroundRole() != "":
+		return string(e.GroundRole())
+	case f != nil && f.Kind.IsMunition():
+		return KindOf(treaty.ClassMissile)
+	case e.Class == treaty.ClassLaunch: // radars alone cannot distinguish a distant gun from a rocket launcher
+		return KindOf(treaty.ClassArtillery)
+	}
+	return KindOf(e.Class)
+}
+
 // NewFront counts the events of the whole days in [from, until). The list may hold earlier events too. The caller fills
 // in the remaining fields.
 func NewFront(
@@ -201,14 +214,7 @@ func NewFront(
 		if party < 0 {
 			continue
 		}
-		kind := KindOf(e.Class)
-		if e.Class == treaty.ClassLaunch { // radars alone cannot distinguish a distant gun from a rocket launcher
-			kind = KindOf(treaty.ClassArtillery)
-		}
-		if f := e.LeadVerdict().Flight; f != nil && f.Kind.IsMunition() {
-			kind = KindOf(treaty.ClassMissile)
-		}
-		kind = cmp.Or(string(e.GroundRole()), kind)
+		kind := EventKind(&e)
 		k := byKind[kind]
 		k.Kind, k.Counts[party], k.Sizes[party] = kind, k.Counts[party]+1, k.Sizes[party].Plus(e.Size)
 		byKind[kind], f.BasisSizes[party][e.Basis] = k, f.BasisSizes[party][e.Basis].Plus(e.Size)

@@ -122,7 +122,7 @@ func TestBreachByInquiry(t *testing.T) {
 		expect(t, w, "/verdict/"+id, "Determined by inquiry", "&lt;i&gt;fragments", "We deny it.", "!remote")
 		expect(t, w, "/report/"+day, "an inquiry has found")
 		expect(t, w, "/report/"+day+"?format=markdown", "Determined by inquiry | Northern side (A) | 1 |")
-		expect(t, w, "/v1/match?party=A&place=49.35,37.9&time="+day, `"confirmed"`)
+		expect(t, w, "/v1/match?party=A&place=49.35,37.9&time="+day, `"seen but undecided"`)
 		expect(t, w, "/v1/barrages", id)
 		expect(t, w, "/v1/consultations?state=OPEN", `"id": "`+id)
 

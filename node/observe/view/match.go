@@ -2,7 +2,6 @@ package view
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"math"
 	"net/url"
@@ -22,10 +21,19 @@ type Match struct {
 	Result   match.Result `json:"result"`
 	Verdict  treaty.Hash  `json:"verdict,omitzero"`
 	Km       float64      `json:"km,omitempty"`
-	InRange  treaty.Hash  `json:"fire_in_range,omitzero"`
-	// Hours counts the hours of the alleged day in which such fire would have been detected at the place. It is nil if
+	// Event is the main verdict of Verdict's event, and Party and Size are the event's. Fire is that main verdict too,
+	// if it is a breach to which only time and place link the hit.
+	Event treaty.Hash  `json:"event,omitzero"`
+	Party treaty.Party `json:"party,omitempty"`
+	Size  events.Size  `json:"size,omitzero"`
+	Fire  treaty.Hash  `json:"fire_in_range,omitzero"`
+	// Nearby is the main verdict of an event that would support the allegation if its time were a local one.
+	Nearby treaty.Hash `json:"event_at_other_time,omitzero"`
+	// Known says how much of the alleged period was monitored.
+	events.Known
+	// Covered counts the hours of the alleged day in which such fire would have been detected at the place. It is nil if
 	// the nations claim no coverage there.
-	Hours *int `json:"covered_hours,omitempty"`
+	Covered *int `json:"covered_hours,omitempty"`
 	// Places are the settlements that the alleged name may mean. Notes lists, in English, the assumptions made in
 	// choosing them.
 	Places []string     `json:"places,omitempty"`
@@ -41,30 +49,43 @@ type Allegation struct {
 	Notes []string
 }
 
-// Match compares an allegation with the verdicts that are not superseded.
+// zoneSlack is how far a local time that is mistaken for UTC may be off.
+const zoneSlack = 12 * time.Hour
+
+// Match compares an allegation with the events.
 func (r *Reader) Match(a *Allegation) (Match, error) {
-	size, rules := r.Index.Indexed(), match.New(r.Index.Net())
-	first, last := rules.Period(&a.Allegation)
-	judged, errJudged := r.Judged(first, last+1, size)
-	classes, errCovered := r.CoveredClasses(treaty.DayOf(a.From), size)
-	if err := errors.Join(errJudged, errCovered); err != nil {
+	rules := match.New(r.Index.Net())
+	answer := func() (match.Answer, error) {
+		first, last := rules.Period(&a.Allegation)
+		list, err := r.EventsReaching(&Filter{From: first, Until: last + 1})
+		return rules.Answer(&a.Allegation, list), err
+	}
+	found, errFound := answer()
+	unjudged, errUnjudged := r.Unjudged(a.From, a.Until+1)
+	classes, errCovered := r.CoveredClasses(treaty.DayOf(a.From), r.Index.Indexed())
+	if err := cmp.Or(errFound, errUnjudged, errCovered); err != nil {
 		return Match{}, err
 	}
-	slices.SortStableFunc(judged, func(x, y events.Judged) int { return cmp.Compare(x.Verdict.Time, y.Verdict.Time) })
-	found := rules.Answer(&a.Allegation, judged)
 	out := Match{
 		Exercise: r.Accord().Exercise, Result: found.Result, Verdict: found.ID, Km: math.Round(found.Km*10) / 10,
-		InRange: found.Fire, Places: a.Names(), Notes: a.Notes, Caveat: found.Caveat,
+		Fire: found.Fire(), Places: a.Names(), Notes: a.Notes, Caveat: found.Caveat,
+		Known: unjudged.Survey(r.Accord(), nil, a.From, a.Until+1).Known,
 	}
-	if found.Verdict != nil {
-		var err error
-		if out.Unsourced, err = r.unsourced(found.ID, found.Verdict); err != nil {
-			return out, err
+	if e := found.Event; e != nil {
+		out.Event, out.Party, out.Size, out.Unsourced = e.Lead, e.Party, e.Size, e.Unsourced()
+	} else if out.Hours == 0 && found.Result == match.NotFound {
+		out.Caveat = match.Unrecorded
+	}
+	if !found.Result.Supports() {
+		rules.Slack = zoneSlack
+		// A node that lacks the neighbouring day can still answer for the alleged one.
+		if other, err := answer(); err == nil && other.Result.Supports() {
+			out.Nearby = other.Event.Lead
 		}
 	}
 	classes = slices.DeleteFunc(classes, func(c CoveredClass) bool { return c.Nations == 0 })
 	if hours, ok := rules.CoveredHours(&a.Allegation, ReportClasses(classes)); ok {
-		out.Hours = &hours
+		out.Covered = &hours
 	}
 	return out, nil
 }

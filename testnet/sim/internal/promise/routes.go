@@ -270,8 +270,19 @@ func (s site) hasEachVerdict(route string) {
 // matchesBreaches checks that an allegation of a strike is answered with its verdict.
 func (s site) matchesBreaches(string) {
 	for _, v := range s.breaches() {
+		// If two accords have judged the strike, its event has only one of their verdicts.
 		if v.Flight != nil && v.Flight.Act == treaty.ActStrike {
-			s.mentions(s.matchPath(v), []treaty.Hash{v.ID})
+			shown := v.ID
+			for _, e := range s.events.list.Events {
+				for _, m := range e.Verdicts {
+					if slices.Contains(m.Replaces, v.ID) && !slices.Contains(idsOf(s.verdicts), m.ID) {
+						shown = m.ID
+					}
+				}
+			}
+			body, err := s.get(s.matchPath(v))
+			named := bytes.Contains(body, []byte(v.ID.Short())) || bytes.Contains(body, []byte(shown.Short()))
+			s.expect(OneAccount, named, now(), "%s", s.wrong(s.matchPath(v), "it lacks %s (%v)", v, err))
 		}
 	}
 }

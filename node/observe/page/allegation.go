@@ -1,0 +1,74 @@
+package page
+
+import (
+	"fmt"
+	"strings"
+
+	"truceline/node/observe/match"
+	"truceline/node/observe/report"
+	"truceline/node/observe/view"
+	"truceline/treaty"
+)
+
+// Allegation returns the form for an allegation, with the answer.
+func (b *Builder) Allegation(r *Request) (*Page, error) {
+	s, q := &search{Request: r, l: b.in(r.Lang), Kind: "allegation"}, withoutEmpty(r.Query)
+	if !q.Has("place") {
+		return s.page("match.title")
+	}
+	q.Set("time", strings.TrimSuffix(q.Get("day")+"T"+q.Get("time")+"Z", "TZ"))
+	alleged, err := view.ParseAllegation(b.views.Accord(), b.Places, q)
+	if err != nil {
+		s.Problem = err
+		return s.page("match.title")
+	}
+	answer, err := b.views.Match(alleged)
+	if err != nil {
+		return nil, err
+	}
+	if s.Match = &answer; answer.Result == match.Ambiguous {
+		for _, p := range alleged.Places {
+			lat, lon := p.Position.Degrees()
+			s.Namesakes = append(s.Namesakes, namedPath{p.Name, s.With("place", fmt.Sprintf("%.4f, %.4f", lat, lon))})
+		}
+	}
+	for _, id := range []treaty.Hash{answer.Event, answer.Nearby} {
+		if id.IsZero() {
+			continue
+		}
+		e, err := b.views.EventOf(id)
+		if err != nil {
+			return nil, err
+		}
+		if shown := report.LatestOf(r.Lang, s.l.accord, b.Places, &e); id == answer.Event {
+			s.Events = append(s.Events, shown)
+		} else {
+			s.Nearby = &shown
+		}
+	}
+	return s.page("match.title")
+}
+
+// Result states the answer to the allegation.
+func (s *search) Result() string {
+	if s.Match.Caveat == match.Unrecorded {
+		return ""
+	}
+	return s.l.say(map[match.Result]string{
+		match.Confirmed: "match.confirmed", match.Presumed: "match.presumed", match.Probable: "match.probable",
+		match.Undecided: "match.undecided", match.OtherParty: "match.other", match.ProbablyOther: "match.other.probable",
+		match.FiredFrom: "match.fired", match.NotFound: "match.none", match.Ambiguous: "match.ambiguous",
+	}[s.Match.Result], "party", s.l.party(s.Match.Party))
+}
+
+// Coverage states the gaps in the alleged period, or else for how many hours of the day the alleged kind of fire would
+// have been detected at the alleged place.
+func (s *search) Coverage() string {
+	switch gaps := report.Gaps(s.l.Words, s.Match.Known); {
+	case gaps != "":
+		return gaps
+	case s.Match.Covered == nil:
+		return s.l.Text("match.uncovered")
+	}
+	return s.l.say("match.covered", "hours", *s.Match.Covered)
+}
