@@ -84,5 +84,5 @@ func (s Size) English() string {
 // ByBasis formats a party's number of breaches, their split by basis, and their size.
 func (p PartyTotals) ByBasis() string {
 	bases := fmt.Sprintf("%d (%d measured, %d presumed, %d by inquiry)", p.Breaches(), p.Measured, p.Presumed, p.Inquiry)
-	return strings.TrimSuffix(bases+", "+p.English(), ", ")
+	return strings.TrimSuffix(bases+", "+p.BesideCount().English(), ", ")
 }

@@ -23,6 +23,14 @@ type Size struct {
 // Acts returns the number of acts of any kind.
 func (s Size) Acts() int { return s.Rounds + s.Strikes + s.Blasts + s.Other }
 
+// BesideCount returns what a size adds to the number of its events. Without fire, each event is one act.
+func (s Size) BesideCount() Size {
+	if s.Acts() == s.Other {
+		return Size{}
+	}
+	return s
+}
+
 // Plus returns the sum of two sizes.
 func (s Size) Plus(t Size) Size {
 	return Size{

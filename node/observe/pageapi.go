@@ -68,7 +68,7 @@ func (a pageAPI) serve(build func(*page.Request) (*page.Page, error)) handler {
 			if p, err = a.pages.Incomplete(request, incomplete); strings.HasPrefix(request.Path, "embed/") {
 				w.Header().Set("Content-Security-Policy", embedPolicy)
 			}
-		case errors.As(err, new(view.NotFoundError)):
+		case errors.As(err, new(view.NotFoundError)) || errors.As(err, new(view.InvalidError)):
 			code = http.StatusNotFound
 			p, err = a.pages.Missing(request, err)
 		case err != nil:
@@ -99,6 +99,36 @@ func wantsPage(w http.ResponseWriter, r *http.Request) bool {
 	return strings.Contains(r.Header.Get("Accept"), "text/html")
 }
 
+// unknown answers an address that no route has. People type and shorten addresses, so a page's final slash is ignored.
+func (a pageAPI) unknown(w http.ResponseWriter, r *http.Request) error {
+	err := view.NotFoundError("no such route; /openapi.yaml lists the routes")
+	path := r.URL.EscapedPath()
+	switch first, _, _ := strings.Cut(path[1:], "/"); {
+	case r.Method != http.MethodGet || first == "v1":
+		return err
+	case path == "/day" || path == "/report":
+		return a.serve(a.pages.Day)(w, r)
+	case strings.HasSuffix(path, "/") && first != "":
+		return a.serve(func(r *page.Request) (*page.Page, error) {
+			to := r.Root + strings.TrimRight(r.Path, "/") + "?" + r.Query.Encode()
+			return &page.Page{Redirect: strings.TrimSuffix(to, "?")}, nil
+		})(w, r)
+	}
+	return err
+}
+
+// forReaders wraps a handler so that a browser gets a page for a wrong address outside the API.
+func (a pageAPI) forReaders(h handler) handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		err := h(w, r)
+		if (errors.As(err, new(view.NotFoundError)) || errors.As(err, new(view.InvalidError))) &&
+			!strings.HasPrefix(r.URL.Path, "/v1/") && wantsPage(w, r) {
+			return a.refuse(err)(w, r)
+		}
+		return err
+	}
+}
+
 // refuse responds with the page for an error.
 func (a pageAPI) refuse(cause error) handler {
 	return a.serve(func(*page.Request) (*page.Page, error) { return nil, cause })
@@ -127,8 +157,12 @@ var reportFormats = map[string]struct{ contentType, extension string }{
 }
 
 func (a pageAPI) report(w http.ResponseWriter, r *http.Request) error {
+	name := cmp.Or(r.URL.Query().Get("format"), "html")
+	if _, known := reportFormats[name]; name == "html" || !known && wantsPage(w, r) {
+		return a.serve(a.pages.Day)(w, r)
+	}
 	p := paramsOf(r).only("lang", "format")
-	lang, name := p.language(w), cmp.Or(p.Get("format"), "html")
+	lang := p.language(w)
 	format, ok := reportFormats[name]
 	if !ok {
 		p.check(fmt.Errorf("there is no format %q: use one of %s", name, strings.Join(report.Formats, ", ")))
@@ -137,9 +171,6 @@ func (a pageAPI) report(w http.ResponseWriter, r *http.Request) error {
 	p.check(err)
 	if err := p.err(); err != nil {
 		return err
-	}
-	if name == "html" {
-		return a.serve(a.pages.Day)(w, r)
 	}
 	daily, err := awaitIndex(a.views, func() (*report.Report, error) { return a.pages.Report(day, lang) })
 	if err != nil {

@@ -24,7 +24,8 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 		pages  = pageAPI{views, site}
 	)
 	wrap := func(pattern string, h handler) http.Handler {
-		return errs.handle(explained(views, pattern, withShortIDs(views, pattern, h)))
+		h = explained(views, pattern, withShortIDs(views, pattern, h))
+		return errs.handle(pages.forReaders(h))
 	}
 	direct := func(pattern string, h handler) { mux.Handle(pattern, wrap(pattern, h)) }
 	queued := func(pattern string, h handler) { direct(pattern, queue.wrap(h)) }
@@ -115,8 +116,6 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 	mux.Handle("GET /web/basemap.pmtiles", Tiles(base))
 	mux.Handle("GET /web/basemap.json", BaseMap(base, cfg.Net.Accord))
 
-	direct("/", func(http.ResponseWriter, *http.Request) error {
-		return view.NotFoundError("no such route; /openapi.yaml lists the routes")
-	})
+	queued("/", pages.unknown)
 	return withHistory(views, pages, errs, mux)
 }

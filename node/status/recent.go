@@ -149,7 +149,8 @@ func addVerdict(all []Breach, v index.FinalVerdict, earlier *treaty.Verdict) []B
 		change := standing.ChangeBy(earlier, v.Verdict)
 		i := slices.IndexFunc(all, func(o Breach) bool { return o.Verdict == v.Verdict.Amends && o.Change.Stands() })
 		if i < 0 && !change.Stands() { // the breach has already left the list
-			i, all = len(all), append(all, Breach{ID: v.Verdict.Amends, Time: b.Time, Decided: b.Decided, Summary: b.Summary})
+			i = len(all)
+			all = append(all, Breach{ID: v.Verdict.Amends, Time: b.Time, Decided: b.Decided, Summary: b.Summary})
 		}
 		if i >= 0 {
 			old := &all[i]

@@ -88,6 +88,9 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 	if !slices.ContainsFunc(a.Members, func(m treaty.Member) bool { return !hasGovernment(m) }) {
 		t.GuaranteeTerms.Fill(a)
 	}
+	if !a.Policy.QuotesGuarantee() {
+		a.Guarantee = "" // so that a scenario also plays under older rules
+	}
 	if a.Policy.JudgesGround() && (t.NoIncursion || t.Pack != "") {
 		if err := forbidGroundAttacks(a); err != nil {
 			return nil, fmt.Errorf("accord of scenario %s: %w", s.Name, err)

@@ -15,6 +15,7 @@ accord:
     - {id: strike, clauses: ["7"], quarters: 1, within: 24h}
   answers: {first: 24h, full: 72h}
   quiet: 168h
+  guarantee: Each guarantor restores its sanctions against the party in breach, and meets the others within a week on further steps.
 
 sensors: {acoustic: 84, observers: 0, air_radars: 70}
 noise: {gusts: 0, convoys: 0}

@@ -55,7 +55,7 @@ func scenes() []scene {
 		}, true}
 	}
 	answer := func(at time.Duration, nation int, s treaty.Stance, party treaty.Party) scene {
-		return scene{at, fmt.Sprintf("%s answers: %s", treatytest.Names[nation], s), func(e *escalationRun) {
+		return scene{at, fmt.Sprintf("government %d answers: %s", nation+1, s), func(e *escalationRun) {
 			e.answer(nation, s, party, false)
 		}, false}
 	}
@@ -68,7 +68,7 @@ func scenes() []scene {
 	}
 	out = append(out,
 		scene{
-			40 * hour, string(treatytest.Names[5]) + " has lost its key, and answers with the spare one: affirm",
+			40 * hour, "government 6 has lost its key, and answers with the spare one: affirm",
 			func(e *escalationRun) {
 				e.answer(5, treaty.StanceAffirm, "B", true)
 			}, false,
@@ -90,7 +90,7 @@ func scenes() []scene {
 	for i := range 3 {
 		out = append(out, scene{
 			230*hour + time.Duration(i)*hour,
-			fmt.Sprintf("%s asks for a consultation about the Northern side", treatytest.Names[i]),
+			fmt.Sprintf("nation %d asks for a consultation about the Northern side", i+1),
 			func(e *escalationRun) {
 				e.submit(i, &treaty.Request{Party: "A", Text: "Why does it move its guns?"})
 			}, false,

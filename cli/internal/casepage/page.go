@@ -17,6 +17,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	"truceline/internal/attacks"
@@ -177,8 +178,16 @@ func (c *Case) HTML(format Format, language string) ([]byte, error) {
 	}
 	var b bytes.Buffer
 	err := layout.ExecuteTemplate(&b, name, p)
+	if format >= Current {
+		return []byte(forScreenReaders.Replace(b.String())), err
+	}
 	return b.Bytes(), err
 }
+
+// forScreenReaders adds a landmark and the cards' true level of heading to the template that released formats share.
+// Users' text is escaped, and so has no such tags.
+var forScreenReaders = strings.NewReplacer(`<p class="exercise">`, `<p class="exercise" role="status">`,
+	"<h4>", `<h4 aria-level="3">`)
 
 // Withdrawn counts the breaches that were withdrawn or overturned.
 func (c *Case) Withdrawn() (n int) {

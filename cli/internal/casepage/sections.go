@@ -35,8 +35,12 @@ func (p *page) sections() []section {
 	return append(append(sections, p.answers()...), p.howToVerify(scope))
 }
 
-func (c *Case) countAnswers() consult.Counted {
-	stances := c.Last.Answers
+func (p *page) countAnswers() consult.Counted {
+	c := p.Case
+	stances, now := c.Last.Answers, c.Last.LedgerTime
+	if p.Format >= Current && c.Complete && c.Last.State == treaty.ConsultationOpen {
+		now, _ = c.periodEnd() // a mandate may have expired since the last entry
+	}
 	// Under rules 0 an answer counts even if no entry of the consultation reports it, so count the answers themselves.
 	if !c.Net.Accord.Policy.RoundsBind() {
 		stances = nil
@@ -46,7 +50,7 @@ func (c *Case) countAnswers() consult.Counted {
 			}
 		}
 	}
-	return consult.Count(stances, c.Last.LedgerTime)
+	return consult.Count(stances, now)
 }
 
 // progress returns the section with the counts of the governments' answers and the deadlines. leavingKey is the key of

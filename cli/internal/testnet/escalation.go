@@ -13,8 +13,10 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/words"
 	"truceline/node/observe/view"
 	"truceline/testnet/sim"
+	"truceline/treaty"
 )
 
 // escalation is the name of the two-week scenario, which runs in virtual time in a child process.
@@ -86,16 +88,15 @@ func watchEscalation(ctx context.Context, me string, d *term.Display) (list []vi
 }
 
 func showEscalation(c *ucli.Context, list []view.Consultation, lines []string) {
+	english := words.For("en")
 	for _, v := range slices.Backward(list) {
-		term.Printf(c, "Consultation about %s, %s\n", term.Printable(string(v.Party)), v.ID.Short())
+		term.Printf(c, "Consultation about %s\n", term.Printable(string(v.Party)))
 		for _, e := range v.Events {
-			term.Printf(c, "  %s  %s\n      %s\n", e.LedgerTime.Std().Format("2006-01-02 15:04"), e.State,
-				term.Printable(e.Summary))
+			if e.Event != treaty.EventAnswer { // the scenes have told the answers
+				term.Printf(c, "  day %2d %s  %-13s  %s\n", e.LedgerTime.Std().YearDay(), e.LedgerTime.Std().Format("15:04"),
+					e.State, english.Text("event."+e.Event.String()))
+			}
 		}
-		for _, a := range v.Answers {
-			term.Printf(c, "  %s: %s\n", a.Nation, a.Stance)
-		}
-		term.Printf(c, "  silent: %s\n", term.Join(v.Silent))
 	}
 	for _, l := range lines {
 		term.Printf(c, "%s\n", term.Printable(l))

@@ -41,7 +41,7 @@ func listEvents(c *ucli.Context, cl *client.Client, chosen client.Filter, limit 
 	if list.Next != "" {
 		term.Note(c, "There are older events: see --limit.\n")
 	}
-	term.Note(c, "This is what one node says. Only verdicts are signed: truceline verdict show VERDICT\n")
+	term.Note(c, "This is what one node says. Only verdicts are signed: truceline verdict show ID\n")
 	return nil
 }
 
@@ -65,7 +65,7 @@ func explainShortfall(c *ucli.Context, list *view.EventList) {
 			codes.Parties[i].Name = term.Printable(string(p.Code))
 		}
 		text := report.Reservations(words.For("en"), codes, t)
-		if t.Breaches() == 0 && t.Continued != [2]treaty.Time{} {
+		if t.Breaches() == 0 && (t.IsBlank() || t.Continued != [2]treaty.Time{}) {
 			text = report.NoBreach(words.For("en"), codes, t.Known) + " " + text
 		}
 		term.Printf(c, "\n")
@@ -110,8 +110,14 @@ func showEvents(c *ucli.Context, list []view.Event) {
 		}
 		class := cmp.Or(groundClass(e.GroundRole()), e.Class.String())
 		// Check for nil, because the untrusted node may omit the event's main verdict.
-		if lead := e.Member(e.Lead); lead != nil && lead.Verdict != nil && e.IsBlast() {
+		switch lead := e.Member(e.Lead); {
+		case lead == nil || lead.Verdict == nil:
+		case e.IsBlast():
 			class, blasts = blast, true
+		case report.IsAirDefence(lead.Verdict):
+			class = "AIR_DEFENCE"
+		case class == treaty.ClassLaunch.String(): // a radar has found a gun or a launcher
+			class = "WEAPONS_FIRE"
 		}
 		t.Rows = append(t.Rows, []string{
 			term.Minute(e.Time), finding, basis, class, fmt.Sprint(len(e.Members)), listedID(c, e.Lead),
@@ -142,7 +148,7 @@ func showTotals(c *ucli.Context, t *events.Totals) {
 	rows := append(breaches, crossings...)
 	add := func(name string, n int, size events.Size) {
 		if n > 0 {
-			rows = append(rows, []string{name, strings.TrimSuffix(fmt.Sprint(n, ", ", size.English()), ", ")})
+			rows = append(rows, []string{name, strings.TrimSuffix(fmt.Sprint(n, ", ", size.BesideCount().English()), ", ")})
 		}
 	}
 	add("incursions that name nobody", t.Incursions, events.Size{})

@@ -235,7 +235,8 @@ func noteLaterVerdicts(c *ucli.Context, cl *client.Client, id treaty.Hash) {
 // noteEvent names the main verdict of an INCONCLUSIVE verdict's event. It is silent if the node does not answer.
 func noteEvent(c *ucli.Context, cl *client.Client, v *view.Verdict) {
 	var e events.Event
-	if v.Verdict != nil && v.Verdict.Outcome == treaty.Inconclusive && cl.Read(c.Context, "/v1/events/"+v.ID.String(), &e) == nil {
+	undecided := v.Verdict != nil && v.Verdict.Outcome == treaty.Inconclusive
+	if undecided && cl.Read(c.Context, "/v1/events/"+v.ID.String(), &e) == nil {
 		client.NoteMainVerdict(c, &e, v.ID)
 	}
 }

@@ -158,8 +158,8 @@ func (m *Matcher) answerAt(a *Allegation, place treaty.Position, lists [][]event
 					continue
 				}
 				x.Result, x.Caveat = m.compare(a, place, e, act)
-				better := cmp.Or(x.Result.rank()-best.Result.rank(), cmp.Compare(x.Km, best.Km), treaty.CompareHash(x.ID, best.ID)) < 0
-				if better && (x.Result != NotFound || x.Caveat != "") {
+				nearer := cmp.Or(cmp.Compare(x.Km, best.Km), treaty.CompareHash(x.ID, best.ID))
+				if cmp.Or(x.Result.rank()-best.Result.rank(), nearer) < 0 && (x.Result != NotFound || x.Caveat != "") {
 					best = x
 				}
 			}

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -19,7 +20,17 @@ func (b *Builder) Allegation(r *Request) (*Page, error) {
 	q.Set("time", strings.TrimSuffix(q.Get("day")+"T"+q.Get("time")+"Z", "TZ"))
 	alleged, err := view.ParseAllegation(b.views.Accord(), b.Places, q)
 	if err != nil {
-		s.Problem = err
+		wrong, _ := errors.AsType[view.FieldError](err)
+		switch _, errDay := report.ParseDay(q.Get("day")); {
+		case errDay != nil:
+			s.refuse("day", "mistake.date")
+		case wrong.Field == "time":
+			s.refuse("time", "mistake.time")
+		case wrong.Field != "place":
+			s.refuse(wrong.Field, "mistake.choice")
+		default:
+			s.refuse("place", "filter.noplace")
+		}
 		return s.page("match.title")
 	}
 	answer, err := b.views.Match(alleged)
@@ -27,9 +38,13 @@ func (b *Builder) Allegation(r *Request) (*Page, error) {
 		return nil, err
 	}
 	if s.Match = &answer; answer.Result == match.Ambiguous {
-		for _, p := range alleged.Places {
-			lat, lon := p.Position.Degrees()
-			s.Namesakes = append(s.Namesakes, namedPath{p.Name, s.With("place", fmt.Sprintf("%.4f, %.4f", lat, lon))})
+		s.offer(alleged.Places, func(lat, lon float64) string {
+			return s.With("place", fmt.Sprintf("%.4f, %.4f", lat, lon))
+		})
+	}
+	for _, p := range alleged.Places {
+		if p.Name != "" {
+			s.Compared = append(s.Compared, report.NamesakeName(r.Lang, b.Places, p.Position))
 		}
 	}
 	for _, id := range []treaty.Hash{answer.Event, answer.Nearby} {

@@ -150,7 +150,7 @@ func TestOccupationLasts(t *testing.T) {
 	w.Advance(time.Hour)
 	v := occupy(w)
 	first := "/day/" + v.Verdict.Time.Date()
-	symbols(t, reads(t, w, first, occupied, "1 other act Occupations", "1 round Mortars", "Occupied ground"), 0, 1)
+	symbols(t, reads(t, w, first, occupied, "1 occupation Occupations", "1 round Mortars", "Occupied ground"), 0, 1)
 	reads(t, w, "/embed/chart?day="+v.Verdict.Time.Date(), "1 round, 1 other act 1 ") // the bar omits the occupation
 	reads(t, w, "/v1/verdicts.geojson", `"Polygon","coordinates":[[[35.82,47.49],[35.88,47.49]`, `"act":"occupation"`)
 	reads(t, w, "/inquiry/"+v.Verdict.Inquiry.String(), "12.6 km² occupied")
@@ -234,7 +234,7 @@ func TestLaterAccordFindsBreachOnEarlierDay(t *testing.T) {
 	next.Publish()
 
 	for _, path := range []string{"/day/" + day.Date(), "/month/" + day.Date()[:7], "/report/" + day.Date()} {
-		reads(t, next, path, "1 other act Occupations", "1 round Mortars")
+		reads(t, next, path, "1 occupation Occupations", "1 round Mortars")
 	}
 	if to := next.Request(http.MethodGet, "/day/"+day.Add(oneDay).Date()).Header().Get("Location"); to == "" {
 		t.Error("the next day is not left to the earlier accord")

@@ -69,7 +69,7 @@ func TestBarrageNight(t *testing.T) {
 	}
 	reads(t, w, "/event/"+event, "last at 02:05. The fire came from near Robotyne", "almost certain (98.7 %)",
 		"Confidence in the grounds high", "47.53400 N 35.89500 E, within 25 m", "Clause 1.2 No heavy weapons.")
-	for lang, actor := range map[string]string{"uk": "порушник: Південна сторона", "ru": "нарушитель: Southern side"} {
+	for lang, actor := range map[string]string{"uk": "відповідальність несе Південна сторона", "ru": "ответственность несёт Southern side"} {
 		reads(t, w, "/event/"+event+"?lang="+lang, actor)
 	}
 	rows := ledgertest.Must(csv.NewReader(w.Request("GET", "/v1/events.csv?party=B").Body).ReadAll())

@@ -33,7 +33,7 @@ func TestSilenceIsNotPeace(t *testing.T) {
 
 		for _, path := range []string{"/day/2000-01-04", "/report/2000-01-04?format=markdown", "/embed/map?day=2000-01-04"} {
 			reads(t, w, path, "The line was not monitored", "!No breach was found on", "!Neither party", "!0 breaches",
-				"!No gaps")
+				"!No gaps", "!(A) | 0 |")
 		}
 		reads(t, w, "/report/2000-01-04?format=csv", "The line was not monitored")
 		reads(t, w, "/day/2000-01-03", "No breach found in the 12 of 24 hours", "not monitored for 12 hours", "!Neither party")

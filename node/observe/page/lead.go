@@ -79,7 +79,7 @@ func (p *period) Calm() string {
 	case k.Continued != [2]treaty.Time{}:
 		return p.l.Text("known.continued.note")
 	case k.IsBlank():
-		return p.l.Text("known.nothing")
+		return p.Gaps()
 	case !k.IsWhole():
 		text = p.l.Text("known.part.note")
 	case p.IsDay() && p.Until != 0:

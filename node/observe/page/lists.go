@@ -13,6 +13,7 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/internal/events"
 	"truceline/node/internal/index"
+	"truceline/node/observe/match"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -53,9 +54,10 @@ type earlierList[T any] struct {
 // search is a form with its results.
 type search struct {
 	*Request
-	l       *locale
-	Kind    string // the page's kind of search: "events", "verdicts" or "allegation"
-	Problem error
+	l    *locale
+	Kind string // the page's kind of search: "events", "verdicts" or "allegation"
+	// Problems explains the reader's mistakes, by the field of the form.
+	Problems map[string]string
 	// Filter is the search as a URL query for the API, with the place name converted to coordinates. Area describes
 	// that place.
 	Filter, Area string
@@ -67,39 +69,70 @@ type search struct {
 	Earlier  []earlierList[view.Verdict]
 	Match    *view.Match
 	Nearby   *report.Latest // see view.Match
+	Compared []string       // the settlements that an allegation was taken to mean
 }
 
 func (s *search) page(title string) (*Page, error) {
-	p := Page{Title: s.l.Text(title), Section: "events", Invalid: s.Problem != nil}
+	p := Page{Title: s.l.Text(title), Section: "events", Invalid: s.Problems != nil}
 	p.Live = !p.Invalid && s.Kind != "allegation"
 	return s.l.page(p, s.Kind, s)
+}
+
+// refuse notes a mistake in a field.
+func (s *search) refuse(field, key string) {
+	if s.Problems == nil {
+		s.Problems = map[string]string{}
+	}
+	s.Problems[field] = s.l.Text(key)
+}
+
+// offer lists places of one name, each with the link that `to` makes of its position.
+func (s *search) offer(places []match.Place, to func(lat, lon float64) string) {
+	for _, p := range places {
+		name := report.NamesakeName(s.l.Words, s.l.site.Places, p.Position)
+		s.Namesakes = append(s.Namesakes, namedPath{name, to(p.Position.Degrees())})
+	}
 }
 
 // filter parses the search form. It returns nil if the reader must correct the form, or must choose among several
 // places of the same name.
 func (s *search) filter(names []string, now treaty.Time) *view.Filter {
+	s.adapt()
 	q, l := withoutEmpty(s.Query), s.l
 	if q.Has("place") {
-		alleged, err := view.ParseAllegation(l.accord, l.site.Places, url.Values{
-			"place": q["place"], "time": {max(now, l.accord.Founded).Date()},
-		})
-		if err != nil {
-			s.Problem = errors.New(l.Text("filter.noplace"))
+		places, _, err := view.ParsePlace(l.accord, l.site.Places, q.Get("place"), max(now, l.accord.Founded))
+		switch {
+		case err != nil:
+			s.refuse("place", "filter.noplace")
+		case len(places) > 1:
+			s.offer(places, func(lat, lon float64) string { return link(s.With("place", ""), "near", near(lat, lon)) })
 			return nil
+		default:
+			q.Set("near", near(places[0].Position.Degrees()))
 		}
-		if len(alleged.Places) > 1 {
-			for _, p := range alleged.Places {
-				s.Namesakes = append(s.Namesakes, namedPath{p.Name, link(s.With("place", ""), "near", near(p.Position.Degrees()))})
-			}
-			return nil
-		}
-		q.Set("near", near(alleged.Places[0].Position.Degrees()))
 	}
 	maps.DeleteFunc(q, func(name string, _ []string) bool { return !slices.Contains(names, name) })
+	for name, values := range q {
+		f, err := view.ParseEventFilter(url.Values{name: values})
+		switch {
+		case err == nil && view.CheckFilter(l.accord, &f) == nil:
+		case name == "from" || name == "until":
+			s.refuse(name, "mistake.date")
+		case name == "month":
+			s.refuse("from", "mistake.month")
+		case name == "near" || name == "bbox":
+			s.refuse("place", "filter.noplace")
+		default:
+			s.refuse(name, "mistake.choice")
+		}
+	}
 	f, err := view.ParseEventFilter(q)
-	s.Filter, s.Problem = q.Encode(), errors.Join(err, view.CheckFilter(l.accord, &f))
+	if err != nil && s.Problems == nil {
+		s.refuse("from", "mistake.order")
+	}
+	s.Filter = q.Encode()
 	switch {
-	case s.Problem != nil:
+	case s.Problems != nil:
 		return nil
 	case f.Near != nil:
 		centre := treaty.Position{LatE7: int64(f.Near.Lat * 1e7), LonE7: int64(f.Near.Lon * 1e7)}
@@ -108,6 +141,35 @@ func (s *search) filter(names []string, now treaty.Time) *view.Filter {
 		s.Area = l.Text("filter.box")
 	}
 	return &f
+}
+
+// adapt rewrites the query into the fields of this list's form, so that the form shows every filter that applies. The
+// other list's tab passes on its own filter.
+func (s *search) adapt() {
+	q := maps.Clone(s.Query)
+	if f, err := view.ParseEventFilter(url.Values{"month": q["month"]}); err == nil && f.From != 0 {
+		q.Set("from", f.From.Date())
+		q.Set("until", (f.Until - 1).Date())
+		q.Del("month")
+	}
+	own, other := "status", "outcome"
+	if s.Kind == "verdicts" {
+		own, other = other, own
+	}
+	if finding := strings.ToLower(q.Get(other)); q.Get(own) == "" && finding != "" {
+		decided := slices.Contains([]events.Status{events.Breach, events.NoBreach, events.Withdrawn}, events.Status(finding))
+		switch {
+		case own == "outcome" && decided:
+			q.Set(own, strings.ToUpper(finding))
+		case own == "outcome":
+			q.Set(own, treaty.Inconclusive.String())
+		case decided:
+			q.Set(own, finding)
+		}
+	}
+	q.Del(other)
+	request := *s.Request
+	request.Query, s.Request = q, &request
 }
 
 // Events returns the list of events, newest first.
@@ -187,13 +249,13 @@ func (b *Builder) listVerdicts(s *search, f *view.Filter) error {
 }
 
 type menu struct {
-	Name, Label, Chosen string
-	Options             [][2]string // value and text
+	Name, Label, Chosen, Problem string
+	Options                      [][2]string // value and text
 }
 
 // Menu returns the choices for a parameter.
 func (s *search) Menu(name, label string) menu {
-	m := menu{Name: name, Label: s.l.Text(label), Chosen: s.Query.Get(name)}
+	m := menu{Name: name, Label: s.l.Text(label), Chosen: s.Query.Get(name), Problem: s.Problems[name]}
 	add := func(codes ...string) {
 		for _, code := range codes {
 			m.Options = append(m.Options, [2]string{code, s.l.Text(name + "." + code)})

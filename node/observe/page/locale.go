@@ -80,7 +80,7 @@ func (l *locale) functions() template.FuncMap {
 		"likelihood": func(f treaty.Finding, p treaty.PPM) string { return report.LikelihoodText(w, f, p) },
 		"origin":     func(f *treaty.Flight) string { return report.FlightOrigin(w, a, f) },
 		"harm":       func(h *events.Harm) string { return report.HarmSentence(w, h) },
-		"size":       func(s events.Size) string { return report.SizeText(w, s) },
+		"beside":     func(s events.Size) string { return report.SizeText(w, s.BesideCount()) },
 		"fired":      func(s events.Size) string { return l.acts(events.Size{Rounds: fired(s), AtLeast: s.AtLeast}) },
 		"correction": func(c events.Correction) string { return report.CorrectionText(w, a, c) },
 		"silence":    func(k events.Known) string { return report.Silence(w, a, k) },

@@ -40,7 +40,7 @@ func (r monthRow) Coverage() string {
 func (b *Builder) month(lang *words.Words, name string) (*period, error) {
 	first, err := time.Parse("2006-01", cmp.Or(name, b.now().Std().Format("2006-01")))
 	if err != nil || first.Year() < 1970 || first.Year() > 2200 {
-		return nil, view.NotFoundError(fmt.Sprintf("%q is not a month: use YYYY-MM", name))
+		return nil, mistake{key: "mistake.month"}
 	}
 	from := treaty.TimeOf(first)
 	until := min(treaty.TimeOf(first.AddDate(0, 1, 0)), treaty.DayOf(b.now()).Add(oneDay))

@@ -129,18 +129,6 @@ func (s *Site) Verifier(r *Request) (*Page, error) {
 	return s.in(r.Lang).page(p, "verify", r)
 }
 
-// Missing returns the page for an address that names nothing.
-func (s *Site) Missing(r *Request, cause error) (*Page, error) {
-	p := Page{Title: r.Lang.Text("page.missing"), Description: r.Lang.Text("link.unknown", words.Args{"id": r.argument()})}
-	switch kind, _, _ := strings.Cut(r.Path, "/"); kind {
-	case "day", "report", "month", "week", "period", "embed":
-		p.Description = r.Lang.Text("network.problem", words.Args{"problem": cause})
-	case "verdict":
-		p.Title = r.Lang.Text("verdict.none")
-	}
-	return s.in(r.Lang).page(p, "message", p)
-}
-
 // Incomplete returns the page for an address that needs history which the node is still fetching.
 func (s *Site) Incomplete(r *Request, cause *view.IncompleteError) (*Page, error) {
 	p := Page{Title: r.Lang.Text("history.title"), Description: s.in(r.Lang).lacks(cause.Since), incomplete: true}

@@ -54,11 +54,11 @@ func (b *Builder) Home(r *Request) (*Page, error) {
 	return b.in(r.Lang).page(p, "message", p)
 }
 
-// Day returns the page of a day, with its report.
+// Day returns the page of a day, by default today, with its report.
 func (b *Builder) Day(r *Request) (*Page, error) {
-	day, err := report.ParseDay(r.argument())
+	day, err := report.ParseDay(cmp.Or(r.argument(), b.now().Date()))
 	if err != nil {
-		return nil, view.NotFoundError(err.Error())
+		return nil, mistake{key: "mistake.date"}
 	}
 	// Redirect only /day/ to the earlier accord. For /report/, package accordmux tries the other accords by itself.
 	if from := treaty.TimeOf(day); strings.HasPrefix(r.Path, "day/") && b.precedesAccord(from, from.Add(oneDay)) {
@@ -117,7 +117,7 @@ func (b *Builder) periodOf(r *Request) (*period, error) {
 	}
 	day, err := report.ParseDay(r.Query.Get("day"))
 	if err != nil {
-		return nil, view.NotFoundError(err.Error())
+		return nil, mistake{key: "mistake.date"}
 	}
 	front, _, err := b.front(r.Lang, treaty.TimeOf(day), treaty.TimeOf(day).Add(oneDay), report.FrontDays)
 	return &period{Front: front, l: b.in(r.Lang)}, err
@@ -130,7 +130,7 @@ func (b *Builder) Embed(r *Request) (*Page, error) {
 	case figure == "map" && r.Query.Has("event"):
 		build = b.embedEvent
 	case figure != "chart" && figure != "map" || r.Query.Has("event"):
-		return nil, view.NotFoundError("use embed/chart or embed/map")
+		return nil, mistake{key: "mistake.address"}
 	}
 	page, err := build(r)
 	if err == nil {
@@ -175,7 +175,7 @@ func (p *period) page(section string) Page {
 	page := Page{
 		Title: cmp.Or(p.graveAttack(), p.Headline()) + " · " + p.Dateline(), Section: section,
 		Live:        p.Until != 0 && p.IsDay(),
-		Description: strings.Join(sentences, " "),
+		Description: strings.Join(strings.Fields(strings.Join(sentences, " ")), " "),
 		Permalink:   p.linkTo(startOf(p.Day)).Path, Filter: p.Filter(),
 	}
 	page.Subject = strings.Replace(page.Permalink, "/", "=", 1)
@@ -184,6 +184,9 @@ func (p *period) page(section string) Page {
 	}
 	return page
 }
+
+// Dates returns the form for another period.
+func (p *period) Dates() dateForm { return dateForm{From: p.FirstDay().Date(), Until: p.Day} }
 
 // Filter returns the query that selects the period's events.
 func (p *period) Filter() string { return "from=" + p.FirstDay().Date() + "&until=" + p.Day }

@@ -13,8 +13,6 @@ import (
 // maxRangeDays bounds the work for one page, which holds all events of twice as many days in memory.
 const weekDays, maxRangeDays = 7, 92
 
-const errLongRange = view.NotFoundError("totals cover at most 92 days: choose a shorter period")
-
 // Range returns the page of the days between the query's "from" and "until", by default the last seven. It compares
 // them with as many days before. A range that is too long for that leads to its list of events, with the downloads.
 func (b *Builder) Range(r *Request) (*Page, error) {
@@ -40,17 +38,17 @@ func (b *Builder) rangeOf(r *Request) (*period, error) {
 	}
 	until, errUntil := report.ParseDay(cmp.Or(r.Query.Get("until"), b.now().Date()))
 	if errUntil != nil {
-		return nil, view.NotFoundError(errUntil.Error())
+		return nil, mistake{"mistake.date", "until"}
 	}
 	last := min(treaty.TimeOf(until), treaty.DayOf(b.now()))
 	from, err := report.ParseDay(cmp.Or(r.Query.Get("from"), addDays(last, 1-weekDays).Date()))
 	if err != nil {
-		return nil, view.NotFoundError(err.Error())
+		return nil, mistake{"mistake.date", "from"}
 	}
 	first := treaty.TimeOf(from)
 	days := int(last.Sub(first)/oneDay) + 1
 	if days < 1 {
-		return nil, view.NotFoundError("the period has no days: choose a first day up to " + last.Date())
+		return nil, mistake{"mistake.order", "from"}
 	} else if days > maxRangeDays {
 		return nil, errLongRange
 	}
@@ -72,6 +70,10 @@ func (p *period) WhoMore() string {
 	switch {
 	case more.Breaches() == 0:
 		return cmp.Or(report.Silence(p.l.Words, p.l.accord, p.Totals.Known), p.l.Text("range.none"))
+	case more.Breaches() == fewer.Breaches() && fired(more.Size) > fired(fewer.Size):
+		key = "range.equal.size"
+	case more.Breaches() == fewer.Breaches() && more.Presumed != fewer.Presumed:
+		key = "range.equal.presumed"
 	case more.Breaches() == fewer.Breaches():
 		key = "range.equal"
 	case more.Breaches()-more.Presumed <= fewer.Breaches()-fewer.Presumed:

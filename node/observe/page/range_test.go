@@ -45,8 +45,8 @@ func TestWeekIsComparedFairly(t *testing.T) {
 	reads(t, w, "/", "Northern side was held responsible for 2 breaches in the last 7 days, up from 1")
 	reads(t, w, "/embed/map?"+days, "9–15 January 2000")
 	reads(t, w, "/period?from=2000-01-09&until=2000-01-14", "No breach found", "fell to 0, from 2")
-	reads(t, w, "/period?from=2000-01-09&until=2000-01-08", "choose a first day up to 2000-01-08")
-	reads(t, w, "/period?from=Monday", "use YYYY-MM-DD")
+	reads(t, w, "/period?from=2000-01-09&until=2000-01-08", "The first day must not be later")
+	reads(t, w, "/period?from=Monday", "This is not a date")
 	to := w.Request("GET", "/period?from=1999-01-01").Header().Get("Location")
 	if !strings.Contains(to, "events?from=") {
 		t.Errorf("a year leads to %q", to)
@@ -69,4 +69,18 @@ func TestMapShowsTheDead(t *testing.T) {
 	}
 	w.Publish()
 	reads(t, w, "/embed/map", "Mala Tokmachka: 2 dead", "↑ Pavlohrad: 9 dead, 1", "Confirmed deaths")
+}
+
+// Would catch a tie in breaches that hides who fired more.
+func TestTieIsQualified(t *testing.T) {
+	t.Parallel()
+	w := observetest.NewWith(t, treatytest.NewWith(4, orikhiv))
+	fire(w, 1)
+	drone(w, true)
+	w.Publish()
+	reads(t, w, "/week", "equally often only if presumed breaches count")
+	fire(w, 3)
+	shelling(w)
+	w.Publish()
+	reads(t, w, "/week", "equally often, but the Southern side fired more")
 }

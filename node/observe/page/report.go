@@ -14,8 +14,6 @@ import (
 	"truceline/treaty"
 )
 
-const errNoDay = view.NotFoundError("the ledger has no entries for that day")
-
 // ErrIndexBehind means that the index has not reached the latest checkpoint. A retry will soon succeed.
 var ErrIndexBehind = errors.New("this node is still reading its ledger: ask again in a moment")
 

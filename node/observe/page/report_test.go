@@ -68,8 +68,8 @@ func TestReport(t *testing.T) {
 		t.Errorf("the last day: %+v", a)
 	}
 	for path, code := range map[string]int{
-		"2026-13-01": 400, "yesterday": 400, today + "?lang=xx": 400, today + "?format=pdf": 400,
-		today + "?form=csv": 400, "1999-01-01": 404, "2150-01-01": 404,
+		"2026-13-01": 404, "yesterday?format=json": 400, today + "?format=csv&lang=xx": 400, today + "?format=pdf": 400,
+		today + "?format=csv&form=1": 400, today + "?utm_source=x": 200, "1999-01-01": 404, "2150-01-01": 404,
 		today: 200, today + "?format=csv&lang=de": 200, today + "?format=markdown": 200,
 	} {
 		if rec := w.Request("GET", "/report/"+path); rec.Code != code {

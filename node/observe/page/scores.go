@@ -33,7 +33,11 @@ func (p *period) Scores() (scores [2]score) {
 		var figures []figure
 		for i, class := range [...]string{"", "rounds", "strikes", "other"} {
 			n, before := numbers(t)[i], 0
-			unit := strings.Replace(p.l.say(units[i], "n", n), p.l.Number(int64(n)), "", 1)
+			key := units[i]
+			if class == "other" {
+				key = p.otherUnit(party)
+			}
+			unit := strings.Replace(p.l.say(key, "n", n), p.l.Number(int64(n)), "", 1)
 			f := figure{N: n, Class: class, Unit: strings.TrimSpace(unit)}
 			if p.Compares() {
 				earlier := p.Trend.Before.Parties[party]
@@ -51,6 +55,16 @@ func (p *period) Scores() (scores [2]score) {
 		scores[party] = score{t, p.Link("party", t.Party), figures[0], figures[1:], p.weapons(party)}
 	}
 	return scores
+}
+
+// otherUnit returns the key of the message that counts a party's acts without fire. It names them if all are alike.
+func (p *period) otherUnit(party int) string {
+	for _, k := range p.Kinds {
+		if n := k.Sizes[party].Other; n > 0 && n == p.Totals.Parties[party].Other && p.l.Has("size.kind."+k.Kind) {
+			return "size.kind." + k.Kind
+		}
+	}
+	return "size.other"
 }
 
 // SingleActs reports whether every breach is one act, so that large figures for the acts would repeat the breaches.

@@ -291,7 +291,7 @@ func TestPlaceHasOneName(t *testing.T) {
 		"/event/" + v.ID.String(), "/report/" + v.Verdict.Time.Date(),
 	} {
 		reads(t, w, path+"?lang=en", "3 km south-west of Novopokrovka")
-		reads(t, w, path+"?lang=uk", "Новопокровка, 3 км на південний захід")
+		reads(t, w, path+"?lang=uk", "3 км на південний захід від н. п. Новопокровка")
 	}
 }
 
@@ -306,7 +306,7 @@ func TestAllegation(t *testing.T) {
 		{"47.505,35.84", "01:00", "B", "Not found."},
 		{"Novoselivka, Polohy raion", "09:00", "B", "Compared with: Novoselivka (Polohivskyi"},
 		{"47.445,35.84", "09:00", "B", "outside the record"},
-		{"Nowhere at all", "01:05", "B", "no settlement is named"},
+		{"Nowhere at all", "01:05", "B", "No settlement has this name"},
 	} {
 		form := url.Values{"day": {"1999-12-31"}, "place": {c[0]}, "time": {c[1]}, "party": {c[2]}, "kind": {""}}
 		reads(t, w, "/allegation?"+form.Encode(), c[3])

@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"time"
 
 	"truceline/internal/events"
 	"truceline/internal/words"
@@ -26,8 +27,7 @@ type CoveredPieces struct {
 	// Hours is the number of the day's hours in which fire would have been detected. Zero means only that the nations
 	// claim no coverage.
 	Hours int `json:"hours"`
-	// Verdicts counts the day's verdicts on fire in this part of the line. It includes only fire whose class of weapon
-	// is, or may be, Class.
+	// Verdicts counts the day's verdicts on fire in this part of the line. Each counts under its event's weapon.
 	Verdicts int `json:"verdicts"`
 	// DenseHours is the number of hours in which fire was too dense to judge. Hours does not include them.
 	DenseHours int `json:"too_dense_hours,omitempty"`
@@ -43,18 +43,22 @@ type CoveredClass struct {
 // Covered combines the nations' coverage of a day with the day's verdicts. It ignores a verdict that another of the
 // given verdicts supersedes.
 func Covered(a *treaty.Accord, day treaty.Time, said []CoveredClass, judged []events.Judged) (out []CoveredPieces) {
-	judged = withoutSuperseded(judged)
+	list := events.Join(slices.DeleteFunc(slices.Clone(judged), func(j events.Judged) bool {
+		return j.Verdict.Time < day.Add(-time.Hour) // earlier rounds change no event's weapon
+	}))
 	const pieceKm = int(treaty.CoveragePieceMm / treaty.CoverageKmMm)
 	for _, s := range said {
 		verdicts := make([]int, len(s.Hours))
-		for _, j := range judged {
-			v := j.Verdict
-			if treaty.DayOf(v.Time) != day || !mayBeFire(v, s.Class) {
+		for _, e := range list {
+			if coveredClass(&e) != s.Class {
 				continue
 			}
-			if mm, ok := a.Along(v.Position, day.Add(treaty.CoverageDay-1)); ok &&
-				int(mm/treaty.CoveragePieceMm) < len(verdicts) {
-				verdicts[mm/treaty.CoveragePieceMm]++
+			for _, m := range e.Members {
+				mm, ok := a.Along(m.Verdict.Position, day.Add(treaty.CoverageDay-1))
+				piece := int(mm / treaty.CoveragePieceMm)
+				if ok && piece < len(verdicts) && treaty.DayOf(m.Verdict.Time) == day {
+					verdicts[piece]++
+				}
 			}
 		}
 		for i, hours := range s.Hours {
@@ -73,21 +77,23 @@ func Covered(a *treaty.Accord, day treaty.Time, said []CoveredClass, judged []ev
 	return out
 }
 
-// mayBeFire reports whether a verdict is about fire of the given class or of an unidentified class. If so, the report
-// must not state that no fire of the given class was found.
-func mayBeFire(v *treaty.Verdict, class treaty.EventClass) bool {
-	if events.GroundRole(v) != "" || v.Outcome == treaty.NoBreach && slices.Contains(v.Reasons, treaty.ReasonNotFire) {
-		return false
+// coveredClass returns the class of coverage under which an event's verdicts count, or 0 if it was no fire. A blast of
+// unknown cause counts under artillery.
+func coveredClass(e *events.Event) treaty.EventClass {
+	v := e.LeadVerdict()
+	unknown := []treaty.EventClass{
+		treaty.ClassUndetermined, treaty.ClassExplosion, treaty.ClassImpact, treaty.ClassProjectile, treaty.ClassMuzzleFlash,
 	}
-	switch v.Class {
-	case treaty.ClassUndetermined, treaty.ClassExplosion, treaty.ClassLaunch, treaty.ClassImpact,
-		treaty.ClassProjectile, treaty.ClassBurst, treaty.ClassShot,
-		treaty.ClassMuzzleFlash:
-		return true
-	case treaty.ClassRocketArtillery, treaty.ClassTank:
-		return class == treaty.ClassArtillery
+	switch kind := EventKind(e); {
+	case v.Outcome == treaty.NoBreach && slices.Contains(v.Reasons, treaty.ReasonNotFire):
+	case kind == "small_arms":
+		return treaty.ClassSmallArms
+	case kind == "mortar":
+		return treaty.ClassMortar
+	case kind == "artillery" || kind == "other" && slices.Contains(unknown, e.Class):
+		return treaty.ClassArtillery
 	}
-	return v.Class == class
+	return 0
 }
 
 // says describes the row in a reader's language.

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// Would catch a report of "none found" where a shot of that or an unknown class has a verdict, a claim of coverage that
+// Would catch a report of "none found" where a shot has a verdict, a verdict under two weapons, a claim of coverage that
 // the nations did not make, and any use of the word "quiet".
 func TestCovered(t *testing.T) {
 	a, at := accord(), treaty.TimeOf(day)
@@ -19,7 +19,7 @@ func TestCovered(t *testing.T) {
 	) events.Judged {
 		v := &treaty.Verdict{
 			Time: at + 5e9, Position: treaty.Position{LatE7: 48e7, LonE7: lon}, Class: class,
-			Outcome: outcome, Reasons: reasons,
+			Outcome: outcome, Reasons: reasons, Incident: treaty.Hash{id, 1},
 		}
 		return events.Judged{ID: treaty.Hash{id}, Verdict: v}
 	}
@@ -41,7 +41,7 @@ func TestCovered(t *testing.T) {
 		{treaty.ClassMortar, 30, 40, 0, 0, 0},
 		{treaty.ClassMortar, 40, 50, 0, 0, 2},
 		{treaty.ClassMortar, 50, 140, 0, 0, 0},
-		{treaty.ClassMortar, 140, 150, 24, 1, 0},
+		{treaty.ClassMortar, 140, 150, 24, 0, 0},
 		{treaty.ClassArtillery, 0, 20, 22, 0, 0},
 		{treaty.ClassArtillery, 20, 30, 22, 1, 0},
 		{treaty.ClassArtillery, 30, 140, 0, 0, 0},

@@ -60,8 +60,11 @@ func Gaps(w *words.Words, k events.Known) (text string) {
 }
 
 // Reservations returns what must stand beside a period's totals: the gaps, and the earlier breaches that reach into it.
-// It omits the latter if no breach began in the period, because Silence states them then.
+// It omits what Silence states, if no breach began in the period.
 func Reservations(w *words.Words, a *treaty.Accord, t *events.Totals) string {
+	if t.IsBlank() && t.Breaches() == 0 {
+		return w.Text("known.nothing")
+	}
 	if continued := continuations(w, a, t.Known); continued != nil && t.Breaches() > 0 {
 		return sentences(strings.Join(continued, ". ")+".", Gaps(w, t.Known))
 	}
@@ -74,4 +77,12 @@ func (r *Report) known() events.Known {
 		return events.Known{}
 	}
 	return r.Front.Totals.Known
+}
+
+// quarters formats a count of the day `ago` days before the report's. A day that was not monitored has no zero.
+func (r *Report) quarters(w *words.Words, n, ago int) string {
+	if f := r.Front; n == 0 && f != nil && ago < len(f.Known) && f.Known[len(f.Known)-1-ago].IsBlank() {
+		return "–"
+	}
+	return number(w, n)
 }

@@ -105,7 +105,8 @@ func (r *Report) summary(w *words.Words) (paragraphs []string) {
 			totals = sentences(totals, share(w, r.Accord, p))
 		}
 	}
-	paragraphs = []string{sentences(totals, Reservations(w, r.Accord, f.Totals), f.UnsourcedNote(w, r.Accord), f.OtherHarm(w))}
+	totals = sentences(totals, Reservations(w, r.Accord, f.Totals))
+	paragraphs = []string{sentences(totals, f.UnsourcedNote(w, r.Accord), f.OtherHarm(w))}
 	for _, c := range f.Corrections {
 		paragraphs = append(paragraphs, CorrectionText(w, r.Accord, c))
 	}
@@ -127,6 +128,9 @@ func share(w *words.Words, a *treaty.Accord, t events.PartyTotals) string {
 	size := AtLeast(w, t.Size, w.List(sizeParts(w, t.Size)))
 	args := words.Args{"party": a.PartyName(w.Code, t.Party), "n": t.Breaches(), "what": size}
 	text := w.Text("report.summary.party", args)
+	if t.BesideCount().Acts() == 0 {
+		text = w.Text("report.summary.count", words.Args{"party": args["party"], "what": w.Text("size.breaches", args)})
+	}
 	if t.Presumed > 0 {
 		text += " " + w.Text("totals.presumed.breaches", words.Args{"n": t.Presumed}) + "."
 	}

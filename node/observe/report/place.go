@@ -2,9 +2,12 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"truceline/internal/gazetteer"
+	"truceline/internal/svgmap"
+	"truceline/internal/wgs84"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -58,6 +61,31 @@ func FullPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) s
 		return name
 	}
 	return w.Text("place.raion", words.Args{"place": name, "raion": p.Town.RaionIn(w.Code), "code": p.Town.Code})
+}
+
+// NamesakeName names the settlement at a position, with its raion and the nearest town. Two settlements of one name
+// can lie in one raion.
+func NamesakeName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
+	const townPeople, reachDegrees = 5000, 0.6
+	lat, lon := at.Degrees()
+	own := places.Near(lat, lon)
+	if own == nil {
+		return Place(at)
+	}
+	name := own.Town.NameIn(w.Code)
+	if t := own.Town; t.Raion != "" {
+		name = w.Text("place.raion", words.Args{"place": name, "raion": t.RaionIn(w.Code), "code": t.Code})
+	}
+	towns := places.Within(lat-reachDegrees, lon-reachDegrees, lat+reachDegrees, lon+reachDegrees)
+	towns = slices.DeleteFunc(slices.Clone(towns), func(t *gazetteer.Town) bool {
+		return t.People < townPeople || t == own.Town
+	})
+	if len(towns) == 0 {
+		return name
+	}
+	km := func(t *gazetteer.Town) int { return int(wgs84.Apart(at, svgmap.Degrees(t.Lat, t.Lon))/1000 + 0.5) }
+	nearest := slices.MinFunc(towns, func(a, b *gazetteer.Town) int { return km(a) - km(b) })
+	return w.Text("place.namesake", words.Args{"place": name, "km": km(nearest), "town": nearest.NameIn(w.Code)})
 }
 
 // OnLine returns `place`, the name of a verdict's place, followed by the verdict's stretch and its distance from the

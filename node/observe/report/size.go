@@ -44,7 +44,7 @@ func ShortfallSentence(w *words.Words, why events.Shortfall) string {
 
 // WithSize appends the number of rounds and strikes, such as "24 rounds", to a text that counts events.
 func WithSize(w *words.Words, text string, s events.Size) string {
-	if s.Acts() == 0 {
+	if s.BesideCount().Acts() == 0 {
 		return text
 	}
 	return text + " · " + SizeText(w, s)

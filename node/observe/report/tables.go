@@ -89,15 +89,20 @@ func (r *Report) totals(w *words.Words) []Section {
 	if why := ShortfallSentence(w, r.Front.Totals.Shortfall()); why != "" {
 		s.Notes = append(s.Notes, why)
 	}
+	if t := r.Front.Totals; t.IsBlank() && t.Breaches() == 0 {
+		s.Notes = []string{NoBreach(w, r.Accord, t.Known)}
+		return []Section{s}
+	}
 	for k, p := range r.Front.Totals.Parties {
 		for i, n := range []int{p.Measured, p.Presumed, p.Inquiry} {
 			subject := w.Text("status.breach") + " · " + w.Text("basis."+treaty.Basis(i).String())
 			party := named(p.Party, r.Accord.PartyName(w.Code, p.Party))
-			s.Rows = append(s.Rows, []string{subject, party, strconv.Itoa(n), SizeText(w, r.Front.BasisSizes[k][i])})
+			size := SizeText(w, r.Front.BasisSizes[k][i].BesideCount())
+			s.Rows = append(s.Rows, []string{subject, party, strconv.Itoa(n), size})
 		}
 	}
 	for _, c := range r.Front.OtherCounts(w, r.Accord) {
-		s.Rows = append(s.Rows, []string{c.Name, "", strconv.Itoa(c.Count), SizeText(w, c.Size)})
+		s.Rows = append(s.Rows, []string{c.Name, "", strconv.Itoa(c.Count), SizeText(w, c.Size.BesideCount())})
 	}
 	return []Section{s}
 }
@@ -120,7 +125,7 @@ func (r *Report) Sections(w *words.Words) []Section {
 		}
 		breaches.Rows = append(breaches.Rows,
 			[]string{
-				where, who, number(w, row.Day), number(w, row.Before), number(w, row.Week),
+				where, who, r.quarters(w, row.Day, 0), r.quarters(w, row.Before, 1), number(w, row.Week),
 				number(w, row.Verdicts),
 			})
 		for _, p := range row.Parts {

@@ -80,7 +80,12 @@ func (c *Consultation) addAnswers(x *index.Index, latest index.Event) error {
 			stances = append(stances, treaty.GovernmentStance{Stance: a.Stance})
 		}
 	}
-	c.Counted = consult.Count(stances, latest.LedgerTime)
+	// The tally writes no entry when a mandate expires while the governments are still being asked.
+	now := latest.LedgerTime
+	if latest.State == treaty.ConsultationOpen {
+		now = max(now, x.Log().FinalLedgerTime())
+	}
+	c.Counted = consult.Count(stances, now)
 	c.Words = c.Counted.Words(c.ToAffirm, c.ToClose)
 	return nil
 }

@@ -105,7 +105,8 @@ func (r *Reader) EventFeed(lang *words.Words, f *Filter, p Paging) (EventList, e
 	for _, v := range late {
 		days[treaty.DayOf(v.Verdict.Time)], days[treaty.DayOf(v.Verdict.Time.Add(-eventLead))] = true, true
 	}
-	recent := r.Index.Log().FinalLedgerTime().Add(-repeatedFor)
+	since := r.Index.Log().FinalLedgerTime().Add(-repeatedFor)
+	isRecent := func(c events.Correction) bool { return c.At >= since }
 	for _, day := range slices.Backward(slices.Sorted(maps.Keys(days))) {
 		if day >= oldest || r.RequireEvents(day) != nil {
 			continue
@@ -115,7 +116,7 @@ func (r *Reader) EventFeed(lang *words.Words, f *Filter, p Paging) (EventList, e
 			return list, err
 		}
 		for _, e := range older {
-			if slices.ContainsFunc(e.Corrections, func(c events.Correction) bool { return c.At >= recent }) && f.MatchedEvent(&e) {
+			if slices.ContainsFunc(e.Corrections, isRecent) && f.MatchedEvent(&e) {
 				list.Events = append(list.Events, r.Describe(lang, &e))
 			}
 		}

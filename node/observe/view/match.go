@@ -90,29 +90,41 @@ func (r *Reader) Match(a *Allegation) (Match, error) {
 	return out, nil
 }
 
-// ParseAllegation parses the query parameters "time", "place", "kind" and "party".
+// A FieldError is a mistake in one parameter of an allegation.
+type FieldError struct {
+	Field string
+	error
+}
+
+// ParseAllegation parses the query parameters "time", "place", "kind" and "party". Its errors are FieldErrors.
 func ParseAllegation(accord *treaty.Accord, places *gazetteer.List, q url.Values) (a *Allegation, err error) {
 	a = new(Allegation)
 	a.Accused = treaty.Party(q.Get("party"))
 	a.From, a.Until, err = parsePeriod(q.Get("time"))
 	if err != nil {
-		return nil, fmt.Errorf("time: %w", err)
+		return nil, FieldError{"time", fmt.Errorf("time: %w", err)}
 	}
 	if a.Until > a.From {
 		a.Until = a.Until.Add(-time.Nanosecond)
 	}
 	if err := CheckFilter(accord, &Filter{Party: a.Accused}); err != nil {
-		return nil, err
+		return nil, FieldError{"party", err}
 	}
 	if kind := q.Get("kind"); slices.Contains(report.Kinds, kind) {
 		a.Kinds = []string{kind}
 	} else if kind != "" {
-		return nil, fmt.Errorf("kind is %q: use one of %v", kind, report.Kinds)
+		return nil, FieldError{"kind", fmt.Errorf("kind is %q: use one of %v", kind, report.Kinds)}
 	}
-	if n, err := parseNumbers(q.Get("place"), "LATITUDE,LONGITUDE", 90, 180); err == nil {
-		a.Places = []match.Place{{Position: treaty.Position{LatE7: int64(n[0] * 1e7), LonE7: int64(n[1] * 1e7)}}}
-		return a, nil
+	if a.Places, a.Notes, err = ParsePlace(accord, places, q.Get("place"), a.From); err != nil {
+		return nil, FieldError{"place", err}
 	}
-	a.Places, a.Notes, err = match.Resolve(accord, places, match.Address{Name: q.Get("place")}, a.From)
-	return a, err
+	return a, nil
+}
+
+// ParsePlace parses coordinates, or resolves an address as match.Resolve does.
+func ParsePlace(a *treaty.Accord, places *gazetteer.List, text string, at treaty.Time) ([]match.Place, []string, error) {
+	if n, err := parseNumbers(text, "LATITUDE,LONGITUDE", 90, 180); err == nil {
+		return []match.Place{{Position: treaty.Position{LatE7: int64(n[0] * 1e7), LonE7: int64(n[1] * 1e7)}}}, nil, nil
+	}
+	return match.Resolve(a, places, match.Address{Name: text}, at)
 }

@@ -78,8 +78,10 @@ func (r *Reader) markWatched(watched map[treaty.Time]bool, first, end treaty.Tim
 	for _, t := range times {
 		watched[treaty.Time(t)-treaty.Time(t)%oneHour] = true
 	}
-	if a := r.Accord(); !a.Policy.CountsHourly() || a.Policy.Heartbeat() > time.Hour/2 { // such a ledger cannot show an outage
-		for hour := max(first, a.Founded-a.Founded%oneHour); hour < min(end, r.Index.Log().FinalLedgerTime()); hour += oneHour {
+	// A ledger without hourly counts, or with a slow heartbeat, cannot show an outage.
+	if a := r.Accord(); !a.Policy.CountsHourly() || a.Policy.Heartbeat() > time.Hour/2 {
+		last := min(end, r.Index.Log().FinalLedgerTime())
+		for hour := max(first, a.Founded-a.Founded%oneHour); hour < last; hour += oneHour {
 			watched[hour] = true
 		}
 	}

@@ -123,7 +123,7 @@ function drawLand(view, { at, hatched }, drawSigns) {
   drawSigns();
   lines.forEach((l, k) => sides(view, l, points[k]));
   const centre = (ring) => [0, 1].map((i) => ring.reduce((sum, p) => sum + p[i], 0) / ring.length);
-  for (const [ring, z] of rings) label(view, "town", z.name, centre(ring), 1);
+  for (const [ring, z] of rings) label(view, "town", t("map.zone.label", { name: z.name }), centre(ring), 1);
   for (const [name, , lon, lat] of view.towns) {
     const at = view.pixel({ lat_e7: lat * 100, lon_e7: lon * 100 });
     if (view.inView(...at, 0)) label(view, "town", name, at);
