@@ -2,7 +2,6 @@ package cli_test
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -156,16 +155,6 @@ func (c *court) later(d time.Duration) {
 	}
 }
 
-// idle is a context whose Done channel is closed while Err stays nil. A worker that runs under it finishes its pending
-// work, and stops when it would otherwise wait.
-type idle struct{ context.Context }
-
-func (idle) Done() <-chan struct{} {
-	c := make(chan struct{})
-	close(c)
-	return c
-}
-
 // open makes all entries FINAL, and serves the public API.
 func (c *court) open() (url string) {
 	c.Helper()
@@ -223,7 +212,7 @@ func (c *court) open() (url string) {
 	})
 	c.server = srv
 	if err == nil {
-		err = srv.Run(idle{c.Context()})
+		err = srv.Index.CatchUp(c.Context())
 	}
 	if err != nil {
 		c.Fatal(err)
