@@ -127,6 +127,9 @@ func (r *Run) rehearse(t *testing.T) {
 		t.Errorf("VIOLATION: the officers or the backup of %s: %v", site.Nation, err)
 	}
 
+	if r.plot.IdleDay {
+		h.idleForADay(t.Context())
+	}
 	r.figures.Verdicts += len(h.inForce.Verdicts(h.inForce.honest()[0]))
 	h.inForce.unload = h.stopComputers
 	h.inspect(h.inForce)

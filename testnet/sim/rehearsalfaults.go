@@ -288,3 +288,16 @@ func (h *rehearsal) blackOut(ctx context.Context) {
 	h.inForce.Settle(5 * time.Minute)
 	h.checker.AuditAfterRestart(ctx)
 }
+
+// idleForADay keeps all machines switched off through the whole of the next day.
+func (h *rehearsal) idleForADay(ctx context.Context) {
+	const oneDay = 24 * time.Hour
+	day, nations := treaty.DayOf(h.now()).Add(oneDay), h.inForce.Net.Nations()
+	h.say("no node runs on %s", day.Date())
+	h.setActive([]*plot.Fault{{Kind: plot.PowerCut, Nations: nations}})
+	h.sleepUntil(day.Add(oneDay + time.Minute))
+	h.setActive(nil)
+	h.sleepUntil(h.now().Add(2*treaty.PublishEvery + 10*time.Second))
+	h.inForce.Settle(5 * time.Minute)
+	h.checker.ExpectUnwatched(ctx, day)
+}

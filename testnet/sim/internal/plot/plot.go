@@ -30,6 +30,10 @@ type Plot struct {
 	// Aftermath is true if the last period is so long that the nodes must have forgotten all acts and faults.
 	// That needs a short horizon, no hostile nation that keeps them busy, and no ended accord, whose tally is frozen.
 	Aftermath bool
+	// IdleDay is true if no node runs for a whole day after the audit.
+	// Nodes then delete their batches, so only plots that lose them anyway have such a day.
+	IdleDay bool
+
 	// Accords are in the order of their drafting. They include drafts that fail.
 	Accords []*Accord
 	// Nations lists, in ascending order, every nation that is a member of at least one accord.
@@ -170,6 +174,7 @@ func Draw(seed uint64, o Options) *Plot {
 	if d.Modelled && d.Prunes() && len(d.Hostile) == 0 && len(d.Accords) == 1 {
 		d.Aftermath, d.End = true, d.End.Add(aftermathFor)
 	}
+	d.IdleDay = d.Modelled && d.Prunes() && seed%2 == 1
 	d.land.Duration = d.End.Sub(d.Start) + overtime
 	slices.SortStableFunc(d.Faults, func(a, b Fault) int { return cmp.Compare(a.From, b.From) })
 	return d.Plot

@@ -100,6 +100,7 @@ func (c *Checker) checkRoutes(ctx context.Context, all ledgers) {
 		}
 		s.checkPublicLog()
 		s.checkCorrections(corrections)
+		s.checkFilteredFeeds()
 		c.expectEventsCorrected(l, corrections)
 	}
 }
