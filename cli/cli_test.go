@@ -138,16 +138,13 @@ func private(ts *testscript.TestScript, _ bool, args []string) {
 // ceremony implements the script command "ceremony NATION...". It runs the founding ceremony with the real commands,
 // and leaves keys/NATION, accord.yaml and founding.cbor. Options before the nations: "government" also makes government
 // keys, in gov/NATION; "every-shot" does not except air defence, so that the sound of a shot is a breach at once,
-// without the wait of 130 s for a landing; "pack=NAME" goes to accord init, and "template=FILE" replaces its template.
+// without the wait of 130 s for a landing; "template=FILE" replaces the template of accord init.
 func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
 	run := func(args ...string) { ts.Check(ts.Exec("truceline", args...)) }
 	var cards, sigs []string
-	accord, everyShot := []string{"accord", "init"}, nations[0] == "every-shot"
+	everyShot := nations[0] == "every-shot"
 	if everyShot {
 		nations = nations[1:]
-	}
-	if pack, ok := strings.CutPrefix(nations[0], "pack="); ok {
-		accord, nations = append(accord, "--pack", pack), nations[1:]
 	}
 	template, ownTemplate := strings.CutPrefix(nations[0], "template=")
 	if ownTemplate {
@@ -167,15 +164,17 @@ func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
 		run(card...)
 		cards, sigs = append(cards, n+".card.yaml"), append(sigs, n+".accord-sig")
 	}
-	run(accord...)
+	run("accord", "init")
 	if ownTemplate {
 		ts.Check(os.Rename(ts.MkAbs(template), ts.MkAbs("accord-template.yaml")))
 	}
+	// The scripts read the ledger on the public listener, and do not wait for late sounds.
+	terms := strings.NewReplacer("publish: findings", "publish: everything", "grace: 10s", "grace: 2s").
+		Replace(ts.ReadFile("accord-template.yaml"))
 	if everyShot {
-		exception := regexp.MustCompile(` *except:\n *- \{kind: air_defence\}.*\n`)
-		template := exception.ReplaceAllString(ts.ReadFile("accord-template.yaml"), "")
-		ts.Check(os.WriteFile(ts.MkAbs("accord-template.yaml"), []byte(template), 0o600))
+		terms = regexp.MustCompile(` *except:\n.*return_fire.*\n.*air_defence.*\n`).ReplaceAllString(terms, "")
 	}
+	ts.Check(os.WriteFile(ts.MkAbs("accord-template.yaml"), []byte(terms), 0o600))
 	run(append([]string{"accord", "draft"}, cards...)...)
 	run("accord", "show", "--json", "accord.yaml")
 	var print struct{ Fingerprint, Spoken string }

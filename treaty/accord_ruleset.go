@@ -152,6 +152,10 @@ func (p Policy) KeepsUndecided() bool { return p.Rules >= 6 }
 // BREACH by a party that the withdrawn finding did not accuse.
 func (p Policy) CorrectsJunk() bool { return p.Rules >= 6 }
 
+// HoldsHorizon reports whether the horizon stands still after an outage, so that the evidence from before and during
+// it can still be judged.
+func (p Policy) HoldsHorizon() bool { return p.Rules >= 6 }
+
 // NearestDetection returns d in a form that the accord's rules allow. It replaces a class or field that only later
 // rules define by its nearest equivalent.
 func (p Policy) NearestDetection(d Detection) Detection {

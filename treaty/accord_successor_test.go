@@ -56,9 +56,9 @@ func TestSuccessorFile(t *testing.T) {
 	before := treatytest.Accord(4, treatytest.Consulting)
 	draft := before.Successor(before.Founded + 1)
 	line := must(json.Marshal(draft.Lines[0].LineFeature()))
-	terms, err := treaty.ParseAccordTerms(treaty.FormatAccordTerms(draft, []string{"line.geojson"}), func(string) ([]byte, error) {
+	terms, err := treaty.ParseTemplate(treaty.FormatAccordTerms(draft, []string{"line.geojson"}), func(string) ([]byte, error) {
 		return line, nil
-	})
+	}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

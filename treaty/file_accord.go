@@ -20,23 +20,17 @@ import (
 // `file` reads such a file. The callback may be nil if the accord names no files. The error lists every problem found,
 // with its line number if known.
 func ParseAccordYAML(b []byte, file func(string) ([]byte, error)) (*Accord, error) {
-	return parseAccord(b, file, (*Accord).Check)
-}
-
-// ParseAccordTerms is like ParseAccordYAML, but also accepts a template without members. Such a result is only a set of
-// terms, not a valid accord.
-func ParseAccordTerms(b []byte, file func(string) ([]byte, error)) (*Accord, error) {
-	return parseAccord(b, file, func(a *Accord) error {
-		var p problems
-		if len(a.Members) > 0 {
-			a.checkMembers(&p)
+	return parseAccord(b, file, func(a *Accord, doc *accordDoc) error {
+		if len(doc.LineWatchers) > 0 {
+			return fmt.Errorf("%w: %s", ErrMalformed, watchersInStretches)
 		}
-		a.checkTerms(&p)
-		return p.err("accord")
+		return a.Check()
 	})
 }
 
-func parseAccord(b []byte, file func(string) ([]byte, error), check func(*Accord) error) (*Accord, error) {
+func parseAccord(
+	b []byte, file func(string) ([]byte, error), check func(*Accord, *accordDoc) error,
+) (*Accord, error) {
 	var doc accordDoc
 	found, err := decodeYAML(b, MaxAccordFile, &doc)
 	if err != nil {
@@ -55,10 +49,13 @@ func parseAccord(b []byte, file func(string) ([]byte, error), check func(*Accord
 		found = append(found, problemsOf(fmt.Sprintf("zone %q: ", doc.Zones[i].ID), err)...)
 		a.Zones[i].Ring = ring
 	}
+	if len(found) == 0 {
+		found = a.orient(&doc)
+	}
 	a.sort()
 	if len(found) == 0 {
 		// Validate only if everything parsed. Otherwise the validation would report the unparsed parts as missing.
-		if err := check(a); err != nil {
+		if err := check(a, &doc); err != nil {
 			return nil, fmt.Errorf("accord file: %w", err)
 		}
 		if n := len(Encode(a)); n > MaxAccord {

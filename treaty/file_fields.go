@@ -19,10 +19,13 @@ type accordDoc struct {
 	Follows docHash `yaml:"follows,omitempty"`
 	// The 4 to 40 nations. `accord draft` takes them from the nations' cards (files of public keys).
 	Members []docMember `yaml:"members,omitempty"`
-	// The two parties. The first holds the ground to the left of each line.
+	// The two parties. Unless they have `holds`, the first holds the ground to the left of each line.
 	Parties []docParty `yaml:"parties"`
 	// The contact line in each period, and any borders.
 	Lines []docLine `yaml:"lines"`
+	// In the template of a first accord: the watchers of all stretches that name none. Default: all members, if there
+	// are at most six.
+	LineWatchers []Nation `yaml:"watchers,omitempty"`
 	// Areas that clauses and notices can name.
 	Zones []docZone `yaml:"zones,omitempty"`
 	// The kinds of weapon that clauses can name, each defined by classes and a range of calibres.
@@ -64,6 +67,8 @@ type docParty struct {
 	Code Party `yaml:"code"`
 	// The party's name.
 	Name string `yaml:"name"`
+	// A place that the party holds, well behind the line. It decides which side is whose, and is not signed.
+	Holds docPlace `yaml:"holds,omitempty"`
 }
 
 type docLine struct {
@@ -75,6 +80,8 @@ type docLine struct {
 	SigmaMm docLength `yaml:"sigma"`
 	// Makes the line this party's border or coast. From rules 2.
 	BorderOf Party `yaml:"border_of,omitempty"`
+	// For each party's code, a place that replaces the party's `holds` for this line.
+	Holds    map[Party]docPlace `yaml:"holds,omitempty"`
 	docShape `yaml:",inline"`
 }
 
@@ -179,7 +186,7 @@ type docException struct {
 type docPolicy struct {
 	// The period whose detections a nation seals together: 100ms to 1m, usually 2s.
 	WindowNs docDuration `yaml:"window"`
-	// The shortest wait between a window's end and revealing its detections: 100ms to 1m, usually 2s.
+	// The shortest wait between a window's end and revealing its detections: 100ms to 1m, usually 10s.
 	GraceNs docDuration `yaml:"grace"`
 	// How often a nation sends a seal even if it has no detections: up to 1h, usually 1m.
 	HeartbeatNs docDuration `yaml:"heartbeat"`
@@ -202,8 +209,9 @@ type docPolicy struct {
 	// The distance that a seismic S wave travels in a second: 0.4 to 0.7 of `p_wave`. Set both keys or neither.
 	// Default: 3.75km.
 	SWaveMm docLength `yaml:"s_wave,omitempty"`
-	// The protocol version (docs/DATA.md#rules). Without this key it is 0.
+	// The protocol version (docs/DATA.md#rules). Default: the newest in the template of a first accord, and otherwise 0.
 	Rules uint32 `yaml:"rules,omitempty"`
-	// What the public can read. `findings` hides the sensors from the public, and needs rules 2. Default: `everything`.
+	// What the public can read. `findings` hides the sensors from the public, and needs rules 2. Default: `findings` in
+	// the template of a first accord, and otherwise `everything`.
 	Publish docEnum[Publish, *Publish] `yaml:"publish,omitempty"`
 }

@@ -270,7 +270,7 @@ func FormatAccordYAML(a *Accord) []byte {
 	return marshalYAML(docOf(a))
 }
 
-// FormatAccordTerms returns an accord without its members as YAML, for ParseAccordTerms. The argument `lines` holds the
+// FormatAccordTerms returns an accord without its members as YAML, for ParseTemplate. The argument `lines` holds the
 // name of each contact line's GeoJSON file.
 func FormatAccordTerms(a *Accord, lines []string) []byte {
 	doc := docOf(a)

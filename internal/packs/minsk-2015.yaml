@@ -1,5 +1,6 @@
+{{define "zones" -}}
 # An example: the withdrawal zones of two published texts as rules. Where the text leaves something open, a comment says
-# what was chosen. It is not the law: read the texts.
+# what was chosen. It is not the law: read the texts. Only clauses 2 to 5 are from them.
 #
 #   [P]  Package of Measures for the Implementation of the Minsk Agreements, 12 February 2015
 #   [A]  Addendum to it, 29 and 30 September 2015
@@ -13,7 +14,6 @@ zones:
   - {id: z25, name: security zone of 50 km, kind: withdrawal, band: {to: 25km}, from: 2015-03-03} # [P] 2
   - {id: z35, name: security zone of 70 km, kind: withdrawal, band: {to: 35km}, from: 2015-03-03} # [P] 2
   - {id: z70, name: security zone of 140 km, kind: withdrawal, band: {to: 70km}, from: 2015-03-03} # [P] 2
-{{- template "protected" .}}
 
 weapons: # a calibre "up to and including 120 mm" is below 121mm
   - {id: artillery-100, name: artillery of 100 mm and more, classes: [ARTILLERY], calibre_from: 100mm} # [P] 2
@@ -25,22 +25,9 @@ weapons: # a calibre "up to and including 120 mm" is below 121mm
   - {id: rockets-long, name: "Uragan (220 mm), Smerch and Tornado-S (300 mm)", classes: [ROCKET_ARTILLERY], calibre_from: 220mm} # [P] 2
   - {id: tochka, name: Tochka and Tochka-U, classes: [MISSILE]} # [P] 2
 
-clauses:
-  - id: "1" # [P] 1: an immediate and comprehensive ceasefire from 15 February 2015, 00:00 Kyiv time
-    text: Ceasefire.
-    act: fire
-    classes: [EXPLOSION, LAUNCH, BURST, SHOT, ARTILLERY, MORTAR, ROCKET_ARTILLERY, SMALL_ARMS, TANK, MISSILE]
-    within: 70km # the text says "certain districts"; chosen: the widest security zone
-{{- template "air defence" .}}
-    severity: 2
-    from: 2015-02-14T22:00:00Z
-  - id: "1.1" # not in the text: the heavier part of clause 1
-    text: Ceasefire, heavy weapons.
-    act: fire
-    classes: [ARTILLERY, MORTAR, ROCKET_ARTILLERY, TANK, MISSILE]
-    within: 70km
-    severity: 4
-    from: 2015-02-14T22:00:00Z
+{{end}}
+
+{{define "clauses"}}
   - id: "2" # [P] 2 and [A] together: nearer than 15 km no calibre is allowed, so here it need not be known
     text: No tank, gun, mortar or rocket launcher of any calibre within 15 km of the line.
     act: presence
@@ -79,19 +66,4 @@ clauses:
 {{- template "air defence" .}}
     severity: 5
     from: 2015-03-03
-{{- if ground}}
-  # Clauses G1 to G3 are not in the texts.{{end}}
-{{- template "ground"}}
-{{- if .}}
-  # Clauses 6 and 7 are not in the texts.{{end}}
-{{- template "flights" .}}
-
-# Not in the agreements of 2015, from which nothing followed: when a party's breaches are put to the governments. It takes a government key of every nation (truceline keys government); without
-# them truceline accord draft leaves this out. truceline accord ask --triggers says what they would have done to verdicts there were.
-triggers: # quarters: quarter-hours with at least one breach that stands, by one party
-  - {id: heavy, clauses: ["1.1"], quarters: 4, within: 24h}
-  - {id: pattern, clauses: ["1"], quarters: 24, within: 24h, stretches: 2}
-{{- template "strike trigger" .}}
-{{- template "ground triggers" "1.1"}}
-answers: {first: 24h, full: 72h} # after which who is silent is listed; affirm and close: how many governments decide, else a quorum
-quiet: 168h # without such a breach a consultation that was affirmed stands down
+{{- end}}

@@ -1,4 +1,5 @@
-// Package packs holds the rule packs: the zones, weapons, clauses and triggers with which an accord can begin.
+// Package packs holds the terms with which every accord begins, and the rule packs, which add zones and the bans on
+// presence and movement there. No pack changes the terms on fire, strikes or ground attacks.
 package packs
 
 import (
@@ -12,8 +13,7 @@ import (
 	"truceline/treaty"
 )
 
-// files holds the rule packs: ready-made zones, weapons, clauses and triggers for an accord. Each pack is a text
-// template. The template's data is a bool: whether the accord has clauses on flights.
+// files holds the terms and the packs, as text templates of a treaty.Policy.
 //
 //go:embed *.yaml *.tmpl
 var files embed.FS
@@ -29,26 +29,17 @@ func Names() (names []string) {
 	return names
 }
 
-// Text returns a rule pack (ready-made zones, weapons, clauses and triggers) as YAML for an accord file. `founded` is
-// the accord's founding time, in the file's notation.
-func Text(pack string, flights bool, rules uint32, founded string) ([]byte, error) {
+// Text returns the terms with a pack's additions, as YAML for an accord file. `founded` is the accord's founding time,
+// in the file's notation.
+func Text(pack string, rules uint32, founded string) ([]byte, error) {
 	if !slices.Contains(Names(), pack) {
 		return nil, fmt.Errorf("there is no pack %q: use one of %s", pack, strings.Join(Names(), ", "))
 	}
-	policy := treaty.Policy{Rules: rules}
-	origin := func() string {
-		if policy.PresumesStrikes() {
-			return "by: origin # a party answers for a drone's strike that comes from its ground"
-		}
-		return "# by: origin # would make a party answer for a drone's strike from its ground; it needs rules 3"
-	}
-	name := pack + ".yaml"
-	funcs := template.FuncMap{"origin": origin, "airDefence": policy.JudgesFlights, "ground": policy.JudgesGround}
-	t, err := template.New(name).Funcs(funcs).ParseFS(files, name, "*.tmpl")
+	t, err := template.ParseFS(files, "terms.tmpl", pack+".yaml")
 	if err != nil {
 		return nil, err
 	}
 	var b bytes.Buffer
-	err = t.Execute(&b, flights)
+	err = t.Execute(&b, treaty.Policy{Rules: rules})
 	return bytes.ReplaceAll(b.Bytes(), []byte("FOUNDED"), []byte(founded)), err
 }

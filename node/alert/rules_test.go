@@ -62,7 +62,7 @@ func TestRules(t *testing.T) {
 		t.Fatalf("the manual has no example: %v", err)
 	}
 	dir, suite := t.TempDir(), "rule_files: [truceline.rules.yml]\ntests:\n"+strings.Join(tests, "")
-	for _, f := range append(Files(), File{"tests.yml", []byte(suite)}, File{"prometheus.yml", example}) {
+	for _, f := range append(Files(), File{"tests.yml", []byte(suite)}, File{"prometheus.yml", example}, File{Name: "monitor.token"}) {
 		if err := os.WriteFile(filepath.Join(dir, f.Name), f.Bytes, 0o600); err != nil {
 			t.Fatal(err)
 		}

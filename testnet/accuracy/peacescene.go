@@ -13,14 +13,15 @@ import (
 // higher than in the reference night, because classifiers are trained on shots and impacts.
 const misheardCharges = 0.25
 
-// peaceScene returns a scenario with the line, sensors and noise rates of the reference night. `draw` adds the
-// scenario's events.
+// peaceScene returns a scenario with the line, sensors and noise rates of the reference night, under the terms of
+// `accord init` and that night's ban on crossings. `draw` adds the scenario's events.
 func peaceScene(seed uint64, draw func(*airScene)) (*feed.Scenario, error) {
 	s, err := newReferenceScene(seed)
 	if err != nil {
 		return nil, err
 	}
 	night := s.Duration
+	s.Terms.Pack = "plain"
 	draw(s)
 	s.Noise.Gusts = int(time.Duration(s.Noise.Gusts) * s.Duration / night)
 	return s.Scenario, nil

@@ -83,6 +83,11 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 		if err := usePack(a, t.Pack); err != nil {
 			return nil, fmt.Errorf("accord of scenario %s: %w", s.Name, err)
 		}
+		if t.NoCrossing && !a.Forbids(treaty.ActCrossing) {
+			crossing := t.movementClauses(nil, founded)[0]
+			crossing.ID = "X" // it sorts after a pack's clauses
+			a.Clauses = append(a.Clauses, crossing)
+		}
 	}
 	// Consultations require every member to have a government key with which to answer.
 	if !slices.ContainsFunc(a.Members, func(m treaty.Member) bool { return !hasGovernment(m) }) {

@@ -12,7 +12,7 @@ import (
 
 // usePack replaces an accord's zones, weapons and clauses with those of a rule pack: a built-in template for an accord.
 func usePack(a *treaty.Accord, name string) error {
-	text, err := packs.Text(name, false, a.Policy.Rules, a.Founded.String())
+	text, err := packs.Text(name, a.Policy.Rules, a.Founded.String())
 	if err := cmp.Or(err, a.Check()); err != nil {
 		return err
 	}
@@ -28,7 +28,7 @@ func usePack(a *treaty.Accord, name string) error {
 	if err != nil {
 		return err
 	}
-	terms, err := treaty.ParseAccordTerms(text, nil)
+	terms, err := treaty.ParseTemplate(text, nil, nil)
 	if err != nil {
 		return err
 	}

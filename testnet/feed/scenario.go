@@ -115,7 +115,7 @@ type Terms struct {
 	// ProtectedZones are sites on which a strike has the highest severity.
 	ProtectedZones []ZoneSpec `yaml:"protected_zones"`
 	// Pack names a rule pack, one of the templates that `truceline accord init` offers. The pack's zones, weapons and
-	// clauses replace the scenario's.
+	// clauses replace the scenario's, but NoCrossing still holds.
 	Pack string `yaml:"pack"`
 	// GuaranteeTerms defines the triggers, consultations and inquiries, in the syntax of an accord file.
 	treaty.GuaranteeTerms `yaml:",inline"`

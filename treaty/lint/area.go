@@ -45,7 +45,6 @@ func (l *linter) checkLines() {
 }
 
 func (l *linter) checkZones() {
-	right, wrong := 0, 0 // zones that bind one party, and lie on its own side or on the other side
 	for i := range l.a.Zones {
 		z := &l.a.Zones[i]
 		where := "zone " + z.ID
@@ -55,27 +54,17 @@ func (l *linter) checkZones() {
 					"its edge after vertex %d crosses the one after vertex %d, near %s", x+1, y+1, place(z.Ring[y]))
 			}
 			l.checkCoordinates(where, z.Ring)
-			if own := l.checkZoneSide(z, where); z.Party != "" && own {
-				right++
-			} else if z.Party != "" {
-				wrong++
-			}
+			l.checkZoneSide(z, where)
 		}
 		for k := range i {
 			l.checkZonePair(&l.a.Zones[k], z)
 		}
 	}
-	if wrong > 1 && right == 0 {
-		l.add(Warning, "line-reversed", "lines",
-			"reverse the order of the line's vertices, or exchange the parties",
-			"all %d zones lie on the side opposite the party that they bind", wrong)
-	}
 }
 
-// checkZoneSide warns if a polygonal zone is far from the line, or on the wrong side. It reports whether part of the
-// zone lies on the side of the party that the zone binds.
-func (l *linter) checkZoneSide(z *treaty.Zone, where string) (own bool) {
-	near, other, together := math.Inf(1), math.Inf(1), false
+// checkZoneSide warns if a polygonal zone is far from the line, or on the wrong side.
+func (l *linter) checkZoneSide(z *treaty.Zone, where string) {
+	near, other, together, own := math.Inf(1), math.Inf(1), false, false
 	for i := range l.a.Lines {
 		n := &l.a.Lines[i]
 		if (span{z.From, z.Until}).intersect(span{n.From, n.Until}).empty() {
@@ -105,7 +94,6 @@ func (l *linter) checkZoneSide(z *treaty.Zone, where string) (own bool) {
 			"check the party and the direction of the line: the first party holds its left",
 			"it binds %s and lies wholly on the other side: it binds nobody who fires there", z.Party)
 	}
-	return own
 }
 
 // checkZonePair warns of conflicts between two zones that are in force at the same time.

@@ -61,7 +61,7 @@ func (l *linter) clause(c *treaty.Clause) {
 	if len(c.Exceptions) > 0 {
 		for _, e := range c.Exceptions {
 			if wait := min(treaty.NoticeWait, l.a.Policy.Deadline()); time.Duration(e.AfterNs) > wait {
-				l.add(Warning, "notice-after-deadline", where, "ask for the notice within that time",
+				l.add(l.unsound(), "notice-after-deadline", where, "ask for the notice within that time",
 					"%s may be notified %s after the act, and nations wait %s for it: where it may apply, nobody is ever found in breach",
 					e.Kind, time.Duration(e.AfterNs), wait)
 			}

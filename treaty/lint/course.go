@@ -123,7 +123,7 @@ func (l *linter) checkCoordinates(where string, ps []treaty.Position) bool {
 	return len(l.found) == before
 }
 
-// checkSides checks a line's direction against the parties' names, if those contain opposite compass directions.
+// checkSides warns if a line runs along the compass directions in the parties' names, instead of between them.
 func (l *linter) checkSides(where string, vs []treaty.Position) {
 	first, ok1 := namedBearing(l.a.Parties[0])
 	second, ok2 := namedBearing(l.a.Parties[1])
@@ -132,11 +132,7 @@ func (l *linter) checkSides(where string, vs []treaty.Position) {
 		return
 	}
 	name := l.a.Parties[0].Name
-	switch off := angleBetweenDeg(left, first); {
-	case off > 120:
-		l.add(Warning, "line-reversed", where, "reverse the order of its vertices, or exchange the parties",
-			"going along it, %s holds the left, and that is its %s", name, compassPoints[int(math.Round(left/45))%8])
-	case off > 60:
+	if off := angleBetweenDeg(left, first); off > 60 && off <= 120 {
 		l.add(Warning, "latitude-first", where, "check the coordinates: GeoJSON has longitude first",
 			"%s would hold its %s; with longitude and latitude exchanged the line fits the parties' names", name,
 			compassPoints[int(math.Round(left/45))%8])

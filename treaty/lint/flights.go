@@ -24,18 +24,18 @@ func (l *linter) flights() {
 		where := "clause " + string(c.ID)
 		switch {
 		case c.Act == treaty.ActFire && !l.exceptsAirDefence(c):
-			l.add(Warning, "no-air-defence", where, "add `except: [{kind: air_defence}]`",
+			l.add(l.unsound(), "no-air-defence", where, "add `except: [{kind: air_defence}]`",
 				"it forbids fire without excepting air defence, so a sound alone names a party: it can accuse one that "+
 					"fires at an untracked drone, or that blows up ammunition on its own ground")
 		case c.Act == treaty.ActPresence && l.accusesInterceptors(c):
-			l.add(Warning, "no-air-defence", where, "add `except: [{kind: air_defence}]`",
+			l.add(l.unsound(), "no-air-defence", where, "add `except: [{kind: air_defence}]`",
 				"fire shows that a weapon is present, so air defence breaks this clause although the ban on fire excepts it")
 		case c.Act == treaty.ActStrike && !l.a.Forbids(treaty.ActPassage):
 			l.add(Error, "never-applies", where, "add a clause with `act: passage`",
 				"it never applies to a missile, whose strike takes its party from its passage: no clause forbids passages")
 		case c.Act == treaty.ActStrike && l.a.Policy.PresumesStrikes() && !l.a.BlamesOrigin(c.ID) &&
 			l.clauseByID[c.ID.Parent()] == nil:
-			l.add(Warning, "drones-unnamed", where, "add `by: origin`, unless this is meant",
+			l.add(l.unsound(), "drones-unnamed", where, "add `by: origin`, unless this is meant",
 				"it names a party for missiles and glide bombs only, and nobody for a drone's strike")
 		case c.Act == treaty.ActCrossing && l.a.Forbids(treaty.ActPassage) && slices.Contains(c.Classes, treaty.ClassUAV):
 			l.add(Warning, "counted-twice", where, "remove UAV from its classes",

@@ -11,14 +11,14 @@ import (
 // shortUrgentHearing is the minimum time in which a party can reply to the accusation of a major incursion.
 const shortUrgentHearing = 15 * time.Minute
 
-// ground warns if a single incursion or occupation can open no consultation. Notes covers an accord that has no
-// consultations at all.
+// ground reports if a single incursion or occupation can open no consultation. An accord that has no
+// consultations at all is reported elsewhere.
 func (l *linter) ground() {
 	if !l.a.Policy.JudgesGround() {
 		return
 	}
 	warn := func(where, do, cause string) {
-		l.add(Warning, "invasion-unanswered", where, do, "an invasion can open no consultation: %s", cause)
+		l.add(l.unsound(), "invasion-unanswered", where, do, "an invasion can open no consultation: %s", cause)
 	}
 	needsInquiry := slices.ContainsFunc(l.a.Clauses, func(c treaty.Clause) bool { return c.Act.NeedsInquiry() })
 	if needsInquiry && l.a.Inquiries == nil {
@@ -39,6 +39,7 @@ func (l *linter) ground() {
 		return t.Quarters == 1 && t.Stretches <= 1 && slices.ContainsFunc(bans, t.Covers)
 	}
 	switch {
+	case len(bans) == 0 && !l.a.Exercise: // the check of soundness reports it
 	case len(bans) == 0:
 		warn("clauses", "copy the clauses G1 and G2 and the trigger `invasion` from truceline accord init",
 			"no clause forbids incursion or occupation")

@@ -28,7 +28,7 @@ func (l *linter) inquiries() {
 		l.add(Warning, "inquiry-hearing", "inquiries", "raise urgent_hearing, for example to 1h",
 			"a party accused of a major incursion has only %s to reply", treaty.SpanWords(t.UrgentHearing()))
 	}
-	if !l.a.Policy.HasPublicLog() && !mayShowInquiries(l.a) {
+	if l.a.Exercise && !l.a.Policy.HasPublicLog() && !mayShowInquiries(l.a) {
 		l.add(Warning, "inquiry-public", "inquiries", "write `publish: findings` in the policy", publicInquiries)
 	}
 }
@@ -36,6 +36,6 @@ func (l *linter) inquiries() {
 const publicInquiries = "the ledger is public, so everybody can read requests and the descriptions of exhibits, " +
 	"such as a photographer's position"
 
-// mayShowInquiries reports whether a public ledger is no mistake in an accord with inquiries. An exercise shows its
-// ledger by default, and cannot forbid incursions without inquiries.
+// mayShowInquiries reports whether a public ledger is no mistake in an accord with inquiries. An exercise may show
+// its ledger, and cannot forbid incursions without inquiries.
 func mayShowInquiries(a *treaty.Accord) bool { return a.Exercise && a.Forbids(treaty.ActIncursion) }

@@ -13,7 +13,8 @@ import (
 // Level is the severity of a problem.
 type Level string
 
-// The levels. An error means that the accord cannot work as written. A warning may be intentional.
+// The levels. An error means that the accord cannot work as written, or that a real one is unsound. A warning
+// may be intentional.
 const (
 	Error   Level = "error"
 	Warning Level = "warning"
@@ -69,6 +70,7 @@ func Rules(a *treaty.Accord) []Problem {
 	l.flights()
 	l.inquiries()
 	l.ground()
+	l.soundness()
 	slices.SortStableFunc(l.found, func(x, y Problem) int { return cmp.Compare(x.Level, y.Level) })
 	return l.found
 }

@@ -137,14 +137,8 @@ func TestRules(t *testing.T) {
 		"line drawn from the other end": {func(a *treaty.Accord) {
 			name(a, "Northern side", "South")
 			slices.Reverse(a.Lines[0].Vertices)
-		}, []string{"warning line-reversed line 1", "warning wrong-side zone range"}},
+		}, []string{"warning wrong-side zone range"}},
 		"line as its parties are named": {func(a *treaty.Accord) { name(a, "Northern side", "South") }, nil},
-		"all zones on the wrong side": {func(a *treaty.Accord) {
-			slices.Reverse(a.Lines[0].Vertices)
-			other := a.Zones[0]
-			other.ID, other.Party, other.Ring = "range-2", "B", box(479.3e6, 479.5e6, 375e6, 380e6)
-			a.Zones = []treaty.Zone{a.Zones[0], other, a.Zones[1]}
-		}, []string{"warning line-reversed lines"}},
 		"latitude first, and no zone to show it": {func(a *treaty.Accord) {
 			name(a, "Northern side", "South")
 			a.Clauses[3].Exceptions, a.Zones = nil, a.Zones[1:]

@@ -28,9 +28,13 @@ func Notes(a *treaty.Accord) []Note {
 	if a.Inquiries != nil && !a.Policy.HasPublicLog() && mayShowInquiries(a) {
 		notes = append(notes, Note{"inquiry-public", publicInquiries + "; `publish: findings` prevents that"})
 	}
-	if a.Answers == nil && a.Forbids(treaty.ActIncursion) {
+	if a.Exercise && a.Answers == nil && a.Forbids(treaty.ActIncursion) {
 		notes = append(notes, Note{"invasion-unanswered", "an invasion can open no consultation, because the " +
 			"accord has no `answers`; they need every government's keys"})
+	}
+	if len(a.Members) == 0 && a.Follows.IsZero() && a.Policy.NamesWatchers() && !a.HasWatchers() {
+		notes = append(notes, Note{"watchers-unnamed", fmt.Sprintf("with at most %d members, the draft makes all of "+
+			"them watchers; with more, name the `watchers`", treaty.AllWatchUpTo)})
 	}
 	return notes
 }

@@ -117,7 +117,8 @@ func (p *Exposure) words(w treaty.Watch) []string {
 // watchers reports areas in which e lying nations could silence or outvote the honest watchers. It also reports parts
 // of the line without watchers.
 func (l *linter) watchers() {
-	if !l.a.HasWatchers() {
+	// A template gets its watchers with its members.
+	if !l.a.HasWatchers() && (l.a.Exercise || len(l.a.Members) == 0) {
 		return
 	}
 	all := watchedAreas(l.a)
@@ -147,16 +148,14 @@ func (l *linter) watchers() {
 	l.unwatched()
 }
 
-// unwatched warns of the parts of the line that lie in no stretch with watchers. If the line changes over time, it uses
+// unwatched reports the parts of the line that lie in no stretch with watchers. If the line changes over time, it uses
 // the greatest length.
 func (l *linter) unwatched() {
-	length, at := int64(0), int64(0)
-	for i := range l.a.Lines {
-		length = max(length, l.a.LineLength(max(l.a.Lines[i].From, l.a.Founded)))
-	}
+	length, at := l.a.LongestLine(), int64(0)
 	warn := func(to int64) {
-		l.add(Warning, "watchers-gap", "stretches", "let stretches with watchers reach beyond both ends of it",
-			"the line has no watchers from km %.1f to km %.1f: there every nation's claims count", float64(at)/1e6,
+		l.add(l.unsound(), "watchers-gap", "stretches", "name the nations that have sensors there as `watchers`, in "+
+			"stretches that reach beyond both ends of the line",
+			"the line has no watchers from km %.1f to km %.1f: there any three nations can invent a breach", float64(at)/1e6,
 			float64(to)/1e6)
 	}
 	for _, s := range l.a.Stretches {

@@ -34,10 +34,10 @@ func Command() *ucli.Command {
 					term.Text("dir", ".", "`FOLDER` to write to"),
 					term.Text("name", exampleName, "the accord's `NAME`"),
 					term.Text("origin", exampleOrigin, "the ledger's `NAME` without the prefix EXERCISE"),
-					term.Text("pack", defaultPack, "the `RULES` to begin with: "+strings.Join(packs.Names(), ", ")),
+					term.Text("pack", defaultPack, "the `PACK` of zones to add: "+strings.Join(packs.Names(), ", ")),
 					term.Text("watchers", "", "the `NATIONS` whose evidence counts, such as POL,NOR,TUR,CAN"),
-					&ucli.BoolFlag{Name: "flights", Usage: "add clauses on drones, missiles and air defence"},
-					&ucli.BoolFlag{Name: "inquiries", Usage: "add inquiries, which officers decide on exhibits"},
+					&ucli.BoolFlag{Name: "flights", Usage: "no effect: every template has clauses on flights"},
+					&ucli.BoolFlag{Name: "inquiries", Usage: "no effect: every template has inquiries"},
 					&ucli.BoolFlag{Name: "real", Usage: "not an exercise: only REAL detections count"}, term.JSONFlag(),
 				},
 			},
@@ -57,7 +57,7 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "draft", Usage: "make an accord from a template and the nations' cards", ArgsUsage: "CARD...", Action: accordDraft,
-				Flags: []ucli.Flag{term.Text("template", "accord-template.yaml", "the edited template `FILE`"), out("accord.yaml", "`FILE` to write"), term.JSONFlag()},
+				Flags: []ucli.Flag{term.Text("template", "accord-template.yaml", "the edited template `FILE`"), out("accord.yaml", "`FILE` to write"), AcceptFlag(), term.JSONFlag()},
 			},
 			amendCommand(out),
 			supportCommand(),
@@ -86,7 +86,8 @@ func Command() *ucli.Command {
 				Name: "sign", Usage: "sign an accord after comparing its fingerprint by voice", ArgsUsage: "ACCORD",
 				Action: accordSign,
 				Flags: append([]ucli.Flag{
-					term.Text("fingerprint", "", "all 16 groups or words, as the others read them to you (`GROUPS`)"), out("", "`FILE` (default CODE.accord-sig)"), term.JSONFlag(),
+					term.Text("fingerprint", "", "all 16 groups or words, as the others read them to you (`GROUPS`)"), out("", "`FILE` (default CODE.accord-sig)"),
+					AcceptFlag(), term.Text("before", "", "the predecessor, whose errors need no --accept (`FILE|URL`)"), term.JSONFlag(),
 				}, keysFlags...),
 			},
 			{

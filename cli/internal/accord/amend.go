@@ -32,7 +32,8 @@ func amendCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 			term.Text("template", "successor-template.yaml", "the template `FILE`"), out("successor.yaml", "the draft (`FILE`)"),
 			term.Text("from-time", "", "when it takes over, as 2027-03-01T00:00:00Z (`TIME`; default: in two weeks)"),
 			&ucli.BoolFlag{Name: "keep-members", Usage: "members without a card stay, with their keys (rules 2)"},
-			term.Text("without", "", "with --keep-members: the `NATIONS` that leave, as POL,NOR"), term.JSONFlag(),
+			term.Text("without", "", "with --keep-members: the `NATIONS` that leave, as POL,NOR"), AcceptFlag(),
+			term.JSONFlag(),
 		},
 	}
 }
@@ -58,11 +59,11 @@ func accordAmend(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	a, prints := d.accord, d.prints
+	a, prints := d.Accord, d.prints
 	if err := a.CheckFollows(before); err != nil {
 		return term.BadInput(err)
 	}
-	if err := d.write(c); err != nil {
+	if err := d.write(c, before); err != nil {
 		return err
 	}
 	changes := changesOf(before, a)
@@ -90,14 +91,18 @@ func draftSuccessor(c *ucli.Context, before *treaty.Accord) (*drafted, error) {
 	if err != nil {
 		return nil, err
 	}
-	d, err := draft(c, template, c.Args().Tail(), staying, before.Answers != nil)
+	d, err := draft(c, template, c.Args().Tail(), staying)
+	if err != nil && strings.Contains(err.Error(), "is not a member") {
+		err = fmt.Errorf("%w\nIf a watcher leaves, replace it under `watchers` in the template, which accord amend "+
+			"writes if it gets no cards", err)
+	}
 	if err != nil || !c.IsSet("from-time") {
 		return d, err
 	}
-	if d.accord.Founded, err = takeoverTime(c, before); err != nil {
+	if d.Accord.Founded, err = takeoverTime(c, before); err != nil {
 		return nil, err
 	}
-	return d, term.BadInput(d.accord.Check())
+	return d, term.BadInput(d.Accord.Check())
 }
 
 // unchangedTerms returns the template of a successor that keeps the terms in force. The template has at least version 2
@@ -227,6 +232,7 @@ type predecessorDiff struct {
 	// Problem is the reason why the successor cannot follow the predecessor, if there is one.
 	Problem  string    `json:"problem,omitempty"`
 	Takeover *takeover `json:"takeover"`
+	terms    *treaty.Accord
 }
 
 // diffFromBeforeFlag compares a with the predecessor that --before names. It returns nil if the flag is not set.
@@ -244,7 +250,7 @@ func diffFromBeforeFlag(c *ucli.Context, a *treaty.Accord) (*predecessorDiff, er
 func changesOf(before, a *treaty.Accord) *predecessorDiff {
 	out := &predecessorDiff{
 		Accord: before.Digest(), Changes: append([]lint.Change{}, lint.Changes(before, a)...),
-		Takeover: takeoverOf(before, a),
+		Takeover: takeoverOf(before, a), terms: before,
 	}
 	out.Changes = append(out.Changes, postQuantumChanges(before, a)...)
 	out.Changes = append(out.Changes, townsThatChange(before, a)...)
@@ -283,6 +289,14 @@ func townsThatChange(before, a *treaty.Accord) (out []lint.Change) {
 		}
 	}
 	return out
+}
+
+// accord returns the predecessor. The receiver may be nil.
+func (b *predecessorDiff) accord() *treaty.Accord {
+	if b == nil {
+		return nil
+	}
+	return b.terms
 }
 
 // problems returns the lint problems that accord a has as a successor. The receiver is nil if the user named no

@@ -95,7 +95,7 @@ func accordAsk(c *ucli.Context) error {
 	if err != nil {
 		return term.BadInput(err)
 	}
-	charges, steps := j.Ask(place, did, new(treaty.Docket))
+	charges, steps := j.Ask(place, did, noNotices())
 	if did.Act.NeedsInquiry() {
 		steps = append(steps, "Sensors name no party for this act. Only an inquiry can, and --owner assumes its result.")
 	}
@@ -107,6 +107,9 @@ func accordAsk(c *ucli.Context) error {
 	}
 	return nil
 }
+
+// noNotices returns a docket in which no notice was filed, and none can arrive any more.
+func noNotices() *treaty.Docket { return &treaty.Docket{Through: math.MaxInt64} }
 
 // networkOfTerms reads a template, a draft or a founding document. A template gets placeholder members.
 func networkOfTerms(file string) (*treaty.Network, error) {

@@ -1,14 +1,12 @@
 package accord
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
-	"gopkg.in/yaml.v3"
 
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/nodefile"
@@ -25,54 +23,42 @@ func accordDraft(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	d, err := draft(c, template, c.Args().Slice(), nil, false)
+	d, err := draft(c, template, c.Args().Slice(), nil)
 	if err != nil {
 		return err
 	}
-	if err := d.write(c); err != nil {
+	if err := d.write(c, nil); err != nil {
 		return err
 	}
 	if c.Bool("json") {
-		return term.PrintJSON(c, draftView(c, d.accord))
+		return term.PrintJSON(c, draftView(c, d.Accord))
 	}
-	printDraft(c, d.accord, d.prints)
+	printDraft(c, d.Accord, d.prints)
 	return nil
 }
 
 // drafted is a drafted accord, with the fingerprints and node addresses from its members' cards (files of public keys).
 type drafted struct {
-	accord    *treaty.Accord
+	treaty.Template
 	prints    [][]string // the cards' fingerprints
 	addresses map[treaty.Nation]string
 }
 
-// draft builds an accord from the template b and the nations' card files, which hold their public keys. It appends the
-// cards to the unmodified template, so that errors give the template's line numbers. Each member in `staying` is added
-// too, unless its nation has a card. The accord gets no consultations if `consults` is false and no card has government
-// keys.
-func draft(c *ucli.Context, b []byte, cards []string, staying []treaty.Member, consults bool) (d *drafted, err error) {
+// draft builds an accord from the template b and the nations' card files, which hold their public keys. Each member in
+// `staying` is added too, unless its nation has a card.
+func draft(c *ucli.Context, b []byte, cards []string, staying []treaty.Member) (d *drafted, err error) {
 	file := c.String("template")
-	b = preferOwnInquiries(b)
 	d = &drafted{addresses: map[treaty.Nation]string{}}
-	var doc map[string]yaml.Node
-	if err := yaml.Unmarshal(b, &doc); err != nil {
-		return nil, term.Usagef("%s: %s", file, strings.TrimPrefix(err.Error(), "yaml: "))
-	}
-	if _, has := doc["members"]; has {
-		return nil, term.Usagef("%s has members: remove them, because the members are taken from the cards", file)
-	}
-	var text bytes.Buffer
-	fmt.Fprintf(&text, "%s\nmembers:\n", bytes.TrimRight(b, "\n"))
+	members := []treaty.Member{}
 	var errs []error
 	for _, name := range cards {
-		card, member, err := readCard(name)
+		card, err := readCard(name)
 		if err != nil {
 			errs = append(errs, err)
 			continue
 		}
-		text.Write(member)
+		members = append(members, card.Member)
 		staying = slices.DeleteFunc(staying, func(m treaty.Member) bool { return m.Nation == card.Member.Nation })
-		consults = consults || slices.ContainsFunc(card.Member.Keys, func(k treaty.Key) bool { return k.Role == treaty.RoleGovernment })
 		if card.Address != "" {
 			d.addresses[card.Member.Nation] = card.Address
 		}
@@ -84,21 +70,12 @@ func draft(c *ucli.Context, b []byte, cards []string, staying []treaty.Member, c
 	if len(errs) > 0 {
 		return nil, term.BadInput(errors.Join(errs...))
 	}
-	for _, m := range staying {
-		item, err := memberItem((&treaty.Card{Member: m}).Encode())
-		if err != nil {
-			return nil, err
-		}
-		text.Write(item)
+	if d.Template, err = treaty.ParseTemplate(b, document.Includes(file), append(members, staying...)); err != nil {
+		return nil, term.BadInput(fmt.Errorf("%s with %d cards: %w", file, len(cards), err))
 	}
-	whole := text.Bytes()
-	if _, has := doc["answers"]; has && !consults {
-		whole = withoutConsultations(whole)
+	if d.LostConsultations && d.Exercise {
 		term.Note(c, "No card has a government's keys, so nobody could answer: this accord has no consultations. To have them, let every\n"+
 			"government run truceline keys government, and make the cards again with --government.\n")
-	}
-	if d.accord, err = treaty.ParseAccordYAML(whole, document.Includes(file)); err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s with %d cards: %w", file, len(cards), err))
 	}
 	return d, nil
 }
@@ -118,11 +95,15 @@ func writePeers(c *ucli.Context, addresses map[treaty.Nation]string) error {
 	return nil
 }
 
-func (d *drafted) write(c *ucli.Context) error {
+// write checks the draft, and writes it with its addresses. `before` is its predecessor, or nil.
+func (d *drafted) write(c *ucli.Context, before *treaty.Accord) error {
+	if err := refuseErrors(c, d.Template, before); err != nil {
+		return err
+	}
 	if err := writePeers(c, d.addresses); err != nil {
 		return err
 	}
-	a := d.accord
+	a := d.Accord
 	head := fmt.Sprintf("# Accord %s. Drafted by truceline; what is signed is its canonical form, not this text.\n# Compare: truceline accord show.\n", a.Digest())
 	return term.WriteNew(c, c.String("out"), append([]byte(head), treaty.FormatAccordYAML(a)...), 0o644)
 }
@@ -143,65 +124,17 @@ func printDraft(c *ucli.Context, a *treaty.Accord, prints [][]string) {
 	}
 }
 
-// withoutConsultations blanks the sections of an accord file that configure consultations. It keeps the section
-// "stretches" if any stretch names watchers. Line numbers are preserved, because error messages cite them.
-func withoutConsultations(b []byte) []byte {
-	var doc yaml.Node
-	if yaml.Unmarshal(b, &doc) != nil || len(doc.Content) != 1 || doc.Content[0].Kind != yaml.MappingNode {
-		return b // the accord's parser reports the error later
-	}
-	unused := []string{"triggers", "answers", "quiet"}
-	type stretch struct{ Watchers []string }
-	var terms struct{ Stretches []stretch }
-	_ = doc.Decode(&terms) // the accord's parser reports the error later
-	watched := slices.ContainsFunc(terms.Stretches, func(s stretch) bool { return len(s.Watchers) > 0 })
-	if !watched {
-		unused = append(unused, "stretches")
-	}
-	lines, keys := bytes.SplitAfter(b, []byte("\n")), doc.Content[0].Content
-	for i := 0; i < len(keys); i += 2 {
-		if !slices.Contains(unused, keys[i].Value) {
-			continue
-		}
-		end := len(lines)
-		if i+2 < len(keys) {
-			end = keys[i+2].Line - 1
-		}
-		for k := keys[i].Line - 1; k < end; k++ {
-			lines[k] = []byte("\n")
-		}
-	}
-	return bytes.Join(lines, nil)
-}
-
-// readCard verifies a card file. It returns the card, and its YAML as an item of the accord's list of members.
-func readCard(name string) (*treaty.Card, []byte, error) {
+// readCard reads and verifies a card file.
+func readCard(name string) (*treaty.Card, error) {
 	b, err := term.ReadText(name, treaty.MaxAccordFile)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	card, err := treaty.ParseCard(b)
 	if err != nil {
-		return nil, nil, document.Explain(err, name, b, document.Card)
+		return nil, document.Explain(err, name, b, document.Card)
 	}
-	item, err := memberItem(b)
-	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", name, err)
-	}
-	return card, item, nil
-}
-
-func memberItem(card []byte) ([]byte, error) {
-	var m struct {
-		Nation    string    `yaml:"nation"`
-		Name      string    `yaml:"name"`
-		Keys      yaml.Node `yaml:"keys"`
-		Signature yaml.Node `yaml:"signature"`
-	}
-	if err := yaml.Unmarshal(card, &m); err != nil {
-		return nil, err
-	}
-	return yaml.Marshal([]any{map[string]any{"nation": m.Nation, "name": m.Name, "keys": &m.Keys}})
+	return card, nil
 }
 
 // problemLines splits an error that lists several problems into one string per problem.

@@ -5,9 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	ucli "github.com/urfave/cli/v2"
-
-	"truceline/cli/internal/term"
 	"truceline/treaty"
 	"truceline/treaty/lint"
 )
@@ -18,39 +15,37 @@ const (
 	exampleOrigin = "line.example/1"
 )
 
-const exampleCode = "example-value"
-
-// exampleValues warns of each fictitious value of `accord init` that a real accord still has.
+// exampleValues reports each fictitious value of `accord init` that a real accord still has.
 func exampleValues(a *treaty.Accord) (found []lint.Problem) {
 	if a.Exercise {
 		return nil
 	}
-	warnIf := func(isExample bool, where, what, do string) {
+	reportIf := func(isExample bool, where, what, do string) {
 		if isExample {
 			found = append(found, lint.Problem{
-				Level: lint.Warning, Code: exampleCode, Where: where, Do: do,
+				Level: lint.Error, Code: "example-value", Where: where, Do: do,
 				Text: what + " is the template's example, but this accord is real",
 			})
 		}
 	}
-	warnIf(a.Name == exampleName, "name", fmt.Sprintf("%q", a.Name), "write the accord's own name")
-	warnIf(a.Origin == exampleOrigin, "origin", a.Origin, "write a name under a domain that a guarantor controls")
+	reportIf(a.Name == exampleName, "name", fmt.Sprintf("%q", a.Name), "write the accord's own name")
+	reportIf(a.Origin == exampleOrigin, "origin", a.Origin, "write a name under a domain that a guarantor controls")
 	for _, p := range a.Parties {
-		warnIf(p.Name == "Northern side" || p.Name == "Southern side", "party "+string(p.Code),
+		reportIf(p.Name == "Northern side" || p.Name == "Southern side", "party "+string(p.Code),
 			fmt.Sprintf("%q", p.Name), "write the party's own name")
 	}
 	for i, l := range a.Lines {
-		warnIf(degrees(l.Vertices) == "37,48 37.8,48.02 39,48", fmt.Sprintf("line %d", i+1), "its course",
+		reportIf(degrees(l.Vertices) == "37,48 37.8,48.02 39,48", fmt.Sprintf("line %d", i+1), "its course",
 			"put the agreed line into line.geojson")
 	}
 	for _, z := range a.Zones {
-		warnIf(slices.Contains(exampleZones, degrees(z.Ring)), "zone "+z.ID, "its outline",
+		reportIf(slices.Contains(exampleZones, degrees(z.Ring)), "zone "+z.ID, "its outline",
 			"draw the agreed zone, or remove it")
 	}
 	return found
 }
 
-// exampleZones are the outlines of the rule packs' zones.
+// exampleZones are the outlines of the zones in the templates of earlier versions.
 var exampleZones = []string{
 	"37.2,48.1 37.3,48.1 37.3,48.15 37.2,48.15 37.2,48.1",
 	"37.2,48.05 37.3,48.05 37.3,48.08 37.2,48.08 37.2,48.05",
@@ -65,11 +60,4 @@ func degrees(positions []treaty.Position) string {
 		pairs = append(pairs, fmt.Sprintf("%.9g,%.9g", lon, lat))
 	}
 	return strings.Join(pairs, " ")
-}
-
-// noteExampleValues repeats the warnings for a signer, who may not have run `accord lint`.
-func noteExampleValues(c *ucli.Context, a *treaty.Accord) {
-	for _, p := range exampleValues(a) {
-		term.Note(c, "warning: %s: %s\n", term.Printable(p.Where), p.Text)
-	}
 }

@@ -1,9 +1,9 @@
 package accord
 
 import (
-	"bytes"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,12 +17,6 @@ import (
 
 const defaultPack = "plain"
 
-// features are the optional parts of a template.
-type features struct {
-	exercise, flights, inquiries bool
-	watchers                     []string
-}
-
 const guaranteeTemplate = `# guarantee: >- # the treaty's own words, which a consultation's page quotes
 #   The guarantors shall restore their sanctions against the party in breach within ten days.
 `
@@ -35,37 +29,16 @@ inquiries: # questions that the nations' officers decide on exhibits, such as sa
   urgent_hearing: 1h # the hearing after a major incursion
 `
 
-// defaultInquiries are the terms in a template whose drafter has not asked for inquiries, but whose clauses need them.
-const defaultInquiries = "inquiries: {hearing: 24h, urgent_hearing: 1h, within: 30d, sources: 2} " +
-	"# for clauses G1 to G3; a section of your own replaces this line"
-
-// preferOwnInquiries blanks defaultInquiries in a template to which the drafter has added other terms for inquiries.
-func preferOwnInquiries(template []byte) []byte {
-	if bytes.Count(template, []byte("\ninquiries:")) < 2 {
-		return template
-	}
-	return bytes.Replace(template, []byte("\n"+defaultInquiries), []byte("\n"), 1)
-}
-
-// template returns an editable accord with the rules of the given rule pack (a built-in set of clauses). Its places,
-// parties and names are fictitious.
-func template(pack, name, origin string, with features, now time.Time) ([]byte, error) {
-	exercise, watchers, day := with.exercise, with.watchers, now.UTC().Format(time.DateOnly)
-	flights := with.flights || len(watchers) > 0
-	rules, err := packs.Text(pack, flights, treaty.DefaultRules, day)
+// template returns an editable accord with the zones of the given rule pack. Its places, parties and names are
+// fictitious.
+func template(pack, name, origin string, exercise bool, watchers []string, now time.Time) ([]byte, error) {
+	day := now.UTC().Format(time.DateOnly)
+	terms, err := packs.Text(pack, treaty.DefaultRules, day)
 	if err != nil {
 		return nil, term.Usagef("%v", err)
 	}
-	rules = append(rules, guaranteeTemplate...)
-	// A party can be presumed to have made a drone strike because of where the drone came from. Only an inquiry can
-	// rebut that presumption, so an accord with clauses on flights needs inquiries.
-	if with.inquiries || flights {
-		rules = append(rules, inquiriesTemplate...)
-	} else {
-		rules = append(rules, "\n"+defaultInquiries+"\n"...)
-	}
 	out := fmt.Appendf(nil, `# An accord, to be edited. Members are not here: truceline accord draft takes them from the nations' cards.
-# Dates are UTC, or written in full: 2026-11-23T08:00:00Z. Lists may stand in any order, except the two parties.
+# Dates are UTC, or written in full: 2026-11-23T08:00:00Z.
 
 name: %q
 # The ledger's name for observers; never use it for another network. It begins with EXERCISE exactly when exercise is true.
@@ -74,9 +47,9 @@ epoch: 1 # of the roster; one more in every accord that changes it
 exercise: %t # true: simulated and replayed detections count too, and everything says EXERCISE
 founded: %s
 
-parties: # going along the line, the first holds the left of it
-  - {code: A, name: Northern side}
-  - {code: B, name: Southern side}
+parties: # holds: [LATITUDE, LONGITUDE] of a place well behind the party's side of the line; a real accord needs both
+  - {code: A, name: Northern side, holds: []}
+  - {code: B, name: Southern side, holds: []}
 
 lines:
   - from: %[4]s
@@ -84,51 +57,22 @@ lines:
     file: line.geojson # a GeoJSON LineString beside this file; or write it here as geometry: {...}
 
 `, name, origin, exercise, day)
-	out = append(out, rules...)
-	out = append(out, stretchesTemplate(watchers)...)
-	out = append(out, policyTemplate...)
-	const about = "the version of the tally's rules; every node must support it"
-	out = fmt.Appendf(out, "  rules: %d # %s\n", treaty.DefaultRules, about)
-	off := "# "
-	// Publish only the findings, except in an exercise without --inquiries or clauses on flights. Such an exercise shows
-	// its whole ledger, so that its users can learn from it.
-	if flights || with.inquiries || !exercise {
-		off = ""
-	}
-	return fmt.Appendf(out, "  %spublish: findings # the public gets the verdicts, and not the ledger, "+
-		"which gives sensors away\n", off), nil
+	out = slices.Concat(out, terms, []byte(guaranteeTemplate+inquiriesTemplate))
+	out = fmt.Appendf(out, watchersTemplate, strings.Join(watchers, ", "))
+	return fmt.Appendf(append(out, policyTemplate...), rulesTemplate, treaty.DefaultRules), nil
 }
 
-// stretchesTemplate divides the template's line into equal stretches. Without watchers it shows some in comments.
-func stretchesTemplate(watchers []string) []byte {
-	const lineKm = 150
-	off, ids := "", []string{"west", "centre", "east"} // the trigger for an offensive needs three
-	if len(watchers) == 0 {
-		off, watchers = "# ", []string{"AUT", "BEL", "CZE", "DNK"}
-	}
-	out := []byte(`
-# Parts of the line, along it from its beginning. Without watchers, any nation that claims a sensor counts there.
-# truceline accord lint says what the watchers withstand.
-stretches:
-`)
-	keys := []string{
-		"watchers: [" + strings.Join(watchers, ", ") +
-			"] # only their evidence counts here, and their neighbours' as far as they hear",
-		"resilience: 1 # e: how many of them may lie; it takes 2e+2 watchers",
-		"microphones: 300 # of all watchers together; evidence quotas follow it",
-	}
-	for i, id := range ids {
-		km := lineKm / len(ids)
-		out = fmt.Appendf(out, "  - id: %s\n    from_km: %d\n    to_km: %d\n", id, i*km, (i+1)*km)
-		for _, key := range keys {
-			if i > 0 {
-				key, _, _ = strings.Cut(key, " #")
-			}
-			out = fmt.Appendf(out, "    %s%s\n", off, key)
-		}
-	}
-	return out
-}
+const watchersTemplate = `
+# The nations whose sensors count. If the list is empty, up to six members are all watchers.
+watchers: [%s]
+# The draft divides the line into stretches of at most 50 km. For other watchers in each part, divide it yourself:
+# stretches:
+#   - {id: west, from_km: 0, to_km: 50, watchers: [AUT, BEL, CZE, DNK], resilience: 1, microphones: 300}
+`
+
+const rulesTemplate = `  rules: %d # the version of the tally's rules; every node must support it
+  publish: findings # the public gets the verdicts, and not the ledger, which gives sensors away
+`
 
 // watchersFlag returns the nations of --watchers.
 func watchersFlag(c *ucli.Context) ([]string, error) {
@@ -144,7 +88,7 @@ func watchersFlag(c *ucli.Context) ([]string, error) {
 const policyTemplate = `
 policy:
   window: 2s # detections are sealed together in windows of this length
-  grace: 2s # after a window's end, before anything of it is revealed
+  grace: 10s # after a window's end, before anything of it is revealed; with less, a nation could copy others' sounds
   heartbeat: 1m # every nation signs its time at least this often
   deadline: 2m # from an incident to INCONCLUSIVE, when no quorum agrees
   horizon: 2h # how long later evidence may amend a verdict
@@ -175,10 +119,7 @@ func accordInit(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	with := features{
-		exercise: !c.Bool("real"), flights: c.Bool("flights"), inquiries: c.Bool("inquiries"), watchers: watchers,
-	}
-	b, err := template(c.String("pack"), c.String("name"), origin, with, time.Now())
+	b, err := template(c.String("pack"), c.String("name"), origin, !c.Bool("real"), watchers, time.Now())
 	if err != nil {
 		return err
 	}
@@ -201,8 +142,8 @@ func accordInit(c *ucli.Context) error {
 		})
 	}
 	term.Printf(c, "%s\n%s\n", filepath.Join(dir, "accord-template.yaml"), filepath.Join(dir, "line.geojson"))
-	if !with.exercise {
-		term.Note(c, "Replace the example values, which truceline accord lint lists.\n")
+	if c.Bool("real") {
+		term.Note(c, "Replace the example values and fill in `holds`; truceline accord lint lists them.\n")
 	}
 	term.Note(c, "Edit both, gather the nations' cards, then: truceline accord draft --template %s CARD...\n",
 		filepath.Join(dir, "accord-template.yaml"))

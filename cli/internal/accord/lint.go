@@ -1,7 +1,6 @@
 package accord
 
 import (
-	"slices"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
@@ -39,7 +38,8 @@ func accordLint(c *ucli.Context) error {
 	exposures, notes := []lint.Exposure{}, []lint.Note{}
 	var where *landReport // nil if the file cannot be parsed
 	var before *predecessorDiff
-	a, err := treaty.ParseAccordTerms(preferOwnInquiries(b), document.Includes(file))
+	t, err := treaty.ParseTemplate(b, document.Includes(file), nil)
+	a := t.Accord
 	if wrong := document.Wrong(file, b, document.Draft, document.Template); err != nil && wrong != nil {
 		return wrong
 	}
@@ -54,7 +54,7 @@ func accordLint(c *ucli.Context) error {
 			})
 		}
 	} else {
-		found, courses = append(found, lint.Rules(a)...), lint.Courses(a)
+		courses = lint.Courses(a)
 		exposures, notes = lint.Exposures(a), append(lint.Notes(a), postQuantumNotes(a)...)
 		if where, err = reportLand(c, a); err != nil {
 			return err
@@ -62,7 +62,10 @@ func accordLint(c *ucli.Context) error {
 		if before, err = diffFromBeforeFlag(c, a); err != nil {
 			return err
 		}
-		found = append(append(found, before.problems(a)...), exampleValues(a)...)
+		if len(a.Members) > 0 {
+			t = asDrafted(a)
+		}
+		found = append(append(found, problemsOf(t, before.accord())...), before.problems(a)...)
 		for i := range a.Clauses {
 			rules = append(rules, ruleWords{a.Clauses[i].ID, a.Clauses[i].Text, a.Describe(&a.Clauses[i])})
 		}
@@ -140,16 +143,10 @@ func printLint(
 		if i == 0 && len(rules) > 0 {
 			term.Printf(c, "\n")
 		}
-		term.Printf(c, "%s: %s: %s [%s]\n  Do: %s.\n", p.Level, term.Printable(p.Where), term.Printable(p.Text), p.Code,
-			term.Printable(p.Do))
+		term.Printf(c, "%s", problemText(p))
 	}
 	if len(found) == 0 {
 		term.Printf(c, "\n%s: no problems\n", file)
-		return
-	}
-	if !slices.ContainsFunc(found, func(p lint.Problem) bool { return p.Code != exampleCode }) {
-		term.Printf(c, "\n%s: NOT READY TO SIGN: replace %s (the rules have no problems)\n", file,
-			term.Count(len(found), "example value"))
 		return
 	}
 	term.Printf(c, "\n%s: %s, %s\n", file, term.Count(errs, "error"), term.Count(len(found)-errs, "warning"))

@@ -112,11 +112,11 @@ func readTerms(file string) (*treaty.Accord, error) {
 		a, _, err := document.ReadAccord(file)
 		return a, err
 	}
-	a, err := treaty.ParseAccordTerms(preferOwnInquiries(b), document.Includes(file))
+	t, err := treaty.ParseTemplate(b, document.Includes(file), nil)
 	if err != nil {
 		return nil, term.BadInput(document.Explain(err, file, b, document.Draft, document.Template, document.Founding))
 	}
-	return a, nil
+	return t.Accord, nil
 }
 
 // planWidth is the width of the report, in columns.

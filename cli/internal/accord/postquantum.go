@@ -10,10 +10,25 @@ import (
 	"truceline/treaty/lint"
 )
 
-// postQuantumNotes returns a lint note that names the members without an ML-DSA-44 key, and the effect on proofs.
+// missingPostQuantumKeys reports each member of a real accord that has no ML-DSA-44 key.
+func missingPostQuantumKeys(a *treaty.Accord) (found []lint.Problem) {
+	if a.Exercise {
+		return nil
+	}
+	for _, k := range postquantum.Lacking(a) {
+		found = append(found, lint.Problem{
+			Level: lint.Error, Code: "post-quantum-keys", Where: "member " + string(k),
+			Text: "it has no ML-DSA-44 key, so its part in a verdict rests on Ed25519 alone",
+			Do:   "let it run truceline keys post-quantum, and send a new card",
+		})
+	}
+	return found
+}
+
+// postQuantumNotes returns a lint note that names an exercise's members without an ML-DSA-44 key, and the effect.
 func postQuantumNotes(a *treaty.Accord) []lint.Note {
 	lacking := postquantum.Lacking(a)
-	if len(lacking) == 0 {
+	if len(lacking) == 0 || !a.Exercise {
 		return nil
 	}
 	have, q := len(a.Members)-len(lacking), treaty.Quorum(len(a.Members))

@@ -2,6 +2,7 @@ package accord
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -31,16 +32,27 @@ func accordSign(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	return Sign(c, a, nation, c.String("keys"))
+	before, err := diffFromBeforeFlag(c, a)
+	if err != nil {
+		return err
+	}
+	if before != nil && before.Problem != "" {
+		return term.Usagef("--before: %s", before.Problem)
+	}
+	return Sign(c, a, before.accord(), nation, c.String("keys"))
 }
 
 // Sign writes a nation's signature of an accord, once --fingerprint or the person at the terminal confirms it.
-func Sign(c *ucli.Context, a *treaty.Accord, nation treaty.Nation, keyPlace string) error {
+// `before` is the accord's predecessor, or nil.
+func Sign(c *ucli.Context, a, before *treaty.Accord, nation treaty.Nation, keyPlace string) error {
 	key, err := keys.Signer(keyPlace, nation, treaty.RoleTreaty, keys.Listed(a, nation), keyagent.ForPerson)
 	if err != nil {
 		return term.BadInput(err)
 	}
-	noteExampleValues(c, a)
+	if err := refuseErrors(c, asDrafted(a), before); err != nil {
+		return err
+	}
+	noteSides(c, a)
 	if err := confirmFingerprint(c, a); err != nil {
 		return err
 	}
@@ -61,6 +73,21 @@ func Sign(c *ucli.Context, a *treaty.Accord, nation treaty.Nation, keyPlace stri
 	}
 	term.Printf(c, "%s\n", file)
 	return nil
+}
+
+// noteSides shows the signer the nearest large town on each side of the line.
+func noteSides(c *ucli.Context, a *treaty.Accord) {
+	l := landAt(a, a.Founded)
+	if len(l.lines) == 0 {
+		return
+	}
+	towns := l.towns()
+	slices.SortStableFunc(towns, func(x, y landmark) int { return cmp.Compare(x.Km, y.Km) })
+	for _, p := range a.Parties {
+		if i := slices.IndexFunc(towns, func(t landmark) bool { return t.Side == p.Code }); i >= 0 {
+			term.Note(c, "%s.\n", term.Printable(towns[i].Words))
+		}
+	}
 }
 
 // confirmFingerprint returns an error unless the signer confirms the whole fingerprint, by flag or at the terminal.

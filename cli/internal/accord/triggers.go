@@ -157,7 +157,7 @@ func scenarioVerdicts(net *treaty.Network, name string) (_ *treaty.Network, vs [
 			LedgerTime: did.Time.Add(time.Minute),
 		}
 		deepest := 0
-		charges, _ := j.Ask(e.Position, did, new(treaty.Docket))
+		charges, _ := j.Ask(e.Position, did, noNotices())
 		for _, ch := range charges {
 			if ch.Silent == 0 && ch.Class > treaty.Whole/2 && ch.Place[side] > treaty.Whole/2 && ch.Depth > deepest {
 				deepest, v.Clause = ch.Depth, ch.Clause.ID

@@ -47,7 +47,7 @@ func changeCommand() *ucli.Command {
 			term.Text("fingerprint", "", "for signing: all 16 `GROUPS`, as the others read them to you"),
 			term.Text("keys", "", "new keys outside the node's folder (`FOLDER` or agent:SOCKET)"),
 			&ucli.StringSliceFlag{Name: "listen", Usage: "libp2p multi`ADDRESS` under the successor; may be repeated"},
-			peersFlag(), term.Text("out", "", "the `FILE` for the card or the signature"), term.JSONFlag(),
+			accord.AcceptFlag(), peersFlag(), term.Text("out", "", "the `FILE` for the card or the signature"), term.JSONFlag(),
 		},
 	}
 }
@@ -206,7 +206,7 @@ func (ch *change) sign(draft *treaty.Accord) error {
 	if !c.Bool("json") {
 		accord.ShowChanges(c, before.Net.Accord, draft)
 	}
-	if err := accord.Sign(c, draft, ch.nation, part.Keys); err != nil || c.Bool("json") {
+	if err := accord.Sign(c, draft, before.Net.Accord, ch.nation, part.Keys); err != nil || c.Bool("json") {
 		return err
 	}
 	term.Note(c, "Send it to the drafter, and open %s in the firewall.\n"+

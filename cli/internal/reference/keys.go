@@ -21,7 +21,7 @@ var scalars = map[string]string{
 	"Nation": "nation code", "Party": "party code", "ClauseID": "text", "SensorID": "text",
 	"TypedOptions": "a name, or `{type: NAME, …}`",
 	"docDuration":  "duration", "docTime": "time", "docLength": "length", "docCalibre": "length", "docKm": "number",
-	"docPPM": "percentage", "docHash": "text", "docBytes": "text", "docTranslations": "map", "docFlight": "map",
+	"docPlace": "`[LAT, LON]`", "docPPM": "percentage", "docHash": "text", "docBytes": "text", "docTranslations": "map", "docFlight": "map",
 	"Publish": "`findings`, `everything`", "KeyKind": "`ed25519`; `ml-dsa-44` for a second `cosign` key",
 
 	"Act": values[treaty.Act](), "Blame": values[treaty.Blame](), "EventClass": values[treaty.EventClass](),

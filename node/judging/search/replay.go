@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 	"maps"
+	"math"
 	"slices"
 
 	"truceline/attribution"
@@ -12,7 +13,8 @@ import (
 )
 
 // Replay returns the last assessment that one honest node would sign for each event, in time order. It also returns the
-// evidence that was dropped because of a limit. The batches must be ordered by window. The notices apply to all events.
+// evidence that was dropped because of a limit. The batches must be ordered by window. The notices apply to all events,
+// and no others will arrive.
 //
 // Replay searches the recent evidence once per Interval. It treats each assessment that is ready to sign as the
 // verdict, as if all nations agreed. It does not simulate lost messages, voting, or evidence that arrives too late for
@@ -24,6 +26,7 @@ func Replay(
 		net: net, store: NewStore(net), sightings: NewSightings(net), docket: *notices,
 		byMember: map[treaty.Ref]*finding{}, passed: map[treaty.Ref]passedOver{}, dropped: map[treaty.Ref]attribution.Evidence{},
 	}
+	r.docket.Through = math.MaxInt64
 	r.counter, r.notices = incursion.New(net, nil), notices
 	r.searcher = &Searcher{Judge: judge, Sightings: r.sightings.Before}
 	length := net.Accord.Policy.Window()

@@ -1,0 +1,121 @@
+package treaty
+
+import (
+	"fmt"
+	"slices"
+
+	"gopkg.in/yaml.v3"
+)
+
+// A Template is an accord file without members, as its drafter writes it.
+type Template struct {
+	*Accord
+	// StatesSides means that each party has a place, by which the lines were oriented.
+	StatesSides bool
+	// LostConsultations means that the file's consultations were left out, because no member has a government's keys.
+	LostConsultations bool
+}
+
+// ParseTemplate parses a template for the given members. Without members the result is only a set of terms. The
+// template of a first accord gets safe values for what it omits. It also accepts a file that lists its members.
+func ParseTemplate(b []byte, file func(string) ([]byte, error), members []Member) (t Template, err error) {
+	t.Accord, err = parseAccord(b, file, func(a *Accord, doc *accordDoc) error {
+		var p problems
+		t.StatesSides = !slices.ContainsFunc(doc.Parties, func(q docParty) bool { return len(q.Holds) == 0 })
+		isTemplate := len(a.Members) == 0
+		p.addIf(!isTemplate && members != nil, "it has members: remove them, because they are taken from the cards")
+		a.Members = append(a.Members, members...)
+		a.sort()
+		if isTemplate && a.Follows.IsZero() {
+			a.completePolicy(b)
+			a.completeStretches(doc.LineWatchers)
+			if t.LostConsultations = a.Answers != nil && len(members) > 0 && !hasGovernment(members); t.LostConsultations {
+				a.Answers, a.Triggers, a.QuietNs = nil, nil, 0
+				if !a.Policy.NamesWatchers() {
+					a.Stretches = nil
+				}
+			}
+		} else {
+			p.addIf(len(doc.LineWatchers) > 0, "%s", watchersInStretches)
+		}
+		if len(a.Members) > 0 {
+			a.checkMembers(&p)
+		}
+		a.checkTerms(&p)
+		return withUnknownRules(a.Policy.Rules, p.err("accord"))
+	})
+	return t, err
+}
+
+const watchersInStretches = "only the template of a first accord has `watchers` at the top: name them in `stretches`"
+
+func hasGovernment(members []Member) bool {
+	return slices.ContainsFunc(members, func(m Member) bool {
+		return slices.ContainsFunc(m.Keys, func(k Key) bool { return k.Role == RoleGovernment })
+	})
+}
+
+// completePolicy sets the newest rules and a public log, unless the file says otherwise. In an accord that has been
+// drafted, the absence of these keys means the oldest rules and a public ledger.
+func (a *Accord) completePolicy(file []byte) {
+	var stated struct {
+		Policy struct{ Rules, Publish *string }
+	}
+	_ = yaml.Unmarshal(file, &stated) // the file has been decoded before
+	if stated.Policy.Rules == nil {
+		a.Policy.Rules = DefaultRules
+	}
+	if stated.Policy.Publish == nil && a.Policy.NamesWatchers() {
+		a.Policy.Publish = PublishFindings
+	}
+}
+
+// AllWatchUpTo is the number of members up to which all are the watchers of a template that names none. More nations
+// may include two liars, and seldom all have sensors everywhere.
+const AllWatchUpTo = 6
+
+// completeStretches divides a line without stretches, and gives watchers to the stretches that lack them.
+func (a *Accord) completeStretches(watchers []Nation) {
+	const microphonesPerKm = 6
+	if !a.Policy.NamesWatchers() {
+		return
+	}
+	if len(a.Stretches) == 0 {
+		a.divideLine()
+	}
+	if len(watchers) == 0 && len(a.Members) <= AllWatchUpTo {
+		for _, m := range a.Members {
+			watchers = append(watchers, m.Nation)
+		}
+	}
+	for i := range a.Stretches {
+		if s := &a.Stretches[i]; s.Watchers == nil && len(watchers) > 0 {
+			s.Watchers = ListOf(slices.Sorted(slices.Values(watchers))...)
+			if s.Microphones == 0 {
+				s.Microphones = uint32(min(max(0, s.ToMm-s.FromMm)/1e6*microphonesPerKm, MaxMicrophones))
+			}
+		}
+	}
+}
+
+// divideLine makes equal stretches of at most 50 km. There are at least three, which the trigger for an offensive
+// needs. The last ends beyond the line, where the places past the line's end are counted.
+func (a *Accord) divideLine() {
+	if slices.ContainsFunc(a.Lines, func(l Line) bool { return len(l.Vertices) < 2 }) {
+		return // the check of the terms reports it
+	}
+	km := a.LongestLine()/1e6 + 1
+	n := min(max(3, (km+49)/50), km, MaxStretches)
+	for i := range n {
+		from, to := km*i/n, km*(i+1)/n
+		a.Stretches = append(a.Stretches, Stretch{ID: fmt.Sprintf("km-%d-%d", from, to), FromMm: from * 1e6, ToMm: to * 1e6})
+	}
+}
+
+// LongestLine returns the greatest length in millimetres that the line has at any time.
+func (a *Accord) LongestLine() (mm int64) {
+	for i := range a.Lines {
+		mm = max(mm, a.LineLength(max(a.Lines[i].From, a.Founded)))
+	}
+	return mm
+}
