@@ -59,7 +59,7 @@ func (n *Node) localStatus() status.Status {
 		KeysAt: cfg.KeysAt, KeysGone: cfg.KeysPresent != nil && !cfg.KeysPresent(),
 		Founded: cfg.Net.Accord.Founded, Hostile: cfg.Tamper != nil, Version: peer.Version(),
 	}
-	s.BlindSectors = n.member.Gaps().BlindSectors()
+	s.BlindSectors, s.Lapse = n.member.Gaps().BlindSectors(), n.member.Gaps().Lapse()
 	s.PostQuantum = new(n.notes.status())
 	status.AddDialErrors(s.Network.Members, s.Peers)
 	for i := range s.Peers {

@@ -94,6 +94,9 @@ func (s *State) Apply(r *treaty.Record) Result {
 	if before == 0 && now > 0 {
 		s.startLedgerTime(now)
 	}
+	if now > before {
+		s.holdHorizon(before, now)
+	}
 	res := Result{Taken: true}
 	// From rules 1 on, the deadlines of consultations are applied before the record. So a government's answer is late
 	// if its own record moves ledger time past the deadline.
@@ -173,10 +176,10 @@ func (s *State) decideExpired(now treaty.Time, res *Result) {
 // covers. An incident and its amendments age from their last verdict. A passage ages from the latest time at which the
 // object could still be flying.
 func (s *State) prune(now treaty.Time) {
-	p := &s.net.Accord.Policy
+	window, horizon := s.net.Accord.Policy.Window(), s.Horizon(now)
 	for i := range s.nations {
 		n, k := &s.nations[i], 0
-		for k < len(n.seals) && n.seals[k].window.End(p.Window()).Add(p.Horizon()) < now {
+		for k < len(n.seals) && n.seals[k].window.End(window) < horizon {
 			k++
 		}
 		if k > 0 {
@@ -185,7 +188,7 @@ func (s *State) prune(now treaty.Time) {
 		n.dropNotices(s.oldestNoticeEnd(now))
 	}
 	s.dropPassages(now)
-	for len(s.pruneQueue) > 0 && s.pruneQueue[0].at.Add(p.Horizon()) < now {
+	for len(s.pruneQueue) > 0 && s.pruneQueue[0].at < horizon {
 		c := s.pruneQueue[0]
 		s.pruneQueue[0] = decidedCase{}
 		s.pruneQueue = s.pruneQueue[1:]

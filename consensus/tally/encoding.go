@@ -41,6 +41,8 @@ type storedState struct {
 	// Contests and Accusations are absent before rules 5.
 	Contests    treaty.Contests      `cbor:"16,keyasint,omitempty"`
 	Accusations []inquiry.Accusation `cbor:"17,keyasint,omitempty"`
+	// Hold is absent unless the horizon stands still, under rules 6.
+	Hold hold `cbor:"18,keyasint,omitzero"`
 }
 
 // storedNation is the encoded form of a nation.
@@ -92,7 +94,7 @@ func (s *State) Encode() []byte {
 		Closed: uint64(s.closedBefore), Consult: s.consult, Hourly: s.hourly, Withdrawals: s.withdrawals,
 		Passages: s.passages, Anchors: s.anchors, Public: s.public,
 		Inquiries: s.inquiries.Pending, Ended: s.inquiries.Ended, Contests: s.contests,
-		Accusations: s.inquiries.Accusations,
+		Accusations: s.inquiries.Accusations, Hold: s.hold,
 	}
 	if !s.succession.Empty() {
 		w.Succession = s.succession
@@ -152,6 +154,7 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 		net: net, nations: make([]nation, net.N), incidentsTaken: w.Order, closedBefore: treaty.Window(w.Closed),
 		seals: map[treaty.Hash]*seal{}, hourly: w.Hourly, withdrawals: w.Withdrawals, passages: w.Passages,
 		anchors: w.Anchors, public: w.Public, contests: w.Contests, stretches: stretchMapOf(net.Accord),
+		hold: w.Hold,
 	}
 	if err := s.restoreSubstates(&w); err != nil {
 		return nil, err
@@ -205,7 +208,7 @@ func (s *State) checkSharedFields() error {
 		return fmt.Errorf("first open window %d is out of range", s.closedBefore)
 	}
 	return cmp.Or(s.hourly.check(s.net.Accord.Policy), s.checkWithdrawals(s.withdrawals), s.checkPassages(s.passages),
-		s.checkAnchors(s.anchors), s.public.check(s.net), s.checkContests())
+		s.checkAnchors(s.anchors), s.public.check(s.net), s.checkContests(), s.checkHold())
 }
 
 // maxWindow returns the window that contains maxTime.

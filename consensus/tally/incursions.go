@@ -143,8 +143,10 @@ func (s *State) advanceContests(before, now treaty.Time) {
 			}
 		}
 	}
+	// While the horizon is held, older acts on that ground can still be judged.
+	expired := s.Horizon(now).Add(s.net.Accord.Policy.Horizon() - treaty.ContestLife)
 	s.contests = slices.DeleteFunc(s.contests, func(c treaty.Contest) bool {
-		return c.Until != 0 && c.Until < now.Add(-treaty.ContestLife)
+		return c.Until != 0 && c.Until < expired
 	})
 }
 

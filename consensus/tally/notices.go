@@ -43,7 +43,7 @@ const maxActToSeal = 10 * time.Minute
 // oldestNoticeEnd returns the cut-off for stored notices: a notice that ended before it is dropped. No act before the
 // cut-off can still be judged, because its seals are older than the horizon and can no longer be cited.
 func (s *State) oldestNoticeEnd(now treaty.Time) treaty.Time {
-	return now.Add(-s.net.Accord.Policy.Horizon() - maxActToSeal)
+	return s.Horizon(now).Add(-maxActToSeal)
 }
 
 // dropNotices drops the nation's notices that ended before the given time.

@@ -30,6 +30,7 @@ type State struct {
 	incidentsTaken uint64
 	seals          map[treaty.Hash]*seal
 	closedBefore   treaty.Window  // the first window that may not be revealed yet (see closeWindows)
+	hold           hold           // zero unless the horizon stands still
 	consult        *consult.State // nil under an accord without consultations
 	succession     *succession.State
 	hourly         *hourlyCounter // nil if the accord's rules write no hourly count of entries
@@ -155,10 +156,13 @@ func (s *State) advanceTime(i int, t treaty.Time) {
 	replaceTime(s.times, was, t)
 }
 
-// maxSeals returns the number of seals that are stored per nation. There is room for one seal per window, from one
-// horizon before ledger time to Policy.SealAhead after it.
+// maxSeals returns the number of seals that are stored per nation. There is room for one seal per window, from the
+// horizon to Policy.SealAhead after ledger time.
 func (s *State) maxSeals() int {
 	p := s.net.Accord.Policy
+	if s.hold != (hold{}) {
+		return int((p.Horizon()+longestHold+p.SealAhead())/p.Window()) + 2
+	}
 	return int((p.Horizon()+p.SealAhead())/p.Window()) + 2
 }
 
@@ -166,7 +170,7 @@ func (s *State) maxSeals() int {
 func (s *State) Clone() *State {
 	c := &State{
 		net: s.net, stretches: s.stretches, nations: make([]nation, len(s.nations)), incidentsTaken: s.incidentsTaken,
-		closedBefore: s.closedBefore, seals: make(map[treaty.Hash]*seal, len(s.seals)),
+		closedBefore: s.closedBefore, hold: s.hold, seals: make(map[treaty.Hash]*seal, len(s.seals)),
 		succession: s.succession.Clone(), withdrawals: slices.Clone(s.withdrawals), passages: slices.Clone(s.passages),
 		anchors: cloneAnchors(s.anchors), public: s.public.clone(),
 		inquiries: s.inquiries.Clone(), contests: slices.Clone(s.contests), withdrawnActs: slices.Clone(s.withdrawnActs),

@@ -9,9 +9,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// newWaitingHearing is newHearing with seven nations under rules 4.
-func newWaitingHearing(t *testing.T) *hearing {
-	net := treatytest.NewWith(7, func(a *treaty.Accord) { a.Policy.Rules = 4 }).Net
+// newWaitingHearing is newHearing with seven nations under the given rules.
+func newWaitingHearing(t *testing.T, rules uint32) *hearing {
+	net := treatytest.NewWith(7, func(a *treaty.Accord) { a.Policy.Rules = rules }).Net
 	c := &hearing{
 		book: newBook(net), t: t, s: tally.New(net), w: treaty.WindowOf(start, net.Accord.Policy.Window()),
 		last: map[treaty.Nation]treaty.Hash{},
@@ -56,7 +56,7 @@ func (c *hearing) sealsLate(k treaty.Nation, i int) bool {
 // A leader orders the backlog of four nations, four minutes long, before that of the three witnesses. Would catch a
 // window that times out by ledger time, a witness that stops listening by ledger time, and f liars that close a window.
 func TestBacklogMakesNobodyLate(t *testing.T) {
-	c := newWaitingHearing(t)
+	c := newWaitingHearing(t, 4)
 	ks := c.net.Nations()
 	for i := 0; i <= 120; i += 30 {
 		c.sealWaited(i, c.end(-1), ks[:2]...)
@@ -80,7 +80,7 @@ func TestBacklogMakesNobodyLate(t *testing.T) {
 // One nation falls silent, and two report that they never wait. Would catch a window that a minority closes or keeps
 // open, and one that closes before the wait is over.
 func TestMajorityClosesAWindow(t *testing.T) {
-	c := newWaitingHearing(t)
+	c := newWaitingHearing(t, 4)
 	ks := c.net.Nations()
 	over := c.end(0).Add(c.net.Accord.Policy.SealWait())
 	c.sealWaited(20, 0, ks[:6]...)

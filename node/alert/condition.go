@@ -62,6 +62,7 @@ const (
 	SensorsSilent Kind = "sensors-silent"
 	SectorBlind   Kind = "sector-blind"
 	SourceDown    Kind = "source-down"
+	Unjudged      Kind = "unjudged"
 	MessagesLost  Kind = "messages-lost"
 	SensorsLate   Kind = "sensors-late"
 	SensorsMoved  Kind = "sensors-moved"
@@ -117,7 +118,7 @@ func Kinds() []Kind {
 	return []Kind{
 		BackupStale, CertificateExpiring, CertificateExpired, CertificateUnusable, Incursion,
 		Finality, NoMargin, Away, Dropped, Twice, Flood, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,
-		SensorsSilent, SensorsMoved, SourceDown, PostQuantum, SectorBlind,
+		SensorsSilent, SensorsMoved, SourceDown, PostQuantum, SectorBlind, Unjudged,
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, Unsourced, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,

@@ -11,6 +11,7 @@ import (
 const (
 	slotBlind treaty.Time = math.MaxInt64 - iota
 	slotContested
+	slotLapse
 )
 
 // PutBlind replaces the encoded state of the sensors and the blind sectors. The write is synced.
@@ -24,3 +25,9 @@ func (s *Store) PutContestedGround(raw []byte) error { return s.PutOverloads(slo
 
 // ContestedGround returns the value that PutContestedGround stored, or nil.
 func (s *Store) ContestedGround() ([]byte, error) { return s.Overloads(slotContested) }
+
+// PutLapse stores the latest period that went unjudged because of an outage.
+func (s *Store) PutLapse(raw []byte) error { return s.PutOverloads(slotLapse, raw) }
+
+// Lapse returns the value that PutLapse stored, or nil.
+func (s *Store) Lapse() ([]byte, error) { return s.Overloads(slotLapse) }

@@ -14,9 +14,8 @@ import (
 // Notices returns the notices, FINAL or tentative, that cover acts within the accord's horizon.
 func (f *Filer) Notices() []casefile.Notice {
 	var d *treaty.Docket
-	var now treaty.Time
-	f.Tally(func(s *tally.State) { now = s.LedgerTime(); d = s.Docket(now) })
-	oldest := now.Add(-f.Net.Accord.Policy.Horizon())
+	var oldest treaty.Time
+	f.Tally(func(s *tally.State) { d, oldest = s.Docket(s.LedgerTime()), s.Horizon(s.LedgerTime()) })
 	carried := casefile.CarriedNotices(f.CarriedNotices(), func(x *treaty.Notice) bool { return x.Until >= oldest })
 	return append(mergeParts(f.Net.Accord, casefile.GroupFilings(f.Net, d)), carried...)
 }

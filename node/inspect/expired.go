@@ -27,7 +27,7 @@ type WhyVerdict struct {
 // w.Verdicts the verdicts within `radius` metres of the queried place and within `slack` of the queried time.
 func (in *Inspector) addExpired(w *Why, radius float64, slack time.Duration) error {
 	accord := in.Net.Accord
-	in.Tally(func(s *tally.State) { w.Expired = w.At.Add(accord.Policy.Horizon()) < s.LedgerTime() })
+	in.Tally(func(s *tally.State) { w.Expired = w.At < s.Horizon(s.LedgerTime()) })
 	w.Expired = w.Expired || !accord.Follows.IsZero() && w.At < accord.Founded
 	if !w.Expired {
 		return nil

@@ -83,11 +83,11 @@ func (c *coverage) run(ctx context.Context) {
 // readNext reads the batches of the next quarter-hour, if that is due, and then computes the coverage of an older one.
 // It reports whether it has read a quarter-hour.
 func (c *coverage) readNext() bool {
-	final, policy := c.cfg.Ledger.FinalLedgerTime(), &c.cfg.Net.Accord.Policy
+	final := c.cfg.Ledger.FinalLedgerTime()
 	if final == 0 {
 		return false
 	}
-	if kept := quarterOf(final.Add(cover.Quarter - policy.Horizon())); c.next < kept { // older batches are pruned
+	if kept := quarterOf(c.cfg.expiredBefore(final).Add(cover.Quarter)); c.next < kept { // older batches are pruned
 		c.next, c.rolls = kept, nil
 	}
 	if final < c.next.Add(cover.Quarter+readAfter) {

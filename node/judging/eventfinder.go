@@ -143,9 +143,10 @@ func (f *eventFinder) nextThrough() treaty.Window {
 func (f *eventFinder) forget(final treaty.Time) {
 	f.store.Forget(final)
 	f.sightings.forget(final)
-	f.overloads.forget(final.Add(-max(f.cfg.Net.Accord.Policy.Horizon(), overloadShownFor)))
-	f.searches.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
-	f.late.forget(final.Add(-f.cfg.Net.Accord.Policy.Horizon()))
+	horizon := f.cfg.expiredBefore(final)
+	f.overloads.forget(min(horizon, final.Add(-overloadShownFor)))
+	f.searches.forget(horizon)
+	f.late.forget(horizon)
 }
 
 // liveSearchDue reports whether a window has become complete and there is new evidence to search.

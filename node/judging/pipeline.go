@@ -44,6 +44,7 @@ type Pipeline struct {
 	predecessor *predecessor
 	cover       *coverage
 	blind       *blindWatch
+	lapses      *lapses
 
 	prunedAt     treaty.Time   // the final ledger time at the last call of prune
 	prunedBefore treaty.Window // batches of earlier windows have been deleted from disk
@@ -106,10 +107,16 @@ type Config struct {
 	metrics *metrics // set by New
 }
 
+// expiredBefore returns the time of the horizon at the given final ledger time. Only the tentative tally is at hand. It
+// holds the horizon no later than the final one, and releases it when the evidence has had its time.
+func (c *Config) expiredBefore(final treaty.Time) (horizon treaty.Time) {
+	c.Tally(func(s *tally.State) { horizon = s.Horizon(final) })
+	return horizon
+}
+
 // horizon returns the oldest window that the tally remembers at the given final ledger time.
 func (c *Config) horizon(final treaty.Time) treaty.Window {
-	policy := c.Net.Accord.Policy
-	return treaty.WindowOf(max(0, final.Add(-policy.Horizon())), policy.Window())
+	return treaty.WindowOf(max(0, c.expiredBefore(final)), c.Net.Accord.Policy.Window())
 }
 
 // New returns a Pipeline. It loads the stored notices of the preceding accord, and queues for resealing any detections
@@ -118,7 +125,7 @@ func New(cfg Config, sealer *seal.Sealer) (*Pipeline, error) {
 	cfg.metrics = newMetrics(cfg.Registerer)
 	p := newPipeline(cfg, sealer)
 	return p, errors.Join(p.predecessor.load(), p.own.resumeRefused(), p.cover.loadDense(), p.blind.load(),
-		p.finder.incursions.load())
+		p.finder.incursions.load(), p.lapses.load())
 }
 
 // pruneEvery is the number of windows by which the horizon advances between two prunings of the disk.
@@ -132,7 +139,7 @@ func newPipeline(cfg Config, sealer *seal.Sealer) *Pipeline {
 	}
 	p.finder, p.predecessor = newEventFinder(&cfg, p.batches), &predecessor{cfg: &cfg}
 	p.cover = newCoverage(&cfg, p.finder.overloads)
-	p.blind = newBlindWatch(&cfg)
+	p.blind, p.lapses = newBlindWatch(&cfg), &lapses{cfg: &cfg}
 	p.batches.arrived = p.finder.add
 	p.finder.incursions.carried = p.predecessor.carried
 	p.cases = newCaseDriver(&caseView{
@@ -346,7 +353,8 @@ func (p *Pipeline) prune(final treaty.Time) {
 		return
 	}
 	p.prunedAt = final
-	policy := p.cfg.Net.Accord.Policy
+	policy, horizon := p.cfg.Net.Accord.Policy, p.cfg.expiredBefore(final)
+	p.lapses.note(final, horizon)
 	p.finder.forget(final)
 	p.finder.incursions.inherit(final)
 	old := p.cfg.horizon(final)
@@ -354,7 +362,7 @@ func (p *Pipeline) prune(final treaty.Time) {
 	// forgotten the seals that lie in the far future, so forget them here too.
 	ahead := treaty.WindowOf(max(final, p.cfg.Ledger.TentativeLedgerTime()).Add(policy.SealAhead()), policy.Window())
 	p.batches.forget(old, ahead)
-	p.cases.notify(cases.HorizonMoved{Horizon: final.Add(-policy.Horizon())})
+	p.cases.notify(cases.HorizonMoved{Horizon: horizon})
 	if old < p.prunedBefore+pruneEvery {
 		return
 	}

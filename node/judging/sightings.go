@@ -19,6 +19,8 @@ import (
 const (
 	// oldestSightings bounds the age of the sightings that are read from disk, however long the horizon is.
 	oldestSightings = 2 * time.Hour
+	// sightingsAfterOutage bounds how much further back they are read while the horizon stands still.
+	sightingsAfterOutage = 24 * time.Hour
 	// holdOldSightings is how long, in ledger time, sightings that were read from disk stay cached. Old shots tend to
 	// be judged in groups, which need the same sightings.
 	holdOldSightings = 5 * time.Minute
@@ -92,6 +94,8 @@ func (s *sightings) recall(e *attribution.Event) attribution.Context {
 // have been pruned or cannot be read.
 func (s *sightings) load(t treaty.Time) (known bool) {
 	depth := min(max(s.cfg.Net.Accord.Policy.Horizon(), search.KeepSightings), oldestSightings)
+	now := s.cfg.Ledger.TentativeLedgerTime()
+	depth += min(now.Sub(s.cfg.expiredBefore(now))-s.cfg.Net.Accord.Policy.Horizon(), sightingsAfterOutage)
 	s.mu.Lock()
 	oldest, until := s.final.Add(-depth), s.complete
 	if t.Add(-attribution.SightingLookback) < oldest {

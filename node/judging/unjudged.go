@@ -29,10 +29,10 @@ type unjudged struct {
 // Unjudged reports where and when counts of rounds may be too low. It may be called from any goroutine.
 func (p *Pipeline) Unjudged() events.Unjudged {
 	a, final := p.cfg.Net.Accord, p.cfg.Ledger.FinalLedgerTime()
-	u := &p.cover.unjudged
+	u, horizon := &p.cover.unjudged, p.cfg.expiredBefore(final)
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	since := max(u.since, final.Add(-a.Policy.Horizon()), a.Founded)
+	since := max(u.since, horizon, a.Founded)
 	// Round the time down, because it can be that of a sound which the public is not told about.
 	out := events.Unjudged{Since: since - since%treaty.Time(time.Minute), Lagging: final.Sub(since) > usualDelay}
 	out.Blind = p.blind.latest.Load().Days

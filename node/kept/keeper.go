@@ -40,6 +40,8 @@ type Config struct {
 	Batch func(digest treaty.Hash) (*treaty.Batch, error)
 	// Begin returns the first ledger entry whose cited evidence may still exist. A new store starts reading there.
 	Begin func() uint64
+	// Horizon returns the time of the tally's horizon at a ledger time. If it is nil, the horizon is never held.
+	Horizon func(treaty.Time) treaty.Time
 	// Room reports whether the disk has free space. While it has none, the keeper pauses, and any cited evidence that
 	// is pruned meanwhile is lost.
 	Room func() bool
@@ -131,9 +133,15 @@ func (k *Keeper) Wake() {
 
 // PruneFrom returns the first window whose batches the evidence store must retain, since unread records may cite them.
 func (k *Keeper) PruneFrom() treaty.Window {
-	policy := k.cfg.Net.Accord.Policy
 	// The tally still knows a window that ends exactly at the horizon.
-	return treaty.WindowOf(max(0, treaty.Time(k.until.Load()).Add(-policy.Horizon())-1), policy.Window())
+	return treaty.WindowOf(max(0, k.horizon(treaty.Time(k.until.Load()))-1), k.cfg.Net.Accord.Policy.Window())
+}
+
+func (k *Keeper) horizon(at treaty.Time) treaty.Time {
+	if k.cfg.Horizon == nil {
+		return at.Add(-k.cfg.Net.Accord.Policy.Horizon())
+	}
+	return k.cfg.Horizon(at)
 }
 
 // Run stores cited evidence until ctx ends.
@@ -310,7 +318,7 @@ func (k *Keeper) charge(by treaty.Nation, size int) bool {
 // pruneLocations deletes the raw log locations of windows that are too old to be cited.
 func (k *Keeper) pruneLocations(at treaty.Time) error {
 	policy := k.cfg.Net.Accord.Policy
-	cut := treaty.WindowOf(max(0, at.Add(-2*policy.Horizon()-policy.Deadline())), policy.Window())
+	cut := treaty.WindowOf(max(0, k.horizon(at).Add(-policy.Horizon()-policy.Deadline())), policy.Window())
 	if cut < k.cut+1024 { // delete seldom, because each range deletion slows all reads of the memtable
 		return nil
 	}

@@ -82,6 +82,7 @@ type Gaps interface {
 	Listening() judging.Listening
 	BlindSectors() []cover.BlindSector
 	Overloads() []judging.Overload
+	Lapse() *judging.Lapse
 	Unjudged() events.Unjudged
 }
 

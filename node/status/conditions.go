@@ -30,6 +30,7 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 	c.sensors()
 	c.movedSensors()
 	c.overloads()
+	c.lapse()
 	c.tasks()
 	c.dueInquiries()
 	c.accords()

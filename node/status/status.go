@@ -110,6 +110,8 @@ type Status struct {
 	Coverage *CoverageStatus `json:"coverage,omitempty"`
 	// BlindSectors lists the parts of the line that have lost their coverage.
 	BlindSectors []cover.BlindSector `json:"blind_sectors,omitempty"`
+	// Lapse is the period that went unjudged because of an outage in the last day, if any.
+	Lapse *judging.Lapse `json:"lapse,omitempty"`
 	// Silence is how long each sensor source may send nothing before an alarm is raised, measured by Clock.
 	Silence map[string]time.Duration `json:"silence_ns,omitempty"`
 	// SensorFaults lists the recent losses and rejections of messages.

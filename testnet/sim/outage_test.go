@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -124,4 +125,40 @@ func TestShiftingPartitionKeepsAlarm(t *testing.T) {
 		w.Wait("the end of the alarm", time.Second, func() bool { return !alarmed() })
 		w.End()
 	})
+}
+
+// All links fail for twice the horizon, and a gun fires meanwhile. Would catch a breach that the outage erases under
+// rules 6, and silence about it under older rules.
+func TestOutageOutlastsHorizon(t *testing.T) {
+	t.Parallel()
+	for _, rules := range []uint32{5, 6} {
+		t.Run(fmt.Sprint("rules", rules), func(t *testing.T) {
+			t.Parallel()
+			forEachSeed(t, func(t *testing.T, seed uint64) {
+				w := New(t, Options{Seed: seed, Timing: realTiming, SteadyPower: true, Accord: func(a *treaty.Accord) {
+					shortMemory(a)
+					a.Policy.Rules = rules
+				}})
+				w.StartAll()
+				w.Ready()
+				time.Sleep(3 * time.Minute)
+				w.cutAll()
+				night := w.playAs(nil, nil)
+				time.Sleep(2 * w.Net.Accord.Policy.Horizon())
+				w.Heal()
+				time.Sleep(3 * time.Minute)
+				w.Stop(0)
+				w.StartAll()
+				w.Ready()
+				all := status.Conditions(new(w.seats[0].node.Status()), time.Now())
+				if slices.ContainsFunc(all, func(c alert.Condition) bool { return c.Kind == alert.Unjudged }) != (rules < 6) {
+					t.Errorf("alarms after a restart: %v", all)
+				}
+				if rules >= 6 {
+					w.expectVerdicts(night)
+				}
+				w.End()
+			})
+		})
+	}
 }
