@@ -63,10 +63,6 @@ func (p Policy) AnchorsEarlierLogs() bool { return p.Rules >= 2 }
 // Without the digest, one cosignature would be valid under two rival successors with the same name and keys.
 func (p Policy) KeepsKeys() bool { return p.Rules >= 2 }
 
-// HidesRecipients reports whether a file with a government's confidential measures (see Confidential) conceals which
-// governments it is for. Programs that know only earlier rules cannot open such a file.
-func (p Policy) HidesRecipients() bool { return p.Rules >= 2 }
-
 // JudgesFlights reports whether the rules define passages, strikes and air defence, and the EventClass and Reason
 // values that go with them.
 func (p Policy) JudgesFlights() bool { return p.Rules >= 2 }

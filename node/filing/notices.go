@@ -28,8 +28,9 @@ type FiledNotice struct {
 }
 
 // Notice files a party's notice. By filing it, the nation confirms that it has received the notice. A notice takes
-// effect once f+1 nations have filed it. A notice without an area covers the whole line.
-func (f *Filer) Notice(ctx context.Context, b *treaty.Notice) (*FiledNotice, error) {
+// effect once f+1 nations have filed it. A notice without an area covers the whole line, and is refused unless
+// `wholeLine` confirms that.
+func (f *Filer) Notice(ctx context.Context, b *treaty.Notice, wholeLine bool) (*FiledNotice, error) {
 	a := f.Net.Accord
 	// A client written for earlier rules does not say which classes of event the notice excuses. Use all the classes
 	// that this kind of notice can excuse.
@@ -56,6 +57,9 @@ func (f *Filer) Notice(ctx context.Context, b *treaty.Notice) (*FiledNotice, err
 	case covers == 0:
 		return nil, errors.New("the notice is too late for every act in its time span: " +
 			"truceline accord show says how long before or after an act a notice is due")
+	case b.Zone == "" && b.Area == treaty.Circle{} && !wholeLine:
+		return nil, errors.New("the notice names no area, so it would cover the whole line, and it cannot be " +
+			"withdrawn: give --near or --zone, or confirm it with --whole-line (whole_line=true)")
 	}
 	if !isWholeLine(a, b) {
 		return f.submitNotices(ctx, b, []treaty.Notice{*b})

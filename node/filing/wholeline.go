@@ -25,9 +25,6 @@ const (
 	stepE7           = 200_000 // lines are sampled every 0.02 degrees
 )
 
-// wholeLine is the warning about a notice without an area.
-const wholeLine = "the notice names no area, so it covers the whole line"
-
 // isWholeLine reports whether the notice has no area, although the accord's rules let an officer give one.
 func isWholeLine(a *treaty.Accord, n *treaty.Notice) bool {
 	return a.Policy.NarrowsNotices() && n.Zone == "" && n.Area == treaty.Circle{}
@@ -159,17 +156,16 @@ func cover(boxes []box) (centres []treaty.Position) {
 	return centres
 }
 
-// wholeLineWarning tells the officer how a notice without an area was signed.
+// wholeLineWarning tells the officer how a notice for the whole line was signed, if the rules require an area.
 func wholeLineWarning(parts []treaty.Notice) string {
 	switch first := parts[0]; {
 	case first.Zone != "":
-		return fmt.Sprintf("%s; it is filed for zone %s, the only place where the accord allows the exception",
-			wholeLine, first.Zone)
+		return fmt.Sprintf("it is filed for zone %s, the only place where the accord allows the exception", first.Zone)
 	case first.Area == treaty.Circle{}:
-		return wholeLine
+		return ""
 	}
-	return fmt.Sprintf("%s (within %d km of it, for a clause that sets no distance); it uses %d of this nation's %d "+
-		"active notices, each a circle of %d km", wholeLine, unboundedReachMm/1_000_000, len(parts), treaty.MaxFilings,
+	return fmt.Sprintf("it covers the whole line (within %d km of it, for a clause that sets no distance); it uses %d of this nation's %d "+
+		"active notices, each a circle of %d km", unboundedReachMm/1_000_000, len(parts), treaty.MaxFilings,
 		partRadiusM/1000)
 }
 

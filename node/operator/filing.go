@@ -41,7 +41,7 @@ func (s *api) postNotice(w http.ResponseWriter, r *http.Request) {
 	if !readJSON(w, r, "notice", &b) {
 		return
 	}
-	filed, err := s.Filer.Notice(r.Context(), &b)
+	filed, err := s.Filer.Notice(r.Context(), &b, r.URL.Query().Get("whole_line") == "true")
 	if err != nil {
 		writeError(w, http.StatusBadRequest, err)
 		return

@@ -111,7 +111,7 @@ func (s *api) getExhibit(w http.ResponseWriter, r *http.Request) {
 	var x *treaty.Exhibit
 	if err == nil {
 		q := r.URL.Query()
-		x, err = s.Recordings.Exhibit(verdict, treaty.SensorID(q.Get("sensor")), q.Get("public") == "true")
+		x, err = s.Recordings.Exhibit(verdict, treaty.SensorID(q.Get("sensor")), q.Get("with_position") != "true")
 	}
 	if errors.Is(err, inspect.ErrUnknownVerdict) { // after a 404 the listener tries the other accords
 		writeError(w, http.StatusNotFound, err)

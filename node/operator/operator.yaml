@@ -56,7 +56,7 @@ paths:
   /v1/coverage:
     get: {summary: "The current sensor coverage; with format=svg as a map.", security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/evidence/{verdict}:
-    get: {summary: The measurements behind a verdict., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
+    get: {summary: "A detection behind a verdict; with with_position=true also its sensor's position and recording.", security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/notes: {get: {summary: The reasons why reviews were declined or have expired., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/decisions: {get: {summary: The duty officers' latest decisions., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/remarks: {post: {summary: "A remark, {about, text}.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}}
@@ -68,7 +68,7 @@ paths:
     get: {summary: "What a correction would cover: a verdict, its event and the event's findings. The query has verdict (an id, short id or address), and event=true for the main verdict.", security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/notices:
     get: {summary: The parties' notices., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
-    post: {summary: "File a notice. One without an area covers the whole line, and the answer may then have a warning.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
+    post: {summary: "File a notice. One without an area covers the whole line, and needs the parameter whole_line=true.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/answers:
     post: {summary: "A government's answer, the file of truceline consultation answer.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/requests: {post: {summary: "A request, {party, text}.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}}

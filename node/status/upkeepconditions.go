@@ -119,7 +119,7 @@ func (c *conditions) backups() {
 	case b.Interval == 0:
 	case b.Last.IsZero():
 		c.fault(alert.BackupStale, time.Time{}, remedy,
-			"node.yaml calls for regular backups, but none has been recorded")
+			"no backup has been taken yet")
 	case c.now.After(due):
 		c.fault(alert.BackupStale, due, remedy, "a backup is overdue: the last one was taken at %s",
 			moment(b.Last))

@@ -28,7 +28,7 @@ func TestHandover(t *testing.T) {
 		}
 		late := c.old.wideNotice(treaty.ExceptExercise, "A", c.at, c.at.Add(time.Hour))
 		for _, s := range c.old.seats[:2] {
-			r, err := s.node.Filer().Notice(t.Context(), late)
+			r, err := s.node.Filer().Notice(t.Context(), late, true)
 			if err != nil {
 				t.Fatal(err)
 			}

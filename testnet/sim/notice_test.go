@@ -13,7 +13,8 @@ import (
 func (w *World) fileNotice(kind treaty.ExceptionKind, from treaty.Time, is ...int) {
 	w.t.Helper()
 	for _, i := range is {
-		r, err := w.seats[i].node.Filer().Notice(w.t.Context(), w.wideNotice(kind, "B", from, from.Add(10*time.Minute)))
+		r, err := w.seats[i].node.Filer().Notice(w.t.Context(), w.wideNotice(kind, "B", from, from.Add(10*time.Minute)),
+			true)
 		if err != nil {
 			w.t.Errorf("%s files a notice: %v", w.seats[i].nation, err)
 			continue

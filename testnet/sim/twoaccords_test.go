@@ -148,7 +148,7 @@ func TestExerciseOutlastsAccord(t *testing.T) {
 			t.Errorf("under the new accord: %v, want %v", got, want)
 		}
 		late := c.old.wideNotice(treaty.ExceptExercise, "A", c.at, c.at.Add(time.Hour))
-		if _, err := c.old.seats[0].node.Filer().Notice(t.Context(), late); err == nil {
+		if _, err := c.old.seats[0].node.Filer().Notice(t.Context(), late, true); err == nil {
 			t.Error("the old ledger accepts a notice that can no longer have an effect")
 		}
 		for _, v := range c.new.Verdicts(alone) {

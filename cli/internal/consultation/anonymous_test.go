@@ -7,9 +7,19 @@ import (
 	"testing"
 
 	"filippo.io/age"
+	"filippo.io/age/agessh"
 )
 
-// Would catch a header that shows a recipient's key tag or the number of recipients.
+// untagged blanks the tag of its key, as earlier versions did.
+type untagged struct{ age.Recipient }
+
+func (r untagged) Wrap(fileKey []byte) ([]*age.Stanza, error) {
+	stanzas, err := r.Recipient.Wrap(fileKey)
+	stanzas[0].Args[0] = "AAAAAA"
+	return stanzas, err
+}
+
+// Would catch a file of an earlier version that its recipient can no longer read.
 func TestAnonymousRecipients(t *testing.T) {
 	check := func(err error) {
 		t.Helper()
@@ -18,19 +28,14 @@ func TestAnonymousRecipients(t *testing.T) {
 		}
 	}
 	told := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{1}, 32))
-	recipient, err := recipientOf(told.Public().(ed25519.PublicKey))
-	check(err)
-	all, err := anonymous([]age.Recipient{recipient}, 8)
+	identity, err := agessh.NewEd25519Identity(told)
 	check(err)
 	var file bytes.Buffer
-	w, err := age.Encrypt(&file, all...)
+	w, err := age.Encrypt(&file, untagged{identity.Recipient()})
 	check(err)
 	_, err = io.WriteString(w, "Three ships.")
 	check(err)
 	check(w.Close())
-	if got := bytes.Count(file.Bytes(), []byte("-> ssh-ed25519 "+blankTag+" ")); got != 8 {
-		t.Errorf("%d stanzas without a tag, want 8:\n%s", got, &file)
-	}
 	r, err := age.Decrypt(bytes.NewReader(file.Bytes()), anyStanza{told})
 	check(err)
 	if text, _ := io.ReadAll(r); string(text) != "Three ships." {

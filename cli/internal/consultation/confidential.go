@@ -2,6 +2,7 @@ package consultation
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -47,29 +48,8 @@ func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential,
 		return nil, nil, term.Usagef("%s: the text is empty", file)
 	}
 	_, _ = rand.Read(out.Salt[:]) // crypto/rand never fails
-	if c.IsSet("recipients") {
-		told, err := hybridRecipients(c.String("recipients"), net, to)
-		return out, told, term.BadInput(err)
-	}
-	if !c.Bool("json") {
-		term.Note(c, "A quantum computer could decrypt a copy of the file. --recipients prevents that.\n")
-	}
-	var told []age.Recipient
-	for _, k := range to {
-		more, err := recipients(net, treaty.Nation(strings.ToUpper(k)))
-		if err != nil {
-			return nil, nil, term.BadInput(err)
-		}
-		told = append(told, more...)
-	}
-	if !net.Accord.Policy.HidesRecipients() {
-		if !c.Bool("json") {
-			term.Note(c, "Whoever sees the encrypted file can tell which governments it is for. Under rules 2 nobody can.\n")
-		}
-		return out, told, nil
-	}
-	told, err = anonymous(told, 2*net.N) // each government has two keys
-	return out, told, err
+	told, err := hybridRecipients(cmp.Or(c.String("recipients"), c.String("keys")), net, to)
+	return out, told, term.BadInput(err)
 }
 
 func memberOf(net *treaty.Network, nation treaty.Nation) (treaty.Member, error) {
@@ -79,28 +59,6 @@ func memberOf(net *treaty.Network, nation treaty.Nation) (treaty.Member, error) 
 			term.Join(net.Nations()))
 	}
 	return net.Accord.Members[i], nil
-}
-
-// recipients returns age recipients for a government's main and spare keys, either of which can decrypt.
-func recipients(net *treaty.Network, nation treaty.Nation) (out []age.Recipient, err error) {
-	m, err := memberOf(net, nation)
-	if err != nil {
-		return nil, err
-	}
-	for _, k := range m.Keys {
-		if k.Role != treaty.RoleGovernment && k.Role != treaty.RoleSpare || k.Kind != treaty.KindEd25519 {
-			continue
-		}
-		r, err := recipientOf(k.Public)
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, r)
-	}
-	if len(out) == 0 {
-		return nil, fmt.Errorf("the accord has no government's key of %s: confidential measures cannot be encrypted for it", nation)
-	}
-	return out, nil
 }
 
 // encrypt encodes the confidential measures and encrypts them to the given recipients.

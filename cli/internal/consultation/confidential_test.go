@@ -8,8 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"filippo.io/age"
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/hybrid"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -36,6 +38,15 @@ func TestConfidentialMeasures(t *testing.T) {
 	}
 	write(in("DNK", "government-spare.key"),
 		(&treaty.KeyFile{Nation: "DNK", Role: treaty.RoleSpare, Private: f.Keys["DNK"].Spare}).Encode())
+	for _, n := range f.Net.Nations() {
+		key, err := age.GenerateHybridIdentity()
+		if err != nil {
+			t.Fatal(err)
+		}
+		write(in(string(n), hybrid.KeyFileName), hybrid.EncodeKey(n, key))
+		write(in("AUT", hybrid.RecipientFileName(n)),
+			hybrid.SignRecipient(&treaty.KeyFile{Nation: n, Private: f.Keys[n].Government}, key.Recipient()))
+	}
 	run := func(args ...string) (string, error) {
 		var out, notes bytes.Buffer
 		app := &ucli.App{

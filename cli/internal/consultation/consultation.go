@@ -72,7 +72,7 @@ func Command() *ucli.Command {
 					term.Text("confidential", "", "a text `FILE` with measures for some governments only; the public sees its hash"),
 					term.Text("to", "", "the governments that may read the confidential measures, such as POL,DEU (`NATIONS`)"),
 					term.Text("recipients", "",
-						"encrypt against quantum computers, to the files NATION.recipient in this `FOLDER`"),
+						"the `FOLDER` with their files NATION.recipient (default: that of --keys)"),
 					&ucli.Uint64Flag{Name: "after", Usage: "the `NUMBER` of the government's latest answer in the ledger; needed only if a node refuses " +
 						"the answer as outdated"},
 					term.Text("out", "", "`FILE` to write"), term.JSONFlag(),

@@ -74,8 +74,10 @@ func TestHybridRecipients(t *testing.T) {
 	run("Three ships.", open+"BEL a.age")
 	run("was not written for CZE", open+"CZE a.age")
 
-	run("quantum computer", answer+"--out old"+folder)
-	run("Three ships.", open+"BEL old.age")
+	run("AUT/BEL.recipient is missing", answer+"--out b"+folder)
+	write("AUT/BEL.recipient", read("BEL/BEL.recipient"))
+	run("b.age", answer+"--out b"+folder)
+	run("Three ships.", open+"BEL b.age")
 	if err := os.Remove("BEL/confidential.key"); err != nil {
 		t.Fatal(err)
 	}

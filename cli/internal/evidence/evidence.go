@@ -27,12 +27,13 @@ func Command() *ucli.Command {
 			{
 				Name: "open", Usage: "save one of this nation's recordings behind a verdict", ArgsUsage: "VERDICT",
 				Action: open,
-				Description: "The file is meant for one government. It holds the recording, the detection and the " +
-					"sensor's position. With --public it holds only the class and the time. It proves that the " +
+				Description: "The file holds the detection's class and time. With --with-position it also holds the recording, the " +
+					"measurement and the sensor's position, and is then meant for one government. It proves that the " +
 					"detection was sealed at that time, not that the sensor was right.",
 				Flags: []ucli.Flag{
 					term.Text("sensor", "", "the sensor's `ID`; without it the command lists the sensors behind the verdict"),
-					&ucli.BoolFlag{Name: "public", Usage: "leave out the position and the recording"}, term.Text("out", "", "`FILE` to write"),
+					&ucli.BoolFlag{Name: "with-position", Usage: "also disclose the sensor's position and the recording"},
+					term.Text("out", "", "`FILE` to write"),
 					term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API, which completes a short id"),
 					term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
 				},
@@ -68,8 +69,10 @@ func open(c *ucli.Context) error {
 		return err
 	}
 	q := url.Values{"sensor": {c.String("sensor")}}
-	if c.Bool("public") {
-		q.Set("public", "true")
+	if c.Bool("with-position") {
+		q.Set("with_position", "true")
+	} else {
+		q.Set("public", "true") // a node that still runs 1.3.0 would otherwise disclose everything
 	}
 	b, err := cl.Get(c.Context, "/v1/evidence/"+id.String()+"?"+q.Encode(), treaty.MaxExhibit)
 	if err != nil {
@@ -83,7 +86,7 @@ func open(c *ucli.Context) error {
 		return term.Unreachable(err)
 	}
 	var lost error
-	if x.Message == nil && !c.Bool("public") {
+	if x.Message == nil && c.Bool("with-position") {
 		lost = fmt.Errorf("the recording itself is lost: %s has only the detection derived from it", c.String("out"))
 	}
 	if c.Bool("json") {
@@ -91,6 +94,9 @@ func open(c *ucli.Context) error {
 	}
 	if term.Printf(c, "%s\n", c.String("out")); lost != nil {
 		return lost
+	}
+	if c.Bool("with-position") {
+		term.Note(c, "It shows where the sensor stands: give it only to a government that may know.\n")
 	}
 	term.Note(c, "Whoever gets it checks it offline: truceline evidence verify %s --founding founding.cbor\n",
 		c.String("out"))
@@ -116,7 +122,7 @@ func verifyRecording(c *ucli.Context) error {
 	}
 	if out := c.String("recording"); out != "" {
 		if x.Message == nil {
-			return term.BadInput(fmt.Errorf("%s contains no recording, only the detection derived from it", file))
+			return term.BadInput(fmt.Errorf("%s contains no recording: ask for a file that was made with --with-position", file))
 		}
 		if err := term.WriteNew(c, out, x.Message, 0o600); err != nil {
 			return err

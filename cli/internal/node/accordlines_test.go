@@ -21,7 +21,7 @@ func TestStatusShowsAllAccords(t *testing.T) {
 	s := &status.Status{
 		Now: now, Founded: in(-10), Clock: status.Clock{Now: in(0), Speed: 1},
 		Network: view.Network{
-			Accord: id("ours"), N: 4, F: 1, Quorum: 3,
+			Exercise: true, Accord: id("ours"), N: 4, F: 1, Quorum: 3,
 			Node: view.Node{Nation: "AUT", Margin: 1},
 		},
 		Accords: []status.Accord{

@@ -28,8 +28,8 @@ func backupCommand() *ucli.Command {
 		Name: "backup", Usage: "copy the data folder while the node runs", ArgsUsage: "FILE|FOLDER",
 		Action: nodedir.ForOwner(nodeBackup),
 		Description: "Writes the data of all accords, the officers and the audit log into one file. The file gets " +
-			"its name only after it has been checked. With recipients, here or under backup in node.yaml, " +
-			"it is encrypted with age before it reaches the disk. " +
+			"its name only after it has been checked. It is encrypted with age before it reaches the disk. " +
+			"The node key opens it, and so does any recipient that is named here or under backup in node.yaml. " +
 			"If the argument is a folder, the file is named after the nation and the time. " +
 			"The backup does not contain keys, node.yaml, or files that node.yaml names.",
 		Flags: []ucli.Flag{
@@ -40,7 +40,7 @@ func backupCommand() *ucli.Command {
 			},
 			&ucli.StringSliceFlag{
 				Name:  "recipient",
-				Usage: "encrypt to this age or SSH public `KEY`, not to those of node.yaml; may be repeated",
+				Usage: "also encrypt to this age or SSH public `KEY`, not to those of node.yaml; may be repeated",
 			},
 			term.Text("recipients-file", "", "likewise, for the public keys in a `FILE`"),
 			term.JSONFlag(),
@@ -60,16 +60,14 @@ func nodeBackup(c *ucli.Context) error {
 	if c.Uint("keep") > 0 && nodedir.Machine(dir) != dir {
 		return term.Usagef("--keep would replace complete backups by one accord's: give --dir %s", nodedir.Machine(dir))
 	}
-	recipients, err := backupRecipients(c, dir, f)
+	recipients, named, err := backupRecipients(c, dir, f)
 	if err != nil {
 		return term.BadInput(err)
 	}
 	file := c.Args().First()
 	if info, err := os.Stat(file); err == nil && info.IsDir() {
-		file = filepath.Join(file, fmt.Sprintf("%s-%s.tar", f.Nation, time.Now().UTC().Format(backupTimeLayout)))
-		if len(recipients) > 0 {
-			file += encryptedSuffix
-		}
+		now := time.Now().UTC().Format(backupTimeLayout)
+		file = filepath.Join(file, fmt.Sprintf("%s-%s.tar%s", f.Nation, now, encryptedSuffix))
 	} else if c.Uint("keep") > 0 {
 		return term.Usagef("--keep needs an existing folder, and %s is not one", file)
 	}
@@ -104,13 +102,11 @@ func nodeBackup(c *ucli.Context) error {
 	if err := printBackup(c, file, about, size); err != nil || c.Bool("json") {
 		return err
 	}
-	identity := ""
-	if len(recipients) > 0 {
-		term.Note(c, "It is encrypted to %s.\n", term.Count(len(recipients), "recipient"))
-		identity = " --identity KEY"
+	if named > 0 {
+		term.Note(c, "It is also encrypted to %s.\n", term.Count(named, "recipient"))
 	}
-	term.Note(c, "The keys, node.yaml and the files that it names are not in it. To test your copy of them:\n"+
-		"truceline node restore --check %s --dir COPY%s\n", file, identity)
+	term.Note(c, "The keys, node.yaml and the files that it names are not in it. Test your copy of them,\n"+
+		"whose node key decrypts it: truceline node restore --check %s --dir COPY\n", file)
 	return nil
 }
 
@@ -153,13 +149,10 @@ func writeBackup(
 	return about, size, durable.SyncDir(filepath.Dir(file))
 }
 
-// copyChecked copies the backup r to w while verifying it. If there are recipients, it encrypts the copy.
+// copyChecked copies the backup r to w while verifying it. It encrypts the copy.
 func copyChecked(
 	w io.Writer, r io.Reader, recipients []age.Recipient,
 ) (about backup.Info, size backup.Size, err error) {
-	if len(recipients) == 0 {
-		return backup.Check(io.TeeReader(r, w), nil)
-	}
 	encrypted, err := age.Encrypt(w, recipients...)
 	if err != nil {
 		return about, size, err

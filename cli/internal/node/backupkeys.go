@@ -20,9 +20,23 @@ import (
 	"truceline/sensorio/textio"
 )
 
-// backupRecipients returns the encryption recipients from the flags, or else from node.yaml. It returns nil if neither
-// names any, and the backup is then unencrypted.
-func backupRecipients(c *ucli.Context, dir string, f *nodefile.File) ([]age.Recipient, error) {
+// backupRecipients returns the node's own recipients and the named ones. It also returns the number of the latter.
+func backupRecipients(c *ucli.Context, dir string, f *nodefile.File) (all []age.Recipient, named int, err error) {
+	others, err := namedRecipients(c, dir, f)
+	if err != nil {
+		return nil, 0, err
+	}
+	own, err := ownRecipients(nodedir.Machine(dir), others)
+	if err != nil && len(others) == 0 {
+		return nil, 0, fmt.Errorf("the backup cannot be encrypted: %w. Or give --recipient, an age or SSH public key", err)
+	} else if err != nil {
+		term.Note(c, "Only the recipients will be able to open the backup: %v\n", err)
+	}
+	return append(own, others...), len(others), nil
+}
+
+// namedRecipients returns the recipients that the flags name, or else those of node.yaml.
+func namedRecipients(c *ucli.Context, dir string, f *nodefile.File) ([]age.Recipient, error) {
 	keys, file := c.StringSlice("recipient"), c.String("recipients-file")
 	switch {
 	case c.IsSet("recipient") || c.IsSet("recipients-file"):
@@ -46,7 +60,7 @@ func backupRecipients(c *ucli.Context, dir string, f *nodefile.File) ([]age.Reci
 		}
 		recipients = append(recipients, more...)
 	}
-	if len(recipients) == 0 { // an empty file or variable must not switch the encryption off
+	if len(recipients) == 0 { // an empty file or variable must not lock out whoever restores
 		return nil, errors.New("the list of recipients is empty: add the public key of whoever restores the backup")
 	}
 	return recipients, agefile.CheckTogether(recipients)
@@ -61,9 +75,12 @@ func readKeyFile(name string) ([]byte, error) {
 	return b, err
 }
 
-// decryptBackup returns the plaintext of a backup, with the identities of --identity if it is encrypted.
+// decryptBackup returns the plaintext of a backup, with the keys in --dir and those of --identity.
 func decryptBackup(c *ucli.Context, file string, r io.Reader) (io.Reader, error) {
 	var identities []age.Identity
+	if dir := c.String("dir"); dir != "" {
+		identities = ownIdentities(nodedir.Machine(dir))
+	}
 	var errPassphrase error
 	for _, name := range c.StringSlice("identity") {
 		text, err := readKeyFile(name)
@@ -81,11 +98,9 @@ func decryptBackup(c *ucli.Context, file string, r io.Reader) (io.Reader, error)
 	}
 	plaintext, encrypted, err := agefile.Open(r, identities)
 	switch {
-	case errors.Is(err, agefile.ErrNoIdentity):
-		return nil, term.Usagef("%s is encrypted: give --identity FILE, the secret key of one of its recipients", file)
-	case errors.Is(err, agefile.ErrWrongIdentity):
-		return nil, term.Usagef("%s is not encrypted to this identity: give the secret key of one of its recipients",
-			file)
+	case errors.Is(err, agefile.ErrNoIdentity), errors.Is(err, agefile.ErrWrongIdentity):
+		return nil, term.Usagef("%s is encrypted, and its keys are missing: give --dir with the settings and keys that "+
+			"the node had at the backup, or --identity FILE, the secret key of one of its recipients", file)
 	case errPassphrase != nil:
 		return nil, term.BadInput(errPassphrase)
 	case err != nil:

@@ -25,12 +25,12 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 				Name: "file", Usage: "file a notice in this nation's name", Action: noticeFile,
 				Description: "A notice counts once f+1 nations have filed it. The other nations confirm it with truceline " +
 					"node notice join.\n\nFrom rules 3 on a notice excuses only its --classes, " +
-					"and only in its --zone or --near a place. Without either it covers the whole line. " +
-					"The notice of a convoy needs one of the two.",
+					"and only in its --zone or --near a place. It cannot be withdrawn, " +
+					"so covering the whole line takes --whole-line, which a convoy's notice cannot have.",
 				Flags: append([]ucli.Flag{
 					term.Text("kind", "", "exercise, return_fire, observer_flight or convoy (`KIND`)"),
 					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight or a convoy"),
-					term.Text("zone", "", "only in this `ZONE` of the accord (default: the whole line)"),
+					term.Text("zone", "", "only in this `ZONE` of the accord"), wholeLineFlag(),
 					term.Text("near", "", "from rules 3: only in this circle, `LAT,LON,KM`"),
 					term.Text("classes", "",
 						"from rules 3: only these `CLASSES`, such as MORTAR,SMALL_ARMS (default: all)"),
@@ -39,10 +39,14 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 			},
 			{
 				Name: "join", Usage: "confirm a notice that another nation has filed", ArgsUsage: "NOTICE",
-				Action: noticeJoin, Flags: operator,
+				Action: noticeJoin, Flags: append([]ucli.Flag{wholeLineFlag()}, operator...),
 			},
 		},
 	}
+}
+
+func wholeLineFlag() ucli.Flag {
+	return &ucli.BoolFlag{Name: "whole-line", Usage: "the notice has no area, and covers the whole line"}
 }
 
 // noticeState describes who has filed a notice, and whether it counts yet.
@@ -102,6 +106,9 @@ func noticeFile(c *ucli.Context) error {
 	}
 	if err := readScope(c, &n); err != nil {
 		return err
+	}
+	if c.Bool("whole-line") && (n.Zone != "" || n.Area != treaty.Circle{}) {
+		return term.Usagef("--whole-line contradicts --zone and --near: give only one")
 	}
 	if n.Until <= n.From {
 		return term.Usagef("--until %s is not after --from %s", n.Until, n.From)
@@ -171,11 +178,11 @@ func noticeJoin(c *ucli.Context) error {
 
 func fileNotice(c *ucli.Context, cl *client.Client, n *treaty.Notice) error {
 	var done map[string]string
-	if err := cl.Post(c.Context, "/v1/notices", n, &done); err != nil {
+	if err := cl.Post(c.Context, fmt.Sprint("/v1/notices?whole_line=", c.Bool("whole-line")), n, &done); err != nil {
 		return err
 	}
 	if w := done["warning"]; w != "" {
-		term.Note(c, "%s\n", strings.Join(term.Folded("Warning: "+w+". --zone or --near narrows a notice.", 78), "\n"))
+		term.Note(c, "%s\n", strings.Join(term.Folded("Warning: "+w+".", 78), "\n"))
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, done)

@@ -34,7 +34,7 @@ func restoreCommand() *ucli.Command {
 			term.Text("dir", "", "the node's `FOLDER`"),
 			&ucli.BoolFlag{Name: "check", Usage: "write nothing: check the backup and, with --dir, that the node would start"},
 			&ucli.StringSliceFlag{
-				Name: "identity", Usage: "decrypt with the age identity or SSH private key in `FILE`; may be repeated",
+				Name: "identity", Usage: "without the node key, decrypt with the age or SSH secret key in `FILE`; may be repeated",
 			},
 			term.JSONFlag(),
 		},

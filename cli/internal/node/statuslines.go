@@ -33,7 +33,7 @@ func StatusLines(s *status.Status, d *term.Display, now time.Time) []string {
 	out = append(append(out, ""), summaryLines(s, d, now)...)
 	out = append(append(out, ""), nationLines(s, d, now)...)
 	out = append(append(out, ""), sourceLines(s, d, now)...)
-	return append(append(out, ""), conditionLines(status.Conditions(s, now), d, now)...)
+	return append(append(out, ""), conditionLines(s, d, now)...)
 }
 
 // summaryLines returns the first section of the status: labelled rows on the node as a whole.
@@ -338,7 +338,8 @@ func shortened(s string, most int) string {
 const maxOfKind = 5
 
 // conditionLines lists the node's faults and pending tasks, each with its remedy.
-func conditionLines(all []alert.Condition, d *term.Display, now time.Time) (out []string) {
+func conditionLines(s *status.Status, d *term.Display, now time.Time) (out []string) {
+	all := status.Conditions(s, now)
 	// These conditions can last for weeks without being faults, but the officer must still see them.
 	mustSee := func(c alert.Condition) bool {
 		return c.Kind == alert.Leaving || c.Kind == alert.Withdrawing || c.Kind == alert.NextUnconnected ||
@@ -346,6 +347,9 @@ func conditionLines(all []alert.Condition, d *term.Display, now time.Time) (out 
 			c.Kind == alert.Incursion || c.Kind == alert.Unsourced
 	}
 	if status.Quiet(all) && !slices.ContainsFunc(all, mustSee) {
+		if s.Alerts == nil && !s.Network.Exercise {
+			return []string{"No fault, but nobody would be told of one: set alerts in node.yaml."}
+		}
 		return []string{d.Paint(term.Good, "Nothing is wrong.")}
 	}
 	shown := map[alert.Kind]int{}

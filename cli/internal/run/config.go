@@ -64,6 +64,9 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 		return append(status.CertificatesOf("operator_tls", "client_ca", operatorTLS),
 			status.CertificatesOf("sensors_tls", "client_ca", sensorsTLS)...)
 	}
+	if interval == 0 && !network.Accord.Exercise {
+		interval = 7 * 24 * time.Hour
+	}
 	cfg.Backups = func() status.Backup {
 		return status.Backup{Last: nodedir.LastBackup(dir), Interval: interval}
 	}

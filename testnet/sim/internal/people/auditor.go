@@ -126,7 +126,7 @@ func (p person) discloseRecordings(a *plot.Accord) {
 			}
 			file, site := p.newPath("recording"), p.Tools.Sites[k]
 			err := p.Tools.Run(p.ctx, nil, "evidence", "open", v.ID.String(), "--sensor", string(sensor), "--out", file,
-				"--operator", site.Operator, "--dir", site.Dir)
+				"--with-position", "--operator", site.Operator, "--dir", site.Dir)
 			if p.Checker.Disclosed(k, v.Verdict, v.Index, err); err == nil {
 				p.Checker.Proved("a recording does not verify",
 					p.Tools.Run(p.ctx, nil, "evidence", "verify", file, "--founding", p.founding(a)))

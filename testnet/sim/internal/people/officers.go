@@ -295,7 +295,7 @@ func (p person) announce(act *plot.Act) {
 		return
 	}
 	for _, k := range nations[1:] {
-		p.insist(k, "node", "notice", "join", filed.Notice.String())
+		p.insist(k, "node", "notice", "join", filed.Notice.String(), "--whole-line")
 	}
 	p.Say("%v announce an exercise of %s from %s to %s", nations, act.Party, plot.Clock(from), plot.Clock(until))
 }
@@ -307,9 +307,9 @@ func (p person) noticeCommand(party treaty.Party, from, until treaty.Time) []str
 		"node", "notice", "file", "--kind", "exercise", "--party", string(party), "--from", stamp(from), "--until", stamp(until),
 	}
 	if party == "B" && p.accord().Net.Accord.Policy.NarrowsNotices() {
-		args = append(args, "--zone", "withdrawal-b")
+		return append(args, "--zone", "withdrawal-b")
 	}
-	return args
+	return append(args, "--whole-line")
 }
 
 // Support has the given nations sign their support for a successor accord, and reports whether all their nodes
