@@ -149,6 +149,9 @@ func TestReviewByEvent(t *testing.T) {
 	if code, page := decline(barrage()); code != http.StatusSeeOther {
 		t.Errorf("%d %s", code, page)
 	}
+	if code, body := get(d.Operator(), "/v1/incidents/"+shown); code != http.StatusOK {
+		t.Errorf("the subject of an earlier alert: %d %s", code, body)
+	}
 	_, queue = d.page("/review/", nil)
 	inOrder(t, queue, "1 finding waits", "Declined, nothing signed: Breach", "this decision covers: 4.")
 }

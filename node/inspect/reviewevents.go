@@ -134,6 +134,22 @@ func (in *Inspector) FindReviewEvent(id treaty.Hash) (e *ReviewEvent, isEventID 
 	return nil, false, err
 }
 
+// IncidentBehind returns the incident from which an event's id was derived, even if the event has another id by now or
+// is decided. It returns any other id unchanged.
+func (in *Inspector) IncidentBehind(id treaty.Hash) treaty.Hash {
+	in.Tally(func(s *tally.State) {
+		if s.Knows(id) {
+			return
+		}
+		for _, v := range s.Kept() {
+			if pending.IsIDOf(id, v.ID) {
+				id = v.ID
+			}
+		}
+	})
+	return id
+}
+
 func (e *ReviewEvent) countFindings() {
 	type act struct {
 		FindingCount

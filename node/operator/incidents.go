@@ -70,6 +70,9 @@ func (s *api) getCaseFile(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	f, _, err := s.briefing(incident)
+	if errors.Is(err, inspect.ErrNoIncident) { // perhaps the subject of an earlier alert
+		f, _, err = s.briefing(s.Inspector.IncidentBehind(incident))
+	}
 	switch {
 	case errors.Is(err, inspect.ErrNoIncident):
 		writeError(w, http.StatusNotFound, err)

@@ -42,7 +42,8 @@ func Builtin() *Registry {
 		}, tableFormats(), []Format{
 			{
 				Name: "observer", About: "what patrols, posts and cameras report: OSCE-style tables in CSV or XLSX, or GeoJSON",
-				Sample:     `{type: observer, zone: Europe/Kyiv, watch: 30s, places: {SMM camera in Zolote: "48.6903,38.6494"}}`,
+				Sample:        `{type: observer, zone: Europe/Kyiv, watch: 30s, places: {SMM camera in Zolote: "48.6903,38.6494"}}`,
+				SampleSensors: "observer:*", SampleTransport: `{type: directory, path: /var/spool/reports, match: "*.csv"}`,
 				Extensions: []string{".xlsx", ".geojson"}, Sniff: observer.Sniff, Files: true, NeedsMode: true,
 				Options: func() Options {
 					return &observerOptions{Watch: 30 * time.Second, PositionSigmaM: 100}
@@ -78,6 +79,7 @@ func Builtin() *Registry {
 			},
 			{
 				Name: "wav", About: "sound recordings, WAV and RF64: pulses are found, and kept with the sound before and after them",
+				SampleTransport: `{type: directory, path: /var/spool/sound, match: "*.wav"}`,
 				Sample: `{type: wav, offset: Z, before: 100ms, after: 400ms, clock: {source: GNSS, sigma: 1ms}, ` +
 					`channels: [{sensor: "acoustic:17", lat: 48.01, lon: 37.8, height_m: 210, pose_sigma_m: 2}]} ` +
 					`# offset, or zone: Europe/Kyiv, of times in names that state none; without a time there, start, or a .json file beside it`,
@@ -109,8 +111,7 @@ func Builtin() *Registry {
 				Options: func() Options { return new(httpOptions) }, New: newHTTP,
 			},
 			{
-				Name: "form", About: "a page for observers' phones, /v1/sources/ID/report on the operator's listener, each with a token; " +
-					"it is plain HTTP and goes by IP address, so let them come over a VPN",
+				Name: "form", About: "a page for observers' phones, /v1/sources/ID/report on the operator's listener, each with a token",
 				Sample: "{type: form, tokens: {patrol-7: keys/patrol-7.token}}", Formats: []string{"observer"},
 				Options: func() Options { return new(httpOptions) }, New: newHTTP,
 			},
@@ -131,7 +132,7 @@ func Builtin() *Registry {
 					"Processed files are remembered, and stay there unless move_to is set. " +
 					"A file is read once it stops growing (at once with renamed: true), " +
 					"but not while it is called .*, *.tmp or *.part",
-				Sample: `{type: directory, path: /var/spool/firms, match: "*.csv", poll: 30s}`, Streams: true,
+				Sample: `{type: directory, path: /var/spool/array-1, match: "*.ndjson", poll: 30s}`, Streams: true,
 				Options: func() Options { return new(directoryOptions) }, New: newDirectory,
 			},
 			{

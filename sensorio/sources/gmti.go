@@ -47,8 +47,9 @@ func (o *gmtiOptions) Validate() error {
 func gmtiFormat() Format {
 	return Format{
 		Name: "gmti", About: "STANAG 4607: vehicles that an airborne radar sees moving; sensors are called gmti: and the platform's ID",
-		Sample:     `{type: gmti, time_source: GNSS, time_sigma: 5ms, confidence: 0.8, pose_sigma_m: 10, slant_sigma_m: 15, cross_sigma: 0.05}`,
-		Extensions: []string{".4607", ".gmti"}, Sniff: gmti.Sniff, Files: true, NeedsMode: true, Options: gmtiDefaults,
+		Sample:        `{type: gmti, time_source: GNSS, time_sigma: 5ms, confidence: 0.8, pose_sigma_m: 10, slant_sigma_m: 15, cross_sigma: 0.05}`,
+		SampleSensors: "gmti:*",
+		Extensions:    []string{".4607", ".gmti"}, Sniff: gmti.Sniff, Files: true, NeedsMode: true, Options: gmtiDefaults,
 		New: func(o Options, p Params) (OpenFormat, error) {
 			return OpenFormat{
 				Decoder: o.(*gmtiOptions).decoder(p.Mode, p.Trust), MediaType: gmti.MediaType, Cut: gmti.Cut, airborne: true,

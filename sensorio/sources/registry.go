@@ -29,6 +29,10 @@ type Format struct {
 	About string
 	// Sample is an example value for the key "format" in node.yaml.
 	Sample string
+	// SampleSensors matches the sensors that the format's messages name by themselves, if they have a fixed prefix.
+	SampleSensors treaty.SensorID
+	// SampleTransport is the example's transport, if a pipe does not suit the format.
+	SampleTransport string
 	// Extensions are the format's file name extensions, in lower case and with the dot.
 	Extensions []string
 	// Sniff reports whether a file or message has this format, given up to SniffBytes of its first bytes. Sniff is nil
@@ -277,46 +281,6 @@ func (r *Registry) Detect(name string, head []byte, folder bool) (*Format, error
 		return nil, fmt.Errorf("%s: the format cannot be detected from content or name: give --format, see truceline sensor sources", name)
 	}
 	return byName, nil
-}
-
-// SampleOfFormat returns an example source for node.yaml that uses the format f, with the simplest transport that can
-// carry it.
-func (r *Registry) SampleOfFormat(f *Format) string {
-	for i := range r.Transports {
-		t := &r.Transports[i]
-		if t.Name == "file" && f.Files {
-			return sample(f, t)
-		}
-	}
-	for i := range r.Transports {
-		if t := &r.Transports[i]; carries(t, f) {
-			return sample(f, t)
-		}
-	}
-	return "# for truceline sensor inspect and replay\n" + "format: " + f.Sample
-}
-
-// SampleOfTransport returns an example source for node.yaml that uses the transport t, with the first format that it
-// can carry.
-func (r *Registry) SampleOfTransport(t *Transport) string {
-	for i := range r.Formats {
-		if f := &r.Formats[i]; carries(t, f) {
-			return sample(f, t)
-		}
-	}
-	return "transport: " + t.Sample
-}
-
-func sample(f *Format, t *Transport) string {
-	id, identity := f.Name+"-1", `{trust: network, sensors: ["east:*"]}`
-	if t.ID != "" {
-		id, identity = t.ID, `{peers: {"192.0.2.7": ["east:*"]}}`
-	}
-	s := fmt.Sprintf("- id: %s\n  format: %s\n  transport: %s\n  identity: %s", id, f.Sample, t.Sample, identity)
-	if f.NeedsMode {
-		s += "\n  mode: REAL"
-	}
-	return s
 }
 
 // carries reports whether the transport t can carry the format f.

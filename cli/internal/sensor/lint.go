@@ -209,6 +209,11 @@ func buildOnly(b []byte, dir string, log *slog.Logger) (n int, warnings []string
 		Dir: dir, Stdin: io.NopCloser(bytes.NewReader(nil)), Log: log, Inventory: inv, At: treaty.TimeOf(time.Now()),
 	})
 	for _, s := range built {
+		spec := &list.Sources[slices.IndexFunc(list.Sources, func(x sources.Spec) bool { return x.ID == s.ID })]
+		for _, sensor := range spec.Refused(&s) {
+			err = errors.Join(err, fmt.Errorf("source %s: its format names the sensor %q, whose messages its identity "+
+				"would refuse: add it under sensors", s.ID, sensor))
+		}
 		warnings = append(warnings, weaponRadarWarnings(&s)...)
 		// Report a missing helper program: the node would start anyway, but get no input from this source.
 		if p, ok := s.Source.(interface{ Missing() error }); ok {

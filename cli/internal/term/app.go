@@ -111,14 +111,17 @@ func Run(ctx context.Context, app *ucli.App, args []string, in io.Reader, out, e
 // first positional argument. Everything after "--" stays where it is.
 func FlagsFirst(cs []*ucli.Command, args []string) []string {
 	var flags []ucli.Flag
-	n := 0
+	n, takesArgs := 0, false
 	for n < len(args) {
 		i := slices.IndexFunc(cs, func(c *ucli.Command) bool { return c.HasName(args[n]) })
 		if i < 0 {
 			break
 		}
-		cs, flags = cs[i].Subcommands, cs[i].Flags
+		cs, flags, takesArgs = cs[i].Subcommands, cs[i].Flags, cs[i].ArgsUsage != ""
 		n++
+	}
+	if len(cs) > 0 && !takesArgs && n < len(args) && !strings.HasPrefix(args[n], "-") {
+		return args // an unknown command, which is to be reported before its flags
 	}
 	front, rest := slices.Clone(args[:n]), []string{}
 	for i := n; i < len(args); i++ {

@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
@@ -10,6 +11,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/sleep"
 	"truceline/node/observe/view"
+	"truceline/treaty"
 )
 
 func waitCommand(from ucli.Flag) *ucli.Command {
@@ -43,6 +45,9 @@ func verdictWait(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := checkParty(c, cl); err != nil {
+		return err
+	}
 	for until := time.Now().Add(c.Duration("timeout")); ; {
 		all, err := client.NewestVerdicts(c, cl, chosen, someVerdicts)
 		if err != nil {
@@ -74,6 +79,29 @@ func verdictWait(c *ucli.Context) error {
 			return c.Context.Err()
 		}
 	}
+}
+
+// checkParty refuses a party that the accord lacks. A test that expects no breach would otherwise pass on a typing error.
+func checkParty(c *ucli.Context, cl *client.Client) error {
+	if !c.IsSet("party") {
+		return nil
+	}
+	founding, err := cl.Get(c.Context, "/v1/founding", treaty.MaxFounding)
+	if err != nil {
+		return err
+	}
+	net, err := treaty.VerifyFounding(founding)
+	if err != nil {
+		return term.Unreachable(err)
+	}
+	var codes []treaty.Party
+	for _, p := range net.Accord.Parties {
+		codes = append(codes, p.Code)
+	}
+	if !slices.Contains(codes, treaty.Party(c.String("party"))) {
+		return term.Usagef("--party %q: the accord's parties have the codes %s", c.String("party"), term.Join(codes))
+	}
+	return nil
 }
 
 // someVerdicts is the number of newest verdicts that each poll fetches.

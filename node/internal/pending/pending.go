@@ -58,7 +58,8 @@ func AsVerdict(accord *treaty.Accord, a *treaty.Assessment) *treaty.Verdict {
 
 // IDs returns the ids by which an officer's decision can refer to the event. There is one id for each attestation, so
 // that a known id stays valid when more rounds join the event. All ids change when the event gains a new BREACH or
-// NO_BREACH finding, so that a decision cannot cover a finding that the officer has not seen.
+// NO_BREACH finding, so that a decision cannot cover a finding that the officer has not seen. An id ends like its incident's, so
+// that an outdated one still leads there.
 func (e *Event) IDs() []treaty.Hash {
 	var findings []string
 	for _, m := range e.Members {
@@ -74,6 +75,13 @@ func (e *Event) IDs() []treaty.Hash {
 	ids := make([]treaty.Hash, len(e.Members))
 	for i, m := range e.Members {
 		ids[i] = treaty.HashOf(slices.Concat(seen, m.Incident[:]))
+		copy(ids[i][ownBytes:], m.Incident[ownBytes:])
 	}
 	return ids
 }
+
+// ownBytes is the length of the part of an event's id that depends on its findings.
+const ownBytes = 16
+
+// IsIDOf reports whether id is, or once was, the id that an incident gives to its event.
+func IsIDOf(id, incident treaty.Hash) bool { return slices.Equal(id[ownBytes:], incident[ownBytes:]) }
