@@ -132,7 +132,8 @@ func printPlan(c *ucli.Context, r *plan.Report) {
 	for _, w := range trial.Weapons {
 		ranges = append(ranges, fmt.Sprintf("%s %g to %g km", w.Name, w.FromM/1000, w.ToM/1000))
 	}
-	paragraph("%s on %d km. Single shots over open ground, all nations honest, from these distances to the line: %s.",
+	paragraph("%s on %d km. Single shots over open ground, from these distances to the line: %s. The last two "+
+		"columns repeat each shot with the e best-equipped watchers silent.",
 		term.Count(r.Microphones, "microphone"), r.Km, strings.Join(ranges, ", "))
 	table(resultTable(r))
 	paragraph("How far behind the line 85 %% of the shots are attributed, with %s:", term.Count(r.WeaponRadars, "weapon radar"))
@@ -165,7 +166,7 @@ func percentOf(n int, c trial.Count) string {
 
 // shortName returns a stretch's name, cut so that the figures beside it fit on the line.
 func shortName(name string) string {
-	const most = 16
+	const most = 12
 	if runes := []rune(term.Printable(name)); len(runes) > most {
 		return string(runes[:most-7]) + "…" + string(runes[len(runes)-6:])
 	}
@@ -173,12 +174,13 @@ func shortName(name string) string {
 }
 
 func resultTable(r *plan.Report) term.Table {
-	t := term.Table{Head: []string{"STRETCH", "WEAPON", "SHOTS", "RIGHT", "UNDECIDED", "MISSED", "WRONG"}}
+	t := term.Table{Head: []string{"STRETCH", "WEAPON", "SHOTS", "RIGHT", "UNDECIDED", "MISSED", "WRONG", "E SILENT", "WRONG"}}
 	add := func(name string, weapons []plan.WeaponCount) {
 		for _, w := range weapons {
 			t.Rows = append(t.Rows, []string{
 				name, w.Weapon, fmt.Sprintf("%5d", w.Shots), percentOf(w.Right, w.Count),
 				"    " + percentOf(w.Undecided, w.Count), " " + percentOf(w.Missed, w.Count), fmt.Sprintf("%5d", w.Wrong),
+				"   " + percentOf(w.Silent.Right, w.Silent), fmt.Sprintf("%5d", w.Silent.Wrong),
 			})
 			name = ""
 		}
@@ -192,9 +194,9 @@ func resultTable(r *plan.Report) term.Table {
 
 func reachTable(r *plan.Report) term.Table {
 	t := term.Table{Head: []string{"WEAPON", "UP TO", "% RIGHT AT KM"}}
-	add := func(name string, km float64, distances []plan.Distance) {
+	addRow := func(name string, distances []plan.Distance) {
 		upTo := "nowhere"
-		if km > 0 {
+		if km := plan.ReachOf(distances); km > 0 {
 			upTo = fmt.Sprintf("%g km", km)
 		}
 		var shares []string
@@ -203,10 +205,14 @@ func reachTable(r *plan.Report) term.Table {
 		}
 		t.Rows = append(t.Rows, []string{name, upTo, strings.Join(shares, " ")})
 	}
+	add := func(name string, distances []plan.Distance) {
+		addRow(name, distances)
+		addRow("  e silent", plan.WithSilence(distances))
+	}
 	for _, reach := range r.Reach {
-		add(reach.Weapon, reach.Km, reach.Distances)
+		add(reach.Weapon, reach.Distances)
 		if reach.KmWithRadars != nil {
-			add(reach.Weapon+", more radars", *reach.KmWithRadars, reach.DistancesWithRadars)
+			add(reach.Weapon+", more radars", reach.DistancesWithRadars)
 		}
 	}
 	return t

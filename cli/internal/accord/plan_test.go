@@ -115,7 +115,8 @@ func TestPlanReach(t *testing.T) {
 		rows += fmt.Sprintf("r,%s,%f,%f,Weapon radar\n", site.Nation, site.Lat, site.Lon)
 	}
 	r = run(edited(t, exampleSensors, "^sensor,.*\n", rows))
-	if farRight(r.Reach[0].Distances) < 4 || len(r.AddRadars) > 0 {
+	// About three in four of these 12 shots are named, and none without radars.
+	if farRight(r.Reach[0].Distances)+farRight(r.Reach[1].Distances) < 6 || len(r.AddRadars) > 0 {
 		t.Errorf("with the advised radars: %+v, advised %d", r.Reach[0], len(r.AddRadars))
 	}
 	out, err := runPlan(t, "--shots", "1", "--add", "0", exampleAccord,
@@ -198,5 +199,33 @@ func TestPlanTransmitHours(t *testing.T) {
 	}
 	if far, warnings := run("0:05"); far > 0 || strings.Contains(warnings, "transmit_hours") {
 		t.Errorf("with five minutes a day: %d far shots are named; warnings: %s", far, warnings)
+	}
+}
+
+// Would catch a plan that promises distant guns although one silent watcher hides them all.
+func TestPlanShowsWhatSilenceCosts(t *testing.T) {
+	rows := "sensor,nation,lat,lon,kind\n"
+	for _, nation := range []string{"POL", "NOR"} {
+		for i := range 16 {
+			rows += fmt.Sprintf("r,%s,%f,%f,weapon radar\n", nation, 45.12+0.16*float64(i%2), 61+0.06*float64(i))
+		}
+	}
+	var r plan.Report
+	out, err := runPlan(t, "--json", "--shots", "1", "--add", "1", exampleAccord, edited(t, exampleSensors, "^sensor,.*\n", rows))
+	if err != nil || json.Unmarshal([]byte(out), &r) != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	var honest, silent, advised int
+	for _, reach := range r.Reach[:2] {
+		for i, d := range reach.Distances[3:] { // from 15 km on
+			honest, silent = honest+d.Right, silent+d.Silent.Right
+			advised += reach.DistancesWithRadars[3+i].Silent.Right
+		}
+	}
+	if honest == 0 || silent > 0 || advised == 0 {
+		t.Errorf("%d far shots are named, %d with a silent watcher, and %d with the advised radars too", honest, silent, advised)
+	}
+	if all := strings.Join(r.Warnings, "\n"); !strings.Contains(all, "any 1 of NOR, POL can hide every distant gun") {
+		t.Error(all)
 	}
 }

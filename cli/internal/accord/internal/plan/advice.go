@@ -93,6 +93,7 @@ func (r *Report) advise(ctx context.Context) ([]Advice, error) {
 			advice[i].Add = append(advice[i].Add, Site{m.Nation, lat, lon})
 		}
 		for _, before := range f.drawShots(i, p.fromKm, p.toKm, (cmp.Or(f.Shots, minShots)+1)/2) {
+			before.withSilence = false
 			after := before
 			after.added = added
 			shots = append(shots, before, after)

@@ -120,6 +120,9 @@ type shot struct {
 	added           []feed.Microphone // extra microphones for this shot only
 	addedRadars     []feed.Radar
 	count           trial.Count
+	// If withSilence is set, `silent` gets the result without the e best-equipped watchers.
+	withSilence bool
+	silent      trial.Count
 }
 
 // beside returns the position that lies `km` kilometres along the line, and leftM metres to the left of the line.
@@ -169,7 +172,7 @@ func (f *field) drawShot(w trial.Weapon, fromKm, lengthKm float64) (s shot, ok b
 		if !always || !rifle && (len(f.radars) > 0 || w.ToM > trial.Guns.ToM) {
 			round.Landing = f.beside(km, -math.Copysign(trial.LandingDepth(f.rng), leftM))
 		}
-		return shot{Shot: round, km: km, seed: f.rng.Uint64()}, true
+		return shot{Shot: round, km: km, seed: f.rng.Uint64(), withSilence: true}, true
 	}
 	return s, false
 }
@@ -226,15 +229,22 @@ func (f *field) playOne(s *shot) {
 			}
 		}
 	}
-	night := world.PlayShot(s.Shot, append(microphones, s.added...),
-		radarsInRange(slices.Concat(f.radars, s.addedRadars), s.At)...)
+	microphones = append(microphones, s.added...)
+	radars := radarsInRange(slices.Concat(f.radars, s.addedRadars), s.At)
+	night := world.PlayShot(s.Shot, microphones, radars...)
 	ev := trial.Evidence(f.net, night)
 	for _, e := range ev {
 		e.Detection.Mode = treaty.ModeReal // an accord that is not an exercise counts only REAL detections
 	}
-	verdicts, _ := trial.Verdicts(f.net, f.judge, ev, f.docket)
-	for _, row := range feed.Score(night.Truth, verdicts).Rows {
-		s.count.Take(row)
+	score := func(ev []attribution.Evidence) (count trial.Count) {
+		verdicts, _ := trial.Verdicts(f.net, f.judge, ev, f.docket)
+		for _, row := range feed.Score(night.Truth, verdicts).Rows {
+			count.Take(row)
+		}
+		return count
+	}
+	if s.count = score(ev); s.withSilence {
+		s.silent = score(f.withoutBest(ev, s.At, microphones, radars))
 	}
 }
 

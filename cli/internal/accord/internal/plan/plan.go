@@ -3,7 +3,7 @@
 // nearby sensors, and judges them with the same search that the nodes use.
 //
 // The same accord, sensor list and seed give the same report on any number of processors. The model assumes level, open
-// ground, the sensors of testnet/feed, and honest nations.
+// ground, the sensors of testnet/feed, and nations that are honest or silent.
 package plan
 
 import (
@@ -84,7 +84,18 @@ type Trust struct {
 // WeaponCount counts the outcomes of one weapon's shots.
 type WeaponCount struct {
 	Weapon string `json:"weapon"`
+	Counts
+}
+
+// Counts holds the outcomes of shots with all nations honest, and with the e best-equipped watchers silent.
+type Counts struct {
 	trial.Count
+	Silent trial.Count `json:"e_silent"`
+}
+
+func (c *Counts) take(s *shot) {
+	c.Add(s.count)
+	c.Silent.Add(s.silent)
 }
 
 func newWeaponCounts() (all []WeaponCount) {
@@ -127,8 +138,8 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 		return nil, err
 	}
 	for _, s := range r.shots {
-		r.Stretches[s.stretch].Weapons[s.weapon].Add(s.count)
-		r.Weapons[s.weapon].Add(s.count)
+		r.Stretches[s.stretch].Weapons[s.weapon].take(&s)
+		r.Weapons[s.weapon].take(&s)
 	}
 	if c.Add > 0 {
 		if r.Advice, err = r.advise(ctx); err != nil {

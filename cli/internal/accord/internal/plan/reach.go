@@ -51,11 +51,19 @@ type Reach struct {
 // Distance counts the shots from one distance behind the line.
 type Distance struct {
 	Km float64 `json:"km"`
-	trial.Count
+	Counts
 }
 
-// reachOf returns the largest distance up to which a weapon is attributed.
-func reachOf(distances []Distance) (km float64) {
+// WithSilence returns the distances with the results of the e best-equipped watchers' silence.
+func WithSilence(distances []Distance) (out []Distance) {
+	for _, d := range distances {
+		out = append(out, Distance{d.Km, Counts{Count: d.Silent}})
+	}
+	return out
+}
+
+// ReachOf returns the largest distance up to which a weapon is attributed.
+func ReachOf(distances []Distance) (km float64) {
 	for _, d := range distances {
 		if rightShare(d.Count) < minAttributedShare {
 			break
@@ -66,7 +74,7 @@ func reachOf(distances []Distance) (km float64) {
 }
 
 // measureReach fills in r.Reach: how far behind the line each weapon's fire is still attributed. If guns or rockets are
-// forbidden at a greater distance than that, it simulates the same shots again with more weapon radars.
+// forbidden at a greater distance than that, or silence shortens it, it simulates the same shots again with more weapon radars.
 func (r *Report) measureReach(ctx context.Context) error {
 	f := r.field
 	count, length := cmp.Or(f.Shots, reachShots), r.Stretches[len(r.Stretches)-1].ToKm
@@ -88,16 +96,17 @@ func (r *Report) measureReach(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		reach := Reach{Weapon: t.Name, Km: reachOf(distances), Distances: distances}
-		if farthest := distances[len(distances)-1].Km; f.Add > 0 && reach.Km < farthest && 1000*farthest > trial.Guns.ToM {
-			added := r.moreRadars()
+		reach := Reach{Weapon: t.Name, Km: ReachOf(distances), Distances: distances}
+		farthest, added := distances[len(distances)-1].Km, r.moreRadars()
+		fallsShort := min(reach.Km, ReachOf(WithSilence(distances))) < farthest
+		if f.Add > 0 && len(added) > 0 && fallsShort && 1000*farthest > trial.Guns.ToM {
 			for i := range shots {
-				shots[i].addedRadars, shots[i].count = added, trial.Count{}
+				shots[i].addedRadars = added
 			}
 			if distances, err = f.playDistances(ctx, t.Name+" with radars", shots, t.km); err != nil {
 				return err
 			}
-			reach.KmWithRadars, reach.DistancesWithRadars = new(reachOf(distances)), distances
+			reach.KmWithRadars, reach.DistancesWithRadars = new(ReachOf(distances)), distances
 			r.noteRadars(added)
 		}
 		r.Reach = append(r.Reach, reach)
@@ -114,30 +123,25 @@ func (f *field) playDistances(ctx context.Context, step string, shots []shot, km
 	distances := make([]Distance, len(km))
 	for _, s := range shots {
 		distances[s.stretch].Km = km[s.stretch]
-		distances[s.stretch].Add(s.count)
+		distances[s.stretch].take(&s)
 	}
 	return slices.DeleteFunc(distances, func(d Distance) bool { return d.Shots == 0 }), nil
 }
 
-// moreRadars returns the weapon radars to add, so that in each stretch e+2 watchers each have a radar every radarKm. A
-// shell is then still tracked if e watchers lie or fail, and one more misses the shell. Watchers that already have
-// radars in the stretch are preferred.
+// moreRadars returns the weapon radars to add, so that in each stretch 2e+2 watchers each have a radar every radarKm.
+// The e+1 tracks that a shell needs then remain if e watchers are silent, and one more misses the shell. Watchers that
+// already have radars in the stretch are preferred.
 func (r *Report) moreRadars() (added []feed.Radar) {
 	const behindM = 6000
 	f := r.field
 	for _, s := range r.Stretches {
-		have := map[treaty.Nation]int{}
-		for _, radar := range f.radars {
-			if along, _ := f.net.Accord.Along(radar.At, f.At); r.stretchAt(float64(along)/1e6).FromKm == s.FromKm {
-				have[radar.Nation]++
-			}
-		}
+		have := r.radarsIn(&s)
 		owners := slices.Clone(s.Watchers)
 		if len(owners) == 0 {
 			owners = slices.Clone(f.net.Nations())
 		}
 		slices.SortStableFunc(owners, func(a, b treaty.Nation) int { return cmp.Compare(have[b], have[a]) })
-		owners = owners[:min(len(owners), s.watch.ResilienceOr(treaty.Resilience(f.net.N))+2)]
+		owners = owners[:min(len(owners), 2*s.watch.ResilienceOr(treaty.Resilience(f.net.N))+2)]
 		for k, owner := range owners {
 			// Each watcher needs at least two radars, one on each side of the line.
 			missing := max(2, int(math.Ceil((s.ToKm-s.FromKm)/radarKm))) - have[owner]

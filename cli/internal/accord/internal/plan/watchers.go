@@ -60,6 +60,7 @@ func (r *Report) countMicrophones() error {
 	r.warnOfRadars()
 	for i := range r.Stretches {
 		r.assessTrust(&r.Stretches[i])
+		r.warnOfFewRadars(&r.Stretches[i])
 	}
 	if slices.ContainsFunc(r.Stretches, func(s Stretch) bool { return !s.watch.Named() }) {
 		r.warn("Where the accord names no watchers, any member can claim sensors, and so raise e or invent shots. " +
