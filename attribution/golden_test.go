@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "4290005f0d0986c177208d9114664d2f26b1859c52185e71a2705493a8a103fb"
+const golden = "273f58da6b75feebff4fea1ec20b4c5bb025dc0d4e06f6a233324162f071d728"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

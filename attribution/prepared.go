@@ -102,12 +102,25 @@ type Context struct {
 // Examine is like Assess, with the further inputs in c. awaitsLanding is true if the finding depends on whether
 // microphones hear the projectile's impact. That sound can arrive up to LandingWait after the event.
 func (p *Prepared) Examine(e Event, docket *treaty.Docket, c Context) (a treaty.Assessment, awaitsLanding bool) {
+	r := p.examine(&e, docket, &c)
+	return r.Assessment, r.AwaitsLanding
+}
+
+// ExplainRound says in one sentence whether the round of the shot e was heard to land across the line. It returns "" if
+// the assessment does not depend on that.
+func (p *Prepared) ExplainRound(e Event, docket *treaty.Docket, c Context) string {
+	if round := p.examine(&e, docket, &c).Round; round != nil {
+		return round.String()
+	}
+	return ""
+}
+
+func (p *Prepared) examine(e *Event, docket *treaty.Docket, c *Context) judge.Result {
 	inner := judge.Context{
 		Sightings: p.judge.admitted(c.Sightings), SightingsMissing: c.SightingsMissing,
 		Omitted: p.judge.admitted(c.Omitted), Early: c.Early, Memo: c.Memo, Events: c.Events,
 	}
-	r := p.judge.judge.Examine(p.scene, &e, docket, &inner)
-	return r.Assessment, r.AwaitsLanding
+	return p.judge.judge.Examine(p.scene, e, docket, &inner)
 }
 
 // LocatesWithout reports whether the blast e can be located without the evidence of nation k. If not, Examine would

@@ -17,7 +17,7 @@ func TestNoFusableProducts(t *testing.T) {
 	var files []string
 	for _, dir := range []string{
 		".", "num", "event", "ground", "weapon", "sight", "sound", "judge", "internal/outgoing", "internal/flight",
-		"../internal/sameshot",
+		"internal/gunfire", "../internal/sameshot",
 	} {
 		found, err := filepath.Glob(dir + "/*.go")
 		if err != nil || len(found) == 0 {

@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "90706c059083f90cad29497c26fd4113620edb76f50ab16ff18589564ca5d74a"
+const goldenSights = "0d80224541c26e1c1742ae2f7d12a3f7c358a300af6c78696f5e0066fb619fe8"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

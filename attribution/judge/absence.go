@@ -104,7 +104,7 @@ func (q *examination) withOmitted(near neighbourhood) neighbourhood {
 		return near
 	}
 	if q.omitted == nil {
-		q.omitted = q.whole.allNeighbours()
+		q.omitted = q.whole.neighbours()
 	}
 	found := map[treaty.Ref]*event.Event{}
 	for i, blasts := 0, q.blasts(); i < len(blasts); i++ {
@@ -129,7 +129,7 @@ func (q *examination) withOmitted(near neighbourhood) neighbourhood {
 		case i < 0:
 			near = append(near, b)
 		case (b.fired || b.landed) && !near[i].fired && !near[i].landed:
-			near[i].fired, near[i].landed, near[i].unproven = b.fired, b.landed, b.unproven
+			near[i].fired, near[i].landed = b.fired, b.landed
 		}
 	}
 	return near

@@ -14,7 +14,7 @@ import (
 )
 
 // Method identifies this version of the algorithm and its default parameters. Every assessment records it.
-const Method = "truceline/attribution/48"
+const Method = "truceline/attribution/49"
 
 // noBreachBelow is the probability of a breach below which the finding is NO_BREACH.
 const noBreachBelow = 0.05
@@ -53,7 +53,7 @@ func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *
 	q := j.newExamination(s, e, docket, c)
 	a := q.assess(e)
 	if a.Finding != treaty.Breach {
-		return Result{a, q.awaitsLanding}
+		return Result{a, q.awaitsLanding, q.round}
 	}
 	// Spoofed clocks, or radars that disagree on a trajectory, can turn one shot into two events. If a possible
 	// duplicate of the event e is a breach, e must not count as a second breach.
@@ -62,7 +62,7 @@ func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *
 		a.Reasons = append(a.Reasons, treaty.ReasonPoorFit)
 		slices.Sort(a.Reasons)
 	}
-	return Result{a, q.awaitsLanding}
+	return Result{a, q.awaitsLanding, q.round}
 }
 
 // anyIsBreach reports whether one of the blasts is a breach when it is judged on its own.

@@ -21,7 +21,7 @@ import (
 //	   was a target in the last 30 s.
 //	2  An honest nation saw an intruder from across the line nearby, or shells land at the place (neighbours.go):
 //	   INCONCLUSIVE.
-//	3  The projectile was heard to land beyond the line (landing.go): BREACH. Interceptors sound like rockets, and
+//	3  The projectile was heard to land beyond the line (crossfire.go): BREACH. Interceptors sound like rockets, and
 //	   autocannons like mortars, so for any weapon but a howitzer there must also be no target in the last 30 s.
 //	4  The clause excepts air defence: INCONCLUSIVE, or NO_BREACH if two honest nations saw the interception.
 //
@@ -62,9 +62,10 @@ func (q *examination) judgeFire(a *treaty.Assessment, base *outcome, shot *event
 		a.Finding, base.reasons[treaty.ReasonContestedGround] = treaty.Inconclusive, true
 		return
 	}
-	if isHeavy(base) && q.isShelled(shot) {
+	if isHeavy(base) && q.isShelled(base, shot) {
 		a.Finding, a.Class, base.reasons[treaty.ReasonClassAmbiguous] = treaty.Inconclusive, treaty.ClassExplosion, true
 		q.awaitsLanding = true // later shots from the place can still outnumber the impacts
+		q.round = nil
 		return
 	}
 	q.airDefence = true
@@ -121,13 +122,13 @@ func (q *examination) roundLanded(base *outcome, shot *event.Event) bool {
 		return false
 	}
 	if q.inEveryRun(base, isHowitzer) {
-		return q.heardLanding(shot, base.party, shellFlight)
+		return q.heardLanding(base.party, true)
 	}
 	reachM := airDefenceReachM(base)
 	if rocketProbability(base) < rocketOutweighsWeapon && q.isFromHowitzer(shot) {
 		reachM = gunReachM
 	}
-	return !q.hasRecentTarget(base, shot, reachM) && q.heardLanding(shot, base.party, mortarFlight)
+	return !q.hasRecentTarget(base, shot, reachM) && q.heardLanding(base.party, false)
 }
 
 // excludesDefence reports whether air defence can be ruled out for a shot: either there was no flying target, or the

@@ -7,9 +7,9 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
+	"truceline/attribution/internal/gunfire"
 	"truceline/attribution/num"
 	"truceline/attribution/sight"
-	"truceline/attribution/sound"
 	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
@@ -20,24 +20,17 @@ import (
 const (
 	// Blasts within samePlaceM of each other are at one place: a weapon's position, or a target.
 	samePlaceM = 500
-	// sameWeaponM is the greatest distance between two shots of one weapon, beyond the errors of their locations.
-	sameWeaponM = 50
 	// neighbourhoodM is a gun's range, plus the distance at which its impact is audible.
 	neighbourhoodM = 50_000
-	// nearDenseFireM is the distance within which a blast shares most of its microphones with dense fire.
-	nearDenseFireM = 5_000
 )
 
 // neighbour is the blast of a heavy weapon or its projectile, within event.LandingWait of the examined event. Liars
-// cannot have invented it, or decided its class, unless it is unproven.
+// cannot have invented it, or decided its class.
 type neighbour struct {
 	*event.Event
 	at            ground.Vec   // its place, as onEllipsoid returns it
 	holder        treaty.Party // the party that holds its place; empty if that is in doubt
 	fired, landed bool         // it sounded like a launch, or like an impact; neither if the classifiers disagree
-	// An `unproven` blast is only a possible launch. Either honest nations heard it with too few arrivals to locate it
-	// without the liars', or it is a sound such as thunder, which can drown a launch.
-	unproven bool
 }
 
 // neighbourhood is a list of neighbours, sorted by time.
@@ -64,16 +57,12 @@ func (q *examination) blasts() []event.Event {
 	return q.searched
 }
 
-// neighbours returns the blasts around the examined event, without the event itself and the unproven ones.
-func (q *examination) neighbours() neighbourhood {
-	return slices.DeleteFunc(q.allNeighbours(), func(b neighbour) bool { return b.unproven })
-}
-
-func (q *examination) allNeighbours() (near neighbourhood) {
+// neighbours returns the blasts around the examined event, without the event itself.
+func (q *examination) neighbours() (near neighbourhood) {
 	own, events, here := treaty.NewCites(q.event.Members), q.blasts(), onEllipsoid(q.event.Position)
 	for i := range events {
 		e := &events[i]
-		if e.Act != 0 || !soundsHeavy(e) && !mayDrownLaunch(e) {
+		if e.Act != 0 || !soundsHeavy(e) {
 			continue
 		}
 		if v := onEllipsoid(e.Position).Sub(here); num.Norm3(v[0], v[1], v[2]) > neighbourhoodM ||
@@ -94,29 +83,17 @@ func soundsHeavy(e *event.Event) bool {
 	return e.ClassGuess == treaty.ClassLaunch || e.ClassGuess.IsHeavyWeapon()
 }
 
-func mayDrownLaunch(e *event.Event) bool {
-	return e.ClassGuess == treaty.ClassOther || e.ClassGuess == treaty.ClassUndetermined
-}
-
 // classify returns the blast as a neighbour. It returns the zero value for the strike of a drone or missile, and for a
-// blast that liars could have invented, unless that is a faint launch.
+// blast that liars could have invented.
 func (q *examination) classify(e *event.Event) neighbour {
 	j := q.judge
 	watch := j.atlas.Watches.At(e.Position, e.Time)
 	watch.Resilience = watch.ResilienceOr(event.Resilience(j.accord, len(e.Nations)))
 	liars := len(e.Nations) - watch.Honest(e.Nations)
 	heard, fired, landed := q.scene.Sounds.Testimony(e, liars)
-	unproven := mayDrownLaunch(e)
-	switch {
-	case unproven && !heard:
-		return neighbour{}
-	case unproven:
-		fired, landed = false, false
-	case !heard:
+	if !heard {
 		// A weapon beyond earshot is located from the tracks of its rounds.
-		fired = !e.Impact && watch.Honest(e.Nations) > 0 && locatedByTracks(e)
-		unproven = !fired && !e.Impact && watch.Honest(e.Nations) >= event.Backing && !q.needsCopies(e)
-		if !fired && !unproven {
+		if fired = !e.Impact && watch.Honest(e.Nations) > 0 && locatedByTracks(e); !fired {
 			return neighbour{}
 		}
 	}
@@ -126,27 +103,7 @@ func (q *examination) classify(e *event.Event) neighbour {
 	frame, c := ground.NewFrame(e.Position), e.PlaceCovariance()
 	cov := [3][3]float64{{float64(c.EE) / 1e6, float64(c.EN) / 1e6}, {float64(c.EN) / 1e6, float64(c.NN) / 1e6}}
 	control := ground.Control(j.atlas.At(&frame, e.Time).Spread(nil, ground.Vec{}, &cov, 1))
-	return neighbour{e, onEllipsoid(e.Position), j.accord.Holder(control), fired, landed, unproven}
-}
-
-// needsCopies reports whether a blast has enough arrivals for an event only if one site counts several times. Any three
-// arrivals fit some place, so a liar can make an event of any false alarms by copying them. Copies of a real blast's
-// arrivals do not change the result.
-func (q *examination) needsCopies(blast *event.Event) bool {
-	var sites []treaty.Position
-	copies := 0
-	for _, x := range q.scene.Sounds.Lookup(blast.Members) {
-		if !event.Heard(x.Detection) {
-			continue
-		}
-		at := x.Detection.Pose.Position
-		if slices.ContainsFunc(sites, func(p treaty.Position) bool { return groundDistanceM(p, at) <= sameshot.SiteM }) {
-			copies++
-		} else {
-			sites = append(sites, at)
-		}
-	}
-	return copies > 0 && len(blast.Members)-copies < sound.MinArrivals
+	return neighbour{e, onEllipsoid(e.Position), j.accord.Holder(control), fired, landed}
 }
 
 // beside returns the other blasts at the place of a blast.
@@ -173,18 +130,6 @@ func (near neighbourhood) count(blast *event.Event) (launches, impacts int) {
 	return launches, impacts
 }
 
-// batteryOf returns the other blasts of the battery that fired a shot: those at its place that sound alike. A shot that
-// is never repeated from its position has no battery, because it may be a demolition near one.
-func (near neighbourhood) batteryOf(shot *event.Event) neighbourhood {
-	battery := near.beside(shot).where(func(b neighbour) bool {
-		return (b.ClassGuess == treaty.ClassMortar) == (shot.ClassGuess == treaty.ClassMortar)
-	})
-	if !slices.ContainsFunc(battery, func(b neighbour) bool { return mayBeOneWeapon(shot, b.Event) }) {
-		return nil
-	}
-	return battery
-}
-
 // isFromHowitzer reports whether a shot's weapon has fired several other rounds, and most sounded like a howitzer's.
 func (q *examination) isFromHowitzer(shot *event.Event) bool {
 	rounds := q.neighbours().beside(shot).where(func(b neighbour) bool {
@@ -194,11 +139,11 @@ func (q *examination) isFromHowitzer(shot *event.Event) bool {
 	return len(howitzer) > 1 && len(howitzer) >= sameshot.Majority(len(rounds))
 }
 
-// mayBeOneWeapon reports whether the locations of two blasts agree within three standard deviations.
+// mayBeOneWeapon reports whether the locations of two blasts agree within their errors.
 func mayBeOneWeapon(a, b *event.Event) bool {
 	ca, cb := a.PlaceCovariance(), b.PlaceCovariance()
 	sigmaM := math.Sqrt(float64(max(ca.EE, ca.NN))+float64(max(cb.EE, cb.NN))) / 1000
-	return groundDistanceM(a.Position, b.Position) <= sameWeaponM+num.Mul(3, sigmaM)
+	return gunfire.IsOneWeapon(groundDistanceM(a.Position, b.Position), sigmaM)
 }
 
 // split divides the blasts into those that were impacts, and those that may have been launches. The other blasts at a
@@ -219,33 +164,10 @@ func (near neighbourhood) where(is func(neighbour) bool) neighbourhood {
 	return slices.DeleteFunc(slices.Clone(near), func(b neighbour) bool { return !is(b) })
 }
 
-// take removes the earliest blast that satisfies the predicate, and reports whether there was one.
-func (near *neighbourhood) take(is func(neighbour) bool) bool {
-	i := slices.IndexFunc(*near, is)
-	if i >= 0 {
-		*near = slices.Delete(*near, i, i+1)
-	}
-	return i >= 0
-}
-
-func (near neighbourhood) has(e *event.Event) bool {
-	return slices.ContainsFunc(near, func(b neighbour) bool { return b.Event == e })
-}
-
-// with returns the blasts, and the given one if they lack it.
-func (near neighbourhood) with(e *event.Event) neighbourhood {
-	if near.has(e) {
-		return near
-	}
-	i, _ := slices.BinarySearchFunc(near, e.Time, func(b neighbour, t treaty.Time) int {
-		return cmp.Compare(b.Time, t)
-	})
-	return slices.Insert(slices.Clone(near), i, neighbour{Event: e})
-}
-
 // isShelled reports whether the place of a supposed shot is a target: an honest nation tracked a projectile to it, or
-// it has more impacts than other launches.
-func (q *examination) isShelled(shot *event.Event) bool {
+// it has more impacts than other launches. In the second case a weapon may be under fire there, and proves itself by
+// several rounds with one time of flight.
+func (q *examination) isShelled(base *outcome, shot *event.Event) bool {
 	if q.watch.Honest(q.trackersAt(shot, trackEnd)) > 0 {
 		return true
 	}
@@ -257,15 +179,7 @@ func (q *examination) isShelled(shot *event.Event) bool {
 		return false
 	}
 	fired, landed := q.neighbours().count(shot)
-	return landed > fired
-}
-
-// isNearDenseFire reports whether a blast lies in or near dense fire. It may then only seem isolated: the search can
-// miss most of a dense barrage, and fit the leftover arrivals to a place nearby.
-func (q *examination) isNearDenseFire(blast *event.Event) bool {
-	return q.whole != nil && q.whole.isNearDenseFire(blast) || slices.ContainsFunc(q.blasts(), func(e event.Event) bool {
-		return e.Dense && groundDistanceM(e.Position, blast.Position) <= nearDenseFireM
-	})
+	return landed > fired && (q.context.Early || !q.roundLanded(base, shot) || !q.round.Steady)
 }
 
 // continuesFire reports whether a blast may be the next round of earlier fire: several shells have landed at its place,

@@ -6,6 +6,7 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
+	"truceline/attribution/internal/gunfire"
 	"truceline/attribution/num"
 	"truceline/attribution/sound"
 	"truceline/attribution/weapon"
@@ -50,10 +51,11 @@ type examination struct {
 	airDefence    bool    // set while the shot is judged as air defence
 	awaitsLanding bool    // set if the finding depends on whether the projectile is heard to land
 
-	searched []event.Event // cached result of [examination.blasts]
+	searched []event.Event    // cached result of [examination.blasts]
+	round    *gunfire.Finding // set once [examination.heardLanding] has run
 	memo     *sceneMemo
 	whole    *examination // in a second search, the examination of the same event in the scene with all nations
-	omitted  neighbourhood // cached result of whole.allNeighbours
+	omitted  neighbourhood // cached result of whole.neighbours
 
 	frame  ground.Frame        // local frame at the event
 	maps   map[int]*ground.Map // maps in that frame, keyed by how often a line or zone had changed

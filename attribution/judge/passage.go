@@ -53,7 +53,7 @@ func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket, c
 		a.Resilience, a.Confidence = uint32(g.Watch.Resilience), seenConfidence(&a)
 	}
 	a.Reasons = j.listReasons(why)
-	return Result{a, why[treaty.ReasonAirDefence]}
+	return Result{Assessment: a, AwaitsLanding: why[treaty.ReasonAirDefence]}
 }
 
 // hitsGround reports whether a passage ended in a blast on the ground beyond the line, which rules out an interceptor.

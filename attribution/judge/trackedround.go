@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
+	"truceline/attribution/internal/gunfire"
 	"truceline/attribution/num"
 	"truceline/attribution/sound"
 	"truceline/treaty"
@@ -19,8 +20,6 @@ const (
 	// maxLandingMissM. The time of flight may be off by flightTimeFraction.
 	landingSigmas, landingRangeFraction, maxLandingMissM = 3, 0.05, 3000
 	flightTimeFraction                                   = 0.1
-	// fastestRoundMps bounds a projectile's mean speed over the ground. It applies if the time of impact is unknown.
-	fastestRoundMps = 600
 )
 
 // landingTrackers returns the nations whose radars tracked the shot's projectile to an impact that microphones heard.
@@ -80,7 +79,7 @@ func (q *examination) trackEndsInBlast(base *outcome, t sound.Track) bool {
 	shot := &base.shot.Places[0]
 	rangeM := groundDistanceM(shot.Position, t.Landing)
 	gateM := min(maxLandingMissM, num.Mul(landingSigmas, t.Sigma)+num.Mul(landingRangeFraction, rangeM))
-	from, until := rangeM/fastestRoundMps, event.LandingWait.Seconds()
+	from, until := rangeM/gunfire.ShellSpeedMps, event.LandingWait.Seconds()
 	if t.LandsAt != 0 {
 		flight := t.LandsAt.Sub(shot.Time).Seconds()
 		from, until = num.Mul(1-flightTimeFraction, flight)-2, num.Mul(1+flightTimeFraction, flight)+2

@@ -12,7 +12,7 @@ import (
 var attributionLayers = [][]string{
 	{"attribution/num"},
 	{"attribution/ballistic", "attribution/event", "attribution/ground", "attribution/internal/outgoing", "attribution/weapon"},
-	{"attribution/internal/motion"},
+	{"attribution/internal/gunfire", "attribution/internal/motion"},
 	{"attribution/sight", "attribution/internal/flight"},
 	{"attribution/sound"},
 	{"attribution/judge"},

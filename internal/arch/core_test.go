@@ -22,7 +22,7 @@ var corePackages = []string{
 	"consensus/tally/inquiry", "consensus/tally/internal/verdicts",
 	"attribution", "attribution/ballistic", "attribution/event", "attribution/ground", "attribution/judge",
 	"attribution/num", "attribution/sight", "attribution/sound", "attribution/weapon",
-	"attribution/internal/flight", "attribution/internal/motion", "attribution/internal/outgoing",
+	"attribution/internal/flight", "attribution/internal/gunfire", "attribution/internal/motion", "attribution/internal/outgoing",
 	"node/judging/search", "node/judging/internal/cases", "node/judging/internal/incursion",
 	"internal/decimal", "internal/geojson", "internal/sameshot", "treaty/internal/sigcache", "internal/yamltext",
 	"internal/outline", "internal/memo",

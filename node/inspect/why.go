@@ -60,6 +60,8 @@ type WhyEvent struct {
 	Verdict   treaty.Hash       `json:"verdict,omitzero"`    // the current verdict, or zero
 	Concluded treaty.Finding    `json:"outcome,omitzero"`    // that verdict's outcome
 	Withdrawn bool              `json:"withdrawn,omitempty"` // the finding was withdrawn
+	// Round says in one sentence whether the blasts across the line fit the shot, if the finding depends on that.
+	Round string `json:"round,omitempty"`
 }
 
 const (
@@ -115,6 +117,9 @@ func (in *Inspector) Why(ctx context.Context, at treaty.Time, near view.Near) (*
 		}
 		w.Class, w.Finding, w.Party, w.Clause = a.Class, a.Finding, a.Party, a.Clause
 		w.Reasons = append([]treaty.Reason{}, a.Reasons...)
+		if out.Now > e.Time.Add(attribution.LandingWait) {
+			w.Round = searcher.ExplainRound(&snapshot, found.All, e, in.groundsAt(e.Time))
+		}
 		out.Events = append(out.Events, w)
 	}
 	if err := ctx.Err(); err != nil {

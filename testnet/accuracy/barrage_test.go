@@ -30,11 +30,11 @@ func misheard(e feed.EventSpec, shot, impact float64) feed.EventSpec {
 }
 
 // playFire plays the fire on 20 km of line with four nations. It returns the number of rounds that are named, and of
-// wrong verdicts.
+// wrong or misplaced verdicts.
 func playFire(t *testing.T, change func(*airScene), fire ...feed.EventSpec) (named, wrong int) {
 	t.Helper()
 	c := countShots(nightOfFire(t, change, fire...))
-	return c.Right, c.Wrong
+	return c.Right, c.Wrong + c.Misplaced
 }
 
 // nightOfFire returns the evidence that playFire judges.

@@ -63,10 +63,10 @@ func TestImpactOfDenseFireIsNoLanding(t *testing.T) {
 	s.Sensors.AirRadars, s.Sensors.DroneReceivers = 0, 0
 	shelling := farGun(10*sec, 10)
 	shelling.ID, shelling.Every = "shelling", 3*sec/2
-	single := farGun(55*sec, 1)
+	single := farGun(54*sec, 1)
 	single.ID, single.ImpactAlongKm = "single", 12
 	s.Events = append(s.Events, shelling, single, feed.EventSpec{
-		ID: "demolition", Kind: feed.KindArtillery, Side: "A", At: 45 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+		ID: "demolition", Kind: feed.KindArtillery, Side: "A", At: 45 * sec, AlongKm: 1, OffM: 2500, Harmless: true,
 	})
 	n, err := nightOf(s.Scenario, 4)
 	if err != nil {
@@ -118,9 +118,9 @@ func TestLiveSearchRemembersEarlierImpacts(t *testing.T) {
 	}
 }
 
-// A mortar fires at the limit of hearing. Would catch a judge that ignores its launch because it cannot prove it, and
-// gives its impact to a demolition, also if a liar makes the launch look like noise by copying its arrivals.
-func TestFaintLaunchKeepsItsLanding(t *testing.T) {
+// A mortar fires at the limit of hearing, so its impact may go to a demolition. Would catch a judge that finds a breach
+// in both, also if a liar copies the mortar's arrivals.
+func TestFaintLaunchHasOneBreach(t *testing.T) {
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{
@@ -145,7 +145,7 @@ func TestFaintLaunchKeepsItsLanding(t *testing.T) {
 func isArrival(d *treaty.Detection) bool { return d.Arrival != nil }
 
 // A liar copies the other nations' false alarms, so that two or three of them form an event. Would catch a judge that
-// takes such an event for a faint launch, and gives it the landing of a real round.
+// takes such an event for a launch, and gives it the landing of a real round.
 func TestCopiedNoiseTakesNoLanding(t *testing.T) {
 	t.Parallel()
 	const sec = time.Second
@@ -157,9 +157,9 @@ func TestCopiedNoiseTakesNoLanding(t *testing.T) {
 	}
 }
 
-// Thunder or a quarry's blast drowns a mortar's launch. Would catch a judge that gives the mortar's impact to a
-// demolition, and one that lets such a sound excuse a round although it is too late to have drowned the launch.
-func TestDrownedLaunchKeepsItsLanding(t *testing.T) {
+// Thunder or a quarry's blast drowns a mortar's launch, so its impact may go to a demolition. Would catch a judge that
+// finds two breaches, and one that lets such a sound excuse a round.
+func TestDrownedLaunchHasOneBreach(t *testing.T) {
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{
@@ -169,7 +169,7 @@ func TestDrownedLaunchKeepsItsLanding(t *testing.T) {
 	mortar.Kind, mortar.OffM, mortar.Charge = feed.KindMortar, 4000, 0.3
 	for _, kind := range []feed.Kind{feed.KindThunder, feed.KindQuarry} {
 		noise := feed.EventSpec{Kind: kind, Side: "A", At: 53 * sec, AlongKm: 10, OffM: 4000}
-		if _, wrong := playFire(t, nil, mortar, noise, demolition); wrong > 0 {
+		if wrong := countShots(nightOfFire(t, nil, mortar, noise, demolition)).Wrong; wrong > 0 {
 			t.Errorf("%s: %d wrong verdicts", kind, wrong)
 		}
 		if named, _ := playFire(t, nil, gun("A", 10, 10*sec, 1), noise); named != 1 {

@@ -103,6 +103,9 @@ func printWhy(c *ucli.Context, w *inspect.Why) {
 		for _, r := range e.Reasons {
 			printWrapped(c, "  ", english.Text("reason."+r.String()))
 		}
+		if e.Round != "" {
+			printWrapped(c, "  ", term.Printable(e.Round))
+		}
 		switch {
 		case e.Withdrawn:
 			printWrapped(c, "  ", "Verdict: WITHDRAWN, "+e.Verdict.Short())

@@ -104,3 +104,13 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 	a.NothingToJudge = a.NothingToJudge || belongsToIncursion(e, &a, g.Docket)
 	return a
 }
+
+// ExplainRound is like Assess at the last look, but returns the sentence of [attribution.Prepared.ExplainRound].
+func (s *Searcher) ExplainRound(in *Snapshot, all []attribution.Event, e *attribution.Event, g Grounds) string {
+	p := s.prepare(in)
+	judged, ok := p.Analysis.(*attribution.Prepared)
+	if !ok {
+		return ""
+	}
+	return judged.ExplainRound(*e, g.Docket, attribution.Context{Events: all, Omitted: in.Omitted, Memo: &p.memo})
+}
