@@ -55,8 +55,8 @@ func (s *staffed) ask(request, token, form string, certificates ...*x509.Certifi
 	r.Header.Set("From", "the minister")
 	if form != "" {
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-		r.SetBasicAuth("the minister", token)
-	} else if token != "" {
+	}
+	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}
 	if certificates != nil {
@@ -155,7 +155,7 @@ func TestDecisionHasTheAuthenticatedName(t *testing.T) {
 	s.expect(s.ask(request, s.tokens[access.Read], form), http.StatusForbidden, "read", access.InsufficientRole)
 	page := httptest.NewRequest(http.MethodGet, "http://127.0.0.1/review/"+incident.String(), nil)
 	w := httptest.NewRecorder()
-	page.SetBasicAuth("", token)
+	page.Header.Set("Authorization", "Bearer "+token)
 	s.operator.ServeHTTP(w, page)
 	if body := w.Body.String(); !strings.Contains(body, `readonly value="duty-officer"`) ||
 		strings.Contains(body, `name="token"`) {

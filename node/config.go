@@ -159,7 +159,7 @@ func (c *Config) member() member.Config {
 		Progress: c.Progress, Tenure: c.Tenure,
 		TenureEntries: c.TenureEntries, MaxTentative: c.MaxTentative, CatchUp: c.CatchUp, Stagger: c.Stagger,
 		KeepEntries: c.KeepEntries,
-		Review:      c.Review, Shared: c.Shared, HandedOver: c.HandedOver,
+		Review:      c.Review, Revoked: c.revokedSince, Shared: c.Shared, HandedOver: c.HandedOver,
 		ClosedBeside: c.siblings().ClosedUntil, Beside: c.siblings().Notices, Earlier: c.earlierLedger,
 		Instance: c.Instance, CacheBytes: c.CacheBytes, MemTableBytes: c.MemTableBytes, FromBackup: c.FromBackup,
 		VoteAnyway: c.VoteAnyway,
@@ -176,6 +176,12 @@ func (c *Config) member() member.Config {
 		m.Archive = ledger.NewArchive(m.FS, c.ArchiveDir, c.Net.Digest)
 	}
 	return m
+}
+
+// revokedSince implements member.Config.Revoked. `decided` is on the sensor clock.
+func (c *Config) revokedSince(officer string, decided treaty.Time) bool {
+	return c.Access != nil &&
+		c.Access.Officers.RevokedSince(officer, time.Now().Add(-c.Clock.Real(c.Clock.Now().Sub(decided))))
 }
 
 // Validate returns an error that lists every invalid field.

@@ -27,8 +27,9 @@ const until = (what, find) => new Promise((resolve, reject) => {
 });
 const see = (text) => until(text, () => document.body?.innerText.includes(text));
 const get = (selector) => until(selector, () => document.querySelector(selector));
-const change = (field) => field.dispatchEvent(new Event("change", { bubbles: true }));
+const change = (field) => (field.dispatchEvent ? field : field[0]).dispatchEvent(new Event("change", { bubbles: true }));
 async function submit(name, fields = {}) {
+  await import("/inquiries/assets/forms.js");
   const button = await get("[name=" + name + "] button:enabled");
   for (const [key, value] of Object.entries(fields)) {
     button.form.elements[key].value = value;
@@ -37,6 +38,7 @@ async function submit(name, fields = {}) {
   button.click();
 }
 async function choose(name, ...content) {
+  await import("/inquiries/assets/forms.js");
   const chooser = await get("[type=file]:enabled"), chosen = new DataTransfer();
   chosen.items.add(new File(content, name));
   chooser.files = chosen.files;
@@ -66,6 +68,12 @@ func (o officer) do(format string, args ...any) string {
 		o.t.Fatalf("%s", answer.ExceptionDetails)
 	}
 	return answer.Result.Value
+}
+
+// leave is like do for statements that make the browser load another page, and returns when it has.
+func (o officer) leave(format string, args ...any) {
+	o.t.Helper()
+	o.do(format+"; await new Promise(() => {});", args...)
 }
 
 // startInquiring runs four nodes on loopback, under an accord with inquiries whose clause 3 withdraws artillery.
@@ -120,7 +128,11 @@ func startInquiring(t *testing.T, token string, rules uint32) (nodes []*Node) {
 
 // openAt opens a page of a node in a new tab, as an officer in Kyiv's time zone.
 func openAt(t *testing.T, browser *browsertest.Browser, n *Node, path string) officer {
-	o, url := officer{t, browser, browser.OpenTab()}, "http://"+n.OperatorAddr()+path+"?lang=en"
+	return openURL(t, browser, "http://"+n.OperatorAddr()+path+"?lang=en")
+}
+
+func openURL(t *testing.T, browser *browsertest.Browser, url string) officer {
+	o := officer{t, browser, browser.OpenTab()}
 	browser.Call(o.tab, "Page.enable", map[string]any{}, nil)
 	browser.Call(o.tab, "Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": officerScript}, nil)
 	browser.Call(o.tab, "Emulation.setTimezoneOverride", map[string]any{"timezoneId": "Europe/Kiev"}, nil)
@@ -130,9 +142,9 @@ func openAt(t *testing.T, browser *browsertest.Browser, n *Node, path string) of
 
 func signInAt(t *testing.T, browser *browsertest.Browser, n *Node, token, path string) officer {
 	o := openAt(t, browser, n, path)
-	o.do(`await import("/inquiries/assets/forms.js");
-			await submit("signIn", {token: "guess"}); await see("not this node's token");
-			await submit("signIn", {token: %q});`, token)
+	o.leave(`await submit("signIn", {token: "guess"});`)
+	o.leave(`await see("not this node's token"); await submit("signIn", {token: %q});`, token)
+	o.do(`await get("#who"); await import("/inquiries/assets/forms.js");`)
 	return o
 }
 
@@ -187,10 +199,10 @@ func TestInquiryPage(t *testing.T) {
 		return asked.split("\n")[1];`, typed)
 	for _, o := range []officer{second, signIn(2, path)} {
 		o.do(`await see("Both show the gun.");
-			await submit("adopt");`) // the node fetches the files by itself
+			await submit("adopt"); await get("[name=adopt] output:not(:empty)"); await see("Signed");`) // the node fetches the files by itself
 	}
 	first.do(`await see("Verdict: Breach by");
-		if (document.querySelector("[onerror], [name=determine]")) throw new Error(document.body.innerHTML);`)
+		if (document.querySelector("[onerror], [name=determine] button")) throw new Error(document.body.innerHTML);`)
 	second.do(`await see("Nations that hold the file: 4");
 		await submit("retract", {reason: "It is a monument after all."});`)
 	first.do(`await see("Retracted: It is a monument after all."); await see("remain after retractions: 1");`)
@@ -213,7 +225,8 @@ func TestInquiryPage(t *testing.T) {
 	}
 }
 
-// Would catch a page on which an officer cannot see or cite a polygon, or give the end of an occupation.
+// Would catch a page on which an officer cannot see or cite a polygon, or give the end of an occupation, and an update
+// that clears the chosen polygon.
 func TestOccupationOnInquiryPage(t *testing.T) {
 	browser := browsertest.Open(t) // not parallel, because TestInquiryPage uses the same browser
 	const token = "the operator's token"
@@ -232,8 +245,14 @@ func TestOccupationOnInquiryPage(t *testing.T) {
 		await choose("held.json", JSON.stringify({type: "MultiPolygon", coordinates: [37.45, 37.6].map(triangle)}));
 		await submit("addExhibit", {kind: "aerial", producer: "Analyst"}); await get("#maps .polygon");
 		const ground = (await get("#ground option:nth-child(3)")).value;
+		const form = document.forms.determine, list = form.elements.ground;
+		list.value = ground;
+		change(list);
+		await choose("later.json", JSON.stringify({type: "Polygon", coordinates: triangle(37.4)}));
+		await submit("addExhibit", {kind: "aerial", producer: "Analyst"}); await get("#ground option:nth-child(4)");
+		if (form.elements.ground.value !== ground) throw new Error("the arriving polygon has cleared the choice");
 		await submit("determine",
-			{finding: "BREACH", party: "B", clause: "G2", ground, time: %q, ended: %[1]q, reasons: "It was held."});
+			{finding: "BREACH", party: "B", clause: "G2", time: %q, ended: %[1]q, reasons: "It was held."});
 		await see("Occupied ground: 16.6"); await see("End of the incursion or occupation: ");`,
 		now.Std().Format("2006-01-02T15:04"))
 }

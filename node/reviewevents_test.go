@@ -108,7 +108,7 @@ func TestReviewByEvent(t *testing.T) {
 		d.queue(10+10*i, 0, treaty.ClassMortar, "1.2", 3-i)
 	}
 	_, queue := d.page("/review/", nil)
-	inOrder(t, queue, "2 events wait", "vote is needed", "3 × mortar: Breach by Southern side, clause 1.2", "Deadline",
+	inOrder(t, queue, "2 events wait", "vote is needed", "3 × mortar: Breach by Southern side, clause 1.2", "deadline",
 		"Already decided", "blast", "The nations have decided: Inconclusive")
 	if strings.Contains(queue, "artillery") || strings.Contains(queue, "can still change") {
 		t.Error(queue)

@@ -87,7 +87,7 @@ func TestReviewPage(t *testing.T) {
 	page := "/review/" + incident.String()
 	for path, want := range map[string][]string{
 		"/review/": {
-			"1 finding waits", "Breach by Southern side, clause 1.2", page, "Deadline ",
+			"1 finding waits", "Breach by Southern side, clause 1.2", page, "The deadline, ",
 			"2 of 4 nations have answered.",
 		},
 		page: {
@@ -115,7 +115,7 @@ func TestReviewPage(t *testing.T) {
 	}
 	whole := url.Values{
 		"choice": {"change:NO_BREACH"}, "officer": {"Maj. <i>Nowak</i>"}, "why": {"thunder"},
-		"token": {n.cfg.OperatorToken}, "seen": {judging.SeenOf(briefing.Own).String()},
+		"seen": {judging.SeenOf(briefing.Own).String()},
 	}
 	with := func(name, value string) url.Values {
 		v := url.Values{}
@@ -131,8 +131,8 @@ func TestReviewPage(t *testing.T) {
 		code       int
 		head       []string
 	}{
-		{"no token", "That is not the operator", with("token", ""), 401, nil},
-		{"another token", "Nothing was signed", with("token", strings.Repeat("ac", 32)), 401, nil},
+		{"no token", "Nothing was signed", whole, 401, []string{"Authorization", "", "Accept", "text/html"}},
+		{"another token", "the token is wrong", whole, 401, []string{"Authorization", "Bearer " + strings.Repeat("ac", 32)}},
 		{"no name", "Give your name.", with("officer", " "), 400, nil},
 		{"no reason", "Give the reason", with("why", ""), 400, nil},
 		{"no choice", "Choose what to sign.", with("choice", ""), 400, nil},

@@ -4,6 +4,7 @@
 //
 //	officers.json          names, roles and hashes of credentials, including the revoked ones
 //	audit-YYYY-MM.jsonl    one Entry per line; a file is only appended to
+//	.sessions.json         the hashes of the browsers' sessions
 package access
 
 import (
@@ -19,6 +20,7 @@ const Folder = "access"
 type Store struct {
 	Officers *Officers
 	Audit    *Log
+	Sessions *Sessions
 }
 
 // A Role limits what an officer may do. Each role includes the ones before it.

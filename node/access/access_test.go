@@ -132,3 +132,52 @@ func TestMerge(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a session that is lost in a restart, one that outlasts its end or a night's rest, and a stored secret.
+func TestSessions(t *testing.T) {
+	dir, now := t.TempDir(), time.Now()
+	restart := func() *Sessions {
+		s, err := Open(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s.Sessions
+	}
+	s := restart()
+	kept, _ := s.Begin("a token", now)
+	ended, _ := s.Begin("a token", now)
+	if err := s.End(ended); err != nil {
+		t.Fatal(err)
+	}
+	if _, ok := restart().Use(ended, now); ok {
+		t.Error("an ended session has returned")
+	}
+	for hours, want := range []bool{true, true, false} {
+		now = now.Add(time.Duration(11+hours) * time.Hour)
+		if got, ok := restart().Use(kept, now); ok != want || ok && got.Token != TokenHash("a token") {
+			t.Errorf("after %d hours without use: %+v, %v", 11+hours, got, ok)
+		}
+	}
+	if b, err := os.ReadFile(filepath.Join(dir, Folder, SessionsFile)); err != nil || strings.Contains(string(b), kept) {
+		t.Errorf("the file has %s, %v", b, err)
+	}
+}
+
+// Would catch a revoked officer's decision that returns with the name, and a successor's decision that does not count.
+func TestRevokedSince(t *testing.T) {
+	s, err := Open(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	at := func(minute int) time.Time { return time.Unix(1e9, 0).Add(time.Duration(minute) * time.Minute) }
+	_, _, errAdd := s.Officers.Add("ines", DutyOfficer, nil, at(0))
+	before := s.Officers.RevokedSince("ines", at(5))
+	_, errRevoke := s.Officers.Revoke("ines", at(10))
+	_, _, errAgain := s.Officers.Add("ines", DutyOfficer, nil, at(10))
+	if err := errors.Join(errAdd, errRevoke, errAgain); err != nil {
+		t.Fatal(err)
+	}
+	if before || !s.Officers.RevokedSince("ines", at(5)) || s.Officers.RevokedSince("ines", at(10).Add(2*time.Second)) {
+		t.Error("the revocation covers the wrong decisions")
+	}
+}

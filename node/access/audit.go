@@ -35,6 +35,7 @@ const (
 	BadCertificate   Reason = "bad-certificate"
 	Revoked          Reason = "revoked"
 	InsufficientRole Reason = "insufficient-role"
+	OtherOfficer     Reason = "other-officer" // the page was shown to somebody else
 	CrossOrigin      Reason = "cross-origin"
 	SensorRefused    Reason = "sensor-refused"
 )

@@ -190,10 +190,13 @@ func (b *Officers) Revoke(name string, now time.Time) (revoked Officer, err erro
 }
 
 // WithToken returns the officer to whom the given token belongs. The officer may be revoked.
-func (b *Officers) WithToken(token string) (Officer, bool) {
+func (b *Officers) WithToken(token string) (Officer, bool) { return b.WithTokenHash(TokenHash(token)) }
+
+// WithTokenHash is like WithToken for the token's TokenHash.
+func (b *Officers) WithTokenHash(sum string) (Officer, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if i := b.index(ByToken, hash([]byte(token))); i >= 0 {
+	if i := b.index(ByToken, sum); i >= 0 {
 		return b.list[i], true
 	}
 	return Officer{}, false
@@ -219,6 +222,22 @@ func (b *Officers) WithCertificate(c *x509.Certificate) (Officer, bool) {
 
 func (b *Officers) index(credential, sum string) int {
 	return slices.IndexFunc(b.list, func(o Officer) bool { return o.Credential == credential && o.SHA256 == sum })
+}
+
+// RevokedSince reports whether whoever had the given name at the given time has been revoked since. A request that was
+// admitted just before a revocation counts too.
+func (b *Officers) RevokedSince(name string, at time.Time) (revoked bool) {
+	const longestRequest = time.Minute
+	for _, o := range b.List() {
+		switch {
+		case o.Name != name:
+		case !o.Active():
+			revoked = revoked || o.Revoked.Add(longestRequest).After(at)
+		case at.Sub(o.Added) >= time.Second: // the times are whole seconds
+			return false
+		}
+	}
+	return revoked
 }
 
 // AwaitRevocation reports whether one of the officers is revoked before ctx ends.

@@ -17,7 +17,9 @@ func Open(nodeDir string) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Store{Officers: officers, Audit: &Log{dir: dir, refusals: map[refusalKey]*refusals{}}}, nil
+	return &Store{
+		Officers: officers, Audit: &Log{dir: dir, refusals: map[refusalKey]*refusals{}}, Sessions: &Sessions{dir: dir},
+	}, nil
 }
 
 // ensureDir creates the store's folder durably.

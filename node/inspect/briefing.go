@@ -21,6 +21,7 @@ type Briefing struct {
 	// Deadline is when the attestations are counted, and Now is the ledger time.
 	Deadline treaty.Time `json:"deadline"`
 	Now      treaty.Time `json:"ledger_time"`
+	Clock    treaty.Time `json:"now"` // as in ReviewItem
 	// Standing is the outcome of the event's current verdict if this incident re-examines the event of an earlier
 	// incident, and otherwise zero.
 	Standing treaty.Finding `json:"standing,omitzero"`
@@ -69,7 +70,7 @@ func (in *Inspector) Briefing(incident treaty.Hash) (*Briefing, error) {
 	}
 	in.Tally(func(s *tally.State) {
 		v, _ := s.Incident(incident)
-		b.Deadline, b.Now = v.Deadline, s.LedgerTime()
+		b.Deadline, b.Now, b.Clock = v.Deadline, s.LedgerTime(), in.Now()
 		if !v.Incident.Amends.IsZero() {
 			b.Standing = v.CurrentOutcome
 		}
@@ -165,12 +166,12 @@ func (m *Meaning) Words(w *words.Words) []string {
 
 // Words returns the outcome of the vote, or the time left for it, as a localized sentence.
 func (b *Briefing) Words(w *words.Words) string {
-	return describeVote(w, b.Outcome, b.Settled, b.Deadline, b.Now)
+	return describeVote(w, b.Outcome, b.Settled, b.Deadline, max(b.Now, b.Clock))
 }
 
 // Words returns the outcome of the vote, or the time left for it, as a localized sentence.
 func (it *ReviewItem) Words(w *words.Words) string {
-	return describeVote(w, it.Outcome, it.Settled, it.Deadline, it.Now)
+	return describeVote(w, it.Outcome, it.Settled, it.Deadline, max(it.Now, it.Clock))
 }
 
 // Words returns the outcome of the event's main verdict, and the time left for the most urgent vote.
@@ -197,9 +198,11 @@ func describeVote(w *words.Words, outcome treaty.Finding, settled bool, deadline
 		return w.Text("review.open")
 	case outcome != 0:
 		return w.Text("review.over", words.Args{"finding": w.Text("outcome." + outcome.String())})
+	case now >= deadline:
+		return w.Text("review.passed", words.Args{"time": deadline.Std().UTC().Format("15:04:05")})
 	}
 	return w.Text("review.left", words.Args{
 		"time": deadline.Std().UTC().Format("15:04:05"),
-		"left": max(0, deadline.Sub(now)).Round(time.Second).String(),
+		"left": deadline.Sub(now).Round(time.Second).String(),
 	})
 }

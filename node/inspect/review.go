@@ -22,6 +22,8 @@ type ReviewItem struct {
 	// is INCONCLUSIVE. Now is the ledger time. Both are zero once the tally has pruned the incident.
 	Deadline treaty.Time `json:"deadline,omitzero"`
 	Now      treaty.Time `json:"ledger_time,omitzero"`
+	// Clock is the node's time. On a quiet line ledger time advances only with each heartbeat.
+	Clock treaty.Time `json:"now,omitzero"`
 	// Outcome is zero while the incident has no verdict. Nations lists the attestations that count.
 	Outcome treaty.Finding        `json:"outcome,omitzero"`
 	Nations []casefile.NationSays `json:"nations"`
@@ -50,6 +52,7 @@ func (it *ReviewItem) attestation() *treaty.Attestation {
 func (in *Inspector) addVotes(it *ReviewItem, s *tally.State) {
 	if v, known := s.Incident(it.Incident); known {
 		it.Deadline, it.Now, it.Outcome, it.Nations = v.Deadline, s.LedgerTime(), v.Outcome, summarizeVotes(&v)
+		it.Clock = in.Now()
 		it.Settled, it.firstIncident = in.isSettled(s, &v, &it.Assessment), v.First
 	}
 }

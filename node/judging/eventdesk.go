@@ -25,8 +25,8 @@ const (
 
 // An EventDesk applies one decision of the duty officer to all attestations of an event, such as a barrage, that wait
 // for review. The decision then continues: it also applies to attestations that join the event later. Continuing
-// decisions are held only in memory, so after a restart the officer is asked again. An EventDesk is safe for concurrent
-// use.
+// decisions are held only in memory, so after a restart the officer is asked again. They also end when their officer is
+// revoked. An EventDesk is safe for concurrent use.
 type EventDesk struct {
 	officer     *officer
 	withdrawals *withdrawals
@@ -134,8 +134,13 @@ func (e *EventDesk) current() []recentAnswer {
 	now := e.officer.cfg.Clock()
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	over := map[*eventDecision]bool{nil: false}
 	e.recent = slices.DeleteFunc(e.recent, func(r recentAnswer) bool {
-		return now.Sub(r.at) > continueIdle || r.decided != nil && now.Sub(r.decided.made) > continueFor
+		d := r.decided
+		if _, known := over[d]; !known {
+			over[d] = now.Sub(d.made) > continueFor || e.officer.revoked(d.Officer, d.made)
+		}
+		return now.Sub(r.at) > continueIdle || over[d]
 	})
 	return slices.Clone(e.recent)
 }

@@ -59,6 +59,10 @@ func inconclusiveRound(a *treaty.Assessment) {
 	a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
 }
 
+func revoke(name string) func(*reviewedGun) {
+	return func(g *reviewedGun) { g.p.cfg.Revoked = func(officer string, _ treaty.Time) bool { return officer == name } }
+}
+
 // Would catch an officer who is asked about every round, and an accusation that no officer has seen.
 func TestDecisionCoversABarrage(t *testing.T) {
 	approve, acquit := Decision{Action: "approve"}, Decision{Action: "change", Finding: treaty.NoBreach}
@@ -69,15 +73,17 @@ func TestDecisionCoversABarrage(t *testing.T) {
 		further  func(*treaty.Assessment)
 		want     treaty.Finding // the finding signed for the next round
 	}{
-		"the same finding":   {decision: approve, want: treaty.Breach},
-		"a changed finding":  {decision: acquit, want: treaty.NoBreach},
-		"an undecided round": {decision: approve, further: inconclusiveRound, want: treaty.Inconclusive},
-		"another party":      {decision: approve, further: func(a *treaty.Assessment) { a.Party = "A" }},
-		"another clause":     {decision: approve, further: func(a *treaty.Assessment) { a.Clause = "1.2" }},
-		"another gun":        {decision: approve, further: func(a *treaty.Assessment) { a.Position.LonE7 += 5e5 }},
-		"the next barrage":   {decision: approve, pause: 6 * time.Minute},
-		"only waiting":       {decision: Decision{Action: "approve", OnlyWaiting: true}},
-		"stopped":            {decision: approve, before: func(g *reviewedGun) { g.p.EventDesk().Stop() }},
+		"the same finding":     {decision: approve, want: treaty.Breach},
+		"a changed finding":    {decision: acquit, want: treaty.NoBreach},
+		"an undecided round":   {decision: approve, further: inconclusiveRound, want: treaty.Inconclusive},
+		"a revoked officer":    {decision: approve, before: revoke("Maj. Nowak")},
+		"another's revocation": {decision: approve, before: revoke("ines"), want: treaty.Breach},
+		"another party":        {decision: approve, further: func(a *treaty.Assessment) { a.Party = "A" }},
+		"another clause":       {decision: approve, further: func(a *treaty.Assessment) { a.Clause = "1.2" }},
+		"another gun":          {decision: approve, further: func(a *treaty.Assessment) { a.Position.LonE7 += 5e5 }},
+		"the next barrage":     {decision: approve, pause: 6 * time.Minute},
+		"only waiting":         {decision: Decision{Action: "approve", OnlyWaiting: true}},
+		"stopped":              {decision: approve, before: func(g *reviewedGun) { g.p.EventDesk().Stop() }},
 		"after an hour": {decision: approve, pause: 4 * time.Minute, before: func(g *reviewedGun) {
 			for range 14 {
 				if g.signed(g.fire(4*time.Minute, nil)) == 0 {

@@ -88,6 +88,8 @@ type Config struct {
 	Ask func(ctx context.Context, from treaty.Nation, digest treaty.Hash) ([]byte, error)
 	// Review queues assessments for the duty officer instead of attesting at once.
 	Review bool
+	// Revoked reports whether the officer who decided at the given time has been revoked since. It may be nil.
+	Revoked func(officer string, decided treaty.Time) bool
 	// Stagger is the real time between the turns of two nations to propose the same incident.
 	Stagger time.Duration
 	// BackupNodeWaits reports whether a nation in backup mode is waiting for a certificate. Every window is then

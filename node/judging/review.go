@@ -57,6 +57,11 @@ type officer struct {
 	contested func() treaty.Contests
 }
 
+// revoked reports whether a decision has lost its force for further attestations, because its officer is revoked.
+func (o *officer) revoked(name string, decided treaty.Time) bool {
+	return o.cfg.Revoked != nil && o.cfg.Revoked(name, decided)
+}
+
 // decide executes a decision on an attestation in the review queue. It signs the attestation or, for "decline", removes
 // it and returns no record. The decision is stored first, so that after a crash it is executed when the incident is
 // assessed again. `again` is the incident from which the decision was carried over, or zero. decide returns
@@ -185,7 +190,7 @@ func (d *caseDriver) review(ctx context.Context, e cases.Attest) error {
 		return nil
 	}
 	decision, holds := carryOver(earlier, &e.Attestation.Assessment)
-	if !holds {
+	if !holds || d.officer.revoked(earlier.Officer, earlier.At) {
 		return nil
 	}
 	r, err := d.officer.decide(ctx, id, decision, originalIncident(earlier, id))

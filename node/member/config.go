@@ -100,6 +100,8 @@ type Config struct {
 	Archive *ledger.Archive
 	// Review queues assessments for the duty officer instead of attesting automatically.
 	Review bool
+	// Revoked reports whether the officer who decided at the given time has been revoked since. It may be nil.
+	Revoked func(officer string, decided treaty.Time) bool
 	// Shared, if set, lets the members in one process share the results of their computations.
 	Shared *judging.SharedWork
 	// Sealed is called with the detections passed to [Member.Take] once they are sealed, after which they need no

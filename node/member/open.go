@@ -333,7 +333,8 @@ func (n *Member) openPipeline() error {
 		Store:  n.store, Ledger: n.ledger, Tally: n.Tally, Leaves: n.leafQueue.Leaves(), Submit: submit,
 		Reveal: func(raw []byte) { n.sender.send("", peer.Evidence, raw) },
 		Fetch:  n.peers.fetchBatch, BackupNodeWaits: n.memory.BackupNodeWaits, Sealed: n.cfg.Sealed,
-		LastSeal: lastID, Review: n.cfg.Review, ClosedBeside: n.cfg.ClosedBeside, Beside: n.cfg.Beside,
+		LastSeal: lastID, Review: n.cfg.Review, Revoked: n.cfg.Revoked,
+		ClosedBeside: n.cfg.ClosedBeside, Beside: n.cfg.Beside,
 		HandedOver: n.cfg.HandedOver, Ask: n.peers.fetchByDigest, Stagger: n.cfg.Stagger, Registerer: n.cfg.Registry,
 		Log: n.log, Behind: n.signing.behindSinceStart, Waited: n.backlog.waited,
 	}, sealer)

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/netip"
 	"strings"
+	"time"
 
 	"truceline/node/access"
 )
@@ -18,6 +19,9 @@ type caller struct {
 	// holder is the officer whose certificate the connection uses, if any.
 	holder  access.Officer
 	refused access.Reason
+	// session is true if a browser's session stands in for the token. statedName is then as in access.Session.
+	session    bool
+	statedName string
 }
 
 // named reports whether the caller used an officer's personal credential, as opposed to the shared operator's token.
@@ -31,15 +35,30 @@ const (
 
 func (c caller) isProgram() bool { return c.Name == sensorProgram || c.Name == monitorProgram }
 
-// identify authenticates a request with a token, which may be empty. A token takes precedence over the connection's
-// certificate, unless that certificate is revoked.
+// identify authenticates a request with a token, or else with its session. Either takes precedence over the
+// connection's certificate, unless that certificate is revoked.
 func (s *api) identify(r *http.Request, token string) caller {
+	if token != "" {
+		return s.identifyByHash(r, access.TokenHash(token))
+	}
+	if secret := sessionSecret(r); secret != "" {
+		session, open := s.sessions().Use(secret, time.Now())
+		if c := s.identifyByHash(r, session.Token); open && c.refused != access.WrongToken { // or the token was replaced
+			c.session, c.statedName = true, session.StatedName
+			return c
+		}
+	}
+	return s.identifyByHash(r, "")
+}
+
+// identifyByHash authenticates a request with a token's access.TokenHash, or without a token if that is empty.
+func (s *api) identifyByHash(r *http.Request, token string) caller {
 	var holder, bearer access.Officer
 	if s.Access != nil && r.TLS != nil && len(r.TLS.PeerCertificates) > 0 {
 		holder, _ = s.Access.Officers.WithCertificate(r.TLS.PeerCertificates[0])
 	}
 	if s.Access != nil && token != "" {
-		bearer, _ = s.Access.Officers.WithToken(token)
+		bearer, _ = s.Access.Officers.WithTokenHash(token)
 	}
 	for _, o := range []access.Officer{holder, bearer} {
 		if !o.Active() {
@@ -69,8 +88,8 @@ func (s *api) identify(r *http.Request, token string) caller {
 	return c
 }
 
-func isToken(given, token string) bool {
-	return token != "" && subtle.ConstantTimeCompare([]byte(given), []byte(token)) == 1
+func isToken(givenHash, token string) bool {
+	return token != "" && subtle.ConstantTimeCompare([]byte(givenHash), []byte(access.TokenHash(token))) == 1
 }
 
 // isLocal reports whether a request comes from the node's own machine.
@@ -98,14 +117,6 @@ func bearerToken(r *http.Request) string {
 		return token
 	}
 	return ""
-}
-
-// browserToken is like bearerToken, but also accepts the password of basic authentication.
-func browserToken(r *http.Request) string {
-	if _, password, ok := r.BasicAuth(); ok {
-		return password
-	}
-	return bearerToken(r)
 }
 
 // claimedName returns the name in the From header. It is not authenticated, and never enters the audit log.

@@ -57,3 +57,13 @@ func postToInquiry[B, R any](
 		}
 	}
 }
+
+// hasUnsettledStatement reports whether this nation may have signed a statement that is not FINAL yet.
+func (s *api) hasUnsettledStatement() bool {
+	for r, err := range s.Inspector.Evidence.Outbox() {
+		if err != nil || r.Seal == nil && r.Attestation == nil && r.Incident == nil {
+			return true
+		}
+	}
+	return false
+}

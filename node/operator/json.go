@@ -17,6 +17,9 @@ func readJSON(w http.ResponseWriter, r *http.Request, subject string, v any) boo
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxJSONBody))
 	dec.DisallowUnknownFields()
 	err := dec.Decode(v)
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {
+		err = fmt.Errorf("%s cannot be %.40s: the value is out of range, or of another kind", wrong.Field, wrong.Value)
+	}
 	if err != nil {
 		writeError(w, http.StatusBadRequest, fmt.Errorf("%s: %w", subject, err))
 	}

@@ -17,8 +17,6 @@ type permission struct {
 	localInExercise bool
 	// `open` means that the handler decides what a caller without a credential gets.
 	open bool
-	// If `basic` is set, the route also accepts the token as the password of HTTP basic authentication, for browsers.
-	basic bool
 	// audited means that a request is written to the audit log before its handler runs.
 	audited bool
 }
@@ -30,7 +28,6 @@ var (
 	// `sender` is for detections that come without a source's own token.
 	sender           = permission{role: access.Administrator, program: sensorProgram, localInExercise: true}
 	localReader      = permission{role: access.Read, localInExercise: true}
-	browser          = permission{role: access.Read, basic: true}
 	reader           = permission{role: access.Read}
 	auditedReader    = permission{role: access.Read, audited: true}
 	dutyOfficer      = permission{role: access.DutyOfficer}
@@ -57,32 +54,12 @@ func (m *router) Handle(pattern string, p permission, h http.Handler) {
 	m.mux.Handle(pattern, m.api.require(p, h))
 }
 
-// handleSignIn adds a page that shows an unauthenticated caller a sign-in form instead of an error. The page must check
-// the credential itself, with api.mayRead.
-func (m *router) handleSignIn(pattern string, h http.Handler) {
-	m.permissions[pattern] = reader
-	m.mux.Handle(pattern, h)
-}
-
-// mayRead reports whether a request has a valid credential. It writes a wrong or revoked credential to the audit log.
-func (s *api) mayRead(r *http.Request) bool {
-	c := s.identify(r, bearerToken(r))
-	return c.refused != access.NoCredential && s.admit(r, c, reader) == nil
-}
-
 // require serves only the requests that p admits.
 func (s *api) require(p permission, h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		token := bearerToken(r)
-		if p.basic {
-			token = browserToken(r)
-		}
-		c := s.identify(r, token)
+		c := s.identify(r, bearerToken(r))
 		if d := s.admit(r, c, p); d != nil {
 			if d.status == http.StatusUnauthorized {
-				if p.basic {
-					w.Header().Add("WWW-Authenticate", `Basic realm="any user name; the password is your token"`)
-				}
 				w.Header().Add("WWW-Authenticate", "Bearer")
 			}
 			writeError(w, d.status, d.err)
@@ -117,6 +94,10 @@ func (s *api) admit(r *http.Request, c caller, p permission) *denial {
 	case c.refused == access.Revoked:
 		return t.refuse(access.Revoked, http.StatusUnauthorized,
 			fmt.Errorf("the %s of %s is revoked: ask an administrator for a new one", c.Credential, c.Name))
+	case c.refused == "" && r.URL.Query().Has("as") && r.URL.Query().Get("as") != c.Name:
+		// A page names the officer whom it shows. Another tab may since have signed out, or signed somebody else in.
+		return t.refuse(access.OtherOfficer, http.StatusUnauthorized,
+			fmt.Errorf("nothing was signed: the page was shown to another officer than %s; reload it", c.Name))
 	case p.open, s.grants(r, c, p):
 	case c.refused == access.WrongToken:
 		return t.refuse(c.refused, http.StatusUnauthorized, fmt.Errorf("the token is wrong: %s", p.advice()))

@@ -26,8 +26,11 @@ func TestEveryRouteHasARole(t *testing.T) {
 	if err := yaml.Unmarshal(openAPI, &doc); err != nil {
 		t.Fatal(err)
 	}
-	open := []string{"GET /{$}", "GET /healthz"}
-	const auditsItself = "POST /review/{incident}" // its token is in the form
+	open := []string{
+		"GET /{$}", "GET /healthz", "GET /inquiries/assets/{name}",
+		"GET /review/sign-in", "POST /review/sign-in", "POST /review/sign-out",
+	}
+	const auditsItself = "POST /review/{incident}" // it shows a refusal beside the form
 	s := &api{}
 	forSensors := s.sensorRoutes(true).permissions
 	for _, m := range []*router{s.routes(), s.archiveRoutes()} {
@@ -36,7 +39,7 @@ func TestEveryRouteHasARole(t *testing.T) {
 				continue
 			}
 			method, path, hasMethod := strings.Cut(pattern, " ")
-			acts := hasMethod && method != http.MethodGet && pattern != auditsItself
+			acts := hasMethod && method != http.MethodGet && pattern != auditsItself && !slices.Contains(open, pattern)
 			operation, documented := doc.Paths[path][strings.ToLower(method)]
 			switch {
 			case !p.role.Includes(access.Read):
@@ -65,7 +68,7 @@ func TestOrderOfAdmission(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &api{Config{Token: strings.Repeat("ab", 32), Access: store, Log: slog.New(slog.DiscardHandler)}}
+	s := &api{Config: Config{Token: strings.Repeat("ab", 32), Access: store, Log: slog.New(slog.DiscardHandler)}}
 	served := false
 	h := s.withTrail(s.require(auditedReader, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if x, err := store.Audit.Read(access.Query{Officer: "ines"}); err != nil || len(x.Entries) != 1 {

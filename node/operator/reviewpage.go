@@ -4,13 +4,11 @@ import (
 	"context"
 	"embed"
 	"errors"
-	"fmt"
 	"html/template"
 	"net/http"
 	"strconv"
 	"strings"
 
-	"truceline/node/access"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
 	"truceline/node/inspect"
@@ -28,22 +26,23 @@ var reviewTemplate = template.Must(template.ParseFS(reviewFiles, "review/page.ht
 // decision. They must stay below /review/, where rejectCrossOrigin admits a page's own requests.
 func (s *api) reviewRoutes(m *router) {
 	m.Handle("GET /{$}", anybody, http.RedirectHandler("/review/", http.StatusSeeOther))
-	m.handleReviewPage("GET /review/{$}", func(w http.ResponseWriter, r *http.Request) {
+	m.handlePage("GET /review/{$}", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		s.showReviews(w, r, http.StatusOK, "")
-	})
-	m.handleReviewPage("GET /review/{incident}", func(w http.ResponseWriter, r *http.Request) {
+	}))
+	m.handlePage("GET /review/{incident}", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		s.showCase(w, r, http.StatusOK, s.newReviewPage(r))
-	})
+	}))
 	// The handler itself requires the permission dutyAct.
-	m.handleReviewPage("POST /review/{incident}", s.postDecisionForm)
-	m.HandleFunc("GET /review/{incident}/map.svg", browser, withPageHeaders(s.getCaseMap))
-	m.HandleFunc("GET /review/{incident}/recording/{seal}/{index}/{part}", browser, withPageHeaders(s.getMedia))
+	m.handlePage("POST /review/{incident}", http.HandlerFunc(s.postDecisionForm))
+	m.HandleFunc("GET /review/{incident}/map.svg", reader, withPageHeaders(s.getCaseMap))
+	m.HandleFunc("GET /review/{incident}/recording/{seal}/{index}/{part}", reader, withPageHeaders(s.getMedia))
 }
 
 func withPageHeaders(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		head := w.Header()
-		head.Set("Content-Security-Policy", "default-src 'self'; img-src 'self' blob: data:; media-src 'self' blob:; "+
+		head.Set("Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self'; "+
+			"img-src 'self' blob: data:; media-src 'self'; connect-src 'self'; "+
 			"form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
 		head.Set("X-Content-Type-Options", "nosniff")
 		head.Set("Referrer-Policy", "same-origin") // a stricter policy would suppress the form's Origin
@@ -52,39 +51,17 @@ func withPageHeaders(h http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// handleReviewPage adds a page with the permission `browser`. A refused browser gets the sign-in form that the
-// inquiries have. It gets a challenge for basic authentication only if it asks for one, or has used one.
-func (m *router) handleReviewPage(pattern string, h http.HandlerFunc) {
-	s, guarded := m.api, m.api.require(browser, h)
-	m.permissions[pattern] = browser
-	m.mux.Handle(pattern, withPageHeaders(func(w http.ResponseWriter, r *http.Request) {
-		_, _, usesBasic := r.BasicAuth()
-		wantsForm := strings.Contains(r.Header.Get("Accept"), "text/html") && !usesBasic && !r.URL.Query().Has("basic")
-		if wantsForm && !s.mayRead(r) {
-			w.Header().Set("WWW-Authenticate", "Bearer")
-			s.newReviewPage(r).SignIn(w, r, http.StatusUnauthorized)
-			return
-		}
-		guarded.ServeHTTP(w, r)
-	}))
-}
-
 func (s *api) newReviewPage(r *http.Request) *reviewPage {
-	return &reviewPage{Frame: inquirypage.NewFrame(r, s.Net.Accord, s.Nation, "review")}
+	c := trailOf(r).caller
+	p := &reviewPage{Frame: s.frame(r), Named: c.named()}
+	p.Section, p.Typed.Officer = "review", c.statedName
+	return p
 }
 
-func (s *api) writeReview(w http.ResponseWriter, r *http.Request, code int, p *reviewPage) {
-	p.NeedsToken, p.Scripted = s.Token != "", bearerToken(r) != ""
-	switch c := s.identify(r, browserToken(r)); {
-	case !c.Role.Includes(access.DutyOfficer):
-	case c.named():
-		p.Officer, p.NeedsToken = c.Name, false
-	case p.Scripted: // the script adds its token to the form
-		p.NeedsToken = false
-	}
+func (s *api) writeReview(w http.ResponseWriter, code int, p *reviewPage) {
 	p.Title, p.Screen = p.Head+" - "+p.Text("review.title"), "queue"
-	if c := p.Case; c != nil {
-		p.Screen = fmt.Sprintf("review/%t/%t/%s", len(c.Choices) > 0, p.NeedsToken, p.Officer)
+	if p.Case != nil {
+		p.Screen = "review"
 	}
 	p.Send(w, code, reviewTemplate, p)
 }
@@ -98,7 +75,7 @@ func (s *api) showReviews(w http.ResponseWriter, r *http.Request, code int, prob
 		return
 	}
 	s.fillQueue(p, &q)
-	s.writeReview(w, r, code, p)
+	s.writeReview(w, code, p)
 }
 
 // showCase adds the incident or event that the request names to p, and sends the page.
@@ -118,9 +95,10 @@ func (s *api) showCase(w http.ResponseWriter, r *http.Request, code int, p *revi
 		return
 	}
 	s.fillCase(p, b)
-	s.fillEvent(p, b, isEventID)
+	s.fillEvent(p, b, isEventID || r.URL.Query().Has(wholeEvent))
+	s.fillOutcome(p, b)
 	s.fillMaps(p, b)
-	s.writeReview(w, r, code, p)
+	s.writeReview(w, code, p)
 }
 
 // fillMaps adds the incident's map, for wide and for narrow screens.
@@ -181,7 +159,7 @@ func (s *api) postDecisionForm(w http.ResponseWriter, r *http.Request) {
 	}
 	p := s.newReviewPage(r)
 	field := func(name string) string {
-		return strings.TrimSpace(strings.ReplaceAll(r.PostForm.Get(name), "\r\n", "\n"))
+		return strings.TrimSpace(strings.NewReplacer("\r\n", "\n", "\t", " ").Replace(r.PostForm.Get(name)))
 	}
 	p.Typed.Choice, p.Typed.Officer, p.Typed.Why = field("choice"), field("officer"), field("why")
 	p.Typed.OnlyWaiting = field("further") == ""
@@ -193,15 +171,10 @@ func (s *api) postDecisionForm(w http.ResponseWriter, r *http.Request) {
 	}
 	code := http.StatusBadRequest
 	c := trailOf(r).caller
-	if token := field("token"); token != "" || !c.named() {
-		c = s.identify(r, token)
-	}
 	denied := s.admit(r, c, dutyAct)
 	switch seen, seenErr := treaty.ParseHash(field("seen")); {
-	case denied != nil && denied.status == http.StatusUnauthorized:
-		p.BadToken, p.Problem, code = true, p.Text("review.missing.token"), denied.status
 	case denied != nil && denied.status == http.StatusForbidden:
-		p.BadToken, p.Problem, code = true, p.Text("review.missing.role"), denied.status
+		p.Problem, code = p.Text("review.missing.role"), denied.status
 	case denied != nil:
 		p.Problem, code = denied.err.Error(), denied.status
 	case action == "" || err != nil || seenErr != nil:
@@ -219,12 +192,13 @@ func (s *api) postDecisionForm(w http.ResponseWriter, r *http.Request) {
 		}
 		_, err := s.decideByID(r.WithContext(ctx), incident, d)
 		if err == nil {
+			s.sessions().StateName(sessionSecret(r), d.Officer)
 			http.Redirect(w, r, "/review/"+p.Query+"#decided", http.StatusSeeOther)
 			return
 		}
-		p.Problem = err.Error()
-		if errors.Is(err, evidence.ErrNotFound) {
-			p.Problem = p.Text("review.settled")
+		p.Problem, p.Outdated = err.Error(), errors.Is(err, evidence.ErrNotFound)
+		if ctx.Err() != nil { // the signature may still come
+			code = http.StatusServiceUnavailable
 		}
 	}
 	s.showCase(w, r, code, p)

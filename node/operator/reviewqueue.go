@@ -28,6 +28,10 @@ type eventView struct {
 	Members   []waitingRow
 }
 
+// wholeEvent is the parameter with which an incident's address stands for its event. Unlike the event's id, that address
+// stays valid when the event gains a finding.
+const wholeEvent = "whole"
+
 // fillQueue adds the waiting events and the latest decisions to p.
 func (s *api) fillQueue(p *reviewPage, q *ReviewQueue) {
 	t, findings := p.Words, 0
@@ -79,6 +83,16 @@ func (s *api) fillEvent(p *reviewPage, b *inspect.Briefing, isEventID bool) {
 	public := report.LatestOf(t, s.Net.Accord, s.Places, inspect.AsPublic(e))
 	p.Head, c.Story, c.State = public.Title, public.Story, e.Words(t)
 	c.Event = &eventView{ID: e.ID.String(), About: s.aboutEvent(t, e), Findings: s.findingCounts(t, e)}
+	p.Keep, c.Key = wholeEvent+"&", "event"
+	for _, f := range slices.SortedFunc(slices.Values(e.Findings), byClaim) {
+		if claim := fmt.Sprint(" ", f.Claim); f.Finding != treaty.Inconclusive && !strings.HasSuffix(c.Key, claim) {
+			c.Key += claim
+		}
+		if f.Finding == treaty.Breach {
+			c.Changed = p.Text("review.changed.breach")
+		}
+	}
+	p.Address = e.Lead.String() + "?" + wholeEvent + strings.Replace(p.Query, "?", "&", 1)
 	if len(e.Items) == 1 {
 		return
 	}
@@ -95,6 +109,10 @@ func (s *api) fillEvent(p *reviewPage, b *inspect.Briefing, isEventID bool) {
 		common = 0
 	}
 	c.addChoices(t, t.Text("review.approve.event"), common)
+}
+
+func byClaim(a, b inspect.FindingCount) int {
+	return strings.Compare(fmt.Sprint(a.Claim), fmt.Sprint(b.Claim))
 }
 
 // aboutEvent states an event's period, and the place of its main incident.

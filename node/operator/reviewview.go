@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"fmt"
 	"html/template"
 	"slices"
@@ -21,16 +22,14 @@ import (
 // reviewPage is the template's data, for either the review queue or one incident.
 type reviewPage struct {
 	inquirypage.Frame
-	Head string
-	// Scripted is true if the page's script has sent the request, with the officer's token.
-	Scripted             bool
-	Continuing           string
-	Waiting, Settled     []waitingRow
-	Decided              []decidedRow
-	Case                 *caseView
-	Officer              string // the signed-in duty officer, or ""
-	NeedsToken, BadToken bool
-	Typed                struct {
+	Head             string
+	Continuing       string
+	Waiting, Settled []waitingRow
+	Decided          []decidedRow
+	Case             *caseView
+	Named            bool // the officer has a personal credential, whose name a decision gets
+	Outdated         bool // the submitted form was for a finding or an event that no longer waits
+	Typed            struct {
 		Choice, Officer, Why string
 		OnlyWaiting          bool
 	}
@@ -41,13 +40,18 @@ type decidedRow struct{ ID, Query, What, Time, Officer, Why, Again string }
 type caseView struct {
 	ID, State, Reopened, Said, Seen, More string
 	Story                                 string
-	Presumed, HasRecordings               bool
-	Maps                                  []template.HTML
-	Means, Nations                        []string
-	Grounds                               []detectionView
-	Facts                                 []struct{ Name, Value string }
-	Earlier                               []decidedRow
-	Choices                               []struct{ Value, Text string } // empty unless a review is pending
+	// Key names what the form decides on. Changed tells the officer that it has replaced a form with another Key.
+	Key, Changed string
+	// Decided holds the decisions on a case that no longer waits, and Queue says how many findings still do.
+	Decided                 []decidedRow
+	Queue                   string
+	Presumed, HasRecordings bool
+	Maps                    []template.HTML
+	Means, Nations          []string
+	Grounds                 []detectionView
+	Facts                   []struct{ Name, Value string }
+	Earlier                 []decidedRow
+	Choices                 []struct{ Value, Text string } // empty unless a review is pending
 	// Event is set if the form decides a whole event. PartOf is set if the form decides only one of an event's
 	// findings.
 	Event  *eventView
@@ -93,6 +97,7 @@ func (s *api) fillCase(p *reviewPage, b *inspect.Briefing) {
 		s.addFacts(t, c, b.Own)
 		if !b.Signed {
 			c.Seen = judging.SeenOf(b.Own).String()
+			c.Key, c.Changed = c.Seen, p.Text("review.changed")
 			c.addChoices(t, t.Text("review.approve", words.Args{"finding": p.Head}), b.Own.Finding)
 			if b.Own.Incursion != nil { // only an inquiry can clear an incursion
 				c.Choices = slices.Delete(c.Choices, 1, len(c.Choices)-1)
@@ -104,6 +109,33 @@ func (s *api) fillCase(p *reviewPage, b *inspect.Briefing) {
 	}
 	s.addDetections(t, c, b)
 	p.Case = c
+}
+
+// fillOutcome adds what has become of the officers' decisions on a case.
+func (s *api) fillOutcome(p *reviewPage, b *inspect.Briefing) {
+	c, waits := p.Case, len(p.Case.Choices) > 0
+	for _, d := range b.Decisions {
+		switch {
+		case !waits:
+			c.Decided = append(c.Decided, s.decisionRow(p, inspect.DecidedEvent{Decision: d}))
+			p.Signed = append(p.Signed, fmt.Sprintf("review:%s@%d", d.Incident.Short(), d.At))
+		case d.Incident == b.Incident: // the decision is stored, and its signature is due
+			p.Unsettled = true
+		}
+	}
+	if b.Own == nil && len(b.Decisions) > 0 { // declined, so only the decision tells what this node found
+		p.Head = s.formatClaim(p.Words, b.Decisions[0].Found, treaty.BasisMeasured)
+	}
+	if p.Outdated {
+		p.Problem = cmp.Or(c.Changed, p.Text("review.settled"))
+	}
+	if waits {
+		return
+	}
+	c.Queue = p.Text("review.title")
+	if waiting, err := s.reviews(); err == nil && len(waiting) > 0 {
+		c.Queue = p.Words.Text("review.waiting", words.Args{"n": len(waiting)})
+	}
 }
 
 func (s *api) addDetections(t *words.Words, c *caseView, b *inspect.Briefing) {

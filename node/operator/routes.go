@@ -76,11 +76,14 @@ type Config struct {
 	Others func(do func(*Config) error) error
 }
 
-type api struct{ Config }
+type api struct {
+	Config
+	volatileSessions access.Sessions // serve if Config.Access is nil
+}
 
 // Handler returns the operator's API for a running accord. operator.yaml documents the routes.
 func Handler(cfg Config) http.Handler {
-	s := &api{cfg}
+	s := &api{Config: cfg}
 	return s.withTrail(guard(s.routes().mux))
 }
 
@@ -90,12 +93,12 @@ func (s *api) routes() *router {
 	m.HandleFunc("GET /openapi.yaml", monitor, getOpenAPI)
 	m.HandleFunc("GET /healthz", anybody, s.getHealth)
 	m.Handle("GET /metrics", monitor, promhttp.HandlerFor(s.Metrics, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
-	m.HandleFunc("GET /v1/review", browser, list(s.reviews))
-	m.HandleFunc("GET /v1/review/events", browser, s.getReviewQueue)
+	m.HandleFunc("GET /v1/review", reader, list(s.reviews))
+	m.HandleFunc("GET /v1/review/events", reader, s.getReviewQueue)
 	m.HandleFunc("POST /v1/review/stop", dutyAct, s.postReviewStop)
 	m.HandleFunc("POST /v1/review/{incident}", dutyAct, signing(s.postReview))
-	m.HandleFunc("GET /v1/incidents/{incident}", browser, s.getCaseFile)
-	m.HandleFunc("GET /v1/why", browser, s.getWhy)
+	m.HandleFunc("GET /v1/incidents/{incident}", reader, s.getCaseFile)
+	m.HandleFunc("GET /v1/why", reader, s.getWhy)
 	m.HandleFunc("GET /v1/coverage", reader, s.getCoverage)
 	m.HandleFunc("GET /v1/evidence/{verdict}", auditedReader, s.getExhibit)
 	m.HandleFunc("GET /v1/notes", localReader, list(s.notes))
@@ -120,7 +123,7 @@ func (s *api) routes() *router {
 	m.HandleFunc("POST /v1/inquiries/{id}/fetch", dutyAct, postToInquiry(s, "list of exhibits", s.Inquiries.Fetch))
 	m.HandleFunc("POST /v1/inquiries/{id}/determinations", dutyAct,
 		postToInquiry(s, "determination", s.Inquiries.Determine))
-	m.HandleFunc("GET /v1/letters", browser, s.getLetters)
+	m.HandleFunc("GET /v1/letters", reader, s.getLetters)
 	m.HandleFunc("POST /v1/redrive", dutyAct, s.postRedrive)
 	m.HandleFunc("GET /v1/invites", dutyOfficer, s.getInvites)
 	m.HandleFunc("POST /v1/invites", administratorAct, s.postInvite)
@@ -133,10 +136,12 @@ func (s *api) routes() *router {
 	m.HandleFunc("POST /v1/officers", administratorAct, s.withStore(s.postOfficer))
 	m.HandleFunc("DELETE /v1/officers/{name}", administratorAct, s.withStore(s.deleteOfficer))
 	m.HandleFunc("GET /v1/audit", administrator, s.withStore(s.getAudit))
-	m.handleSignIn("/inquiries/", inquirypage.Handler(inquirypage.Config{
-		Net: s.Net, Nation: s.Nation, Places: s.Places,
-		Authorized: s.mayRead, List: s.Inquiries.List, Case: s.Inquiries.Case, Scope: s.Inquiries.FindScope,
+	m.handleUnguarded("GET /inquiries/assets/{name}", withPageHeaders(inquirypage.Assets().ServeHTTP))
+	m.handlePage("GET /inquiries/", inquirypage.Handler(inquirypage.Config{
+		Places: s.Places, Frame: s.frame, List: s.Inquiries.List, Case: s.Inquiries.Case, Scope: s.Inquiries.FindScope,
+		Unsettled: s.hasUnsettledStatement,
 	}))
+	s.sessionRoutes(m)
 	s.reviewRoutes(m)
 	return m
 }
@@ -144,7 +149,7 @@ func (s *api) routes() *router {
 // SensorHandler returns the API of the sensors' listener, which accepts input and shows nothing.
 func SensorHandler(cfg Config) http.Handler {
 	cfg.Access = nil // this listener knows no officers
-	return guard((&api{cfg}).sensorRoutes(false).mux)
+	return guard((&api{Config: cfg}).sensorRoutes(false).mux)
 }
 
 // sensorRoutes returns the routes for sensors and observers' phones.
@@ -161,7 +166,7 @@ func (s *api) sensorRoutes(operatorListener bool) *router {
 // ArchiveHandler returns the operator's API for an ended accord. Of cfg it uses only Net, Token, Access, Log,
 // Backups and Recordings.
 func ArchiveHandler(cfg Config) http.Handler {
-	s := &api{cfg}
+	s := &api{Config: cfg}
 	return s.withTrail(guard(s.archiveRoutes().mux))
 }
 
@@ -175,7 +180,7 @@ func (s *api) archiveRoutes() *router {
 // WithLedger adds the site of the members' full ledger to the operator's API, below /ledger/. Of cfg it uses only
 // Net, Token, Access and Log.
 func WithLedger(operator, ledger http.Handler, cfg Config) http.Handler {
-	s := &api{cfg}
+	s := &api{Config: cfg}
 	ledger = rejectCrossOrigin(s.require(reader, http.StripPrefix("/ledger", ledger)))
 	return s.withTrail(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.Path, "/ledger/") {

@@ -20,7 +20,7 @@ import (
 func TestLogNamesWhoDecided(t *testing.T) {
 	t.Parallel()
 	var log bytes.Buffer
-	s := &api{Config{Net: treatytest.New(4).Net, Log: slog.New(slog.NewTextHandler(&log, nil))}}
+	s := &api{Config: Config{Net: treatytest.New(4).Net, Log: slog.New(slog.NewTextHandler(&log, nil))}}
 	r := httptest.NewRequest(http.MethodPost, "/", http.NoBody)
 	r.Header.Set("From", "officer@post"+strings.Repeat("x", 1000))
 	s.audit(r, "a review is decided", slog.String("action", "decline"))
@@ -64,7 +64,7 @@ func TestEnsureToken(t *testing.T) {
 // Would catch input from another machine, or through a local proxy, that is sealed without a token.
 func TestSenderOfAnExercise(t *testing.T) {
 	t.Parallel()
-	s := &api{Config{Net: treatytest.New(4).Net, Token: strings.Repeat("0f", 32)}}
+	s := &api{Config: Config{Net: treatytest.New(4).Net, Token: strings.Repeat("0f", 32)}}
 	for _, c := range []struct {
 		name, from string
 		header     [2]string

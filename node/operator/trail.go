@@ -22,7 +22,7 @@ type trail struct {
 	actID   string // the id of the request's entry in the audit log; empty until that is written
 	details map[string]string
 	status  int
-	// refused is set once the request's refusal has been written to the audit log.
+	// refused is set once the request's refusal has been written to the audit log, or if its status is no refusal.
 	refused bool
 }
 

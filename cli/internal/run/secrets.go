@@ -10,6 +10,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/internal/durable"
 	"truceline/node"
+	"truceline/node/access"
 	"truceline/node/operator"
 )
 
@@ -29,7 +30,7 @@ func loadTokens(dir string, cfg *node.Config) (err error) {
 // DropSecrets removes the secrets that a node makes anew: the operator's token and the copies of
 // the TLS files. In a restored folder they may have been replaced since it was copied. The caller holds its lock.
 func DropSecrets(dir string) error {
-	names := []string{filepath.Join(dir, operator.TokenFile)}
+	names := []string{filepath.Join(dir, operator.TokenFile), filepath.Join(dir, access.Folder, access.SessionsFile)}
 	machine := nodedir.Machine(dir)
 	copies, _ := fs.Glob(os.DirFS(machine), filepath.Base(nodedir.TLSInUse(dir, "*"))) // the pattern is valid
 	for _, name := range copies {

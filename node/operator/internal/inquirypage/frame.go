@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"html/template"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"truceline/internal/words"
@@ -21,11 +22,39 @@ type Frame struct {
 	// Screen names what the page shows. When it changes, the script replaces the whole content, with its forms.
 	Screen         string
 	Title, Problem string
+	Officer        Officer
+	// Address, if set, is the lasting address of the page. Keep begins the query of the links to other languages.
+	Address string
+	Keep    string
+	// Signed lists what the page shows of this nation's acts, each as FORM:ID. Unsettled is true if a further act may be
+	// on its way. The script learns from them the outcome of an act that the node has not answered.
+	Signed    []string
+	Unsettled bool
 }
 
+// Officer is the reader of a page.
+type Officer struct {
+	Name, Role string // Name is empty if the node asks for no credential
+	MayAct     bool
+	InSession  bool // as opposed to a certificate, from which one cannot sign out
+}
+
+// Action returns the address to which a form is sent. It names the officer to whom the form is shown.
+func (f *Frame) Action() string {
+	path, _, _ := strings.Cut(f.Address, "?")
+	query := url.Values{"lang": {f.Words.Code}}
+	if f.Officer.Name != "" {
+		query.Set("as", f.Officer.Name)
+	}
+	return path + "?" + f.Keep + query.Encode()
+}
+
+// InLanguage returns the address of the page in a language.
+func (f *Frame) InLanguage(code string) string { return "?" + f.Keep + "lang=" + code }
+
 // NewFrame returns the frame for a request, in the language of its lang parameter or else of Accept-Language.
-func NewFrame(r *http.Request, accord *treaty.Accord, nation treaty.Nation, section string) Frame {
-	f := Frame{Nation: nation, Section: section, Words: words.For(r.Header.Get("Accept-Language"))}
+func NewFrame(r *http.Request, accord *treaty.Accord, nation treaty.Nation, officer Officer) Frame {
+	f := Frame{Nation: nation, Officer: officer, Words: words.For(r.Header.Get("Accept-Language"))}
 	if chosen, ok := words.In(r.URL.Query().Get("lang")); ok {
 		f.Words, f.Query = chosen, "?lang="+chosen.Code
 	}
@@ -33,13 +62,13 @@ func NewFrame(r *http.Request, accord *treaty.Accord, nation treaty.Nation, sect
 	return f
 }
 
-// SignIn sends the form that asks for a token.
-func (f *Frame) SignIn(w http.ResponseWriter, r *http.Request, code int) {
+// SignIn sends the form that asks for a token, and then leads to the page `next`.
+func (f *Frame) SignIn(w http.ResponseWriter, code int, next string) {
 	f.Screen, f.Title = "token", f.Text("token.send")
-	if strings.HasPrefix(r.Header.Get("Authorization"), "Bearer ") {
-		f.Problem = f.Text("token.wrong")
-	}
-	f.Send(w, code, templates().Lookup("token.html"), f)
+	f.Send(w, code, templates().Lookup("token.html"), struct {
+		*Frame
+		Next string
+	}{f, next})
 }
 
 // Send sends a page with the given content, which may be nil.

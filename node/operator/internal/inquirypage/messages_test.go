@@ -11,7 +11,10 @@ import (
 
 // Would catch a message that the page uses and a language lacks.
 func TestMessagesExist(t *testing.T) {
-	keys := []string{"map", "token.wrong", "superseded", "review.claim"}
+	keys := []string{
+		"map", "token.wrong", "token.revoked", "review.changed", "review.changed.breach", "role.read",
+		"role.duty-officer", "role.administrator", "superseded", "review.claim",
+	}
 	names, _ := fs.Glob(files, "assets/*.html")
 	for _, name := range names {
 		source, _ := files.ReadFile(name)

@@ -1,8 +1,7 @@
 // Package inquirypage serves the officer's page for inquiries, below /inquiries/. The review page shares its Frame and
 // its assets.
 //
-// A request without the operator's token gets only the form that asks for it. The page's script then repeats the
-// request with the token, and sends the officer's statements to the routes below /v1/inquiries.
+// The page's script sends the officer's statements to the routes below /v1/inquiries.
 package inquirypage
 
 import (
@@ -34,47 +33,41 @@ var (
 
 // Config holds the parts of a node that the page shows.
 type Config struct {
-	Net    *treaty.Network
-	Nation treaty.Nation
 	Places *gazetteer.List // nil means the built-in list
-	// Authorized reports whether a request has the operator's token.
-	Authorized func(*http.Request) bool
-	List       func() ([]inquiryapi.Summary, error)
-	Case       func(context.Context, treaty.Hash) (*inquiryapi.Case, error)
-	Scope      func(verdict string, wholeEvent bool) (*inquiryapi.Scope, error)
+	Frame  func(*http.Request) Frame
+	// Unsettled reports whether this nation may have signed a statement that the lists do not show yet.
+	Unsettled func() bool
+	List      func() ([]inquiryapi.Summary, error)
+	Case      func(context.Context, treaty.Hash) (*inquiryapi.Case, error)
+	Scope     func(verdict string, wholeEvent bool) (*inquiryapi.Scope, error)
 }
 
-// Handler returns the page with its script and styles.
+// Handler returns the page. The caller must admit the request, and set the security headers.
 func Handler(cfg Config) http.Handler {
 	m := http.NewServeMux()
 	m.HandleFunc("GET /inquiries/{$}", cfg.serve)
 	m.HandleFunc("GET /inquiries/{id}", cfg.serve)
+	return m
+}
+
+// Assets returns the scripts and styles of both pages.
+func Assets() http.Handler {
+	m := http.NewServeMux()
 	m.Handle("GET /inquiries/assets/{name}", http.StripPrefix("/inquiries", http.FileServerFS(files)))
 	m.HandleFunc("GET /inquiries/assets/page.css", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/css; charset=utf-8")
 		_, _ = io.WriteString(w, style.Sheet)
 	})
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		head := w.Header()
-		head.Set("Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self'; "+
-			"img-src blob: data:; connect-src 'self'; form-action 'none'; base-uri 'none'; frame-ancestors 'none'")
-		head.Set("X-Content-Type-Options", "nosniff")
-		head.Set("Referrer-Policy", "same-origin")
-		head.Set("Cache-Control", "no-store")
-		m.ServeHTTP(w, r)
-	})
+	return m
 }
 
 func (c *Config) serve(w http.ResponseWriter, r *http.Request) {
-	v := &view{Frame: NewFrame(r, c.Net.Accord, c.Nation, "inquiries"), places: c.Places}
-	if !c.Authorized(r) {
-		v.SignIn(w, r, http.StatusOK)
-		return
-	}
+	v := &view{Frame: c.Frame(r), places: c.Places}
+	v.Section, v.Unsettled = "inquiries", c.Unsettled() // before the lists, which a statement enters when it settles
 	if err := c.load(v, r); err != nil {
 		v.Screen, v.Problem = "problem", err.Error()
 	}
-	v.Title = v.Text("title")
+	v.Title, v.Signed = v.Text("title"), v.ownActs()
 	v.Send(w, http.StatusOK, templates().Lookup(v.Screen+".html"), v)
 }
 

@@ -123,7 +123,7 @@ func (v *view) Verdict(x *inquiryapi.Verdict) string {
 func (v *view) IsOpen() bool { return v.Case.State == treaty.InquiryOpen }
 
 func (v *view) CanJoin() bool {
-	return v.Case.State == treaty.InquiryRequested && !slices.Contains(v.Case.Joined, v.Nation)
+	return v.Officer.MayAct && v.Case.State == treaty.InquiryRequested && !slices.Contains(v.Case.Joined, v.Nation)
 }
 
 // AwaitsOfficer reports whether this nation has yet to join a requested inquiry, or to sign a determination in an open
@@ -175,4 +175,29 @@ func (v *view) Results() (results []result) {
 		}
 	}
 	return results
+}
+
+// ownActs returns the value of Frame.Signed.
+func (v *view) ownActs() (acts []string) {
+	add := func(own bool, form string, id treaty.Hash) {
+		if own {
+			acts = append(acts, form+":"+id.Short())
+		}
+	}
+	for _, s := range v.List {
+		add(slices.Contains(s.Joined, v.Nation), "request", s.ID)
+	}
+	if v.Case == nil {
+		return acts
+	}
+	add(slices.Contains(v.Case.Joined, v.Nation), "join", v.Case.ID)
+	for _, x := range v.Case.Exhibits {
+		add(x.Nation == v.Nation, "addExhibit", x.ID)
+		add(x.Nation == v.Nation && x.Retracted, "retract", x.ID)
+	}
+	for _, d := range v.Case.Determinations {
+		add(d.Nation == v.Nation && !d.Lapsed, "determine", d.Record)
+		add(d.Nation == v.Nation && !d.Lapsed, "adopt", d.Record)
+	}
+	return acts
 }

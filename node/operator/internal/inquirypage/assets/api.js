@@ -1,23 +1,39 @@
 // Requests to the node.
 
-import { authorization } from "./session.js";
+// Unanswered means that the node may or may not have done what it was asked.
+export class Unanswered extends Error {}
+
+// SignedOut means that the node did nothing, because the page's officer is no longer signed in.
+export class SignedOut extends Error {}
+
+const unanswered = () => { throw new Unanswered(document.getElementById("stale").textContent); };
 
 // loadPage returns a page of the listener as the officer may see it. It also returns a page that reports an error.
 export async function loadPage(address, options) {
-  const response = await fetch(address, { ...options, headers: { Accept: "text/html", ...authorization() } });
-  const text = await response.text();
-  if (!response.headers.get("Content-Type")?.startsWith("text/html")) throw new Error(text);
+  const response = await fetch(address, { ...options, headers: { Accept: "text/html" } }).catch(unanswered);
+  const text = await response.text().catch(unanswered);
+  if (response.status >= 500) unanswered();
+  if (response.status === 401 && options) throw new SignedOut();
+  if (!response.headers.get("Content-Type")?.startsWith("text/html")) throw new Error(JSON.parse(text).error);
   return new DOMParser().parseFromString(text, "text/html");
 }
 
+// route returns the address of a route. The node refuses it unless the caller is the officer whom the page shows.
+function route(path) {
+  const { officer } = document.body.dataset;
+  return `../v1/${path}${officer ? `?as=${encodeURIComponent(officer)}` : ""}`;
+}
+
 async function request(path, options) {
-  const response = await fetch(`../v1/${path}`, { ...options, headers: authorization() });
-  if (!response.ok) throw new Error((await response.json()).error);
-  return response;
+  const response = await fetch(route(path), options).catch(unanswered);
+  if (response.ok) return response;
+  if (response.status === 401) throw new SignedOut();
+  const { error } = await response.json().catch(unanswered);
+  throw response.status >= 500 ? new Unanswered(error) : new Error(error);
 }
 
 export async function post(path, body) {
-  return (await request(path, { method: "POST", body: JSON.stringify(body) })).json();
+  return (await request(path, { method: "POST", body: JSON.stringify(body) })).json().catch(unanswered);
 }
 
 // fileURL returns a local URL for an exhibit. The type must be one that a browser cannot run.
@@ -30,8 +46,7 @@ export async function fileURL(hash, type) {
 export function upload(file, onProgress) {
   return new Promise((resolve, reject) => {
     const xhr = new XMLHttpRequest();
-    xhr.open("POST", "../v1/exhibit-files");
-    for (const [name, value] of Object.entries(authorization())) xhr.setRequestHeader(name, value);
+    xhr.open("POST", route("exhibit-files"));
     xhr.responseType = "json";
     xhr.upload.onprogress = (event) => onProgress(event.loaded / (event.total || 1));
     xhr.onloadend = () => {

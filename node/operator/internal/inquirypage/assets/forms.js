@@ -1,8 +1,9 @@
 // Turns the officer's forms into requests. Each form runs the action that has its name.
+// A form that needs this script has method="dialog", so that the browser does not send it before the script has loaded.
 
-import { fileURL, loadPage, post, upload } from "./api.js";
-import { refresh } from "./live.js";
-import { signIn, token } from "./session.js";
+import { fileURL, loadPage, post, SignedOut, Unanswered, upload } from "./api.js";
+import { lastSigned, refresh, updates } from "./live.js";
+import { tell } from "./update.js";
 
 const texts = document.getElementById("main").dataset;
 const inquiry = `inquiries/${location.pathname.split("/").pop()}`;
@@ -18,6 +19,7 @@ function position(text) {
     /^(-?\d+(?:[.,]\d+)?)(?:,?\s+|\s*;\s*)(-?\d+(?:[.,]\d+)?)$/.exec(text);
   if (!match) throw new Error(texts.badPlace);
   const [lat, lon] = match.slice(1).map((degrees) => Math.round(Number(degrees.replace(",", ".")) * 1e7));
+  if (Math.abs(lat) > 90e7 || Math.abs(lon) > 180e7) throw new Error(texts.badPlace);
   return { lat_e7: lat, lon_e7: lon };
 }
 
@@ -25,7 +27,7 @@ const all = (form, name) => new FormData(form).getAll(name);
 
 // values returns a form's fields that are enabled and not empty.
 function values(form) {
-  const fields = [...new FormData(form)].map(([name, value]) => [name, value.trim?.().replaceAll("\r\n", "\n")]);
+  const fields = [...new FormData(form)].map(([name, value]) => [name, value.trim?.().replace(/\r\n?|[\v\f]/g, "\n").replaceAll("\t", " ")]);
   return Object.fromEntries(fields.filter(([, value]) => value));
 }
 
@@ -68,13 +70,9 @@ async function showScope(form) {
 
 // An action may return a message for the officer.
 const actions = {
-  signIn: (_, fields) => signIn(fields.token),
-
   async review(form, fields) {
-    await readPage(form.action, { method: "POST", body: new URLSearchParams({ token: token() ?? "", ...fields }) });
-    if (fields.token) signIn(fields.token);
-    if (fields.officer) sessionStorage.setItem("officer", fields.officer);
-    location.assign(`/review/${location.search}#decided`);
+    await readPage(form.action, { method: "POST", body: new URLSearchParams(fields) });
+    return texts.decided;
   },
 
   async request(form, { question, verdict, event, place, radius, from, until }) {
@@ -156,32 +154,68 @@ async function describeFile(form) {
   details.disabled = false;
 }
 
+// The actions that sign nothing.
+const harmless = [actions.fetchFiles, actions.download, describeFile];
+
+// awaitOutcome tells the officer what became of an act that the node did not answer. `before` lists the nation's acts
+// that the page showed until then. It watches until the act appears, or the form is sent again.
+function awaitOutcome(form, before) {
+  const kind = form.getAttribute("name");
+  const doubt = form.dataset.doubtful = String(performance.now());
+  tell(form, texts.unanswered, true);
+  updates.addEventListener("page", function look() {
+    const { acts, unsettled } = lastSigned();
+    const done = acts.some((act) => act.startsWith(`${kind}:`) && !before.includes(act));
+    if (done || form.dataset.doubtful !== doubt) updates.removeEventListener("page", look);
+    if (form.dataset.doubtful !== doubt) return;
+    if (!done) return tell(form, unsettled ? texts.unanswered : texts.unsigned, true);
+    delete form.dataset.edited;
+    tell(form, kind === "review" ? texts.decided : texts.signed);
+  });
+}
+
 async function run(form, action) {
-  const output = form.querySelector("output");
   const controls = form.querySelectorAll("button, [type=file]");
-  output.className = output.textContent = "";
+  const { acts } = lastSigned();
+  tell(form, "");
+  delete form.dataset.doubtful;
+  form.dataset.busy = "";
   for (const control of controls) control.disabled = true;
+  let signedOut = false;
   try {
-    output.textContent = await action(form, values(form)) || "";
-    await refresh();
+    const message = await action(form, values(form));
+    if (message) delete form.dataset.edited;
+    tell(form, message || "");
   } catch (error) {
-    output.className = "problem";
-    output.textContent = error.message;
+    signedOut = error instanceof SignedOut;
+    if (error instanceof Unanswered && !harmless.includes(action)) awaitOutcome(form, acts);
+    else tell(form, signedOut ? texts.signedOut : error.message, true);
   }
+  await refresh();
+  if (signedOut && !form.isConnected && !document.getElementById("wrong")) {
+    const note = Object.assign(document.createElement("p"), { id: "wrong", className: "problem", role: "alert" });
+    document.getElementById("main").prepend(Object.assign(note, { textContent: texts.signedOut }));
+  }
+  delete form.dataset.busy;
   for (const control of controls) control.disabled = false;
 }
 
 document.addEventListener("submit", (event) => {
+  const action = actions[event.target.getAttribute("name")];
+  if (!action) return; // the browser itself signs in and out
   event.preventDefault();
-  run(event.target, actions[event.target.name]);
+  if (!event.target.classList.contains("retired")) run(event.target, action);
 });
 
 document.addEventListener("input", ({ target: { form, name } }) => {
+  if (form) form.dataset.edited = "";
   // An incomplete id is no error yet. Submitting the form reports it.
   if (name === "verdict" || name === "event") showScope(form).catch(() => {});
 });
 
 document.addEventListener("change", ({ target: { form, type } }) => {
+  if (!form) return;
+  form.dataset.edited = "";
   if (type === "file") run(form, describeFile);
   for (const part of form.querySelectorAll("[data-when]")) {
     const [name, value] = part.dataset.when.split("=");

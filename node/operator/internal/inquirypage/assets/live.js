@@ -2,11 +2,12 @@
 // that attribute's value changes on the node or, if the value is empty, when its HTML does.
 
 import { fileURL, loadPage } from "./api.js";
-import { authorization, session, token } from "./session.js";
+import { replace } from "./update.js";
 
 const refreshMs = 3000;
 const photographs = new Map();
 let shown = versions(document);
+let signed = signedActs(document);
 let requested = 0;
 let applied = 0;
 
@@ -15,15 +16,15 @@ function versions(page) {
   return new Map(parts.map((part) => [part.id, part.dataset.live || part.outerHTML]));
 }
 
-function replace(old, fresh) {
-  const checked = [...old.querySelectorAll("input:checked")].map((box) => box.value);
-  const focused = old.contains(document.activeElement) && document.activeElement.href;
-  if (old.id !== "main") {
-    for (const box of fresh.querySelectorAll("[type=checkbox]")) box.checked = checked.includes(box.value);
-  }
-  old.replaceWith(fresh);
-  [...fresh.querySelectorAll("a")].find((link) => link.href === focused)?.focus();
+// signedActs returns what a page shows of this nation's acts.
+function signedActs({ body }) {
+  return { acts: body.dataset.signed.split(" "), unsettled: "unsettled" in body.dataset };
 }
+
+export const lastSigned = () => signed;
+
+// `updates` fires "page" after each answer of the node.
+export const updates = new EventTarget();
 
 async function showPhotograph(image) {
   const { file, type } = image.dataset;
@@ -40,10 +41,9 @@ async function showPhotograph(image) {
   }
 }
 
-// A media element cannot send the token itself.
-async function showRecording(element) {
-  const response = await fetch(element.dataset.recording, { headers: authorization() });
-  if (response.ok) element.src = URL.createObjectURL(await response.blob());
+// An event's id changes with its findings, so the page takes an address that lasts.
+function keepAddress() {
+  if (document.body.dataset.address) history.replaceState(null, "", document.body.dataset.address);
 }
 
 export async function refresh() {
@@ -51,31 +51,43 @@ export async function refresh() {
   const page = await loadPage(location.pathname + location.search).catch(() => null);
   if (number < applied) return;
   applied = number;
-  const failed = !page || (shown.get("main") === "case" && versions(page).get("main").startsWith("problem"));
+  const isProblem = (parts) => parts.get("main").startsWith("problem");
+  const failed = !page || isProblem(versions(page)) && !isProblem(shown) && !document.forms.signIn;
   document.getElementById("stale").hidden = !failed;
   if (failed) return;
   const latest = versions(page);
+  const who = ({ body }) => `${body.dataset.officer}/${body.dataset.role}`;
+  if (who(page) !== who(document)) { // nothing of one officer's page stays for another
+    document.body.replaceWith(document.importNode(page.body, true));
+    shown = latest;
+    keepAddress();
+  }
   for (const [id, version] of latest) {
     const old = document.getElementById(id);
-    if (old && version !== shown.get(id)) replace(old, document.importNode(page.getElementById(id), true));
+    if (old && version !== shown.get(id) && !replace(old, document.importNode(page.getElementById(id), true))) {
+      latest.set(id, shown.get(id)); // the next refresh tries again
+    }
   }
   shown = latest;
+  signed = signedActs(page);
   document.querySelectorAll("img[data-file]:not([src])").forEach(showPhotograph);
-  document.querySelectorAll("[data-recording]:not([src])").forEach(showRecording);
-  for (const name of document.querySelectorAll("[name=officer]:not(:focus)")) {
-    name.value ||= sessionStorage.getItem("officer") ?? "";
-  }
   document.title = page.title;
-  document.getElementById("sign-out").hidden = !token();
+  updates.dispatchEvent(new Event("page"));
 }
 
+// The sign-in form is not polled, because a revoked credential would fill the audit log.
 async function poll() {
-  // Polling with a refused token would fill the audit log.
-  if (requested === 0 || !document.hidden && !document.forms.signIn) await refresh();
+  if (!document.hidden && !document.forms.signIn) await refresh();
   setTimeout(poll, refreshMs);
 }
 
-// An officer who has signed in should not see the sign-in form while the page loads.
-if (token() && document.forms.signIn) document.getElementById("main").hidden = true;
-session.addEventListener("change", refresh);
+// A tab that was hidden or is restored, or beside which another has signed in or out, asks the node at once.
+const tabs = new BroadcastChannel("officer");
+const { officer } = document.body.dataset;
+const isOwnAddress = !location.pathname.endsWith("/sign-in");
+tabs.onmessage = ({ data }) => isOwnAddress && data !== document.body.dataset.officer && refresh();
+tabs.postMessage(officer);
+addEventListener("pageshow", ({ persisted }) => persisted && isOwnAddress && refresh());
+document.addEventListener("visibilitychange", () => !document.hidden && !document.forms.signIn && refresh());
+keepAddress();
 poll();
