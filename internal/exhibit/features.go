@@ -20,6 +20,7 @@ type feature struct {
 	shape      []treaty.Position // nil if the attributes give the position
 	doubts     []string          // signs of doubt from further columns, such as one named "decoy"
 	err        error
+	isMap      bool // the feature is one of so many parts of a geometry that it marks no object
 
 	groups []string    // the names of the enclosing folders, or of the sheet
 	asides []Metadata  // the attributes without a known meaning, which are searched for doubts and dates
@@ -39,7 +40,6 @@ const (
 
 var (
 	errNoPosition      = errors.New("it has no point or polygon")
-	errCrossing        = errors.New("its outline crosses itself: repair it in the map program")
 	errNoPlaces        = errors.New("it lists no places")
 	errTooManyFeatures = fmt.Errorf("it lists more than %d places: split it", maxFeatures)
 )
@@ -47,8 +47,12 @@ var (
 // at returns a copy of f for each shape.
 func (f feature) at(shapes [][]treaty.Position, err error) (features []feature) {
 	f.err = cmp.Or(f.err, err)
-	if len(shapes) > maxAttributes {
-		f.err = fmt.Errorf("it has more than %d parts", maxAttributes)
+	// The difference of two maps of control has hundreds of slivers beside its few areas.
+	if f.isMap = len(shapes) > maxAttributes; f.isMap {
+		shapes = slices.DeleteFunc(shapes, func(s []treaty.Position) bool { return enclose(s).RadiusM < minPolygonM })
+		if len(shapes) == 0 {
+			f.err = fmt.Errorf("it has more than %d parts", maxAttributes)
+		}
 	}
 	if f.err != nil || len(shapes) == 0 {
 		return []feature{f}
@@ -87,6 +91,7 @@ func (d *Description) readFeatures(features []feature) error {
 		switch {
 		case err != nil:
 			d.problemf("%s was skipped: %v", f.where, err)
+		case f.isMap:
 		case isArea(f.shape):
 			d.problemf("a polygon over %d m across is read as ground: to report weapons, mark each object in it",
 				2*maxOutlineM)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"truceline/internal/geojson"
 	"truceline/treaty"
@@ -30,6 +31,7 @@ type link struct{ Rel, Href string }
 type geometry struct {
 	Type        string
 	Coordinates json.RawMessage
+	Geometries  []geometry
 }
 
 func (d *Description) readGeoJSON(text []byte) error {
@@ -45,7 +47,7 @@ func (d *Description) readGeoJSON(text []byte) error {
 	switch {
 	case root.Type == "Feature":
 		root.Features = []json.RawMessage{text}
-	case root.Type == "Polygon", root.Type == "MultiPolygon":
+	case root.Type == "Polygon", root.Type == "MultiPolygon", root.Type == "GeometryCollection":
 		root.Features = []json.RawMessage{fmt.Appendf(nil, `{"geometry":%s}`, text)}
 	case root.Type == "FeatureCollection":
 	case root.STACVersion != "":
@@ -143,6 +145,8 @@ func (g *geometry) shapes() (shapes [][]treaty.Position, err error) {
 		err = json.Unmarshal(g.Coordinates, &polygons[0])
 	case "MultiPolygon":
 		err = json.Unmarshal(g.Coordinates, &polygons)
+	case "GeometryCollection":
+		return shapesOfCollection(g.Geometries)
 	default:
 		err = fmt.Errorf("its geometry %.40q is neither a point nor a polygon", g.Type)
 	}
@@ -155,6 +159,22 @@ func (g *geometry) shapes() (shapes [][]treaty.Position, err error) {
 			return nil, err
 		}
 		shapes = append(shapes, shape)
+	}
+	return shapes, nil
+}
+
+// shapesOfCollection returns the shapes of a collection's members. It skips lines, which the intersection of two maps
+// leaves wherever their polygons touch.
+func shapesOfCollection(members []geometry) (shapes [][]treaty.Position, err error) {
+	for i := range members {
+		if strings.HasSuffix(members[i].Type, "LineString") {
+			continue
+		}
+		more, err := members[i].shapes()
+		if err != nil {
+			return nil, err
+		}
+		shapes = append(shapes, more...)
 	}
 	return shapes, nil
 }

@@ -50,3 +50,42 @@ func TestPolygonAreas(t *testing.T) {
 	expect(t, `{"type":"Polygon","coordinates":[[[37,48],[37.2,48.2],[37.2,48],[37,48.1],[37,48]]]}`,
 		"crosses itself", "!Polygon 1")
 }
+
+// square returns the ring of a square whose south-western corner lies the given kilometres east of 48° N 37° E.
+func square(eastKm, sideKm float64) string {
+	return fmt.Sprintf("[[%[1]f,48],[%[2]f,48],[%[2]f,%[3]f],[%[1]f,%[3]f],[%[1]f,48]]",
+		37+eastKm/74.625, 37+(eastKm+sideKm)/74.625, 48+sideKm/111.19)
+}
+
+// Would catch an outline whose parts cancel each other, so that a verdict states a fraction of the ground on the map.
+func TestWrongAreaIsRefused(t *testing.T) {
+	var lemniscate []string
+	for i := range 1000 {
+		sin, cos := math.Sincos(2 * math.Pi * float64(i) / 1000)
+		lemniscate = append(lemniscate, fmt.Sprintf("[%f,%f]", 37+0.1*cos, 48+0.05*sin*(cos+0.2)))
+	}
+	for _, rings := range []string{
+		square(0, 5) + "," + square(9, 2),
+		"[[37,48],[37.1,48.1],[37.3,48.3],[37.3,47.9],[37.1,48.1],[37,48.2],[37,48]]",
+		"[" + strings.Join(lemniscate, ",") + "]",
+	} {
+		expect(t, `{"type":"Polygon","coordinates":[`+rings+`]}`, "its area would be wrong", "!Polygon 1")
+	}
+}
+
+func TestMapsOfControl(t *testing.T) {
+	var parts []string
+	for i := range 500 {
+		parts = append(parts, "["+square(float64(i)/2, 0.01+0.2*float64(i%2))+"]")
+	}
+	expect(t, `{"type":"MultiPolygon","coordinates":[`+strings.Join(parts, ",")+",["+square(300, 3)+"]]}",
+		"Polygon 100: feature 1, 9", "only the largest 100", "!Marked objects")
+	expect(t, `{"type":"GeometryCollection","geometries":[{"type":"LineString","coordinates":[[37,48],[38,48]]},`+
+		`{"type":"Polygon","coordinates":[`+square(0, 3)+`]}]}`, "Polygon 1: feature 1, 9")
+	expect(t, `{"type":"Feature","properties":{"name":"East","status":"claimed","actor":"B"},`+
+		`"geometry":{"type":"Polygon","coordinates":[`+square(0, 3)+`]}}`, "Polygon 1: East (actor: B; status: claimed), 9")
+	expect(t, "<kml><Folder><name>Counter-attacks</name><Placemark><name>East</name><Polygon><outerBoundaryIs><LinearRing>"+
+		"<coordinates>"+circleText(2, 9, "%f,%f", " ")+"</coordinates></LinearRing></outerBoundaryIs></Polygon></Placemark>"+
+		"</Folder></kml>", "Polygon 1: East (Counter-attacks), ")
+	expect(t, `{"spatialReference":{"wkid":4326},"features":[{"geometry":{"rings":[`+square(0, 3)+`]}}]}`, "Esri's JSON", "ogr2ogr")
+}

@@ -2,6 +2,7 @@ package geojson
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,8 +17,13 @@ var objectTypes = strings.Fields("FeatureCollection Feature GeometryCollection P
 const maxWrappers = 3
 
 // Unwrap returns the GeoJSON object that a web service has wrapped in other JSON, as in {"value": {...}}. It returns
-// b itself if b is GeoJSON or contains none, and an error if b contains several objects.
+// b itself if b is GeoJSON or contains none, and an error if b contains several objects or is Esri's JSON.
 func Unwrap(b []byte) ([]byte, error) {
+	var esri struct{ Type, GeometryType, SpatialReference any }
+	if json.Unmarshal(b, &esri) == nil && esri.Type == nil && (esri.GeometryType != nil || esri.SpatialReference != nil) {
+		return nil, errors.New("it is Esri's JSON, not GeoJSON: ask the service for f=geojson, or convert it with " +
+			"`ogr2ogr -t_srs EPSG:4326 map.geojson FILE`")
+	}
 	found := map[string][]byte{}
 	collect(b, nil, found)
 	paths := slices.Sorted(maps.Keys(found))

@@ -44,12 +44,14 @@ func WithoutHoles(outer []treaty.Position, holes [][]treaty.Position) (ring []tr
 	return ring
 }
 
-func isClockwise(ring []point) bool {
-	var twiceArea int64
+func isClockwise(ring []point) bool { return twiceArea(ring) < 0 }
+
+// twiceArea returns twice the area of a ring, which is negative if the ring runs clockwise.
+func twiceArea(ring []point) (sum int64) {
 	for i, p := range ring[1:] {
-		twiceArea += ring[i].cross(p)
+		sum += ring[i].cross(p)
 	}
-	return twiceArea < 0
+	return sum
 }
 
 // Simplified returns an outline of at most `limit` of the ring's positions. Like the Douglas-Peucker algorithm, it
@@ -86,27 +88,4 @@ func Simplified(ring []treaty.Position, limit int) []treaty.Position {
 		out = append(out, ring[e.to])
 	}
 	return out
-}
-
-// CrossesItself reports whether two edges of an outline cross, so that it has no defined area. It ignores the cuts of
-// WithoutHoles, and takes quadratic time.
-func CrossesItself(ring []treaty.Position) bool {
-	points, edges := project(ring[0], ring), [][2]point(nil)
-	for i, b := range points[1:] {
-		if back := slices.Index(edges, [2]point{b, points[i]}); back >= 0 {
-			edges = slices.Delete(edges, back, back+1)
-		} else {
-			edges = append(edges, [2]point{points[i], b})
-		}
-	}
-	separates := func(e, o [2]point) bool {
-		side := func(p point) int { return cmp.Compare(e[1].minus(e[0]).cross(p.minus(e[0])), 0) }
-		return side(o[0])*side(o[1]) < 0
-	}
-	for i, e := range edges {
-		if slices.ContainsFunc(edges[:i], func(o [2]point) bool { return separates(e, o) && separates(o, e) }) {
-			return true
-		}
-	}
-	return false
 }

@@ -16,8 +16,10 @@ import (
 const (
 	// groundSlackM is how far occupied ground may lie from the place under inquiry.
 	groundSlackM = 50_000
-	// lineSlackMm is how far a polygon may overlap the accused party's own ground before the officer is told.
-	lineSlackMm = 250_000
+	// Maps draw the line differently. So a polygon may reach lineSlackMm into the accused party's own ground, and have
+	// maxOwnPercent of its area beyond that.
+	lineSlackMm, maxOwnPercent = 250_000, 5
+	groundSamples              = 400
 )
 
 // actOf returns the act that a clause forbids, or zero for an unknown clause.
@@ -115,7 +117,7 @@ func (d *Desk) checkAdoptedPolygon(k *api.Case, b *treaty.Determination) error {
 	return err
 }
 
-// checkGround refuses occupied ground that is far from the inquiry's subject, or is the accused party's own.
+// checkGround refuses occupied ground that is far from the inquiry's subject, or includes the accused party's own.
 func (d *Desk) checkGround(k *api.Case, b *treaty.Determination) (notes []string, err error) {
 	ring, party := b.Occupation.Ring, d.Net.Accord.Party(b.Party)
 	circle := exhibit.Polygon{Ring: ring}.Circle()
@@ -123,21 +125,20 @@ func (d *Desk) checkGround(k *api.Case, b *treaty.Determination) (notes []string
 		return nil, fmt.Errorf("the polygon lies %.0f km outside the inquiry's area: check that the file gives "+
 			"the longitude first", outside/1000)
 	}
-	atlas, beyond, overlaps := ground.NewAtlas(d.Net.Accord), false, false
-	for _, p := range append(slices.Clip(ring), circle.Centre) {
+	atlas, samples := ground.NewAtlas(d.Net.Accord), outline.Sample(ring, groundSamples)
+	own, deep := 0, 0
+	for _, p := range samples {
 		frame := ground.NewFrame(p)
 		here := atlas.At(&frame, max(b.Time, d.Net.Accord.Founded)).Here()
-		spot := here.Treaty()
-		own := party >= 0 && spot.Holds[party] > treaty.Whole/10
-		beyond, overlaps = beyond || !own, overlaps || own && spot.LineMm > lineSlackMm
+		if spot := here.Treaty(); party >= 0 && spot.Holds[party] > treaty.Whole/10 {
+			if own++; spot.LineMm > lineSlackMm {
+				deep++
+			}
+		}
 	}
-	if !beyond {
-		return nil, fmt.Errorf("the polygon lies on the ground of %s itself: check the party and the polygon", b.Party)
+	if 2*own > len(samples) || 100*deep > maxOwnPercent*len(samples) {
+		return nil, fmt.Errorf("%d %% of the polygon lies on the ground of %s itself: check the party, and file a polygon "+
+			"of only the ground that it has gained beyond the line", 100*own/len(samples), b.Party)
 	}
-	notes = []string{fmt.Sprintf("The occupied ground measures %s.", outline.AreaText(b.Occupation.AreaM2))}
-	if overlaps {
-		notes = append(notes, fmt.Sprintf("That includes ground of %s itself. To leave it out, file a polygon that "+
-			"ends at the line, and determine again.", b.Party))
-	}
-	return notes, nil
+	return []string{fmt.Sprintf("The occupied ground measures %s.", outline.AreaText(b.Occupation.AreaM2))}, nil
 }

@@ -125,6 +125,7 @@ func TestWrongGroundIsRefused(t *testing.T) {
 		"needs a polygon":  {Clause: "G2", Exhibits: []treaty.Hash{report}},
 		"have 2 polygons":  {Clause: "G2", Exhibits: []treaty.Hash{held, own}},
 		"of B itself":      {Clause: "G2", Occupied: own},
+		"% of the polygon": {Clause: "G2", Occupied: m.file(0, box(47.995, 37.5, 0.1))},
 		"longitude first":  {Clause: "G2", Occupied: m.file(0, box(37.5, 48.01, 0.1))},
 		"such a clause":    {Clause: "G3", Occupied: held},
 		"in the future":    {Clause: "G2", Occupied: held, EndedAt: m.Now.Add(time.Hour)},

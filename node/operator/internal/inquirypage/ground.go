@@ -48,7 +48,7 @@ func (v *view) Polygons() (choices []polygonChoice) {
 			continue
 		}
 		for k, p := range x.Content.Polygons {
-			label := fmt.Sprintf("%d. %s: %s, %s", i+1, x.Name, p.Name, outline.AreaText(p.AreaM2))
+			label := fmt.Sprintf("%d. %s: %s, %s", i+1, x.Name, p.Label(), outline.AreaText(p.AreaM2))
 			choices = append(choices, polygonChoice{fmt.Sprintf("%s/%d", x.ID, k+1), label, p.Ring})
 		}
 	}
