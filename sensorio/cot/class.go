@@ -38,7 +38,9 @@ var kinds = []struct {
 	{"b-d-n", kind{}}, // radioactive material, and radiation
 	{"b-d-r", kind{}},
 	{"a-*-G-E-V", kind{treaty.ClassVehicle, 0}},
-	{"a-*-G-E-V-A-T", kind{treaty.ClassTank, 0}},
+	{"a-*-G-E-V-A", kind{treaty.ClassTank, 0}},      // any armoured vehicle
+	{"a-*-G-E-V-A-L", kind{treaty.ClassVehicle, 0}}, // a lightly armoured car
+	{"a-*-G-U-C-I", kind{treaty.ClassPerson, 0}},    // infantry, the type that cameras' gateways send for one person
 	{"a-*-G-E-W", kind{treaty.ClassVehicle, 0}},
 	{"a-*-G-E-W-H", kind{treaty.ClassArtillery, 0}}, // a howitzer
 	{"a-*-G-E-W-D", kind{treaty.ClassArtillery, 0}}, // a gun for direct fire
@@ -93,6 +95,9 @@ func whyNoEvidence(typ string) string {
 	switch {
 	case strings.HasPrefix(typ, "a-f-"), strings.HasPrefix(typ, "a-a-"):
 		return why + ": it is a friendly unit; a detected object needs a type such as a-u" + typ[3:]
+	case strings.HasPrefix(typ, "a-") && strings.Contains(typ, "-G-U"):
+		return typ + " is a unit of unknown size, and cannot be counted: send one event for each vehicle (a-u-G-E-V) or " +
+			"person (a-u-G-U-C-I)"
 	case typ == freeLine, typ == rangeAndBearing:
 		return why + ": a bearing line needs two <link point>, or a <bearing value> in u-rb-a"
 	}

@@ -44,6 +44,8 @@ func TestCounts(t *testing.T) {
 		{"lorries follow", "B 42/12/0 500m 30km major", []group{column, cars(30, -600, 600)}},
 		{"walkers", "B 0/0/4 250m 5km", []group{people(4, -100, 350)}},
 		{"radars count no people", "", []group{people(4, -100, 350).with(radar)}},
+		{"geese", "", []group{cars(14, -900, 900).with(radar).with(func(g *group) { g.heightM = 250 })}},
+		{"a ridge", "B 12/0/0 500m 30km major", []group{column.with(radar).with(func(g *group) { g.heightM = 40 })}},
 		{"misread drones", "", []group{cars(5, -900, 900).with(func(g *group) { g.speed, g.spacing = 35, 500 })}},
 		{"a halt before the line", "", []group{tanks(20, -1900, -50)}},
 		{"traffic on both sides", "", []group{cars(5, -1900, -900), cars(5, 900, 1900)}},

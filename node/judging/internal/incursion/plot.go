@@ -2,6 +2,7 @@ package incursion
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -38,7 +39,8 @@ const (
 	// maxAhead is how far beyond its window a plot may be dated, which allows for a sensor's wrong clock.
 	maxAhead = time.Minute
 	// A radar's target is airborne if it is clearly above a slope of steepestView from the radar.
-	steepestView = 0.03
+	// A location states no error for its height, so heightErrorM is assumed.
+	steepestView, heightErrorM = 0.03, 50
 )
 
 // Queue holds plots until their window is complete. Batches arrive in any order, but a tracker needs its plots in order
@@ -98,6 +100,10 @@ func locate(d *treaty.Detection) Plot {
 	if l := d.Location; l != nil {
 		p.origin, p.varianceM2 = level(l.Position), float64(max(l.Covariance.EE, l.Covariance.NN))/1e6
 		p.at = ground.ECEF(p.origin)
+		if radar := d.Pose.Position; d.Modality == treaty.ModalityRadar && l.Position.HAEmm != 0 && radar.HAEmm != 0 {
+			rangeM := math.Sqrt(squaredDistance(p.at, ground.ECEF(level(radar))))
+			p.airborne = float64(l.Position.HAEmm-radar.HAEmm)/1000-heightErrorM > num.Mul(steepestView, rangeM)
+		}
 		return p
 	}
 	r := d.RangeBearing

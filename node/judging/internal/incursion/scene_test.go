@@ -27,6 +27,8 @@ type group struct {
 	east, from, to float64
 	// Each object is `stagger` further east than the one before.
 	stagger float64
+	// heightM is the objects' height above the sensors.
+	heightM int64
 	// scan is the time between two scans in seconds; 0 means 2.
 	scan float64
 	// A sensor reports each object `sweep` later than the one before, and with a track number if `numbered` is true.
@@ -128,6 +130,8 @@ func (g *group) detection(object int, t treaty.Time, at treaty.Position) treaty.
 		Sensor: "mast", Modality: g.sensor, Mode: treaty.ModeReal, Class: g.class, Time: treaty.TimeQuantity{Value: t},
 		Location: &treaty.Location{Position: at, Covariance: treaty.Covariance{EE: 36e6, NN: 36e6}},
 	}
+	d.Pose.Position = treaty.Position{LatE7: road.LatE7, LonE7: road.LonE7, HAEmm: 150_000}
+	d.Location.Position.HAEmm = d.Pose.Position.HAEmm + 1000*g.heightM
 	if g.numbered {
 		d.SetTrack(strconv.Itoa(object))
 	}
