@@ -16,8 +16,8 @@ import (
 // useLocal configures a client of the node that runs in dir. The client uses that node's own TLS files, and no proxy,
 // which would get the token.
 func (c *Client) useLocal(dir string) error {
-	direct := new(http.Transport)
-	c.HTTP.Transport = direct
+	direct := http.DefaultTransport.(*http.Transport).Clone() // the simulator replaces its dialer
+	direct.Proxy, c.HTTP.Transport = nil, direct
 	if c.Base.Scheme != "https" {
 		return nil
 	}
