@@ -81,6 +81,17 @@ func decryptBackup(c *ucli.Context, file string, r io.Reader) (io.Reader, error)
 	if dir := c.String("dir"); dir != "" {
 		identities = ownIdentities(nodedir.Machine(dir))
 	}
+	if place := c.String("keys"); place != "" { // for settings that are older than the backup
+		f, err := nodedir.Read(c.String("dir"))
+		if err != nil {
+			return nil, err
+		}
+		key, err := backupKeyIn(place, f.Nation, nil)
+		if err != nil {
+			return nil, term.BadInput(err)
+		}
+		identities = append(identities, key)
+	}
 	var errPassphrase error
 	for _, name := range c.StringSlice("identity") {
 		text, err := readKeyFile(name)
@@ -100,7 +111,7 @@ func decryptBackup(c *ucli.Context, file string, r io.Reader) (io.Reader, error)
 	switch {
 	case errors.Is(err, agefile.ErrNoIdentity), errors.Is(err, agefile.ErrWrongIdentity):
 		return nil, term.Usagef("%s is encrypted, and its keys are missing: give --dir with the settings and keys that "+
-			"the node had at the backup, or --identity FILE, the secret key of one of its recipients", file)
+			"the node had at the backup, --keys if they are elsewhere, or --identity FILE, the secret key of one of its recipients", file)
 	case errPassphrase != nil:
 		return nil, term.BadInput(errPassphrase)
 	case err != nil:

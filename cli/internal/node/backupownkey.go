@@ -25,9 +25,12 @@ const backupKeyLabel = "truceline/backup-key/v1"
 
 // ownBackupKey derives the backup's key under an accord. It uses a signature, because an agent gives nothing else.
 func ownBackupKey(dir string, a *nodedir.Accord) (*agessh.Ed25519Identity, error) {
-	nation := a.File.Nation
-	key, err := keys.Signer(nodedir.KeyPlace(dir, a.File.Keys), nation, treaty.RoleNode,
-		keys.Listed(a.Net.Accord, nation), keyagent.ForPerson)
+	return backupKeyIn(nodedir.KeyPlace(dir, a.File.Keys), a.File.Nation, keys.Listed(a.Net.Accord, a.File.Nation))
+}
+
+// backupKeyIn derives it from the node key in a key folder or an agent.
+func backupKeyIn(place string, nation treaty.Nation, listed []treaty.Key) (*agessh.Ed25519Identity, error) {
+	key, err := keys.Signer(place, nation, treaty.RoleNode, listed, keyagent.ForPerson)
 	if err != nil {
 		return nil, err
 	}

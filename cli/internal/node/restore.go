@@ -33,6 +33,7 @@ func restoreCommand() *ucli.Command {
 		Flags: []ucli.Flag{
 			term.Text("dir", "", "the node's `FOLDER`"),
 			&ucli.BoolFlag{Name: "check", Usage: "write nothing: check the backup and, with --dir, that the node would start"},
+			term.Text("keys", "", "with --dir: decrypt with the node key in this `FOLDER`, if the settings do not name it"),
 			&ucli.StringSliceFlag{
 				Name: "identity", Usage: "without the node key, decrypt with the age or SSH secret key in `FILE`; may be repeated",
 			},
