@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
+	"truceline/attribution/sight"
 	"truceline/attribution/sound"
 	"truceline/internal/sameshot"
 	"truceline/treaty"
@@ -148,7 +149,7 @@ func (q *examination) ownOutcome(party treaty.Party, test func(*outcome) bool) b
 }
 
 // isExcusedByAll reports whether the evidence of all nations shows that a breach which a second search has found may be
-// an echo, an incoming round, or a copy of another breach by spoofed clocks.
+// an echo, an impact, or a copy of another breach by spoofed clocks.
 func (q *examination) isExcusedByAll(a *treaty.Assessment) bool {
 	w := q.whole
 	return w != nil && a.Flight == nil && w.ownOutcome(a.Party, func(c *outcome) bool {
@@ -157,20 +158,24 @@ func (q *examination) isExcusedByAll(a *treaty.Assessment) bool {
 			return false
 		}
 		return w.anyIsBreach(w.review.Twins(c.shot)) ||
-			(w.mayBeEcho(c, w.watch.Resilience) || w.mayBeIncoming(c)) && q.watch.Honest(q.landingTrackers(own)) == 0
+			(w.mayBeEcho(c, w.watch.Resilience) || w.mayBeImpact(own, c)) && q.watch.Honest(q.landingTrackers(own)) == 0
 	})
 }
 
-// mayBeIncoming reports whether the other party has fired a round that can have landed as the blast, and the microphones
-// leave the blast's class in doubt. Distant microphones mistake a small impact for a shot, and a second search may omit
-// the only near one.
-func (q *examination) mayBeIncoming(c *outcome) bool {
-	blast := c.shot.Event()
-	if _, fired, _ := q.scene.Sounds.Testimony(&blast, q.watch.Resilience); fired || len(c.shot.Tracks()) > 0 {
+// mayBeImpact reports whether the omitted microphones leave a shot's class in doubt, and an honest nation supports that
+// doubt: it has heard an impact too, or a round of the other party that can have landed there. Classifiers err, and one
+// of the searches omits just those that were right. `without` and `with` are the shot without and with those nations.
+func (q *examination) mayBeImpact(without, with *outcome) bool {
+	blast := without.shot.Event()
+	blast.Members = slices.Collect(treaty.NewCites(slices.Concat(blast.Members, with.shot.Event().Members)).All())
+	if _, fired, _ := q.scene.Sounds.Testimony(&blast, q.watch.Resilience); fired || len(without.shot.Tracks()) > 0 {
 		return false
 	}
-	return slices.ContainsFunc(q.neighbours(), func(b neighbour) bool {
-		return b.fired && b.holder != c.party && b.Time < blast.Time && blast.Time.Sub(b.Time) <= longestRoundFlight &&
+	impacts := slices.DeleteFunc(q.scene.Sounds.Lookup(blast.Members), func(x *event.Evidence) bool {
+		return sight.EndSaid(x.Detection) != sight.Landing
+	})
+	return q.watch.Honest(nationsOf(impacts, q.watch)) > 0 || slices.ContainsFunc(q.neighbours(), func(b neighbour) bool {
+		return b.fired && b.holder != with.party && b.Time < blast.Time && blast.Time.Sub(b.Time) <= longestRoundFlight &&
 			groundDistanceM(b.Position, blast.Position) <= longestRoundRangeM
 	})
 }
