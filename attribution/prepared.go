@@ -136,7 +136,9 @@ type SecondSearch = judge.SecondSearch
 
 // SearchAgain returns the breaches that some watchers may have hidden from Search, in time order. Examine judges them
 // without those watchers.
-func (p *Prepared) SearchAgain(in SecondSearch) []Event { return p.judge.judge.SearchAgain(p.scene, in) }
+func (p *Prepared) SearchAgain(in SecondSearch) []Event {
+	return p.judge.judge.SearchAgain(p.scene, in)
+}
 
 // Around returns the part of the evidence on which the given events of a second search depend.
 func Around(ev []Evidence, events []Event) (near []Evidence) {

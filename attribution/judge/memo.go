@@ -17,7 +17,7 @@ type Memo struct {
 // sceneMemo is the content of a Memo for one scene.
 type sceneMemo struct {
 	neighbours          byEvent[neighbour]
-	landedOn, trackedOn byEvent[treaty.Party] // results of landedOn, without and with a track that leads to the blast
+	landedOn, trackedOn byEvent[treaty.Party]                 // results of landedOn, without and with a track that leads to the blast
 	absences            memo.Recent[*event.Absence, *absence] // the scenes of the last second searches
 }
 

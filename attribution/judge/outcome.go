@@ -54,7 +54,7 @@ type examination struct {
 	searched []event.Event    // cached result of [examination.blasts]
 	round    *gunfire.Finding // set once [examination.heardLanding] has run
 	memo     *sceneMemo
-	whole    *examination // in a second search, the examination of the same event in the scene with all nations
+	whole    *examination  // in a second search, the examination of the same event in the scene with all nations
 	omitted  neighbourhood // cached result of whole.neighbours
 
 	frame  ground.Frame        // local frame at the event

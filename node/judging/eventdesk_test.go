@@ -60,7 +60,9 @@ func inconclusiveRound(a *treaty.Assessment) {
 }
 
 func revoke(name string) func(*reviewedGun) {
-	return func(g *reviewedGun) { g.p.cfg.Revoked = func(officer string, _ treaty.Time) bool { return officer == name } }
+	return func(g *reviewedGun) {
+		g.p.cfg.Revoked = func(officer string, _ treaty.Time) bool { return officer == name }
+	}
 }
 
 // Would catch an officer who is asked about every round, and an accusation that no officer has seen.

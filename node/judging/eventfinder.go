@@ -29,7 +29,7 @@ type eventFinder struct {
 	windowCompleted bool           // a window has become complete since the last live search began
 	searches        *eventSearches // the periods that are searched or requested
 	live, backfill  pause          // the pauses between two live searches, and between two searches of older minutes
-	second *secondSearches
+	second          *secondSearches
 	late            lateBatches
 	caseTimes       func() []treaty.Time // see cases.Machine.ConfirmedTimes
 

@@ -16,8 +16,8 @@ type strategy int
 
 const (
 	mute      strategy = iota // send status reports, but no detections
-	copying              // also report copies of another watcher's detections, which pass for independent evidence
-	otherSide            // report every act as if the other party had done it from its side
+	copying                   // also report copies of another watcher's detections, which pass for independent evidence
+	otherSide                 // report every act as if the other party had done it from its side
 	strategies
 )
 

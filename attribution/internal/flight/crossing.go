@@ -64,7 +64,7 @@ type crossing struct {
 	t             treaty.Time
 	at            ground.Vec
 	sigma         float64
-	before, after *plot    // plots clearly on the old side and on the new side
+	before, after *plot // plots clearly on the old side and on the new side
 }
 
 func (c *crossing) nation() treaty.Nation { return c.track.nation() }

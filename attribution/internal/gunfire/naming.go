@@ -10,7 +10,7 @@ import (
 
 // pairing is a launch and an impact that it may have caused.
 type pairing struct {
-	aim *aim
+	aim            *aim
 	launch, impact int
 	onTarget       bool    // the impact belongs to the target of the launch's site
 	miss           float64 // of the time of flight, in spreads

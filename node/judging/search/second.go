@@ -27,7 +27,7 @@ func (p Period) Due() treaty.Time { return (p + 1).Begins().Add(LastLookAge) }
 
 // Reaches reports whether the period's second search may find an event at time t.
 func (p Period) Reaches(t treaty.Time) bool {
-	return t >= p.Begins().Add(-SoundTravel) && t < (p + 2).Begins()
+	return t >= p.Begins().Add(-SoundTravel) && t < (p+2).Begins()
 }
 
 // HasMeasurements reports whether a snapshot holds any measurement that the period's second search could use as a lead.

@@ -58,8 +58,8 @@ type world struct {
 		missing bool
 	}
 
-	events    []scriptedEvent // sorted by time
-	evidence []attribution.Evidence // the detections of all events so far, sorted by time
+	events    []scriptedEvent        // sorted by time
+	evidence  []attribution.Evidence // the detections of all events so far, sorted by time
 	counts    []incursion.Count
 	incidents []*treaty.Record
 	names     map[treaty.Hash]string
