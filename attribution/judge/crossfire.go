@@ -26,7 +26,13 @@ func (q *examination) heardLanding(party treaty.Party, isHowitzer bool) bool {
 	mayBeLanding := func(e *event.Event) bool {
 		return e.Impact && gunfire.Reaches(!isHowitzer, groundDistanceM(shot.Position, e.Position), e.Time.Sub(shot.Time).Seconds())
 	}
-	isLanding := func(e *event.Event) bool { return !q.startsTrack(e) && q.isLanding(landing{e, party, false}) }
+	// The model knows no tracks, and would give the landing of another site's tracked round to this shot as well.
+	isTaken := func(e *event.Event) bool {
+		return q.watch.Honest(q.trackersAt(e, trackEnd)) > 0 && !q.startsTrack(shot)
+	}
+	isLanding := func(e *event.Event) bool {
+		return !q.startsTrack(e) && !isTaken(e) && q.isLanding(landing{e, party, false})
+	}
 	// The review of a landing locates it again, and may prove a blast or a side that the search left in doubt.
 	near := q.neighbours()
 	isPlaced := func(e *event.Event) bool {
