@@ -21,7 +21,7 @@ func TestFlagsFirst(t *testing.T) {
 		"sensor lint - --json":                 "sensor lint --json -",
 		"accord sign accord.yaml -- --nation":  "accord sign -- accord.yaml --nation",
 		"node review approve ID --why ok":      "node review approve --why ok ID",
-		"nonsense --json":                      "--json nonsense",
+		"nonsense --json":                      "nonsense --json",
 		"verdict list --limit":                 "verdict list --limit",
 		"node init --peer A=1 --peer B=2 rest": "node init --peer A=1 --peer B=2 rest",
 	} {

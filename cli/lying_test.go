@@ -108,9 +108,9 @@ func TestExportSaysWhatItVerified(t *testing.T) {
 	}
 }
 
-// Would catch output that omits a proof's limits: it holds only as of its checkpoint's time, and only if the reader
-// trusts the keys.
-func TestVerifySaysAsOfWhen(t *testing.T) {
+// Would catch output that omits a proof's limits: it does not show that its verdict still stands, and holds only if
+// the reader trusts the keys.
+func TestVerifyStatesItsLimits(t *testing.T) {
 	p := treatytest.NewProven(4)
 	dir := t.TempDir()
 	if err := writeProven(p, dir); err != nil {
@@ -118,7 +118,7 @@ func TestVerifySaysAsOfWhen(t *testing.T) {
 	}
 	files := []string{filepath.Join(dir, "entry"), filepath.Join(dir, "proof"), filepath.Join(dir, "policy")}
 	code, out, errs := run(t, append([]string{"verdict", "verify"}, files...)...)
-	if code != 0 || !strings.Contains(out, "2000-01-01T00:00:00Z") || !strings.Contains(out, "supersede") ||
+	if code != 0 || !strings.Contains(out, "not whether it still stands") ||
 		!strings.Contains(errs, "policy") {
 		t.Errorf("exit code %d\n%s%s", code, out, errs)
 	}

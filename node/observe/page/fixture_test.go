@@ -138,10 +138,11 @@ func secondMonth(t *testing.T, nations int) *observetest.World {
 	w := observetest.NewWith(t, treatytest.NewWith(nations, orikhiv))
 	w.Config.Founding, w.Config.Licence = w.Fixture.Founding(), "CC BY 4.0"
 	w.Restart()
-	begin := func(date string) {
-		w.Advance(ledgertest.Must(time.Parse(time.DateOnly, date)).Add(time.Hour).Sub(w.Now.Std()))
+	untilMorning := func(date string) time.Duration {
+		return ledgertest.Must(time.Parse(time.DateOnly, date)).Add(time.Hour).Sub(w.Now.Std())
 	}
-	begin("2026-11-10")
+	begin := func(date string) { w.Watch(untilMorning(date)) }
+	w.Advance(untilMorning("2026-11-10"))
 	fire(w, 0)
 	begin("2026-12-05")
 	for _, n := range []int{2, 1, 2, 0, 2, 3, 2, 3, 4, 5, 7, 9, 14} {

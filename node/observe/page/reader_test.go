@@ -82,7 +82,7 @@ func oldLinks(t *testing.T, c console) {
 	c.open(root + "/?lang=uk#" + id.String()[:63])
 	c.shows("Такої сторінки немає")
 	c.eval("location.hash = " + js(strings.ToUpper(id.String())))
-	c.shows("Порушення, винуватець: Northern side")
+	c.shows("Порушення, за яке відповідає Northern side")
 	c.expect("location.href", root+"/verdict/"+id.String()+"?lang=uk")
 }
 

@@ -83,7 +83,7 @@ func lists(t *testing.T, w *observetest.World) {
 			t.Errorf("%s has %d rows, want %d", first, rows, want)
 		}
 	}
-	reads(t, w, "/verdicts?party=C", `the accord has no party "C"`)
+	reads(t, w, "/verdicts?party=C", "Choose one of the listed values.")
 	reads(t, w, "/events?place=Nowhere", "No settlement has this name")
 	reads(t, w, "/events?place=Novoselivka", "Several settlements", "Polohivskyi")
 	reads(t, w, "/events?basis=presumed", "Presumed breach by Southern side", "crossed the line", "!probably")
