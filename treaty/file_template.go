@@ -27,8 +27,11 @@ func ParseTemplate(b []byte, file func(string) ([]byte, error), members []Member
 		a.Members = append(a.Members, members...)
 		a.sort()
 		if isTemplate && a.Follows.IsZero() {
-			a.completePolicy(b)
-			a.completeStretches(doc.LineWatchers)
+			// An exercise under earlier rules accuses nobody, so its template drafts the same accord as ever.
+			if !a.Exercise || a.Policy.Rules >= 6 || len(doc.LineWatchers) > 0 {
+				a.completePolicy(b)
+				a.completeStretches(doc.LineWatchers)
+			}
 			if t.LostConsultations = a.Answers != nil && len(members) > 0 && !hasGovernment(members); t.LostConsultations {
 				a.Answers, a.Triggers, a.QuietNs = nil, nil, 0
 				if !a.Policy.NamesWatchers() {

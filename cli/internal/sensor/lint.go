@@ -211,7 +211,7 @@ func buildOnly(b []byte, dir string, log *slog.Logger) (n int, warnings []string
 	for _, s := range built {
 		spec := &list.Sources[slices.IndexFunc(list.Sources, func(x sources.Spec) bool { return x.ID == s.ID })]
 		for _, sensor := range spec.Refused(&s) {
-			err = errors.Join(err, fmt.Errorf("source %s: its format names the sensor %q, whose messages its identity "+
+			warnings = append(warnings, fmt.Sprintf("source %s: its format names the sensor %q, whose messages its identity "+
 				"would refuse: add it under sensors", s.ID, sensor))
 		}
 		warnings = append(warnings, weaponRadarWarnings(&s)...)

@@ -291,7 +291,7 @@ func TestPlaceHasOneName(t *testing.T) {
 		"/event/" + v.ID.String(), "/report/" + v.Verdict.Time.Date(),
 	} {
 		reads(t, w, path+"?lang=en", "3 km south-west of Novopokrovka")
-		reads(t, w, path+"?lang=uk", "3 км на південний захід від н. п. Новопокровка")
+		reads(t, w, path+"?lang=uk", "Новопокровка, 3 км на південний захід")
 	}
 }
 
