@@ -211,8 +211,8 @@ func TestStartup(t *testing.T) {
 	if *startupRecent {
 		t.Logf("%d recent verdicts: %s", 10*n, restartCost(t, 0, 10*n))
 	}
-	// Parsing one verdict takes about 70 allocations. Two equal starts differ by a few thousand.
-	if long.allocations > short.allocations+uint64(35*9*n) {
+	// Parsing one verdict takes about 70 allocations.
+	if long.allocations > short.allocations+uint64(20*9*n) {
 		t.Error("the work of a start grows with the ledger")
 	}
 }
