@@ -102,6 +102,8 @@ type Member struct {
 	repeatsHarm bool
 	// released is true if the verdict is counted as in the case pages of formats 4 and 5.
 	released bool
+	// upToFormat6 is true if the verdict is counted for a case page of format 6 or earlier.
+	upToFormat6 bool
 }
 
 // Event is a group of verdicts about one barrage, flight or other act.

@@ -12,7 +12,7 @@ import (
 // The verdicts may be in any order, and should include the superseded ones. To get the events of a period, also pass
 // the verdicts of the day before and the day after, and keep the events whose Time is in the period.
 func Join(judged []Judged) []Event {
-	g := joinWithCorrections(judged, method{match: (*groups).sharesOccurrence, joinsWeapons: true})
+	g := joinWithCorrections(standingMembers(judged), method{match: (*groups).sharesOccurrence, joinsWeapons: true})
 	g.linkAreas()
 	g.linkBatteries()
 	return g.list()
@@ -22,7 +22,15 @@ func Join(judged []Judged) []Event {
 // dispersed battery, can give a corrected gun the victims of a neighbour, and can divide a weapon's rounds between two
 // events, as version 1.3.0 did. Use it only for case pages.
 func JoinForFormat6(judged []Judged) []Event {
-	return joinWithCorrections(judged, releasedMethod).list()
+	return joinWithCorrections(format6Members(judged), releasedMethod).list()
+}
+
+func format6Members(judged []Judged) []*Member {
+	members := standingMembers(judged)
+	for _, m := range members {
+		m.upToFormat6 = true
+	}
+	return members
 }
 
 // method holds the rules for fire in which Join differs from the released case pages.
@@ -33,8 +41,8 @@ type method struct {
 
 var releasedMethod = method{match: (*groups).leadsEvent}
 
-func joinWithCorrections(judged []Judged, m method) *groups {
-	g := join(mergeTwins(standingMembers(judged), haveOneOrigin), m)
+func joinWithCorrections(members []*Member, m method) *groups {
+	g := join(mergeTwins(members, haveOneOrigin), m)
 	g.joinCorrected()
 	g.shareCorrections()
 	return g
@@ -47,7 +55,7 @@ func JoinForFormat5(judged []Judged) []Event {
 }
 
 func releasedMembers(judged []Judged) []*Member {
-	members := standingMembers(judged)
+	members := format6Members(judged)
 	for _, m := range members {
 		m.doubtedShot, m.released = false, true
 	}

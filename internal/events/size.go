@@ -41,8 +41,13 @@ func (s Size) Plus(t Size) Size {
 // IsBlast reports whether a verdict concerns a mere blast: the sensors classified it as a weapon's fire or as an
 // impact, but nothing proves that a weapon was fired. A demolition sounds the same, so texts must not state that
 // classification as a fact. Any of these proves that a weapon was fired: a breach, a round tracked by radar, an
-// observed interception, or an inquiry's finding.
+// observed interception, an inquiry's finding, or a shot that only contested ground keeps from being a breach.
 func IsBlast(v *treaty.Verdict) bool {
+	return isBlastInFormat6(v) && !slices.Contains(v.Reasons, treaty.ReasonContestedGround)
+}
+
+// isBlastInFormat6 is like IsBlast, but includes fire on contested ground, as the case pages up to format 6 do.
+func isBlastInFormat6(v *treaty.Verdict) bool {
 	if role := roleOf(v); role != RoleFire && role != RoleImpact {
 		return false
 	}
@@ -84,7 +89,8 @@ func (m *Member) size() Size {
 		return Size{Other: 1}
 	case m.Role == RoleStrike || role == RoleStrike:
 		return Size{Strikes: 1}
-	case IsBlast(v) || v.Class == treaty.ClassExplosion && v.Outcome != treaty.Breach:
+	case IsBlast(v), m.upToFormat6 && isBlastInFormat6(v),
+		v.Class == treaty.ClassExplosion && v.Outcome != treaty.Breach:
 		return Size{Blasts: 1}
 	case munition && m.Role != RoleFire: // an inquiry has located the munition's impact
 		return Size{Strikes: 1}

@@ -235,6 +235,12 @@ func TestSizes(t *testing.T) {
 			n.gun("d", 0, 6, "").Reasons = []treaty.Reason{treaty.ReasonAirDefence}
 			n.gun("e", 60, 6, "")
 		}},
+		"a round on contested ground": {Size{Rounds: 1}, func(n *night) {
+			n.gun("g", 0, 6, "").Reasons = []treaty.Reason{treaty.ReasonContestedGround}
+			if got := JoinForFormat6(n.judged)[0].Size; got != (Size{Blasts: 1}) {
+				t.Errorf("a released page changes to %+v", got)
+			}
+		}},
 		"a tracked round": {Size{Rounds: 1}, func(n *night) {
 			n.gun("g", 0, 6, "").Modalities = []treaty.Modality{treaty.ModalityWeaponRadar}
 		}},

@@ -84,7 +84,7 @@ func TestIncursionLeadsTheDay(t *testing.T) {
 
 		home := reads(t, w, "/", columnStory, "nobody is accused", "Unattributed incursion 1",
 			"black if no party is named", "2 people are confirmed dead", "No accusation: contested ground",
-			"!4 vehicles")
+			"!4 vehicles", "!cause not established")
 		if !strings.Contains(home, "<h1>Major incursion · about 20 vehicles</h1>") {
 			t.Error("the incursion is not the headline")
 		}
@@ -259,5 +259,26 @@ func TestLaterAccordDecidesActOnEarlierDay(t *testing.T) {
 	date := act.Time.Date()
 	for _, path := range []string{"/day/" + date, "/month/" + date[:7], "/report/" + date} {
 		reads(t, next, path, "1 round Mortars")
+	}
+}
+
+// Would catch a front page that leads with the consultation about the party that fired back, or hides who began.
+func TestFrontPageSaysWhoBegan(t *testing.T) {
+	t.Parallel()
+	w := invadable(t, false)
+	for _, party := range []treaty.Party{"B", "A"} {
+		w.Seal()
+		request := w.AreaRequest()
+		request.Area.Centre, request.From, request.Until = village[0], w.Now, w.Now
+		w.Occupy(w.OpenInquiry(request), party, village)
+	}
+	w.Advance(treaty.DayOf(w.Now).Add(25 * time.Hour).Sub(w.Now))
+	w.Judge(treaty.Breach, "B", ledgertest.Place(47.1, 35.85), treaty.Hash{})
+	w.Advance(10 * time.Minute)
+	w.Judge(treaty.Breach, "A", ledgertest.Place(47.9, 35.85), treaty.Hash{})
+	w.Publish()
+	reads(t, w, "/", "The earliest breach found in this period was by the Southern side")
+	if b := observetest.Get[report.Front](t, w, "/v1/today", 200).Ballots; len(b) != 2 || b[0].Party != "B" {
+		t.Errorf("the consultation about B is not the first of two: %+v", b)
 	}
 }

@@ -133,12 +133,13 @@ func countNations(l *report.Latest, v *treaty.Verdict, attestations []*treaty.Re
 }
 
 // ballots returns the vote counts of the consultations that are in the state open, affirmed or standing down.
+// The oldest comes first, so that a consultation about return fire does not lead.
 func (b *Builder) ballots() ([]report.Ballot, error) {
 	active, err := b.views.ConsultationSummaries(view.ConsultationFilter{States: []treaty.ConsultationState{
 		treaty.ConsultationOpen, treaty.ConsultationAffirmed, treaty.ConsultationStandingDown,
 	}}, view.MaxConsultations)
 	ballots := []report.Ballot{}
-	for _, c := range active {
+	for _, c := range slices.Backward(active) {
 		ballot, err := b.ballotOf(b.views, c)
 		if err != nil {
 			return nil, err

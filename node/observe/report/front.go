@@ -68,6 +68,8 @@ type Front struct {
 	Deaths []Village `json:"deaths,omitempty"`
 	// Trend compares the later half of Days with the earlier half. It is nil unless both were monitored.
 	Trend *Trend `json:"-"`
+	// Began says whose breaches began first. It is empty unless both parties have some.
+	Began string `json:"-"`
 }
 
 // KindCount counts each party's breaches with one kind of weapon.
@@ -207,6 +209,9 @@ func NewFront(
 		Day: day.Date(), Totals: &totals, Undecided: totals.Undecided, Killed: totals.Harm.Confirmed.Killed,
 		Hurt: totals.Harm.Confirmed.Hurt, Kinds: []KindCount{}, Latest: []Latest{}, Ballots: []Ballot{},
 		Gravest: gravestOf(w, a, places, list), Unsourced: unsourcedParties(a, list), Corrections: correctionsIn(list),
+	}
+	if totals.Parties[0].Breaches() > 0 && totals.Parties[1].Breaches() > 0 {
+		f.Began = attacks.WhoBegan(w, a, list)
 	}
 	byKind := map[string]KindCount{}
 	for _, e := range list {

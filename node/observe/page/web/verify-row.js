@@ -15,7 +15,8 @@ function blastKey(x) {
   const small = ["SMALL_ARMS", "SHOT", "BURST"].includes(x.class);
   const heavy = ["ARTILLERY", "MORTAR", "ROCKET_ARTILLERY", "TANK", "MISSILE", "LAUNCH", "IMPACT"].includes(x.class);
   const cleared = x.outcome === "NO_BREACH" && (x.basis === "inquiry" || x.reasons?.includes("AIR_DEFENCE"));
-  if (x.flight || x.incursion || x.outcome === "BREACH" || cleared || x.modalities?.includes("weapon_radar")) return "";
+  const fired = x.outcome === "BREACH" || x.reasons?.includes("CONTESTED_GROUND");
+  if (x.flight || x.incursion || fired || cleared || x.modalities?.includes("weapon_radar")) return "";
   return small ? "class.bang" : heavy ? "class.blast" : "";
 }
 
