@@ -21,6 +21,25 @@ func remark(t testing.TB, f *treatytest.Fixture, n treaty.Nation, seq uint64) *t
 	return r
 }
 
+// Would catch a pool that keeps the records of the ledger, and so grows for ever.
+func TestAppliedRecordsLeave(t *testing.T) {
+	f := treatytest.New(4)
+	p := New(f.Net)
+	applied, waiting := remark(t, f, "AUT", 1), remark(t, f, "AUT", 2)
+	for _, r := range []*treaty.Record{applied, waiting} {
+		if _, err := p.Add(r, time.Now()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	p.Applied("AUT", 1)
+	if _, held := p.Get(applied.ID); held {
+		t.Error("the pool keeps a record that is in the ledger")
+	}
+	if _, held := p.Get(waiting.ID); !held {
+		t.Error("the pool has dropped a waiting record")
+	}
+}
+
 // A leader that packed out of the author's order, skipped a number or proposed twice would make records wait forever.
 func TestPackKeepsEachAuthorsOrder(t *testing.T) {
 	f := treatytest.New(4)

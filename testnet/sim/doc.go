@@ -22,7 +22,7 @@
 // commands, package promise checks the result, and package model is the judge of the protocol tier. A rehearsal's seed
 // draws:
 //
-//   - The network: rules 2 to 5, either value of `publish`, the trigger, and the deadlines and threshold for answers.
+//   - The network: rules 2 to 4 or the newest, either value of `publish`, the trigger, and the terms for answers.
 //     Sometimes a link is thin, or the horizon is so short that nodes prune, or the leader changes every few seconds.
 //     Most nations keep a second copy of their evidence, and half read their sensors from a broker.
 //   - The line: stretches of 25 km with four to seven watchers each. Four is the least that an accord allows, so they
@@ -51,6 +51,12 @@
 //   - Governments, which export, verify and answer consultations: with and without a mandate, too late, or twice. A
 //     third get a page of an unknown format.
 //   - Readers, who read pages, downloads and proofs when there is news, and from a node that is starting.
+//
+// Faults overlap, also during a change of accord, and consecutive seeds take the 23 kinds of main fault in turn. A
+// paused process exchanges nothing, but its timers go on. One seed in four starts shortly before midnight, and two in
+// seven have an attack on the ground. Every episode of the full tier has an unannounced demolition beside real fire.
+// Every run ends with a power cut of all machines, and a second audit. In odd seeds of the protocol tier with a short
+// horizon no node then runs for a day, which every site must show as not monitored.
 //
 // In a rehearsal a replaced accord ends after a few minutes instead of 31 days, and the nodes search every 20 s, as
 // those of a large network do. Every accord has ML-DSA-44 keys. The disks are inspected at the end of each accord.

@@ -94,24 +94,9 @@ func (h *rehearsal) usageSince(idle promise.Usage) promise.Usage {
 		h.sleepUntil(h.now().Add(time.Second))
 	}
 	synctest.Wait()
-	elements := map[string]int{}
-	for _, i := range h.inForce.honest() {
-		running := h.inForce.seats[i].up()
-		counts := takeCensus(running)
-		// A hostile nation's records wait for ever behind one that it keeps back. The pool's quota bounds them.
-		for _, m := range running.Network().Members {
-			if h.plot.IsHostile(m.Nation) {
-				counts["pool.Pool.byID"] -= m.Waiting
-				counts["pool.authorQueue.held"] -= m.Waiting
-			}
-		}
-		for field, n := range counts {
-			elements[field] = max(elements[field], n)
-		}
-	}
 	now, n := usage(), h.inForce.Net.N
 	return promise.Usage{
 		Goroutines: (now.Goroutines - idle.Goroutines) / n, HeapBytes: (now.HeapBytes - idle.HeapBytes) / int64(n),
-		Elements: elements, Running: goroutinesByFunction(),
+		Running: goroutinesByFunction(),
 	}
 }

@@ -120,7 +120,7 @@ type theme struct {
 	late bool
 	// A `far` clock is so far ahead that the tally would refuse its nation's seals.
 	far bool
-	// An `aftermath` of peace follows the plot if it can: see Plot.Aftermath.
+	// An `aftermath` of peace follows the plot if it can, and lasts for aftermathFor.
 	aftermath bool
 }
 

@@ -27,9 +27,6 @@ type Plot struct {
 	// Start is when the nodes start. The rehearsal begins and ends with a period without acts or faults. QuietUntil is
 	// the end of the first such period, and End the end of the last.
 	Start, QuietUntil, End treaty.Time
-	// Aftermath is true if the last period is so long that the nodes must have forgotten all acts and faults.
-	// That needs a short horizon, no hostile nation that keeps them busy, and no ended accord, whose tally is frozen.
-	Aftermath bool
 	// IdleDay is true if no node runs for a whole day after the audit.
 	// Nodes then delete their batches, so only plots that lose them anyway have such a day.
 	IdleDay bool
@@ -172,7 +169,8 @@ func Draw(seed uint64, o Options) *Plot {
 	d.drawMovements()
 	d.drawTenure()
 	if d.Modelled && d.Prunes() && len(d.Hostile) == 0 && len(d.Accords) == 1 {
-		d.Aftermath, d.End = true, d.End.Add(aftermathFor)
+		// The nodes can then forget all acts: no hostile nation keeps them busy, and no ended accord freezes a tally.
+		d.End = d.End.Add(aftermathFor)
 	}
 	d.IdleDay = d.Modelled && d.Prunes() && seed%2 == 1
 	d.land.Duration = d.End.Sub(d.Start) + overtime

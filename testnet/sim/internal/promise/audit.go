@@ -94,13 +94,13 @@ func (c *Checker) readLedgers(ctx context.Context) (all ledgers) {
 		if l == nil {
 			return nil
 		}
-		all, c.entries = append(all, l), len(l.entries)
+		all = append(all, l)
 	}
 	return all
 }
 
 func (c *Checker) audit(ctx context.Context, all ledgers) {
-	c.notices, c.byOfficers = noticesIn(all), all.byOfficers()
+	c.notices = noticesIn(all)
 	c.checkInnocence(all)
 	c.checkBreaches(all)
 	c.checkAttack(all)

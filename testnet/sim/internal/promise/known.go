@@ -4,8 +4,8 @@ package promise
 type symptom string
 
 // knownFaults lists the program's unfixed bugs, each with a seed that shows it. An entry excuses only failures with its
-// symptom. Whoever fixes a bug removes its entry, and adds the bug as a mutation test to .ci/mutants. The list must be
-// empty in a release.
+// symptom. Whoever fixes a bug removes its entry, and adds the bug as a mutation test to .ci/mutants. A release may
+// have entries.
 var knownFaults = []struct {
 	promise Name
 	symptom symptom

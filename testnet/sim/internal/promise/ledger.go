@@ -74,17 +74,6 @@ func (ls ledgers) superseded() map[treaty.Hash]bool {
 	return ids
 }
 
-func (ls ledgers) byOfficers() (n int) {
-	for _, l := range ls {
-		for _, v := range l.verdicts {
-			if v.Withdrawn || v.Basis == treaty.BasisInquiry {
-				n++
-			}
-		}
-	}
-	return n
-}
-
 // readLedger reads an accord's entries from an honest node, and checks that all honest nodes list their verdicts.
 func (c *Checker) readLedger(ctx context.Context, a *plot.Accord) *ledger {
 	l := &ledger{accord: a, f: plot.Faulty(len(a.Nations)), q: plot.Quorum(len(a.Nations))}

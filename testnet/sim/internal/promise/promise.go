@@ -2,7 +2,36 @@
 //
 // The checker knows the true events, the simulated people's actions, and the data that users can read through commands
 // and HTTP. It counts independently: it imports neither the tally nor package events, so that it cannot share their
-// mistakes.
+// mistakes. It prints how often it has checked each promise, and package sim has the minimums of a campaign.
+//
+// # What is due, and what is allowed
+//
+//   - Innocence. None of the judge's limits is excused. A misplaced verdict is counted apart, and fails nothing, if a
+//     round of the same party lacks its breach.
+//   - No suppression. A breach is due if one search finds it in the evidence that honest nations delivered on time.
+//     Only such breaches count as checks. A strike also counts as named if a shell beside it has got its verdict. In
+//     the protocol tier, every assessment must count each witness that delivered on time.
+//   - Promptness. A tracked round waits for no landing, so the protocol tier allows it 130 s less than the promise
+//     does, counted from the last handover. Without a fault, each honest nation's record must be FINAL within 10 s, and
+//     34 s more for each hostile nation.
+//   - Consent. Rules 3 cannot discard a vote, so there an inquiry may replace some verdicts with signers who did not
+//     know them.
+//   - Guarantee. Each consultation is recounted from the breaches and the signed answers. If a trigger is met only
+//     across a change of accord, the nodes have 90 s to request the consultation.
+//   - Durability. A full disk or a lost raw log may cost a recording only until its verdict is FINAL at that node. With
+//     a second copy, the same holds for a lost machine. In the protocol tier, each acknowledged detection must reach
+//     another honest nation's disk.
+//   - Attacks on the ground. A column is due if radars of two honest nations followed it and delivered on time, and
+//     due as major with three. It must get one verdict in a ledger, without a party, and an alert at every node. A
+//     major one must open one inquiry, and the officers' breach a consultation. No accusation of the defender may
+//     stand on contested ground, under any accord. Every node must raise `sector-blind`, unless its machine is new.
+//   - One account. A new route of the node fails until routes.go says what it shows. Around a change of accord, a site
+//     may lack the breaches of the last 90 s before the time that it states.
+//   - Secrecy. public.txt lists the JSON keys and metrics that may be public. No id of an honest nation's seal, batch
+//     or attestation may be public, unless a hostile government has put it into its own answer.
+//   - Correction. The checker counts a breach's remaining sources from the records. It looks for each correction in
+//     English pages, feeds and streams (also those filtered by party), briefings, commands and every node's status.
+//   - Bounds. bounds.go has the margins for goroutines and heap.
 package promise
 
 import (
@@ -75,9 +104,6 @@ type Checker struct {
 	states  map[stateKey]networkState
 	weapons []Weapon
 	files   int // numbers the files that commands read and write
-	entries int // the size of the last ledger
-	// byOfficers counts the withdrawals and the verdicts of inquiries.
-	byOfficers int
 	// private holds the ids of the records that an accord with a public log keeps from the public.
 	private map[string]bool
 

@@ -57,7 +57,7 @@ func (c *Checker) mistakenStrike(v verdict, blast *feed.Event) *feed.Event {
 // checkBreaches checks that the network has promptly accused the right party of each breach that is due.
 func (c *Checker) checkBreaches(all ledgers) {
 	named := c.named(all)
-	for _, e := range c.due(all, named) {
+	for _, e := range c.due(all) {
 		n, ok := named[e.ID]
 		if !ok && c.lostItsPassage(all, e) {
 			continue
@@ -86,7 +86,7 @@ func (c *Checker) lostItsPassage(all ledgers, e *feed.Event) bool {
 
 // due returns the true breaches that the network must find. A breach near a change of accord is included only if it
 // can be found under both accords.
-func (c *Checker) due(all ledgers, named map[string]naming) (due []*feed.Event) {
+func (c *Checker) due(all ledgers) (due []*feed.Event) {
 	findable := map[string]bool{}
 	for i, l := range all {
 		from, until := l.accord.From.Add(-bothJudge), c.plot.End
@@ -95,7 +95,7 @@ func (c *Checker) due(all ledgers, named map[string]naming) (due []*feed.Event) 
 		}
 		finds := func(e *feed.Event) bool { return c.modelFinds(l.accord, e) }
 		if !c.plot.Modelled {
-			found := c.search(l.accord, from, until, named)
+			found := c.search(l.accord, from, until)
 			finds = func(e *feed.Event) bool { return found[e.ID] }
 		}
 		for i := range c.plot.Truth {
