@@ -32,9 +32,9 @@ func readPage(t *testing.T, path string) string {
 	return string(b)
 }
 
-// Would catch a command, flag or key that has changed without its reference page.
+// Would catch a key that has changed without its reference page.
 func TestReferencesAreCurrent(t *testing.T) {
-	pages, err := reference.Pages("..", App())
+	pages, err := reference.Pages("..")
 	if err != nil {
 		t.Fatal(err)
 	}

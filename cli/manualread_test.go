@@ -34,10 +34,8 @@ var (
 func manualPages(t *testing.T) []string {
 	pages := []string{"README.md", "CONTRIBUTING.md", "SECURITY.md"}
 	if err := fs.WalkDir(os.DirFS(".."), "docs", func(path string, _ fs.DirEntry, err error) error {
-		// The reference of commands is generated, and has usage lines instead of command lines. .ci/operate runs the
-		// first accord in a real shell.
-		if strings.HasSuffix(path, ".md") && path != "docs/reference/commands.md" &&
-			path != "docs/operators/first-accord.md" {
+		// .ci/operate runs the first accord in a real shell.
+		if strings.HasSuffix(path, ".md") && path != "docs/operators/first-accord.md" {
 			pages = append(pages, path)
 		}
 		return err

@@ -220,7 +220,9 @@ func newWorld(t *testing.T) *world {
 	for i := c.ledger.CosignedSize() - 1; !treaty.IsInquiry(w.inquiry); i-- {
 		w.inquiry = must(c.ledger.Entry(i))
 	}
-	w.values = map[string]string{"URL": url, "ID": id.String(), "VERDICT": id.String(), "INQUIRY": id.String()}
+	w.values = map[string]string{
+		"URL": url, "$URL": url, "ID": id.String(), "$ID": id.String(), "VERDICT": id.String(), "INQUIRY": id.String(),
+	}
 	maps.Copy(w.values, placeholders)
 	return w
 }

@@ -5,10 +5,14 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	ucli "github.com/urfave/cli/v2"
 	"gopkg.in/yaml.v3"
+
+	"truceline/cli"
 )
 
 // Would catch a command, flag, setting, route or key of output that the manual of 1.3.0 shows, and that has gone
@@ -32,15 +36,7 @@ func TestPromised(t *testing.T) {
 // offeredNames returns the names of the program in the folder root, each in the form "where: name".
 func offeredNames(t *testing.T, root string) map[string]bool {
 	names := map[string]bool{}
-	command, flag := regexp.MustCompile("^\\| `([a-z-]+(?: [a-z-]+)?)[ `]"), regexp.MustCompile("`(--[a-z-]+)`")
-	for line := range strings.Lines(readText(t, root+"/docs/reference/commands.md")) {
-		if c := command.FindStringSubmatch(line); c != nil {
-			names["command: "+c[1]] = true
-			for _, f := range flag.FindAllStringSubmatch(line, -1) {
-				names["command: "+c[1]+" "+f[1]] = true
-			}
-		}
-	}
+	addCommands(names, nil, cli.App().VisibleCommands())
 	for _, file := range []string{"node-yaml.md", "accord.md"} {
 		section := ""
 		for line := range strings.Lines(readText(t, root+"/docs/reference/"+file)) {
@@ -84,6 +80,19 @@ func offeredNames(t *testing.T, root string) map[string]bool {
 		t.Fatal(err)
 	}
 	return names
+}
+
+// addCommands adds the commands and their flags. A command is known by its first two words.
+func addCommands(names map[string]bool, parent []string, commands []*ucli.Command) {
+	for _, c := range commands {
+		words := slices.Concat(parent, []string{c.Name})
+		name := "command: " + strings.Join(words[:min(2, len(words))], " ")
+		names[name] = true
+		for _, f := range c.VisibleFlags() {
+			names[name+" --"+f.Names()[0]] = true
+		}
+		addCommands(names, words, c.VisibleCommands())
+	}
 }
 
 func readText(t *testing.T, path string) string {

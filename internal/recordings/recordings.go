@@ -1,5 +1,5 @@
 // Package recordings finds third-party recordings for tests, and skips a test whose recording is missing.
-// docs/developers/datasets.md lists them.
+// testnet/accuracy/DATASETS.md lists them.
 package recordings
 
 import (

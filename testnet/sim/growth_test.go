@@ -135,7 +135,7 @@ func TestStatusesDoNotForceSeals(t *testing.T) {
 	})
 }
 
-// TestGrowth measures the figures of docs/operators/capacity.md: ledger growth and traffic during a short time without
+// TestGrowth measures the figures of BENCHMARKS.md: ledger growth and traffic during a short time without
 // fire, with the sensors of the scenario "busiest", extrapolated to a year. It is a test because benchmarks cannot use
 // virtual time.
 func TestGrowth(t *testing.T) {

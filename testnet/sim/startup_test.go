@@ -201,7 +201,7 @@ func restartCost(t *testing.T, old, recent int) (cost startupCost) {
 }
 
 // Would catch a start that reads every entry or verdict in the ledger. It counts
-// allocations, which do not depend on the machine's load. With -v it prints the figures of docs/operators/capacity.md.
+// allocations, which do not depend on the machine's load. With -v it prints the figures of BENCHMARKS.md.
 func TestStartup(t *testing.T) {
 	fullset.InCI(t)
 	n := *startupVerdicts

@@ -102,7 +102,7 @@ func (w *World) writeWar(fix *treatytest.Fixture, breaches int) {
 }
 
 // Three nodes have a ledger of heavy fire, and the fourth an empty disk. Would catch a node that cannot join, or that
-// reports a sound store as damaged. With -v it prints the figures of docs/operators/capacity.md.
+// reports a sound store as damaged. With -v it prints the figures of BENCHMARKS.md.
 func TestAfterAWar(t *testing.T) {
 	fullset.InCI(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -50,7 +50,7 @@ func (f *File) Encode() []byte {
 		"Another founding document is refused: changing it by hand\n"+
 		"puts this nation's signature under another agreement.", one("accord", f.Accord))
 	put("The accord with all nations' signatures (truceline accord merge).", one("founding", f.Founding))
-	put("The folder of treaty.key, cosign.key and node.key, readable by this account alone; "+
+	put("The folder of the node's keys, readable by this account alone; "+
 		"or agent:SOCKET, an ssh-agent that has them.", one("keys", f.Keys))
 	put("The node's stored data. Never start a node from an old copy while a newer one exists.",
 		one("data", f.Data))

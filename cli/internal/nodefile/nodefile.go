@@ -18,7 +18,7 @@ type File struct {
 	Accord string `yaml:"accord"`
 	// The file of the founding document. Required.
 	Founding string `yaml:"founding"`
-	// The folder of the three keys, or `agent:SOCKET` for an ssh-agent. Required.
+	// The folder of the node's keys, or `agent:SOCKET` for an ssh-agent. Required.
 	Keys string `yaml:"keys"`
 	// The data folder. Required.
 	Data string `yaml:"data"`

@@ -146,3 +146,10 @@ func (w *keyWriter) describe(key string, t ast.Expr) string {
 	}
 	return "[see below](#" + w.sections[i].title + ")"
 }
+
+func writeRow(b *strings.Builder, cells ...string) {
+	for _, cell := range cells {
+		b.WriteString("| " + strings.ReplaceAll(cell, "|", `\|`) + " ")
+	}
+	b.WriteString("|\n")
+}

@@ -1,12 +1,10 @@
-// Package reference generates the pages of docs/reference from the commands' help, and from the comments on the structs
-// that YAML files are decoded into. `go generate ./cli` writes them. The package is not part of any program.
+// Package reference generates the pages of docs/reference from the comments on the structs that YAML files are decoded
+// into. `go generate ./cli` writes them. The package is not part of any program.
 package reference
 
 import (
 	"errors"
 	"regexp"
-
-	ucli "github.com/urfave/cli/v2"
 )
 
 const (
@@ -23,11 +21,10 @@ const (
 var docPath = regexp.MustCompile(`docs/([\w/-]+\.md(?:#[\w-]+)?)`)
 
 // Pages returns the text of each page by its file name. root is the module's folder.
-func Pages(root string, app *ucli.App) (map[string]string, error) {
+func Pages(root string) (map[string]string, error) {
 	node, nodeErr := keyTables(root, "File", "cli/internal/nodefile", "sensorio/sources")
 	accord, accordErr := keyTables(root, "accordDoc", "treaty")
 	return map[string]string{
-		"commands.md":  page("the commands' help", commandsPage(app)),
 		"node-yaml.md": page("cli/internal/nodefile/nodefile.go", nodeIntro+node),
 		"accord.md":    page("treaty/file_fields.go", accordIntro+accord),
 	}, errors.Join(nodeErr, accordErr)

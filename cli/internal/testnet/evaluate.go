@@ -36,7 +36,7 @@ func EvaluateCommand() *ucli.Command {
 			"  " + accuracy.Attacks + "     60,000 scenes in which the attacked side must not be accused",
 		Flags: []ucli.Flag{
 			term.Text("data", "", "folder with the real recordings "+
-				"(docs/developers/datasets.md); without it those rows are left out"),
+				"(testnet/accuracy/DATASETS.md); without it those rows are left out"),
 			&ucli.IntFlag{
 				Name: "scenes", Value: 10_000,
 				Usage: "the number of scenes with liars; the other samples scale with it",

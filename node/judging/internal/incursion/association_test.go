@@ -50,7 +50,7 @@ func (f formation) count(s *scene) (north, south int) {
 	return from(1), from(0)
 }
 
-// The logs of these two tests give the figures in docs/developers/evaluation.md.
+// The logs of these two tests give the figures in testnet/accuracy/RESULTS.md.
 const draws = 40
 
 // Would catch tracks that hop between vehicles, so that a column opens no inquiry.
