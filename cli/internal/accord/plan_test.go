@@ -88,9 +88,9 @@ func TestPlanFindsTheHole(t *testing.T) {
 // or treats plain recorders as classifiers.
 func TestPlanReach(t *testing.T) {
 	fullset.InCI(t)
-	run := func(sensors string) (r plan.Report) {
+	run := func(shots, sensors string) (r plan.Report) {
 		t.Helper()
-		out, err := runPlan(t, "--json", "--shots", "2", "--add", "1", exampleAccord, sensors)
+		out, err := runPlan(t, "--json", "--shots", shots, "--add", "1", exampleAccord, sensors)
 		if err != nil || json.Unmarshal([]byte(out), &r) != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
@@ -102,7 +102,7 @@ func TestPlanReach(t *testing.T) {
 		}
 		return n
 	}
-	r := run(exampleSensors)
+	r := run("2", exampleSensors)
 	if guns := r.Reach[0]; guns.Km < 3 || farRight(guns.Distances) > 0 ||
 		guns.KmWithRadars == nil || len(r.AddRadars) < 20 {
 		t.Fatalf("without radars: %+v, advised %d", guns, len(r.AddRadars))
@@ -114,9 +114,9 @@ func TestPlanReach(t *testing.T) {
 	for _, site := range r.AddRadars {
 		rows += fmt.Sprintf("r,%s,%f,%f,Weapon radar\n", site.Nation, site.Lat, site.Lon)
 	}
-	r = run(edited(t, exampleSensors, "^sensor,.*\n", rows))
-	// About three in four of these 12 shots are named, and none without radars.
-	if farRight(r.Reach[0].Distances)+farRight(r.Reach[1].Distances) < 6 || len(r.AddRadars) > 0 {
+	r = run("3", edited(t, exampleSensors, "^sensor,.*\n", rows))
+	// Two thirds of the nine distant guns must be named. Without radars none is.
+	if farRight(r.Reach[0].Distances) < 6 || len(r.AddRadars) > 0 {
 		t.Errorf("with the advised radars: %+v, advised %d", r.Reach[0], len(r.AddRadars))
 	}
 	out, err := runPlan(t, "--shots", "1", "--add", "0", exampleAccord,
