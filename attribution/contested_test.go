@@ -27,15 +27,19 @@ func TestContestedGround(t *testing.T) {
 		incursion   treaty.Incursion
 		east, lands float64 // of the crossing; north of the line, if the round's impact is heard
 		age         time.Duration
+		verdict     byte // 0 for a node's own count
 		spared      bool
 	}{
-		"beside the crossing":     {incursion: few, age: time.Hour, spared: true},
-		"far from it":             {incursion: few, east: 9000, age: 2 * time.Hour},
-		"in its first hour":       {incursion: few, east: 9000, spared: true},
+		"beside the crossing":     {incursion: few, verdict: 1, age: time.Hour, spared: true},
+		"far from it":             {incursion: few, verdict: 1, east: 9000, age: 2 * time.Hour},
+		"in its first hour":       {incursion: few, verdict: 1, east: 9000, spared: true},
 		"far from a column":       {incursion: column, east: 25_000, age: 48 * time.Hour, spared: true},
-		"before it":               {incursion: few, age: -10 * time.Minute},
-		"eight days later":        {incursion: few, age: 8 * 24 * time.Hour},
+		"before it":               {incursion: few, verdict: 1, age: -10 * time.Minute},
+		"eight days later":        {incursion: few, verdict: 1, age: 8 * 24 * time.Hour},
 		"the attacker":            {incursion: treaty.Incursion{CameFrom: "A", Major: true}},
+		"a few vehicles":          {incursion: few},
+		"fire at a few vehicles":  {incursion: few, lands: 700, spared: true},
+		"fire far from them":      {incursion: few, east: 9000, lands: 700},
 		"walkers bring no gun":    {incursion: walkers},
 		"fire at the walkers":     {incursion: walkers, lands: 700, spared: true},
 		"fire beyond the walkers": {incursion: walkers, lands: -700},
@@ -43,6 +47,7 @@ func TestContestedGround(t *testing.T) {
 		c.incursion.CountedAt = shot.Time.Add(-c.age)
 		contest := treatytest.Accord(6, nil).
 			ContestOf(c.incursion, c.incursion.CountedAt, w.Frame.Position(ground.Vec{c.east}))
+		contest.Verdict[0] = c.verdict
 		found := []Event{shot}
 		if c.lands != 0 {
 			impact := shot
@@ -58,29 +63,19 @@ func TestContestedGround(t *testing.T) {
 	}
 }
 
-// Would catch the holder of the ground being accused of a tank that may have come through a blind sector.
-func TestTankBehindABlindSector(t *testing.T) {
+// Would catch the holder of the ground being accused of a tank that may have come over the line unseen.
+func TestParkedTankNeedsMarkings(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
-		markings, accused treaty.Party
-		east              float64
-		ended             time.Duration
-	}{
-		"unmarked":       {"", "", 20_000, 6 * 24 * time.Hour},
-		"marked":         {"A", "A", 0, 0},
-		"far away":       {"", "A", 40_000, 0},
-		"eight days ago": {"", "A", 0, 8 * 24 * time.Hour},
-	} {
+	for markings, accused := range map[treaty.Party]treaty.Party{"": "", "A": "A", "B": ""} {
 		j, w := watching(t, 7)
-		w.Sees(all7, treaty.ClassTank, c.markings, [2]float64{100, 1500}, [2]float64{100, 1500}, 20, 80)
-		blind := treaty.BlindSector{
-			Area:  treaty.Circle{Centre: w.Frame.Position(ground.Vec{c.east}), RadiusM: 500},
-			Until: w.Start.Add(-c.ended),
-		}
+		w.Sees(all7, treaty.ClassTank, markings, [2]float64{100, 1500}, [2]float64{100, 1500}, 20, 80)
 		ev := of(w.Evidence)
-		a := j.AssessWith(ev, j.Associate(ev)[0], &treaty.Docket{Blind: []treaty.BlindSector{blind}})
-		if a.Party != c.accused {
-			t.Errorf("%s: %s %s %v", name, a.Finding, a.Party, a.Reasons)
+		var named treaty.Party
+		for _, e := range j.Associate(ev) {
+			named += j.Assess(ev, e).Party
+		}
+		if named != accused {
+			t.Errorf("markings %q: %q is named", markings, named)
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "273f58da6b75feebff4fea1ec20b4c5bb025dc0d4e06f6a233324162f071d728"
+const golden = "ad04d61d68974cc5213a9ad8641df99b3edb1d30bcd9f1ca87a4ae48aadae648"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

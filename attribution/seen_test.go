@@ -126,16 +126,16 @@ func TestLiarsSeeATank(t *testing.T) {
 	t.Parallel()
 	there := [2]float64{100, 1500}
 	j, w := watching(t, 7)
-	w.Sees([]int{0, 1}, treaty.ClassTank, "", there, there, 20, 80)
+	w.Sees([]int{0, 1}, treaty.ClassTank, "A", there, there, 20, 80)
 	says(t, only(t, j, w), treaty.Inconclusive, "", "", treaty.ReasonNotResilient)
 
 	j, w = watching(t, 13)
-	w.Sees([]int{0, 1, 2, 3}, treaty.ClassTank, "", there, there, 20, 80)
+	w.Sees([]int{0, 1, 2, 3}, treaty.ClassTank, "A", there, there, 20, 80)
 	says(t, only(t, j, w), treaty.Inconclusive, "", "", treaty.ReasonNotResilient)
 
 	j, w = watching(t, 7)
-	w.Sees([]int{2, 3, 4, 5, 6}, treaty.ClassTank, "", there, there, 20, 80)
-	w.Sees([]int{0, 1}, treaty.ClassTank, "", [2]float64{100, -1500}, [2]float64{100, -1500}, 20, 80)
+	w.Sees([]int{2, 3, 4, 5, 6}, treaty.ClassTank, "A", there, there, 20, 80)
+	w.Sees([]int{0, 1}, treaty.ClassTank, "B", [2]float64{100, -1500}, [2]float64{100, -1500}, 20, 80)
 	found := false
 	for _, e := range j.Associate(of(w.Evidence)) {
 		a := j.Assess(of(w.Evidence), e)

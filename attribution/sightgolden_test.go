@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "0d80224541c26e1c1742ae2f7d12a3f7c358a300af6c78696f5e0066fb619fe8"
+const goldenSights = "6f6e37eec52affc3f0830f6f7836d1343eeb1b16082c28d950ec1aa1706d491a"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

@@ -135,6 +135,10 @@ func (p Policy) ChargesByStretch() bool { return p.Rules >= 6 }
 // effect.
 func (p Policy) LimitsRejectedRecords() bool { return p.Rules >= 6 }
 
+// ReportsFewVehicles reports whether nodes attest an incursion of a few vehicles (Incursion.FewVehicles). Under earlier
+// rules its verdict would excuse the other party's guns.
+func (p Policy) ReportsFewVehicles() bool { return p.Rules >= 6 }
+
 // IgnoresLoneRequests reports whether a major incursion opens an inquiry of its own unless one is open. Otherwise it
 // opens any pending request, even that of one nation, with that nation's question and list of breaches.
 func (p Policy) IgnoresLoneRequests() bool { return p.Rules >= 6 }

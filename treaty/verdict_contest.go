@@ -18,8 +18,7 @@ const (
 	// unsettledFor is how long after its last growth any incursion of vehicles has the wider reach. The defender's guns
 	// answer before the count is complete.
 	unsettledFor = time.Hour
-	// ContestLife is how long an incursion contests ground without an inquiry, and how long a blind sector casts doubt
-	// on the owner of a tank.
+	// ContestLife is how long an incursion contests ground without an inquiry.
 	ContestLife = 7 * 24 * time.Hour
 	// contestLead allows for the first vehicles of a group, which the sensors may have missed. contestLag allows for
 	// the last ones to return.
@@ -34,6 +33,12 @@ func (in Incursion) ReachM() uint32 {
 		return majorReachM
 	}
 	return contestReachM
+}
+
+// FewVehicles reports whether an incursion has vehicles, but is neither major nor heavily armoured. A party can stage
+// that with one tractor.
+func (in Incursion) FewVehicles() bool {
+	return in.Vehicles > 0 && !in.Major && in.Armoured < heavyArmour
 }
 
 // Contest is the contested ground around one incursion or occupation.
@@ -77,10 +82,16 @@ func (a *Accord) opponent(p Party) Party {
 // InForce reports whether the ground is contested at time t.
 func (c *Contest) InForce(t Time) bool { return inSpan(c.Time.Add(-contestLead), c.Until, t) }
 
+// onFoot reports whether a contest protects only against what a group on foot can do. That includes a node's own count
+// of a few vehicles.
+func (c *Contest) onFoot() bool {
+	return len(c.Ring) == 0 && (c.Incursion.OnFoot() || c.Verdict.IsZero() && c.Incursion.FewVehicles())
+}
+
 // Contains reports whether a place is contested at time t.
 func (c *Contest) Contains(t Time, p Position) bool {
 	reach := c.Incursion.ReachM()
-	if c.Incursion.Vehicles > 0 && t.Sub(c.Incursion.CountedAt) <= unsettledFor {
+	if c.Incursion.Vehicles > 0 && !c.onFoot() && t.Sub(c.Incursion.CountedAt) <= unsettledFor {
 		reach = majorReachM
 	}
 	switch {
@@ -115,8 +126,7 @@ type Contests []Contest
 // Protect reports whether contested ground bars the sensors from accusing a party of an act.
 func (cs Contests) Protect(party Party, class EventClass, t Time, p Position) bool {
 	return slices.ContainsFunc(cs, func(c Contest) bool {
-		walkers := c.Incursion.OnFoot() && len(c.Ring) == 0
-		return c.Invaded == party && c.Contains(t, p) && !(walkers && slices.Contains(notPortable, class))
+		return c.Invaded == party && c.Contains(t, p) && !(c.onFoot() && slices.Contains(notPortable, class))
 	})
 }
 
@@ -175,17 +185,4 @@ func (cs Contests) With(a *Accord, id Hash, v *Verdict) Contests {
 	c.Time, c.ClosedAt = min(c.Time, cs[i].Time), cmp.Or(cs[i].ClosedAt, c.ClosedAt)
 	cs[i] = c
 	return cs
-}
-
-// BlindSector is a part of the line that the sensors did not watch for some time.
-type BlindSector struct {
-	Area Circle
-	// Until is zero while the sector is blind.
-	From, Until Time
-}
-
-// MayHideEntry reports whether a vehicle that is at p at time t may have crossed the line unseen in the sector.
-func (b BlindSector) MayHideEntry(t Time, p Position) bool {
-	return t >= b.From && (b.Until == 0 || t < b.Until.Add(ContestLife)) &&
-		withinM(b.Area.Centre, p, majorReachM+int64(b.Area.RadiusM))
 }

@@ -64,8 +64,6 @@ type Docket struct {
 	Passages Passages
 	// Contested is the ground on which an invaded party is not accused.
 	Contested Contests
-	// Blind lists the parts of the line that have recently lacked sensors.
-	Blind []BlindSector
 }
 
 // NoticeWait is the longest time after an act that nations wait for a notice of that act. It is well within the period

@@ -30,13 +30,6 @@ type BlindSector struct {
 	Nations []treaty.Nation `json:"nations"`
 }
 
-// BlindKm is the middle of a kilometre of the line, with the first and the last time at which it was blind.
-type BlindKm struct {
-	At    treaty.Position `json:"at"`
-	From  treaty.Time     `json:"from"`
-	Until treaty.Time     `json:"until"`
-}
-
 // BlindDay is the greatest number of kilometres that were blind at once on a day.
 type BlindDay struct {
 	Day treaty.Time `json:"day"`
@@ -47,13 +40,10 @@ const (
 	leastBlindKm = 5
 	// bridgedKm is the longest gap within a sector. Where coverage was patchy, not every kilometre has any to lose.
 	bridgedKm = 2
-	// blindKeptFor covers the week in which a blind sector bears on an act, and the time to judge that act.
-	blindKeptFor = treaty.ContestLife + treaty.CoverageDay
 )
 
-// updateSectors computes the sectors that are blind at the end of a minute, and adds them to the history.
+// updateSectors computes the sectors that are blind at the end of a minute, and notes the day's worst loss.
 func (m *Monitor) updateSectors(net *treaty.Network, end treaty.Time) {
-	m.Recent = slices.DeleteFunc(m.Recent, func(k BlindKm) bool { return end.Sub(k.Until) > blindKeptFor })
 	before := slices.Clone(m.Sectors)
 	m.Sectors = nil
 	if !slices.ContainsFunc(m.Sensors, func(s monitored) bool { return s.Lost }) {
@@ -68,7 +58,6 @@ func (m *Monitor) updateSectors(net *treaty.Network, end treaty.Time) {
 		var sum kmLoss
 		for _, km := range run {
 			sum.add(losses[km])
-			m.noteKm(BlindKm{stops[km].At, losses[km].since, end})
 		}
 		s := sum.sector(net.Accord, run, stops)
 		overlaps := func(o BlindSector) bool { return o.FromKm < s.ToKm && s.FromKm < o.ToKm }
@@ -117,28 +106,10 @@ func (l *kmLoss) sector(a *treaty.Accord, run []int, stops []treaty.Stop) BlindS
 	return s
 }
 
-func (m *Monitor) noteKm(km BlindKm) {
-	i := slices.IndexFunc(m.Recent, func(o BlindKm) bool { return o.At == km.At })
-	if i < 0 {
-		m.Recent = append(m.Recent, km)
-		return
-	}
-	m.Recent[i] = BlindKm{km.At, min(km.From, m.Recent[i].From), max(km.Until, m.Recent[i].Until)}
-}
-
 func (m *Monitor) noteDay(d BlindDay) {
 	i, found := slices.BinarySearchFunc(m.Days, d, func(a, b BlindDay) int { return cmp.Compare(a.Day, b.Day) })
 	if !found {
 		m.Days = slices.Insert(m.Days, i, d)
 	}
 	m.Days[i].Km = max(m.Days[i].Km, d.Km)
-}
-
-// History returns the recently blind kilometres, for a treaty.Docket.
-func (m *Monitor) History() (out []treaty.BlindSector) {
-	for _, km := range m.Recent {
-		area := treaty.Circle{Centre: km.At, RadiusM: uint32(treaty.CoverageKmMm / 2000)}
-		out = append(out, treaty.BlindSector{Area: area, From: km.From, Until: km.Until})
-	}
-	return out
 }

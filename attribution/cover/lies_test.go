@@ -99,7 +99,7 @@ func (s *statusScene) lie() (told []claim) {
 	return told
 }
 
-// play returns the kilometres that are blind at the end, and the coverage of the quarter-hour.
+// play returns the kilometres that have been blind, and the coverage of the quarter-hour.
 func (s *statusScene) play(told []claim) (blind []treaty.Position, h *Hearing) {
 	var m Monitor
 	roll := NewRoll(s.net.Accord, treatytest.Founded)
@@ -112,9 +112,14 @@ func (s *statusScene) play(told []claim) (blind []treaty.Position, h *Hearing) {
 			}
 		}
 		m.EndMinute(s.net, now.Add(time.Minute), nil)
-	}
-	for _, km := range m.Recent {
-		blind = append(blind, km.At)
+		if len(m.Sectors) == 0 {
+			continue
+		}
+		for _, km := range slices.Concat(blindRuns(m.line.losses(m.Sensors))...) {
+			if at := s.net.Accord.CoverageStops(treaty.DayOf(now))[km].At; !slices.Contains(blind, at) {
+				blind = append(blind, at)
+			}
+		}
 	}
 	h = NewHearing(s.net, treatytest.Founded)
 	return blind, h.With(roll.Microphones())

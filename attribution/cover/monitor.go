@@ -16,8 +16,6 @@ type Monitor struct {
 	Sensors []monitored `json:"sensors,omitempty"` // sorted by nation and sensor
 	// Sectors lists the sectors that are blind now, in order along the line.
 	Sectors []BlindSector `json:"sectors,omitempty"`
-	// Recent lists the kilometres that have been part of a blind sector in the last eight days.
-	Recent []BlindKm `json:"recent,omitempty"`
 	// Days lists the days that had a blind sector, oldest first.
 	Days []BlindDay `json:"days,omitempty"`
 
@@ -136,10 +134,7 @@ func (m *Monitor) EndMinute(net *treaty.Network, end treaty.Time, unread []treat
 
 // Clone returns a copy that shares nothing mutable with m.
 func (m *Monitor) Clone() *Monitor {
-	return &Monitor{
-		Sensors: slices.Clone(m.Sensors), Sectors: slices.Clone(m.Sectors), Recent: slices.Clone(m.Recent),
-		Days: slices.Clone(m.Days),
-	}
+	return &Monitor{Sensors: slices.Clone(m.Sensors), Sectors: slices.Clone(m.Sectors), Days: slices.Clone(m.Days)}
 }
 
 // Inherit adds what the Monitor of the preceding accord knows. A sensor that was destroyed before the change sends no
@@ -153,9 +148,6 @@ func (m *Monitor) Inherit(old *Monitor) {
 		default:
 			s.First, s.Gaps = min(s.First, o.First), o.Gaps
 		}
-	}
-	for _, km := range old.Recent {
-		m.noteKm(km)
 	}
 	for _, day := range old.Days {
 		m.noteDay(day)

@@ -121,8 +121,8 @@ func TestBlindSectorOverTime(t *testing.T) {
 	f.play(20, lostBetween(0, 99))
 	f.unread = nil
 	f.play(2, allWork)
-	if f.play(4, lostBetween(70, 75)); len(f.Recent) > 0 {
-		t.Fatalf("%v were blind before a third status was missed", f.Recent)
+	if f.play(4, lostBetween(70, 75)); len(f.Days) > 0 {
+		t.Fatalf("%v were blind before a third status was missed", f.Days)
 	}
 	if f.play(2, lostBetween(70, 75)); len(f.Sectors) != 1 {
 		t.Fatalf("blind are %q two minutes after the third missed status", f)
@@ -137,10 +137,8 @@ func TestBlindSectorOverTime(t *testing.T) {
 	if f.play(2, func(p *post) bool { p.Sensor += "new"; return true }); len(f.Sectors) > 0 {
 		t.Errorf("%q stay blind with new sensors", f)
 	}
-	for _, c := range [][2]int{{7, 10}, {2, 0}} {
-		f.minute += c[0] * 24 * 60
-		if f.play(2, allWork); len(f.History()) != c[1] || len(f.Days) != 1 || f.Days[0].Km != 10 {
-			t.Errorf("after %d minutes, %d km are remembered, and the days %v", f.minute, len(f.Recent), f.Days)
-		}
+	f.minute += 9 * 24 * 60
+	if f.play(2, allWork); len(f.Days) != 1 || f.Days[0].Km != 10 {
+		t.Errorf("after nine days, the days %v are remembered", f.Days)
 	}
 }

@@ -53,10 +53,3 @@ func (j *Judge) firesInto(contests treaty.Contests, a *treaty.Assessment, e *eve
 			groundDistanceM(a.Position, o.Position) <= longestRoundRangeM && hits(o.Time, o.Position)
 	})
 }
-
-// mayHaveEnteredUnseen reports whether the object of an assessment may have crossed the line in a blind sector.
-func mayHaveEnteredUnseen(a *treaty.Assessment, docket *treaty.Docket) bool {
-	return slices.ContainsFunc(docket.Blind, func(b treaty.BlindSector) bool {
-		return b.MayHideEntry(a.Time, a.Position)
-	})
-}

@@ -20,11 +20,6 @@ func (j *Judge) assessSeen(s *Scene, e *event.Event, docket *treaty.Docket, c *C
 	a := notConfirmed(e)
 	w := j.atlas.Watches.At(e.Position, e.Time)
 	ev, seen := countedEvidence(cmp.Or(s.whole, s).Sounds.Evidence(), w), s.seen
-	// For a parked weapon, add older sightings, which may show that it came over the line from the other party.
-	if e.Act == treaty.ActPresence && len(c.Sightings) > 0 {
-		ev = countedEvidence(c.withSightings(ev), w)
-		seen = j.movers.ActsIn(ev)
-	}
 	acts, _ := j.movers.Join(seen, func(k treaty.Nation) bool { return w.Counts(k) && s.isPresent(k) })
 	g := j.matchingJointAct(e, acts)
 	if g == nil {
@@ -62,10 +57,8 @@ func (j *Judge) assessSeen(s *Scene, e *event.Event, docket *treaty.Docket, c *C
 		})...)
 	}
 	j.accuse(&a, views, liars, docket, why)
-	// A patrol cannot tell whether a tank belongs to the party that holds the ground or to an intruder. Nor can a
-	// radar, if the earlier plots that would show the tank's origin are missing.
-	unsure := g.Reported() || e.Act == treaty.ActPresence && c.SightingsMissing
-	if a.Finding == treaty.Breach && unsure && j.contested(ev, c, &now, a.Party, w) {
+	// A patrol cannot tell whether a tank belongs to the party that holds the ground or to an intruder.
+	if a.Finding == treaty.Breach && g.Reported() && j.contested(ev, c, &now, a.Party, w) {
 		a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
 		why[treaty.ReasonOwnerUnknown] = true
 	}
@@ -117,10 +110,9 @@ func (j *Judge) accuse(
 	if owner >= 0 && !stands && slices.ContainsFunc(views, contradicted) {
 		owner = -1
 	}
-	atHome := owner >= 0 && g.Middle().Holds[owner] >= 0.5
-	// A party is not responsible for an invader's tank on its ground.
-	cameOver := slices.ContainsFunc(views, func(v *sight.JointAct) bool { return len(v.Over) > need })
-	if owner < 0 && !stands || stands && !atHome && (cameOver || mayHaveEnteredUnseen(a, docket)) {
+	// A clause charges the holder of the ground with a parked weapon. Only the holder's markings show that the weapon is
+	// not an invader's, which may have come over the line unseen.
+	if owner < 0 || stands && g.Middle().Holds[owner] < 0.5 {
 		why[treaty.ReasonOwnerUnknown] = true
 		return
 	}
@@ -128,10 +120,8 @@ func (j *Judge) accuse(
 	for i := range g.Acts {
 		if act := &g.Acts[i]; act.Sealed {
 			c := act.Conduct
-			c.Region = regionAround(a)
-			if c.Owner = ([2]treaty.PPB{}); owner >= 0 {
-				c.Owner[owner] = treaty.Whole
-			}
+			c.Region, c.Owner = regionAround(a), [2]treaty.PPB{}
+			c.Owner[owner] = treaty.Whole
 			all = append(all, j.rules.Weigh(&c, docket))
 		}
 	}

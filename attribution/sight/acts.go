@@ -41,7 +41,7 @@ func (j *Finder) Join(a *Acts, counts func(treaty.Nation) bool) (acts []*JointAc
 // markingsReachM is the greatest distance from an act at which a sighting of markings may show the act's owner.
 const markingsReachM = 10_000
 
-// Leads returns the beginnings of the acts that may become a breach. Except for a parked weapon, that needs a sighting of markings.
+// Leads returns the beginnings of the acts that may become a breach. That needs a sighting of markings.
 func (j *Finder) Leads(a *Acts) (leads []event.Lead) {
 	add := func(act *Act) {
 		leads = append(leads, event.Lead{Ref: act.ref, Nation: act.Nation, Time: act.t, At: act.position()})
@@ -50,9 +50,9 @@ func (j *Finder) Leads(a *Acts) (leads []event.Lead) {
 		act := &a.seen[i]
 		marks := func(m sighting) bool {
 			v := m.place.Sub(act.place)
-			return m.owner >= 0 && v.Dot(v) <= num.Sq(markingsReachM)
+			return v.Dot(v) <= num.Sq(markingsReachM)
 		}
-		if act.onset == seenToBegin && (act.What == treaty.ActPresence || slices.ContainsFunc(a.ownerClues, marks)) {
+		if act.onset == seenToBegin && slices.ContainsFunc(a.ownerClues, marks) {
 			add(act)
 		}
 	}

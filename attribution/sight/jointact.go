@@ -85,8 +85,7 @@ func (m *sighting) awayFrom(o *sighting) bool {
 // was seen come first. A sensor has not seen the beginning if another sensor of its nation was already tracking the
 // act.
 //
-// ownerClues holds the sightings that indicate an object's owner: any sighting with markings, and confirmed crossings
-// of the line. `dropped` lists the plots of the acts that exceed a size limit.
+// ownerClues holds the sightings with markings. `dropped` lists the plots of the acts that exceed a size limit.
 func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting, dropped []treaty.Ref) {
 	by := map[treaty.Nation][]*sensor{}
 	var ws []*sensor
@@ -129,7 +128,7 @@ func (j *Finder) newActs(ev []*event.Evidence) (out []Act, ownerClues []sighting
 			}
 		}
 		for _, m := range marks {
-			if m.owner >= 0 || m.confirmed && m.What == treaty.ActCrossing {
+			if m.owner >= 0 {
 				ownerClues = append(ownerClues, m)
 			}
 		}
@@ -149,11 +148,9 @@ func isOnSeenAct(c treaty.Clause) bool {
 	return !c.Act.IsFlight() && !c.Act.NeedsInquiry() && c.Act != treaty.ActFire
 }
 
-// JointAct is one forbidden act as several nations saw it. The field Acts holds each nation's best track of the act. If
-// the act is a parked weapon, the field Over lists the nations that may have seen this weapon come over the line.
+// JointAct is one forbidden act as several nations saw it. The field Acts holds each nation's best track of the act.
 type JointAct struct {
 	Acts []Act
-	Over []treaty.Nation
 
 	middle Act
 	// reported is the time of the latest report if the act is known from patrols' reports (patrolreport.go). It is 0 if
@@ -315,12 +312,12 @@ func trackVotes(acts []Act, m *sighting) (yes, no int) {
 
 // addOwnerClues attaches to g the sightings of markings that show who owns the object. It keeps one sighting for each
 // pair of a reporting nation and an alleged owner. It prefers the sighting that the fewest of g's tracks attribute to a
-// different object. It also fills g.Over with the nations that saw a parked weapon come over the line.
+// different object.
 func (g *JointAct) addOwnerClues(ownerClues []sighting) {
 	m, read := g.Middle(), map[treaty.Nation]int{}
 	for i := range ownerClues {
 		t := &ownerClues[i]
-		if t.owner >= 0 && t.Sealed && t.t.Sub(m.t) <= settleTime && speedOf(t.class) == speedOf(m.class) &&
+		if t.Sealed && t.t.Sub(m.t) <= settleTime && speedOf(t.class) == speedOf(m.class) &&
 			read[t.Nation] < maxCluesPerNation {
 			had := slices.IndexFunc(g.clues, func(o ownerClue) bool {
 				return o.Nation == t.Nation && o.owner == t.owner
@@ -336,14 +333,6 @@ func (g *JointAct) addOwnerClues(ownerClues []sighting) {
 			case o.no < g.clues[had].no:
 				g.clues[had] = o
 			}
-		}
-		if m.What != treaty.ActPresence || t.What != treaty.ActCrossing || t.t > m.t.Add(settleTime) ||
-			slices.Contains(g.Over, t.Nation) {
-			continue
-		}
-		over := *t
-		if over.What = m.What; mayBeSame(&over, &m.sighting) {
-			g.Over = append(g.Over, t.Nation)
 		}
 	}
 }

@@ -146,7 +146,7 @@ func newPipeline(cfg Config, sealer *seal.Sealer) *Pipeline {
 	p.finder.incursions.carried = p.predecessor.carried
 	p.cases = newCaseDriver(&caseView{
 		cfg: &cfg, batches: p.batches, finder: p.finder, predecessor: p.predecessor,
-		withdrawals: &withdrawals{cfg: &cfg}, blind: p.blind,
+		withdrawals: &withdrawals{cfg: &cfg},
 	}, p.own.mustSeal)
 	p.finder.caseTimes = p.cases.machine.ConfirmedTimes
 	cfg.Store.BoundBy(func(incident treaty.Hash) (binds bool) {

@@ -15,7 +15,6 @@ type caseView struct {
 	finder      *eventFinder
 	predecessor *predecessor
 	withdrawals *withdrawals
-	blind       *blindWatch
 }
 
 func (v *caseView) Tally(read func(*tally.State)) { v.cfg.Tally(read) }
@@ -27,8 +26,6 @@ func (v *caseView) SearchSeq() uint64             { return v.finder.searches.seq
 func (v *caseView) Contested() treaty.Contests { return v.finder.incursions.contested() }
 
 func (v *caseView) Behind() bool { return v.cfg.Behind != nil && v.cfg.Behind() }
-
-func (v *caseView) BlindSectors() []treaty.BlindSector { return v.blind.latest.Load().History() }
 
 func (v *caseView) Term() (t cases.Term) {
 	v.cfg.Tally(func(s *tally.State) { t = v.cfg.term(s) })

@@ -64,8 +64,8 @@ func (r groundResult) prompt() bool { return r.reported && r.delay <= promptly }
 func (g groundAccord) play(ctx context.Context, family battle.Family, s battle.GroundScene, check bool) groundResult {
 	r := groundResult{checked: check}
 	if family.LosesSensorsOnly() {
-		if blind := trial.BlindSectors(g.net, s.Evidence); len(blind) > 0 {
-			r.reported, r.delay = true, blind[0].From.Sub(s.ThirdMissed)
+		if blind := trial.FirstBlind(g.net, s.Evidence); blind != 0 {
+			r.reported, r.delay = true, blind.Sub(s.ThirdMissed)
 		}
 		return r
 	}
@@ -85,9 +85,6 @@ func (g groundAccord) play(ctx context.Context, family battle.Family, s battle.G
 	})
 	if !check && len(exposed) == 0 {
 		return r
-	}
-	if s.ThirdMissed != 0 {
-		docket.Blind = trial.BlindSectors(g.net, s.Evidence)
 	}
 	accusedOf := func(ev []attribution.Evidence) string {
 		verdicts, _ := trial.Verdicts(g.net, g.judge.WithCancel(ctx), ev, &docket)

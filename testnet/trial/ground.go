@@ -16,9 +16,8 @@ func Contests(net *treaty.Network, ev []attribution.Evidence) iter.Seq2[treaty.T
 	return search.ReplayCount(net, batches(net, ev))
 }
 
-// BlindSectors replays the statuses through a node's monitor. Each sector of the result begins when the node learned
-// of it, and the earliest comes first.
-func BlindSectors(net *treaty.Network, ev []attribution.Evidence) (blind []treaty.BlindSector) {
+// FirstBlind replays the statuses through a node's monitor. It returns when the node learns of a blind sector, or 0.
+func FirstBlind(net *treaty.Network, ev []attribution.Evidence) treaty.Time {
 	var monitor cover.Monitor
 	var end treaty.Time // of the current minute
 	statuses := slices.DeleteFunc(slices.Clone(ev), func(e attribution.Evidence) bool {
@@ -30,14 +29,13 @@ func BlindSectors(net *treaty.Network, ev []attribution.Evidence) (blind []treat
 			end = sealed - sealed%treaty.Time(time.Minute)
 		}
 		for ; end < sealed; end = end.Add(time.Minute) {
-			monitor.EndMinute(net, end, nil)
-			for _, s := range monitor.History()[len(blind):] {
-				blind = append(blind, treaty.BlindSector{Area: s.Area, From: end})
+			if monitor.EndMinute(net, end, nil); len(monitor.Sectors) > 0 {
+				return end
 			}
 		}
 		for i := range b.Detections {
 			monitor.Take(net.Accord, b.Nation, sealed, &b.Detections[i])
 		}
 	}
-	return blind
+	return 0
 }

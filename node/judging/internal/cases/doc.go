@@ -98,6 +98,7 @@
 // An incursion is counted beside the search (package incursion). It has no event, so it follows these rules instead:
 //
 //	G1  A count that the ledger lacks is proposed, if the accord forbids incursions. Nations take turns as in P1.
+//	    Under rules 5 a few vehicles are neither proposed nor attested (incursion.Attestable).
 //	G2  The answer is this node's own count at that place and time, whatever the proposer has cited.
 //	G3  A higher count is proposed as an amendment: at once if it has graver consequences, and otherwise after a pause.
 //	    A node does not propose a count that it has already attested.

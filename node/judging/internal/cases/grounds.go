@@ -81,7 +81,7 @@ func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 			g.Adjacent, g.AdjacentDocket = other.judge, &treaty.Docket{Through: other.through, Carried: notices}
 		}
 	}
-	g.Docket.Passages, g.Docket.Contested, g.Docket.Blind = passages, m.view.Contested(), m.view.BlindSectors()
+	g.Docket.Passages, g.Docket.Contested = passages, m.view.Contested()
 	return g, true
 }
 

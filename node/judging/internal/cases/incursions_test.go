@@ -13,7 +13,8 @@ import (
 func (w *world) parseCount(c command) incursion.Count {
 	in := treaty.Incursion{
 		CameFrom: treaty.Party(cmp.Or(c.options["from"], "B")), Vehicles: uint32(c.number("vehicles", "0")),
-		People: uint32(c.number("people", "0")), Major: c.has("major"), CountedAt: start.Add(c.duration("grown", "1s")),
+		Armoured: uint32(c.number("armoured", "0")), People: uint32(c.number("people", "0")),
+		Major: c.has("major"), CountedAt: start.Add(c.duration("grown", "1s")),
 	}
 	contest := w.fix.Net.Accord.ContestOf(in, start, north(c.number("north", "0")))
 	return incursion.Count{Contest: contest, Cites: treaty.NewCites(w.refs("b50,c50"))}

@@ -40,8 +40,6 @@ type View interface {
 	WithdrawnUnder(accord treaty.Hash, change treaty.Time) []*treaty.Verdict
 	// Contested returns the ground on which an invaded party is not accused.
 	Contested() treaty.Contests
-	// BlindSectors returns the parts of the line that have recently lacked sensors.
-	BlindSectors() []treaty.BlindSector
 
 	// Seal looks up an ordered seal by its record id. Seals without detections are unknown.
 	Seal(id treaty.Hash) (s Seal, known bool)
@@ -136,7 +134,7 @@ func (m *Machine) Step(now time.Time, input Input) []Effect {
 	case EventsFound:
 		m.searchOutrunEvents(in.LiveFrom)
 		m.onEvents(in.Events)
-		m.counts = in.Counts
+		m.counts = incursion.Attestable(in.Counts, m.cfg.Net.Accord.Policy)
 	case EventAssessed:
 		m.onAssessed(in.Event, in.Result)
 	case WorkersFree:

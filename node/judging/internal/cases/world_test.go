@@ -132,7 +132,6 @@ func (w *world) Behind() bool                                { return w.behind }
 func (w *world) Term() Term                                  { return w.term }
 func (w *world) Adjacent(treaty.Hash, treaty.Time) *Adjacent { return w.adjacent }
 func (w *world) Contested() treaty.Contests                  { return w.final.Contests() }
-func (w *world) BlindSectors() []treaty.BlindSector          { return nil }
 
 func (w *world) WithdrawnUnder(treaty.Hash, treaty.Time) []*treaty.Verdict { return nil }
 func (w *world) Searched() treaty.Time                                     { return w.searched }

@@ -31,6 +31,20 @@ func (k *Count) Assessment() treaty.Assessment {
 	}
 }
 
+// Attestable returns what a node may attest of its counts. If the rules would let a verdict on a few vehicles excuse
+// guns, it omits those vehicles, and keeps the people beside them.
+func Attestable(counts []Count, p treaty.Policy) (out []Count) {
+	for _, k := range counts {
+		if in := &k.Incursion; in.FewVehicles() && !p.ReportsFewVehicles() {
+			if in.Vehicles, in.Armoured = 0, 0; in.People == 0 {
+				continue
+			}
+		}
+		out = append(out, k)
+	}
+	return out
+}
+
 // Contested returns the ledger's contests, and those of a node's own counts that the ledger lacks or understates. So
 // the node withholds accusations before an incursion has a verdict, and under rules that have no such verdict.
 func Contested(counts []Count, ledger treaty.Contests) treaty.Contests {

@@ -56,13 +56,17 @@ func (c *Checker) checkAttack(all ledgers) {
 				wgs84.Apart(v.Position, a.Place) < placeErrorM && v.Time >= a.From && v.Time <= a.Until
 			c.expect(Innocence, isTrue && v.Outcome == treaty.Inconclusive && v.Party == "", v.LedgerTime,
 				"verdict %s names %q for the incursion %+v; the truth is %v", v, v.Party, *v.Incursion, a)
+			c.expect(NoSuppression, !v.Incursion.FewVehicles() || !omitsFewVehicles(l), v.LedgerTime,
+				"verdict %s lets a few vehicles excuse guns", v)
 			c.expect(OneAccount, i == 0 || !v.Amends.IsZero(), v.LedgerTime, "verdict %s repeats an incursion", v)
 		}
 	}
 	if a == nil {
 		return
 	}
-	c.expectCounted(all, false)
+	if !slices.ContainsFunc(all, omitsFewVehicles) {
+		c.expectCounted(all, false)
+	}
 	if a.Major() {
 		c.expectCounted(all, true)
 	}
@@ -74,6 +78,8 @@ func (c *Checker) checkAttack(all ledgers) {
 		}
 	}
 }
+
+func omitsFewVehicles(l *ledger) bool { return !l.accord.Net.Accord.Policy.ReportsFewVehicles() }
 
 // expectCounted checks that the column is reported promptly if e+1 honest nations have delivered their view of it on
 // time. To be reported as major, it needs e+2.
