@@ -126,7 +126,7 @@ var preparations = []struct {
 	}},
 	{`^ledger save .*--out FOLDER`, func(*reader) { must(0, os.RemoveAll("FOLDER")) }},
 	{`^consultation file answer`, func(r *reader) {
-		must(0, os.RemoveAll("question"))
+		must(0, errors.Join(os.RemoveAll("question"), os.RemoveAll("answer")))
 		r.do(fmt.Sprintf("consultation export %s --out question --from URL", r.consultation))
 		r.do("consultation answer question --stance not-yet --mandate pending --keys AUT " +
 			"--founding founding.cbor --out answer")
