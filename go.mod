@@ -23,6 +23,7 @@ require (
 	github.com/klauspost/compress v1.20.1 // gzip for pages, zstd for the leader's link; Pebble uses it too; kept by Klaus Post
 	github.com/libp2p/go-libp2p v0.51.0 // authenticated streams between nations
 	github.com/marcopolo/simnet v0.0.7 // tests: a simulated UDP wire; Marco Munizaga
+	github.com/maypok86/otter/v2 v2.4.0 // the site's caches, bounded by size; depends on nothing; Alexey Mayshev
 	github.com/multiformats/go-multiaddr v0.16.1 // addresses of libp2p
 	github.com/oasisprotocol/curve25519-voi v0.0.0-20230904125328-1f23a7beb09a // Ed25519 in batches under ZIP-215
 	github.com/prometheus/client_golang v1.25.0 // metrics
@@ -37,7 +38,7 @@ require (
 	golang.org/x/image v0.38.0 // fonts for the pictures of link previews; the Go project
 	golang.org/x/mod v0.42.0 // Merkle tree and signed notes
 	golang.org/x/net v0.59.0 // the tokenizer for HTML in the descriptions of KML (html); the Go project
-	golang.org/x/sync v0.23.0 // groups of goroutines
+	golang.org/x/sync v0.23.0 // groups of goroutines; one computation for equal requests
 	golang.org/x/sys v0.49.0 // processes, disks and sockets of Linux
 	golang.org/x/term v0.47.0 // passwords from a terminal
 	golang.org/x/text v0.42.0 // UTF-16 and code pages, in which people save text; plurals and numbers (internal/words)

@@ -11,17 +11,14 @@ import (
 )
 
 // dataAPI serves the log's content as JSON.
-type dataAPI struct {
-	views       *view.Reader
-	barrageJSON index.Cache[[]byte]
-}
+type dataAPI struct{ views *view.Reader }
 
 // item returns a handler that passes the id in the path to `read`, and sends the result as JSON.
 func item[T any](views *view.Reader, read func(treaty.Hash) (T, error)) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		p := paramsOf(r)
 		id := p.id()
-		if err := p.err(); err != nil || notModified(w, r, revisionTag(views)) {
+		if err := p.err(); err != nil {
 			return err
 		}
 		found, err := read(id)
@@ -32,7 +29,7 @@ func item[T any](views *view.Reader, read func(treaty.Hash) (T, error)) handler 
 func (a *dataAPI) verdicts(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).wellFormed()
 	filter, paging := p.verdictList(a.views.Accord(), defaultPage, view.MaxPage)
-	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
+	if err := p.err(); err != nil {
 		return err
 	}
 	list, err := a.views.Verdicts(filter, paging)
@@ -42,24 +39,19 @@ func (a *dataAPI) verdicts(w http.ResponseWriter, r *http.Request) error {
 func (a *dataAPI) incident(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).wellFormed()
 	id, from, limit := p.id(), p.logIndex("from", 0), p.number("limit", defaultPage, 1, view.MaxPage)
-	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
+	if err := p.err(); err != nil {
 		return err
 	}
 	incident, err := a.views.Incident(id, from, int(limit))
 	return writeJSON(w, incident, err)
 }
 
-func (a *dataAPI) barrages(w http.ResponseWriter, r *http.Request) error {
-	if notModified(w, r, revisionTag(a.views)) {
-		return nil
+func (a *dataAPI) barrages(w http.ResponseWriter, _ *http.Request) error {
+	list, err := a.views.Barrages()
+	if err != nil {
+		return err
 	}
-	body, err := a.barrageJSON.Get(a.views.Revision(), "", func() ([]byte, error) {
-		list, err := a.views.Barrages()
-		if err != nil {
-			return nil, err
-		}
-		return json.Marshal(list)
-	})
+	body, err := json.Marshal(list)
 	return writeEncodedJSON(w, body, err)
 }
 
@@ -75,7 +67,7 @@ func (a *dataAPI) match(w http.ResponseWriter, r *http.Request) error {
 func (a *dataAPI) coverage(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r)
 	day := p.day()
-	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
+	if err := p.err(); err != nil {
 		return err
 	}
 	coverage, err := a.views.Coverage(day)
@@ -85,7 +77,7 @@ func (a *dataAPI) coverage(w http.ResponseWriter, r *http.Request) error {
 func (a *dataAPI) misbehaviours(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).wellFormed()
 	paging := p.paging(defaultPage, view.MaxPage)
-	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
+	if err := p.err(); err != nil {
 		return err
 	}
 	list, err := a.views.Misbehaviours(paging)
@@ -103,7 +95,7 @@ func (a *dataAPI) consultations(w http.ResponseWriter, r *http.Request) error {
 		filter.States = make([]treaty.ConsultationState, 1)
 		p.check(filter.States[0].UnmarshalText([]byte(p.Get("state"))))
 	}
-	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
+	if err := p.err(); err != nil {
 		return err
 	}
 	list, err := a.views.Consultations(filter, paging)
@@ -113,7 +105,7 @@ func (a *dataAPI) consultations(w http.ResponseWriter, r *http.Request) error {
 func (a *dataAPI) consultation(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).only("before")
 	id, before := p.id(), p.logIndex("before", index.End)
-	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
+	if err := p.err(); err != nil {
 		return err
 	}
 	consultation, err := a.views.Consultation(id, before)
@@ -127,7 +119,7 @@ func (a *dataAPI) inquiries(w http.ResponseWriter, r *http.Request) error {
 	if p.Has("state") && (state.UnmarshalText([]byte(p.Get("state"))) != nil || state <= treaty.InquiryRequested) {
 		p.check(fmt.Errorf("state is %q: use OPEN, DECIDED, LAPSED or TRANSFERRED", p.Get("state")))
 	}
-	if err := p.err(); err != nil || notModified(w, r, revisionTag(a.views)) {
+	if err := p.err(); err != nil {
 		return err
 	}
 	list, err := a.views.Inquiries(state, paging)

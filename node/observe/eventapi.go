@@ -26,7 +26,7 @@ func (a feedAPI) eventFilter(p *params) *view.Filter {
 func (a feedAPI) event(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).only("lang")
 	id, lang := p.id(), p.language(w)
-	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
+	if err := p.err(); err != nil {
 		return err
 	}
 	e, err := a.views.EventOf(id)
@@ -39,7 +39,7 @@ func (a feedAPI) event(w http.ResponseWriter, r *http.Request) error {
 func (a feedAPI) events(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).only(eventListParams...)
 	filter, paging, lang := a.eventFilter(p), p.paging(defaultPage, view.MaxPage, eventFileParams...), p.language(w)
-	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
+	if err := p.err(); err != nil {
 		return err
 	}
 	list, err := a.views.EventList(lang, filter, paging)
@@ -49,7 +49,7 @@ func (a feedAPI) events(w http.ResponseWriter, r *http.Request) error {
 func (a feedAPI) eventsAtom(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).only(eventListParams...)
 	filter, paging, lang := a.eventFilter(p), p.paging(defaultPage, view.MaxPage, eventFileParams...), p.language(w)
-	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
+	if err := p.err(); err != nil {
 		return err
 	}
 	body, err := feed.Atom{Views: a.views, Lang: lang, Base: baseURL(r), URL: r.URL}.Events(filter, paging)
@@ -60,7 +60,7 @@ func (a feedAPI) eventsAtom(w http.ResponseWriter, r *http.Request) error {
 func (a feedAPI) downloadEvents(w http.ResponseWriter, r *http.Request) error {
 	p := paramsOf(r).only(eventFileParams...)
 	filter, lang := a.eventFilter(p), p.language(w)
-	if err := p.err(); err != nil || notModified(w, r, a.tag(lang)) {
+	if err := p.err(); err != nil || a.isCurrent(w, r, lang) {
 		return err
 	}
 	if err := a.views.RequireEvents(filter.From); err != nil {
@@ -68,7 +68,7 @@ func (a feedAPI) downloadEvents(w http.ResponseWriter, r *http.Request) error {
 	}
 	encoder := feed.NewEventEncoder(r.URL.Path, a.views, lang)
 	w.Header().Set("Content-Type", encoder.ContentType())
-	return a.streams.serve(w, r, func(out streamWriter) {
+	return a.downloads.serve(w, r, func(out streamWriter) {
 		if err := a.sendEventFile(r.Context(), out, encoder, filter); err != nil {
 			a.log.Debug("a download of events was interrupted", slog.Any("error", err))
 			panic(http.ErrAbortHandler) // cut the connection, so that the client sees the file as incomplete
@@ -76,16 +76,16 @@ func (a feedAPI) downloadEvents(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// sendEventFile sends the matching events one day at a time. It holds one of the queue's worker permits while it
+// sendEventFile sends the matching events one day at a time. It holds one of the queue's permits while it
 // encodes a day, but not while the client reads the result.
 func (a feedAPI) sendEventFile(ctx context.Context, out streamWriter, encoder feed.EventEncoder, f *view.Filter) error {
 	var b bytes.Buffer
 	next, stop := iter.Pull2(a.views.EventsByDay(f))
 	defer stop()
 	encodeDay := func() (more bool, err error) {
-		release := acquire(ctx, a.queue.workers)
-		if release == nil {
-			return false, ctx.Err()
+		release, err := a.queue.wait(ctx, a.downloads.name)
+		if err != nil {
+			return false, err
 		}
 		defer release()
 		day, err, more := next()

@@ -3,82 +3,86 @@ package observe
 import (
 	"context"
 	"net/http"
-	"runtime"
 	"sync"
+	"time"
 
 	"truceline/node/internal/httplimit"
 )
 
-// These bound the number of large responses in memory. A slow client keeps its response in memory for up to
-// writeTimeout.
 const (
-	maxResponses           = 128
-	maxResponsesPerAddress = 8
+	// maxPerAddress bounds the requests of one address that hold a queue's permits or compete for them.
+	maxPerAddress = 8
+	// maxWait is how long a request waits for its turn before it gets errBusy.
+	maxWait = 2 * time.Second
 )
 
-var errQueueFull = &statusError{
-	http.StatusTooManyRequests, "too many clients are waiting for large responses; ask again in two seconds", 2,
+var errBusy = &statusError{
+	http.StatusTooManyRequests, "this node is busy; ask again in two seconds, or ask another nation's node", 2,
 }
 
 // A semaphore has one element for each permit in use.
 type semaphore chan struct{}
 
-// fairQueue limits how many expensive requests run at once, so that they never take all of the node's processors or
-// memory.
+// fairQueue hands out a fixed number of permits, in the order of the requests.
 type fairQueue struct {
-	workers   semaphore // held while a response is built; limited to half of the processors
-	responses semaphore // held until a response has been sent
+	permits semaphore
 
 	mu     sync.Mutex
 	shares map[string]*addressShare // the addresses that have a request in progress
 }
 
-// addressShare limits the concurrent responses to one client address.
 type addressShare struct {
-	responses semaphore
-	requests  int
+	permits  semaphore
+	requests int
 }
 
-func newFairQueue() *fairQueue {
-	return &fairQueue{
-		workers: make(semaphore, max(1, runtime.GOMAXPROCS(0)/2)), responses: make(semaphore, maxResponses),
-		shares: map[string]*addressShare{},
+func newFairQueue(permits int) *fairQueue {
+	return &fairQueue{permits: make(semaphore, permits), shares: map[string]*addressShare{}}
+}
+
+// admit takes a permit for a request. It returns errBusy after maxWait.
+func (q *fairQueue) admit(r *http.Request) (release func(), err error) {
+	ctx, cancel := context.WithTimeout(r.Context(), maxWait)
+	defer cancel()
+	if release, err = q.wait(ctx, httplimit.AddressOf(r.RemoteAddr)); err != nil {
+		return nil, errBusy
 	}
+	return release, nil
 }
 
-// acquire takes a permit from each semaphore in order. It returns an idempotent function that releases them, or nil if
-// ctx ends first.
-func acquire(ctx context.Context, semaphores ...semaphore) (release func()) {
+// wait takes a permit for an address, unless ctx ends first.
+func (q *fairQueue) wait(ctx context.Context, address string) (release func(), err error) {
+	share, leave := q.shareOf(address)
 	var held []semaphore
-	release = sync.OnceFunc(func() {
+	release = func() {
 		for _, s := range held {
 			<-s
 		}
-	})
-	for _, s := range semaphores {
+		leave()
+	}
+	for _, s := range []semaphore{share, q.permits} {
 		select {
 		case s <- struct{}{}:
 			held = append(held, s)
 		case <-ctx.Done():
 			release()
-			return nil
+			return nil, ctx.Err()
 		}
 	}
-	return release
+	return release, nil
 }
 
-// shareOf returns the semaphore that limits the responses to one client address. The caller must call `done` when its
-// request ends.
-func (q *fairQueue) shareOf(address string) (responses semaphore, done func()) {
+// shareOf returns the semaphore of one client address. The caller must call `leave` when its request ends.
+func (q *fairQueue) shareOf(address string) (permits semaphore, leave func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	share := q.shares[address]
 	if share == nil {
-		share = &addressShare{responses: make(semaphore, maxResponsesPerAddress)}
+		share = &addressShare{permits: make(semaphore, maxPerAddress)}
 		q.shares[address] = share
 	}
 	share.requests++
-	return share.responses, func() {
+	return share.permits, func() {
 		q.mu.Lock()
 		defer q.mu.Unlock()
 		share.requests--
@@ -86,40 +90,4 @@ func (q *fairQueue) shareOf(address string) (responses semaphore, done func()) {
 			delete(q.shares, address)
 		}
 	}
-}
-
-// wrap makes a handler wait for its turn. net/http cancels a request's context after ReadTimeout, which ends the wait.
-func (q *fairQueue) wrap(h handler) handler {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		share, done := q.shareOf(httplimit.AddressOf(r.RemoteAddr))
-		defer done()
-		releaseResponse := acquire(r.Context(), share, q.responses)
-		if releaseResponse == nil {
-			return errQueueFull
-		}
-		defer releaseResponse()
-		releaseWorker := acquire(r.Context(), q.workers)
-		if releaseWorker == nil {
-			return errQueueFull
-		}
-		defer releaseWorker()
-		return h(&releasingWriter{w, releaseWorker}, r)
-	}
-}
-
-// releasingWriter releases a request's worker permit at the first write. Handlers build the whole response before they
-// write, so the expensive work is done by then.
-type releasingWriter struct {
-	http.ResponseWriter
-	release func()
-}
-
-func (w *releasingWriter) WriteHeader(code int) {
-	w.release()
-	w.ResponseWriter.WriteHeader(code)
-}
-
-func (w *releasingWriter) Write(b []byte) (int, error) {
-	w.release()
-	return w.ResponseWriter.Write(b)
 }

@@ -19,10 +19,11 @@ type gate struct {
 	proxies  proxies
 	limiter  *limiter
 	requests requestCounter
+	members  bool // the server shows a ledger that only members may read
 }
 
 func (g *gate) ServeHTTP(inner http.ResponseWriter, r *http.Request) {
-	w := &statusWriter{ResponseWriter: inner}
+	w := &statusWriter{ResponseWriter: inner, private: g.members || r.Header.Get("Authorization") != ""}
 	defer func() { g.requests.count(r, w.code) }()
 	h := w.Header()
 	h.Set("X-Content-Type-Options", "nosniff")
@@ -61,17 +62,35 @@ const PagePolicy = embedPolicy + "; frame-ancestors 'none'"
 
 const embedPolicy = "default-src 'self'; connect-src 'self' http: https:; base-uri 'self'; form-action 'self'"
 
-// statusWriter records the status code of a response.
+// statusWriter records the status code of a response, and forbids shared caches to store a private one.
 type statusWriter struct {
 	http.ResponseWriter
-	code int
+	code    int
+	private bool
+}
+
+func isPrivate(w http.ResponseWriter) bool {
+	s, ok := w.(*statusWriter)
+	return ok && s.private
 }
 
 func (w *statusWriter) WriteHeader(code int) {
-	if w.code == 0 {
-		w.code = code
-	}
+	w.begin(code)
 	w.ResponseWriter.WriteHeader(code)
+}
+
+func (w *statusWriter) Write(b []byte) (int, error) {
+	w.begin(http.StatusOK)
+	return w.ResponseWriter.Write(b)
+}
+
+func (w *statusWriter) begin(code int) {
+	if w.code != 0 {
+		return
+	}
+	if w.code = code; w.private && w.Header().Get("Cache-Control") != "no-store" {
+		w.Header().Set("Cache-Control", private)
+	}
 }
 
 // Unwrap supports http.ResponseController.

@@ -76,7 +76,7 @@ func explained(views *view.Reader, pattern string, h handler) handler {
 // markIncomplete sets the headers of a 503 response to a request that needs log entries which the node still lacks.
 func markIncomplete(h http.Header, e *view.IncompleteError) {
 	h.Set("Retry-After", "60")
-	h.Set("Cache-Control", "no-cache")
+	h.Set("Cache-Control", revalidated)
 	if e.Unknown {
 		h.Set("X-Truceline-Unknown", "true") // accordmux then tries the other accords
 	}

@@ -9,6 +9,7 @@ info:
     or else named in the answer's field ignored. One address may send 50 requests a second,
     200 at once; an address line is at most 2,048 bytes; bodies are refused. Every path may answer Problem with 405, 413,
     414, 429 or 500 beside what is listed, and OPTIONS with 204. Pages of other sites may ask, and read ETag.
+    A busy node answers 429 with Retry-After. Answers are compressed on request, and a CDN may keep most for ten seconds.
     A node that is still fetching history answers 503 wherever the answer would need it. Its other answers have the header
     X-Truceline-History-Since, with the time from which it has all verdicts.
   license: {name: Apache-2.0, identifier: Apache-2.0}
@@ -1132,7 +1133,7 @@ components:
           type: object
           properties: {accord: {$ref: "#/components/schemas/Hash"}, verdict: {$ref: "#/components/schemas/Hash"}}
         standing: {description: Of an INCONCLUSIVE that superseded nothing - the earlier verdict on the same event that goes on to stand, $ref: "#/components/schemas/Hash"}
-        settled: {type: boolean, description: "Nothing open could still replace it, only evidence that was held back; absent for false. An ETag does not tell when it changes"}
+        settled: {type: boolean, description: "Nothing open could still replace it, only evidence that was held back; absent for false"}
         exercise: {type: boolean}
         likelihood: {type: string, description: ICD 203 word; empty for an inquiry}
         uncertainty_m: {type: integer, description: "The act was this near to the verdict's position with 95 % certainty, by the median of what the agreeing nations computed; absent if unknown"}

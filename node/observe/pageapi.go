@@ -12,7 +12,6 @@ import (
 	"truceline/node/observe/page"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
-	"truceline/treaty"
 )
 
 // pageAPI serves the pages that depend on the log.
@@ -86,7 +85,7 @@ func (a pageAPI) serve(build func(*page.Request) (*page.Page, error)) handler {
 			return err
 		}
 		body, err := a.pages.Render(request, p)
-		if err == nil && (code != http.StatusOK || !notModified(w, r, treaty.HashOf(body).Short())) {
+		if err == nil {
 			writeStatus(w, code, htmlType, body)
 		}
 		return err
@@ -96,7 +95,21 @@ func (a pageAPI) serve(build func(*page.Request) (*page.Page, error)) handler {
 // wantsPage reports whether a browser is navigating to the address, as opposed to a program that fetches it.
 func wantsPage(w http.ResponseWriter, r *http.Request) bool {
 	w.Header().Add("Vary", "Accept")
-	return strings.Contains(r.Header.Get("Accept"), "text/html")
+	return acceptsPage(r)
+}
+
+func acceptsPage(r *http.Request) bool { return strings.Contains(r.Header.Get("Accept"), "text/html") }
+
+// onlyLanguage drops all parameters but "lang". Social networks add one to each visitor's link, and each visitor would
+// otherwise need an answer of their own.
+func onlyLanguage(h http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.RawQuery != "" {
+			r = r.Clone(r.Context())
+			r.URL.RawQuery = url.Values{"lang": r.URL.Query()["lang"]}.Encode()
+		}
+		h.ServeHTTP(w, r)
+	})
 }
 
 // unknown answers an address that no route has. People type and shorten addresses, so a page's final slash is ignored.
@@ -135,7 +148,6 @@ func (a pageAPI) refuse(cause error) handler {
 }
 
 func (a pageAPI) preview(w http.ResponseWriter, r *http.Request) error {
-	w.Header().Set("Cache-Control", "max-age=60")
 	body, err := a.pages.Preview(PageRequest(w, r))
 	return writeBody(w, "image/png", body, err)
 }
@@ -176,7 +188,6 @@ func (a pageAPI) report(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	w.Header().Set("Cache-Control", "no-cache")
 	body, err := daily.Write(lang, name)
 	if err == nil && format.extension != "" {
 		w.Header().Set("Content-Disposition", "attachment; filename="+daily.Day+format.extension)

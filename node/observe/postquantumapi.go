@@ -11,12 +11,9 @@ import (
 // postQuantumAPI serves the checkpoints with ML-DSA-44 cosignatures, and the inclusion proofs that lead to them.
 type postQuantumAPI struct{ views *view.Reader }
 
-func (a postQuantumAPI) policy(w http.ResponseWriter, r *http.Request) error {
+func (a postQuantumAPI) policy(w http.ResponseWriter, _ *http.Request) error {
 	policy, err := a.views.PostQuantumPolicy()
-	if err != nil || notModified(w, r, treaty.HashOf(policy).Short()) {
-		return err
-	}
-	return writeBody(w, textType, policy, nil)
+	return writeBody(w, textType, policy, err)
 }
 
 func (a postQuantumAPI) checkpoint(w http.ResponseWriter, r *http.Request) error {
@@ -28,7 +25,7 @@ func (a postQuantumAPI) checkpoint(w http.ResponseWriter, r *http.Request) error
 		return err
 	}
 	note, err := a.views.PostQuantumNote(day)
-	if err != nil || notModified(w, r, treaty.HashOf(note.Text).Short()) {
+	if err != nil {
 		return err
 	}
 	return writeBody(w, textType, note.Text, nil)
@@ -44,10 +41,7 @@ func (a postQuantumAPI) proof(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	proof, err := a.views.PostQuantumProof(e, note)
-	if err != nil || notModified(w, r, treaty.HashOf(note.Text).Short()) {
-		return err
-	}
-	return writeBody(w, textType, proof, nil)
+	return writeBody(w, textType, proof, err)
 }
 
 func (a postQuantumAPI) path(w http.ResponseWriter, r *http.Request) error {

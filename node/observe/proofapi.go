@@ -6,14 +6,10 @@ import (
 
 	"truceline/node/internal/index"
 	"truceline/node/observe/view"
-	"truceline/treaty"
 )
 
 // proofAPI serves entries, checkpoints and proofs, which clients verify themselves.
 type proofAPI struct{ index *index.Index }
-
-// checkpointTag returns the ETag of a response that depends only on its URL and the checkpoint.
-func checkpointTag(p *view.Prover) string { return treaty.HashOf(p.Note).Short() }
 
 func (a proofAPI) find(r *http.Request, finder view.Finder) (view.Entry, error) {
 	p := paramsOf(r)
@@ -34,16 +30,15 @@ func (a proofAPI) entry(finder view.Finder) handler {
 func (a proofAPI) proof(finder view.Finder) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		e, err := a.find(r, finder)
-		return a.writeProof(w, r, e, err)
+		return a.writeProof(w, e, err)
 	}
 }
 
-func (a proofAPI) writeProof(w http.ResponseWriter, r *http.Request, e view.Entry, err error) error {
-	prover := view.NewProver(a.index)
-	if err != nil || notModified(w, r, checkpointTag(prover)) {
+func (a proofAPI) writeProof(w http.ResponseWriter, e view.Entry, err error) error {
+	if err != nil {
 		return err
 	}
-	proven, err := prover.Prove(e.Index)
+	proven, err := view.NewProver(a.index).Prove(e.Index)
 	return writeBody(w, textType, []byte(proven.Proof), err)
 }
 
@@ -52,9 +47,9 @@ func (a proofAPI) successorEntry(w http.ResponseWriter, _ *http.Request) error {
 	return writeBody(w, binaryType, e.Bytes, err)
 }
 
-func (a proofAPI) successorProof(w http.ResponseWriter, r *http.Request) error {
+func (a proofAPI) successorProof(w http.ResponseWriter, _ *http.Request) error {
 	e, err := view.FindSuccessor(a.index)
-	return a.writeProof(w, r, e, err)
+	return a.writeProof(w, e, err)
 }
 
 func (a proofAPI) anchor(w http.ResponseWriter, r *http.Request) error {
@@ -71,7 +66,7 @@ func (a proofAPI) complete(w http.ResponseWriter, r *http.Request) error {
 	const century = 24 * 366 * 100
 	p, prover := paramsOf(r), view.NewProver(a.index)
 	hours, withVerdicts := p.number("hours", 0, 1, century), p.number("verdicts", 1, 0, 1) == 1
-	if err := p.err(); err != nil || notModified(w, r, checkpointTag(prover)) {
+	if err := p.err(); err != nil {
 		return err
 	}
 	complete, err := prover.Complete(time.Duration(hours)*time.Hour, withVerdicts)
@@ -91,7 +86,7 @@ func (a proofAPI) bundle(w http.ResponseWriter, r *http.Request) error {
 func (a proofAPI) coverageRecords(w http.ResponseWriter, r *http.Request) error {
 	p, prover := paramsOf(r), view.NewProver(a.index)
 	day := p.day()
-	if err := p.err(); err != nil || notModified(w, r, checkpointTag(prover)) {
+	if err := p.err(); err != nil {
 		return err
 	}
 	records, err := prover.CoverageRecords(day)
@@ -117,13 +112,10 @@ func (a proofAPI) checkpoint(w http.ResponseWriter, _ *http.Request) error {
 }
 
 // note serves the cosigned checkpoint verbatim, as C2SP tlog-tiles requires.
-func (a proofAPI) note(w http.ResponseWriter, r *http.Request) error {
+func (a proofAPI) note(w http.ResponseWriter, _ *http.Request) error {
 	prover := view.NewProver(a.index)
 	if len(prover.Note) == 0 {
 		return view.ErrNothingFinal
-	}
-	if notModified(w, r, checkpointTag(prover)) {
-		return nil
 	}
 	return writeBody(w, textType, prover.Note, nil)
 }

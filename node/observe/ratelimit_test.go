@@ -47,14 +47,11 @@ func TestRateLimit(t *testing.T) {
 // which would make an honest node look like a liar.
 func TestQueueTimeout(t *testing.T) {
 	t.Parallel()
-	queue := newFairQueue()
-	for range cap(queue.workers) {
-		queue.workers <- struct{}{}
-	}
+	cache := newAnswerCache(errorWriter{})
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	rec := httptest.NewRecorder()
-	errorWriter{}.handle(queue.wrap(nil))(rec, httptest.NewRequestWithContext(ctx, "GET", "/", nil))
+	cache.serve(newFairQueue(0), unchanging, nil).ServeHTTP(rec, httptest.NewRequestWithContext(ctx, "GET", "/", nil))
 	if rec.Code != http.StatusTooManyRequests || rec.Header().Get("Retry-After") == "" || rec.Body.Len() == 0 {
 		t.Errorf("%d %q", rec.Code, rec.Body)
 	}

@@ -1,9 +1,9 @@
 package observe
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -14,7 +14,6 @@ import (
 	"truceline/node/internal/index"
 	"truceline/node/observe/page"
 	"truceline/node/observe/view"
-	"truceline/treaty"
 )
 
 const (
@@ -62,6 +61,8 @@ func (e errorWriter) write(w http.ResponseWriter, err error) {
 	incomplete := &view.IncompleteError{Since: index.Never}
 	switch {
 	case errors.As(err, &status):
+	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
+		status = errBusy
 	case errors.As(err, &incomplete), errors.Is(err, ledger.ErrIncomplete):
 		markIncomplete(w.Header(), incomplete)
 		status.code, status.text = http.StatusServiceUnavailable, incomplete.Error()
@@ -84,7 +85,7 @@ func (e errorWriter) write(w http.ResponseWriter, err error) {
 		h.Set("Retry-After", strconv.Itoa(status.retryAfter))
 	}
 	h.Del("ETag")
-	h.Set("Cache-Control", "no-cache")
+	h.Set("Cache-Control", revalidated)
 	body, _ := json.MarshalIndent(problem{status.text, e.exercise}, "", "  ") // cannot fail
 	writeStatus(w, status.code, jsonType, append(body, '\n'))
 }
@@ -105,7 +106,7 @@ func writeBody(w http.ResponseWriter, contentType string, body []byte, err error
 }
 
 func writeImmutable(w http.ResponseWriter, contentType string, body []byte, err error) error {
-	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
+	w.Header().Set("Cache-Control", immutable)
 	return writeBody(w, contentType, body, err)
 }
 
@@ -115,10 +116,7 @@ func writeTreeData(w http.ResponseWriter, r *http.Request, contentType string, b
 	if strings.HasPrefix(r.RequestURI, "/accords/") { // r.URL no longer has this prefix, because accordmux strips it
 		return writeImmutable(w, contentType, body, err)
 	}
-	if err != nil || notModified(w, r, treaty.HashOf(body).Short()) {
-		return err
-	}
-	return writeBody(w, contentType, body, nil)
+	return writeBody(w, contentType, body, err)
 }
 
 func writeJSON(w http.ResponseWriter, value any, err error) error {
@@ -138,25 +136,5 @@ func writeEncodedJSON(w http.ResponseWriter, object []byte, err error) error {
 		names, _ := json.Marshal(ignored.names) // cannot fail
 		object = slices.Concat([]byte("{\n  \"ignored\": "), names, []byte(","), object[1:])
 	}
-	w.Header().Set("Cache-Control", "no-cache")
 	return writeBody(w, jsonType, slices.Concat(object, []byte("\n")), nil)
-}
-
-// notModified sets the ETag. If the client already has that version, it responds with 304 and returns true.
-func notModified(w http.ResponseWriter, r *http.Request, tag string) bool {
-	tag = strconv.Quote(tag)
-	w.Header().Set("ETag", tag)
-	w.Header().Set("Cache-Control", "no-cache")
-	for cached := range strings.SplitSeq(r.Header.Get("If-None-Match"), ",") {
-		if strings.TrimPrefix(strings.TrimSpace(cached), "W/") == tag {
-			w.WriteHeader(http.StatusNotModified)
-			return true
-		}
-	}
-	return false
-}
-
-// revisionTag returns the ETag of a response that depends only on its URL and the logs.
-func revisionTag(views *view.Reader) string {
-	return fmt.Sprintf("%s-%d", views.Index.Net().Digest.Short(), views.Revision())
 }

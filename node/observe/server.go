@@ -123,7 +123,7 @@ func New(cfg Config) (*Server, error) {
 		CarriedNotices: cfg.NoticesBefore, Previous: cfg.Before, Settled: cfg.Settled, Uncopied: cfg.Uncopied,
 		Judging: cfg.Judging,
 	}
-	streams, trusted := newStreamLimit(), proxies(cfg.TrustedProxies)
+	streams, trusted := limitOfStreams(), proxies(cfg.TrustedProxies)
 	requests, err := newRequestCounter(cfg.Registerer, streams)
 	if err != nil {
 		return nil, fmt.Errorf("register the observers' metrics: %w", err)
@@ -134,6 +134,7 @@ func New(cfg Config) (*Server, error) {
 		gate: &gate{
 			next: routes(&cfg, views, streams, errs), errs: errs, proxies: trusted, requests: requests,
 			limiter: newLimiter(cmp.Or(cfg.PerSecond, defaultPerSecond)),
+			members: cfg.Net.Accord.Policy.HasPublicLog() && !cfg.Net.IsPublicLog(),
 		},
 	}, nil
 }

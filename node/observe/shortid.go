@@ -40,7 +40,6 @@ func withShortIDs(views *view.Reader, pattern string, h handler) handler {
 			location += "?" + r.URL.RawQuery
 		}
 		w.Header().Set("Location", location)
-		w.Header().Set("Cache-Control", "no-cache")
 		writeStatus(w, http.StatusFound, textType, fmt.Appendf(nil, "The whole id is %s.\n", id))
 		return nil
 	}

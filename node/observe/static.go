@@ -2,15 +2,13 @@ package observe
 
 import (
 	"bytes"
-	"compress/gzip"
 	_ "embed"
+	"log/slog"
 	"net/http"
 	"os"
 	"strings"
 	"sync"
 	"time"
-
-	"github.com/klauspost/compress/gzhttp"
 
 	"truceline/internal/basemap"
 	"truceline/internal/words"
@@ -26,31 +24,24 @@ func serveOpenAPI(w http.ResponseWriter, _ *http.Request) {
 	writeStatus(w, http.StatusOK, yamlType, openAPI)
 }
 
-func serveStandalone(w http.ResponseWriter, r *http.Request) {
-	if !notModified(w, r, page.Digest().String()) {
-		w.Header().Set("Content-Disposition", `attachment; filename="truceline-observer.html"`)
-		writeStatus(w, http.StatusOK, htmlType, page.Standalone())
-	}
+func serveStandalone(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Content-Disposition", `attachment; filename="truceline-observer.html"`)
+	writeStatus(w, http.StatusOK, htmlType, page.Standalone())
 }
 
 // document serves a body that changes only with the accord.
-func document(net *treaty.Network, contentType string, body []byte) handler {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		if !notModified(w, r, net.Digest.Short()) {
-			writeStatus(w, http.StatusOK, contentType, body)
-		}
-		return nil
-	}
+func document(contentType string, body []byte) handler {
+	return func(w http.ResponseWriter, _ *http.Request) error { return writeBody(w, contentType, body, nil) }
 }
 
-func founding(net *treaty.Network, body []byte) handler {
+func founding(body []byte) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		if body == nil {
 			return view.NotFoundError("this node was started without a founding document's file; " +
 				"/v1/accord has the accord without its signatures")
 		}
 		w.Header().Set("Content-Disposition", `attachment; filename="founding.cbor"`)
-		return document(net, "application/cbor", body)(w, r)
+		return document("application/cbor", body)(w, r)
 	}
 }
 
@@ -63,24 +54,36 @@ func PageFiles() http.Handler {
 		writeStatus(w, http.StatusOK, "application/x-yaml", openAPI)
 	})
 	mux.HandleFunc("GET /observer.html", serveStandalone)
-	return mux
+	return cached(mux)
 }
 
-// webFiles serves /web/, compressed. Browsers revalidate each file, so that a node's update reaches them at once.
+// cached gives a handler whose answers never change a cache of its own, with ETags and compression.
+func cached(h http.Handler) http.Handler {
+	c := newAnswerCache(errorWriter{log: slog.New(slog.DiscardHandler)})
+	return c.serve(c.quick, unchanging, h)
+}
+
+// webFiles serves /web/. A file is immutable under the address that names its version (see page.Version).
 func webFiles() http.Handler {
 	listings := http.NewServeMux()
 	listings.Handle("/web/", http.StripPrefix("/web", http.FileServerFS(page.Web())))
 	listings.Handle("/web/words/", http.StripPrefix("/web/words", http.FileServerFS(words.Files())))
-	return gzhttp.GzipHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Cache-Control", "no-cache")
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r = r.Clone(r.Context())
+		r.Header = http.Header{} // the answer is cached for all clients, whatever range this one wants
 		name := strings.TrimPrefix(r.URL.Path, "/web/")
 		body, err := page.File(name)
 		if err != nil {
 			listings.ServeHTTP(w, r)
-		} else if !notModified(w, r, treaty.HashOf(body).Short()) {
-			http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(body))
+			return
 		}
-	}))
+		if r.URL.Query().Get("v") == page.Version(name) {
+			w.Header().Set("Cache-Control", immutable)
+		}
+		r.Method = http.MethodGet
+		http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(body))
+		w.Header().Del("Accept-Ranges")
+	})
 }
 
 // usableMap returns the operator's map, or nil for the built-in one. It logs a warning about any data that the page
@@ -108,7 +111,7 @@ func usableMap(cfg *Config) *basemap.Map {
 func Tiles(m *basemap.Map) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/vnd.pmtiles")
-		w.Header().Set("Cache-Control", "max-age=3600")
+		w.Header().Set("Cache-Control", "public, max-age=3600")
 		if m == nil {
 			http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(page.BuiltInTiles))
 			return
@@ -123,29 +126,12 @@ func Tiles(m *basemap.Map) http.HandlerFunc {
 	}
 }
 
-// BaseMap serves the result of page.BaseMap, which it builds and compresses at the first request.
+// BaseMap serves the result of page.BaseMap.
 func BaseMap(m *basemap.Map, a *treaty.Accord) http.HandlerFunc {
-	plain := sync.OnceValues(func() (body []byte, tag string) {
-		body = page.BaseMap(m, a)
-		return body, treaty.HashOf(body).Short()
-	})
-	compressed := sync.OnceValues(func() ([]byte, string) {
-		body, tag := plain()
-		var b bytes.Buffer
-		w := gzip.NewWriter(&b)
-		_, _ = w.Write(body) // writing to a buffer cannot fail
-		_ = w.Close()
-		return b.Bytes(), tag + "-gzip"
-	})
-	return func(w http.ResponseWriter, r *http.Request) {
-		body, tag := plain()
-		w.Header().Set("Vary", "Accept-Encoding")
-		if strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
-			body, tag = compressed()
-			w.Header().Set("Content-Encoding", "gzip")
-		}
-		if !notModified(w, r, tag) {
-			writeStatus(w, http.StatusOK, jsonType, body)
-		}
-	}
+	return cached(baseMap(m, a)).ServeHTTP
+}
+
+func baseMap(m *basemap.Map, a *treaty.Accord) http.HandlerFunc {
+	body := sync.OnceValue(func() []byte { return page.BaseMap(m, a) })
+	return func(w http.ResponseWriter, _ *http.Request) { writeStatus(w, http.StatusOK, jsonType, body()) }
 }

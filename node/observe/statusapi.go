@@ -7,51 +7,62 @@ import (
 	"sync"
 	"time"
 
+	"truceline/node/internal/index"
 	"truceline/node/observe/view"
+	"truceline/treaty"
 )
 
 // statusAPI serves the state of the network and the node. It caches that state for networkMaxAge, because reading it
-// takes locks that consensus needs, and its JSON can reach a megabyte.
+// takes locks that consensus needs.
 type statusAPI struct {
 	views *view.Reader
 
 	mu     sync.Mutex
 	readAt time.Time
-	body   []byte
 	state  view.Network
 }
 
 const networkMaxAge = time.Second
 
-// read returns the cached state of the network, both as JSON and as a value.
-func (a *statusAPI) read() (body []byte, state view.Network, err error) {
+func (a *statusAPI) read() (state view.Network, readAt time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if now := time.Now(); a.body == nil || now.Sub(a.readAt) >= networkMaxAge {
+	if now := time.Now(); now.Sub(a.readAt) >= networkMaxAge {
 		a.readAt, a.state = now, a.views.Network()
-		a.body, err = json.Marshal(a.state)
 	}
-	return a.body, a.state, err
+	return a.state, a.readAt
 }
 
 func (a *statusAPI) current() view.Network {
-	_, state, _ := a.read() // only the JSON can fail
+	state, _ := a.read()
 	return state
 }
 
+// pageRevision is the revision of a page, which shows the node's problem beside what the logs say.
+func (a *statusAPI) pageRevision() treaty.Hash {
+	return index.Stamp(a.views.Revision(), a.current().Node.Problem)
+}
+
+// networkRevision is the revision of an answer that shows the state of the network.
+func (a *statusAPI) networkRevision() treaty.Hash {
+	_, readAt := a.read()
+	return index.Stamp(a.views.Revision(), readAt.UnixNano())
+}
+
+// clockRevision is the revision of an answer that says whether verdicts are settled, which depends on the time.
+func (a *statusAPI) clockRevision() treaty.Hash {
+	return index.Stamp(a.views.Revision(), time.Now().Unix())
+}
+
 func (a *statusAPI) network(w http.ResponseWriter, _ *http.Request) error {
-	body, _, err := a.read()
+	body, err := json.Marshal(a.current())
 	return writeEncodedJSON(w, body, err)
 }
 
 // health responds with "ok", or with status 503 and all problems.
 func (a *statusAPI) health(w http.ResponseWriter, _ *http.Request) error {
 	var problems []string
-	_, state, err := a.read()
-	if err != nil {
-		problems = append(problems, "the state of the network cannot be shown: "+err.Error())
-	}
-	if problem := state.Node.Problem; problem != "" {
+	if problem := a.current().Node.Problem; problem != "" {
 		problems = append(problems, problem)
 	}
 	problems = append(problems, a.views.Index.Problems()...)

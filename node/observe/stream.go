@@ -89,7 +89,7 @@ func (a feedAPI) sendEvents(ctx context.Context, out streamWriter, filter *view.
 			return next, err
 		}
 		var b bytes.Buffer
-		if err := a.encodeChunk(ctx, &b, chunk, encode); err != nil {
+		if err := a.encodeChunk(ctx, a.streams, &b, chunk, encode); err != nil {
 			return next, err
 		}
 		if err := out.send(b.Bytes()); err != nil {

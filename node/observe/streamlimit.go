@@ -9,17 +9,12 @@ import (
 	"truceline/node/internal/httplimit"
 )
 
-const (
-	maxStreams           = 256
-	maxStreamsPerAddress = 32
-)
-
-var errTooManyStreams = &statusError{
-	http.StatusServiceUnavailable, "too many streams are open; try again, or ask another nation's node", 30,
-}
-
-// streamLimit bounds the number of long responses: event streams and downloads.
+// streamLimit bounds the number of long responses of one kind.
 type streamLimit struct {
+	name             string
+	most, perAddress int
+	refusal          error
+
 	closed chan struct{} // closed when the server stops
 	close  func()
 
@@ -28,10 +23,21 @@ type streamLimit struct {
 	byAddress map[string]int
 }
 
-func newStreamLimit() *streamLimit {
+func newStreamLimit(name string, most, perAddress int, refusal error) *streamLimit {
 	closed := make(chan struct{})
-	return &streamLimit{closed: closed, close: sync.OnceFunc(func() { close(closed) }), byAddress: map[string]int{}}
+	return &streamLimit{
+		name: name, most: most, perAddress: perAddress, refusal: refusal,
+		closed: closed, close: sync.OnceFunc(func() { close(closed) }), byAddress: map[string]int{},
+	}
 }
+
+func limitOfStreams() *streamLimit {
+	return newStreamLimit("streams", 256, 32, &statusError{
+		http.StatusServiceUnavailable, "too many streams are open; try again, or ask another nation's node", 30,
+	})
+}
+
+func limitOfDownloads() *streamLimit { return newStreamLimit("downloads", 128, 32, errBusy) }
 
 // serve calls `send` to write the body of a long response, unless too many long responses are already open.
 func (s *streamLimit) serve(w http.ResponseWriter, r *http.Request, send func(streamWriter)) error {
@@ -40,7 +46,7 @@ func (s *streamLimit) serve(w http.ResponseWriter, r *http.Request, send func(st
 	}
 	address := httplimit.AddressOf(r.RemoteAddr)
 	if !s.add(address) {
-		return errTooManyStreams
+		return s.refusal
 	}
 	defer s.remove(address)
 	// The server's ReadTimeout would cancel the request's context in the middle of the response.
@@ -60,7 +66,7 @@ func (s *streamLimit) add(address string) bool {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.total >= maxStreams || s.byAddress[address] >= maxStreamsPerAddress {
+	if s.total >= s.most || s.byAddress[address] >= s.perAddress {
 		return false
 	}
 	s.total++

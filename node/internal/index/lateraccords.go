@@ -74,11 +74,15 @@ func (x *Index) LaterSuccessor(verdict treaty.Hash) (successor standing.Entry, a
 	return successor, accord
 }
 
-// Revision returns a number that changes whenever the result of a query may change.
-func (x *Index) Revision() uint64 {
-	n := x.Indexed() - x.Floor() + uint64(len(x.notedUnsourced()))
-	for _, successors := range x.LaterAmendments {
-		n += uint64(len(successors))
+// Revision returns a value that changes whenever the result of a query may change.
+func (x *Index) Revision() treaty.Hash {
+	parts := []any{x.net.Digest, x.Indexed(), x.Floor(), x.notedUnsourced()}
+	for accord, successors := range x.LaterAmendments {
+		parts = append(parts, accord, len(successors))
 	}
-	return n
+	return Stamp(parts...)
 }
+
+// Stamp returns a digest of the inputs of a cached value. Unlike a sum of counters, it cannot stay the same while they
+// change.
+func Stamp(inputs ...any) treaty.Hash { return treaty.HashOf(treaty.Encode(inputs)) }

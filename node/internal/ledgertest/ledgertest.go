@@ -25,11 +25,12 @@ func (m machine) Apply(r *treaty.Record) (bool, [][]byte) {
 }
 func (m machine) Clone() ledger.Machine { return machine{m.State.Clone()} }
 
-type quiet struct{}
+// Quiet is a logger for Pebble that prints nothing.
+type Quiet struct{}
 
-func (quiet) Infof(string, ...any)           {}
-func (quiet) Errorf(string, ...any)          {}
-func (quiet) Fatalf(format string, a ...any) { panic(fmt.Sprintf(format, a...)) }
+func (Quiet) Infof(string, ...any)           {}
+func (Quiet) Errorf(string, ...any)          {}
+func (Quiet) Fatalf(format string, a ...any) { panic(fmt.Sprintf(format, a...)) }
 
 // World is a ledger to which a test submits the records of all nations.
 type World struct {
@@ -82,7 +83,7 @@ func Must[T any](value T, err error) T {
 func (w *World) Open() {
 	// Use the newest format. With the default format, Pebble's log writer pools channels, and a channel must not be
 	// reused outside the synctest bubble that made it.
-	w.DB = Must(pebble.Open("db", &pebble.Options{FS: w.FS, Logger: quiet{}, FormatMajorVersion: pebble.FormatNewest}))
+	w.DB = Must(pebble.Open("db", &pebble.Options{FS: w.FS, Logger: Quiet{}, FormatMajorVersion: pebble.FormatNewest}))
 	w.Ledger = Must(ledger.Open(w.LedgerConfig()))
 }
 

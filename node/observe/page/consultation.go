@@ -54,37 +54,35 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 // periodOfConsultation summarizes the events of the days that matter to a consultation. These days begin with the
 // period whose breaches met the consultation's first trigger, and end today or when the consultation ended. The
 // consultation's exported case folder covers the same days.
-func (b *Builder) periodOfConsultation(lang *words.Words, c *view.Consultation) (consultationPeriod, error) {
-	return b.periods.Get(b.views.Revision(), lang.Code+c.ID.String(), func() (p consultationPeriod, err error) {
-		row, errRow := b.index.Consultation(c.ID)
-		first, errFirst := b.index.Event(c.Index)
-		latest, errLatest := b.index.Event(row.Latest)
-		since, _, errSince := b.views.RecordStart()
-		if err := errors.Join(errRow, errFirst, errLatest, errSince); err != nil {
-			return p, err
-		}
-		from, last := first.LedgerTime, max(b.now(), latest.LedgerTime)
-		if first.Grounds != nil {
-			from = min(from, first.Grounds.From)
-		}
-		if c.Continues != "" && len(c.Breaches) > 0 {
-			from = min(from, c.Breaches[0].Verdict.TriggerTime())
-		}
-		switch c.State {
-		case treaty.ConsultationLapsed, treaty.ConsultationVoid, treaty.ConsultationClosed:
-			last = latest.LedgerTime
-		}
-		from, last = treaty.DayOf(max(from, since)), treaty.DayOf(last)
-		until := last.Add(oneDay)
-		list, errEvents := b.views.EventsReaching(&view.Filter{From: from, Until: until})
-		unjudged, errUnjudged := b.views.Unjudged(from, until)
-		front := report.NewFront(lang, b.views.Accord(), b.views.Places, from, until, list, &unjudged)
-		list = slices.DeleteFunc(list, func(e events.Event) bool { return e.Time < from })
-		front.Attacks, err = b.attacksDuring(lang, from, until, list)
-		p.period, p.From = &period{Front: front, l: b.in(lang), Length: int(until.Sub(from) / oneDay)}, from
-		p.WhoBegan = attacks.WhoBegan(lang, b.views.Accord(), list)
-		return p, errors.Join(err, errEvents, errUnjudged)
-	})
+func (b *Builder) periodOfConsultation(lang *words.Words, c *view.Consultation) (p consultationPeriod, err error) {
+	row, errRow := b.index.Consultation(c.ID)
+	first, errFirst := b.index.Event(c.Index)
+	latest, errLatest := b.index.Event(row.Latest)
+	since, _, errSince := b.views.RecordStart()
+	if err := errors.Join(errRow, errFirst, errLatest, errSince); err != nil {
+		return p, err
+	}
+	from, last := first.LedgerTime, max(b.now(), latest.LedgerTime)
+	if first.Grounds != nil {
+		from = min(from, first.Grounds.From)
+	}
+	if c.Continues != "" && len(c.Breaches) > 0 {
+		from = min(from, c.Breaches[0].Verdict.TriggerTime())
+	}
+	switch c.State {
+	case treaty.ConsultationLapsed, treaty.ConsultationVoid, treaty.ConsultationClosed:
+		last = latest.LedgerTime
+	}
+	from, last = treaty.DayOf(max(from, since)), treaty.DayOf(last)
+	until := last.Add(oneDay)
+	list, errEvents := b.views.EventsReaching(&view.Filter{From: from, Until: until})
+	unjudged, errUnjudged := b.views.Unjudged(from, until)
+	front := report.NewFront(lang, b.views.Accord(), b.views.Places, from, until, list, &unjudged)
+	list = slices.DeleteFunc(list, func(e events.Event) bool { return e.Time < from })
+	front.Attacks, err = b.attacksDuring(lang, from, until, list)
+	p.period, p.From = &period{Front: front, l: b.in(lang), Length: int(until.Sub(from) / oneDay)}, from
+	p.WhoBegan = attacks.WhoBegan(lang, b.views.Accord(), list)
+	return p, errors.Join(err, errEvents, errUnjudged)
 }
 
 // Last returns the last day of the period.

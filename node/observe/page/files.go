@@ -7,8 +7,10 @@ import (
 	"sync"
 
 	"truceline/internal/licences"
+	"truceline/internal/memo"
 	"truceline/internal/style"
 	"truceline/internal/words"
+	"truceline/treaty"
 )
 
 //go:embed web templates
@@ -51,3 +53,15 @@ var script = sync.OnceValue(func() (all []byte) {
 	}
 	return all
 })
+
+// Version returns a digest of a file that the page loads. The page names it in the file's address, so that caches can
+// keep the file for good, and an update of the node still reaches readers at once.
+func Version(name string) string {
+	return versions.Get(name, func(v string) bool { return v != "" }, func() string {
+		return treaty.HashOf(must(File(name))).Short()
+	})
+}
+
+var versions memo.Table[string, string]
+
+func versioned(path string) string { return path + "?v=" + Version(strings.TrimPrefix(path, "web/")) }

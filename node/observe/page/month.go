@@ -50,10 +50,6 @@ func (b *Builder) month(lang *words.Words, name string) (*period, error) {
 
 // Month returns the page of a month.
 func (b *Builder) Month(r *Request) (*Page, error) {
-	return b.months.Get(b.views.Revision(), r.Lang.Code+r.argument(), func() (*Page, error) { return b.renderMonth(r) })
-}
-
-func (b *Builder) renderMonth(r *Request) (*Page, error) {
 	p, err := b.month(r.Lang, r.argument())
 	if err != nil {
 		return nil, err

@@ -13,7 +13,6 @@ import (
 	"truceline/internal/gazetteer"
 	"truceline/internal/words"
 	"truceline/node/internal/index"
-	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -153,14 +152,7 @@ type Builder struct {
 	views *view.Reader
 	index *index.Index
 
-	fronts  index.Cache[*report.Front]      // by language
-	homes   index.Cache[*Page]              // by language
-	weeks   index.Cache[*Page]              // by language
-	months  index.Cache[*Page]              // by language and month
-	periods index.Cache[consultationPeriod] // by language and consultation
 	sealers sealerCache
-
-	corrections index.Cache[report.Corrections] // by consultation
 }
 
 // NewBuilder returns a Builder for the log that `views` reads.

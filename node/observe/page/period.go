@@ -38,20 +38,17 @@ func startOf(date string) treaty.Time {
 
 // Home returns today's page.
 func (b *Builder) Home(r *Request) (*Page, error) {
-	home, err := b.homes.Get(b.views.Revision(), r.Lang.Code, func() (*Page, error) {
-		front, errFront := b.Today(r.Lang)
-		open, errOpen := b.views.Inquiries(treaty.InquiryOpen, firstPage(3))
-		if err := errors.Join(errFront, errOpen); err != nil {
-			return nil, err
-		}
-		p := &period{Front: front, l: b.in(r.Lang), Inquiries: open.Inquiries}
-		return b.citable(r, p.page("today"), "day", p)
-	})
-	if !errors.Is(err, view.ErrNothingFinal) {
-		return home, err
+	front, err := b.Today(r.Lang)
+	if errors.Is(err, view.ErrNothingFinal) {
+		p := Page{Title: r.Lang.Text("today"), Description: r.Lang.Text("list.empty"), Section: "today", Live: true}
+		return b.in(r.Lang).page(p, "message", p)
 	}
-	p := Page{Title: r.Lang.Text("today"), Description: r.Lang.Text("list.empty"), Section: "today", Live: true}
-	return b.in(r.Lang).page(p, "message", p)
+	open, errOpen := b.views.Inquiries(treaty.InquiryOpen, firstPage(3))
+	if err := errors.Join(err, errOpen); err != nil {
+		return nil, err
+	}
+	p := &period{Front: front, l: b.in(r.Lang), Inquiries: open.Inquiries}
+	return b.citable(r, p.page("today"), "day", p)
 }
 
 // Day returns the page of a day, by default today, with its report.
@@ -134,7 +131,7 @@ func (b *Builder) Embed(r *Request) (*Page, error) {
 	}
 	page, err := build(r)
 	if err == nil {
-		page.Embedded, page.Live = true, false // no live updates: a newspaper's readers would use up the node's streams
+		page.Embedded, page.Live = true, false // a newspaper's readers need no live updates
 	}
 	return page, err
 }

@@ -16,20 +16,14 @@ const weekDays, maxRangeDays = 7, 92
 // Range returns the page of the days between the query's "from" and "until", by default the last seven. It compares
 // them with as many days before. A range that is too long for that leads to its list of events, with the downloads.
 func (b *Builder) Range(r *Request) (*Page, error) {
-	render := func() (*Page, error) {
-		p, err := b.rangeOf(r)
-		if errors.Is(err, errLongRange) {
-			list := b.in(r.Lang).link(r.Root+"events", "from", r.Query.Get("from"), "until", r.Query.Get("until"))
-			return &Page{Redirect: list}, nil
-		} else if err != nil {
-			return nil, err
-		}
-		return b.withTables(r, p, "week")
+	p, err := b.rangeOf(r)
+	if errors.Is(err, errLongRange) {
+		list := b.in(r.Lang).link(r.Root+"events", "from", r.Query.Get("from"), "until", r.Query.Get("until"))
+		return &Page{Redirect: list}, nil
+	} else if err != nil {
+		return nil, err
 	}
-	if r.Query.Has("from") || r.Query.Has("until") {
-		return render()
-	}
-	return b.weeks.Get(b.views.Revision(), r.Lang.Code, render)
+	return b.withTables(r, p, "week")
 }
 
 func (b *Builder) rangeOf(r *Request) (*period, error) {

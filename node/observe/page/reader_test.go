@@ -3,7 +3,6 @@ package page_test
 import (
 	"net/http"
 	"strings"
-	"sync"
 	"testing"
 
 	"truceline/internal/words"
@@ -86,20 +85,11 @@ func oldLinks(t *testing.T, c console) {
 	c.expect("location.href", root+"/verdict/"+id.String()+"?lang=uk")
 }
 
-// Would catch a filter that the address forgets, a list that misses a verdict from before its stream opened, and tabs
-// that hold a stream each: a browser opens only six connections to a host.
+// Would catch a filter that the address forgets, a page that misses a new verdict, and a page that holds a stream.
 func liveUpdates(t *testing.T, c console) {
 	w := observetest.New(t)
 	w.Night()
-	released := make(chan struct{})
-	release := sync.OnceFunc(func() { close(released) })
-	defer release()
-	root := observetest.Serve(t, http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/v1/stream" {
-			<-released
-		}
-		w.Server.Handler().ServeHTTP(rw, r)
-	})).URL
+	root := observetest.Serve(t, w.Server.Handler()).URL
 	both := func() {
 		w.Judge(treaty.Breach, "B", ledgertest.Place(47.97, 38.05), treaty.Hash{})
 		w.Judge(treaty.Breach, "A", ledgertest.Place(48.1, 37.9), treaty.Hash{})
@@ -112,12 +102,9 @@ func liveUpdates(t *testing.T, c console) {
 	c.follow("button", "Show")
 	c.expect(rows, 1)
 	both()
-	release()
 	c.wait(rows + " === 2")
-	streams := w.OpenStreams()
-	c.expect(`await new Promise((r) => listen(() => r(true)))`, true) // as another tab would
-	if n := w.OpenStreams(); n > streams {
-		t.Errorf("%d streams, %d before", n, streams)
+	if n := w.OpenStreams(); n > 0 {
+		t.Errorf("the page holds %d streams", n)
 	}
 
 	c.open(root + "/?lang=en")

@@ -19,11 +19,9 @@ const oneDay = 24 * time.Hour
 
 // Today returns the summary of the ledger's current day, or view.ErrNothingFinal.
 func (b *Builder) Today(lang *words.Words) (*report.Front, error) {
-	return b.fronts.Get(b.views.Revision(), lang.Code, func() (*report.Front, error) {
-		day := treaty.DayOf(b.now())
-		f, _, err := b.front(lang, day, day.Add(oneDay), report.FrontDays)
-		return f, err
-	})
+	day := treaty.DayOf(b.now())
+	f, _, err := b.front(lang, day, day.Add(oneDay), report.FrontDays)
+	return f, err
 }
 
 func (b *Builder) now() treaty.Time { return b.index.Log().FinalLedgerTime() }
@@ -151,9 +149,7 @@ func (b *Builder) ballots() ([]report.Ballot, error) {
 
 // ballotOf presents a consultation of the accord that r reads.
 func (b *Builder) ballotOf(r *view.Reader, c view.Consultation) (report.Ballot, error) {
-	corrections, err := b.corrections.Get(b.views.Revision(), c.ID.String(), func() (report.Corrections, error) {
-		return r.Corrections(c)
-	})
+	corrections, err := r.Corrections(c)
 	ballot := report.Ballot{
 		ID: c.ID, Party: c.Party, State: c.State, Yes: c.Counted.Affirm - c.Counted.Leaving, Needed: c.ToAffirm,
 		Deadline: c.FullDeadline, Leaving: c.Counted.Leaving, Corrections: corrections,

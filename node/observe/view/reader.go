@@ -90,17 +90,22 @@ func (e InvalidError) Error() string { return string(e) }
 // Accord returns the accord of the log.
 func (r *Reader) Accord() *treaty.Accord { return r.Index.Net().Accord }
 
-// Revision returns a number that changes whenever an answer may change. Answers include the earlier accords' verdicts,
+// Revision returns a value that changes whenever an answer may change. Answers include the earlier accords' verdicts,
 // whose logs grow independently, and may be unreadable for a while.
-func (r *Reader) Revision() uint64 {
-	// a multiplier that keeps a change in one log's revision from cancelling a change in another's
-	const mix = 0x9e3779b97f4a7c15
-	revision := r.Index.Revision() + r.covered() + uint64(r.KnownSince()) + r.judgingRevision()
-	_ = r.readPrevious(0, func(previous *Reader) error { // cannot fail: this function literal returns nil
-		revision += mix * previous.Revision()
+func (r *Reader) Revision() treaty.Hash {
+	var earlier treaty.Hash
+	_ = r.readPrevious(0, func(previous *Reader) error { // if that store has failed, `earlier` stays zero
+		earlier = previous.Revision()
 		return nil
 	})
-	return revision
+	log, postQuantum := r.Index.Log(), []int{}
+	size, note, _ := log.Cosigned()
+	if r.Notes != nil {
+		latest := r.Notes.Latest()
+		postQuantum = []int{int(latest.Size), len(latest.Text)}
+	}
+	return index.Stamp(r.Index.Revision(), earlier, size, len(note), log.Missing().To, log.FinalLedgerTime(),
+		log.CosignedLedgerTime(), postQuantum, r.KnownSince(), r.uncopied().Unavailable)
 }
 
 // cutPage cuts a list to limit items, and reports whether another page follows. The caller reads limit+1 items, so that

@@ -19,8 +19,8 @@ type unjudgedCache struct {
 
 // reportedGaps holds the gaps in a day's coverage.
 type reportedGaps struct {
-	revision uint64   // of the index
-	reports  []uint64 // the log indexes of the nations' reports
+	revision treaty.Hash // of the index
+	reports  []uint64    // the log indexes of the nations' reports
 	dense    []events.DenseFire
 	// uncovered is true if a quorum has reported, and no place was covered in any hour.
 	uncovered bool
@@ -36,19 +36,6 @@ func (r *Reader) judging() events.Unjudged {
 		c.own, c.at = r.Judging(), now
 	}
 	return c.own
-}
-
-// judgingRevision returns a number that changes with the result of Reader.judging.
-func (r *Reader) judgingRevision() uint64 {
-	u := r.judging()
-	revision := uint64(u.Since) + uint64(len(u.Dense))<<32
-	for _, d := range u.Blind {
-		revision += uint64(d.Km)
-	}
-	if u.Lagging {
-		revision += 1 << 31
-	}
-	return revision
 }
 
 // Unjudged returns what is known about unjudged evidence and unmonitored time in the period [from, until).

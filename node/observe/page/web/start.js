@@ -35,7 +35,7 @@ async function refresh() {
       .forEach((d, k) => fresh.querySelectorAll("details")[k]?.toggleAttribute("open", d.open));
     old.replaceWith(fresh);
   });
-  Object.assign(byId("live") ?? {}, { className: "open", textContent: t("live.on") });
+  showLive("open", "live.on");
   await verifyClaims();
 }
 
@@ -47,8 +47,8 @@ async function startPage() {
   await verifyClaims();
   if (!byId("live")) return;
   const update = throttle(3000, refresh);
-  listen(update);
-  setInterval(update, 30_000); // the stream has no answers, replies or harm
+  showLive("open", "live.on");
+  setInterval(update, pollMs);
   document.addEventListener("visibilitychange", update);
 }
 

@@ -19,7 +19,6 @@ function show(reading) {
   if (!isFirst) return;
   byId("verifier").append(comparison());
   addEventListener("hashchange", showLinked);
-  listen(updateReading);
 }
 
 // drawAccords leaves unchanged notices alone, so that their links keep the focus.
@@ -45,7 +44,7 @@ async function verifyLedger() {
   let reading;
   try {
     reading = await source.orRefuse(reader.read(list.hours, progress), "ledger");
-    if (work.failure) Object.assign(byId("live"), { className: "open", textContent: t("live.on") });
+    showLive("open", "live.on");
     work.failure = null;
   } catch (e) {
     work.failure = e instanceof Unproven ? null : e;
@@ -74,7 +73,7 @@ async function startVerifier() {
   drawVerification();
   if (!work.isOn) return;
   updateReading();
-  setInterval(updateReading, isLocal ? 2000 : 15_000); // the stream has only verdicts
+  setInterval(updateReading, isLocal ? 2000 : pollMs);
 }
 
 // verifyClaims compares the findings that a page of the node states with the signed verdicts.
