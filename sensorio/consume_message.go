@@ -102,6 +102,7 @@ func (in *Intake) noteSeen(m *loggedMessage, d *treaty.Detection, id treaty.Hash
 // countAccepted counts a detection that will be sealed. The caller holds in.mu.
 func (in *Intake) countAccepted(m *loggedMessage, d *treaty.Detection) {
 	in.accepted++
+	in.radars.Add(d)
 	in.metrics.accepted(m.source.ID, m.Raw.Recv, d)
 	if by := lateBy(d, m.Raw.Recv); by > 0 {
 		in.recordLate(m.source, m.Raw.Recv, by)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/internal/groundradar"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
@@ -116,6 +117,7 @@ type Intake struct {
 	mu       sync.Mutex // guards the fields below
 	track    *tracker
 	dedupe   *dedupe
+	radars   groundradar.Survey
 	consumed rawlog.Position
 	caughtUp rawlog.Position // end of the raw log at startup; messages before it may have been decoded already
 	// initialRecent is the position from which the raw log had to be reread at startup to rebuild the duplicate filter.

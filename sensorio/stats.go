@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/internal/groundradar"
 	"truceline/treaty"
 )
 
@@ -25,6 +26,8 @@ type Stats struct {
 	RawLost int64 `json:"raw_lost_bytes,omitempty"`
 	// Moved are the fixed sensors whose stated position was refused in the last ten minutes.
 	Moved []treaty.SensorID `json:"moved,omitempty"`
+	// UnfitRadars are the radars that are too slow or too coarse to count a column of vehicles.
+	UnfitRadars []groundradar.Unfit `json:"unfit_radars,omitempty"`
 	// Thinned counts the radar measurements that were accepted but not sealed, because they added nothing to their
 	// track.
 	Thinned uint64 `json:"thinned,omitempty"`
@@ -77,6 +80,7 @@ func (in *Intake) Stats() Stats {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	s.Accepted, s.Duplicates, s.DeadLetters = in.accepted, in.duplicates, in.deadLetters
+	s.UnfitRadars = in.radars.Unfit()
 	s.Pending, s.Thinned = in.track.pending()+in.track.held, in.thinned
 	s.Backlog = max(0, int64(in.cfg.RawLog.End())-int64(in.consumed))
 	return s

@@ -11,7 +11,10 @@ import (
 var layers = [][]string{
 	{"internal"},
 	{"treaty"},
-	{"internal/standing", "internal/packs", "internal/thinning", "internal/postquantum", "internal/outline"},
+	{
+		"internal/standing", "internal/packs", "internal/thinning", "internal/groundradar", "internal/postquantum",
+		"internal/outline",
+	},
 	{"sensorio", "attribution", "consensus"},
 	{"internal/gazetteer"},
 	{"internal/svgmap"},

@@ -19,7 +19,7 @@ func TestContestedGroundIsKept(t *testing.T) {
 		w := mortarOfB()
 		for i := range 3 {
 			begin := float64(1000 + 20*i)
-			plot(w, treaty.ClassVehicle, ground.Vec{2000, 600}, ground.Vec{2000, -600}, begin, begin+120)
+			plot(w, treaty.ClassVehicle, ground.Vec{2000, 700}, ground.Vec{2000, -500}, begin, begin+120)
 		}
 		r.sealAll(w)
 		shot := r.assessAfter(w.Start.Add(shotSecond*time.Second), time.Minute)

@@ -9,12 +9,13 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/groundradar"
 	"truceline/sensorio"
 	"truceline/treaty"
 )
 
 // Name returns the decoder's name and version.
-func (*Decoder) Name() string { return "asterix/4" }
+func (*Decoder) Name() string { return "asterix/5" }
 
 // Decode decodes a message of one or more data blocks. It returns the detections of the valid records together with the
 // errors of the invalid ones.
@@ -71,6 +72,8 @@ type report struct {
 	*Record
 	sensor *Sensor
 	d      treaty.Detection // the detection being built from the current record
+	// classified means that the class of `d` is the sensor's own, and not the configured one.
+	classified bool
 
 	digest   treaty.Hash
 	received treaty.Time
@@ -133,7 +136,7 @@ func (d *Decoder) record(p *report) (err error) {
 	if !ok {
 		return fmt.Errorf("/%s is missing: the record has no time", m.timeItem)
 	}
-	p.d = p.sensor.detection()
+	p.d, p.classified = p.sensor.detection(), false
 	p.d.Raw = p.digest
 	if p.d.Time.Value, err = resolveTimeOfDay(tod, p.received); err != nil {
 		return fmt.Errorf("/%s: %w", m.timeItem, err)
@@ -152,6 +155,9 @@ func (d *Decoder) record(p *report) (err error) {
 func (p *report) add(err error) error {
 	if err != nil {
 		return err
+	}
+	if p.d.Class == treaty.ClassVehicle && !p.classified {
+		groundradar.AssumeVehicle(&p.d)
 	}
 	if err := p.d.Check(); err != nil {
 		return fmt.Errorf(": %w", err)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"truceline/internal/groundradar"
 	"truceline/treaty"
 )
 
@@ -30,6 +31,18 @@ func TestDoubt(t *testing.T) {
 		})
 		if err != nil || len(ds) != 1 || fmt.Sprintf("%s %d", ds[0].Class, ds[0].Confidence) != c.want {
 			t.Errorf("%s: %+v, %v, want %s", c.text, ds, err, c.want)
+		}
+	}
+}
+
+// Would catch a configured class that passes for the radar's own, so that a herd counts as a column.
+func TestConfiguredVehicleIsMarked(t *testing.T) {
+	for items, assumed := range map[string]bool{"": true, " 030=6": false} {
+		ds, err := decode(t, 48, plot+"020/TYP=1 040/RHO=5 040/THETA=5"+items,
+			func(s *Sensor) { s.Class = treaty.ClassVehicle })
+		if err != nil || len(ds) != 1 || ds[0].Class != treaty.ClassVehicle ||
+			groundradar.Unclassified(&ds[0]) != assumed {
+			t.Errorf("%q: %+v, %v", items, ds, err)
 		}
 	}
 }

@@ -34,6 +34,7 @@ func (p *report) applyWarnings() bool {
 		}
 	}
 	belief.Classify(&p.d, classes...)
+	p.classified = len(classes) > 0
 	return true
 }
 

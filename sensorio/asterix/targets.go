@@ -191,6 +191,7 @@ func (p *report) classify() {
 	}
 	if len(p.sensor.Classes) > 0 {
 		belief.Classify(&p.d, candidates...)
+		p.classified = len(candidates) > 0
 	}
 }
 

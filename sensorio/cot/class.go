@@ -89,6 +89,19 @@ func kindOf(typ string) (k kind, ok bool) {
 	return k, k.class != 0
 }
 
+// isUnknownOnGround reports whether a type says no more than that something is on the ground, and is no friend.
+func isUnknownOnGround(typ string) bool {
+	atoms := strings.Split(strings.TrimSuffix(typ, "-E"), "-") // E is any equipment
+	return len(atoms) == 3 && atoms[0] == "a" && atoms[1] != "f" && atoms[1] != "a" && atoms[2] == "G"
+}
+
+// tracks reports whether a CoT event is a target of the station's radar or camera. A person's marker is not, nor the
+// station's own position.
+func (s *Station) tracks(e *Event) bool {
+	return (s.Modality == treaty.ModalityRadar || s.Modality == treaty.ModalityCamera) && e.UID != s.UID &&
+		!humanEntered(e)
+}
+
 // whyNoEvidence returns the reason for skipping a type that kindOf refuses.
 func whyNoEvidence(typ string) string {
 	why := typ + " reports nothing that happened"
@@ -98,6 +111,8 @@ func whyNoEvidence(typ string) string {
 	case strings.HasPrefix(typ, "a-") && strings.Contains(typ, "-G-U"):
 		return typ + " is a unit of unknown size, and cannot be counted: send one event for each vehicle (a-u-G-E-V) or " +
 			"person (a-u-G-U-C-I)"
+	case isUnknownOnGround(typ):
+		return typ + " names no object, and is not a radar's or a camera's track: use a type such as a-u-G-E-V"
 	case typ == freeLine, typ == rangeAndBearing:
 		return why + ": a bearing line needs two <link point>, or a <bearing value> in u-rb-a"
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/internal/groundradar"
 	"truceline/sensorio"
 	"truceline/sensorio/internal/belief"
 	"truceline/sensorio/inventory"
@@ -101,7 +102,7 @@ func NewDecoder(stations []Station) (*Decoder, error) {
 }
 
 // Name returns the decoder's name and version.
-func (*Decoder) Name() string { return "cot/2" }
+func (*Decoder) Name() string { return "cot/3" }
 
 // Decode converts one CoT event to a detection. An event that is not evidence, such as a chat message, yields neither a
 // detection nor an error.
@@ -156,9 +157,10 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		return out, "", err
 	}
 	k, ok := kindOf(strings.TrimPrefix(e.Type, "x-"))
+	unknown := isUnknownOnGround(strings.TrimPrefix(e.Type, "x-"))
 	if isLine(&e, f) {
 		k = kind{class: treaty.ClassUndetermined}
-	} else if !ok {
+	} else if !ok && !unknown {
 		return out, whyNoEvidence(e.Type), nil
 	}
 	if e.Dropped() {
@@ -177,6 +179,9 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		return out, fmt.Sprintf("uid %q and its parents are not among the stations: "+
 			"list it if it is a sensor of yours, or a pattern with * if it is a track", e.UID), nil
 	}
+	if unknown && !s.tracks(&e) {
+		return out, whyNoEvidence(e.Type), nil
+	}
 	if isLine(&e, f) && s.AngleSigmaDeg == 0 {
 		return out, fmt.Sprintf("it is a drawn line: if station %q is a direction finder, give it an angle_sigma",
 			s.UID), nil
@@ -185,6 +190,9 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		k.modality = s.Modality
 	}
 	out = s.detection(e.Start, k.class, k.modality)
+	if unknown { // as UNDETERMINED it would be taken for a flying object
+		groundradar.AssumeVehicle(&out)
+	}
 	if endOfRound && e.predicted() {
 		out.Time.Value = min(e.Start, e.Time)
 	}

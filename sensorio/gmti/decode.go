@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/groundradar"
 	"truceline/sensorio"
 	"truceline/treaty"
 )
@@ -51,7 +52,7 @@ func (c Decoder) Validate() error {
 }
 
 // Name returns the decoder's name and version.
-func (Decoder) Name() string { return "gmti/1" }
+func (Decoder) Name() string { return "gmti/2" }
 
 // missionState holds the context from the earlier segments of a message.
 type missionState struct {
@@ -224,6 +225,9 @@ func (c Decoder) dwell(
 		}
 		if d.Class = t.class(s.Mask); d.Class == 0 {
 			continue
+		}
+		if !t.hasClass(s.Mask) {
+			groundradar.AssumeVehicle(&d)
 		}
 		// Multiply the confidence by the probability that the radar classified the target correctly. Most of the
 		// radar's classes map to VEHICLE, so a misclassified VEHICLE is usually still a VEHICLE. Its confidence is

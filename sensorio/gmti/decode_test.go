@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/groundradar"
 	"truceline/internal/wgs84"
 	"truceline/sensorio"
 	"truceline/treaty"
@@ -179,6 +180,10 @@ func TestClasses(t *testing.T) {
 			}
 			if err != nil || want == 0 && len(got) != 0 || want != 0 && (len(got) != 1 || got[0].Class != want) {
 				t.Errorf("%d at %d %%: %v %v, want %s", class, percent, got, err, want)
+			}
+			unstated := class&0x7f == 0 || class&0x7f == 127
+			if len(got) == 1 && groundradar.Unclassified(&got[0]) != unstated {
+				t.Errorf("%d: %v", class, got[0].Originals)
 			}
 		}
 	}

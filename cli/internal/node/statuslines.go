@@ -323,6 +323,9 @@ func sourceLines(s *status.Status, d *term.Display, now time.Time) []string {
 			fmt.Sprint(src.Kept), fmt.Sprint(src.Lost),
 		})
 	}
+	for _, radar := range s.Sensors.UnfitRadars {
+		notes = append(notes, term.Folded(term.Printable(radar.String()), statusWidth)...)
+	}
 	return append(t.Lines(0), notes...)
 }
 

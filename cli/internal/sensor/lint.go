@@ -17,6 +17,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
+	"truceline/internal/groundradar"
 	"truceline/sensorio/inventory"
 	"truceline/sensorio/sources"
 	"truceline/treaty"
@@ -66,6 +67,7 @@ func sensorLint(c *ucli.Context) error {
 	n := 0
 	var same similarProblems
 	rounds := newRoundCheck()
+	var radars groundradar.Survey
 	err = f.each(func(it item) error {
 		if n++; disp.Live() && n%4096 == 0 {
 			disp.Progress(term.Bar{Label: f.path, Done: it.read, Total: f.total, Unit: "bytes"})
@@ -73,6 +75,7 @@ func sensorLint(c *ucli.Context) error {
 		if it.err == nil {
 			v.Good++
 			rounds.add(*it.d)
+			radars.Add(it.d)
 			v.Kinds[it.d.Kind()]++
 			v.Modes[it.d.Mode.String()]++
 			return nil
@@ -88,6 +91,9 @@ func sensorLint(c *ucli.Context) error {
 		return err
 	}
 	v.PassedOver, v.Unused, v.Warnings = f.passed.Reasons, f.passed.parts, rounds.warnings()
+	for _, radar := range radars.Unfit() {
+		v.Warnings = append(v.Warnings, radar.String())
+	}
 	if f.unplacedSound() {
 		v.Bad++
 		v.Problems = append(v.Problems, lintProblem{Reason: needsChannels})

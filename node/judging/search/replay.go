@@ -155,17 +155,17 @@ func (r *replay) breaches(except *finding) (all []*treaty.Assessment) {
 // that ground, as the tally does.
 func (r *replay) countIncursions(in incursion.Input) {
 	counts := r.counter.Update(in, r.snapshot.Evidence)
-	reports := r.net.Accord.Forbids(treaty.ActIncursion)
-	for i := range counts {
-		if reports {
-			counts[i].Verdict = treaty.HashOf(treaty.Encode(counts[i].Contest))
-		}
+	ledger := slices.Clip(r.notices.Contested)
+	if r.net.Accord.Forbids(treaty.ActIncursion) {
+		r.reported = incursion.Attestable(counts, r.net.Accord.Policy)
 	}
-	r.docket.Contested = incursion.Contested(counts, r.notices.Contested)
-	if !reports || len(counts) == 0 {
+	for _, k := range r.reported {
+		k.Verdict = treaty.HashOf(treaty.Encode(k.Contest))
+		ledger = append(ledger, k.Contest)
+	}
+	if r.docket.Contested = incursion.Contested(counts, ledger); len(r.reported) == 0 {
 		return
 	}
-	r.reported = counts
 	for _, f := range r.findings {
 		if r.docket.Contested.Protect(f.Party, f.Class, f.Time, f.Position) {
 			f.Finding, f.Party, f.Clause = treaty.Inconclusive, "", ""

@@ -2,7 +2,9 @@ package incursion
 
 import (
 	"cmp"
+	"math"
 	"slices"
+	"time"
 
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
@@ -27,6 +29,10 @@ const (
 	// this additional weight. Neither direction of crossing is preferred, nor movement to rest. A weight for confirmed
 	// tracks would lose oblique columns.
 	sidewaysWeight = 3
+	// Between two slow scans a column advances by more than its spacing. A track could then stay behind and take the
+	// next vehicle's plot, while a new track begins at the head, beyond a gate. But vehicles come into view where the
+	// earlier ones did. So a new object is e times less likely for each entryM from such a place, up to farFromEntryM.
+	entryM, farFromEntryM = 35, 280
 	// beliefRounds is the number of iterations of belief propagation.
 	beliefRounds = 15
 )
@@ -52,11 +58,15 @@ func (in *innovation) moments() (mean ground.Vec, varianceM2 float64) {
 }
 
 // associate returns all possible pairs, the likeliest first, and the innovation of each track.
-func associate(tracks []*track, plots []Plot) (pairs []pair, innovations []innovation) {
+func associate(tracks []*track, plots []Plot, period time.Duration) (pairs []pair, innovations []innovation) {
+	againstEntry := make([]float64, len(plots))
+	for j := range plots {
+		againstEntry[j] = oddsAgainstEntry(tracks, &plots[j], period)
+	}
 	for i, t := range tracks {
 		for j := range plots {
 			if odds, residual := t.odds(&plots[j]); odds > 0 {
-				pairs = append(pairs, pair{track: i, plot: j, residual: residual, odds: odds})
+				pairs = append(pairs, pair{track: i, plot: j, residual: residual, odds: num.Mul(odds, againstEntry[j])})
 			}
 		}
 	}
@@ -70,6 +80,17 @@ func associate(tracks []*track, plots []Plot) (pairs []pair, innovations []innov
 	}
 	slices.SortStableFunc(pairs, func(a, b pair) int { return cmp.Compare(b.probability, a.probability) })
 	return pairs, innovations
+}
+
+// oddsAgainstEntry returns how much less likely a plot is a new object than one at the place where a track began.
+func oddsAgainstEntry(tracks []*track, p *Plot, period time.Duration) float64 {
+	nearest := num.Sq(farFromEntryM)
+	for _, t := range tracks {
+		nearest = min(nearest, squaredDistance(t.first.at, p.at))
+	}
+	// A fast and precise radar needs no such help, and would count too many with it.
+	doubt := min(1, (math.Sqrt(p.varianceM2)+num.Mul(usualMps, period.Seconds()))/farFromEntryM)
+	return num.Exp(num.Mul(doubt, math.Sqrt(nearest)) / entryM)
 }
 
 // odds returns how much likelier a plot continues the track than starts a new one, or 0 if it cannot continue it.

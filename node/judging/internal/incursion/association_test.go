@@ -1,9 +1,11 @@
 package incursion
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -11,8 +13,15 @@ import (
 	"truceline/treaty"
 )
 
-// The coarse radar sees viewM to each side of the line, and misses a fifth of the vehicles.
-const errorM, scanSeconds, viewM = 20, 4, 630
+// radar sees viewM to each side of the line, and misses the given share of the vehicles.
+type radar struct {
+	errorM, scanSeconds, viewM, misses float64
+	// A turning radar stands 1 km beside the road, and dates each plot when its beam passes.
+	turns, numbered bool
+	class           treaty.EventClass
+}
+
+var coarse = radar{errorM: 20, scanSeconds: 4, viewM: 1130, misses: 0.2, class: treaty.ClassVehicle}
 
 // formation is a group of evenly spaced vehicles that drives north. Distances are in metres from `road`.
 type formation struct {
@@ -21,25 +30,41 @@ type formation struct {
 	head, spacing, stagger float64
 	// `speed` is the velocity to the north in m/s, and `slant` the metres to the east for each metre to the north.
 	speed, slant float64
+	// `seconds` is the length of the scene, or 0 for a quarter of an hour.
+	seconds float64
 }
 
-// count returns how many vehicles the coarse radar counts on both sides of the line, northwards and southwards.
-func (f formation) count(s *scene) (north, south int) {
-	frame, radar := ground.NewFrame(road), sensorKey{s.net.Nations()[0], "mast", treaty.ModalityRadar}
-	var plots []Plot
-	for second := 0; second < 600; second += scanSeconds {
+// count returns how many vehicles a radar counts on both sides of the line, northwards and southwards.
+func (f formation) count(s *scene, r radar) (north, south int) {
+	frame, variance := ground.NewFrame(road), int64(1e6*r.errorM*r.errorM)
+	b := &treaty.Batch{Nation: s.net.Nations()[0], Window: treaty.WindowOf(start.Add(time.Hour), 2*time.Second)}
+	for second := 0.0; second < cmp.Or(f.seconds, 900); second += r.scanSeconds {
 		for _, i := range s.rng.Perm(f.n) {
-			y := f.head + f.speed*float64(second) - float64(i)*f.spacing
-			if x := float64(i)*f.stagger + f.slant*y; math.Abs(y) <= viewM && s.rng.IntN(5) > 0 {
-				plots = append(plots, Plot{
-					sensor: radar, time: start.Add(time.Duration(second) * time.Second), class: treaty.ClassVehicle,
-					at:     frame.Surface(x+errorM*s.rng.NormFloat64(), y+errorM*s.rng.NormFloat64(), 0),
-					origin: road, varianceM2: errorM * errorM,
-				})
+			y := f.head + f.speed*second - float64(i)*f.spacing
+			x, late := float64(i)*f.stagger+f.slant*y, 0.0
+			if math.Abs(y) > r.viewM || s.rng.Float64() < r.misses {
+				continue
 			}
+			if r.turns {
+				late = r.scanSeconds * math.Atan2(x+1000, y) / (2 * math.Pi)
+			}
+			at := ground.Vec{x + r.errorM*s.rng.NormFloat64(), y + f.speed*late + r.errorM*s.rng.NormFloat64()}
+			d := treaty.Detection{
+				Sensor: "mast", Modality: treaty.ModalityRadar, Mode: treaty.ModeReal, Class: r.class,
+				Time: treaty.TimeQuantity{Value: start.Add(time.Duration((second + late) * 1e9))},
+				Location: &treaty.Location{
+					Position: frame.Position(at), Covariance: treaty.Covariance{EE: variance, NN: variance},
+				},
+			}
+			if r.numbered {
+				d.SetTrack(strconv.Itoa(i))
+			}
+			b.Detections = append(b.Detections, d)
 		}
 	}
-	passes := New(s.net, nil).track(Input{Plots: plots, Docket: &s.docket})
+	var q Queue
+	q.Add(s.net.Accord, treaty.Hash{1}, b)
+	passes := New(s.net, nil).track(Input{Plots: q.Take(b.Window), Now: start.Add(time.Hour), Docket: &s.docket})
 	from := func(party int) int {
 		best := map[bool]int{}
 		for _, l := range newCensus(passes, party).lanes {
@@ -50,7 +75,7 @@ func (f formation) count(s *scene) (north, south int) {
 	return from(1), from(0)
 }
 
-// The logs of these two tests give the figures in testnet/accuracy/RESULTS.md.
+// The logs of these three tests give the figures in testnet/accuracy/RESULTS.md.
 const draws = 40
 
 // Would catch tracks that hop between vehicles, so that a column opens no inquiry.
@@ -69,9 +94,9 @@ func TestCoarseRadarCountsColumns(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s, sum := newScene(nil), 0
-			c.n, c.head = 18, -viewM
+			c.n, c.head = 18, -coarse.viewM
 			for range draws {
-				north, south := c.count(s)
+				north, south := c.count(s, coarse)
 				if north < c.least || north > c.n+2 || south > 0 {
 					t.Errorf("counted %d northwards and %d southwards, want %d to %d", north, south, c.least, c.n+2)
 				}
@@ -82,12 +107,44 @@ func TestCoarseRadarCountsColumns(t *testing.T) {
 	}
 }
 
+// Would catch a count that needs a fast or precise radar, or a class. Such radars must neither inflate a small group
+// into a column, nor count a herd.
+func TestSlowRadarsCountColumns(t *testing.T) {
+	const draws = 8
+	for name, r := range map[string]radar{
+		"slow":     {errorM: 15, scanSeconds: 25},
+		"coarse":   {errorM: 100, scanSeconds: 15},
+		"turning":  {errorM: 100, scanSeconds: 15, turns: true},
+		"numbered": {errorM: 100, scanSeconds: 15, turns: true, numbered: true},
+	} {
+		r.viewM, r.misses, r.class = 1500, 0.1, treaty.ClassUndetermined
+		for _, c := range []struct {
+			formation
+			least, most int
+		}{
+			{formation{n: 18, head: -1500, spacing: 100, speed: 8}, minColumn, 20},
+			{formation{n: 8, head: -1500, spacing: 100, speed: 8}, 6, 10},
+			{formation{n: 9, head: -1500, spacing: 40, speed: 3}, 6, 11},
+			{formation{n: 14, head: -900, spacing: 15, speed: 1.5}, 0, 0},
+		} {
+			s, sum := newScene(nil), 0
+			for range draws {
+				north, south := c.count(s, r)
+				if sum += north; north < c.least || north > c.most || south > 0 {
+					t.Errorf("%s, %+v: counted %d northwards and %d southwards", name, c, north, south)
+				}
+			}
+			t.Logf("%s: mean count %.1f of %d at %g m/s", name, float64(sum)/draws, c.n, c.speed)
+		}
+	}
+}
+
 // Would catch tracks that travel along a standing queue, which invents an incursion.
 func TestCoarseRadarSeesQueueStand(t *testing.T) {
 	s := newScene(nil)
 	var invented []int
 	for range draws {
-		if north, south := (formation{n: 25, head: 480, spacing: 40}).count(s); north+south > 0 {
+		if north, south := (formation{n: 25, head: 330, spacing: 40, seconds: 600}).count(s, coarse); north+south > 0 {
 			invented = append(invented, max(north, south))
 		}
 	}

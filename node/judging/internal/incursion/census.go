@@ -49,6 +49,9 @@ func newCensus(passes []*pass, from int) *census {
 			sign = -1
 		}
 		key := laneKey{p.sensor, sign * p.gate, p.held && sign*p.gate <= 0}
+		if key.inner && !p.deep {
+			continue
+		}
 		if index[key] == nil {
 			index[key] = &lane{laneKey: key}
 			c.lanes = append(c.lanes, index[key])

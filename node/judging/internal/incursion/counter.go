@@ -128,7 +128,7 @@ func (c *Counter) track(in Input) (fresh []*pass) {
 		}
 		if k := own[key]; k != nil {
 			k.usedAt = in.Now
-			k.follow(plots[:n], func(t *track) {
+			k.follow(plots[:n], in.Now, func(t *track) {
 				for _, p := range c.gates.passes(t, in.Docket) {
 					fresh = append(fresh, &p)
 				}
@@ -239,14 +239,18 @@ func (c *Counter) passesNear(
 	}
 	for i := range earlier {
 		k, at := &earlier[i], ground.ECEF(earlier[i].Position)
-		until := k.Incursion.CountedAt // otherwise the way in would cancel the way back
-		if c.net.Accord.Party(k.Incursion.CameFrom) == latest.from {
-			until = k.openUntil()
-		}
-		if k.returnIsOver(since) {
-			until = k.Incursion.ReturnedAt.Add(stragglers)
-		}
-		near = slices.DeleteFunc(near, func(p *pass) bool { return p.time <= until && within(p.foot, at, frontM) })
+		origin := c.net.Accord.Party(k.Incursion.CameFrom)
+		near = slices.DeleteFunc(near, func(p *pass) bool {
+			// The way in must not cancel the way back. Its last objects pass the deeper gates after the count has grown.
+			until := k.Incursion.CountedAt
+			if origin == latest.from || p.from == origin && p.gate > 0 {
+				until = k.openUntil()
+			}
+			if k.returnIsOver(since) {
+				until = k.Incursion.ReturnedAt.Add(stragglers)
+			}
+			return p.time <= until && within(p.foot, at, frontM)
+		})
 	}
 	for _, p := range near {
 		if p.class == treaty.ClassPerson {

@@ -26,45 +26,59 @@ func (s *scene) expect(t *testing.T, want string) {
 func TestCounts(t *testing.T) {
 	seenBy := func(n int) func(*group) { return func(g *group) { g.nations = n } }
 	radar := func(g *group) { g.sensor = treaty.ModalityRadar }
+	unclassified := func(g *group) {
+		g.setDefaults()
+		g.sensor, g.class = treaty.ModalityRadar, treaty.ClassUndetermined
+	}
 	forest := func(g *group) { g.hidden = func(north float64) bool { return math.Abs(north) < 850 } }
-	column := tanks(12, -600, 600)
+	column := tanks(12, -700, 600)
 	for _, c := range []struct {
 		name, want string
 		groups     []group
 	}{
-		{"two tanks", "", []group{tanks(2, -600, 600)}},
-		{"three tanks", "A 3/3/0 500m 5km", []group{tanks(3, 600, -600)}},
-		{"eleven tanks", "B 11/11/0 500m 30km", []group{tanks(11, -600, 600)}},
+		{"two tanks", "", []group{tanks(2, -700, 600)}},
+		{"three tanks", "A 3/3/0 500m 5km", []group{tanks(3, 700, -600)}},
+		{"eleven tanks", "B 11/11/0 500m 30km", []group{tanks(11, -700, 600)}},
 		{"a column", "B 12/12/0 500m 30km major", []group{column}},
 		{"one witness", "", []group{column.with(seenBy(1))}},
 		{"two witnesses", "B 12/12/0 500m 30km", []group{column.with(seenBy(2))}},
-		{"a liar inflates", "B 3/3/0 500m 5km", []group{tanks(3, -600, 600), tanks(30, -600, 1900).with(seenBy(1))}},
-		{"cars", "B 12/0/0 500m 5km major", []group{cars(12, -600, 600)}},
+		{"a liar inflates", "B 3/3/0 500m 5km", []group{tanks(3, -700, 600), tanks(30, -700, 1900).with(seenBy(1))}},
+		{"cars", "B 12/0/0 500m 5km major", []group{cars(12, -700, 600)}},
 		{"radars see no armour", "B 12/0/0 500m 30km major", []group{column.with(radar)}},
-		{"lorries follow", "B 42/12/0 500m 30km major", []group{column, cars(30, -600, 600)}},
-		{"walkers", "B 0/0/4 250m 5km", []group{people(4, -100, 350)}},
-		{"radars count no people", "", []group{people(4, -100, 350).with(radar)}},
+		{"lorries follow", "B 42/12/0 500m 30km major", []group{column, cars(30, -700, 600)}},
+		{"walkers", "B 0/0/4 250m 5km", []group{people(4, -700, 350)}},
+		{"radars count no people", "", []group{people(4, -700, 350).with(radar)}},
 		{"geese", "", []group{cars(14, -900, 900).with(radar).with(func(g *group) { g.heightM = 250 })}},
+		{"geese at the rim of the slope", "", []group{
+			cars(14, -900, 900).with(radar).with(func(g *group) { g.heightM = 120 }),
+		}},
+		{"no class", "B 12/0/0 500m 30km major", []group{column.with(unclassified)}},
+		{"geese without a class", "", []group{column.with(unclassified).with(func(g *group) { g.heightM = 400 })}},
+		{"a herd without a class", "", []group{people(4, -700, 350).with(unclassified)}},
+		{"a radar's own class", "B 3/0/0 250m 5km", []group{
+			cars(3, -700, 350).with(radar).with(func(g *group) { g.speed = 1.5 }),
+		}},
 		{"a ridge", "B 12/0/0 500m 30km major", []group{column.with(radar).with(func(g *group) { g.heightM = 40 })}},
 		{"misread drones", "", []group{cars(5, -900, 900).with(func(g *group) { g.speed, g.spacing = 35, 500 })}},
 		{"a halt before the line", "", []group{tanks(20, -1900, -50)}},
 		{"traffic on both sides", "", []group{cars(5, -1900, -900), cars(5, 900, 1900)}},
 		{"a column through a forest", "B 12/12/0 1250m 30km major", []group{tanks(12, -1400, 1400).with(forest)}},
-		{"a shuttle", "", []group{cars(2, -400, 400), cars(2, 400, -400), cars(2, -400, 400)}},
-		{"a patrol returns", "B 4/0/0 500m 5km returned ended", []group{cars(4, -600, 600), cars(4, 600, -600)}},
-		{"one stays", "B 4/0/0 500m 5km", []group{cars(4, -600, 600), cars(3, 600, -600)}},
+		{"laps from just over the line", "", []group{cars(16, -450, 900)}},
+		{"a shuttle", "", []group{cars(2, -700, 600), cars(2, 700, -600), cars(2, -700, 600)}},
+		{"a patrol returns", "B 4/0/0 500m 5km returned ended", []group{cars(4, -700, 600), cars(4, 700, -600)}},
+		{"one stays", "B 4/0/0 500m 5km", []group{cars(4, -700, 600), cars(3, 700, -600)}},
 		{"two witnesses of a return", "B 4/0/0 500m 5km", []group{
-			cars(4, -600, 600), cars(4, 600, -600).with(seenBy(2)),
+			cars(4, -700, 600), cars(4, 700, -600).with(seenBy(2)),
 		}},
-		{"a counter-attack", "B 12/12/0 500m 30km major returned", []group{column, tanks(14, 600, -600)}},
+		{"a counter-attack", "B 12/12/0 500m 30km major returned", []group{column, tanks(14, 700, -600)}},
 		{"an attack against strays", "A 3/0/0 500m 5km returned ended; B 12/12/0 500m 30km major", []group{
-			cars(3, 600, -600), column,
+			cars(3, 700, -600), column,
 		}},
 		{"an attack against refugees", "A 20/0/0 500m 5km major; B 12/12/0 500m 30km major", []group{
-			cars(20, 600, -600), column,
+			cars(20, 700, -600), column,
 		}},
 		{"two roads", "B 12/12/0 500m 30km major; B 3/0/0 500m 5km", []group{
-			column, cars(3, -600, 600).with(func(g *group) { g.east = 6000 }),
+			column, cars(3, -700, 600).with(func(g *group) { g.east = 6000 }),
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -82,7 +96,7 @@ func TestCounts(t *testing.T) {
 // Would catch a tracker that loses the direction when each vehicle drives half way to the next between two scans.
 func TestDenseColumn(t *testing.T) {
 	s := newScene(nil)
-	s.move(tanks(30, -600, 2600).with(func(g *group) { g.spacing = 40 }))
+	s.move(tanks(30, -700, 2600).with(func(g *group) { g.spacing = 40 }))
 	if len(s.counts) != 1 {
 		t.Fatalf("counted %q", s)
 	}
@@ -111,7 +125,7 @@ func TestTrickle(t *testing.T) {
 	s := newScene(nil)
 	for range 3 {
 		s.wait(20 * time.Hour)
-		s.move(people(1, -100, 350), cars(2, -400, 400))
+		s.move(people(1, -700, 350), cars(2, -700, 400))
 	}
 	s.expect(t, "B 0/0/3 250m 5km")
 }
@@ -119,13 +133,13 @@ func TestTrickle(t *testing.T) {
 // Would catch a second wave that disappears in a closed verdict, or a restart that forgets or doubles an incursion.
 func TestWaves(t *testing.T) {
 	s := newScene(nil)
-	s.move(cars(12, -600, 600))
+	s.move(cars(12, -700, 600))
 	var stored []Count
 	if err := treaty.Decode(treaty.Encode(s.counts), treaty.MaxBatch, &stored); err != nil {
 		t.Fatal(err)
 	}
 	s.counter, s.now = New(s.net, stored), start
-	s.move(cars(12, -600, 600)) // a node replays the latest batches
+	s.move(cars(12, -700, 600)) // a node replays the latest batches
 	s.expect(t, "B 12/0/0 500m 5km major")
 
 	cleared := s.counts[0].Contest
@@ -134,9 +148,9 @@ func TestWaves(t *testing.T) {
 	if Contested(s.counts, s.docket.Contested).Protect("A", treaty.ClassMortar, s.now, road) {
 		t.Error("the node's own count outlasts the inquiry")
 	}
-	s.move(tanks(4, -600, 600))
+	s.move(tanks(4, -700, 600))
 	s.wait(2 * time.Hour)
-	s.move(tanks(5, -600, 600))
+	s.move(tanks(5, -700, 600))
 	s.expect(t, "B 12/0/0 500m 5km major ended; B 4/4/0 500m 5km; B 5/5/0 500m 5km")
 }
 
@@ -149,7 +163,9 @@ func TestBuffer(t *testing.T) {
 	})
 	s.move(cars(5, 2100, 4100)) // home from the buffer
 	s.expect(t, "")
-	s.move(cars(4, -3600, -2600))
+	s.move(cars(4, -3400, -2600))
+	s.expect(t, "")
+	s.move(cars(4, -3700, -2600))
 	s.expect(t, "B 4/0/0 0m 5km")
 }
 
@@ -168,9 +184,9 @@ func TestAllowedCrossings(t *testing.T) {
 		Kind: treaty.ExceptConvoy, From: start, Until: start.Add(time.Hour), Classes: treaty.ExceptConvoy.Excusable(),
 		Area: treaty.Circle{Centre: corner(-1000, 0), RadiusM: 300},
 	}}}
-	s.move(cars(20, -600, 600), tanks(20, -600, 600).with(func(g *group) { g.east = -1000 }))
+	s.move(cars(20, -700, 600), tanks(20, -700, 600).with(func(g *group) { g.east = -1000 }))
 	s.expect(t, "")
-	s.move(tanks(4, -600, 600).with(func(g *group) { g.east = 700 }))
+	s.move(tanks(4, -700, 600).with(func(g *group) { g.east = 700 }))
 	s.expect(t, "B 4/4/0 500m 5km")
 }
 
@@ -178,7 +194,7 @@ func TestAllowedCrossings(t *testing.T) {
 func TestEchelon(t *testing.T) {
 	for _, stagger := range []float64{-55, 40, 50} {
 		s := newScene(nil)
-		s.move(tanks(16, 500, -500).with(func(g *group) {
+		s.move(tanks(16, 750, -500).with(func(g *group) {
 			g.stagger, g.spacing, g.speed, g.scan, g.nations = stagger, 40, 16, 4, 3
 		}))
 		if len(s.counts) != 1 || !s.counts[0].Incursion.Major || s.counts[0].Incursion.CameFrom != "A" {
@@ -202,7 +218,7 @@ func TestReportingRates(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newScene(nil)
 			s.backlog = true // a node's update holds many frames
-			s.move(cars(6, -400, 400).with(change))
+			s.move(cars(6, -700, 400).with(change))
 			s.update()
 			s.expect(t, "B 6/0/0 250m 5km")
 		})

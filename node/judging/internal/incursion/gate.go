@@ -12,11 +12,17 @@ import (
 const (
 	// Gates lie gateStepM apart, up to gateReachM beyond the widest buffer.
 	gateStepM, gateReachM = 250, 2000
+	// An inner gate lies at least innerSteps inside the ground of origin. Otherwise a party could drive laps from just
+	// over the line, and so invent an incursion into its own ground.
+	innerSteps = 2
 	// minMarginM is the least distance from a gate at which an object is clearly on one side of it. Without a margin, a
 	// vehicle that is parked on a gate would pass it again and again.
 	minMarginM = 10
+	// An object has passed a gate once it is passSigmas standard deviations beyond it. Its first plot places it on one
+	// side with startSigmas, or else a coarse radar would not count at the gates near the rim of its view.
+	passSigmas, startSigmas = 1.5, 1
 	// maxLeap bounds the gates that a track passes between two plots. The distance from the line jumps beyond its ends.
-	maxLeap = 3
+	maxLeap = 4
 	// longestApproach bounds the time for which a track is extrapolated back to the line.
 	longestApproach = 30 * time.Minute
 	// The map is cut into cubes of tileM, so that the cost of a plot does not depend on the length of the line.
@@ -34,8 +40,8 @@ type pass struct {
 	from int
 	// gate is the gate's distance beyond the line in the direction of travel, in steps.
 	gate int
-	// held is true if the gate lies on a party's ground or on its edge.
-	held bool
+	// held is true if the gate lies on a party's ground or on its edge, and deep if it lies innerSteps further inside.
+	held, deep bool
 	// place and foot are the nearest point of the line.
 	place treaty.Position
 	foot  ground.Vec
@@ -110,33 +116,43 @@ func (g *gates) towardsLine(p *Plot) (unit ground.Vec) {
 	return unit
 }
 
-// stripOf returns the strip in which a point lies. Strip n lies between the gates n and n+1, counted into the first
-// party's side. ok is false if the point's error reaches over a gate.
-func (t *tile) stripOf(at ground.Vec, varianceM2 float64) (strip int, ok bool) {
-	depth, margin := t.land.Depth(t.frame.FromECEF(at), 0), max(minMarginM, num.Mul(2, math.Sqrt(varianceM2)))
-	low, high := math.Floor((depth-margin)/gateStepM), math.Floor((depth+margin)/gateStepM)
-	return int(low), low == high
+// isNear reports whether a plot is near enough to the line for its track to pass a gate.
+func (g *gates) isNear(p *Plot) bool {
+	tile := g.tileOf(p)
+	at := tile.frame.FromECEF(p.at)
+	foot, ok := tile.land.NearestContact(at)
+	return ok && math.Hypot(at[0]-foot[0], at[1]-foot[1]) < float64((g.last+maxLeap)*gateStepM)
 }
 
-// passes returns the gates that a track has passed with its latest plot.
+// strips is a range of strips. Strip n lies between the gates n and n+1, counted into the first party's side. So an
+// object is beyond the gates up to `low`, and before those above `high`.
+type strips struct{ low, high int }
+
+// stripsOf returns the strips that a point reaches with the given number of standard deviations.
+func (t *tile) stripsOf(at ground.Vec, varianceM2, sigmas float64) strips {
+	depth, margin := t.land.Depth(t.frame.FromECEF(at), 0), max(minMarginM, num.Mul(sigmas, math.Sqrt(varianceM2)))
+	return strips{int(math.Floor((depth - margin) / gateStepM)), int(math.Floor((depth + margin) / gateStepM))}
+}
+
+// passes returns the gates that a track has passed with its latest plot. An object stays on its side of a gate until
+// it is clearly on the other, so its error may span several gates.
 func (g *gates) passes(t *track, notices *treaty.Docket) (out []pass) {
 	tile := g.tileOf(&t.last)
 	if g.redrawn(t.first.time) != g.redrawn(t.last.time) { // the gates have moved, and not the object
-		t.first, t.placed = t.last, false
+		t.first, t.side = t.last, tile.stripsOf(t.at, t.pp, passSigmas)
 	} else if t.plots == confirmPlots {
-		t.strip, t.placed = tile.stripOf(t.first.at, t.first.varianceM2)
+		t.side = tile.stripsOf(t.first.at, t.first.varianceM2, startSigmas)
 	}
-	strip, ok := tile.stripOf(t.at, t.pp)
-	if !ok {
+	was, now := t.side, tile.stripsOf(t.at, t.pp, passSigmas)
+	t.side = strips{max(now.low, min(was.low, now.high)), min(now.high, max(was.high, now.low))}
+	low, high, from := was.high, now.low, 1
+	if low >= high {
+		low, high, from = now.high, was.low, 0
+	}
+	if high-low > maxLeap || t.class() == 0 {
 		return nil
 	}
-	low, high, from := t.strip, strip, 1
-	if low > high {
-		low, high, from = high, low, 0
-	}
-	counts := t.placed && high-low <= maxLeap && t.class() != 0
-	t.strip, t.placed = strip, true
-	for gate := max(low+1, -g.last); counts && gate <= min(high, g.last); gate++ {
+	for gate := max(low+1, -g.last); gate <= min(high, g.last); gate++ {
 		if p, ok := g.describe(t, tile, gate, from, notices); ok {
 			out = append(out, p)
 		}
@@ -144,7 +160,7 @@ func (g *gates) passes(t *track, notices *treaty.Docket) (out []pass) {
 	return out
 }
 
-// describe returns a track's pass of a gate, which is numbered as in stripOf. ok is false if the pass does not count.
+// describe returns a track's pass of a gate, which is numbered as in strips. ok is false if the pass does not count.
 func (g *gates) describe(t *track, tile *tile, gate, from int, notices *treaty.Docket) (p pass, ok bool) {
 	at := tile.frame.FromECEF(t.at)
 	foot, ok := tile.land.NearestContact(at)
@@ -152,14 +168,17 @@ func (g *gates) describe(t *track, tile *tile, gate, from int, notices *treaty.D
 		return p, false
 	}
 	depth := tile.land.Depth(at, 0)
-	behindGate := float64(gate*gateStepM) + math.Copysign(gateStepM/2, float64(gate))
-	probe := advance(foot, at.Sub(foot), behindGate/depth)
-	spots := tile.land.Points(nil, []ground.Vec{probe, foot}, []float64{1, 1})
+	behind := func(steps int) ground.Vec { // the middle of the strip behind a gate, as seen from the line
+		return advance(foot, at.Sub(foot), math.Copysign(float64(steps*gateStepM+gateStepM/2), float64(gate))/depth)
+	}
+	steps := max(gate, -gate)
+	probes := []ground.Vec{foot, behind(steps), behind(max(0, steps-innerSteps))}
+	spots := tile.land.Points(nil, probes, []float64{1, 1, 1})
 	p = pass{
 		sensor: t.last.sensor, ref: t.last.ref, class: t.class(), time: t.last.time, crossed: t.last.time,
-		from: from, gate: gate, held: spots[0].Odds[2] == 0, place: level(tile.frame.Position(foot)),
+		from: from, gate: gate, held: spots[1].Odds[2] == 0, place: level(tile.frame.Position(foot)),
 	}
-	p.foot = ground.ECEF(p.place)
+	p.foot, p.deep = ground.ECEF(p.place), p.held && steps >= innerSteps && spots[2].Odds[2] == 0
 	if from == 0 {
 		p.gate = -gate
 	}
@@ -167,7 +186,7 @@ func (g *gates) describe(t *track, tile *tile, gate, from int, notices *treaty.D
 		seconds := min(math.Abs(depth)/t.speed(), longestApproach.Seconds())
 		p.crossed = p.time.Add(-time.Duration(seconds) * time.Second)
 	}
-	return p, g.atlas.Watches.At(p.place, p.time).Counts(p.sensor.nation) && !g.excused(&p, spots[1].Treaty(), notices)
+	return p, g.atlas.Watches.At(p.place, p.time).Counts(p.sensor.nation) && !g.excused(&p, spots[0].Treaty(), notices)
 }
 
 // excused reports whether the accord expressly allows the object to cross, at a crossing point or after a notice.

@@ -2,13 +2,13 @@ package incursion
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
+	"truceline/internal/groundradar"
 	"truceline/treaty"
 )
 
@@ -27,8 +27,9 @@ type Plot struct {
 	time       treaty.Time
 	at         ground.Vec // earth-centred, on the ellipsoid
 	origin     treaty.Position
-	varianceM2 float64 // along the axis of the greatest error, roughly
-	class      treaty.EventClass
+	varianceM2 float64           // along the axis of the greatest error, roughly
+	class      treaty.EventClass // UNDETERMINED unless the sensor itself has classified the object
+	spot       groundradar.Spot
 	airborne   bool
 	track      string // the sensor's own name for the track, if any
 }
@@ -38,9 +39,10 @@ const (
 	maxQueued = 1 << 16
 	// maxAhead is how far beyond its window a plot may be dated, which allows for a sensor's wrong clock.
 	maxAhead = time.Minute
-	// A radar's target is airborne if it is clearly above a slope of steepestView from the radar.
-	// A location states no error for its height, so heightErrorM is assumed.
-	steepestView, heightErrorM = 0.03, 50
+	// A plot that is flyingM above the ground is dropped. A lower one is tracked, since its height may be in error.
+	flyingM = 100
+	// A plot with an error above vagueM is dropped, since it fits any track.
+	vagueM = 250
 )
 
 // Queue holds plots until their window is complete. Batches arrive in any order, but a tracker needs its plots in order
@@ -86,8 +88,9 @@ func (q *Queue) Take(last treaty.Window) (plots []Plot) {
 }
 
 func isPlot(d *treaty.Detection) bool {
-	return tracksGround(d.Modality) && event.OnGround(d) && !event.SelfReported(d) &&
-		(d.Location != nil || d.RangeBearing != nil)
+	return tracksGround(d.Modality) && (d.Location != nil || d.RangeBearing != nil) &&
+		(event.OnGround(d) || groundradar.Unclassified(d)) && !event.SelfReported(d) &&
+		groundradar.AboveGround(d) < flyingM && groundradar.ErrorM(d) <= vagueM
 }
 
 func tracksGround(m treaty.Modality) bool {
@@ -96,14 +99,16 @@ func tracksGround(m treaty.Modality) bool {
 
 // locate converts a detection's measurement to a plot.
 func locate(d *treaty.Detection) Plot {
-	p := Plot{time: d.Time.Value, class: d.MotionClass(), track: d.Track()}
+	p := Plot{
+		time: d.Time.Value, class: d.MotionClass(), track: d.Track(), spot: groundradar.SpotOf(d),
+		varianceM2: num.Sq(groundradar.ErrorM(d)), airborne: groundradar.AboveGround(d) > 0,
+	}
+	if groundradar.Unclassified(d) {
+		p.class = treaty.ClassUndetermined
+	}
 	if l := d.Location; l != nil {
-		p.origin, p.varianceM2 = level(l.Position), float64(max(l.Covariance.EE, l.Covariance.NN))/1e6
+		p.origin = level(l.Position)
 		p.at = ground.ECEF(p.origin)
-		if radar := d.Pose.Position; d.Modality == treaty.ModalityRadar && l.Position.HAEmm != 0 && radar.HAEmm != 0 {
-			rangeM := math.Sqrt(squaredDistance(p.at, ground.ECEF(level(radar))))
-			p.airborne = float64(l.Position.HAEmm-radar.HAEmm)/1000-heightErrorM > num.Mul(steepestView, rangeM)
-		}
 		return p
 	}
 	r := d.RangeBearing
@@ -111,13 +116,11 @@ func locate(d *treaty.Detection) Plot {
 	if e := r.Elevation; e != nil {
 		_, cos := num.Sincos(float64(e.Urad) / 1e6)
 		rangeM = num.Mul(rangeM, cos)
-		p.airborne = d.Modality == treaty.ModalityRadar && float64(e.Urad-e.SigmaUrad)/1e6 > steepestView
 	}
 	p.origin = level(d.Pose.Position)
 	frame := ground.NewFrame(p.origin)
 	east, north := num.Sincos(float64(r.Azimuth.Urad) / 1e6)
 	p.at = frame.Surface(num.Mul(rangeM, east), num.Mul(rangeM, north), 0)
-	p.varianceM2 = num.Sq(max(float64(r.SigmaRangeMm)/1000, num.Mul(rangeM, float64(r.Azimuth.SigmaUrad)/1e6)))
 	return p
 }
 

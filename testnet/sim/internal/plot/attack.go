@@ -29,9 +29,10 @@ const (
 	// UrgentHearing is the hearing of the inquiry into a major incursion.
 	UrgentHearing = 30 * time.Second
 
-	// Each tank drives from columnDepthM before the line to as far beyond it, in driveFor.
-	columnDepthM = 630
-	driveFor     = 70 * time.Second
+	// Each tank drives from startM before the line to endM beyond it. It crosses after crossesAfter, and stops after
+	// driveFor. The count's inner gates begin 500 m before the line.
+	startM, endM           = 1134, 630
+	crossesAfter, driveFor = 63 * time.Second, 98 * time.Second
 )
 
 // Major reports whether the column is large enough to open an inquiry.
@@ -56,15 +57,15 @@ func (d *drawer) drawAttack(from treaty.Time) {
 	if !d.attackNow {
 		return
 	}
-	a := &Attack{Act: d.addAct(Column, from.Add(driveFor/2)), Vehicles: pick(d.dice, 6, 18, 18, 18), From: from}
+	a := &Attack{Act: d.addAct(Column, from.Add(crossesAfter)), Vehicles: pick(d.dice, 6, 18, 18, 18), From: from}
 	a.Until = from.Add(driveFor + time.Duration(a.Vehicles)*every)
 	d.Attack, a.Blinded = a, a.Until
 	along, defender := d.locate(a.Act), Other(a.Party)
 	d.land.Movers = []feed.MoverSpec{{
 		ID: a.ID, Kind: feed.MoverTank, Side: string(a.Party), Unmarked: true, Count: a.Vehicles, Every: every,
-		At: from.Sub(d.Start), SpeedMS: 2 * columnDepthM / driveFor.Seconds(),
+		At: from.Sub(d.Start), SpeedMS: (startM + endM) / driveFor.Seconds(),
 		Path: []feed.Waypoint{
-			{AlongKm: along, OffM: columnDepthM, SpreadM: 1200}, {AlongKm: along, OffM: -columnDepthM, SpreadM: 1200},
+			{AlongKm: along, OffM: startM, SpreadM: 1200}, {AlongKm: along, OffM: -endM, SpreadM: 1200},
 		},
 	}}
 	band := [2]float64{max(0, along-blindKm), min(along+blindKm, float64(len(d.land.Sectors)*stretchKm))}
