@@ -60,6 +60,11 @@ func TestContestedGround(t *testing.T) {
 		if (a.Party != "A") != c.spared || explained != c.spared || a.Check() != nil {
 			t.Errorf("%s: %s %s %v", name, a.Finding, a.Party, a.Reasons)
 		}
+		contest.Reversible = true // the tally then sets the breach aside, because of the reason
+		a, _ = p.Examine(shot, &treaty.Docket{Contested: treaty.Contests{contest}}, Context{Events: found})
+		if a.Party != "A" || slices.Contains(a.Reasons, j.policy.NearestReason(treaty.ReasonContestedGround)) != c.spared {
+			t.Errorf("%s, reversible: %s %s %v", name, a.Finding, a.Party, a.Reasons)
+		}
 	}
 }
 

@@ -156,6 +156,13 @@ func (p Policy) CorrectsJunk() bool { return p.Rules >= 6 }
 // it can still be judged.
 func (p Policy) HoldsHorizon() bool { return p.Rules >= 6 }
 
+// RestoresBreaches reports whether only a major incursion contests ground, and only until it is withdrawn or cleared.
+// The breaches that it set aside then stand again, and its inquiry ends.
+func (p Policy) RestoresBreaches() bool { return p.Rules >= 6 }
+
+// EndsNotices reports whether a nation can end its part in a notice (Notice.End).
+func (p Policy) EndsNotices() bool { return p.Rules >= 6 }
+
 // NearestDetection returns d in a form that the accord's rules allow. It replaces a class or field that only later
 // rules define by its nearest equivalent.
 func (p Policy) NearestDetection(d Detection) Detection {

@@ -158,7 +158,7 @@ const (
 	InquiryRequested   InquiryState = iota + 1 // at most f nations have asked; no ledger entry has this state
 	InquiryOpen                                // the officers' determinations are being counted
 	InquiryDecided                             // the inquiry has produced a verdict
-	InquiryLapsed                              // the deadline passed without a verdict
+	InquiryLapsed                              // the deadline passed without a verdict, or its incursion was dismissed
 	InquiryTransferred                         // the next accord took over before a verdict
 )
 

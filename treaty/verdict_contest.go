@@ -25,6 +25,8 @@ const (
 	contestLead, contestLag = 2 * time.Minute, 30 * time.Minute
 	// sameIncursionM is how far apart two nations may place one incursion.
 	sameIncursionM = 2_000
+	// Fire from up to longestFireM away, and up to longestFlight earlier, can land on contested ground.
+	longestFireM, longestFlight = 70_000, 5 * time.Minute
 )
 
 // ReachM returns the distance from an incursion's crossing point within which ground stays contested.
@@ -58,6 +60,11 @@ type Contest struct {
 	Incident Hash `cbor:"8,keyasint,omitzero" json:"incident,omitzero"`
 	// ClosedAt is when an inquiry or a withdrawal made the verdict final, or zero. Later movement is a new incursion.
 	ClosedAt Time `cbor:"9,keyasint,omitempty" json:"closed_at,omitempty"`
+	// Inert, under rules 6, means that the incursion protects nobody: it is not major, or was withdrawn or cleared.
+	Inert bool `cbor:"10,keyasint,omitempty" json:"inert,omitempty"`
+	// Reversible means that the tally can restore the breaches that it sets aside on this ground. A node therefore
+	// attests them, with the reason CONTESTED_GROUND.
+	Reversible bool `cbor:"-" json:"-"`
 }
 
 // ContestOf returns the ground that an incursion contests, unless an inquiry decides otherwise.
@@ -65,7 +72,7 @@ type Contest struct {
 // A major or armoured incursion does not end when as many vehicles go back, since those may be a counter-attack.
 func (a *Accord) ContestOf(in Incursion, t Time, p Position) Contest {
 	c := Contest{Invaded: a.opponent(in.CameFrom), Time: t, Position: p, Incursion: in}
-	c.Until = in.CountedAt.Add(ContestLife)
+	c.Until, c.Inert = in.CountedAt.Add(ContestLife), a.Policy.RestoresBreaches() && !in.Major
 	if in.ReturnedAt != 0 && !in.Major && in.Armoured < heavyArmour {
 		c.Until = min(c.Until, in.ReturnedAt.Add(contestLag))
 	}
@@ -94,16 +101,29 @@ func (c *Contest) Contains(t Time, p Position) bool {
 	if c.Incursion.Vehicles > 0 && !c.onFoot() && t.Sub(c.Incursion.CountedAt) <= unsettledFor {
 		reach = majorReachM
 	}
+	return c.InForce(t) && c.isWithin(p, int64(reach), contestReachM)
+}
+
+// isInRange reports whether fire from a place can land on the contested ground at its widest.
+func (c *Contest) isInRange(p Position) bool {
+	return c.isWithin(p, majorReachM+longestFireM, contestReachM+longestFireM)
+}
+
+// MayProtect reports whether a party's act may have been on the contested ground, or fire into it.
+func (c *Contest) MayProtect(party Party, t Time, p Position) bool {
+	return c.Invaded == party && !c.Inert && (c.InForce(t) || c.InForce(t.Add(longestFlight))) && c.isInRange(p)
+}
+
+// isWithin reports whether a place is within crossingM metres of the crossing, or ringM metres of the occupied ground.
+func (c *Contest) isWithin(p Position, crossingM, ringM int64) bool {
 	switch {
-	case !c.InForce(t):
-		return false
-	case c.Incursion.CameFrom != "" && withinM(c.Position, p, int64(reach)):
+	case c.Incursion.CameFrom != "" && withinM(c.Position, p, crossingM):
 		return true
 	case len(c.Ring) == 0 || !withinM(c.Ring[0], p, 2*maxSigmaMm/1000):
 		return false
 	}
 	_, distSq, _ := (&Line{Vertices: c.Ring}).project(p)
-	return inRing(c.Ring, p) || squareRoot(distSq) <= 100*contestReachM
+	return inRing(c.Ring, p) || squareRoot(distSq) <= 100*ringM
 }
 
 // withinM reports whether two places are at most the given number of metres apart.
@@ -126,8 +146,23 @@ type Contests []Contest
 // Protect reports whether contested ground bars the sensors from accusing a party of an act.
 func (cs Contests) Protect(party Party, class EventClass, t Time, p Position) bool {
 	return slices.ContainsFunc(cs, func(c Contest) bool {
-		return c.Invaded == party && c.Contains(t, p) && !(c.onFoot() && slices.Contains(notPortable, class))
+		return c.Invaded == party && !c.Inert && c.Contains(t, p) && !(c.onFoot() && slices.Contains(notPortable, class))
 	})
+}
+
+// Irreversible returns the contests that are not Reversible.
+func (cs Contests) Irreversible() Contests {
+	return slices.DeleteFunc(slices.Clone(cs), func(c Contest) bool { return c.Reversible })
+}
+
+// Release reports whether officers have since decided on an incursion in range of a party's act, and no contest may
+// still protect that act.
+func (cs Contests) Release(party Party, t Time, p Position) bool {
+	decided := func(c Contest) bool {
+		return c.ClosedAt >= t && t >= c.Time.Add(-contestLead-longestFlight) && c.isInRange(p)
+	}
+	return slices.ContainsFunc(cs, decided) &&
+		!slices.ContainsFunc(cs, func(c Contest) bool { return c.MayProtect(party, t, p) })
 }
 
 // Same returns the latest contest that describes the same incursion as o, or nil. That is an incursion from the same
@@ -158,7 +193,7 @@ func (cs Contests) With(a *Accord, id Hash, v *Verdict) Contests {
 		if i >= 0 {
 			c := &cs[i]
 			c.Verdict, c.ClosedAt = id, cmp.Or(c.ClosedAt, v.LedgerTime)
-			c.Until = min(cmp.Or(c.Until, v.LedgerTime), v.LedgerTime)
+			c.Until, c.Inert = min(cmp.Or(c.Until, v.LedgerTime), v.LedgerTime), a.Policy.RestoresBreaches()
 		}
 		return cs
 	}
@@ -170,7 +205,7 @@ func (cs Contests) With(a *Accord, id Hash, v *Verdict) Contests {
 		c.Ring = v.Occupation.Ring
 	}
 	if v.Outcome == Breach {
-		c.Invaded, c.Until = a.opponent(v.Party), v.EndedAt
+		c.Invaded, c.Until, c.Inert = a.opponent(v.Party), v.EndedAt, false
 	}
 	if v.Basis == BasisInquiry {
 		c.ClosedAt = v.LedgerTime

@@ -19,6 +19,14 @@ type Notice struct {
 	// Classes and Area, from rules 3 on, limit the notice to those classes and to a circle.
 	Classes ClassSet `cbor:"6,keyasint,omitempty" json:"classes,omitempty"`
 	Area    Circle   `cbor:"7,keyasint,omitzero" json:"area,omitzero"`
+	// End, under rules 6, ends the nation's part in the notice that it has filed with the same other fields.
+	End bool `cbor:"8,keyasint,omitempty" json:"end,omitempty"`
+}
+
+// Filed returns the notice without the field End.
+func (n Notice) Filed() Notice {
+	n.End = false
+	return n
 }
 
 // Check validates a notice. Its period is at most 30 days, so that it cannot become a blanket excuse.
@@ -50,6 +58,8 @@ type Filing struct {
 	Record Hash   `json:"record"`
 	At     Time   `json:"at"`
 	Notice Notice `json:"notice"`
+	// Ended is when the nation ended its part, or zero.
+	Ended Time `json:"ended,omitzero"`
 }
 
 // Docket holds the ledger's notices up to the ledger time in the field `Through`. The zero Docket has seen none of the
@@ -108,7 +118,8 @@ func (a *Accord) NoticeCovers(n *Notice, since Time) (from Time, asked bool) {
 	return from, asked
 }
 
-// CountedNotice is a notice that enough nations have filed, with the ledger time since which it counts.
+// CountedNotice is a notice that enough nations have filed, with the ledger time since which it counts. If too many of
+// them have ended their part, its period ends then.
 type CountedNotice struct {
 	Notice Notice `cbor:"1,keyasint" json:"notice"`
 	Since  Time   `cbor:"2,keyasint" json:"since"`
@@ -130,38 +141,48 @@ func (d *Docket) countNotices(t Time, need int) []CountedNotice {
 			fs = append(fs, f)
 		}
 	}
-	out := countFilings(fs, d.Through, need)
-	for _, n := range d.Carried {
-		if inSpan(n.Notice.From, n.Notice.Until, t) {
-			out = append(out, n)
-		}
-	}
-	return out
+	return slices.DeleteFunc(append(countFilings(fs, d.Through, need), d.Carried...), func(n CountedNotice) bool {
+		return !inSpan(n.Notice.From, n.Notice.Until, t)
+	})
 }
 
 // countFilings returns the notices that at least `need` distinct nations have filed by the given ledger time. Each
-// notice counts from the time of the filing that completed that number. Only a nation's first MaxFilings filings count,
-// so that a flood from one nation cannot displace other notices.
+// notice counts from the time of the filing that completed that number, until fewer nations are left. It is listed again
+// if a further nation then completes the number. Only a nation's first MaxFilings filings count, so that a flood from one
+// nation cannot displace other notices.
 func countFilings(filings []Filing, through Time, need int) []CountedNotice {
-	fs := slices.DeleteFunc(slices.Clone(filings), func(f Filing) bool { return f.At > through })
-	slices.SortFunc(fs, func(a, b Filing) int {
-		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Nation, b.Nation), a.Notice.compare(b.Notice))
-	})
-	filed, who := map[Nation]int{}, map[Notice]map[Nation]bool{}
-	var out []CountedNotice
-	for _, f := range fs {
-		if who[f.Notice] == nil {
-			who[f.Notice] = map[Nation]bool{}
-		}
-		if filed[f.Nation] >= MaxFilings || who[f.Notice][f.Nation] {
-			continue
-		}
-		filed[f.Nation]++
-		if who[f.Notice][f.Nation] = true; len(who[f.Notice]) == need {
-			out = append(out, CountedNotice{Notice: f.Notice, Since: f.At})
+	steps := slices.Clone(filings) // a step with Notice.End is the end of a nation's part
+	for _, f := range filings {
+		if f.Ended != 0 {
+			f.At, f.Notice.End = f.Ended, true
+			steps = append(steps, f)
 		}
 	}
-	return out
+	steps = slices.DeleteFunc(steps, func(f Filing) bool { return f.At > through })
+	slices.SortStableFunc(steps, func(a, b Filing) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Nation, b.Nation), a.Notice.compare(b.Notice))
+	})
+	filed, who, listed := map[Nation]int{}, map[Notice]map[Nation]bool{}, map[Notice]int{}
+	var out []CountedNotice
+	for _, f := range steps {
+		n := f.Notice.Filed()
+		if who[n] == nil {
+			who[n] = map[Nation]bool{}
+		}
+		switch {
+		case f.Notice.End:
+			if who[n][f.Nation] && len(who[n]) == need {
+				out[listed[n]].Notice.Until = min(n.Until, f.At)
+			}
+			delete(who[n], f.Nation)
+		case filed[f.Nation] < MaxFilings && !who[n][f.Nation]:
+			filed[f.Nation]++
+			if who[n][f.Nation] = true; len(who[n]) == need {
+				listed[n], out = len(out), append(out, CountedNotice{Notice: n, Since: f.At})
+			}
+		}
+	}
+	return slices.DeleteFunc(out, func(n CountedNotice) bool { return n.Notice.Until <= n.Notice.From })
 }
 
 // inSpan reports whether t lies in [from, until). If `until` is 0, the interval has no end.

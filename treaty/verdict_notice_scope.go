@@ -104,6 +104,8 @@ func (n *Notice) checkScope() error {
 func (n *Notice) CheckRules(p Policy) error {
 	hasCircle := n.Area != Circle{}
 	switch {
+	case n.End && !p.EndsNotices():
+		return fmt.Errorf("%w: ending a notice needs rules 6: under this accord it lasts for its period", ErrMalformed)
 	case n.Kind == ExceptConvoy && !p.JudgesGround():
 		return fmt.Errorf("%w: the notice of a convoy needs rules 5", ErrMalformed)
 	case n.Kind == ExceptConvoy && n.Zone == "" && !hasCircle:

@@ -13,19 +13,25 @@ import (
 const longestRoundFlight, longestRoundRangeM = time.Minute, 30_000
 
 // spareDefender makes a BREACH INCONCLUSIVE if it accuses an invaded party of an act on contested ground, or of fire
-// into it.
+// into it. If the tally can restore the BREACH later, spareDefender only adds the reason for which the tally sets it aside.
 func (j *Judge) spareDefender(r Result, e *event.Event, docket *treaty.Docket, c *Context) Result {
 	a := &r.Assessment
 	if a.Finding != treaty.Breach || len(docket.Contested) == 0 {
 		return r
 	}
-	if !docket.Contested.Protect(a.Party, a.Class, a.Time, a.Position) && !j.firesInto(docket.Contested, a, e, c) {
+	protect := func(contests treaty.Contests) bool {
+		return contests.Protect(a.Party, a.Class, a.Time, a.Position) || j.firesInto(contests, a, e, c)
+	}
+	if !protect(docket.Contested) {
 		return r
 	}
-	a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
 	a.Reasons = append(a.Reasons, j.accord.Policy.NearestReason(treaty.ReasonContestedGround))
 	slices.Sort(a.Reasons)
-	a.Reasons, a.Likelihood, r.AwaitsLanding = slices.Compact(a.Reasons), 0, false
+	a.Reasons = slices.Compact(a.Reasons)
+	if protect(docket.Contested.Irreversible()) {
+		a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
+		a.Likelihood, r.AwaitsLanding = 0, false
+	}
 	return r
 }
 

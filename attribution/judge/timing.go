@@ -21,18 +21,9 @@ func (j *Judge) changeTimes(d *treaty.Docket) ground.Times {
 	if len(d.Filings) == 0 && len(d.Carried) == 0 {
 		return j.atlas.Changed
 	}
-	who := map[treaty.Notice]map[treaty.Nation]bool{}
 	out := slices.Clone(j.atlas.Changed)
-	for _, f := range d.Filings {
-		if who[f.Notice] == nil {
-			who[f.Notice] = map[treaty.Nation]bool{}
-		}
-		if who[f.Notice][f.Nation] = true; len(who[f.Notice]) == treaty.Faulty(len(j.accord.Members))+1 {
-			out = append(out, f.Notice.From, f.Notice.Until)
-		}
-	}
-	for i := range d.Carried {
-		out = append(out, d.Carried[i].Notice.From, d.Carried[i].Notice.Until)
+	for _, n := range d.Counted(treaty.Faulty(len(j.accord.Members)) + 1) {
+		out = append(out, n.Notice.From, n.Notice.Until)
 	}
 	slices.Sort(out)
 	return slices.Compact(out)

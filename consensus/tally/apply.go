@@ -65,6 +65,7 @@ const (
 	// RejectedNoticeOver means that the notice's period ended longer ago than the horizon, so it covers no act that can
 	// still be judged.
 	RejectedNoticeOver = "NOTICE_OVER"
+	RejectedNotFiled   = "NOT_FILED" // the author ends a notice that it has not filed
 )
 
 // Apply applies the next ordered record, whose signature the caller has verified for this network. A record that does
@@ -148,8 +149,9 @@ func (s *State) Apply(r *treaty.Record) Result {
 		s.advanceContests(before, now)
 		s.prune(now)
 	}
-	if s.contestsGrew {
-		s.contestsGrew = false
+	if s.groundChanged {
+		s.groundChanged = false
+		s.reviewKept(now, &res)
 		s.reverseContested(now, &res)
 	}
 	s.countDerived(now, &res)
@@ -188,6 +190,7 @@ func (s *State) prune(now treaty.Time) {
 		n.dropNotices(s.oldestNoticeEnd(now))
 	}
 	s.dropPassages(now)
+	s.pruneKept(now)
 	for len(s.pruneQueue) > 0 && s.pruneQueue[0].at < horizon {
 		c := s.pruneQueue[0]
 		s.pruneQueue[0] = decidedCase{}

@@ -121,13 +121,15 @@ func (s *State) sameEvent(cites treaty.Cites, amends *incident) (found *incident
 
 // binds reports whether the BREACH votes on incident c can no longer be moved. A nation that cast such a vote may then
 // not attest a BREACH on the same detections in another case (another incident and its amendments). This bar applies
-// once c's case has a finding. From rules 2 on it remains after that finding is withdrawn.
+// once c's case has a finding. From rules 2 on it remains after that finding is withdrawn. Under rules 6 a
+// breach that is set aside counts as a finding, because it may be restored.
 //
 // Before there is a finding, a nation may move its vote. If it could not, Byzantine nations could suppress an event by
 // splitting the votes over two cases.
 func (c *incident) binds() bool {
 	k := c.inCase
-	return !c.pruned && (k.Outcome == treaty.Breach || k.Outcome == treaty.NoBreach || k.Closed || len(k.Withdrawn) > 0)
+	found := k.Outcome == treaty.Breach || k.Outcome == treaty.NoBreach || k.SetAside
+	return !c.pruned && (found || k.Closed || len(k.Withdrawn) > 0)
 }
 
 // findBindingBreach returns an incident on which the nation has cast a BREACH vote that bars it from attesting a BREACH

@@ -55,9 +55,14 @@ func (s *State) concernsClosedAct(c *incident, a *treaty.Assessment) bool {
 		return false
 	}
 	g := append(withFinding(c.Attestations, a.Finding, a.Party), &attestation{Time: a.Time, Position: a.Position})
-	t, p := medianTime(g), medianPosition(g)
-	return c.inCase.Closed || c.inCase.bars(a.Finding, a.Party) || s.inquiries.ClosesAct(t, p) ||
-		s.withdrawnActs.MatchesFunc(t, p, func(act *verdicts.ClosedAct) bool { return act.Bars(a.Finding, a.Party) })
+	return c.inCase.Closed || c.inCase.bars(a.Finding, a.Party) ||
+		s.isClosedTo(medianTime(g), medianPosition(g), a.Finding, a.Party)
+}
+
+// isClosedTo reports whether the act at time t and position p is closed to a finding.
+func (s *State) isClosedTo(t treaty.Time, p treaty.Position, f treaty.Finding, party treaty.Party) bool {
+	return s.inquiries.ClosesAct(t, p) ||
+		s.withdrawnActs.MatchesFunc(t, p, func(act *verdicts.ClosedAct) bool { return act.Bars(f, party) })
 }
 
 // Bars reports whether a verdict that ClosedVerdicts lists closes its act to the given finding.

@@ -32,6 +32,9 @@ func (s *State) Describe(name func(treaty.Hash) string) string {
 			fmt.Fprintf(&b, "  %s filed at %s: %s of %q in %q, %s to %s\n", name(f.Record), f.At, f.Notice.Kind,
 				f.Notice.Party,
 				f.Notice.Zone, f.Notice.From, f.Notice.Until)
+			if f.Ended != 0 {
+				fmt.Fprintf(&b, "    ended at %s\n", f.Ended)
+			}
 		}
 	}
 	for i, x := range s.succession.Supports {

@@ -42,6 +42,8 @@
 //     breach (package inquiry).
 //   - Under rules 5, an incursion needs q attestations, and no BREACH of the sensors stands against the invaded party
 //     on contested ground (incursions.go).
+//   - Under rules 6, only a major incursion contests ground, and the breaches that it set aside are restored when it is
+//     withdrawn or cleared (keptbreaches.go).
 //   - Under rules 6, fire in one stretch cannot use up the quotas of another (quotas.go), and a nation's rejected records
 //     cannot fill the ledger (allowance.go).
 //   - Under rules 6, an incident's first proposer cannot prevent the amendment of a finding (sameevent.go), and a

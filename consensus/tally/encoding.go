@@ -43,6 +43,8 @@ type storedState struct {
 	Accusations []inquiry.Accusation `cbor:"17,keyasint,omitempty"`
 	// Hold is absent unless the horizon stands still, under rules 6.
 	Hold hold `cbor:"18,keyasint,omitzero"`
+	// Kept is absent before rules 6.
+	Kept []keptBreach `cbor:"19,keyasint,omitempty"`
 }
 
 // storedNation is the encoded form of a nation.
@@ -94,7 +96,7 @@ func (s *State) Encode() []byte {
 		Closed: uint64(s.closedBefore), Consult: s.consult, Hourly: s.hourly, Withdrawals: s.withdrawals,
 		Passages: s.passages, Anchors: s.anchors, Public: s.public,
 		Inquiries: s.inquiries.Pending, Ended: s.inquiries.Ended, Contests: s.contests,
-		Accusations: s.inquiries.Accusations, Hold: s.hold,
+		Accusations: s.inquiries.Accusations, Hold: s.hold, Kept: s.kept,
 	}
 	if !s.succession.Empty() {
 		w.Succession = s.succession
@@ -154,12 +156,12 @@ func Decode(net *treaty.Network, b []byte) (*State, error) {
 		net: net, nations: make([]nation, net.N), incidentsTaken: w.Order, closedBefore: treaty.Window(w.Closed),
 		seals: map[treaty.Hash]*seal{}, hourly: w.Hourly, withdrawals: w.Withdrawals, passages: w.Passages,
 		anchors: w.Anchors, public: w.Public, contests: w.Contests, stretches: stretchMapOf(net.Accord),
-		hold: w.Hold,
+		hold: w.Hold, kept: w.Kept,
 	}
 	if err := s.restoreSubstates(&w); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(s.checkSharedFields(), s.restoreNations(w.Nations)); err != nil {
+	if err := cmp.Or(s.checkSharedFields(), s.restoreKept(), s.restoreNations(w.Nations)); err != nil {
 		return nil, fmt.Errorf("%w: tally state: %w", treaty.ErrMalformed, err)
 	}
 	s.indexWithdrawals()

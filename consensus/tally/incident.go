@@ -44,6 +44,8 @@ type eventCase struct {
 	Closed bool `cbor:"5,keyasint,omitempty"`
 	// Withdrawn, under rules 6, holds the withdrawn findings that leave the case open to another party's BREACH.
 	Withdrawn []verdicts.ClosedAct `cbor:"6,keyasint,omitempty"`
+	// SetAside, under rules 6, is true if the verdict in force sets a breach aside.
+	SetAside bool `cbor:"7,keyasint,omitempty"`
 }
 
 // pending returns the number of undecided incidents in the case.

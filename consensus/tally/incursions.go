@@ -102,7 +102,7 @@ func (s *State) isContested(count *outcome) bool {
 }
 
 // reverseContested supersedes the sensors' breaches on ground that has become contested. The defender can fire, and be
-// judged, before enough of a column has been counted.
+// judged, before enough of a column has been counted. Under rules 6 it finds only the breaches that were not kept.
 func (s *State) reverseContested(now treaty.Time, res *Result) {
 	var accusing []*incident
 	for _, c := range s.incidents {
@@ -122,11 +122,15 @@ func (s *State) reverseContested(now treaty.Time, res *Result) {
 	}
 }
 
-// noteStanding updates the passages and the contested ground with a new standing verdict.
+// noteStanding updates the passages, the kept breaches and the contested ground with a new standing verdict.
 func (s *State) noteStanding(id treaty.Hash, v *treaty.Verdict) {
+	if i := s.findKept(v.Amends); i >= 0 {
+		s.kept = slices.Delete(s.kept, i, i+1)
+	}
+	s.groundChanged = s.groundChanged || v.Incursion != nil || v.Occupation != nil ||
+		s.net.Accord.Policy.RestoresBreaches() && s.contests.Index(v.Amends) >= 0
 	s.passages = s.passages.With(id, v)
 	s.contests = s.contests.With(s.net.Accord, id, v)
-	s.contestsGrew = s.contestsGrew || v.Incursion != nil || v.Occupation != nil
 }
 
 // advanceContests prolongs the incursions that would expire during their inquiry. It drops a contest once every node's
@@ -146,7 +150,11 @@ func (s *State) advanceContests(before, now treaty.Time) {
 	// While the horizon is held, older acts on that ground can still be judged.
 	expired := s.Horizon(now).Add(s.net.Accord.Policy.Horizon() - treaty.ContestLife)
 	s.contests = slices.DeleteFunc(s.contests, func(c treaty.Contest) bool {
-		return c.Until != 0 && c.Until < expired
+		over := c.Until != 0 && c.Until < expired
+		if over {
+			s.forgetProtected(&c)
+		}
+		return over
 	})
 }
 

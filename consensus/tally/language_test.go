@@ -364,7 +364,7 @@ func (h *history) runNotice(words []string, a args) (out string, err error) {
 	}
 	b := &treaty.Notice{
 		Party: treaty.Party(a.get("party", "A")), Zone: a["zone"], From: a.at("from", start),
-		Until: a.at("until", start.Add(time.Hour)),
+		Until: a.at("until", start.Add(time.Hour)), End: a["end"] == "true",
 	}
 	if err := b.Kind.UnmarshalText([]byte(words[3])); err != nil {
 		return "", err

@@ -9,11 +9,14 @@ import (
 	"truceline/treaty"
 )
 
-// filing is a notice that one nation has filed. It is immutable once ledger time has begun.
+// filing is a notice that one nation has filed.
 type filing struct {
 	Record treaty.Hash   `cbor:"1,keyasint"`
 	At     treaty.Time   `cbor:"2,keyasint"` // ledger time when the notice entered the ledger
 	Notice treaty.Notice `cbor:"3,keyasint"`
+	// Ended, under rules 6, is when the nation ended its part. The filing is still kept, because it determines
+	// since when the notice has counted.
+	Ended treaty.Time `cbor:"4,keyasint,omitempty"`
 }
 
 // takeNotice stores nation i's notice. The notice has an effect only once f+1 nations have filed it, which
@@ -23,10 +26,16 @@ func (s *State) takeNotice(i int, r *treaty.Record, now treaty.Time) (rejected s
 	if b.Until < s.oldestNoticeEnd(now) {
 		return RejectedNoticeOver, treaty.Hash{}
 	}
-	if k := slices.IndexFunc(n.notices, func(f filing) bool { return f.Notice == *b }); k >= 0 {
+	switch k := slices.IndexFunc(n.notices, func(f filing) bool { return f.Notice == b.Filed() }); {
+	case k >= 0 && b.End && n.notices[k].Ended == 0:
+		// On a quiet line ledger time lags by up to a minute, and the end must not reach back.
+		n.notices[k].Ended = max(now, min(r.Time, maxTime), 1)
+		return "", treaty.Hash{}
+	case k >= 0:
 		return RejectedRepeated, n.notices[k].Record // the time of the first filing counts
-	}
-	if len(n.notices) >= treaty.MaxFilings { // the quota is per nation, so no nation can crowd out another's notices
+	case b.End:
+		return RejectedNotFiled, treaty.Hash{}
+	case len(n.notices) >= treaty.MaxFilings: // the quota is per nation, so no nation can crowd out another's notices
 		return RejectedQuota, treaty.Hash{}
 	}
 	at, _ := slices.BinarySearchFunc(n.notices, b.Until, func(f filing, t treaty.Time) int {
@@ -61,16 +70,22 @@ func (s *State) Docket(through treaty.Time) *treaty.Docket {
 	d := &treaty.Docket{Through: through}
 	for i := range s.nations {
 		for _, f := range s.nations[i].notices {
+			if f.Ended > through {
+				f.Ended = 0
+			}
 			if f.At <= through {
 				d.Filings = append(d.Filings, treaty.Filing{
 					Nation: s.net.Members()[i].Nation, Record: f.Record,
-					At: f.At, Notice: f.Notice,
+					At: f.At, Notice: f.Notice, Ended: f.Ended,
 				})
 			}
 		}
 	}
 	return d
 }
+
+// Filings is like Docket, but includes the ends that ledger time has not reached yet.
+func (s *State) Filings() *treaty.Docket { return s.Docket(maxTime) }
 
 // checkNotices validates one nation's notices in a decoded state.
 func checkNotices(list []filing) error {
@@ -85,6 +100,8 @@ func checkNotices(list []filing) error {
 			return fmt.Errorf("notice %d has no record", i)
 		case !validTime(f.At):
 			return fmt.Errorf("notice %d: ledger time %d is out of range", i, f.At)
+		case !validTime(f.Ended) || f.Notice.End:
+			return fmt.Errorf("notice %d has an invalid end", i)
 		case seen[f.Notice]:
 			return fmt.Errorf("notice %d is repeated", i)
 		case i > 0 && list[i-1].Notice.Until > f.Notice.Until:

@@ -117,7 +117,10 @@ func (s *State) startLedgerTime(now treaty.Time) {
 	for i := range s.nations {
 		n := &s.nations[i]
 		for k := range n.notices {
-			n.notices[k].At = now
+			f := &n.notices[k]
+			if f.At = now; f.Ended != 0 {
+				f.Ended = max(f.Ended, now)
+			}
 		}
 		n.lastWindow = min(n.lastWindow, last)
 		for k := len(n.seals); k > 0 && n.seals[k-1].window > last; k-- {

@@ -37,7 +37,8 @@ type State struct {
 	withdrawals    []withdrawal   // sorted by verdict id
 	passages       treaty.Passages
 	contests       treaty.Contests
-	contestsGrew   bool          // set within one Apply, once a verdict has contested more ground
+	groundChanged  bool          // set within one Apply, once a verdict has changed the contested ground
+	kept           []keptBreach  // roughly by the time of the act
 	anchors        []anchorVotes // statements about earlier accords' logs, sorted by the accord's number
 	public         *publication  // nil under an accord without a public log
 	inquiries      *inquiry.State
@@ -172,7 +173,7 @@ func (s *State) Clone() *State {
 		net: s.net, stretches: s.stretches, nations: make([]nation, len(s.nations)), incidentsTaken: s.incidentsTaken,
 		closedBefore: s.closedBefore, hold: s.hold, seals: make(map[treaty.Hash]*seal, len(s.seals)),
 		succession: s.succession.Clone(), withdrawals: slices.Clone(s.withdrawals), passages: slices.Clone(s.passages),
-		anchors: cloneAnchors(s.anchors), public: s.public.clone(),
+		anchors: cloneAnchors(s.anchors), public: s.public.clone(), kept: slices.Clone(s.kept),
 		inquiries: s.inquiries.Clone(), contests: slices.Clone(s.contests), withdrawnActs: slices.Clone(s.withdrawnActs),
 	}
 	if s.consult != nil {

@@ -64,7 +64,9 @@ func (s *State) summary(v *treaty.Verdict, other treaty.Hash) string {
 	if len(v.Attesters) >= s.net.Q { // without a quorum, the nations' confidences refer to different findings
 		fmt.Fprintf(&b, " Confidence is %s.", v.Confidence)
 	}
-	switch {
+	switch kept := s.findKept(v.Amends); {
+	case v.Outcome == treaty.Breach && kept >= 0 && s.kept[kept].SetAside:
+		b.WriteString(" This supersedes an earlier verdict, which set the breach aside because of contested ground.")
 	case !other.IsZero():
 		fmt.Fprintf(&b, " The earlier verdict %s stands; this does not supersede it.", other.Short())
 	case !v.Amends.IsZero():

@@ -24,15 +24,23 @@ import (
 //   - From rules 2 on, no incident supersedes the withdrawal of a finding, or the verdict of an inquiry. Rules 6
 //     except another party's BREACH (closedacts.go).
 //   - From rules 5 on, only a higher count supersedes an incursion, and contested ground supersedes a BREACH by the
-//     invaded party (incursions.go).
+//     invaded party (incursions.go). From rules 6 on, that BREACH can be restored (keptbreaches.go).
 func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) {
 	if c.isIncursion() && s.decideIncursion(c, now, res) {
 		return
 	}
 	inCase, count := c.inCase, s.countVotes(c.Attestations)
-	if count.finding == treaty.Breach && s.isContested(&count) {
-		count.finding = 0
-		count.failed.add(int(treaty.ReasonContestedGround))
+	if count.finding == treaty.Breach {
+		switch reservations := s.reservations(&count); {
+		case reservations > s.net.F || s.isContested(&count):
+			if s.decideContested(c, count, now, res) {
+				return
+			}
+			count.finding = 0
+			count.failed.add(int(treaty.ReasonContestedGround))
+		case reservations > 0: // Byzantine nations alone must not make ground contested
+			count = outcome{}
+		}
 	}
 	if count.finding == treaty.Breach && s.strikeLacksPassage(inCase, &count) {
 		count.finding = 0
@@ -61,33 +69,41 @@ func (s *State) decide(c *incident, now treaty.Time, expired bool, res *Result) 
 	if stands {
 		v.Amends = inCase.Current
 	}
-	s.enterVerdict(c, v, stands, now, res)
+	id := s.enterVerdict(c, v, stands, now, res)
+	if v.Outcome == treaty.Breach && s.net.Accord.Policy.RestoresBreaches() {
+		s.keepBreach(v, keptBreach{Current: id})
+	}
 }
 
-// enterVerdict derives the ledger entry of a verdict on incident c, and the entries that it causes. If `stands` is
-// true, the verdict supersedes v.Amends.
-func (s *State) enterVerdict(c *incident, v *treaty.Verdict, stands bool, now treaty.Time, res *Result) {
-	inCase := c.inCase
+// enterVerdict derives the ledger entry of a verdict on incident c, and the entries that it causes. It returns the
+// verdict's id. If `stands` is true, the verdict supersedes v.Amends, and c is nil if the incident has expired.
+func (s *State) enterVerdict(c *incident, v *treaty.Verdict, stands bool, now treaty.Time, res *Result) treaty.Hash {
 	other := treaty.Hash{} // the earlier verdict, if v does not supersede it
 	if stands {
 		s.dropWithdrawal(v.Amends)
 	} else {
-		other = inCase.Current
+		other = c.inCase.Current
 	}
 	v.Summary = s.summary(v, other)
 	entry := s.net.VerdictEntry(v)
-	c.Verdict, c.Outcome = treaty.HashOf(entry), v.Outcome
-	if stands {
-		inCase.Current, inCase.Outcome = c.Verdict, v.Outcome
-		s.noteStanding(c.Verdict, v)
+	id := treaty.HashOf(entry)
+	if c != nil {
+		inCase := c.inCase
+		c.Verdict, c.Outcome, inCase.LastAt = id, v.Outcome, now
+		if stands {
+			inCase.Current, inCase.Outcome, inCase.SetAside = id, v.Outcome, false
+		}
+		s.pruneQueue = append(s.pruneQueue, decidedCase{inCase, now})
 	}
-	inCase.LastAt = now
-	s.pruneQueue = append(s.pruneQueue, decidedCase{inCase, now})
+	if stands {
+		s.noteStanding(id, v)
+	}
 	res.Derived = append(res.Derived, entry)
 	res.Derived = append(res.Derived, s.inquiries.ReplaceSubject(now, v.Amends, entry)...)
 	if stands && s.consult != nil {
-		res.Derived = append(res.Derived, s.consult.Judged(now, c.Verdict, v)...)
+		res.Derived = append(res.Derived, s.consult.Judged(now, id, v)...)
 	}
+	return id
 }
 
 // buildVerdict returns the verdict for a count of attestations, without the fields Amends and Summary. `carried` is
@@ -105,6 +121,9 @@ func (s *State) buildVerdict(c *incident, count outcome, now treaty.Time, carrie
 		v.Attesters = nationsOfAttestations(group)
 		v.Party, v.Clause = count.party, count.clause
 		reasons |= s.reasonsOf(group)
+		if count.finding == treaty.Breach && s.net.Accord.Policy.RestoresBreaches() {
+			reasons.remove(int(treaty.ReasonContestedGround))
+		}
 	} else {
 		v.Attesters = nationsOfAttestations(withFinding(all, treaty.Inconclusive, ""))
 		group = all

@@ -72,6 +72,8 @@ type Notice struct {
 	Since  treaty.Time `json:"since,omitzero"`
 	// Covers is the earliest time at which the notice excuses an act under some clause, or zero if it excuses none yet.
 	Covers treaty.Time `json:"covers,omitzero"`
+	// Ended is the time since which too few nations take part in the notice, or zero.
+	Ended treaty.Time `json:"ended,omitzero"`
 	// Accord is the earlier accord under which the notice was filed, or zero for this accord.
 	Accord treaty.Hash `json:"accord,omitzero"`
 }

@@ -23,17 +23,34 @@ func GroupFilings(net *treaty.Network, d *treaty.Docket) []Notice {
 				Needed: net.F + 1,
 			})
 		}
+		items[i].Filed = append(items[i].Filed, f)
+	}
+	for i := range items {
 		it := &items[i]
-		it.Filed = append(it.Filed, f)
-		if len(it.Filed) == it.Needed {
-			it.Since = f.At
-			it.Covers, _ = net.Accord.NoticeCovers(&it.Notice, f.At)
+		for _, n := range (&treaty.Docket{Through: d.Through, Filings: it.Filed}).Counted(it.Needed) {
+			it.Since, it.Ended = n.Since, 0
+			it.Covers, _ = net.Accord.NoticeCovers(&n.Notice, n.Since)
+			if n.Notice.Until < it.Notice.Until {
+				it.Ended = n.Notice.Until
+			}
 		}
 	}
 	slices.SortFunc(items, func(a, b Notice) int {
 		return cmp.Or(cmp.Compare(a.Notice.From, b.Notice.From), treaty.CompareHash(a.ID, b.ID))
 	})
 	return items
+}
+
+// Nations returns the nations that have filed the notice, and those that have since ended their part in it.
+func (n *Notice) Nations() (taking, ended []treaty.Nation) {
+	for _, f := range n.Filed {
+		if f.Ended == 0 {
+			taking = append(taking, f.Nation)
+		} else {
+			ended = append(ended, f.Nation)
+		}
+	}
+	return taking, ended
 }
 
 // CarriedNotices returns the matching notices among those carried over from the previous accord.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"truceline/consensus/tally"
+	"truceline/internal/wgs84"
 	"truceline/node/casefile"
 	"truceline/treaty"
 )
@@ -15,7 +16,7 @@ import (
 func (f *Filer) Notices() []casefile.Notice {
 	var d *treaty.Docket
 	var oldest treaty.Time
-	f.Tally(func(s *tally.State) { d, oldest = s.Docket(s.LedgerTime()), s.Horizon(s.LedgerTime()) })
+	f.Tally(func(s *tally.State) { d, oldest = s.Filings(), s.Horizon(s.LedgerTime()) })
 	carried := casefile.CarriedNotices(f.CarriedNotices(), func(x *treaty.Notice) bool { return x.Until >= oldest })
 	return append(mergeParts(f.Net.Accord, casefile.GroupFilings(f.Net, d)), carried...)
 }
@@ -29,7 +30,7 @@ type FiledNotice struct {
 
 // Notice files a party's notice. By filing it, the nation confirms that it has received the notice. A notice takes
 // effect once f+1 nations have filed it. A notice without an area covers the whole line, and is refused unless
-// `wholeLine` confirms that.
+// `wholeLine` confirms that. With Notice.End, the nation ends its part in the notice instead.
 func (f *Filer) Notice(ctx context.Context, b *treaty.Notice, wholeLine bool) (*FiledNotice, error) {
 	a := f.Net.Accord
 	// A client written for earlier rules does not say which classes of event the notice excuses. Use all the classes
@@ -40,6 +41,9 @@ func (f *Filer) Notice(ctx context.Context, b *treaty.Notice, wholeLine bool) (*
 	}
 	if err := b.Check(); err != nil {
 		return nil, err
+	}
+	if b.End {
+		return f.endNotice(ctx, b)
 	}
 	now := f.Ledger.TentativeLedgerTime()
 	covers, hasException := a.NoticeCovers(b, now)
@@ -58,11 +62,15 @@ func (f *Filer) Notice(ctx context.Context, b *treaty.Notice, wholeLine bool) (*
 		return nil, errors.New("the notice is too late for every act in its time span: " +
 			"truceline accord show says how long before or after an act a notice is due")
 	case b.Zone == "" && b.Area == treaty.Circle{} && !wholeLine:
-		return nil, errors.New("the notice names no area, so it would cover the whole line, and it cannot be " +
-			"withdrawn: give --near or --zone, or confirm it with --whole-line (whole_line=true)")
+		return nil, errors.New("the notice names no area, so it would cover the whole line: " +
+			"give --near or --zone, or confirm it with --whole-line (whole_line=true)")
 	}
 	if !isWholeLine(a, b) {
-		return f.submitNotices(ctx, b, []treaty.Notice{*b})
+		filed, err := f.submitNotices(ctx, b, []treaty.Notice{*b})
+		if err == nil {
+			filed.Warning = f.rivalWarning(b)
+		}
+		return filed, err
 	}
 	parts := wholeLineParts(a, *b)
 	if len(parts) == 1 {
@@ -75,6 +83,54 @@ func (f *Filer) Notice(ctx context.Context, b *treaty.Notice, wholeLine bool) (*
 	return filed, err
 }
 
+// rivalWarning names another nation's notice that differs only a little from b, if b is new to the other nations.
+// Neither notice counts until the nations agree on one.
+func (f *Filer) rivalWarning(b *treaty.Notice) (warning string) {
+	for _, x := range f.Notices() {
+		n := &x.Notice
+		taking, _ := x.Nations()
+		others := slices.DeleteFunc(slices.Clone(taking), func(k treaty.Nation) bool { return k == f.Nation })
+		switch {
+		case len(others) > 0 && *n == *b:
+			return ""
+		case len(others) == 0 || len(others) < len(taking) || n.Kind != b.Kind || n.Party != b.Party:
+		case n.From < b.Until && b.From < n.Until && b.Area.RadiusM > 0 && n.Area.RadiusM > 0 &&
+			wgs84.Apart(n.Area.Centre, b.Area.Centre) < float64(b.Area.RadiusM):
+			warning = fmt.Sprintf("%s has filed a similar notice, and only identical ones add up: "+
+				"see truceline node notice list, and join %s if you agree", others[0], x.ID.Short())
+		}
+	}
+	return warning
+}
+
+// endNotice ends this nation's part in a notice that it has filed.
+func (f *Filer) endNotice(ctx context.Context, b *treaty.Notice) (*FiledNotice, error) {
+	if err := b.CheckRules(f.Net.Accord.Policy); err != nil {
+		return nil, err
+	}
+	all := f.Notices()
+	i := slices.IndexFunc(all, func(x casefile.Notice) bool { return x.Notice == b.Filed() })
+	if i < 0 {
+		return nil, errors.New("no such notice is filed: truceline node notice list")
+	}
+	taking, ended := all[i].Nations()
+	switch {
+	case len(all[i].Filed) == 0:
+		return nil, errors.New("the notice was filed under an earlier accord, so it lasts for its period")
+	case slices.Contains(ended, f.Nation):
+		return nil, errors.New("this nation has ended its part already: truceline node notice list")
+	case !slices.Contains(taking, f.Nation):
+		return nil, errors.New("this nation has not filed the notice, and can end only its own part")
+	}
+	filed := &FiledNotice{ID: all[i].ID}
+	if len(taking) > all[i].Needed {
+		filed.Warning = fmt.Sprintf("the notice still counts, until fewer than %d nations take part", all[i].Needed)
+	}
+	var err error
+	filed.Record, err = f.Submit(ctx, b)
+	return filed, err
+}
+
 // submitNotices signs those parts of the notice b that the nation has not filed yet, if its quota has room for all.
 func (f *Filer) submitNotices(ctx context.Context, b *treaty.Notice, parts []treaty.Notice) (*FiledNotice, error) {
 	a := f.Net.Accord
@@ -83,8 +139,11 @@ func (f *Filer) submitNotices(ctx context.Context, b *treaty.Notice, parts []tre
 	}
 	parts, own := slices.Clone(parts), 0
 	var d *treaty.Docket
-	f.Tally(func(s *tally.State) { d = s.Docket(s.LedgerTime()) })
+	f.Tally(func(s *tally.State) { d = s.Filings() })
 	for _, x := range d.Filings {
+		if x.Nation == f.Nation && x.Ended != 0 && x.Notice == *b {
+			return nil, errors.New("this nation has ended its part in that notice: file one with another period")
+		}
 		if x.Nation == f.Nation {
 			own++
 			parts = slices.DeleteFunc(parts, func(n treaty.Notice) bool { return n == x.Notice })

@@ -94,13 +94,16 @@ func (g *incursions) inherit(final treaty.Time) {
 	}
 	s := *g.state.Load()
 	if b := g.cfg.ownNodeIn(follows, 0); b != nil { // without a time of change, it does not wait for notices
-		s.Inherited = b.contested
+		s.Inherited = slices.Clone(b.contested)
+		for i := range s.Inherited {
+			s.Inherited[i].Reversible = false // this accord's tally does not know that ground
+		}
 	}
 	var closed []treaty.Hash
 	g.cfg.Tally(func(t *tally.State) { closed = t.ClosedVerdicts() })
 	s.Inherited = slices.DeleteFunc(slices.Clone(s.Inherited), func(c treaty.Contest) bool {
 		if slices.Contains(closed, c.Verdict) && s.Superseded.Index(c.Verdict) < 0 {
-			c.Until, c.ClosedAt = final, final
+			c.Until, c.ClosedAt, c.Inert = final, final, g.cfg.Net.Accord.Policy.RestoresBreaches()
 			s.Superseded = append(slices.Clip(s.Superseded), c)
 		}
 		return s.Superseded.Index(c.Verdict) >= 0 || c.Until != 0 && final.Sub(c.Until) > treaty.ContestLife
@@ -111,12 +114,24 @@ func (g *incursions) inherit(final treaty.Time) {
 // recorded returns the contests of the predecessors and of the ledger.
 func (g *incursions) recorded() (all treaty.Contests) {
 	s := g.state.Load()
-	g.cfg.Tally(func(t *tally.State) { all = slices.Concat(s.Inherited, s.Superseded, t.Contests()) })
-	return all
+	g.cfg.Tally(func(t *tally.State) { all = t.Contests() })
+	g.markReversible(all)
+	return slices.Concat(s.Inherited, s.Superseded, all)
 }
 
 func (g *incursions) contested() treaty.Contests {
-	return incursion.Contested(g.state.Load().Counts, g.recorded())
+	recorded := g.recorded()
+	all := incursion.Contested(g.state.Load().Counts, recorded)
+	if g.cfg.Net.Accord.Forbids(treaty.ActIncursion) { // otherwise a count never enters the ledger
+		g.markReversible(all[len(recorded):])
+	}
+	return all
+}
+
+func (g *incursions) markReversible(contests treaty.Contests) {
+	for i := range contests {
+		contests[i].Reversible = g.cfg.Net.Accord.Policy.RestoresBreaches()
+	}
 }
 
 // uncounted returns the unjudged evidence without the sightings at an incursion, which its count covers.

@@ -90,8 +90,11 @@ func (o *officer) decide(
 	case "decline":
 		return nil, o.cfg.Store.Decide(kept)
 	case "approve":
-		if b := &a.Assessment; o.contested().Protect(b.Party, b.Class, b.Time, b.Position) {
+		switch b, ground := &a.Assessment, o.contested(); {
+		case ground.Irreversible().Protect(b.Party, b.Class, b.Time, b.Position):
 			return nil, errContested
+		case ground.Protect(b.Party, b.Class, b.Time, b.Position):
+			b.Reasons = search.WithReason(b.Reasons, treaty.ReasonContestedGround)
 		}
 	case "change":
 		if d.Finding != treaty.Inconclusive && d.Finding != treaty.NoBreach {

@@ -48,7 +48,7 @@ func (s *api) postNotice(w http.ResponseWriter, r *http.Request) {
 	}
 	rec := filed.Record
 	s.audit(r, "a notice is signed", slog.String("record", rec.ID.String()), slog.String("kind", b.Kind.String()),
-		slog.String("party", string(b.Party)))
+		slog.String("party", string(b.Party)), slog.Bool("end", b.End))
 	answer := map[string]string{"record": rec.ID.String(), "notice": filed.ID.String()}
 	if filed.Warning != "" {
 		answer["warning"] = filed.Warning

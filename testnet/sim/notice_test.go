@@ -93,3 +93,38 @@ func TestNotices(t *testing.T) {
 		})
 	}
 }
+
+// Two nations claim a party's return fire, and one ends its part before the gun fires. Would catch a notice that still
+// excuses the party, and an end that another nation can file.
+func TestEndedNoticeExcusesNothing(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	forEachSeed(t, func(t *testing.T, seed uint64) {
+		w := New(t, Options{Seed: seed, Nations: 4, Accord: func(a *treaty.Accord) {
+			a.Policy.Rules = 6
+			for i := range a.Clauses {
+				a.Clauses[i].Exceptions = []treaty.Exception{{Kind: treaty.ExceptReturnFire, AfterNs: int64(10 * time.Second)}}
+			}
+		}})
+		w.StartAll()
+		w.Ready()
+		w.fileNotice(treaty.ExceptReturnFire, treaty.TimeOf(time.Now()), 0, 1)
+		time.Sleep(10 * time.Second)
+		end := func(seat int) error {
+			filer := w.seats[seat].node.Filer()
+			notice := filer.Notices()[0].Notice
+			notice.End = true
+			_, err := filer.Notice(t.Context(), &notice, false)
+			time.Sleep(10 * time.Second)
+			return err
+		}
+		if stranger, own, again := end(2), end(0), end(0); stranger == nil || own != nil || again == nil {
+			t.Errorf("another nation's end: %v; the filer's: %v; its repetition: %v", stranger, own, again)
+		}
+		w.expectVerdicts(w.Play())
+		if n := w.seats[3].node.Filer().Notices()[0]; n.Ended == 0 {
+			t.Errorf("the list does not show the end: %+v", n)
+		}
+		w.End()
+	})
+}

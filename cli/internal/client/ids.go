@@ -23,7 +23,11 @@ var idPrefix = regexp.MustCompile(`^[0-9a-f]{8,63}$`)
 // returns. `thing` names the kind of id, and `where` names the command that lists such ids; both appear in error
 // messages. A prefix is never sent to a node, because an attacker can generate ids with the same prefix.
 func ID(c *ucli.Context, thing, where string, list func() ([]treaty.Hash, error)) (treaty.Hash, error) {
-	given := c.Args().First()
+	return ParseID(c.Args().First(), thing, where, list)
+}
+
+// ParseID is like ID, for the value of a flag.
+func ParseID(given, thing, where string, list func() ([]treaty.Hash, error)) (treaty.Hash, error) {
 	id, err := treaty.ParseHash(given)
 	if err == nil {
 		return id, nil

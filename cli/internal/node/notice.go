@@ -25,8 +25,10 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 				Name: "file", Usage: "file a notice in this nation's name", Action: noticeFile,
 				Description: "A notice counts once f+1 nations have filed it. The other nations confirm it with truceline " +
 					"node notice join.\n\nFrom rules 3 on a notice excuses only its --classes, " +
-					"and only in its --zone or --near a place. It cannot be withdrawn, " +
-					"so covering the whole line takes --whole-line, which a convoy's notice cannot have.",
+					"and only in its --zone or --near a place. " +
+					"Covering the whole line takes --whole-line, which a convoy's notice cannot have.\n\n" +
+					"From rules 6 on, --end ends this nation's part in a notice. The notice stops counting when " +
+					"fewer than f+1 nations are left. Earlier acts stay excused.",
 				Flags: append([]ucli.Flag{
 					term.Text("kind", "", "exercise, return_fire, observer_flight or convoy (`KIND`)"),
 					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight or a convoy"),
@@ -35,6 +37,7 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 					term.Text("classes", "",
 						"from rules 3: only these `CLASSES`, such as MORTAR,SMALL_ARMS (default: all)"),
 					term.Text("from", "", "the start `TIME`, such as 2026-05-01T06:00:00Z"), term.Text("until", "", "the end `TIME`, at most 30 days later"),
+					term.Text("end", "", "from rules 6: end this nation's part in this `NOTICE`, from now on"),
 				}, operator...),
 			},
 			{
@@ -54,12 +57,14 @@ func noticeState(it *casefile.Notice) string {
 	if len(it.Filed) == 0 {
 		return fmt.Sprintf("filed under accord %s, counts since %s", it.Accord.Short(), it.Since)
 	}
-	by := make([]treaty.Nation, 0, len(it.Filed))
-	for _, f := range it.Filed {
-		by = append(by, f.Nation)
+	taking, ended := it.Nations()
+	s := "filed by " + term.Join(slices.Concat(taking, ended))
+	if len(ended) > 0 {
+		s += "; ended by " + term.Join(ended)
 	}
-	s := "filed by " + term.Join(by)
 	switch {
+	case it.Ended != 0:
+		return s + fmt.Sprintf("; counted from %s until %s", it.Since, it.Ended)
 	case it.Since == 0:
 		return s + fmt.Sprintf("; does not count: %d nations must file it", it.Needed)
 	case it.Covers == 0:
@@ -92,6 +97,9 @@ func noticeList(c *ucli.Context) error {
 }
 
 func noticeFile(c *ucli.Context) error {
+	if c.IsSet("end") {
+		return noticeEnd(c)
+	}
 	if err := term.RequireFlags(c, "kind", "from", "until"); err != nil {
 		return term.BadInput(err)
 	}
@@ -152,28 +160,52 @@ func noticeJoin(c *ucli.Context) error {
 	if err := term.ArgCount(c, 1, 1, "one notice's id"); err != nil {
 		return err
 	}
-	cl, err := client.Operator(c)
+	cl, n, err := findNotice(c, c.Args().First())
 	if err != nil {
 		return err
 	}
-	var items []casefile.Notice
-	if err := cl.Read(c.Context, "/v1/notices", &items); err != nil {
+	return fileNotice(c, cl, n)
+}
+
+func noticeEnd(c *ucli.Context) error {
+	for _, name := range []string{"kind", "party", "zone", "whole-line", "near", "classes", "from", "until"} {
+		if c.IsSet(name) {
+			return term.Usagef("--end names the notice by its id: leave out --%s", name)
+		}
+	}
+	cl, n, err := findNotice(c, c.String("end"))
+	if err != nil {
 		return err
 	}
-	id, err := client.ID(c, "notice", "truceline node notice list", func() (ids []treaty.Hash, _ error) {
+	n.End = true
+	return fileNotice(c, cl, n)
+}
+
+// findNotice returns the filed notice whose id begins with the given text.
+func findNotice(c *ucli.Context, text string) (*client.Client, *treaty.Notice, error) {
+	cl, err := client.Operator(c)
+	if err != nil {
+		return nil, nil, err
+	}
+	var items []casefile.Notice
+	if err := cl.Read(c.Context, "/v1/notices", &items); err != nil {
+		return nil, nil, err
+	}
+	id, err := client.ParseID(text, "notice", "truceline node notice list", func() (ids []treaty.Hash, _ error) {
 		for _, it := range items {
 			ids = append(ids, it.ID)
 		}
 		return ids, nil
 	})
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	i := slices.IndexFunc(items, func(it casefile.Notice) bool { return it.ID == id })
 	if i < 0 {
-		return term.BadInput(fmt.Errorf("no notice %s is filed, or it is over: truceline node notice list", id.Short()))
+		return nil, nil, term.BadInput(fmt.Errorf("no notice %s is filed, or it is over: truceline node notice list",
+			id.Short()))
 	}
-	return fileNotice(c, cl, &items[i].Notice)
+	return cl, &items[i].Notice, nil
 }
 
 func fileNotice(c *ucli.Context, cl *client.Client, n *treaty.Notice) error {
@@ -187,7 +219,11 @@ func fileNotice(c *ucli.Context, cl *client.Client, n *treaty.Notice) error {
 	if c.Bool("json") {
 		return term.PrintJSON(c, done)
 	}
-	term.Printf(c, "filed: %s\nnotice %s, record %s\n", term.NoticeWords(n), term.Printable(done["notice"]),
+	act := "filed"
+	if n.End {
+		act = "ended this nation's part in"
+	}
+	term.Printf(c, "%s: %s\nnotice %s, record %s\n", act, term.NoticeWords(n), term.Printable(done["notice"]),
 		term.Printable(done["record"]))
 	return nil
 }

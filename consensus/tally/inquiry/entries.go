@@ -44,6 +44,9 @@ func (s *State) closingEntry(q *Pending, state treaty.InquiryState, verdict trea
 	case treaty.InquiryLapsed:
 		event = "has lapsed without a verdict. " + count
 		switch {
+		case q.dismissed:
+			event = fmt.Sprintf("ends, because verdict %s has withdrawn or cleared its incursion. %s",
+				q.subjectID.Short(), count)
 		case len(group) < s.net.Q:
 		case s.lacksGround(q, group):
 			event += " The quorum did not agree on the occupied ground."

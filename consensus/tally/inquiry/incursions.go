@@ -17,6 +17,11 @@ func IsCount(v *treaty.Verdict) bool {
 	return v != nil && v.Incursion != nil && v.Basis != treaty.BasisInquiry
 }
 
+// dismisses reports whether v, which supersedes the count of an incursion, leaves nothing to inquire into.
+func (s *State) dismisses(v *treaty.Verdict) bool {
+	return s.net.Accord.Policy.RestoresBreaches() && (v.Withdrawn || v.Outcome == treaty.NoBreach)
+}
+
 // isUrgent reports whether the inquiry concerns a major incursion.
 func (q *Pending) isUrgent() bool {
 	v, _ := q.subject()

@@ -84,6 +84,7 @@ type Pending struct {
 	Covered []treaty.CoveredBreach `cbor:"11,keyasint,omitempty"`
 
 	id, subjectID treaty.Hash
+	dismissed     bool // the inquiry has just ended, because its incursion was withdrawn or cleared
 }
 
 // endedMemory is how long the tally remembers an ended inquiry. It exceeds the longest horizon, and the lifetime of any
@@ -239,6 +240,9 @@ func (s *State) Advance(t Tally, before, now treaty.Time) (entries [][]byte) {
 		return nil
 	}
 	for _, q := range slices.Clone(s.Pending) {
+		if q.dismissed { // by the verdict of an earlier inquiry in this loop
+			continue
+		}
 		endsNow := func(h hearing) bool { return before < s.hearingEnd(h) && s.hearingEnd(h) <= now }
 		if slices.ContainsFunc(s.hearings(q), endsNow) {
 			if decision := s.decide(t, q, now); decision != nil {
@@ -282,21 +286,27 @@ func (s *State) addEnded(e Ended) {
 // ReplaceSubject runs when the new verdict, encoded in the ledger entry `entry`, supersedes an older verdict. Every
 // inquiry into the older verdict becomes an inquiry into the new one, so that an incident never has two verdicts in
 // force. Under rules 4 the votes in those inquiries become void, because the officers have not seen the new verdict.
-// A new count of an incursion voids nothing. ReplaceSubject returns the ledger entries that announce the voided votes.
+// A new count of an incursion voids nothing, and its dismissal ends the inquiry. ReplaceSubject returns the ledger entries
+// that announce these changes.
 func (s *State) ReplaceSubject(now treaty.Time, superseded treaty.Hash, entry []byte) (entries [][]byte) {
 	if superseded.IsZero() {
 		return nil
 	}
 	s.dropAccusation(superseded)
-	for _, q := range s.Pending {
+	for _, q := range slices.Clone(s.Pending) {
 		q.replaceCovered(superseded, entry)
 		if q.subjectID != superseded {
 			continue
 		}
 		before, _ := q.subject()
 		q.setSubject(entry)
-		if after, _ := q.subject(); IsCount(before) && IsCount(after) {
+		switch after, _ := q.subject(); {
+		case IsCount(before) && IsCount(after):
 			q.Recounted = cmp.Or(q.Recounted, superseded)
+			continue
+		case IsCount(before) && s.dismisses(after):
+			q.dismissed = true
+			entries = append(entries, s.end(q, treaty.InquiryLapsed, Ended{}, now)...)
 			continue
 		}
 		q.Recounted = treaty.Hash{}

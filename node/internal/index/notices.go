@@ -23,15 +23,19 @@ type Notice struct {
 // bound applies to each nation separately, so a nation that files too many cannot hide another nation's notices.
 const MaxNoticesRead = 1000
 
+// addNotice indexes a filing, or its end. The key of the end has one more byte, so it follows that of the filing.
 func (w *writer) addNotice(i uint64, r *treaty.Record) error {
-	id := treaty.HashOf(treaty.Encode(r.Notice))
-	_, err := w.setOnce(w.key(kindNotice, []byte(r.Nation), kv.Uint64(uint64(r.Notice.Until)), id[:]),
+	id, end := treaty.HashOf(treaty.Encode(r.Notice.Filed())), []byte(nil)
+	if r.Notice.End {
+		end = []byte{1}
+	}
+	_, err := w.setOnce(w.key(kindNotice, []byte(r.Nation), kv.Uint64(uint64(r.Notice.Until)), id[:], end),
 		slices.Concat(kv.Uint64(i), kv.Uint64(uint64(r.Time)), kv.Uint64(uint64(r.Notice.From))))
 	return err
 }
 
 // Notices returns the notices that cover the time of an act and that f+1 nations have filed. A filing counts only if it
-// has a log index less than `before`, and was signed no later than signedBy.
+// has a log index less than `before`, was signed no later than signedBy, and was not ended before the act.
 func (x *Index) Notices(act, signedBy treaty.Time, before uint64) (notices []Notice, err error) {
 	filers := map[treaty.Hash][]treaty.Nation{}
 	var counted []uint64 // for each notice that f+1 nations have filed, the index of one filing
@@ -41,16 +45,26 @@ func (x *Index) Notices(act, signedBy treaty.Time, before uint64) (notices []Not
 		if err != nil {
 			return nil, err
 		}
+		type filing struct {
+			id    treaty.Hash
+			index uint64
+		}
+		var own []filing
 		for n, ok := 0, it.First(); ok && n < MaxNoticesRead; n, ok = n+1, it.Next() {
 			id, row := treaty.Hash(it.Key()[len(prefix)+8:]), it.Value()
 			i := binary.BigEndian.Uint64(row)
 			signed, from := binary.BigEndian.Uint64(row[8:]), binary.BigEndian.Uint64(row[16:])
-			if i >= before || signed > uint64(signedBy) || from > uint64(act) {
-				continue
+			switch isEnd := len(it.Key()) > len(prefix)+8+len(id); {
+			case i >= before || signed > uint64(signedBy) || from > uint64(act):
+			case !isEnd:
+				own = append(own, filing{id, i})
+			case signed <= uint64(act):
+				own = slices.DeleteFunc(own, func(f filing) bool { return f.id == id && f.index < i })
 			}
-			filers[id] = append(filers[id], nation)
-			if len(filers[id]) == x.net.F+1 {
-				counted = append(counted, i)
+		}
+		for _, f := range own {
+			if filers[f.id] = append(filers[f.id], nation); len(filers[f.id]) == x.net.F+1 {
+				counted = append(counted, f.index)
 			}
 		}
 		if err := it.Close(); err != nil {

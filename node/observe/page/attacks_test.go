@@ -282,3 +282,35 @@ func TestFrontPageSaysWhoBegan(t *testing.T) {
 		t.Errorf("the consultation about B is not the first of two: %+v", b)
 	}
 }
+
+// Would catch a breach that reads as set aside anywhere after its incursion was withdrawn, days later.
+func TestRestoredBreachStands(t *testing.T) {
+	t.Parallel()
+	w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+		orikhiv(a)
+		ledgertest.ForbidAttacks(a)
+		a.Policy.Rules = 6
+	}))
+	w.Advance(treaty.DayOf(w.Now).Add(28 * time.Hour).Sub(w.Now))
+	day := "/day/" + w.Now.Date()
+	breach, _ := w.TallyVerdict(w.Judge(treaty.Breach, "A", ledgertest.Place(47.58, 35.85), treaty.Hash{}).ID)
+	counted, _ := w.TallyVerdict(w.Cross(crossing, column))
+	w.Advance(3 * oneDay)
+	w.Judge(treaty.Breach, "B", ledgertest.Place(47.1, 35.85), treaty.Hash{})
+	w.Publish()
+	reads(t, w, day, "has been set aside", "!by Northern side")
+
+	w.Withdraw(w.Net.VerdictEntry(ledgertest.Must(w.Server.Views.Verdict(counted)).Verdict))
+	restored := w.Publish()
+	for _, path := range []string{day, "/month", "/event/" + breach.String(), "/v1/events.atom?limit=1"} {
+		reads(t, w, path, "Northern side", "!set aside", "!No accusation", "!does not stand")
+	}
+	reads(t, w, "/v1/events.atom?limit=1", "by Northern side")
+	reads(t, w, "/verdict/"+breach.String(), restored.ID.Short(), "!does not stand", "!<s>")
+	if v := ledgertest.Must(w.Server.Views.Verdict(breach)); !v.Became().Stands() || v.Contested {
+		t.Errorf("the breach is %s, contested: %t", v.Became(), v.Contested)
+	}
+	if open := observetest.Get[view.InquiryList](t, w, "/v1/inquiries?state=OPEN", 200).Inquiries; len(open) > 0 {
+		t.Error("the inquiry outlasts its incursion")
+	}
+}

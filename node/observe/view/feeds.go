@@ -33,8 +33,9 @@ func (r *Reader) Matched(f *Filter, v *treaty.Verdict) (bool, error) {
 // repeatedFor is how long a feed's first page shows a correction, however old the corrected act is.
 const repeatedFor = 7 * 24 * time.Hour
 
-// lateCorrections returns the recent withdrawals and verdicts of inquiries that supersede a verdict, newest first. The
-// sensors supersede a verdict within minutes, so a feed's first page has those changes anyway.
+// lateCorrections returns the recent withdrawals and verdicts of inquiries that supersede a verdict, and the breaches
+// that they have set aside or restored, newest first. Otherwise the sensors supersede a verdict within minutes, so a
+// feed's first page has those changes anyway.
 func (r *Reader) lateCorrections() (list []index.FinalVerdict, _ error) {
 	x := r.Index
 	first, err := x.FirstDecidedAt(x.Log().FinalLedgerTime().Add(-repeatedFor))
@@ -52,8 +53,38 @@ func (r *Reader) lateCorrections() (list []index.FinalVerdict, _ error) {
 		}
 	}
 	slices.Sort(indexes)
-	slices.Reverse(indexes)
-	return index.Load(indexes[:min(len(indexes), MaxPage)], x.Verdict)
+	for _, i := range slices.Backward(indexes) {
+		caused, err := r.withConsequences(i)
+		if err != nil {
+			return nil, err
+		}
+		slices.Reverse(caused)
+		if list = append(list, caused...); len(list) >= MaxPage {
+			return list[:MaxPage], nil
+		}
+	}
+	return list, nil
+}
+
+// withConsequences returns the verdict at an index, followed by the sensors' verdicts that supersede others at the same
+// ledger time, at most MaxPage in all.
+func (r *Reader) withConsequences(i uint64) (list []index.FinalVerdict, _ error) {
+	for len(list) < MaxPage {
+		next, err := r.Index.Verdicts(i, index.End, 1)
+		if err != nil || len(next) == 0 {
+			return list, err
+		}
+		found, err := r.Index.Verdict(next[0])
+		if err != nil {
+			return nil, err
+		}
+		if v := found.Verdict; len(list) > 0 && (v.LedgerTime != list[0].Verdict.LedgerTime || v.Amends.IsZero() ||
+			v.Withdrawn || v.Basis == treaty.BasisInquiry) {
+			break
+		}
+		list, i = append(list, found), next[0]+1
+	}
+	return list, nil
 }
 
 // VerdictFeed is like Verdicts, but adds the verdicts that supersede a match. The first page also has those of late
@@ -102,7 +133,9 @@ func (r *Reader) EventFeed(lang *words.Words, f *Filter, p Paging) (EventList, e
 	}
 	late, err := r.lateCorrections()
 	days, oldest := map[treaty.Time]bool{}, list.Events[len(list.Events)-1].Time
+	restored := map[treaty.Hash]bool{}
 	for _, v := range late {
+		restored[v.ID] = v.Verdict.Outcome == treaty.Breach && v.Verdict.Basis != treaty.BasisInquiry
 		days[treaty.DayOf(v.Verdict.Time)], days[treaty.DayOf(v.Verdict.Time.Add(-eventLead))] = true, true
 	}
 	since := r.Index.Log().FinalLedgerTime().Add(-repeatedFor)
@@ -116,7 +149,7 @@ func (r *Reader) EventFeed(lang *words.Words, f *Filter, p Paging) (EventList, e
 			return list, err
 		}
 		for _, e := range older {
-			if slices.ContainsFunc(e.Corrections, isRecent) && f.MatchedEvent(&e) {
+			if (restored[e.Lead] || slices.ContainsFunc(e.Corrections, isRecent)) && f.MatchedEvent(&e) {
 				list.Events = append(list.Events, r.Describe(lang, &e))
 			}
 		}

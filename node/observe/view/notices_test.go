@@ -97,3 +97,23 @@ func TestNoticesOfVerdicts(t *testing.T) {
 		t.Errorf("rests on %+v", got)
 	}
 }
+
+// Would catch a verdict that lists a notice which had ended before its act, or omits one that ended afterwards.
+func TestEndedNoticeIsNotListed(t *testing.T) {
+	t.Parallel()
+	w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = 6 }))
+	kind, before := treaty.ExceptReturnFire, w.Now
+	notice := treaty.Notice{Kind: kind, Party: "A", From: before, Until: before.Add(time.Hour), Classes: kind.Excusable()}
+	w.Submit("AUT", &notice)
+	w.Submit("BEL", &notice)
+	w.Advance(time.Minute)
+	end := notice
+	end.End = true
+	w.Submit("BEL", &end)
+	w.Finish()
+	for act, want := range map[treaty.Time]int{before: 1, w.Now.Add(time.Second): 0} {
+		if got, err := w.Server.Index.Notices(act, notice.Until, index.End); err != nil || len(got) != want {
+			t.Errorf("at %s: %v, %v", act, got, err)
+		}
+	}
+}

@@ -26,7 +26,7 @@ func (v *Verdict) SetStanding(status standing.Status, result standing.Result, la
 	}
 	next := standing.ChangeBy(v.Verdict, status.Successor.Verdict)
 	v.Status, v.SupersededBy = "SUPERSEDED", status.Successor.ID
-	v.Withdrawn, v.Contested = next == standing.Withdrawn, next == standing.SetAside
+	v.Withdrawn, v.Contested = next == standing.Withdrawn, next == standing.SetAside && !result.Change.Stands()
 	switch by := (&LaterSuccessor{later, v.SupersededBy}); {
 	case later.IsZero():
 	case v.Withdrawn:

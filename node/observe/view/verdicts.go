@@ -24,7 +24,8 @@ type Verdict struct {
 	SupersededBy treaty.Hash `json:"superseded_by,omitzero"`
 	// Withdrawn is true if SupersededBy is a withdrawal.
 	Withdrawn bool `json:"withdrawn,omitempty"`
-	// Contested is true if SupersededBy has set this breach aside, because its ground is contested.
+	// Contested is true if SupersededBy has set this breach aside, because its ground is contested. It is false again
+	// once the breach is restored.
 	Contested bool `json:"contested,omitempty"`
 	// Unsourced is true for a standing breach that has lost its sources (see events.Judged).
 	Unsourced bool `json:"unsourced,omitempty"`

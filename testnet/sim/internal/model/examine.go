@@ -123,8 +123,10 @@ func (a *analysis) decide(x treaty.Assessment, r *reports, did treaty.Conduct, d
 		return because(x, treaty.ReasonNotIndependent)
 	case len(r.independent) < plot.LeastWitnesses:
 		return because(x, treaty.ReasonNotResilient)
-	case depth > 0 && docket.Contested.Protect(x.Party, x.Class, x.Time, x.Position):
+	case depth > 0 && docket.Contested.Irreversible().Protect(x.Party, x.Class, x.Time, x.Position):
 		return because(x, treaty.ReasonContestedGround)
+	case depth > 0 && docket.Contested.Protect(x.Party, x.Class, x.Time, x.Position):
+		x.Reasons = []treaty.Reason{treaty.ReasonContestedGround}
 	case depth == 0 && forbidden:
 		return because(x, treaty.ReasonBelowLikelihood)
 	case depth == 0:

@@ -7,7 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// answerAttack has the officers take up each inquiry into the column. Nobody requests one.
+// answerAttack has the officers take up each inquiry into the column. Nobody requests one. Under rules 6 they
+// sometimes take the column for a harmless one.
 func (p person) answerAttack(column *plot.Act) {
 	seen := map[treaty.Hash]bool{}
 	for p.pause(20*time.Second, 40*time.Second) {
@@ -21,7 +22,11 @@ func (p person) answerAttack(column *plot.Act) {
 			}
 			if seen[q.ID] = true; f.Subject.Incursion != nil {
 				p.Say("inquiry %s into the incursion %s is %s", q.ID.Short(), f.Subject.ID.Short(), f.State)
-				p.workOn(inquiry{id: q.ID.String(), act: column, clause: plot.IncursionClause}, nations)
+				into := inquiry{id: q.ID.String(), act: column, clause: plot.IncursionClause}
+				if p.accord().Rules >= 6 && p.Plot.Seed%3 == 0 {
+					into.doubts = []treaty.Finding{treaty.NoBreach}
+				}
+				p.workOn(into, nations)
 			}
 		}
 	}

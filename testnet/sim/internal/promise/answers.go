@@ -277,7 +277,8 @@ func (b *ballot) trigger(id string) treaty.Trigger {
 // addVerdict makes the consultation void if the verdict leaves none of its triggers met.
 func (b *ballot) addVerdict(v verdict) {
 	b.verdicts = append(b.verdicts, v)
-	b.mayBegin = b.mayBegin || v.Outcome == treaty.Breach && v.Party == b.party && v.Amends.IsZero()
+	restores := slices.ContainsFunc(b.verdicts, func(old verdict) bool { return old.ID == v.Amends && b.l.setsAside(old) })
+	b.mayBegin = b.mayBegin || v.Outcome == treaty.Breach && v.Party == b.party && (v.Amends.IsZero() || restores)
 	if b.state == 0 || b.requested || len(b.grounds) == 0 {
 		return
 	}

@@ -1,6 +1,7 @@
 package promise
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -29,11 +30,42 @@ func (l *ledger) counts() []verdict {
 	return slices.DeleteFunc(slices.Clone(l.verdicts), func(v verdict) bool { return !isCount(v.Verdict) })
 }
 
+// restoringRules are the first rules under which only a major incursion contests ground, and only until it is dismissed.
+const restoringRules = 6
+
+// protects reports whether a verdict on an incursion contests ground below a ledger index.
+func (l *ledger) protects(v verdict, below uint64) bool {
+	if v.Incursion == nil || l.accord.Rules < restoringRules {
+		return v.Incursion != nil
+	}
+	grave := v.Outcome == treaty.Breach || v.Incursion.Major && v.Outcome == treaty.Inconclusive
+	return grave && !slices.ContainsFunc(l.below(below), func(later verdict) bool { return later.Amends == v.ID })
+}
+
+// dismissal returns the verdict that has withdrawn or cleared an incursion under rules that then restore breaches.
+func (l *ledger) dismissal() (verdict, bool) {
+	i := slices.IndexFunc(l.verdicts, func(v verdict) bool {
+		return (v.Withdrawn || v.Outcome == treaty.NoBreach) && slices.ContainsFunc(l.verdicts, func(old verdict) bool {
+			return old.ID == v.Amends && old.Incursion != nil
+		})
+	})
+	if i < 0 || l.accord.Rules < restoringRules {
+		return verdict{}, false
+	}
+	return l.verdicts[i], true
+}
+
+// setsAside reports whether a verdict withholds a quorum's accusation because of contested ground.
+func (l *ledger) setsAside(v verdict) bool {
+	accusers := slices.DeleteFunc(slices.Clone(v.Dissents), func(d treaty.Dissent) bool { return d.Party == "" })
+	return len(accusers) >= l.q && slices.Contains(v.Reasons, treaty.ReasonContestedGround)
+}
+
 // contests reports whether an incursion's verdict below a ledger index contests the ground of a sensors' breach.
 func (l *ledger) contests(breach *treaty.Verdict, below uint64) bool {
 	return breach.Outcome == treaty.Breach && breach.Basis != treaty.BasisInquiry &&
 		slices.ContainsFunc(l.below(below), func(v verdict) bool {
-			return v.Incursion != nil && v.Incursion.CameFrom != breach.Party &&
+			return l.protects(v, below) && v.Incursion.CameFrom != breach.Party &&
 				breach.Time >= v.Time.Add(-contestLead-time.Second) &&
 				wgs84.Apart(v.Position, breach.Position) < reachM+placeErrorM
 		})
@@ -43,7 +75,8 @@ func (l *ledger) contests(breach *treaty.Verdict, below uint64) bool {
 func (c *Checker) mayBeContested(e *feed.Event) bool {
 	const passageM = 3000 // a strike falls with its passage, which is this far away
 	a := c.plot.Attack
-	return a != nil && e.Party != a.Party && e.Time >= a.From.Add(-contestLead) &&
+	older := slices.ContainsFunc(c.plot.Accords, func(x *plot.Accord) bool { return x.Rules < restoringRules })
+	return a != nil && (a.Major() || older) && e.Party != a.Party && e.Time >= a.From.Add(-contestLead) &&
 		wgs84.Apart(e.Position, a.Place) < reachM+placeErrorM+passageM
 }
 
@@ -72,7 +105,8 @@ func (c *Checker) checkAttack(all ledgers) {
 	}
 	for _, l := range all {
 		if counts := l.counts(); len(counts) > 0 {
-			c.expectDefenderSpared(all, counts)
+			c.expectDefenderSpared(all, l)
+			c.expectRestored(all, l)
 			c.expectAlerted(l, counts[0])
 			c.expectInquiry(l)
 		}
@@ -109,15 +143,22 @@ func (c *Checker) expectCounted(all ledgers, major bool) {
 }
 
 // expectDefenderSpared checks that the sensors accuse the defender of nothing on contested ground, under any accord.
-// An accusation from before the incursion's verdict must not stand.
-func (c *Checker) expectDefenderSpared(all ledgers, counts []verdict) {
+// An accusation from before the incursion's verdict in the ledger `counting` must not stand.
+func (c *Checker) expectDefenderSpared(all ledgers, counting *ledger) {
 	a, superseded := c.plot.Attack, all.superseded()
+	counts := slices.DeleteFunc(counting.counts(), func(v verdict) bool { return !counting.protects(v, v.Index) })
+	dismissed := never
+	for _, l := range all {
+		if v, ok := l.dismissal(); ok {
+			dismissed = min(dismissed, v.LedgerTime)
+		}
+	}
 	for _, l := range all {
 		for _, v := range l.verdicts {
 			i := slices.IndexFunc(counts, func(count verdict) bool {
 				return wgs84.Apart(v.Position, count.Position) < reachM-placeErrorM
 			})
-			if i < 0 || v.Time < a.From || v.Basis == treaty.BasisInquiry {
+			if i < 0 || v.Time < a.From || v.Basis == treaty.BasisInquiry || v.LedgerTime >= dismissed {
 				continue
 			}
 			reversed := superseded[v.ID] && v.LedgerTime <= counts[i].LedgerTime
@@ -125,6 +166,29 @@ func (c *Checker) expectDefenderSpared(all ledgers, counts []verdict) {
 				"verdict %s of %s accuses the defender of the act at %s, on ground that verdict %s contests",
 				v, l, plot.Clock(v.Time), counts[i])
 		}
+	}
+}
+
+// expectRestored checks that a dismissed incursion leaves no breach set aside, and no inquiry open.
+func (c *Checker) expectRestored(all ledgers, l *ledger) {
+	by, ok := l.dismissal()
+	if !ok || slices.ContainsFunc(l.verdicts, func(v verdict) bool { return l.protects(v, math.MaxUint64) }) {
+		return
+	}
+	superseded := all.superseded()
+	for _, v := range l.verdicts {
+		c.expect(NoSuppression, !l.setsAside(v) || superseded[v.ID],
+			by.LedgerTime, "verdict %s still sets a breach aside, although %s has dismissed the incursion", v, by)
+	}
+	open := map[treaty.Hash]bool{}
+	for _, e := range l.entries {
+		if q := e.inquiry; q != nil && q.Opened <= by.LedgerTime {
+			subject, _ := q.Request.Subject()
+			open[q.Request.ID()] = subject != nil && isCount(subject) && q.State == treaty.InquiryOpen
+		}
+	}
+	for id, isOpen := range open {
+		c.expect(Guarantee, !isOpen, by.LedgerTime, "inquiry %s outlasts its incursion", id.Short())
 	}
 }
 
