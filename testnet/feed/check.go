@@ -85,8 +85,8 @@ func (s *Scenario) check(p *problems) {
 	p.number("movers times radars, cameras and rf, and hours",
 		float64(s.moverCount())*groundSensors*s.Duration.Hours(), 0, 5000)
 	p.number("noise.clutter times radars and hours", s.Noise.Clutter*float64(y.Radars+y.AirRadars)*s.Duration.Hours(), 0, 1e5)
-	p.bad(len(s.Faults) > 1000 || len(s.Links) > 1000, "%d faults and %d links, at most 1000 each", len(s.Faults),
-		len(s.Links))
+	p.bad(len(s.Links) > 0, "links: nothing applies faults of the network, so delete the key")
+	p.bad(len(s.Faults) > 1000, "%d faults, at most 1000", len(s.Faults))
 	for i, f := range s.Faults {
 		switch f.Kind {
 		case FaultSilent, FaultBacklog, FaultDog:
@@ -98,11 +98,6 @@ func (s *Scenario) check(p *problems) {
 		p.bad(f.Nation < 0 || f.Sensor < 0, "fault %d: nation and sensor count from 0", i)
 		p.bad(f.From < 0 || f.To <= f.From || f.To > 24*time.Hour, "fault %d: from %s to %s is not a span of time", i,
 			f.From, f.To)
-	}
-	for i, l := range s.Links {
-		p.bad(l.At < 0 || l.Until <= l.At, "link %d: at %s until %s is not a span of time", i, l.At, l.Until)
-		p.bad(l.Nation < 0, "link %d: nation counts from 0", i)
-		p.bad(l.Do != "cut" && l.Do != "kill" && l.Do != "stop", "link %d: do %q: use one of cut, kill, stop", i, l.Do)
 	}
 }
 

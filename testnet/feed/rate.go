@@ -13,7 +13,7 @@ func Rate(seed uint64, perHour float64, length time.Duration, stations int, km f
 	s.Name, s.Seed, s.Duration = fmt.Sprintf("rate-%g", perHour), seed, length
 	s.Sensors.Acoustic, s.Sensors.LeastPerNation, s.Sensors.Arrays, s.Sensors.Observers, s.Sensors.Holdover = stations,
 		0, 0, 0, 0
-	s.Faults, s.Links, s.Events, s.Terms.ExerciseZones = nil, nil, nil, nil
+	s.Faults, s.Events, s.Terms.ExerciseZones = nil, nil, nil
 	s.Noise = Noise{FalsePerHour: 6, Echo: 0.03, Late: 0.05}
 	s.Met = s.Met[:1]
 	s.Terms.LineKm = nil

@@ -44,7 +44,8 @@ type Scenario struct {
 	Flights []FlightSpec `yaml:"flights"`
 	Cover   []CoverSpec  `yaml:"cover"`
 	Faults  []Fault      `yaml:"faults"`
-	Links   []Link       `yaml:"links"`
+	// Links must be empty. The folders of earlier test networks hold a scenario with that empty list.
+	Links []any `yaml:"links"`
 	// Destroyed lists the stretches in which sensors are destroyed.
 	Destroyed []Destruction `yaml:"destroyed"`
 	// Governments lists the answers given in consultations. Consultations lists, for each party, the consultation
@@ -258,15 +259,6 @@ type Fault struct {
 	From   time.Duration `yaml:"from"`
 	To     time.Duration `yaml:"to"`
 	By     time.Duration `yaml:"by"`
-}
-
-// Link is a network fault for the testnet's runner to apply to a nation. This package only validates it.
-type Link struct {
-	At     time.Duration `yaml:"at"`
-	Until  time.Duration `yaml:"until"`
-	Nation int           `yaml:"nation"`
-	// Do is the kind of fault: "cut", "kill" or "stop".
-	Do string `yaml:"do"`
 }
 
 // maxScenario is the size limit of a scenario file in bytes: enough for 1,000 events of 200 bytes.

@@ -45,7 +45,7 @@ func TestRefuse(t *testing.T) {
 		{swap("acoustic: 48", "acoustic: 2"), []string{"sensors.acoustic is 2"}},
 		{swap("{code: B", "{code: A"), []string{"party 1"}},
 		{swap("- [6, 1.2]", "- [0, 0]"), []string{"line_km 1"}},
-		{swap("links: []", "links: [{at: 3m, until: 2m, nation: 0, do: bite}]"), []string{"not a span of time", "bite"}},
+		{string(good) + "links: [{at: 1m, until: 2m, nation: 0, do: cut}]\n", []string{"links"}},
 	} {
 		_, err := Parse([]byte(c.yaml))
 		if err == nil {

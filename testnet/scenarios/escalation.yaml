@@ -68,4 +68,3 @@ consultations: # the expected consultation states, by party
   B: [OPEN, AFFIRMED, STANDING_DOWN, CLOSED]
 
 faults: []
-links: []

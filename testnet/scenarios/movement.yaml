@@ -85,4 +85,3 @@ cover:                  # woods and valleys, which hide ground targets from all 
 destroyed: []           # such as {at: 2m, along_km: [0, 6], side: A, kinds: [acoustic, camera]}
 
 faults: []
-links: []

@@ -93,4 +93,3 @@ faults:                 # nation indexes the roster, and sensor that nation's mi
   - {kind: dog, nation: 3, sensor: 2, from: 0m, to: 36m}
   - {kind: backlog, nation: 1, from: 26m, to: 27m}
 
-links: []               # network faults, such as {at: 10m, until: 11m, nation: 0, do: cut}
