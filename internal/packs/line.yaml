@@ -16,7 +16,7 @@ weapons:
     act: presence
     weapons: [heavy]
     zones: [strip-a, strip-b]
-{{- template "air defence" .}}
+{{- template "defence" .}}
     severity: 3
     from: FOUNDED
   - id: "3"

@@ -33,7 +33,7 @@ weapons: # a calibre "up to and including 120 mm" is below 121mm
     act: presence
     classes: [ARTILLERY, MORTAR, ROCKET_ARTILLERY, TANK, MISSILE]
     zones: [z15]
-{{- template "air defence" .}}
+{{- template "defence" .}}
     severity: 3
     from: 2015-11-11
   - id: "2.1" # [A]; the last stage of withdrawal was to end 41 days after 1 October 2015: chosen 11 November
@@ -55,7 +55,7 @@ weapons: # a calibre "up to and including 120 mm" is below 121mm
     act: presence
     weapons: [rockets]
     zones: [z35]
-{{- template "air defence" .}}
+{{- template "defence" .}}
     severity: 4
     from: 2015-03-03
   - id: "5" # [P] 2
@@ -63,7 +63,7 @@ weapons: # a calibre "up to and including 120 mm" is below 121mm
     act: presence
     weapons: [rockets-long, tochka]
     zones: [z70]
-{{- template "air defence" .}}
+{{- template "defence" .}}
     severity: 5
     from: 2015-03-03
 {{- end}}
