@@ -47,13 +47,21 @@ func (s *api) postNotice(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	rec := filed.Record
-	s.audit(r, "a notice is signed", slog.String("record", rec.ID.String()), slog.String("kind", b.Kind.String()),
-		slog.String("party", string(b.Party)), slog.Bool("end", b.End))
+	s.auditNotice(r, &b, rec)
 	answer := map[string]string{"record": rec.ID.String(), "notice": filed.ID.String()}
 	if filed.Warning != "" {
 		answer["warning"] = filed.Warning
 	}
 	writeJSON(w, http.StatusOK, answer)
+}
+
+func (s *api) auditNotice(r *http.Request, b *treaty.Notice, rec *treaty.Record) {
+	what := "a notice is signed"
+	if b.End {
+		what = "the end of a notice is signed"
+	}
+	s.audit(r, what, slog.String("record", rec.ID.String()), slog.String("kind", b.Kind.String()),
+		slog.String("party", string(b.Party)))
 }
 
 // postAnswer files a government's answer. The body is the file that truceline consultation answer writes.

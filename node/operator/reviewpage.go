@@ -32,6 +32,7 @@ func (s *api) reviewRoutes(m *router) {
 	m.handlePage("GET /review/{incident}", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		s.showCase(w, r, http.StatusOK, s.newReviewPage(r))
 	}))
+	m.HandleFunc("POST /review/{$}", dutyAct, withPageHeaders(signing(s.postReturnFire)))
 	// The handler itself requires the permission dutyAct.
 	m.handlePage("POST /review/{incident}", http.HandlerFunc(s.postDecisionForm))
 	m.HandleFunc("GET /review/{incident}/map.svg", reader, withPageHeaders(s.getCaseMap))
@@ -75,6 +76,7 @@ func (s *api) showReviews(w http.ResponseWriter, r *http.Request, code int, prob
 		return
 	}
 	s.fillQueue(p, &q)
+	s.fillOffers(p)
 	s.writeReview(w, code, p)
 }
 

@@ -24,6 +24,7 @@ type reviewPage struct {
 	inquirypage.Frame
 	Head             string
 	Continuing       string
+	Offers           []offerView
 	Waiting, Settled []waitingRow
 	Decided          []decidedRow
 	Case             *caseView

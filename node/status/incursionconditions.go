@@ -24,13 +24,17 @@ func Incursions(all treaty.Contests, now treaty.Time) (current treaty.Contests) 
 	return current
 }
 
+// alarmingIncursions returns the undecided incursions that have grown recently.
+func (s *Status) alarmingIncursions() treaty.Contests {
+	return slices.DeleteFunc(slices.Clone(s.Incursions), func(k treaty.Contest) bool {
+		return k.ClosedAt != 0 || s.Clock.Now.Sub(k.Incursion.CountedAt) > incursionAlarmFor
+	})
+}
+
 // incursions adds a condition for each recent incursion. Its subject has a rounded place and time, because the exact
 // ones change with every amendment, and each change would alert again.
 func (c *conditions) incursions() {
-	recent := slices.DeleteFunc(slices.Clone(c.s.Incursions), func(k treaty.Contest) bool {
-		return k.ClosedAt != 0 || c.s.Clock.Now.Sub(k.Incursion.CountedAt) > incursionAlarmFor
-	})
-	for _, k := range recent {
+	for _, k := range c.s.alarmingIncursions() {
 		in := k.Incursion
 		lat, lon := k.Position.Degrees()
 		about := fmt.Sprintf("%s/%.1f,%.1f/%s", in.CameFrom, lat, lon,
@@ -47,6 +51,7 @@ func (c *conditions) incursions() {
 		if !k.Verdict.IsZero() {
 			a.Do += "; for details, run truceline verdict show " + k.Verdict.Short()
 		}
+		a.Do += c.returnFire(k.Invaded, k.Position)
 		c.add(a)
 	}
 }

@@ -62,8 +62,10 @@ type Status struct {
 	FollowingReviews map[treaty.Hash]bool `json:"-"`
 	Breaches         []Breach             `json:"breaches,omitempty"`
 	Consultations    []Consultation       `json:"consultations,omitempty"`
-	// Incursions lists the incursions and occupations that contest ground now.
+	// Incursions lists the current incursions and occupations.
 	Incursions treaty.Contests `json:"incursions,omitempty"`
+	// ReturnFire lists the notices that answer the incursions and the blind sectors.
+	ReturnFire []Offer `json:"return_fire,omitempty"`
 	// Withdrawing lists the verdicts that some nations, but not yet a quorum, have withdrawn.
 	Withdrawing []tally.Withdrawal `json:"withdrawing,omitempty"`
 	// Inquiries lists the requested and open inquiries.

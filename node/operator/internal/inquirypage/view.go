@@ -54,6 +54,9 @@ func (f *Frame) Text(parts ...any) string {
 	return f.Words.Text(key)
 }
 
+// Say returns one of the officers' own messages, with its arguments.
+func (f *Frame) Say(key string, args words.Args) string { return ownWords(f.Words).Text(key, args) }
+
 func (v *view) Class(x *inquiryapi.Verdict) string { return report.ClassText(v.Words, x.Verdict) }
 func (v *view) Harm() [][2]string                  { return report.HarmRows(v.Words, v.Case.Harm) }
 func (*view) Metres(m uint32) string               { return rounded.Length(int64(m) * 1000) }

@@ -1,0 +1,70 @@
+package status
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"truceline/attribution/cover"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// Would catch offers that differ between nodes, and so never count; an offer for the attacker, or of a liar's wider
+// notice; and an offer that returns after the officers have ended it, or that expires during the attack.
+func TestReturnFireIsOffered(t *testing.T) {
+	t.Parallel()
+	net := treatytest.NewWith(4, func(a *treaty.Accord) {
+		a.Policy.Rules = 6
+		a.Clauses[0].Exceptions = []treaty.Exception{{Kind: treaty.ExceptReturnFire, AfterNs: int64(10 * time.Second)}}
+	}).Net
+	began := treaty.TimeOf(time.Date(2000, 1, 1, 0, 10, 0, 0, time.UTC))
+	// advise returns AUT's offer and its alarm's advice, for a column at a longitude and of an age.
+	advise := func(net *treaty.Network, lonE7 int64, age time.Duration, filed ...treaty.Filing) ([]Offer, string) {
+		s, at := &Status{Clock: Clock{Now: began.Add(age)}}, treaty.Position{LatE7: 475_100_000, LonE7: lonE7}
+		column := treaty.Incursion{CameFrom: "B", Vehicles: 4, CountedAt: s.Clock.Now}
+		s.Incursions = treaty.Contests{net.Accord.ContestOf(column, began, at)}
+		s.BlindSectors = []cover.BlindSector{{Middle: at, Since: began, Sides: []treaty.Party{"A"}}}
+		s.ReturnFire = Offers(net, "AUT", s, filed)
+		c := &conditions{s: s}
+		c.incursions()
+		c.blindSectors()
+		if advice := c.returnFire("A", at); !strings.HasSuffix(c.all[0].Do, advice) || !strings.HasSuffix(c.all[1].Do, advice) {
+			t.Errorf("an alarm lacks %q: %+v", advice, c.all)
+		}
+		return s.ReturnFire, c.all[0].Do
+	}
+	offers, advice := advise(net, 355_400_000, 0)
+	const command = "truceline node notice file --kind return_fire --party A --near 47.5,35.5,40 " +
+		"--from 2000-01-01T00:00:00Z --until 2000-01-02T00:00:00Z"
+	if len(offers) != 1 || !strings.HasSuffix(advice, command) {
+		t.Fatalf("%+v: %s", offers, advice)
+	}
+	first := offers[0].Notice
+	by := func(n treaty.Notice, ended treaty.Time, nations ...treaty.Nation) (filed []treaty.Filing) {
+		for _, k := range nations {
+			filed = append(filed, treaty.Filing{Notice: n, Nation: k, Ended: ended})
+		}
+		return filed
+	}
+	wider := first
+	wider.Until = first.Until.Add(20 * 24 * time.Hour)
+	for want, filed := range map[string][]treaty.Filing{
+		"notice join " + offers[0].ID.Short(): by(first, 0, "BEL"),
+		"--near 47.5,35.6,40":                 by(wider, 0, "BEL"),
+		"ask 1 more nation":                   by(first, 0, "AUT"),
+		"counts until":                        by(first, 0, "BEL", "CZE"),
+		"whether to ask for an inquiry$":      by(first, began, "AUT"),
+	} {
+		if _, advice := advise(net, 355_600_000, time.Minute, filed...); !strings.Contains(advice+"$", want) {
+			t.Errorf("want %q in: %s", want, advice)
+		}
+	}
+	if _, advice := advise(net, 355_400_000, 23*time.Hour, by(first, 0, "AUT", "BEL")...); !strings.Contains(advice,
+		"--from 2000-01-01T23:00:00Z") {
+		t.Errorf("the notice is not renewed: %s", advice)
+	}
+	if offers, _ := advise(treatytest.New(4).Net, 355_400_000, 0); len(offers) > 0 {
+		t.Errorf("an accord without the exception gets %+v", offers)
+	}
+}
