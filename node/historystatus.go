@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -109,7 +110,8 @@ func (n *Node) addHistoryProblem(s *status.Status) {
 	if i >= 0 {
 		parts = append(parts, s.Problems[i].Text)
 	} else if n.observer.Index.LacksHistory() {
-		parts = append(parts, "this node is indexing the entries that it has fetched")
+		indexing := "this node is indexing the entries that it has fetched"
+		parts = append(parts, cmp.Or(n.observer.Index.Rebuilding(), indexing))
 	}
 	for _, k := range n.cfg.siblings().IncompleteCopies() {
 		if k.Epoch < n.cfg.Net.Accord.Epoch {

@@ -1,15 +1,18 @@
 package node
 
 import (
+	"context"
 	"net/http"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/internal/events"
 	"truceline/node/backup"
 	"truceline/node/filing"
 	"truceline/node/inspect"
 	"truceline/node/observe"
+	"truceline/node/observe/view"
 	"truceline/node/operator"
 	"truceline/node/peer"
 )
@@ -56,8 +59,11 @@ func (n *Node) openOperator() error {
 	n.inspector = &inspect.Inspector{
 		Net: cfg.Net, Nation: cfg.Nation, Ledger: m.Ledger(), Evidence: m.Evidence(), Pseudonyms: n.pseudonyms,
 		Tally: m.Tally, CarriedNotices: m.NoticesBefore, Sightings: m.Sightings, Now: cfg.Clock.Now,
-		Contested:   m.Contested,
-		FinalEvents: n.observer.Views.Events, FinalEvent: n.observer.Views.EventOf,
+		Contested:  m.Contested,
+		FinalEvent: n.observer.Views.EventOf,
+		FinalEvents: func(f *view.Filter) ([]events.Event, error) {
+			return n.observer.Views.Events(context.Background(), f)
+		},
 	}
 	n.recordings = &inspect.Recordings{
 		Net: cfg.Net, Nation: cfg.Nation, DB: m.DB(), Ledger: m.Ledger(), Index: n.observer.Index,

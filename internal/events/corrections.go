@@ -109,13 +109,19 @@ func correctionsOf(fallen []standing.Result) (list []Correction) {
 // Formerly yields the superseded verdicts by which readers may know the event, each with the status that it gave: the
 // predecessors of its main verdict, and the fallen breaches of its occurrence.
 func (e *Event) Formerly(yield func(*treaty.Verdict, Status) bool) {
-	earlier := slices.Clone(e.Member(e.Lead).earlier)
-	for _, r := range e.Member(e.Lead).fallen {
-		earlier = append(earlier, r.Entry)
-	}
-	for _, x := range earlier {
-		if !yield(x.Verdict, (&Member{Judged: Judged{Verdict: x.Verdict}, Role: roleOf(x.Verdict)}).status()) {
+	for _, v := range e.Background.Former {
+		if !yield(v, (&Member{Judged: Judged{Verdict: v}, Role: roleOf(v)}).status()) {
 			return
 		}
 	}
+}
+
+func (m *Member) former() (list []*treaty.Verdict) {
+	for _, e := range m.earlier {
+		list = append(list, e.Verdict)
+	}
+	for _, r := range m.fallen {
+		list = append(list, r.Verdict)
+	}
+	return list
 }

@@ -163,8 +163,20 @@ type Event struct {
 	// Members holds the event's verdicts, ordered by the time of their acts.
 	Members []Member `json:"verdicts"`
 
-	reported []*Member // // the verdicts whose harm reports count in this event
-	released bool      // see Member
+	// Background holds what readers need beyond the API's keys. A stored event has only exported fields.
+	Background Background `json:"-" cbor:"background"`
+
+	released bool // see Member
+}
+
+// Background holds what Join has found about an event in verdicts that need not be its members.
+type Background struct {
+	// Former holds the superseded verdicts by which readers may know the event (see Event.Formerly).
+	Former []*treaty.Verdict `cbor:"1,keyasint,omitempty"`
+	// Harm is the event's harm with its range, nations and sources, or nil if no harm reports count in this event.
+	// Reported is the first verdict whose reports do.
+	Harm     *treaty.HarmCount `cbor:"2,keyasint,omitempty"`
+	Reported standing.Entry    `cbor:"3,keyasint,omitzero"`
 }
 
 // End is the place at which an event began or ended.

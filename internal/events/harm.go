@@ -79,16 +79,9 @@ func stricter(a, b *treaty.Network) *treaty.Network {
 	return a
 }
 
-// HarmCount returns the event's harm with its range, nations and sources. It returns nil if no harm reports count in
-// this event.
-func (e *Event) HarmCount() *treaty.HarmCount { return countHarm(e.reported) }
-
 // countsHarm reports whether the event's harm belongs in totals. A withdrawal retracts only the accusation, but released
 // case pages omit the harm too.
 func (e *Event) countsHarm() bool { return !e.released || e.Status != Withdrawn }
-
-// FirstReported returns the first verdict whose harm reports count in this event. HarmCount must not be nil.
-func (e *Event) FirstReported() *Member { return e.reported[0] }
 
 // HasReports reports whether a nation has reported harm under one of the event's verdicts. That harm may count in
 // another event of the same occurrence.

@@ -218,7 +218,7 @@ func newEvent(members []*Member) Event {
 		ID:     slices.MinFunc(members, func(a, b *Member) int { return byDecision(a.first, b.first) }).first.ID,
 		Status: lead.status(), Lead: lead.ID, Party: v.Party, Basis: v.Basis, Class: lead.class(), Position: v.Position,
 		Origin: OriginOf(v), Time: members[0].Verdict.Time, Last: members[len(members)-1].Verdict.Time,
-		Corrections: correctionsOf(lead.fallen), released: lead.released,
+		Corrections: correctionsOf(lead.fallen), Background: Background{Former: lead.former()}, released: lead.released,
 	}
 	for _, m := range members {
 		m.Likely = !isCertain(m, lead)

@@ -59,24 +59,27 @@ func (r *Record) watch(from, until treaty.Time) (k Known) {
 // Survey returns the totals of the events that began in [from, until), with all else that is known of that period.
 // The list should begin a day earlier, so that it has the events that reach into the period.
 func (u *Unjudged) Survey(a *treaty.Accord, list []Event, from, until treaty.Time) Totals {
-	known := u.watch(from, until)
+	own := slices.DeleteFunc(slices.Clone(list), func(e Event) bool { return e.Time < from || e.Time >= until })
+	return u.Qualify(a, Measure(a, own), list, from, until)
+}
+
+// Qualify adds to the totals of the period [from, until) all else that is known of it. The list must have the earlier
+// events that reach into the period, and may have others.
+func (u *Unjudged) Qualify(a *treaty.Accord, t Totals, list []Event, from, until treaty.Time) Totals {
+	t = Count(a, nil).Plus(t) // zero totals name no parties
+	t.Known = u.watch(from, until)
 	for _, d := range u.Blind {
 		if d.Day < until && from < d.Day.Add(treaty.CoverageDay) {
-			known.BlindKm = max(known.BlindKm, d.Km)
+			t.BlindKm = max(t.BlindKm, d.Km)
 		}
 	}
-	var own []Event
 	for i := range list {
-		e := &list[i]
-		if e.Time >= from && e.Time < until {
-			own = append(own, *e)
-		}
-		if party := a.Party(e.Party); party >= 0 && e.Time < from && e.Last >= from {
-			known.Continued[party] = max(known.Continued[party], e.lastBreachIn(from, until))
+		if e := &list[i]; e.Time < from && e.Last >= from {
+			if party := a.Party(e.Party); party >= 0 {
+				t.Continued[party] = max(t.Continued[party], e.lastBreachIn(from, until))
+			}
 		}
 	}
-	t := Measure(a, own)
-	t.Known = known
 	t.Mark(u.During(from, until))
 	return t
 }

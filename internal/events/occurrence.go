@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"truceline/attribution/barrage"
+	"truceline/internal/standing"
 	"truceline/internal/wgs84"
 	"truceline/treaty"
 )
@@ -67,11 +68,11 @@ func splitHarm(list []*Event, reported []*Member) bool {
 
 // setHarm makes the reports under the given verdicts count in e.
 func (e *Event) setHarm(reported []*Member) {
-	e.Harm, e.reported = nil, reported
-	count := e.HarmCount()
-	if count == nil {
+	count := countHarm(reported)
+	if e.Harm, e.Background.Harm, e.Background.Reported = nil, count, (standing.Entry{}); count == nil {
 		return
 	}
+	e.Background.Reported = standing.Entry{ID: reported[0].ID, Verdict: reported[0].Verdict}
 	likely := slices.ContainsFunc(reported, func(m *Member) bool {
 		return m.Harm != nil && (m.Likely || e.Member(m.ID) == nil)
 	})

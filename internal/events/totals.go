@@ -19,7 +19,7 @@ type Totals struct {
 	// Sizes holds the sizes of the events that accuse no party. Only Measure sets it. Crossings need no size, because
 	// each is one act.
 	Sizes OtherSizes `json:"sizes"`
-	// Known is set only by Unjudged.Survey.
+	// Known is set only by Unjudged.Qualify.
 	Known
 }
 
@@ -53,19 +53,66 @@ func (t Totals) Crossings() int {
 	return t.Parties[0].Crossings + t.Parties[1].Crossings + t.OtherCrossings
 }
 
+// Plus returns the sum of two totals, with t's parties and without Known.
+func (t Totals) Plus(u Totals) Totals {
+	for i, q := range u.Parties {
+		p := &t.Parties[i]
+		p.Measured, p.Presumed, p.Inquiry = p.Measured+q.Measured, p.Presumed+q.Presumed, p.Inquiry+q.Inquiry
+		p.Crossings += q.Crossings
+	}
+	t.OtherCrossings, t.NoBreach = t.OtherCrossings+u.OtherCrossings, t.NoBreach+u.NoBreach
+	t.Undecided, t.Impacts = t.Undecided+u.Undecided, t.Impacts+u.Impacts
+	t.Unconfirmed, t.Incursions = t.Unconfirmed+u.Unconfirmed, t.Incursions+u.Incursions
+	t.Harm.add(u.Harm.Confirmed, u.Harm.Reported)
+	more := u.sizes()
+	for i, size := range t.sizes() {
+		*size = size.Plus(*more[i])
+	}
+	t.Known = Known{}
+	return t
+}
+
+// An Outline holds what totals need of an event.
+type Outline struct {
+	_             struct{} `cbor:",toarray"`
+	Time, Last    treaty.Time
+	Status        Status
+	Party, Origin treaty.Party
+	Basis         treaty.Basis
+	Size          Size
+	Harm          *Harm // nil unless it counts
+}
+
+// Outline returns the event's outline.
+func (e *Event) Outline() Outline {
+	o := Outline{
+		Time: e.Time, Last: e.Last, Status: e.Status, Party: e.Party, Origin: e.Origin, Basis: e.Basis, Size: e.Size,
+	}
+	if e.countsHarm() {
+		o.Harm = e.Harm
+	}
+	return o
+}
+
 // Measure returns the totals of some events with their sizes.
 func Measure(a *treaty.Accord, list []Event) Totals {
-	t := Count(a, list)
+	t := Count(a, nil)
 	for i := range list {
-		if sum := t.sizeFor(a, &list[i]); sum != nil {
-			*sum = sum.Plus(list[i].Size)
-		}
+		t.Add(a, new(list[i].Outline()))
 	}
 	return t
 }
 
+// Add counts an event with its size.
+func (t *Totals) Add(a *treaty.Accord, e *Outline) {
+	t.count(a, e)
+	if sum := t.sizeFor(a, e); sum != nil {
+		*sum = sum.Plus(e.Size)
+	}
+}
+
 // sizeFor returns the field of t to which the event's size must be added, or nil.
-func (t *Totals) sizeFor(a *treaty.Accord, e *Event) *Size {
+func (t *Totals) sizeFor(a *treaty.Accord, e *Outline) *Size {
 	switch e.Status {
 	case Breach:
 		if i := a.Party(e.Party); i >= 0 {
@@ -90,12 +137,12 @@ func Count(a *treaty.Accord, list []Event) (t Totals) {
 		t.Parties[i].Party = a.Parties[i].Code
 	}
 	for i := range list {
-		t.add(a, &list[i])
+		t.count(a, new(list[i].Outline()))
 	}
 	return t
 }
 
-func (t *Totals) add(a *treaty.Accord, e *Event) {
+func (t *Totals) count(a *treaty.Accord, e *Outline) {
 	switch e.Status {
 	case Breach:
 		if i := a.Party(e.Party); i >= 0 {
@@ -118,7 +165,7 @@ func (t *Totals) add(a *treaty.Accord, e *Event) {
 	case Incursion:
 		t.Incursions++
 	}
-	if e.Harm != nil && e.countsHarm() {
+	if e.Harm != nil {
 		t.Harm.add(e.Harm.Confirmed, e.Harm.Reported)
 	}
 }

@@ -6,6 +6,8 @@ package gazetteer
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"fmt"
 	"math"
 	"slices"
 	"sync"
@@ -60,6 +62,7 @@ type List struct {
 
 	towns           []*Town // by latitude
 	byName, bySound func() map[string][]*Town
+	digest          func() [32]byte
 }
 
 func newList(towns []*Town) *List {
@@ -68,7 +71,23 @@ func newList(towns []*Town) *List {
 		towns:   towns,
 		byName:  sync.OnceValue(func() map[string][]*Town { return indexBy(towns, key, true) }),
 		bySound: sync.OnceValue(func() map[string][]*Town { return indexBy(towns, phonetic, false) }),
+		digest: sync.OnceValue(func() [32]byte {
+			var b []byte
+			for _, t := range towns {
+				b = fmt.Appendln(b, t.Name, t.Lat, t.Lon, t.People)
+			}
+			return sha256.Sum256(b)
+		}),
 	}
+}
+
+// Digest returns a value that differs between two lists if Near can choose different towns. It is zero for the built-in
+// list.
+func (l *List) Digest() (digest [32]byte) {
+	if l == nil {
+		return digest
+	}
+	return l.digest()
 }
 
 func (l *List) orBuiltIn() *List {

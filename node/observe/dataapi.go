@@ -60,7 +60,7 @@ func (a *dataAPI) match(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return view.InvalidError(err.Error())
 	}
-	match, err := a.views.Match(allegation)
+	match, err := a.views.Match(r.Context(), allegation)
 	return writeJSON(w, match, err)
 }
 

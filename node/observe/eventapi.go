@@ -42,7 +42,7 @@ func (a feedAPI) events(w http.ResponseWriter, r *http.Request) error {
 	if err := p.err(); err != nil {
 		return err
 	}
-	list, err := a.views.EventList(lang, filter, paging)
+	list, err := a.views.EventList(r.Context(), lang, filter, paging)
 	return writeJSON(w, list, err)
 }
 
@@ -52,7 +52,7 @@ func (a feedAPI) eventsAtom(w http.ResponseWriter, r *http.Request) error {
 	if err := p.err(); err != nil {
 		return err
 	}
-	body, err := feed.Atom{Views: a.views, Lang: lang, Base: baseURL(r), URL: r.URL}.Events(filter, paging)
+	body, err := feed.Atom{Views: a.views, Lang: lang, Base: baseURL(r), URL: r.URL}.Events(r.Context(), filter, paging)
 	return writeBody(w, atomType, body, err)
 }
 
@@ -80,7 +80,7 @@ func (a feedAPI) downloadEvents(w http.ResponseWriter, r *http.Request) error {
 // encodes a day, but not while the client reads the result.
 func (a feedAPI) sendEventFile(ctx context.Context, out streamWriter, encoder feed.EventEncoder, f *view.Filter) error {
 	var b bytes.Buffer
-	next, stop := iter.Pull2(a.views.EventsByDay(f))
+	next, stop := iter.Pull2(a.views.EventsByDay(ctx, f))
 	defer stop()
 	encodeDay := func() (more bool, err error) {
 		release, err := a.queue.wait(ctx, a.downloads.name)

@@ -658,7 +658,6 @@ paths:
         - {$ref: "#/components/parameters/language"}
       responses:
         "200": {description: The page, content: {text/html: {}}}
-        "302": {description: The period exceeds 92 days. Location has the list of its events}
         "404": {description: There is no such page, content: {text/html: {}}}
   /month:
     get:
@@ -943,7 +942,7 @@ components:
       properties: {confirmed: {$ref: "#/components/schemas/Toll"}, reported: {$ref: "#/components/schemas/Toll"}, likely: {$ref: "#/components/schemas/Likely"}}
     EventTotals:
       type: object
-      description: Counts each matching event of all pages once, and of a withdrawn one only its harm. Present for a period of at most 62 days.
+      description: Counts each matching event of all pages once, and of a withdrawn one only its harm. Present if from or month is given.
       properties:
         parties:
           type: array

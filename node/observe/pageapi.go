@@ -23,7 +23,7 @@ type pageAPI struct {
 // PageRequest describes a request for a page. An unknown language falls back to the browser's.
 func PageRequest(w http.ResponseWriter, r *http.Request) *page.Request {
 	p := paramsOf(r)
-	request := &page.Request{Lang: p.language(w), Path: r.URL.EscapedPath()[1:], Query: p.Values}
+	request := &page.Request{Context: r.Context(), Lang: p.language(w), Path: r.URL.EscapedPath()[1:], Query: p.Values}
 	request.Root = "./" + strings.Repeat("../", strings.Count(request.Path, "/"))
 	prefix := ""
 	// Package accordmux sets this header when it passes the request to an accord other than the listener's own.
@@ -158,7 +158,7 @@ func (a pageAPI) today(w http.ResponseWriter, r *http.Request) error {
 	if err := p.err(); err != nil {
 		return err
 	}
-	front, err := a.pages.Today(lang)
+	front, err := a.pages.Today(r.Context(), lang)
 	return writeJSON(w, front, err)
 }
 
@@ -184,7 +184,9 @@ func (a pageAPI) report(w http.ResponseWriter, r *http.Request) error {
 	if err := p.err(); err != nil {
 		return err
 	}
-	daily, err := awaitIndex(a.views, func() (*report.Report, error) { return a.pages.Report(day, lang) })
+	daily, err := awaitIndex(a.views, func() (*report.Report, error) {
+		return a.pages.Report(r.Context(), day, lang)
+	})
 	if err != nil {
 		return err
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 // routes returns the handler of every path. TestOpenAPI compares this list with openapi.yaml.
-func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWriter) http.Handler {
-	cache, mux := newAnswerCache(errs), http.NewServeMux()
+func routes(cfg *Config, views *view.Reader, streams *streamLimit, cache *answerCache) http.Handler {
+	errs, mux := cache.errs, http.NewServeMux()
 	var (
 		data   = &dataAPI{views}
 		proofs = proofAPI{views.Index}
@@ -44,12 +44,12 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, errs errorWri
 		frontPage             = kind(cache.quick, status.pageRevision, onlyLanguage)
 		periodPage            = kind(cache.costly, status.pageRevision, onlyLanguage)
 		network               = kind(cache.quick, status.networkRevision)
-		proof                 = func(pattern string, h handler) { quick(pattern, verifiable(h)) }
-		bundle                = func(pattern string, h handler) { costly(pattern, verifiable(h)) }
-		file                  = func(pattern string, h http.Handler) { mux.Handle(pattern, cache.serve(cache.quick, unchanging, h)) }
-		direct                = func(pattern string, h handler) { mux.Handle(pattern, wrap(pattern, h)) }
-		download              = func(pattern string, h handler) { mux.Handle(pattern, gzhttp.GzipHandler(wrap(pattern, h))) }
 	)
+	proof := func(pattern string, h handler) { quick(pattern, verifiable(h)) }
+	bundle := func(pattern string, h handler) { costly(pattern, verifiable(h)) }
+	file := func(pattern string, h http.Handler) { mux.Handle(pattern, cache.serve(cache.quick, unchanging, h)) }
+	direct := func(pattern string, h handler) { mux.Handle(pattern, wrap(pattern, h)) }
+	download := func(pattern string, h handler) { mux.Handle(pattern, gzhttp.GzipHandler(wrap(pattern, h))) }
 
 	verdicts("GET /v1/verdicts", withKnownParams(data.verdicts, listParams...))
 	verdict("GET /v1/verdicts/{id}", withKnownParams(item(views, views.Verdict)))

@@ -14,6 +14,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/netip"
+	"sync"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -102,6 +103,7 @@ type Server struct {
 	log     *slog.Logger
 	conns   *httplimit.Conns
 	streams *streamLimit
+	costly  *fairQueue
 	gate    *gate
 }
 
@@ -129,10 +131,12 @@ func New(cfg Config) (*Server, error) {
 		return nil, fmt.Errorf("register the observers' metrics: %w", err)
 	}
 	errs := errorWriter{cfg.Net.Accord.Exercise, cfg.Log}
+	cache := newAnswerCache(errs)
 	return &Server{
 		Index: x, Views: views, log: cfg.Log, conns: httplimit.New(trusted.containsHost), streams: streams,
+		costly: cache.costly,
 		gate: &gate{
-			next: routes(&cfg, views, streams, errs), errs: errs, proxies: trusted, requests: requests,
+			next: routes(&cfg, views, streams, cache), errs: errs, proxies: trusted, requests: requests,
 			limiter: newLimiter(cmp.Or(cfg.PerSecond, defaultPerSecond)),
 			members: cfg.Net.Accord.Policy.HasPublicLog() && !cfg.Net.IsPublicLog(),
 		},
@@ -160,6 +164,13 @@ func (s *Server) HTTPServer(h http.Handler) *http.Server {
 // Run updates the index until ctx ends, and then closes all streams.
 func (s *Server) Run(ctx context.Context) error {
 	defer s.streams.close()
+	ctx, stop := context.WithCancel(ctx)
+	var storing sync.WaitGroup
+	defer storing.Wait()
+	defer stop()
+	if !s.gate.members { // few read the members' ledger
+		storing.Go(func() { s.storeDays(ctx) })
+	}
 	if err := s.Index.Run(ctx); err != nil {
 		return fmt.Errorf("observers: %w", err)
 	}

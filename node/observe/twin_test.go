@@ -118,10 +118,20 @@ func (h *history) steps() map[string]func() {
 				h.Submit(nation, &treaty.Remark{About: v.ID, Text: text})
 			}
 		},
-		"incursion": func() {
-			at := h.place()
-			h.Judge(treaty.Breach, "A", at, treaty.Hash{})
-			h.Cross(at, treaty.Incursion{CameFrom: "B", Vehicles: 12, Armoured: 12, DepthM: 3000, Major: true})
+		"restoration": func() {
+			h.Watch(2 * oneDay)
+			gun, crossing := ledgertest.Place(48.08, 38.6), ledgertest.Place(48, 38.6)
+			breach, _ := h.TallyVerdict(h.Judge(treaty.Breach, "A", gun, treaty.Hash{}).ID)
+			column := treaty.Incursion{CameFrom: "B", Vehicles: 20, Armoured: 16, DepthM: 1500, Major: true}
+			counted, _ := h.TallyVerdict(h.Cross(crossing, column))
+			verdict := func(id treaty.Hash) *view.Verdict { return new(ledgertest.Must(h.Server.Views.Verdict(id))) }
+			h.Advance(3 * oneDay)
+			h.compare("an incursion")
+			first := verdict(breach).Became()
+			h.Withdraw(h.Net.VerdictEntry(verdict(counted).Verdict))
+			if h.Publish(); first != standing.SetAside || !verdict(breach).Became().Stands() {
+				h.T.Fatalf("the breach was %s, and is %s", first, verdict(breach).Became())
+			}
 		},
 		"coverage": func() { h.Cover(treaty.DayOf(h.Now.Add(-2*oneDay)), 20, 3) },
 	}

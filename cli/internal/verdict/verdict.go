@@ -19,7 +19,7 @@ func Command() *ucli.Command {
 				Name: "list", Usage: "list FINAL verdicts, newest first", ArgsUsage: "[ENTRY...]", Action: verdictList,
 				Description: "With --events the command joins verdicts into events, such as a barrage with its " +
 					"impacts or a drone's crossing with its strike. With --since it also counts the events " +
-					"of up to 62 days.\n\n" +
+					"of that period.\n\n" +
 					"With --barrages the command prints one line for each barrage: fire of one kind from one " +
 					"place, without a pause of five minutes. It also marks barrages that may be the impacts of " +
 					"another. This grouping is a reading aid, not a finding. Given ENTRY files, the command " +

@@ -2,7 +2,6 @@ package index
 
 import (
 	"math"
-	"slices"
 	"strings"
 
 	"truceline/internal/events"
@@ -22,8 +21,12 @@ type Filter struct {
 	Box         *Box
 	Near        *Near
 	Basis       *treaty.Basis
-	Origin      treaty.Party  // see events.OriginOf
-	Status      events.Status // applies to events only
+	Origin      treaty.Party // see events.OriginOf
+	// These apply to events only. An event must last until Reaches. Former also selects an event that matched before one
+	// of its verdicts was superseded: a feed must keep it, or its subscribers would not learn of the change.
+	Status  events.Status
+	Reaches treaty.Time
+	Former  bool
 	// Current omits the verdicts that are not in force. Only Index.Matching can apply it.
 	Current bool
 }
@@ -39,52 +42,41 @@ func (f *Filter) Matches(v *treaty.Verdict) bool {
 	return f.matchesRow(new(rowOf(v))) && f.matchesEntry(v)
 }
 
+// IsPeriodOnly reports whether f selects by time alone.
+func (f *Filter) IsPeriodOnly() bool {
+	return *f == Filter{From: f.From, Until: f.Until, Reaches: f.Reaches, Former: f.Former}
+}
+
 // matchesEntry tests the fields that a verdictRow lacks.
 func (f *Filter) matchesEntry(v *treaty.Verdict) bool {
-	return (f.Basis == nil || v.Basis == *f.Basis && !v.Withdrawn) && (f.Origin == "" || events.OriginOf(v) == f.Origin)
+	return f.matchesFinding(new(findingOf(v, f.Status)))
 }
 
-// MatchesEvent reports whether f selects e. The period must contain the event's start. The place and the clause must
-// each match one of its verdicts. The other fields must match its lead verdict, the one that represents the event.
-func (f *Filter) MatchesEvent(e *events.Event) bool {
-	anyVerdict := func(part Filter) bool {
-		return slices.ContainsFunc(e.Members, func(m events.Member) bool { return part.Matches(m.Verdict) })
-	}
-	rest, lead := *f, rowOf(e.LeadVerdict())
-	rest.Clause, rest.Box, rest.Near, lead.time = "", nil, nil, e.Time
-	return (f.Status == "" || f.Status == e.Status) && rest.matchesRow(&lead) && f.matchesEntry(e.LeadVerdict()) &&
-		anyVerdict(Filter{Clause: f.Clause}) && anyVerdict(Filter{Box: f.Box, Near: f.Near})
-}
-
-// MatchedEvent reports whether f selects e, or did before one of its verdicts was superseded. A feed must keep such an
-// event, or its subscribers would not learn of the change.
-func (f *Filter) MatchedEvent(e *events.Event) bool {
-	if f.MatchesEvent(e) {
-		return true
-	}
-	period, rest := Filter{From: f.From, Until: f.Until}, *f
-	rest.From, rest.Until, rest.Box, rest.Near = 0, 0, nil, nil
-	place := Filter{Box: f.Box, Near: f.Near}
-	for v, status := range e.Formerly {
-		if (f.Status == "" || f.Status == status) && rest.Matches(v) && period.MatchesEvent(e) &&
-			(place.Matches(v) || place.MatchesEvent(e)) {
-			return true
-		}
-	}
-	return false
+func (f *Filter) matchesFinding(v *finding) bool {
+	return f.hasOutcome(v.Outcome, v.Withdrawn, v.Party) && (f.Status == "" || f.Status == v.Status) &&
+		(f.Basis == nil || v.Basis == *f.Basis && !v.Withdrawn) && (f.Origin == "" || v.Origin == f.Origin)
 }
 
 func (f *Filter) matchesRow(r *verdictRow) bool {
-	switch {
-	case f.Outcome != 0 && (r.outcome != f.Outcome || r.withdrawal),
-		f.Withdrawn && !r.withdrawal,
-		f.Party != "" && r.party != f.Party,
-		f.From != 0 && r.time < f.From,
-		f.Until != 0 && r.time >= f.Until,
-		f.Clause != "" && !includesClause(f.Clause, r.clause):
-		return false
-	}
-	lat, lon := float64(r.latE7)/1e7, float64(r.lonE7)/1e7
+	return f.hasOutcome(r.outcome, r.withdrawal, r.party) && f.inPeriod(r.time) && f.hasClause(r.clause) &&
+		f.inPlace(r.latE7, r.lonE7)
+}
+
+func (f *Filter) hasOutcome(outcome treaty.Finding, withdrawn bool, party treaty.Party) bool {
+	return (f.Outcome == 0 || outcome == f.Outcome && !withdrawn) && (!f.Withdrawn || withdrawn) &&
+		(f.Party == "" || party == f.Party)
+}
+
+func (f *Filter) inPeriod(t treaty.Time) bool {
+	return (f.From == 0 || t >= f.From) && (f.Until == 0 || t < f.Until)
+}
+
+func (f *Filter) hasClause(c treaty.ClauseID) bool {
+	return f.Clause == "" || includesClause(f.Clause, c)
+}
+
+func (f *Filter) inPlace(latE7, lonE7 int32) bool {
+	lat, lon := float64(latE7)/1e7, float64(lonE7)/1e7
 	return (f.Box == nil || f.Box.contains(lat, lon)) && (f.Near == nil || f.Near.contains(lat, lon))
 }
 

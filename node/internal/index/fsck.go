@@ -21,6 +21,7 @@ const anyLength = -1
 var lengths = map[byte]struct{ key, value int }{
 	kindCursor: {2, 8}, kindVerdict: {10, anyLength}, kindOutcome: {3, 8}, kindSupersede: {34, 32},
 	kindJudged: {42, 0}, kindEarlier: {10, 0},
+	kindDay: {10, 8}, kindDayEntry: {18, anyLength}, kindCaseDay: {42, 0}, kindDayPart: {11, anyLength},
 	kindAbout: {42, 4}, kindRemarks: {5, 8}, kindHarm: {38, 8}, kindCoverage: {14, 8}, kindNotice: {45, 24},
 	kindReply: {69, 8}, kindReplied: {42, 32}, kindMisbehaviour: {10, anyLength}, kindFirstProof: {38, 8},
 	kindConsultation: {10, anyLength}, kindEvent: {42, 0}, kindAnswer: {45, anyLength}, kindRequest: {14, 0},
@@ -72,7 +73,8 @@ func check(db *pebble.DB, prefix byte, size uint64, isVerdict func(uint64) (bool
 }
 
 func wellFormed(key, value []byte) bool {
-	if len(key) < 2 || key[1] == kindAnswer && len(value) != 8 && len(value) != 16 {
+	if len(key) < 2 || key[1] == kindAnswer && len(value) != 8 && len(value) != 16 ||
+		key[1] == kindDayEntry && !isDayEntry(value) {
 		return false
 	}
 	want := lengths[key[1]]
@@ -93,10 +95,10 @@ func checkKey(key, value []byte, size uint64, isVerdict func(uint64) (bool, erro
 			defect = fmt.Errorf("the index covers %d entries, but the ledger has %d", next, size)
 		}
 		return defect, nil
-	case kindSupersede, kindOutcome, kindRemarks:
+	case kindSupersede, kindOutcome, kindRemarks, kindCaseDay, kindDayPart:
 		return nil, nil
 	case kindFirstProof, kindNotice, kindAnswer, kindReply, kindHourly, kindCoverage, kindHarm, kindAnchor,
-		kindInquiry, kindInquiryID, kindCitation:
+		kindInquiry, kindInquiryID, kindCitation, kindDay:
 		target = binary.BigEndian.Uint64(value)
 	default:
 		target = binary.BigEndian.Uint64(key[len(key)-8:])

@@ -64,6 +64,8 @@ type Index struct {
 	indexed atomic.Uint64
 	grown   atomic.Pointer[chan struct{}]
 	failure atomic.Pointer[error]
+	// rebuilding is true from a start with a deleted or far outdated index until it has caught up.
+	rebuilding atomic.Bool
 
 	// While the log lacks earlier entries, queries use an index of the later entries only (see partial.go). `served` is
 	// that partial index, and `next` is the longer one that will replace it. Only CatchUp uses these fields.
@@ -98,6 +100,8 @@ func Open(cfg Config) (*Index, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open %s: %w", StoreName, err)
 	}
+	far := x.rebuilding.Load() || x.log.CosignedSize() > x.Indexed()+maxLag
+	x.rebuilding.Store(far && x.served == nil && x.log.Missing().Len() == 0 && x.Indexed() < x.log.CosignedSize())
 	return x, nil
 }
 
@@ -120,6 +124,7 @@ func (x *Index) loadCursor(logger *slog.Logger) error {
 	}
 	logger.Warn("the observers' index is of another version or ahead of the ledger; rebuilding it",
 		slog.Uint64("index", next))
+	x.rebuilding.Store(true)
 	return x.db.DeleteRange([]byte{x.prefix}, []byte{x.prefix + 1}, pebble.NoSync)
 }
 
@@ -176,14 +181,34 @@ func (x *Index) CatchUp(ctx context.Context) error {
 			if more, err = x.stepPartial(); err != nil {
 				return err
 			}
+			x.rebuilding.Store(false) // the partial index says what it lacks
 		} else if more = x.Indexed() < size; more {
+			before := x.Indexed()
 			if err := x.indexBatch(size, maxBatch); err != nil {
 				return err
 			}
+			x.noteProgress(before, size)
 			x.announce()
 		}
 	}
 	return nil
+}
+
+// noteProgress logs each hundredth of a rebuild, and notices its end.
+func (x *Index) noteProgress(before, size uint64) {
+	if done := x.Indexed(); x.rebuilding.Load() && 100*done/size > 100*before/size {
+		x.logger.Info("rebuilding the "+StoreName, slog.Uint64("percent", 100*done/size), slog.Uint64("entries", size))
+		x.rebuilding.Store(done < size)
+	}
+}
+
+// Rebuilding says how far a rebuild of the index has come. It is empty if none is under way.
+func (x *Index) Rebuilding() string {
+	if !x.rebuilding.Load() {
+		return ""
+	}
+	return fmt.Sprintf("this node is rebuilding its index of verdicts, and has read %d of %d entries",
+		x.Indexed(), x.log.CosignedSize())
 }
 
 // indexBatch indexes the next entries of the log, at most `limit` of them, and stops before the log index `size`.

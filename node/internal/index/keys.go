@@ -29,6 +29,11 @@ const (
 	kindJudged    = 'j' // incident id, index of a verdict on it
 	kindEarlier   = 'y' // index of a verdict that supersedes an earlier accord's verdict
 
+	kindDay      = 'Y' // day -> index of its latest entry
+	kindDayEntry = 'A' // day, index of a verdict or a report of harm -> id of its case, the time of a verdict's act
+	kindCaseDay  = 'B' // id of a case, day of one of its verdicts
+	kindDayPart  = 'S' // day, DayPart -> stamp, the part in CBOR
+
 	kindAbout    = 'a' // subject id, index of an attestation or remark -> nation, the quota that it counts against
 	kindRemarks  = 'z' // nation -> number of its remarks since the last hourly count
 	kindHarm     = 'x' // id of an event's first incident, nation, source -> index of the latest report of harm
@@ -65,7 +70,7 @@ const End = 1 << 63
 // version is the format version of the keys and values. It is stored as the high byte of the log position under
 // kindCursor. An older program that knows no versions therefore reads a position far beyond the ledger's end, and
 // rebuilds the index.
-const version = 5
+const version = 6
 
 func encodeCursor(next uint64) []byte { return kv.Uint64(version<<56 | next) }
 

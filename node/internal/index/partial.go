@@ -31,14 +31,14 @@ func (x *Index) Floor() uint64 { return x.floor.Load() }
 // KnownSince returns a time such that the index has every verdict on acts from then on. It is 0 if the index covers the
 // whole log.
 func (x *Index) KnownSince() treaty.Time {
-	if x.log.Missing().To > x.Floor() || x.awaitsPartial.Load() {
+	if x.log.Missing().To > x.Floor() || x.awaitsPartial.Load() || x.rebuilding.Load() {
 		return Never
 	}
 	return treaty.Time(x.since.Load())
 }
 
 // LacksHistory reports whether the node started from a snapshot, and has not yet fetched and indexed all earlier
-// entries.
+// entries, or whether the index is being rebuilt.
 func (x *Index) LacksHistory() bool { return x.KnownSince() != 0 }
 
 // AwaitsFirstCheckpoint reports whether the log is a public log that has entries, of which none can be shown yet. The

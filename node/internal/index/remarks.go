@@ -2,6 +2,7 @@ package index
 
 import (
 	"encoding/binary"
+	"errors"
 	"math"
 	"slices"
 
@@ -77,7 +78,8 @@ func (w *writer) addHarm(i uint64, r *treaty.Record, source treaty.HarmSource) e
 		return err
 	}
 	sourceNumber := byte(slices.Index(treaty.HarmSources, source))
-	return w.set(w.key(kindHarm, caseID[:], []byte(r.Nation), []byte{sourceNumber}), kv.Uint64(i))
+	key := w.key(kindHarm, caseID[:], []byte(r.Nation), []byte{sourceNumber})
+	return errors.Join(w.set(key, kv.Uint64(i)), w.addHarmToDays(i, caseID))
 }
 
 // Harm returns the casualties and damage that nations have reported for an incident's event, or nil.
@@ -98,7 +100,11 @@ func (x *Index) HarmReports(incident treaty.Hash) ([]treaty.SaidHarm, error) {
 	if err != nil || caseID.IsZero() {
 		return nil, err
 	}
-	var reports []treaty.SaidHarm
+	return x.HarmOfCase(caseID)
+}
+
+// HarmOfCase is like HarmReports, for the result of CaseOf.
+func (x *Index) HarmOfCase(caseID treaty.Hash) (reports []treaty.SaidHarm, err error) {
 	err = eachNation(x.db, x.key(kindHarm, caseID[:]), func(_, value []byte) error {
 		r, err := x.Record(binary.BigEndian.Uint64(value))
 		if harm, ok := treaty.ReadHarm(r.Remark); ok {
@@ -107,16 +113,4 @@ func (x *Index) HarmReports(incident treaty.Hash) ([]treaty.SaidHarm, error) {
 		return err
 	})
 	return reports, err
-}
-
-// LatestHarm returns the log index of each event's latest report of casualties or damage, keyed by the event's first
-// incident.
-func (x *Index) LatestHarm() (map[treaty.Hash]uint64, error) {
-	latest, prefix := map[treaty.Hash]uint64{}, x.key(kindHarm)
-	err := kv.Each(x.db, prefix, x.key(kindHarm+1), func(key, value []byte) error {
-		caseID := treaty.Hash(key[len(prefix):])
-		latest[caseID] = max(latest[caseID], binary.BigEndian.Uint64(value))
-		return nil
-	})
-	return latest, err
 }

@@ -41,7 +41,7 @@ func (w *writer) addVerdict(i uint64, entry []byte) error {
 		err = errors.Join(err, w.set(w.key(kindSupersede, v.Amends[:]), id[:]))
 	}
 	return errors.Join(err, w.addEarlierAmendment(i, v), w.set(w.key(kindVerdict, kv.Uint64(i)), row.encode()),
-		w.set(w.key(kindJudged, v.Incident[:], kv.Uint64(i)), nil))
+		w.set(w.key(kindJudged, v.Incident[:], kv.Uint64(i)), nil), w.addToDay(i, v))
 }
 
 // Outcomes returns the number of indexed verdicts for each outcome.
@@ -116,18 +116,6 @@ func (x *Index) Matching(f *Filter, from, to uint64, limit int) (indexes []uint6
 		}
 	}
 	return indexes, nil
-}
-
-// VerdictsByDay returns the indexes of the verdicts in [from, to), ascending, by the day of the act.
-func (x *Index) VerdictsByDay(from, to uint64) (map[treaty.Time][]uint64, error) {
-	days, bounds := map[treaty.Time][]uint64{}, numberRange(x.key(kindVerdict), from, to)
-	err := kv.Each(x.db, bounds.LowerBound, bounds.UpperBound, func(key, value []byte) error {
-		row, err := decodeVerdictRow(value)
-		day := treaty.DayOf(row.time)
-		days[day] = append(days[day], binary.BigEndian.Uint64(key[len(key)-8:]))
-		return err
-	})
-	return days, err
 }
 
 // FirstDecidedAt returns the index below which all verdicts were decided before ledger time t. A binary search

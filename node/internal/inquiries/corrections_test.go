@@ -44,7 +44,7 @@ func (m *mission) barrage(rounds int, lon float64) (ids []treaty.Hash) {
 }
 
 func (m *mission) breaches() (n int) {
-	for _, e := range must(m.views.Events(&view.Filter{})) {
+	for _, e := range must(m.views.Events(m.T.Context(), &view.Filter{})) {
 		n += e.Breaches()
 	}
 	return n

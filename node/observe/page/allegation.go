@@ -33,7 +33,7 @@ func (b *Builder) Allegation(r *Request) (*Page, error) {
 		}
 		return s.page("match.title")
 	}
-	answer, err := b.views.Match(alleged)
+	answer, err := b.views.Match(r.Context, alleged)
 	if err != nil {
 		return nil, err
 	}

@@ -10,8 +10,8 @@ import (
 	"truceline/treaty"
 )
 
-// attacksDuring describes the incursions and occupations of the period [from, until). `list` holds the events of that
-// period, and may hold earlier ones.
+// attacksDuring describes the incursions and occupations of the period [from, until). `list` holds the notable events
+// of that period, and may hold earlier ones.
 func (b *Builder) attacksDuring(
 	lang *words.Words, from, until treaty.Time, list []events.Event,
 ) ([]report.Attack, error) {

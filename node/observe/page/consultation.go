@@ -1,11 +1,11 @@
 package page
 
 import (
+	"context"
 	"errors"
 	"slices"
 
 	"truceline/internal/attacks"
-	"truceline/internal/events"
 	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -29,7 +29,7 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 	if err != nil {
 		return nil, err
 	}
-	both, errPeriod := b.periodOfConsultation(r.Lang, &c)
+	both, errPeriod := b.periodOfConsultation(r.Context, r.Lang, &c)
 	others, errOthers := b.ballots()
 	ballot, errBallot := b.ballotOf(b.views, c)
 	if err := errors.Join(errPeriod, errOthers, errBallot); err != nil {
@@ -54,7 +54,9 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 // periodOfConsultation summarizes the events of the days that matter to a consultation. These days begin with the
 // period whose breaches met the consultation's first trigger, and end today or when the consultation ended. The
 // consultation's exported case folder covers the same days.
-func (b *Builder) periodOfConsultation(lang *words.Words, c *view.Consultation) (p consultationPeriod, err error) {
+func (b *Builder) periodOfConsultation(
+	ctx context.Context, lang *words.Words, c *view.Consultation,
+) (p consultationPeriod, err error) {
 	row, errRow := b.index.Consultation(c.ID)
 	first, errFirst := b.index.Event(c.Index)
 	latest, errLatest := b.index.Event(row.Latest)
@@ -75,14 +77,16 @@ func (b *Builder) periodOfConsultation(lang *words.Words, c *view.Consultation) 
 	}
 	from, last = treaty.DayOf(max(from, since)), treaty.DayOf(last)
 	until := last.Add(oneDay)
-	list, errEvents := b.views.EventsReaching(&view.Filter{From: from, Until: until})
+	sums, errEvents := b.views.Days(ctx, from, from, until)
 	unjudged, errUnjudged := b.views.Unjudged(from, until)
-	front := report.NewFront(lang, b.views.Accord(), b.views.Places, from, until, list, &unjudged)
-	list = slices.DeleteFunc(list, func(e events.Event) bool { return e.Time < from })
+	if err := errors.Join(errEvents, errUnjudged); err != nil {
+		return p, err
+	}
+	front, list := report.NewFront(lang, b.views.Places, sums, until, &unjudged), sums.Own()
 	front.Attacks, err = b.attacksDuring(lang, from, until, list)
 	p.period, p.From = &period{Front: front, l: b.in(lang), Length: int(until.Sub(from) / oneDay)}, from
 	p.WhoBegan = attacks.WhoBegan(lang, b.views.Accord(), list)
-	return p, errors.Join(err, errEvents, errUnjudged)
+	return p, err
 }
 
 // Last returns the last day of the period.

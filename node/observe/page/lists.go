@@ -183,15 +183,13 @@ func (b *Builder) Events(r *Request) (*Page, error) {
 	return s.page("nav.events")
 }
 
-// listEvents reads one page. It stops after a month even if the page is not full, so that a search for a quiet
-// village does not read years of verdicts.
+// listEvents reads one page.
 func (b *Builder) listEvents(s *search, f *view.Filter) error {
-	const maxDays = 31
 	if before, err := strconv.ParseInt(s.Query.Get("before"), 10, 64); err == nil {
 		f.Until = min(cmp.Or(f.Until, treaty.Time(before)), treaty.Time(before))
 	}
-	days, last := 0, treaty.Time(0)
-	for day, err := range b.views.EventsByDay(&view.Filter{From: f.From, Until: f.Until}) {
+	var last treaty.Time
+	for day, err := range b.views.EventsByDay(s.Context, f) {
 		// Older history is missing. Show the events found so far; the next page reports the gap.
 		if errors.Is(err, ledger.ErrIncomplete) && len(s.Events) > 0 {
 			s.Next = s.With("before", int64(last))
@@ -200,17 +198,12 @@ func (b *Builder) listEvents(s *search, f *view.Filter) error {
 		if err != nil {
 			return err
 		}
-		days++
 		for _, e := range day {
-			matches := f.MatchesEvent(&e)
-			if (matches && len(s.Events) >= pageSize || days > maxDays) && e.Time < last {
+			if len(s.Events) >= pageSize && e.Time < last {
 				s.Next = s.With("before", int64(last))
 				return nil
 			}
-			last = e.Time
-			if matches {
-				s.Events = append(s.Events, report.LatestOf(s.Lang, s.l.accord, b.Places, &e))
-			}
+			last, s.Events = e.Time, append(s.Events, report.LatestOf(s.Lang, s.l.accord, b.Places, &e))
 		}
 	}
 	return nil

@@ -19,10 +19,7 @@ func (m mistake) Error() string { return words.For("en").Text(m.key) }
 
 func (m mistake) Unwrap() error { return view.NotFoundError(m.Error()) }
 
-var (
-	errNoDay     = mistake{key: "mistake.record"}
-	errLongRange = mistake{key: "mistake.long"}
-)
+var errNoDay = mistake{key: "mistake.record"}
 
 // dateForm is the form in which a reader chooses a period.
 type dateForm struct {

@@ -2,6 +2,7 @@ package page
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -37,20 +38,20 @@ func (r monthRow) Coverage() string {
 }
 
 // month summarizes a month such as 2026-12, or the current one if name is empty.
-func (b *Builder) month(lang *words.Words, name string) (*period, error) {
+func (b *Builder) month(ctx context.Context, lang *words.Words, name string) (*period, error) {
 	first, err := time.Parse("2006-01", cmp.Or(name, b.now().Std().Format("2006-01")))
 	if err != nil || first.Year() < 1970 || first.Year() > 2200 {
 		return nil, mistake{key: "mistake.month"}
 	}
 	from := treaty.TimeOf(first)
 	until := min(treaty.TimeOf(first.AddDate(0, 1, 0)), treaty.DayOf(b.now()).Add(oneDay))
-	front, list, err := b.front(lang, from, until, int(until.Sub(from)/oneDay))
-	return &period{Front: front, l: b.in(lang), IsMonth: true, events: list}, err
+	front, sums, err := b.front(ctx, lang, from, until, int(until.Sub(from)/oneDay))
+	return &period{Front: front, l: b.in(lang), IsMonth: true, sums: sums}, err
 }
 
 // Month returns the page of a month.
 func (b *Builder) Month(r *Request) (*Page, error) {
-	p, err := b.month(r.Lang, r.argument())
+	p, err := b.month(r.Context, r.Lang, r.argument())
 	if err != nil {
 		return nil, err
 	}
@@ -59,23 +60,16 @@ func (b *Builder) Month(r *Request) (*Page, error) {
 
 // withTables renders the page of a month or a range, with its breaches by stretch and by day.
 func (b *Builder) withTables(r *Request, p *period, section string) (*Page, error) {
-	if p.Until == 0 && b.precedesAccord(p.FirstDay(), p.ChartEnd().Add(oneDay)) {
+	if p.Until == 0 && b.precedesAccord(r.Context, p.FirstDay(), p.ChartEnd().Add(oneDay)) {
 		return r.under(b.Net.Accord.Follows), nil
 	}
-	a, byDay, byStretch := p.l.accord, map[treaty.Time][]events.Event{}, map[int][]events.Event{}
-	for _, e := range p.events {
-		if e.Status == events.Breach {
-			day, stretch := treaty.DayOf(e.Time), a.StretchOf(e.Position, max(e.Time, a.Founded))
-			byDay[day], byStretch[stretch] = append(byDay[day], e), append(byStretch[stretch], e)
-		}
-	}
-	end := p.ChartEnd().Add(oneDay)
+	a, byStretch, end := p.l.accord, p.sums.Stretches, p.ChartEnd().Add(oneDay)
 	unjudged, err := b.views.Unjudged(p.FirstDay(), end)
 	if err != nil {
 		return nil, err
 	}
-	measure := func(list []events.Event, from, until treaty.Time) events.Totals {
-		return unjudged.Survey(a, list, from, until)
+	measure := func(t events.Totals, from, until treaty.Time) events.Totals {
+		return unjudged.Qualify(a, t, nil, from, until)
 	}
 	var days, stretches []monthRow
 	for i, s := range a.Stretches {
@@ -92,7 +86,7 @@ func (b *Builder) withTables(r *Request, p *period, section string) (*Page, erro
 			return nil, err
 		}
 		name := namedPath{p.l.date("short", bar.Day), "day/" + bar.Day.Date()}
-		row := monthRow{name, measure(byDay[bar.Day], bar.Day, bar.Day.Add(oneDay)), hours}
+		row := monthRow{name, measure(p.sums.Breaches(bar.Day), bar.Day, bar.Day.Add(oneDay)), hours}
 		row.Known = p.known(int(bar.Day.Sub(p.ChartStart()) / oneDay))
 		days = append(days, row)
 		whole.hours = append(whole.hours, hours...)
@@ -104,7 +98,7 @@ func (b *Builder) withTables(r *Request, p *period, section string) (*Page, erro
 			stretches[i].hours = append(stretches[i].hours, hours[min(int(s.FromMm/treaty.CoveragePieceMm), end):end]...)
 		}
 	}
-	if len(stretches) > 0 && len(byStretch[-1]) > 0 {
+	if len(stretches) > 0 && byStretch[-1].Breaches() > 0 {
 		name := namedPath{Name: r.Lang.Text("report.elsewhere")}
 		stretches = append(stretches, monthRow{name, measure(byStretch[-1], p.FirstDay(), end), nil})
 	}

@@ -5,6 +5,7 @@
 package page
 
 import (
+	"context"
 	"html/template"
 	"net/url"
 	"strings"
@@ -19,9 +20,11 @@ import (
 
 // Request describes the reader's request.
 type Request struct {
-	Lang  *words.Words
-	Path  string // below the site's root, such as event/ID
-	Query url.Values
+	// Context ends the work on the page. Only a Builder needs it.
+	Context context.Context
+	Lang    *words.Words
+	Path    string // below the site's root, such as event/ID
+	Query   url.Values
 	// Root is the relative path from the page to the site's root. Address is that root's absolute URL, without the
 	// final slash.
 	Root, Address string

@@ -2,6 +2,7 @@ package page
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -28,7 +29,7 @@ type period struct {
 	// Today's page adds the open inquiries.
 	Inquiries []view.Inquiry
 
-	events []events.Event
+	sums *report.Days
 }
 
 func startOf(date string) treaty.Time {
@@ -38,7 +39,7 @@ func startOf(date string) treaty.Time {
 
 // Home returns today's page.
 func (b *Builder) Home(r *Request) (*Page, error) {
-	front, err := b.Today(r.Lang)
+	front, err := b.Today(r.Context, r.Lang)
 	if errors.Is(err, view.ErrNothingFinal) {
 		p := Page{Title: r.Lang.Text("today"), Description: r.Lang.Text("list.empty"), Section: "today", Live: true}
 		return b.in(r.Lang).page(p, "message", p)
@@ -58,10 +59,11 @@ func (b *Builder) Day(r *Request) (*Page, error) {
 		return nil, mistake{key: "mistake.date"}
 	}
 	// Redirect only /day/ to the earlier accord. For /report/, package accordmux tries the other accords by itself.
-	if from := treaty.TimeOf(day); strings.HasPrefix(r.Path, "day/") && b.precedesAccord(from, from.Add(oneDay)) {
+	from := treaty.TimeOf(day)
+	if strings.HasPrefix(r.Path, "day/") && b.precedesAccord(r.Context, from, from.Add(oneDay)) {
 		return r.under(b.Net.Accord.Follows), nil
 	}
-	daily, err := b.Report(day, r.Lang)
+	daily, err := b.Report(r.Context, day, r.Lang)
 	if err != nil {
 		return nil, err
 	}
@@ -70,9 +72,9 @@ func (b *Builder) Day(r *Request) (*Page, error) {
 
 // precedesAccord reports whether the whole days in [from, until) are left to an earlier accord's site. They must have
 // ended before this accord began, and this node must have an earlier log that knows all their events.
-func (b *Builder) precedesAccord(from, until treaty.Time) bool {
+func (b *Builder) precedesAccord(ctx context.Context, from, until treaty.Time) bool {
 	since, _, err := b.views.RecordStart()
-	return err == nil && since < until && until <= b.Net.Accord.Founded && !b.views.AddsToPrevious(from, until)
+	return err == nil && since < until && until <= b.Net.Accord.Founded && !b.views.AddsToPrevious(ctx, from, until)
 }
 
 func (l *locale) report(daily *report.Report) (*Page, error) {
@@ -106,17 +108,17 @@ func (b *Builder) periodOf(r *Request) (*period, error) {
 		return b.rangeOf(r)
 	}
 	if r.Query.Has("month") {
-		return b.month(r.Lang, r.Query.Get("month"))
+		return b.month(r.Context, r.Lang, r.Query.Get("month"))
 	}
 	if !r.Query.Has("day") {
-		front, err := b.Today(r.Lang)
+		front, err := b.Today(r.Context, r.Lang)
 		return &period{Front: front, l: b.in(r.Lang)}, err
 	}
 	day, err := report.ParseDay(r.Query.Get("day"))
 	if err != nil {
 		return nil, mistake{key: "mistake.date"}
 	}
-	front, _, err := b.front(r.Lang, treaty.TimeOf(day), treaty.TimeOf(day).Add(oneDay), report.FrontDays)
+	front, _, err := b.front(r.Context, r.Lang, treaty.TimeOf(day), treaty.TimeOf(day).Add(oneDay), report.FrontDays)
 	return &period{Front: front, l: b.in(r.Lang)}, err
 }
 

@@ -2,7 +2,6 @@ package page
 
 import (
 	"cmp"
-	"errors"
 
 	"truceline/internal/events"
 	"truceline/node/observe/report"
@@ -10,17 +9,13 @@ import (
 	"truceline/treaty"
 )
 
-// maxRangeDays bounds the work for one page, which holds all events of twice as many days in memory.
-const weekDays, maxRangeDays = 7, 92
+const weekDays = 7
 
 // Range returns the page of the days between the query's "from" and "until", by default the last seven. It compares
-// them with as many days before. A range that is too long for that leads to its list of events, with the downloads.
+// them with as many days before.
 func (b *Builder) Range(r *Request) (*Page, error) {
 	p, err := b.rangeOf(r)
-	if errors.Is(err, errLongRange) {
-		list := b.in(r.Lang).link(r.Root+"events", "from", r.Query.Get("from"), "until", r.Query.Get("until"))
-		return &Page{Redirect: list}, nil
-	} else if err != nil {
+	if err != nil {
 		return nil, err
 	}
 	return b.withTables(r, p, "week")
@@ -40,14 +35,20 @@ func (b *Builder) rangeOf(r *Request) (*period, error) {
 		return nil, mistake{"mistake.date", "from"}
 	}
 	first := treaty.TimeOf(from)
-	days := int(last.Sub(first)/oneDay) + 1
-	if days < 1 {
+	if first > last {
 		return nil, mistake{"mistake.order", "from"}
-	} else if days > maxRangeDays {
-		return nil, errLongRange
 	}
-	front, list, err := b.front(r.Lang, first, last.Add(oneDay), 2*days)
-	return &period{Front: front, l: b.in(r.Lang), Length: days, events: list}, err
+	since, _, err := b.views.RecordStart()
+	if err != nil {
+		return nil, err
+	}
+	// A period that begins long before the record begins with it instead, or its chart would be mostly empty.
+	if first < addDays(since, -100) && since < last.Add(oneDay) {
+		first = treaty.DayOf(since)
+	}
+	days := int(last.Sub(first)/oneDay) + 1
+	front, sums, err := b.front(r.Context, r.Lang, first, last.Add(oneDay), 2*days)
+	return &period{Front: front, l: b.in(r.Lang), Length: days, sums: sums}, err
 }
 
 // Compares reports whether the page sets its totals against those of the days before.

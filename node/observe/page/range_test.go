@@ -47,10 +47,7 @@ func TestWeekIsComparedFairly(t *testing.T) {
 	reads(t, w, "/period?from=2000-01-09&until=2000-01-14", "No breach found", "fell to 0, from 2")
 	reads(t, w, "/period?from=2000-01-09&until=2000-01-08", "The first day must not be later")
 	reads(t, w, "/period?from=Monday", "This is not a date")
-	to := w.Request("GET", "/period?from=1999-01-01").Header().Get("Location")
-	if !strings.Contains(to, "events?from=") {
-		t.Errorf("a year leads to %q", to)
-	}
+	reads(t, w, "/period?from=1971-01-01", "31 December – 15 January 2000")
 	text := w.Request("GET", "/report/2000-01-15?format=markdown").Body.String()
 	if opening, _, _ := strings.Cut(text, "This report"); !strings.Contains(opening, "found 3 breaches") {
 		t.Errorf("the report opens with %q", opening)

@@ -2,6 +2,7 @@ package page
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"time"
 
@@ -31,14 +32,14 @@ func basisOf(x *index.Index) (*report.Basis, error) {
 }
 
 // Report returns the report on a day, as of the latest cosigned checkpoint.
-func (b *Builder) Report(day time.Time, lang *words.Words) (*report.Report, error) {
+func (b *Builder) Report(ctx context.Context, day time.Time, lang *words.Words) (*report.Report, error) {
 	basis, err := basisOf(b.index)
 	if err != nil || basis == nil {
 		return nil, cmp.Or[error](err, errNoDay)
 	}
 	from, until, now := treaty.TimeOf(day), treaty.TimeOf(day).Add(oneDay), b.index.Log().FinalLedgerTime()
 	start, err := b.views.LogStart()
-	if err != nil || from > now || until <= start && !b.views.AddsToPrevious(from, until) {
+	if err != nil || from > now || until <= start && !b.views.AddsToPrevious(ctx, from, until) {
 		return nil, cmp.Or[error](err, errNoDay)
 	}
 	accord := b.views.Accord()
@@ -48,19 +49,23 @@ func (b *Builder) Report(day time.Time, lang *words.Words) (*report.Report, erro
 		Size: basis.Size, Root: basis.Root, LedgerTime: now, Open: now <= lastMeasuredVerdict,
 		Needed: int(p.OneModalityNations), Uncovered: []report.Span{}, UncoveredWithheld: b.index.Net().IsPublicLog(),
 	}
-	judged, before, err := b.judgedWithPrevious(r, treaty.TimeOf(report.Since(day)), until)
-	if err != nil {
+	if r.Before, err = b.basisBefore(treaty.TimeOf(report.Since(day))); err != nil {
+		return nil, err
+	}
+	earlier, errEarlier := b.views.EarlierQuarters(ctx, from)
+	judged, before, errJudged := b.views.JudgedAround(from, r.Size, cmp.Or(r.Before, new(report.Basis)).Size)
+	list, errEvents := b.views.Events(ctx, &view.Filter{From: from, Until: until})
+	if err := cmp.Or(errEarlier, errJudged, errEvents); err != nil {
 		return nil, err
 	}
 	for _, n := range b.views.EarlierNotices(from, until) {
 		r.Notices = append(r.Notices, report.Notice{Notice: n.Notice, Accord: n.Accord})
 	}
-	r.Make(accord.In(lang.Code), before, day, judged)
+	r.Make(accord.In(lang.Code), before, day, judged, earlier...)
 	r.Accord, r.Places = accord, b.views.Places
 
 	var errFront, errGaps, errCoverage error
-	var list []events.Event
-	r.Front, list, errFront = b.front(lang, from, until, report.FrontDays)
+	r.Front, _, errFront = b.front(ctx, lang, from, until, report.FrontDays)
 	r.CountEvents(accord, list)
 	if !r.UncoveredWithheld {
 		observed := report.Span{From: max(from, start), Until: min(until, now.Add(-p.SealAhead()))}
@@ -73,31 +78,15 @@ func (b *Builder) Report(day time.Time, lang *words.Words) (*report.Report, erro
 	return r, errors.Join(errFront, errGaps, errCoverage, err)
 }
 
-// judgedWithPrevious returns the verdicts on acts in [from, until), starting with those of the previous accord,
-// `before`, if its log can be read. It sets r.Before to the checkpoint of that log.
-func (b *Builder) judgedWithPrevious(
-	r *report.Report, from, until treaty.Time,
-) (all []events.Judged, before *treaty.Accord, _ error) {
-	own, err := b.views.Judged(from, until, r.Size)
-	if err != nil || b.views.Previous == nil || from >= b.views.Accord().Founded {
-		return own, nil, err
-	}
-	err = b.views.Previous(func(previous *view.Reader) (err error) {
-		r.Before, err = basisOf(previous.Index)
-		if err != nil || r.Before == nil {
+// basisBefore returns the checkpoint of the previous accord's log, if that can be read and judges acts from a time on.
+func (b *Builder) basisBefore(from treaty.Time) (basis *report.Basis, err error) {
+	if b.views.Previous != nil && from < b.views.Accord().Founded {
+		err = b.views.Previous(func(previous *view.Reader) (err error) {
+			basis, err = basisOf(previous.Index)
 			return err
-		}
-		before = previous.Accord()
-		judged, err := previous.Judged(from, until, r.Before.Size)
-		for _, j := range judged {
-			if _, _, inOwnLog := b.index.Log().Find(j.ID); !inOwnLog {
-				j.Accord = r.Before.Accord
-				all = append(all, j)
-			}
-		}
-		return err
-	})
-	return append(all, own...), before, err
+		})
+	}
+	return basis, err
 }
 
 func (b *Builder) coverage(day treaty.Time, size uint64, judged []events.Judged) (*report.Coverage, error) {

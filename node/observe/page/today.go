@@ -2,6 +2,7 @@ package page
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"slices"
 	"time"
@@ -18,9 +19,9 @@ import (
 const oneDay = 24 * time.Hour
 
 // Today returns the summary of the ledger's current day, or view.ErrNothingFinal.
-func (b *Builder) Today(lang *words.Words) (*report.Front, error) {
+func (b *Builder) Today(ctx context.Context, lang *words.Words) (*report.Front, error) {
 	day := treaty.DayOf(b.now())
-	f, _, err := b.front(lang, day, day.Add(oneDay), report.FrontDays)
+	f, _, err := b.front(ctx, lang, day, day.Add(oneDay), report.FrontDays)
 	return f, err
 }
 
@@ -41,10 +42,12 @@ func (b *Builder) termEnds() (treaty.Time, error) {
 	return s.From, nil
 }
 
-// front returns the summary and the events of the whole days in [from, until). `days` is the number of days in the
+// front returns the summary and the sums of the whole days in [from, until). `days` is the number of days in the
 // summary's chart.
-func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*report.Front, []events.Event, error) {
-	now, a := b.now(), b.views.Accord()
+func (b *Builder) front(
+	ctx context.Context, lang *words.Words, from, until treaty.Time, days int,
+) (*report.Front, *report.Days, error) {
+	now := b.now()
 	if now == 0 || b.index.Indexed() == 0 {
 		return nil, nil, view.ErrNothingFinal
 	}
@@ -54,26 +57,24 @@ func (b *Builder) front(lang *words.Words, from, until treaty.Time, days int) (*
 	}
 	end, lastDay := min(until, now+1), until.Add(-oneDay)
 	earliest := min(from, end.Add(-report.FrontDays*oneDay), until.Add(-time.Duration(days)*oneDay))
-	all, errEvents := b.views.EventsReaching(&view.Filter{From: earliest, Until: until})
+	sums, errEvents := b.views.Days(ctx, earliest, from, until)
 	unjudged, errUnjudged := b.views.Unjudged(earliest, until)
 	ends, errEnds := b.termEnds()
 	if err := cmp.Or(errEvents, errUnjudged, errEnds); err != nil {
 		return nil, nil, err
 	}
-	list := slices.DeleteFunc(slices.Clone(all), func(e events.Event) bool { return e.Time < from })
-	f := report.NewFront(lang, a, b.views.Places, from, until, all, &unjudged)
+	f := report.NewFront(lang, b.views.Places, sums, until, &unjudged)
 	f.Since = since
-	f.CountDays(a, days, end, all, &unjudged)
-	latest := list
+	latest, errDays := &view.Filter{From: from, Until: until}, f.CountDays(sums, days, end, &unjudged)
 	if now < until { // just after midnight, the latest events are yesterday's
-		f.Until, latest = max(from, min(b.index.Log().CosignedLedgerTime(), ends)), all
+		f.Until, latest.From = max(from, min(b.index.Log().CosignedLedgerTime(), ends)), earliest
 		f.Ballots, err = b.ballots()
 	}
 	var errAttacks, errGaps, errLatest error
-	f.Attacks, errAttacks = b.attacksDuring(lang, from, until, all)
+	f.Attacks, errAttacks = b.attacksDuring(lang, from, until, sums.Notable)
 	f.Unheard, errGaps = b.coverageGaps(min(lastDay, treaty.DayOf(now).Add(-2*oneDay)))
-	f.Latest, errLatest = b.latest(lang, latest)
-	return f, list, errors.Join(err, errAttacks, errGaps, errLatest)
+	f.Latest, errLatest = b.latest(ctx, lang, latest)
+	return f, sums, errors.Join(err, errDays, errAttacks, errGaps, errLatest)
 }
 
 // coverageGaps returns where artillery could have gone undetected on a day, or nil if no nation has reported.
@@ -85,20 +86,27 @@ func (b *Builder) coverageGaps(day treaty.Time) (*report.Unheard, error) {
 	return report.UnheardOn(b.Net.Accord, day, hours), nil
 }
 
-// latest describes the first few events of a list. It omits the events that no nation but the proposer has confirmed.
-func (b *Builder) latest(lang *words.Words, list []events.Event) ([]report.Latest, error) {
+// latest describes the last few events that match f. It omits the events that no nation but the proposer has confirmed.
+func (b *Builder) latest(ctx context.Context, lang *words.Words, f *view.Filter) ([]report.Latest, error) {
 	latest := []report.Latest{}
-	for i := 0; i < len(list) && len(latest) < report.FrontLatest; i++ {
-		if list[i].Status == events.Unconfirmed {
-			continue
-		}
-		l, v := report.LatestOf(lang, b.views.Accord(), b.views.Places, &list[i]), list[i].LeadVerdict()
-		attestations, err := b.index.Attestations(v.Incident)
+	for list, err := range b.views.EventsByDay(ctx, f) {
 		if err != nil {
 			return nil, err
 		}
-		countNations(&l, v, attestations)
-		latest = append(latest, l)
+		for i := range list {
+			if list[i].Status == events.Unconfirmed {
+				continue
+			}
+			l, v := report.LatestOf(lang, b.views.Accord(), b.views.Places, &list[i]), list[i].LeadVerdict()
+			attestations, err := b.index.Attestations(v.Incident)
+			if err != nil {
+				return nil, err
+			}
+			countNations(&l, v, attestations)
+			if latest = append(latest, l); len(latest) == report.FrontLatest {
+				return latest, nil
+			}
+		}
 	}
 	return latest, nil
 }

@@ -89,6 +89,11 @@ func correctionsIn(list []events.Event) (all []events.Correction) {
 	for _, e := range list {
 		all = append(all, e.Corrections...)
 	}
+	return latestFirst(all)
+}
+
+// latestFirst sorts corrections, and removes repetitions.
+func latestFirst(all []events.Correction) []events.Correction {
 	slices.SortFunc(all, func(x, y events.Correction) int {
 		return cmp.Or(cmp.Compare(y.At, x.At), treaty.CompareHash(x.Verdict, y.Verdict))
 	})

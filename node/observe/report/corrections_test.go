@@ -17,12 +17,14 @@ func TestChartWarnsOfLostSources(t *testing.T) {
 	var unsourced events.Member
 	unsourced.Unsourced = true
 	var f Front
-	f.CountDays(treatytest.New(4).Net.Accord, 7, now, []events.Event{
+	days := NewDays(treatytest.New(4).Net.Accord, treaty.DayOf(now), nil)
+	days.Notable = []events.Event{
 		{Party: "A", Time: now},
 		{Party: "B", Time: now.Add(-day), Members: []events.Member{unsourced}},
 		{Party: "A", Time: now.Add(-10 * day), Members: []events.Member{unsourced}},
-	}, new(events.Unjudged))
-	if !slices.Equal(f.Unsourced, []treaty.Party{"B"}) {
+	}
+	err := f.CountDays(days, 7, now, new(events.Unjudged))
+	if err != nil || !slices.Equal(f.Unsourced, []treaty.Party{"B"}) {
 		t.Errorf("the chart warns of %q, want B", f.Unsourced)
 	}
 }

@@ -197,40 +197,26 @@ func EventKind(e *events.Event) string {
 	return KindOf(e.Class)
 }
 
-// NewFront counts the events of the whole days in [from, until). The list may hold earlier events too. The caller fills
-// in the remaining fields.
-func NewFront(
-	w *words.Words, a *treaty.Accord, places *gazetteer.List, from, until treaty.Time, list []events.Event,
-	u *events.Unjudged,
-) *Front {
-	totals, day, why := u.Survey(a, list, from, until), until.Add(-oneDay), u.During(from, until)
-	list = slices.DeleteFunc(slices.Clone(list), func(e events.Event) bool { return e.Time < from })
+// NewFront describes a period of whole days that ends at `until`. The caller fills in the remaining fields.
+func NewFront(w *words.Words, places *gazetteer.List, days *Days, until treaty.Time, u *events.Unjudged) *Front {
+	a, list, day, why := days.accord, days.Own(), until.Add(-oneDay), u.During(days.from, until)
+	totals := u.Qualify(a, days.totals, days.Notable, days.from, until)
 	f := &Front{
 		Day: day.Date(), Totals: &totals, Undecided: totals.Undecided, Killed: totals.Harm.Confirmed.Killed,
 		Hurt: totals.Harm.Confirmed.Hurt, Kinds: []KindCount{}, Latest: []Latest{}, Ballots: []Ballot{},
-		Gravest: gravestOf(w, a, places, list), Unsourced: unsourcedParties(a, list), Corrections: correctionsIn(list),
+		Gravest: gravestOf(w, a, places, list), Unsourced: unsourcedParties(a, list), BasisSizes: days.basisSizes,
+		Corrections: latestFirst(slices.Clone(days.corrections)),
 	}
 	if totals.Parties[0].Breaches() > 0 && totals.Parties[1].Breaches() > 0 {
 		f.Began = attacks.WhoBegan(w, a, list)
 	}
-	byKind := map[string]KindCount{}
-	for _, e := range list {
-		party := a.Party(e.Party)
-		if party < 0 {
-			continue
-		}
-		kind := EventKind(&e)
-		k := byKind[kind]
-		k.Kind, k.Counts[party], k.Sizes[party] = kind, k.Counts[party]+1, k.Sizes[party].Plus(e.Size)
-		byKind[kind], f.BasisSizes[party][e.Basis] = k, f.BasisSizes[party][e.Basis].Plus(e.Size)
-	}
 	for _, role := range events.GroundRoles {
-		if k, ok := byKind[string(role)]; ok {
+		if k, ok := days.kinds[string(role)]; ok {
 			f.Kinds = append(f.Kinds, k)
 		}
 	}
 	for _, kind := range Kinds {
-		if k, ok := byKind[kind]; ok {
+		if k, ok := days.kinds[kind]; ok {
 			f.Kinds = append(f.Kinds, k)
 		}
 	}
@@ -242,7 +228,7 @@ func NewFront(
 			f.Kinds[i].Sizes[party].Mark(why)
 		}
 	}
-	f.locate(w, a, places, list)
+	f.locate(w, places, &days.villages)
 	return f
 }
 

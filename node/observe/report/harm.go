@@ -22,8 +22,8 @@ func harmOfEvents(newestFirst []events.Event) (list []Harm) {
 		if e.Harm == nil {
 			continue
 		}
-		if count := e.HarmCount(); count != nil {
-			m := e.FirstReported()
+		if count := e.Background.Harm; count != nil {
+			m := e.Background.Reported
 			list = append(list, Harm{m.ID, m.Verdict.Time, *count})
 		}
 	}

@@ -34,7 +34,7 @@ func (m *Overview) HasDead() bool {
 
 // MarkDead marks the dead of one event. Their caption replaces the labels of the marks that their ring would cover.
 func (m *Overview) MarkDead(w *words.Words, at treaty.Position, dead int) {
-	v := byVillage(w, m.Places, []spot{{position: at}})[0]
+	v := Village{Name: villageAt(m.Places, at).name(w, m.Places)}
 	m.Notes = append(m.Notes, Note{at, v.caption(w, w.Text("front.lead.killed", words.Args{"n": dead})), dead})
 	for i, mark := range m.Marks {
 		if wgs84.Apart(mark.Position, at) < 1000 {

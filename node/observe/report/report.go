@@ -151,10 +151,11 @@ func withoutSuperseded(judged []events.Judged) []events.Judged {
 // Since returns the start of the week that ends with a day.
 func Since(day time.Time) time.Time { return day.AddDate(0, 0, -6) }
 
-// Make fills in the report's counts of quarter-hours with breaches. `judged` must hold all verdicts on acts of the week
-// that ends with the day. Make ignores a verdict that another of those verdicts supersedes. A verdict with an Accord is
-// one of the previous accord, `before`. An act that both accords have judged counts once.
-func (r *Report) Make(a, before *treaty.Accord, day time.Time, judged []events.Judged) {
+// Make fills in the report's counts of quarter-hours with breaches. `judged` must hold all verdicts on the day's acts,
+// and on those of the adjacent minutes. Make ignores a verdict that another of those verdicts supersedes. A verdict
+// with an Accord is one of the previous accord, `before`. An act that both accords have judged counts once. `earlier`
+// holds the Breaches of the reports on the six days before, the latest first.
+func (r *Report) Make(a, before *treaty.Accord, day time.Time, judged []events.Judged, earlier ...[]Row) {
 	r.Day, r.Network, r.Exercise = day.Format(time.DateOnly), a.Name, a.Exercise
 	r.Breaches, r.Reasons = []Row{}, []Reason{}
 	judged = withoutSuperseded(judged)
@@ -164,21 +165,20 @@ func (r *Report) Make(a, before *treaty.Accord, day time.Time, judged []events.J
 	}
 	for _, j := range judged {
 		v := j.Verdict
-		ago := int(day.Sub(v.Time.Std().Truncate(24*time.Hour)) / (24 * time.Hour)) // days before this one
 		inBoth := !j.Accord.IsZero() && v.Time.Sub(a.Founded).Abs() < time.Minute &&
 			slices.ContainsFunc(judged, func(own events.Judged) bool {
 				return own.Accord.IsZero() && own.Verdict.SameAct(v) && (v.Party == "" || v.Party == own.Verdict.Party)
 			})
-		if ago < 0 || ago > 6 || inBoth {
+		if treaty.DayOf(v.Time) != treaty.TimeOf(day) || inBoth {
 			continue
 		}
-		if j.Harm != nil && ago == 0 && j.YieldsTo.IsZero() {
+		if j.Harm != nil && j.YieldsTo.IsZero() {
 			r.Harm = append(r.Harm, Harm{j.ID, v.Time, *j.Harm})
 		}
-		if v.Flight != nil && ago == 0 && j.YieldsTo.IsZero() && !v.Withdrawn {
+		if v.Flight != nil && j.YieldsTo.IsZero() && !v.Withdrawn {
 			r.countFlight(a, v)
 		}
-		if v.Withdrawn && ago == 0 {
+		if v.Withdrawn {
 			r.Withdrawn++
 		}
 		party := a.Party(v.Party)
@@ -201,7 +201,17 @@ func (r *Report) Make(a, before *treaty.Accord, day time.Time, judged []events.J
 			if counts[p] == nil {
 				counts[p] = newCount()
 			}
-			counts[p].add(v, ago, clauseText(terms, v.Clause))
+			counts[p].add(v, clauseText(terms, v.Clause))
+		}
+	}
+	for ago, rows := range earlier {
+		for _, row := range rows {
+			p := row.place(a)
+			if counts[p] == nil {
+				counts[p] = newCount()
+			}
+			counts[p].before += one(ago == 0) * row.Day
+			counts[p].earlier += row.Day
 		}
 	}
 	for _, p := range slices.SortedFunc(maps.Keys(counts), place.compare) {
@@ -239,15 +249,26 @@ type place struct {
 	stretch, party int
 }
 
+func (r *Row) place(a *treaty.Accord) place {
+	p := place{r.Where, len(a.Stretches), a.Party(r.Party)}
+	if r.Where != Elsewhere {
+		p.stretch = slices.IndexFunc(a.Stretches, func(s treaty.Stretch) bool {
+			return r.Where == Stretch && s.ID == r.Stretch
+		})
+	}
+	return p
+}
+
 func (p place) compare(q place) int {
 	return cmp.Or(cmp.Compare(p.stretch, q.stretch), cmp.Compare(p.party, q.party))
 }
 
 // count accumulates the sets of quarter-hours with breaches for one Row.
 type count struct {
-	day, before, week map[treaty.Time]bool
-	verdicts          int
-	parts             map[kind]*part
+	day map[treaty.Time]bool
+	// `before` counts the quarter-hours of the day before, and `earlier` those of the six days before.
+	verdicts, before, earlier int
+	parts                     map[kind]*part
 }
 
 type kind struct {
@@ -261,35 +282,22 @@ type part struct {
 	verdicts int
 }
 
-func newCount() *count {
-	return &count{
-		day: map[treaty.Time]bool{}, before: map[treaty.Time]bool{}, week: map[treaty.Time]bool{},
-		parts: map[kind]*part{},
-	}
-}
+func newCount() *count { return &count{day: map[treaty.Time]bool{}, parts: map[kind]*part{}} }
 
-func (c *count) add(v *treaty.Verdict, ago int, text string) {
-	q := v.Time / treaty.Time(treaty.Quarter)
-	c.week[q] = true
-	switch ago {
-	case 0:
-		c.day[q] = true
-		c.verdicts++
-		k := kind{v.Clause, v.Class, text}
-		if c.parts[k] == nil {
-			c.parts[k] = &part{quarters: map[treaty.Time]bool{}}
-		}
-		c.parts[k].quarters[q] = true
-		c.parts[k].verdicts++
-	case 1:
-		c.before[q] = true
+func (c *count) add(v *treaty.Verdict, text string) {
+	q, k := v.Time/treaty.Time(treaty.Quarter), kind{v.Clause, v.Class, text}
+	if c.parts[k] == nil {
+		c.parts[k] = &part{quarters: map[treaty.Time]bool{}}
 	}
+	c.day[q], c.parts[k].quarters[q] = true, true
+	c.verdicts++
+	c.parts[k].verdicts++
 }
 
 func (c *count) row(a *treaty.Accord, p place) Row {
 	out := Row{
 		Where: p.where, Party: a.Parties[p.party].Code, Name: a.Parties[p.party].Name,
-		Day: len(c.day), Before: len(c.before), Week: len(c.week), Verdicts: c.verdicts, Parts: []Part{},
+		Day: len(c.day), Before: c.before, Week: len(c.day) + c.earlier, Verdicts: c.verdicts, Parts: []Part{},
 	}
 	if p.where == Stretch {
 		out.Stretch, out.Watchers = a.Stretches[p.stretch].ID, a.Stretches[p.stretch].Watchers.All()

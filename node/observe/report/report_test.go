@@ -54,6 +54,16 @@ func acts(a *treaty.Accord, r *rand.Rand) (out []events.Judged) {
 	return out
 }
 
+// earlierRows returns the rows of the reports on the six days before `day`.
+func earlierRows(a, before *treaty.Accord, judged []events.Judged) (rows [][]Row) {
+	for ago := 1; ago <= 6; ago++ {
+		var r Report
+		r.Make(a, before, day.AddDate(0, 0, -ago), judged)
+		rows = append(rows, r.Breaches)
+	}
+	return rows
+}
+
 // Would catch shots that are counted instead of quarter-hours, a superseded breach that still counts, a day or week
 // that is off by one, and a breach in the wrong stretch. The slow twin checks each row and each quarter-hour of the
 // week against every verdict.
@@ -62,7 +72,7 @@ func TestMakeTwin(t *testing.T) {
 	for round := range uint64(40) {
 		judged := acts(a, rand.New(rand.NewPCG(seed, round)))
 		var r Report
-		r.Make(a, a, day, judged)
+		r.Make(a, a, day, judged, earlierRows(a, a, judged)...)
 		type standingBreach struct {
 			*treaty.Verdict
 			where Where
@@ -171,10 +181,11 @@ func TestMakeOverChange(t *testing.T) {
 	}
 	var r Report
 	earlier, own := treaty.Hash{9}, treaty.Hash{}
-	r.Make(a, before, day, []events.Judged{
+	judged := []events.Judged{
 		breach(1, -time.Hour, earlier), breach(2, -time.Second/4, earlier), breach(3, 3*time.Second, earlier),
 		breach(4, time.Second/4, own), breach(5, time.Hour, own),
-	})
+	}
+	r.Make(a, before, day, judged, earlierRows(a, before, judged)...)
 	i := slices.IndexFunc(r.Breaches, func(row Row) bool { return row.Party == "B" && row.Where == Line })
 	if b := r.Breaches[i]; b.Day != 2 || b.Verdicts != 3 || b.Before != 1 || b.Week != 3 || len(b.Parts) != 2 {
 		t.Errorf("%+v", b)

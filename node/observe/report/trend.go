@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -18,35 +19,28 @@ type Trend struct {
 
 // CountDays counts each party's breaches on each of the given number of days up to `end`, and compares the later half
 // of those days with the earlier. f.Since must be set.
-func (f *Front) CountDays(a *treaty.Accord, days int, end treaty.Time, list []events.Event, u *events.Unjudged) {
+func (f *Front) CountDays(period *Days, days int, end treaty.Time, u *events.Unjudged) (err error) {
+	a := period.accord
 	f.Days, f.Presumed = make([][2]int, days), make([][2]int, days)
 	f.Sizes, f.PresumedActs, f.Known = make([][2]events.Size, days), make([][2]int, days), make([]events.Known, days)
 	first := treaty.DayOf(end - 1).Add(-time.Duration(days-1) * oneDay)
 	for i := range days {
 		start := first.Add(time.Duration(i) * oneDay)
-		t := u.Survey(a, list, start, start.Add(oneDay))
-		f.Known[i] = t.Known
+		t := u.Qualify(a, period.daily[start].all, period.Notable, start, start.Add(oneDay))
+		f.Known[i], f.PresumedActs[i] = t.Known, period.daily[start].presumedActs
 		for party, p := range t.Parties {
 			f.Days[i][party], f.Presumed[i][party], f.Sizes[i][party] = p.Breaches(), p.Presumed, p.Size
 		}
 	}
-	var unsourced []events.Event
-	for _, e := range list {
-		party, i := a.Party(e.Party), int(treaty.DayOf(e.Time).Sub(first)/oneDay)
-		if party < 0 || i < 0 || i >= days {
-			continue
-		}
-		f.PresumedActs[i][party] += one(e.Basis == treaty.BasisPresumed) * e.Size.Acts()
-		if e.Unsourced() {
-			unsourced = append(unsourced, e)
-		}
-	}
+	unsourced := slices.DeleteFunc(slices.Clone(period.Notable), func(e events.Event) bool { return e.Time < first })
 	f.Unsourced = slices.Compact(slices.Sorted(slices.Values(append(f.Unsourced, unsourcedParties(a, unsourced)...))))
 
 	// compare returns the totals of [start, end), and of the same hours `length` earlier. If the last day is not over,
 	// the earlier period thus ends at the same time of day, since every morning would otherwise show a fall.
 	compare := func(start treaty.Time, length time.Duration) *Trend {
-		now, before := u.Survey(a, list, start, end), u.Survey(a, list, start.Add(-length), end.Add(-length))
+		now, errNow := period.survey(u, start, end)
+		before, errBefore := period.survey(u, start.Add(-length), end.Add(-length))
+		err = cmp.Or(err, errNow, errBefore)
 		if f.Since > start.Add(-length) || !now.Compares() || !before.Compares() {
 			return nil
 		}
@@ -61,4 +55,5 @@ func (f *Front) CountDays(a *treaty.Accord, days int, end treaty.Time, list []ev
 			f.WeekActs = append(f.WeekActs, [2]int{now.Acts(), before.Acts()})
 		}
 	}
+	return err
 }

@@ -14,10 +14,8 @@ func (r *Reader) EstablishedAttacks() (all []events.Judged, err error) {
 	if !r.Accord().Policy.JudgesGround() {
 		return nil, nil
 	}
-	r.events.mu.Lock()
-	err = r.events.update(r.Index)
-	decided := slices.Clone(r.events.attacks)
-	r.events.mu.Unlock()
+	_, decided, err := r.ownInquired()
+	decided = slices.Clone(decided)
 	if err != nil {
 		return nil, err
 	}

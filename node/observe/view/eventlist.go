@@ -1,8 +1,7 @@
 package view
 
 import (
-	"cmp"
-	"math"
+	"context"
 	"strings"
 
 	"truceline/internal/events"
@@ -26,13 +25,11 @@ type EventList struct {
 	Exercise bool    `json:"exercise"`
 	Size     uint64  `json:"size"`
 	Events   []Event `json:"events"`
-	// Totals counts the matching events of all pages. It is set if the filter's period is at most maxTotalled.
+	// Totals counts the matching events of all pages. It is set if the filter's period has a start.
 	Totals *events.Totals `json:"totals,omitempty"`
 	// Next is the path of the next, older page, if there is one.
 	Next string `json:"next,omitempty"`
 }
-
-const maxTotalled = 62 * oneDay
 
 // Describe adds a title and a text to an event.
 func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
@@ -54,30 +51,25 @@ func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
 
 // EventList returns a page of the events that match f. Here p.Before is a time, not a log index. A page therefore
 // cannot end between two events of the same instant, and may exceed its limit.
-func (r *Reader) EventList(lang *words.Words, f *Filter, p Paging) (EventList, error) {
-	list, err := r.eventPage(lang, f, f.MatchesEvent, p)
-	if err == nil && f.From != 0 && cmp.Or(f.Until, r.Index.Log().FinalLedgerTime()).Sub(f.From) <= maxTotalled {
+func (r *Reader) EventList(ctx context.Context, lang *words.Words, f *Filter, p Paging) (EventList, error) {
+	list, err := r.eventPage(ctx, lang, *f, p)
+	if err == nil && f.From != 0 {
 		list.Totals = new(events.Totals)
-		*list.Totals, err = r.Survey(f)
+		*list.Totals, err = r.Survey(ctx, f)
 	}
 	return list, err
 }
 
-// eventPage returns a page of the events in f's period that `matches` accepts.
-func (r *Reader) eventPage(lang *words.Words, f *Filter, matches func(*events.Event) bool, p Paging) (EventList, error) {
+func (r *Reader) eventPage(ctx context.Context, lang *words.Words, f Filter, p Paging) (EventList, error) {
 	list := EventList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed(), Events: []Event{}}
-	page := Filter{From: f.From, Until: f.Until}
 	if before := treaty.Time(p.Before); before > 0 && (f.Until == 0 || before < f.Until) {
-		page.Until = before
+		f.Until = before
 	}
-	for day, err := range r.EventsByDay(&page) {
+	for day, err := range r.EventsByDay(ctx, &f) {
 		if err != nil {
 			return list, err
 		}
 		for _, e := range day {
-			if !matches(&e) {
-				continue
-			}
 			if n := len(list.Events); n >= p.Limit && e.Time < list.Events[n-1].Time {
 				list.Next = p.Next(uint64(list.Events[n-1].Time))
 				return list, nil
@@ -86,12 +78,4 @@ func (r *Reader) eventPage(lang *words.Words, f *Filter, matches func(*events.Ev
 		}
 	}
 	return list, nil
-}
-
-// Survey returns the totals of the events that match f, and what else is known of f's period.
-func (r *Reader) Survey(f *Filter) (events.Totals, error) {
-	until := cmp.Or(f.Until, math.MaxInt64)
-	list, errEvents := r.EventsReaching(f)
-	unjudged, errUnjudged := r.Unjudged(f.From, until)
-	return unjudged.Survey(r.Accord(), list, f.From, until), cmp.Or(errEvents, errUnjudged)
 }

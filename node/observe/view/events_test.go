@@ -111,7 +111,7 @@ func TestEventsAcrossAccords(t *testing.T) {
 	next.Server.Views.Previous = func(read func(*view.Reader) error) error { return read(old.Server.Views) }
 	expect := func(want events.Status) {
 		for _, r := range []*view.Reader{old.Server.Views, next.Server.Views} {
-			all, e := ledgertest.Must(r.Events(new(view.Filter))), ledgertest.Must(r.EventOf(v.ID))
+			all, e := ledgertest.Must(r.Events(t.Context(), new(view.Filter))), ledgertest.Must(r.EventOf(v.ID))
 			if len(all) != 1 || e.ID != v.ID || e.Status != want {
 				t.Errorf("want one event with the status %s: %+v", want, all)
 			}
@@ -122,32 +122,4 @@ func TestEventsAcrossAccords(t *testing.T) {
 	next.Withdraw(old.Net.VerdictEntry(v.Verdict))
 	next.Finish()
 	expect(events.Withdrawn)
-}
-
-// BenchmarkMonthOfEvents reads 30 days of 500 incidents, in barrages of five rounds.
-func BenchmarkMonthOfEvents(b *testing.B) {
-	w := observetest.New(b)
-	start := w.Now
-	for i := range 30 * 500 {
-		judgeAt(w, start.Add(time.Duration(i)*24*time.Hour/500), treaty.ClassArtillery, "A", 48+float64(i/5%7)/50)
-		if i%100 == 99 {
-			w.Finish()
-		}
-	}
-	read := func(r *view.Reader) {
-		if n := len(ledgertest.Must(r.Events(new(view.Filter)))); n != 3000 {
-			b.Fatal(n, "events")
-		}
-	}
-	b.Run("first", func(b *testing.B) {
-		for b.Loop() {
-			read(&view.Reader{Index: w.Server.Index})
-		}
-	})
-	b.Run("again", func(b *testing.B) {
-		read(w.Server.Views)
-		for b.Loop() {
-			read(w.Server.Views)
-		}
-	})
 }

@@ -2,6 +2,7 @@ package view
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"time"
@@ -43,12 +44,12 @@ func (r *Reader) lateCorrections() (list []index.FinalVerdict, _ error) {
 		return nil, err
 	}
 	indexes, errWithdrawn := x.Matching(&Filter{Withdrawn: true}, first, index.End, MaxPage)
-	inquired := map[treaty.Hash]events.Judged{}
-	if err := cmp.Or(errWithdrawn, r.events.copyInquired(x, inquired)); err != nil {
+	inquired, _, errInquired := r.ownInquired()
+	if err := cmp.Or(errWithdrawn, errInquired); err != nil {
 		return nil, err
 	}
-	for superseded, j := range inquired {
-		if i, _, _ := x.Log().Find(j.ID); !superseded.IsZero() && i >= first {
+	for _, j := range inquired {
+		if i, _, _ := x.Log().Find(j.ID); i >= first {
 			indexes = append(indexes, i)
 		}
 	}
@@ -126,8 +127,10 @@ func (r *Reader) VerdictFeed(f *Filter, p Paging) (VerdictList, error) {
 
 // EventFeed is like EventList, without totals. It keeps the events that once matched f, and its first page also has
 // those of late corrections.
-func (r *Reader) EventFeed(lang *words.Words, f *Filter, p Paging) (EventList, error) {
-	list, err := r.eventPage(lang, f, f.MatchedEvent, p)
+func (r *Reader) EventFeed(ctx context.Context, lang *words.Words, f *Filter, p Paging) (EventList, error) {
+	once := *f
+	once.Former = true
+	list, err := r.eventPage(ctx, lang, once, p)
 	if err != nil || p.Before != index.End || list.Next == "" {
 		return list, err
 	}
@@ -144,12 +147,13 @@ func (r *Reader) EventFeed(lang *words.Words, f *Filter, p Paging) (EventList, e
 		if day >= oldest || r.RequireEvents(day) != nil {
 			continue
 		}
-		older, err := r.Events(&Filter{From: day, Until: min(oldest, day.Add(oneDay))})
+		once.From, once.Until = max(f.From, day), min(cmp.Or(f.Until, oldest), oldest, day.Add(oneDay))
+		older, err := r.Events(ctx, &once)
 		if err != nil {
 			return list, err
 		}
 		for _, e := range older {
-			if (restored[e.Lead] || slices.ContainsFunc(e.Corrections, isRecent)) && f.MatchedEvent(&e) {
+			if restored[e.Lead] || slices.ContainsFunc(e.Corrections, isRecent) {
 				list.Events = append(list.Events, r.Describe(lang, &e))
 			}
 		}

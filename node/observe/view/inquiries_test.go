@@ -45,7 +45,8 @@ func expect(t *testing.T, w *observetest.World, path string, texts ...string) {
 func breachesOn(t *testing.T, w *observetest.World, v view.Verdict) (n int) {
 	t.Helper()
 	english, _ := words.In("en")
-	r := ledgertest.Must(page.NewBuilder(w.Server.Views, nil).Report(treaty.DayOf(v.Verdict.Time).Std(), english))
+	day := treaty.DayOf(v.Verdict.Time).Std()
+	r := ledgertest.Must(page.NewBuilder(w.Server.Views, nil).Report(t.Context(), day, english))
 	for _, row := range r.Breaches {
 		if row.Where == report.Line { // the other rows are parts of the line
 			n += row.Verdicts

@@ -1,20 +1,15 @@
 package view
 
 import (
+	"cmp"
 	"errors"
-	"math"
 	"slices"
+	"time"
 
 	"truceline/internal/events"
 	"truceline/internal/standing"
-	"truceline/node/internal/index"
 	"truceline/treaty"
 )
-
-// firstVerdictFor returns an index below which no verdict concerns an act at or after t.
-func firstVerdictFor(x *index.Index, t treaty.Time) (uint64, error) {
-	return x.FirstDecidedAt(t.Add(-x.Net().Accord.Policy.SealAhead()))
-}
 
 // Judged returns the verdicts on acts in [from, until) among the log's first `size` entries, in log order. It omits
 // superseded verdicts, and appends the verdicts by which later accords have superseded any of this log's verdicts. It
@@ -23,40 +18,91 @@ func (r *Reader) Judged(from, until treaty.Time, size uint64) ([]events.Judged, 
 	if err := r.Require(from); err != nil {
 		return nil, err
 	}
-	first, err := firstVerdictFor(r.Index, from)
-	if err != nil {
-		return nil, err
-	}
-	indexes, err := r.Index.Matching(&Filter{From: from, Until: until}, first, size, math.MaxInt)
-	if err != nil {
-		return nil, err
-	}
-	var judged, elsewhere []events.Judged
-	for _, i := range slices.Backward(indexes) {
-		v, err := r.Index.Verdict(i)
+	return r.judged(from, until, size)
+}
+
+func (r *Reader) judged(from, until treaty.Time, size uint64) (judged []events.Judged, _ error) {
+	var all []loggedVerdict
+	for day := treaty.DayOf(from); day < until; day = day.Add(oneDay) {
+		logged, err := r.verdictsIn(day, from, until)
 		if err != nil {
 			return nil, err
 		}
-		status, errStatus := r.Index.Status(v)
-		harm, errHarm := r.Index.Harm(v.Verdict.Incident)
-		if err := errors.Join(errStatus, errHarm); err != nil {
+		all = append(all, logged...)
+	}
+	slices.SortFunc(all, inLogOrder)
+	for _, v := range all {
+		successor, err := r.Index.SupersededBy(v.ID)
+		if err != nil {
 			return nil, err
 		}
-		j := events.Judged{ID: v.ID, Verdict: v.Verdict, YieldsTo: status.YieldsTo, Harm: harm}
-		if !status.Superseded() {
-			judged = append(judged, j)
-			continue
-		}
-		switch at, _, inThisLog := r.Index.Log().Find(status.Successor.ID); {
-		case !inThisLog:
-			current, err := standing.Current(r.Index, status.Successor)
-			if err != nil {
-				return nil, err
-			}
-			elsewhere = append(elsewhere, events.Judged{ID: current.ID, Verdict: current.Verdict, Harm: harm})
-		case at >= size:
-			judged = append(judged, j)
+		if v.index < size && (successor.IsZero() || r.isBeyond(successor, size)) {
+			judged = append(judged, events.Judged{ID: v.ID, Verdict: v.Verdict, YieldsTo: v.YieldsTo, Harm: v.Harm})
 		}
 	}
-	return append(judged, elsewhere...), nil
+	later, err := r.judgedLater(from, until)
+	for _, v := range later {
+		judged = append(judged, v.Judged)
+	}
+	return judged, err
+}
+
+func inLogOrder(a, b loggedVerdict) int { return cmp.Compare(a.index, b.index) }
+
+// isBeyond reports whether this log has an entry, but not among its first `size`.
+func (r *Reader) isBeyond(id treaty.Hash, size uint64) bool {
+	at, _, inThisLog := r.Index.Log().Find(id)
+	return inThisLog && at >= size
+}
+
+// judgedLater returns the standing verdicts on acts in [from, until) by which later accords have superseded this log's.
+func (r *Reader) judgedLater(from, until treaty.Time) (list []loggedVerdict, _ error) {
+	x := r.Index
+	for _, successors := range x.LaterAmendments {
+		for id, later := range successors {
+			i, final, _ := x.Log().Find(id)
+			if !final {
+				continue
+			}
+			superseded, errVerdict := x.Verdict(i)
+			successor, errSuccessor := x.SupersededBy(id)
+			current, errCurrent := standing.Current(x, later)
+			if err := errors.Join(errVerdict, errSuccessor, errCurrent); err != nil {
+				return nil, err
+			}
+			if at := current.Verdict.Time; successor == later.ID && from <= at && at < until {
+				harm, err := x.Harm(superseded.Verdict.Incident)
+				if err != nil {
+					return nil, err
+				}
+				list = append(list, loggedVerdict{events.Judged{ID: current.ID, Verdict: current.Verdict, Harm: harm}, i})
+			}
+		}
+	}
+	slices.SortFunc(list, inLogOrder)
+	return list, nil
+}
+
+// JudgedAround returns what report.Make and report.Covered need for a day. The verdicts of the previous accord,
+// `before`, come first, from the first sizeBefore entries of its log. The caller must Require the day.
+func (r *Reader) JudgedAround(
+	day treaty.Time, size, sizeBefore uint64,
+) (all []events.Judged, before *treaty.Accord, _ error) {
+	from, until := day.Add(-eventLead), day.Add(oneDay+time.Minute)
+	own, err := r.judged(from, until, size)
+	if err != nil {
+		return nil, nil, err
+	}
+	err = r.readPrevious(from, func(previous *Reader) error {
+		before = previous.Accord()
+		judged, err := previous.judged(from, until, sizeBefore)
+		for _, j := range judged {
+			if _, _, inOwnLog := r.Index.Log().Find(j.ID); !inOwnLog {
+				j.Accord = previous.Index.Net().Digest
+				all = append(all, j)
+			}
+		}
+		return err
+	})
+	return append(all, own...), before, err
 }

@@ -2,6 +2,7 @@ package view
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"math"
 	"net/url"
@@ -53,11 +54,15 @@ type Allegation struct {
 const zoneSlack = 12 * time.Hour
 
 // Match compares an allegation with the events.
-func (r *Reader) Match(a *Allegation) (Match, error) {
+func (r *Reader) Match(ctx context.Context, a *Allegation) (Match, error) {
 	rules := match.New(r.Index.Net())
 	answer := func() (match.Answer, error) {
 		first, last := rules.Period(&a.Allegation)
-		list, err := r.EventsReaching(&Filter{From: first, Until: last + 1})
+		f, err := r.Reaching(&Filter{From: first, Until: last + 1})
+		if err != nil {
+			return match.Answer{}, err
+		}
+		list, err := r.Events(ctx, f)
 		return rules.Answer(&a.Allegation, list), err
 	}
 	found, errFound := answer()

@@ -35,7 +35,8 @@ type Reader struct {
 	Judging func() events.Unjudged
 
 	grounds  groundsCache
-	events   eventCache
+	days     dayCache
+	inquired inquiredVerdicts
 	unjudged unjudgedCache
 }
 

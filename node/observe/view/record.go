@@ -56,7 +56,7 @@ func (r *Reader) record(from, until treaty.Time) (record events.Record, err erro
 			record.Unwatched = append(record.Unwatched, hour)
 		}
 	}
-	judged, err := r.daysWithVerdicts(first)
+	judged, err := r.daysWithVerdicts(first, record.End)
 	for day := treaty.DayOf(first); day < record.End && err == nil; day = day.Add(oneDay) {
 		var uncovered bool
 		if _, found := slices.BinarySearch(judged, day); !found {

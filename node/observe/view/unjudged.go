@@ -111,11 +111,14 @@ func (c CoveredClass) hasCoverage() bool {
 	return slices.ContainsFunc(c.Hours, func(hours int) bool { return hours > 0 })
 }
 
-// markShortfalls notes in the sizes of a day's events why they may be too low.
-func (r *Reader) markShortfalls(day treaty.Time, list []events.Event) error {
-	u, err := r.unjudgedFire(day.Add(-eventLead), day.Add(2*oneDay)) // an event may last into the next day
+// unjudged returns what is known of the unjudged fire that may concern the day's events.
+func (d *day) unjudged() (events.Unjudged, error) {
+	return d.reader.unjudgedFire(d.start.Add(-eventLead), d.start.Add(2*oneDay)) // an event may last into the next day
+}
+
+// markShortfalls notes in the sizes of some events why they may be too low.
+func markShortfalls(u *events.Unjudged, list []events.Event) {
 	for i := range list {
 		list[i].Size.Mark(u.Of(&list[i]))
 	}
-	return err
 }

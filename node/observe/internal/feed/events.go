@@ -2,6 +2,7 @@ package feed
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"math"
 	"slices"
@@ -165,8 +166,8 @@ func (g *eventGeoJSON) Add(b *bytes.Buffer, e *events.Event) error {
 
 // Events returns a page of the events that match f. An event counts as updated when it gains a verdict or a
 // correction.
-func (a Atom) Events(f *view.Filter, p view.Paging) ([]byte, error) {
-	list, err := a.Views.EventFeed(a.Lang, f, p)
+func (a Atom) Events(ctx context.Context, f *view.Filter, p view.Paging) ([]byte, error) {
+	list, err := a.Views.EventFeed(ctx, a.Lang, f, p)
 	if err != nil {
 		return nil, err
 	}
