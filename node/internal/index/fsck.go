@@ -78,6 +78,9 @@ func wellFormed(key, value []byte) bool {
 		return false
 	}
 	want := lengths[key[1]]
+	if key[1] == kindNotice && len(key) == want.key+1 { // the end of a notice
+		want.key++
+	}
 	return len(key) == want.key && (want.value == anyLength || len(value) == want.value)
 }
 

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -132,5 +133,20 @@ func BenchmarkFilter(b *testing.B) {
 				ledgertest.Must(x.Matching(f, 0, End, 100))
 			}
 		})
+	}
+}
+
+// Would catch an fsck that takes the key of a notice's end for damage, and removes a sound index.
+func TestEndedNoticeIsNoDamage(t *testing.T) {
+	t.Parallel()
+	w := ledgertest.New(t, treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = 6 }))
+	kind := treaty.ExceptReturnFire
+	notice := treaty.Notice{Kind: kind, Party: "A", From: w.Now, Until: w.Now.Add(time.Hour), Classes: kind.Excusable()}
+	w.Submit("AUT", new(notice))
+	notice.End = true
+	w.Submit("AUT", &notice)
+	w.Cosign(w.Certify())
+	if open(w); len(findings(w)) > 0 {
+		t.Errorf("fsck finds %+v", findings(w))
 	}
 }
