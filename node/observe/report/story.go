@@ -15,7 +15,8 @@ import (
 // EventTitle summarizes an event in a few words, such as "Artillery by Southern side".
 func EventTitle(w *words.Words, a *treaty.Accord, e *events.Event) string {
 	class, finding := eventClass(w, e), w.Text("status."+string(e.Status))
-	if key := "headline." + e.Class.String(); e.Status == events.Breach && w.Has(key) &&
+	fired := e.Status == events.Breach || standing.IsContested(e.LeadVerdict())
+	if key := "headline." + e.Class.String(); fired && w.Has(key) &&
 		class == w.Text("class."+e.Class.String()) {
 		class = w.Text(key)
 	}
