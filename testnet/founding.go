@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"truceline/internal/durable"
 	"truceline/internal/postquantum"
@@ -126,6 +127,9 @@ func Found(c Founding) (*Testnet, error) {
 	accord, err := land.Accord(members, c.Founded)
 	if err != nil {
 		return nil, fmt.Errorf("testnet: %w", err)
+	}
+	if c.Scenario.Terms.NoIncursion && c.Scenario.Terms.Pack == "" {
+		exceptReturnFire(accord)
 	}
 	if accord.Policy.Publish = c.Publish; accord.Policy.HasPublicLog() {
 		accord.Policy.Rules = max(accord.Policy.Rules, 2)
@@ -248,4 +252,14 @@ func create(path string, b []byte, perm os.FileMode) error {
 		return fmt.Errorf("testnet: write %s: %w (is there a testnet in this folder? choose another)", path, err)
 	}
 	return nil
+}
+
+// exceptReturnFire adds the packs' exception, so that the officers of an exercise can answer an attack on the ground.
+func exceptReturnFire(a *treaty.Accord) {
+	for i := range a.Clauses {
+		if c := &a.Clauses[i]; c.ID.Parent() == "" && (c.Act == treaty.ActFire || c.Act == treaty.ActPresence) {
+			returnFire := treaty.Exception{Kind: treaty.ExceptReturnFire, AfterNs: int64(10 * time.Second)}
+			c.Exceptions = append([]treaty.Exception{returnFire}, c.Exceptions...)
+		}
+	}
 }
