@@ -10,6 +10,13 @@
 // markings.
 //
 // A [Monitor] finds within minutes where sensors are lost, including the radars and cameras that watch for vehicles.
+//
+//   - A sensor is lost if it has missed three statuses, and been silent for two minutes. The Monitor learns each
+//     sensor's interval, up to 15 minutes.
+//   - A kilometre has lost coverage if more than e nations have fewer sensors that reach it, and e+2 nations reached it
+//     but no longer do, also without up to e nations. For vehicles, radars and cameras count up to 10 km. For fire it
+//     also suffices that it had full coverage, which the return of e nations would not restore.
+//   - A sector is blind if 5 km have lost coverage, with gaps of at most 2 km.
 package cover
 
 // FoundHonest and FoundLiars are the minimum percentages of single shots at covered places that get the right verdict.

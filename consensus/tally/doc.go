@@ -51,6 +51,24 @@
 //   - With a public log, no derived entry has an exact ledger time, a sequence number or the name of a nation that
 //     supplied evidence, and entries are released at whole minutes (publication.go).
 //
+// # Weaknesses of rules 0 to 3
+//
+// Ledger time jumps when a backlog of records is ordered, which makes the witnesses' seals late:
+//
+//   - A hostile leader can order the witnesses' backlog last, or first. It may come from an outage or an earlier leader.
+//   - After an outage even an honest leader waits only 5 s for a witness to reconnect.
+//   - A node that restarts during an outage signs nothing until its peers answer. If half of the nodes restart, ledger
+//     time cannot follow the backlog, and the other witnesses can be late too.
+//   - If all nodes stand still for minutes, or are starved of processor time, the shots of that period can be lost.
+//
+// Rules 3 lack safeguards of inquiries, which honest nodes after version 1.1.0 apply to what they sign. Gaps remain:
+//
+//   - A hostile vote on a superseded subject counts if it comes before the honest nodes have replaced theirs.
+//   - A node signs again after an exhibit is retracted, but the breach may be decided first.
+//   - A copy that is filed as derived can disqualify its original.
+//   - A contrary sensor verdict can count as a source, if the officers rely on different exhibits.
+//   - Marked objects count as an original unless another nation's imagery was filed before them.
+//
 // # Limits
 //
 // The caller verifies each record's signature. The tally never sees detections, so the attesting nations must judge
