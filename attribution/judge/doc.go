@@ -20,26 +20,26 @@
 // # Targets
 //
 // A track that lasts under 20 s and is slower than 110 m/s is a target only if two honest nations have it. For a track
-// that is as slow as a bird, and that no sensor identifies, the limit is 120 s. A drone that hovers at a wind turbine or
-// a road is a target if an honest nation hears or sees it.
+// that is as slow as a bird, and that no sensor identifies, the limit is 120 s. A drone that hovers at a wind turbine
+// or a road is a target if an honest nation hears or sees it.
 //
-// A third of a howitzer's rounds with a full charge sound like a possible rocket. For a heard landing, such a shot keeps
-// a gun's reach of 3 km if it is less than 50 % likely to be a rocket, and if its weapon has fired at least two other
-// rounds that sounded like a howitzer's and are the majority. Under a clause that forbids every shot, a weapon from
-// whose place radars saw a missile rise is not treated as a howitzer.
+// A third of a howitzer's rounds with a full charge sound like a possible rocket. For a heard landing, such a shot
+// keeps a gun's reach of 3 km if it is less than 50 % likely to be a rocket, and if its weapon has fired at least two
+// other rounds that sounded like a howitzer's and are the majority. Under a clause that forbids every shot, a weapon
+// from whose place radars saw a missile rise is not treated as a howitzer.
 //
 // # One breach for each shot
 //
-// A BREACH is dropped if other breaches cite half of its detections, or one cites most of an honest nation's. It is also
-// dropped if it lies within 1.5 s and 200 m of another, plus three standard deviations, unless an honest nation's
+// A BREACH is dropped if other breaches cite half of its detections, or one cites most of an honest nation's. It is
+// also dropped if it lies within 1.5 s and 200 m of another, plus three standard deviations, unless an honest nation's
 // sensors detected each separately. For passages the limits are 10 s and 500 m. Each honest nation asks for a new vote
 // on an event at most twice.
 //
 // # Sounds
 //
 //   - A sound is suspect if several nations report it from the same few sites. It is also suspect if fewer than two
-//     microphones, apart from one nation's, call it a blast, and it is a rumble, or few heard it, or most of the nearest
-//     heard nothing. It gets a verdict only if it proves to be a breach, after 130 s.
+//     microphones, apart from one nation's, call it a blast, and it is a rumble, or few heard it, or most of the
+//     nearest heard nothing. It gets a verdict only if it proves to be a breach, after 130 s.
 //   - Dense fire is searched on small tiles with the nearest microphones, loud sources first, and silent microphones
 //     count against a candidate. If the microphones stand nearly in one row, a few beside it do not settle the side. A
 //     blast within about 200 m and a minute of another needs less evidence to be found, but not to be judged.

@@ -44,8 +44,8 @@
 //     on contested ground (incursions.go).
 //   - Under rules 6, only a major incursion contests ground, and the breaches that it set aside are restored when it is
 //     withdrawn or cleared (keptbreaches.go).
-//   - Under rules 6, fire in one stretch cannot use up the quotas of another (quotas.go), and a nation's rejected records
-//     cannot fill the ledger (allowance.go).
+//   - Under rules 6, fire in one stretch cannot use up the quotas of another (quotas.go), and a nation's rejected
+//     records cannot fill the ledger (allowance.go).
 //   - Under rules 6, an incident's first proposer cannot prevent the amendment of a finding (sameevent.go), and a
 //     withdrawal does not protect the other party (closedacts.go).
 //   - With a public log, no derived entry has an exact ledger time, a sequence number or the name of a nation that
@@ -55,7 +55,8 @@
 //
 // Ledger time jumps when a backlog of records is ordered, which makes the witnesses' seals late:
 //
-//   - A hostile leader can order the witnesses' backlog last, or first. It may come from an outage or an earlier leader.
+//   - A hostile leader can order the witnesses' backlog last, or first. It may come from an outage or an earlier
+//     leader.
 //   - After an outage even an honest leader waits only 5 s for a witness to reconnect.
 //   - A node that restarts during an outage signs nothing until its peers answer. If half of the nodes restart, ledger
 //     time cannot follow the backlog, and the other witnesses can be late too.
@@ -76,8 +77,8 @@
 // on time in a later window (docs/governments/trust.md#independent-evidence).
 //
 // What one nation can add to the state is bounded. With horizon H and window W, it has at most
-// (H + heartbeat + 1 min)/W + 2 seals of about 200 bytes, treaty.MaxFilings notices, and MaxMisbehaviour misbehaviours of
-// each kind. quotas.go bounds its incidents, which have n attestations of about 250 bytes each, and its citations of
-// about 60 bytes. Breaches, withdrawals and inquiries' verdicts need a quorum, and grow with the fire. One Apply costs at
-// most MaxCites lookups of n*MaxUses incidents, or two signature checks.
+// (H + heartbeat + 1 min)/W + 2 seals of about 200 bytes, treaty.MaxFilings notices, and MaxMisbehaviour misbehaviours
+// of each kind. quotas.go bounds its incidents, which have n attestations of about 250 bytes each, and its citations of
+// about 60 bytes. Breaches, withdrawals and inquiries' verdicts need a quorum, and grow with the fire. One Apply costs
+// at most MaxCites lookups of n*MaxUses incidents, or two signature checks.
 package tally

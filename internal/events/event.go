@@ -7,26 +7,27 @@
 // # Joining
 //
 // The rounds of a barrage come from within about 700 m, without a pause of over five minutes. Two barrages share a
-// weapon, and are joined, if each has a round within 300 m and five minutes of the other's, and their centres are within
-// 1.4 km. Impacts join a barrage if their distance and time of flight fit no other.
+// weapon, and are joined, if each has a round within 300 m and five minutes of the other's, and their centres are
+// within 1.4 km. Impacts join a barrage if their distance and time of flight fit no other.
 //
 // # Harm
 //
-// A barrage and its impacts count their victims once. If the barrage forms several events, for example because its first
-// rounds were permitted, each keeps the toll reported under it, provided that those add up to the barrage's. Otherwise
-// the whole toll stands with the event under which the most nations reported. Impacts that fit several guns have a toll
-// of their own, so victims who are reported both there and under a gun can count twice, or stay unconfirmed.
+// A barrage and its impacts count their victims once. If the barrage forms several events, for example because its
+// first rounds were permitted, each keeps the toll reported under it, provided that those add up to the barrage's.
+// Otherwise the whole toll stands with the event under which the most nations reported. Impacts that fit several guns
+// have a toll of their own, so victims who are reported both there and under a gun can count twice, or stay
+// unconfirmed.
 //
 // An inquiry into an area that finds no breach shares its toll with the next such inquiry within 1 km and a day. The
 // events of a dispersed battery share a toll if each gun fires within 700 m and a minute of another.
 //
 // # Lower bounds
 //
-// An event is too dense if such fire was within about 30 km, in a quarter-hour that the event or the five minutes around
-// it touch. A period is too dense if any fire in it was, and pending if judging lags by over five minutes. A sum is a
-// lower bound if one of its events is. A node remembers dense fire for two to three days, and then relies on the day's
-// coverage, which marks all of that day's events nearby. Under rules 0 and 1, and in an accord's last two days, no
-// coverage reports dense fire, and the mark is lost.
+// An event is too dense if such fire was within about 30 km, in a quarter-hour that the event or the five minutes
+// around it touch. A period is too dense if any fire in it was, and pending if judging lags by over five minutes. A sum
+// is a lower bound if one of its events is. A node remembers dense fire for two to three days, and then relies on the
+// day's coverage, which marks all of that day's events nearby. Under rules 0 and 1, and in an accord's last two days,
+// no coverage reports dense fire, and the mark is lost.
 //
 // # Stored pages
 //

@@ -4,9 +4,9 @@
 // Any file is a valid exhibit, so reading never fails: a Description lists what could not be read. It depends on the
 // file's bytes alone, and no URL in a file is followed.
 //
-// Besides the reservations of doubt.go, an object is doubtful if its note had to be cut (at 32,767 characters, or at 300
-// after 2 MB of notes), if its date is not understood, or if its workbook has comments on cells. A date such as 4/5/2026
-// counts as both April and May. A table in a description, as ArcGIS writes it, is read like columns.
+// Besides the reservations of doubt.go, an object is doubtful if its note had to be cut (at 32,767 characters, or at
+// 300 after 2 MB of notes), if its date is not understood, or if its workbook has comments on cells. A date such as
+// 4/5/2026 counts as both April and May. A table in a description, as ArcGIS writes it, is read like columns.
 package exhibit
 
 import (
