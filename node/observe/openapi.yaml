@@ -1054,7 +1054,7 @@ components:
         names: {type: object, description: The place in words by language, additionalProperties: {type: string}}
     Front:
       type: object
-      description: Pairs of counts are in the order of the accord's parties. Each event counts once, and a withdrawn one nowhere.
+      description: Pairs of counts are in the order of the accord's parties. Each event counts once, and of a withdrawn one only its harm.
       required: [day, kinds, days, villages, undecided, killed, hurt, latest, consultations]
       properties:
         day: {type: string, format: date}
