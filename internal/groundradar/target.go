@@ -18,7 +18,7 @@ const (
 )
 
 // assumed marks a class that the configuration or the format has supplied.
-var assumed = treaty.Original{Field: "class", Value: "not stated by the sensor"}
+var assumed = treaty.Original{Field: "class", Value: "unclassified"}
 
 // AssumeVehicle gives the class VEHICLE to a target that its sensor has not classified, and records that.
 func AssumeVehicle(d *treaty.Detection) {
