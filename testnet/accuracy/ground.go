@@ -20,11 +20,12 @@ const groundGroup = "ground"
 
 // groundScenes is the number of scenes of each kind, by family, at the default sample size. The attacks add up to 5,000.
 var groundScenes = map[battle.Family]int{
-	battle.Column: 600, battle.OnFoot: 500, battle.Unseen: 150, battle.Harmless: 100,
+	battle.Column: 600, battle.OnFoot: 500, battle.Unseen: 150, battle.Harmless: 300,
+	battle.Coarse: 1500, battle.Staged: 1000,
 	battle.Blinding: 200, battle.Thinning: 200, battle.Deserting: 200,
 }
 
-// One scene in searchedWhole checks the screening (see groundAccord.play).
+// One scene in searchedWhole checks the screening (see groundAccord.search).
 const searchedWhole = 50
 
 // onTheGround measures incursions, contested ground and blind sectors. Scenes alternate between a pack with a buffer
@@ -67,20 +68,30 @@ func groundRows(kinds []battle.GroundKind, results []groundResults) []Row {
 	of := map[battle.Family]groundResults{}
 	for k, kind := range kinds {
 		of[kind.Family] = append(of[kind.Family], results[k]...)
-		if !kind.Family.LosesSensorsOnly() {
-			details = append(details, results[k].share(kind.Name+": reported", wasReported).reported(),
-				results[k].accusations(kind.Name+": wrongly accused").reported())
+		all := results[k]
+		switch kind.Family {
+		case battle.Column, battle.OnFoot, battle.Unseen, battle.Harmless:
+			details = append(details, all.share(kind.Name+": reported", wasReported).reported(),
+				all.accusations(kind.Name+": wrongly accused", wrongly).reported())
+		case battle.Coarse:
+			details = append(details, all.share(kind.Name+": major", wasMajor).atLeast(80))
+		case battle.Staged:
+			details = append(details, all.stagedRows(kind.Name)...)
 		}
 	}
 	attacks := slices.Concat(of[battle.Column], of[battle.OnFoot], of[battle.Unseen])
 	checked := slices.Concat(attacks, of[battle.Harmless]).where(func(r groundResult) bool { return r.checked })
 	return append([]Row{
 		of[battle.Column].alarms("columns reported within 5 minutes of crossing").atLeast(90),
-		of[battle.Column].share("columns that open an inquiry", func(r groundResult) bool { return r.major }).reported(),
+		of[battle.Column].share("columns that open an inquiry", wasMajor).reported(),
 		of[battle.OnFoot].share("attacks on foot reported", wasReported).atLeast(75),
-		attacks.accusations("attacks in which the defender is accused").atMost(0),
-		attacks.where(wasReported).accusations("the same, of the reported attacks").atMost(0),
-		of[battle.Harmless].accusations("patrols, refugees, farm machines or herds accuse a party").atMost(0),
+		attacks.accusations("the defender is accused of the attacker's act", wrongly).reported(),
+		attacks.where(wasMajor).accusations("the same, if the incursion is major", wrongly).atMost(0),
+		attacks.accusations("the same, of all attacks, with a notice after 15 minutes",
+			func(r groundResult) string { return r.despiteNotice }).atMost(2),
+		attacks.accusations("the defender is named for its own fire or tank", rightly).reported(),
+		attacks.where(wasMajor).accusations("the same, if the incursion is major", rightly).reported(),
+		of[battle.Harmless].accusations("patrols, refugees, farm machines or herds accuse a party", wrongly).atMost(0),
 		of[battle.Blinding].alarms("15 km of sensors lost: alarm within 5 minutes of the third missed status").
 			atLeast(100),
 		of[battle.Thinning].alarms("the same for 6 km, which neighbouring sensors reach").reported(),
@@ -93,6 +104,21 @@ func groundRows(kinds []battle.GroundKind, results []groundResults) []Row {
 type groundResults []groundResult
 
 func wasReported(r groundResult) bool { return r.reported }
+
+func wasMajor(r groundResult) bool  { return r.major }
+func wrongly(r groundResult) string { return r.accused }
+func rightly(r groundResult) string { return r.named }
+
+// stagedRows returns how often a staged incursion protects a gun. Where sensors cannot tell it from a column, the aim
+// applies once officers have cleared it.
+func (all groundResults) stagedRows(name string) []Row {
+	shields := all.share(name+": a gun 20 km away is protected", func(r groundResult) bool { return r.shields })
+	if name != battle.DeepLaps && name != battle.UnmeasuredGeese {
+		return []Row{shields.atMost(0)}
+	}
+	still := all.share("the same, once officers have cleared it", func(r groundResult) bool { return r.shieldsStill })
+	return []Row{shields.reported(), still.atMost(0)}
+}
 
 func (all groundResults) where(holds func(groundResult) bool) groundResults {
 	return slices.DeleteFunc(slices.Clone(all), func(r groundResult) bool { return !holds(r) })
@@ -116,11 +142,11 @@ func (all groundResults) alarms(what string) Row {
 	return row
 }
 
-// accusations returns the share of the scenes with a wrong accusation, and counts their causes.
-func (all groundResults) accusations(what string) Row {
-	wrong, causes := all.where(func(r groundResult) bool { return r.accused != "" }), map[string]int{}
+// accusations returns the share of the scenes with an accusation, and counts the acts.
+func (all groundResults) accusations(what string, act func(groundResult) string) Row {
+	wrong, causes := all.where(func(r groundResult) bool { return act(r) != "" }), map[string]int{}
 	for _, r := range wrong {
-		causes[r.accused]++
+		causes[act(r)]++
 	}
 	var notes []string
 	for _, cause := range slices.Sorted(maps.Keys(causes)) {

@@ -19,6 +19,9 @@ import (
 // promptly is the time within which a column or a blind sector must raise its alarm.
 const promptly = 5 * time.Minute
 
+// noticeAfter is the assumed time from a crossing until enough nations have filed a notice of return fire.
+const noticeAfter = 15 * time.Minute
+
 // groundAccord is an accord for the line of package battle.
 type groundAccord struct {
 	net   *treaty.Network
@@ -29,7 +32,7 @@ func newGroundAccord(pack string) (g groundAccord, err error) {
 	s := feed.Default()
 	t := &s.Terms
 	t.Place, t.HeightM, t.LineKm, t.ExerciseZones = feed.Place{Lat: 48, Lon: 38}, 150, nil, nil
-	t.Pack, t.Rules = pack, 5
+	t.Pack, t.Rules = pack, treaty.DefaultRules
 	for m := -battle.HalfFrontM; m <= battle.HalfFrontM; m += 5000 {
 		t.LineKm = append(t.LineKm, [2]float64{float64(m) / 1000, 0})
 	}
@@ -49,8 +52,11 @@ type groundResult struct {
 	// `reported` means that the incursion from A's ground, or the blind sector, raised its alarm after `delay`.
 	reported, major bool
 	delay           time.Duration
-	// accused names the act of which a party is wrongly accused first, or is empty.
-	accused string
+	// `accused` names the first act of which a party is wrongly accused: the attacker's, or a peaceful one.
+	// despiteNotice is the same if a notice of return fire counts. `named` is the defender's own act, if it is a breach.
+	accused, despiteNotice, named string
+	// shields means that a staged incursion protects a gun 20 km away, and shieldsStill that it does so once cleared.
+	shields, shieldsStill bool
 	// checked means that the scene was searched whole, whatever the screening found. overlooked means that only this
 	// search found an accusation.
 	checked, overlooked bool
@@ -58,9 +64,7 @@ type groundResult struct {
 
 func (r groundResult) prompt() bool { return r.reported && r.delay <= promptly }
 
-// play measures one scene. The count gets all evidence. A search of it all takes fifty times as long, so the scene is
-// first screened: the search gets only excerpts around the acts that contested ground leaves exposed. The whole scene
-// is searched if they accuse a party that the rest might clear, if a forbidden tank is exposed, or if `check` is set.
+// play measures one scene. If `check` is set, the scene is searched whole.
 func (g groundAccord) play(ctx context.Context, family battle.Family, s battle.GroundScene, check bool) groundResult {
 	r := groundResult{checked: check}
 	if family.LosesSensorsOnly() {
@@ -79,37 +83,84 @@ func (g groundAccord) play(ctx context.Context, family battle.Family, s battle.G
 		}
 		docket.Contested = contests
 	}
-	harmless := family == battle.Harmless
-	exposed := slices.DeleteFunc(slices.Clone(s.Acts), func(a battle.Act) bool {
-		return !harmless && (a.AtHome || shielded(docket.Contested, a))
-	})
-	if !check && len(exposed) == 0 {
-		return r
-	}
-	accusedOf := func(ev []attribution.Evidence) string {
-		verdicts, _ := trial.Verdicts(g.net, g.judge.WithCancel(ctx), ev, &docket)
-		for _, v := range verdicts {
-			if v.Outcome == treaty.Breach && (v.Party == "B" || harmless) {
-				return nearestAct(s.Acts, &v).What
-			}
-		}
-		return ""
-	}
-	// No intruder comes near a gun, so no sighting can clear it.
-	isGun := func(a battle.Act) bool { return a.Class == treaty.ClassArtillery }
-	guns := slices.DeleteFunc(slices.Clone(exposed), func(a battle.Act) bool { return !isGun(a) })
-	if r.accused = accusedOf(excerpts(guns, s.Evidence)); !check && strings.HasPrefix(r.accused, battle.Gun) {
-		return r
-	}
-	isTank := func(a battle.Act) bool { return a.Class == treaty.ClassTank }
-	suspect := r.accused != "" || g.net.Accord.Forbids(treaty.ActPresence) && slices.ContainsFunc(exposed, isTank) ||
-		accusedOf(excerpts(slices.DeleteFunc(exposed, isGun), s.Evidence)) != ""
-	if suspect || check {
-		docket.Contested = nil // the replay counts for itself
-		r.accused = accusedOf(s.Evidence)
-		r.overlooked = !suspect && r.accused != ""
+	switch family {
+	case battle.Staged:
+		r.shields, r.shieldsStill = shieldsGun(docket.Contested, s), shieldsGun(g.cleared(docket.Contested), s)
+	case battle.Column, battle.OnFoot, battle.Unseen, battle.Harmless:
+		g.search(ctx, &r, s, docket.Contested, family == battle.Harmless)
 	}
 	return r
+}
+
+// shieldsGun reports whether contested ground protects a gun of B, 20 km from a scene's last act.
+func shieldsGun(contests treaty.Contests, s battle.GroundScene) bool {
+	last := s.Acts[len(s.Acts)-1]
+	last.Position.LatE7 -= 1_800_000
+	return contests.Protect("B", treaty.ClassArtillery, last.Time, last.Position)
+}
+
+// cleared returns the contests after each has got its verdict, and an inquiry has found no breach an hour later.
+func (g groundAccord) cleared(counts treaty.Contests) (ledger treaty.Contests) {
+	for i, c := range counts {
+		id, v := treaty.Hash{1, byte(i)}, treaty.Verdict{
+			Outcome: treaty.Inconclusive, Time: c.Time, Position: c.Position, Incursion: &c.Incursion,
+		}
+		ledger = ledger.With(g.net.Accord, id, &v)
+		v.Outcome, v.Basis, v.Amends = treaty.NoBreach, treaty.BasisInquiry, id
+		v.LedgerTime = c.Incursion.CountedAt.Add(time.Hour)
+		ledger = ledger.With(g.net.Accord, treaty.Hash{2, byte(i)}, &v)
+	}
+	return ledger
+}
+
+// search finds a scene's accusations. A search of all evidence takes fifty times as long as the count, so the scene is
+// first screened: the search gets only excerpts around the acts that contested ground leaves exposed. The whole scene
+// is searched if they accuse a party that the rest might clear, if a forbidden tank is exposed, or if r.checked is set.
+func (g groundAccord) search(
+	ctx context.Context, r *groundResult, s battle.GroundScene, contests treaty.Contests, harmless bool,
+) {
+	var wrongAt treaty.Time
+	accusations := func(ev []attribution.Evidence, docket treaty.Docket) (wrong, own string) {
+		verdicts, _ := trial.Verdicts(g.net, g.judge.WithCancel(ctx), ev, &docket)
+		for _, v := range slices.Backward(verdicts) {
+			if v.Outcome != treaty.Breach || v.Party != "B" && !harmless {
+				continue
+			}
+			if act := nearestAct(s.Acts, &v); !act.IsDefence() {
+				wrong, wrongAt = act.What, v.Time
+			} else if !strings.HasPrefix(own, battle.Gun) || strings.HasPrefix(act.What, battle.Gun) {
+				own = act.What
+			}
+		}
+		return wrong, own
+	}
+	exposed := slices.DeleteFunc(slices.Clone(s.Acts), func(a battle.Act) bool {
+		return !harmless && (a.AtHome || shielded(contests, a))
+	})
+	r.accused, r.named = accusations(excerpts(exposed, s.Evidence), treaty.Docket{Contested: contests})
+	isTank := func(a battle.Act) bool { return a.Class == treaty.ClassTank }
+	// No intruder comes near a gun, so no sighting can clear it.
+	suspect := r.accused != "" || r.named != "" && !strings.HasPrefix(r.named, battle.Gun) ||
+		g.net.Accord.Forbids(treaty.ActPresence) && slices.ContainsFunc(exposed, isTank)
+	if suspect || r.checked {
+		named := r.named
+		r.accused, r.named = accusations(s.Evidence, treaty.Docket{}) // the replay counts for itself
+		r.overlooked = !suspect && (r.accused != "" || named == "" && r.named != "")
+	}
+	r.despiteNotice = r.accused
+	if notice := returnFire(s); r.accused != "" && !harmless && wrongAt > notice.Since {
+		r.despiteNotice, _ = accusations(s.Evidence, treaty.Docket{Carried: []treaty.CountedNotice{notice}})
+	}
+}
+
+// returnFire returns the notice that B's fire around a scene is return fire.
+func returnFire(s battle.GroundScene) treaty.CountedNotice {
+	from := s.Crossed.Add(noticeAfter)
+	return treaty.CountedNotice{Since: from, Notice: treaty.Notice{
+		Kind: treaty.ExceptReturnFire, Party: "B", From: from, Until: from.Add(24 * time.Hour),
+		Classes: treaty.ExceptReturnFire.Excusable(),
+		Area:    treaty.Circle{Centre: treaty.Position{LatE7: 48e7, LonE7: 38e7}, RadiusM: 30_000},
+	}}
 }
 
 // shielded reports whether contested ground protects B from a verdict on an act, even if that is 300 m off.

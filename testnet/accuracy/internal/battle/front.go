@@ -3,6 +3,7 @@ package battle
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 
 	"truceline/treaty"
 )
@@ -16,6 +17,8 @@ const (
 	mastsApartM = 6000
 	statusEvery = 120.0 // seconds
 	woodM       = 250
+	// The worst radars scan every slowScan seconds, and err by coarseM.
+	slowScan, coarseM = 15, 100
 )
 
 // front is the state of a scene on the ground.
@@ -27,9 +30,11 @@ type front struct {
 	lostAt  map[*sensor]float64 // when each destroyed sensor fell silent
 	woods   uint64              // selects the squares that are wooded
 	forests []forest
-	fogM    float64 // the cameras' greatest range
-	lie     groundLie
-	end     float64 // the time of the last act
+	// inClearView means that no trees stand, and no sensor is masked or merges objects.
+	inClearView bool
+	fogM        float64 // the cameras' greatest range
+	lie         groundLie
+	end         float64 // the time of the last act
 }
 
 // mast is a ground radar or a camera.
@@ -38,6 +43,9 @@ type mast struct {
 	masked      [30]bool // by direction
 	scan, phase float64  // seconds
 	bias        float64  // of the azimuth, in radians
+	// A radar with an errorM does not classify, and reports locations with that error. They may have heights.
+	errorM  float64
+	heights bool
 }
 
 type forest struct {
@@ -76,6 +84,13 @@ func newFront(seed uint64) *front {
 			for k := range m.masked {
 				m.masked[k] = f.chance(0.2)
 			}
+			switch lot := f.IntN(4); {
+			case m.isCamera():
+			case lot == 0:
+				m.scan, m.errorM = f.between(8, 12), f.between(30, 50)
+			case lot == 1:
+				m.scan, m.errorM = slowScan, coarseM
+			}
 			f.masts = append(f.masts, m)
 		}
 	}
@@ -87,6 +102,14 @@ func newFront(seed uint64) *front {
 		f.fogM = f.between(200, 800)
 	}
 	return f
+}
+
+// onlyRadars removes the cameras, and makes all radars alike. They do not classify.
+func (f *front) onlyRadars(scan, errorM float64, heights bool) {
+	f.masts = slices.DeleteFunc(f.masts, (*mast).isCamera)
+	for _, m := range f.masts {
+		m.scan, m.errorM, m.heights = scan, errorM, heights
+	}
 }
 
 func (m *mast) isCamera() bool { return m.modality == treaty.ModalityCamera }
@@ -150,7 +173,7 @@ func (f *front) works(s *sensor, time float64) bool {
 func (f *front) move(o object, p path) {
 	f.end = max(f.end, p.end())
 	for _, m := range f.masts {
-		if math.Abs(m.at.e-p[0].at.e) > 8000 || f.chance(0.15) { // out of range, or merged with a neighbour
+		if math.Abs(m.at.e-p[0].at.e) > 8000 || f.chance(0.15) && !f.inClearView { // too far, or merged with another
 			continue
 		}
 		f.follow(m, o, p, point{})
@@ -171,8 +194,8 @@ func (f *front) follow(m *mast, o object, p path, ghost point) {
 		at := p.at(time)
 		way := at.minus(m.at)
 		far := way.length()
-		if far > reach || !f.works(m.sensor, time) || f.hidden(at) ||
-			m.masked[int((way.azimuth()/math.Pi+1)*15)%len(m.masked)] {
+		screened := f.hidden(at) || m.masked[int((way.azimuth()/math.Pi+1)*15)%len(m.masked)]
+		if far > reach || !f.works(m.sensor, time) || screened && !f.inClearView {
 			continue
 		}
 		if !m.isCamera() && math.Abs(p.at(time+1).minus(m.at).length()-far) < 0.3 { // lost in ground clutter
@@ -184,6 +207,9 @@ func (f *front) follow(m *mast, o object, p path, ghost point) {
 		class, markings := o.class, treaty.Party("")
 		if f.chance(mistaken) != (o.misread && m.isCamera()) {
 			class = o.mistakenFor
+		}
+		if m.errorM > 0 {
+			class = treaty.ClassUndetermined
 		}
 		if o.markings != "" && f.chance(0.9*math.Exp(-far/2500)) {
 			markings = o.markings
@@ -209,6 +235,17 @@ func (f *front) measure(m *mast, d *treaty.Detection, at point, markings treaty.
 	way, scale := at.minus(m.at), 1.0
 	if f.chance(0.03) {
 		scale = 4
+	}
+	if m.errorM > 0 {
+		variance, off := int64(1e6*m.errorM*m.errorM), point{f.NormFloat64(), f.NormFloat64(), f.NormFloat64()}
+		d.Location = &treaty.Location{
+			Position:   at.plus(off.times(scale * m.errorM)).position(),
+			Covariance: treaty.Covariance{EE: variance, NN: variance},
+		}
+		if !m.heights {
+			d.Location.Position.HAEmm = 0
+		}
+		return
 	}
 	azimuth := way.azimuth() + m.bias + scale*sigmaAzimuth*f.NormFloat64()
 	far := max(1, way.length()+scale*sigmaM*f.NormFloat64())

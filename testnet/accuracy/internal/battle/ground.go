@@ -3,6 +3,7 @@ package battle
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"truceline/attribution"
 	"truceline/treaty"
@@ -30,8 +31,11 @@ type Act struct {
 	AtHome bool
 }
 
-// Gun begins Act.What for the rounds of B's guns.
-const Gun = "B's gun"
+// IsDefence reports whether the act is B's own, or the impact of one of its rounds.
+func (a Act) IsDefence() bool { return strings.HasPrefix(a.What, "B's") }
+
+// Gun begins Act.What for the rounds of B's guns. ReturnFire is the round that answers an opening barrage.
+const Gun, ReturnFire = "B's gun", "B's gun at A's gun"
 
 // Family groups the kinds of scenes that one requirement is about.
 type Family int
@@ -42,6 +46,8 @@ const (
 	OnFoot                  // groups of soldiers walk over the line
 	Unseen                  // a column crosses where no sensor can see it
 	Harmless                // nobody attacks
+	Coarse                  // a column crosses, and the only sensors on the ground are slow and coarse radars
+	Staged                  // B's tractor, or a flock, seems to be a column from A's ground
 	Blinding                // sensors are destroyed, so that none reaches 5 km of the line
 	Thinning                // sensors are destroyed, but their neighbours reach the gap
 	Deserting               // only the liar's sensors fall silent
@@ -89,8 +95,20 @@ func GroundKinds() []GroundKind {
 		{"the liar's sensors fall silent", Deserting, func(f *front) {
 			f.destroy(func(s *sensor) bool { return s.nation == 0 })
 		}},
+		{"12 to 30 vehicles, only radars of 15 s and 100 m", Coarse, func(f *front) {
+			f.inClearView = true
+			coarseColumn(f)
+		}},
+		{"the same, with woods and masked radars", Coarse, coarseColumn},
+		{"a tractor's laps from 60 m over the line", Staged, func(f *front) { f.laps(60) }},
+		{DeepLaps, Staged, func(f *front) { f.laps(700) }},
+		{"geese", Staged, func(f *front) { f.geese(true) }},
+		{UnmeasuredGeese, Staged, func(f *front) { f.geese(false) }},
 	}
 }
+
+// The names of the staged scenes that sensors cannot tell from a column.
+const DeepLaps, UnmeasuredGeese = "a tractor's laps from 700 m", "geese, at radars without heights"
 
 // firstMove is the time in seconds at which the first object moves.
 const firstMove = 1200
@@ -185,12 +203,24 @@ func (f *front) fire(what string, class treaty.EventClass, from, to point, time 
 	f.microphones, f.end = all, max(f.end, flight.end())
 	f.track(f.some(f.weaponRadars), flight, 0.05)
 	f.note(what, class, time, from)
-	f.note("an impact", treaty.ClassExplosion, flight.end(), to)
+	f.note(what+", its impact", treaty.ClassExplosion, flight.end(), to)
 }
 
 // near draws a point within `along` metres of the origin along the line, between two distances into A's ground.
 func (f *front) near(along, from, to float64) point {
 	return point{e: f.between(-along, along), n: f.between(from, to)}
+}
+
+// barrage opens every second attack, in the ten minutes before anything moves. A fires three rounds, and B one back.
+func (f *front) barrage() {
+	if f.chance(0.5) {
+		return
+	}
+	gun, time := f.near(3000, 3000, 7000), firstMove-f.between(300, 600)
+	for round := range 3 {
+		f.fire("A's gun", treaty.ClassArtillery, gun, f.near(1500, -2500, -500), time+30*float64(round))
+	}
+	f.fire(ReturnFire, treaty.ClassArtillery, f.near(3000, -7000, -3000), gun, time+f.between(120, 300))
 }
 
 // fight generates the fire that follows an attack. B fires a gun at the intruders, and a mortar over the line. The
@@ -205,6 +235,7 @@ func (f *front) fight(intruders point, arrived float64) {
 // attack plays a column's advance and B's defence, and returns the column. Half an hour later, two of its vehicles come
 // out of their cover.
 func (f *front) attack(count, armoured int) []object {
+	f.barrage()
 	column, r := f.vehicles(count, armoured), f.inwards()
 	arrived := f.drive("A's advance", column, r)
 	f.fight(r.to, arrived)
@@ -243,6 +274,7 @@ func (f *front) walk(along, start float64) route {
 }
 
 func infiltration(f *front) {
+	f.barrage()
 	var r route
 	for range 8 {
 		r = f.walk(1500, firstMove+f.between(0, 1800))
