@@ -55,7 +55,9 @@ func newMonth(b *testing.B, perDay int) *month {
 	v := w.Verdicts[len(w.Verdicts)/2]
 	verdict := treaty.HashOf(w.Net.VerdictEntry(v)).String()
 	consultation := ledgertest.Must(w.Server.Views.ConsultationSummaries(view.ConsultationFilter{}, 1))[0].ID.String()
+	links := ledgertest.Must(w.Server.Views.Inquiry(inquiry.Inquiry)).Links
 	return &month{w, strings.NewReplacer(
+		"/v1/inquiries/{id}/entry", links.Entry, "/v1/inquiries/{id}/proof", links.Proof,
 		"incidents/{id}", "incidents/"+v.Incident.String(), "misbehaviour/{id}", "misbehaviour/"+misbehaviour.ID.String(),
 		"inquiries/{id}", "inquiries/"+inquiry.Inquiry.String(), "inquiry/{id}", "inquiry/"+inquiry.Inquiry.String(),
 		"consultations/{id}", "consultations/"+consultation, "consultation/{id}", "consultation/"+consultation,
