@@ -175,7 +175,8 @@ func BenchmarkSite(b *testing.B) {
 	b.Run("crowd", func(b *testing.B) { timeBesideCrowd(b, months[1]) })
 }
 
-// timeCommands is like measure, and also reports each command's own time at the higher rate.
+// timeCommands is like measure, and also reports each command's own time at the higher rate. It omits `consultation
+// export` and `ledger check`, which recount the ledger and so refuse a War's verdicts.
 func timeCommands(b *testing.B, months [2]*month) {
 	dir := b.TempDir()
 	program := filepath.Join(dir, "truceline")
@@ -189,7 +190,7 @@ func timeCommands(b *testing.B, months [2]*month) {
 	for _, line := range []string{
 		"verdict list", "verdict list --barrages", "verdict list --events --since {first}", "verdict show {id}",
 		"verdict export {id} --out out", "verdict dossier {id} --out out", "verdict match list.csv --policy founding.cbor",
-		"consultation list", "consultation show {consultation}", "consultation export {consultation} --out out",
+		"consultation list", "consultation show {consultation}",
 		"report --day {day}", "coverage export {day} --out out", "misbehaviour list",
 	} {
 		b.Run(strings.Join(slices.DeleteFunc(strings.Fields(line), func(word string) bool {
