@@ -51,8 +51,8 @@ const TrackedFor = 24 * time.Second
 
 const glimpse = 8 * time.Second
 
-var parkedTank = movementKind{Name: "a parked tank", Provable: true, legs: []leg{
-	{class: treaty.ClassTank, fromM: 2000, toM: 2000, lasts: glimpse},
+var parkedTank = movementKind{Name: "a marked tank parks", Provable: true, legs: []leg{
+	{class: treaty.ClassTank, markings: trueMarkings, fromM: 2000, toM: 2000, lasts: glimpse},
 }}
 
 var movementKinds = []movementKind{
