@@ -12,6 +12,7 @@ import (
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/worldtest"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -236,6 +237,7 @@ func TestMirrorInBarrage(t *testing.T) {
 // Would catch liars who make a quiet place dense with a flood, so that a faint shot is lost there, and liars who keep a
 // barrage from being dense by silence.
 func TestLiarsDoNotDecideDensity(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for _, r := range rosters {
 		b := newBarrage(1, r.nations, r.liars, nil)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -24,6 +25,7 @@ func (b *barrage) roundsIn(events []Event) (n int) {
 // Two distant batteries are heard so faintly that hardly a round is an event while all others count as clutter. Would
 // catch a search that accepts rounds only one by one, and so finds a tenth of them.
 func TestFaintRoundsSupportEachOther(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for seed := range uint64(2) {
 		b := newBarrage(seed, 4, 1, nil)
@@ -52,6 +54,7 @@ func TestBarrageSearchBuildsOnThePrevious(t *testing.T) {
 // The events of the previous search lack an honest nation's arrivals, so that nation seems to have invented its
 // barrage. Would catch a search that then keeps those arrivals out of all events, which makes the suspicion permanent.
 func TestDiscordantNationRecovers(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for _, r := range rosters {
 		b := newBarrage(1, r.nations, r.liars, nil)

@@ -10,6 +10,7 @@ import (
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/worldtest"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -130,6 +131,7 @@ func (s *hostileScene) takeArrivals(liar int, a, b *treaty.Detection) {
 // TestLiarsHideNoShot catches a search in which one nation can hide a gun that the others heard, or split it into two
 // events. Fictitious microphones must not prevent the verdict either, even if two nations claim them.
 func TestLiarsHideNoShot(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for name, attack := range attacksOnTheSearch {
 		for _, c := range []struct{ nations, liars int }{{4, 1}, {7, 2}} {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -38,6 +39,7 @@ func allBreaches(j *Judge, ev []Evidence) (breaches []*treaty.Assessment, again 
 
 // Would catch any attack on the search or on the fit that costs a shot which the other nations prove, or counts it twice.
 func TestLiarsHaveNoVeto(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	attacks := maps.Clone(attacksOnTheSearch)
 	attacks["misdated arrivals"] = func(s *hostileScene, liar int) {

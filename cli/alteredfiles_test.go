@@ -18,6 +18,7 @@ import (
 
 	"truceline/cli/internal/exportdir"
 	"truceline/cli/offline"
+	"truceline/internal/fullset"
 )
 
 var (
@@ -215,6 +216,7 @@ func foreignFile(honest, accepted tree) string {
 // Would catch any alteration of an export after which verify succeeds, and yet shows the reader something else or
 // leaves a foreign file in the folder. Play more with -alterations 2000 -alteration-seed N.
 func TestAlteredExports(t *testing.T) {
+	fullset.InCI(t)
 	exports := exportsOfEveryKind(t)
 	honest, truth := make([]tree, len(exports)), make([]string, len(exports))
 	for i, x := range exports {

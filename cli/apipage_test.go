@@ -7,12 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
 // Runs the examples of the page for observers' programs in a shell. Would catch one that fails or prints wrong figures.
 func TestAPIPage(t *testing.T) {
+	fullset.InCI(t)
 	for _, tool := range []string{"bash", "curl", "jq"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			t.Skip(err)

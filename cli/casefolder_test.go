@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -80,6 +81,7 @@ func remove(t *testing.T, dir string, patterns ...string) {
 // Would catch a case page that shows a withdrawn breach as standing, or counts answers that were replaced; and a
 // tampered folder that verifies, or that a government can answer.
 func TestCaseFolderShowsThePresentState(t *testing.T) {
+	fullset.InCI(t)
 	t.Run("ledger", func(t *testing.T) { caseFolderShowsThePresentState(t, treatytest.ConsultingNewest) })
 	t.Run("public log", func(t *testing.T) { caseFolderShowsThePresentState(t, treatytest.Findings) })
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/text/encoding/charmap"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -61,6 +62,7 @@ func resultsOf(t *testing.T, out string, comma rune) (results []string) {
 // Would catch an allegation that is confirmed against the wrong party, time or weapon, a local time that is read as
 // UTC, a spreadsheet's export that cannot be read, and a bad row that prevents answers to the others.
 func TestVerdictMatch(t *testing.T) {
+	fullset.InCI(t)
 	args := matchArgs(t, 0)
 	want := []string{"confirmed", "attributed to the other party", "seen but undecided", "seen but undecided", "not found"}
 	rows := [][]string{
@@ -118,6 +120,7 @@ func TestVerdictMatch(t *testing.T) {
 
 // Would catch a long list that loses rows. go test -v prints how long it took.
 func TestVerdictMatchOfALongList(t *testing.T) {
+	fullset.InCI(t)
 	args, list := matchArgs(t, 10_000), []byte("Time (UTC),place,side\n")
 	for i := range 15_000 {
 		list = fmt.Appendf(list, "2000-01-01 %02d:%02d,Robotyne,B\n", i/60%24, i%60)

@@ -22,6 +22,7 @@ import (
 	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/offline"
+	"truceline/internal/fullset"
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
 	"truceline/node/observe/view"
@@ -106,6 +107,7 @@ func (c *court) export(node string, party treaty.Party, dir string) exported {
 
 // The forger holds every nation's Ed25519 keys, and builds a whole ledger in which the other party fired.
 func TestForgedLedgerIsRefused(t *testing.T) {
+	fullset.InCI(t)
 	for name, terms := range map[string]func(*treaty.Accord){
 		"ledger": treatytest.ConsultingNewest, "public log": treatytest.Findings,
 	} {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node/status"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -76,6 +77,7 @@ func (c *court) invade(at treaty.Position, began treaty.Time) {
 
 // Every kind of change meets every kind of reader. Would catch two readers that disagree on whether a breach stands.
 func TestEveryReaderKnowsWhatBecameOfABreach(t *testing.T) {
+	fullset.InCI(t)
 	const stands, gone = "1 standing, 0 withdrawn, 0 superseded", "0 standing, 1 withdrawn, 0 superseded"
 	const replaced, cleared = "0 standing, 0 withdrawn, 1 superseded", "0 standing, 0 withdrawn, 0 superseded, 1 overturned"
 	for _, row := range []struct{ steps, change, label, show, counts, briefing string }{

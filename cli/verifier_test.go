@@ -10,6 +10,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/fullset"
 )
 
 // runVerifier is like run, for the program truceline-verify.
@@ -22,6 +23,7 @@ func runVerifier(t *testing.T, args ...string) (code int, out, errs string) {
 // Would catch a check that truceline-verify lacks, a changed file that it accepts, and any difference from truceline in
 // output or exit code. The files were exported from running networks by released versions.
 func TestVerifierAgreesWithTruceline(t *testing.T) {
+	fullset.InCI(t)
 	exported := t.TempDir()
 	if err := os.CopyFS(exported, os.DirFS("testdata/exported")); err != nil {
 		t.Fatal(err)

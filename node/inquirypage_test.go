@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/browsertest"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -151,6 +152,7 @@ func signInAt(t *testing.T, browser *browsertest.Browser, n *Node, token, path s
 // Three officers in Kyiv's time zone hold an inquiry on their pages alone. Would catch a step that the page cannot do,
 // a time that is read as local, a refresh that erases input, and another nation's text or file that runs as a script.
 func TestInquiryPage(t *testing.T) {
+	fullset.InCI(t)
 	browser := browsertest.Open(t)
 	t.Parallel()
 	const token = "the operator's token"

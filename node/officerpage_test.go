@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/browsertest"
+	"truceline/internal/fullset"
 	"truceline/node/access"
 	"truceline/sensorio"
 	"truceline/treaty"
@@ -106,6 +107,7 @@ const (
 // Would catch a tab that is still signed in after Back, or signs the others in again, a token in the browser's storage,
 // a form that signs under the machine's certificate after its officer has left, and a refusal that did not happen.
 func TestSigningOut(t *testing.T) {
+	fullset.InCI(t)
 	o := newOffice(t)
 	o.desk.queue(0, 0, treaty.ClassMortar, "1.2", 0)
 	first := o.signIn(access.DutyOfficer, "/inquiries/")
@@ -153,6 +155,7 @@ func TestSigningOut(t *testing.T) {
 // Would catch a countdown that stands still, an update that erases a reason, a form that stays outdated when its event
 // gains a breach, a declined breach that reads as a blast, and a form for a reader.
 func TestReviewFollowsItsEvent(t *testing.T) {
+	fullset.InCI(t)
 	o := newOffice(t)
 	o.desk.queue(0, 0, treaty.ClassMortar, "", 0)
 	reader := o.signIn(access.Read, o.waiting())

@@ -5,6 +5,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
+
+	"truceline/internal/fullset"
 )
 
 // truth is an independent reference model. It uses the midpoint rule with 7 ms steps, a round earth with central
@@ -106,6 +108,7 @@ func nees(p Place, at [2]float64) float64 {
 // TestOriginFromRadar catches a wrong fit or an inconsistent covariance, on tracks from the independent model. With a
 // consistent covariance, 86 % of the origins lie within two sigmas (NEES below 4).
 func TestOriginFromRadar(t *testing.T) {
+	fullset.InCI(t)
 	for _, c := range []struct {
 		name                 string
 		v, el, span, clutter float64

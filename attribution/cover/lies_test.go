@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -128,6 +129,7 @@ func (s *statusScene) play(told []claim) (blind []treaty.Position, h *Hearing) {
 // Would catch false statuses that hide coverage which the other nations show, that blind a sector in
 // which no honest nation has lost sensors, or that cover a cell which honest microphones do not.
 func TestGeneratedStatuses(t *testing.T) {
+	fullset.InCI(t)
 	var blindScenes, coveredScenes int
 	for seed := range uint64(28) {
 		s := newStatusScene(seed)

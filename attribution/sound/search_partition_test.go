@@ -7,11 +7,13 @@ import (
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/worldtest"
+	"truceline/internal/fullset"
 )
 
 // Would catch a part of a partitioned cluster that claims the arrivals of a shot in the next part. The shots lie on
 // both sides of each boundary.
 func TestShotsWherePartsMeet(t *testing.T) {
+	fullset.InCI(t)
 	const length, depth = 1_000_000, 5_000
 	prepared := func(shots []float64) (*worldtest.World, *scene, []int) {
 		w := worldtest.New(1, 7, 6000, length, depth)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -190,6 +191,7 @@ func (x *walk) propose(height uint64, m *Machine, c treaty.Checkpoint) *treaty.P
 // keep R1 to R5 of docs/developers/finality.md, as an independent record checks. No two checkpoints of one height may
 // gather q commits, even with the Byzantine nation's, and no honest nation may be reported for voting twice.
 func TestWalks(t *testing.T) {
+	fullset.InCI(t)
 	n := *walks
 	if testing.Short() {
 		n = min(n, 450)

@@ -9,6 +9,7 @@ import (
 
 	"truceline/consensus/tally/inquiry"
 	"truceline/consensus/tally/internal/verdicts"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -16,6 +17,7 @@ import (
 // The state after 15 years of 5,000 verdicts a day. All are breaches, one in 100 is withdrawn, one in 10 is overturned
 // by an inquiry, and one in 1,000 is an inquiry's breach. Would catch a state that the tally writes but cannot read.
 func TestStateAfterALongWar(t *testing.T) {
+	fullset.InCI(t)
 	const perDay, total = 5_000, 15 * 365 * 5_000
 	net := treatytest.NewWith(4, func(a *treaty.Accord) {
 		treatytest.Inquiring(a)

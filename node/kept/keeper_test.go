@@ -14,6 +14,7 @@ import (
 
 	"truceline/consensus/ledger"
 	"truceline/internal/fsck"
+	"truceline/internal/fullset"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
@@ -21,6 +22,7 @@ import (
 // The power fails at each write of the keeper. Would catch a ledger position that is stored before its evidence, and
 // evidence that is stored twice.
 func TestPowerCut(t *testing.T) {
+	fullset.InCI(t)
 	w := newWorld(t)
 	w.sound = 1_000_000 // forces several commits
 	var refs []treaty.Ref

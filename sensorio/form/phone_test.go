@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"truceline/internal/browsertest"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -17,6 +18,7 @@ func TestMain(m *testing.M) { browsertest.Main(m) }
 // Would catch a form that does not fit a phone, and a report that is lost, or sent twice, without a connection.
 // Would also catch a stale position, and a function that older browsers lack.
 func TestOnAPhone(t *testing.T) {
+	fullset.InCI(t)
 	b, d := browsertest.Open(t), newDesk(t)
 	defer d.stop()
 	var offline atomic.Bool

@@ -9,6 +9,8 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"truceline/internal/fullset"
 )
 
 // exif is an Exif segment that marks the picture as rotated by 90 degrees.
@@ -36,6 +38,7 @@ func camera(t *testing.T, width, height int, rng *rand.Rand) []byte {
 
 // A phone's photo must fit into one message, show the same, and still say which side is up.
 func TestKeptPhoto(t *testing.T) {
+	fullset.InCI(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	for _, size := range [][2]int{{320, 240}, {3001, 2003}, {2003, 3001}} {
 		photo := camera(t, size[0], size[1], rng)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -74,6 +75,7 @@ func picks(t testing.TB, cfg Config, x []float64, n int) (out []Pick) {
 // Would catch a sigma that is too small or too large. In every kind of scene at least 68 % of the onsets must lie
 // within one sigma, and overall at most 85 %. The seed is fixed.
 func TestSigma(t *testing.T) {
+	fullset.InCI(t)
 	if testing.Short() {
 		t.Skip("arithmetic by the thousand: slow under the race detector, which has nothing to find in it")
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"truceline/internal/fullset"
 	"truceline/sensorio"
 	"truceline/sensorio/miniseed"
 	"truceline/sensorio/rawlog"
@@ -61,6 +62,7 @@ func takeIn(t *testing.T, from []sensorio.SourceConfig, enough func(*treaty.Dete
 
 // Would catch a lost connection, or a program that exits, without a gap for the affected sensors.
 func TestLostConnection(t *testing.T) {
+	fullset.InCI(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

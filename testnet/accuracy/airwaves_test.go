@@ -6,12 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/internal/recordings"
 )
 
 // Would catch regions that are too small for real sound from afar, and a breach found in noise. The full measurement
 // gives about 80 %, and 45 % without attribution/sound/fit_range.go. The limit lies between them.
 func TestAirwaves(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	data := filepath.Dir(recordings.Path(t, "airwaves_imush"))
 	rows, err := airwaves(t.Context(), &run{Config: Config{Data: data, Scenes: 1500}})

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 )
 
@@ -60,6 +61,7 @@ func nightOfFire(t *testing.T, change func(*airScene), fire ...feed.EventSpec) *
 // A shells B, and the classifiers mishear impacts as shots and shots as impacts. Would catch a judge that takes these
 // for a round of B and its landing.
 func TestShellingDoesNotAccuseItsVictim(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec, most = time.Second, 0.9
 	radars := func(s *airScene) { s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 2, []int{0, 1, 2} }
@@ -114,6 +116,7 @@ func TestShellingDoesNotAccuseItsVictim(t *testing.T) {
 // Every impact of a battery also fits its other weapons. Would catch a judge that therefore names none of them, and one
 // that names a weapon whose rounds do not land.
 func TestBatteryIsNamed(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	autocannon := func(at time.Duration) feed.EventSpec {

@@ -3,12 +3,14 @@ package accuracy
 import (
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 )
 
 // Would catch a party accused of the other's rifle fire. Four honest sensors cannot determine the side of a shot, and
 // two liars report a position on the wrong side.
 func TestOverLine(t *testing.T) {
+	fullset.InCI(t)
 	s := skirmish(901<<32 + 15)
 	n, err := nightOf(s, 7)
 	if err != nil {

@@ -51,6 +51,7 @@ func TestConditionsDiffer(t *testing.T) {
 
 // Would catch real soundings that are run together, or that the simulator refuses.
 func TestRealSoundings(t *testing.T) {
+	fullset.InCI(t)
 	soundings, err := readSoundings(recordings.Path(t, "soundings_vienna/soundings.csv"))
 	if err != nil || len(soundings) != 158 {
 		t.Fatalf("%d soundings: %v", len(soundings), err)

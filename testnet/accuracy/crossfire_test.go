@@ -6,12 +6,14 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
 
 // Would catch a judge that lets one blast across the line serve as the landing of every round on a training range.
 func TestRangesAccuseNobody(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	onRange := func(side string, km float64, at, every time.Duration) feed.EventSpec {
@@ -30,6 +32,7 @@ func TestRangesAccuseNobody(t *testing.T) {
 // A gun receives more rounds than it fires. Would catch a judge that excuses it as a shelled place, although its own
 // rounds keep one time of flight.
 func TestShelledGunIsNamed(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	answer := gun("B", 12, 15*sec, 9)

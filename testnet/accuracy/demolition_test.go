@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -13,6 +14,7 @@ import (
 // A shells the position of B's gun, and sets off a demolition elsewhere. Would catch a judge that takes B's shot for one
 // more impact there, and so has a landing to spare for the demolition.
 func TestCounterBatteryFireLeavesNoSpareLanding(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 13, OffM: 2500, Harmless: true}
@@ -31,6 +33,7 @@ func TestCounterBatteryFireLeavesNoSpareLanding(t *testing.T) {
 // A shells a target, and some or all of its shots are not heard. Would catch a judge that takes one of their impacts
 // for the landing of A's demolition.
 func TestUnheardFireIsNoLanding(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{
@@ -160,6 +163,7 @@ func TestCopiedNoiseTakesNoLanding(t *testing.T) {
 // Thunder or a quarry's blast drowns a mortar's launch, so its impact may go to a demolition. Would catch a judge that
 // finds two breaches, and one that lets such a sound excuse a round.
 func TestDrownedLaunchHasOneBreach(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{
@@ -199,6 +203,7 @@ func TestEnemysOwnRoundIsNoLanding(t *testing.T) {
 // B fires one round at its own ground just after A's demolition, while another gun of B shells A. Would catch a judge
 // that gives that round one of the barrage's impacts, and its real impact to the demolition.
 func TestEnemysBarrageDoesNotExplainItsOwnRound(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{

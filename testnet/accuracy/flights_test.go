@@ -50,6 +50,7 @@ func straight(km, before, beyond, height float64) []feed.FlightPoint {
 
 // Each scene tests one rule for flights or fire, and is paired with a nearly identical scene that has another outcome.
 func TestFlightRules(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const (
 		at       = 10 * time.Second
@@ -294,6 +295,7 @@ func TestDemoRaid(t *testing.T) {
 }
 
 func TestTricksAccuseNobody(t *testing.T) {
+	fullset.InCI(t)
 	for _, k := range allTricks {
 		if wrong, err := k.play(t.Context(), &run{}, len(rosters)); err != nil || len(wrong) > 0 {
 			t.Errorf("%s: scenes %v, %v", k.name, wrong, err)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"truceline/attribution"
+	"truceline/internal/fullset"
 	"truceline/internal/groundradar"
 	"truceline/testnet/accuracy/internal/battle"
 )
@@ -12,6 +13,7 @@ import (
 // Would catch a column or a blind sector without a prompt alarm, an alarm that the liar raises alone, and an accused
 // defender. Without the sightings such fire must accuse the defender, or else the measurement could not fail.
 func TestGround(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	g, err := newGroundAccord("plain")
 	if err != nil {

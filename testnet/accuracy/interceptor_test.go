@@ -4,12 +4,14 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
 
 // B fires while A's drone flies over its ground. Each interceptor scene is paired with a similar one that is a breach.
 func TestInterceptorsAndTheirTwins(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const at = 100 * time.Second
 	// A small rocket motor sounds like a gun, and a somewhat larger motor like a large gun.
@@ -77,6 +79,7 @@ func TestInterceptorsAndTheirTwins(t *testing.T) {
 // A howitzer fires six rounds while a drone flies 8 km away, and some of them sound a little like rockets. Would catch
 // a judge that excuses those as interceptors, and one that takes a real interceptor at the gun for a further round.
 func TestDistantDroneExcusesNoHowitzer(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	s := newAirScene(7, 20, 5*time.Minute)

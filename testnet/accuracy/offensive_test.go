@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/internal/wgs84"
 	"truceline/testnet/feed"
 	"truceline/testnet/trial"
@@ -15,6 +16,7 @@ import (
 // Two batteries open fire, and the evidence is searched as it arrives. Would catch a search that drowns in dense fire,
 // a share that drops its arrivals, and radar tracks that are left unfitted.
 func TestOpeningBarrage(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const batteries = 2
 	for _, c := range offensiveCases[:2] {

@@ -21,6 +21,7 @@ func countVerdicts(n *night) (all, breaches int) {
 
 // Each harmless scene is paired with a nearly identical one that is a breach.
 func TestPeace(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const at, anyNumber = 200 * time.Second, -1
 	demolition := func(s *airScene) { s.blast(feed.KindDemolition, "B", at, 8, 2000).Misheard = 1 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -15,6 +16,7 @@ import (
 // One nation copies all other nations' arrivals, so any two false picks form a very imprecise event of four arrivals.
 // Would catch such an event claiming the arrivals of a well-heard shot, which would let the nation suppress the breach.
 func TestRepeatedStraySoundsSuppressNothing(t *testing.T) {
+	fullset.InCI(t)
 	const liar = treaty.Nation("BEL")
 	land, err := feed.Builtin("escalation")
 	if err != nil {

@@ -40,6 +40,7 @@ func TestSectors(t *testing.T) {
 // Would catch invented shots that are too implausible to test anything. They must be believed under an accord that
 // makes the outsiders watchers.
 func TestOutsidersAreConvincing(t *testing.T) {
+	fullset.InCI(t)
 	n := playSectors(t, sectorConditions[3])
 	claimed := slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool { return e.Detection.Sensor[:7] != "claimed" })
 	a := *n.net.Accord

@@ -5,12 +5,14 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 )
 
 // B's drone comes down without exploding, just as a misheard gun fires there, or a round of a barrage lands. Would
 // catch a judge that accuses B of a strike, and one that lets other fire hide a real strike.
 func TestFireIsNoStrike(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const km, depthM, arrives = 8, 1500, 130 * time.Second
 	shot := func(at time.Duration, km, misheard float64) feed.EventSpec {

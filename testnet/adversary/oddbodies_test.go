@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
+	"truceline/internal/fullset"
 	"truceline/node/pool"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -14,6 +15,7 @@ import (
 // Would catch a record that the pool admits and the tally refuses: every node would wait for it, and object to every
 // checkpoint without it. Also catches the opposite, a record that only a dishonest leader could bring into the ledger.
 func TestPoolAdmitsWhatTheTallyApplies(t *testing.T) {
+	fullset.InCI(t)
 	const recordTypes = 14
 	for rules := range uint32(treaty.NewestRules + 1) {
 		for _, consults := range []bool{false, true} {

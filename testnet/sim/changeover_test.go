@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/sensorio/ndjson"
 	"truceline/treaty"
@@ -15,6 +16,7 @@ import (
 // the successor, and a nation that stops working because its new node cannot listen. No gun fires, so the test is cheap
 // enough to run always.
 func TestChangeover(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		run := NewDecade(seed, []int{4})

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"truceline/internal/fullset"
 	api "truceline/internal/inquiryapi"
 	"truceline/node/alert"
 	"truceline/node/observe/view"
@@ -40,6 +41,7 @@ func (q *inquiry) file(i int, a api.Add, content string) treaty.Hash {
 // Under rules 3 and 4, a network holds several inquiries into one act. Would catch an invalid source that counts, a
 // second breach for the same act, and a verdict that lapsed votes overturn.
 func TestOfficersAreProtected(t *testing.T) {
+	fullset.InCI(t)
 	for _, rules := range []uint32{3, 4} {
 		t.Run(fmt.Sprint("rules ", rules), func(t *testing.T) {
 			t.Parallel()

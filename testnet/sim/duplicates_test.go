@@ -4,12 +4,15 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"truceline/internal/fullset"
 )
 
 // A nation loses power just as another proposes a shot, and restarts after the verdict. Would catch a node that
 // proposes from the ledger on its disk before it has caught up: the tally accepts such an incident if it cites little,
 // or amends, and the shot then has an INCONCLUSIVE verdict beside its BREACH.
 func TestRestartedNodeProposesNothingOld(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})

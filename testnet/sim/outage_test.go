@@ -130,6 +130,7 @@ func TestShiftingPartitionKeepsAlarm(t *testing.T) {
 // All links fail for twice the horizon, and a gun fires meanwhile. Would catch a breach that the outage erases under
 // rules 6, and silence about it under older rules.
 func TestOutageOutlastsHorizon(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for _, rules := range []uint32{5, 6} {
 		t.Run(fmt.Sprint("rules", rules), func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"truceline/internal/events"
+	"truceline/internal/fullset"
 	"truceline/node/observe/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
@@ -56,6 +57,7 @@ func (w *World) exceedShare(i int, night *feed.Night) {
 // judging has finished or after evidence was dropped, a quiet event that stays a lower bound, a single nation that
 // casts doubt on a count, and a mark that a restart loses.
 func TestCountIsALowerBound(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for flooding, want := range map[int]events.Shortfall{1: "", 2: events.ShortDense} {
 		t.Run(fmt.Sprint(flooding, " nations flood"), func(t *testing.T) {

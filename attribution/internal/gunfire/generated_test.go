@@ -4,6 +4,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
+
+	"truceline/internal/fullset"
 )
 
 // field draws scenes of fire and of peace as lists of blasts. Home holds the north.
@@ -114,6 +116,7 @@ func (t *tally) play(seed uint64, draw func(*field)) {
 // Would catch a change of the model that mends one scene at the cost of a whole kind. The limits are percentages: of
 // the heard rounds that are named, and of the scenes with a wrongful breach.
 func TestGeneratedScenes(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const scenes = 100
 	for _, c := range []struct {

@@ -129,6 +129,7 @@ func TestPlanReach(t *testing.T) {
 // Would catch a report that is too wide or differs between two runs, a name that is not escaped in the SVG map, and
 // simulated detections that the judge ignores under a real accord without watchers.
 func TestPlanTextAndMap(t *testing.T) {
+	fullset.InCI(t)
 	accord := edited(t, exampleAccord, "Planning example", `"<script>&"`, "rules: 2", "rules: 1",
 		"exercise: true", "exercise: false", "EXERCISE.", "", `^stretches:\n.*\n.*\n`, "")
 	file := filepath.Join(t.TempDir(), "map.svg")
@@ -176,6 +177,7 @@ func TestPlanRefuses(t *testing.T) {
 
 // Would catch transmitting hours that do not reach the simulation, or whose absence the report does not mention.
 func TestPlanTransmitHours(t *testing.T) {
+	fullset.InCI(t)
 	run := func(hours string) (far int, warnings string) {
 		t.Helper()
 		rows := "sensor,nation,lat,lon,kind,transmit_hours\n"
@@ -204,6 +206,7 @@ func TestPlanTransmitHours(t *testing.T) {
 
 // Would catch a plan that promises distant guns although one silent watcher hides them all.
 func TestPlanShowsWhatSilenceCosts(t *testing.T) {
+	fullset.InCI(t)
 	rows := "sensor,nation,lat,lon,kind\n"
 	for _, nation := range []string{"POL", "NOR"} {
 		for i := range 16 {

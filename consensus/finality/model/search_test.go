@@ -97,6 +97,7 @@ func (m *Model) collect(as func(State) State) map[State]bool {
 // Under any dropped rule, sorted runs must reach the same states as free ones, and discarding state early must equal
 // discarding it at the end. Would catch a step that reads state which the reductions assume to be unused.
 func TestReductionsLoseNothing(t *testing.T) {
+	fullset.InCI(t)
 	rules := map[string]Rules{"none": {}}
 	for name, drop := range drops {
 		r := Rules{}

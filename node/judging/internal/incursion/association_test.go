@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"truceline/attribution/ground"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -80,6 +81,7 @@ const draws = 40
 
 // Would catch tracks that hop between vehicles, so that a column opens no inquiry.
 func TestCoarseRadarCountsColumns(t *testing.T) {
+	fullset.InCI(t)
 	for _, c := range []struct {
 		name string
 		formation

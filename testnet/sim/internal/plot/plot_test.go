@@ -27,6 +27,7 @@ func draw(seed uint64) *Plot {
 
 // Would catch a seed whose accord or scenario is invalid: its rehearsal would fail without a fault of the program.
 func TestPlotsCanBeStaged(t *testing.T) {
+	fullset.InCI(t)
 	for seed := range uint64(11) {
 		if err := draw(seed).Stage(); err != nil {
 			t.Errorf("seed %d: %v", seed, err)
