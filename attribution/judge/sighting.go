@@ -57,7 +57,7 @@ func (j *Judge) assessSeen(s *Scene, e *event.Event, docket *treaty.Docket, c *C
 		})...)
 	}
 	j.accuse(&a, views, liars, docket, why)
-	// A patrol cannot tell whether a tank belongs to the party that holds the ground or to an intruder.
+	// A patrol cannot tell whether a gun belongs to the party that holds the ground or to an intruder.
 	if a.Finding == treaty.Breach && g.Reported() && j.contested(ev, c, &now, a.Party, w) {
 		a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
 		why[treaty.ReasonOwnerUnknown] = true
@@ -111,8 +111,10 @@ func (j *Judge) accuse(
 		owner = -1
 	}
 	// A clause charges the holder of the ground with a parked weapon. Only the holder's markings show that the weapon is
-	// not an invader's, which may have come over the line unseen.
-	if owner < 0 || stands && g.Middle().Holds[owner] < 0.5 {
+	// not an invader's, which may have come over the line unseen. Patrols cannot report markings, so a gun that they
+	// find is still charged to the holder.
+	isFoundGun := g.Reported() && a.Class != treaty.ClassTank
+	if owner < 0 && !isFoundGun || owner >= 0 && stands && g.Middle().Holds[owner] < 0.5 {
 		why[treaty.ReasonOwnerUnknown] = true
 		return
 	}
@@ -121,7 +123,9 @@ func (j *Judge) accuse(
 		if act := &g.Acts[i]; act.Sealed {
 			c := act.Conduct
 			c.Region, c.Owner = regionAround(a), [2]treaty.PPB{}
-			c.Owner[owner] = treaty.Whole
+			if owner >= 0 {
+				c.Owner[owner] = treaty.Whole
+			}
 			all = append(all, j.rules.Weigh(&c, docket))
 		}
 	}

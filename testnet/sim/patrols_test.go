@@ -19,9 +19,25 @@ import (
 func TestPatrolsReportAHowitzer(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
+	patrolsReport(t, "artillery", treaty.ClassArtillery, "A")
+}
+
+// Would catch the holder of the ground being accused of a tank that may be an invader's.
+func TestPatrolsReportATank(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	patrolsReport(t, "tank", treaty.ClassTank, "")
+}
+
+func patrolsReport(t *testing.T, what string, class treaty.EventClass, named treaty.Party) {
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Timing: realTiming, Nations: 4, Accord: func(a *treaty.Accord) {
 			a.Policy.Rules = 2
+			for i := range a.Clauses {
+				if a.Clauses[i].Act == treaty.ActPresence {
+					a.Clauses[i].Classes = []treaty.EventClass{class}
+				}
+			}
 		}})
 		w.StartAll()
 		w.Ready()
@@ -33,7 +49,7 @@ func TestPatrolsReportAHowitzer(t *testing.T) {
 			w.operator(nation, http.MethodPost, link.Path, url.Values{
 				"id": {fmt.Sprintf("%032x", nation)}, "lat": {degrees(post.LatE7)}, "lon": {degrees(post.LonE7)},
 				"date": {at.Format(time.DateOnly)}, "from": {at.Format("15:04")}, "offset": {"Z"},
-				"what": {"artillery"}, "fire": {"none"}, "observation": {"saw"}, "certainty": {"sure"},
+				"what": {what}, "fire": {"none"}, "observation": {"saw"}, "certainty": {"sure"},
 				"direction": {direction}, "distance": {"500"},
 			}, nil, nil)
 		}
@@ -54,13 +70,13 @@ func TestPatrolsReportAHowitzer(t *testing.T) {
 		}
 		report(2, 7*time.Minute, 0, 400, "184")
 		time.Sleep(3 * time.Minute)
-		if found := breaches(); len(found) != 1 || found[0].Party != "A" || found[0].Class != treaty.ClassArtillery {
-			t.Fatalf("breaches %+v among %+v", found, w.standing(0))
+		if all := w.standing(0); len(all) != 1 || all[0].Party != named || all[0].Class != class {
+			t.Fatalf("verdicts %+v", all)
 		}
 		report(3, 0, -520, 0, "88")
 		time.Sleep(3 * time.Minute)
 		if all := w.standing(0); len(all) != 1 {
-			t.Errorf("%d verdicts on one howitzer", len(all))
+			t.Errorf("%d verdicts on one weapon", len(all))
 		}
 		w.End()
 	})
