@@ -110,11 +110,11 @@ func (j *Judge) accuse(
 	if owner >= 0 && !stands && slices.ContainsFunc(views, contradicted) {
 		owner = -1
 	}
-	// A clause charges the holder of the ground with a parked weapon. Only the holder's markings show that the weapon is
-	// not an invader's, which may have come over the line unseen. Patrols cannot report markings, so a gun that they
-	// find is still charged to the holder.
-	isFoundGun := g.Reported() && a.Class != treaty.ClassTank
-	if owner < 0 && !isFoundGun || owner >= 0 && stands && g.Middle().Holds[owner] < 0.5 {
+	// A clause charges the holder of the ground with a parked weapon. Only the holder's markings show that the weapon
+	// is not an invader's, which may have come over the line unseen. Patrols cannot report markings, so a gun that
+	// they report is charged to the holder without them.
+	isReportedGun := g.Reported() && a.Class != treaty.ClassTank
+	if owner < 0 && !isReportedGun || owner >= 0 && stands && g.Middle().Holds[owner] < 0.5 {
 		why[treaty.ReasonOwnerUnknown] = true
 		return
 	}

@@ -49,7 +49,7 @@ func (a *statusAPI) networkRevision() treaty.Hash {
 	return index.Stamp(a.views.Revision(), readAt.UnixNano())
 }
 
-// clockRevision is the revision of an answer that says whether verdicts are settled, which depends on the time.
+// clockRevision returns a cache revision that also changes every second, for responses that depend on the time.
 func (a *statusAPI) clockRevision() treaty.Hash {
 	return index.Stamp(a.views.Revision(), time.Now().Unix())
 }
