@@ -35,4 +35,11 @@
 // Jamming, a solar storm, a filter on targets, overload and data reduction are a WARNING, whatever the sector, and also
 // end 30 s after the last report. A message sets or revokes a fault, or ends a silence, only if its peer may speak for
 // that radar. A tracker's status (065) does not affect its tracks.
+//
+// A time of day is taken on the day nearest to reception. A position is WGS 84, or range and azimuth, or else Cartesian
+// (048/042, 062/100). A height counts if it is geometric or measured by a 3D radar, but not if it is a flight level or
+// a tracker's assumption.
+//
+// These are skipped: extrapolated positions, tracks that the sensor doubts or computes from a flight plan, surface
+// targets of 021 and 062, and ADS-B reports that fail a check of the station.
 package asterix

@@ -9,4 +9,7 @@
 //
 // The uid of a flying object, or of a radar's target on the ground, names its track. Remarks that hedge make the class
 // UNDETERMINED.
+//
+// If a person's marker is sent again, the sighting may date from any time since its production_time. A weapon that was
+// seen is never fire. An event is skipped as stale if it is already stale at its start.
 package cot

@@ -4,6 +4,8 @@
 //
 // It finds columns by name, and accepts the known spellings of times (0112, 112, 01:12) and confidences (l, low, 30). A
 // bad row is an error that names the column, and does not affect other rows.
+//
+// A row gives a pixel and a minute, in UTC. Volcanoes and other permanent heat are not fires.
 package firms
 
 import (

@@ -11,4 +11,8 @@
 //
 // A target's position is WGS 84, in full or as differences, and its class becomes the detection's. The probability of a
 // person, and any probability below 50 %, lowers the confidence.
+//
+// A time counts the milliseconds since the mission's day began, in UTC. The error is the target's, the job's, or else
+// the configured one. Targets that are not on the ground are skipped, and so are the segments High Range Resolution,
+// Group and Processing History.
 package gmti

@@ -9,4 +9,7 @@
 //
 // A set's time is item 2, with leap seconds (136) and correction (137). The camera's position becomes a status once in
 // ten seconds.
+//
+// The target's position is in items 40 to 42, and heights above the ellipsoid in 75 and 104. Item 77 gives the mode,
+// also of the following sets.
 package klv

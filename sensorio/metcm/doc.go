@@ -8,4 +8,6 @@
 // All groups of digits have a fixed width, so white space is ignored. Temperatures are virtual: raised to account for
 // the lower density of damp air. They are not converted back, because damp air also carries sound faster. The package
 // does not read the related formats METB and METGM.
+//
+// Zones above 00 are stored and not used. The month is that of reception. A message with a missing group is refused.
 package metcm

@@ -7,4 +7,8 @@
 //
 // A message gives its time in tenths of a second after the hour. If that is over 2 s ahead or 10 s behind, the time of
 // reception replaces it.
+//
+// The height is that above the ellipsoid; pressure altitude and height above ground are ignored. The horizontal
+// accuracy is a 95 % bound. The class is always UAV, and drones on the ground are skipped. The operator's position is a
+// separate detection of a person, which is marked if it is only the take-off place.
 package remoteid

@@ -18,4 +18,7 @@
 // A sensor's status is the field `system`. An entry at warning or error level turns OK into WARNING, and "not
 // detecting" is an ERROR. Velocities, signals, files, associated detections, and coverage that does not start at the
 // sensor are not read.
+//
+// A position is in degrees, radians or UTM. The class comes from classification.type and its sub-classes, in any letter
+// case.
 package sapient

@@ -7,4 +7,8 @@
 // Datastream (a series of measurements), which the configuration names by its address, such as Datastreams(7). The
 // address may appear in the Observation, its links, the MQTT topic or the path, and all must agree. The package never
 // follows links over the network.
+//
+// The time is phenomenonTime, or else resultTime, and an interval counts as its middle. A posted Observation without
+// either is dated by its arrival. The position is an expanded FeatureOfInterest in WGS 84, or else the configured one.
+// A score below 0.5, or a resultQuality such as "suspect", makes the class UNDETERMINED.
 package sensorthings

@@ -12,4 +12,8 @@
 //
 // Sensors' positions come from the inventory, a StationXML file. It describes each channel in epochs (periods of
 // unchanged metadata), and each record uses the epoch that contains its time.
+//
+// An onset during calibration is a TEST. With the flags for spikes or glitches it is at most 40 % sure, and a
+// questionable time widens its error. The flags for clipping, padding and leap seconds, the digitiser's own detections
+// and the stages of a response are not read.
 package waveform
