@@ -19,4 +19,15 @@
 //   - An event's last look is its final assessment, shortly before it leaves the live search (see [Phase]).
 //
 // The package is pure. Its callers own the clock, the disk and all goroutines.
+//
+// # Limits
+//
+// buffer.go has the shares. A search also stops at these limits, which the status reports as `search-limit`:
+//
+//   - In one part of the line, about 30 km, it tries 4,000 possible sources of sound and 20 more for each sound, but at
+//     most 100 more for each second of new evidence. It finds at most 4,096 new events. Dense fire has a similar budget
+//     of its own.
+//   - It takes 1,024 reports of one nation's other sensors, and finds 256 shots that no microphone heard.
+//   - It holds 512 open tracks of one radar, and 1,024 crossings of one nation. It finds 64 acts of people and
+//     vehicles, and 16 from one sensor.
 package search

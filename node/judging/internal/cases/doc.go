@@ -103,4 +103,13 @@
 //	G3  A higher count is proposed as an amendment: at once if it has graver consequences, and otherwise after a pause.
 //	    A node does not propose a count that it has already attested.
 //	G4  An incursion that grows during a change of accord is reported under both accords, so that it gets its inquiry.
+//
+// # Known weaknesses
+//
+//   - If honest nations split between INCONCLUSIVE and BREACH and the hostile ones abstain, the incident is amended
+//     only after its deadline. That is why a node waits for sealed batches (A2, A3), so a watcher that withholds them
+//     delays INCONCLUSIVE verdicts by up to half the deadline.
+//   - A crashed nation delays the reveal by 30 s during its first two minutes of absence.
+//   - A shot that is proposed twice gets a second verdict, which accuses nobody and counts as `unconfirmed`. The tally
+//     cannot refuse it, because it sees no detections.
 package cases
