@@ -63,15 +63,18 @@ func (s *State) reservations(count *outcome) (n int) {
 }
 
 // decideContested derives the verdict that sets aside a quorum's BREACH on incident c, and reports whether it did. That
-// verdict supersedes only an INCONCLUSIVE of the sensors.
+// verdict supersedes only an INCONCLUSIVE of the sensors. If that has set a breach aside, only an amendment supersedes
+// it, as it would supersede the breach.
 func (s *State) decideContested(c *incident, count outcome, now treaty.Time, res *Result) bool {
-	if !s.net.Accord.Policy.RestoresBreaches() || c.binds() || s.strikeLacksPassage(c.inCase, &count) {
+	k := c.inCase
+	amendsAside := k.SetAside && !c.decided() && !k.Closed && len(k.Withdrawn) == 0
+	if !s.net.Accord.Policy.RestoresBreaches() || c.binds() && !amendsAside || s.strikeLacksPassage(k, &count) {
 		return false
 	}
 	reserved, breach := s.reservations(&count) > 0, s.buildVerdict(c, count, now, true, false)
-	v := s.asideVerdict(breach, c.inCase.Current, now)
+	v := s.asideVerdict(breach, k.Current, now)
 	s.keepBreach(breach, keptBreach{Current: s.enterVerdict(c, v, true, now, res), SetAside: true, Reserved: reserved})
-	c.inCase.SetAside = true
+	k.SetAside = true
 	return true
 }
 
