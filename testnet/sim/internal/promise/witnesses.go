@@ -29,11 +29,15 @@ func (c *Checker) expectIndependent(l *ledger, r *treaty.Record, sealers map[tre
 	if e == nil || e.Time.Sub(x.Time).Abs() > time.Second || c.plot.InForce(e.Time) != l.accord || !c.isPromised(e) {
 		return
 	}
+	var s symptom
+	if !l.accord.Net.Accord.Policy.SealsReportWait() && c.faults.at(r.Nation, e.Time, e.Time, plot.Outage) {
+		s = lateAfterOutage
+	}
 	for _, k := range c.plot.Signals[e.ID].Witnesses {
 		cited := slices.ContainsFunc(x.Cites, func(s treaty.SealCite) bool { return sealers[s.Seal] == k })
 		// Only failures count as checks, because the minimum of checks is meant for breaches.
 		if cited && !slices.Contains(x.Contributors, k) && c.onTime(l.accord, k, e.Time) {
-			c.expect(NoSuppression, false, r.Time, "%s takes the evidence of %s on the event at %s for late",
+			c.expectOr(NoSuppression, s, false, r.Time, "%s takes the evidence of %s on the event at %s for late",
 				r.Nation, k, plot.Clock(e.Time))
 		}
 	}
