@@ -120,7 +120,7 @@ func median(ps []Point) Point {
 	return m
 }
 
-func middle(ps []Point, of func(Point) float64) float64 {
+func middle[T any](ps []T, of func(T) float64) float64 {
 	var vs []float64
 	for _, p := range ps {
 		vs = append(vs, of(p))

@@ -2,13 +2,16 @@ package main
 
 import (
 	"fmt"
-	"math"
+	"slices"
 )
 
 // Ratio is one comparison between measurements, with its target.
 type Ratio struct {
-	What    string  `json:"what"`
+	What string `json:"what"`
+	// Value is the median of the rounds, and Low and High their range.
 	Value   float64 `json:"value"`
+	Low     float64 `json:"low"`
+	High    float64 `json:"high"`
 	Aim     float64 `json:"aim"`
 	AtLeast bool    `json:"at_least"` // Aim is a minimum if true, and a maximum if false
 	Met     bool    `json:"met"`
@@ -23,48 +26,59 @@ func (r Ratio) String() string {
 	if !r.Met {
 		word = "MISSED"
 	}
-	return fmt.Sprintf("%-66s %7.3f   aim %s %-5g %s", r.What, r.Value, sign, r.Aim, word)
+	return fmt.Sprintf("%-60s %6.3g (%.3g to %.3g), aim %s %g: %s", r.What, r.Value, r.Low, r.High, sign, r.Aim, word)
 }
 
-// ratios compares the medians of this run. It omits a comparison unless both sides were measured.
+// ratios compares the systems within each round, because the speed of a shared machine drifts. It omits a comparison
+// unless both sides were measured.
 func ratios(o options, got map[key][]Point) (out []Ratio) {
-	add := func(what string, v, aim float64, atLeast bool) {
-		out = append(out, Ratio{what, v, aim, atLeast, atLeast == (v >= aim) || v == aim})
-	}
-	both := func(n, c int, peer string) (us, them Point, ok bool) {
-		a, b := got[key{sysOurs, n, c}], got[key{peer, n, c}]
-		if len(a) == 0 || len(b) == 0 {
-			return us, them, false
+	add := func(what string, rounds []float64, aim float64, atLeast bool) {
+		if len(rounds) > 0 {
+			v := middle(rounds, func(v float64) float64 { return v })
+			met := atLeast == (v >= aim) || v == aim
+			out = append(out, Ratio{what, v, slices.Min(rounds), slices.Max(rounds), aim, atLeast, met})
 		}
-		return median(a), median(b), true
 	}
+	against := func(peer string, n, flight int, of func(Point) float64) (rounds []float64) {
+		us, them := got[key{sysOurs, n, flight}], got[key{peer, n, flight}]
+		for i := range min(len(us), len(them)) {
+			if of(them[i]) > 0 { // a short round can end before the peer's first block
+				rounds = append(rounds, of(us[i])/of(them[i]))
+			}
+		}
+		return rounds
+	}
+	rate := func(p Point) float64 { return p.PerSecond }
+	latency := func(p Point) float64 { return float64(p.P50) }
 	for _, n := range o.nations {
-		if a, b, ok := both(n, 256, sysComet); ok {
-			add(fmt.Sprintf("FINAL records a second, n=%d, 256 in flight, ours / CometBFT", n), a.PerSecond/b.PerSecond,
-				3, true)
-		}
-		if a, b, ok := both(n, 1, sysComet); ok {
-			add(fmt.Sprintf("FINAL p50, n=%d, one in flight, ours / CometBFT", n), float64(a.P50)/float64(b.P50), 0.1,
-				false)
-		}
-		if a, b, ok := both(n, 1, sysRaft); ok {
-			add(fmt.Sprintf("p50, n=%d, one in flight, our FINAL / Raft's commit", n), float64(a.P50)/float64(b.P50), 4,
-				false)
-		}
+		add(fmt.Sprintf("FINAL records a second, n=%d, 256 in flight, ours / CometBFT", n),
+			against(sysComet, n, 256, rate), 3, true)
+		add(fmt.Sprintf("FINAL p50, n=%d, one in flight, ours / CometBFT", n),
+			against(sysComet, n, 1, latency), 0.1, false)
+		add(fmt.Sprintf("p50, n=%d, one in flight, our FINAL / Raft's commit", n),
+			against(sysRaft, n, 1, latency), 4, false)
 	}
-	least, most := math.Inf(1), 0.0
-	c := o.inFlight[len(o.inFlight)-1]
-	for _, n := range o.flat {
-		if ps := got[key{sysOurs, n, c}]; len(ps) > 0 {
-			v := float64(median(ps).CPUNode)
-			least, most = min(least, v), max(most, v)
-		}
-	}
-	if len(o.flat) > 1 && most > 0 {
-		// The target is that the CPU cost hardly depends on the network's size: at every size, the cost is within 30 %
-		// of the midpoint between the lowest and the highest cost.
+	if len(o.flat) > 1 {
 		add(fmt.Sprintf("CPU per record and node, n=%d..%d, spread around the middle", o.flat[0],
-			o.flat[len(o.flat)-1]), (most-least)/(most+least), 0.3, false)
+			o.flat[len(o.flat)-1]), cpuSpreads(o, got), 0.3, false)
 	}
 	return out
+}
+
+// cpuSpreads returns for each round how far the CPU cost at any size lies from the midpoint of the lowest and the
+// highest cost, as a share of that midpoint. The target is that the cost hardly depends on the network's size.
+func cpuSpreads(o options, got map[key][]Point) (rounds []float64) {
+	for i := range o.rounds {
+		var costs []float64
+		for _, n := range o.flat {
+			if ps := got[key{sysOurs, n, o.inFlight[len(o.inFlight)-1]}]; i < len(ps) {
+				costs = append(costs, float64(ps[i].CPUNode))
+			}
+		}
+		if len(costs) > 1 {
+			least, most := slices.Min(costs), slices.Max(costs)
+			rounds = append(rounds, (most-least)/(most+least))
+		}
+	}
+	return rounds
 }
