@@ -20,7 +20,7 @@ import (
 type slowSite struct {
 	http.ServeMux
 	cache          *answerCache
-	revision       treaty.Hash
+	revision       atomic.Uint32
 	begun, running atomic.Int32
 	finish         chan struct{}
 }
@@ -28,10 +28,10 @@ type slowSite struct {
 func newSlowSite() *slowSite {
 	errs := errorWriter{log: slog.New(slog.DiscardHandler)}
 	s := &slowSite{cache: newAnswerCache(errs), finish: make(chan struct{})}
-	revision := func() treaty.Hash { return s.revision }
+	revision := func() treaty.Hash { return treaty.Hash{byte(s.revision.Load())} }
 	s.Handle("/quick", s.cache.serve(s.cache.quick, revision, errs.handle(document(textType, make([]byte, 1<<20)))))
 	s.Handle("/", s.cache.serve(s.cache.costly, revision, errs.handle(func(w http.ResponseWriter, r *http.Request) error {
-		body := fmt.Append(nil, s.revision[0])
+		body := fmt.Append(nil, s.revision.Load())
 		s.begun.Add(1)
 		s.running.Add(1)
 		defer s.running.Add(-1)
@@ -73,7 +73,7 @@ func TestEqualRequestsShareOneComputation(t *testing.T) {
 		}
 		leave()
 		synctest.Wait()
-		s.revision[0]++
+		s.revision.Add(1)
 		late := s.ask(t.Context(), "/chart")
 		close(s.finish)
 		synctest.Wait()
