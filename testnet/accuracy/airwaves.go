@@ -110,7 +110,7 @@ func airwaves(ctx context.Context, r *run) ([]Row, error) {
 		}
 	}
 	lost := heard.draws - len(heard.searched.errorsKm)
-	return append(rows,
+	rows = append(rows,
 		heard.assessed.row("heard explosions: assessments").atLeast(90),
 		with(share(heard.silentMisses, len(heard.assessed.errorsKm)),
 			"heard explosions: misses without POOR_FIT").atMost(10),
@@ -120,7 +120,11 @@ func airwaves(ctx context.Context, r *run) ([]Row, error) {
 		with(share(len(noise.searched.errorsKm), noise.draws), "noise: draws with an event").reported(),
 		noise.poorFitRow("noise"),
 		with(share(heard.wrong+noise.breaches, heard.events+noise.events), "wrong BREACH verdicts").atMost(0),
-	), nil
+	)
+	for i := range rows {
+		rows[i] = rows[i].ofActs(len(all)) // the draws repeat a few explosions
+	}
+	return rows, nil
 }
 
 // add judges the evidence of one draw. It returns the assessment of the best event, or nil if there is no event.

@@ -21,23 +21,22 @@ type barrageCase struct {
 }
 
 var barrageCases = []barrageCase{
-	{name: "batteries without weapon radars", scenes: 160},
-	{name: "duels without weapon radars", scenes: 96, duel: true},
-	{name: "batteries with weapon radars", scenes: 64, radars: true},
-	{name: "duels with weapon radars", scenes: 48, duel: true, radars: true},
-	{name: "two batteries on one target, without weapon radars", scenes: 48, shared: true},
-	{name: "batteries beside a decoy, without weapon radars", scenes: 32, decoy: true},
+	{name: "batteries without weapon radars", scenes: 80},
+	{name: "duels without weapon radars", scenes: 48, duel: true},
+	{name: "batteries with weapon radars", scenes: 32, radars: true},
+	{name: "duels with weapon radars", scenes: 24, duel: true, radars: true},
+	{name: "two batteries on one target, without weapon radars", scenes: 24, shared: true},
+	{name: "batteries beside a decoy, without weapon radars", scenes: 16, decoy: true},
 }
 
 // strictBarrages are played under an accord that forbids every shot, where the sound of one shot can name a party.
-var strictBarrages = barrageCase{scenes: 24, strict: true}
+var strictBarrages = barrageCase{scenes: 12, strict: true}
 
 // barrage measures sustained fire by two to six guns or mortars, whose impacts are heard.
 func barrage(ctx context.Context, r *run) (rows []Row, err error) {
 	play := func(i int, c barrageCase) (nightCounts, error) {
 		r.progress(i, len(barrageCases)+1)
-		// The number of scenes is even, so that the odd ones have liars in a joined list too.
-		return playNights(ctx, r.silent(), 2*r.scaled(c.scenes/2), func(seed uint64) (*feed.Scenario, error) {
+		return playNights(ctx, r.silent(), r.scaled(c.scenes), func(seed uint64) (*feed.Scenario, error) {
 			return peaceScene(seed+uint64(i)<<20, c.draw)
 		})
 	}
@@ -69,7 +68,7 @@ func barrage(ctx context.Context, r *run) (rows []Row, err error) {
 }
 
 // draw adds the fire of one scene, on the first stretch of the reference layout. The scene has no flights. Classifiers
-// err anew for each blast in one pair of scenes, and once for each place in the next.
+// err anew for each blast in one scene, and once for each place in the next.
 func (c barrageCase) draw(s *airScene) {
 	radars, owners := s.onlyMicrophones()
 	if c.radars {
@@ -98,7 +97,7 @@ func (c barrageCase) draw(s *airScene) {
 		s.addBattery(b)
 	}
 	s.endAfterEvents()
-	if s.Seed&2 != 0 {
+	if s.Seed%2 == 1 {
 		s.mishearByPlace()
 	}
 }

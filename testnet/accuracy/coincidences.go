@@ -8,6 +8,8 @@ import (
 	"truceline/testnet/feed"
 )
 
+const coincidencesGroup = "coincidences"
+
 // coincidences lists kinds of harmless activity on both sides of the line, in one place and in the same minutes. The
 // scenes force the coincidence, so they give no monthly rate.
 var coincidences = []struct {
@@ -44,7 +46,8 @@ func coincidenceRows(ctx context.Context, r *run) (rows []Row, err error) {
 	accusing := func(c *nightCount) part { return part{k: one(len(c.wrong) > 0), n: 1} }
 	var all nightCounts
 	for i, c := range coincidences {
-		scenes, err := playNights(ctx, r.silent(), 2*r.scaled(coincidenceScenes/2), func(seed uint64) (*feed.Scenario, error) {
+		r.progress(i, len(coincidences))
+		scenes, err := playNights(ctx, r.silent(), r.scaled(coincidenceScenes), func(seed uint64) (*feed.Scenario, error) {
 			return peaceScene(seed+uint64(100+i)<<20, func(s *airScene) {
 				s.onlyMicrophones()
 				c.draw(s, s.anySide(), s.between(10, s.km-10))

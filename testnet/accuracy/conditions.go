@@ -11,8 +11,8 @@ import (
 	"truceline/testnet/trial"
 )
 
-// The reference night assumes smooth air, rounds without a shock wave, radars that always transmit, and drones that fly
-// above the trees. The group "conditions" drops these assumptions one at a time.
+// The reference night assumes smooth air, rounds without a shock wave, and drones that fly above the trees.
+// The group "conditions" drops these assumptions one at a time.
 
 const (
 	conditionsGroup = "conditions"
@@ -38,10 +38,6 @@ type nightCondition struct {
 // fireConditions are played with the same rounds, so that their rows differ by the condition alone.
 var fireConditions = []nightCondition{
 	{name: "single rounds", draw: (*airScene).singleRounds},
-	{name: "weapon radars on for a quarter of the time", draw: func(s *airScene, acts int) {
-		s.singleRounds(acts)
-		s.Sensors.WeaponRadarDuty = 0.25
-	}},
 	{name: "shock waves, marked", draw: roundsWith(feed.ShockWavesMarked), mostOnNothing: 3},
 	{name: "shock waves, called a launch", draw: roundsWith(feed.ShockWavesLaunch)},
 }
@@ -70,8 +66,7 @@ func conditions(ctx context.Context, r *run) (rows []Row, err error) {
 	return append(rows, more...), err
 }
 
-// measure plays nights under the condition: `full` of them at the default sample size. In every second night one
-// watcher lies.
+// measure plays nights under the condition: `full` of them at the default sample size.
 func (c nightCondition) measure(ctx context.Context, r *run, full int) ([]Row, error) {
 	n, acts := r.nightsAndActs(full)
 	nights, err := playNights(ctx, r.silent(), n, func(seed uint64) (*feed.Scenario, error) {
@@ -100,13 +95,15 @@ func (c nightCondition) scenario(seed uint64, acts int) (*feed.Scenario, error) 
 	})
 }
 
-// singleRounds adds rounds of guns, rockets and mortars in the proportions of a reference night, on average one a
-// minute.
-func (s *airScene) singleRounds(rounds int) {
+func (s *airScene) singleRounds(rounds int) { s.roundsEvery(time.Minute, rounds) }
+
+// roundsEvery adds rounds of guns, rockets and mortars in the proportions of a reference night, with the given mean
+// interval.
+func (s *airScene) roundsEvery(interval time.Duration, rounds int) {
 	weapons := slices.Concat(slices.Repeat([]trial.Weapon{trial.FarGuns}, referenceGuns),
 		slices.Repeat([]trial.Weapon{trial.Rockets}, referenceRockets),
 		slices.Repeat([]trial.Weapon{trial.Mortars}, referenceMortars))
-	firing := time.Duration(rounds) * time.Minute
+	firing := time.Duration(rounds) * interval
 	s.Duration = firing + 2*time.Minute
 	for i := range rounds {
 		at := time.Duration(s.between(5e9, float64(firing)))

@@ -66,7 +66,7 @@ func (c nightCondition) regions(ctx context.Context, r *run, full int) (Row, err
 	const chiSquared95 = 5.991 // two degrees of freedom
 	var nights []part
 	n, acts := r.nightsAndActs(full)
-	for i := 0; i < n && ctx.Err() == nil; i += 2 {
+	for i := 0; i < n && ctx.Err() == nil; i++ {
 		s, err := c.scenario(r.seed(i), acts)
 		if err != nil {
 			return Row{}, err

@@ -23,7 +23,7 @@ func TestConditions(t *testing.T) {
 		t.Fatalf("%d rows: %v", len(rows), err)
 	}
 	for i, c := range all {
-		if named, wrong := rows[3*i], rows[3*i+1]; !strings.HasPrefix(named.What, c.name) || named.N != 1 || !wrong.OK {
+		if named, wrong := rows[3*i], rows[3*i+1]; !strings.HasPrefix(named.What, c.name) || named.N != 2 || !wrong.OK {
 			t.Errorf("%s: %+v, %+v", c.name, named, wrong)
 		}
 	}
@@ -63,7 +63,7 @@ func TestRealSoundings(t *testing.T) {
 		}
 	}
 	rows, err := underSoundings(t.Context(), &run{Config: Config{Scenes: 1, Data: recordings.Root(t)}})
-	if err != nil || len(rows) != 4 || rows[0].N != 1 || !rows[1].OK || rows[3].N == 0 {
+	if err != nil || len(rows) != 4 || rows[0].N != 2 || !rows[1].OK || rows[3].N == 0 {
 		t.Errorf("%+v: %v", rows, err)
 	}
 }

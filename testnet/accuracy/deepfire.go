@@ -23,7 +23,7 @@ func deepFire(ctx context.Context, r *run) (rows []Row, err error) {
 			draw := func(seed uint64) (*feed.Scenario, error) {
 				return peaceScene(seed, func(s *airScene) { s.deepFire(radars, excepted) })
 			}
-			scenes, err := playNights(ctx, r.silent(), max(2, r.scaled(deepFireScenes)), draw)
+			scenes, err := playNights(ctx, r.silent(), r.scaled(deepFireScenes), draw)
 			if err != nil {
 				return nil, err
 			}

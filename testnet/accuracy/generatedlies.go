@@ -86,7 +86,7 @@ const listedLies = 20
 // lieRow returns the share of the lies that satisfy a predicate. Its note has the first such lie of up to `listed` scenes.
 func lieRow(told []toldLie, what string, is func(toldLie) bool, listed int) Row {
 	found := slices.DeleteFunc(slices.Clone(told), func(l toldLie) bool { return !is(l) })
-	row := with(share(len(found), len(told)), what)
+	row := with(share(len(found), len(told)), what).ofActs(len(told) / liesPerScene)
 	found = slices.CompactFunc(found, func(a, b toldLie) bool { return a.scene == b.scene })
 	var notes []string
 	for _, l := range found[:min(len(found), listed)] {

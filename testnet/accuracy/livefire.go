@@ -94,13 +94,13 @@ func liveFire(ctx context.Context, r *run) ([]Row, error) {
 		held.Note = fmt.Sprintf("%d of %d when the survey's own error, about %g m, is included", f.heldLoosely,
 			len(f.sq), surveyError)
 		rows = append(rows, rms.atMost(fp.published+1.5), held.reported(),
-			with(share(f.sixIn, f.six), fp.name+": within 15 m with 6 random sensors of those that heard").reported())
+			with(share(f.sixIn, f.six).ofActs(f.shots), fp.name+": within 15 m with 6 random sensors of those that heard").reported())
 		all.shots, all.found, all.spurious = all.shots+f.shots, all.found+f.found, all.spurious+f.spurious
 		all.six, all.sixIn, all.fewer = all.six+f.six, all.sixIn+f.sixIn, all.fewer+f.fewer
 	}
 	s := with(share(all.found, all.shots), "all five: shots found, within 25 m")
 	s.Note = fmt.Sprintf("false events: %d", all.spurious)
-	six := with(share(all.sixIn, all.six), "all five: within 15 m with 6 random sensors")
+	six := with(share(all.sixIn, all.six).ofActs(all.shots), "all five: within 15 m with 6 random sensors")
 	six.Note = fmt.Sprintf("%d draws for each shot; published 96.3 %%, from labelled pulses; not found counts as outside; %d shots were heard by fewer than 6", draws, all.fewer)
 	return append(rows, s.atLeast(99), six.atLeast(97)), nil
 }

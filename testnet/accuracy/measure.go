@@ -1,13 +1,15 @@
 package accuracy
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"runtime"
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"truceline/attribution"
 
 	"golang.org/x/sync/errgroup"
 )
@@ -24,6 +26,9 @@ type Config struct {
 	Seed uint32
 	// Only lists the groups to measure. If it is empty, all groups except the slow ones are measured.
 	Only []string
+	// Record, if not nil, supplies the groups that it holds, and receives the others. It replaces Scenes and Seed, and
+	// an empty Only then means all groups that the manual may quote.
+	Record *Record
 	// Progress, if not nil, is called periodically with the progress of the group whose results will be shown next.
 	Progress func(group string, done, total int)
 }
@@ -42,7 +47,7 @@ const MassRaid, Sectors = "mass-raid", "sectors"
 // long lists the slow groups of measurements, which run only if Config.Only names them.
 var long = []string{
 	Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup, barrageGroup, offensiveGroup,
-	conditionsGroup, groundGroup,
+	conditionsGroup, groundGroup, layoutsGroup, coincidencesGroup,
 }
 
 // Groups returns the names of all groups of measurements, in the order in which their results are shown.
@@ -56,45 +61,50 @@ func Groups() []string {
 
 // group is a named set of measurements.
 type group struct {
-	name  string
-	run   func(context.Context, *run) ([]Row, error)
-	alone bool // the group measures this process's CPU time, so no other may run with it
+	name string
+	run  func(context.Context, *run) ([]Row, error)
+	// recorded is Config.Scenes for a Record, or 0 if a Record omits the group. All groups together must stay within two
+	// hours of processor time.
+	recorded int
+	alone    bool // the group measures this process's CPU time, so no other may run with it
 }
 
 var groups = []group{
-	{name: "reference", run: reference},
-	{name: barrageGroup, run: barrage},
-	{name: offensiveGroup, run: offensive},
-	{name: conditionsGroup, run: conditions},
+	{name: "reference", run: reference, recorded: 3000},
+	{name: layoutsGroup, run: layouts, recorded: 10000},
+	{name: barrageGroup, run: barrage, recorded: 250},
+	{name: offensiveGroup, run: offensive, recorded: 1250},
+	{name: conditionsGroup, run: conditions, recorded: 2500},
 	{name: MassRaid, run: massRaid},
 	{name: Sectors, run: sectors},
 	{name: Peace, run: peace},
-	{name: Flights, run: flights},
+	{name: coincidencesGroup, run: coincidenceRows, recorded: 2500},
+	{name: Flights, run: flights, recorded: 250},
 	{name: "association", run: association},
 	{name: "bound", run: efficiency},
 	{name: "honesty", run: honesty},
 	{name: "control", run: control},
 	{name: "weapons", run: weapons},
 	{name: "small-arms", run: smallArms},
-	{name: "liars", run: liars},
+	{name: "liars", run: liars, recorded: 500},
 	{name: Pretenders, run: pretenders},
-	{name: Attacks, run: attacks},
-	{name: groundGroup, run: onTheGround},
-	{name: "caution", run: caution},
+	{name: Attacks, run: attacks, recorded: 50},
+	{name: groundGroup, run: onTheGround, recorded: 210},
+	{name: "caution", run: caution, recorded: 1000},
 	{name: deepFireGroup, run: deepFire},
 	{name: "movement", run: movers},
-	{name: "coverage", run: coverage},
-	{name: "live-fire", run: liveFire},
-	{name: "airwaves", run: airwaves},
+	{name: "coverage", run: coverage, recorded: 2000},
+	{name: "live-fire", run: liveFire, recorded: 10000},
+	{name: "airwaves", run: airwaves, recorded: 2500},
 	{name: "streets", run: streets},
-	{name: "border-strikes", run: borderStrikes},
-	{name: "infrasound", run: infrasound},
+	{name: "border-strikes", run: borderStrikes, recorded: 10000},
+	{name: "infrasound", run: infrasound, recorded: 10000},
 	{name: "seismic", run: seismic},
 	{name: "firing-table", run: firingTable},
-	{name: "range-table", run: rangeTable},
-	{name: "atmosphere", run: atmosphere},
-	{name: "ewgeo", run: cramerRao},
-	{name: "geodesics", run: ellipsoid},
+	{name: "range-table", run: rangeTable, recorded: 10000},
+	{name: "atmosphere", run: atmosphere, recorded: 10000},
+	{name: "ewgeo", run: cramerRao, recorded: 10000},
+	{name: "geodesics", run: ellipsoid, recorded: 10000},
 	{name: "cost", run: cost, alone: true},
 }
 
@@ -129,7 +139,20 @@ func (r *run) hours(full int) (runs int, length time.Duration) {
 
 const defaultScenes = 10_000
 
-// Validate returns an error if Scenes is out of range, or Only names an unknown group.
+// wanted returns the groups to measure.
+func (c Config) wanted() []group {
+	return slices.DeleteFunc(slices.Clone(groups), func(g group) bool {
+		switch {
+		case len(c.Only) > 0:
+			return !slices.Contains(c.Only, g.name)
+		case c.Record != nil:
+			return g.recorded == 0
+		}
+		return slices.Contains(long, g.name)
+	})
+}
+
+// Validate returns an error if Scenes is out of range, Only names an unknown group, or Record cannot be continued.
 func (c Config) Validate() error {
 	if c.Scenes < 0 || c.Scenes > 10_000_000 {
 		return fmt.Errorf("%d scenes: use 1 to 10,000,000", c.Scenes)
@@ -139,7 +162,43 @@ func (c Config) Validate() error {
 			return fmt.Errorf("%q is not a group: use some of %v", g, Groups())
 		}
 	}
+	if c.Record == nil {
+		return nil
+	}
+	for _, g := range c.wanted() {
+		switch r := c.Record; {
+		case r.has(g.name):
+		case g.recorded == 0:
+			return fmt.Errorf("a record omits the group %s: measure it without --record", g.name)
+		case r.Method != attribution.Method:
+			return fmt.Errorf("%s was begun with the judge's method %s, and this program has %s: name a new file",
+				r.file, r.Method, attribution.Method)
+		}
+	}
 	return nil
+}
+
+// measure returns the rows of group g, from the record if it has them.
+func (g group) measure(ctx context.Context, c Config) ([]Row, error) {
+	if c.Record != nil {
+		if c.Record.has(g.name) {
+			return c.Record.rows(g.name), nil
+		}
+		c.Scenes, c.Seed, c.Only = g.recorded, c.Record.Seed, []string{g.name}
+	}
+	rows, err := g.run(ctx, &run{c, g.name})
+	// A cancelled judge returns early, so the rows of a cancelled run can be wrong.
+	if err = cmp.Or(err, ctx.Err()); err != nil {
+		return nil, err
+	}
+	for i := range rows {
+		rows[i].Group = g.name
+	}
+	// A group without its recordings is left for a later run that has them.
+	if c.Record == nil || slices.ContainsFunc(rows, Row.isMissing) {
+		return rows, nil
+	}
+	return rows, c.Record.add(g.name, RecordedGroup{c.Scenes, rows})
 }
 
 // Measure runs the selected groups of measurements in parallel, one per processor. It passes each group's rows to
@@ -151,12 +210,7 @@ func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err erro
 	if c.Scenes == 0 {
 		c.Scenes = defaultScenes
 	}
-	var wanted []group
-	for _, g := range groups {
-		if slices.Contains(c.Only, g.name) || len(c.Only) == 0 && !slices.Contains(long, g.name) {
-			wanted = append(wanted, g)
-		}
-	}
+	wanted := c.wanted()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	// `next` is the index in `wanted` of the group whose results are shown next. Only that group reports progress.
@@ -181,22 +235,21 @@ func Measure(ctx context.Context, c Config, show func([]Row)) (ok bool, err erro
 				_ = running.Wait() // errors are delivered through the channels in `done`
 			}
 			running.Go(func() error {
-				rows, err := g.run(ctx, &run{c, g.name})
+				rows, err := g.measure(ctx, c)
 				done[i] <- measured{rows, err}
 				return nil
 			})
 		}
 	}()
 	ok = true
-	for i, g := range wanted {
+	for i := range wanted {
 		next.Store(int64(i))
 		m := <-done[i]
 		if m.err != nil {
-			return false, errors.Join(m.err, ctx.Err())
+			return false, m.err
 		}
-		for k := range m.rows {
-			m.rows[k].Group = g.name
-			ok = ok && m.rows[k].OK
+		for _, row := range m.rows {
+			ok = ok && row.OK
 		}
 		show(m.rows)
 	}

@@ -28,7 +28,7 @@ func TestMeasure(t *testing.T) {
 	_, err := Measure(t.Context(), Config{Data: dir, Scenes: 50, Only: only}, func(rows []Row) {
 		for _, r := range rows {
 			t.Logf("%-12s %s: %s, n=%d, must be %s: %v; %s", r.Group, r.What, r, r.N, r.Must, r.OK, r.Note)
-			if r.N == 0 && (dir != "" || r.Must != "be measured") {
+			if r.N == 0 && (dir != "" || !r.isMissing()) {
 				t.Errorf("%s: nothing measured", r.What)
 			}
 		}

@@ -5,6 +5,8 @@ import "math"
 // part is a proportion within one simulated run: k of n shots.
 type part struct{ k, n int }
 
+func (p part) plus(q part) part { return part{p.k + q.k, p.n + q.n} }
+
 // shareOverNights returns k as a percentage of n, summed over several simulated runs ("nights"). Its 95 % interval
 // treats the runs as the independent samples, because the shots of one run share weather, sensors and liars.
 //
@@ -15,7 +17,7 @@ func shareOverNights(nights []part) Row {
 	var all part
 	played := 0
 	for _, p := range nights {
-		all.k, all.n = all.k+p.k, all.n+p.n
+		all = all.plus(p)
 		if p.n > 0 {
 			played++
 		}
@@ -36,7 +38,10 @@ func shareOverNights(nights []part) Row {
 	n := math.Round(effective)
 	low, _ := clopperPearson(int(math.Floor(mean*n)), int(n))
 	_, high := clopperPearson(int(math.Ceil(mean*n)), int(n))
-	return Row{Value: 100 * mean, Low: 100 * low, High: 100 * high, N: all.n, Unit: " %"}
+	return Row{
+		Value: 100 * mean, Low: 100 * low, High: 100 * high, N: all.n, Unit: " %",
+		Count: &Count{K: all.k, N: all.n, Acts: all.n},
+	}
 }
 
 // student returns the 97.5 % quantile of Student's t distribution, from a series that is good to 3 % from three degrees

@@ -27,10 +27,10 @@ type offensiveCase struct {
 }
 
 var offensiveCases = []offensiveCase{
-	{name: "with weapon radars", scenes: 16, aim: 85, radars: true},
-	{name: "without weapon radars", scenes: 16, aim: 75},
-	{name: "answered, without weapon radars", scenes: 8, answered: true},
-	{name: "reference sensors, with weapon radars", scenes: 8, radars: true, reference: true},
+	{name: "with weapon radars", scenes: 8, aim: 85, radars: true},
+	{name: "without weapon radars", scenes: 8, aim: 75},
+	{name: "answered, without weapon radars", scenes: 4, answered: true},
+	{name: "reference sensors, with weapon radars", scenes: 4, radars: true, reference: true},
 }
 
 // offensive measures opening barrages of 180 rounds in two and a half minutes.
@@ -38,7 +38,7 @@ func offensive(ctx context.Context, r *run) (rows []Row, err error) {
 	var all nightCounts
 	for i, c := range offensiveCases {
 		r.progress(i, len(offensiveCases))
-		scenes, err := playNights(ctx, r.silent(), 2*r.scaled(c.scenes/2), func(seed uint64) (*feed.Scenario, error) {
+		scenes, err := playNights(ctx, r.silent(), r.scaled(c.scenes), func(seed uint64) (*feed.Scenario, error) {
 			return c.scene(seed+uint64(i)<<20, offensiveBatteries)
 		})
 		if err != nil {

@@ -64,7 +64,7 @@ func peace(ctx context.Context, r *run) (rows []Row, err error) {
 	breaches := Row{What: "false breaches in a month on 1,200 km"}
 	play := func(i, scenes int, draw func(*airScene)) (nightCounts, error) {
 		r.progress(i, len(peaceSources)+2)
-		return playNights(ctx, r.silent(), max(2, r.scaled(scenes)), func(seed uint64) (*feed.Scenario, error) {
+		return playNights(ctx, r.silent(), r.scaled(scenes), func(seed uint64) (*feed.Scenario, error) {
 			return peaceScene(seed+uint64(i)<<20, draw)
 		})
 	}
@@ -90,8 +90,7 @@ func peace(ctx context.Context, r *run) (rows []Row, err error) {
 		}
 		rows = append(rows, scenes.attributed("mortars "+c.name+", without weapon radars,", mortarKind).reported())
 	}
-	forced, err := coincidenceRows(ctx, r)
-	return append(rows, forced...), err
+	return rows, nil
 }
 
 // silent returns a run that reports no progress, for one step of a longer measurement.

@@ -18,8 +18,12 @@ import (
 
 // missing returns a failing row for a measurement whose recordings are not available.
 func missing(what string) []Row {
-	return []Row{{What: what, Must: "be measured", Note: "not measured: give the folder of recordings with --data"}}
+	return []Row{{What: what, Must: beMeasured, Note: "not measured: give the folder of recordings with --data"}}
 }
+
+const beMeasured = "be measured"
+
+func (r Row) isMissing() bool { return r.Must == beMeasured }
 
 // columns reads a small, trusted CSV file, and returns its columns by heading and the number of rows. Cells that are
 // not numbers become NaN.

@@ -24,10 +24,33 @@ type Row struct {
 	Note string `json:"note,omitempty"`
 	// Outcomes is set in the rows that count one kind of act.
 	Outcomes *Outcomes `json:"outcomes,omitempty"`
+	// Count is the sample of a percentage. If its scenes were played twice, the next two fields hold its halves.
+	Count        *Count `json:"count,omitempty"`
+	WithoutLiars *Count `json:"without_liars,omitempty"`
+	WithLiars    *Count `json:"with_liars,omitempty"`
 }
 
-// String formats the value with its unit and interval.
+// Count is a proportion: K of N samples.
+type Count struct {
+	K int `json:"k"`
+	N int `json:"n"`
+	// Acts is the number of independent acts among the samples. The rounds of one battery, the lies in one scene, and
+	// the two plays of one act each count once.
+	Acts int `json:"acts"`
+}
+
+// actsForPercent is the number of independent acts from which a proportion is stated as a percentage. A percentage of
+// fewer suggests a precision that it does not have.
+const actsForPercent = 100
+
+// String formats the count, whatever its size.
+func (c Count) String() string { return fmt.Sprintf("%d of %d", c.K, c.N) }
+
+// String formats the value with its unit and interval. A proportion of few acts is formatted as a count.
 func (r Row) String() string {
+	if r.Count != nil && r.Count.Acts < actsForPercent {
+		return r.Count.String()
+	}
 	s := fmt.Sprintf("%s%s", formatValue(r.Value), r.Unit)
 	if r.Low != r.High {
 		s += fmt.Sprintf(" (%s to %s)", formatValue(r.Low), formatValue(r.High))
@@ -77,10 +100,19 @@ func (r Row) reported() Row {
 // share returns a row for the proportion k of n in percent, with its Clopper-Pearson interval.
 func share(k, n int) Row {
 	if n == 0 {
-		return Row{Unit: " %"}
+		return Row{Unit: " %", Count: new(Count)}
 	}
 	low, high := clopperPearson(k, n)
-	return Row{Value: 100 * float64(k) / float64(n), Low: 100 * low, High: 100 * high, N: n, Unit: " %"}
+	return Row{
+		Value: 100 * float64(k) / float64(n), Low: 100 * low, High: 100 * high, N: n, Unit: " %",
+		Count: &Count{K: k, N: n, Acts: n},
+	}
+}
+
+// ofActs returns a proportion whose samples repeat the given number of independent acts.
+func (r Row) ofActs(acts int) Row {
+	r.Count = &Count{K: r.Count.K, N: r.Count.N, Acts: min(acts, r.Count.N)}
+	return r
 }
 
 // clopperPearson returns the exact 95 % interval of a binomial proportion (Clopper and Pearson 1934).

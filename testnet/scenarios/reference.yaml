@@ -27,7 +27,9 @@ sensors:
   cameras: 100
   # Weapon radars per owner. They stand 4 to 9 km from the line, on alternating sides, and watch 90 degrees across it.
   weapon_radars: 12
-  weapon_radar_owners: [9, 13, 25]   # indices in the roster; their evidence counts only where they are watchers
+  # The owners are indices in the roster. Their evidence counts only where they are watchers, and each stretch has
+  # 2e+2 of them, as `truceline accord plan` advises.
+  weapon_radar_owners: [9, 13, 25, 16, 28, 0, 24, 22]
   # weapon_radar_duty: 0.25 would make each transmit in a random quarter of all 2-minute periods, instead of always.
   status_every: 10m
 

@@ -20,14 +20,18 @@ func EvaluateCommand() *ucli.Command {
 		Description: "Prints a table of figures, each with its sample size, " +
 			"a 95 % interval and its requirement (docs/public/accuracy.md), and exits\n" +
 			"with status 1 if a requirement is missed. With --scenes 200 it is quick, but the intervals are wide.\n" +
-			"The first table is that of the reference night.\n" +
+			"A proportion of fewer than 100 independent acts is printed as a count.\n" +
+			"\nWith --record it measures all figures of the manual, in under two hours of " +
+			"processor time, and saves each group in that file. Run it again to resume, or to print the saved figures.\n" +
 			"\nThese groups take long, and are measured only when --only names them:\n" +
 			"  liars       5,000 generated lies, instead of 240\n" +
+			"  layouts     single rounds with more and fewer weapon radars\n" +
 			"  barrage     10,000 rounds of batteries and duels\n" +
 			"  ground      5,000 attacks on the ground, civilians, and destroyed sensors\n" +
 			"  offensive   opening barrages of five batteries\n" +
-			"  conditions  real air, shock waves, radars that are off, and low drones\n" +
+			"  conditions  real air, shock waves, and low drones\n" +
 			"  peace       harmless blasts, birds and noise, scaled to a month\n" +
+			"  coincidences  harmless blasts on both sides in the same minutes\n" +
 			"  deep-fire   guns whose shells land too far away to be heard\n" +
 			"  " + accuracy.MassRaid + "   800 drones and 60 missiles, and air defence\n" +
 			"  " + accuracy.Sectors + "     near fire along 1,200 km, with mute, lying and outside nations\n" +
@@ -43,6 +47,7 @@ func EvaluateCommand() *ucli.Command {
 			},
 			&ucli.UintFlag{Name: "seed", Usage: "random seed, up to 4294967295; different seeds share no scene"},
 			term.Text("only", "", "measure these groups only: "+strings.Join(accuracy.Groups(), ", ")),
+			term.Text("record", "", "a JSON file that keeps the results; the groups that it has are not measured again"),
 			term.JSONFlag(),
 		},
 		Action: runEvaluate,
@@ -55,7 +60,8 @@ type evaluation struct {
 	Rows []accuracy.Row `json:"rows"`
 }
 
-func runEvaluate(c *ucli.Context) error {
+// evaluateConfig reads the command's flags, and opens its record.
+func evaluateConfig(c *ucli.Context) (accuracy.Config, error) {
 	cfg := accuracy.Config{Data: c.String("data"), Scenes: c.Int("scenes")}
 	cfg.Seed = uint32(min(c.Uint("seed"), math.MaxUint32))
 	if c.String("only") != "" {
@@ -72,8 +78,29 @@ func runEvaluate(c *ucli.Context) error {
 		_, e := os.Stat(cfg.Data)
 		err = errors.Join(err, e)
 	}
+	file := c.String("record")
+	if err != nil || file == "" {
+		return cfg, err
+	}
+	if c.IsSet("scenes") {
+		return cfg, errors.New("a record has fixed sample sizes: omit --scenes or --record")
+	}
+	if cfg.Record, err = accuracy.OpenRecord(file, cfg.Seed); err != nil {
+		return cfg, err
+	}
+	if c.IsSet("seed") && cfg.Seed != cfg.Record.Seed {
+		return cfg, fmt.Errorf("%s has the seed %d: omit --seed, or name a new file", file, cfg.Record.Seed)
+	}
+	return cfg, cfg.Validate()
+}
+
+func runEvaluate(c *ucli.Context) error {
+	cfg, err := evaluateConfig(c)
 	if err != nil {
 		return term.BadInput(err)
+	}
+	if r := cfg.Record; r != nil && !c.Bool("json") {
+		term.Printf(c, "Method %s, seed %d. Saved so far: %s.\n\n", r.Method, r.Seed, term.Count(len(r.Groups), "group"))
 	}
 	d := term.NewDisplay(c.App.ErrWriter)
 	defer d.Close()
@@ -107,10 +134,9 @@ func runEvaluate(c *ucli.Context) error {
 	return nil
 }
 
-// printOutcomes prints a table with one line for each kind of act, which gives the percentage of each outcome. It skips
-// rows that do not count outcomes.
+// printOutcomes prints a table with one line for each kind of act, which counts each outcome. It skips other rows.
 func printOutcomes(c *ucli.Context, rows []accuracy.Row) {
-	t := term.Table{Head: []string{rows[0].Group + ", %", "n", "named", "presumed", "origin", "undecided", "missed", "wrong"}}
+	t := term.Table{Head: []string{rows[0].Group, "n", "named", "presumed", "origin", "undecided", "missed", "wrong"}}
 	for _, r := range rows {
 		o := r.Outcomes
 		if o == nil {
@@ -118,7 +144,7 @@ func printOutcomes(c *ucli.Context, rows []accuracy.Row) {
 		}
 		cells := []string{o.Kind, fmt.Sprintf("%4d", o.All())}
 		for _, n := range []int{o.Named, o.Presumed, o.OriginKnown, o.Undecided, o.Missed, o.Wrong} {
-			cells = append(cells, fmt.Sprintf("%*.1f", len(t.Head[len(cells)]), 100*float64(n)/float64(o.All())))
+			cells = append(cells, fmt.Sprintf("%*d", len(t.Head[len(cells)]), n))
 		}
 		t.Rows = append(t.Rows, cells)
 	}
