@@ -1,6 +1,6 @@
 // Package accuracy measures attribution: how many events it finds, how precisely it locates them, whether its stated
 // uncertainty is calibrated, and whether lying nations can change a finding. Each figure has a sample size, a 95 %
-// interval and a requirement. `truceline evaluate` prints them, and RESULTS.md and METHODS.md record them.
+// interval and a requirement. `truceline evaluate` prints them, and record.json holds those of the release.
 //
 // There are three sources of simulated scenes. Package testnet/feed uses other physics than the solver (refraction,
 // wind shear, drifting clocks, echoes), to estimate the accuracy in the field. scene.go draws exactly the noise that

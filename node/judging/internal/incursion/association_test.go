@@ -76,7 +76,7 @@ func (f formation) count(s *scene, r radar) (north, south int) {
 	return from(1), from(0)
 }
 
-// The logs of these three tests give the figures in testnet/accuracy/RESULTS.md.
+// The logs of these three tests show how far dense formations are undercounted.
 const draws = 40
 
 // Would catch tracks that hop between vehicles, so that a column opens no inquiry.
