@@ -47,7 +47,8 @@ func coincidenceRows(ctx context.Context, r *run) (rows []Row, err error) {
 	var all nightCounts
 	for i, c := range coincidences {
 		r.progress(i, len(coincidences))
-		scenes, err := playNights(ctx, r.silent(), r.scaled(coincidenceScenes), func(seed uint64) (*feed.Scenario, error) {
+		n := r.scaled(coincidenceScenes)
+		scenes, err := playNights(ctx, r.silent(), n, func(seed uint64) (*feed.Scenario, error) {
 			return peaceScene(seed+uint64(100+i)<<20, func(s *airScene) {
 				s.onlyMicrophones()
 				c.draw(s, s.anySide(), s.between(10, s.km-10))

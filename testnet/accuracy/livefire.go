@@ -94,7 +94,8 @@ func liveFire(ctx context.Context, r *run) ([]Row, error) {
 		held.Note = fmt.Sprintf("%d of %d when the survey's own error, about %g m, is included", f.heldLoosely,
 			len(f.sq), surveyError)
 		rows = append(rows, rms.atMost(fp.published+1.5), held.reported(),
-			with(share(f.sixIn, f.six).ofActs(f.shots), fp.name+": within 15 m with 6 random sensors of those that heard").reported())
+			with(share(f.sixIn, f.six).ofActs(f.shots),
+				fp.name+": within 15 m with 6 random sensors of those that heard").reported())
 		all.shots, all.found, all.spurious = all.shots+f.shots, all.found+f.found, all.spurious+f.spurious
 		all.six, all.sixIn, all.fewer = all.six+f.six, all.sixIn+f.sixIn, all.fewer+f.fewer
 	}

@@ -19,7 +19,8 @@ func TestFewActsAreACount(t *testing.T) {
 		"150 of 198":      {night(99, 90, 9), night(99, 60, 39)},
 		"75 % (0 to 100)": {night(100, 90, 10), night(100, 60, 40)},
 	} {
-		if got := nights.attributed("", gunKind); got.String() != want || got.WithLiars.K != nights[1].kinds[gunKind].Named {
+		got := nights.attributed("", gunKind)
+		if got.String() != want || got.WithLiars.K != nights[1].kinds[gunKind].Named {
 			t.Errorf("%s, and %s with liars; want %s", got, got.WithLiars, want)
 		}
 	}

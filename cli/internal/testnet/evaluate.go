@@ -21,8 +21,8 @@ func EvaluateCommand() *ucli.Command {
 			"a 95 % interval and its requirement (docs/public/accuracy.md), and exits\n" +
 			"with status 1 if a requirement is missed. With --scenes 200 it is quick, but the intervals are wide.\n" +
 			"A proportion of fewer than 100 independent acts is printed as a count.\n" +
-			"\nWith --record it measures all figures of the manual, in under two hours of " +
-			"processor time, and saves each group in that file. Run it again to resume, or to print the saved figures.\n" +
+			"\nWith --record it measures all figures of the manual, in about two hours of processor time, and " +
+			"saves each group in that file. Run it again to resume, or to print the saved figures.\n" +
 			"\nThese groups take long, and are measured only when --only names them:\n" +
 			"  liars       5,000 generated lies, instead of 240\n" +
 			"  layouts     single rounds with more and fewer weapon radars\n" +
@@ -31,13 +31,13 @@ func EvaluateCommand() *ucli.Command {
 			"  offensive   opening barrages of five batteries\n" +
 			"  conditions  real air, shock waves, and low drones\n" +
 			"  peace       harmless blasts, birds and noise, scaled to a month\n" +
-			"  coincidences  harmless blasts on both sides in the same minutes\n" +
 			"  deep-fire   guns whose shells land too far away to be heard\n" +
 			"  " + accuracy.MassRaid + "   800 drones and 60 missiles, and air defence\n" +
 			"  " + accuracy.Sectors + "     near fire along 1,200 km, with mute, lying and outside nations\n" +
 			"  " + accuracy.Flights + "     7,000 scenes with drones, missiles, birds and false flags\n" +
 			"  " + accuracy.Pretenders + "  22,000 scenes in which liars choose where they stand\n" +
-			"  " + accuracy.Attacks + "     60,000 scenes in which the attacked side must not be accused",
+			"  " + accuracy.Attacks + "     60,000 scenes in which the attacked side must not be accused\n" +
+			"  coincidences  harmless blasts on both sides in the same minutes",
 		Flags: []ucli.Flag{
 			term.Text("data", "", "folder with the real recordings "+
 				"(testnet/accuracy/DATASETS.md); without it those rows are left out"),
