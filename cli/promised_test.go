@@ -15,7 +15,7 @@ import (
 	"truceline/cli"
 )
 
-// Would catch a command, flag, setting, route or key of output that the manual of 1.3.0 shows, and that has gone
+// Would catch a command, flag, setting, route or key of output that a release's manual shows, and that has gone
 // without a line in the upgrade guide. Other tests compare the reference files with the program.
 func TestPromised(t *testing.T) {
 	t.Parallel()
