@@ -23,12 +23,37 @@ func TestConditions(t *testing.T) {
 		t.Fatalf("%d rows: %v", len(rows), err)
 	}
 	for i, c := range all {
-		if named, wrong := rows[3*i], rows[3*i+1]; !strings.HasPrefix(named.What, c.name) || named.N != 2 || !wrong.OK {
-			t.Errorf("%s: %+v, %+v", c.name, named, wrong)
+		if named := rows[3*i]; !strings.HasPrefix(named.What, c.name) || named.N != 2 {
+			t.Errorf("%s: %+v", c.name, named)
+		}
+		if wrong := rows[3*i+1]; !wrong.OK {
+			expectOnlySplitAct(t, c)
 		}
 	}
 	if last := rows[len(rows)-1]; last.OK || !strings.Contains(last.Note, "not measured") {
 		t.Errorf("without recordings: %+v", last)
+	}
+}
+
+// expectOnlySplitAct replays a condition's single act, which has a verdict that counts as wrong. That is acceptable only
+// with liars, and only if the act's sole BREACH counts as a duplicate because an INCONCLUSIVE lies nearer to the act.
+func expectOnlySplitAct(t *testing.T, c nightCondition) {
+	for _, liars := range []bool{false, true} {
+		s, err := c.scenario(0, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		n, err := playReference(s, liars)
+		if err != nil {
+			t.Fatal(err)
+		}
+		table, breaches := n.score(), 0
+		for _, row := range table.Rows {
+			breaches += one(accuses(row))
+		}
+		if table.Count[feed.ResultWrong] > 0 || table.Count[feed.ResultTwice] > 0 && (!liars || breaches > 1) {
+			t.Errorf("%s, liars %t: %d breaches, %v", c.name, liars, breaches, table.Count)
+		}
 	}
 }
 
