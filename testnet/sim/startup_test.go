@@ -161,9 +161,14 @@ func restartCost(t *testing.T, old, recent int) (cost startupCost) {
 		h.check(err)
 		for _, verdicts := range []int{old, recent} {
 			time.Sleep(25 * time.Hour)
-			for _, k := range fix.Net.Nations() { // advances ledger time
-				h.order(k, &treaty.Remark{Text: "A day has passed."})
+			// The remarks advance ledger time. A large tally is stored less often than MarkEvery says, so there must be
+			// enough of them for the ledger to store the pruned one.
+			for range 5 + old/10 {
+				for _, k := range fix.Net.Nations() {
+					h.order(k, &treaty.Remark{Text: "A day has passed."})
+				}
 			}
+			h.finalize()
 			// A running node would have pruned the day before.
 			_, err = h.store.Prune(treaty.WindowOf(treaty.TimeOf(time.Now()), fix.Net.Accord.Policy.Window()))
 			h.check(err)
@@ -171,7 +176,9 @@ func restartCost(t *testing.T, old, recent int) (cost startupCost) {
 				time.Sleep(4 * time.Second)
 				h.breach()
 			}
-			h.finalize()
+			if verdicts > 0 {
+				h.finalize()
+			}
 		}
 		logs, err := raftlog.Open(raftlog.Config{
 			DB: h.db, Floor: func() uint64 { return 0 }, OnTruncate: func(uint64) error { return nil }, OnFatal: h.check,
