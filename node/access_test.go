@@ -78,8 +78,19 @@ func (s *staffed) expect(got, status int, officer string, reason access.Reason) 
 	}
 }
 
+// revoke revokes an officer's credential, and checks the operator's last entry in the audit log. That need not be the
+// log's last entry, because the officer's open page keeps polling and is now refused.
 func (s *staffed) revoke(name string) {
-	s.expect(s.ask("DELETE /v1/officers/"+name, s.cfg.OperatorToken, ""), http.StatusOK, access.Operator, "")
+	s.t.Helper()
+	request := "DELETE /v1/officers/" + name
+	status := s.ask(request, s.cfg.OperatorToken, "")
+	x, err := s.cfg.Access.Audit.Read(access.Query{Officer: access.Operator, Limit: 1})
+	if err != nil || len(x.Entries) == 0 {
+		s.t.Fatal(x, err)
+	}
+	if e := x.Entries[0]; status != http.StatusOK || e.Status != status || e.Request != request || e.Reason != "" {
+		s.t.Errorf("%s: status %d and %+v", request, status, e)
+	}
 }
 
 // Would catch a documented route that admits a lower role or refuses a sufficient one, also below /accords/.
