@@ -47,7 +47,7 @@ func slowBench(t *testing.T) (r *bench, sealed *atomic.Uint64, searched *atomic.
 	r.p.finder.windowCompleted, r.p.finder.evidenceChanged = true, true
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
-	go func() { done <- r.p.Run(ctx) }()
+	go func() { done <- r.p.Run(ctx, nil) }()
 	return r, sealed, searched, func() {
 		cancel()
 		if err := <-done; err != nil {

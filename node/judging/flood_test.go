@@ -36,7 +36,7 @@ func TestRepeatsHoldUpNoWork(t *testing.T) {
 		}
 	})
 	all.Go(func() {
-		if err := r.p.Run(ctx); err != nil {
+		if err := r.p.Run(ctx, nil); err != nil {
 			t.Error(err)
 		}
 	})

@@ -193,9 +193,12 @@ func (p *Pipeline) Progress() SearchProgress {
 // Listening returns the state of all nations' microphones in the last quarter-hour that was evaluated.
 func (p *Pipeline) Listening() Listening { return p.cover.listening() }
 
-// Run processes inputs until ctx ends or a fatal error occurs. After taking the waiting inputs, it runs each stage in
-// turn.
-func (p *Pipeline) Run(ctx context.Context) error {
+// Run replays `past`, the result of Past, and then processes inputs until ctx ends or a fatal error occurs. After
+// taking the waiting inputs, it runs each stage in turn.
+func (p *Pipeline) Run(ctx context.Context, past []ledger.Leaf) error {
+	if err := p.replay(ctx, past); err != nil {
+		return err
+	}
 	ctx, stop := context.WithCancel(ctx)
 	var jobs sync.WaitGroup
 	jobs.Go(func() { p.finder.runJobs(ctx) })
@@ -232,8 +235,8 @@ func (p *Pipeline) Run(ctx context.Context) error {
 		case <-timer.C:
 		}
 		// Read all waiting inputs before working on them. Peers can send batches without end, so reading batches may
-		// delay the work by at most judgeEvery. The ledger's new entries are always read in full first. After a start
-		// they include this nation's earlier attestations, which must be known before it attests again.
+		// delay the work by at most judgeEvery. The ledger's new entries are read in full first, unless a window must
+		// be sealed.
 		if (len(p.cfg.Leaves) > 0 || len(p.arrivals) > 0 && time.Since(worked) < judgeEvery) && !p.own.due() {
 			continue
 		}

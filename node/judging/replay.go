@@ -2,6 +2,7 @@ package judging
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -50,6 +51,27 @@ func (p *Pipeline) Past() ([]ledger.Leaf, error) {
 		return nil, err
 	}
 	return past(p.cfg, pastSeals, hidden)
+}
+
+// replay processes the past entries, and judges nothing meanwhile. They include this nation's earlier attestations,
+// which must be known before it attests again, and seals without which a window would count as complete too early. A
+// long replay must not make this nation's seals late, so it seals between chunks.
+func (p *Pipeline) replay(ctx context.Context, past []ledger.Leaf) error {
+	for chunk := range slices.Chunk(past, 32) {
+		if ctx.Err() != nil {
+			return nil
+		}
+		for _, l := range chunk {
+			p.ordered(l)
+		}
+		for range len(p.detections) {
+			p.own.add(<-p.detections)
+		}
+		if err := p.own.seal(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // pastSeals is the number of the latest seals with detections that are replayed after a start. It covers 10 minutes of

@@ -192,13 +192,15 @@ func (n *Member) Run(ctx context.Context, stopped func() error) error {
 	start("disk", n.disk.probe)
 	start("slow disk", n.disk.report)
 	if n.backup == nil { // in backup mode the node creates no records until it is reopened
-		start("replay", func(context.Context) error { // passes the recent entries to the pipeline again
-			leaves, err := n.pipeline.Past()
-			n.leafQueue.PushBacklog(leaves)
-			return err
-		})
 		start("author", n.signing.onceAllowed(n.author.Run))
-		start("pipeline", n.signing.onceAllowed(n.pipeline.Run))
+		start("pipeline", func(ctx context.Context) error {
+			// Read the past now: the leaf queue collects all later entries while this node waits until it may sign.
+			past, err := n.pipeline.Past()
+			if err != nil {
+				return err
+			}
+			return n.signing.onceAllowed(func(ctx context.Context) error { return n.pipeline.Run(ctx, past) })(ctx)
+		})
 	}
 	start("reports of misbehaviour", n.misbehaviour.Run)
 	start("verifier", n.verifier.run)
