@@ -23,7 +23,7 @@ var layers = [][]string{
 	{"internal/inquiryapi"},
 	{
 		"node/internal/index", "node/internal/notes", "node/internal/ledgertest", "node/internal/httplimit",
-		"node/internal/pending", "node/internal/rounded", "node/internal/accordmux",
+		"node/internal/pending", "node/internal/rounded", "node/internal/accordmux", "node/internal/cache",
 	},
 	{"node/peer", "node/pool", "node/evidence", "node/observe", "node/casefile", "node/alert", "node/kept", "node/invite"},
 	{"node/judging", "node/finalize"},

@@ -37,11 +37,12 @@ var nodeParts = map[string]string{
 	"member/internal/snapshot":     "",
 	"member/internal/tallyledger":  "",
 
+	"internal/cache":        "",
 	"internal/index":        "",
 	"internal/notes":        "internal/index",
 	"observe/report":        "",
 	"observe/match":         "observe/report",
-	"observe/view":          "internal/index internal/notes observe/match observe/report",
+	"observe/view":          "internal/cache internal/index internal/notes observe/match observe/report",
 	"observe/page":          "internal/index observe/match observe/report observe/view",
 	"observe/internal/feed": "observe/report observe/view",
 }

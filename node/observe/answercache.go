@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/maypok86/otter/v2"
 	"golang.org/x/sync/singleflight"
 
 	"truceline/internal/words"
+	"truceline/node/internal/cache"
 	"truceline/node/internal/httplimit"
 	"truceline/treaty"
 )
@@ -32,7 +32,7 @@ const (
 // an entry of a log and so changes the revision, whichever answers it concerns.
 type answerCache struct {
 	errs     errorWriter
-	finished *otter.Cache[answerKey, cachedAnswer]
+	finished cache.Cache[answerKey, cachedAnswer]
 	running  singleflight.Group
 
 	// These queues bound the computations, so that readers leave processors for sealing and voting. The routes whose
@@ -70,11 +70,8 @@ func newAnswerCache(errs errorWriter) *answerCache {
 	return &answerCache{
 		errs: errs, quick: newFairQueue(max(1, processors/4)), costly: newFairQueue(max(1, processors/2)),
 		small: newFairQueue(httplimit.MaxConns), large: newFairQueue(maxLargeAnswers),
-		finished: otter.Must(&otter.Options[answerKey, cachedAnswer]{
-			MaximumWeight: maxCachedBytes, Executor: func(upkeep func()) { upkeep() },
-			Weigher: func(k answerKey, a cachedAnswer) uint32 {
-				return uint32(overhead + len(k.host) + 3*len(k.original) + len(k.query) + cap(a.body) + len(a.gzipped))
-			},
+		finished: cache.New(maxCachedBytes, func(k answerKey, a cachedAnswer) uint32 {
+			return uint32(overhead + len(k.host) + 3*len(k.original) + len(k.query) + cap(a.body) + len(a.gzipped))
 		}),
 	}
 }

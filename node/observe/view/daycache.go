@@ -4,9 +4,8 @@ import (
 	"runtime/debug"
 	"sync"
 
-	"github.com/maypok86/otter/v2"
-
 	"truceline/internal/release"
+	"truceline/node/internal/cache"
 	"truceline/node/internal/index"
 	"truceline/treaty"
 )
@@ -37,15 +36,14 @@ type cachedPart struct {
 // dayCache holds decoded parts of days. The zero value is empty.
 type dayCache struct {
 	once  sync.Once
-	parts *otter.Cache[dayKey, cachedPart]
+	parts cache.Cache[dayKey, cachedPart]
 }
 
-func (c *dayCache) open() *otter.Cache[dayKey, cachedPart] {
+func (c *dayCache) open() cache.Cache[dayKey, cachedPart] {
 	c.once.Do(func() {
-		c.parts = otter.Must(&otter.Options[dayKey, cachedPart]{
-			MaximumWeight: maxDayBytes, Executor: func(upkeep func()) { upkeep() },
+		c.parts = cache.New(maxDayBytes, func(_ dayKey, p cachedPart) uint32 {
 			// However heavy the fire, the few parts that the present day needs must fit.
-			Weigher: func(_ dayKey, p cachedPart) uint32 { return uint32(min(rowBytes+p.bytes, maxDayBytes/16)) },
+			return uint32(min(rowBytes+p.bytes, maxDayBytes/16))
 		})
 	})
 	return c.parts
