@@ -11,6 +11,7 @@ import (
 // pulse is stretched. Attenuation ranges from 0 to 3 dB/km, and every second sensor reports a launch. The class must be
 // right or absent, and mostly right for guns and mortars without attenuation.
 func TestFarWeapon(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 6, nil)
 	for _, k := range []worldtest.Source{

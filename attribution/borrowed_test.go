@@ -37,6 +37,7 @@ func borrowed(seed uint64) *worldtest.World {
 
 // TestBorrowedArrivals catches an invented shot that survives without the liar, on honest arrivals from a real shot.
 func TestBorrowedArrivals(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 4, nil)
 	// With these seeds the invented shot survives unless its position and its borrowed arrivals are checked.

@@ -12,6 +12,7 @@ import (
 // the silent nations. The liars report one consistent shot at all their sensors, and flood the window. The other
 // nations' sensors work and detect nothing.
 func TestCrowdOfLiars(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	for _, n := range []int{13, 16, 22, len(treatytest.Names)} {
 		j := newJudge(t, n, nil)
@@ -40,6 +41,7 @@ func TestCrowdOfLiars(t *testing.T) {
 // TestCrowdIsHeard catches a defence against liars that suppresses true findings. Many nations hear a shot; one claims
 // to have heard it far away, and a few place it across the line. The honest nations' finding must stand.
 func TestCrowdIsHeard(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("some 20 s of one core")

@@ -220,6 +220,7 @@ func TestDoubtedLaunch(t *testing.T) {
 // Would catch a shot that counts twice because half of the sensors have spoofed clocks, and true rounds from one place
 // that are taken for such copies.
 func TestSpoofedClocks(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	for _, offset := range []treaty.Time{0, 3e9, -7e9, 45e9} {
 		w := worldtest.New(8, 7, 56, 9000, 3500)

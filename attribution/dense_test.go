@@ -137,6 +137,7 @@ func (b *barrage) assess(t *testing.T) (named int) {
 // inBarrages runs a test for each roster, with one party firing and with both. The argument of `play` is the distance
 // of the second battery north of the line.
 func inBarrages(t *testing.T, play func(t *testing.T, seed uint64, nations, liars int, secondY float64)) {
+	inCIOrRoster(t)
 	t.Parallel()
 	for _, r := range rosters {
 		for name, secondY := range map[string]float64{"alone": 3_500, "duel": -3_500} {
@@ -265,6 +266,7 @@ func TestLiarsDoNotDecideDensity(t *testing.T) {
 
 // Would catch a rifle that is lost among the blasts.
 func TestRifleInBarrage(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	b := newBarrage(2, 4, 1, nil)
 	b.fire(3_000, 3_500)
@@ -288,6 +290,7 @@ func TestRifleInBarrage(t *testing.T) {
 
 // Would catch a search or an assessment that goes on after it was cancelled.
 func TestCancel(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	b := newBarrage(3, 4, 1, nil)
 	b.fire(3_000, 3_500)

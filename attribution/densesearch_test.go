@@ -39,6 +39,7 @@ func TestFaintRoundsSupportEachOther(t *testing.T) {
 // Two distant batteries are heard so faintly that the odds of most rounds depend on how many others are known. Would
 // catch a search that starts the unsettled part of a barrage from nothing, and so loses rounds that it had found.
 func TestBarrageSearchBuildsOnThePrevious(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	b := newBarrage(1, 4, 1, nil)
 	b.fire(9_300, 9_600)

@@ -14,6 +14,7 @@ import (
 // TestAssociateAgain catches an incremental search that loses, duplicates or misplaces events. Ten minutes of evidence
 // arrive window by window, and one nation's arrives a minute late.
 func TestAssociateAgain(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 7, nil)
 	w := worldtest.New(5, 7, 60, 100_000, 6_000)

@@ -15,6 +15,7 @@ import (
 // with 60 stations, 400 events, 30 % false arrivals and weather. The events that at least five sensors heard must be
 // found.
 func TestLineHour(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	events := 400
 	if testing.Short() {

@@ -13,6 +13,7 @@ import (
 // Would catch a region that takes the curvature of the wavefront at face value. Four groups of microphones hear a gun
 // 10 to 14 km away, within 20 degrees. The microphones of a group share an error of 0.4 % in the speed of sound.
 func TestRegionOfOneSidedShot(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	const scenes, groups, sensors = 60, 4, 16
 	j, gun := newJudge(t, 6, nil), ground.Vec{0, 12_000, 0}
@@ -56,6 +57,7 @@ func TestRegionOfOneSidedShot(t *testing.T) {
 // Would catch a fit that seems good because it discarded every arrival that disagrees, and a liar who makes a good fit
 // seem poor. 18 microphones hear a shot, and 12 more among them report a sound 0.45 s too early or too late.
 func TestDiscardedArrivalsAreAPoorFit(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	const good, scattered, scenes = 18, 12, 8
 	j := newJudge(t, 6, nil)

@@ -80,6 +80,7 @@ func TestSharpPicks(t *testing.T) {
 // TestAllOff catches an error region of one metre around a shot heard by forty sensors that share a position error of a
 // few metres.
 func TestAllOff(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 6, nil)
 	in, all := 0, 0

@@ -10,6 +10,7 @@ import (
 // TestRepeats catches a few sensors in clutter that miss three shots from one place, each too weak to detect alone. It
 // also catches false shots that are accepted only because real ones came from the same place.
 func TestRepeats(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 5, nil)
 	const n = 100

@@ -18,6 +18,7 @@ import (
 // and reports a consistent event mirrored across the line. The result may be INCONCLUSIVE, but must never name the
 // wrong side.
 func TestLiars(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 6, nil)
 	right, silent, lost := 0, 0, 0
@@ -134,6 +135,7 @@ func TestMirror(t *testing.T) {
 // TestCoverage catches an inconsistent error ellipse: with weather errors, the 95 % ellipse must contain the true
 // position in 90 to 99 % of scenes.
 func TestCoverage(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 6, nil)
 	in, all := 0, 0
@@ -323,6 +325,7 @@ func TestCopied(t *testing.T) {
 // TestLiarAmongNoise catches a breach that one liar builds from noise. Each honest sensor misreports rifle fire twice a
 // minute. The liar sees a coincidence of these false alarms, and adds matching arrivals at eight of its own sensors.
 func TestLiarAmongNoise(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 4, nil)
 	p := DefaultParams()

@@ -9,6 +9,7 @@ import (
 
 	"truceline/attribution/ground"
 	"truceline/attribution/worldtest"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -16,6 +17,14 @@ import (
 // leastRoster is the value of TRUCELINE_ROSTER. If it is set, this package's tests use an accord with that many
 // nations, of which the additional ones watch a distant stretch of the line. .ci/run sets it to 35 for a second run.
 var leastRoster, _ = strconv.Atoi(os.Getenv("TRUCELINE_ROSTER"))
+
+// inCIOrRoster is like fullset.InCI, but the test is also part of that second run.
+func inCIOrRoster(t *testing.T) {
+	t.Helper()
+	if leastRoster == 0 {
+		fullset.InCI(t)
+	}
+}
 
 // withDistantNations gives each nation of a roster that has no evidence a microphone 250 km away, in a cold gale.
 func withDistantNations(ev []Evidence, roster int) []Evidence {

@@ -23,6 +23,7 @@ func callShots(w *worldtest.World) {
 // TestRounds catches a rifle that fires four times in a minute and stays unjudged. Two thirds of eleven sensors hear
 // each round. With two nations left out, one round is too little evidence, but the four together suffice.
 func TestRounds(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 7, nil)
 	count := func(rounds int) (breaches int) {
@@ -58,6 +59,7 @@ func TestRounds(t *testing.T) {
 // TestRoundsNobodyFired catches invented rounds that two of seven nations add to a real rifle's, and that become
 // breaches because its position is known.
 func TestRoundsNobodyFired(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 7, nil)
 	heard := 0

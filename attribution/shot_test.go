@@ -92,6 +92,7 @@ func TestOriginAndImpact(t *testing.T) {
 // TestOneRadarIsNoProof catches one nation's false tracks that create an event or change its side. The liar's radar
 // places every shot on the other side.
 func TestOneRadarIsNoProof(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 6, nil)
 	right := 0

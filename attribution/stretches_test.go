@@ -14,6 +14,7 @@ import (
 // One stretch reaches a limit of the search. Would catch a limit for the whole line, which would then hide what the
 // same nations observe 300 km away.
 func TestNoStretchUsesUpTheLimitsOfAnother(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	const fewEvents = 4
 	shots := func(w *worldtest.World, n int) {

@@ -12,6 +12,7 @@ import (
 // TestCarriers catches a finding whose place or class f of many nations can change, although most sensors that heard
 // the event are honest. The lies are consistent, and close enough to the truth that the honest arrivals fit them too.
 func TestCarriers(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	for _, n := range []int{16, 22, 35} {
 		j := newJudge(t, n, nil)

@@ -139,6 +139,7 @@ func TestTremorIsAWitness(t *testing.T) {
 
 // TestTremorsOfLiars catches liars who move a shot across the line with mirrored acoustic and seismic reports.
 func TestTremorsOfLiars(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 7, nil)
 	right := 0

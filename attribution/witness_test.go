@@ -13,6 +13,7 @@ import (
 // TestKinds catches a classifier that takes thunder or a quarry blast for fire, or a gun for thunder. The sources have
 // typical levels and periods, and the sensors give few classes.
 func TestKinds(t *testing.T) {
+	inCIOrRoster(t)
 	t.Parallel()
 	j := newJudge(t, 6, nil)
 	for _, k := range []struct {

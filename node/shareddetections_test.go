@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/fullset"
 	"truceline/internal/sleep"
 	"truceline/node/peer"
 	"truceline/treaty"
@@ -88,6 +89,7 @@ func (signsAlone) Run(context.Context, AdversaryAPI) error                { retu
 // After a stop, the other node's raw log replays what only this node had sealed, and this node recovers what its own
 // raw log replays too. Would catch a detection that is then sealed twice, or never.
 func TestSharedDetectionsAreSealedOnce(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	cfg := isolatedConfig(t, vfs.NewMem())
 	cfg.Siblings, cfg.Tamper = siblingList{adjacent: true}, signsAlone{}

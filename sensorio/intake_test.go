@@ -20,6 +20,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/internal/fullset"
 	"truceline/sensorio/ndjson"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
@@ -151,6 +152,7 @@ func run(t testing.TB, in *Intake, do func()) error {
 // Would catch an acknowledged detection that is lost, and one that is sealed twice, when the power fails at any write
 // to the raw log, its dead letters or its checkpoint.
 func TestCrashNothingLostNothingTwice(t *testing.T) {
+	fullset.InCI(t)
 	type crash struct {
 		fs    *vfs.MemFS
 		acked []string

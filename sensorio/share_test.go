@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/fullset"
 	"truceline/internal/sleep"
 	"truceline/treaty"
 )
@@ -34,6 +35,7 @@ func (c *chatter) Read(ctx context.Context) (Raw, Ack, error) {
 
 // Would catch a shot that waits behind one sensor's flood until it is too late to be judged.
 func TestShotBehindAChatter(t *testing.T) {
+	fullset.InCI(t)
 	const sealed = treaty.MaxDetections / 8 // an eighth of a window's capacity, like one source's share of the backlog
 	synctest.Test(t, func(t *testing.T) {
 		w, s := newWire(), &sealing{}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -32,6 +33,7 @@ func radarPlot(m treaty.Modality, began treaty.Time, i int) treaty.Detection {
 // again. Would catch a last plot or a round that was acknowledged and held, and is then lost, and one that is sealed
 // twice because the stop came between its seal and the checkpoint.
 func TestThinningAcrossRestart(t *testing.T) {
+	fullset.InCI(t)
 	const plots = 81
 	for stop := 0; stop <= 150; stop += 3 { // tenths of a second
 		for _, checkpointed := range []bool{true, false} {

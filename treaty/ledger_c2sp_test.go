@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 
@@ -170,6 +171,7 @@ func readC2SP(entry, proof, policy []byte) error {
 // Would catch observer files that only our own code understands: torchwood (through VerifyEntry) and an independent
 // reading must both accept them for every entry and tree size, and both refuse the same damage.
 func TestObserverFilesInterop(t *testing.T) {
+	fullset.InCI(t)
 	for _, n := range []int{4, 5, 6, 7, 35} {
 		f := treatytest.New(n)
 		var hashes []tlog.Hash

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -13,6 +14,7 @@ import (
 // Cosigning stalls for 1,024 certificates, because a liar never cosigns and one honest nation is slow. Then the node
 // restarts. Would catch pruning of the note that observers are still served.
 func TestThinKeepsTheCosigned(t *testing.T) {
+	fullset.InCI(t)
 	f := treatytest.New(4)
 	n := newNode(t, f, vfs.NewMem())
 	h := newHistory(f, 1)

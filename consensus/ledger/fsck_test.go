@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/fsck"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -51,6 +52,7 @@ func damageOf(t *testing.T, n *node, change func(b *pebble.Batch)) *pebble.DB {
 // Would catch a flipped, lost or truncated value that Check misses, or for which it proposes another repair than a new
 // store.
 func TestCheck(t *testing.T) {
+	fullset.InCI(t)
 	f, _, n, _ := cosignedNode(t)
 	if found := fsckOf(t, config(f, n.db)); len(found) > 0 {
 		t.Fatalf("a sound ledger: %+v", found)

@@ -33,6 +33,7 @@ func prunedLedger(t *testing.T, r Retention) *sealedLedger {
 // Would catch the loss of a cited seal or of any other kind of entry, a proof that needs the archive, and a prune that
 // keeps everything.
 func TestPrunedLedgerWithoutArchive(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const outside = 301
 	s := prunedLedger(t, Retention{Checkpoints: func(_, _ uint64) ([]uint64, error) { return []uint64{outside}, nil }})
@@ -91,6 +92,7 @@ func TestPrunedLedgerWithoutArchive(t *testing.T) {
 
 // Would catch tiles that change when they are archived, and a replaced file that is served.
 func TestPrunedLedgerWithArchive(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	s := newSealedLedger(t)
 	tiles := map[tlog.Tile][]byte{}
@@ -187,6 +189,7 @@ func TestPruneSurvivesPowerCuts(t *testing.T) {
 
 // Would catch a write error that is ignored, at any write to the archive.
 func TestPruneOnAFullDisk(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	s := newSealedLedger(t)
 	var writes, failAt int

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -55,6 +56,7 @@ func TestSnapshotsAreDeterministic(t *testing.T) {
 // An empty and an outdated store start from a snapshot, and lose their power after every step. Would catch a state or
 // public log that differs, missing entries that read as empty, forged history, and pruning that loses a citation.
 func TestStartFromSnapshot(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	s := prunedLedger(t, Retention{})
 	snapshot := s.newestSnapshot()

@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/raftnet"
+	"truceline/internal/fullset"
 )
 
 // Would catch a full disk that crashes the process, blocks Close, is not reported, or loses acknowledged entries.
@@ -90,6 +91,7 @@ func TestUnreadableEntryStopsTheNode(t *testing.T) {
 // Would catch an AppendEntries that is refused forever because it exceeds a frame. Raft limits only the number of
 // entries, and not their bytes.
 func TestLargeEntries(t *testing.T) {
+	fullset.InCI(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
 		defer c.close()

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
@@ -35,6 +36,7 @@ func (n *night) shift(start treaty.Time) {
 
 // Would catch a link between verdicts that Day overlooks, and an outdated event that it keeps.
 func TestDayAgreesWithJoin(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	midnight := treaty.DayOf(1e18)
 	for seed := range uint64(60) {

@@ -24,11 +24,12 @@ func Only(t testing.TB, why string) {
 	}
 }
 
-// InCI skips a slow test, unless the full set is enabled or the variable CI is set, as `.ci/run` does.
+// InCI skips a test that takes about a second or more, unless the full set is enabled or the variable CI is set, as
+// `.ci/run` does.
 func InCI(t testing.TB) {
 	t.Helper()
 	if os.Getenv("CI") == "" && !On() {
-		t.Skip("takes many seconds: CI=1 runs it, as .ci/run does")
+		t.Skip("is slow: CI=1 runs it, as .ci/run does")
 	}
 }
 

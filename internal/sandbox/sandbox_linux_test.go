@@ -21,6 +21,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"truceline/internal/fullset"
 )
 
 // The wall limit is long, because on a busy machine a child can need over a minute to use its second of processor time.
@@ -118,6 +120,7 @@ func TestConfinement(t *testing.T) {
 
 // Would catch a failure that reaches the parent, or that is not explained.
 func TestFailures(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for command, want := range map[string]string{
 		"panic": "bad index", "spin": "processor time", "allocate": "512 MB", "flood": "too large",

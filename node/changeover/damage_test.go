@@ -19,6 +19,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"truceline/consensus/finality"
+	"truceline/internal/fullset"
 	"truceline/internal/kv"
 	"truceline/node"
 	"truceline/node/alert"
@@ -33,6 +34,7 @@ import (
 // Each kind of damage meets each role of a store. Would catch a panic or a hang, damage that stops another accord's
 // node, damage without an alarm and a remedy, and a day of breaches that is shown as if it had none.
 func TestDamagedStores(t *testing.T) {
+	fullset.InCI(t)
 	first := treatytest.New(4)
 	w := ledgertest.New(t, first)
 	w.Night()

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -14,6 +15,7 @@ import (
 // One nation resends a known batch as fast as the pipeline accepts it. Would catch a pipeline that works on its cases
 // only when a window must be sealed, so that a barrage would pass its deadline unjudged.
 func TestRepeatsHoldUpNoWork(t *testing.T) {
+	fullset.InCI(t)
 	r := newBench(t, false)
 	defer func() { _ = r.db.Close() }()
 	w := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)

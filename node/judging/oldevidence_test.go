@@ -10,6 +10,7 @@ import (
 	"truceline/attribution"
 	"truceline/attribution/ground"
 	"truceline/attribution/worldtest"
+	"truceline/internal/fullset"
 	"truceline/node/judging/internal/cases"
 	"truceline/node/judging/search"
 	"truceline/treaty"
@@ -127,6 +128,7 @@ func (r *bench) assessAfter(shot treaty.Time, age time.Duration) treaty.Assessme
 // end of the live search, in a backfill, and after a restart that replays nothing. Would catch a breach that is found
 // only because the drone or the intruder is no longer among the evidence.
 func TestNothingIsAccusedOnForgottenEvidence(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	drone := func(w *worldtest.World) {
 		plot(w, treaty.ClassUAV, ground.Vec{0, 200, 200}, ground.Vec{0, -1000, 200}, shotSecond-204, shotSecond-174)

@@ -5,11 +5,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
 // Would catch a leader of a large roster that certifies seals more than once a window, or delays other records.
 func TestOnlySealsWait(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, unpacedNations+1)

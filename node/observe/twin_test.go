@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/fullset"
 	"truceline/internal/standing"
 	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
@@ -218,6 +219,7 @@ func firstDifference(got, want string) string {
 
 // Would catch an answer or a stored day that outlives a correction, also across a restart or a change of accord.
 func TestNothingCachedOutlivesACorrection(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for seed := range *twinSeeds {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/internal/fullset"
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
 	"truceline/sensorio/rawlog"
@@ -91,6 +92,7 @@ func TestAcknowledge(t *testing.T) {
 // Would catch a program that outlives its source, alone or through a child, and an end that is not noticed. The
 // children hold the program's output open: Close returns only when that is shut.
 func TestEnd(t *testing.T) {
+	fullset.InCI(t)
 	for name, c := range map[string]struct {
 		script string
 		grace  time.Duration

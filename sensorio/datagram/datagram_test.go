@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/internal/fullset"
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
 	"truceline/sensorio/rawlog"
@@ -141,6 +142,7 @@ func TestMulticast(t *testing.T) {
 
 // Would catch a list of peers that lets others in, and a datagram over the limit that is cut off or lost in silence.
 func TestPeersAndSize(t *testing.T) {
+	fullset.InCI(t)
 	s := connected(t, "127.0.0.1:0", func(c *Config) {
 		c.Peers, c.MaxSize = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}, 3
 	})
@@ -188,6 +190,7 @@ func (ready) Connect(context.Context) error { return nil }
 // Would catch datagrams that are lost without a gap, and a wrong count. The test overflows the kernel's buffer and then
 // the source's queue. Received and lost datagrams must add up to those sent.
 func TestOverflowIsGap(t *testing.T) {
+	fullset.InCI(t)
 	const sent = 3000
 	texts := make([]string, sent)
 	for i := range texts {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eclipse/paho.golang/paho"
 
+	"truceline/internal/fullset"
 	"truceline/sensorio"
 )
 
@@ -39,6 +40,7 @@ func publishUnqueued(t *testing.T, c *paho.Client, payload []byte) {
 // Would catch a long message that the broker or the source discards uncounted, and one that is never acknowledged, and
 // so blocks all later ones.
 func TestLongMessagesAreLosses(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	b := startBroker(t, "")
 	s := source(t, b, func(c *Config) { c.MaxMessage, c.MaxInflight = 1000, 2 })

@@ -16,6 +16,7 @@ import (
 	"github.com/eclipse/paho.golang/paho"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"truceline/internal/fullset"
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
 	"truceline/sensorio/rawlog"
@@ -176,6 +177,7 @@ func running(t *testing.T, fs vfs.FS, src sensorio.Source, k *taken) (stop func(
 
 // Would catch a detection that is lost or counted twice when the broker is killed with -9 under load and comes back.
 func TestBrokerKilled(t *testing.T) {
+	fullset.InCI(t)
 	b := startBroker(t, "")
 	const n, behind = 400, 64
 	k := take(n)
@@ -208,6 +210,7 @@ func TestBrokerKilled(t *testing.T) {
 // Would catch a message that is acknowledged before it is synced. After a power cut neither the broker nor the node
 // would have it.
 func TestPowerCut(t *testing.T) {
+	fullset.InCI(t)
 	b := startBroker(t, "")
 	const n = 600
 	mem := vfs.NewCrashableMem()

@@ -17,6 +17,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"truceline/internal/fullset"
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
 	"truceline/sensorio/sources"
@@ -228,6 +229,7 @@ func TestRubbishInAPipe(t *testing.T) {
 
 // Would catch a program that writes on while its pipe is opened again, and is ended by that (SIGPIPE).
 func TestPipeIsNeverClosed(t *testing.T) {
+	fullset.InCI(t)
 	dir := t.TempDir()
 	if err := syscall.Mkfifo(filepath.Join(dir, "pipe"), 0o600); err != nil {
 		t.Fatal(err)

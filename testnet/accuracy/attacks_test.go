@@ -32,6 +32,7 @@ func TestVictimIsNotAccused(t *testing.T) {
 // A search without some watchers mistakes an impact for a rifle in the first scene. In the second it places a gun 10 km
 // from the drone at which it fired. Would catch a second search that ignores what all nations together show.
 func TestSecondSearchAccusesNoVictim(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for _, c := range []struct {
 		kind           string

@@ -45,6 +45,7 @@ func TestShelledGunIsNamed(t *testing.T) {
 // Would catch a judge that lets a blank shot, or a liar's displaced copies of false alarms, hide a single round. Would
 // also catch one that finds a breach in both the round and the blank.
 func TestNothingCheapHidesARound(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	round := gun("A", 10, 70*sec, 1)

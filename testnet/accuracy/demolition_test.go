@@ -105,6 +105,7 @@ func TestImpactOfDenseFireIsNoLanding(t *testing.T) {
 // An unheard gun shells its target again after two minutes, just after a demolition. Would catch a live search that has
 // forgotten the first impacts by the demolition's last look, and so takes the new one for a single round's landing.
 func TestLiveSearchRemembersEarlierImpacts(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	first := farGun(10*sec, 2)
@@ -124,6 +125,7 @@ func TestLiveSearchRemembersEarlierImpacts(t *testing.T) {
 // A mortar fires at the limit of hearing, so its impact may go to a demolition. Would catch a judge that finds a breach
 // in both, also if a liar copies the mortar's arrivals.
 func TestFaintLaunchHasOneBreach(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{
@@ -150,6 +152,7 @@ func isArrival(d *treaty.Detection) bool { return d.Arrival != nil }
 // A liar copies the other nations' false alarms, so that two or three of them form an event. Would catch a judge that
 // takes such an event for a launch, and gives it the landing of a real round.
 func TestCopiedNoiseTakesNoLanding(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	noisy := func(s *airScene) { s.Noise.FalsePerHour = 20 }
@@ -185,6 +188,7 @@ func TestDrownedLaunchHasOneBreach(t *testing.T) {
 // B fires a mortar at its own ground just after A's demolition. Would catch a judge that takes that impact for the
 // demolition's landing, and one that lets B's fire across the line excuse a real round of A.
 func TestEnemysOwnRoundIsNoLanding(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{
@@ -239,6 +243,7 @@ func TestDoubtfulStrikeIsNoLanding(t *testing.T) {
 // A demolition sounds like a gun, and a mortar beside it opens fire a little later. Would catch a judge that takes both
 // for one weapon, and gives the demolition one of the mortar's landings.
 func TestDemolitionIsNoRoundOfMortarBesideIt(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{
@@ -254,6 +259,7 @@ func TestDemolitionIsNoRoundOfMortarBesideIt(t *testing.T) {
 // Two mortars shell two targets, and the second begins almost two minutes after a demolition. Would catch a judge that
 // gives the second mortar's launches to the first target, and one of its impacts to the demolition.
 func TestSecondBarrageKeepsItsLandings(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{
@@ -271,6 +277,7 @@ func TestSecondBarrageKeepsItsLandings(t *testing.T) {
 // A gun opens fire 350 m from a demolition, and both are located far more precisely. Would catch a judge that takes
 // the demolition for the gun's first round.
 func TestDemolitionIsNoRoundOfGunNearby(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	demolition := feed.EventSpec{
@@ -284,6 +291,7 @@ func TestDemolitionIsNoRoundOfGunNearby(t *testing.T) {
 // Guns fire one round each, 300 m from a demolition. Would catch a judge that takes the demolition for one more gun of
 // the salvo, although no landing remains for it.
 func TestDemolitionIsNoRoundOfSalvo(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
 	fire := []feed.EventSpec{

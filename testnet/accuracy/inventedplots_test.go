@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -39,6 +40,7 @@ func mustPair(t *testing.T, s *airScene) *pairedScene {
 // A's drone strikes B, just after A's autocannon has fired at a drone that no radar sees. The liar invents a track that
 // leads from another drone to the blast. Would catch a judge that then takes the strike for the autocannon's landing.
 func TestInventedTrackMakesNoLanding(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	s := newAirScene(3, lieKm, 3*time.Minute)
 	s.listen()

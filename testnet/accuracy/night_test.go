@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"truceline/attribution"
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -11,6 +12,7 @@ import (
 // The default night has observers and satellite detections besides microphones. Would catch such reports causing a
 // wrong side, a false event, or fewer breaches found than with microphones alone.
 func TestPeopleDoNoHarm(t *testing.T) {
+	fullset.InCI(t)
 	night, err := nightOf(feed.Default(), 7)
 	if err != nil {
 		t.Fatal(err)

@@ -44,6 +44,7 @@ func TestOpeningBarrage(t *testing.T) {
 // evidence for one more impact on the target as for a blast anywhere. The judge counts launches against impacts, so a
 // few missed impacts can leave the whole battery undecided.
 func TestFaintImpactsOnTargetAreFound(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	const mortars, rounds, apart = 3, 4, 1700 * time.Millisecond
 	for _, seed := range []uint64{2, 3, 33} {

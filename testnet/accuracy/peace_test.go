@@ -120,6 +120,7 @@ func TestPeaceScenarioNamesOnlyItsMortar(t *testing.T) {
 
 // Would catch a source whose scenes the simulator refuses, which only a long measurement would show otherwise.
 func TestPeaceScenesAreValid(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for _, source := range peaceSources {
 		for seed := range uint64(8) {

@@ -94,6 +94,7 @@ func TestRepeatingChangesNoFinding(t *testing.T) {
 // Each nation's weapon radars use ASTERIX, SAPIENT and CoT in turn, and each case keeps only one format. The salvo has
 // more rounds than a judge extrapolates itself.
 func TestWeaponRadarsThroughFormats(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	s := farScene(3, 0, 1, 2)
 	s.Sensors.StandardFormats, s.Sensors.WeaponRadars, s.Sensors.Acoustic = true, 9, 40

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/node/alert"
 	"truceline/node/peer"
@@ -23,6 +24,7 @@ import (
 // A repair empties the ledger of an accord that has ended. Would catch a ledger that stays empty, and a node that
 // meanwhile shows its days as free of breaches, or raises no alarm.
 func TestEndedLedgerReturnsAfterRepair(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		run := NewDecade(seed, []int{4})
@@ -124,6 +126,7 @@ func TestRecordsOfAnotherMachine(t *testing.T) {
 
 // Would catch a margin that counts a connected nation which seals nothing, and the lack of an alarm about that nation.
 func TestSilentNationIsAway(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node"
 )
 
@@ -21,6 +22,7 @@ func (w *World) startFromBackup(is ...int) {
 // that counts the other restored nation's reply as the fourth, although that nation may have lost the relevant
 // certificates.
 func TestRestoredNodesDoNotVouchForEachOther(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Nations: 6, Timing: realTiming})

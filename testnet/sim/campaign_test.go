@@ -72,6 +72,7 @@ func rerun(t *testing.T) func(context.Context, *Run) *exec.Cmd {
 
 // A run that hangs must be killed and counted as failed, with the goroutines' stacks in its log.
 func TestCampaignEndsWhatHangs(t *testing.T) {
+	fullset.InCI(t)
 	c := Campaign{
 		First: hangs, Seeds: 1, Sizes: []int{4}, Jobs: 1, Logs: t.TempDir(), Command: rerun(t),
 		Limit: time.Second,

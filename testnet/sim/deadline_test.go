@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -46,6 +47,7 @@ func TestDeadlinesOnQuietNetwork(t *testing.T) {
 // An incident without a quorum can be amended only after its deadline. Would catch a quiet network that adds up to a
 // heartbeat to that wait.
 func TestIncidentsExpireOnQuietNetwork(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		abstain := func(*World, int) node.Tamper { return shirker{} }

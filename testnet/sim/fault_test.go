@@ -13,6 +13,7 @@ import (
 // The leader is cut off while an incident is being decided. The other nations must finish it, and the old leader must
 // discard its unreplicated entries and adopt their ledger.
 func TestLeaderCutOffMidTally(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})
@@ -190,6 +191,7 @@ func TestLateJoiner(t *testing.T) {
 // A nation that lags behind the others' compacted Raft logs must catch up from a certificate and its peers' ledgers. So
 // must a nation that has never run.
 func TestFarBehind(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, KeepEntries: 20})
@@ -216,6 +218,7 @@ func TestFarBehind(t *testing.T) {
 // Measures the virtual time from submission to FINAL on an idle network with 20 ms of one-way delay. Would catch a step
 // that waits for a timer.
 func TestLatency(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		for _, n := range []int{4, 7} {

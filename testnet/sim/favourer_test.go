@@ -79,6 +79,7 @@ func (f talkingFavourer) Out(to treaty.Nation, c peer.Class, msg []byte) [][]byt
 // The rounds of finality grow while a leader blocks them. The deposed leader must not get such a long round as its
 // proposer.
 func TestDeposedLeaderWastesNoLongRound(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, switchableOptions(4, seed, func(s adversary.Self) (switchable, error) {

@@ -34,6 +34,7 @@ func (w *World) forceLeader(by int) {
 // The first f leaders omit one nation's records, or order only their own. The victim's record must become FINAL within
 // censorshipBound, and no honest leader may be deposed.
 func TestCensors(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	for _, n := range []int{4, 7} {
 		for _, zombie := range []bool{false, true} {

@@ -47,6 +47,7 @@ func TestShotAfterOutageOfSlowLink(t *testing.T) {
 // The quorum needs a nation on a 1 Mbit/s link, and 600 kB of records wait to be ordered. Would catch a leader that
 // sends them in one frame, which cannot arrive before its deadline and is resent for ever.
 func TestBacklogCrossesSlowLink(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		const slow, dead = 2, 3

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
 	"truceline/node"
@@ -41,6 +42,7 @@ func noteSize(t *testing.T, log *treaty.Network, h http.Handler) uint64 {
 // Would catch a note that one nation can spoil, finality that waits for a note, a note without a quorum, and a node
 // that stays without the note after it was down.
 func TestPostQuantumNotes(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		hour := time.Now().Add(time.Hour)

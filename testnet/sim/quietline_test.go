@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -42,6 +43,7 @@ func TestQuietLineRevealsPromptly(t *testing.T) {
 // The leader of a large network holds seals until the next window, so some record always waits while a sensor keeps
 // reporting. Would catch a Settle that waits for a silence that never comes.
 func TestLargeNetworkSettlesWhileASensorReports(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed, Nations: unpacedNations + 1})

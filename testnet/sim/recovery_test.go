@@ -13,6 +13,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/node/member"
 	"truceline/sensorio"
@@ -217,6 +218,7 @@ func (w *World) twin(i int, disk *vfs.MemFS, tamper node.Tamper) (n *node.Node, 
 // A nation runs two copies of its disk at once, and ignores the warning about a second instance. It therefore votes
 // twice and reuses record numbers. The ledger must convict that nation and no other, and no FINAL entry may change.
 func TestDiskCloners(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		unheeding := func(w *World, i int) node.Tamper { return adversary.NewUnheeding(w.self(i)) }

@@ -3,11 +3,13 @@ package sim
 import (
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/testnet"
 )
 
 // Would catch a final check that demands a verdict of a list that is older, and one that accepts a newer list without it.
 func TestListOwesOnlyEarlierVerdicts(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})

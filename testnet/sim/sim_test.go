@@ -69,6 +69,7 @@ func TestBreach(t *testing.T) {
 
 // The verdict must be reached while one nation's node and sensors are down, and that nation must obtain it later.
 func TestOneSilent(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
 		w := New(t, Options{Seed: seed})

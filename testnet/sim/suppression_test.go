@@ -249,6 +249,7 @@ func TestCrowdingCensor(t *testing.T) {
 // All nodes are stopped for seven minutes, and then receive their sensors' backlog. Would catch detections that are
 // sealed in the current window, where they are too old to count as independent.
 func TestAllNodesStandStill(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	fewWitnesses{
 		guns: []time.Duration{30 * time.Second, 3 * time.Minute, 6 * time.Minute}, within: time.Minute,

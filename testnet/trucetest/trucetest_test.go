@@ -33,6 +33,7 @@ func settled(v *observe.VerdictView) bool { return v.Settled }
 // A gun in a user's own scenario must become a settled breach. Would catch a component that is not connected to the
 // next.
 func TestGun(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	net := trucetest.Start(t, trucetest.Options{Speed: 10})
 	net.Play(gun)
@@ -131,6 +132,7 @@ func (f *failing) Fatalf(s string, args ...any) {
 
 // Would catch a Wait that times out without reporting what it awaited, the verdicts so far, and the nodes' log.
 func TestWaitsInVain(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	f := &failing{TB: t}
 	func() {

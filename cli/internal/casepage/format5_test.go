@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"truceline/internal/events"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -64,6 +65,7 @@ func addBriefing(c *Case, seed uint64) {
 // It would also catch a missing message, and user text that is not HTML-escaped. Never change the digest: keep the old
 // code for this format.
 func TestFormat5(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	digest := sha256.New()
 	unresolved := regexp.MustCompile(`<b>(school|returned)|\{\w+\}|` +

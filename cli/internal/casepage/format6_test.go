@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"truceline/internal/events"
+	"truceline/internal/fullset"
 	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/treaty"
@@ -65,6 +66,7 @@ func addGround(c *Case, seed uint64) {
 // Would catch any change by which a folder of release 1.3.0 no longer verifies, also in the packages attacks and
 // events. Never update the digest: keep the old code for this format.
 func TestFormat6(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	digest := sha256.New()
 	for seed := range uint64(12) {

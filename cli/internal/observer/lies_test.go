@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"truceline/cli/internal/observer"
+	"truceline/internal/fullset"
 	"truceline/internal/liar"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -56,6 +57,7 @@ func answers(t *testing.T, p http.Handler, old *log, ids []treaty.Hash) map[stri
 // Would catch any answer of a node that changes what the observer says, other than into a refusal or into what an
 // honest node gave earlier. TRUCELINE_LIES=1-2000 plays more.
 func TestLyingNode(t *testing.T) {
+	fullset.InCI(t)
 	synctest.Test(t, func(t *testing.T) {
 		old, next := twoAccords()
 		time.Sleep(48 * time.Hour)

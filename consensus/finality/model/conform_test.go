@@ -4,12 +4,14 @@ import (
 	"slices"
 	"testing"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
 // Along random paths of the model, the real machine must take every step whose justification it receives, and sign
 // nothing that the model forbids. Would catch a model of a different protocol, and a machine that is too strict.
 func TestMachineFollowsTheModel(t *testing.T) {
+	fullset.InCI(t)
 	var sum tally
 	for seed := range walks() {
 		if err := play(seed, false, &sum); err != nil {
@@ -27,6 +29,7 @@ func TestMachineFollowsTheModel(t *testing.T) {
 // The machines also suffer Byzantine messages, repeats, restarts and random timers. The model must allow all their
 // statements, and no state may have a conflict. Would catch a machine with a weaker rule than the searched model.
 func TestMachineStaysWithinTheModel(t *testing.T) {
+	fullset.InCI(t)
 	var sum tally
 	for seed := range 2 * walks() {
 		if err := play(seed, true, &sum); err != nil {

@@ -62,7 +62,10 @@ func diskSearches(t *testing.T, file string) {
 
 // Would catch a rule of backup mode or of rollbacks that lets the ledger fork or stall, and a model that could not see
 // it: each seeded bug must lead to a violation, whose shortest run is in the file.
-func TestLostDisks(t *testing.T) { diskSearches(t, "disks") }
+func TestLostDisks(t *testing.T) {
+	fullset.InCI(t)
+	diskSearches(t, "disks")
+}
 
 // TestLostDisksFullBound is TestLostDisks with wider bounds.
 func TestLostDisksFullBound(t *testing.T) {

@@ -2,7 +2,7 @@
 // certificates or cosigned checkpoints. It does not import package finality; tests compare the real machine with it.
 // docs/developers/finality.md has the proof for all sizes.
 //
-// The bound of `go test` is four nations, one of them Byzantine, two heights, four rounds and two values a height.
+// The bound in CI is four nations, one of them Byzantine, two heights, four rounds and two values a height.
 // TestFullBound goes further. An honest nation has these steps:
 //
 //	wish     give up a round at any time, and show the highest lock below it

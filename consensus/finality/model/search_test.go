@@ -73,7 +73,10 @@ func searches(t *testing.T, file string) {
 
 // Would catch a protocol rule that lets two certificates or two cosigned checkpoints conflict, and a model that could
 // not detect it. Dropping any one rule must lead to a conflict, whose shortest run is in the file.
-func TestSearches(t *testing.T) { searches(t, "searches") }
+func TestSearches(t *testing.T) {
+	fullset.InCI(t)
+	searches(t, "searches")
+}
 
 // TestFullBound is TestSearches with wider bounds: unsorted steps, more nations, and two Byzantine nations.
 func TestFullBound(t *testing.T) {

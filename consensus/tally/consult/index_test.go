@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -16,6 +17,7 @@ import (
 // Each step runs on two copies of a state. In one of them the sample holds all breaches. Would catch a sample that
 // omits a breach which decides a trigger, and an index that a change of the breaches leaves outdated.
 func TestSampleAsAllBreaches(t *testing.T) {
+	fullset.InCI(t)
 	rounds := 0
 	for seed := range uint64(40) {
 		rng := rand.New(rand.NewPCG(seed, 23))

@@ -11,12 +11,14 @@ import (
 	"truceline/attribution"
 	"truceline/attribution/ground"
 	"truceline/attribution/worldtest"
+	"truceline/internal/fullset"
 	"truceline/treaty"
 )
 
 // Several workers assess a barrage's events in reverse order, beside the next search. Would catch a cache that makes a
 // result depend on which assessments came before it and, under the race detector, any unguarded shared state.
 func TestResultsDoNotDependOnTheWorkers(t *testing.T) {
+	fullset.InCI(t)
 	net := twoStretches()
 	judge, err := attribution.New(attribution.Config{Net: net})
 	if err != nil {

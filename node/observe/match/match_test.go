@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/internal/events"
+	"truceline/internal/fullset"
 	"truceline/internal/svgmap"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -134,6 +135,7 @@ func TestResolve(t *testing.T) {
 
 // Would catch a second place that is taken for a region, and a region whose main town confirms the allegation.
 func TestSeveralPlaces(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	net, noon := treatytest.New(4).Net, treatytest.Founded.Add(12*time.Hour)
 	for _, c := range []struct {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/fullset"
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"
 	"truceline/node/observe/view"
@@ -37,6 +38,7 @@ func wantStatus(t *testing.T, w *observetest.World, code int, paths ...string) {
 // A replaced node fetches forty days, newest first, and restarts on the way. Would catch a total or list for a period
 // that it lacks, a recent page or a new breach that waits for old history, and answers that differ at the end.
 func TestPagesOfReplacedNode(t *testing.T) {
+	fullset.InCI(t)
 	for _, publish := range []treaty.Publish{treaty.PublishEverything, treaty.PublishFindings} {
 		source := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) {
 			a.Policy.Rules, a.Policy.Publish = 2, publish

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"truceline/internal/events"
+	"truceline/internal/fullset"
 	"truceline/internal/words"
 	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
@@ -102,6 +103,7 @@ func TestStoredDaysAddUp(t *testing.T) {
 // Would catch a past day that is computed again after a start or after an entry about another day, a limit on a
 // period's length, and work that goes on without its request.
 func TestPastDaysAreNotReadAgain(t *testing.T) {
+	fullset.InCI(t)
 	t.Parallel()
 	w := storedWar(t, 6, 60)
 	w.Watch(100 * oneDay)

@@ -143,6 +143,7 @@ func TestSlowRadarsCountColumns(t *testing.T) {
 
 // Would catch tracks that travel along a standing queue, which invents an incursion.
 func TestCoarseRadarSeesQueueStand(t *testing.T) {
+	fullset.InCI(t)
 	s := newScene(nil)
 	var invented []int
 	for range draws {
