@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/singleflight"
@@ -34,6 +35,7 @@ type answerCache struct {
 	errs     errorWriter
 	finished cache.Cache[answerKey, cachedAnswer]
 	running  singleflight.Group
+	expiring atomic.Bool // a timer will empty `finished`
 
 	// These queues bound the computations, so that readers leave processors for sealing and voting. The routes whose
 	// work is bounded have their own queue, and never wait for a long period or a search.
@@ -61,7 +63,6 @@ func keyOf(w http.ResponseWriter, r *http.Request) answerKey {
 type cachedAnswer struct {
 	*answer
 	revision treaty.Hash
-	made     time.Time
 }
 
 func newAnswerCache(errs errorWriter) *answerCache {
@@ -128,7 +129,7 @@ func (c *answerCache) get(
 }
 
 func (c *answerCache) find(key answerKey, revision treaty.Hash) *answer {
-	if a, ok := c.finished.GetIfPresent(key); ok && a.revision == revision && time.Since(a.made) < maxAnswerAge {
+	if a, ok := c.finished.GetIfPresent(key); ok && a.revision == revision {
 		return a.answer
 	}
 	return nil
@@ -152,7 +153,19 @@ func (c *answerCache) compute(
 		return a, r.Context().Err()
 	}
 	if revision() == before {
-		c.finished.Set(key, cachedAnswer{a, before, time.Now()})
+		c.store(key, cachedAnswer{a, before})
 	}
 	return a, nil
+}
+
+// store caches an answer for at most maxAnswerAge. A timer empties the cache, so that a node without readers frees
+// that memory too.
+func (c *answerCache) store(key answerKey, a cachedAnswer) {
+	c.finished.Set(key, a)
+	if c.expiring.CompareAndSwap(false, true) {
+		time.AfterFunc(maxAnswerAge, func() {
+			c.expiring.Store(false) // first, or an answer that is stored meanwhile could get no timer
+			c.finished.InvalidateAll()
+		})
+	}
 }

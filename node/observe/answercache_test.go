@@ -132,3 +132,24 @@ func TestAnswerCacheIsBounded(t *testing.T) {
 		t.Errorf("the cache holds %d bytes", held)
 	}
 }
+
+// Would catch an answer that is served for too long, and a quiet node that keeps answers which it can never serve.
+func TestOldAnswersAreReleased(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSlowSite()
+		close(s.finish)
+		for round := range int32(3) {
+			s.ask(t.Context(), "/chart")
+			time.Sleep(maxAnswerAge - time.Second)
+			if s.ask(t.Context(), "/chart"); s.begun.Load() != round+1 {
+				t.Fatalf("round %d: %d computations", round, s.begun.Load())
+			}
+			time.Sleep(time.Second)
+			synctest.Wait()
+			for a := range s.cache.finished.Values() {
+				t.Fatalf("round %d: the cache still holds %q", round, a.body)
+			}
+		}
+	})
+}

@@ -14,6 +14,7 @@ import (
 type Cache[K comparable, V any] interface {
 	GetIfPresent(K) (V, bool)
 	Set(K, V) (V, bool)
+	InvalidateAll()
 	Values() iter.Seq[V]
 }
 
