@@ -2,4 +2,4 @@
 package release
 
 // Version is the number of this release.
-const Version = "1.4.0"
+const Version = "1.5.0-dev"
