@@ -34,6 +34,7 @@ require (
 	github.com/urfave/cli/v2 v2.27.7 // commands
 	github.com/veraison/go-cose v1.3.0 // signatures that sensors make
 	github.com/xuri/excelize/v2 v2.11.0 // XLSX of observers: formats, merged cells; sensorio/observer bounds a workbook before it is read
+	go.yaml.in/yaml/v3 v3.0.6 // files that people write; the YAML organization
 	golang.org/x/crypto v0.57.0 // keys behind the ssh-agent protocol (ssh/agent)
 	golang.org/x/image v0.38.0 // fonts for the pictures of link previews; the Go project
 	golang.org/x/mod v0.42.0 // Merkle tree and signed notes
@@ -44,7 +45,6 @@ require (
 	golang.org/x/text v0.42.0 // UTF-16 and code pages, in which people save text; plurals and numbers (internal/words)
 	golang.org/x/time v0.16.0 // rate limits
 	google.golang.org/protobuf v1.36.12 // the wire of SAPIENT (protowire)
-	gopkg.in/yaml.v3 v3.0.1 // files that people write; frozen
 	rsc.io/qr v0.2.0 // the accord's fingerprint as a QR code; depends on nothing; Russ Cox
 )
 
@@ -154,7 +154,6 @@ require (
 	go.uber.org/mock v0.6.0 // indirect
 	go.uber.org/multierr v1.11.0 // indirect
 	go.uber.org/zap v1.28.0 // indirect
-	go.yaml.in/yaml/v3 v3.0.5 // indirect
 	golang.org/x/exp v0.0.0-20260718201538-764159d718ef // indirect
 	golang.org/x/telemetry v0.0.0-20260924152758-ed294f943157 // indirect
 	golang.org/x/tools v0.51.0 // indirect

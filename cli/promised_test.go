@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	ucli "github.com/urfave/cli/v2"
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 
 	"truceline/cli"
 )

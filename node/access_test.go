@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 
 	"truceline/node/access"
 	"truceline/node/judging"

@@ -1,6 +1,6 @@
 package treaty
 
-import "gopkg.in/yaml.v3"
+import "go.yaml.in/yaml/v3"
 
 // accordDoc is the YAML form of an accord. Its fields have the same names as the fields of Accord, so that the function
 // `fill` can copy between the two by name. docs/reference/accord.md is generated from the comments on the fields.

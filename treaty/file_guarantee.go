@@ -3,7 +3,7 @@ package treaty
 import (
 	"fmt"
 
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 
 	"truceline/internal/decimal"
 )

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 )
 
 // This file reads the shape of a line or zone from GeoJSON, from GeoJSON written as YAML, or from KML.

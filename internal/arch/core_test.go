@@ -31,7 +31,7 @@ var corePackages = []string{
 var coreModules = []string{
 	"filippo.io/mldsa", "filippo.io/torchwood", "github.com/fxamacker/cbor/v2",
 	"github.com/oasisprotocol/curve25519-voi", "github.com/x448/float16", "golang.org/x/crypto",
-	"golang.org/x/mod", "golang.org/x/sync", "golang.org/x/sys", "golang.org/x/text", "gopkg.in/yaml.v3",
+	"golang.org/x/mod", "golang.org/x/sync", "golang.org/x/sys", "golang.org/x/text", "go.yaml.in/yaml/v3",
 }
 
 // A linkedPackage is a package outside the standard library. Paths of this module are relative to its root.

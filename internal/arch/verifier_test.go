@@ -11,7 +11,7 @@ var verifierModules = []string{
 	"filippo.io/mldsa", "filippo.io/torchwood", "github.com/oasisprotocol/curve25519-voi", "golang.org/x/crypto",
 	"golang.org/x/mod", "golang.org/x/sync", "golang.org/x/sys",
 	// encodings
-	"github.com/fxamacker/cbor/v2", "github.com/x448/float16", "golang.org/x/text", "gopkg.in/yaml.v3",
+	"github.com/fxamacker/cbor/v2", "github.com/x448/float16", "golang.org/x/text", "go.yaml.in/yaml/v3",
 	// the command line
 	"github.com/cpuguy83/go-md2man/v2", "github.com/russross/blackfriday/v2", "github.com/urfave/cli/v2",
 	"github.com/xrash/smetrics", "golang.org/x/term",

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"unicode/utf8"
 
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 )
 
 // maxKeys bounds the keys of one mapping. The library's check for duplicates is quadratic: 40,000 keys take seconds.

@@ -19,8 +19,8 @@ import (
 	"testing"
 	"time"
 
+	"go.yaml.in/yaml/v3"
 	"golang.org/x/sys/unix"
-	"gopkg.in/yaml.v3"
 
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"

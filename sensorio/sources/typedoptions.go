@@ -9,7 +9,7 @@ import (
 
 	"truceline/internal/yamltext"
 
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 )
 
 // TypedOptions names a format or a transport in a configuration, with its options. In YAML it is either a plain name,

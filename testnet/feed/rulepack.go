@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"maps"
 
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 
 	"truceline/internal/packs"
 	"truceline/treaty"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 
 	"truceline/cli/internal/term"
 	"truceline/internal/packs"
