@@ -2,7 +2,11 @@ package tally_test
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"flag"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -58,12 +62,16 @@ func (h *history) inherit(before *history) {
 func TestHistories(t *testing.T) {
 	datadriven.Walk(t, "testdata/histories", func(t *testing.T, path string) {
 		var h *history
+		var digests strings.Builder
+		end := func(t *testing.T) {
+			if h != nil {
+				fmt.Fprintf(&digests, "rules %d: %x\n", h.Net.Accord.Policy.Rules, h.checkReplays(t))
+			}
+		}
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			switch d.Cmd {
 			case "network":
-				if h != nil {
-					h.checkReplays(t)
-				}
+				end(t)
 				before := h
 				n, change := networkOf(t, d)
 				h = newHistory(n, func(a *treaty.Accord) {
@@ -92,17 +100,28 @@ func TestHistories(t *testing.T) {
 				return h.state.Describe(h.name)
 			case "published":
 				return fmt.Sprintf("%d entries\n", h.state.Published())
-			case "digest":
-				b := h.state.Encode()
-				return fmt.Sprintf("%d bytes, %s\n", len(b), treaty.HashOf(b))
 			}
 			d.Fatalf(t, "unknown directive %s", d.Cmd)
 			return ""
 		})
-		if h != nil {
-			h.checkReplays(t)
-		}
+		end(t)
+		checkDigests(t, filepath.Join("testdata/digests", filepath.Base(path)), digests.String())
 	})
+}
+
+// checkDigests compares the digests of a file's histories with the stored ones. It would catch a renumbered key or any
+// other change to the state's bytes, after which a node could not read the state that a release has stored.
+func checkDigests(t *testing.T, path, got string) {
+	t.Helper()
+	if flag.Lookup("rewrite").Value.String() == "true" {
+		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if want, err := os.ReadFile(path); err != nil || string(want) != got {
+		t.Errorf("%s differs (%v). If the history is new or edited, use -rewrite. Otherwise the stored format has "+
+			"changed.\ngot:\n%swant:\n%s", path, err, got, want)
+	}
 }
 
 func networkOf(t *testing.T, d *datadriven.TestData) (int, func(*treaty.Accord)) {
@@ -170,7 +189,8 @@ func (h *history) name(id treaty.Hash) string {
 
 // checkReplays checks that applying the records again changes nothing. It also checks that three more tallies end with
 // the same bytes: one reloaded after every record, one cloned after every record, and one that sees only the leaves.
-func (h *history) checkReplays(t *testing.T) {
+// It returns a digest of the states after every record, since some fields are present only for a while.
+func (h *history) checkReplays(t *testing.T) []byte {
 	t.Helper()
 	want := h.state.Encode()
 	for _, r := range h.applied {
@@ -185,13 +205,16 @@ func (h *history) checkReplays(t *testing.T) {
 		t.Error("replaying the history changed the state")
 	}
 	stored, cloned, leaves := tally.New(h.Net), tally.New(h.Net), tally.New(h.Net)
+	digest := sha256.New()
 	for i, r := range h.applied {
 		a, b := stored.Apply(r), cloned.Apply(r)
 		if fmt.Sprint(a) != fmt.Sprint(b) {
 			t.Errorf("record %d: %+v after decoding, %+v after cloning", i, a, b)
 		}
+		encoded := stored.Encode()
+		digest.Write(encoded)
 		var err error
-		if stored, err = tally.Decode(h.Net, stored.Encode()); err != nil {
+		if stored, err = tally.Decode(h.Net, encoded); err != nil {
 			t.Fatalf("after record %d: %v", i, err)
 		}
 		cloned = cloned.Clone()
@@ -206,4 +229,5 @@ func (h *history) checkReplays(t *testing.T) {
 			t.Errorf("%s: another state:\n%s\nwant:\n%s", what, s.Describe(h.name), h.state.Describe(h.name))
 		}
 	}
+	return digest.Sum(nil)
 }

@@ -389,6 +389,9 @@ func (h *history) apply(k treaty.Nation, name string, a args, at treaty.Time, bo
 	if err != nil {
 		return "", err
 	}
+	if size := a.num("bytes", 0); size > 0 {
+		r.Signed.Raw = make([]byte, size) // the tally reads only their number
+	}
 	if name == "" {
 		name = fmt.Sprintf("%s#%d", k, seq)
 	}
