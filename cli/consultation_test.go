@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"filippo.io/torchwood"
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/mod/sumdb/tlog"
@@ -23,6 +22,7 @@ import (
 	"truceline/cli"
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/internal/kv"
 	"truceline/node/observe"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -38,18 +38,11 @@ func (m counting) Apply(r *treaty.Record) (bool, [][]byte) {
 }
 func (m counting) Clone() ledger.Machine { return counting{m.State.Clone()} }
 
-// silent is a Pebble logger that discards its output.
-type silent struct{}
-
-func (silent) Infof(string, ...any)           {}
-func (silent) Errorf(string, ...any)          {}
-func (silent) Fatalf(format string, a ...any) { panic(fmt.Sprintf(format, a...)) }
-
 // court is a test network: a real ledger of four nations, served by the real public API.
 type court struct {
 	*testing.T
 	*treatytest.Fixture
-	db     *pebble.DB
+	db     kv.DB
 	ledger *ledger.Ledger
 	at     treaty.Time
 	seq    map[treaty.Nation]uint64
@@ -68,7 +61,7 @@ func newCourt(t *testing.T, f *treatytest.Fixture) *court {
 		last: map[treaty.Nation]treaty.Hash{}, order: 1,
 	}
 	var err error
-	if c.db, err = pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: silent{}}); err != nil {
+	if c.db, err = kv.Open(vfs.NewMem(), "db"); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.db.Close() })
@@ -180,14 +173,14 @@ func (c *court) open() (url string) {
 		cert.Sigs = append(cert.Sigs, treaty.VoteSigOf(s, vote))
 	}
 	note := c.Note(c.Net.Ledger(), point, 1_700_000_000)
-	for _, fill := range []func(*pebble.Batch) (*ledger.Staged, error){
-		func(b *pebble.Batch) (*ledger.Staged, error) { return c.ledger.Stage(b, cert) },
-		func(b *pebble.Batch) (*ledger.Staged, error) { return c.ledger.SetCosigned(b, point.Size, note) },
+	for _, fill := range []func(kv.Batch) (*ledger.Staged, error){
+		func(b kv.Batch) (*ledger.Staged, error) { return c.ledger.Stage(b, cert) },
+		func(b kv.Batch) (*ledger.Staged, error) { return c.ledger.SetCosigned(b, point.Size, note) },
 	} {
 		b := c.db.NewBatch()
 		staged, err := fill(b)
 		if err == nil {
-			err = b.Commit(pebble.Sync)
+			err = b.Commit(kv.Sync)
 		}
 		if err != nil {
 			c.Fatal(err)

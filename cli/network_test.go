@@ -157,7 +157,7 @@ func observer(ts *testscript.TestScript, _ bool, args []string) {
 
 // fetch implements the script command "fetch URL", which writes the page at URL to stdout.
 func fetch(ts *testscript.TestScript, _ bool, args []string) {
-	answer, err := http.Get(args[0]) //nolint:noctx // a node of this test
+	answer, err := http.Get(args[0])
 	ts.Check(err)
 	defer answer.Body.Close()
 	if answer.StatusCode != http.StatusOK {

@@ -17,7 +17,7 @@ import (
 
 // textAt returns a page or a feed without its markup.
 func textAt(url string) string {
-	response := must(http.Get(url)) //nolint:noctx // a server of this test
+	response := must(http.Get(url))
 	defer response.Body.Close()
 	text := markup.ReplaceAllString(string(must(io.ReadAll(response.Body))), " ")
 	return strings.Join(strings.Fields(html.UnescapeString(text)), " ")

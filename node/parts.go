@@ -4,10 +4,10 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/internal/events"
+	"truceline/internal/kv"
 	"truceline/node/backup"
 	"truceline/node/filing"
 	"truceline/node/inspect"
@@ -29,10 +29,10 @@ func (n *Node) openBackups() error {
 	return n.backups.RemoveStale()
 }
 
-func (c *Config) backupSource(db *pebble.DB) *backup.Source {
+func (c *Config) backupSource(db kv.DB) *backup.Source {
 	return &backup.Source{
 		FS: c.FS, Dir: c.Dir, Nation: c.Nation, Accord: c.Net.Digest,
-		Checkpoint: func(dir string) error { return db.Checkpoint(dir, pebble.WithFlushedWAL()) },
+		Checkpoint: db.Checkpoint,
 	}
 }
 

@@ -5,9 +5,8 @@ import (
 	"fmt"
 	"log/slog"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/ledger"
+	"truceline/internal/kv"
 	"truceline/node/archiver"
 	"truceline/node/kept"
 	"truceline/node/peer"
@@ -25,7 +24,7 @@ func (n *Node) openArchiver() {
 // newArchiver returns the archiver of a ledger in db. `now` returns the time against which the age of seals is
 // measured. `now` is nil for a ledger that this node still extends.
 func (c *Config) newArchiver(
-	db *pebble.DB, l *ledger.Ledger, now func() treaty.Time, peers func() archiver.Peers,
+	db kv.DB, l *ledger.Ledger, now func() treaty.Time, peers func() archiver.Peers,
 ) *archiver.Archiver {
 	return archiver.New(archiver.Config{
 		Ledger: l, Nation: c.Nation, FS: c.FS, Dir: c.Dir, Keep: c.KeepSeals, SkipOld: c.SkipOldSeals, Now: now,

@@ -67,7 +67,7 @@ func (in *Intake) read(ctx context.Context, p *input) {
 			return
 		}
 		if errors.Is(err, ErrEnd) {
-			if err == ErrEnd { //nolint:errorlint // a wrapped ErrEnd carries a failure
+			if err == ErrEnd { // a wrapped ErrEnd carries a failure
 				log.Info("the source has ended")
 			} else {
 				log.Warn("the source has ended", slog.Any("error", err))

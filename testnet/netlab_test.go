@@ -107,7 +107,7 @@ func needNamespaces(t *testing.T) string {
 // reap starts the reaper. The test's cleanup triggers it and waits for it.
 func reap(t *testing.T, prefix, dir string) {
 	t.Helper()
-	cmd := exec.Command("sh", "-c", reaper, prefix, dir) //nolint:gosec // a constant script
+	cmd := exec.Command("sh", "-c", reaper, prefix, dir)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	held, err := cmd.StdinPipe()
 	if err != nil {

@@ -38,7 +38,7 @@ const accordsEach = 5
 // freePorts returns distinct, currently unused ports for n nodes.
 func freePorts(n int) ([]Ports, error) {
 	out := make([]Ports, n)
-	next := lowestPort + rand.IntN(highestPort-lowestPort) //nolint:gosec // ports are not secret
+	next := lowestPort + rand.IntN(highestPort-lowestPort) // ports are not secret
 	tried := 0
 	pick := func() (int, error) {
 		for tried < highestPort-lowestPort {

@@ -174,7 +174,7 @@ func (p *Processes) startIn(s Seat) error {
 	if p.Launch != nil {
 		argv = append(p.Launch(s.Nation), argv...)
 	}
-	cmd := exec.Command(argv[0], argv[1:]...) //nolint:gosec // our own program
+	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := cmd.Start(); err != nil {

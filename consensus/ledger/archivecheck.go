@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"filippo.io/torchwood"
-	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/treaty"
@@ -118,9 +117,7 @@ func (l *Ledger) RepairCheckpoint() (more bool, err error) {
 // noteNear returns the last cosigned checkpoint whose size is at most limit, or else the ledger's first cosigned
 // checkpoint. note is nil if the ledger has none.
 func (l *Ledger) noteNear(limit uint64) (size uint64, note []byte, err error) {
-	it, err := l.store.db.NewIter(&pebble.IterOptions{
-		LowerBound: l.store.key(kindNote), UpperBound: l.store.key(kindNote + 1),
-	})
+	it, err := l.store.db.NewIter(l.store.key(kindNote), l.store.key(kindNote+1))
 	if err != nil {
 		return 0, nil, err
 	}

@@ -8,9 +8,10 @@ import (
 	"testing"
 
 	"filippo.io/torchwood"
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"golang.org/x/mod/sumdb/tlog"
+
+	"truceline/internal/kv"
 )
 
 // A copy of an ended ledger has only its last checkpoint. Would catch an archive that gets no checkpoint, or that lacks
@@ -23,7 +24,7 @@ func TestArchiveOfACopyHasACheckpoint(t *testing.T) {
 	n.graftFrom(s.node, nil, s.certs[len(s.certs)/2])
 	n.graftFrom(s.node, nil, s.Certified())
 	size, note, _ := s.Cosigned()
-	n.settle(func(b *pebble.Batch) (*Staged, error) { return n.SetCosigned(b, size, note) })
+	n.settle(func(b kv.Batch) (*Staged, error) { return n.SetCosigned(b, size, note) })
 	if err := n.pruneAll(Retention{}); err != nil || n.PrunedSize() == 0 || n.Archive().checkpoint() != nil {
 		t.Fatalf("pruned %d entries: %v", n.PrunedSize(), err)
 	}

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -23,10 +23,10 @@ func (m *everything) Published() uint64                     { return 0 }
 func (m *everything) Encode() []byte                        { return treaty.Encode(m.n) }
 func (m *everything) Clone() Machine                        { c := *m; return &c }
 
-func benchLedger(b *testing.B, fs vfs.FS, dir string) (*treatytest.Fixture, *pebble.DB, *Ledger) {
+func benchLedger(b *testing.B, fs vfs.FS, dir string) (*treatytest.Fixture, kv.DB, *Ledger) {
 	b.Helper()
 	f := treatytest.New(4)
-	db, err := pebble.Open(dir, &pebble.Options{FS: fs, Logger: quiet{}, MemTableSize: 64 << 20})
+	db, err := kv.OpenSized(fs, dir, 64<<20)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -107,7 +107,7 @@ func BenchmarkApplyStage(b *testing.B) {
 					if err != nil {
 						b.Fatal(err)
 					}
-					if err := batch.Commit(pebble.Sync); err != nil {
+					if err := batch.Commit(kv.Sync); err != nil {
 						b.Fatal(err)
 					}
 					s.Done()

@@ -5,8 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 
-	"github.com/cockroachdb/pebble/v2"
-
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -35,7 +34,7 @@ type Machine interface {
 
 // Config holds the dependencies and limits of a Ledger.
 type Config struct {
-	DB *pebble.DB
+	DB kv.DB
 	// Prefix is the first byte of all keys of the ledger in DB; 0 means 'l'.
 	Prefix byte
 	Net    *treaty.Network

@@ -8,10 +8,10 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -78,14 +78,14 @@ func TestCrashAtEveryStep(t *testing.T) {
 		}
 		crash("staged", last, cert)
 		if i%12 == 5 { // commit without sync first: a crash keeps or loses the whole batch
-			if err := b.Commit(pebble.NoSync); err != nil {
+			if err := b.Commit(kv.NoSync); err != nil {
 				t.Fatal(err)
 			}
 			crash("committed", last, cert)
-			if err := n.db.LogData(nil, pebble.Sync); err != nil {
+			if err := n.db.LogData(nil, kv.Sync); err != nil {
 				t.Fatal(err)
 			}
-		} else if err := b.Commit(pebble.Sync); err != nil {
+		} else if err := b.Commit(kv.Sync); err != nil {
 			t.Fatal(err)
 		}
 		crash("synced", last, cert)
@@ -127,7 +127,7 @@ func TestCrashAroundCosigned(t *testing.T) {
 	if got := after(100); got != 0 || n.CosignedSize() != 0 {
 		t.Fatalf("cosigned %d on disk and %d in memory before the commit", got, n.CosignedSize())
 	}
-	if err := b.Commit(pebble.Sync); err != nil {
+	if err := b.Commit(kv.Sync); err != nil {
 		t.Fatal(err)
 	}
 	if n.CosignedSize() != 0 {
@@ -178,7 +178,7 @@ func untilFull(t *testing.T, f *treatytest.Fixture, h *history, disk vfs.FS, roo
 		return errorfs.ErrInjected
 	}))
 	defer func() {
-		if r := recover(); r != nil { // Pebble calls quiet.Fatalf, which panics, if it cannot write its log
+		if r := recover(); r != nil { // the database panics if it cannot write its log
 			if !strings.Contains(fmt.Sprint(r), "injected") {
 				panic(r)
 			}
@@ -202,7 +202,7 @@ func untilFull(t *testing.T, f *treatytest.Fixture, h *history, disk vfs.FS, roo
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := b.Commit(pebble.Sync); err != nil {
+		if err := b.Commit(kv.Sync); err != nil {
 			s.Drop()
 			return said, true
 		}
@@ -239,7 +239,7 @@ func TestNothingIsFinalBeforeDone(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := b.Commit(pebble.Sync); err != nil {
+		if err := b.Commit(kv.Sync); err != nil {
 			t.Fatal(err)
 		}
 		if _, final, ok := n.Find(treaty.HashOf(h.leaves[0])); final || ok == graft {

@@ -6,7 +6,6 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/internal/kv"
@@ -66,7 +65,7 @@ func (l *Ledger) StoreExcerpt(x *Excerpt, confirm func(Range, treaty.Hash) error
 		err = l.store.putGap(w.batch, gap{min(g.From, from), x.Start})
 	}
 	if err == nil {
-		err = w.batch.Commit(pebble.Sync)
+		err = w.batch.Commit(kv.Sync)
 	}
 	if err == nil && l.public != nil {
 		err = l.public.loadGap()
@@ -80,7 +79,7 @@ func (l *Ledger) StoreExcerpt(x *Excerpt, confirm func(Range, treaty.Hash) error
 // An excerptWriter verifies an Excerpt while it adds it to a batch.
 type excerptWriter struct {
 	store    store
-	batch    *pebble.Batch
+	batch    kv.Batch
 	gap      gap
 	contents contentsHash
 	derived  []leaf // the tally's results among the missing entries, for the public log
@@ -112,7 +111,7 @@ func (w *excerptWriter) addEntries(x *Excerpt) error {
 // putBefore adds to b the given leaves, which must be the last entries of the missing range g. `start` describes the
 // Merkle tree just before these leaves. putBefore fails unless appending the leaves to `start` yields the known hashes
 // at the end of g.
-func (s store) putBefore(b *pebble.Batch, g gap, start edge, leaves []leaf) error {
+func (s store) putBefore(b kv.Batch, g gap, start edge, leaves []leaf) error {
 	if start.Size < g.From || start.Size+uint64(len(leaves)) != g.End.Size ||
 		len(start.Hashes) != bits.OnesCount64(start.Size) {
 		return fmt.Errorf("%w: %d entries after an edge at size %d do not end the gap [%d, %d)", ErrMismatch,
@@ -133,7 +132,7 @@ func (s store) putBefore(b *pebble.Batch, g gap, start edge, leaves []leaf) erro
 
 // fillGapEnd verifies the last entries of the missing range and adds them to b, as putBefore does. It also shortens the
 // stored range of missing entries.
-func (s store) fillGapEnd(b *pebble.Batch, start edge, leaves []leaf) error {
+func (s store) fillGapEnd(b kv.Batch, start edge, leaves []leaf) error {
 	g, err := s.gap()
 	if err != nil {
 		return err
@@ -239,9 +238,7 @@ func (w *excerptWriter) dropPartialTile(from uint64) (err error) {
 		}
 		return nil
 	})
-	it, iterErr := s.db.NewIter(&pebble.IterOptions{
-		LowerBound: s.key(kindCertificate), UpperBound: s.key(kindCertificate + 1),
-	})
+	it, iterErr := s.db.NewIter(s.key(kindCertificate), s.key(kindCertificate+1))
 	if iterErr != nil {
 		return iterErr
 	}
@@ -259,7 +256,7 @@ func (w *excerptWriter) dropPartialTile(from uint64) (err error) {
 
 // stageExcerptCertificates verifies the Excerpt's certificates. It adds a certificate to b only if the Excerpt contains
 // the last entry that the certificate covers, because otherwise the certificate's root cannot be recomputed.
-func (l *Ledger) stageExcerptCertificates(b *pebble.Batch, x *Excerpt) error {
+func (l *Ledger) stageExcerptCertificates(b kv.Batch, x *Excerpt) error {
 	if len(x.Certificates) > maxExcerptEntries/certificateEvery+1 {
 		return fmt.Errorf("%w: too many certificates in an excerpt: %d", ErrMismatch, len(x.Certificates))
 	}
@@ -299,7 +296,7 @@ func (l *Ledger) AddSealedDays(days []SealedDay) error {
 			q[i] |= nations
 		}
 		// The next StoreExcerpt syncs the write.
-		err = l.cfg.DB.Set(l.store.numberKey(kindQuarters, uint64(d.Midnight)), treaty.Encode(&q), pebble.NoSync)
+		err = l.cfg.DB.Set(l.store.numberKey(kindQuarters, uint64(d.Midnight)), treaty.Encode(&q), kv.NoSync)
 		if err != nil {
 			return err
 		}
@@ -313,9 +310,7 @@ func (l *Ledger) AddSealedDays(days []SealedDay) error {
 // false if there is none.
 func (l *Ledger) skipFetchedTiles(st *pruneState) (next uint64, ok bool, err error) {
 	s, from := l.store, st.Pruned
-	it, err := s.db.NewIter(&pebble.IterOptions{
-		LowerBound: s.numberKey(kindTile, from/tileWidth), UpperBound: s.key(kindTile + 1),
-	})
+	it, err := s.db.NewIter(s.numberKey(kindTile, from/tileWidth), s.key(kindTile+1))
 	if err != nil {
 		return 0, false, err
 	}
@@ -338,7 +333,7 @@ func (l *Ledger) skipFetchedTiles(st *pruneState) (next uint64, ok bool, err err
 	if err := errors.Join(err, b.Set(s.key(kindPruneState), treaty.Encode(st), nil)); err != nil {
 		return 0, false, err
 	}
-	if err := b.Commit(pebble.NoSync); err != nil { // after a power cut, the same tiles are skipped again
+	if err := b.Commit(kv.NoSync); err != nil { // after a power cut, the same tiles are skipped again
 		return 0, false, err
 	}
 	l.prunedSize.Store(st.Pruned)

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -16,7 +16,7 @@ import (
 func (n *node) replace(source *node) {
 	n.graftFrom(source, source.newestSnapshot(), source.Certified())
 	size, note, _ := source.Cosigned()
-	n.settle(func(b *pebble.Batch) (*Staged, error) { return n.SetCosigned(b, size, note) })
+	n.settle(func(b kv.Batch) (*Staged, error) { return n.SetCosigned(b, size, note) })
 }
 
 var errUnconfirmed = errors.New("another digest")

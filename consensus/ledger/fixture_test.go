@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -216,28 +216,21 @@ type node struct {
 	t   testing.TB
 	f   *treatytest.Fixture
 	fs  vfs.FS
-	db  *pebble.DB
+	db  kv.DB
 	cfg func(*Config)
 	*Ledger
 }
 
-func openDB(t testing.TB, fs vfs.FS) *pebble.DB {
+func openDB(t testing.TB, fs vfs.FS) kv.DB {
 	t.Helper()
-	db, err := pebble.Open("db", &pebble.Options{FS: fs, Logger: quiet{}})
+	db, err := kv.Open(fs, "db")
 	if err != nil {
 		t.Fatal(err)
 	}
 	return db
 }
 
-// quiet is pebble's logger; it turns Fatalf, which pebble calls when its log cannot be written, into a panic.
-type quiet struct{}
-
-func (quiet) Infof(string, ...any)           {}
-func (quiet) Errorf(string, ...any)          {}
-func (quiet) Fatalf(format string, a ...any) { panic(fmt.Sprintf(format, a...)) }
-
-func config(f *treatytest.Fixture, db *pebble.DB) Config {
+func config(f *treatytest.Fixture, db kv.DB) Config {
 	return Config{
 		DB: db, Net: f.Net, MarkEvery: 16, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
 		New:  func() Machine { return newCounter(f.Net) },
@@ -282,7 +275,7 @@ func (n *node) apply(es ...entry) {
 }
 
 // settle commits the batch that fill stages, and calls Done.
-func (n *node) settle(fill func(b *pebble.Batch) (*Staged, error)) {
+func (n *node) settle(fill func(b kv.Batch) (*Staged, error)) {
 	n.t.Helper()
 	b := n.db.NewBatch()
 	defer b.Close()
@@ -290,7 +283,7 @@ func (n *node) settle(fill func(b *pebble.Batch) (*Staged, error)) {
 	if err != nil {
 		n.t.Fatal(err)
 	}
-	if err := b.Commit(pebble.Sync); err != nil {
+	if err := b.Commit(kv.Sync); err != nil {
 		n.t.Fatal(err)
 	}
 	s.Done()
@@ -300,14 +293,14 @@ func (n *node) settle(fill func(b *pebble.Batch) (*Staged, error)) {
 func (n *node) certify(c treaty.Checkpoint) *treaty.Certificate {
 	n.t.Helper()
 	cert := certify(n.t, n.f, n.height()+1, c)
-	n.settle(func(b *pebble.Batch) (*Staged, error) { return n.Stage(b, cert) })
+	n.settle(func(b kv.Batch) (*Staged, error) { return n.Stage(b, cert) })
 	return cert
 }
 
 func (n *node) cosign(c treaty.Checkpoint) {
 	n.t.Helper()
 	note := cosign(n.t, n.f, c)
-	n.settle(func(b *pebble.Batch) (*Staged, error) { return n.SetCosigned(b, c.Size, note) })
+	n.settle(func(b kv.Batch) (*Staged, error) { return n.SetCosigned(b, c.Size, note) })
 }
 
 func (n *node) height() uint64 {

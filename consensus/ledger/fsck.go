@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/internal/fsck"
@@ -115,10 +114,7 @@ const progressEvery = 1 << 14
 // checkKeys reports unknown keys, and verifies certificates and snapshots. For the later steps, it collects the
 // certificates, the sizes of the cosigned checkpoints and the number of ids.
 func (c *checker) checkKeys() error {
-	it, err := c.store.db.NewIter(&pebble.IterOptions{
-		LowerBound: []byte{c.cfg.Prefix},
-		UpperBound: []byte{c.cfg.Prefix + 1},
-	})
+	it, err := c.store.db.NewIter([]byte{c.cfg.Prefix}, []byte{c.cfg.Prefix + 1})
 	if err != nil {
 		return err
 	}
@@ -307,7 +303,7 @@ func (c *checker) checkRoots() error {
 		if trees[size/tileWidth] == nil {
 			clear(trees)
 		}
-		h, err := tlog.TreeHash(int64(size), hashes) //nolint:gosec // counts entries that were read
+		h, err := tlog.TreeHash(int64(size), hashes)
 		return treaty.Hash(h), err
 	}
 	for _, cert := range c.certs {

@@ -5,11 +5,11 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/fsck"
 	"truceline/internal/fullset"
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -28,11 +28,11 @@ func fsckOf(t *testing.T, cfg Config) []fsck.Finding {
 }
 
 // damageOf returns a copy of a node's database after applying change to it.
-func damageOf(t *testing.T, n *node, change func(b *pebble.Batch)) *pebble.DB {
+func damageOf(t *testing.T, n *node, change func(b kv.Batch)) kv.DB {
 	t.Helper()
 	db := openDB(t, vfs.NewMem())
 	b := db.NewBatch()
-	it, err := n.db.NewIter(nil)
+	it, err := n.db.NewIter(nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func damageOf(t *testing.T, n *node, change func(b *pebble.Batch)) *pebble.DB {
 		t.Fatal(err)
 	}
 	change(b)
-	if err := b.Commit(pebble.Sync); err != nil {
+	if err := b.Commit(kv.Sync); err != nil {
 		t.Fatal(err)
 	}
 	return db
@@ -59,7 +59,7 @@ func TestCheck(t *testing.T) {
 	}
 	rng := rand.New(rand.NewPCG(1, 2))
 	var keys, values [][]byte
-	it, err := n.db.NewIter(nil)
+	it, err := n.db.NewIter(nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func TestCheck(t *testing.T) {
 			continue
 		}
 		for _, harm := range []string{"flip", "lose", "cut"} {
-			db := damageOf(t, n, func(b *pebble.Batch) {
+			db := damageOf(t, n, func(b kv.Batch) {
 				switch harm {
 				case "flip":
 					bad := bytes.Clone(v)
@@ -116,7 +116,7 @@ func TestCheck(t *testing.T) {
 // which would happen on every node at once.
 func TestCheckByAnotherTally(t *testing.T) {
 	f, _, n, _ := cosignedNode(t)
-	cfg := config(f, damageOf(t, n, func(b *pebble.Batch) { _ = b.Delete(n.store.key(kindMark), nil) }))
+	cfg := config(f, damageOf(t, n, func(b kv.Batch) { _ = b.Delete(n.store.key(kindMark), nil) }))
 	cfg.New = func() Machine { return refusing{newCounter(f.Net)} }
 	if found := fsckOf(t, cfg); len(found) != 1 || found[0].Repair != "" {
 		t.Errorf("%+v", found)
@@ -135,7 +135,7 @@ func (refusing) Apply(*treaty.Record) (bool, [][]byte) { return false, nil }
 // that serves a ledger with a missing entry.
 func TestLedgerWithAHole(t *testing.T) {
 	f, h, n, _ := cosignedNode(t)
-	d := &node{t: t, f: f, db: damageOf(t, n, func(b *pebble.Batch) {
+	d := &node{t: t, f: f, db: damageOf(t, n, func(b kv.Batch) {
 		_ = b.Delete(n.store.numberKey(kindEntry, 3), nil)
 		_ = b.Set(n.store.numberKey(kindHole, 3), nil, nil)
 	})}

@@ -7,7 +7,6 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/internal/kv"
@@ -61,7 +60,7 @@ func (s store) gap() (g gap, err error) {
 	return g, nil
 }
 
-func (s store) putGap(b *pebble.Batch, g gap) error {
+func (s store) putGap(b kv.Batch, g gap) error {
 	if g.From == g.End.Size {
 		return b.Delete(s.key(kindGap), nil)
 	}
@@ -134,7 +133,7 @@ func (l *Ledger) Backfill(entries [][]byte, cert *treaty.Certificate) error {
 		_, err = l.public.store.fillGap(b, public)
 	}
 	if err == nil {
-		err = b.Commit(pebble.Sync)
+		err = b.Commit(kv.Sync)
 	}
 	if err == nil && l.public != nil {
 		err = l.public.loadGap()
@@ -145,7 +144,7 @@ func (l *Ledger) Backfill(entries [][]byte, cert *treaty.Certificate) error {
 	return l.loadGap()
 }
 
-func (l *Ledger) stageBackfilledCertificate(b *pebble.Batch, t *layer, cert *treaty.Certificate) error {
+func (l *Ledger) stageBackfilledCertificate(b kv.Batch, t *layer, cert *treaty.Certificate) error {
 	if err := l.checkCertificate(cert); err != nil {
 		return fmt.Errorf("%w: %w", ErrMismatch, err)
 	}
@@ -157,7 +156,7 @@ func (l *Ledger) stageBackfilledCertificate(b *pebble.Batch, t *layer, cert *tre
 
 // fillGap adds to b the leaves at the start of the missing range. If they fill the whole range, fillGap verifies them
 // against the known Merkle hashes at its end.
-func (s store) fillGap(b *pebble.Batch, leaves []leaf) (*layer, error) {
+func (s store) fillGap(b kv.Batch, leaves []leaf) (*layer, error) {
 	g, err := s.gap()
 	if err != nil {
 		return nil, err
@@ -179,7 +178,7 @@ func (s store) fillGap(b *pebble.Batch, leaves []leaf) (*layer, error) {
 // keepLaterIDs repairs the index from ids to entries, after older leaves were added to b. The tally can derive the same
 // entry twice, and the id must then point to the last copy. Adding an older leaf overwrites that pointer, so
 // keepLaterIDs restores every pointer to an entry at or after `end`.
-func (s store) keepLaterIDs(b *pebble.Batch, leaves []leaf, end uint64) error {
+func (s store) keepLaterIDs(b kv.Batch, leaves []leaf, end uint64) error {
 	for _, lf := range leaves {
 		if !treaty.IsDerived(lf.entry) {
 			continue

@@ -6,9 +6,9 @@ import (
 	"iter"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -100,7 +100,7 @@ func TestGraftRefuses(t *testing.T) {
 	}
 	b.Close()
 	n.check(h, h.entries[12].index)
-	n.settle(func(b *pebble.Batch) (*Staged, error) {
+	n.settle(func(b kv.Batch) (*Staged, error) {
 		s, err := n.Graft(b, nil, cert, peer(honest))
 		if n.FinalSize() != from || n.Frontier() != before {
 			t.Error("the ledger moved before Done")
@@ -158,7 +158,7 @@ func TestGraftFromNothing(t *testing.T) {
 	for i, step := 0, len(top)/2; i < len(top); i, step = i+step, 2 {
 		c := top[min(i+step, len(top))-1].checkpoint
 		cert := certify(t, f, n.height()+1, c)
-		n.settle(func(b *pebble.Batch) (*Staged, error) {
+		n.settle(func(b kv.Batch) (*Staged, error) {
 			return n.Graft(b, nil, cert, reusing(h.leaves[n.FinalSize():c.Size]))
 		})
 	}

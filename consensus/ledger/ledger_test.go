@@ -7,9 +7,9 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -68,7 +68,7 @@ func TestAgainstTwin(t *testing.T) {
 					}
 					c := ahead[rng.Intn(len(ahead))].checkpoint
 					cert := certify(t, f, n.height()+1+uint64(rng.Intn(3)), c)
-					n.settle(func(b *pebble.Batch) (*Staged, error) {
+					n.settle(func(b kv.Batch) (*Staged, error) {
 						return n.Graft(b, nil, cert, peer(h.leaves[n.FinalSize():c.Size]))
 					})
 					rewind()

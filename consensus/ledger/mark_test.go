@@ -4,9 +4,9 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -45,7 +45,7 @@ func TestUnreadableMarkIsReplayedOnce(t *testing.T) {
 // Would catch a check that is silent about a state which makes every start replay the ledger.
 func TestCheckReportsUnreadableMark(t *testing.T) {
 	f, _, n, _ := cosignedNode(t)
-	cfg := config(f, damageOf(t, n, func(*pebble.Batch) {}))
+	cfg := config(f, damageOf(t, n, func(kv.Batch) {}))
 	if found := fsckOf(t, cfg); len(found) != 0 {
 		t.Errorf("a sound store: %+v", found)
 	}

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -78,7 +78,7 @@ func (l *Ledger) Prune(r Retention) (more bool, err error) {
 	if err := b.Set(l.store.key(kindPruneState), treaty.Encode(&st), nil); err != nil {
 		return false, err
 	}
-	if err := b.Commit(pebble.Sync); err != nil {
+	if err := b.Commit(kv.Sync); err != nil {
 		return false, err
 	}
 	l.prunedSize.Store(pruned)
@@ -87,7 +87,7 @@ func (l *Ledger) Prune(r Retention) (more bool, err error) {
 
 // archiveTiles writes the next old tiles (runs of 256 entries) to the archive, and adds to b the writes that prune
 // them. It returns the ledger size at which it stopped.
-func (l *Ledger) archiveTiles(b *pebble.Batch, st *pruneState, r Retention) (uint64, error) {
+func (l *Ledger) archiveTiles(b kv.Batch, st *pruneState, r Retention) (uint64, error) {
 	limit, err := l.pruneLimit(st, &r)
 	if err != nil {
 		return 0, err
@@ -214,7 +214,7 @@ func (l *Ledger) planTile(
 
 // pruneTile adds to b the writes that prune the tile beginning at the index from. They delete the tile's hashes and
 // archived seals, and store the given prunedTile instead.
-func (s store) pruneTile(b *pebble.Batch, from uint64, entries [][]byte, row *prunedTile) error {
+func (s store) pruneTile(b kv.Batch, from uint64, entries [][]byte, row *prunedTile) error {
 	err := b.Set(s.numberKey(kindTile, from/tileWidth), row.encode(), nil)
 	remove := func(key []byte) { err = errors.Join(err, b.Delete(key, nil)) }
 	for offset, entry := range entries {
@@ -258,5 +258,5 @@ func (l *Ledger) raiseVersion() (bool, error) {
 		return false, nil
 	}
 	final := finalPointer{Version: l.version, Height: l.cert.Height, Time: l.finalClock.time}
-	return true, l.cfg.DB.Set(l.store.key(kindFinal), treaty.Encode(final), pebble.NoSync)
+	return true, l.cfg.DB.Set(l.store.key(kindFinal), treaty.Encode(final), kv.NoSync)
 }

@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"golang.org/x/mod/sumdb/tlog"
@@ -39,7 +38,7 @@ func TestPrunedLedgerWithoutArchive(t *testing.T) {
 	s := prunedLedger(t, Retention{Checkpoints: func(_, _ uint64) ([]uint64, error) { return []uint64{outside}, nil }})
 	public := must(s.Public().Due())
 	// A repair deletes the public log, which must then be rebuilt from the retained entries.
-	err := s.db.DeleteRange([]byte{PublicPrefix}, []byte{PublicPrefix + 1}, pebble.Sync)
+	err := s.db.DeleteRange([]byte{PublicPrefix}, []byte{PublicPrefix + 1}, kv.Sync)
 	if err := errors.Join(err, s.disk.RemoveAll(s.Archive().Dir())); err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +107,7 @@ func TestPrunedLedgerWithArchive(t *testing.T) {
 		}
 	}
 	// An unreadable tally state makes Open replay from the first entry.
-	if err := s.db.Set(s.store.key(kindMark), encodeMark(s.FinalSize(), []byte("x")), pebble.Sync); err != nil {
+	if err := s.db.Set(s.store.key(kindMark), encodeMark(s.FinalSize(), []byte("x")), kv.Sync); err != nil {
 		t.Fatal(err)
 	}
 	s.reopen()
@@ -224,7 +223,7 @@ func TestPruneOnAFullDisk(t *testing.T) {
 func TestPruneRefusesCorruptEntries(t *testing.T) {
 	t.Parallel()
 	s := newSealedLedger(t)
-	if err := s.db.Set(s.store.numberKey(kindEntry, 9), s.leaves[10], pebble.Sync); err != nil {
+	if err := s.db.Set(s.store.numberKey(kindEntry, 9), s.leaves[10], kv.Sync); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.pruneAll(Retention{}); !errors.Is(err, ErrCorrupt) || s.PrunedSize() != 0 {
@@ -271,13 +270,13 @@ func TestSealedQuarters(t *testing.T) {
 
 // scanCounter counts the iterators that are opened on a database.
 type scanCounter struct {
-	pebble.Reader
+	kv.Reader
 	scans int
 }
 
-func (c *scanCounter) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
+func (c *scanCounter) NewIter(from, to []byte) (kv.Iterator, error) {
 	c.scans++
-	return c.Reader.NewIter(o)
+	return c.Reader.NewIter(from, to)
 }
 
 // Would catch a check that rebuilds a pruned tile's tree for each of the tile's certificates.

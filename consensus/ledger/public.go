@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -97,12 +97,12 @@ func (p *PublicLog) rebuild(from, to uint64) error {
 		return err
 	}
 	p.stored = stored
-	return b.Commit(pebble.NoSync) // after a power cut, the same entries are rebuilt again
+	return b.Commit(kv.NoSync) // after a power cut, the same entries are rebuilt again
 }
 
 // stage adds the public log's new entries to b: those of the ledger's new leaves that the tally derived. It returns the
 // public log's new size. ledgerSize is the ledger's size including the new leaves. stage does nothing if p is nil.
-func (p *PublicLog) stage(b *pebble.Batch, base treeBase, leaves []leaf, ledgerSize uint64) (size uint64, err error) {
+func (p *PublicLog) stage(b kv.Batch, base treeBase, leaves []leaf, ledgerSize uint64) (size uint64, err error) {
 	if p == nil {
 		return 0, nil
 	}
@@ -189,7 +189,7 @@ func (p *PublicLog) SetCosigned(note []byte) error {
 	if size <= p.CosignedSize() {
 		return fmt.Errorf("%w: public checkpoint of size %d", ErrOld, size)
 	}
-	if err := p.ledger.cfg.DB.Set(p.store.key(kindCosigned), note, pebble.Sync); err != nil {
+	if err := p.ledger.cfg.DB.Set(p.store.key(kindCosigned), note, kv.Sync); err != nil {
 		return err
 	}
 	p.mu.Lock()

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/treaty"
 )
 
@@ -28,9 +26,7 @@ func (l *Ledger) CosignedOver(index uint64) (size uint64, note []byte, err error
 	if err := l.checkCosigned("cosigned checkpoint", index+1); err != nil {
 		return 0, nil, err
 	}
-	it, err := l.store.db.NewIter(&pebble.IterOptions{
-		LowerBound: l.store.numberKey(kindNote, index+1), UpperBound: l.store.key(kindNote + 1),
-	})
+	it, err := l.store.db.NewIter(l.store.numberKey(kindNote, index+1), l.store.key(kindNote+1))
 	if err != nil {
 		return 0, nil, err
 	}
@@ -62,10 +58,7 @@ func (l *Ledger) CertificateUpTo(size uint64) (*treaty.Certificate, error) {
 	if last.Checkpoint.Size <= size {
 		return last, nil
 	}
-	it, err := l.store.db.NewIter(&pebble.IterOptions{
-		LowerBound: l.store.key(kindCertificate),
-		UpperBound: l.store.key(kindCertificate + 1),
-	})
+	it, err := l.store.db.NewIter(l.store.key(kindCertificate), l.store.key(kindCertificate+1))
 	if err != nil {
 		return nil, err
 	}

@@ -8,10 +8,11 @@ import (
 	"testing"
 
 	"filippo.io/torchwood"
-	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/batchrepr"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -251,8 +252,8 @@ func TestOpenFindsDamage(t *testing.T) {
 	_, _, n, _ := cosignedNode(t)
 	final := n.FinalSize()
 	l := n.Ledger
-	flip := func(key []byte) func(b *pebble.Batch) {
-		return func(b *pebble.Batch) {
+	flip := func(key []byte) func(b kv.Batch) {
+		return func(b kv.Batch) {
 			v, ok, err := l.store.get(key)
 			if err != nil || !ok {
 				t.Fatalf("key %q: %v", key, err)
@@ -261,25 +262,25 @@ func TestOpenFindsDamage(t *testing.T) {
 			b.Set(key, v, nil)
 		}
 	}
-	remove := func(key []byte) func(b *pebble.Batch) {
-		return func(b *pebble.Batch) { b.Delete(key, nil) }
+	remove := func(key []byte) func(b kv.Batch) {
+		return func(b kv.Batch) { b.Delete(key, nil) }
 	}
 	s := l.store
 	height := l.Certified().Height
-	for name, harm := range map[string]func(b *pebble.Batch){
+	for name, harm := range map[string]func(b kv.Batch){
 		"final pointer lost":    remove(s.key(kindFinal)),
 		"final pointer flipped": flip(s.key(kindFinal)),
-		"final pointer of version 3": func(b *pebble.Batch) {
+		"final pointer of version 3": func(b kv.Batch) {
 			b.Set(s.key(kindFinal), treaty.Encode(finalPointer{Version: 3, Height: height, Time: l.FinalLedgerTime()}),
 				nil)
 		},
-		"other ledger time": func(b *pebble.Batch) {
+		"other ledger time": func(b kv.Batch) {
 			b.Set(s.key(kindFinal), treaty.Encode(finalPointer{
 				Version: 1, Height: height,
 				Time: 1 + l.FinalLedgerTime(),
 			}), nil)
 		},
-		"earlier certificate": func(b *pebble.Batch) {
+		"earlier certificate": func(b kv.Batch) {
 			b.Set(s.key(kindFinal), treaty.Encode(finalPointer{Version: 1, Height: height - 1}), nil)
 		},
 		"certificate lost":    remove(s.numberKey(kindCertificate, height)),
@@ -287,24 +288,24 @@ func TestOpenFindsDamage(t *testing.T) {
 		"mark flipped":        flip(s.key(kindMark)),
 		"last entry lost":     remove(s.numberKey(kindEntry, final-1)),
 		"last entry flipped":  flip(s.numberKey(kindEntry, final-1)),
-		"an entry too many":   func(b *pebble.Batch) { b.Set(s.numberKey(kindEntry, final), []byte("x"), nil) },
+		"an entry too many":   func(b kv.Batch) { b.Set(s.numberKey(kindEntry, final), []byte("x"), nil) },
 		"hashes at edge lost": remove(s.numberKey(kindHashes, 511)),
-		"hashes at edge flipped": func(b *pebble.Batch) {
+		"hashes at edge flipped": func(b kv.Batch) {
 			v, _, _ := l.store.get(s.numberKey(kindHashes, 511))
 			v[len(v)-1] ^= 1 // the root of the first 512
 			b.Set(s.numberKey(kindHashes, 511), v, nil)
 		},
-		"hashes at end flipped": func(b *pebble.Batch) {
+		"hashes at end flipped": func(b kv.Batch) {
 			v, _, _ := l.store.get(s.numberKey(kindHashes, final-1))
 			v[len(v)-1] ^= 1 // a replay from the last mark does not read this hash
 			b.Set(s.numberKey(kindHashes, final-1), v, nil)
 		},
-		"cosigned size cut": func(b *pebble.Batch) { b.Set(s.key(kindCosigned), []byte{1}, nil) },
-		"cosigned beyond": func(b *pebble.Batch) {
+		"cosigned size cut": func(b kv.Batch) { b.Set(s.key(kindCosigned), []byte{1}, nil) },
+		"cosigned beyond": func(b kv.Batch) {
 			b.Set(s.key(kindCosigned), binary.BigEndian.AppendUint64(nil, final+1), nil)
 		},
 		"cosigned note lost": remove(s.numberKey(kindNote, l.CosignedSize())),
-		"cosigned note of other tree": func(b *pebble.Batch) {
+		"cosigned note of other tree": func(b kv.Batch) {
 			b.Set(s.numberKey(kindNote, l.CosignedSize()), []byte("other\n1\nAAAA\n\n"), nil)
 		},
 	} {
@@ -321,7 +322,7 @@ func TestOpenFindsDamage(t *testing.T) {
 					undo.Delete(key, nil)
 				}
 			}
-			if err := b.Commit(pebble.Sync); err != nil {
+			if err := b.Commit(kv.Sync); err != nil {
 				t.Fatal(err)
 			}
 			_, err := Open(config(n.f, n.db))
@@ -330,7 +331,7 @@ func TestOpenFindsDamage(t *testing.T) {
 			} else {
 				t.Log(err)
 			}
-			if err := undo.Commit(pebble.Sync); err != nil {
+			if err := undo.Commit(kv.Sync); err != nil {
 				t.Fatal(err)
 			}
 		})
@@ -339,9 +340,9 @@ func TestOpenFindsDamage(t *testing.T) {
 }
 
 // touched lists the keys a batch writes.
-func touched(t *testing.T, b *pebble.Batch) (keys [][]byte) {
+func touched(t *testing.T, b kv.Batch) (keys [][]byte) {
 	t.Helper()
-	r := b.Reader()
+	r := b.(interface{ Reader() batchrepr.Reader }).Reader()
 	for {
 		_, key, _, ok, err := r.Next()
 		if err != nil {
@@ -401,9 +402,9 @@ func TestAuditFindsOldDamage(t *testing.T) {
 			t.Fatal(name, err)
 		}
 		if c.change == nil {
-			err = n.db.Delete(c.key, pebble.Sync)
+			err = n.db.Delete(c.key, kv.Sync)
 		} else {
-			err = n.db.Set(c.key, c.change(good), pebble.Sync)
+			err = n.db.Set(c.key, c.change(good), kv.Sync)
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -411,7 +412,7 @@ func TestAuditFindsOldDamage(t *testing.T) {
 		if err := n.Audit(nil); !errors.Is(err, ErrCorrupt) {
 			t.Errorf("%s: %v", name, err)
 		}
-		if err := n.db.Set(c.key, good, pebble.Sync); err != nil {
+		if err := n.db.Set(c.key, good, kv.Sync); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -421,13 +422,13 @@ func TestAuditFindsOldDamage(t *testing.T) {
 		t.Fatal(err)
 	}
 	misplaced := treaty.Encode(certify(t, n.f, 1, n.Certified().Checkpoint))
-	if err := n.db.Set(s.numberKey(kindCertificate, 1), misplaced, pebble.Sync); err != nil {
+	if err := n.db.Set(s.numberKey(kindCertificate, 1), misplaced, kv.Sync); err != nil {
 		t.Fatal(err)
 	}
 	if err := n.Audit(nil); !errors.Is(err, ErrCorrupt) {
 		t.Errorf("certificates out of order: %v", err)
 	}
-	if err := n.db.Set(s.numberKey(kindCertificate, 1), first, pebble.Sync); err != nil {
+	if err := n.db.Set(s.numberKey(kindCertificate, 1), first, kv.Sync); err != nil {
 		t.Fatal(err)
 	}
 	stop := errors.New("stop")
@@ -449,7 +450,7 @@ func TestCertificateUpTo(t *testing.T) {
 	for i, e := range h.boundaries(0, 1<<60) {
 		n.apply(h.entries...)
 		cert := certify(t, f, n.height()+1+uint64(i%3), e.checkpoint)
-		n.settle(func(b *pebble.Batch) (*Staged, error) { return n.Stage(b, cert) })
+		n.settle(func(b kv.Batch) (*Staged, error) { return n.Stage(b, cert) })
 		certs = append(certs, cert)
 	}
 	for size := range n.FinalSize() + 3 {

@@ -7,9 +7,9 @@ import (
 	"iter"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -65,10 +65,7 @@ func (l *Ledger) load() error {
 // the ledger from peers again. Only release 1 wrote such keys, when a repair removed a bad entry. A key remained if the
 // node stopped before it had fetched that entry again.
 func (l *Ledger) removeIfHoles() error {
-	it, err := l.store.db.NewIter(&pebble.IterOptions{
-		LowerBound: l.store.key(kindHole),
-		UpperBound: l.store.key(kindHole + 1),
-	})
+	it, err := l.store.db.NewIter(l.store.key(kindHole), l.store.key(kindHole+1))
 	if err != nil {
 		return err
 	}
@@ -77,7 +74,7 @@ func (l *Ledger) removeIfHoles() error {
 		return err
 	}
 	l.cfg.Log.Warn("ledger: a repair has left entries out; removing the ledger, to fetch it again")
-	return l.cfg.DB.DeleteRange([]byte{l.store.prefix}, []byte{l.store.prefix + 1}, pebble.Sync)
+	return l.cfg.DB.DeleteRange([]byte{l.store.prefix}, []byte{l.store.prefix + 1}, kv.Sync)
 }
 
 // storeMark stores the tally's state if Open had to replay many entries, as after an upgrade that cannot read the old
@@ -86,8 +83,8 @@ func (l *Ledger) storeMark() error {
 	if l.finalSize-l.tentative.lastMark < l.tentative.markEvery() && l.tentative.lastMark >= l.PrunedSize() {
 		return nil
 	}
-	err := l.cfg.DB.Set(l.store.key(kindMark), encodeMark(l.finalSize, l.tentative.machine.Encode()), pebble.Sync)
-	if errors.Is(err, pebble.ErrReadOnly) {
+	err := l.cfg.DB.Set(l.store.key(kindMark), encodeMark(l.finalSize, l.tentative.machine.Encode()), kv.Sync)
+	if errors.Is(err, kv.ErrReadOnly) {
 		return nil
 	}
 	l.tentative.lastMark = l.finalSize
@@ -97,7 +94,7 @@ func (l *Ledger) storeMark() error {
 // checkEmpty returns ErrCorrupt if the store has any ledger key. It is called when the store names no last certificate,
 // in which case the ledger must be empty.
 func (s store) checkEmpty() error {
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{s.prefix}, UpperBound: []byte{s.prefix + 1}})
+	it, err := s.db.NewIter([]byte{s.prefix}, []byte{s.prefix + 1})
 	if err != nil {
 		return err
 	}

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"log/slog"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -14,25 +14,21 @@ import (
 // need. The caller verifies the entries, appends them, and calls [Saved.Seal] before the first read.
 type Saved struct {
 	tree
-	db   *pebble.DB
+	db   kv.DB
 	time treaty.Time
 }
 
 // NewSaved returns an empty log in memory.
 func NewSaved(log *slog.Logger) (*Saved, error) {
-	db, err := pebble.Open("", &pebble.Options{FS: vfs.NewMem(), Logger: quietLogger{pebble.DefaultLogger}})
+	db, err := kv.Open(vfs.NewMem(), "")
 	if err != nil {
 		return nil, err
 	}
 	return &Saved{tree: tree{store: store{db: db, prefix: PublicPrefix}, failed: logFailure(log)}, db: db}, nil
 }
 
-type quietLogger struct{ pebble.Logger }
-
-func (quietLogger) Infof(string, ...any) {}
-
 // DB returns the log's database, in which the caller may also store an index. The caller closes it.
-func (s *Saved) DB() *pebble.DB { return s.db }
+func (s *Saved) DB() kv.DB { return s.db }
 
 // Append adds entries to the end of the log.
 func (s *Saved) Append(entries [][]byte) error {
@@ -48,7 +44,7 @@ func (s *Saved) Append(entries [][]byte) error {
 	b := s.db.NewBatch()
 	err = s.store.putLeaves(b, s.finalSize, t.leaves.items, t.hashes.items)
 	s.finalSize = t.end()
-	return errors.Join(err, b.Commit(pebble.NoSync), b.Close())
+	return errors.Join(err, b.Commit(kv.NoSync), b.Close())
 }
 
 // Seal marks the log as complete, and is unrelated to a nation's seals. It sets the cosigned checkpoint that covers all

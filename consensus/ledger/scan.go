@@ -6,8 +6,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"iter"
-
-	"github.com/cockroachdb/pebble/v2"
 )
 
 // scanMode selects how a scan treats the entries that have moved to the archive.
@@ -25,9 +23,7 @@ func (s store) scan(from, to uint64, mode scanMode, yield func(uint64, []byte) b
 	if from >= to {
 		return nil
 	}
-	it, err := s.db.NewIter(&pebble.IterOptions{
-		LowerBound: s.numberKey(kindEntry, from), UpperBound: s.numberKey(kindEntry, to),
-	})
+	it, err := s.db.NewIter(s.numberKey(kindEntry, from), s.numberKey(kindEntry, to))
 	if err != nil {
 		return fmt.Errorf("ledger: read entries: %w", err)
 	}

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/tally"
@@ -116,7 +115,7 @@ func (s *sealer) finalize() *treaty.Certificate {
 		cosigs = append(cosigs, must(net.Cosign(k, s.f.Keys[k].Cosign, c, 1)))
 	}
 	note := must(net.CheckpointNote(cosigs))
-	s.settle(func(b *pebble.Batch) (*Staged, error) { return s.SetCosigned(b, c.Size, note) })
+	s.settle(func(b kv.Batch) (*Staged, error) { return s.SetCosigned(b, c.Size, note) })
 	return cert
 }
 

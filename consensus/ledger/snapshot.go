@@ -6,8 +6,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/fsck"
 	"truceline/internal/kv"
 	"truceline/treaty"
@@ -65,7 +63,7 @@ func (t *layer) snapshotIfDue(before treaty.Time) {
 }
 
 // stageSnapshots adds to b the snapshots that fell due within the leaves of s, and deletes the oldest stored snapshots.
-func (l *Ledger) stageSnapshots(b *pebble.Batch, s *Staged, leaves []leaf, due []mark) error {
+func (l *Ledger) stageSnapshots(b kv.Batch, s *Staged, leaves []leaf, due []mark) error {
 	if len(due) == 0 {
 		return nil
 	}
@@ -84,7 +82,7 @@ func (l *Ledger) stageSnapshots(b *pebble.Batch, s *Staged, leaves []leaf, due [
 	return err
 }
 
-func (l *Ledger) stageSnapshot(b *pebble.Batch, s *Staged, leaves []leaf, m Machine) (err error) {
+func (l *Ledger) stageSnapshot(b kv.Batch, s *Staged, leaves []leaf, m Machine) (err error) {
 	snapshot := Snapshot{State: m.Encode()}
 	if snapshot.Ledger, err = s.ledgerBase().edgeAfter(leaves); err != nil {
 		return err
@@ -154,7 +152,7 @@ func (c *checker) checkSnapshot(size uint64, rawInfo []byte) error {
 
 // layerAtSnapshot returns an empty in-memory layer that continues the ledger from s.snapshot. It adds to b the
 // snapshot's tally state, and the ranges of entries that the ledger and the public log skip by starting there.
-func (l *Ledger) layerAtSnapshot(b *pebble.Batch, s *Staged) (*layer, error) {
+func (l *Ledger) layerAtSnapshot(b kv.Batch, s *Staged) (*layer, error) {
 	snapshot := s.snapshot
 	if l.Missing().Len() > 0 || snapshot.Ledger.Size <= l.finalSize {
 		return nil, fmt.Errorf("a snapshot at size %d does not follow a complete ledger", snapshot.Ledger.Size)

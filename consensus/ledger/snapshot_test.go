@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/fullset"
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -31,7 +31,7 @@ func (n *node) graftFrom(source *node, snapshot *Snapshot, cert *treaty.Certific
 	if snapshot != nil {
 		from = snapshot.Ledger.Size
 	}
-	n.settle(func(b *pebble.Batch) (*Staged, error) {
+	n.settle(func(b kv.Batch) (*Staged, error) {
 		return n.Graft(b, snapshot, cert, source.store.entries(from, cert.Checkpoint.Size))
 	})
 }

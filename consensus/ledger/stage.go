@@ -7,9 +7,9 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -98,7 +98,7 @@ func (l *Ledger) reserve(s *Staged, cert *treaty.Certificate) error {
 // finalPointer, and from time to time a copy of the tally's state. The caller may add its own keys, then commits b with
 // Sync and calls Done. After an error the caller must discard b. Errors: ErrNotHeld (fetch the entries and call Graft),
 // ErrOld, ErrConflict, ErrBusy.
-func (l *Ledger) Stage(b *pebble.Batch, cert *treaty.Certificate) (*Staged, error) {
+func (l *Ledger) Stage(b kv.Batch, cert *treaty.Certificate) (*Staged, error) {
 	s := new(Staged)
 	if err := l.reserve(s, cert); err != nil {
 		return nil, fmt.Errorf("stage certificate: %w", err)
@@ -144,7 +144,7 @@ func (s *Staged) release() {
 // error the caller must discard b. Errors: ErrMismatch and those of package treaty (ask another peer), ErrFull (graft
 // an earlier certificate first), ErrOld, ErrConflict, ErrBusy.
 func (l *Ledger) Graft(
-	b *pebble.Batch, snapshot *Snapshot, cert *treaty.Certificate, entries iter.Seq2[[]byte, error],
+	b kv.Batch, snapshot *Snapshot, cert *treaty.Certificate, entries iter.Seq2[[]byte, error],
 ) (*Staged, error) {
 	s := &Staged{snapshot: snapshot}
 	if err := l.checkCertificate(cert); err != nil { // Graft is rarely called, so verifying again costs little
@@ -160,7 +160,7 @@ func (l *Ledger) Graft(
 	return s, nil
 }
 
-func (l *Ledger) graft(b *pebble.Batch, s *Staged, cert *treaty.Certificate, entries iter.Seq2[[]byte, error]) error {
+func (l *Ledger) graft(b kv.Batch, s *Staged, cert *treaty.Certificate, entries iter.Seq2[[]byte, error]) error {
 	c := cert.Checkpoint
 	if s.snapshot != nil {
 		s.From = s.snapshot.Ledger.Size
@@ -213,7 +213,7 @@ func (l *Ledger) graft(b *pebble.Batch, s *Staged, cert *treaty.Certificate, ent
 // layerToGraft returns a new in-memory layer that ends at s.From, to which a peer's entries can be appended. If s has
 // no snapshot, the layer starts at the last certificate. The tally's state is then copied from memory if the ledger has
 // no uncertified entries, as is usual while catching up. Otherwise the state is rebuilt from the store.
-func (l *Ledger) layerToGraft(b *pebble.Batch, s *Staged) (*layer, error) {
+func (l *Ledger) layerToGraft(b kv.Batch, s *Staged) (*layer, error) {
 	if s.snapshot != nil {
 		return l.layerAtSnapshot(b, s)
 	}
@@ -251,7 +251,7 @@ func limitEntries(entries iter.Seq2[[]byte, error], n uint64) iter.Seq2[[]byte, 
 
 // fillBatch adds to b the entries of t that cert makes final. It also sets s.publish, the function that updates the
 // ledger in memory once b is durable. It holds the mutex only to take immutable slices of t.
-func (l *Ledger) fillBatch(b *pebble.Batch, s *Staged, t *layer, cert *treaty.Certificate, clock clockReading) error {
+func (l *Ledger) fillBatch(b kv.Batch, s *Staged, t *layer, cert *treaty.Certificate, clock clockReading) error {
 	l.mu.Lock()
 	leaves := t.leaves.view(s.From, s.To)
 	hashes := t.hashes.view(uint64(tlog.StoredHashCount(int64(s.From))), uint64(tlog.StoredHashCount(int64(s.To))))
@@ -323,7 +323,7 @@ const (
 
 // pruneCertificates adds to b the deletion of one old certificate: the one that lies keepCertificates heights below the
 // given height. It keeps that certificate if peers need it as an intermediate step for catching up.
-func (l *Ledger) pruneCertificates(b *pebble.Batch, height uint64) error {
+func (l *Ledger) pruneCertificates(b kv.Batch, height uint64) error {
 	if height <= keepCertificates {
 		return nil
 	}
@@ -358,7 +358,7 @@ func (l *Ledger) pruneCertificates(b *pebble.Batch, height uint64) error {
 // SetCosigned adds to b the cosigned checkpoint of a final size. note must hold q verified cosignatures. After Done,
 // observers can read and prove all entries below size. Only one checkpoint can be staged at a time, so that the stored
 // size never decreases. Errors: ErrOld, ErrNotFinal, ErrBusy.
-func (l *Ledger) SetCosigned(b *pebble.Batch, size uint64, note []byte) (*Staged, error) {
+func (l *Ledger) SetCosigned(b kv.Batch, size uint64, note []byte) (*Staged, error) {
 	if l.hasStagedNote() {
 		return nil, fmt.Errorf("set cosigned checkpoint: %w", ErrBusy)
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/bits"
 
-	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/internal/kv"
@@ -15,7 +14,7 @@ import (
 
 // store reads and encodes the database keys and values of the certified entries. It caches nothing.
 type store struct {
-	db      pebble.Reader
+	db      kv.Reader
 	prefix  byte
 	archive *Archive // may be nil
 }
@@ -79,7 +78,7 @@ func (s store) numbers(kind byte, from, to uint64) (all []uint64, err error) {
 }
 
 // Began reports whether db holds a ledger with at least one certificate. prefix is Config.Prefix.
-func Began(db *pebble.DB, prefix byte) (bool, error) {
+func Began(db kv.DB, prefix byte) (bool, error) {
 	s := store{db: db, prefix: Config{Prefix: prefix}.withDefaults().Prefix}
 	_, ok, err := s.get(s.key(kindFinal))
 	return ok, err
@@ -161,7 +160,7 @@ func (s store) readHashes(indexes []int64, trees map[uint64]*tileTree) ([]tlog.H
 		n := (uint64(k)+1)<<level - 1 // the last leaf of the subtree; the subtree's hash is stored with that leaf
 		binary.BigEndian.PutUint64(key[2:], n)
 		raw, closer, err := s.db.Get(key)
-		if errors.Is(err, pebble.ErrNotFound) {
+		if errors.Is(err, kv.ErrNotFound) {
 			if hashes[i], err = s.prunedHash(n, level, trees); err != nil {
 				return nil, err
 			}
@@ -179,32 +178,27 @@ func (s store) readHashes(indexes []int64, trees map[uint64]*tileTree) ([]tlog.H
 }
 
 // putLeaves adds to b the entries [from, from+len(leaves)), their hashes and their ids.
-func (s store) putLeaves(b *pebble.Batch, from uint64, leaves []leaf, hashes []tlog.Hash) error {
+func (s store) putLeaves(b kv.Batch, from uint64, leaves []leaf, hashes []tlog.Hash) error {
+	// Set copies its arguments, so two buffers serve all leaves.
+	key, value := append(make([]byte, 0, 2+len(treaty.Hash{})), s.prefix, 0), make([]byte, 0, 8*tlog.HashSize)
 	for i, lf := range leaves {
 		n := from + uint64(i)
-		op := b.SetDeferred(numberedKey, len(lf.entry))
-		op.Key[0], op.Key[1] = s.prefix, kindEntry
-		binary.BigEndian.PutUint64(op.Key[2:], n)
-		copy(op.Value, lf.entry)
-		if err := op.Finish(); err != nil {
+		key[1] = kindEntry
+		key = binary.BigEndian.AppendUint64(key[:2], n)
+		if err := b.Set(key, lf.entry, nil); err != nil {
 			return err
 		}
 		own := hashesCompletedBy(n)
-		op = b.SetDeferred(numberedKey, own*tlog.HashSize)
-		op.Key[0], op.Key[1] = s.prefix, kindHashes
-		binary.BigEndian.PutUint64(op.Key[2:], n)
+		key[1], value = kindHashes, value[:0]
 		for j := range own {
-			copy(op.Value[j*tlog.HashSize:], hashes[j][:])
+			value = append(value, hashes[j][:]...)
 		}
 		hashes = hashes[own:]
-		if err := op.Finish(); err != nil {
+		if err := b.Set(key, value, nil); err != nil {
 			return err
 		}
-		op = b.SetDeferred(2+len(lf.id), 8)
-		op.Key[0], op.Key[1] = s.prefix, kindID
-		copy(op.Key[2:], lf.id[:])
-		binary.BigEndian.PutUint64(op.Value, n)
-		if err := op.Finish(); err != nil {
+		key[1] = kindID
+		if err := b.Set(append(key[:2], lf.id[:]...), binary.BigEndian.AppendUint64(value[:0], n), nil); err != nil {
 			return err
 		}
 	}

@@ -7,8 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -145,7 +144,7 @@ func (l *Ledger) survey(st *pruneState, to uint64) error {
 	if err := b.Set(l.store.key(kindPruneState), treaty.Encode(st), nil); err != nil {
 		return err
 	}
-	return b.Commit(pebble.NoSync) // after a power cut, the same entries are surveyed again
+	return b.Commit(kv.NoSync) // after a power cut, the same entries are surveyed again
 }
 
 func (l *Ledger) surveySeal(st *pruneState, r *treaty.Record, days map[treaty.Time]*Quarters) error {

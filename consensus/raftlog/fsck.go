@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/hashicorp/raft"
 
 	"truceline/internal/fsck"
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -62,14 +62,14 @@ func CheckStable(key, v []byte) error {
 // Check reads all entries and stable values, and adds the faults to out. It reports only the first bad entry, and
 // writes nothing. The repair for a bad entry removes the whole Raft log, because the certified entries are in the
 // ledger and the leader sends the others again.
-func Check(db *pebble.DB, out *fsck.Report, progress fsck.Progress) error {
+func Check(db kv.DB, out *fsck.Report, progress fsck.Progress) error {
 	remove := func(key string, wrong error, keys [2][]byte) {
 		out.Add(fsck.Finding{
 			Store: StoreName, Key: key, Wrong: wrong.Error(),
 			Repair: "remove it; the Raft leader sends the entries again", Remove: [][2][]byte{keys},
 		})
 	}
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: []byte{Prefix}, UpperBound: []byte{Prefix + 1}})
+	it, err := db.NewIter([]byte{Prefix}, []byte{Prefix + 1})
 	if err != nil {
 		return fmt.Errorf("check the Raft log: %w", err)
 	}

@@ -3,11 +3,11 @@ package raftlog_test
 import (
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/raftlog"
 	"truceline/internal/fsck"
+	"truceline/internal/kv"
 )
 
 // Each case damages one value. Would catch a log on which Raft cannot start but that Check passes, and a repair that
@@ -16,14 +16,14 @@ func TestCheck(t *testing.T) {
 	key := func(kind string, index byte) []byte { return append([]byte("r"+kind), 0, 0, 0, 0, 0, 0, 0, index) }
 	for _, c := range []struct {
 		name   string
-		do     func(db *pebble.DB) error
+		do     func(db kv.DB) error
 		at     string
 		backup bool
 	}{
-		{"nothing", func(*pebble.DB) error { return nil }, "", false},
-		{"an entry", func(db *pebble.DB) error { return db.Set(key("l", 4), []byte("x"), nil) }, "entry 4", false},
-		{"a gap", func(db *pebble.DB) error { return db.Delete(key("l", 4), nil) }, "entry 5", false},
-		{"a term that falls", func(db *pebble.DB) error {
+		{"nothing", func(kv.DB) error { return nil }, "", false},
+		{"an entry", func(db kv.DB) error { return db.Set(key("l", 4), []byte("x"), nil) }, "entry 4", false},
+		{"a gap", func(db kv.DB) error { return db.Delete(key("l", 4), nil) }, "entry 5", false},
+		{"a term that falls", func(db kv.DB) error {
 			v, closer, err := db.Get(key("l", 2))
 			if err != nil {
 				return err
@@ -31,14 +31,14 @@ func TestCheck(t *testing.T) {
 			defer func() { _ = closer.Close() }()
 			return db.Set(key("l", 8), v, nil)
 		}, "entry 8", false},
-		{"a term of the future", func(db *pebble.DB) error {
+		{"a term of the future", func(db kv.DB) error {
 			return db.Set([]byte("rsCurrentTerm"), key("", 1)[1:], nil)
 		}, "entry 9", false},
-		{"no term", func(db *pebble.DB) error { return db.Delete([]byte("rsCurrentTerm"), nil) }, "CurrentTerm", true},
-		{"half a vote", func(db *pebble.DB) error {
+		{"no term", func(db kv.DB) error { return db.Delete([]byte("rsCurrentTerm"), nil) }, "CurrentTerm", true},
+		{"half a vote", func(db kv.DB) error {
 			return db.Set([]byte("rsLastVoteTerm"), []byte("x"), nil)
 		}, "LastVoteTerm", true},
-		{"a value of nobody", func(db *pebble.DB) error { return db.Set([]byte("rsx"), nil, nil) }, "x", false},
+		{"a value of nobody", func(db kv.DB) error { return db.Set([]byte("rsx"), nil, nil) }, "x", false},
 	} {
 		f := open(t, vfs.NewMem())
 		fill(t, f, 1, 6, 1)

@@ -6,8 +6,9 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/hashicorp/raft"
+
+	"truceline/internal/kv"
 )
 
 // ErrCertified means that a truncation would remove certified entries. The leader that caused it is faulty or hostile.
@@ -18,7 +19,7 @@ type Config struct {
 	// DB is shared with other packages; the Store uses only keys under Prefix. The method Fatalf of the database's
 	// logger must panic. Pebble calls Fatalf when a commit fails, as on a full disk, and reports success if Fatalf
 	// returns. The Store turns the panic into an error.
-	DB *pebble.DB
+	DB kv.DB
 	// Floor returns the index of the latest certified entry whose state this node holds, or 0 before the first
 	// certificate.
 	Floor func() uint64
@@ -76,7 +77,7 @@ func Open(cfg Config) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{cfg: cfg, cache: newCache()}
-	it, err := cfg.DB.NewIter(&pebble.IterOptions{LowerBound: logKey(0), UpperBound: logEnd()})
+	it, err := cfg.DB.NewIter(logKey(0), logEnd())
 	if err != nil {
 		return nil, fmt.Errorf("raft log: open: %w", err)
 	}
@@ -131,7 +132,7 @@ func (s *Store) GetLog(index uint64, l *raft.Log) error {
 		return raft.ErrLogNotFound
 	}
 	b, closer, err := s.cfg.DB.Get(logKey(index))
-	if errors.Is(err, pebble.ErrNotFound) {
+	if errors.Is(err, kv.ErrNotFound) {
 		return raft.ErrLogNotFound // removed by a concurrent writer
 	}
 	if err != nil {
@@ -194,7 +195,7 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 
 // commit commits a batch with Sync, unless the store has failed. It turns the panic of Pebble's Fatalf into an error
 // (see Config.DB).
-func (s *Store) commit(b *pebble.Batch) (err error) {
+func (s *Store) commit(b kv.Batch) (err error) {
 	s.mu.RLock()
 	err = s.failed
 	s.mu.RUnlock()
@@ -210,7 +211,7 @@ func (s *Store) commit(b *pebble.Batch) (err error) {
 			}
 		}
 	}()
-	return b.Commit(pebble.Sync)
+	return b.Commit(kv.Sync)
 }
 
 // fatal marks the store as failed, and returns err. Only the first call invokes OnFatal.

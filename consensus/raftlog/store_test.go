@@ -12,18 +12,18 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"github.com/hashicorp/raft"
 
 	"truceline/consensus/raftlog"
+	"truceline/internal/kv"
 )
 
 // fixture is a Store whose callbacks the test controls.
 type fixture struct {
 	*raftlog.Store
-	db        *pebble.DB
+	db        kv.DB
 	floor     uint64
 	truncated []uint64
 	refuse    error // the error that OnTruncate returns
@@ -31,16 +31,9 @@ type fixture struct {
 	fatal     []error
 }
 
-// fatalPanics is a Pebble logger whose Fatalf panics, as Config.DB requires.
-type fatalPanics struct{}
-
-func (fatalPanics) Infof(string, ...any)      {}
-func (fatalPanics) Errorf(string, ...any)     {}
-func (fatalPanics) Fatalf(f string, a ...any) { panic(fmt.Errorf(f, a...)) }
-
 func open(t *testing.T, fs vfs.FS) *fixture {
 	t.Helper()
-	db, err := pebble.Open("db", &pebble.Options{FS: fs, Logger: fatalPanics{}})
+	db, err := kv.Open(fs, "db")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +87,7 @@ func wantBounds(t *testing.T, s raft.LogStore, first, last uint64) {
 	for _, i := range []uint64{first - 1, last + 1} {
 		var e raft.Log
 		if i > 0 && (i < first || i > last) {
-			if err := s.GetLog(i, &e); err != raft.ErrLogNotFound { //nolint:errorlint // raft compares with ==
+			if err := s.GetLog(i, &e); err != raft.ErrLogNotFound { // raft compares with ==
 				t.Fatalf("entry %d outside: %v, want raft.ErrLogNotFound itself", i, err)
 			}
 		}
@@ -399,7 +392,7 @@ func TestCacheAgainstDisk(t *testing.T) {
 	if err := f.GetLog(71, &e); err != nil || e.Term != 2 {
 		t.Errorf("entry 71 has term %d, %v: from before the truncation", e.Term, err)
 	}
-	if err := f.GetLog(73, &e); err != raft.ErrLogNotFound { //nolint:errorlint // raft compares with ==
+	if err := f.GetLog(73, &e); err != raft.ErrLogNotFound { // raft compares with ==
 		t.Errorf("entry 73: %v", err)
 	}
 }
@@ -409,7 +402,7 @@ func TestKeepsToItsPrefix(t *testing.T) {
 	f := open(t, vfs.NewMem())
 	defer f.close(t)
 	for _, k := range []byte{raftlog.Prefix - 1, raftlog.Prefix + 1} {
-		if err := f.db.Set([]byte{k, 'l', 0, 0, 0, 0, 0, 0, 0, 9}, []byte("other"), pebble.Sync); err != nil {
+		if err := f.db.Set([]byte{k, 'l', 0, 0, 0, 0, 0, 0, 0, 9}, []byte("other"), kv.Sync); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -418,7 +411,7 @@ func TestKeepsToItsPrefix(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantBounds(t, f, 0, 0)
-	it, err := f.db.NewIter(nil)
+	it, err := f.db.NewIter(nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

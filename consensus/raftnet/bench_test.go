@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
 	"github.com/libp2p/go-libp2p"
 	"github.com/libp2p/go-libp2p/core/host"
@@ -21,6 +21,7 @@ import (
 
 	"truceline/consensus/raftlog"
 	"truceline/consensus/raftnet"
+	"truceline/internal/kv"
 	"truceline/treaty/treatytest"
 )
 
@@ -60,9 +61,7 @@ func BenchmarkCommit(b *testing.B) {
 		for _, o := range hosts {
 			h.Peerstore().AddAddrs(o.ID(), o.Addrs(), peerstore.PermanentAddrTTL)
 		}
-		db, err := pebble.Open(fmt.Sprintf("%s/%d", dir, i), &pebble.Options{
-			Logger: quiet{}, MemTableSize: 64 << 20, MemTableStopWritesThreshold: 4, L0CompactionThreshold: 4,
-		})
+		db, err := kv.OpenSized(vfs.Default, fmt.Sprintf("%s/%d", dir, i), 64<<20)
 		if err != nil {
 			b.Fatal(err)
 		}

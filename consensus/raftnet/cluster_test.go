@@ -15,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"github.com/hashicorp/raft"
@@ -30,6 +29,7 @@ import (
 
 	"truceline/consensus/raftlog"
 	"truceline/consensus/raftnet"
+	"truceline/internal/kv"
 	"truceline/treaty/treatytest"
 )
 
@@ -66,7 +66,7 @@ type node struct {
 	fs    *vfs.MemFS
 	full  *errorfs.Toggle // when on, writes fail as on a full disk
 	log   slog.Handler
-	db    *pebble.DB
+	db    kv.DB
 	host  host.Host
 	store *raftlog.Store
 	group *raftnet.Group
@@ -244,7 +244,7 @@ func (n *node) start() {
 		}
 	}
 	var err error
-	n.db, err = pebble.Open("db", &pebble.Options{FS: errorfs.Wrap(n.fs, n.full), Logger: quiet{}})
+	n.db, err = kv.Open(errorfs.Wrap(n.fs, n.full), "db")
 	must(t, err)
 	n.mu.Lock()
 	n.entries, n.cert = nil, certPoint{}
@@ -291,12 +291,6 @@ func fullDisk() *errorfs.Toggle {
 	})}
 }
 
-type quiet struct{}
-
-func (quiet) Infof(string, ...any)      {}
-func (quiet) Errorf(string, ...any)     {}
-func (quiet) Fatalf(f string, a ...any) { panic(fmt.Errorf(f, a...)) }
-
 // stop closes the group and the database, but not the libp2p host.
 func (n *node) stop() {
 	if n.group != nil {
@@ -309,7 +303,7 @@ func (n *node) stop() {
 
 // closeDB closes the database. It tolerates a failure that a full disk causes.
 func (n *node) closeDB() {
-	defer func() { _ = recover() }() // the quiet logger turns Pebble's Fatalf into a panic
+	defer func() { _ = recover() }() // a database whose disk has failed panics
 	if err := n.db.Close(); err != nil && n.fatal == nil {
 		n.c.t.Error(err)
 	}
@@ -331,7 +325,7 @@ func (n *node) Latest() (uint64, uint64, []byte, bool) {
 }
 
 func (n *node) keep(p certPoint) error {
-	if err := n.db.Set(certKey, p.data, pebble.Sync); err != nil {
+	if err := n.db.Set(certKey, p.data, kv.Sync); err != nil {
 		return err
 	}
 	n.mu.Lock()

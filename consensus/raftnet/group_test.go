@@ -10,10 +10,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/raftlog"
 	"truceline/consensus/raftnet"
+	"truceline/internal/kv"
 )
 
 // Would catch a group that elects no leader, loses an entry, or announces a commit only with the next AppendEntries.
@@ -109,7 +108,7 @@ func TestLeadsAgain(t *testing.T) {
 		}
 		l.stop()
 		must(t, func() error { // simulate many restarts, which use up the view's terms
-			db, err := pebble.Open("db", &pebble.Options{FS: l.fs, Logger: quiet{}})
+			db, err := kv.Open(l.fs, "db")
 			if err != nil {
 				return err
 			}

@@ -267,6 +267,18 @@ func TestLibraries(t *testing.T) {
 	}
 }
 
+// Would catch a package or test that names Pebble's own types, and so spends a second on compiling its generics.
+func TestPebbleStaysBehindKV(t *testing.T) {
+	allowed := []string{"internal/kv", "node/backup", "node/member/internal/database", "node/member/internal/fsck"}
+	for _, s := range sources(t) {
+		for _, i := range s.imports {
+			if i.path == "github.com/cockroachdb/pebble/v2" && (s.test || !slices.Contains(allowed, s.pkg)) {
+				t.Errorf("%s:%d imports Pebble: use the types of internal/kv, which compile faster", s.path, i.line)
+			}
+		}
+	}
+}
+
 // Would catch an importError that accepts a forbidden import, or rejects an allowed one.
 func TestLayerRules(t *testing.T) {
 	for _, c := range []struct {

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"log/slog"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/fsck"
+	"truceline/internal/kv"
 	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/index"
 	"truceline/node/kept"
@@ -40,7 +40,7 @@ func Fsck(cfg FsckConfig) (*member.FsckReport, error) {
 		Dir: cfg.Dir, FS: cfg.FS, Net: cfg.Net, Nation: cfg.Nation, Repair: cfg.Repair, Progress: cfg.Progress,
 		Log:   cfg.Log,
 		Index: index.Check, EvidenceCopy: kept.OpenCopy(cfg.FS, cfg.EvidenceCopy, cfg.Net.Digest),
-		ReadLedger: func(db *pebble.DB, entry func(uint64) ([]byte, error)) {
+		ReadLedger: func(db kv.DB, entry func(uint64) ([]byte, error)) {
 			filed, _ = exhibitstore.FiledBy(db, cfg.Net, cfg.Nation, entry) // the store's own checks report its damage
 		},
 		Files: func(out *fsck.Report) (func() error, error) {

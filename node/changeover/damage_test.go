@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
@@ -111,7 +110,7 @@ func newStore(w *ledgertest.World) store {
 	over, cancel := context.WithCancel(context.Background())
 	cancel()
 	err := ledgertest.Must(node.New(s.config(s.disk, "/data"))).Run(over)
-	db := ledgertest.Must(pebble.Open("/data/store", &pebble.Options{FS: s.disk, Logger: silent{pebble.DefaultLogger}}))
+	db := ledgertest.Must(kv.Open(s.disk, "/data/store"))
 	set := func(k, v []byte) error { return db.Set(k, v, nil) }
 	nation := w.Net.Nations()[0]
 	own := ledgertest.Must(evidence.Open(evidence.Config{DB: db, Net: w.Net, Nation: nation, Log: slog.New(slog.DiscardHandler)}))
@@ -121,10 +120,6 @@ func newStore(w *ledgertest.World) store {
 	}
 	return s
 }
-
-type silent struct{ pebble.Logger }
-
-func (silent) Infof(string, ...any) {}
 
 func (s store) config(disk vfs.FS, dir string) node.Config {
 	k := s.Net.Nations()[0]

@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -72,7 +70,7 @@ func (s *Store) put(raw []byte, own bool) (treaty.Hash, error) {
 	if own {
 		errs = append(errs, w.Set(key(kindHidden, digest[:]), kv.Uint64(uint64(b.Window)), nil))
 	}
-	if err := errors.Join(append(errs, w.Commit(pebble.Sync))...); err != nil {
+	if err := errors.Join(append(errs, w.Commit(kv.Sync))...); err != nil {
 		return digest, fmt.Errorf("store batch %s: %w", digest.Short(), err)
 	}
 	return digest, nil
@@ -182,7 +180,7 @@ func (s *Store) HasOf(n treaty.Nation, w treaty.Window, digest treaty.Hash) (boo
 // window, and before sending the batch. The write is synced, so that a restarted node knows which batches its peers may
 // hold. Reveal is idempotent.
 func (s *Store) Reveal(digest treaty.Hash) error {
-	if err := s.db.Delete(key(kindHidden, digest[:]), pebble.Sync); err != nil {
+	if err := s.db.Delete(key(kindHidden, digest[:]), kv.Sync); err != nil {
 		return fmt.Errorf("reveal batch %s: %w", digest.Short(), err)
 	}
 	return nil
@@ -210,7 +208,7 @@ func (s *Store) Cite(digest treaty.Hash, until treaty.Window) error {
 	if err != nil || old >= until {
 		return err
 	}
-	if err := s.db.Set(key(kindCitedUntil, digest[:]), kv.Uint64(uint64(until)), pebble.NoSync); err != nil {
+	if err := s.db.Set(key(kindCitedUntil, digest[:]), kv.Uint64(uint64(until)), kv.NoSync); err != nil {
 		return fmt.Errorf("retain cited batch %s: %w", digest.Short(), err)
 	}
 	return nil
@@ -248,7 +246,7 @@ func (s *Store) Refuse(digest treaty.Hash) error {
 	k := key(kindHidden, digest[:])
 	hidden, err := s.has(k)
 	if hidden && err == nil {
-		err = s.db.Set(k, kv.Uint64(refused), pebble.Sync)
+		err = s.db.Set(k, kv.Uint64(refused), kv.Sync)
 	}
 	if err != nil {
 		return fmt.Errorf("mark batch %s as refused: %w", digest.Short(), err)
@@ -270,7 +268,7 @@ func (s *Store) Drop(b *treaty.Batch) error {
 		w.Delete(key(kindBatch, digest[:]), nil),
 		w.Delete(key(kindHidden, digest[:]), nil),
 		w.Delete(windowKey(b, digest), nil),
-		w.Commit(pebble.Sync),
+		w.Commit(kv.Sync),
 	); err != nil {
 		return fmt.Errorf("drop batch %s: %w", digest.Short(), err)
 	}
@@ -351,5 +349,5 @@ func (s *Store) pruneSome(from []byte, horizon treaty.Window) (n int, next []byt
 	if err != nil || n == 0 {
 		return 0, next, err
 	}
-	return n, next, w.Commit(pebble.NoSync)
+	return n, next, w.Commit(kv.NoSync)
 }

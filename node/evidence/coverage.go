@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -63,7 +61,7 @@ func (s *Store) ForgetCoverage(before treaty.Time) error {
 	// Delete the overloads (the places where evidence went unjudged) last. If a crash leaves the coverage in place, the
 	// day's coverage is reported again, and that report needs the overloads.
 	for _, kind := range []byte{kindCoverage, kindOverloads} {
-		if err := s.db.DeleteRange(key(kind), key(kind, kv.Uint64(uint64(before))), pebble.NoSync); err != nil {
+		if err := s.db.DeleteRange(key(kind), key(kind, kv.Uint64(uint64(before))), kv.NoSync); err != nil {
 			return fmt.Errorf("delete coverage before %s: %w", before, err)
 		}
 	}

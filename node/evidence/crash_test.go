@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -11,10 +12,10 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -328,11 +329,9 @@ func TestFullDisk(t *testing.T) {
 func guarded(f func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			msg, ok := r.(fatal)
-			if !ok {
+			if err, _ = r.(error); err == nil || errors.As(err, new(runtime.Error)) {
 				panic(r)
 			}
-			err = errors.New(string(msg))
 		}
 	}()
 	return f()
@@ -385,7 +384,7 @@ func FuzzStored(f *testing.F) {
 
 // BenchmarkNextRecord measures the cost of syncing each record before it is sent.
 func BenchmarkNextRecord(b *testing.B) {
-	db, err := pebble.Open(b.TempDir(), &pebble.Options{Logger: fatalLog{}})
+	db, err := kv.Open(vfs.Default, b.TempDir())
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -5,8 +5,7 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/cockroachdb/pebble/v2"
-
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -82,7 +81,7 @@ func (s *Store) Decide(d *Decision) error {
 	if d.Signed != nil {
 		return s.write(k, v)
 	}
-	err := s.addNote(Note{At: d.At, About: d.Incident, Text: "declined: " + d.Why}, func(w *pebble.Batch) error {
+	err := s.addNote(Note{At: d.At, About: d.Incident, Text: "declined: " + d.Why}, func(w kv.Batch) error {
 		return errors.Join(w.Set(k, v, nil), w.Delete(key(kindReview, d.Incident[:]), nil))
 	})
 	if err != nil {
@@ -94,7 +93,7 @@ func (s *Store) Decide(d *Decision) error {
 
 // Undecide deletes a decision that could not be executed. The attestation remains pending.
 func (s *Store) Undecide(incident treaty.Hash) error {
-	if err := s.db.Delete(key(kindDecision, incident[:]), pebble.Sync); err != nil {
+	if err := s.db.Delete(key(kindDecision, incident[:]), kv.Sync); err != nil {
 		return fmt.Errorf("delete the decision on incident %s: %w", incident.Short(), err)
 	}
 	return nil

@@ -6,18 +6,18 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/fsck"
+	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
 // rows returns all keys and values of a store, in order.
-func rows(t *testing.T, db *pebble.DB) (rs [][2][]byte) {
+func rows(t *testing.T, db kv.DB) (rs [][2][]byte) {
 	t.Helper()
-	it, err := db.NewIter(nil)
+	it, err := db.NewIter(nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

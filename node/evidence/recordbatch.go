@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -53,7 +51,7 @@ func (s *Store) NextRecords(
 		return nil, nil, fmt.Errorf("own records: %w", err)
 	}
 	s.broken = errors.New("write did not finish") // stays set if Commit never returns
-	if err := w.Commit(pebble.Sync); err != nil {
+	if err := w.Commit(kv.Sync); err != nil {
 		s.broken = err
 		return nil, nil, fmt.Errorf("own records %d to %d: %w", s.numbers.Last+1, next.Last, err)
 	}

@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -115,7 +113,7 @@ func (s *Store) writeRecord(r *treaty.Record) error {
 		return fail(err)
 	}
 	s.broken = errors.New("write did not finish") // stays set if Commit never returns
-	if err := w.Commit(pebble.Sync); err != nil {
+	if err := w.Commit(kv.Sync); err != nil {
 		s.broken = err
 		return fail(err)
 	}
@@ -144,7 +142,7 @@ func (s *Store) checkRepeat(r *treaty.Record) error {
 // addBindings adds to w the keys that stop this nation from later contradicting the attestation in r. It returns an
 // error if r itself contradicts an earlier attestation. `dequeued` reports whether w also removes the incident from the
 // review queue.
-func (s *Store) addBindings(w *pebble.Batch, r *treaty.Record) (dequeued bool, err error) {
+func (s *Store) addBindings(w kv.Batch, r *treaty.Record) (dequeued bool, err error) {
 	if r.Attestation == nil {
 		return false, nil
 	}
@@ -285,9 +283,9 @@ func (s *Store) MarkFinal(seq uint64) error {
 		return fmt.Errorf("mark own record %d final: an earlier write failed; restart the node: %w", seq, s.broken)
 	}
 	n := numbers{Last: max(s.numbers.Last, seq), Final: seq, Sealed: s.numbers.Sealed}
-	how := pebble.NoSync
+	how := kv.NoSync
 	if seq > s.numbers.Last {
-		how = pebble.Sync
+		how = kv.Sync
 		s.log.Error("the ledger holds records of ours that this store does not know: "+
 			"it was restored from a backup, or "+
 			"another node runs with our key; find out which", "last_here", s.numbers.Last, "final", seq)

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -101,7 +99,7 @@ func (s *Store) Expire(incident treaty.Hash, why string, at treaty.Time) error {
 	if _, err := s.Review(incident); err != nil {
 		return err
 	}
-	err := s.addNote(Note{At: at, About: incident, Text: "expired: " + why}, func(w *pebble.Batch) error {
+	err := s.addNote(Note{At: at, About: incident, Text: "expired: " + why}, func(w kv.Batch) error {
 		return w.Delete(key(kindReview, incident[:]), nil)
 	})
 	if err != nil {
@@ -127,7 +125,7 @@ func decodeNote(b []byte) (*Note, error) {
 }
 
 // addNote stores a note in one synced write. `also` adds further changes to that write. The caller holds s.mu.
-func (s *Store) addNote(n Note, also func(*pebble.Batch) error) error {
+func (s *Store) addNote(n Note, also func(kv.Batch) error) error {
 	if n.Text == "" || len(n.Text) > treaty.MaxText {
 		return fmt.Errorf("note: a text has 1 to %d bytes, this has %d", treaty.MaxText, len(n.Text))
 	}
@@ -148,7 +146,7 @@ func (s *Store) addNote(n Note, also func(*pebble.Batch) error) error {
 	}
 	w := s.db.NewBatch()
 	defer w.Close()
-	err = errors.Join(w.Set(key(kindNote, kv.Uint64(number)), treaty.Encode(&n), nil), also(w), w.Commit(pebble.Sync))
+	err = errors.Join(w.Set(key(kindNote, kv.Uint64(number)), treaty.Encode(&n), nil), also(w), w.Commit(kv.Sync))
 	if err != nil {
 		return fmt.Errorf("note: %w", err)
 	}

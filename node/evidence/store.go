@@ -7,8 +7,6 @@ import (
 	"log/slog"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -55,7 +53,7 @@ var (
 
 // Config holds a Store's dependencies.
 type Config struct {
-	DB     *pebble.DB
+	DB     kv.DB
 	Net    *treaty.Network
 	Nation treaty.Nation
 	Log    *slog.Logger
@@ -85,7 +83,7 @@ func (c Config) Validate() error {
 
 // Store is one node's evidence. Safe for concurrent use. It has nothing to close.
 type Store struct {
-	db          *pebble.DB
+	db          kv.DB
 	net         *treaty.Network
 	nation      treaty.Nation
 	log         *slog.Logger
@@ -242,15 +240,15 @@ func (s *Store) has(k []byte) (bool, error) {
 
 // write sets one key and syncs it.
 func (s *Store) write(k, v []byte) error {
-	if err := s.db.Set(k, v, pebble.Sync); err != nil {
+	if err := s.db.Set(k, v, kv.Sync); err != nil {
 		return fmt.Errorf("write key %q: %w", k[:2], err)
 	}
 	return nil
 }
 
 // scan iterates over [from, to).
-func (s *Store) scan(from, to []byte) (*pebble.Iterator, error) {
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
+func (s *Store) scan(from, to []byte) (kv.Iterator, error) {
+	it, err := s.db.NewIter(from, to)
 	if err != nil {
 		return nil, fmt.Errorf("read: %w", err)
 	}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/kv"
@@ -20,25 +19,16 @@ const self = treaty.Nation("BEL")
 
 var fix = treatytest.New(4)
 
-// fatalLog ends the goroutine where Pebble would end the process.
-type fatalLog struct{}
-
-func (fatalLog) Infof(string, ...any)         {}
-func (fatalLog) Errorf(string, ...any)        {}
-func (fatalLog) Fatalf(f string, args ...any) { panic(fatal(fmt.Sprintf(f, args...))) }
-
-type fatal string
-
-func openDB(t *testing.T, fs vfs.FS) *pebble.DB {
+func openDB(t *testing.T, fs vfs.FS) kv.DB {
 	t.Helper()
-	db, err := pebble.Open("db", &pebble.Options{FS: fs, Logger: fatalLog{}})
+	db, err := kv.Open(fs, "db")
 	if err != nil {
 		t.Fatal(err)
 	}
 	return db
 }
 
-func config(db *pebble.DB) Config {
+func config(db kv.DB) Config {
 	return Config{DB: db, Net: fix.Net, Nation: self, Log: slog.New(slog.NewTextHandler(io.Discard, nil))}
 }
 
@@ -308,7 +298,7 @@ func TestForeign(t *testing.T) {
 		t.Errorf("accord: %v", err)
 	}
 	set := func(k, v []byte) {
-		if err := db.Set(k, v, pebble.NoSync); err != nil {
+		if err := db.Set(k, v, kv.NoSync); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -316,7 +306,7 @@ func TestForeign(t *testing.T) {
 	if _, err := Open(config(db)); !errors.Is(err, ErrForeign) || !strings.Contains(err.Error(), "format version 2") {
 		t.Errorf("version: %v", err)
 	}
-	if err := db.Delete(key(kindVersion), pebble.NoSync); err != nil {
+	if err := db.Delete(key(kindVersion), kv.NoSync); err != nil {
 		t.Fatal(err)
 	}
 	set(key(kindNumbers), []byte{1})
@@ -349,7 +339,7 @@ func TestCorrupt(t *testing.T) {
 			t.Fatal(err)
 		}
 		v[len(v)/2] ^= 0x40
-		if err := db.Set(k, v, pebble.NoSync); err != nil {
+		if err := db.Set(k, v, kv.NoSync); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -365,20 +355,20 @@ func TestCorrupt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := db.Set(key(kindOutbox, kv.Uint64(2)), raw, pebble.NoSync); err != nil {
+	if err := db.Set(key(kindOutbox, kv.Uint64(2)), raw, kv.NoSync); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Open(config(db)); !errors.Is(err, ErrCorrupt) {
 		t.Errorf("record under another number: %v", err)
 	}
-	if err := db.Delete(key(kindOutbox, kv.Uint64(2)), pebble.NoSync); err != nil {
+	if err := db.Delete(key(kindOutbox, kv.Uint64(2)), kv.NoSync); err != nil {
 		t.Fatal(err)
 	}
 	raw, err = s.get(key(kindReview, []byte{1, 1}, make([]byte, 30)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := db.Set(key(kindReview, []byte{2, 1}, make([]byte, 30)), raw, pebble.NoSync); err != nil {
+	if err := db.Set(key(kindReview, []byte{2, 1}, make([]byte, 30)), raw, kv.NoSync); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Open(config(db)); !errors.Is(err, ErrCorrupt) {

@@ -8,10 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/finality"
 	"truceline/consensus/ledger"
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -83,7 +82,7 @@ func (f *Finalizer) settle(cert *treaty.Certificate) ([]finality.Effect, error) 
 // The sync matters if there are more: a node that had forgotten its cosignature could be led to cosign a second root,
 // and the proof of the fork would then accuse an honest nation.
 func (f *Finalizer) commitCertificate(
-	b *pebble.Batch, staged *ledger.Staged, cert *treaty.Certificate,
+	b kv.Batch, staged *ledger.Staged, cert *treaty.Certificate,
 ) ([]finality.Effect, error) {
 	var cosig *treaty.Cosignature // nil while this node may not sign
 	if !f.machine.Muted() {
@@ -99,7 +98,7 @@ func (f *Finalizer) commitCertificate(
 			return nil, err
 		}
 	}
-	if err := b.Commit(pebble.Sync); err != nil {
+	if err := b.Commit(kv.Sync); err != nil {
 		staged.Drop()
 		return nil, fmt.Errorf("write certificate %d: %w", cert.Height, err)
 	}
@@ -132,7 +131,7 @@ func (f *Finalizer) cosignLate() ([]finality.Effect, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := f.cfg.DB.Set(KeyCosign, treaty.Encode(cosig), pebble.Sync); err != nil {
+	if err := f.cfg.DB.Set(KeyCosign, treaty.Encode(cosig), kv.Sync); err != nil {
 		return nil, fmt.Errorf("store cosignature: %w", err)
 	}
 	f.uncosigned = nil
@@ -273,7 +272,7 @@ func (f *Finalizer) storeCosigned(cosigs []*treaty.Cosignature) error {
 	}
 	// No sync is needed yet, since the cosigned checkpoint can be rebuilt from the synced certificate. The next synced
 	// write or syncWhenIdle makes it durable.
-	if err := b.Commit(pebble.NoSync); err != nil {
+	if err := b.Commit(kv.NoSync); err != nil {
 		staged.Drop()
 		return fmt.Errorf("write the cosigned checkpoint: %w", err)
 	}

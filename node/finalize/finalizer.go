@@ -8,8 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/finality"
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
@@ -68,7 +66,7 @@ type Config struct {
 	Nation treaty.Nation
 	Signer *treaty.Signer
 	Cosign crypto.Signer
-	DB     *pebble.DB
+	DB     kv.DB
 	Ledger *ledger.Ledger
 	Pool   *pool.Pool
 	// Send sends to one nation, or to all when `to` is empty.
@@ -169,7 +167,7 @@ func New(cfg Config) (*Finalizer, error) {
 		f.voted = *state
 	}
 	if voted == nil && !cfg.BackupMode { // store an empty state, so that a missing one always means data loss
-		if err := cfg.DB.Set(KeyVoted, f.voted.Encode(), pebble.Sync); err != nil {
+		if err := cfg.DB.Set(KeyVoted, f.voted.Encode(), kv.Sync); err != nil {
 			return nil, fmt.Errorf("record that this node has not voted: %w", err)
 		}
 	}
@@ -390,7 +388,7 @@ func (f *Finalizer) syncWhenIdle() error {
 		return nil
 	}
 	f.unsynced = false
-	if err := f.cfg.DB.LogData(nil, pebble.Sync); err != nil {
+	if err := f.cfg.DB.LogData(nil, kv.Sync); err != nil {
 		return fmt.Errorf("sync the cosigned checkpoint: %w", err)
 	}
 	return nil

@@ -9,11 +9,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/internal/kv"
 	"truceline/node/pool"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -32,7 +32,7 @@ func (m machine) Clone() ledger.Machine { return machine{m.State.Clone()} }
 // newTestFinalizer returns a finalizer with an empty ledger and no peers. Its fetches return the result of fetch.
 func newTestFinalizer(t *testing.T, fetch func() error) *Finalizer {
 	fix := treatytest.New(4)
-	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem()})
+	db, err := kv.Open(vfs.NewMem(), "db")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,9 +7,8 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/finality"
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -176,7 +175,7 @@ func (f *Finalizer) perform(ctx context.Context, effects []finality.Effect) erro
 
 // persist syncs the vote state. It must precede the sending of the votes.
 func (f *Finalizer) persist(state *finality.State) error {
-	if err := f.cfg.DB.Set(KeyVoted, state.Encode(), pebble.Sync); err != nil {
+	if err := f.cfg.DB.Set(KeyVoted, state.Encode(), kv.Sync); err != nil {
 		return fmt.Errorf("store votes: %w", err)
 	}
 	f.unsynced = false // the sync covers all earlier writes to the write-ahead log

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/finality"
@@ -30,7 +29,7 @@ func TestVoteIsDurableBeforeItIsSent(t *testing.T) {
 	fix := treatytest.New(4)
 	self := fix.Net.Nations()[0]
 	fs := vfs.NewCrashableMem()
-	db, err := pebble.Open("db", &pebble.Options{FS: fs})
+	db, err := kv.Open(fs, "db")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +46,7 @@ func TestVoteIsDurableBeforeItIsSent(t *testing.T) {
 		Net: fix.Net, Nation: self, Signer: fix.Signers[self], DB: db, Log: slog.New(slog.DiscardHandler),
 		Send: func(treaty.Nation, []byte) {
 			sent++
-			after, err := pebble.Open("db", &pebble.Options{FS: fs.CrashClone(vfs.CrashCloneCfg{})})
+			after, err := kv.Open(fs.CrashClone(vfs.CrashCloneCfg{}), "db")
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -5,9 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/ledger"
+	"truceline/internal/kv"
 	"truceline/internal/plain"
 	"truceline/node/internal/index"
 	"truceline/node/internal/pseudonym"
@@ -20,7 +19,7 @@ import (
 type Recordings struct {
 	Net        *treaty.Network
 	Nation     treaty.Nation
-	DB         *pebble.DB
+	DB         kv.DB
 	Ledger     *ledger.Ledger
 	Index      Index
 	Pseudonyms *pseudonym.Book

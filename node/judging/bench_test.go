@@ -8,13 +8,13 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/attribution"
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/internal/kv"
 	"truceline/node/evidence"
 	"truceline/node/judging/internal/cases"
 	"truceline/node/judging/search"
@@ -38,7 +38,7 @@ func (m machine) Clone() ledger.Machine { return machine{m.State.Clone()} }
 type bench struct {
 	t      testing.TB
 	fix    *treatytest.Fixture
-	db     *pebble.DB
+	db     kv.DB
 	l      *ledger.Ledger
 	p      *Pipeline
 	seq    map[treaty.Nation]uint64
@@ -55,7 +55,7 @@ func newBench(t testing.TB, review bool) *bench { return newBenchOf(t, review, t
 func newBenchOf(t testing.TB, review bool, fix *treatytest.Fixture) *bench {
 	r := &bench{t: t, fix: fix, seq: map[treaty.Nation]uint64{}, prev: map[treaty.Nation]treaty.Hash{}}
 	log := slog.New(slog.DiscardHandler)
-	db, err := pebble.Open("db", memoryStore())
+	db, err := kv.Open(vfs.NewMem(), "db")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,7 +218,7 @@ func (r *bench) certify() {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	if err := b.Commit(pebble.Sync); err != nil {
+	if err := b.Commit(kv.Sync); err != nil {
 		r.t.Fatal(err)
 	}
 	st.Done()
@@ -339,10 +339,4 @@ func playWith(t *testing.T, change func(*treaty.Accord), test func(t *testing.T,
 		}
 		test(t, r)
 	})
-}
-
-// memoryStore returns the options of a store in memory, with the columnar tables that a node uses. Pebble's older row
-// writer pools channels across stores, which crashes a test that runs in another synctest bubble.
-func memoryStore() *pebble.Options {
-	return &pebble.Options{FS: vfs.NewMem(), FormatMajorVersion: pebble.FormatNewest}
 }

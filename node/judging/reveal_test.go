@@ -5,10 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/internal/kv"
 	"truceline/node/evidence"
 	"truceline/sensorio/seal"
 	"truceline/treaty"
@@ -19,7 +20,7 @@ import (
 type unveiling struct {
 	t      *testing.T
 	fix    *treatytest.Fixture
-	db     *pebble.DB
+	db     kv.DB
 	l      *ledger.Ledger
 	p      *Pipeline
 	seq    map[treaty.Nation]uint64
@@ -35,7 +36,7 @@ func newUnveiling(t *testing.T) *unveiling {
 		prev: map[treaty.Nation]treaty.Hash{},
 	}
 	net, log := u.fix.Net, slog.New(slog.DiscardHandler)
-	u.db = sure(pebble.Open("db", memoryStore()))(t)
+	u.db = sure(kv.Open(vfs.NewMem(), "db"))(t)
 	t.Cleanup(func() { _ = u.db.Close() })
 	u.l = sure(ledger.Open(ledger.Config{
 		DB: u.db, Net: net, Log: log, New: func() ledger.Machine { return machine{tally.New(net)} },
@@ -101,7 +102,7 @@ func (u *unveiling) certify() {
 	}
 	b := u.db.NewBatch()
 	st := sure(u.l.Stage(b, cert))(u.t)
-	if err := b.Commit(pebble.Sync); err != nil {
+	if err := b.Commit(kv.Sync); err != nil {
 		u.t.Fatal(err)
 	}
 	st.Done()

@@ -6,8 +6,6 @@ import (
 	"io/fs"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/sensorio/ndjson"
 	"truceline/sensorio/rawlog"
@@ -18,7 +16,7 @@ import (
 // because the raw log can only be read sequentially.
 type chunk struct {
 	k         *Keeper
-	b         *pebble.Batch
+	b         kv.Batch
 	needsSync bool                       // b holds evidence, and must be synced
 	frames    frames                     // the same evidence, encoded for the copy on a second disk
 	wanted    map[string]*citedDetection // by detectionKey
@@ -155,9 +153,9 @@ func (p *chunk) finish(cursor *uint64, next uint64) error {
 
 func (p *chunk) commit() error {
 	p.k.saveLosses() // first, because a loss that the store has marked is not found again
-	how := pebble.NoSync
+	how := kv.NoSync
 	if p.needsSync {
-		how = pebble.Sync
+		how = kv.Sync
 	}
 	if err := errors.Join(p.k.save(p.b), p.b.Commit(how)); err != nil {
 		return err

@@ -15,7 +15,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/kv"
@@ -149,7 +148,7 @@ func peekFrame(r *bufio.Reader) (k, v []byte, size int, err error) {
 
 // Reconcile copies intact values in both directions, so that the store and the copy agree. It reads both in full, and
 // returns the number of values restored to the store.
-func (c *Copy) Reconcile(ctx context.Context, db *pebble.DB) (restored int, err error) {
+func (c *Copy) Reconcile(ctx context.Context, db kv.DB) (restored int, err error) {
 	// Never create the root: if its disk is not mounted, the copy would end up on the same disk as the original.
 	if _, err := c.fs.Stat(c.root); err != nil {
 		return 0, fmt.Errorf("the folder for the second copy: %w", err)
@@ -176,7 +175,7 @@ func (c *Copy) Reconcile(ctx context.Context, db *pebble.DB) (restored int, err 
 }
 
 // ranges returns the first keys of all ranges that the store or the copy has.
-func (c *Copy) ranges(db *pebble.DB) ([]string, error) {
+func (c *Copy) ranges(db kv.DB) ([]string, error) {
 	names, err := c.fs.List(c.dir)
 	if err != nil {
 		return nil, err
@@ -188,7 +187,7 @@ func (c *Copy) ranges(db *pebble.DB) ([]string, error) {
 			found[string(from)] = true
 		}
 	}
-	it, err := db.NewIter(nil)
+	it, err := db.NewIter(nil, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -202,7 +201,7 @@ func (c *Copy) ranges(db *pebble.DB) ([]string, error) {
 	return slices.Sorted(maps.Keys(found)), it.Close()
 }
 
-func (c *Copy) reconcileRange(db *pebble.DB, from []byte) (restored int, err error) {
+func (c *Copy) reconcileRange(db kv.DB, from []byte) (restored int, err error) {
 	copied := map[string]bool{}
 	err = c.read(from, func(k, v []byte) error {
 		copied[string(k)] = true
@@ -211,7 +210,7 @@ func (c *Copy) reconcileRange(db *pebble.DB, from []byte) (restored int, err err
 			return err
 		}
 		restored++
-		return db.Set(k, v, pebble.NoSync) // Reconcile syncs
+		return db.Set(k, v, kv.NoSync) // Reconcile syncs
 	})
 	if err != nil {
 		return restored, err

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/kv"
@@ -70,8 +69,8 @@ func TestRecover(t *testing.T) {
 	must(file.WriteAt([]byte{0xff}, int64(frameHeader-2)))
 	must(0, file.Close())
 	lose := func() {
-		must(0, w.db.Delete(message, pebble.Sync))
-		must(0, w.db.Delete(batchKey(first.Window, first.Digest), pebble.Sync))
+		must(0, w.db.Delete(message, kv.Sync))
+		must(0, w.db.Delete(batchKey(first.Window, first.Digest), kv.Sync))
 	}
 
 	lose()

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/fsck"
 	"truceline/internal/kv"
 	"truceline/treaty"
@@ -54,7 +52,7 @@ func Sound(k, v []byte) error {
 }
 
 // Check validates every key, and adds the damage that it finds to `out`. It writes nothing.
-func Check(db *pebble.DB, out *fsck.Report) error {
+func Check(db kv.DB, out *fsck.Report) error {
 	if err := kv.Each(db, []byte{Prefix}, []byte{Prefix + 1}, func(k, v []byte) error {
 		if len(k) < 2 || keyFormats[k[1]].key == 0 { // another release's key, which is harmless
 			return nil

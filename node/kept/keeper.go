@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
@@ -25,7 +24,7 @@ const MaxPerDay = 1 << 30
 
 // Config holds a Keeper's dependencies.
 type Config struct {
-	DB     *pebble.DB
+	DB     kv.DB
 	Net    *treaty.Network
 	Nation treaty.Nation
 	Ledger *ledger.Ledger
@@ -323,11 +322,11 @@ func (k *Keeper) pruneLocations(at treaty.Time) error {
 		return nil
 	}
 	k.cut = cut
-	return k.cfg.DB.DeleteRange(key(kindLocation), key(kindLocation, kv.Uint64(uint64(cut))), pebble.NoSync)
+	return k.cfg.DB.DeleteRange(key(kindLocation), key(kindLocation, kv.Uint64(uint64(cut))), kv.NoSync)
 }
 
 // save adds the keeper's state to a Pebble write batch.
-func (k *Keeper) save(b *pebble.Batch) error {
+func (k *Keeper) save(b kv.Batch) error {
 	usage := k.state.Usage
 	k.usage.Store(&usage)
 	s := k.state

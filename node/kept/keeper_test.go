@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
@@ -251,7 +250,7 @@ func TestCheck(t *testing.T) {
 	if fs := check(); len(fs) > 0 {
 		t.Errorf("findings in an intact store: %+v", fs)
 	}
-	it := must(w.db.NewIter(&pebble.IterOptions{LowerBound: []byte{Prefix}, UpperBound: []byte{Prefix + 1}}))
+	it := must(w.db.NewIter([]byte{Prefix}, []byte{Prefix + 1}))
 	defer func() { _ = it.Close() }()
 	for ok := it.First(); ok; ok = it.Next() {
 		k, v := it.Key(), append([]byte(nil), it.Value()...)

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
@@ -62,7 +60,7 @@ func (k *Keeper) Sealed(w treaty.Window) error {
 		v = binary.BigEndian.AppendUint64(v, uint64(log.End()))
 		k.before[i].from = sealed
 	}
-	return k.cfg.DB.Set(key(kindLocation, kv.Uint64(uint64(w))), v, pebble.NoSync)
+	return k.cfg.DB.Set(key(kindLocation, kv.Uint64(uint64(w))), v, kv.NoSync)
 }
 
 func decodeLocation(v []byte) (p location) {
@@ -79,7 +77,7 @@ func decodeLocation(v []byte) (p location) {
 // locationOf returns where the raw logs hold a window's messages. If no location is stored for the window, the result
 // reaches from the previous stored window to the next.
 func (k *Keeper) locationOf(w treaty.Window) (p location, err error) {
-	it, err := k.cfg.DB.NewIter(&pebble.IterOptions{LowerBound: key(kindLocation), UpperBound: key(kindLocation + 1)})
+	it, err := k.cfg.DB.NewIter(key(kindLocation), key(kindLocation+1))
 	if err != nil {
 		return p, err
 	}

@@ -11,8 +11,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/internal/vfsfile"
 	"truceline/treaty"
@@ -127,7 +125,7 @@ func (k *Keeper) forgetRepaired() {
 // which may be nil, and returns the remaining losses. It also makes the keeper read the ledger again from the start.
 // The keeper then recovers the messages that are still in the raw log, and detects losses that have left no trace in
 // the store.
-func Recover(db *pebble.DB, second *Copy, window time.Duration) (restored int, lost []Loss, err error) {
+func Recover(db kv.DB, second *Copy, window time.Duration) (restored int, lost []Loss, err error) {
 	before, err := loadState(db)
 	if err != nil {
 		return 0, nil, ignore(err, ErrNotKept)
@@ -153,7 +151,7 @@ func Recover(db *pebble.DB, second *Copy, window time.Duration) (restored int, l
 
 // removeDangling removes the detections whose batch or message is missing. It returns the losses, and the number of
 // missing batches among them.
-func removeDangling(db *pebble.DB, window time.Duration) (lost []Loss, batches uint64, err error) {
+func removeDangling(db kv.DB, window time.Duration) (lost []Loss, batches uint64, err error) {
 	store := Open(db)
 	var named []byte // the last batch that was found missing
 	err = kv.Each(db, key(kindDetection), key(kindDetection+1), func(k, v []byte) error {
@@ -171,12 +169,12 @@ func removeDangling(db *pebble.DB, window time.Duration) (lost []Loss, batches u
 		case !bytes.Equal(batch, named):
 			lost, named, batches = append(lost, lossOf(batch, window)), batch, batches+1
 		}
-		return db.Delete(k, pebble.NoSync)
+		return db.Delete(k, kv.NoSync)
 	})
 	return lost, batches, err
 }
 
-func loadState(db *pebble.DB) (state, error) {
+func loadState(db kv.DB) (state, error) {
 	raw, err := Open(db).get(key(kindState))
 	if err != nil {
 		return state{}, err
@@ -185,10 +183,10 @@ func loadState(db *pebble.DB) (state, error) {
 }
 
 // updateState recomputes the totals of the stored evidence, applies `change` to the stored state, and syncs the store.
-func updateState(db *pebble.DB, change func(*state)) error {
+func updateState(db kv.DB, change func(*state)) error {
 	s, err := loadState(db)
 	if err != nil {
-		return errors.Join(ignore(err, ErrNotKept), db.LogData(nil, pebble.Sync))
+		return errors.Join(ignore(err, ErrNotKept), db.LogData(nil, kv.Sync))
 	}
 	s.Usage = Usage{}
 	err = kv.Each(db, []byte{Prefix}, []byte{Prefix + 1}, func(k, v []byte) error {
@@ -207,5 +205,5 @@ func updateState(db *pebble.DB, change func(*state)) error {
 		return err
 	}
 	change(&s)
-	return db.Set(key(kindState), treaty.Encode(s), pebble.Sync)
+	return db.Set(key(kindState), treaty.Encode(s), kv.Sync)
 }

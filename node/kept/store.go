@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
@@ -92,10 +90,10 @@ func decodeMessage(hash treaty.Hash, b []byte) (*Message, error) {
 }
 
 // Store reads cited evidence. It is safe for concurrent use.
-type Store struct{ db *pebble.DB }
+type Store struct{ db kv.DB }
 
 // Open returns the Store in a node's database.
-func Open(db *pebble.DB) *Store { return &Store{db} }
+func Open(db kv.DB) *Store { return &Store{db} }
 
 // Batch returns the batch of one of this nation's seals, with its salt. It may return ErrNotKept or ErrGone.
 func (s *Store) Batch(seal *treaty.Seal) (*treaty.Batch, error) {
@@ -128,9 +126,7 @@ func (s *Store) Message(seal *treaty.Seal, index uint32) (*Message, error) {
 // Checkpoint returns the first cosigned checkpoint that covers the ledger index `entry`, which must be the index of a
 // seal with a stored batch. It may return ErrNotKept.
 func (s *Store) Checkpoint(entry uint64) (size uint64, note []byte, err error) {
-	it, err := s.db.NewIter(&pebble.IterOptions{
-		LowerBound: key(kindCheckpoint, kv.Uint64(entry+1)), UpperBound: key(kindCheckpoint + 1),
-	})
+	it, err := s.db.NewIter(key(kindCheckpoint, kv.Uint64(entry+1)), key(kindCheckpoint+1))
 	if err != nil {
 		return 0, nil, err
 	}

@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/internal/kv"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -28,18 +28,12 @@ func (m machine) Apply(r *treaty.Record) (bool, [][]byte) {
 }
 func (m machine) Clone() ledger.Machine { return machine{m.State.Clone()} }
 
-type quiet struct{}
-
-func (quiet) Infof(string, ...any)           {}
-func (quiet) Errorf(string, ...any)          {}
-func (quiet) Fatalf(format string, a ...any) { panic(fmt.Sprintf(format, a...)) }
-
 // world is a real ledger and a real raw log on a disk in memory, and a keeper that reads both.
 type world struct {
 	t        *testing.T
 	f        *treatytest.Fixture
 	disk     *vfs.MemFS
-	db       *pebble.DB
+	db       kv.DB
 	ledger   *ledger.Ledger
 	raw      *rawlog.Log
 	adjacent *rawlog.Log // the adjacent node's log; if set, the sensors write to it
@@ -80,7 +74,7 @@ func must[T any](v T, err error) T {
 func (w *world) open(fs vfs.FS) {
 	w.t.Helper()
 	log := slog.New(slog.DiscardHandler)
-	w.db = must(pebble.Open("db", &pebble.Options{FS: fs, Logger: quiet{}}))
+	w.db = must(kv.Open(fs, "db"))
 	w.ledger = must(ledger.Open(ledger.Config{
 		DB: w.db, Net: w.f.Net, Log: log, New: func() ledger.Machine { return machine{tally.New(w.f.Net)} },
 		Load: func(b []byte) (ledger.Machine, error) {
@@ -203,13 +197,13 @@ func (w *world) finish() {
 		cs = append(cs, must(w.f.Net.Cosign(k, w.f.Keys[k].Cosign, c, 1_700_000_000)))
 	}
 	note := must(w.f.Net.CheckpointNote(cs))
-	for _, fill := range []func(*pebble.Batch) (*ledger.Staged, error){
-		func(b *pebble.Batch) (*ledger.Staged, error) { return w.ledger.Stage(b, cert) },
-		func(b *pebble.Batch) (*ledger.Staged, error) { return w.ledger.SetCosigned(b, c.Size, note) },
+	for _, fill := range []func(kv.Batch) (*ledger.Staged, error){
+		func(b kv.Batch) (*ledger.Staged, error) { return w.ledger.Stage(b, cert) },
+		func(b kv.Batch) (*ledger.Staged, error) { return w.ledger.SetCosigned(b, c.Size, note) },
 	} {
 		b := w.db.NewBatch()
 		s := must(fill(b))
-		if err := errors.Join(b.Commit(pebble.Sync), b.Close()); err != nil {
+		if err := errors.Join(b.Commit(kv.Sync), b.Close()); err != nil {
 			w.t.Fatal(err)
 		}
 		s.Done()

@@ -3,13 +3,12 @@ package member
 import (
 	"context"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/attribution"
 	"truceline/attribution/cover"
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
 	"truceline/internal/events"
+	"truceline/internal/kv"
 	"truceline/node/evidence"
 	"truceline/node/judging"
 	"truceline/node/member/internal/tallyledger"
@@ -105,7 +104,7 @@ func (n *Member) Ledger() *ledger.Ledger { return n.ledger }
 func (n *Member) Evidence() *evidence.Store { return n.store }
 
 // DB returns the member's Pebble database.
-func (n *Member) DB() *pebble.DB { return n.db }
+func (n *Member) DB() kv.DB { return n.db }
 
 // Mesh returns the connections to the other nations.
 func (n *Member) Mesh() *peer.Mesh { return n.mesh }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/finality"
@@ -54,7 +53,7 @@ func NewInstance() (id Instance) {
 
 // backupCheck decides, from the store and the operator's flags, whether a member opens in backup mode.
 type backupCheck struct {
-	db *pebble.DB
+	db kv.DB
 	// fs and dir locate the data folder.
 	fs  vfs.FS
 	dir string
@@ -84,7 +83,7 @@ func (c backupCheck) run() (mark *database.BackupMark, err error) {
 	if c.voteAnyway && (mark != nil || reason != "") {
 		c.log.Error("the operator ends backup mode by hand: this node may contradict what its key has signed")
 		mark, reason = nil, ""
-		if err := c.db.Delete(database.KeyBackup, pebble.Sync); err != nil {
+		if err := c.db.Delete(database.KeyBackup, kv.Sync); err != nil {
 			return nil, err
 		}
 	}

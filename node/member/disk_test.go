@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"truceline/internal/kv"
 	"truceline/node/finalize"
 	"truceline/node/member/internal/database"
 	"truceline/treaty"
@@ -138,12 +138,11 @@ func TestRepairOnAFullDisk(t *testing.T) {
 	kept := vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))}
 	disk := vfs.NewCrashableMem()
 	cfg := isolatedConfig(t, disk)
-	db, err := pebble.Open("/data/"+database.Name,
-		&pebble.Options{FS: disk, FormatMajorVersion: pebble.FormatNewest, Logger: database.QuietLogger{}})
+	db, err := kv.Open(disk, "/data/"+database.Name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(db.Set(finalize.KeyVoted, []byte("x"), pebble.Sync), db.Close()); err != nil {
+	if err := errors.Join(db.Set(finalize.KeyVoted, []byte("x"), kv.Sync), db.Close()); err != nil {
 		t.Fatal(err)
 	}
 	repair := func(fs vfs.FS) error {
@@ -222,7 +221,7 @@ func TestFailingDiskEndsTheNode(t *testing.T) {
 					if i == 10 && c.first != nil {
 						n.fatal.raise(c.first)
 					}
-					if err := n.db.Set([]byte("test"), make([]byte, 8<<10), pebble.Sync); err != nil {
+					if err := n.db.Set([]byte("test"), make([]byte, 8<<10), kv.Sync); err != nil {
 						return
 					}
 					time.Sleep(time.Millisecond)
@@ -276,7 +275,7 @@ func TestFailedReadEndsTheNode(t *testing.T) {
 			n.ledger.Find(id)
 			var stored atomic.Bool
 			err = n.Guard(func() error {
-				stored.Store(n.db.Set([]byte("test"), nil, pebble.Sync) == nil)
+				stored.Store(n.db.Set([]byte("test"), nil, kv.Sync) == nil)
 				return nil
 			})
 			if !StoreFailed(err) || stored.Load() {

@@ -7,8 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/prometheus/client_golang/prometheus"
+
+	"truceline/internal/kv"
 )
 
 const (
@@ -85,7 +86,7 @@ func (s *diskLatency) String() string {
 
 // diskMonitor detects a slow disk by timing syncs of the store, and reports it.
 type diskMonitor struct {
-	db     *pebble.DB
+	db     kv.DB
 	quorum int
 	// fastPeers counts the Raft followers whose last acknowledgement of entries came after the given time, and took
 	// less than the given limit.
@@ -99,7 +100,7 @@ type diskMonitor struct {
 // probe measures a sync of the store at regular intervals, until ctx ends.
 func (d *diskMonitor) probe(ctx context.Context) error {
 	for {
-		if err := d.latency.measure(func() error { return d.db.LogData(nil, pebble.Sync) }); err != nil {
+		if err := d.latency.measure(func() error { return d.db.LogData(nil, kv.Sync) }); err != nil {
 			return fmt.Errorf("sync the store: %w", err)
 		}
 		select {

@@ -10,8 +10,6 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
 	"truceline/node/member/internal/database"
@@ -27,7 +25,7 @@ import (
 // Replica is the ledger of an earlier accord, without that accord's network. Its store is new, or is the one with
 // which the nation took part. One goroutine at a time may call CatchUp.
 type Replica struct {
-	DB     *pebble.DB
+	DB     kv.DB
 	Ledger *ledger.Ledger
 	// Original is true if the nation's node kept this store to the end, and it was not restored or repaired since.
 	Original bool
@@ -218,7 +216,7 @@ func (r *Replica) graft(ctx context.Context, k treaty.Nation, last *treaty.Certi
 	if err != nil {
 		return err
 	}
-	return r.commit(func(b *pebble.Batch) (*ledger.Staged, error) {
+	return r.commit(func(b kv.Batch) (*ledger.Staged, error) {
 		return r.Ledger.Graft(b, start, cert, func(yield func([]byte, error) bool) {
 			for _, e := range entries {
 				if !yield(e, nil) {
@@ -234,7 +232,7 @@ func (r *Replica) graft(ctx context.Context, k treaty.Nation, last *treaty.Certi
 func (r *Replica) setCosigned(note, public []byte) error {
 	size, err := verifyNote(r.net.Ledger(), note)
 	if err == nil && size > r.Ledger.CosignedSize() && size >= r.Ledger.Missing().To {
-		err = r.commit(func(b *pebble.Batch) (*ledger.Staged, error) { return r.Ledger.SetCosigned(b, size, note) })
+		err = r.commit(func(b kv.Batch) (*ledger.Staged, error) { return r.Ledger.SetCosigned(b, size, note) })
 	}
 	if err != nil || public == nil || r.Ledger.Public() == nil {
 		return err
@@ -258,14 +256,14 @@ func verifyNote(net *treaty.Network, note []byte) (size uint64, err error) {
 
 // commit calls `fill` to stage a change of the ledger in a write batch. It syncs the batch, and only then lets the
 // change take effect in memory.
-func (r *Replica) commit(fill func(*pebble.Batch) (*ledger.Staged, error)) error {
+func (r *Replica) commit(fill func(kv.Batch) (*ledger.Staged, error)) error {
 	b := r.DB.NewBatch()
 	defer func() { _ = b.Close() }()
 	staged, err := fill(b)
 	if err != nil {
 		return err
 	}
-	if err := b.Commit(pebble.Sync); err != nil {
+	if err := b.Commit(kv.Sync); err != nil {
 		staged.Drop()
 		return err
 	}

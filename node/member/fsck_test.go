@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/finality"
@@ -35,17 +34,16 @@ func runFsck(t *testing.T, fix *treatytest.Fixture, fs vfs.FS, repair bool) *Fsc
 }
 
 // openStoreOn opens the store on a disk.
-func openStoreOn(t *testing.T, fs vfs.FS) *pebble.DB {
+func openStoreOn(t *testing.T, fs vfs.FS) kv.DB {
 	t.Helper()
-	db, err := pebble.Open("/data/"+database.Name,
-		&pebble.Options{FS: fs, FormatMajorVersion: pebble.FormatNewest, Logger: database.QuietLogger{}})
+	db, err := kv.Open(fs, "/data/"+database.Name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return db
 }
 
-func evidenceOf(t *testing.T, fix *treatytest.Fixture, db *pebble.DB) *evidence.Store {
+func evidenceOf(t *testing.T, fix *treatytest.Fixture, db kv.DB) *evidence.Store {
 	t.Helper()
 	cfg := evidence.Config{DB: db, Net: fix.Net, Nation: "AUT", Log: slog.New(slog.DiscardHandler)}
 	store, err := evidence.Open(cfg)
@@ -83,7 +81,7 @@ func putOwnData(t *testing.T, fix *treatytest.Fixture, fs vfs.FS) (o ownData) {
 		t.Fatal(err)
 	}
 	o.voted = (&finality.State{Height: 7}).Encode()
-	if err := errors.Join(db.Set(finalize.KeyVoted, o.voted, pebble.Sync), db.Flush(), db.Close()); err != nil {
+	if err := errors.Join(db.Set(finalize.KeyVoted, o.voted, kv.Sync), db.Flush(), db.Close()); err != nil {
 		t.Fatal(err)
 	}
 	return o
@@ -115,7 +113,7 @@ func TestRepairKeepsOwnData(t *testing.T) {
 			fs := vfs.NewMem()
 			o := putOwnData(t, fix, fs)
 			db := openStoreOn(t, fs)
-			if err := errors.Join(db.Set([]byte(damaged), []byte("x"), pebble.Sync), db.Close()); err != nil {
+			if err := errors.Join(db.Set([]byte(damaged), []byte("x"), kv.Sync), db.Close()); err != nil {
 				t.Fatal(err)
 			}
 			if r := runFsck(t, fix, fs, false); len(r.Findings) != 1 || r.Backup {
@@ -208,7 +206,7 @@ func TestStartWithCorruptRaftLog(t *testing.T) {
 	}
 	db := openStoreOn(t, fs)
 	founding := []byte("rl\x00\x00\x00\x00\x00\x00\x00\x01")
-	if err := errors.Join(db.Set(founding, []byte("x"), pebble.Sync), db.Close()); err != nil {
+	if err := errors.Join(db.Set(founding, []byte("x"), kv.Sync), db.Close()); err != nil {
 		t.Fatal(err)
 	}
 	if err := start(); err == nil || !strings.Contains(err.Error(), "truceline node fsck --dir D --repair") {
@@ -250,7 +248,7 @@ func TestRepairLeavesAForeignStore(t *testing.T) {
 	if _, err := evidence.Open(cfg); err != nil {
 		t.Fatal(err)
 	}
-	if err := db.Set([]byte("lf"), []byte("x"), pebble.Sync); err != nil {
+	if err := db.Set([]byte("lf"), []byte("x"), kv.Sync); err != nil {
 		t.Fatal(err)
 	}
 	if err := db.Close(); err != nil {

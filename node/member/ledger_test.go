@@ -5,11 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
-	"truceline/node/member/internal/database"
+	"truceline/internal/kv"
 	"truceline/node/member/internal/tallyledger"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -19,7 +18,7 @@ import (
 type testLedger struct {
 	t   *testing.T
 	fix *treatytest.Fixture
-	db  *pebble.DB
+	db  kv.DB
 	l   *ledger.Ledger
 	seq map[treaty.Nation]uint64
 	h   uint64
@@ -28,7 +27,7 @@ type testLedger struct {
 func newTestLedger(t *testing.T) *testLedger {
 	b := &testLedger{t: t, fix: treatytest.New(4), seq: map[treaty.Nation]uint64{}}
 	var err error
-	if b.db, err = pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}}); err != nil {
+	if b.db, err = kv.Open(vfs.NewMem(), "db"); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = b.db.Close() })
@@ -68,21 +67,21 @@ func (b *testLedger) certify(index, term uint64, rs ...*treaty.Record) {
 		}
 		cosigs = append(cosigs, cosig)
 	}
-	commit := func(stage func(*pebble.Batch) (*ledger.Staged, error)) {
+	commit := func(stage func(kv.Batch) (*ledger.Staged, error)) {
 		batch := b.db.NewBatch()
 		st, err := stage(batch)
 		if err == nil {
-			err = batch.Commit(pebble.Sync)
+			err = batch.Commit(kv.Sync)
 		}
 		if err != nil {
 			b.t.Fatal(err)
 		}
 		st.Done()
 	}
-	commit(func(p *pebble.Batch) (*ledger.Staged, error) { return b.l.Stage(p, cert) })
+	commit(func(p kv.Batch) (*ledger.Staged, error) { return b.l.Stage(p, cert) })
 	note, err := b.fix.Net.CheckpointNote(cosigs)
 	if err != nil {
 		b.t.Fatal(err)
 	}
-	commit(func(p *pebble.Batch) (*ledger.Staged, error) { return b.l.SetCosigned(p, c.Size, note) })
+	commit(func(p kv.Batch) (*ledger.Staged, error) { return b.l.SetCosigned(p, c.Size, note) })
 }

@@ -9,12 +9,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/libp2p/go-libp2p/core/host"
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/raftlog"
 	"truceline/consensus/raftnet"
+	"truceline/internal/kv"
 	"truceline/node/evidence"
 	"truceline/node/finalize"
 	"truceline/node/judging"
@@ -53,7 +53,7 @@ type Member struct {
 	closers      closers
 
 	// These components hold the durable state.
-	db        *pebble.DB
+	db        kv.DB
 	store     *evidence.Store
 	ledger    *ledger.Ledger
 	abandoned *order.Abandoned

@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
 
 	"truceline/consensus/finality"
+	"truceline/internal/kv"
 	"truceline/node/finalize"
 	"truceline/node/member/internal/order"
 	"truceline/treaty"
@@ -86,9 +86,7 @@ func TestRollbackSavesEntries(t *testing.T) {
 	if held, _ := n.abandoned.Has(points[0]); held {
 		t.Error("the entries are kept although their height is certified")
 	}
-	it, err := n.db.NewIter(&pebble.IterOptions{
-		LowerBound: []byte(order.AbandonedPrefix), UpperBound: []byte(order.AbandonedEnd),
-	})
+	it, err := n.db.NewIter([]byte(order.AbandonedPrefix), []byte(order.AbandonedEnd))
 	if err != nil || it.First() || it.Close() != nil {
 		t.Errorf("rows are left on the disk, %v", err)
 	}
@@ -117,7 +115,7 @@ func TestPreparedSurvivesAPowerCut(t *testing.T) {
 	}
 	v := n.ledger.Frontier()
 	voted := finality.State{Height: 1, Prepared: &finality.Cast{Checkpoint: v}}
-	if err := n.db.Set(finalize.KeyVoted, voted.Encode(), pebble.Sync); err != nil {
+	if err := n.db.Set(finalize.KeyVoted, voted.Encode(), kv.Sync); err != nil {
 		t.Fatal(err)
 	}
 	after := fs.CrashClone(vfs.CrashCloneCfg{})

@@ -11,8 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/finality"
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
@@ -33,7 +31,7 @@ type signingGuard struct {
 	instance Instance
 	hostile  bool                 // the node is hostile (Config.Tamper), and skips all checks
 	backup   *database.BackupMark // nil except in backup mode
-	db       *pebble.DB
+	db       kv.DB
 	store    *evidence.Store
 	ledger   *ledger.Ledger
 	final    *finalize.Finalizer
@@ -214,7 +212,7 @@ func (g *signingGuard) leaveBackup(ctx context.Context, answers map[treaty.Natio
 		}
 		b := g.db.NewBatch()
 		defer func() { _ = b.Close() }()
-		err := errors.Join(b.Delete(database.KeyBackup, nil), g.resetUnreadableVotes(b), b.Commit(pebble.Sync))
+		err := errors.Join(b.Delete(database.KeyBackup, nil), g.resetUnreadableVotes(b), b.Commit(kv.Sync))
 		if err != nil {
 			return fmt.Errorf("leave backup mode: %w", err)
 		}
@@ -228,7 +226,7 @@ func (g *signingGuard) leaveBackup(ctx context.Context, answers map[treaty.Natio
 }
 
 // resetUnreadableVotes replaces a missing or unreadable vote state, and deletes an unreadable cosignature.
-func (g *signingGuard) resetUnreadableVotes(b *pebble.Batch) error {
+func (g *signingGuard) resetUnreadableVotes(b kv.Batch) error {
 	voted, err := kv.Get(g.db, finalize.KeyVoted)
 	if err != nil {
 		return err

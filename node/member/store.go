@@ -4,15 +4,14 @@ import (
 	"errors"
 	"log/slog"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/ledger"
+	"truceline/internal/kv"
 	"truceline/node/member/internal/database"
 	"truceline/node/member/internal/tallyledger"
 )
 
 // openStore opens the store of a Member or a Replica.
-func (c *Config) openStore(failure *database.Failure, log *slog.Logger) (*pebble.DB, error) {
+func (c *Config) openStore(failure *database.Failure, log *slog.Logger) (kv.DB, error) {
 	return database.Open(database.Config{
 		FS: c.FS, Dir: c.Dir, CacheBytes: c.CacheBytes, MemTableBytes: c.MemTableBytes,
 		FlushPatience: c.FlushPatience, Failure: failure, Log: log,
@@ -20,7 +19,7 @@ func (c *Config) openStore(failure *database.Failure, log *slog.Logger) (*pebble
 }
 
 // openLedger opens the ledger in such a store.
-func (c *Config) openLedger(db *pebble.DB, failure *database.Failure, log *slog.Logger) (*ledger.Ledger, error) {
+func (c *Config) openLedger(db kv.DB, failure *database.Failure, log *slog.Logger) (*ledger.Ledger, error) {
 	cfg := tallyledger.Config(db, c.Net, log)
 	cfg.MaxTentative, cfg.Archive, cfg.ReadFailed = c.MaxTentative, c.Archive, failure.Note
 	return ledger.Open(cfg)

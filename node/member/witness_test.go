@@ -6,9 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/finality"
+	"truceline/internal/kv"
 	"truceline/node/finalize"
 	"truceline/node/member/internal/peermemory"
 	"truceline/node/peer"
@@ -42,7 +41,7 @@ func TestOnlyVotersAreWitnesses(t *testing.T) {
 
 		c.stop[witness]()
 		db, ahead := openStoreOn(t, c.cfg[witness].FS), finality.State{Height: 1000}
-		if err := errors.Join(db.Set(finalize.KeyVoted, ahead.Encode(), pebble.Sync), db.Close()); err != nil {
+		if err := errors.Join(db.Set(finalize.KeyVoted, ahead.Encode(), kv.Sync), db.Close()); err != nil {
 			t.Fatal(err)
 		}
 		c.start(witness)

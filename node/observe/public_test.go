@@ -7,10 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/ledger"
 	"truceline/internal/fsck"
+	"truceline/internal/kv"
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"
 	"truceline/node/observe/view"
@@ -92,9 +91,7 @@ func TestPublicLogIsRebuilt(t *testing.T) {
 		t.Fatalf("a sound log: %+v", found)
 	}
 	entry := ledgertest.Must(w.Ledger.Public().Entry(2))
-	it := ledgertest.Must(w.DB.NewIter(&pebble.IterOptions{
-		LowerBound: []byte{ledger.PublicPrefix}, UpperBound: []byte{ledger.PublicPrefix + 1},
-	}))
+	it := ledgertest.Must(w.DB.NewIter([]byte{ledger.PublicPrefix}, []byte{ledger.PublicPrefix + 1}))
 	for it.First(); !bytes.Equal(it.Value(), entry); it.Next() {
 	}
 	ledgertest.Must(0, w.DB.Set(it.Key(), entry[1:], nil))
@@ -103,7 +100,7 @@ func TestPublicLogIsRebuilt(t *testing.T) {
 	if len(found) != 1 || len(found[0].Remove) != 1 {
 		t.Fatalf("a damaged entry: %+v", found)
 	}
-	ledgertest.Must(0, w.DB.DeleteRange(found[0].Remove[0][0], found[0].Remove[0][1], pebble.Sync))
+	ledgertest.Must(0, w.DB.DeleteRange(found[0].Remove[0][0], found[0].Remove[0][1], kv.Sync))
 	ledgertest.Must(0, w.DB.Close())
 	w.Open()
 	gotSize, gotNote, _ := w.Ledger.Public().Cosigned()

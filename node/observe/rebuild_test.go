@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/node/observe/internal/observetest"
 )
@@ -20,7 +18,7 @@ func TestIndexIsRebuiltWithProgress(t *testing.T) {
 	w.Night()
 	want := w.Request("GET", "/").Body.String()
 	const releasedVersion = 5 << 56
-	if err := w.DB.Set([]byte("oc"), kv.Uint64(releasedVersion|w.Server.Index.Indexed()), pebble.Sync); err != nil {
+	if err := w.DB.Set([]byte("oc"), kv.Uint64(releasedVersion|w.Server.Index.Indexed()), kv.Sync); err != nil {
 		t.Fatal(err)
 	}
 	var log strings.Builder

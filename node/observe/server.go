@@ -17,12 +17,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/internal/basemap"
 	"truceline/internal/events"
 	"truceline/internal/gazetteer"
+	"truceline/internal/kv"
 	"truceline/node/internal/httplimit"
 	"truceline/node/internal/index"
 	"truceline/node/internal/notes"
@@ -36,7 +36,7 @@ type Config struct {
 	// of treaty.Network.Ledger.
 	Net      *treaty.Network
 	Ledger   Log
-	DB       *pebble.DB // stores the index and the post-quantum checkpoints, each under its own key prefix
+	DB       kv.DB // stores the index and the post-quantum checkpoints, each under its own key prefix
 	Network  func() view.Network
 	Gatherer prometheus.Gatherer
 	Log      *slog.Logger

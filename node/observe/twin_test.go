@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/fullset"
+	"truceline/internal/kv"
 	"truceline/internal/standing"
 	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
@@ -167,15 +167,15 @@ func (h *history) compare(after string) {
 
 // check compares the servers with twins that have read nothing before, and whose indexes are new.
 func (h *history) check(after string) {
-	db := ledgertest.Must(pebble.Open("", &pebble.Options{FS: vfs.NewMem(), Logger: ledgertest.Quiet{}}))
-	older := ledgertest.Must(pebble.Open("", &pebble.Options{FS: vfs.NewMem(), Logger: ledgertest.Quiet{}}))
+	db := ledgertest.Must(kv.Open(vfs.NewMem(), ""))
+	older := ledgertest.Must(kv.Open(vfs.NewMem(), ""))
 	defer db.Close()
 	defer older.Close()
 	var twins []*observe.Server
 	var configs []*observe.Config
 	for i, w := range h.worlds {
 		c := w.Config
-		c.DB, c.Registerer = []*pebble.DB{older, db}[i], nil
+		c.DB, c.Registerer = []kv.DB{older, db}[i], nil
 		configs = append(configs, &c)
 	}
 	connect(configs, func(i int) *observe.Server { return twins[i] })

@@ -46,7 +46,7 @@ func Cut(r io.Reader) sensorio.Cutter {
 func (c *cutter) Next() (sensorio.Piece, error) {
 	for {
 		b, err := c.next()
-		if err == io.EOF { //nolint:errorlint // a wrapped EOF is a truncated event, not the end of the file
+		if err == io.EOF { // a wrapped EOF is a truncated event, not the end of the file
 			return sensorio.Piece{}, io.EOF
 		}
 		if err != nil {

@@ -191,7 +191,7 @@ func TestBrokerKilled(t *testing.T) {
 		if len(kills) > 0 && i == kills[0] {
 			kills = kills[1:]
 			// Kill the broker under load. The sensor notices at its next message.
-			go b.cmd.Process.Kill() //nolint:errcheck // the process is running
+			go b.cmd.Process.Kill()
 		}
 		if _, err := pub.Publish(ctx, &paho.Publish{QoS: 1, Topic: topic, Payload: line(t, i)}); err == nil {
 			continue

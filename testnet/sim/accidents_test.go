@@ -10,9 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/fullset"
+	"truceline/internal/kv"
 	"truceline/node"
 	"truceline/node/alert"
 	"truceline/node/peer"
@@ -52,7 +51,7 @@ func TestEndedLedgerReturnsAfterRepair(t *testing.T) {
 		const victim = 2
 		c, disk := d.computers[old.seats[victim].nation], old.seats[victim].disk.mem
 		c.stop()
-		edit(t, disk, func(db *pebble.DB, b *pebble.Batch) {
+		edit(t, disk, func(db kv.DB, b kv.Batch) {
 			k, _ := nth(t, db, "le", 3)
 			_ = b.Set(k, []byte("garbage"), nil)
 		})

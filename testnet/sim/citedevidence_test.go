@@ -9,9 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/fullset"
+	"truceline/internal/kv"
 	"truceline/node"
 	"truceline/node/inspect"
 	citedevidence "truceline/node/kept"
@@ -71,7 +70,7 @@ func (w *World) openCited(i int) (shown int) {
 		if r.Nation != s.nation {
 			continue
 		}
-		if _, _, err := db.Get(append([]byte("eb"), r.Seal.Digest[:]...)); !errors.Is(err, pebble.ErrNotFound) {
+		if _, _, err := db.Get(append([]byte("eb"), r.Seal.Digest[:]...)); !errors.Is(err, kv.ErrNotFound) {
 			w.t.Fatalf("%s: window %d is not pruned: this tests nothing (%v)", s.nation, r.Seal.Window, err)
 		}
 		b, err := store.Batch(r.Seal)

@@ -3,7 +3,6 @@ package sim
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"iter"
 	"log/slog"
@@ -13,10 +12,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/internal/kv"
 	"truceline/node/observe/view"
 	"truceline/testnet"
 	"truceline/testnet/feed"
@@ -237,9 +235,8 @@ func (m machine) Apply(r *treaty.Record) (bool, [][]byte) {
 func (m machine) Clone() ledger.Machine { return machine{m.State.Clone()} }
 
 // store opens the database and ledger of a stopped node.
-func (w *World) store(s *seat) (*pebble.DB, *ledger.Ledger, error) {
-	db, err := pebble.Open("/data/store",
-		&pebble.Options{FS: s.disk.mem, Logger: silentLogger{}})
+func (w *World) store(s *seat) (kv.DB, *ledger.Ledger, error) {
+	db, err := kv.Open(s.disk.mem, "/data/store")
 	if err != nil {
 		return nil, nil, err
 	}
@@ -252,7 +249,7 @@ func (w *World) store(s *seat) (*pebble.DB, *ledger.Ledger, error) {
 	return db, l, nil
 }
 
-func (w *World) ledgerConfig(db *pebble.DB) ledger.Config {
+func (w *World) ledgerConfig(db kv.DB) ledger.Config {
 	return ledger.Config{
 		DB: db, Net: w.Net, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
 		New: func() ledger.Machine { return machine{tally.New(w.Net)} },
@@ -318,9 +315,3 @@ func storedItems[T any](last uint64, at func(uint64) (T, error)) iter.Seq2[T, er
 		}
 	}
 }
-
-type silentLogger struct{}
-
-func (silentLogger) Infof(string, ...any)           {}
-func (silentLogger) Errorf(string, ...any)          {}
-func (silentLogger) Fatalf(format string, a ...any) { panic(fmt.Sprintf(format, a...)) }

@@ -13,11 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"truceline/internal/fullset"
+	"truceline/internal/kv"
 	"truceline/node/backup"
 	"truceline/node/member"
 )
@@ -44,16 +44,15 @@ func rows(r *member.FsckReport) (lines []string) {
 }
 
 // edit opens the store on mem, and commits the batch that change fills.
-func edit(t testing.TB, mem *vfs.MemFS, change func(db *pebble.DB, b *pebble.Batch)) {
+func edit(t testing.TB, mem *vfs.MemFS, change func(db kv.DB, b kv.Batch)) {
 	t.Helper()
-	db, err := pebble.Open("/data/store",
-		&pebble.Options{FS: mem, FormatMajorVersion: pebble.FormatNewest, Logger: silentLogger{}})
+	db, err := kv.Open(mem, "/data/store")
 	if err != nil {
 		t.Fatal(err)
 	}
 	b := db.NewBatch()
 	change(db, b)
-	if err := b.Commit(pebble.Sync); err != nil {
+	if err := b.Commit(kv.Sync); err != nil {
 		t.Fatal(err)
 	}
 	if err := db.Close(); err != nil {
@@ -62,11 +61,11 @@ func edit(t testing.TB, mem *vfs.MemFS, change func(db *pebble.DB, b *pebble.Bat
 }
 
 // nth returns the n-th key with the prefix begin, and its value. A negative n counts from the end.
-func nth(t testing.TB, db *pebble.DB, begin string, n int) (k, v []byte) {
+func nth(t testing.TB, db kv.DB, begin string, n int) (k, v []byte) {
 	t.Helper()
 	end := []byte(begin)
 	end[len(end)-1]++
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: []byte(begin), UpperBound: end})
+	it, err := db.NewIter([]byte(begin), end)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +89,7 @@ func nth(t testing.TB, db *pebble.DB, begin string, n int) (k, v []byte) {
 // flip returns a damage that flips one bit in the value of the n-th key with the prefix begin.
 func flip(begin string, n int) func(testing.TB, *vfs.MemFS) {
 	return func(t testing.TB, mem *vfs.MemFS) {
-		edit(t, mem, func(db *pebble.DB, b *pebble.Batch) {
+		edit(t, mem, func(db kv.DB, b kv.Batch) {
 			k, v := nth(t, db, begin, n)
 			v[len(v)/2] ^= 4
 			_ = b.Set(k, v, nil)
@@ -101,7 +100,7 @@ func flip(begin string, n int) func(testing.TB, *vfs.MemFS) {
 // gone returns a damage that deletes the n-th key with the prefix begin.
 func gone(begin string, n int) func(testing.TB, *vfs.MemFS) {
 	return func(t testing.TB, mem *vfs.MemFS) {
-		edit(t, mem, func(db *pebble.DB, b *pebble.Batch) {
+		edit(t, mem, func(db kv.DB, b kv.Batch) {
 			k, _ := nth(t, db, begin, n)
 			_ = b.Delete(k, nil)
 		})
@@ -111,7 +110,7 @@ func gone(begin string, n int) func(testing.TB, *vfs.MemFS) {
 // put returns a damage that overwrites the value of the n-th key with the prefix begin.
 func put(begin string, n int, v string) func(testing.TB, *vfs.MemFS) {
 	return func(t testing.TB, mem *vfs.MemFS) {
-		edit(t, mem, func(db *pebble.DB, b *pebble.Batch) {
+		edit(t, mem, func(db kv.DB, b kv.Batch) {
 			k, _ := nth(t, db, begin, n)
 			_ = b.Set(k, []byte(v), nil)
 		})
@@ -192,9 +191,9 @@ var damages = []struct {
 	// Damage in the log's last blocks is indistinguishable from a power cut, and TestRestoredFromBackup covers that. So
 	// this case damages an early block.
 	{"the write-ahead log", func(t testing.TB, mem *vfs.MemFS) {
-		edit(t, mem, func(db *pebble.DB, _ *pebble.Batch) {
+		edit(t, mem, func(db kv.DB, _ kv.Batch) {
 			for range 200 {
-				if err := errors.Join(db.Set([]byte("w"), make([]byte, 2000), pebble.Sync), db.Delete([]byte("w"), pebble.Sync)); err != nil {
+				if err := errors.Join(db.Set([]byte("w"), make([]byte, 2000), kv.Sync), db.Delete([]byte("w"), kv.Sync)); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -224,7 +223,7 @@ var damages = []struct {
 	{"a cosignature", flip("v/cosigned", 0), []string{"votes | cosigned"}, true},
 	{"the observers' index", put("oc", 0, "x"), []string{"observers' index | everything"}, false},
 	{"a key of nobody", func(t testing.TB, mem *vfs.MemFS) {
-		edit(t, mem, func(_ *pebble.DB, b *pebble.Batch) { _ = b.Set([]byte("~1"), nil, nil) })
+		edit(t, mem, func(_ kv.DB, b kv.Batch) { _ = b.Set([]byte("~1"), nil, nil) })
 	}, []string{"store | \"~1\""}, false},
 	{"the raw log's checkpoint", scratch("/data/raw", "checkpoint", 2), []string{"raw log | checkpoint"}, false},
 	{"a table", scratch("/data/store", ".sst", 2), []string{"store | "}, true},
@@ -328,7 +327,7 @@ func TestFsckPowerCuts(t *testing.T) {
 		w.Ready()
 		w.Stop(3)
 		// Flush, so that the store has a table file to damage.
-		edit(t, w.seats[3].disk.mem, func(db *pebble.DB, _ *pebble.Batch) { _ = db.Flush() })
+		edit(t, w.seats[3].disk.mem, func(db kv.DB, _ kv.Batch) { _ = db.Flush() })
 		base := w.seats[3].disk.mem.CrashClone(vfs.CrashCloneCfg{})
 		for _, name := range []string{
 			"the write-ahead log", "the last certificate", "votes", "a table", "the manifest's marker", "no store",

@@ -5,8 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
+	"truceline/internal/kv"
 	"truceline/node"
 	"truceline/node/observe/view"
 	"truceline/testnet/adversary"
@@ -73,8 +72,7 @@ func (w *World) expectHonestFinal(text string) {
 func (w *World) eraseVotes(i int) {
 	w.t.Helper()
 	key := []byte("v/state")
-	db, err := pebble.Open("/data/store",
-		&pebble.Options{FS: w.seats[i].disk.mem, Logger: silentLogger{}})
+	db, err := kv.Open(w.seats[i].disk.mem, "/data/store")
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -83,7 +81,7 @@ func (w *World) eraseVotes(i int) {
 	} else if err := done.Close(); err != nil {
 		w.t.Fatal(err)
 	}
-	if err := db.Delete(key, pebble.Sync); err != nil {
+	if err := db.Delete(key, kv.Sync); err != nil {
 		w.t.Fatal(err)
 	}
 	if err := db.Close(); err != nil {

@@ -130,7 +130,7 @@ func (w *World) storeMentions(i int, text string) (found bool) {
 		w.t.Fatal(err)
 	}
 	defer db.Close()
-	it := must(db.NewIter(nil))
+	it := must(db.NewIter(nil, nil))
 	defer it.Close()
 	for ok := it.First(); ok && !found; ok = it.Next() {
 		found = bytes.Contains(bytes.ToLower(it.Value()), []byte(text))

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/fullset"
+	"truceline/internal/kv"
 	"truceline/node"
 	"truceline/treaty"
 )
@@ -83,8 +83,8 @@ func TestRepairWhileOneIsAway(t *testing.T) {
 // attestations, own batches and cited evidence.
 func (w *World) ownData(i int, mem *vfs.MemFS) (rows []string) {
 	w.t.Helper()
-	edit(w.t, mem, func(db *pebble.DB, _ *pebble.Batch) {
-		it, err := db.NewIter(nil)
+	edit(w.t, mem, func(db kv.DB, _ kv.Batch) {
+		it, err := db.NewIter(nil, nil)
 		if err != nil {
 			w.t.Fatal(err)
 		}

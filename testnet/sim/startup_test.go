@@ -10,11 +10,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/ledger"
 	"truceline/consensus/raftlog"
 	"truceline/internal/fullset"
+	"truceline/internal/kv"
 	"truceline/node"
 	"truceline/node/evidence"
 	"truceline/testnet/adversary"
@@ -31,7 +30,7 @@ var (
 type history struct {
 	t      testing.TB
 	fix    *treatytest.Fixture
-	db     *pebble.DB
+	db     kv.DB
 	ledger *ledger.Ledger
 	store  *evidence.Store
 	seq    map[treaty.Nation]uint64
@@ -108,14 +107,14 @@ func (h *history) finalize() {
 	}
 	note, err := net.CheckpointNote(cosignatures)
 	h.check(err)
-	for _, stage := range []func(*pebble.Batch) (*ledger.Staged, error){
-		func(b *pebble.Batch) (*ledger.Staged, error) { return h.ledger.Stage(b, cert) },
-		func(b *pebble.Batch) (*ledger.Staged, error) { return h.ledger.SetCosigned(b, c.Size, note) },
+	for _, stage := range []func(kv.Batch) (*ledger.Staged, error){
+		func(b kv.Batch) (*ledger.Staged, error) { return h.ledger.Stage(b, cert) },
+		func(b kv.Batch) (*ledger.Staged, error) { return h.ledger.SetCosigned(b, c.Size, note) },
 	} {
 		b := h.db.NewBatch()
 		staged, err := stage(b)
 		h.check(err)
-		h.check(errors.Join(b.Commit(pebble.Sync), b.Close()))
+		h.check(errors.Join(b.Commit(kv.Sync), b.Close()))
 		staged.Done()
 	}
 }
@@ -148,8 +147,7 @@ func restartCost(t *testing.T, old, recent int) (cost startupCost) {
 		defer w.Close()
 		h := &history{t: t, fix: fix, seq: map[treaty.Nation]uint64{}, prev: map[treaty.Nation]treaty.Hash{}}
 		var err error
-		h.db, err = pebble.Open("/data/store",
-			&pebble.Options{FS: w.seats[0].disk.mem, FormatMajorVersion: pebble.FormatNewest, Logger: silentLogger{}})
+		h.db, err = kv.Open(w.seats[0].disk.mem, "/data/store")
 		h.check(err)
 		cfg := w.ledgerConfig(h.db)
 		cfg.MarkEvery = 1 // else the cost would depend on where between two snapshots of the tally the ledger ends

@@ -9,8 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/ledger"
 	"truceline/consensus/raftlog"
 	"truceline/internal/fullset"
@@ -48,9 +46,8 @@ func (h *history) quarterOfFire() {
 }
 
 // withStore calls `use` with the database of a stopped node.
-func (w *World) withStore(i int, use func(*pebble.DB)) {
-	db := must(pebble.Open("/data/store",
-		&pebble.Options{FS: w.seats[i].disk.mem, FormatMajorVersion: pebble.FormatNewest, Logger: silentLogger{}}))
+func (w *World) withStore(i int, use func(kv.DB)) {
+	db := must(kv.Open(w.seats[i].disk.mem, "/data/store"))
 	use(db)
 	// Compact now, or Pebble might compact the new history during a measurement.
 	if err := errors.Join(db.Compact(w.t.Context(), []byte{0}, []byte{0xff}, false), db.Close()); err != nil {
@@ -66,7 +63,7 @@ func (w *World) writeWar(fix *treatytest.Fixture, breaches int) {
 	}
 	h := &history{t: w.t, fix: fix, seq: map[treaty.Nation]uint64{}, prev: map[treaty.Nation]treaty.Hash{}}
 	last := map[treaty.Nation]*treaty.Record{}
-	adopt := func(i int, db *pebble.DB) {
+	adopt := func(i int, db kv.DB) {
 		k := w.seats[i].nation
 		store := must(evidence.Open(evidence.Config{DB: db, Net: w.Net, Nation: k, Log: slog.New(slog.DiscardHandler)}))
 		logs := must(raftlog.Open(raftlog.Config{
@@ -74,7 +71,7 @@ func (w *World) writeWar(fix *treatytest.Fixture, breaches int) {
 		}))
 		h.check(errors.Join(store.Keep(last[k]), store.MarkFinal(last[k].Seq), logs.SetUint64([]byte("CurrentTerm"), 1)))
 	}
-	w.withStore(0, func(db *pebble.DB) {
+	w.withStore(0, func(db kv.DB) {
 		cfg := w.ledgerConfig(db)
 		cfg.Archive = ledger.NewArchive(w.seats[0].disk.mem, archiveDir, w.Net.Digest)
 		h.db, h.ledger = db, must(ledger.Open(cfg))
@@ -93,8 +90,8 @@ func (w *World) writeWar(fix *treatytest.Fixture, breaches int) {
 		}
 		adopt(0, db)
 		for i := 1; i < 3; i++ {
-			w.withStore(i, func(to *pebble.DB) {
-				h.check(kv.Each(db, []byte("l"), []byte("m"), func(k, v []byte) error { return to.Set(k, v, pebble.NoSync) }))
+			w.withStore(i, func(to kv.DB) {
+				h.check(kv.Each(db, []byte("l"), []byte("m"), func(k, v []byte) error { return to.Set(k, v, kv.NoSync) }))
 				adopt(i, to)
 			})
 		}
@@ -122,7 +119,7 @@ func TestAfterAWar(t *testing.T) {
 		w.Start(0) // builds the observers' index
 		time.Sleep(time.Minute)
 		w.Stop(0)
-		w.withStore(0, func(*pebble.DB) {})
+		w.withStore(0, func(kv.DB) {})
 		measure("a start and its first 10 s", func() {
 			w.Start(0)
 			time.Sleep(10 * time.Second)

@@ -43,7 +43,7 @@ type Options struct {
 type Net struct {
 	*testnet.Session
 	t testing.TB
-	//nolint:containedctx // it ends with the test or with the first node that stops by itself
+	// ctx ends with the test or with the first node that stops by itself.
 	ctx context.Context
 }
 

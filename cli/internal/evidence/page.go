@@ -37,7 +37,7 @@ func pageOf(x *treaty.Exhibited, net *treaty.Network) (string, error) {
 	p := page{Accord: net.Accord.Name, Exercise: net.Accord.Exercise, Exhibited: x, Facts: facts(x)}
 	for _, part := range recording.PartsOf(x.MediaType, x.Message) {
 		data := "data:" + part.MediaType + ";base64," + base64.StdEncoding.EncodeToString(part.Bytes)
-		//nolint:gosec // a known media type, and base64
+		// The URL is safe: it holds a known media type, and base64.
 		p.Parts = append(p.Parts, pagePart{part.MediaType == recording.WAV, template.URL(data)})
 	}
 	var b strings.Builder

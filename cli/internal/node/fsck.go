@@ -113,7 +113,7 @@ func fsckPart(c *ucli.Context, dir string) (*member.FsckReport, error) {
 		Dir: data, Net: net, Nation: f.Nation, Repair: c.Bool("repair"), Log: log, EvidenceCopy: nodedir.EvidenceCopy(dir, f),
 		Progress: func(store string, done, total uint64) error {
 			d.Progress(term.Bar{
-				Label: store, Done: int64(done), Total: int64(total), Unit: "entries", //nolint:gosec // counts fit
+				Label: store, Done: int64(done), Total: int64(total), Unit: "entries",
 			})
 			return c.Context.Err()
 		},

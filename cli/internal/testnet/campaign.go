@@ -107,7 +107,7 @@ func runCampaign(c *ucli.Context, newApp func() *ucli.App) error {
 		Draw: draw,
 		Command: func(ctx context.Context, r *sim.Run) *exec.Cmd {
 			args := []string{"testnet", "campaign", "--alone", "--seed", strconv.FormatUint(r.Seed, 10), "--n", n}
-			return exec.CommandContext(ctx, me, append(args, kind...)...) //nolint:gosec // our own program
+			return exec.CommandContext(ctx, me, append(args, kind...)...)
 		},
 	}
 	if err := cp.Validate(); err != nil {

@@ -58,7 +58,7 @@ func demoEscalation(c *ucli.Context) error {
 }
 
 func watchEscalation(ctx context.Context, me string, d *term.Display) (list []view.Consultation, err error) {
-	cmd := exec.CommandContext(ctx, me, "demo", "--scenario", escalation, "--alone") //nolint:gosec // our own program
+	cmd := exec.CommandContext(ctx, me, "demo", "--scenario", escalation, "--alone")
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		return nil, err

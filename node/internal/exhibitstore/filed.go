@@ -1,15 +1,14 @@
 package exhibitstore
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
+	"truceline/internal/kv"
 	"truceline/node/internal/index"
 	"truceline/treaty"
 )
 
 // FiledBy returns the files of a nation's FINAL exhibits. `entry` returns the ledger entry at an index.
 func FiledBy(
-	db pebble.Reader, net *treaty.Network, nation treaty.Nation, entry func(uint64) ([]byte, error),
+	db kv.Reader, net *treaty.Network, nation treaty.Nation, entry func(uint64) ([]byte, error),
 ) (files []File, err error) {
 	indexes, err := index.ExhibitsBy(db, nation)
 	for _, i := range indexes {

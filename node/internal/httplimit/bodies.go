@@ -106,7 +106,7 @@ func (m *deadlineBody) Read(p []byte) (int, error) {
 	// SetReadDeadline fails only in tests, because httptest.ResponseRecorder has no connection.
 	_ = m.conn.SetReadDeadline(time.Now().Add(bodyStallsFor))
 	n, err := m.ReadCloser.Read(p)
-	if err == io.EOF { //nolint:errorlint // readers return it bare
+	if err == io.EOF { // readers return it bare
 		// The body is complete, so extend the read deadline. While the handler runs, net/http keeps reading to detect a
 		// disconnect, and would mistake an expired deadline for one.
 		_ = m.conn.SetReadDeadline(time.Now().Add(answerAfterBodyWithin))

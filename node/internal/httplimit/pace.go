@@ -52,7 +52,7 @@ func (b *pacedBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
 	// The limit keeps a client from saving up time with a fast start.
 	b.left = min(b.left+time.Duration(n)*time.Second/slowestRate-time.Since(began), time.Minute)
-	if b.ended = err == io.EOF; b.ended { //nolint:errorlint // readers return it bare
+	if b.ended = err == io.EOF; b.ended { // readers return it bare
 		b.w.Header().Del("Connection")
 	}
 	return n, err

@@ -8,8 +8,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -32,7 +30,7 @@ func (c *ConsultationRow) encode() []byte {
 	return slices.Concat(kv.Uint64(c.Latest), kv.Uint64(c.Round), []byte{byte(c.State)}, []byte(c.Party))
 }
 
-func (x *Index) readConsultation(db pebble.Reader, opened uint64) (ConsultationRow, error) {
+func (x *Index) readConsultation(db kv.Reader, opened uint64) (ConsultationRow, error) {
 	b, err := kv.Get(db, x.key(kindConsultation, kv.Uint64(opened)))
 	if len(b) < 18 {
 		return ConsultationRow{}, cmp.Or(err, errCorrupt("a consultation", b))
@@ -43,7 +41,7 @@ func (x *Index) readConsultation(db pebble.Reader, opened uint64) (ConsultationR
 	}, nil
 }
 
-func (x *Index) findConsultation(db pebble.Reader, id treaty.Hash) (ConsultationRow, error) {
+func (x *Index) findConsultation(db kv.Reader, id treaty.Hash) (ConsultationRow, error) {
 	first, err := scanAscending(db, x.key(kindEvent, id[:]), 0, End, 1)
 	if err != nil || len(first) == 0 {
 		return ConsultationRow{}, cmp.Or(err, ErrNoConsultation)

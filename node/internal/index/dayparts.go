@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"math"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/fxamacker/cbor/v2"
 
 	"truceline/internal/kv"
@@ -64,5 +63,5 @@ func (x *Index) StorePart(day treaty.Time, part DayPart, stamp treaty.Hash, v an
 	if err != nil {
 		return err
 	}
-	return x.db.Set(x.partKey(day, part), append(stamp[:], encoded...), pebble.NoSync)
+	return x.db.Set(x.partKey(day, part), append(stamp[:], encoded...), kv.NoSync)
 }

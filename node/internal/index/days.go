@@ -67,8 +67,8 @@ func (x *Index) DayRevision(day treaty.Time) (uint64, error) {
 
 // DayEntries returns a day's entries from a log index on, oldest first.
 func (x *Index) DayEntries(day treaty.Time, from uint64) (entries []DayEntry, err error) {
-	bounds := numberRange(x.key(kindDayEntry, dayKey(day)), from, End)
-	err = kv.Each(x.db, bounds.LowerBound, bounds.UpperBound, func(key, value []byte) error {
+	lower, upper := numberRange(x.key(kindDayEntry, dayKey(day)), from, End)
+	err = kv.Each(x.db, lower, upper, func(key, value []byte) error {
 		if !isDayEntry(value) {
 			return errCorrupt("a day's entry", value)
 		}

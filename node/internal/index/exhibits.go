@@ -6,8 +6,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -83,7 +81,7 @@ func (x *Index) loadExhibits(prefix []byte, indexes []uint64) ([]Record, error) 
 }
 
 // ExhibitsBy returns the ledger positions of all exhibits of a nation. It needs no Index, so that fsck can use it.
-func ExhibitsBy(db pebble.Reader, nation treaty.Nation) (indexes []uint64, err error) {
+func ExhibitsBy(db kv.Reader, nation treaty.Nation) (indexes []uint64, err error) {
 	err = kv.Each(db, kv.Key(ledgerPrefix, kindFile), kv.Key(ledgerPrefix, kindFile+1), func(key, value []byte) error {
 		if end := len(key) - 8; wellFormed(key, value) && string(key[2+len(treaty.Hash{}):end]) == string(nation) {
 			indexes = append(indexes, binary.BigEndian.Uint64(key[end:]))

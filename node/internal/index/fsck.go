@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/fsck"
 	"truceline/internal/kv"
 )
@@ -32,7 +30,7 @@ var lengths = map[byte]struct{ key, value int }{
 
 // Check verifies every key of the ledger's index and the public log's index against a ledger of the given size, and
 // changes nothing. It reports at most one fault for each index, because the repair deletes the whole index.
-func Check(db *pebble.DB, size uint64, isVerdict func(index uint64) (bool, error), out *fsck.Report) error {
+func Check(db kv.DB, size uint64, isVerdict func(index uint64) (bool, error), out *fsck.Report) error {
 	// The public log is a subset of the ledger, so the ledger's size bounds it too. Its entries have other positions
 	// than in the ledger, so isVerdict cannot check them.
 	anyEntry := func(uint64) (bool, error) { return true, nil }
@@ -43,7 +41,7 @@ func Check(db *pebble.DB, size uint64, isVerdict func(index uint64) (bool, error
 	return nil
 }
 
-func check(db *pebble.DB, prefix byte, size uint64, isVerdict func(uint64) (bool, error), out *fsck.Report) error {
+func check(db kv.DB, prefix byte, size uint64, isVerdict func(uint64) (bool, error), out *fsck.Report) error {
 	cursor, err := kv.Get(db, kv.Key(prefix, kindCursor))
 	if err != nil {
 		return err
@@ -53,7 +51,7 @@ func check(db *pebble.DB, prefix byte, size uint64, isVerdict func(uint64) (bool
 			return nil // Open rebuilds an index of another version
 		}
 	}
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: []byte{prefix}, UpperBound: []byte{prefix + 1}})
+	it, err := db.NewIter([]byte{prefix}, []byte{prefix + 1})
 	if err != nil {
 		return err
 	}

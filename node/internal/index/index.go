@@ -10,7 +10,6 @@ import (
 	"log/slog"
 	"sync/atomic"
 
-	"github.com/cockroachdb/pebble/v2"
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/consensus/ledger"
@@ -43,7 +42,7 @@ type Config struct {
 	Net *treaty.Network
 	Log Log
 	// DB stores the index, under a prefix of its own.
-	DB     *pebble.DB
+	DB     kv.DB
 	Logger *slog.Logger
 	// Later returns the indexes of later accords in this process, which may supersede this accord's verdicts.
 	Later func() []*Index
@@ -125,7 +124,7 @@ func (x *Index) loadCursor(logger *slog.Logger) error {
 	logger.Warn("the observers' index is of another version or ahead of the ledger; rebuilding it",
 		slog.Uint64("index", next))
 	x.rebuilding.Store(true)
-	return x.db.DeleteRange([]byte{x.prefix}, []byte{x.prefix + 1}, pebble.NoSync)
+	return x.db.DeleteRange([]byte{x.prefix}, []byte{x.prefix + 1}, kv.NoSync)
 }
 
 // Net returns the network whose log is indexed.

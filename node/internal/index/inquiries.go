@@ -9,8 +9,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -66,7 +64,7 @@ func (w *writer) currentEntry(id treaty.Hash) (opened uint64, latest InquiryEntr
 }
 
 // findInquiry returns the indexes of an inquiry's first and latest entries, or ErrNoInquiry.
-func (x *Index) findInquiry(db pebble.Reader, id treaty.Hash) (opened, latest uint64, err error) {
+func (x *Index) findInquiry(db kv.Reader, id treaty.Hash) (opened, latest uint64, err error) {
 	opened, ok, err := getNumber(db, x.key(kindInquiryID, id[:]))
 	if !ok {
 		return 0, 0, cmp.Or(err, ErrNoInquiry)

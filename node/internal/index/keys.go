@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 )
 
@@ -82,7 +80,7 @@ func decodeCursor(b []byte) (next uint64, current bool) {
 func (x *Index) key(kind byte, parts ...[]byte) []byte { return kv.Key(x.prefix, kind, parts...) }
 
 // getNumber returns the number that is stored under a key, and whether the key exists.
-func getNumber(db pebble.Reader, key []byte) (n uint64, ok bool, err error) {
+func getNumber(db kv.Reader, key []byte) (n uint64, ok bool, err error) {
 	value, err := kv.Get(db, key)
 	if err != nil || value == nil {
 		return 0, false, err
@@ -98,15 +96,13 @@ func errCorrupt(what string, value []byte) error {
 }
 
 // numberRange selects the keys that consist of a prefix and a number in [from, to).
-func numberRange(prefix []byte, from, to uint64) *pebble.IterOptions {
-	return &pebble.IterOptions{
-		LowerBound: slices.Concat(prefix, kv.Uint64(from)), UpperBound: slices.Concat(prefix, kv.Uint64(to)),
-	}
+func numberRange(prefix []byte, from, to uint64) (lower, upper []byte) {
+	return slices.Concat(prefix, kv.Uint64(from)), slices.Concat(prefix, kv.Uint64(to))
 }
 
 // scanAscending scans the keys that consist of a prefix and a number in [from, to). It returns up to limit of those
 // numbers, lowest first.
-func scanAscending(db pebble.Reader, prefix []byte, from, to uint64, limit int) (numbers []uint64, err error) {
+func scanAscending(db kv.Reader, prefix []byte, from, to uint64, limit int) (numbers []uint64, err error) {
 	it, err := db.NewIter(numberRange(prefix, from, to))
 	if err != nil {
 		return nil, err
@@ -119,7 +115,7 @@ func scanAscending(db pebble.Reader, prefix []byte, from, to uint64, limit int) 
 
 // scanDescending scans the keys that consist of a prefix and a number less than `before`. It returns up to limit of
 // those numbers, highest first.
-func scanDescending(db pebble.Reader, prefix []byte, before uint64, limit int) (numbers []uint64, err error) {
+func scanDescending(db kv.Reader, prefix []byte, before uint64, limit int) (numbers []uint64, err error) {
 	it, err := db.NewIter(numberRange(prefix, 0, before))
 	if err != nil {
 		return nil, err
@@ -131,7 +127,7 @@ func scanDescending(db pebble.Reader, prefix []byte, before uint64, limit int) (
 }
 
 // eachNation calls `do` for each key that consists of a prefix, a nation's code and any suffix.
-func eachNation(db pebble.Reader, prefix []byte, do func(key, value []byte) error) error {
+func eachNation(db kv.Reader, prefix []byte, do func(key, value []byte) error) error {
 	return kv.Each(db, prefix, slices.Concat(prefix, []byte{0xff}), do)
 }
 

@@ -9,8 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
 	"truceline/treaty"
@@ -68,7 +66,7 @@ func (x *Index) CheckCovered(i uint64) error {
 // router wraps the database. While a partial index is in use, it redirects reads to that index by replacing the first
 // byte of each key. Iterators return keys with the replaced byte.
 type router struct {
-	*pebble.DB
+	kv.DB
 	mu     sync.RWMutex
 	prefix byte // the first key byte of the partial index in use, or 0 if the whole index is in use
 }
@@ -92,10 +90,10 @@ func (r *router) Get(key []byte) ([]byte, io.Closer, error) {
 	return r.DB.Get(r.translate(key))
 }
 
-func (r *router) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
+func (r *router) NewIter(from, to []byte) (kv.Iterator, error) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return r.DB.NewIter(&pebble.IterOptions{LowerBound: r.translate(o.LowerBound), UpperBound: r.translate(o.UpperBound)})
+	return r.DB.NewIter(r.translate(from), r.translate(to))
 }
 
 // partialPrefixes returns the first bytes of the keys of the two partial indexes.
@@ -124,7 +122,7 @@ func (x *Index) openPart(prefix byte) (*Index, error) {
 func (x *Index) dropPartial() (err error) {
 	for _, prefix := range x.partialPrefixes() {
 		if x.served == nil || x.served.prefix != prefix {
-			err = errors.Join(err, x.db.DeleteRange([]byte{prefix}, []byte{prefix + 1}, pebble.NoSync))
+			err = errors.Join(err, x.db.DeleteRange([]byte{prefix}, []byte{prefix + 1}, kv.NoSync))
 		}
 	}
 	return err
@@ -137,8 +135,8 @@ func (x *Index) newPartial(floor uint64) (*Index, error) {
 	if x.served != nil && x.served.prefix == prefix {
 		prefix = prefixes[1]
 	}
-	err := errors.Join(x.dropPartial(), x.db.Set(kv.Key(prefix, kindFloor), kv.Uint64(floor), pebble.NoSync),
-		x.db.Set(kv.Key(prefix, kindCursor), encodeCursor(floor), pebble.NoSync))
+	err := errors.Join(x.dropPartial(), x.db.Set(kv.Key(prefix, kindFloor), kv.Uint64(floor), kv.NoSync),
+		x.db.Set(kv.Key(prefix, kindCursor), encodeCursor(floor), kv.NoSync))
 	if err != nil {
 		return nil, err
 	}

@@ -5,8 +5,6 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -40,7 +38,7 @@ func (w *writer) addReply(i uint64, r *treaty.Record) error {
 }
 
 // filersOf returns the nations that filed a reply, in alphabetical order, and the indexes of their records.
-func (x *Index) filersOf(db pebble.Reader, reply *treaty.Reply) (nations []treaty.Nation, at []uint64, err error) {
+func (x *Index) filersOf(db kv.Reader, reply *treaty.Reply) (nations []treaty.Nation, at []uint64, err error) {
 	hash := treaty.HashOf(treaty.Encode(reply))
 	prefix := x.key(kindReply, reply.About[:], hash[:])
 	err = eachNation(db, prefix, func(key, value []byte) error {

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/internal/standing"
 	"truceline/treaty"
@@ -81,7 +79,7 @@ func (x *Index) StandingEntry(id treaty.Hash) ([]byte, error) {
 // returns zero if the incident is unknown.
 func (x *Index) CaseOf(incident treaty.Hash) (treaty.Hash, error) { return x.caseOf(x.db, incident) }
 
-func (x *Index) caseOf(db pebble.Reader, incident treaty.Hash) (treaty.Hash, error) {
+func (x *Index) caseOf(db kv.Reader, incident treaty.Hash) (treaty.Hash, error) {
 	if x.net.IsPublicLog() { // a public log has no incidents, but each verdict names its event's first incident
 		first, err := x.firstVerdictOn(db, incident)
 		if err != nil || first.Verdict == nil {
@@ -112,7 +110,7 @@ func (x *Index) caseOf(db pebble.Reader, incident treaty.Hash) (treaty.Hash, err
 }
 
 // firstVerdictOn returns the first verdict on an incident, or the zero value if there is none.
-func (x *Index) firstVerdictOn(db pebble.Reader, incident treaty.Hash) (FinalVerdict, error) {
+func (x *Index) firstVerdictOn(db kv.Reader, incident treaty.Hash) (FinalVerdict, error) {
 	indexes, err := scanAscending(db, x.key(kindJudged, incident[:]), 0, End, 1)
 	if err != nil || len(indexes) == 0 {
 		return FinalVerdict{}, err

@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -13,7 +11,7 @@ import (
 // A writer adds a range of entries to the index in one atomic batch. Reads of the batch see its own writes.
 type writer struct {
 	*Index
-	batch *pebble.Batch
+	batch kv.Batch
 
 	newConviction, newEarlierAmendment, sourcesChanged bool
 }
@@ -31,7 +29,7 @@ func (x *Index) indexRange(from, to uint64) (err error) {
 		return err
 	}
 	// The batch needs no sync: after a power cut, the same entries are indexed again.
-	if err := w.batch.Commit(pebble.NoSync); err != nil {
+	if err := w.batch.Commit(kv.NoSync); err != nil {
 		return err
 	}
 	if w.sourcesChanged {

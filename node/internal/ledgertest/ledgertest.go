@@ -2,16 +2,15 @@
 package ledgertest
 
 import (
-	"fmt"
 	"log/slog"
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/internal/kv"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -25,20 +24,13 @@ func (m machine) Apply(r *treaty.Record) (bool, [][]byte) {
 }
 func (m machine) Clone() ledger.Machine { return machine{m.State.Clone()} }
 
-// Quiet is a logger for Pebble that prints nothing.
-type Quiet struct{}
-
-func (Quiet) Infof(string, ...any)           {}
-func (Quiet) Errorf(string, ...any)          {}
-func (Quiet) Fatalf(format string, a ...any) { panic(fmt.Sprintf(format, a...)) }
-
 // World is a ledger to which a test submits the records of all nations.
 type World struct {
 	T       testing.TB
 	Fixture *treatytest.Fixture
 	Net     *treaty.Network
 	FS      *vfs.MemFS
-	DB      *pebble.DB
+	DB      kv.DB
 	Ledger  *ledger.Ledger
 
 	// Now is the time that new records carry, and Window the last sealed window.
@@ -83,7 +75,7 @@ func Must[T any](value T, err error) T {
 func (w *World) Open() {
 	// Use the newest format. With the default format, Pebble's log writer pools channels, and a channel must not be
 	// reused outside the synctest bubble that made it.
-	w.DB = Must(pebble.Open("db", &pebble.Options{FS: w.FS, Logger: Quiet{}, FormatMajorVersion: pebble.FormatNewest}))
+	w.DB = Must(kv.Open(w.FS, "db"))
 	w.Ledger = Must(ledger.Open(w.LedgerConfig()))
 }
 
@@ -120,7 +112,7 @@ func (w *World) Certify() treaty.Checkpoint {
 		}
 		cert.Sigs = append(cert.Sigs, treaty.VoteSigOf(s, v))
 	}
-	w.commit(func(b *pebble.Batch) (*ledger.Staged, error) { return w.Ledger.Stage(b, cert) })
+	w.commit(func(b kv.Batch) (*ledger.Staged, error) { return w.Ledger.Stage(b, cert) })
 	return c
 }
 
@@ -132,7 +124,7 @@ const CosignedAt = 1_700_000_000
 func (w *World) Cosign(c treaty.Checkpoint) {
 	w.T.Helper()
 	note := w.Fixture.Note(w.Net.Ledger(), c, CosignedAt)
-	w.commit(func(b *pebble.Batch) (*ledger.Staged, error) { return w.Ledger.SetCosigned(b, c.Size, note) })
+	w.commit(func(b kv.Batch) (*ledger.Staged, error) { return w.Ledger.SetCosigned(b, c.Size, note) })
 	if p := w.Ledger.Public(); p != nil && Must(p.Due()).Size > p.CosignedSize() {
 		if err := p.SetCosigned(w.Fixture.Note(w.Net, Must(p.Due()), CosignedAt)); err != nil {
 			w.T.Fatal(err)
@@ -140,13 +132,13 @@ func (w *World) Cosign(c treaty.Checkpoint) {
 	}
 }
 
-func (w *World) commit(fill func(*pebble.Batch) (*ledger.Staged, error)) {
+func (w *World) commit(fill func(kv.Batch) (*ledger.Staged, error)) {
 	w.T.Helper()
 	b := w.DB.NewBatch()
 	defer b.Close()
 	s, err := fill(b)
 	if err == nil {
-		err = b.Commit(pebble.Sync)
+		err = b.Commit(kv.Sync)
 	}
 	if err != nil {
 		w.T.Fatal(err)

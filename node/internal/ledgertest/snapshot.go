@@ -5,9 +5,8 @@ import (
 	"maps"
 	"math"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/ledger"
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -33,7 +32,7 @@ func (w *World) Replace(source *World) {
 		raw = append(raw, Must(l.ReadSnapshot(info.Size, i))...)
 	}
 	entries, _ := l.AllEntries(info.Size, l.FinalSize()) // Graft notices if the entries cannot all be read
-	w.commit(func(b *pebble.Batch) (*ledger.Staged, error) {
+	w.commit(func(b kv.Batch) (*ledger.Staged, error) {
 		return w.Ledger.Graft(b, Must(info.Decode(raw)), l.Certified(), func(yield func([]byte, error) bool) {
 			entries(func(_ uint64, e []byte) bool { return yield(bytes.Clone(e), nil) })
 		})

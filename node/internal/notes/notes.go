@@ -16,8 +16,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/kv"
 	"truceline/internal/postquantum"
 	"truceline/node/internal/index"
@@ -41,7 +39,7 @@ type Store struct {
 	Keys  *postquantum.Log
 	Index *index.Index
 
-	db     *pebble.DB
+	db     kv.DB
 	log    *slog.Logger
 	kind   byte
 	adding sync.Mutex
@@ -49,7 +47,7 @@ type Store struct {
 }
 
 // Open opens the notes of the log that x indexes.
-func Open(db *pebble.DB, x *index.Index, log *slog.Logger) (_ *Store, err error) {
+func Open(db kv.DB, x *index.Index, log *slog.Logger) (_ *Store, err error) {
 	s := &Store{Index: x, db: db, log: log, kind: 'l'}
 	if x.Net().IsPublicLog() {
 		s.kind = 'p'
@@ -94,7 +92,7 @@ func (s *Store) dayKey(start treaty.Time) []byte {
 
 // last returns the last valid note that belongs to a day in [from, to) and covers at most `size` entries.
 func (s *Store) last(from, to treaty.Time, size uint64) (n Note, _ error) {
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: s.dayKey(from), UpperBound: s.dayKey(to)})
+	it, err := s.db.NewIter(s.dayKey(from), s.dayKey(to))
 	if err != nil {
 		return n, err
 	}
@@ -143,7 +141,7 @@ func (s *Store) Add(text []byte) error {
 	if err := errors.Join(b.DeleteRange(s.dayKey(start), key, nil), b.Set(key, text, nil)); err != nil {
 		return err
 	}
-	if err := b.Commit(pebble.Sync); err != nil {
+	if err := b.Commit(kv.Sync); err != nil {
 		return fmt.Errorf("store a post-quantum note: %w", err)
 	}
 	s.latest.Store(&Note{c.Size, text})

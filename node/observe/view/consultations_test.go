@@ -8,9 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/internal/fsck"
+	"truceline/internal/kv"
 	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"
@@ -116,7 +115,7 @@ func TestConsultations(t *testing.T) {
 	if err := index.Check(w.DB, w.Ledger.CosignedSize(), func(i uint64) (bool, error) { e, err := w.Ledger.Entry(i); return treaty.IsVerdict(e), err }, &report); err != nil || len(report.Findings) > 0 {
 		t.Errorf("fsck: %v %+v", err, report)
 	}
-	if err := w.DB.DeleteRange([]byte{'o'}, []byte{'o' + 1}, pebble.NoSync); err != nil {
+	if err := w.DB.DeleteRange([]byte{'o'}, []byte{'o' + 1}, kv.NoSync); err != nil {
 		t.Fatal(err)
 	}
 	w.DB.Close()

@@ -5,9 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/tally"
+	"truceline/internal/kv"
 	"truceline/node/observe/internal/observetest"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -74,7 +73,7 @@ func TestMisbehaviour(t *testing.T) {
 	w.DB.Close()
 	w.Open()
 	check("after a restart")
-	if err := w.DB.DeleteRange([]byte{'o'}, []byte{'o' + 1}, pebble.NoSync); err != nil {
+	if err := w.DB.DeleteRange([]byte{'o'}, []byte{'o' + 1}, kv.NoSync); err != nil {
 		t.Fatal(err)
 	}
 	w.DB.Close()

@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/attribution"
 	"truceline/consensus/tally"
+	"truceline/internal/kv"
 	"truceline/node/evidence"
 	"truceline/node/judging/internal/incursion"
 	"truceline/node/judging/search"
@@ -82,7 +82,7 @@ func newWorld(t testing.TB, fix *treatytest.Fixture, stagger time.Duration) *wor
 		asked: map[Search]bool{}, names: map[treaty.Hash]string{}, verdicts: map[treaty.Hash]*treaty.Verdict{},
 		shown: map[treaty.Hash]State{},
 	}
-	db := must(pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: quietLogger{pebble.DefaultLogger}}))
+	db := must(kv.Open(vfs.NewMem(), "db"))
 	t.Cleanup(func() { _ = db.Close() })
 	w.store = must(evidence.Open(evidence.Config{
 		DB: db, Net: fix.Net, Nation: w.self, Log: slog.New(slog.DiscardHandler),
@@ -108,11 +108,6 @@ func newWorld(t testing.TB, fix *treatytest.Fixture, stagger time.Duration) *wor
 	w.certify()
 	return w
 }
-
-// quietLogger drops the line that Pebble logs for each store that it opens.
-type quietLogger struct{ pebble.Logger }
-
-func (quietLogger) Infof(string, ...any) {}
 
 func must[T any](v T, err error) T {
 	if err != nil {

@@ -9,9 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/kv"
 	"truceline/node/evidence"
 	"truceline/node/pool"
 	"truceline/treaty"
@@ -22,7 +22,7 @@ import (
 func newAuthor(t *testing.T, isFinal func(treaty.Hash) bool) *Author {
 	t.Helper()
 	fix := treatytest.New(4)
-	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem()})
+	db, err := kv.Open(vfs.NewMem(), "db")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,8 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -30,9 +29,9 @@ type BackupMark struct {
 const maxReason = 1024
 
 // MarkBackup stores a BackupMark and syncs it.
-func MarkBackup(db *pebble.DB, reason string) (*BackupMark, error) {
+func MarkBackup(db kv.DB, reason string) (*BackupMark, error) {
 	m := &BackupMark{Version: 1, Since: time.Now().Unix(), Reason: reason[:min(len(reason), maxReason)]}
-	if err := db.Set(KeyBackup, treaty.Encode(m), pebble.Sync); err != nil {
+	if err := db.Set(KeyBackup, treaty.Encode(m), kv.Sync); err != nil {
 		return nil, fmt.Errorf("record that this node is in backup mode: %w", err)
 	}
 	return m, nil

@@ -11,11 +11,9 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
-)
 
-// Format is the Pebble format of all releases. Pebble never lowers a store's format, so a newer one would prevent a
-// downgrade to an earlier release.
-const Format = pebble.FormatValueSeparation
+	"truceline/internal/kv"
+)
 
 // Config configures Open.
 type Config struct {
@@ -30,13 +28,13 @@ type Config struct {
 
 // Open opens the store of a running node, of an ended accord or of a copied ledger. It creates one only in a folder
 // that has never had one.
-func Open(cfg Config) (*pebble.DB, error) {
+func Open(cfg Config) (kv.DB, error) {
 	var opened atomic.Bool
 	opts := &pebble.Options{
 		FS: watchedFS{cfg.FS, cfg.Failure}, MemTableSize: uint64(cfg.MemTableBytes), L0CompactionThreshold: 4,
-		MemTableStopWritesThreshold: 4, Logger: logger{QuietLogger{cfg.Failure}, cfg.Log},
+		MemTableStopWritesThreshold: 4, Logger: kv.Logger{Log: cfg.Log, Fatal: cfg.Failure.Raise},
 		EventListener:      eventListener(cfg, &opened),
-		FormatMajorVersion: Format,
+		FormatMajorVersion: kv.Format,
 	}
 	// Pebble takes the memory of two memtables out of the cache, so add that to its size.
 	cache := pebble.NewCache(cfg.CacheBytes + 2*cfg.MemTableBytes)
@@ -59,7 +57,7 @@ func Open(cfg Config) (*pebble.DB, error) {
 			return nil, err
 		}
 	}
-	db, err := pebble.Open(store, opts)
+	db, err := kv.OpenWith(store, opts)
 	if IsFull(err) {
 		return nil, &Error{err.Error()}
 	}

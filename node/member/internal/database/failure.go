@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+
+	"truceline/internal/kv"
 )
 
 // Error is a disk failure from which Pebble cannot recover, such as a full or missing disk. The data that was stored
@@ -84,38 +86,11 @@ func (f *Failure) Guard(do func() error) error {
 }
 
 // Close closes the store unless it has failed. Closing writes, so a failed store stays open until the process ends.
-func (f *Failure) Close(db *pebble.DB) error {
+func (f *Failure) Close(db kv.DB) error {
 	if f.Err() != nil {
 		return nil
 	}
 	return db.Close()
-}
-
-// QuietLogger is a pebble.Logger that discards all messages except fatal ones.
-type QuietLogger struct{ Failure *Failure }
-
-// Infof discards the message.
-func (QuietLogger) Infof(string, ...any) {}
-
-// Errorf discards the message.
-func (QuietLogger) Errorf(string, ...any) {}
-
-// Fatalf raises the failure, or panics if there is no Failure to raise.
-func (l QuietLogger) Fatalf(format string, args ...any) {
-	if l.Failure == nil {
-		panic(fmt.Sprintf(format, args...))
-	}
-	l.Failure.Raise(fmt.Sprintf(format, args...))
-}
-
-// logger is like QuietLogger, but also logs Pebble's errors.
-type logger struct {
-	QuietLogger
-	log *slog.Logger
-}
-
-func (l logger) Errorf(format string, args ...any) {
-	l.log.Error("store", slog.String("message", fmt.Sprintf(format, args...)))
 }
 
 // eventListener returns a listener that makes errors fatal (Failure.Raise) if Pebble would otherwise retry them for

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/cockroachdb/errors/oserror"
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/kv"
@@ -64,7 +63,7 @@ type FileIdentity struct {
 }
 
 // CopyReason explains why the folder appears to be a copy. It returns "" if there is no sign of that.
-func CopyReason(db *pebble.DB, fs vfs.FS, dir string) string {
+func CopyReason(db kv.DB, fs vfs.FS, dir string) string {
 	stored, err := kv.Get(db, KeyFolder)
 	if err != nil {
 		return err.Error()
@@ -86,7 +85,7 @@ func CopyReason(db *pebble.DB, fs vfs.FS, dir string) string {
 
 // MarkFolder creates the file that reveals copies of the folder (markerName) if necessary, and stores its inode and
 // ctime.
-func MarkFolder(db *pebble.DB, fs vfs.FS, dir string) error {
+func MarkFolder(db kv.DB, fs vfs.FS, dir string) error {
 	current, ok, err := markerIdentity(fs, dir)
 	if err != nil {
 		f, err := fs.Create(fs.PathJoin(dir, markerName), "truceline")
@@ -116,7 +115,7 @@ func MarkFolder(db *pebble.DB, fs vfs.FS, dir string) error {
 	if err != nil || bytes.Equal(stored, treaty.Encode(current)) {
 		return err
 	}
-	return db.Set(KeyFolder, treaty.Encode(current), pebble.Sync)
+	return db.Set(KeyFolder, treaty.Encode(current), kv.Sync)
 }
 
 // markerIdentity returns the marker file's identity. ok is false if the file system provides none.

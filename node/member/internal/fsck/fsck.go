@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/finality"
@@ -39,9 +38,9 @@ type Config struct {
 	EvidenceCopy *kept.Copy
 	// Index, if set, checks the observers' index. `derived` reports whether the ledger entry at an index was derived by
 	// the tally, as a verdict is.
-	Index func(db *pebble.DB, size uint64, derived func(uint64) (bool, error), out *fsck.Report) error
+	Index func(db kv.DB, size uint64, derived func(uint64) (bool, error), out *fsck.Report) error
 	// ReadLedger, if set, is called before any repair, provided that the ledger can be opened.
-	ReadLedger func(db *pebble.DB, entry func(uint64) ([]byte, error))
+	ReadLedger func(db kv.DB, entry func(uint64) ([]byte, error))
 	// Files, if set, checks the files outside the store, and returns a function that repairs them.
 	Files func(out *fsck.Report) (repair func() error, err error)
 }
@@ -115,7 +114,7 @@ type checker struct {
 }
 
 // recoverEvidence restores cited evidence from the second copy, if the damage may have affected it.
-func (f *checker) recoverEvidence(db *pebble.DB) (err error) {
+func (f *checker) recoverEvidence(db kv.DB) (err error) {
 	affectsEvidence := func(x fsck.Finding) bool { return x.Store == database.Name || x.Store == kept.StoreName }
 	if slices.ContainsFunc(f.out.Findings, affectsEvidence) {
 		f.restored, f.lost, err = kept.Recover(db, f.cfg.EvidenceCopy, f.cfg.Net.Accord.Policy.Window())
@@ -124,7 +123,7 @@ func (f *checker) recoverEvidence(db *pebble.DB) (err error) {
 }
 
 // checkStore runs each package's check on a readable store.
-func (f *checker) checkStore(db *pebble.DB) error {
+func (f *checker) checkStore(db kv.DB) error {
 	mark, err := kv.Get(db, database.KeyBackup)
 	if err != nil {
 		return err
@@ -156,7 +155,7 @@ func (f *checker) checkStore(db *pebble.DB) error {
 	)
 }
 
-func (f *checker) evidenceConfig(db *pebble.DB) evidence.Config {
+func (f *checker) evidenceConfig(db kv.DB) evidence.Config {
 	return evidence.Config{DB: db, Net: f.cfg.Net, Nation: f.cfg.Nation, Log: f.cfg.Log}
 }
 
@@ -167,7 +166,7 @@ const votesName = "votes"
 var ownKeys = [][]byte{finalize.KeyVoted, finalize.KeyCosign, database.KeyBackup, database.KeyFolder}
 
 // checkVotes checks the values of ownKeys.
-func (f *checker) checkVotes(db *pebble.DB) error {
+func (f *checker) checkVotes(db kv.DB) error {
 	for _, k := range ownKeys {
 		v, err := kv.Get(db, k)
 		if err != nil {
@@ -213,7 +212,7 @@ func (f *checker) validateOwnKey(k, v []byte) error {
 }
 
 // checkAbandoned checks the entries that were saved during rollbacks.
-func (f *checker) checkAbandoned(db *pebble.DB) error {
+func (f *checker) checkAbandoned(db kv.DB) error {
 	if _, err := order.OpenAbandoned(db); err != nil {
 		f.out.Add(fsck.Finding{
 			Store: votesName, Key: "entries put aside", Wrong: err.Error(), Repair: "remove them: other " +
@@ -231,8 +230,8 @@ var knownPrefixes = []byte{
 }
 
 // checkUnknownKeys reports keys that no package writes. Obsolete keys under c/ share kept.Prefix, and are ignored.
-func (f *checker) checkUnknownKeys(db *pebble.DB) error {
-	it, err := db.NewIter(nil)
+func (f *checker) checkUnknownKeys(db kv.DB) error {
+	it, err := db.NewIter(nil, nil)
 	if err != nil {
 		return err
 	}

@@ -14,18 +14,19 @@ import (
 	"github.com/cockroachdb/pebble/v2/record"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/internal/kv"
 	"truceline/node/member/internal/database"
 )
 
 // open opens the store in the named folder without compactions, so that a corrupt block affects only the reads of that
 // block. It creates a missing store only if the name is newName.
-func (f *checker) open(name string, write bool) (*pebble.DB, error) {
+func (f *checker) open(name string, write bool) (kv.DB, error) {
 	cache := pebble.NewCache(8 << 20)
 	defer cache.Unref()
 	opts := &pebble.Options{
 		FS: f.cfg.FS, Cache: cache, ReadOnly: !write, ErrorIfNotExists: name != newName,
 		DisableAutomaticCompactions: true,
-		Logger:                      database.QuietLogger{Failure: f.failure}, FormatMajorVersion: database.Format,
+		Logger:                      kv.Logger{Fatal: f.failure.Raise}, FormatMajorVersion: kv.Format,
 	}
 	opts.EventListener = &pebble.EventListener{
 		DataCorruption: func(pebble.DataCorruptionInfo) {},
@@ -35,7 +36,7 @@ func (f *checker) open(name string, write bool) (*pebble.DB, error) {
 			}
 		},
 	}
-	return pebble.Open(f.path(name), opts)
+	return kv.OpenWith(f.path(name), opts)
 }
 
 // keyRange is an unreadable range of keys, [from, to).
@@ -61,10 +62,10 @@ const maxBadRanges = 1024
 
 // scan calls `do` for every readable key in [from, to), and returns the unreadable ranges. Pass nil for a missing
 // bound, because Pebble's invariant checks reject an empty slice.
-func (f *checker) scan(db *pebble.DB, from, to []byte, do func(k, v []byte) error) (bad []keyRange, err error) {
+func (f *checker) scan(db kv.DB, from, to []byte, do func(k, v []byte) error) (bad []keyRange, err error) {
 	at := from
 	for n := uint64(0); ; {
-		it, err := db.NewIter(&pebble.IterOptions{LowerBound: at, UpperBound: to})
+		it, err := db.NewIter(at, to)
 		if err != nil {
 			return nil, err
 		}
@@ -102,7 +103,7 @@ func (f *checker) scan(db *pebble.DB, from, to []byte, do func(k, v []byte) erro
 // nextReadable returns the first readable key after a corrupt block, or nil. It treats the first ten bytes of a key as
 // a number, and probes with doubling steps until a read succeeds. A binary search then narrows the result down. That
 // takes at most 160 reads.
-func (f *checker) nextReadable(db *pebble.DB, from []byte) []byte {
+func (f *checker) nextReadable(db kv.DB, from []byte) []byte {
 	const bits = 80
 	head := make([]byte, bits/8)
 	copy(head, from)
@@ -112,7 +113,7 @@ func (f *checker) nextReadable(db *pebble.DB, from []byte) []byte {
 		if at.BitLen() > bits {
 			return at, nil, false
 		}
-		it, err := db.NewIter(&pebble.IterOptions{LowerBound: at.FillBytes(make([]byte, bits/8))})
+		it, err := db.NewIter(at.FillBytes(make([]byte, bits/8)), nil)
 		if err != nil {
 			return at, nil, false
 		}
@@ -145,7 +146,7 @@ func (f *checker) nextReadable(db *pebble.DB, from []byte) []byte {
 
 // openOld opens the damaged store for reading. If damaged write-ahead logs or missing marker files prevent that, it
 // opens a patched copy. It returns nil if there is no readable store.
-func (f *checker) openOld() (*pebble.DB, error) {
+func (f *checker) openOld() (kv.DB, error) {
 	if exists, err := f.exists(database.Name); err != nil || !exists {
 		return nil, err
 	}
@@ -213,7 +214,7 @@ func (f *checker) restoreMarkers(store string) error {
 		}
 	}
 	for _, m := range []struct{ marker, value string }{
-		{"marker.manifest.", manifest}, {"marker.format-version.", database.Format.String()},
+		{"marker.manifest.", manifest}, {"marker.format-version.", kv.Format.String()},
 	} {
 		if slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, m.marker) }) {
 			continue

@@ -13,6 +13,7 @@ import (
 
 	"truceline/consensus/raftlog"
 	"truceline/internal/fsck"
+	"truceline/internal/kv"
 	"truceline/internal/vfsfile"
 	"truceline/node/evidence"
 	"truceline/node/kept"
@@ -81,7 +82,7 @@ func (f *checker) checkAndRepair() error {
 			err = errors.Join(err, b.DeleteRange(keys[0], keys[1], nil))
 		}
 	}
-	return errors.Join(err, b.Commit(pebble.Sync), f.recoverEvidence(db), db.Close())
+	return errors.Join(err, b.Commit(kv.Sync), f.recoverEvidence(db), db.Close())
 }
 
 // check reads every key, and then runs the packages' own checks.
@@ -97,7 +98,7 @@ func (f *checker) check() error {
 	if err == nil && !exists {
 		return nil
 	}
-	var db *pebble.DB
+	var db kv.DB
 	if err == nil {
 		db, err = f.open(database.Name, false)
 	}
@@ -139,7 +140,7 @@ func (f *checker) replace() error {
 	if err == nil {
 		err = f.recoverEvidence(db)
 	}
-	err = errors.Join(err, db.LogData(nil, pebble.Sync), db.Close(), f.cfg.FS.RemoveAll(f.path(cutName)))
+	err = errors.Join(err, db.LogData(nil, kv.Sync), db.Close(), f.cfg.FS.RemoveAll(f.path(cutName)))
 	if err != nil {
 		return err
 	}
@@ -180,7 +181,7 @@ const copyBytes = 4 << 20
 
 // salvage copies the data that only this nation has: its votes and its own evidence, cited or not. Unreadable and
 // invalid values are skipped, which is safe in backup mode.
-func (f *checker) salvage(db *pebble.DB) error {
+func (f *checker) salvage(db kv.DB) error {
 	old, err := f.openOld()
 	if err != nil || old == nil {
 		return err
@@ -191,7 +192,7 @@ func (f *checker) salvage(db *pebble.DB) error {
 			return err
 		}
 		defer b.Reset()
-		return b.Commit(pebble.NoSync)
+		return b.Commit(kv.NoSync)
 	}
 	read := func(from, to []byte, do func(k, v []byte) error) (all bool, err error) {
 		bad, err := f.scan(old, from, to, do)
@@ -210,7 +211,7 @@ func (f *checker) salvage(db *pebble.DB) error {
 	return errors.Join(
 		copyValid([]byte{kept.Prefix}, []byte{kept.Prefix + 1}, kept.Sound),
 		copyValid([]byte("v"), []byte("w"), f.validateOwnKey), copyValid(from, to, raftlog.CheckStable),
-		evidence.Keep(f.evidenceConfig(old), read, set), b.Commit(pebble.NoSync), b.Close(), old.Close(),
+		evidence.Keep(f.evidenceConfig(old), read, set), b.Commit(kv.NoSync), b.Close(), old.Close(),
 	)
 }
 

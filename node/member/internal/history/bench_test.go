@@ -12,12 +12,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/bloom"
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
 	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
+	"truceline/node/member/internal/database"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -66,12 +66,11 @@ func fetchAndIndex(b *testing.B, source *ledgertest.World) (entries uint64, byte
 		b.Fatal(err)
 	}
 	w := ledgertest.New(b, source.Fixture)
-	options := &pebble.Options{CacheSize: 16 << 20, FormatMajorVersion: pebble.FormatNewest}
-	for i := range options.Levels {
-		options.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
-	}
 	_ = w.DB.Close()
-	w.DB = ledgertest.Must(pebble.Open(b.TempDir(), options))
+	w.DB = ledgertest.Must(database.Open(database.Config{
+		FS: vfs.Default, Dir: b.TempDir(), CacheBytes: 8 << 20, MemTableBytes: 4 << 20,
+		Failure: database.NewFailure(func(err *database.Error) { b.Error(err) }), Log: slog.Default(),
+	}))
 	w.Ledger = ledgertest.Must(ledger.Open(w.LedgerConfig()))
 	w.Replace(source)
 	var received atomic.Int64

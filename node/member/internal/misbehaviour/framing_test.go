@@ -9,13 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/finality"
 	"truceline/internal/fullset"
+	"truceline/internal/kv"
 	"truceline/node/evidence"
-	"truceline/node/member/internal/database"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -215,11 +214,11 @@ func (s *simulation) vote(steps int) (heights uint64) {
 // write makes an honest nation sign remarks, seals and attestations, with random power cuts between them.
 func (s *simulation) write(k treaty.Nation, steps int) {
 	var disk *vfs.MemFS
-	var db *pebble.DB
+	var db kv.DB
 	var store *evidence.Store
 	open := func(fs *vfs.MemFS) {
 		var err error
-		if db, err = pebble.Open("db", &pebble.Options{FS: fs, Logger: database.QuietLogger{}}); err != nil {
+		if db, err = kv.Open(fs, "db"); err != nil {
 			s.t.Fatal(err)
 		}
 		log := slog.New(slog.NewTextHandler(io.Discard, nil))

@@ -8,13 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/finality"
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
-	"truceline/node/member/internal/database"
+	"truceline/internal/kv"
 	"truceline/node/member/internal/tallyledger"
 	"truceline/node/pool"
 	"truceline/treaty"
@@ -33,7 +32,7 @@ type fixture struct {
 }
 
 func newFixture(t *testing.T) *fixture {
-	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}})
+	db, err := kv.Open(vfs.NewMem(), "db")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
 	"truceline/treaty"
@@ -22,7 +20,7 @@ import (
 // entries go into Pebble's write-ahead log before the Raft log is discarded, so a power cut cannot lose both copies.
 // Abandoned is safe for concurrent use.
 type Abandoned struct {
-	db *pebble.DB
+	db kv.DB
 
 	mu       sync.Mutex
 	layers   []abandonedLayer // the oldest first
@@ -84,7 +82,7 @@ func (l *abandonedLayer) row(kind byte, i int) []byte {
 
 // OpenAbandoned loads from db the entries that earlier rollbacks have saved. It skips a rollback's entries if they were
 // not saved completely.
-func OpenAbandoned(db *pebble.DB) (*Abandoned, error) {
+func OpenAbandoned(db kv.DB) (*Abandoned, error) {
 	s := &Abandoned{db: db}
 	const headerKeyLen = len(AbandonedPrefix) + 8 + len(treaty.Hash{})
 	var headerKey []byte
@@ -133,14 +131,14 @@ func (s *Abandoned) Put(u ledger.Unfinal) error {
 			return nil
 		}
 		o.Prepared = true // the nation cast its prepare vote after these entries were saved
-		return s.db.Set(o.key(), treaty.Encode(&o.layerHeader), pebble.NoSync)
+		return s.db.Set(o.key(), treaty.Encode(&o.layerHeader), kv.NoSync)
 	}
 	s.hasRows = true
 	b := s.db.NewBatch()
 	defer func() { _ = b.Close() }()
 	set := func(k, v []byte) error {
 		if b.Len() > batchBytes {
-			if err := b.Commit(pebble.NoSync); err != nil {
+			if err := b.Commit(kv.NoSync); err != nil {
 				return err
 			}
 			b.Reset()
@@ -154,14 +152,14 @@ func (s *Abandoned) Put(u ledger.Unfinal) error {
 	for i, e := range u.Entries[:top.Size-u.From] {
 		err = errors.Join(err, set(l.row('e', i), e))
 	}
-	if err = errors.Join(err, set(l.key(), treaty.Encode(&l.layerHeader)), b.Commit(pebble.NoSync)); err != nil {
+	if err = errors.Join(err, set(l.key(), treaty.Encode(&l.layerHeader)), b.Commit(kv.NoSync)); err != nil {
 		return fmt.Errorf("save abandoned entries: %w", err)
 	}
 	s.layers = slices.DeleteFunc(s.layers, func(o abandonedLayer) bool {
 		if !isPrefix(o) {
 			return false
 		}
-		err = errors.Join(err, s.db.DeleteRange(o.key(), o.row('f', 0), pebble.NoSync))
+		err = errors.Join(err, s.db.DeleteRange(o.key(), o.row('f', 0), kv.NoSync))
 		return true
 	})
 	s.layers = append(s.layers, l)
@@ -182,7 +180,7 @@ func (s *Abandoned) Put(u ledger.Unfinal) error {
 	}
 	evicted := s.layers[oldest]
 	s.layers = slices.Delete(s.layers, oldest, oldest+1)
-	return s.db.DeleteRange(evicted.key(), evicted.row('f', 0), pebble.NoSync)
+	return s.db.DeleteRange(evicted.key(), evicted.row('f', 0), kv.NoSync)
 }
 
 // NotePrepared records this nation's prepare vote for c. The saved entries up to c are then not evicted until the given
@@ -250,5 +248,5 @@ func (s *Abandoned) Prune(height uint64) error {
 		s.logged = nil
 	}
 	return s.db.DeleteRange([]byte(AbandonedPrefix), binary.BigEndian.AppendUint64([]byte(AbandonedPrefix), height+1),
-		pebble.NoSync)
+		kv.NoSync)
 }

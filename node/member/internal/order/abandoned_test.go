@@ -3,12 +3,10 @@ package order
 import (
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
-	"truceline/node/member/internal/database"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -16,7 +14,7 @@ import (
 // Two Raft logs can yield the same ledger. Would catch a second layer that overwrites the first on disk.
 func TestSameLedgerFromTwoRaftLogs(t *testing.T) {
 	t.Parallel()
-	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}})
+	db, err := kv.Open(vfs.NewMem(), "db")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +45,7 @@ func TestSameLedgerFromTwoRaftLogs(t *testing.T) {
 // Would catch a hostile leader that evicts a prepared layer by forcing many rollbacks, and unbounded unprepared layers.
 func TestPreparedStaysOnDisk(t *testing.T) {
 	t.Parallel()
-	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}})
+	db, err := kv.Open(vfs.NewMem(), "db")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +101,7 @@ func TestPreparedStaysOnDisk(t *testing.T) {
 // Would catch the eviction of a layer that was saved before this nation prepared it.
 func TestPreparedLaterStaysOnDisk(t *testing.T) {
 	t.Parallel()
-	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}})
+	db, err := kv.Open(vfs.NewMem(), "db")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,7 +135,7 @@ func TestIncompleteLayer(t *testing.T) {
 	t.Parallel()
 	db, _ := newLedger(t, treatytest.New(4))
 	l := abandonedLayer{layerHeader{Height: 1}, []treaty.Checkpoint{{Size: 1, Index: 1, Term: 2}}}
-	if err := db.Set(l.row('c', 0), treaty.Encode(&l.bounds[0]), pebble.Sync); err != nil {
+	if err := db.Set(l.row('c', 0), treaty.Encode(&l.bounds[0]), kv.Sync); err != nil {
 		t.Fatal(err)
 	}
 	s, err := OpenAbandoned(db)
@@ -155,7 +153,7 @@ func TestIncompleteLayer(t *testing.T) {
 // Would catch checkpoints from the startup that stay in memory until the next change of leader.
 func TestPruneForgetsLoggedCheckpoints(t *testing.T) {
 	t.Parallel()
-	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}})
+	db, err := kv.Open(vfs.NewMem(), "db")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,22 +8,21 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/finality"
 	"truceline/consensus/ledger"
+	"truceline/internal/kv"
 	"truceline/node/finalize"
-	"truceline/node/member/internal/database"
 	"truceline/node/member/internal/tallyledger"
 	"truceline/node/pool"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
-func newLedger(t *testing.T, fix *treatytest.Fixture) (*pebble.DB, *ledger.Ledger) {
+func newLedger(t *testing.T, fix *treatytest.Fixture) (kv.DB, *ledger.Ledger) {
 	t.Helper()
-	db, err := pebble.Open("db", &pebble.Options{FS: vfs.NewMem(), Logger: database.QuietLogger{}})
+	db, err := kv.Open(vfs.NewMem(), "db")
 	if err != nil {
 		t.Fatal(err)
 	}

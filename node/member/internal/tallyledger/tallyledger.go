@@ -4,10 +4,9 @@ package tallyledger
 import (
 	"log/slog"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/internal/kv"
 	"truceline/treaty"
 )
 
@@ -22,7 +21,7 @@ func (m machine) Apply(r *treaty.Record) (taken bool, derived [][]byte) {
 func (m machine) Clone() ledger.Machine { return machine{m.State.Clone()} }
 
 // Config returns the configuration of a ledger whose state machine is the tally.
-func Config(db *pebble.DB, net *treaty.Network, log *slog.Logger) ledger.Config {
+func Config(db kv.DB, net *treaty.Network, log *slog.Logger) ledger.Config {
 	return ledger.Config{
 		DB: db, Net: net, Log: log,
 		New: func() ledger.Machine { return machine{tally.New(net)} },
