@@ -128,7 +128,7 @@ func (p *Prepared) examine(e *Event, docket *treaty.Docket, c *Context) judge.Re
 func (p *Prepared) LocatesWithout(k treaty.Nation, e *Event, events []Event) bool {
 	review := p.scene.Sounds.Review(e, k)
 	review.Events = events
-	return review.Find(review.Everybody()) != nil
+	return review.Locate() != nil
 }
 
 // SecondSearch holds the inputs of [Prepared.SearchAgain].

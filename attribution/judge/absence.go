@@ -138,14 +138,14 @@ func (q *examination) withOmitted(near neighbourhood) neighbourhood {
 
 // ownOutcome locates the event with all nations of q's scene, and applies a test to it as a shot by the given party.
 func (q *examination) ownOutcome(party treaty.Party, test func(*outcome) bool) bool {
-	if q.review.Doubted == nil {
-		shot := q.review.Find(q.review.Everybody())
+	if q.located == nil {
+		shot := q.review.Locate()
 		if shot == nil {
 			return false
 		}
 		q.prepareLeaveOut(shot)
 	}
-	return test(&outcome{party: party, shot: q.review.Doubted})
+	return test(&outcome{party: party, shot: q.located})
 }
 
 // isExcusedByAll reports whether the evidence of all nations shows that a breach which a second search has found may be
@@ -153,7 +153,7 @@ func (q *examination) ownOutcome(party treaty.Party, test func(*outcome) bool) b
 func (q *examination) isExcusedByAll(a *treaty.Assessment) bool {
 	w := q.whole
 	return w != nil && a.Flight == nil && w.ownOutcome(a.Party, func(c *outcome) bool {
-		own := &outcome{party: a.Party, shot: q.review.Doubted}
+		own := &outcome{party: a.Party, shot: q.located}
 		if !own.shot.SamePlace(c.shot) {
 			return false
 		}

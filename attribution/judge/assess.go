@@ -57,7 +57,7 @@ func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *
 	}
 	// Spoofed clocks, or radars that disagree on a trajectory, can turn one shot into two events. If a possible
 	// duplicate of the event e is a breach, e must not count as a second breach.
-	if q.anyIsBreach(slices.Concat(q.review.Twins(q.review.Doubted), q.sameRound(e))) || q.isExcusedByAll(&a) {
+	if q.anyIsBreach(slices.Concat(q.review.Twins(q.located), q.sameRound(e))) || q.isExcusedByAll(&a) {
 		a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
 		a.Reasons = append(a.Reasons, treaty.ReasonPoorFit)
 		slices.Sort(a.Reasons)
@@ -75,7 +75,7 @@ func (q *examination) anyIsBreach(blasts []event.Event) bool {
 // assess judges the blast e on its own, without checking whether it duplicates another event.
 func (q *examination) assess(e *event.Event) treaty.Assessment {
 	j := q.judge
-	base := q.proveByLanding(q.findAndJudge(q.review.Everybody()))
+	base := q.proveByLanding(q.judgeShot(q.review.Locate(), premise{}))
 	a := notConfirmed(e)
 	if !a.Class.Valid() {
 		a.Class = treaty.ClassUndetermined
@@ -118,7 +118,7 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 		base.finding = treaty.Inconclusive
 	}
 	q.leaveOut(&a, &base)
-	fire, accused := a.Finding == treaty.Breach && q.strike == nil, base
+	fire, accused := a.Finding == treaty.Breach && !base.isStrike(), base
 	if blocksFinding(base.reasons) {
 		a.Finding = treaty.Inconclusive
 	}

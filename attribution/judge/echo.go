@@ -3,6 +3,7 @@ package judge
 import (
 	"slices"
 
+	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/sound"
 	"truceline/treaty"
@@ -11,12 +12,13 @@ import (
 // mayBeEcho reports whether base.shot may be only the echo of another shot, fired from ground that the accused party
 // does not hold.
 func (q *examination) mayBeEcho(base *outcome, e int) bool {
+	var known []*event.Event
 	if q.context.Events != nil { // otherwise finding the other blasts would cost more than it saves
 		for _, b := range q.neighbours() {
-			q.review.Known = append(q.review.Known, b.Event)
+			known = append(known, b.Event)
 		}
 	}
-	return slices.ContainsFunc(q.review.EchoOf(base.shot, e), func(o *sound.Shot) bool {
+	return slices.ContainsFunc(q.review.EchoOf(base.shot, e, known), func(o *sound.Shot) bool {
 		return !q.holds(base.party, o.Places) && !q.isOwnShell(o)
 	})
 }

@@ -8,27 +8,13 @@ import (
 	"truceline/attribution/ground"
 	"truceline/attribution/internal/flight"
 	"truceline/attribution/num"
+	"truceline/internal/memo"
 	"truceline/treaty"
 )
 
 // A blast that breaks a clause whichever nations are left out may still be air defence, an intruder's fire, or a
 // demolition that all classifiers mistake for a gun. Leaving nations out does not remove an error that they all share.
-// The rules below guard against such errors, and the first that applies decides. A target is a flying object at which
-// the shot may have been aimed.
-//
-//	1  Two honest nations tracked the projectile over the line, or one tracked it to an impact that microphones heard
-//	   (trackedround.go): BREACH. An interceptor may cross the line too, so a rocket needs the heard impact if there
-//	   was a target in the last 30 s.
-//	2  An honest nation saw an intruder from across the line nearby, or shells land at the place (neighbours.go):
-//	   INCONCLUSIVE.
-//	3  The projectile was heard to land beyond the line (crossfire.go): BREACH. Interceptors sound like rockets, and
-//	   autocannons like mortars, so for any weapon but a howitzer there must also be no target in the last 30 s.
-//	4  The clause excepts air defence: INCONCLUSIVE, or NO_BREACH if two honest nations saw the interception.
-//
-// A clause that does not except air defence forbids every shot, wherever the projectile goes:
-//
-//	5  The sound is a howitzer's and cannot be an interceptor's, or there was no target in the last 180 s: BREACH.
-//	6  Otherwise: INCONCLUSIVE.
+// The rules in fireRules guard against such errors. A target is a flying object at which the shot may have been aimed.
 
 const (
 	// gunReachM and missileReachM are the ranges of anti-aircraft guns and of interceptor missiles.
@@ -46,56 +32,151 @@ const (
 	// tenth of a howitzer's rounds reach rocketMayBeInterceptor, and any distant drone would excuse them.
 	rocketOutweighsWeapon = 0.5
 	// recentTarget is how long before a shot a flying object still counts as its target, if the projectile was heard to
-	// land beyond the line (rule 3 above). With the usual 180 s, a quarter of all mortar shots would stay undecided.
+	// land beyond the line. With the usual 180 s, a quarter of all mortar shots would stay undecided.
 	recentTarget = 30 * time.Second
 )
 
-// judgeFire checks whether an apparent breach may be air defence or an intruder's fire, by the rules at the top of this
-// file. The breach must already hold with nations left out. If the rules change the finding, judgeFire updates both the
-// assessment and `base`, the outcome with all nations.
-func (q *examination) judgeFire(a *treaty.Assessment, base *outcome, shot *event.Event) {
-	if q.trackedOverLine(base, shot) || q.watch.Honest(q.landingTrackers(base)) > 0 {
-		q.awaitsLanding = false
-		return
+// A fireRule decides an apparent breach, or returns nil if it does not apply.
+type fireRule func(*suspectedFire) *ruling
+
+// fireRules returns the rules in their order. The first that applies decides, and the last always applies.
+func fireRules() []fireRule {
+	return []fireRule{
+		roundWasTracked, intruderWasNear, placeIsShelled, cannotBeDefence, roundWasHeardToLand,
+		breaksOtherClause, targetWasHit, mayBeDefence,
 	}
-	if q.judge.contested(q.scene.onGround, q.context, shot, base.party, q.watch) {
-		a.Finding, base.reasons[treaty.ReasonContestedGround] = treaty.Inconclusive, true
-		return
-	}
-	if isHeavy(base) && q.isShelled(base, shot) {
-		a.Finding, a.Class, base.reasons[treaty.ReasonClassAmbiguous] = treaty.Inconclusive, treaty.ClassExplosion, true
-		q.awaitsLanding = true // later shots from the place can still outnumber the impacts
-		q.round = nil
-		return
-	}
-	q.airDefence = true
-	asDefence := q.judgeAsBaseRun(base.shot)
-	q.airDefence = false
-	accused := asDefence.finding == treaty.Breach && q.excludesDefence(base, shot)
-	if accused && asDefence.clause == base.clause {
-		return
-	}
-	cleared := asDefence.finding == treaty.NoBreach &&
-		q.watch.Honest(q.scene.air.Interceptions(shot, q.watch)) >= event.Backing
-	// Part of a barrage can mislead, so only the final assessment looks for the landing. A cleared shot gets none.
-	if q.awaitsRound(base) && (!q.context.Early || cleared) && q.roundLanded(base, shot) {
-		return
-	}
-	base.reasons[treaty.ReasonAirDefence] = !accused
-	if !accused && !cleared {
-		a.Finding = treaty.Inconclusive
-		return
-	}
-	// Judge the shot as air defence, and test that finding again with nations left out. Only a clause that does not
-	// except air defence can still give a BREACH.
-	q.airDefence, q.awaitsLanding = true, q.awaitsLanding && (!cleared || len(base.shot.Tracks()) > 0)
-	clear(q.runs)
-	base.finding, base.party, base.clause = asDefence.finding, asDefence.party, asDefence.clause
-	a.Likelihood = num.PPM(asDefence.likelihood)
-	q.leaveOut(a, base)
 }
 
-// trackedOverLine reports whether radars show that the shot was aimed beyond the line (rule 1 at the top of this file).
+// suspectedFire is a shot that is a breach with any e nations left out, unless a rule excuses it.
+type suspectedFire struct {
+	*examination
+	base *outcome // with all nations
+	shot *event.Event
+	// asDefence returns the outcome with all nations if the shot is taken for air defence.
+	asDefence func() *outcome
+	// isForbidden reports whether a clause forbids every shot, and this one cannot be air defence.
+	isForbidden func() bool
+}
+
+// A ruling is the result of a fireRule.
+type ruling struct {
+	// `outcome` has the finding, and is nil for INCONCLUSIVE.
+	outcome *outcome
+	reason  treaty.Reason // 0 if none
+	// isIncoming is set if the blast is taken for an explosion, and not for a shot.
+	isIncoming    bool
+	awaitsLanding bool
+}
+
+func (q *examination) suspect(base *outcome, shot *event.Event) *suspectedFire {
+	f := &suspectedFire{examination: q, base: base, shot: shot}
+	f.asDefence = memo.Once(func() *outcome { return new(q.judgeShot(base.shot, premise{airDefence: true})) })
+	f.isForbidden = memo.Once(func() bool {
+		return f.asDefence().finding == treaty.Breach && q.excludesDefence(base, shot)
+	})
+	return f
+}
+
+// judgeFire applies fireRules to an apparent breach, which must already hold with nations left out. If they change the
+// finding, judgeFire updates both the assessment and `base`, the outcome with all nations.
+func (q *examination) judgeFire(a *treaty.Assessment, base *outcome, shot *event.Event) {
+	var r *ruling
+	for f, rules := q.suspect(base, shot), fireRules(); r == nil; rules = rules[1:] {
+		r = rules[0](f)
+	}
+	q.awaitsLanding = r.awaitsLanding
+	if r.reason != 0 {
+		base.reasons[r.reason] = true
+	}
+	switch c := r.outcome; {
+	case r.isIncoming:
+		a.Finding, a.Class, q.round = treaty.Inconclusive, treaty.ClassExplosion, nil
+	case c == nil:
+		a.Finding = treaty.Inconclusive
+	case c != base: // the new finding must hold with nations left out too
+		base.finding, base.party, base.clause, base.premise = c.finding, c.party, c.clause, c.premise
+		a.Likelihood = num.PPM(c.likelihood)
+		q.leaveOut(a, base)
+	}
+}
+
+// roundWasTracked gives a BREACH if two honest nations tracked the projectile over the line, or one tracked it to an
+// impact that microphones heard (trackedround.go). An interceptor may cross the line too, so a rocket needs the heard
+// impact if there was a target in the last 30 s.
+func roundWasTracked(f *suspectedFire) *ruling {
+	if !f.trackedOverLine(f.base, f.shot) && f.watch.Honest(f.landingTrackers(f.base)) == 0 {
+		return nil
+	}
+	return &ruling{outcome: f.base}
+}
+
+// intruderWasNear gives INCONCLUSIVE if an honest nation saw an intruder from across the line nearby.
+func intruderWasNear(f *suspectedFire) *ruling {
+	if !f.judge.contested(f.scene.onGround, f.context, f.shot, f.base.party, f.watch) {
+		return nil
+	}
+	return &ruling{reason: treaty.ReasonContestedGround, awaitsLanding: f.awaitsLanding}
+}
+
+// placeIsShelled gives INCONCLUSIVE if shells land at the place (neighbours.go). Later shots from there can still
+// outnumber the impacts.
+func placeIsShelled(f *suspectedFire) *ruling {
+	if !isHeavy(f.base) || !f.isShelled(f.base, f.shot) {
+		return nil
+	}
+	return &ruling{reason: treaty.ReasonClassAmbiguous, isIncoming: true, awaitsLanding: true}
+}
+
+// cannotBeDefence gives a BREACH if the clause forbids every shot, wherever the projectile goes, and either the sound
+// is a howitzer's and cannot be an interceptor's, or there was no target in the last 180 s.
+func cannotBeDefence(f *suspectedFire) *ruling {
+	if !f.isForbidden() || f.asDefence().clause != f.base.clause {
+		return nil
+	}
+	return &ruling{outcome: f.base, awaitsLanding: f.awaitsLanding}
+}
+
+// roundWasHeardToLand gives a BREACH if the projectile was heard to land beyond the line (crossfire.go). Part of a
+// barrage can mislead, so only the final assessment looks for the landing. An intercepting shot gets no later one.
+func roundWasHeardToLand(f *suspectedFire) *ruling {
+	if !f.mayLand() || f.context.Early && !f.intercepts() || !f.roundLanded(f.base, f.shot) {
+		return nil
+	}
+	return &ruling{outcome: f.base, awaitsLanding: true}
+}
+
+// breaksOtherClause is like cannotBeDefence, for a clause other than that of the apparent breach.
+func breaksOtherClause(f *suspectedFire) *ruling {
+	if !f.isForbidden() {
+		return nil
+	}
+	return &ruling{outcome: f.asDefence(), awaitsLanding: f.mayLand() || f.awaitsLanding}
+}
+
+// targetWasHit gives NO_BREACH if the clause excepts air defence, and two honest nations saw the interception.
+func targetWasHit(f *suspectedFire) *ruling {
+	if !f.intercepts() {
+		return nil
+	}
+	awaits := (f.mayLand() || f.awaitsLanding) && len(f.base.shot.Tracks()) > 0
+	return &ruling{outcome: f.asDefence(), reason: treaty.ReasonAirDefence, awaitsLanding: awaits}
+}
+
+// mayBeDefence gives INCONCLUSIVE for every other shot.
+func mayBeDefence(f *suspectedFire) *ruling {
+	return &ruling{reason: treaty.ReasonAirDefence, awaitsLanding: f.mayLand() || f.awaitsLanding}
+}
+
+// mayLand reports whether the shot is a heavy weapon's, whose projectile may be heard to land.
+func (f *suspectedFire) mayLand() bool { return f.inEveryRun(f.base, isHeavy) }
+
+// intercepts reports whether air defence is allowed, and two honest nations saw the projectile end at a flying object.
+func (f *suspectedFire) intercepts() bool {
+	return f.asDefence().finding == treaty.NoBreach &&
+		f.watch.Honest(f.scene.air.Interceptions(f.shot, f.watch)) >= event.Backing
+}
+
+// trackedOverLine reports whether radars show that the shot was aimed beyond the line.
 func (q *examination) trackedOverLine(base *outcome, shot *event.Event) bool {
 	// Extrapolate the track to its landing only for a shell. A rocket may be an interceptor, which explodes in the air,
 	// so the radars must have seen the rocket itself beyond the line.
@@ -106,16 +187,8 @@ func (q *examination) trackedOverLine(base *outcome, shot *event.Event) bool {
 	return shell && rocketProbability(base) < rocketDoubtsHowitzer || !q.hasRecentTarget(base, shot, missileReachM)
 }
 
-// awaitsRound reports whether the shot is a heavy weapon's, whose projectile may be heard to land. If so, it marks the
-// assessment as provisional.
-func (q *examination) awaitsRound(base *outcome) bool {
-	heavy := q.inEveryRun(base, isHeavy)
-	q.awaitsLanding = q.awaitsLanding || heavy
-	return heavy
-}
-
-// roundLanded reports whether a heavy weapon's projectile was heard to land beyond the line (rule 3 at the top of this
-// file).
+// roundLanded reports whether a heavy weapon's projectile was heard to land beyond the line. Interceptors sound like
+// rockets, and autocannons like mortars, so for any weapon but a howitzer there must also be no recent target.
 func (q *examination) roundLanded(base *outcome, shot *event.Event) bool {
 	// If radars saw the projectile fall on the firing party's own ground, a blast beyond the line is a coincidence.
 	if q.trackedToOwnGround(base) || q.whole != nil && q.whole.ownOutcome(base.party, q.whole.trackedToOwnGround) {
@@ -132,9 +205,9 @@ func (q *examination) roundLanded(base *outcome, shot *event.Event) bool {
 }
 
 // excludesDefence reports whether air defence can be ruled out for a shot: either there was no flying target, or the
-// weapon was a howitzer (rule 5 at the top of this file). An interceptor can sound like a howitzer, because the blast
-// of a small rocket motor lasts as long as that of a large gun. A howitzer's sound is therefore not enough if a rocket
-// remains plausible, or if radars saw a missile rise.
+// weapon was a howitzer. An interceptor can sound like a howitzer, because the blast of a small rocket motor lasts as
+// long as that of a large gun. A howitzer's sound is therefore not enough if a rocket remains plausible, or if radars
+// saw a missile rise.
 func (q *examination) excludesDefence(base *outcome, shot *event.Event) bool {
 	if !q.hasTarget(base, flight.Aim{Shot: shot, Reach: airDefenceReachM(base), Within: event.Lookback}) {
 		return true

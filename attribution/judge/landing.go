@@ -53,7 +53,7 @@ func (q *examination) isLanding(l landing) bool {
 // landedOn returns the party on whose ground the blast is proven to be an impact, or "".
 func (q *examination) landedOn(blast *event.Event, predicted bool) treaty.Party {
 	r := q.judge.newExamination(q.scene, blast, q.docket, q.context)
-	base := r.review.Find(r.review.Everybody())
+	base := r.review.Locate()
 	if base == nil {
 		return ""
 	}
@@ -71,7 +71,7 @@ func (q *examination) landedOn(blast *event.Event, predicted bool) treaty.Party 
 	if r.watch.Honest(sealed) == 0 || q.scene.air.MayBeStrike(blast, r.watch) {
 		return ""
 	}
-	_, held := passesLeaveOut(r, func(keep []bool) (struct{}, bool) { return struct{}{}, landed(r.review.Find(keep)) })
+	_, held := passesLeaveOut(r, func(of subset) (struct{}, bool) { return struct{}{}, landed(r.review.Find(r.runOf(of))) })
 	if !held {
 		return ""
 	}

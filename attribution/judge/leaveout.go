@@ -18,8 +18,8 @@ import (
 const maxSubsets = 2048
 
 // A family enumerates subsets of the nations, of which at least one contains no liar. It calls `test` for each subset
-// until a call fails, and reports whether all calls passed. The mask `keep` is true for the nations in the subset.
-type family func(test func(keep []bool) bool) bool
+// until a call fails, and reports whether all calls passed.
+type family func(test func(of subset) bool) bool
 
 // leaveOut checks whether the finding of `base`, the outcome with all nations, still holds when nations are left out in
 // turn. If so, it copies the finding to the assessment. Otherwise the assessment is INCONCLUSIVE. If the recomputations
@@ -30,7 +30,7 @@ func (q *examination) leaveOut(a *treaty.Assessment, base *outcome) {
 	if a.Finding == treaty.Inconclusive {
 		return
 	}
-	test := func(keep []bool) (*outcome, bool) { return q.rerun(base, keep) }
+	test := func(of subset) (*outcome, bool) { return q.rerun(base, of) }
 	runs, held := passesLeaveOut(q, test)
 	if held && a.Finding == treaty.Breach {
 		a.Clause = base.clause.ID
@@ -56,8 +56,8 @@ func (q *examination) leaveOut(a *treaty.Assessment, base *outcome) {
 // partialResilience returns how many nations can be left out without changing a finding. It is called only if the
 // finding fails with all e possible liars left out.
 func (q *examination) partialResilience(base *outcome) (e uint32) {
-	stands := func(keep []bool) bool {
-		_, same := q.rerun(base, keep)
+	stands := func(of subset) bool {
+		_, same := q.rerun(base, of)
 		return same
 	}
 	for size := 1; size < q.watch.Resilience && len(q.nations) <= event.FewNations; size++ {
@@ -75,8 +75,8 @@ func (q *examination) inEveryRun(base *outcome, has func(*outcome) bool) bool {
 	if !has(base) {
 		return false
 	}
-	_, held := passesLeaveOut(q, func(keep []bool) (*outcome, bool) {
-		c, same := q.rerun(base, keep)
+	_, held := passesLeaveOut(q, func(of subset) (*outcome, bool) {
+		c, same := q.rerun(base, of)
 		return c, same && has(c)
 	})
 	return held
@@ -85,11 +85,11 @@ func (q *examination) inEveryRun(base *outcome, has func(*outcome) bool) bool {
 // passesLeaveOut reports whether the given test passes with the possible liars left out. There are several ways to
 // leave them out, each a list of subsets of the nations (a family). The test must pass for every subset of one such
 // list. The results are those for the last list that was tried.
-func passesLeaveOut[T any](q *examination, test func(keep []bool) (T, bool)) (results []T, held bool) {
+func passesLeaveOut[T any](q *examination, test func(of subset) (T, bool)) (results []T, held bool) {
 	for _, runAll := range q.families() {
 		results = results[:0]
-		held = runAll(func(keep []bool) bool {
-			result, passed := test(keep)
+		held = runAll(func(of subset) bool {
+			result, passed := test(of)
 			results = append(results, result)
 			return passed && len(results) <= maxSubsets
 		})
@@ -136,18 +136,20 @@ func (q *examination) families() []family {
 // The second way is for findings that need more than sound. It splits all nations into smaller groups, each of which
 // must confirm the finding (see panels.go).
 func (q *examination) crowdFamilies(liars int) (families []family) {
-	shot := q.review.Doubted
+	shot := q.located
 	if sets := shot.MostSupporting(liars); sets != nil {
-		families = append(families, func(test func([]bool) bool) bool {
-			q.review.ByEar = true
-			defer func() { q.review.ByEar = false }()
-			return !slices.ContainsFunc(sets, func(set []treaty.Nation) bool { return !test(q.allBut(q.nations, set)) })
+		families = append(families, func(test func(subset) bool) bool {
+			return !slices.ContainsFunc(sets, func(set []treaty.Nation) bool {
+				of := q.allBut(q.nations, set)
+				of.soundOnly = true
+				return !test(of)
+			})
 		})
 		if !shot.Witnessed() {
 			return families
 		}
 	}
-	return append(families, func(test func([]bool) bool) bool {
+	return append(families, func(test func(subset) bool) bool {
 		return !slices.ContainsFunc(panels(q.nations, liars), func(p panel) bool { return !q.without(p)(test) })
 	})
 }
@@ -157,15 +159,15 @@ func (q *examination) crowdFamilies(liars int) (families []family) {
 // The teams with the most detections of the event are left out first, because that usually exposes a failing finding
 // soonest.
 func (q *examination) without(ps ...panel) family {
-	told := q.review.Doubted.Told()
+	told := q.located.Told()
 	weight := func(team []treaty.Nation) (n int) {
 		for _, k := range team {
 			n += told[k]
 		}
 		return n
 	}
-	var runAll func(ps []panel, kept []treaty.Nation, test func([]bool) bool) bool
-	runAll = func(ps []panel, kept []treaty.Nation, test func([]bool) bool) bool {
+	var runAll func(ps []panel, kept []treaty.Nation, test func(subset) bool) bool
+	runAll = func(ps []panel, kept []treaty.Nation, test func(subset) bool) bool {
 		if len(ps) == 0 {
 			return len(kept) > 0 && test(q.allBut(kept, nil))
 		}
@@ -184,61 +186,52 @@ func (q *examination) without(ps ...panel) family {
 		}
 		return true
 	}
-	return func(test func([]bool) bool) bool { return runAll(ps, nil, test) }
+	return func(test func(subset) bool) bool { return runAll(ps, nil, test) }
 }
 
-// runKey identifies one recomputation of a finding with some nations left out.
-type runKey struct {
-	keep  uint64 // bit i is set if the run uses nation i
-	byEar bool
-}
-
-// rerun judges the event again with only the nations for which `keep` is true. It returns the new outcome, and whether
-// it agrees with `base`, the outcome with all nations. The thresholds are more lenient than with all nations: see
-// [Judge.decide] and [sound.Shot.Disagree]. If the shot's own sounds do not confirm the finding, rerun adds the sounds
-// of other shots from the same place. If that fails too, it tries the radar tracks alone (see trackedround.go).
+// rerun judges the event again on a subset of the evidence. It returns the new outcome, and whether it agrees with
+// `base`, the outcome with all nations. The thresholds are more lenient than with all nations: see [Judge.decide] and
+// [sound.Shot.Disagree]. If the shot's own sounds do not confirm the finding, rerun adds the sounds of other shots from
+// the same place. If that fails too, it tries the radar tracks alone (see trackedround.go).
 //
 // Few sensors hear a rifle, so the remaining sounds may fit a position on each side of the line, and liars could select
 // the wrong one. For small arms, rerun therefore considers every position that fits.
-func (q *examination) rerun(base *outcome, keep []bool) (c *outcome, same bool) {
-	key := runKey{byEar: q.review.ByEar}
-	for i, kept := range keep {
-		if kept {
-			key.keep |= 1 << i
-		}
-	}
-	if known := q.runs[key]; known != nil {
+func (q *examination) rerun(base *outcome, of subset) (c *outcome, same bool) {
+	p := base.premise
+	p.subset = of
+	if known := q.runs[p]; known != nil {
 		return known, sameFinding(base, known)
 	}
-	rifle, find := base.class == treaty.ClassSmallArms, q.review.Find
+	run, rifle, find := q.runOf(of), base.class == treaty.ClassSmallArms, q.review.Find
 	if rifle {
 		find = q.review.Whereabouts
 	}
-	c = new(q.judgeShot(find(keep)))
+	c = new(q.judgeShot(find(run), p))
 	if !rifle && !sameFinding(base, c) {
-		q.review.Rounds = true
-		if all := q.findAndJudge(keep); sameFinding(base, &all) {
+		run.SiblingShots = true
+		if all := q.judgeShot(find(run), p); sameFinding(base, &all) {
 			c = &all
 		}
-		q.review.Rounds = false
 	}
-	if base.finding == treaty.Breach && q.strike == nil && !key.byEar && !sameFinding(base, c) &&
+	if base.finding == treaty.Breach && !p.isStrike() && !p.soundOnly && !sameFinding(base, c) &&
 		len(base.shot.Tracks()) > 0 {
-		if traced := q.judgeByTracks(base, keep); sameFinding(base, &traced) {
+		if traced := q.judgeByTracks(base, p); sameFinding(base, &traced) {
 			c = &traced
 		}
 	}
-	q.runs[key] = c
+	q.runs[p] = c
 	return c, sameFinding(base, c)
 }
 
-// allBut returns a mask over q.review.Nations(). It selects the nations of the first list, except those of the second.
-func (q *examination) allBut(all, set []treaty.Nation) []bool {
-	keep := make([]bool, len(q.review.Nations()))
+// allBut returns the subset with the nations of the first list, except those of the second.
+func (q *examination) allBut(all, set []treaty.Nation) subset {
+	of := subset{someLeftOut: true}
 	for _, n := range all {
-		keep[slices.Index(q.review.Nations(), n)] = !slices.Contains(set, n)
+		if !slices.Contains(set, n) {
+			of.nations |= 1 << slices.Index(q.review.Nations(), n)
+		}
 	}
-	return keep
+	return of
 }
 
 // sameFinding reports whether c, an outcome with some nations left out, agrees with `base`, the outcome with all

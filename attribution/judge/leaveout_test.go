@@ -19,7 +19,7 @@ import (
 // evidence that never contained that nation. The nation attacks all state that runs share. It sends impossible weather,
 // stations at the antipodes, and a flood of arrivals, bearings and tracks that starts long before the other evidence.
 func TestLeftOutHasNoSay(t *testing.T) {
-	j := testAssessor(6)
+	j := testAssessor(6, nil)
 	seen, unheard := 0, 0
 	for seed := range 6 {
 		w := worldtest.New(uint64(seed)+40, 6, 24, 16_000, 6_000)
@@ -71,11 +71,11 @@ func TestLeftOutHasNoSay(t *testing.T) {
 			run := func(ev []event.Evidence, without treaty.Nation) (outcome, event.Event) {
 				q := j.newExamination(j.Prepare(j.shots.Prepare(event.Sort(ev))), &e, new(treaty.Docket), new(Context))
 				keep := q.review.Everybody()
-				q.findAndJudge(keep)
+				q.judgeShot(q.review.Locate(), premise{})
 				if n := slices.Index(q.review.Nations(), without); n >= 0 {
 					keep[n] = false
 				}
-				c := q.findAndJudge(keep)
+				c := q.judgeShot(q.review.Find(sound.Run{Keep: keep}), premise{})
 				if c.shot == nil {
 					return outcome{}, event.Event{}
 				}
@@ -104,7 +104,7 @@ func TestLeftOutHasNoSay(t *testing.T) {
 // TestWeatherAloneSways catches a nation that is never left out because it has no stations, although its weather report
 // sets the speed of sound for all.
 func TestWeatherAloneSways(t *testing.T) {
-	j := testAssessor(6)
+	j := testAssessor(6, nil)
 	w := worldtest.New(3, 5, 20, 16_000, 6_000)
 	w.Shoot(1000, 3000, 100, worldtest.Howitzer, nil)
 	d := w.Base(0, 90)
@@ -116,15 +116,15 @@ func TestWeatherAloneSways(t *testing.T) {
 		t.Fatalf("%d events", len(es))
 	}
 	q := j.newExamination(j.Prepare(j.shots.Prepare(event.Sort(w.Evidence))), &es[0], new(treaty.Docket), new(Context))
-	if all := q.review.Influential(q.findAndJudge(q.review.Everybody()).shot); len(all) != 6 ||
+	if all := q.review.Influential(q.review.Locate()); len(all) != 6 ||
 		!slices.Contains(all, other) {
 		t.Errorf("left out in turn: %v, want %v among them", all, other)
 	}
 }
 
 // testAssessor returns a Judge for a test accord of n nations.
-func testAssessor(n int) *Judge {
-	a := treatytest.Accord(n, nil)
+func testAssessor(n int, change func(*treaty.Accord)) *Judge {
+	a := treatytest.Accord(n, change)
 	rules, atlas := treaty.NewRules(a), ground.NewAtlas(a)
 	return New(a, rules, atlas, sound.New(a, sound.DefaultParams()), sight.New(a, rules, atlas))
 }

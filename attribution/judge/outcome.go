@@ -27,7 +27,22 @@ type outcome struct {
 
 	mayHaveLanded bool // the blast may be an impact: nothing proves outgoing fire
 
-	someLeftOut bool // set if some nations were left out, which lowers the thresholds
+	premise // under which the event was judged
+}
+
+// A premise holds everything by which two outcomes of one examination can differ. The zero value judges the event as
+// fire, on the evidence of all nations.
+type premise struct {
+	subset
+	airDefence bool   // the shot is taken for air defence
+	strike     strike // unless zero, the blast is taken for this strike, and not for fire
+}
+
+// A subset is the evidence of a leave-out run. The zero value stands for the base run.
+type subset struct {
+	someLeftOut bool   // lowers the thresholds
+	nations     uint64 // bit i is set if the run uses the i-th nation of the review
+	soundOnly   bool   // see sound.Run
 }
 
 // examination holds the state of one assessment, which judges an event many times with different nations left out. It
@@ -44,12 +59,11 @@ type examination struct {
 	// prepareLeaveOut sets these fields.
 	// whose evidence counts here, and how many may lie; set even if the accord names no watchers
 	watch   treaty.Watch
+	located *sound.Shot     // from the evidence of all nations
 	nations []treaty.Nation // nations whose evidence may have influenced the finding
-	runs    map[runKey]*outcome
+	runs    map[premise]*outcome
 
-	strike        *strike // set if the blast is judged as a party's strike, and not as fire
-	airDefence    bool    // set while the shot is judged as air defence
-	awaitsLanding bool    // set if the finding depends on whether the projectile is heard to land
+	awaitsLanding bool // set if the finding depends on whether the projectile is heard to land
 
 	searched []event.Event    // cached result of [examination.blasts]
 	round    *gunfire.Finding // set once [examination.heardLanding] has run
@@ -82,29 +96,23 @@ func (j *Judge) newExamination(s *Scene, e *event.Event, docket *treaty.Docket, 
 // the evidence of all nations.
 func (q *examination) prepareLeaveOut(shot *sound.Shot) {
 	contributors, _ := shot.Contributors()
-	q.review.Doubted, q.nations, q.runs = shot, q.review.Influential(shot), map[runKey]*outcome{}
+	q.located, q.nations, q.runs = shot, q.review.Influential(shot), map[premise]*outcome{}
 	q.watch = q.review.Watch()
 	q.watch.Resilience = q.review.Resilience(len(contributors))
 }
 
-// judgeAsBaseRun judges a shot with the full thresholds that apply when no nation is left out, even after
-// prepareLeaveOut has lowered them.
-func (q *examination) judgeAsBaseRun(shot *sound.Shot) outcome {
-	doubted := q.review.Doubted
-	q.review.Doubted = nil
-	defer func() { q.review.Doubted = doubted }()
-	return q.judgeShot(shot)
+// runOf returns the leave-out run on a subset of the evidence.
+func (q *examination) runOf(of subset) sound.Run {
+	keep := make([]bool, len(q.review.Nations()))
+	for i := range keep {
+		keep[i] = of.nations&(1<<i) != 0
+	}
+	return sound.Run{Keep: keep, Base: q.located, SoundOnly: of.soundOnly}
 }
 
-// findAndJudge locates the event from the evidence of the nations for which `keep` is true, and judges it.
-func (q *examination) findAndJudge(keep []bool) outcome { return q.judgeShot(q.review.Find(keep)) }
-
 // judgeShot classifies a shot and applies the accord to it. A nil shot is INCONCLUSIVE.
-func (q *examination) judgeShot(shot *sound.Shot) outcome {
-	c := outcome{
-		finding: treaty.Inconclusive, reasons: map[treaty.Reason]bool{}, shot: shot,
-		someLeftOut: q.review.Doubted != nil,
-	}
+func (q *examination) judgeShot(shot *sound.Shot, p premise) outcome {
+	c := outcome{finding: treaty.Inconclusive, reasons: map[treaty.Reason]bool{}, shot: shot, premise: p}
 	if c.shot == nil {
 		return c
 	}
@@ -145,11 +153,11 @@ func (q *examination) judgeAt(c outcome, cls weapon.Classes, missile bool, t tre
 		q.spots = q.readMap(q.spots[:0], c.shot.Places, t)
 	}
 	c.control = ground.Control(q.spots)
-	if q.strike != nil {
+	if c.isStrike() {
 		q.decideStrike(&c, t)
 	} else {
 		did := conduct(q.places[:0], q.spots, cls, t, missile)
-		q.places, did.AirDefence, did.Region = did.Places, q.airDefence, regionOf(c.shot.Places)
+		q.places, did.AirDefence, did.Region = did.Places, c.airDefence, regionOf(c.shot.Places)
 		q.judge.decide(&c, cls, q.judge.rules.Weigh(did, q.docket))
 	}
 	if len(c.shot.Places) > 1 && !c.shot.Points() && spansBothSides(q.spots, c.shot.Places) {

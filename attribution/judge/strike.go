@@ -10,12 +10,13 @@ import (
 	"truceline/treaty"
 )
 
-// strike describes the flight that ended in a blast: the index of the party from whose ground it came, and the kind of
-// flying object.
+// strike describes the flight that ended in a blast: the party from whose ground it came, and the kind of flying object.
 type strike struct {
-	party int
+	party treaty.Party
 	kind  treaty.FlightKind
 }
+
+func (p premise) isStrike() bool { return p.strike != strike{} }
 
 // asStrike reports whether a tracked flight ended in the blast, and if so judges the blast as that flight's strike. The
 // holder of the ground is the likely victim, so only the flight's origin can identify a party.
@@ -56,8 +57,7 @@ func (q *examination) asStrike(a *treaty.Assessment, base *outcome, blast *event
 		base.reasons[treaty.ReasonOwnerUnknown], a.Likelihood = true, 0
 		return true
 	}
-	q.strike = &strike{q.judge.accord.Party(a.Flight.CameFrom), a.Flight.Kind}
-	again := q.judgeAsBaseRun(base.shot)
+	again := q.judgeShot(base.shot, premise{strike: strike{a.Flight.CameFrom, a.Flight.Kind}})
 	for r := range base.reasons { // map order does not matter, because the result is a set
 		again.reasons[r] = again.reasons[r] || blocksFinding(map[treaty.Reason]bool{r: true})
 	}
@@ -93,15 +93,16 @@ func (q *examination) decideStrike(c *outcome, t treaty.Time) {
 	if c.shot.Proof() < minProofNats || !c.shot.MayHaveLanded() {
 		happened = 0
 	}
-	did := flightConduct(treaty.ActStrike, q.strike.kind, q.strike.party, t, q.spots)
+	party := j.accord.Party(c.strike.party)
+	did := flightConduct(treaty.ActStrike, c.strike.kind, party, t, q.spots)
 	did.Region = regionOf(c.shot.Places)
-	charges, presumed := j.rules.Weigh(did, q.docket), !q.strike.kind.IsMunition()
+	charges, presumed := j.rules.Weigh(did, q.docket), !c.strike.kind.IsMunition()
 	if presumed {
 		charges = slices.DeleteFunc(charges, func(ch treaty.Charge) bool {
 			return !j.accord.BlamesOrigin(ch.Clause.ID)
 		})
 	}
-	v := j.weighFlight(charges, q.strike.party, happened, c.someLeftOut)
+	v := j.weighFlight(charges, party, happened, c.someLeftOut)
 	c.finding, c.party, c.clause, c.likelihood = v.finding, v.party, v.clause, v.likelihood
 	if presumed && v.reason == treaty.ReasonOutsideZones {
 		v.reason = treaty.ReasonOwnerUnknown

@@ -63,13 +63,14 @@ func (q *examination) proveByLanding(c outcome) outcome {
 		return c
 	}
 	c.shot.Trace()
-	return q.judgeShot(c.shot)
+	return q.judgeShot(c.shot, c.premise)
 }
 
-// judgeByTracks judges the shot from the radar tracks of the nations for which `keep` is true. It uses only the tracks
-// that end in an impact that microphones heard.
-func (q *examination) judgeByTracks(base *outcome, keep []bool) outcome {
-	return q.judgeShot(q.review.Traced(keep, func(t sound.Track) bool { return q.trackEndsInBlast(base, t) }))
+// judgeByTracks judges the shot from the radar tracks of a leave-out run. It uses only the tracks that end in
+// an impact that microphones heard.
+func (q *examination) judgeByTracks(base *outcome, p premise) outcome {
+	landed := func(t sound.Track) bool { return q.trackEndsInBlast(base, t) }
+	return q.judgeShot(q.review.Traced(q.runOf(p.subset), landed), p)
 }
 
 // trackEndsInBlast reports whether microphones heard a blast at the track's predicted impact, on the ground of the

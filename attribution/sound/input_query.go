@@ -20,7 +20,7 @@ type query struct {
 	// acceptNats is the score at which a fitted candidate is accepted as an event. A candidate that reaches only
 	// weakNats is kept, because other shots from the same place may later raise its score.
 	acceptNats, weakNats float64
-	// arrivalsOnly restricts the fit of the position to acoustic arrivals (see Review.ByEar).
+	// arrivalsOnly restricts the fit of the position to acoustic arrivals (see Run.SoundOnly).
 	arrivalsOnly bool
 	// ownRoundOnly excludes from the score the arrivals of other shots from the same place. The score then measures
 	// whether a shot was fired at this particular time (see Shot.Proof).

@@ -28,7 +28,9 @@ const (
 //     party.
 //   - It is nearer to the sensors than `base` is, because an echo travels farther than the direct sound. Up to e
 //     nations may be lying, so the test allows e nations whose sensors are mostly nearer to `base`.
-func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
+//
+// `known` lists other blasts that liars cannot have invented. The arrivals that they explain are ignored.
+func (q *Review) EchoOf(base *Shot, e int, known []*event.Event) (out []*Shot) {
 	f := &base.found.fit
 	if len(f.picks) == 0 {
 		return nil
@@ -36,7 +38,7 @@ func (q *Review) EchoOf(base *Shot, e int) (out []*Shot) {
 	if q.dense {
 		return q.echoAmongEvents(base, e)
 	}
-	gate := q.withoutOtherBlasts(q.earlierSounds(base), base)
+	gate := q.withoutOtherBlasts(q.earlierSounds(base), base, known)
 	if !q.heardWithout(gate, e) {
 		return nil
 	}
@@ -109,12 +111,12 @@ func (q *Review) sourcesOf(echo *event.Event, base *Shot, e int) (sources []*eve
 	return sources
 }
 
-// withoutOtherBlasts removes the arrivals of the blasts in q.Known that happened clearly before or after `base`, and so
+// withoutOtherBlasts removes the arrivals of the known blasts that happened clearly before or after `base`, and so
 // cannot be its source. In a barrage those arrivals are so many that some would fit a source by chance.
-func (q *Review) withoutOtherBlasts(gate []gated, base *Shot) []gated {
+func (q *Review) withoutOtherBlasts(gate []gated, base *Shot, known []*event.Event) []gated {
 	at, variance := base.Places[0].Time, base.found.fit.cov[2][2]
 	explained := make([]bool, len(q.ev))
-	for _, o := range q.Known {
+	for _, o := range known {
 		sigma := math.Sqrt(variance + num.Sq(float64(o.TimeSigma)/1e9))
 		if o.Misfit <= maxFindingMisfit && math.Abs(o.Time.Sub(at).Seconds()) > sameshot.EchoSkew+num.Mul(4, sigma) {
 			for _, i := range q.indexesOf(o.Members) {

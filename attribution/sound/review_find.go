@@ -19,16 +19,19 @@ type Review struct {
 	candidates []gateCandidate // cached result of gateCandidates
 	gate       []gated         // cached result of soundsNear
 	air        air             // the weather (speed of sound and wind) for which `gate` was computed
+}
 
-	// Doubted is the shot as located from all nations' evidence. The judge sets it once it has a finding. From then on,
-	// each call of Find tests whether the finding still holds without some nations (see leaveOutRun).
-	Doubted *Shot
-	// ByEar makes Find locate the event from acoustic arrivals alone, without bearings, radar tracks and the like.
-	ByEar bool
-	// Rounds makes Find also use the arrivals of other shots from the same place.
-	Rounds bool
-	// Known lists other blasts that liars cannot have invented. EchoOf ignores the arrivals that they explain.
-	Known []*event.Event
+// Run selects the evidence from which a [Review] locates its event.
+type Run struct {
+	// Keep is true for the nations whose evidence is used. It is indexed like [Review.Nations].
+	Keep []bool
+	// Base is the shot as located from all nations' evidence. Unless it is nil, the run tests whether a finding on that
+	// shot still holds without some nations (see leaveOutRun).
+	Base *Shot
+	// SoundOnly locates the event from acoustic arrivals alone, without bearings, radar tracks and the like.
+	SoundOnly bool
+	// SiblingShots also uses the arrivals of other shots from the same place.
+	SiblingShots bool
 }
 
 // Review returns a [Review] that locates e again. e must be an event that a search found in m. The review ignores the
@@ -37,26 +40,31 @@ func (m *PreparedEvidence) Review(e *event.Event, absent ...treaty.Nation) *Revi
 	return &Review{bundle: m.bundle(e, absent...), event: e}
 }
 
-// Nations returns the nations that have evidence. The mask that [Review.Find] takes is indexed like this list.
+// Nations returns the nations that have evidence.
 func (q *Review) Nations() []treaty.Nation { return q.nations }
 
-// Find locates the event from the evidence of the nations for which keep[i] is true. It returns nil if their evidence
-// does not show the event.
-func (q *Review) Find(keep []bool) *Shot {
+// Locate locates the event from the evidence of all nations. It returns nil if that does not show the event.
+func (q *Review) Locate() *Shot { return q.Find(Run{Keep: q.Everybody()}) }
+
+// Find locates the event from the evidence of one run. It returns nil if that does not show the event.
+func (q *Review) Find(r Run) *Shot {
 	if q.finder.Cancelled() {
 		return nil
 	}
-	gate, rounds := q.soundsNear(keep), 0
-	if q.Rounds && !q.dense { // in dense fire any delay between two shots fits by chance
-		gate, rounds = q.withRounds(keep, gate)
+	gate, rounds := q.soundsNear(r.Keep), 0
+	if r.SiblingShots && !q.dense { // in dense fire any delay between two shots fits by chance
+		gate, rounds = q.withRounds(r.Keep, gate)
 	}
-	s := q.sceneOf(keep, q.withoutBorrowed(gate))
+	if r.Base != nil { // in the base run, borrowed arrivals still help to locate the event
+		gate = q.withoutBorrowed(gate)
+	}
+	s := q.sceneOf(r.Keep, gate)
 	s.overlaidRounds = rounds
-	s.query.arrivalsOnly = q.ByEar
-	if q.Doubted != nil {
+	s.query.arrivalsOnly = r.SoundOnly
+	if r.Base != nil {
 		s.query.goal = leaveOutRun
 	}
-	fs := q.fitsIn(s)
+	fs := q.fitsIn(s, r.Base)
 	bestShared := 0
 	var best *found
 	for i := range fs {
@@ -72,7 +80,7 @@ func (q *Review) Find(keep []bool) *Shot {
 	}
 	if best == nil {
 		f, ok := s.refindUnheard(q.event)
-		if !ok || q.ByEar {
+		if !ok || r.SoundOnly {
 			return nil
 		}
 		return s.shot(&f)
@@ -81,16 +89,16 @@ func (q *Review) Find(keep []bool) *Shot {
 	return s.shot(best)
 }
 
-// fitsIn returns the fits to the arrivals of s that may be the event.
-func (q *Review) fitsIn(s *scene) []found {
+// fitsIn returns the fits to the arrivals of s that may be the event. `base` is as in [Run].
+func (q *Review) fitsIn(s *scene, base *Shot) []found {
 	if !slices.ContainsFunc(s.picks, q.isMember) {
 		return nil
 	}
 	if q.dense && !q.isSmallArms(s) {
 		return s.refitDense(q.event)
 	}
-	if q.Doubted != nil {
-		if f, ok := s.warmStart(q.Doubted); ok {
+	if base != nil {
+		if f, ok := s.warmStart(base); ok {
 			return []found{f}
 		}
 	}
@@ -130,11 +138,9 @@ func (q *Review) isElsewhere(s *scene, f *fit) bool {
 		})
 }
 
-// withoutBorrowed returns the given arrivals without those that another event also explains. It removes such arrivals
-// only while a finding is tested with some nations left out. The first fit, with all nations, keeps them, because they
-// still help to locate the event.
+// withoutBorrowed returns the given arrivals without those that another event also explains.
 func (q *Review) withoutBorrowed(gate []gated) []gated {
-	if q.Doubted == nil || len(q.event.Borrowed) == 0 {
+	if len(q.event.Borrowed) == 0 {
 		return gate
 	}
 	return slices.DeleteFunc(slices.Clone(gate), func(g gated) bool {

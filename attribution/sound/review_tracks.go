@@ -48,14 +48,13 @@ func (o *Shot) Tracks() (tracks []Track) {
 // fire.
 func (o *Shot) Trace() { o.traced = true }
 
-// Traced locates the shot q.Doubted again from radar tracks alone, and returns nil if that fails. It uses the tracks of
-// the nations for which keep[i] is true. The callback `landed` must report whether microphones heard a track's impact,
-// and only such tracks count. One nation's radar then suffices, because the sound of the impact rules out a false
-// track.
-func (q *Review) Traced(keep []bool, landed func(Track) bool) *Shot {
-	s := q.sceneOf(keep, []gated{})
+// Traced locates the shot r.Base again from the radar tracks of the run's nations, and returns nil if that fails. The
+// callback `landed` must report whether microphones heard a track's impact, and only such tracks count. One nation's
+// radar then suffices, because the sound of the impact rules out a false track.
+func (q *Review) Traced(r Run, landed func(Track) bool) *Shot {
+	s := q.sceneOf(r.Keep, []gated{})
 	s.query.goal = leaveOutRun
-	place := &q.Doubted.Places[0]
+	place := &r.Base.Places[0]
 	at := s.frame.Local(place.Position)
 	f := s.startAt(at[0], at[1], &sight.Line{T: s.seconds(place.Time)})
 	agreeing := s.agreeingSights(&mode{state: f.state, cov: place.Cov}, false)

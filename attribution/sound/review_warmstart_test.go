@@ -27,7 +27,7 @@ func TestAgreed(t *testing.T) {
 		m := j.Prepare(event.Sort(w.Evidence))
 		for _, e := range j.Events(m) {
 			q := m.Review(&e)
-			base := q.Find(q.Everybody())
+			base := q.Locate()
 			if base == nil {
 				continue
 			}
@@ -35,9 +35,7 @@ func TestAgreed(t *testing.T) {
 				for b := range a + 1 {
 					keep := q.Everybody()
 					keep[a], keep[b] = false, false
-					q.Doubted = nil
-					want := q.Find(keep)
-					q.Doubted = base
+					want := q.Find(Run{Keep: keep})
 					s := q.sceneOf(keep, q.soundsNear(keep))
 					s.query.goal = leaveOutRun
 					if _, ok := s.warmStart(base); !ok {
@@ -45,7 +43,7 @@ func TestAgreed(t *testing.T) {
 						continue
 					}
 					agreed++
-					got := q.Find(keep)
+					got := q.Find(Run{Keep: keep, Base: base})
 					if want == nil || got == nil {
 						t.Fatalf("seed %d: found by searching %v, without %v", seed, want != nil, got != nil)
 					}

@@ -11,16 +11,17 @@ import (
 )
 
 // Whereabouts returns the region from which the shot may have come, as weighted sample points (see [Shot.Points]). It
-// uses only the acoustic arrivals of the nations for which keep[i] is true, including their arrivals of other shots
-// from the same place. It returns nil if the arrivals constrain the place too little. If there are enough arrivals for
-// an ordinary fit, it returns the result of [Review.Find].
-func (q *Review) Whereabouts(keep []bool) *Shot {
+// uses only the acoustic arrivals of the nations of a leave-out run, including their arrivals of other shots from the
+// same place. It returns nil if the arrivals constrain the place too little. If there are enough arrivals for an
+// ordinary fit, it returns the result of [Review.Find].
+func (q *Review) Whereabouts(r Run) *Shot {
+	keep := r.Keep
 	own := q.ownSounds(keep)
 	switch {
 	case len(own) < minRoundSensors || q.finder.Cancelled():
 		return nil
 	case len(own) >= minArraySize: // enough arrivals for an ordinary fit
-		return q.Find(keep)
+		return q.Find(r)
 	}
 	var gate []gated
 	later := append([]treaty.Time{0}, q.otherRounds(own)...)

@@ -106,7 +106,7 @@ func TestFarSoundDoesNotMoveTrackedLaunch(t *testing.T) {
 			t.Fatalf("seed %d: the launch is not found", seed)
 		}
 		q := m.Review(&events[i])
-		if shot := q.Find(q.Everybody()); shot == nil || !atGun(shot.Event()) {
+		if shot := q.Locate(); shot == nil || !atGun(shot.Event()) {
 			t.Errorf("seed %d: the review has lost or moved the launch", seed)
 		}
 	}
