@@ -214,14 +214,14 @@ func (rp *Reporter) rank(about treaty.Hash) int {
 	return rank
 }
 
-// recorded reports whether the ledger, including its tentative entries, already contains the offence.
-func (rp *Reporter) recorded(p offence) (found bool) {
-	tallyledger.Read(rp.cfg.Ledger, func(s *tally.State) {
-		found = slices.ContainsFunc(s.Misbehaviour(p.nation), func(m tally.Misbehaviour) bool {
-			return m.Kind == p.kind && m.About == p.about
-		})
-	})
-	return found
+// redundant reports whether the ledger, including its tentative entries, already contains the offence, or as many of its
+// kind as the tally stores. The tally would then reject the report, whose size the accused has chosen.
+func (rp *Reporter) redundant(p offence) bool {
+	var proofs []tally.Misbehaviour
+	tallyledger.Read(rp.cfg.Ledger, func(s *tally.State) { proofs = s.Misbehaviour(p.nation) })
+	proofs = slices.DeleteFunc(proofs, func(m tally.Misbehaviour) bool { return m.Kind != p.kind })
+	return len(proofs) >= tally.MaxMisbehaviour ||
+		slices.ContainsFunc(proofs, func(m tally.Misbehaviour) bool { return m.About == p.about })
 }
 
 // Run submits each queued report at this nation's turn, unless another nation has reported the offence by then.
@@ -241,7 +241,7 @@ func (rp *Reporter) Run(ctx context.Context) error {
 		case <-turn:
 			a := pending[0]
 			pending = pending[1:]
-			if rp.recorded(a.offence) {
+			if rp.redundant(a.offence) {
 				continue
 			}
 			r, err := rp.cfg.Submit(ctx, a.body)

@@ -190,6 +190,18 @@ func TestReporter(t *testing.T) {
 	s.reporter.note("BEL", treaty.TwoHeads, head("one"), head("two"))
 	s.reporter.NoteVotes(finality.Equivocation{Nation: "DNK", A: s.vote(2, "x"), B: s.vote(2, "y")})
 	s.want("after a known offence", treaty.TwoVotes, "DNK")
+
+	// A nation fills its quota of proofs by reporting itself. A further report would only spend the reporter's allowance.
+	for seq := uint64(3); seq < 3+tally.MaxMisbehaviour; seq++ {
+		a, b := s.sign("CZE", 100+seq, remark("one")), s.sign("CZE", 100+seq, remark("other"))
+		if m, err = treaty.NewMisbehaviour("CZE", treaty.TwoRecords, a.Raw(), b.Raw()); err != nil {
+			t.Fatal(err)
+		}
+		s.order(s.sign("CZE", seq+1, m))
+	}
+	s.reporter.checkSequence(s.sign("CZE", 200, remark("one")), s.sign("CZE", 200, remark("other")))
+	s.reporter.NoteVotes(finality.Equivocation{Nation: "DNK", A: s.vote(3, "x"), B: s.vote(3, "y")})
+	s.want("after a full quota", treaty.TwoVotes, "DNK")
 	if len(s.reported) != 0 {
 		t.Errorf("%d reports too many", len(s.reported))
 	}
