@@ -33,6 +33,12 @@ type Allowance struct {
 	Paused bool
 }
 
+// Low reports whether the allowance is nearly spent. An honest node saves the rest for findings and officers' acts.
+func (a Allowance) Low() bool { return a.Left < MaxAllowance/16 }
+
+// ErrAllowance means that a node has not signed a record, because its rejection could get the nation paused.
+var ErrAllowance = errors.New("this nation's allowance of records without effect is too low")
+
 // Allowance returns a member's allowance. Before rules 6 it is always whole.
 func (s *State) Allowance(k treaty.Nation) Allowance {
 	n := &s.nations[s.net.Index(k)]

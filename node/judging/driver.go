@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -97,7 +98,7 @@ func (d *caseDriver) step(ctx context.Context, in cases.Input) error {
 		var err error
 		switch e := effect.(type) {
 		case cases.Propose:
-			err = d.propose(ctx, e.Incident)
+			err = d.propose(ctx, e)
 		case cases.Attest:
 			if d.cfg.Review {
 				err = d.review(ctx, e)
@@ -144,16 +145,22 @@ func (d *caseDriver) apply(effect cases.Effect) {
 	}
 }
 
-func (d *caseDriver) propose(ctx context.Context, in *treaty.Incident) error {
+func (d *caseDriver) propose(ctx context.Context, p cases.Propose) error {
 	// A rejected proposal would use this nation's allowance. The next nation in turn proposes the event instead.
-	var room bool
-	if d.cfg.Tally(func(s *tally.State) { room = s.HasRoomFor(d.cfg.Nation, in) }); !room {
-		d.cfg.Log.Warn("not proposed: this nation's quota of incidents is used up",
+	in, room := p.Incident, false
+	d.cfg.Tally(func(s *tally.State) {
+		room = s.HasRoomFor(d.cfg.Nation, in) && (p.Proven || !s.Allowance(d.cfg.Nation).Low())
+	})
+	if !room {
+		d.cfg.Log.Warn("not proposed: this nation's quota of incidents or its allowance is used up",
 			slog.String("place", in.Position.String()))
 		d.notify(cases.ProposalSigned{Incident: in})
 		return nil
 	}
 	r, err := d.submitIfValid(ctx, in)
+	if errors.Is(err, tally.ErrAllowance) {
+		return nil // the event still lacks an incident, so the machine proposes it again
+	}
 	if err != nil {
 		return fmt.Errorf("propose an incident: %w", err)
 	}
@@ -178,6 +185,12 @@ func (d *caseDriver) attest(ctx context.Context, a *treaty.Attestation) error {
 	switch {
 	case errors.Is(err, evidence.ErrAttested):
 		d.cfg.Log.Info("not attested", slog.String("incident", a.Incident.Short()), slog.Any("why", err))
+	case errors.Is(err, tally.ErrAllowance):
+		// Without an INCONCLUSIVE answer the incident ends at its deadline. A finding or a count must not be lost.
+		if a.Assessment.Finding != treaty.Inconclusive || a.Assessment.Incursion != nil {
+			d.notify(cases.AnswerPostponed{Incident: a.Incident})
+		}
+		d.cfg.Log.Debug("not attested", slog.String("incident", a.Incident.Short()), slog.Any("why", err))
 	case err != nil:
 		return fmt.Errorf("attest incident %s: %w", a.Incident.Short(), err)
 	case r != nil:
@@ -194,7 +207,7 @@ func (d *caseDriver) attest(ctx context.Context, a *treaty.Attestation) error {
 // which the tally requires. Otherwise every nation would repeat up to 37 kB of a false incident, and the leader would
 // send all those copies to all nations.
 func forLedger(a treaty.Attestation) *treaty.Attestation {
-	if b := &a.Assessment; search.IsNotConfirmed(b) && len(b.Cites) > 0 {
+	if b := &a.Assessment; slices.Contains(b.Reasons, treaty.ReasonNotConfirmed) && len(b.Cites) > 0 {
 		b.Cites = treaty.Cites{{Seal: b.Cites[0].Seal, Indexes: b.Cites[0].Indexes[:1]}}
 	}
 	return &a

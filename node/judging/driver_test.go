@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
+	"truceline/node/judging/internal/cases"
 	"truceline/node/judging/search"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -145,6 +146,47 @@ func TestNotConfirmedCitesOneDetection(t *testing.T) {
 		r.p.cfg.Tally(func(s *tally.State) { counted = s.Attested(in.ID, "AUT") })
 		if n := r.last.Attestation.Assessment.Cites.Len(); n != 1 || !counted {
 			t.Errorf("review %v: the answer cites %d detections, and counts: %v", review, n, counted)
+		}
+	}
+}
+
+// Would catch a node that stops when its allowance is too low, or that then never signs the proposal or the finding.
+func TestFindingWaitsForAllowance(t *testing.T) {
+	play(t, func(t *testing.T, r *bench) {
+		r.setStagger(0)
+		spent, submit := true, r.p.cfg.Submit
+		r.p.cfg.Submit = func(ctx context.Context, b treaty.Body) (*treaty.Record, error) {
+			if spent {
+				return nil, tally.ErrAllowance
+			}
+			return submit(ctx, b)
+		}
+		e := r.shot(6)
+		r.found(e)
+		r.p.finder.searchedThrough = treaty.WindowOf(e.Time, 2*time.Second) + 100
+		for want := range 2 { // the proposal, and then the attestation
+			spent = true
+			if r.judge(); len(r.sent) != want {
+				t.Fatalf("%d records are signed without an allowance, want %d", len(r.sent), want)
+			}
+			spent = false
+			time.Sleep(time.Minute)
+			if r.judge(); len(r.sent) != want+1 {
+				t.Fatalf("%d records are signed once the allowance is restored, want %d", len(r.sent), want+1)
+			}
+			r.order(r.last)
+		}
+	})
+}
+
+// Would catch an officer's doubt about a false incident that repeats all the citations which its proposer chose.
+func TestUnconfirmedAnswerKeepsOneCitation(t *testing.T) {
+	cites := treaty.NewCites([]treaty.Ref{{Seal: treaty.Hash{1}}, {Seal: treaty.Hash{1}, Index: 1}, {Seal: treaty.Hash{2}}})
+	for _, finding := range []treaty.Finding{treaty.Inconclusive, treaty.NoBreach} {
+		a := treaty.Attestation{Assessment: cases.NotConfirmed(&treaty.Incident{Cites: cites})}
+		a.Assessment.Finding = finding
+		if got := forLedger(a).Assessment.Cites.Len(); got != 1 {
+			t.Errorf("%s keeps %d citations", finding, got)
 		}
 	}
 }

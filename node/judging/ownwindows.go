@@ -3,12 +3,14 @@ package judging
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
 	"sort"
 	"time"
 
+	"truceline/consensus/tally"
 	"truceline/sensorio/seal"
 	"truceline/treaty"
 )
@@ -102,6 +104,12 @@ func (w *ownWindows) seal(ctx context.Context) error {
 		}
 		closed.Seal.Waited = w.waited(closed.Seal.Window)
 		r, err := w.cfg.Submit(ctx, &closed.Seal)
+		if errors.Is(err, tally.ErrAllowance) { // the clock has just stepped back, so the tally would reject the seal
+			if closed.Seal.Count > 0 {
+				w.sealAgain(&ownWindow{digest: closed.Seal.Digest})
+			}
+			return nil
+		}
 		if err != nil {
 			if ctx.Err() != nil {
 				return nil
@@ -188,7 +196,8 @@ func (w *ownWindows) clockTooFarAhead(ctx context.Context) (bool, error) {
 	w.cfg.Log.Error("this node's clock is far ahead of ledger time: it seals nothing until they agree; "+
 		"check the clock, unless the whole network was down",
 		slog.String("clock", w.cfg.Clock().String()), slog.String("ledger", now.String()))
-	if _, err := w.cfg.Submit(ctx, &treaty.Remark{Text: "this is what time it is here"}); err != nil && ctx.Err() == nil {
+	_, err := w.cfg.Submit(ctx, &treaty.Remark{Text: "this is what time it is here"})
+	if err != nil && ctx.Err() == nil && !errors.Is(err, tally.ErrAllowance) {
 		return true, fmt.Errorf("submit a remark to advance ledger time: %w", err)
 	}
 	return true, nil

@@ -200,7 +200,7 @@ func (d *caseDriver) review(ctx context.Context, e cases.Attest) error {
 	switch {
 	case errors.Is(err, evidence.ErrNotFound) || errors.Is(err, evidence.ErrAttested): // not queued, or decided already
 		return nil
-	case err != nil && ctx.Err() != nil, errors.Is(err, errContested):
+	case err != nil && ctx.Err() != nil, errors.Is(err, errContested), errors.Is(err, tally.ErrAllowance):
 		return nil
 	case err != nil:
 		return fmt.Errorf("carry the duty officer's decision over to incident %s: %w", id.Short(), err)
@@ -281,7 +281,7 @@ func (d *caseDriver) queueForReview(e cases.Attest) error {
 	switch {
 	case errors.Is(err, evidence.ErrAttested): // attested before a restart, or in another incident of the same event
 	case errors.Is(err, evidence.ErrFull):
-		d.notify(cases.ReviewQueueFull{Incident: a.Incident})
+		d.notify(cases.AnswerPostponed{Incident: a.Incident})
 		d.cfg.Log.Error("the review queue is full, so an incident must wait: decide the queued ones",
 			slog.String("incident", a.Incident.Short()))
 	case err != nil:

@@ -117,8 +117,13 @@ func (n *Member) openAuthor() (err error) {
 	n.relay = author.NewRelay(n.cfg.Net, n.cfg.Nation, n.pool,
 		func(to treaty.Nation) peer.QueueState { return n.mesh.Queue(to, peer.Records) }, // the mesh opens later
 		func(to treaty.Nation, raw []byte) { n.sender.send(to, peer.Records, raw) })
+	readTally := n.Tally
+	if n.cfg.Tamper != nil { // a hostile node may exceed its allowance
+		readTally = nil
+	}
 	n.author = author.New(author.Config{
 		Net: n.cfg.Net, Signer: n.signer, Store: n.store, Pool: n.pool, Clock: n.cfg.Clock.Now,
+		Tally: readTally, FinalTime: n.ledger.FinalLedgerTime,
 		Send: n.relay.SendOwn, IsFinal: n.IsFinal, Log: n.log,
 		Displaced:      func(seq uint64) error { return n.signing.displaced(seq) }, // the guard opens later
 		ObserveLatency: func(d time.Duration) { n.metrics.lag.Observe(d.Seconds()) },

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+
+	"truceline/consensus/tally"
 )
 
 // maxJSONBody limits the JSON body of a statement or decision.
@@ -37,7 +39,7 @@ func writeJSON(w http.ResponseWriter, code int, v any) {
 }
 
 func writeError(w http.ResponseWriter, code int, err error) {
-	if errors.Is(err, context.DeadlineExceeded) { // not the request's fault
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, tally.ErrAllowance) { // not the request's fault
 		code = http.StatusServiceUnavailable
 	}
 	writeJSON(w, code, map[string]string{"error": err.Error()})

@@ -106,7 +106,7 @@ func (m *Machine) reconsiderEvent(e *event, about []*incident) (done bool) {
 		return false
 	}
 	c.state, c.reconsidered = Decided, m.look(e)
-	m.emit(Propose{m.proposal(e, c.id)})
+	m.emit(Propose{m.proposal(e, c.id), true})
 	return true
 }
 

@@ -76,7 +76,8 @@
 //	A6  Within a case, a finding is not repeated while an earlier answer is undecided, nor once it is the verdict.
 //	A7  A BREACH cites no detection that another BREACH of this node cites. The answer is INCONCLUSIVE if the
 //	    BREACH counts a shot again (attribution.Judge.Repeats).
-//	A8  If the duty officer's queue is full, the incident is Open again and waits for ten seconds.
+//	A8  If the duty officer's queue is full, or the allowance too low for a finding or a count, the incident is Open
+//	    again and waits for ten seconds.
 //	A9  An INCONCLUSIVE answer waits for the second searches that were due when the incident was ordered.
 //
 // # Amending

@@ -213,14 +213,13 @@ func (m *Machine) onRestored(a *treaty.Attestation) {
 	m.incidents.setAnswer(c, restored)
 }
 
-// reviewRetry is how long, in real time, the machine waits to attest again after the duty officer's review queue was
-// full.
-const reviewRetry = 10 * time.Second
+// answerRetry is how long, in real time, the machine waits before it repeats a postponed answer.
+const answerRetry = 10 * time.Second
 
-func (m *Machine) onQueueFull(id treaty.Hash) {
+func (m *Machine) onPostponed(id treaty.Hash) {
 	if c := m.incidents.byID[id]; c != nil {
 		m.incidents.setAnswer(c, nil)
-		c.retryAt = m.now.Add(reviewRetry)
+		c.retryAt = m.now.Add(answerRetry)
 	}
 }
 

@@ -47,7 +47,7 @@ func (m *Machine) proposeIncursions() {
 			due[key] = m.now
 		}
 		if m.isOwnTurn(&event{Time: k.Time}, due[key]) {
-			m.emit(Propose{in})
+			m.emit(Propose{in, true})
 		} else {
 			m.waits.Soon = true
 		}
@@ -159,7 +159,7 @@ func (m *Machine) answerIncursion(c *incident) (a treaty.Assessment, ready bool)
 	}
 	a = k.Assessment()
 	if a.Cites = m.citable(a.Cites, false); len(a.Cites) == 0 {
-		a.Cites = c.Cites
+		return NotConfirmed(c.Incident), true
 	}
 	// Wait for all evidence that the proposer can have counted.
 	ready = m.overdue(c) || m.view.Searched() >= c.sortTime

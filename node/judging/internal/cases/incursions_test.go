@@ -17,6 +17,9 @@ func (w *world) parseCount(c command) incursion.Count {
 		Major: c.has("major"), CountedAt: start.Add(c.duration("grown", "1s")),
 	}
 	contest := w.fix.Net.Accord.ContestOf(in, start, north(c.number("north", "0")))
+	if c.has("expired") {
+		return incursion.Count{Contest: contest, Cites: treaty.NewCites([]treaty.Ref{{Seal: treaty.Hash{1}}})}
+	}
 	return incursion.Count{Contest: contest, Cites: treaty.NewCites(w.refs("b50,c50"))}
 }
 

@@ -52,8 +52,8 @@ type ProposalSigned struct {
 	ID       treaty.Hash
 }
 
-// ReviewQueueFull reports that the duty officer's queue had no room for an Attest effect.
-type ReviewQueueFull struct{ Incident treaty.Hash }
+// AnswerPostponed reports that the duty officer's queue, or the nation's allowance, had no room for an Attest effect.
+type AnswerPostponed struct{ Incident treaty.Hash }
 
 // PredecessorKnown reports that the notices of the preceding accord have arrived.
 type PredecessorKnown struct{}
@@ -83,7 +83,7 @@ func (EventsFound) input()      {}
 func (WorkersFree) input()      {}
 func (EventAssessed) input()    {}
 func (ProposalSigned) input()   {}
-func (ReviewQueueFull) input()  {}
+func (AnswerPostponed) input()  {}
 func (PredecessorKnown) input() {}
 func (HorizonMoved) input()     {}
 func (Tick) input()             {}

@@ -141,8 +141,8 @@ func (m *Machine) Step(now time.Time, input Input) []Effect {
 		m.startAssessments(in.Assessments)
 	case ProposalSigned:
 		m.onSigned(in.Incident, in.ID)
-	case ReviewQueueFull:
-		m.onQueueFull(in.Incident)
+	case AnswerPostponed:
+		m.onPostponed(in.Incident)
 	case PredecessorKnown:
 		m.reassessInconclusive()
 	case HorizonMoved:

@@ -48,7 +48,7 @@ func (m *Machine) propose() {
 			m.passOver(e, false)
 			continue
 		}
-		m.emit(Propose{in})
+		m.emit(Propose{in, m.events.assessments[e].Finding != treaty.Inconclusive})
 	}
 }
 

@@ -366,7 +366,7 @@ func (w *world) attest(e Attest) {
 	w.printf("attest %s %s", w.names[id], text)
 	if w.queueFull {
 		w.printf("the review queue is full")
-		w.step(ReviewQueueFull{id})
+		w.step(AnswerPostponed{id})
 		return
 	}
 	if _, err := w.signOwn(0, e.Attestation); err != nil {

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"truceline/consensus/tally"
 	"truceline/node/evidence"
 	"truceline/node/pool"
 	"truceline/treaty"
@@ -23,6 +24,10 @@ type Config struct {
 	Store  *evidence.Store
 	Pool   *pool.Pool
 	Clock  func() treaty.Time
+	// Tally calls `read` with the tally of all ordered records, and FinalTime returns the FINAL ledger time. If Tally is
+	// nil, the Author ignores the nation's allowance.
+	Tally     func(read func(*tally.State))
+	FinalTime func() treaty.Time
 	// Send sends this nation's new records in the pool to all peers.
 	Send    func()
 	IsFinal func(treaty.Hash) bool
@@ -45,6 +50,7 @@ type Author struct {
 	firstUnpooled uint64          // the sequence number of the first record that did not fit into the pool, or 0
 	unsigned      []submission    // submissions that wait for an unavailable key
 	retryAt       time.Time
+	atRisk        recordsAtRisk
 }
 
 type pendingRecord struct {
@@ -81,7 +87,8 @@ func New(cfg Config) *Author {
 }
 
 // Submit signs body, and returns the record once it is durable and queued for all peers. The record becomes FINAL
-// unless more than f nations are faulty. After a crash it is sent again.
+// unless more than f nations are faulty. After a crash it is sent again. Submit returns tally.ErrAllowance instead of a
+// record that could get the nation paused.
 func (a *Author) Submit(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
 	return a.SubmitWithHook(ctx, body, nil)
 }
@@ -209,15 +216,19 @@ func (a *Author) publish(batch []submission) error {
 	return nil
 }
 
-// sign signs a record, and returns an error if the accord does not admit it.
+// sign signs a record, and returns an error if the accord does not admit it or the allowance is too low for it.
 func (a *Author) sign(seq uint64, b treaty.Body) (*treaty.Record, error) {
 	r, err := a.cfg.Signer.SignRecord(seq, a.cfg.Clock(), b)
 	if err == nil {
 		err = a.cfg.Net.Admit(r)
 	}
+	if err == nil {
+		err = a.checkAllowance(r)
+	}
 	if err != nil {
 		return nil, err
 	}
+	a.atRisk.add(r)
 	return r, nil
 }
 
@@ -230,7 +241,7 @@ func (a *Author) publishAttestation(s submission) error {
 		a.retryLater(s)
 		return nil
 	case errors.Is(err, evidence.ErrAttested) || errors.Is(err, treaty.ErrTooLarge) ||
-		errors.Is(err, treaty.ErrMalformed):
+		errors.Is(err, treaty.ErrMalformed) || errors.Is(err, tally.ErrAllowance):
 		s.done <- result{nil, err}
 		return nil
 	case err != nil:
@@ -313,6 +324,7 @@ func (a *Author) markFinal() error {
 		}
 	}
 	a.pending = append(a.pending[:0], a.pending[k:]...)
+	a.atRisk.dropThrough(last)
 	if err := a.cfg.Store.MarkFinal(last); err != nil {
 		return fmt.Errorf("mark records as final: %w", err)
 	}
@@ -361,6 +373,7 @@ func (a *Author) loadOutbox() error {
 		}
 		n++
 		a.track(r, time.Time{})
+		a.atRisk.add(r)
 	}
 	if n > 0 {
 		a.cfg.Log.Info("own records from before the restart are sent again", slog.Int("records", n))

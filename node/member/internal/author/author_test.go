@@ -21,7 +21,11 @@ import (
 // newAuthor returns an Author without peers.
 func newAuthor(t *testing.T, isFinal func(treaty.Hash) bool) *Author {
 	t.Helper()
-	fix := treatytest.New(4)
+	return newAuthorOf(t, treatytest.New(4), isFinal)
+}
+
+func newAuthorOf(t *testing.T, fix *treatytest.Fixture, isFinal func(treaty.Hash) bool) *Author {
+	t.Helper()
 	db, err := kv.Open(vfs.NewMem(), "db")
 	if err != nil {
 		t.Fatal(err)
