@@ -236,7 +236,7 @@ func (w *ownWindows) openInAdjacent(window treaty.Window) bool {
 		return false
 	}
 	closed, end := w.cfg.ClosedBeside(), window.End(w.cfg.Net.Accord.Policy.Window())
-	return closed < end && closed > end.Add(-maxAdjacentLag)
+	return closed != 0 && closed < end && closed > end.Add(-maxAdjacentLag)
 }
 
 // keepSealing makes the sealer seal every window, even an empty one, while this nation has an unrevealed measurement or

@@ -48,6 +48,9 @@ func TestRevealWaitsForNetworkBeside(t *testing.T) {
 		if r.p.own.openInAdjacent(window) {
 			t.Error("there is no other network, and it is waited for")
 		}
+		if r.p.cfg.ClosedBeside = func() treaty.Time { return 0 }; r.p.own.openInAdjacent(3) {
+			t.Error("a window of the first minute of 1970 waits for a network that is not running")
+		}
 		for ahead, open := range map[time.Duration]bool{
 			0: false, time.Minute: false, -time.Second: true,
 			-time.Hour: false,
