@@ -98,7 +98,9 @@ const (
 	NoticesAway    Kind = "notices-away"
 	DiskSlow       Kind = "disk-slow"
 	JudgeFailed    Kind = "judge-failed"
+	JudgingStalled Kind = "judging-stalled"
 	SearchSlow     Kind = "search-slow"
+	AllowanceLow   Kind = "allowance-low"
 	HistoryMissing Kind = "history-missing"
 	NoQuorum       Kind = "no-quorum"
 	NoLeader       Kind = "no-leader"
@@ -124,6 +126,6 @@ func Kinds() []Kind {
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,
 		NoLeader, Index, JudgeFailed, TooDense, OverLimit, EvidenceLost, EvidenceCopy, KeysGone, NextUnconnected,
 		EarlierStalled, DiskFilling, Inquiry, InquiryDue, VoteLapsed, Archive, HistoryMissing, LeaderSlow,
-		FewArchives,
+		FewArchives, JudgingStalled, AllowanceLow,
 	}
 }

@@ -277,30 +277,6 @@ func (f *eventFinder) markSearched(through treaty.Window) {
 	f.noteProgress()
 }
 
-// SearchProgress reports how far a node's search for events has advanced.
-type SearchProgress struct {
-	Searched treaty.Time // all evidence sealed up to this time has been searched
-	Complete treaty.Time // all nations' evidence up to this time has arrived or been given up
-	// Backfilling means that a search of an earlier period is running or waiting, for example after an outage.
-	Backfilling bool
-}
-
-// TooSlow reports whether this machine cannot keep up with the evidence. The regular search covers only the last few
-// minutes, so if it lags too far, it may miss the oldest evidence that has not been searched yet.
-func (p *SearchProgress) TooSlow() bool {
-	return p.Complete.Sub(p.Searched) > search.LiveDepth/2
-}
-
-func (f *eventFinder) noteProgress() {
-	length := f.cfg.Net.Accord.Policy.Window()
-	_, _, due := f.searches.nextBackfill(f.searchedTime())
-	f.progress.Store(&SearchProgress{
-		Backfilling: due,
-		Searched:    max(f.searchedThrough, f.firstCompleted).End(length),
-		Complete:    f.batches.completeThrough().End(length),
-	})
-}
-
 // searchedTime returns the end of the last window that has been searched. Later windows may be complete already, but
 // the known events do not reflect them.
 func (f *eventFinder) searchedTime() treaty.Time {

@@ -45,6 +45,7 @@ type Pipeline struct {
 	cover       *coverage
 	blind       *blindWatch
 	lapses      *lapses
+	stall       stallWatch
 
 	prunedAt     treaty.Time   // the final ledger time at the last call of prune
 	prunedBefore treaty.Window // batches of earlier windows have been deleted from disk
@@ -168,6 +169,7 @@ func (p *Pipeline) Take(ctx context.Context, ds []treaty.Detection) error {
 
 // Wake tells the pipeline that final ledger time may have moved. It never blocks.
 func (p *Pipeline) Wake() {
+	p.Stalled() // starts the wait for the windows that have just closed
 	select {
 	case p.wakeups <- struct{}{}:
 	default:
@@ -180,14 +182,6 @@ func (p *Pipeline) Receive(ctx context.Context, from treaty.Nation, raw []byte) 
 	case p.arrivals <- arrivedBatch{from: from, raw: raw}:
 	case <-ctx.Done():
 	}
-}
-
-// Progress returns how far the search for events has advanced, or the zero value before it begins.
-func (p *Pipeline) Progress() SearchProgress {
-	if at := p.finder.progress.Load(); at != nil {
-		return *at
-	}
-	return SearchProgress{}
 }
 
 // Listening returns the state of all nations' microphones in the last quarter-hour that was evaluated.
@@ -342,7 +336,7 @@ func (p *Pipeline) completeWindows(ctx context.Context) {
 	// network, so the batches of those windows must not time out. Otherwise each nation would judge by its own batches
 	// alone, and propose its own fragment of the same shot.
 	last := closed - 1
-	for p.own.openInAdjacent(last) {
+	for last > 0 && p.own.openInAdjacent(last) {
 		last--
 	}
 	if p.batches.advance(ctx, last, p.cfg.horizon(final)) {

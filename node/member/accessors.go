@@ -59,9 +59,7 @@ func (n *Member) Decide(ctx context.Context, incident treaty.Hash, d judging.Dec
 func (n *Member) EventDesk() *judging.EventDesk { return n.pipeline.EventDesk() }
 
 // ClosedUntil returns the time up to which the final ledger has closed every nation's windows.
-func (n *Member) ClosedUntil() treaty.Time {
-	return (n.ledger.FinalClosed() - 1).End(n.cfg.Net.Accord.Policy.Window())
-}
+func (n *Member) ClosedUntil() treaty.Time { return n.pipeline.ClosedUntil() }
 
 // TellBeside returns this accord and its notices, which this nation's node under the predecessor or successor needs for
 // a change of accord at the given time.

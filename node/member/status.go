@@ -80,7 +80,9 @@ const (
 	KeysSlow       ProblemKind = "keys-slow"
 	DiskSlow       ProblemKind = "disk-slow"
 	JudgeFailed    ProblemKind = "judge-failed" // a search or an assessment panicked
+	JudgingStalled ProblemKind = "judging-stalled" // closed windows are not searched
 	SearchSlow     ProblemKind = "search-slow"
+	AllowanceLow   ProblemKind = "allowance-low"
 	NoticesAway    ProblemKind = "notices-away" // the predecessor's notices are missing
 	NoQuorum       ProblemKind = "no-quorum"
 	NoLeader       ProblemKind = "no-leader"
@@ -202,9 +204,18 @@ func (r *statusReporter) problems(s *Status) (all []Problem) {
 	if text := r.pipeline.Failure(); text != "" {
 		add(JudgeFailed, text)
 	}
+	if waited := r.pipeline.Stalled(); waited > 0 && r.signing.backup == nil {
+		add(JudgingStalled, fmt.Sprintf("judging has stalled: evidence has been waiting %s to be searched, "+
+			"so this nation neither proposes nor confirms its events", waited.Round(time.Second)))
+	}
 	if at := s.Searched; at.TooSlow() {
 		add(SearchSlow, fmt.Sprintf("evidence arrives faster than this computer can search it: "+
 			"the search is %s behind", at.Complete.Sub(at.Searched).Round(time.Second)))
+	}
+	var allowance tally.Allowance
+	if tallyledger.Read(r.ledger, func(live *tally.State) { allowance = live.Allowance(r.nation) }); allowance.Low() {
+		add(AllowanceLow, fmt.Sprintf("this nation has only %d kB of its allowance left, "+
+			"so it neither proposes nor attests INCONCLUSIVE events", allowance.Left/1000))
 	}
 	if r.pipeline.LacksPredecessor() {
 		add(NoticesAway, "the predecessor's notices have not arrived: "+

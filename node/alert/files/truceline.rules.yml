@@ -17,7 +17,7 @@ groups:
           description: "Run truceline node status for the cause and the remedy."
       # A restart, here or elsewhere, can cause these for a moment.
       - alert: TrucelineFault
-        expr: truceline_duty_conditions{kind=~"finality|no-quorum|no-margin|ledger-stalled|clock|disk-low|sensors-silent|source-down|messages-lost|alerts-fail|index|problem"} > 0
+        expr: truceline_duty_conditions{kind=~"finality|no-quorum|no-margin|ledger-stalled|judging-stalled|clock|disk-low|sensors-silent|source-down|messages-lost|alerts-fail|index|problem"} > 0
         for: 2m
         labels: {severity: page}
         annotations:
@@ -36,7 +36,7 @@ groups:
         expr: >
           truceline_duty_conditions{
             kind!~"review|answer-due|sector-blind|too-dense|sensors-moved|key-elsewhere|keys-away|keys-gone|disk-full|certificate-expired",
-            kind!~"finality|no-quorum|no-margin|ledger-stalled|clock|disk-low|sensors-silent|source-down|messages-lost|alerts-fail|index|problem",
+            kind!~"finality|no-quorum|no-margin|ledger-stalled|judging-stalled|clock|disk-low|sensors-silent|source-down|messages-lost|alerts-fail|index|problem",
             kind!~"breach|disk-filling|certificate-expiring|inquiry|support-missing|change-failed|takeover|leaving|accord-ended|successor-unconnected"
           } > 0
         for: 2m
