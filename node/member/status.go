@@ -79,7 +79,7 @@ const (
 	KeysAway       ProblemKind = "keys-away"     // a key fails to sign
 	KeysSlow       ProblemKind = "keys-slow"
 	DiskSlow       ProblemKind = "disk-slow"
-	JudgeFailed    ProblemKind = "judge-failed" // a search or an assessment panicked
+	JudgeFailed    ProblemKind = "judge-failed"    // a search or an assessment panicked
 	JudgingStalled ProblemKind = "judging-stalled" // closed windows are not searched
 	SearchSlow     ProblemKind = "search-slow"
 	AllowanceLow   ProblemKind = "allowance-low"
