@@ -13,7 +13,8 @@ import (
 // floodWindow.
 const (
 	floodWindow = time.Hour
-	// floodStatements limits the records that people write: all except seals, incidents and attestations.
+	// floodStatements limits the records that people write one by one. An honest nation withdraws a barrage round by
+	// round, and reports as much misbehaviour as others commit, so only floodBytes limits those records.
 	floodStatements = 500
 	// floodBytes limits all records, unless heavy fire raises the limit (see floodMeter.excessive).
 	floodBytes = 64 << 20
@@ -64,7 +65,8 @@ func (m *floodMeter) count(r *treaty.Record) {
 	f := &m.current[i]
 	f.Nation = r.Nation
 	f.Bytes += int64(len(r.Raw()))
-	if r.Seal == nil && r.Incident == nil && r.Attestation == nil {
+	automatic := r.Seal != nil || r.Incident != nil || r.Attestation != nil || r.Misbehaviour != nil
+	if !automatic && (r.Remark == nil || r.Remark.Withdraws == nil) {
 		f.Statements++
 	}
 }

@@ -37,3 +37,17 @@ func TestHeavyFireIsNoFlood(t *testing.T) {
 		}
 	}
 }
+
+// Would catch an alarm that names a nation for withdrawing a barrage, or for reporting what hostile nations have done.
+func TestDutiesAreNoFlood(t *testing.T) {
+	net := treatytest.New(4).Net
+	x, raw := Index{floods: newFloodMeter(net)}, &treaty.Signed{}
+	for range floodStatements {
+		x.floods.count(&treaty.Record{Signed: raw, Nation: "AUT", Remark: &treaty.Remark{Withdraws: &treaty.Verdict{}}})
+		x.floods.count(&treaty.Record{Signed: raw, Nation: "BEL", Misbehaviour: &treaty.Misbehaviour{}})
+		x.floods.count(&treaty.Record{Signed: raw, Nation: "CZE", Remark: &treaty.Remark{}})
+	}
+	if got := x.Floods(); len(got) != 1 || got[0].Nation != "CZE" {
+		t.Errorf("%+v flood; want only CZE", got)
+	}
+}
