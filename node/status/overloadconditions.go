@@ -2,6 +2,7 @@ package status
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -50,10 +51,16 @@ func (c *conditions) overloads() {
 			k.What = fmt.Sprintf("some detections from %s were not judged %s", list(groups[s][0].Nations),
 				overloadPlaces(groups[s]))
 			k.Do = "tell the nation named that its sensors are sending more detections than the network can examine"
+			if !slices.ContainsFunc(groups[s], exceedsShare) { // any nation's detections can exhaust a search
+				k.Do = "tell the other nations that verdicts for that area may be incomplete; " +
+					"the nation named has kept to its quota"
+			}
 		}
 		c.add(k)
 	}
 }
+
+func exceedsShare(o judging.Overload) bool { return slices.Contains(o.Causes, judging.OverShare) }
 
 // overloadPlaces describes where, when and why evidence went unjudged.
 func overloadPlaces(all []judging.Overload) string {
