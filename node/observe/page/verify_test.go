@@ -32,6 +32,8 @@ func scripts(t *testing.T, c console) {
 	browserVerifies(t, c)
 	browserComparesLedgers(t, c)
 	browserKnowsAllWords(t, c)
+	browserReadsAllAccords(t, c)
+	browserReadsVectors(t, c)
 }
 
 // Would catch a browser that disagrees with truceline verdict verify.
@@ -205,49 +207,17 @@ func browserKnowsAllWords(t *testing.T, c console) {
 	}
 	v.Occupation, v.EndedAt, v.Interference = ledgertest.Must(treaty.NewOccupation(v.Amends, village)), v.Time, true
 	all = append(all, v)
-	lines := func(a *treaty.Accord) {
-		treatytest.Consulting(a)
-		treatytest.Inquiring(a)
-		ledgertest.ForbidAttacks(a)
-		a.Inquiries.UrgentHearingNs = 1e9
-		a.Clauses[len(a.Clauses)-3].Exceptions = []treaty.Exception{{Kind: treaty.ExceptConvoy, AheadNs: 8}}
-		strips(a)
-		a.Zones = append(a.Zones, treaty.Zone{
-			ID: "z", Name: "Range", Kind: treaty.ZoneExercise, From: 5, Until: 7,
-			Ring: []treaty.Position{ledgertest.Place(48, 37), ledgertest.Place(48, 38), ledgertest.Place(49, 38), ledgertest.Place(48, 37)},
-		})
-		a.Clauses[1].Zones, a.Clauses[1].ExceptIn = []string{"strip-a"}, []string{"z"}
-		a.Clauses[2].Exceptions = []treaty.Exception{
-			{Kind: treaty.ExceptExercise, Zones: []string{"z"}, AheadNs: 5},
-			{Kind: treaty.ExceptReturnFire, AfterNs: 6},
-			{Kind: treaty.ExceptObserverFly, AheadNs: 7},
+	for i := range 256 {
+		if act := treaty.Act(i); act.Valid() {
+			v.Flight = &treaty.Flight{Act: act, Kind: 1}
+			all = append(all, v)
+		}
+		if kind := treaty.FlightKind(i); kind.Valid() {
+			v.Flight = &treaty.Flight{Act: treaty.ActStrike, Kind: kind}
+			all = append(all, v)
 		}
 	}
-	net := treatytest.NewWith(4, lines).Net
-	raw := [][]byte{treaty.Encode(net.Accord)}
-	for i := range all {
-		raw = append(raw, treaty.Encode(&all[i]))
-	}
-	var got []json.RawMessage
-	if err := json.Unmarshal(c.eval(js(raw)+`.map((s, i) => (i ? terms.verdict : terms.accord)(cbor.decode(Uint8Array.from(atob(s), (c) => c.charCodeAt(0)))))`), &got); err != nil {
-		t.Fatal(err)
-	}
-	for i, g := range got[1:] {
-		if want := ledgertest.Must(json.Marshal(all[i])); !same(g, want) {
-			t.Errorf("%s\nwant\n%s", g, want)
-		}
-	}
-	var accord, want map[string]json.RawMessage
-	if err := json.Unmarshal(got[0], &accord); err != nil {
-		t.Fatal(err)
-	}
-	_ = json.Unmarshal(ledgertest.Must(json.Marshal(net.Accord)), &want)
-	for _, k := range []string{
-		"name", "origin", "epoch", "exercise", "founded", "parties", "lines", "zones",
-		"clauses",
-	} {
-		if !same(accord[k], want[k]) {
-			t.Errorf("%s: %s\nwant\n%s", k, accord[k], want[k])
-		}
+	for _, v := range all {
+		c.expect("terms.verdict(cbor.decode("+js(treaty.Encode(&v))+"))", v)
 	}
 }

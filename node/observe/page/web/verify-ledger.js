@@ -130,7 +130,7 @@ class Ledger {
   // period returns all verdicts between two hourly counts (treaty.HourlyCount), oldest first, and the ids of those that
   // have lost their sources. It returns undefined if there is no count, as under rules 0.
   async period(hours, progress) {
-    const counts = this.net.accord.policy.get(13) >= 1 /* rules */ && await this.#counts(hours), last = this.#period;
+    const counts = this.net.accord.policy.rules >= 1 && await this.#counts(hours), last = this.#period;
     if (!counts) return undefined;
     const { from, until } = counts;
     if (last?.from.index === from.index && last.until.index === until.index) return { ...last, ...counts };

@@ -10,14 +10,19 @@ const terms = (() => {
   const words = (names) => (v) => v instanceof Uint8Array ? Array.from(v, word(names)) : refuse();
   const hex = (v) => v instanceof Uint8Array ? Array.from(v, (b) => b.toString(16).padStart(2, "0")).join("") : refuse();
   const unhex = (s) => Uint8Array.from(s.match(/../g), (b) => parseInt(b, 16));
-  // record decodes a map with integer keys, and rejects unknown keys. The name of a required field starts with "!".
-  const record = (fields) => (map) => {
+  // some decodes the given keys of a map, and ignores the others. The name of a required field starts with "!".
+  const some = (fields) => (map) => {
     if (!(map instanceof Map)) refuse();
     const out = {};
     for (const [k, [name, read = same]] of Object.entries(fields)) {
       if (map.has(Number(k))) out[name.replace("!", "")] = read(map.get(Number(k)));
       else if (name[0] === "!") refuse();
     }
+    return out;
+  };
+  // record also rejects unknown keys, because such a key could change what a ledger's entry means.
+  const record = (fields) => (map) => {
+    const out = some(fields)(map);
     return Object.keys(out).length === map.size ? out : refuse();
   };
   // time formats nanoseconds since 1970 as RFC 3339, without trailing zeros.
@@ -66,29 +71,20 @@ const terms = (() => {
     1: ["!accord", hex], 2: ["!from", time], 3: ["!supporters"], 4: ["!ledger_time", time], 5: ["exercise"], 6: ["!summary"],
   });
 
-  const exception = record({ 1: ["!kind", word(["", "exercise", "return_fire", "observer_flight", "air_defence", "convoy"])], 2: ["zones"], 3: ["notice_ahead_ns"], 4: ["notice_after_ns"] });
-  const stretch = record({
-    1: ["!id"], 2: ["from_mm"], 3: ["!to_mm"], 4: ["watchers"], 5: ["resilience"], 6: ["microphones"],
-  });
-  const accord = record({
+  // The fingerprint fixes every byte of an accord, so the page reads only what it shows or verifies with.
+  const accord = some({
     1: ["!name"], 2: ["!origin"], 3: ["!epoch"], 4: ["exercise"], 5: ["!founded", time],
-    6: ["!members", list(record({ 1: ["!nation"], 2: ["!name"], 3: ["!keys", list(record({ 1: ["!role"], 2: ["!kind"], 3: ["!public"] }))] }))],
-    7: ["!parties", list(record({ 1: ["!code"], 2: ["!name"] }))],
-    8: ["!lines", list(record({ 1: ["!from", time], 2: ["until", time], 3: ["!sigma_mm"], 4: ["!vertices", list(position)], 5: ["border_of"] }))],
-    9: ["zones", list(record({
+    6: ["!members", list(some({ 1: ["!nation"], 3: ["!keys", list(some({ 1: ["!role"], 2: ["!kind"], 3: ["!public"] }))] }))],
+    7: ["!parties", list(some({ 1: ["!code"], 2: ["!name"] }))],
+    8: ["!lines", list(some({ 1: ["!from", time], 2: ["until", time], 3: ["!sigma_mm"], 4: ["!vertices", list(position)], 5: ["border_of"] }))],
+    9: ["zones", list(some({
       1: ["!id"], 2: ["!name"], 3: ["!kind", word(["", "withdrawal", "exercise", "buffer", "disengagement", "protected"])], 4: ["party"], 5: ["!from", time], 6: ["until", time],
-      7: ["ring", list(position)], 8: ["band", record({ 1: ["from_mm"], 2: ["!to_mm"] })],
-      9: ["watchers"], 10: ["resilience"], 11: ["microphones"],
+      7: ["ring", list(position)], 8: ["band", some({ 1: ["from_mm"], 2: ["!to_mm"] })],
     }))],
-    10: ["!clauses", list(record({
-      1: ["!id"], 2: ["!text"], 3: ["!act", word(act)], 4: ["classes", words(eventClass)], 5: ["zones"],
-      6: ["within_mm"], 7: ["except_in"], 8: ["!severity"], 9: ["!from", time], 10: ["until", time], 11: ["weapons"], 12: ["exceptions", list(exception)],
-      13: ["by", word(["", "origin"])],
-    }))],
-    11: ["!policy"], 12: ["weapons"], 13: ["stretches", list(stretch)], 14: ["triggers"], 15: ["answers"], 16: ["quiet_ns"], 17: ["follows", hex],
-    18: ["flights", list(record({ 1: ["!kind", word(flightKind)], 2: ["!open_for_ns"], 3: ["open_within_mm"] }))],
-    19: ["translations", list(record({ 1: ["!language"], 2: ["!of"], 3: ["!id"], 4: ["!text"] }))],
-    20: ["inquiries", record({ 1: ["!hearing_ns"], 2: ["!within_ns"], 3: ["!sources"], 4: ["urgent_hearing_ns"] })],
+    10: ["!clauses", list(some({ 1: ["!id"], 2: ["!text"] }))],
+    11: ["!policy", some({ 13: ["rules"] })], 17: ["follows", hex],
+    19: ["translations", list(some({ 1: ["!language"], 2: ["!of"], 3: ["!id"], 4: ["!text"] }))],
+    20: ["inquiries", some({})],
   });
 
   return { hex, unhex, verdict, hourlyCount, successor, accord };

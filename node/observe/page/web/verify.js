@@ -56,7 +56,7 @@ const verify = (() => {
     }
     if (missing.size) throw new Unproven("founding", { nation: [...missing].join(", ") });
     const cosigners = new Map(accord.members.map((m) => [`${m.nation.toLowerCase()}.${accord.origin}`, { nation: m.nation, key: key(m, 2) }]));
-    const origin = cbor.decode(raw).get(11).get(13) >= 2 /* rules */ ? `${accord.origin}/${name}` : accord.origin;
+    const origin = accord.policy.rules >= 2 ? `${accord.origin}/${name}` : accord.origin;
     return { accord, digest, name, origin, n, f, quorum: Math.floor((n + f) / 2) + 1, cosigners };
   }
 
