@@ -27,8 +27,9 @@ func ParseTemplate(b []byte, file func(string) ([]byte, error), members []Member
 		a.Members = append(a.Members, members...)
 		a.sort()
 		if isTemplate && a.Follows.IsZero() {
-			// An exercise under earlier rules accuses nobody, so its template drafts the same accord as ever.
-			if !a.Exercise || a.Policy.Rules >= 6 || len(doc.LineWatchers) > 0 {
+			// An exercise under earlier rules accuses nobody, so its template drafts the same accord as ever. A template
+			// with the key `watchers`, even an empty one, was written to be completed.
+			if !a.Exercise || a.Policy.Rules >= 6 || doc.LineWatchers != nil {
 				a.completePolicy(b)
 				a.completeStretches(doc.LineWatchers)
 			}
