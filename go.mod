@@ -33,12 +33,12 @@ require (
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // tests: answers against openapi.yaml; Santhosh Kumar Tekuri
 	github.com/urfave/cli/v2 v2.27.7 // commands
 	github.com/veraison/go-cose v1.3.0 // signatures that sensors make
-	github.com/xuri/excelize/v2 v2.11.0 // XLSX of observers: formats, merged cells; sensorio/observer bounds a workbook before it is read
+	github.com/xuri/excelize/v2 v2.11.0 // XLSX: formats, merged cells; internal/workbook bounds a workbook before it is read
 	go.yaml.in/yaml/v3 v3.0.6 // files that people write; the YAML organization
 	golang.org/x/crypto v0.57.0 // keys behind the ssh-agent protocol (ssh/agent)
 	golang.org/x/image v0.38.0 // fonts for the pictures of link previews; the Go project
 	golang.org/x/mod v0.42.0 // Merkle tree and signed notes
-	golang.org/x/net v0.59.0 // the tokenizer for HTML in the descriptions of KML (html); the Go project
+	golang.org/x/net v0.59.0 // the tokenizer for HTML in the descriptions of KML (html), and the character sets of XLSX; the Go project
 	golang.org/x/sync v0.23.0 // groups of goroutines; one computation for equal requests
 	golang.org/x/sys v0.49.0 // processes, disks and sockets of Linux
 	golang.org/x/term v0.47.0 // passwords from a terminal

@@ -158,6 +158,11 @@ var libraryRules = []struct {
 		},
 		"only the owner of a store decides when its data is durable",
 	},
+	{
+		"github.com/xuri/excelize",
+		[]string{"internal/workbook", "sensorio/observer", "cli/internal/verdict/internal/allegation"},
+		"a small workbook can exhaust the memory unless workbook.Read opens it",
+	},
 	{"github.com/urfave/cli", []string{"cli"}, "flags are parsed at the top; below, settings are Config structs"},
 	{
 		"testing",

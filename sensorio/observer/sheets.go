@@ -1,13 +1,14 @@
 package observer
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/xuri/excelize/v2"
+
+	"truceline/internal/workbook"
 )
 
 // A SheetRow is a non-empty row of a workbook.
@@ -22,32 +23,19 @@ type SheetRow struct {
 // ReadSheets returns the non-empty rows of an XLSX workbook, whatever its columns are. It applies the same size limits
 // as for workbooks of observers' reports.
 func ReadSheets(b []byte) (rows []SheetRow, err error) {
-	strikes, err := checkLimits(b)
-	if err != nil {
-		return nil, err
-	}
-	defer func() {
-		if p := recover(); p != nil { // excelize panics on some inconsistent sheets
-			rows, err = nil, fmt.Errorf("the workbook is damaged: save it again (%v)", p)
-		}
-	}()
-	f, err := excelize.OpenReader(bytes.NewReader(b),
-		excelize.Options{UnzipSizeLimit: maxUnpacked, UnzipXMLSizeLimit: maxUnpacked})
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	props, err := f.GetWorkbookProps()
-	if err != nil {
-		return nil, err
-	}
-	s := sheet{
-		f: f, date1904: props.Date1904 != nil && *props.Date1904, strikes: strikes, styles: map[int]*excelize.Style{},
-	}
-	for _, s.name = range f.GetSheetList() {
-		table, err := rowsIn(f, s.name)
+	err = workbook.Read(b, workbook.Form(), func(book *workbook.Book) (err error) {
+		rows, err = sheetRows(book)
+		return err
+	})
+	return rows, err
+}
+
+func sheetRows(book *workbook.Book) (rows []SheetRow, err error) {
+	s := sheet{f: book, styles: map[int]*excelize.Style{}}
+	for _, s.name = range book.GetSheetList() {
+		table, err := book.Table(s.name)
 		if err != nil {
-			return nil, fmt.Errorf("sheet %q: %w", s.name, err)
+			return nil, err
 		}
 		for i, cells := range table {
 			if strings.TrimSpace(strings.Join(cells, "")) != "" {

@@ -1,44 +1,28 @@
 package observer
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"strconv"
 	"strings"
 
 	"github.com/xuri/excelize/v2"
 
+	"truceline/internal/workbook"
 	"truceline/treaty"
 )
 
 // workbook reads the reports in an XLSX file, from every sheet that has the columns of a report. It calls `skip` for
 // each other sheet that is not empty.
 func (c Decoder) workbook(b []byte, skip func(sheet string)) (out []entry, err error) {
-	strikes, err := checkLimits(b)
-	if err != nil {
-		return nil, err
-	}
-	defer func() {
-		if p := recover(); p != nil { // excelize panics on some inconsistent sheets
-			out, err = nil, fmt.Errorf("it is damaged: open it in a spreadsheet program and save it again (%v)", p)
-		}
-	}()
-	f, err := excelize.OpenReader(bytes.NewReader(b),
-		excelize.Options{UnzipSizeLimit: maxUnpacked, UnzipXMLSizeLimit: maxUnpacked})
-	if errors.Is(err, io.EOF) {
-		return nil, errors.New("it is not a complete workbook: open it in a spreadsheet program and save it as .xlsx")
-	}
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	props, err := f.GetWorkbookProps()
-	if err != nil {
-		return nil, err
-	}
-	date1904 := props.Date1904 != nil && *props.Date1904
+	err = workbook.Read(b, workbook.Form(), func(f *workbook.Book) (err error) {
+		out, err = c.reportsIn(f, skip)
+		return err
+	})
+	return out, err
+}
+
+func (c Decoder) reportsIn(f *workbook.Book, skip func(sheet string)) (out []entry, err error) {
 	found := false
 	var looked []string
 	var wrong error
@@ -47,9 +31,9 @@ func (c Decoder) workbook(b []byte, skip func(sheet string)) (out []entry, err e
 		if err != nil || !visible && c.Hidden == SkipRows {
 			continue
 		}
-		table, err := rowsIn(f, name)
+		table, err := f.Table(name)
 		if err != nil {
-			return nil, fmt.Errorf("sheet %q: %w", name, err)
+			return nil, err
 		}
 		at, columns, err := headerIn(table)
 		if !visible && c.Hidden == "" {
@@ -75,9 +59,7 @@ func (c Decoder) workbook(b []byte, skip func(sheet string)) (out []entry, err e
 		if len(table)-at > maxReports {
 			return nil, fmt.Errorf("%w: sheet %q has over %d reports: split it", treaty.ErrTooLarge, name, maxReports)
 		}
-		s := sheet{
-			Decoder: c, f: f, name: name, date1904: date1904, strikes: strikes, styles: map[int]*excelize.Style{},
-		}
+		s := sheet{Decoder: c, f: f, name: name, styles: map[int]*excelize.Style{}}
 		out = append(out, numberRows(s.entries(at, table, columns))...)
 	}
 	switch {
@@ -89,23 +71,6 @@ func (c Decoder) workbook(b []byte, skip func(sheet string)) (out []entry, err e
 			err)
 	}
 	return out, nil
-}
-
-// rowsIn returns a sheet's rows with their unformatted values. It avoids excelize's GetRows, which silently omits the
-// rows after an error.
-func rowsIn(f *excelize.File, name string) (table [][]string, err error) {
-	rows, err := f.Rows(name)
-	if err != nil {
-		return nil, err
-	}
-	for rows.Next() {
-		cells, err := rows.Columns(excelize.Options{RawCellValue: true})
-		if err != nil {
-			return nil, err
-		}
-		table = append(table, cells)
-	}
-	return table, rows.Close()
 }
 
 // headerIn returns the zero-based row and the columns of a sheet's header. columns is nil if there is no header.
@@ -126,12 +91,10 @@ const maxBad = 200
 
 // sheet is a worksheet that contains reports.
 type sheet struct {
-	Decoder  // the settings for hidden and struck-out rows
-	f        *excelize.File
-	name     string
-	date1904 bool // days are counted from 1904
-	strikes  bool // something in the workbook may be struck out
-	styles   map[int]*excelize.Style
+	Decoder // the settings for hidden and struck-out rows
+	f       *workbook.Book
+	name    string
+	styles  map[int]*excelize.Style
 }
 
 func (s sheet) entries(header int, table [][]string, columns []string) (out []entry) {

@@ -151,13 +151,10 @@ func TestMergedCells(t *testing.T) {
 	}
 }
 
-// Would catch a zip bomb, or a truncated workbook, that is accepted.
+// Would catch an oversized or truncated workbook that is accepted.
 func TestWorkbookBounds(t *testing.T) {
 	const head = `<worksheet><sheetData>`
 	for want, b := range map[string][]byte{
-		"unpacked":      book(t, "<sst/>", head+strings.Repeat(" ", maxUnpacked)),
-		"elements":      book(t, "<sst>"+strings.Repeat("<si/>", 2*maxElements+1)+"</sst>", head),
-		"merged":        book(t, "<sst/>", head+strings.Repeat("<mergeCell/>", maxMerged+1)),
 		"a row 1000000": book(t, "<sst/>", head+`<row r="1000000"/>`),
 		"cells":         book(t, "<sst/>", head+strings.Repeat(`<row><c r="XFD1"/></row>`, 20)),
 		"unexpected":    book(t, "<sst/>", head+`<row r="1"><c r="A1"`),

@@ -70,7 +70,7 @@ func (s sheet) text(cell, column string) (string, error) {
 	case column == "time" && v >= 1, column == "date" && strings.Contains(shown, "h"):
 		form = dayForm + " 15:04:05" // keep both date and time; they are later checked against the row's other cells
 	}
-	t, err := excelize.ExcelDateToTime(v, s.date1904)
+	t, err := excelize.ExcelDateToTime(v, s.f.Date1904)
 	if err != nil {
 		return "", err
 	}
@@ -85,7 +85,7 @@ const dayForm = "2006-01-02"
 // normally represent it (a serial number).
 func (s sheet) serial(text string) (float64, error) {
 	first := time.Date(1899, 12, 30, 0, 0, 0, 0, time.UTC)
-	if s.date1904 {
+	if s.f.Date1904 {
 		first = time.Date(1904, 1, 1, 0, 0, 0, 0, time.UTC)
 	}
 	var t time.Time

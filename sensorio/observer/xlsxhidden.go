@@ -1,7 +1,6 @@
 package observer
 
 import (
-	"bytes"
 	"fmt"
 
 	"github.com/xuri/excelize/v2"
@@ -25,12 +24,6 @@ func (r Rows) Check() error {
 	return fmt.Errorf("%q: write read or skip", string(r))
 }
 
-// strike is the name of the XML element that marks a font as struck out.
-var strike = []byte("strike")
-
-// canStrike reports whether one of the XML files (parts) inside a workbook may contain struck-out text.
-func canStrike(part []byte) bool { return bytes.Contains(part, strike) }
-
 // skipHidden reports whether the 1-based row is hidden and is to be skipped. It returns an error for a hidden row if no
 // treatment is configured.
 func (s sheet) skipHidden(row int) (skip bool, err error) {
@@ -47,7 +40,7 @@ func (s sheet) skipHidden(row int) (skip bool, err error) {
 
 // struckOut reports whether all of a cell's text is struck out, and whether any part is, as after a correction.
 func (s sheet) struckOut(cell string) (all, part bool, err error) {
-	if !s.strikes || s.Struck == ReadRows {
+	if !s.f.Strikes || s.Struck == ReadRows {
 		return false, false, nil
 	}
 	style, err := s.style(cell)

@@ -15,8 +15,8 @@ import (
 	"truceline/sensorio/textio"
 )
 
-// MaxFile is the maximum size of a list of allegations, and of an XLSX workbook once it is unzipped. A public dataset's
-// whole export of 300,000 rows has about 250 MB as CSV, and twice that as an unzipped sheet.
+// MaxFile is the maximum size of a list of allegations. A public dataset's whole export of 300,000 rows has about
+// 250 MB as CSV.
 const MaxFile = 1 << 30
 
 // maxRow is the maximum size of a row of CSV.
