@@ -156,6 +156,9 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 		"a comment": {file: "accord.yaml", want: "has a comment", change: func(b []byte) []byte {
 			return append(b, "# B has confessed.\n"...)
 		}},
+		"a list as a key": {file: "accord.yaml", want: "is used as a key", change: func(b []byte) []byte {
+			return append(b, "<<: {}\n[DNK, BEL]: silent\n"...)
+		}},
 		"every proof": {removed: []string{"complete"}, want: "no entry is missing was removed"},
 		"the list":    {removed: []string{"SHA256SUMS"}, want: "neither SHA256SUMS nor a page"},
 	} {

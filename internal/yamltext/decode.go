@@ -38,6 +38,9 @@ func Decode(b []byte, into any) error {
 	if err := yaml.Unmarshal(b, &doc); err != nil {
 		return err
 	}
+	if err := keysIn(&doc); err != nil {
+		return err
+	}
 	var r review
 	r.checkComments(&doc)
 	r.checkValues(&doc, reflect.TypeOf(into))

@@ -31,12 +31,15 @@ func TestDecode(t *testing.T) {
 		"{name: Ż, sites: [{north: 010, masts: {a: 011, b: 000}}]}": station{
 			Name: "Ż", Sites: []*site{{10, map[string]int{"a": 11, "b": 0}}},
 		},
-		"since: 2027-03-01 06:30:00+0000": station{Since: since},
-		`since: "2027-03-01 08:30 +02"`:   station{Since: since},
-		"\nname: Post #4 of the north":    `line 2: YAML takes "#4 of the north" for a comment`,
-		"masts: {a: 2.500}":               "2.500 is not a whole number",
-		"nort: 1":                         "field nort is unknown here",
-		"north: 1\n---\nnorth: 2":         "more than one",
+		"since: 2027-03-01 06:30:00+0000":  station{Since: since},
+		`since: "2027-03-01 08:30 +02"`:    station{Since: since},
+		"\nname: Post #4 of the north":     `line 2: YAML takes "#4 of the north" for a comment`,
+		"masts: {a: 2.500}":                "2.500 is not a whole number",
+		"masts:\n  <<: {a: 1}\n  [b]: 2":   "line 3: a list or mapping is used as a key",
+		"sites: &s []\n<<: {}\n*s : 2":     "line 3: a list or mapping is used as a key",
+		"{<<: {name: Kamianka}, north: 3}": station{Name: "Kamianka", site: site{North: 3}},
+		"nort: 1":                          "field nort is unknown here",
+		"north: 1\n---\nnorth: 2":          "more than one",
 	} {
 		var got station
 		err := Decode([]byte(text), &got)

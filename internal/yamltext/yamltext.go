@@ -4,6 +4,7 @@ package yamltext
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"unicode/utf8"
@@ -46,7 +47,11 @@ func keysIn(n *yaml.Node) error {
 	if n.Kind == yaml.MappingNode && len(n.Content) > 2*maxKeys {
 		return fmt.Errorf("line %d begins a mapping of %d keys, at most %d", n.Line, len(n.Content)/2, maxKeys)
 	}
-	for _, c := range n.Content {
+	for i, c := range n.Content {
+		// The library reports such a key, beside a merge key (<<), as a runtime error without a line.
+		if n.Kind == yaml.MappingNode && i%2 == 0 && cmp.Or(c.Alias, c).Kind != yaml.ScalarNode {
+			return fmt.Errorf("line %d: a list or mapping is used as a key: write a name before the colon", c.Line)
+		}
 		if err := keysIn(c); err != nil {
 			return err
 		}

@@ -65,6 +65,7 @@ var kindByPrefix = []struct {
 	{"%PDF", "a PDF"},
 	{"PK\x03\x04", ZIP},
 	{"\x1f\x8b", "a compressed file (gzip)"},
+	{"<<", ""}, // a merge key of YAML
 	{"<", "a web page or XML"},
 	{`{\rtf`, "a word processor's document (RTF)"},
 	{"{", "JSON"},
