@@ -1,0 +1,17 @@
+name: CI
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+jobs:
+  ci:
+    runs-on: ubuntu-latest
+    container: golang:1.26 # .ci/run installs Debian packages as root
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the samples follow the changes, and some tests build earlier releases
+      - run: git config --global --add safe.directory "$PWD" && .ci/run
