@@ -194,7 +194,7 @@ func foundNetwork(dir string, nations int) (*testnet.Testnet, error) {
 	if err != nil {
 		return nil, err
 	}
-	land.Accord.Rules = 5 // the load would spend the nations' allowances of rules 6 within seconds
+	land.Terms.Rules = 5 // the load would spend the nations' allowances of rules 6 within seconds
 	return testnet.Found(testnet.Founding{
 		Dir: dir, Nations: nations, Scenario: land,
 		Founded: treaty.TimeOf(time.Now().Add(-time.Hour)),
