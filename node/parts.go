@@ -54,7 +54,7 @@ func (n *Node) openOperator() error {
 		Net: cfg.Net, Nation: cfg.Nation, Ledger: m.Ledger(), Index: queriesOf(n.observer),
 		Tally: m.Tally, Submit: m.Submit,
 		Peers:          func() []peer.PeerStatus { return m.Status().Peers },
-		CarriedNotices: m.NoticesBefore, Earlier: n.others.earlierAccords, Log: n.log,
+		CarriedNotices: m.NoticesBefore, Earlier: n.others.earlierAccords, Now: cfg.Clock.Now, Log: n.log,
 	}
 	n.inspector = &inspect.Inspector{
 		Net: cfg.Net, Nation: cfg.Nation, Ledger: m.Ledger(), Evidence: m.Evidence(), Pseudonyms: n.pseudonyms,

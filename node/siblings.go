@@ -26,7 +26,7 @@ type Siblings interface {
 	// RawLog returns the raw log of the sibling node that shares its detections with this node. That log holds the
 	// sensor messages behind the detections. RawLog returns nil while that sibling is not running.
 	RawLog() *rawlog.Log
-	// SetUnfinished publishes the consultations and verdicts that the node's accord leaves to its successor.
+	// SetUnfinished publishes the consultations and breaches that the node's accord leaves to its successor.
 	SetUnfinished(*filing.Unfinished)
 	// Unfinished returns the value that the predecessor's node last passed to SetUnfinished, or nil.
 	Unfinished() *filing.Unfinished

@@ -37,17 +37,14 @@ func (n *Node) tasks() []task {
 		{"collect post-quantum cosignatures", pollInterval, n.notes.collect},
 		{"record a flood of refusals", pollInterval, func(context.Context) error { return n.cfg.flushAudit(false) }},
 	}
-	if siblings.HasAdjacent() {
-		handOver := func(context.Context) error {
-			u, err := n.filer.CollectUnfinished()
-			if u != nil {
-				siblings.SetUnfinished(u)
+	if accord.Answers != nil || siblings.HasAdjacent() {
+		tasks = append(tasks, task{"request consultations", pollInterval, func(ctx context.Context) error {
+			left, err := n.filer.RequestConsultations(ctx, siblings.Unfinished())
+			if left != nil {
+				siblings.SetUnfinished(left)
 			}
 			return err
-		}
-		takeOver := func(ctx context.Context) error { return n.filer.ContinueConsultations(ctx, siblings.Unfinished()) }
-		tasks = append(tasks, task{"hand over this accord's open consultations", pollInterval, handOver},
-			task{"request the predecessor's open consultations", pollInterval, takeOver})
+		}})
 	}
 	if !accord.Follows.IsZero() {
 		tasks = append(tasks, task{"fetch earlier accords' post-quantum notes", pollInterval, n.notes.fetchEarlier},

@@ -25,7 +25,7 @@ type instance struct {
 	archive    atomic.Pointer[node.Archive]      // nil while no archive is running
 	ended      atomic.Bool                       // the node will not run again
 	problem    atomic.Pointer[string]            // why the last start or run failed, or nil
-	unfinished atomic.Pointer[filing.Unfinished] // consultations and verdicts left to the successor
+	unfinished atomic.Pointer[filing.Unfinished] // consultations and breaches left to the successor
 
 	fromBackup, voteAnyway bool      // cleared by the first start
 	readySince             time.Time // when group.watch first saw the accord ready to become active

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"time"
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
@@ -32,19 +31,21 @@ type Filer struct {
 	CarriedNotices func() []treaty.CountedNotice
 	// Earlier returns the earlier accords on this machine, oldest first.
 	Earlier func() []EarlierAccord
+	Now     func() treaty.Time
 	Log     *slog.Logger
 
-	anchored        map[treaty.Hash]bool       // accords that FileAnchors has finished
-	checkedPassages map[treaty.Hash]bool       // the withdrawn verdicts that WithdrawStrikes has finished with
-	requestedAt     map[treaty.Party]time.Time // when ContinueConsultations last filed a request about each party
-	collected       uint64                     // the size of the index when CollectUnfinished last returned a result
+	anchored        map[treaty.Hash]bool // accords that FileAnchors has finished
+	checkedPassages map[treaty.Hash]bool // the withdrawn verdicts that WithdrawStrikes has finished with
+	backlog         backlog              // of RequestConsultations
 }
 
 // Index is the part of a ledger's index that a Filer reads.
 type Index interface {
 	Indexed() uint64
 	LacksHistory() bool
-	Recent(from, to uint64, since treaty.Time, limit int) ([]index.FinalVerdict, error)
+	FirstDecidedAt(treaty.Time) (uint64, error)
+	Matching(f *index.Filter, from, to uint64, limit int) ([]uint64, error)
+	Derived(from, to uint64, limit int) ([]uint64, error)
 	StandingEntry(verdict treaty.Hash) ([]byte, error)
 	SupersededBy(verdict treaty.Hash) (treaty.Hash, error)
 	Inquiry(id treaty.Hash) (index.Inquiry, error)

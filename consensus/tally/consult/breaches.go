@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"slices"
+	"time"
 
 	"truceline/treaty"
 )
@@ -204,11 +205,16 @@ func (s *State) firmlyMet(i int, g ground) bool {
 
 // oldestRelevant returns the time of the oldest breach that could still meet a trigger together with a new one.
 func (s *State) oldestRelevant(now treaty.Time) treaty.Time {
+	return now.Add(-longestTrigger(s.net.Accord) - treaty.Quarter)
+}
+
+// longestTrigger returns the longest period of the accord's triggers.
+func longestTrigger(a *treaty.Accord) time.Duration {
 	within := treaty.Quarter
-	for i := range s.net.Accord.Triggers {
-		within = max(within, s.net.Accord.Triggers[i].Within())
+	for i := range a.Triggers {
+		within = max(within, a.Triggers[i].Within())
 	}
-	return now.Add(-within - treaty.Quarter)
+	return within
 }
 
 // prune drops the breaches that can no longer count for a trigger. It keeps those that an amendment can still

@@ -69,17 +69,3 @@ func TestBreachesProvenLate(t *testing.T) {
 		}
 	}
 }
-
-// Would catch two acts before a change of accord that are never counted together, because one is proven only under the
-// successor.
-func TestMetAcrossWithLateProof(t *testing.T) {
-	net := twoQuarters()
-	at := net.Accord.Founded.Add
-	got := MetAcross(net, "A", 0, func(yield func(treaty.Hash, *treaty.Verdict) bool) {
-		_ = yield(breachAt(at(-2*time.Hour), at(-2*time.Hour), treaty.BasisMeasured)) &&
-			yield(breachAt(at(-time.Hour), at(48*time.Hour), treaty.BasisInquiry))
-	})
-	if got == "" {
-		t.Error("no trigger is met")
-	}
-}

@@ -50,6 +50,9 @@ func (c *Checker) checkGuarantee(ctx context.Context, all ledgers) {
 		}
 		for _, party := range l.accord.Net.Accord.Parties {
 			c.recount(l, party.Code, confirming)
+			if l == all[len(all)-1] {
+				c.expectRestoredCovered(l, party.Code)
+			}
 			if l.accord.Before != nil {
 				c.expectCarriedOver(l, party.Code, previous, heldBefore, held)
 			}
@@ -184,7 +187,8 @@ func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []ve
 }
 
 // expectGrounded checks a consultation that nations have requested. Unless the plot has enough officers ask for it, the
-// nodes have asked. It must then continue a consultation of the previous accord, or rest on that accord's breaches.
+// nodes have asked. It must then continue a consultation of the previous accord, or rest on that accord's breaches or on
+// restored ones.
 func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) {
 	if l.entries[k.Index].consultation.Event != treaty.EventAsked {
 		return
@@ -200,8 +204,57 @@ func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) 
 			return r.Party == k.Party && slices.Contains(r.Nations, n)
 		})
 	})
+	restored, others := l.sinceLastRound(k.Party, k.Index)
+	carried = carried || len(restored) > 0 && len(l.triggersMet(k.Party, slices.Concat(restored, others))) > 0
 	c.expect(Guarantee, carried || len(asking) > l.f, k.OpenedAt,
 		"consultation %s about %s opened at %s without a trigger", k.ID.Short(), k.Party, plot.Clock(k.OpenedAt))
+}
+
+// sinceLastRound returns the verdicts below a ledger index that follow the last round or closing about a party. The
+// first result holds the party's restored breaches.
+func (l *ledger) sinceLastRound(party treaty.Party, below uint64) (restored, others []verdict) {
+	var last uint64
+	for _, e := range l.entries[:below] {
+		if k := e.consultation; k != nil && k.Party == party &&
+			(k.Event == treaty.EventTrigger || k.Event == treaty.EventAsked || k.Event == treaty.EventClosed) {
+			last = e.index
+		}
+	}
+	aside := map[treaty.Hash]bool{}
+	for _, v := range l.below(below) {
+		switch aside[v.ID] = l.setsAside(v); {
+		case v.Index < last:
+		case aside[v.Amends] && v.Outcome == treaty.Breach && v.Party == party:
+			restored = append(restored, v)
+		default:
+			others = append(others, v)
+		}
+	}
+	return restored, others
+}
+
+// expectRestoredCovered checks that breaches which were restored after the last consultation closed meet no trigger. It
+// considers those that were set aside from the start, since no government can have seen them as breaches.
+func (c *Checker) expectRestoredCovered(l *ledger, party treaty.Party) {
+	closed, end := treaty.Time(0), l.entries[len(l.entries)-1].time
+	for _, e := range l.entries {
+		if k := e.consultation; k != nil && k.Party == party {
+			if closed = 0; k.State == treaty.ConsultationClosed {
+				closed = k.LedgerTime
+			}
+		}
+	}
+	restored, others := l.sinceLastRound(party, uint64(len(l.entries)))
+	restored = slices.DeleteFunc(restored, func(v verdict) bool {
+		return v.LedgerTime > end.Add(-requestWithin) || slices.ContainsFunc(l.below(v.Index), func(old verdict) bool {
+			return old.Incident == v.Incident && old.Outcome == treaty.Breach
+		})
+	})
+	others = slices.DeleteFunc(others, func(v verdict) bool { return v.Outcome == treaty.Breach })
+	if met := l.triggersMet(party, slices.Concat(restored, others)); closed != 0 {
+		c.expect(Guarantee, len(met) == 0, end,
+			"restored breaches of %s meet the triggers %v, and no consultation opens", party, met)
+	}
 }
 
 // triggersMet returns the ids of the triggers that a party's standing breaches meet, counting only the given verdicts.
