@@ -75,7 +75,7 @@ func (n *Node) localStatus() status.Status {
 	s.Incursions = status.Incursions(n.member.Contested(), s.Clock.Now)
 	var notices *treaty.Docket
 	n.member.Tally(func(t *tally.State) { notices = t.Filings() })
-	s.ReturnFire = status.Offers(cfg.Net, cfg.Nation, &s, notices.Filings)
+	s.ReturnFire = status.Offers(cfg.Net, cfg.Nation, &s, notices)
 	n.addCases(&s)
 	return s
 }

@@ -160,7 +160,7 @@ func (p Policy) HoldsHorizon() bool { return p.Rules >= 6 }
 // The breaches that it set aside then stand again, and its inquiry ends.
 func (p Policy) RestoresBreaches() bool { return p.Rules >= 6 }
 
-// EndsNotices reports whether a nation can end its part in a notice (Notice.End).
+// EndsNotices reports whether nations can end a notice (Notice.End).
 func (p Policy) EndsNotices() bool { return p.Rules >= 6 }
 
 // NearestDetection returns d in a form that the accord's rules allow. It replaces a class or field that only later

@@ -3,7 +3,6 @@ package treaty
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 )
 
@@ -19,7 +18,7 @@ type Notice struct {
 	// Classes and Area, from rules 3 on, limit the notice to those classes and to a circle.
 	Classes ClassSet `cbor:"6,keyasint,omitempty" json:"classes,omitempty"`
 	Area    Circle   `cbor:"7,keyasint,omitzero" json:"area,omitzero"`
-	// End, under rules 6, ends the nation's part in the notice that it has filed with the same other fields.
+	// End, under rules 6, asks to end the notice that the nation has filed with the same other fields (NoticeCount).
 	End bool `cbor:"8,keyasint,omitempty" json:"end,omitempty"`
 }
 
@@ -58,7 +57,7 @@ type Filing struct {
 	Record Hash   `json:"record"`
 	At     Time   `json:"at"`
 	Notice Notice `json:"notice"`
-	// Ended is when the nation ended its part, or zero.
+	// Ended is when the nation signed the notice's end, but no earlier than ledger time then. It is zero without an end.
 	Ended Time `json:"ended,omitzero"`
 }
 
@@ -68,6 +67,9 @@ type Filing struct {
 type Docket struct {
 	Through Time
 	Filings []Filing // in any order
+	// Lag is how far ledger time may be behind the clock (Policy.SealAhead). The end of a notice takes effect that much
+	// later, so that a backdated end cannot precede an act that came before its signature.
+	Lag time.Duration
 	// Carried are notices that count because they were filed under the predecessor or successor (Accord.Carry).
 	Carried []CountedNotice
 	// Passages are the passages that already have a verdict, and to which a strike may belong.
@@ -116,73 +118,6 @@ func (a *Accord) NoticeCovers(n *Notice, since Time) (from Time, asked bool) {
 		}
 	}
 	return from, asked
-}
-
-// CountedNotice is a notice that enough nations have filed, with the ledger time since which it counts. If too many of
-// them have ended their part, its period ends then.
-type CountedNotice struct {
-	Notice Notice `cbor:"1,keyasint" json:"notice"`
-	Since  Time   `cbor:"2,keyasint" json:"since"`
-	// Accord is the digest of the accord in whose ledger the notice counts, or zero for this accord.
-	Accord Hash `cbor:"3,keyasint,omitzero" json:"accord,omitzero"`
-}
-
-// Counted returns, in a fixed order, the notices that at least `need` distinct nations have filed. After them come the
-// notices taken over from another accord (d.Carried).
-func (d *Docket) Counted(need int) []CountedNotice {
-	return append(countFilings(d.Filings, d.Through, need), d.Carried...)
-}
-
-// countNotices is like Docket.Counted, but returns only the notices whose period contains t.
-func (d *Docket) countNotices(t Time, need int) []CountedNotice {
-	var fs []Filing
-	for _, f := range d.Filings {
-		if inSpan(f.Notice.From, f.Notice.Until, t) {
-			fs = append(fs, f)
-		}
-	}
-	return slices.DeleteFunc(append(countFilings(fs, d.Through, need), d.Carried...), func(n CountedNotice) bool {
-		return !inSpan(n.Notice.From, n.Notice.Until, t)
-	})
-}
-
-// countFilings returns the notices that at least `need` distinct nations have filed by the given ledger time. Each
-// notice counts from the time of the filing that completed that number, until fewer nations are left. It is listed again
-// if a further nation then completes the number. Only a nation's first MaxFilings filings count, so that a flood from one
-// nation cannot displace other notices.
-func countFilings(filings []Filing, through Time, need int) []CountedNotice {
-	steps := slices.Clone(filings) // a step with Notice.End is the end of a nation's part
-	for _, f := range filings {
-		if f.Ended != 0 {
-			f.At, f.Notice.End = f.Ended, true
-			steps = append(steps, f)
-		}
-	}
-	steps = slices.DeleteFunc(steps, func(f Filing) bool { return f.At > through })
-	slices.SortStableFunc(steps, func(a, b Filing) int {
-		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Nation, b.Nation), a.Notice.compare(b.Notice))
-	})
-	filed, who, listed := map[Nation]int{}, map[Notice]map[Nation]bool{}, map[Notice]int{}
-	var out []CountedNotice
-	for _, f := range steps {
-		n := f.Notice.Filed()
-		if who[n] == nil {
-			who[n] = map[Nation]bool{}
-		}
-		switch {
-		case f.Notice.End:
-			if who[n][f.Nation] && len(who[n]) == need {
-				out[listed[n]].Notice.Until = min(n.Until, f.At)
-			}
-			delete(who[n], f.Nation)
-		case filed[f.Nation] < MaxFilings && !who[n][f.Nation]:
-			filed[f.Nation]++
-			if who[n][f.Nation] = true; len(who[n]) == need {
-				listed[n], out = len(out), append(out, CountedNotice{Notice: n, Since: f.At})
-			}
-		}
-	}
-	return slices.DeleteFunc(out, func(n CountedNotice) bool { return n.Notice.Until <= n.Notice.From })
 }
 
 // inSpan reports whether t lies in [from, until). If `until` is 0, the interval has no end.

@@ -14,7 +14,7 @@ type filing struct {
 	Record treaty.Hash   `cbor:"1,keyasint"`
 	At     treaty.Time   `cbor:"2,keyasint"` // ledger time when the notice entered the ledger
 	Notice treaty.Notice `cbor:"3,keyasint"`
-	// Ended, under rules 6, is when the nation ended its part. The filing is still kept, because it determines
+	// Ended, under rules 6, is when the nation signed the end. The filing is still kept, because it determines
 	// since when the notice has counted.
 	Ended treaty.Time `cbor:"4,keyasint,omitempty"`
 }
@@ -67,7 +67,7 @@ func (n *nation) dropNotices(from treaty.Time) {
 // Docket returns the stored notices that were filed at or before the given ledger time. Once the ledger has passed that
 // time, later calls return no additional notices.
 func (s *State) Docket(through treaty.Time) *treaty.Docket {
-	d := &treaty.Docket{Through: through}
+	d := &treaty.Docket{Through: through, Lag: s.net.Accord.Policy.SealAhead()}
 	for i := range s.nations {
 		for _, f := range s.nations[i].notices {
 			if f.Ended > through {
@@ -84,8 +84,11 @@ func (s *State) Docket(through treaty.Time) *treaty.Docket {
 	return d
 }
 
-// Filings is like Docket, but includes the ends that ledger time has not reached yet.
-func (s *State) Filings() *treaty.Docket { return s.Docket(maxTime) }
+// Filings returns the notices as of now. It includes the ends that are ahead of ledger time only because that lags, but
+// not those that are dated to the future.
+func (s *State) Filings() *treaty.Docket {
+	return s.Docket(s.LedgerTime().Add(s.net.Accord.Policy.SealAhead()))
+}
 
 // checkNotices validates one nation's notices in a decoded state.
 func checkNotices(list []filing) error {

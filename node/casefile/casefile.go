@@ -66,14 +66,18 @@ type Notice struct {
 	ID     treaty.Hash     `json:"id"`
 	Notice treaty.Notice   `json:"notice"`
 	Filed  []treaty.Filing `json:"filed"` // in ledger order; empty if filed under an earlier accord
-	// Needed is the number of nations that must file the notice. Since is the ledger time at which that many had filed
-	// it, or zero.
+	// Nations omits those that have retracted their filing, or have filed only to sign the end.
+	Nations []treaty.Nation `json:"nations,omitempty"`
+	// Needed is the number of nations that must file the notice, or sign its end. Since is the ledger time at which that
+	// many had filed it, or zero.
 	Needed int         `json:"needed"`
 	Since  treaty.Time `json:"since,omitzero"`
 	// Covers is the earliest time at which the notice excuses an act under some clause, or zero if it excuses none yet.
 	Covers treaty.Time `json:"covers,omitzero"`
-	// Ended is the time since which too few nations take part in the notice, or zero.
-	Ended treaty.Time `json:"ended,omitzero"`
+	// Ending lists the nations that have signed the end of a notice that counts. Ended is the time at which the end
+	// takes effect, or zero while they are too few.
+	Ending []treaty.Nation `json:"ending,omitempty"`
+	Ended  treaty.Time     `json:"ended,omitzero"`
 	// Accord is the earlier accord under which the notice was filed, or zero for this accord.
 	Accord treaty.Hash `json:"accord,omitzero"`
 }

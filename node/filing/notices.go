@@ -30,7 +30,7 @@ type FiledNotice struct {
 
 // Notice files a party's notice. By filing it, the nation confirms that it has received the notice. A notice takes
 // effect once f+1 nations have filed it. A notice without an area covers the whole line, and is refused unless
-// `wholeLine` confirms that. With Notice.End, the nation ends its part in the notice instead.
+// `wholeLine` confirms that. With Notice.End, the nation signs the notice's end instead.
 func (f *Filer) Notice(ctx context.Context, b *treaty.Notice, wholeLine bool) (*FiledNotice, error) {
 	a := f.Net.Accord
 	// A client written for earlier rules does not say which classes of event the notice excuses. Use all the classes
@@ -87,13 +87,12 @@ func (f *Filer) Notice(ctx context.Context, b *treaty.Notice, wholeLine bool) (*
 // Neither notice counts until the nations agree on one.
 func (f *Filer) rivalWarning(b *treaty.Notice) (warning string) {
 	for _, x := range f.Notices() {
-		n := &x.Notice
-		taking, _ := x.Nations()
+		n, taking := &x.Notice, x.Nations
 		others := slices.DeleteFunc(slices.Clone(taking), func(k treaty.Nation) bool { return k == f.Nation })
 		switch {
 		case len(others) > 0 && *n == *b:
 			return ""
-		case len(others) == 0 || len(others) < len(taking) || n.Kind != b.Kind || n.Party != b.Party:
+		case x.Ended != 0 || len(others) == 0 || len(others) < len(taking) || n.Kind != b.Kind || n.Party != b.Party:
 		case n.From < b.Until && b.From < n.Until && b.Area.RadiusM > 0 && n.Area.RadiusM > 0 &&
 			wgs84.Apart(n.Area.Centre, b.Area.Centre) < float64(b.Area.RadiusM):
 			warning = fmt.Sprintf("%s has filed a similar notice, and only identical ones add up: "+
@@ -101,34 +100,6 @@ func (f *Filer) rivalWarning(b *treaty.Notice) (warning string) {
 		}
 	}
 	return warning
-}
-
-// endNotice ends this nation's part in a notice that it has filed.
-func (f *Filer) endNotice(ctx context.Context, b *treaty.Notice) (*FiledNotice, error) {
-	if err := b.CheckRules(f.Net.Accord.Policy); err != nil {
-		return nil, err
-	}
-	all := f.Notices()
-	i := slices.IndexFunc(all, func(x casefile.Notice) bool { return x.Notice == b.Filed() })
-	if i < 0 {
-		return nil, errors.New("no such notice is filed: truceline node notice list")
-	}
-	taking, ended := all[i].Nations()
-	switch {
-	case len(all[i].Filed) == 0:
-		return nil, errors.New("the notice was filed under an earlier accord, so it lasts for its period")
-	case slices.Contains(ended, f.Nation):
-		return nil, errors.New("this nation has ended its part already: truceline node notice list")
-	case !slices.Contains(taking, f.Nation):
-		return nil, errors.New("this nation has not filed the notice, and can end only its own part")
-	}
-	filed := &FiledNotice{ID: all[i].ID}
-	if len(taking) > all[i].Needed {
-		filed.Warning = fmt.Sprintf("the notice still counts, until fewer than %d nations take part", all[i].Needed)
-	}
-	var err error
-	filed.Record, err = f.Submit(ctx, b)
-	return filed, err
 }
 
 // submitNotices signs those parts of the notice b that the nation has not filed yet, if its quota has room for all.
@@ -140,9 +111,12 @@ func (f *Filer) submitNotices(ctx context.Context, b *treaty.Notice, parts []tre
 	parts, own := slices.Clone(parts), 0
 	var d *treaty.Docket
 	f.Tally(func(s *tally.State) { d = s.Filings() })
+	if countOf(d, *b, f.Net).Ended != 0 {
+		return nil, errors.New("the nations have ended that notice: file one with another period")
+	}
 	for _, x := range d.Filings {
 		if x.Nation == f.Nation && x.Ended != 0 && x.Notice == *b {
-			return nil, errors.New("this nation has ended its part in that notice: file one with another period")
+			return nil, errors.New("this nation has signed the end of that notice: file one with another period")
 		}
 		if x.Nation == f.Nation {
 			own++

@@ -68,7 +68,7 @@ paths:
     get: {summary: "What a correction would cover: a verdict, its event and the event's findings. The query has verdict (an id, short id or address), and event=true for the main verdict.", security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
   /v1/notices:
     get: {summary: The parties' notices., security: [{operator: [read]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}
-    post: {summary: "File a notice. One without an area covers the whole line, and needs the parameter whole_line=true. With end: true, the nation ends its part in that notice.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
+    post: {summary: "File a notice. One without an area covers the whole line, and needs the parameter whole_line=true. With end: true, the nation signs the end of a notice that counts, even if it has not filed it, or retracts its filing of one that does not.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/answers:
     post: {summary: "A government's answer, the file of truceline consultation answer.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}
   /v1/requests: {post: {summary: "A request, {party, text}.", security: [{operator: [duty-officer]}], responses: {"200": {$ref: "#/components/responses/Record"}}}}

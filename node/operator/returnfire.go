@@ -3,8 +3,8 @@ package operator
 import (
 	"net/http"
 	"slices"
-	"strings"
 
+	"truceline/internal/plain"
 	"truceline/internal/words"
 	"truceline/node/operator/internal/inquirypage"
 	"truceline/node/status"
@@ -13,30 +13,30 @@ import (
 // offerView presents a notice of return fire that the officer can file with one button.
 type offerView struct {
 	ID, Head, Why, Scope, State string
-	Filed                       bool
+	// CanEnd is true if the officer is shown how to end the notice, and not the button that files it.
+	CanEnd bool
 }
 
 // fillOffers adds the notices that answer the current alarms about attacks.
 func (s *api) fillOffers(p *reviewPage) {
 	for _, o := range s.Status().ReturnFire {
 		n, state := &o.Notice, "fire.unfiled"
-		if len(o.Nations) >= o.Needed {
+		switch {
+		case len(o.Ending) > 0:
+			state = "fire.ending"
+		case len(o.Nations) >= o.Needed:
 			state = "fire.counts"
-		} else if len(o.Nations) > 0 {
+		case len(o.Nations) > 0:
 			state = "fire.filed"
-		}
-		var nations []string
-		for _, k := range o.Nations {
-			nations = append(nations, string(k))
 		}
 		args := words.Args{
 			"party": p.Accord.PartyName(p.Words.Code, n.Party), "km": int(n.Area.RadiusM / 1000),
 			"place": inquirypage.Place(p.Words, s.Places, n.Area.Centre), "until": p.Words.Time(n.Until.Std()),
-			"nations": strings.Join(nations, ", "), "needed": o.Needed,
+			"nations": plain.List(o.Nations), "ending": plain.List(o.Ending), "needed": o.Needed,
 		}
 		p.Offers = append(p.Offers, offerView{
 			ID: o.ID.String(), Head: p.Say("fire.title", args), Why: p.Text("fire.why"),
-			Scope: p.Say("fire.scope", args), State: p.Say(state, args), Filed: o.Filed,
+			Scope: p.Say("fire.scope", args), State: p.Say(state, args), CanEnd: o.Filed || len(o.Nations) >= o.Needed,
 		})
 	}
 }

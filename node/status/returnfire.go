@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/internal/plain"
 	"truceline/internal/wgs84"
 	"truceline/treaty"
 )
@@ -29,36 +30,40 @@ type Offer struct {
 	Notice treaty.Notice `json:"notice"`
 	// Places holds the places of the incursions and blind sectors that it answers.
 	Places []treaty.Position `json:"places"`
-	// Nations lists the nations that take part in the notice. It counts if they are Needed or more.
+	// Nations lists the nations that have filed the notice. It counts if they are Needed or more.
 	Nations []treaty.Nation `json:"nations,omitempty"`
 	Needed  int             `json:"needed"`
 	// Filed is true if this nation is one of them.
 	Filed bool `json:"filed,omitempty"`
+	// Ending lists the nations that have signed the notice's end. They are fewer than Needed.
+	Ending []treaty.Nation `json:"ending,omitempty"`
 }
 
 // Offers returns the notices that answer the incursions and blind sectors of a status.
-func Offers(net *treaty.Network, nation treaty.Nation, s *Status, filings []treaty.Filing) (offers []Offer) {
-	now := s.Clock.Now
+func Offers(net *treaty.Network, nation treaty.Nation, s *Status, notices *treaty.Docket) (offers []Offer) {
+	now, counts := s.Clock.Now, notices.Count(net.F+1)
 	offer := func(party treaty.Party, at treaty.Position, since treaty.Time) {
 		n := roundedNotice(party, at, since, now)
 		if _, excepted := net.Accord.NoticeCovers(&n, now); !excepted || !net.Accord.Policy.NarrowsNotices() {
 			return
 		}
+		// An ended notice never counts again, so offer one that differs.
+		for slices.ContainsFunc(counts, func(c *treaty.NoticeCount) bool { return c.Notice == n && c.Ended != 0 }) {
+			n.From, n.Until = n.From.Add(-time.Second), n.Until.Add(-time.Second)
+		}
 		o := Offer{Notice: n, Needed: net.F + 1}
 		if i := slices.IndexFunc(offers, func(x Offer) bool { return answers(&x.Notice, &n, at, now) }); i >= 0 {
 			o.Notice = offers[i].Notice // one attack raises several alarms
 		}
-		taking := map[treaty.Notice][]treaty.Nation{}
-		for _, f := range filings {
-			switch {
-			case !answers(&f.Notice, &n, at, now):
-			case f.Ended == 0:
-				if taking[f.Notice] = append(taking[f.Notice], f.Nation); len(taking[f.Notice]) > len(o.Nations) {
-					o.Notice, o.Nations = f.Notice, taking[f.Notice]
-				}
-			case f.Nation == nation: // the officers have decided against it
-				return
+		for _, c := range counts {
+			if c.Ended == 0 && answers(&c.Notice, &n, at, now) && len(c.Nations) > len(o.Nations) {
+				o.Notice, o.Nations, o.Ending = c.Notice, c.Nations, c.Ending
 			}
+		}
+		if len(o.Nations) < o.Needed && slices.ContainsFunc(notices.Filings, func(f treaty.Filing) bool {
+			return f.Nation == nation && f.Ended != 0 && answers(&f.Notice, &n, at, now)
+		}) {
+			return // the officers have decided against it
 		}
 		o.Filed = slices.Contains(o.Nations, nation)
 		o.ID = treaty.HashOf(treaty.Encode(&o.Notice))
@@ -115,9 +120,14 @@ func (c *conditions) returnFire(party treaty.Party, at treaty.Position) string {
 	lat, lon := n.Area.Centre.Degrees()
 	command := fmt.Sprintf("file --kind return_fire --party %s --near %.1f,%.1f,%d --from %s --until %s",
 		party, lat, lon, n.Area.RadiusM/1000, n.From, n.Until)
+	counts := fmt.Sprintf("; the notice %s of return fire by party %s counts until %s", o.ID.Short(), party, n.Until)
 	switch {
+	case len(o.Ending) > 0:
+		return fmt.Sprintf("%s; its end is signed by %s, and needs %s: if party %s is no longer defending itself, "+
+			"each runs truceline node notice file --end %s", counts, plain.List(o.Ending),
+			count(o.Needed-len(o.Ending), "more nation"), party, o.ID.Short())
 	case len(o.Nations) >= o.Needed:
-		return fmt.Sprintf("; the notice %s of return fire by party %s counts until %s", o.ID.Short(), party, n.Until)
+		return counts
 	case o.Filed:
 		return fmt.Sprintf("; ask %s to join the notice %s of return fire by party %s",
 			count(o.Needed-len(o.Nations), "more nation"), o.ID.Short(), party)

@@ -25,7 +25,7 @@ func TestReturnFireIsOffered(t *testing.T) {
 		column := treaty.Incursion{CameFrom: "B", Vehicles: 4, CountedAt: s.Clock.Now}
 		s.Incursions = treaty.Contests{net.Accord.ContestOf(column, began, at)}
 		s.BlindSectors = []cover.BlindSector{{Middle: at, Since: began, Sides: []treaty.Party{"A"}}}
-		s.ReturnFire = Offers(net, "AUT", s, filed)
+		s.ReturnFire = Offers(net, "AUT", s, &treaty.Docket{Through: s.Clock.Now, Filings: filed})
 		c := &conditions{s: s}
 		c.incursions()
 		c.blindSectors()
@@ -50,15 +50,19 @@ func TestReturnFireIsOffered(t *testing.T) {
 	wider := first
 	wider.Until = first.Until.Add(20 * 24 * time.Hour)
 	for want, filed := range map[string][]treaty.Filing{
-		"notice join " + offers[0].ID.Short(): by(first, 0, "BEL"),
-		"--near 47.5,35.6,40":                 by(wider, 0, "BEL"),
-		"ask 1 more nation":                   by(first, 0, "AUT"),
-		"counts until":                        by(first, 0, "BEL", "CZE"),
-		"whether to ask for an inquiry$":      by(first, began, "AUT"),
+		"notice join " + offers[0].ID.Short():    by(first, 0, "BEL"),
+		"--near 47.5,35.6,40":                    by(wider, 0, "BEL"),
+		"ask 1 more nation":                      by(first, 0, "AUT"),
+		"counts until":                           by(first, 0, "BEL", "CZE"),
+		"signed by BEL, and needs 1 more nation": append(by(first, began, "BEL"), by(first, 0, "CZE")...),
+		"whether to ask for an inquiry$":         by(first, began, "AUT"),
 	} {
 		if _, advice := advise(net, 355_600_000, time.Minute, filed...); !strings.Contains(advice+"$", want) {
 			t.Errorf("want %q in: %s", want, advice)
 		}
+	}
+	if offers, _ := advise(net, 355_400_000, time.Minute, by(first, began, "BEL", "CZE")...); offers[0].Notice == first {
+		t.Errorf("an ended notice is offered, which can never count again: %+v", offers)
 	}
 	if _, advice := advise(net, 355_400_000, 23*time.Hour, by(first, 0, "AUT", "BEL")...); !strings.Contains(advice,
 		"--from 2000-01-01T23:00:00Z") {

@@ -5,7 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"truceline/consensus/tally"
 	"truceline/internal/fullset"
+	"truceline/node/peer"
 	"truceline/treaty"
 )
 
@@ -94,37 +96,75 @@ func TestNotices(t *testing.T) {
 	}
 }
 
-// Two nations claim a party's return fire, and one ends its part before the gun fires. Would catch a notice that still
-// excuses the party, and an end that another nation can file.
-func TestEndedNoticeExcusesNothing(t *testing.T) {
+// Two nations claim a party's return fire, and its gun fires. Would catch a notice that one nation ends, or that an end
+// signed after the shot revokes by being backdated; and one that still excuses the party after two others have ended it.
+func TestEndOfNotice(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	forEachSeed(t, func(t *testing.T, seed uint64) {
-		w := New(t, Options{Seed: seed, Nations: 4, Accord: func(a *treaty.Accord) {
-			a.Policy.Rules = 6
-			for i := range a.Clauses {
-				a.Clauses[i].Exceptions = []treaty.Exception{{Kind: treaty.ExceptReturnFire, AfterNs: int64(10 * time.Second)}}
-			}
-		}})
-		w.StartAll()
-		w.Ready()
-		w.fileNotice(treaty.ExceptReturnFire, treaty.TimeOf(time.Now()), 0, 1)
-		time.Sleep(10 * time.Second)
-		end := func(seat int) error {
-			filer := w.seats[seat].node.Filer()
-			notice := filer.Notices()[0].Notice
-			notice.End = true
-			_, err := filer.Notice(t.Context(), &notice, false)
-			time.Sleep(10 * time.Second)
-			return err
-		}
-		if stranger, own, again := end(2), end(0), end(0); stranger == nil || own != nil || again == nil {
-			t.Errorf("another nation's end: %v; the filer's: %v; its repetition: %v", stranger, own, again)
-		}
-		w.expectVerdicts(w.Play())
-		if n := w.seats[3].node.Filer().Notices()[0]; n.Ended == 0 {
-			t.Errorf("the list does not show the end: %+v", n)
-		}
-		w.End()
-	})
+	for _, c := range []struct {
+		name      string
+		before    []int // the seats that sign the end before the shot
+		backdated bool  // the second filer signs it after the shot
+		want      treaty.Finding
+	}{
+		{"one filer", []int{3}, false, treaty.Inconclusive},
+		{"the second end is backdated", []int{1}, true, treaty.Inconclusive},
+		{"two that have not filed", []int{1, 2}, false, treaty.Breach},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			forEachSeed(t, func(t *testing.T, seed uint64) {
+				w := New(t, Options{Seed: seed, Nations: 4, Timing: realTiming, Accord: func(a *treaty.Accord) {
+					a.Policy.Rules = 6
+					for i := range a.Clauses {
+						a.Clauses[i].Exceptions = []treaty.Exception{
+							{Kind: treaty.ExceptReturnFire, AfterNs: int64(10 * time.Second)},
+						}
+					}
+				}})
+				w.StartAll()
+				w.Ready()
+				w.fileNotice(treaty.ExceptReturnFire, w.now(), 0, 3)
+				time.Sleep(10 * time.Second)
+				end := w.seats[0].node.Filer().Notices()[0].Notice
+				end.End = true
+				for _, i := range c.before {
+					if _, err := w.seats[i].node.Filer().Notice(t.Context(), &end, false); err != nil {
+						t.Fatal(err)
+					}
+				}
+				time.Sleep(w.Net.Accord.Policy.SealAhead())
+				shot := w.Play(3).Truth[0].Time
+				if c.backdated {
+					time.Sleep(w.until(shot.Add(time.Second)))
+					w.signAndStop(3, shot.Add(-time.Hour), &end)
+				}
+				time.Sleep(w.until(shot.Add(2 * time.Minute)))
+				if got := w.Verdicts(0); len(got) != 1 || got[0].Verdict.Outcome != c.want {
+					t.Errorf("the verdicts are %+v, want one %s", got, c.want)
+				}
+				if n := w.seats[0].node.Filer().Notices()[0]; (n.Ended != 0) != (c.backdated || len(c.before) > 1) {
+					t.Errorf("the list shows %+v", n)
+				}
+				w.playing.Wait()
+				w.Close()
+			})
+		})
+	}
+}
+
+// signAndStop has a nation send a record with a false date, and stops its node before that signs the same number.
+func (w *World) signAndStop(i int, dated treaty.Time, body treaty.Body) {
+	s := w.seats[i]
+	var last uint64
+	s.node.Member().Tally(func(t *tally.State) { last = t.LastSeq(s.nation) })
+	signer := treaty.Signer{Nation: s.nation, Accord: w.Net.Digest, Epoch: w.Net.Accord.Epoch, Key: w.keys[s.nation].Treaty}
+	r, err := signer.SignRecord(last+1, dated, body)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	for _, k := range w.Net.Missing([]treaty.Nation{s.nation}) {
+		s.node.Member().Send(k, peer.Records, r.Raw())
+	}
+	time.Sleep(time.Second / 4)
+	w.Stop(i)
 }

@@ -27,8 +27,9 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 					"node notice join.\n\nFrom rules 3 on a notice excuses only its --classes, " +
 					"and only in its --zone or --near a place. " +
 					"Covering the whole line takes --whole-line, which a convoy's notice cannot have.\n\n" +
-					"From rules 6 on, --end ends this nation's part in a notice. The notice stops counting when " +
-					"fewer than f+1 nations are left. Earlier acts stay excused.",
+					"From rules 6 on, --end signs the end of a notice that counts, even if this nation has not filed it. " +
+					"The notice ends shortly after f+1 nations have done so, and earlier acts stay excused. " +
+					"If the notice does not count yet, --end retracts this nation's filing.",
 				Flags: append([]ucli.Flag{
 					term.Text("kind", "", "exercise, return_fire, observer_flight or convoy (`KIND`)"),
 					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight or a convoy"),
@@ -37,7 +38,7 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 					term.Text("classes", "",
 						"from rules 3: only these `CLASSES`, such as MORTAR,SMALL_ARMS (default: all)"),
 					term.Text("from", "", "the start `TIME`, such as 2026-05-01T06:00:00Z"), term.Text("until", "", "the end `TIME`, at most 30 days later"),
-					term.Text("end", "", "from rules 6: end this nation's part in this `NOTICE`, from now on"),
+					term.Text("end", "", "from rules 6: sign the end of this `NOTICE`"),
 				}, operator...),
 			},
 			{
@@ -52,25 +53,43 @@ func wholeLineFlag() ucli.Flag {
 	return &ucli.BoolFlag{Name: "whole-line", Usage: "the notice has no area, and covers the whole line"}
 }
 
-// noticeState describes who has filed a notice, and whether it counts yet.
+// noticeState describes who has filed a notice, whether it counts, and whether an end waits for more nations.
 func noticeState(it *casefile.Notice) string {
 	if len(it.Filed) == 0 {
 		return fmt.Sprintf("filed under accord %s, counts since %s", it.Accord.Short(), it.Since)
 	}
-	taking, ended := it.Nations()
-	s := "filed by " + term.Join(slices.Concat(taking, ended))
-	if len(ended) > 0 {
-		s += "; ended by " + term.Join(ended)
+	var retracted []treaty.Nation
+	for _, f := range it.Filed {
+		if !slices.Contains(it.Nations, f.Nation) && !slices.Contains(it.Ending, f.Nation) {
+			retracted = append(retracted, f.Nation)
+		}
 	}
+	var parts []string
+	by := func(what string, nations []treaty.Nation) {
+		if len(nations) > 0 {
+			parts = append(parts, what+" by "+term.Join(nations))
+		}
+	}
+	by("filed", it.Nations)
+	by("retracted", retracted)
 	switch {
+	case len(it.Nations) < it.Needed:
+		parts = append(parts, fmt.Sprintf("does not count: %d nations must file it", it.Needed))
 	case it.Ended != 0:
-		return s + fmt.Sprintf("; counted from %s until %s", it.Since, it.Ended)
-	case it.Since == 0:
-		return s + fmt.Sprintf("; does not count: %d nations must file it", it.Needed)
+		by("ended", it.Ending)
+		parts = append(parts, fmt.Sprintf("counts from %s until %s", it.Since, min(it.Ended, it.Notice.Until)))
 	case it.Covers == 0:
-		return s + fmt.Sprintf("; counts since %s, too late for any act of that time", it.Since)
+		parts = append(parts, fmt.Sprintf("counts since %s, too late for any act of that time", it.Since))
+	default:
+		parts = append(parts, fmt.Sprintf("counts since %s, for acts from %s on", it.Since, it.Covers))
 	}
-	return s + fmt.Sprintf("; counts since %s, for acts from %s on", it.Since, it.Covers)
+	s := strings.Join(parts, "; ")
+	if len(it.Ending) > 0 && it.Ended == 0 {
+		s += fmt.Sprintf("\n  its end is signed by %s, and needs %d more: "+
+			"if you agree, run truceline node notice file --end %s",
+			term.Join(it.Ending), it.Needed-len(it.Ending), it.ID.Short())
+	}
+	return s
 }
 
 func noticeList(c *ucli.Context) error {
@@ -221,7 +240,7 @@ func fileNotice(c *ucli.Context, cl *client.Client, n *treaty.Notice) error {
 	}
 	act := "filed"
 	if n.End {
-		act = "ended this nation's part in"
+		act = "signed the end of"
 	}
 	term.Printf(c, "%s: %s\nnotice %s, record %s\n", act, term.NoticeWords(n), term.Printable(done["notice"]),
 		term.Printable(done["record"]))

@@ -34,49 +34,86 @@ func (w *writer) addNotice(i uint64, r *treaty.Record) error {
 	return err
 }
 
-// Notices returns the notices that cover the time of an act and that f+1 nations have filed. A filing counts only if it
-// has a log index less than `before`, was signed no later than signedBy, and was not ended before the act.
+// noticeStep is a nation's filing or end of a notice.
+type noticeStep struct {
+	nation treaty.Nation
+	notice treaty.Hash
+	index  uint64
+	signed treaty.Time
+	isEnd  bool
+}
+
+// Notices returns the notices that count for an act. It considers the records that have a log index less than `before`,
+// and were signed no later than signedBy.
 func (x *Index) Notices(act, signedBy treaty.Time, before uint64) (notices []Notice, err error) {
-	filers := map[treaty.Hash][]treaty.Nation{}
-	var counted []uint64 // for each notice that f+1 nations have filed, the index of one filing
+	steps, err := x.noticeSteps(act)
+	if err != nil {
+		return nil, err
+	}
+	counts := map[treaty.Hash]*treaty.NoticeCount{}
+	var counted []*treaty.NoticeCount
+	for _, s := range steps {
+		if s.index >= before || s.signed > signedBy {
+			continue
+		}
+		c := counts[s.notice]
+		if c == nil {
+			c = &treaty.NoticeCount{Needed: x.net.F + 1, Lag: x.net.Accord.Policy.SealAhead()}
+			counts[s.notice] = c
+		}
+		if s.isEnd {
+			at, err := x.ledgerTimeBefore(s.index)
+			if err != nil {
+				return nil, err
+			}
+			c.End(s.nation, max(at, s.signed))
+		} else if c.File(s.nation, s.signed); c.Counts() && !slices.Contains(counted, c) {
+			r, err := x.Record(s.index)
+			if r.Notice == nil {
+				return nil, cmp.Or(err, errWrongType(s.index, "a notice"))
+			}
+			c.Notice, counted = *r.Notice, append(counted, c)
+		}
+	}
+	for _, c := range counted {
+		if act < c.Until() {
+			notices = append(notices, Notice{Notice: c.Notice, Nations: slices.Sorted(slices.Values(c.Nations))})
+		}
+	}
+	return notices, nil
+}
+
+// noticeSteps returns the filings and ends of the notices whose period contains the given time, in log order.
+func (x *Index) noticeSteps(act treaty.Time) (steps []noticeStep, _ error) {
 	for _, nation := range x.net.Nations() {
 		prefix := x.key(kindNotice, []byte(nation))
 		it, err := x.db.NewIter(numberRange(prefix, uint64(act)+1, math.MaxUint64))
 		if err != nil {
 			return nil, err
 		}
-		type filing struct {
-			id    treaty.Hash
-			index uint64
-		}
-		var own []filing
 		for n, ok := 0, it.First(); ok && n < MaxNoticesRead; n, ok = n+1, it.Next() {
-			id, row := treaty.Hash(it.Key()[len(prefix)+8:]), it.Value()
-			i := binary.BigEndian.Uint64(row)
-			signed, from := binary.BigEndian.Uint64(row[8:]), binary.BigEndian.Uint64(row[16:])
-			switch isEnd := len(it.Key()) > len(prefix)+8+len(id); {
-			case i >= before || signed > uint64(signedBy) || from > uint64(act):
-			case !isEnd:
-				own = append(own, filing{id, i})
-			case signed <= uint64(act):
-				own = slices.DeleteFunc(own, func(f filing) bool { return f.id == id && f.index < i })
-			}
-		}
-		for _, f := range own {
-			if filers[f.id] = append(filers[f.id], nation); len(filers[f.id]) == x.net.F+1 {
-				counted = append(counted, f.index)
+			rest, row := it.Key()[len(prefix)+8:], it.Value()
+			if from := binary.BigEndian.Uint64(row[16:]); from <= uint64(act) {
+				steps = append(steps, noticeStep{
+					nation: nation, notice: treaty.Hash(rest), isEnd: len(rest) > len(treaty.Hash{}),
+					index: binary.BigEndian.Uint64(row), signed: treaty.Time(binary.BigEndian.Uint64(row[8:])),
+				})
 			}
 		}
 		if err := it.Close(); err != nil {
 			return nil, err
 		}
 	}
-	for _, i := range counted {
-		r, err := x.Record(i)
-		if r.Notice == nil {
-			return nil, cmp.Or(err, errWrongType(i, "a notice"))
-		}
-		notices = append(notices, Notice{Notice: *r.Notice, Nations: filers[treaty.HashOf(treaty.Encode(r.Notice))]})
+	slices.SortFunc(steps, func(a, b noticeStep) int { return cmp.Compare(a.index, b.index) })
+	return steps, nil
+}
+
+// ledgerTimeBefore returns the ledger time of the last verdict below a log index, or zero. It stands in for the ledger
+// time of a record, which the log does not hold, so that a backdated end does not reach back past a verdict.
+func (x *Index) ledgerTimeBefore(i uint64) (treaty.Time, error) {
+	last, err := x.Recent(0, i, 0, 1)
+	if err != nil || len(last) == 0 {
+		return 0, err
 	}
-	return notices, nil
+	return last[0].Verdict.LedgerTime, nil
 }

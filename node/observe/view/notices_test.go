@@ -98,7 +98,8 @@ func TestNoticesOfVerdicts(t *testing.T) {
 	}
 }
 
-// Would catch a verdict that lists a notice which had ended before its act, or omits one that ended afterwards.
+// Would catch a verdict that lists a notice which had ended before its act, or omits one that ended afterwards or
+// that only one nation has ended.
 func TestEndedNoticeIsNotListed(t *testing.T) {
 	t.Parallel()
 	w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = 6 }))
@@ -110,8 +111,12 @@ func TestEndedNoticeIsNotListed(t *testing.T) {
 	end := notice
 	end.End = true
 	w.Submit("BEL", &end)
+	w.Advance(10 * time.Minute)
+	w.Submit("CZE", &notice)
+	w.Submit("CZE", &end)
+	ended := w.Now.Add(w.Net.Accord.Policy.SealAhead())
 	w.Finish()
-	for act, want := range map[treaty.Time]int{before: 1, w.Now.Add(time.Second): 0} {
+	for act, want := range map[treaty.Time]int{before: 1, ended - 1: 1, ended: 0} {
 		if got, err := w.Server.Index.Notices(act, notice.Until, index.End); err != nil || len(got) != want {
 			t.Errorf("at %s: %v, %v", act, got, err)
 		}

@@ -286,6 +286,7 @@ func (p person) followActs() {
 }
 
 // announce has the plot's number of nations file the notice of an exercise. Some notices end before its last round.
+// The hostile nations then sign the notice's end.
 func (p person) announce(act *plot.Act) {
 	from := treaty.TimeOf(act.At.Std().Add(-20 * time.Second).Truncate(time.Second))
 	until := from.Add([]time.Duration{30 * time.Second, 3 * time.Minute, 3 * time.Minute}[p.IntN(3)])
@@ -298,6 +299,14 @@ func (p person) announce(act *plot.Act) {
 		p.insist(k, "node", "notice", "join", filed.Notice.String(), "--whole-line")
 	}
 	p.Say("%v announce an exercise of %s from %s to %s", nations, act.Party, plot.Clock(from), plot.Clock(until))
+	if !p.pause(time.Second, 3*time.Second) {
+		return
+	}
+	for _, k := range p.accord().Nations {
+		if p.Plot.IsHostile(k) { // they are too few to end the notice
+			_, _ = p.sign(k, "node", "notice", "file", "--end", filed.Notice.String())
+		}
+	}
 }
 
 // noticeCommand returns the command that announces an exercise on the whole line. So that both forms of a notice are
