@@ -65,7 +65,7 @@ func (c *NoticeCount) End(k Nation, at Time) {
 func (c *NoticeCount) Until() Time { return min(c.Notice.Until, cmp.Or(c.Ended, c.Notice.Until)) }
 
 // Count returns the count of each notice in d.Filings. The notices that count come first, in the order in which they
-// began to count. Only a nation's first MaxFilings filings are counted, so that its flood cannot displace other notices.
+// began to count. Only a nation's first MaxFilings filings are counted, so that its flood displaces nothing.
 func (d *Docket) Count(need int) (counts []*NoticeCount) {
 	var steps, ends []Filing
 	for _, f := range d.Filings {

@@ -29,7 +29,8 @@ func TestNoticeCount(t *testing.T) {
 	} {
 		d := Docket{Through: c.through, Lag: 5}
 		for i, part := range c.parts {
-			d.Filings = append(d.Filings, Filing{Nation: Nation(fmt.Sprint(i)), At: part[0], Ended: part[1], Notice: notice})
+			k := Nation(fmt.Sprint(i))
+			d.Filings = append(d.Filings, Filing{Nation: k, At: part[0], Ended: part[1], Notice: notice})
 		}
 		var got []string
 		for _, n := range d.Counted(2) {

@@ -136,8 +136,8 @@ func (f *Filer) readConsultations(size uint64) error {
 
 // readBreaches adds a party's uncovered breaches up to a log index.
 func (f *Filer) readBreaches(party treaty.Party, p *partyBacklog, size uint64) error {
-	from := max(p.read, f.backlog.first)
-	found, err := f.Index.Matching(&index.Filter{Outcome: treaty.Breach, Party: party}, from, max(from, size), math.MaxInt)
+	from, filter := max(p.read, f.backlog.first), &index.Filter{Outcome: treaty.Breach, Party: party}
+	found, err := f.Index.Matching(filter, from, max(from, size), math.MaxInt)
 	if err != nil {
 		return err
 	}
@@ -180,8 +180,10 @@ func (f *Filer) isCovered(p *partyBacklog, v index.FinalVerdict, before uint64) 
 		return f.isCovered(p, earlier, before)
 	case !restored:
 		return v.Verdict.TriggerTime() < m.until, false, nil
+	case m.index > v.Index:
+		return true, true, nil
 	// The tally restores a barrage in one step, and may begin its round after the first of those verdicts.
-	case m.index > v.Index, m.event == treaty.EventTrigger && f.Net.Accord.Policy.EntryTime(m.at) >= v.Verdict.LedgerTime:
+	case m.event == treaty.EventTrigger && f.Net.Accord.Policy.EntryTime(m.at) >= v.Verdict.LedgerTime:
 		return true, true, nil
 	case stood:
 		covered, _, err = f.isCovered(p, earlier, next.Index)

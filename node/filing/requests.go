@@ -22,9 +22,9 @@ type unfinishedParty struct {
 	coveredUntil treaty.Time // see mark.until
 }
 
-// RequestConsultations requests the rounds of answers that the tally cannot begin by itself: if the predecessor has left
-// a consultation open, or if breaches that no round has covered meet a trigger (consult.Missed). A request takes effect
-// once f+1 nations have filed it. The method is called periodically, and `inherited` may be nil.
+// RequestConsultations requests the rounds of answers that the tally cannot begin by itself: if the predecessor has
+// left a consultation open, or if breaches that no round has covered meet a trigger (consult.Missed). A request takes
+// effect once f+1 nations have filed it. The method is called periodically, and `inherited` may be nil.
 //
 // Once a successor is in force, that accord makes the requests, and the method returns what it needs for them.
 func (f *Filer) RequestConsultations(ctx context.Context, inherited *Unfinished) (*Unfinished, error) {

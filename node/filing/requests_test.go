@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -166,9 +165,8 @@ func TestJunkHidesNoBreach(t *testing.T) {
 		d.Judge(treaty.Inconclusive, "", farAway, treaty.Hash{})
 	}
 	got := d.requests(d.filer("AUT"), nil)
-	if junk := ledgertest.Must(d.index.Matching(&index.Filter{Outcome: treaty.Inconclusive}, 0, index.End, 1010)); got == "" ||
-		len(junk) < 1010 {
-		t.Errorf("after %d other verdicts the request is %q", len(junk), got)
+	if junk := d.index.Outcomes()[treaty.Inconclusive]; got == "" || junk < 1010 {
+		t.Errorf("after %d other verdicts the request is %q", junk, got)
 	}
 }
 

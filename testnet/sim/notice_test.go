@@ -97,7 +97,8 @@ func TestNotices(t *testing.T) {
 }
 
 // Two nations claim a party's return fire, and its gun fires. Would catch a notice that one nation ends, or that an end
-// signed after the shot revokes by being backdated; and one that still excuses the party after two others have ended it.
+// signed after the shot revokes by being backdated; and one that still excuses the party after two others have
+// ended it.
 func TestEndOfNotice(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
@@ -157,7 +158,8 @@ func (w *World) signAndStop(i int, dated treaty.Time, body treaty.Body) {
 	s := w.seats[i]
 	var last uint64
 	s.node.Member().Tally(func(t *tally.State) { last = t.LastSeq(s.nation) })
-	signer := treaty.Signer{Nation: s.nation, Accord: w.Net.Digest, Epoch: w.Net.Accord.Epoch, Key: w.keys[s.nation].Treaty}
+	key := w.keys[s.nation].Treaty
+	signer := treaty.Signer{Nation: s.nation, Accord: w.Net.Digest, Epoch: w.Net.Accord.Epoch, Key: key}
 	r, err := signer.SignRecord(last+1, dated, body)
 	if err != nil {
 		w.t.Fatal(err)

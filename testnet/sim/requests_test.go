@@ -12,6 +12,11 @@ import (
 	"truceline/treaty/treatytest"
 )
 
+// fireIn returns one trigger, which is met by fire in the given number of quarter-hours.
+func fireIn(quarters uint32) []treaty.Trigger {
+	return []treaty.Trigger{{ID: "fire", Clauses: []treaty.ClauseID{"1"}, Quarters: quarters, WithinNs: int64(hour)}}
+}
+
 // stageIncursion has all nations attest a column that invades party B at the place of a verdict, just after its act.
 func (e *escalationRun) stageIncursion(at *treaty.Verdict) {
 	file, err := e.seats[0].node.Inspector().CaseFile(at.Incident)
@@ -45,11 +50,12 @@ func TestRestoredBreachGetsConsultation(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
-		e := &escalationRun{World: New(t, Options{Seed: seed, Nations: 4, Timing: realTiming, Accord: func(a *treaty.Accord) {
+		terms := func(a *treaty.Accord) {
 			treatytest.Consulting(a)
 			a.Policy.Rules, a.Stretches = 6, nil
-			a.Triggers = []treaty.Trigger{{ID: "fire", Clauses: []treaty.ClauseID{"1"}, Quarters: 1, WithinNs: int64(hour)}}
-		}})}
+			a.Triggers = fireIn(1)
+		}
+		e := &escalationRun{World: New(t, Options{Seed: seed, Nations: 4, Timing: realTiming, Accord: terms})}
 		expect := func(when string, want ...treaty.ConsultationState) {
 			t.Helper()
 			time.Sleep(90 * time.Second)
@@ -107,7 +113,7 @@ func TestTriggerIsMetAcrossAccords(t *testing.T) {
 		old := d.open(treatytest.NewWith(4, func(a *treaty.Accord) {
 			treatytest.Consulting(a) // gives the governments keys
 			*a = *d.terms(a.Members)
-			a.Triggers = []treaty.Trigger{{ID: "twice", Clauses: []treaty.ClauseID{"1"}, Quarters: 2, WithinNs: int64(hour)}}
+			a.Triggers = fireIn(2)
 		}))
 		d.inForce = old
 		old.Ready()
@@ -124,7 +130,8 @@ func TestTriggerIsMetAcrossAccords(t *testing.T) {
 		}
 		d.fireOnce(next)
 		d.sleepUntil(at.Add(5 * time.Minute))
-		if got := e.consultations(""); len(got) != 1 || len(got[0].Asked) == 0 || !strings.Contains(got[0].Asked[0].Text, "twice") {
+		got := e.consultations("")
+		if len(got) != 1 || len(got[0].Asked) == 0 || !strings.Contains(got[0].Asked[0].Text, "together meet") {
 			t.Errorf("after two breaches: %+v", got)
 		}
 		d.end(old)

@@ -27,9 +27,9 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 					"node notice join.\n\nFrom rules 3 on a notice excuses only its --classes, " +
 					"and only in its --zone or --near a place. " +
 					"Covering the whole line takes --whole-line, which a convoy's notice cannot have.\n\n" +
-					"From rules 6 on, --end signs the end of a notice that counts, even if this nation has not filed it. " +
-					"The notice ends shortly after f+1 nations have done so, and earlier acts stay excused. " +
-					"If the notice does not count yet, --end retracts this nation's filing.",
+					"From rules 6 on, --end signs the end of a notice that counts, even if this nation has not " +
+					"filed it. The notice ends shortly after f+1 nations have done so, and earlier acts stay " +
+					"excused. If the notice does not count yet, --end retracts this nation's filing.",
 				Flags: append([]ucli.Flag{
 					term.Text("kind", "", "exercise, return_fire, observer_flight or convoy (`KIND`)"),
 					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight or a convoy"),

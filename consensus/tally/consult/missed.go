@@ -97,9 +97,9 @@ func distinctActs(accord *treaty.Accord, breaches []Uncovered) (acts []missedBre
 		})
 		if i < 0 {
 			// The accord may define no contact line before its founding.
-			stretch := accord.StretchOf(u.Position, max(u.Time, accord.Founded))
+			stretch := uint8(1 + accord.StretchOf(u.Position, max(u.Time, accord.Founded)))
 			i = len(acts) - recent
-			acts = append(acts, missedBreach{breach: breach{Time: u.CountsAt, Stretch: uint8(1 + stretch)}, Uncovered: u})
+			acts = append(acts, missedBreach{breach: breach{Time: u.CountsAt, Stretch: stretch}, Uncovered: u})
 		}
 		b := &acts[recent+i]
 		b.hidden = b.hidden || isHidden(u)

@@ -187,8 +187,8 @@ func (c *Checker) expectCarriedOver(l *ledger, party treaty.Party, previous []ve
 }
 
 // expectGrounded checks a consultation that nations have requested. Unless the plot has enough officers ask for it, the
-// nodes have asked. It must then continue a consultation of the previous accord, or rest on that accord's breaches or on
-// restored ones.
+// nodes have asked. It must then continue a consultation of the previous accord, or rest on that accord's breaches
+// or on restored ones.
 func (c *Checker) expectGrounded(l *ledger, k consultation, previous []verdict) {
 	if l.entries[k.Index].consultation.Event != treaty.EventAsked {
 		return
