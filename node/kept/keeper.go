@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -262,12 +263,13 @@ func (k *Keeper) mayCite(entry uint64, s *sealed) bool {
 }
 
 // citesOf returns a record's citations, even if the tally rejected the record. That is harmless, because a hostile
-// nation only spends its own quota.
+// nation only spends its own quota. An answer that does not confirm its incident is excepted: the proposer chose its
+// citation, and has been charged for it.
 func citesOf(r *treaty.Record) treaty.Cites {
 	switch {
 	case r.Incident != nil:
 		return r.Incident.Cites
-	case r.Attestation != nil:
+	case r.Attestation != nil && !slices.Contains(r.Attestation.Assessment.Reasons, treaty.ReasonNotConfirmed):
 		return r.Attestation.Assessment.Cites
 	}
 	return nil

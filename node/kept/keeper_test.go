@@ -100,6 +100,26 @@ func TestQuotaIsPerNation(t *testing.T) {
 	w.expect(1, 0, nil)
 }
 
+// An answer that does not confirm an incident repeats the proposer's citation. Would catch a nation that thereby spends
+// the others' quotas once its own is exhausted, so that the evidence of a true breach is not stored.
+func TestUnconfirmedAnswerUsesNoQuota(t *testing.T) {
+	w := newWorld(t)
+	ref := treaty.Ref{Seal: w.detect(1, false)}
+	w.cite("AUT", ref)
+	w.order("CZE", &treaty.Attestation{Incident: treaty.Hash{1}, Assessment: treaty.Assessment{
+		Finding: treaty.Inconclusive, Class: treaty.ClassUndetermined, Time: w.now, Confidence: treaty.ConfidenceLow,
+		Covariance: treaty.Covariance{EE: 1, NN: 1}, Control: treaty.PartyOdds{Neither: treaty.Certain},
+		Reasons: []treaty.Reason{treaty.ReasonNotConfirmed}, Cites: treaty.NewCites([]treaty.Ref{ref}),
+	}})
+	w.finish()
+	w.keeper.state.Day = int64(w.ledger.FinalLedgerTime()) / int64(24*time.Hour)
+	w.keeper.state.Spent["AUT"] = MaxPerDay
+	w.catchUp()
+	if spent := w.keeper.state.Spent["CZE"]; spent != 0 {
+		t.Errorf("the answer has used %d bytes of its nation's quota", spent)
+	}
+}
+
 // A seal is cited after further checkpoints. Would catch a stored checkpoint that dates it later than necessary.
 func TestFirstCheckpoint(t *testing.T) {
 	w := newWorld(t)
