@@ -44,7 +44,12 @@ func (s *Store) PutReview(a *treaty.Attestation, at treaty.Time) error {
 	if err != nil {
 		return fail(err)
 	}
-	if !have && s.pendingReviews >= MaxPending {
+	limit := MaxPending
+	// Any nation can provoke such answers with false incidents, so they must leave room for findings and counts.
+	if a.Assessment.Finding == treaty.Inconclusive && a.Assessment.Incursion == nil {
+		limit /= 2
+	}
+	if !have && s.pendingReviews >= limit {
 		return fail(fmt.Errorf("%w: %d attestations are already waiting; approve or decline some",
 			ErrFull, s.pendingReviews))
 	}

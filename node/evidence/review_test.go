@@ -123,3 +123,19 @@ func TestDecision(t *testing.T) {
 		}
 	}
 }
+
+// Would catch false incidents that fill the review queue, so that the duty officer never sees a true breach.
+func TestUnconfirmedLeaveRoomForFindings(t *testing.T) {
+	s := open(t, vfs.NewCrashableMem())
+	s.pendingReviews = MaxPending/2 - 1
+	for i, want := range []error{nil, ErrFull} {
+		a := attestation(byte(i+1), false, 0)
+		a.Assessment.Finding = treaty.Inconclusive
+		if err := s.PutReview(a, 5); !errors.Is(err, want) {
+			t.Errorf("INCONCLUSIVE %d: %v, want %v", i, err, want)
+		}
+	}
+	if err := s.PutReview(attestation(3, true, 0), 5); err != nil {
+		t.Errorf("the breach: %v", err)
+	}
+}

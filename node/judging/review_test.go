@@ -16,7 +16,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// A hostile nation fills the duty officer's queue with 10,000 incidents.
+// A hostile nation fills the duty officer's queue with false incidents.
 func TestFullReviewQueue(t *testing.T) {
 	r := newBench(t, true)
 	w := treaty.WindowOf(treatytest.Founded.Add(time.Hour), 2*time.Second)
@@ -28,7 +28,7 @@ func TestFullReviewQueue(t *testing.T) {
 		Cites: treaty.NewCites([]treaty.Ref{{Seal: s.ID}}),
 	}
 	a := cases.NotConfirmed(in)
-	for i := range evidence.MaxPending {
+	for i := range evidence.MaxPending / 2 { // the other half is for findings
 		if err := r.p.cfg.Store.PutReview(&treaty.Attestation{Incident: treaty.HashOf(fmt.Append(nil, i)), Assessment: a}, 1); err != nil {
 			t.Fatal(err)
 		}
