@@ -96,7 +96,8 @@ func (m *Machine) reconsiderEvent(e *event, about []*incident) (done bool) {
 			return a.Failed
 		}
 		if !m.worthAmending(c, e, &a) {
-			c.state, c.reconsidered, c.dependsOnPassage = Upheld, m.look(e), a.DependsOnPassage()
+			c.state, c.dependsOnPassage = Upheld, a.DependsOnPassage()
+			c.reconsidered, c.reconsideredCites = m.look(e), treaty.NewCites(e.Members)
 			return true
 		}
 		c.state, c.amendableAt = Amendable, m.now
@@ -105,7 +106,7 @@ func (m *Machine) reconsiderEvent(e *event, about []*incident) (done bool) {
 		m.waits.Soon = true
 		return false
 	}
-	c.state, c.reconsidered = Decided, m.look(e)
+	c.state, c.reconsidered, c.reconsideredCites = Decided, m.look(e), treaty.NewCites(e.Members)
 	m.emit(Propose{m.proposal(e, c.id), true})
 	return true
 }
@@ -214,6 +215,9 @@ func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (
 		}
 		knownArrivals = max(knownArrivals, c.answer.arrivals, c.reconsidered.Arrivals)
 	}
+	if m.hasNewWitnesses(e, answered) {
+		knownArrivals = 0
+	}
 	if len(e.Members) <= knownArrivals || attempts >= maxAmendments {
 		return nil
 	}
@@ -235,6 +239,21 @@ func (m *Machine) findingToAmend(e *event, answered []*incident, attempts int) (
 		return nil
 	}
 	return found
+}
+
+// hasNewWitnesses reports whether several nations have detections of e that this node has not considered for any of
+// the incidents. The size of e does not show that, because e may have lost as many detections of a liar.
+func (m *Machine) hasNewWitnesses(e *event, answered []*incident) bool {
+	nations := map[treaty.Nation]bool{}
+	for _, r := range e.Members {
+		considered := func(c *incident) bool { return c.answer.cites.Has(r) || c.reconsideredCites.Has(r) }
+		if !slices.ContainsFunc(answered, considered) {
+			if seal, known := m.view.Seal(r.Seal); known {
+				nations[seal.Nation] = true
+			}
+		}
+	}
+	return len(nations) > 1
 }
 
 // worthAmending reports whether the new assessment of event e justifies an amendment to the verdict on incident c.

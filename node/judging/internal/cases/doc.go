@@ -49,7 +49,8 @@
 //	    becomes complete, or reaches its last look.
 //	P3  An incident belongs to the event that contains most of the detections that it cites, if the incident can
 //	    still lead to a finding on that event. An event is not proposed if its incident would belong to another event.
-//	    An incident with a finding belongs to the event that this node assessed for it.
+//	    An incident with a finding belongs to the event that this node assessed for it. If that event has split, it
+//	    belongs to the part with the detections of most nations.
 //	P4  A proposal omits the detections of another event's case, for which the tally would refuse it.
 //	P5  A Refused incident blocks a new proposal of its event for one minute. Then the event is proposed again.
 //	P6  An event that continues this node's breach, such as a tank that has not moved, is not a new incident.
@@ -86,7 +87,7 @@
 //	    predecessor's notices arrive. It is amended if this node now finds a BREACH. So a deadline can delay
 //	    evidence but never exclude it.
 //	M2  If this node has already attested a BREACH, it amends only if q nations have done so, and at most twice.
-//	M3  A finding is amended, at most twice, if more arrivals give another finding or party and the tally would count
+//	M3  A finding is amended, at most twice, if new arrivals give another finding or party and the tally would count
 //	    it. An INCONCLUSIVE assessment amends nothing, because a single liar can cause one.
 //	M4  Nothing is amended while an incident of the event can still lead to a finding. Nations take turns as in P1.
 //	M5  If an event leaves the live search before its INCONCLUSIVE verdict, the minute around it is searched again.

@@ -50,6 +50,8 @@ type incident struct {
 	postponed    search.Look // the event's phase and size while an INCONCLUSIVE answer awaits a missing batch
 	reconsidered search.Look // the event's phase and size when this node last considered an amendment
 	eventTime    treaty.Time // the time of its event; cleared once an amendment has been considered
+	// reconsideredCites holds the event's detections when this node last considered an amendment.
+	reconsideredCites treaty.Cites
 	// dependsOnPassage is true if a verdict on a passage may change this node's last assessment of the event.
 	dependsOnPassage bool
 
@@ -104,6 +106,11 @@ func (c *incident) leavesRoomForBreach() bool {
 
 // hasFinding reports whether the verdict is BREACH or NO_BREACH.
 func (c *incident) hasFinding() bool { return c.verdict != nil && !c.inconclusive() }
+
+// hadFinding reports whether the verdict is BREACH or NO_BREACH, or withdraws such a finding.
+func (c *incident) hadFinding() bool {
+	return c.hasFinding() || c.verdict != nil && c.verdict.Withdrawn
+}
 
 // breachStands reports whether this node has attested a BREACH on c, and no verdict has decided otherwise.
 func (c *incident) breachStands() bool {
@@ -168,7 +175,8 @@ func (m *Machine) reorder(c *incident, index uint64, view *tally.IncidentView, a
 	}
 	c.state = Refused
 	if amended := m.incidents.byID[c.Amends]; amended != nil {
-		amended.reconsidered.Arrivals = 0 // the tally rejected the amendment, so allow another attempt
+		// The tally rejected the amendment, so allow another attempt.
+		amended.reconsidered.Arrivals, amended.reconsideredCites = 0, nil
 	}
 }
 

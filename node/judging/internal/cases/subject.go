@@ -2,6 +2,8 @@ package cases
 
 import (
 	"cmp"
+	"iter"
+	"maps"
 	"slices"
 	"time"
 
@@ -25,8 +27,10 @@ func (m *Machine) subject(c *incident) *event {
 		return e
 	}
 	// Once a quorum has judged an event, this node's own answer identifies it better than the proposer's citations.
-	if c.hasFinding() || c.verdict != nil && c.verdict.Withdrawn {
-		e = m.events.match(c.answerCites())
+	if c.hadFinding() {
+		if e = m.events.match(c.answerCites()); e == nil || !m.keepsWitnesses(c, e) {
+			e = cmp.Or(m.eventOfWitnesses(c), e)
+		}
 	}
 	if e == nil {
 		e = m.events.match(c.Cites)
@@ -46,12 +50,8 @@ func (m *Machine) subject(c *incident) *event {
 // Citations that are scattered over several events match no event. Otherwise one incident could keep all those events
 // from being proposed.
 func (es *events) match(cites treaty.Cites) *event {
-	var containing []int
-	for r := range cites.All() {
-		containing = es.byMember.Append(containing, r)
-	}
 	counts := make([]int, len(es.list))
-	for _, i := range containing {
+	for _, i := range es.containing(cites) {
 		counts[i]++
 	}
 	var best *event
@@ -71,13 +71,44 @@ func (es *events) match(cites treaty.Cites) *event {
 	return nil
 }
 
+// containing returns the index of each event once for each cited detection that the event contains.
+func (es *events) containing(cites treaty.Cites) (indexes []int) {
+	for r := range cites.All() {
+		indexes = es.byMember.Append(indexes, r)
+	}
+	return indexes
+}
+
+// eventOfWitnesses returns the event that satisfies keepsWitnesses for c, or nil.
+func (m *Machine) eventOfWitnesses(c *incident) *event {
+	for _, i := range slices.Compact(slices.Sorted(slices.Values(m.events.containing(c.answerCites())))) {
+		if e := &m.events.list[i]; m.keepsWitnesses(c, e) {
+			return e
+		}
+	}
+	return nil
+}
+
+// keepsWitnesses reports whether e is the event of c's finding, judged by nations instead of detections: most
+// detections of that event may have been a liar's, which late evidence has since refuted. Most nations of this node's
+// answer, and more than may lie, must have most of their detections in e. The tally must also count an amendment on e,
+// or else e needs an incident of its own.
+func (m *Machine) keepsWitnesses(c *incident, e *event) bool {
+	if !c.hadFinding() {
+		return false
+	}
+	inEvent := func(r treaty.Ref) bool { return slices.Contains(e.Members, r) }
+	kept, all := m.nationsWithMost(c.answerCites().All(), inEvent)
+	return len(kept) >= sameshot.Majority(all) && len(kept) > int(c.verdict.Resilience) && m.concernsCase(c.id, e)
+}
+
 // canDecide reports whether incident c can still lead to a finding on event e. It cannot if this node has attested to c
 // with the assessment of another event, or has a finding on another event in the case that c amends. It also cannot if
 // the finding would need an amendment to c that the tally would reject. The tally then accepts a new incident on e
 // instead.
 func (m *Machine) canDecide(c *incident, e *event) bool {
 	switch {
-	case c.answerCites().Len() > 0 && !search.Overlaps(e, c.answerCites()):
+	case c.answerCites().Len() > 0 && !search.Overlaps(e, c.answerCites()) && !m.keepsWitnesses(c, e):
 		return false
 	case c.isAmendment():
 		return m.concernsCase(c.Amends, e) && m.tallyAcceptsBreach(c, e) && !m.foundOtherEvent(c, e)
@@ -159,7 +190,7 @@ func (m *Machine) answeredWith(e *event) []*incident {
 		}
 	}
 	found = slices.DeleteFunc(found, func(c *incident) bool {
-		return !sameshot.Overlaps(shared[c], len(e.Members), c.answerCites().Len())
+		return !sameshot.Overlaps(shared[c], len(e.Members), c.answerCites().Len()) && !m.keepsWitnesses(c, e)
 	})
 	for _, c := range m.continuedBy(e) {
 		if !slices.Contains(found, c) {
@@ -190,22 +221,24 @@ func (m *Machine) continuedBy(e *event) (found []*incident) {
 // wellCited returns the nations whose evidence of event e is well represented in incident c. A nation is included if c
 // cites a majority of that nation's detections of e. Callers count nations instead of detections, because one nation
 // can seal any number of detections.
-func (m *Machine) wellCited(c *incident, e *event) (nations []treaty.Nation) {
-	cited, all := map[treaty.Nation]int{}, map[treaty.Nation]int{}
-	for _, r := range e.Members {
+func (m *Machine) wellCited(c *incident, e *event) []treaty.Nation {
+	nations, _ := m.nationsWithMost(slices.Values(e.Members), c.Cites.Has)
+	return nations
+}
+
+// nationsWithMost returns the nations most of whose given detections match, and the number of nations that have any.
+func (m *Machine) nationsWithMost(refs iter.Seq[treaty.Ref], matches func(treaty.Ref) bool) ([]treaty.Nation, int) {
+	matching, all := map[treaty.Nation]int{}, map[treaty.Nation]int{}
+	for r := range refs {
 		seal, known := m.view.Seal(r.Seal)
 		if !known {
 			continue
 		}
 		all[seal.Nation]++
-		if c.Cites.Has(r) {
-			cited[seal.Nation]++
+		if matches(r) {
+			matching[seal.Nation]++
 		}
 	}
-	for _, k := range m.cfg.Net.Nations() {
-		if cited[k] >= sameshot.Majority(all[k]) {
-			nations = append(nations, k)
-		}
-	}
-	return nations
+	fallsShort := func(k treaty.Nation) bool { return matching[k] < sameshot.Majority(all[k]) }
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), fallsShort), len(all)
 }
