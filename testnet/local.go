@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/consensus/raftnet"
+	"truceline/internal/durable"
 	"truceline/node"
 	"truceline/node/judging"
 	"truceline/sensorio"
@@ -107,6 +108,10 @@ func startLocal(
 			err = errors.Join(err, l.close())
 		}
 	}()
+	founding, err := durable.ReadFile(filepath.Join(t.Dir, FoundingName), treaty.MaxFounding)
+	if err != nil {
+		return watched, l, err
+	}
 	// Use long timeouts. During a barrage, all nodes wait while one of them does a computation that they share, and
 	// short timeouts would then cause costly changes of leader. Long timeouts are safe here: a node that fails ends the
 	// whole process, so no failed leader needs replacing.
@@ -114,8 +119,8 @@ func startLocal(
 	shared := new(judging.SharedWork)
 	for i, s := range t.Seats {
 		cfg := node.Config{
-			Shared: shared,
-			Dir:    filepath.Join(s.Dir, DataName), Net: t.Net, Nation: s.Nation, Keys: s.Keys,
+			Shared: shared, Founding: founding,
+			Dir: filepath.Join(s.Dir, DataName), Net: t.Net, Nation: s.Nation, Keys: s.Keys,
 			Listen: s.Peers[s.Nation], Peers: s.Peers, Observe: s.Ports.ObserveAddr(), Operator: s.Ports.OperatorAddr(),
 			Clock: clock, Timing: pace.Timing, RoundTimeout: pace.RoundTimeout, CacheBytes: localCache / int64(t.Net.N),
 			MemTableBytes: localCache / int64(t.Net.N),
