@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	maxColumns = 512
-	maxText    = 128 << 10 // bytes of a shared string; Excel allows 32,767 characters
-	maxLoaded  = 200_000   // cells of a sheet that is loaded whole, with the empty ones before the last of each row
+	maxAttributes = 40_000    // of one element; more than a cell's text can resemble
+	maxText       = 128 << 10 // bytes of a shared string; Excel allows 32,767 characters
+	maxLoaded     = 200_000   // cells of a sheet that is loaded whole, with the empty ones before the last of each row
 )
 
 // scan checks a workbook's XML before excelize sees it. Parts are identified by partName.
@@ -26,12 +26,42 @@ type scan struct {
 	Limits
 	count   int // elements so far, and the empty rows and cells that excelize would allocate
 	strikes bool
-	targets map[string][]string // parts by the ID of a relationship
-	sheets  map[string][]string // merged ranges by part, for every part that has rows
+	main    string               // the part that lists the sheets
+	targets map[[2]string]string // by the part that declares a relationship, and its ID
+	sheets  map[string][]string  // merged ranges by part, for every part that has rows
 }
 
 func partName(name string) string {
-	return strings.ToLower(path.Base(path.Clean(strings.ReplaceAll(name, `\`, "/"))))
+	return strings.ToLower(path.Join("/", strings.ReplaceAll(name, `\`, "/")))
+}
+
+// sheetPart returns the part that the workbook's relationship with the given ID names.
+func (s *scan) sheetPart(id string) string {
+	dir, base := path.Split(s.main)
+	target := s.targets[[2]string{dir + "_rels/" + base + ".rels", id}]
+	if path.IsAbs(target) {
+		return partName(target)
+	}
+	return partName(dir + target)
+}
+
+// attributeLimit fails within a token that can have too many attributes, for which package xml would allocate
+// hundreds of megabytes.
+type attributeLimit struct {
+	io.Reader
+	equals, quotes int // since the last token
+}
+
+var errAttributes = corrupt(fmt.Errorf("an element has over %d attributes", maxAttributes))
+
+func (l *attributeLimit) Read(b []byte) (int, error) {
+	n, err := l.Reader.Read(b)
+	l.equals += bytes.Count(b[:n], []byte("="))
+	l.quotes += bytes.Count(b[:n], []byte(`"`)) + bytes.Count(b[:n], []byte("'"))
+	if min(l.equals, l.quotes) > maxAttributes {
+		return 0, errAttributes
+	}
+	return n, err
 }
 
 func scanArchive(file []byte, limits Limits) (*scan, error) {
@@ -49,11 +79,14 @@ func scanArchive(file []byte, limits Limits) (*scan, error) {
 		}
 		left -= f.UncompressedSize64
 	}
-	s := &scan{Limits: limits, targets: map[string][]string{}, sheets: map[string][]string{}}
+	s := &scan{Limits: limits, targets: map[[2]string]string{}, sheets: map[string][]string{}}
 	for _, f := range z.File {
 		if err := s.scanPart(f); err != nil {
 			return nil, fmt.Errorf("%s: %w", f.Name, err)
 		}
+	}
+	if s.main == "" {
+		return nil, errors.New("this ZIP archive is not a workbook: unpack it first")
 	}
 	return s, nil
 }
@@ -65,11 +98,15 @@ func (s *scan) scanPart(f *zip.File) error {
 		return corrupt(err)
 	}
 	defer r.Close()
-	d := xml.NewDecoder(r)
+	limited := &attributeLimit{Reader: r}
+	d := xml.NewDecoder(limited)
 	d.CharsetReader = charset.NewReaderLabel // as in excelize
-	p := part{scan: s}
+	p := part{scan: s, name: partName(f.Name)}
 	for err == nil {
 		token, errXML := d.Token()
+		if limited.equals, limited.quotes = 0, 0; errors.Is(errXML, errAttributes) {
+			return errXML
+		}
 		switch t := token.(type) {
 		case xml.StartElement:
 			err = p.start(t)
@@ -81,7 +118,7 @@ func (s *scan) scanPart(f *zip.File) error {
 			}
 		case nil:
 			if p.hasRows {
-				s.sheets[partName(f.Name)] = p.ranges
+				s.sheets[p.name] = p.ranges
 			}
 			// excelize would silently omit the rest of a sheet. Pictures and attachments need not be XML.
 			isXML := p.hasRows || strings.HasPrefix(f.Name, "xl/") && strings.HasSuffix(f.Name, ".xml")
@@ -97,6 +134,7 @@ func (s *scan) scanPart(f *zip.File) error {
 // part is the state of the scan within one part.
 type part struct {
 	*scan
+	name            string
 	hasRows, inCell bool
 	row, column     int
 	loaded          int    // cells, counted as for maxLoaded
@@ -131,10 +169,6 @@ func (p *part) start(e xml.StartElement) (err error) {
 		err = p.startCell(e)
 	case p.inCell && (name == "f" || name == "v" || name == "is"):
 		p.noResult = name == "f"
-		if p.column > maxColumns {
-			return fmt.Errorf("row %d has over %d columns: delete cell %s and the other stray cells on the right",
-				p.row, maxColumns, p.cell)
-		}
 	case name == "si":
 		if p.inString++; p.inString == 1 {
 			p.text = 0
@@ -151,7 +185,11 @@ func (p *part) start(e xml.StartElement) (err error) {
 	case name == "Relationship":
 		id, errID := attribute(e, "Id")
 		target, errTarget := attribute(e, "Target")
-		p.targets[id], err = append(p.targets[id], partName(target)), errors.Join(errID, errTarget)
+		kind, errKind := attribute(e, "Type")
+		p.targets[[2]string{p.name, id}], err = target, errors.Join(errID, errTarget, errKind)
+		if p.name == "/_rels/.rels" && p.main == "" && strings.HasSuffix(kind, "/officeDocument") {
+			p.main = partName(target)
+		}
 	}
 	if p.count++; err == nil && p.count > p.elements {
 		return fmt.Errorf("over %d elements inside: delete the empty columns and rows at its end, or split it",

@@ -95,14 +95,11 @@ func (b *Book) locateSheets(s *scan) error {
 			return errors.New("it lists a sheet twice")
 		}
 		names[name] = true
-		for _, part := range s.targets[sheet.ID] {
-			if merged, ok := s.sheets[part]; ok {
-				if parts[part] {
-					return errors.New("it lists a sheet twice")
-				}
-				parts[part], b.merged[sheet.Name] = true, merged
-			}
+		part := s.sheetPart(sheet.ID)
+		if parts[part] {
+			return errors.New("it lists a sheet twice")
 		}
+		b.merged[sheet.Name], parts[part] = s.sheets[part]
 	}
 	return nil
 }
@@ -116,6 +113,11 @@ func (b *Book) spend(cells, text int) error {
 	return nil
 }
 
+const maxColumns = 512
+
+// ErrTooWide means that a sheet has a value beyond the last column that is read.
+var ErrTooWide = fmt.Errorf("over %d columns", maxColumns)
+
 // Table returns a sheet's rows with their unformatted values. It avoids excelize's GetRows, which silently omits the
 // rows after an error.
 func (b *Book) Table(sheet string) (table [][]string, err error) {
@@ -123,6 +125,11 @@ func (b *Book) Table(sheet string) (table [][]string, err error) {
 	for err == nil && rows.Next() {
 		var cells []string
 		cells, err = rows.Columns(excelize.Options{RawCellValue: true})
+		if len(cells) > maxColumns {
+			last, _ := excelize.CoordinatesToCellName(len(cells), len(table)+1)
+			err = fmt.Errorf("row %d has %w: delete cell %s and the other stray cells on the right",
+				len(table)+1, ErrTooWide, last)
+		}
 		text := 0
 		for _, cell := range cells {
 			text += len(cell)

@@ -3,10 +3,13 @@ package workbook
 import (
 	"archive/zip"
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/xuri/excelize/v2"
 )
 
 // A book is the XML inside a workbook of one sheet, unless `sheets` lists others.
@@ -68,13 +71,14 @@ func TestBounds(t *testing.T) {
 		form, export string // parts of the errors; an empty `export` stands for the same error
 	}{
 		"wide row":       {book{rows: "<row>" + repeat(one, 513) + "</row>"}, "row 1 has over 512 columns", ""},
-		"far cell":       {book{rows: `<row r="7"><c r="$ZZ$7"><v>1</v></c></row>`}, "delete cell $ZZ$7", ""},
+		"far cell":       {book{rows: `<row r="7"><c r="$ZZ$7"><v>1</v></c></row>`}, "delete cell ZZ7", ""},
 		"same cell":      {book{rows: "<row>" + repeat(`<c r="A1"><v>1</v></c>`, 513) + "</row>"}, "512 columns", ""},
 		"text first":     {book{prolog: "x", rows: `<row><c r="ZZ1"><v>1</v></c></row>`}, "512 columns", ""},
 		"far row":        {book{rows: `<row/><row r="+2000000000"/>`}, "a row 2000000000", ""},
 		"rows reversed":  {book{rows: `<row r="3"/><row r="2"/>`}, `row "2" follows row 3`, ""},
 		"two numbers":    {book{rows: `<row r="2000000000" r="2"/>`}, "repeats the attribute r", ""},
 		"row in a cell":  {book{rows: `<row><c r="ZZ1"><row/><v>1</v></c></row>`}, "inside a cell", ""},
+		"attributes":     {book{rows: "<row><c" + repeat(` a=""`, 2*maxAttributes) + "/></row>"}, "40000 attributes", ""},
 		"malformed":      {book{rows: "<row>" + one + "</c></row>"}, "corrupt", ""},
 		"expansion":      {book{rows: repeat(" ", 20<<20)}, "MiB unpacked", ""},
 		"empty strings":  {book{shared: repeat("<si/>", 900_000)}, "elements", ""},
@@ -133,6 +137,38 @@ func TestExportWithFarFormats(t *testing.T) {
 	}.file(t)
 	if rows, err := filledRows(file, Export(len(file))); err != nil || fmt.Sprint(rows) != "[[1 é] [2 é]]" {
 		t.Error(rows, err)
+	}
+}
+
+// A drawing has rows too, and a chart's sheet has the file name and the relationship's ID of a worksheet. Would catch a
+// reader that takes either for the sheet, and so loses its merged cells or refuses the workbook.
+func TestChartsAreIgnored(t *testing.T) {
+	t.Parallel()
+	f := excelize.NewFile()
+	chart := &excelize.Chart{Type: excelize.Line, Series: []excelize.ChartSeries{{Values: "Night!$A$1:$A$2"}}}
+	var file bytes.Buffer
+	err := errors.Join(f.SetSheetName("Sheet1", "Night"), f.SetSheetCol("Night", "A1", &[]int{3, 4}),
+		f.SetCellStr("Night", "B1", "A"), f.MergeCell("Night", "B1", "B2"),
+		f.AddChart("Night", "D1", chart), f.AddChartSheet("Trend", chart), f.Write(&file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if rows, err := filledRows(file.Bytes(), Export(file.Len())); err != nil || fmt.Sprint(rows) != "[[3 A] [4 A]]" {
+		t.Error(rows, err)
+	}
+}
+
+// Would catch the advice to save a file again, where it is another file that has been zipped.
+func TestOtherArchive(t *testing.T) {
+	t.Parallel()
+	var file bytes.Buffer
+	z := zip.NewWriter(&file)
+	_, err := z.Create("list.csv")
+	if err = errors.Join(err, z.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := filledRows(file.Bytes(), Form()); err == nil || !strings.Contains(err.Error(), "unpack it") {
+		t.Error(err)
 	}
 }
 

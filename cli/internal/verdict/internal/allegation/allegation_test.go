@@ -131,12 +131,14 @@ func TestLists(t *testing.T) {
 	}
 }
 
-// Would catch a merged cell that applies only to its first row, and an eight-digit date that is read as an Excel serial
-// number.
+// Would catch a merged cell that applies only to its first row, an eight-digit date that is read as an Excel serial
+// number, and a list that is refused because of a wide summary beside it.
 func TestWorkbook(t *testing.T) {
 	t.Parallel()
 	f := excelize.NewFile()
-	err := errors.Join(f.SetSheetRow("Sheet1", "A1", &[]any{"date", "place", "accused"}),
+	_, err := f.NewSheet("By day")
+	err = errors.Join(err, f.SetCellInt("By day", "ZZ1", 7),
+		f.SetSheetRow("Sheet1", "A1", &[]any{"date", "place", "accused"}),
 		f.SetSheetRow("Sheet1", "A2", &[]any{20270705, "Bakhmut", "B"}),
 		f.SetSheetRow("Sheet1", "A3", &[]any{20270706, "Bakhmut"}), f.MergeCell("Sheet1", "C2", "C3"))
 	b, errWrite := f.WriteToBuffer()

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"slices"
 	"strings"
 
 	"truceline/sensorio/textio"
@@ -52,10 +51,6 @@ func Read(b []byte, codePage string, chosen map[string]string) (t *Table, err er
 		return nil, errors.New("the list has no rows below its header")
 	}
 	return t, err
-}
-
-func isBlank(cells []string) bool {
-	return !slices.ContainsFunc(cells, func(cell string) bool { return strings.TrimSpace(cell) != "" })
 }
 
 func readCSV(b []byte, codePage string, chosen map[string]string) (*Table, error) {

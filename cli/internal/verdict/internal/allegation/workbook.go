@@ -2,6 +2,7 @@ package allegation
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"strconv"
@@ -27,6 +28,10 @@ func listIn(book *workbook.Book, chosen map[string]string) (t *Table, err error)
 	var errHeader error
 	for _, sheet := range book.GetSheetList() {
 		rows, err := book.FilledRows(sheet)
+		if errors.Is(err, workbook.ErrTooWide) { // it may be a summary beside the list
+			skipped, errHeader = append(skipped, fmt.Sprintf("the sheet %q, which has %v", sheet, workbook.ErrTooWide)), err
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -41,7 +46,7 @@ func listIn(book *workbook.Book, chosen map[string]string) (t *Table, err error)
 		}
 	}
 	if t == nil {
-		return nil, cmp.Or(errHeader, fmt.Errorf("this ZIP archive is not a workbook: unpack it first"))
+		return nil, cmp.Or(errHeader, errNoHeader)
 	}
 	t.Skipped = append(t.Skipped, skipped...)
 	t.formatDates(book.Date1904)
