@@ -8,7 +8,8 @@ permissions:
 jobs:
   ci:
     runs-on: ubuntu-latest
-    container: golang:1.26 # .ci/run installs Debian packages as root
+    # .ci/run installs Debian packages as root. An init process reaps the nodes that outlive their parent.
+    container: {image: "golang:1.26", options: --init}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
