@@ -193,7 +193,7 @@ func TestAllowanceCoversTheUnknown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHostileOrder(t, 0)
 		early := &treaty.Seal{Window: treaty.WindowOf(signedAt, 2*time.Second), Prev: treaty.Hash{1}}
-		if h.submit(early) && h.submit(early) {
+		if h.submit(early); h.submit(early) { // the last bytes may suffice for one
 			t.Error("seals of a window that has not ended are signed without an allowance")
 		}
 		if h.live = tally.New(h.fix.Net); h.submit(&treaty.Remark{Text: "the ledger is lost"}) {
