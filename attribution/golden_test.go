@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "ad04d61d68974cc5213a9ad8641df99b3edb1d30bcd9f1ca87a4ae48aadae648"
+const golden = "b16791bc2a322bca07a6d419ebb2f17e78b31197cd8df023e1f0622d0bbb86da"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "6f6e37eec52affc3f0830f6f7836d1343eeb1b16082c28d950ec1aa1706d491a"
+const goldenSights = "393edb1ee2eea183d45df9638475322584032993a2ce855e4a51ec9c96b5ab26"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

@@ -14,16 +14,13 @@ import (
 func allBreaches(j *Judge, ev []Evidence) (breaches []*treaty.Assessment, again int) {
 	p := j.Prepare(ev)
 	c := Context{Events: p.Associate(), Memo: new(Memo)}
-	assess := func(e *Event, docket *treaty.Docket) treaty.Assessment {
-		a, _ := p.Examine(*e, docket, c)
-		return a
-	}
+	assess := func(e *Event, docket *treaty.Docket) (treaty.Assessment, bool) { return p.Examine(*e, docket, c) }
 	ev = slices.SortedFunc(slices.Values(ev), func(a, b Evidence) int {
 		return int(a.Detection.Time.Value - b.Detection.Time.Value)
 	})
 	count := func(events []Event) {
 		for _, e := range events {
-			if a := assess(&e, new(treaty.Docket)); a.Finding == treaty.Breach && !j.Repeats(ev, &e, &a, breaches) {
+			if a, _ := assess(&e, new(treaty.Docket)); a.Finding == treaty.Breach && !j.Repeats(ev, &e, &a, breaches) {
 				breaches = append(breaches, &a)
 			}
 		}

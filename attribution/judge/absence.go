@@ -47,6 +47,13 @@ func (j *Judge) without(whole *Scene, near []*event.Evidence, a *event.Absence) 
 	return &absence{of: a, judge: &part, scene: &s}
 }
 
+// withBlasts returns a copy of `a` whose events are the given blasts, and the acts and passages of its scene.
+func (a *absence) withBlasts(blasts []event.Event) *absence {
+	of := *a.of
+	of.Events = append([]event.Event{}, a.judge.EventsOf(a.scene, slices.Clone(blasts))...)
+	return &absence{of: &of, judge: a.judge, scene: a.scene}
+}
+
 // Within returns a test whether a detection's sensor stands in a circle. Seismic and infrasound stations always pass,
 // because they sense a blast from afar.
 func Within(c treaty.Circle) func(*event.Evidence) bool {
@@ -95,6 +102,7 @@ func (j *Judge) examineWithout(whole *Scene, e *event.Event, docket *treaty.Dock
 	})
 	part := *c
 	part.Events, part.Memo, part.whole = e.Absence.Events, &a.memo, c
+	part.budget, part.hopeful = e.Absence.Budget, e.Absence.Hopeful
 	return a.judge.Examine(a.scene, e, docket, &part)
 }
 
@@ -139,7 +147,7 @@ func (q *examination) withOmitted(near neighbourhood) neighbourhood {
 // ownOutcome locates the event with all nations of q's scene, and applies a test to it as a shot by the given party.
 func (q *examination) ownOutcome(party treaty.Party, test func(*outcome) bool) bool {
 	if q.located == nil {
-		shot := q.review.Locate()
+		shot := q.locate()
 		if shot == nil {
 			return false
 		}

@@ -14,7 +14,7 @@ import (
 )
 
 // Method identifies this version of the algorithm and its default parameters. Every assessment records it.
-const Method = "truceline/attribution/51"
+const Method = "truceline/attribution/52"
 
 // noBreachBelow is the probability of a breach below which the finding is NO_BREACH.
 const noBreachBelow = 0.05
@@ -52,7 +52,7 @@ func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, docket *treaty.
 func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
 	q := j.newExamination(s, e, docket, c)
 	a := q.assess(e)
-	if a.Finding != treaty.Breach {
+	if a.Finding != treaty.Breach || c.hopeful {
 		return Result{a, q.awaitsLanding, q.round}
 	}
 	// Spoofed clocks, or radars that disagree on a trajectory, can turn one shot into two events. If a possible
@@ -75,7 +75,7 @@ func (q *examination) anyIsBreach(blasts []event.Event) bool {
 // assess judges the blast e on its own, without checking whether it duplicates another event.
 func (q *examination) assess(e *event.Event) treaty.Assessment {
 	j := q.judge
-	base := q.proveByLanding(q.judgeShot(q.review.Locate(), premise{}))
+	base := q.proveByLanding(q.judgeShot(q.locate(), premise{}))
 	a := notConfirmed(e)
 	if !a.Class.Valid() {
 		a.Class = treaty.ClassUndetermined
@@ -126,7 +126,7 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 		q.judgeFire(&a, &base, &out)
 	}
 	// The search for an echo's source is costly, and can wait if the shot will be assessed again anyway.
-	postponed := q.context.Early && q.awaitsLanding && a.Finding == treaty.Inconclusive
+	postponed := q.context.hopeful || q.context.Early && q.awaitsLanding && a.Finding == treaty.Inconclusive
 	if fire && !postponed && q.mayBeEcho(&accused, q.watch.Resilience) &&
 		q.watch.Honest(q.landingTrackers(&accused)) == 0 {
 		base.reasons[treaty.ReasonMirrorSolution], base.reasons[treaty.ReasonAirDefence] = true, false

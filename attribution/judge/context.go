@@ -31,6 +31,9 @@ type Context struct {
 	Memo *Memo
 
 	whole *Context // in a second search, the context of the scene with all nations
+	// In a probe, these fields are those of event.Absence.
+	budget  *event.Budget
+	hopeful bool
 }
 
 const (

@@ -191,7 +191,8 @@ func (q *examination) trackedOverLine(base *outcome, shot *event.Event) bool {
 // rockets, and autocannons like mortars, so for any weapon but a howitzer there must also be no recent target.
 func (q *examination) roundLanded(base *outcome, shot *event.Event) bool {
 	// If radars saw the projectile fall on the firing party's own ground, a blast beyond the line is a coincidence.
-	if q.trackedToOwnGround(base) || q.whole != nil && q.whole.ownOutcome(base.party, q.whole.trackedToOwnGround) {
+	if q.trackedToOwnGround(base) || q.whole != nil && !q.context.hopeful &&
+		q.whole.ownOutcome(base.party, q.whole.trackedToOwnGround) {
 		return false
 	}
 	if q.inEveryRun(base, isHowitzer) {

@@ -40,7 +40,7 @@ func (q *examination) leaveOut(a *treaty.Assessment, base *outcome) {
 	}
 	if held {
 		a.Resilience = uint32(q.watch.Resilience)
-	} else {
+	} else if q.context.budget == nil {
 		a.Resilience = q.partialResilience(base)
 	}
 	if !held && len(runs) > 0 {
@@ -86,6 +86,9 @@ func (q *examination) inEveryRun(base *outcome, has func(*outcome) bool) bool {
 // leave them out, each a list of subsets of the nations (a family). The test must pass for every subset of one such
 // list. The results are those for the last list that was tried.
 func passesLeaveOut[T any](q *examination, test func(of subset) (T, bool)) (results []T, held bool) {
+	if q.context.hopeful {
+		return nil, true
+	}
 	for _, runAll := range q.families() {
 		results = results[:0]
 		held = runAll(func(of subset) bool {

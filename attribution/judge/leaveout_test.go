@@ -70,8 +70,8 @@ func TestLeftOutHasNoSay(t *testing.T) {
 		for _, e := range j.shots.Events(j.shots.Prepare(event.Sort(honest))) {
 			run := func(ev []event.Evidence, without treaty.Nation) (outcome, event.Event) {
 				q := j.newExamination(j.Prepare(j.shots.Prepare(event.Sort(ev))), &e, new(treaty.Docket), new(Context))
+				q.judgeShot(q.locate(), premise{})
 				keep := q.review.Everybody()
-				q.judgeShot(q.review.Locate(), premise{})
 				if n := slices.Index(q.review.Nations(), without); n >= 0 {
 					keep[n] = false
 				}
@@ -116,7 +116,8 @@ func TestWeatherAloneSways(t *testing.T) {
 		t.Fatalf("%d events", len(es))
 	}
 	q := j.newExamination(j.Prepare(j.shots.Prepare(event.Sort(w.Evidence))), &es[0], new(treaty.Docket), new(Context))
-	if all := q.review.Influential(q.review.Locate()); len(all) != 6 ||
+	shot := q.locate()
+	if all := q.review.Influential(shot); len(all) != 6 ||
 		!slices.Contains(all, other) {
 		t.Errorf("left out in turn: %v, want %v among them", all, other)
 	}

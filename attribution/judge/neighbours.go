@@ -87,8 +87,7 @@ func soundsHeavy(e *event.Event) bool {
 // blast that liars could have invented.
 func (q *examination) classify(e *event.Event) neighbour {
 	j := q.judge
-	watch := j.atlas.Watches.At(e.Position, e.Time)
-	watch.Resilience = watch.ResilienceOr(event.Resilience(j.accord, len(e.Nations)))
+	watch := j.watchOf(e)
 	liars := len(e.Nations) - watch.Honest(e.Nations)
 	heard, fired, landed := q.scene.Sounds.Testimony(e, liars)
 	if !heard {
@@ -185,6 +184,14 @@ func (q *examination) isShelled(base *outcome, shot *event.Event) bool {
 // continuesFire reports whether a blast may be the next round of earlier fire: several shells have landed at its place,
 // or a weapon has fired from its exact position. Later blasts do not count, because a strike can set off ammunition.
 func (q *examination) continuesFire(blast *event.Event) bool {
+	isEarlier := func(e event.Event) bool {
+		return e.Time < blast.Time && groundDistanceM(e.Position, blast.Position) <= samePlaceM+1 &&
+			event.Match(e.Members, treaty.NewCites(q.event.Members)) < sameshot.MinOverlap
+	}
+	// Classifying the neighbours is costly.
+	if !slices.ContainsFunc(q.blasts(), isEarlier) && (q.whole == nil || !slices.ContainsFunc(q.whole.blasts(), isEarlier)) {
+		return false
+	}
 	earlier := q.neighbours().beside(blast).where(func(b neighbour) bool { return b.Time < blast.Time })
 	launches, impacts := earlier.split()
 	return len(impacts) > 1 ||

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -51,7 +52,7 @@ type examination struct {
 	judge   *Judge
 	scene   *Scene
 	event   *event.Event
-	review  *sound.Review
+	review  *sound.Review // set by `locate`
 	docket  *treaty.Docket
 	context *Context
 	changes ground.Times // times at which a line, zone, clause or notice changes
@@ -79,10 +80,8 @@ type examination struct {
 
 // newExamination starts the assessment of an event that a search found in the scene.
 func (j *Judge) newExamination(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) *examination {
-	review := s.Sounds.Review(e)
-	review.Events = c.Events
 	q := &examination{
-		judge: j, scene: s, event: e, review: review, docket: docket, context: c,
+		judge: j, scene: s, event: e, docket: docket, context: c,
 		changes: j.changeTimes(docket), memo: c.Memo.forScene(s),
 		frame: ground.NewFrame(e.Position), maps: map[int]*ground.Map{},
 	}
@@ -90,6 +89,13 @@ func (j *Judge) newExamination(s *Scene, e *event.Event, docket *treaty.Docket, 
 		q.whole = j.newExamination(s.whole, e, docket, c.whole)
 	}
 	return q
+}
+
+// locate locates the event from the evidence of all nations. It returns nil if that does not show the event.
+func (q *examination) locate() *sound.Shot {
+	q.review = q.scene.Sounds.Review(q.event)
+	q.review.Events, q.review.Budget = q.context.Events, cmp.Or(q.context.budget, q.review.Budget)
+	return q.review.Find(sound.Run{Keep: q.review.Everybody(), WarmStart: q.context.hopeful})
 }
 
 // prepareLeaveOut prepares q to judge the event again with nations left out. The argument is the shot as located from

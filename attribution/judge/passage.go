@@ -64,7 +64,7 @@ func (q *examination) hitsGround(g *flight.Passage, lacking []treaty.Nation) boo
 			return false
 		}
 		r := q.judge.newExamination(q.scene, &blast, q.docket, q.context)
-		heard := r.review.Locate()
+		heard := r.locate()
 		if heard == nil || !heard.MayHaveLanded() || heard.Proof() < minProofNats || !r.holds(g.Towards, heard.Places) {
 			return false
 		}

@@ -2,10 +2,12 @@ package judge
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"time"
 
 	"truceline/attribution/event"
+	"truceline/attribution/sound"
 	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
@@ -34,8 +36,9 @@ type SecondSearch struct {
 	// Breaches holds the breaches around the period that already have their verdicts.
 	Breaches []*treaty.Assessment
 	Docket   *treaty.Docket
-	// Assess returns the final assessment of an event under the given docket. It must use Memo, and pass Events.
-	Assess func(*event.Event, *treaty.Docket) treaty.Assessment
+	// Assess returns the final assessment of an event under the given docket, and Result.AwaitsLanding. It must use
+	// Memo, and pass Events.
+	Assess func(*event.Event, *treaty.Docket) (treaty.Assessment, bool)
 	Memo   *Memo
 }
 
@@ -53,6 +56,18 @@ type secondSearcher struct {
 
 // SearchAgain returns the events that are a new BREACH without some watchers, in time order.
 func (j *Judge) SearchAgain(s *Scene, in SecondSearch) []event.Event {
+	h := j.newSecondSearcher(s, in)
+	if sites := h.sites(); len(sites) > 0 {
+		h.assessFirst(sites)
+		for _, site := range h.sites() {
+			h.search(site)
+		}
+	}
+	slices.SortStableFunc(h.found, byOrigin)
+	return h.found
+}
+
+func (j *Judge) newSecondSearcher(s *Scene, in SecondSearch) *secondSearcher {
 	h := &secondSearcher{
 		SecondSearch: in, judge: j, scene: s,
 		judged: map[treaty.Ref]bool{}, landed: map[treaty.Ref]bool{}, placed: map[treaty.Ref]treaty.Circle{},
@@ -62,14 +77,7 @@ func (j *Judge) SearchAgain(s *Scene, in SecondSearch) []event.Event {
 		h.noteBreach(b)
 	}
 	h.noteImpacts()
-	if sites := h.sites(); len(sites) > 0 {
-		h.assessFirst(sites)
-		for _, site := range h.sites() {
-			h.search(site)
-		}
-	}
-	slices.SortStableFunc(h.found, byOrigin)
-	return h.found
+	return h
 }
 
 func (h *secondSearcher) noteBreach(b *treaty.Assessment) {
@@ -87,10 +95,7 @@ func (h *secondSearcher) noteJudged(a *treaty.Assessment) {
 func (h *secondSearcher) noteImpacts() {
 	for i := range h.Events {
 		e := &h.Events[i]
-		if e.Act != 0 || !e.Impact || !h.isAudible(e) {
-			continue
-		}
-		if _, _, landed := h.scene.Sounds.Testimony(e, h.judge.liarsAmong(e)); landed {
+		if h.isAudible(e) && h.judge.isProvenImpact(h.scene, e) {
 			for _, r := range e.Members {
 				h.landed[r] = true
 			}
@@ -98,11 +103,24 @@ func (h *secondSearcher) noteImpacts() {
 	}
 }
 
+// isProvenImpact reports whether a blast is an impact without any e nations.
+func (j *Judge) isProvenImpact(s *Scene, e *event.Event) (landed bool) {
+	if e.Act == 0 && e.Impact {
+		_, _, landed = s.Sounds.Testimony(e, j.liarsAmong(e))
+	}
+	return landed
+}
+
 // liarsAmong returns how many of the nations that detected an event may lie.
 func (j *Judge) liarsAmong(e *event.Event) int {
+	return len(e.Nations) - j.watchOf(e).Honest(e.Nations)
+}
+
+// watchOf returns the watchers at an event. If the accord names none, e follows from the nations that detected it.
+func (j *Judge) watchOf(e *event.Event) treaty.Watch {
 	w := j.atlas.Watches.At(e.Position, e.Time)
 	w.Resilience = w.ResilienceOr(event.Resilience(j.accord, len(e.Nations)))
-	return len(e.Nations) - w.Honest(e.Nations)
+	return w
 }
 
 // isAudible reports whether an event's detections may be among the leads of the period.
@@ -122,7 +140,7 @@ func (h *secondSearcher) assessFirst(sites []*site) {
 		if !h.isInReach(e) || h.isJudged(e) || !slices.ContainsFunc(sites, func(s *site) bool { return s.concerns(e) }) {
 			continue
 		}
-		switch a := h.Assess(e, h.Docket); {
+		switch a, _ := h.Assess(e, h.Docket); {
 		case a.Finding == treaty.Breach && !h.repeats(e, &a):
 			h.noteBreach(&a)
 		case a.Finding == treaty.NoBreach, a.Finding == treaty.Breach && h.extendsBreach(&a):
@@ -178,44 +196,93 @@ func (h *secondSearcher) repeats(e *event.Event, a *treaty.Assessment) bool {
 
 // search searches one site without each of its sets of watchers.
 func (h *secondSearcher) search(at *site) {
-	region := at.region(contextM)
-	near := h.scene.evidenceWithin(region)
-	certain := h.certainBlasts(at)
-	for _, absent := range h.absences(at, near) {
-		open := slices.DeleteFunc(slices.Clone(at.suspicions), func(s suspicion) bool {
-			s.leads = slices.DeleteFunc(slices.Clone(s.leads), func(l event.Lead) bool { return h.judged[l.Ref] })
-			return !s.survives(at.watch, absent)
-		})
-		if len(open) == 0 || h.judge.shots.Cancelled() {
+	h.survey(at)
+	counted := 0 // the number of breaches when the leads were last counted
+	for _, absent := range h.absences(at) {
+		isOpen, hasBlasts := false, false
+		for i := range at.suspicions {
+			s := &at.suspicions[i]
+			if counted != len(h.found) {
+				s.count(h.judged)
+			}
+			if s.survives(at.watch, absent) {
+				isOpen, hasBlasts = true, hasBlasts || s.isBlast
+			}
+		}
+		if counted = len(h.found); !isOpen || h.judge.shots.Cancelled() {
 			continue
 		}
-		a := h.judge.without(h.scene, near, &event.Absence{Nations: absent, Resilience: at.watch.Resilience, Around: region})
-		// A munition's passage may need the blast in which it ended.
-		isMunition := func(p treaty.Passage) bool { return p.Kind.IsMunition() && at.isNear(p.Position) }
-		var blasts []event.Event
-		if slices.ContainsFunc(open, func(s suspicion) bool { return s.isBlast }) ||
-			slices.ContainsFunc(a.scene.Passages(), isMunition) {
-			blasts = a.judge.shots.Complete(a.scene.Sounds, a.scene.withoutAbsent(certain), h.From)
+		if a := h.omit(at, absent); h.mayFindBreach(at, a, hasBlasts, at.budget(probeSteps)) {
+			h.searchFully(at, a, hasBlasts)
 		}
-		a.scene.acts, _ = h.judge.movers.Join(h.scene.seen, a.scene.isPresent)
-		a.of.Events = append([]event.Event{}, a.judge.EventsOf(a.scene, blasts)...)
-		h.Memo.forScene(h.scene).absences.Get(a.of, func(*absence) *absence { return a })
-		docket := presumingPassages(h.Docket, a.scene.Passages())
+	}
+}
+
+// survey computes what all searches of a site share.
+func (h *secondSearcher) survey(at *site) {
+	at.near = h.scene.evidenceWithin(at.region(contextM))
+	at.certain, at.uncertain = h.sortBlasts(at)
+	at.voters, at.arrivals = at.findVoters(), honestArrivals(at.near, at.watch)
+}
+
+// omit returns the scene of a site without some watchers.
+func (h *secondSearcher) omit(at *site, absent []treaty.Nation) *absence {
+	of := &event.Absence{Nations: absent, Resilience: at.watch.Resilience, Around: at.region(contextM)}
+	a := h.judge.without(h.scene, at.near, of)
+	a.scene.acts, _ = h.judge.movers.Join(h.scene.seen, a.scene.isPresent)
+	return a
+}
+
+// searchFully searches one site without one set of watchers, and records the new breaches. hasBlasts is set if a
+// suspicion is about a blast.
+func (h *secondSearcher) searchFully(at *site, a *absence, hasBlasts bool) {
+	// A munition's passage may need the blast in which it ended.
+	isMunition := func(p treaty.Passage) bool { return p.Kind.IsMunition() && at.isNear(p.Position) }
+	var blasts []event.Event
+	if hasBlasts || slices.ContainsFunc(a.scene.Passages(), isMunition) {
+		blasts = a.judge.shots.Complete(a.scene.Sounds, sound.Completion{
+			Certain: a.scene.withoutAbsent(at.certain), Since: h.From, Budget: at.budget(searchSteps),
+		})
+	}
+	a = a.withBlasts(blasts)
+	for e := range h.suspects(at, a) {
+		if b, _ := h.assessIn(a, &e); h.isNewBreach(&e, &b) {
+			h.noteBreach(&b)
+			h.found = append(h.found, e)
+		}
+	}
+}
+
+// suspects yields the events of a second search that may be the breach of one of a site's suspicions.
+func (h *secondSearcher) suspects(at *site, a *absence) iter.Seq[event.Event] {
+	return func(yield func(event.Event) bool) {
 		for _, e := range a.of.Events {
-			if e.Absence = a.of; !h.isInReach(&e) || h.isJudged(&e) || !at.concerns(&e) {
+			if !h.isInReach(&e) || h.isJudged(&e) || !at.concerns(&e) ||
+				a.judge.isProvenImpact(a.scene, &e) && !a.scene.air.MayBeStrike(&e, a.judge.watchOf(&e)) {
 				continue
 			}
-			if b := h.Assess(&e, docket); b.Finding == treaty.Breach && !h.isPlacedElsewhere(&e, &b) && !h.repeats(&e, &b) {
-				h.noteBreach(&b)
-				h.found = append(h.found, e)
+			if !yield(e) {
+				return
 			}
 		}
 	}
 }
 
-// certainBlasts returns the blasts of the first search that need no second, which would cost many times as much with
-// them: those with a finding, and those that no suspicion concerns and that no liar can have displaced.
-func (h *secondSearcher) certainBlasts(at *site) (certain []event.Event) {
+// assessIn sets e.Absence, and assesses e as an event of that second search.
+func (h *secondSearcher) assessIn(a *absence, e *event.Event) (b treaty.Assessment, awaitsLanding bool) {
+	e.Absence = a.of
+	h.Memo.forScene(h.scene).absences.Get(a.of, func(*absence) *absence { return a })
+	return h.Assess(e, presumingPassages(h.Docket, a.scene.Passages()))
+}
+
+func (h *secondSearcher) isNewBreach(e *event.Event, a *treaty.Assessment) bool {
+	return a.Finding == treaty.Breach && !h.isPlacedElsewhere(e, a) && !h.repeats(e, a)
+}
+
+// sortBlasts divides the blasts of the first search around a site. The certain ones need no second search, which would
+// cost many times as much with them: those with a finding, and those that no suspicion concerns and that no liar can
+// have displaced.
+func (h *secondSearcher) sortBlasts(at *site) (certain, uncertain []event.Event) {
 	// maxSigmaMm bounds the error of a certain blast's place. A liar's sensors can shrink it, but then raise the misfit.
 	const maxMisfit, maxSigmaMm = 2, 150_000
 	region := at.region(contextM)
@@ -230,9 +297,11 @@ func (h *secondSearcher) certainBlasts(at *site) (certain []event.Event) {
 		}
 		if sure {
 			certain = append(certain, *e)
+		} else {
+			uncertain = append(uncertain, *e)
 		}
 	}
-	return certain
+	return certain, uncertain
 }
 
 // presumingPassages returns the docket as if all the passages had their BREACH. A strike needs that verdict, which may
@@ -250,9 +319,9 @@ func presumingPassages(d *treaty.Docket, passages treaty.Passages) *treaty.Docke
 	return &presumed
 }
 
-// absences returns the sets of watchers to omit at a site, smallest first. `near` is the evidence around the site.
-func (h *secondSearcher) absences(at *site, near []*event.Evidence) (sets [][]treaty.Nation) {
-	cited, nations := map[treaty.Nation]int{}, nationsOf(near, at.watch)
+// absences returns the sets of watchers to omit at a site, smallest first.
+func (h *secondSearcher) absences(at *site) (sets [][]treaty.Nation) {
+	cited, nations := map[treaty.Nation]int{}, nationsOf(at.near, at.watch)
 	for size := 1; size <= min(len(nations), at.watch.Resilience+at.watch.NeighbourResilience); size++ {
 		var more [][]treaty.Nation
 		for set := firstSet(size); set != nil && len(more) <= maxAbsences; set = nextSet(set, len(nations)) {
@@ -276,7 +345,7 @@ func (h *secondSearcher) absences(at *site, near []*event.Evidence) (sets [][]tr
 	}
 	// Every search of a barrage finds a few rounds that the others miss, and costs as much as the first. So only those
 	// watchers are omitted who have contributed least to its breaches.
-	for _, x := range near {
+	for _, x := range at.near {
 		if h.judged[x.Ref] {
 			cited[x.Nation]++
 		}

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"maps"
 	"slices"
 
 	"truceline/attribution/event"
@@ -16,6 +17,13 @@ type site struct {
 	watch      treaty.Watch // Resilience is set even if the accord names no watchers
 	suspicions []suspicion
 	leads      map[treaty.Ref]bool
+	tracked    map[treaty.Ref]bool // the leads that are Tracked
+
+	// [secondSearcher.survey] sets these fields.
+	near               []*event.Evidence // within contextM
+	certain, uncertain []event.Event     // see [secondSearcher.sortBlasts]
+	voters             map[treaty.Ref]bool
+	arrivals           int // around the site, without those of the nations that may lie
 }
 
 // sites returns the sites with a suspicion that all their watchers together could prove.
@@ -23,6 +31,7 @@ func (h *secondSearcher) sites() (sites []*site) {
 	watches := map[treaty.Position]treaty.Watch{}
 	for _, s := range h.judge.suspicions(h.scene, &h.SecondSearch, h.judged, h.landed) {
 		seed := s.leads[0]
+		s.count(nil)
 		if !s.survives(treaty.Watch{Resilience: 1}, nil) { // a cheap test, before the watchers are looked up
 			continue
 		}
@@ -39,7 +48,7 @@ func (h *secondSearcher) sites() (sites []*site) {
 				groundDistanceM(o.suspicions[0].leads[0].At, seed.At) <= siteM
 		})
 		if i < 0 {
-			i, sites = len(sites), append(sites, &site{watch: w, leads: map[treaty.Ref]bool{}})
+			i, sites = len(sites), append(sites, &site{watch: w, leads: map[treaty.Ref]bool{}, tracked: map[treaty.Ref]bool{}})
 		}
 		sites[i].add(s, w)
 	}
@@ -62,8 +71,38 @@ func (s *site) add(o suspicion, w treaty.Watch) {
 	s.watch.Neighbours = union(s.watch.Neighbours, w.Neighbours)
 	s.watch.NeighbourResilience = max(s.watch.NeighbourResilience, w.NeighbourResilience)
 	for _, l := range o.leads {
-		s.leads[l.Ref] = true
+		if s.leads[l.Ref] = true; l.Tracked {
+			s.tracked[l.Ref] = true
+		}
 	}
+}
+
+// A search without one set of watchers may take the given steps for each arrival around its site, and at least those of
+// minArrivals. The arrivals of the e nations that have most do not count, so a flood buys no time. The search that omits
+// all liars has only honest evidence, so no lie can exhaust it.
+const (
+	probeSteps, searchSteps = 4000, 100_000
+	minArrivals             = 500
+)
+
+// budget returns the steps of a search, given those for each arrival.
+func (s *site) budget(perArrival int64) *event.Budget {
+	return &event.Budget{Steps: int64(perArrival * int64(max(minArrivals, s.arrivals)))}
+}
+
+// honestArrivals returns the number of arrivals in ev, without those of the nations that may lie and have most.
+func honestArrivals(ev []*event.Evidence, w treaty.Watch) (n int) {
+	by := map[treaty.Nation]int{}
+	for _, x := range ev {
+		if event.Heard(x.Detection) {
+			by[x.Nation]++
+		}
+	}
+	counts := slices.Sorted(maps.Values(by))
+	for _, k := range counts[:max(0, len(counts)-w.Resilience)] {
+		n += k
+	}
+	return n
 }
 
 // region returns a circle around the site's suspicions, with the given margin.

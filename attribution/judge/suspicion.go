@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"truceline/attribution/event"
+	"truceline/attribution/internal/flight"
 	"truceline/attribution/sight"
 	"truceline/attribution/sound"
 	"truceline/internal/sameshot"
@@ -21,49 +22,74 @@ const (
 	soundTravel, earshotM = 40 * time.Second, 15_000
 	// The speed of sound lies between these bounds, in m/s.
 	slowestSoundMps, fastestSoundMps = 310, 365
-	// maxPairedLeads is the most reports of fire around which the others are grouped.
+	// maxPairedLeads is the most reports of fire around which the others are grouped. Each nation has an equal part
+	// of it, so that one nation's flood does not displace the reports of the others.
 	maxPairedLeads = 1000
 	// minFireReports is the fewest microphones that can prove outgoing fire.
 	minFireReports = 3
+	// slowestStrikeMps is the speed that is assumed for an object that crossed the line more slowly.
+	slowestStrikeMps = 50
 )
 
 // A suspicion is a set of leads that may be about one breach.
 type suspicion struct {
 	leads []event.Lead // the first is its seed
-	// A proof needs the leads of `backing` honest nations, and `least` leads without any e nations.
-	backing, least int
-	isBlast        bool
-	// `beside`, unless nil, is a further suspicion that the proof needs.
-	beside *suspicion
+	// A proof needs the leads of `nations` nations, `backing` of them honest, and `least` leads without any e nations. A
+	// tracked lead counts as minFireReports.
+	nations, backing, least int
+	isBlast                 bool
+	beside                  []suspicion // further suspicions that the proof needs
+	tally                   []share     // set by `count`
 }
 
-// survives reports whether the leads suffice for a proof without the given nations.
-func (s *suspicion) survives(w treaty.Watch, absent []treaty.Nation) bool {
-	var nations []treaty.Nation
-	var counts []int
+// share is the number of one nation's leads in a suspicion.
+type share struct {
+	nation treaty.Nation
+	leads  int
+}
+
+// count counts each nation's leads, except those that belong to a finding.
+func (s *suspicion) count(judged map[treaty.Ref]bool) {
+	s.tally = nil
 	for _, l := range s.leads {
-		if slices.Contains(absent, l.Nation) || !w.Counts(l.Nation) {
+		if judged[l.Ref] {
 			continue
 		}
-		i := slices.Index(nations, l.Nation)
+		i := slices.IndexFunc(s.tally, func(k share) bool { return k.nation == l.Nation })
 		if i < 0 {
-			i, nations, counts = len(nations), append(nations, l.Nation), append(counts, 0)
+			i, s.tally = len(s.tally), append(s.tally, share{nation: l.Nation})
 		}
-		counts[i]++
+		if s.tally[i].leads++; l.Tracked {
+			s.tally[i].leads += minFireReports - 1
+		}
 	}
-	slices.Sort(counts)
+	slices.SortFunc(s.tally, func(a, b share) int { return b.leads - a.leads })
+	for i := range s.beside {
+		s.beside[i].count(nil)
+	}
+}
+
+// survives reports whether the counted leads suffice for a proof without the given nations.
+func (s *suspicion) survives(w treaty.Watch, absent []treaty.Nation) bool {
+	var nations []treaty.Nation
 	left := 0
-	for _, n := range counts[:max(0, len(counts)-w.Resilience)] {
-		left += n
+	for _, k := range s.tally {
+		if slices.Contains(absent, k.nation) || !w.Counts(k.nation) {
+			continue
+		}
+		if nations = append(nations, k.nation); len(nations) > w.Resilience {
+			left += k.leads
+		}
 	}
-	return w.Honest(nations) >= s.backing && left >= s.least && (s.beside == nil || s.beside.survives(w, absent))
+	return len(nations) >= s.nations && w.Honest(nations) >= s.backing && left >= s.least &&
+		!slices.ContainsFunc(s.beside, func(o suspicion) bool { return !o.survives(w, absent) })
 }
 
 // suspicions returns those about the breaches of a period. `judged` holds the detections that belong to a finding, and
 // `landed` those of proven impacts.
 func (j *Judge) suspicions(s *Scene, in *SecondSearch, judged, landed map[treaty.Ref]bool) []suspicion {
 	var reports, sounds []event.Lead
-	tracked, unclassified := map[treaty.Ref]bool{}, map[treaty.Ref]bool{}
+	unclassified := map[treaty.Ref]bool{}
 	ev := s.between(in.From, in.Until.Add(soundTravel))
 	for _, x := range ev {
 		d := x.Detection
@@ -84,7 +110,8 @@ func (j *Judge) suspicions(s *Scene, in *SecondSearch, judged, landed map[treaty
 			} else if t != nil && t.Launch != nil {
 				l.At = t.Launch.Position
 			}
-			reports, tracked[x.Ref] = append(reports, l), true
+			l.Tracked = true
+			reports = append(reports, l)
 		}
 	}
 	isJudged := func(members []treaty.Ref) bool {
@@ -97,8 +124,8 @@ func (j *Judge) suspicions(s *Scene, in *SecondSearch, judged, landed map[treaty
 				groundDistanceM(b.Position, l.At) <= sameshot.SightingRadius
 		})
 	}
-	return slices.Concat(fireSuspicions(reports, tracked, dueIn(in, ev)),
-		strikeSuspicions(s.air.Dives(in.From, in.Until), sounds, unclassified),
+	return slices.Concat(fireSuspicions(reports, dueIn(in, ev)),
+		strikeSuspicions(s.air.Dives(in.From, in.Until), s.air.Approaches(), sounds, unclassified),
 		grouped(s.air.FastCrossings(isJudged), in, sameshot.SightingWindow, event.Backing),
 		// Further nations can confirm an act whose beginning they missed.
 		grouped(slices.DeleteFunc(j.movers.Leads(s.seen), isKnown), in, sameshot.SightingWindow, 1),
@@ -158,22 +185,27 @@ func dueIn(in *SecondSearch, ev []*event.Evidence) map[treaty.Ref]bool {
 	return due
 }
 
-// fireSuspicions groups reports of outgoing fire, around each that is `due`. `tracked` marks those that are no sounds,
-// such as a round's track.
-func fireSuspicions(reports []event.Lead, tracked, due map[treaty.Ref]bool) (all []suspicion) {
+// fireSuspicions groups reports of outgoing fire, around each that is `due`.
+func fireSuspicions(reports []event.Lead, due map[treaty.Ref]bool) (all []suspicion) {
+	by, passed := map[treaty.Nation]int{}, map[treaty.Nation]int{}
+	for _, l := range reports {
+		by[l.Nation]++
+	}
 	for i, seed := range reports {
-		if !due[seed.Ref] || len(reports) > maxPairedLeads && i%(len(reports)/maxPairedLeads+1) > 0 {
+		passed[seed.Nation]++
+		stride := int(by[seed.Nation]*len(by))/maxPairedLeads + 1
+		if !due[seed.Ref] || len(reports) > maxPairedLeads && (passed[seed.Nation]-1)%stride > 0 {
 			continue
 		}
 		s := suspicion{backing: event.Backing, least: minFireReports, isBlast: true}
 		s.leads = around(seed, reports[i:], func(l event.Lead, metres, later float64) bool {
-			if tracked[seed.Ref] || tracked[l.Ref] {
+			if seed.Tracked || l.Tracked {
 				return metres <= earshotM
 			}
 			return metres <= earshotM && later <= 1+metres/slowestSoundMps
 		})
-		if slices.ContainsFunc(s.leads, func(l event.Lead) bool { return tracked[l.Ref] }) {
-			s.backing, s.least = 1, 1
+		if slices.ContainsFunc(s.leads, func(l event.Lead) bool { return l.Tracked }) {
+			s.backing = 1
 		}
 		all = append(all, s)
 	}
@@ -182,10 +214,16 @@ func fireSuspicions(reports []event.Lead, tracked, due map[treaty.Ref]bool) (all
 
 // strikeSuspicions joins the ends of tracks (see flight.Picture.Dives) to the sounds that may have come from there.
 // `unclassified` marks the sounds of plain recorders. Those are mostly false alarms, so only the nearest count.
-func strikeSuspicions(dives [][]event.Lead, sounds []event.Lead, unclassified map[treaty.Ref]bool) (all []suspicion) {
+func strikeSuspicions(
+	dives [][]event.Lead, approaches []flight.Approach, sounds []event.Lead, unclassified map[treaty.Ref]bool,
+) (all []suspicion) {
 	const slackS, heardM, recordedM, besideM = 1.5, 8000, 3000, 1000
 	ends := slices.Concat(dives...)
 	for _, dive := range dives {
+		passage := suspicion{leads: reaching(approaches, dive[len(dive)-1]), nations: event.Backing}
+		if len(passage.leads) < passage.nations {
+			continue
+		}
 		near := around(dive[0], sounds, func(_ event.Lead, metres, _ float64) bool { return metres <= earshotM })[1:]
 		var best []event.Lead
 		for _, end := range dive {
@@ -200,10 +238,28 @@ func strikeSuspicions(dives [][]event.Lead, sounds []event.Lead, unclassified ma
 			tracks := around(best[0], ends, func(_ event.Lead, metres, later float64) bool {
 				return metres <= besideM && math.Abs(later) <= slackS
 			})
-			all = append(all, suspicion{best, 1, sound.MinArrivals, true, &suspicion{leads: tracks, backing: 1}})
+			all = append(all, suspicion{
+				leads: best, backing: 1, least: sound.MinArrivals, isBlast: true,
+				beside: []suspicion{{leads: tracks, backing: 1}, passage},
+			})
 		}
 	}
 	return all
+}
+
+// reaching returns the crossings of the line from which an object can have reached the end of a track in time.
+func reaching(approaches []flight.Approach, end event.Lead) (leads []event.Lead) {
+	// A passage joins crossings that are some way apart, and its object can speed up.
+	const slack, speedUp = sameshot.SightingWindow + 20*time.Second, 2
+	metresTo := roughDistanceFrom(end.At)
+	for _, a := range approaches {
+		flown := end.Time.Sub(a.Time)
+		reachM := sameshot.PassageReach + float64(speedUp*max(a.SpeedMps, slowestStrikeMps)*max(0, flown.Seconds()))
+		if flown >= -slack && flown <= event.Lookback+slack && metresTo(a.At) <= reachM {
+			leads = append(leads, a.Lead)
+		}
+	}
+	return leads
 }
 
 // grouped returns a suspicion for each lead of the period, with the leads nearby.

@@ -3,7 +3,7 @@
 // It associates times of arrival at many microphones into events, and estimates each event's position and origin time
 // by robust least squares. A Finder searches a span of evidence for all events. A Review locates one of them again
 // from the evidence of any subset of the nations, and returns a Shot. Package judge then decides on side and clause.
-// The work is bounded for any input.
+// The work is bounded for any input, and counted in steps (event.Budget).
 //
 // # Stages
 //
@@ -29,7 +29,8 @@
 //	fit_     used by both: least squares, covariance, alternative modes and ranges, and the score
 //
 // Begin with search_finder.go and review_find.go, then read search_associate.go, fit_leastsquares.go and fit_score.go.
-// For dense fire, read input_density.go, search_dense.go and fit_dense.go.
+// For dense fire, read input_density.go, search_dense.go and fit_dense.go. search_probe.go has a cheap search for the
+// judge's second search.
 //
 // # Terms
 //

@@ -44,6 +44,7 @@ func (s *scene) newRays(rays []ray, set []int) []ray {
 // trace computes the rays' paths and residuals for the state v. Each root and division waits for the previous one of
 // its ray. Short loops without unpredictable branches let the processor work on several rays meanwhile.
 func (s *scene) trace(v *[stateDim]float64, rays []ray) {
+	s.spend(len(rays))
 	stillMps := num.Mul(s.air.referenceMps, 1+v[iSpeed])
 	for i := range rays {
 		y := &rays[i]

@@ -81,6 +81,7 @@ type scene struct {
 	lastArrivalS []float64    // by nation: the time of its latest arrival
 	settled      []found      // events of the previous search that cannot change
 	completing   bool         // the search is one of Finder.Complete
+	probe        *probe       // nil unless the search is one of Finder.Probe
 	unsettled    []fit        // the origins of the previous search's other events, except those in dense fire
 	earlier      []ground.Vec // the places of the previous search's events
 	newSinceS    float64      // the time at which the new evidence begins; -Inf unless the search is incremental

@@ -32,6 +32,9 @@ type Run struct {
 	SoundOnly bool
 	// SiblingShots also uses the arrivals of other shots from the same place.
 	SiblingShots bool
+	// WarmStart skips the search of the grid if a fit from the event's place has no competitor. A run with a Base always
+	// tries that, from the place of the Base.
+	WarmStart bool
 }
 
 // Review returns a [Review] that locates e again. e must be an event that a search found in m. The review ignores the
@@ -48,7 +51,7 @@ func (q *Review) Locate() *Shot { return q.Find(Run{Keep: q.Everybody()}) }
 
 // Find locates the event from the evidence of one run. It returns nil if that does not show the event.
 func (q *Review) Find(r Run) *Shot {
-	if q.finder.Cancelled() {
+	if q.cancelled() {
 		return nil
 	}
 	gate, rounds := q.soundsNear(r.Keep), 0
@@ -64,7 +67,7 @@ func (q *Review) Find(r Run) *Shot {
 	if r.Base != nil {
 		s.query.goal = leaveOutRun
 	}
-	fs := q.fitsIn(s, r.Base)
+	fs := q.fitsIn(s, r)
 	bestShared := 0
 	var best *found
 	for i := range fs {
@@ -89,16 +92,20 @@ func (q *Review) Find(r Run) *Shot {
 	return s.shot(best)
 }
 
-// fitsIn returns the fits to the arrivals of s that may be the event. `base` is as in [Run].
-func (q *Review) fitsIn(s *scene, base *Shot) []found {
+// fitsIn returns the fits to the arrivals of s that may be the event.
+func (q *Review) fitsIn(s *scene, r Run) []found {
 	if !slices.ContainsFunc(s.picks, q.isMember) {
 		return nil
 	}
 	if q.dense && !q.isSmallArms(s) {
 		return s.refitDense(q.event)
 	}
-	if base != nil {
-		if f, ok := s.warmStart(base); ok {
+	start := Place{Time: q.event.Time, Position: q.event.Position}
+	if r.Base != nil {
+		start = r.Base.Places[0]
+	}
+	if r.Base != nil || r.WarmStart {
+		if f, ok := s.warmStart(&start); ok {
 			return []found{f}
 		}
 	}

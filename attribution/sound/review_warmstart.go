@@ -12,9 +12,9 @@ import (
 // event must share most of the shot's arrivals. It then lies at the same place or at the shot's mirror image across the
 // sensors, which scene.modesOf tests anyway.
 
-// warmStart fits the scene's arrivals, starting at the best place of o. ok is false if the fit fails, or if enough
+// warmStart fits the scene's arrivals, starting at the given place. ok is false if the fit fails, or if enough
 // other arrivals remain for a competing event; the caller must then search the grid.
-func (s *scene) warmStart(o *Shot) (f found, ok bool) {
+func (s *scene) warmStart(start *Place) (f found, ok bool) {
 	if len(s.picks) <= MinArrivals {
 		return f, false
 	}
@@ -25,7 +25,7 @@ func (s *scene) warmStart(o *Shot) (f found, ok bool) {
 	for p := range free {
 		free[p] = true
 	}
-	at, when := s.frame.Local(o.Places[0].Position), s.seconds(o.Places[0].Time)
+	at, when := s.frame.Local(start.Position), s.seconds(start.Time)
 	set, _ := g.gather(at[0], at[1], when, free)
 	t, ok := s.refine(&g, at[0], at[1], when, set, free)
 	return found{fit: t.fit, score: t.score, rank: t.rank, cluster: c},

@@ -38,7 +38,7 @@ func TestAgreed(t *testing.T) {
 					want := q.Find(Run{Keep: keep})
 					s := q.sceneOf(keep, q.soundsNear(keep))
 					s.query.goal = leaveOutRun
-					if _, ok := s.warmStart(base); !ok {
+					if _, ok := s.warmStart(&base.Places[0]); !ok {
 						searched++
 						continue
 					}

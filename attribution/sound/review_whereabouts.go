@@ -18,7 +18,7 @@ func (q *Review) Whereabouts(r Run) *Shot {
 	keep := r.Keep
 	own := q.ownSounds(keep)
 	switch {
-	case len(own) < minRoundSensors || q.finder.Cancelled():
+	case len(own) < minRoundSensors || q.cancelled():
 		return nil
 	case len(own) >= minArraySize: // enough arrivals for an ordinary fit
 		return q.Find(r)

@@ -96,6 +96,7 @@ type searcher struct {
 	minSensors int             // the fewest sensors that a candidate needs
 	limit      int             // the most events to accept
 	budget     int             // the number of candidates that may still be fitted
+	floor      int64           // the search ends when bundle.Budget falls below this number of steps
 	seen       map[uint64]bool // hashes (setKey) of the candidates that were already fitted
 	weak       []trial         // fits that could become events if other shots from their place support them
 	events     []found
@@ -128,20 +129,38 @@ func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
 		s.query.originTimes = s.openOrigins(c)
 	}
 	g := s.newGrid(c, cells)
-	h := searcher{
-		s: s, g: &g, free: free, minSensors: s.fewestSensors(c, &g), limit: limit, budget: s.searchBudget(),
-		seen: map[uint64]bool{},
+	h := s.newSearcher(&g, free, s.fewestSensors(c, &g), limit, s.searchBudget())
+	if s.probe != nil {
+		h.runProbe(cells)
+		return h.events
 	}
 	wasFree := slices.Clone(free)
 	h.run(cells)
 	if !s.reviewing() && !s.completing {
 		unfinished := h.searchWithoutEach(wasFree, cells)
-		if h.budget <= 0 {
+		if h.isSpent() {
 			h.noteOutOfBudget(unfinished)
 		}
 	}
 	return h.events
 }
+
+// stepsPerCandidate converts a number of candidates into steps (see event.Budget). The usual fit takes a tenth of it, but
+// a flood makes every fit longer, and so does the work that follows an accepted fit.
+const stepsPerCandidate = 2000
+
+// newSearcher returns a searcher that may fit the given number of candidates, within their steps.
+func (s *scene) newSearcher(g *grid, free []bool, minSensors, limit, candidates int) *searcher {
+	return &searcher{
+		s: s, g: g, free: free, minSensors: minSensors, limit: limit, seen: map[uint64]bool{},
+		budget: candidates, floor: s.bundle.Budget.Steps - int64(stepsPerCandidate*int64(candidates)),
+	}
+}
+
+// isSpent reports whether the search has reached its bound. It then only accepts the fits that it has.
+func (h *searcher) isSpent() bool { return h.budget <= 0 || h.hasNoSteps() }
+
+func (h *searcher) hasNoSteps() bool { return h.s.bundle.Budget.Steps < h.floor }
 
 // fitsPerSecond is the number of candidates that a search may fit for each second of the evidence that it examines.
 const fitsPerSecond = 100
@@ -170,7 +189,7 @@ func (h *searcher) run(cells int) {
 		h.sweepOnce()
 		h.retryKnownPlaces()
 		h.acceptRepeats()
-		if len(h.events) == n || len(h.events) >= h.limit {
+		if len(h.events) == n || len(h.events) >= h.limit || h.hasNoSteps() {
 			break
 		}
 	}
@@ -182,14 +201,23 @@ const maxSweeps = 3
 
 // sweepOnce makes one pass over the grid, fits the candidates and accepts the resulting events, best first. It skips
 // the candidates that an earlier pass has already fitted.
-func (h *searcher) sweepOnce() {
+func (h *searcher) sweepOnce() { h.fitCandidates(h.g.sweep(h.minSensors, h.free), nil) }
+
+// keepWeak adds a fit to h.weak, unless it scores too low even for that.
+func (h *searcher) keepWeak(t trial) {
+	if !h.s.reviewing() && len(t.fit.picks) > 0 && t.score >= h.s.query.weakNats && len(h.weak) < maxWeak {
+		h.weak = append(h.weak, t)
+	}
+}
+
+// fitCandidates fits the result of a sweep, and accepts the resulting events. The fits in `ready` compete with them.
+func (h *searcher) fitCandidates(sorted []candidate, ready []trial) {
 	s, g := h.s, h.g
-	queue := candidateQueue{sorted: g.sweep(h.minSensors, h.free)}
-	var ready []trial
-	best := -1 // index in `ready` of the fit with the highest rank
-	retried := false
+	queue := candidateQueue{sorted: sorted}
+	best := bestTrial(ready) // index in `ready` of the fit with the highest rank
+	retried := s.probe != nil
 	for len(h.events) < h.limit && !s.cancelled() {
-		if c := queue.top(); c != nil && h.budget > 0 && (best < 0 || c.maxSensors >= len(ready[best].fit.picks)-1) {
+		if c := queue.top(); c != nil && !h.isSpent() && (best < 0 || c.maxSensors >= len(ready[best].fit.picks)-1) {
 			top := queue.pop()
 			x, y := g.centre(top.cell)
 			set, n := g.gather(x, y, top.t, h.free)
@@ -198,7 +226,7 @@ func (h *searcher) sweepOnce() {
 				queue.push(top)
 				continue
 			}
-			if n < h.minSensors || g.isScattered(x, y, set, n) {
+			if n < h.minSensors || g.isScattered(x, y, set, n) || s.probe != nil && s.restsOnOneNation(set) {
 				continue
 			}
 			key := setKey(set, top.cell/(g.cols*4), (top.cell%g.cols)/4)
@@ -209,9 +237,7 @@ func (h *searcher) sweepOnce() {
 			h.budget--
 			t, ok := s.refine(g, x, y, top.t, set, h.free)
 			t.cand = top
-			if !s.reviewing() && len(t.fit.picks) > 0 && t.score >= s.query.weakNats && len(h.weak) < maxWeak {
-				h.weak = append(h.weak, t)
-			}
+			h.keepWeak(t)
 			if ok {
 				ready = append(ready, t)
 				if best < 0 || t.rank > ready[best].rank {
@@ -304,7 +330,7 @@ func (s *scene) searchAll(cells, limit int) []found {
 			continue
 		}
 		var crowded []int
-		if s.query.goal == findEvents {
+		if s.query.goal == findEvents && s.probe == nil {
 			out = append(out, s.searchDense(cs, free, limit, newEvents)...)
 			crowded = s.withholdCrowded(free)
 		}
@@ -328,7 +354,7 @@ func (s *scene) searchAll(cells, limit int) []found {
 	for i := range out {
 		out[i].dense = out[i].dense || out[i].previous == nil && s.inDenseFire(&out[i].fit)
 	}
-	if !s.reviewing() {
+	if !s.reviewing() && s.probe == nil {
 		out = slices.DeleteFunc(out, func(f found) bool { return s.isFarSound(&f) })
 	}
 	return s.dropDuplicates(out)

@@ -39,7 +39,12 @@ func (j *Finder) Under(a *treaty.Accord) *Finder {
 // Cancelled reports whether the context that was passed to WithCancel has ended.
 func (j *Finder) Cancelled() bool { return j.ctx != nil && j.ctx.Err() != nil }
 
-func (s *scene) cancelled() bool { return s.bundle.finder.Cancelled() }
+func (b *bundle) cancelled() bool { return b.Budget.IsSpent() || b.finder.Cancelled() }
+
+func (s *scene) cancelled() bool { return s.bundle.cancelled() }
+
+// spend charges the given number of steps to the budget.
+func (s *scene) spend(steps int) { s.bundle.Budget.Steps -= int64(steps) }
 
 // Events returns the events in m, by a full search.
 func (j *Finder) Events(m *PreparedEvidence) []event.Event { return j.Again(m, nil, 0) }

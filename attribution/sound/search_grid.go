@@ -212,6 +212,7 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 		}
 		first, last := bins, -1
 		for _, n := range near {
+			g.s.spend(len(vs[n.voter].timesS))
 			travel := math.Sqrt(n.d2) / speed
 			lo, hi := votes.vote(&vs[n.voter], travel+t0, cellSlackS+num.Mul(g.travelTolerance, travel), inv, least,
 				most)
@@ -232,7 +233,13 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 			}
 		}
 	}
-	slices.SortFunc(out, func(a, b candidate) int {
+	sortCandidates(out)
+	return out
+}
+
+// sortCandidates sorts by candidate.before.
+func sortCandidates(cs []candidate) {
+	slices.SortFunc(cs, func(a, b candidate) int {
 		switch {
 		case a.maxSensors != b.maxSensors:
 			return b.maxSensors - a.maxSensors
@@ -243,7 +250,6 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 		}
 		return a.cell - b.cell
 	})
-	return out
 }
 
 // gather returns the unassigned arrivals that may belong to an event within half a cell of (x, y) at origin time t,
@@ -251,6 +257,7 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 func (g *grid) gather(x, y, t float64, free []bool) (set []int, sensors int) {
 	s := g.s
 	set = g.set[:0]
+	s.spend(len(g.active))
 	cell := g.halfDiagonalM / s.air.speedMps
 	for i := range g.active {
 		e := &g.active[i]

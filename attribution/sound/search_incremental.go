@@ -33,14 +33,27 @@ func (j *Finder) Search(m *PreparedEvidence, last []event.Event, since treaty.Ti
 	return events, s.unjudged()
 }
 
-// Complete returns the events in m, given some that are certain. It looks for further ones only from the time `since`
-// on, and trusts every nation of m.
-func (j *Finder) Complete(m *PreparedEvidence, certain []event.Event, since treaty.Time) []event.Event {
+// Completion describes a search that completes a list of events.
+type Completion struct {
+	Certain []event.Event
+	// Since is the time from which further events are sought.
+	Since  treaty.Time
+	Budget *event.Budget
+}
+
+// Complete returns the events in m, given some that are certain. It trusts every nation of m. The result is empty if the
+// budget does not suffice.
+func (j *Finder) Complete(m *PreparedEvidence, c Completion) []event.Event {
+	return j.eventsOf(m.sceneToComplete(c))
+}
+
+func (m *PreparedEvidence) sceneToComplete(c Completion) *scene {
 	b := m.bundle(nil)
+	b.Budget = c.Budget
 	s := b.sceneOf(b.Everybody(), nil)
 	s.completing = true
-	s.reuseSettled(certain, since)
-	return j.eventsOf(s)
+	s.reuseSettled(c.Certain, c.Since)
+	return s
 }
 
 // reuseSettled copies into s.settled the events of the previous search that new evidence cannot change. It marks their

@@ -52,7 +52,7 @@ func (h *searcher) retryKnownPlaces() {
 	var done []*fit
 	var found []trial
 	for _, f := range places {
-		if len(done) == maxKnownPlaces || h.s.cancelled() {
+		if len(done) == maxKnownPlaces || h.hasNoSteps() || h.s.cancelled() {
 			break
 		}
 		if slices.ContainsFunc(done, func(o *fit) bool {

@@ -35,12 +35,9 @@ func (h *searcher) searchWithoutEach(wasFree []bool, cells int) (unfinished []bo
 			return s.sensors[i].nation == nation
 		})
 		g := s.newGrid(&others, cells)
-		again := searcher{
-			s: s, g: &g, free: free, minSensors: minConfirmable, limit: h.limit - len(h.events),
-			budget: s.searchBudget() / len(s.nations), seen: map[uint64]bool{},
-		}
+		again := s.newSearcher(&g, free, minConfirmable, h.limit-len(h.events), s.searchBudget()/len(s.nations))
 		again.run(cells)
-		unfinished[nation] = again.budget <= 0
+		unfinished[nation] = again.isSpent()
 		for _, f := range again.events {
 			// This score ignores the omitted nation. That nation may be honest, and may really have heard nothing,
 			// which would count against the event. So the threshold rises by QuietCap, the most that one nation's
@@ -119,7 +116,7 @@ func (h *searcher) hiddenArrivals(open []bool) [][]bool {
 			taken = taken || !h.free[p]
 		}
 		for nation, own := range by {
-			if sensors-own < minConfirmable || own == 0 && h.budget > 0 && !taken {
+			if sensors-own < minConfirmable || own == 0 && !h.isSpent() && !taken {
 				continue
 			}
 			copy(rest, by)

@@ -67,7 +67,9 @@ func (h *searcher) acceptRepeats() {
 // accept adds the fit t to h.events, and marks its arrivals as assigned. It first tries to improve the fit from nearby
 // starting points. It adds supportNats, the log odds from other shots at the same place, to the event's score and rank.
 func (h *searcher) accept(t trial, supportNats float64) {
-	t = h.s.polish(h.g, t, h.free)
+	if !h.hasNoSteps() && (h.s.probe == nil || len(t.fit.picks) < manyArrivals) {
+		t = h.s.polish(h.g, t, h.free)
+	}
 	rivals := h.rivals(&t)
 	h.s.claimArrivals(h.g.c, &t.fit, h.free)
 	h.events = append(h.events,

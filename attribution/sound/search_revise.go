@@ -28,7 +28,7 @@ func (h *searcher) revise() (load int) {
 	for range maxRevisions {
 		changed := false
 		for i := 0; i < len(h.events); i++ {
-			if load > most || h.s.cancelled() {
+			if load > most || h.hasNoSteps() || h.s.cancelled() {
 				return load
 			}
 			if h.events[i].revised || !h.doubtful(&h.events[i]) {
@@ -106,7 +106,7 @@ func (h *searcher) searchAgain(f *fit) (load int, better bool) {
 	}
 	sub := searcher{
 		s: s, g: &g, free: free, minSensors: MinArrivals + 1, limit: min(len(old)+2, h.limit-len(kept)),
-		budget: reviseTries, seen: map[uint64]bool{},
+		budget: reviseTries, floor: h.floor, seen: map[uint64]bool{},
 	}
 	sub.sweepOnce()
 	if !improvesOn(sub.events, old) {

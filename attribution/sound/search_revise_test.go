@@ -19,9 +19,7 @@ func newTestSearcher(j *Finder, w *worldtest.World) *searcher {
 	for p := range free {
 		free[p] = true
 	}
-	return &searcher{
-		s: s, g: &g, free: free, minSensors: MinArrivals, limit: 100, budget: 10_000, seen: map[uint64]bool{},
-	}
+	return s.newSearcher(&g, free, MinArrivals, 100, 10_000)
 }
 
 // forceEvent adds an event at the given place and time, whether it fits or not. It uses each sensor's first arrival for

@@ -24,7 +24,7 @@ const (
 // rivals returns the alternative locations of t's event, best first.
 func (h *searcher) rivals(t *trial) (out []trial) {
 	s, of := h.s, t.fit.picks
-	if len(of) > maxTripleArrivals || s.query.goal == leaveOutRun {
+	if len(of) > maxTripleArrivals || s.query.goal == leaveOutRun || s.probe != nil {
 		return nil
 	}
 	near := *h.g

@@ -12,12 +12,12 @@ func assessAll(
 ) (all []treaty.Assessment) {
 	p, docket := j.Prepare(ev), new(treaty.Docket)
 	c := attribution.Context{Events: p.Associate(), Memo: new(attribution.Memo)}
-	assess := func(e *attribution.Event, d *treaty.Docket) treaty.Assessment {
-		a, _ := p.Examine(*e, d, c)
+	assess := func(e *attribution.Event, d *treaty.Docket) (treaty.Assessment, bool) {
+		a, awaitsLanding := p.Examine(*e, d, c)
 		if observe != nil {
 			observe(e, d, &a)
 		}
-		return a
+		return a, awaitsLanding
 	}
 	second := attribution.SecondSearch{Events: c.Events, Docket: docket, Assess: assess, Memo: c.Memo}
 	for i, e := range ev {
@@ -34,7 +34,8 @@ func assessAll(
 		}
 	}
 	for _, e := range p.SearchAgain(second) {
-		all = append(all, assess(&e, docket))
+		a, _ := assess(&e, docket)
+		all = append(all, a)
 	}
 	return all
 }

@@ -25,6 +25,25 @@ func (p *Picture) FastCrossings(judged func(members []treaty.Ref) bool) (leads [
 	return leads
 }
 
+// Approach is a track's crossing of the line, with its speed there in m/s.
+type Approach struct {
+	event.Lead
+	SpeedMps float64
+}
+
+// Approaches returns the crossings of the line that may be no shell's. A passage needs those of at least two nations:
+// it has two more nations than may lie, and is a shell's if an honest nation says so (see measurement.kind).
+func (p *Picture) Approaches() (all []Approach) {
+	for _, tr := range p.tracks {
+		for _, c := range tr.crossings {
+			if course := fit(tr.measured(c.t)); !tr.hasShellClass() || course.Speed() >= shellSpeedMps {
+				all = append(all, Approach{event.Lead{Nation: c.nation(), Time: c.t, At: c.position()}, course.Speed()})
+			}
+		}
+	}
+	return all
+}
+
 // Dives returns, for each track that may have ended in a strike within the given period, the places and times at which
 // that strike may have happened, one for each second.
 func (p *Picture) Dives(from, until treaty.Time) (dives [][]event.Lead) {

@@ -71,8 +71,8 @@ func (p *Picture) findPassages() {
 	for _, g := range p.followed {
 		m := measure(g.tracks(), g.Time, g.Watch)
 		g.Kind = m.kind()
-		if all := p.withOmitted(g.tracks(), g.Watch); g.Kind.IsMunition() && len(all) > len(g.crossings) {
-			if whole := measure(all, g.Time, g.Watch); !whole.kind().IsMunition() {
+		if g.Kind.IsMunition() && p.whole != nil {
+			if whole := measure(p.withOmitted(g.tracks(), g.Watch), g.Time, g.Watch); !whole.kind().IsMunition() {
 				g.Kind = whole.kind()
 			}
 		}

@@ -18,6 +18,8 @@ type track struct {
 	plots     []*plot
 	course    motion.Course // fitted at the last plot
 	crossings []*crossing
+	// topSpeedMps is the highest speed between consecutive plots. No fitted course is faster.
+	topSpeedMps float64
 	sides
 }
 
@@ -178,6 +180,9 @@ func (tr *track) offCourse(p *plot) (off float64, fits bool) {
 }
 
 func (tr *track) add(p *plot, redrawn int) {
+	if len(tr.plots) > 0 {
+		tr.topSpeedMps = max(tr.topSpeedMps, distance(tr.last().at, p.at)/motion.Elapsed(tr.last().t, p.t))
+	}
 	tr.plots = append(tr.plots, p)
 	tr.course = fit(tr.plots[max(0, len(tr.plots)-fitPlots):])
 	tr.noteSide(redrawn)
@@ -257,7 +262,9 @@ func (tr *track) passes(t treaty.Time, at ground.Vec, sigma float64) bool {
 	// The contact line is long, so nearly all tracks are far away. This coarse test rejects them without the cost of a
 	// fit.
 	const farthest = float64(2500*longestGapS) + maxPlotSigmaM
-	if v := ps[0].at.Sub(at); v.Dot(v) > num.Sq(farthest) {
+	flownS := float64(2*motion.Elapsed(ps[0].t, ps[len(ps)-1].t)) + math.Abs(motion.Elapsed(ps[0].t, t)) + clockErrorS
+	reachM := minGateM + float64(5*maxGateSigmaM) + num.Mul(tr.topSpeedMps, flownS)
+	if v := ps[0].at.Sub(at); v.Dot(v) > num.Sq(min(farthest, reachM)) {
 		return false
 	}
 	c := fit(ps)

@@ -56,9 +56,8 @@ func (s *Searcher) FindAgain(
 		prepared := shared.Analysis.(*attribution.Prepared)
 		return prepared.SearchAgain(attribution.SecondSearch{
 			From: p.Begins(), Until: (p + 1).Begins(), Events: all, Breaches: breaches, Docket: docket, Memo: &shared.memo,
-			Assess: func(e *attribution.Event, d *treaty.Docket) treaty.Assessment {
-				a, _ := prepared.Examine(*e, d, attribution.Context{Events: all, Omitted: in.Omitted, Memo: &shared.memo})
-				return a
+			Assess: func(e *attribution.Event, d *treaty.Docket) (treaty.Assessment, bool) {
+				return prepared.Examine(*e, d, attribution.Context{Events: all, Omitted: in.Omitted, Memo: &shared.memo})
 			},
 		})
 	})

@@ -1,0 +1,102 @@
+package judge
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"truceline/attribution/event"
+	"truceline/attribution/ground"
+	"truceline/attribution/worldtest"
+	"truceline/internal/fullset"
+	"truceline/treaty"
+)
+
+// addFlood makes the nation of sensor 0 report launches at random times around the shot, from invented microphones
+// around the given place.
+func addFlood(w *worldtest.World, around ground.Vec, reports int) {
+	var places []treaty.Position
+	for range 30 {
+		places = append(places,
+			w.Frame.Position(ground.Vec{around[0] + 8000*(w.Rand.Float64()-0.5), around[1] + 5000*(w.Rand.Float64()-0.5)}))
+	}
+	for i := range reports {
+		w.Arrival(0, firedAt+25*w.Rand.Float64(), mortar.Class, 105, mortar.Period)
+		d := w.Evidence[len(w.Evidence)-1].Detection
+		d.Sensor, d.Pose.Position = treaty.SensorID(fmt.Sprint("invented", i%len(places))), places[i%len(places)]
+		d.Arrival.Phase = treaty.PhaseMuzzleBlast
+	}
+}
+
+// searcherOfMissedShot returns the second search of a world in which B fires at firedAt, and the first search has found
+// nothing.
+func searcherOfMissedShot(w *worldtest.World) *secondSearcher {
+	j, memo := testAssessor(4, nil), new(Memo)
+	s := j.Prepare(j.shots.Prepare(event.Sort(w.Evidence)))
+	from := w.Base(0, firedAt).Time.Value
+	return j.newSecondSearcher(s, SecondSearch{
+		From: from, Until: from.Add(30 * time.Second), Docket: new(treaty.Docket), Memo: memo,
+		Assess: func(e *event.Event, d *treaty.Docket) (treaty.Assessment, bool) {
+			r := j.Examine(s, e, d, &Context{Events: []event.Event{}, Memo: memo})
+			return r.Assessment, r.AwaitsLanding
+		},
+	})
+}
+
+// One watcher floods the place of a shot. Would catch a probe that overruns its budget, a budget that grows with the
+// flood, and a flood that uses up the steps of the search that omits it.
+func TestFloodDoesNotStallTheSecondSearch(t *testing.T) {
+	fullset.InCI(t)
+	var budgets []int64
+	for _, reports := range []int{1500, 6000} {
+		w := worldtest.New(8, 4, 24, 8000, 3000)
+		w.Weather(15_000)
+		addBlast(w, gunPlace, firedAt, mortar, treaty.PhaseMuzzleBlast)
+		addFlood(w, gunPlace, reports)
+		h, liar := searcherOfMissedShot(w), w.Nation(0)
+		sites := h.sites()
+		if len(sites) != 1 {
+			t.Fatalf("%d reports: %d sites", reports, len(sites))
+		}
+		at := sites[0]
+		h.survey(at)
+		granted := at.budget(probeSteps).Steps
+		budgets = append(budgets, granted)
+		for _, absent := range h.absences(at) {
+			budget := at.budget(probeSteps)
+			found := h.mayFindBreach(at, h.omit(at, absent), true, budget)
+			switch used := float64(granted-budget.Steps) / float64(granted); {
+			case slices.Contains(absent, liar):
+				if !found || used > 0.25 {
+					t.Errorf("%d reports, without the liar: found %v, with %.2f of the budget", reports, found, used)
+				}
+			case math.Abs(used-1) > 0.2:
+				t.Errorf("%d reports, without %v: %.2f of the budget is used, want all of it", reports, absent, used)
+			}
+		}
+		if h.search(at); len(h.found) != 1 || h.Breaches[0].Party != "B" {
+			t.Errorf("%d reports: %d breaches, want B's", reports, len(h.found))
+		}
+	}
+	if budgets[0] != budgets[1] {
+		t.Errorf("the flood raises the budget: %v", budgets)
+	}
+}
+
+// Would catch a limit on suspicions that one nation can fill, so that a shot elsewhere gets none.
+func TestFloodDisplacesNoSuspicion(t *testing.T) {
+	var reports []event.Lead
+	due := map[treaty.Ref]bool{}
+	for i := range uint32(20 * maxPairedLeads) {
+		l := event.Lead{Ref: treaty.Ref{Index: i}, Nation: "AUT", Time: treaty.Time(i)}
+		if i > 100 && i <= 105 {
+			l.Nation, l.At.LatE7, due[l.Ref] = "BEL", 1e7, true
+		}
+		reports = append(reports, l)
+	}
+	if got := len(fireSuspicions(reports, due)); got != len(due) {
+		t.Errorf("%d of %d honest reports start a suspicion", got, len(due))
+	}
+}
