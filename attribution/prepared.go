@@ -116,11 +116,15 @@ func (p *Prepared) ExplainRound(e Event, docket *treaty.Docket, c Context) strin
 }
 
 func (p *Prepared) examine(e *Event, docket *treaty.Docket, c *Context) judge.Result {
-	inner := judge.Context{
+	return p.judge.judge.Examine(p.scene, e, docket, p.admit(c))
+}
+
+// admit returns c with only the evidence of watchers.
+func (p *Prepared) admit(c *Context) *judge.Context {
+	return &judge.Context{
 		Sightings: p.judge.admitted(c.Sightings), SightingsMissing: c.SightingsMissing,
 		Omitted: p.judge.admitted(c.Omitted), Early: c.Early, Memo: c.Memo, Events: c.Events,
 	}
-	return p.judge.judge.Examine(p.scene, e, docket, &inner)
 }
 
 // LocatesWithout reports whether the blast e can be located without the evidence of nation k. If not, Examine would
@@ -135,9 +139,14 @@ func (p *Prepared) LocatesWithout(k treaty.Nation, e *Event, events []Event) boo
 type SecondSearch = judge.SecondSearch
 
 // SearchAgain returns the breaches that some watchers may have hidden from Search, in time order. Examine judges them
-// without those watchers.
-func (p *Prepared) SearchAgain(in SecondSearch) []Event {
-	return p.judge.judge.SearchAgain(p.scene, in)
+// without those watchers. c.Events must be the result of Search.
+func (p *Prepared) SearchAgain(in SecondSearch, c Context) []Event {
+	return p.judge.judge.SearchAgain(p.scene, in, p.admit(&c))
+}
+
+// SuspectedAreas returns the areas in which SearchAgain has anything to search.
+func (p *Prepared) SuspectedAreas(in SecondSearch, c Context) []treaty.Area {
+	return p.judge.judge.SuspectedAreas(p.scene, in, p.admit(&c))
 }
 
 // Around returns the part of the evidence on which the given events of a second search depend.

@@ -14,22 +14,21 @@ import (
 func allBreaches(j *Judge, ev []Evidence) (breaches []*treaty.Assessment, again int) {
 	p := j.Prepare(ev)
 	c := Context{Events: p.Associate(), Memo: new(Memo)}
-	assess := func(e *Event, docket *treaty.Docket) (treaty.Assessment, bool) { return p.Examine(*e, docket, c) }
 	ev = slices.SortedFunc(slices.Values(ev), func(a, b Evidence) int {
 		return int(a.Detection.Time.Value - b.Detection.Time.Value)
 	})
 	count := func(events []Event) {
 		for _, e := range events {
-			if a, _ := assess(&e, new(treaty.Docket)); a.Finding == treaty.Breach && !j.Repeats(ev, &e, &a, breaches) {
+			if a, _ := p.Examine(e, new(treaty.Docket), c); a.Finding == treaty.Breach && !j.Repeats(ev, &e, &a, breaches) {
 				breaches = append(breaches, &a)
 			}
 		}
 	}
 	count(c.Events)
 	hidden := p.SearchAgain(SecondSearch{
-		From: ev[0].Detection.Time.Value.Add(-time.Minute), Until: ev[len(ev)-1].Detection.Time.Value, Events: c.Events,
-		Breaches: breaches, Docket: new(treaty.Docket), Assess: assess, Memo: c.Memo,
-	})
+		From: ev[0].Detection.Time.Value.Add(-time.Minute), Until: ev[len(ev)-1].Detection.Time.Value,
+		Breaches: breaches, Docket: new(treaty.Docket),
+	}, c)
 	count(hidden)
 	return breaches, len(hidden)
 }

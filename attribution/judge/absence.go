@@ -20,6 +20,9 @@ type absence struct {
 	judge *Judge
 	scene *Scene
 	memo  Memo
+	// In a probe, these fields are set as in Context.
+	budget  *sound.Budget
+	hopeful bool
 }
 
 func (s *Scene) isPresent(k treaty.Nation) bool { return !slices.Contains(s.absent, k) }
@@ -100,9 +103,14 @@ func (j *Judge) examineWithout(whole *Scene, e *event.Event, docket *treaty.Dock
 	a := c.Memo.forScene(whole).absences.Get(e.Absence, func(*absence) *absence {
 		return j.without(whole, whole.evidenceWithin(e.Absence.Around), e.Absence)
 	})
+	return a.examine(e, docket, c)
+}
+
+// examine judges an event of a second search. c is the context of the scene with all nations.
+func (a *absence) examine(e *event.Event, docket *treaty.Docket, c *Context) Result {
 	part := *c
-	part.Events, part.Memo, part.whole = e.Absence.Events, &a.memo, c
-	part.budget, part.hopeful = e.Absence.Budget, e.Absence.Hopeful
+	part.Events, part.Memo, part.whole = a.of.Events, &a.memo, c
+	part.budget, part.hopeful = a.budget, a.hopeful
 	return a.judge.Examine(a.scene, e, docket, &part)
 }
 

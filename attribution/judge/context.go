@@ -7,6 +7,7 @@ import (
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
+	"truceline/attribution/sound"
 	"truceline/treaty"
 )
 
@@ -31,8 +32,9 @@ type Context struct {
 	Memo *Memo
 
 	whole *Context // in a second search, the context of the scene with all nations
-	// In a probe, these fields are those of event.Absence.
-	budget  *event.Budget
+	// These fields are set only in a probe, whose events never get a verdict. `budget` bounds its assessments. If
+	// `hopeful` is set, they omit the costly tests that can only refute a breach.
+	budget  *sound.Budget
 	hopeful bool
 }
 

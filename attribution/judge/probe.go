@@ -16,7 +16,7 @@ import (
 
 // mayFindBreach reports whether a probe predicts a new breach for a second search. It reports false once the budget
 // is spent.
-func (h *secondSearcher) mayFindBreach(at *site, a *absence, hasBlasts bool, budget *event.Budget) bool {
+func (h *secondSearcher) mayFindBreach(at *site, a *absence, hasBlasts bool, budget *sound.Budget) bool {
 	search := sound.Completion{Certain: a.scene.withoutAbsent(at.certain), Since: h.From, Budget: budget}
 	var blasts []event.Event
 	probe := func(p sound.Probe) (ok bool) {
@@ -50,11 +50,11 @@ func (h *secondSearcher) mayFindBreach(at *site, a *absence, hasBlasts bool, bud
 // assessProbe reports whether the blasts of a probe give a new breach. If not, it returns the events that may still
 // become one once their landings are known.
 func (h *secondSearcher) assessProbe(
-	at *site, a *absence, blasts []event.Event, budget *event.Budget,
+	at *site, a *absence, blasts []event.Event, budget *sound.Budget,
 ) (found bool, pending []event.Event) {
 	hopeful := a.withBlasts(blasts)
-	strict := &absence{of: new(*hopeful.of), judge: a.judge, scene: a.scene}
-	hopeful.of.Budget, hopeful.of.Hopeful, strict.of.Budget = budget, true, budget
+	hopeful.budget, hopeful.hopeful = budget, true
+	strict := &absence{of: hopeful.of, judge: a.judge, scene: a.scene, budget: budget}
 	for e := range h.suspects(at, hopeful) {
 		if budget.IsSpent() {
 			return false, nil

@@ -33,16 +33,11 @@ func addFlood(w *worldtest.World, around ground.Vec, reports int) {
 // searcherOfMissedShot returns the second search of a world in which B fires at firedAt, and the first search has found
 // nothing.
 func searcherOfMissedShot(w *worldtest.World) *secondSearcher {
-	j, memo := testAssessor(4, nil), new(Memo)
+	j := testAssessor(4, nil)
 	s := j.Prepare(j.shots.Prepare(event.Sort(w.Evidence)))
 	from := w.Base(0, firedAt).Time.Value
-	return j.newSecondSearcher(s, SecondSearch{
-		From: from, Until: from.Add(30 * time.Second), Docket: new(treaty.Docket), Memo: memo,
-		Assess: func(e *event.Event, d *treaty.Docket) (treaty.Assessment, bool) {
-			r := j.Examine(s, e, d, &Context{Events: []event.Event{}, Memo: memo})
-			return r.Assessment, r.AwaitsLanding
-		},
-	})
+	in := SecondSearch{From: from, Until: from.Add(30 * time.Second), Docket: new(treaty.Docket)}
+	return j.newSecondSearcher(s, in, &Context{Events: []event.Event{}, Memo: new(Memo)})
 }
 
 // One watcher floods the place of a shot. Would catch a probe that overruns its budget, a budget that grows with the
@@ -88,15 +83,14 @@ func TestFloodDoesNotStallTheSecondSearch(t *testing.T) {
 // Would catch a limit on suspicions that one nation can fill, so that a shot elsewhere gets none.
 func TestFloodDisplacesNoSuspicion(t *testing.T) {
 	var reports []event.Lead
-	due := map[treaty.Ref]bool{}
 	for i := range uint32(20 * maxPairedLeads) {
 		l := event.Lead{Ref: treaty.Ref{Index: i}, Nation: "AUT", Time: treaty.Time(i)}
 		if i > 100 && i <= 105 {
-			l.Nation, l.At.LatE7, due[l.Ref] = "BEL", 1e7, true
+			l.Nation, l.At.LatE7 = "BEL", 1e7
 		}
 		reports = append(reports, l)
 	}
-	if got := len(fireSuspicions(reports, due)); got != len(due) {
-		t.Errorf("%d of %d honest reports start a suspicion", got, len(due))
+	if got := len(fireSuspicions(reports, func(l event.Lead) bool { return l.Nation == "BEL" })); got != 5 {
+		t.Errorf("%d of 5 honest reports start a suspicion", got)
 	}
 }

@@ -31,20 +31,19 @@ const (
 type SecondSearch struct {
 	// From and Until delimit the period of the suspicions.
 	From, Until treaty.Time
-	// Events holds all events of the first search.
-	Events []event.Event
+	// Area, unless nil, limits the suspicions to one area. The searches of different areas are independent.
+	Area *treaty.Area
 	// Breaches holds the breaches around the period that already have their verdicts.
 	Breaches []*treaty.Assessment
 	Docket   *treaty.Docket
-	// Assess returns the final assessment of an event under the given docket, and Result.AwaitsLanding. It must use
-	// Memo, and pass Events.
-	Assess func(*event.Event, *treaty.Docket) (treaty.Assessment, bool)
-	Memo   *Memo
+	// Observe, unless nil, is called with each assessment that omits watchers.
+	Observe func(*event.Event, *treaty.Docket, *treaty.Assessment)
 }
 
 // secondSearcher holds the state of one call of [Judge.SearchAgain].
 type secondSearcher struct {
 	SecondSearch
+	*Context
 	judge  *Judge
 	scene  *Scene
 	judged map[treaty.Ref]bool // the detections that belong to a BREACH or a NO_BREACH
@@ -54,9 +53,10 @@ type secondSearcher struct {
 	found  []event.Event
 }
 
-// SearchAgain returns the events that are a new BREACH without some watchers, in time order.
-func (j *Judge) SearchAgain(s *Scene, in SecondSearch) []event.Event {
-	h := j.newSecondSearcher(s, in)
+// SearchAgain returns the events that are a new BREACH without some watchers, in time order. c must be the context of a
+// final assessment, with all events of the first search.
+func (j *Judge) SearchAgain(s *Scene, in SecondSearch, c *Context) []event.Event {
+	h := j.newSecondSearcher(s, in, c)
 	if sites := h.sites(); len(sites) > 0 {
 		h.assessFirst(sites)
 		for _, site := range h.sites() {
@@ -67,9 +67,20 @@ func (j *Judge) SearchAgain(s *Scene, in SecondSearch) []event.Event {
 	return h.found
 }
 
-func (j *Judge) newSecondSearcher(s *Scene, in SecondSearch) *secondSearcher {
+// SuspectedAreas returns the areas in which SearchAgain has anything to search.
+func (j *Judge) SuspectedAreas(s *Scene, in SecondSearch, c *Context) (areas []treaty.Area) {
+	h := j.newSecondSearcher(s, in, c)
+	for _, at := range h.sites() {
+		if area := h.areaOf(at.suspicions[0].leads[0]); !slices.Contains(areas, area) {
+			areas = append(areas, area)
+		}
+	}
+	return areas
+}
+
+func (j *Judge) newSecondSearcher(s *Scene, in SecondSearch, c *Context) *secondSearcher {
 	h := &secondSearcher{
-		SecondSearch: in, judge: j, scene: s,
+		SecondSearch: in, Context: c, judge: j, scene: s,
 		judged: map[treaty.Ref]bool{}, landed: map[treaty.Ref]bool{}, placed: map[treaty.Ref]treaty.Circle{},
 	}
 	h.Breaches = nil
@@ -140,7 +151,7 @@ func (h *secondSearcher) assessFirst(sites []*site) {
 		if !h.isInReach(e) || h.isJudged(e) || !slices.ContainsFunc(sites, func(s *site) bool { return s.concerns(e) }) {
 			continue
 		}
-		switch a, _ := h.Assess(e, h.Docket); {
+		switch a := h.judge.Examine(h.scene, e, h.Docket, h.Context).Assessment; {
 		case a.Finding == treaty.Breach && !h.repeats(e, &a):
 			h.noteBreach(&a)
 		case a.Finding == treaty.NoBreach, a.Finding == treaty.Breach && h.extendsBreach(&a):
@@ -271,8 +282,12 @@ func (h *secondSearcher) suspects(at *site, a *absence) iter.Seq[event.Event] {
 // assessIn sets e.Absence, and assesses e as an event of that second search.
 func (h *secondSearcher) assessIn(a *absence, e *event.Event) (b treaty.Assessment, awaitsLanding bool) {
 	e.Absence = a.of
-	h.Memo.forScene(h.scene).absences.Get(a.of, func(*absence) *absence { return a })
-	return h.Assess(e, presumingPassages(h.Docket, a.scene.Passages()))
+	docket := presumingPassages(h.Docket, a.scene.Passages())
+	r := a.examine(e, docket, h.Context)
+	if h.Observe != nil {
+		h.Observe(e, docket, &r.Assessment)
+	}
+	return r.Assessment, r.AwaitsLanding
 }
 
 func (h *secondSearcher) isNewBreach(e *event.Event, a *treaty.Assessment) bool {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"truceline/attribution/event"
+	"truceline/attribution/sound"
 	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
@@ -29,7 +30,7 @@ type site struct {
 // sites returns the sites with a suspicion that all their watchers together could prove.
 func (h *secondSearcher) sites() (sites []*site) {
 	watches := map[treaty.Position]treaty.Watch{}
-	for _, s := range h.judge.suspicions(h.scene, &h.SecondSearch, h.judged, h.landed) {
+	for _, s := range h.suspicions() {
 		seed := s.leads[0]
 		s.count(nil)
 		if !s.survives(treaty.Watch{Resilience: 1}, nil) { // a cheap test, before the watchers are looked up
@@ -40,7 +41,7 @@ func (h *secondSearcher) sites() (sites []*site) {
 			w = h.watchAt(seed)
 			watches[seed.At] = w
 		}
-		if !s.survives(w, nil) {
+		if !s.survives(w, nil) || !h.isInArea(seed) {
 			continue
 		}
 		i := slices.IndexFunc(sites, func(o *site) bool {
@@ -54,6 +55,12 @@ func (h *secondSearcher) sites() (sites []*site) {
 	}
 	return sites
 }
+
+func (h *secondSearcher) areaOf(l event.Lead) treaty.Area {
+	return h.judge.atlas.Watches.AreaOf(l.At, l.Time)
+}
+
+func (h *secondSearcher) isInArea(l event.Lead) bool { return h.Area == nil || h.areaOf(l) == *h.Area }
 
 // watchAt returns the watchers at a lead. If the accord names none, e follows from the nations within earshot.
 func (h *secondSearcher) watchAt(l event.Lead) treaty.Watch {
@@ -86,8 +93,8 @@ const (
 )
 
 // budget returns the steps of a search, given those for each arrival.
-func (s *site) budget(perArrival int64) *event.Budget {
-	return &event.Budget{Steps: int64(perArrival * int64(max(minArrivals, s.arrivals)))}
+func (s *site) budget(perArrival int64) *sound.Budget {
+	return &sound.Budget{Steps: int64(perArrival * int64(max(minArrivals, s.arrivals)))}
 }
 
 // honestArrivals returns the number of arrivals in ev, without those of the nations that may lie and have most.

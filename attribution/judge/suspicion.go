@@ -85,22 +85,22 @@ func (s *suspicion) survives(w treaty.Watch, absent []treaty.Nation) bool {
 		!slices.ContainsFunc(s.beside, func(o suspicion) bool { return !o.survives(w, absent) })
 }
 
-// suspicions returns those about the breaches of a period. `judged` holds the detections that belong to a finding, and
-// `landed` those of proven impacts.
-func (j *Judge) suspicions(s *Scene, in *SecondSearch, judged, landed map[treaty.Ref]bool) []suspicion {
+// suspicions returns those about the breaches of the period. It may omit those that begin in another area.
+func (h *secondSearcher) suspicions() []suspicion {
+	j, s, in := h.judge, h.scene, &h.SecondSearch
 	var reports, sounds []event.Lead
 	unclassified := map[treaty.Ref]bool{}
 	ev := s.between(in.From, in.Until.Add(soundTravel))
 	for _, x := range ev {
 		d := x.Detection
-		if judged[x.Ref] || !x.Independent || !event.IsWitness(j.accord, d) {
+		if h.judged[x.Ref] || !x.Independent || !event.IsWitness(j.accord, d) {
 			continue
 		}
 		l := event.Lead{Ref: x.Ref, Nation: x.Nation, Time: d.Time.Value, At: d.Pose.Position}
 		switch t := d.Trajectory; {
 		case event.Heard(d):
 			sounds, unclassified[x.Ref] = append(sounds, l), event.Unclassified(d)
-			if sight.EndSaid(d) == sight.Muzzle && !landed[x.Ref] {
+			if sight.EndSaid(d) == sight.Muzzle && !h.landed[x.Ref] {
 				reports = append(reports, l)
 			}
 		case d.Arrival != nil && d.Modality == treaty.ModalityAcoustic, !sight.HasLine(d), !sight.TellsOfFire(d), sight.OfFlight(d):
@@ -115,16 +115,17 @@ func (j *Judge) suspicions(s *Scene, in *SecondSearch, judged, landed map[treaty
 		}
 	}
 	isJudged := func(members []treaty.Ref) bool {
-		return !slices.ContainsFunc(members, func(r treaty.Ref) bool { return !judged[r] })
+		return !slices.ContainsFunc(members, func(r treaty.Ref) bool { return !h.judged[r] })
 	}
 	// An act has a lead from each sensor, but its breach cites only one of each nation.
 	isKnown := func(l event.Lead) bool {
-		return judged[l.Ref] || slices.ContainsFunc(in.Breaches, func(b *treaty.Assessment) bool {
+		return h.judged[l.Ref] || slices.ContainsFunc(in.Breaches, func(b *treaty.Assessment) bool {
 			return j.IsOnSeenAct(b) && event.Within(b.Time, l.Time, sameshot.SightingWindow) &&
 				groundDistanceM(b.Position, l.At) <= sameshot.SightingRadius
 		})
 	}
-	return slices.Concat(fireSuspicions(reports, dueIn(in, ev)),
+	due := h.dueIn(ev)
+	return slices.Concat(fireSuspicions(reports, func(l event.Lead) bool { return due[l.Ref] && h.isInArea(l) }),
 		strikeSuspicions(s.air.Dives(in.From, in.Until), s.air.Approaches(), sounds, unclassified),
 		grouped(s.air.FastCrossings(isJudged), in, sameshot.SightingWindow, event.Backing),
 		// Further nations can confirm an act whose beginning they missed.
@@ -162,10 +163,10 @@ func around(seed event.Lead, leads []event.Lead, fits func(l event.Lead, metres,
 // dueIn returns the detections of ev that may seed a suspicion in the period. A shot's sounds spread over several
 // periods, of which one must suffice. So a detection takes the time of its event in the first search, and an echo that
 // of the sound before it. A liar can thereby move a seed to another period, but not remove it.
-func dueIn(in *SecondSearch, ev []*event.Evidence) map[treaty.Ref]bool {
+func (h *secondSearcher) dueIn(ev []*event.Evidence) map[treaty.Ref]bool {
 	origins := map[treaty.Ref]treaty.Time{}
-	for i := range in.Events {
-		if e := &in.Events[i]; e.Time >= in.From.Add(-soundTravel) {
+	for i := range h.Events {
+		if e := &h.Events[i]; e.Time >= h.From.Add(-soundTravel) {
 			for _, r := range slices.Concat(e.Members, e.Tracks) {
 				origins[r] = e.Time
 			}
@@ -180,13 +181,13 @@ func dueIn(in *SecondSearch, ev []*event.Evidence) map[treaty.Ref]bool {
 		} else if before, ok := last[k]; ok && t.Sub(before.heard).Seconds() <= sameshot.EchoTime {
 			t = before.origin
 		}
-		due[x.Ref] = t >= in.From && t < in.Until
+		due[x.Ref] = t >= h.From && t < h.Until
 	}
 	return due
 }
 
-// fireSuspicions groups reports of outgoing fire, around each that is `due`.
-func fireSuspicions(reports []event.Lead, due map[treaty.Ref]bool) (all []suspicion) {
+// fireSuspicions groups reports of outgoing fire, around each for which isSeed is true.
+func fireSuspicions(reports []event.Lead, isSeed func(event.Lead) bool) (all []suspicion) {
 	by, passed := map[treaty.Nation]int{}, map[treaty.Nation]int{}
 	for _, l := range reports {
 		by[l.Nation]++
@@ -194,7 +195,7 @@ func fireSuspicions(reports []event.Lead, due map[treaty.Ref]bool) (all []suspic
 	for i, seed := range reports {
 		passed[seed.Nation]++
 		stride := int(by[seed.Nation]*len(by))/maxPairedLeads + 1
-		if !due[seed.Ref] || len(reports) > maxPairedLeads && (passed[seed.Nation]-1)%stride > 0 {
+		if len(reports) > maxPairedLeads && (passed[seed.Nation]-1)%stride > 0 || !isSeed(seed) {
 			continue
 		}
 		s := suspicion{backing: event.Backing, least: minFireReports, isBlast: true}

@@ -3,7 +3,7 @@
 // It associates times of arrival at many microphones into events, and estimates each event's position and origin time
 // by robust least squares. A Finder searches a span of evidence for all events. A Review locates one of them again
 // from the evidence of any subset of the nations, and returns a Shot. Package judge then decides on side and clause.
-// The work is bounded for any input, and counted in steps (event.Budget).
+// The work is bounded for any input, and counted in steps (Budget).
 //
 // # Stages
 //

@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"truceline/attribution/event"
 	"truceline/attribution/ground"
 )
 
@@ -14,7 +13,7 @@ func TestRaysMatchPredictions(t *testing.T) {
 	for i := range 2000 {
 		spreadM := [...]float64{0.3, 5000}[i%2]
 		s := &scene{
-			bundle: &bundle{Budget: new(event.Budget)},
+			bundle: &bundle{Budget: new(Budget)},
 			p:      &p, air: air{referenceMps: 340},
 			sensors: []sensor{{at: ground.Vec{spreadM * r.NormFloat64(), spreadM * r.NormFloat64(), r.Float64()}}},
 			picks:   []pick{{timeS: 30 * r.Float64(), sigmaS: 0.05 * r.Float64()}},

@@ -34,7 +34,7 @@ type bundle struct {
 	Events []event.Event
 	// Budget is charged with all work on the bundle. Once it is spent, searches and reviews end as if they were
 	// cancelled. By default it is unlimited.
-	Budget *event.Budget
+	Budget *Budget
 
 	dense     bool      // the event that is being located again lies in dense fire
 	explained []bool    // by sound: true if it belongs to another event in dense fire
@@ -94,7 +94,7 @@ const relevantRanges = 2
 // bundle groups the evidence by station (a microphone at one position). If an event is given, bundle keeps only the
 // detections and weather reports near that event, and omits those of the absent nations.
 func (m *PreparedEvidence) bundle(about *event.Event, absent ...treaty.Nation) *bundle {
-	b := &bundle{PreparedEvidence: m, Budget: &event.Budget{Steps: math.MaxInt64}}
+	b := &bundle{PreparedEvidence: m, Budget: &Budget{Steps: math.MaxInt64}}
 	var f ground.Frame
 	var middle ground.Vec
 	if about != nil {

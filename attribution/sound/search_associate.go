@@ -145,36 +145,6 @@ func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
 	return h.events
 }
 
-// stepsPerCandidate converts a number of candidates into steps (see event.Budget). The usual fit takes a tenth of it, but
-// a flood makes every fit longer, and so does the work that follows an accepted fit.
-const stepsPerCandidate = 2000
-
-// newSearcher returns a searcher that may fit the given number of candidates, within their steps.
-func (s *scene) newSearcher(g *grid, free []bool, minSensors, limit, candidates int) *searcher {
-	return &searcher{
-		s: s, g: g, free: free, minSensors: minSensors, limit: limit, seen: map[uint64]bool{},
-		budget: candidates, floor: s.bundle.Budget.Steps - int64(stepsPerCandidate*int64(candidates)),
-	}
-}
-
-// isSpent reports whether the search has reached its bound. It then only accepts the fits that it has.
-func (h *searcher) isSpent() bool { return h.budget <= 0 || h.hasNoSteps() }
-
-func (h *searcher) hasNoSteps() bool { return h.s.bundle.Budget.Steps < h.floor }
-
-// fitsPerSecond is the number of candidates that a search may fit for each second of the evidence that it examines.
-const fitsPerSecond = 100
-
-// searchBudget returns how many candidate events a search may fit. It grows with the arrivals, up to a limit that no
-// flood can raise.
-func (s *scene) searchBudget() int {
-	newS := s.spanS
-	if n := len(s.picks); n > 0 {
-		newS = min(newS, s.picks[n-1].timeS-s.newSinceS+s.maxOverlapS())
-	}
-	return 4000 + min(int(20*len(s.picks)), int(fitsPerSecond*max(0, newS)))
-}
-
 // run searches the grid repeatedly until it finds no new event. It then searches again around the events that may be
 // false or mislocated.
 func (h *searcher) run(cells int) {

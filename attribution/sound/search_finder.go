@@ -43,9 +43,6 @@ func (b *bundle) cancelled() bool { return b.Budget.IsSpent() || b.finder.Cancel
 
 func (s *scene) cancelled() bool { return s.bundle.cancelled() }
 
-// spend charges the given number of steps to the budget.
-func (s *scene) spend(steps int) { s.bundle.Budget.Steps -= int64(steps) }
-
 // Events returns the events in m, by a full search.
 func (j *Finder) Events(m *PreparedEvidence) []event.Event { return j.Again(m, nil, 0) }
 

@@ -38,7 +38,7 @@ type Completion struct {
 	Certain []event.Event
 	// Since is the time from which further events are sought.
 	Since  treaty.Time
-	Budget *event.Budget
+	Budget *Budget
 }
 
 // Complete returns the events in m, given some that are certain. It trusts every nation of m. The result is empty if the

@@ -55,7 +55,7 @@ func (d *caseDriver) work(ctx context.Context) error {
 			return err
 		}
 		d.unusedResults = false
-		d.finder.startSecondSearch(d.machine.SecondGrounds)
+		d.finder.startSecondSearches(d.machine.SecondGrounds)
 		if d.startAssessments(); !d.adoptSearch() {
 			return nil
 		}
@@ -256,7 +256,9 @@ func (d *caseDriver) takeDerived(l ledger.Leaf) {
 // are outstanding it is not, because work visits every event.
 func (d *caseDriver) finishJob(r judgeResult) (workDue bool) {
 	if d.finder.finish(r); r.Event == nil {
-		d.adoptSearch()
+		if d.adoptSearch(); r.second != nil {
+			d.finder.startSecondSearches(d.machine.SecondGrounds)
+		}
 	} else {
 		r.assessment.Phase, r.assessment.Failed = r.Phase, r.failure != nil
 		d.notify(cases.EventAssessed{Event: r.Event, Result: r.assessment})
@@ -274,14 +276,10 @@ func (d *caseDriver) startAssessments() {
 // assessment of its present events. It reports whether it did.
 func (d *caseDriver) adoptSearch() bool {
 	f := d.finder
-	if s := f.second.held; s != nil && len(s.Events) == 0 && len(f.second.found) == 0 {
-		f.adoptSecondSearch() // it changes no event, so it need not wait
-		return true
-	}
 	if f.held == nil && f.second.held == nil || f.assessing > 0 || d.unusedResults {
 		return false
 	}
-	changed := f.second.held != nil && f.adoptSecondSearch()
+	changed := f.adoptSecondSearches()
 	if f.held != nil && f.adoptSearch() || changed {
 		d.notify(cases.EventsFound{
 			Events: search.Merge(f.events, f.second.events()), LiveFrom: f.searches.liveFrom,

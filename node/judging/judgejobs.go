@@ -14,7 +14,7 @@ import (
 )
 
 // A search or an assessment can take seconds, and the pipeline must keep sealing on time. So both run as jobs on
-// immutable evidence, on one worker goroutine for each core:
+// immutable evidence, on about one worker goroutine for each core:
 //
 //	eventFinder ──judgeJob──► workers ──judgeResult──► eventFinder
 //
@@ -34,9 +34,14 @@ type workers struct {
 const assessmentsPerWorker = 3
 
 func newWorkers(count int) workers {
-	room := assessmentsPerWorker*count + 2
-	return workers{count, make(chan judgeJob, room), make(chan judgeResult, room)}
+	w := workers{count: count}
+	room := assessmentsPerWorker*count + 1 + w.forSecondSearches()
+	w.jobs, w.results = make(chan judgeJob, room), make(chan judgeResult, room)
+	return w
 }
+
+// forSecondSearches returns the number of second searches that may run at once. One flooded area never takes them all.
+func (w workers) forSecondSearches() int { return max(2, w.count) }
 
 // judgeJob is a unit of work: either a search of some evidence for events, or the assessment of one event.
 type judgeJob struct {
@@ -66,6 +71,7 @@ type unloadedBackfill struct {
 type judgeResult struct {
 	judgeJob
 	search.Result
+	areas      []treaty.Area // that need a second search
 	counts     []incursion.Count
 	assessment search.Assessment
 	failure    *jobFailure // nil unless the job panicked
@@ -74,8 +80,10 @@ type judgeResult struct {
 // compute runs a search or an assessment.
 func (f *eventFinder) compute(job judgeJob) judgeResult {
 	r := judgeResult{judgeJob: job}
-	if s := job.second; s != nil {
-		r.Events = f.searcher.FindAgain(&job.Snapshot, job.found, s.period, s.docket, s.breaches)
+	if s := job.second; s != nil && s.listsAreas {
+		r.areas = s.Areas(*s.grounds)
+	} else if s != nil {
+		r.Events = s.Find(s.area, *s.grounds)
 		r.Evidence = attribution.Around(job.Evidence, r.Events) // the events outlive the snapshot
 	} else if job.Event == nil {
 		r.counts = f.incursions.counter.Update(job.ground, job.Evidence)
@@ -91,7 +99,7 @@ func (f *eventFinder) compute(job judgeJob) judgeResult {
 func (f *eventFinder) runJobs(ctx context.Context) {
 	f.searcher.Judge = f.cfg.Judge.WithCancel(ctx)
 	var all sync.WaitGroup
-	for range f.workers.count {
+	for range f.workers.forSecondSearches() + 1 { // one is always left for the other jobs
 		all.Go(func() { f.runWorker(ctx) })
 	}
 	all.Wait()
@@ -178,7 +186,7 @@ func (f *eventFinder) finish(r judgeResult) {
 	}
 	switch {
 	case r.second != nil:
-		f.second.held = &r
+		f.finishSecondSearch(&r)
 		return
 	case r.Event != nil:
 		f.assessing--

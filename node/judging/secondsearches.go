@@ -1,6 +1,7 @@
 package judging
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -10,13 +11,14 @@ import (
 	"truceline/treaty"
 )
 
-// Each period gets a second search when all its events have had their last look, and again after each backfill. One
-// second search runs at a time, beside the first searches, so a liar who provokes costly ones delays no other finding.
+// Each period gets a second search when all its events have had their last look, and again after each backfill. A first
+// job lists the suspected areas, and each of those then gets a job of its own. An area has one job at a time, beside the
+// first searches and the other areas' jobs, so a liar who provokes costly ones delays no finding elsewhere.
 
 const (
 	// maxWaitingPeriods bounds the periods that hold their evidence in memory until their second search. A further
 	// period is left to a backfill, and no backfill begins meanwhile.
-	maxWaitingPeriods = 6
+	maxWaitingPeriods = 7
 	// secondEventsLife is how long the events of a second search stay known, in searched time. An incident that comes
 	// later causes a backfill, which finds them again.
 	secondEventsLife = 3 * time.Minute
@@ -24,37 +26,58 @@ const (
 
 // secondSearches tracks the second searches. Only the pipeline's goroutine uses it.
 type secondSearches struct {
-	next    search.Period // the first period that the live search has not handed over
-	waiting map[search.Period]searchedEvidence
-	running *secondJob // until its result is adopted
-	held    *judgeResult
-	found   map[search.Period]*secondEvents
+	next    search.Period                      // the first period that the live search has not handed over
+	waiting map[search.Period]searchedEvidence // the periods that have no job yet
+	jobs    []*secondJob                       // in the order of their creation, until their results are adopted
+	held    []*judgeResult                     // the results that change the known events
+	found   []*secondEvents
 }
 
 // secondJob is the part of a judgeJob that only a second search has.
 type secondJob struct {
-	period   search.Period
-	docket   *treaty.Docket
-	breaches []*treaty.Assessment
+	*search.SecondSearch
+	evidence   searchedEvidence
+	listsAreas bool // otherwise the job searches `area`
+	area       treaty.Area
+	grounds    *search.SecondGrounds // nil until the job starts
 }
 
-// secondEvents holds the events that a second search has found, with the evidence around them.
+func (j *secondJob) hasStarted() bool { return j.grounds != nil }
+
+func (j *secondJob) sharesArea(o *secondJob) bool {
+	return !j.listsAreas && !o.listsAreas && j.area == o.area
+}
+
+// secondEvents holds the events that a second search has found in one area, with the evidence around them.
 type secondEvents struct {
 	searchedEvidence
+	period search.Period
+	area   treaty.Area
 	events []attribution.Event
 	until  treaty.Time // the searched time at which they are forgotten
 }
 
 func newSecondSearches() *secondSearches {
-	return &secondSearches{waiting: map[search.Period]searchedEvidence{}, found: map[search.Period]*secondEvents{}}
+	return &secondSearches{waiting: map[search.Period]searchedEvidence{}}
 }
 
-func (s *secondSearches) isFull() bool { return len(s.waiting) >= maxWaitingPeriods }
+// unfinished returns the periods that have been handed over, and have not had their whole second search, in order.
+func (s *secondSearches) unfinished() []search.Period {
+	periods := slices.Collect(maps.Keys(s.waiting))
+	for _, j := range s.jobs {
+		periods = append(periods, j.Period)
+	}
+	slices.Sort(periods)
+	return slices.Compact(periods)
+}
+
+func (s *secondSearches) isFull() bool { return len(s.unfinished()) >= maxWaitingPeriods }
 
 // awaits implements cases.View.AwaitsSecondSearch.
 func (s *secondSearches) awaits(t, due treaty.Time) bool {
 	for p := search.PeriodOf(t) - 1; p.Reaches(t) && p.Due() <= due; p++ {
-		if _, waits := s.waiting[p]; waits || p >= s.next || s.running != nil && s.running.period == p {
+		_, waits := s.waiting[p]
+		if waits || p >= s.next || slices.ContainsFunc(s.jobs, func(j *secondJob) bool { return j.Period == p }) {
 			return true
 		}
 	}
@@ -63,17 +86,17 @@ func (s *secondSearches) awaits(t, due treaty.Time) bool {
 
 // unfinishedSince returns the start of the earliest period that has not had its second search.
 func (s *secondSearches) unfinishedSince() treaty.Time {
-	first := slices.Min(append(slices.Collect(maps.Keys(s.waiting)), s.next))
-	if s.running != nil {
-		first = min(first, s.running.period)
-	}
-	return first.Begins()
+	return slices.Min(append(s.unfinished(), s.next)).Begins()
 }
 
-// events returns the events of all second searches that are still known.
+// events returns the events of all second searches that are still known. Their order does not depend on which search
+// ended first.
 func (s *secondSearches) events() (all []attribution.Event) {
-	for _, p := range slices.Sorted(maps.Keys(s.found)) {
-		all = append(all, s.found[p].events...)
+	slices.SortFunc(s.found, func(a, b *secondEvents) int {
+		return cmp.Or(cmp.Compare(a.period, b.period), cmp.Compare(a.events[0].Time, b.events[0].Time))
+	})
+	for _, o := range s.found {
+		all = append(all, o.events...)
 	}
 	return all
 }
@@ -105,7 +128,7 @@ func (f *eventFinder) queueLivePeriods() {
 func (f *eventFinder) queuePeriod(p search.Period, ev *searchedEvidence) {
 	switch _, known := f.second.waiting[p]; {
 	case !p.HasMeasurements(&ev.Snapshot) || f.searcher.Model != nil:
-	case known || len(f.second.waiting) < maxWaitingPeriods+int(spanLength/search.PeriodLength):
+	case known || len(f.second.unfinished()) < maxWaitingPeriods+int(spanLength/search.PeriodLength):
 		f.second.waiting[p] = *ev
 	default:
 		f.searches.request(spanOf(p.Begins()), f.cfg.Nation)
@@ -123,30 +146,75 @@ func (f *eventFinder) leavePeriods(liveFrom treaty.Time) {
 	}
 }
 
-// startSecondSearch starts the second search of the oldest waiting period whose grounds are known, unless one is running.
-func (f *eventFinder) startSecondSearch(grounds func(search.Period) (*treaty.Docket, []*treaty.Assessment, bool)) {
-	s := f.second
-	for _, p := range slices.Sorted(maps.Keys(s.waiting)) {
-		if s.running != nil {
-			return
+// startSecondSearches starts the oldest jobs whose grounds are known and whose areas have no earlier job, as far as
+// workers are free.
+func (f *eventFinder) startSecondSearches(grounds func(search.Period) (*treaty.Docket, []*treaty.Assessment, bool)) {
+	s, free := f.second, f.workers.forSecondSearches()
+	for _, j := range s.jobs {
+		if j.hasStarted() {
+			free--
 		}
-		if docket, breaches, ok := grounds(p); ok {
-			s.running = &secondJob{p, docket, breaches}
-			f.jobs <- judgeJob{searchedEvidence: s.waiting[p], through: f.searchedThrough, second: s.running}
+	}
+	start := func(j *secondJob) bool {
+		if free == 0 {
+			return false
+		}
+		docket, breaches, ok := grounds(j.Period)
+		if ok {
+			j.grounds, free = &search.SecondGrounds{Docket: docket, Breaches: breaches}, free-1
+			f.jobs <- judgeJob{searchedEvidence: j.evidence, through: f.searchedThrough, second: j}
+		}
+		return ok
+	}
+	for i, j := range s.jobs {
+		if !j.hasStarted() && !slices.ContainsFunc(s.jobs[:i], j.sharesArea) {
+			start(j)
+		}
+	}
+	for _, p := range slices.Sorted(maps.Keys(s.waiting)) {
+		ev := s.waiting[p]
+		j := &secondJob{SecondSearch: f.searcher.Second(ev.Snapshot, ev.found, p), evidence: ev, listsAreas: true}
+		if start(j) {
+			s.jobs = append(s.jobs, j)
 			delete(s.waiting, p)
 		}
 	}
 }
 
-// adoptSecondSearch stores the result of the second search that has ended, and reports whether that has changed the
-// known events.
-func (f *eventFinder) adoptSecondSearch() (changed bool) {
-	s := f.second
-	r, known := s.held, len(s.found)
-	s.held, s.running = nil, nil
-	maps.DeleteFunc(s.found, func(_ search.Period, o *secondEvents) bool { return o.until < f.searchedTime() })
-	if len(r.Events) > 0 {
-		s.found[r.second.period] = &secondEvents{r.searchedEvidence, r.Events, f.searchedTime().Add(secondEventsLife)}
+// finishSecondSearch queues a job for each area that a result lists. If the result changes the known events, or some of
+// those have expired, it is held for adoptSecondSearches.
+func (f *eventFinder) finishSecondSearch(r *judgeResult) {
+	s, j := f.second, r.second
+	for _, area := range r.areas {
+		s.jobs = append(s.jobs, &secondJob{SecondSearch: j.SecondSearch, evidence: j.evidence, area: area})
 	}
-	return len(r.Events) > 0 || len(s.found) < known
+	if len(r.Events) > 0 || slices.ContainsFunc(s.found, f.hasExpired) {
+		s.held = append(s.held, r)
+	} else {
+		s.remove(j)
+	}
+}
+
+func (f *eventFinder) hasExpired(o *secondEvents) bool { return o.until < f.searchedTime() }
+
+func (s *secondSearches) remove(j *secondJob) {
+	s.jobs = slices.DeleteFunc(s.jobs, func(o *secondJob) bool { return o == j })
+}
+
+// adoptSecondSearches updates the known events from the results that are held, and reports whether there were any.
+func (f *eventFinder) adoptSecondSearches() bool {
+	s, held := f.second, f.second.held
+	if held == nil {
+		return false
+	}
+	s.held, s.found = nil, slices.DeleteFunc(s.found, f.hasExpired)
+	for _, r := range held {
+		j := r.second
+		if s.remove(j); len(r.Events) > 0 {
+			isEarlier := func(o *secondEvents) bool { return o.period == j.Period && o.area == j.area }
+			s.found = append(slices.DeleteFunc(s.found, isEarlier),
+				&secondEvents{r.searchedEvidence, j.Period, j.area, r.Events, f.searchedTime().Add(secondEventsLife)})
+		}
+	}
+	return true
 }

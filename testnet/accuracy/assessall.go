@@ -12,14 +12,7 @@ func assessAll(
 ) (all []treaty.Assessment) {
 	p, docket := j.Prepare(ev), new(treaty.Docket)
 	c := attribution.Context{Events: p.Associate(), Memo: new(attribution.Memo)}
-	assess := func(e *attribution.Event, d *treaty.Docket) (treaty.Assessment, bool) {
-		a, awaitsLanding := p.Examine(*e, d, c)
-		if observe != nil {
-			observe(e, d, &a)
-		}
-		return a, awaitsLanding
-	}
-	second := attribution.SecondSearch{Events: c.Events, Docket: docket, Assess: assess, Memo: c.Memo}
+	second := attribution.SecondSearch{Docket: docket, Observe: observe}
 	for i, e := range ev {
 		if t := e.Detection.Time.Value; i == 0 {
 			second.From, second.Until = t, t
@@ -33,8 +26,8 @@ func assessAll(
 			second.Breaches = append(second.Breaches, &a)
 		}
 	}
-	for _, e := range p.SearchAgain(second) {
-		a, _ := assess(&e, docket)
+	for _, e := range p.SearchAgain(second, c) {
+		a, _ := p.Examine(e, docket, c)
 		all = append(all, a)
 	}
 	return all

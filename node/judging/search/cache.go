@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/gob"
+	"fmt"
 
 	"truceline/attribution"
 	"truceline/internal/memo"
@@ -20,6 +21,7 @@ type assessmentInputs struct {
 	docket  *treaty.Docket
 	phase   Phase
 	omitted []attribution.Evidence
+	area    *treaty.Area // set in the second search of one area
 }
 
 // history holds the events that a search or an assessment takes over from an earlier search, and the time at which the
@@ -87,7 +89,8 @@ func (q *assessmentInputs) key(evidence treaty.Hash) treaty.Hash {
 			Docket  treaty.Docket
 			Phase   uint8
 			Omitted treaty.Hash
-		}{*q.event, *q.docket, uint8(q.phase), evidenceHash(q.omitted)})
+			Area    string
+		}{*q.event, *q.docket, uint8(q.phase), evidenceHash(q.omitted), fmt.Sprint(q.area)})
 	}
 	return treaty.Hash(h.Sum(nil))
 }

@@ -128,7 +128,12 @@ func (r *replay) search(through treaty.Window) {
 
 // searchAgain runs the second search of r.period, and records its breaches.
 func (r *replay) searchAgain() {
-	for _, e := range r.searcher.FindAgain(&r.snapshot, r.found.All, r.period, &r.docket, r.breaches(nil)) {
+	second, g := r.searcher.Second(r.snapshot, r.found.All, r.period), SecondGrounds{&r.docket, r.breaches(nil)}
+	var found []attribution.Event
+	for _, area := range second.Areas(g) {
+		found = append(found, second.Find(area, g)...)
+	}
+	for _, e := range Merge(nil, found) {
 		a := r.assess(&e, LastLook)
 		if a.Finding != treaty.Breach || r.repeats(nil, &e, &a) {
 			continue

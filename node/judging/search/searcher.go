@@ -86,7 +86,7 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 		c.Early, c.Memo = phase != LastLook, &p.memo
 		return p.Examine(*e, g.Docket, c)
 	}
-	a := cached(s, in, history{events: all}, &assessmentInputs{e, g.Docket, phase, in.Omitted}, func() Assessment {
+	a := cached(s, in, history{events: all}, &assessmentInputs{e, g.Docket, phase, in.Omitted, nil}, func() Assessment {
 		a := Assessment{Phase: phase}
 		a.Assessment, a.AwaitsLanding = examine(attribution.Context{})
 		a.NothingToJudge = s.nothingToJudge(in, e, &a, all, g.Docket)

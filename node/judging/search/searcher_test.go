@@ -107,6 +107,7 @@ func TestCacheKeysTellInputsApart(t *testing.T) {
 		{append(evidence(1, true), evidence(2, true)...), nil},
 		{one, &assessmentInputs{event: event, docket: docket}},
 		{one, &assessmentInputs{event: event, docket: docket, phase: LastLook}},
+		{one, &assessmentInputs{event: event, docket: docket, area: new(treaty.Area)}},
 		{one, &assessmentInputs{event: event, docket: docket, omitted: evidence(3, true)}},
 		{one, &assessmentInputs{event: event, docket: &treaty.Docket{Through: 8}}},
 		{one, &assessmentInputs{event: &attribution.Event{Time: 5, Score: 2.6}, docket: docket}},

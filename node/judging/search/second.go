@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"truceline/attribution"
+	"truceline/internal/memo"
 	"truceline/treaty"
 )
 
@@ -37,29 +38,58 @@ func (p Period) HasMeasurements(in *Snapshot) bool {
 	return i >= 0 && in.Evidence[first+i].Detection.Time.Value < (p+1).Begins().Add(SoundTravel)
 }
 
-// FindAgain runs the second search of a period. `all` must be the Result.All that Find returned for the same snapshot.
-// `breaches` lists those around the period that have their verdicts. Each event of the result is a new BREACH, which
-// [Searcher.Assess] must still confirm on the grounds of its own time.
-func (s *Searcher) FindAgain(
-	in *Snapshot, all []attribution.Event, p Period, docket *treaty.Docket, breaches []*treaty.Assessment,
-) []attribution.Event {
-	if s.Model != nil || !p.HasMeasurements(in) {
+// SecondSearch is the second search of one period. Its areas are searched separately, so that none waits for another.
+// It is safe for concurrent use.
+type SecondSearch struct {
+	Period   Period
+	searcher *Searcher
+	in       *Snapshot
+	all      []attribution.Event
+	prepared func() *prepared // outlasts the searcher's own cache
+}
+
+// SecondGrounds holds the inputs of a second search that come from the ledger.
+type SecondGrounds struct {
+	Docket *treaty.Docket
+	// Breaches lists those around the period that have their verdicts.
+	Breaches []*treaty.Assessment
+}
+
+// Second returns the second search of a period. `all` must be the Result.All that Find returned for the same snapshot.
+func (s *Searcher) Second(in Snapshot, all []attribution.Event, p Period) *SecondSearch {
+	return &SecondSearch{p, s, &in, all, memo.Once(func() *prepared { return s.prepare(&in) })}
+}
+
+// Areas returns the areas that need a search.
+func (s *SecondSearch) Areas(g SecondGrounds) []treaty.Area {
+	if s.searcher.Model != nil || !s.Period.HasMeasurements(s.in) {
 		return nil
 	}
-	inputs := &assessmentInputs{&attribution.Event{Time: p.Begins()}, docket, LastLook, in.Omitted}
-	for _, b := range breaches {
+	return runSecond(s, g, nil, (*attribution.Prepared).SuspectedAreas)
+}
+
+// Find searches one of the Areas. Each event of the result is a new BREACH, which [Searcher.Assess] must still confirm
+// on the grounds of its own time.
+func (s *SecondSearch) Find(area treaty.Area, g SecondGrounds) []attribution.Event {
+	return runSecond(s, g, &area, (*attribution.Prepared).SearchAgain)
+}
+
+// runSecond runs one step of a second search, unless its result is cached.
+func runSecond[T any](
+	s *SecondSearch, g SecondGrounds, area *treaty.Area,
+	step func(*attribution.Prepared, attribution.SecondSearch, attribution.Context) T,
+) T {
+	p := s.Period
+	inputs := &assessmentInputs{&attribution.Event{Time: p.Begins()}, g.Docket, LastLook, s.in.Omitted, area}
+	for _, b := range g.Breaches {
 		inputs.event.Members = slices.AppendSeq(inputs.event.Members, b.Cites.All())
 	}
 	slices.SortFunc(inputs.event.Members, treaty.Ref.Compare)
-	return cached(s, in, history{all, p.Due()}, inputs, func() []attribution.Event {
-		shared := s.prepare(in)
-		prepared := shared.Analysis.(*attribution.Prepared)
-		return prepared.SearchAgain(attribution.SecondSearch{
-			From: p.Begins(), Until: (p + 1).Begins(), Events: all, Breaches: breaches, Docket: docket, Memo: &shared.memo,
-			Assess: func(e *attribution.Event, d *treaty.Docket) (treaty.Assessment, bool) {
-				return prepared.Examine(*e, d, attribution.Context{Events: all, Omitted: in.Omitted, Memo: &shared.memo})
-			},
-		})
+	return cached(s.searcher, s.in, history{s.all, p.Due()}, inputs, func() T {
+		shared := s.prepared()
+		return step(shared.Analysis.(*attribution.Prepared), attribution.SecondSearch{
+			From: p.Begins(), Until: (p + 1).Begins(), Area: area, Breaches: g.Breaches, Docket: g.Docket,
+		}, attribution.Context{Events: s.all, Omitted: s.in.Omitted, Memo: &shared.memo})
 	})
 }
 

@@ -1,0 +1,56 @@
+package judging
+
+import (
+	"testing"
+	"time"
+
+	"truceline/attribution/worldtest"
+	"truceline/node/judging/search"
+	"truceline/treaty"
+	"truceline/treaty/treatytest"
+)
+
+// Two stretches have suspicions in two periods, and the first second search of one stretch never ends. Would catch a
+// node that lets the other stretch wait for it, or gives the stalled stretch a further worker.
+func TestStalledSecondSearchDelaysNoOtherStretch(t *testing.T) {
+	w := twoFronts(24, fire(worldtest.Howitzer, 4, 60))
+	r := hearWorld(t, treatytest.NewWith(8, worldtest.TwoStretches), w)
+	f := r.p.finder
+	r.searchThrough(w.Start.Add(2 * time.Minute))
+	first := search.PeriodOf(w.Start)
+	f.queuePeriod(first, &f.lastLive)
+	f.queuePeriod(first+1, &f.lastLive)
+
+	grounds := func(search.Period) (*treaty.Docket, []*treaty.Assessment, bool) { return new(treaty.Docket), nil, true }
+	var stalled *judgeJob
+	finished := map[treaty.Area]int{}
+	runAll := func() {
+		for f.startSecondSearches(grounds); len(f.jobs) > 0; f.startSecondSearches(grounds) {
+			switch job := <-f.jobs; {
+			case job.second == nil:
+			case job.second.listsAreas:
+				f.finish(f.runGuarded(job))
+			case stalled == nil:
+				stalled = &job
+			default:
+				finished[job.second.area]++
+				f.finish(f.runGuarded(job))
+			}
+		}
+	}
+	if runAll(); stalled == nil || len(finished) != 1 || finished[stalled.second.area] > 0 {
+		t.Fatalf("while one stretch is stalled, these searches end: %v", finished)
+	}
+	for _, n := range finished {
+		if n != 2 {
+			t.Errorf("the other stretch has had %d searches, want 2", n)
+		}
+	}
+	if got := f.second.unfinished(); len(got) != 2 {
+		t.Errorf("periods %v are unfinished, want both", got)
+	}
+	f.finish(f.runGuarded(*stalled))
+	if runAll(); len(f.second.unfinished()) > 0 {
+		t.Errorf("after the stall, periods %v are unfinished", f.second.unfinished())
+	}
+}
