@@ -36,6 +36,7 @@ type orderedSeal struct {
 	window       treaty.Window
 	digest       treaty.Hash
 	root         treaty.Hash // the batch's Merkle root; zero under accords whose seals have none
+	count        uint32      // the number of detections that the seal states
 	arrived      bool        // the batch has arrived and is stored
 	earliest     treaty.Time // the time of the arrived batch's earliest measurement
 	searchSeq    uint64      // eventSearches.seq after the batch arrived
@@ -48,6 +49,12 @@ type orderedSeal struct {
 // matches reports whether b names the same nation and window as the seal.
 func (s *orderedSeal) matches(b *treaty.Batch) bool {
 	return s.nation == b.Nation && s.window == b.Window
+}
+
+// describes reports whether a seal's count and Merkle root are those of its batch. The tally rejects every record that
+// cites a detection beyond the count, so such a detection must never be evidence.
+func describes(count uint32, root treaty.Hash, b *treaty.Batch) bool {
+	return len(b.Detections) == int(count) && (root.IsZero() || root == b.Root())
 }
 
 // arrivedBatch is an encoded batch that a peer has pushed, or the result of a fetch.
@@ -74,7 +81,7 @@ func (c *batchCollector) knows(seal treaty.Hash) bool { return c.seals[seal] != 
 func (c *batchCollector) expect(r *treaty.Record, late bool) {
 	s := &orderedSeal{
 		id: r.ID, nation: r.Nation, window: r.Seal.Window, digest: r.Seal.Digest, root: r.Seal.Root,
-		late: late,
+		count: r.Seal.Count, late: late,
 	}
 	// A window stays open for longer than SealWait only while the network stands still.
 	policy, now := &c.cfg.Net.Accord.Policy, c.cfg.Clock()
@@ -148,9 +155,9 @@ func (c *batchCollector) deliver(digest treaty.Hash, b *treaty.Batch) {
 				slog.String("of", string(b.Nation)), slog.Uint64("of_window", uint64(b.Window)))
 			continue
 		}
-		if !s.root.IsZero() && s.root != b.Root() {
+		if !describes(s.count, s.root, b) {
 			s.givenUp = true
-			c.cfg.Log.Warn("a seal's root does not match its batch, so no detection of it can be proved; "+
+			c.cfg.Log.Warn("a seal's count or root does not match its batch, so its detections cannot be proved; "+
 				"it is not evidence", slog.String("nation", string(s.nation)), slog.Uint64("window", uint64(s.window)))
 			continue
 		}

@@ -145,7 +145,7 @@ func (c *Config) sealedBatch(seal tally.SealView) (*treaty.Batch, error) {
 		return nil, err
 	}
 	leaf, err := leafOf(index, entry)
-	if err != nil || !leaf.Record.Seal.Root.IsZero() && leaf.Record.Seal.Root != b.Root() {
+	if err != nil || !describes(seal.Count, leaf.Record.Seal.Root, b) {
 		return nil, err
 	}
 	return b, nil
