@@ -15,13 +15,12 @@ import (
 // bytes of the allowance as it has. Every other record uses the allowance. A nation that exceeds it is paused: the tally
 // refuses its records until ledger time has advanced in proportion to the excess.
 
-const (
-	// MaxAllowance is the size of the allowance in bytes. It holds the withdrawal of a long barrage many times, or twice
-	// the longest backlog of records that can wait to be ordered.
-	MaxAllowance = 32 << 20
-	// pausePerByte limits a nation without an allowance to 1 kB a second.
-	pausePerByte = time.Millisecond
-)
+// MaxAllowance is the size of the allowance in bytes. It holds the withdrawal of a long barrage many times, or twice
+// the longest backlog of records that can wait to be ordered. Only ShrinkLimits changes it.
+var MaxAllowance = 32 << 20
+
+// pausePerByte limits a nation without an allowance to 1 kB a second.
+const pausePerByte = time.Millisecond
 
 // Allowance describes how much a nation may add to the ledger.
 type Allowance struct {
@@ -67,20 +66,20 @@ func (s *State) spendAllowance(i int, r *treaty.Record, rejected bool, now treat
 		n.spent -= min(n.spent, size)
 		return
 	}
-	if n.spent += size; n.spent <= MaxAllowance {
+	if n.spent += size; int(n.spent) <= MaxAllowance {
 		return
 	}
 	// If too many nations were paused, ledger time could stop, and no pause would ever end.
 	if len(s.PausedSince(now)) < s.net.F {
-		n.pausedUntil = min(now.Add(time.Duration(n.spent-MaxAllowance)*pausePerByte), maxTime)
+		n.pausedUntil = min(now.Add(time.Duration(int(n.spent)-MaxAllowance)*pausePerByte), maxTime)
 	}
-	n.spent = MaxAllowance
+	n.spent = uint32(MaxAllowance)
 }
 
 // checkAllowance validates the allowance of a decoded nation.
 func (m *storedNation) checkAllowance(p *treaty.Policy) error {
 	switch {
-	case m.Spent > MaxAllowance:
+	case m.Spent > uint32(MaxAllowance):
 		return fmt.Errorf("%d bytes exceed the allowance of %d", m.Spent, MaxAllowance)
 	case !validTime(m.PausedUntil):
 		return fmt.Errorf("end of pause %d is out of range", m.PausedUntil)

@@ -39,7 +39,7 @@ func (w *war) flood(k treaty.Nation) (n int) {
 // Would catch a nation that adds rejected records without end, a pause that a restart ends or that never ends, a
 // refusal that changes the state, a pause of more than f nations, and older rules that change.
 func TestAllowance(t *testing.T) {
-	const whole = tally.MaxAllowance / junkBytes
+	whole := tally.MaxAllowance / junkBytes
 	w := newWar(t, 4, 6, 25e6)
 	if got := w.flood("DNK"); got != whole+1 {
 		t.Fatalf("%d records before the pause", got)

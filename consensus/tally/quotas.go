@@ -20,15 +20,22 @@ const (
 
 // Under rules 6 a nation has quotas in each stretch. Their unit is a front: a barrage of 30 guns that lasts for the
 // default horizon of 2 hours. It causes about 17,000 incidents and 8,400 breaches, which cite 68 detections each.
-const (
+var (
 	// frontIncidents is the number of a front's incidents. The nations take turns to propose them, and any quorum must
 	// have room for all.
 	frontIncidents = 18_000
-	// citesPerIncident is the mean number of detections that a nation's incidents may cite.
-	citesPerIncident = 96
 	// frontVoteCites is the quota for the citations of a nation's BREACH votes. It is a quarter of a front's citations,
 	// which suffices because only unconfirmed votes are charged (see confirmedCites).
 	frontVoteCites = 1 << 17
+)
+
+// ShrinkLimits lowers the allowance and a front's quotas for the whole process, so that a simulated nation reaches them
+// within seconds. The tally then disagrees with every real one, so only a rehearsal may call it, before nodes start.
+func ShrinkLimits() { MaxAllowance, frontIncidents, frontVoteCites = 128<<10, 360, 4<<10 }
+
+const (
+	// citesPerIncident is the mean number of detections that a nation's incidents may cite.
+	citesPerIncident = 96
 
 	// A stretch has room for one front for each frontLengthMm or part of it, and for at most maxFronts. All places
 	// outside the stretches together have room for maxFronts.

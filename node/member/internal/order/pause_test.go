@@ -69,7 +69,8 @@ func TestFloodIsPaused(t *testing.T) {
 			lead()
 		}
 		ordered := tallyledger.LastSeq(l, "DNK")
-		if _, size := l.Tentative(); size > tally.MaxAllowance+2*treaty.MaxRecord || size < tally.MaxAllowance {
+		if _, size := l.Tentative(); int(size) > tally.MaxAllowance+2*treaty.MaxRecord ||
+			int(size) < tally.MaxAllowance {
 			t.Fatalf("the ledger has %d bytes", size)
 		}
 		for range 4 {
