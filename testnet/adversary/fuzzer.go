@@ -71,6 +71,11 @@ func (f *fuzzer) readLedger(ctx context.Context, api http.Handler) {
 	}
 }
 
+// ownStatus returns the nation's entry in its node's status, which has the numbers of its records.
+func (f *fuzzer) ownStatus(h node.AdversaryAPI) view.Member {
+	return h.Status().Network.Members[f.Net.Index(f.Nation)]
+}
+
 // Run generates a record every 300 ms, and submits most of these records through the node. The remaining records, and
 // those that the node refuses, it signs itself and sends directly to the peers, with an implausible signing time and
 // the nation's next record number.
@@ -95,7 +100,7 @@ func (f *fuzzer) Run(ctx context.Context, h node.AdversaryAPI) error {
 				return
 			}
 		}
-		self := h.Status().Network.Members[f.Net.Index(f.Nation)]
+		self := f.ownStatus(h)
 		r, err := signer.SignRecord(self.LastSeq+uint64(self.Waiting)+1, signedAt, body)
 		// Do not send a record that breaks the accord's rules: the peers would then ignore this nation for a minute.
 		if err != nil || r.CheckRules(f.Net.Accord.Policy) != nil {

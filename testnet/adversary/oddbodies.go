@@ -67,19 +67,28 @@ func (o *oddBodies) anyID() treaty.Hash {
 	return oneOf(o.rng, verdict, o.recent(o.incidents), o.recent(o.seals), o.recent(o.consultations))
 }
 
+// assessment returns a plausible assessment. It accuses the party if the finding is a BREACH.
+func (o *oddBodies) assessment(
+	now treaty.Time, f treaty.Finding, party treaty.Party, cites treaty.Cites,
+) treaty.Assessment {
+	accord := o.Net.Accord
+	a := treaty.Assessment{
+		Finding: f, Class: treaty.ClassMortar, Time: now, Position: accord.Lines[0].Vertices[0],
+		Covariance: treaty.Covariance{EE: 1, NN: 1}, Confidence: treaty.ConfidenceHigh,
+		Control: treaty.PartyOdds{A: treaty.Certain}, Contributors: []treaty.Nation{o.Nation}, Cites: cites,
+		Modalities: []treaty.Modality{treaty.ModalityAcoustic}, Reasons: []treaty.Reason{treaty.ReasonNotIndependent},
+	}
+	if f == treaty.Breach {
+		a.Party, a.Clause = party, oneOf(o.rng, accord.Clauses...).ID
+	}
+	return a
+}
+
 func (o *oddBodies) plausible(now treaty.Time) treaty.Body {
 	accord := o.Net.Accord
 	party, place := oneOf(o.rng, accord.Parties...).Code, accord.Lines[0].Vertices[0]
 	cites := treaty.Cites{{Seal: o.recent(o.seals), Indexes: []uint32{0}}}
-	assessment := treaty.Assessment{
-		Finding: oneOf(o.rng, treaty.Breach, treaty.NoBreach, treaty.Inconclusive), Class: treaty.ClassMortar,
-		Time: now, Position: place, Covariance: treaty.Covariance{EE: 1, NN: 1}, Confidence: treaty.ConfidenceHigh,
-		Control: treaty.PartyOdds{A: treaty.Certain}, Contributors: []treaty.Nation{o.Nation}, Cites: cites,
-		Modalities: []treaty.Modality{treaty.ModalityAcoustic}, Reasons: []treaty.Reason{treaty.ReasonNotIndependent},
-	}
-	if assessment.Finding == treaty.Breach {
-		assessment.Party, assessment.Clause = party, oneOf(o.rng, accord.Clauses...).ID
-	}
+	assessment := o.assessment(now, oneOf(o.rng, treaty.Breach, treaty.NoBreach, treaty.Inconclusive), party, cites)
 	seal := &treaty.Seal{Window: treaty.WindowOf(now, accord.Policy.Window()) - 1, Prev: o.recent(o.seals)}
 	if o.rng.IntN(2) == 0 {
 		seal.Count, seal.Digest, seal.Root = 1, o.anyID(), oneOf(o.rng, o.anyID(), treaty.Hash{})

@@ -43,6 +43,7 @@
 //   - A change of accord: a nation may join or leave, the line may move, and the draft may fail.
 //   - Hostile nations: up to f, and one in a stretch. Their nodes have a behaviour of testnet/adversary, their sensors
 //     may lie, and their officers work against the others. They may also go dark, or help with no verdict.
+//     In the protocol tier, under rules 6 and without a change of accord, one may be an adversary.Glutton instead.
 //   - Officers, who report harm, review events, file notices, request consultations, withdraw verdicts (also an ended
 //     accord's), and hold inquiries: early, late, twice, on the same subject, and without a result.
 //   - An auditor, who checks a saved ledger and the witnesses' recordings.

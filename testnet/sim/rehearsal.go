@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/consensus/tally"
 	"truceline/internal/sleep"
 	"truceline/node"
 	officers "truceline/node/access"
@@ -47,7 +48,7 @@ type Rehearsal struct {
 }
 
 // Draw generates a random run of a ceasefire. The run must be played alone in its process, because it redirects
-// http.DefaultTransport to the simulated listeners.
+// http.DefaultTransport to the simulated listeners, and may shrink the tally's limits.
 func (k Rehearsal) Draw(seed uint64, sizes []int) *Run {
 	rng := rand.New(rand.NewPCG(seed, 42))
 	r := &Run{Seed: seed, Nations: sizes[rng.IntN(len(sizes))], rng: rng}
@@ -91,6 +92,9 @@ type rehearsal struct {
 }
 
 func (r *Run) rehearse(t *testing.T) {
+	if r.plot.Glutton != nil {
+		tally.ShrinkLimits()
+	}
 	h := r.newRehearsalFor(t)
 	defer func() { r.promises, r.weapons = h.checker.Outcomes(), h.checker.Weapons() }()
 	runtime.MemProfileRate = heapSampleBytes
@@ -117,6 +121,9 @@ func (r *Run) rehearse(t *testing.T) {
 	h.checker.ExpectCalm(t.Context())
 	stopSensors()
 	h.audit(t.Context())
+	if r.plot.Glutton != nil { // for a minute, the sites cache their answers to the audit's hundreds of verdicts
+		h.sleepUntil(h.now().Add(time.Minute))
+	}
 	last := h.usageSince(idle)
 	last.Running = lastingGoroutines() // the first measurement cannot wait, because the plot follows it
 	h.say("a machine holds %s; at first it held %s", last, first)
@@ -220,6 +227,10 @@ func (h *rehearsal) begin() {
 	if p.Tenure != 0 {
 		h.say("the leader changes every %s", p.Tenure)
 	}
+	if g := p.Glutton; g != nil {
+		h.say("%s will instead use up its quotas from %s on, and be silent by %s", g.Nation, plot.Clock(g.From),
+			plot.Clock(g.Until))
+	}
 	if a := p.Attack; a != nil {
 		h.say("%v will see a column of %d, until the sensors are destroyed at %s", a.Witnesses, a.Vehicles,
 			plot.Clock(a.Blinded))
@@ -284,7 +295,9 @@ func (h *rehearsal) open(a *plot.Accord) *accord {
 		if h.plot.IsHostile(k) {
 			o.Hostile[i] = func(w *World, i int) node.Tamper {
 				cast := w.newTamper(i, h.plot.CastUnder(a, k))
-				switch {
+				switch g := h.plot.Glutton; {
+				case g != nil && g.Nation == k:
+					return adversary.NewGlutton(w.self(i), g.From, g.Until)
 				case slices.Contains(h.plot.Liars, k):
 					return adversary.All{newPerjurer(), cast}
 				case slices.Contains(h.plot.Shirkers, k):

@@ -41,6 +41,8 @@ type Plot struct {
 	Liars []treaty.Nation
 	// Shirkers are the hostile nations that help with no verdict.
 	Shirkers []treaty.Nation
+	// Glutton is nil in most plots.
+	Glutton *Glutton
 	// Reviewer is the nation whose duty officer reviews each assessment, or "".
 	Reviewer treaty.Nation
 	// ThinLinks maps a nation to the capacity of its link, in bits a second.
@@ -168,6 +170,7 @@ func Draw(seed uint64, o Options) *Plot {
 	d.drawDrift()
 	d.drawMovements()
 	d.drawTenure()
+	d.drawGlutton()
 	if d.Modelled && d.Prunes() && len(d.Hostile) == 0 && len(d.Accords) == 1 {
 		// The nodes can then forget all acts: no hostile nation keeps them busy, and no ended accord freezes a tally.
 		d.End = d.End.Add(aftermathFor)
@@ -325,6 +328,9 @@ func (p *Plot) String() string {
 	}
 	for _, k := range slices.Sorted(maps.Keys(p.Hostile)) {
 		parts = append(parts, fmt.Sprintf("%s:%s", k, p.Hostile[k]))
+	}
+	if p.Glutton != nil {
+		parts = append(parts, "glutton")
 	}
 	if p.Attack != nil {
 		parts = append(parts, "ground-attack")

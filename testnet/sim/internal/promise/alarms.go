@@ -44,6 +44,9 @@ func (a alarm) names(k treaty.Nation) bool { return strings.Contains(a.About+" "
 // lossKinds are the kinds of the conditions that tell of lost or endangered data. They are tasks, and not faults.
 var lossKinds = []string{"messages-lost", "dead-letters", "sensors-late", "evidence-lost", "key-elsewhere"}
 
+// floodKind is the task that names a nation which has flooded the ledger, or has been paused, within the last hour.
+const floodKind = "nation-floods"
+
 // alarms returns the alarms in a nation's status. `fails` is true if the command's exit code is not 0.
 func (c *Checker) alarms(ctx context.Context, k treaty.Nation) (_ []alarm, fails bool, _ error) {
 	var status struct {
@@ -61,7 +64,7 @@ func (c *Checker) alarms(ctx context.Context, k treaty.Nation) (_ []alarm, fails
 		// A hostile leader causes these alarms, which must end soon after an honest one has taken over.
 		byLeader := len(c.plot.Hostile) > 0 && slices.Contains([]string{"no-leader", "leader-slow"}, a.Kind) &&
 			(leader == "" || c.plot.IsHostile(leader) || time.Since(a.Since) < lasting)
-		return byLeader || a.Class != "fault" && !slices.Contains(lossKinds, a.Kind)
+		return byLeader || a.Class != "fault" && a.Kind != floodKind && !slices.Contains(lossKinds, a.Kind)
 	}), err != nil, nil
 }
 
@@ -261,6 +264,10 @@ func (c *Checker) ExpectCalm(ctx context.Context) {
 		lostEvidence := replaced || fs.at(k, 0, now(), plot.LostRawLog, plot.FullDisk)
 		hadBacklog := fs.at(k, now().Add(-lateAlarmFor), now(), plot.PowerCut, plot.Pause, plot.BadMessages, plot.FullDisk)
 		alarms, _, err := c.alarms(ctx, k)
+		if g := c.plot.Glutton; g != nil && now() > g.Until {
+			named := slices.ContainsFunc(alarms, func(a alarm) bool { return a.Kind == floodKind && a.names(g.Nation) })
+			c.expect(Alarms, named, now(), "%s does not report the flood of %s; it has %v", k, g.Nation, alarms)
+		}
 		alarms = slices.DeleteFunc(c.expectBlind(k, alarms), func(a alarm) bool {
 			byHostile := slices.ContainsFunc(hostile, a.names) && !slices.ContainsFunc(c.honest(), a.names) &&
 				a.Kind != "leader-slow"

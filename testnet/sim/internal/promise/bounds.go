@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"truceline/treaty"
 )
 
 // Usage is the number of goroutines and the live heap of one machine, measured after a period without acts or faults.
@@ -31,7 +33,8 @@ const (
 	fetchesPerPeer = 4
 	heapMargin     = 24e6
 	heapPerAccord  = 8e6
-	// The model judge's sensors report so little that the evidence hardly counts, unless radars follow a column.
+	// The model judge's sensors report so little that the evidence hardly counts, unless radars follow a column or
+	// a nation proposes hundreds of false incidents.
 	modelledHeapMargin = 12e6
 )
 
@@ -53,7 +56,9 @@ func (c *Checker) ExpectBounded(first, last Usage) {
 			(n-1)*goroutinesPerPeer,
 		HeapBytes: first.HeapBytes + heapMargin + int64(ended)*heapPerAccord,
 	}
-	if c.plot.Modelled && c.plot.Attack == nil {
+	if c.plot.Glutton != nil { // its own node tries to restore each file that it has invented
+		limit.Goroutines += int(treaty.MaxOpenExhibitBytes/treaty.MaxExhibitFile) / n
+	} else if c.plot.Modelled && c.plot.Attack == nil {
 		limit.HeapBytes -= heapMargin - modelledHeapMargin
 	}
 	if c.plot.Modelled {

@@ -27,6 +27,7 @@
 //     stand on contested ground, under any accord. Every node must raise `sector-blind`, unless its machine is new.
 //   - One account. A new route of the node fails until routes.go says what it shows. Around a change of accord, a site
 //     may lack the breaches of the last 90 s before the time that it states.
+//   - Alarms. `nation-floods`, which also reports a pause, must name no honest nation, and must name a plot.Glutton.
 //   - Secrecy. public.txt lists the JSON keys and metrics that may be public. No id of an honest nation's seal, batch
 //     or attestation may be public, unless a hostile government has put it into its own answer.
 //   - Correction. The checker counts a breach's remaining sources from the records. It looks for each correction in
