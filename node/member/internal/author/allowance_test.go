@@ -12,6 +12,8 @@ import (
 	"truceline/treaty/treatytest"
 )
 
+func init() { tally.MaxAllowance = 4 << 20 } // so that it is spent quickly
+
 // hostileOrder is AUT's Author under a leader that delays its records, rolls them back, and has them rejected.
 type hostileOrder struct {
 	t           *testing.T
