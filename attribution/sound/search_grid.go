@@ -183,6 +183,22 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 	near := make([]voterDistance, 0, len(vs))
 	var peaks []peak
 	cellSlackS := g.halfDiagonalM / speed // the part of the tolerance that is due to the cell's size
+	// peaksOf returns the origin times for a place, or for any place within radiusM of it. It reuses `peaks`.
+	peaksOf := func(near []voterDistance, radiusM float64) []peak {
+		slackS := cellSlackS + num.Mul(1+g.travelTolerance, radiusM/speed)
+		first, last := bins, -1
+		for _, n := range near {
+			g.s.spend(len(vs[n.voter].timesS))
+			travel := math.Sqrt(n.d2) / speed
+			lo, hi := votes.vote(&vs[n.voter], travel+t0, slackS+num.Mul(g.travelTolerance, travel), inv, least, most)
+			first, last = min(first, lo), max(last, hi)
+		}
+		if last < 0 {
+			return peaks[:0]
+		}
+		return votes.collectPeaks(peaks[:0], first, last, need)
+	}
+	patches := make([]patch, g.cols/patchCells+1)
 	rows := rowVoters{voters: vs, delta: make([]int, g.cols+1)}
 	for cell, col := 0, 0; cell < int(g.cols*g.rows); cell, col = cell+1, col+1 {
 		if cell == 0 || col == g.cols {
@@ -195,8 +211,20 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 			if cell/g.cols%blockCells == 0 {
 				clear(best)
 			}
+			if cell/g.cols%patchCells == 0 {
+				clear(patches)
+			}
 		}
 		if rows.inRange += rows.delta[col]; rows.inRange < need {
+			continue
+		}
+		p := &patches[col/patchCells]
+		if !p.isTested {
+			var radiusM float64
+			near, radiusM = g.votersOfPatch(near[:0], vs, cell)
+			p.isTested, p.mayHavePeak = true, len(near) >= need && len(peaksOf(near, radiusM)) > 0
+		}
+		if !p.mayHavePeak {
 			continue
 		}
 		x, _ := g.centre(cell)
@@ -210,18 +238,7 @@ func (g *grid) sweep(need int, free []bool) []candidate {
 		if len(near) < need {
 			continue
 		}
-		first, last := bins, -1
-		for _, n := range near {
-			g.s.spend(len(vs[n.voter].timesS))
-			travel := math.Sqrt(n.d2) / speed
-			lo, hi := votes.vote(&vs[n.voter], travel+t0, cellSlackS+num.Mul(g.travelTolerance, travel), inv, least,
-				most)
-			first, last = min(first, lo), max(last, hi)
-		}
-		if last < 0 {
-			continue
-		}
-		peaks = votes.collectPeaks(peaks[:0], first, last, need)
+		peaks = peaksOf(near, 0)
 		for _, p := range peaks {
 			c := candidate{maxSensors: p.votes, cell: cell, t: t0 + num.Mul(float64(p.end)-0.5, g.binS)}
 			at := uint64(uint64(col/blockCells)*spans) + uint64(int((c.t-t0)/span))

@@ -39,3 +39,24 @@ func (a *rowVoters) enter(g *grid, y float64) {
 		a.delta[min(max(0, int((v.x+wide-g.x0)/g.cellM)+2), g.cols)]--
 	}
 }
+
+// A patch is a square of patchCells by patchCells cells. Its centre gets every vote that one of its cells would get,
+// under a wider tolerance. Most patches have too few even so, and grid.sweep skips their cells.
+type patch struct{ isTested, mayHavePeak bool }
+
+const patchCells = 3
+
+// votersOfPatch appends to `near` the voters in range of any cell in the patch of the given cell, with their distances
+// from its centre. It also returns the radius around that centre which holds the centres of all its cells.
+func (g *grid) votersOfPatch(near []voterDistance, vs []voter, cell int) (_ []voterDistance, radiusM float64) {
+	middle := func(i int) float64 { return num.Mul(float64(i-i%patchCells)+float64(patchCells/2.0), g.cellM) }
+	x, y := g.x0+middle(cell%g.cols), g.y0+middle(cell/g.cols)
+	radiusM = float64((patchCells-1)*g.cellM*math.Sqrt2/2) + 1 // a metre for rounding errors
+	for i := range vs {
+		v := &vs[i]
+		if d2 := num.Sq(v.x-x) + num.Sq(v.y-y); d2 <= num.Sq(math.Sqrt(v.reach2)+radiusM) {
+			near = append(near, voterDistance{i, d2})
+		}
+	}
+	return near, radiusM
+}
