@@ -71,7 +71,9 @@ func (q *examination) landedOn(blast *event.Event, predicted bool) treaty.Party 
 	if r.watch.Honest(sealed) == 0 || q.scene.air.MayBeStrike(blast, r.watch) {
 		return ""
 	}
-	_, held := passesLeaveOut(r, func(of subset) (struct{}, bool) { return struct{}{}, landed(r.review.Find(r.runOf(of))) })
+	_, held := passesLeaveOut(r, func(of subset) (struct{}, bool) {
+		return struct{}{}, landed(r.review.Find(r.runOf(of)))
+	})
 	if !held {
 		return ""
 	}

@@ -189,7 +189,8 @@ func (q *examination) continuesFire(blast *event.Event) bool {
 			event.Match(e.Members, treaty.NewCites(q.event.Members)) < sameshot.MinOverlap
 	}
 	// Classifying the neighbours is costly.
-	if !slices.ContainsFunc(q.blasts(), isEarlier) && (q.whole == nil || !slices.ContainsFunc(q.whole.blasts(), isEarlier)) {
+	if !slices.ContainsFunc(q.blasts(), isEarlier) &&
+		(q.whole == nil || !slices.ContainsFunc(q.whole.blasts(), isEarlier)) {
 		return false
 	}
 	earlier := q.neighbours().beside(blast).where(func(b neighbour) bool { return b.Time < blast.Time })

@@ -73,8 +73,8 @@ func (h *secondSearcher) assessProbe(
 	return false, pending
 }
 
-// findVoters returns the detections from which a probe looks for a site's blasts: its leads, and any sound around a sign of
-// fire that names no place, such as the bearing of a flash. Those prove nothing unless an honest nation has one.
+// findVoters returns the detections from which a probe looks for a site's blasts: its leads, and any sound around a
+// sign of fire that names no place, such as the bearing of a flash. Such signs prove nothing without an honest nation.
 func (at *site) findVoters() map[treaty.Ref]bool {
 	voters := maps.Clone(at.leads)
 	signs := slices.DeleteFunc(slices.Clone(at.near), func(x *event.Evidence) bool {

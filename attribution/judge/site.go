@@ -85,8 +85,8 @@ func (s *site) add(o suspicion, w treaty.Watch) {
 }
 
 // A search without one set of watchers may take the given steps for each arrival around its site, and at least those of
-// minArrivals. The arrivals of the e nations that have most do not count, so a flood buys no time. The search that omits
-// all liars has only honest evidence, so no lie can exhaust it.
+// minArrivals. The arrivals of the e nations that have most do not count, so a flood buys no time. The search that
+// omits all liars has only honest evidence, so no lie can exhaust it.
 const (
 	probeSteps, searchSteps = 4000, 100_000
 	minArrivals             = 500

@@ -10,7 +10,7 @@ import (
 	"truceline/treaty"
 )
 
-// strike describes the flight that ended in a blast: the party from whose ground it came, and the kind of flying object.
+// strike describes the flight that ended in a blast: the party from whose ground it came, and its kind.
 type strike struct {
 	party treaty.Party
 	kind  treaty.FlightKind

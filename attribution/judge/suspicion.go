@@ -166,7 +166,7 @@ func around(seed event.Lead, leads []event.Lead, fits func(l event.Lead, metres,
 func (h *secondSearcher) dueIn(ev []*event.Evidence) map[treaty.Ref]bool {
 	origins := map[treaty.Ref]treaty.Time{}
 	for i := range h.Events {
-		if e := &h.Events[i]; e.Time >= h.From.Add(-soundTravel) {
+		if e := &h.Events[i]; h.isAudible(e) {
 			for _, r := range slices.Concat(e.Members, e.Tracks) {
 				origins[r] = e.Time
 			}
@@ -175,13 +175,18 @@ func (h *secondSearcher) dueIn(ev []*event.Evidence) map[treaty.Ref]bool {
 	type explained struct{ heard, origin treaty.Time }
 	due, last := map[treaty.Ref]bool{}, map[sensor]explained{}
 	for _, x := range ev {
+		if x.Detection.Status != nil {
+			continue
+		}
 		t, k := x.Detection.Time.Value, sensor{x.Nation, x.Detection.Sensor}
 		if origin, ok := origins[x.Ref]; ok && origin <= t && t.Sub(origin) < soundTravel {
 			t, last[k] = origin, explained{t, origin}
 		} else if before, ok := last[k]; ok && t.Sub(before.heard).Seconds() <= sameshot.EchoTime {
 			t = before.origin
 		}
-		due[x.Ref] = t >= h.From && t < h.Until
+		if t >= h.From && t < h.Until {
+			due[x.Ref] = true
+		}
 	}
 	return due
 }

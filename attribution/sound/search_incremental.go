@@ -41,8 +41,8 @@ type Completion struct {
 	Budget *Budget
 }
 
-// Complete returns the events in m, given some that are certain. It trusts every nation of m. The result is empty if the
-// budget does not suffice.
+// Complete returns the events in m, given some that are certain. It trusts every nation of m. The result is empty if
+// the budget does not suffice.
 func (j *Finder) Complete(m *PreparedEvidence, c Completion) []event.Event {
 	return j.eventsOf(m.sceneToComplete(c))
 }

@@ -16,6 +16,9 @@ import (
 // of an earlier search again, and sweeps the grid only with the arrivals that are suspect. It omits the steps that only
 // discard events or widen their regions, so its events must not be judged for a verdict.
 
+// A blast is sought within placeErrorM and placeErrorS of the origin that a radar has extrapolated.
+const placeErrorM, placeErrorS = 1600, 20
+
 // Probe selects what [Finder.Probe] looks for.
 type Probe struct {
 	// Hints holds blasts that were found with further nations' evidence.
@@ -53,7 +56,7 @@ func (j *Finder) Probe(m *PreparedEvidence, c Completion, p Probe) (events []eve
 	for i := range s.sights {
 		if w := &s.sights[i]; w.NamesPlace() && p.Voters[s.ev[w.Evidence].Ref] && (w.End == sight.Landing) == p.Landings {
 			x, y, _ := sight.PlaceOf(s.sights[i : i+1])
-			s.probe.places = append(s.probe.places, origin{x, y, w.Origin(ground.Vec{x, y, w.At[2]})})
+			s.probe.addPlace(origin{x, y, w.Origin(ground.Vec{x, y, w.At[2]})})
 		}
 	}
 	for i := range p.Hints {
@@ -72,6 +75,15 @@ func (j *Finder) Probe(m *PreparedEvidence, c Completion, p Probe) (events []eve
 	return j.eventsOf(s), true
 }
 
+// addPlace adds a place, unless it has one nearby: several radars track one round.
+func (p *probe) addPlace(o origin) {
+	if !slices.ContainsFunc(p.places, func(k origin) bool {
+		return num.Norm3(k.x-o.x, k.y-o.y, 0) < placeErrorM/4 && math.Abs(k.t-o.t) < placeErrorS/4
+	}) {
+		p.places = append(p.places, o)
+	}
+}
+
 // runProbe is searcher.run for a probe.
 func (h *searcher) runProbe(cells int) {
 	g, ready := h.g, h.fitHints()
@@ -84,8 +96,8 @@ func (h *searcher) runProbe(cells int) {
 	h.acceptRepeats()
 }
 
-// fitHints fits the probe's hints. It accepts those that leave no doubt, and returns the others, which must compete with
-// the candidates of a sweep.
+// fitHints fits the probe's hints. It accepts those that leave no doubt, and returns the others, which must compete
+// with the candidates of a sweep.
 func (h *searcher) fitHints() (ready []trial) {
 	s, c := h.s, h.g.c
 	for i := range s.probe.hints {
@@ -137,12 +149,11 @@ func (h *searcher) sweepVoters() []candidate {
 	return all
 }
 
-// sweepAround is like sweep, but only for the cells and origin times within the error of a radar's extrapolation from o.
+// sweepAround is like sweep, but only for the cells and origin times around o.
 func (g *grid) sweepAround(o origin, need int, free []bool) []candidate {
-	const radiusM, slackS = 1500, 20
 	span := func(offsetM float64, cells int) (first, n int) {
-		first = max(0, int((offsetM-radiusM)/g.cellM))
-		return first, min(cells, int(math.Floor((offsetM+radiusM)/g.cellM))+1) - first
+		first = max(0, int((offsetM-placeErrorM)/g.cellM))
+		return first, min(cells, int(math.Floor((offsetM+placeErrorM)/g.cellM))+1) - first
 	}
 	col, cols := span(o.x-g.x0, g.cols)
 	row, rows := span(o.y-g.y0, g.rows)
@@ -150,9 +161,14 @@ func (g *grid) sweepAround(o origin, need int, free []bool) []candidate {
 		return nil
 	}
 	s, near := *g.s, *g
-	s.query.originTimes = &interval{o.t - slackS, o.t + slackS}
+	s.query.originTimes = &interval{o.t - placeErrorS, o.t + placeErrorS}
 	near.s, near.cols, near.rows = &s, cols, rows
 	near.x0, near.y0 = g.x0+num.Mul(float64(col), g.cellM), g.y0+num.Mul(float64(row), g.cellM)
+	free = slices.Clone(free)
+	for p := range free {
+		after := s.picks[p].timeS - o.t
+		free[p] = free[p] && after > -placeErrorS && after < placeErrorS+g.c.reachM/s.air.speedMps
+	}
 	found := near.sweep(need, free)
 	g.binS = max(g.binS, near.binS)
 	for i := range found {

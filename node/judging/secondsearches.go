@@ -12,7 +12,7 @@ import (
 )
 
 // Each period gets a second search when all its events have had their last look, and again after each backfill. A first
-// job lists the suspected areas, and each of those then gets a job of its own. An area has one job at a time, beside the
+// job lists the suspected areas, and each of those then gets its own job. An area has one job at a time, beside the
 // first searches and the other areas' jobs, so a liar who provokes costly ones delays no finding elsewhere.
 
 const (
