@@ -36,6 +36,8 @@ type partyBacklog struct {
 // the closing of a consultation.
 type mark struct {
 	index uint64
+	// seen is the log index below which the governments knew the verdicts (see Filer.seenBy).
+	seen  uint64
 	event treaty.ConsultationEvent
 	at    treaty.Time
 	// until is the time before which acts are covered, even if their verdicts follow.
@@ -53,11 +55,11 @@ func (p *partyBacklog) markBefore(i uint64) mark {
 }
 
 // follow applies the consultation's entry c, which has the log index i.
-func (p *partyBacklog) follow(i uint64, c *treaty.Consultation) {
+func (p *partyBacklog) follow(i, seen uint64, c *treaty.Consultation) {
 	last := p.markBefore(i)
 	switch {
 	case c.Event == treaty.EventTrigger, c.Event == treaty.EventAsked, c.Event == treaty.EventClosed:
-		m := mark{i, c.Event, c.LedgerTime, max(c.LedgerTime, last.until)}
+		m := mark{i, seen, c.Event, c.LedgerTime, max(c.LedgerTime, last.until)}
 		if c.Grounds != nil {
 			m.until = max(m.until, c.Grounds.Until)
 		}
@@ -68,7 +70,7 @@ func (p *partyBacklog) follow(i uint64, c *treaty.Consultation) {
 		}
 	}
 	if m := p.markBefore(index.End); m != last {
-		p.breaches, p.read, p.askedAt = nil, m.index, 0
+		p.breaches, p.read, p.askedAt = nil, m.seen, 0
 	}
 	p.inRound = c.Full != 0
 }
@@ -126,12 +128,30 @@ func (f *Filer) readConsultations(size uint64) error {
 			if err != nil {
 				return err
 			}
-			b.parties[c.Party].follow(i, c)
+			b.parties[c.Party].follow(i, f.seenBy(i, c), c)
 		}
 		b.next = i + 1
 	}
 	b.next = max(b.next, size)
 	return nil
+}
+
+// seenBy returns the log index below which the governments knew the verdicts, for the entry c with the log index i.
+// The answers that close a consultation can be old, and a hostile government can time the last. So a closing counts
+// from its f+1st latest answer.
+func (f *Filer) seenBy(i uint64, c *treaty.Consultation) uint64 {
+	var closing []uint64
+	for _, a := range c.Answers {
+		if c.Event == treaty.EventClosed && a.Stance == treaty.StanceClose {
+			at, _, _ := f.Ledger.Find(a.Record)
+			closing = append(closing, at)
+		}
+	}
+	if len(closing) <= f.Net.F {
+		return i
+	}
+	slices.Sort(closing)
+	return closing[len(closing)-1-f.Net.F]
 }
 
 // readBreaches adds a party's uncovered breaches up to a log index.
@@ -180,7 +200,7 @@ func (f *Filer) isCovered(p *partyBacklog, v index.FinalVerdict, before uint64) 
 		return f.isCovered(p, earlier, before)
 	case !restored:
 		return v.Verdict.TriggerTime() < m.until, false, nil
-	case m.index > v.Index:
+	case m.seen > v.Index:
 		return true, true, nil
 	// The tally restores a barrage in one step, and may begin its round after the first of those verdicts.
 	case m.event == treaty.EventTrigger && f.Net.Accord.Policy.EntryTime(m.at) >= v.Verdict.LedgerTime:

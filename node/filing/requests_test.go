@@ -45,12 +45,14 @@ func (d *desk) invade() (dismiss func()) {
 	}
 }
 
-func (d *desk) closeConsultation() {
+func (d *desk) closeConsultation() { d.answerClose(d.Net.Nations()[:d.Net.Q]...) }
+
+func (d *desk) answerClose(governments ...treaty.Nation) {
 	id, ok := d.Tally().Consultation("A")
 	if !ok {
 		d.T.Fatal("there is no consultation to close")
 	}
-	for _, k := range d.Net.Nations()[:d.Net.Q] {
+	for _, k := range governments {
 		d.Answer(k, treaty.Answer{Consultation: id, Number: 1, Stance: treaty.StanceClose})
 	}
 	d.Advance(10 * time.Second)
@@ -91,6 +93,13 @@ func TestRestoredBreachesAreRequested(t *testing.T) {
 		"during a round":     {func(d *desk) { d.hideBreach()() }, false},
 		"when that is over":  {func(d *desk) { d.hideBreach()(); d.lapse() }, true},
 		"before the closing": {func(d *desk) { d.hideBreach()(); d.closeConsultation() }, false},
+		"closed by old answers": {func(d *desk) {
+			dismiss := d.hideBreach()
+			d.answerClose("AUT", "BEL")
+			d.lapse()
+			dismiss()
+			d.answerClose("DNK")
+		}, true},
 		"after a void round": {func(d *desk) {
 			d.fire(front)
 			dismiss := d.invade()
