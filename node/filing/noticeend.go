@@ -46,6 +46,9 @@ func (f *Filer) endNotice(ctx context.Context, end *treaty.Notice) (*FiledNotice
 	if missing := c.Needed - len(c.Ending) - 1; c.Counts() && missing > 0 {
 		filed.Warning = fmt.Sprintf("the notice counts until %d nations have signed its end, so ask %d more",
 			c.Needed, missing)
+	} else if !c.Counts() {
+		filed.Warning = "this retracts the nation's filing for good; if others complete the notice within two minutes, " +
+			"it may count nevertheless, so check truceline node notice list then"
 	}
 	var err error
 	if filed.Record, err = f.Submit(ctx, end); err != nil {

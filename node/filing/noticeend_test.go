@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/node/internal/index"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -58,5 +59,39 @@ func TestJoiningAnEnd(t *testing.T) {
 	end(d.filer("DNK"), 2, "$")
 	if n := d.filer("AUT").Notices()[0]; n.Ended != d.Now.Add(d.Net.Accord.Policy.SealAhead()) {
 		t.Errorf("after two ends: %+v", n)
+	}
+}
+
+// An end can precede a filing in the log, and yet be dated after that filing's ledger time. Would catch an index that
+// omits a notice which the judge counts, one that shows a retracted notice, and a retraction without a warning.
+func TestIndexCountsLikeTheJudge(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		ahead, pause time.Duration // the end's date; the time until the second filing
+		counts       bool
+	}{"dated ahead": {8 * time.Minute, time.Minute, true}, "just before": {0, 0, true}, "retracted": {0, 3 * time.Minute, false}} {
+		d := newDesk(t, treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = 6 }))
+		kind := treaty.ExceptReturnFire
+		n := treaty.Notice{Kind: kind, Party: "B", From: d.Now, Until: d.Now.Add(time.Hour), Classes: kind.Excusable()}
+		d.Submit("CZE", &n)
+		d.Advance(time.Minute)
+		end, now := n, d.Now.Add(15*time.Second)
+		end.End, d.Now = true, now.Add(c.ahead)
+		if filed, err := d.filer("CZE").Notice(t.Context(), &end, false); err != nil || !strings.Contains(filed.Warning, "retract") {
+			t.Errorf("%s: %+v, %v", name, filed, err)
+		}
+		d.Now = now.Add(5 * time.Second)
+		for range c.pause / time.Minute {
+			d.Advance(time.Minute)
+		}
+		d.Submit("BEL", &n)
+		for range 12 {
+			d.Advance(time.Minute)
+		}
+		d.finalize()
+		shown, err := d.index.Notices(d.Now, d.Now, index.End)
+		if counted := d.Tally().Docket(d.Now).Counted(2); err != nil || len(shown) != len(counted) || len(shown) > 0 != c.counts {
+			t.Errorf("%s: the judge counts %d notices, and the index %d: %v", name, len(counted), len(shown), err)
+		}
 	}
 }

@@ -39,6 +39,7 @@ type noticeStep struct {
 	nation treaty.Nation
 	notice treaty.Hash
 	index  uint64
+	place  uint64 // in the order of counting
 	signed treaty.Time
 	isEnd  bool
 }
@@ -83,7 +84,8 @@ func (x *Index) Notices(act, signedBy treaty.Time, before uint64) (notices []Not
 	return notices, nil
 }
 
-// noticeSteps returns the filings and ends of the notices whose period contains the given time, in log order.
+// noticeSteps returns the filings and ends of the notices whose period contains the given time, in the order in which
+// they count.
 func (x *Index) noticeSteps(act treaty.Time) (steps []noticeStep, _ error) {
 	for _, nation := range x.net.Nations() {
 		prefix := x.key(kindNotice, []byte(nation))
@@ -104,7 +106,24 @@ func (x *Index) noticeSteps(act treaty.Time) (steps []noticeStep, _ error) {
 			return nil, err
 		}
 	}
-	slices.SortFunc(steps, func(a, b noticeStep) int { return cmp.Compare(a.index, b.index) })
+	// The judge orders an end by its date, and a filing by ledger time, which lags. So an end counts after the later
+	// filings that it can follow there, or one nation could hide a notice that counts by dating its retraction ahead.
+	filings := map[treaty.Hash][]noticeStep{}
+	for _, s := range steps {
+		if !s.isEnd {
+			filings[s.notice] = append(filings[s.notice], s)
+		}
+	}
+	for i := range steps {
+		s := &steps[i]
+		s.place = 2 * s.index
+		for _, f := range filings[s.notice] {
+			if s.isEnd && f.signed.Add(-x.net.Accord.Policy.SealAhead()) <= s.signed {
+				s.place = max(s.place, 2*f.index+1)
+			}
+		}
+	}
+	slices.SortStableFunc(steps, func(a, b noticeStep) int { return cmp.Compare(a.place, b.place) })
 	return steps, nil
 }
 
