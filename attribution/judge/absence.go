@@ -82,14 +82,16 @@ func (s *Scene) evidenceWithin(c treaty.Circle) (near []*event.Evidence) {
 // withoutAbsent returns the blasts with only the arrivals that the scene of a second search holds. It omits those that
 // have too few left.
 func (s *Scene) withoutAbsent(blasts []event.Event) (left []event.Event) {
-	heard := map[treaty.Ref]bool{}
-	for _, x := range s.Sounds.Evidence() {
-		if event.Heard(x.Detection) {
-			heard[x.Ref] = true
-		}
-	}
 	for _, e := range blasts {
-		e.Members = slices.DeleteFunc(slices.Clone(e.Members), func(r treaty.Ref) bool { return !heard[r] })
+		present := s.Sounds.Lookup(e.Members)
+		e.Members = make([]treaty.Ref, 0, len(present))
+		for _, x := range present {
+			if event.Heard(x.Detection) {
+				e.Members = append(e.Members, x.Ref)
+			}
+		}
+		slices.SortFunc(e.Members, treaty.Ref.Compare)
+		e.Members = slices.Compact(e.Members)
 		e.Nations = slices.DeleteFunc(slices.Clone(e.Nations), func(k treaty.Nation) bool { return !s.isPresent(k) })
 		if len(e.Members) >= sound.MinArrivals {
 			left = append(left, e)

@@ -164,7 +164,7 @@ func around(seed event.Lead, leads []event.Lead, fits func(l event.Lead, metres,
 // periods, of which one must suffice. So a detection takes the time of its event in the first search, and an echo that
 // of the sound before it. A liar can thereby move a seed to another period, but not remove it.
 func (h *secondSearcher) dueIn(ev []*event.Evidence) map[treaty.Ref]bool {
-	origins := map[treaty.Ref]treaty.Time{}
+	origins := make(map[treaty.Ref]treaty.Time, len(ev))
 	for i := range h.Events {
 		if e := &h.Events[i]; h.isAudible(e) {
 			for _, r := range slices.Concat(e.Members, e.Tracks) {

@@ -137,8 +137,8 @@ func (s *scene) search(c *cluster, free []bool, cells, limit int) []found {
 	wasFree := slices.Clone(free)
 	h.run(cells)
 	if !s.reviewing() && !s.completing {
-		unfinished := h.searchWithoutEach(wasFree, cells)
-		if h.isSpent() {
+		isSpent := h.isSpent()
+		if unfinished := h.searchWithoutEach(wasFree, cells); isSpent {
 			h.noteOutOfBudget(unfinished)
 		}
 	}
@@ -171,7 +171,12 @@ const maxSweeps = 3
 
 // sweepOnce makes one pass over the grid, fits the candidates and accepts the resulting events, best first. It skips
 // the candidates that an earlier pass has already fitted.
-func (h *searcher) sweepOnce() { h.fitCandidates(h.g.sweep(h.minSensors, h.free), nil) }
+func (h *searcher) sweepOnce() {
+	before := h.s.bundle.Budget.Steps
+	candidates := h.g.sweep(h.minSensors, h.free)
+	h.floor -= before - h.s.bundle.Budget.Steps // a large grid must not take the steps of the fits; sweeps are few
+	h.fitCandidates(candidates, nil)
+}
 
 // keepWeak adds a fit to h.weak, unless it scores too low even for that.
 func (h *searcher) keepWeak(t trial) {

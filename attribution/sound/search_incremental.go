@@ -63,7 +63,7 @@ func (s *scene) reuseSettled(last []event.Event, since treaty.Time) {
 	if len(last) == 0 && !s.completing || len(s.picks) == 0 {
 		return
 	}
-	eventOf := map[treaty.Ref]int{}
+	eventOf := make(map[treaty.Ref]int, len(s.picks))
 	for i := range last {
 		s.earlier = append(s.earlier, s.frame.Local(last[i].Position))
 		for _, r := range last[i].Members {

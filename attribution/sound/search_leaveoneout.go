@@ -98,7 +98,7 @@ func (s *scene) dominant(f *fit) (nation int, ok bool) {
 // hiding the candidate only if the first search reached its work limit, or if another event took some of the
 // candidate's arrivals.
 func (h *searcher) hiddenArrivals(open []bool) [][]bool {
-	s := h.s
+	s, isSpent := h.s, h.isSpent()
 	out := make([][]bool, len(s.nations))
 	by, rest := make([]int, len(s.nations)), make([]int, len(s.nations))
 	for _, c := range h.g.sweep(minConfirmable, open) {
@@ -116,7 +116,7 @@ func (h *searcher) hiddenArrivals(open []bool) [][]bool {
 			taken = taken || !h.free[p]
 		}
 		for nation, own := range by {
-			if sensors-own < minConfirmable || own == 0 && !h.isSpent() && !taken {
+			if sensors-own < minConfirmable || own == 0 && !isSpent && !taken {
 				continue
 			}
 			copy(rest, by)
