@@ -45,8 +45,10 @@ func (s *Store) PutReview(a *treaty.Attestation, at treaty.Time) error {
 		return fail(err)
 	}
 	limit := MaxPending
-	// Any nation can provoke such answers with false incidents, so they must leave room for findings and counts.
-	if a.Assessment.Finding == treaty.Inconclusive && a.Assessment.Incursion == nil {
+	// Any nation can provoke INCONCLUSIVE answers, and during an incursion also counts, by repeating an incident.
+	if a.Assessment.Incursion != nil {
+		limit -= limit / 4
+	} else if a.Assessment.Finding == treaty.Inconclusive {
 		limit /= 2
 	}
 	if !have && s.pendingReviews >= limit {

@@ -135,6 +135,15 @@ func TestUnconfirmedLeaveRoomForFindings(t *testing.T) {
 			t.Errorf("INCONCLUSIVE %d: %v, want %v", i, err, want)
 		}
 	}
+	s.pendingReviews = MaxPending*3/4 - 1
+	for i, want := range []error{nil, ErrFull} {
+		a := attestation(byte(i+4), false, 0)
+		in := &treaty.Incursion{CameFrom: "A", People: 40, CountedAt: a.Assessment.Time}
+		a.Assessment.Finding, a.Assessment.Class, a.Assessment.Incursion = treaty.Inconclusive, in.Class(), in
+		if err := s.PutReview(a, 5); !errors.Is(err, want) {
+			t.Errorf("count %d: %v, want %v", i, err, want)
+		}
+	}
 	if err := s.PutReview(attestation(3, true, 0), 5); err != nil {
 		t.Errorf("the breach: %v", err)
 	}
