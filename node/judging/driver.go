@@ -159,7 +159,8 @@ func (d *caseDriver) propose(ctx context.Context, p cases.Propose) error {
 	}
 	r, err := d.submitIfValid(ctx, in)
 	if errors.Is(err, tally.ErrAllowance) {
-		return nil // the event still lacks an incident, so the machine proposes it again
+		d.notify(cases.ProposalPostponed{Incident: in})
+		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("propose an incident: %w", err)

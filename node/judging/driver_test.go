@@ -150,31 +150,54 @@ func TestNotConfirmedCitesOneDetection(t *testing.T) {
 	}
 }
 
-// Would catch a node that stops when its allowance is too low, or that then never signs the proposal or the finding.
+// Would catch a node that stops when its allowance is too low, that asks its key for a signature again and again, or
+// that never signs the proposal, the finding or the correction afterwards.
 func TestFindingWaitsForAllowance(t *testing.T) {
 	play(t, func(t *testing.T, r *bench) {
 		r.setStagger(0)
-		spent, submit := true, r.p.cfg.Submit
+		spent, refused, submit := true, 0, r.p.cfg.Submit
 		r.p.cfg.Submit = func(ctx context.Context, b treaty.Body) (*treaty.Record, error) {
 			if spent {
+				refused++
 				return nil, tally.ErrAllowance
 			}
 			return submit(ctx, b)
 		}
-		e := r.shot(6)
-		r.found(e)
-		r.p.finder.searchedThrough = treaty.WindowOf(e.Time, 2*time.Second) + 100
-		for want := range 2 { // the proposal, and then the attestation
-			spent = true
-			if r.judge(); len(r.sent) != want {
-				t.Fatalf("%d records are signed without an allowance, want %d", len(r.sent), want)
+		judge := func() {
+			for range 3 {
+				time.Sleep(reconsiderEvery)
+				r.judge()
+			}
+		}
+		signLater := func(what string) *treaty.Record {
+			before := len(r.sent)
+			spent, refused = true, 0
+			judge()
+			if refused != 1 {
+				t.Fatalf("the %s is refused %d times", what, refused)
 			}
 			spent = false
-			time.Sleep(time.Minute)
-			if r.judge(); len(r.sent) != want+1 {
-				t.Fatalf("%d records are signed once the allowance is restored, want %d", len(r.sent), want+1)
+			time.Sleep(61 * time.Second)
+			r.p.cases.notify(cases.EventsFound{Events: r.p.finder.events})
+			if judge(); len(r.sent) != before+1 {
+				t.Fatalf("%d records are signed for the %s once the allowance is restored", len(r.sent)-before, what)
 			}
 			r.order(r.last)
+			return r.last
+		}
+		e := r.uneven()
+		incident := signLater("proposal")
+		signLater("finding")
+		r.answer(incident, e.Members, "BEL", "CZE")
+		e.Members = append(e.Members, treaty.Ref{Seal: e.Members[0].Seal, Index: 19})
+		r.p.finder.runJob = func(q judgeJob) judgeResult {
+			a := called(e.Time, e.Members)
+			a.Party = "A"
+			return judgeResult{judgeJob: q, assessment: search.Assessment{Assessment: a}}
+		}
+		r.found(e)
+		if got := signLater("correction").Incident; got == nil || got.Amends != incident.ID {
+			t.Errorf("the correction is %+v", got)
 		}
 	})
 }

@@ -18,7 +18,7 @@ type Assess struct {
 }
 
 // Propose asks the caller of Machine.Step to sign and submit an incident or an amendment. The caller must deliver the
-// input ProposalSigned before it performs the next effect, unless it wants the event to be proposed again.
+// input ProposalSigned or ProposalPostponed before it performs the next effect.
 type Propose struct {
 	Incident *treaty.Incident
 	// Proven is true for a finding or a count of an incursion, which hostile nations' detections alone cannot cause.

@@ -173,9 +173,13 @@ func (m *Machine) reorder(c *incident, index uint64, view *tally.IncidentView, a
 		m.incidents.advance(c)
 		return
 	}
+	m.refuse(c)
+}
+
+// refuse marks an incident that is not in the tally, so that its event can be proposed or amended again.
+func (m *Machine) refuse(c *incident) {
 	c.state = Refused
 	if amended := m.incidents.byID[c.Amends]; amended != nil {
-		// The tally rejected the amendment, so allow another attempt.
 		amended.reconsidered.Arrivals, amended.reconsideredCites = 0, nil
 	}
 }

@@ -52,6 +52,9 @@ type ProposalSigned struct {
 	ID       treaty.Hash
 }
 
+// ProposalPostponed reports that the nation's allowance had no room for a Propose effect.
+type ProposalPostponed struct{ Incident *treaty.Incident }
+
 // AnswerPostponed reports that the duty officer's queue, or the nation's allowance, had no room for an Attest effect.
 type AnswerPostponed struct{ Incident treaty.Hash }
 
@@ -76,16 +79,17 @@ type NextAnswer struct{}
 // the caller sends Reconsider less often than Tick.
 type Reconsider struct{}
 
-func (IncidentOrdered) input()  {}
-func (VerdictOrdered) input()   {}
-func (AnswerRestored) input()   {}
-func (EventsFound) input()      {}
-func (WorkersFree) input()      {}
-func (EventAssessed) input()    {}
-func (ProposalSigned) input()   {}
-func (AnswerPostponed) input()  {}
-func (PredecessorKnown) input() {}
-func (HorizonMoved) input()     {}
-func (Tick) input()             {}
-func (NextAnswer) input()       {}
-func (Reconsider) input()       {}
+func (IncidentOrdered) input()   {}
+func (VerdictOrdered) input()    {}
+func (AnswerRestored) input()    {}
+func (EventsFound) input()       {}
+func (WorkersFree) input()       {}
+func (EventAssessed) input()     {}
+func (ProposalPostponed) input() {}
+func (ProposalSigned) input()    {}
+func (AnswerPostponed) input()   {}
+func (PredecessorKnown) input()  {}
+func (HorizonMoved) input()      {}
+func (Tick) input()              {}
+func (NextAnswer) input()        {}
+func (Reconsider) input()        {}

@@ -141,6 +141,10 @@ func (m *Machine) Step(now time.Time, input Input) []Effect {
 		m.startAssessments(in.Assessments)
 	case ProposalSigned:
 		m.onSigned(in.Incident, in.ID)
+	case ProposalPostponed: // as if the tally had rejected it (rule P5 in doc.go)
+		id := treaty.HashOf(fmt.Append(treaty.Encode(in.Incident), m.now.UnixNano()))
+		m.onSigned(in.Incident, id)
+		m.refuse(m.incidents.byID[id])
 	case AnswerPostponed:
 		m.onPostponed(in.Incident)
 	case PredecessorKnown:
