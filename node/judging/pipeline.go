@@ -169,7 +169,6 @@ func (p *Pipeline) Take(ctx context.Context, ds []treaty.Detection) error {
 
 // Wake tells the pipeline that final ledger time may have moved. It never blocks.
 func (p *Pipeline) Wake() {
-	p.Stalled() // starts the wait for the windows that have just closed
 	select {
 	case p.wakeups <- struct{}{}:
 	default:
@@ -254,6 +253,7 @@ func (p *Pipeline) Run(ctx context.Context, past []ledger.Leaf) error {
 			judged, worked, rest = false, time.Now(), forever
 		}
 		p.finder.startSearch()
+		p.Waiting() // sets the search's next goal
 		timer.Reset(min(p.untilNextWork(), rest))
 	}
 }

@@ -45,30 +45,27 @@ func (p *Pipeline) ClosedUntil() treaty.Time {
 	return (p.cfg.Ledger.FinalClosed() - 1).End(p.cfg.Net.Accord.Policy.Window())
 }
 
-// stallWatch measures how long the search takes to reach a time that the ledger has closed. The pipeline's goroutine
-// takes no part in it, so it also notices if that goroutine is blocked.
+// stallWatch measures how long the search takes to advance, and to reach a time that the ledger has closed. No window
+// closes unless most nations' pipelines seal, so it is not enough that the search has kept up with the ledger.
 type stallWatch struct {
 	mu    sync.Mutex
-	goal  treaty.Time // a closed time
-	setAt time.Time   // the real time at which it was closed
+	goal  treaty.Time // the time that the search must reach next
+	setAt time.Time
 }
 
-// stalledAfter is the real time, beyond one heartbeat, within which a closed window must be searched. It exceeds the
-// longest wait for another nation's batch, so that no nation can raise the alarm at another's node.
-const stalledAfter = 2 * maxAdjacentLag
+// StallLimit returns the real time within which a search must reach its goal. It exceeds the longest wait for another
+// nation's seal and batch, so that no nation can raise the alarm at another's node.
+func StallLimit(p *treaty.Policy) time.Duration { return 2*p.Heartbeat() + 2*maxAdjacentLag }
 
-// Stalled returns how long a closed window has been waiting for the search, or 0 unless that is too long. It is safe
-// for concurrent use.
-func (p *Pipeline) Stalled() time.Duration {
+// Waiting returns how long the search has been short of its goal. It is safe for concurrent use, and does not
+// need the pipeline's goroutine, which may be blocked.
+func (p *Pipeline) Waiting() time.Duration {
 	w := &p.stall
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	searched, closed := p.Progress().Searched, p.ClosedUntil()
-	if w.goal <= searched && searched <= closed {
-		w.goal, w.setAt = closed, time.Now()
+	if closed == 0 || w.setAt.IsZero() || w.goal <= searched && searched <= closed {
+		w.goal, w.setAt = max(closed, searched+1), time.Now()
 	}
-	if waited := time.Since(w.setAt); searched != closed && waited > stalledAfter+p.cfg.Net.Accord.Policy.Heartbeat() {
-		return waited
-	}
-	return 0
+	return time.Since(w.setAt)
 }

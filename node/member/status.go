@@ -174,6 +174,18 @@ func (r *statusReporter) silent(live *tally.State, peers []peer.PeerStatus) (nat
 	return nations
 }
 
+// judgingStalled reports whether the search has waited too long, although it should have been able to advance. Backup
+// mode and the lack of a quorum have their own alarms.
+func (r *statusReporter) judgingStalled(waited time.Duration, peers []peer.PeerStatus) bool {
+	limit, steady := judging.StallLimit(&r.net.Accord.Policy), 1
+	for _, p := range peers {
+		if p.Connected && time.Since(p.Since) > limit {
+			steady++
+		}
+	}
+	return waited > limit && steady >= r.net.Q && r.signing.backup == nil && !r.pipeline.Ended()
+}
+
 // leaderGrace is how long Raft may lack a leader before that is a problem. Every rotation leaves a short gap, which
 // must not fail a health check.
 const leaderGrace = 3 * time.Second
@@ -204,9 +216,9 @@ func (r *statusReporter) problems(s *Status) (all []Problem) {
 	if text := r.pipeline.Failure(); text != "" {
 		add(JudgeFailed, text)
 	}
-	if waited := r.pipeline.Stalled(); waited > 0 && r.signing.backup == nil {
-		add(JudgingStalled, fmt.Sprintf("judging has stalled: evidence has been waiting %s to be searched, "+
-			"so this nation neither proposes nor confirms its events", waited.Round(time.Second)))
+	if waited := r.pipeline.Waiting(); r.judgingStalled(waited, s.Peers) {
+		add(JudgingStalled, fmt.Sprintf("judging has stalled for %s, so this nation neither proposes nor confirms "+
+			"new events", waited.Round(time.Second)))
 	}
 	if at := s.Searched; at.TooSlow() {
 		add(SearchSlow, fmt.Sprintf("evidence arrives faster than this computer can search it: "+

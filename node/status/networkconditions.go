@@ -49,7 +49,7 @@ var remedies = map[member.ProblemKind]string{
 	member.DiskSlow:    "check whether the disk is faulty or busy with other programs",
 	member.JudgeFailed: "send the stack trace in the node's log to the maintainers: a breach may have no verdict",
 	member.JudgingStalled: "mend any other fault of this node first; if there is none, restart the node " +
-		"before the evidence expires, and send its log to the maintainers",
+		"before the evidence expires, ask the other nations to check theirs, and send its log to the maintainers",
 	member.AllowanceLow: "wait, since each seal restores some of it, and file only what is urgent; " +
 		"tell the other nations, because one of them may be getting this nation's records rejected",
 	member.SearchSlow: "give this node a faster processor, or reduce the machine's other load; " +

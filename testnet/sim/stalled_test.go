@@ -73,29 +73,34 @@ func TestSealOf1970StopsNoSearch(t *testing.T) {
 	})
 }
 
-// One node's judging goroutine blocks, while the node goes on voting. Would catch a standstill without an alarm, an
-// alarm at the other nodes, and one that outlasts the fault.
+// The judging goroutines of one or two nodes block, while those nodes go on voting. With two, no window closes any more.
+// Would catch a standstill without an alarm, an alarm at nodes that still judge, and one that outlasts the fault.
 func TestStalledJudgingRaisesAlarm(t *testing.T) {
-	forEachSeed(t, func(t *testing.T, seed uint64) {
-		var blocks atomic.Bool
-		resume := make(chan struct{})
-		w := New(t, withEditor(seed, func(b treaty.Body) treaty.Body {
-			if blocks.Load() {
-				<-resume
+	for _, first := range []int{3, 2} {
+		forEachSeed(t, func(t *testing.T, seed uint64) {
+			var blocks atomic.Bool
+			resume := make(chan struct{})
+			o := withEditor(seed, func(b treaty.Body) treaty.Body {
+				if blocks.Load() {
+					<-resume
+				}
+				return b
+			})
+			o.Hostile[first] = o.Hostile[3]
+			w := New(t, o)
+			w.StartAll()
+			w.Ready()
+			time.Sleep(2 * time.Minute)
+			blocks.Store(true)
+			time.Sleep(7 * time.Minute)
+			for i := range w.seats {
+				if got := w.hasAlarm(i, alert.JudgingStalled); got != (i == 3 || first == 2) {
+					t.Errorf("nodes %d to 3 are blocked, and node %d has the alarm: %v", first, i, got)
+				}
 			}
-			return b
-		}))
-		w.StartAll()
-		w.Ready()
-		blocks.Store(true)
-		time.Sleep(6 * time.Minute)
-		for i := range w.seats {
-			if got := w.hasAlarm(i, alert.JudgingStalled); got != (i == 3) {
-				t.Errorf("node %d has the alarm: %v", i, got)
-			}
-		}
-		close(resume)
-		w.Wait("the alarm ends", time.Minute, func() bool { return !w.hasAlarm(3, alert.JudgingStalled) })
-		w.Close()
-	})
+			close(resume)
+			w.Wait("the alarm ends", 3*time.Minute, func() bool { return !w.hasAlarm(3, alert.JudgingStalled) })
+			w.Close()
+		})
+	}
 }
