@@ -44,6 +44,10 @@ func addPlots(w *worldtest.World, nations int, class treaty.EventClass, from, to
 	}
 }
 
+func exceptAirDefence(a *treaty.Accord) {
+	a.Policy.Rules, a.Clauses[0].Exceptions = 2, []treaty.Exception{{Kind: treaty.ExceptAirDefence}}
+}
+
 func (r *ruling) String() string {
 	if r == nil {
 		return "does not apply"
@@ -101,9 +105,7 @@ func TestFireRules(t *testing.T) {
 	both := func(a, b scene) scene { return func(w *worldtest.World) { a(w); b(w) } }
 	nothing, landing := func(*worldtest.World) {}, impacts(ground.Vec{300, 1500, 0}, 22)
 
-	excepting := func(a *treaty.Accord) {
-		a.Policy.Rules, a.Clauses[0].Exceptions = 2, []treaty.Exception{{Kind: treaty.ExceptAirDefence}}
-	}
+	excepting := exceptAirDefence
 	withLesserBan := func(a *treaty.Accord) {
 		ban := a.Clauses[0]
 		excepting(a)

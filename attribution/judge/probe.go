@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"maps"
 	"slices"
 
 	"truceline/attribution/event"
@@ -14,37 +13,55 @@ import (
 // leads, and assesses hopefully: from the event's place, without leave-out runs, and without looking for echoes or
 // duplicates. A probe only decides whether the full search runs, and so cannot accuse anybody.
 
-// mayFindBreach reports whether a probe predicts a new breach for a second search. It reports false once the budget
-// is spent.
-func (h *secondSearcher) mayFindBreach(at *site, a *absence, hasBlasts bool, budget *sound.Budget) bool {
+// A prediction is the result of a probe.
+type prediction int
+
+const (
+	noBreach prediction = iota
+	newBreach
+	// The budget was spent on the site's leads, which come from its watchers, or later on the evidence around the site.
+	floodedByWatcher
+	floodedByAnybody
+)
+
+// probe predicts the result of a second search.
+func (h *secondSearcher) probe(at *site, a *absence, hasBlasts bool, budget *sound.Budget) prediction {
 	search := sound.Completion{Certain: a.scene.withoutAbsent(at.certain), Since: h.From, Budget: budget}
 	var blasts []event.Event
-	probe := func(p sound.Probe) (ok bool) {
+	isDense := func(p sound.Probe) bool {
+		var ok bool
 		blasts, ok = a.judge.shots.Probe(a.scene.Sounds, search, p)
-		return ok
+		return !ok
 	}
 	hasVoter := func(e event.Event) bool {
 		return slices.ContainsFunc(slices.Concat(e.Members, e.Tracks), func(r treaty.Ref) bool { return at.voters[r] })
 	}
 	hints := slices.DeleteFunc(slices.Clone(at.uncertain), func(e event.Event) bool { return !hasVoter(e) })
-	if hasBlasts && !probe(sound.Probe{Hints: hints, Voters: at.voters}) {
-		return true
+	if hasBlasts && isDense(sound.Probe{Hints: hints, Voters: at.voters}) {
+		return newBreach
+	}
+	if budget.IsSpent() {
+		return floodedByWatcher
 	}
 	found, pending := h.assessProbe(at, a, blasts, budget)
-	if found || len(pending) == 0 {
-		return found
+	if known := blasts; len(pending) > 0 {
+		if hasBlasts {
+			search.Certain = known
+		}
+		if isDense(a.scene.landingProbe(pending, at.uncertain)) {
+			return newBreach
+		}
+		if !slices.EqualFunc(blasts, known, func(a, b event.Event) bool { return slices.Equal(a.Members, b.Members) }) {
+			found, _ = h.assessProbe(at, a, blasts, budget)
+		}
 	}
-	if hasBlasts {
-		search.Certain = blasts
+	switch {
+	case found:
+		return newBreach
+	case budget.IsSpent():
+		return floodedByAnybody
 	}
-	known := blasts
-	if !probe(a.scene.landingProbe(pending, at.uncertain)) {
-		return true
-	}
-	if !slices.EqualFunc(blasts, known, func(a, b event.Event) bool { return slices.Equal(a.Members, b.Members) }) {
-		found, _ = h.assessProbe(at, a, blasts, budget)
-	}
-	return found
+	return noBreach
 }
 
 // assessProbe reports whether the blasts of a probe give a new breach. If not, it returns the events that may still
@@ -73,10 +90,16 @@ func (h *secondSearcher) assessProbe(
 	return false, pending
 }
 
-// findVoters returns the detections from which a probe looks for a site's blasts: its leads, and any sound around a
-// sign of fire that names no place, such as the bearing of a flash. Such signs prove nothing without an honest nation.
+// findVoters returns the detections from which a probe looks for a site's blasts: its watchers' leads, and their
+// sounds around a sign of fire that names no place, such as the bearing of a flash. Such signs prove nothing without an
+// honest nation.
 func (at *site) findVoters() map[treaty.Ref]bool {
-	voters := maps.Clone(at.leads)
+	voters := map[treaty.Ref]bool{}
+	for _, x := range at.near {
+		if at.leads[x.Ref] && at.watch.Counts(x.Nation) {
+			voters[x.Ref] = true
+		}
+	}
 	signs := slices.DeleteFunc(slices.Clone(at.near), func(x *event.Evidence) bool {
 		d := x.Detection
 		return !at.tracked[x.Ref] || d.Trajectory != nil || d.Location != nil
@@ -88,7 +111,7 @@ func (at *site) findVoters() map[treaty.Ref]bool {
 	for _, x := range at.near {
 		d := x.Detection
 		if event.Heard(d) && d.Time.Value >= from.Add(-laterOrigin) && d.Time.Value <= until.Add(soundTravel) &&
-			at.isNear(d.Pose.Position) {
+			at.watch.Counts(x.Nation) && at.isNear(d.Pose.Position) {
 			voters[x.Ref] = true
 		}
 	}

@@ -12,11 +12,12 @@ import (
 	"truceline/attribution/worldtest"
 	"truceline/internal/fullset"
 	"truceline/treaty"
+	"truceline/treaty/treatytest"
 )
 
-// addFlood makes the nation of sensor 0 report launches at random times around the shot, from invented microphones
-// around the given place.
-func addFlood(w *worldtest.World, around ground.Vec, reports int) {
+// addFlood makes the nation of sensor 0 report blasts at random times after the shot, from invented microphones around
+// the given place.
+func addFlood(w *worldtest.World, around ground.Vec, reports int, phase treaty.Phase) {
 	var places []treaty.Position
 	for range 30 {
 		places = append(places,
@@ -26,14 +27,14 @@ func addFlood(w *worldtest.World, around ground.Vec, reports int) {
 		w.Arrival(0, firedAt+25*w.Rand.Float64(), mortar.Class, 105, mortar.Period)
 		d := w.Evidence[len(w.Evidence)-1].Detection
 		d.Sensor, d.Pose.Position = treaty.SensorID(fmt.Sprint("invented", i%len(places))), places[i%len(places)]
-		d.Arrival.Phase = treaty.PhaseMuzzleBlast
+		d.Arrival.Phase = phase
 	}
 }
 
 // searcherOfMissedShot returns the second search of a world in which B fires at firedAt, and the first search has found
 // nothing.
-func searcherOfMissedShot(w *worldtest.World) *secondSearcher {
-	j := testAssessor(4, nil)
+func searcherOfMissedShot(w *worldtest.World, change func(*treaty.Accord)) *secondSearcher {
+	j := testAssessor(w.Nations, change)
 	s := j.Prepare(j.shots.Prepare(event.Sort(w.Evidence)))
 	from := w.Base(0, firedAt).Time.Value
 	in := SecondSearch{From: from, Until: from.Add(30 * time.Second), Docket: new(treaty.Docket)}
@@ -49,8 +50,8 @@ func TestFloodDoesNotStallTheSecondSearch(t *testing.T) {
 		w := worldtest.New(8, 4, 24, 8000, 3000)
 		w.Weather(15_000)
 		addBlast(w, gunPlace, firedAt, mortar, treaty.PhaseMuzzleBlast)
-		addFlood(w, gunPlace, reports)
-		h, liar := searcherOfMissedShot(w), w.Nation(0)
+		addFlood(w, gunPlace, reports, treaty.PhaseMuzzleBlast)
+		h, liar := searcherOfMissedShot(w, nil), w.Nation(0)
 		sites := h.sites()
 		if len(sites) != 1 {
 			t.Fatalf("%d reports: %d sites", reports, len(sites))
@@ -61,7 +62,7 @@ func TestFloodDoesNotStallTheSecondSearch(t *testing.T) {
 		budgets = append(budgets, granted)
 		for _, absent := range h.absences(at) {
 			budget := at.budget(probeSteps)
-			found := h.mayFindBreach(at, h.omit(at, absent), true, budget)
+			found := h.probe(at, h.omit(at, absent), true, budget) == newBreach
 			switch used := float64(granted-budget.Steps) / float64(granted); {
 			case slices.Contains(absent, liar):
 				if !found || used > 0.25 {
@@ -77,6 +78,23 @@ func TestFloodDoesNotStallTheSecondSearch(t *testing.T) {
 	}
 	if budgets[0] != budgets[1] {
 		t.Errorf("the flood raises the budget: %v", budgets)
+	}
+}
+
+// A nation that does not watch the shot's place floods its own stretch with impacts. No set of watchers omits it. Would
+// catch a search for the landing that it can exhaust.
+func TestOutsidersFloodHidesNoLanding(t *testing.T) {
+	fullset.InCI(t)
+	w := worldtest.New(8, 5, 40, 8000, 3000)
+	w.Weather(15_000)
+	addBlast(w, gunPlace, firedAt, mortar, treaty.PhaseMuzzleBlast)
+	addBlast(w, ground.Vec{300, 1500}, firedAt+22, mortar, treaty.PhaseImpactBlast)
+	addFlood(w, ground.Vec{30_000}, 6000, treaty.PhaseImpactBlast)
+	h := searcherOfMissedShot(w, exceptAirDefence)
+	at := h.sites()[0]
+	at.watch.Watchers = treatytest.Names[1:5]
+	if h.search(at); len(h.found) != 1 || h.Breaches[0].Party != "B" {
+		t.Errorf("%d breaches, want B's", len(h.found))
 	}
 }
 

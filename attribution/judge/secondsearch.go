@@ -223,15 +223,29 @@ func (h *secondSearcher) search(at *site) {
 		if counted = len(h.found); !isOpen || h.judge.shots.Cancelled() {
 			continue
 		}
-		if a := h.omit(at, absent); h.mayFindBreach(at, a, hasBlasts, at.budget(probeSteps)) {
-			h.searchFully(at, a, hasBlasts)
+		// The watchers of other stretches can hear a landing, but some of them may lie too.
+		if h.searchWithout(at, absent, hasBlasts) && len(at.outsiders) > 0 {
+			h.searchWithout(at, union(absent, at.outsiders), hasBlasts)
 		}
 	}
+}
+
+// searchWithout searches one site without some nations, if a probe predicts a new breach. It reports whether a flood
+// has stopped it that may come from outsiders.
+func (h *secondSearcher) searchWithout(at *site, absent []treaty.Nation, hasBlasts bool) (isFlooded bool) {
+	a := h.omit(at, absent)
+	if p := h.probe(at, a, hasBlasts, at.budget(probeSteps)); p != newBreach {
+		return p == floodedByAnybody
+	}
+	budget := at.budget(searchSteps)
+	h.searchFully(at, a, hasBlasts, budget)
+	return budget.IsSpent()
 }
 
 // survey computes what all searches of a site share.
 func (h *secondSearcher) survey(at *site) {
 	at.near = h.scene.evidenceWithin(at.region(contextM))
+	at.outsiders = slices.DeleteFunc(nationsOf(at.near, treaty.Watch{}), at.watch.Counts)
 	at.certain, at.uncertain = h.sortBlasts(at)
 	at.voters, at.arrivals = at.findVoters(), honestArrivals(at.near, at.watch)
 }
@@ -246,13 +260,13 @@ func (h *secondSearcher) omit(at *site, absent []treaty.Nation) *absence {
 
 // searchFully searches one site without one set of watchers, and records the new breaches. hasBlasts is set if a
 // suspicion is about a blast.
-func (h *secondSearcher) searchFully(at *site, a *absence, hasBlasts bool) {
+func (h *secondSearcher) searchFully(at *site, a *absence, hasBlasts bool, budget *sound.Budget) {
 	// A munition's passage may need the blast in which it ended.
 	isMunition := func(p treaty.Passage) bool { return p.Kind.IsMunition() && at.isNear(p.Position) }
 	var blasts []event.Event
 	if hasBlasts || slices.ContainsFunc(a.scene.Passages(), isMunition) {
 		blasts = a.judge.shots.Complete(a.scene.Sounds, sound.Completion{
-			Certain: a.scene.withoutAbsent(at.certain), Since: h.From, Budget: at.budget(searchSteps),
+			Certain: a.scene.withoutAbsent(at.certain), Since: h.From, Budget: budget,
 		})
 	}
 	a = a.withBlasts(blasts)

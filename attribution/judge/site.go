@@ -23,6 +23,7 @@ type site struct {
 	// [secondSearcher.survey] sets these fields.
 	near               []*event.Evidence // within contextM
 	certain, uncertain []event.Event     // see [secondSearcher.sortBlasts]
+	outsiders          []treaty.Nation   // those in `near` that are no watchers here
 	voters             map[treaty.Ref]bool
 	arrivals           int // around the site, without those of the nations that may lie
 }
