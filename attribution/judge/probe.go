@@ -19,9 +19,7 @@ type prediction int
 const (
 	noBreach prediction = iota
 	newBreach
-	// The budget was spent on the site's leads, which come from its watchers, or later on the evidence around the site.
-	floodedByWatcher
-	floodedByAnybody
+	exhausted // the budget is spent, so the result is unknown
 )
 
 // probe predicts the result of a second search.
@@ -41,7 +39,7 @@ func (h *secondSearcher) probe(at *site, a *absence, hasBlasts bool, budget *sou
 		return newBreach
 	}
 	if budget.IsSpent() {
-		return floodedByWatcher
+		return exhausted
 	}
 	found, pending := h.assessProbe(at, a, blasts, budget)
 	if known := blasts; len(pending) > 0 {
@@ -59,7 +57,7 @@ func (h *secondSearcher) probe(at *site, a *absence, hasBlasts bool, budget *sou
 	case found:
 		return newBreach
 	case budget.IsSpent():
-		return floodedByAnybody
+		return exhausted
 	}
 	return noBreach
 }

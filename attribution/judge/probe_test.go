@@ -112,3 +112,26 @@ func TestFloodDisplacesNoSuspicion(t *testing.T) {
 		t.Errorf("%d of 5 honest reports start a suspicion", got)
 	}
 }
+
+// A salvo with its echoes takes more steps than a probe has, although nobody floods. Would catch an exhausted probe that
+// counts as "no breach", so that a liar who spoils the first search hides the whole salvo.
+func TestExhaustedProbeHidesNoSalvo(t *testing.T) {
+	fullset.InCI(t)
+	w := worldtest.New(21, 4, 24, 8000, 3000)
+	w.Weather(15_000)
+	const rounds = 9
+	for i := range rounds {
+		addBlast(w, ground.Vec{800*float64(i) - 3000, gunPlace[1]}, firedAt+3.1*float64(i), mortar, treaty.PhaseMuzzleBlast)
+	}
+	w.Echo(0.5)
+	h := searcherOfMissedShot(w, nil)
+	at := h.sites()[0]
+	h.survey(at)
+	absent := []treaty.Nation{w.Nation(0)}
+	if h.probe(at, h.omit(at, absent), true, at.budget(probeSteps)) != exhausted {
+		t.Fatal("the salvo does not exhaust the probe, so this tests nothing")
+	}
+	if h.searchWithout(at, absent, true); len(h.found) < rounds-1 {
+		t.Errorf("%d of %d rounds are found", len(h.found), rounds)
+	}
+}

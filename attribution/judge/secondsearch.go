@@ -230,12 +230,13 @@ func (h *secondSearcher) search(at *site) {
 	}
 }
 
-// searchWithout searches one site without some nations, if a probe predicts a new breach. It reports whether a flood
-// has stopped it that may come from outsiders.
+// searchWithout searches one site without some nations, unless a probe predicts that it finds nothing. It reports
+// whether a flood has stopped it.
 func (h *secondSearcher) searchWithout(at *site, absent []treaty.Nation, hasBlasts bool) (isFlooded bool) {
 	a := h.omit(at, absent)
-	if p := h.probe(at, a, hasBlasts, at.budget(probeSteps)); p != newBreach {
-		return p == floodedByAnybody
+	// An honest salvo with its echoes can exhaust a probe too. Only a flood is left to the search that omits its sender.
+	if p := h.probe(at, a, hasBlasts, at.budget(probeSteps)); p == noBreach || p == exhausted && at.isFlooded(absent) {
+		return p == exhausted
 	}
 	budget := at.budget(searchSteps)
 	h.searchFully(at, a, hasBlasts, budget)

@@ -98,15 +98,29 @@ func (s *site) budget(perArrival int64) *sound.Budget {
 	return &sound.Budget{Steps: int64(perArrival * int64(max(minArrivals, s.arrivals)))}
 }
 
-// honestArrivals returns the number of arrivals in ev, without those of the nations that may lie and have most.
-func honestArrivals(ev []*event.Evidence, w treaty.Watch) (n int) {
+// isFlooded reports whether a nation that is not absent has, by itself, more arrivals than the budget provides for.
+func (s *site) isFlooded(absent []treaty.Nation) bool {
+	for k, n := range arrivalsByNation(s.near) {
+		if n > max(minArrivals, s.arrivals) && !slices.Contains(absent, k) {
+			return true
+		}
+	}
+	return false
+}
+
+func arrivalsByNation(ev []*event.Evidence) map[treaty.Nation]int {
 	by := map[treaty.Nation]int{}
 	for _, x := range ev {
 		if event.Heard(x.Detection) {
 			by[x.Nation]++
 		}
 	}
-	counts := slices.Sorted(maps.Values(by))
+	return by
+}
+
+// honestArrivals returns the number of arrivals in ev, without those of the nations that may lie and have most.
+func honestArrivals(ev []*event.Evidence, w treaty.Watch) (n int) {
+	counts := slices.Sorted(maps.Values(arrivalsByNation(ev)))
 	for _, k := range counts[:max(0, len(counts)-w.Resilience)] {
 		n += k
 	}
