@@ -50,7 +50,8 @@ func (h *secondSearcher) sites() (sites []*site) {
 				groundDistanceM(o.suspicions[0].leads[0].At, seed.At) <= siteM
 		})
 		if i < 0 {
-			i, sites = len(sites), append(sites, &site{watch: w, leads: map[treaty.Ref]bool{}, tracked: map[treaty.Ref]bool{}})
+			i = len(sites)
+			sites = append(sites, &site{watch: w, leads: map[treaty.Ref]bool{}, tracked: map[treaty.Ref]bool{}})
 		}
 		sites[i].add(s, w)
 	}

@@ -69,7 +69,11 @@ func TestIndexCountsLikeTheJudge(t *testing.T) {
 	for name, c := range map[string]struct {
 		ahead, pause time.Duration // the end's date; the time until the second filing
 		counts       bool
-	}{"dated ahead": {8 * time.Minute, time.Minute, true}, "just before": {0, 0, true}, "retracted": {0, 3 * time.Minute, false}} {
+	}{
+		"dated ahead": {8 * time.Minute, time.Minute, true},
+		"just before": {0, 0, true},
+		"retracted":   {0, 3 * time.Minute, false},
+	} {
 		d := newDesk(t, treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = 6 }))
 		kind := treaty.ExceptReturnFire
 		n := treaty.Notice{Kind: kind, Party: "B", From: d.Now, Until: d.Now.Add(time.Hour), Classes: kind.Excusable()}
@@ -77,7 +81,8 @@ func TestIndexCountsLikeTheJudge(t *testing.T) {
 		d.Advance(time.Minute)
 		end, now := n, d.Now.Add(15*time.Second)
 		end.End, d.Now = true, now.Add(c.ahead)
-		if filed, err := d.filer("CZE").Notice(t.Context(), &end, false); err != nil || !strings.Contains(filed.Warning, "retract") {
+		filed, err := d.filer("CZE").Notice(t.Context(), &end, false)
+		if err != nil || !strings.Contains(filed.Warning, "retract") {
 			t.Errorf("%s: %+v, %v", name, filed, err)
 		}
 		d.Now = now.Add(5 * time.Second)
@@ -90,7 +95,8 @@ func TestIndexCountsLikeTheJudge(t *testing.T) {
 		}
 		d.finalize()
 		shown, err := d.index.Notices(d.Now, d.Now, index.End)
-		if counted := d.Tally().Docket(d.Now).Counted(2); err != nil || len(shown) != len(counted) || len(shown) > 0 != c.counts {
+		counted := d.Tally().Docket(d.Now).Counted(2)
+		if err != nil || len(shown) != len(counted) || len(shown) > 0 != c.counts {
 			t.Errorf("%s: the judge counts %d notices, and the index %d: %v", name, len(counted), len(shown), err)
 		}
 	}

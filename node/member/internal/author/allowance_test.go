@@ -144,7 +144,7 @@ func TestHonestNationIsNeverPaused(t *testing.T) {
 			}
 		}
 		if outcomes[true] < 100 || outcomes[false] < 100 {
-			t.Errorf("%d incidents are signed and %d held back: the limit is hardly tested", outcomes[true], outcomes[false])
+			t.Errorf("%d incidents are signed and %d held back: too few to test", outcomes[true], outcomes[false])
 		}
 	})
 }
