@@ -110,9 +110,12 @@ func roundWasTracked(f *suspectedFire) *ruling {
 	return &ruling{outcome: f.base}
 }
 
-// intruderWasNear gives INCONCLUSIVE if an honest nation saw an intruder from across the line nearby.
+// intruderWasNear gives INCONCLUSIVE if an honest nation saw an intruder from across the line nearby, and the shot
+// would be a breach even as air defence. A party's own lorry can pass for an intruder, so the rule applies only where
+// the sound of one rifle would otherwise accuse the defender.
 func intruderWasNear(f *suspectedFire) *ruling {
-	if !f.judge.contested(f.scene.onGround, f.context, f.shot, f.base.party, f.watch) {
+	if f.asDefence().finding != treaty.Breach ||
+		!f.judge.sawIntruder(f.scene.onGround, f.context, f.shot, f.base.party, f.watch) {
 		return nil
 	}
 	return &ruling{reason: treaty.ReasonContestedGround, awaitsLanding: f.awaitsLanding}

@@ -124,6 +124,7 @@ func TestFireRules(t *testing.T) {
 		{"tracked by two honest nations", roundWasTracked, excepting, tracked(3), false, "BREACH of 1.2"},
 		{"tracked by one", roundWasTracked, excepting, tracked(2), false, none},
 		{"an intruder", intruderWasNear, nil, intruder(2), false, "INCONCLUSIVE CONTESTED_GROUND"},
+		{"an intruder, and an exception", intruderWasNear, excepting, intruder(4), false, none},
 		{"a liar's intruder", intruderWasNear, nil, intruder(1), false, none},
 		{"shelled", placeIsShelled, nil, impacts(gunPlace, -40, -20), false, "INCONCLUSIVE CLASS_AMBIGUOUS for now"},
 		{"shelled elsewhere", placeIsShelled, nil, impacts(ground.Vec{1500, -1500, 0}, -40, -20), false, none},

@@ -57,8 +57,9 @@ func (j *Judge) assessSeen(s *Scene, e *event.Event, docket *treaty.Docket, c *C
 		})...)
 	}
 	j.accuse(&a, views, liars, docket, why)
-	// A patrol cannot tell whether a gun belongs to the party that holds the ground or to an intruder.
-	if a.Finding == treaty.Breach && g.Reported() && j.contested(ev, c, &now, a.Party, w) {
+	// A patrol cannot tell whether a gun belongs to the party that holds the ground or to an intruder. Under terms that
+	// allow air defence only a counted incursion raises that doubt (contested.go).
+	if a.Finding == treaty.Breach && g.Reported() && !j.allowsAirDefence() && j.sawIntruder(ev, c, &now, a.Party, w) {
 		a.Finding, a.Party, a.Clause = treaty.Inconclusive, "", ""
 		why[treaty.ReasonOwnerUnknown] = true
 	}
@@ -70,6 +71,11 @@ func (j *Judge) assessSeen(s *Scene, e *event.Event, docket *treaty.Docket, c *C
 	}
 	a.Reasons = j.listReasons(why)
 	return a
+}
+
+func (j *Judge) allowsAirDefence() bool {
+	excepts := func(c treaty.Clause) bool { return c.Excepts(treaty.ExceptAirDefence) }
+	return slices.ContainsFunc(j.accord.Clauses, excepts)
 }
 
 // seenConfidence grades a finding on a tracked object by the number of nations and of sensor types that support it.
