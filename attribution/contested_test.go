@@ -68,6 +68,106 @@ func TestContestedGround(t *testing.T) {
 	}
 }
 
+// underRules6 returns the contest of an incursion that B began the given time before t, at the place p.
+func underRules6(in treaty.Incursion, age time.Duration, t treaty.Time, p treaty.Position) treaty.Contest {
+	in.CameFrom, in.CountedAt = "B", t.Add(-age)
+	c := treatytest.Accord(6, func(a *treaty.Accord) { a.Policy.Rules = 6 }).ContestOf(in, in.CountedAt, p)
+	c.Verdict[0], c.Reversible = 1, true
+	return c
+}
+
+// Under rules 6 the tally protects nobody because of a few vehicles. Would catch a mortar that they bring and that
+// frames the defender, and also an excuse that covers guns or drones, or outlasts its cause.
+func TestSmallIncursion(t *testing.T) {
+	t.Parallel()
+	type assessment = treaty.Assessment
+	const heard, reported = treaty.ModalityAcoustic, treaty.ModalityHuman
+	class := func(k treaty.EventClass, by treaty.Modality) func(*assessment, *treaty.Contest) {
+		return func(a *assessment, _ *treaty.Contest) { a.Class, a.Modalities = k, []treaty.Modality{by} }
+	}
+	now, place := treatytest.Founded.Add(48*time.Hour), treaty.Position{LatE7: 48e7, LonE7: 38e7}
+	few := treaty.Incursion{Vehicles: 4}
+	returned := treaty.Incursion{Vehicles: 4, ReturnedAt: now.Add(-time.Hour)}
+	for name, c := range map[string]struct {
+		incursion treaty.Incursion
+		age       time.Duration
+		eastM     float64
+		change    func(*assessment, *treaty.Contest)
+		spared    bool
+	}{
+		"a mortar":            {incursion: few, eastM: 4500, spared: true},
+		"after walkers":       {incursion: treaty.Incursion{People: 3}, age: 23 * time.Hour, spared: true},
+		"too far":             {incursion: few, eastM: 5500},
+		"too far from armour": {incursion: treaty.Incursion{Vehicles: 8, Armoured: 8}, eastM: 5500},
+		"before the crossing": {incursion: few, age: -10 * time.Minute},
+		"a day later":         {incursion: few, age: 25 * time.Hour},
+		"after the return":    {incursion: returned, age: 2 * time.Hour},
+		"an unknown weapon":   {incursion: few, change: class(treaty.ClassLaunch, heard), spared: true},
+		"a reported gun":      {incursion: few, change: class(treaty.ClassArtillery, reported), spared: true},
+		"a heard gun":         {incursion: few, change: class(treaty.ClassArtillery, heard)},
+		"a tracked gun":       {incursion: few, change: class(treaty.ClassArtillery, treaty.ModalityWeaponRadar)},
+		"a marked tank":       {incursion: few, change: class(treaty.ClassTank, treaty.ModalityCamera)},
+		"a drone's strike":    {incursion: few, change: class(treaty.ClassDroneStrike, heard)},
+		"the attacker":        {incursion: few, change: func(a *assessment, _ *treaty.Contest) { a.Party = "B" }},
+		"once it is decided":  {incursion: few, change: func(_ *assessment, c *treaty.Contest) { c.ClosedAt = now }},
+	} {
+		a := assessment{Party: "A", Class: treaty.ClassMortar, Time: now, Position: ground.Shifted(place, c.eastM, 0, 0)}
+		contest := underRules6(c.incursion, c.age, now, place)
+		if c.change != nil {
+			c.change(&a, &contest)
+		}
+		if got := IsContested(treaty.Contests{contest}, &a); got != c.spared {
+			t.Errorf("%s: spared: %t", name, got)
+		}
+	}
+}
+
+// Would catch a framing that stands, and a finding that the tally could not restore because it names nobody.
+func TestFramingIsLeftToTheTally(t *testing.T) {
+	t.Parallel()
+	j := newJudge(t, 6, nil)
+	w := worldtest.New(4, 6, 24, 6000, 3000)
+	w.Weather(15_000)
+	w.Shoot(500, 1500, 100, lightMortar, nil)
+	p := j.Prepare(of(w.Evidence))
+	shot := p.Associate()[0]
+	raid := underRules6(treaty.Incursion{Vehicles: 4}, time.Hour, shot.Time, w.Frame.Position(ground.Vec{}))
+	a := p.Assess(shot, &treaty.Docket{Contested: treaty.Contests{raid}})
+	if a.Party != "A" || !slices.Contains(a.Reasons, j.policy.NearestReason(treaty.ReasonContestedGround)) {
+		t.Errorf("%s by %q, %s, %v", a.Finding, a.Party, a.Class, a.Reasons)
+	}
+}
+
+// A lorry of B drives from B's trench to a gun in B's withdrawal zone, which patrols then report. Would catch a party
+// that excuses its gun that way, and terms that forbid every shot losing their protection against a true intruder.
+func TestLorryAtReportedGun(t *testing.T) {
+	t.Parallel()
+	gun := ground.Vec{0, -1500, 0}
+	for allowsDefence, accused := range map[bool]treaty.Party{true: "B", false: ""} {
+		j := newJudge(t, 7, func(a *treaty.Accord) {
+			a.Policy.Rules = 2
+			a.Clauses = append(a.Clauses, treaty.Clause{
+				ID: "2", Text: "No guns.", Act: treaty.ActPresence, Severity: 3, From: a.Founded,
+				Classes: []treaty.EventClass{treaty.ClassArtillery},
+			})
+			if allowsDefence {
+				a.Clauses[0].Exceptions = []treaty.Exception{{Kind: treaty.ExceptAirDefence}}
+			}
+		})
+		w := worldtest.New(5, 7, 7, 2000, 1000)
+		plotted(w, 7, treaty.ClassVehicle, ground.Vec{0, -700, 0}, gun, 100, 180)
+		for i := range w.At {
+			d := w.Base(i, 300)
+			d.Sensor, d.Modality, d.Location = "patrol", treaty.ModalityHuman, w.Location(gun, 20)
+			d.Class, d.NotFiring = treaty.ClassArtillery, true
+			w.Add(w.Nation(i), d)
+		}
+		if a := only(t, j, w); a.Party != accused || a.Class != treaty.ClassArtillery {
+			t.Errorf("air defence allowed: %t: %s by %q, %s, %v", allowsDefence, a.Finding, a.Party, a.Class, a.Reasons)
+		}
+	}
+}
+
 // Would catch the holder of the ground being accused of a tank that may have come over the line unseen.
 func TestParkedTankNeedsMarkings(t *testing.T) {
 	t.Parallel()

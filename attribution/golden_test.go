@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "b16791bc2a322bca07a6d419ebb2f17e78b31197cd8df023e1f0622d0bbb86da"
+const golden = "d7e8b5bbad3619eb29291f9b2fabbd1c2314bb9c97820772d56d77e81cd77fd8"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

@@ -90,6 +90,11 @@ func (j *Judge) StillThere(e *Event, was *treaty.Assessment) bool {
 // IsLasting reports whether a breach is an act that StillThere may recognize much later.
 func (j *Judge) IsLasting(breach *treaty.Assessment) bool { return j.judge.IsOnSeenAct(breach) }
 
+// IsContested reports whether a breach accuses an invaded party of an act on contested ground.
+func IsContested(contests treaty.Contests, breach *treaty.Assessment) bool {
+	return judge.IsContested(contests, breach)
+}
+
 // Repeats reports whether the BREACH `a`, which is an assessment of e, counts a shot again that has one of the given
 // other breaches. ev is the evidence of the assessment, sorted by time.
 func (j *Judge) Repeats(ev []Evidence, e *Event, a *treaty.Assessment, others []*treaty.Assessment) bool {

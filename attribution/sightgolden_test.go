@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "393edb1ee2eea183d45df9638475322584032993a2ce855e4a51ec9c96b5ab26"
+const goldenSights = "ee99ec0f382c28a02f05045990da4d3207f14436edd98a90fb7783be53c7ebbb"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

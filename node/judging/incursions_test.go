@@ -73,6 +73,26 @@ func TestQueuedBreachOnContestedGround(t *testing.T) {
 	}
 }
 
+// Would catch an officer's approval that accuses the defender of a mortar beside a few vehicles, counted meanwhile.
+func TestQueuedBreachNearSmallIncursion(t *testing.T) {
+	t.Parallel()
+	r := newBench(t, true)
+	defer func() { _ = r.db.Close() }()
+	a := &treaty.Attestation{Incident: treaty.Hash{1}, Assessment: called(treatytest.Founded, refs(1, 0, 1))}
+	b := &a.Assessment
+	b.Class = treaty.ClassMortar
+	if err := r.p.cfg.Store.PutReview(a, treatytest.Founded); err != nil {
+		t.Fatal(err)
+	}
+	r.p.finder.incursions.counted([]incursion.Count{{Contest: treaty.Contest{
+		Invaded: b.Party, Position: b.Position, Inert: true,
+		Incursion: treaty.Incursion{CameFrom: "A", Vehicles: 4, CountedAt: b.Time},
+	}}})
+	if _, err := r.p.Decide(t.Context(), a.Incident, Decision{Action: "approve"}); !errors.Is(err, errContested) {
+		t.Errorf("the approval gives %v", err)
+	}
+}
+
 // Would catch a node that forgets all contested ground at a restart, once a long war has contested much of it.
 func TestMuchContestedGroundIsKept(t *testing.T) {
 	t.Parallel()

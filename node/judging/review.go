@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"truceline/attribution"
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
 	"truceline/node/judging/internal/cases"
@@ -91,9 +92,9 @@ func (o *officer) decide(
 		return nil, o.cfg.Store.Decide(kept)
 	case "approve":
 		switch b, ground := &a.Assessment, o.contested(); {
-		case ground.Irreversible().Protect(b.Party, b.Class, b.Time, b.Position):
+		case attribution.IsContested(ground.Irreversible(), b):
 			return nil, errContested
-		case ground.Protect(b.Party, b.Class, b.Time, b.Position):
+		case attribution.IsContested(ground, b):
 			b.Reasons = search.WithReason(b.Reasons, treaty.ReasonContestedGround)
 		}
 	case "change":

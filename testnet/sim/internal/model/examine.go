@@ -123,9 +123,9 @@ func (a *analysis) decide(x treaty.Assessment, r *reports, did treaty.Conduct, d
 		return because(x, treaty.ReasonNotIndependent)
 	case len(r.independent) < plot.LeastWitnesses:
 		return because(x, treaty.ReasonNotResilient)
-	case depth > 0 && docket.Contested.Irreversible().Protect(x.Party, x.Class, x.Time, x.Position):
+	case depth > 0 && attribution.IsContested(docket.Contested.Irreversible(), &x):
 		return because(x, treaty.ReasonContestedGround)
-	case depth > 0 && docket.Contested.Protect(x.Party, x.Class, x.Time, x.Position):
+	case depth > 0 && attribution.IsContested(docket.Contested, &x):
 		x.Reasons = []treaty.Reason{treaty.ReasonContestedGround}
 	case depth == 0 && forbidden:
 		return because(x, treaty.ReasonBelowLikelihood)

@@ -14,6 +14,9 @@ import (
 // reachM is how far an incursion of vehicles contests ground in its first hour.
 const reachM = 30_000
 
+// mortarReachM is how far any incursion protects the invaded party's mortars.
+const mortarReachM = 5_000
+
 // contestLead is how long before the crossing ground is contested.
 const contestLead = 2 * time.Minute
 
@@ -76,8 +79,11 @@ func (c *Checker) mayBeContested(e *feed.Event) bool {
 	const passageM = 3000 // a strike falls with its passage, which is this far away
 	a := c.plot.Attack
 	older := slices.ContainsFunc(c.plot.Accords, func(x *plot.Accord) bool { return x.Rules < restoringRules })
-	return a != nil && (a.Major() || older) && e.Party != a.Party && e.Time >= a.From.Add(-contestLead) &&
-		wgs84.Apart(e.Position, a.Place) < reachM+placeErrorM+passageM
+	if a == nil || e.Party == a.Party || e.Time < a.From.Add(-contestLead) {
+		return false
+	}
+	apartM := wgs84.Apart(e.Position, a.Place) - placeErrorM
+	return (a.Major() || older) && apartM < reachM+passageM || e.Kind == feed.KindMortar && apartM < mortarReachM
 }
 
 // checkAttack checks the verdicts on incursions, and what must follow from them.
