@@ -45,7 +45,8 @@ func File(name string) ([]byte, error) {
 }
 
 // script joins the page's own scripts into one file, since each extra request costs time on a slow connection.
-var script = sync.OnceValue(func() (all []byte) {
+var script = sync.OnceValue(func() []byte {
+	all := tables()
 	for name := range strings.FieldsSeq(`dom words basemap land map live verify-cbor verify-terms verify verify-node
 		verify-settings verify-ledger verify-accords verify-reading verify-filter verify-row verify-list verify-panel
 		verify-compare verify-page start`) {

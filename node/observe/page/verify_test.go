@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -31,7 +30,8 @@ func scripts(t *testing.T, c console) {
 	browserWritesAlike(c)
 	browserVerifies(t, c)
 	browserComparesLedgers(t, c)
-	browserKnowsAllWords(t, c)
+	browserReadsEveryField(c)
+	browserNamesActsAlike(c)
 	browserReadsAllAccords(t, c)
 	browserReadsVectors(t, c)
 }
@@ -68,7 +68,7 @@ func browserVerifies(t *testing.T, c console) {
 		{name: "a verdict that is damaged", entry: flip(entry, len(entry)-4), want: "verify.damaged"},
 		{name: "another verdict under its id", entry: accusing, want: "verify.damaged"},
 		{name: "another verdict with its own id", entry: accusing, id: treaty.HashOf(accusing), want: "verify.proof"},
-		{name: "another network's verdict", entry: other.Entry, id: other.ID, want: "verify.accord"},
+		{name: "another network's verdict", entry: other.Entry, id: other.ID, want: "verify.origin"},
 		{name: "no verdict", entry: []byte{0xa0}, id: treaty.HashOf([]byte{0xa0}), want: "verify.kind"},
 		{name: "a wrong root", proof: flip(proof, hash), want: "verify.proof"},
 		{
@@ -169,55 +169,5 @@ func browserComparesLedgers(t *testing.T, c console) {
 	})()`)
 	if string(got) != "[]" {
 		t.Errorf("size, larger size, answer, want: %s", got)
-	}
-}
-
-// Would catch an enumerated value that the browser does not know, or names differently from the API.
-func browserKnowsAllWords(t *testing.T, c console) {
-	v := *treatytest.NewProven(4).Verdict
-	v.Amends, v.Position.HAEmm = treaty.HashOf(nil), -3
-	v.Dissents = []treaty.Dissent{
-		{Nation: "AUT", Finding: treaty.Breach, Party: "B"},
-		{Nation: "BEL", Finding: treaty.Inconclusive},
-	}
-	var all []treaty.Verdict
-	for i := range 256 {
-		if r := treaty.Reason(i); r.Valid() {
-			v.Reasons = append(v.Reasons, r)
-		}
-		if m := treaty.Modality(i); m.Valid() {
-			v.Modalities = append(slices.Clone(v.Modalities), m)
-		}
-	}
-	v.Modalities = v.Modalities[1:]
-	for i := range 256 {
-		w := v
-		w.Class = treaty.EventClass(i)
-		w.Outcome, w.Confidence = treaty.Finding(1+i%3), treaty.Confidence(1+i%3)
-		w.Time = []treaty.Time{v.Time, v.Time + 1, v.Time + 120_000_000, v.Time + 999_999_999}[i%4]
-		if w.Class.Valid() {
-			all = append(all, w)
-		}
-	}
-	v.Incursion = &treaty.Incursion{CameFrom: "A", CountedAt: v.Time}
-	all = append(all, v)
-	v.Incursion = &treaty.Incursion{
-		CameFrom: "B", Vehicles: 20, Armoured: 2, People: 3, DepthM: 250, Major: true, Light: true, CountedAt: v.Time,
-		ReturnedAt: v.Time + 1,
-	}
-	v.Occupation, v.EndedAt, v.Interference = ledgertest.Must(treaty.NewOccupation(v.Amends, village)), v.Time, true
-	all = append(all, v)
-	for i := range 256 {
-		if act := treaty.Act(i); act.Valid() {
-			v.Flight = &treaty.Flight{Act: act, Kind: 1}
-			all = append(all, v)
-		}
-		if kind := treaty.FlightKind(i); kind.Valid() {
-			v.Flight = &treaty.Flight{Act: treaty.ActStrike, Kind: kind}
-			all = append(all, v)
-		}
-	}
-	for _, v := range all {
-		c.expect("terms.verdict(cbor.decode("+js(treaty.Encode(&v))+"))", v)
 	}
 }

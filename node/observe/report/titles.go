@@ -43,10 +43,16 @@ func ClassText(lang *words.Words, v *treaty.Verdict) string {
 		return lang.Text("class.defence")
 	case !events.IsBlast(v):
 		return lang.Text("class." + events.ClassOf(v).String())
-	case KindOf(v.Class) == "small_arms":
-		return lang.Text("class.bang")
 	}
-	return lang.Text("class.blast")
+	return lang.Text(BlastKey(v.Class))
+}
+
+// BlastKey returns the message that names an explosion of a class, if it was not shown to be weapon fire.
+func BlastKey(c treaty.EventClass) string {
+	if KindOf(c) == "small_arms" {
+		return "class.bang"
+	}
+	return "class.blast"
 }
 
 // BasisText states whether a verdict was measured, presumed or determined by inquiry. It is empty for a withdrawal.

@@ -35,7 +35,7 @@ const accords = {
         if (l.net.name === name) return l;
       }
     }
-    throw new Unproven("accord", { wanted: settings.fingerprint.slice(0, 16), got: name.slice(0, 16) });
+    throw verify.otherAccord(settings.fingerprint, name);
   },
 
   hasEnded: (ledger) => !!ledger.successor && ledger.now() >= Date.parse(ledger.successor.from),

@@ -1,14 +1,12 @@
 "use strict";
 // The filters of /v1/verdicts, applied to verified verdicts. They follow view.ParseFilter and index.Filter.
 
-const FIRE = ["ARTILLERY", "MORTAR", "ROCKET_ARTILLERY", "TANK", "MISSILE", "SMALL_ARMS", "LAUNCH", "SHOT", "BURST"];
-
 // originOf follows events.OriginOf.
 function originOf(x) {
   if (x.withdrawn) return "";
   if (x.incursion) return x.incursion.came_from;
   if (x.flight) return x.flight.came_from ?? (x.flight.towards ? "outside" : "");
-  return x.basis === "measured" && !groundKey(x) && FIRE.includes(x.class) ? x.party : "";
+  return x.basis === "measured" && !groundKey(x) && tables.fire.includes(x.class) ? x.party : "";
 }
 
 // filters maps a parameter to a function that turns its value into a test of a verdict, or into false if it is invalid.
@@ -25,9 +23,9 @@ const filters = (() => {
     party: (code) => isParty(code) && ((x) => x.party === code),
     origin: (code) => (isParty(code) || code === "outside") && ((x) => originOf(x) === code),
     clause: (id) => network.clauses.some((c) => c.id === id) && ((x) => x.clause === id || !!x.clause?.startsWith(`${id}.`)),
-    outcome: (found) => /^(BREACH|NO_BREACH|INCONCLUSIVE|WITHDRAWN)$/.test(found) &&
+    outcome: (found) => ["WITHDRAWN", ...Object.values(tables.outcomes)].includes(found) &&
       ((x) => found === (x.withdrawn ? "WITHDRAWN" : x.outcome)),
-    basis: (basis) => /^(measured|presumed|inquiry)$/.test(basis) && ((x) => x.basis === basis && !x.withdrawn),
+    basis: (basis) => Object.values(tables.bases).includes(basis) && ((x) => x.basis === basis && !x.withdrawn),
     from: (s) => !isNaN(instant(s)) && ((x) => Date.parse(x.time) >= instant(s)),
     until: (s) => !isNaN(instant(s)) && ((x) => Date.parse(x.time) < instant(s) + (isDay(s) ? 24 * HOUR : 0)),
     bbox: (s) => numbers(s, 4) && ((x) => {

@@ -3,7 +3,7 @@
 
 const MAX_COUNTED = 20_000; //  verdicts in a period; a period with more is shortened
 const MAX_UNCOUNTED = 2000; //  verdicts since the last hourly count, of which each needs its own proof
-const BUNDLE = 500; //          view.MaxBundle
+const BUNDLE = tables.bundle;
 const HOUR = 3600_000;
 
 // The start of a ledger, in the form of an hourly count.
@@ -107,7 +107,8 @@ class Ledger {
 
   async #count({ entry: written, proof }) {
     const entry = verify.base64(written), { index } = await verify.proof(entry, proof, this.checkpoint);
-    return { ...verify.hourlyCount(this.net, entry), index };
+    const count = verify.hourlyCount(this.net, entry);
+    return { ...count, time: count.ledger_time, index };
   }
 
   // #counts returns the last hourly count, one that is at least so many hours older, and the entries between them that
@@ -189,12 +190,12 @@ class Ledger {
   // The browser remembers how far it has searched.
   async searchForSuccessor(until, progress) {
     const name = `truceline searched ${this.net.name}`, seen = JSON.parse(stored(name));
-    const from = seen ? { index: seen.index, others: { count: seen.count, hash: terms.unhex(seen.hash) } } : NO_COUNT;
+    const from = seen ? { index: seen.index, others: { count: seen.count, hash: seen.hash } } : NO_COUNT;
     if (from.index >= until.index) return null;
     const entries = await this.#between("others", from, until, progress), { count, hash } = until.others;
     await Ledger.#requireAll(from.others, until.others, entries.map((e) => verify.id(e)));
     this.successor = entries.map((e) => verify.successor(this.net, e)).find(Boolean) ?? null;
-    if (!this.successor) stored(name, JSON.stringify({ index: until.index, count, hash: terms.hex(hash) }));
+    if (!this.successor) stored(name, JSON.stringify({ index: until.index, count, hash }));
     return this.successor;
   }
 }

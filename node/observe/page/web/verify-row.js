@@ -12,12 +12,16 @@ function groundKey(x) {
 
 // blastKey returns the message for a blast that is not shown to be fire, or "". It follows events.IsBlast.
 function blastKey(x) {
-  const small = ["SMALL_ARMS", "SHOT", "BURST"].includes(x.class);
-  const heavy = ["ARTILLERY", "MORTAR", "ROCKET_ARTILLERY", "TANK", "MISSILE", "LAUNCH", "IMPACT"].includes(x.class);
   const cleared = x.outcome === "NO_BREACH" && (x.basis === "inquiry" || x.reasons?.includes("AIR_DEFENCE"));
   const fired = x.outcome === "BREACH" || x.reasons?.includes("CONTESTED_GROUND");
-  if (x.flight || x.incursion || fired || cleared || x.modalities?.includes("weapon_radar")) return "";
-  return small ? "class.bang" : heavy ? "class.blast" : "";
+  if (x.flight || groundKey(x) || fired || cleared || x.modalities?.includes("weapon_radar")) return "";
+  return tables.blasts[x.class] ?? "";
+}
+
+// classKey returns the message that names a verdict's act. It follows report.ClassText.
+function classKey(x) {
+  const defence = x.outcome === "NO_BREACH" && x.reasons?.includes("AIR_DEFENCE") && "class.defence";
+  return groundKey(x) || defence || blastKey(x) || `class.${x.class === "IMPACT" && tables.munitions[x.flight?.kind] || x.class}`;
 }
 
 // said presents the node's unverified words.
@@ -40,8 +44,7 @@ async function placeName(id) {
 
 // verdictRow returns the row of a verdict. Its first element of the class "notes" is for remarks that may change.
 function verdictRow({ id, verdict: x, status, unsourced, place }) {
-  const defence = x.outcome === "NO_BREACH" && x.reasons?.includes("AIR_DEFENCE") && "class.defence";
-  const blast = blastKey(x), ground = groundKey(x), what = t(ground || blast || defence || `class.${x.class}`);
+  const blast = blastKey(x), ground = groundKey(x), what = t(classKey(x));
   const clause = network.clauses.find((c) => c.id === x.clause), [lat, lon] = latLng(x.position);
   const position = `${Math.abs(lat).toFixed(3)} ${lat < 0 ? "S" : "N"} ${Math.abs(lon).toFixed(3)} ${lon < 0 ? "W" : "E"}`;
   const facts = [clock(x.time), x.outcome === "INCONCLUSIVE" && !blast && !ground ? t("list.possible", { what }) : what,

@@ -40,22 +40,30 @@ const verify = (() => {
     }).join("");
   }
 
+  // otherAccord returns the failure for two different fingerprints. It quotes them at least up to their first difference.
+  function otherAccord(wanted, got) {
+    const length = Math.max(16, 4 + 4 * Math.floor([...wanted].findIndex((c, i) => c !== got[i]) / 4));
+    return new Unproven("accord", { wanted: grouped(wanted.slice(0, length)), got: grouped(got.slice(0, length)) });
+  }
+
+  const grouped = (name) => name.replace(/.{4}(?=.)/g, "$& ");
+
   // founding checks a founding document: its accord has the fingerprint, and every member nation signed it. It returns
   // the network.
   async function founding(bytes, wanted) {
     const doc = cbor.decode(bytes), raw = doc instanceof Map && doc.get(1), signatures = doc instanceof Map && doc.get(2);
     if (!(raw instanceof Uint8Array) || !Array.isArray(signatures) || doc.size !== 2) throw new Unproven("encoding");
     const digest = await hash(raw), name = terms.hex(digest);
-    if (name !== wanted) throw new Unproven("accord", { wanted: wanted.slice(0, 16), got: name.slice(0, 16) });
-    const accord = terms.accord(cbor.decode(raw)), n = accord.members.length, f = Math.floor((n - 1) / 3);
-    const key = (m, role) => m.keys.find((k) => k.role === role && k.kind === 1).public; // 1 treaty, 2 cosign; kind 1 is Ed25519
+    if (name !== wanted) throw otherAccord(wanted, name);
+    const accord = terms.read("accord", cbor.decode(raw)), n = accord.members.length, f = Math.floor((n - 1) / 3);
+    const key = (m, role) => base64(m.keys.find((k) => k.role === role && k.kind === "ed25519").public);
     const missing = new Set(accord.members.map((m) => m.nation));
     for (const s of signatures) {
       const nation = await consent(s, digest, accord, key);
       if (!missing.delete(nation)) throw new Unproven("founding", { nation });
     }
     if (missing.size) throw new Unproven("founding", { nation: [...missing].join(", ") });
-    const cosigners = new Map(accord.members.map((m) => [`${m.nation.toLowerCase()}.${accord.origin}`, { nation: m.nation, key: key(m, 2) }]));
+    const cosigners = new Map(accord.members.map((m) => [`${m.nation.toLowerCase()}.${accord.origin}`, { nation: m.nation, key: key(m, "cosign") }]));
     const origin = accord.policy.rules >= 2 ? `${accord.origin}/${name}` : accord.origin;
     return { accord, digest, name, origin, n, f, quorum: Math.floor((n + f) / 2) + 1, cosigners };
   }
@@ -68,7 +76,7 @@ const verify = (() => {
     const h = cbor.decode(head), nation = h.get(15)?.get(1), member = accord.members.find((m) => m.nation === nation);
     const good = member && h.get(1) === -8 && h.get(3) === "application/vnd.truceline.accord-signature-v1+cbor" && equal(h.get(-65537), digest) &&
       h.get(-65538) === accord.epoch && equal(cbor.decode(payload).get(1), digest) &&
-      await signed(key(member, 1), signature, new Uint8Array([0x84, 0x6a, ...utf8.encode("Signature1"), ...cbor.string(head), 0x40, ...cbor.string(payload)]));
+      await signed(key(member, "treaty"), signature, new Uint8Array([0x84, 0x6a, ...utf8.encode("Signature1"), ...cbor.string(head), 0x40, ...cbor.string(payload)]));
     if (!good) throw new Unproven("founding", { nation: member ? nation : "?" });
     return nation;
   }
@@ -157,7 +165,7 @@ const verify = (() => {
   // derived reads a ledger entry of this kind and network.
   function derived(net, entry, kind) {
     const { accord, epoch, body } = envelope(entry, kind);
-    if (!equal(accord, net.digest) || epoch !== net.accord.epoch) throw new Unproven("accord", { wanted: net.name.slice(0, 16), got: terms.hex(accord).slice(0, 16) });
+    if (!equal(accord, net.digest) || epoch !== net.accord.epoch) throw new Unproven("origin");
     return body;
   }
 
@@ -167,29 +175,29 @@ const verify = (() => {
     return terms.hex(envelope(entry, "verdict").accord);
   }
 
-  const verdict = (net, entry) => terms.verdict(derived(net, entry, "verdict"));
-  const hourlyCount = (net, entry) => terms.hourlyCount(derived(net, entry, "hourly-count"));
+  const verdict = (net, entry) => terms.read("verdict", derived(net, entry, "verdict"));
+  const hourlyCount = (net, entry) => terms.read("hourlyCount", derived(net, entry, "hourly-count"));
 
   // successor returns the accord that an entry names as the next one, if it is of that kind.
-  const successor = (net, entry) => isKind(entry, "successor") && terms.successor(derived(net, entry, "successor"));
+  const successor = (net, entry) => isKind(entry, "successor") && terms.read("successor", derived(net, entry, "successor"));
 
   // lostSources returns the id of the breach that has lost its sources, if an entry says so (treaty.Inquiry).
   function lostSources(net, entry) {
-    const inquiry = isKind(entry, "inquiry") && derived(net, entry, "inquiry");
-    return inquiry && inquiry.get(14) && terms.hex(inquiry.get(8));
+    const inquiry = isKind(entry, "inquiry") && terms.read("inquiry", derived(net, entry, "inquiry"));
+    return inquiry.unsourced && inquiry.verdict;
   }
 
-  const none = { count: 0, hash: new Uint8Array(32) };
+  const none = { count: 0, hash: "0".repeat(64) };
 
   // follows reports whether exactly these ids lead from one running count to a later one.
   async function follows(from, until, ids) {
-    let sum = from.hash;
+    let sum = terms.unhex(from.hash);
     for (const id of ids) sum = await hash(sum, id);
-    return from.count + ids.length === until.count && equal(sum, until.hash);
+    return from.count + ids.length === until.count && terms.hex(sum) === until.hash;
   }
 
   return {
-    possible, fingerprint, founding, checkpoint, included, proof, begins, accordOf, verdict, hourlyCount, successor,
-    lostSources, none, follows, id: hash, equal, base64,
+    possible, fingerprint, grouped, otherAccord, founding, checkpoint, included, proof, begins, accordOf, verdict,
+    hourlyCount, successor, lostSources, none, follows, id: hash, equal, base64,
   };
 })();
