@@ -44,6 +44,8 @@ func TestInBrowser(t *testing.T) {
 		{"ChangeOfAccord", changeOfAccord},
 		{"UnlinkedAccord", unlinkedAccord},
 		{"LyingNode", lyingNode},
+		{"LyingNodeReplays", replayingNode},
+		{"ReadersMistakes", readersMistakes},
 		{"Filters", filtersAgree},
 		{"PublicLog", publicLog},
 	} {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,6 +19,7 @@ import (
 	"truceline/node/observe/internal/observetest"
 	"truceline/node/observe/report"
 	"truceline/treaty"
+	"truceline/treaty/treatytest"
 )
 
 // screen holds the verified content of the page, without the passages marked "The node says".
@@ -104,6 +106,9 @@ func truth(w *observetest.World, from, until string) (counted, later []row, brea
 	return counted, later, breaches, ok
 }
 
+// isRed reports whether the page warns its reader.
+func (s screen) isRed() bool { return slices.Contains([]string{"bad", "stale", "silent"}, s.State) }
+
 var period = regexp.MustCompile(`from (.+?) UTC until (.+?) UTC`)
 
 // falsehood returns what is untrue on a screen, or "". A page may show less than the honest node gives, but then it
@@ -177,7 +182,8 @@ func (s *succession) fill(now time.Time, pause func()) {
 	w.Finish()
 }
 
-// Would catch any answer of a node that makes the saved page show something untrue. TRUCELINE_LIES=1-2000 plays more.
+// Would catch any answer or refusal of a node that makes the saved page show something untrue, or less than the
+// honest node without a warning. TRUCELINE_LIES=1-2000 plays more.
 func lyingNode(t *testing.T, c console) {
 	now := midHour()
 	s := newSuccession(t, now.Add(-72*time.Hour))
@@ -189,6 +195,7 @@ func lyingNode(t *testing.T, c console) {
 		return c.look()
 	}
 	s.fill(now, func() { visit(0, nil) })
+	c.onEachPage("Date.now = () => " + js(now.Add(20*time.Minute).UnixMilli())) // only the last count is recent
 	s.proxy.Tell(nil)
 	for _, path := range []string{"/checkpoint", "/v1/complete?hours=24", "/v1/complete", "/v1/entries/latest", "/v1/entries/others"} {
 		c.eval("await fetch(" + js(s.address+"/accords/"+s.old.Net.Digest.String()+path) + ").then(() => {})")
@@ -206,23 +213,95 @@ func lyingNode(t *testing.T, c console) {
 			}
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(liar.Known)) {
-		got := visit(0, liar.Known[name])
-		if why := s.falsehood(got); why != "" || got.State != "bad" && (got.State != "whole" || !slices.Equal(got.Counted, honest.Counted)) {
-			t.Errorf("%s: %s\n%+v", name, why, got)
+	check := func(name string, got screen) {
+		t.Helper()
+		// A longer period than the honest node's is no loss. A node may lack the successor, if its nation has left.
+		isWhole := got.State == "whole" && len(got.Counted) >= len(honest.Counted) && got.Counted[0] == honest.Counted[0]
+		if why := s.falsehood(got); why != "" || !got.isRed() && !isWhole && got.State != "ended" {
+			t.Errorf("%s: %s\n%+v", name, cmp.Or(why, "it does not warn"), got)
 		}
 	}
+	for _, name := range slices.Sorted(maps.Keys(liar.Known)) {
+		check(name, visit(0, liar.Known[name]))
+	}
+	for _, route := range []string{
+		"/v1/founding", "/checkpoint", "/v1/complete", "/v1/entries/verdicts", "/v1/entries/others", "/v1/entries/latest",
+	} {
+		for _, code := range []int{http.StatusNotFound, http.StatusServiceUnavailable} {
+			got := visit(1, refusing(code, route))
+			if check(route, got); !got.isRed() {
+				t.Errorf("%d for %s: the page does not warn\n%+v", code, route, got)
+			}
+		}
+	}
+	check("an empty ledger", visit(1, refusing(http.StatusNotFound, "/checkpoint", "/v1/complete")))
 	outcomes := map[string]int{}
 	for seed, last := liar.Seeds(10); seed <= last; seed++ {
 		lie, about := s.proxy.Random(seed, requests[seed%2])
 		got := visit(int(seed%2), lie)
-		if why := s.falsehood(got); why != "" {
-			t.Errorf("seed %d changes %v: %s\n%+v", seed, about, why, got)
-		}
+		check(fmt.Sprintf("seed %d changes %v", seed, about), got)
 		if !s.proxy.Told() {
 			got.State = "no change"
 		}
 		outcomes[got.State]++
 	}
 	t.Log(outcomes)
+}
+
+// refusing returns a lie that answers some routes with an error.
+func refusing(code int, routes ...string) liar.Lie {
+	return func(uri string, a liar.Answer) liar.Answer {
+		path, _, _ := strings.Cut(uri, "?")
+		if slices.ContainsFunc(routes, func(route string) bool { return strings.HasSuffix(path, route) }) {
+			return liar.Answer{Code: code, Body: []byte("{}")}
+		}
+		return a
+	}
+}
+
+// Would catch a page that accepts an answer of a few minutes ago in place of one that it has seen, or that stays red
+// after the node has caught up.
+func replayingNode(t *testing.T, c console) {
+	w := observetest.NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+		treatytest.ConsultingNewest(a)
+		a.Founded = treaty.TimeOf(time.Now()) // so that a missing count is not merely overdue
+	}))
+	w.Config.Founding = w.Fixture.Founding()
+	w.Restart()
+	node, earlier := &liar.Proxy{Node: w.Server.Handler()}, map[string]liar.Answer{}
+	link := savePage(t) + "#fingerprint=" + w.Net.Digest.String() + "&node=" + observetest.Serve(t, node).URL
+	visit := func(lie liar.Lie) screen {
+		node.Tell(lie)
+		c.open(link)
+		return c.look()
+	}
+	defer c.forget()
+	advanceTo(w, midHour())
+	w.Night()
+	if got := visit(refusing(http.StatusNotFound, "/v1/complete")); got.State != "bad" {
+		t.Errorf("verdicts without any count: %+v", got)
+	}
+	visit(func(uri string, a liar.Answer) liar.Answer {
+		path, _, _ := strings.Cut(uri, "?")
+		earlier[path] = a
+		return a
+	})
+	advanceTo(w, midHour().Add(time.Hour))
+	w.Judge(treaty.Breach, "B", ledgertest.Place(47.9, 38.05), treaty.Hash{})
+	w.Finish()
+	visit(nil)
+	for _, route := range []string{"/checkpoint", "/v1/complete", "/v1/entries/latest"} {
+		if got := visit(func(uri string, a liar.Answer) liar.Answer {
+			if path, _, _ := strings.Cut(uri, "?"); path == route {
+				return earlier[path]
+			}
+			return a
+		}); got.State != "bad" {
+			t.Errorf("a replay of %s: %+v", route, got)
+		}
+	}
+	node.Tell(nil)
+	c.expect("await verifyLedger(), "+panel, "whole")
+	node.Tell(refusing(http.StatusBadGateway, "/checkpoint"))
+	c.expect("await verifyLedger().catch(() => {}), "+panel, "silent")
 }

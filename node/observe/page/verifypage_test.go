@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"fmt"
+	"net/http"
 	"regexp"
 	"strings"
 	"testing"
@@ -253,4 +254,31 @@ func cannotVerify(t *testing.T, c console) {
 	at := strings.Replace(srv.URL, "127.0.0.1", "node.example", 1)
 	c.open(at + "/verify")
 	c.shows("This page cannot verify anything", "truceline observe --from "+at+" --policy founding.cbor")
+}
+
+// Would catch a page that blames the node for the reader's typing or connection, and one that refuses a short id.
+func readersMistakes(t *testing.T, c console) {
+	w := observetest.New(t)
+	w.Night()
+	root, right, file := serve(t, w), w.Net.Digest.String(), savePage(t)
+	visit := func(fingerprint, node string, texts ...string) {
+		t.Helper()
+		c.forget()
+		c.open(file + "#fingerprint=" + fingerprint + "&node=" + node)
+		c.shows(texts...)
+		c.expect(`document.body.innerText.includes("failed verification")`, false)
+	}
+	defer c.forget()
+	mistyped := w.Net.Digest
+	mistyped[20] ^= 1
+	visit(mistyped.String(), root, "Check the fingerprint", right[40:44]+", yours", mistyped.String()[40:44]+".")
+	visit(right, root+"/ceasefire", "Check the fingerprint and the address", "no founding document at "+root)
+	visit(right, observetest.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Access-Control-Allow-Origin", "*")
+		fmt.Fprint(w, "<!doctype html><p>Log in to the hotel's Wi-Fi")
+	})).URL, "Check your connection")
+	visit(right, root+"/verify/", "Genuine: 5 verdicts")
+	id := observetest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[1].ID
+	c.eval("location.hash = " + js(id.Short()))
+	c.wait(`document.querySelector("#linked details")?.dataset.id === ` + js(id))
 }

@@ -28,9 +28,9 @@ class Ledger {
   static open(name, node) {
     const at = async (root) => new Ledger(await verify.founding(await source.bytes("/v1/founding", root), name), root);
     return at(`${withoutAccord(node)}/accords/${name}`).catch((e) => {
-      if (e.status === undefined) throw e;
-      return at(withoutAccord(node));
-    });
+      if (e.status !== 404) throw e;
+      return source.ifAny(at(withoutAccord(node)));
+    }).then((ledger) => ledger ?? Promise.reject(new Unproven("nonode", { node: withoutAccord(node) })));
   }
 
   // now is the later of the reader's time and the nations'.
@@ -84,7 +84,7 @@ class Ledger {
 
   async #bundle(kind, from, before) {
     const bundle = await source.ifAny(source.json(`/v1/entries/${kind}?from=${from}&before=${before}`, this.root));
-    if (!bundle) throw new Unproven("bundles");
+    if (!bundle) throw new Unproven("count");
     return bundle;
   }
 
@@ -112,13 +112,18 @@ class Ledger {
   }
 
   // #counts returns the last hourly count, one that is at least so many hours older, and the entries between them that
-  // are not verdicts.
+  // are not verdicts. An old count stays genuine, so the browser remembers the last one and refuses any before it.
   async #counts(hours) {
     const answer = await source.ifAny(source.json(`/v1/complete?hours=${hours}&verdicts=0`, this.root));
-    if (!answer) return undefined; // no hour has begun yet
+    const name = `truceline counted ${this.net.name}`, seen = this.#period?.until.index ?? Number(stored(name) ?? -1);
+    if (!answer && seen >= 0) throw new Unproven("count");
+    if (!answer) return undefined; // the ledger may have only just begun
+    const hadCheckpoint = !!this.latest;
     const until = await this.#count(answer.until), from = answer.from ? await this.#count(answer.from) : NO_COUNT;
+    if (!hadCheckpoint) await this.update(); // the count's proof shows that there is one
     const isTooShort = from !== NO_COUNT && Date.parse(until.time) - Date.parse(from.time) < hours * HOUR;
-    if (isTooShort || until.index < this.#period?.until.index) throw new Unproven("count");
+    if (isTooShort || until.index < seen) throw new Unproven("count");
+    stored(name, String(until.index));
     if (until.verdicts.count - from.verdicts.count > MAX_COUNTED && hours > 1) {
       const shorter = await this.#counts(Math.floor(hours / 2));
       return shorter && { ...shorter, isShortened: true };
@@ -153,6 +158,7 @@ class Ledger {
     const found = [];
     for (let before = end, more = true; more && from < before && found.length < most;) {
       const { entries, checkpoint } = await this.#bundle("latest", from, before), c = await this.checkpoint(checkpoint);
+      if (c.size < end) throw new Unproven("older", { a: c.size, b: end });
       const proven = await Promise.all(entries.map(async ({ index, entry: written, path }) => {
         const entry = verify.base64(written);
         await verify.included(entry, index, path, c);
@@ -172,6 +178,8 @@ class Ledger {
   async uncounted({ index: after } = NO_COUNT) {
     const known = this.#uncounted.filter((v) => v.index > after);
     const found = await this.newest((known.at(-1)?.index ?? after) + 1, this.latest?.size ?? 0, MAX_UNCOUNTED);
+    // A ledger writes its first count as soon as its time begins to run, and so before any verdict.
+    if (found.length && after < 0 && this.net.accord.policy.rules >= 1) throw new Unproven("count");
     return this.#uncounted = [...known, ...found.reverse()].slice(-MAX_UNCOUNTED);
   }
 

@@ -67,14 +67,19 @@ function drawTotals() {
   });
 }
 
+// expandID returns the full id for one that a command has shortened. The node only proposes the rest.
+async function expandID(short) {
+  const id = /^[0-9a-f]{12,32}$/.test(short) && (await source.ifAny(source.json(`/v1/verdicts/${short}`, accords.top)))?.id;
+  return isID(id) && id.startsWith(short) ? id : short;
+}
+
 // findLinked looks up the verdict in the URL's fragment. It never substitutes another, which could accuse another party.
 async function findLinked() {
   const id = location.hash.slice(1).toLowerCase(), problem = (text) => el("p", { class: "problem" }, text);
   if (!id || byId(id)) return null;
-  const inList = allShown().find((v) => v.id === id);
-  if (inList) return inList;
   try {
-    const found = isID(id) && await source.orRefuse(reader.find(id), id);
+    const full = await expandID(id);
+    const found = allShown().find((v) => v.id === full) || isID(full) && await source.orRefuse(reader.find(full), full);
     return found || problem(el("a", { href: `/id/${encodeURIComponent(id)}?lang=${words.code}` }, t("verdict.none.why", { id })));
   } catch (e) {
     return problem(e instanceof Unproven ? whyNot(e) : t("live.silent"));

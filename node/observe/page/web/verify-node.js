@@ -36,6 +36,8 @@ const source = {
   // bytes returns the body of an answer. Its error has the HTTP status, and in `said` the node's explanation.
   async bytes(path, node) {
     const r = await source.get(path, node);
+    // A Wi-Fi portal or another site answers any request with a page. That is no statement of the node.
+    if (r.ok && path && r.headers.get("Content-Type")?.startsWith("text/html")) source.silent(new Error(`${path}: a page`));
     if (r.ok) return new Uint8Array(await r.arrayBuffer().catch(source.silent));
     const problem = await r.json().catch(() => null);
     throw Object.assign(new Error(`${path}: ${r.status}`), { status: r.status, said: problem?.error });
@@ -59,11 +61,15 @@ const source = {
     return e instanceof Unproven ? e : new Unproven(e.status ? "withheld" : "encoding");
   },
 
-  // orRefuse records why a verification failed.
+  // orRefuse records why a verification failed, until it succeeds. No later answer disproves a fork.
   async orRefuse(promise, what) {
-    try { return await promise; } catch (e) {
+    try {
+      const result = await promise;
+      source.refused.delete(what);
+      return result;
+    } catch (e) {
       const why = source.reason(e);
-      if (why) source.refused.set(what, why);
+      if (why) source.refused.set(why.reason === "fork" ? "fork" : what, why);
       throw why ?? e;
     }
   },

@@ -88,7 +88,8 @@ async function verifyClaims() {
   };
   work.isOn = true;
   accords.locate(source.node);
-  await source.orRefuse(accords.find(document.body.dataset.accord).then((ledger) => ledger.update()), "ledger")
-    .then(() => Promise.allSettled(claims.map((c) => source.orRefuse(check(c), c.verdict))), () => {}); // the panel says why
+  const results = await source.orRefuse(accords.find(document.body.dataset.accord).then((ledger) => ledger.update()), "ledger")
+    .then(() => Promise.allSettled(claims.map((c) => source.orRefuse(check(c), c.verdict + c.claim))), (reason) => [{ reason }]);
+  work.failure = results.find((r) => r.reason && !(r.reason instanceof Unproven))?.reason;
   drawVerification();
 }

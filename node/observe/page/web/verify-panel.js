@@ -14,23 +14,29 @@ const work = {
   claims: new Set(), // on the site's other pages, the findings that are verified
 };
 
-// isRecent reports whether a period is new enough for the green tick. An old count stays genuine for ever, so a node
-// could replay one to hide all that came later. The ledger counts hourly.
-const isRecent = ({ period, checkpoint }) =>
-  Math.max(Date.now(), Date.parse(checkpoint.time)) - Date.parse(period.until) <= 75 * 60_000;
+// isStale reports whether a later hourly count must exist. An old count stays genuine for ever, so a node could replay
+// one, or deny that there is any, to hide all that came later.
+function isStale({ accord, period, checkpoint, successor }) {
+  const now = Math.max(Date.now(), checkpoint ? Date.parse(checkpoint.time) : 0);
+  const due = Math.min(now, successor ? Date.parse(successor.from) : Infinity);
+  return (!!period || accord.policy?.rules >= 1) && due - Date.parse(period?.until ?? accord.founded) > 75 * 60_000;
+}
+
+// isReadersMistake reports whether a failure is more likely the reader's, who typed a fingerprint and an address.
+const isReadersMistake = ([what, e]) => what === "link" || what === "ledger" && ["accord", "nonode"].includes(e.reason);
 
 // verificationState returns the name and the text of the present state.
 function verificationState() {
-  if (source.refused.size) return ["bad", t("verify.bad")];
+  if (source.refused.size) return ["bad", t([...source.refused].every(isReadersMistake) ? "verify.check" : "verify.bad")];
+  if (work.failure) return ["silent", t("verify.silent")];
   if (!work.isOn) return ["off", t(byId("verifier") ? "verify.begin" : "verify.off")];
   if (!byId("verifier")) return ["genuine", t("verify.claims", { n: work.claims.size })];
+  if (shown && isStale(shown)) return ["stale", t("verify.stale", { until: clock(shown.period?.until ?? shown.accord.founded) })];
   if (shown?.period) {
-    const name = shown.hasEnded ? "ended" : isRecent(shown) ? "whole" : "stale";
-    const args = { n: shown.period.verdicts.length, ...times(shown.period) };
-    return [name, t(name === "stale" ? "verify.stale" : "verify.whole", args)];
+    return [shown.hasEnded ? "ended" : "whole", t("verify.whole", { n: shown.period.verdicts.length, ...times(shown.period) })];
   }
   if (shown && !isLocal) return ["genuine", t("verify.genuine", { n: shown.uncounted.length })];
-  return ["reading", t(work.failure || shown?.problem ? "live.silent" : "page.loading")];
+  return ["reading", t(shown?.problem ? "live.silent" : "page.loading")];
 }
 
 function drawVerification() {
@@ -40,7 +46,7 @@ function drawVerification() {
   panel.className = name;
   if (status.textContent !== text) status.textContent = text;
   const lines = [...source.refused].slice(-20).map(([id, e]) =>
-    e instanceof Unproven ? el("p", {}, isID(id) ? `${id.slice(0, 12)}: ` : "", whyNot(e)) : el("p", { lang: "en" }, e));
+    e instanceof Unproven ? el("p", {}, isID(id.slice(0, 64)) ? `${id.slice(0, 12)}: ` : "", whyNot(e)) : el("p", { lang: "en" }, e));
   if (progress?.of) {
     const bar = el("progress", { value: progress.n, max: progress.of });
     lines.push(el("p", {}, el("label", {}, t("verify.reading", progress), " ", bar)));
@@ -86,7 +92,7 @@ function settingsForm(isAble) {
     el("label", {}, t(`verify.${name}`), el("input", { name, value, autocomplete: "off", spellcheck: "false" }));
   const problem = el("p", { class: "problem", role: "alert", hidden: "" });
   const form = el("form", {}, saved ? field("node", settings.node) : "",
-    field("fingerprint", settings.fingerprint?.replace(/.{4}(?=.)/g, "$& ")), el("button", {}, t("verify.start")));
+    field("fingerprint", verify.grouped(settings.fingerprint ?? "")), el("button", {}, t("verify.start")));
   form.addEventListener("submit", (e) => {
     e.preventDefault();
     const typed = form.elements.fingerprint.value, fingerprint = verify.fingerprint(typed);

@@ -9,11 +9,11 @@ function stored(name, value) {
 const settings = JSON.parse(stored("truceline")) ?? {};
 const keepSettings = (more) => stored("truceline", JSON.stringify(Object.assign(settings, more)));
 
-// addressOfNode normalizes a typed address. It returns "" for an invalid one.
+// addressOfNode normalizes a typed address, which may be that of the node's verifying page. It returns "" if invalid.
 function addressOfNode(typed) {
   try {
     const u = new URL(/^https?:\/\//i.test(typed.trim()) ? typed.trim() : `http://${typed.trim()}`);
-    return u.hostname ? u.origin + u.pathname.replace(/\/+$/, "") : "";
+    return u.hostname ? u.origin + u.pathname.replace(/(\/verify|\/observer\.html)?\/*$/, "") : "";
   } catch { return ""; }
 }
 
@@ -37,6 +37,6 @@ async function checkLink({ fingerprint, addresses }) {
     await accords.find(fingerprint);
     keepSettings({ others: addresses.others });
   } catch {
-    source.refused.set("link", new Unproven("link", { got: fingerprint.slice(0, 16), wanted: settings.fingerprint.slice(0, 16) }));
+    source.refused.set("link", new Unproven("link", verify.otherAccord(settings.fingerprint, fingerprint).args));
   }
 }
