@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -24,7 +25,7 @@ import (
 )
 
 // listen serves the site as a node does, with its timeouts and its limits on connections.
-func (m *month) listen(b *testing.B) *httptest.Server {
+func (m *war) listen(b *testing.B) *httptest.Server {
 	server := httptest.NewUnstartedServer(nil)
 	server.Config = m.Server.HTTPServer(m.Server.Handler())
 	server.Start()
@@ -34,7 +35,7 @@ func (m *month) listen(b *testing.B) *httptest.Server {
 
 // compareWithFileServer reports the processor time of the compressed front page, and that of Go's file server with the
 // same bytes. It subtracts the time of the client's thread.
-func compareWithFileServer(b *testing.B, m *month) {
+func compareWithFileServer(b *testing.B, m *war) {
 	const requests = 10_000
 	m.Config.PerSecond = 1_000_000
 	m.Restart()
@@ -77,8 +78,9 @@ func compareWithFileServer(b *testing.B, m *month) {
 
 // timeBesideCrowd reports the front page's latency for a minute, in which the log grows once. 2,000 open pages poll it,
 // and 50 readers ask without a pause for periods and searches that no cache has.
-func timeBesideCrowd(b *testing.B, m *month) {
+func timeBesideCrowd(b *testing.B, m *war) {
 	const openPages, readers, pollEvery = 2000, 50, 5 * time.Second
+	m.Config.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	m.Restart()
 	root, now := m.listen(b).URL, m.Now
 	var mu sync.Mutex

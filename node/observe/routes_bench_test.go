@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"flag"
 	"fmt"
 	"maps"
 	"net/http"
 	"net/http/httptest"
-	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -22,60 +22,91 @@ import (
 	"go.yaml.in/yaml/v3"
 	"golang.org/x/sys/unix"
 
+	"truceline/internal/events"
+	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
 	"truceline/node/observe/internal/observetest"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
-// month is a ledger of 30 days of war, with one of each other kind of entry.
-type month struct {
+var ledgers = flag.String("ledgers", "", "a folder in which BenchmarkSite keeps its ledgers for the next run")
+
+// war is a ledger of some days of war, with one of each other kind of entry.
+type war struct {
 	*observetest.War
 	examples *strings.Replacer // fills in the routes' placeholders
 }
 
-func newMonth(b *testing.B, perDay int) *month {
-	w := observetest.NewWar(b, 2)
-	network := w.Config.Network()
-	w.Config.Network, w.Config.Founding = func() view.Network { return network }, w.Fixture.Founding()
-	w.Config.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
-	misbehaviour := w.Misbehave("DNK", 7)
-	inquiry := w.OpenInquiry(w.AreaRequest())
-	w.Decide(inquiry, treaty.Breach, "A")
-	w.Fight(29*24+12, perDay)
-	day := treaty.DayOf(w.Now.Add(-10 * oneDay))
-	w.Cover(day, 20, 100)
-	w.Publish()
-	w.Restart()
-	for _, day := range ledgertest.Must(w.Server.Views.PastDays(0)) {
-		if err := w.Server.Views.StoreDay(day); err != nil {
-			b.Fatal(err)
-		}
+// fight brings the ledger in a folder to the given number of days and a half, at 3,000 verdicts a day.
+func fight(t testing.TB, dir string, days int) *observetest.War {
+	w := observetest.OpenWar(t, dir)
+	start := w.Net.Accord.Founded.Add(2 * oneDay)
+	if w.Now < start {
+		w.Misbehave("DNK", 7)
+		w.Decide(w.OpenInquiry(w.AreaRequest()), treaty.Breach, "A")
+		w.Watch(start.Sub(w.Now))
 	}
-	v := w.Verdicts[len(w.Verdicts)/2]
-	verdict := treaty.HashOf(w.Net.VerdictEntry(v)).String()
+	if hours := 24*days + 12 - int(w.Now.Sub(start).Round(time.Hour).Hours()); hours > 0 {
+		w.Fight(hours, 3000)
+		w.Cover(treaty.DayOf(w.Now.Add(-3*oneDay)), 20, 100)
+		w.Publish()
+	}
+	w.StoreDays()
+	return w
+}
+
+// newWar returns a copy of the ledger of the given number of days, so that a run leaves the stored one unchanged.
+func newWar(b *testing.B, days int) *war {
+	stored, copied := filepath.Join(cmp.Or(*ledgers, b.TempDir()), fmt.Sprint(days)), filepath.Join(b.TempDir(), "db")
+	if err := fight(b, stored, days).DB.Checkpoint(copied); err != nil {
+		b.Fatal(err)
+	}
+	w := observetest.OpenWar(b, copied)
+	day, x := treaty.DayOf(w.Now.Add(-3*oneDay)), w.Server.Index
+	v := ledgertest.Must(x.Verdict(ledgertest.Must(x.DayEntries(day, 0))[1000].Index))
 	consultation := ledgertest.Must(w.Server.Views.ConsultationSummaries(view.ConsultationFilter{}, 1))[0].ID.String()
-	links := ledgertest.Must(w.Server.Views.Inquiry(inquiry.Inquiry)).Links
-	return &month{w, strings.NewReplacer(
-		"/v1/inquiries/{id}/entry", links.Entry, "/v1/inquiries/{id}/proof", links.Proof,
-		"incidents/{id}", "incidents/"+v.Incident.String(), "misbehaviour/{id}", "misbehaviour/"+misbehaviour.ID.String(),
-		"inquiries/{id}", "inquiries/"+inquiry.Inquiry.String(), "inquiry/{id}", "inquiry/"+inquiry.Inquiry.String(),
+	inquiry := ledgertest.Must(w.Server.Views.Inquiries(0, view.Paging{Before: index.End, Limit: 1})).Inquiries[0]
+	return &war{w, strings.NewReplacer(
+		"/v1/inquiries/{id}/entry", inquiry.Links.Entry, "/v1/inquiries/{id}/proof", inquiry.Links.Proof,
+		"incidents/{id}", "incidents/"+v.Verdict.Incident.String(),
+		"inquiries/{id}", "inquiries/"+inquiry.ID.String(), "inquiry/{id}", "inquiry/"+inquiry.ID.String(),
 		"consultations/{id}", "consultations/"+consultation, "consultation/{id}", "consultation/"+consultation,
-		"{consultation}", consultation, "{id}", verdict, "{day}", day.Date(), "{month}", day.Date()[:7],
-		"{first}", w.Now.Add(-29*oneDay).Date(), "{kind}", "verdicts", "{older}", "100", "{newer}", "5000",
-		"{path}", "entries/010", "{figure}", "chart", "{village}", "48.4,35.0,5",
+		"{consultation}", consultation, "{id}", v.ID.String(), "{day}", day.Date(), "{month}", day.Date()[:7],
+		"{first}", w.Now.Add(-5*oneDay).Date(), "{kind}", "verdicts", "{older}", "100", "{newer}", "5000",
+		"{path}", "entries/010", "{figure}", "chart",
 	)}
 }
 
+// filters has each value of each filter that all lists share. The village is quiet, and the box is not.
+var filters = []string{
+	"", "party=A", "party=B", "clause=1", "clause=1.1", "clause=1.2",
+	"outcome=BREACH", "outcome=NO_BREACH", "outcome=INCONCLUSIVE", "outcome=WITHDRAWN",
+	"basis=measured", "basis=presumed", "basis=inquiry", "origin=A", "origin=B", "origin=outside",
+	"from={day}&until={day}", "bbox=30,47,32,49", "near=48.4,35.0,5",
+}
+
 // queries lists the queries with which a route is timed, beside or instead of none.
-var queries = map[string][]string{
-	"/v1/verdicts": {"", "near={village}"}, "/v1/verdicts.csv": {"from={day}&until={day}"},
-	"/v1/verdicts.geojson": {"from={day}&until={day}"}, "/v1/events.geojson": {"from={day}&until={day}"},
-	"/v1/events":     {"", "month={month}", "month={month}&party=A", "near={village}"},
-	"/v1/events.csv": {"month={month}"}, "/v1/events.atom": {"", "near={village}"}, "/events": {"", "near={village}"},
-	"/v1/match": {"time={day}&place=48.05,33"}, "/allegation": {"day={day}&place=48.05,33"},
-	"/period": {"from={first}"}, "/embed/{figure}": {"month={month}"}, "/report/{day}": {"format=json"},
-	"/v1/complete": {"hours=24"}, "/v1/post-quantum/path/{id}": {"size=5000"},
+func queries(route string) []string {
+	switch route {
+	case "/v1/verdicts":
+		return append(slices.Clone(filters), "current=true", "current=false")
+	case "/v1/events":
+		all := append(slices.Clone(filters), "month={month}")
+		for _, status := range events.Statuses {
+			all = append(all, "status="+string(status))
+		}
+		return all
+	case "/verdicts", "/events", "/v1/verdicts.atom", "/v1/events.atom": // they pass the filters to the same code
+		return []string{"", "basis=inquiry", "near=48.4,35.0,5"}
+	case "/v1/verdicts.csv", "/v1/verdicts.geojson", "/v1/events.csv", "/v1/events.geojson":
+		return []string{"from={day}&until={day}", "basis=presumed"}
+	}
+	return []string{map[string]string{
+		"/v1/match": "time={day}&place=48.05,33", "/allegation": "day={day}&place=48.05,33",
+		"/period": "from={first}", "/embed/{figure}": "from={first}", "/report/{day}": "format=json",
+		"/v1/complete": "hours=24", "/v1/post-quantum/path/{id}": "size=5000",
+	}[route]}
 }
 
 func processorTime(clock int32) time.Duration {
@@ -93,16 +124,16 @@ func cost(work func()) float64 {
 }
 
 // grow adds an entry to the public log, as every minute of a war does.
-func (m *month) grow() {
+func (m *war) grow() {
 	m.Judge(treaty.Breach, "B", ledgertest.Place(47.97, 38.05), treaty.Hash{})
 	m.Publish()
 }
 
-// measure reports the node's time for a request at the higher rate, and its ratio to that at the lower: the first after
+// measure reports the node's time for a request to the longer ledger, and its ratio to the shorter: the first after
 // a start, the first after a new verdict, and any further one. `ask` returns the size of the answer.
-func measure(b *testing.B, months [2]*month, ask func(*month) int) {
+func measure(b *testing.B, wars [2]*war, ask func(*war) int) {
 	var figures [2][4]float64
-	for i, m := range months {
+	for i, m := range wars {
 		for range b.N {
 			m.Restart()
 			m.Request("GET", "/verify") // parses the templates
@@ -141,25 +172,21 @@ func (d *discard) Write(b []byte) (int, error) {
 }
 func (d *discard) Flush() {}
 
-// BenchmarkSite times every route of openapi.yaml, the commands that read a node, and the front page under load, at 300
-// and 3,000 verdicts a day. Run it with -benchtime 1x.
+// BenchmarkSite times every route of openapi.yaml, the commands that read a node, and the front page under load, after 6
+// and 60 days of war. Run it with -benchtime 1x.
 func BenchmarkSite(b *testing.B) {
-	months := [2]*month{newMonth(b, 300), newMonth(b, 3000)}
+	wars := [2]*war{newWar(b, 6), newWar(b, 60)}
 	var doc struct{ Paths map[string]any }
-	if err := yaml.Unmarshal(months[0].Request("GET", "/openapi.yaml").Body.Bytes(), &doc); err != nil {
+	if err := yaml.Unmarshal(wars[0].Request("GET", "/openapi.yaml").Body.Bytes(), &doc); err != nil {
 		b.Fatal(err)
 	}
 	// The ledger has no earlier or later accord and no post-quantum keys, and names a misbehaviour only by its kind.
 	absent := regexp.MustCompile(`successor|anchors|post-quantum|misbehaviour/`)
 	for _, route := range slices.Sorted(maps.Keys(doc.Paths)) {
-		variants := queries[route]
-		if variants == nil {
-			variants = []string{""}
-		}
-		for _, query := range variants {
+		for _, query := range queries(route) {
 			path := strings.TrimSuffix(route+"?"+query, "?")
 			b.Run("route/"+cmp.Or(strings.ReplaceAll(path[1:], "/", "_"), "front"), func(b *testing.B) {
-				measure(b, months, func(m *month) int {
+				measure(b, wars, func(m *war) int {
 					d := &discard{header: http.Header{}}
 					m.Server.Handler().ServeHTTP(d, httptest.NewRequest("GET", m.examples.Replace(path), nil))
 					if d.code >= http.StatusBadRequest && (d.code != http.StatusNotFound || !absent.MatchString(route)) {
@@ -170,14 +197,13 @@ func BenchmarkSite(b *testing.B) {
 			})
 		}
 	}
-	b.Run("command", func(b *testing.B) { timeCommands(b, months) })
-	b.Run("file-server", func(b *testing.B) { compareWithFileServer(b, months[1]) })
-	b.Run("crowd", func(b *testing.B) { timeBesideCrowd(b, months[1]) })
+	b.Run("command", func(b *testing.B) { timeCommands(b, wars) })
+	b.Run("file-server", func(b *testing.B) { compareWithFileServer(b, wars[1]) })
+	b.Run("crowd", func(b *testing.B) { timeBesideCrowd(b, wars[1]) })
 }
 
-// timeCommands is like measure, and also reports each command's own time at the higher rate. It omits `consultation
-// export` and `ledger check`, which recount the ledger and so refuse a War's verdicts.
-func timeCommands(b *testing.B, months [2]*month) {
+// timeCommands is like measure, and also reports each command's own time with the longer ledger.
+func timeCommands(b *testing.B, wars [2]*war) {
 	dir := b.TempDir()
 	program := filepath.Join(dir, "truceline")
 	if out, err := exec.Command("go", "build", "-o", program, "truceline/cli/truceline").CombinedOutput(); err != nil {
@@ -190,14 +216,14 @@ func timeCommands(b *testing.B, months [2]*month) {
 	for _, line := range []string{
 		"verdict list", "verdict list --barrages", "verdict list --events --since {first}", "verdict show {id}",
 		"verdict export {id} --out out", "verdict dossier {id} --out out", "verdict match list.csv --policy founding.cbor",
-		"consultation list", "consultation show {consultation}",
+		"consultation list", "consultation show {consultation}", "consultation export {consultation} --out out",
 		"report --day {day}", "coverage export {day} --out out", "misbehaviour list",
 	} {
 		b.Run(strings.Join(slices.DeleteFunc(strings.Fields(line), func(word string) bool {
 			return strings.ContainsAny(word, "{.") || strings.HasSuffix(word, "out")
 		}), "_"), func(b *testing.B) {
 			var own time.Duration
-			measure(b, months, func(m *month) int {
+			measure(b, wars, func(m *war) int {
 				server, work := observetest.Serve(b, m.Server.Handler()), b.TempDir()
 				defer server.Close()
 				err := errors.Join(os.WriteFile(filepath.Join(work, "founding.cbor"), m.Config.Founding, 0o600),

@@ -79,6 +79,23 @@ func (w *World) Open() {
 	w.Ledger = Must(ledger.Open(w.LedgerConfig()))
 }
 
+// OpenOnDisk replaces the store by the one in a folder, and continues after that store's last certificate.
+func (w *World) OpenOnDisk(dir string) {
+	w.DB.Close()
+	w.DB = Must(kv.OpenSized(vfs.Default, dir, 64<<20))
+	w.Ledger = Must(ledger.Open(w.LedgerConfig()))
+	last, state := w.Ledger.Certified(), w.Tally()
+	if last == nil {
+		return
+	}
+	w.Height, w.index, w.Now = last.Height, last.Checkpoint.Index, state.LedgerTime()
+	w.Window = treaty.WindowOf(w.Now, w.Net.Accord.Policy.Window())
+	for _, k := range w.Net.Nations() {
+		w.Seq[k] = state.LastSeq(k)
+		w.LastSeal[k], _, _ = state.LastSeal(k)
+	}
+}
+
 // LedgerConfig returns the configuration with which Open opens the ledger.
 func (w *World) LedgerConfig() ledger.Config {
 	return ledger.Config{

@@ -95,14 +95,17 @@ func (w *World) Submit(k treaty.Nation, body treaty.Body) *treaty.Record {
 }
 
 // Seal has every nation seal the next window with one detection, and returns citations of them all.
-func (w *World) Seal() treaty.Cites {
+func (w *World) Seal() treaty.Cites { return w.SealEvents(1)[0] }
+
+// SealEvents is like Seal with one detection for each of n events, and returns each event's citations.
+func (w *World) SealEvents(n int) []treaty.Cites {
 	w.T.Helper()
 	w.Window++
 	w.Now = w.Window.End(w.Net.Accord.Policy.Window())
-	var refs []treaty.Ref
+	refs := make([][]treaty.Ref, n)
 	for _, k := range w.Net.Nations() {
 		seal := &treaty.Seal{
-			Window: w.Window, Count: 1, Digest: treaty.HashOf(fmt.Appendf(nil, "%s %d", k, w.Window)),
+			Window: w.Window, Count: uint32(n), Digest: treaty.HashOf(fmt.Appendf(nil, "%s %d", k, w.Window)),
 			Prev: w.LastSeal[k],
 		}
 		if w.Net.Accord.Policy.SealsHaveRoots() {
@@ -110,9 +113,15 @@ func (w *World) Seal() treaty.Cites {
 		}
 		r := w.Submit(k, seal)
 		w.LastSeal[k] = r.ID
-		refs = append(refs, treaty.Ref{Seal: r.ID})
+		for i := range refs {
+			refs[i] = append(refs[i], treaty.Ref{Seal: r.ID, Index: uint32(i)})
+		}
 	}
-	return treaty.NewCites(refs)
+	cites := make([]treaty.Cites, n)
+	for i := range cites {
+		cites[i] = treaty.NewCites(refs[i])
+	}
+	return cites
 }
 
 // Judge submits an incident and every nation's attestation to it. It returns the incident.
@@ -125,19 +134,24 @@ func (w *World) Judge(
 	if before := w.cited[amends]; before != nil {
 		cites = treaty.NewCites(slices.AppendSeq(slices.Collect(cites.All()), before.All()))
 	}
-	inc := w.Submit("AUT", &treaty.Incident{
-		Time: w.Now, Position: at, Class: cmp.Or(w.Class, treaty.ClassArtillery), Cites: cites,
-		Amends: amends,
-	})
+	inc := w.JudgeIncident(finding, party, &treaty.Incident{Time: w.Now, Position: at, Cites: cites, Amends: amends})
 	w.cited[inc.ID] = cites
+	return inc
+}
+
+// JudgeIncident is like Judge, for an incident whose evidence is sealed already. It sets the incident's class.
+func (w *World) JudgeIncident(finding treaty.Finding, party treaty.Party, incident *treaty.Incident) *treaty.Record {
+	w.T.Helper()
+	incident.Class = cmp.Or(w.Class, treaty.ClassArtillery)
+	inc := w.Submit("AUT", incident)
 	for i, k := range w.Net.Nations() {
 		a := treaty.Assessment{
-			Finding: finding, Party: party, Class: inc.Incident.Class, Time: w.Now, Position: at,
+			Finding: finding, Party: party, Class: incident.Class, Time: incident.Time, Position: incident.Position,
 			Covariance: treaty.Covariance{EE: 1e8, NN: 1e8},
 			Likelihood: 987_654, Confidence: treaty.ConfidenceModerate, Control: treaty.PartyOdds{A: treaty.Certain},
 			Contributors: w.Net.Nations(),
 			Modalities:   []treaty.Modality{treaty.ModalitySeismic, treaty.ModalityAcoustic}, Resilience: uint32(w.Net.F),
-			Cites: cites, Method: "test",
+			Cites: incident.Cites, Method: "test",
 		}
 		switch finding {
 		case treaty.Breach:

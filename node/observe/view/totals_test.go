@@ -38,11 +38,7 @@ func (l *countingLog) Entry(i uint64) ([]byte, error) {
 func storedWar(t *testing.T, days, perDay int) *observetest.War {
 	w := observetest.NewWar(t, 3)
 	w.Fight(24*days, perDay)
-	for _, day := range ledgertest.Must(w.Server.Views.PastDays(0)) {
-		if err := w.Server.Views.StoreDay(day); err != nil {
-			t.Fatal(err)
-		}
-	}
+	w.StoreDays()
 	w.Restart()
 	return w
 }
@@ -108,7 +104,8 @@ func TestPastDaysAreNotReadAgain(t *testing.T) {
 	w := storedWar(t, 6, 60)
 	w.Watch(100 * oneDay)
 	w.Fight(1, 100)
-	first, log := w.Verdicts[0].Time.Date(), &countingLog{Log: w.Config.Ledger}
+	verdicts := ledgertest.Must(w.Server.Index.Recent(0, index.End, 0, 10_000))
+	first, log := verdicts[0].Verdict.Time.Date(), &countingLog{Log: w.Config.Ledger}
 	paths := []string{"/period?from=" + first, "/v1/events?party=A&from=" + first, "/events?near=48,30,50"}
 	for _, path := range paths {
 		w.Request("GET", path)
@@ -121,8 +118,8 @@ func TestPastDaysAreNotReadAgain(t *testing.T) {
 			t.Errorf("%s lacks %s", paths[i], want)
 		}
 	}
-	if log.read > len(w.Verdicts)/4 {
-		t.Errorf("%d entries are read again, for %d verdicts", log.read, len(w.Verdicts))
+	if log.read > len(verdicts)/4 {
+		t.Errorf("%d entries are read again, for %d verdicts", log.read, len(verdicts))
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

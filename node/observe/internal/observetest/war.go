@@ -1,111 +1,102 @@
 package observetest
 
 import (
-	"encoding/binary"
 	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
 
-	"truceline/consensus/ledger"
 	"truceline/node/internal/ledgertest"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
-// War is a World with a public log and a line of 1,000 km. Its ledger takes verdicts without their signed records,
-// which makes a month of heavy fire in seconds. Consultations do not count those verdicts.
+// War is a World with a public log and a line of 1,000 km, along which both parties fire.
 type War struct {
 	*World
-	// Verdicts holds the verdicts that Fight has made, oldest first.
-	Verdicts []*treaty.Verdict
-
-	random  *rand.Rand
-	pending [][]byte
-	models  []*treaty.Verdict
+	random *rand.Rand
 }
 
-// forger is the tally, which also derives the entries that a War has queued.
-type forger struct {
-	ledger.Machine
-	war    *War
-	forged uint64
-}
-
-func (f *forger) Apply(r *treaty.Record) (bool, [][]byte) {
-	taken, derived := f.Machine.Apply(r)
-	if taken {
-		derived, f.forged = append(derived, f.war.pending...), f.forged+uint64(len(f.war.pending))
-		f.war.pending = nil
-	}
-	return taken, derived
-}
-
-func (f *forger) Published() uint64     { return f.Machine.Published() + f.forged }
-func (f *forger) Clone() ledger.Machine { return &forger{f.Machine.Clone(), f.war, f.forged} }
-
-// NewWar returns a War with the verdicts of one night, which the tally has derived.
+// NewWar returns a War with an empty ledger in memory.
 func NewWar(t testing.TB, seed uint64) *War {
-	w := &War{random: rand.New(rand.NewPCG(seed, 0))}
-	w.World = NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) {
-		treatytest.Consulting(a)
+	return &War{NewWith(t, treatytest.NewWith(4, func(a *treaty.Accord) {
 		treatytest.Inquiring(a)
+		treatytest.ConsultingNewest(a)
 		a.Policy.Publish = treaty.PublishFindings
 		a.Lines[0].Vertices = []treaty.Position{ledgertest.Place(48, 25.5), ledgertest.Place(48, 39)}
 		a.Stretches = []treaty.Stretch{{ID: "west", ToMm: 400e6}, {ID: "east", FromMm: 400e6, ToMm: 950e6}}
-	}))
-	cfg := w.LedgerConfig()
-	tally := cfg.New
-	cfg.New = func() ledger.Machine { return &forger{Machine: tally(), war: w} }
-	w.Ledger = ledgertest.Must(ledger.Open(cfg))
+	})), rand.New(rand.NewPCG(seed, 0))}
+}
+
+// OpenWar continues the War whose store is in a folder, or begins one there.
+func OpenWar(t testing.TB, dir string) *War {
+	w := NewWar(t, 0)
+	w.OpenOnDisk(dir)
+	w.random = rand.New(rand.NewPCG(uint64(w.Now), 0))
+	network := w.status()
+	w.Config.Network, w.Config.Founding = func() view.Network { return network }, w.Fixture.Founding()
 	w.attach()
-	w.World.World.Night()
-	w.Publish()
-	for _, v := range ledgertest.Must(w.Server.Index.Recent(0, w.Server.Index.Indexed(), 0, 5)) {
-		if v.Verdict.Amends.IsZero() {
-			w.models = append(w.models, v.Verdict)
-		}
-	}
+	w.CatchUp()
 	return w
 }
 
-// Fight adds whole hours with about perDay verdicts a day, in series of one to six rounds. About half are breaches,
-// and one series in fifty is withdrawn.
+// Fight adds whole hours with about perDay verdicts a day, in series of one to six rounds. Half are breaches, and one
+// series of breaches in fifty is withdrawn.
 func (w *War) Fight(hours, perDay int) {
 	const meanRounds = 3.5
+	windows := int(time.Hour / w.Net.Accord.Policy.Window())
 	for range hours {
-		for range int(float64(perDay)/24/meanRounds + w.random.Float64()) {
-			w.series(w.Now.Add(time.Duration(w.random.Int64N(int64(time.Hour)))))
+		start := w.Window
+		offsets := w.random.Perm(windows - 1)[:int(float64(perDay)/24/meanRounds+w.random.Float64())]
+		slices.Sort(offsets)
+		var mistaken []treaty.Hash
+		for _, offset := range offsets {
+			w.Window = start + treaty.Window(offset)
+			w.Advance(0) // the tally rejects a seal that is far ahead of ledger time
+			mistaken = append(mistaken, w.series()...)
 		}
+		w.Finish()
+		for _, id := range mistaken {
+			at, _, _ := w.Ledger.Find(id)
+			w.Withdraw(ledgertest.Must(w.Ledger.Entry(at)))
+		}
+		w.Window = start
 		w.Advance(time.Hour)
 		w.Finish()
 	}
 }
 
-func (w *War) series(at treaty.Time) {
-	model := w.models[w.random.IntN(len(w.models))]
-	if w.random.IntN(3) == 0 {
-		model = w.models[slices.IndexFunc(w.models, func(v *treaty.Verdict) bool { return v.Party != "" })]
-	}
-	north, withdrawn := 0.3*w.random.Float64()-0.15, w.random.IntN(50) == 0
-	place := ledgertest.Place(48+north, 25.5+13.5*w.random.Float64())
-	for round := range 1 + w.random.IntN(6) {
-		v := *model
-		v.Incident, v.Case = treaty.HashOf(binary.AppendUvarint(nil, w.random.Uint64())), treaty.Hash{}
-		v.Time, v.Position = at.Add(time.Duration(round)*20*time.Second), place
-		v.LedgerTime = w.Net.Accord.Policy.PublicTime(w.Now.Add(time.Hour))
-		if v.Party != "" && north > 0 {
-			v.Party = "A"
-		}
-		if id := w.queue(v); withdrawn && v.Party != "" {
-			v.Amends, v.Withdrawn, v.Outcome, v.Party, v.Clause = id, true, treaty.Inconclusive, "", ""
-			w.queue(v)
+// series judges the rounds that one gun has just fired, and returns the verdicts that are to be withdrawn.
+func (w *War) series() (mistaken []treaty.Hash) {
+	finding := []treaty.Finding{
+		treaty.Breach, treaty.Breach, treaty.Breach, treaty.Inconclusive, treaty.Inconclusive, treaty.NoBreach,
+	}[w.random.IntN(6)]
+	north, party := 0.3*w.random.Float64()-0.15, treaty.Party("")
+	if finding == treaty.Breach {
+		if party = "B"; north > 0 {
+			party = "A"
 		}
 	}
+	place, wrong := ledgertest.Place(48+north, 25.5+13.5*w.random.Float64()), w.random.IntN(50) == 0
+	rounds := w.SealEvents(1 + w.random.IntN(6))
+	for i, cites := range rounds {
+		at := w.Now.Add(time.Duration(i-len(rounds)) * 20 * time.Second)
+		incident := w.JudgeIncident(finding, party, &treaty.Incident{Time: at, Position: place, Cites: cites})
+		if id, ok := w.TallyVerdict(incident.ID); !ok {
+			w.T.Fatalf("the tally has no verdict on the round at %s", at)
+		} else if wrong && party != "" {
+			mistaken = append(mistaken, id)
+		}
+	}
+	return mistaken
 }
 
-func (w *War) queue(v treaty.Verdict) treaty.Hash {
-	entry := w.Net.VerdictEntry(&v)
-	w.pending, w.Verdicts = append(w.pending, entry), append(w.Verdicts, &v)
-	return treaty.HashOf(entry)
+// StoreDays stores the past days in the index, as a running server does in the background.
+func (w *War) StoreDays() {
+	for _, day := range ledgertest.Must(w.Server.Views.PastDays(0)) {
+		if err := w.Server.Views.StoreDay(day); err != nil {
+			w.T.Fatal(err)
+		}
+	}
 }
