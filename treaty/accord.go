@@ -78,7 +78,7 @@ const (
 	ZoneExercise                          // a training area, where a clause can allow fire
 	ZoneBuffer                            // under neither party's control
 	ZoneDisengagement                     // neither party may enter the zone or fire in it
-	ZoneProtected                         // under rules 2: a site that must not be struck, such as a power plant
+	ZoneProtected                         // under rules 2: a site that must not be struck or shelled, such as a plant
 )
 
 var zoneNames = names{"", "withdrawal", "exercise", "buffer", "disengagement", "protected"}
@@ -146,7 +146,8 @@ func (a *Act) UnmarshalText(b []byte) error {
 // Clause is one prohibition of the accord. Clauses form a tree: "2.1" is a subclause of "2", and applies only where "2"
 // does. A clause applies to an event that meets three conditions, which Rules.Weigh evaluates:
 //   - the event's class is in `Classes`, or its weapon is in `Weapons`;
-//   - the event's place is in one of `Zones` or, if that list is empty, within WithinMm of the line;
+//   - the event's place is in one of `Zones` or, if that list is empty, within WithinMm of the line (for fire and a
+//     protected zone, the place is where the round lands);
 //   - the event's time is in [From, Until).
 type Clause struct {
 	ID       ClauseID     `cbor:"1,keyasint" json:"id"`
@@ -168,6 +169,11 @@ type Clause struct {
 	// By, from rules 3 on, is the rule for blaming a party for a strike when the flying object's owner is unknown.
 	// Subclauses inherit the rule.
 	By Blame `cbor:"13,keyasint,omitempty" json:"by,omitempty"`
+}
+
+// IsWithin reports whether c is the clause `above`, or refines it.
+func (c ClauseID) IsWithin(above ClauseID) bool {
+	return c == above || strings.HasPrefix(string(c), string(above)+".")
 }
 
 // Parent returns the id of the clause that c refines, or "" for a top-level clause.

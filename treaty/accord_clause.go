@@ -32,7 +32,7 @@ type ExceptionKind uint8
 
 // The kinds of exception.
 const (
-	ExceptExercise    ExceptionKind = iota + 1 // announced training: allowed
+	ExceptExercise    ExceptionKind = iota + 1 // announced training or a demolition: allowed on its own side
 	ExceptReturnFire                           // fire claimed to answer enemy fire: people must decide
 	ExceptObserverFly                          // the observers' own flights: allowed
 	// ExceptAirDefence, under rules 2, allows fire at an object that has flown over the line. It needs no notice.

@@ -2,6 +2,7 @@ package treaty
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -53,9 +54,14 @@ func (r *Rules) step(ch *Charge, c *Conduct) string {
 	default:
 		say("forbids the weapon: %s", ch.Class)
 	}
-	if ch.Area == 0 {
+	switch hasSites := !r.accord.SitesOf(ch.Clause.ID).IsEmpty(); {
+	case ch.Unproven > 0:
+		say("holds only if the round crosses the line and lands in one of its protected zones")
+	case hasSites && ch.Area == 0:
+		say("binds nobody at fault for a round that lands there (%s)", ReasonOutsideZones)
+	case ch.Area == 0:
 		say("binds nobody at fault at that place (%s)", ReasonOutsideZones)
-	} else {
+	default:
 		say("holds at that place: %s", ch.Area)
 	}
 	if ch.Exempt > 0 {
@@ -104,7 +110,7 @@ func (a *Accord) Describe(c *Clause) []string {
 		out = append(out, fmt.Sprintf("Except: in %s, without notice.", a.zoneWords(id)))
 	}
 	for i := range c.Exceptions {
-		out = append(out, "Except: "+a.exceptionWords(&c.Exceptions[i])+".")
+		out = append(out, "Except: "+a.exceptionWords(&c.Exceptions[i], c.Act)+".")
 	}
 	when := "When: from " + c.From.String()
 	if c.Until != 0 {
@@ -160,7 +166,11 @@ func (a *Accord) placeWords(c *Clause) string {
 	case len(c.Zones) > 0:
 		var zs []string
 		for _, id := range c.Zones {
-			zs = append(zs, a.zoneWords(id))
+			words := a.zoneWords(id)
+			if slices.ContainsFunc(a.Zones, func(z Zone) bool { return z.ID == id && z.isSiteOf(c) }) {
+				words = "a round that crosses the line and lands in " + words
+			}
+			zs = append(zs, words)
 		}
 		return strings.Join(zs, "; or ")
 	case c.WithinMm > 0:
@@ -188,11 +198,13 @@ func (a *Accord) zoneWords(id string) string {
 	return id
 }
 
-func (a *Accord) exceptionWords(e *Exception) string {
+func (a *Accord) exceptionWords(e *Exception, act Act) string {
 	var s string
 	switch e.Kind {
 	case ExceptExercise:
-		s = "announced training is allowed"
+		if s = "announced training is allowed"; act == ActFire {
+			s = "announced training and demolitions are allowed unless a round crosses the line"
+		}
 	case ExceptObserverFly:
 		s = "the observers' own flights are allowed"
 	case ExceptConvoy:

@@ -45,11 +45,7 @@ type Trigger struct {
 func (t *Trigger) Within() time.Duration { return time.Duration(t.WithinNs) }
 
 // Covers reports whether a breach of a clause counts for the trigger.
-func (t *Trigger) Covers(c ClauseID) bool {
-	return slices.ContainsFunc(t.Clauses, func(top ClauseID) bool {
-		return c == top || strings.HasPrefix(string(c), string(top)+".")
-	})
-}
+func (t *Trigger) Covers(c ClauseID) bool { return slices.ContainsFunc(t.Clauses, c.IsWithin) }
 
 // Answers holds the terms for the governments' answers in a consultation: the deadlines, in ledger time, and the
 // numbers of governments needed to decide.

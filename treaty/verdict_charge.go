@@ -15,12 +15,14 @@ type Rules struct {
 	// breakpoints are the sorted distances from the line, in millimetres, at which a clause or a strip-shaped zone
 	// (Band) starts or stops applying.
 	breakpoints []int64
+	sites       ZoneSet
 }
 
 // resolvedClause is a clause whose zone and weapon ids are resolved to indexes and pointers into the accord.
 type resolvedClause struct {
 	*Clause
 	zones, exceptIn []int
+	sites           []int // the zones that count where the round lands; `zones` omits them
 	weapons         []*Weapon
 	exceptions      [][]int // zone indexes for each of the clause's exceptions
 }
@@ -51,6 +53,8 @@ type Conduct struct {
 	// Region is a circle around all of the act's possible places. If it is zero, the act cannot be shown to lie inside
 	// a notice's circular area, so such a notice is only a possible match, never a certain one.
 	Region Circle
+	// Landing is used only for fire.
+	Landing Landing
 }
 
 // Hypothesis is one possible weapon, with its probability.
@@ -69,19 +73,10 @@ type Spot struct {
 	Rings  ZoneSet // the polygon zones in force that contain the place
 }
 
-// ZoneSet is a set of indexes into Accord.Zones.
-type ZoneSet [MaxZones / 64]uint64
-
-// Add puts zone i into the set.
-func (s *ZoneSet) Add(i int) { s[i/64] |= 1 << (i % 64) }
-
-// Has reports whether zone i is in the set.
-func (s *ZoneSet) Has(i int) bool { return s[i/64]&(1<<(i%64)) != 0 }
-
 // Charge is the result of applying one clause to an act (a Conduct). Its field `Area` is the probability that the
-// clause applies to the acting party at the act's place. That probability is split four ways: no exception applies
-// (`Place`), an exception allows the act (`Exempt`), an exception may apply (`Claimed`), or the place does not show
-// which party acted (`Unheld`).
+// clause applies to the acting party at the act's place. That probability is split five ways: no exception applies
+// (`Place`), an exception allows the act (`Exempt`), an exception may apply (`Claimed`), the place does not show
+// which party acted (`Unheld`), or the round is not proven to have hit the clause's site (`Unproven`).
 type Charge struct {
 	Clause  *Clause
 	Depth   int // 1 for a top-level clause, 2 for its subclauses, and so on
@@ -93,6 +88,8 @@ type Charge struct {
 	Exempt  PPB // probability that an exception allows the act at its place
 	Claimed PPB // probability that an exception is claimed but unproven, or that a notice may still arrive
 	Unheld  PPB // probability that neither party holds the place, and that the act is forbidden there to one of them
+	// Unproven is the probability that the clause applies only if the round landed in a site, which is in doubt.
+	Unproven PPB
 }
 
 // Silence is the reason why a clause does not apply to an act.
@@ -131,7 +128,15 @@ func NewRules(a *Accord) *Rules {
 	for i := range a.Clauses {
 		c := &a.Clauses[i]
 		r.breakpoints = append(r.breakpoints, c.WithinMm+1)
-		p := resolvedClause{Clause: c, zones: indexesOf(c.Zones), exceptIn: indexesOf(c.ExceptIn)}
+		p := resolvedClause{Clause: c, exceptIn: indexesOf(c.ExceptIn)}
+		for _, k := range indexesOf(c.Zones) {
+			if a.Zones[k].isSiteOf(c) {
+				p.sites = append(p.sites, k)
+				r.sites.Add(k)
+			} else {
+				p.zones = append(p.zones, k)
+			}
+		}
 		for _, id := range c.Weapons {
 			p.weapons = append(p.weapons, weapons[id])
 		}
@@ -216,16 +221,20 @@ func (a Act) impliedBy(did Act) bool {
 }
 
 // sumSpots computes the probabilities that a clause applies at the act's place, with and without exceptions. It sums
-// over the act's possible places, and sets ch.Area and its four parts. The sums cannot overflow: each term is a product
+// over the act's possible places, and sets ch.Area and its five parts. The sums cannot overflow: each term is a product
 // of two probabilities in parts per billion, and the total is at most 10^18, which is below 2^60.
 func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *Docket, notices []CountedNotice) {
 	var free [2]uint64
-	var area, exempt, claimed, unheld uint64
+	var area, exempt, claimed, unheld, unproven uint64
 	for i := range c.Places {
 		s := &c.Places[i]
 		for x := range free {
 			v := uint64(s.Odds) * uint64(c.faultOdds(s, x))
-			if v == 0 || !r.binds(chain, s, x, c.Time) {
+			if v == 0 {
+				continue
+			}
+			binds := r.binds(chain, s, x, c)
+			if binds == matchNone {
 				continue
 			}
 			area += v
@@ -235,6 +244,8 @@ func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *Dock
 				exempt += v
 			case asked:
 				claimed += v
+			case binds == matchMaybe:
+				unproven += v
 			default:
 				free[x] += v
 			}
@@ -252,7 +263,7 @@ func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *Dock
 	whole := uint64(Whole)
 	ch.Place = [2]PPB{PPB(free[0] / whole), PPB(free[1] / whole)}
 	ch.Area, ch.Exempt, ch.Claimed = PPB(area/whole), PPB(exempt/whole), PPB(claimed/whole)
-	ch.Unheld = PPB(unheld / whole)
+	ch.Unheld, ch.Unproven = PPB(unheld/whole), PPB(unproven/whole)
 }
 
 // unheldOdds returns the probability that the act is of a kind that is attributed to the holder of its place, and that
@@ -270,7 +281,7 @@ func (r *Rules) bindsEither(
 	chain []resolvedClause, s *Spot, c *Conduct, d *Docket, notices []CountedNotice,
 ) (bound, forbidden bool) {
 	for x := range s.Holds {
-		if r.binds(chain, s, x, c.Time) {
+		if r.binds(chain, s, x, c) != matchNone {
 			allowed, _ := r.exceptionAt(chain, s, x, c, d, notices)
 			bound, forbidden = true, forbidden || !allowed
 		}
@@ -291,21 +302,22 @@ func (c *Conduct) faultOdds(s *Spot, x int) PPB {
 	return c.Owner[x]
 }
 
-// binds reports whether a clause and all its ancestors, which `chain` lists, apply to the party with index x at the
-// place s.
-func (r *Rules) binds(chain []resolvedClause, s *Spot, x int, t Time) bool {
+// binds returns how certainly a clause and all its ancestors, which `chain` lists, apply to the party with index x at
+// the place s. Only the landing of a round can be in doubt.
+func (r *Rules) binds(chain []resolvedClause, s *Spot, x int, c *Conduct) match {
+	m := matchSure
 	for i := range chain {
 		p := &chain[i]
 		switch {
-		case len(p.zones) > 0:
-			if !r.inBindingZone(p.zones, s, x, t) {
-				return false
+		case len(p.Zones) > 0:
+			if !r.inBindingZone(p.zones, s, x, c.Time) {
+				m = min(m, r.landsIn(p, x, c))
 			}
 		case p.WithinMm > 0 && (s.LineMm < 0 || s.LineMm > p.WithinMm):
-			return false
+			return matchNone
 		}
 	}
-	return true
+	return m
 }
 
 // inBindingZone reports whether the place s lies in one of the given zones, counting only zones that apply to the party
@@ -313,12 +325,14 @@ func (r *Rules) binds(chain []resolvedClause, s *Spot, x int, t Time) bool {
 func (r *Rules) inBindingZone(zones []int, s *Spot, x int, t Time) bool {
 	for _, i := range zones {
 		z := &r.accord.Zones[i]
-		if (z.Party == "" || z.Party == r.accord.Parties[x].Code) && z.contains(i, s, t) {
+		if z.binds(r.accord.Parties[x].Code) && z.contains(i, s, t) {
 			return true
 		}
 	}
 	return false
 }
+
+func (z *Zone) binds(p Party) bool { return z.Party == "" || z.Party == p }
 
 // contains reports whether the zone, whose index in the accord is i, contains the place s at time t.
 func (z *Zone) contains(i int, s *Spot, t Time) bool {
@@ -326,70 +340,4 @@ func (z *Zone) contains(i int, s *Spot, t Time) bool {
 		return s.Rings.Has(i)
 	}
 	return inSpan(z.From, z.Until, t) && s.LineMm >= z.Band.FromMm && s.LineMm < z.Band.ToMm
-}
-
-// exceptionAt checks whether an exception covers an act by the party with index x at the place s. It considers the
-// exceptions of a clause and its ancestors, which `chain` lists. The result `allowed` means that an exception certainly
-// allows the act. The result `claimed` means that an exception is claimed but unproven, or that a notice of the act may
-// still arrive.
-func (r *Rules) exceptionAt(
-	chain []resolvedClause, s *Spot, x int, c *Conduct, d *Docket, notices []CountedNotice,
-) (allowed, claimed bool) {
-	t := c.Time
-	for i := range chain {
-		p := &chain[i]
-		allowed = allowed || r.inBindingZone(p.exceptIn, s, x, t)
-		for k := range p.Exceptions {
-			e := &p.Exceptions[k]
-			if len(e.Zones) > 0 && !r.inBindingZone(p.exceptions[k], s, x, t) {
-				continue
-			}
-			fits := matchSure
-			if e.Kind == ExceptObserverFly {
-				fits = c.mayBeObservers(r.accord.Policy)
-			}
-			switch notice := r.matchNotices(e, s, x, c, notices); {
-			case e.Kind == ExceptAirDefence:
-				allowed = allowed || c.AirDefence
-			case fits == matchNone:
-			case notice == matchNone:
-				claimed = claimed || d.Through < e.due(t) // a notice may still arrive in time
-			case e.Kind.Allows() && min(fits, notice) == matchSure:
-				allowed = true
-			default:
-				claimed = true
-			}
-		}
-	}
-	return allowed, claimed
-}
-
-// due returns the ledger time by which enough nations must have filed a notice for it to excuse an act at t.
-func (e *Exception) due(t Time) Time {
-	if e.AheadNs > 0 {
-		return t - Time(e.AheadNs)
-	}
-	return t + Time(e.AfterNs)
-}
-
-// matchNotices returns how certainly any of the notices excuses the act c under the exception e, if the party with
-// index x committed the act at the place s.
-func (r *Rules) matchNotices(e *Exception, s *Spot, x int, c *Conduct, notices []CountedNotice) (best match) {
-	for i := range notices {
-		n := &notices[i].Notice
-		ofParty := n.Party == "" || n.Party == r.accord.Parties[x].Code
-		if n.Kind == e.Kind && notices[i].Since <= e.due(c.Time) && ofParty && (n.Zone == "" || r.inZone(n.Zone, s, c.Time)) {
-			best = max(best, n.describes(c, r.accord.Policy))
-		}
-	}
-	return best
-}
-
-func (r *Rules) inZone(id string, s *Spot, t Time) bool {
-	for i := range r.accord.Zones {
-		if z := &r.accord.Zones[i]; z.ID == id {
-			return z.contains(i, s, t)
-		}
-	}
-	return false // a notice may name a zone that does not exist
 }

@@ -29,6 +29,14 @@ func detectableClasses(act treaty.Act) []treaty.EventClass {
 	return []treaty.EventClass{treaty.ClassVehicle, treaty.ClassPerson, treaty.ClassTank}
 }
 
+// ClassesFor returns the classes that an act can have. Fire includes a tank's, which only officers tell from a gun's.
+func ClassesFor(act treaty.Act) []treaty.EventClass {
+	if act == treaty.ActFire {
+		act = treaty.ActPresence
+	}
+	return detectableClasses(act)
+}
+
 // flying lists the classes of passages and strikes. A strike has the class of the object that flew.
 var flying = []treaty.EventClass{
 	treaty.ClassUndetermined, treaty.ClassProjectile, treaty.ClassUAV, treaty.ClassMissile, treaty.ClassAircraft,
@@ -57,7 +65,11 @@ func (l *linter) clause(c *treaty.Clause) {
 			up.ID)
 	}
 	l.checkClauseZones(c, up, s, where, never)
-	l.checkExceptions(c, where)
+	if l.protectsSite(c.ID) {
+		l.checkSiteClause(c, where)
+	} else {
+		l.checkExceptions(c, where)
+	}
 	if len(c.Exceptions) > 0 {
 		for _, e := range c.Exceptions {
 			if wait := min(treaty.NoticeWait, l.a.Policy.Deadline()); time.Duration(e.AfterNs) > wait {

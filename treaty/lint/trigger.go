@@ -37,6 +37,9 @@ func (l *linter) triggers() {
 		case l.neverBroken(t):
 			l.add(Error, "trigger-never", where, "name clauses that are in force",
 				"none of its clauses is ever in force")
+		case t.Quarters == 1 && t.Stretches <= 1 && slices.ContainsFunc(t.Clauses, l.protectsSite):
+			l.add(Warning, "trigger-single", where, "ask for two quarter-hours or more",
+				"a single hit on a protected zone puts the guarantee to the governments, and its holder can stage one")
 		case t.Quarters == 1 && t.Stretches <= 1 && !l.onlyByInquiry(t):
 			l.add(Warning, "trigger-single", where,
 				"keep it for the gravest acts; for others ask for more quarter-hours",
