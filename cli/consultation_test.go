@@ -201,7 +201,7 @@ func (c *court) open() (url string) {
 		Net: c.Net, Ledger: shown, Founding: c.Founding(), DB: c.db, Network: func() view.Network {
 			return view.Network{}
 		}, Gatherer: prometheus.NewRegistry(),
-		Log: slog.New(slog.DiscardHandler), Later: c.config.Later,
+		Log: slog.New(slog.DiscardHandler), Later: c.config.Later, PerSecond: 1 << 20,
 	})
 	c.server = srv
 	if err == nil {

@@ -49,10 +49,17 @@ type Correction struct {
 	Verdict treaty.Hash `json:"verdict"`
 	By      treaty.Hash `json:"changed_by"`
 	At      treaty.Time `json:"changed_at"`
+	// Rest counts the occurrence's acts of which the party is still accused, and RestLead is the main verdict of one of
+	// their events. Only Join sets them.
+	Rest     Size        `json:"still_accused_of,omitzero"`
+	RestLead treaty.Hash `json:"still_accused_in,omitzero"`
 }
 
 // fallenBreaches returns the last breach of each party that the act's verdicts have accused, and no longer do.
 func (m *Member) fallenBreaches() (fallen []standing.Result) {
+	if len(m.earlier) == 0 {
+		return nil
+	}
 	var set standing.Set
 	set.Add(m.ID, m.Verdict)
 	seen := []treaty.Party{"", m.Verdict.Party}
@@ -64,31 +71,59 @@ func (m *Member) fallenBreaches() (fallen []standing.Result) {
 	return fallen
 }
 
-// shareCorrections gives each verdict the fallen breaches of its occurrence.
-func (g *groups) shareCorrections() {
-	fallen := map[int][]standing.Result{}
-	for i, m := range g.members {
-		if len(m.earlier) > 0 {
-			occurrence := g.occurrences.leadOf(i)
-			fallen[occurrence] = append(fallen[occurrence], m.fallenBreaches()...)
+// shareCorrections gives each event the corrections of its occurrence, and names the other parts. g groups the events'
+// verdicts as they were originally judged.
+func (g *groups) shareCorrections(list []Event) {
+	whole := forest{g.members, slices.Clone(g.occurrences.parent)}
+	rootOf := func(id treaty.Hash) int { return whole.leadOf(g.at[id]) }
+	for i := range list {
+		for _, m := range list[i].Members {
+			whole.parent[rootOf(m.ID)] = rootOf(list[i].Lead)
 		}
 	}
-	for i, m := range g.members {
-		m.fallen = fallen[g.occurrences.leadOf(i)]
+	parts, fallen := map[int][]*Event{}, map[int][]standing.Result{}
+	for i := range slices.Backward(list) {
+		root := rootOf(list[i].Lead)
+		parts[root] = append(parts[root], &list[i])
+		for _, m := range list[i].Members {
+			if results := m.fallenBreaches(); results != nil {
+				fallen[root] = append(fallen[root], results...)
+			}
+		}
+	}
+	for root, results := range fallen { // occurrences share no event, so their order does not matter
+		correct(parts[root], results)
 	}
 }
 
-// CorrectionOf returns the correction of a single verdict, or nil unless it is a breach that has fallen.
-func CorrectionOf(r standing.Result) *Correction {
-	if r.Verdict.Outcome != treaty.Breach || r.Change.Stands() {
-		return nil
+// correct adds an occurrence's fallen breaches to its events.
+func correct(parts []*Event, fallen []standing.Result) {
+	corrections, breaches := CorrectionsOf(fallen...), make([]*treaty.Verdict, len(fallen))
+	for i, r := range fallen {
+		breaches[i] = r.Verdict
 	}
-	return &correctionsOf([]standing.Result{r})[0]
+	for _, e := range parts {
+		e.Corrections, e.Background.Fallen = corrections, breaches
+		for i := range corrections {
+			if c := &corrections[i]; c.Party == e.Party {
+				c.Rest, c.RestLead = c.Rest.Plus(e.Size), cmp.Or(c.RestLead, e.Lead)
+			}
+		}
+		for _, other := range parts {
+			if other != e {
+				e.OtherParts = append(e.OtherParts, other.Lead)
+			}
+		}
+	}
 }
 
-// correctionsOf summarizes fallen breaches by party and kind of change, oldest first.
-func correctionsOf(fallen []standing.Result) (list []Correction) {
-	fallen = slices.SortedFunc(slices.Values(fallen), func(a, b standing.Result) int {
+// CorrectionsOf summarizes the breaches that have fallen by party and kind of change, oldest first. It ignores all
+// other findings. Every reader learns of corrections through this function.
+func CorrectionsOf(findings ...standing.Result) (list []Correction) {
+	fallen := slices.DeleteFunc(slices.Clone(findings), func(r standing.Result) bool {
+		return r.Verdict.Outcome != treaty.Breach || r.Change.Stands() || r.Later.Verdict == nil
+	})
+	slices.SortFunc(fallen, func(a, b standing.Result) int {
 		return cmp.Or(cmp.Compare(a.Later.Verdict.LedgerTime, b.Later.Verdict.LedgerTime), treaty.CompareHash(a.ID, b.ID))
 	})
 	var acts [][]*Member
@@ -98,7 +133,9 @@ func correctionsOf(fallen []standing.Result) (list []Correction) {
 			i, list, acts = len(list), append(list, Correction{}), append(acts, nil)
 		}
 		acts[i] = append(acts[i], &Member{Judged: Judged{Verdict: r.Verdict}, Role: roleOf(r.Verdict)})
-		list[i] = Correction{r.Verdict.Party, Size{}, r.Change, r.ID, r.Later.ID, r.Later.Verdict.LedgerTime}
+		list[i] = Correction{
+			Party: r.Verdict.Party, Change: r.Change, Verdict: r.ID, By: r.Later.ID, At: r.Later.Verdict.LedgerTime,
+		}
 	}
 	for i := range list {
 		list[i].Size = sizeOf(acts[i], acts[i][0])
@@ -106,22 +143,17 @@ func correctionsOf(fallen []standing.Result) (list []Correction) {
 	return list
 }
 
-// Formerly yields the superseded verdicts by which readers may know the event, each with the status that it gave: the
-// predecessors of its main verdict, and the fallen breaches of its occurrence.
-func (e *Event) Formerly(yield func(*treaty.Verdict, Status) bool) {
-	for _, v := range e.Background.Former {
-		if !yield(v, (&Member{Judged: Judged{Verdict: v}, Role: roleOf(v)}).status()) {
-			return
-		}
-	}
-}
-
-func (m *Member) former() (list []*treaty.Verdict) {
-	for _, e := range m.earlier {
+func verdictsOf(entries []standing.Entry) (list []*treaty.Verdict) {
+	for _, e := range entries {
 		list = append(list, e.Verdict)
 	}
-	for _, r := range m.fallen {
-		list = append(list, r.Verdict)
-	}
 	return list
+}
+
+// CorrectionOf returns the correction of a single verdict, or nil unless it is a breach that has fallen.
+func CorrectionOf(r standing.Result) *Correction {
+	for _, c := range CorrectionsOf(r) {
+		return &c
+	}
+	return nil
 }

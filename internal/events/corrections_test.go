@@ -3,6 +3,7 @@ package events
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"truceline/treaty"
 )
@@ -160,5 +161,69 @@ func TestCorrectedBarrageLeavesAStrayImpactApart(t *testing.T) {
 	}
 	if got := describe(JoinForFormat6(n.judged)); got != guns+"i0 impact: i0 i1 i2 stray" {
 		t.Errorf("a released page changes to %s", got)
+	}
+}
+
+// Each set of a barrage's rounds is withdrawn, cleared or given to the other party, at noon and around midnight. Would
+// catch dead who move to the gun or to the next day, and a part that does not lead to the rounds that stand.
+func TestTollKeepsItsPlaceAndDay(t *testing.T) {
+	t.Parallel()
+	type toll struct {
+		day    treaty.Time
+		at     treaty.Position
+		killed int
+	}
+	tolls := func(list []Event) (all []toll) {
+		for _, e := range list {
+			if at, _ := e.PlaceHit(); e.Harm != nil {
+				all = append(all, toll{treaty.DayOf(e.Time), at, e.Harm.Confirmed.Killed})
+			}
+		}
+		return all
+	}
+	for i := range 2 * 3 * 4 * 8 {
+		lateBy, how, under, chosen := i%2, i/2%3, [...]string{"g0", "g2", "i0", "i1"}[i/6%4], i/24
+		var n night
+		n.barrage(3)
+		shift := treaty.DayOf(n.judged[0].Verdict.Time).Add(time.Duration(lateBy+1)*12*time.Hour - time.Second).
+			Sub(n.judged[0].Verdict.Time)
+		for _, j := range n.judged {
+			j.Verdict.Time = j.Verdict.Time.Add(shift)
+		}
+		n.confirmDead(under, 2)
+		want, rest := tolls(Join(n.judged)), 3
+		for round, name := range []string{"g0", "g1", "g2"} {
+			if chosen>>round&1 == 0 {
+				continue
+			}
+			if n.correct(how == 0, name); how == 2 {
+				v := n.judged[len(n.judged)-1].Verdict
+				v.Outcome, v.Party = treaty.Breach, "B"
+			}
+			rest--
+		}
+		list := Join(n.judged)
+		if got := tolls(list); len(want) != 1 || !slices.Equal(got, want) {
+			t.Errorf("case %d: the tolls are %v, want %v, in %s", i, got, want, describe(list))
+		}
+		for _, e := range list {
+			if rest < 3 && (len(e.Corrections) != 1 || e.Corrections[0].Rest.Rounds != rest || len(e.OtherParts) != len(list)-1) {
+				t.Errorf("case %d: an event of %s has %+v and the parts %v", i, describe(list), e.Corrections, e.OtherParts)
+			}
+		}
+	}
+}
+
+// Would catch a withdrawal that pools the victims of two strikes, as if a second inquiry had examined the first strike.
+func TestWithdrawnStrikeKeepsItsOwnToll(t *testing.T) {
+	t.Parallel()
+	var n night
+	for i, name := range []string{"a", "b"} {
+		n.add(name, 3600*i, -20, treaty.ClassMissile, "A").Basis = treaty.BasisInquiry
+		n.confirmDead(name, uint32(3+i))
+	}
+	n.correct(true, "a")
+	if h := Count(twoParties, Join(n.judged)).Harm; h.Confirmed.Killed != 7 {
+		t.Errorf("7 died, and the totals confirm %d", h.Confirmed.Killed)
 	}
 }

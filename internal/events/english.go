@@ -47,6 +47,23 @@ const BlastNote = "The cause of this blast is not established: the sensors only 
 const UnsourcedNote = "This breach has lost its sources: exhibits that it rests on were retracted. " +
 	"It stands until the nations withdraw or replace it."
 
+// Fate says what has become of a finding, and by which verdict. It is empty if nothing has.
+func Fate(change standing.Change, by treaty.Hash) string {
+	switch change {
+	case standing.Confirmed:
+		return fmt.Sprintf("CONFIRMED: the finding stands, in the later verdict %s.", by.Short())
+	case standing.SetAside:
+		return fmt.Sprintf("SUPERSEDED: verdict %s has set the finding aside, because the ground is contested.", by.Short())
+	case standing.Replaced:
+		return fmt.Sprintf("SUPERSEDED: verdict %s takes the place of this one.", by.Short())
+	case standing.Overturned:
+		return fmt.Sprintf("OVERTURNED: an inquiry has cleared the party, in verdict %s.", by.Short())
+	case standing.Withdrawn:
+		return "WITHDRAWN: the nations no longer stand by this finding."
+	}
+	return ""
+}
+
 // SignedSummary returns a verdict's signed summary, followed by BlastNote if it applies.
 func SignedSummary(v *treaty.Verdict) string {
 	if IsBlast(v) && !v.Withdrawn {

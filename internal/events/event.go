@@ -18,6 +18,9 @@
 // have a toll of their own, so victims who are reported both there and under a gun can count twice, or stay
 // unconfirmed.
 //
+// A correction changes who is accused, and can split an event. Tolls are therefore counted over the events as they were
+// before any correction, and each keeps its place and its day.
+//
 // An inquiry into an area that finds no breach shares its toll with the next such inquiry within 1 km and a day. The
 // events of a dispersed battery share a toll if each gun fires within 700 m and a minute of another.
 //
@@ -121,8 +124,8 @@ type Member struct {
 	sensed *treaty.Verdict // the last verdict on the act that rests on sensors, or nil
 	// earlier holds the verdicts that this one supersedes, oldest first.
 	earlier []standing.Entry
-	// fallen holds the breaches of the whole occurrence that no longer stand.
-	fallen []standing.Result
+	// original is the act as it was judged before its accusation changed, or nil if that is this verdict.
+	original *Member
 	// doubtedShot is true if the sensors found a shot, and an inquiry has not confirmed its party.
 	doubtedShot bool
 	// repeatsHarm is true if another verdict of the occurrence may have reports of the same victims (see linkAreas).
@@ -158,26 +161,35 @@ type Event struct {
 	Size Size `json:"size"`
 	// Harm is nil unless a nation has reported harm. One of a barrage's events may have all its harm.
 	Harm *Harm `json:"harm,omitempty"`
+	// HarmAt is the place of Harm. A correction does not move it, so it may be the Hit of one of OtherParts.
+	HarmAt *treaty.Position `json:"harm_position,omitempty"`
 	// Corrections are those of the event's whole occurrence. A correction can split an event, and a reader of the
 	// accusation may return to any of the parts.
 	Corrections []Correction `json:"corrections,omitempty"`
+	// OtherParts holds the main verdicts of the other events of a corrected occurrence.
+	OtherParts []treaty.Hash `json:"other_parts,omitempty"`
 	// Members holds the event's verdicts, ordered by the time of their acts.
 	Members []Member `json:"verdicts"`
 
 	// Background holds what readers need beyond the API's keys. A stored event has only exported fields.
 	Background Background `json:"-" cbor:"background"`
 
-	released bool // see Member
+	released bool      // see Member
+	reported []*Member // the verdicts whose reports count in Harm
 }
 
 // Background holds what Join has found about an event in verdicts that need not be its members.
 type Background struct {
-	// Former holds the superseded verdicts by which readers may know the event (see Event.Formerly).
+	// Former holds the predecessors of the main verdict, and Fallen the breaches behind Event.Corrections. Readers may
+	// know the event by either.
 	Former []*treaty.Verdict `cbor:"1,keyasint,omitempty"`
+	Fallen []*treaty.Verdict `cbor:"4,keyasint,omitempty"`
 	// Harm is the event's harm with its range, nations and sources, or nil if no harm reports count in this event.
 	// Reported is the first verdict whose reports do.
 	Harm     *treaty.HarmCount `cbor:"2,keyasint,omitempty"`
 	Reported standing.Entry    `cbor:"3,keyasint,omitzero"`
+	// HarmAtOrigin is true if no impact is known, so that Event.HarmAt is only the place where the act began.
+	HarmAtOrigin bool `cbor:"5,keyasint,omitempty"`
 }
 
 // End is the place at which an event began or ended.
@@ -268,6 +280,11 @@ func roleOf(v *treaty.Verdict) Role {
 		return RoleFire
 	}
 	return RoleOther
+}
+
+// StatusOf returns the status of an event that consists of one verdict.
+func StatusOf(v *treaty.Verdict) Status {
+	return (&Member{Judged: Judged{Verdict: v}, Role: roleOf(v)}).status()
 }
 
 // status returns the status of an event whose main verdict (Event.Lead) is m.

@@ -89,6 +89,18 @@ func (e *Event) HasReports() bool {
 	return slices.ContainsFunc(e.Members, func(m Member) bool { return m.Harm != nil })
 }
 
+// PlaceHit returns where an event did its harm, and whether that is known. An event with neither origin nor impact,
+// such as a strike that an inquiry has found, lies at that place itself.
+func (e *Event) PlaceHit() (treaty.Position, bool) {
+	switch {
+	case e.HarmAt != nil:
+		return *e.HarmAt, !e.Background.HarmAtOrigin
+	case e.Hit != nil:
+		return e.Hit.Position, true
+	}
+	return e.Position, e.From == nil && !IsAttack(e.LeadVerdict())
+}
+
 // countHarm returns the harm of verdicts that have Reports. It first adds up each nation's reports over all
 // verdicts, separately for each source of information. Only then does it compare the nations' sums to find the
 // confirmed figures. The order matters because it is unknown which round of a barrage caused a death, so different

@@ -12,17 +12,36 @@ import (
 // The verdicts may be in any order, and should include the superseded ones. To get the events of a period, also pass
 // the verdicts of the day before and the day after, and keep the events whose Time is in the period.
 func Join(judged []Judged) []Event {
-	g := joinWithCorrections(standingMembers(judged), method{match: (*groups).sharesOccurrence, joinsWeapons: true})
+	members := mergeTwins(standingMembers(judged), haveOneOrigin)
+	originals := originalsOf(members)
+	list := joinWithCorrections(members, currentMethod).listWithTolls()
+	if originals != nil {
+		before := joinWithCorrections(originals, currentMethod)
+		before.shareCorrections(list)
+		keepTolls(list, before.listWithTolls())
+	}
+	return list
+}
+
+// listWithTolls is like list, but first links the occurrences that may have the same victims.
+func (g *groups) listWithTolls() []Event {
 	g.linkAreas()
 	g.linkBatteries()
-	return g.list()
+	list := g.list()
+	for i := range list {
+		if e := &list[i]; e.reported != nil {
+			at, known := e.PlaceHit()
+			e.HarmAt, e.Background.HarmAtOrigin = &at, !known
+		}
+	}
+	return list
 }
 
 // JoinForFormat6 is like Join, but counts victims once for each inquiry into their area, and for each barrage of a
 // dispersed battery, can give a corrected gun the victims of a neighbour, and can divide a weapon's rounds between two
 // events, as version 1.3.0 did. Use it only for case pages.
 func JoinForFormat6(judged []Judged) []Event {
-	return joinWithCorrections(format6Members(judged), releasedMethod).list()
+	return joinWithCorrections(mergeTwins(format6Members(judged), haveOneOrigin), releasedMethod).list()
 }
 
 func format6Members(judged []Judged) []*Member {
@@ -39,12 +58,14 @@ type method struct {
 	joinsWeapons bool
 }
 
-var releasedMethod = method{match: (*groups).leadsEvent}
+var (
+	currentMethod  = method{match: (*groups).sharesOccurrence, joinsWeapons: true}
+	releasedMethod = method{match: (*groups).leadsEvent}
+)
 
 func joinWithCorrections(members []*Member, m method) *groups {
-	g := join(mergeTwins(members, haveOneOrigin), m)
+	g := join(members, m)
 	g.joinCorrected()
-	g.shareCorrections()
 	return g
 }
 
@@ -218,7 +239,7 @@ func newEvent(members []*Member) Event {
 		ID:     slices.MinFunc(members, func(a, b *Member) int { return byDecision(a.first, b.first) }).first.ID,
 		Status: lead.status(), Lead: lead.ID, Party: v.Party, Basis: v.Basis, Class: lead.class(), Position: v.Position,
 		Origin: OriginOf(v), Time: members[0].Verdict.Time, Last: members[len(members)-1].Verdict.Time,
-		Corrections: correctionsOf(lead.fallen), Background: Background{Former: lead.former()}, released: lead.released,
+		Background: Background{Former: verdictsOf(lead.earlier)}, released: lead.released,
 	}
 	for _, m := range members {
 		m.Likely = !isCertain(m, lead)

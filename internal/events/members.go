@@ -28,7 +28,12 @@ func standingMembers(judged []Judged) []*Member {
 		switch {
 		case status.Superseded():
 		case j.YieldsTo.IsZero():
-			members = append(members, newMember(set.Chain(j.ID), byID))
+			chain := set.Chain(j.ID)
+			m := newMember(chain, byID)
+			if n := 1 + originalIn(chain); n < len(chain) {
+				m.original = newMember(chain[:n], byID)
+			}
+			members = append(members, m)
 		default:
 			yielding = append(yielding, j)
 		}

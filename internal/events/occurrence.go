@@ -69,12 +69,14 @@ func splitHarm(list []*Event, reported []*Member) bool {
 // setHarm makes the reports under the given verdicts count in e.
 func (e *Event) setHarm(reported []*Member) {
 	count := countHarm(reported)
-	if e.Harm, e.Background.Harm, e.Background.Reported = nil, count, (standing.Entry{}); count == nil {
+	e.Harm, e.Background.Harm, e.Background.Reported, e.reported = nil, count, standing.Entry{}, nil
+	if count == nil {
 		return
 	}
-	e.Background.Reported = standing.Entry{ID: reported[0].ID, Verdict: reported[0].Verdict}
+	e.Background.Reported, e.reported = standing.Entry{ID: reported[0].ID, Verdict: reported[0].Verdict}, reported
 	likely := slices.ContainsFunc(reported, func(m *Member) bool {
-		return m.Harm != nil && (m.Likely || e.Member(m.ID) == nil)
+		own := e.Member(m.ID)
+		return m.Harm != nil && (own == nil || own.Likely)
 	})
 	e.Harm = &Harm{tollOf(count.Confirmed), tollOf(count.Most), likely}
 }

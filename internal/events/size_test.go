@@ -312,7 +312,7 @@ func TestOneTollForEachOccurrence(t *testing.T) {
 			n.barrage(1)
 			v := amend(n, "g0", "")
 			v.Basis, v.Withdrawn = treaty.BasisMeasured, true
-		}, "g0 g0 g0 g0 i0", "q"},
+		}, "g0 g0 g0 g0 i0", "i0"},
 		"an unconfirmed round": {func(n *night) {
 			n.barrage(3)
 			n.gun("u", 50, 6, "").Reasons = []treaty.Reason{treaty.ReasonNotConfirmed}

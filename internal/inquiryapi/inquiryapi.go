@@ -101,13 +101,6 @@ type Overlap struct {
 	Text    string          `json:"text"`
 }
 
-// Verdict is a verdict with its id.
-type Verdict struct {
-	ID treaty.Hash `json:"id"`
-	*treaty.Verdict
-	SupersededBy treaty.Hash `json:"superseded_by,omitzero"`
-}
-
 // Exhibit is a filed exhibit.
 type Exhibit struct {
 	ID     treaty.Hash   `json:"id"`

@@ -104,7 +104,7 @@ func (r Result) Continue(h History) (Result, error) {
 	if r.Change.Annuls() {
 		return r, nil
 	}
-	later, err := successors(h, r.InForce().ID)
+	later, err := Successors(h, r.InForce().ID)
 	if err != nil {
 		return r, err
 	}

@@ -78,7 +78,7 @@ func (s *Set) Continue(r Result) Result {
 
 // Chain returns a verdict of the set with all its predecessors and successors, oldest first.
 func (s *Set) Chain(id treaty.Hash) (chain []Entry) {
-	later, _ := successors(setHistory{s}, id)
+	later, _ := Successors(setHistory{s}, id)
 	for ; s.verdicts[id] != nil; id = s.verdicts[id].Amends {
 		chain = append(chain, Entry{id, s.verdicts[id]})
 	}

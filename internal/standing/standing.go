@@ -69,16 +69,22 @@ func StatusOf(h History, id treaty.Hash, v *treaty.Verdict) (s Status, err error
 // Current returns the currently valid verdict on e's event: the last in the chain of verdicts that supersede e, or e
 // itself.
 func Current(h History, e Entry) (Entry, error) {
-	later, err := successors(h, e.ID)
+	later, err := Successors(h, e.ID)
 	if len(later) == 0 {
 		return e, err
 	}
 	return later[len(later)-1], err
 }
 
-// successors returns the chain of verdicts that supersede the given verdict, oldest first. The chain has no cycle,
+// IsSuperseded reports whether a later verdict takes the place of the given one. Its finding may still stand (see [Of]).
+func IsSuperseded(h History, id treaty.Hash) (bool, error) {
+	next, err := h.Successor(id)
+	return !next.ID.IsZero(), err
+}
+
+// Successors returns the chain of verdicts that supersede the given verdict, oldest first. The chain has no cycle,
 // since each verdict contains the hash of the verdict that it supersedes.
-func successors(h History, id treaty.Hash) (chain []Entry, err error) {
+func Successors(h History, id treaty.Hash) (chain []Entry, err error) {
 	for {
 		next, err := h.Successor(id)
 		if err != nil || next.ID.IsZero() {

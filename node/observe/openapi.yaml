@@ -888,7 +888,9 @@ components:
         id: {$ref: "#/components/schemas/Hash"}
         status: {$ref: "#/components/schemas/EventStatus"}
         lead: {$ref: "#/components/schemas/Hash"}
-        corrections: {type: array, description: "The accusations that no longer stand: party, size, change, the last verdict to fall, changed_by and changed_at. The parts of one barrage or flight all list them", items: {type: object}}
+        corrections: {$ref: "#/components/schemas/Corrections"}
+        other_parts: {type: array, description: The main verdicts of the other events of a corrected barrage or flight, items: {$ref: "#/components/schemas/Hash"}}
+        harm_position: {description: Where the harm occurred. No correction moves it, $ref: "#/components/schemas/Position"}
         party: {type: string, description: Set exactly for a breach}
         basis: {enum: [measured, presumed, inquiry]}
         origin: {type: string, description: "A party's code, or outside. It accuses nobody"}
@@ -904,6 +906,21 @@ components:
         exercise: {type: boolean}
         title: {type: string}
         text: {type: string}
+    Corrections:
+      type: array
+      description: The accusations that no longer stand. The parts of one barrage or flight all list them.
+      items:
+        type: object
+        required: [party, size, change, verdict, changed_by, changed_at]
+        properties:
+          party: {type: string, description: The party that is cleared}
+          size: {$ref: "#/components/schemas/EventSize"}
+          change: {enum: [set_aside, replaced, overturned, withdrawn]}
+          verdict: {description: The last verdict to fall, $ref: "#/components/schemas/Hash"}
+          changed_by: {$ref: "#/components/schemas/Hash"}
+          changed_at: {type: string, format: date-time}
+          still_accused_of: {description: The acts of the same barrage or flight that stand against the party. Lists of verdicts omit it, $ref: "#/components/schemas/EventSize"}
+          still_accused_in: {description: The main verdict of those acts, $ref: "#/components/schemas/Hash"}
     Unsourced: {type: boolean, description: "The breach stands, but retracted exhibits have left it with too few sources; absent for false"}
     Likely: {type: boolean, description: "Only time and place link this to the event, whose accusation does not cover it; absent for false"}
     EventMember:

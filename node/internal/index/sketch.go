@@ -13,7 +13,7 @@ type Sketch struct {
 	Outline events.Outline
 	Lead    finding
 	Members []spot
-	Former  []formerFinding // see events.Event.Formerly
+	Former  []formerFinding // see events.Background
 }
 
 // finding holds what a Filter tests of a verdict, apart from its time, place and clause.
@@ -55,8 +55,8 @@ func SketchOf(e *events.Event) Sketch {
 	for i := range e.Members {
 		s.Members[i] = spotOf(e.Members[i].Verdict)
 	}
-	for v, status := range e.Formerly {
-		s.Former = append(s.Former, formerFinding{Finding: findingOf(v, status), Spot: spotOf(v)})
+	for _, v := range slices.Concat(e.Background.Former, e.Background.Fallen) {
+		s.Former = append(s.Former, formerFinding{Finding: findingOf(v, events.StatusOf(v)), Spot: spotOf(v)})
 	}
 	return s
 }

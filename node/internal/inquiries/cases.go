@@ -212,9 +212,8 @@ func (d *Desk) findVerdict(id treaty.Hash) (found *api.Verdict, entry []byte, er
 		if err != nil {
 			return err
 		}
-		status, err := x.Status(v)
-		by := cmp.Or(status.Successor.ID, status.YieldsTo)
-		found, entry = &api.Verdict{ID: id, Verdict: v.Verdict, SupersededBy: by}, raw
+		entry = raw
+		found, err = api.NewVerdict(x, v.Entry())
 		return err
 	})
 	return found, entry, err

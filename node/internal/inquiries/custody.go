@@ -35,7 +35,7 @@ func (d *Desk) Retract(ctx context.Context, id treaty.Hash, o *api.Retract) (*ap
 		return nil, err
 	}
 	receipt.Inquiry, receipt.Exhibit = id, o.Exhibit
-	if k.Decision != nil && k.Decision.SupersededBy.IsZero() {
+	if k.Decision != nil && k.Decision.InForce() {
 		receipt.Notes = []string{fmt.Sprintf("Verdict %s stands until a quorum withdraws it, or another inquiry "+
 			"replaces it.", k.Decision.ID.Short())}
 	}

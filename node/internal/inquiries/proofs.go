@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	api "truceline/internal/inquiryapi"
+	"truceline/internal/standing"
 	"truceline/node/internal/index"
 	"truceline/treaty"
 )
@@ -51,19 +52,18 @@ func (d *Desk) Proofs(ctx context.Context, id treaty.Hash) (proofs *api.Proofs, 
 }
 
 // verdictChain returns a verdict followed by the verdicts that supersede it in turn, as far as they are in x's ledger.
-func verdictChain(x *index.Index, id treaty.Hash) (chain []index.FinalVerdict, err error) {
-	for {
-		i, final, _ := x.Log().Find(id)
-		if !final {
-			return chain, nil
-		}
-		v, readErr := x.Verdict(i)
-		id, err = x.SupersededBy(id)
-		if err := cmp.Or(readErr, err); err != nil {
-			return nil, err
-		}
-		chain = append(chain, v)
+func verdictChain(x *index.Index, id treaty.Hash) ([]index.FinalVerdict, error) {
+	later, err := standing.Successors(x, id)
+	if err != nil {
+		return nil, err
 	}
+	var indexes []uint64
+	for _, e := range slices.Insert(later, 0, standing.Entry{ID: id}) {
+		if i, final, _ := x.Log().Find(e.ID); final {
+			indexes = append(indexes, i)
+		}
+	}
+	return index.Load(indexes, x.Verdict)
 }
 
 func prove(log index.Log, indexes []uint64) (*api.Proofs, error) {

@@ -85,8 +85,8 @@ func checkStanding(id treaty.Hash, v *api.Verdict) error {
 	switch {
 	case v == nil:
 		return fmt.Errorf("%s is not a FINAL verdict on this node: see truceline verdict list", id.Short())
-	case !v.SupersededBy.IsZero():
-		return fmt.Errorf("verdict %s does not stand: request an inquiry into verdict %s", id.Short(), v.SupersededBy)
+	case !v.InForce():
+		return fmt.Errorf("verdict %s is not in force: request an inquiry into verdict %s", id.Short(), v.Next())
 	}
 	return nil
 }

@@ -65,7 +65,7 @@ func (d *Desk) Scope(id treaty.Hash, wholeEvent bool) (*api.Scope, error) {
 			if err != nil {
 				return nil, err
 			}
-			if twin != nil && twin.SupersededBy.IsZero() && twin.Outcome == outcome {
+			if twin != nil && twin.InForce() && twin.Outcome == outcome {
 				s.Findings = append(s.Findings, other)
 			}
 		}
@@ -134,8 +134,8 @@ func (d *Desk) checkCovered(v *tally.InquiryView) (err error) {
 		case actual != b:
 			return fmt.Errorf("the request's breach %s differs from this node's ledger: request a new inquiry",
 				b.Verdict.Short())
-		case !found.SupersededBy.IsZero():
-			return fmt.Errorf("the request's breach %s no longer stands: request a new inquiry", b.Verdict.Short())
+		case !found.InForce():
+			return fmt.Errorf("the request's breach %s has a later verdict: request a new inquiry", b.Verdict.Short())
 		case !open && event.Member(b.Verdict) == nil:
 			return fmt.Errorf("the request's breach %s belongs to another event: request a new inquiry",
 				b.Verdict.Short())
@@ -161,14 +161,13 @@ func (d *Desk) addCovered(k *api.Case, v *tally.InquiryView) {
 // coveredBefore returns the further breaches of a request as they stood before the log index `end`.
 func coveredBefore(x *index.Index, request *treaty.InquiryRequest, end uint64) (all []treaty.CoveredBreach, _ error) {
 	for _, b := range request.Covered() {
-		successor, err := x.SupersededBy(b.Verdict)
-		chain, chainErr := verdictChain(x, successor)
-		if err := cmp.Or(err, chainErr); err != nil {
+		chain, err := verdictChain(x, b.Verdict)
+		if err != nil {
 			return nil, err
 		}
-		covered := true
+		first, covered := b.Verdict, true
 		for _, v := range chain {
-			if covered && v.Index < end {
+			if covered && v.Index < end && v.ID != first {
 				b, covered = inquiry.FollowAmendment(b, x.Net().VerdictEntry(v.Verdict))
 			}
 		}

@@ -40,7 +40,7 @@ func (d *Desk) CheckSources() ([]treaty.Hash, error) {
 		if err != nil {
 			return nil, err
 		}
-		if v != nil && v.SupersededBy.IsZero() && d.Now() >= d.Net.Accord.Founded {
+		if v != nil && v.InForce() && d.Now() >= d.Net.Accord.Founded {
 			standing = append(standing, *v)
 		}
 	}

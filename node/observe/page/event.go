@@ -64,7 +64,7 @@ func (b *Builder) event(r *Request, id treaty.Hash, template string) (*Page, err
 		p.Map.Arrows = []report.Arrow{{Path: path, Likely: e.From.Likely || e.Hit.Likely}}
 	}
 	if dead := p.Text.Killed; dead > 0 {
-		at, _ := report.PlaceHit(&e)
+		at, _ := e.PlaceHit()
 		p.Map.MarkDead(r.Lang, at, dead)
 	}
 	var errInquiries error

@@ -44,7 +44,7 @@ func gravestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []
 	}
 	g := &Gravest{Latest: LatestOf(w, a, places, e), Certainty: certainty(w, e.LeadVerdict())}
 	g.Headline, g.Account = g.Heading(), sentences(SizeSentence(w, e), g.Story)
-	hit, known := PlaceHit(e)
+	hit, known := e.PlaceHit()
 	g.Lede, g.Hit = Lede(w, a, places, e), hit
 	if !known || e.Status == events.Unconfirmed {
 		return g
@@ -63,15 +63,6 @@ func gravestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []
 		g.Headline = headline("front.lead.hurt", toll.Hurt)
 	}
 	return g
-}
-
-// PlaceHit returns where an event did its harm, and whether that is known. An event with neither origin nor
-// impact, such as a strike that an inquiry has found, lies at that place itself.
-func PlaceHit(e *events.Event) (treaty.Position, bool) {
-	if e.Hit != nil {
-		return e.Hit.Position, true
-	}
-	return e.Position, e.From == nil && !events.IsAttack(e.LeadVerdict())
 }
 
 func certainty(w *words.Words, v *treaty.Verdict) string {

@@ -83,7 +83,7 @@ func sumVillages(a *treaty.Accord, places *gazetteer.List, list []events.Event) 
 		if party >= 0 {
 			add(ofBreaches, e.Position, party, acts, false)
 		}
-		if at, _ := PlaceHit(&e); e.Harm != nil && e.Harm.Confirmed.Killed > 0 {
+		if at, _ := e.PlaceHit(); e.Harm != nil && e.Harm.Confirmed.Killed > 0 {
 			add(ofDeaths, at, -1, e.Harm.Confirmed.Killed, false)
 		}
 		switch {

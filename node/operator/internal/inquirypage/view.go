@@ -7,6 +7,7 @@ import (
 
 	"truceline/internal/gazetteer"
 	"truceline/internal/inquiryapi"
+	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/node/internal/rounded"
 	"truceline/node/observe/report"
@@ -117,7 +118,9 @@ func (v *view) Verdict(x *inquiryapi.Verdict) string {
 		text = v.Words.Text("outcome.presumed", words.Args{"party": v.Party(x.Party)})
 	}
 	text += v.Ground(x.Occupation, x.EndedAt)
-	if !x.SupersededBy.IsZero() {
+	if change, _ := x.Fate(); change == standing.Confirmed {
+		text += " · " + v.Text("list.confirmed")
+	} else if !change.Stands() {
 		text += " · " + v.Text("superseded")
 	}
 	return text
