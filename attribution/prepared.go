@@ -106,13 +106,10 @@ func (p *Prepared) Examine(e Event, docket *treaty.Docket, c Context) (a treaty.
 	return r.Assessment, r.AwaitsLanding
 }
 
-// ExplainRound says in one sentence whether the round of the shot e was heard to land across the line. It returns "" if
-// the assessment does not depend on that.
+// ExplainRound says whether the round of the shot e was heard to land across the line, and whether it hit a protected
+// zone. It returns "" if the assessment does not depend on that.
 func (p *Prepared) ExplainRound(e Event, docket *treaty.Docket, c Context) string {
-	if round := p.examine(&e, docket, &c).Round; round != nil {
-		return round.String()
-	}
-	return ""
+	return p.examine(&e, docket, &c).Round
 }
 
 func (p *Prepared) examine(e *Event, docket *treaty.Docket, c *Context) judge.Result {

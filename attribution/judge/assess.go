@@ -53,7 +53,7 @@ func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *
 	q := j.newExamination(s, e, docket, c)
 	a := q.assess(e)
 	if a.Finding != treaty.Breach || c.hopeful {
-		return Result{a, q.awaitsLanding, q.round}
+		return Result{a, q.awaitsLanding, q.explainRound()}
 	}
 	// Spoofed clocks, or radars that disagree on a trajectory, can turn one shot into two events. If a possible
 	// duplicate of the event e is a breach, e must not count as a second breach.
@@ -62,7 +62,7 @@ func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *
 		a.Reasons = append(a.Reasons, treaty.ReasonPoorFit)
 		slices.Sort(a.Reasons)
 	}
-	return Result{a, q.awaitsLanding, q.round}
+	return Result{a, q.awaitsLanding, q.explainRound()}
 }
 
 // anyIsBreach reports whether one of the blasts is a breach when it is judged on its own.
@@ -87,6 +87,8 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 		return a
 	}
 	out := base.shot.Event()
+	q.prepareLeaveOut(base.shot)
+	base = q.followRound(base, &out)
 	a.Class, a.Time, a.Position, a.Covariance = base.class, out.Time, out.Position, out.Covariance
 	a.Control = base.control
 	a.Likelihood = num.PPM(base.likelihood)
@@ -96,7 +98,6 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 		base.reasons[treaty.ReasonPoorFit] = true
 	}
 
-	q.prepareLeaveOut(base.shot)
 	if base.finding == treaty.Breach && !slices.Contains(a.Modalities, treaty.ModalityAcoustic) &&
 		len(q.landingTrackers(&base)) > 0 {
 		a.Modalities = slices.Sorted(slices.Values(append(a.Modalities, treaty.ModalityAcoustic)))
@@ -135,6 +136,7 @@ func (q *examination) assess(e *event.Event) treaty.Assessment {
 	if a.Finding != treaty.Breach {
 		a.Party, a.Clause = "", ""
 	}
+	q.citeImpact(&a, &out)
 	// Sounds that fit places kilometres apart may come from beyond hearing range, where even that region is too small.
 	if a.Finding == treaty.Inconclusive && base.shot.Heard() && isVague(a.Covariance) {
 		base.reasons[treaty.ReasonPoorFit] = true

@@ -23,16 +23,8 @@ func (q *examination) heardLanding(party treaty.Party, isHowitzer bool) bool {
 		return q.round.Named
 	}
 	enemy, shot := q.judge.enemyOf(party), q.event
-	mayBeLanding := func(e *event.Event) bool {
-		return e.Impact && gunfire.Reaches(!isHowitzer, groundDistanceM(shot.Position, e.Position), e.Time.Sub(shot.Time).Seconds())
-	}
-	// The model knows no tracks, and would give the landing of another site's tracked round to this shot as well.
-	isTaken := func(e *event.Event) bool {
-		return q.watch.Honest(q.trackersAt(e, trackEnd)) > 0 && !q.startsTrack(shot)
-	}
-	isLanding := func(e *event.Event) bool {
-		return !q.startsTrack(e) && !isTaken(e) && q.isLanding(landing{e, party, false})
-	}
+	mayBeLanding := func(e *event.Event) bool { return e.Impact && q.isInReach(e, isHowitzer) }
+	isLanding := func(e *event.Event) bool { return !q.isOthersBlast(e) && q.isLanding(landing{e, party, false}) }
 	// The review of a landing locates it again, and may prove a blast or a side that the search left in doubt.
 	near := q.neighbours()
 	isPlaced := func(e *event.Event) bool {
@@ -53,6 +45,18 @@ func (q *examination) heardLanding(party treaty.Party, isHowitzer bool) bool {
 		}), isLanding)
 	}))
 	return q.round.Named
+}
+
+// isInReach reports whether the shot's round can have flown to the place of a blast by its time.
+func (q *examination) isInReach(blast *event.Event, isHowitzer bool) bool {
+	shot := q.event
+	return gunfire.Reaches(!isHowitzer, groundDistanceM(shot.Position, blast.Position), blast.Time.Sub(shot.Time).Seconds())
+}
+
+// isOthersBlast reports whether radars show a blast to be the launch or the landing of another round than the shot's.
+// The model knows no tracks, and would give that landing to the shot as well.
+func (q *examination) isOthersBlast(blast *event.Event) bool {
+	return q.startsTrack(blast) || q.watch.Honest(q.trackersAt(blast, trackEnd)) > 0 && !q.startsTrack(q.event)
 }
 
 // describe converts blasts to the model's input.

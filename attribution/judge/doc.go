@@ -4,7 +4,7 @@
 // A party is accused only on positive evidence: fire.go has the rules for fire, passage.go for flights over the line,
 // strike.go for the blasts in which they end, and sighting.go for crossings and parked weapons. contested.go
 // protects a party that has been invaded. Package gunfire decides whether an untracked round crossed the line, and
-// crossfire.go prepares its input.
+// crossfire.go prepares its input. round.go applies the terms that depend on where a round landed.
 //
 // The code and its comments use these terms:
 //

@@ -18,6 +18,7 @@ type Memo struct {
 type sceneMemo struct {
 	neighbours          byEvent[neighbour]
 	landedOn, trackedOn byEvent[treaty.Party]                 // results of landedOn, without and with a track that leads to the blast
+	sites               byEvent[treaty.ZoneSet]               // results of sitesOfBlast
 	absences            memo.Recent[*event.Absence, *absence] // the scenes of the last second searches
 }
 

@@ -35,8 +35,9 @@ type outcome struct {
 // fire, on the evidence of all nations.
 type premise struct {
 	subset
-	airDefence bool   // the shot is taken for air defence
-	strike     strike // unless zero, the blast is taken for this strike, and not for fire
+	airDefence bool           // the shot is taken for air defence
+	landing    treaty.Landing // see [examination.followRound]
+	strike     strike         // unless zero, the blast is taken for this strike, and not for fire
 }
 
 // A subset is the evidence of a leave-out run. The zero value stands for the base run.
@@ -68,6 +69,7 @@ type examination struct {
 
 	searched []event.Event    // cached result of [examination.blasts]
 	round    *gunfire.Finding // set once [examination.heardLanding] has run
+	sites    siteFinding
 	memo     *sceneMemo
 	whole    *examination  // in a second search, the examination of the same event in the scene with all nations
 	omitted  neighbourhood // cached result of whole.neighbours
@@ -164,6 +166,7 @@ func (q *examination) judgeAt(c outcome, cls weapon.Classes, missile bool, t tre
 	} else {
 		did := conduct(q.places[:0], q.spots, cls, t, missile)
 		q.places, did.AirDefence, did.Region = did.Places, c.airDefence, regionOf(c.shot.Places)
+		did.Landing = c.landing
 		q.judge.decide(&c, cls, q.judge.rules.Weigh(did, q.docket))
 	}
 	if len(c.shot.Places) > 1 && !c.shot.Points() && spansBothSides(q.spots, c.shot.Places) {

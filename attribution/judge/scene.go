@@ -9,7 +9,6 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/internal/flight"
-	"truceline/attribution/internal/gunfire"
 	"truceline/attribution/num"
 	"truceline/attribution/sight"
 	"truceline/attribution/sound"
@@ -152,8 +151,8 @@ type Result struct {
 	treaty.Assessment
 	// AwaitsLanding is set if the finding depends on evidence up to event.LandingWait after the shot.
 	AwaitsLanding bool
-	// Round is the finding on where the shot's round landed. It is nil if the assessment did not depend on that.
-	Round *gunfire.Finding
+	// Round says where the shot's round landed. It is empty if the assessment did not depend on that.
+	Round string
 }
 
 // AssessIn judges one event of the Scene s, which must hold all the evidence. Otherwise use Examine with a Context.

@@ -77,17 +77,26 @@ func (q *examination) judgeByTracks(base *outcome, p premise) outcome {
 // party opposing the accused.
 func (q *examination) trackEndsInBlast(base *outcome, t sound.Track) bool {
 	q.awaitsLanding = true
-	shot := &base.shot.Places[0]
-	rangeM := groundDistanceM(shot.Position, t.Landing)
-	gateM := min(maxLandingMissM, num.Mul(landingSigmas, t.Sigma)+num.Mul(landingRangeFraction, rangeM))
-	from, until := rangeM/gunfire.ShellSpeedMps, event.LandingWait.Seconds()
+	impacts := q.impacts(fitsTrack(base.shot, t))
+	return slices.ContainsFunc(impacts, func(e *event.Event) bool { return q.isLanding(landing{e, base.party, true}) })
+}
+
+// landingErrorM returns how far from its predicted impact the round of a shot's track may have landed.
+func landingErrorM(shot *sound.Shot, t sound.Track) float64 {
+	rangeM := groundDistanceM(shot.Places[0].Position, t.Landing)
+	return num.Mul(landingSigmas, t.Sigma) + num.Mul(landingRangeFraction, rangeM)
+}
+
+// fitsTrack returns a test whether a blast has the place and time of the impact that a shot's track predicts.
+func fitsTrack(shot *sound.Shot, t sound.Track) func(*event.Event) bool {
+	fired, gateM := &shot.Places[0], min(maxLandingMissM, landingErrorM(shot, t))
+	from, until := groundDistanceM(fired.Position, t.Landing)/gunfire.ShellSpeedMps, event.LandingWait.Seconds()
 	if t.LandsAt != 0 {
-		flight := t.LandsAt.Sub(shot.Time).Seconds()
+		flight := t.LandsAt.Sub(fired.Time).Seconds()
 		from, until = num.Mul(1-flightTimeFraction, flight)-2, num.Mul(1+flightTimeFraction, flight)+2
 	}
-	impacts := q.impacts(func(e *event.Event) bool {
-		flown := e.Time.Sub(shot.Time).Seconds()
+	return func(e *event.Event) bool {
+		flown := e.Time.Sub(fired.Time).Seconds()
 		return flown >= from && flown <= until && groundDistanceM(e.Position, t.Landing) <= gateM
-	})
-	return slices.ContainsFunc(impacts, func(e *event.Event) bool { return q.isLanding(landing{e, base.party, true}) })
+	}
 }
