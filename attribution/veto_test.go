@@ -2,10 +2,13 @@ package attribution
 
 import (
 	"maps"
+	"math"
 	"slices"
 	"testing"
 	"time"
 
+	"truceline/attribution/ground"
+	"truceline/attribution/worldtest"
 	"truceline/internal/fullset"
 	"truceline/treaty"
 )
@@ -61,6 +64,40 @@ func TestLiarsHaveNoVeto(t *testing.T) {
 		}
 		if needed == 0 {
 			t.Errorf("%d liars: no attack needs the second search", c.liars)
+		}
+	}
+}
+
+// A cliff behind the line reflects A's gun. The liars flood the seconds in which the echo's source is sought, and leave
+// the echo's own arrivals alone. Would catch an excuse that they can remove, so that B is accused of the echo.
+func TestFloodHidesNoSourceOfAnEcho(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	const cliffY = -800
+	gun, image := ground.Vec{500, 700}, ground.Vec{500, 2*cliffY - 700}
+	for _, c := range []struct{ nations, liars int }{{4, 1}, {7, 2}} {
+		w := worldtest.New(3, c.nations, 28, 10_000, 3_000)
+		s := &hostileScene{w, c.liars, len(w.At), gun}
+		for i := range w.At {
+			w.At[i][1] = math.Abs(w.At[i][1]-cliffY) + cliffY + 50
+		}
+		w.Weather(15_000)
+		w.Shoot(gun[0], gun[1], firedAt, worldtest.Howitzer, func(i int) bool { return !s.lies(i) })
+		w.Shoot(image[0], image[1], firedAt, worldtest.Howitzer, func(int) bool { return true })
+		j := newJudge(t, c.nations, nil)
+		events := j.Associate(of(w.Evidence))
+		echo := slices.IndexFunc(events, func(e Event) bool { return w.Frame.Local(e.Position)[1] < 0 })
+		for liar := range c.liars {
+			for range 80 {
+				i := s.ghost(liar, ground.Vec{500, 4_000}, 300, 1_500)
+				for range 6 {
+					s.hear(i, firedAt+0.7*travel(image, s.At[i])*s.Rand.Float64())
+				}
+			}
+		}
+		a, _ := j.Prepare(of(w.Evidence)).Examine(events[echo], new(treaty.Docket), Context{Events: events})
+		if a.Finding != treaty.Inconclusive || !slices.Equal(a.Reasons, []treaty.Reason{treaty.ReasonMirrorSolution}) {
+			t.Errorf("%d liars: the echo gives %s %s %v", c.liars, a.Finding, a.Party, a.Reasons)
 		}
 	}
 }

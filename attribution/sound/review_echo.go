@@ -31,29 +31,54 @@ const (
 //
 // `known` lists other blasts that liars cannot have invented. The arrivals that they explain are ignored.
 func (q *Review) EchoOf(base *Shot, e int, known []*event.Event) (out []*Shot) {
-	f := &base.found.fit
-	if len(f.picks) == 0 {
+	if len(base.found.fit.picks) == 0 {
 		return nil
 	}
 	if q.dense {
 		return q.echoAmongEvents(base, e)
 	}
 	gate := q.withoutOtherBlasts(q.earlierSounds(base), base, known)
-	if !q.heardWithout(gate, e) {
-		return nil
+	// A liar can exhaust or mislead the search, but only with more arrivals than an honest nation has. So the search is
+	// repeated without the busiest nation, until e are left out.
+	keep := q.Everybody()
+	for range e + 1 {
+		if !q.heardWithout(gate, e) {
+			break
+		}
+		out = append(out, q.sceneOf(keep, gate).searchSources(base, e)...)
+		busiest := q.busiestNation(gate)
+		keep[busiest], gate = false, slices.DeleteFunc(gate, func(g gated) bool { return q.nationOf(g) == busiest })
 	}
-	s := q.sceneOf(q.Everybody(), gate)
-	slack := originSlackS + float64(2*math.Sqrt(f.cov[2][2]))
-	s.query.originTimes = &interval{f.state[iTime] - slack, f.state[iTime] + slack}
+	return out
+}
+
+func (q *Review) nationOf(g gated) int { return q.stations[q.sounds[g.sound].station].nation }
+
+// busiestNation returns the nation that has most of the given arrivals.
+func (q *Review) busiestNation(gate []gated) int {
+	by := make([]int, len(q.nations))
+	for _, g := range gate {
+		by[q.nationOf(g)]++
+	}
+	return slices.Index(by, slices.Max(by))
+}
+
+// searchSources returns the shots in s that pass the tests of EchoOf.
+func (s *scene) searchSources(base *Shot, e int) (out []*Shot) {
+	f := &base.found.fit
+	// Without a nation, the scene can have another frame and time base than that of `base`.
+	firedS, slack := s.seconds(base.s.timeAt(f.state[iTime])), originSlackS+float64(2*math.Sqrt(f.cov[2][2]))
+	s.query.originTimes = &interval{firedS - slack, firedS + slack}
 	fs := s.searchAll(reviewCells, maxEchoSources)
 	for i := range fs {
 		o := &fs[i]
-		apart := math.Abs(o.fit.state[iTime] - f.state[iTime])
+		apart := math.Abs(o.fit.state[iTime] - firedS)
 		skew := sameshot.EchoSkew + float64(2*math.Sqrt(o.fit.cov[2][2]+f.cov[2][2]))
 		if apart > skew || !s.heardWithout(&o.fit, e) {
 			continue
 		}
-		if base.s.nationsNearer(f, &o.fit) <= e {
+		at := base.s.frame.Local(s.placeOf(&o.fit.state))
+		if base.s.nationsNearer(f, &fit{state: [stateDim]float64{at[0], at[1], at[2]}}) <= e {
 			s.locate(o)
 			out = append(out, s.shot(o))
 		}
