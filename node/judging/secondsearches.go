@@ -2,6 +2,7 @@ package judging
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -93,7 +94,7 @@ func (s *secondSearches) unfinishedSince() treaty.Time {
 // ended first.
 func (s *secondSearches) events() (all []attribution.Event) {
 	slices.SortFunc(s.found, func(a, b *secondEvents) int {
-		return cmp.Or(cmp.Compare(a.period, b.period), cmp.Compare(a.events[0].Time, b.events[0].Time))
+		return cmp.Or(cmp.Compare(a.period, b.period), cmp.Compare(fmt.Sprint(a.area), fmt.Sprint(b.area)))
 	})
 	for _, o := range s.found {
 		all = append(all, o.events...)
