@@ -60,7 +60,7 @@ func TestFloodDoesNotStallTheSecondSearch(t *testing.T) {
 		h.survey(at)
 		granted := at.budget(probeSteps).Steps
 		budgets = append(budgets, granted)
-		for _, absent := range h.absences(at) {
+		for absent := range h.absences(at) {
 			budget := at.budget(probeSteps)
 			found := h.probe(at, h.omit(at, absent), true, budget) == newBreach
 			switch used := float64(granted-budget.Steps) / float64(granted); {
@@ -95,6 +95,30 @@ func TestOutsidersFloodHidesNoLanding(t *testing.T) {
 	at.watch.Watchers = treatytest.Names[1:5]
 	if h.search(at); len(h.found) != 1 || h.Breaches[0].Party != "B" {
 		t.Errorf("%d breaches, want B's", len(h.found))
+	}
+}
+
+// A watcher of each of two adjacent stretches floods its own. Would catch a budget that leaves out only one of them, so
+// that the other buys time for both.
+func TestFloodsOfAdjacentStretchesBuyNoSteps(t *testing.T) {
+	w := worldtest.New(8, 4, 24, 8000, 3000)
+	addBlast(w, gunPlace, firedAt, mortar, treaty.PhaseMuzzleBlast)
+	addFlood(w, gunPlace, 2000, treaty.PhaseImpactBlast)
+	next := len(w.Evidence)
+	addFlood(w, ground.Vec{30_000}, 2000, treaty.PhaseImpactBlast)
+	for i := next; i < len(w.Evidence); i++ {
+		w.Evidence[i].Nation = treatytest.Names[4]
+	}
+	w.Nations = 8
+	h := searcherOfMissedShot(w, func(a *treaty.Accord) {
+		a.Policy.Rules, a.Stretches = 2, []treaty.Stretch{ // the shot is at km 75
+			{ID: "west", ToMm: 95e6, Watchers: treaty.ListOf(treatytest.Names[:4]...)},
+			{ID: "east", FromMm: 95e6, ToMm: 140e6, Watchers: treaty.ListOf(treatytest.Names[4:8]...)},
+		}
+	})
+	at := h.sites()[0]
+	if h.survey(at); at.arrivals != 18 {
+		t.Errorf("the budget counts %d arrivals, want the 18 of three honest nations", at.arrivals)
 	}
 }
 

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"cmp"
 	"iter"
 	"slices"
 	"time"
@@ -18,8 +17,6 @@ import (
 // nations, so it is as safe as one during an outage.
 
 const (
-	// maxAbsences bounds the sets of watchers that are omitted in turn. Ten watchers have 55 sets of up to two.
-	maxAbsences = 64
 	// contextM is how far from a suspected breach the evidence is searched: its landing, and the microphones around that.
 	contextM = 45_000
 	// A breach may be dated up to soundTravel before the period of its suspicion, or up to laterOrigin after it. The
@@ -209,7 +206,7 @@ func (h *secondSearcher) repeats(e *event.Event, a *treaty.Assessment) bool {
 func (h *secondSearcher) search(at *site) {
 	h.survey(at)
 	counted := 0 // the number of breaches when the leads were last counted
-	for _, absent := range h.absences(at) {
+	for absent := range h.absences(at) {
 		isOpen, hasBlasts := false, false
 		for i := range at.suspicions {
 			s := &at.suspicions[i]
@@ -248,7 +245,8 @@ func (h *secondSearcher) survey(at *site) {
 	at.near = h.scene.evidenceWithin(at.region(contextM))
 	at.outsiders = slices.DeleteFunc(nationsOf(at.near, treaty.Watch{}), at.watch.Counts)
 	at.certain, at.uncertain = h.sortBlasts(at)
-	at.voters, at.arrivals = at.findVoters(), honestArrivals(at.near, at.watch)
+	at.voters, at.areas = at.findVoters(), h.judge.areasAround(at)
+	at.arrivals = at.countHonest(isArrival)
 }
 
 // omit returns the scene of a site without some watchers.
@@ -347,42 +345,6 @@ func presumingPassages(d *treaty.Docket, passages treaty.Passages) *treaty.Docke
 		presumed.Passages[i].Breach = true
 	}
 	return &presumed
-}
-
-// absences returns the sets of watchers to omit at a site, smallest first.
-func (h *secondSearcher) absences(at *site) (sets [][]treaty.Nation) {
-	cited, nations := map[treaty.Nation]int{}, nationsOf(at.near, at.watch)
-	for size := 1; size <= min(len(nations), at.watch.Resilience+at.watch.NeighbourResilience); size++ {
-		var more [][]treaty.Nation
-		for set := firstSet(size); set != nil && len(more) <= maxAbsences; set = nextSet(set, len(nations)) {
-			absent := make([]treaty.Nation, size)
-			for i, k := range set {
-				absent[i] = nations[k]
-			}
-			if at.watch.Honest(absent) == 0 {
-				more = append(more, absent)
-			}
-		}
-		if len(sets)+len(more) > maxAbsences {
-			break
-		}
-		sets = append(sets, more...)
-	}
-	if !slices.ContainsFunc(h.Events, func(e event.Event) bool {
-		return e.Dense && !e.Impact && h.isAudible(&e) && h.isJudged(&e) && at.isNear(e.Position)
-	}) {
-		return sets
-	}
-	// Every search of a barrage finds a few rounds that the others miss, and costs as much as the first. So only those
-	// watchers are omitted who have contributed least to its breaches.
-	for _, x := range at.near {
-		if h.judged[x.Ref] {
-			cited[x.Nation]++
-		}
-	}
-	own := slices.DeleteFunc(nations, func(k treaty.Nation) bool { return slices.Contains(at.watch.Neighbours, k) })
-	slices.SortStableFunc(own, func(a, b treaty.Nation) int { return cmp.Compare(cited[a], cited[b]) })
-	return [][]treaty.Nation{own[:min(len(own), at.watch.Resilience)]}
 }
 
 // nationsOf returns the nations that have evidence and count under w, sorted.

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -25,7 +26,8 @@ type site struct {
 	certain, uncertain []event.Event     // see [secondSearcher.sortBlasts]
 	outsiders          []treaty.Nation   // those in `near` that are no watchers here
 	voters             map[treaty.Ref]bool
-	arrivals           int // around the site, without those of the nations that may lie
+	areas              []treaty.Watch // see [Judge.areasAround]
+	arrivals           int            // around the site, without those of the nations that may lie
 }
 
 // sites returns the sites with a suspicion that all their watchers together could prove.
@@ -87,7 +89,7 @@ func (s *site) add(o suspicion, w treaty.Watch) {
 }
 
 // A search without one set of watchers may take the given steps for each arrival around its site, and at least those of
-// minArrivals. The arrivals of the e nations that have most do not count, so a flood buys no time. The search that
+// minArrivals. The arrivals of each area's e busiest watchers do not count, so a flood buys no time. The search that
 // omits all liars has only honest evidence, so no lie can exhaust it.
 const (
 	probeSteps, searchSteps = 4000, 100_000
@@ -101,7 +103,7 @@ func (s *site) budget(perArrival int64) *sound.Budget {
 
 // isFlooded reports whether a nation that is not absent has, by itself, more arrivals than the budget provides for.
 func (s *site) isFlooded(absent []treaty.Nation) bool {
-	for k, n := range arrivalsByNation(s.near) {
+	for k, n := range countByNation(s.near, isArrival) {
 		if n > max(minArrivals, s.arrivals) && !slices.Contains(absent, k) {
 			return true
 		}
@@ -109,23 +111,56 @@ func (s *site) isFlooded(absent []treaty.Nation) bool {
 	return false
 }
 
-func arrivalsByNation(ev []*event.Evidence) map[treaty.Nation]int {
+func isArrival(x *event.Evidence) bool { return event.Heard(x.Detection) }
+
+// countByNation returns each nation's number of detections in ev that satisfy the predicate.
+func countByNation(ev []*event.Evidence, is func(*event.Evidence) bool) map[treaty.Nation]int {
 	by := map[treaty.Nation]int{}
 	for _, x := range ev {
-		if event.Heard(x.Detection) {
+		if is(x) {
 			by[x.Nation]++
 		}
 	}
 	return by
 }
 
-// honestArrivals returns the number of arrivals in ev, without those of the nations that may lie and have most.
-func honestArrivals(ev []*event.Evidence, w treaty.Watch) (n int) {
-	counts := slices.Sorted(maps.Values(arrivalsByNation(ev)))
-	for _, k := range counts[:max(0, len(counts)-w.Resilience)] {
+// countHonest returns the number of detections around the site that satisfy the predicate, without those of the e
+// watchers of each area that have most. Liars cannot raise it above the honest nations' number.
+func (s *site) countHonest(is func(*event.Evidence) bool) (n int) {
+	by := countByNation(s.near, is)
+	nations := slices.SortedFunc(maps.Keys(by), func(a, b treaty.Nation) int {
+		return cmp.Or(cmp.Compare(by[b], by[a]), cmp.Compare(a, b))
+	})
+	for _, w := range s.areas {
+		watchers := slices.DeleteFunc(slices.Clone(nations), func(k treaty.Nation) bool { return !w.Counts(k) })
+		for _, k := range watchers[:min(len(watchers), w.Resilience)] {
+			delete(by, k)
+		}
+	}
+	for _, k := range by {
 		n += k
 	}
 	return n
+}
+
+// areasAround returns the watchers of a site's own area, and of each other area with an arrival around it.
+// None of them has Neighbours.
+func (j *Judge) areasAround(s *site) []treaty.Watch {
+	areas, asked := []treaty.Watch{s.watch}, map[treaty.Position]bool{}
+	areas[0].Neighbours = nil
+	for _, x := range s.near {
+		d := x.Detection
+		if !isArrival(x) || asked[d.Pose.Position] {
+			continue
+		}
+		asked[d.Pose.Position] = true
+		w := j.atlas.Watches.AreaAt(d.Pose.Position, d.Time.Value)
+		isKnown := slices.ContainsFunc(areas, func(o treaty.Watch) bool { return o.Area == w.Area && o.IsZone == w.IsZone })
+		if w.Neighbours = nil; w.Named() && !isKnown {
+			areas = append(areas, w)
+		}
+	}
+	return areas
 }
 
 // region returns a circle around the site's suspicions, with the given margin.
