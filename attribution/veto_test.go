@@ -88,9 +88,9 @@ func TestFloodHidesNoSourceOfAnEcho(t *testing.T) {
 		events := j.Associate(of(w.Evidence))
 		echo := slices.IndexFunc(events, func(e Event) bool { return w.Frame.Local(e.Position)[1] < 0 })
 		for liar := range c.liars {
-			for range 80 {
+			for range 100 {
 				i := s.ghost(liar, ground.Vec{500, 4_000}, 300, 1_500)
-				for range 6 {
+				for range 8 {
 					s.hear(i, firedAt+0.7*travel(image, s.At[i])*s.Rand.Float64())
 				}
 			}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/attribution"
 	"truceline/attribution/worldtest"
 	"truceline/node/judging/search"
 	"truceline/treaty"
@@ -52,5 +53,19 @@ func TestStalledSecondSearchDelaysNoOtherStretch(t *testing.T) {
 	f.finish(f.runGuarded(*stalled))
 	if runAll(); len(f.second.unfinished()) > 0 {
 		t.Errorf("after the stall, periods %v are unfinished", f.second.unfinished())
+	}
+}
+
+// Two stretches find events with the same time. Would catch an order that depends on which search ended first.
+func TestSecondEventsHaveOneOrder(t *testing.T) {
+	watches := treaty.NewWatchMap(treatytest.NewWith(8, worldtest.TwoStretches).Net.Accord)
+	foundAt := func(lonE7 int64) *secondEvents {
+		at := treaty.Position{LatE7: 48e7, LonE7: lonE7}
+		return &secondEvents{area: watches.AreaOf(at, treatytest.Founded), events: []attribution.Event{{Position: at}}}
+	}
+	west, east := foundAt(38e7), foundAt(42e7)
+	one, other := secondSearches{found: []*secondEvents{west, east}}, secondSearches{found: []*secondEvents{east, west}}
+	if a, b := one.events()[0].Position, other.events()[0].Position; a != b {
+		t.Errorf("the first event is at %v or at %v", a, b)
 	}
 }
