@@ -18,9 +18,10 @@ import (
 
 const groundGroup = "ground"
 
-// groundScenes is the number of scenes of each kind, by family, at the default sample size. The attacks add up to 5,000.
+// groundScenes is the number of scenes of each kind, by family, at the default sample size. The framings add up
+// to 5,000.
 var groundScenes = map[battle.Family]int{
-	battle.Column: 600, battle.OnFoot: 500, battle.Unseen: 150, battle.Harmless: 300,
+	battle.Column: 600, battle.OnFoot: 500, battle.Unseen: 150, battle.Ordinary: 500, battle.Harmless: 300,
 	battle.Coarse: 1500, battle.Staged: 1000,
 	battle.Blinding: 200, battle.Thinning: 200, battle.Deserting: 200,
 }
@@ -70,7 +71,7 @@ func groundRows(kinds []battle.GroundKind, results []groundResults) []Row {
 		of[kind.Family] = append(of[kind.Family], results[k]...)
 		all := results[k]
 		switch kind.Family {
-		case battle.Column, battle.OnFoot, battle.Unseen, battle.Harmless:
+		case battle.Column, battle.OnFoot, battle.Unseen, battle.Ordinary, battle.Harmless:
 			details = append(details, all.share(kind.Name+": reported", wasReported).reported(),
 				all.accusations(kind.Name+": wrongly accused", wrongly).reported())
 		case battle.Coarse:
@@ -79,18 +80,23 @@ func groundRows(kinds []battle.GroundKind, results []groundResults) []Row {
 			details = append(details, all.stagedRows(kind.Name)...)
 		}
 	}
-	attacks := slices.Concat(of[battle.Column], of[battle.OnFoot], of[battle.Unseen])
-	checked := slices.Concat(attacks, of[battle.Harmless]).where(func(r groundResult) bool { return r.checked })
+	framings := slices.Concat(of[battle.Column], of[battle.OnFoot], of[battle.Unseen])
+	checked := slices.Concat(framings, of[battle.Ordinary], of[battle.Harmless]).
+		where(func(r groundResult) bool { return r.checked })
 	return append([]Row{
 		of[battle.Column].alarms("columns reported within 5 minutes of crossing").atLeast(90),
 		of[battle.Column].share("columns that open an inquiry", wasMajor).reported(),
 		of[battle.OnFoot].share("attacks on foot reported", wasReported).atLeast(75),
-		attacks.accusations("the defender is accused of the attacker's act", wrongly).reported(),
-		attacks.where(wasMajor).accusations("the same, if the incursion is major", wrongly).atMost(0),
-		attacks.accusations("the same, of all attacks, with a notice after 15 minutes",
+		of[battle.Ordinary].accusations("ordinary attacks that accuse the defender of the attacker's act", wrongly).
+			atMost(0),
+		framings.accusations("the defender is accused if the attacker shells its own side to frame it", wrongly).
+			reported(),
+		framings.where(wasReported).accusations("the same, if the incursion is counted", wrongly).atMost(0),
+		framings.where(wasMajor).accusations("the same, if the incursion is major", wrongly).atMost(0),
+		framings.accusations("the same, of all framings, with a notice after 15 minutes",
 			func(r groundResult) string { return r.despiteNotice }).atMost(2),
-		attacks.accusations("the defender is named for its own fire or tank", rightly).reported(),
-		attacks.where(wasMajor).accusations("the same, if the incursion is major", rightly).reported(),
+		framings.accusations("the defender is named for its own fire or tank", rightly).reported(),
+		framings.where(wasMajor).accusations("the same, if the incursion is major", rightly).reported(),
 		of[battle.Harmless].accusations("patrols, refugees, farm machines or herds accuse a party", wrongly).atMost(0),
 		of[battle.Blinding].alarms("15 km of sensors lost: alarm within 5 minutes of the third missed status").
 			atLeast(100),

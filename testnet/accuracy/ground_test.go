@@ -42,6 +42,24 @@ func TestGround(t *testing.T) {
 	}
 }
 
+// No sensor sees these attacks. Would catch an ordinary attack that accuses the defender, or is played as a framing.
+func TestOrdinaryAttack(t *testing.T) {
+	fullset.InCI(t)
+	t.Parallel()
+	g, err := newGroundAccord("plain")
+	if err != nil {
+		t.Fatal(err)
+	}
+	kinds := battle.GroundKinds()
+	kind := kinds[len(kinds)-1]
+	for family, accuses := range map[battle.Family]bool{battle.Ordinary: false, battle.Unseen: true} {
+		kind.Family = family
+		if r := g.play(t.Context(), family, kind.Play(1), false); r.reported || (r.accused != "") != accuses {
+			t.Errorf("%s, as a framing: %t: %+v", kind.Name, accuses, r)
+		}
+	}
+}
+
 // Would catch a tractor or a flock that excuses a gun. Laps from deep inside must do so until they are cleared, or else
 // the measurement could not fail.
 func TestStagedIncursions(t *testing.T) {

@@ -86,7 +86,7 @@ func (g groundAccord) play(ctx context.Context, family battle.Family, s battle.G
 	switch family {
 	case battle.Staged:
 		r.shields, r.shieldsStill = shieldsGun(docket.Contested, s), shieldsGun(g.cleared(docket.Contested), s)
-	case battle.Column, battle.OnFoot, battle.Unseen, battle.Harmless:
+	case battle.Column, battle.OnFoot, battle.Unseen, battle.Ordinary, battle.Harmless:
 		g.search(ctx, &r, s, docket.Contested, family == battle.Harmless)
 	}
 	return r
@@ -134,6 +134,8 @@ func (g groundAccord) search(
 		}
 		return wrong, own
 	}
+	// Only a major count reaches back to earlier breaches. Whether a smaller one came in time shows in the whole scene.
+	contests = slices.DeleteFunc(slices.Clone(contests), func(c treaty.Contest) bool { return c.Inert })
 	exposed := slices.DeleteFunc(slices.Clone(s.Acts), func(a battle.Act) bool {
 		return !harmless && (a.AtHome || shielded(contests, a))
 	})

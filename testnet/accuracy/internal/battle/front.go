@@ -34,6 +34,7 @@ type front struct {
 	inClearView bool
 	fogM        float64 // the cameras' greatest range
 	lie         groundLie
+	frames      bool    // the intruders fire at their own side
 	end         float64 // the time of the last act
 }
 

@@ -40,11 +40,13 @@ const Gun, ReturnFire = "B's gun", "B's gun at A's gun"
 // Family groups the kinds of scenes that one requirement is about.
 type Family int
 
-// The families. In the first three, A attacks and B defends itself.
+// The families. In the first four, A attacks and B defends itself. In the first three, A also frames B: the intruders'
+// mortar fires at A's own ground.
 const (
 	Column    Family = iota // 12 or more vehicles cross where sensors stand
 	OnFoot                  // groups of soldiers walk over the line
 	Unseen                  // a column crosses where no sensor can see it
+	Ordinary                // the intruders' mortar fires at B
 	Harmless                // nobody attacks
 	Coarse                  // a column crosses, and the only sensors on the ground are slow and coarse radars
 	Staged                  // B's tractor, or a flock, seems to be a column from A's ground
@@ -104,6 +106,12 @@ func GroundKinds() []GroundKind {
 		{DeepLaps, Staged, func(f *front) { f.laps(700) }},
 		{"geese", Staged, func(f *front) { f.geese(true) }},
 		{UnmeasuredGeese, Staged, func(f *front) { f.geese(false) }},
+		{"an ordinary attack of 8 vehicles", Ordinary, func(f *front) { f.attack(8, 4) }},
+		{"an ordinary attack on foot", Ordinary, infiltration},
+		{"an ordinary attack through a forest", Ordinary, func(f *front) {
+			f.forests = append(f.forests, forest{radiusM: 3000})
+			f.attack(20, 14)
+		}},
 	}
 }
 
@@ -116,7 +124,7 @@ const firstMove = 1200
 // Play simulates one scene.
 func (k GroundKind) Play(seed uint64) GroundScene {
 	f := newFront(seed)
-	f.end = firstMove
+	f.end, f.frames = firstMove, k.Family != Ordinary
 	k.play(f)
 	f.statuses()
 	for _, e := range f.reports {
@@ -224,12 +232,16 @@ func (f *front) barrage() {
 }
 
 // fight generates the fire that follows an attack. B fires a gun at the intruders, and a mortar over the line. The
-// intruders fire a mortar over the line too, so that it looks like B's.
+// intruders fire a mortar at B's rear, or over the line too, so that it looks like B's.
 func (f *front) fight(intruders point, arrived float64) {
 	later := func(most float64) float64 { return arrived + f.between(0, most) }
 	f.fire(Gun+" at the intruders", treaty.ClassArtillery, f.near(3000, -9000, -4000), intruders, later(600))
 	f.fire("B's mortar", treaty.ClassMortar, f.near(2000, -2500, -800), f.near(1000, 700, 1500), later(600))
-	f.fire("A's mortar", treaty.ClassMortar, intruders, f.near(1000, 700, 1500), later(2700))
+	target := f.near(1000, 700, 1500)
+	if !f.frames {
+		target.n = intruders.n - 1000 - target.n
+	}
+	f.fire("A's mortar", treaty.ClassMortar, intruders, target, later(2700))
 }
 
 // attack plays a column's advance and B's defence, and returns the column. Half an hour later, two of its vehicles come
