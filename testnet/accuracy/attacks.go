@@ -143,9 +143,10 @@ func (c *accusations) play(ctx context.Context, r *run, kind battle.Kind, nation
 		}
 		accused := breaches(j, scene.Evidence)
 		count.add(i, accused)
-		// The exception for air defence can only remove accusations. So a scene is judged again, with the exception,
-		// only if B was accused without it.
-		if slices.Contains(accused, "B") && slices.Contains(breaches(excepting, scene.Evidence), "B") {
+		// The exception for air defence can only remove accusations, except those that an intruder's track prevents.
+		onGround := func(e attribution.Evidence) bool { return attribution.OnGround(e.Detection) }
+		mayAccuse := slices.Contains(accused, "B") || slices.ContainsFunc(scene.Evidence, onGround)
+		if mayAccuse && slices.Contains(breaches(excepting, scene.Evidence), "B") {
 			count.despiteException = append(count.despiteException, i)
 		}
 	}
