@@ -99,7 +99,7 @@ func (f *Filer) updateBacklog(ctx context.Context) (err error) {
 		return err
 	}
 	for party, p := range b.parties {
-		if err := f.readBreaches(party, p, size); err != nil {
+		if err := f.readBreaches(ctx, party, p, size); err != nil {
 			return err
 		}
 		p.breaches = slices.DeleteFunc(p.breaches, func(u consult.Uncovered) bool { return u.CountsAt < oldest })
@@ -155,9 +155,9 @@ func (f *Filer) seenBy(i uint64, c *treaty.Consultation) uint64 {
 }
 
 // readBreaches adds a party's uncovered breaches up to a log index.
-func (f *Filer) readBreaches(party treaty.Party, p *partyBacklog, size uint64) error {
+func (f *Filer) readBreaches(ctx context.Context, party treaty.Party, p *partyBacklog, size uint64) error {
 	from, filter := max(p.read, f.backlog.first), &index.Filter{Outcome: treaty.Breach, Party: party}
-	found, err := f.Index.Matching(filter, from, max(from, size), math.MaxInt)
+	found, err := f.Index.Matching(ctx, filter, from, max(from, size), math.MaxInt)
 	if err != nil {
 		return err
 	}

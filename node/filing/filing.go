@@ -44,7 +44,7 @@ type Index interface {
 	Indexed() uint64
 	LacksHistory() bool
 	FirstDecidedAt(treaty.Time) (uint64, error)
-	Matching(f *index.Filter, from, to uint64, limit int) ([]uint64, error)
+	Matching(ctx context.Context, f *index.Filter, from, to uint64, limit int) ([]uint64, error)
 	Derived(from, to uint64, limit int) ([]uint64, error)
 	StandingEntry(verdict treaty.Hash) ([]byte, error)
 	SupersededBy(verdict treaty.Hash) (treaty.Hash, error)

@@ -32,7 +32,7 @@ func (a *dataAPI) verdicts(w http.ResponseWriter, r *http.Request) error {
 	if err := p.err(); err != nil {
 		return err
 	}
-	list, err := a.views.Verdicts(filter, paging)
+	list, err := a.views.Verdicts(r.Context(), filter, paging)
 	return writeJSON(w, list, err)
 }
 

@@ -32,7 +32,7 @@ func (a feedAPI) verdictsAtom(w http.ResponseWriter, r *http.Request) error {
 	if err := p.err(); err != nil {
 		return err
 	}
-	body, err := feed.Atom{Views: a.views, Lang: lang, Base: baseURL(r), URL: r.URL}.Verdicts(filter, paging)
+	body, err := feed.Atom{Views: a.views, Lang: lang, Base: baseURL(r), URL: r.URL}.Verdicts(r.Context(), filter, paging)
 	return writeBody(w, atomType, body, err)
 }
 
@@ -68,7 +68,7 @@ func (a feedAPI) download(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	missing := a.views.RequireList(filter.From)
-	indexes, err := a.views.Index.Matching(filter, 0, paging.Before, paging.Limit)
+	indexes, err := a.views.Index.Matching(r.Context(), filter, 0, paging.Before, paging.Limit)
 	release()
 	if err != nil {
 		return err

@@ -40,11 +40,10 @@ type war struct {
 
 // fight brings the ledger in a folder to the given number of days and a half, at 3,000 verdicts a day.
 func fight(t testing.TB, dir string, days int) *observetest.War {
-	w := observetest.OpenWar(t, dir)
+	w := observetest.OpenWar(t, dir, 64<<20)
 	start := w.Net.Accord.Founded.Add(2 * oneDay)
 	if w.Now < start {
 		w.Misbehave("DNK", 7)
-		w.Decide(w.OpenInquiry(w.AreaRequest()), treaty.Breach, "A")
 		w.Watch(start.Sub(w.Now))
 	}
 	if hours := 24*days + 12 - int(w.Now.Sub(start).Round(time.Hour).Hours()); hours > 0 {
@@ -62,7 +61,10 @@ func newWar(b *testing.B, days int) *war {
 	if err := fight(b, stored, days).DB.Checkpoint(copied); err != nil {
 		b.Fatal(err)
 	}
-	w := observetest.OpenWar(b, copied)
+	// Pebble takes two memtables out of its cache of 8 MB. Small ones leave nearly as much as a node has.
+	w := observetest.OpenWar(b, copied, 1<<20)
+	w.OpenInquiry(w.AreaRequest())
+	w.Publish()
 	day, x := treaty.DayOf(w.Now.Add(-3*oneDay)), w.Server.Index
 	v := ledgertest.Must(x.Verdict(ledgertest.Must(x.DayEntries(day, 0))[1000].Index))
 	consultation := ledgertest.Must(w.Server.Views.ConsultationSummaries(view.ConsultationFilter{}, 1))[0].ID.String()

@@ -18,6 +18,10 @@ type ConsultationRow struct {
 	// governments to answer.
 	Opened, Latest, Round uint64
 
+	// Grounds counts the verdicts of Index.Grounds. GroundsFrom is the start of the earliest trigger's period, or Never.
+	Grounds     uint64
+	GroundsFrom treaty.Time
+
 	State treaty.ConsultationState
 	Party treaty.Party
 }
@@ -27,17 +31,19 @@ var ErrNoConsultation = errors.New("no such consultation")
 
 // encode serializes the row without Opened, which is part of the key.
 func (c *ConsultationRow) encode() []byte {
-	return slices.Concat(kv.Uint64(c.Latest), kv.Uint64(c.Round), []byte{byte(c.State)}, []byte(c.Party))
+	return slices.Concat(kv.Uint64(c.Latest), kv.Uint64(c.Round), kv.Uint64(c.Grounds), kv.Uint64(uint64(c.GroundsFrom)),
+		[]byte{byte(c.State)}, []byte(c.Party))
 }
 
 func (x *Index) readConsultation(db kv.Reader, opened uint64) (ConsultationRow, error) {
 	b, err := kv.Get(db, x.key(kindConsultation, kv.Uint64(opened)))
-	if len(b) < 18 {
+	if len(b) < 34 {
 		return ConsultationRow{}, cmp.Or(err, errCorrupt("a consultation", b))
 	}
 	return ConsultationRow{
 		Opened: opened, Latest: binary.BigEndian.Uint64(b), Round: binary.BigEndian.Uint64(b[8:]),
-		State: treaty.ConsultationState(b[16]), Party: treaty.Party(b[17:]),
+		Grounds: binary.BigEndian.Uint64(b[16:]), GroundsFrom: treaty.Time(binary.BigEndian.Uint64(b[24:])),
+		State: treaty.ConsultationState(b[32]), Party: treaty.Party(b[33:]),
 	}, nil
 }
 
@@ -54,11 +60,11 @@ func (w *writer) addConsultation(i uint64, entry []byte) error {
 	if err != nil {
 		return err
 	}
-	id, row := c.Name(treaty.HashOf(entry)), ConsultationRow{Opened: i, Party: c.Party}
+	id, row := c.Name(treaty.HashOf(entry)), ConsultationRow{Opened: i, Party: c.Party, GroundsFrom: Never}
 	if !c.Opened.IsZero() {
 		row, err = w.findConsultation(w.batch, id)
 		// This index lacks the start of the log, and with it the consultation's opening entry. Create a row anyway,
-		// because the later entries must still raise alerts.
+		// because the later entries must still raise alerts. Its GroundsFrom is 0, because its breaches are unknown.
 		if errors.Is(err, ErrNoConsultation) && w.Floor() > 0 {
 			row, err = ConsultationRow{Opened: i, Round: i, Party: c.Party}, nil
 		}
@@ -73,6 +79,7 @@ func (w *writer) addConsultation(i uint64, entry []byte) error {
 	case treaty.EventTrigger, treaty.EventAsked:
 		row.Round = i
 	}
+	err = errors.Join(err, w.addGrounds(&row, i, c))
 	return errors.Join(err, w.set(w.key(kindEvent, id[:], kv.Uint64(i)), nil),
 		w.set(w.key(kindConsultation, kv.Uint64(row.Opened)), row.encode()))
 }

@@ -18,6 +18,7 @@ type DayPart byte
 const (
 	DayEvents   DayPart = 'e' // []StoredEvent
 	DayPlaces   DayPart = 'p' // Places
+	DayKinds    DayPart = 'n' // Kinds
 	DaySketches DayPart = 'k' // []Sketch
 	DaySummary  DayPart = 's' // what the pages of periods add up
 	DayQuarters DayPart = 'q' // what the daily reports add up

@@ -1,6 +1,7 @@
 package index
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"math"
@@ -43,7 +44,36 @@ func (w *writer) addHarmToDays(i uint64, caseID treaty.Hash) error {
 }
 
 func (w *writer) reviseDay(day []byte, i uint64, entry []byte) error {
-	return errors.Join(w.set(w.key(kindDayEntry, day, kv.Uint64(i)), entry), w.set(w.key(kindDay, day), kv.Uint64(i)))
+	first, end, err := entriesOfDay(kv.Get(w.batch, w.key(kindDay, day)))
+	if end == 0 {
+		first = i
+	}
+	return errors.Join(err, w.set(w.key(kindDayEntry, day, kv.Uint64(i)), entry),
+		w.set(w.key(kindDay, day), slices.Concat(kv.Uint64(i), kv.Uint64(first))))
+}
+
+// entriesOfDay decodes a value of kindDay as the range [first, end) of the log, which is empty for a missing value.
+func entriesOfDay(value []byte, err error) (first, end uint64, _ error) {
+	if err != nil || value == nil {
+		return 0, 0, err
+	}
+	if len(value) != 16 {
+		return 0, 0, errCorrupt("a day", value)
+	}
+	return binary.BigEndian.Uint64(value[8:]), binary.BigEndian.Uint64(value) + 1, nil
+}
+
+// entriesOfPeriod returns a range [first, end) of the log that has all verdicts on the acts in [from, until). A zero
+// `until` means no end.
+func (x *Index) entriesOfPeriod(from, until treaty.Time) (first, end uint64, err error) {
+	first, from = End, treaty.DayOf(max(0, from))
+	lower, upper := numberRange(x.key(kindDay), uint64(from), uint64(max(from, cmp.Or(until, Never))))
+	err = kv.Each(x.db, lower, upper, func(_, value []byte) error {
+		dayFirst, dayEnd, err := entriesOfDay(value, nil)
+		first, end = min(first, dayFirst), max(end, dayEnd)
+		return err
+	})
+	return first, end, err
 }
 
 // Days returns the days in [from, until) whose acts have verdicts, in ascending order.
@@ -58,11 +88,8 @@ func (x *Index) Days(from, until treaty.Time) ([]treaty.Time, error) {
 
 // DayRevision returns a number that grows with each of a day's entries, and with no other. It is 0 if there are none.
 func (x *Index) DayRevision(day treaty.Time) (uint64, error) {
-	latest, ok, err := getNumber(x.db, x.key(kindDay, dayKey(day)))
-	if !ok {
-		return 0, err
-	}
-	return latest + 1, nil
+	_, end, err := entriesOfDay(kv.Get(x.db, x.key(kindDay, dayKey(day))))
+	return end, err
 }
 
 // DayEntries returns a day's entries from a log index on, oldest first.

@@ -72,6 +72,11 @@ func (x *Index) Derived(from, to uint64, limit int) ([]uint64, error) {
 	return scanAscending(x.db, x.key(kindDerived), from, to, limit)
 }
 
+// InquiryEntries is like Derived, for all entries about inquiries. A partial index has them too.
+func (x *Index) InquiryEntries(from, to uint64) ([]uint64, error) {
+	return scanAscending(x.db, x.key(kindInquiryEntry), from, to, math.MaxInt)
+}
+
 // NextAccord returns the index of the entry that names the accord's successor, if there is one.
 func (x *Index) NextAccord() (index uint64, ok bool, err error) {
 	found, err := scanDescending(x.db, x.key(kindSuccessor), End, 1)

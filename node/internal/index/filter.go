@@ -38,18 +38,11 @@ type Box struct{ West, South, East, North float64 }
 type Near struct{ Lat, Lon, Km float64 }
 
 // Matches reports whether f selects v.
-func (f *Filter) Matches(v *treaty.Verdict) bool {
-	return f.matchesRow(new(rowOf(v))) && f.matchesEntry(v)
-}
+func (f *Filter) Matches(v *treaty.Verdict) bool { return f.matchesRow(new(rowOf(v))) }
 
 // IsPeriodOnly reports whether f selects by time alone.
 func (f *Filter) IsPeriodOnly() bool {
 	return *f == Filter{From: f.From, Until: f.Until, Reaches: f.Reaches, Former: f.Former}
-}
-
-// matchesEntry tests the fields that a verdictRow lacks.
-func (f *Filter) matchesEntry(v *treaty.Verdict) bool {
-	return f.matchesFinding(new(findingOf(v, f.Status)))
 }
 
 func (f *Filter) matchesFinding(v *finding) bool {
@@ -58,8 +51,14 @@ func (f *Filter) matchesFinding(v *finding) bool {
 }
 
 func (f *Filter) matchesRow(r *verdictRow) bool {
-	return f.hasOutcome(r.outcome, r.withdrawal, r.party) && f.inPeriod(r.time) && f.hasClause(r.clause) &&
-		f.inPlace(r.latE7, r.lonE7)
+	return f.inPeriod(r.time) && f.hasFinding(r) && f.inPlace(r.latE7, r.lonE7)
+}
+
+// hasFinding tests a verdict's finding and clause.
+func (f *Filter) hasFinding(r *verdictRow) bool {
+	found := r.finding
+	found.Status = f.Status // only events have one
+	return f.matchesFinding(&found) && f.hasClause(r.clause)
 }
 
 func (f *Filter) hasOutcome(outcome treaty.Finding, withdrawn bool, party treaty.Party) bool {
@@ -80,6 +79,24 @@ func (f *Filter) inPlace(latE7, lonE7 int32) bool {
 	return (f.Box == nil || f.Box.contains(lat, lon)) && (f.Near == nil || f.Near.contains(lat, lon))
 }
 
+// mayReach reports whether f's area may contain a place whose latitude and longitude are within some degrees of a
+// position.
+func (f *Filter) mayReach(latE7, lonE7 int32, degrees float64) bool {
+	lat, lon := float64(latE7)/1e7, float64(lonE7)/1e7
+	if n := f.Near; n != nil {
+		return (&Near{n.Lat, n.Lon, n.Km + 2*degrees*radian*radiusKm}).contains(lat, lon)
+	}
+	return f.Box.contains(f.Box.South, lon) || min(math.Abs(lon-f.Box.West), math.Abs(lon-f.Box.East)) <= degrees
+}
+
+// latitudes returns the southern and northern limits of f's area.
+func (f *Filter) latitudes() (south, north float64) {
+	if n := f.Near; n != nil {
+		return max(-90, n.Lat-n.Km/radiusKm/radian), min(90, n.Lat+n.Km/radiusKm/radian)
+	}
+	return f.Box.South, f.Box.North
+}
+
 // includesClause reports whether other is clause or one of its subclauses, as 1.2 is of 1.
 func includesClause(clause, other treaty.ClauseID) bool {
 	rest, ok := strings.CutPrefix(string(other), string(clause))
@@ -96,9 +113,10 @@ func (b *Box) contains(lat, lon float64) bool {
 	return lon >= b.West || lon <= b.East
 }
 
+const radiusKm, radian = 6371.009, math.Pi / 180
+
 // contains reports whether a point is in the circle. It uses the haversine formula, whose error is at most 0.6 %.
 func (n *Near) contains(lat, lon float64) bool {
-	const radiusKm, radian = 6371.009, math.Pi / 180
 	if math.Abs(lat-n.Lat)*radian*radiusKm > n.Km {
 		return false
 	}

@@ -18,12 +18,13 @@ const anyLength = -1
 // lengths gives the length of the key and of the value for every kind of key.
 var lengths = map[byte]struct{ key, value int }{
 	kindCursor: {2, 8}, kindVerdict: {10, anyLength}, kindOutcome: {3, 8}, kindSupersede: {34, 32},
-	kindJudged: {42, 0}, kindEarlier: {10, 0},
-	kindDay: {10, 8}, kindDayEntry: {18, anyLength}, kindCaseDay: {42, 0}, kindDayPart: {11, anyLength},
+	kindByFinding: {18, anyLength}, kindByCell: {14, anyLength}, kindJudged: {42, 0}, kindEarlier: {10, 0},
+	kindGround: {18, 0},
+	kindDay:    {10, 16}, kindDayEntry: {18, anyLength}, kindCaseDay: {42, 0}, kindDayPart: {11, anyLength},
 	kindAbout: {42, 4}, kindRemarks: {5, 8}, kindHarm: {38, 8}, kindCoverage: {14, 8}, kindNotice: {45, 24},
 	kindReply: {69, 8}, kindReplied: {42, 32}, kindMisbehaviour: {10, anyLength}, kindFirstProof: {38, 8},
 	kindConsultation: {10, anyLength}, kindEvent: {42, 0}, kindAnswer: {45, anyLength}, kindRequest: {14, 0},
-	kindInquiry: {10, 8}, kindInquiryID: {34, 8}, kindDetermination: {21, 0},
+	kindInquiry: {10, 8}, kindInquiryID: {34, 8}, kindInquiryEntry: {10, 0}, kindDetermination: {21, 0},
 	kindExhibit: {45, 0}, kindFile: {45, 0}, kindCitation: {34, 8},
 	kindDerived: {10, 0}, kindHourly: {10, 8}, kindSuccessor: {10, 0}, kindAnchor: {34, 8},
 }
@@ -106,6 +107,10 @@ func checkKey(key, value []byte, size uint64, isVerdict func(uint64) (bool, erro
 	}
 	if target >= size {
 		return fmt.Errorf("a key points to entry %d, but the ledger has %d", target, size), nil
+	}
+	if kind == kindByFinding || kind == kindByCell {
+		_, defect = decodeVerdictRow(value)
+		return defect, nil
 	}
 	if kind != kindVerdict && kind != kindJudged && kind != kindEarlier {
 		return nil, nil

@@ -118,24 +118,6 @@ func TestStartReadsNoVerdicts(t *testing.T) {
 	}
 }
 
-// BenchmarkFilter selects a page among 100,000 verdicts. The worst case is a filter that matches none.
-func BenchmarkFilter(b *testing.B) {
-	w, x := indexedNight(b)
-	storeRows(x, 100_000)
-	ledgertest.Must(0, w.DB.Flush())
-	x.indexed.Store(End)
-	for name, f := range map[string]*Filter{
-		"party=B": {Party: "B"}, "clause=1&near=12,12,5": {Clause: "1", Near: &Near{12, 12, 5}},
-		"party=A": {Party: "A"},
-	} {
-		b.Run(name, func(b *testing.B) {
-			for b.Loop() {
-				ledgertest.Must(x.Matching(f, 0, End, 100))
-			}
-		})
-	}
-}
-
 // Would catch an fsck that takes the key of a notice's end for damage, and removes a sound index.
 func TestEndedNoticeIsNoDamage(t *testing.T) {
 	t.Parallel()

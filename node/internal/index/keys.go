@@ -22,12 +22,14 @@ const (
 	kindFloor  = 'L' // -> index of the first covered entry; exists only if the log's start is not covered
 
 	kindVerdict   = 'v' // index -> verdictRow
+	kindByFinding = 'V' // 8 bytes of the hash of a finding and a clause, index -> verdictRow
+	kindByCell    = 'P' // row and column of a cell on the map, index -> verdictRow
 	kindOutcome   = 'g' // outcome -> number of verdicts
 	kindSupersede = 's' // verdict id -> id of the verdict that supersedes it
 	kindJudged    = 'j' // incident id, index of a verdict on it
 	kindEarlier   = 'y' // index of a verdict that supersedes an earlier accord's verdict
 
-	kindDay      = 'Y' // day -> index of its latest entry
+	kindDay      = 'Y' // day -> indexes of its latest and its first entry
 	kindDayEntry = 'A' // day, index of a verdict or a report of harm -> id of its case, the time of a verdict's act
 	kindCaseDay  = 'B' // id of a case, day of one of its verdicts
 	kindDayPart  = 'S' // day, DayPart -> stamp, the part in CBOR
@@ -45,12 +47,14 @@ const (
 
 	kindConsultation = 'k' // index of the opening entry -> ConsultationRow
 	kindEvent        = 'e' // consultation id, index of an entry about it
+	kindGround       = 'G' // index of the opening entry, index of a verdict (see Index.Grounds)
 	// consultation id, nation, answer's number -> index of its record, and of the tally's receipt
 	kindAnswer  = 'w'
 	kindRequest = 'u' // party's position in the accord, nation, index of a request for a consultation
 
 	kindInquiry       = 'i' // index of the opening entry -> index of the latest entry
 	kindInquiryID     = 'I' // inquiry id -> index of the opening entry
+	kindInquiryEntry  = 'E' // index of any entry about an inquiry
 	kindDetermination = 'D' // index of the opening entry, nation, index of a determination
 	kindExhibit       = 'X' // inquiry id, nation, index of an exhibit
 	kindFile          = 'F' // SHA-256 of a file, nation, index of an exhibit
@@ -68,7 +72,7 @@ const End = 1 << 63
 // version is the format version of the keys and values. It is stored as the high byte of the log position under
 // kindCursor. An older program that knows no versions therefore reads a position far beyond the ledger's end, and
 // rebuilds the index.
-const version = 6
+const version = 7
 
 func encodeCursor(next uint64) []byte { return kv.Uint64(version<<56 | next) }
 

@@ -9,69 +9,81 @@ import (
 	"truceline/treaty"
 )
 
-// verdictRow holds the fields of a verdict that filters need, and the uncertainty of its position.
+// verdictRow holds the fields of a verdict that searches need, and the uncertainty of its position.
 type verdictRow struct {
-	time         treaty.Time
-	latE7, lonE7 int32
-	uncertaintyM uint32
-	outcome      treaty.Finding
-	withdrawal   bool
-	party        treaty.Party
-	clause       treaty.ClauseID
+	finding
+	time, decided treaty.Time // of the act, and the verdict's ledger time
+	latE7, lonE7  int32
+	uncertaintyM  uint32
+	amends        bool
+	clause        treaty.ClauseID
 }
 
-const (
-	// withdrawalBit marks a withdrawal in the encoded outcome.
-	withdrawalBit = 0x80
-	// rowHeader is the length of an encoded row without its party and clause.
-	rowHeader = 22
-)
+// rowHeader is the length of an encoded row without its party, origin and clause.
+const rowHeader = 34
 
 func rowOf(v *treaty.Verdict) verdictRow {
 	return verdictRow{
-		time: v.Time, latE7: int32(v.Position.LatE7), lonE7: int32(v.Position.LonE7),
-		outcome: v.Outcome, withdrawal: v.Withdrawn, party: v.Party, clause: v.Clause,
+		finding: findingOf(v, ""), time: v.Time, decided: v.LedgerTime, clause: v.Clause, amends: !v.Amends.IsZero(),
+		latE7: int32(v.Position.LatE7), lonE7: int32(v.Position.LonE7),
 	}
 }
 
 func (r *verdictRow) encode() []byte {
-	b := kv.Uint64(uint64(r.time))
+	b := slices.Concat(kv.Uint64(uint64(r.time)), kv.Uint64(uint64(r.decided)))
 	for _, n := range []uint32{uint32(r.latE7), uint32(r.lonE7), r.uncertaintyM} {
 		b = binary.BigEndian.AppendUint32(b, n)
 	}
-	outcome := byte(r.outcome)
-	if r.withdrawal {
-		outcome |= withdrawalBit
+	return append(append(b, bit(r.amends)), r.encodeFinding()...)
+}
+
+// encodeFinding encodes the row's finding and clause.
+func (r *verdictRow) encodeFinding() []byte {
+	b := []byte{byte(r.Outcome), bit(r.Withdrawn), byte(r.Basis), byte(len(r.Party)), byte(len(r.Origin))}
+	return append(append(append(b, r.Party...), r.Origin...), r.clause...)
+}
+
+func bit(set bool) byte {
+	if set {
+		return 1
 	}
-	b = append(b, outcome, byte(len(r.party)))
-	return append(append(b, r.party...), r.clause...)
+	return 0
 }
 
 func decodeVerdictRow(b []byte) (verdictRow, error) {
-	if len(b) < rowHeader || len(b) < rowHeader+int(b[rowHeader-1]) {
+	if len(b) < rowHeader || len(b) < rowHeader+int(b[32])+int(b[33]) {
 		return verdictRow{}, errCorrupt("a verdict", b)
 	}
-	partyEnd := rowHeader + int(b[rowHeader-1])
+	partyEnd := rowHeader + int(b[32])
+	originEnd := partyEnd + int(b[33])
 	return verdictRow{
 		time:         treaty.Time(binary.BigEndian.Uint64(b)),
-		latE7:        int32(binary.BigEndian.Uint32(b[8:])),
-		lonE7:        int32(binary.BigEndian.Uint32(b[12:])),
-		uncertaintyM: binary.BigEndian.Uint32(b[16:]),
-		outcome:      treaty.Finding(b[20] &^ withdrawalBit),
-		withdrawal:   b[20]&withdrawalBit != 0,
-		party:        treaty.Party(b[rowHeader:partyEnd]),
-		clause:       treaty.ClauseID(b[partyEnd:]),
+		decided:      treaty.Time(binary.BigEndian.Uint64(b[8:])),
+		latE7:        int32(binary.BigEndian.Uint32(b[16:])),
+		lonE7:        int32(binary.BigEndian.Uint32(b[20:])),
+		uncertaintyM: binary.BigEndian.Uint32(b[24:]),
+		amends:       b[28] != 0,
+		finding: finding{
+			Outcome: treaty.Finding(b[29]), Withdrawn: b[30] != 0, Basis: treaty.Basis(b[31]),
+			Party: treaty.Party(b[rowHeader:partyEnd]), Origin: treaty.Party(b[partyEnd:originEnd]),
+		},
+		clause: treaty.ClauseID(b[originEnd:]),
 	}, nil
+}
+
+// rowAt returns the row of the verdict at an index, or the zero value if no verdict is indexed there.
+func (x *Index) rowAt(i uint64) (verdictRow, error) {
+	stored, err := kv.Get(x.db, x.key(kindVerdict, kv.Uint64(i)))
+	if err != nil || stored == nil {
+		return verdictRow{}, err
+	}
+	return decodeVerdictRow(stored)
 }
 
 // UncertaintyM returns the uncertainty of the position of the verdict at an index. It returns 0 if the uncertainty is
 // unknown or the verdict is not indexed yet.
 func (x *Index) UncertaintyM(i uint64) (uint32, error) {
-	stored, err := kv.Get(x.db, x.key(kindVerdict, kv.Uint64(i)))
-	if err != nil || stored == nil {
-		return 0, err
-	}
-	row, err := decodeVerdictRow(stored)
+	row, err := x.rowAt(i)
 	return row.uncertaintyM, err
 }
 

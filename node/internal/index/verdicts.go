@@ -1,7 +1,7 @@
 package index
 
 import (
-	"encoding/binary"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -40,7 +40,7 @@ func (w *writer) addVerdict(i uint64, entry []byte) error {
 		id := treaty.HashOf(entry)
 		err = errors.Join(err, w.set(w.key(kindSupersede, v.Amends[:]), id[:]))
 	}
-	return errors.Join(err, w.addEarlierAmendment(i, v), w.set(w.key(kindVerdict, kv.Uint64(i)), row.encode()),
+	return errors.Join(err, w.addEarlierAmendment(i, v), w.addRow(i, &row),
 		w.set(w.key(kindJudged, v.Incident[:], kv.Uint64(i)), nil), w.addToDay(i, v))
 }
 
@@ -85,37 +85,10 @@ func (x *Index) VerdictsOn(incident treaty.Hash, limit int) ([]uint64, error) {
 	return scanAscending(x.db, x.key(kindJudged, incident[:]), 0, x.Indexed(), limit)
 }
 
-// Matching returns the indexes of up to limit verdicts in [from, to) that match f, newest first. It scans the rows on
-// disk, so its memory does not grow with the number of verdicts.
-func (x *Index) Matching(f *Filter, from, to uint64, limit int) (indexes []uint64, err error) {
-	prefix := x.key(kindVerdict)
-	it, err := x.db.NewIter(numberRange(prefix, from, min(to, x.Indexed())))
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, it.Close()) }()
-	for ok := it.Last(); ok && len(indexes) < limit; ok = it.Prev() {
-		row, err := decodeVerdictRow(it.Value())
-		if err != nil {
-			return nil, err
-		}
-		i, matches := binary.BigEndian.Uint64(it.Key()[len(prefix):]), f.matchesRow(&row)
-		if matches && (f.Basis != nil || f.Origin != "" || f.Current) {
-			v, err := x.Verdict(i)
-			var status standing.Status
-			if err == nil && f.Current {
-				status, err = x.Status(v)
-			}
-			if err != nil {
-				return nil, err
-			}
-			matches = f.matchesEntry(v.Verdict) && status.Stands()
-		}
-		if matches {
-			indexes = append(indexes, i)
-		}
-	}
-	return indexes, nil
+// LatestVerdicts is like Verdicts, but returns the newest, and newest first.
+func (x *Index) LatestVerdicts(from, to uint64, limit int) ([]uint64, error) {
+	indexes, err := scanDescending(x.db, x.key(kindVerdict), min(to, x.Indexed()), limit)
+	return slices.DeleteFunc(indexes, func(i uint64) bool { return i < from }), err
 }
 
 // FirstDecidedAt returns the index below which all verdicts were decided before ledger time t. A binary search
@@ -129,9 +102,9 @@ func (x *Index) FirstDecidedAt(t treaty.Time) (uint64, error) {
 			failure = errors.Join(failure, err)
 			return true
 		}
-		v, err := x.Verdict(next[0])
+		row, err := x.rowAt(next[0])
 		failure = errors.Join(failure, err)
-		return err != nil || v.Verdict.LedgerTime >= t
+		return err != nil || row.decided >= t
 	})
 	return uint64(first), failure
 }
@@ -139,7 +112,7 @@ func (x *Index) FirstDecidedAt(t treaty.Time) (uint64, error) {
 // Recent returns up to limit of the latest verdicts with log indexes in [from, to), oldest first. It omits verdicts
 // that were decided at a ledger time earlier than `since`.
 func (x *Index) Recent(from, to uint64, since treaty.Time, limit int) (list []FinalVerdict, err error) {
-	indexes, err := x.Matching(&Filter{}, from, to, limit)
+	indexes, err := x.LatestVerdicts(from, to, limit)
 	if err != nil {
 		return nil, err
 	}
@@ -173,7 +146,7 @@ func (x *Index) StrikeOn(passage treaty.Hash) (none treaty.Hash, err error) {
 		Outcome: treaty.Breach, Party: p.Party,
 		From: p.Time.Add(-time.Minute), Until: p.Time.Add(x.net.Accord.Endurance(p.Flight.Kind)),
 	}
-	indexes, err := x.Matching(&inRange, 0, End, math.MaxInt)
+	indexes, err := x.Matching(context.Background(), &inRange, 0, End, math.MaxInt)
 	if err != nil {
 		return none, err
 	}

@@ -122,7 +122,7 @@ func (w *writer) addDerived(i uint64, entry []byte) error {
 	case treaty.IsConsultation(entry):
 		return w.addConsultation(i, entry)
 	case treaty.IsInquiry(entry):
-		return w.addInquiry(i, entry)
+		return errors.Join(w.set(w.key(kindInquiryEntry, kv.Uint64(i)), nil), w.addInquiry(i, entry))
 	case treaty.IsAnchored(entry):
 		return w.addAnchor(i, entry)
 	}

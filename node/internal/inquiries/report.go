@@ -2,6 +2,7 @@ package inquiries
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 
@@ -69,11 +70,7 @@ func soleOrigin(exhibits []api.Exhibit) (nation treaty.Nation) {
 // standingVerdicts returns the verdicts that match f and have not been superseded, from all accords on this machine.
 func (d *Desk) standingVerdicts(f *index.Filter) (verdicts []analysis.Verdict, truncated bool, err error) {
 	err = d.eachIndex(func(x *index.Index) error {
-		first, err := x.FirstDecidedAt(f.From.Add(-actSlack))
-		if err != nil {
-			return err
-		}
-		indexes, err := x.Matching(f, first, x.Indexed(), maxVerdicts)
+		indexes, err := x.Matching(context.Background(), f, 0, index.End, maxVerdicts)
 		truncated = truncated || len(indexes) == maxVerdicts
 		for _, i := range indexes {
 			v, err := x.Verdict(i)

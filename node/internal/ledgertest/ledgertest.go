@@ -80,9 +80,9 @@ func (w *World) Open() {
 }
 
 // OpenOnDisk replaces the store by the one in a folder, and continues after that store's last certificate.
-func (w *World) OpenOnDisk(dir string) {
+func (w *World) OpenOnDisk(dir string, memTableBytes uint64) {
 	w.DB.Close()
-	w.DB = Must(kv.OpenSized(vfs.Default, dir, 64<<20))
+	w.DB = Must(kv.OpenSized(vfs.Default, dir, memTableBytes))
 	w.Ledger = Must(ledger.Open(w.LedgerConfig()))
 	last, state := w.Ledger.Certified(), w.Tally()
 	if last == nil {

@@ -222,7 +222,7 @@ func (b *Builder) Verdicts(r *Request) (*Page, error) {
 
 // listVerdicts reads one page. After this accord's oldest verdict, the list continues with those of earlier accords.
 func (b *Builder) listVerdicts(s *search, f *view.Filter) error {
-	list, err := b.views.Verdicts(f, s.paging("before", pageSize))
+	list, err := b.views.Verdicts(s.Context, f, s.paging("before", pageSize))
 	s.Verdicts, s.Next = list.Verdicts, list.Next
 	if err != nil || s.Next != "" {
 		return err
@@ -233,7 +233,7 @@ func (b *Builder) listVerdicts(s *search, f *view.Filter) error {
 		paging.Next = func(before uint64) string {
 			return s.l.accordLink(accord, link("verdicts?"+s.Filter, "before", before))
 		}
-		list, err := previous.Verdicts(f, paging)
+		list, err := previous.Verdicts(s.Context, f, paging)
 		if s.Next = list.Next; len(list.Verdicts) > 0 {
 			s.Earlier = append(s.Earlier, earlierList[view.Verdict]{accord, list.Verdicts})
 		}

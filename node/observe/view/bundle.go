@@ -34,7 +34,7 @@ func (p *Prover) Bundle(kind string, from, before uint64) (b Bundle, err error) 
 		indexes, err = x.Derived(from, before, MaxBundle)
 	case "latest":
 		b.Checkpoint = string(p.Note)
-		indexes, err = x.Matching(&Filter{}, from, before, MaxBundle)
+		indexes, err = x.LatestVerdicts(from, before, MaxBundle)
 	default:
 		err = notFound("no such kind of entries: use verdicts, others or latest")
 	}

@@ -205,18 +205,10 @@ func (c *Consultation) addCause(x *index.Index, round index.Event) (err error) {
 		return err
 	}
 	c.Trigger = round.Grounds.Trigger
-	if trigger := findTrigger(x.Net().Accord, c.Trigger); trigger != nil {
+	if trigger := index.FindTrigger(x.Net().Accord, c.Trigger); trigger != nil {
 		c.Because = x.Net().Accord.DescribeTrigger(trigger)[0]
 	}
 	return nil
-}
-
-func findTrigger(a *treaty.Accord, id string) *treaty.Trigger {
-	i := slices.IndexFunc(a.Triggers, func(t treaty.Trigger) bool { return t.ID == id })
-	if i < 0 {
-		return nil
-	}
-	return &a.Triggers[i]
 }
 
 func (c *Consultation) addEvents(x *index.Index, before uint64) error {

@@ -161,8 +161,8 @@ func bytesOfEvents(list []events.Event) (bytes int) {
 	return bytes
 }
 
-// matching returns the day's events that match f, newest first. It decodes only what the day's places and sketches
-// cannot rule out.
+// matching returns the day's events that match f, newest first. It decodes only what the day's places, kinds
+// and sketches cannot rule out.
 func (d *day) matching(f *Filter) (list []events.Event, err error) {
 	var wanted map[treaty.Time]bool
 	_, decoded := recall[[]events.Event](d.reader, dayKey{d.start, index.DayEvents}, d.stamp)
@@ -196,6 +196,11 @@ func (d *day) eachMatch(f *Filter, do func(*events.Outline)) error {
 			return err
 		}
 	}
+	if !f.IsPeriodOnly() {
+		if kinds, err := d.kinds(); err != nil || !f.MatchesAnyKind(kinds) {
+			return err
+		}
+	}
 	sketches, err := d.sketches()
 	for i := range sketches {
 		if f.MatchesSketch(&sketches[i]) {
@@ -210,6 +215,14 @@ func (d *day) places() (index.Places, error) {
 	return partOf(d, index.DayPlaces, d.stamp, bytes, func() (index.Places, error) {
 		list, err := d.events(nil)
 		return index.PlacesOf(list), err
+	})
+}
+
+func (d *day) kinds() (index.Kinds, error) {
+	bytes := func(kinds index.Kinds) int { return len(kinds) * 2 * rowBytes }
+	return partOf(d, index.DayKinds, d.stamp, bytes, func() (index.Kinds, error) {
+		sketches, err := d.sketches()
+		return index.KindsOf(sketches), err
 	})
 }
 

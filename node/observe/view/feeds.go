@@ -37,13 +37,13 @@ const repeatedFor = 7 * 24 * time.Hour
 // lateCorrections returns the recent withdrawals and verdicts of inquiries that supersede a verdict, and the breaches
 // that they have set aside or restored, newest first. Otherwise the sensors supersede a verdict within minutes, so a
 // feed's first page has those changes anyway.
-func (r *Reader) lateCorrections() (list []index.FinalVerdict, _ error) {
+func (r *Reader) lateCorrections(ctx context.Context) (list []index.FinalVerdict, _ error) {
 	x := r.Index
 	first, err := x.FirstDecidedAt(x.Log().FinalLedgerTime().Add(-repeatedFor))
 	if err != nil {
 		return nil, err
 	}
-	indexes, errWithdrawn := x.Matching(&Filter{Withdrawn: true}, first, index.End, MaxPage)
+	indexes, errWithdrawn := x.Matching(ctx, &Filter{Withdrawn: true}, first, index.End, MaxPage)
 	inquired, _, errInquired := r.ownInquired()
 	if err := cmp.Or(errWithdrawn, errInquired); err != nil {
 		return nil, err
@@ -90,11 +90,11 @@ func (r *Reader) withConsequences(i uint64) (list []index.FinalVerdict, _ error)
 
 // VerdictFeed is like Verdicts, but adds the verdicts that supersede a match. The first page also has those of late
 // corrections, with the verdicts that they correct.
-func (r *Reader) VerdictFeed(f *Filter, p Paging) (VerdictList, error) {
-	list, err := r.Verdicts(f, p)
+func (r *Reader) VerdictFeed(ctx context.Context, f *Filter, p Paging) (VerdictList, error) {
+	list, err := r.Verdicts(ctx, f, p)
 	var late []index.FinalVerdict
 	if err == nil && p.Before == index.End {
-		late, err = r.lateCorrections()
+		late, err = r.lateCorrections(ctx)
 	}
 	if err != nil {
 		return list, err
@@ -134,7 +134,7 @@ func (r *Reader) EventFeed(ctx context.Context, lang *words.Words, f *Filter, p 
 	if err != nil || p.Before != index.End || list.Next == "" {
 		return list, err
 	}
-	late, err := r.lateCorrections()
+	late, err := r.lateCorrections(ctx)
 	days, oldest := map[treaty.Time]bool{}, list.Events[len(list.Events)-1].Time
 	restored := map[treaty.Hash]bool{}
 	for _, v := range late {

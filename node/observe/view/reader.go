@@ -34,7 +34,6 @@ type Reader struct {
 	// Judging reports where and when this node's judging has left evidence without a verdict.
 	Judging func() events.Unjudged
 
-	grounds  groundsCache
 	days     dayCache
 	inquired inquiredVerdicts
 	unjudged unjudgedCache

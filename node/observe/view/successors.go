@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"math"
 	"slices"
 	"sync"
 
@@ -39,20 +38,22 @@ func (r *Reader) ownInquired() (bySuperseded map[treaty.Hash]events.Judged, atta
 	if floor != c.floor || size < c.next {
 		c.next, c.floor, c.bySuperseded, c.attacks = 0, floor, nil, nil
 	}
-	derived, err := x.Derived(c.next, size, math.MaxInt)
-	if err != nil || len(derived) == 0 {
+	entries, err := x.InquiryEntries(c.next, size)
+	if err != nil || len(entries) == 0 {
 		return c.bySuperseded, c.attacks, err
 	}
 	bySuperseded, attacks = map[treaty.Hash]events.Judged{}, slices.Clip(c.attacks)
 	maps.Copy(bySuperseded, c.bySuperseded)
-	for _, i := range derived {
+	for _, i := range entries {
 		entry, err := x.Log().Entry(i)
 		if err != nil {
 			return nil, nil, err
 		}
 		q, _, _, err := treaty.PeekInquiry(entry)
-		if err != nil || q.Unsourced {
-			continue // another kind of entry, or a repetition
+		if err != nil {
+			return nil, nil, err
+		} else if q.Unsourced {
+			continue // a repetition
 		}
 		if at, _, decided := x.Log().Find(q.Verdict); decided {
 			v, err := x.Verdict(at)

@@ -164,7 +164,8 @@ func (r *Reader) StoreDay(start treaty.Time) error {
 	}
 	_, errSummary := d.summary()
 	_, errSketches := d.sketches()
+	_, errKinds := d.kinds()
 	_, errPlaces := d.places()
 	_, errQuarters := d.quarters()
-	return cmp.Or(errSummary, errSketches, errPlaces, errQuarters)
+	return cmp.Or(errSummary, errSketches, errKinds, errPlaces, errQuarters)
 }

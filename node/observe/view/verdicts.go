@@ -1,6 +1,7 @@
 package view
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -216,10 +217,10 @@ type Paging struct {
 }
 
 // Verdicts returns a page of the verdicts that match f.
-func (r *Reader) Verdicts(f *Filter, p Paging) (VerdictList, error) {
+func (r *Reader) Verdicts(ctx context.Context, f *Filter, p Paging) (VerdictList, error) {
 	list := VerdictList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed(), EarlierAccord: r.Accord().Follows}
 	missing := r.RequireList(f.From)
-	indexes, err := r.Index.Matching(f, 0, min(p.Before, list.Size), p.Limit+1)
+	indexes, err := r.Index.Matching(ctx, f, 0, min(p.Before, list.Size), p.Limit+1)
 	if err != nil {
 		return list, err
 	}

@@ -2,6 +2,7 @@ package feed
 
 import (
 	"cmp"
+	"context"
 	"encoding/xml"
 	"fmt"
 	"maps"
@@ -108,8 +109,8 @@ func (a Atom) pageLink(path, fragment string) atomLink {
 
 // Verdicts returns a page of the verdicts that match f. A superseded verdict counts as updated, so that feed readers
 // show it again.
-func (a Atom) Verdicts(f *view.Filter, p view.Paging) ([]byte, error) {
-	list, err := a.Views.VerdictFeed(f, p)
+func (a Atom) Verdicts(ctx context.Context, f *view.Filter, p view.Paging) ([]byte, error) {
+	list, err := a.Views.VerdictFeed(ctx, f, p)
 	if err != nil {
 		return nil, err
 	}

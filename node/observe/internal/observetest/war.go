@@ -30,9 +30,9 @@ func NewWar(t testing.TB, seed uint64) *War {
 }
 
 // OpenWar continues the War whose store is in a folder, or begins one there.
-func OpenWar(t testing.TB, dir string) *War {
+func OpenWar(t testing.TB, dir string, memTableBytes uint64) *War {
 	w := NewWar(t, 0)
-	w.OpenOnDisk(dir)
+	w.OpenOnDisk(dir, memTableBytes)
 	w.random = rand.New(rand.NewPCG(uint64(w.Now), 0))
 	network := w.status()
 	w.Config.Network, w.Config.Founding = func() view.Network { return network }, w.Fixture.Founding()
