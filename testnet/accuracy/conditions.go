@@ -146,10 +146,10 @@ func (p droneProfile) strikes(s *airScene, drones int) {
 	}
 }
 
-// behindTrees returns drone strikes on a fibre among tree belts. The belts' height and spacing are assumptions.
+// behindTrees returns drone strikes on a fibre among tree belts.
 func behindTrees(mastM float64) func(*airScene, int) {
 	return func(s *airScene, drones int) {
 		fibreDrones.strikes(s, drones)
-		s.TreeBelts, s.Sensors.AirMastM = feed.TreeBelts{HeightM: 12, EveryM: 700}, mastM
+		s.TreeBelts, s.Sensors.AirMastM = trial.TreeBelts, mastM
 	}
 }

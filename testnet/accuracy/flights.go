@@ -13,14 +13,17 @@ import (
 	"truceline/testnet/trial"
 )
 
-// flights measures passages and strikes in three kinds of scenes: those that must accuse no party, true attacks, and
-// recorded flight paths.
+// flights measures passages and strikes in four kinds of scenes: those that must accuse no party, staged strikes, true
+// attacks, and recorded flight paths.
 func flights(ctx context.Context, r *run) (rows []Row, err error) {
 	var parts []func(context.Context, *run) ([]Row, error)
 	for _, k := range allTricks {
 		parts = append(parts, k.measure)
 	}
-	parts = append(parts, unsensedAttackers, oneLiar, traffic, munitions, realFlights)
+	for _, k := range stagings {
+		parts = append(parts, k.measure)
+	}
+	parts = append(parts, unsensedAttackers, oneLiar, traffic, mixedDay, munitions, realFlights)
 	for i, part := range parts {
 		r.progress(i, len(parts))
 		more, err := part(ctx, r)

@@ -14,6 +14,8 @@ import (
 // airSensor is an air-surveillance radar, or a receiver that takes the bearing of a drone's radio.
 type airSensor struct {
 	*sensor
+	mastM  float64       // height above the ground
+	rangeM float64       // a radar's range against a small drone
 	every  time.Duration // scan period
 	north  float64       // azimuth bias in radians
 	output radarOutput
@@ -22,6 +24,9 @@ type airSensor struct {
 	// still decided only once per scan.
 	fast bool
 }
+
+// AirRangeM is the range of an air radar against a small drone, unless another is given.
+const AirRangeM = 3500
 
 // fastStep is the time between two reports of a track, as measured at a counter-drone radar.
 const fastStep = 103 * time.Millisecond
@@ -62,20 +67,18 @@ func (s *Scenario) airSensors(nations int) (all []*airSensor) {
 	for _, k := range []struct {
 		name     string
 		count    int
+		depthKm  [2]float64
 		modality treaty.Modality
 	}{
-		{"air-radar", s.Sensors.AirRadars, treaty.ModalityRadar},
-		{"drone-rf", s.Sensors.DroneReceivers, treaty.ModalityPassiveRF},
+		{"air-radar", s.Sensors.AirRadars, depth, treaty.ModalityRadar},
+		{"drone-rf", s.Sensors.DroneReceivers, depth, treaty.ModalityPassiveRF},
+		{"rear-radar", s.Sensors.Rear.AirRadars, s.Sensors.Rear.DepthKm, treaty.ModalityRadar},
 	} {
 		rng, deal := s.stream(k.name), s.ownerAssigner(nations)
 		for i := range k.count {
-			x := s.site(rng, (float64(i)+rng.Float64())*length/float64(k.count), rng.IntN(2), depth)
+			x := s.site(rng, (float64(i)+rng.Float64())*length/float64(k.count), rng.IntN(2), k.depthKm)
 			x.modality, x.id, x.nation = k.modality, treaty.SensorID(fmt.Sprintf("%s:%02d", k.name, i)), deal(x.along)
-			a := &airSensor{
-				sensor: x, every: seconds(2 + 2*rng.Float64()), north: maxRadarBias * (2*rng.Float64() - 1),
-				output: []radarOutput{barePlots, flatPlots, numbered, numbered, trajectories, trajectories}[rng.IntN(6)],
-				salt:   rng.Uint64(),
-			}
+			a := newAirSensor(rng, x, s.Sensors.AirMastM, AirRangeM)
 			if k.modality == treaty.ModalityPassiveRF {
 				a.every = seconds(8 + 4*rng.Float64())
 			}
@@ -86,10 +89,23 @@ func (s *Scenario) airSensors(nations int) (all []*airSensor) {
 	return all
 }
 
+// newAirSensor draws a radar's scan period, bias and form of output.
+func newAirSensor(rng *rand.Rand, x *sensor, mastM, rangeM float64) *airSensor {
+	return &airSensor{
+		sensor: x, mastM: mastM, rangeM: rangeM, every: seconds(2 + 2*rng.Float64()),
+		north:  maxRadarBias * (2*rng.Float64() - 1),
+		output: []radarOutput{barePlots, flatPlots, numbered, numbered, trajectories, trajectories}[rng.IntN(6)],
+		salt:   rng.Uint64(),
+	}
+}
+
+// reachM returns the distance within which a radar can detect the flyer f.
+func (x *airSensor) reachM(f *flyer) float64 { return f.reachM * (x.rangeM / AirRangeM) }
+
 // playAirSensor generates all reports of one air sensor: statuses, detections of flying objects, and false tracks.
 func (p *player) playAirSensor(x *airSensor) {
 	rng := rand.New(rand.NewPCG(x.salt, 58))
-	reach, first := airframes[FlyerSmallDrone].reachM, len(p.out)
+	reach, first := x.rangeM, len(p.out)
 	if x.modality == treaty.ModalityPassiveRF {
 		reach = receiverReachM
 	}
@@ -100,7 +116,7 @@ func (p *player) playAirSensor(x *airSensor) {
 	}
 	for i, f := range p.flyers {
 		switch {
-		case x.modality == treaty.ModalityRadar && f.comesWithin(x.plane, f.reachM):
+		case x.modality == treaty.ModalityRadar && f.comesWithin(x.plane, x.reachM(f)):
 			p.track(rng, x, f, i)
 		case x.modality == treaty.ModalityPassiveRF && f.class == treaty.ClassUAV && !f.Silent && f.comesWithin(x.plane, reach):
 			p.intercept(rng, x, f)
@@ -126,7 +142,7 @@ func (p *player) eachScanInSight(x *airSensor, f *flyer, reach float64, see func
 		if math.Hypot(away, place.z) > reach || away < 30 || place.z > 2*away { // a radar is blind overhead
 			continue
 		}
-		if p.s.TreeBelts.hide(vec{x.plane.x, x.plane.y, p.s.Sensors.AirMastM}, place) {
+		if p.s.TreeBelts.hide(vec{x.plane.x, x.plane.y, x.mastM}, place) {
 			continue
 		}
 		square := rand.NewPCG(x.salt, uint64(int64(math.Floor(place.x/hiddenM))<<32+int64(math.Floor(place.y/hiddenM))))
@@ -154,7 +170,7 @@ func (p *player) track(rng *rand.Rand, x *airSensor, f *flyer, number int) {
 		points = nil
 	}
 	scan, missed := time.Duration(-1), false
-	p.eachScanInSight(x, f, f.reachM, func(at time.Duration, o vec) {
+	p.eachScanInSight(x, f, x.reachM(f), func(at time.Duration, o vec) {
 		if at/x.every != scan {
 			odds := 0.03
 			if lost {

@@ -44,6 +44,11 @@ func (s *Scenario) check(p *problems) {
 	p.number("sensors.drone_receivers", float64(y.DroneReceivers), 0, 10_000)
 	p.number("sensors.air_depth_km[0]", y.AirDepthKm[0], 0, 50)
 	p.number("sensors.air_depth_km[1]", y.AirDepthKm[1], y.AirDepthKm[0], 50)
+	p.number("sensors.rear.acoustic", float64(y.Rear.Acoustic), 0, 10_000)
+	p.number("sensors.rear.air_radars", float64(y.Rear.AirRadars), 0, 10_000)
+	p.number("sensors.rear.depth_km[0]", y.Rear.DepthKm[0], 0, 50)
+	p.number("sensors.rear.depth_km[1]", y.Rear.DepthKm[1], y.Rear.DepthKm[0], 50)
+	y.Acoustic, y.AirRadars = y.Acoustic+y.Rear.Acoustic, y.AirRadars+y.Rear.AirRadars // for the products below
 	p.number("sensors.weapon_radars", float64(y.WeaponRadars), 0, 1000)
 	p.bad((y.WeaponRadars > 0) != (len(y.WeaponRadarOwners) > 0), "sensors.weapon_radars and sensors.weapon_radar_owners need each other")
 	p.number("the number of sensors.weapon_radar_owners", float64(len(y.WeaponRadarOwners)), 0, treaty.MaxNations)

@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -53,6 +54,8 @@ type FlightPoint struct {
 	HeightM float64 `yaml:"height_m"`
 	// After is the flight time from the previous point. If it is 0, the time follows from the flight's speed.
 	After time.Duration `yaml:"after"`
+	// Drops makes the flyer drop a grenade here, and fly on.
+	Drops bool `yaml:"drops"`
 }
 
 // airframe describes how radars perceive a kind of flying object.
@@ -65,7 +68,9 @@ type airframe struct {
 }
 
 var airframes = map[FlyerKind]airframe{
-	FlyerSmallDrone: {treaty.ClassUAV, []treaty.EventClass{treaty.ClassUndetermined, treaty.ClassVehicle}, 0.1, 3500, 60},
+	FlyerSmallDrone: {
+		treaty.ClassUAV, []treaty.EventClass{treaty.ClassUndetermined, treaty.ClassVehicle}, 0.1, AirRangeM, 60,
+	},
 	FlyerWingedDrone: {
 		treaty.ClassUAV,
 		[]treaty.EventClass{treaty.ClassAircraft, treaty.ClassMissile, treaty.ClassUndetermined},
@@ -156,6 +161,7 @@ func (p *player) playFlights() {
 		if f.Strikes {
 			p.strike(f)
 		}
+		p.drops(f)
 	}
 }
 
@@ -222,6 +228,19 @@ func (p *player) strike(f *flyer) {
 	}
 }
 
+// drops generates the blasts of the grenades that f drops. Anybody can set off a charge below a drone, so no verdict
+// needs to name their party.
+func (p *player) drops(f *flyer) {
+	const gravity, charge = 9.81, 0.1
+	for i, l := range f.legs {
+		if f.Path[i+1].Drops {
+			b := blast{id: fmt.Sprintf("%s-drop%d", f.ID, i+1), kind: KindStrike, side: f.Side, charge: charge}
+			p.sound(p.s.stream("drop", b.id), b, l.ends+seconds(math.Sqrt(2*l.to.z/gravity)), vec{l.to.x, l.to.y, 0})
+			p.truth[len(p.truth)-1].Flyer = f.Kind
+		}
+	}
+}
+
 // The bounds of a scenario's flights.
 const maxFlights, maxFlightPoints, farthestKm = 25_000, 2000, 500
 
@@ -245,6 +264,7 @@ func (s *Scenario) checkFlights(p *problems, seen map[string]bool) {
 			p.bad(!within(w.AlongKm, -farthestKm, length+farthestKm) || !within(w.OffM/1000, -farthestKm, farthestKm),
 				"flight %s, point %d is more than %d km from the line", f.ID, k, farthestKm)
 			p.bad(!within(w.HeightM, 0, 50_000), "flight %s, point %d: height_m %g, must be 0 to 50000", f.ID, k, w.HeightM)
+			p.bad(w.Drops && k == 0, "flight %s: nothing drops at the first point: add a point before it", f.ID)
 			p.bad(w.After < 0 || w.After > 24*time.Hour,
 				"flight %s, point %d: after is %s, must be up to 24h", f.ID, k, w.After)
 		}

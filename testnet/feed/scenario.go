@@ -145,6 +145,8 @@ type Sensors struct {
 	AirDepthKm     [2]float64 `yaml:"air_depth_km"`
 	// AirMastM is the air sensors' height above the ground. It decides what they see over Scenario.TreeBelts.
 	AirMastM float64 `yaml:"air_mast_m"`
+	// Rear adds sensors behind those at the line.
+	Rear RearSensors `yaml:"rear"`
 	// FastRadars makes a third of the air radars report each track ten times a second.
 	FastRadars bool `yaml:"fast_radars"`
 	// StandardFormats encodes radar reports in ASTERIX, SAPIENT or CoT, and reads them back with the node's decoders.
@@ -158,6 +160,13 @@ type Sensors struct {
 	WeaponRadarDuty float64 `yaml:"weapon_radar_duty"`
 	// Recorders is the share of the single microphones that have no classifier, and measure neither level nor period.
 	Recorders float64 `yaml:"recorders"`
+}
+
+// RearSensors are microphones and air radars that are spread evenly over a band on both sides of the line.
+type RearSensors struct {
+	Acoustic  int        `yaml:"acoustic"`
+	AirRadars int        `yaml:"air_radars"`
+	DepthKm   [2]float64 `yaml:"depth_km"`
 }
 
 // Noise holds the rates of the sensors' false and degraded detections.

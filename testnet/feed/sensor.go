@@ -60,6 +60,9 @@ func (s *Scenario) placeMicrophones(nations int) []*sensor {
 	for i := range s.Sensors.Arrays {
 		add((float64(i)+0.5)*length/float64(s.Sensors.Arrays), (i+1)%2, s.Sensors.DepthKm).array = true
 	}
+	for i, rear := 0, s.Sensors.Rear; i < rear.Acoustic; i++ {
+		add((float64(i)+rng.Float64())*length/float64(rear.Acoustic), i%2, rear.DepthKm)
+	}
 	slices.SortStableFunc(all, func(a, b *sensor) int { return cmp.Compare(a.along, b.along) })
 	for range s.Sensors.Observers {
 		add(length*(0.3+0.4*rng.Float64()), rng.IntN(2), [2]float64{0.8, 1.5}).observer = true

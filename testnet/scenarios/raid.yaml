@@ -15,6 +15,7 @@ sensors:
   drone_receivers: 28   # they take the bearing of a drone's radio, which birds do not have
   air_depth_km: [0.3, 1]
   # air_mast_m: 6 is the height of the air radars and drone receivers above the ground. Only tree_belts needs it.
+  # rear: {acoustic: 230, air_radars: 230, depth_km: [1, 15]} would add sensors in depth, on both sides of the line.
 
 # tree_belts: {height_m: 12, every_m: 700} would put trees around square fields. They hide a flyer from each air sensor
 # whose line of sight passes below their tops.
@@ -24,6 +25,7 @@ noise:
 
 # Kinds: small-drone, winged-drone, missile, glide-bomb, aircraft, balloon, birds, turbine, car.
 # In a path, off_m is positive on the flyer's own side of the line, and negative beyond it.
+# A drone with strikes: true explodes at its last point. At a point with drops: true it drops a grenade, and flies on.
 # With silent: true, a drone has no radio. A drone on a fibre is silent, and flies at a height_m of 3 to 20.
 # With harmless: true, a flight or an event belongs to no party, such as an airliner, a salute or a hunter's shot, and
 # accusing a party of it counts as wrong.

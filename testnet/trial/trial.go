@@ -44,6 +44,12 @@ func (w Weapon) Distance(rng *rand.Rand) float64 { return w.FromM + (w.ToM-w.Fro
 // LandingDepth draws how far beyond the line a round lands, in metres.
 func LandingDepth(rng *rand.Rand) float64 { return 300 + 2700*rng.Float64() }
 
+// TreeBelts are the assumed trees around fields.
+var TreeBelts = feed.TreeBelts{HeightM: 12, EveryM: 700}
+
+// StrikeDepthsM are the bands of distance beyond the line by which drone strikes are counted.
+var StrikeDepthsM = [...][2]float64{{600, 3000}, {3000, 5000}, {5000, 10_000}, {10_000, 14_000}}
+
 // DrawWeather gives a scenario a steady wind of up to 5 m/s from any direction.
 func DrawWeather(s *feed.Scenario, rng *rand.Rand) {
 	air := s.Met[0]

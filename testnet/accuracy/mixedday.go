@@ -1,0 +1,152 @@
+package accuracy
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"truceline/testnet/feed"
+	"truceline/testnet/trial"
+)
+
+// The shares of a mixed day are assumptions.
+
+// tactic is the way in which a drone attacks.
+type tactic int
+
+const (
+	direct    tactic = iota
+	searching        // circles near its target for one to three minutes
+	onFibre          // flies at 3 to 20 m, without a radio
+	dropping         // drops a grenade, and flies home
+)
+
+// A scene of the mixed day has one drone for each entry of these lists, which are paired at random. dayDepths holds
+// indices into trial.StrikeDepthsM.
+var (
+	dayTactics = slices.Concat(slices.Repeat([]tactic{direct, dropping}, 5), slices.Repeat([]tactic{searching}, 6),
+		slices.Repeat([]tactic{onFibre}, 4))
+	dayDepths = slices.Concat(slices.Repeat([]int{0}, 11), slices.Repeat([]int{1}, 4), slices.Repeat([]int{2}, 3),
+		slices.Repeat([]int{3}, 2))
+)
+
+const (
+	// dayScenes is the number of scenes with each layout, at the default sample size.
+	dayScenes = 320
+	// rearPerKm is the number of radars in depth, and of microphones, for each kilometre of the line.
+	rearPerKm = 8
+)
+
+// watchRear adds air radars and microphones up to 15 km from the line.
+func (s *airScene) watchRear() {
+	count := int(rearPerKm * s.km)
+	s.Sensors.Rear = feed.RearSensors{Acoustic: count, AirRadars: count, DepthKm: [2]float64{1, 15}}
+}
+
+// attack adds a small drone that crosses the line at km, and attacks a target beyondM from it.
+func (s *airScene) attack(how tactic, side string, at time.Duration, km, beyondM float64) {
+	height, speed := s.between(30, 250), s.between(14, 33)
+	if how == onFibre {
+		height = s.between(3, 20)
+	}
+	r := route(s.over(km, -s.between(1000, 3000), -beyondM, height))
+	target := r.end()
+	switch how {
+	case searching:
+		const legS = 20
+		for range int(s.between(60, 200) / legS) {
+			from := r.end()
+			towards := math.Atan2(1000*(target.AlongKm-from.AlongKm), target.OffM-from.OffM)
+			r = r.then(towards+s.between(-1, 1), legS*speed, height)
+		}
+	case dropping:
+		r[1].Drops = true
+		r = append(r, r[0])
+	}
+	if how != dropping {
+		r = dive(r)
+	}
+	if side == "B" {
+		r = r.mirrored()
+	}
+	s.fly(side, at, speed, r, how != dropping)
+	s.Flights[len(s.Flights)-1].Silent = how == onFibre
+}
+
+// mixedDayScene returns twenty attacks that begin within ten minutes, on the first 40 km of the reference layout. The
+// radars stand on masts of 15 m, among tree belts.
+func mixedDayScene(seed uint64, inDepth bool) (*feed.Scenario, error) {
+	return peaceScene(seed, func(s *airScene) {
+		s.firstStretch()
+		s.Duration, s.TreeBelts, s.Sensors.AirMastM = 0, trial.TreeBelts, 15
+		if inDepth {
+			s.watchRear()
+		}
+		for i, k := range s.Perm(len(dayDepths)) {
+			depth := trial.StrikeDepthsM[dayDepths[k]]
+			s.attack(dayTactics[i], s.anySide(), time.Duration(s.between(5e9, 600e9)), s.between(8, s.km-8),
+				s.between(depth[0], depth[1]))
+		}
+	})
+}
+
+// dayCount holds the results of a mixed day.
+type dayCount struct {
+	named, drops, wrong part
+	// These fields omit the dropped grenades.
+	locatedAt, namedAt [len(trial.StrikeDepthsM)]part
+}
+
+func (c *dayCount) take(_ int, t *feed.Table) {
+	count := func(p *part, is bool) { p.k, p.n = p.k+one(is), p.n+1 }
+	for _, row := range t.Rows {
+		if row.Verdict != nil {
+			count(&c.wrong, row.Result == feed.ResultWrong || row.Result == feed.ResultTwice)
+		}
+		if row.Event == nil || row.Event.Kind != feed.KindStrike {
+			continue
+		}
+		named := accuses(row) && row.Result == feed.ResultRight
+		if count(&c.named, named); !strings.HasSuffix(row.Event.ID, "-strike") {
+			count(&c.drops, accuses(row))
+			continue
+		}
+		band := 0
+		for band+1 < len(c.namedAt) && row.Event.LineM > trial.StrikeDepthsM[band][1] {
+			band++
+		}
+		count(&c.locatedAt[band], row.Verdict != nil && row.ErrorM <= farOffM)
+		count(&c.namedAt[band], named)
+	}
+}
+
+// mixedDay measures the same attacks with sensors at the line, and with sensors in depth. No nation lies.
+func mixedDay(ctx context.Context, r *run) (rows []Row, err error) {
+	for _, l := range []struct {
+		name       string
+		inDepth    bool
+		leastNamed float64
+	}{{"sensors at the line", false, 35}, {"sensors to 15 km", true, 55}} {
+		var c dayCount
+		if err := eachScene(ctx, r.scaled(dayScenes), func(i int) (*night, error) {
+			s, err := mixedDayScene(r.seed(i), l.inDepth)
+			if err != nil {
+				return nil, err
+			}
+			return playReference(s, false)
+		}, c.take); err != nil {
+			return nil, err
+		}
+		row := func(p part, what string) Row { return with(share(p.k, p.n), "mixed day, "+l.name+": "+what) }
+		rows = append(rows, row(c.named, "attacks named").atLeast(l.leastNamed),
+			row(c.drops, "dropped grenades that name a party").atMost(0), row(c.wrong, "wrong verdicts").atMost(0))
+		for i, depth := range trial.StrikeDepthsM {
+			band := fmt.Sprintf("strikes at %g to %g km", depth[0]/1000, depth[1]/1000)
+			rows = append(rows, row(c.locatedAt[i], band+" located").reported(), row(c.namedAt[i], band+" named").reported())
+		}
+	}
+	return rows, nil
+}
