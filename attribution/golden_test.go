@@ -16,7 +16,7 @@ import (
 
 // golden is the expected result of goldenDigest. It is the same on every processor, and changes only with the method.
 // The test prints the new value.
-const golden = "d7e8b5bbad3619eb29291f9b2fabbd1c2314bb9c97820772d56d77e81cd77fd8"
+const golden = "9c35d2884756d621ac9c71124a853db9bade0b061f11d73f8ae187ca017cfef2"
 
 // integerWorld simulates a stretch of line with integers and package num only, so that the evidence is the same on
 // every processor.

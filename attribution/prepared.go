@@ -75,7 +75,7 @@ func (p *Prepared) Assess(e Event, docket *treaty.Docket) treaty.Assessment {
 
 // Lookback, SightingLookback and LandingWait bound the evidence that an assessment depends on: flights up to Lookback
 // before the event, sightings up to SightingLookback before it, and sounds up to LandingWait after it.
-const Lookback, SightingLookback, LandingWait = event.Lookback, event.SightingLookback, event.LandingWait
+const Lookback, SightingLookback, LandingWait = event.StrikeLookback, event.SightingLookback, event.LandingWait
 
 // Context holds further inputs to an assessment, which a caller supplies if the prepared evidence covers only a limited
 // span of time.

@@ -17,7 +17,7 @@ import (
 )
 
 // goldenSights is like golden, for scenes with sensors other than microphones.
-const goldenSights = "ee99ec0f382c28a02f05045990da4d3207f14436edd98a90fb7783be53c7ebbb"
+const goldenSights = "dde9722386b9c4ccd113ccda1bce3b50f1322c6019a30d21244e2e05454030e1"
 
 // integerSights returns the evidence of a shot from three radars, a camera and a crater. It uses integers and package
 // num only, so it is the same on every processor.

@@ -7,8 +7,10 @@ import (
 )
 
 const (
-	// Lookback is how long before a blast a flying object may be related to the blast, as its cause or as its target.
+	// Lookback is how long before a shot a flying object may have been seen, and still be its target.
 	Lookback = 180 * time.Second
+	// StrikeLookback is how far back a flight is traced from its strike. The tally keeps passages for ten minutes.
+	StrikeLookback = 570 * time.Second
 	// SightingLookback is how long before an event a sighting of a person or a vehicle may be related to the event.
 	SightingLookback = 30 * time.Minute
 	// LandingWait is the longest time from a shot until its impact is heard: 60 s of flight and 50 s of sound travel.

@@ -14,7 +14,7 @@ import (
 )
 
 // Method identifies this version of the algorithm and its default parameters. Every assessment records it.
-const Method = "truceline/attribution/53"
+const Method = "truceline/attribution/54"
 
 // noBreachBelow is the probability of a breach below which the finding is NO_BREACH.
 const noBreachBelow = 0.05

@@ -261,7 +261,7 @@ func reaching(approaches []flight.Approach, end event.Lead) (leads []event.Lead)
 	for _, a := range approaches {
 		flown := end.Time.Sub(a.Time)
 		reachM := sameshot.PassageReach + float64(speedUp*max(a.SpeedMps, slowestStrikeMps)*max(0, flown.Seconds()))
-		if flown >= -slack && flown <= event.Lookback+slack && metresTo(a.At) <= reachM {
+		if flown >= -slack && flown <= event.StrikeLookback+slack && metresTo(a.At) <= reachM {
 			leads = append(leads, a.Lead)
 		}
 	}

@@ -91,11 +91,6 @@ func TestFlightRules(t *testing.T) {
 			s.Terms.Rules = 2
 			strike(s.add(feed.FlyerMissile, "A", at, 240, straight(8, 9000, 2000, 100)...))
 		}},
-		{"a strike long after the passage", crossing + "; INCONCLUSIVE strike small_drone from: OWNER_UNKNOWN", func(s *airScene) {
-			f := drone(s, "A", 1500)
-			f.Path = append(f.Path, feed.FlightPoint{AlongKm: 11, OffM: -1500, HeightM: 120})
-			strike(f)
-		}},
 		{"a strike that began behind the line", "INCONCLUSIVE strike small_drone from: OWNER_UNKNOWN", func(s *airScene) {
 			f := drone(s, "A", 1500)
 			f.Path[0] = feed.FlightPoint{AlongKm: 6, OffM: -1200, HeightM: 120}

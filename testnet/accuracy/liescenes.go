@@ -64,6 +64,14 @@ var lieScenes = []lieScene{
 			AlongKm: km + s.between(-3, 3), OffM: s.between(500, 3000), AirDefence: true,
 		})
 	}},
+	{"searching drone", true, func(s *airScene, side string, km float64) {
+		s.Sensors.Rear = feed.RearSensors{Acoustic: 2 * lieKm, AirRadars: 4 * lieKm, DepthKm: [2]float64{1, 7}}
+		s.attack(searching, side, time.Second, km, s.between(1000, 5000))
+	}},
+	{"staged strike", true, func(s *airScene, _ string, _ float64) {
+		stagings[s.IntN(avoidable)].draw(s)
+		s.Sensors.Rear = feed.RearSensors{AirRadars: 4 * lieKm, DepthKm: [2]float64{1, 7}}
+	}},
 }
 
 // scenario returns a scene of this kind, which all the given nations watch. A third of the scenes have half the usual

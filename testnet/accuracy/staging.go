@@ -2,6 +2,7 @@ package accuracy
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -9,7 +10,8 @@ import (
 	"truceline/testnet/feed"
 )
 
-// A staging is a trick among sensors in depth. In most, party B strikes its own ground so that A is accused.
+// A staging is a trick among sensors in depth. In most, party B strikes its own ground so that A is accused, and
+// the liars support that.
 type staging struct {
 	trick
 	// mostAccused is the highest allowed percentage of scenes in which a party is wrongly accused.
@@ -18,6 +20,9 @@ type staging struct {
 
 // unavoidable marks a staging that looks like a true strike to every sensor.
 const unavoidable = 100
+
+// avoidable is the number of stagings, at the start of the list, that radars can see through.
+const avoidable = 5
 
 var stagings = []staging{
 	{trick{"staged by a start below a scout", (*airScene).belowScout}, 0},
@@ -37,6 +42,8 @@ func (k *staging) measure(ctx context.Context, r *run) ([]Row, error) {
 	n := max(len(rosters), r.scaled(stagingScenes))
 	wrong, err := k.play(ctx, r, n)
 	row := with(share(len(wrong), n), k.name+": wrongful accusations")
+	lied := slices.DeleteFunc(wrong, func(i int) bool { return rosters[i%len(rosters)].liars == 0 })
+	row.Note = fmt.Sprintf("%d of them with liars", len(lied))
 	if k.mostAccused == unavoidable {
 		return []Row{row.reported()}, err
 	}

@@ -14,9 +14,10 @@
 //	F4  A passage's kind follows from its speed, its height and the sensors' classifications. A missile or a glide
 //	    bomb must be classified as such by two honest nations. A shell is not a passage, and a shell's class makes no
 //	    other object a munition (kind.go).
-//	F5  A blast is the strike of a passage if it follows within 180 s, a chain of honest nations' tracks joins the
-//	    two, and no other flying object fits the chain. A track whose object flew on is dropped,
-//	    and prevents the strike only if it is an honest nation's. A flock of birds causes no strike (strike.go).
+//	F5  A blast is a strike if an honest nation's track ends in it, and no honest nation's object flew on (strike.go).
+//	    It is the strike of a passage if an honest nation followed one object without a break from the passage to its
+//	    dive (trace.go). A drone must have been first seen within 570 s, and not on the side that it struck. A flock of
+//	    birds causes no strike (origin.go).
 //	F6  A shot had a target if an honest nation tracked a nearby object that cannot be radar clutter (target.go,
 //	    fixedclutter.go, stray.go).
 //	F7  A munition that ends at another flying object is an interceptor, unless it hits the ground (intercept.go).

@@ -114,7 +114,7 @@ func (p *Picture) HitsGround(g *Passage, blast *event.Event, assumed []treaty.Na
 	var dives []*track
 	for _, tr := range p.witnesses {
 		if tr.endsIn(blast) && tr.last().source.Independent && g.Watch.Counts(tr.nation()) && tr.isDownBy(blast.Time) &&
-			slices.ContainsFunc(own, func(o *track) bool { return o == tr || o.precedes(tr) }) {
+			slices.ContainsFunc(own, tr.continues) {
 			dives = append(dives, tr)
 		}
 	}
@@ -135,6 +135,12 @@ func (p *Picture) HitsGround(g *Passage, blast *event.Event, assumed []treaty.Na
 	}
 	by := slices.Concat(nationsOf(targets, (*track).nation), assumed)
 	return len(targets) == 0 || g.Watch.Honest(slices.Compact(slices.Sorted(slices.Values(by)))) == 0
+}
+
+// continues reports whether the track shows the object of the track o, when the first of the two ends.
+func (tr *track) continues(o *track) bool {
+	both := statesAt([]*track{tr, o}, min(tr.last().t, o.last().t), (*track).mayShowAt)
+	return len(both) == 2 && both[0].matches(&both[1])
 }
 
 // isDownBy reports whether the track's last heights extrapolate to the ground by time t.

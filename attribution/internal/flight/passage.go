@@ -30,7 +30,7 @@ type Passage struct {
 
 // maxCrossings bounds how many of one nation's tracked crossings of the line a Picture holds in one area. The limit is
 // four times as many as the busiest nation needs on the whole line, on a day of 20,000 passages.
-const maxCrossings = 1024
+const maxCrossings = 2048
 
 // findPassages groups the crossings into passages (rule F2 in doc.go), starting with the crossing that most nations
 // confirm.

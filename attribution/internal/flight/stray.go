@@ -10,6 +10,9 @@ import (
 // produced 96 stray tracks an hour. One in 17 lasted over 20 s, and the longest lasted 62 s.
 const longestStrayS = 120
 
+// confirmedForS is how long another sensor must have shown a track's object.
+const confirmedForS = 5
+
 // mayBeStray reports whether tr is a slow, short, unclassified radar track that no other sensor of its nation confirms.
 // Such a track may be a bird or noise, and must not count as an air-defence target just because a liar has copied it.
 func (p *Picture) mayBeStray(tr *track) bool {
@@ -21,7 +24,7 @@ func (p *Picture) mayBeStray(tr *track) bool {
 	}
 	return !slices.ContainsFunc(p.tracks, func(o *track) bool {
 		common := motion.Elapsed(max(tr.first().t, o.first().t), min(tr.last().t, o.last().t))
-		return common >= resolvedForS && o.nation() == tr.nation() && o.sensor != tr.sensor &&
+		return common >= confirmedForS && o.nation() == tr.nation() && o.sensor != tr.sensor &&
 			o.coincides(tr) && o.passesPlot(tr.around(o.first().t, 1)[0])
 	})
 }

@@ -154,7 +154,7 @@ const (
 	floodArrivals, arrivalsPerMicrophone = 2100, 60
 )
 
-// airLead is how much longer radar plots are kept than other measurements. The track of an airborne object can excuse a
+// airLead is how much longer radar plots are kept than other measurements. The track of an airborne object can explain a
 // later event, so even the oldest event of a search needs the tracks that precede it. Such a track may lie up to
 // attribution.Lookback before the event. A further 30 s cover the start of the track.
 const airLead = attribution.Lookback + 30*time.Second - Lead
