@@ -60,7 +60,7 @@ type Contest struct {
 	Incident Hash `cbor:"8,keyasint,omitzero" json:"incident,omitzero"`
 	// ClosedAt is when an inquiry or a withdrawal made the verdict final, or zero. Later movement is a new incursion.
 	ClosedAt Time `cbor:"9,keyasint,omitempty" json:"closed_at,omitempty"`
-	// Inert, under rules 6, means that the incursion protects nobody: it is not major, or was withdrawn or cleared.
+	// Inert, under rules 6, means that the tally ignores the incursion: it is not major, or was withdrawn or cleared.
 	Inert bool `cbor:"10,keyasint,omitempty" json:"inert,omitempty"`
 	// Reversible means that the tally can restore the breaches that it sets aside on this ground. A node therefore
 	// attests them, with the reason CONTESTED_GROUND.
