@@ -31,6 +31,10 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	// The tests give one accord many ledgers, which a shared copy would call forks.
+	if os.Getenv("TRUCELINE_CACHE") == "" {
+		os.Setenv("TRUCELINE_CACHE", "off")
+	}
 	testscript.Main(m, map[string]func(){
 		"truceline":        func() { os.Exit(cli.Main()) },
 		"truceline-verify": func() { os.Exit(term.Main(verify.App())) },
@@ -52,6 +56,7 @@ func TestScripts(t *testing.T) {
 			e.Setenv("ID", p.ID.String())
 			e.Setenv("SHORT", p.ID.String()[:12])
 			e.Setenv("NO_COLOR", "")
+			e.Setenv("TRUCELINE_CACHE", filepath.Join(e.WorkDir, ".cache"))
 			examples, err := filepath.Abs("../docs/examples")
 			if err != nil {
 				return err

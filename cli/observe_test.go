@@ -95,8 +95,7 @@ func TestObserveHere(t *testing.T) {
 		},
 		{3, "is the node running", []string{"--policy", "founding.cbor", "--from", gone.URL}},
 		{2, "no-such-folder", []string{
-			"--policy", "founding.cbor", "--checkpoint", "no-such-folder/x", "--from",
-			final,
+			"--policy", "founding.cbor", "--checkpoint", "no-such-folder/x", "--listen", "127.0.0.1:0", "--from", final,
 		}},
 		{2, "--listen", []string{"--policy", "policy.txt", "--listen", "127.0.0.1:99999"}},
 	} {

@@ -2,12 +2,14 @@ package cli_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -33,6 +35,53 @@ func TestObserverCommandsOnPublicLog(t *testing.T) {
 	exits(t, 0, "report", "--day", treaty.DayOf(c.at).Date(), "--from", node)
 	exits(t, 0, "ledger", "save", node, "--policy", founding, "--out", in("saved"))
 	exits(t, 0, "ledger", "check", in("saved"), "--policy", founding)
+
+	// The node's own server answers from the copy, so a command prints the same with and without verification.
+	day, short := treaty.DayOf(c.at).Date(), breach.Short()
+	for _, command := range [][]string{
+		{"verdict", "list", "--barrages"},
+		{"verdict", "wait"},
+		{"verdict", "show", short},
+		{"verdict", "list", "--events"},
+		{"consultation", "list"},
+		{"misbehaviour", "list"},
+	} {
+		_, want, _ := run(t, append(command, "--from", node)...)
+		for _, from := range []string{node, in("saved")} {
+			code, got, notes := run(t, append(command, "--from", from, "--policy", founding, "--checkpoint",
+				in("seen"))...)
+			if code != 0 || got != want || !strings.HasPrefix(notes, "VERIFIED") ||
+				strings.Contains(notes, "node says") {
+				t.Errorf("%v from %s: exit code %d\n%s%swant\n%s", command, from, code, got, notes, want)
+			}
+		}
+	}
+	for _, command := range []string{"export", "dossier"} {
+		exits(t, 0, "verdict", command, short, "--from", node, "--policy", founding, "--checkpoint", in("seen"),
+			"--out", in(command))
+	}
+	// This ledger ends before its day does.
+	contains(t, exits(t, 1, "report", "--day", day, "--from", node, "--policy", founding, "--checkpoint", in("seen")),
+		"OUT OF DATE")
+}
+
+// Would catch a command that writes into a saved ledger, which may be read-only, or answers from the copy of a later
+// folder.
+func TestSavedLedgersKeepTheirOwnCopy(t *testing.T) {
+	t.Setenv("TRUCELINE_CACHE", t.TempDir())
+	c := newCourt(t, treatytest.NewWith(4, treatytest.Findings))
+	founding, folders := save(t, "founding.cbor", c.Founding()), []string{t.TempDir(), t.TempDir()}
+	for _, folder := range folders {
+		c.judge(treaty.Breach, "A", treaty.Hash{})
+		c.later(time.Hour)
+		exits(t, 0, "ledger", "save", c.open(), "--policy", founding, "--out", folder)
+	}
+	for _, i := range []int{1, 0, 1} {
+		t.Chdir(t.TempDir())
+		contains(t, exits(t, 0, "verdict", "list", "--from", folders[i], "--policy", founding),
+			fmt.Sprint("all ", i+1, " verdicts"))
+		exits(t, 0, "ledger", "check", folders[i], "--policy", founding) // it refuses any other file
+	}
 }
 
 // A reader who trusts only the newest accord verifies a verdict of an earlier one.

@@ -54,6 +54,10 @@ func ledgerOf(t *testing.T, f *treatytest.Fixture, entries [][]byte, show func(i
 			_, _ = w.Write(note)
 			return
 		}
+		if r.URL.Path == "/v1/accord" {
+			_, _ = w.Write(treaty.FormatAccordYAML(f.Net.Accord))
+			return
+		}
 		tile, err := torchwood.ParseTilePath(strings.TrimPrefix(r.URL.Path, "/"))
 		var b []byte
 		switch {

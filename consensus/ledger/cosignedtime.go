@@ -24,15 +24,18 @@ func (l *Ledger) advanceCosignedTime() {
 	}
 }
 
-// estimateCosignedTime returns a lower bound of the ledger time at the last cosigned entry, which is not stored. Ledger
-// time is the lower median of the nations' latest times, so a record that is old or unreadable can be left out.
-func (l *Ledger) estimateCosignedTime() treaty.Time {
+// estimateCosignedTime returns a lower bound of the ledger time at the last cosigned entry, which is not stored.
+func (l *Ledger) estimateCosignedTime() treaty.Time { return l.estimateTime(l.cfg.Net, l.cosignedSize) }
+
+// estimateTime returns a lower bound of the ledger time after the first `size` entries. Ledger time is the lower median
+// of the nations' latest times, so a record that is old or unreadable can be left out.
+func (l *tree) estimateTime(net *treaty.Network, size uint64) treaty.Time {
 	const lastEntries = 1024
-	latest := make([]treaty.Time, l.cfg.Net.N)
-	entries, _ := l.Entries(l.cosignedSize-min(l.cosignedSize, lastEntries), l.cosignedSize)
+	latest := make([]treaty.Time, net.N)
+	entries, _ := l.Entries(size-min(size, lastEntries), size)
 	for _, entry := range entries {
 		if r, err := treaty.ParseRecord(entry); err == nil {
-			if i := l.cfg.Net.Index(r.Nation); i >= 0 {
+			if i := net.Index(r.Nation); i >= 0 {
 				latest[i] = max(latest[i], r.Time)
 			}
 		}

@@ -25,6 +25,21 @@ func OpenSized(fs vfs.FS, dir string, memTableBytes uint64) (DB, error) {
 	})
 }
 
+// OpenCache opens a database whose content can be fetched again, in memory if `dir` is empty. A read of corrupt data
+// calls `corrupt` and returns an error, where another database would panic.
+//
+//go:noinline
+func OpenCache(dir string, corrupt func(error)) (DB, error) {
+	options := &pebble.Options{
+		FS: vfs.Default, Logger: Logger{}, FormatMajorVersion: Format, MemTableSize: 16 << 20,
+		EventListener: &pebble.EventListener{DataCorruption: func(c pebble.DataCorruptionInfo) { corrupt(c.Details) }},
+	}
+	if dir == "" {
+		options.FS = vfs.NewMem()
+	}
+	return OpenWith(dir, options)
+}
+
 // OpenWith opens a database with the caller's own options.
 func OpenWith(dir string, options *pebble.Options) (DB, error) {
 	db, err := pebble.Open(dir, options)

@@ -47,7 +47,7 @@ type answerCache struct {
 // answerKey holds all that a handler may read of a request.
 type answerKey struct {
 	scheme, host, original, path, query string
-	location                            string // see PageRequest
+	location                            string // see pageRequest
 	language                            string
 	isGet, wantsPage, isPrivate         bool
 }

@@ -10,7 +10,6 @@ import (
 	"truceline/internal/words"
 	"truceline/node/observe/internal/feed"
 	"truceline/node/observe/view"
-	"truceline/treaty"
 )
 
 // feedAPI serves feeds, downloads and the event stream.
@@ -126,20 +125,4 @@ func (a feedAPI) encodeChunk(
 		}
 	}
 	return nil
-}
-
-// VerdictFile encodes verdicts as a node does for download. name is verdicts.csv or verdicts.geojson.
-func VerdictFile(
-	name string, a *treaty.Accord, lang *words.Words, verdicts []view.Verdict,
-) (contentType string, body []byte, err error) {
-	var b bytes.Buffer
-	encoder := feed.NewEncoder(name, a, lang)
-	encoder.Begin(&b)
-	for i := range verdicts {
-		if err := encoder.Add(&b, &verdicts[i]); err != nil {
-			return "", nil, err
-		}
-	}
-	encoder.End(&b)
-	return encoder.ContentType(), b.Bytes(), nil
 }

@@ -27,7 +27,7 @@ func (g *gate) ServeHTTP(inner http.ResponseWriter, r *http.Request) {
 	defer func() { g.requests.count(r, w.code) }()
 	h := w.Header()
 	h.Set("X-Content-Type-Options", "nosniff")
-	h.Set("Content-Security-Policy", PagePolicy)
+	h.Set("Content-Security-Policy", pagePolicy)
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Access-Control-Allow-Origin", "*") // everything here is public
 	h.Set("Access-Control-Expose-Headers", "Content-Range, ETag, Retry-After, X-Truceline-Exercise")
@@ -57,8 +57,8 @@ func (g *gate) ServeHTTP(inner http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// PagePolicy is the Content-Security-Policy of all responses, except the pages that other sites may embed.
-const PagePolicy = embedPolicy + "; frame-ancestors 'none'"
+// pagePolicy is the Content-Security-Policy of all responses, except the pages that other sites may embed.
+const pagePolicy = embedPolicy + "; frame-ancestors 'none'"
 
 const embedPolicy = "default-src 'self'; connect-src 'self' http: https:; base-uri 'self'; form-action 'self'"
 

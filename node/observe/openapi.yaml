@@ -1588,6 +1588,7 @@ components:
       properties:
         history_since: {type: string, format: date-time, description: "Set while the node is fetching earlier history. Answers that need it have status 503"}
         data_licence: {type: string, description: The operator's terms for reusing the data}
+        checked: {type: object, description: "Only from truceline observe: what it has verified. refused and problem say why that may be out of date"}
         name: {type: string}
         origin: {type: string}
         exercise: {type: boolean}

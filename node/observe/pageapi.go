@@ -20,8 +20,8 @@ type pageAPI struct {
 	pages *page.Builder
 }
 
-// PageRequest describes a request for a page. An unknown language falls back to the browser's.
-func PageRequest(w http.ResponseWriter, r *http.Request) *page.Request {
+// pageRequest describes a request for a page. An unknown language falls back to the browser's.
+func pageRequest(w http.ResponseWriter, r *http.Request) *page.Request {
 	p := paramsOf(r)
 	request := &page.Request{Context: r.Context(), Lang: p.language(w), Path: r.URL.EscapedPath()[1:], Query: p.Values}
 	request.Root = "./" + strings.Repeat("../", strings.Count(request.Path, "/"))
@@ -57,7 +57,7 @@ func awaitIndex[T any](views *view.Reader, read func() (T, error)) (T, error) {
 // serve responds with a page. People follow these links, so an error also gets an HTML page instead of JSON.
 func (a pageAPI) serve(build func(*page.Request) (*page.Page, error)) handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		request, code := PageRequest(w, r), http.StatusOK
+		request, code := pageRequest(w, r), http.StatusOK
 		p, err := awaitIndex(a.views, func() (*page.Page, error) { return build(request) })
 		err = a.views.Explain(err)
 		switch incomplete, lacks := errors.AsType[*view.IncompleteError](err); {
@@ -148,7 +148,7 @@ func (a pageAPI) refuse(cause error) handler {
 }
 
 func (a pageAPI) preview(w http.ResponseWriter, r *http.Request) error {
-	body, err := a.pages.Preview(PageRequest(w, r))
+	body, err := a.pages.Preview(pageRequest(w, r))
 	return writeBody(w, "image/png", body, err)
 }
 

@@ -23,6 +23,7 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, cache *answer
 		site   = page.NewBuilder(views, status.current)
 		pages  = pageAPI{views, site}
 	)
+	site.Proxied = cfg.CopyOf
 	wrap := func(pattern string, h handler) http.Handler {
 		h = explained(views, pattern, withShortIDs(views, pattern, h))
 		return errs.handle(pages.forReaders(h))
@@ -121,7 +122,10 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, cache *answer
 
 	network("GET /v1/network", withKnownParams(status.network))
 	direct("GET /healthz", status.health)
-	mux.Handle("GET /metrics", promhttp.HandlerFor(visibleMetrics(cfg), promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
+	if cfg.CopyOf == "" {
+		mux.Handle("GET /metrics", promhttp.HandlerFor(visibleMetrics(cfg),
+			promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
+	}
 
 	proof("GET /v1/policy", document(textType, cfg.Net.Policy()))
 	proof("GET /v1/accord", document(yamlType, treaty.FormatAccordYAML(cfg.Net.Accord)))
@@ -131,7 +135,7 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, cache *answer
 	file("GET /web/", webFiles())
 	file("GET /web/words/", webFiles())
 	base := usableMap(cfg)
-	mux.Handle("GET /web/basemap.pmtiles", Tiles(base))
+	mux.Handle("GET /web/basemap.pmtiles", mapTiles(base))
 	file("GET /web/basemap.json", baseMap(base, cfg.Net.Accord))
 
 	quickPage("/", pages.unknown)

@@ -231,7 +231,7 @@ func timeCommands(b *testing.B, wars [2]*war) {
 				err := errors.Join(os.WriteFile(filepath.Join(work, "founding.cbor"), m.Config.Founding, 0o600),
 					os.WriteFile(filepath.Join(work, "list.csv"), []byte(m.examples.Replace(allegations)), 0o600))
 				command := exec.Command(program, append(strings.Fields(m.examples.Replace(line)), "--from", server.URL)...)
-				command.Dir = work
+				command.Dir, command.Env = work, append(os.Environ(), "TRUCELINE_CACHE="+work)
 				out, errRun := command.CombinedOutput()
 				if err := errors.Join(err, errRun); err != nil {
 					b.Fatalf("%v: %s", err, bytes.TrimSpace(out))

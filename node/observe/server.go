@@ -66,6 +66,8 @@ type Config struct {
 	Judging func() events.Unjudged
 	// PerSecond limits the requests of one address. The default is 50.
 	PerSecond int
+	// CopyOf is the address of the node whose log Ledger is a verified copy of. It is empty on a node.
+	CopyOf string
 }
 
 // Log is a *ledger.Ledger or its *ledger.PublicLog.

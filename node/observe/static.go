@@ -3,7 +3,6 @@ package observe
 import (
 	"bytes"
 	_ "embed"
-	"log/slog"
 	"net/http"
 	"os"
 	"strings"
@@ -43,24 +42,6 @@ func founding(body []byte) handler {
 		w.Header().Set("Content-Disposition", `attachment; filename="founding.cbor"`)
 		return document("application/cbor", body)(w, r)
 	}
-}
-
-// PageFiles serves the site's static files and the description of the API. It needs no log.
-func PageFiles() http.Handler {
-	mux := http.NewServeMux()
-	mux.Handle("GET /web/", webFiles())
-	mux.HandleFunc("GET /openapi.yaml", func(w http.ResponseWriter, _ *http.Request) {
-		// Keep this media type, because released versions of truceline observe send it.
-		writeStatus(w, http.StatusOK, "application/x-yaml", openAPI)
-	})
-	mux.HandleFunc("GET /observer.html", serveStandalone)
-	return cached(mux)
-}
-
-// cached gives a handler whose answers never change a cache of its own, with ETags and compression.
-func cached(h http.Handler) http.Handler {
-	c := newAnswerCache(errorWriter{log: slog.New(slog.DiscardHandler)})
-	return c.serve(c.quick, unchanging, h)
 }
 
 // webFiles serves /web/. A file is immutable under the address that names its version (see page.Version).
@@ -106,9 +87,9 @@ func usableMap(cfg *Config) *basemap.Map {
 	return m
 }
 
-// Tiles serves the map's vector tiles to range requests: the operator's, or the built-in ones if m is nil. If the
-// operator's map is GeoJSON, it responds with 404, and the page falls back to BaseMap.
-func Tiles(m *basemap.Map) http.HandlerFunc {
+// mapTiles serves the map's vector tiles to range requests: the operator's, or the built-in ones if m is nil. If the
+// operator's map is GeoJSON, it responds with 404, and the page falls back to baseMap.
+func mapTiles(m *basemap.Map) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/vnd.pmtiles")
 		w.Header().Set("Cache-Control", "public, max-age=3600")
@@ -124,11 +105,6 @@ func Tiles(m *basemap.Map) http.HandlerFunc {
 		defer f.Close()
 		http.ServeContent(w, r, "", time.Time{}, f)
 	}
-}
-
-// BaseMap serves the result of page.BaseMap.
-func BaseMap(m *basemap.Map, a *treaty.Accord) http.HandlerFunc {
-	return cached(baseMap(m, a)).ServeHTTP
 }
 
 func baseMap(m *basemap.Map, a *treaty.Accord) http.HandlerFunc {

@@ -40,7 +40,8 @@ func (a *statusAPI) current() view.Network {
 
 // pageRevision is the revision of a page, which shows the node's problem beside what the logs say.
 func (a *statusAPI) pageRevision() treaty.Hash {
-	return index.Stamp(a.views.Revision(), a.current().Node.Problem)
+	state := a.current()
+	return index.Stamp(a.views.Revision(), state.Node.Problem, state.Checked.Warnings())
 }
 
 // networkRevision is the revision of an answer that shows the state of the network.
@@ -61,9 +62,10 @@ func (a *statusAPI) network(w http.ResponseWriter, _ *http.Request) error {
 
 // health responds with "ok", or with status 503 and all problems.
 func (a *statusAPI) health(w http.ResponseWriter, _ *http.Request) error {
-	var problems []string
-	if problem := a.current().Node.Problem; problem != "" {
-		problems = append(problems, problem)
+	state := a.current()
+	problems := state.Checked.Warnings()
+	if state.Node.Problem != "" {
+		problems = append(problems, state.Node.Problem)
 	}
 	problems = append(problems, a.views.Index.Problems()...)
 	if len(problems) > 0 {

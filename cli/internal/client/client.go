@@ -21,7 +21,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/archive"
+	"truceline/cli/internal/mirror"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
 	"truceline/internal/sleep"
@@ -49,7 +49,7 @@ const MaxAnswer = 8 << 20
 // running node, the client reads the members' ledger from that node's operator listener. For a folder written by
 // truceline ledger save, it reads the saved ledger.
 func New(at string) (*Client, error) {
-	if _, err := os.Stat(filepath.Join(at, archive.FoundingPath)); err == nil && at != "" {
+	if isSavedLedger(at) {
 		return savedLedger(at)
 	}
 	if _, err := os.Stat(filepath.Join(at, nodedir.NodeFile)); err == nil && at != "" {
@@ -152,6 +152,9 @@ func (c *Client) send(via *http.Client, req *http.Request) (*http.Response, erro
 	if err != nil {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
+		}
+		if errors.Is(err, mirror.ErrCorrupt) {
+			return nil, errors.Unwrap(err) // without the node's address, since the node is not at fault
 		}
 		return nil, term.Unreachable(fmt.Errorf("%w: %s", err, c.connectionAdvice(err)))
 	}

@@ -1,13 +1,10 @@
 package client
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/archive"
 	"truceline/cli/internal/term"
 	"truceline/treaty"
 )
@@ -25,7 +22,7 @@ func NoteEarlier(c *ucli.Context, earlier treaty.Hash) {
 		return
 	}
 	from := c.String("from")
-	if _, err := os.Stat(filepath.Join(from, archive.FoundingPath)); err == nil { // a saved ledger has one accord
+	if isSavedLedger(from) { // a saved ledger has one accord
 		from = "URL"
 	}
 	term.Note(c, "The earlier accord %s has its own list, which late evidence can\n"+

@@ -79,19 +79,24 @@ func NoteMainVerdict(c *ucli.Context, e *events.Event, id treaty.Hash) {
 // VerdictID parses the command's only argument as a verdict's id, a prefix of one, or the address of a page. An event's
 // address means its main verdict.
 func VerdictID(c *ucli.Context) (treaty.Hash, error) {
-	if err := term.ArgCount(c, 1, 1, "one verdict's id"); err != nil {
-		return treaty.Hash{}, err
-	}
 	from := c.String("from")
 	if r := nodedir.RunningIn(c.String("dir")); r != nil && r.Observe != "" && !c.IsSet("from") {
 		from = r.Observe
+	}
+	return VerdictIDAt(c, func() (*Client, error) { return New(from) })
+}
+
+// VerdictIDAt is like VerdictID, but calls `connect` if it needs a node.
+func VerdictIDAt(c *ucli.Context, connect func() (*Client, error)) (treaty.Hash, error) {
+	if err := term.ArgCount(c, 1, 1, "one verdict's id"); err != nil {
+		return treaty.Hash{}, err
 	}
 	if address := pageAddress.FindStringSubmatch(c.Args().First()); address != nil {
 		id, err := treaty.ParseHash(address[2])
 		if err != nil || address[1] == "verdict" {
 			return id, err
 		}
-		cl, err := New(from)
+		cl, err := connect()
 		if err != nil {
 			return id, err
 		}
@@ -100,9 +105,13 @@ func VerdictID(c *ucli.Context) (treaty.Hash, error) {
 		return e.Lead, err
 	}
 	return ID(c, "verdict", "truceline verdict list", func() (ids []treaty.Hash, err error) {
-		ids, earlier, err := verdictsBeginning(c, from)
+		cl, err := connect()
+		if err != nil {
+			return nil, err
+		}
+		ids, earlier, err := verdictsBeginning(c, cl)
 		for n := 0; n < MaxEarlierAccords && len(ids) == 0 && !earlier.IsZero(); n++ {
-			ids, earlier, _ = verdictsBeginning(c, ofAccord(from, earlier)) // the node need not have that ledger
+			ids, earlier, _ = verdictsBeginning(c, cl.At(earlier)) // the node need not have that ledger
 		}
 		return ids, err
 	})
@@ -113,11 +122,7 @@ const MaxEarlierAccords = 8
 
 // verdictsBeginning returns the ids of one accord's verdicts that begin with the command's argument, and the accord's
 // predecessor.
-func verdictsBeginning(c *ucli.Context, from string) (ids []treaty.Hash, earlier treaty.Hash, err error) {
-	cl, err := New(from)
-	if err != nil {
-		return nil, earlier, err
-	}
+func verdictsBeginning(c *ucli.Context, cl *Client) (ids []treaty.Hash, earlier treaty.Hash, err error) {
 	all, err := NewestVerdicts(c, cl, Filter{}, someVerdicts)
 	fits := func(v view.Verdict) bool { return strings.HasPrefix(v.ID.String(), c.Args().First()) }
 	if err == nil && all.Next != "" && !slices.ContainsFunc(all.Verdicts, fits) {

@@ -2,93 +2,98 @@ package client
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
 	"sync"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"truceline/cli/archive"
+	"truceline/cli/internal/mirror"
 	"truceline/cli/internal/term"
-	"truceline/consensus/ledger"
-	"truceline/node/observe"
-	"truceline/node/observe/view"
+	"truceline/cli/offline"
 	"truceline/treaty"
 )
 
-// loaded caches the saved ledgers that this process has read, by the digest of their checkpoint, because one command
-// may create several clients.
+// isSavedLedger reports whether `at` is a folder that `truceline ledger save` wrote.
+func isSavedLedger(at string) bool {
+	_, err := os.Stat(filepath.Join(at, archive.FoundingPath))
+	return err == nil && at != ""
+}
+
+// Source takes the same argument as New, and returns what a mirror needs to know of that place. For a saved ledger,
+// the client serves only as the receiver of Through.
+func Source(at string) (*Client, mirror.Config, error) {
+	if !isSavedLedger(at) {
+		cl, err := New(at)
+		if err != nil {
+			return nil, mirror.Config{}, err
+		}
+		root := cl.At(treaty.Hash{})
+		cfg := mirror.Config{Node: root.File, Address: root.Base.String(), Members: cl.Ledger}
+		if _, accord, pinned := strings.Cut(cl.Base.Path, "/accords/"); pinned {
+			if cfg.Pinned, err = treaty.ParseHash(accord); err != nil {
+				return nil, cfg, term.Usagef("%s: only an accord's 64 characters may follow /accords/", at)
+			}
+		}
+		return cl, cfg, nil
+	}
+	cfg := mirror.Config{Node: archive.Folder(at), Address: at, Folder: true}
+	checkpoint, err := cfg.Node(context.Background(), archive.CheckpointPath, treaty.MaxProof)
+	if err != nil {
+		return nil, cfg, term.BadInput(fmt.Errorf("%w: run truceline ledger save again to complete the folder", err))
+	}
+	if cfg.Named, err = mirror.Fetch(context.Background(), cfg.Node); err != nil {
+		return nil, cfg, fmt.Errorf("the saved ledger in %s: %w", at, err)
+	}
+	net := cfg.Named.Net
+	cfg.Pinned, cfg.Members = net.Digest, net.LogOf(offline.Restore(checkpoint)) != net
+	return &Client{Base: &url.URL{Scheme: "http", Host: "saved-ledger.invalid"}, Ledger: cfg.Members}, cfg, nil
+}
+
+// loaded holds the mirrors of the saved ledgers that this process has read, by their checkpoints, because one command
+// may create several clients. They stay open until the process ends.
 var loaded sync.Map
 
-// savedLedger returns a client that answers requests as a node would, but from a folder that `truceline ledger save`
-// wrote. It verifies the ledger and indexes it in memory.
+// savedLedger returns a client that answers requests as a node would, but from a saved ledger.
 func savedLedger(dir string) (*Client, error) {
-	checkpoint, err := archive.Folder(dir)(context.Background(), archive.CheckpointPath, treaty.MaxProof)
+	cl, cfg, err := Source(dir)
 	if err != nil {
-		return nil, term.BadInput(fmt.Errorf("%w: run truceline ledger save again to complete the folder", err))
+		return nil, err
 	}
-	saved, ok := loaded.Load(treaty.HashOf(checkpoint))
+	checkpoint, _ := cfg.Node(context.Background(), archive.CheckpointPath, treaty.MaxProof) // Source has read it
+	m, ok := loaded.Load(string(checkpoint))
 	if !ok {
-		if saved, err = loadSaved(archive.Folder(dir), checkpoint); err != nil {
+		cfg.Forgetful, cfg.Notes = true, os.Stderr
+		if m, err = mirror.Copy(context.Background(), cfg); err != nil {
 			return nil, fmt.Errorf("the saved ledger in %s: %w", dir, err)
 		}
-		loaded.Store(treaty.HashOf(checkpoint), saved)
+		loaded.Store(string(checkpoint), m)
 	}
-	node := saved.(*savedNode)
-	return &Client{
-		Base: &url.URL{Scheme: "http", Host: "saved-ledger.invalid"}, HTTP: &http.Client{Transport: node}, Ledger: node.members,
-	}, nil
+	return cl.Through(m.(*mirror.Mirror)), nil
 }
 
-// savedNode is an http.RoundTripper that serves a saved ledger from memory.
-type savedNode struct {
-	handler http.Handler
-	members bool // the saved log is the members' ledger, not the accord's public log
+// Through returns a client like c, whose requests a mirror of c's node answers. It keeps the node's address, to which
+// the links of saved pages lead.
+func (c *Client) Through(m *mirror.Mirror) *Client {
+	transport := mirrored{m, c.At(treaty.Hash{}).Base.Path}
+	return &Client{Base: c.Base, HTTP: &http.Client{Transport: transport}, Ledger: c.Ledger}
 }
 
-func (s *savedNode) RoundTrip(r *http.Request) (*http.Response, error) {
+// mirrored is an http.RoundTripper that passes the requests below a path to a mirror.
+type mirrored struct {
+	mirror *mirror.Mirror
+	root   string
+}
+
+func (t mirrored) RoundTrip(r *http.Request) (*http.Response, error) {
 	w := httptest.NewRecorder()
-	s.handler.ServeHTTP(w, r)
+	http.StripPrefix(t.root, t.mirror.API()).ServeHTTP(w, r.Clone(r.Context()))
+	if err := t.mirror.Corrupt(); err != nil {
+		return nil, err
+	}
 	return w.Result(), nil
-}
-
-func loadSaved(from archive.Source, checkpoint []byte) (*savedNode, error) {
-	ctx, log := context.Background(), slog.New(slog.DiscardHandler)
-	founding, err := from(ctx, archive.FoundingPath, treaty.MaxFounding)
-	if err != nil {
-		return nil, err
-	}
-	net, err := treaty.VerifyFounding(founding)
-	if err != nil {
-		return nil, err
-	}
-	saved, err := ledger.NewSaved(log)
-	if err != nil {
-		return nil, err
-	}
-	db := saved.DB()
-	summary, err := archive.Read(ctx, archive.Config{Net: net, From: from, Each: saved.Append})
-	if err != nil {
-		return nil, errors.Join(err, db.Close())
-	}
-	saved.Seal(checkpoint, summary.LedgerTime)
-	shown := net.LogOf(checkpoint)
-	server, err := observe.New(observe.Config{
-		Net: shown, Ledger: saved, DB: db, Founding: founding, Log: log, Gatherer: prometheus.NewRegistry(), PerSecond: 1 << 20,
-		Network: func() view.Network { return view.DescribeLog(net, saved) },
-	})
-	if err == nil {
-		err = server.Index.CatchUp(ctx)
-	}
-	if err == nil && summary.PostQuantum.Protected {
-		err = server.Views.Notes.Add(summary.PostQuantumNote)
-	}
-	if err != nil {
-		return nil, errors.Join(err, db.Close())
-	}
-	return &savedNode{server.Handler(), shown != net}, nil
 }

@@ -12,6 +12,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/standing"
@@ -32,12 +33,14 @@ func Command() *ucli.Command {
 		Name: "consultation", Usage: "read and answer the governments' consultations",
 		Subcommands: []*ucli.Command{
 			{
-				Name: "list", Usage: "list consultations, newest first", Action: consultationList,
-				Flags: []ucli.Flag{from, party, term.Text("state", "", "OPEN, AFFIRMED, LAPSED, VOID, STANDING_DOWN or CLOSED (`STATE`)"), term.JSONFlag()},
+				Name: "list", Usage: "list consultations, newest first", Action: reader.Action(consultationList),
+				Flags: reader.Flags(party,
+					term.Text("state", "", "OPEN, AFFIRMED, LAPSED, VOID, STANDING_DOWN or CLOSED (`STATE`)"),
+					term.JSONFlag()),
 			},
 			{
 				Name: "show", Usage: "show each government's answer", ArgsUsage: "ID",
-				Action: consultationShow, Flags: []ucli.Flag{from, term.JSONFlag()},
+				Action: reader.Action(consultationShow), Flags: reader.Flags(term.JSONFlag()),
 			},
 			{
 				Name: "export", Usage: "save a consultation with its breaches and all proofs",
@@ -111,8 +114,8 @@ func listConsultations(c *ucli.Context, cl *client.Client, q url.Values) (page v
 	return page, err
 }
 
-func consultationList(c *ucli.Context) error {
-	cl, err := client.New(c.String("from"))
+func consultationList(c *ucli.Context, source *reader.Reader) error {
+	cl, err := source.Client()
 	if err != nil {
 		return err
 	}
@@ -198,8 +201,8 @@ func readConsultation(c *ucli.Context, cl *client.Client) (v view.Consultation, 
 	return v, nil
 }
 
-func consultationShow(c *ucli.Context) error {
-	cl, err := client.New(c.String("from"))
+func consultationShow(c *ucli.Context, source *reader.Reader) error {
+	cl, err := source.Client()
 	if err != nil {
 		return err
 	}
@@ -269,7 +272,7 @@ func consultationShow(c *ucli.Context) error {
 		term.Printf(c, "\n%s replies, filed by %s:\n  %s\n", term.Printable(string(r.Party)), term.Join(r.Nations),
 			term.PrintableLines(r.Text))
 	}
-	term.Note(c, "This is what the node says. To check it: truceline consultation export %s --out FOLDER --from %s\n",
+	source.Unverified("This is what the node says. To check it: truceline consultation export %s --out FOLDER --from %s\n",
 		v.ID, c.String("from"))
 	return nil
 }

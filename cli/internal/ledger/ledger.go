@@ -1,5 +1,5 @@
 // Package ledger implements the commands on a whole ledger: `truceline ledger`, `observe`, `misbehaviour` and
-// `prove-fork`. Packages verify, archive, observer and offline do the verification.
+// `prove-fork`. Packages verify, archive, mirror and offline do the verification.
 package ledger
 
 import (

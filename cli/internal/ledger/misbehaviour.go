@@ -8,6 +8,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/node/observe/view"
@@ -16,25 +17,25 @@ import (
 
 // MisbehaviourCommand returns the command `truceline misbehaviour`.
 func MisbehaviourCommand() *ucli.Command {
-	from := term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API")
 	return &ucli.Command{
 		Name: "misbehaviour", Usage: "list and verify proofs that a nation contradicted itself",
 		Subcommands: []*ucli.Command{
 			{
-				Name: "list", Usage: "list the FINAL proofs, newest first", Action: misbehaviourList,
-				Flags: []ucli.Flag{from, term.JSONFlag()},
+				Name: "list", Usage: "list the FINAL proofs, newest first", Action: reader.Action(misbehaviourList),
+				Flags: reader.Flags(term.JSONFlag()),
 			},
 			{
-				Name: "show", Usage: "show one proof of misbehaviour", ArgsUsage: "ID", Action: misbehaviourShow,
-				Flags: []ucli.Flag{from, term.JSONFlag()},
+				Name: "show", Usage: "show one proof of misbehaviour", ArgsUsage: "ID",
+				Action: reader.Action(misbehaviourShow),
+				Flags:  reader.Flags(term.JSONFlag()),
 			},
 			verify.Misbehaviour(),
 		},
 	}
 }
 
-func misbehaviourList(c *ucli.Context) error {
-	cl, err := client.New(c.String("from"))
+func misbehaviourList(c *ucli.Context, source *reader.Reader) error {
+	cl, err := source.Client()
 	if err != nil {
 		return err
 	}
@@ -63,18 +64,19 @@ func misbehaviourList(c *ucli.Context) error {
 	for _, l := range t.Lines(0) {
 		term.Printf(c, "%s\n", l)
 	}
-	term.Note(c, "This is what one node says: before you name anybody, truceline misbehaviour show ID says how to check it.\n")
+	source.Unverified("This is what one node says: before you name anybody, " +
+		"truceline misbehaviour show ID says how to check it.\n")
 	if page.Next != "" {
 		term.Note(c, "Older ones: %s%s\n", c.String("from"), term.Printable(page.Next))
 	}
 	return nil
 }
 
-func misbehaviourShow(c *ucli.Context) error {
+func misbehaviourShow(c *ucli.Context, source *reader.Reader) error {
 	if err := term.ArgCount(c, 1, 1, "one record's id"); err != nil {
 		return err
 	}
-	cl, err := client.New(c.String("from"))
+	cl, err := source.Client()
 	if err != nil {
 		return err
 	}
@@ -128,7 +130,7 @@ func misbehaviourShow(c *ucli.Context) error {
 	}
 	term.Columns(c.App.Writer, rows)
 	at := c.String("from") + "/v1/misbehaviour/" + id.String()
-	term.Note(c, "This is what the node says. To check it, save %s/entry and %s/proof, then:\n"+
+	source.Unverified("This is what the node says. To check it, save %s/entry and %s/proof, then:\n"+
 		"truceline misbehaviour verify ENTRY ACCORD PROOF\n", at, at)
 	return nil
 }

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"sync"
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
+	"golang.org/x/sync/errgroup"
 
-	"truceline/cli/internal/client"
-	"truceline/cli/internal/observer"
+	"truceline/cli/internal/mirror"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/node/observe/page"
 )
@@ -20,20 +20,14 @@ import (
 // ObserveCommand returns the command `truceline observe`.
 func ObserveCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "observe", Usage: "serve the observers' page locally, with all verdicts verified",
-		Action: observeHere,
-		Description: "Serves the page on this computer, and shows a verdict only if the accord's nations signed " +
-			"it. Name the accord by its founding document, policy or fingerprint. Take that from a " +
+		Name: "observe", Usage: "serve the observers' site locally, from a verified ledger",
+		Action: reader.Action(observeHere),
+		Description: "Serves a node's site and API on this computer, from a copy of the ledger that the accord's " +
+			"nations signed. Name the accord by its founding document, policy or fingerprint. Take that from a " +
 			"source that you trust, not from the node.\n" +
-			"\nThe command reads the whole ledger, and builds every list from its entries, so the node " +
-			"cannot withhold a verdict. It follows a change of accord. It saves the largest checkpoint, and " +
-			"refuses a node that later shows a shorter or different ledger.",
-		Flags: []ucli.Flag{
-			term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"),
-			term.Text("policy", "", "the founding document or policy (`FILE`)"), term.Text("fingerprint", "", "the accord's fingerprint instead: all 16 groups or words (`GROUPS`)"),
-			term.Text("listen", "127.0.0.1:8700", "where to serve the page (`ADDRESS`)"),
-			term.Text("checkpoint", "", "`FILE` that remembers the largest ledger seen (default ACCORD.checkpoint in this folder)"),
-		},
+			"\nThe command keeps the copy on disk, and follows a change of accord. Every page turns red if the " +
+			"node withholds entries, or shows an old, shorter or different ledger.",
+		Flags: reader.Flags(term.Text("listen", "127.0.0.1:8700", "where to serve the site (`ADDRESS`)")),
 		Subcommands: []*ucli.Command{{
 			Name: "page", Usage: "write the verifying observers' page as one file",
 			Action: observePage,
@@ -53,54 +47,38 @@ func observePage(c *ucli.Context) error {
 	return nil
 }
 
-// observeHere serves the verifying observers' page on this machine until the command is interrupted.
-func observeHere(c *ucli.Context) error {
-	cl, err := client.New(c.String("from"))
+// observeHere serves the verified site on this machine until the command is interrupted.
+func observeHere(c *ucli.Context, r *reader.Reader) error {
+	cfg, err := r.Config()
 	if err != nil {
 		return err
 	}
-	if cl.Ledger {
+	if cfg.Members {
 		return term.Usagef("--from %s: give the address of a node's public API, not a node's folder", c.String("from"))
-	}
-	named, err := observer.Named(c, cl)
-	if err != nil {
-		return err
-	}
-	cfg := observer.Config{Trusted: named.Net.Digest, Pinned: !observer.Pinned(cl).IsZero()}
-	if cfg.Accord, err = named.Reach(c.Context, observer.Pinned(cl)); err != nil {
-		return fmt.Errorf("NOT VERIFIED: %w", err)
-	}
-	cfg.Memory = func(a observer.Accord) (observer.Memory, error) {
-		return observer.MemoryIn(c, observer.CheckpointFile(c, a.Net.Digest, cfg.Trusted), a.Client.Base.String())
-	}
-	accord := cfg.Accord.Net
-	page, err := observer.New(cfg)
-	if err != nil {
-		return term.BadInput(fmt.Errorf("%s: %w", observer.CheckpointFile(c, accord.Digest, cfg.Trusted), err))
-	}
-	if err := page.Begin(c.Context); err != nil {
-		return err
 	}
 	l, err := net.Listen("tcp", c.String("listen"))
 	if err != nil {
 		return term.BadInput(fmt.Errorf("%w: choose another address with --listen", err))
 	}
-	term.Printf(c, "http://%s/\n", l.Addr())
-	term.Note(c, "%s, accord %s. Open the address in a browser on this computer; Ctrl-C ends it.\n",
-		term.Printable(accord.Accord.Name), accord.Digest.Short())
-	observer.NoteFollowed(c, cfg.Trusted, accord.Digest)
-	srv := &http.Server{Handler: page, ReadHeaderTimeout: 5 * time.Second, BaseContext: func(net.Listener) context.Context {
-		return c.Context
-	}}
-	var reading sync.WaitGroup
-	ctx, stop := context.WithCancel(c.Context)
-	reading.Go(func() { page.Run(ctx) })
-	defer reading.Wait()
-	defer stop()
-	ended := context.AfterFunc(c.Context, func() { _ = srv.Close() })
-	defer ended()
-	if err := srv.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+	defer l.Close()
+	m, err := mirror.Open(cfg)
+	if err != nil {
 		return err
 	}
-	return nil
+	defer m.Close()
+	term.Printf(c, "http://%s/\n", l.Addr())
+	term.Note(c, "%s, accord %s. Open the address in a browser on this computer; Ctrl-C ends it.\n",
+		term.Printable(cfg.Named.Net.Accord.Name), cfg.Named.Net.Digest.Short())
+	running, ctx := errgroup.WithContext(c.Context)
+	srv := &http.Server{
+		Handler: m, ReadHeaderTimeout: 5 * time.Second, BaseContext: func(net.Listener) context.Context { return ctx },
+	}
+	running.Go(func() error { return errors.Join(m.Run(ctx), srv.Close()) })
+	running.Go(func() error {
+		if err := srv.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+			return err
+		}
+		return nil
+	})
+	return running.Wait()
 }

@@ -41,7 +41,7 @@ func ledgerWitness(c *ucli.Context) error {
 	if err := verify.IfSuperseded(c, cl.File, cl.Base.String()); err != nil {
 		return err
 	}
-	net, _, err := verify.TrustedAccord(c, func() ([]byte, error) {
+	net, err := verify.TrustedAccord(c, func() ([]byte, error) {
 		return cl.Get(c.Context, "/"+archive.FoundingPath, treaty.MaxFounding)
 	})
 	if err != nil {

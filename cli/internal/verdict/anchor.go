@@ -20,14 +20,10 @@ import (
 func anchorOf(
 	c *ucli.Context, cl *client.Client, v *offline.Verified, entry []byte,
 ) (anchor, postQuantum []byte, err error) {
-	machine, _, earlier := strings.Cut(cl.Base.String(), "/accords/")
-	if !earlier || cl.Ledger {
+	if !strings.Contains(cl.Base.Path, "/accords/") || cl.Ledger {
 		return nil, nil, nil
 	}
-	newest, err := client.New(machine)
-	if err != nil {
-		return nil, nil, err
-	}
+	newest := cl.At(treaty.Hash{})
 	var view view.Anchor
 	if err = newest.Read(c.Context, "/v1/anchors/"+v.Accord.String(), &view); client.IsNotFound(err) {
 		return nil, nil, nil

@@ -10,6 +10,7 @@ import (
 	"truceline/attribution/barrage"
 	"truceline/cli/internal/accord"
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
 	"truceline/node/observe/view"
@@ -20,7 +21,7 @@ import (
 const barrageLimit = 2000
 
 // verdictBarrages groups a node's newest verdicts, or those in files, into barrages, and prints them.
-func verdictBarrages(c *ucli.Context, limit int) error {
+func verdictBarrages(c *ucli.Context, r *reader.Reader, limit int) error {
 	out := view.BarrageList{Note: barrage.Note}
 	var js []barrage.Judged
 	chosen, err := client.FilterIn(c)
@@ -29,6 +30,9 @@ func verdictBarrages(c *ucli.Context, limit int) error {
 	}
 	bad := term.Unreachable
 	if files := c.Args().Slice(); len(files) > 0 {
+		if r.Verifies() {
+			return term.Usagef("--policy and --fingerprint check a ledger, not files: use truceline verdict verify")
+		}
 		if js, err = accord.VerdictsIn(files); err != nil {
 			return err
 		}
@@ -36,11 +40,7 @@ func verdictBarrages(c *ucli.Context, limit int) error {
 		bad, out.Exercise = term.BadInput, js[0].Verdict.Exercise // VerdictsIn has checked that all share one accord
 		js = slices.DeleteFunc(js, func(j barrage.Judged) bool { return !chosen.Matches(j.Verdict) })
 	} else {
-		cl, err := client.New(c.String("from"))
-		if err != nil {
-			return err
-		}
-		all, err := client.NewestVerdicts(c, cl, chosen, limit)
+		all, err := newestVerdicts(c, r, chosen, limit)
 		if err != nil {
 			return err
 		}

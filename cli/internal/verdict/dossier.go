@@ -9,6 +9,7 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/outfile"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
 	"truceline/internal/postquantum"
@@ -18,13 +19,14 @@ import (
 	"truceline/treaty"
 )
 
-func dossierCommand(from ucli.Flag) *ucli.Command {
+func dossierCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "dossier", Usage: "write a verdict and its records as a page to print",
-		ArgsUsage: "ID", Action: verdictDossier,
+		ArgsUsage: "ID", Action: reader.Action(verdictDossier),
 		Description: "The page is one HTML file. The verdict is verified as in truceline verdict export. Remarks, " +
-			"replies and the verdict's present status come from the node and are not verified.",
-		Flags: []ucli.Flag{from, term.Text("lang", "en", "`LANGUAGE`: "+languageCodes()), term.Text("out", "", "write to `FILE`, replacing it")},
+			"replies and the verdict's present status are verified only with --policy or --fingerprint.",
+		Flags: reader.Flags(term.Text("lang", "en", "`LANGUAGE`: "+languageCodes()),
+			term.Text("out", "", "write to `FILE`, replacing it")),
 	}
 }
 
@@ -36,16 +38,16 @@ func languageCodes() string {
 	return strings.Join(out, ", ")
 }
 
-func verdictDossier(c *ucli.Context) error {
+func verdictDossier(c *ucli.Context, r *reader.Reader) error {
 	in, ok := catalogue.In(c.String("lang"))
 	if !ok {
 		return term.Usagef("--lang %q: use one of %s", c.String("lang"), languageCodes())
 	}
-	id, err := client.VerdictID(c)
+	id, err := client.VerdictIDAt(c, r.Client)
 	if err != nil {
 		return err
 	}
-	cl, err := client.New(c.String("from"))
+	cl, err := r.Client()
 	if err != nil {
 		return err
 	}
@@ -118,8 +120,9 @@ func verdictDossier(c *ucli.Context) error {
 		if v.Became().Annuls() {
 			what += ", " + strings.ToUpper(v.Became().String())
 		}
-		term.Note(c, "%s. This result is valid only if the accord is the network's: "+
-			"compare the fingerprint in it with somebody you trust.\n", what)
+		term.Note(c, "%s.\n", what)
+		r.Unverified("This result is valid only if the accord is the network's: " +
+			"compare the fingerprint in it with somebody you trust.\n")
 		return nil
 	}
 	_, err = c.App.Writer.Write(b)

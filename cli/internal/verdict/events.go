@@ -3,11 +3,13 @@ package verdict
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
 	"truceline/internal/words"
@@ -17,10 +19,22 @@ import (
 )
 
 // listEvents implements verdict list --events.
-func listEvents(c *ucli.Context, cl *client.Client, chosen client.Filter, limit int) error {
+func listEvents(c *ucli.Context, r *reader.Reader, chosen client.Filter, limit int) error {
+	if chosen.From != 0 { // the answer then has totals
+		r.Require(chosen.From, cmp.Or(chosen.Until, math.MaxInt64))
+	}
+	cl, err := r.Client()
+	if err != nil {
+		return err
+	}
 	list, err := fetchEvents(c, cl, chosen, limit)
 	if err != nil {
 		return err
+	}
+	for _, e := range list.Events {
+		if lead := e.Member(e.Lead); lead != nil {
+			r.PrintNodesNote(e.Lead, lead.Verdict)
+		}
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, list)
@@ -41,7 +55,7 @@ func listEvents(c *ucli.Context, cl *client.Client, chosen client.Filter, limit 
 	if list.Next != "" {
 		term.Note(c, "There are older events: see --limit.\n")
 	}
-	term.Note(c, "This is what one node says. Only verdicts are signed: truceline verdict show ID\n")
+	r.Unverified("This is what one node says: --policy FILE checks the whole ledger.\n")
 	return nil
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/outfile"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
@@ -22,15 +23,15 @@ import (
 
 // verdictExport saves a verdict with its proofs. It writes nothing unless they verify, because readers trust a saved
 // file.
-func verdictExport(c *ucli.Context) error {
+func verdictExport(c *ucli.Context, r *reader.Reader) error {
 	if c.IsSet("out") && c.IsSet("dir") {
 		return term.Usagef("give --out for one file or --dir for three, not both")
 	}
-	id, err := client.VerdictID(c)
+	id, err := client.VerdictIDAt(c, r.Client)
 	if err != nil {
 		return err
 	}
-	cl, err := client.New(c.String("from"))
+	cl, err := r.Client()
 	if err != nil {
 		return err
 	}
@@ -71,7 +72,7 @@ func verdictExport(c *ucli.Context) error {
 			packed = append(packed, offline.PackAnchor(anchor)...)
 		}
 		packed = slices.Concat(packed, offline.PackPostQuantum(ownProof), offline.PackPostQuantum(anchorProof), accords)
-		return exportPacked(c, cl, v, packed)
+		return exportPacked(c, r, cl, v, packed)
 	}
 	files := []string{id.String() + ".verdict", id.String() + ".tlog-proof", "policy.txt"}
 	dir := c.String("dir")
@@ -132,12 +133,12 @@ func verdictExport(c *ucli.Context) error {
 	if ownProof != nil {
 		term.Note(c, "Keep it with the other files: %s\n", files[0]+offline.PostQuantumSuffix)
 	}
-	noteHowToVerify(c, files[0])
+	noteHowToVerify(r, files[0])
 	return nil
 }
 
 // exportPacked writes a verified verdict as one file.
-func exportPacked(c *ucli.Context, cl *client.Client, v *offline.Verified, packed []byte) error {
+func exportPacked(c *ucli.Context, r *reader.Reader, cl *client.Client, v *offline.Verified, packed []byte) error {
 	file := c.String("out")
 	if err := term.WriteNew(c, file, packed, 0o644); err != nil {
 		return err
@@ -149,12 +150,12 @@ func exportPacked(c *ucli.Context, cl *client.Client, v *offline.Verified, packe
 	term.Printf(c, "%s\n", file)
 	term.Note(c, "%s%s\n", term.Outcome(v.Verdict), term.ExerciseMark(v.Exercise))
 	verify.NoteProtection(c, v.PostQuantum)
-	noteHowToVerify(c, file)
+	noteHowToVerify(r, file)
 	return nil
 }
 
-func noteHowToVerify(c *ucli.Context, file string) {
-	term.Note(c, "Only the node has named the keys so far. To check it against the accord that you trust:\n"+
+func noteHowToVerify(r *reader.Reader, file string) {
+	r.Unverified("Only the node has named the keys so far. To check it against the accord that you trust:\n"+
 		"truceline verify %s founding.cbor\n", file)
 }
 

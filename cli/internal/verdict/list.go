@@ -11,6 +11,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
 	"truceline/internal/standing"
@@ -23,28 +24,21 @@ import (
 // maxList bounds how many verdicts one command fetches.
 const maxList = 100_000
 
-func verdictList(c *ucli.Context) error {
+func verdictList(c *ucli.Context, r *reader.Reader) error {
 	limit := c.Int("limit")
 	if limit < 1 || limit > maxList {
 		return term.Usagef("--limit %d: want 1 to %d", limit, maxList)
 	}
-	if c.Bool("events") && (c.Bool("barrages") || isVerified(c)) {
-		return term.Usagef("--events cannot be combined with --barrages or --policy: use one of them")
+	if c.Bool("events") && c.Bool("barrages") {
+		return term.Usagef("--events cannot be combined with --barrages: use one of them")
 	}
 	if c.Bool("barrages") {
-		if isVerified(c) {
-			return term.Usagef("--policy checks a list, not its barrages: use one of the two")
-		}
 		if !c.IsSet("limit") {
 			limit = barrageLimit
 		}
-		return verdictBarrages(c, limit)
+		return verdictBarrages(c, r, limit)
 	}
 	if err := term.ArgCount(c, 0, 0, "no arguments without --barrages"); err != nil {
-		return err
-	}
-	cl, err := client.New(c.String("from"))
-	if err != nil {
 		return err
 	}
 	chosen, err := client.FilterIn(c)
@@ -52,23 +46,33 @@ func verdictList(c *ucli.Context) error {
 		return err
 	}
 	if c.Bool("events") {
-		return listEvents(c, cl, chosen, limit)
+		return listEvents(c, r, chosen, limit)
 	}
-	list := client.NewestVerdicts
-	if isVerified(c) {
-		list = wholeList
-	}
-	all, err := list(c, cl, chosen, limit)
+	all, err := newestVerdicts(c, r, chosen, limit)
 	if err != nil {
 		return err
 	}
 	defer client.NoteEarlier(c, all.EarlierAccord)
+	if !c.Bool("json") && len(all.Verdicts) > 0 {
+		defer r.Unverified("This is what one node says, and it may leave verdicts out: " +
+			"--policy FILE checks the whole ledger.\n")
+	}
 	return showVerdicts(c, all)
 }
 
-// isVerified reports whether the user has named an accord to verify the list with.
-func isVerified(c *ucli.Context) bool {
-	return c.String("policy") != "" || c.String("fingerprint") != ""
+func newestVerdicts(c *ucli.Context, r *reader.Reader, chosen client.Filter, limit int) (*view.VerdictList, error) {
+	cl, err := r.Client()
+	if err != nil {
+		return nil, err
+	}
+	all, err := client.NewestVerdicts(c, cl, chosen, limit)
+	if err != nil {
+		return nil, err
+	}
+	for _, v := range all.Verdicts {
+		r.PrintNodesNote(v.ID, v.Verdict)
+	}
+	return all, nil
 }
 
 func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
@@ -89,10 +93,6 @@ func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
 	printVerdicts(c, all.Verdicts)
 	if all.Next != "" {
 		term.Note(c, "There are older verdicts: see --limit.\n")
-	}
-	if c.Command.Name == "list" && !isVerified(c) {
-		term.Note(c, "This is what one node says, and it may leave verdicts out: "+
-			"--policy FILE checks the whole ledger.\n")
 	}
 	return nil
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,31 +14,30 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/client"
-	"truceline/cli/internal/observer"
 	"truceline/cli/internal/outfile"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verdict/internal/allegation"
-	"truceline/cli/internal/verify"
-	"truceline/cli/offline"
+	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	catalogue "truceline/internal/words"
 	"truceline/node/observe/match"
 	"truceline/node/observe/report"
+	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
-func matchCommand(from ucli.Flag) *ucli.Command {
+func matchCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "match", Usage: "answer a list of alleged violations", ArgsUsage: "ALLEGATIONS.csv", Action: verdictMatch,
+		Name: "match", Usage: "answer a list of alleged violations", ArgsUsage: "ALLEGATIONS.csv",
+		Action: reader.Action(verdictMatch),
 		Description: "The list is CSV or XLSX with the columns time, place (or lat and lon), kind and accused, or an " +
 			"export of ACLED, UCDP or VIINA. The command first says how it understands the columns. " +
 			"Each row is answered from the whole, verified ledger: confirmed, presumed, probable, " +
 			"seen but undecided, attributed to the other party, probably the other party, fired from there, " +
 			"not found, or ambiguous place. The column covered_hours says in how many " +
 			"hours of that day such fire would have been found there. \"Not found\" does not prove that nothing happened.",
-		Flags: []ucli.Flag{
-			from, term.Text("policy", "", "the founding document (`FILE`), from a source that you trust"),
+		Flags: reader.Flags(
 			term.Text("zone", "", "time `ZONE` where the list states none, such as Europe/Kyiv or UTC"),
 			term.Text("dates", "", "`ORDER` of dates such as 05/12/2026, day-first or month-first, "+
 				"if the list's other dates do not show it"),
@@ -52,64 +50,60 @@ func matchCommand(from ucli.Flag) *ucli.Command {
 				Name: "slack", Value: match.DefaultSlack, Usage: "how far from the alleged time a verdict may lie",
 			},
 			term.Text("encoding", "", "code page of a CSV file that is not Unicode, such as windows-1251 (`NAME`)"),
-			term.Text("checkpoint", "", "`FILE` that remembers the largest ledger seen (default ACCORD.checkpoint)"),
 			term.Text("out", "", "write the answers to `FILE`"),
-		},
+		),
 	}
 }
 
 // matcher answers allegations from verified data.
 type matcher struct {
-	c        *ucli.Context
-	client   *client.Client
-	net      *treaty.Network
-	events   *ledgerEvents
-	unproven map[treaty.Hash]string                // see unprovenCorrections
-	end      treaty.Time                           // the time up to which the ledger is complete
-	coverage map[treaty.Time][]report.CoveredClass // by day
-	places   *gazetteer.List
-	rules    *match.Matcher
+	c          *ucli.Context
+	reader     *reader.Reader
+	net        *treaty.Network
+	events     *ledgerEvents
+	notes      map[treaty.Hash]string                // see reader.NodesNote
+	start, end treaty.Time                           // of the period in which the record is complete
+	coverage   map[treaty.Time][]report.CoveredClass // by day
+	places     *gazetteer.List
+	rules      *match.Matcher
 
 	tooRecent int // number of unconfirmed allegations whose period extends past `end`
 }
 
-func verdictMatch(c *ucli.Context) error {
-	if err := errors.Join(term.ArgCount(c, 1, 1, "the list of allegations"), term.RequireFlags(c, "policy")); err != nil {
+func verdictMatch(c *ucli.Context, r *reader.Reader) error {
+	if err := term.ArgCount(c, 1, 1, "the list of allegations"); err != nil {
 		return err
 	}
 	mm, err := treaty.ParseLength(c.String("within"))
 	if err != nil {
 		return term.Usagef("--within: %v", err)
 	}
-	m := &matcher{c: c, coverage: map[treaty.Time][]report.CoveredClass{}}
-	if m.net, err = verify.FoundingFlag(c); err != nil {
+	cfg, err := r.Config()
+	if err != nil {
 		return err
 	}
-	list, err := readAllegations(c, m.net.Accord)
+	list, err := readAllegations(c, cfg.Named.Net.Accord)
 	if err != nil {
 		return err
 	}
 	explainList(c, list)
-	m.places, m.rules = list.Places, match.New(m.net)
+	if _, err := r.Client(); err != nil {
+		return err
+	}
+	copied := r.Mirror().Summary()
+	m := &matcher{
+		c: c, reader: r, net: copied.Views.Index.Net(), places: list.Places,
+		events: &ledgerEvents{copied.Views, map[treaty.Time][]events.Event{}},
+		notes:  map[treaty.Hash]string{}, coverage: map[treaty.Time][]report.CoveredClass{}, end: copied.AsOf,
+	}
+	if copied.Successor != nil {
+		m.end = min(m.end, copied.Successor.From)
+	}
+	if _, m.start, err = copied.Views.RecordStart(); err != nil {
+		return err
+	}
+	list.Accord, m.rules = m.net.Accord, match.New(m.net)
 	m.rules.Km, m.rules.Slack = float64(mm)/1e6, c.Duration("slack")
-	if m.client, err = client.New(c.String("from")); err != nil {
-		return err
-	}
-	// The allegations are compared with this accord's terms, so the command does not follow a successor.
-	if err := verify.IfSuperseded(c, m.client.File, m.client.Base.String()); err != nil {
-		return err
-	}
-	all, err := wholeLedger(c, logOf(observer.Accord{Net: m.net, Client: m.client}, treaty.Hash{}), client.Filter{}, -1)
-	if err != nil {
-		return err
-	}
-	term.Note(c, "%s", all.verified)
-	m.unproven = unprovenCorrections(c, m.client, client.Filter{}, all.Verdicts)
-	m.end = all.signed
-	for _, v := range all.Verdicts {
-		m.end = max(m.end, v.Verdict.Time)
-	}
-	m.events = newLedgerEvents(all.Verdicts)
 	return m.answerAll(list)
 }
 
@@ -133,30 +127,17 @@ func (m *matcher) answerAll(list *allegation.Reader) error {
 		}
 		_ = out.Write(cells) // writing to a buffer cannot fail
 	}
+	answers, err := m.answerRows(list)
+	if err = cmp.Or(m.reader.Mirror().Corrupt(), err); err != nil {
+		return err
+	}
 	write(list.Header, answerColumns)
 	counts := map[string]int{}
-	for _, row := range list.Rows {
-		a, notes, err := list.Allegation(row)
-		answer := make([]string, len(answerColumns))
-		switch {
-		case errors.Is(err, allegation.ErrNoZone):
-			return term.Usagef("%w: use --zone, such as --zone Europe/Kyiv or --zone UTC", err)
-		case errors.Is(err, allegation.ErrRegionOnly):
-			answer[0], answer[len(answer)-1] = string(match.Ambiguous), err.Error()
-		case errors.Is(err, allegation.ErrOutOfScope):
-			answer[0], answer[len(answer)-1] = outOfScope, err.Error()
-		case err != nil:
-			answer[0], answer[len(answer)-1] = unreadable, err.Error()
-		default:
-			if answer, err = m.answer(a, notes); err != nil {
-				return err
-			}
-		}
+	for i, answer := range answers {
 		counts[answer[0]]++
-		write(row.Cells, answer)
+		write(list.Rows[i].Cells, answer)
 	}
 	out.Flush()
-	var err error
 	if name := m.c.String("out"); name != "" {
 		err = term.BadInput(outfile.Write(m.c.Context, name, b.Bytes(), 0o644))
 	} else {
@@ -176,13 +157,58 @@ func (m *matcher) answerAll(list *allegation.Reader) error {
 	return err
 }
 
+// answerRows returns the cells of answerColumns for each row. It answers the rows in the order of their times, so that
+// it needs the events of only a few days at once.
+func (m *matcher) answerRows(list *allegation.Reader) ([][]string, error) {
+	type question struct {
+		*match.Allegation
+		row   int
+		notes []string
+	}
+	var questions []question
+	answers := make([][]string, len(list.Rows))
+	unanswered := func(row int, result string, why error) {
+		answers[row] = make([]string, len(answerColumns))
+		answers[row][0], answers[row][len(answerColumns)-1] = result, why.Error()
+	}
+	for i, row := range list.Rows {
+		switch a, notes, err := list.Allegation(row); {
+		case errors.Is(err, allegation.ErrNoZone):
+			return nil, term.Usagef("%w: use --zone, such as --zone Europe/Kyiv or --zone UTC", err)
+		case errors.Is(err, allegation.ErrRegionOnly):
+			unanswered(i, string(match.Ambiguous), err)
+		case errors.Is(err, allegation.ErrOutOfScope):
+			unanswered(i, outOfScope, err)
+		case err != nil:
+			unanswered(i, unreadable, err)
+		default:
+			questions = append(questions, question{a, i, notes})
+		}
+	}
+	slices.SortFunc(questions, func(a, b question) int { return cmp.Compare(a.From, b.From) })
+	for _, q := range questions {
+		var err error
+		if answers[q.row], err = m.answer(q.Allegation, q.notes); errors.As(err, new(*view.IncompleteError)) {
+			unanswered(q.row, unreadable, errors.New("the node lacks the earlier accord's ledger: ask another node"))
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	return answers, nil
+}
+
 // answer returns the cells of answerColumns.
 func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) {
 	classes, err := m.covered(treaty.DayOf(a.From))
 	if err != nil {
 		return nil, err
 	}
-	found := m.rules.Answer(a, m.events.around(m.rules.Period(a))...)
+	first, last := m.rules.Period(a)
+	lists, err := m.events.around(m.c.Context, first, last)
+	if err != nil {
+		return nil, err
+	}
+	found := m.rules.Answer(a, lists...)
 	var hours, id, finding, at, place, km, inRange string
 	english, _ := catalogue.In("en")
 	if n, ok := m.rules.CoveredHours(a, classes); ok {
@@ -217,52 +243,42 @@ func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) 
 	if found.Event != nil && found.Event.Unsourced() {
 		notes = append(notes, english.Text("corrected.unsourced"))
 	}
-	if note := cmp.Or(m.unproven[found.ID], m.unproven[found.Fire()]); note != "" {
+	if note := cmp.Or(m.nodesNote(found.Event, found.ID), m.nodesNote(found.Event, found.Fire())); note != "" {
 		notes = append(notes, note)
 	}
 	if found.Caveat != "" {
 		notes = append(notes, english.Text("match.caveat."+string(found.Caveat)))
 	}
-	if a.Until < m.net.Accord.Founded {
-		notes = append(notes, "before this accord began: use the founding document of its predecessor")
+	if a.Until < m.start {
+		notes = append(notes, "before the record begins")
 	}
 	if a.Until > m.end && found.Result != match.Confirmed {
 		m.tooRecent++
 		notes = append(notes, "the ledger ends at "+m.end.Std().Format(time.DateTime)+" UTC, before the row's time "+
-			"is over: ask again later, or use the founding document of the accord's successor")
+			"is over: ask again later, or under the accord in force")
 	}
 	return []string{string(found.Result), hours, id, finding, at, place, km, inRange, strings.Join(notes, "; ")}, nil
 }
 
-// covered returns a day's verified coverage, or nil if the nations have not assessed the day.
+// nodesNote returns the node's unverified correction of an event's verdict, or "".
+func (m *matcher) nodesNote(e *events.Event, id treaty.Hash) string {
+	note, known := m.notes[id]
+	if !known && e != nil && e.Member(id) != nil {
+		note = m.reader.NodesNote(id, e.Member(id).Verdict)
+		m.notes[id] = note
+	}
+	return note
+}
+
+// covered returns a day's coverage, or nil if the nations have not assessed the day under this accord.
 func (m *matcher) covered(day treaty.Time) ([]report.CoveredClass, error) {
 	classes, known := m.coverage[day]
 	if known || day < treaty.DayOf(m.net.Accord.Founded) {
 		return classes, nil
 	}
-	m.coverage[day] = nil
-	b, err := m.client.GetWithRetry(m.c.Context, "/v1/coverage/"+day.Date()+"/records", offline.MaxCoverage)
-	if status, ok := errors.AsType[*client.Status](err); ok && status.Code() == http.StatusNotFound {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	var records offline.CoverageFile
-	if err := m.client.Decode(b, "/v1/coverage", &records); err != nil {
-		return nil, err
-	}
-	done, err := records.Verify(m.net)
-	if err == nil && done.Day != day.Date() {
-		err = errors.New("the node answers with another day")
-	}
-	if err != nil {
-		return nil, fmt.Errorf("NOT VERIFIED: the coverage of %s: %w", day.Date(), err)
-	}
-	for _, k := range done.Classes {
-		if done.Records > 0 {
-			m.coverage[day] = append(m.coverage[day], report.CoveredClass{Class: k.Class, Hours: k.Hours})
-		}
-	}
-	return m.coverage[day], nil
+	views := m.events.views
+	reported, err := views.CoveredClasses(day, views.Index.Indexed())
+	m.coverage[day] = view.ReportClasses(slices.DeleteFunc(reported,
+		func(c view.CoveredClass) bool { return c.Nations == 0 }))
+	return m.coverage[day], err
 }

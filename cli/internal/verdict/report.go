@@ -8,33 +8,33 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/client"
 	"truceline/cli/internal/outfile"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	catalogue "truceline/internal/words"
 	"truceline/node/observe/page"
 	"truceline/node/observe/report"
+	"truceline/treaty"
 )
 
 // ReportCommand returns the command `truceline report`.
 func ReportCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "report", Usage: "print a day's report",
-		Action: reportDay,
+		Action: reader.Action(reportDay),
 		Description: "The report counts quarter-hours with breaches by stretch and party, and compares them with " +
 			"the previous day and the week. It uses FINAL entries only, and names its checkpoint. Days " +
 			"are UTC.",
-		Flags: []ucli.Flag{
+		Flags: reader.Flags(
 			term.Text("day", "", "the `DAY`, such as 2026-12-20"),
-			term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"),
 			term.Text("lang", "en", "`LANGUAGE`: "+languageCodes()),
 			term.Text("format", "markdown", strings.Join(report.Formats, ", ")+" (`FORMAT`); html is for print, csv for spreadsheets"),
 			term.Text("out", "", "write to `FILE`, replacing it"),
-		},
+		),
 	}
 }
 
-func reportDay(c *ucli.Context) error {
+func reportDay(c *ucli.Context, source *reader.Reader) error {
 	if err := term.RequireFlags(c, "day"); err != nil {
 		return err
 	}
@@ -50,7 +50,8 @@ func reportDay(c *ucli.Context) error {
 	if !slices.Contains(report.Formats, format) {
 		return term.Usagef("--format %q: use one of %s", format, strings.Join(report.Formats, ", "))
 	}
-	cl, err := client.New(c.String("from"))
+	source.Require(treaty.TimeOf(day), treaty.TimeOf(day.AddDate(0, 0, 1)))
+	cl, err := source.Client()
 	if err != nil {
 		return err
 	}

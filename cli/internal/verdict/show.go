@@ -9,6 +9,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
 	"truceline/internal/standing"
@@ -18,12 +19,12 @@ import (
 	"truceline/treaty"
 )
 
-func verdictShow(c *ucli.Context) error {
-	id, err := client.VerdictID(c)
+func verdictShow(c *ucli.Context, r *reader.Reader) error {
+	id, err := client.VerdictIDAt(c, r.Client)
 	if err != nil {
 		return err
 	}
-	cl, err := client.New(c.String("from"))
+	cl, err := r.Client()
 	if err != nil {
 		return err
 	}
@@ -43,6 +44,7 @@ func verdictShow(c *ucli.Context) error {
 		return term.Unreachable(fmt.Errorf("the entry with this id is not a verdict: %w", err))
 	}
 	v.Exercise, v.Likelihood = v.Verdict.Exercise, view.LikelihoodOf(v.Verdict)
+	r.PrintNodesNote(id, v.Verdict)
 	if c.Bool("json") {
 		return term.PrintJSON(c, v)
 	}
@@ -75,7 +77,7 @@ func verdictShow(c *ucli.Context) error {
 	}
 	term.Columns(c.App.Writer, rows)
 	noteEvent(c, cl, &v)
-	term.Note(c, "This is what the node says. To check it: truceline verdict export %s --from %s\n", id,
+	r.Unverified("This is what the node says. To check it: truceline verdict export %s --from %s\n", id,
 		c.String("from"))
 	return nil
 }

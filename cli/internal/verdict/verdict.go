@@ -6,17 +6,18 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 )
 
 // Command returns the command `truceline verdict`.
 func Command() *ucli.Command {
-	from := term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API")
 	return &ucli.Command{
 		Name: "verdict", Usage: "list, export and verify verdicts", Subcommands: []*ucli.Command{
 			{
-				Name: "list", Usage: "list FINAL verdicts, newest first", ArgsUsage: "[ENTRY...]", Action: verdictList,
+				Name: "list", Usage: "list FINAL verdicts, newest first", ArgsUsage: "[ENTRY...]",
+				Action: reader.Action(verdictList),
 				Description: "With --events the command joins verdicts into events, such as a barrage with its " +
 					"impacts or a drone's crossing with its strike. With --since it also counts the events " +
 					"of that period.\n\n" +
@@ -24,34 +25,31 @@ func Command() *ucli.Command {
 					"place, without a pause of five minutes. It also marks barrages that may be the impacts of " +
 					"another. This grouping is a reading aid, not a finding. Given ENTRY files, the command " +
 					"reads them and asks no node; verify them first with truceline verdict verify.",
-				Flags: append([]ucli.Flag{
-					from, &ucli.BoolFlag{Name: "barrages", Usage: "group the verdicts into barrages"},
+				Flags: append(reader.Flags(
+					&ucli.BoolFlag{Name: "barrages", Usage: "group the verdicts into barrages"},
 					&ucli.BoolFlag{Name: "events", Usage: "join the verdicts into events"},
 					&ucli.BoolFlag{Name: "wide", Usage: "show whole ids and the likelihood, as without a terminal"},
 					&ucli.IntFlag{
 						Name: "limit", Value: 50, Usage: "list at most `N` verdicts or events; 2000 with --barrages",
 					},
-					term.Text("policy", "", "verify the whole ledger against this policy or founding document (`FILE`), so that the node "+
-						"cannot omit a verdict"),
-					term.Text("fingerprint", "", "like --policy, but name the accord by its fingerprint (`GROUPS`)"),
-					term.Text("checkpoint", "", "`FILE` that remembers the largest ledger seen with --policy (default ACCORD.checkpoint in this folder)"), term.JSONFlag(),
-				}, client.FilterFlags()...),
+					term.JSONFlag(),
+				), client.FilterFlags()...),
 			},
-			waitCommand(from),
+			waitCommand(),
 			{
-				Name: "show", Usage: "show one verdict", ArgsUsage: "ID", Action: verdictShow,
-				Flags: []ucli.Flag{from, term.JSONFlag()},
+				Name: "show", Usage: "show one verdict", ArgsUsage: "ID", Action: reader.Action(verdictShow),
+				Flags: reader.Flags(term.JSONFlag()),
 			},
 			{
 				Name: "export", Usage: "save a verdict with its proof and the policy", ArgsUsage: "ID",
-				Action: verdictExport,
-				Flags: []ucli.Flag{
-					from, term.Text("dir", ".", "`FOLDER` to write to"),
+				Action: reader.Action(verdictExport),
+				Flags: reader.Flags(
+					term.Text("dir", ".", "`FOLDER` to write to"),
 					term.Text("out", "", "write one text `FILE` that holds all three, for e-mail"), term.JSONFlag(),
-				},
+				),
 			},
-			dossierCommand(from),
-			matchCommand(from),
+			dossierCommand(),
+			matchCommand(),
 			{
 				Name: "withdraw", Usage: "withdraw this nation's support for a finding", ArgsUsage: "ID",
 				Action: verdictWithdraw,
@@ -61,7 +59,8 @@ func Command() *ucli.Command {
 					"\nAn accord can withdraw its verdicts until 31 days after its successor takes over. After " +
 					"that, a later accord with rules 2 can. An act within 10 seconds of a change of accord has a " +
 					"verdict under each accord: withdraw both.",
-				Flags: append(append(client.TextFlags(), client.EventFlags()...), from,
+				Flags: append(append(client.TextFlags(), client.EventFlags()...),
+					term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"),
 					term.Text("verdict", "", "an earlier accord's verdict as a `FILE`, if this node lacks that ledger"),
 					term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag()),
 			},

@@ -8,40 +8,44 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/sleep"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
-func waitCommand(from ucli.Flag) *ucli.Command {
+func waitCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "wait", Usage: "wait for a matching FINAL verdict, and show it", Action: verdictWait,
+		Name: "wait", Usage: "wait for a matching FINAL verdict, and show it", Action: reader.Action(verdictWait),
 		Description: "The exit code is 1 if no verdict arrives in time. Superseded verdicts do not count. The " +
 			"first verdict on an event may be superseded seconds later; --settled waits for one that no " +
 			"open incident could replace.",
-		Flags: append([]ucli.Flag{
-			from, &ucli.BoolFlag{
+		Flags: append(reader.Flags(
+			&ucli.BoolFlag{
 				Name:  "settled",
 				Usage: "wait until no open incident could replace the verdict, 5 to 10 seconds longer",
 			},
 			&ucli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "how long to wait"}, term.JSONFlag(),
-		}, client.FilterFlags()...),
+		), client.FilterFlags()...),
 	}
 }
 
 // pollInterval is the time between requests while waiting. A node allows 50 requests per second.
 const pollInterval = 200 * time.Millisecond
 
-func verdictWait(c *ucli.Context) error {
+func verdictWait(c *ucli.Context, r *reader.Reader) error {
 	if c.Duration("timeout") <= 0 {
 		return term.Usagef("--timeout %s: must be more than 0, such as 60s", c.Duration("timeout"))
 	}
-	cl, err := client.New(c.String("from"))
+	if c.Bool("settled") && r.Verifies() {
+		return term.Usagef("only a node knows what is settled: use --settled without --policy or --fingerprint")
+	}
+	chosen, err := client.FilterIn(c)
 	if err != nil {
 		return err
 	}
-	chosen, err := client.FilterIn(c)
+	cl, err := r.Client()
 	if err != nil {
 		return err
 	}
@@ -77,6 +81,11 @@ func verdictWait(c *ucli.Context) error {
 		}
 		if !sleep.For(c.Context, pollInterval) {
 			return c.Context.Err()
+		}
+		if r.Verifies() {
+			if err := r.Mirror().Sync(c.Context); err != nil {
+				return err
+			}
 		}
 	}
 }

@@ -9,7 +9,6 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/attribution/cover"
-	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
 	"truceline/treaty"
@@ -88,24 +87,6 @@ func Covered(t *Trust, file, proof []byte) (*offline.Covered, error) {
 	v.History = history.List()
 	v.PostQuantum, err = t.Protect(history, v.PostQuantum)
 	return v, err
-}
-
-// FoundingFlag returns the network of the founding document that --policy names; nil if the flag is not set.
-func FoundingFlag(c *ucli.Context) (*treaty.Network, error) {
-	file := c.String("policy")
-	if file == "" {
-		return nil, nil
-	}
-	b, err := term.ReadFile(file, treaty.MaxFounding)
-	if err != nil {
-		return nil, err
-	}
-	net, err := document.FoundingIn(file, b)
-	if err == nil && net == nil {
-		err = term.BadInput(fmt.Errorf("%s is not a founding document: give founding.cbor, which has the line and "+
-			"the keys", file))
-	}
-	return net, err
 }
 
 // ClassNames are the everyday names of the classes of fire.

@@ -5,7 +5,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
@@ -198,35 +200,69 @@ func (t *Trust) Protect(h *offline.History, own *offline.Protection, entries ...
 	return cmp.Or(gap, own), err
 }
 
-// TrustedAccord returns the network that --policy or --fingerprint names, and its founding document. Unless --policy is
-// that document, it calls `founding` to obtain one.
-func TrustedAccord(c *ucli.Context, founding func() ([]byte, error)) (*treaty.Network, []byte, error) {
+// OneTrust returns the accord that either --policy or --fingerprint names.
+func OneTrust(c *ucli.Context) (*Trust, error) {
 	file := c.String("policy")
 	if (file == "") == (c.String("fingerprint") == "") {
-		return nil, nil, term.Usagef("give either --policy FILE or --fingerprint GROUPS, to identify the accord")
+		return nil, term.Usagef("give either --policy FILE or --fingerprint GROUPS, to identify the accord")
 	}
 	t, err := RequireTrust(c, file)
+	if err == nil && file == "" && !fingerprintForm.MatchString(t.fingerprint) {
+		return nil, term.Usagef("--fingerprint: want 16 groups of 4 characters (0-9, a-f), or 16 words of 5 letters")
+	}
+	return t, err
+}
+
+var fingerprintForm = regexp.MustCompile(`^([0-9a-f]{64}|[a-z]{80})$`)
+
+// Mismatch returns the error for a node none of whose accords, newest first, is the named one. Nobody can found an
+// accord whose fingerprint nearly equals another, so a small difference is the reader's typing error.
+func (t *Trust) Mismatch(accords ...*treaty.Network) error {
+	const maxMistyped = 4
+	for _, net := range accords {
+		for _, written := range []string{net.Digest.Fingerprint(), net.Digest.Spoken()} {
+			var differing []int
+			groups := strings.Fields(written)
+			width := len(groups[0])
+			for i := 0; i < len(groups) && len(t.fingerprint) == width*len(groups); i++ {
+				if t.fingerprint[i*width:][:width] != groups[i] {
+					differing = append(differing, i+1)
+				}
+			}
+			if len(differing) > 0 && len(differing) <= maxMistyped {
+				return term.Usagef("--fingerprint seems mistyped: compare group %d with your source", differing[0])
+			}
+		}
+	}
+	digest := accords[0].Digest
+	if t.fingerprint == "" {
+		return fmt.Errorf("NOT VERIFIED: the node belongs to accord %s, but your file is the policy of another accord: "+
+			"check the file and the address", digest.Short())
+	}
+	return fmt.Errorf("NOT VERIFIED: the node belongs to another accord, whose fingerprint begins %.4s %.4s: "+
+		"check the fingerprint and the address", digest, digest.String()[4:])
+}
+
+// TrustedAccord returns the network that --policy or --fingerprint names. Unless --policy is its founding document, it
+// calls `founding` to obtain that.
+func TrustedAccord(c *ucli.Context, founding func() ([]byte, error)) (*treaty.Network, error) {
+	t, err := OneTrust(c)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	b := t.Founding
 	if b == nil {
 		if b, err = founding(); err != nil {
-			return nil, nil, fmt.Errorf("the node does not show the founding document; ask another node, "+
+			return nil, fmt.Errorf("the node does not show the founding document; ask another node, "+
 				"or give the document with --policy: %w", err)
 		}
 	}
 	net, err := treaty.VerifyFounding(b)
 	if err != nil {
-		return nil, nil, fmt.Errorf("NOT VERIFIED: the node's founding document: %w", err)
-	}
-	if !t.Names(net) && file != "" {
-		return nil, nil, fmt.Errorf("NOT VERIFIED: the node belongs to accord %s, "+
-			"but %s is the policy of another accord", net.Digest.Short(), file)
+		return nil, fmt.Errorf("NOT VERIFIED: the node's founding document: %w", err)
 	}
 	if !t.Names(net) {
-		return nil, nil, fmt.Errorf("NOT VERIFIED: the node belongs to another accord, "+
-			"whose fingerprint begins %.4s %.4s", net.Digest, net.Digest.String()[4:])
+		return nil, t.Mismatch(net)
 	}
-	return net, b, nil
+	return net, nil
 }

@@ -114,10 +114,12 @@ type Site struct {
 type layout struct {
 	*Page
 	Request  *Request
-	Replaced bool    // a later accord exists
-	Problem  string  // the node's current problem; its counts may then be outdated
-	Lacks    string  // names the history that the node is still fetching
-	Saved    *bundle // set only for the single-file page that readers save (see Standalone)
+	Replaced bool   // a later accord exists
+	Problem  string // the node's current problem; its counts may then be outdated
+	Lacks    string // names the history that the node is still fetching
+	// Checked is set if truceline observe serves the page, unless the page is the one whose script reports it.
+	Checked *view.Checked
+	Saved   *bundle // set only for the single-file page that readers save (see Standalone)
 }
 
 // Render returns a page as an HTML document.
@@ -173,7 +175,11 @@ func (b *Builder) Render(r *Request, p *Page) ([]byte, error) {
 	for range b.index.LaterAmendments {
 		replaced = strings.Contains(r.Address, "/accords/")
 	}
-	data := layout{Page: p, Request: r, Replaced: replaced, Problem: b.Network().Node.Problem}
+	state := b.Network()
+	data := layout{Page: p, Request: r, Replaced: replaced, Problem: state.Node.Problem}
+	if p.Section != "verify" {
+		data.Checked = state.Checked
+	}
 	if since := b.views.KnownSince(); since != 0 && !p.incomplete {
 		data.Lacks = b.in(r.Lang).lacks(since)
 	}

@@ -35,6 +35,8 @@ type Network struct {
 	HistorySince treaty.Time `json:"history_since,omitzero"`
 	// Licence states the operator's terms for reusing the data.
 	Licence string `json:"data_licence,omitempty"`
+	// Checked is set only by truceline observe.
+	Checked *Checked `json:"checked,omitempty"`
 }
 
 // Member is a guarantor as this node sees it.

@@ -3,7 +3,9 @@
 
 const pollMs = 5000;
 
-const showLive = (className, key) => Object.assign(byId("live") ?? {}, { className, textContent: t(key) });
+// A page that truceline observe warns of is not live, although that program answers.
+const showLive = (className, key) =>
+  Object.assign(byId("live") ?? {}, { className, textContent: className === "open" && byId("unverified") ? "" : t(key) });
 
 // throttle returns a function that runs job at once, and merges all calls until a pause after its end into one more.
 function throttle(pauseMs, job) {

@@ -31,12 +31,13 @@ function verificationState() {
   if (work.failure) return ["silent", t("verify.silent")];
   if (!work.isOn) return ["off", t(byId("verifier") ? "verify.begin" : "verify.off")];
   if (!byId("verifier")) return ["genuine", t("verify.claims", { n: work.claims.size })];
-  if (shown && isStale(shown)) return ["stale", t("verify.stale", { until: clock(shown.period?.until ?? shown.accord.founded) })];
+  if (shown?.problem && !shown.period) return ["silent", t("verify.silent")];
+  if (shown && (shown.problem || isStale(shown))) return ["stale", t("verify.stale", { until: clock(shown.period?.until ?? shown.accord.founded) })];
   if (shown?.period) {
     return [shown.hasEnded ? "ended" : "whole", t("verify.whole", { n: shown.period.verdicts.length, ...times(shown.period) })];
   }
   if (shown && !isLocal) return ["genuine", t("verify.genuine", { n: shown.uncounted.length })];
-  return ["reading", t(shown?.problem ? "live.silent" : "page.loading")];
+  return ["reading", t("page.loading")];
 }
 
 function drawVerification() {
@@ -44,6 +45,7 @@ function drawVerification() {
   if (!panel) return;
   const status = panel.querySelector("[role=status]");
   panel.className = name;
+  if (isLocal && byId("verifier")) byId("live").hidden = ["bad", "silent", "stale"].includes(name);
   if (status.textContent !== text) status.textContent = text;
   const lines = [...source.refused].slice(-20).map(([id, e]) =>
     e instanceof Unproven ? el("p", {}, isID(id.slice(0, 64)) ? `${id.slice(0, 12)}: ` : "", whyNot(e)) : el("p", { lang: "en" }, e));

@@ -71,6 +71,7 @@ const byObserve = {
 
   async read(hours) {
     const { checked, ...accord } = await source.json("/v1/network"), { read, of, until, size } = checked.whole;
+    source.refused.clear(); // the program lists what is still wrong
     for (const text of checked.refused ?? []) source.refused.set(text, text);
     const reading = {
       accord: { ...accord, zones: accord.zones ?? [], follows: checked.follows, founded: checked.founded },

@@ -127,7 +127,11 @@ func (s site) expectFallen(v verdict) {
 	s.expectPrinted("superseded by", true, "verdict", "show", id)
 	s.expectPrinted("pass on that one too", true, "verdict", "export", id, "--out", s.newPath("verdict"))
 	if !slices.ContainsFunc(s.l.verdicts, func(by verdict) bool { return by.Amends == v.ID }) {
-		s.expectPrinted(v.ID.Short()+": The node says", true, s.verifying("verdict", "list", "--limit", "500")...)
+		// The later accord's ledger proves the correction. If no link leads there, the command repeats the node's word.
+		text := s.tools.Text(s.ctx, append(s.verifying("verdict", "list", "--limit", "500"), "--from", s.address())...)
+		marked := regexp.MustCompile(`(` + fallenMark.String() + `) ` + id).MatchString(text)
+		s.expect(Correction, marked || strings.Contains(text, v.ID.Short()+": The node says"), now(),
+			"the verified list at %s does not mark %s: %.1000s", s.nation, v, text)
 	}
 	s.expectMarked("/v1/verdicts.atom?outcome=BREACH", "<entry", v)
 	s.expectMarked("/verdicts?outcome=BREACH", "<a ", v)

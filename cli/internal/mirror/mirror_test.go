@@ -1,8 +1,7 @@
-package observer_test
+package mirror_test
 
 import (
 	"bytes"
-	"context"
 	"net/http"
 	"net/http/httptest"
 	"reflect"
@@ -39,11 +38,12 @@ func TestAnswersAsANode(t *testing.T) {
 		l.judge("B", func(v *treaty.Verdict) { v.Amends = first })
 		l.withdraw(mistaken, treaty.Hash{})
 		node := newMachine(t, l)
-		p, at := mustStart(t, node, l, nil), "/v1/verdicts/"+first.String()
+		p, at := start(t, node, l), "/v1/verdicts/"+first.String()
 		incident := get[view.Verdict](t, node, at).Links.Incident
 		for _, path := range []string{
 			"/v1/verdicts", "/v1/verdicts?limit=1&party=B", "/v1/verdicts?before=268&limit=1", "/v1/verdicts?outcome=WITHDRAWN",
-			at, incident, incident + "?from=262", "/v1/checkpoint",
+			at, incident, incident + "?from=262", "/v1/checkpoint", "/v1/events?from=1999-12-31", "/v1/consultations",
+			"/v1/today", "/report/1999-12-31?format=json", "/v1/match?time=1999-12-31&place=48.01,38",
 		} {
 			if got, want := get[any](t, p, path), get[any](t, node, path); !reflect.DeepEqual(got, want) {
 				t.Errorf("%s:\n%v\nwant\n%v", path, got, want)
@@ -58,66 +58,83 @@ func TestAnswersAsANode(t *testing.T) {
 			}
 		}
 		for path, code := range map[string]int{
-			"/tile/0/001": 404, "/tile/x": 404, "/v1/consistency/5/303": 404, "/v1/verdicts/" + treaty.HashOf(nil).String(): 404,
-			"/accords/" + treaty.HashOf(nil).String() + "/v1/verdicts": 502, "/v1/verdicts?party=C": 400,
-			"/v1/verdicts?limit=0": 400, "/v1/verdicts/x": 400, "/report/2026-12-20": 302,
+			"/tile/0/001": 404, "/v1/verdicts/" + treaty.HashOf(nil).String(): 404, "/v1/verdicts?party=C": 400,
+			"/metrics": 404, "/healthz": 200, "/": 200, "/governments": 200, "/verify": 200,
 		} {
 			if w := ask(p, path); w.Code != code {
 				t.Errorf("%s: %d, want %d", path, w.Code, code)
 			}
 		}
-		dossier := ask(p, "/verdict/"+first.String()).Body.String()
-		if !strings.Contains(dossier, "We saw the same.") || !strings.Contains(dossier, "are not verified here") {
+		if dossier := ask(p, "/verdict/"+first.String()).Body.String(); !strings.Contains(dossier,
+			"We saw the same.") || isRed(t, p) {
 			t.Errorf("the dossier is\n%s", dossier)
-		}
-		if w := ask(p, "/v1/consultations"); w.Code != http.StatusOK || w.Header().Get("X-Truceline-Verified") == "" {
-			t.Errorf("the node's word is not marked: %d %v", w.Code, w.Header())
 		}
 	})
 }
 
-// Would catch an observer that accepts a shorter ledger than before, a forked one, or one that too few nations signed.
+// Would catch a mirror that accepts a shorter ledger than before, a forked one, or one that too few nations signed; a
+// page that stays green meanwhile, or red after a passing fault; and a fork that is forgotten.
 func TestLedgerOnlyGrows(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, next := twoAccords()
+		l, _ := twoAccords()
 		short := newMachine(t, l)
 		l.judge("A", nil)
-		seen, _ := l.Ledger(l.entries)
+		seen := newMachine(t, l)
 		l.judge("A", nil)
-		longer := newMachine(t, l)
-		signed := ask(longer, "/checkpoint").Body.Bytes()
+		longer, signed := newMachine(t, l), l.checkpoint()
 		other := newLog(l.Fixture)
 		other.judge("B", nil)
 		other.judge("B", nil)
-		for want, node := range map[string]http.Handler{
-			"":                                   longer,
+		busy := http.HandlerFunc(func(w http.ResponseWriter,
+			_ *http.Request,
+		) {
+			w.WriteHeader(http.StatusTooManyRequests)
+		})
+		const fork = "there are two conflicting ledgers"
+		for want, shown := range map[string]http.Handler{
 			"260 entries, but showed 263 before": short,
-			"there are two conflicting ledgers":  newMachine(t, other),
-			"checkpoint":                         replacing(longer, "/checkpoint", signed[:bytes.LastIndex(signed, []byte("\u2014"))]),
+			fork:                                 newMachine(t, other),
+			"NOT VERIFIED": replacing(longer, "/checkpoint",
+				signed[:bytes.LastIndex(signed, []byte("\u2014"))]),
+			"a web page answers": replacing(longer, "/checkpoint", []byte("<html>Sign in</html>")),
+			"within a minute":    busy,
 		} {
-			p := mustStart(t, node, l, seen)
-			refused, code := strings.Join(report(t, p).Refused, "\n"), ask(p, "/v1/verdicts").Code
-			if (refused == "") != (want == "") || !strings.Contains(refused, want) || (code == http.StatusOK) != (want == "") {
-				t.Errorf("want %q: status %d, refused %q", want, code, refused)
+			node := &machine{mux: seen}
+			show := func(h http.Handler, pause time.Duration) {
+				node.mu.Lock()
+				node.mux = h
+				node.mu.Unlock()
+				time.Sleep(pause)
 			}
-		}
-		if _, _, err := start(t, newMachine(t, next), next, seen); err == nil {
-			t.Error("another network's checkpoint is taken for this one's")
+			p := start(t, node, l)
+			show(shown, 130*time.Second)
+			warnings, list := strings.Join(report(t, p).Warnings(), "\n"), get[view.VerdictList](t, p, "/v1/verdicts")
+			if !strings.Contains(warnings, want) || !isRed(t, p) || len(list.Verdicts) != 1 ||
+				ask(p, "/v1/verdicts").Header().Get("X-Truceline-Problem") == "" ||
+				ask(p, "/healthz").Code == http.StatusOK {
+				t.Errorf("want %q: %d verdicts, and the warnings %q", want, len(list.Verdicts), warnings)
+			}
+			if show(longer, 5*time.Second); isRed(t, p) != (want == fork) {
+				t.Errorf("after %q: %q", want, report(t, p).Warnings())
+			}
 		}
 	})
 }
 
-// Would catch an observer that stays on a replaced ledger, that misses a correction under the successor, or whose
-// stream misses a verdict.
+// Would catch a mirror that stays on a replaced ledger, that misses a correction under the successor, or whose stream
+// misses a verdict or outlasts its accord.
 func TestRunsThroughAChangeOfAccord(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		old, next := twoAccords()
 		time.Sleep(24*time.Hour - time.Minute)
 		breach := old.judge("B", nil)
+		old.count(time.Now())
 		node := newMachine(t, old)
-		p, events := mustStart(t, node, old, nil), httptest.NewRecorder()
-		ctx, end := context.WithCancel(t.Context())
-		go p.ServeHTTP(events, httptest.NewRequestWithContext(ctx, http.MethodGet, "/v1/stream", http.NoBody))
+		p, events, ended := start(t, node, old), httptest.NewRecorder(), make(chan struct{})
+		go func() {
+			defer close(ended)
+			p.ServeHTTP(events, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v1/stream", http.NoBody))
+		}()
 		synctest.Wait()
 
 		late := old.judge("A", nil)
@@ -133,45 +150,69 @@ func TestRunsThroughAChangeOfAccord(t *testing.T) {
 		}
 
 		withdrawal := next.withdraw(breach, old.Net.Digest)
+		next.count(time.Now())
 		node.run(t, old, next)
 		time.Sleep(5 * time.Second)
-		end()
-		synctest.Wait()
+		<-ended
 		list, v := get[view.VerdictList](t, p, "/v1/verdicts"), get[view.Verdict](t, p, "/v1/verdicts/"+breach.String())
-		if len(list.Verdicts) != 1 || list.EarlierAccord != old.Net.Digest || report(t, p).Trusted != old.Net.Digest {
+		if len(list.Verdicts) != 1 || list.EarlierAccord != old.Net.Digest || report(t, p).Trusted != old.Net.Digest ||
+			isRed(t, p) {
 			t.Errorf("after the change: %+v", list)
 		}
 		if !v.Withdrawn || v.WithdrawnLater == nil || *v.WithdrawnLater != (view.LaterSuccessor{Accord: next.Net.Digest, Verdict: withdrawal}) {
 			t.Errorf("the earlier breach: %+v", v)
 		}
-		if got := events.Body.String(); strings.Count(got, "data: ") != 2 || !strings.Contains(got, late.String()) ||
-			!strings.Contains(got, withdrawal.String()) {
+		if got := events.Body.String(); strings.Count(got, "data: ") != 1 || !strings.Contains(got, late.String()) {
 			t.Errorf("the stream is\n%s", got)
 		}
 
-		// A new member's node lacks the earlier ledger, and cannot say that an id is unknown.
-		p = mustStart(t, newMachine(t, next), next, nil)
-		if r, code := report(t, p), ask(p, "/v1/verdicts/"+breach.String()).Code; r.Whole.Until == 0 || r.Refused != nil || code != http.StatusBadGateway {
+		// A new member's node may lack the earlier ledger. That is no lie, but leaves the earlier days without a count.
+		p = start(t, newMachine(t, next), next)
+		if r, code := report(t, p), ask(p, "/v1/events?from=1999-12-31").Code; r.Whole.Until == 0 ||
+			r.Warnings() != nil ||
+			code != http.StatusServiceUnavailable {
 			t.Errorf("without the earlier ledger: status %d, %+v", code, r)
 		}
 	})
 }
 
-// Would catch an observer that leaves the trusted accord because an earlier accord's ledger names another successor.
+// Would catch a mirror that leaves the trusted accord because an earlier accord's ledger names another successor.
 func TestEarlierKeysNameNoRival(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		old, next := twoAccords()
 		rival := newLog(treatytest.NextOf(old.Fixture, next.Net.Accord.Founded.Add(time.Minute), old.Net.Nations(), nil))
 		old.name(rival)
 		time.Sleep(48 * time.Hour)
-		p := mustStart(t, newMachine(t, old, rival, next), next, nil)
+		p := start(t, newMachine(t, old, rival, next), next)
 		if got := get[view.Network](t, p, "/v1/network").Accord; got != next.Net.Digest {
 			t.Errorf("it shows accord %s", got.Short())
 		}
 	})
 }
 
-// Would catch a claim of post-quantum protection that the observer has not verified.
+// Would catch a mirror that takes the beginning of a replaced ledger for all of it, although the successor has anchored
+// a later verdict.
+func TestAnchorBindsTheEarlierLedger(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		old, next := twoAccords()
+		time.Sleep(48 * time.Hour)
+		old.count(time.Now())
+		cut := *old
+		old.judge("B", nil)
+		tree := must(postquantum.PeekTree(old.checkpoint()))
+		next.entries = append(next.entries, next.Net.AnchoredEntry(&treaty.Anchored{Anchor: treaty.Anchor{
+			Earlier: treaty.EarlierAccord{Digest: old.Net.Digest}, Size: uint64(tree.N), Root: treaty.Hash(tree.Hash),
+		}}))
+		next.count(time.Now())
+		for _, earlier := range []*log{old, &cut} {
+			if p := start(t, newMachine(t, earlier, next), next); isRed(t, p) != (earlier == &cut) {
+				t.Errorf("with %d entries: %+v", len(earlier.entries), report(t, p))
+			}
+		}
+	})
+}
+
+// Would catch a claim of post-quantum protection that the mirror has not verified.
 func TestProtectionIsVerified(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLog(treatytest.NewWith(4, pqtest.AddKeys))
@@ -180,16 +221,21 @@ func TestProtectionIsVerified(t *testing.T) {
 		node := newMachine(t, l)
 		c := get[view.Checkpoint](t, node, "/v1/checkpoint")
 		with := func(note []byte) http.Handler {
-			return mustStart(t, replacing(node, "/v1/post-quantum/checkpoint", note), l, nil)
+			return start(t, replacing(node, "/v1/post-quantum/checkpoint", note), l)
 		}
 		for name, note := range map[string][]byte{
-			"no note":              nil,
-			"Ed25519 cosignatures": []byte(c.Note),
-			"an earlier tree":      pqtest.Note(l.Net, before.Size, before.Root),
-			"another tree":         pqtest.Note(l.Net, c.Size, treaty.HashOf(nil)),
+			"no note":         nil,
+			"an earlier tree": pqtest.Note(l.Net, before.Size, before.Root),
 		} {
 			if v := get[view.Verdict](t, with(note), at); v.Protection != view.PostQuantumPending || v.Links.PostQuantumProof != "" {
 				t.Errorf("%s: %q with links %+v", name, v.Protection, v.Links)
+			}
+		}
+		for name, note := range map[string][]byte{
+			"Ed25519 cosignatures": []byte(c.Note), "another tree": pqtest.Note(l.Net, c.Size, treaty.HashOf(nil)),
+		} {
+			if p := with(note); !isRed(t, p) || ask(p, "/v1/post-quantum/checkpoint").Code == http.StatusOK {
+				t.Errorf("%s: %+v", name, report(t, p))
 			}
 		}
 		p, keys := with(pqtest.Note(l.Net, c.Size, c.Root)), must(postquantum.NewLog(l.Net))

@@ -1,4 +1,4 @@
-package observer_test
+package mirror_test
 
 import (
 	"errors"
@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"truceline/cli/internal/client"
-	"truceline/cli/internal/observer"
+	"truceline/cli/internal/mirror"
 	"truceline/treaty/treatytest"
 )
 
@@ -18,10 +18,10 @@ func TestOpensOnlyTheNamedAccord(t *testing.T) {
 	cl := &client.Client{
 		Base: &url.URL{Scheme: "http", Host: "node.example"}, HTTP: &http.Client{Transport: direct{node}},
 	}
-	if _, err := observer.Open(t.Context(), cl, own.Net.Digest); err != nil {
+	if _, err := mirror.Locate(t.Context(), cl.File, own.Net.Digest); err != nil {
 		t.Errorf("the node's own accord: %v", err)
 	}
-	if _, err := observer.Open(t.Context(), cl, trusted.Net.Digest); !errors.Is(err, observer.ErrNotServed) {
+	if _, err := mirror.Locate(t.Context(), cl.File, trusted.Net.Digest); !errors.Is(err, mirror.ErrNotServed) {
 		t.Errorf("another accord: %v", err)
 	}
 }

@@ -1,21 +1,29 @@
-package observer_test
+package mirror_test
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
-	"truceline/cli/internal/observer"
+	"truceline/cli/internal/mirror"
+	"truceline/cli/internal/term"
+	"truceline/cli/internal/verdict"
 	"truceline/consensus/ledger"
+	"truceline/internal/kv"
+	"truceline/internal/postquantum"
 	"truceline/node/observe"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -59,6 +67,7 @@ var provenVerdict = sync.OnceValue(func() treaty.Verdict { return *treatytest.Ne
 func (l *log) judge(party treaty.Party, change func(*treaty.Verdict)) treaty.Hash {
 	v := provenVerdict()
 	v.Party, v.Summary = party, "Mortar fire by party "+string(party)+"."
+	v.LedgerTime = treaty.TimeOf(time.Now())
 	v.Incident = l.record("AUT", &treaty.Incident{
 		Time: v.Time, Class: v.Class, Cites: treaty.NewCites([]treaty.Ref{{Seal: treaty.HashOf([]byte("seal"))}}),
 	}).ID
@@ -80,30 +89,43 @@ func (l *log) withdraw(id, earlier treaty.Hash) treaty.Hash {
 // name adds the entry that names a successor.
 func (l *log) name(next *log) { l.entries = append(l.entries, l.LinkTo(next.Fixture).Entry) }
 
-// serve returns a node's public API over the entries so far.
-func (l *log) serve(t *testing.T) http.Handler {
-	quiet := slog.New(slog.DiscardHandler)
-	saved := must(ledger.NewSaved(quiet))
-	t.Cleanup(func() { saved.DB().Close() })
-	if err := saved.Append(l.entries); err != nil {
-		t.Fatal(err)
-	}
+// count adds an hourly count, which shows that the ledger was alive at a time.
+func (l *log) count(at time.Time) {
+	l.entries = append(l.entries, l.Net.HourlyCountEntry(&treaty.HourlyCount{
+		LedgerTime: treaty.TimeOf(at),
+		Exercise:   true,
+	}))
+}
+
+func (l *log) checkpoint() []byte {
 	checkpoint, _ := l.Ledger(l.entries)
-	saved.Seal(checkpoint, l.Net.Accord.Founded)
-	server := must(observe.New(observe.Config{
-		Net: l.Net, Ledger: saved, DB: saved.DB(), Founding: l.Founding(), Log: quiet, Gatherer: prometheus.NewRegistry(),
-		PerSecond: 1 << 20, Network: func() view.Network { return view.DescribeLog(l.Net, saved) },
+	return checkpoint
+}
+
+// serve returns a node's public API over the entries so far.
+func (l *log) serve(t *testing.T, chain *observe.Chain) *observe.Server {
+	fail := func(err error) { t.Error(err) }
+	db, checkpoint := must(kv.OpenCache("", fail)), l.checkpoint()
+	t.Cleanup(func() { db.Close() })
+	saved := must(ledger.OpenSaved(db, l.Net, fail))
+	must(0, saved.Append(l.entries, must(postquantum.PeekTree(checkpoint)).Hash, checkpoint))
+	must(0, saved.Seal(checkpoint))
+	server := must(chain.New(observe.Config{
+		Net: l.Net, Ledger: saved, DB: db, Founding: l.Founding(), Log: slog.New(slog.DiscardHandler),
+		Gatherer: prometheus.NewRegistry(), PerSecond: 1 << 20,
+		Network: func() view.Network { return view.DescribeLog(l.Net, saved) },
 	}))
 	if err := server.Index.CatchUp(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	return server.Handler()
+	chain.Add(server)
+	return server
 }
 
 // A machine is a node with some accords, of which the last is in force.
 type machine struct {
 	mu  sync.Mutex
-	mux *http.ServeMux
+	mux http.Handler
 }
 
 func newMachine(t *testing.T, logs ...*log) *machine {
@@ -114,12 +136,9 @@ func newMachine(t *testing.T, logs ...*log) *machine {
 
 // run replaces the machine's logs.
 func (m *machine) run(t *testing.T, logs ...*log) {
-	mux := http.NewServeMux()
-	for i, l := range logs {
-		h, below := l.serve(t), "/accords/"+l.Net.Digest.String()
-		if mux.Handle(below+"/", http.StripPrefix(below, h)); i == len(logs)-1 {
-			mux.Handle("/", h)
-		}
+	chain, mux := new(observe.Chain), http.Handler(nil)
+	for _, l := range logs {
+		mux = chain.Handler(l.serve(t, chain))
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -142,41 +161,42 @@ func (d direct) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
-// start runs an observer that trusts the given log's accord, and has seen a checkpoint of it unless `seen` is nil. It
-// returns once the observer has had time to read. The caller must run in a synctest bubble.
-func start(t *testing.T, node http.Handler, trusted *log, seen []byte) (p *observer.Page, stop func(), err error) {
+// configOf returns the arguments for a mirror of a node that trusts the given log's accord. The copy is in memory, as
+// that of a members' ledger is.
+func configOf(node http.Handler, trusted *log) (cfg mirror.Config, err error) {
 	cl := &client.Client{Base: &url.URL{Scheme: "http", Host: "node.example"}, HTTP: &http.Client{Transport: direct{node}}}
-	cfg := observer.Config{Trusted: trusted.Net.Digest, Memory: func(a observer.Accord) (m observer.Memory, _ error) {
-		if a.Net.Digest == trusted.Net.Digest {
-			m.Seen = seen
-		}
-		return m, nil
-	}}
-	if cfg.Accord, err = observer.Open(t.Context(), cl, trusted.Net.Digest); err == nil {
-		cfg.Accord, err = cfg.Accord.Reach(t.Context(), treaty.Hash{})
-	}
-	if err == nil {
-		p, err = observer.New(cfg)
-	}
-	if err != nil {
-		return nil, func() {}, err
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	var running sync.WaitGroup
-	running.Go(func() { p.Run(ctx) })
-	stop = func() { cancel(); running.Wait() }
-	t.Cleanup(stop)
-	time.Sleep(time.Second / 2)
-	return p, stop, nil
+	cfg = mirror.Config{Node: cl.File, Address: cl.Base.String(), Members: true, Forgetful: true, Notes: io.Discard}
+	cfg.Named, err = mirror.Locate(context.Background(), cl.File, trusted.Net.Digest)
+	return cfg, err
 }
 
-func mustStart(t *testing.T, node http.Handler, trusted *log, seen []byte) *observer.Page {
-	t.Helper()
-	p, _, err := start(t, node, trusted, seen)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return p
+// start runs a mirror as truceline observe does, and returns once that has had time to read. The caller must run in a
+// synctest bubble.
+func start(t *testing.T, node http.Handler, trusted *log) *mirror.Mirror {
+	m := must(mirror.Open(must(configOf(node, trusted))))
+	var running sync.WaitGroup
+	running.Go(func() { _ = m.Run(t.Context()) })
+	t.Cleanup(func() { running.Wait(); m.Close() })
+	time.Sleep(time.Second / 2)
+	return m
+}
+
+// run runs a command on verdicts. `notes` has its standard error on one line.
+func run(t *testing.T, args ...string) (code int, out, notes string) {
+	var stdout, stderr bytes.Buffer
+	app := term.NewApp(&ucli.App{Name: "truceline", Commands: []*ucli.Command{
+		verdict.Command(),
+		verdict.ReportCommand(),
+	}})
+	code = term.Run(t.Context(), app, args, strings.NewReader(""), &stdout, &stderr)
+	return code, stdout.String(), strings.Join(strings.Fields(stderr.String()), " ")
+}
+
+// listen serves a node on this machine, and returns its address.
+func listen(t *testing.T, node http.Handler) string {
+	server := httptest.NewServer(node)
+	t.Cleanup(server.Close)
+	return server.URL
 }
 
 func ask(h http.Handler, path string) *httptest.ResponseRecorder {
@@ -194,9 +214,19 @@ func get[T any](t *testing.T, h http.Handler, path string) (v T) {
 	return v
 }
 
-func report(t *testing.T, h http.Handler) observer.Report {
+func report(t *testing.T, h http.Handler) *view.Checked {
 	t.Helper()
-	return get[struct{ Checked observer.Report }](t, h, "/v1/network").Checked
+	return get[view.Network](t, h, "/v1/network").Checked
+}
+
+// isRed reports whether a browser that opens a list of verdicts sees a warning, or is sent to a page that has one.
+func isRed(t *testing.T, h http.Handler) bool {
+	w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/verdicts", http.NoBody)
+	r.Header.Set("Accept", "text/html")
+	if h.ServeHTTP(w, r); w.Code == http.StatusFound {
+		return report(t, h).Warnings() != nil
+	}
+	return strings.Contains(w.Body.String(), `class="problem"`)
 }
 
 // twoAccords returns the logs of an accord and of its successor, which takes over after a day of synctest's clock.

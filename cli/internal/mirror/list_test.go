@@ -1,17 +1,12 @@
-package observer_test
+package mirror_test
 
 import (
-	"bytes"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"strings"
 	"testing"
 	"time"
 
-	ucli "github.com/urfave/cli/v2"
-
-	"truceline/cli/internal/verdict"
 	"truceline/internal/liar"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -53,22 +48,48 @@ func TestListFollowsTheLink(t *testing.T) {
 		{unlinked, "", "--policy", "old.cbor", earlier, "VERIFIED: all 1 verdicts"},
 		{unlinked, atNext, "--policy", "old.cbor", "", "no verified link leads"},
 	} {
-		var out, notes bytes.Buffer
-		server := httptest.NewServer(x.node)
-		app := &ucli.App{
-			Commands: []*ucli.Command{verdict.Command()}, Writer: &out, ErrWriter: &notes,
-			ExitErrHandler: func(*ucli.Context, error) {},
+		code, out, notes := run(t, "verdict", "list", "--from", listen(t, x.node)+x.below, x.flag, x.value,
+			"--checkpoint", t.TempDir()+"/seen")
+		if (code == 0) != (x.id != "") || !strings.Contains(out, x.id) || !strings.Contains(notes, x.says) {
+			t.Errorf("case %d:\n%s%s", i, out, notes)
 		}
-		err := app.RunContext(t.Context(), []string{
-			"truceline", "verdict", "list", "--from", server.URL + x.below, x.flag, x.value, "--checkpoint", t.TempDir() + "/seen",
-		})
-		server.Close()
-		if err != nil {
-			notes.WriteString(err.Error())
+	}
+}
+
+// Would catch a reader's own mistake that is reported as a failed verification, and so blamed on the node.
+func TestMistakesAreTheReaders(t *testing.T) {
+	t.Chdir(t.TempDir())
+	l := newLog(treatytest.New(4))
+	must(0, os.WriteFile("founding.cbor", l.Founding(), 0o644))
+	node, hex, words := listen(t, newMachine(t, l)), l.Net.Digest.String(), l.Net.Digest.Spoken()
+	portal := listen(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_,
+			_ = w.Write([]byte("<html>"))
+	}))
+	mistyped := func(s string, i int, a, b string) string {
+		if s[i:i+1] == a {
+			a = b
 		}
-		said := strings.Join(strings.Fields(notes.String()), " ")
-		if (err == nil) != (x.id != "") || !strings.Contains(out.String(), x.id) || !strings.Contains(said, x.says) {
-			t.Errorf("case %d:\n%s%s", i, &out, &notes)
+		return s[:i] + a + s[i+1:]
+	}
+	for _, x := range []struct {
+		from, flag, value string
+		code              int
+		says              string
+	}{
+		{node, "--fingerprint", mistyped(hex, 41, "0", "1"), 2, "compare group 11"},
+		{node, "--fingerprint", mistyped(words, 6, "b", "d"), 2, "compare group 2"},
+		{node, "--fingerprint", hex[1:], 2, "want 16 groups"},
+		{node, "--policy", "", 2, "give either"},
+		{node + "/accords/" + hex[1:], "--fingerprint", hex, 2, "64 characters"},
+		{node + "/verify", "--fingerprint", hex, 3, "no node answers"},
+		{node + "/verify", "--policy", "founding.cbor", 3, "no node answers"},
+		{portal, "--fingerprint", hex, 3, "sign in"},
+		{portal, "--policy", "founding.cbor", 3, "sign in"},
+	} {
+		code, _, notes := run(t, "verdict", "list", "--from", x.from, x.flag, x.value)
+		if code != x.code || !strings.Contains(notes, x.says) || strings.Contains(notes, "VERIFIED") {
+			t.Errorf("%v: exit code %d: %s", x, code, notes)
 		}
 	}
 }
