@@ -135,11 +135,6 @@ func (j *Judge) Ask(at treaty.Position, did treaty.Conduct, docket *treaty.Docke
 	return j.judge.Ask(at, did, docket)
 }
 
-// AskLanding returns did.Landing for [Judge.Ask], for a round that flies from one position to another at time t.
-func (j *Judge) AskLanding(from, to treaty.Position, t treaty.Time) treaty.Landing {
-	return j.judge.AskLanding(from, to, t)
-}
-
 // Basis returns the basis of the verdict that would follow from an assessment.
 func (j *Judge) Basis(a *treaty.Assessment) treaty.Basis {
 	return j.policy.BasisOf(a.Finding, a.Flight)

@@ -15,14 +15,3 @@ func (j *Judge) Ask(at treaty.Position, did treaty.Conduct, docket *treaty.Docke
 	charges := j.rules.Weigh(&did, docket)
 	return charges, j.rules.Explain(&did, charges)
 }
-
-// AskLanding returns the landing of a hypothetical round that radars track from one exact position to another.
-func (j *Judge) AskLanding(from, to treaty.Position, t treaty.Time) treaty.Landing {
-	f := ground.NewFrame(to)
-	m := j.atlas.At(&f, t)
-	hit, _ := m.Zones(ground.Vec{}, 0)
-	if m.Depth(f.Local(from), 0) > 0 == (m.Depth(ground.Vec{}, 0) > 0) {
-		return treaty.Landing{Missed: j.rules.Sites()}
-	}
-	return treaty.Landing{Crossed: treaty.CrossingTracked, Hit: hit, Missed: j.rules.Sites().Without(hit)}
-}

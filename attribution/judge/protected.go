@@ -3,10 +3,12 @@ package judge
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"truceline/attribution/event"
+	"truceline/attribution/num"
 	"truceline/attribution/sound"
 	"truceline/treaty"
 )
@@ -14,7 +16,7 @@ import (
 // A site is a protected zone that a clause on fire names. A round has hit it on one of these proofs:
 //
 //   - the tracks of two honest nations end inside, with their whole error;
-//   - the track of one honest nation ends inside, and so does every heard blast that fits the track;
+//   - every heard blast that fits the tracks of one honest nation lies inside;
 //   - the round was heard to land, and every blast across the line that it could have caused lies inside.
 
 // siteFinding is what an examination has found of the sites near a round's landing.
@@ -31,24 +33,31 @@ func (q *examination) zonesAround(centre treaty.Position, radiusM float64) (cont
 	return containing.Intersect(sites), touching.Intersect(sites)
 }
 
-// sitesByTracks returns the sites for which the test holds on all tracks of the given number of honest nations.
-func (q *examination) sitesByTracks(
-	tracks []sound.Track, honest int, test func(sound.Track) treaty.ZoneSet,
-) (proven treaty.ZoneSet) {
-	sites, failed := q.judge.rules.Sites(), map[treaty.Nation]treaty.ZoneSet{}
-	var nations []treaty.Nation
+// zonesOfTracks returns the sites that contain the ends of all the tracks, and those that contain any. Each end has the
+// given share of its error.
+func (q *examination) zonesOfTracks(tracks []sound.Track, share float64) (containing, touching treaty.ZoneSet) {
+	containing = q.judge.rules.Sites()
 	for _, t := range tracks {
-		nations = union(nations, []treaty.Nation{t.Nation})
+		in, on := q.zonesAround(t.Landing, num.Mul(share, landingErrorM(q.located, t)))
+		containing, touching = containing.Intersect(in), touching.Union(on)
 	}
-	if q.watch.Honest(nations) < honest {
-		return proven
+	return containing, touching
+}
+
+// sitesByTracks applies a test to each nation's tracks of the shot. It returns the sites that the test gives for at
+// least the given number of honest nations.
+func (q *examination) sitesByTracks(honest int, test func([]sound.Track) treaty.ZoneSet) (proven treaty.ZoneSet) {
+	byNation := map[treaty.Nation][]sound.Track{}
+	for _, t := range q.located.Tracks() {
+		byNation[t.Nation] = append(byNation[t.Nation], t)
 	}
-	for _, t := range tracks {
-		failed[t.Nation] = failed[t.Nation].Union(sites.Without(test(t)))
+	nations, passed := slices.Sorted(maps.Keys(byNation)), map[treaty.Nation]treaty.ZoneSet{}
+	for _, k := range nations {
+		passed[k] = test(byNation[k])
 	}
 	for i := range q.judge.accord.Zones {
-		hasFailed := func(k treaty.Nation) bool { return failed[k].Has(i) }
-		if sites.Has(i) && q.watch.Honest(slices.DeleteFunc(slices.Clone(nations), hasFailed)) >= honest {
+		hasFailed := func(k treaty.Nation) bool { return !passed[k].Has(i) }
+		if q.watch.Honest(slices.DeleteFunc(slices.Clone(nations), hasFailed)) >= honest {
 			proven.Add(i)
 		}
 	}
@@ -57,26 +66,23 @@ func (q *examination) sitesByTracks(
 
 // sitesInReach returns the sites of which the shot's tracks end clear, and the others that the evidence may yet show
 // the round to have hit.
-func (q *examination) sitesInReach(shot *sound.Shot) (missed, open treaty.ZoneSet) {
+func (q *examination) sitesInReach() (missed, open treaty.ZoneSet) {
 	sites := q.judge.rules.Sites()
 	if sites.IsEmpty() {
 		return missed, open
 	}
-	var touched treaty.ZoneSet
-	isClear := func(t sound.Track) treaty.ZoneSet {
-		_, touching := q.zonesAround(t.Landing, landingErrorM(shot, t))
+	clearOf := func(tracks []sound.Track) treaty.ZoneSet {
+		_, touching := q.zonesOfTracks(tracks, 1)
 		return sites.Without(touching)
 	}
-	tracks := shot.Tracks()
-	for _, t := range tracks {
-		touched = touched.Union(sites.Without(isClear(t)))
-	}
-	missed = q.sitesByTracks(tracks, event.Backing, isClear).Union(q.sitesByTracks(tracks, 1, isClear).Without(touched))
-	_, inRange := q.zonesAround(shot.Places[0].Position, longestRoundRangeM)
-	return missed, inRange.Union(touched).Without(missed)
+	untouched := clearOf(q.located.Tracks())
+	missed = q.sitesByTracks(event.Backing, clearOf).Union(q.sitesByTracks(1, clearOf).Intersect(untouched))
+	_, inRange := q.zonesAround(q.located.Places[0].Position, longestRoundRangeM)
+	return missed, inRange.Union(sites.Without(untouched)).Without(missed)
 }
 
-// sitesHit returns those of the open sites in which a party's round is proven to have landed.
+// sitesHit returns those of the open sites in which a party's round is proven to have landed. c is the shot's outcome
+// if it has hit none.
 func (q *examination) sitesHit(c *outcome, crossed treaty.Crossing, open treaty.ZoneSet) (hit treaty.ZoneSet) {
 	switch {
 	case open.IsEmpty():
@@ -84,24 +90,33 @@ func (q *examination) sitesHit(c *outcome, crossed treaty.Crossing, open treaty.
 		mayBeLanding := func(e *event.Event) bool { return q.isInReach(e, isHowitzer(c)) && !q.isOthersBlast(e) }
 		hit = q.sitesOfBlasts(open, landing{party: c.party}, mayBeLanding)
 	case crossed == treaty.CrossingTracked:
-		tracks := c.shot.Tracks()
-		hit = q.sitesByTracks(tracks, event.Backing, func(t sound.Track) treaty.ZoneSet {
-			containing, _ := q.zonesAround(t.Landing, landingErrorM(c.shot, t))
-			return containing
-		}).Intersect(open)
-		if q.context.Early { // further blasts may fit the tracks
-			break
+		hit = q.sitesByTracks(event.Backing, func(tracks []sound.Track) treaty.ZoneSet {
+			containing, _ := q.zonesOfTracks(tracks, 1)
+			return containing.Intersect(open)
+		})
+		if rest := open.Without(hit); !q.context.Early { // until then, further blasts may fit the tracks
+			hit = hit.Union(q.sitesByTracks(1, func(tracks []sound.Track) treaty.ZoneSet {
+				return q.sitesOfTrackedBlasts(c, tracks, rest)
+			}))
 		}
-		rest := open.Without(hit)
-		hit = hit.Union(q.sitesByTracks(tracks, 1, func(t sound.Track) treaty.ZoneSet {
-			containing, _ := q.zonesAround(t.Landing, 0)
-			return q.sitesOfBlasts(containing.Intersect(rest), landing{party: c.party, predicted: true}, fitsTrack(c.shot, t))
-		}))
 	}
 	if q.sites.hit = hit; crossed != 0 {
 		q.sites.doubtful = open.Without(hit)
 	}
 	return hit
+}
+
+// sitesOfTrackedBlasts returns those of the given sites that contain every blast which fits one of the tracks.
+func (q *examination) sitesOfTrackedBlasts(c *outcome, tracks []sound.Track, sites treaty.ZoneSet) treaty.ZoneSet {
+	// A track can end a kilometre from the impact, so the blast decides. But the site's holder can stage a blast, which
+	// must not turn a lawful shot into a breach.
+	if c.finding != treaty.Breach || c.clause.Act != treaty.ActFire {
+		containing, _ := q.zonesOfTracks(tracks, 0)
+		sites = sites.Intersect(containing)
+	}
+	return q.sitesOfBlasts(sites, landing{party: c.party, predicted: true}, func(e *event.Event) bool {
+		return slices.ContainsFunc(tracks, func(t sound.Track) bool { return fitsTrack(c.shot, t)(e) })
+	})
 }
 
 // sitesOfBlasts returns those of the given sites that contain every blast which may be the landing of a party's round.
@@ -116,7 +131,9 @@ func (q *examination) sitesOfBlasts(sites treaty.ZoneSet, l landing, fits func(*
 		return sites
 	}
 	for _, b := range q.neighbours() {
-		if (l.predicted || !b.fired && b.holder != l.party) && fits(b.Event) {
+		// A few stray arrivals can make a blast, so one that is no clear impact must be found without any e nations.
+		if !sites.IsEmpty() && (l.predicted || !b.fired && b.holder != l.party) && fits(b.Event) &&
+			(b.landed || q.isLanding(landing{b.Event, l.party, true})) {
 			narrow(b.Event)
 		}
 	}

@@ -19,7 +19,7 @@ func (q *examination) followRound(base outcome, shot *event.Event) outcome {
 	if !isHeavy(&base) || !hasNotices && q.judge.rules.Sites().IsEmpty() {
 		return base
 	}
-	missed, open := q.sitesInReach(base.shot)
+	missed, open := q.sitesInReach()
 	suppose := func(crossed treaty.Crossing, hit treaty.ZoneSet) outcome {
 		return q.judgeShot(base.shot, premise{landing: treaty.Landing{Crossed: crossed, Hit: hit, Missed: missed}})
 	}
@@ -86,7 +86,11 @@ func (q *examination) mayHaveCrossed(c *outcome) bool {
 	case len(c.shot.TrackersOverLine(false)) > 0 || len(q.landingTrackers(c)) > 0:
 		return true
 	}
-	return !q.trackedToOwnGround(c) && (q.heardLanding(c.party, isHowitzer(c)) || q.round.Fired)
+	impacts := q.impacts(func(e *event.Event) bool {
+		return e.Impact && (q.isInReach(e, true) || q.isInReach(e, false)) && !q.isOthersBlast(e)
+	})
+	isLanding := func(e *event.Event) bool { return q.isLanding(landing{e, c.party, false}) }
+	return !q.trackedToOwnGround(c) && slices.ContainsFunc(impacts, isLanding)
 }
 
 // explainRound says what the examination has found of the shot's round, or returns "" if nothing depended on it.

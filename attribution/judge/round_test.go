@@ -111,6 +111,7 @@ func TestProtectedSite(t *testing.T) {
 		{name: "and heard there", play: heard(2, 0), edgeM: 180, want: hit, explained: `heard to land in`},
 		{name: "not yet heard there", play: tracked(4), edgeM: 180, early: true, want: open},
 		{name: "tracked in, and heard outside", play: heard(4, 170), edgeM: 100, want: general},
+		{name: "tracked outside, and heard inside", play: heard(3, -170), edgeM: -60, want: hit},
 		{name: "tracked past it", play: tracked(3), edgeM: -1500, early: true, want: general},
 		{name: "fired from it", play: tracked(3), edgeM: 1000, atGun: true, early: true, want: general},
 		{name: "heard", play: heard(0, 0), edgeM: 500, want: hit, explained: `"Waterworks", at 48.0`},
@@ -123,6 +124,7 @@ func TestProtectedSite(t *testing.T) {
 		{name: "moratorium, tracked", play: tracked(3), edgeM: 1000, moratorium: true, want: "BREACH 1"},
 		{name: "moratorium, tracked past", play: tracked(3), edgeM: -1500, moratorium: true, want: "NO_BREACH"},
 		{name: "moratorium, a liar's track past", play: tracked(1), edgeM: -1500, moratorium: true, want: "INCONCLUSIVE"},
+		{name: "moratorium, tracked outside", play: heard(3, -170), edgeM: -60, moratorium: true, want: "INCONCLUSIVE"},
 		{name: "moratorium, heard", play: heard(0, 0), edgeM: 1000, moratorium: true, want: "INCONCLUSIVE"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -161,6 +163,7 @@ func TestAnnouncedFire(t *testing.T) {
 		name                   string
 		trackers               int
 		lands, early, presence bool
+		soonerS                float64 // than a mortar's round can land
 		span                   time.Duration
 		want                   string
 	}{
@@ -170,13 +173,14 @@ func TestAnnouncedFire(t *testing.T) {
 		{name: "tracked by one nation", trackers: 1, span: time.Hour, want: "INCONCLUSIVE"},
 		{name: "a liar tracks a coincidence", trackers: 1, lands: true, span: time.Hour, want: "INCONCLUSIVE"},
 		{name: "heard", lands: true, span: time.Hour, want: "INCONCLUSIVE"},
+		{name: "heard, if it was a gun", lands: true, soonerS: 24, span: time.Hour, want: "INCONCLUSIVE"},
 		{name: "heard where weapons are banned", lands: true, presence: true, span: time.Hour, want: "INCONCLUSIVE"},
 		{name: "heard under a wide notice", lands: true, span: 7 * time.Hour, want: "BREACH 1.2"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newShelling()
 			if s.fire(0, c.trackers); c.lands {
-				s.land(0, 0)
+				s.land(-c.soonerS, 0)
 			}
 			j := testAssessor(4, func(a *treaty.Accord) {
 				exceptAirDefence(a)
