@@ -89,6 +89,7 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 			a.Clauses = append(a.Clauses, crossing)
 		}
 	}
+	t.protectSites(a)
 	// Consultations require every member to have a government key with which to answer.
 	if !slices.ContainsFunc(a.Members, func(m treaty.Member) bool { return !hasGovernment(m) }) {
 		t.GuaranteeTerms.Fill(a)
@@ -187,17 +188,6 @@ func (t *Terms) forbidFlights(a *treaty.Accord) {
 	strikes := add("7", treaty.ActStrike, 4, "No strike on the other side.")
 	if a.Policy.PresumesStrikes() {
 		strikes.By = treaty.ByOrigin
-	}
-	var protected []string
-	for _, z := range t.ProtectedZones {
-		protected = append(protected, z.ID)
-		a.Zones = append(a.Zones, treaty.Zone{
-			ID: z.ID, Name: z.Name, Kind: treaty.ZoneProtected, From: a.Founded, Ring: t.ring(z.Side, z.AlongKm, z.DepthKm),
-		})
-	}
-	slices.SortFunc(a.Zones, func(a, b treaty.Zone) int { return cmp.Compare(a.ID, b.ID) })
-	if len(protected) > 0 {
-		add("7.1", treaty.ActStrike, 5, "No strike on a protected site.").Zones = slices.Sorted(slices.Values(protected))
 	}
 	if t.OpenFor == 0 && t.OpenWithinKm == 0 {
 		return

@@ -4,15 +4,18 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/attribution"
+	"truceline/attribution/ground"
 	"truceline/cli/internal/accord/internal/plan"
 	"truceline/cli/internal/term"
 	"truceline/treaty"
+	"truceline/treaty/lint"
 )
 
 func askFlags() []ucli.Flag {
@@ -23,6 +26,8 @@ func askFlags() []ucli.Flag {
 		&ucli.UintFlag{Name: "calibre", Usage: "its calibre in `MM`; 0: not known"},
 		&ucli.Float64Flag{Name: "lat", Usage: "latitude in `DEGREES`"},
 		&ucli.Float64Flag{Name: "lon", Usage: "longitude in `DEGREES`"},
+		term.Text("lands", "", "`LAT,LON` where the round lands, which decides a clause on a protected zone; "+
+			"with --triggers, where every round lands"),
 		term.Text("at", "", "`TIME`, RFC 3339 (default: when the accord is founded)"),
 		term.Text("owner", "", "the `PARTY` that owns the vehicle, aircraft, munition or forces"),
 		&ucli.BoolFlag{
@@ -40,8 +45,12 @@ func askFlags() []ucli.Flag {
 // accordAsk prints how the rules judge one act at one place, assuming that every fact about the act is certain. It
 // serves drafters of rules, and duty officers who want to understand a verdict.
 func accordAsk(c *ucli.Context) error {
+	lands, err := parsePlace(c.String("lands"))
+	if err != nil {
+		return term.Usagef("--lands: %w", err)
+	}
 	if c.Bool("triggers") {
-		return accordTriggers(c)
+		return accordTriggers(c, lands)
 	}
 	if err := term.ArgCount(c, 1, 1, "one accord file, template or founding document"); err != nil {
 		return err
@@ -69,18 +78,17 @@ func accordAsk(c *ucli.Context) error {
 	if err = errors.Join(err, place.Check()); err != nil {
 		return term.Usagef("%w", err)
 	}
-	if did.Act.NeedsInquiry() && !c.IsSet("class") {
-		class = treaty.ClassVehicle
+	switch possible := lint.ClassesFor(did.Act); {
+	case lands != nil && did.Act != treaty.ActFire:
+		return term.Usagef("--lands is for fire: --lat and --lon give the place of the act %s", did.Act)
+	case slices.ContainsFunc(possible, class.Covers):
+	case !c.IsSet("class"):
+		class = possible[0]
+	case !did.Act.NeedsInquiry():
+		return term.Usagef("sensors never give the class %s for the act %s, only %v; for a shell, use --act fire "+
+			"with --lands", class, did.Act, possible)
 	}
-	weapons := weaponsOf(did.Act, class)
-	for i, k := range weapons {
-		odds := treaty.Whole / treaty.PPB(len(weapons))
-		if i == 0 {
-			odds = treaty.Whole - odds*treaty.PPB(len(weapons)-1)
-		}
-		did.Weapons = append(did.Weapons,
-			treaty.Hypothesis{Class: k, Odds: odds, FromMm: uint32(c.Uint("calibre")), ToMm: uint32(c.Uint("calibre"))})
-	}
+	did.Weapons = weaponsOf(did.Act, class, uint32(c.Uint("calibre")))
 	known := c.String("owner") == ""
 	for x, p := range a.Parties {
 		if string(p.Code) == c.String("owner") {
@@ -95,7 +103,17 @@ func accordAsk(c *ucli.Context) error {
 	if err != nil {
 		return term.BadInput(err)
 	}
+	if lands != nil {
+		side := 0
+		if mapAt(a, place, did.Time).Depth(ground.Vec{}, side) < 0 {
+			side = 1
+		}
+		did.Landing = landingsAt(a, *lands, did.Time)[side]
+	}
 	charges, steps := j.Ask(place, did, noNotices())
+	if lands == nil && slices.ContainsFunc(charges, func(ch treaty.Charge) bool { return ch.Unproven > 0 }) {
+		steps = append(steps, "Add --lands LAT,LON to say where the round lands.")
+	}
 	if did.Act.NeedsInquiry() {
 		steps = append(steps, "Sensors name no party for this act. Only an inquiry can, and --owner assumes its result.")
 	}
@@ -106,6 +124,24 @@ func accordAsk(c *ucli.Context) error {
 		term.Printf(c, "%s\n", term.Printable(s))
 	}
 	return nil
+}
+
+// landingsAt returns, for each party, the landing of a round that radars track from its ground to a place.
+func landingsAt(a *treaty.Accord, place treaty.Position, t treaty.Time) (landings [2]treaty.Landing) {
+	m, sites := mapAt(a, place, t), treaty.NewRules(a).Sites()
+	hit, _ := m.Zones(ground.Vec{}, 0)
+	for side := range landings {
+		landings[side].Missed = sites
+		if m.Depth(ground.Vec{}, side) < 0 {
+			landings[side] = treaty.Landing{Crossed: treaty.CrossingTracked, Hit: hit, Missed: sites.Without(hit)}
+		}
+	}
+	return landings
+}
+
+// mapAt returns the accord's map whose origin is a place.
+func mapAt(a *treaty.Accord, place treaty.Position, t treaty.Time) *ground.Map {
+	return ground.NewAtlas(a).At(new(ground.NewFrame(place)), t)
 }
 
 // noNotices returns a docket in which no notice was filed, and none can arrive any more.
@@ -131,12 +167,18 @@ func networkOfTerms(file string) (*treaty.Network, error) {
 	return net, nil
 }
 
-// weaponsOf returns the weapon classes that a verdict's class may stand for. A verdict on fire has the class LAUNCH if
+// weaponsOf returns the weapons that a verdict's class may stand for. A verdict on fire has the class LAUNCH if
 // the evidence did not identify the kind of heavy weapon (attribution/weapon/classes.go). A node then tests the clauses
 // against each kind of heavy weapon, so `accord ask` must do the same.
-func weaponsOf(act treaty.Act, class treaty.EventClass) []treaty.EventClass {
+func weaponsOf(act treaty.Act, class treaty.EventClass, calibreMm uint32) (weapons []treaty.Hypothesis) {
+	classes := []treaty.EventClass{class}
 	if act == treaty.ActFire && class == treaty.ClassLaunch {
-		return []treaty.EventClass{treaty.ClassArtillery, treaty.ClassMortar, treaty.ClassRocketArtillery}
+		classes = []treaty.EventClass{treaty.ClassArtillery, treaty.ClassMortar, treaty.ClassRocketArtillery}
 	}
-	return []treaty.EventClass{class}
+	n := treaty.PPB(len(classes))
+	for _, k := range classes {
+		weapons = append(weapons, treaty.Hypothesis{Class: k, Odds: treaty.Whole / n, FromMm: calibreMm, ToMm: calibreMm})
+	}
+	weapons[0].Odds += treaty.Whole % n
+	return weapons
 }

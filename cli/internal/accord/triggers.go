@@ -34,8 +34,8 @@ type judged struct {
 }
 
 // accordTriggers prints which of an accord's triggers a series of verdicts would have met. The verdicts come from a
-// node, from files, or from a scenario.
-func accordTriggers(c *ucli.Context) error {
+// node, from files, or from a scenario. Unless `lands` is nil, every round is supposed to land there.
+func accordTriggers(c *ucli.Context, lands *treaty.Position) error {
 	if err := term.ArgCount(c, 1, -1, "one accord file, template or founding document, and verdicts' files if you have any"); err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func accordTriggers(c *ucli.Context) error {
 	var vs []judged
 	switch files := c.Args().Tail(); {
 	case c.String("scenario") != "":
-		net, vs, err = scenarioVerdicts(net, c.String("scenario"))
+		net, vs, err = scenarioVerdicts(net, c.String("scenario"), lands)
 	case len(files) > 0:
 		js, e := VerdictsIn(files)
 		for _, j := range js {
@@ -63,6 +63,9 @@ func accordTriggers(c *ucli.Context) error {
 				}
 			}
 		}
+	}
+	if err == nil && lands != nil && c.String("scenario") == "" {
+		err = supposeLanding(net, vs, lands)
 	}
 	if err != nil {
 		return err
@@ -115,7 +118,9 @@ func replayTriggers(net *treaty.Network, vs []judged) []metTrigger {
 
 // scenarioVerdicts returns the verdicts that an honest network would reach on a scenario's events. It uses the
 // scenario's line and the accord's clauses, and moves the events to one day after the accord's founding.
-func scenarioVerdicts(net *treaty.Network, name string) (_ *treaty.Network, vs []judged, err error) {
+func scenarioVerdicts(
+	net *treaty.Network, name string, lands *treaty.Position,
+) (_ *treaty.Network, vs []judged, err error) {
 	b, err := scenario.Read(name)
 	if err != nil {
 		return nil, nil, err
@@ -132,7 +137,7 @@ func scenarioVerdicts(net *treaty.Network, name string) (_ *treaty.Network, vs [
 	if err != nil {
 		return nil, nil, term.BadInput(err)
 	}
-	a := *net.Accord
+	drafted, a := net.Accord, *net.Accord
 	a.Lines = land.Lines
 	a.Lines[0].From, a.Lines[0].Until = a.Founded, 0
 	if net, err = treaty.NewNetwork(&a); err != nil {
@@ -148,22 +153,17 @@ func scenarioVerdicts(net *treaty.Network, name string) (_ *treaty.Network, vs [
 		if e.Expect != feed.ExpectBreach || side < 0 {
 			continue
 		}
-		did, kinds := treaty.Conduct{Time: e.Time.Add(later), Act: treaty.ActFire}, weaponsOf(treaty.ActFire, e.Class)
-		for _, k := range kinds {
-			did.Weapons = append(did.Weapons, treaty.Hypothesis{Class: k, Odds: treaty.Whole / treaty.PPB(len(kinds))})
-		}
 		v := &treaty.Verdict{
-			Outcome: treaty.Breach, Party: a.Parties[side].Code, Time: did.Time, Position: e.Position,
-			LedgerTime: did.Time.Add(time.Minute),
+			Outcome: treaty.Breach, Party: a.Parties[side].Code, Class: e.Class, Time: e.Time.Add(later),
+			Position: e.Position, LedgerTime: e.Time.Add(later + time.Minute),
 		}
-		deepest := 0
-		charges, _ := j.Ask(e.Position, did, noNotices())
-		for _, ch := range charges {
-			if ch.Silent == 0 && ch.Class > treaty.Whole/2 && ch.Place[side] > treaty.Whole/2 && ch.Depth > deepest {
-				deepest, v.Clause = ch.Depth, ch.Clause.ID
-			}
+		var landing treaty.Landing
+		if impact := feed.ImpactOf(night.Truth, &e); lands != nil {
+			landing = landingsAt(drafted, *lands, v.Time)[side]
+		} else if impact != nil {
+			landing = landingsAt(&a, impact.Position, v.Time)[side]
 		}
-		if deepest > 0 {
+		if v.Clause = clauseOfShot(j, v, side, landing); v.Clause != "" {
 			vs = append(vs, judged{treaty.HashOf([]byte(e.ID)), v})
 		}
 	}
@@ -192,4 +192,41 @@ func VerdictsIn(files []string) (js []barrage.Judged, err error) {
 		js = append(js, barrage.Judged{ID: treaty.HashOf(b), Verdict: v})
 	}
 	return js, nil
+}
+
+// clauseOfShot returns the most specific clause that the shot of a verdict breaks, or "". `side` is the index of the
+// party that fired.
+func clauseOfShot(j *attribution.Judge, v *treaty.Verdict, side int, landing treaty.Landing) (id treaty.ClauseID) {
+	did := treaty.Conduct{
+		Time: v.Time, Act: treaty.ActFire, Weapons: weaponsOf(treaty.ActFire, v.Class, 0), Landing: landing,
+	}
+	charges, _ := j.Ask(v.Position, did, noNotices())
+	deepest := 0
+	for _, ch := range charges {
+		if ch.Silent == 0 && ch.Class > treaty.Whole/2 && ch.Place[side] > treaty.Whole/2 && ch.Depth > deepest {
+			deepest, id = ch.Depth, ch.Clause.ID
+		}
+	}
+	return id
+}
+
+// supposeLanding refines the clause of each breach by fire, as if its round had landed at a place.
+func supposeLanding(net *treaty.Network, vs []judged, lands *treaty.Position) error {
+	j, err := attribution.New(attribution.Config{Net: net})
+	if err != nil {
+		return term.BadInput(err)
+	}
+	for _, v := range vs {
+		side := net.Accord.Party(v.Party)
+		if v.Outcome != treaty.Breach || v.Flight != nil || side < 0 {
+			continue
+		}
+		shot := *v.Verdict
+		shot.Time = max(v.Time, net.Accord.Founded) // the terms under discussion may begin after the verdicts
+		landing := landingsAt(net.Accord, *lands, shot.Time)[side]
+		if id := clauseOfShot(j, &shot, side, landing); id.IsWithin(v.Clause) {
+			v.Clause = id
+		}
+	}
+	return nil
 }
