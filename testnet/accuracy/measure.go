@@ -47,7 +47,7 @@ const MassRaid, Sectors = "mass-raid", "sectors"
 // long lists the slow groups of measurements, which run only if Config.Only names them.
 var long = []string{
 	Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup, barrageGroup, offensiveGroup,
-	conditionsGroup, groundGroup, layoutsGroup, coincidencesGroup,
+	conditionsGroup, groundGroup, layoutsGroup, coincidencesGroup, sitesGroup,
 }
 
 // Groups returns the names of all groups of measurements, in the order in which their results are shown.
@@ -79,6 +79,7 @@ var groups = []group{
 	{name: Sectors, run: sectors},
 	{name: Peace, run: peace},
 	{name: coincidencesGroup, run: coincidenceRows, recorded: 2500},
+	{name: sitesGroup, run: siteRows},
 	{name: Flights, run: flights, recorded: 250},
 	{name: "association", run: association},
 	{name: "bound", run: efficiency},

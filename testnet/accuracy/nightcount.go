@@ -101,11 +101,12 @@ type nightCount struct {
 	onNothing part          // verdicts without a true event, out of all verdicts
 	missions  part          // batteries and salvoes with a named round, out of all
 	singles   part          // single rounds of heavy weapons that are named, out of all
-	wrong     []string      // seed and time of each wrong verdict
-	accused   int           // wrong verdicts, except a surplus one at a weapon of the party that it names
-	misplaced int           // breaches of the right party at another of its launches
-	farOff    int           // verdicts that lie over farOffM from the event to which they are matched
-	dropped   int           // detections that the search dropped because of a limit
+	site      siteCount
+	wrong     []string // seed and time of each wrong verdict
+	accused   int      // wrong verdicts, except a surplus one at a weapon of the party that it names
+	misplaced int      // breaches of the right party at another of its launches
+	farOff    int      // verdicts that lie over farOffM from the event to which they are matched
+	dropped   int      // detections that the search dropped because of a limit
 }
 
 const farOffM = 500

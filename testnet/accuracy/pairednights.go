@@ -38,8 +38,9 @@ func playNights(ctx context.Context, r *run, n int, draw func(seed uint64) (*fee
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			counts[i] = countNight(feed.Score(played.truth, verdicts), s)
-			counts[i].dropped = len(dropped)
+			table := feed.Score(played.truth, verdicts)
+			counts[i] = countNight(table, s)
+			counts[i].dropped, counts[i].site = len(dropped), countSites(table, played.truth, played.net.Accord)
 			r.progress(int(done.Add(1)), len(counts))
 			return nil
 		})

@@ -31,6 +31,7 @@ func EvaluateCommand() *ucli.Command {
 			"  offensive   opening barrages of five batteries\n" +
 			"  conditions  real air, shock waves, and low drones\n" +
 			"  peace       harmless blasts, birds and noise, scaled to a month\n" +
+			"  sites       rounds that land in a protected zone, or just outside\n" +
 			"  deep-fire   guns whose shells land too far away to be heard\n" +
 			"  " + accuracy.MassRaid + "   800 drones and 60 missiles, and air defence\n" +
 			"  " + accuracy.Sectors + "     near fire along 1,200 km, with mute, lying and outside nations\n" +
