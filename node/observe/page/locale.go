@@ -91,7 +91,7 @@ func (l *locale) functions() template.FuncMap {
 		"harmNote":   func(h *treaty.HarmCount) string { return report.HarmNote(w, h, w.List(l.names(h.By))) },
 		"place":      func(p treaty.Position) string { return report.PlaceName(w, places, p) },
 		"fullPlace": func(v *treaty.Verdict) string {
-			return report.OnLine(w, a, v, report.FullPlaceName(w, places, v.Position))
+			return report.AsOrigin(w, a, v, report.OnLine(w, a, v, report.FullPlaceName(w, places, v.Position)))
 		},
 		"near": func(p treaty.Position) string { return near(p.Degrees()) },
 		"notice": func(n view.Notice) string {

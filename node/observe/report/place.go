@@ -103,6 +103,15 @@ func OnLine(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string) s
 	return w.Text("place.line", args)
 }
 
+// AsOrigin marks the name of a verdict's place as the weapon's, if its clause protects a site. Readers would otherwise
+// take the place for the site.
+func AsOrigin(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string) string {
+	if v.Basis != treaty.BasisMeasured || a.SitesOf(v.Clause).IsEmpty() {
+		return place
+	}
+	return strings.TrimSuffix(w.Text("story.fire", words.Args{"place": place}), ".")
+}
+
 // decimal writes a number with the decimal comma of the languages that have one.
 func decimal(w *words.Words, n string) string {
 	if w.Text("csv.separator") == ";" {
