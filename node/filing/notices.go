@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"truceline/consensus/tally"
 	"truceline/internal/wgs84"
@@ -68,7 +69,7 @@ func (f *Filer) Notice(ctx context.Context, b *treaty.Notice, wholeLine bool) (*
 	if !isWholeLine(a, b) {
 		filed, err := f.submitNotices(ctx, b, []treaty.Notice{*b})
 		if err == nil {
-			filed.Warning = f.rivalWarning(b)
+			filed.Warning = joinWarnings(f.rivalWarning(b), widthWarning(a, b))
 		}
 		return filed, err
 	}
@@ -78,9 +79,22 @@ func (f *Filer) Notice(ctx context.Context, b *treaty.Notice, wholeLine bool) (*
 	}
 	filed, err := f.submitNotices(ctx, b, parts)
 	if err == nil {
-		filed.Warning = wholeLineWarning(parts)
+		filed.Warning = joinWarnings(wholeLineWarning(parts), widthWarning(a, b))
 	}
 	return filed, err
+}
+
+func joinWarnings(all ...string) string {
+	return strings.Join(slices.DeleteFunc(all, func(s string) bool { return s == "" }), "; ")
+}
+
+// widthWarning warns if the notice of an exercise or a demolition is too wide to cast doubt on a heard landing.
+func widthWarning(a *treaty.Accord, b *treaty.Notice) string {
+	if b.Kind != treaty.ExceptExercise || a.IsNarrow(b) {
+		return ""
+	}
+	return fmt.Sprintf("the notice exceeds a radius of %d km or %.0f hours, so a blast is still a breach if its round "+
+		"seems to land across the line", treaty.NarrowNoticeRadiusM/1000, treaty.NarrowNoticeSpan.Hours())
 }
 
 // rivalWarning names another nation's notice that differs only a little from b, if b is new to the other nations.

@@ -79,7 +79,7 @@ func exceptedPlaces(a *treaty.Accord, kind treaty.ExceptionKind) (zones []string
 			case e.Kind != kind:
 			case len(e.Zones) > 0:
 				zones = append(zones, e.Zones...)
-			case len(c.Zones) > 0:
+			case len(c.Zones) > 0 && a.SitesOf(c.ID).IsEmpty(): // a weapon shells a protected zone from elsewhere
 				zones = append(zones, c.Zones...)
 			default:
 				reachMm = max(reachMm, cmp.Or(c.WithinMm, unboundedReachMm))

@@ -60,7 +60,7 @@ type WhyEvent struct {
 	Verdict   treaty.Hash       `json:"verdict,omitzero"`    // the current verdict, or zero
 	Concluded treaty.Finding    `json:"outcome,omitzero"`    // that verdict's outcome
 	Withdrawn bool              `json:"withdrawn,omitempty"` // the finding was withdrawn
-	// Round says in one sentence whether the blasts across the line fit the shot, if the finding depends on that.
+	// Round says whether the shot's round landed across the line, and in a protected zone, if that matters.
 	Round string `json:"round,omitempty"`
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/attribution/ground"
 	"truceline/internal/exhibit/analysis"
 	api "truceline/internal/inquiryapi"
 	"truceline/treaty"
@@ -83,6 +84,22 @@ func checkPlace(subject analysis.Subject, b *treaty.Determination) error {
 			b.Position, outside/1000, b.Class, reach/1000)
 	}
 	return nil
+}
+
+// siteNotes warns of a breach of a protected zone's clause if the weapon cannot reach any of its zones from the place
+// of the act.
+func siteNotes(accord *treaty.Accord, b *treaty.Determination) []string {
+	sites := accord.SitesOf(b.Clause)
+	if b.Finding != treaty.Breach || sites.IsEmpty() {
+		return nil
+	}
+	frame := ground.NewFrame(b.Position)
+	_, inRange := ground.NewAtlas(accord).At(&frame, max(b.Time, accord.Founded)).Zones(ground.Vec{}, reachM(b.Class))
+	if !inRange.Intersect(sites).IsEmpty() {
+		return nil
+	}
+	return []string{fmt.Sprintf("clause %s forbids fire into a protected zone, but none of its zones was in force within "+
+		"%.0f km of %s: check the clause and the place", b.Clause, reachM(b.Class)/1000, b.Position)}
 }
 
 // unspecific lists the classes of event that describe a signal without identifying a weapon. A verdict from sensors may

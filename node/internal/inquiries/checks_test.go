@@ -80,3 +80,22 @@ func TestCheckSources(t *testing.T) {
 		}
 	}
 }
+
+// Would catch an officer who names a site's clause for a weapon that cannot reach the site, and is not told.
+func TestSiteNotes(t *testing.T) {
+	a := treatytest.Accord(4, func(a *treaty.Accord) {
+		ring := []treaty.Position{at(47.9, 38), at(47.9, 38.02), at(47.92, 38.02), at(47.9, 38)}
+		a.Zones = []treaty.Zone{{ID: "dam", Kind: treaty.ZoneProtected, From: a.Founded, Ring: ring}}
+		a.Clauses = append(a.Clauses, treaty.Clause{ID: "1.2.1", Act: treaty.ActFire, Zones: []string{"dam"}})
+	})
+	for _, c := range []struct {
+		clause treaty.ClauseID
+		class  treaty.EventClass
+		notes  int
+	}{{"1.2.1", treaty.ClassArtillery, 0}, {"1.2.1", treaty.ClassMortar, 1}, {"1.2", treaty.ClassMortar, 0}} {
+		b := treaty.Determination{Finding: treaty.Breach, Clause: c.clause, Class: c.class, Position: at(48.1, 38)}
+		if notes := siteNotes(a, &b); len(notes) != c.notes {
+			t.Errorf("%s of clause %s: %q", c.class, c.clause, notes)
+		}
+	}
+}

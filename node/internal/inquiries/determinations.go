@@ -44,7 +44,7 @@ func (d *Desk) Determine(ctx context.Context, id treaty.Hash, o *api.Determine) 
 		return nil, err
 	}
 	receipt := d.receipt(ctx, r)
-	receipt.Notes = append(notes, groundNotes...)
+	receipt.Notes = slices.Concat(notes, groundNotes, siteNotes(d.Net.Accord, b))
 	return receipt, nil
 }
 
