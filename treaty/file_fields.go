@@ -136,7 +136,7 @@ type docClause struct {
 	Classes []docEnum[EventClass, *EventClass] `yaml:"classes,flow,omitempty"`
 	// The ids of forbidden `weapons`, in addition to the classes.
 	Weapons []string `yaml:"weapons,flow,omitempty"`
-	// The ids of the zones in which the clause applies.
+	// The ids of the zones in which the clause applies. For fire and a `protected` zone, the landing decides.
 	Zones []string `yaml:"zones,flow,omitempty"`
 	// The clause applies within this distance of the line. Without this key and `zones`, it applies everywhere.
 	WithinMm docLength `yaml:"within,omitempty"`
@@ -204,7 +204,7 @@ type docPolicy struct {
 	Resilience uint32 `yaml:"resilience,omitempty"`
 	// The number of nations whose evidence a finding needs if all used the same kind of sensor: 2 or more, usually 3.
 	OneModalityNations uint32 `yaml:"one_modality_nations"`
-	// The distance that a seismic P wave travels in a second: 2km to 9km. Default: 6.5km.
+	// The distance that a seismic P wave travels in a second: 2km to 9km, right to 4 %. Default: 6.5km.
 	PWaveMm docLength `yaml:"p_wave,omitempty"`
 	// The distance that a seismic S wave travels in a second: 0.4 to 0.7 of `p_wave`. Set both keys or neither.
 	// Default: 3.75km.

@@ -113,10 +113,10 @@ type Terms struct {
 	// over the line (treaty.FlightLimit). They affect no finding.
 	OpenFor      time.Duration `yaml:"open_for"`
 	OpenWithinKm float64       `yaml:"open_within_km"`
-	// ProtectedZones are sites on which a strike has the highest severity.
+	// ProtectedZones are sites on which a strike has the highest severity. Under a pack, so has a shell.
 	ProtectedZones []ZoneSpec `yaml:"protected_zones"`
 	// Pack names a rule pack, one of the templates that `truceline accord init` offers. The pack's zones, weapons and
-	// clauses replace the scenario's, but NoCrossing still holds.
+	// clauses replace the scenario's, but NoCrossing and ProtectedZones still hold.
 	Pack string `yaml:"pack"`
 	// GuaranteeTerms defines the triggers, consultations and inquiries, in the syntax of an accord file.
 	treaty.GuaranteeTerms `yaml:",inline"`
