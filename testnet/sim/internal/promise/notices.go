@@ -76,9 +76,9 @@ func (c *Checker) timeError() time.Duration {
 }
 
 // excused reports whether a notice covers a round, with a margin at both ends of its period. A negative margin widens
-// the period.
+// the period. Only the model judge lets a notice excuse the plot's rounds, which all cross the line.
 func (c *Checker) excused(e *feed.Event, margin time.Duration) bool {
-	return e.Flyer == "" && slices.ContainsFunc(c.notices, func(n notice) bool {
+	return c.plot.Modelled && e.Flyer == "" && slices.ContainsFunc(c.notices, func(n notice) bool {
 		if margin < 0 { // just after a change, the predecessor must confirm a breach
 			n.lapses = n.lapses.Add(bothJudge)
 		}
