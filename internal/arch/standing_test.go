@@ -1,20 +1,33 @@
 package arch
 
 import (
+	"bytes"
 	"go/ast"
 	"go/importer"
 	"go/types"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 )
 
-// standingFlags lists, by package and type, the JSON flags on what has become of a verdict. The one file that may use
-// each converts it to and from a standing.Change.
-var standingFlags = []struct{ pkg, typ, fields, file string }{
-	{"internal/standing", "Keys", "Latest Withdrawn Overturned", "internal/standing/keys.go"},
+// standingFlags lists, by package and type, the JSON keys on what has become of a verdict. The first of the files that
+// may use each converts it to and from a standing.Change. The others only print or fetch the next verdict's id.
+var standingFlags = []struct{ pkg, typ, fields, files string }{
+	{"internal/standing", "Keys", "SupersededBy Latest Withdrawn Overturned", "internal/standing/keys.go"},
+	{"internal/inquiryapi", "Verdict", "SupersededBy Change", "internal/inquiryapi/verdict.go"},
 	{"node/observe/view", "Verdict", "Withdrawn Contested Change", "node/observe/view/standing.go"},
+	{"node/observe/view", "Verdict", "SupersededBy", "node/observe/view/standing.go cli/internal/consultation"},
 	{"node/status", "Breach", "Withdrawn Contested", "node/status/recent.go"},
+	{
+		"internal/inquiryapi", "Verdict", "NextVerdict",
+		"internal/inquiryapi/verdict.go node/internal/inquiries/recounts.go node/internal/inquiries/requests.go",
+	},
+	{
+		"node/observe/view", "Verdict", "NextVerdict", "node/observe/view/standing.go node/observe/view/feeds.go " +
+			"node/observe/internal/feed/csv.go node/observe/internal/feed/geojson.go cli/internal/verdict/show.go",
+	},
 }
 
 // typeChecker checks this module's packages from source. It leaves other modules out, and ignores the resulting errors.
@@ -67,7 +80,7 @@ func TestReadersSwitchOnChange(t *testing.T) {
 		_, _ = c.Import(module + "/" + pkg)
 	}
 	for _, f := range standingFlags {
-		owner := c.packages[f.pkg]
+		owner, files := c.packages[f.pkg], strings.Fields(f.files)
 		for name := range strings.FieldsSeq(f.fields) {
 			field, _, _ := types.LookupFieldOrMethod(owner.Scope().Lookup(f.typ).Type(), true, owner, name)
 			uses := 0
@@ -75,13 +88,29 @@ func TestReadersSwitchOnChange(t *testing.T) {
 				if field == nil || c.info.Uses[id] != field {
 					continue
 				}
-				if uses++; file != f.file {
+				if uses++; !in(file, files...) {
 					t.Errorf("%s uses %s.%s: switch on the standing.Change that %s makes of it",
-						fset.Position(id.Pos()), f.typ, name, f.file)
+						fset.Position(id.Pos()), f.typ, name, files[0])
 				}
 			}
 			if uses == 0 {
 				t.Errorf("nothing uses %s.%s: the search is broken", f.typ, name)
+			}
+		}
+	}
+}
+
+// The compiler does not see templates. Would catch one that takes a verdict with a successor for a fallen one.
+func TestTemplatesSwitchOnChange(t *testing.T) {
+	folders := []string{"node/observe/page/templates", "node/operator/review", "node/operator/internal/*/assets"}
+	for _, pattern := range folders {
+		files, _ := filepath.Glob(filepath.Join(root(t), pattern, "*.html"))
+		if len(files) == 0 {
+			t.Errorf("%s has no templates: the search is broken", pattern)
+		}
+		for _, file := range files {
+			if text, err := os.ReadFile(file); err != nil || bytes.Contains(text, []byte(".SupersededBy")) {
+				t.Errorf("%s uses SupersededBy (%v): switch on the verdict's standing.Change", file, err)
 			}
 		}
 	}

@@ -149,11 +149,3 @@ func verdictsOf(entries []standing.Entry) (list []*treaty.Verdict) {
 	}
 	return list
 }
-
-// CorrectionOf returns the correction of a single verdict, or nil unless it is a breach that has fallen.
-func CorrectionOf(r standing.Result) *Correction {
-	for _, c := range CorrectionsOf(r) {
-		return &c
-	}
-	return nil
-}

@@ -101,6 +101,13 @@ func (e *Event) PlaceHit() (treaty.Position, bool) {
 	return e.Position, e.From == nil && !IsAttack(e.LeadVerdict())
 }
 
+// PartedHit returns the place of the event's harm, and reports whether a correction has parted the event from the
+// impacts there.
+func (e *Event) PartedHit() (treaty.Position, bool) {
+	at, known := e.PlaceHit()
+	return at, known && e.Hit == nil && len(e.OtherParts) > 0 && at != e.Position
+}
+
 // countHarm returns the harm of verdicts that have Reports. It first adds up each nation's reports over all
 // verdicts, separately for each source of information. Only then does it compare the nations' sums to find the
 // confirmed figures. The order matters because it is unknown which round of a barrage caused a death, so different

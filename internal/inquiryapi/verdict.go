@@ -29,8 +29,8 @@ func NewVerdict(h standing.History, e standing.Entry) (*Verdict, error) {
 // InForce reports whether this is the valid verdict on its act. The finding of another may still stand (see Fate).
 func (v *Verdict) InForce() bool { return v.SupersededBy.IsZero() }
 
-// Next returns the id of the verdict that takes this one's place, or zero.
-func (v *Verdict) Next() treaty.Hash { return v.SupersededBy }
+// NextVerdict returns the id of the verdict that takes this one's place, or zero.
+func (v *Verdict) NextVerdict() treaty.Hash { return v.SupersededBy }
 
 // Fate returns what has become of the finding, and the verdict that made it so. A verdict that yields to an earlier one
 // counts as replaced.

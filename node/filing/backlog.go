@@ -8,6 +8,7 @@ import (
 
 	"truceline/consensus/tally/consult"
 	"truceline/internal/sleep"
+	"truceline/internal/standing"
 	"truceline/node/internal/index"
 	"truceline/treaty"
 )
@@ -236,14 +237,14 @@ func (f *Filer) verdictAt(i uint64) (index.FinalVerdict, error) {
 	return index.FinalVerdict{ID: treaty.HashOf(entry), Index: i, Verdict: v}, err
 }
 
-// dropSuperseded removes the breaches that no longer stand.
+// dropSuperseded removes the breaches that a later verdict supersedes.
 func (f *Filer) dropSuperseded(p *partyBacklog) (failure error) {
 	p.breaches = slices.DeleteFunc(p.breaches, func(u consult.Uncovered) bool {
-		by, err := f.Index.SupersededBy(u.ID)
+		superseded, err := standing.IsSuperseded(f.Index, u.ID)
 		if err != nil {
 			failure = err
 		}
-		return err == nil && !by.IsZero()
+		return superseded
 	})
 	return failure
 }

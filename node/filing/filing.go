@@ -9,6 +9,7 @@ import (
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
+	"truceline/internal/standing"
 	"truceline/node/internal/index"
 	"truceline/node/observe/view"
 	"truceline/node/peer"
@@ -41,13 +42,13 @@ type Filer struct {
 
 // Index is the part of a ledger's index that a Filer reads.
 type Index interface {
+	standing.History
 	Indexed() uint64
 	LacksHistory() bool
 	FirstDecidedAt(treaty.Time) (uint64, error)
 	Matching(ctx context.Context, f *index.Filter, from, to uint64, limit int) ([]uint64, error)
 	Derived(from, to uint64, limit int) ([]uint64, error)
 	StandingEntry(verdict treaty.Hash) ([]byte, error)
-	SupersededBy(verdict treaty.Hash) (treaty.Hash, error)
 	Inquiry(id treaty.Hash) (index.Inquiry, error)
 	StrikeOn(passage treaty.Hash) (treaty.Hash, error)
 	LatestConsultation(treaty.Party) (view.Consultation, bool, error)

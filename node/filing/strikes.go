@@ -6,6 +6,7 @@ import (
 	"log/slog"
 
 	"truceline/consensus/tally"
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -40,8 +41,8 @@ func (f *Filer) withdrawStrikeOn(ctx context.Context, passage treaty.Hash) (done
 	find := func(s Index) error {
 		// Wait until the index has the passage's withdrawal. By then it also has every strike that rests on the
 		// passage.
-		by, err := s.SupersededBy(passage)
-		if err != nil || by.IsZero() || done {
+		superseded, err := standing.IsSuperseded(s, passage)
+		if err != nil || !superseded || done {
 			return err
 		}
 		strike, err = s.StrikeOn(passage)

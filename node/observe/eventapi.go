@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 
+	"truceline/internal/events"
 	"truceline/node/observe/internal/feed"
 	"truceline/node/observe/view"
 )
@@ -66,7 +67,11 @@ func (a feedAPI) downloadEvents(w http.ResponseWriter, r *http.Request) error {
 	if err := a.views.RequireEvents(filter.From); err != nil {
 		return err
 	}
-	encoder := feed.NewEventEncoder(r.URL.Path, a.views, lang)
+	corrections, err := a.announceCorrections(w, r, filter)
+	if err != nil {
+		return err
+	}
+	encoder := feed.NewEventEncoder(r.URL.Path, a.views, lang, corrections)
 	w.Header().Set("Content-Type", encoder.ContentType())
 	return a.downloads.serve(w, r, func(out streamWriter) {
 		if err := a.sendEventFile(r.Context(), out, encoder, filter); err != nil {
@@ -74,6 +79,26 @@ func (a feedAPI) downloadEvents(w http.ResponseWriter, r *http.Request) error {
 			panic(http.ErrAbortHandler) // cut the connection, so that the client sees the file as incomplete
 		}
 	})
+}
+
+// announceCorrections names in a header the corrections that may have taken rows out of a download. A row for them
+// would count against the cleared party in every script that counts rows.
+func (a feedAPI) announceCorrections(
+	w http.ResponseWriter, r *http.Request, f *view.Filter,
+) ([]events.Correction, error) {
+	if f.IsPeriodOnly() || f.Corrected {
+		return nil, nil
+	}
+	release, err := a.queue.admit(r)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	corrections, err := a.views.CorrectionsIn(r.Context(), *f)
+	for _, c := range corrections {
+		w.Header().Add("X-Truceline-Corrections", string(c.Party)+" "+c.Change.String())
+	}
+	return corrections, err
 }
 
 // sendEventFile sends the matching events one day at a time. It holds one of the queue's permits while it

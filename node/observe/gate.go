@@ -30,7 +30,8 @@ func (g *gate) ServeHTTP(inner http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Security-Policy", pagePolicy)
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Access-Control-Allow-Origin", "*") // everything here is public
-	h.Set("Access-Control-Expose-Headers", "Content-Range, ETag, Retry-After, X-Truceline-Exercise")
+	h.Set("Access-Control-Expose-Headers",
+		"Content-Range, ETag, Retry-After, X-Truceline-Corrections, X-Truceline-Exercise")
 	if g.errs.exercise {
 		h.Set("X-Truceline-Exercise", "EXERCISE")
 	}

@@ -139,6 +139,7 @@ paths:
         - {name: before, in: query, description: "Only events that began before this time, in nanoseconds since 1970", schema: {type: integer, minimum: 1}}
         - {name: limit, in: query, description: Events of the same instant stay on one page, schema: {type: integer, minimum: 1, maximum: 500, default: 100}}
         - {$ref: "#/components/parameters/status"}
+        - {$ref: "#/components/parameters/corrected"}
         - {$ref: "#/components/parameters/month"}
         - {$ref: "#/components/parameters/party"}
         - {$ref: "#/components/parameters/clause"}
@@ -174,6 +175,7 @@ paths:
         Column names and codes are the same in every language. A column ending in _link says signed or likely.
       parameters:
         - {$ref: "#/components/parameters/status"}
+        - {$ref: "#/components/parameters/corrected"}
         - {$ref: "#/components/parameters/month"}
         - {$ref: "#/components/parameters/party"}
         - {$ref: "#/components/parameters/clause"}
@@ -197,6 +199,7 @@ paths:
         RFC 7946. The properties are the columns of the CSV.
       parameters:
         - {$ref: "#/components/parameters/status"}
+        - {$ref: "#/components/parameters/corrected"}
         - {$ref: "#/components/parameters/month"}
         - {$ref: "#/components/parameters/party"}
         - {$ref: "#/components/parameters/clause"}
@@ -222,6 +225,7 @@ paths:
         - {name: before, in: query, description: "Only events that began before this time, in nanoseconds since 1970", schema: {type: integer, minimum: 1}}
         - {name: limit, in: query, description: Events of the same instant stay on one page, schema: {type: integer, minimum: 1, maximum: 500, default: 100}}
         - {$ref: "#/components/parameters/status"}
+        - {$ref: "#/components/parameters/corrected"}
         - {$ref: "#/components/parameters/month"}
         - {$ref: "#/components/parameters/party"}
         - {$ref: "#/components/parameters/clause"}
@@ -840,7 +844,7 @@ paths:
 components:
   parameters:
     language: {name: lang, in: query, description: "By default the browser's, or else en", schema: {enum: [en, uk, ru, fr, de, pl]}}
-    party: {name: party, in: query, description: Only breaches by this party, schema: {type: string}}
+    party: {name: party, in: query, description: "Only breaches by this party. With status=withdrawn, the events of which it was accused", schema: {type: string}}
     clause: {name: clause, in: query, description: "Only breaches of this clause and of those that refine it: 1 covers 1.2", schema: {type: string}}
     outcome: {name: outcome, in: query, description: "WITHDRAWN chooses withdrawals, which INCONCLUSIVE leaves out", schema: {enum: [BREACH, NO_BREACH, INCONCLUSIVE, WITHDRAWN]}}
     from: {name: from, in: query, description: "Only acts at this moment or later, such as 2026-12-20T03:00:00Z, or from this day on, such as 2026-12-20 (UTC)", schema: {type: string}}
@@ -852,6 +856,7 @@ components:
     basis: {name: basis, in: query, schema: {enum: [measured, presumed, inquiry]}}
     origin: {name: origin, in: query, description: "Only flights and proven fire from this party's ground; outside selects the sea and third states", schema: {type: string}}
     status: {name: status, in: query, schema: {$ref: "#/components/schemas/EventStatus"}}
+    corrected: {name: corrected, in: query, description: "With true, also the events that matched until a correction. Otherwise a list names their corrections in the field corrections, and a download in the header X-Truceline-Corrections", schema: {type: boolean}}
     month: {name: month, in: query, description: "A month in UTC, instead of from and until", schema: {type: string}, example: "2026-12"}
     id: {name: id, in: path, required: true, description: "SHA-256, hexadecimal. The first 8 to 32 characters of a verdict's, incident's, consultation's or inquiry's id redirect to the whole id, if only one begins so",
       schema: {type: string, pattern: "^([0-9a-fA-F]{64}|[0-9a-fA-F]{8,32})$"}}
@@ -875,6 +880,7 @@ components:
       type: object
       required: [exercise, size, events]
       properties:
+        corrections: {$ref: "#/components/schemas/Corrections"}
         exercise: {type: boolean}
         size: {type: integer}
         events: {type: array, items: {$ref: "#/components/schemas/Event"}}
@@ -1088,7 +1094,8 @@ components:
         presumed_days: {type: array, description: The part of days that is presumed, items: {type: array, items: {type: integer}}}
         since: {type: string, format: date-time, description: The start of the record. The zeros of earlier days mean nothing}
         weeks: {type: array, description: "For each party, its breaches in the last 7 days and in the 7 before. Absent unless nine tenths of both were monitored", items: {type: array}}
-        corrections: {type: array, description: "The corrections of the period's events, the latest first", items: {type: object}}
+        corrections: {$ref: "#/components/schemas/Corrections"}
+        corrected_earlier: {type: array, description: The parties that were cleared of a breach on an earlier day of the chart, items: {type: string}}
         hit: {type: array, description: Impacts and strikes by nearest settlement, items: {type: object}}
         attacks: {type: array, description: "The incursions and occupations that began in the period, and the grave ones that last into it; the gravest first", items: {type: object}}
         gravest: {type: object, description: "Like an item of latest, with a headline. Absent if no event stands out"}
@@ -1103,6 +1110,7 @@ components:
       type: object
       required: [exercise, result]
       properties:
+        corrections: {$ref: "#/components/schemas/Corrections"}
         exercise: {type: boolean}
         result: {enum: [confirmed, presumed, probable, seen but undecided, attributed to the other party, probably the other party, fired from there, not found, ambiguous place]}
         places: {type: array, items: {type: string}, description: The settlements that the name may mean}
@@ -1127,6 +1135,7 @@ components:
       type: object
       required: [id, index, status, exercise, likelihood, verdict, links]
       properties:
+        corrections: {$ref: "#/components/schemas/Corrections"}
         id: {$ref: "#/components/schemas/Hash"}
         index: {type: integer}
         status: {enum: [FINAL, SUPERSEDED]}
@@ -1277,6 +1286,7 @@ components:
       type: object
       required: [note, exercise, size, verdicts, barrages, shots, no_fire]
       properties:
+        corrections: {$ref: "#/components/schemas/Corrections"}
         note: {type: string}
         exercise: {type: boolean}
         size: {type: integer, description: Ledger entries that were read for this answer}
@@ -1395,6 +1405,7 @@ components:
       description: Its subject is a verdict, possibly of an earlier accord, or an area and a period.
       required: [id, index, exercise, state, question, place, requested_by, opened_at, hearing_ends, deadline, determinations, silent, summary, links]
       properties:
+        corrections: {$ref: "#/components/schemas/Corrections"}
         id: {$ref: "#/components/schemas/Hash"}
         index: {type: integer, description: Of the entry that opened it}
         exercise: {type: boolean}
@@ -1463,6 +1474,8 @@ components:
       type: object
       required: [id, index, exercise, party, state, round, counted, words, answers, said, silent, to_affirm, to_close, opened_at, events, links]
       properties:
+        undone: {type: boolean, description: "Its breaches have all fallen, and no other counts for its triggers; absent for false"}
+        corrections: {$ref: "#/components/schemas/Corrections"}
         id: {$ref: "#/components/schemas/Hash"}
         index: {type: integer}
         exercise: {type: boolean}

@@ -53,7 +53,7 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, cache *answer
 	download := func(pattern string, h handler) { mux.Handle(pattern, gzhttp.GzipHandler(wrap(pattern, h))) }
 
 	verdicts("GET /v1/verdicts", withKnownParams(data.verdicts, listParams...))
-	verdict("GET /v1/verdicts/{id}", withKnownParams(item(views, views.Verdict)))
+	verdict("GET /v1/verdicts/{id}", withKnownParams(item(views, views.Cited)))
 	verdicts("GET /v1/incidents/{id}", withKnownParams(data.incident, "from", "limit"))
 	costly("GET /v1/barrages", withKnownParams(data.barrages))
 	costly("GET /v1/match", withKnownParams(data.match, "time", "place", "kind", "party"))

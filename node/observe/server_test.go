@@ -246,7 +246,7 @@ func TestOtherSites(t *testing.T) {
 	if h := rec.Header(); rec.Code != 204 || h.Get("Access-Control-Allow-Origin") != "*" || h.Get("Access-Control-Allow-Headers") != "If-None-Match, Last-Event-ID, Range" {
 		t.Errorf("%d %v", rec.Code, h)
 	}
-	if got := w.Request("GET", "/v1/verdicts").Header().Get("Access-Control-Expose-Headers"); got != "Content-Range, ETag, Retry-After, X-Truceline-Exercise" {
+	if got := w.Request("GET", "/v1/verdicts").Header().Get("Access-Control-Expose-Headers"); got != "Content-Range, ETag, Retry-After, X-Truceline-Corrections, X-Truceline-Exercise" {
 		t.Errorf("a page may read %q", got)
 	}
 }

@@ -30,7 +30,7 @@ func (w *World) checkDuplicates(i int, shots []feed.Event) {
 	verdicts := w.Verdicts(i)
 	for _, shot := range shots {
 		about := slices.DeleteFunc(slices.Clone(verdicts), func(v view.Verdict) bool {
-			return !v.SupersededBy.IsZero() || v.Verdict.Withdrawn || v.Verdict.Time.Sub(shot.Time).Abs() >= sameAct ||
+			return v.IsSuperseded() || v.Verdict.Withdrawn || v.Verdict.Time.Sub(shot.Time).Abs() >= sameAct ||
 				wgs84.Apart(v.Verdict.Position, shot.Position) > sameSiteM
 		})
 		at := slices.IndexFunc(about, func(v view.Verdict) bool { return v.Verdict.Outcome == treaty.Breach })

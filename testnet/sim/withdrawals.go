@@ -18,7 +18,7 @@ func (w *World) withdrawAtRandom(rng *rand.Rand, before treaty.Time) {
 	for ; w.now() < before; time.Sleep(2 * time.Second) {
 		verdicts := w.Verdicts(honest[0])
 		at := slices.IndexFunc(verdicts, func(v view.Verdict) bool {
-			return v.Verdict.Outcome == treaty.Breach && v.SupersededBy.IsZero()
+			return v.Verdict.Outcome == treaty.Breach && !v.IsSuperseded()
 		})
 		if at < 0 {
 			continue

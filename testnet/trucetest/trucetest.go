@@ -153,7 +153,7 @@ func (n *Net) Wait(what string, within time.Duration, takes func(v *observe.Verd
 	for {
 		all, err := n.Clients[0].Verdicts(ctx)
 		for i := range all {
-			if v := &all[i]; v.SupersededBy.IsZero() && takes(v) {
+			if v := &all[i]; !v.IsSuperseded() && takes(v) {
 				return v
 			}
 		}

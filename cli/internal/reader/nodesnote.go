@@ -29,7 +29,7 @@ func (r *Reader) NodesNote(id treaty.Hash, v *treaty.Verdict) string {
 	case err != nil || r.node.Decode(b, path, &said) != nil:
 		return "The node does not say whether this breach was corrected outside the ledger."
 	case !said.Became().Stands():
-		_, by := said.Fate()
+		by := said.ChangedBy
 		return fmt.Sprintf("The node says: This breach was superseded by %s.", by.Short())
 	case said.Unsourced && !verified.Unsourced:
 		return "The node says: " + events.UnsourcedNote

@@ -44,12 +44,16 @@ func verdictBarrages(c *ucli.Context, r *reader.Reader, limit int) error {
 		if err != nil {
 			return err
 		}
+		listed := map[treaty.Hash]bool{}
 		for _, v := range all.Verdicts {
-			js = append(js, barrage.Judged{ID: v.ID, Verdict: v.Verdict})
+			// A filter can omit the verdict that says that a breach has fallen.
+			if listed[v.ID] = true; v.Became().Stands() || listed[v.ChangedBy] {
+				js = append(js, barrage.Judged{ID: v.ID, Verdict: v.Verdict})
+			}
 		}
-		out.Exercise, out.Size = all.Exercise, all.Size
+		out.Exercise, out.Size, out.Corrections = all.Exercise, all.Size, correctionsAmong(all.Verdicts)
 		defer client.NoteEarlier(c, all.EarlierAccord)
-		if len(js) == limit {
+		if len(all.Verdicts) == limit {
 			defer term.Note(c, "Older verdicts were not read, so the oldest barrages may be cut: see --limit.\n")
 		}
 	}
@@ -73,6 +77,7 @@ func showBarrages(c *ucli.Context, l *view.BarrageList, blasts map[treaty.Hash]b
 	if l.Exercise {
 		term.Printf(c, "EXERCISE: none of these is a real event.\n")
 	}
+	printCorrections(c.App.Writer, l.Corrections)
 	if len(l.Barrages) == 0 {
 		term.Printf(c, "No fire in %d verdicts.\n", l.Verdicts)
 		return

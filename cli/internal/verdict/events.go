@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
@@ -42,6 +43,9 @@ func listEvents(c *ucli.Context, r *reader.Reader, chosen client.Filter, limit i
 	if list.Exercise {
 		term.Printf(c, "EXERCISE: none of these is a real event.\n")
 	}
+	printCorrections(c.App.Writer, slices.DeleteFunc(list.Corrections, func(x events.Correction) bool {
+		return slices.ContainsFunc(list.Events, func(e view.Event) bool { return slices.Contains(e.Corrections, x) })
+	}))
 	if len(list.Events) == 0 {
 		term.Printf(c, "No event matches (ledger of %d entries).\n", list.Size)
 		explainShortfall(c, list)
@@ -102,6 +106,7 @@ func fetchEvents(c *ucli.Context, cl *client.Client, chosen client.Filter, limit
 		}
 		last := len(page.Events) == 0 || page.Next == ""
 		page.Events = append(all.Events, page.Events...)
+		page.Corrections = report.LatestFirst(append(all.Corrections, page.Corrections...))
 		all = page
 		if last || len(all.Events) >= limit {
 			return all, nil

@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -14,8 +13,6 @@ import (
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
-	"truceline/internal/standing"
-	"truceline/internal/words"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -151,11 +148,12 @@ func printVerdicts(c *ucli.Context, list []view.Verdict) {
 	for _, line := range t.Lines(0) {
 		term.Printf(c, "%s\n", line)
 	}
+	printCorrections(c.App.ErrWriter, correctionsAmong(list))
 	for _, shown := range list {
 		if shown.Unsourced {
 			term.Paragraph(c.App.ErrWriter, "", shown.ID.Short()+": "+events.UnsourcedNote)
 		}
-		if events.GroundRole(shown.Verdict) != "" && shown.SupersededBy.IsZero() {
+		if events.GroundRole(shown.Verdict) != "" && !shown.IsSuperseded() {
 			for _, line := range term.Folded(shown.ID.Short()+": "+groundText(shown.Verdict), 80) {
 				term.Note(c, "%s\n", line)
 			}
@@ -182,34 +180,6 @@ func explainBases(c *ucli.Context, shown map[treaty.Basis]bool) {
 	for _, basis := range slices.Sorted(maps.Keys(shown)) {
 		term.Note(c, "%s\n", events.ExplainBasis(basis))
 	}
-}
-
-// statusOf returns the status that a table shows for a verdict. The JSON gives that of a withdrawn verdict as
-// SUPERSEDED.
-func statusOf(v *view.Verdict) string {
-	if v.Became() == standing.Withdrawn {
-		return "WITHDRAWN"
-	}
-	return term.Printable(v.Status)
-}
-
-// correctionOf says in a sentence what has become of a verdict. It is empty if nothing has.
-func correctionOf(v *view.Verdict) string {
-	switch change, by := v.Fate(); {
-	case change == standing.Withdrawn:
-		return "WITHDRAWN: the nations no longer stand by this finding."
-	case change == standing.Overturned:
-		return fmt.Sprintf("OVERTURNED: an inquiry has cleared the party, in verdict %s.", by.Short())
-	case change == standing.SetAside:
-		return "SUPERSEDED. " + words.For("en").Text("contested.why")
-	case change == standing.Replaced:
-		return fmt.Sprintf("SUPERSEDED: verdict %s takes the place of this one.", by.Short())
-	case change == standing.Confirmed:
-		return fmt.Sprintf("CONFIRMED: the finding stands, in the later verdict %s.", by.Short())
-	case v.Unsourced:
-		return events.UnsourcedNote
-	}
-	return ""
 }
 
 // likelihood returns the term for a verdict's likelihood, or a dash if it has none.

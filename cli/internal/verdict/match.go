@@ -234,8 +234,8 @@ func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) 
 		notes = append(notes, fmt.Sprintf("the event is a breach by %s, of %s", m.net.Accord.PartyName("en", e.Party),
 			e.Size.English()))
 	}
-	if e := found.Event; e != nil && e.Corrections != nil {
-		notes = append(notes, report.CorrectionsText(english, m.net.Accord, e.Corrections))
+	if found.Corrections != nil {
+		notes = append(notes, report.CorrectionsText(english, m.net.Accord, found.Corrections))
 	}
 	if found.Verdict != nil && len(a.Kinds) == 0 {
 		notes = append(notes, "no weapon was compared")

@@ -52,9 +52,12 @@ func verdictShow(c *ucli.Context, r *reader.Reader) error {
 	if err != nil {
 		return err
 	}
-	if text := correctionOf(&v); text != "" {
-		term.Paragraph(c.App.Writer, "", text)
+	if fate := events.Fate(v.Became(), v.ChangedBy); fate != "" {
+		term.Paragraph(c.App.Writer, "", fate)
+	} else if v.Unsourced {
+		term.Paragraph(c.App.Writer, "", events.UnsourcedNote)
 	}
+	printCorrections(c.App.Writer, v.Corrections)
 	showVerdict(c, v.Verdict, late)
 	rows := [][]string{{"status", statusOf(&v)}, {"ledger index", fmt.Sprint(v.Index)}, {"id", id.String()}}
 	for _, m := range v.Misbehaviour {
@@ -66,8 +69,8 @@ func verdictShow(c *ucli.Context, r *reader.Reader) error {
 	if !v.Standing.IsZero() {
 		rows = append(rows, []string{"stands instead", v.Standing.String()})
 	}
-	if !v.SupersededBy.IsZero() {
-		rows = append(rows, []string{"superseded by", v.SupersededBy.String()})
+	if v.IsSuperseded() {
+		rows = append(rows, []string{"superseded by", v.NextVerdict().String()})
 	}
 	if s := v.SupersededLater; s != nil {
 		rows = append(rows, []string{"superseded under", "the later accord " + s.Accord.String()})
@@ -219,7 +222,7 @@ func outcomeColour(f treaty.Finding) term.Colour {
 func noteLaterVerdicts(c *ucli.Context, cl *client.Client, id treaty.Hash) {
 	var v view.Verdict
 	err := cl.Read(c.Context, "/v1/verdicts/"+id.String(), &v)
-	switch change, by := v.Fate(); {
+	switch change, by := v.Became(), v.ChangedBy; {
 	case err != nil || v.ID != id:
 		term.Note(c, "The node does not say whether a later verdict supersedes it.\n")
 	case change == standing.Withdrawn || change == standing.Overturned || change == standing.Confirmed:
@@ -231,6 +234,7 @@ func noteLaterVerdicts(c *ucli.Context, cl *client.Client, id treaty.Hash) {
 	case !v.Standing.IsZero():
 		term.Note(c, "An earlier verdict on the event stands, the node says: %s\n", v.Standing)
 	}
+	printCorrections(c.App.ErrWriter, v.Corrections)
 	noteEvent(c, cl, &v)
 }
 

@@ -61,7 +61,7 @@ func verdictWait(c *ucli.Context, r *reader.Reader) error {
 		for i := range all.Verdicts {
 			v := &all.Verdicts[i]
 			switch {
-			case !v.SupersededBy.IsZero():
+			case v.IsSuperseded():
 			case c.Bool("settled") && !v.Settled:
 				open++
 			case c.Bool("json"):

@@ -27,6 +27,8 @@ type Filter struct {
 	Status  events.Status
 	Reaches treaty.Time
 	Former  bool
+	// Corrected is like Former, but counts only the breaches that have fallen. OnlyCorrected omits the events without any.
+	Corrected, OnlyCorrected bool
 	// Current omits the verdicts that are not in force. Only Index.Matching can apply it.
 	Current bool
 }
@@ -42,7 +44,7 @@ func (f *Filter) Matches(v *treaty.Verdict) bool { return f.matchesRow(new(rowOf
 
 // IsPeriodOnly reports whether f selects by time alone.
 func (f *Filter) IsPeriodOnly() bool {
-	return *f == Filter{From: f.From, Until: f.Until, Reaches: f.Reaches, Former: f.Former}
+	return *f == Filter{From: f.From, Until: f.Until, Reaches: f.Reaches, Former: f.Former, Corrected: f.Corrected}
 }
 
 func (f *Filter) matchesFinding(v *finding) bool {

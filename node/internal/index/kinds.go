@@ -14,7 +14,8 @@ func KindsOf(sketches []Sketch) (kinds Kinds) {
 	var empty Sketch
 	seen := map[string]bool{}
 	for _, s := range sketches {
-		s.Outline, s.Members, s.Former = empty.Outline, slices.Clone(s.Members), withoutPlaces(s.Former)
+		s.Outline, s.Members = empty.Outline, slices.Clone(s.Members)
+		s.Former, s.Fallen = withoutPlaces(s.Former), withoutPlaces(s.Fallen)
 		for i := range s.Members {
 			s.Members[i] = spot{Clause: s.Members[i].Clause}
 		}

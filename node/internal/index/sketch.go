@@ -13,7 +13,8 @@ type Sketch struct {
 	Outline events.Outline
 	Lead    finding
 	Members []spot
-	Former  []formerFinding // see events.Background
+	// See events.Background.
+	Former, Fallen []formerFinding
 }
 
 // finding holds what a Filter tests of a verdict, apart from its time, place and clause.
@@ -55,10 +56,18 @@ func SketchOf(e *events.Event) Sketch {
 	for i := range e.Members {
 		s.Members[i] = spotOf(e.Members[i].Verdict)
 	}
-	for _, v := range slices.Concat(e.Background.Former, e.Background.Fallen) {
-		s.Former = append(s.Former, formerFinding{Finding: findingOf(v, events.StatusOf(v)), Spot: spotOf(v)})
+	if at := e.HarmAt; at != nil {
+		s.Members = append(s.Members, spot{LatE7: int32(at.LatE7), LonE7: int32(at.LonE7)})
 	}
+	s.Former, s.Fallen = formerFindings(e.Background.Former), formerFindings(e.Background.Fallen)
 	return s
+}
+
+func formerFindings(verdicts []*treaty.Verdict) (list []formerFinding) {
+	for _, v := range verdicts {
+		list = append(list, formerFinding{Finding: findingOf(v, events.StatusOf(v)), Spot: spotOf(v)})
+	}
+	return list
 }
 
 // MatchesEvent reports whether f selects e.
@@ -71,8 +80,9 @@ func (f *Filter) MatchesEvent(e *events.Event) bool {
 
 // MatchesSketch reports whether f selects an event. The period must contain the event's start. The place and the clause
 // must each match one of its verdicts. The other fields must match its lead verdict, the one that represents the event.
+// A withdrawal accuses nobody, so a filter for withdrawals applies its other fields to the withdrawn breaches too.
 func (f *Filter) MatchesSketch(s *Sketch) bool {
-	if !f.inPeriod(s.Outline.Time) || s.Outline.Last < f.Reaches {
+	if !f.inPeriod(s.Outline.Time) || s.Outline.Last < f.Reaches || f.OnlyCorrected && len(s.Fallen) == 0 {
 		return false
 	}
 	inPlace := func(p spot) bool { return f.inPlace(p.LatE7, p.LonE7) }
@@ -80,10 +90,17 @@ func (f *Filter) MatchesSketch(s *Sketch) bool {
 	if f.matchesFinding(&s.Lead) && slices.ContainsFunc(s.Members, hasClause) && slices.ContainsFunc(s.Members, inPlace) {
 		return true
 	}
-	return f.Former && slices.ContainsFunc(s.Former, func(v formerFinding) bool {
-		return f.matchesFinding(&v.Finding) && hasClause(v.Spot) &&
+	accusation := *f
+	matched := func(v formerFinding) bool {
+		return accusation.matchesFinding(&v.Finding) && hasClause(v.Spot) &&
 			(inPlace(v.Spot) || slices.ContainsFunc(s.Members, inPlace))
-	})
+	}
+	withdrawals := s.Lead.Withdrawn && (f.Withdrawn && f.Status == "" || f.Status == events.Withdrawn) && f.Outcome == 0
+	if withdrawals {
+		accusation.Withdrawn, accusation.Status = false, ""
+	}
+	return f.Former && slices.ContainsFunc(s.Former, matched) ||
+		(f.Former || f.Corrected || withdrawals) && slices.ContainsFunc(s.Fallen, matched)
 }
 
 // Places holds the latitude and longitude of each verdict of a day's events, so that a search can skip the day.
@@ -93,7 +110,7 @@ type Places []int32
 func PlacesOf(list []events.Event) (places Places) {
 	for i := range list {
 		s := SketchOf(&list[i])
-		for _, v := range s.Former {
+		for _, v := range slices.Concat(s.Former, s.Fallen) {
 			s.Members = append(s.Members, v.Spot)
 		}
 		for _, p := range slices.Compact(s.Members) {

@@ -48,12 +48,6 @@ func (x *Index) FirstOfCase(v *treaty.Verdict) (incident, verdict treaty.Hash, e
 // Announced implements standing.History. The index has every withdrawal itself.
 func (*Index) Announced(treaty.Hash) bool { return false }
 
-// SupersededBy returns the id of the verdict that supersedes the given one, or zero.
-func (x *Index) SupersededBy(verdict treaty.Hash) (treaty.Hash, error) {
-	successor, err := x.Successor(verdict)
-	return successor.ID, err
-}
-
 // StandingEntry returns the entry of a FINAL verdict, or nil if the log has no such verdict. It also returns an error
 // if the verdict is superseded.
 func (x *Index) StandingEntry(id treaty.Hash) ([]byte, error) {
@@ -68,9 +62,9 @@ func (x *Index) StandingEntry(id treaty.Hash) ([]byte, error) {
 	if err != nil || !treaty.IsVerdict(entry) {
 		return nil, err
 	}
-	by, err := x.SupersededBy(id)
-	if err == nil && !by.IsZero() {
-		err = fmt.Errorf("verdict %s is superseded by %s", id.Short(), by)
+	current, err := standing.Current(x, standing.Entry{ID: id})
+	if err == nil && current.ID != id {
+		err = fmt.Errorf("verdict %s is superseded by %s", id.Short(), current.ID)
 	}
 	return entry, err
 }

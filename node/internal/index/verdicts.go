@@ -158,8 +158,7 @@ func (x *Index) StrikeOn(passage treaty.Hash) (none treaty.Hash, err error) {
 		if f := v.Verdict.Flight; f == nil || f.Passage != passage {
 			continue
 		}
-		successor, err := x.SupersededBy(v.ID)
-		if err != nil || successor.IsZero() {
+		if superseded, err := standing.IsSuperseded(x, v.ID); err != nil || !superseded {
 			return v.ID, err
 		}
 	}

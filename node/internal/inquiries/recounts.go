@@ -16,7 +16,7 @@ import (
 func (d *Desk) latestCount(id treaty.Hash) (*api.Verdict, []byte, error) {
 	v, entry, err := d.findVerdict(id)
 	for err == nil && v != nil && inquiry.IsCount(v.Verdict) {
-		next, nextEntry, err := d.findVerdict(v.Next())
+		next, nextEntry, err := d.findVerdict(v.NextVerdict())
 		if err != nil || next == nil || !inquiry.IsCount(next.Verdict) {
 			return v, entry, err
 		}

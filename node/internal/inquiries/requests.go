@@ -86,7 +86,7 @@ func checkStanding(id treaty.Hash, v *api.Verdict) error {
 	case v == nil:
 		return fmt.Errorf("%s is not a FINAL verdict on this node: see truceline verdict list", id.Short())
 	case !v.InForce():
-		return fmt.Errorf("verdict %s is not in force: request an inquiry into verdict %s", id.Short(), v.Next())
+		return fmt.Errorf("verdict %s is not in force: request an inquiry into verdict %s", id.Short(), v.NextVerdict())
 	}
 	return nil
 }

@@ -70,6 +70,8 @@ type Answer struct {
 	events.Judged
 	Km     float64
 	Caveat Caveat
+	// Corrections are those of all events at the place and time. They may be why nothing is found.
+	Corrections []events.Correction
 }
 
 // Fire returns the id of the breach that probably caused the hit, or zero.
@@ -144,6 +146,7 @@ func (m *Matcher) answerAt(a *Allegation, place treaty.Position, lists [][]event
 	first, last := m.Period(a)
 	byTime := func(x events.Member, t treaty.Time) int { return cmp.Compare(x.Verdict.Time, t) }
 	best := Answer{Result: NotFound, Km: math.Inf(1)}
+	var corrections []events.Correction
 	for _, list := range lists {
 		for i := range list {
 			e := &list[i]
@@ -157,6 +160,7 @@ func (m *Matcher) answerAt(a *Allegation, place treaty.Position, lists [][]event
 				if x.Km > m.Km+min(float64(act.Verdict.UncertaintyM)/1000, m.Km) {
 					continue
 				}
+				corrections = report.LatestFirst(append(corrections, e.Corrections...))
 				x.Result, x.Caveat = m.compare(a, place, e, act)
 				nearer := cmp.Or(cmp.Compare(x.Km, best.Km), treaty.CompareHash(x.ID, best.ID))
 				if cmp.Or(x.Result.rank()-best.Result.rank(), nearer) < 0 && (x.Result != NotFound || x.Caveat != "") {
@@ -166,8 +170,9 @@ func (m *Matcher) answerAt(a *Allegation, place treaty.Position, lists [][]event
 		}
 	}
 	if best.Result == NotFound {
-		return Answer{Result: NotFound, Caveat: best.Caveat}
+		best = Answer{Result: NotFound, Caveat: best.Caveat}
 	}
+	best.Corrections = corrections
 	return best
 }
 

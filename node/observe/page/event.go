@@ -20,6 +20,9 @@ type eventPage struct {
 	Lede      string
 	Map       *report.Overview
 	HasLikely bool
+	// Parts describes Event.OtherParts. Harmless is true if no harm was reported for the event or for any of those.
+	Parts     []report.Latest
+	Harmless  bool
 	Replies   []view.Reply
 	Inquiries []view.Inquiry
 }
@@ -63,9 +66,8 @@ func (b *Builder) event(r *Request, id treaty.Hash, template string) (*Page, err
 		path := []treaty.Position{e.From.Position, e.Hit.Position}
 		p.Map.Arrows = []report.Arrow{{Path: path, Likely: e.From.Likely || e.Hit.Likely}}
 	}
-	if dead := p.Text.Killed; dead > 0 {
-		at, _ := e.PlaceHit()
-		p.Map.MarkDead(r.Lang, at, dead)
+	if err := b.addParts(l, &p); err != nil {
+		return nil, err
 	}
 	var errInquiries error
 	p.Inquiries, errInquiries = b.inquiriesInto(&e)
@@ -78,6 +80,26 @@ func (b *Builder) event(r *Request, id treaty.Hash, template string) (*Page, err
 		Section: "events", Live: true, Permalink: "event/" + e.Lead.String(), Subject: "event=" + e.Lead.String(),
 		Event: e.Lead, Moved: id != e.Lead && earlier.IsZero() && template == "event",
 	}, template, p)
+}
+
+// addParts adds the events from which a correction has parted the page's own, and marks the dead of all on the map.
+func (b *Builder) addParts(l *locale, p *eventPage) error {
+	parts, err := index.Load(p.OtherParts, b.views.EventOf)
+	if err != nil {
+		return err
+	}
+	p.Harmless = true
+	for _, e := range append(parts, *p.Event) {
+		p.Harmless = p.Harmless && e.Harm == nil && !e.HasReports()
+		if at, _ := e.PlaceHit(); e.Harm != nil && e.Harm.Confirmed.Killed > 0 {
+			p.Map.MarkDead(l.Words, at, e.Harm.Confirmed.Killed)
+		}
+	}
+	for _, e := range parts {
+		e.Corrections = nil // the page states them already
+		p.Parts = append(p.Parts, report.LatestOf(l.Words, l.accord, b.Places, &e))
+	}
+	return nil
 }
 
 // inquiriesInto returns the open inquiries into an event's verdicts, followed by those that have reached one of them.

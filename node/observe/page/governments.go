@@ -67,6 +67,9 @@ func (b *Builder) Inquiry(r *Request) (*Page, error) {
 	p := inquiryPage{Inquiry: q, Event: q.Subject}
 	if v, err := b.views.Verdict(q.Verdict); err == nil {
 		p.Event, p.Correction = v.ID, correctionOf(&v)
+		if e, err := b.views.EventOf(v.ID); err == nil && v.Corrections != nil {
+			p.Corrections = e.Corrections // these count the rounds that the inquiry covered too
+		}
 	} else if !isUnknown(err) {
 		return nil, err
 	}

@@ -176,6 +176,7 @@ func (s *search) adapt() {
 func (b *Builder) Events(r *Request) (*Page, error) {
 	s := &search{Request: r, l: b.in(r.Lang), Kind: "events"}
 	if f := s.filter(view.EventFilterNames, b.now()); f != nil {
+		f.Corrected = true // a list must not lose an accusation in silence
 		if err := b.listEvents(s, f); err != nil {
 			return nil, err
 		}

@@ -170,7 +170,7 @@ func (p *period) page(section string) Page {
 	for _, party := range p.PartyTotals() {
 		sentences = append(sentences, report.PartyTotal(p.l.Words, p.l.accord, party)+".")
 	}
-	sentences = append(sentences, p.Reservations(), p.Correction(), report.HarmSentence(p.l.Words, &p.Totals.Harm))
+	sentences = append(sentences, p.Reservations(), p.briefCorrections(), report.HarmSentence(p.l.Words, &p.Totals.Harm))
 	page := Page{
 		Title: cmp.Or(p.graveAttack(), p.Headline()) + " · " + p.Dateline(), Section: section,
 		Live:        p.Until != 0 && p.IsDay(),
@@ -286,9 +286,12 @@ func (p *period) daySize(i int) events.Size { return p.Sizes[i][0].Plus(p.Sizes[
 // Correction says whose totals include a breach that has lost its sources.
 func (p *period) Correction() string { return p.UnsourcedNote(p.l.Words, p.l.accord) }
 
-// LatestCorrections returns the few corrections that stand beside the totals.
-func (p *period) LatestCorrections() []events.Correction {
-	return p.Corrections[:min(len(p.Corrections), 3)]
+// Earlier says whom the corrections on the chart's earlier days have cleared.
+func (p *period) Earlier() string { return p.EarlierNote(p.l.Words, p.l.accord) }
+
+// briefCorrections states the latest correction for each party, for a text that is read without its page.
+func (p *period) briefCorrections() string {
+	return report.CorrectionsText(p.l.Words, p.l.accord, p.LatestCorrections(0)) + " " + p.Correction()
 }
 
 // Others returns the counts of the events that are not breaches.

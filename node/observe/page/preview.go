@@ -2,10 +2,13 @@ package page
 
 import (
 	"bytes"
+	"encoding/binary"
+	"hash/crc32"
 	"image"
 	"image/color"
 	"image/draw"
 	"image/png"
+	"slices"
 	"strings"
 
 	"golang.org/x/image/font"
@@ -27,7 +30,8 @@ var (
 // card is a link preview image, to which text is added from top to bottom.
 type card struct {
 	*image.RGBA
-	y int
+	y    int
+	text strings.Builder // the words that fit on the card
 }
 
 // Preview returns the PNG image that messengers show beside a link. It depicts the event, day or month that the query
@@ -59,7 +63,15 @@ func (b *Builder) Preview(r *Request) ([]byte, error) {
 	}
 	var out bytes.Buffer
 	err := (&png.Encoder{CompressionLevel: png.BestSpeed}).Encode(&out, c.RGBA)
-	return out.Bytes(), err
+	return withDescription(out.Bytes(), c.text.String()), err
+}
+
+// withDescription adds a text to a PNG file, for readers who cannot see the picture (PNG, section 11.3.3.4).
+func withDescription(file []byte, text string) []byte {
+	const headerEnd = 33
+	chunk, be := []byte("iTXtDescription\x00\x00\x00\x00\x00"+text), binary.BigEndian
+	return slices.Concat(file[:headerEnd], be.AppendUint32(nil, uint32(len(chunk)-len("iTXt"))), chunk,
+		be.AppendUint32(nil, crc32.ChecksumIEEE(chunk)), file[headerEnd:])
 }
 
 func (c *card) event(l *locale, e report.Latest) {
@@ -70,6 +82,10 @@ func (c *card) event(l *locale, e report.Latest) {
 	// The count of agreeing nations goes under the title, because they agreed on the finding and not on the description
 	// below.
 	c.write(28, grey, e.Agreement)
+	if e.Corrected != "" {
+		c.write(30, ink, l.describe(e))
+		return
+	}
 	c.y += 40
 	c.write(38, ink, l.describe(e))
 }
@@ -81,11 +97,11 @@ func (c *card) period(p *period) {
 	for i, party := range p.PartyTotals() {
 		c.write(32, partyColours[i], report.PartyTotal(p.l.Words, p.l.accord, party))
 	}
-	c.write(24, ink, p.Reservations()+" "+p.Correction())
-	if !p.HasChart() {
+	c.write(24, ink, p.briefCorrections()+" "+p.Earlier()+" "+p.Reservations())
+	const bottom, percent = cardHeight - 60, (cardWidth - 2*cardMargin) / 100.0
+	if !p.HasChart() || c.y > bottom-40 {
 		return
 	}
-	const bottom, percent = cardHeight - 60, (cardWidth - 2*cardMargin) / 100.0
 	y := func(inChart int) int { return c.y + inChart*(bottom-c.y)/chartBottom }
 	for _, bar := range p.Bars() {
 		left, right := cardMargin+int(bar.X*percent), cardMargin+int((bar.X+0.8*bar.Width)*percent)
@@ -116,6 +132,8 @@ func (c *card) write(size int, colour color.Color, text string) {
 			c.y += size * 13 / 10
 			d.Dot = fixed.P(cardMargin, c.y)
 		}
-		d.DrawString(word + " ")
+		if d.DrawString(word + " "); c.y < cardHeight {
+			c.text.WriteString(word + " ")
+		}
 	}
 }

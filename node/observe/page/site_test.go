@@ -70,7 +70,8 @@ func totalsAddUp(t *testing.T, w *observetest.World) {
 func lists(t *testing.T, w *observetest.World) {
 	older := regexp.MustCompile(`rel="next" href="([^"]+)"`)
 	for first, want := range map[string]int{
-		"events?status=breach&from=2026-12-18&party=": 120, "events?basis=presumed": 9, "events?status=crossing&origin=B": 3,
+		"events?status=breach&from=2026-12-18&party=": 121, // one of them is withdrawn
+		"events?basis=presumed":                       9, "events?status=crossing&origin=B": 3,
 		"verdicts?party=B&from=2026-12-18": 77, "verdicts?party=C": 0,
 		"events?place=Мала+Токмачка": 1, "events?place=Nowhere": 0,
 	} {

@@ -13,7 +13,7 @@ import (
 // Corrections states what has become of the breaches behind a consultation. The governments' answers count until the
 // governments change them, so any text that shows the answers must show this too.
 type Corrections struct {
-	// Undone is true if no breach stands, and Unmet if those that stand no longer meet a trigger.
+	// Undone is true if no breach that counts for a trigger stands, and Unmet if too few do.
 	Undone bool `json:"undone,omitempty"`
 	Unmet  bool `json:"unmet,omitempty"`
 	// Withdrawn counts the breaches that were withdrawn or overturned.
@@ -58,6 +58,35 @@ func (f *Front) UnsourcedNote(w *words.Words, a *treaty.Accord) (note string) {
 	return note
 }
 
+// EarlierNote says whom the corrections on the earlier days of the period's chart have cleared.
+func (f *Front) EarlierNote(w *words.Words, a *treaty.Accord) (note string) {
+	for _, p := range f.CorrectedEarlier {
+		note = sentences(note, w.Text("corrected.earlier", words.Args{"party": a.PartyName(w.Code, p)}))
+	}
+	return note
+}
+
+// LatestCorrections returns the period's n latest corrections, and the latest for a party that those do not name.
+func (f *Front) LatestCorrections(n int) (latest []events.Correction) {
+	for i, c := range f.Corrections {
+		if i < n || !slices.ContainsFunc(latest, func(o events.Correction) bool { return o.Party == c.Party }) {
+			latest = append(latest, c)
+		}
+	}
+	return latest
+}
+
+// correctionNotes returns a paragraph for each correction of the period's figures.
+func (f *Front) correctionNotes(w *words.Words, a *treaty.Accord) (notes []string) {
+	for _, c := range f.Corrections {
+		notes = append(notes, CorrectionText(w, a, c))
+	}
+	if note := f.EarlierNote(w, a); note != "" {
+		notes = append(notes, note)
+	}
+	return notes
+}
+
 // ChangeKey returns the key of the label for a verdict that another has superseded.
 func ChangeKey(c standing.Change) string {
 	if c == standing.Replaced {
@@ -66,14 +95,21 @@ func ChangeKey(c standing.Change) string {
 	return "list." + c.String()
 }
 
-// CorrectionText says who had been accused, and when and how that changed.
+// CorrectionText says who had been accused, when and how that changed, and what still stands. It words the correction
+// for all pages, files, pictures and commands.
 func CorrectionText(w *words.Words, a *treaty.Accord, c events.Correction) string {
-	what := w.List(sizeParts(w, c.Size))
-	if c.Size.Other > 0 {
-		what = w.Text("size.breaches", words.Args{"n": c.Size.Acts()})
+	acts := func(s events.Size) words.Args {
+		if s.Other > 0 {
+			return words.Args{"what": w.Text("size.breaches", words.Args{"n": s.Acts()})}
+		}
+		return words.Args{"what": w.List(sizeParts(w, s))}
 	}
-	return w.Text("corrected.by."+c.Change.String(),
-		words.Args{"time": w.Moment(c.At.Std()), "party": a.PartyName(w.Code, c.Party), "what": what})
+	args := words.Args{"time": w.Moment(c.At.Std()), "party": a.PartyName(w.Code, c.Party)}
+	text := w.Text("corrected.by."+c.Change.String(), args, acts(c.Size))
+	if c.Rest.Acts() > 0 {
+		text += " " + w.Text("corrected.rest", acts(c.Rest))
+	}
+	return text
 }
 
 // CorrectionsText joins the texts of some corrections.
@@ -89,13 +125,26 @@ func correctionsIn(list []events.Event) (all []events.Correction) {
 	for _, e := range list {
 		all = append(all, e.Corrections...)
 	}
-	return latestFirst(all)
+	return LatestFirst(all)
 }
 
-// latestFirst sorts corrections, and removes repetitions.
-func latestFirst(all []events.Correction) []events.Correction {
+// LatestFirst sorts corrections, and removes repetitions.
+func LatestFirst(all []events.Correction) []events.Correction {
 	slices.SortFunc(all, func(x, y events.Correction) int {
 		return cmp.Or(cmp.Compare(y.At, x.At), treaty.CompareHash(x.Verdict, y.Verdict))
 	})
 	return slices.Compact(all)
+}
+
+// SumCorrections leaves one correction for each party and kind of change: the latest, with the size of all.
+func SumCorrections(all []events.Correction) (sums []events.Correction) {
+	for _, c := range LatestFirst(all) {
+		i := slices.IndexFunc(sums, func(s events.Correction) bool { return s.Party == c.Party && s.Change == c.Change })
+		if i < 0 {
+			sums = append(sums, c)
+		} else {
+			sums[i].Size, sums[i].Rest, sums[i].RestLead = sums[i].Size.Plus(c.Size), events.Size{}, treaty.Hash{}
+		}
+	}
+	return sums
 }

@@ -24,6 +24,7 @@ type Days struct {
 	basisSizes  [2][3]events.Size
 	villages    [villageLists]villageSums
 	corrections []events.Correction
+	cleared     map[treaty.Party]bool // before the period
 }
 
 type dayCounts struct {
@@ -35,7 +36,7 @@ type dayCounts struct {
 // that began in some hours of one day.
 func NewDays(a *treaty.Accord, from treaty.Time, part func(from, until treaty.Time) (events.Totals, error)) *Days {
 	return &Days{
-		accord: a, from: from, part: part, totals: events.Measure(a, nil),
+		accord: a, from: from, part: part, totals: events.Measure(a, nil), cleared: map[treaty.Party]bool{},
 		Stretches: map[int]events.Totals{}, daily: map[treaty.Time]dayCounts{}, kinds: map[string]KindCount{},
 	}
 }
@@ -48,6 +49,14 @@ func (d *Days) Add(day treaty.Time, s *Summary) {
 	}
 	d.daily[day], d.Notable = counts, append(d.Notable, s.Notable...)
 	if day < d.from {
+		for _, c := range s.Corrections {
+			d.cleared[c.Party] = true
+		}
+		for _, e := range s.Notable {
+			if e.Last >= d.from {
+				d.corrections = append(d.corrections, e.Corrections...)
+			}
+		}
 		return
 	}
 	d.totals, d.corrections = d.totals.Plus(s.Totals), append(d.corrections, s.Corrections...)

@@ -161,6 +161,9 @@ func (r *Report) CSV(w *words.Words) ([]byte, error) {
 			"", "", "", "", "", until)
 	}
 	_, notes := r.Heading(w)
+	if r.Front != nil {
+		notes = append(r.Front.correctionNotes(w, r.Accord), notes...)
+	}
 	for _, n := range append(notes, w.Text("translation")) {
 		if n != "" {
 			write(n)

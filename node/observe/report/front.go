@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 
@@ -64,6 +65,8 @@ type Front struct {
 	Unsourced []treaty.Party `json:"unsourced,omitempty"`
 	// Corrections lists the accusations about the period's events that no longer stand, the latest first.
 	Corrections []events.Correction `json:"corrections,omitempty"`
+	// CorrectedEarlier lists the parties that were cleared of a breach on an earlier day of Days.
+	CorrectedEarlier []treaty.Party `json:"corrected_earlier,omitempty"`
 	// Deaths groups the confirmed dead by settlement, whatever the verdict. Acts holds their number, the highest first.
 	Deaths []Village `json:"deaths,omitempty"`
 	// Trend compares the later half of Days with the earlier half. It is nil unless both were monitored.
@@ -130,7 +133,7 @@ func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *event
 		ID: e.Lead, Event: e.ID, Accord: e.Member(e.Lead).Accord, Time: e.Time, Position: v.Position, Outcome: v.Outcome,
 		Party: v.Party, Class: e.Class, Likelihood: v.Likelihood, Basis: v.Basis, Withdrawn: v.Withdrawn,
 		Place: PlaceName(w, places, v.Position), Title: EventTitle(w, a, e), Story: EventSentence(w, a, places, e),
-		Harm: HarmSentence(w, e.Harm), Agreement: Agreement(w, v), What: eventClass(w, e),
+		Harm: EventHarm(w, places, e), Agreement: Agreement(w, v), What: eventClass(w, e),
 		Course: course(w, a, places, e), Corrected: CorrectionsText(w, a, e.Corrections),
 		Size: e.Size, SizeText: cmp.Or(attacks.Size(w, v), SizeText(w, statedSize(e))), Unsourced: e.Unsourced(),
 	}
@@ -205,7 +208,7 @@ func NewFront(w *words.Words, places *gazetteer.List, days *Days, until treaty.T
 		Day: day.Date(), Totals: &totals, Undecided: totals.Undecided, Killed: totals.Harm.Confirmed.Killed,
 		Hurt: totals.Harm.Confirmed.Hurt, Kinds: []KindCount{}, Latest: []Latest{}, Ballots: []Ballot{},
 		Gravest: gravestOf(w, a, places, list), Unsourced: unsourcedParties(a, list), BasisSizes: days.basisSizes,
-		Corrections: latestFirst(slices.Clone(days.corrections)),
+		Corrections: LatestFirst(slices.Clone(days.corrections)), CorrectedEarlier: slices.Sorted(maps.Keys(days.cleared)),
 	}
 	if totals.Parties[0].Breaches() > 0 && totals.Parties[1].Breaches() > 0 {
 		f.Began = attacks.WhoBegan(w, a, list)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"truceline/internal/events"
+	"truceline/internal/gazetteer"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -14,6 +15,15 @@ type Harm struct {
 	Verdict treaty.Hash `json:"verdict"`
 	Time    treaty.Time `json:"time"`
 	treaty.HarmCount
+}
+
+// EventHarm is like HarmSentence, but adds the place if the event's own story no longer names it.
+func EventHarm(w *words.Words, places *gazetteer.List, e *events.Event) string {
+	text := HarmSentence(w, e.Harm)
+	if at, parted := e.PartedHit(); parted && text != "" {
+		text += " " + w.Text("corrected.harm", words.Args{"place": PlaceName(w, places, at)})
+	}
+	return text
 }
 
 // harmOfEvents returns the harm of the events that have any, oldest first.

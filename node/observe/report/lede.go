@@ -107,9 +107,7 @@ func (r *Report) summary(w *words.Words) (paragraphs []string) {
 	}
 	totals = sentences(totals, Reservations(w, r.Accord, f.Totals))
 	paragraphs = []string{sentences(totals, f.UnsourcedNote(w, r.Accord), f.OtherHarm(w))}
-	for _, c := range f.Corrections {
-		paragraphs = append(paragraphs, CorrectionText(w, r.Accord, c))
-	}
+	paragraphs = append(paragraphs, f.correctionNotes(w, r.Accord)...)
 	if g := f.Gravest; g != nil {
 		story := sentences(g.Lede, g.Harm)
 		if g.Unsourced {
@@ -143,7 +141,7 @@ func (f *Front) OtherHarm(w *words.Words) string {
 	switch {
 	case f.Gravest == nil:
 		return all
-	case all == f.Gravest.Harm:
+	case all == f.Gravest.Harm || strings.HasPrefix(f.Gravest.Harm, all+" "):
 		return ""
 	}
 	return sentences(all, w.Text("front.inall"))

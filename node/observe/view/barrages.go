@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"truceline/attribution/barrage"
+	"truceline/internal/events"
+	"truceline/internal/standing"
 )
 
 // maxGrouped is the number of verdicts that Barrages reads. The command truceline verdict list --barrages reads more.
@@ -17,6 +19,8 @@ type BarrageList struct {
 	// Verdicts counts the verdicts that were read, including superseded ones, which belong to no barrage.
 	Verdicts int `json:"verdicts"`
 	barrage.Reading
+	// Corrections sums up the fallen breaches among the verdicts.
+	Corrections []events.Correction `json:"corrections,omitempty"`
 }
 
 // Barrages groups the newest verdicts.
@@ -27,7 +31,13 @@ func (r *Reader) Barrages() (*BarrageList, error) {
 		return nil, err
 	}
 	var judged []barrage.Judged
+	var results []standing.Result
 	for _, v := range slices.Backward(verdicts) {
+		result, err := standing.Of(r.Index, v.Entry())
+		if err != nil {
+			return nil, err
+		}
+		results = append(results, result)
 		if later, _ := r.Index.LaterSuccessor(v.ID); later.ID.IsZero() {
 			judged = append(judged, barrage.Judged{ID: v.ID, Verdict: v.Verdict})
 		}
@@ -36,5 +46,6 @@ func (r *Reader) Barrages() (*BarrageList, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &BarrageList{barrage.Note, r.Accord().Exercise, size, len(verdicts), *reading}, nil
+	corrections := events.CorrectionsOf(results...)
+	return &BarrageList{barrage.Note, r.Accord().Exercise, size, len(verdicts), *reading, corrections}, nil
 }

@@ -42,12 +42,15 @@ func (r *Reader) addBreaches(c *Consultation) error {
 	if err := r.addEarlierBreaches(c); err != nil {
 		return err
 	}
-	skipped := int(row.Grounds) - len(indexes)
+	heldEarlier, skipped := len(c.Breaches) > 0 && !c.Undone, int(row.Grounds)-len(indexes)
 	own, err := index.Load(indexes, r.breachAt)
-	c.Breaches = append(c.Breaches, own...)
+	if err != nil {
+		return err
+	}
+	c.Breaches, c.Undone = append(c.Breaches, own...), false
 	excess := max(0, len(c.Breaches)-maxBreaches)
 	c.Breaches, c.MoreBreaches = c.Breaches[excess:], c.MoreBreaches+skipped+excess
-	return err
+	return r.addCorrections(c, heldEarlier)
 }
 
 // addEarlierBreaches adds the breaches of the consultation that c continues, if this machine has the previous ledger.
@@ -60,7 +63,7 @@ func (r *Reader) addEarlierBreaches(c *Consultation) error {
 	}
 	return r.readContinued(c, func(previous *Reader, earlier *Consultation) error {
 		err := previous.addBreaches(earlier)
-		c.Breaches, c.MoreBreaches = earlier.Breaches, earlier.MoreBreaches
+		c.Breaches, c.MoreBreaches, c.Undone = earlier.Breaches, earlier.MoreBreaches, earlier.Undone
 		for i := range c.Breaches {
 			c.Breaches[i].Accord = cmp.Or(c.Breaches[i].Accord, r.Accord().Follows)
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"truceline/consensus/tally/consult"
+	"truceline/internal/events"
 	"truceline/node/internal/index"
 	"truceline/treaty"
 )
@@ -30,6 +31,9 @@ type Consultation struct {
 	// rest. Reader.ConsultationSummaries omits these fields.
 	Breaches     []Breach `json:"breaches,omitempty"`
 	MoreBreaches int      `json:"more_breaches,omitempty"`
+	// Corrections are those of Breaches. Undone is true if all have fallen, and no other breach meets a trigger instead.
+	Corrections []events.Correction `json:"corrections,omitempty"`
+	Undone      bool                `json:"undone,omitempty"`
 	// Counted counts the governments by stance, and Words states the count in English.
 	Counted consult.Counted `json:"counted"`
 	Words   string          `json:"words"`

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -25,6 +26,8 @@ type EventList struct {
 	Exercise bool    `json:"exercise"`
 	Size     uint64  `json:"size"`
 	Events   []Event `json:"events"`
+	// Corrections are those of the events that would be on this page, had they not been corrected.
+	Corrections []events.Correction `json:"corrections,omitempty"`
 	// Totals counts the matching events of all pages. It is set if the filter's period has a start.
 	Totals *events.Totals `json:"totals,omitempty"`
 	// Next is the path of the next, older page, if there is one.
@@ -35,7 +38,7 @@ type EventList struct {
 func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
 	a := r.Accord()
 	text := report.SizeSentence(lang, e) + " " + report.EventSentence(lang, a, r.Places, e) + " " +
-		report.HarmSentence(lang, e.Harm)
+		report.EventHarm(lang, r.Places, e)
 	if e.Hit != nil && e.Hit.Likely || e.From != nil && e.From.Likely || e.Harm != nil && e.Harm.Likely {
 		text = strings.TrimSpace(text) + " " + lang.Text("story.likely.note")
 	}
@@ -53,11 +56,17 @@ func (r *Reader) Describe(lang *words.Words, e *events.Event) Event {
 // cannot end between two events of the same instant, and may exceed its limit.
 func (r *Reader) EventList(ctx context.Context, lang *words.Words, f *Filter, p Paging) (EventList, error) {
 	list, err := r.eventPage(ctx, lang, *f, p)
-	if err == nil && f.From != 0 {
-		list.Totals = new(events.Totals)
-		*list.Totals, err = r.Survey(ctx, f)
+	if err != nil || f.From == 0 {
+		return list, err
 	}
-	return list, err
+	current := *f
+	current.Corrected = false
+	totals, errTotals := r.Survey(ctx, &current)
+	earlier, errEarlier := r.Reaching(f) // the totals say whether an earlier breach lasts into the period
+	earlier.Until = f.From
+	corrections, err := r.CorrectionsIn(ctx, *earlier)
+	list.Totals, list.Corrections = &totals, append(list.Corrections, corrections...)
+	return list, cmp.Or(errTotals, errEarlier, err)
 }
 
 func (r *Reader) eventPage(ctx context.Context, lang *words.Words, f Filter, p Paging) (EventList, error) {
@@ -65,7 +74,9 @@ func (r *Reader) eventPage(ctx context.Context, lang *words.Words, f Filter, p P
 	if before := treaty.Time(p.Before); before > 0 && (f.Until == 0 || before < f.Until) {
 		f.Until = before
 	}
-	for day, err := range r.EventsByDay(ctx, &f) {
+	once := f
+	once.Corrected = true
+	for day, err := range r.EventsByDay(ctx, &once) {
 		if err != nil {
 			return list, err
 		}
@@ -74,7 +85,11 @@ func (r *Reader) eventPage(ctx context.Context, lang *words.Words, f Filter, p P
 				list.Next = p.Next(uint64(list.Events[n-1].Time))
 				return list, nil
 			}
-			list.Events = append(list.Events, r.Describe(lang, &e))
+			if e.Corrections == nil || f.MatchesEvent(&e) {
+				list.Events = append(list.Events, r.Describe(lang, &e))
+			} else {
+				list.Corrections = report.LatestFirst(append(list.Corrections, e.Corrections...))
+			}
 		}
 	}
 	return list, nil

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"truceline/internal/events"
-	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/node/internal/index"
 	"truceline/treaty"
@@ -109,17 +108,18 @@ func (r *Reader) VerdictFeed(ctx context.Context, f *Filter, p Paging) (VerdictL
 	}
 	byIndex := map[uint64]Verdict{}
 	for _, v := range list.Verdicts {
-		byIndex[v.Index], wanted = v, append(wanted, v.SupersededBy)
+		byIndex[v.Index], wanted = v, append(wanted, v.NextVerdict())
 	}
 	for ; len(wanted) > 0; wanted = wanted[1:] {
 		i, final, _ := r.Index.Log().Find(wanted[0])
 		if _, known := byIndex[i]; known || !final || i >= list.Size {
 			continue
 		}
-		if byIndex[i], err = r.VerdictAt(i); err != nil {
+		v, err := r.VerdictAt(i)
+		if err != nil {
 			return list, err
 		}
-		wanted = append(wanted, byIndex[i].SupersededBy)
+		byIndex[i], wanted = v, append(wanted, v.NextVerdict())
 	}
 	list.Verdicts = slices.SortedFunc(maps.Values(byIndex), func(a, b Verdict) int { return cmp.Compare(b.Index, a.Index) })
 	return list, nil
@@ -159,16 +159,4 @@ func (r *Reader) EventFeed(ctx context.Context, lang *words.Words, f *Filter, p 
 		}
 	}
 	return list, err
-}
-
-// Correction returns what a verdict does to the breach that it supersedes. It is nil unless that breach falls.
-func (r *Reader) Correction(v *Verdict) (*events.Correction, error) {
-	earlier, err := r.Predecessor(v.Verdict)
-	if earlier == nil {
-		return nil, err
-	}
-	return events.CorrectionOf(standing.Result{
-		Entry: standing.Entry{ID: v.Verdict.Amends, Verdict: earlier}, Change: standing.ChangeBy(earlier, v.Verdict),
-		Later: standing.Entry{ID: v.ID, Verdict: v.Verdict},
-	}), nil
 }

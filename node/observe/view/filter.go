@@ -26,7 +26,7 @@ type (
 var FilterNames = []string{"party", "clause", "outcome", "from", "until", "bbox", "near", "basis", "origin"}
 
 // EventFilterNames are the parameters that ParseEventFilter reads.
-var EventFilterNames = append([]string{"status", "month"}, FilterNames...)
+var EventFilterNames = append([]string{"status", "month", "corrected"}, FilterNames...)
 
 // ListFilterNames are the parameters that ParseFilter reads. "since" is the commands' name for "from".
 var ListFilterNames = append([]string{"current", "since"}, FilterNames...)
@@ -86,9 +86,9 @@ func setField(f *Filter, name, value string) (err error) {
 	case "month":
 		f.From, f.Until, err = parseMonth(value)
 	case "current":
-		if f.Current = value == "true"; !f.Current && value != "false" {
-			err = errors.New("use true or false")
-		}
+		f.Current, err = parseSwitch(value)
+	case "corrected":
+		f.Corrected, err = parseSwitch(value)
 	case "from", "since":
 		f.From, _, err = parsePeriod(value)
 	case "until":
@@ -122,6 +122,13 @@ func CheckParty(a *treaty.Accord, p treaty.Party) error {
 		return fmt.Errorf("the accord has no party %q; /v1/network lists them", p)
 	}
 	return nil
+}
+
+func parseSwitch(s string) (bool, error) {
+	if s != "true" && s != "false" {
+		return false, errors.New("use true or false")
+	}
+	return s == "true", nil
 }
 
 func checkNotEmpty(s, want string) error {

@@ -3,6 +3,7 @@ package view
 import (
 	"errors"
 
+	"truceline/internal/events"
 	"truceline/node/internal/index"
 	"truceline/treaty"
 )
@@ -30,6 +31,8 @@ type Inquiry struct {
 	Accused     treaty.Party    `json:"accused,omitempty"` // see treaty.Inquiry
 	EndedAt     treaty.Time     `json:"ended_at,omitempty"`
 	Verdict     treaty.Hash     `json:"verdict,omitzero"`
+	// Corrections are those of Verdict.
+	Corrections []events.Correction `json:"corrections,omitempty"`
 	// Covers lists the further breaches of the subject's event that the request names.
 	Covers []treaty.Hash `json:"covers,omitempty"`
 	// Unsourced is true if retracted exhibits have left Verdict, a breach, with too few sources.
@@ -129,6 +132,12 @@ func (r *Reader) inquiryOf(q index.Inquiry) (out Inquiry, err error) {
 	if !request.CoversUnrelated() { // one nation's list must not put breaches in doubt on their pages
 		for _, b := range request.Covers {
 			out.Covers = append(out.Covers, b.Verdict)
+		}
+	}
+	if i, final, _ := r.Index.Log().Find(latest.Verdict); final {
+		v, err := r.VerdictAt(i)
+		if out.Corrections = v.Corrections; err != nil {
+			return out, err
 		}
 	}
 	var errSources, errHarm error

@@ -32,11 +32,11 @@ func (r *Reader) judged(from, until treaty.Time, size uint64) (judged []events.J
 	}
 	slices.SortFunc(all, inLogOrder)
 	for _, v := range all {
-		successor, err := r.Index.SupersededBy(v.ID)
+		next, err := r.Index.Successor(v.ID)
 		if err != nil {
 			return nil, err
 		}
-		if v.index < size && (successor.IsZero() || r.isBeyond(successor, size)) {
+		if v.index < size && (next.ID.IsZero() || r.isBeyond(next.ID, size)) {
 			judged = append(judged, events.Judged{ID: v.ID, Verdict: v.Verdict, YieldsTo: v.YieldsTo, Harm: v.Harm})
 		}
 	}
@@ -65,12 +65,12 @@ func (r *Reader) judgedLater(from, until treaty.Time) (list []loggedVerdict, _ e
 				continue
 			}
 			superseded, errVerdict := x.Verdict(i)
-			successor, errSuccessor := x.SupersededBy(id)
+			successor, errSuccessor := x.Successor(id)
 			current, errCurrent := standing.Current(x, later)
 			if err := errors.Join(errVerdict, errSuccessor, errCurrent); err != nil {
 				return nil, err
 			}
-			if at := current.Verdict.Time; successor == later.ID && from <= at && at < until {
+			if at := current.Verdict.Time; successor.ID == later.ID && from <= at && at < until {
 				harm, err := x.Harm(superseded.Verdict.Incident)
 				if err != nil {
 					return nil, err

@@ -40,6 +40,8 @@ type Match struct {
 	Places []string     `json:"places,omitempty"`
 	Notes  []string     `json:"notes,omitempty"`
 	Caveat match.Caveat `json:"caveat,omitempty"`
+	// Corrections are those of the events at the alleged place and time.
+	Corrections []events.Correction `json:"corrections,omitempty"`
 	// Unsourced is true if Verdict has lost its sources.
 	Unsourced bool `json:"unsourced,omitempty"`
 }
@@ -73,7 +75,7 @@ func (r *Reader) Match(ctx context.Context, a *Allegation) (Match, error) {
 	}
 	out := Match{
 		Exercise: r.Accord().Exercise, Result: found.Result, Verdict: found.ID, Km: math.Round(found.Km*10) / 10,
-		Fire: found.Fire(), Places: a.Names(), Notes: a.Notes, Caveat: found.Caveat,
+		Fire: found.Fire(), Places: a.Names(), Notes: a.Notes, Caveat: found.Caveat, Corrections: found.Corrections,
 		Known: unjudged.Survey(r.Accord(), nil, a.From, a.Until+1).Known,
 	}
 	if e := found.Event; e != nil {

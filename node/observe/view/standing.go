@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 
+	"truceline/internal/events"
 	"truceline/internal/standing"
 	"truceline/node/internal/index"
 	"truceline/treaty"
@@ -20,6 +21,7 @@ type LaterSuccessor struct {
 // status.Successor, or zero for the verdict's own.
 func (v *Verdict) SetStanding(status standing.Status, result standing.Result, later treaty.Hash) {
 	v.Status, v.Standing, v.Change, v.ChangedBy = "FINAL", status.YieldsTo, result.Change, result.Later.ID
+	v.Corrections = events.CorrectionsOf(result)
 	if !status.Superseded() {
 		v.Unsourced = result.Unsourced
 		return
@@ -36,25 +38,14 @@ func (v *Verdict) SetStanding(status standing.Status, result standing.Result, la
 	}
 }
 
-// Fate returns what has become of the verdict, and the id of the verdict that made it so. A node of version 1.3.0
-// describes only the next verdict, and does not say whether that confirms this one.
-func (v *Verdict) Fate() (standing.Change, treaty.Hash) {
-	switch {
-	case v.Change != standing.Unchanged || v.SupersededBy.IsZero():
-		return v.Change, v.ChangedBy
-	case v.Withdrawn:
-		return standing.Withdrawn, v.SupersededBy
-	case v.Contested:
-		return standing.SetAside, v.SupersededBy
-	}
-	return standing.Replaced, v.SupersededBy
-}
+// Became returns what has become of the finding. ChangedBy is the verdict that made it so.
+func (v *Verdict) Became() standing.Change { return v.Change }
 
-// Became returns the first result of Fate.
-func (v *Verdict) Became() standing.Change {
-	change, _ := v.Fate()
-	return change
-}
+// IsSuperseded reports whether a later verdict takes this one's place. The finding may still stand (see Became).
+func (v *Verdict) IsSuperseded() bool { return v.Change != standing.Unchanged }
+
+// NextVerdict returns the id of the verdict that directly supersedes this one, or zero.
+func (v *Verdict) NextVerdict() treaty.Hash { return v.SupersededBy }
 
 // Later returns the verdict by which a later accord has superseded this one, or nil.
 func (v *Verdict) Later() *LaterSuccessor { return cmp.Or(v.WithdrawnLater, v.SupersededLater) }

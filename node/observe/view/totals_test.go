@@ -64,9 +64,11 @@ func TestStoredDaysAddUp(t *testing.T) {
 			{Party: "A"},
 			{Status: events.Withdrawn},
 			{Party: "B", Former: true},
+			{Party: "A", Corrected: true},
+			{Party: "B", Status: events.Withdrawn},
 			{Clause: "1", Origin: "B"},
 			{Near: &view.Near{Lat: 48, Lon: 26 + 12*random.Float64(), Km: 20}},
-		}[random.IntN(6)]
+		}[random.IntN(8)]
 		f.From, f.Until = from, from.Add(time.Duration(1+random.IntN(90))*time.Hour)
 		unbounded := f
 		unbounded.From = 0
@@ -87,6 +89,10 @@ func TestStoredDaysAddUp(t *testing.T) {
 		whole := report.NewDays(a, from, nil)
 		whole.Add(from, report.Summarize(a, nil, slices.DeleteFunc(slices.Clone(list), func(e events.Event) bool {
 			return e.Time < from
+		})))
+		eve := from.Add(-oneDay)
+		whole.Add(eve, report.Summarize(a, nil, slices.DeleteFunc(slices.Clone(list), func(e events.Event) bool {
+			return treaty.DayOf(e.Time) != eve
 		})))
 		whole.Notable = list
 		got := report.NewFront(english, nil, ledgertest.Must(r.Days(t.Context(), from, from, until)), until, &u)

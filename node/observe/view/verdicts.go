@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	"truceline/internal/standing"
 	"truceline/node/internal/index"
@@ -21,6 +22,8 @@ type Verdict struct {
 	// Change is what has become of the finding, and ChangedBy the verdict that made it so (see standing.Result).
 	Change    standing.Change `json:"change,omitzero"`
 	ChangedBy treaty.Hash     `json:"changed_by,omitzero"`
+	// Corrections names the parties that are cleared: of this breach, or by this verdict.
+	Corrections []events.Correction `json:"corrections,omitempty"`
 	// SupersededBy is the id of the verdict that supersedes this one.
 	SupersededBy treaty.Hash `json:"superseded_by,omitzero"`
 	// Withdrawn is true if SupersededBy is a withdrawal.
@@ -169,7 +172,9 @@ func (r *Reader) VerdictAt(i uint64) (Verdict, error) {
 		accord = treaty.Hash{}
 	}
 	out.SetStanding(status, result, accord)
-	return out, nil
+	caused, err := r.correctionsBy(v)
+	out.Corrections = append(out.Corrections, caused...)
+	return out, err
 }
 
 // convictionsOfAttesters returns the proven misbehaviour of all nations that attested, including the dissenters.

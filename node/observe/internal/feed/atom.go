@@ -117,17 +117,13 @@ func (a Atom) Verdicts(ctx context.Context, f *view.Filter, p view.Paging) ([]by
 	feed := a.filteredFeed("", "page.title", list.Next)
 	newest := a.Views.Accord().Founded
 	for _, v := range list.Verdicts {
-		result, errResult := standing.Of(a.Views.Index, standing.Entry{ID: v.ID, Verdict: v.Verdict})
-		corrects, errCorrects := a.Views.Correction(&v)
-		if err := cmp.Or(errResult, errCorrects); err != nil {
+		result, err := standing.Of(a.Views.Index, standing.Entry{ID: v.ID, Verdict: v.Verdict})
+		if err != nil {
 			return nil, err
 		}
 		updated := result.InForce().Verdict.LedgerTime
 		newest = max(newest, updated)
-		summary := summaryOf(a.Lang, &v)
-		if c := cmp.Or(events.CorrectionOf(result), corrects); c != nil {
-			summary = report.CorrectionText(a.Lang, a.Views.Accord(), *c) + " " + summary
-		}
+		summary := report.CorrectionsText(a.Lang, a.Views.Accord(), v.Corrections) + " " + summaryOf(a.Lang, &v)
 		if events.IsBlast(v.Verdict) {
 			summary += " " + a.Lang.Text("blast.note")
 		}
@@ -146,7 +142,7 @@ func (a Atom) title(shown *view.Verdict) string {
 	what := fmt.Sprintf("%s (%s), %s", report.MarkExercise(lang, accord, report.VerdictHeading(lang, accord, v)),
 		report.ClassText(lang, v), report.PlaceName(lang, shown.Gazetteer(), v.Position))
 	when := lang.Time(v.Time.Std()) + " UTC"
-	if !shown.SupersededBy.IsZero() {
+	if !shown.Became().Stands() {
 		return lang.Text(statusKey(shown)+".at", words.Args{"what": what, "time": when})
 	}
 	return what + ", " + when

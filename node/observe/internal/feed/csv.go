@@ -36,7 +36,7 @@ func (e *csvEncoder) Begin(b *bytes.Buffer) {
 	for _, kind := range treaty.HarmKinds {
 		header = append(header, "harm."+kind+".confirmed", "harm."+kind+".most")
 	}
-	header = append(header, "detail.where", "basis", "inquiries.one", "flight.from")
+	header = append(header, "detail.where", "basis", "inquiries.one", "flight.from", "corrected.column")
 	for i, key := range header {
 		header[i] = e.lang.Text(key)
 	}
@@ -76,13 +76,13 @@ func (e *csvEncoder) Add(b *bytes.Buffer, shown *view.Verdict) error {
 		e.decimal(v.Position.LatE7/100, 5), e.decimal(v.Position.LonE7/100, 5), uncertainty, likelihood,
 		lang.Text("confidence." + v.Confidence.String()), lang.Text(statusKey(shown)),
 		joinNations(v.Attesters), report.Cell(strings.Join(dissents, "; ")), joinNations(v.Missing),
-		strings.Join(reasons, " "), timeCell(v.LedgerTime), hashCell(shown.SupersededBy), shown.ID.String(),
+		strings.Join(reasons, " "), timeCell(v.LedgerTime), hashCell(shown.NextVerdict()), shown.ID.String(),
 		report.Cell(summaryOf(lang, shown)),
 	}
 	row = append(row, harmCells(shown.Harm)...)
 	row = append(row, report.Cell(report.FullPlaceName(lang, shown.Gazetteer(), v.Position)))
 	row = append(row, report.BasisText(lang, v), hashCell(v.Inquiry), report.Cell(string(events.OriginOf(v))))
-	return e.writeRow(b, row)
+	return e.writeRow(b, append(row, report.Cell(report.CorrectionsText(lang, accord, shown.Corrections))))
 }
 
 func (e *csvEncoder) separator() rune { return rune(e.lang.Text("csv.separator")[0]) }

@@ -3,6 +3,7 @@ package feed
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"math"
 	"slices"
@@ -23,8 +24,8 @@ type EventEncoder interface {
 	End(*bytes.Buffer)
 }
 
-// NewEventEncoder is like NewEncoder, for events.
-func NewEventEncoder(name string, views *view.Reader, lang *words.Words) EventEncoder {
+// NewEventEncoder is like NewEncoder, for events. Only GeoJSON has a place for corrections beside its events.
+func NewEventEncoder(name string, views *view.Reader, lang *words.Words, corrections []events.Correction) EventEncoder {
 	if strings.HasSuffix(name, ".csv") {
 		columns := eventColumns
 		if views.Accord().Policy.JudgesGround() {
@@ -32,7 +33,7 @@ func NewEventEncoder(name string, views *view.Reader, lang *words.Words) EventEn
 		}
 		return &eventCSV{csvEncoder{views.Accord(), lang}, views, columns}
 	}
-	return &eventGeoJSON{geoJSONEncoder{lang: lang}, views}
+	return &eventGeoJSON{geoJSONEncoder{lang: lang}, views, corrections}
 }
 
 // eventColumns name the columns of the CSV and the properties of the GeoJSON. The names are not translated. Users'
@@ -70,18 +71,21 @@ func eventValues(views *view.Reader, lang *words.Words, e *events.Event) map[str
 		values["clause"] = lead.Clause
 	}
 	addGround(values, e)
-	addPlace := func(prefix string, m *events.Member) {
-		at := m.Verdict.Position
-		if m.UncertaintyM > 0 {
-			values[prefix+"uncertainty_m"] = m.UncertaintyM
+	addPlace := func(prefix string, at treaty.Position, uncertaintyM uint32) {
+		if uncertaintyM > 0 {
+			values[prefix+"uncertainty_m"] = uncertaintyM
 		}
 		values[prefix+"place"] = report.FullPlaceName(lang, views.Places, at)
 		values[prefix+"latitude"], values[prefix+"longitude"] = at.Degrees()
 	}
-	addPlace("", e.Member(e.Lead))
+	addPlace("", e.Position, e.Member(e.Lead).UncertaintyM)
+	if at, parted := e.PartedHit(); parted {
+		addPlace("hit_", at, 0)
+		values["hit_link"] = linkName(true)
+	}
 	for prefix, end := range map[string]*events.End{"from_": e.From, "hit_": e.Hit} {
 		if end != nil {
-			addPlace(prefix, e.Member(end.Verdict))
+			addPlace(prefix, end.Position, e.Member(end.Verdict).UncertaintyM)
 			values[prefix+"link"] = linkName(end.Likely)
 		}
 	}
@@ -156,7 +160,17 @@ func (c *eventCSV) Add(b *bytes.Buffer, e *events.Event) error {
 // eventGeoJSON writes one point for each event, so that a count of features is a count of events.
 type eventGeoJSON struct {
 	geoJSONEncoder
-	views *view.Reader
+	views       *view.Reader
+	corrections []events.Correction
+}
+
+func (g *eventGeoJSON) End(b *bytes.Buffer) {
+	b.WriteString("\n]")
+	if g.corrections != nil {
+		list, _ := json.Marshal(g.corrections) // its types always encode
+		fmt.Fprintf(b, `, "corrections": %s`, list)
+	}
+	b.WriteString("}\n")
 }
 
 func (g *eventGeoJSON) Add(b *bytes.Buffer, e *events.Event) error {

@@ -24,7 +24,7 @@ func NewEncoder(name string, accord *treaty.Accord, lang *words.Words) Encoder {
 	if strings.HasSuffix(name, ".csv") {
 		return &csvEncoder{accord, lang}
 	}
-	return &geoJSONEncoder{lang: lang}
+	return &geoJSONEncoder{accord: accord, lang: lang}
 }
 
 // statusKey returns the key of the message that states whether a verdict stands.
@@ -32,7 +32,9 @@ func statusKey(v *view.Verdict) string {
 	switch {
 	case v.Became() == standing.Withdrawn:
 		return "list.withdrawn"
-	case !v.SupersededBy.IsZero():
+	case v.Became() == standing.Confirmed:
+		return "list.confirmed"
+	case v.IsSuperseded():
 		return "list.superseded"
 	case !v.Standing.IsZero():
 		return "list.standing"

@@ -47,6 +47,7 @@ type featureProperties struct {
 	Withdrawn    bool              `json:"withdrawn"` // true for a withdrawn finding and for its withdrawal
 	Change       standing.Change   `json:"change,omitzero"`
 	SupersededBy *treaty.Hash      `json:"superseded_by"`
+	Correction   string            `json:"correction,omitempty"`
 	Standing     *treaty.Hash      `json:"standing"`
 	Attesters    string            `json:"attesters"`
 	Summary      string            `json:"summary"`
@@ -77,6 +78,7 @@ type featureProperties struct {
 }
 
 type geoJSONEncoder struct {
+	accord  *treaty.Accord
 	lang    *words.Words
 	started bool // a feature has been written
 }
@@ -133,10 +135,11 @@ func (e *geoJSONEncoder) properties(shown *view.Verdict) featureProperties {
 		Index: shown.Index, Verdict: shown.ID, Change: shown.Became(), Unsourced: shown.Unsourced,
 		Withdrawn: shown.Became() == standing.Withdrawn || v.Withdrawn,
 		Place:     report.FullPlaceName(e.lang, shown.Gazetteer(), v.Position), Basis: v.Basis, Ground: v.Ground,
-		Uncertainty: nilIfZero(shown.Uncertainty), SupersededBy: nilIfZero(shown.SupersededBy),
+		Uncertainty: nilIfZero(shown.Uncertainty), SupersededBy: nilIfZero(shown.NextVerdict()),
 		Standing: nilIfZero(shown.Standing), Inquiry: v.Inquiry,
 		Origin: events.OriginOf(v), Agreement: report.Agreement(e.lang, v),
 		Act: string(events.GroundRole(v)), EndedAt: v.EndedAt,
+		Correction: report.CorrectionsText(e.lang, e.accord, shown.Corrections),
 	}
 	if report.ShowsLikelihood(v) {
 		p.Likelihood = new(float64(v.Likelihood) / 1e4)
