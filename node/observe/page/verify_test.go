@@ -32,6 +32,7 @@ func scripts(t *testing.T, c console) {
 	browserComparesLedgers(t, c)
 	browserReadsEveryField(c)
 	browserNamesActsAlike(c)
+	browserKnowsWhatStands(c)
 	browserReadsAllAccords(t, c)
 	browserReadsVectors(t, c)
 }

@@ -20,7 +20,7 @@ function rowOf(item, where = "list") {
   if (!list.rows.has(key)) list.rows.set(key, verdictRow(item));
   // The status is that at the end of the period, since the node could omit a later verdict unnoticed.
   const since = !item.status && shown.uncounted.find((v) => v.verdict.amends === item.id), row = list.rows.get(key);
-  const notes = since ? [el("p", { class: "since corrected" }, `${t("verify.uncounted")}: ${t(statusBy(since.verdict))}`)]
+  const notes = since ? [el("p", { class: "since corrected" }, `${t("verify.uncounted")}: ${t(statusBy(since.verdict, item.verdict))}`)]
     : corrections(item, list.views.get(item.id));
   const box = row.querySelector(".notes");
   if (box.textContent !== notes.map((n) => n.textContent).join("")) box.replaceChildren(...notes);

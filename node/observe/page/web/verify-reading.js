@@ -16,16 +16,42 @@
 
 const earlier = (a, b) => Date.parse(a) < Date.parse(b) ? a : b;
 
-// statusBy returns the status that a verdict gives to the one that it supersedes.
-const statusBy = (successor) => successor.withdrawn ? "list.withdrawn" : "list.superseded";
+// The statuses of superseded verdicts, by standing.Change.
+const statuses = {
+  confirmed: "list.confirmed", set_aside: "list.set_aside", replaced: "list.superseded", overturned: "list.overturned",
+  withdrawn: "list.withdrawn",
+};
 
-// withStatus gives each verdict its status among the others, and reverses their order. It follows standing.StatusOf.
+// isContested follows standing.IsContested.
+function isContested(x) {
+  const dissents = x.dissents ?? [], n = dissents.length + (x.attesters?.length ?? 0) + (x.missing?.length ?? 0);
+  return x.outcome === "INCONCLUSIVE" && !!x.reasons?.includes("CONTESTED_GROUND") &&
+    dissents.filter((d) => d.finding === "BREACH").length > (n + Math.floor((n - 1) / 3)) / 2;
+}
+
+// statusBy returns the status that a later verdict gives to a finding. It follows standing.ChangeBy.
+function statusBy(later, finding) {
+  const wasBreach = finding?.outcome === "BREACH", sameParty = later.party === finding?.party;
+  if (later.withdrawn) return statuses.withdrawn;
+  if (wasBreach && later.basis === "inquiry" && !sameParty) return statuses.overturned;
+  if (wasBreach && isContested(later)) return statuses.set_aside;
+  return later.outcome === finding?.outcome && sameParty ? statuses.confirmed : statuses.replaced;
+}
+
+// hasFallen reports whether a verdict with the given status no longer states what the nations hold.
+const hasFallen = (status) => !!status && status !== statuses.confirmed;
+
+// withStatus gives each verdict its status among the others, and reverses their order. It follows standing.Of.
 function withStatus(verdicts, unsourced) {
-  const successors = new Map(verdicts.map(({ verdict }) => [verdict.amends, verdict]));
+  const successors = new Map(verdicts.map((v) => [v.verdict.amends, v]));
   // Only the signed summary says so: the incidents from which the tally concluded it need not be public.
   const yields = (x) => x.outcome === "INCONCLUSIVE" && !x.amends && / stands; this does not supersede it\./.test(x.summary);
   return verdicts.map(({ id, verdict }) => {
-    const status = successors.has(id) ? statusBy(successors.get(id)) : yields(verdict) ? "list.standing" : "";
+    let status = yields(verdict) ? "list.standing" : "";
+    for (let next = successors.get(id); next; next = successors.get(next.id)) {
+      status = statusBy(next.verdict, verdict);
+      if (status === statuses.withdrawn || status === statuses.overturned) break;
+    }
     return { id, verdict, status, unsourced: !status && !!unsourced?.has(id) };
   }).reverse();
 }
@@ -66,7 +92,7 @@ const byObserve = {
 
   item: (v) => ({
     id: v.id, verdict: v.verdict, unsourced: v.unsourced, place: v.place?.names[words.code],
-    status: v.superseded_by ? statusBy(v) : v.standing ? "list.standing" : "",
+    status: statuses[v.change] ?? (v.standing ? "list.standing" : ""),
   }),
 
   async read(hours) {

@@ -50,7 +50,7 @@ function verdictRow({ id, verdict: x, status, unsourced, place }) {
   const facts = [clock(x.time), x.outcome === "INCONCLUSIVE" && !blast && !ground ? t("list.possible", { what }) : what,
     place ?? position, !x.withdrawn && t(`basis.${x.basis ?? "measured"}`)];
   const heading = x.incursion && x.basis !== "inquiry" ? t("status.incursion") : outcome(x);
-  const title = el("summary", {}, el(status ? "s" : "strong", {}, heading), " ",
+  const title = el("summary", {}, el(hasFallen(status) ? "s" : "strong", {}, heading), " ",
     status ? el("span", { class: "tag" }, t(status)) : "", el("small", {}, facts.filter(Boolean).join(" \u00b7 ")),
     unsourced ? el("span", { class: "corrected" }, t("corrected.unsourced")) : "", el("div", { class: "notes" }));
   const row = el("details", { "data-id": id }, title,
