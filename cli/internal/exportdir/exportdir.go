@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -23,7 +24,7 @@ import (
 )
 
 // SumsName is the list of a folder's files, in the format of sha256sum. Nobody signs it, and it adds nothing to a
-// result. It reveals the loss of records that no signed count covers, such as reports of harm.
+// result. It reveals the accidental loss of files that no signed count covers.
 const SumsName = "SHA256SUMS"
 
 // maxSums allows a million files.
@@ -40,16 +41,37 @@ func IsSystemFile(name string) bool {
 	return strings.HasPrefix(name, "._") || slices.Contains(systemFiles, name)
 }
 
+// documentEndings are those of the files that a reader could take for a briefing.
+var documentEndings = []string{
+	".html", ".htm", ".xhtml", ".mht", ".mhtml", ".svg", ".pdf", ".doc", ".docx", ".odt", ".rtf", ".txt", ".md",
+}
+
+// isSystemPath reports whether an operating system may have left the file with the given path below dir. What one
+// system hides, another shows, so a document passes only as the attributes that macOS writes for another file,
+// "._NAME".
+func isSystemPath(dir, name string) bool {
+	if !slices.ContainsFunc(strings.Split(name, "/"), IsSystemFile) {
+		return false
+	}
+	folder, base := path.Split(strings.TrimPrefix(name, "__MACOSX/"))
+	if original, ok := strings.CutPrefix(base, "._"); ok {
+		if _, err := os.Lstat(filepath.Join(dir, folder, original)); err == nil {
+			return true
+		}
+	}
+	return !slices.Contains(documentEndings, strings.ToLower(path.Ext(name)))
+}
+
 // List returns the slash-separated paths of all files below dir, except those of operating systems. It refuses
 // links, pipes and devices, whose content can change after a check.
 func List(dir string) (names []string, err error) {
 	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
 		switch {
+		case err != nil && name != "." && isSystemPath(dir, name): // only the system may read some of its folders
+			return fs.SkipDir
 		case err != nil:
 			return term.BadInput(fmt.Errorf("read the folder %s: %w", dir, err))
-		case name != "." && IsSystemFile(e.Name()) && e.IsDir():
-			return fs.SkipDir
-		case e.IsDir() || IsSystemFile(e.Name()):
+		case e.IsDir() || isSystemPath(dir, name):
 		case !e.Type().IsRegular():
 			return fmt.Errorf("%s is not a plain file: copy the folder with the files themselves", name)
 		default:
