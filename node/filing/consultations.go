@@ -62,6 +62,12 @@ func (f *Filer) checkAnswer(ctx context.Context, raw []byte) (*treaty.Answer, tr
 	case errors.Is(err, treaty.ErrBadSignature), errors.Is(err, treaty.ErrUnknownNation):
 		return nil, "", fmt.Errorf("%w: it must be signed with the key or the spare key "+
 			"that the accord lists for that government", err)
+	case errors.Is(err, treaty.ErrWrongAccord) && !f.Net.Accord.Follows.IsZero():
+		return nil, "", fmt.Errorf("%w, this node belongs to accord %s, which has replaced accord %s: "+
+			"an earlier accord's consultation continues under a new id, "+
+			"so export it again (truceline consultation list) and sign a new answer; "+
+			"if the answer is for a later accord, file it again once this node has changed over",
+			err, f.Net.Digest.Short(), f.Net.Accord.Follows.Short())
 	case errors.Is(err, treaty.ErrWrongAccord):
 		return nil, "", fmt.Errorf("%w, this node belongs to accord %s: "+
 			"make the answer with this network's founding document; "+

@@ -32,7 +32,8 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 	both, errPeriod := b.periodOfConsultation(r.Context, r.Lang, &c)
 	others, errOthers := b.ballots()
 	ballot, errBallot := b.ballotOf(b.views, c)
-	if err := errors.Join(errPeriod, errOthers, errBallot); err != nil {
+	ends, errEnds := b.termEnds()
+	if err := errors.Join(errPeriod, errOthers, errBallot, errEnds); err != nil {
 		return nil, err
 	}
 	others = slices.DeleteFunc(others, func(o report.Ballot) bool { return o.Party == c.Party })
@@ -48,6 +49,7 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 		Permalink: "consultation/" + c.ID.String(),
 	}, "consultation", map[string]any{
 		"Consultation": c, "Ballot": ballot, "Current": current, "Earlier": earlier, "Period": both, "Others": others,
+		"Replaced": b.now() >= ends,
 	})
 }
 

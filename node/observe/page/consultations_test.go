@@ -150,3 +150,19 @@ func TestConsultationShowsBothParties(t *testing.T) {
 		"The gravest event", "Sanctions <b>return</b>.", "separate consultation concerns the Southern side",
 		"truceline consultation export "+c.ID.Short())
 }
+
+// Would catch a page that tells a government how to answer a consultation after its accord has been replaced.
+func TestReplacedConsultationHasNoInstructions(t *testing.T) {
+	w := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	w.Judge(treaty.Breach, "A", ledgertest.Place(48.015, 37.902), treaty.Hash{})
+	for _, k := range w.Net.Nations() {
+		w.Submit(k, &treaty.Support{Accord: treaty.Hash{1}, From: w.Now.Add(w.Net.Accord.SuccessorLead() + time.Hour)})
+	}
+	w.Finish()
+	list := observetest.Get[view.ConsultationList](t, w, "/v1/consultations", 200)
+	path := "/consultation/" + list.Consultations[0].ID.String()
+	reads(t, w, path, "truceline consultation answer")
+	w.Advance(w.Net.Accord.SuccessorLead() + 2*time.Hour)
+	w.Finish()
+	reads(t, w, path, "!truceline consultation answer", "A later accord replaces this one")
+}
