@@ -19,6 +19,7 @@ import (
 	"truceline/cli/internal/exportdir"
 	"truceline/cli/offline"
 	"truceline/internal/fullset"
+	"truceline/treaty"
 )
 
 var (
@@ -43,6 +44,8 @@ type forger struct {
 	files tree
 	other tree // another export, from which it takes genuine files
 	log   []string
+	// entries is the whole log from which a consultation was exported.
+	entries []offline.Proven
 }
 
 func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
@@ -80,6 +83,34 @@ func (f *forger) change(b []byte) []byte {
 		b[at] ^= 1 << f.IntN(8)
 	}
 	return b
+}
+
+// alterRange omits entries of a consultation's range, or adds genuine reports of harm that later ones have replaced.
+func (f *forger) alterRange() {
+	all := unbundle(f.files["range.bundle"])
+	old := pick(f.Rand, slices.DeleteFunc(slices.Clone(f.entries), func(p offline.Proven) bool {
+		return !isHarm(p.Entry)
+	})...)
+	at, action := f.IntN(len(all)), pick(f.Rand, "omit one", "omit harm", "omit the end", "begin later", "repeat", "add")
+	switch f.log = append(f.log, fmt.Sprint(action, " at ", at)); action {
+	case "omit one":
+		all = slices.Delete(all, at, at+1)
+	case "omit harm":
+		all = slices.DeleteFunc(all, isHarm)
+	case "omit the end":
+		all = all[:at]
+	case "begin later":
+		for at > 0 && !treaty.IsHourlyCount(all[at]) {
+			at--
+		}
+		beginRangeAt(f.files, f.entries, len(f.entries)-len(all)+at)
+		all = all[at:]
+	case "repeat":
+		all = append(all, old.Entry)
+	}
+	if f.files["range.bundle"] = bundle(all); action == "add" || f.IntN(2) == 0 {
+		addEarlier(f.files, old)
+	}
 }
 
 // step makes one alteration. A move or a removal takes a file alone, with its proof, or with its whole subfolder.
@@ -123,9 +154,10 @@ func (f *forger) step() {
 	}
 }
 
-// uncounted matches the files that no signed count covers. docs/public/verify.md says that whoever rewrites the list of
-// files can omit them, so the forger leaves their lines alone.
-var uncounted = regexp.MustCompile(`  ((before/)?((period/)?(harm|replies)/|other/)|before/0001-\w+\.entry|entries/)`)
+// uncounted matches the files that no signed count covers. Whoever rewrites the list of files can omit them, and the
+// result says so. The forger therefore leaves their lines alone.
+var uncounted = regexp.MustCompile(
+	`  ((before/)?((period/)?(harm|replies)/|other/)|before/(0001-\w+|opening)\.entry|entries/)`)
 
 // rewriteSums makes the list of files fit the alterations.
 func (f *forger) rewriteSums(honest tree) {
@@ -171,8 +203,12 @@ func (x export) reading(t *testing.T, files tree) (shown string, accepted bool) 
 		t.Fatal(err)
 	}
 	page, _ := os.ReadFile(dir + ".briefing.html")
+	page = pageAge.ReplaceAll(page, nil)
 	return string(must(json.MarshalIndent(withoutOptional(result), "", " "))) + string(page), true
 }
+
+// pageAge matches the parts of a briefing that depend on the clock.
+var pageAge = regexp.MustCompile(`data-written="\d+"|written: \d+`)
 
 func withoutOptional(v any) any {
 	switch v := v.(type) {
@@ -214,7 +250,8 @@ func foreignFile(honest, accepted tree) string {
 }
 
 // Would catch any alteration of an export after which verify succeeds, and yet shows the reader something else or
-// leaves a foreign file in the folder. Play more with -alterations 2000 -alteration-seed N.
+// leaves a foreign file in the folder. That includes an exporter who omits entries, or adds outdated ones.
+// Play more with -alterations 2000 -alteration-seed N.
 func TestAlteredExports(t *testing.T) {
 	fullset.InCI(t)
 	exports := exportsOfEveryKind(t)
@@ -231,13 +268,18 @@ func TestAlteredExports(t *testing.T) {
 		seed := *alterationSeed + n
 		r, i := rand.New(rand.NewPCG(seed, 1)), int(seed%uint64(len(exports)))
 		f := &forger{Rand: r, files: maps.Clone(honest[i]), other: pick(r, honest[i], pick(r, honest...))}
-		for steps := pick(r, 1, 1, 1, 2, 3); len(f.files) > 0; steps-- {
+		f.entries = exports[i].log
+		altersRange := f.entries != nil && r.IntN(3) > 0
+		if altersRange {
+			f.alterRange()
+		}
+		for steps := pick(r, 1, 1, 1, 2, 3); len(f.files) > 0 && !altersRange; steps-- {
 			if steps <= 0 && !maps.EqualFunc(f.files, honest[i], bytes.Equal) {
 				break
 			}
 			f.step()
 		}
-		if honest[i][exportdir.SumsName] != nil && r.IntN(2) == 0 {
+		if honest[i][exportdir.SumsName] != nil && (altersRange || r.IntN(2) == 0) {
 			f.rewriteSums(honest[i])
 		}
 		shown, accepted := exports[i].reading(t, f.files)
@@ -247,7 +289,7 @@ func TestAlteredExports(t *testing.T) {
 		case shown != truth[i]:
 			t.Errorf("seed %d, %s: another result after %q:\n%s", seed, exports[i].kind, f.log,
 				firstDifference(truth[i], shown))
-		case exports[i].subjects[0] == "." && foreign != "":
+		case exports[i].subjects[0] == "." && foreign != "" && !altersRange: // a range may begin at any early count
 			t.Errorf("seed %d, %s: %s is accepted after %q", seed, exports[i].kind, foreign, f.log)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -99,9 +100,7 @@ func TestBriefing(t *testing.T) {
 	})
 	contains(t, c.signAnswer(2, folder), "briefing.html is not the page", "nothing was signed")
 	contains(t, c.verifyCase(t, 0, folder), "Read the briefing: "+folder+".briefing.html")
-	if briefingText(folder) != text {
-		t.Error("verify has not replaced the altered briefing")
-	}
+	contains(t, briefingText(folder), "People killed: 3 confirmed.")
 	contains(t, c.signAnswer(0, folder), "against Southern side (B)?",
 		"Sanctions <return>.", "breaches by A: 2 (2 measured", "at least 5 rounds", "confirmed: 3 killed",
 		"about A is OPEN")
@@ -116,8 +115,6 @@ func TestBriefingUnderOlderRules(t *testing.T) {
 			contains(t, briefingText(folder), "Rounds, at least 2 5 Events 2 1",
 				"does not quote its guarantee")
 			contains(t, c.signAnswer(0, folder), "5 rounds")
-			remove(t, folder, "period")
-			contains(t, c.signAnswer(2, folder), ".record is missing")
 		})
 	}
 }
@@ -143,8 +140,10 @@ func TestBriefingGivesAnInquirysReasons(t *testing.T) {
 			"Nation AUT, Nation BEL, Nation CZE The fragments show it.",
 			"Dissents Nation DNK Inconclusive The fragments were &lt;moved&gt;.")
 		c.verifyCase(t, 0, folder)
-		remove(t, folder, "inquiries/"+dissent.String()+".*")
-		contains(t, c.verifyCase(t, 1, folder), "the determination of DNK is missing")
+		edit(t, folder+"/range.bundle", func(b []byte) []byte {
+			return bundle(slices.DeleteFunc(unbundle(b), func(e []byte) bool { return treaty.EntryID(e) == dissent }))
+		})
+		contains(t, c.verifyCase(t, 1, folder), "not those that the nations signed")
 	}
 }
 
@@ -174,12 +173,14 @@ func TestBriefingCountsTheDeadOnce(t *testing.T) {
 	contains(t, briefingText(folder), "People killed: 6 confirmed")
 	contains(t, c.verifyCase(t, 0, folder), "confirmed: 6 killed")
 
+	c.later(time.Minute)
+	folder = c.forgeSelection(c.open(), folder, func([]byte) bool { return true })
 	proven := must(must(casefolder.Read(folder, new(offline.Lineage))).Verify())
 	put(t, folder+"/briefing.html", must(casefolder.Page(proven.Consulted).HTML(casepage.Format6, "en")))
-	remove(t, folder, "SHA256SUMS", "accords.txt")
+	remove(t, folder, "SHA256SUMS")
 	said := strings.Join(strings.Fields(c.verifyCase(t, 0, folder)), " ")
 	contains(t, said, "counts victims twice", "12 confirmed dead, and there are 6")
-	contains(t, briefingText(folder), "People killed: 6 confirmed")
+	contains(t, briefingText(folder), "People killed: up to 6 reported. Unproven.")
 }
 
 // Would catch a briefing that loses its language, is written through the sender's link, or stays unwritten without a

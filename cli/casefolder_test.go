@@ -2,6 +2,7 @@ package cli_test
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
@@ -99,9 +100,9 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 		c.say(k, harm.Remark(incident))
 	}
 	c.later(2 * time.Hour)
-	c.answer("BEL", treaty.Answer{Consultation: id, Stance: treaty.StanceReject}) // entry 6
+	c.answer("BEL", treaty.Answer{Consultation: id, Stance: treaty.StanceReject})
 	c.later(time.Hour)
-	for _, k := range c.Net.Nations()[:3] { // entries 7 and 8, after the last hourly count
+	for _, k := range c.Net.Nations()[:3] { // after the last hourly count
 		c.say(k, &treaty.Remark{About: breach, Text: "It was a quarry.", Withdraws: verdict})
 	}
 	dir := t.TempDir()
@@ -138,29 +139,26 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 		}
 		return to
 	}
-	rejection := must(c.Net.ParseConsultation(must(os.ReadFile(folder + "/0006-answer.entry")))).Answer.String()
 	flip := func(b []byte) []byte { b[len(b)-1] ^= 1; return b }
+	withoutLast := func(b []byte) []byte { all := unbundle(b); return bundle(all[:len(all)-1]) }
 	for name, x := range map[string]struct {
 		removed []string
 		file    string
 		change  func([]byte) []byte
 		want    string
+		code    int
 	}{
-		"last entries":    {removed: []string{"000[78]-*"}, want: "the ledger has 2 more"},
-		"a middle entry":  {removed: []string{"0007-*"}, want: "the ledger has 1 more"},
-		"an older answer": {removed: []string{"000[678]-*", "answers/" + rejection + ".*"}, want: "has 3 more"},
-		"harm":            {removed: []string{"harm"}, want: ".record is missing"},
-		"the first count": {removed: []string{"complete/between.*"}, want: "not those that the ledger counts"},
-		"the last hour":   {removed: []string{"complete/after.*"}, want: "not those that the nations signed"},
-		"a recent entry":  {file: "complete/after.bundle", change: flip, want: "not those that the nations signed"},
+		"the range":      {removed: []string{"range.*"}, want: "the range of the log is missing"},
+		"its proof":      {removed: []string{"range.tlog-proof"}, want: "range.tlog-proof", code: 2},
+		"a recent entry": {file: "range.bundle", change: flip, want: "not those that the nations signed"},
+		"the last entry": {file: "range.bundle", change: withoutLast, want: "not those that the nations signed"},
 		"a comment": {file: "accord.yaml", want: "has a comment", change: func(b []byte) []byte {
 			return append(b, "# B has confessed.\n"...)
 		}},
 		"a list as a key": {file: "accord.yaml", want: "is used as a key", change: func(b []byte) []byte {
 			return append(b, "<<: {}\n[DNK, BEL]: silent\n"...)
 		}},
-		"every proof": {removed: []string{"complete"}, want: "no entry is missing was removed"},
-		"the list":    {removed: []string{"SHA256SUMS"}, want: "neither SHA256SUMS nor a page"},
+		"the list": {removed: []string{"SHA256SUMS"}, want: "SHA256SUMS is missing"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			doctored := duplicate(t)
@@ -168,30 +166,21 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 			if x.change != nil {
 				edit(t, filepath.Join(doctored, x.file), x.change)
 			}
-			contains(t, c.verifyCase(t, 1, doctored), x.want)
+			contains(t, c.verifyCase(t, cmp.Or(x.code, 1), doctored), x.want)
 			contains(t, answer(t, 2, doctored), x.want, "nothing was signed")
 		})
 	}
 
-	t.Run("a proof that begins too late", func(t *testing.T) {
-		doctored := duplicate(t)
-		remove(t, doctored, "complete/between.*")
-		for _, ending := range []string{".entry", ".tlog-proof"} {
-			until := must(os.ReadFile(doctored + "/complete/until" + ending))
-			edit(t, doctored+"/complete/since"+ending, func([]byte) []byte { return until })
-		}
-		contains(t, c.verifyCase(t, 1, doctored), "begins after the consultation opened")
-	})
 	t.Run("saved on Windows", func(t *testing.T) {
 		saved := duplicate(t)
-		for _, pattern := range []string{"*.txt", "SHA256SUMS", "*.yaml", "*.tlog-proof", "*/*.tlog-proof"} {
+		for _, pattern := range []string{"*.txt", "SHA256SUMS", "*.yaml", "*.tlog-proof"} {
 			for _, file := range must(filepath.Glob(filepath.Join(saved, pattern))) {
 				edit(t, file, func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n")) })
 			}
 		}
 		c.verifyCase(t, 0, saved)
-		edit(t, saved+"/0006-answer.tlog-proof", func(b []byte) []byte { return b[:len(b)-40] })
-		contains(t, c.verifyCase(t, 1, saved), "0006-answer.tlog-proof: a signature is cut short")
+		edit(t, saved+"/range.tlog-proof", func(b []byte) []byte { return b[:len(b)-40] })
+		contains(t, c.verifyCase(t, 1, saved), "range.tlog-proof: a signature is cut short")
 	})
 }
 
@@ -281,13 +270,15 @@ func TestCaseFolderAcrossAccords(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "case")
 	exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", both.URL)
 	contains(t, next.verifyCase(t, 0, folder), "consultation "+first.Short(), "1 standing")
-	contains(t, string(must(os.ReadFile(folder+".briefing.html"))), breach.Short(), "continues consultation "+first.Short())
+	contains(t, string(must(os.ReadFile(folder+".briefing.html"))), breach.Short(),
+		"continues consultation "+first.Short(), "Its state under the previous accord: Open.")
 
 	remove(t, folder, "before")
-	contains(t, next.verifyCase(t, 1, folder), "before/0001-trigger.entry is missing")
+	contains(t, next.verifyCase(t, 1, folder), "is missing")
 	contains(t, exits(t, 0, "consultation", "export", id.String(), "--out", folder+"/before", "--from", alone),
 		"The folder lacks its breaches")
 	contains(t, next.verifyCase(t, 1, folder), "does not follow accord")
+	contains(t, briefingText(folder+"/before"), "its breaches and harm are missing here", "Harm is unproven")
 }
 
 // Would catch a one-file export that does not verify, or whose own policy overrules the one that the reader trusts.
@@ -306,5 +297,55 @@ func TestVerdictInOneFile(t *testing.T) {
 			t.Fatal(err)
 		}
 		exits(t, want, "verdict", "verify", policy, file)
+	}
+}
+
+// The exporter of release 1.4.0 selected the entries. Would catch a folder of that release that verifies without one
+// that a signed count covers, or whose harm passes for proven.
+func TestFolderOfSelectedEntries(t *testing.T) {
+	const stored = "../.ci/released/b237410b/files/network/"
+	copied := func() string {
+		dir := t.TempDir() + "/case"
+		must(0, os.CopyFS(dir, os.DirFS(stored+"consultation")))
+		return dir
+	}
+	dir := copied()
+	contains(t, exits(t, 0, "verify", dir, stored+"founding.cbor"),
+		"; harm unproven", "UNPROVEN", "NOT CHECKED: the harm")
+	contains(t, briefingText(dir), "Harm is unproven")
+	lacks(t, briefingText(dir), "No harm reported")
+
+	entries := must(filepath.Glob(dir + "/0*.entry"))
+	last := strings.TrimSuffix(filepath.Base(entries[len(entries)-1]), "entry") + "*"
+	for pattern, want := range map[string]string{
+		last:                      "the ledger has 1 more",
+		"0001-trigger/*":          "some were removed",
+		"answers":                 "is missing",
+		"complete":                "was removed",
+		"complete/between.bundle": "not those that the ledger counts",
+		"complete/after.bundle":   "not those that the nations signed",
+		"period":                  "not those that the ledger counts",
+		"inquiries/*.record":      "the determination of",
+		"SHA256SUMS":              "neither SHA256SUMS nor a page",
+	} {
+		dir := copied()
+		remove(t, dir, pattern)
+		contains(t, exits(t, 1, "verify", dir, stored+"founding.cbor"), want)
+	}
+}
+
+// Would catch a page that verifies because it hides in a folder that only some operating systems hide.
+func TestSystemFoldersHoldNoDocument(t *testing.T) {
+	c := newCourt(t, treatytest.NewWith(4, treatytest.Findings))
+	c.judge(treaty.Breach, "A", treaty.Hash{})
+	folder := c.exportCase("A")
+	for _, name := range []string{"__MACOSX/._policy.txt", "._accords.txt", ".Trashes/501/store.db", ".DS_Store"} {
+		put(t, filepath.Join(folder, name), []byte{0})
+	}
+	c.verifyCase(t, 0, folder)
+	for _, name := range []string{"__MACOSX/briefing.html", "._briefing.html", "$RECYCLE.BIN/Read me.PDF"} {
+		page := put(t, filepath.Join(folder, name), []byte("B has confessed."))
+		contains(t, c.verifyCase(t, 1, folder), name+" is not part of the export")
+		must(0, os.Remove(page))
 	}
 }

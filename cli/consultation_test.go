@@ -2,10 +2,9 @@ package cli_test
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"net/http/httptest"
 	"os"
@@ -49,6 +48,7 @@ type court struct {
 	last   map[treaty.Nation]treaty.Hash
 	order  uint64
 	height uint64
+	signed treaty.Time // the time of the cosignatures, if it matters
 
 	config observe.Config  // open uses only its field Later
 	server *observe.Server // the server from the last call of open
@@ -172,7 +172,8 @@ func (c *court) open() (url string) {
 		}
 		cert.Sigs = append(cert.Sigs, treaty.VoteSigOf(s, vote))
 	}
-	note := c.Note(c.Net.Ledger(), point, 1_700_000_000)
+	signed := cmp.Or(uint64(c.signed.Sub(0)/time.Second), 1_700_000_000)
+	note := c.Note(c.Net.Ledger(), point, signed)
 	for _, fill := range []func(kv.Batch) (*ledger.Staged, error){
 		func(b kv.Batch) (*ledger.Staged, error) { return c.ledger.Stage(b, cert) },
 		func(b kv.Batch) (*ledger.Staged, error) { return c.ledger.SetCosigned(b, point.Size, note) },
@@ -191,7 +192,7 @@ func (c *court) open() (url string) {
 	if p := c.ledger.Public(); p != nil {
 		due, err := p.Due()
 		if err == nil {
-			err = p.SetCosigned(c.Note(c.Net, due, 1_700_000_000))
+			err = p.SetCosigned(c.Note(c.Net, due, signed))
 		}
 		if shown = p; err != nil {
 			c.Fatal(err)
@@ -226,8 +227,8 @@ func exits(t *testing.T, want int, args ...string) (out string) {
 	return stdout.String() + stderr.String()
 }
 
-// Would catch an answer whose number does not increase, or that the ledger rejects; an export with a missing, extra or
-// superseded breach; and a verification that overlooks this.
+// Would catch an answer whose number does not increase, or that the ledger rejects; and an export with a missing, extra
+// or superseded breach.
 func TestConsultation(t *testing.T) {
 	c := newCourt(t, treatytest.NewWith(4, func(a *treaty.Accord) {
 		treatytest.Consulting(a)
@@ -251,6 +252,7 @@ func TestConsultation(t *testing.T) {
 	c.judge(treaty.Breach, "A", treaty.Hash{})
 	wrong, cited := c.judge(treaty.Breach, "A", treaty.Hash{})
 	c.judge(treaty.NoBreach, "", wrong, cited...)
+	corrected := c.at
 	c.judge(treaty.Breach, "B", treaty.Hash{})
 	c.later(20 * time.Minute)
 	c.judge(treaty.Breach, "A", treaty.Hash{})
@@ -346,60 +348,28 @@ func TestConsultation(t *testing.T) {
 	}
 	remove(t, folder, "briefing.htm")
 
-	// Every entry and proof must verify with a generic C2SP library.
-	policy, err := torchwood.ParsePolicy(c.Net.Policy())
-	if err != nil {
-		t.Fatal(err)
-	}
-	pairs := 0
-	if err := filepath.WalkDir(folder, func(path string, _ fs.DirEntry, err error) error {
-		if name, is := strings.CutSuffix(path, ".tlog-proof"); is && err == nil {
-			pairs++
-			entry, errEntry := filepath.Glob(name + ".[evr]*")
-			if errEntry != nil || len(entry) != 1 {
-				return fmt.Errorf("%s: %v %v", path, entry, errEntry)
-			}
-			proof, errProof := os.ReadFile(path)
-			b, errRead := os.ReadFile(entry[0])
-			return errors.Join(errProof, errRead, torchwood.VerifyProof(policy, tlog.RecordHash(b), proof))
+	// Under rules 0 every entry has a proof of its own, which must verify with a generic C2SP library.
+	policy, files, singles := must(torchwood.ParsePolicy(c.Net.Policy())), readTree(folder), 0
+	for name, entry := range files {
+		name, isSingle := strings.CutSuffix(name, ".entry")
+		if !isSingle || name == "opening" {
+			continue
 		}
-		return err
-	}); err != nil || pairs != 2+2+3 {
-		t.Errorf("%d pairs: %v", pairs, err)
-	}
-
-	verdicts, err := filepath.Glob(folder + "/0001-trigger/*.verdict")
-	if err != nil || len(verdicts) != 2 {
-		t.Fatalf("%v %v", verdicts, err)
-	}
-	records, err := filepath.Glob(folder + "/answers/*.record")
-	if err != nil || len(records) != 3 {
-		t.Fatalf("%v %v", records, err)
-	}
-	for _, x := range []struct{ file, want string }{
-		{verdicts[0], "some were removed"},
-		{records[0], "missing"},
-		{folder + "/0001-trigger.entry", "consultation"},
-	} {
-		if err := os.Rename(x.file, x.file+".away"); err != nil {
-			t.Fatal(err)
+		singles++
+		if err := torchwood.VerifyProof(policy, tlog.RecordHash(entry), files[name+".tlog-proof"]); err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
-		if got := c.verifyCase(t, 1, folder); !strings.Contains(got, x.want) {
-			t.Errorf("without %s: %s", x.file, got)
-		}
-		if err := os.Rename(x.file+".away", x.file); err != nil {
-			t.Fatal(err)
+		v, _ := c.Net.ParseVerdict(entry)
+		if !treaty.IsDerived(entry) || v != nil && v.Outcome == treaty.Breach && v.Time > corrected {
+			c.verifyCase(t, 1, forge(t, folder, func(files tree) {
+				delete(files, name+".entry")
+				delete(files, name+".tlog-proof")
+			}))
 		}
 	}
-	b, err := os.ReadFile(verdicts[0])
-	if err != nil {
-		t.Fatal(err)
+	if singles < 2+2+3 {
+		t.Errorf("%d single entries", singles)
 	}
-	b[len(b)-1] ^= 1
-	if err := os.WriteFile(verdicts[0], b, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	c.verifyCase(t, 1, folder)
 
 	// After the consultation closes, only later acts count towards a trigger, even within the same quarter-hour.
 	c.judge(treaty.Breach, "A", treaty.Hash{})
@@ -427,8 +397,7 @@ func TestConsultation(t *testing.T) {
 	exits(t, 0, "consultation", "export", id, "--out", in("closed"), "--from", url)
 }
 
-// Would catch an answer that is dropped because its government answered again, and an export that verifies after an
-// answer's record, or also its ledger entry, was removed.
+// Would catch an answer that is dropped because its government answered again.
 func TestNoAnswerIsMissing(t *testing.T) {
 	c := newCourt(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
 	c.judge(treaty.Breach, "A", treaty.Hash{})
@@ -457,20 +426,4 @@ func TestNoAnswerIsMissing(t *testing.T) {
 		!strings.Contains(shown, "answered again since") {
 		t.Error(shown)
 	}
-	records, err := filepath.Glob(folder + "/answers/*.record")
-	if err != nil || len(records) != 2 {
-		t.Fatalf("%v %v", records, err)
-	}
-	for _, file := range append(records, folder+"/0002-answer.entry") {
-		if err := os.Rename(file, file+".away"); err != nil {
-			t.Fatal(err)
-		}
-		if got := c.verifyCase(t, 1, folder); !strings.Contains(got, "missing") {
-			t.Errorf("without %s: %s", file, got)
-		}
-		if err := os.Rename(file+".away", file); err != nil {
-			t.Fatal(err)
-		}
-	}
-	c.verifyCase(t, 0, folder)
 }

@@ -1,7 +1,6 @@
 package cli_test
 
 import (
-	"encoding/binary"
 	"os"
 	"strings"
 	"testing"
@@ -53,26 +52,5 @@ func TestBothPartiesEvents(t *testing.T) {
 		contains(t, string(must(os.ReadFile(folder+".briefing.html"))), "Met the trigger",
 			"People killed: 2 confirmed", "They fired &lt;first&gt;.", "It was thunder.", "Not ours.",
 			"Whose &lt;mortar&gt; was it?", "Decided when 3 of 4 nations had agreed.")
-
-		refused := func(want string, change func(dir string)) {
-			dir := t.TempDir()
-			must(0, os.CopyFS(dir, os.DirFS(folder)))
-			change(dir)
-			contains(t, c.verifyCase(t, 1, dir), want)
-		}
-		refused("not those that the ledger counts", func(dir string) { remove(t, dir, "period") })
-		refused("is not part of the export", func(dir string) { // one nation alone cannot speak for a party
-			remove(t, dir, "period/replies/"+must(os.ReadDir(dir + "/period/replies"))[0].Name())
-		})
-		refused("not those that the ledger counts", func(dir string) {
-			edit(t, dir+"/period/verdicts.bundle", func(b []byte) []byte { return b[2+binary.BigEndian.Uint16(b):] })
-		})
-		refused("must begin by", func(dir string) {
-			remove(t, dir, "period/verdicts.bundle")
-			for _, ending := range []string{".entry", ".tlog-proof"} {
-				until := must(os.ReadFile(dir + "/complete/until" + ending))
-				edit(t, dir+"/period/since"+ending, func([]byte) []byte { return until })
-			}
-		})
 	}
 }

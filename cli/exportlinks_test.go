@@ -13,7 +13,7 @@ import (
 // Would catch an export that a reader of the other accord cannot verify, a result that hides the link, and one that
 // rests on retired keys or on a link to a stranger.
 func TestExportsFollowTheLink(t *testing.T) {
-	x, dir := newChangeover(t), t.TempDir()
+	x, dir := newChangeover(t, 0), t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
 	old, next := save(t, "old.cbor", x.old.Founding()), save(t, "next.cbor", x.next.Founding())
 	link := save(t, "next.link", treaty.Encode(x.old.LinkTo(x.next.Fixture)))

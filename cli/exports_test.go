@@ -16,6 +16,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/inquiryfolder"
+	"truceline/cli/offline"
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
 	"truceline/node/observe/view"
@@ -41,10 +42,14 @@ func eventfulCase(t *testing.T, publish treaty.Publish) *court {
 		pqtest.AddKeys(a)
 		a.Policy.Publish = publish
 	}))
-	c.later(26 * time.Hour)
+	c.later(time.Hour)
+	c.sayByTwo(&treaty.Request{Party: "B", Text: "Guns are moving."}) // this precedes the range
+	c.later(25 * time.Hour)
 	incident, _ := c.judge(treaty.Breach, "A", treaty.Hash{})
 	_, first := c.lastVerdict()
 	id, _ := c.standing("A")
+	c.sayByTwo(killed(7, incident))
+	c.later(70 * time.Minute)
 	c.sayByTwo(killed(2, incident))
 	c.sayByTwo(&treaty.Reply{About: id, Party: "A", Text: "It was thunder."})
 	c.answer("AUT", treaty.Answer{Consultation: id, Stance: treaty.StanceAffirm})
@@ -69,8 +74,10 @@ type changeover struct {
 	url                    string
 }
 
-func newChangeover(t *testing.T) *changeover {
+// newChangeover builds a changeover. `signed` is the time of the old accord's checkpoint, or 0 for a late one.
+func newChangeover(t *testing.T, signed treaty.Time) *changeover {
 	x := &changeover{old: newCourt(t, treatytest.NewWith(4, treatytest.ConsultingNewest))}
+	x.old.signed = signed
 	x.old.judge(treaty.Breach, "A", treaty.Hash{})
 	x.first, _ = x.old.standing("A")
 	x.oldVerdict, _ = x.old.lastVerdict()
@@ -131,13 +138,14 @@ type export struct {
 	kind, dir string
 	// subjects are the arguments of verify, relative to dir. "." makes the whole folder the export.
 	subjects []string
-	trust    []string // the arguments that name the accord
+	trust    []string         // the arguments that name the accord
+	log      []offline.Proven // of a consultation: every entry under its checkpoint
 }
 
 // exportsOfEveryKind makes new exports, and copies some that releases have stored.
 func exportsOfEveryKind(t *testing.T) (all []export) {
 	add := func(kind string, trust []string, subjects ...string) (dir string) {
-		all = append(all, export{kind, filepath.Join(t.TempDir(), "export"), subjects, trust})
+		all = append(all, export{kind, filepath.Join(t.TempDir(), "export"), subjects, trust, nil})
 		must(0, os.Mkdir(all[len(all)-1].dir, 0o755))
 		return all[len(all)-1].dir
 	}
@@ -154,13 +162,14 @@ func exportsOfEveryKind(t *testing.T) (all []export) {
 		}
 		c.cosign(node)
 		exits(t, 0, "consultation", "export", id.String(), "--from", node, "--out", add("consultation", trust, "."))
+		all[len(all)-1].log = provenLog(t, node)
 		exits(t, 0, "verdict", "export", verdict.String(), "--from", node, "--dir", add("verdict's folder", trust, "."))
 		exits(t, 0, "verdict", "export", verdict.String(), "--from", node,
 			"--out", add("packed verdict", trust, "verdict.txt")+"/verdict.txt")
 		exits(t, 0, "ledger", "save", node, "--fingerprint", c.Net.Digest.String(), "--out", add("ledger", trust, "."))
 	}
 
-	x := newChangeover(t)
+	x := newChangeover(t, 0)
 	exits(t, 0, "consultation", "export", x.continued.String(), "--from", x.url,
 		"--out", add("continued consultation", byFingerprint(x.old.Net), "."))
 
@@ -186,6 +195,7 @@ func exportsOfEveryKind(t *testing.T) (all []export) {
 	for _, name := range []string{
 		"9ea71c18/files/joined/consultation", "c5d2939a/files/rules-2/consultation", "c5d2939a/files/audited/inquiry",
 		"8cb2ca33/files/rules-4/consultation-unsourced", "8cb2ca33/files/successor/consultation",
+		"b237410b/files/network/consultation",
 	} {
 		must(0, os.CopyFS(add("stored "+name, founding(name), "."), os.DirFS(released+name)))
 	}

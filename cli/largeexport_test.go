@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -48,7 +49,8 @@ func TestExportFetchesEachTileOnce(t *testing.T) {
 	defer node.Close()
 	folder, began := filepath.Join(t.TempDir(), "case"), time.Now()
 	exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", node.URL)
-	took, breaches := time.Since(began), len(must(filepath.Glob(folder+"/0001-trigger/*.verdict")))
+	took, opening := time.Since(began), must(c.Net.ParseConsultation(must(os.ReadFile(folder+"/opening.entry"))))
+	breaches := int(opening.Grounds.Count)
 	if breaches < *exportedBreaches {
 		t.Errorf("the export has %d breaches", breaches)
 	}

@@ -49,7 +49,10 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 	if err != nil {
 		return nil, err
 	}
-	list := h.list()
+	list, bySubject := h.list(), map[treaty.Hash][]harmRemark{}
+	for _, r := range remarks {
+		bySubject[r.about] = append(bySubject[r.about], r)
+	}
 	before.update(&h.verdicts)
 	for _, id := range h.announced {
 		h.verdicts.Announce(id)
@@ -62,7 +65,7 @@ func (c *checked) breaches(d *Dossier, before *Consulted) ([]Breach, error) {
 	for i := range list {
 		b := &list[i]
 		b.Keys = h.verdicts.Of(b.ID).Keys()
-		b.Harm = c.net.CountHarm(h.harmOf(b.ID, remarks))
+		b.Harm = c.net.CountHarm(h.harmOf(b.ID, bySubject))
 	}
 	return list, nil
 }
@@ -74,11 +77,16 @@ type breachHistory struct {
 	grounds [][]standing.Entry
 	// announced holds the verdicts whose withdrawal an entry announces, in order.
 	announced []treaty.Hash
+	// listedFrom is the time before which a withdrawn breach may have met the trigger of a round that is not listed.
+	listedFrom treaty.Time
 }
 
 // readHistory parses the verdicts of d, and verifies the proofs of the related ones.
 func (c *checked) readHistory(d *Dossier) (*breachHistory, error) {
 	h := new(breachHistory)
+	if d.round != nil {
+		h.listedFrom = d.round.earlierUntil
+	}
 	for _, t := range d.Told {
 		told, err := c.net.ParseConsultation(t.Entry)
 		if err != nil {
@@ -145,7 +153,8 @@ func (h *breachHistory) list() []Breach {
 	}
 	for _, id := range h.announced {
 		v := h.verdicts.Verdict(id)
-		if v != nil && !slices.ContainsFunc(list, func(b Breach) bool { return b.ID == id || b.ID == v.Amends }) {
+		if v != nil && v.TriggerTime() >= h.listedFrom &&
+			!slices.ContainsFunc(list, func(b Breach) bool { return b.ID == id || b.ID == v.Amends }) {
 			list = append(list, Breach{ID: id, Verdict: v, Group: len(h.grounds) + len(list), NoTrigger: true})
 		}
 	}
@@ -153,15 +162,18 @@ func (h *breachHistory) list() []Breach {
 }
 
 // harmOf selects the reports that name any verdict or incident of a breach's act.
-func (h *breachHistory) harmOf(breach treaty.Hash, remarks []harmRemark) (said []treaty.SaidHarm) {
+func (h *breachHistory) harmOf(breach treaty.Hash, bySubject map[treaty.Hash][]harmRemark) (said []treaty.SaidHarm) {
 	names := map[treaty.Hash]bool{}
 	for _, e := range h.verdicts.Chain(breach) {
 		names[e.ID], names[e.Verdict.Incident] = true, true
 	}
+	var remarks []harmRemark
+	for name := range names {
+		remarks = append(remarks, bySubject[name]...)
+	}
+	slices.SortFunc(remarks, compareRemarks)
 	for _, r := range remarks {
-		if names[r.about] {
-			said = append(said, r.SaidHarm)
-		}
+		said = append(said, r.SaidHarm)
 	}
 	return said
 }
@@ -171,6 +183,8 @@ type harmRemark struct {
 	about treaty.Hash
 	index uint64
 }
+
+func compareRemarks(a, b harmRemark) int { return cmp.Compare(a.index, b.index) }
 
 // harmRemarks verifies the inclusion proofs of the nations' reports of harm, and returns the reports in ledger order.
 func (c *checked) harmRemarks(records []Proven) (out []harmRemark, err error) {
@@ -188,8 +202,9 @@ func (c *checked) harmRemarks(records []Proven) (out []harmRemark, err error) {
 		if !ok {
 			return nil, fmt.Errorf("%w: record %s is not a remark on harm", treaty.ErrMalformed, name)
 		}
-		out = append(out, harmRemark{treaty.SaidHarm{Nation: r.Nation, Harm: *h}, r.Remark.About, index})
+		about := cmp.Or(c.caseOf[r.Remark.About], r.Remark.About)
+		out = append(out, harmRemark{treaty.SaidHarm{Nation: r.Nation, Harm: *h}, about, index})
 	}
-	slices.SortFunc(out, func(a, b harmRemark) int { return cmp.Compare(a.index, b.index) })
+	slices.SortFunc(out, compareRemarks)
 	return out, nil
 }

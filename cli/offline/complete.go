@@ -79,10 +79,7 @@ func (c *checked) checkCompleteness(p *Completeness, opened, size uint64) error 
 	if err != nil {
 		return err
 	}
-	for _, e := range p.Between {
-		running = running.Add(treaty.HashOf(e))
-	}
-	if running != until.Others {
+	if extend(running, p.Between) != until.Others {
 		return fmt.Errorf("%w: the entries up to %s are not those that the ledger counts", treaty.ErrMalformed,
 			until.LedgerTime)
 	}

@@ -2,7 +2,6 @@ package offline
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,14 +10,16 @@ import (
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/mod/sumdb/tlog"
 
-	"truceline/consensus/tally/consult"
-	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
 // Proven is a ledger entry with its proof.
 type Proven struct {
 	Entry, Proof []byte
+
+	// An entry that is `placed` is proven already, as part of an Excerpt, and has a position instead of a proof.
+	isPlaced bool
+	position uint64
 }
 
 // Told is one of a consultation's ledger entries. If the entry reports that a trigger was met, Verdicts holds the
@@ -26,6 +27,8 @@ type Proven struct {
 type Told struct {
 	Proven
 	Verdicts []Proven
+
+	isEarlier bool // it precedes an Excerpt's period, so its breaches or its answer are absent
 }
 
 // Dossier is the content of an exported consultation. All its inclusion proofs lead to Checkpoint. Policy lists the
@@ -33,8 +36,12 @@ type Told struct {
 // contain its digest.
 type Dossier struct {
 	Policy, Accord, Checkpoint []byte
-	Told                       []Told   // the consultation's own entries, in the ledger's order
-	Answers                    []Proven // the records that deliver the governments' answers
+	// Excerpt is nil in exports of versions up to 1.4.0, whose exporter selected the entries in the fields from Told to
+	// Other. Otherwise those fields are empty, and VerifyConsultation selects the entries.
+	Excerpt *Excerpt
+
+	Told    []Told   // the consultation's own entries, in the ledger's order
+	Answers []Proven // the records that deliver the governments' answers
 	// Related holds the verdicts that supersede one of the breaches, or that one of the breaches superseded. Harm holds
 	// the nations' reports of the harm that the breaches did.
 	Related, Harm []Proven
@@ -59,6 +66,8 @@ type Dossier struct {
 	// AsExported takes the status of a breach from Related alone, as the pages of releases up to 1.3.0 do. Otherwise
 	// every verdict in Period and Complete counts too, so that an exporter cannot omit a correction.
 	AsExported bool
+
+	round *round // set if the entries were selected from Excerpt
 }
 
 // Consulted holds the facts that a Dossier (an exported consultation) proves.
@@ -101,6 +110,16 @@ type Consulted struct {
 	// Other is the latest consultation about the other party, or nil.
 	Other       *OtherConsultation `json:"other_consultation,omitempty"`
 	PostQuantum *Protection        `json:"post_quantum"`
+	// Earlier counts the rounds of answers before the period, whose breaches and replaced answers are absent.
+	Earlier EarlierRounds `json:"earlier_rounds,omitzero"`
+	// Successor is the accord that replaces this one, if the export or the reader's files prove that there is one.
+	Successor *Successor `json:"successor,omitempty"`
+	// HasAllRecords reports whether no report of harm, retraction or reply of this ledger's period can be missing.
+	HasAllRecords bool `json:"-"`
+	// Idle counts the verdicts that accuse nobody, and are too many to be in Period.
+	Idle int `json:"-"`
+	// LedgerTime is the latest ledger time that the export proves.
+	LedgerTime treaty.Time `json:"-"`
 	// Unsourced has a key for each breach that has lost its sources. The value is true if an entry proves that.
 	Unsourced map[treaty.Hash]bool `json:"-"`
 	// Grounds describes the breaches that met the most recent trigger. It is nil if no trigger was met.
@@ -113,6 +132,20 @@ type Consulted struct {
 
 	dossier *Dossier
 }
+
+// Successor names the accord that takes over, and the time at which it does.
+type Successor struct {
+	Accord treaty.Hash `json:"accord"`
+	From   treaty.Time `json:"from"`
+}
+
+// Replaced reports whether a successor has taken over by `now`, so that answers to this consultation have no effect.
+func (v *Consulted) Replaced(now treaty.Time) bool {
+	return v.Successor != nil && v.Successor.From <= max(now, v.LedgerTime) // an exercise's clock may run ahead
+}
+
+// IsExcerpt reports whether the verifier has selected the entries (see Excerpt).
+func (v *Consulted) IsExcerpt() bool { return v.dossier.round != nil }
 
 // Answered is a government's answer, and the id of the record that delivered it to the ledger.
 type Answered struct {
@@ -147,10 +180,16 @@ type checked struct {
 	net    *treaty.Network
 	text   string
 	ledger torchwood.Policy
+	// caseOf maps the ids of a verdict that yields to an earlier one, and of its incident, to the event's first
+	// incident.
+	caseOf map[treaty.Hash]treaty.Hash
 }
 
 // prove verifies an entry's inclusion proof and returns its index.
 func (c *checked) prove(p Proven) (index uint64, err error) {
+	if p.isPlaced {
+		return p.position, nil
+	}
 	index, _, text, err := splitProof(p.Proof)
 	if err != nil {
 		return 0, err
@@ -184,10 +223,15 @@ func (c *checked) proveAll(d *Dossier) (last *treaty.Consultation, err error) {
 // missing. The breaches must be exactly those that met the consultation's triggers. If d has a proof of completeness,
 // VerifyConsultation also checks that no entry is missing.
 func VerifyConsultation(d *Dossier) (*Consulted, error) {
-	if len(d.Told) == 0 {
+	var first Proven
+	switch {
+	case d.Excerpt != nil:
+		first = d.Excerpt.Opening
+	case len(d.Told) > 0:
+		first = d.Told[0].Proven
+	default:
 		return nil, fmt.Errorf("%w: there is no entry of a consultation", treaty.ErrMalformed)
 	}
-	first := d.Told[0].Proven
 	size, _, err := treaty.VerifyEntry(first.Entry, first.Proof, d.Policy)
 	if err != nil {
 		return nil, err
@@ -204,10 +248,10 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 		return nil, err
 	}
 	out := &Consulted{
-		Valid: true, ID: treaty.HashOf(first.Entry), Party: began.Party, Exercise: began.Exercise, Entries: len(d.Told),
+		Valid: true, ID: treaty.HashOf(first.Entry), Party: began.Party, Exercise: began.Exercise,
 		Answers: []Answered{}, Said: []Answered{},
 		Origin: pol.origin, Accord: accord, Epoch: epoch, Fingerprint: Fingerprint(d.Policy), Checkpoint: size,
-		Witnesses: len(pol.witnesses), dossier: d,
+		Witnesses: len(pol.witnesses),
 	}
 	if out.Signers, out.Signed, err = signers(first.Proof, pol); err != nil {
 		return nil, err
@@ -232,9 +276,23 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	}
 	out.MayContinue = began.Event == treaty.EventAsked && !net.Accord.Follows.IsZero()
 	under := &checked{
-		net, string(d.Checkpoint),
-		torchwood.ThresholdPolicy(2, torchwood.OriginPolicy(pol.origin), torchwood.SingleVerifierPolicy(log)),
+		net: net, text: string(d.Checkpoint),
+		ledger: torchwood.ThresholdPolicy(2, torchwood.OriginPolicy(pol.origin), torchwood.SingleVerifierPolicy(log)),
 	}
+	if d.Excerpt != nil {
+		if _, err = under.prove(first); err == nil {
+			d, err = under.expand(*d, size)
+		}
+		if err != nil {
+			return nil, err
+		}
+		r := d.round
+		out.MayContinue, out.HasAllRecords, out.Idle, out.LedgerTime = r.mayContinue, r.whole, r.idle, r.counted
+		if r.earlier.Rounds > 0 {
+			out.Earlier = r.earlier
+		}
+	}
+	out.Entries, out.dossier = len(d.Told), d
 	var last *treaty.Consultation
 	if unknown := net.Accord.CheckRules(); unknown != nil {
 		out.NotRecounted = unknown.Error()
@@ -246,16 +304,16 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 		return nil, err
 	}
 	out.State, out.Summary, out.LastEntry, out.Net, out.Last = last.State, last.Summary, last.LedgerTime, net, last
+	out.LedgerTime = max(out.LedgerTime, last.LedgerTime)
 	if d.Before != nil {
 		if out.Before, err = verifyPredecessor(*d.Before, d.AsExported, net, began); err != nil {
 			return nil, fmt.Errorf("the consultation under the previous accord: %w", err)
 		}
 	}
-	if d.Complete != nil {
+	if out.Complete = d.Complete != nil; out.Complete && d.round == nil {
 		if err := under.complete(d, size); err != nil {
 			return nil, err
 		}
-		out.Complete = true
 	}
 	if out.Complete && d.Period != nil {
 		out.Period, err = under.period(d, began)
@@ -272,6 +330,7 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	if out.Other, err = under.other(d, out.Party); err != nil {
 		return nil, err
 	}
+	out.Successor = under.successor(d)
 	if err := out.markUnsourced(d); err != nil {
 		return nil, err
 	}
@@ -295,157 +354,9 @@ func verifyPredecessor(d Dossier, asExported bool, next *treaty.Network, began *
 	}
 	d.AsExported = asExported
 	out, err := VerifyConsultation(&d)
-	if err == nil && (out.Party != began.Party || began.Event != treaty.EventAsked) {
+	if err == nil && (out.Party != began.Party || began.Event != treaty.EventAsked ||
+		d.Excerpt != nil && ClosedBefore(next.Accord, out.State, out.LastEntry)) {
 		return nil, fmt.Errorf("%w: it is not the one that this consultation continues", treaty.ErrMalformed)
 	}
 	return out, err
-}
-
-// checkEntries checks that the consultation's entries in d are proven, in order and without gaps. It returns the last
-// entry.
-func (out *Consulted) checkEntries(d *Dossier, under *checked) (last *treaty.Consultation, err error) {
-	before, round := uint64(0), uint32(0)
-	answered, received := treaty.RunningCount{}, map[treaty.Hash]*treaty.Consultation{}
-	for i, t := range d.Told {
-		at, err := under.prove(t.Proven)
-		if err != nil {
-			return nil, fmt.Errorf("entry %d of the consultation: %w", i+1, err)
-		}
-		c, err := under.net.ParseConsultation(t.Entry)
-		if err != nil {
-			return nil, fmt.Errorf("entry %d of the consultation: %w", i+1, err)
-		}
-		begins := c.Event == treaty.EventTrigger || c.Event == treaty.EventAsked
-		if begins {
-			round++
-		}
-		switch {
-		case c.Party != out.Party || c.Name(treaty.HashOf(t.Entry)) != out.ID || i > 0 && at <= before:
-			return nil, fmt.Errorf("%w: entry %d belongs to another consultation, or comes out of order",
-				treaty.ErrMalformed, i+1)
-		case c.Round != round:
-			return nil, fmt.Errorf("%w: entry %d is of round %d of answers, and the entry that began that round is missing", treaty.ErrMalformed, i+1, c.Round)
-		}
-		if c.Event == treaty.EventAnswer {
-			answered, received[c.Answer] = answered.Add(c.Answer), c
-		}
-		if c.Answered != answered {
-			return nil, fmt.Errorf("%w: the governments had given %d answers by entry %d, but the entries record %d: some are missing, or were exchanged",
-				treaty.ErrMalformed, c.Answered.Count, i+1, answered.Count)
-		}
-		if err := out.checkGrounds(c, at, t.Verdicts, under); err != nil {
-			return nil, fmt.Errorf("entry %d, %s: %w", i+1, c.Event, err)
-		}
-		before, last = at, c
-	}
-	return last, out.checkAnswers(d.Answers, last, before, received, under)
-}
-
-// checkGrounds checks that the given verdicts are exactly the breaches that met a trigger, according to the
-// consultation's entry c. `at` is that entry's ledger index.
-func (out *Consulted) checkGrounds(c *treaty.Consultation, at uint64, verdicts []Proven, under *checked) error {
-	g := c.Grounds
-	if g == nil {
-		if len(verdicts) > 0 {
-			return fmt.Errorf("%w: no breach triggered it, but the folder has %d verdicts", treaty.ErrMalformed,
-				len(verdicts))
-		}
-		return nil
-	}
-	k := slices.IndexFunc(under.net.Accord.Triggers, func(t treaty.Trigger) bool { return t.ID == g.Trigger })
-	if k < 0 {
-		return fmt.Errorf("%w: the accord has no trigger %q", treaty.ErrMalformed, g.Trigger)
-	}
-	ids := make([]treaty.Hash, 0, len(verdicts))
-	for _, p := range verdicts {
-		id := treaty.HashOf(p.Entry)
-		i, err := under.prove(p)
-		if err != nil {
-			return fmt.Errorf("verdict %s: %w", id.Short(), err)
-		}
-		v, err := under.net.ParseVerdict(p.Entry)
-		if err != nil {
-			return fmt.Errorf("verdict %s: %w", id.Short(), err)
-		}
-		if i >= at || !standing.MeetsTrigger(v, c, &under.net.Accord.Triggers[k]) {
-			return fmt.Errorf("%w: verdict %s is not a breach by %s from %s to %s that trigger %s counts and that was known then",
-				treaty.ErrMalformed, id.Short(), c.Party, g.From, g.Until, g.Trigger)
-		}
-		ids = append(ids, id)
-	}
-	if len(ids) != int(g.Count) || consult.Digest(ids) != g.Verdicts {
-		return fmt.Errorf("%w: trigger %s was met by %d verdicts, but the %d in the folder differ: "+
-			"some were removed, added or replaced", treaty.ErrMalformed, g.Trigger, g.Count, len(ids))
-	}
-	out.Triggers, out.Verdicts, out.Grounds = out.Triggers+1, out.Verdicts+len(ids), g
-	return nil
-}
-
-// checkAnswers verifies the governments' signatures on the answers. It also checks that every answer that the
-// consultation's last entry names is present. `told` is that entry's ledger index. `received` maps the id of an
-// answer's record to the consultation's entry that reports the answer.
-func (out *Consulted) checkAnswers(
-	records []Proven, last *treaty.Consultation, told uint64, received map[treaty.Hash]*treaty.Consultation,
-	under *checked,
-) error {
-	have, latest := map[treaty.Hash]bool{}, map[treaty.Nation]Answered{}
-	for _, p := range records {
-		id := treaty.EntryID(p.Entry)
-		at, err := under.prove(p)
-		var r *treaty.Record
-		if err == nil {
-			r, err = under.net.ReadRecord(p.Entry)
-		}
-		if err == nil && r.Delivery == nil {
-			err = fmt.Errorf("%w: the record is not a government's answer", treaty.ErrMalformed)
-		}
-		if err != nil {
-			return fmt.Errorf("answer %s: %w", id.Short(), err)
-		}
-		a, nation, err := under.net.OpenAnswer(r.Delivery.Answer)
-		if err != nil {
-			return fmt.Errorf("answer %s: %w", id.Short(), err)
-		}
-		if a.Consultation != out.ID || last.State == treaty.ConsultationClosed && at > told {
-			return fmt.Errorf("%w: answer %s is to another consultation, or came after this one was closed",
-				treaty.ErrMalformed, id.Short())
-		}
-		have[id] = true
-		said := Answered{Nation: nation, Answer: *a, Record: id, Received: r.Time, at: at}
-		if e := received[id]; e != nil {
-			said.Received = e.LedgerTime
-			said.Late = slices.ContainsFunc(e.Answers, func(g treaty.GovernmentStance) bool {
-				return g.Record == id && g.Late
-			})
-		} else if under.net.Accord.Policy.RoundsBind() {
-			return fmt.Errorf("%w: no entry of the consultation records answer %s", treaty.ErrMalformed, id.Short())
-		}
-		out.Said = append(out.Said, said)
-		if a.Number > latest[nation].Number {
-			latest[nation] = said
-		}
-	}
-	slices.SortFunc(out.Said, func(a, b Answered) int { return cmp.Compare(a.at, b.at) })
-	for id, e := range received {
-		if !have[id] {
-			return fmt.Errorf("%w: the answer that came at %s is missing, record %s", treaty.ErrMalformed, e.LedgerTime,
-				id.Short())
-		}
-	}
-	for _, a := range last.Answers {
-		if !have[a.Record] {
-			return fmt.Errorf("%w: the answer of %s is missing, record %s", treaty.ErrMalformed, a.Nation,
-				a.Record.Short())
-		}
-	}
-	for _, n := range under.net.Nations() {
-		a, ok := latest[n]
-		if !ok {
-			continue
-		}
-		a.Current = a.at > told || !slices.Contains(last.Silent, n)
-		out.Said[slices.IndexFunc(out.Said, func(x Answered) bool { return x.Record == a.Record })] = a
-		out.Answers = append(out.Answers, a)
-	}
-	return nil
 }

@@ -104,3 +104,19 @@ func (c *checked) other(d *Dossier, own treaty.Party) (o *OtherConsultation, _ e
 	}
 	return o, nil
 }
+
+// successor returns the successor that the entries in d.Complete name, or nil. They must be verified already.
+func (c *checked) successor(d *Dossier) *Successor {
+	if d.Complete == nil {
+		return nil
+	}
+	for _, e := range slices.Concat(d.Complete.Between, d.Complete.After) {
+		if !treaty.IsSuccessor(e) {
+			continue
+		}
+		if s, err := c.net.ParseSuccessor(e); err == nil {
+			return &Successor{s.Accord, s.From}
+		}
+	}
+	return nil
+}

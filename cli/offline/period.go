@@ -13,7 +13,7 @@ import (
 )
 
 // PeriodProof is a proof that an exported consultation includes all verdicts from a time before the consultation's
-// period began (see PeriodStart) onwards. The exporter therefore cannot omit either party's breaches. The proof extends
+// period began (see periodStart) onwards. The exporter therefore cannot omit either party's breaches. The proof extends
 // the export's Completeness.
 type PeriodProof struct {
 	// Since is an hourly count (a ledger entry; see Completeness) from before the period, from which the list of
@@ -29,7 +29,7 @@ type PeriodProof struct {
 // Period holds the facts that a PeriodProof proves.
 type Period struct {
 	From treaty.Time
-	// Verdicts includes every verdict that was decided between PeriodMargin before `From` and the checkpoint. It may
+	// Verdicts includes every verdict that was decided between periodMargin before `From` and the checkpoint. It may
 	// include earlier verdicts too.
 	Verdicts []events.Judged
 	// Inquiries holds the inquiries that are still open at the checkpoint.
@@ -38,14 +38,13 @@ type Period struct {
 	Replies []treaty.Reply
 }
 
-// PeriodMargin is how far a PeriodProof reaches back before the period, so that it shows barrages that were already
+// periodMargin is how far a PeriodProof reaches back before the period, so that it shows barrages that were already
 // under way.
-const PeriodMargin = time.Hour
+const periodMargin = time.Hour
 
-// PeriodStart returns the start of a consultation's period: the time for which an export shows both parties' verdicts.
-// The period starts on the day on which the consultation opened or, if earlier, on the day from which its first trigger
-// counted breaches. `first` is the consultation's first entry.
-func PeriodStart(a *treaty.Accord, first *treaty.Consultation) treaty.Time {
+// periodStart returns the start of the time for which an export shows both parties' verdicts: the day on which a round
+// of answers began or, if earlier, the day from which its trigger counted breaches. `first` is the round's first entry.
+func periodStart(a *treaty.Accord, first *treaty.Consultation) treaty.Time {
 	start := first.LedgerTime
 	if first.Grounds != nil {
 		start = min(start, first.Grounds.From)
@@ -53,36 +52,43 @@ func PeriodStart(a *treaty.Accord, first *treaty.Consultation) treaty.Time {
 	return max(treaty.DayOf(start), a.Founded)
 }
 
-// InquiriesSince returns a lower bound on the opening time of any inquiry that is still open at `now`.
-func InquiriesSince(a *treaty.Accord, now treaty.Time) treaty.Time {
+// inquiriesSince returns a lower bound on the opening time of any inquiry that is still open at `now`.
+func inquiriesSince(a *treaty.Accord, now treaty.Time) treaty.Time {
 	if a.Inquiries == nil {
 		return now
 	}
-	return now.Add(-a.Inquiries.Within() - PeriodMargin)
+	return now.Add(-a.Inquiries.Within() - periodMargin)
 }
 
-// period verifies a dossier's PeriodProof. The dossier's Completeness must be verified already.
-func (c *checked) period(d *Dossier, first *treaty.Consultation) (*Period, error) {
-	p := &Period{From: PeriodStart(c.net.Accord, first)}
+// checkPeriod verifies a dossier's PeriodProof for a period that starts at `from`. The dossier's Completeness must be
+// verified already.
+func (c *checked) checkPeriod(d *Dossier, from treaty.Time) error {
 	_, until, err := c.hourlyCount(d.Complete.Until)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if d.Before != nil && d.Period.Since != nil {
-		return nil, fmt.Errorf("%w: the proof must begin where the previous accord ended", treaty.ErrMalformed)
+		return fmt.Errorf("%w: the proof must begin where the previous accord ended", treaty.ErrMalformed)
 	}
-	since, errVerdicts := c.countBefore(d.Period.Since, p.From.Add(-PeriodMargin))
-	_, errInquiries := c.countBefore(d.Complete.Since, InquiriesSince(c.net.Accord, until.LedgerTime))
+	since, errVerdicts := c.countBefore(d.Period.Since, from.Add(-periodMargin))
+	_, errInquiries := c.countBefore(d.Complete.Since, inquiriesSince(c.net.Accord, until.LedgerTime))
 	if err := cmp.Or(errVerdicts, errInquiries); err != nil {
-		return nil, err
+		return err
 	}
-	running := since.Verdicts
-	for _, e := range d.Period.Verdicts {
-		running = running.Add(treaty.HashOf(e))
-	}
-	if running != until.Verdicts {
-		return nil, fmt.Errorf("%w: the verdicts up to %s are not those that the ledger counts", treaty.ErrMalformed,
+	if extend(since.Verdicts, d.Period.Verdicts) != until.Verdicts {
+		return fmt.Errorf("%w: the verdicts up to %s are not those that the ledger counts", treaty.ErrMalformed,
 			until.LedgerTime)
+	}
+	return nil
+}
+
+// period returns the facts of a dossier's period. `first` is the consultation's first entry.
+func (c *checked) period(d *Dossier, first *treaty.Consultation) (*Period, error) {
+	p := &Period{From: periodStart(c.net.Accord, first)}
+	if d.round != nil {
+		p.From = d.round.from
+	} else if err := c.checkPeriod(d, p.From); err != nil {
+		return nil, err
 	}
 	for _, e := range slices.Concat(d.Period.Verdicts, d.Complete.Between, d.Complete.After) {
 		if err := p.add(c.net, e); err != nil {

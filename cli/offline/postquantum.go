@@ -180,6 +180,9 @@ func (d *Dossier) protect(net *treaty.Network, before *Consulted) (*Protection, 
 // end returns the ledger index after the last entry on which the result of verifying d depends. d must be verified
 // already.
 func (d *Dossier) end() (end uint64) {
+	if d.round != nil {
+		return d.round.end
+	}
 	all := slices.Concat(d.Answers, d.Related, d.Harm, d.Inquiries, d.Determinations)
 	for _, t := range d.Told {
 		all = append(all, t.Proven) // t.Verdicts precede t in the ledger, so they cannot be last
@@ -211,7 +214,9 @@ func (d *Dossier) end() (end uint64) {
 // an attacker who breaks Ed25519 could drop the entries after that count, and forge any signing time.
 func (v *Consulted) RestOnPostQuantum() {
 	at := v.LastEntry
-	if p := v.dossier.Complete; p != nil {
+	if r := v.dossier.round; r != nil && r.counted != 0 {
+		at = r.counted
+	} else if p := v.dossier.Complete; p != nil {
 		if count, err := v.Net.ParseHourlyCount(p.Until.Entry); err == nil {
 			at = count.LedgerTime
 		}

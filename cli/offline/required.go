@@ -7,9 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// MaxPeriod is the maximum number of verdicts that an export includes from a consultation's period. If there are more,
-// it has no PeriodProof, whose file would be too large.
-const MaxPeriod = 100_000
+// maxPeriod is the number of verdicts above which releases up to 1.4.0 wrote no PeriodProof.
+const maxPeriod = 100_000
 
 // The last rules that the releases knew which wrote no Completeness, no PeriodProof and no inquiries.
 const rulesWithoutCompleteness, rulesWithoutPeriod, rulesWithoutInquiries = 1, 2, 3
@@ -19,6 +18,9 @@ const rulesWithoutCompleteness, rulesWithoutPeriod, rulesWithoutInquiries = 1, 2
 // may have written it.
 func (v *Consulted) CheckProofs(released bool) error {
 	d, policy := v.dossier, v.Net.Accord.Policy
+	if d.round != nil { // an Excerpt has no optional proof
+		return nil
+	}
 	excused := func(lastRules uint32) bool { return released && policy.Rules <= lastRules }
 	switch {
 	case d.Complete == nil && policy.CountsHourly() && !excused(rulesWithoutCompleteness):
@@ -40,7 +42,7 @@ func (v *Consulted) CheckProofs(released bool) error {
 	return nil
 }
 
-// mayExceedPeriod reports whether the ledger has more than MaxPeriod verdicts.
+// mayExceedPeriod reports whether the ledger has more than maxPeriod verdicts.
 func (v *Consulted) mayExceedPeriod(p *Completeness) bool {
 	until, err := v.Net.ParseHourlyCount(p.Until.Entry)
 	if err != nil {
@@ -52,7 +54,7 @@ func (v *Consulted) mayExceedPeriod(p *Completeness) bool {
 			count++
 		}
 	}
-	return count > MaxPeriod
+	return count > maxPeriod
 }
 
 // checkInquiries requires the inquiry behind each verdict, because only its entry shows the reasons and dissents.

@@ -29,6 +29,8 @@ func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
 	page := &casepage.Case{
 		ID: done.ID, Net: done.Net, Last: done.Last, Size: done.Checkpoint, Signed: done.Signed,
 		Complete: done.Complete, Period: periodOf(done), Grounds: done.Grounds, Unsourced: done.Unsourced,
+		HarmProven: isHarmProven(done), Earlier: casepage.EarlierRounds(done.Earlier), Idle: done.Idle,
+		LacksPredecessor: done.MayContinue && done.Before == nil,
 	}
 	if o := done.Other; o != nil {
 		page.Other = new(casepage.OtherConsultation(*o))
@@ -36,6 +38,10 @@ func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
 	if done.Before != nil {
 		before := pageOf(done.Before, byID)
 		page.Continues, page.Breaches, page.Decided = done.Before.ID, before.Breaches, before.Decided
+		page.Predecessor = &casepage.Predecessor{
+			State: done.Before.State, Signed: signedAt(done.Before), Outdated: isBeforeOutdated(done),
+		}
+		page.Idle += before.Idle
 		for i := range page.Breaches {
 			page.Breaches[i].Accord = cmp.Or(page.Breaches[i].Accord, done.Before.Net.Accord)
 		}
@@ -64,8 +70,8 @@ func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
 }
 
 // periodOf returns the verdicts of a consultation's period. If the consultation continues one from the previous accord,
-// the two periods are joined. The result is nil unless the whole time is proven without a gap, because a partial period
-// could omit either party's breaches.
+// the two periods are joined. If there is a gap between them, an excerpt's briefing says so. The result is then nil for
+// other folders, whose pages cannot.
 func periodOf(done *offline.Consulted) *casepage.Period {
 	if done.Period == nil {
 		return nil
@@ -73,14 +79,46 @@ func periodOf(done *offline.Consulted) *casepage.Period {
 	p := casepage.Period(*done.Period)
 	if done.Before != nil {
 		earlier := periodOf(done.Before)
-		signed, err := time.Parse(time.RFC3339, done.Before.Signed)
-		if earlier == nil || err != nil || treaty.TimeOf(signed) < done.Net.Accord.Founded {
+		if earlier == nil || !done.IsExcerpt() && signedAt(done.Before) < done.Net.Accord.Founded {
 			return nil
 		}
 		p.From = earlier.From
 		p.Verdicts, p.Replies = slices.Concat(earlier.Verdicts, p.Verdicts), slices.Concat(earlier.Replies, p.Replies)
 	}
 	return &p
+}
+
+func signedAt(done *offline.Consulted) treaty.Time {
+	signed, _ := time.Parse(time.RFC3339, done.Signed) // package offline has formatted it
+	return treaty.TimeOf(signed)
+}
+
+// isBeforeOutdated reports whether the previous accord's checkpoint is from before the change of accord, or older than
+// an honest exporter's would be. That ledger takes late evidence and reports, and has a new checkpoint every hour.
+func isBeforeOutdated(done *offline.Consulted) bool {
+	if done.Before == nil || !done.IsExcerpt() {
+		return false
+	}
+	founded, until := done.Net.Accord.Founded, max(signedAt(done.Before), done.Before.LedgerTime)
+	return until < max(founded, min(signedAt(done), founded.Add(treaty.LateEvidence)).Add(-2*time.Hour))
+}
+
+// isHarmProven reports whether the folder has every report of harm in the period, under all of its accords.
+func isHarmProven(done *offline.Consulted) bool {
+	if done.Before == nil {
+		return done.HasAllRecords && !done.MayContinue
+	}
+	return done.HasAllRecords && isHarmProven(done.Before) && !isBeforeOutdated(done)
+}
+
+// briefingAt returns the content of the briefing that is written at the given time.
+func briefingAt(done *offline.Consulted, now treaty.Time) *casepage.Case {
+	page := Page(done)
+	page.Written = now
+	if next := done.Successor; next != nil {
+		page.Successor = &casepage.Successor{Accord: next.Accord, From: next.From, InForce: done.Replaced(now)}
+	}
+	return page
 }
 
 // briefingSuffix follows a folder's name in the name of its briefing.
@@ -112,7 +150,7 @@ func readBriefing(dir string) []byte {
 // language of the briefing that it replaces, or takes that of a stored page.
 func (v *Result) WriteBriefing(dir, language string) error {
 	language = cmp.Or(language, languageOf(readBriefing(dir)), v.storedLanguage, "en")
-	page, err := Page(v.Consulted).HTML(casepage.Current, language)
+	page, err := briefingAt(v.Consulted, treaty.TimeOf(time.Now())).HTML(casepage.Current, language)
 	if err == nil {
 		v.Page, err = exportdir.WriteBeside(dir, briefingSuffix, page, 0o644)
 	}
@@ -123,13 +161,14 @@ func (v *Result) WriteBriefing(dir, language string) error {
 // have decided on that page.
 func (v *Result) CheckBriefing(dir string) error {
 	page := readBriefing(dir)
-	if page == nil || isRendering(page, Page(v.Consulted), casepage.Current) {
+	written := casepage.WrittenAt(page)
+	if page == nil || isRendering(page, briefingAt(v.Consulted, written), casepage.Current) {
 		return nil
 	}
 	if v.PostQuantum.Protected { // the page may be that of verify --post-quantum
 		protected := *v.Consulted
 		protected.RestOnPostQuantum()
-		if isRendering(page, Page(&protected), casepage.Current) {
+		if isRendering(page, briefingAt(&protected, written), casepage.Current) {
 			return nil
 		}
 	}

@@ -1,26 +1,21 @@
-// Package casefolder writes, reads and verifies an exported consultation. Each entry has a proof of the same name, so
-// that any C2SP tool can check the pair against the policy. The layout:
+// Package casefolder writes, reads and verifies an exported consultation. A single entry has a C2SP proof of the same
+// name, and a bundle has the form of a C2SP entry bundle. The layout (see offline.Excerpt):
 //
 //	policy.txt  accord.yaml  checkpoint.txt
 //	accords.txt               this accord with its predecessors and successors (offline.Lineage)
 //	checkpoint.post-quantum   ties checkpoint.txt to ML-DSA-44 cosignatures, if they exist
-//	0001-trigger.entry        the consultation's entries, in the ledger's order
-//	0001-trigger/ID.verdict   the breaches that met that trigger
-//	answers/ID.record         the records that brought the governments' answers
-//	related/ID.verdict        other verdicts on the same events, such as withdrawals
-//	harm/ID.record            the nations' remarks on the harm done
-//	complete/                 the proof that no entry is missing (offline.Completeness): since.entry, until.entry,
-//	                          between.bundle and after.bundle, both in the form of C2SP entry bundles
-//	period/                   all verdicts since the period began (offline.PeriodProof): since.entry, verdicts.bundle,
-//	                          harm/ID.record and replies/ID.record
-//	inquiries/                the entries that ended inquiries (ID.entry), and their determinations (ID.record)
+//	opening.entry             the consultation's first entry
+//	range.bundle              every entry of the log up to the checkpoint; range.tlog-proof proves the first
+//	others.bundle             the entries on consultations, inquiries and the succession before the range
+//	earlier/ID.entry          single entries before the range
+//	since.entry               with verdicts.bundle: the period's verdicts before the range, if that has seals
 //	unsourced.txt             the breaches that have lost their sources, if no entry proves that; the node's word
-//	other/last.entry          the last entry of a consultation about the other party
 //	before/                   the consultation under the previous accord that this one continues
 //	SHA256SUMS                the list of these files (exportdir.SumsName)
 //
-// The briefing is written from these files, outside the folder. A stored folder is one of a release up to 1.3.0. It
-// has neither accords.txt nor SHA256SUMS, but may have pages and notes (stored.go), and events/ instead of period/.
+// The briefing is written from these files, outside the folder. Releases up to 1.4.0 wrote selected entries instead of
+// an excerpt (selection.go). A stored folder is one of a release up to 1.3.0. It has neither accords.txt nor
+// SHA256SUMS, but may have pages and notes (stored.go).
 package casefolder
 
 import (
@@ -42,24 +37,11 @@ const (
 	policyName     = "policy.txt"
 	accordName     = "accord.yaml"
 	checkpointName = "checkpoint.txt"
-	answersDir     = "answers"
-	relatedDir     = "related"
-	harmDir        = "harm"
-	completeDir    = "complete"
-	periodDir      = "period"
-	eventsDir      = "events"
-	inquiriesDir   = "inquiries"
-	otherName      = "other/last"
 	unsourcedName  = "unsourced.txt"
-	repliesDir     = "replies"
 	beforeDir      = "before"
 	verdictsName   = "verdicts.bundle"
 	proofEnding    = ".tlog-proof"
 )
-
-// MaxBundle is the maximum size of a bundle, which is a file of length-prefixed ledger entries. It fits about ten hours
-// of the ledger of 35 nations.
-const MaxBundle = 256 << 20
 
 // layout collects the files below one folder.
 type layout struct {
@@ -94,31 +76,13 @@ func (l layout) bundle(name string, entries [][]byte) {
 }
 
 // dossier adds the files of a verified dossier, except its post-quantum proofs, which may be added later. `period`
-// names the subfolder of the period's verdicts.
+// names the subfolder of the period's verdicts in a selection.
 func (l layout) dossier(d *offline.Dossier, period func(parent string) string) {
-	for i, t := range d.Told {
-		told, _, _, _ := treaty.PeekConsultation(t.Entry)
-		name := fmt.Sprintf("%04d-%s", i+1, told.Event)
-		l.pair(name, ".entry", &t.Proven)
-		l.sub(name).pairs(".verdict", t.Verdicts)
+	if d.Excerpt != nil {
+		l.excerpt(d.Excerpt)
+	} else {
+		l.selection(d, period(l.dir))
 	}
-	l.sub(answersDir).pairs(".record", d.Answers)
-	l.sub(relatedDir).pairs(".verdict", d.Related)
-	l.sub(harmDir).pairs(".record", d.Harm)
-	if p, sub := d.Complete, l.sub(completeDir); p != nil {
-		sub.pair("since", ".entry", p.Since)
-		sub.pair("until", ".entry", &p.Until)
-		sub.bundle("between.bundle", p.Between)
-		sub.bundle("after.bundle", p.After)
-	}
-	if p, sub := d.Period, l.sub(period(l.dir)); p != nil && d.Complete != nil {
-		sub.pair("since", ".entry", p.Since)
-		sub.bundle(verdictsName, p.Verdicts)
-		sub.sub(harmDir).pairs(".record", p.Harm)
-		sub.sub(repliesDir).pairs(".record", p.Replies)
-	}
-	l.sub(inquiriesDir).pairs(".entry", d.Inquiries)
-	l.sub(inquiriesDir).pairs(".record", d.Determinations)
 	var unsourced []byte
 	for _, id := range d.Unsourced {
 		unsourced = fmt.Appendln(unsourced, id)
@@ -126,7 +90,6 @@ func (l layout) dossier(d *offline.Dossier, period func(parent string) string) {
 	if unsourced != nil {
 		l.file(unsourcedName, unsourced)
 	}
-	l.pair(otherName, ".entry", d.Other)
 	l.file(checkpointName, d.Checkpoint)
 	l.file(accordName, append(exportdir.PlainText(d.Accord), '\n'))
 	l.file(policyName, d.Policy)

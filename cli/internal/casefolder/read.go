@@ -1,7 +1,6 @@
 package casefolder
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -81,12 +80,12 @@ func (r *folderReader) pairs(dir, ending string) (names []string, out []offline.
 }
 
 // bundle reads a file of length-prefixed entries.
-func (r *folderReader) bundle(dir, name string) (entries [][]byte) {
+func (r *folderReader) bundle(dir, name string, limit int) (entries [][]byte) {
 	name = filepath.Join(dir, name)
 	if !r.has(name) { // some mail programs drop empty files
 		return nil
 	}
-	for b := r.file(name, MaxBundle); len(b) > 0; {
+	for b := r.file(name, limit); len(b) > 0; {
 		entry, rest, err := torchwood.ReadTileEntry(b)
 		if err != nil {
 			r.err = fmt.Errorf("%s is cut short: export the consultation again", name)
@@ -100,7 +99,7 @@ func (r *folderReader) bundle(dir, name string) (entries [][]byte) {
 // since reads the file since.entry in a subfolder: the hourly count (a ledger entry; see treaty.HourlyCount) at which
 // that subfolder's proof of completeness begins. It returns nil if the file is absent.
 func (r *folderReader) since(dir string) *offline.Proven {
-	name := filepath.Join(dir, "since")
+	name := filepath.Join(dir, sinceName)
 	if !r.has(name + ".entry") {
 		return nil
 	}
@@ -159,15 +158,6 @@ func Read(dir string, accords *offline.Lineage) (f *Folder, err error) {
 	return f, err
 }
 
-// periodDir returns the name of the subfolder of `parent` that holds the period's verdicts.
-func (f *Folder) periodDir(parent string) string {
-	prefix := path.Join(parent, eventsDir) + "/"
-	if f.sums == nil && slices.ContainsFunc(f.names, func(name string) bool { return strings.HasPrefix(name, prefix) }) {
-		return eventsDir
-	}
-	return periodDir
-}
-
 // read loads the dossier in a subfolder, or in the folder itself.
 func (f *Folder) read(below string) (*offline.Dossier, error) {
 	dir := filepath.Join(f.dir, below)
@@ -178,39 +168,12 @@ func (f *Folder) read(below string) (*offline.Dossier, error) {
 	}
 	d.Checkpoint = offline.Restore(r.file(checkpointName, treaty.MaxCheckpointNote))
 	d.Accord = r.file(accordName, treaty.MaxAccordFile)
-	names, told := r.pairs(".", ".entry")
-	// A folder lists entry 10000 before entry 9999.
-	order := make([]int, len(names))
-	for i := range order {
-		order[i] = i
+	if slices.Contains(f.names, openingName+".entry") { // the top folder decides, so that formats cannot be mixed
+		d.Excerpt = r.excerpt()
+	} else {
+		f.readSelection(r, below, d)
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return strings.Index(names[a], "-") - strings.Index(names[b], "-") })
-	for _, i := range order {
-		_, verdicts := r.pairs(names[i], ".verdict")
-		d.Told = append(d.Told, offline.Told{Proven: told[i], Verdicts: verdicts})
-	}
-	_, d.Answers = r.pairs(answersDir, ".record")
-	_, d.Related = r.pairs(relatedDir, ".verdict")
-	_, d.Harm = r.pairs(harmDir, ".record")
-	if r.has(completeDir) {
-		d.Complete = &offline.Completeness{
-			Since: r.since(completeDir), Until: r.pair(filepath.Join(completeDir, "until"), ".entry"),
-			Between: r.bundle(completeDir, "between.bundle"), After: r.bundle(completeDir, "after.bundle"),
-		}
-	}
-	// Some mail programs drop the subfolder if its only file is empty.
-	sub := f.periodDir(below)
-	if r.has(sub) || bytes.Contains(f.sums, []byte(" "+path.Join(below, sub, verdictsName))) {
-		d.Period = &offline.PeriodProof{Since: r.since(sub), Verdicts: r.bundle(sub, verdictsName)}
-		_, d.Period.Harm = r.pairs(filepath.Join(sub, harmDir), ".record")
-		_, d.Period.Replies = r.pairs(filepath.Join(sub, repliesDir), ".record")
-	}
-	_, d.Inquiries = r.pairs(inquiriesDir, ".entry")
-	_, d.Determinations = r.pairs(inquiriesDir, ".record")
 	d.Unsourced = r.ids(unsourcedName)
-	if r.has(otherName + ".entry") {
-		d.Other = new(r.pair(otherName, ".entry"))
-	}
 	if r.has(offline.PostQuantumFile) {
 		d.PostQuantum, r.err = offline.ReadPostQuantum(filepath.Join(dir, offline.PostQuantumFile))
 	}

@@ -1,10 +1,13 @@
 package casefolder
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"path"
 	"slices"
+	"strings"
+	"time"
 
 	"truceline/cli/internal/casepage"
 	"truceline/cli/internal/exportdir"
@@ -22,6 +25,8 @@ type Result struct {
 	Totals     *events.Totals `json:"totals,omitempty"`
 	PeriodFrom treaty.Time    `json:"period_from,omitempty"`
 	NotChecked []string       `json:"not_checked,omitempty"`
+	// HarmProven is false if reports of harm, their retractions or replies may be missing from the folder.
+	HarmProven bool `json:"harm_proven"`
 	// History leads from the trusted accord to the consultation's, if they differ.
 	History []offline.Step `json:"history,omitempty"`
 	// Page is the path of the briefing, once it is written.
@@ -33,7 +38,7 @@ type Result struct {
 // NewResult returns the Result for a verified consultation. It lists in NotChecked the checks for which the export
 // lacks proofs.
 func NewResult(done *offline.Consulted) *Result {
-	v := &Result{Consulted: done}
+	v := &Result{Consulted: done, HarmProven: isHarmProven(done)}
 	if page := Page(done); page.Period != nil {
 		v.Totals = new(events.Measure(done.Net.Accord, page.Events(casepage.Current)))
 		v.Totals.Mark(events.ShortUnproven)
@@ -43,6 +48,17 @@ func NewResult(done *offline.Consulted) *Result {
 		v.NotChecked = append(v.NotChecked, "whether entries are missing, such as later answers or withdrawals. "+
 			"The folder has no proof of completeness: a version before 1.0.0 exported it, or the accord has rules 0. "+
 			"Export it again, or compare it with truceline consultation show.")
+	}
+	switch {
+	case isBeforeOutdated(done):
+		v.NotChecked = append(v.NotChecked, "verdicts and harm under the previous accord after "+done.Before.Signed+
+			". Its ledger reaches the change of accord within an hour: export the consultation again then.")
+	case !done.IsExcerpt():
+		v.NotChecked = append(v.NotChecked, "the harm. In a folder of version 1.4.0 or earlier, the exporter can "+
+			"omit reports and retractions. Export the consultation again with this version.")
+	case !v.HarmProven:
+		v.NotChecked = append(v.NotChecked, "the harm. The folder does not have the whole log of the period, so the "+
+			"exporter could omit reports and retractions. Compare them with your own nation's site.")
 	}
 	if done.Before != nil && !done.Before.Complete {
 		v.NotChecked = append(v.NotChecked, "whether entries of the consultation under the previous accord are missing.")
@@ -78,7 +94,9 @@ func (f *Folder) checkFiles(v *Result) (err error) {
 		return err
 	}
 	files, others := filesOf(f.Dossier, f.lineage, f.periodDir), []string{exportdir.SumsName}
-	if f.sums == nil {
+	if f.sums == nil && f.Excerpt != nil {
+		return fmt.Errorf("%s is missing: export the consultation again", exportdir.SumsName)
+	} else if f.sums == nil {
 		if others, err = f.checkStored(v); err != nil {
 			return err
 		}
@@ -106,8 +124,46 @@ func (v *Result) Limit() string {
 		return "entries may be missing"
 	case v.Totals == nil:
 		return "the trigger's verdicts only"
+	case !v.HarmProven:
+		return "harm unproven"
 	}
 	return ""
+}
+
+// CheckAnswerable returns an error if a government must not answer on the strength of this folder at the given time.
+func (v *Result) CheckAnswerable(now time.Time) error {
+	switch {
+	case v.Replaced(treaty.TimeOf(now)):
+		return errors.New(successorWarning(v.Consulted, now))
+	// Anybody can rebuild a folder in the earlier format, where a long ledger excuses the absence of the period.
+	case v.Period == nil && v.Net.Accord.Policy.AllowsInquiries():
+		return errors.New("the folder lacks both parties' verdicts: export the consultation again with this version")
+	}
+	return nil
+}
+
+// successorWarning says that another accord replaces the consultation's, or returns "".
+func successorWarning(v *offline.Consulted, now time.Time) string {
+	switch next := v.Successor; {
+	case next == nil:
+		return ""
+	case v.Replaced(treaty.TimeOf(now)):
+		return fmt.Sprintf("accord %s replaced this consultation's accord on %s UTC, so an answer to it has no effect. "+
+			"An open or affirmed consultation continues there under a new id: "+
+			"find it with truceline consultation list, and export that", next.Accord.Short(), term.Minute(next.From))
+	default:
+		return fmt.Sprintf("accord %s replaces this consultation's accord on %s UTC. An answer counts only until then, "+
+			"and the governments then answer again", next.Accord.Short(), term.Minute(next.From))
+	}
+}
+
+// Age returns the time since the nations signed the folder's checkpoint, in words.
+func (v *Result) Age(now time.Time) string {
+	n, unit := casepage.Age(signedAt(v.Consulted), treaty.TimeOf(now))
+	if n == 1 {
+		unit = strings.TrimSuffix(unit, "s")
+	}
+	return fmt.Sprint(n, " ", unit)
 }
 
 // PartyName returns the name and code of the party that a consultation is about.
@@ -119,8 +175,12 @@ func PartyName(done *offline.Consulted) string {
 	return string(done.Party)
 }
 
-// Warnings returns a paragraph for each breach behind a consultation that has lost its sources.
-func Warnings(v *offline.Consulted) (paragraphs []string) {
+// Warnings returns a paragraph on the accord's successor, and one for each breach behind a consultation that has lost
+// its sources.
+func Warnings(v *offline.Consulted, now time.Time) (paragraphs []string) {
+	if warning := successorWarning(v, now); warning != "" {
+		paragraphs = append(paragraphs, "WARNING: "+warning+".")
+	}
 	for _, id := range Page(v).UnsourcedBreaches() {
 		paragraphs = append(paragraphs, fmt.Sprintf("WARNING, verdict %s: %s", id.Short(), events.UnsourcedNote))
 	}

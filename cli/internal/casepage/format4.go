@@ -147,6 +147,9 @@ func (p *page) Toll(h *events.Harm) string {
 	}
 	confirmed := []int{h.Confirmed.Killed, h.Confirmed.Hurt, h.Confirmed.Buildings}
 	reported := []int{h.Reported.Killed, h.Reported.Hurt, h.Reported.Buildings}
+	if p.isHarmUnproven() { // an omitted retraction would leave a figure confirmed
+		clear(confirmed)
+	}
 	var sentences []string
 	for i, name := range p.texts("harm.killed", "harm.hurt", "harm.buildings") {
 		var figures []string
@@ -159,6 +162,9 @@ func (p *page) Toll(h *events.Harm) string {
 		if figures != nil {
 			sentences = append(sentences, name+": "+strings.Join(figures, "; ")+".")
 		}
+	}
+	if sentences != nil && p.isHarmUnproven() {
+		sentences = append(sentences, p.Text("scope.unproven"))
 	}
 	return strings.Join(sentences, " ")
 }

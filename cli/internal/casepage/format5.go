@@ -36,6 +36,10 @@ type briefing struct {
 	Attacks, MoreAttacks []card
 	Corrections          []string
 	WhoBegan             string
+
+	// These are set in the format Current.
+	Age   *age
+	Notes []string
 }
 
 // sizeRow is a row of both parties' counts.
@@ -61,6 +65,9 @@ func (p *page) brief() {
 		if p.Briefing.Other != "" && p.Other.Corrected {
 			p.Briefing.Other += " " + p.Text("corrected.opponent")
 		}
+	}
+	if p.Format >= Current {
+		p.briefOnScope()
 	}
 	if p.Period != nil {
 		p.Comparison = p.compareSizes()
@@ -90,7 +97,7 @@ func (p *page) cause() string {
 
 func (p *page) other() string {
 	switch o := p.Other; {
-	case o == nil || o.State == treaty.ConsultationClosed || o.State == treaty.ConsultationVoid:
+	case o == nil || o.State == treaty.ConsultationClosed || o.State == treaty.ConsultationVoid || p.isReplaced():
 		return ""
 	case o.State == treaty.ConsultationOpen && o.Due != 0:
 		return p.Text("other.open", "party", p.party(o.Party), "id", o.ID.Short(), "time", p.minute(o.Due))

@@ -82,6 +82,19 @@ type Case struct {
 	Decided []Decided
 	// Unsourced has a key for each breach that has lost its sources. The value is true if the folder proves that.
 	Unsourced map[treaty.Hash]bool
+
+	// Only the format Current uses the remaining fields.
+
+	Written treaty.Time // when the page is written
+	// HarmProven is false if reports of harm, their retractions or replies may be missing.
+	HarmProven bool
+	Earlier    EarlierRounds
+	// Idle counts the verdicts that accuse nobody, and are too many to be in Period.
+	Idle        int
+	Predecessor *Predecessor
+	// LacksPredecessor is true if this may continue a consultation that the folder does not have.
+	LacksPredecessor bool
+	Successor        *Successor
 }
 
 // Breach is a breach that met one of a consultation's triggers, with its current status.

@@ -24,7 +24,9 @@ func (p *page) sections() []section {
 	if p.Complete {
 		scope = p.Text("case.complete", "time", p.Signed)
 	}
-	if p.Format >= Format4 && p.Period != nil {
+	if p.Format >= Current && p.HarmProven {
+		scope += " " + p.Text("scope.whole")
+	} else if p.Format >= Format4 && p.Period != nil {
 		scope += " " + p.Text("period.complete")
 	}
 	n := p.countAnswers()
@@ -158,8 +160,13 @@ func clause(a *treaty.Accord, id treaty.ClauseID) string {
 }
 
 func (p *page) harm(c *treaty.HarmCount) string {
-	if c == nil {
+	switch {
+	case c == nil && p.isHarmUnproven():
+		return p.Text("scope.unproven")
+	case c == nil:
 		return p.Text("case.unharmed")
+	case p.isHarmUnproven():
+		c = &treaty.HarmCount{Least: c.Least, Most: c.Most, From: c.From, By: c.By}
 	}
 	var sentences, sources []string
 	for kind, name := range p.texts("harm.killed", "harm.hurt", "harm.buildings") {
@@ -169,6 +176,9 @@ func (p *page) harm(c *treaty.HarmCount) string {
 	}
 	for _, s := range c.From {
 		sources = append(sources, p.Text("harm.source."+string(s)))
+	}
+	if p.isHarmUnproven() {
+		sentences = append(sentences, p.Text("scope.unproven"))
 	}
 	note := p.Text("harm.note", "nations", joinNations(c.By), "from", strings.Join(sources, ", "))
 	return strings.Join(append(sentences, note), " ")

@@ -69,7 +69,9 @@ func (p *page) ballot() *summary {
 	if p.Last.State == treaty.ConsultationAffirmed {
 		s.Consequence = p.Text("today.consultation.affirmed", "party", party, "a", s.Yes, "needed", s.Needed)
 	}
-	if n.Leaving > 0 {
+	if p.isReplaced() {
+		s.Status, s.Consequence = p.Text("scope.replaced.title"), ""
+	} else if n.Leaving > 0 {
 		s.Consequence += " " + p.Text("consultation.held", "n", n.Leaving)
 	}
 	return s

@@ -3,6 +3,7 @@ package consultation
 import (
 	"fmt"
 	"os"
+	"time"
 
 	ucli "github.com/urfave/cli/v2"
 
@@ -33,6 +34,10 @@ func readQuestion(c *ucli.Context) (*casefolder.Result, error) {
 	if err != nil {
 		return nil, term.BadInput(fmt.Errorf("%s: NOT VERIFIED, so nothing was signed: %w", dir, err))
 	}
+	now := time.Now()
+	if err := done.CheckAnswerable(now); err != nil {
+		return nil, term.BadInput(fmt.Errorf("%s: nothing was signed: %w", dir, err))
+	}
 	tell := term.Printf
 	if c.Bool("json") {
 		tell = term.Note
@@ -44,10 +49,11 @@ func readQuestion(c *ucli.Context) (*casefolder.Result, error) {
 		tell(c, "  > %s\n", term.Printable(line))
 	}
 	tell(c, "The consultation is %s, in round %d.\n", done.State, done.Last.Round)
+	tell(c, "The folder is %s old: it knows nothing after %s.\n", done.Age(now), done.Signed)
 	if status := casefolder.BreachStatus(done.Consulted); status != "" {
 		tell(c, "The breaches behind it: %s.\n", status)
 	}
-	for _, warning := range casefolder.Warnings(done.Consulted) {
+	for _, warning := range casefolder.Warnings(done.Consulted, now) {
 		tell(c, "%s\n", warning)
 	}
 	for _, row := range append(verify.ContextRows(done), verify.HistoryRows(done.History)...) {

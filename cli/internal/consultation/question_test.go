@@ -22,14 +22,13 @@ func askedCase(t *testing.T, f *treatytest.Fixture) string {
 		}),
 	}
 	checkpoint, paths := f.Ledger(entries)
-	proven := func(i int) offline.Proven {
-		return offline.Proven{Entry: entries[i], Proof: treaty.FormatProof(uint64(i), paths[i], checkpoint)}
-	}
+	proof := func(i int) []byte { return treaty.FormatProof(uint64(i), paths[i], checkpoint) }
 	dir := filepath.Join(t.TempDir(), "case")
 	if err := casefolder.Write(t.Context(), dir, &offline.Dossier{
 		Policy: f.Net.Policy(), Accord: treaty.FormatAccordYAML(f.Net.Accord), Checkpoint: checkpoint,
-		Told:     []offline.Told{{Proven: proven(1)}},
-		Complete: &offline.Completeness{Until: proven(0), After: entries[1:]}, Period: new(offline.PeriodProof),
+		Excerpt: &offline.Excerpt{
+			Opening: offline.Proven{Entry: entries[1], Proof: proof(1)}, Range: entries, RangeProof: proof(0),
+		},
 	}, nil); err != nil {
 		t.Fatal(err)
 	}

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/term"
+	"truceline/cli/offline"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -18,7 +20,7 @@ func Consultation() *ucli.Command {
 	return &ucli.Command{
 		Name: "verify", Usage: "check an exported consultation, offline", ArgsUsage: "FOLDER [LINK...]",
 		Action: verifyConsultation,
-		Description: "It shows that a quorum signed all of it, and that exactly these breaches met the triggers:\n" +
+		Description: "It shows that a quorum signed all of it, and that exactly these breaches began the round:\n" +
 			"none was left out or put in. It then writes the briefing beside the folder.\n" +
 			"It fails if an entry, or a verdict on either party, is missing up to the time that it states, or if " +
 			"the folder has any file that it cannot check.\n" +
@@ -88,7 +90,27 @@ func (t *Trust) Describe(v *casefolder.Result) error {
 		v.PostQuantum, err = t.Protect(history, v.PostQuantum)
 	}
 	v.History = history.List()
+	t.addSuccessor(v)
 	return err
+}
+
+// addSuccessor adds to v the successor that a link or the trusted accord's history proves. The ledger names none after
+// a handover by the governments.
+func (t *Trust) addSuccessor(v *casefolder.Result) {
+	if n := len(v.History); n > 1 && v.History[n-1].Earlier {
+		v.Successor = &offline.Successor{Accord: v.History[n-2].Accord, From: v.History[n-2].From}
+	}
+	for i, link := range slices.Concat(t.givenLinks, t.Links(v.Epoch+1)) {
+		next, _, err := v.Net.Follow(link)
+		if err != nil {
+			continue
+		}
+		v.Successor = cmp.Or(v.Successor, &offline.Successor{Accord: next.Digest, From: next.Accord.Founded})
+		// An exercise's clock may run ahead of the reader's. An export has the link once the successor is in force.
+		if v.Exercise && i >= len(t.givenLinks) {
+			v.LedgerTime = max(v.LedgerTime, next.Accord.Founded)
+		}
+	}
 }
 
 // ShowConsultation prints the result of verifying an exported consultation.
@@ -99,7 +121,7 @@ func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 	}
 	term.Printf(c, "consultation about %s, %s%s%s\n%s\n\n", term.Printable(string(v.Party)), v.State,
 		term.ExerciseMark(v.Exercise), limit, term.Printable(v.Summary))
-	for _, warning := range casefolder.Warnings(v.Consulted) {
+	for _, warning := range casefolder.Warnings(v.Consulted, time.Now()) {
 		term.Paragraph(c.App.Writer, "", warning)
 		term.Printf(c, "\n")
 	}
@@ -123,7 +145,7 @@ func ShowConsultation(c *ucli.Context, v *casefolder.Result) {
 	rows = append(rows, ContextRows(v)...)
 	asOf := v.LastEntry.String() + ", its last entry in this folder"
 	if v.Complete {
-		asOf = v.Signed + ", when they signed: no entry is missing up to then; later entries may follow"
+		asOf = v.Signed + ", " + v.Age(time.Now()) + " ago: no entry is missing up to then; later entries may follow"
 	}
 	rows = append(rows, [][]string{
 		{"entries", fmt.Sprintf("%d, in a ledger of %d", v.Entries, v.Checkpoint)},
@@ -162,11 +184,22 @@ func ContextRows(v *casefolder.Result) [][]string {
 		if t.Incursions > 0 {
 			rows = append(rows, []string{"incursions", fmt.Sprint(t.Incursions, " for which no party is named")})
 		}
-		if h := t.Harm; h.Reported.Killed+h.Reported.Hurt > 0 {
+		switch h := t.Harm; {
+		case !v.HarmProven:
+			toll := "UNPROVEN"
+			if r := h.Reported; r.Killed+r.Hurt > 0 {
+				toll += fmt.Sprintf("; the reports in this folder say up to %d killed and %d injured", r.Killed, r.Hurt)
+			}
+			rows = append(rows, []string{"harm", toll})
+		case h.Reported.Killed+h.Reported.Hurt > 0:
 			toll := fmt.Sprintf("confirmed: %d killed, %d injured; reported: up to %d and %d",
 				h.Confirmed.Killed, h.Confirmed.Hurt, h.Reported.Killed, h.Reported.Hurt)
 			rows = append(rows, []string{"harm", toll})
 		}
+	}
+	if e := v.Earlier; e.Rounds > 0 {
+		rows = append(rows, []string{"earlier rounds", fmt.Sprintf("%d, not shown; verdicts behind them: %d; "+
+			"breaches of that time annulled or without sources: %d", e.Rounds, e.Verdicts, e.Corrected)})
 	}
 	if o := v.Other; o != nil && o.State != treaty.ConsultationClosed {
 		rows = append(rows, []string{"other party", fmt.Sprintf("consultation %s about %s is %s", o.ID.Short(),

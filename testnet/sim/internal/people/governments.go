@@ -177,6 +177,9 @@ func (p person) answer(k treaty.Nation, a *plot.Accord, folder string, says posi
 	}
 	err := p.Tools.Run(p.uninterrupted(), nil, slices.Concat([]string{"consultation", "answer", folder}, says,
 		[]string{"--keys", p.governmentKeys(a, k), "--founding", p.founding(a), "--out", file})...)
+	if err != nil && a != p.accord() { // the command refuses a consultation whose accord has been replaced meanwhile
+		return "", false
+	}
 	return file, p.Checker.Proved(fmt.Sprintf("the government of %s cannot answer", k), err)
 }
 
