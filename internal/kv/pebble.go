@@ -31,7 +31,8 @@ func OpenSized(fs vfs.FS, dir string, memTableBytes uint64) (DB, error) {
 //go:noinline
 func OpenCache(dir string, corrupt func(error)) (DB, error) {
 	options := &pebble.Options{
-		FS: vfs.Default, Logger: Logger{}, FormatMajorVersion: Format, MemTableSize: 16 << 20,
+		FS: vfs.Default, Logger: Logger{}, FormatMajorVersion: Format, MemTableSize: 8 << 20,
+		CacheSize:     64 << 20, // the memtables count against it, and would leave nothing of the default
 		EventListener: &pebble.EventListener{DataCorruption: func(c pebble.DataCorruptionInfo) { corrupt(c.Details) }},
 	}
 	if dir == "" {

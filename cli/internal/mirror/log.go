@@ -133,9 +133,9 @@ func (l *log) accept(ctx context.Context, t *tiles, checkpoint []byte) error {
 			return fmt.Errorf("%w: the node shows a ledger of %d entries, but showed %d before: it is behind, "+
 				"or hides later entries", errFalse, t.tree.N, before.N)
 		default:
-			l.fork = errors.Join(fmt.Errorf("%w: there are two conflicting ledgers, of %d and %d entries: more nations "+
-				"lie than the network tolerates. truceline prove-fork names them", errFalse, before.N, t.tree.N),
-				l.memory.rememberFork(earlier, checkpoint))
+			l.fork = errors.Join(fmt.Errorf("%w: there are two conflicting ledgers, of %d and %d entries: "+
+				"more nations lie than the network tolerates. truceline prove-fork names them", errFalse,
+				before.N, t.tree.N), l.memory.rememberFork(earlier, checkpoint))
 			return l.fork
 		}
 	}

@@ -21,8 +21,9 @@ func Flags(more ...ucli.Flag) []ucli.Flag {
 	return append([]ucli.Flag{
 		term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"),
 		term.Text("policy", "", "verify the whole ledger against this founding document or policy (`FILE`)"),
-		term.Text("fingerprint", "", "like --policy, but by the accord's fingerprint: all 16 groups or words (`GROUPS`)"),
-		term.Text("checkpoint", "", "`FILE` that remembers the largest ledger seen (default ACCORD.checkpoint in this folder)"),
+		term.Text("fingerprint", "", "like --policy, but with the accord's fingerprint (`GROUPS`)"),
+		term.Text("checkpoint", "",
+			"`FILE` that remembers the largest ledger seen (default ACCORD.checkpoint in this folder)"),
 	}, more...)
 }
 
@@ -97,8 +98,8 @@ func (r *Reader) report() {
 	term.Note(r.c, "VERIFIED: all %d verdicts of a ledger of %d entries, as of %s, when the nations signed it.\n",
 		s.Verdicts, s.Views.Index.Indexed(), s.Signed.Std().Format(time.RFC3339))
 	if shown := s.Views.Index.Net().Digest; shown != r.cfg.Named.Net.Digest {
-		term.Paragraph(notes, "", fmt.Sprintf("This is the ledger of accord %s. Signed records link it to your accord, "+
-			"and the link is verified.", shown.Short()))
+		term.Paragraph(notes, "", fmt.Sprintf("This is the ledger of accord %s. "+
+			"Signed records link it to your accord, and the link is verified.", shown.Short()))
 	}
 	if next := s.Successor; next != nil {
 		term.Paragraph(notes, "", fmt.Sprintf("Accord %s takes over at %s. Its ledger has the later verdicts, "+

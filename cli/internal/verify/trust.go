@@ -236,8 +236,8 @@ func (t *Trust) Mismatch(accords ...*treaty.Network) error {
 	}
 	digest := accords[0].Digest
 	if t.fingerprint == "" {
-		return fmt.Errorf("NOT VERIFIED: the node belongs to accord %s, but your file is the policy of another accord: "+
-			"check the file and the address", digest.Short())
+		return fmt.Errorf("NOT VERIFIED: the node belongs to accord %s, but your file is the policy of "+
+			"another accord: check the file and the address", digest.Short())
 	}
 	return fmt.Errorf("NOT VERIFIED: the node belongs to another accord, whose fingerprint begins %.4s %.4s: "+
 		"check the fingerprint and the address", digest, digest.String()[4:])
