@@ -25,6 +25,7 @@ import (
 var (
 	alterations    = flag.Int("alterations", 200, "the number of altered exports that TestAlteredExports plays")
 	alterationSeed = flag.Uint64("alteration-seed", 0, "the seed of its first alteration")
+	alteredKind    = flag.String("altered-kind", "", "alter only the exports whose kind contains this word")
 )
 
 // A tree holds the files of an export, by path.
@@ -254,7 +255,9 @@ func foreignFile(honest, accepted tree) string {
 // Play more with -alterations 2000 -alteration-seed N.
 func TestAlteredExports(t *testing.T) {
 	fullset.InCI(t)
-	exports := exportsOfEveryKind(t)
+	exports := slices.DeleteFunc(exportsOfEveryKind(t), func(x export) bool {
+		return !strings.Contains(x.kind, *alteredKind)
+	})
 	honest, truth := make([]tree, len(exports)), make([]string, len(exports))
 	for i, x := range exports {
 		var accepted bool
