@@ -56,7 +56,9 @@ func (w *War) Fight(hours, perDay int) {
 			w.Advance(0) // the tally rejects a seal that is far ahead of ledger time
 			mistaken = append(mistaken, w.series()...)
 		}
-		w.Finish()
+		if mistaken != nil {
+			w.Finish()
+		}
 		for _, id := range mistaken {
 			at, _, _ := w.Ledger.Find(id)
 			w.Withdraw(ledgertest.Must(w.Ledger.Entry(at)))
