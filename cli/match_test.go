@@ -59,6 +59,14 @@ func resultsOf(t *testing.T, out string, comma rune) (results []string) {
 	return results
 }
 
+// Would catch a file of answers that confirms a row without saying that its party was not read, or that the hit was
+// elsewhere.
+func TestAnswersStateTheirLimits(t *testing.T) {
+	args := matchArgs(t, 0)
+	list := save(t, "list.csv", []byte("time,lat,lon,culprit as told\n2000-01-01 10:00 UTC,47.46,35.83,A\n"))
+	contains(t, exits(t, 0, append(args, list)...), ",confirmed,", "the party was not compared", "a place 2.2 km away")
+}
+
 // Would catch an allegation that is confirmed against the wrong party, time or weapon, a local time that is read as
 // UTC, a spreadsheet's export that cannot be read, and a bad row that prevents answers to the others.
 func TestVerdictMatch(t *testing.T) {

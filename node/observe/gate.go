@@ -39,14 +39,14 @@ func (g *gate) ServeHTTP(inner http.ResponseWriter, r *http.Request) {
 	switch {
 	case r.Method != http.MethodGet && r.Method != http.MethodHead && r.Method != http.MethodOptions:
 		h.Set("Allow", allowedMethods)
-		g.errs.write(w, &statusError{code: http.StatusMethodNotAllowed, text: "this server is read-only: use GET"})
+		g.errs.write(w, r, &statusError{code: http.StatusMethodNotAllowed, text: "this server is read-only: use GET"})
 	case max(len(r.RequestURI), len(r.URL.RequestURI())) > maxURL:
 		text := fmt.Sprintf("the address is too long: at most %d bytes", maxURL)
-		g.errs.write(w, &statusError{code: http.StatusRequestURITooLong, text: text})
+		g.errs.write(w, r, &statusError{code: http.StatusRequestURITooLong, text: text})
 	case r.ContentLength != 0: // -1 means a body of unknown length
-		g.errs.write(w, &statusError{code: http.StatusRequestEntityTooLarge, text: "send no body"})
+		g.errs.write(w, r, &statusError{code: http.StatusRequestEntityTooLarge, text: "send no body"})
 	case !g.limiter.allow(httplimit.AddressOf(r.RemoteAddr)):
-		g.errs.write(w, errRateLimit)
+		g.errs.write(w, r, errRateLimit)
 	case r.Method == http.MethodOptions: // a CORS preflight
 		h.Set("Allow", allowedMethods)
 		h.Set("Access-Control-Allow-Methods", allowedMethods)

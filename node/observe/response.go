@@ -40,6 +40,7 @@ func (e *statusError) Error() string { return e.text }
 type errorWriter struct {
 	exercise bool
 	log      *slog.Logger
+	site     *page.Site // renders the errors for browsers; optional
 }
 
 // problem is the body of an error response.
@@ -51,12 +52,12 @@ type problem struct {
 func (e errorWriter) handle(h handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if err := h(w, r); err != nil {
-			e.write(w, err)
+			e.write(w, r, err)
 		}
 	}
 }
 
-func (e errorWriter) write(w http.ResponseWriter, err error) {
+func (e errorWriter) write(w http.ResponseWriter, r *http.Request, err error) {
 	status := &statusError{text: err.Error()}
 	incomplete := &view.IncompleteError{Since: index.Never}
 	switch {
@@ -86,8 +87,30 @@ func (e errorWriter) write(w http.ResponseWriter, err error) {
 	}
 	h.Del("ETag")
 	h.Set("Cache-Control", revalidated)
+	unavailable := status.code == http.StatusTooManyRequests || status.code >= http.StatusInternalServerError
+	if unavailable && e.site != nil && r.URL.Path != "/healthz" && wantsPage(w, r) && e.writePage(w, r, status) == nil {
+		return
+	}
 	body, _ := json.MarshalIndent(problem{status.text, e.exercise}, "", "  ") // cannot fail
 	writeStatus(w, status.code, jsonType, append(body, '\n'))
+}
+
+// writePage tells a browser that the node cannot answer. It needs no permit, because it does not read the log.
+func (e errorWriter) writePage(w http.ResponseWriter, r *http.Request, status *statusError) error {
+	request := pageRequest(w, r)
+	p, err := e.site.Unavailable(request, status.code != http.StatusInternalServerError)
+	if err != nil {
+		return err
+	}
+	body, err := e.site.Render(request, p)
+	if err != nil {
+		return err
+	}
+	if p.Embedded {
+		w.Header().Set("Content-Security-Policy", embedPolicy)
+	}
+	writeStatus(w, status.code, htmlType, body)
+	return nil
 }
 
 func writeStatus(w http.ResponseWriter, code int, contentType string, body []byte) {

@@ -46,6 +46,8 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, cache *answer
 		periodPage            = kind(cache.costly, status.pageRevision, onlyLanguage)
 		network               = kind(cache.quick, status.networkRevision)
 	)
+	search := kind(cache.costly, status.pageRevision, withPlaceNames(views))
+	searchData := kind(cache.costly, views.Revision, withPlaceNames(views))
 	proof := func(pattern string, h handler) { quick(pattern, verifiable(h)) }
 	bundle := func(pattern string, h handler) { costly(pattern, verifiable(h)) }
 	file := func(pattern string, h http.Handler) { mux.Handle(pattern, cache.serve(cache.quick, unchanging, h)) }
@@ -56,7 +58,7 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, cache *answer
 	verdict("GET /v1/verdicts/{id}", withKnownParams(item(views, views.Cited)))
 	verdicts("GET /v1/incidents/{id}", withKnownParams(data.incident, "from", "limit"))
 	costly("GET /v1/barrages", withKnownParams(data.barrages))
-	costly("GET /v1/match", withKnownParams(data.match, "time", "place", "kind", "party"))
+	searchData("GET /v1/match", withKnownParams(data.match, "time", "place", "kind", "party"))
 	costly("GET /v1/coverage/{day}", withKnownParams(data.coverage))
 	costly("GET /v1/misbehaviour", withKnownParams(data.misbehaviours, "before", "limit"))
 	quick("GET /v1/misbehaviour/{id}", withKnownParams(item(views, views.Misbehaviour)))
@@ -105,10 +107,10 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, cache *answer
 	costlyPage("GET /period", pages.serve(site.Range))
 	periodPage("GET /month/{month}", pages.serve(site.Month))
 	periodPage("GET /month", pages.serve(site.Month))
-	costlyPage("GET /events", pages.serve(site.Events))
+	search("GET /events", pages.serve(site.Events))
 	quickPage("GET /event/{id}", pages.serve(site.Event))
-	costlyPage("GET /verdicts", pages.serve(site.Verdicts))
-	costlyPage("GET /allegation", pages.serve(site.Allegation))
+	search("GET /verdicts", pages.serve(site.Verdicts))
+	search("GET /allegation", pages.serve(site.Allegation))
 	network("GET /governments", pages.serve(site.Governments))
 	costlyPage("GET /consultation/{id}", pages.serve(site.Consultation))
 	quickPage("GET /inquiry/{id}", pages.serve(site.Inquiry))
@@ -143,6 +145,18 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, cache *answer
 }
 
 type filter = func(http.Handler) http.Handler
+
+// withPlaceNames loads the place names before a search takes its permit, so that other readers do not wait for them.
+func withPlaceNames(views *view.Reader) filter {
+	return func(h http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if place := r.URL.Query().Get("place"); place != "" {
+				view.LoadPlaceNames(views.Places, place)
+			}
+			h.ServeHTTP(w, r)
+		})
+	}
+}
 
 // verifiable keeps shared caches from serving h's answers without asking the node, unless h declares them immutable.
 func verifiable(h handler) handler {

@@ -26,6 +26,7 @@ import (
 	"truceline/node/internal/httplimit"
 	"truceline/node/internal/index"
 	"truceline/node/internal/notes"
+	"truceline/node/observe/page"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -132,7 +133,7 @@ func New(cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("register the observers' metrics: %w", err)
 	}
-	errs := errorWriter{cfg.Net.Accord.Exercise, cfg.Log}
+	errs := errorWriter{cfg.Net.Accord.Exercise, cfg.Log, &page.Site{Net: cfg.Net, Licence: cfg.Licence}}
 	cache := newAnswerCache(errs)
 	return &Server{
 		Index: x, Views: views, log: cfg.Log, conns: httplimit.New(trusted.containsHost), streams: streams,

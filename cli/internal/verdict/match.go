@@ -237,6 +237,9 @@ func (m *matcher) answer(a *match.Allegation, notes []string) ([]string, error) 
 	if found.Corrections != nil {
 		notes = append(notes, report.CorrectionsText(english, m.net.Accord, found.Corrections))
 	}
+	if found.Km > match.SamePlaceKm {
+		notes = append(notes, "the verdict is about a place "+report.Kilometres(english, found.Km)+" km away")
+	}
 	if found.Verdict != nil && len(a.Kinds) == 0 {
 		notes = append(notes, "no weapon was compared")
 	}

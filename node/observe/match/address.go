@@ -2,12 +2,12 @@ package match
 
 import (
 	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
 	"truceline/internal/gazetteer"
+	"truceline/internal/words"
 	"truceline/treaty"
 )
 
@@ -30,11 +30,11 @@ type mention struct {
 }
 
 // Resolve returns the settlements that an address may mean, and notes on each assumption that it made.
-func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at treaty.Time) ([]Place, []string, error) {
+func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at treaty.Time) ([]Place, []Note, error) {
 	r := resolver{accord, list, address, at}
 	mentions := r.mentions()
 	var all, previous []Place
-	var notes []string
+	var notes []Note
 	for i, m := range mentions {
 		places, more, err := r.resolve(m)
 		if err != nil {
@@ -43,7 +43,7 @@ func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at tr
 		candidates := slices.Clone(places)
 		if m.mayBeRegion {
 			candidates = append(candidates, previous...)
-			more = append(more, fmt.Sprintf("%q may be a second place or a region", m.name))
+			more = append(more, Note{"second", words.Args{"name": m.name}})
 		}
 		for _, p := range candidates {
 			p.mention = i
@@ -52,7 +52,7 @@ func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at tr
 		notes, previous = append(notes, more...), places
 	}
 	if len(mentions) > 1 {
-		notes = append(notes, fmt.Sprintf("%d places are named, and a verdict at any of them counts", len(mentions)))
+		notes = append(notes, Note{"several", words.Args{"a": len(mentions)}})
 	}
 	return all, notes, nil
 }
@@ -102,7 +102,7 @@ func withSeats(mentions []mention, otherSeparator bool) (all []mention) {
 // addPart adds the text after a separator to the mentions, either as a further settlement or as a region of the
 // previous settlement.
 func (r *resolver) addPart(mentions []mention, part, separator string) []mention {
-	next := mention{name: settlementWords.ReplaceAllString(part, "")}
+	next := r.withRegions(settlementWords.ReplaceAllString(part, ""))
 	switch {
 	case mentions == nil:
 		return []mention{next}
@@ -113,6 +113,7 @@ func (r *resolver) addPart(mentions []mention, part, separator string) []mention
 	towns := slices.Concat(r.towns(next, r.list.Named), r.towns(next, r.list.Similar))
 	isRegion := countryName.MatchString(part) ||
 		slices.ContainsFunc(regionWords[:], func(word *regexp.Regexp) bool { return word.MatchString(part) })
+	isRegion = isRegion && next.regions == nil
 	if bare := separator == "," && next.name == part; bare && !isRegion {
 		isRegion = len(towns) == 0 || r.liesIn(*last, part)
 		next.mayBeRegion = slices.ContainsFunc(towns, func(t *gazetteer.Town) bool { return t.People >= cityPeople })
@@ -127,12 +128,39 @@ func (r *resolver) addPart(mentions []mention, part, separator string) []mention
 	return append(mentions, next)
 }
 
+// withRegions reads a text such as "Robotyne Zaporizhzhia oblast", in which no comma precedes the settlement's regions.
+// Any other text is a name.
+func (r *resolver) withRegions(text string) mention {
+	const maxWords = 8 // each further word doubles the ways to split the text
+	whole, parts := mention{name: text}, strings.Fields(text)
+	if len(parts) < 2 || len(parts) > maxWords || r.exists(whole) {
+		return whole
+	}
+	for i := len(parts) - 1; i > 0; i-- {
+		var region regionFilter
+		name := strings.Join(parts[i:], " ")
+		if region.add(name, gazetteer.Oblast, gazetteer.Raion); region.codes == nil {
+			continue
+		}
+		m := r.withRegions(strings.Join(parts[:i], " "))
+		if m.regions = append(m.regions, name); r.exists(m) {
+			return m
+		}
+	}
+	return whole
+}
+
+// exists reports whether a mention means any settlement.
+func (r *resolver) exists(m mention) bool {
+	return len(r.towns(m, r.list.Named)) > 0 || len(r.towns(m, r.list.Similar)) > 0
+}
+
 // liesIn reports whether `region` is a known raion (district) or oblast (province) that contains a settlement of the
 // mentioned name.
 func (r *resolver) liesIn(m mention, region string) bool {
 	m.regions = append(slices.Clone(m.regions), region)
 	known := cmp.Or(len(gazetteer.Regions(gazetteer.Oblast, region)), len(gazetteer.Regions(gazetteer.Raion, region)))
-	return known > 0 && len(r.towns(m, r.list.Named))+len(r.towns(m, r.list.Similar)) > 0
+	return known > 0 && r.exists(m)
 }
 
 // Names returns the names of the settlements that an allegation may mean.

@@ -82,6 +82,10 @@ func (a *Answer) Fire() (id treaty.Hash) {
 	return id
 }
 
+// SamePlaceKm is the distance up to which an act counts as being at the alleged place itself. An answer about a more
+// distant act states the distance.
+const SamePlaceKm = 1
+
 // The default tolerances.
 const (
 	DefaultKm    = 5

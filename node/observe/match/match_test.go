@@ -117,13 +117,17 @@ func TestResolve(t *testing.T) {
 		{Address{Name: "село Клещеевка, Бахмутский район, ДНР"}, false, "Klishchiivka"},
 		{Address{Name: "Андреевка"}, true, "Andriivka"},
 		{Address{Name: "Orikhiv (Polohivskyi raion, UA2310017001)"}, false, "Orikhiv"},
+		{Address{Name: "Avdiivka Chernihiv oblast"}, true, "UA74"},
+		{Address{Name: "Часів Яр Бахмутського району Донецької області"}, false, "Chasiv Yar"},
+		{Address{Name: "Robotyne Zaporizhzhia"}, false, "Robotyne"},
+		{Address{Name: "Robotyne Sumy oblast"}, false, "no settlement"},
 		{Address{Name: "Robotyne (Sumy oblast)"}, false, "no settlement"},
 		{Address{Name: "Robotyne", Oblast: "Belgorod"}, false, "no settlement"},
 		{Address{Name: "Shebekino", Oblast: "Belgorod"}, false, "Shebekino (50."},
 		{Address{}, false, "no settlement"},
 	} {
 		places, notes, err := Resolve(accord, nil, c.address, accord.Founded)
-		got := strings.Join(append((&Allegation{Places: places}).Names(), notes...), "; ")
+		got := strings.Join(append((&Allegation{Places: places}).Names(), English(notes)...), "; ")
 		if err != nil {
 			got = err.Error()
 		}

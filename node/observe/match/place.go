@@ -8,6 +8,7 @@ import (
 
 	"truceline/internal/gazetteer"
 	"truceline/internal/svgmap"
+	"truceline/internal/words"
 	"truceline/treaty"
 )
 
@@ -34,8 +35,8 @@ var (
 	settlementWords = regexp.MustCompile(`(?i)^(?:near )?(?:(?:н\. ?п|с|м|г|п|пос|смт|пгт)\. ?|` +
 		`(?:нп|смт|пгт|село|селище|с-ще|місто|город|пос[её]лок|(?:village|town|city) of) )?| (?:village|town|city)$`)
 	regionWords = [...]*regexp.Regexp{
-		gazetteer.Oblast: regexp.MustCompile(`(?i) (?:oblast'?|region|province|область|обл\.?)$`),
-		gazetteer.Raion:  regexp.MustCompile(`(?i) (?:ra[iyj]on|district|район|р-н)$`),
+		gazetteer.Oblast: regexp.MustCompile(`(?i) (?:oblast'?|region|province|област[ьіи]|обл\.?)$`),
+		gazetteer.Raion:  regexp.MustCompile(`(?i) (?:ra[iyj]on|district|район[ау]?|р-н)$`),
 	}
 	countryName = regexp.MustCompile(`(?i)^(?:ukraine|укра[їи]на)$`)
 	// SettlementCode matches the code of a settlement of Ukraine, which identifies it without a name.
@@ -72,7 +73,7 @@ func (r *resolver) towns(m mention, lookup func(name string) []*gazetteer.Town) 
 }
 
 // resolve returns the settlements that one name may mean, and notes on its assumptions.
-func (r *resolver) resolve(m mention) ([]Place, []string, error) {
+func (r *resolver) resolve(m mention) ([]Place, []Note, error) {
 	regions := r.regions(m)
 	likely := func(t *gazetteer.Town) bool {
 		mm, _ := r.accord.FromLine(positionOf(t), max(r.at, r.accord.Founded))
@@ -87,14 +88,14 @@ func (r *resolver) resolve(m mention) ([]Place, []string, error) {
 		return nil, nil, fmt.Errorf("no settlement is named %q%s: check the spelling, or use latitude and longitude",
 			m.name, regions.text)
 	}
-	var notes []string
+	var notes []Note
 	for _, region := range regions.unknown {
-		notes = append(notes, fmt.Sprintf("%q is not a known raion or oblast", region))
+		notes = append(notes, Note{"region", words.Args{"name": region}})
 	}
 	// Among towns of the same name, keep only the likely targets: cities, and towns near the line. Keep all if the
 	// address names an unknown region, which might contain one of the other towns.
 	if kept := filter(towns, likely); len(kept) > 0 && len(kept) < len(towns) && regions.unknown == nil {
-		notes = append(notes, fmt.Sprintf("namesakes far from the line that were left out: %d", len(towns)-len(kept)))
+		notes = append(notes, Note{"namesakes", words.Args{"n": len(towns) - len(kept)}})
 		towns = kept
 	}
 	places := make([]Place, len(towns))
@@ -105,7 +106,7 @@ func (r *resolver) resolve(m mention) ([]Place, []string, error) {
 		}
 	}
 	if !slices.Contains(exact, towns[0]) {
-		notes = append(notes, "the name was matched by similar spelling")
+		notes = append(notes, Note{kind: "spelling"})
 	}
 	return places, notes, nil
 }
@@ -134,7 +135,8 @@ func (f *regionFilter) add(name string, levels ...gazetteer.Level) {
 	f.text += fmt.Sprintf(" in %q", name)
 	for level, word := range regionWords {
 		if word.MatchString(name) {
-			name, levels = word.ReplaceAllString(name, ""), []gazetteer.Level{gazetteer.Level(level)}
+			name = strings.TrimSuffix(word.ReplaceAllString(name, ""), "ого") // the ending of a raion's genitive
+			levels = []gazetteer.Level{gazetteer.Level(level)}
 		}
 	}
 	var codes []string

@@ -47,6 +47,9 @@ func (b *Builder) Allegation(r *Request) (*Page, error) {
 			s.Compared = append(s.Compared, report.NamesakeName(r.Lang, b.Places, p.Position))
 		}
 	}
+	for _, note := range alleged.Notes {
+		s.Notes = append(s.Notes, report.Capital(note.Text(r.Lang))+".")
+	}
 	for _, id := range []treaty.Hash{answer.Event, answer.Nearby} {
 		if id.IsZero() {
 			continue
@@ -69,11 +72,15 @@ func (s *search) Result() string {
 	if s.Match.Caveat == match.Unrecorded {
 		return ""
 	}
-	return s.l.say(map[match.Result]string{
+	key := map[match.Result]string{
 		match.Confirmed: "match.confirmed", match.Presumed: "match.presumed", match.Probable: "match.probable",
 		match.Undecided: "match.undecided", match.OtherParty: "match.other", match.ProbablyOther: "match.other.probable",
 		match.FiredFrom: "match.fired", match.NotFound: "match.none", match.Ambiguous: "match.ambiguous",
-	}[s.Match.Result], "party", s.l.party(s.Match.Party))
+	}[s.Match.Result]
+	if s.Match.Km > match.SamePlaceKm {
+		key += ".away"
+	}
+	return s.l.say(key, "party", s.l.party(s.Match.Party), "km", report.Kilometres(s.l.Words, s.Match.Km))
 }
 
 // Coverage states the gaps in the alleged period, or else for how many hours of the day the alleged kind of fire would

@@ -63,6 +63,7 @@ type search struct {
 	Filter, Area string
 	Namesakes    []namedPath
 	Next         string
+	Gaps         string // when the line was not monitored in the period that the reader chose
 
 	Events   []report.Latest
 	Verdicts []view.Verdict
@@ -70,6 +71,7 @@ type search struct {
 	Match    *view.Match
 	Nearby   *report.Latest // see view.Match
 	Compared []string       // the settlements that an allegation was taken to mean
+	Notes    []string       // the assumptions behind Compared
 }
 
 func (s *search) page(title string) (*Page, error) {
@@ -177,11 +179,25 @@ func (b *Builder) Events(r *Request) (*Page, error) {
 	s := &search{Request: r, l: b.in(r.Lang), Kind: "events"}
 	if f := s.filter(view.EventFilterNames, b.now()); f != nil {
 		f.Corrected = true // a list must not lose an accusation in silence
-		if err := b.listEvents(s, f); err != nil {
+		if err := cmp.Or(b.findGaps(s, f), b.listEvents(s, f)); err != nil {
 			return nil, err
 		}
 	}
 	return s.page("nav.events")
+}
+
+// findGaps keeps an empty list from passing for a quiet period.
+func (b *Builder) findGaps(s *search, f *view.Filter) error {
+	if f.From == 0 && f.Until == 0 {
+		return nil
+	}
+	until := cmp.Or(f.Until, index.Never)
+	unjudged, err := b.views.Unjudged(f.From, until)
+	known := unjudged.Survey(b.Net.Accord, nil, f.From, until).Known
+	if s.Gaps = report.Gaps(s.Lang, known); known.Hours == 0 {
+		s.Gaps = s.Lang.Text("mistake.record")
+	}
+	return err
 }
 
 // listEvents reads one page.
@@ -214,7 +230,7 @@ func (b *Builder) listEvents(s *search, f *view.Filter) error {
 func (b *Builder) Verdicts(r *Request) (*Page, error) {
 	s := &search{Request: r, l: b.in(r.Lang), Kind: "verdicts"}
 	if f := s.filter(view.FilterNames, b.now()); f != nil {
-		if err := b.listVerdicts(s, f); err != nil {
+		if err := cmp.Or(b.findGaps(s, f), b.listVerdicts(s, f)); err != nil {
 			return nil, err
 		}
 	}

@@ -44,7 +44,21 @@ func (s *Site) Missing(r *Request, cause error) (*Page, error) {
 		p.Title = r.Lang.Text("verdict.none")
 		fallthrough
 	case kind == "event" || kind == "inquiry" || kind == "consultation" || kind == "id":
-		p.Description = r.Lang.Text("link.unknown", words.Args{"id": id})
+		key := "link.unknown"
+		if view.IsShortID(id) {
+			key = "link.unknown.short"
+		}
+		p.Description = r.Lang.Text(key, words.Args{"id": id})
 	}
+	return s.in(r.Lang).page(p, "message", p)
+}
+
+// Unavailable returns the page for a request that the node is too busy to answer, or else has failed to answer.
+func (s *Site) Unavailable(r *Request, busy bool) (*Page, error) {
+	p := Page{Title: r.Lang.Text("page.unavailable"), Description: r.Lang.Text("page.failed")}
+	if busy {
+		p.Description = r.Lang.Text("page.busy")
+	}
+	p.Embedded = strings.HasPrefix(r.Path, "embed/")
 	return s.in(r.Lang).page(p, "message", p)
 }

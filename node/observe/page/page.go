@@ -14,6 +14,7 @@ import (
 	"truceline/internal/gazetteer"
 	"truceline/internal/words"
 	"truceline/node/internal/index"
+	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -148,6 +149,19 @@ func (l *locale) lacks(since treaty.Time) string {
 	return l.say("history.before", "day", l.date("long", since), "time", since.Std().Format("15:04"))
 }
 
+// problem words a node's problem, if it has one. Only an English page adds the cause, which is not translated.
+func (l *locale) problem(n view.Node) string {
+	switch {
+	case n.Problem == "":
+		return ""
+	case n.Margin < 0:
+		return l.Text("network.problem.quorum")
+	case l.Code == "en":
+		return l.Text("network.problem") + " " + report.Capital(n.Problem) + "."
+	}
+	return l.Text("network.problem")
+}
+
 // A Builder builds the pages of one log. It is safe for concurrent use.
 type Builder struct {
 	Site
@@ -176,7 +190,7 @@ func (b *Builder) Render(r *Request, p *Page) ([]byte, error) {
 		replaced = strings.Contains(r.Address, "/accords/")
 	}
 	state := b.Network()
-	data := layout{Page: p, Request: r, Replaced: replaced, Problem: state.Node.Problem}
+	data := layout{Page: p, Request: r, Replaced: replaced, Problem: b.in(r.Lang).problem(state.Node)}
 	if p.Section != "verify" {
 		data.Checked = state.Checked
 	}

@@ -104,7 +104,7 @@ func WriteReport(daily *report.Report, lang *words.Words, format, node string) (
 
 // periodOf returns the day, month or range that a query names, or else today.
 func (b *Builder) periodOf(r *Request) (*period, error) {
-	if r.Query.Has("from") {
+	if r.Query.Has("from") || r.Query.Has("until") {
 		return b.rangeOf(r)
 	}
 	if r.Query.Has("month") {

@@ -277,7 +277,7 @@ func TestBeforeFinal(t *testing.T) {
 	w := observetest.New(t)
 	w.Now, w.Problem = 0, "no quorum is connected"
 	for _, path := range []string{"/", "/month", "/events", "/verdicts", "/verify"} {
-		reads(t, w, path, "This node says: no quorum is connected.", "!0 breaches")
+		reads(t, w, path, "the latest events may be missing. No quorum is connected.", "!0 breaches")
 	}
 	reads(t, w, "/governments", "Ledger time none yet", "Nation DNK (missing)")
 }
@@ -292,7 +292,7 @@ func TestPlaceHasOneName(t *testing.T) {
 		"/event/" + v.ID.String(), "/report/" + v.Verdict.Time.Date(),
 	} {
 		reads(t, w, path+"?lang=en", "3 km south-west of Novopokrovka")
-		reads(t, w, path+"?lang=uk", "Новопокровка, 3 км на південний захід")
+		reads(t, w, path+"?lang=uk", "Новопокровка", "3 км на південний захід")
 	}
 }
 

@@ -21,7 +21,7 @@ type Harm struct {
 func EventHarm(w *words.Words, places *gazetteer.List, e *events.Event) string {
 	text := HarmSentence(w, e.Harm)
 	if at, parted := e.PartedHit(); parted && text != "" {
-		text += " " + w.Text("corrected.harm", words.Args{"place": PlaceName(w, places, at)})
+		text += " " + w.Text("corrected.harm", words.Args{"place": where(w, places, at)})
 	}
 	return text
 }

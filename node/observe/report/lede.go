@@ -44,23 +44,23 @@ func Lede(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Ev
 
 // course is like EventSentence, but is worded as news. It joins origin and impact if a verdict states the origin.
 func course(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
-	v, where := e.LeadVerdict(), words.Args{"place": PlaceName(w, places, e.Position)}
+	v, place := e.LeadVerdict(), words.Args{"place": where(w, places, e.Position)}
 	if v.Occupation != nil && e.Status == events.Breach && v.EndedAt == 0 {
-		return w.Text("lede.occupied", where, words.Args{"party": a.PartyName(w.Code, e.Party)})
+		return w.Text("lede.occupied", place, words.Args{"party": a.PartyName(w.Code, e.Party)})
 	}
 	if story := attacks.Story(w, a, v); story != "" {
-		return sentences(story, w.Text("lede.place", where))
+		return sentences(story, w.Text("lede.place", place))
 	}
 	plain := EventSentence(w, a, places, e)
 	if rest, ok := strings.CutPrefix(plain, Capital(PlaceName(w, places, e.Position))+"."); ok {
-		return w.Text("lede.place", where) + rest
+		return w.Text("lede.place", place) + rest
 	}
 	if e.Status != events.Breach || e.From == nil || e.From.Likely || e.GroundRole() != "" {
 		return plain
 	}
-	args := words.Args{"from": PlaceName(w, places, e.From.Position), "party": a.PartyName(w.Code, e.Origin)}
+	args := words.Args{"from": where(w, places, e.From.Position), "party": a.PartyName(w.Code, e.Origin)}
 	if e.Hit != nil {
-		args["place"] = PlaceName(w, places, e.Hit.Position)
+		args["place"] = where(w, places, e.Hit.Position)
 	}
 	role := e.Member(e.From.Verdict).Role
 	switch fire := role == events.RoleFire && e.Basis == treaty.BasisMeasured; {

@@ -18,6 +18,14 @@ func PlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) strin
 	return placeName(w, places.Near(at.Degrees()), at)
 }
 
+// where is like PlaceName, but has the preposition that a sentence needs. Its frames leave the town's name undeclined.
+func where(w *words.Words, places *gazetteer.List, at treaty.Position) string {
+	if p := places.Near(at.Degrees()); p != nil {
+		return besideTown(w, "place.at.", p)
+	}
+	return w.Text("place.at.position", words.Args{"place": Place(at)})
+}
+
 // PlaceNames returns PlaceName in all languages, and the nearest town.
 func PlaceNames(places *gazetteer.List, at treaty.Position) (names map[string]string, town *gazetteer.Town) {
 	p := places.Near(at.Degrees())
@@ -33,13 +41,19 @@ func PlaceNames(places *gazetteer.List, at treaty.Position) (names map[string]st
 }
 
 func placeName(w *words.Words, p *gazetteer.Place, at treaty.Position) string {
-	switch {
-	case p == nil:
+	if p == nil {
 		return Place(at)
-	case p.Km == 0:
-		return w.Text("place.near", words.Args{"town": p.Town.NameIn(w.Code)})
 	}
-	return w.Text("place.from", words.Args{"km": p.Km, "direction": w.Text("compass." + p.Direction), "town": p.Town.NameIn(w.Code)})
+	return besideTown(w, "place.", p)
+}
+
+// besideTown words a place with the messages whose keys have the given prefix.
+func besideTown(w *words.Words, prefix string, p *gazetteer.Place) string {
+	args := words.Args{"km": p.Km, "direction": w.Text("compass." + p.Direction), "town": p.Town.NameIn(w.Code)}
+	if p.Km == 0 {
+		return w.Text(prefix+"near", args)
+	}
+	return w.Text(prefix+"from", args)
 }
 
 // briefPlaceName is like PlaceName, but omits the distance and direction within the surroundings of a town.
@@ -95,7 +109,7 @@ func OnLine(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string) s
 	if !ok {
 		return place
 	}
-	args := words.Args{"place": place, "km": decimal(w, fmt.Sprintf("%.1f", float64(mm)/1e6))}
+	args := words.Args{"place": place, "km": Kilometres(w, float64(mm)/1e6)}
 	if s := a.StretchOf(v.Position, v.Time); s >= 0 {
 		args["stretch"] = a.StretchName(w.Code, a.Stretches[s].ID)
 		return w.Text("place.stretch", args)
@@ -111,6 +125,9 @@ func AsOrigin(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string)
 	}
 	return strings.TrimSuffix(w.Text("story.fire", words.Args{"place": place}), ".")
 }
+
+// Kilometres formats a distance to a tenth of a kilometre, without the unit.
+func Kilometres(w *words.Words, km float64) string { return decimal(w, fmt.Sprintf("%.1f", km)) }
 
 // decimal writes a number with the decimal comma of the languages that have one.
 func decimal(w *words.Words, n string) string {

@@ -54,7 +54,7 @@ func eventClass(w *words.Words, e *events.Event) string {
 func EventSentence(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
 	var sentences []string
 	add := func(key string, end *events.End) {
-		sentences = append(sentences, w.Text(key, words.Args{"place": PlaceName(w, places, end.Position)}))
+		sentences = append(sentences, w.Text(key, words.Args{"place": where(w, places, end.Position)}))
 	}
 	location := Capital(PlaceName(w, places, e.Position)) + "."
 	if story := attacks.Story(w, a, e.LeadVerdict()); story != "" {
@@ -97,7 +97,7 @@ func hitSentence(w *words.Words, places *gazetteer.List, e *events.Event) string
 	} else if e.Hit.Likely {
 		key = "story.hit.likely"
 	}
-	return w.Text(key, words.Args{"place": PlaceName(w, places, e.Hit.Position)})
+	return w.Text(key, words.Args{"place": where(w, places, e.Hit.Position)})
 }
 
 // GroundSentence says who holds the place that an event hit. It is empty unless a verdict states that.

@@ -13,6 +13,7 @@ import (
 	"truceline/internal/gazetteer"
 	"truceline/node/observe/match"
 	"truceline/node/observe/report"
+	"truceline/sensorio/observer"
 	"truceline/treaty"
 )
 
@@ -49,7 +50,7 @@ type Match struct {
 // Allegation is a parsed allegation, with the assumptions made about its place.
 type Allegation struct {
 	match.Allegation
-	Notes []string
+	Notes []match.Note
 }
 
 // zoneSlack is how far a local time that is mistaken for UTC may be off.
@@ -75,7 +76,7 @@ func (r *Reader) Match(ctx context.Context, a *Allegation) (Match, error) {
 	}
 	out := Match{
 		Exercise: r.Accord().Exercise, Result: found.Result, Verdict: found.ID, Km: math.Round(found.Km*10) / 10,
-		Fire: found.Fire(), Places: a.Names(), Notes: a.Notes, Caveat: found.Caveat, Corrections: found.Corrections,
+		Fire: found.Fire(), Places: a.Names(), Notes: match.English(a.Notes), Caveat: found.Caveat, Corrections: found.Corrections,
 		Known: unjudged.Survey(r.Accord(), nil, a.From, a.Until+1).Known,
 	}
 	if e := found.Event; e != nil {
@@ -129,9 +130,28 @@ func ParseAllegation(accord *treaty.Accord, places *gazetteer.List, q url.Values
 }
 
 // ParsePlace parses coordinates, or resolves an address as match.Resolve does.
-func ParsePlace(a *treaty.Accord, places *gazetteer.List, text string, at treaty.Time) ([]match.Place, []string, error) {
-	if n, err := parseNumbers(text, "LATITUDE,LONGITUDE", 90, 180); err == nil {
-		return []match.Place{{Position: treaty.Position{LatE7: int64(n[0] * 1e7), LonE7: int64(n[1] * 1e7)}}}, nil, nil
+func ParsePlace(
+	a *treaty.Accord, places *gazetteer.List, text string, at treaty.Time,
+) ([]match.Place, []match.Note, error) {
+	if position, ok := parseCoordinates(text); ok {
+		return []match.Place{{Position: position}}, nil, nil
 	}
 	return match.Resolve(a, places, match.Address{Name: text}, at)
+}
+
+// parseCoordinates accepts the numbers of the filter "near", and every notation that a list of allegations may use.
+func parseCoordinates(text string) (treaty.Position, bool) {
+	if n, err := parseNumbers(text, "LATITUDE,LONGITUDE", 90, 180); err == nil {
+		return treaty.Position{LatE7: int64(n[0] * 1e7), LonE7: int64(n[1] * 1e7)}, true
+	}
+	position, err := observer.ParsePlace(text)
+	return position, err == nil
+}
+
+// LoadPlaceNames loads what ParsePlace needs for a text. That takes about a second, once in a process.
+func LoadPlaceNames(places *gazetteer.List, text string) {
+	if _, ok := parseCoordinates(text); !ok {
+		places.Named(text)
+		places.Similar(text)
+	}
 }

@@ -13,13 +13,18 @@ import (
 // treated as a damaged full id.
 const minShortID, maxShortID = 8, 32
 
+// IsShortID reports whether a text has the form of an abbreviated id.
+func IsShortID(text string) bool {
+	return len(text) >= minShortID && len(text) <= maxShortID && strings.Trim(text, "0123456789abcdefABCDEF") == ""
+}
+
 // ExpandID returns the full id that begins with `text`, among the given kinds of id in this or an earlier accord's log.
 // It returns zero if `text` is not an abbreviated id, or if the number of matching ids is not exactly one.
 func (r *Reader) ExpandID(text string, kinds index.Subject) (id treaty.Hash, err error) {
-	prefix, errSyntax := hex.DecodeString(text[:len(text)&^1])
-	if errSyntax != nil || len(text) < minShortID || len(text) > maxShortID {
+	if !IsShortID(text) {
 		return id, nil
 	}
+	prefix, _ := hex.DecodeString(text[:len(text)&^1]) // IsShortID has checked the digits
 	ids, err := r.idsWithPrefix(prefix, kinds)
 	ids = slices.DeleteFunc(ids, func(id treaty.Hash) bool { return !strings.EqualFold(id.String()[:len(text)], text) })
 	if ids = slices.Compact(ids); err != nil || len(ids) != 1 {

@@ -72,7 +72,9 @@ func (r *Reader) Allegation(row Row) (a *match.Allegation, notes []string, err e
 	a.From, a.Until, errTime = r.period(f)
 	a.Places, errPlace = r.places(f, a.From)
 	a.Kinds, errKind = kindsOf(f)
-	a.Accused, errParty = r.accused(f)
+	if a.Accused, errParty = r.accused(f); a.Accused == "" {
+		f.note("no accused party was read, so the party was not compared")
+	}
 	return a, f.notes, cmp.Or(errTime, errPlace, errKind, errParty)
 }
 
@@ -83,7 +85,7 @@ type addressOnDay struct {
 
 type resolution struct {
 	places []match.Place
-	notes  []string
+	notes  []match.Note
 	err    error
 }
 
@@ -106,7 +108,7 @@ func (r *Reader) places(f *fields, at treaty.Time) ([]match.Place, error) {
 		}
 		r.resolved[key] = found
 	}
-	f.notes = append(f.notes, found.notes...)
+	f.notes = append(f.notes, match.English(found.notes)...)
 	return found.places, found.err
 }
 
