@@ -1098,7 +1098,7 @@ components:
         corrected_earlier: {type: array, description: The parties that were cleared of a breach on an earlier day of the chart, items: {type: string}}
         hit: {type: array, description: Impacts and strikes by nearest settlement, items: {type: object}}
         attacks: {type: array, description: "The incursions and occupations that began in the period, and the grave ones that last into it; the gravest first", items: {type: object}}
-        gravest: {type: object, description: "Like an item of latest, with a headline. Absent if no event stands out"}
+        gravest: {type: object, description: "Like an item of latest, with a headline, and a prelude if the other party had a breach nearby in the day before. Absent if no event stands out"}
         landings: {type: array, description: "Acts by party and by the settlement nearest to their landing, or else to their origin", items: {type: object}}
         day_sizes: {type: array, description: The size of each count in days, items: {type: array, items: {$ref: "#/components/schemas/EventSize"}}}
         days_known: {type: array, description: "For each day in days, the keys of EventTotals from blind_km to continued_until. A zero in days is a quiet day only if recorded_hours is the only key", items: {type: object}}

@@ -33,7 +33,8 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 	others, errOthers := b.ballots()
 	ballot, errBallot := b.ballotOf(b.views, c)
 	ends, errEnds := b.termEnds()
-	if err := errors.Join(errPeriod, errOthers, errBallot, errEnds); err != nil {
+	first, errFirst := b.firstBreach(r, &c)
+	if err := errors.Join(errPeriod, errOthers, errBallot, errEnds, errFirst); err != nil {
 		return nil, err
 	}
 	others = slices.DeleteFunc(others, func(o report.Ballot) bool { return o.Party == c.Party })
@@ -49,8 +50,31 @@ func (b *Builder) Consultation(r *Request) (*Page, error) {
 		Permalink: "consultation/" + c.ID.String(),
 	}, "consultation", map[string]any{
 		"Consultation": c, "Ballot": ballot, "Current": current, "Earlier": earlier, "Period": both, "Others": others,
-		"Replaced": b.now() >= ends,
+		"Replaced": b.now() >= ends, "First": first,
 	})
+}
+
+// precededBreach is a breach with what came before it.
+type precededBreach struct {
+	report.Latest
+	Prelude *attacks.Prelude
+}
+
+// firstBreach returns the event of the first standing breach that c lists, or nil if that event has no prelude.
+func (b *Builder) firstBreach(r *Request, c *view.Consultation) (*precededBreach, error) {
+	i := slices.IndexFunc(c.Breaches, func(v view.Breach) bool { return v.Result().Change.Stands() })
+	if i < 0 {
+		return nil, nil
+	}
+	e, err := b.views.EventOf(c.Breaches[i].ID)
+	if isUnknown(err) {
+		return nil, nil
+	}
+	prelude, errPrelude := b.views.Prelude(r.Context, r.Lang, &e)
+	if err := errors.Join(err, errPrelude); err != nil || prelude == nil {
+		return nil, err
+	}
+	return &precededBreach{report.LatestOf(r.Lang, b.in(r.Lang).accord, b.Places, &e), prelude}, nil
 }
 
 // periodOfConsultation summarizes the events of the days that matter to a consultation. These days begin with the
@@ -88,7 +112,7 @@ func (b *Builder) periodOfConsultation(
 	front.Attacks, err = b.attacksDuring(lang, from, until, list)
 	p.period, p.From = &period{Front: front, l: b.in(lang), Length: int(until.Sub(from) / oneDay)}, from
 	p.WhoBegan = attacks.WhoBegan(lang, b.views.Accord(), list)
-	return p, err
+	return p, errors.Join(err, b.addPrelude(ctx, lang, front, sums))
 }
 
 // Last returns the last day of the period.

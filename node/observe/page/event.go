@@ -18,6 +18,7 @@ type eventPage struct {
 	*events.Event
 	Text      report.Latest
 	Lede      string
+	Prelude   *attacks.Prelude
 	Map       *report.Overview
 	HasLikely bool
 	// Parts describes Event.OtherParts. Harmless is true if no harm was reported for the event or for any of those.
@@ -69,10 +70,11 @@ func (b *Builder) event(r *Request, id treaty.Hash, template string) (*Page, err
 	if err := b.addParts(l, &p); err != nil {
 		return nil, err
 	}
-	var errInquiries error
+	var errPrelude, errInquiries error
+	p.Prelude, errPrelude = b.views.Prelude(r.Context, r.Lang, &e)
 	p.Inquiries, errInquiries = b.inquiriesInto(&e)
 	p.Replies, err = b.index.Replies(subjects...)
-	if err := errors.Join(errInquiries, err); err != nil {
+	if err := errors.Join(errPrelude, errInquiries, err); err != nil {
 		return nil, err
 	}
 	return b.citable(r, Page{

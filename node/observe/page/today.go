@@ -68,13 +68,25 @@ func (b *Builder) front(
 	latest, errDays := &view.Filter{From: from, Until: until}, f.CountDays(sums, days, end, &unjudged)
 	if now < until { // just after midnight, the latest events are yesterday's
 		f.Until, latest.From = max(from, min(b.index.Log().CosignedLedgerTime(), ends)), earliest
-		f.Ballots, err = b.ballots()
+		if from == lastDay { // the pages of longer periods show no ballots
+			f.Ballots, err = b.ballots()
+		}
 	}
 	var errAttacks, errGaps, errLatest error
 	f.Attacks, errAttacks = b.attacksDuring(lang, from, until, sums.Notable)
 	f.Unheard, errGaps = b.coverageGaps(min(lastDay, treaty.DayOf(now).Add(-2*oneDay)))
 	f.Latest, errLatest = b.latest(ctx, lang, latest)
-	return f, sums, errors.Join(err, errDays, errAttacks, errGaps, errLatest)
+	return f, sums, errors.Join(err, errDays, errAttacks, errGaps, errLatest, b.addPrelude(ctx, lang, f, sums))
+}
+
+// addPrelude says what came before a period's gravest event.
+func (b *Builder) addPrelude(ctx context.Context, lang *words.Words, f *report.Front, sums *report.Days) (err error) {
+	for i := range sums.Notable {
+		if e := &sums.Notable[i]; f.Gravest != nil && e.Lead == f.Gravest.ID {
+			f.Gravest.Prelude, err = b.views.Prelude(ctx, lang, e)
+		}
+	}
+	return err
 }
 
 // coverageGaps returns where artillery could have gone undetected on a day, or nil if no nation has reported.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/internal/attacks"
 	"truceline/internal/events"
 	"truceline/internal/gazetteer"
 	"truceline/internal/words"
@@ -23,6 +24,8 @@ type Gravest struct {
 	// Lede is the opening paragraph of the story, and Hit the place that was hit, or else the event's own.
 	Lede string          `json:"lede,omitempty"`
 	Hit  treaty.Position `json:"hit,omitzero"`
+	// Prelude is not set by this package, because it may lie before the period.
+	Prelude *attacks.Prelude `json:"prelude,omitempty"`
 }
 
 // gravestOf describes the gravest of the given events. It returns nil if no event stands out: a headline must not

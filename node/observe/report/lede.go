@@ -113,6 +113,9 @@ func (r *Report) summary(w *words.Words) (paragraphs []string) {
 		if g.Unsourced {
 			story = sentences(story, w.Text("corrected.unsourced"))
 		}
+		if g.Prelude != nil {
+			story = sentences(story, g.Prelude.Text, g.Prelude.Note)
+		}
 		paragraphs = append(paragraphs, story)
 	}
 	return paragraphs
