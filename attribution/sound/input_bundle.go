@@ -24,7 +24,7 @@ type bundle struct {
 	stations       []station       // in the order of their first messages
 	sites          placeIndex      // the stations' positions, each with its nation's index
 	neighbourIndex *neighbourhoods // the stations' nearest neighbours; built on first use
-	votes          accumulator     // histogram buffer shared by all grid searches
+	sweeper        sweeper         // shared by all grid searches
 	sounds         []sound         // the acoustic arrivals, in the order of ev
 	sightEvidence  []int           // the part of allSightEvidence that may concern the event
 	land           *ground.Map     // the contact line and zones around the event; built on first use

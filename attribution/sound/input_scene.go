@@ -93,9 +93,9 @@ type scene struct {
 
 // scratch holds the buffers that a scene's inner loops reuse. No result is kept in them between calls.
 type scratch struct {
-	relevant     []int        // the sensors that count in one call of scene.score
-	sensorCounts []int        // one counter per sensor, all zero between uses
-	votes        *accumulator // the histogram of a grid search
+	relevant     []int // the sensors that count in one call of scene.score
+	sensorCounts []int // one counter per sensor, all zero between uses
+	sweeper      *sweeper
 }
 
 // air is the prior distribution of the atmosphere: the speed of sound and the wind.
@@ -112,7 +112,7 @@ type air struct {
 // and `gate` lists the only arrivals that may be fitted. The other arrivals then count only towards false-alarm rates,
 // and a device that moved is used only at its first position.
 func (b *bundle) sceneOf(keep []bool, gate []gated) *scene {
-	s := &scene{p: b.p, bundle: b, ev: b.ev, air: b.airOf(keep), scratch: scratch{votes: &b.votes}}
+	s := &scene{p: b.p, bundle: b, ev: b.ev, air: b.airOf(keep), scratch: scratch{sweeper: &b.sweeper}}
 	s.newSinceS = math.Inf(-1)
 	if gate != nil {
 		s.query, s.dense = b.p.reviewQuery(), b.dense

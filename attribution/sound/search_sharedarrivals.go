@@ -24,9 +24,9 @@ import (
 // some of its arrivals.
 func (s *scene) isComposite(fs []found, dropped []bool, i int) bool {
 	f := &fs[i]
-	left, e := slices.Clone(f.fit.picks), s.resilienceAt(&f.fit)
+	left, e, near := slices.Clone(f.fit.picks), s.resilienceAt(&f.fit), s.earshotOf(&f.fit)
 	for k := range fs {
-		if o := &fs[k]; k != i && !dropped[k] && s.overlapInTime(o, f) &&
+		if o := &fs[k]; k != i && !dropped[k] && s.overlapInTime(o, f) && near.holds(&o.fit) &&
 			(s.stronger(o, f) || s.heardWithout(&o.fit, e)) {
 			left = s.unexplained(left, &o.fit, len(f.fit.picks) < len(o.fit.picks)/2)
 		}

@@ -5,34 +5,39 @@ import (
 	"math/bits"
 )
 
-// accumulator is a histogram of sensors' votes over bins of origin time, for one grid cell. Most bins are empty, so it
-// stores only the differences between adjacent bins. collectPeaks resets it.
+// accumulator is a histogram of sensors' votes over bins of origin time, for one place. Most bins are empty, so it
+// stores only the differences between adjacent bins.
 type accumulator struct {
-	change []int16  // by bin: its votes minus those of the previous bin
-	marks  []uint64 // bitset of the bins i for which change[i] may be nonzero
+	perSecond   float64  // the number of bins per second
+	least, most int      // the range of bins that may get votes
+	first, last int      // the range of bins that have votes
+	change      []int16  // by bin: its votes minus those of the previous bin
+	marks       []uint64 // bitset of the bins i for which change[i] may be nonzero
+	edges       []edge
 }
 
-// reserve grows the accumulator to at least the given number of bins.
-func (b *accumulator) reserve(bins int) {
-	if len(b.change) < bins {
-		b.change, b.marks = make([]int16, bins), make([]uint64, bins/64+1)
+// reset gives an accumulator without votes the given bins.
+func (a *accumulator) reset(bins int, perSecond float64) {
+	if len(a.change) < bins+2 {
+		a.change, a.marks = make([]int16, bins+2), make([]uint64, (bins+2)/64+1)
 	}
+	a.perSecond, a.least, a.most, a.first, a.last = perSecond, 0, bins-1, math.MaxInt, -1
 }
 
-// vote adds one sensor's vote to each bin that could be the origin time of one of the sensor's arrivals. Only the bins
-// with an index from `least` to `most` get votes. It returns the first and last bins that got a vote; the last is -1 if
-// none did.
-//
-// `shift` is the time at which a sound emitted at the start of bin 0 would reach the sensor, and `slack` is added to
-// each arrival's tolerance. Both are in seconds. perSecond is the number of bins per second.
-func (b *accumulator) vote(v *voter, shift, slack, perSecond float64, least, most int) (first, last int) {
-	change, marks, hs := b.change, b.marks, v.tolerancesS[:len(v.timesS)]
-	first, last = math.MaxInt, -1
-	for k, t := range v.timesS {
-		at, h := t-shift, slack+hs[k]
-		lo, hi := int(float64((at-h)*perSecond)), int(float64((at+h)*perSecond))
-		lo, hi = max(lo, last+1, least), min(hi, most) // at most one vote per sensor and bin
-		if lo > hi {
+func (a *accumulator) binOf(seconds float64) int { return int(float64(seconds * a.perSecond)) }
+
+// binsOf returns the first and the last bin that could be the origin time of an arrival.
+func (a *accumulator) binsOf(k votingArrival, b ballot) (lo, hi int) {
+	at, h := k.timeS-b.shiftS, b.slackS+k.toleranceS
+	return max(a.binOf(at-h), a.least), min(a.binOf(at+h), a.most)
+}
+
+// vote adds one sensor's vote to each bin that could be the origin time of one of its arrivals.
+func (a *accumulator) vote(arrivals []votingArrival, b ballot) {
+	change, marks, first, last := a.change, a.marks, a.first, -1
+	for _, k := range arrivals {
+		lo, hi := a.binsOf(k, b)
+		if lo = max(lo, last+1); lo > hi { // at most one vote per sensor and bin
 			continue
 		}
 		first, last = min(first, lo), hi
@@ -41,32 +46,43 @@ func (b *accumulator) vote(v *voter, shift, slack, perSecond float64, least, mos
 		marks[lo>>6] |= 1 << (lo & 63)
 		marks[(hi+1)>>6] |= 1 << ((hi + 1) & 63)
 	}
-	return first, last
+	a.first, a.last = first, max(a.last, last)
 }
 
-// peak is a local maximum of the vote histogram. `end` is the index of the first bin after the maximum.
-type peak struct{ end, votes int }
+// edge is a bin at which the number of votes changes, with the new number.
+type edge struct{ bin, votes int }
 
-// collectPeaks appends to `peaks` each local maximum that has at least `need` votes, and resets the accumulator. All
-// votes must lie in the bins with an index from `first` to `last`.
-func (b *accumulator) collectPeaks(peaks []peak, first, last, need int) []peak {
-	changes, marks := b.change, b.marks
-	votes, lastChange := 0, 1
-	for w := first >> 6; w <= (last+1)>>6; w++ {
+// collect returns the edges that have at least `need` votes on either side, and removes all votes.
+func (a *accumulator) collect(need int) []edge {
+	changes, marks, edges, votes := a.change, a.marks, a.edges[:0], 0
+	for w := a.first >> 6; w <= (a.last+1)>>6; w++ {
 		for m := marks[w]; m != 0; m &= m - 1 {
 			bin := w<<6 | bits.TrailingZeros64(m)
-			change := int(changes[bin])
-			changes[bin] = 0
-			// This tests votes >= need && change < 0 && lastChange > 0 by the sign bits. One branch that is rarely
-			// taken is faster than three unpredictable ones.
-			if (need-1-votes)&change&-lastChange < 0 {
-				peaks = append(peaks, peak{bin, votes})
-			}
-			if votes += change; change != 0 {
-				lastChange = change
+			before := votes
+			votes, changes[bin] = votes+int(changes[bin]), 0
+			if max(before, votes) >= need && votes != before {
+				edges = append(edges, edge{bin, votes})
 			}
 		}
 		marks[w] = 0
 	}
-	return peaks
+	a.first, a.last, a.edges = math.MaxInt, -1, edges
+	return edges
+}
+
+// appendAgreeing appends to `out` those of a sensor's arrivals that vote for a bin with enough votes. `edges` is the
+// result of collect.
+func (w *sweeper) appendAgreeing(out, arrivals []votingArrival, b ballot, edges []edge) []votingArrival {
+	next := 0 // the first edge after the arrival's first bin
+	for _, k := range arrivals {
+		lo, hi := w.binsOf(k, b)
+		for ; next > 0 && edges[next-1].bin > lo; next-- {
+		}
+		for ; next < len(edges) && edges[next].bin <= lo; next++ {
+		}
+		if lo <= hi && next < len(edges) && (edges[next].bin <= hi || next > 0 && edges[next-1].votes >= w.need) {
+			out = append(out, k)
+		}
+	}
+	return out
 }

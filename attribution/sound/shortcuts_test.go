@@ -8,7 +8,6 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
-	"truceline/attribution/num"
 	"truceline/attribution/worldtest"
 	"truceline/internal/fullset"
 )
@@ -110,46 +109,35 @@ func TestClusters(t *testing.T) {
 	}
 }
 
-// Would catch a cell that a sweep skips although enough sensors are in range of it.
-func TestGallery(t *testing.T) {
-	r := rand.New(rand.NewPCG(12, 12))
-	passed, cells := 0, 0
-	for range 300 {
-		g := &grid{
-			x0: -1e4 * r.Float64(), y0: -1e4 * r.Float64(), cellM: 50 + 900*r.Float64(), cols: 1 + r.IntN(60),
-			rows: 1 + r.IntN(20),
+// Would catch a candidate that a sweep loses or changes, because it drops an arrival or a square too early. The slow twin
+// lets every arrival vote in every cell.
+func TestSweep(t *testing.T) {
+	compared := 0
+	for seed := range uint64(12) {
+		w := worldtest.New(seed, 4, 8+int(seed), 14_000, 3_000)
+		w.Weather(4_000 + 1000*int64(seed))
+		w.Shoot(2000, 1500, 30, worldtest.Howitzer, nil)
+		w.Clutter(20*int(seed), 60)
+		b := testFinder(4).Prepare(event.Sort(w.Evidence)).bundle(nil)
+		s := b.sceneOf(b.Everybody(), nil)
+		if seed%3 == 0 {
+			s.query.originTimes = &interval{-10, 25}
 		}
-		a := rowVoters{delta: make([]int, g.cols+1)}
-		for range 1 + r.IntN(15) {
-			reach := 500 + 15_000*r.Float64()
-			if r.IntN(3) == 0 {
-				reach = g.cellM * float64(r.IntN(9)) // the range ends exactly at a cell's centre
-			}
-			x, y := g.centre(r.IntN(g.cols * g.rows))
-			a.voters = append(a.voters, voter{x: x, y: y, reach2: num.Sq(reach)})
-		}
-		for cell := range g.cols * g.rows {
-			x, y := g.centre(cell)
-			if cell%g.cols == 0 {
-				a.enter(g, y)
-			}
-			a.inRange += a.delta[cell%g.cols]
-			n := 0
-			for _, v := range a.voters {
-				if num.Sq(v.x-x)+num.Sq(v.y-y) <= v.reach2 {
-					n++
-				}
-			}
-			if a.inRange < n {
-				t.Fatalf("cell %d of %+v: %d hear it, at most %d expected", cell, g, n, a.inRange)
-			}
-			if cells++; a.inRange < MinArrivals {
-				passed++
+		g, free := s.newGrid(s.largestCluster(), 3000), slices.Repeat([]bool{true}, len(s.picks))
+		got, slow := g.sweep(MinArrivals+1, free), new(sweeper)
+		slow.begin(&g, MinArrivals+1, free)
+		for row := 0; row < g.rows; row += blockCells {
+			for col := 0; col < g.cols; col += blockCells {
+				slow.sweepBlock(slow.voters, col, row)
 			}
 		}
+		if sortCandidates(slow.found); !slices.Equal(got, slow.found) {
+			t.Errorf("seed %d: %d candidates, and %d others in the slow twin", seed, len(got), len(slow.found))
+		}
+		compared += len(got)
 	}
-	if passed < cells/10 {
-		t.Errorf("%d of %d cells passed over: this saves nothing", passed, cells)
+	if compared < 1000 {
+		t.Errorf("%d candidates: this compares nothing", compared)
 	}
 }
 
