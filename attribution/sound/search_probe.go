@@ -89,10 +89,10 @@ func (h *searcher) runProbe(cells int) {
 	g, ready := h.g, h.fitHints()
 	if fine, ok := g.fineGrid(cells); ok {
 		h.g = &fine
-		h.fitCandidates(h.sweepVoters(), ready)
+		h.fitCandidates(h.sweepVoters, MinArrivals, ready)
 		h.g, ready = g, nil
 	}
-	h.fitCandidates(h.sweepVoters(), ready)
+	h.fitCandidates(h.sweepVoters, MinArrivals, ready)
 	h.acceptRepeats()
 }
 
@@ -135,15 +135,15 @@ func (s *scene) restsOnOneNation(set []int) bool {
 	return countWithout(by[:len(s.nations)], 1) < minRoundSensors
 }
 
-// sweepVoters returns the candidates on which the probe's unassigned voters agree.
-func (h *searcher) sweepVoters() []candidate {
+// sweepVoters returns the candidates on which at least `need` of the probe's unassigned voters agree.
+func (h *searcher) sweepVoters(need int) []candidate {
 	voting := make([]bool, len(h.free))
 	for p, votes := range h.s.probe.votes {
 		voting[p] = votes && h.free[p]
 	}
-	all := h.g.sweep(MinArrivals, voting)
+	all := h.g.sweep(need, voting)
 	for _, o := range h.s.probe.places {
-		all = append(all, h.g.sweepAround(o, h.minSensors, h.free)...)
+		all = append(all, h.g.sweepAround(o, max(need, h.minSensors), h.free)...)
 	}
 	sortCandidates(all)
 	return all
