@@ -26,6 +26,7 @@ type pick struct {
 	level      level
 	dense      bool // arrived in dense fire; see input_density.go
 	discordant bool // has no vote in dense fire; see search_discordant.go
+	stale      bool // the previous search had it, and gave it to no event that is still unsettled
 }
 
 // sensor is a microphone in a scene's local coordinates, with its arrivals (picks).

@@ -212,7 +212,8 @@ func (h *searcher) fitCandidates(sweep func(need int) []candidate, least int, re
 				queue.push(top)
 				continue
 			}
-			if n < h.minSensors || g.isScattered(x, y, set, n) || s.probe != nil && s.restsOnOneNation(set) {
+			if n < h.minSensors || !slices.ContainsFunc(set, func(p int) bool { return s.picks[p].mayBeNews() }) ||
+				g.isScattered(x, y, set, n) || s.probe != nil && s.restsOnOneNation(set) {
 				continue
 			}
 			key := setKey(set, top.cell/(g.cols*4), (top.cell%g.cols)/4)

@@ -17,6 +17,10 @@ import (
 //	  settled events     │  unassigned arrivals         │
 //	                     └ since - longest travel time  └ since
 
+// mayBeNews reports whether k can start a fit. The previous search has already rejected the candidates whose arrivals
+// are all stale. In dense fire, though, each new event changes the odds of its neighbours.
+func (k *pick) mayBeNews() bool { return !k.stale || k.dense }
+
 // Again returns the events in m by an incremental search. `last` is the result of the previous search, and `since` is
 // the time at which the new evidence begins. The previous search must have had every detection dated before that time.
 func (j *Finder) Again(m *PreparedEvidence, last []event.Event, since treaty.Time) []event.Event {
@@ -60,6 +64,9 @@ func (m *PreparedEvidence) sceneToComplete(c Completion) *scene {
 // arrivals in s.spent, so that no new event uses them. It also marks the unassigned arrivals that are too old to belong
 // to a new event.
 func (s *scene) reuseSettled(last []event.Event, since treaty.Time) {
+	for p := range s.picks {
+		s.picks[p].stale = !s.completing && s.picks[p].timeS < s.seconds(since)
+	}
 	if len(last) == 0 && !s.completing || len(s.picks) == 0 {
 		return
 	}
@@ -81,11 +88,17 @@ func (s *scene) reuseSettled(last []event.Event, since treaty.Time) {
 		s.spent[p] = (!known || last[i].Dense) && s.picks[p].timeS < oldest
 	}
 	for i := range last {
-		if e := &last[i]; len(heard[i]) > 0 && len(heard[i]) == len(e.Members) &&
+		e := &last[i]
+		if len(heard[i]) > 0 && len(heard[i]) == len(e.Members) &&
 			(s.completing || !s.mayChange(e, last, since)) {
 			s.settled = append(s.settled, s.restoreFound(e, heard[i]))
 			s.markSpent(&s.settled[len(s.settled)-1], oldest)
-		} else if e.Dense {
+			continue
+		}
+		for _, p := range heard[i] {
+			s.picks[p].stale = false
+		}
+		if e.Dense {
 			// Its arrivals are free again, but count as little clutter for its neighbours, as in a review. Otherwise
 			// the unsettled events of a barrage would mask each other, and the search could lose them all.
 			s.explain(heard[i])

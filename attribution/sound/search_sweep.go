@@ -3,6 +3,7 @@ package sound
 import (
 	"math"
 	"math/bits"
+	"slices"
 
 	"truceline/attribution/num"
 )
@@ -22,7 +23,10 @@ type voter struct {
 	arrivals     []votingArrival
 }
 
-type votingArrival struct{ timeS, toleranceS float64 }
+type votingArrival struct {
+	timeS, toleranceS float64
+	mayBeNews         bool
+}
 
 // ballot is a voter's view from one place. shiftS is the time at which a sound emitted there at the start of bin 0 would
 // arrive, and slackS is added to each arrival's tolerance.
@@ -68,7 +72,7 @@ func (w *sweeper) begin(g *grid, need int, free []bool) bool {
 		for _, p := range a.sensor.picks {
 			if free[p] {
 				k := &g.s.picks[p]
-				w.arrivals = append(w.arrivals, votingArrival{k.timeS, num.Mul(g.gateSigmas, k.sigmaS)})
+				w.arrivals = append(w.arrivals, votingArrival{k.timeS, num.Mul(g.gateSigmas, k.sigmaS), k.mayBeNews()})
 				first, last = min(first, k.timeS), max(last, k.timeS)
 			}
 		}
@@ -123,9 +127,11 @@ func (w *sweeper) sweepSquare(vs []voter, col, row, side int) {
 		w.arrivals = w.appendAgreeing(w.arrivals, vs[b.voter].arrivals, b, edges)
 		w.pushVoter(vs[b.voter], had)
 	}
-	if vs = w.voters[voters:]; side == blockCells {
+	switch vs = w.voters[voters:]; {
+	case !slices.ContainsFunc(w.arrivals[arrivals:], func(k votingArrival) bool { return k.mayBeNews }):
+	case side == blockCells:
 		w.sweepBlock(vs, col, row)
-	} else {
+	default:
 		for i, half := 0, side/2; i < 4; i++ {
 			w.sweepSquare(vs, col+int(i%2*half), row+int(i/2*half), half)
 		}
