@@ -25,18 +25,13 @@ const (
 // probe predicts the result of a second search.
 func (h *secondSearcher) probe(at *site, a *absence, hasBlasts bool, budget *sound.Budget) prediction {
 	search := sound.Completion{Certain: a.scene.withoutAbsent(at.certain), Since: h.From, Budget: budget}
-	var blasts []event.Event
-	isDense := func(p sound.Probe) bool {
-		var ok bool
-		blasts, ok = a.judge.shots.Probe(a.scene.Sounds, search, p)
-		return !ok
-	}
 	hasVoter := func(e event.Event) bool {
 		return slices.ContainsFunc(slices.Concat(e.Members, e.Tracks), func(r treaty.Ref) bool { return at.voters[r] })
 	}
 	hints := slices.DeleteFunc(slices.Clone(at.uncertain), func(e event.Event) bool { return !hasVoter(e) })
-	if hasBlasts && isDense(sound.Probe{Hints: hints, Voters: at.voters}) {
-		return newBreach
+	var blasts []event.Event
+	if hasBlasts {
+		blasts = a.judge.shots.Probe(a.scene.Sounds, search, sound.Probe{Hints: hints, Voters: at.voters})
 	}
 	if budget.IsSpent() {
 		return exhausted
@@ -46,9 +41,7 @@ func (h *secondSearcher) probe(at *site, a *absence, hasBlasts bool, budget *sou
 		if hasBlasts {
 			search.Certain = known
 		}
-		if isDense(a.scene.landingProbe(pending, at.uncertain)) {
-			return newBreach
-		}
+		blasts = a.judge.shots.Probe(a.scene.Sounds, search, a.scene.landingProbe(pending, at.uncertain))
 		if !slices.EqualFunc(blasts, known, func(a, b event.Event) bool { return slices.Equal(a.Members, b.Members) }) {
 			found, _ = h.assessProbe(at, a, blasts, budget)
 		}

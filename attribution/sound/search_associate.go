@@ -317,7 +317,7 @@ func (s *scene) searchAll(cells, limit int) []found {
 			continue
 		}
 		var crowded []int
-		if s.query.goal == findEvents && s.probe == nil {
+		if s.query.goal == findEvents && (s.probe == nil || s.hasDenseVoter(cs)) {
 			out = append(out, s.searchDense(cs, free, limit, newEvents)...)
 			crowded = s.withholdCrowded(free)
 		}

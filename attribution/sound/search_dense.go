@@ -169,6 +169,13 @@ func (h *denseSearcher) sweep(
 	tiles []*tile, sourceDB float64, how effort,
 ) (queue candidateQueue, starts []start, spanS float64) {
 	free, voting := slices.Clone(h.free), make([]bool, len(h.free))
+	least := manyArrivals
+	if probe := h.s.probe; probe != nil {
+		for p := range free {
+			free[p] = free[p] && probe.votes[p]
+		}
+		least = minVotes // the other arrivals still count in votesFor
+	}
 	if how == elsewhere { // the arrivals of the doubtful events would give a chance candidate in every tile
 		for i := range h.doubtful {
 			for _, p := range h.doubtful[i].fit.picks {
@@ -182,7 +189,7 @@ func (h *denseSearcher) sweep(
 			fromS = h.s.newSinceS - t.c.reachM/t.s.air.speedMps
 		}
 		mean, variance := t.markVoting(voting, free, sourceDB, fromS)
-		need := max(manyArrivals, int(mean+num.Mul(how.sigmas, math.Sqrt(variance)))+1)
+		need := max(least, int(mean+num.Mul(how.sigmas, math.Sqrt(variance)))+1)
 		for _, c := range t.sweep(need, voting) {
 			if _, votes := t.votesFor(c.cell, c.t, h.free, sourceDB); votes >= how.minVotes(t) {
 				queue.push(candidate{votes, len(starts), c.t})

@@ -37,20 +37,14 @@ type probe struct {
 	places []origin // that the voters name
 }
 
-// Probe is like Complete, but finds only the events that p selects. It reports false if a voter lies in dense fire,
-// which it cannot search.
-func (j *Finder) Probe(m *PreparedEvidence, c Completion, p Probe) (events []event.Event, ok bool) {
+// Probe is like Complete, but finds only the events that p selects.
+func (j *Finder) Probe(m *PreparedEvidence, c Completion, p Probe) []event.Event {
 	s := m.sceneToComplete(c)
 	s.probe = &probe{votes: make([]bool, len(s.picks))}
 	pickOf := make(map[treaty.Ref]int, len(s.picks))
 	for i := range s.picks {
 		if r := s.ev[s.picks[i].ev].Ref; s.unspent(i) {
 			pickOf[r], s.probe.votes[i] = i, p.Voters[r]
-		}
-	}
-	for _, c := range s.clusters() {
-		if len(s.denseArrivals(&c, s.probe.votes)) > 0 {
-			return nil, false
 		}
 	}
 	for i := range s.sights {
@@ -65,14 +59,20 @@ func (j *Finder) Probe(m *PreparedEvidence, c Completion, p Probe) (events []eve
 		f := fit{state: [stateDim]float64{at[0], at[1], at[2], s.seconds(e.Time)}}
 		for _, r := range e.Members {
 			if k, ok := pickOf[r]; ok {
-				f.picks = append(f.picks, k)
+				// In dense fire a hint is not fitted again, but its arrivals vote.
+				f.picks, s.probe.votes[k] = append(f.picks, k), s.probe.votes[k] || e.Dense
 			}
 		}
 		slices.SortFunc(f.picks, func(a, b int) int { return cmp.Compare(s.picks[a].sensor, s.picks[b].sensor) })
 		s.probe.hints = append(s.probe.hints, f)
 	}
 	slices.SortStableFunc(s.probe.hints, func(a, b fit) int { return cmp.Compare(len(b.picks), len(a.picks)) })
-	return j.eventsOf(s), true
+	return j.eventsOf(s)
+}
+
+// hasDenseVoter reports whether one of the probe's voters lies in dense fire.
+func (s *scene) hasDenseVoter(cs []cluster) bool {
+	return slices.ContainsFunc(cs, func(c cluster) bool { return len(s.denseArrivals(&c, s.probe.votes)) > 0 })
 }
 
 // addPlace adds a place, unless it has one nearby: several radars track one round.
