@@ -20,6 +20,7 @@ type sceneMemo struct {
 	landedOn, trackedOn byEvent[treaty.Party]                 // results of landedOn, without and with a track that leads to the blast
 	sites               byEvent[treaty.ZoneSet]               // results of sitesOfBlast
 	absences            memo.Recent[*event.Absence, *absence] // the scenes of the last second searches
+	periods             memo.Table[treaty.Time, *period]      // by SecondSearch.From
 }
 
 // forScene returns m's content for a scene. If m is nil, the content is new.

@@ -7,6 +7,7 @@ import (
 
 	"truceline/attribution/event"
 	"truceline/attribution/sound"
+	"truceline/internal/memo"
 	"truceline/internal/sameshot"
 	"truceline/treaty"
 )
@@ -41,13 +42,21 @@ type SecondSearch struct {
 type secondSearcher struct {
 	SecondSearch
 	*Context
+	*period
 	judge  *Judge
 	scene  *Scene
 	judged map[treaty.Ref]bool // the detections that belong to a BREACH or a NO_BREACH
-	landed map[treaty.Ref]bool // those that belong to a proven impact
 	// `placed` maps a detection to the place of its blast, if that holds without any e nations but gives no finding.
 	placed map[treaty.Ref]treaty.Circle
 	found  []event.Event
+}
+
+// period holds what the second searches of one period share in all areas.
+type period struct {
+	until  treaty.Time
+	events memo.SliceID[event.Event] // of the first search
+	// See [secondSearcher.soundsOfImpacts] and [secondSearcher.dueSeeds].
+	landed, due map[treaty.Ref]bool
 }
 
 // SearchAgain returns the events that are a new BREACH without some watchers, in time order. c must be the context of a
@@ -78,13 +87,16 @@ func (j *Judge) SuspectedAreas(s *Scene, in SecondSearch, c *Context) (areas []t
 func (j *Judge) newSecondSearcher(s *Scene, in SecondSearch, c *Context) *secondSearcher {
 	h := &secondSearcher{
 		SecondSearch: in, Context: c, judge: j, scene: s,
-		judged: map[treaty.Ref]bool{}, landed: map[treaty.Ref]bool{}, placed: map[treaty.Ref]treaty.Circle{},
+		judged: map[treaty.Ref]bool{}, placed: map[treaty.Ref]treaty.Circle{},
 	}
 	h.Breaches = nil
 	for _, b := range in.Breaches {
 		h.noteBreach(b)
 	}
-	h.noteImpacts()
+	isSame := func(p *period) bool { return p.until == in.Until && p.events == memo.IDOf(c.Events) }
+	h.period = c.Memo.forScene(s).periods.Get(in.From, isSame, func() *period {
+		return &period{in.Until, memo.IDOf(c.Events), h.soundsOfImpacts(), h.dueSeeds()}
+	})
 	return h
 }
 
@@ -99,16 +111,18 @@ func (h *secondSearcher) noteJudged(a *treaty.Assessment) {
 	}
 }
 
-// noteImpacts marks the sounds of the blasts that are impacts without any e nations.
-func (h *secondSearcher) noteImpacts() {
+// soundsOfImpacts returns the sounds of the blasts that are impacts without any e nations.
+func (h *secondSearcher) soundsOfImpacts() map[treaty.Ref]bool {
+	landed := map[treaty.Ref]bool{}
 	for i := range h.Events {
 		e := &h.Events[i]
 		if h.isAudible(e) && h.judge.isProvenImpact(h.scene, e) {
 			for _, r := range e.Members {
-				h.landed[r] = true
+				landed[r] = true
 			}
 		}
 	}
+	return landed
 }
 
 // isProvenImpact reports whether a blast is an impact without any e nations.

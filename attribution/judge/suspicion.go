@@ -90,8 +90,7 @@ func (h *secondSearcher) suspicions() []suspicion {
 	j, s, in := h.judge, h.scene, &h.SecondSearch
 	var reports, sounds []event.Lead
 	unclassified := map[treaty.Ref]bool{}
-	ev := s.between(in.From, in.Until.Add(soundTravel))
-	for _, x := range ev {
+	for _, x := range s.between(in.From, in.Until.Add(soundTravel)) {
 		d := x.Detection
 		if h.judged[x.Ref] || !x.Independent || !event.IsWitness(j.accord, d) {
 			continue
@@ -99,7 +98,9 @@ func (h *secondSearcher) suspicions() []suspicion {
 		l := event.Lead{Ref: x.Ref, Nation: x.Nation, Time: d.Time.Value, At: d.Pose.Position}
 		switch t := d.Trajectory; {
 		case event.Heard(d):
-			sounds, unclassified[x.Ref] = append(sounds, l), event.Unclassified(d)
+			if sounds = append(sounds, l); event.Unclassified(d) {
+				unclassified[x.Ref] = true
+			}
 			if sight.EndSaid(d) == sight.Muzzle && !h.landed[x.Ref] {
 				reports = append(reports, l)
 			}
@@ -124,8 +125,7 @@ func (h *secondSearcher) suspicions() []suspicion {
 				groundDistanceM(b.Position, l.At) <= sameshot.SightingRadius
 		})
 	}
-	due := h.dueIn(ev)
-	return slices.Concat(fireSuspicions(reports, func(l event.Lead) bool { return due[l.Ref] && h.isInArea(l) }),
+	return slices.Concat(fireSuspicions(reports, func(l event.Lead) bool { return h.due[l.Ref] && h.isInArea(l) }),
 		strikeSuspicions(s.air.Dives(in.From, in.Until), s.air.Approaches(), sounds, unclassified),
 		grouped(s.air.FastCrossings(isJudged), in, sameshot.SightingWindow, event.Backing),
 		// Further nations can confirm an act whose beginning they missed.
@@ -160,10 +160,11 @@ func around(seed event.Lead, leads []event.Lead, fits func(l event.Lead, metres,
 	return group
 }
 
-// dueIn returns the detections of ev that may seed a suspicion in the period. A shot's sounds spread over several
+// dueSeeds returns the detections that may seed a suspicion in the period. A shot's sounds spread over several
 // periods, of which one must suffice. So a detection takes the time of its event in the first search, and an echo that
 // of the sound before it. A liar can thereby move a seed to another period, but not remove it.
-func (h *secondSearcher) dueIn(ev []*event.Evidence) map[treaty.Ref]bool {
+func (h *secondSearcher) dueSeeds() map[treaty.Ref]bool {
+	ev := h.scene.between(h.From, h.Until.Add(soundTravel))
 	origins := make(map[treaty.Ref]treaty.Time, len(ev))
 	for i := range h.Events {
 		if e := &h.Events[i]; h.isAudible(e) {
