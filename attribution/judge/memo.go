@@ -4,6 +4,7 @@ import (
 	"reflect"
 
 	"truceline/attribution/event"
+	"truceline/attribution/ground"
 	"truceline/internal/memo"
 	"truceline/treaty"
 )
@@ -21,6 +22,13 @@ type sceneMemo struct {
 	sites               byEvent[treaty.ZoneSet]               // results of sitesOfBlast
 	absences            memo.Recent[*event.Absence, *absence] // the scenes of the last second searches
 	periods             memo.Table[treaty.Time, *period]      // by SecondSearch.From
+	maps                memo.Table[mapTile, *ground.Map]      // see [examination.holderOf]
+}
+
+// mapTile identifies a map by the origin of its frame, and by how often a line or zone had changed.
+type mapTile struct {
+	corner  treaty.Position
+	redrawn int
 }
 
 // forScene returns m's content for a scene. If m is nil, the content is new.

@@ -99,10 +99,21 @@ func (q *examination) classify(e *event.Event) neighbour {
 	if !fired && q.scene.air.StrikeOf(e, watch) != nil {
 		return neighbour{}
 	}
-	frame, c := ground.NewFrame(e.Position), e.PlaceCovariance()
+	return neighbour{e, onEllipsoid(e.Position), q.holderOf(e), fired, landed}
+}
+
+// holderOf returns the party that holds the place of a blast, unless that is in doubt. Projecting the whole line costs
+// more than the rest of `classify`, so the blasts within one tenth of a degree share a map.
+func (q *examination) holderOf(e *event.Event) treaty.Party {
+	const tileE7 = 1_000_000
+	j, maps := q.judge, &cmp.Or(q.whole, q).memo.maps
+	at := e.Position
+	corner := treaty.Position{LatE7: at.LatE7 - at.LatE7%tileE7, LonE7: at.LonE7 - at.LonE7%tileE7}
+	frame, c := ground.NewFrame(corner), e.PlaceCovariance()
+	land := maps.Get(mapTile{corner, len(j.atlas.Redrawn.Between(math.MinInt64, e.Time))},
+		func(*ground.Map) bool { return true }, func() *ground.Map { return j.atlas.At(&frame, e.Time) })
 	cov := [3][3]float64{{float64(c.EE) / 1e6, float64(c.EN) / 1e6}, {float64(c.EN) / 1e6, float64(c.NN) / 1e6}}
-	control := ground.Control(j.atlas.At(&frame, e.Time).Spread(nil, ground.Vec{}, &cov, 1))
-	return neighbour{e, onEllipsoid(e.Position), j.accord.Holder(control), fired, landed}
+	return j.accord.Holder(ground.Control(land.Spread(nil, frame.Local(at), &cov, 1)))
 }
 
 // beside returns the other blasts at the place of a blast.
