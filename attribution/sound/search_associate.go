@@ -1,6 +1,7 @@
 package sound
 
 import (
+	"math"
 	"slices"
 
 	"truceline/attribution/event"
@@ -172,12 +173,8 @@ const maxSweeps = 3
 // sweepOnce makes one pass over the grid, fits the candidates and accepts the resulting events, best first. It skips
 // the candidates that an earlier pass has already fitted.
 func (h *searcher) sweepOnce() {
-	h.fitCandidates(func(need int) []candidate { return h.g.sweep(need, h.free) }, h.minSensors, nil)
+	h.fitCandidates(func(need int) []candidate { return h.g.sweep(need, h.free) }, []int{h.minSensors}, nil)
 }
-
-// manyVotes is the number of sensors that the first candidates of a pass need. A blast that many sensors heard gives
-// thousands of candidates with fewer, which vanish once it has taken its arrivals.
-const manyVotes = 16
 
 // keepWeak adds a fit to h.weak, unless it scores too low even for that.
 func (h *searcher) keepWeak(t trial) {
@@ -186,19 +183,19 @@ func (h *searcher) keepWeak(t trial) {
 	}
 }
 
-// fitCandidates fits the candidates with at least the given number of sensors, and accepts the resulting events. The
-// fits in `ready` compete with them. It sweeps for candidates with fewer sensors only when their turn has come.
-func (h *searcher) fitCandidates(sweep func(need int) []candidate, least int, ready []trial) {
+// fitCandidates fits the results of sweeps, and accepts the resulting events. The fits in `ready` compete with them. It
+// sweeps for each of the descending numbers of sensors in `needs`, but only when those candidates' turn has come.
+func (h *searcher) fitCandidates(sweep func(need int) []candidate, needs []int, ready []trial) {
 	s, g := h.s, h.g
 	var queue candidateQueue
-	swept := int(2 * manyVotes) // the candidates with fewer sensors are not yet known
-	best := bestTrial(ready)    // index in `ready` of the fit with the highest rank
+	swept := math.MaxInt     // the candidates with fewer sensors are not yet known
+	best := bestTrial(ready) // index in `ready` of the fit with the highest rank
 	retried := s.probe != nil
 	competes := func(sensors int) bool { return !h.isSpent() && (best < 0 || sensors >= len(ready[best].fit.picks)-1) }
 	for len(h.events) < h.limit && !s.cancelled() {
-		if c := queue.top(); swept > least && (c == nil || c.maxSensors < swept) && competes(swept-1) {
+		if c := queue.top(); len(needs) > 0 && (c == nil || c.maxSensors < swept) && competes(swept-1) {
 			before := s.bundle.Budget.Steps
-			swept = max(least, swept/2)
+			swept, needs = needs[0], needs[1:]
 			queue.sorted = sweep(swept)
 			h.floor -= before - s.bundle.Budget.Steps // a large grid must not take the steps of the fits; sweeps are few
 			continue

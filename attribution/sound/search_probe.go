@@ -86,13 +86,15 @@ func (p *probe) addPlace(o origin) {
 
 // runProbe is searcher.run for a probe.
 func (h *searcher) runProbe(cells int) {
+	// A blast that many sensors heard gives thousands of candidates with few, which vanish once it is accepted.
+	needs := []int{16, 8, MinArrivals}
 	g, ready := h.g, h.fitHints()
 	if fine, ok := g.fineGrid(cells); ok {
 		h.g = &fine
-		h.fitCandidates(h.sweepVoters, MinArrivals, ready)
+		h.fitCandidates(h.sweepVoters, needs, ready)
 		h.g, ready = g, nil
 	}
-	h.fitCandidates(h.sweepVoters, MinArrivals, ready)
+	h.fitCandidates(h.sweepVoters, needs, ready)
 	h.acceptRepeats()
 }
 
