@@ -159,3 +159,27 @@ func TestExhaustedProbeHidesNoSalvo(t *testing.T) {
 		t.Errorf("%d of %d rounds are found", len(h.found), rounds)
 	}
 }
+
+// Two batteries fire a round a second. Would catch a probe that is blind in dense fire, and one that calls for the full
+// search although every round has its verdict.
+func TestProbeOfDenseFire(t *testing.T) {
+	w := worldtest.New(4, 4, 40, 12_000, 3000)
+	w.Weather(10_000)
+	w.Start = w.Start.Add(firedAt * time.Second)
+	w.Barrage(2500, 3500, 25, worldtest.Howitzer, func(int) bool { return true })
+	w.Start = w.Start.Add(-firedAt * time.Second)
+	h := searcherOfMissedShot(w, nil)
+	at, absent := h.sites()[0], []treaty.Nation{w.Nation(0)}
+	h.survey(at)
+	if got := h.probe(at, h.omit(at, absent), true, at.budget(searchSteps)); got != newBreach {
+		t.Errorf("before any verdict, the probe predicts %d", got)
+	}
+	if h.searchWithout(at, absent, true); !slices.ContainsFunc(h.found, func(e event.Event) bool { return e.Dense }) {
+		t.Fatal("the fire is not dense, so this tests nothing")
+	}
+	h.Events = h.found
+	h.survey(at)
+	if got := h.probe(at, h.omit(at, absent), true, at.budget(probeSteps)); got != noBreach {
+		t.Errorf("after %d verdicts, the probe predicts %d", len(h.found), got)
+	}
+}
