@@ -65,20 +65,17 @@ func TestNoTestIsNode(t *testing.T) {
 	}
 }
 
-// With f of five processes killed by SIGKILL, the verdict must not change, and the killed node must catch up after a
-// restart. Would catch a node that cannot start from a killed node's files, and a network that needs all its nodes.
-func TestProcesses(t *testing.T) {
+// startProcesses builds the program, starts a node for each nation, and waits until they have joined.
+func startProcesses(t *testing.T, c testnet.UpConfig) (*testnet.Processes, *testnet.Session) {
+	t.Helper()
 	fullset.Only(t, "starts processes")
 	bin := filepath.Join(t.TempDir(), "truceline")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", bin, "truceline/cli/truceline").CombinedOutput(); err != nil {
 		t.Fatalf("build the program: %v\n%s", err, out)
 	}
-	land, err := scenarios.Get("breach")
-	if err != nil {
-		t.Fatal(err)
-	}
 	dir := filepath.Join(t.TempDir(), "net")
-	if _, err := testnet.Up(testnet.UpConfig{Dir: dir, Nations: 5, Land: land, Speed: 30, NodeFile: nodeYAML, Program: bin}); err != nil {
+	c.Dir, c.NodeFile, c.Program = dir, nodeYAML, bin
+	if _, err := testnet.Up(c); err != nil {
 		t.Fatal(err)
 	}
 	p, err := testnet.Open(dir)
@@ -103,10 +100,21 @@ func TestProcesses(t *testing.T) {
 		}
 	})
 	s := p.Session(testnet.Watch{Say: func(line string) { t.Log(line) }})
-	defer s.Close()
+	t.Cleanup(s.Close)
 	if err := s.Join(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+	return p, s
+}
+
+// With f of five processes killed by SIGKILL, the verdict must not change, and the killed node must catch up after a
+// restart. Would catch a node that cannot start from a killed node's files, and a network that needs all its nodes.
+func TestProcesses(t *testing.T) {
+	land, err := scenarios.Get("breach")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, s := startProcesses(t, testnet.UpConfig{Nations: 5, Land: land, Speed: 30})
 	victim := p.Seats[1]
 	if err := p.Kill(t.Context(), victim); err != nil {
 		t.Fatal(err)
