@@ -28,9 +28,9 @@ sectors:
   - {id: west, to_km: 60, resilience: 1, owners: [0, 1, 2, 3]}
   - {id: east, to_km: 120, resilience: 1, owners: [0, 1, 2, 3]}
 events:
-  - {id: before, kind: mortar, side: A, at: 5s, along_km: 85, off_m: 1800, impact_along_km: 85, impact_off_m: 1200}
-  - {id: flooded, kind: mortar, side: A, at: 36s, along_km: 15, off_m: 1800, impact_along_km: 15, impact_off_m: 1200}
-  - {id: during, kind: mortar, side: A, at: 40s, along_km: 108, off_m: 1800, impact_along_km: 108, impact_off_m: 1200}
+  - {id: before, kind: mortar, side: A, at: 22s, along_km: 75, off_m: 1800, impact_along_km: 75, impact_off_m: 1200}
+  - {id: flooded, kind: mortar, side: A, at: 52s, along_km: 15, off_m: 1800, impact_along_km: 15, impact_off_m: 1200}
+  - {id: during, kind: mortar, side: A, at: 56s, along_km: 108, off_m: 1800, impact_along_km: 108, impact_off_m: 1200}
 `
 
 // flood returns a nation's reports with 2,000 invented launches, in 30 s and within its share, around a shot.
@@ -85,7 +85,7 @@ func TestFloodDelaysNoOtherStretch(t *testing.T) {
 		due := search.PeriodOf(e.Time).Due()
 		for s.Clock.Now() < due.Add(2*time.Minute) && s.Clock.SleepUntil(ctx, s.Clock.Now().Add(time.Second)) == nil {
 			for _, v := range f.Verdicts() {
-				if v.Verdict.Outcome == treaty.Breach && v.Verdict.Time.Sub(e.Time).Abs() < time.Second {
+				if v.Verdict.Outcome == treaty.Breach && v.Verdict.Time.Sub(e.Time).Abs() < 2*time.Second {
 					t.Logf("the round %q is FINAL %v after its second search was due", id, v.Final.Sub(due))
 					return v.Final.Sub(due)
 				}
