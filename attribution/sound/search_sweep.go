@@ -112,7 +112,7 @@ func (w *sweeper) intervalOf(seconds float64) int {
 func (w *sweeper) sweepSquare(vs []voter, col, row, side int) {
 	g := w.g
 	cols, rows := min(side, g.cols-col), min(side, g.rows-row)
-	if cols <= 0 || rows <= 0 || side > int(2*blockCells) && g.s.cancelled() {
+	if cols <= 0 || rows <= 0 || side > blockCells && g.s.cancelled() {
 		return
 	}
 	x, y := g.x0+num.Mul(float64(col+col+cols), g.cellM/2), g.y0+num.Mul(float64(row+row+rows), g.cellM/2)
@@ -121,22 +121,33 @@ func (w *sweeper) sweepSquare(vs []voter, col, row, side int) {
 	if len(edges) == 0 {
 		return
 	}
-	voters, arrivals := len(w.voters), len(w.arrivals)
+	voters, arrivals, polled := len(w.voters), len(w.arrivals), 0
 	for _, b := range w.ballots {
-		had := len(w.arrivals)
-		w.arrivals = w.appendAgreeing(w.arrivals, vs[b.voter].arrivals, b, edges)
+		had, all := len(w.arrivals), vs[b.voter].arrivals
+		w.arrivals, polled = w.appendAgreeing(w.arrivals, all, b, edges), polled+len(all)
 		w.pushVoter(vs[b.voter], had)
 	}
-	switch vs = w.voters[voters:]; {
-	case !slices.ContainsFunc(w.arrivals[arrivals:], func(k votingArrival) bool { return k.mayBeNews }):
-	case side == blockCells:
-		w.sweepBlock(vs, col, row)
-	default:
-		for i, half := 0, side/2; i < 4; i++ {
-			w.sweepSquare(vs, col+int(i%2*half), row+int(i/2*half), half)
-		}
+	if kept := w.arrivals[arrivals:]; slices.ContainsFunc(kept, func(k votingArrival) bool { return k.mayBeNews }) {
+		// In a flood nearly all arrivals agree everywhere, and polling each size of square would only cost time.
+		w.sweepParts(w.voters[voters:], col, row, side, int(8*len(kept)) > int(7*polled))
 	}
 	w.voters, w.arrivals = w.voters[:voters], w.arrivals[:arrivals]
+}
+
+// sweepParts sweeps the four quarters of a square, or the cells of a block. If `skip` is set, it does not poll the
+// quarters themselves.
+func (w *sweeper) sweepParts(vs []voter, col, row, side int, skip bool) {
+	if side == blockCells {
+		w.sweepBlock(vs, col, row)
+		return
+	}
+	for i, half := 0, side/2; i < 4; i++ {
+		if c, r := col+int(i%2*half), row+int(i/2*half); skip {
+			w.sweepParts(vs, c, r, half, false)
+		} else {
+			w.sweepSquare(vs, c, r, half)
+		}
+	}
 }
 
 // sweepBlock finds the candidates in the block with the given south-western cell: the local maxima of the votes.

@@ -8,12 +8,17 @@ import (
 // accumulator is a histogram of sensors' votes over bins of origin time, for one place. Most bins are empty, so it
 // stores only the differences between adjacent bins.
 type accumulator struct {
-	perSecond   float64  // the number of bins per second
-	least, most int      // the range of bins that may get votes
+	binScale
 	first, last int      // the range of bins that have votes
 	change      []int16  // by bin: its votes minus those of the previous bin
 	marks       []uint64 // bitset of the bins i for which change[i] may be nonzero
 	edges       []edge
+}
+
+// binScale maps origin times to bins.
+type binScale struct {
+	perSecond   float64
+	least, most int // the range of bins that may get votes
 }
 
 // reset gives an accumulator without votes the given bins.
@@ -21,22 +26,22 @@ func (a *accumulator) reset(bins int, perSecond float64) {
 	if len(a.change) < bins+2 {
 		a.change, a.marks = make([]int16, bins+2), make([]uint64, (bins+2)/64+1)
 	}
-	a.perSecond, a.least, a.most, a.first, a.last = perSecond, 0, bins-1, math.MaxInt, -1
+	a.binScale, a.first, a.last = binScale{perSecond, 0, bins - 1}, math.MaxInt, -1
 }
 
-func (a *accumulator) binOf(seconds float64) int { return int(float64(seconds * a.perSecond)) }
+func (a binScale) binOf(seconds float64) int { return int(float64(seconds * a.perSecond)) }
 
 // binsOf returns the first and the last bin that could be the origin time of an arrival.
-func (a *accumulator) binsOf(k votingArrival, b ballot) (lo, hi int) {
+func (a binScale) binsOf(k votingArrival, b ballot) (lo, hi int) {
 	at, h := k.timeS-b.shiftS, b.slackS+k.toleranceS
 	return max(a.binOf(at-h), a.least), min(a.binOf(at+h), a.most)
 }
 
 // vote adds one sensor's vote to each bin that could be the origin time of one of its arrivals.
 func (a *accumulator) vote(arrivals []votingArrival, b ballot) {
-	change, marks, first, last := a.change, a.marks, a.first, -1
+	scale, change, marks, first, last := a.binScale, a.change, a.marks, a.first, -1
 	for _, k := range arrivals {
-		lo, hi := a.binsOf(k, b)
+		lo, hi := scale.binsOf(k, b)
 		if lo = max(lo, last+1); lo > hi { // at most one vote per sensor and bin
 			continue
 		}
