@@ -86,8 +86,16 @@ func (p *probe) addPlace(o origin) {
 
 // runProbe is searcher.run for a probe.
 func (h *searcher) runProbe(cells int) {
-	// A blast that many sensors heard gives thousands of candidates with few, which vanish once it is accepted.
-	needs := []int{16, 8, MinArrivals}
+	// A blast that many sensors heard gives thousands of candidates with few, which vanish once it is accepted. So
+	// those come last, except among so many voters that a flood is likely: a sweep spends its steps faster than fits do.
+	const manyVoters = 500
+	needs, voters := []int{16, 8, MinArrivals}, 0
+	for _, votes := range h.s.probe.votes {
+		voters += oneIf(votes)
+	}
+	if voters > manyVoters {
+		needs = []int{MinArrivals}
+	}
 	g, ready := h.g, h.fitHints()
 	if fine, ok := g.fineGrid(cells); ok {
 		h.g = &fine
