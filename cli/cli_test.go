@@ -177,7 +177,7 @@ func ceremony(ts *testscript.TestScript, _ bool, nations []string) {
 	terms := strings.NewReplacer("publish: findings", "publish: everything", "grace: 10s", "grace: 2s").
 		Replace(ts.ReadFile("accord-template.yaml"))
 	if everyShot {
-		terms = regexp.MustCompile(` *except:\n.*return_fire.*\n.*air_defence.*\n`).ReplaceAllString(terms, "")
+		terms = regexp.MustCompile(` *except:\n.*return_fire.*\n.*air_defence.*\n.*exercise.*\n`).ReplaceAllString(terms, "")
 		terms = strings.ReplaceAll(terms, "{kind: return_fire, notice_after: 10s}, ", "")
 	}
 	ts.Check(os.WriteFile(ts.MkAbs("accord-template.yaml"), []byte(terms), 0o600))
