@@ -125,9 +125,9 @@ type droneProfile struct {
 }
 
 var (
-	highDrones  = droneProfile{[2]float64{30, 250}, [2]float64{600, 3000}, false}
-	fibreDrones = droneProfile{[2]float64{3, 20}, [2]float64{600, 3000}, true}
-	deepDrones  = droneProfile{[2]float64{30, 250}, [2]float64{5000, 10_000}, false}
+	highDrones  = droneProfile{trial.HighDroneM, [2]float64{600, 3000}, false}
+	fibreDrones = droneProfile{trial.LowDroneM, [2]float64{600, 3000}, true}
+	deepDrones  = droneProfile{trial.HighDroneM, [2]float64{5000, 10_000}, false}
 )
 
 // strikes adds small drones that cross the line and strike, on average two a minute. The scene lasts until the last

@@ -48,9 +48,9 @@ func (s *airScene) watchRear() {
 
 // attack adds a small drone that crosses the line at km, and attacks a target beyondM from it.
 func (s *airScene) attack(how tactic, side string, at time.Duration, km, beyondM float64) {
-	height, speed := s.between(30, 250), s.between(14, 33)
+	height, speed := s.between(trial.HighDroneM[0], trial.HighDroneM[1]), s.between(14, 33)
 	if how == onFibre {
-		height = s.between(3, 20)
+		height = s.between(trial.LowDroneM[0], trial.LowDroneM[1])
 	}
 	r := route(s.over(km, -s.between(1000, 3000), -beyondM, height))
 	target := r.end()
@@ -118,7 +118,7 @@ func (c *dayCount) take(_ int, t *feed.Table) {
 		for band+1 < len(c.namedAt) && row.Event.LineM > trial.StrikeDepthsM[band][1] {
 			band++
 		}
-		count(&c.locatedAt[band], row.Verdict != nil && row.ErrorM <= farOffM)
+		count(&c.locatedAt[band], row.Verdict != nil && row.ErrorM <= trial.LocatedM)
 		count(&c.namedAt[band], named)
 	}
 }

@@ -47,8 +47,14 @@ func LandingDepth(rng *rand.Rand) float64 { return 300 + 2700*rng.Float64() }
 // TreeBelts are the assumed trees around fields.
 var TreeBelts = feed.TreeBelts{HeightM: 12, EveryM: 700}
 
+// HighDroneM and LowDroneM are the ranges of drones' heights: above the trees, and among them.
+var HighDroneM, LowDroneM = [2]float64{30, 250}, [2]float64{3, 20}
+
 // StrikeDepthsM are the bands of distance beyond the line by which drone strikes are counted.
 var StrikeDepthsM = [...][2]float64{{600, 3000}, {3000, 5000}, {5000, 10_000}, {10_000, 14_000}}
+
+// LocatedM is the greatest error of a verdict's place at which a blast counts as located.
+const LocatedM = 500
 
 // DrawWeather gives a scenario a steady wind of up to 5 m/s from any direction.
 func DrawWeather(s *feed.Scenario, rng *rand.Rand) {

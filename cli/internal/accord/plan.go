@@ -21,10 +21,11 @@ func planCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "plan", Usage: "predict the accuracy of a sensor layout, offline",
 		ArgsUsage: "ACCORD|TEMPLATE|FOUNDING SENSORS.csv",
-		Description: "Simulates shots along the line, and judges them. SENSORS.csv has a row\n" +
+		Description: "Simulates shots and drone strikes, and judges them. SENSORS.csv has a row\n" +
 			"for each sensor, with the columns nation, lat and lon in decimal degrees, and\n" +
 			"optionally kind (microphone, array, weapon radar, air radar), classifier\n" +
-			"(yes, no), mast_m (an air radar's height above the ground) and\n" +
+			"(yes, no), mast_m (an air radar's height above the ground, by default 3),\n" +
+			"range_km (its range against a small drone, by default 3.5) and\n" +
 			"transmit_hours (hours a day that a weapon radar transmits).\n" +
 			"Keep the result secret: it shows where fire goes unheard.",
 		Flags: []ucli.Flag{
@@ -142,6 +143,12 @@ func printPlan(c *ucli.Context, r *plan.Report) {
 		paragraph("The rows with more radars add %s, transmitting all day (--json has their positions): %s.",
 			term.Count(len(r.AddRadars), "weapon radar"), strings.Join(owners(r.AddRadars), ", "))
 	}
+	if t := strikeTable(r); len(t.Rows) > 0 {
+		paragraph("Single drones that fly straight to their targets, among tree belts of %g m, with %s. "+
+			"The second pair of shares has the e best-equipped watchers silent.",
+			trial.TreeBelts.HeightM, term.Count(r.AirRadars, "air radar"))
+		table(t)
+	}
 	paragraph("The fewest nations that together can invent or hide a breach:")
 	table(trustTable(r))
 	for _, w := range r.Warnings {
@@ -213,6 +220,23 @@ func reachTable(r *plan.Report) term.Table {
 		add(reach.Weapon, reach.Distances)
 		if reach.KmWithRadars != nil {
 			add(reach.Weapon+", more radars", reach.DistancesWithRadars)
+		}
+	}
+	return t
+}
+
+func strikeTable(r *plan.Report) term.Table {
+	t := term.Table{Head: []string{"STRETCH", "M HIGH", "KM DEEP", "DRONES", "LOCATED", "NAMED", "LOCATED", "NAMED", "WRONG"}}
+	for _, s := range r.Stretches {
+		name := shortName(s.Name())
+		for _, k := range s.Strikes {
+			t.Rows = append(t.Rows, []string{
+				name, fmt.Sprintf("%g-%g", k.HeightM[0], k.HeightM[1]), fmt.Sprintf("%g-%g", k.DepthM[0]/1000, k.DepthM[1]/1000),
+				fmt.Sprintf("%6d", k.Shots), "  " + percentOf(k.Located, k.Count), percentOf(k.Right, k.Count),
+				"  " + percentOf(k.SilentLocated, k.Silent), percentOf(k.Silent.Right, k.Silent),
+				fmt.Sprintf("%5d", k.Wrong+k.Silent.Wrong),
+			})
+			name = ""
 		}
 	}
 	return t

@@ -232,3 +232,32 @@ func TestPlanShowsWhatSilenceCosts(t *testing.T) {
 		t.Error(all)
 	}
 }
+
+// Would catch a radar's range that does not reach the simulation of drones, and a plan without trees.
+func TestPlanPlaysDrones(t *testing.T) {
+	fullset.InCI(t)
+	accord := edited(t, exampleAccord, "rules: 2", "rules: 3", `^  - \{id: east.*\n`, "", `, \[61.6,.*\]\]`, "]",
+		"to_km: 40", "to_km: 24",
+		"^stretches:", "  - {id: \"2\", text: No strikes., act: strike, by: origin, severity: 4, from: 2031-03-01}\n\nstretches:")
+	run := func(mastAndRange string) (above, below []plan.StrikeCount) {
+		t.Helper()
+		rows := "sensor,nation,lat,lon,kind,mast_m,range_km\n"
+		for i := range 100 {
+			along := float64(i) / 100
+			rows += fmt.Sprintf("r,%s,%f,%f,air radar,%s\n", []string{"POL", "CAN", "ITA", "NOR", "TUR"}[i%5],
+				45.19+0.04*along+0.02*float64(i%2), 61+0.3*along, mastAndRange)
+		}
+		var r plan.Report
+		out, err := runPlan(t, "--json", "--shots", "1", "--add", "0", accord, edited(t, exampleSensors, "^sensor,.*\n", rows))
+		if err != nil || json.Unmarshal([]byte(out), &r) != nil || len(r.Stretches[0].Strikes) != 8 {
+			t.Fatalf("%v: %s", err, out)
+		}
+		return r.Stretches[0].Strikes[:4], r.Stretches[0].Strikes[4:]
+	}
+	if above, _ := run("15,"); above[0].Right != 1 || above[1].Right != 0 || above[1].Located != 1 {
+		t.Errorf("with the usual range: %+v", above)
+	}
+	if above, below := run(",12"); above[1].Right != 1 || below[0].Right != 0 || below[0].Located != 1 {
+		t.Errorf("with a long range, and no mast: %+v, %+v", above, below)
+	}
+}

@@ -46,6 +46,7 @@ func newField(c Config) (*field, error) {
 		docket: &treaty.Docket{Through: c.At.Add(366 * 24 * time.Hour)},
 	}
 	f.world.Start, f.world.Noise.RecorderFalsePerHour = c.At.Std(), recorderFalsePerHour
+	f.world.TreeBelts = trial.TreeBelts
 	a := *c.Accord
 	if len(a.Members) == 0 {
 		a.Triggers, a.Answers, a.QuietNs = nil, nil, 0
@@ -78,7 +79,7 @@ func (s *Sensors) nations() (owners []treaty.Nation) {
 	for _, m := range s.Microphones {
 		owners = append(owners, m.Nation)
 	}
-	for _, r := range s.Radars {
+	for _, r := range slices.Concat(s.Radars, s.AirRadars) {
 		owners = append(owners, r.Nation)
 	}
 	return owners
@@ -114,8 +115,8 @@ func StandIns(a *treaty.Accord, nations []treaty.Nation) (members []treaty.Membe
 // shot is one simulated shot of a weapon. playOne stores the shot's result in `count`.
 type shot struct {
 	feed.Shot
-	stretch, weapon int // indices in Report.Stretches and trial.Weapons
-	km              float64
+	stretch, weapon int // indices in Report.Stretches, and in trial.Weapons or Stretch.Strikes
+	km, leftM       float64
 	seed            uint64
 	added           []feed.Microphone // extra microphones for this shot only
 	addedRadars     []feed.Radar
@@ -123,6 +124,8 @@ type shot struct {
 	// If withSilence is set, `silent` gets the result without the e best-equipped watchers.
 	withSilence bool
 	silent      trial.Count
+	// These fields are set if a verdict has the shot's place, with all watchers and with the silent ones.
+	located, silentLocated bool
 }
 
 // beside returns the position that lies `km` kilometres along the line, and leftM metres to the left of the line.
@@ -172,7 +175,7 @@ func (f *field) drawShot(w trial.Weapon, fromKm, lengthKm float64) (s shot, ok b
 		if !always || !rifle && (len(f.radars) > 0 || w.ToM > trial.Guns.ToM) {
 			round.Landing = f.beside(km, -math.Copysign(trial.LandingDepth(f.rng), leftM))
 		}
-		return shot{Shot: round, km: km, seed: f.rng.Uint64(), withSilence: true}, true
+		return shot{Shot: round, km: km, leftM: leftM, seed: f.rng.Uint64(), withSilence: true}, true
 	}
 	return s, false
 }
@@ -231,20 +234,24 @@ func (f *field) playOne(s *shot) {
 	}
 	microphones = append(microphones, s.added...)
 	radars := radarsInRange(slices.Concat(f.radars, s.addedRadars), s.At)
+	if s.Drone != nil {
+		radars = radarsInRange(slices.Clone(f.Sensors.AirRadars), s.At)
+	}
 	night := world.PlayShot(s.Shot, microphones, radars...)
 	ev := trial.Evidence(f.net, night)
 	for _, e := range ev {
 		e.Detection.Mode = treaty.ModeReal // an accord that is not an exercise counts only REAL detections
 	}
-	score := func(ev []attribution.Evidence) (count trial.Count) {
+	score := func(ev []attribution.Evidence) (count trial.Count, located bool) {
 		verdicts, _ := trial.Verdicts(f.net, f.judge, ev, f.docket)
 		for _, row := range feed.Score(night.Truth, verdicts).Rows {
 			count.Take(row)
+			located = located || row.Event != nil && row.Verdict != nil && row.ErrorM <= trial.LocatedM
 		}
-		return count
+		return count, located
 	}
-	if s.count = score(ev); s.withSilence {
-		s.silent = score(f.withoutBest(ev, s.At, microphones, radars))
+	if s.count, s.located = score(ev); s.withSilence {
+		s.silent, s.silentLocated = score(f.withoutBest(ev, s.At, microphones, radars))
 	}
 }
 
@@ -259,7 +266,7 @@ func (f *field) near(at treaty.Position, metres float64) (near []feed.Microphone
 	return near
 }
 
-// radarsInRange filters the given radars, in place, to those that may detect a projectile fired from the given
+// radarsInRange filters the given radars, in place, to those that may detect a projectile or a drone near the given
 // position.
 func radarsInRange(radars []feed.Radar, at treaty.Position) []feed.Radar {
 	const reachM = 50_000

@@ -1,8 +1,8 @@
-// Package plan predicts how well a layout of microphones and weapon radars attributes fire under an accord, before
-// anything is deployed. It simulates ("plays") single shots along the line, each in its own weather and with only the
-// nearby sensors, and judges them with the same search that the nodes use.
+// Package plan predicts how well a layout of microphones and radars attributes fire and drone strikes under an accord,
+// before anything is deployed. It simulates ("plays") single shots along the line, each in its own weather and with only
+// the nearby sensors, and judges them with the same search that the nodes use.
 //
-// The same accord, sensor list and seed give the same report on any number of processors. The model assumes level, open
+// The same accord, sensor list and seed give the same report on any number of processors. The model assumes level
 // ground, the sensors of testnet/feed, and nations that are honest or silent.
 package plan
 
@@ -40,6 +40,7 @@ type Config struct {
 type Report struct {
 	Microphones  int       `json:"microphones"`
 	WeaponRadars int       `json:"weapon_radars"`
+	AirRadars    int       `json:"air_radars"`
 	Km           int       `json:"km"`
 	Stretches    []Stretch `json:"stretches"`
 	// Weapons holds each weapon's results, summed over all stretches.
@@ -66,6 +67,8 @@ type Stretch struct {
 	// Trust is nil where the accord names no watchers.
 	Trust   *Trust        `json:"trust"`
 	Weapons []WeaponCount `json:"weapons"`
+	// Strikes is empty unless the accord forbids strikes, and the list has air radars.
+	Strikes []StrikeCount `json:"strikes"`
 
 	watch treaty.Watch
 }
@@ -121,7 +124,8 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 	}
 	r := &Report{
 		Microphones: len(f.microphones), Km: len(f.stops), Stretches: f.stretches(), Weapons: newWeaponCounts(),
-		Advice: []Advice{}, Reach: []Reach{}, AddRadars: []Site{}, WeaponRadars: len(f.radars), Warnings: []string{}, field: f,
+		Advice: []Advice{}, Reach: []Reach{}, AddRadars: []Site{}, Warnings: []string{}, field: f,
+		WeaponRadars: len(f.radars), AirRadars: len(c.Sensors.AirRadars),
 	}
 	if err := r.countMicrophones(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrLayout, err)
@@ -146,7 +150,10 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 			return nil, err
 		}
 	}
-	return r, r.measureReach(ctx)
+	if err := r.measureReach(ctx); err != nil {
+		return nil, err
+	}
+	return r, r.measureStrikes(ctx)
 }
 
 // unnamedKm is the length of the sections into which the report divides the line outside the accord's stretches.
@@ -159,7 +166,7 @@ func (f *field) stretches() (all []Stretch) {
 	add := func(id string, to float64, w treaty.Watch) {
 		all = append(all, Stretch{
 			ID: id, FromKm: at, ToKm: to, Watchers: append([]treaty.Nation{}, w.Watchers...), watch: w,
-			Microphones: map[treaty.Nation]int{}, Weapons: newWeaponCounts(),
+			Microphones: map[treaty.Nation]int{}, Weapons: newWeaponCounts(), Strikes: []StrikeCount{},
 		})
 		at = to
 	}

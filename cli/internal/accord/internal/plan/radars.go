@@ -1,30 +1,33 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
 
 	"truceline/sensorio/table"
+	"truceline/testnet/feed"
 	"truceline/treaty"
 )
 
-// clearMastM is the height of a mast that clears the tree belts of `truceline evaluate --only conditions`.
-const clearMastM = 15
+// vehicleMastM is the height of an air radar whose mast is not given: that of a vehicle's roof.
+const vehicleMastM = 3
 
-// takeMast notes an air radar whose mast is low, or of unknown height.
-func (s *Sensors) takeMast(radar treaty.SensorID, cell string) error {
-	const highestM = 300
-	switch metres, ok := number(cell, "m"); {
-	case cell == "":
-		s.noMast = append(s.noMast, radar)
-	case !ok || metres < 0 || metres > highestM:
-		return fmt.Errorf("mast_m %q: write the antenna's height above the ground in metres, from 0 to %d",
-			cell, highestM)
-	case metres < clearMastM:
-		s.lowMast = append(s.lowMast, radar)
+// airRadarOf reads an air radar's height and range, in metres. Either cell may be empty.
+func airRadarOf(mast, reach string) (mastM, rangeM float64, err error) {
+	const highestM, shortestKm, longestKm = 300, 0.1, 30.0
+	mastM, ok := number(cmp.Or(mast, fmt.Sprint(vehicleMastM)), "m")
+	if !ok || mastM < 0 || mastM > highestM {
+		return 0, 0, fmt.Errorf("mast_m %q: write the antenna's height above the ground in metres, from 0 to %d",
+			mast, highestM)
 	}
-	return nil
+	km, ok := number(cmp.Or(reach, fmt.Sprint(feed.AirRangeM/1000.0)), "km")
+	if !ok || km < shortestKm || km > longestKm {
+		return 0, 0, fmt.Errorf("range_km %q: write the range against a small drone in kilometres, from %g to %g",
+			reach, shortestKm, longestKm)
+	}
+	return mastM, 1000 * km, nil
 }
 
 // dutyOf returns the share of the day in which a weapon radar transmits, or 0 if the cell is empty. A spreadsheet saves
@@ -54,19 +57,14 @@ func number(cell, unit string) (float64, bool) {
 	return float64(thousandths) / 1000, err == nil
 }
 
-// warnOfRadars names the radars for which the list leaves an optimistic assumption in force, and those with a low mast.
+// warnOfRadars names the weapon radars for which the list leaves an optimistic assumption in force.
 func (r *Report) warnOfRadars() {
-	list := r.field.Sensors
 	var always []treaty.SensorID
-	for _, radar := range list.Radars {
+	for _, radar := range r.field.Sensors.Radars {
 		if radar.Duty == 0 {
 			always = append(always, radar.ID)
 		}
 	}
 	r.warnOfRows(always, "The plan assumes that weapon radars transmit all day. One that is off tracks no shell, "+
 		"so give the hours a day in the column transmit_hours")
-	r.warnOfRows(list.noMast, "The published accuracy for drones assumes that no trees hide them from the air "+
-		"radars. Give each antenna's height above the ground in the column mast_m")
-	r.warnOfRows(list.lowMast, fmt.Sprintf("Air radars on masts below %d m lose most low drones behind tree belts. "+
-		"Raise them above the trees", clearMastM))
 }

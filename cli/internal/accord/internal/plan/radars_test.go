@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-const radarList = "\ufeffnation;lat;lon;kind;Mast height (m);Transmitting hours [h/day]\r\nPOL;48;37;;;\r\n"
+const radarList = "\ufeffnation;lat;lon;kind;Mast height (m);Transmitting hours [h/day];Range (km)\r\nPOL;48;37;;;\r\n"
 
 // Would catch transmitting hours that are misread in a form in which a spreadsheet saves them.
 func TestTransmitHours(t *testing.T) {
@@ -28,6 +28,7 @@ func TestRadarColumnsRefuse(t *testing.T) {
 		"weapon radar;;120%": "transmit_hours", "weapon radar;;08:00-16:00": "transmit_hours",
 		"weapon radar;;6:00:00 PM": "transmit_hours", "weapon radar;;06. Mai": "transmit_hours",
 		"air radar;20 ft;": `line 3: mast_m "20 ft"`, "radar;-1;": "in metres", "radar;450;": "above the ground",
+		"air radar;15;;3500": `line 3: range_km "3500"`, "air radar;15;;0": "in kilometres",
 	} {
 		_, err := ReadSensors([]byte(radarList+"POL;48;37;"+row), members)
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -39,8 +40,7 @@ func TestRadarColumnsRefuse(t *testing.T) {
 // Would catch an assumption about a radar that goes unmentioned, or a warning about a radar that is fully described.
 func TestRadarWarnings(t *testing.T) {
 	for row, want := range map[string]string{
-		"weapon radar;;": "column transmit_hours: line 3.", "air radar;;": "column mast_m: line 3.",
-		"air radar;6,5 m;": "above the trees: line 3.", "weapon radar;;24": "", "air radar;15;": "", "camera;;": "",
+		"weapon radar;;": "column transmit_hours: line 3.", "weapon radar;;24": "", "air radar;15;": "", "camera;;": "",
 	} {
 		list, err := ReadSensors([]byte(radarList+"POL;48;37;"+row), members)
 		if err != nil {

@@ -27,11 +27,10 @@ const (
 type Sensors struct {
 	Microphones []feed.Microphone
 	// Radars are the weapon radars. The file does not give their direction, so newField points them at the line.
-	Radars []feed.Radar
+	Radars    []feed.Radar
+	AirRadars []feed.Radar
 	// Others counts the rows of other sensors, which a plan leaves out.
 	Others int
-	// noMast lists the air radars whose mast's height is not given, and lowMast those whose mast is below clearMastM.
-	noMast, lowMast []treaty.SensorID
 	// Ignored describes the columns that were not read.
 	Ignored []string
 }
@@ -44,6 +43,7 @@ var columnNames = map[string]string{
 	"kind": "kind", "type": "kind", "modality": "kind", "sensortype": "kind",
 	"classifier": "classifier", "classifies": "classifier", "hasclassifier": "classifier",
 	"mast": "mast_m", "mastm": "mast_m", "mastheight": "mast_m", "mastheightm": "mast_m",
+	"range": "range_km", "rangekm": "range_km",
 	"transmithours": "transmit_hours", "transmittinghours": "transmit_hours", "transmithoursperday": "transmit_hours",
 	"transmittinghoursperday": "transmit_hours",
 }
@@ -94,7 +94,7 @@ func letters(s string) string {
 	}, s)
 }
 
-// ReadSensors reads a table with the columns nation, lat, lon and optionally kind, classifier, mast_m and
+// ReadSensors reads a table with the columns nation, lat, lon and optionally kind, classifier, mast_m, range_km and
 // transmit_hours. A nation is written as its code or as its name in `members`. If `members` is empty, every code is
 // accepted.
 func ReadSensors(b []byte, members []treaty.Member) (*Sensors, error) {
@@ -166,7 +166,7 @@ func (s *Sensors) take(row textio.Row, members []treaty.Member) error {
 		return ""
 	}
 	m := feed.Microphone{ID: treaty.SensorID(fmt.Sprintf("line %d", row.Line))}
-	isRadar := false
+	var isWeaponRadar, isAirRadar bool
 	switch kind := letters(cell("kind")); kind {
 	case "", "microphone", "mic", "acoustic":
 	case "array", "acousticarray", "microphonearray":
@@ -174,16 +174,15 @@ func (s *Sensors) take(row textio.Row, members []treaty.Member) error {
 	case "recorder":
 		m.Recorder = true
 	case "weaponradar", "weaponlocatingradar", "counterbatteryradar", "wlr":
-		isRadar = true
+		isWeaponRadar = true
 	case "radar", "airradar":
-		s.Others++
-		return s.takeMast(m.ID, cell("mast_m"))
+		isAirRadar = true
 	case "camera", "rf", "passiverf", "seismic", "infrasound", "observer", "human", "satellite":
 		s.Others++
 		return nil
 	default:
-		return fmt.Errorf("kind %q: use microphone, array or weapon radar; radar, camera, rf, seismic and observer are left out",
-			cell("kind"))
+		return fmt.Errorf("kind %q: use microphone, array, weapon radar or air radar; "+
+			"camera, rf, seismic and observer are left out", cell("kind"))
 	}
 	switch strings.ToLower(cell("classifier")) {
 	case "", "yes", "y", "true", "1":
@@ -201,12 +200,17 @@ func (s *Sensors) take(row textio.Row, members []treaty.Member) error {
 			return err
 		}
 	}
-	if !isRadar {
+	var err error
+	switch radar := (feed.Radar{ID: m.ID, Nation: m.Nation, At: m.At}); {
+	case isWeaponRadar:
+		radar.Duty, err = dutyOf(cell("transmit_hours"))
+		s.Radars = append(s.Radars, radar)
+	case isAirRadar:
+		radar.MastM, radar.RangeM, err = airRadarOf(cell("mast_m"), cell("range_km"))
+		s.AirRadars = append(s.AirRadars, radar)
+	default:
 		s.Microphones = append(s.Microphones, m)
-		return nil
 	}
-	duty, err := dutyOf(cell("transmit_hours"))
-	s.Radars = append(s.Radars, feed.Radar{ID: m.ID, Nation: m.Nation, At: m.At, Duty: duty})
 	return err
 }
 

@@ -59,7 +59,7 @@ func TestReadSensorsRefuses(t *testing.T) {
 		head + "POL,-48 S,37":                      "decimal degrees",
 		head + "POL,48 E,37 N":                     "decimal degrees",
 		head + strings.Repeat("POL,x,1\n", 15):     "and 5 more",
-		"nation,lat,lon,kind\nPOL,1,1,mike":        "use microphone, array or weapon radar",
+		"nation,lat,lon,kind\nPOL,1,1,mike":        "use microphone, array, weapon radar or air radar",
 		"PK\x03\x04\x14\x00\x06\x00\x08\x00":       "CSV",
 	} {
 		if _, err := ReadSensors([]byte(file), members); err == nil || !strings.Contains(err.Error(), want) {

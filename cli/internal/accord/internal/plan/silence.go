@@ -13,7 +13,7 @@ import (
 // A lying watcher can always be silent, and no rule can replace its evidence. So the layout decides what a liar costs.
 
 // withoutBest returns the evidence that remains if the e best-equipped watchers at a place report nothing but their
-// sensors' status. Weapon radars count before microphones, because only they show a distant gun.
+// sensors' status. Radars count before microphones, because only they show a distant gun or a drone.
 func (f *field) withoutBest(
 	ev []attribution.Evidence, at treaty.Position, microphones []feed.Microphone, radars []feed.Radar,
 ) []attribution.Evidence {

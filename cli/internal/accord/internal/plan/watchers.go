@@ -45,7 +45,7 @@ func (r *Report) countMicrophones() error {
 	r.warnOfRows(far, fmt.Sprintf("Microphones over %d km from the line hear nothing; %s", farMm/1_000_000, remedy))
 	r.warnOfRows(foreign, "The judge ignores microphones in a stretch that their nation does not watch")
 	if n := f.Sensors.Others; n > 0 {
-		r.warn("Only microphones, arrays and radars of the kind \"weapon radar\" are played. Rows of other sensors: %d.", n)
+		r.warn("Only microphones, arrays, weapon radars and air radars are played. Rows of other sensors: %d.", n)
 	}
 	if !slices.ContainsFunc(f.microphones, func(m feed.Microphone) bool { return !m.Recorder }) {
 		r.warn("No microphone has a classifier. Recorders alone never give a breach: they cannot tell a launch from an impact.")
