@@ -36,13 +36,13 @@ func (p *Picture) originOf(dives []*track, blast treaty.Time, w treaty.Watch) (*
 	return g, proof.legs
 }
 
-// passageOn returns the passage that an honest nation's legs have made within the trace, or nil. If the object has
-// crossed repeatedly, that is its first passage to the side on which it ended.
+// passageOn returns the passage that an honest nation's legs have made in the steady part of a trace, or nil.
+// If the object has crossed repeatedly, that is its first passage to the side on which it ended.
 func (p *Picture) passageOn(f *trace, w treaty.Watch) *Passage {
 	by := map[*Passage][]*track{}
 	for _, tr := range f.legs {
 		for _, c := range tr.crossings {
-			if g := p.passageOf[c]; g != nil && g.Time >= f.since {
+			if g := p.passageOf[c]; g != nil && g.Time >= f.steadySince {
 				by[g] = append(by[g], tr)
 			}
 		}

@@ -27,8 +27,9 @@ type trace struct {
 	// `legs` holds the tracks that showed the object, and `until` the last time at which each did. The latest come first.
 	legs  []*track
 	until map[*track]treaty.Time
-	// `since` is the time from which an honest nation followed the object until its dive.
-	since treaty.Time
+	// `since` is the time from which an honest nation followed the object until its dive. From `steadySince` on,
+	// there were also always two legs that missed no scan.
+	since, steadySince treaty.Time
 	// firstOn has the earliest time at which an honest nation followed the object on each side.
 	firstOn map[ground.Side]treaty.Time
 
@@ -61,6 +62,11 @@ func traceBack(dives, tracks []*track, blast treaty.Time, w treaty.Watch, shows 
 		}
 		if !diving && honest(w, following) == 0 {
 			break
+		}
+		// If nearly all sensors miss the same scan, one drone may have landed and another taken off.
+		missed := func(tr *track) bool { return !tr.hasPlotsWithin(t, 1.5) }
+		if diving || f.steadySince == f.since && len(slices.DeleteFunc(slices.Clone(following), missed)) > 1 {
+			f.steadySince = t
 		}
 		f.since = t
 		f.noteSides(following, t, w)
@@ -152,11 +158,14 @@ func (x *state) matches(o *state) bool {
 			math.Abs(x.plot.height-o.plot.height) <= heightGateM+num.Mul(speed, overhangS))
 }
 
-// isUnbrokenAt reports whether the track has plots before and after t, between which its sensor has missed no scan.
-// Two scans are time enough for one drone to land and another to take off.
-func (tr *track) isUnbrokenAt(t treaty.Time) bool {
+// isUnbrokenAt reports whether the track has plots before and after t, between which its sensor has missed at most one
+// scan.
+func (tr *track) isUnbrokenAt(t treaty.Time) bool { return tr.hasPlotsWithin(t, 2) }
+
+// hasPlotsWithin reports whether the track has plots before and after t, at most the given number of scans apart.
+func (tr *track) hasPlotsWithin(t treaty.Time, scans float64) bool {
 	// Thinning leaves a plot every three seconds, and more beside the line.
-	const thinnedS, scans = 4, 1.5
+	const thinnedS = 4
 	ps := tr.around(t, 1)
 	return tr.covers(t, 0) && motion.Elapsed(ps[0].t, ps[1].t) <= max(thinnedS, num.Mul(scans, tr.scanS()))
 }
