@@ -26,7 +26,8 @@ type Accord struct {
 var (
 	// ErrNotServed means that a node does not have an accord. An honest node's nation may not be a member of it.
 	ErrNotServed = errors.New("the node does not have this accord")
-	// errFalse marks an answer that contradicts what the nations have signed.
+	// errFalse marks an answer that contradicts what the nations have signed. Its text must not quote that answer,
+	// or the node could write into the warning.
 	errFalse = errors.New("NOT VERIFIED")
 )
 
@@ -46,7 +47,7 @@ func Fetch(ctx context.Context, from archive.Source) (a Accord, err error) {
 	case statusOf(err) == http.StatusNotFound || errors.Is(err, errWebPage):
 		return a, ErrNotServed
 	case err != nil && b != nil:
-		return a, fmt.Errorf("%w: the node's founding document: %v", errFalse, err)
+		return a, fmt.Errorf("%w: the founding document is malformed, or lacks a nation's signature", errFalse)
 	}
 	return a, err
 }
@@ -78,7 +79,7 @@ func (l *log) askForSuccessor(ctx context.Context) (*treaty.Successor, error) {
 		return nil, nil
 	}
 	if _, _, err := treaty.VerifyEntry(entry, proof, l.net.Policy()); err != nil {
-		return nil, fmt.Errorf("%w: the link to its successor: %v", errFalse, err)
+		return nil, fmt.Errorf("%w: the link to its successor has no valid proof", errFalse)
 	}
 	return l.Net.ParseSuccessor(entry)
 }

@@ -144,7 +144,7 @@ func TestLyingNode(t *testing.T) {
 		"report":        s.command("report", "--day", s.day, "--format", "csv"),
 		"match":         s.command("verdict", "match", filepath.Join(s.dir, "list.csv")),
 	} {
-		t.Run(name, func(t *testing.T) { s.lieTo(t, read, name == "observe" || name == "events") })
+		t.Run(name, func(t *testing.T) { s.lieTo(t, read, name == "observe" || name == "list") })
 	}
 }
 
@@ -153,6 +153,8 @@ func (s *scene) lieTo(t *testing.T, read func(*log) sight, everyRoute bool) {
 	s.proxy.Tell(nil)
 	s.proxy.Node = s.earlier // so that the proxy can replay its answers
 	outdated := read(s.old)
+	s.proxy.Node = newMachine(t, s.next) // an honest node may lack the earlier ledger
+	partial := read(s.next)
 	s.proxy.Node = s.node
 	readers := []*log{s.old, s.next}
 	var honest [2]sight
@@ -171,8 +173,8 @@ func (s *scene) lieTo(t *testing.T, read func(*log) sight, everyRoute bool) {
 			t.Errorf("%s: without a warning, the result is\n%v\nwant\n%v", name, got, want)
 		}
 		const path = "/v1/verdicts"
-		if list, ok := got.results[path]; ok && list != want.results[path] && list != outdated.results[path] ||
-			strings.Contains(fmt.Sprint(got.results), liar.Marker) {
+		genuine := []string{"", want.results[path], outdated.results[path], partial.results[path]}
+		if !slices.Contains(genuine, got.results[path]) || strings.Contains(fmt.Sprint(got.results), liar.Marker) {
 			t.Errorf("%s: no honest node has shown\n%v", name, got)
 		}
 		switch {

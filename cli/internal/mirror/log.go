@@ -93,7 +93,7 @@ func (m *Mirror) update(ctx context.Context, l *log) (signed treaty.Time, err er
 		err = signed.UnmarshalText([]byte(opened.Signed))
 	}
 	if err != nil {
-		return 0, fmt.Errorf("%w: %v", errFalse, offline.Rewritten(err, archive.CheckpointPath, checkpoint))
+		return 0, fmt.Errorf("%w: the checkpoint is malformed, or no quorum of this accord has signed it", errFalse)
 	}
 	t := &tiles{from: l.From, tree: opened.Tree}
 	if err := l.accept(ctx, t, checkpoint); err != nil {
@@ -229,7 +229,7 @@ func (l *log) protect(note []byte) error {
 		return nil
 	}
 	if err := notes.Add(note); err != nil {
-		return fmt.Errorf("%w: %v", errFalse, err)
+		return fmt.Errorf("%w: the post-quantum checkpoint is not that of this ledger", errFalse)
 	}
 	return nil
 }

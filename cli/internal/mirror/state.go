@@ -131,8 +131,18 @@ func (m *Mirror) failure(ctx context.Context) error {
 	return s.missingLater()
 }
 
-// Warnings returns the reasons why the answers may be out of date, although Sync has succeeded.
-func (m *Mirror) Warnings() []error { return m.state().faults() }
+// Warnings returns the reasons why the answers may be out of date or incomplete, although Sync has succeeded.
+func (m *Mirror) Warnings() []error {
+	s := m.state()
+	warnings := s.faults()
+	for _, l := range s.list {
+		if l.copied && m.uncopied(l.log).Previous {
+			warnings = append(warnings, fmt.Errorf("the node does not provide the ledger of the earlier accord %s",
+				l.Net.Accord.Follows.Short()))
+		}
+	}
+	return warnings
+}
 
 // Covers returns an error unless the copies are recent enough to count the acts of the period [from, until).
 func (m *Mirror) Covers(from, until treaty.Time) error {
