@@ -114,6 +114,7 @@ func (p *page) draw(clusters []cluster, shots []shot) string {
 	d.svg.WriteString(attacks.SVG(d.Projection, p.symbols))
 	d.shots(shots)
 	d.circles(clusters)
+	d.siteNames()
 	if len(lines) > 0 {
 		d.partyNames(lines[0].Vertices)
 	}

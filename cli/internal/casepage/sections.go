@@ -103,7 +103,8 @@ func (p *page) breaches() section {
 			harm = p.Text("harm.event")
 		}
 		s.Rows = append(s.Rows, []string{
-			p.second(v.Time), p.status(&b), p.place(v.Position), clause(accord, v.Clause), harm, b.ID.Short(),
+			p.second(v.Time), p.status(&b), p.placeOfBreach(accord, v), clause(accord, v.Clause), harm,
+			b.ID.Short(),
 		})
 	}
 	return s
