@@ -10,7 +10,9 @@ import (
 // clear of a zone that it surrounds.
 func TestZonesOfACircle(t *testing.T) {
 	// A square of 2 km, with a thin notch from its northern edge to its centre.
-	notched := area{ring: []point{{-1e6, -1e6}, {1e6, -1e6}, {1e6, 1e6}, {1e3, 1e6}, {0, 0}, {-1e3, 1e6}, {-1e6, 1e6}, {-1e6, -1e6}}}
+	notched := area{ring: []point{
+		{-1e6, -1e6}, {1e6, -1e6}, {1e6, 1e6}, {1e3, 1e6}, {0, 0}, {-1e3, 1e6}, {-1e6, 1e6}, {-1e6, -1e6},
+	}}
 	notched.low, notched.high = box(notched.ring)
 	band := area{zone: 1, band: &treaty.Band{FromMm: 4e6, ToMm: 5e6}}
 	g := &Map{areas: []area{notched, band}, segments: []segment{{a: point{-9e6, 4e6}, b: point{9e6, 4e6}}}}
