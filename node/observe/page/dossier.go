@@ -3,6 +3,7 @@ package page
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"truceline/internal/attacks"
 	"truceline/node/internal/index"
@@ -27,7 +28,7 @@ func (b *Builder) Verdict(r *Request) (*Page, error) {
 	if err != nil {
 		return nil, err
 	}
-	v, err := b.views.Verdict(id)
+	v, err := b.views.Cited(id)
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +102,8 @@ func (s *Site) Dossier(r *Request, d *Dossier) (*Page, error) {
 	}
 	return l.page(Page{
 		Title: title, Section: "events", Permalink: "verdict/" + id, Subject: "event=" + id, Checkpoint: d.Checkpoint,
-		Description: l.what(v) + ", " + report.PlaceName(r.Lang, s.Places, v.Position) + ". " + report.Agreement(r.Lang, v),
+		Description: strings.TrimSpace(report.CorrectionsText(r.Lang, l.accord, d.View.Corrections) + " " + l.what(v) + ", " +
+			report.PlaceName(r.Lang, s.Places, v.Position) + ". " + report.Agreement(r.Lang, v)),
 	}, "verdict", p)
 }
 
