@@ -17,8 +17,7 @@ import (
 var standingFlags = []struct{ pkg, typ, fields, files string }{
 	{"internal/standing", "Keys", "SupersededBy Latest Withdrawn Overturned", "internal/standing/keys.go"},
 	{"internal/inquiryapi", "Verdict", "SupersededBy Change", "internal/inquiryapi/verdict.go"},
-	{"node/observe/view", "Verdict", "Withdrawn Contested Change", "node/observe/view/standing.go"},
-	{"node/observe/view", "Verdict", "SupersededBy", "node/observe/view/standing.go cli/internal/consultation"},
+	{"node/observe/view", "Verdict", "SupersededBy Withdrawn Contested Change", "node/observe/view/standing.go"},
 	{"node/status", "Breach", "Withdrawn Contested", "node/status/recent.go"},
 	{
 		"internal/inquiryapi", "Verdict", "NextVerdict",
@@ -88,7 +87,7 @@ func TestReadersSwitchOnChange(t *testing.T) {
 				if field == nil || c.info.Uses[id] != field {
 					continue
 				}
-				if uses++; !in(file, files...) {
+				if uses++; !slices.Contains(files, file) {
 					t.Errorf("%s uses %s.%s: switch on the standing.Change that %s makes of it",
 						fset.Position(id.Pos()), f.typ, name, files[0])
 				}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"truceline/internal/events"
+	"truceline/internal/standing"
 	"truceline/treaty"
 )
 
@@ -39,15 +40,45 @@ func (p *page) corrections() (warnings []string) {
 			fallen++
 		}
 	}
-	if fallen > 0 && fallen == len(p.Breaches) {
-		warnings = p.texts("corrected.all")
-	} else if fallen > 0 {
+	if fallen > 0 {
 		warnings = []string{p.Text("corrected.some", "a", fallen, "of", len(p.Breaches))}
+		switch others, known := p.otherGrounds(); {
+		case others > 0:
+			warnings = append(warnings, p.Text("corrected.further", "a", others))
+		case fallen == len(p.Breaches) && known:
+			warnings = p.texts("corrected.all")
+		}
 	}
 	for _, id := range p.UnsourcedBreaches() {
 		warnings = append(warnings, p.sourceWarning(id))
 	}
 	return warnings
+}
+
+// otherGrounds counts the standing breaches that count for the trigger without being listed, such as the rounds after
+// the triggering one. It reports whether the folder shows that there are no more.
+func (p *page) otherGrounds() (n int, known bool) {
+	if p.Format < Current || p.Last.State == treaty.ConsultationVoid {
+		return 0, true
+	} else if p.Period == nil {
+		return 0, false
+	}
+	counts := func(e *events.Event, v *treaty.Verdict) bool { return e.Corrections != nil && v.Party == p.Last.Party }
+	for _, t := range p.Net.Accord.Triggers { // a continued consultation has none, so the corrected events must do
+		if p.Grounds != nil && p.Grounds.Trigger == t.ID {
+			told := &treaty.Consultation{Party: p.Last.Party, Grounds: p.Grounds}
+			counts = func(_ *events.Event, v *treaty.Verdict) bool { return standing.MeetsTrigger(v, told, &t) }
+		}
+	}
+	for _, e := range p.Case.Events(Current) {
+		for _, m := range e.Members {
+			isListed := func(b Breach) bool { return b.Change.Stands() && b.InForce().ID == m.ID }
+			if counts(&e, m.Verdict) && !slices.ContainsFunc(p.Breaches, isListed) {
+				n++
+			}
+		}
+	}
+	return n, p.Earlier.Rounds == 0
 }
 
 // sourceWarning returns the sentences that say that a verdict has lost its sources, or "" if it has not.

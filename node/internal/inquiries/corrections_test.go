@@ -8,6 +8,7 @@ import (
 
 	"truceline/consensus/tally"
 	api "truceline/internal/inquiryapi"
+	"truceline/internal/standing"
 	"truceline/node/filing"
 	"truceline/node/internal/index"
 	"truceline/node/internal/ledgertest"
@@ -228,6 +229,23 @@ func TestBreachLosesItsSources(t *testing.T) {
 		m.finalize()
 		if m.index.NoteUnsourced(must(d.CheckSources())); len(d.Unsourced()) != 0 || !must(m.index.Unsourced(verdict)) {
 			t.Errorf("%+v: after the withdrawal: %v", c, d.Unsourced())
+		}
+	}
+}
+
+// A second inquiry reviews the first. Would catch officers who are told that a confirmed breach has fallen.
+func TestCaseSaysWhatBecameOfItsVerdict(t *testing.T) {
+	for party, want := range map[treaty.Party]standing.Change{"B": standing.Confirmed, "A": standing.Overturned} {
+		m := missionWithRules(t, 5)
+		first := m.OpenInquiry(m.AreaRequest())
+		m.FindBreach(first, "B", "1.2")
+		m.finalize()
+		breach := must(m.desks[0].Case(t.Context(), first.Inquiry)).Decision
+		review := &treaty.InquiryRequest{Verdict: m.Net.VerdictEntry(breach.Verdict), Question: "Was it B?"}
+		m.FindBreach(m.OpenInquiry(review), party, "1.2")
+		m.finalize()
+		if got, _ := must(m.desks[0].Case(t.Context(), first.Inquiry)).Decision.Fate(); got != want {
+			t.Errorf("after a finding against %s, the first verdict is %s", party, got)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package promise
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -123,7 +124,7 @@ func (s site) checkCorrections(x corrections) {
 func (s site) expectFallen(v verdict) {
 	id := v.ID.String()
 	s.expectSaid(s.base+"/verdict/"+id, "<s>", true)
-	s.expectSaid(s.matchPath(v), id, false)
+	s.expectNotMatched(v)
 	s.expectPrinted("superseded by", true, "verdict", "show", id)
 	s.expectPrinted("pass on that one too", true, "verdict", "export", id, "--out", s.newPath("verdict"))
 	if !slices.ContainsFunc(s.l.verdicts, func(by verdict) bool { return by.Amends == v.ID }) {
@@ -180,6 +181,18 @@ func (s site) expectSources(v verdict, lost bool) {
 		s.expectWarnedInTotals(v)
 	}
 	s.expectWarnedInMatches(v)
+}
+
+// expectNotMatched checks that the answer to an allegation of a fallen breach has its id only among the corrections,
+// and names the cleared party there.
+func (s site) expectNotMatched(v verdict) {
+	path := s.matchPath(v)
+	answer, err := access.JSON[map[string]json.RawMessage](s.get(path))
+	named := bytes.Contains(answer["corrections"], []byte(`"party": "`+v.Party+`"`))
+	delete(answer, "corrections")
+	rest, _ := json.Marshal(answer)
+	s.expect(Correction, err == nil && named && !bytes.Contains(rest, []byte(v.ID.String())), now(), "%s",
+		s.wrong(path, "it rests on %s, or does not name its correction (%v)", v, err))
 }
 
 // expectWarnedInTotals checks that the daily report warns of lost sources for the right party and attack.
