@@ -12,7 +12,8 @@ import (
 	"truceline/treaty"
 )
 
-// originScene returns 8 km of line with sensors to a depth of 7 km, and a route from A's ground to depthM beyond the line.
+// originScene returns 8 km of line with sensors to a depth of 7 km, and a route from A's ground to depthM
+// beyond the line.
 func originScene(depthM float64) (*airScene, route) {
 	s := newAirScene(1, 8, time.Minute)
 	s.listen()
@@ -84,8 +85,8 @@ func TestOriginOfStrike(t *testing.T) {
 	}
 }
 
-// The liar reports that A's scout has flown on into B's blast, although it came down. Would catch a liar who bridges the
-// gap.
+// The liar reports that A's scout has flown on into B's blast, although it came down. Would catch a liar who
+// bridges the gap.
 func TestLiarJoinsNoDrones(t *testing.T) {
 	t.Parallel()
 	s, in := originScene(1500)

@@ -49,8 +49,8 @@ type Drone struct {
 }
 
 // PlayShot simulates a short period in which the given sensors report one shot, ten seconds after the start. The
-// scenario supplies seed, start, weather, noise, tree belts and the share of drifting clocks; its line and events are not
-// used. The ground is level with the shot. Appending sensors to the lists does not change the other sensors' reports.
+// scenario supplies seed, start, weather, noise, tree belts and the share of drifting clocks; its line and events are
+// not used. The ground is level with the shot. Appending sensors to the lists does not change the others' reports.
 func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar) *Night {
 	short := *s
 	short.Duration, short.Faults = time.Minute, nil
@@ -114,7 +114,8 @@ func (p *player) playRound(shot Shot) {
 	flight := cmp.Or(p.fire("shot", shot.Kind, 0, shotAfter, shot.At, shot.Landing, time.Hour),
 		seconds(math.Hypot(land.x, land.y)/roundSpeed))
 	p.s.Duration += flight
-	p.sound(p.s.stream("landing"), blast{id: "landing", kind: KindImpact, side: string(shot.Party)}, shotAfter+flight, land)
+	p.sound(p.s.stream("landing"), blast{id: "landing", kind: KindImpact, side: string(shot.Party)},
+		shotAfter+flight, land)
 }
 
 // playDrone flies a drone level and then into a dive, and extends the scenario by its time of flight.

@@ -226,12 +226,15 @@ func reachTable(r *plan.Report) term.Table {
 }
 
 func strikeTable(r *plan.Report) term.Table {
-	t := term.Table{Head: []string{"STRETCH", "M HIGH", "KM DEEP", "DRONES", "LOCATED", "NAMED", "LOCATED", "NAMED", "WRONG"}}
+	t := term.Table{Head: []string{
+		"STRETCH", "M HIGH", "KM DEEP", "DRONES", "LOCATED", "NAMED", "LOCATED", "NAMED", "WRONG",
+	}}
 	for _, s := range r.Stretches {
 		name := shortName(s.Name())
 		for _, k := range s.Strikes {
 			t.Rows = append(t.Rows, []string{
-				name, fmt.Sprintf("%g-%g", k.HeightM[0], k.HeightM[1]), fmt.Sprintf("%g-%g", k.DepthM[0]/1000, k.DepthM[1]/1000),
+				name, fmt.Sprintf("%g-%g", k.HeightM[0], k.HeightM[1]),
+				fmt.Sprintf("%g-%g", k.DepthM[0]/1000, k.DepthM[1]/1000),
 				fmt.Sprintf("%6d", k.Shots), "  " + percentOf(k.Located, k.Count), percentOf(k.Right, k.Count),
 				"  " + percentOf(k.SilentLocated, k.Silent), percentOf(k.Silent.Right, k.Silent),
 				fmt.Sprintf("%5d", k.Wrong+k.Silent.Wrong),

@@ -1,6 +1,6 @@
 // Package plan predicts how well a layout of microphones and radars attributes fire and drone strikes under an accord,
-// before anything is deployed. It simulates ("plays") single shots along the line, each in its own weather and with only
-// the nearby sensors, and judges them with the same search that the nodes use.
+// before anything is deployed. It simulates ("plays") single shots along the line, each in its own weather and with
+// only the nearby sensors, and judges them with the same search that the nodes use.
 //
 // The same accord, sensor list and seed give the same report on any number of processors. The model assumes level
 // ground, the sensors of testnet/feed, and nations that are honest or silent.
