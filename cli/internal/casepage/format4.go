@@ -41,6 +41,9 @@ type card struct {
 	Harm         string // set only in format 5 and later
 	Warning      string // set only in format 6 and later
 	Note         string
+	// These are set only in the format Current.
+	Anchor  string
+	Prelude *prelude
 }
 
 func (p *page) compare() *comparison {

@@ -38,8 +38,9 @@ type briefing struct {
 	WhoBegan             string
 
 	// These are set in the format Current.
-	Age   *age
-	Notes []string
+	Age     *age
+	Notes   []string
+	Prelude *prelude
 }
 
 // sizeRow is a row of both parties' counts.
@@ -71,6 +72,9 @@ func (p *page) brief() {
 	}
 	if p.Period != nil {
 		p.Comparison = p.compareSizes()
+	}
+	if p.Format >= Current {
+		p.addPreludes()
 	}
 	p.Briefing.Decided = p.decidedInquiries()
 }
@@ -130,6 +134,7 @@ func (p *page) compareSizes() *comparison {
 				continue
 			}
 			k := p.sizedCard(&e)
+			k.Anchor = p.anchor(e.Lead)
 			if slices.ContainsFunc(e.Members, func(m events.Member) bool { return met[m.ID] }) {
 				k.Trigger = p.Text("event.trigger")
 				s.Triggering++

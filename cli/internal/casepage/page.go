@@ -189,6 +189,9 @@ func (c *Case) HTML(format Format, language string) ([]byte, error) {
 	if format >= Format6 {
 		p.Style += template.CSS(styleFormat6)
 	}
+	if format >= Current { // a cell that cannot wrap widens its table, and a browser then shrinks the printed page
+		p.Style += ".rows td:nth-child(3), .rows td:last-child, blockquote { min-width: 7em; overflow-wrap: anywhere; }\n"
+	}
 	var b bytes.Buffer
 	err := layout.ExecuteTemplate(&b, name, p)
 	if format >= Current {
