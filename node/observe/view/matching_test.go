@@ -34,8 +34,14 @@ func TestSearchReadsOnlyRows(t *testing.T) {
 	x, random := w.Server.Index, rand.New(rand.NewPCG(3, 4))
 	for range 400 {
 		f := []view.Filter{
-			{}, {Party: "A"}, {Withdrawn: true}, {Clause: "1", Origin: "B"}, {Outcome: treaty.Inconclusive},
-			{Basis: new(treaty.BasisMeasured)}, {Basis: new(treaty.BasisInquiry)}, {Current: true},
+			{},
+			{Party: "A"},
+			{Withdrawn: true},
+			{Clause: "1", Origin: "B"},
+			{Outcome: treaty.Inconclusive},
+			{Basis: new(treaty.BasisMeasured)},
+			{Basis: new(treaty.BasisInquiry)},
+			{Current: true},
 		}[random.IntN(8)]
 		some := all[random.IntN(len(all))].Verdict
 		lat, lon := some.Position.Degrees()
