@@ -166,6 +166,10 @@ func (m *Meaning) Words(w *words.Words) []string {
 
 // Words returns the outcome of the vote, or the time left for it, as a localized sentence.
 func (b *Briefing) Words(w *words.Words) string {
+	// A nation that has declined or signed gives no further answer.
+	if b.Outcome != 0 && b.Own == nil || b.Outcome == treaty.Inconclusive && b.Signed {
+		return w.Text("outcome." + b.Outcome.String())
+	}
 	return describeVote(w, b.Outcome, b.Settled, b.Deadline, max(b.Now, b.Clock))
 }
 

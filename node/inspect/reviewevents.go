@@ -15,7 +15,7 @@ import (
 // ReviewEvent is an event with findings that await the duty officer's decision.
 type ReviewEvent struct {
 	// ID stays the same while further shots join the event. It changes when the event gains a different BREACH or
-	// NO_BREACH finding.
+	// NO_BREACH finding, or another count of its incursion.
 	ID treaty.Hash `json:"id"`
 	// Lead is the incident that gives the event its finding.
 	Lead treaty.Hash `json:"lead"`
@@ -96,7 +96,7 @@ func (in *Inspector) ReviewEvents() ([]ReviewEvent, error) {
 		e.ID = e.ids[0]
 		for _, m := range joined.Members {
 			it := items[m.Incident]
-			it.Event, it.Basis = e.ID, e.public.Member(m.Incident).Verdict.Basis
+			it.Event, it.Basis = e.ID, in.Net.Accord.Policy.BasisOf(m.Assessment.Finding, m.Assessment.Flight)
 			e.Items = append(e.Items, it)
 		}
 		urgent[e.ID] = e.MostUrgent()
@@ -160,6 +160,9 @@ func (e *ReviewEvent) countFindings() {
 		kind := FindingCount{Claim: evidence.ClaimOf(&it.Assessment), Class: e.ClassOf(&it), Basis: it.Basis}
 		if _, known := at[kind]; !known {
 			at[kind], e.Findings = len(e.Findings), append(e.Findings, kind)
+		}
+		if it.Assessment.Incursion != nil && it.Incident != e.Lead { // an earlier count of the same act
+			continue
 		}
 		if a := (act{kind, cmp.Or(it.firstIncident, it.Incident)}); !counted[a] {
 			counted[a] = true

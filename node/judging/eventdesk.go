@@ -53,9 +53,9 @@ type eventDecision struct {
 }
 
 // covers reports whether the decision applies to a later assessment of its event. A BREACH or NO_BREACH is covered only
-// if the officer has seen the same finding, party and clause.
+// if the officer has seen the same finding, party and clause, and the count of an incursion never.
 func (d *eventDecision) covers(a *treaty.Assessment) bool {
-	return a.Finding == treaty.Inconclusive || slices.Contains(d.claims, evidence.ClaimOf(a))
+	return a.Incursion == nil && (a.Finding == treaty.Inconclusive || slices.Contains(d.claims, evidence.ClaimOf(a)))
 }
 
 // EventDesk returns the desk for decisions on events.

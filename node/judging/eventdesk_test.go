@@ -173,3 +173,28 @@ func TestDecisionGivesUpWhileKeyIsLocked(t *testing.T) {
 		t.Errorf("the second finding no longer awaits review: %v", err)
 	}
 }
+
+// Would catch the approval of a small count that also signs a later, major one, as a further finding of its event or as
+// the same finding in a reopened case.
+func TestDecisionCoversNoOtherCount(t *testing.T) {
+	g := newReviewedGun(t)
+	count := func(vehicles uint32) func(*treaty.Assessment) {
+		return func(a *treaty.Assessment) {
+			inconclusiveRound(a)
+			a.Class, a.Time = treaty.ClassVehicle, treatytest.Founded.Add(time.Hour)
+			a.Incursion = &treaty.Incursion{CameFrom: "B", Vehicles: vehicles, CountedAt: g.now}
+		}
+	}
+	small := g.fire(0, count(5))
+	if _, err := g.p.EventDesk().Decide(t.Context(), []*treaty.Attestation{small}, Decision{Action: "approve"}); err != nil {
+		t.Fatal(err)
+	}
+	major := g.fire(time.Minute, count(20))
+	made, err := g.p.cfg.Store.Decision(small.Incident)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, holds := carryOver(made, &major.Assessment); holds || g.signed(major) != 0 {
+		t.Errorf("the decision holds for the case: %v; signed: %v", holds, g.signed(major))
+	}
+}

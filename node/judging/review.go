@@ -257,6 +257,8 @@ func carryOver(earlier *evidence.Decision, a *treaty.Assessment) (d Decision, ho
 	d = Decision{Action: "approve", Officer: earlier.Officer, Why: earlier.Why}
 	found, unconfirmed := evidence.ClaimOf(a), slices.Contains(a.Reasons, treaty.ReasonNotConfirmed)
 	switch {
+	case a.Incursion != nil: // a decision states no numbers, so it cannot vouch for another count
+		return d, false
 	case earlier.Signed != nil && *earlier.Signed == found:
 	case earlier.Found != found && !unconfirmed:
 		return d, false
