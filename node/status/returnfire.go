@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"truceline/internal/events"
 	"truceline/internal/plain"
 	"truceline/internal/wgs84"
 	"truceline/treaty"
@@ -60,6 +61,9 @@ func Offers(net *treaty.Network, nation treaty.Nation, s *Status, notices *treat
 				o.Notice, o.Nations, o.Ending = c.Notice, c.Nations, c.Ending
 			}
 		}
+		if s.ExcusesIntruder(&o.Notice) {
+			return
+		}
 		if len(o.Nations) < o.Needed && slices.ContainsFunc(notices.Filings, func(f treaty.Filing) bool {
 			return f.Nation == nation && f.Ended != 0 && answers(&f.Notice, &n, at, now)
 		}) {
@@ -82,6 +86,28 @@ func Offers(net *treaty.Network, nation treaty.Nation, s *Status, notices *treat
 		}
 	}
 	return offers
+}
+
+// IncursionsIn returns the incursions and occupations in the area of a notice.
+func (s *Status) IncursionsIn(n *treaty.Notice) treaty.Contests {
+	return slices.DeleteFunc(slices.Clone(s.Incursions), func(k treaty.Contest) bool {
+		return n.Area.RadiusM > 0 && wgs84.Apart(k.Position, n.Area.Centre) > float64(n.Area.RadiusM)
+	})
+}
+
+// ExcusesIntruder reports whether a notice of return fire is for a party whose forces are across the line in its area.
+// A stray patrol does not count against a party that is under a grave attack, because the attacker could stage one.
+func (s *Status) ExcusesIntruder(n *treaty.Notice) bool {
+	var strayed, attacks, attacked bool
+	for _, k := range s.IncursionsIn(n) {
+		grave := len(k.Ring) > 0 || k.ClosedAt != 0 || events.IsGraveAttack(&treaty.Verdict{Incursion: &k.Incursion})
+		if k.Invaded == n.Party {
+			attacked = attacked || grave
+		} else {
+			attacks, strayed = attacks || grave, strayed || k.Incursion.ReturnedAt == 0
+		}
+	}
+	return n.Kind == treaty.ExceptReturnFire && (attacks || strayed && !attacked)
 }
 
 // roundedNotice returns the notice for an alarm that began at `since`. Its period moves on shortly before it ends.

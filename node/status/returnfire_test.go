@@ -72,3 +72,43 @@ func TestReturnFireIsOffered(t *testing.T) {
 		t.Errorf("an accord without the exception gets %+v", offers)
 	}
 }
+
+// Both sides of a sector are blind. Would catch an offer for a party that has crossed there, also after an inquiry has
+// named it, and a staged patrol that takes the defender's offer away.
+func TestNoOfferForTheIntruder(t *testing.T) {
+	t.Parallel()
+	net := treatytest.NewWith(4, func(a *treaty.Accord) {
+		a.Policy.Rules = 6
+		a.Clauses[0].Exceptions = []treaty.Exception{{Kind: treaty.ExceptReturnFire, AfterNs: int64(10 * time.Second)}}
+	}).Net
+	now, at := treatytest.Founded.Add(time.Hour), treaty.Position{LatE7: 475e6, LonE7: 355e6}
+	cross := func(in treaty.Incursion, eastE7 int64) treaty.Contest {
+		in.CountedAt = now
+		return net.Accord.ContestOf(in, now, treaty.Position{LatE7: at.LatE7, LonE7: at.LonE7 + eastE7})
+	}
+	column := cross(treaty.Incursion{CameFrom: "B", Vehicles: 20, Major: true}, 1e6)
+	named := column
+	named.ClosedAt = now
+	for name, c := range map[string]struct {
+		incursions treaty.Contests
+		want       string
+	}{
+		"no crossing":      {nil, "AB"},
+		"a column":         {treaty.Contests{column}, "A"},
+		"a named invader":  {treaty.Contests{named}, "A"},
+		"a patrol":         {treaty.Contests{cross(treaty.Incursion{CameFrom: "A", People: 3}, 0)}, "B"},
+		"a patrol is back": {treaty.Contests{cross(treaty.Incursion{CameFrom: "A", People: 3, ReturnedAt: now}, 0)}, "BA"},
+		"a staged patrol":  {treaty.Contests{column, cross(treaty.Incursion{CameFrom: "A", People: 3}, 0)}, "A"},
+		"a distant column": {treaty.Contests{cross(column.Incursion, 2e7)}, "AAB"},
+	} {
+		s := &Status{Clock: Clock{Now: now}, Incursions: c.incursions}
+		s.BlindSectors = []cover.BlindSector{{Middle: at, Since: now, Sides: []treaty.Party{"A", "B"}}}
+		got := ""
+		for _, o := range Offers(net, "AUT", s, &treaty.Docket{Through: now}) {
+			got += string(o.Notice.Party)
+		}
+		if got != c.want {
+			t.Errorf("%s: offers for %q, want %q", name, got, c.want)
+		}
+	}
+}
