@@ -20,10 +20,22 @@ import (
 const (
 	// Act is written before the node does what was requested.
 	Act = "act"
+	// Signature follows an Act with the same ID, for each record that the act has signed.
+	Signature = "signature"
 	// Result follows an Act with the same ID. It is missing if the node stopped in between.
 	Result  = "result"
 	Refusal = "refusal"
 )
+
+// StandingDecision is the Officer of an entry on a finding that the node has signed by an earlier decision. The entry's
+// detail "officer" has the name that was stored with that decision.
+const StandingDecision = "(standing decision)"
+
+// A Statement is a signed record, with its content in brief.
+type Statement struct {
+	Record string `json:"record"`
+	Says   string `json:"says"`
+}
 
 // A Reason is the cause of a refusal.
 type Reason string
@@ -63,6 +75,9 @@ type Entry struct {
 	Count int `json:"count,omitempty"`
 	// Details describe the result, for example with the id of the signed record.
 	Details map[string]string `json:"details,omitempty"`
+	Signed  []Statement       `json:"signed,omitempty"`
+	// Form is the key of the page's form that asked for the act.
+	Form string `json:"form,omitempty"`
 }
 
 const (
@@ -82,6 +97,7 @@ type Log struct {
 
 	mu       sync.Mutex
 	refusals map[refusalKey]*refusals
+	forms    map[string]*Outcome // by key; nil until the first form
 }
 
 // refusalKey gives each officer and reason a separate rate limit, so that a flood of anonymous requests cannot hide a
@@ -97,18 +113,40 @@ type refusals struct {
 }
 
 // Begin durably logs an action before it is carried out, and returns the entry's id. If Begin fails, the caller must
-// not carry out the action.
+// not carry out the action. It returns ErrFormSpent for a known Entry.Form.
 func (l *Log) Begin(e Entry) (id string, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	e.Event, e.ID = Act, newID()
-	return e.ID, l.append(e)
+	if e.Form == "" {
+		return e.ID, l.append(e)
+	}
+	if err := l.loadForms(e.Time); err != nil {
+		return "", fmt.Errorf("read the audit log: %w", err)
+	}
+	if l.forms[e.Form] != nil {
+		return "", ErrFormSpent
+	}
+	if err = l.append(e); err == nil {
+		l.forms[e.Form] = &Outcome{State: FormRunning, actID: e.ID, at: e.Time}
+	}
+	return e.ID, err
+}
+
+// Sign logs a record that the action with an id has signed.
+func (l *Log) Sign(id string, now time.Time, s Statement) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	form := l.formOf(id)
+	form.Signed = append(form.Signed, s)
+	return l.append(Entry{Time: now, ID: id, Event: Signature, Signed: []Statement{s}})
 }
 
 // End logs the result of the action whose id Begin returned.
 func (l *Log) End(id string, now time.Time, status int, details map[string]string) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.formOf(id).end(status)
 	return l.append(Entry{Time: now, ID: id, Event: Result, Status: status, Details: details})
 }
 

@@ -20,11 +20,18 @@ type Query struct {
 	OnlyRefusals bool
 	// Limit keeps only the newest entries.
 	Limit int
+
+	onlyForms bool
 }
 
 func (q *Query) matches(e *Entry) bool {
+	officer := e.Officer
+	if officer == StandingDecision {
+		officer = e.Details["officer"]
+	}
 	return !e.Time.Before(q.Since) && (q.Until.IsZero() || e.Time.Before(q.Until)) &&
-		(q.Officer == "" || strings.EqualFold(q.Officer, e.Officer)) && (!q.OnlyRefusals || e.Event == Refusal)
+		(q.Officer == "" || strings.EqualFold(q.Officer, officer)) && (!q.OnlyRefusals || e.Event == Refusal) &&
+		(!q.onlyForms || e.Form != "")
 }
 
 // An Extract is the result of a Query.
@@ -65,8 +72,8 @@ func (l *Log) Read(q Query) (Extract, error) {
 	return x, nil
 }
 
-// addBackwards adds the matching lines of a file, newest first. Reading backwards, it meets each Result entry before
-// its Act, and keeps the Result in the given map until the Act is found.
+// addBackwards adds the matching lines of a file, newest first. Reading backwards, it meets an Act's Result and
+// Signature entries first, and joins them in the given map until the Act is found.
 func (x *Extract) addBackwards(text []byte, q *Query, results map[string]Entry) {
 	for _, line := range slices.Backward(slices.Collect(bytes.Lines(text))) {
 		var e Entry
@@ -74,12 +81,17 @@ func (x *Extract) addBackwards(text []byte, q *Query, results map[string]Entry) 
 			x.Unreadable++
 			continue
 		}
-		if e.Event == Result {
+		switch result := results[e.ID]; e.Event {
+		case Result:
 			results[e.ID] = e
+			continue
+		case Signature:
+			result.Signed = append(e.Signed, result.Signed...)
+			results[e.ID] = result
 			continue
 		}
 		if result, ok := results[e.ID]; ok {
-			e.Status, e.Details = result.Status, result.Details
+			e.Status, e.Details, e.Signed = result.Status, result.Details, result.Signed
 			delete(results, e.ID)
 		}
 		if !q.matches(&e) {

@@ -18,7 +18,11 @@ import (
 
 // Submit signs body as this nation's next record, and returns once the record is durable and queued for all peers.
 func (n *Member) Submit(ctx context.Context, body treaty.Body) (*treaty.Record, error) {
-	return n.author.Submit(ctx, body)
+	r, err := n.author.Submit(ctx, body)
+	if err == nil && n.cfg.Signed != nil {
+		n.cfg.Signed(ctx, r)
+	}
+	return r, err
 }
 
 // SubmitFinal is like Submit, but returns only when a cosigned checkpoint covers the record.

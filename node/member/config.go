@@ -1,6 +1,7 @@
 package member
 
 import (
+	"context"
 	"crypto"
 	"crypto/ed25519"
 	"errors"
@@ -100,6 +101,8 @@ type Config struct {
 	Archive *ledger.Archive
 	// Review queues assessments for the duty officer instead of attesting automatically.
 	Review bool
+	// Signed, unless nil, receives each record that Submit or the judging has signed, with the submitter's context.
+	Signed func(context.Context, *treaty.Record)
 	// Revoked reports whether the officer who decided at the given time has been revoked since. It may be nil.
 	Revoked func(officer string, decided treaty.Time) bool
 	// Shared, if set, lets the members in one process share the results of their computations.

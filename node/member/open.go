@@ -330,7 +330,7 @@ func (n *Member) openPipeline() error {
 		if n.cfg.Tamper != nil {
 			body = n.cfg.Tamper.Author(body)
 		}
-		return n.author.Submit(ctx, body)
+		return n.Submit(ctx, body)
 	}
 	n.pipeline, err = judging.New(judging.Config{
 		Net: n.cfg.Net, Nation: n.cfg.Nation, Clock: n.cfg.Clock.Now, Until: n.cfg.Clock.Until, Judge: judge,

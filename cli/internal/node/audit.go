@@ -104,6 +104,9 @@ func printAuditEntry(c *ucli.Context, e *access.Entry) {
 	if what := details["what"]; what != "" {
 		line("    %s", what)
 	}
+	for _, s := range e.Signed {
+		line("    signed: %s (record %.12s)", s.Says, s.Record)
+	}
 	for _, key := range slices.Sorted(maps.Keys(details)) {
 		if key != "what" && details[key] != "" {
 			line("    %s: %s", key, details[key])
