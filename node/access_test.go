@@ -185,7 +185,7 @@ func TestDecisionHasTheAuthenticatedName(t *testing.T) {
 		t.Fatal("the audit log is not back")
 	}
 
-	s.expect(s.ask(request, token, form), http.StatusSeeOther, "duty-officer", "")
+	s.expect(s.ask(request, token, form), http.StatusOK, "duty-officer", "")
 	if d, err := n.member.Evidence().Decision(incident); err != nil || d.Officer != "duty-officer" {
 		t.Errorf("%+v, %v", d, err)
 	}

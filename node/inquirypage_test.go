@@ -77,6 +77,13 @@ func (o officer) leave(format string, args ...any) {
 	o.do(format+"; await new Promise(() => {});", args...)
 }
 
+func (o officer) pressEnter() {
+	for _, event := range []string{"keyDown", "keyUp"} {
+		o.browser.Call(o.tab, "Input.dispatchKeyEvent",
+			map[string]any{"type": event, "key": "Enter", "windowsVirtualKeyCode": 13, "text": "\r"}, nil)
+	}
+}
+
 // startInquiring runs four nodes on loopback, under an accord with inquiries whose clause 3 withdraws artillery.
 func startInquiring(t *testing.T, token string, rules uint32) (nodes []*Node) {
 	fixture := treatytest.NewWith(4, func(a *treaty.Accord) {
@@ -218,7 +225,7 @@ func TestInquiryPage(t *testing.T) {
 	}
 
 	// Further tabs need no second sign-in, and the form shows the subject of a short id before it signs.
-	openAt(t, browser, nodes[0], "/review/").do(`await see("Nothing waits");`)
+	openAt(t, browser, nodes[0], "/review/").do(`await see("Latest breaches"); await see("inquiry finds");`)
 	openAt(t, browser, nodes[0], "/inquiries/").do(`
 		await submit("request", {question: "Was it a monument?", subject: "verdict", verdict: %q});
 		await see("Subject: Breach by");`, k.Decision.ID.Short())
@@ -227,8 +234,8 @@ func TestInquiryPage(t *testing.T) {
 	}
 }
 
-// Would catch a page on which an officer cannot see or cite a polygon, or give the end of an occupation, and an update
-// that clears the chosen polygon.
+// Would catch a page on which an officer cannot see or cite a polygon, or give the end of an occupation, an update
+// that clears the chosen polygon, and a determination that is replaced unawares.
 func TestOccupationOnInquiryPage(t *testing.T) {
 	browser := browsertest.Open(t) // not parallel, because TestInquiryPage uses the same browser
 	const token = "the operator's token"
@@ -257,4 +264,14 @@ func TestOccupationOnInquiryPage(t *testing.T) {
 			{finding: "BREACH", party: "B", clause: "G2", time: %q, ended: %[1]q, reasons: "It was held."});
 		await see("Occupied ground: 16.6"); await see("End of the incursion or occupation: ");`,
 		now.Std().Format("2006-01-02T15:04"))
+
+	// The form warns of the determination that it would replace, and of a long text. It survives a change of language.
+	o.leave(`await see("Signing replaces your nation’s determination: Breach by");
+		await submit("determine", {finding: "NO_BREACH", reasons: "ї".repeat(1100)}); await see("2200 / 2048");
+		document.querySelector(".languages [lang=uk]").click()`)
+	o.do(`await see("Текст задовгий"); const { finding, reasons } = document.forms.determine.elements;
+		if (finding.value !== "NO_BREACH" || reasons.value.length !== 1100) throw new Error("the draft is lost");
+		const outdated = await fetch("/v1" + location.pathname + "/determinations?earlier=",
+			{method: "POST", body: JSON.stringify({finding: "NO_BREACH", reasons: "A colleague's view."})});
+		if (outdated.status !== 409) throw new Error("an outdated form gets status " + outdated.status);`)
 }

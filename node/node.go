@@ -76,7 +76,7 @@ func New(cfg Config) (_ *Node, err error) {
 	m := cfg.member()
 	cfg.FS, cfg.Registry = m.FS, m.Registry
 	n := &Node{cfg: cfg, started: time.Now()}
-	m.Sealed = n.sealed
+	m.Sealed, m.Signed = n.sealed, n.auditSignature
 	m.Cosigned = func(uint64) { n.observer.Index.Wake(); n.keeper.Wake() }
 	m.Published = func(uint64) { n.public.Index.Wake() }
 	if n.member, err = member.New(m); err != nil {

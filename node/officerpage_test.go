@@ -10,12 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"truceline/internal/browsertest"
 	"truceline/internal/fullset"
 	"truceline/node/access"
-	"truceline/sensorio"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -33,18 +30,14 @@ type office struct {
 	certificate atomic.Pointer[x509.Certificate] // the client's, as the TLS handshake would report it
 }
 
-func newOffice(t *testing.T) *office {
+func newOffice(t *testing.T, changes ...func(*treaty.Accord)) *office {
 	o := &office{browser: browsertest.Open(t)}
-	fix, cfg := treatytest.New(4), isolatedConfig(t, vfs.NewMem())
-	var err error
-	cfg.Net, cfg.Review = fix.Net, true
-	if cfg.Clock, err = sensorio.NewClock(time.Now(), treatytest.Founded.Add(time.Hour), 1); err != nil {
-		t.Fatal(err)
-	}
-	o.staffed = staff(t, openNode(t, cfg))
-	o.desk = &reviewDesk{
-		Node: o.Node, t: t, fix: fix, seq: map[treaty.Nation]uint64{}, seals: map[treaty.Nation]treaty.Hash{},
-	}
+	o.desk = newReviewDesk(t, treatytest.NewWith(4, func(a *treaty.Accord) {
+		for _, change := range changes {
+			change(a)
+		}
+	}))
+	o.staffed = staff(t, o.desk.Node)
 	listener := o.operatorListener()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if c := o.certificate.Load(); c != nil {
@@ -199,4 +192,20 @@ func TestUnansweredAct(t *testing.T) {
 		o.down.Store(false)
 		tab.do(update+`await see(%q);`, c.outcome)
 	}
+}
+
+// An officer's form is lost on its way, and a colleague then decides otherwise. Would catch a form that reports the
+// colleague's act as its own.
+func TestColleaguesActIsNotOwn(t *testing.T) {
+	o := newOffice(t)
+	o.desk.queue(0, 0, treaty.ClassMortar, "1.2", 0)
+	address := o.waiting()
+	tab := o.signIn(access.DutyOfficer, address)
+	o.cut.Store(new(false))
+	tab.do(`await submit("review", {choice: "approve"}); await see("may have been signed");`)
+	if code := o.ask("POST /v1"+address, o.tokens[access.Administrator], `{"action": "decline"}`); code != http.StatusOK {
+		t.Fatal(code)
+	}
+	o.down.Store(false)
+	tab.do(`await see("has not signed this"); await see("This nation has declined");`)
 }

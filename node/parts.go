@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"log/slog"
 	"net/http"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -15,6 +16,7 @@ import (
 	"truceline/node/observe/view"
 	"truceline/node/operator"
 	"truceline/node/peer"
+	"truceline/treaty"
 )
 
 // This file gives the packages below node the parts of the node that they need.
@@ -88,6 +90,16 @@ func (n *Node) openOperator() error {
 	n.operatorParts = &api
 	n.operator, n.sensors = operator.Handler(api), operator.SensorHandler(api)
 	return nil
+}
+
+// auditSignature implements member.Config.Signed.
+func (n *Node) auditSignature(ctx context.Context, r *treaty.Record) {
+	if n.cfg.Access == nil {
+		return
+	}
+	if err := operator.AuditSignature(ctx, n.cfg.Access.Audit, n.member.Evidence(), r); err != nil {
+		n.log.Error("a signature is not in the audit log", slog.String("record", r.ID.String()), slog.Any("error", err))
+	}
 }
 
 // archiveOperator returns the operator's API for an ended accord, with this node's token and pseudonyms.

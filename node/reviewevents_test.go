@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 
 	"truceline/node/alert"
 	"truceline/node/status"
+	"truceline/sensorio"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -25,6 +27,28 @@ type reviewDesk struct {
 	seals   map[treaty.Nation]treaty.Hash
 	applied uint64
 	flight  *treaty.Flight // of the incidents that are queued next
+	amends  treaty.Hash    // what the next count amends
+}
+
+// newReviewDesk returns a desk whose clock starts an hour after the founding.
+func newReviewDesk(t *testing.T, fix *treatytest.Fixture) *reviewDesk {
+	cfg := isolatedConfig(t, vfs.NewMem())
+	cfg.Tamper = signsAlone{}
+	cfg.Net, cfg.Review = fix.Net, true
+	var err error
+	if cfg.Clock, err = sensorio.NewClock(time.Now(), treatytest.Founded.Add(time.Hour), 1); err != nil {
+		t.Fatal(err)
+	}
+	return &reviewDesk{
+		Node: openNode(t, cfg), t: t, fix: fix, seq: map[treaty.Nation]uint64{}, seals: map[treaty.Nation]treaty.Hash{},
+	}
+}
+
+// run lets the node sign. It has no peers, so none of its records is ever ordered.
+func (d *reviewDesk) run() {
+	var running sync.WaitGroup
+	d.t.Cleanup(running.Wait)
+	running.Go(func() { _ = d.Run(d.t.Context()) })
 }
 
 // queue adds an incident that waits for review, and that some other nations have attested alike.
@@ -108,7 +132,7 @@ func TestReviewByEvent(t *testing.T) {
 		d.queue(10+10*i, 0, treaty.ClassMortar, "1.2", 3-i)
 	}
 	_, queue := d.page("/review/", nil)
-	inOrder(t, queue, "2 events wait", "vote is needed", "3 × mortar: Breach by Southern side, clause 1.2", "deadline",
+	inOrder(t, queue, "vote is needed", "3 × mortar: Breach by Southern side, clause 1.2", "deadline", "2 events wait",
 		"Already decided", "blast", "The nations have decided: Inconclusive")
 	if strings.Contains(queue, "artillery") || strings.Contains(queue, "can still change") {
 		t.Error(queue)
@@ -143,10 +167,10 @@ func TestReviewByEvent(t *testing.T) {
 		t.Error("a further round has changed the event's id")
 	}
 	d.queue(50, 0, treaty.ClassMortar, "1", 0)
-	if code, page := decline(shown); code == http.StatusSeeOther || !strings.Contains(page, "has changed") {
+	if code, page := decline(shown); code == http.StatusOK || !strings.Contains(page, "has changed") {
 		t.Errorf("a decision on an outdated event: %d %s", code, page)
 	}
-	if code, page := decline(barrage()); code != http.StatusSeeOther {
+	if code, page := decline(barrage()); code != http.StatusOK {
 		t.Errorf("%d %s", code, page)
 	}
 	if code, body := get(d.Operator(), "/v1/incidents/"+shown); code != http.StatusOK {
@@ -172,7 +196,7 @@ func TestReviewDescribesEventsAsThePublicPage(t *testing.T) {
 	d.flight = &treaty.Flight{Act: treaty.ActStrike, Kind: treaty.FlightMissile, CameFrom: "B", Towards: "A"}
 	d.queue(40, 40, treaty.ClassImpact, "1.2", 0)
 	_, queue := d.page("/review/", nil)
-	inOrder(t, queue, "3 events wait", "Presumed breach by Southern side", "Missile", "have decided: Breach")
+	inOrder(t, queue, "Presumed breach by Southern side", "Missile", "3 events wait", "have decided: Breach")
 
 	s, presumed := d.Status(), 0
 	for _, c := range status.Conditions(&s, time.Now()) {

@@ -3,7 +3,6 @@ package access
 import (
 	"errors"
 	"maps"
-	"net/http"
 	"time"
 )
 
@@ -38,8 +37,9 @@ type Outcome struct {
 }
 
 func (o *Outcome) end(status int) {
+	const firstError = 400 // among HTTP status codes
 	switch {
-	case status != 0 && status < http.StatusBadRequest:
+	case status != 0 && status < firstError:
 		o.State = FormDone
 	case status != 0 && len(o.Signed) == 0:
 		o.State = FormUnsigned

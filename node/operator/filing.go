@@ -38,30 +38,28 @@ func (s *api) getNotices(w http.ResponseWriter, _ *http.Request) {
 
 func (s *api) postNotice(w http.ResponseWriter, r *http.Request) {
 	var b treaty.Notice
-	if !readJSON(w, r, "notice", &b) {
-		return
+	if readJSON(w, r, "notice", &b) {
+		s.fileNotice(w, r, &b, r.URL.Query().Get("whole_line") == "true")
 	}
-	filed, err := s.Filer.Notice(r.Context(), &b, r.URL.Query().Get("whole_line") == "true")
+}
+
+func (s *api) fileNotice(w http.ResponseWriter, r *http.Request, b *treaty.Notice, wholeLine bool) {
+	filed, err := s.Filer.Notice(r.Context(), b, wholeLine)
 	if err != nil {
 		writeError(w, http.StatusBadRequest, err)
 		return
 	}
-	rec := filed.Record
-	s.auditNotice(r, &b, rec)
-	answer := map[string]string{"record": rec.ID.String(), "notice": filed.ID.String()}
+	what, record := "a notice is signed", filed.Record.ID.String()
+	if b.End {
+		what = "the end of a notice is signed"
+	}
+	s.audit(r, what, slog.String("record", record), slog.String("kind", b.Kind.String()),
+		slog.String("party", string(b.Party)))
+	answer := map[string]string{"record": record, "notice": filed.ID.String()}
 	if filed.Warning != "" {
 		answer["warning"] = filed.Warning
 	}
 	writeJSON(w, http.StatusOK, answer)
-}
-
-func (s *api) auditNotice(r *http.Request, b *treaty.Notice, rec *treaty.Record) {
-	what := "a notice is signed"
-	if b.End {
-		what = "the end of a notice is signed"
-	}
-	s.audit(r, what, slog.String("record", rec.ID.String()), slog.String("kind", b.Kind.String()),
-		slog.String("party", string(b.Party)))
 }
 
 // postAnswer files a government's answer. The body is the file that truceline consultation answer writes.

@@ -9,6 +9,7 @@ import (
 
 	"truceline/internal/inquiryapi"
 	"truceline/node/internal/inquiries"
+	"truceline/node/operator/internal/inquirypage"
 	"truceline/treaty"
 )
 
@@ -31,18 +32,15 @@ func onInquiry[R any](s *api, call func(context.Context, treaty.Hash) (R, error)
 		conn, deadline := http.NewResponseController(w), time.Now().Add(inquiryTimeout)
 		_, _ = conn.SetReadDeadline(deadline), conn.SetWriteDeadline(deadline) // they fail only without a connection
 		result, err := call(r.Context(), id)
-		switch {
-		case errors.Is(err, inquiries.ErrUnknown):
-			writeError(w, http.StatusNotFound, err)
-		case err != nil:
-			writeError(w, http.StatusBadRequest, err)
-		default:
-			if receipt, signed := any(result).(*inquiryapi.Receipt); signed {
-				s.audit(r, "a statement in an inquiry is signed", slog.String("path", r.URL.Path),
-					slog.String("record", receipt.Record.String()))
-			}
-			writeJSON(w, http.StatusOK, result)
+		if err != nil {
+			writeInquiryError(w, err)
+			return
 		}
+		if receipt, signed := any(result).(*inquiryapi.Receipt); signed {
+			s.audit(r, "a statement in an inquiry is signed", slog.String("path", r.URL.Path),
+				slog.String("record", receipt.Record.String()))
+		}
+		writeJSON(w, http.StatusOK, result)
 	}
 }
 
@@ -58,12 +56,43 @@ func postToInquiry[B, R any](
 	}
 }
 
-// hasUnsettledStatement reports whether this nation may have signed a statement that is not FINAL yet.
-func (s *api) hasUnsettledStatement() bool {
-	for r, err := range s.Inspector.Evidence.Outbox() {
-		if err != nil || r.Seal == nil && r.Attestation == nil && r.Incident == nil {
-			return true
+func writeInquiryError(w http.ResponseWriter, err error) {
+	if errors.Is(err, inquiries.ErrUnknown) {
+		writeError(w, http.StatusNotFound, err)
+	} else {
+		writeError(w, http.StatusBadRequest, err)
+	}
+}
+
+// earlierRequest returns the record by which the nation is joining an inquiry. Once that is ordered, the tally refuses
+// a second one.
+func (s *api) earlierRequest(_ *http.Request, inquiry treaty.Hash) (string, error) {
+	unsettled, err := s.unsettled()
+	for _, r := range unsettled {
+		if r.InquiryRequest != nil && r.InquiryID() == inquiry {
+			return r.ID.String(), nil
 		}
 	}
-	return false
+	return "", err
+}
+
+// earlierDetermination returns the record of the nation's latest determination in an inquiry.
+func (s *api) earlierDetermination(request *http.Request, inquiry treaty.Hash) (string, error) {
+	unsettled, err := s.unsettled()
+	if err != nil {
+		return "", err
+	}
+	for _, r := range unsettled {
+		if r.Determination != nil && r.InquiryID() == inquiry {
+			return r.ID.String(), nil
+		}
+	}
+	k, err := s.Inquiries.Case(request.Context(), inquiry)
+	if err != nil {
+		return "", err
+	}
+	if own := inquirypage.OwnDetermination(k); own != nil {
+		return own.Record.String(), nil
+	}
+	return "", nil
 }

@@ -163,7 +163,7 @@ paths:
   /v1/officers/{name}: {delete: {summary: Revoke an officer., security: [{operator: [administrator]}], responses: {"200": {$ref: "#/components/responses/Answer"}}}}
   /v1/audit:
     get:
-      summary: Acts and refusals, oldest first.
+      summary: Acts and refusals, oldest first. An act lists its records under signed.
       security: [{operator: [administrator]}]
       parameters:
         - {name: since, in: query, schema: {type: string, format: date-time}}

@@ -2,6 +2,7 @@ package operator
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 
@@ -116,6 +117,9 @@ func (s *api) admit(r *http.Request, c caller, p permission) *denial {
 		return nil
 	}
 	if err := t.begin(); err != nil {
+		if errors.Is(err, access.ErrFormSpent) {
+			return &denial{http.StatusConflict, err}
+		}
 		return &denial{http.StatusServiceUnavailable, fmt.Errorf("nothing was done: %w; check the node's disk", err)}
 	}
 	return nil

@@ -30,7 +30,6 @@ func TestEveryRouteHasARole(t *testing.T) {
 		"GET /{$}", "GET /healthz", "GET /inquiries/assets/{name}",
 		"GET /review/sign-in", "POST /review/sign-in", "POST /review/sign-out",
 	}
-	const auditsItself = "POST /review/{incident}" // it shows a refusal beside the form
 	s := &api{}
 	forSensors := s.sensorRoutes(true).permissions
 	for _, m := range []*router{s.routes(), s.archiveRoutes()} {
@@ -39,7 +38,7 @@ func TestEveryRouteHasARole(t *testing.T) {
 				continue
 			}
 			method, path, hasMethod := strings.Cut(pattern, " ")
-			acts := hasMethod && method != http.MethodGet && pattern != auditsItself && !slices.Contains(open, pattern)
+			acts := hasMethod && method != http.MethodGet && !slices.Contains(open, pattern)
 			operation, documented := doc.Paths[path][strings.ToLower(method)]
 			switch {
 			case !p.role.Includes(access.Read):

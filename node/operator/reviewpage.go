@@ -1,7 +1,6 @@
 package operator
 
 import (
-	"context"
 	"embed"
 	"errors"
 	"html/template"
@@ -20,21 +19,19 @@ import (
 //go:embed review
 var reviewFiles embed.FS
 
-var reviewTemplate = template.Must(template.ParseFS(reviewFiles, "review/page.html"))
+var reviewTemplate = template.Must(template.ParseFS(reviewFiles, "review/*.html"))
 
-// reviewRoutes adds the duty officer's pages: the review queue, and a page for each incident with a form for the
-// decision. They must stay below /review/, where rejectCrossOrigin admits a page's own requests.
+// reviewRoutes adds the duty officer's pages: the situation, and a page for each incident with a form for the decision.
+// They must stay below /review/, where rejectCrossOrigin admits a page's own requests.
 func (s *api) reviewRoutes(m *router) {
 	m.Handle("GET /{$}", anybody, http.RedirectHandler("/review/", http.StatusSeeOther))
 	m.handlePage("GET /review/{$}", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		s.showReviews(w, r, http.StatusOK, "")
+		s.showSituation(w, r, http.StatusOK, "")
 	}))
-	m.handlePage("GET /review/{incident}", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		s.showCase(w, r, http.StatusOK, s.newReviewPage(r))
-	}))
-	m.HandleFunc("POST /review/{$}", dutyAct, withPageHeaders(signing(s.postReturnFire)))
-	// The handler itself requires the permission dutyAct.
-	m.handlePage("POST /review/{incident}", http.HandlerFunc(s.postDecisionForm))
+	m.handlePage("GET /review/{incident}", expandingID(s.reviewPages, http.HandlerFunc(s.showCase)))
+	m.HandleFunc("POST /review/{incident}", dutyAct, signing(s.postDecisionForm))
+	m.HandleFunc("POST /review/notices/{id}", dutyAct, signing(s.unlessOutdated(s.earlierNotice, s.postNoticeForm)))
+	m.HandleFunc("GET /review/outcome", dutyOfficer, withPageHeaders(s.getFormOutcome))
 	m.HandleFunc("GET /review/{incident}/map.svg", reader, withPageHeaders(s.getCaseMap))
 	m.HandleFunc("GET /review/{incident}/recording/{seal}/{index}/{part}", reader, withPageHeaders(s.getMedia))
 }
@@ -54,53 +51,52 @@ func withPageHeaders(h http.HandlerFunc) http.HandlerFunc {
 
 func (s *api) newReviewPage(r *http.Request) *reviewPage {
 	c := trailOf(r).caller
-	p := &reviewPage{Frame: s.frame(r), Named: c.named()}
-	p.Section, p.Typed.Officer = "review", c.statedName
+	p := &reviewPage{Frame: s.frame(r), Named: c.named(), StatedName: c.statedName}
+	p.Section = "review"
 	return p
 }
 
-func (s *api) writeReview(w http.ResponseWriter, code int, p *reviewPage) {
-	p.Title, p.Screen = p.Head+" - "+p.Text("review.title"), "queue"
-	if p.Case != nil {
-		p.Screen = "review"
-	}
-	p.Send(w, code, reviewTemplate, p)
-}
-
-func (s *api) showReviews(w http.ResponseWriter, r *http.Request, code int, problem string) {
+func (s *api) showSituation(w http.ResponseWriter, r *http.Request, code int, problem string) {
 	p := s.newReviewPage(r)
-	p.Problem = problem
-	q, err := s.reviewQueue()
-	if err != nil {
+	if err := s.fillSituation(p); err != nil {
 		writeError(w, http.StatusInternalServerError, err)
 		return
 	}
-	s.fillQueue(p, &q)
-	s.fillOffers(p)
-	s.writeReview(w, code, p)
+	p.Title, p.Screen, p.Problem = p.Head, "situation", problem
+	p.Send(w, code, reviewTemplate.Lookup("situation.html"), p)
 }
 
-// showCase adds the incident or event that the request names to p, and sends the page.
-func (s *api) showCase(w http.ResponseWriter, r *http.Request, code int, p *reviewPage) {
+// showCase sends the page of the incident or event that the request names.
+func (s *api) showCase(w http.ResponseWriter, r *http.Request) {
+	p := s.newReviewPage(r)
 	incident, err := treaty.ParseHash(r.PathValue("incident"))
 	var b *inspect.Briefing
 	isEventID := false
 	if err == nil {
 		b, isEventID, err = s.briefing(incident)
 	}
+	if errors.Is(err, inspect.ErrNoIncident) { // an event's id changes with its findings
+		b, _, err = s.briefing(s.Inspector.IncidentBehind(incident))
+		isEventID = true
+	}
+	whole := isEventID || r.URL.Query().Has(wholeEvent)
+	if err == nil && whole && b.Event != nil && b.Event.Lead != b.Incident {
+		b, _, err = s.briefing(b.Event.Lead)
+	}
 	switch {
 	case errors.Is(err, inspect.ErrNoIncident):
-		s.showReviews(w, r, http.StatusNotFound, p.Text("review.settled"))
+		s.showSituation(w, r, http.StatusNotFound, p.Text("review.settled"))
 		return
 	case err != nil:
-		s.showReviews(w, r, http.StatusBadRequest, err.Error())
+		s.showSituation(w, r, http.StatusBadRequest, err.Error())
 		return
 	}
 	s.fillCase(p, b)
-	s.fillEvent(p, b, isEventID || r.URL.Query().Has(wholeEvent))
+	s.fillEvent(p, b, whole)
 	s.fillOutcome(p, b)
 	s.fillMaps(p, b)
-	s.writeReview(w, code, p)
+	p.Title, p.Screen = p.Head+" - "+p.Text("review.title"), "review"
+	p.Send(w, http.StatusOK, reviewTemplate.Lookup("case.html"), p)
 }
 
 // fillMaps adds the incident's map, for wide and for narrow screens.
@@ -151,57 +147,43 @@ func (s *api) getMedia(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(parts[part].Bytes) // the client may be gone
 }
 
-// postDecisionForm applies the submitted decision, or shows the form again with an error.
+// postDecisionForm applies the decision of a review's form. Its field `seen`, or the event's id, names the findings
+// that the page showed. The queue refuses a second decision, so the form needs no `earlier`.
 func (s *api) postDecisionForm(w http.ResponseWriter, r *http.Request) {
-	r.Body = http.MaxBytesReader(w, r.Body, 16<<10)
+	r.Body = http.MaxBytesReader(w, r.Body, maxJSONBody)
 	incident, err := treaty.ParseHash(r.PathValue("incident"))
 	if err := errors.Join(err, r.ParseForm()); err != nil {
 		writeError(w, http.StatusBadRequest, err)
 		return
 	}
-	p := s.newReviewPage(r)
-	field := func(name string) string {
-		return strings.TrimSpace(strings.NewReplacer("\r\n", "\n", "\t", " ").Replace(r.PostForm.Get(name)))
-	}
-	p.Typed.Choice, p.Typed.Officer, p.Typed.Why = field("choice"), field("officer"), field("why")
-	p.Typed.OnlyWaiting = field("further") == ""
-	d := judging.Decision{Officer: p.Typed.Officer, Why: p.Typed.Why, OnlyWaiting: p.Typed.OnlyWaiting}
-	action, finding, change := strings.Cut(p.Typed.Choice, ":")
+	field := func(name string) string { return strings.TrimSpace(r.PostForm.Get(name)) }
+	d := judging.Decision{Officer: field("officer"), Why: field("why"), OnlyWaiting: field("further") == ""}
+	action, finding, change := strings.Cut(field("choice"), ":")
 	d.Action = action
-	if change {
+	if d.Seen, err = treaty.ParseHash(field("seen")); err == nil && change {
 		err = d.Finding.UnmarshalText([]byte(finding))
 	}
-	code := http.StatusBadRequest
-	c := trailOf(r).caller
-	denied := s.admit(r, c, dutyAct)
-	switch seen, seenErr := treaty.ParseHash(field("seen")); {
-	case denied != nil && denied.status == http.StatusForbidden:
-		p.Problem, code = p.Text("review.missing.role"), denied.status
-	case denied != nil:
-		p.Problem, code = denied.err.Error(), denied.status
-	case action == "" || err != nil || seenErr != nil:
-		p.Problem = p.Text("review.missing.choice")
-	case d.Officer == "" && !c.named():
-		p.Problem = p.Text("review.missing.officer")
+	switch {
+	case action == "" || err != nil:
+		s.refuseForm(w, r, http.StatusBadRequest, "review.missing.choice")
+		return
+	case d.Officer == "" && !trailOf(r).caller.named():
+		s.refuseForm(w, r, http.StatusBadRequest, "review.missing.officer")
+		return
 	case d.Why == "" && action != "approve":
-		p.Problem = p.Text("review.missing.why")
-	default:
-		d.Seen = seen
-		ctx, cancel := context.WithTimeout(r.Context(), signTimeout)
-		defer cancel()
-		if event, err := treaty.ParseHash(field("event")); err == nil {
-			incident = event
-		}
-		_, err := s.decideByID(r.WithContext(ctx), incident, d)
-		if err == nil {
-			s.sessions().StateName(sessionSecret(r), d.Officer)
-			http.Redirect(w, r, "/review/"+p.Query+"#decided", http.StatusSeeOther)
-			return
-		}
-		p.Problem, p.Outdated = err.Error(), errors.Is(err, evidence.ErrNotFound)
-		if ctx.Err() != nil { // the signature may still come
-			code = http.StatusServiceUnavailable
-		}
+		s.refuseForm(w, r, http.StatusBadRequest, "review.missing.why")
+		return
 	}
-	s.showCase(w, r, code, p)
+	if event, err := treaty.ParseHash(field("event")); err == nil {
+		incident = event
+	}
+	switch result, err := s.decideByID(r, incident, d); {
+	case errors.Is(err, evidence.ErrNotFound): // after a 404 the listener tries the other accords
+		s.refuseForm(w, r, http.StatusNotFound, "review.outdated")
+	case err != nil:
+		writeError(w, http.StatusBadRequest, err)
+	default:
+		s.sessions().StateName(sessionSecret(r), d.Officer)
+		writeJSON(w, http.StatusOK, result)
+	}
 }

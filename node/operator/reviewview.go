@@ -1,10 +1,8 @@
 package operator
 
 import (
-	"cmp"
 	"fmt"
 	"html/template"
-	"slices"
 	"strings"
 
 	"truceline/internal/words"
@@ -19,21 +17,16 @@ import (
 	"truceline/treaty"
 )
 
-// reviewPage is the template's data, for either the review queue or one incident.
+// reviewPage is the templates' data, for either the situation or one incident.
 type reviewPage struct {
 	inquirypage.Frame
-	Head             string
-	Continuing       string
-	Offers           []offerView
-	Waiting, Settled []waitingRow
-	Decided          []decidedRow
-	Case             *caseView
-	Named            bool // the officer has a personal credential, whose name a decision gets
-	Outdated         bool // the submitted form was for a finding or an event that no longer waits
-	Typed            struct {
-		Choice, Officer, Why string
-		OnlyWaiting          bool
-	}
+	Head      string
+	Situation *situation
+	Case      *caseView
+	// Named is true if the officer has a personal credential, whose name a decision gets. StatedName is otherwise the
+	// name that the officer last gave.
+	Named      bool
+	StatedName string
 }
 
 type decidedRow struct{ ID, Query, What, Time, Officer, Why, Again string }
@@ -47,6 +40,7 @@ type caseView struct {
 	Decided                 []decidedRow
 	Queue                   string
 	Presumed, HasRecordings bool
+	IsCount                 bool // of an incursion
 	Maps                    []template.HTML
 	Means, Nations          []string
 	Grounds                 []detectionView
@@ -99,10 +93,8 @@ func (s *api) fillCase(p *reviewPage, b *inspect.Briefing) {
 		if !b.Signed {
 			c.Seen = judging.SeenOf(b.Own).String()
 			c.Key, c.Changed = c.Seen, p.Text("review.changed")
+			c.IsCount = b.Own.Incursion != nil
 			c.addChoices(t, t.Text("review.approve", words.Args{"finding": p.Head}), b.Own.Finding)
-			if b.Own.Incursion != nil { // only an inquiry can clear an incursion
-				c.Choices = slices.Delete(c.Choices, 1, len(c.Choices)-1)
-			}
 			for _, d := range b.Decisions {
 				c.Earlier = append(c.Earlier, s.decisionRow(p, inspect.DecidedEvent{Decision: d}))
 			}
@@ -114,26 +106,18 @@ func (s *api) fillCase(p *reviewPage, b *inspect.Briefing) {
 
 // fillOutcome adds what has become of the officers' decisions on a case.
 func (s *api) fillOutcome(p *reviewPage, b *inspect.Briefing) {
-	c, waits := p.Case, len(p.Case.Choices) > 0
+	c := p.Case
+	if len(c.Choices) > 0 {
+		return
+	}
 	for _, d := range b.Decisions {
-		switch {
-		case !waits:
-			c.Decided = append(c.Decided, s.decisionRow(p, inspect.DecidedEvent{Decision: d}))
-			p.Signed = append(p.Signed, fmt.Sprintf("review:%s@%d", d.Incident.Short(), d.At))
-		case d.Incident == b.Incident: // the decision is stored, and its signature is due
-			p.Unsettled = true
-		}
+		c.Decided = append(c.Decided, s.decisionRow(p, inspect.DecidedEvent{Decision: d}))
 	}
 	if b.Own == nil && len(b.Decisions) > 0 { // declined, so only the decision tells what this node found
 		p.Head = s.formatClaim(p.Words, b.Decisions[0].Found, treaty.BasisMeasured)
+		c.Reopened = p.Text("review.final")
 	}
-	if p.Outdated {
-		p.Problem = cmp.Or(c.Changed, p.Text("review.settled"))
-	}
-	if waits {
-		return
-	}
-	c.Queue = p.Text("review.title")
+	c.Queue = p.Text("situation")
 	if waiting, err := s.reviews(); err == nil && len(waiting) > 0 {
 		c.Queue = p.Words.Text("review.waiting", words.Args{"n": len(waiting)})
 	}
@@ -184,7 +168,7 @@ func (c *caseView) addChoices(t *words.Words, approve string, found treaty.Findi
 	add := func(value, text string) { c.Choices = append(c.Choices, struct{ Value, Text string }{value, text}) }
 	add("approve", approve)
 	for _, f := range []treaty.Finding{treaty.Inconclusive, treaty.NoBreach} {
-		if f != found {
+		if f != found && !c.IsCount { // only an inquiry can clear an incursion
 			add("change:"+f.String(), t.Text("review.change", words.Args{"finding": t.Text("outcome." + f.String())}))
 		}
 	}

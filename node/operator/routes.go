@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
+	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -79,6 +80,8 @@ type Config struct {
 type api struct {
 	Config
 	volatileSessions access.Sessions // serve if Config.Access is nil
+	busySubjects     sync.Map        // the paths of the forms that are being signed
+	latestBreaches   breachCache
 }
 
 // Handler returns the operator's API for a running accord. operator.yaml documents the routes.
@@ -117,12 +120,13 @@ func (s *api) routes() *router {
 	m.HandleFunc("POST /v1/inquiries", dutyAct, postToInquiry(s, "request for an inquiry", s.openInquiry))
 	m.HandleFunc("GET /v1/inquiries/{id}", reader, onInquiry(s, s.Inquiries.Case))
 	m.HandleFunc("GET /v1/inquiries/{id}/proofs", reader, onInquiry(s, s.Inquiries.Proofs))
-	m.HandleFunc("POST /v1/inquiries/{id}/join", dutyAct, onInquiry(s, s.Inquiries.Join))
+	m.HandleFunc("POST /v1/inquiries/{id}/join", dutyAct,
+		s.unlessOutdated(s.earlierRequest, onInquiry(s, s.Inquiries.Join)))
 	m.HandleFunc("POST /v1/inquiries/{id}/exhibits", dutyAct, postToInquiry(s, "exhibit", s.Inquiries.Add))
 	m.HandleFunc("POST /v1/inquiries/{id}/retractions", dutyAct, postToInquiry(s, "retraction", s.Inquiries.Retract))
 	m.HandleFunc("POST /v1/inquiries/{id}/fetch", dutyAct, postToInquiry(s, "list of exhibits", s.Inquiries.Fetch))
 	m.HandleFunc("POST /v1/inquiries/{id}/determinations", dutyAct,
-		postToInquiry(s, "determination", s.Inquiries.Determine))
+		s.unlessOutdated(s.earlierDetermination, postToInquiry(s, "determination", s.Inquiries.Determine)))
 	m.HandleFunc("GET /v1/letters", reader, s.getLetters)
 	m.HandleFunc("POST /v1/redrive", dutyAct, s.postRedrive)
 	m.HandleFunc("GET /v1/invites", dutyOfficer, s.getInvites)
@@ -137,10 +141,9 @@ func (s *api) routes() *router {
 	m.HandleFunc("DELETE /v1/officers/{name}", administratorAct, s.withStore(s.deleteOfficer))
 	m.HandleFunc("GET /v1/audit", administrator, s.withStore(s.getAudit))
 	m.handleUnguarded("GET /inquiries/assets/{name}", withPageHeaders(inquirypage.Assets().ServeHTTP))
-	m.handlePage("GET /inquiries/", inquirypage.Handler(inquirypage.Config{
+	m.handlePage("GET /inquiries/", expandingID(s.inquiryPages, inquirypage.Handler(inquirypage.Config{
 		Places: s.Places, Frame: s.frame, List: s.Inquiries.List, Case: s.Inquiries.Case, Scope: s.Inquiries.FindScope,
-		Unsettled: s.hasUnsettledStatement,
-	}))
+	})))
 	s.sessionRoutes(m)
 	s.reviewRoutes(m)
 	return m

@@ -3,6 +3,7 @@ package operator
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log"
 	"log/slog"
 	"net/http"
@@ -112,13 +113,15 @@ func (t *trail) begin() error {
 	if !t.stored() || t.actID != "" {
 		return nil
 	}
-	id, err := t.api.Access.Audit.Begin(t.entry())
-	if err != nil {
+	e := t.entry()
+	e.Form = formKey(t.request)
+	id, err := t.api.Access.Audit.Begin(e)
+	if err == nil {
+		t.actID = id
+	} else if !errors.Is(err, access.ErrFormSpent) {
 		t.api.Log.Error("an act is refused, because it cannot be audited", slog.Any("error", err))
-		return err
 	}
-	t.actID = id
-	return nil
+	return err
 }
 
 // end writes the request's result to the audit log, if `begin` has logged the request.

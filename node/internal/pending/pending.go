@@ -43,7 +43,9 @@ func Join(accord *treaty.Accord, all []*treaty.Attestation) []Event {
 
 // latestCounts removes all but the latest count of each incursion. `earlier` holds the others, oldest first, by the
 // incident of the latest.
-func latestCounts(all []*treaty.Attestation) (rest []*treaty.Attestation, earlier map[treaty.Hash][]*treaty.Attestation) {
+func latestCounts(
+	all []*treaty.Attestation,
+) (rest []*treaty.Attestation, earlier map[treaty.Hash][]*treaty.Attestation) {
 	var counts []*treaty.Attestation
 	for _, a := range all {
 		if a.Assessment.Incursion == nil {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"html/template"
 	"net/http"
-	"net/url"
 	"strings"
 
 	"truceline/internal/words"
@@ -26,10 +25,6 @@ type Frame struct {
 	// Address, if set, is the lasting address of the page. Keep begins the query of the links to other languages.
 	Address string
 	Keep    string
-	// Signed lists what the page shows of this nation's acts, each as FORM:ID. Unsettled is true if a further act may be
-	// on its way. The script learns from them the outcome of an act that the node has not answered.
-	Signed    []string
-	Unsettled bool
 }
 
 // Officer is the reader of a page.
@@ -37,16 +32,6 @@ type Officer struct {
 	Name, Role string // Name is empty if the node asks for no credential
 	MayAct     bool
 	InSession  bool // as opposed to a certificate, from which one cannot sign out
-}
-
-// Action returns the address to which a form is sent. It names the officer to whom the form is shown.
-func (f *Frame) Action() string {
-	path, _, _ := strings.Cut(f.Address, "?")
-	query := url.Values{"lang": {f.Words.Code}}
-	if f.Officer.Name != "" {
-		query.Set("as", f.Officer.Name)
-	}
-	return path + "?" + f.Keep + query.Encode()
 }
 
 // InLanguage returns the address of the page in a language.

@@ -35,11 +35,9 @@ var (
 type Config struct {
 	Places *gazetteer.List // nil means the built-in list
 	Frame  func(*http.Request) Frame
-	// Unsettled reports whether this nation may have signed a statement that the lists do not show yet.
-	Unsettled func() bool
-	List      func() ([]inquiryapi.Summary, error)
-	Case      func(context.Context, treaty.Hash) (*inquiryapi.Case, error)
-	Scope     func(verdict string, wholeEvent bool) (*inquiryapi.Scope, error)
+	List   func() ([]inquiryapi.Summary, error)
+	Case   func(context.Context, treaty.Hash) (*inquiryapi.Case, error)
+	Scope  func(verdict string, wholeEvent bool) (*inquiryapi.Scope, error)
 }
 
 // Handler returns the page. The caller must admit the request, and set the security headers.
@@ -63,11 +61,11 @@ func Assets() http.Handler {
 
 func (c *Config) serve(w http.ResponseWriter, r *http.Request) {
 	v := &view{Frame: c.Frame(r), places: c.Places}
-	v.Section, v.Unsettled = "inquiries", c.Unsettled() // before the lists, which a statement enters when it settles
+	v.Section = "inquiries"
 	if err := c.load(v, r); err != nil {
 		v.Screen, v.Problem = "problem", err.Error()
 	}
-	v.Title, v.Signed = v.Text("title"), v.ownActs()
+	v.Title = v.Text("title")
 	v.Send(w, http.StatusOK, templates().Lookup(v.Screen+".html"), v)
 }
 

@@ -55,6 +55,9 @@ func (f *Frame) Text(parts ...any) string {
 	return f.Words.Text(key)
 }
 
+// MaxText returns the limit of a signed text, in bytes.
+func (*Frame) MaxText() int { return treaty.MaxText }
+
 // Say returns one of the officers' own messages, with its arguments.
 func (f *Frame) Say(key string, args words.Args) string { return ownWords(f.Words).Text(key, args) }
 
@@ -183,27 +186,14 @@ func (v *view) Results() (results []result) {
 	return results
 }
 
-// ownActs returns the value of Frame.Signed.
-func (v *view) ownActs() (acts []string) {
-	add := func(own bool, form string, id treaty.Hash) {
-		if own {
-			acts = append(acts, form+":"+id.Short())
+// OwnDetermination returns the latest determination of the node's nation, or nil.
+func OwnDetermination(k *inquiryapi.Case) *inquiryapi.Determination {
+	for i, d := range k.Determinations {
+		if d.Nation == k.Nation {
+			return &k.Determinations[i]
 		}
 	}
-	for _, s := range v.List {
-		add(slices.Contains(s.Joined, v.Nation), "request", s.ID)
-	}
-	if v.Case == nil {
-		return acts
-	}
-	add(slices.Contains(v.Case.Joined, v.Nation), "join", v.Case.ID)
-	for _, x := range v.Case.Exhibits {
-		add(x.Nation == v.Nation, "addExhibit", x.ID)
-		add(x.Nation == v.Nation && x.Retracted, "retract", x.ID)
-	}
-	for _, d := range v.Case.Determinations {
-		add(d.Nation == v.Nation && !d.Lapsed, "determine", d.Record)
-		add(d.Nation == v.Nation && !d.Lapsed, "adopt", d.Record)
-	}
-	return acts
+	return nil
 }
+
+func (v *view) Own() *inquiryapi.Determination { return OwnDetermination(v.Case) }

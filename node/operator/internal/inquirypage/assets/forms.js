@@ -1,12 +1,14 @@
 // Turns the officer's forms into requests. Each form runs the action that has its name.
 // A form that needs this script has method="dialog", so that the browser does not send it before the script has loaded.
 
-import { fileURL, loadPage, post, SignedOut, Unanswered, upload } from "./api.js";
-import { lastSigned, refresh, updates } from "./live.js";
+import { fileURL, loadPage, post, SignedOut, upload } from "./api.js";
+import { restoreDraft } from "./drafts.js";
+import { refresh } from "./live.js";
+import { sign } from "./signing.js";
 import { tell } from "./update.js";
 
 const texts = document.getElementById("main").dataset;
-const inquiry = `inquiries/${location.pathname.split("/").pop()}`;
+const inquiry = `v1/inquiries/${location.pathname.split("/").pop()}`;
 let uploaded;
 
 // utc reads a datetime-local field as UTC, whatever the browser's zone.
@@ -31,9 +33,16 @@ function values(form) {
   return Object.fromEntries(fields.filter(([, value]) => value));
 }
 
-async function sign(path, body) {
-  const receipt = await post(`${inquiry}/${path}`, body);
+async function signInInquiry(form, path, body, earlier) {
+  const receipt = await sign(form, `${inquiry}/${path}`, body, earlier);
   return [receipt.final ? texts.signed : texts.pending, ...receipt.notes ?? []].join(" ");
+}
+
+// signDetermination asks for a confirmation, which names the nation's determination that this one would replace.
+function signDetermination(form, body, conclusion) {
+  const { textContent, dataset: { record = "" } } = document.getElementById("earlier");
+  return confirm([texts.confirm, ...conclusion, textContent.trim()].join("\n")) &&
+    signInInquiry(form, "determinations", { ...body, ...overlaps() }, record);
 }
 
 // overlaps returns the officer's answers on whether other verdicts and inquiries concern the same act.
@@ -44,8 +53,8 @@ function overlaps() {
 }
 
 // readPage is like loadPage, but throws the problem that the page reports.
-async function readPage(address, options) {
-  const page = await loadPage(address, options);
+async function readPage(address) {
+  const page = await loadPage(address);
   const problem = page.getElementById("wrong");
   if (problem) throw new Error(problem.textContent);
   return page;
@@ -71,8 +80,16 @@ async function showScope(form) {
 // An action may return a message for the officer.
 const actions = {
   async review(form, fields) {
-    await readPage(form.action, { method: "POST", body: new URLSearchParams(fields) });
+    await sign(form, `review/${location.pathname.split("/").pop()}`, new URLSearchParams(fields));
     return texts.decided;
+  },
+
+  async notice(form) {
+    const { notice, earlier, end } = form.dataset;
+    const lines = [form.querySelector("button"), ...form.closest("article").querySelectorAll("[data-confirm]")];
+    if (!confirm(lines.map((line) => line.textContent).join("\n\n"))) return "";
+    await sign(form, `review/notices/${notice}`, { end: end !== undefined }, earlier);
+    return `${lines[1].textContent}. ${texts.noticeSigned}`;
   },
 
   async request(form, { question, verdict, event, place, radius, from, until }) {
@@ -81,16 +98,16 @@ const actions = {
     const subject = verdict
       ? { verdict: seen.verdict, event: Boolean(event) }
       : { area: { centre: position(place), radius_m: Math.round(radius * 1000) }, from: utc(from), until: utc(until) };
-    const receipt = await post("inquiries", { question, ...subject });
+    const receipt = await sign(form, "v1/inquiries", { question, ...subject });
     if (!receipt.final) return texts.pending;
     location.assign(receipt.inquiry + location.search);
     return texts.signed;
   },
 
-  join: () => sign("join"),
+  join: (form) => signInInquiry(form, "join", undefined, ""),
 
   async addExhibit(form, { kind, producer, time, place, custody, original }) {
-    const message = await sign("exhibits", {
+    const message = await signInInquiry(form, "exhibits", {
       ...uploaded, kind, producer, from: utc(time), position: position(place), derived_from: all(form, "originals"),
       held_by: custody?.split("\n"), original: Boolean(original),
     });
@@ -99,7 +116,7 @@ const actions = {
     return message;
   },
 
-  retract: ({ dataset }, { reason }) => sign("retractions", { exhibit: dataset.exhibit, reason }),
+  retract: (form, { reason }) => signInInquiry(form, "retractions", { exhibit: form.dataset.exhibit, reason }),
 
   async fetchFiles(form) {
     const states = await post(`${inquiry}/fetch`, { exhibits: all(form, "exhibits") });
@@ -118,18 +135,15 @@ const actions = {
   determine(form, { time, place, ground, ended, ...fields }) {
     const [occupied, polygon] = ground?.split("/") ?? [];
     const body = {
-      ...fields, ...overlaps(), time: utc(time), position: position(place), exhibits: all(form, "exhibits"),
+      ...fields, time: utc(time), position: position(place), exhibits: all(form, "exhibits"),
       occupied, polygon: polygon && Number(polygon), ended_at: utc(ended),
     };
     const conclusion = ["finding", "party", "clause", "ground"].filter((name) => values(form)[name])
       .map((name) => form.elements[name].selectedOptions[0].text);
-    return confirm([texts.confirm, ...conclusion].join("\n")) && sign("determinations", body);
+    return signDetermination(form, body, conclusion);
   },
 
-  adopt({ dataset }) {
-    const body = { adopt: dataset.record, ...overlaps() };
-    return confirm(`${texts.confirm}\n${dataset.conclusion}`) && sign("determinations", body);
-  },
+  adopt: (form) => signDetermination(form, { adopt: form.dataset.record }, [form.dataset.conclusion]),
 };
 
 // describeFile uploads the chosen file, and shows what it discloses before the officer can file it.
@@ -154,42 +168,23 @@ async function describeFile(form) {
   details.disabled = false;
 }
 
-// The actions that sign nothing.
-const harmless = [actions.fetchFiles, actions.download, describeFile];
-
-// awaitOutcome tells the officer what became of an act that the node did not answer. `before` lists the nation's acts
-// that the page showed until then. It watches until the act appears, or the form is sent again.
-function awaitOutcome(form, before) {
-  const kind = form.getAttribute("name");
-  const doubt = form.dataset.doubtful = String(performance.now());
-  tell(form, texts.unanswered, true);
-  updates.addEventListener("page", function look() {
-    const { acts, unsettled } = lastSigned();
-    const done = acts.some((act) => act.startsWith(`${kind}:`) && !before.includes(act));
-    if (done || form.dataset.doubtful !== doubt) updates.removeEventListener("page", look);
-    if (form.dataset.doubtful !== doubt) return;
-    if (!done) return tell(form, unsettled ? texts.unanswered : texts.unsigned, true);
-    delete form.dataset.edited;
-    tell(form, kind === "review" ? texts.decided : texts.signed);
-  });
-}
-
 async function run(form, action) {
   const controls = form.querySelectorAll("button, [type=file]");
-  const { acts } = lastSigned();
+  const focused = document.activeElement;
   tell(form, "");
-  delete form.dataset.doubtful;
   form.dataset.busy = "";
   for (const control of controls) control.disabled = true;
   let signedOut = false;
   try {
     const message = await action(form, values(form));
-    if (message) delete form.dataset.edited;
+    if (message) {
+      delete form.dataset.edited;
+      form.dataset.done = "";
+    }
     tell(form, message || "");
   } catch (error) {
     signedOut = error instanceof SignedOut;
-    if (error instanceof Unanswered && !harmless.includes(action)) awaitOutcome(form, acts);
-    else tell(form, signedOut ? texts.signedOut : error.message, true);
+    tell(form, signedOut ? texts.signedOut : error.message, true);
   }
   await refresh();
   if (signedOut && !form.isConnected && !document.getElementById("wrong")) {
@@ -197,7 +192,12 @@ async function run(form, action) {
     document.getElementById("main").prepend(Object.assign(note, { textContent: texts.signedOut }));
   }
   delete form.dataset.busy;
+  delete form.dataset.doubtful;
   for (const control of controls) control.disabled = false;
+  if (document.activeElement === document.body) { // a control loses the focus when it is disabled or removed
+    const output = Object.assign(form.querySelector("output"), { tabIndex: -1 });
+    (focused.isConnected ? focused : output).focus();
+  }
 }
 
 document.addEventListener("submit", (event) => {
@@ -207,18 +207,32 @@ document.addEventListener("submit", (event) => {
   if (!event.target.classList.contains("retired")) run(event.target, action);
 });
 
-document.addEventListener("input", ({ target: { form, name } }) => {
-  if (form) form.dataset.edited = "";
+// noteEdit marks a form as edited, and checks the length of a text. The limit is in bytes, unlike maxlength.
+function noteEdit(field) {
+  const { form } = field;
+  form.dataset.edited = "";
+  delete form.dataset.done;
+  if (field.type !== "textarea") return;
+  const bytes = new Blob([field.value.trim()]).size;
+  const problem = bytes > Number(texts.maxText) ? `${texts.tooLong} ${bytes} / ${texts.maxText}` : "";
+  if (problem || field.validity.customError) tell(form, problem, true);
+  field.setCustomValidity(problem);
+}
+
+document.addEventListener("input", ({ target, target: { form, name } }) => {
+  if (form) noteEdit(target);
   // An incomplete id is no error yet. Submitting the form reports it.
   if (name === "verdict" || name === "event") showScope(form).catch(() => {});
 });
 
-document.addEventListener("change", ({ target: { form, type } }) => {
+document.addEventListener("change", ({ target, target: { form, type } }) => {
   if (!form) return;
-  form.dataset.edited = "";
+  noteEdit(target);
   if (type === "file") run(form, describeFile);
   for (const part of form.querySelectorAll("[data-when]")) {
     const [name, value] = part.dataset.when.split("=");
     part.disabled = form.elements[name].value !== value;
   }
 });
+
+restoreDraft();

@@ -7,7 +7,6 @@ import { replace } from "./update.js";
 const refreshMs = 3000;
 const photographs = new Map();
 let shown = versions(document);
-let signed = signedActs(document);
 let requested = 0;
 let applied = 0;
 
@@ -15,16 +14,6 @@ function versions(page) {
   const parts = [...page.querySelectorAll("[data-live]")];
   return new Map(parts.map((part) => [part.id, part.dataset.live || part.outerHTML]));
 }
-
-// signedActs returns what a page shows of this nation's acts.
-function signedActs({ body }) {
-  return { acts: body.dataset.signed.split(" "), unsettled: "unsettled" in body.dataset };
-}
-
-export const lastSigned = () => signed;
-
-// `updates` fires "page" after each answer of the node.
-export const updates = new EventTarget();
 
 async function showPhotograph(image) {
   const { file, type } = image.dataset;
@@ -69,10 +58,8 @@ export async function refresh() {
     }
   }
   shown = latest;
-  signed = signedActs(page);
   document.querySelectorAll("img[data-file]:not([src])").forEach(showPhotograph);
   document.title = page.title;
-  updates.dispatchEvent(new Event("page"));
 }
 
 // The sign-in form is not polled, because a revoked credential would fill the audit log.

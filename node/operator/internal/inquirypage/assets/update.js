@@ -18,7 +18,7 @@ export function tell(form, text, isProblem = false) {
 // retire turns a form that no longer applies into a note.
 function retire(form) {
   if (!form.classList.contains("retired") && "edited" in form.dataset && !("busy" in form.dataset)) {
-    if (!("doubtful" in form.dataset)) tell(form, texts().retired, true);
+    tell(form, texts().retired, true);
     for (const text of form.querySelectorAll("textarea")) {
       text.readOnly = true;
       text.parentElement.classList.toggle("kept", text.value !== "");
@@ -35,7 +35,9 @@ function carryForms(old, fresh) {
   for (const form of [...old.querySelectorAll("form")]) {
     const kin = form.classList.contains("retired") ? [] : offered.filter((other) => sameKind(form, other));
     const twin = kin.find((other) => other.dataset.key === form.dataset.key);
-    const successor = !twin && kin.find((other) => other.dataset.changed);
+    // A form that was sent stays, to show its own outcome.
+    const successor = !twin && !("doubtful" in form.dataset || "done" in form.dataset) &&
+      kin.find((other) => other.dataset.changed);
     if (successor) { // the officer must choose again, but need not type again
       for (const text of form.querySelectorAll("textarea, [name=officer]")) successor.elements[text.name].value = text.value;
       successor.dataset.edited = "";
@@ -79,7 +81,8 @@ export function replace(old, fresh) {
   if (opened.length === closed.length) opened.forEach(({ open }, i) => { closed[i].open = open; });
   carryForms(old, fresh);
   old.replaceWith(fresh);
-  const same = (other) => other === focused || other.outerHTML === focused.outerHTML;
+  // A form's control keeps the focus only itself, because another form may have one that looks the same.
+  const same = (other) => other === focused || !focused.form && other.outerHTML === focused.outerHTML;
   if (focused) [...fresh.querySelectorAll(focused.tagName)].find(same)?.focus({ preventScroll: true });
   return true;
 }
