@@ -160,6 +160,9 @@ func (s *api) addBreaches(p *reviewPage, st *status.Status, m *report.Overview) 
 			Head: public.Title, About: s.whenAndWhere(p.Words, e.Time, v.Position) + " \u00b7 " + e.Lead.Short(),
 			Lines: []string{public.Story}, Warning: public.Corrected,
 		}
+		if public.Unsourced {
+			r.Warning = p.Words.Text("corrected.unsourced")
+		}
 		if v.Outcome == treaty.Breach {
 			r.Do, r.gravity = p.Text("do.breach"), recentBreach
 			m.Marks = append(m.Marks, report.Mark{Position: v.Position, Party: s.Net.Accord.Party(v.Party)})
