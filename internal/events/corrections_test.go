@@ -227,3 +227,35 @@ func TestWithdrawnStrikeKeepsItsOwnToll(t *testing.T) {
 		t.Errorf("7 died, and the totals confirm %d", h.Confirmed.Killed)
 	}
 }
+
+// The sensors misjudge a barrage's first round, and amend that seconds later. Would catch a toll that follows the
+// discarded verdict, so that the dead lie at the gun, or count twice after a withdrawal.
+func TestMisjudgedRoundKeepsTheTollAtTheImpacts(t *testing.T) {
+	t.Parallel()
+	for mistake, misjudge := range map[string]func(*treaty.Verdict){
+		"class": func(v *treaty.Verdict) { v.Class = treaty.ClassSmallArms },
+		"party": func(v *treaty.Verdict) { v.Party = "B" },
+	} {
+		for _, under := range [][]string{{"amended"}, {"amended", "i1"}} {
+			for _, withdrawn := range [][]string{nil, {"amended"}, {"amended", "g1", "g2"}} {
+				var n night
+				n.barrage(3)
+				misjudge(n.judged[0].Verdict)
+				n.gun("amended", 0, 6, "A").Amends = idOf("g0")
+				for _, name := range under {
+					n.confirmDead(name, 2)
+				}
+				n.correct(true, withdrawn...)
+				list := Join(n.judged)
+				atGun := slices.ContainsFunc(list, func(e Event) bool {
+					at, _ := e.PlaceHit()
+					return e.Harm != nil && at != n.judged[1].Verdict.Position
+				})
+				if killed := Count(twoParties, list).Harm.Confirmed.Killed; killed != 2 || atGun {
+					t.Errorf("wrong %s, reports under %v: %d dead, at the gun %t, in %s", mistake, under, killed, atGun,
+						describe(list))
+				}
+			}
+		}
+	}
+}

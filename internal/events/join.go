@@ -14,23 +14,36 @@ import (
 func Join(judged []Judged) []Event {
 	members := mergeTwins(standingMembers(judged), haveOneOrigin)
 	originals := originalsOf(members)
-	list := joinWithCorrections(members, currentMethod).listWithTolls()
-	if originals != nil {
-		before := joinWithCorrections(originals, currentMethod)
-		before.shareCorrections(list)
-		keepTolls(list, before.listWithTolls())
+	now := joinWithCorrections(members, currentMethod)
+	if originals == nil {
+		return now.listWithTolls()
 	}
+	before := joinWithCorrections(originals, currentMethod)
+	before.adoptOccurrences(now)
+	list := now.listWithTolls()
+	before.shareCorrections(list)
+	keepTolls(list, before.listWithTolls())
 	return list
 }
 
-// listWithTolls is like list, but first links the occurrences that may have the same victims.
+// listWithTolls is like list, but first links the occurrences that may have the same victims. An event without impacts
+// of its own has its toll at those of its occurrence.
 func (g *groups) listWithTolls() []Event {
+	unlinked := forest{g.members, slices.Clone(g.occurrences.parent)}
 	g.linkAreas()
 	g.linkBatteries()
-	list := g.list()
+	list, hits := g.list(), map[int]*End{}
+	for i := range list {
+		if e := &list[i]; e.Hit != nil {
+			hits[unlinked.leadOf(g.at[e.Lead])] = e.Hit
+		}
+	}
 	for i := range list {
 		if e := &list[i]; e.reported != nil {
 			at, known := e.PlaceHit()
+			if hit := hits[unlinked.leadOf(g.at[e.Lead])]; hit != nil && !known {
+				at, known = hit.Position, true
+			}
 			e.HarmAt, e.Background.HarmAtOrigin = &at, !known
 		}
 	}

@@ -49,6 +49,15 @@ func originalsOf(members []*Member) []*Member {
 	return originals
 }
 
+// adoptOccurrences also links the acts that belong to one occurrence now. A verdict that the sensors have since amended
+// may have parted a round from its barrage, whose victims would then count twice.
+func (g *groups) adoptOccurrences(now *groups) {
+	rootOf := func(m *Member) int { return g.occurrences.leadOf(g.at[m.ID]) }
+	for i, m := range now.members {
+		g.occurrences.parent[rootOf(m)] = rootOf(now.members[now.occurrences.leadOf(i)])
+	}
+}
+
 // keepTolls replaces the tolls of the events by those of the original events.
 func keepTolls(list, originals []Event) {
 	eventOf := map[treaty.Hash]*Event{}
