@@ -2,6 +2,7 @@ package cli_test
 
 import (
 	"encoding/csv"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"regexp"
@@ -11,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/events"
 	"truceline/internal/standing"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -251,4 +253,28 @@ func (a answer) harm() []string {
 	}
 	slices.Sort(tolls)
 	return slices.Compact(tolls)
+}
+
+// The sensors confirm a round, and the nations then withdraw it. Would catch a reader that counts the round once for
+// each of its verdicts.
+func TestConfirmedRoundIsCorrectedOnce(t *testing.T) {
+	s := newShelling(t)
+	first := &s.rounds[0]
+	s.attest(&first.Assessment, first.Verdict.Incident)
+	first.ID, first.Verdict = s.lastVerdict()
+	s.change(standing.Withdrawn, 1)
+	const once = "was responsible for 1 round"
+	for _, args := range []string{"list", "list --party A", "list --barrages", "show " + first.ID.String()} {
+		text := exits(t, 0, strings.Fields("verdict "+args+" --from "+s.node)...)
+		if strings.Count(strings.Join(strings.Fields(text), " "), once) != 1 {
+			t.Errorf("verdict %s does not say once that A %s:\n%s", args, once, text)
+		}
+	}
+	for _, address := range []string{"/v1/barrages", "/v1/consultations/" + s.consultation.String()} {
+		var got struct{ Corrections []events.Correction }
+		must(0, json.Unmarshal([]byte(s.get(address)), &got))
+		if len(got.Corrections) != 1 || got.Corrections[0].Size.Rounds != 1 {
+			t.Errorf("%s has the corrections %+v", address, got.Corrections)
+		}
+	}
 }

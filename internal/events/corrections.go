@@ -127,7 +127,14 @@ func CorrectionsOf(findings ...standing.Result) (list []Correction) {
 		return cmp.Or(cmp.Compare(a.Later.Verdict.LedgerTime, b.Later.Verdict.LedgerTime), treaty.CompareHash(a.ID, b.ID))
 	})
 	var acts [][]*Member
+	counted := map[Correction]bool{}
 	for _, r := range fallen {
+		// A breach and the verdict that confirms it concern one act, and fall by the same verdict.
+		act := Correction{Party: r.Verdict.Party, By: r.Later.ID}
+		if counted[act] {
+			continue
+		}
+		counted[act] = true
 		i := slices.IndexFunc(list, func(c Correction) bool { return c.Party == r.Verdict.Party && c.Change == r.Change })
 		if i < 0 {
 			i, list, acts = len(list), append(list, Correction{}), append(acts, nil)

@@ -138,7 +138,13 @@ func LatestFirst(all []events.Correction) []events.Correction {
 
 // SumCorrections leaves one correction for each party and kind of change: the latest, with the size of all.
 func SumCorrections(all []events.Correction) (sums []events.Correction) {
+	counted := map[events.Correction]bool{}
 	for _, c := range LatestFirst(all) {
+		act := events.Correction{Party: c.Party, By: c.By} // each confirmation of a breach has the same
+		if counted[act] {
+			continue
+		}
+		counted[act] = true
 		i := slices.IndexFunc(sums, func(s events.Correction) bool { return s.Party == c.Party && s.Change == c.Change })
 		if i < 0 {
 			sums = append(sums, c)

@@ -14,10 +14,11 @@ import (
 	"truceline/treaty"
 )
 
-// correctionsBy returns what has become of the breach that v supersedes, if that breach has fallen.
+// correctionsBy returns what has become of the breach that v supersedes, if that breach has fallen. A verdict that
+// confirms the breach has that correction as its own.
 func (r *Reader) correctionsBy(v *treaty.Verdict) ([]events.Correction, error) {
 	earlier, err := r.Predecessor(v)
-	if earlier == nil || earlier.Outcome != treaty.Breach {
+	if earlier == nil || earlier.Outcome != treaty.Breach || standing.ChangeBy(earlier, v) == standing.Confirmed {
 		return nil, err
 	}
 	result, err := standing.Of(r.Index, standing.Entry{ID: v.Amends, Verdict: earlier})
