@@ -278,3 +278,21 @@ func TestConfirmedRoundIsCorrectedOnce(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a page that drops a correction because another event is nearer to the alleged place.
+func TestAllegationNamesTheCorrectionOfAnotherEvent(t *testing.T) {
+	t.Parallel()
+	s := newShelling(t)
+	s.later(15 * time.Minute)
+	s.attest(&treaty.Assessment{
+		Finding: treaty.Inconclusive, Class: treaty.ClassImpact, Time: s.at, Control: treaty.PartyOdds{A: treaty.Certain},
+		Position: treaty.Position{LatE7: 480_600_000, LonE7: 379_000_000}, Reasons: []treaty.Reason{treaty.ReasonOwnerUnknown},
+	}, treaty.Hash{})
+	s.change(standing.Withdrawn, len(s.rounds))
+	for _, place := range []string{"48.06,37.9", "48.03,37.9"} {
+		page := s.get("/allegation?place=" + place + "&day=" + midnight.Date())
+		if n := strings.Count(page, "have withdrawn their finding"); n != 1 {
+			t.Errorf("the answer for %s names the correction %d times:\n%s", place, n, page)
+		}
+	}
+}

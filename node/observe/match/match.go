@@ -129,10 +129,14 @@ func (m *Matcher) Period(a *Allegation) (first, last treaty.Time) {
 // counts.
 func (m *Matcher) Answer(a *Allegation, lists ...[]events.Event) Answer {
 	var answers []Answer
+	var corrections []events.Correction
 	for _, namesakes := range a.byMention() {
-		answers = append(answers, m.answerAtAll(a, namesakes, lists))
+		answer := m.answerAtAll(a, namesakes, lists)
+		answers, corrections = append(answers, answer), append(corrections, answer.Corrections...)
 	}
-	return slices.MinFunc(answers, func(x, y Answer) int { return x.Result.rank() - y.Result.rank() })
+	best := slices.MinFunc(answers, func(x, y Answer) int { return x.Result.rank() - y.Result.rank() })
+	best.Corrections = report.LatestFirst(corrections)
+	return best
 }
 
 func (m *Matcher) answerAtAll(a *Allegation, namesakes []Place, lists [][]events.Event) Answer {
@@ -140,8 +144,9 @@ func (m *Matcher) answerAtAll(a *Allegation, namesakes []Place, lists [][]events
 	for _, p := range namesakes[1:] {
 		other := m.answerAt(a, p.Position, lists)
 		if other.Result != answer.Result || other.ID != answer.ID {
-			return Answer{Result: Ambiguous}
+			answer = Answer{Result: Ambiguous, Corrections: answer.Corrections}
 		}
+		answer.Corrections = append(answer.Corrections, other.Corrections...)
 	}
 	return answer
 }

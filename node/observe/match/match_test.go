@@ -179,3 +179,30 @@ func TestSeveralPlaces(t *testing.T) {
 		}
 	}
 }
+
+// Would catch an answer that names only the corrections at the first of several places.
+func TestCorrectionsOfAllPlaces(t *testing.T) {
+	t.Parallel()
+	net, noon := treatytest.New(4).Net, treatytest.Founded.Add(12*time.Hour)
+	other, hit := svgmap.Degrees(48.02, 37.5), svgmap.Degrees(48.02, 38)
+	breach := treaty.Verdict{
+		Outcome: treaty.Breach, Party: "B", Class: treaty.ClassArtillery, Time: noon, Position: hit, Attesters: net.Nations(),
+	}
+	withdrawal := breach
+	withdrawal.Outcome, withdrawal.Party, withdrawal.Withdrawn = treaty.Inconclusive, "", true
+	withdrawal.Amends, withdrawal.LedgerTime = treaty.Hash{1}, noon
+	blast := treaty.Verdict{
+		Outcome: treaty.Inconclusive, Class: treaty.ClassImpact, Time: noon, Position: other, Attesters: net.Nations(),
+	}
+	list := events.Join([]events.Judged{
+		{ID: treaty.Hash{1}, Verdict: &breach},
+		{ID: treaty.Hash{2}, Verdict: &withdrawal},
+		{ID: treaty.Hash{3}, Verdict: &blast},
+	})
+	for mention := range 2 { // a namesake, and a second place
+		places := []Place{{Position: other}, {Position: hit, mention: mention}}
+		if got := New(net).Answer(&Allegation{From: noon, Until: noon, Places: places}, list); len(got.Corrections) != 1 {
+			t.Errorf("mention %d: %q has the corrections %+v", mention, got.Result, got.Corrections)
+		}
+	}
+}

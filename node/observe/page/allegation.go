@@ -3,8 +3,10 @@ package page
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"truceline/internal/events"
 	"truceline/node/observe/match"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
@@ -50,6 +52,7 @@ func (b *Builder) Allegation(r *Request) (*Page, error) {
 	for _, note := range alleged.Notes {
 		s.Notes = append(s.Notes, report.Capital(note.Text(r.Lang))+".")
 	}
+	s.Corrections = slices.Clone(answer.Corrections)
 	for _, id := range []treaty.Hash{answer.Event, answer.Nearby} {
 		if id.IsZero() {
 			continue
@@ -60,6 +63,9 @@ func (b *Builder) Allegation(r *Request) (*Page, error) {
 		}
 		if shown := report.LatestOf(r.Lang, s.l.accord, b.Places, &e); id == answer.Event {
 			s.Events = append(s.Events, shown)
+			s.Corrections = slices.DeleteFunc(s.Corrections, func(c events.Correction) bool {
+				return slices.Contains(e.Corrections, c)
+			})
 		} else {
 			s.Nearby = &shown
 		}

@@ -72,6 +72,8 @@ type search struct {
 	Nearby   *report.Latest // see view.Match
 	Compared []string       // the settlements that an allegation was taken to mean
 	Notes    []string       // the assumptions behind Compared
+
+	Corrections []events.Correction // those of Match that Events do not show
 }
 
 func (s *search) page(title string) (*Page, error) {
