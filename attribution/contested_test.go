@@ -138,30 +138,52 @@ func TestFramingIsLeftToTheTally(t *testing.T) {
 	}
 }
 
+// reportedGun returns terms that ban guns, and a world in which a patrol of each nation reports one.
+func reportedGun(t *testing.T, gun ground.Vec, allowsDefence bool) (*Judge, *worldtest.World) {
+	j := newJudge(t, 7, func(a *treaty.Accord) {
+		a.Policy.Rules = 2
+		a.Clauses = append(a.Clauses, treaty.Clause{
+			ID: "2", Text: "No guns.", Act: treaty.ActPresence, Severity: 3, From: a.Founded,
+			Classes: []treaty.EventClass{treaty.ClassArtillery},
+		})
+		if allowsDefence {
+			a.Clauses[0].Exceptions = []treaty.Exception{{Kind: treaty.ExceptAirDefence}}
+		}
+	})
+	w := worldtest.New(5, 7, 7, 2000, 1000)
+	for i := range w.At {
+		d := w.Base(i, 300)
+		d.Sensor, d.Modality, d.Location = "patrol", treaty.ModalityHuman, w.Location(gun, 20)
+		d.Class, d.NotFiring = treaty.ClassArtillery, true
+		w.Add(w.Nation(i), d)
+	}
+	return j, w
+}
+
+// Would catch one nation that gets the defender accused of an intruder's gun, by naming a radar as its report's source.
+func TestReportedGunNearIncursion(t *testing.T) {
+	t.Parallel()
+	for _, m := range []treaty.Modality{
+		treaty.ModalityHuman, treaty.ModalityRadar, treaty.ModalityWeaponRadar, treaty.ModalityAcoustic,
+	} {
+		j, w := reportedGun(t, ground.Vec{0, 1500, 0}, true)
+		w.Evidence[0].Detection.Modality = m
+		a := only(t, j, w)
+		raid := underRules6(treaty.Incursion{Vehicles: 4}, time.Hour, a.Time, w.Frame.Position(ground.Vec{}))
+		if a.Party != "A" || !IsContested(treaty.Contests{raid}, &a) {
+			t.Errorf("%s: %s by %q from %v is not set aside", m, a.Finding, a.Party, a.Modalities)
+		}
+	}
+}
+
 // A lorry of B drives from B's trench to a gun in B's withdrawal zone, which patrols then report. Would catch a party
 // that excuses its gun that way, and terms that forbid every shot losing their protection against a true intruder.
 func TestLorryAtReportedGun(t *testing.T) {
 	t.Parallel()
 	gun := ground.Vec{0, -1500, 0}
 	for allowsDefence, accused := range map[bool]treaty.Party{true: "B", false: ""} {
-		j := newJudge(t, 7, func(a *treaty.Accord) {
-			a.Policy.Rules = 2
-			a.Clauses = append(a.Clauses, treaty.Clause{
-				ID: "2", Text: "No guns.", Act: treaty.ActPresence, Severity: 3, From: a.Founded,
-				Classes: []treaty.EventClass{treaty.ClassArtillery},
-			})
-			if allowsDefence {
-				a.Clauses[0].Exceptions = []treaty.Exception{{Kind: treaty.ExceptAirDefence}}
-			}
-		})
-		w := worldtest.New(5, 7, 7, 2000, 1000)
+		j, w := reportedGun(t, gun, allowsDefence)
 		plotted(w, 7, treaty.ClassVehicle, ground.Vec{0, -700, 0}, gun, 100, 180)
-		for i := range w.At {
-			d := w.Base(i, 300)
-			d.Sensor, d.Modality, d.Location = "patrol", treaty.ModalityHuman, w.Location(gun, 20)
-			d.Class, d.NotFiring = treaty.ClassArtillery, true
-			w.Add(w.Nation(i), d)
-		}
 		if a := only(t, j, w); a.Party != accused || a.Class != treaty.ClassArtillery {
 			t.Errorf("air defence allowed: %t: %s by %q, %s, %v", allowsDefence, a.Finding, a.Party, a.Class, a.Reasons)
 		}

@@ -33,9 +33,6 @@ func IsContested(contests treaty.Contests, a *treaty.Assessment) bool {
 // mayBeIntruders reports whether a small group may have committed a breach: the fire of a weapon that may be a mortar
 // or lighter, or the presence of a gun that patrols report. Patrols cannot report markings.
 func mayBeIntruders(a *treaty.Assessment) bool {
-	sensesFire := func(m treaty.Modality) bool {
-		return m == treaty.ModalityAcoustic || m == treaty.ModalityWeaponRadar || m == treaty.ModalityRadar
-	}
 	switch a.Class {
 	case treaty.ClassSmallArms, treaty.ClassMortar, treaty.ClassLaunch, treaty.ClassUndetermined:
 		return a.Flight == nil
@@ -43,6 +40,11 @@ func mayBeIntruders(a *treaty.Assessment) bool {
 		return a.Flight == nil && !slices.ContainsFunc(a.Modalities, sensesFire)
 	}
 	return false
+}
+
+// sensesFire reports whether a kind of sensor detects a gun only when it fires.
+func sensesFire(m treaty.Modality) bool {
+	return m == treaty.ModalityAcoustic || m == treaty.ModalityWeaponRadar || m == treaty.ModalityRadar
 }
 
 // spareDefender makes a BREACH INCONCLUSIVE if it accuses an invaded party of an act on contested ground, or of fire

@@ -36,7 +36,12 @@ func (j *Judge) assessSeen(s *Scene, e *event.Event, docket *treaty.Docket, c *C
 	why := map[treaty.Reason]bool{}
 	for i := range g.Acts {
 		if act := &g.Acts[i]; act.Sealed {
-			a.Contributors, a.Modalities = append(a.Contributors, act.Nation), append(a.Modalities, act.Modality())
+			modality := act.Modality()
+			// One nation's label must not make a reported gun pass for one that fired (see mayBeIntruders).
+			if g.Reported() && sensesFire(modality) {
+				modality = treaty.ModalityHuman
+			}
+			a.Contributors, a.Modalities = append(a.Contributors, act.Nation), append(a.Modalities, modality)
 		}
 	}
 	slices.Sort(a.Contributors)
