@@ -78,6 +78,9 @@ func (j *Judge) chooseCharge(c *outcome, charges []treaty.Charge, happened float
 			continue
 		}
 		sum.add(ch, happened)
+		if (ch.Exempt + ch.Claimed).Float() > noBreachBelow {
+			c.excused++
+		}
 		class := ch.Class.Float()
 		for party := range ch.Place {
 			place := ch.Place[party].Float()

@@ -70,7 +70,9 @@ type ruling struct {
 
 func (q *examination) suspect(base *outcome, shot *event.Event) *suspectedFire {
 	f := &suspectedFire{examination: q, base: base, shot: shot}
-	f.asDefence = memo.Once(func() *outcome { return new(q.judgeShot(base.shot, premise{airDefence: true})) })
+	f.asDefence = memo.Once(func() *outcome {
+		return new(q.judgeShot(base.shot, premise{airDefence: true, landing: base.landing}))
+	})
 	f.isForbidden = memo.Once(func() bool {
 		return f.asDefence().finding == treaty.Breach && q.excludesDefence(base, shot)
 	})

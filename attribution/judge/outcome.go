@@ -27,6 +27,7 @@ type outcome struct {
 	class      treaty.EventClass
 
 	mayHaveLanded bool // the blast may be an impact: nothing proves outgoing fire
+	excused       int  // the number of clauses from which an exception may excuse the shot
 
 	premise // under which the event was judged
 }

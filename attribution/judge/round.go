@@ -16,7 +16,9 @@ import (
 // nothing is known of the round.
 func (q *examination) followRound(base outcome, shot *event.Event) outcome {
 	hasNotices := len(q.docket.Filings)+len(q.docket.Carried) > 0
-	if !isHeavy(&base) || !hasNotices && q.judge.rules.Sites().IsEmpty() {
+	// Radars may track a round whose launch sounds like no heavy weapon's.
+	hasRound := isHeavy(&base) || len(base.shot.Tracks()) > 0
+	if !hasRound || !hasNotices && q.judge.rules.Sites().IsEmpty() {
 		return base
 	}
 	missed, open := q.sitesInReach()
@@ -57,8 +59,9 @@ func (q *examination) followRound(base outcome, shot *event.Event) outcome {
 	return c
 }
 
+// sameCharge also compares the excuses, because the breach of a graver clause hides that a notice covers the shot.
 func sameCharge(a, b outcome) bool {
-	return a.finding == b.finding && a.party == b.party && a.clause == b.clause
+	return a.finding == b.finding && a.party == b.party && a.clause == b.clause && a.excused == b.excused
 }
 
 // doubt makes the outcome INCONCLUSIVE.

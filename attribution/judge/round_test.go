@@ -34,6 +34,10 @@ func newShelling() *shelling {
 // fire adds a launch that the given number of nations track to the target.
 func (s *shelling) fire(second float64, trackers int) {
 	addBlast(s.World, gunPlace, firedAt+second, mortar, treaty.PhaseMuzzleBlast)
+	s.track(second, trackers)
+}
+
+func (s *shelling) track(second float64, trackers int) {
 	for n := range trackers {
 		s.Radar(n, ground.Vec{500 * float64(n), 4000, 0}, gunPlace, firedAt+second, 210, 0.9, 0, 20)
 	}
@@ -54,6 +58,23 @@ func (s *shelling) site(a *treaty.Accord, at ground.Vec, eastM float64) []treaty
 	return []treaty.Zone{z}
 }
 
+// announce returns a docket with B's notice of an exercise around gunPlace.
+func (s *shelling) announce(span time.Duration) *treaty.Docket {
+	docket := &treaty.Docket{Through: s.Start.Add(time.Hour)}
+	for n := range 2 {
+		docket.Filings = append(docket.Filings, treaty.Filing{Nation: s.Nation(n), At: s.Start, Notice: treaty.Notice{
+			Kind: treaty.ExceptExercise, Party: "B", From: s.Start, Until: s.Start.Add(span),
+			Area: treaty.Circle{Centre: s.Frame.Position(gunPlace), RadiusM: 1000},
+		}})
+	}
+	return docket
+}
+
+func exceptExercises(a *treaty.Accord) {
+	announced := treaty.Exception{Kind: treaty.ExceptExercise, AheadNs: int64(time.Minute)}
+	a.Clauses[0].Exceptions = append([]treaty.Exception{announced}, a.Clauses[0].Exceptions...)
+}
+
 // judge returns the results of the launches in words, and the last result.
 func (s *shelling) judge(t *testing.T, j *Judge, docket *treaty.Docket, early bool) (string, Result) {
 	scene := j.Prepare(j.shots.Prepare(event.Sort(s.Evidence)))
@@ -61,7 +82,7 @@ func (s *shelling) judge(t *testing.T, j *Judge, docket *treaty.Docket, early bo
 	var words []string
 	var r Result
 	for _, e := range c.Events {
-		if v := s.Frame.Local(e.Position).Sub(gunPlace); math.Hypot(v[0], v[1]) > 200 {
+		if v := s.Frame.Local(e.Position).Sub(gunPlace); e.Act != 0 || math.Hypot(v[0], v[1]) > 200 {
 			continue
 		}
 		r = j.Examine(scene, &e, docket, c)
@@ -160,12 +181,13 @@ func TestProtectedSite(t *testing.T) {
 // announced demolition that a blast across the line turns into a breach of any clause.
 func TestAnnouncedFire(t *testing.T) {
 	for _, c := range []struct {
-		name                   string
-		trackers               int
-		lands, early, presence bool
-		soonerS                float64 // than a mortar's round can land
-		span                   time.Duration
-		want                   string
+		name         string
+		trackers     int
+		lands, early bool
+		presence     uint32  // the severity of a ban on the weapon's presence, or 0
+		soonerS      float64 // than a mortar's round can land
+		span         time.Duration
+		want         string
 	}{
 		{name: "nothing crosses", span: time.Hour, want: "NO_BREACH"},
 		{name: "nothing has crossed yet", early: true, span: time.Hour, want: "INCONCLUSIVE for now"},
@@ -174,7 +196,9 @@ func TestAnnouncedFire(t *testing.T) {
 		{name: "a liar tracks a coincidence", trackers: 1, lands: true, span: time.Hour, want: "INCONCLUSIVE"},
 		{name: "heard", lands: true, span: time.Hour, want: "INCONCLUSIVE"},
 		{name: "heard, if it was a gun", lands: true, soonerS: 24, span: time.Hour, want: "INCONCLUSIVE"},
-		{name: "heard where weapons are banned", lands: true, presence: true, span: time.Hour, want: "INCONCLUSIVE"},
+		{name: "heard where weapons are banned", lands: true, presence: 1, span: time.Hour, want: "INCONCLUSIVE"},
+		{name: "heard under a graver ban", lands: true, presence: 5, span: time.Hour, want: "INCONCLUSIVE"},
+		{name: "tracked under a graver ban", trackers: 3, presence: 5, span: time.Hour, want: "BREACH 2.1"},
 		{name: "heard under a wide notice", lands: true, span: 7 * time.Hour, want: "BREACH 1.2"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -184,23 +208,44 @@ func TestAnnouncedFire(t *testing.T) {
 			}
 			j := testAssessor(4, func(a *treaty.Accord) {
 				exceptAirDefence(a)
-				if ban := a.Clauses[0]; c.presence {
+				if ban := a.Clauses[0]; c.presence > 0 {
 					ban.ID, ban.Act = "2", treaty.ActPresence
 					a.Clauses = append(a.Clauses, ban)
+					ban.ID, ban.Severity, ban.Exceptions = "2.1", c.presence, nil
+					a.Clauses = append(a.Clauses, ban)
 				}
-				announce := treaty.Exception{Kind: treaty.ExceptExercise, AheadNs: int64(time.Minute)}
-				a.Clauses[0].Exceptions = append([]treaty.Exception{announce}, a.Clauses[0].Exceptions...)
+				exceptExercises(a)
 			})
-			docket := &treaty.Docket{Through: s.Start.Add(time.Hour)}
-			for n := range 2 {
-				docket.Filings = append(docket.Filings, treaty.Filing{Nation: s.Nation(n), At: s.Start, Notice: treaty.Notice{
-					Kind: treaty.ExceptExercise, Party: "B", From: s.Start, Until: s.Start.Add(c.span),
-					Area: treaty.Circle{Centre: s.Frame.Position(gunPlace), RadiusM: 1000},
-				}})
-			}
-			if got, r := s.judge(t, j, docket, c.early); got != c.want {
+			if got, r := s.judge(t, j, s.announce(c.span), c.early); got != c.want {
 				t.Errorf("%s %v %q, want %s", got, r.Reasons, r.Round, c.want)
 			}
 		})
+	}
+}
+
+// Would catch a notice that clears a tracked round because its launch sounds like small arms.
+func TestAnnouncedFireOfLightWeapon(t *testing.T) {
+	j := testAssessor(4, func(a *treaty.Accord) { exceptAirDefence(a); exceptExercises(a) })
+	for period, want := range map[float64]string{0.003: "BREACH 1.1", 0.005: "INCONCLUSIVE"} {
+		s := newShelling()
+		sharp := worldtest.Source{Class: treaty.ClassLaunch, Level: 163, Period: period, Reach: 9000}
+		addBlast(s.World, gunPlace, firedAt, sharp, treaty.PhaseMuzzleBlast)
+		s.track(0, 3)
+		if got, r := s.judge(t, j, s.announce(time.Hour), false); got != want {
+			t.Errorf("period %g s: %s %s %v, want %s", period, r.Class, got, r.Reasons, want)
+		}
+	}
+}
+
+// Would catch a wide notice that costs the defender its protection against an intruder, where every shot is forbidden.
+func TestIntruderUnderWideNotice(t *testing.T) {
+	s := newShelling()
+	s.fire(0, 0)
+	s.land(0, 0)
+	addPlots(s.World, 4, treaty.ClassPerson, ground.Vec{0, 100, 0}, ground.Vec{0, -1300, 0}, 0, 500)
+	j := testAssessor(4, func(a *treaty.Accord) { a.Policy.Rules = 2; exceptExercises(a) })
+	got, r := s.judge(t, j, s.announce(7*time.Hour), false)
+	if got != "INCONCLUSIVE" || !slices.Contains(r.Reasons, j.accord.Policy.NearestReason(treaty.ReasonContestedGround)) {
+		t.Errorf("%s %v", got, r.Reasons)
 	}
 }
