@@ -39,9 +39,10 @@ func (q *Review) EchoOf(base *Shot, e int, known []*event.Event) (out []*Shot) {
 	}
 	gate := q.withoutOtherBlasts(q.earlierSounds(base), base, known)
 	// A liar can exhaust or mislead the search, but only with more arrivals than an honest nation has. So the search is
-	// repeated without the busiest nation, until e are left out.
+	// repeated without the busiest nation, until all that may lie are left out. Near the edge of an area, those include
+	// watchers of the next.
 	keep := q.Everybody()
-	for range e + 1 {
+	for range e + q.watch.NeighbourResilience + 1 {
 		if !q.heardWithout(gate, e) {
 			break
 		}
