@@ -160,6 +160,39 @@ func TestExhaustedProbeHidesNoSalvo(t *testing.T) {
 	}
 }
 
+// A liar reports one sound in the adjacent stretch, which two of the honest nations watch too. Would catch a budget that
+// then lacks one of them here as well, so that the third seems to flood, and the salvo is never searched.
+func TestSoundInAdjacentStretchHidesNoSalvo(t *testing.T) {
+	fullset.InCI(t)
+	w := worldtest.New(21, 4, 24, 8000, 3000)
+	w.Weather(15_000)
+	const rounds = 9
+	for i := range rounds {
+		addBlast(w, ground.Vec{800*float64(i) - 3000, gunPlace[1]}, firedAt+3.1*float64(i), mortar, treaty.PhaseMuzzleBlast)
+	}
+	w.Echo(0.5)
+	for nation, earlier := range []int{0, 500, 300, 300} {
+		for i := range earlier {
+			w.Arrival(nation+4*(i%6), firedAt-100-150*w.Rand.Float64(), treaty.ClassUndetermined, 80, mortar.Period)
+		}
+	}
+	w.At = append(w.At, ground.Vec{30_000})
+	w.Arrival(24, firedAt, treaty.ClassUndetermined, 80, mortar.Period)
+	names := treatytest.Names
+	w.Nations = 8
+	h := searcherOfMissedShot(w, func(a *treaty.Accord) {
+		a.Policy.Rules, a.Stretches = 2, []treaty.Stretch{ // the salvo is at km 75
+			{ID: "west", ToMm: 95e6, Watchers: treaty.ListOf(names[:4]...)},
+			{ID: "east", FromMm: 95e6, ToMm: 140e6, Watchers: treaty.ListOf(names[0], names[2], names[3], names[4])},
+		}
+	})
+	at := h.sites()[0]
+	h.survey(at)
+	if h.searchWithout(at, []treaty.Nation{names[0]}, true); len(h.found) < rounds-1 {
+		t.Errorf("%d of %d rounds are found, with a budget for %d arrivals", len(h.found), rounds, at.arrivals)
+	}
+}
+
 // Two batteries fire a round a second. Would catch a probe that is blind in dense fire, and one that calls for the full
 // search although every round has its verdict.
 func TestProbeOfDenseFire(t *testing.T) {

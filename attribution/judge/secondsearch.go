@@ -259,7 +259,7 @@ func (h *secondSearcher) survey(at *site) {
 	at.near = h.scene.evidenceWithin(at.region(contextM))
 	at.outsiders = slices.DeleteFunc(nationsOf(at.near, treaty.Watch{}), at.watch.Counts)
 	at.certain, at.uncertain = h.sortBlasts(at)
-	at.voters, at.areas = at.findVoters(), h.judge.areasAround(at)
+	at.voters, at.areas = at.findVoters(), h.judge.arrivalsByArea(at)
 	at.arrivals = at.countHonest(isArrival)
 }
 

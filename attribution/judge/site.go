@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -26,7 +25,7 @@ type site struct {
 	certain, uncertain []event.Event     // see [secondSearcher.sortBlasts]
 	outsiders          []treaty.Nation   // those in `near` that are no watchers here
 	voters             map[treaty.Ref]bool
-	areas              []treaty.Watch // see [Judge.areasAround]
+	areas              []areaArrivals // see [Judge.arrivalsByArea]
 	arrivals           int            // around the site, without those of the nations that may lie
 }
 
@@ -124,40 +123,48 @@ func countByNation(ev []*event.Evidence, is func(*event.Evidence) bool) map[trea
 	return by
 }
 
-// countHonest returns the number of detections around the site that satisfy the predicate, without those of the e
-// watchers of each area that have most. Liars cannot raise it above the honest nations' number.
+// areaArrivals holds the arrivals around a site that the watchers of one stretch or zone have reported in it.
+type areaArrivals struct {
+	watch    treaty.Watch // without Neighbours
+	arrivals []*event.Evidence
+}
+
+// countHonest returns the number of arrivals around the site that satisfy the predicate. Each area counts without its e
+// watchers that have most there. So liars can neither raise the result above the honest nations' number, nor lower it
+// by reporting anything.
 func (s *site) countHonest(is func(*event.Evidence) bool) (n int) {
-	by := countByNation(s.near, is)
-	nations := slices.SortedFunc(maps.Keys(by), func(a, b treaty.Nation) int {
-		return cmp.Or(cmp.Compare(by[b], by[a]), cmp.Compare(a, b))
-	})
-	for _, w := range s.areas {
-		watchers := slices.DeleteFunc(slices.Clone(nations), func(k treaty.Nation) bool { return !w.Counts(k) })
-		for _, k := range watchers[:min(len(watchers), w.Resilience)] {
-			delete(by, k)
+	for _, a := range s.areas {
+		counts := slices.Sorted(maps.Values(countByNation(a.arrivals, is)))
+		for _, k := range counts[:max(0, len(counts)-a.watch.Resilience)] {
+			n += k
 		}
-	}
-	for _, k := range by {
-		n += k
 	}
 	return n
 }
 
-// areasAround returns the watchers of a site's own area, and of each other area with an arrival around it.
-// None of them has Neighbours.
-func (j *Judge) areasAround(s *site) []treaty.Watch {
-	areas, asked := []treaty.Watch{s.watch}, map[treaty.Position]bool{}
-	areas[0].Neighbours = nil
+// arrivalsByArea groups the arrivals around a site. Places without watchers belong to the site's own area.
+func (j *Judge) arrivalsByArea(s *site) []areaArrivals {
+	areas, indexAt := []areaArrivals{{watch: s.watch}}, map[treaty.Position]int{}
+	areas[0].watch.Neighbours = nil
 	for _, x := range s.near {
-		d := x.Detection
-		if !isArrival(x) || asked[d.Pose.Position] {
+		if !isArrival(x) {
 			continue
 		}
-		asked[d.Pose.Position] = true
-		w := j.atlas.Watches.AreaAt(d.Pose.Position, d.Time.Value)
-		isKnown := slices.ContainsFunc(areas, func(o treaty.Watch) bool { return o.Area == w.Area && o.IsZone == w.IsZone })
-		if w.Neighbours = nil; w.Named() && !isKnown {
-			areas = append(areas, w)
+		place := x.Detection.Pose.Position
+		i, known := indexAt[place]
+		if !known {
+			if w := j.atlas.Watches.AreaAt(place, x.Detection.Time.Value); w.Named() {
+				i = slices.IndexFunc(areas, func(a areaArrivals) bool {
+					return a.watch.Area == w.Area && a.watch.IsZone == w.IsZone
+				})
+				if w.Neighbours = nil; i < 0 {
+					i, areas = len(areas), append(areas, areaArrivals{watch: w})
+				}
+			}
+			indexAt[place] = i
+		}
+		if a := &areas[i]; a.watch.Counts(x.Nation) {
+			a.arrivals = append(a.arrivals, x)
 		}
 	}
 	return areas
