@@ -39,6 +39,7 @@ type eventFinder struct {
 	events          []attribution.Event            // the events of all searches, in time order
 	lastLive        searchedEvidence               // the evidence of the last live search
 	liveFound       []attribution.Event            // the Result.All of the last live search
+	liveFailed      bool                           // the last live search panicked, so it examined nothing
 	searchedThrough treaty.Window                  // the last window that has been searched
 	firstCompleted  treaty.Window                  // the first complete window since the node started
 	progress        atomic.Pointer[SearchProgress] // published for other goroutines
@@ -180,6 +181,9 @@ func (f *eventFinder) startSearch() {
 	case live && !(due && f.searches.liveWasLast):
 		through := f.nextThrough()
 		snapshot := f.store.Live(through)
+		if f.liveFailed {
+			snapshot.NewSince = 0
+		}
 		f.live.start(f.liveInterval(len(snapshot.Evidence)))
 		f.searches.liveWasLast = true
 		f.start(judgeJob{
@@ -245,7 +249,7 @@ func (f *eventFinder) adoptSearch() (updated bool) {
 	}
 	// The search panicked. Keep the known events. The next live search starts from scratch, and searches of older
 	// minutes cover any gap.
-	if r.failure != nil {
+	if f.liveFailed = r.failure != nil; f.liveFailed {
 		f.liveFound = nil
 		f.markSearched(r.through)
 		return false

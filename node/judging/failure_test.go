@@ -74,6 +74,23 @@ func TestSearchPanics(t *testing.T) {
 	}
 }
 
+// The search that first has a shot's sounds fails. Would catch a next search that takes them for examined.
+func TestSearchAfterPanicFindsEarlierShot(t *testing.T) {
+	r, start := hear(t, fire(worldtest.Howitzer, 1, 1))
+	f := r.p.finder
+	search := func(through time.Duration) judgeJob {
+		r.p.batches.through = treaty.WindowOf(start.Add(through), 2*time.Second)
+		f.windowCompleted, f.evidenceChanged, f.live = true, true, pause{}
+		f.startSearch()
+		return <-f.jobs
+	}
+	f.held = &judgeResult{judgeJob: search(time.Minute), failure: new(jobFailure)}
+	f.adoptSearch()
+	if found := f.compute(search(time.Minute + 2*time.Second)); len(found.All) != 1 {
+		t.Errorf("%d events are found, want the shot", len(found.All))
+	}
+}
+
 // The node stops during a search. Would catch a search that runs on, and an incomplete result that reaches the node or,
 // through the shared cache, another node.
 func TestStopCancelsSearch(t *testing.T) {
