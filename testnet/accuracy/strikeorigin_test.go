@@ -85,6 +85,18 @@ func TestOriginOfStrike(t *testing.T) {
 	}
 }
 
+// Two drones start together, and cross the line 2 km apart. Would catch a judge that joins both strikes to the first
+// passage, which can account for only one.
+func TestDronesFromOneSite(t *testing.T) {
+	t.Parallel()
+	s, in := originScene(1500)
+	s.fly("A", 0, 25, dive(in), true)
+	s.fly("A", 0, 25, dive(in[:1].then(1.2, 2000, 120).then(0, 2000, 120)), true)
+	if got := story(s.mustPlay(t, 4)); strings.Count(got, "BREACH A presumed") != 2 {
+		t.Errorf("A is to be accused twice; the verdicts are %s", got)
+	}
+}
+
 // The liar reports that A's scout has flown on into B's blast, although it came down. Would catch a liar who
 // bridges the gap.
 func TestLiarJoinsNoDrones(t *testing.T) {

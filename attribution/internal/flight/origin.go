@@ -42,7 +42,8 @@ func (p *Picture) passageOn(f *trace, w treaty.Watch) *Passage {
 	by := map[*Passage][]*track{}
 	for _, tr := range f.legs {
 		for _, c := range tr.crossings {
-			if g := p.passageOf[c]; g != nil && g.Time >= f.steadySince {
+			// A track that has parted from the object crosses the line with another one.
+			if g := p.passageOf[c]; g != nil && g.Time >= f.steadySince && c.t <= f.until[tr] {
 				by[g] = append(by[g], tr)
 			}
 		}
