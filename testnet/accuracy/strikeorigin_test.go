@@ -109,6 +109,16 @@ func TestLiarJoinsNoDrones(t *testing.T) {
 	wantAccused(t, s.mustPlay(t, 4), true)
 }
 
+// B's drone starts five seconds after A's scout came down, so each honest radar misses a scan. Would catch a judge that
+// accepts the liar's own radars as the ones that missed none.
+func TestLiarFillsNoMissedScan(t *testing.T) {
+	t.Parallel()
+	s, in := originScene(1500)
+	times := s.fly("A", 0, 25, dive(in), false)
+	lie := s.startAt(in.end(), times[2]+5*time.Second, 0, in)
+	wantAccused(t, s.mustPlayWithLiar(t, lie), false)
+}
+
 // Would catch a liar who hides A's strike by reporting a round trip, or a second drone on its way.
 func TestLiarCastsNoDoubtOnOrigin(t *testing.T) {
 	t.Parallel()

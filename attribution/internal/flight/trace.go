@@ -28,7 +28,7 @@ type trace struct {
 	legs  []*track
 	until map[*track]treaty.Time
 	// `since` is the time from which an honest nation followed the object until its dive. From `steadySince` on,
-	// there were also always two legs that missed no scan.
+	// the legs also exclude a landing.
 	since, steadySince treaty.Time
 	// firstOn has the earliest time at which an honest nation followed the object on each side.
 	firstOn map[ground.Side]treaty.Time
@@ -63,15 +63,25 @@ func traceBack(dives, tracks []*track, blast treaty.Time, w treaty.Watch, shows 
 		if !diving && honest(w, following) == 0 {
 			break
 		}
-		// If nearly all sensors miss the same scan, one drone may have landed and another taken off.
-		missed := func(tr *track) bool { return !tr.hasPlotsWithin(t, 1.5) }
-		if diving || f.steadySince == f.since && len(slices.DeleteFunc(slices.Clone(following), missed)) > 1 {
+		if diving || f.steadySince == f.since && excludesLanding(following, t, w) {
 			f.steadySince = t
 		}
 		f.since = t
 		f.noteSides(following, t, w)
 	}
 	return f
+}
+
+// excludesLanding reports whether the tracks rule out that one drone landed at time t and another took off, for which
+// one missed scan is time enough. Two tracks must miss no scan. Both can be a liar's, so an honest nation must also
+// either miss none, or see the object aloft before and after the scan that it missed.
+func excludesLanding(tracks []*track, t treaty.Time, w treaty.Watch) bool {
+	const aloftM = 2 * treeHeightM
+	missed := func(tr *track) bool { return !tr.hasPlotsWithin(t, 1.5) }
+	mayBeLow := func(p *plot) bool { return !p.hasHeight || p.height <= aloftM }
+	mayHaveLanded := func(tr *track) bool { return missed(tr) && slices.ContainsFunc(tr.around(t, 1), mayBeLow) }
+	return len(slices.DeleteFunc(slices.Clone(tracks), missed)) > 1 &&
+		honest(w, slices.DeleteFunc(slices.Clone(tracks), mayHaveLanded)) > 0
 }
 
 // join notes that a track shows the object at time t. It returns false if the track's nation has too many legs.
