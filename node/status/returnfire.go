@@ -100,7 +100,8 @@ func (s *Status) IncursionsIn(n *treaty.Notice) treaty.Contests {
 func (s *Status) ExcusesIntruder(n *treaty.Notice) bool {
 	var strayed, attacks, attacked bool
 	for _, k := range s.IncursionsIn(n) {
-		grave := len(k.Ring) > 0 || k.ClosedAt != 0 || events.IsGraveAttack(&treaty.Verdict{Incursion: &k.Incursion})
+		uncounted := k.Incursion.Vehicles == 0 && k.Incursion.People == 0 // only an inquiry has established it
+		grave := len(k.Ring) > 0 || uncounted || events.IsGraveAttack(&treaty.Verdict{Incursion: &k.Incursion})
 		if k.Invaded == n.Party {
 			attacked = attacked || grave
 		} else {

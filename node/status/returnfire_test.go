@@ -74,7 +74,7 @@ func TestReturnFireIsOffered(t *testing.T) {
 }
 
 // Both sides of a sector are blind. Would catch an offer for a party that has crossed there, also after an inquiry has
-// named it, and a staged patrol that takes the defender's offer away.
+// named it, and a patrol that takes the defender's offer away, be it staged or closed by an inquiry.
 func TestNoOfferForTheIntruder(t *testing.T) {
 	t.Parallel()
 	net := treatytest.NewWith(4, func(a *treaty.Accord) {
@@ -88,7 +88,9 @@ func TestNoOfferForTheIntruder(t *testing.T) {
 	}
 	column := cross(treaty.Incursion{CameFrom: "B", Vehicles: 20, Major: true}, 1e6)
 	named := column
-	named.ClosedAt = now
+	patrol, unseen := cross(treaty.Incursion{CameFrom: "A", People: 3}, 0), cross(treaty.Incursion{CameFrom: "B"}, 0)
+	closed := patrol
+	named.ClosedAt, closed.ClosedAt, unseen.ClosedAt = now, now, now
 	for name, c := range map[string]struct {
 		incursions treaty.Contests
 		want       string
@@ -96,9 +98,11 @@ func TestNoOfferForTheIntruder(t *testing.T) {
 		"no crossing":      {nil, "AB"},
 		"a column":         {treaty.Contests{column}, "A"},
 		"a named invader":  {treaty.Contests{named}, "A"},
-		"a patrol":         {treaty.Contests{cross(treaty.Incursion{CameFrom: "A", People: 3}, 0)}, "B"},
+		"a patrol":         {treaty.Contests{patrol}, "B"},
 		"a patrol is back": {treaty.Contests{cross(treaty.Incursion{CameFrom: "A", People: 3, ReturnedAt: now}, 0)}, "BA"},
-		"a staged patrol":  {treaty.Contests{column, cross(treaty.Incursion{CameFrom: "A", People: 3}, 0)}, "A"},
+		"a staged patrol":  {treaty.Contests{column, patrol}, "A"},
+		"a closed patrol":  {treaty.Contests{closed, column}, "A"},
+		"never counted":    {treaty.Contests{unseen, patrol}, "A"},
 		"a distant column": {treaty.Contests{cross(column.Incursion, 2e7)}, "AAB"},
 	} {
 		s := &Status{Clock: Clock{Now: now}, Incursions: c.incursions}
