@@ -40,6 +40,7 @@ type row struct {
 	English                                                   bool
 
 	gravity  gravity
+	attack   *treaty.Verdict // orders the attacks of one gravity
 	deadline treaty.Time
 }
 
@@ -100,7 +101,7 @@ func (s *api) addGround(p *reviewPage, st *status.Status, m *report.Overview) {
 		}
 		r := row{
 			Head: attacks.Heading(t, p.Accord, v), About: s.whenAndWhere(t, k.Time, k.Position),
-			Lines: []string{attacks.Story(t, p.Accord, v)}, Do: p.Text("do.incursion"), gravity: smallIncursion,
+			Lines: []string{attacks.Story(t, p.Accord, v)}, Do: p.Text("do.incursion"), gravity: smallIncursion, attack: v,
 		}
 		if events.IsGraveAttack(v) {
 			r.Do, r.gravity = p.Text("do.attack"), graveAttack
@@ -113,6 +114,7 @@ func (s *api) addGround(p *reviewPage, st *status.Status, m *report.Overview) {
 		}
 		rows, m.Attacks = append(rows, r), append(m.Attacks, attacks.SymbolOf(t, p.Accord, v))
 	}
+	slices.SortStableFunc(rows, func(a, b row) int { return events.ByAttack(a.attack, b.attack) })
 	for _, sector := range st.BlindSectors {
 		rows = append(rows, row{
 			Head: p.Say("blind", words.Args{"km": sector.Km}), About: s.whenAndWhere(t, sector.Since, sector.Middle),
@@ -154,7 +156,7 @@ func (s *api) whenAndWhere(t *words.Words, at treaty.Time, place treaty.Position
 
 // addBreaches adds the latest events with a breach.
 func (s *api) addBreaches(p *reviewPage, st *status.Status, m *report.Overview) {
-	for _, e := range s.latestBreaches.events(st.Breaches, s.Inspector.FinalEvent) {
+	for _, e := range s.latestBreaches.events(st, s.Inspector.FinalEvent) {
 		v, public := e.LeadVerdict(), report.LatestOf(p.Words, p.Accord, s.Places, &e)
 		r := row{
 			Head: public.Title, About: s.whenAndWhere(p.Words, e.Time, v.Position) + " \u00b7 " + e.Lead.Short(),
@@ -182,20 +184,26 @@ func (s *api) addBreaches(p *reviewPage, st *status.Status, m *report.Overview) 
 // maxBreachEvents limits the breaches on the first page.
 const maxBreachEvents = 5
 
+// breachCacheLife limits how long the page can lag behind an event that changes without a new breach, as when it loses
+// its sources.
+const breachCacheLife = 15 * time.Second
+
 // breachCache keeps the events of the latest breaches, because joining them is too costly for every update of a page.
 type breachCache struct {
 	mu       sync.Mutex
+	filled   time.Time
 	breaches []status.Breach
 	latest   []events.Event
 }
 
-func (c *breachCache) events(breaches []status.Breach, find func(treaty.Hash) (events.Event, error)) []events.Event {
+func (c *breachCache) events(st *status.Status, find func(treaty.Hash) (events.Event, error)) []events.Event {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if slices.Equal(c.breaches, breaches) {
+	breaches := st.Breaches
+	if slices.Equal(c.breaches, breaches) && st.Now.Sub(c.filled).Abs() < breachCacheLife {
 		return c.latest
 	}
-	c.breaches, c.latest = breaches, nil
+	c.filled, c.breaches, c.latest = st.Now, breaches, nil
 	// A verdict can be missing from its own event, so the number of look-ups has a limit too.
 	for i, lookups := len(breaches)-1, 4*maxBreachEvents; i >= 0 && lookups > 0 && len(c.latest) < maxBreachEvents; i-- {
 		id := breaches[i].Verdict
