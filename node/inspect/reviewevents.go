@@ -157,12 +157,12 @@ func (e *ReviewEvent) countFindings() {
 	}
 	counted, at := map[act]bool{}, map[FindingCount]int{}
 	for _, it := range slices.Concat([]ReviewItem{*e.Item(e.Lead)}, e.Items) {
+		if it.Assessment.Incursion != nil && it.Incident != e.Lead { // an earlier count of the same act
+			continue
+		}
 		kind := FindingCount{Claim: evidence.ClaimOf(&it.Assessment), Class: e.ClassOf(&it), Basis: it.Basis}
 		if _, known := at[kind]; !known {
 			at[kind], e.Findings = len(e.Findings), append(e.Findings, kind)
-		}
-		if it.Assessment.Incursion != nil && it.Incident != e.Lead { // an earlier count of the same act
-			continue
 		}
 		if a := (act{kind, cmp.Or(it.firstIncident, it.Incident)}); !counted[a] {
 			counted[a] = true
