@@ -21,10 +21,10 @@ func allowingReturnFire(a *treaty.Accord) {
 }
 
 // count adds the count of a column that crossed at a longitude. The other nations attest it, and it may wait for
-// review. The counts must grow from call to call.
+// review. Without vehicles, it is a patrol on foot.
 func (d *reviewDesk) count(from treaty.Party, lonE7 int64, vehicles uint32, queued bool) treaty.Hash {
 	began, others := treatytest.Founded.Add(time.Hour-time.Minute), d.fix.Net.Nations()[1:]
-	now := began.Add(time.Duration(vehicles) * time.Second)
+	now := began.Add(time.Duration(d.applied+1) * 10 * time.Second)
 	var records []*treaty.Record
 	sign := func(k treaty.Nation, body treaty.Body) treaty.Hash {
 		d.seq[k]++
@@ -45,6 +45,10 @@ func (d *reviewDesk) count(from treaty.Party, lonE7 int64, vehicles uint32, queu
 		Control: treaty.PartyOdds{Neither: treaty.Certain}, Method: "test/1",
 		Cites:     treaty.NewCites([]treaty.Ref{{Seal: d.seals[others[0]]}}),
 		Incursion: &treaty.Incursion{CameFrom: from, Vehicles: vehicles, DepthM: 900, Major: vehicles >= 12, CountedAt: now},
+	}
+	if vehicles == 0 {
+		a.Incursion.People = 3
+		a.Class = a.Incursion.Class()
 	}
 	attestation := &treaty.Attestation{Assessment: a, Incident: sign(others[0], &treaty.Incident{
 		Time: began, Position: a.Position, Class: a.Class, Cites: a.Cites, IncursionFrom: from, Amends: d.amends,
@@ -76,6 +80,26 @@ func TestFirstPageShowsAnInvasion(t *testing.T) {
 	s := staff(t, d.Node)
 	if code := s.ask("POST /review/notices/"+incident.String(), s.cfg.OperatorToken, "{}"); code != http.StatusConflict {
 		t.Errorf("a notice that was not offered gets status %d", code)
+	}
+}
+
+// Would catch a first page that leads with the latest of two attacks, although the other is graver.
+func TestGravestAttackLeads(t *testing.T) {
+	d := newReviewDesk(t, treatytest.NewWith(4, allowingReturnFire))
+	d.count("B", 378e6, 80, false)
+	d.count("A", 360e6, 13, false)
+	_, page := d.page("/review/", nil)
+	inOrder(t, page, "<h1>Major incursion · about 80 vehicles", `id="ground"`, "about 13 vehicles")
+}
+
+// Vehicles follow a patrol. Would catch a finding with no acts for the earlier count.
+func TestIncursionIsOneAct(t *testing.T) {
+	d := newReviewDesk(t, treatytest.NewWith(4, allowingReturnFire))
+	d.count("B", 378e6, 0, true)
+	latest := d.count("B", 378e6, 6, true)
+	e, _, err := d.inspector.FindReviewEvent(latest)
+	if err != nil || e == nil || len(e.Items) != 2 || len(e.Findings) != 1 || e.Findings[0].Acts != 1 {
+		t.Errorf("%+v, %v", e, err)
 	}
 }
 
@@ -158,6 +182,63 @@ func TestNoticeForms(t *testing.T) {
 		!strings.Contains(signed[1], "return_fire for A") {
 		t.Errorf("the audit log has %q, %v", signed, err)
 	}
+}
+
+// order applies the records that the node has signed since the last call, and returns the notices among them.
+func (d *reviewDesk) order() (notices []treaty.Notice) {
+	var records []*treaty.Record
+	for r, err := range d.member.Evidence().Outbox() {
+		if err != nil {
+			d.t.Fatal(err)
+		}
+		if r.Seq > d.seq[r.Nation] {
+			d.seq[r.Nation], records = r.Seq, append(records, r)
+			if r.Notice != nil {
+				notices = append(notices, *r.Notice)
+			}
+		}
+	}
+	d.applied++
+	d.member.Ledger().Apply(d.applied, 1, records)
+	return notices
+}
+
+// Would catch an end that is signed without a confirmation, as a second filing, for another notice or twice, and a page
+// that says nothing of the nations that the end still needs.
+func TestEndingANotice(t *testing.T) {
+	o := newOffice(t, allowingReturnFire)
+	d := o.desk
+	d.count("B", 378e6, 20, false)
+	d.run()
+	o.signIn(access.DutyOfficer, "/review/").do(`await submit("notice"); await see("Your form is signed");`)
+	filed, other := d.order()[0], d.fix.Net.Nations()[1]
+	d.seq[other]++
+	joined, err := d.fix.Signers[other].SignRecord(d.seq[other], d.cfg.Clock.Now(), &filed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.applied++
+	d.member.Ledger().Apply(d.applied, 1, []*treaty.Record{joined})
+
+	tab := o.open("/review/")
+	asked := tab.do(`await see("The notice counts"); let asked; confirm = (question) => { asked = question; return false; };
+		await submit("notice"); await get("main:not(:has([data-busy]))"); return asked;`)
+	inOrder(t, asked, "Sign the end", "Return fire: Northern side")
+	if signed := d.order(); signed != nil {
+		t.Fatalf("signed without a confirmation: %+v", signed)
+	}
+	tab.do(`confirm = () => true; await submit("notice"); await see("Your form is signed");`)
+	for _, query := range []string{"?earlier=filed", ""} { // the ledger still lacks the end
+		again := "POST /review/notices/" + treaty.HashOf(treaty.Encode(&filed)).String() + query
+		if code := o.ask(again, o.tokens[access.DutyOfficer], `{"end": true}`); code != http.StatusConflict {
+			t.Errorf("%s gets status %d", again, code)
+		}
+	}
+	if signed := d.order(); len(signed) != 1 || !signed[0].End || signed[0].Filed() != filed {
+		t.Fatalf("signed %+v, want the end of %+v", signed, filed)
+	}
+	tab.do(update + `await see("Its end is signed by AUT. Nations needed to end it: 2");
+		if (document.querySelector("[name=notice] button")) throw new Error("a form is left");`)
 }
 
 // Would catch an audit log that omits the finding, or a round that a standing decision signs.
