@@ -80,6 +80,16 @@ func beginRangeAt(files tree, log []offline.Proven, first int) {
 	}
 }
 
+// lastCount returns the index of a log's last hourly count.
+func lastCount(log []offline.Proven) (index int) {
+	for i, p := range log {
+		if treaty.IsHourlyCount(p.Entry) {
+			index = i
+		}
+	}
+	return index
+}
+
 func addEarlier(files tree, p offline.Proven) {
 	name := "earlier/" + treaty.EntryID(p.Entry).String()
 	files[name+".entry"], files[name+".tlog-proof"] = p.Entry, p.Proof
@@ -167,11 +177,7 @@ func TestExporterCannotChooseTheDead(t *testing.T) {
 	contains(t, briefingText(folder), "No harm reported", "as of 2023-11-14 22:13 UTC. Age when this page was written: ")
 	log := provenLog(t, node)
 	reports := slices.DeleteFunc(slices.Clone(log), func(p offline.Proven) bool { return !isHarm(p.Entry) })[:2]
-	lastCount := len(log) - 1
-	for !treaty.IsHourlyCount(log[lastCount].Entry) {
-		lastCount--
-	}
-	for want, first := range map[string]int{"does not precede the range": 0, "must begin by": lastCount} {
+	for want, first := range map[string]int{"does not precede the range": 0, "must begin by": lastCount(log)} {
 		revived := forge(t, folder, func(files tree) {
 			beginRangeAt(files, log, first)
 			addEarlier(files, reports[0])
@@ -298,6 +304,19 @@ func TestCaseFolderWithoutTheWholeRange(t *testing.T) {
 	contains(t, c.verifyCase(t, 1, forge(t, folder, func(files tree) {
 		files["verdicts.bundle"] = bundle(unbundle(files["verdicts.bundle"])[1:])
 	})), "not those that the ledger counts")
+}
+
+// Would catch an exporter who makes the harm unproven by selecting entries, although the whole range is short.
+func TestCaseFolderNeedsAShortRangeWhole(t *testing.T) {
+	c := newCourt(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	c.later(2 * time.Hour)
+	c.judge(treaty.Breach, "A", treaty.Hash{})
+	id, _ := c.standing("A")
+	node, folder := c.open(), t.TempDir()+"/case"
+	exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", node)
+	log := provenLog(t, node)
+	late := forge(t, folder, func(files tree) { beginRangeAt(files, log, lastCount(log)) })
+	contains(t, c.verifyCase(t, 1, late), "must begin by")
 }
 
 // Would catch a briefing that invites an answer after a successor has taken over, and a signature on such a folder.

@@ -29,6 +29,10 @@ type Excerpt struct {
 	Earlier []Proven
 }
 
+// MaxRange is the number of entries up to which a range with seals must cover the whole period. That is about 25 MB, or
+// half a day of four nations.
+const MaxRange = 100_000
+
 // NeededFrom returns the time from which an excerpt must have every verdict, given a consultation's entries.
 func NeededFrom(a *treaty.Accord, told []*treaty.Consultation) treaty.Time {
 	return roundStart(a, told).Add(-periodMargin)
@@ -132,22 +136,38 @@ func (c *checked) proveExcerpt(x *Excerpt, size uint64) (first uint64, count *tr
 }
 
 // proveVerdicts verifies that an excerpt has every verdict since `from`. `count` is the hourly count with which its
-// range begins. The result `whole` is true if the range alone reaches back that far, and so has every record too.
-func (c *checked) proveVerdicts(x *Excerpt, count *treaty.HourlyCount, from treaty.Time) (whole bool, err error) {
-	switch whole = count.LedgerTime <= from; {
-	case whole && (x.Since != nil || len(x.Verdicts) > 0):
-		return false, fmt.Errorf("%w: it has verdicts from before its range", treaty.ErrMalformed)
-	case whole:
+// range begins, and `size` that of the checkpoint. The result `whole` is true if the range alone reaches back that far,
+// and so has every record too.
+func (c *checked) proveVerdicts(
+	x *Excerpt, count *treaty.HourlyCount, from treaty.Time, size uint64,
+) (whole bool, err error) {
+	if count.LedgerTime <= from {
+		if x.Since != nil || len(x.Verdicts) > 0 {
+			return false, fmt.Errorf("%w: it has verdicts from before its range", treaty.ErrMalformed)
+		}
 		return len(x.Range) > 0, nil
-	case c.net.LogOf([]byte(c.text)).IsPublicLog():
-		return false, fmt.Errorf("%w: the range of the log begins at %s, and must begin by %s", treaty.ErrMalformed,
-			count.LedgerTime, from)
 	}
 	since, err := c.countBefore(x.Since, from)
-	if err == nil && extend(since.Verdicts, x.Verdicts) != count.Verdicts {
-		err = fmt.Errorf("%w: the verdicts before the range are not those that the ledger counts", treaty.ErrMalformed)
+	if err != nil {
+		return false, err
 	}
-	return false, err
+	var start uint64
+	if x.Since != nil {
+		start, _ = IndexOf(x.Since.Proof)
+	}
+	// Only seals excuse a late start: if they are many, or confidential.
+	late := fmt.Errorf("%w: the range of the log begins at %s, and must begin by %s", treaty.ErrMalformed,
+		count.LedgerTime, from)
+	switch {
+	case c.net.LogOf([]byte(c.text)).IsPublicLog():
+		return false, late
+	case size-start <= MaxRange && !c.net.Accord.Policy.HasPublicLog():
+		return false, late
+	case extend(since.Verdicts, x.Verdicts) != count.Verdicts:
+		return false, fmt.Errorf("%w: the verdicts before the range are not those that the ledger counts",
+			treaty.ErrMalformed)
+	}
+	return false, nil
 }
 
 // proveEarlier verifies the single entries of an excerpt whose range begins at the index `first`, and returns them in

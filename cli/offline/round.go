@@ -67,7 +67,7 @@ func (c *checked) expand(d Dossier, size uint64) (*Dossier, error) {
 			return nil, fmt.Errorf("%w: this round does not continue one under the previous accord", treaty.ErrMalformed)
 		}
 	}
-	if r.whole, err = c.proveVerdicts(x, count, since); err != nil {
+	if r.whole, err = c.proveVerdicts(x, count, since, size); err != nil {
 		return nil, err
 	}
 	named, decided := NamedRecords(c.net, told, entries, since)

@@ -10,15 +10,12 @@ import (
 	"time"
 
 	"truceline/cli/internal/term"
+	"truceline/cli/offline"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
 
 // This file selects entries by the node's API, from a ledger whose seals make the period's range too long.
-
-// maxRange is the number of entries up to which a range may include seals. That is 25 MB, or half a day of four
-// nations.
-const maxRange = 100_000
 
 // selectPeriod adds the verdicts, reports of harm and replies between a time and the range. It does nothing, and
 // reports false, if the range can reach back that far instead.
@@ -36,7 +33,7 @@ func (k *collector) selectPeriod(from treaty.Time) (selected bool, err error) {
 	}
 	if k.net.Accord.Policy.HasPublicLog() { // the members' seals are confidential
 		term.Note(k.c, "Only the public log can prove the harm: export from a node's public address.\n")
-	} else if isCounted && k.first-min(since, k.first)+uint64(len(k.x.Range)) <= maxRange {
+	} else if isCounted && k.first-min(since, k.first)+uint64(len(k.x.Range)) <= offline.MaxRange {
 		return false, nil
 	}
 	if since > 0 {
