@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"truceline/cli/internal/mirror"
 	"truceline/internal/liar"
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
@@ -210,6 +211,30 @@ func TestAnchorBindsTheEarlierLedger(t *testing.T) {
 			}
 		}
 	})
+}
+
+// A replaced accord can withdraw its verdicts for 31 days, and no anchor covers it before then. Would catch a mirror that
+// lets a node hide such a withdrawal behind the checkpoint of the change, or that expects an ended ledger to grow.
+func TestReplacedLedgerMustBeRecent(t *testing.T) {
+	const day = 24 * time.Hour
+	for _, x := range []struct {
+		after, counted time.Duration // the present and the old ledger's last count, since the change
+		red            bool
+	}{{2 * day, 2 * day, false}, {2 * day, 0, true}, {40 * day, 0, false}} {
+		synctest.Test(t, func(t *testing.T) {
+			old, next := twoAccords()
+			old.judge("B", nil)
+			old.name(next)
+			time.Sleep(day + x.after) // before any database is open, whose timers would fire all that time
+			old.count(next.Net.Accord.Founded.Std().Add(x.counted))
+			next.count(time.Now())
+			m := must(mirror.Copy(t.Context(), must(configOf(newMachine(t, old, next), next))))
+			defer m.Close()
+			if err := m.Covers(0, treaty.TimeOf(time.Now())); err != nil || isRed(t, m) != x.red {
+				t.Errorf("%+v: the warnings are %q, and a count gives %v", x, m.Warnings(), err)
+			}
+		})
+	}
 }
 
 // Would catch a claim of post-quantum protection that the mirror has not verified.

@@ -54,16 +54,32 @@ func (l logState) hasEnded() bool {
 	return l.successor != nil && max(treaty.TimeOf(time.Now()), l.asOf()) >= l.successor.From
 }
 
+// termEnd returns the time at which a log's accord is replaced, or the largest time.
+func (s state) termEnd(i int) treaty.Time {
+	if next := s.list[i].successor; next != nil {
+		return next.From
+	} else if i+1 < len(s.list) {
+		return s.list[i+1].Net.Accord.Founded
+	}
+	return math.MaxInt64
+}
+
+// growsUntil returns the time up to which a log is expected to grow. An accord that has named its successor goes on
+// adding and withdrawing verdicts during the period for late evidence. A day after that, its anchor binds the node.
+func (s state) growsUntil(i int) treaty.Time {
+	if next := s.list[i].successor; next != nil {
+		if end := next.From.Add(treaty.LateEvidence); treaty.TimeOf(time.Now()) < end.Add(24*time.Hour) {
+			return end
+		}
+	}
+	return s.termEnd(i)
+}
+
 // lag returns an error unless the copy reaches the last whole hour before a time, or before the present. An old
 // checkpoint stays genuine for ever, so a node could replay it to hide all that came later. Every log grows hourly.
 func (s state) lag(i int, until treaty.Time) error {
 	l := s.list[i]
 	due := min(until, treaty.TimeOf(time.Now()).Add(-15*time.Minute-l.Net.Accord.Policy.Heartbeat()))
-	if l.successor != nil {
-		due = min(due, l.successor.From)
-	} else if i+1 < len(s.list) {
-		due = min(due, s.list[i+1].Net.Accord.Founded)
-	}
 	if !l.copied || l.anchored || l.asOf() >= due-due%treaty.Time(time.Hour) {
 		return nil
 	}
@@ -98,7 +114,7 @@ func (s state) faults() (faults []error) {
 		default:
 			faults = append(faults, l.err)
 		}
-		faults = append(faults, s.lag(i, math.MaxInt64))
+		faults = append(faults, s.lag(i, s.growsUntil(i)))
 	}
 	if isFatal(s.errEarlier) {
 		faults = append(faults, about(s.list[0].Net.Accord.Follows, s.errEarlier))
@@ -151,7 +167,7 @@ func (m *Mirror) Covers(from, until treaty.Time) error {
 		if i < s.shownAt && from >= s.list[i+1].Net.Accord.Founded || until < l.Net.Accord.Founded {
 			continue
 		}
-		if err := s.lag(i, until); err != nil {
+		if err := s.lag(i, min(until, s.termEnd(i))); err != nil {
 			return fmt.Errorf("%w: %w", errFalse, err)
 		}
 	}
