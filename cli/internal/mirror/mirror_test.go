@@ -213,8 +213,8 @@ func TestAnchorBindsTheEarlierLedger(t *testing.T) {
 	})
 }
 
-// A replaced accord can withdraw its verdicts for 31 days, and no anchor covers it before then. Would catch a mirror that
-// lets a node hide such a withdrawal behind the checkpoint of the change, or that expects an ended ledger to grow.
+// A replaced accord can withdraw its verdicts for 31 days, and no anchor covers it before then. Would catch a mirror
+// that lets a node hide a withdrawal behind the checkpoint of the change, or that expects an ended ledger to grow.
 func TestReplacedLedgerMustBeRecent(t *testing.T) {
 	const day = 24 * time.Hour
 	for _, x := range []struct {
@@ -235,6 +235,38 @@ func TestReplacedLedgerMustBeRecent(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Would catch a site that shows, without a warning, the first accord's breach while the node withholds the second
+// accord's ledger, which has the withdrawal.
+func TestNoLedgerIsSkipped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		first, second := twoAccords()
+		third := newLog(treatytest.NextOf(second.Fixture, second.Net.Accord.Founded.Add(24*time.Hour),
+			second.Net.Nations(), nil))
+		second.withdraw(first.judge("B", nil), first.Net.Digest)
+		first.name(second)
+		second.name(third)
+		time.Sleep(72 * time.Hour)
+		for _, l := range []*log{first, second, third} {
+			l.count(time.Now())
+		}
+		node := newMachine(t, first, second, third)
+		if p := start(t, node, third); isRed(t, p) {
+			t.Errorf("the honest node: %+v", report(t, p))
+		}
+		withholding := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/accords/"+second.Net.Digest.String()+"/checkpoint" {
+				http.NotFound(w, r)
+				return
+			}
+			node.ServeHTTP(w, r)
+		})
+		w := ask(start(t, withholding, third), "/accords/"+first.Net.Digest.String()+"/v1/verdicts")
+		if w.Code == http.StatusOK && w.Header().Get("X-Truceline-Problem") == "" {
+			t.Errorf("no warning: %s", w.Body)
+		}
+	})
 }
 
 // Would catch a claim of post-quantum protection that the mirror has not verified.

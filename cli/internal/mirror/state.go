@@ -103,12 +103,16 @@ func (s state) missingLater() error {
 	return nil
 }
 
-// faults returns every reason why the copies may be out of date. An honest node may lack an earlier accord's log, so
-// that is no fault: the server then refuses the questions that need it.
+// faults returns every reason why the copies may be out of date. An honest node may lack the earliest logs, so that
+// is no fault: the server then refuses the questions that need them. A gap is one, because it can hide corrections.
 func (s state) faults() (faults []error) {
+	first := slices.IndexFunc(s.list[:s.shownAt], func(l logState) bool { return l.copied })
+	if first < 0 {
+		first = s.shownAt
+	}
 	for i, l := range s.list {
 		switch {
-		case l.err == nil || i < s.shownAt && !l.copied && !isFatal(l.err):
+		case l.err == nil || i < first && !isFatal(l.err):
 		case len(s.list) > 1:
 			faults = append(faults, about(l.Net.Digest, l.err))
 		default:
