@@ -124,7 +124,7 @@ func (c *court) forgeSelection(node, folder string, keep func(entry []byte) bool
 		switch told, _ := offline.EntriesOf(c.Net, proven.ID, [][]byte{p.Entry}); {
 		case told != nil:
 			d.Told, breaches = append(d.Told, offline.Told{Proven: p, Verdicts: breaches}), nil
-		case treaty.HashOf(p.Entry) == proven.Breaches[0].ID:
+		case len(proven.Breaches) > 0 && treaty.HashOf(p.Entry) == proven.Breaches[0].ID:
 			breaches = append(breaches, p)
 		case isHarm(p.Entry) && keep(p.Entry):
 			d.Harm, d.Period.Harm = append(d.Harm, p), append(d.Period.Harm, p)
@@ -356,4 +356,20 @@ func TestContinuedConsultationBeforeTheOldCheckpoint(t *testing.T) {
 	said := exits(t, 0, "consultation", "export", x.continued.String(), "--out", folder, "--from", x.url)
 	contains(t, strings.Join(strings.Fields(said), " "), "breaches by A 1 (", "breaches by B 1 (", "; harm unproven")
 	contains(t, briefingText(folder), "known only up to 1999-12-31 02:00 UTC", "Ask for a new export")
+}
+
+// Would catch a signature on a continued consultation in the format of release 1.4.0, whose exporter has dropped both
+// parties' figures by choosing an early checkpoint of the previous accord.
+func TestContinuedSelectionNeedsBothParties(t *testing.T) {
+	x := newChangeover(t, treatytest.Founded.Add(2*time.Hour))
+	selection := func(c *court, node string, id treaty.Hash) *offline.Dossier {
+		folder := t.TempDir() + "/case"
+		exits(t, 0, "consultation", "export", id.String(), "--out", folder, "--from", node)
+		return must(casefolder.Read(c.forgeSelection(node, folder, isHarm), new(offline.Lineage))).Dossier
+	}
+	d, folder := selection(x.next, x.url, x.continued), t.TempDir()+"/case"
+	d.Before = selection(x.old, x.url+"/accords/"+x.old.Net.Digest.String(), x.first)
+	must(0, casefolder.Write(t.Context(), folder, d, nil))
+	contains(t, x.next.verifyCase(t, 0, folder), "the trigger's verdicts only")
+	contains(t, x.next.signAnswer(2, folder), "lacks both parties' verdicts")
 }

@@ -135,8 +135,9 @@ func (v *Result) CheckAnswerable(now time.Time) error {
 	switch {
 	case v.Replaced(treaty.TimeOf(now)):
 		return errors.New(successorWarning(v.Consulted, now))
-	// Anybody can rebuild a folder in the earlier format, where a long ledger excuses the absence of the period.
-	case v.Period == nil && v.Net.Accord.Policy.AllowsInquiries():
+	// Anybody can rebuild a folder in the earlier format, where a long ledger or an early checkpoint of the previous
+	// accord excuses the absence of the period.
+	case v.Totals == nil && !v.IsExcerpt() && v.Net.Accord.Policy.AllowsInquiries():
 		return errors.New("the folder lacks both parties' verdicts: export the consultation again with this version")
 	}
 	return nil
