@@ -55,7 +55,7 @@ func isSystemPath(dir, name string) bool {
 	}
 	folder, base := path.Split(strings.TrimPrefix(name, "__MACOSX/"))
 	if original, ok := strings.CutPrefix(base, "._"); ok {
-		if _, err := os.Lstat(filepath.Join(dir, folder, original)); err == nil {
+		if info, err := os.Lstat(filepath.Join(dir, folder, original)); err == nil && info.Mode().IsRegular() {
 			return true
 		}
 	}
