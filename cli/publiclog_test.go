@@ -45,6 +45,7 @@ func TestObserverCommandsOnPublicLog(t *testing.T) {
 		{"verdict", "list", "--events"},
 		{"consultation", "list"},
 		{"misbehaviour", "list"},
+		{"accord", "ask", founding, "--triggers"},
 	} {
 		_, want, _ := run(t, append(command, "--from", node)...)
 		for _, from := range []string{node, in("saved")} {
@@ -60,6 +61,8 @@ func TestObserverCommandsOnPublicLog(t *testing.T) {
 		exits(t, 0, "verdict", command, short, "--from", node, "--policy", founding, "--checkpoint", in("seen"),
 			"--out", in(command))
 	}
+	contains(t, exits(t, 2, "accord", "ask", founding, "--triggers", "--scenario", "night", "--policy", founding),
+		"check a ledger")
 	// This ledger ends before its day does.
 	contains(t, exits(t, 1, "report", "--day", day, "--from", node, "--policy", founding, "--checkpoint", in("seen")),
 		"OUT OF DATE")

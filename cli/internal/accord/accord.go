@@ -8,6 +8,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/keys"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/packs"
@@ -71,7 +72,7 @@ func Command() *ucli.Command {
 			planCommand(),
 			{
 				Name: "ask", Usage: "show how the rules judge one act at one place",
-				ArgsUsage: "ACCORD|TEMPLATE|FOUNDING", Action: accordAsk, Flags: askFlags(),
+				ArgsUsage: "ACCORD|TEMPLATE|FOUNDING", Action: reader.Action(accordAsk), Flags: askFlags(),
 			},
 			{
 				Name: "show", Usage: "show an accord's terms and its fingerprint", ArgsUsage: "ACCORD|FOUNDING",

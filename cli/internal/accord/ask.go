@@ -13,13 +13,14 @@ import (
 	"truceline/attribution"
 	"truceline/attribution/ground"
 	"truceline/cli/internal/accord/internal/plan"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/treaty"
 	"truceline/treaty/lint"
 )
 
 func askFlags() []ucli.Flag {
-	return []ucli.Flag{
+	return append([]ucli.Flag{
 		term.Text("act", "fire", "`ACT`: fire, presence, movement, flight, crossing, passage, strike, incursion, "+
 			"occupation, interference"),
 		term.Text("class", "ARTILLERY", "the weapon or vehicle (`CLASS`)"),
@@ -32,25 +33,26 @@ func askFlags() []ucli.Flag {
 		term.Text("owner", "", "the `PARTY` that owns the vehicle, aircraft, munition or forces"),
 		&ucli.BoolFlag{
 			Name: "triggers",
-			Usage: "show which triggers past verdicts would have met; they come from a node, from files after " +
-				"ACCORD, or from a scenario",
+			Usage: "show which triggers past verdicts would have met; they come from a node (--from), from files " +
+				"after ACCORD, or from a scenario",
 		},
 		term.Text("scenario", "", "with --triggers: take the events of a `SCENARIO`, a name or a file"),
-		term.Text("from", "http://127.0.0.1:8701", "with --triggers: `URL` of any node's public API"),
 		&ucli.IntFlag{Name: "limit", Value: 10_000, Usage: "with --triggers: the number of recent verdicts to read"},
-		term.JSONFlag(),
-	}
+	}, reader.Flags(term.JSONFlag())...)
 }
 
 // accordAsk prints how the rules judge one act at one place, assuming that every fact about the act is certain. It
 // serves drafters of rules, and duty officers who want to understand a verdict.
-func accordAsk(c *ucli.Context) error {
+func accordAsk(c *ucli.Context, r *reader.Reader) error {
+	if r.Verifies() && (!c.Bool("triggers") || c.String("scenario") != "" || c.NArg() > 1) {
+		return term.Usagef("--policy and --fingerprint check a ledger: use them with --triggers and --from")
+	}
 	lands, err := parsePlace(c.String("lands"))
 	if err != nil {
 		return term.Usagef("--lands: %w", err)
 	}
 	if c.Bool("triggers") {
-		return accordTriggers(c, lands)
+		return accordTriggers(c, r, lands)
 	}
 	if err := term.ArgCount(c, 1, 1, "one accord file, template or founding document"); err != nil {
 		return err

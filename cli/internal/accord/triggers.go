@@ -11,6 +11,7 @@ import (
 	"truceline/attribution"
 	"truceline/attribution/barrage"
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/reader"
 	"truceline/cli/internal/scenario"
 	"truceline/cli/internal/term"
 	"truceline/consensus/tally/consult"
@@ -35,7 +36,7 @@ type judged struct {
 
 // accordTriggers prints which of an accord's triggers a series of verdicts would have met. The verdicts come from a
 // node, from files, or from a scenario. Unless `lands` is nil, every round is supposed to land there.
-func accordTriggers(c *ucli.Context, lands *treaty.Position) error {
+func accordTriggers(c *ucli.Context, r *reader.Reader, lands *treaty.Position) error {
 	if err := term.ArgCount(c, 1, -1, "one accord file, template or founding document, and verdicts' files if you have any"); err != nil {
 		return err
 	}
@@ -55,9 +56,10 @@ func accordTriggers(c *ucli.Context, lands *treaty.Position) error {
 		err = e
 	default:
 		var cl *client.Client
-		if cl, err = client.New(c.String("from")); err == nil {
+		if cl, err = r.Client(); err == nil {
 			all, e := client.NewestVerdicts(c, cl, client.Filter{}, c.Int("limit"))
 			if err = e; err == nil {
+				defer client.NoteEarlier(c, all.EarlierAccord)
 				for _, v := range slices.Backward(all.Verdicts) {
 					vs = append(vs, judged{v.ID, v.Verdict})
 				}
