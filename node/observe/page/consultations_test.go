@@ -133,6 +133,28 @@ func TestConsultationKeepsItsBreaches(t *testing.T) {
 	reads(t, w, "/governments", "It was a quarry.")
 }
 
+// The governments answer again after a change of accord. Would catch a site that then shows no votes, and does not say
+// that they had affirmed the guarantee.
+func TestContinuedConsultationSaysThatItWasAffirmed(t *testing.T) {
+	old := observetest.NewWith(t, treatytest.NewWith(4, treatytest.ConsultingNewest))
+	old.Judge(treaty.Breach, "A", ledgertest.Place(48.015, 37.902), treaty.Hash{})
+	old.Finish()
+	first := observetest.Get[view.ConsultationList](t, old, "/v1/consultations", 200).Consultations[0]
+	for _, k := range old.Net.Nations() {
+		old.Answer(k, treaty.Answer{Consultation: first.ID, Number: 1, Stance: treaty.StanceAffirm})
+	}
+	old.Finish()
+	w := succeed(t, old)
+	for _, k := range w.Net.Nations() {
+		w.Submit(k, &treaty.Request{Party: "A", Text: view.ContinueRequest(&first)})
+	}
+	w.Finish()
+	c := observetest.Get[view.ConsultationList](t, w, "/v1/consultations", 200).Consultations[0]
+	for _, path := range []string{"/", "/governments", "/consultation/" + c.ID.String()} {
+		reads(t, w, path, "So far 0 of 4", "Under the earlier accord "+old.Net.Digest.Short()+": Affirmed.")
+	}
+}
+
 // Would catch a consultation's page that shows only the accused party, hides the consultation about the other one, or
 // does not say what the guarantee is.
 func TestConsultationShowsBothParties(t *testing.T) {

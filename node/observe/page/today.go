@@ -174,6 +174,9 @@ func (b *Builder) ballotOf(r *view.Reader, c view.Consultation) (report.Ballot, 
 		ID: c.ID, Party: c.Party, State: c.State, Yes: c.Counted.Affirm - c.Counted.Leaving, Needed: c.ToAffirm,
 		Deadline: c.FullDeadline, Leaving: c.Counted.Leaving, Corrections: corrections,
 	}
+	if c.EarlierState == treaty.ConsultationAffirmed && c.State == treaty.ConsultationOpen {
+		ballot.AffirmedUnder = &r.Accord().Follows
+	}
 	for _, a := range c.Answers {
 		if a.Stance == treaty.StanceReject && !slices.Contains(c.Silent, a.Nation) {
 			ballot.No++

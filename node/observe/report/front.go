@@ -158,6 +158,8 @@ type Ballot struct {
 	Reply    string      `json:"reply,omitempty"` // the accused party's latest reply
 
 	Corrections Corrections `json:"corrections,omitzero"`
+	// AffirmedUnder is the previous accord, if the guarantee was affirmed under it and the governments now answer again.
+	AffirmedUnder *treaty.Hash `json:"-"`
 }
 
 // Unheard is the part of the line on which artillery would have been detected in fewer than half of a day's hours.

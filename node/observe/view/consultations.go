@@ -27,6 +27,8 @@ type Consultation struct {
 	Asked   []Request `json:"asked,omitempty"`
 	// Continues is the short id of the consultation under the previous accord that this one continues.
 	Continues string `json:"continues,omitempty"`
+	// EarlierState is the state of that consultation, or zero if this machine lacks its ledger.
+	EarlierState treaty.ConsultationState `json:"-"`
 	// Breaches are the latest breaches that met the consultation's triggers, oldest first. MoreBreaches counts the
 	// rest. Reader.ConsultationSummaries omits these fields.
 	Breaches     []Breach `json:"breaches,omitempty"`

@@ -19,7 +19,7 @@ func ContinueRequest(c *Consultation) string {
 var continueRequest = regexp.MustCompile(`^Consultation ([0-9a-f]{12}) under the accord before is `)
 
 // addPredecessor names the previous accord's consultation that c continues, if any, and adds that consultation's
-// replies. `first` is the event that opened c.
+// state and replies. `first` is the event that opened c.
 func (r *Reader) addPredecessor(c *Consultation, first treaty.ConsultationEvent) error {
 	if r.Accord().Follows.IsZero() || first != treaty.EventAsked {
 		return nil
@@ -34,7 +34,7 @@ func (r *Reader) addPredecessor(c *Consultation, first treaty.ConsultationEvent)
 		}
 	}
 	return r.readContinued(c, func(_ *Reader, earlier *Consultation) error {
-		c.EarlierReplies = earlier.AllReplies()
+		c.EarlierReplies, c.EarlierState = earlier.AllReplies(), earlier.State
 		return nil
 	})
 }
