@@ -215,9 +215,9 @@ func lyingNode(t *testing.T, c console) {
 	}
 	check := func(name string, got screen) {
 		t.Helper()
-		// A longer period than the honest node's is no loss. A node may lack the successor, if its nation has left.
+		// A longer period than the honest node's is no loss.
 		isWhole := got.State == "whole" && len(got.Counted) >= len(honest.Counted) && got.Counted[0] == honest.Counted[0]
-		if why := s.falsehood(got); why != "" || !got.isRed() && !isWhole && got.State != "ended" {
+		if why := s.falsehood(got); why != "" || !got.isRed() && !isWhole {
 			t.Errorf("%s: %s\n%+v", name, cmp.Or(why, "it does not warn"), got)
 		}
 	}

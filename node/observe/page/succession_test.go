@@ -140,10 +140,10 @@ func changeOfAccord(t *testing.T, c console) {
 		`!byId("linked").innerText.includes("outside the complete period")`)
 	shows(old, "ended", ": 7 verdicts")
 
-	// A node that has only the replaced accord is honest, but earns no green tick.
+	// A node that has only the replaced accord may be honest, but the reader would miss all later verdicts.
 	c.forget()
 	c.open(s.file + "#fingerprint=" + old + "&node=" + observetest.Serve(t, s.old.Server.Handler()).URL)
-	shows(old, "ended", "Accord "+next[:16]+" replaced this one")
+	shows(old, "stale", "Ask another node", "Accord "+next[:16]+" replaced this one")
 
 	// The node's own pages follow too, and a link with a linked accord's fingerprint leaves the reader's in use.
 	c.forget()
@@ -152,6 +152,9 @@ func changeOfAccord(t *testing.T, c console) {
 	c.open(s.address + "/accords/" + old + "/verify#fingerprint=" + old)
 	shows(old, "ended")
 	c.expect("JSON.parse(localStorage.truceline).fingerprint", next)
+	for days, want := range map[int]string{3: "stale", 40: "ended"} { // the old ledger counts for a month more
+		c.expect("Date.now = () => "+js(now.AddDate(0, 0, days).UnixMilli())+", verificationState()[0]", want)
+	}
 	c.open(s.address + "/accords/" + old + "/verdicts")
 	c.wait("work.claims.size === 7 && " + panel + ` === "genuine"`)
 }

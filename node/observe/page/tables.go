@@ -42,6 +42,8 @@ func tables() []byte {
 		"blasts":      blasts,
 		"munitions":   munitions,
 		"bundle":      view.MaxBundle,
+
+		"lateEvidenceMs": treaty.LateEvidence.Milliseconds(),
 	}))
 	return slices.Concat([]byte("\"use strict\";\nconst tables = "), all, []byte(";\n"))
 }

@@ -18,7 +18,8 @@ const work = {
 // one, or deny that there is any, to hide all that came later.
 function isStale({ accord, period, checkpoint, successor }) {
   const now = Math.max(Date.now(), checkpoint ? Date.parse(checkpoint.time) : 0);
-  const due = Math.min(now, successor ? Date.parse(successor.from) : Infinity);
+  // A replaced ledger goes on counting during the period for late evidence.
+  const end = successor ? Date.parse(successor.from) : Infinity, due = now < end + tables.lateEvidenceMs ? now : end;
   return (!!period || accord.policy?.rules >= 1) && due - Date.parse(period?.until ?? accord.founded) > 75 * 60_000;
 }
 
@@ -32,6 +33,8 @@ function verificationState() {
   if (!work.isOn) return ["off", t(byId("verifier") ? "verify.begin" : "verify.off")];
   if (!byId("verifier")) return ["genuine", t("verify.claims", { n: work.claims.size })];
   if (shown?.problem && !shown.period) return ["silent", t("verify.silent")];
+  // A reader who names no accord wants the one in force, and the node has not provided it.
+  if (shown?.hasEnded && !accords.pinned) return ["stale", t("verify.stale", { until: clock(shown.successor.from) })];
   if (shown && (shown.problem || isStale(shown))) return ["stale", t("verify.stale", { until: clock(shown.period?.until ?? shown.accord.founded) })];
   if (shown?.period) {
     return [shown.hasEnded ? "ended" : "whole", t("verify.whole", { n: shown.period.verdicts.length, ...times(shown.period) })];
