@@ -344,7 +344,9 @@ func TestSystemFoldersHoldNoDocument(t *testing.T) {
 	}
 	c.verifyCase(t, 0, folder)
 	must(0, os.Mkdir(filepath.Join(folder, "briefing.html"), 0o755)) // a folder excuses no "._briefing.html"
-	for _, name := range []string{"__MACOSX/briefing.html", "._briefing.html", "$RECYCLE.BIN/Read me.PDF"} {
+	for _, name := range []string{
+		"__MACOSX/briefing.html", "__MACOSX/briefing.png", "._briefing.html", "$RECYCLE.BIN/Read me.PDF",
+	} {
 		page := put(t, filepath.Join(folder, name), []byte("B has confessed."))
 		contains(t, c.verifyCase(t, 1, folder), name+" is not part of the export")
 		must(0, os.Remove(page))

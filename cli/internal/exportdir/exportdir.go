@@ -44,6 +44,7 @@ func IsSystemFile(name string) bool {
 // documentEndings are those of the files that a reader could take for a briefing.
 var documentEndings = []string{
 	".html", ".htm", ".xhtml", ".mht", ".mhtml", ".svg", ".pdf", ".doc", ".docx", ".odt", ".rtf", ".txt", ".md",
+	".png", ".jpg", ".jpeg", ".gif", ".webp",
 }
 
 // isSystemPath reports whether an operating system may have left the file with the given path below dir. What one
