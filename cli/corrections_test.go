@@ -55,8 +55,9 @@ func newShelling(t *testing.T) *shelling {
 		id, v := s.lastVerdict()
 		s.rounds = append(s.rounds, round{standing.Entry{ID: id, Verdict: v}, gun})
 		s.attest(&treaty.Assessment{
-			Finding: treaty.Inconclusive, Class: treaty.ClassImpact, Time: gun.Time.Add(27 * time.Second), Position: crater,
-			Control: treaty.PartyOdds{B: treaty.Certain}, Reasons: []treaty.Reason{treaty.ReasonOwnerUnknown},
+			Finding: treaty.Inconclusive, Class: treaty.ClassImpact, Time: gun.Time.Add(27 * time.Second),
+			Position: crater,
+			Control:  treaty.PartyOdds{B: treaty.Certain}, Reasons: []treaty.Reason{treaty.ReasonOwnerUnknown},
 		}, treaty.Hash{})
 	}
 	s.sayByTwo(&treaty.Remark{About: s.rounds[0].Verdict.Incident, Text: "HARM killed=2 source=own-patrol"})
@@ -134,12 +135,14 @@ func TestEveryAnswerTellsEveryCorrection(t *testing.T) {
 				for _, question := range slices.Sorted(maps.Keys(after)) {
 					for _, fault := range s.faults(change, n, before[question], after[question]) {
 						if failed[fault] = append(failed[fault], question); testing.Verbose() {
-							t.Logf("%s %s:\n%s\nbefore:\n%s", question, fault, after[question].text, before[question].text)
+							t.Logf("%s %s:\n%s\nbefore:\n%s", question, fault, after[question].text,
+								before[question].text)
 						}
 					}
 				}
 				for fault, questions := range failed {
-					t.Errorf("%d of %d answers %s (see -v):\n%s", len(questions), len(after), fault, strings.Join(questions, "\n"))
+					t.Errorf("%d of %d answers %s (see -v):\n%s", len(questions), len(after), fault,
+						strings.Join(questions, "\n"))
 				}
 			})
 		}
@@ -286,7 +289,8 @@ func TestAllegationNamesTheCorrectionOfAnotherEvent(t *testing.T) {
 	s.later(15 * time.Minute)
 	s.attest(&treaty.Assessment{
 		Finding: treaty.Inconclusive, Class: treaty.ClassImpact, Time: s.at, Control: treaty.PartyOdds{A: treaty.Certain},
-		Position: treaty.Position{LatE7: 480_600_000, LonE7: 379_000_000}, Reasons: []treaty.Reason{treaty.ReasonOwnerUnknown},
+		Position: treaty.Position{LatE7: 480_600_000, LonE7: 379_000_000},
+		Reasons:  []treaty.Reason{treaty.ReasonOwnerUnknown},
 	}, treaty.Hash{})
 	s.change(standing.Withdrawn, len(s.rounds))
 	for _, place := range []string{"48.06,37.9", "48.03,37.9"} {

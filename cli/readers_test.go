@@ -189,7 +189,8 @@ func (s *shelling) valuesOf(route string, p parameter) []string {
 		"id": {first.ID.String(), s.rounds[2].ID.String()}, "event": {first.ID.String()}, "figure": {"chart", "map"},
 		"day": days, "from": days, "since": days, "until": days, "time": days[1:], "month": {days[0][:7]},
 		"party": {"A"}, "origin": {"A"}, "clause": {"1"}, "current": {"true"}, "corrected": {"true"}, "limit": {"20"},
-		"place": {"47.95,37.9", "48.03,37.9"}, "near": {"47.95,37.9,2"}, "bbox": {"37.8,47.9,38,48.1"}, "kind": {"artillery"},
+		"place": {"47.95,37.9", "48.03,37.9"}, "near": {"47.95,37.9,2"}, "bbox": {"37.8,47.9,38,48.1"},
+		"kind": {"artillery"},
 	}[p.Name]
 	if !known {
 		s.Errorf("%s: add the parameter %s to this test", route, p.Name)

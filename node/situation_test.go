@@ -43,8 +43,11 @@ func (d *reviewDesk) count(from treaty.Party, lonE7 int64, vehicles uint32, queu
 		Finding: treaty.Inconclusive, Class: treaty.ClassVehicle, Time: began, Confidence: treaty.ConfidenceModerate,
 		Position: treaty.Position{LatE7: 48e7, LonE7: lonE7}, Covariance: treaty.Covariance{EE: 1e8, NN: 1e8},
 		Control: treaty.PartyOdds{Neither: treaty.Certain}, Method: "test/1",
-		Cites:     treaty.NewCites([]treaty.Ref{{Seal: d.seals[others[0]]}}),
-		Incursion: &treaty.Incursion{CameFrom: from, Vehicles: vehicles, DepthM: 900, Major: vehicles >= 12, CountedAt: now},
+		Cites: treaty.NewCites([]treaty.Ref{{Seal: d.seals[others[0]]}}),
+		Incursion: &treaty.Incursion{
+			CameFrom: from, Vehicles: vehicles, DepthM: 900, Major: vehicles >= 12,
+			CountedAt: now,
+		},
 	}
 	if vehicles == 0 {
 		a.Incursion.People = 3

@@ -85,7 +85,10 @@ func TestNoticeDoesNotExcuseACrossing(t *testing.T) {
 		"a small zone":   {"dam", 0, hour, "claimed"},
 		"a large zone":   {"region", 0, hour, "broken"},
 	} {
-		n := treaty.Notice{Kind: treaty.ExceptExercise, Party: "A", Zone: c.zone, From: shotAt - 1, Until: shotAt - 1 + c.span}
+		n := treaty.Notice{
+			Kind: treaty.ExceptExercise, Party: "A", Zone: c.zone, From: shotAt - 1,
+			Until: shotAt - 1 + c.span,
+		}
 		if c.radiusM > 0 {
 			n.Area = treaty.Circle{Centre: square(0)[0], RadiusM: c.radiusM}
 		}

@@ -50,7 +50,8 @@ func (q *examination) heardLanding(party treaty.Party, isHowitzer bool) bool {
 // isInReach reports whether the shot's round can have flown to the place of a blast by its time.
 func (q *examination) isInReach(blast *event.Event, isHowitzer bool) bool {
 	shot := q.event
-	return gunfire.Reaches(!isHowitzer, groundDistanceM(shot.Position, blast.Position), blast.Time.Sub(shot.Time).Seconds())
+	return gunfire.Reaches(!isHowitzer, groundDistanceM(shot.Position, blast.Position),
+		blast.Time.Sub(shot.Time).Seconds())
 }
 
 // isOthersBlast reports whether radars show a blast to be the launch or the landing of another round than the shot's.

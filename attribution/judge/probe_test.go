@@ -145,7 +145,8 @@ func TestExhaustedProbeHidesNoSalvo(t *testing.T) {
 	w.Weather(15_000)
 	const rounds = 9
 	for i := range rounds {
-		addBlast(w, ground.Vec{800*float64(i) - 3000, gunPlace[1]}, firedAt+3.1*float64(i), mortar, treaty.PhaseMuzzleBlast)
+		addBlast(w, ground.Vec{800*float64(i) - 3000, gunPlace[1]}, firedAt+3.1*float64(i), mortar,
+			treaty.PhaseMuzzleBlast)
 	}
 	w.Echo(0.5)
 	h := searcherOfMissedShot(w, nil)
@@ -168,7 +169,8 @@ func TestSoundInAdjacentStretchHidesNoSalvo(t *testing.T) {
 	w.Weather(15_000)
 	const rounds = 9
 	for i := range rounds {
-		addBlast(w, ground.Vec{800*float64(i) - 3000, gunPlace[1]}, firedAt+3.1*float64(i), mortar, treaty.PhaseMuzzleBlast)
+		addBlast(w, ground.Vec{800*float64(i) - 3000, gunPlace[1]}, firedAt+3.1*float64(i), mortar,
+			treaty.PhaseMuzzleBlast)
 	}
 	w.Echo(0.5)
 	for nation, earlier := range []int{0, 500, 300, 300} {

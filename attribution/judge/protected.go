@@ -215,7 +215,8 @@ func (q *examination) explainSites() string {
 	}
 	switch s := q.sites; {
 	case !s.hit.IsEmpty() && s.impact != nil:
-		return fmt.Sprintf("The round was heard to land in the protected zone %s, at %s.", names(s.hit), s.impact.Position)
+		return fmt.Sprintf("The round was heard to land in the protected zone %s, at %s.", names(s.hit),
+			s.impact.Position)
 	case !s.hit.IsEmpty():
 		return fmt.Sprintf("Radars tracked the round into the protected zone %s.", names(s.hit))
 	case !s.doubtful.IsEmpty():

@@ -44,7 +44,10 @@ func PreludeOf(w *words.Words, a *treaty.Accord, e *events.Event, list []events.
 	if first == nil {
 		return nil
 	}
-	args := words.Args{"party": a.PartyName(w.Code, first.Party), "n": others, "name": a.PartyName(w.Code, e.Party), "b": own}
+	args := words.Args{
+		"party": a.PartyName(w.Code, first.Party), "n": others, "name": a.PartyName(w.Code, e.Party),
+		"b": own,
+	}
 	return &Prelude{w.Text("first.nearby", args), w.Text("first.note"), first.Lead}
 }
 

@@ -207,8 +207,10 @@ func TestTollKeepsItsPlaceAndDay(t *testing.T) {
 			t.Errorf("case %d: the tolls are %v, want %v, in %s", i, got, want, describe(list))
 		}
 		for _, e := range list {
-			if rest < 3 && (len(e.Corrections) != 1 || e.Corrections[0].Rest.Rounds != rest || len(e.OtherParts) != len(list)-1) {
-				t.Errorf("case %d: an event of %s has %+v and the parts %v", i, describe(list), e.Corrections, e.OtherParts)
+			if rest < 3 && (len(e.Corrections) != 1 || e.Corrections[0].Rest.Rounds != rest ||
+				len(e.OtherParts) != len(list)-1) {
+				t.Errorf("case %d: an event of %s has %+v and the parts %v", i, describe(list), e.Corrections,
+					e.OtherParts)
 			}
 		}
 	}

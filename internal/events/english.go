@@ -53,7 +53,8 @@ func Fate(change standing.Change, by treaty.Hash) string {
 	case standing.Confirmed:
 		return fmt.Sprintf("CONFIRMED: the finding stands, in the later verdict %s.", by.Short())
 	case standing.SetAside:
-		return fmt.Sprintf("SUPERSEDED: verdict %s has set the finding aside, because the ground is contested.", by.Short())
+		return fmt.Sprintf("SUPERSEDED: verdict %s has set the finding aside, because the ground is contested.",
+			by.Short())
 	case standing.Replaced:
 		return fmt.Sprintf("SUPERSEDED: verdict %s takes the place of this one.", by.Short())
 	case standing.Overturned:

@@ -22,7 +22,8 @@ func originalIn(chain []standing.Entry) (original int) {
 			if isUnconfirmed(old) || old.Basis == treaty.BasisInquiry && old.Outcome != treaty.Breach {
 				original = i
 			}
-		case old.Outcome != treaty.Breach || roleOf(old) != roleOf(v) || wgs84.Apart(old.Position, v.Position) > samePlaceM:
+		case old.Outcome != treaty.Breach || roleOf(old) != roleOf(v) ||
+			wgs84.Apart(old.Position, v.Position) > samePlaceM:
 			original = i
 		}
 	}

@@ -186,7 +186,8 @@ func TestDecisionCoversNoOtherCount(t *testing.T) {
 		}
 	}
 	small := g.fire(0, count(5))
-	if _, err := g.p.EventDesk().Decide(t.Context(), []*treaty.Attestation{small}, Decision{Action: "approve"}); err != nil {
+	if _, err := g.p.EventDesk().Decide(t.Context(), []*treaty.Attestation{small},
+		Decision{Action: "approve"}); err != nil {
 		t.Fatal(err)
 	}
 	major := g.fire(time.Minute, count(20))

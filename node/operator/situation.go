@@ -101,7 +101,8 @@ func (s *api) addGround(p *reviewPage, st *status.Status, m *report.Overview) {
 		}
 		r := row{
 			Head: attacks.Heading(t, p.Accord, v), About: s.whenAndWhere(t, k.Time, k.Position),
-			Lines: []string{attacks.Story(t, p.Accord, v)}, Do: p.Text("do.incursion"), gravity: smallIncursion, attack: v,
+			Lines: []string{attacks.Story(t, p.Accord, v)}, Do: p.Text("do.incursion"), gravity: smallIncursion,
+			attack: v,
 		}
 		if events.IsGraveAttack(v) {
 			r.Do, r.gravity = p.Text("do.attack"), graveAttack

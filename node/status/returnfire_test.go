@@ -95,11 +95,14 @@ func TestNoOfferForTheIntruder(t *testing.T) {
 		incursions treaty.Contests
 		want       string
 	}{
-		"no crossing":      {nil, "AB"},
-		"a column":         {treaty.Contests{column}, "A"},
-		"a named invader":  {treaty.Contests{named}, "A"},
-		"a patrol":         {treaty.Contests{patrol}, "B"},
-		"a patrol is back": {treaty.Contests{cross(treaty.Incursion{CameFrom: "A", People: 3, ReturnedAt: now}, 0)}, "BA"},
+		"no crossing":     {nil, "AB"},
+		"a column":        {treaty.Contests{column}, "A"},
+		"a named invader": {treaty.Contests{named}, "A"},
+		"a patrol":        {treaty.Contests{patrol}, "B"},
+		"a patrol is back": {
+			treaty.Contests{cross(treaty.Incursion{CameFrom: "A", People: 3, ReturnedAt: now}, 0)},
+			"BA",
+		},
 		"a staged patrol":  {treaty.Contests{column, patrol}, "A"},
 		"a closed patrol":  {treaty.Contests{closed, column}, "A"},
 		"never counted":    {treaty.Contests{unseen, patrol}, "A"},

@@ -145,7 +145,8 @@ func mixedDay(ctx context.Context, r *run) (rows []Row, err error) {
 			row(c.drops, "dropped grenades that name a party").atMost(0), row(c.wrong, "wrong verdicts").atMost(0))
 		for i, depth := range trial.StrikeDepthsM {
 			band := fmt.Sprintf("strikes at %g to %g km", depth[0]/1000, depth[1]/1000)
-			rows = append(rows, row(c.locatedAt[i], band+" located").reported(), row(c.namedAt[i], band+" named").reported())
+			rows = append(rows, row(c.locatedAt[i], band+" located").reported(),
+				row(c.namedAt[i], band+" named").reported())
 		}
 	}
 	return rows, nil

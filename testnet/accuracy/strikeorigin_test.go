@@ -62,7 +62,8 @@ func TestOriginOfStrike(t *testing.T) {
 			s.fly("A", 0, speed, dive(in.then(2.5, 1200, height).then(0, 2000, height)), true)
 		}},
 		{"a round trip", false, 1500, func(s *airScene, in route) {
-			s.fly("B", 0, speed, dive(slices.Concat(in[1:].then(math.Pi/2, 400, height).then(back, 2500, height), in)), true)
+			s.fly("B", 0, speed, dive(slices.Concat(in[1:].then(math.Pi/2, 400, height).then(back, 2500, height), in)),
+				true)
 		}},
 		{"a round trip with a long wait", false, 1500, func(s *airScene, in route) {
 			s.fly("B", 0, speed, dive(append(circles(in[1:].then(back, 2500, height), 28), in[1])), true)
@@ -147,11 +148,13 @@ func TestRadioPositionsFollowADrone(t *testing.T) {
 		for at := times[0] + time.Duration(k)*every/4; at < times[2]; at += every {
 			when := treaty.TimeOf(s.Start).Add(at)
 			left := blast.Time.Sub(when).Seconds() / blast.Time.Sub(passage.Time).Seconds()
-			fix := attribution.Shifted(blast.Position, east*left+sigmaM*s.NormFloat64(), north*left+sigmaM*s.NormFloat64(), 0)
+			fix := attribution.Shifted(blast.Position, east*left+sigmaM*s.NormFloat64(),
+				north*left+sigmaM*s.NormFloat64(), 0)
 			fix.HAEmm = 0
 			d := &treaty.Detection{
-				Sensor: "rf:1", Modality: treaty.ModalityPassiveRF, Mode: n.ev[0].Detection.Mode, Trust: treaty.TrustChannel,
-				Time: treaty.TimeQuantity{Value: when, SigmaNs: 1e8}, Pose: treaty.Pose{Position: passage.Position},
+				Sensor: "rf:1", Modality: treaty.ModalityPassiveRF, Mode: n.ev[0].Detection.Mode,
+				Trust: treaty.TrustChannel,
+				Time:  treaty.TimeQuantity{Value: when, SigmaNs: 1e8}, Pose: treaty.Pose{Position: passage.Position},
 				Class: treaty.ClassUAV, Confidence: 800_000,
 				Location: &treaty.Location{
 					Position: fix, Covariance: treaty.Covariance{EE: 1e6 * sigmaM * sigmaM, NN: 1e6 * sigmaM * sigmaM},

@@ -12,7 +12,10 @@ func TestPlayShotWithDrone(t *testing.T) {
 	s.TreeBelts = TreeBelts{HeightM: 12, EveryM: 700}
 	shot := Shot{Party: "A", At: target, Drone: &Drone{From: shifted(target, vec{y: 3000}), HeightM: 10, SpeedMS: 20}}
 	plots := func(mastM float64) (n int) {
-		radar := Radar{ID: "r", Nation: "POL", At: shifted(target, vec{x: 1000, y: 1500}), RangeM: AirRangeM, MastM: mastM}
+		radar := Radar{
+			ID: "r", Nation: "POL", At: shifted(target, vec{x: 1000, y: 1500}), RangeM: AirRangeM,
+			MastM: mastM,
+		}
 		for _, f := range s.PlayShot(shot, nil, radar).Feed["POL"] {
 			if f.Detection.Status == nil {
 				n++

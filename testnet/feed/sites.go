@@ -17,7 +17,8 @@ func (t *Terms) protectSites(a *treaty.Accord) {
 	for _, z := range t.ProtectedZones {
 		ids = append(ids, z.ID)
 		a.Zones = append(a.Zones, treaty.Zone{
-			ID: z.ID, Name: z.Name, Kind: treaty.ZoneProtected, From: a.Founded, Ring: t.ring(z.Side, z.AlongKm, z.DepthKm),
+			ID: z.ID, Name: z.Name, Kind: treaty.ZoneProtected, From: a.Founded,
+			Ring: t.ring(z.Side, z.AlongKm, z.DepthKm),
 		})
 	}
 	slices.Sort(ids)

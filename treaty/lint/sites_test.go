@@ -14,7 +14,8 @@ func TestSiteClauseRefinesTheGeneralBan(t *testing.T) {
 		problems := Rules(treatytest.Accord(4, func(a *treaty.Accord) {
 			treatytest.ConsultingNewest(a)
 			a.Zones = []treaty.Zone{{
-				ID: "dam", Name: "Dam", Kind: treaty.ZoneProtected, From: a.Founded, Ring: box(480.5e6, 481e6, 375e6, 380e6),
+				ID: "dam", Name: "Dam", Kind: treaty.ZoneProtected, From: a.Founded,
+				Ring: box(480.5e6, 481e6, 375e6, 380e6),
 			}}
 			a.Clauses = append(a.Clauses, treaty.Clause{
 				ID: id, Text: "No shelling of the dam.", Act: treaty.ActFire, Zones: []string{"dam"}, Severity: 5,

@@ -248,7 +248,8 @@ func TestPlanPlaysDrones(t *testing.T) {
 				45.19+0.04*along+0.02*float64(i%2), 61+0.3*along, mastAndRange)
 		}
 		var r plan.Report
-		out, err := runPlan(t, "--json", "--shots", "1", "--add", "0", accord, edited(t, exampleSensors, "^sensor,.*\n", rows))
+		out, err := runPlan(t, "--json", "--shots", "1", "--add", "0", accord,
+			edited(t, exampleSensors, "^sensor,.*\n", rows))
 		if err != nil || json.Unmarshal([]byte(out), &r) != nil || len(r.Stretches[0].Strikes) != 8 {
 			t.Fatalf("%v: %s", err, out)
 		}

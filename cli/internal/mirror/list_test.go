@@ -24,7 +24,10 @@ func TestListFollowsTheLink(t *testing.T) {
 	both := newMachine(t, old, next)
 	denying := &liar.Proxy{Node: both}
 	denying.Tell(liar.Known["the accord has no successor"])
-	for name, b := range map[string][]byte{"old.cbor": old.Founding(), "old.txt": old.Net.Policy(), "next.cbor": next.Founding()} {
+	for name, b := range map[string][]byte{
+		"old.cbor": old.Founding(), "old.txt": old.Net.Policy(),
+		"next.cbor": next.Founding(),
+	} {
 		if err := os.WriteFile(name, b, 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -42,7 +42,8 @@ func TestAnswersAsANode(t *testing.T) {
 		p, at := start(t, node, l), "/v1/verdicts/"+first.String()
 		incident := get[view.Verdict](t, node, at).Links.Incident
 		for _, path := range []string{
-			"/v1/verdicts", "/v1/verdicts?limit=1&party=B", "/v1/verdicts?before=268&limit=1", "/v1/verdicts?outcome=WITHDRAWN",
+			"/v1/verdicts", "/v1/verdicts?limit=1&party=B", "/v1/verdicts?before=268&limit=1",
+			"/v1/verdicts?outcome=WITHDRAWN",
 			at, incident, incident + "?from=262", "/v1/checkpoint", "/v1/events?from=1999-12-31", "/v1/consultations",
 			"/v1/today", "/report/1999-12-31?format=json", "/v1/match?time=1999-12-31&place=48.01,38",
 		} {
@@ -54,7 +55,8 @@ func TestAnswersAsANode(t *testing.T) {
 			"/v1/verdicts.csv", "/v1/verdicts.geojson?party=B", at + "/entry", at + "/proof", "/checkpoint", "/v1/policy",
 			"/v1/founding", "/v1/consistency/100/270", "/tile/0/001.p/16", "/tile/entries/001.p/16", "/tile/1/000.p/1",
 		} {
-			if got, want := ask(p, path), ask(node, path); got.Code != http.StatusOK || got.Body.String() != want.Body.String() {
+			if got, want := ask(p, path), ask(node, path); got.Code != http.StatusOK ||
+				got.Body.String() != want.Body.String() {
 				t.Errorf("%s: %d\n%s\nwant\n%s", path, got.Code, got.Body, want.Body)
 			}
 		}
@@ -142,11 +144,13 @@ func TestRunsThroughAChangeOfAccord(t *testing.T) {
 		old.name(next)
 		node.run(t, old)
 		time.Sleep(5 * time.Second)
-		if r := report(t, p); r.Successor == nil || r.Ended || len(get[view.VerdictList](t, p, "/v1/verdicts").Verdicts) != 2 {
+		if r := report(t, p); r.Successor == nil || r.Ended ||
+			len(get[view.VerdictList](t, p, "/v1/verdicts").Verdicts) != 2 {
 			t.Errorf("before the change: %+v", r)
 		}
 		time.Sleep(time.Minute)
-		if r := report(t, p); !r.Ended || r.Whole.Until != 0 || r.Refused != nil || !strings.Contains(r.Problem, "has taken over") {
+		if r := report(t, p); !r.Ended || r.Whole.Until != 0 || r.Refused != nil ||
+			!strings.Contains(r.Problem, "has taken over") {
 			t.Errorf("at a node without the successor: %+v", r)
 		}
 
@@ -160,7 +164,8 @@ func TestRunsThroughAChangeOfAccord(t *testing.T) {
 			isRed(t, p) {
 			t.Errorf("after the change: %+v", list)
 		}
-		if !v.Withdrawn || v.WithdrawnLater == nil || *v.WithdrawnLater != (view.LaterSuccessor{Accord: next.Net.Digest, Verdict: withdrawal}) {
+		if !v.Withdrawn || v.WithdrawnLater == nil ||
+			*v.WithdrawnLater != (view.LaterSuccessor{Accord: next.Net.Digest, Verdict: withdrawal}) {
 			t.Errorf("the earlier breach: %+v", v)
 		}
 		if got := events.Body.String(); strings.Count(got, "data: ") != 1 || !strings.Contains(got, late.String()) {
@@ -284,7 +289,8 @@ func TestProtectionIsVerified(t *testing.T) {
 			"no note":         nil,
 			"an earlier tree": pqtest.Note(l.Net, before.Size, before.Root),
 		} {
-			if v := get[view.Verdict](t, with(note), at); v.Protection != view.PostQuantumPending || v.Links.PostQuantumProof != "" {
+			if v := get[view.Verdict](t, with(note), at); v.Protection != view.PostQuantumPending ||
+				v.Links.PostQuantumProof != "" {
 				t.Errorf("%s: %q with links %+v", name, v.Protection, v.Links)
 			}
 		}
@@ -300,7 +306,8 @@ func TestProtectionIsVerified(t *testing.T) {
 		if v.Protection != view.PostQuantum || ask(p, v.Links.PostQuantumPolicy).Body.String() != string(keys.Policy()) {
 			t.Fatalf("the true note: %+v", v)
 		}
-		if _, _, err := keys.VerifyEntry(l.Net.VerdictEntry(v.Verdict), ask(p, v.Links.PostQuantumProof).Body.Bytes()); err != nil {
+		if _, _, err := keys.VerifyEntry(l.Net.VerdictEntry(v.Verdict),
+			ask(p, v.Links.PostQuantumProof).Body.Bytes()); err != nil {
 			t.Errorf("the proof: %v", err)
 		}
 	})

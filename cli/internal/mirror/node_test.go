@@ -164,7 +164,10 @@ func (d direct) RoundTrip(r *http.Request) (*http.Response, error) {
 // configOf returns the arguments for a mirror of a node that trusts the given log's accord. The copy is in memory, as
 // that of a members' ledger is.
 func configOf(node http.Handler, trusted *log) (cfg mirror.Config, err error) {
-	cl := &client.Client{Base: &url.URL{Scheme: "http", Host: "node.example"}, HTTP: &http.Client{Transport: direct{node}}}
+	cl := &client.Client{
+		Base: &url.URL{Scheme: "http", Host: "node.example"},
+		HTTP: &http.Client{Transport: direct{node}},
+	}
 	cfg = mirror.Config{Node: cl.File, Address: cl.Base.String(), Members: true, Forgetful: true, Notes: io.Discard}
 	cfg.Named, err = mirror.Locate(context.Background(), cl.File, trusted.Net.Digest)
 	return cfg, err

@@ -186,7 +186,8 @@ func TestCorrectionsOfAllPlaces(t *testing.T) {
 	net, noon := treatytest.New(4).Net, treatytest.Founded.Add(12*time.Hour)
 	other, hit := svgmap.Degrees(48.02, 37.5), svgmap.Degrees(48.02, 38)
 	breach := treaty.Verdict{
-		Outcome: treaty.Breach, Party: "B", Class: treaty.ClassArtillery, Time: noon, Position: hit, Attesters: net.Nations(),
+		Outcome: treaty.Breach, Party: "B", Class: treaty.ClassArtillery, Time: noon, Position: hit,
+		Attesters: net.Nations(),
 	}
 	withdrawal := breach
 	withdrawal.Outcome, withdrawal.Party, withdrawal.Withdrawn = treaty.Inconclusive, "", true

@@ -102,8 +102,8 @@ func (s *Site) Dossier(r *Request, d *Dossier) (*Page, error) {
 	}
 	return l.page(Page{
 		Title: title, Section: "events", Permalink: "verdict/" + id, Subject: "event=" + id, Checkpoint: d.Checkpoint,
-		Description: strings.TrimSpace(report.CorrectionsText(r.Lang, l.accord, d.View.Corrections) + " " + l.what(v) + ", " +
-			report.PlaceName(r.Lang, s.Places, v.Position) + ". " + report.Agreement(r.Lang, v)),
+		Description: strings.TrimSpace(report.CorrectionsText(r.Lang, l.accord, d.View.Corrections) + " " +
+			l.what(v) + ", " + report.PlaceName(r.Lang, s.Places, v.Position) + ". " + report.Agreement(r.Lang, v)),
 	}, "verdict", p)
 }
 

@@ -23,7 +23,8 @@ func browserKnowsWhatStands(c console) {
 	for _, basis := range []treaty.Basis{treaty.BasisMeasured, treaty.BasisInquiry} {
 		kinds = append(kinds, treaty.Verdict{Basis: basis, Outcome: treaty.Breach, Party: "A"},
 			treaty.Verdict{Basis: basis, Outcome: treaty.Breach, Party: "B"},
-			treaty.Verdict{Basis: basis, Outcome: treaty.NoBreach}, treaty.Verdict{Basis: basis, Outcome: treaty.Inconclusive})
+			treaty.Verdict{Basis: basis, Outcome: treaty.NoBreach},
+			treaty.Verdict{Basis: basis, Outcome: treaty.Inconclusive})
 	}
 	var set standing.Set
 	var table []map[string]any

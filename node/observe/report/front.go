@@ -210,7 +210,8 @@ func NewFront(w *words.Words, places *gazetteer.List, days *Days, until treaty.T
 		Day: day.Date(), Totals: &totals, Undecided: totals.Undecided, Killed: totals.Harm.Confirmed.Killed,
 		Hurt: totals.Harm.Confirmed.Hurt, Kinds: []KindCount{}, Latest: []Latest{}, Ballots: []Ballot{},
 		Gravest: gravestOf(w, a, places, list), Unsourced: unsourcedParties(a, list), BasisSizes: days.basisSizes,
-		Corrections: LatestFirst(slices.Clone(days.corrections)), CorrectedEarlier: slices.Sorted(maps.Keys(days.cleared)),
+		Corrections:      LatestFirst(slices.Clone(days.corrections)),
+		CorrectedEarlier: slices.Sorted(maps.Keys(days.cleared)),
 	}
 	if totals.Parties[0].Breaches() > 0 && totals.Parties[1].Breaches() > 0 {
 		f.Began = attacks.WhoBegan(w, a, list)

@@ -76,8 +76,9 @@ func (r *Reader) Match(ctx context.Context, a *Allegation) (Match, error) {
 	}
 	out := Match{
 		Exercise: r.Accord().Exercise, Result: found.Result, Verdict: found.ID, Km: math.Round(found.Km*10) / 10,
-		Fire: found.Fire(), Places: a.Names(), Notes: match.English(a.Notes), Caveat: found.Caveat, Corrections: found.Corrections,
-		Known: unjudged.Survey(r.Accord(), nil, a.From, a.Until+1).Known,
+		Fire: found.Fire(), Places: a.Names(), Notes: match.English(a.Notes), Caveat: found.Caveat,
+		Corrections: found.Corrections,
+		Known:       unjudged.Survey(r.Accord(), nil, a.From, a.Until+1).Known,
 	}
 	if e := found.Event; e != nil {
 		out.Event, out.Party, out.Size, out.Unsourced = e.Lead, e.Party, e.Size, e.Unsourced()
