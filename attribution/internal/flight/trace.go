@@ -76,7 +76,7 @@ func traceBack(dives, tracks []*track, blast treaty.Time, w treaty.Watch, shows 
 // one missed scan is time enough. Two tracks must miss no scan. Both can be a liar's, so an honest nation must also
 // either miss none, or see the object aloft before and after the scan that it missed.
 func excludesLanding(tracks []*track, t treaty.Time, w treaty.Watch) bool {
-	const aloftM = 2 * treeHeightM
+	const aloftM = float64(2 * treeHeightM)
 	missed := func(tr *track) bool { return !tr.hasPlotsWithin(t, 1.5) }
 	mayBeLow := func(p *plot) bool { return !p.hasHeight || p.height <= aloftM }
 	mayHaveLanded := func(tr *track) bool { return missed(tr) && slices.ContainsFunc(tr.around(t, 1), mayBeLow) }
