@@ -142,11 +142,11 @@ func TestCacheTellsHistoriesApart(t *testing.T) {
 		return results[key]
 	}}
 	at := treatytest.Founded.Add(time.Hour)
-	in := Snapshot{Evidence: heardShot(net, at), Until: never, NewSince: at.Add(time.Minute)}
+	in := Snapshot{Evidence: heardShot(net, at), Until: never, NewSince: at}
 	first := s.Find(&in, nil)
 	s.Find(&in, nil)
 	s.Find(&in, first.Events)
-	in.NewSince = at
+	in.NewSince = at.Add(time.Minute)
 	s.Find(&in, first.Events)
 	if len(first.Events) != 1 || len(results) != 3 {
 		t.Errorf("%d events, and %d results for 3 histories", len(first.Events), len(results))
