@@ -16,6 +16,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/standing"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -93,7 +94,7 @@ func TestExportSaysWhatItVerified(t *testing.T) {
 	later := treaty.HashOf([]byte("later"))
 	old := view.Verdict{
 		ID: p.ID, Index: p.Index, Status: "SUPERSEDED", SupersededBy: later, Exercise: true,
-		Verdict: p.Verdict,
+		Change: standing.Replaced, ChangedBy: later, Verdict: p.Verdict,
 	}
 	at := liar(t, p, map[string]any{
 		"/v1/verdicts":                  view.VerdictList{Verdicts: []view.Verdict{accusing(p)}},
