@@ -66,8 +66,8 @@ func (s *shelling) commands(dir string) map[string][]string {
 		"consultation list": {""}, "consultation show": {s.consultation.String()},
 		"consultation export": {s.consultation.String() + " --out " + dir + "/case"},
 		"verdict wait":        {"--outcome INCONCLUSIVE"},
-		// These show no finding, serve the routes, or write to the ledger.
-		"verdict withdraw":     nil,
+		// These show no finding, serve the routes, try out a draft's triggers, or write to the ledger.
+		"verdict withdraw": nil, "accord ask": nil,
 		"consultation protect": nil, "coverage export": nil,
 		"misbehaviour list": nil, "misbehaviour show": nil, "observe": nil,
 	}
