@@ -95,6 +95,14 @@ func (x corrections) phraseFor(breach verdict) string {
 	}
 }
 
+// last returns the verdict in which a verdict's chain of successors ends.
+func (x corrections) last(v verdict) verdict {
+	if next, superseded := x.successor[v.ID]; superseded {
+		return x.last(next)
+	}
+	return v
+}
+
 // checkCorrections checks that a site, its exports and the commands that read it state each correction.
 func (s site) checkCorrections(x corrections) {
 	fallen := 0
@@ -104,7 +112,7 @@ func (s site) checkCorrections(x corrections) {
 		}
 		if v.Outcome == treaty.Breach && x.phraseFor(v) == saysFallen && fallen < sampled {
 			fallen++
-			s.expectFallen(v)
+			s.expectFallen(v, x)
 		}
 	}
 	list, err := access.JSON[struct{ Consultations []consultation }](s.get(s.base + "/v1/consultations"))
@@ -121,10 +129,14 @@ func (s site) checkCorrections(x corrections) {
 }
 
 // expectFallen checks that every presentation of a withdrawn or overturned breach says so.
-func (s site) expectFallen(v verdict) {
+func (s site) expectFallen(v verdict, x corrections) {
 	id := v.ID.String()
 	s.expectSaid(s.base+"/verdict/"+id, "<s>", true)
-	s.expectNotMatched(v)
+	if last := x.last(v); last.Outcome == treaty.Breach && last.Party == v.Party {
+		s.expectSaid(s.matchPath(v), id, false) // an inquiry has accused the party anew, so nobody is cleared
+	} else {
+		s.expectNotMatched(v)
+	}
 	s.expectPrinted("superseded by", true, "verdict", "show", id)
 	s.expectPrinted("pass on that one too", true, "verdict", "export", id, "--out", s.newPath("verdict"))
 	if !slices.ContainsFunc(s.l.verdicts, func(by verdict) bool { return by.Amends == v.ID }) {
@@ -188,11 +200,12 @@ func (s site) expectSources(v verdict, lost bool) {
 func (s site) expectNotMatched(v verdict) {
 	path := s.matchPath(v)
 	answer, err := access.JSON[map[string]json.RawMessage](s.get(path))
-	named := bytes.Contains(answer["corrections"], []byte(`"party": "`+v.Party+`"`))
+	corrections := answer["corrections"]
+	named := bytes.Contains(corrections, []byte(`"party": "`+v.Party+`"`))
 	delete(answer, "corrections")
 	rest, _ := json.Marshal(answer)
 	s.expect(Correction, err == nil && named && !bytes.Contains(rest, []byte(v.ID.String())), now(), "%s",
-		s.wrong(path, "it rests on %s, or does not name its correction (%v)", v, err))
+		s.wrong(path, "it rests on %s, or does not name its correction (%v): %.1000s", v, err, corrections))
 }
 
 // expectWarnedInTotals checks that the daily report warns of lost sources for the right party and attack.
