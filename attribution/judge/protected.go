@@ -19,7 +19,7 @@ import (
 //   - every heard blast that fits the tracks of one honest nation lies inside;
 //   - the round was heard to land, and every blast across the line that it could have caused lies inside.
 
-// siteFinding is what an examination has found of the sites near a round's landing.
+// siteFinding holds the result of testing a round's landing against the protected zones near it.
 type siteFinding struct {
 	hit, doubtful treaty.ZoneSet
 	// `impact` is a heard impact on which `hit` rests, or nil.

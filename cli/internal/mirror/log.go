@@ -127,7 +127,7 @@ func (l *log) accept(ctx context.Context, t *tiles, checkpoint []byte) error {
 			return err
 		case root == before.Hash:
 		case i == 1 && l.memory.cfg.Folder:
-			l.store.fail(errors.New("it is of another folder")) // an older folder is no lie
+			l.store.fail(errors.New("it was copied from another folder")) // a replaced folder is not a fork
 			return l.store.err()
 		case t.tree.N < before.N:
 			return fmt.Errorf("%w: the node shows a ledger of %d entries, but showed %d before: it is behind, "+
