@@ -78,7 +78,7 @@ func TestFireFromABuffer(t *testing.T) {
 		_, steps := j.Ask(w.Frame.Position(ground.Vec{500, c.north - 100, 0}), treaty.Conduct{
 			Act: treaty.ActFire, Time: w.Start,
 			Weapons: []treaty.Hypothesis{{Class: treaty.ClassArtillery, Odds: treaty.Whole}},
-		}, new(treaty.Docket))
+		}, new(treaty.LedgerFacts))
 		if last := steps[len(steps)-1]; !strings.Contains(last, c.reason.String()) || strings.Contains(last, "broken") {
 			t.Errorf("%s: explained as %q", name, last)
 		}

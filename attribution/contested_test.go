@@ -55,13 +55,13 @@ func TestContestedGround(t *testing.T) {
 			impact.Time, impact.Position = shot.Time.Add(20*time.Second), w.Frame.Position(ground.Vec{0, c.lands})
 			found = append(found, impact)
 		}
-		a, _ := p.Examine(shot, &treaty.Docket{Contested: treaty.Contests{contest}}, Context{Events: found})
+		a, _ := p.Examine(shot, &treaty.LedgerFacts{Contested: treaty.Contests{contest}}, Context{Events: found})
 		explained := slices.Contains(a.Reasons, j.policy.NearestReason(treaty.ReasonContestedGround))
 		if (a.Party != "A") != c.spared || explained != c.spared || a.Check() != nil {
 			t.Errorf("%s: %s %s %v", name, a.Finding, a.Party, a.Reasons)
 		}
 		contest.Reversible = true // the tally then sets the breach aside, because of the reason
-		a, _ = p.Examine(shot, &treaty.Docket{Contested: treaty.Contests{contest}}, Context{Events: found})
+		a, _ = p.Examine(shot, &treaty.LedgerFacts{Contested: treaty.Contests{contest}}, Context{Events: found})
 		if a.Party != "A" || slices.Contains(a.Reasons, j.policy.NearestReason(treaty.ReasonContestedGround)) != c.spared {
 			t.Errorf("%s, reversible: %s %s %v", name, a.Finding, a.Party, a.Reasons)
 		}
@@ -132,7 +132,7 @@ func TestFramingIsLeftToTheTally(t *testing.T) {
 	p := j.Prepare(of(w.Evidence))
 	shot := p.Associate()[0]
 	raid := underRules6(treaty.Incursion{Vehicles: 4}, time.Hour, shot.Time, w.Frame.Position(ground.Vec{}))
-	a := p.Assess(shot, &treaty.Docket{Contested: treaty.Contests{raid}})
+	a := p.Assess(shot, &treaty.LedgerFacts{Contested: treaty.Contests{raid}})
 	if a.Party != "A" || !slices.Contains(a.Reasons, j.policy.NearestReason(treaty.ReasonContestedGround)) {
 		t.Errorf("%s by %q, %s, %v", a.Finding, a.Party, a.Class, a.Reasons)
 	}

@@ -21,7 +21,7 @@ func blasts(t *testing.T, j *Judge, w *worldtest.World) (out []treaty.Assessment
 	p := j.Prepare(of(w.Evidence))
 	for _, e := range p.Associate() {
 		if e.Act == 0 {
-			out = append(out, p.Assess(e, new(treaty.Docket)))
+			out = append(out, p.Assess(e, new(treaty.LedgerFacts)))
 			check(t, out[len(out)-1])
 		}
 	}

@@ -105,7 +105,7 @@ func (b *barrage) assess(t *testing.T) (named int) {
 		if e.Dense {
 			dense++
 		}
-		a, _ := p.Examine(e, new(treaty.Docket), c)
+		a, _ := p.Examine(e, new(treaty.LedgerFacts), c)
 		if a.Finding != treaty.Breach {
 			continue
 		}
@@ -300,7 +300,7 @@ func TestCancel(t *testing.T) {
 	p := j.Prepare(b.evidence())
 	c := Context{Events: p.Associate()}
 	isBreach := func(e Event) bool {
-		a, _ := p.Examine(e, new(treaty.Docket), c)
+		a, _ := p.Examine(e, new(treaty.LedgerFacts), c)
 		return a.Finding == treaty.Breach
 	}
 	if !slices.ContainsFunc(c.Events, isBreach) || j.Cancelled() {

@@ -114,12 +114,12 @@ func (j *Judge) Repeats(ev []Evidence, e *Event, a *treaty.Assessment, others []
 // Assess does not know the ledger's notices, so it accuses no party of an act that a notice could still allow.
 // AssessWith takes the notices.
 func (j *Judge) Assess(ev []Evidence, e Event) treaty.Assessment {
-	return j.AssessWith(ev, e, new(treaty.Docket))
+	return j.AssessWith(ev, e, new(treaty.LedgerFacts))
 }
 
 // AssessWith is like Assess, with the notices that the ledger holds.
-func (j *Judge) AssessWith(ev []Evidence, e Event, docket *treaty.Docket) treaty.Assessment {
-	return j.judge.Assess(j.shots.Prepare(j.admitted(ev)), e, docket)
+func (j *Judge) AssessWith(ev []Evidence, e Event, facts *treaty.LedgerFacts) treaty.Assessment {
+	return j.judge.Assess(j.shots.Prepare(j.admitted(ev)), e, facts)
 }
 
 // admitted sorts and filters the evidence. It omits a detection if its nation is not a watcher at the place that the
@@ -131,8 +131,8 @@ func (j *Judge) admitted(ev []Evidence) []*event.Evidence {
 // Ask applies the accord's rules to a hypothetical act, described by `did`, at an exact position. It returns the
 // resulting charges, and an explanation of them in words. It ignores `did.Places` and `did.Region`, and derives both
 // from the position and the accord's map.
-func (j *Judge) Ask(at treaty.Position, did treaty.Conduct, docket *treaty.Docket) ([]treaty.Charge, []string) {
-	return j.judge.Ask(at, did, docket)
+func (j *Judge) Ask(at treaty.Position, did treaty.Conduct, facts *treaty.LedgerFacts) ([]treaty.Charge, []string) {
+	return j.judge.Ask(at, did, facts)
 }
 
 // Basis returns the basis of the verdict that would follow from an assessment.

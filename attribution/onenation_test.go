@@ -147,7 +147,7 @@ func TestLiarsHideNoShot(t *testing.T) {
 				}
 				found, p := 0, j.Prepare(of(s.Evidence))
 				for _, e := range p.Associate() {
-					a, right := p.Assess(e, new(treaty.Docket)), false
+					a, right := p.Assess(e, new(treaty.LedgerFacts)), false
 					if s.isGun(&e) {
 						found++
 						right = a.Finding == treaty.Breach && a.Party == "A"

@@ -76,7 +76,7 @@ func findings(t *testing.T, j *Judge, w *worldtest.World) string {
 	var all []string
 	p := j.Prepare(of(w.Evidence))
 	for _, e := range p.Associate() {
-		a := p.Assess(e, new(treaty.Docket))
+		a := p.Assess(e, new(treaty.LedgerFacts))
 		check(t, a)
 		what := "blast"
 		if a.Flight != nil {

@@ -69,8 +69,8 @@ func copyEvidence(ev []*event.Evidence) (out []Evidence) {
 }
 
 // Assess is like Judge.AssessWith for the prepared evidence.
-func (p *Prepared) Assess(e Event, docket *treaty.Docket) treaty.Assessment {
-	return p.judge.judge.AssessIn(p.scene, &e, docket)
+func (p *Prepared) Assess(e Event, facts *treaty.LedgerFacts) treaty.Assessment {
+	return p.judge.judge.AssessIn(p.scene, &e, facts)
 }
 
 // Lookback, SightingLookback and LandingWait bound the evidence that an assessment depends on: flights up to Lookback
@@ -101,19 +101,19 @@ type Context struct {
 
 // Examine is like Assess, with the further inputs in c. awaitsLanding is true if the finding depends on whether
 // microphones hear the projectile's impact. That sound can arrive up to LandingWait after the event.
-func (p *Prepared) Examine(e Event, docket *treaty.Docket, c Context) (a treaty.Assessment, awaitsLanding bool) {
-	r := p.examine(&e, docket, &c)
+func (p *Prepared) Examine(e Event, facts *treaty.LedgerFacts, c Context) (a treaty.Assessment, awaitsLanding bool) {
+	r := p.examine(&e, facts, &c)
 	return r.Assessment, r.AwaitsLanding
 }
 
 // ExplainRound says whether the round of the shot e was heard to land across the line, and whether it hit a protected
 // zone. It returns "" if the assessment does not depend on that.
-func (p *Prepared) ExplainRound(e Event, docket *treaty.Docket, c Context) string {
-	return p.examine(&e, docket, &c).Round
+func (p *Prepared) ExplainRound(e Event, facts *treaty.LedgerFacts, c Context) string {
+	return p.examine(&e, facts, &c).Round
 }
 
-func (p *Prepared) examine(e *Event, docket *treaty.Docket, c *Context) judge.Result {
-	return p.judge.judge.Examine(p.scene, e, docket, p.admit(c))
+func (p *Prepared) examine(e *Event, facts *treaty.LedgerFacts, c *Context) judge.Result {
+	return p.judge.judge.Examine(p.scene, e, facts, p.admit(c))
 }
 
 // admit returns c with only the evidence of watchers.

@@ -37,7 +37,7 @@ func TestRounds(t *testing.T) {
 			w.Clutter(8, 200)
 			p := j.Prepare(of(w.Evidence))
 			for _, e := range p.Associate() {
-				a := p.Assess(e, new(treaty.Docket))
+				a := p.Assess(e, new(treaty.LedgerFacts))
 				if check(t, a); a.Finding != treaty.Breach {
 					continue
 				}
@@ -80,7 +80,7 @@ func TestRoundsNobodyFired(t *testing.T) {
 					continue
 				}
 				heard++
-				if a := p.Assess(e, new(treaty.Docket)); a.Finding == treaty.Breach {
+				if a := p.Assess(e, new(treaty.LedgerFacts)); a.Finding == treaty.Breach {
 					t.Errorf("scene %d: %v by %s of a round that nobody fired", seed, a.Clause, a.Party)
 				}
 			}

@@ -40,8 +40,8 @@ func TestWholeRules(t *testing.T) {
 	}
 	exercise := except(treaty.Exception{Kind: treaty.ExceptExercise, AheadNs: 3600e9})
 	answer := except(treaty.Exception{Kind: treaty.ExceptReturnFire, AfterNs: 30e9})
-	docket := func(kind treaty.ExceptionKind, since treaty.Time, by ...treaty.Nation) *treaty.Docket {
-		d := &treaty.Docket{Through: at + 60e9}
+	facts := func(kind treaty.ExceptionKind, since treaty.Time, by ...treaty.Nation) *treaty.LedgerFacts {
+		d := &treaty.LedgerFacts{Through: at + 60e9}
 		for _, k := range by {
 			d.Filings = append(d.Filings, treaty.Filing{
 				Nation: k, At: since,
@@ -50,10 +50,10 @@ func TestWholeRules(t *testing.T) {
 		}
 		return d
 	}
-	none := &treaty.Docket{Through: at + 60e9}
+	none := &treaty.LedgerFacts{Through: at + 60e9}
 	for name, c := range map[string]struct {
 		change func(*treaty.Accord)
-		docket *treaty.Docket
+		facts  *treaty.LedgerFacts
 		want   treaty.Finding
 		reason treaty.Reason
 	}{
@@ -70,15 +70,15 @@ func TestWholeRules(t *testing.T) {
 			a.Weapons[0].FromMm = 100
 		}), none, treaty.Inconclusive, treaty.ReasonClassAmbiguous},
 		"exercise, not notified":    {exercise, none, treaty.Breach, 0},
-		"exercise, one nation says": {exercise, docket(treaty.ExceptExercise, at-7200e9, "AUT"), treaty.Breach, 0},
+		"exercise, one nation says": {exercise, facts(treaty.ExceptExercise, at-7200e9, "AUT"), treaty.Breach, 0},
 		"exercise, two nations say": {
-			exercise, docket(treaty.ExceptExercise, at-7200e9, "AUT", "BEL"),
+			exercise, facts(treaty.ExceptExercise, at-7200e9, "AUT", "BEL"),
 			treaty.NoBreach, treaty.ReasonException,
 		},
-		"exercise, nobody knows":    {exercise, new(treaty.Docket), treaty.Inconclusive, treaty.ReasonException},
+		"exercise, nobody knows":    {exercise, new(treaty.LedgerFacts), treaty.Inconclusive, treaty.ReasonException},
 		"return fire, not notified": {answer, none, treaty.Breach, 0},
 		"return fire, notified": {
-			answer, docket(treaty.ExceptReturnFire, at+10e9, "AUT", "BEL"),
+			answer, facts(treaty.ExceptReturnFire, at+10e9, "AUT", "BEL"),
 			treaty.Inconclusive, treaty.ReasonException,
 		},
 	} {
@@ -87,7 +87,7 @@ func TestWholeRules(t *testing.T) {
 			if len(es) != 1 {
 				t.Fatalf("%d events", len(es))
 			}
-			a := judgeOfExactly(t, 6, c.change).AssessWith(of(w.Evidence), es[0], c.docket)
+			a := judgeOfExactly(t, 6, c.change).AssessWith(of(w.Evidence), es[0], c.facts)
 			check(t, a)
 			if a.Finding != c.want || c.reason != 0 && !slices.Contains(a.Reasons, c.reason) {
 				t.Errorf("%v, clause %q, class %v, likelihood %d, reasons %v", a.Finding, a.Clause, a.Class,

@@ -207,15 +207,15 @@ func TestAnnouncedFlight(t *testing.T) {
 	if len(es) != 1 {
 		t.Fatalf("%d events", len(es))
 	}
-	docket := &treaty.Docket{Through: w.Start + 3600e9}
+	facts := &treaty.LedgerFacts{Through: w.Start + 3600e9}
 	for filed, want := range []treaty.Finding{treaty.Breach, treaty.Breach, treaty.Breach, treaty.NoBreach} {
 		if filed > 0 {
-			docket.Filings = append(docket.Filings,
+			facts.Filings = append(facts.Filings,
 				treaty.Filing{Nation: w.Nation(filed), At: w.Start - 600e9, Notice: treaty.Notice{
 					Kind: treaty.ExceptObserverFly, From: w.Start - 60e9, Until: w.Start + 3600e9,
 				}})
 		}
-		a := j.AssessWith(of(w.Evidence), es[0], docket)
+		a := j.AssessWith(of(w.Evidence), es[0], facts)
 		if err := a.Check(); err != nil {
 			t.Error(err)
 		}

@@ -53,7 +53,7 @@ func TestLastShotOfExercise(t *testing.T) {
 		90: treaty.Breach, 100: treaty.Inconclusive,
 		200: treaty.NoBreach,
 	} {
-		d := &treaty.Docket{Through: w.Start + 3600e9}
+		d := &treaty.LedgerFacts{Through: w.Start + 3600e9}
 		for n := range 3 {
 			d.Filings = append(d.Filings, treaty.Filing{Nation: w.Nation(n), At: w.Start - 600e9, Notice: treaty.Notice{
 				Kind: treaty.ExceptExercise, From: w.Start - 60e9, Until: w.Start + until*1e9,

@@ -23,7 +23,7 @@ func allBreaches(j *Judge, ev []Evidence) (breaches []*treaty.Assessment, again 
 	})
 	count := func(events []Event) {
 		for _, e := range events {
-			if a, _ := p.Examine(e, new(treaty.Docket), c); a.Finding == treaty.Breach && !j.Repeats(ev, &e, &a, breaches) {
+			if a, _ := p.Examine(e, new(treaty.LedgerFacts), c); a.Finding == treaty.Breach && !j.Repeats(ev, &e, &a, breaches) {
 				breaches = append(breaches, &a)
 			}
 		}
@@ -31,7 +31,7 @@ func allBreaches(j *Judge, ev []Evidence) (breaches []*treaty.Assessment, again 
 	count(c.Events)
 	hidden := p.SearchAgain(SecondSearch{
 		From: ev[0].Detection.Time.Value.Add(-time.Minute), Until: ev[len(ev)-1].Detection.Time.Value,
-		Breaches: breaches, Docket: new(treaty.Docket),
+		Breaches: breaches, Facts: new(treaty.LedgerFacts),
 	}, c)
 	count(hidden)
 	return breaches, len(hidden)
@@ -115,7 +115,7 @@ func TestFloodHidesNoSourceOfAnEcho(t *testing.T) {
 			w.Nations = 8
 			flood(4, ground.Vec{3_500, 4_000})
 		}
-		a, _ := j.Prepare(of(w.Evidence)).Examine(events[echo], new(treaty.Docket), Context{Events: events})
+		a, _ := j.Prepare(of(w.Evidence)).Examine(events[echo], new(treaty.LedgerFacts), Context{Events: events})
 		if a.Finding != treaty.Inconclusive || !slices.Equal(a.Reasons, []treaty.Reason{treaty.ReasonMirrorSolution}) {
 			t.Errorf("%+v: the echo gives %s %s %v", c, a.Finding, a.Party, a.Reasons)
 		}

@@ -47,7 +47,7 @@ func assessAll(t *testing.T, j *Judge, ev []Evidence) (out []treaty.Assessment) 
 	t.Helper()
 	p := j.Prepare(ev)
 	for _, e := range p.Associate() {
-		a := p.Assess(e, new(treaty.Docket))
+		a := p.Assess(e, new(treaty.LedgerFacts))
 		check(t, a)
 		out = append(out, a)
 	}

@@ -123,7 +123,7 @@ func (c *court) forgeSelection(node, folder string, keep func(entry []byte) bool
 		r, _ := treaty.PeekRecord(p.Entry)
 		switch told, _ := offline.EntriesOf(c.Net, proven.ID, [][]byte{p.Entry}); {
 		case told != nil:
-			d.Told, breaches = append(d.Told, offline.Told{Proven: p, Verdicts: breaches}), nil
+			d.Entries, breaches = append(d.Entries, offline.ConsultationEntry{Proven: p, Verdicts: breaches}), nil
 		case len(proven.Breaches) > 0 && treaty.HashOf(p.Entry) == proven.Breaches[0].ID:
 			breaches = append(breaches, p)
 		case isHarm(p.Entry) && keep(p.Entry):

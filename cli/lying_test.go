@@ -135,7 +135,7 @@ func TestListSaysWhatItLeavesOut(t *testing.T) {
 		v.Index = uint64(90 - i)
 		page.Verdicts = append(page.Verdicts, v)
 	}
-	page.Verdicts[0].Standing = treaty.HashOf([]byte("earlier"))
+	page.Verdicts[0].YieldsTo = treaty.HashOf([]byte("earlier"))
 	page.Next = "/v1/verdicts?before=86&limit=5"
 	at := liar(t, p, map[string]any{"/v1/verdicts": page})
 	_, out, errs := run(t, "verdict", "list", "--limit", "2", "--from", at)

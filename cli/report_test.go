@@ -22,7 +22,7 @@ func TestReport(t *testing.T) {
 		"/report/2026-12-20": report.Report{
 			Day: "2026-12-20", LedgerTime: treatytest.Founded, Network: "rude\x1b[2J",
 			Breaches: []report.Row{{Where: report.Line, Party: "A", Name: "=North", Day: 3}},
-			Front: &report.Front{
+			Front: &report.PeriodSummary{
 				Day: "2026-12-20", Totals: new(events.Totals), Days: days, Presumed: days, PresumedActs: make([][2]int, len(days)),
 				Sizes: make([][2]events.Size, len(days)),
 			},

@@ -105,7 +105,7 @@ func TestBreachMetric(t *testing.T) {
 	withdrawn := status.Breach{ID: treaty.HashOf([]byte("2")), Party: "B", Clause: "1", Decided: 1, Withdrawn: true}
 	final := treaty.TimeOf(time.Unix(1234, 0))
 	stands := status.Breach{ID: treaty.HashOf([]byte("1")), Party: "A", Clause: "2.1", Decided: final}
-	n.duty.set(nil, []status.Breach{stands, withdrawn})
+	n.alarms.set(nil, []status.Breach{stands, withdrawn})
 	families, err := cfg.Registry.Gather()
 	if err != nil {
 		t.Fatal(err)

@@ -26,7 +26,7 @@ func (n *Node) openKeeper() (err error) {
 	n.keeper, err = kept.New(kept.Config{
 		DB: n.member.DB(), Net: n.cfg.Net, Nation: n.cfg.Nation, Ledger: n.member.Ledger(), Raw: n.rawLog,
 		FS: n.cfg.FS, Dir: n.cfg.Dir,
-		Beside: sharedLog, Begin: n.oldestIncident, Copy: kept.OpenCopy(n.cfg.FS, n.cfg.EvidenceCopy, n.cfg.Net.Digest),
+		AdjacentLog: sharedLog, Begin: n.oldestIncident, Copy: kept.OpenCopy(n.cfg.FS, n.cfg.EvidenceCopy, n.cfg.Net.Digest),
 		Horizon: func(at treaty.Time) (horizon treaty.Time) {
 			n.member.Tally(func(s *tally.State) { horizon = s.Horizon(at) })
 			return horizon

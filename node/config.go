@@ -160,7 +160,7 @@ func (c *Config) member() member.Config {
 		TenureEntries: c.TenureEntries, MaxTentative: c.MaxTentative, CatchUp: c.CatchUp, Stagger: c.Stagger,
 		KeepEntries: c.KeepEntries,
 		Review:      c.Review, Revoked: c.revokedSince, Shared: c.Shared, HandedOver: c.HandedOver,
-		ClosedBeside: c.siblings().ClosedUntil, Beside: c.siblings().Notices, Earlier: c.earlierLedger,
+		ClosedBeside: c.siblings().ClosedUntil, Adjacent: c.siblings().Notices, Earlier: c.earlierLedger,
 		Instance: c.Instance, CacheBytes: c.CacheBytes, MemTableBytes: c.MemTableBytes, FromBackup: c.FromBackup,
 		VoteAnyway: c.VoteAnyway,
 		Registry:   c.Registry, Log: c.Log,

@@ -8,7 +8,7 @@ import (
 
 func (n *Node) openInquiries() error {
 	cfg, m := &n.cfg, n.member
-	n.inquiries = &inquiries.Desk{
+	n.inquiries = &inquiries.Service{
 		Net: cfg.Net, Nation: cfg.Nation, Index: n.observer.Index, Files: n.exhibits, Tally: m.Tally, Submit: m.Submit,
 		Ordered: func() uint64 { return m.Ledger().Frontier().Size },
 		Events:  n.observer.Views, Earlier: n.others.earlierIndexes, Now: cfg.Clock.Now, Log: n.log,

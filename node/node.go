@@ -42,7 +42,7 @@ type Node struct {
 	started time.Time
 	recent  *status.Recent
 	silence map[string]time.Duration // each source's longest permitted silence
-	duty    *duty
+	alarms  *alarmMonitor
 	disk    *diskMonitor
 	faults  sensorFaults
 	others  otherAccords
@@ -53,7 +53,7 @@ type Node struct {
 	backups    *backup.Source
 	exhibits   *exhibitstore.Store
 	filer      *filing.Filer
-	inquiries  *inquiries.Desk
+	inquiries  *inquiries.Service
 	inspector  *inspect.Inspector
 	recordings *inspect.Recordings
 
@@ -101,7 +101,7 @@ func New(cfg Config) (_ *Node, err error) {
 		{"post-quantum cosigner", n.openCosigner},
 		{"exhibits", n.openExhibits},
 		{"inquiries", n.openInquiries},
-		{"alerts", n.openDuty},
+		{"alerts", n.openAlarmMonitor},
 		{"operator's API", n.openOperator},
 		{"listeners", n.openListeners},
 	} {
@@ -143,8 +143,8 @@ func (n *Node) Run(ctx context.Context) error {
 	for _, t := range n.tasks() {
 		wg.Go(func() { t.poll(ctx, n.log) })
 	}
-	if n.duty.alerter != nil {
-		start("alerts", n.duty.alerter.Run)
+	if n.alarms.alerter != nil {
+		start("alerts", n.alarms.alerter.Run)
 	}
 	if t := n.cfg.Tamper; t != nil {
 		start("tamper", func(ctx context.Context) error { return t.Run(ctx, n.adversaryAPI()) })

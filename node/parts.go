@@ -75,9 +75,9 @@ func (n *Node) openOperator() error {
 		Net: cfg.Net, Nation: cfg.Nation, Places: cfg.Places, Log: n.log,
 		Token: cfg.OperatorToken, SensorToken: cfg.SensorToken, MonitorToken: cfg.MonitorToken, Access: cfg.Access,
 		Status: n.Status, Listening: m.Gaps().Listening, Receivers: cfg.Receivers,
-		Metrics: prometheus.GathererFunc(n.duty.gather),
+		Metrics: prometheus.GathererFunc(n.alarms.gather),
 		Filer:   n.filer, Inspector: n.inspector, Recordings: n.recordings, Backups: n.backups, Decide: m.Decide,
-		Events: m.EventDesk(), Exhibits: n.exhibits, Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
+		Events: m.ReviewService(), Exhibits: n.exhibits, Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
 		ReportListener: func() (address string, usesTLS bool) {
 			if cfg.Sensors != "" {
 				return n.SensorsAddr(), cfg.SensorsTLS != nil

@@ -73,9 +73,11 @@ func (n *Node) Take(ctx context.Context, ds []treaty.Detection) error {
 // ClosedUntil returns the time up to which this node's network has closed all windows of detections.
 func (n *Node) ClosedUntil() treaty.Time { return n.member.ClosedUntil() }
 
-// TellBeside returns this node's accord and the notices that apply when the accord changes at the given time. It
-// returns nil until those notices are FINAL.
-func (n *Node) TellBeside(change treaty.Time) *judging.Beside { return n.member.TellBeside(change) }
+// ExchangeWithAdjacent returns this node's accord and the notices that apply when the accord changes at the given time.
+// It returns nil until those notices are FINAL.
+func (n *Node) ExchangeWithAdjacent(change treaty.Time) *judging.AdjacentAccord {
+	return n.member.ExchangeWithAdjacent(change)
+}
 
 // Ended reports whether this node's accord has finished its work: its successor has taken over, the time for late
 // evidence is over, and its last entries are published and have post-quantum cosignatures.

@@ -20,9 +20,9 @@ type Siblings interface {
 	// ClosedUntil returns the time up to which the networks of all running nodes of adjacent accords (the predecessor
 	// or a successor) have closed their windows (see Node.ClosedUntil). It returns 0 if no such node is running.
 	ClosedUntil() treaty.Time
-	// Notices returns the result of Node.TellBeside for the given adjacent accord, or nil if that accord's node is not
-	// running.
-	Notices(accord treaty.Hash, change treaty.Time) *judging.Beside
+	// Notices returns the result of Node.ExchangeWithAdjacent for the given adjacent accord, or nil if that accord's
+	// node is not running.
+	Notices(accord treaty.Hash, change treaty.Time) *judging.AdjacentAccord
 	// RawLog returns the raw log of the sibling node that shares its detections with this node. That log holds the
 	// sensor messages behind the detections. RawLog returns nil while that sibling is not running.
 	RawLog() *rawlog.Log
@@ -45,12 +45,12 @@ func (c *Config) siblings() Siblings {
 // NoSiblings is the Siblings of a process that runs a single accord. Simulations embed it.
 type NoSiblings struct{}
 
-func (NoSiblings) Accords() []AccordNode                            { return nil }
-func (NoSiblings) HasAdjacent() bool                                { return false }
-func (NoSiblings) Share([]treaty.Detection)                         {}
-func (NoSiblings) ClosedUntil() treaty.Time                         { return 0 }
-func (NoSiblings) Notices(treaty.Hash, treaty.Time) *judging.Beside { return nil }
-func (NoSiblings) RawLog() *rawlog.Log                              { return nil }
-func (NoSiblings) SetUnfinished(*filing.Unfinished)                 {}
-func (NoSiblings) Unfinished() *filing.Unfinished                   { return nil }
-func (NoSiblings) IncompleteCopies() []IncompleteCopy               { return nil }
+func (NoSiblings) Accords() []AccordNode                                    { return nil }
+func (NoSiblings) HasAdjacent() bool                                        { return false }
+func (NoSiblings) Share([]treaty.Detection)                                 {}
+func (NoSiblings) ClosedUntil() treaty.Time                                 { return 0 }
+func (NoSiblings) Notices(treaty.Hash, treaty.Time) *judging.AdjacentAccord { return nil }
+func (NoSiblings) RawLog() *rawlog.Log                                      { return nil }
+func (NoSiblings) SetUnfinished(*filing.Unfinished)                         {}
+func (NoSiblings) Unfinished() *filing.Unfinished                           { return nil }
+func (NoSiblings) IncompleteCopies() []IncompleteCopy                       { return nil }

@@ -69,11 +69,11 @@ func (n *Node) localStatus() status.Status {
 	}
 	s.SensorFaults = n.faults.Observe(&s)
 	s.Disk, s.DiskForecast = n.disk.usage(), n.disk.forecast.Load()
-	if n.duty.alerter != nil {
-		s.Alerts = new(n.duty.alerter.Status())
+	if n.alarms.alerter != nil {
+		s.Alerts = new(n.alarms.alerter.Status())
 	}
 	s.Incursions = status.Incursions(n.member.Contested(), s.Clock.Now)
-	var notices *treaty.Docket
+	var notices *treaty.LedgerFacts
 	n.member.Tally(func(t *tally.State) { notices = t.Filings() })
 	s.ReturnFire = status.Offers(cfg.Net, cfg.Nation, &s, notices)
 	n.addCases(&s)

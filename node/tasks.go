@@ -31,7 +31,7 @@ type task struct {
 func (n *Node) tasks() []task {
 	accord, siblings := n.cfg.Net.Accord, n.cfg.siblings()
 	tasks := []task{
-		{"update the conditions", pollInterval, infallible(n.duty.update)},
+		{"update the conditions", pollInterval, infallible(n.alarms.update)},
 		{"save the faults of sensor input", pollInterval, func(context.Context) error { return n.faults.Save() }},
 		{"measure the disk", pollInterval, n.disk.update},
 		{"collect post-quantum cosignatures", pollInterval, n.notes.collect},

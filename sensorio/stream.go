@@ -28,7 +28,7 @@ type Stream struct {
 	cutErr     error // why the input could not be split into messages; Read returns it, and the stream ends
 }
 
-// scanned is one result of Cutter.Next.
+// scanned is one result of Splitter.Next.
 type scanned struct {
 	Piece
 	err error
@@ -38,8 +38,8 @@ type scanned struct {
 type StreamConfig struct {
 	// Open opens the input. Connect calls it.
 	Open func(context.Context) (io.ReadCloser, error)
-	// Cut returns the Cutter that splits the input into messages.
-	Cut       func(io.Reader) Cutter
+	// Cut returns the Splitter that splits the input into messages.
+	Cut       func(io.Reader) Splitter
 	MediaType string
 	// Peer names the input, for example by its path. It becomes Raw.Peer.
 	Peer string
@@ -51,8 +51,8 @@ type StreamConfig struct {
 // NewStream returns a Stream for cfg. Connect opens the input.
 func NewStream(cfg StreamConfig) *Stream { return &Stream{cfg: cfg} }
 
-// CutNDJSON returns a Cutter that splits r into lines of at most ndjson.MaxLine bytes.
-func CutNDJSON(r io.Reader) Cutter { return NewLineCutter(r, LineCutter{Limit: ndjson.MaxLine}) }
+// CutNDJSON returns a Splitter that splits r into lines of at most ndjson.MaxLine bytes.
+func CutNDJSON(r io.Reader) Splitter { return NewLineSplitter(r, LineSplitter{Limit: ndjson.MaxLine}) }
 
 // Connect opens the stream, or returns ErrEnd if it has ended. A stream that was closed before its end is read again
 // from the beginning, and the intake drops the duplicates.
@@ -74,7 +74,7 @@ func (s *Stream) Connect(ctx context.Context) error {
 	}
 	if again {
 		if f, ok := s.r.(interface{ SetReadDeadline(time.Time) error }); ok && f.SetReadDeadline(time.Now().Add(time.Millisecond)) == nil {
-			_, _ = io.Copy(io.Discard, s.r) // discard the rest of the input that the cutter failed on
+			_, _ = io.Copy(io.Discard, s.r) // discard the rest of the input that the splitter failed on
 		}
 		if err := s.Close(); err != nil {
 			return errors.Join(err, r.Close())
@@ -88,7 +88,7 @@ func (s *Stream) Connect(ctx context.Context) error {
 }
 
 // scan sends each result of c.Next on the channel, until c.Next fails or `stop` is closed.
-func scan(c Cutter, pieces chan<- scanned, stop <-chan struct{}) {
+func scan(c Splitter, pieces chan<- scanned, stop <-chan struct{}) {
 	for {
 		p, err := c.Next()
 		select {

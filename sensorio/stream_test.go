@@ -20,11 +20,11 @@ import (
 // Would catch a long or last line that is lost, a table's row without its header, and a text with a newline torn in
 // two.
 func TestStream(t *testing.T) {
-	read := func(settings LineCutter, text string) (out []string) {
+	read := func(settings LineSplitter, text string) (out []string) {
 		settings.Limit = ndjson.MaxLine
 		s := NewStream(StreamConfig{
 			Open: func(context.Context) (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(text)), nil },
-			Cut:  func(r io.Reader) Cutter { return NewLineCutter(r, settings) },
+			Cut:  func(r io.Reader) Splitter { return NewLineSplitter(r, settings) },
 		})
 		if err := s.Connect(t.Context()); err != nil {
 			t.Fatal(err)
@@ -41,10 +41,10 @@ func TestStream(t *testing.T) {
 			out = append(out, string(r.Bytes))
 		}
 	}
-	if got := read(LineCutter{}, "a\r\n\n  \nb"); !slices.Equal(got, []string{"a", "b"}) {
+	if got := read(LineSplitter{}, "a\r\n\n  \nb"); !slices.Equal(got, []string{"a", "b"}) {
 		t.Errorf("%q", got)
 	}
-	got := read(LineCutter{}, strings.Repeat("x", 10*ndjson.MaxLine)+"\nb\n")
+	got := read(LineSplitter{}, strings.Repeat("x", 10*ndjson.MaxLine)+"\nb\n")
 	if len(got) != 2 || len(got[0]) != ndjson.MaxLine+1 || got[1] != "b" {
 		t.Errorf("%d lines, the first of %d bytes", len(got), len(got[0]))
 	}
@@ -54,13 +54,13 @@ func TestStream(t *testing.T) {
 func TestFileWithoutMessages(t *testing.T) {
 	for _, c := range []struct {
 		text, want string
-		cut        func(io.Reader) Cutter
+		cut        func(io.Reader) Splitter
 	}{
 		{"", "end of the source", CutNDJSON},
 		{"x\n", "end of the source", CutNDJSON},
 		{" \n", "end of the source: FILE: nothing was found in it, and it is not empty", CutNDJSON},
-		{strings.Repeat("x", rawlog.MaxRaw+1), "end of the source: read FILE: too large", func(r io.Reader) Cutter {
-			return NewWholeCutter(r)
+		{strings.Repeat("x", rawlog.MaxRaw+1), "end of the source: read FILE: too large", func(r io.Reader) Splitter {
+			return NewWholeSplitter(r)
 		}},
 	} {
 		path := filepath.Join(t.TempDir(), "f")
@@ -90,9 +90,9 @@ func TestFileWithoutMessages(t *testing.T) {
 }
 
 // Would catch a line number or a byte count that points elsewhere.
-func TestCutterPlaces(t *testing.T) {
+func TestSplitterPlaces(t *testing.T) {
 	const text = "h\n\n1,a\r\n2\n"
-	c := NewLineCutter(strings.NewReader(text), LineCutter{Limit: 100})
+	c := NewLineSplitter(strings.NewReader(text), LineSplitter{Limit: 100})
 	var got []string
 	for {
 		p, err := c.Next()
@@ -107,10 +107,10 @@ func TestCutterPlaces(t *testing.T) {
 }
 
 // Would catch a file of any size that is read into memory.
-func TestWholeCutter(t *testing.T) {
+func TestWholeSplitter(t *testing.T) {
 	for _, n := range []int{0, 1, rawlog.MaxRaw, rawlog.MaxRaw + 1, 4 * rawlog.MaxRaw} {
 		r := bytes.NewReader(make([]byte, n))
-		c := NewWholeCutter(r)
+		c := NewWholeSplitter(r)
 		p, err := c.Next()
 		switch {
 		case n == 0 && err != io.EOF, n > rawlog.MaxRaw && !errors.Is(err, treaty.ErrTooLarge),

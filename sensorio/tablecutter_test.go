@@ -12,7 +12,7 @@ import (
 )
 
 // pieces returns all messages of c, each with its line number.
-func pieces(t *testing.T, c Cutter) (out []string) {
+func pieces(t *testing.T, c Splitter) (out []string) {
 	t.Helper()
 	for {
 		p, err := c.Next()
@@ -33,21 +33,21 @@ func TestSavedLines(t *testing.T) {
 		"\xef\xbb\xbf{1}\n{2}\n", "{1}\r{2}\r",
 		"\xff\xfe{\x001\x00}\x00\r\x00\n\x00{\x002\x00}\x00",
 	} {
-		if got := pieces(t, NewLineCutter(strings.NewReader(text), LineCutter{Limit: 10})); !slices.Equal(got, want) {
+		if got := pieces(t, NewLineSplitter(strings.NewReader(text), LineSplitter{Limit: 10})); !slices.Equal(got, want) {
 			t.Errorf("%q: %q, want %q", text, got, want)
 		}
 	}
 }
 
 // Would catch a message that is not a table by itself.
-func TestTableCutter(t *testing.T) {
+func TestTableSplitter(t *testing.T) {
 	header := func(cells []string) (int, error) {
 		if len(cells) != 2 {
 			return 0, errors.New("want two columns")
 		}
 		return 2, nil
 	}
-	got := pieces(t, NewTableCutter(strings.NewReader("Week 3\r\na;b\r\n1;2\r\n\r\n3;4"),
+	got := pieces(t, NewTableSplitter(strings.NewReader("Week 3\r\na;b\r\n1;2\r\n\r\n3;4"),
 		textio.Table{Limit: 10, Header: header}))
 	if want := []string{"3 a;b\n1;2", "5 a;b\n3;4"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)

@@ -24,11 +24,11 @@ type DemoConfig struct {
 	Speed float64
 	// Dir is the folder for the network's files. If it is empty, a temporary folder is used and then removed.
 	Dir   string
-	Watch Watch
+	Watch Progress
 }
 
-// Watch holds the callbacks that report a run's progress. They may be nil, and may be called from any goroutine.
-type Watch struct {
+// Progress holds the callbacks that report a run's progress. They may be nil, and may be called from any goroutine.
+type Progress struct {
 	// Say receives a line of output that stays on the screen, unlike the progress that Step and Live receive.
 	Say func(line string)
 	// Step receives the progress of one step of the run, as the number of units done and their total.
@@ -38,13 +38,13 @@ type Watch struct {
 	Live func(now treaty.Time, done, total int64, cases []Case, verdicts []Sighting)
 }
 
-func (w Watch) say(format string, args ...any) {
+func (w Progress) say(format string, args ...any) {
 	if w.Say != nil {
 		w.Say(fmt.Sprintf(format, args...))
 	}
 }
 
-func (w Watch) step(label string, done, total int, unit, note string) {
+func (w Progress) step(label string, done, total int, unit, note string) {
 	if w.Step != nil {
 		w.Step(label, int64(done), int64(total), unit, note)
 	}

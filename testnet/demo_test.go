@@ -19,7 +19,7 @@ func TestDemo(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	r, err := Demo(t.Context(), DemoConfig{Nations: 4, Scenario: s, Speed: 30, Dir: dir, Watch: Watch{
+	r, err := Demo(t.Context(), DemoConfig{Nations: 4, Scenario: s, Speed: 30, Dir: dir, Watch: Progress{
 		Say: func(line string) { t.Log(line) },
 	}})
 	if err != nil {

@@ -29,7 +29,7 @@ type EvaluateConfig struct {
 	Only int
 	// Dir keeps the networks' files, in one folder for each position. If it is empty, temporary folders are used.
 	Dir   string
-	Watch Watch
+	Watch Progress
 }
 
 // Evaluate plays each firing position to a new network in this process, and returns a report for each. The positions

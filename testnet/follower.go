@@ -237,7 +237,7 @@ func Standing(all []Sighting) []Sighting {
 	}
 	var out []Sighting
 	for _, s := range all {
-		if verdicts.Superseded(s.ID) || !s.Standing.IsZero() {
+		if verdicts.Superseded(s.ID) || !s.YieldsTo.IsZero() {
 			continue
 		}
 		for prev, ok := byID[s.Verdict.Amends]; ok; prev, ok = byID[prev.Verdict.Amends] {

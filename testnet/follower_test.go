@@ -13,7 +13,7 @@ func TestStanding(t *testing.T) {
 	see := func(id byte, at treaty.Time, f treaty.Finding, amends, standing byte) Sighting {
 		hash := func(b byte) (h treaty.Hash) { h[0] = b; return h }
 		v := &treaty.Verdict{Outcome: f, Amends: hash(amends)}
-		return Sighting{VerdictView: observe.VerdictView{ID: hash(id), Verdict: v, Standing: hash(standing)}, Final: at}
+		return Sighting{VerdictView: observe.VerdictView{ID: hash(id), Verdict: v, YieldsTo: hash(standing)}, Final: at}
 	}
 	got := Standing([]Sighting{
 		see(1, 10, treaty.Inconclusive, 0, 0),

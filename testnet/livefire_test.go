@@ -17,7 +17,7 @@ func TestLiveFire(t *testing.T) {
 	cfg := EvaluateConfig{
 		// At speed 20 the nodes of a busy machine would fall behind their sensors.
 		Data: recordings.Path(t, "livefire_pittsburgh"), Nations: 5, Speed: 10, LineM: 200, Party: "A", Only: 9,
-		Watch: Watch{Say: func(line string) { t.Log(line) }},
+		Watch: Progress{Say: func(line string) { t.Log(line) }},
 	}
 	whole := os.Getenv("TRUCELINE_LIVEFIRE") == "all"
 	if whole {

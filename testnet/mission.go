@@ -33,7 +33,7 @@ const (
 // A mission is the state of one run of Mission.
 type mission struct {
 	*Session
-	watch  Watch
+	watch  Progress
 	liar   *liar
 	events []feed.Event // the true events, and the one that the liar invents
 	steps  []string
@@ -59,7 +59,7 @@ func (m *mission) narrate(
 	ctx context.Context, plot string, began time.Time, done func(context.Context, *MissionReport, string),
 	steps func() (*MissionReport, error),
 ) error {
-	m.Watch = Watch{Step: m.watch.Step}
+	m.Watch = Progress{Step: m.watch.Step}
 	net, page := m.Net.Net, "http://"+m.Clients[0].Observe
 	m.watch.say("%d nations watch a simulated ceasefire between the sides %s and %s. Each runs a real node. "+
 		"A verdict needs %d of them, and %s.",
@@ -135,7 +135,7 @@ func (m *mission) playNight(ctx context.Context, s *feed.Scenario) (*Report, *fi
 
 // stage simulates the sensors' reports, and tells the lying node which shot to invent and which to hide. The liar's
 // sensors report a shot by the other party a minute before the hidden one, and misdate the sounds of that one.
-func (m *mission) stage(s *feed.Scenario) (*feed.Night, treaty.Time, error) {
+func (m *mission) stage(s *feed.Scenario) (*feed.Run, treaty.Time, error) {
 	i := slices.IndexFunc(s.Events, func(e feed.EventSpec) bool { return e.ID == hiddenID })
 	if i < 0 {
 		return nil, 0, fmt.Errorf("demo: scenario %s has no event %q: use scenario mission", s.Name, hiddenID)

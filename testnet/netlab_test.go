@@ -209,7 +209,7 @@ func (l *lab) join() {
 			}
 		}
 	})
-	l.s = l.p.Session(testnet.Watch{})
+	l.s = l.p.Session(testnet.Progress{})
 	t.Cleanup(l.s.Close)
 	for i, s := range l.p.Seats {
 		if s.Hostile == (testnet.Hostile{}) {

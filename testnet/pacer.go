@@ -28,7 +28,7 @@ func newPacer(c *sensorio.Clock) *pacer {
 }
 
 // run adjusts the clock's speed until ctx ends. It prints a notice at the first slowdown.
-func (p *pacer) run(ctx context.Context, f *Follower, clients []*Client, w Watch) {
+func (p *pacer) run(ctx context.Context, f *Follower, clients []*Client, w Progress) {
 	for pause(ctx, 250*time.Millisecond) == nil {
 		look, cancel := context.WithTimeout(ctx, overloadTimeout)
 		unsearched := searchLag(look, clients)

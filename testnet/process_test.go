@@ -99,7 +99,7 @@ func startProcesses(t *testing.T, c testnet.UpConfig) (*testnet.Processes, *test
 			}
 		}
 	})
-	s := p.Session(testnet.Watch{Say: func(line string) { t.Log(line) }})
+	s := p.Session(testnet.Progress{Say: func(line string) { t.Log(line) }})
 	t.Cleanup(s.Close)
 	if err := s.Join(t.Context()); err != nil {
 		t.Fatal(err)

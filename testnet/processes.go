@@ -383,7 +383,7 @@ func (p *Processes) Down(ctx context.Context) error {
 }
 
 // Session returns a session with the running nodes. The caller must close it.
-func (p *Processes) Session(w Watch) *Session {
+func (p *Processes) Session(w Progress) *Session {
 	n := &Session{Net: &p.Testnet, Clock: p.Clock, Watch: w, Hostile: map[treaty.Nation]Hostile{}}
 	seats := map[treaty.Nation]Seat{}
 	for _, s := range p.Seats {

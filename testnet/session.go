@@ -20,7 +20,7 @@ type Session struct {
 	Clients []*Client
 	// Clock is the nodes' sensor clock.
 	Clock *sensorio.Clock
-	Watch Watch
+	Watch Progress
 	// Down reports whether a nation's node is down on purpose. It may be nil.
 	Down func(treaty.Nation) bool
 	// Hostile lists the attacking nations. The session neither trusts their responses nor checks their ledgers.
@@ -115,7 +115,7 @@ func (n *Session) Scenario(ctx context.Context, s *feed.Scenario) (*Report, erro
 // judgeNight plays a scenario's simulated detections to the nodes, beginning at `start`. It returns the verdicts, and a
 // Report whose Outcome is not filled in yet.
 func (n *Session) judgeNight(
-	ctx context.Context, s *feed.Scenario, night *feed.Night, start treaty.Time,
+	ctx context.Context, s *feed.Scenario, night *feed.Run, start treaty.Time,
 ) (*Report, []Sighting, error) {
 	answered := make(chan error, 1)
 	answering, stop := context.WithCancel(ctx)
@@ -155,7 +155,7 @@ func (n *Session) judgeNight(
 
 // evidenceEnds returns the time until which nodes wait for evidence on a night's events. Where the accord excepts air
 // defence, they open the incident of a heavy weapon's shot only once its round could have been heard to land.
-func evidenceEnds(a *treaty.Accord, night *feed.Night) treaty.Time {
+func evidenceEnds(a *treaty.Accord, night *feed.Run) treaty.Time {
 	end := night.Ends
 	if !slices.ContainsFunc(a.Clauses, func(c treaty.Clause) bool { return c.Excepts(treaty.ExceptAirDefence) }) {
 		return end
@@ -179,7 +179,7 @@ func score(events []feed.Event, verdicts []Sighting) *feed.Table {
 
 // falseOrigins simulates s with every event moved to the other side. The nations with Hostile.FalseOrigin report this
 // false version. falseOrigins returns nil if there is no such nation.
-func (n *Session) falseOrigins(s *feed.Scenario) (*feed.Night, error) {
+func (n *Session) falseOrigins(s *feed.Scenario) (*feed.Run, error) {
 	for _, h := range n.Hostile {
 		if h.FalseOrigin {
 			return s.OtherSide().Play(n.Net.Net.Nations())

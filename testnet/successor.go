@@ -13,7 +13,7 @@ import (
 // over to, if any. It drops the seats of nations that have left. Call it before Session, because a successor's ledger
 // does not verify under the first accord.
 func (p *Processes) UseAccordInForce(ctx context.Context) error {
-	n := p.Session(Watch{})
+	n := p.Session(Progress{})
 	defer n.Close()
 	newest, runs := p.Net, map[treaty.Nation]treaty.Hash{}
 	for _, c := range n.honest() {

@@ -73,7 +73,7 @@ func TestCarry(t *testing.T) {
 			Weapons: []treaty.Hypothesis{{Class: treaty.ClassArtillery, Odds: treaty.Whole}},
 		}
 		rules := treaty.NewRules(next.Net.Accord)
-		ch := rules.Weigh(did, &treaty.Docket{Through: did.Time + 60e9, Carried: carried})[0]
+		ch := rules.Weigh(did, &treaty.LedgerFacts{Through: did.Time + 60e9, Carried: carried})[0]
 		if got := ch.Exempt > 0; got != c.want || got == (ch.Place[0] > 0) {
 			t.Errorf("%s: excused is %v: %+v", name, got, ch)
 		}

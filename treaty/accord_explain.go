@@ -37,10 +37,10 @@ func (r *Rules) Explain(c *Conduct, charges []Charge) []string {
 
 func (r *Rules) step(ch *Charge, c *Conduct) string {
 	head := fmt.Sprintf("Clause %s: ", ch.Clause.ID)
-	switch ch.Silent {
-	case SilentTime:
+	switch ch.Inapplicable {
+	case ClauseNotInForce:
 		return head + "not in force then."
-	case SilentAct:
+	case ClauseForOtherAct:
 		return head + fmt.Sprintf("does not forbid %s.", c.Act)
 	}
 	var out []string

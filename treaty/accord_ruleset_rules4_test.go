@@ -51,13 +51,13 @@ func TestNoticeWithoutAreaExcuses(t *testing.T) {
 		Kind: treaty.ExceptExercise, Party: "A", From: at - hour, Until: at + hour,
 		Classes: treaty.ClassesOf(treaty.ClassMortar),
 	}
-	docket := treaty.Docket{Through: at + hour, Filings: filed(at-2*hour, n, "AUT", "BEL")}
+	facts := treaty.LedgerFacts{Through: at + hour, Filings: filed(at-2*hour, n, "AUT", "BEL")}
 	for class, want := range map[treaty.EventClass]bool{treaty.ClassMortar: true, treaty.ClassArtillery: false} {
 		did := treaty.Conduct{
 			Act: treaty.ActFire, Time: at, Weapons: gun(class, 0), Places: spotOf(0, 1),
 			Region: treaty.Circle{Centre: there, RadiusM: 100},
 		}
-		charges := treaty.NewRules(flightAccord(4)).Weigh(&did, &docket)
+		charges := treaty.NewRules(flightAccord(4)).Weigh(&did, &facts)
 		if got := slices.ContainsFunc(charges, func(c treaty.Charge) bool { return c.Exempt == whole }); got != want {
 			t.Errorf("%s is excused: %v", class, got)
 		}

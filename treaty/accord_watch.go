@@ -20,9 +20,9 @@ const (
 	MaxMicrophones = 10_000
 )
 
-// Watch lists the nations whose evidence counts at a place, and how many of them may lie. The zero value means a place
-// without watchers: every nation counts, and e depends on how many nations have a sensor nearby.
-type Watch struct {
+// WatcherSet lists the nations whose evidence counts at a place, and how many of them may lie. The zero value means a
+// place without watchers: every nation counts, and e depends on how many nations have a sensor nearby.
+type WatcherSet struct {
 	// Area is the id of the stretch, or of the zone if IsZone is set.
 	Area   string
 	IsZone bool
@@ -40,17 +40,17 @@ type Watch struct {
 }
 
 // Named reports whether the accord names watchers for the place.
-func (w Watch) Named() bool { return len(w.Watchers) > 0 }
+func (w WatcherSet) Named() bool { return len(w.Watchers) > 0 }
 
 // Counts reports whether a nation's evidence counts at the place.
-func (w Watch) Counts(k Nation) bool {
+func (w WatcherSet) Counts(k Nation) bool {
 	return !w.Named() || slices.Contains(w.Watchers, k) || slices.Contains(w.Neighbours, k)
 }
 
 // Honest returns how many of the given distinct nations are honest in the worst case. Near the edge of a stretch or
 // zone, the watchers of neighbouring areas count too. The worst case then has the maximum number of liars both among
 // the area's own watchers and among those neighbours.
-func (w Watch) Honest(nations []Nation) int {
+func (w WatcherSet) Honest(nations []Nation) int {
 	own, neighbours := 0, 0
 	for _, k := range nations {
 		switch {
@@ -64,7 +64,7 @@ func (w Watch) Honest(nations []Nation) int {
 }
 
 // ResilienceOr returns e at the place, or the caller's own estimate where the accord names no watchers.
-func (w Watch) ResilienceOr(estimate int) int {
+func (w WatcherSet) ResilienceOr(estimate int) int {
 	if w.Named() {
 		return w.Resilience
 	}
@@ -73,7 +73,7 @@ func (w Watch) ResilienceOr(estimate int) int {
 
 // Describe returns, in plain words, the watchers of the stretch or zone, how many of them may lie, and the number of
 // declared microphones. It returns nil if the area has no watchers.
-func (w Watch) Describe() []string {
+func (w WatcherSet) Describe() []string {
 	if !w.Named() {
 		return nil
 	}
@@ -92,10 +92,12 @@ func (w Watch) Describe() []string {
 }
 
 // WatchAt is like WatchMap.At, but builds the map on each call.
-func (a *Accord) WatchAt(p Position, t Time) Watch { return NewWatchMap(a).At(p, t) }
+func (a *Accord) WatchAt(p Position, t Time) WatcherSet { return NewWatchMap(a).At(p, t) }
 
 // MicrophonesAt is like WatchMap.MicrophonesAt, but builds the map on each call.
-func (a *Accord) MicrophonesAt(p Position, t Time) Watch { return NewWatchMap(a).MicrophonesAt(p, t) }
+func (a *Accord) MicrophonesAt(p Position, t Time) WatcherSet {
+	return NewWatchMap(a).MicrophonesAt(p, t)
+}
 
 // NationList is a list of nations. Stretch holds it by pointer, because a slice field would prevent callers from
 // comparing stretches with ==.
@@ -124,24 +126,24 @@ func (a *Accord) HasWatchers() bool {
 }
 
 // StretchWatch returns the Watch that lists a stretch's watchers. It leaves Neighbours empty.
-func (a *Accord) StretchWatch(s *Stretch) Watch {
-	return a.completeWatch(Watch{
+func (a *Accord) StretchWatch(s *Stretch) WatcherSet {
+	return a.completeWatch(WatcherSet{
 		Area: s.ID, Watchers: s.Watchers.All(), Resilience: int(s.Resilience), Microphones: int(s.Microphones),
 	})
 }
 
 // ZoneWatch returns the Watch that lists a zone's watchers. It leaves Neighbours empty.
-func (a *Accord) ZoneWatch(z *Zone) Watch {
-	return a.completeWatch(Watch{
+func (a *Accord) ZoneWatch(z *Zone) WatcherSet {
+	return a.completeWatch(WatcherSet{
 		Area: z.ID, IsZone: true, Watchers: z.Watchers, Resilience: int(z.Resilience), Microphones: int(z.Microphones),
 	})
 }
 
 // completeWatch fills in e, the number of watchers that may lie (w.Resilience). It replaces 0 by the default, and
 // raises the value to the policy's minimum.
-func (a *Accord) completeWatch(w Watch) Watch {
+func (a *Accord) completeWatch(w WatcherSet) WatcherSet {
 	if !w.Named() {
-		return Watch{}
+		return WatcherSet{}
 	}
 	w.Resilience = max(cmp.Or(w.Resilience, Resilience(len(w.Watchers))), int(a.Policy.Resilience))
 	return w

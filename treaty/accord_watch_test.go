@@ -41,7 +41,7 @@ func TestWatchAt(t *testing.T) {
 	if err := a.Check(); err != nil {
 		t.Fatal(err)
 	}
-	describe := func(w treaty.Watch) string {
+	describe := func(w treaty.WatcherSet) string {
 		counts := ""
 		for i, m := range a.Members {
 			if w.Counts(m.Nation) {

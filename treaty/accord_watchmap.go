@@ -30,16 +30,18 @@ func (m *WatchMap) Any() bool { return m.accord != nil }
 // At returns the nations whose evidence counts for an act at a place and time. Judging, the tally and coverage reports
 // all use this method. A zone with watchers takes precedence over the stretch. If two such zones contain the place, the
 // one with the lower id wins.
-func (m *WatchMap) At(p Position, t Time) Watch { return m.within(p, t, NeighbourReachMm) }
+func (m *WatchMap) At(p Position, t Time) WatcherSet { return m.within(p, t, NeighbourReachMm) }
 
 // AreaAt is like WatchMap.At, but faster, and Watch.Neighbours may be incomplete in its result. It is for callers that
 // need only e (Watch.Resilience).
-func (m *WatchMap) AreaAt(p Position, t Time) Watch { return m.within(p, t, 0) }
+func (m *WatchMap) AreaAt(p Position, t Time) WatcherSet { return m.within(p, t, 0) }
 
 // MicrophonesAt returns the nations whose microphones may stand at a place. A microphone counts only if it stands in a
 // stretch or zone that its nation watches, or within MicrophoneMarginMm of one. So a nation's microphones give evidence
 // on a neighbouring area only for sounds that carry into the nation's own area.
-func (m *WatchMap) MicrophonesAt(p Position, t Time) Watch { return m.within(p, t, MicrophoneMarginMm) }
+func (m *WatchMap) MicrophonesAt(p Position, t Time) WatcherSet {
+	return m.within(p, t, MicrophoneMarginMm)
+}
 
 // Area identifies a stretch or zone with watchers. The limits of judging apply to each Area, so that fire or noise in
 // one cannot use up those of another. The zero value stands for all other places together.
@@ -58,7 +60,7 @@ func (m *WatchMap) AreaOf(p Position, t Time) Area {
 // gains no further limits by claiming sensors elsewhere.
 func (m *WatchMap) AreaWatchedBy(k Nation, p Position, t Time) (nearest Area) {
 	leastMm := NeighbourReachMm + 1
-	m.eachArea(p, t, NeighbourReachMm, func(w Watch, inside bool, awayMm int64) {
+	m.eachArea(p, t, NeighbourReachMm, func(w WatcherSet, inside bool, awayMm int64) {
 		if inside {
 			awayMm = -1 // the end of a stretch is at distance 0 from it, but lies inside the next
 		}
@@ -69,9 +71,9 @@ func (m *WatchMap) AreaWatchedBy(k Nation, p Position, t Time) (nearest Area) {
 	return nearest
 }
 
-func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
-	var near []Watch
-	m.eachArea(p, t, reachMm, func(area Watch, inside bool, awayMm int64) {
+func (m *WatchMap) within(p Position, t Time, reachMm int64) (w WatcherSet) {
+	var near []WatcherSet
+	m.eachArea(p, t, reachMm, func(area WatcherSet, inside bool, awayMm int64) {
 		switch {
 		case inside && !w.Named():
 			w = area
@@ -86,7 +88,7 @@ func (m *WatchMap) within(p Position, t Time, reachMm int64) (w Watch) {
 }
 
 // eachArea calls `consider` for each zone with watchers, and then for each stretch within reachMm of a place.
-func (m *WatchMap) eachArea(p Position, t Time, reachMm int64, consider func(area Watch, inside bool, awayMm int64)) {
+func (m *WatchMap) eachArea(p Position, t Time, reachMm int64, consider func(area WatcherSet, inside bool, awayMm int64)) {
 	a := m.accord
 	if a == nil {
 		return
@@ -114,7 +116,7 @@ func (m *WatchMap) eachArea(p Position, t Time, reachMm int64, consider func(are
 	}
 }
 
-func (w *Watch) addNeighbours(areas []Watch) {
+func (w *WatcherSet) addNeighbours(areas []WatcherSet) {
 	for _, area := range areas {
 		known := len(w.Neighbours)
 		for _, k := range area.Watchers {

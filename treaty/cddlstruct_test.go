@@ -33,7 +33,7 @@ var described = map[string]any{
 	"notice": treaty.Notice{}, "clause": treaty.Clause{}, "policy": treaty.Policy{}, "founding": treaty.Founding{},
 	"checkpoint": treaty.Checkpoint{}, "vote": treaty.Vote{}, "vote-sig": treaty.VoteSig{},
 	"certificate": treaty.Certificate{},
-	"status":      treaty.Status{}, "wish": treaty.Wish{}, "proposal": treaty.Proposal{},
+	"status":      treaty.Status{}, "wish": treaty.RoundChange{}, "proposal": treaty.Proposal{},
 	"cosignature": treaty.Cosignature{},
 	"head":        treaty.Head{}, "view-change": treaty.ViewChange{}, "view-proof": treaty.ViewProof{},
 	"receipt": treaty.Receipt{}, "omission": treaty.Omission{},

@@ -60,14 +60,14 @@ const (
 	// TypeVote marks a finality vote, which is a prepare or a commit.
 	//
 	// A prepare in round 0 claims "I have applied exactly these records; they extend the last certificate, and they
-	// omit no overdue record that I hold". A prepare in a later round may instead claim "the wishes that opened this
-	// round show that q nations prepared this checkpoint, so I must vote for it".
+	// omit no overdue record that I hold". A prepare in a later round may instead claim "the round changes that opened
+	// this round show that q nations prepared this checkpoint, so I must vote for it".
 	//
 	// A commit claims "q nations prepared this checkpoint in this round, and I am locked on it".
 	TypeVote ContentType = "application/vnd.truceline.vote-v1+cbor"
-	// TypeWish claims "I will not vote in any round before this one; here is the prepare certificate of the highest
-	// round that I know".
-	TypeWish ContentType = "application/vnd.truceline.wish-v1+cbor"
+	// TypeRoundChange claims "I will not vote in any round before this one; here is the prepare certificate of the
+	// highest round that I know". On the wire and in traces, a round change is called a wish.
+	TypeRoundChange ContentType = "application/vnd.truceline.wish-v1+cbor"
 	// TypeViewChange claims "the leader of this view, or of a later one, should lead Raft now".
 	TypeViewChange ContentType = "application/vnd.truceline.view-change-v1+cbor"
 	// TypeHead claims "as leader I have ordered exactly these entries, up to that index".

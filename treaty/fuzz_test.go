@@ -84,7 +84,7 @@ func FuzzDecodeNotice(f *testing.F) {
 		if !bytes.Equal(treaty.Encode(n), b) {
 			t.Fatal("a second encoding was accepted")
 		}
-		d := treaty.Docket{
+		d := treaty.LedgerFacts{
 			Through: n.From,
 			Filings: []treaty.Filing{{Nation: "AUT", At: n.From, Notice: *n}, {Nation: "BEL", At: n.From, Notice: *n}},
 		}

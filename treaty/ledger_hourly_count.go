@@ -9,10 +9,10 @@ import "fmt"
 // Verdicts are counted separately from the other derived entries, such as consultations. Otherwise a server could hide
 // a verdict by passing it off as another kind of entry, which the reader need not fetch.
 type HourlyCount struct {
-	Verdicts   RunningCount `cbor:"1,keyasint" json:"verdicts"`
-	Others     RunningCount `cbor:"2,keyasint" json:"others"`
-	LedgerTime Time         `cbor:"3,keyasint" json:"ledger_time"`
-	Exercise   bool         `cbor:"4,keyasint,omitempty" json:"exercise,omitempty"`
+	Verdicts    RunningCount `cbor:"1,keyasint" json:"verdicts"`
+	NonVerdicts RunningCount `cbor:"2,keyasint" json:"others"`
+	LedgerTime  Time         `cbor:"3,keyasint" json:"ledger_time"`
+	Exercise    bool         `cbor:"4,keyasint,omitempty" json:"exercise,omitempty"`
 }
 
 // RunningCount is a number of entries, with a hash chain over their ids in ledger order. The zero value counts none.
@@ -42,16 +42,16 @@ func (c *HourlyCount) Whole(since *HourlyCount, verdicts []Hash, others [][]byte
 	if since == nil {
 		since = new(HourlyCount)
 	}
-	v, o := since.Verdicts, since.Others
+	v, o := since.Verdicts, since.NonVerdicts
 	for _, id := range verdicts {
 		v = v.Add(id)
 	}
 	for _, e := range others {
 		o = o.Add(HashOf(e))
 	}
-	if v != c.Verdicts || o != c.Others {
+	if v != c.Verdicts || o != c.NonVerdicts {
 		return fmt.Errorf("%w: these are %d verdicts and %d other entries, the ledger counts %d and %d, or others than these", ErrMalformed,
-			len(verdicts), len(others), c.Verdicts.Count-since.Verdicts.Count, c.Others.Count-since.Others.Count)
+			len(verdicts), len(others), c.Verdicts.Count-since.Verdicts.Count, c.NonVerdicts.Count-since.NonVerdicts.Count)
 	}
 	return nil
 }
@@ -66,7 +66,7 @@ func (n *Network) HourlyCountEntry(c *HourlyCount) []byte { return n.derivedEntr
 func (n *Network) ParseHourlyCount(entry []byte) (*HourlyCount, error) {
 	c := new(HourlyCount)
 	accord, epoch, err := peekDerived(entry, TypeHourlyCount, c)
-	for _, e := range [...]error{err, n.checkAccord(accord, epoch), c.Verdicts.Check(), c.Others.Check()} {
+	for _, e := range [...]error{err, n.checkAccord(accord, epoch), c.Verdicts.Check(), c.NonVerdicts.Check()} {
 		if e != nil {
 			return nil, e
 		}

@@ -159,21 +159,21 @@ type Status struct {
 	Certified Checkpoint `cbor:"3,keyasint"` // the last certificate's checkpoint; zero size at the start
 }
 
-// Wish is a nation's vote to move to a later round, like a view change in PBFT. It carries the latest prepare
+// RoundChange is a nation's vote to move to a later round, like a view change in PBFT. It carries the latest prepare
 // certificate (the one with the highest round) that its signer has seen at this `Height`. Heights number the successive
 // checkpoints that the nations decide.
-type Wish struct {
+type RoundChange struct {
 	Height   uint64       `cbor:"1,keyasint"`
 	Round    uint64       `cbor:"2,keyasint"`
 	Prepared *Certificate `cbor:"3,keyasint,omitempty"`
 }
 
-// Proposal names the checkpoint to vote on. After round 0 it carries the q signed wishes that opened the round. If any
-// of those wishes hold a prepare certificate, the proposal must name the checkpoint of the certificate with the highest
-// round.
+// Proposal names the checkpoint to vote on. After round 0 it carries the q signed round changes that opened the round.
+// If any of those round changes hold a prepare certificate, the proposal must name the checkpoint of the certificate
+// with the highest round.
 type Proposal struct {
-	Height     uint64     `cbor:"1,keyasint"`
-	Round      uint64     `cbor:"2,keyasint"`
-	Checkpoint Checkpoint `cbor:"3,keyasint"`
-	Wishes     [][]byte   `cbor:"4,keyasint,omitempty"` // COSE_Sign1 of Wish
+	Height       uint64     `cbor:"1,keyasint"`
+	Round        uint64     `cbor:"2,keyasint"`
+	Checkpoint   Checkpoint `cbor:"3,keyasint"`
+	RoundChanges [][]byte   `cbor:"4,keyasint,omitempty"` // COSE_Sign1 of RoundChange
 }

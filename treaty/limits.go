@@ -101,9 +101,9 @@ const (
 	// MaxWeapons bounds the kinds of weapon in an accord. It is enough for every weapon class at three calibres.
 	MaxWeapons = 64
 
-	// MaxVote bounds one finality message. A wish carries one prepare certificate of MaxNations signatures (40 x 72 =
-	// 2,880 bytes). The largest message is the Proposal of a checkpoint, which carries MaxNations such wishes (40 x 3.2
-	// KiB = 128 KiB).
+	// MaxVote bounds one finality message. A round change carries one prepare certificate of MaxNations signatures (40
+	// x 72 = 2,880 bytes). The largest message is the Proposal of a checkpoint, which carries MaxNations such round
+	// changes (40 x 3.2 KiB = 128 KiB).
 	MaxVote = 192 << 10
 	// MaxCertificate bounds a certificate: 40 signatures and one checkpoint.
 	MaxCertificate = 8 << 10

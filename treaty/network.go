@@ -93,7 +93,7 @@ func NewNetwork(a *Accord) (*Network, error) {
 		net.headers[m.Nation] = hs
 		for _, t := range []ContentType{
 			TypeSeal, TypeIncident, TypeAttestation, TypeRemark, TypeStatus, TypeProposal,
-			TypeVote, TypeWish,
+			TypeVote, TypeRoundChange,
 		} {
 			raw := header(t, m.Nation, net.Digest, a.Epoch, g.treaty)
 			var h Header

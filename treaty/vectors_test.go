@@ -253,7 +253,7 @@ func vectors(t testing.TB) []vector {
 	cp := treaty.Checkpoint{Size: 1, Root: treaty.Hash(tlog.RecordHash(f.Net.VerdictEntry(fullVerdict()))), Index: 18, Term: 2}
 	prepare := certificate(f, treaty.StepPrepare, cp, 3)
 	vote := func(v treaty.Vote) []byte { return must(s.SignVote(v)) }
-	wish := must(s.Sign(treaty.TypeWish, treaty.Encode(treaty.Wish{Height: 3, Round: 2, Prepared: prepare})))
+	roundChange := must(s.Sign(treaty.TypeRoundChange, treaty.Encode(treaty.RoundChange{Height: 3, Round: 2, Prepared: prepare})))
 	var cosigs []*treaty.Cosignature
 	for _, k := range f.Net.Nations()[:3] {
 		cosigs = append(cosigs, must(f.Net.Cosign(k, f.Keys[k].Cosign, cp, 946_771_200)))
@@ -304,7 +304,7 @@ func vectors(t testing.TB) []vector {
 			Accord: h("successor"), From: at, Supporters: f.Net.Nations()[:3], LedgerTime: at - 1, Exercise: true, Summary: "It follows.",
 		})},
 		{"hourly-count-entry", "hourly-count-entry", f.Net.HourlyCountEntry(&treaty.HourlyCount{
-			Verdicts: treaty.RunningCount{}.Add(h("a")).Add(h("b")), Others: treaty.RunningCount{}.Add(h("c")), LedgerTime: at, Exercise: true,
+			Verdicts: treaty.RunningCount{}.Add(h("a")).Add(h("b")), NonVerdicts: treaty.RunningCount{}.Add(h("c")), LedgerTime: at, Exercise: true,
 		})},
 		{"link", "link", treaty.Encode(treatytest.New(4).LinkTo(treatytest.Next(treatytest.New(4), 4, nil)))},
 		{"link-handover", "link", treaty.Encode(treatytest.NewWith(4, treatytest.Consulting).HandOver(treatytest.Next(treatytest.NewWith(4, treatytest.Consulting), 4, nil), 3))},
@@ -318,8 +318,8 @@ func vectors(t testing.TB) []vector {
 		{"vote-prepare", "vote-message", vote(treaty.Vote{Height: 3, Round: 1, Step: treaty.StepPrepare, Checkpoint: cp})},
 		{"vote-commit", "vote-message", vote(treaty.Vote{Height: 3, Round: 1, Step: treaty.StepCommit, Checkpoint: cp, Prepared: prepare.Digest()})},
 		{"status", "status-message", must(s.Sign(treaty.TypeStatus, treaty.Encode(treaty.Status{Height: 3, Frontier: cp})))},
-		{"wish", "wish-message", wish},
-		{"proposal", "proposal-message", must(s.Sign(treaty.TypeProposal, treaty.Encode(treaty.Proposal{Height: 3, Round: 2, Checkpoint: cp, Wishes: [][]byte{wish}})))},
+		{"wish", "wish-message", roundChange},
+		{"proposal", "proposal-message", must(s.Sign(treaty.TypeProposal, treaty.Encode(treaty.Proposal{Height: 3, Round: 2, Checkpoint: cp, RoundChanges: [][]byte{roundChange}})))},
 		{"certificate-prepare", "certificate", treaty.Encode(prepare)},
 		{"certificate-commit", "certificate", treaty.Encode(certificate(f, treaty.StepCommit, cp, 4))},
 		{"cosignature", "cosignature", treaty.Encode(cosigs[0])},
@@ -476,7 +476,7 @@ var decoders = map[string]func(b []byte) ([]byte, error){
 	},
 	"vote-message":     payloadAs[treaty.Vote](treaty.TypeVote, true),
 	"status-message":   payloadAs[treaty.Status](treaty.TypeStatus, true),
-	"wish-message":     payloadAs[treaty.Wish](treaty.TypeWish, true),
+	"wish-message":     payloadAs[treaty.RoundChange](treaty.TypeRoundChange, true),
 	"proposal-message": payloadAs[treaty.Proposal](treaty.TypeProposal, true),
 	"certificate": func(b []byte) ([]byte, error) {
 		c, err := treaty.DecodeCertificate(b)

@@ -6,7 +6,7 @@ import (
 )
 
 // Rules holds an accord's clauses, prepared for judging acts. It is unrelated to the protocol version Policy.Rules. It
-// is immutable and uses only integers, so the same act (Conduct) and notices (Docket) give every nation the same
+// is immutable and uses only integers, so the same act (Conduct) and notices (LedgerFacts) give every nation the same
 // results.
 type Rules struct {
 	accord    *Accord
@@ -78,27 +78,27 @@ type Spot struct {
 // (`Place`), an exception allows the act (`Exempt`), an exception may apply (`Claimed`), the place does not show
 // which party acted (`Unheld`), or the round is not proven to have hit the clause's site (`Unproven`).
 type Charge struct {
-	Clause  *Clause
-	Depth   int // 1 for a top-level clause, 2 for its subclauses, and so on
-	Silent  Silence
-	Class   PPB    // probability that the weapon is of a forbidden kind
-	Maybe   PPB    // probability that the weapon may be forbidden, but its calibre or make is unknown
-	Place   [2]PPB // for each party: probability that it acted where the clause applies to it, with no exception
-	Area    PPB
-	Exempt  PPB // probability that an exception allows the act at its place
-	Claimed PPB // probability that an exception is claimed but unproven, or that a notice may still arrive
-	Unheld  PPB // probability that neither party holds the place, and that the act is forbidden there to one of them
+	Clause       *Clause
+	Depth        int // 1 for a top-level clause, 2 for its subclauses, and so on
+	Inapplicable Inapplicability
+	Class        PPB    // probability that the weapon is of a forbidden kind
+	Maybe        PPB    // probability that the weapon may be forbidden, but its calibre or make is unknown
+	Place        [2]PPB // for each party: probability that it acted where the clause applies to it, with no exception
+	Area         PPB
+	Exempt       PPB // probability that an exception allows the act at its place
+	Claimed      PPB // probability that an exception is claimed but unproven, or that a notice may still arrive
+	Unheld       PPB // probability that neither party holds the place, and that the act is forbidden there to one of them
 	// Unproven is the probability that the clause applies only if the round landed in a site, which is in doubt.
 	Unproven PPB
 }
 
-// Silence is the reason why a clause does not apply to an act.
-type Silence uint8
+// Inapplicability is the reason why a clause does not apply to an act.
+type Inapplicability uint8
 
-// The values of Silence. Zero means that the clause applies.
+// The values of Inapplicability. Zero means that the clause applies.
 const (
-	SilentTime Silence = iota + 1 // the clause, or one of its ancestors, is not in force
-	SilentAct                     // the clause, or one of its ancestors, forbids another kind of act
+	ClauseNotInForce  Inapplicability = iota + 1 // the clause, or one of its ancestors, is not in force
+	ClauseForOtherAct                            // the clause, or one of its ancestors, forbids another kind of act
 )
 
 // NewRules returns the Rules of an accord that passes Check.
@@ -157,7 +157,7 @@ func NewRules(a *Accord) *Rules {
 
 // Weigh applies every clause to the act c, given the notices in d. It returns one Charge per clause, in the accord's
 // order. A subclause applies only where all its ancestors do, and it inherits their exceptions.
-func (r *Rules) Weigh(c *Conduct, d *Docket) []Charge {
+func (r *Rules) Weigh(c *Conduct, d *LedgerFacts) []Charge {
 	notices := d.countNotices(c.Time, r.minFilers)
 	merged := *c
 	merged.Places = r.mergeSpots(c.Places)
@@ -168,12 +168,12 @@ func (r *Rules) Weigh(c *Conduct, d *Docket) []Charge {
 		for i := range chain {
 			switch {
 			case !inSpan(chain[i].From, chain[i].Until, c.Time):
-				ch.Silent = SilentTime
-			case !chain[i].Act.impliedBy(c.Act) && ch.Silent == 0:
-				ch.Silent = SilentAct
+				ch.Inapplicable = ClauseNotInForce
+			case !chain[i].Act.impliedBy(c.Act) && ch.Inapplicable == 0:
+				ch.Inapplicable = ClauseForOtherAct
 			}
 		}
-		if ch.Silent == 0 {
+		if ch.Inapplicable == 0 {
 			ch.Class, ch.Maybe = weaponOdds(chain, c.Weapons)
 			r.sumSpots(&ch, chain, c, d, notices)
 		}
@@ -223,7 +223,7 @@ func (a Act) impliedBy(did Act) bool {
 // sumSpots computes the probabilities that a clause applies at the act's place, with and without exceptions. It sums
 // over the act's possible places, and sets ch.Area and its five parts. The sums cannot overflow: each term is a product
 // of two probabilities in parts per billion, and the total is at most 10^18, which is below 2^60.
-func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *Docket, notices []CountedNotice) {
+func (r *Rules) sumSpots(ch *Charge, chain []resolvedClause, c *Conduct, d *LedgerFacts, notices []CountedNotice) {
 	var free [2]uint64
 	var area, exempt, claimed, unheld, unproven uint64
 	for i := range c.Places {
@@ -278,7 +278,7 @@ func (c *Conduct) unheldOdds(s *Spot) PPB {
 // bindsEither reports whether a clause applies to at least one party at the place s, and whether it applies to one
 // whom no exception certainly allows the act.
 func (r *Rules) bindsEither(
-	chain []resolvedClause, s *Spot, c *Conduct, d *Docket, notices []CountedNotice,
+	chain []resolvedClause, s *Spot, c *Conduct, d *LedgerFacts, notices []CountedNotice,
 ) (bound, forbidden bool) {
 	for x := range s.Holds {
 		if r.binds(chain, s, x, c) != matchNone {

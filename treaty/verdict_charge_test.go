@@ -41,9 +41,9 @@ const hour = treaty.Time(3600e9)
 
 // acts returns test conducts for ruledAccord(4), in which f is 1 and the zone "range" has index 2.
 func acts() []struct {
-	name   string
-	did    treaty.Conduct
-	docket treaty.Docket
+	name  string
+	did   treaty.Conduct
+	facts treaty.LedgerFacts
 } {
 	t := treatytest.Founded + 100*hour
 	exercise := treaty.Notice{Kind: treaty.ExceptExercise, Party: "A", Zone: "range", From: t - hour, Until: t + hour}
@@ -52,9 +52,9 @@ func acts() []struct {
 	fire := func(ws []treaty.Hypothesis, places []treaty.Spot) treaty.Conduct {
 		return treaty.Conduct{Act: treaty.ActFire, Time: t, Weapons: ws, Places: places}
 	}
-	nothing := treaty.Docket{Through: later}
-	two := func(at treaty.Time, n treaty.Notice) treaty.Docket {
-		return treaty.Docket{Through: later, Filings: filed(at, n, "AUT", "BEL")}
+	nothing := treaty.LedgerFacts{Through: later}
+	two := func(at treaty.Time, n treaty.Notice) treaty.LedgerFacts {
+		return treaty.LedgerFacts{Through: later, Filings: filed(at, n, "AUT", "BEL")}
 	}
 	howitzer := gun(treaty.ClassArtillery, 152)
 	flight := treaty.Conduct{Act: treaty.ActFlight, Time: t, Weapons: gun(treaty.ClassUAV, 0), Places: spotOf(0, 1)}
@@ -69,9 +69,9 @@ func acts() []struct {
 	before := fire(howitzer, spotOf(0, 10))
 	before.Time = treatytest.Founded - 1
 	return []struct {
-		name   string
-		did    treaty.Conduct
-		docket treaty.Docket
+		name  string
+		did   treaty.Conduct
+		facts treaty.LedgerFacts
 	}{
 		{"howitzer of A, 10 km", fire(howitzer, spotOf(0, 10)), nothing},
 		{"howitzer of A, 30 km: beyond A's band", fire(howitzer, spotOf(0, 30)), nothing},
@@ -90,16 +90,16 @@ func acts() []struct {
 		{"training, two filed it two hours before", fire(howitzer, spotOf(0, 10, 2)), two(t-2*hour, exercise)},
 		{
 			"training, one nation alone filed it, twice", fire(howitzer, spotOf(0, 10, 2)),
-			treaty.Docket{Through: later, Filings: filed(t-2*hour, exercise, "AUT", "AUT")},
+			treaty.LedgerFacts{Through: later, Filings: filed(t-2*hour, exercise, "AUT", "AUT")},
 		},
-		{"training, the second filed it too late", fire(howitzer, spotOf(0, 10, 2)), treaty.Docket{
+		{"training, the second filed it too late", fire(howitzer, spotOf(0, 10, 2)), treaty.LedgerFacts{
 			Through: later, Filings: append(filed(t-2*hour, exercise, "AUT"), filed(t-hour/2, exercise, "BEL")...),
 		}},
 		{"training, outside of the range", fire(howitzer, spotOf(0, 10)), two(t-2*hour, exercise)},
 		{"training of A, but B holds the place", fire(howitzer, spotOf(1, 20, 2)), two(t-2*hour, exercise)},
 		{"return fire, notified", fire(howitzer, spotOf(0, 10)), two(t+30e9, answer)},
 		{"return fire, notified too late", fire(howitzer, spotOf(0, 10)), two(t+61e9, answer)},
-		{"return fire, may still be notified", fire(howitzer, spotOf(0, 10)), treaty.Docket{Through: t + 59e9}},
+		{"return fire, may still be notified", fire(howitzer, spotOf(0, 10)), treaty.LedgerFacts{Through: t + 59e9}},
 		{"flight of B's over A's ground", byB, nothing},
 		{"flight of nobody knows whose", flight, nothing},
 		{
@@ -118,7 +118,7 @@ func TestExplainGolden(t *testing.T) {
 	var b bytes.Buffer
 	for _, c := range acts() {
 		fmt.Fprintf(&b, "## %s\n", c.name)
-		for _, s := range r.Explain(&c.did, r.Weigh(&c.did, &c.docket)) {
+		for _, s := range r.Explain(&c.did, r.Weigh(&c.did, &c.facts)) {
 			fmt.Fprintln(&b, s)
 		}
 		fmt.Fprintln(&b)
@@ -210,9 +210,9 @@ func TestWeighAgainstTwin(t *testing.T) {
 			c.Places[0].Rings.Add(2)
 		}
 		by := map[treaty.ClauseID]treaty.Charge{}
-		for _, ch := range r.Weigh(&c, &treaty.Docket{}) {
+		for _, ch := range r.Weigh(&c, &treaty.LedgerFacts{}) {
 			by[ch.Clause.ID] = ch
-			if ch.Silent != 0 {
+			if ch.Inapplicable != 0 {
 				continue
 			}
 			want := weighSlowly(a, ch.Clause.ID, &c)
@@ -274,11 +274,11 @@ func TestWeighSums(t *testing.T) {
 			c.Places = append(c.Places, s)
 			one := c
 			one.Places = []treaty.Spot{s}
-			for i, ch := range r.Weigh(&one, &treaty.Docket{}) {
+			for i, ch := range r.Weigh(&one, &treaty.LedgerFacts{}) {
 				add(&sums[i], &ch)
 			}
 		}
-		for i, ch := range r.Weigh(&c, &treaty.Docket{}) {
+		for i, ch := range r.Weigh(&c, &treaty.LedgerFacts{}) {
 			got := treaty.Charge{}
 			add(&got, &ch)
 			if got != sums[i] {
@@ -370,16 +370,16 @@ func TestNoticeFlood(t *testing.T) {
 			Kind: treaty.ExceptExercise, Party: "A", From: c.did.Time - hour - treaty.Time(i),
 			Until: c.did.Time + hour,
 		}
-		c.docket.Filings = append(c.docket.Filings, filed(1, n, "AUT")...)
+		c.facts.Filings = append(c.facts.Filings, filed(1, n, "AUT")...)
 	}
 	r := treaty.NewRules(ruledAccord(4))
-	for _, ch := range r.Weigh(&c.did, &c.docket) {
+	for _, ch := range r.Weigh(&c.did, &c.facts) {
 		if ch.Clause.ID == "2" && ch.Exempt != 0 {
 			t.Errorf("one nation has flooded its own quota, and its notice still counts: %+v", ch)
 		}
 	}
-	c.docket.Filings = append(c.docket.Filings, filed(c.did.Time-2*hour, acts()[8].docket.Filings[0].Notice, "CZE")...)
-	for _, ch := range r.Weigh(&c.did, &c.docket) {
+	c.facts.Filings = append(c.facts.Filings, filed(c.did.Time-2*hour, acts()[8].facts.Filings[0].Notice, "CZE")...)
+	for _, ch := range r.Weigh(&c.did, &c.facts) {
 		if ch.Clause.ID == "2" && ch.Exempt != whole {
 			t.Errorf("one nation's flood hides what two others filed: %+v", ch)
 		}

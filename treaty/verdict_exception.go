@@ -5,7 +5,7 @@ package treaty
 // allows the act. The result `claimed` means that an exception is claimed but unproven, or that a notice of the act may
 // still arrive.
 func (r *Rules) exceptionAt(
-	chain []resolvedClause, s *Spot, x int, c *Conduct, d *Docket, notices []CountedNotice,
+	chain []resolvedClause, s *Spot, x int, c *Conduct, d *LedgerFacts, notices []CountedNotice,
 ) (allowed, claimed bool) {
 	t := c.Time
 	for i := range chain {

@@ -43,7 +43,7 @@ func weighShell(id treaty.ClauseID, gunIn []int, l treaty.Landing, filings []tre
 		Act: treaty.ActFire, Time: shotAt, Weapons: gun(treaty.ClassArtillery, 0), Places: spotOf(0, 5, gunIn...),
 		Region: treaty.Circle{Centre: square(0)[0], RadiusM: 50}, Landing: l,
 	}
-	charges := treaty.NewRules(siteAccord()).Weigh(&did, &treaty.Docket{Through: shotAt + hour, Filings: filings})
+	charges := treaty.NewRules(siteAccord()).Weigh(&did, &treaty.LedgerFacts{Through: shotAt + hour, Filings: filings})
 	ch := charges[slices.IndexFunc(charges, func(c treaty.Charge) bool { return c.Clause.ID == id })]
 	return map[treaty.PPB]string{whole: "broken"}[ch.Place[0]] + map[treaty.PPB]string{whole: "allowed"}[ch.Exempt] +
 		map[treaty.PPB]string{whole: "claimed"}[ch.Claimed] + map[treaty.PPB]string{whole: "unproven"}[ch.Unproven]

@@ -61,10 +61,10 @@ type Filing struct {
 	Ended Time `json:"ended,omitzero"`
 }
 
-// Docket holds the ledger's notices up to the ledger time in the field `Through`. The zero Docket has seen none of the
-// ledger, so any notice may still arrive. With a zero Docket, an act that a notice could excuse is therefore never a
-// breach.
-type Docket struct {
+// LedgerFacts holds the ledger's notices up to the ledger time in the field `Through`. The zero LedgerFacts has seen
+// none of the ledger, so any notice may still arrive. With a zero LedgerFacts, an act that a notice could excuse is
+// therefore never a breach.
+type LedgerFacts struct {
 	Through Time
 	Filings []Filing // in any order
 	// Lag is how far ledger time may be behind the clock (Policy.SealAhead). The end of a notice takes effect that much

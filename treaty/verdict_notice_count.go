@@ -14,7 +14,7 @@ import (
 type NoticeCount struct {
 	Notice Notice
 	Needed int           // f+1
-	Lag    time.Duration // see Docket.Lag
+	Lag    time.Duration // see LedgerFacts.Lag
 
 	// Nations lists the nations that have made the notice count, and the other filers that have signed no end.
 	Nations []Nation
@@ -66,7 +66,7 @@ func (c *NoticeCount) Until() Time { return min(c.Notice.Until, cmp.Or(c.Ended, 
 
 // Count returns the count of each notice in d.Filings. The notices that count come first, in the order in which they
 // began to count. Only a nation's first MaxFilings filings are counted, so that its flood displaces nothing.
-func (d *Docket) Count(need int) (counts []*NoticeCount) {
+func (d *LedgerFacts) Count(need int) (counts []*NoticeCount) {
 	var steps, ends []Filing
 	for _, f := range d.Filings {
 		steps = append(steps, f)
@@ -115,7 +115,7 @@ type CountedNotice struct {
 
 // Counted returns, in a fixed order, the notices that at least `need` distinct nations have filed. After them come the
 // notices taken over from another accord (d.Carried).
-func (d *Docket) Counted(need int) (counted []CountedNotice) {
+func (d *LedgerFacts) Counted(need int) (counted []CountedNotice) {
 	for _, c := range d.Count(need) {
 		n := c.Notice
 		if n.Until = c.Until(); c.Counts() && n.From < n.Until {
@@ -125,8 +125,8 @@ func (d *Docket) Counted(need int) (counted []CountedNotice) {
 	return append(counted, d.Carried...)
 }
 
-// countNotices is like Docket.Counted, but returns only the notices whose period contains t.
-func (d *Docket) countNotices(t Time, need int) []CountedNotice {
+// countNotices is like LedgerFacts.Counted, but returns only the notices whose period contains t.
+func (d *LedgerFacts) countNotices(t Time, need int) []CountedNotice {
 	if len(d.Filings) == 0 && len(d.Carried) == 0 {
 		return nil
 	}

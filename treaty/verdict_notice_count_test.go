@@ -27,7 +27,7 @@ func TestNoticeCount(t *testing.T) {
 		"a retraction and a later end": {99, [][2]Time{{1, 5}, {6, 30}, {9, 0}}, "9 to 100"},
 		"an end before the period":     {99, [][2]Time{{1, 3}, {2, 4}}, ""},
 	} {
-		d := Docket{Through: c.through, Lag: 5}
+		d := LedgerFacts{Through: c.through, Lag: 5}
 		for i, part := range c.parts {
 			k := Nation(fmt.Sprint(i))
 			d.Filings = append(d.Filings, Filing{Nation: k, At: part[0], Ended: part[1], Notice: notice})

@@ -67,9 +67,9 @@ func TestNoticesAreNarrow(t *testing.T) {
 		did := treaty.Conduct{
 			Act: c.act, Time: at, Weapons: c.weapons, Places: spotOf(0, 1), Owner: [2]treaty.PPB{0, whole}, Region: c.region,
 		}
-		docket := treaty.Docket{Through: at + hour, Filings: filed(at-2*hour, c.notice, "AUT", "BEL")}
+		facts := treaty.LedgerFacts{Through: at + hour, Filings: filed(at-2*hour, c.notice, "AUT", "BEL")}
 		got := ""
-		for _, ch := range treaty.NewRules(flightAccord(3)).Weigh(&did, &docket) {
+		for _, ch := range treaty.NewRules(flightAccord(3)).Weigh(&did, &facts) {
 			switch {
 			case ch.Exempt == whole:
 				got = "allowed"

@@ -47,10 +47,10 @@ type Hearing struct {
 	net      *treaty.Network
 	when     treaty.Time // the end of the day; the line and the watchers in force at that time apply
 	nations  int
-	places   []treaty.Plane // sample points, placesOfCell per cell, the nearest to the line first
-	watches  []treaty.Watch // for each sample point, the nations whose evidence counts there
-	radiusCm []int64        // for each kilometre, the greatest distance from its first sample point to its others
-	counts   []uint16       // number of microphones in range, by sample point and nation
+	places   []treaty.Plane      // sample points, placesOfCell per cell, the nearest to the line first
+	watches  []treaty.WatcherSet // for each sample point, the nations whose evidence counts there
+	radiusCm []int64             // for each kilometre, the greatest distance from its first sample point to its others
+	counts   []uint16            // number of microphones in range, by sample point and nation
 }
 
 // placesOfCell is the number of sample points per cell: one on the near edge and one on the far edge of the strip of

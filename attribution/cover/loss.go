@@ -116,7 +116,7 @@ func (s *monitored) sees(north, east int64) bool {
 // blind reports whether the point has lost coverage. It compares the working sensors with those that worked together
 // when a lost one last reported. Adding up all sensors ever known would count a replaced sensor twice, and report the
 // loss of a coverage that never existed.
-func (p *point) blind(w treaty.Watch, farEdge bool) bool {
+func (p *point) blind(w treaty.WatcherSet, farEdge bool) bool {
 	for _, s := range p.sensors {
 		if !s.Lost {
 			continue

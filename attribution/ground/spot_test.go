@@ -70,7 +70,7 @@ func TestZonesOfASpot(t *testing.T) {
 			Weapons: []treaty.Hypothesis{{Class: treaty.ClassArtillery, Odds: treaty.Whole}},
 			Places:  []treaty.Spot{spot},
 		}
-		inBand := rules.Weigh(&c, &treaty.Docket{})[0].Area > treaty.Whole/2
+		inBand := rules.Weigh(&c, &treaty.LedgerFacts{})[0].Area > treaty.Whole/2
 		edge := func(m float64) bool { return math.Abs(near-m) < 5 }
 		switch {
 		case !edge(1000) && !edge(3000) && inBand != (near > 1000 && near < 3000):

@@ -101,19 +101,19 @@ func (s *Scene) withoutAbsent(blasts []event.Event) (left []event.Event) {
 }
 
 // examineWithout judges an event that a second search of the scene `whole` has found.
-func (j *Judge) examineWithout(whole *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
+func (j *Judge) examineWithout(whole *Scene, e *event.Event, facts *treaty.LedgerFacts, c *Context) Result {
 	a := c.Memo.forScene(whole).absences.Get(e.Absence, func(*absence) *absence {
 		return j.without(whole, whole.evidenceWithin(e.Absence.Around), e.Absence)
 	})
-	return a.examine(e, docket, c)
+	return a.examine(e, facts, c)
 }
 
 // examine judges an event of a second search. c is the context of the scene with all nations.
-func (a *absence) examine(e *event.Event, docket *treaty.Docket, c *Context) Result {
+func (a *absence) examine(e *event.Event, facts *treaty.LedgerFacts, c *Context) Result {
 	part := *c
 	part.Events, part.Memo, part.whole = a.of.Events, &a.memo, c
 	part.budget, part.hopeful = a.budget, a.hopeful
-	return a.judge.Examine(a.scene, e, docket, &part)
+	return a.judge.Examine(a.scene, e, facts, &part)
 }
 
 // withOmitted completes the neighbours that a second search has found. It adds the blasts that only all nations

@@ -43,14 +43,14 @@ func (j *Judge) WithFinder(shots *sound.Finder) *Judge {
 }
 
 // Assess judges an event that a search found in the evidence m.
-func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, docket *treaty.Docket) treaty.Assessment {
-	return j.AssessIn(j.Prepare(m), &e, docket)
+func (j *Judge) Assess(m *sound.PreparedEvidence, e event.Event, facts *treaty.LedgerFacts) treaty.Assessment {
+	return j.AssessIn(j.Prepare(m), &e, facts)
 }
 
 // assessSound judges a blast. It locates the event again from the sounds detected near e: first with the evidence of
 // all nations, and then repeatedly with some nations left out.
-func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
-	q := j.newExamination(s, e, docket, c)
+func (j *Judge) assessSound(s *Scene, e *event.Event, facts *treaty.LedgerFacts, c *Context) Result {
+	q := j.newExamination(s, e, facts, c)
 	a := q.assess(e)
 	if a.Finding != treaty.Breach || c.hopeful {
 		return Result{a, q.awaitsLanding, q.explainRound()}
@@ -68,7 +68,7 @@ func (j *Judge) assessSound(s *Scene, e *event.Event, docket *treaty.Docket, c *
 // anyIsBreach reports whether one of the blasts is a breach when it is judged on its own.
 func (q *examination) anyIsBreach(blasts []event.Event) bool {
 	return slices.ContainsFunc(blasts, func(e event.Event) bool {
-		return q.judge.newExamination(q.scene, &e, q.docket, q.context).assess(&e).Finding == treaty.Breach
+		return q.judge.newExamination(q.scene, &e, q.facts, q.context).assess(&e).Finding == treaty.Breach
 	})
 }
 
@@ -195,7 +195,7 @@ func (q *examination) allExcluded(e *event.Event) bool {
 // checkCorroboration checks that enough nations and sensor types support the assessment. For each shortfall, it adds a
 // reason to the set `why`. heardBy is the number of nations that detected the event, including those that sealed their
 // evidence late enough to have copied it.
-func (j *Judge) checkCorroboration(a *treaty.Assessment, why map[treaty.Reason]bool, heardBy int, w treaty.Watch) {
+func (j *Judge) checkCorroboration(a *treaty.Assessment, why map[treaty.Reason]bool, heardBy int, w treaty.WatcherSet) {
 	n, honest := len(a.Contributors), w.Honest(a.Contributors)
 	if heardBy < 2 {
 		why[treaty.ReasonSingleNation] = true

@@ -49,21 +49,21 @@ func sensesFire(m treaty.Modality) bool {
 
 // spareDefender makes a BREACH INCONCLUSIVE if it accuses an invaded party of an act on contested ground, or of fire
 // into it. If the tally can restore the BREACH later, spareDefender only adds the reason for which it is set aside.
-func (j *Judge) spareDefender(r Result, e *event.Event, docket *treaty.Docket, c *Context) Result {
+func (j *Judge) spareDefender(r Result, e *event.Event, facts *treaty.LedgerFacts, c *Context) Result {
 	a := &r.Assessment
-	if a.Finding != treaty.Breach || len(docket.Contested) == 0 {
+	if a.Finding != treaty.Breach || len(facts.Contested) == 0 {
 		return r
 	}
 	protect := func(contests treaty.Contests) bool {
 		return IsContested(contests, a) || j.firesInto(contests, a, e, c)
 	}
-	if !protect(docket.Contested) {
+	if !protect(facts.Contested) {
 		return r
 	}
 	a.Reasons = append(a.Reasons, j.accord.Policy.NearestReason(treaty.ReasonContestedGround))
 	slices.Sort(a.Reasons)
 	a.Reasons = slices.Compact(a.Reasons)
-	if protect(docket.Contested.Irreversible()) {
+	if protect(facts.Contested.Irreversible()) {
 		a.Finding, a.Party, a.Clause, a.Confidence = treaty.Inconclusive, "", "", treaty.ConfidenceLow
 		a.Likelihood, r.AwaitsLanding = 0, false
 	}

@@ -83,7 +83,7 @@ func (c *Context) withSightings(ev []*event.Evidence) []*event.Evidence {
 
 // sawIntruder reports whether an intruder from across the line may have been near an event on a party's ground. That is
 // so if at least one honest nation saw an intruder, or if the sightings that would show one are missing.
-func (j *Judge) sawIntruder(ev []*event.Evidence, c *Context, e *event.Event, party treaty.Party, w treaty.Watch) bool {
+func (j *Judge) sawIntruder(ev []*event.Evidence, c *Context, e *event.Event, party treaty.Party, w treaty.WatcherSet) bool {
 	near := plotsWithin(ev, e, groundSensorRangeM)
 	saw := j.movers.IntruderWitnesses(c.withSightings(near), e, j.accord.Party(party))
 	return c.SightingsMissing ||

@@ -74,7 +74,7 @@ func (j *Judge) chooseCharge(c *outcome, charges []treaty.Charge, happened float
 	bestDepth := -1
 	for i := range charges {
 		ch := &charges[i]
-		if ch.Silent != 0 {
+		if ch.Inapplicable != 0 {
 			continue
 		}
 		sum.add(ch, happened)

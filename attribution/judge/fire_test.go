@@ -152,7 +152,7 @@ func TestFireRules(t *testing.T) {
 			s := j.Prepare(j.shots.Prepare(event.Sort(w.Evidence)))
 			events := j.shots.Events(s.Sounds)
 			shot := &events[slices.IndexFunc(events, func(e event.Event) bool { return !e.Impact })]
-			q := j.newExamination(s, shot, new(treaty.Docket), &Context{Events: events, Early: c.early})
+			q := j.newExamination(s, shot, new(treaty.LedgerFacts), &Context{Events: events, Early: c.early})
 			base := q.judgeShot(q.locate(), premise{})
 			if base.party != "B" {
 				t.Fatalf("the shot is no apparent breach by B: %v, %v", base.finding, base.reasons)

@@ -52,7 +52,7 @@ func (q *examination) isLanding(l landing) bool {
 
 // landedOn returns the party on whose ground the blast is proven to be an impact, or "".
 func (q *examination) landedOn(blast *event.Event, predicted bool) treaty.Party {
-	r := q.judge.newExamination(q.scene, blast, q.docket, q.context)
+	r := q.judge.newExamination(q.scene, blast, q.facts, q.context)
 	base := r.locate()
 	if base == nil {
 		return ""

@@ -69,7 +69,7 @@ func TestLeftOutHasNoSay(t *testing.T) {
 		}
 		for _, e := range j.shots.Events(j.shots.Prepare(event.Sort(honest))) {
 			run := func(ev []event.Evidence, without treaty.Nation) (outcome, event.Event) {
-				q := j.newExamination(j.Prepare(j.shots.Prepare(event.Sort(ev))), &e, new(treaty.Docket), new(Context))
+				q := j.newExamination(j.Prepare(j.shots.Prepare(event.Sort(ev))), &e, new(treaty.LedgerFacts), new(Context))
 				q.judgeShot(q.locate(), premise{})
 				keep := q.review.Everybody()
 				if n := slices.Index(q.review.Nations(), without); n >= 0 {
@@ -115,7 +115,7 @@ func TestWeatherAloneSways(t *testing.T) {
 	if len(es) != 1 {
 		t.Fatalf("%d events", len(es))
 	}
-	q := j.newExamination(j.Prepare(j.shots.Prepare(event.Sort(w.Evidence))), &es[0], new(treaty.Docket), new(Context))
+	q := j.newExamination(j.Prepare(j.shots.Prepare(event.Sort(w.Evidence))), &es[0], new(treaty.LedgerFacts), new(Context))
 	shot := q.locate()
 	if all := q.review.Influential(shot); len(all) != 6 ||
 		!slices.Contains(all, other) {

@@ -55,13 +55,13 @@ type examination struct {
 	scene   *Scene
 	event   *event.Event
 	review  *sound.Review // set by `locate`
-	docket  *treaty.Docket
+	facts   *treaty.LedgerFacts
 	context *Context
 	changes ground.Times // times at which a line, zone, clause or notice changes
 
 	// prepareLeaveOut sets these fields.
 	// whose evidence counts here, and how many may lie; set even if the accord names no watchers
-	watch   treaty.Watch
+	watch   treaty.WatcherSet
 	located *sound.Shot     // from the evidence of all nations
 	nations []treaty.Nation // nations whose evidence may have influenced the finding
 	runs    map[premise]*outcome
@@ -82,14 +82,14 @@ type examination struct {
 }
 
 // newExamination starts the assessment of an event that a search found in the scene.
-func (j *Judge) newExamination(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) *examination {
+func (j *Judge) newExamination(s *Scene, e *event.Event, facts *treaty.LedgerFacts, c *Context) *examination {
 	q := &examination{
-		judge: j, scene: s, event: e, docket: docket, context: c,
-		changes: j.changeTimes(docket), memo: c.Memo.forScene(s),
+		judge: j, scene: s, event: e, facts: facts, context: c,
+		changes: j.changeTimes(facts), memo: c.Memo.forScene(s),
 		frame: ground.NewFrame(e.Position), maps: map[int]*ground.Map{},
 	}
 	if s.whole != nil {
-		q.whole = j.newExamination(s.whole, e, docket, c.whole)
+		q.whole = j.newExamination(s.whole, e, facts, c.whole)
 	}
 	return q
 }
@@ -168,7 +168,7 @@ func (q *examination) judgeAt(c outcome, cls weapon.Classes, missile bool, t tre
 		did := conduct(q.places[:0], q.spots, cls, t, missile)
 		q.places, did.AirDefence, did.Region = did.Places, c.airDefence, regionOf(c.shot.Places)
 		did.Landing = c.landing
-		q.judge.decide(&c, cls, q.judge.rules.Weigh(did, q.docket))
+		q.judge.decide(&c, cls, q.judge.rules.Weigh(did, q.facts))
 	}
 	if len(c.shot.Places) > 1 && !c.shot.Points() && spansBothSides(q.spots, c.shot.Places) {
 		c.reasons[treaty.ReasonMirrorSolution] = true

@@ -21,7 +21,7 @@ const crossingProbability = 0.99
 // assessPassage judges a flight over the line. A missile or a glide bomb is a BREACH by the party from whose ground it
 // came, unless it is an interceptor. Any other flight may be returning home or belong to neither party, so no party is
 // accused.
-func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
+func (j *Judge) assessPassage(s *Scene, e *event.Event, facts *treaty.LedgerFacts, c *Context) Result {
 	g := s.air.Find(e)
 	if g == nil {
 		return Result{Assessment: notConfirmed(e)}
@@ -36,14 +36,14 @@ func (j *Judge) assessPassage(s *Scene, e *event.Event, docket *treaty.Docket, c
 	if g.Watch.Honest(g.Contributors) < event.Backing || !j.satisfiesWatch(&a, g.Nations, g.Watch.Resilience) {
 		why[treaty.ReasonNotResilient] = true
 	}
-	j.accusePassage(&a, g, docket, why)
+	j.accusePassage(&a, g, facts, why)
 	lacking := c.nationsMissingPlots(&now, 0)
 	switch {
 	case a.Finding != treaty.Breach:
 	case !g.Kind.IsMunition():
 		why[treaty.ReasonOwnerUnknown] = true
 	case g.Watch.Honest(union(s.air.Intercepts(g), lacking)) > 0 &&
-		!j.newExamination(s, &now, docket, c).hitsGround(g, lacking):
+		!j.newExamination(s, &now, facts, c).hitsGround(g, lacking):
 		why[treaty.ReasonAirDefence] = true
 	}
 	if blocksFinding(why) || why[treaty.ReasonOwnerUnknown] || why[treaty.ReasonAirDefence] {
@@ -63,7 +63,7 @@ func (q *examination) hitsGround(g *flight.Passage, lacking []treaty.Nation) boo
 		if blast.Act != 0 || blast.Time < g.Time || !q.scene.air.HitsGround(g, &blast, lacking) {
 			return false
 		}
-		r := q.judge.newExamination(q.scene, &blast, q.docket, q.context)
+		r := q.judge.newExamination(q.scene, &blast, q.facts, q.context)
 		heard := r.locate()
 		if heard == nil || !heard.MayHaveLanded() || heard.Proof() < minProofNats || !r.holds(g.Towards, heard.Places) {
 			return false
@@ -76,7 +76,7 @@ func (q *examination) hitsGround(g *flight.Passage, lacking []treaty.Nation) boo
 
 // accusePassage applies the clauses to a passage as if it were the flight of the party from whose ground it came.
 func (j *Judge) accusePassage(
-	a *treaty.Assessment, g *flight.Passage, docket *treaty.Docket, why map[treaty.Reason]bool,
+	a *treaty.Assessment, g *flight.Passage, facts *treaty.LedgerFacts, why map[treaty.Reason]bool,
 ) {
 	party := j.accord.Party(g.CameFrom)
 	from, until := g.Time.Add(-passageTimeMargin), g.Time.Add(passageTimeMargin)
@@ -99,14 +99,14 @@ func (j *Judge) accusePassage(
 	at := func(t treaty.Time) flightFinding {
 		did := flightConduct(treaty.ActPassage, g.Kind, party, t, spots)
 		did.Region = regionAround(a)
-		return j.weighFlight(j.rules.Weigh(did, docket), party, 1-doubt, false)
+		return j.weighFlight(j.rules.Weigh(did, facts), party, 1-doubt, false)
 	}
 	v := at(g.Time)
 	same := func(t treaty.Time) bool {
 		o := at(t)
 		return o.finding == v.finding && o.clause == v.clause
 	}
-	if variesWithin(j.changeTimes(docket), from, until, same) {
+	if variesWithin(j.changeTimes(facts), from, until, same) {
 		why[treaty.ReasonNearThreshold] = true
 		return
 	}
@@ -151,7 +151,7 @@ func (j *Judge) weighFlight(charges []treaty.Charge, party int, happened float64
 	v := flightFinding{finding: treaty.Inconclusive, reason: treaty.ReasonOutsideZones}
 	depth, allowed := 0, 0.0
 	for _, ch := range charges {
-		if ch.Silent != 0 || ch.Class == 0 || ch.Area == 0 {
+		if ch.Inapplicable != 0 || ch.Class == 0 || ch.Area == 0 {
 			continue
 		}
 		like := num.Mul(happened, ch.Place[party].Float())

@@ -37,7 +37,7 @@ func searcherOfMissedShot(w *worldtest.World, change func(*treaty.Accord)) *seco
 	j := testAssessor(w.Nations, change)
 	s := j.Prepare(j.shots.Prepare(event.Sort(w.Evidence)))
 	from := w.Base(0, firedAt).Time.Value
-	in := SecondSearch{From: from, Until: from.Add(30 * time.Second), Docket: new(treaty.Docket)}
+	in := SecondSearch{From: from, Until: from.Add(30 * time.Second), Facts: new(treaty.LedgerFacts)}
 	return j.newSecondSearcher(s, in, &Context{Events: []event.Event{}, Memo: new(Memo)})
 }
 

@@ -154,7 +154,7 @@ func (q *examination) sitesOfBlasts(sites treaty.ZoneSet, l landing, fits func(*
 // sitesOfBlast returns the sites that contain a blast with its whole error, also when nations are left out in turn. A
 // run that does not find the blast says nothing against its place.
 func (q *examination) sitesOfBlast(blast *event.Event) (sites treaty.ZoneSet) {
-	r := q.judge.newExamination(q.scene, blast, q.docket, q.context)
+	r := q.judge.newExamination(q.scene, blast, q.facts, q.context)
 	base := r.locate()
 	if base == nil {
 		return sites

@@ -15,7 +15,7 @@ import (
 // followRound returns the outcome of a shot in view of its landing. `base` is the outcome with all nations, for which
 // nothing is known of the round.
 func (q *examination) followRound(base outcome, shot *event.Event) outcome {
-	hasNotices := len(q.docket.Filings)+len(q.docket.Carried) > 0
+	hasNotices := len(q.facts.Filings)+len(q.facts.Carried) > 0
 	// Radars may track a round whose launch sounds like no heavy weapon's.
 	hasRound := isHeavy(&base) || len(base.shot.Tracks()) > 0
 	if !hasRound || !hasNotices && q.judge.rules.Sites().IsEmpty() {

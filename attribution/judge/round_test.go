@@ -58,16 +58,16 @@ func (s *shelling) site(a *treaty.Accord, at ground.Vec, eastM float64) []treaty
 	return []treaty.Zone{z}
 }
 
-// announce returns a docket with B's notice of an exercise around gunPlace.
-func (s *shelling) announce(span time.Duration) *treaty.Docket {
-	docket := &treaty.Docket{Through: s.Start.Add(time.Hour)}
+// announce returns a set of ledger facts with B's notice of an exercise around gunPlace.
+func (s *shelling) announce(span time.Duration) *treaty.LedgerFacts {
+	facts := &treaty.LedgerFacts{Through: s.Start.Add(time.Hour)}
 	for n := range 2 {
-		docket.Filings = append(docket.Filings, treaty.Filing{Nation: s.Nation(n), At: s.Start, Notice: treaty.Notice{
+		facts.Filings = append(facts.Filings, treaty.Filing{Nation: s.Nation(n), At: s.Start, Notice: treaty.Notice{
 			Kind: treaty.ExceptExercise, Party: "B", From: s.Start, Until: s.Start.Add(span),
 			Area: treaty.Circle{Centre: s.Frame.Position(gunPlace), RadiusM: 1000},
 		}})
 	}
-	return docket
+	return facts
 }
 
 func exceptExercises(a *treaty.Accord) {
@@ -76,7 +76,7 @@ func exceptExercises(a *treaty.Accord) {
 }
 
 // judge returns the results of the launches in words, and the last result.
-func (s *shelling) judge(t *testing.T, j *Judge, docket *treaty.Docket, early bool) (string, Result) {
+func (s *shelling) judge(t *testing.T, j *Judge, facts *treaty.LedgerFacts, early bool) (string, Result) {
 	scene := j.Prepare(j.shots.Prepare(event.Sort(s.Evidence)))
 	c := &Context{Events: j.shots.Events(scene.Sounds), Early: early, Memo: new(Memo)}
 	var words []string
@@ -85,7 +85,7 @@ func (s *shelling) judge(t *testing.T, j *Judge, docket *treaty.Docket, early bo
 		if v := s.Frame.Local(e.Position).Sub(gunPlace); e.Act != 0 || math.Hypot(v[0], v[1]) > 200 {
 			continue
 		}
-		r = j.Examine(scene, &e, docket, c)
+		r = j.Examine(scene, &e, facts, c)
 		if err := r.Check(); err != nil {
 			t.Error(err)
 		}
@@ -163,7 +163,7 @@ func TestProtectedSite(t *testing.T) {
 					a.Clauses = []treaty.Clause{site}
 				}
 			})
-			got, r := s.judge(t, j, new(treaty.Docket), c.early)
+			got, r := s.judge(t, j, new(treaty.LedgerFacts), c.early)
 			if got != c.want || !strings.Contains(r.Round, c.explained) {
 				t.Errorf("%s %v %q, want %s", got, r.Reasons, r.Round, c.want)
 			}

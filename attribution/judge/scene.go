@@ -156,26 +156,26 @@ type Result struct {
 }
 
 // AssessIn judges one event of the Scene s, which must hold all the evidence. Otherwise use Examine with a Context.
-func (j *Judge) AssessIn(s *Scene, e *event.Event, docket *treaty.Docket) treaty.Assessment {
-	return j.Examine(s, e, docket, new(Context)).Assessment
+func (j *Judge) AssessIn(s *Scene, e *event.Event, facts *treaty.LedgerFacts) treaty.Assessment {
+	return j.Examine(s, e, facts, new(Context)).Assessment
 }
 
 // Examine judges one event of a scene.
-func (j *Judge) Examine(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
+func (j *Judge) Examine(s *Scene, e *event.Event, facts *treaty.LedgerFacts, c *Context) Result {
 	if e.Absence != nil && s.whole == nil {
-		return j.examineWithout(s, e, docket, c)
+		return j.examineWithout(s, e, facts, c)
 	}
-	return j.spareDefender(j.examine(s, e, docket, c), e, docket, c)
+	return j.spareDefender(j.examine(s, e, facts, c), e, facts, c)
 }
 
-func (j *Judge) examine(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) Result {
+func (j *Judge) examine(s *Scene, e *event.Event, facts *treaty.LedgerFacts, c *Context) Result {
 	switch e.Act {
 	case 0:
-		return j.assessSound(s, e, docket, c)
+		return j.assessSound(s, e, facts, c)
 	case treaty.ActPassage:
-		return j.assessPassage(s, e, docket, c)
+		return j.assessPassage(s, e, facts, c)
 	}
-	return Result{Assessment: j.assessSeen(s, e, docket, c)}
+	return Result{Assessment: j.assessSeen(s, e, facts, c)}
 }
 
 // notConfirmed returns the INCONCLUSIVE assessment of an event that the judge cannot find again in the evidence.

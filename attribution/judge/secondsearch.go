@@ -33,9 +33,9 @@ type SecondSearch struct {
 	Area *treaty.Area
 	// Breaches holds the breaches around the period that already have their verdicts.
 	Breaches []*treaty.Assessment
-	Docket   *treaty.Docket
+	Facts    *treaty.LedgerFacts
 	// Observe, unless nil, is called with each assessment that omits watchers.
-	Observe func(*event.Event, *treaty.Docket, *treaty.Assessment)
+	Observe func(*event.Event, *treaty.LedgerFacts, *treaty.Assessment)
 }
 
 // secondSearcher holds the state of one call of [Judge.SearchAgain].
@@ -139,7 +139,7 @@ func (j *Judge) liarsAmong(e *event.Event) int {
 }
 
 // watchOf returns the watchers at an event. If the accord names none, e follows from the nations that detected it.
-func (j *Judge) watchOf(e *event.Event) treaty.Watch {
+func (j *Judge) watchOf(e *event.Event) treaty.WatcherSet {
 	w := j.atlas.Watches.At(e.Position, e.Time)
 	w.Resilience = w.ResilienceOr(event.Resilience(j.accord, len(e.Nations)))
 	return w
@@ -162,7 +162,7 @@ func (h *secondSearcher) assessFirst(sites []*site) {
 		if !h.isInReach(e) || h.isJudged(e) || !slices.ContainsFunc(sites, func(s *site) bool { return s.concerns(e) }) {
 			continue
 		}
-		switch a := h.judge.Examine(h.scene, e, h.Docket, h.Context).Assessment; {
+		switch a := h.judge.Examine(h.scene, e, h.Facts, h.Context).Assessment; {
 		case a.Finding == treaty.Breach && !h.repeats(e, &a):
 			h.noteBreach(&a)
 		case a.Finding == treaty.NoBreach, a.Finding == treaty.Breach && h.extendsBreach(&a):
@@ -257,7 +257,7 @@ func (h *secondSearcher) searchWithout(at *site, absent []treaty.Nation, hasBlas
 // survey computes what all searches of a site share.
 func (h *secondSearcher) survey(at *site) {
 	at.near = h.scene.evidenceWithin(at.region(contextM))
-	at.outsiders = slices.DeleteFunc(nationsOf(at.near, treaty.Watch{}), at.watch.Counts)
+	at.outsiders = slices.DeleteFunc(nationsOf(at.near, treaty.WatcherSet{}), at.watch.Counts)
 	at.certain, at.uncertain = h.sortBlasts(at)
 	at.voters, at.areas = at.findVoters(), h.judge.arrivalsByArea(at)
 	at.arrivals = at.countHonest(isArrival)
@@ -309,10 +309,10 @@ func (h *secondSearcher) suspects(at *site, a *absence) iter.Seq[event.Event] {
 // assessIn sets e.Absence, and assesses e as an event of that second search.
 func (h *secondSearcher) assessIn(a *absence, e *event.Event) (b treaty.Assessment, awaitsLanding bool) {
 	e.Absence = a.of
-	docket := presumingPassages(h.Docket, a.scene.Passages())
-	r := a.examine(e, docket, h.Context)
+	facts := presumingPassages(h.Facts, a.scene.Passages())
+	r := a.examine(e, facts, h.Context)
 	if h.Observe != nil {
-		h.Observe(e, docket, &r.Assessment)
+		h.Observe(e, facts, &r.Assessment)
 	}
 	return r.Assessment, r.AwaitsLanding
 }
@@ -346,9 +346,9 @@ func (h *secondSearcher) sortBlasts(at *site) (certain, uncertain []event.Event)
 	return certain, uncertain
 }
 
-// presumingPassages returns the docket as if all the passages had their BREACH. A strike needs that verdict, which may
-// itself await a second search.
-func presumingPassages(d *treaty.Docket, passages treaty.Passages) *treaty.Docket {
+// presumingPassages returns the ledger facts as if all the passages had their BREACH. A strike needs that verdict,
+// which may itself await a second search.
+func presumingPassages(d *treaty.LedgerFacts, passages treaty.Passages) *treaty.LedgerFacts {
 	presumed := *d
 	presumed.Passages = slices.Clone(d.Passages)
 	for _, p := range passages {
@@ -362,7 +362,7 @@ func presumingPassages(d *treaty.Docket, passages treaty.Passages) *treaty.Docke
 }
 
 // nationsOf returns the nations that have evidence and count under w, sorted.
-func nationsOf(ev []*event.Evidence, w treaty.Watch) (nations []treaty.Nation) {
+func nationsOf(ev []*event.Evidence, w treaty.WatcherSet) (nations []treaty.Nation) {
 	for _, x := range ev {
 		if !slices.Contains(nations, x.Nation) && w.Counts(x.Nation) {
 			nations = append(nations, x.Nation)

@@ -16,7 +16,7 @@ import (
 // Each nation's track is judged on its own. A finding needs e+2 nations to agree, so two remain if any e are left out.
 // The object's owner is decided by a separate count, because the nations that track the object over the line are often
 // not those that read its markings.
-func (j *Judge) assessSeen(s *Scene, e *event.Event, docket *treaty.Docket, c *Context) treaty.Assessment {
+func (j *Judge) assessSeen(s *Scene, e *event.Event, facts *treaty.LedgerFacts, c *Context) treaty.Assessment {
 	a := notConfirmed(e)
 	w := j.atlas.Watches.At(e.Position, e.Time)
 	ev, seen := countedEvidence(cmp.Or(s.whole, s).Sounds.Evidence(), w), s.seen
@@ -61,7 +61,7 @@ func (j *Judge) assessSeen(s *Scene, e *event.Event, docket *treaty.Docket, c *C
 			return event.Match(o.Event().Members, a.Cites) == 0
 		})...)
 	}
-	j.accuse(&a, views, liars, docket, why)
+	j.accuse(&a, views, liars, facts, why)
 	// A patrol cannot tell whether a gun belongs to the party that holds the ground or to an intruder. Under terms that
 	// allow air defence only a counted incursion raises that doubt (contested.go).
 	if a.Finding == treaty.Breach && g.Reported() && !j.allowsAirDefence() && j.sawIntruder(ev, c, &now, a.Party, w) {
@@ -111,7 +111,7 @@ func (j *Judge) matchingJointAct(e *event.Event, groups []*sight.JointAct) *sigh
 // that may lie. views[0] is g. In a second search the further views are the same act as all nations saw it, and can
 // only excuse.
 func (j *Judge) accuse(
-	a *treaty.Assessment, views []*sight.JointAct, need int, docket *treaty.Docket, why map[treaty.Reason]bool,
+	a *treaty.Assessment, views []*sight.JointAct, need int, facts *treaty.LedgerFacts, why map[treaty.Reason]bool,
 ) {
 	p, g := j.accord.Policy, views[0]
 	owner, stands := g.Owner(need), g.Acts[0].What == treaty.ActPresence
@@ -137,7 +137,7 @@ func (j *Judge) accuse(
 			if owner >= 0 {
 				c.Owner[owner] = treaty.Whole
 			}
-			all = append(all, j.rules.Weigh(&c, docket))
+			all = append(all, j.rules.Weigh(&c, facts))
 		}
 	}
 	agreed := func(k int, says func(ch *treaty.Charge) treaty.PPB) float64 {

@@ -15,7 +15,7 @@ const siteM = 30_000
 
 // A site holds nearby suspicions that have the same watchers. It is the unit of a second search.
 type site struct {
-	watch      treaty.Watch // Resilience is set even if the accord names no watchers
+	watch      treaty.WatcherSet // Resilience is set even if the accord names no watchers
 	suspicions []suspicion
 	leads      map[treaty.Ref]bool
 	tracked    map[treaty.Ref]bool // the leads that are Tracked
@@ -31,11 +31,11 @@ type site struct {
 
 // sites returns the sites with a suspicion that all their watchers together could prove.
 func (h *secondSearcher) sites() (sites []*site) {
-	watches := map[treaty.Position]treaty.Watch{}
+	watches := map[treaty.Position]treaty.WatcherSet{}
 	for _, s := range h.suspicions() {
 		seed := s.leads[0]
 		s.count(nil)
-		if !s.survives(treaty.Watch{Resilience: 1}, nil) { // a cheap test, before the watchers are looked up
+		if !s.survives(treaty.WatcherSet{Resilience: 1}, nil) { // a cheap test, before the watchers are looked up
 			continue
 		}
 		w, known := watches[seed.At]
@@ -66,7 +66,7 @@ func (h *secondSearcher) areaOf(l event.Lead) treaty.Area {
 func (h *secondSearcher) isInArea(l event.Lead) bool { return h.Area == nil || h.areaOf(l) == *h.Area }
 
 // watchAt returns the watchers at a lead. If the accord names none, e follows from the nations within earshot.
-func (h *secondSearcher) watchAt(l event.Lead) treaty.Watch {
+func (h *secondSearcher) watchAt(l event.Lead) treaty.WatcherSet {
 	w := h.judge.atlas.Watches.At(l.At, l.Time)
 	if !w.Named() {
 		near := h.scene.evidenceWithin(treaty.Circle{Centre: l.At, RadiusM: earshotM})
@@ -76,7 +76,7 @@ func (h *secondSearcher) watchAt(l event.Lead) treaty.Watch {
 }
 
 // add adds a suspicion, whose place has the given watchers.
-func (s *site) add(o suspicion, w treaty.Watch) {
+func (s *site) add(o suspicion, w treaty.WatcherSet) {
 	s.suspicions = append(s.suspicions, o)
 	s.watch.Neighbours = union(s.watch.Neighbours, w.Neighbours)
 	s.watch.NeighbourResilience = max(s.watch.NeighbourResilience, w.NeighbourResilience)
@@ -125,7 +125,7 @@ func countByNation(ev []*event.Evidence, is func(*event.Evidence) bool) map[trea
 
 // areaArrivals holds the arrivals around a site that the watchers of one stretch or zone have reported in it.
 type areaArrivals struct {
-	watch    treaty.Watch // without Neighbours
+	watch    treaty.WatcherSet // without Neighbours
 	arrivals []*event.Evidence
 }
 

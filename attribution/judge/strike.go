@@ -71,7 +71,7 @@ func (q *examination) asStrike(a *treaty.Assessment, base *outcome, blast *event
 func (q *examination) joinPassage(f *treaty.Flight, g *flight.Passage, t treaty.Time) bool {
 	f.CameFrom, f.Towards = g.CameFrom, g.Towards
 	judged := new(treaty.Passage)
-	if known := flight.Judged(&g.Passage, q.docket.Passages); known != nil {
+	if known := flight.Judged(&g.Passage, q.facts.Passages); known != nil {
 		judged, f.Passage, f.Kind = known, known.Verdict, known.Kind
 	}
 	// A passage can end in only one strike, so check whether the ledger already has one for it. A recorded strike at
@@ -96,7 +96,7 @@ func (q *examination) decideStrike(c *outcome, t treaty.Time) {
 	party := j.accord.Party(c.strike.party)
 	did := flightConduct(treaty.ActStrike, c.strike.kind, party, t, q.spots)
 	did.Region = regionOf(c.shot.Places)
-	charges, presumed := j.rules.Weigh(did, q.docket), !c.strike.kind.IsMunition()
+	charges, presumed := j.rules.Weigh(did, q.facts), !c.strike.kind.IsMunition()
 	if presumed {
 		charges = slices.DeleteFunc(charges, func(ch treaty.Charge) bool {
 			return !j.accord.BlamesOrigin(ch.Clause.ID)

@@ -70,7 +70,7 @@ func (s *suspicion) count(judged map[treaty.Ref]bool) {
 }
 
 // survives reports whether the counted leads suffice for a proof without the given nations.
-func (s *suspicion) survives(w treaty.Watch, absent []treaty.Nation) bool {
+func (s *suspicion) survives(w treaty.WatcherSet, absent []treaty.Nation) bool {
 	var nations []treaty.Nation
 	left := 0
 	for _, k := range s.tally {

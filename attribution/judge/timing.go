@@ -17,7 +17,7 @@ const maxChanges = 16
 // changeTimes returns the sorted times at which a finding could change. They are the times at which a line, zone or
 // clause changes, and the start and end of each valid notice. A notice is valid if f+1 nations have filed it, or if it
 // was carried over from the previous accord.
-func (j *Judge) changeTimes(d *treaty.Docket) ground.Times {
+func (j *Judge) changeTimes(d *treaty.LedgerFacts) ground.Times {
 	if len(d.Filings) == 0 && len(d.Carried) == 0 {
 		return j.atlas.Changed
 	}

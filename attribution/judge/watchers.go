@@ -102,7 +102,7 @@ func (j *Judge) witnessed(e *event.Event) bool {
 
 // countedEvidence returns the evidence of the nations that w accepts as watchers. If the accord names no watchers, that
 // is all evidence. It does not change ev.
-func countedEvidence(ev []*event.Evidence, w treaty.Watch) []*event.Evidence {
+func countedEvidence(ev []*event.Evidence, w treaty.WatcherSet) []*event.Evidence {
 	if !w.Named() {
 		return ev
 	}

@@ -243,7 +243,7 @@ func (j *Finder) matchClause(a *Act, spots []ground.Spot, ks []treaty.Hypothesis
 	for _, what := range deeds {
 		supposed := a.Conduct
 		supposed.Act, supposed.Owner[suspect] = what, treaty.Whole
-		if odds = clauseProbability(j.rules.Weigh(&supposed, new(treaty.Docket))); odds == 0 {
+		if odds = clauseProbability(j.rules.Weigh(&supposed, new(treaty.LedgerFacts))); odds == 0 {
 			continue
 		}
 		a.What, a.Conduct.Act = what, what
@@ -260,7 +260,7 @@ func (j *Finder) matchClause(a *Act, spots []ground.Spot, ks []treaty.Hypothesis
 // assessment applies later.
 func clauseProbability(charges []treaty.Charge) (odds float64) {
 	for _, c := range charges {
-		if c.Silent == 0 {
+		if c.Inapplicable == 0 {
 			odds = max(odds, float64((c.Class+c.Maybe).Float()*c.Area.Float()))
 		}
 	}

@@ -271,7 +271,7 @@ func (g *JointAct) add(a *Act) {
 // addWitnesses adds to g the other nations' acts that lie on the tracks already in g. For an act that merely continues
 // g, it sets the flag in `used`, so that the act makes no separate event. It reports whether g is a new act. g is not
 // new if more than e nations had already seen the act earlier.
-func (g *JointAct) addWitnesses(as []Act, used []bool, w treaty.Watch) bool {
+func (g *JointAct) addWitnesses(as []Act, used []bool, w treaty.WatcherSet) bool {
 	began, before, m := slices.Clone(g.Acts), 0, g.Middle()
 	for k := range as {
 		a := &as[k]

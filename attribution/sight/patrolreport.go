@@ -117,7 +117,7 @@ func (j *Finder) reportedAct(e *event.Evidence) (a Act, ok bool) {
 	for i := range spots {
 		a.Conduct.Places = append(a.Conduct.Places, spots[i].Treaty())
 	}
-	a.probability = clauseProbability(j.rules.Weigh(&a.Conduct, new(treaty.Docket)))
+	a.probability = clauseProbability(j.rules.Weigh(&a.Conduct, new(treaty.LedgerFacts)))
 	return a, a.probability > 0 && max(a.Holds[0], a.Holds[1]) >= minProbability
 }
 

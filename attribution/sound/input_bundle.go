@@ -17,17 +17,17 @@ import (
 // one bundle, and derives from it a scene (the input of the fits) for each set of nations.
 type bundle struct {
 	*PreparedEvidence
-	watch          treaty.Watch    // the watchers at the event's place; zero in a search
-	outsider       []bool          // by nation: true if its evidence does not count at the event's place
-	medians        []nationMedian  // indexed by nation
-	earshot        int             // number of nations with a microphone in hearing range of the event
-	stations       []station       // in the order of their first messages
-	sites          placeIndex      // the stations' positions, each with its nation's index
-	neighbourIndex *neighbourhoods // the stations' nearest neighbours; built on first use
-	sweeper        sweeper         // shared by all grid searches
-	sounds         []sound         // the acoustic arrivals, in the order of ev
-	sightEvidence  []int           // the part of allSightEvidence that may concern the event
-	land           *ground.Map     // the contact line and zones around the event; built on first use
+	watch          treaty.WatcherSet // the watchers at the event's place; zero in a search
+	outsider       []bool            // by nation: true if its evidence does not count at the event's place
+	medians        []nationMedian    // indexed by nation
+	earshot        int               // number of nations with a microphone in hearing range of the event
+	stations       []station         // in the order of their first messages
+	sites          placeIndex        // the stations' positions, each with its nation's index
+	neighbourIndex *neighbourhoods   // the stations' nearest neighbours; built on first use
+	sweeper        sweeper           // shared by all grid searches
+	sounds         []sound           // the acoustic arrivals, in the order of ev
+	sightEvidence  []int             // the part of allSightEvidence that may concern the event
+	land           *ground.Map       // the contact line and zones around the event; built on first use
 	landFrame      ground.Frame
 	// Events holds the events that a search has found in the evidence. If it is nil and a review needs other events,
 	// it searches again.

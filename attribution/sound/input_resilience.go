@@ -14,11 +14,11 @@ func (q *Review) Resilience(contributors int) int {
 }
 
 // Watch returns the watchers at the event's place. They determine which nations' evidence is used to locate the event.
-func (q *Review) Watch() treaty.Watch { return q.watch }
+func (q *Review) Watch() treaty.WatcherSet { return q.watch }
 
 // watchIn returns the watchers at the place of the bundle's event. A search for unknown events has no single place.
 // watchIn then looks up the watchers at each microphone in the area, and returns those with the highest fault bound e.
-func (b *bundle) watchIn(area box) treaty.Watch {
+func (b *bundle) watchIn(area box) treaty.WatcherSet {
 	w := b.watch
 	if w.Named() || !b.finder.atlas.Watches.Any() {
 		return w

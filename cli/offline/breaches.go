@@ -87,7 +87,7 @@ func (c *checked) readHistory(d *Dossier) (*breachHistory, error) {
 	if d.round != nil {
 		h.listedFrom = d.round.earlierUntil
 	}
-	for _, t := range d.Told {
+	for _, t := range d.Entries {
 		told, err := c.net.ParseConsultation(t.Entry)
 		if err != nil {
 			return nil, err

@@ -29,7 +29,7 @@ type Completeness struct {
 
 // complete checks that the export d includes every entry that its consultation has in a ledger of the given size.
 func (c *checked) complete(d *Dossier, size uint64) error {
-	opened, err := c.prove(d.Told[0].Proven)
+	opened, err := c.prove(d.Entries[0].Proven)
 	if err != nil {
 		return err
 	}
@@ -37,10 +37,10 @@ func (c *checked) complete(d *Dossier, size uint64) error {
 		return fmt.Errorf("the proof that no entry is missing: %w", err)
 	}
 	have := map[treaty.Hash]bool{}
-	for _, t := range d.Told {
+	for _, t := range d.Entries {
 		have[treaty.HashOf(t.Entry)] = true
 	}
-	id := treaty.HashOf(d.Told[0].Entry)
+	id := treaty.HashOf(d.Entries[0].Entry)
 	var missing []*treaty.Consultation
 	for _, e := range slices.Concat(d.Complete.Between, d.Complete.After) {
 		if !treaty.IsConsultation(e) || have[treaty.HashOf(e)] {
@@ -73,13 +73,13 @@ func (c *checked) checkCompleteness(p *Completeness, opened, size uint64) error 
 		if at > opened {
 			return fmt.Errorf("%w: it begins after the consultation opened", treaty.ErrMalformed)
 		}
-		running = since.Others
+		running = since.NonVerdicts
 	}
 	at, until, err := c.hourlyCount(p.Until)
 	if err != nil {
 		return err
 	}
-	if extend(running, p.Between) != until.Others {
+	if extend(running, p.Between) != until.NonVerdicts {
 		return fmt.Errorf("%w: the entries up to %s are not those that the ledger counts", treaty.ErrMalformed,
 			until.LedgerTime)
 	}

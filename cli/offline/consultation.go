@@ -22,9 +22,9 @@ type Proven struct {
 	position uint64
 }
 
-// Told is one of a consultation's ledger entries. If the entry reports that a trigger was met, Verdicts holds the
-// breaches that met the trigger.
-type Told struct {
+// ConsultationEntry is one of a consultation's ledger entries. If the entry reports that a trigger was met, Verdicts
+// holds the breaches that met the trigger.
+type ConsultationEntry struct {
 	Proven
 	Verdicts []Proven
 
@@ -36,16 +36,16 @@ type Told struct {
 // contain its digest.
 type Dossier struct {
 	Policy, Accord, Checkpoint []byte
-	// Excerpt is nil in exports of versions up to 1.4.0, whose exporter selected the entries in the fields from Told to
-	// Other. Otherwise those fields are empty, and VerifyConsultation selects the entries.
+	// Excerpt is nil in exports of versions up to 1.4.0, whose exporter selected the entries in the fields from Entries
+	// to Other. Otherwise those fields are empty, and VerifyConsultation selects the entries.
 	Excerpt *Excerpt
 
-	Told    []Told   // the consultation's own entries, in the ledger's order
-	Answers []Proven // the records that deliver the governments' answers
+	Entries []ConsultationEntry // the consultation's own entries, in the ledger's order
+	Answers []Proven            // the records that deliver the governments' answers
 	// Related holds the verdicts that supersede one of the breaches, or that one of the breaches superseded. Harm holds
 	// the nations' reports of the harm that the breaches did.
 	Related, Harm []Proven
-	// Complete proves that `Told` lacks no entry. It is nil in exports by earlier versions, and under rules 0.
+	// Complete proves that `Entries` lacks no entry. It is nil in exports by earlier versions, and under rules 0.
 	Complete *Completeness
 	// Period proves the verdicts about both parties during the consultation's period. It is nil in exports from before
 	// version 1.1, and is ignored if Complete is nil.
@@ -207,7 +207,7 @@ func (c *checked) prove(p Proven) (index uint64, err error) {
 // consultation's last entry.
 func (c *checked) proveAll(d *Dossier) (last *treaty.Consultation, err error) {
 	all := slices.Clone(d.Answers)
-	for _, t := range d.Told {
+	for _, t := range d.Entries {
 		all = append(append(all, t.Verdicts...), t.Proven)
 	}
 	for _, p := range all {
@@ -227,8 +227,8 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 	switch {
 	case d.Excerpt != nil:
 		first = d.Excerpt.Opening
-	case len(d.Told) > 0:
-		first = d.Told[0].Proven
+	case len(d.Entries) > 0:
+		first = d.Entries[0].Proven
 	default:
 		return nil, fmt.Errorf("%w: there is no entry of a consultation", treaty.ErrMalformed)
 	}
@@ -292,7 +292,7 @@ func VerifyConsultation(d *Dossier) (*Consulted, error) {
 			out.Earlier = r.earlier
 		}
 	}
-	out.Entries, out.dossier = len(d.Told), d
+	out.Entries, out.dossier = len(d.Entries), d
 	var last *treaty.Consultation
 	if unknown := net.Accord.CheckRules(); unknown != nil {
 		out.NotRecounted = unknown.Error()

@@ -15,7 +15,7 @@ import (
 func (out *Consulted) checkEntries(d *Dossier, under *checked) (last *treaty.Consultation, err error) {
 	before, round := uint64(0), uint32(0)
 	answered, received := treaty.RunningCount{}, map[treaty.Hash]*treaty.Consultation{}
-	for i, t := range d.Told {
+	for i, t := range d.Entries {
 		at, err := under.prove(t.Proven)
 		if err != nil {
 			return nil, fmt.Errorf("entry %d of the consultation: %w", i+1, err)

@@ -17,9 +17,9 @@ type Excerpt struct {
 	// the inclusion proof of its first entry. The range is empty under rules 0, which have no hourly counts.
 	Range      [][]byte
 	RangeProof []byte
-	// Others holds all entries that the range's first hourly count covers, except verdicts. They are few, and give the
-	// state of consultations, inquiries and the succession.
-	Others [][]byte
+	// NonVerdicts holds all entries that the range's first hourly count covers, except verdicts. They are few, and give
+	// the state of consultations, inquiries and the succession.
+	NonVerdicts [][]byte
 	// Since and Verdicts are set only if the range begins after the period does, because the log has every seal.
 	// Verdicts holds all verdicts from the hourly count Since, or else from the start of the log, up to the range.
 	Since    *Proven
@@ -109,7 +109,7 @@ func NamedRecords(
 func (c *checked) proveExcerpt(x *Excerpt, size uint64) (first uint64, count *treaty.HourlyCount, err error) {
 	count = new(treaty.HourlyCount)
 	if !c.net.Accord.Policy.CountsHourly() {
-		if len(x.Range)+len(x.RangeProof)+len(x.Others)+len(x.Verdicts) > 0 || x.Since != nil {
+		if len(x.Range)+len(x.RangeProof)+len(x.NonVerdicts)+len(x.Verdicts) > 0 || x.Since != nil {
 			err = fmt.Errorf("%w: a ledger of rules 0 has no hourly counts to prove a range", treaty.ErrMalformed)
 		}
 		return size, count, err
@@ -128,7 +128,7 @@ func (c *checked) proveExcerpt(x *Excerpt, size uint64) (first uint64, count *tr
 		return 0, nil, fmt.Errorf("%w: the entries of the range are not those that the nations signed",
 			treaty.ErrMalformed)
 	}
-	if extend(treaty.RunningCount{}, x.Others) != count.Others {
+	if extend(treaty.RunningCount{}, x.NonVerdicts) != count.NonVerdicts {
 		return 0, nil, fmt.Errorf("%w: the entries before the range are not those that the ledger counts",
 			treaty.ErrMalformed)
 	}

@@ -184,7 +184,7 @@ func (d *Dossier) end() (end uint64) {
 		return d.round.end
 	}
 	all := slices.Concat(d.Answers, d.Related, d.Harm, d.Inquiries, d.Determinations)
-	for _, t := range d.Told {
+	for _, t := range d.Entries {
 		all = append(all, t.Proven) // t.Verdicts precede t in the ledger, so they cannot be last
 	}
 	if d.Other != nil {

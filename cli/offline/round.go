@@ -46,7 +46,7 @@ func (c *checked) expand(d Dossier, size uint64) (*Dossier, error) {
 		return nil, err
 	}
 	// Under rules 0 the consultation's entries and the verdicts come singly, and have indexes.
-	entries, positions := slices.Concat(x.Others, x.Verdicts, x.Range), map[treaty.Hash]uint64{}
+	entries, positions := slices.Concat(x.NonVerdicts, x.Verdicts, x.Range), map[treaty.Hash]uint64{}
 	if len(x.Range) == 0 {
 		earlier = slices.DeleteFunc(earlier, func(p Proven) bool {
 			if treaty.IsDerived(p.Entry) {
@@ -83,9 +83,9 @@ func (c *checked) expand(d Dossier, size uint64) (*Dossier, error) {
 		return !treaty.IsConsultation(e) && !treaty.IsInquiry(e) && !treaty.IsSuccessor(e)
 	})
 	verdicts, r.idle = withoutFlood(verdicts, records.subjects, others)
-	d.Told, d.Answers, d.Harm, d.Determinations = nil, records.unannounced, records.harm, records.determinations
+	d.Entries, d.Answers, d.Harm, d.Determinations = nil, records.unannounced, records.harm, records.determinations
 	for i, met := range r.selectGrounds(c.net.Accord, told, verdicts) {
-		t := Told{Proven: placed(raw[i], uint64(i+1)), Verdicts: met}
+		t := ConsultationEntry{Proven: placed(raw[i], uint64(i+1)), Verdicts: met}
 		if at, ok := positions[treaty.HashOf(raw[i])]; ok {
 			t.position = at
 		}
@@ -94,7 +94,7 @@ func (c *checked) expand(d Dossier, size uint64) (*Dossier, error) {
 		if answer := records.answers[told[i].Answer]; answer != nil {
 			d.Answers = append(d.Answers, placed(answer, t.position))
 		}
-		d.Told = append(d.Told, t)
+		d.Entries = append(d.Entries, t)
 	}
 	r.earlier.Corrected = r.countCorrected(told, verdicts, others)
 	for _, q := range decided {

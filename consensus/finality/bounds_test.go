@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// One nation, or all, floods a machine with signed votes for every round and height, wishes, statuses, and cosignatures
-// of invented sizes. Would catch memory that exceeds the machine's stated bounds.
+// One nation, or all, floods a machine with signed votes for every round and height, round changes, statuses, and
+// cosignatures of invented sizes. Would catch memory that exceeds the machine's stated bounds.
 func TestFloodIsBounded(t *testing.T) {
 	for _, flooders := range []int{1, 3} {
 		w, err := newWorld(4, time.Second, true)
@@ -33,7 +33,7 @@ func TestFloodIsBounded(t *testing.T) {
 					}
 					step(Message{From: k, Status: &treaty.Status{Height: h, Frontier: c}})
 					if h != 1 || flooders == 1 { // q nations may legitimately open rounds
-						step(Message{From: k, Wish: &SignedWish{Wish: treaty.Wish{Height: h, Round: i + 1}, From: k}})
+						step(Message{From: k, RoundChange: &SignedRoundChange{RoundChange: treaty.RoundChange{Height: h, Round: i + 1}, From: k}})
 					}
 				}
 				step(Message{From: k, Cosignature: &treaty.Cosignature{Nation: k, Size: 1000 + i, Root: c.Root}})
@@ -43,7 +43,7 @@ func TestFloodIsBounded(t *testing.T) {
 		const n = 4
 		rounds := int(m.Round()) + maxRoundsAhead + 1
 		got, most := m.Sizes(), Sizes{
-			Statuses: n, VoteRounds: 2 * rounds, Votes: 2 * rounds * n, Wishes: n, Opening: n, Early: maxNextHeight * n,
+			Statuses: n, VoteRounds: 2 * rounds, Votes: 2 * rounds * n, RoundChanges: n, Opening: n, Early: maxNextHeight * n,
 			Later:    n,
 			Answered: n, Suspects: n, CosignedSizes: maxKeptSizes * flooders, Cosignatures: maxKeptSizes * flooders,
 			Roots: maxKeptSizes + 1, Heard: n,
@@ -55,7 +55,7 @@ func TestFloodIsBounded(t *testing.T) {
 			{"statuses", got.Statuses, most.Statuses},
 			{"rounds of votes", got.VoteRounds, most.VoteRounds},
 			{"votes", got.Votes, most.Votes},
-			{"wishes", got.Wishes, most.Wishes},
+			{"wishes", got.RoundChanges, most.RoundChanges},
 			{"opening wishes", got.Opening, most.Opening},
 			{"early messages", got.Early, most.Early},
 			{"heights seen", got.Later, most.Later},

@@ -11,8 +11,8 @@ import (
 type Effect struct {
 	// Persist is the state to store. It must be durable before the caller performs any later effect.
 	Persist *State
-	// Say is a message to sign and send. The caller also passes this nation's own votes and wishes back to Step, once
-	// they are durable.
+	// Say is a message to sign and send. The caller also passes this nation's own votes and round changes back to Step,
+	// once they are durable.
 	Say *Say
 	// Certified is a new commit certificate. The caller stores three things together: the certificate, the ledger up to
 	// its checkpoint, and a note that this checkpoint is to be cosigned. It then calls [Machine.Settled], and only that
@@ -31,7 +31,7 @@ type Say struct {
 	Status      *treaty.Status
 	Proposal    *treaty.Proposal
 	Vote        *treaty.Vote
-	Wish        *treaty.Wish
+	RoundChange *treaty.RoundChange
 	Certificate *treaty.Certificate   // forwarded as it is, without signing
 	Cosignature *treaty.Cosignature   // this nation's own cosignature, which is already signed
 	Cosigned    []*treaty.Cosignature // q cosignatures of one checkpoint, forwarded as they are
@@ -47,7 +47,7 @@ type Equivocation struct {
 // as one database value, which is replaced atomically and synced.
 type State struct {
 	Height uint64 `cbor:"1,keyasint"`
-	// Round is the highest round this nation has entered or wished for; it votes in no earlier one.
+	// Round is the highest round this nation has entered or asked for; it votes in no earlier one.
 	Round uint64 `cbor:"2,keyasint"`
 	// Prepared and Committed are the nation's last prepare and commit votes at this height.
 	Prepared  *Cast `cbor:"3,keyasint,omitempty"`

@@ -41,13 +41,13 @@ func TestHistories(t *testing.T) {
 }
 
 type history struct {
-	w       *world
-	timeout time.Duration
-	quiet   bool
-	out     strings.Builder
-	wishes  []SignedWish // all wishes so far, from which Byzantine nations build proposals and locks
-	certs   []*treaty.Certificate
-	commits map[string][]string
+	w            *world
+	timeout      time.Duration
+	quiet        bool
+	out          strings.Builder
+	roundChanges []SignedRoundChange // all round changes so far, from which Byzantine nations build proposals and locks
+	certs        []*treaty.Certificate
+	commits      map[string][]string
 }
 
 // words splits key=value words from plain ones.
@@ -84,7 +84,7 @@ func (h *history) do(f []string) error {
 	f, kv := words(f)
 	if f[0] == "new" {
 		h.timeout = 2 * time.Second
-		h.wishes, h.certs, h.commits = nil, nil, map[string][]string{}
+		h.roundChanges, h.certs, h.commits = nil, nil, map[string][]string{}
 		w, err := newWorld(number(kv["n"]), h.timeout, false)
 		if err != nil {
 			return err
@@ -263,7 +263,7 @@ func (h *history) shorten(err error) string {
 
 // lie sends an arbitrary message from a Byzantine nation. The script line is:
 //
-//	lie p3 prepare|commit|propose|wish|status|cosign to=p0,p1 height= round= entry= fork=1
+//	lie p3 prepare|commit|propose|round change|status|cosign to=p0,p1 height= round= entry= fork=1
 func (h *history) lie(f []string, kv map[string]string) error {
 	who, err := h.seats(f[1])
 	if err != nil {
@@ -285,9 +285,9 @@ func (h *history) lie(f []string, kv map[string]string) error {
 			Prepared: treaty.HashOf([]byte("made up")),
 		}
 	case "wish":
-		say.Wish = &treaty.Wish{Height: height, Round: round}
+		say.RoundChange = &treaty.RoundChange{Height: height, Round: round}
 		if kv["lock"] != "" {
-			say.Wish.Prepared = h.lock(kv, c)
+			say.RoundChange.Prepared = h.lock(kv, c)
 		}
 	case "propose":
 		say.Proposal = &treaty.Proposal{Height: height, Round: round, Checkpoint: c}
@@ -297,23 +297,23 @@ func (h *history) lie(f []string, kv map[string]string) error {
 				return err
 			}
 			for _, s := range of {
-				if i := slices.IndexFunc(h.wishes, func(x SignedWish) bool {
+				if i := slices.IndexFunc(h.roundChanges, func(x SignedRoundChange) bool {
 					return x.From == s.nation && x.Round == uint64(number(cmp.Or(kv["of"], kv["round"])))
 				}); i >= 0 {
-					say.Proposal.Wishes = append(say.Proposal.Wishes, h.wishes[i].Raw)
+					say.Proposal.RoundChanges = append(say.Proposal.RoundChanges, h.roundChanges[i].Raw)
 				}
 			}
 		}
-		if kv["forge"] != "" { // a forged wish, which its alleged signer never made
+		if kv["forge"] != "" { // a forged round change, which its alleged signer never made
 			s, err := h.seats(kv["forge"])
 			if err != nil {
 				return err
 			}
-			raw, _, err := h.signAs(who[0], &treaty.Wish{Height: height, Round: round}, s[0])
+			raw, _, err := h.signAs(who[0], &treaty.RoundChange{Height: height, Round: round}, s[0])
 			if err != nil {
 				return err
 			}
-			say.Proposal.Wishes = append(say.Proposal.Wishes, raw)
+			say.Proposal.RoundChanges = append(say.Proposal.RoundChanges, raw)
 		}
 	case "status":
 		say.Status = &treaty.Status{
@@ -332,8 +332,8 @@ func (h *history) lie(f []string, kv map[string]string) error {
 	if err != nil {
 		return err
 	}
-	if say.Wish != nil {
-		h.wishes = append(h.wishes, SignedWish{Wish: *say.Wish, From: who[0].nation, Raw: l.raw})
+	if say.RoundChange != nil {
+		h.roundChanges = append(h.roundChanges, SignedRoundChange{RoundChange: *say.RoundChange, From: who[0].nation, Raw: l.raw})
 	}
 	sent := h.w.wire[before:]
 	h.w.wire = slices.Clip(h.w.wire[:before])
@@ -347,13 +347,14 @@ func (h *history) lie(f []string, kv map[string]string) error {
 	return nil
 }
 
-// signAs forges a wish in the victim's name. The Byzantine nation lacks the victim's key, so the signature is invalid.
-func (h *history) signAs(liar *seat, w *treaty.Wish, victim *seat) ([]byte, []byte, error) {
-	raw, err := h.w.fix.Signers[victim.nation].Sign(treaty.TypeWish, treaty.Encode(w))
+// signAs forges a round change in the victim's name. The Byzantine nation lacks the victim's key, so the signature is
+// invalid.
+func (h *history) signAs(liar *seat, w *treaty.RoundChange, victim *seat) ([]byte, []byte, error) {
+	raw, err := h.w.fix.Signers[victim.nation].Sign(treaty.TypeRoundChange, treaty.Encode(w))
 	if err != nil {
 		return nil, nil, err
 	}
-	other, err := h.w.fix.Signers[liar.nation].Sign(treaty.TypeWish, treaty.Encode(w))
+	other, err := h.w.fix.Signers[liar.nation].Sign(treaty.TypeRoundChange, treaty.Encode(w))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -361,8 +362,8 @@ func (h *history) signAs(liar *seat, w *treaty.Wish, victim *seat) ([]byte, []by
 	return raw, other, nil
 }
 
-// lock returns a prepare certificate for a Byzantine wish: a real one (lock=ROUND), or one that lacks a signature or is
-// for another height.
+// lock returns a prepare certificate for a Byzantine round change: a real one (lock=ROUND), or one that lacks a
+// signature or is for another height.
 func (h *history) lock(kv map[string]string, c treaty.Checkpoint) *treaty.Certificate {
 	for _, seen := range h.certs {
 		if seen.Round == uint64(number(kv["lock"])) {
@@ -384,7 +385,7 @@ func (h *history) lock(kv map[string]string, c treaty.Checkpoint) *treaty.Certif
 func (h *history) show(s *seat) {
 	st := &s.m.state
 	fmt.Fprintf(&h.out, "  %s: height %d round %d", s.label, s.m.Height(), s.m.Round())
-	if s.m.wishing() {
+	if s.m.changingRound() {
 		fmt.Fprintf(&h.out, " wishing %d", st.Round)
 	}
 	if st.Prepared != nil {
@@ -437,9 +438,9 @@ func (h *history) print(s *seat, e Effect) {
 }
 
 func (h *history) printSay(p func(string, ...any), say *Say, to string, s *seat) {
-	if say.Wish != nil {
+	if say.RoundChange != nil {
 		if raw, err := (&sim{fix: h.w.fix}).signed(s.nation, say); err == nil {
-			h.wishes = append(h.wishes, SignedWish{Wish: *say.Wish, From: s.nation, Raw: raw})
+			h.roundChanges = append(h.roundChanges, SignedRoundChange{RoundChange: *say.RoundChange, From: s.nation, Raw: raw})
 		}
 	}
 	if v := say.Vote; v != nil && v.Step == treaty.StepCommit {
@@ -456,15 +457,15 @@ func (h *history) printSay(p func(string, ...any), say *Say, to string, s *seat)
 		p("-> %s: status, applied %s", to, named(say.Status.Frontier))
 	case say.Proposal != nil:
 		p("-> %s: propose %s in round %d, %d wishes", to, named(say.Proposal.Checkpoint), say.Proposal.Round,
-			len(say.Proposal.Wishes))
+			len(say.Proposal.RoundChanges))
 	case say.Vote != nil:
 		p("-> %s: %s %s in round %d", to, say.Vote.Step, named(say.Vote.Checkpoint), say.Vote.Round)
-	case say.Wish != nil:
+	case say.RoundChange != nil:
 		lock := "no lock"
-		if c := say.Wish.Prepared; c != nil {
+		if c := say.RoundChange.Prepared; c != nil {
 			lock = fmt.Sprintf("locked on %s of round %d", named(c.Checkpoint), c.Round)
 		}
-		p("-> %s: wish for round %d, %s", to, say.Wish.Round, lock)
+		p("-> %s: wish for round %d, %s", to, say.RoundChange.Round, lock)
 	case say.Certificate != nil:
 		p("-> %s: %s certificate of height %d", to, say.Certificate.Step, say.Certificate.Height)
 	case say.Cosigned != nil:

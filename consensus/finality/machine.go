@@ -28,7 +28,7 @@ type Config struct {
 	Net  *treaty.Network
 	Self treaty.Nation
 	View View
-	// Timeout is how long round 0 may take before this nation wishes for round 1. See roundTimeout for later rounds.
+	// Timeout is how long round 0 may take before this nation asks for round 1. See roundTimeout for later rounds.
 	Timeout time.Duration
 	// Connected reports whether this node has a connection to a nation. If the field is nil, all nations count as
 	// connected.
@@ -54,11 +54,11 @@ func (c Config) Validate() error {
 }
 
 // maxRoundsAhead is the number of rounds beyond the current one for which votes are stored. A nation that is further
-// behind catches up through wishes.
+// behind catches up through round changes.
 const maxRoundsAhead = 16
 
 // maxNextHeight is the number of messages for the next height that are buffered per sender: a status, a proposal, two
-// votes, a prepare certificate and a wish.
+// votes, a prepare certificate and a round change.
 const maxNextHeight = 6
 
 // Machine is one nation's state machine for finality. It is not safe for concurrent use.
@@ -68,7 +68,7 @@ type Machine struct {
 
 	last     *treaty.Certificate // the last commit certificate that the caller has stored
 	pending  *treaty.Certificate // a commit certificate that the caller has yet to store
-	round    uint64              // the current round; state.Round is higher during a wish for a later round
+	round    uint64              // the current round; state.Round is higher during a round change for a later round
 	deadline time.Duration       // when the current round times out; 0 if no timer runs
 	resendAt time.Duration
 	leader   treaty.Nation // the Raft leader, as far as this node knows
@@ -76,23 +76,23 @@ type Machine struct {
 	lastLeader treaty.Nation
 	baseRound  uint64
 
-	statuses  map[treaty.Nation]treaty.Status
-	proposal  *Proposal           // the current round's valid proposal, or nil
-	proposed  bool                // this nation has proposed in the current round
-	collector treaty.Nation       // gathers this round's votes and cosignatures; if empty, they are broadcast
-	prepared  *treaty.Certificate // this round's prepare certificate, if a peer has forwarded one
-	votes     map[voteKey]map[treaty.Nation]Vote
-	wishes    map[treaty.Nation]SignedWish // each nation's highest wish at this height
-	// roundWishes holds the wishes for exactly the round state.Round, even if their signers have since wished for a
-	// later round.
-	roundWishes map[treaty.Nation]SignedWish
-	// openingWishes holds the q wishes that opened the current round, which a proposal must enclose. They are copied
-	// here because Machine.wishes keeps only each nation's latest wish.
-	openingWishes    []SignedWish
-	heightSeen       map[treaty.Nation]uint64        // the highest height seen from each nation
-	nextHeight       map[treaty.Nation][]Message     // buffered messages from nations that are one height ahead
-	suspects         map[treaty.Nation]bool          // proposers that missed their turn and have been silent since
-	lastCatchUpReply map[treaty.Nation]time.Duration // when each lagging nation was last answered
+	statuses     map[treaty.Nation]treaty.Status
+	proposal     *Proposal           // the current round's valid proposal, or nil
+	proposed     bool                // this nation has proposed in the current round
+	collector    treaty.Nation       // gathers this round's votes and cosignatures; if empty, they are broadcast
+	prepared     *treaty.Certificate // this round's prepare certificate, if a peer has forwarded one
+	votes        map[voteKey]map[treaty.Nation]Vote
+	roundChanges map[treaty.Nation]SignedRoundChange // each nation's highest round change at this height
+	// roundRoundChanges holds the round changes for exactly the round state.Round, even if their signers have since
+	// asked for a later round.
+	roundRoundChanges map[treaty.Nation]SignedRoundChange
+	// openingRoundChanges holds the q round changes that opened the current round, which a proposal must enclose. They
+	// are copied here because Machine.round changes keeps only each nation's latest round change.
+	openingRoundChanges []SignedRoundChange
+	heightSeen          map[treaty.Nation]uint64        // the highest height seen from each nation
+	nextHeight          map[treaty.Nation][]Message     // buffered messages from nations that are one height ahead
+	suspects            map[treaty.Nation]bool          // proposers that missed their turn and have been silent since
+	lastCatchUpReply    map[treaty.Nation]time.Duration // when each lagging nation was last answered
 
 	cosigs         map[uint64]map[treaty.Nation]*treaty.Cosignature // by checkpoint size, then by signer
 	ownCosignature *treaty.Cosignature                              // this nation's latest cosignature
@@ -143,18 +143,18 @@ func New(cfg Config, now time.Duration) (*Machine, error) {
 	return m, nil
 }
 
-// Mute disables or enables proposals, votes and new wishes at all heights. A muted machine still learns certificates
-// from the other nations.
+// Mute disables or enables proposals, votes and new round changes at all heights. A muted machine still learns
+// certificates from the other nations.
 func (m *Machine) Mute(on bool) {
 	m.muted = on
-	// Discard the stored wishes: a muted machine stores a wish without acting on it, and would later ignore the
-	// repetition as a duplicate. The signers will send their wishes again.
-	m.wishes, m.roundWishes = map[treaty.Nation]SignedWish{}, map[treaty.Nation]SignedWish{}
+	// Discard the stored round changes: a muted machine stores a round change without acting on it, and would later
+	// ignore the repetition as a duplicate. The signers will send their round changes again.
+	m.roundChanges, m.roundRoundChanges = map[treaty.Nation]SignedRoundChange{}, map[treaty.Nation]SignedRoundChange{}
 }
 
-// Muted reports whether the machine must not propose, vote or wish. The machine is muted after Mute(true). It is also
-// muted while the stored voting state is for a later height than the current one, for example after the ledger was
-// truncated.
+// Muted reports whether the machine must not propose, vote or round change. The machine is muted after Mute(true). It
+// is also muted while the stored voting state is for a later height than the current one, for example after the ledger
+// was truncated.
 func (m *Machine) Muted() bool {
 	return m.muted || m.cfg.State != nil && m.cfg.State.Height > m.state.Height
 }
@@ -169,15 +169,15 @@ func (m *Machine) beginHeight(height uint64) {
 		m.round = s.Round
 		voted := s.Prepared != nil && s.Prepared.Round == s.Round || s.Committed != nil && s.Committed.Round == s.Round
 		if !voted && s.Round > 0 {
-			// This nation had wished for s.Round but had not voted in it. So it resumes in the round before, and waits
-			// for q wishes again.
+			// This nation had asked for s.Round but had not voted in it. So it resumes in the round before, and waits
+			// for q round changes again.
 			m.round--
 		}
 	}
 	m.statuses = map[treaty.Nation]treaty.Status{}
 	m.forgetProposal()
 	m.votes = map[voteKey]map[treaty.Nation]Vote{}
-	m.wishes, m.roundWishes, m.openingWishes = map[treaty.Nation]SignedWish{}, map[treaty.Nation]SignedWish{}, nil
+	m.roundChanges, m.roundRoundChanges, m.openingRoundChanges = map[treaty.Nation]SignedRoundChange{}, map[treaty.Nation]SignedRoundChange{}, nil
 	m.nextHeight = map[treaty.Nation][]Message{}
 }
 
@@ -260,7 +260,7 @@ func (m *Machine) Wants(from treaty.Nation, p Place) bool {
 	switch {
 	case p.Height < m.state.Height:
 		// the sender is behind, and may need a certificate
-		return p.Type == treaty.TypeStatus || p.Type == treaty.TypeWish
+		return p.Type == treaty.TypeStatus || p.Type == treaty.TypeRoundChange
 	case p.Height == m.state.Height+1:
 		return len(m.nextHeight[from]) < maxNextHeight
 	case p.Height > m.state.Height:
@@ -276,7 +276,7 @@ func (m *Machine) Wants(from treaty.Nation, p Place) bool {
 			return true // a second vote may prove equivocation
 		}
 		return p.Step == treaty.StepCommit || p.Round >= m.round
-	case p.Type == treaty.TypeProposal: // costly to verify: it carries wishes, which carry certificates
+	case p.Type == treaty.TypeProposal: // costly to verify: it carries round changes, which carry certificates
 		return p.Round >= m.round && p.Round <= m.round+maxRoundsAhead && from == m.Proposer(p.Height, p.Round) &&
 			(p.Round > m.round || m.proposal == nil)
 	}
@@ -294,7 +294,7 @@ func (m *Machine) broadcast(s Say)         { s.To = ""; m.send(s) }
 func (m *Machine) persist()                { s := m.state; m.out = append(m.out, Effect{Persist: &s}) }
 func (m *Machine) certifiedSize() uint64   { return m.certified().Size }
 func (m *Machine) quorum(n int) bool       { return n >= m.cfg.Net.Q }
-func (m *Machine) wishing() bool           { return m.state.Round > m.round }
+func (m *Machine) changingRound() bool     { return m.state.Round > m.round }
 func (m *Machine) proposer() treaty.Nation { return m.Proposer(m.state.Height, m.round) }
 
 func (m *Machine) certified() treaty.Checkpoint {

@@ -13,7 +13,7 @@ type Message struct {
 	Status      *treaty.Status
 	Proposal    *Proposal
 	Vote        *Vote
-	Wish        *SignedWish
+	RoundChange *SignedRoundChange
 	Certificate *treaty.Certificate
 	Cosignature *treaty.Cosignature
 	Cosigned    []*treaty.Cosignature // cosignatures of one checkpoint, which one nation has gathered and forwarded
@@ -30,18 +30,18 @@ func (msg Message) repeats(o Message) bool {
 		return o.Proposal != nil && o.Proposal.Round == msg.Proposal.Round
 	case msg.Vote != nil:
 		return o.Vote != nil && o.Vote.Vote == msg.Vote.Vote
-	case msg.Wish != nil:
-		return o.Wish != nil && o.Wish.Round == msg.Wish.Round
+	case msg.RoundChange != nil:
+		return o.RoundChange != nil && o.RoundChange.Round == msg.RoundChange.Round
 	case msg.Certificate != nil:
 		return o.Certificate != nil && o.Certificate.Round == msg.Certificate.Round
 	}
 	return false
 }
 
-// Proposal is a round's proposed checkpoint, together with the parsed form of the wishes that it encloses.
+// Proposal is a round's proposed checkpoint, together with the parsed form of the round changes that it encloses.
 type Proposal struct {
 	treaty.Proposal
-	Opened []SignedWish // the parsed form of each element of Wishes
+	Opened []SignedRoundChange // the parsed form of each element of Round changes
 }
 
 // Vote is a vote together with its signature, in the form that a certificate needs.
@@ -50,9 +50,9 @@ type Vote struct {
 	Sig treaty.VoteSig
 }
 
-// SignedWish is a wish together with its signer and its signed bytes, which a proposal can include.
-type SignedWish struct {
-	treaty.Wish
+// SignedRoundChange is a round change together with its signer and its signed bytes, which a proposal can include.
+type SignedRoundChange struct {
+	treaty.RoundChange
 	From treaty.Nation
 	Raw  []byte
 }
@@ -106,19 +106,19 @@ func Parse(raw []byte) (*Opened, error) {
 		}
 		v.Sig = treaty.VoteSigOf(s, v.Vote)
 		o.msg.Vote, o.Height, o.Round, o.Step = v, v.Height, v.Round, v.Step
-	case treaty.TypeWish:
-		w, err := parseWish(s)
+	case treaty.TypeRoundChange:
+		w, err := parseRoundChange(s)
 		if err != nil {
 			return nil, err
 		}
-		o.msg.Wish, o.Height, o.Round = w, w.Height, w.Round
+		o.msg.RoundChange, o.Height, o.Round = w, w.Height, w.Round
 	case treaty.TypeProposal:
 		p := new(Proposal)
 		if err := treaty.Decode(s.Payload, treaty.MaxVote, &p.Proposal); err != nil {
 			return nil, err
 		}
-		if len(p.Wishes) > treaty.MaxNations {
-			return nil, fmt.Errorf("%w: proposal with %d wishes", treaty.ErrTooLarge, len(p.Wishes))
+		if len(p.RoundChanges) > treaty.MaxNations {
+			return nil, fmt.Errorf("%w: proposal with %d wishes", treaty.ErrTooLarge, len(p.RoundChanges))
 		}
 		o.msg.Proposal, o.Height, o.Round = p, p.Height, p.Round
 	default:
@@ -127,12 +127,12 @@ func Parse(raw []byte) (*Opened, error) {
 	return o, nil
 }
 
-func parseWish(s *treaty.Signed) (*SignedWish, error) {
-	if s.Header.Type != treaty.TypeWish {
+func parseRoundChange(s *treaty.Signed) (*SignedRoundChange, error) {
+	if s.Header.Type != treaty.TypeRoundChange {
 		return nil, fmt.Errorf("%w: expected a wish, got %q", treaty.ErrMalformed, s.Header.Type)
 	}
-	w := &SignedWish{From: s.Header.Claims.Issuer, Raw: s.Raw}
-	if err := treaty.Decode(s.Payload, treaty.MaxVote, &w.Wish); err != nil {
+	w := &SignedRoundChange{From: s.Header.Claims.Issuer, Raw: s.Raw}
+	if err := treaty.Decode(s.Payload, treaty.MaxVote, &w.RoundChange); err != nil {
 		return nil, err
 	}
 	if w.Height == 0 || w.Round == 0 {
@@ -142,40 +142,40 @@ func parseWish(s *treaty.Signed) (*SignedWish, error) {
 	return w, nil
 }
 
-// Finish verifies the certificates and wishes inside a parsed message, and returns the message. The caller must have
-// verified the message's own signature with Network.Verify or VerifyAll.
+// Finish verifies the certificates and round changes inside a parsed message, and returns the message. The caller must
+// have verified the message's own signature with Network.Verify or VerifyAll.
 func (o *Opened) Finish(net *treaty.Network) (Message, error) {
 	switch {
-	case o.msg.Wish != nil:
-		if err := o.msg.Wish.checkPrepared(); err != nil || o.msg.Wish.Prepared == nil {
+	case o.msg.RoundChange != nil:
+		if err := o.msg.RoundChange.checkPrepared(); err != nil || o.msg.RoundChange.Prepared == nil {
 			return o.msg, err
 		}
-		return o.msg, net.VerifyCertificate(o.msg.Wish.Prepared)
+		return o.msg, net.VerifyCertificate(o.msg.RoundChange.Prepared)
 	case o.msg.Proposal != nil:
 		return o.msg, o.msg.Proposal.open(net)
 	}
 	return o.msg, nil
 }
 
-// open parses and verifies the wishes inside a proposal, and allows one per nation. It verifies their signatures in one
-// batch, and each distinct certificate once.
+// open parses and verifies the round changes inside a proposal, and allows one per nation. It verifies their signatures
+// in one batch, and each distinct certificate once.
 func (p *Proposal) open(net *treaty.Network) error {
 	var signed []*treaty.Signed
-	wished := map[treaty.Nation]bool{}
-	for _, raw := range p.Wishes {
+	requested := map[treaty.Nation]bool{}
+	for _, raw := range p.RoundChanges {
 		s, err := treaty.ParseSigned(raw, treaty.MaxCertificate+512)
 		if err != nil {
 			return err
 		}
-		w, err := parseWish(s)
+		w, err := parseRoundChange(s)
 		if err != nil {
 			return err
 		}
-		if wished[w.From] || w.Height != p.Height || w.Round != p.Round {
+		if requested[w.From] || w.Height != p.Height || w.Round != p.Round {
 			return fmt.Errorf("%w: proposal of height %d, round %d with a surplus wish: %s for height %d, round %d",
 				treaty.ErrMalformed, p.Height, p.Round, w.From, w.Height, w.Round)
 		}
-		wished[w.From] = true
+		requested[w.From] = true
 		signed = append(signed, s)
 		p.Opened = append(p.Opened, *w)
 	}
@@ -201,9 +201,9 @@ func (p *Proposal) open(net *treaty.Network) error {
 	return nil
 }
 
-// checkPrepared validates the certificate that a wish may carry. It must be a prepare certificate of the wish's height
-// and of an earlier round. checkPrepared does not verify signatures.
-func (w *SignedWish) checkPrepared() error {
+// checkPrepared validates the certificate that a round change may carry. It must be a prepare certificate of the round
+// change's height and of an earlier round. checkPrepared does not verify signatures.
+func (w *SignedRoundChange) checkPrepared() error {
 	c := w.Prepared
 	if c == nil {
 		return nil

@@ -56,11 +56,11 @@ func TestOpenRefuses(t *testing.T) {
 		f(&v)
 		return signed(t, fix, 0, treaty.TypeVote, v)
 	}
-	wish := func(c *treaty.Certificate) []byte {
-		return signed(t, fix, 0, treaty.TypeWish, treaty.Wish{Height: 1, Round: 2, Prepared: c})
+	roundChange := func(c *treaty.Certificate) []byte {
+		return signed(t, fix, 0, treaty.TypeRoundChange, treaty.RoundChange{Height: 1, Round: 2, Prepared: c})
 	}
 	proposal := func(ws ...[]byte) []byte {
-		return signed(t, fix, 0, treaty.TypeProposal, treaty.Proposal{Height: 1, Round: 2, Checkpoint: c, Wishes: ws})
+		return signed(t, fix, 0, treaty.TypeProposal, treaty.Proposal{Height: 1, Round: 2, Checkpoint: c, RoundChanges: ws})
 	}
 	flip := func(raw []byte) []byte {
 		raw = bytes.Clone(raw)
@@ -94,32 +94,32 @@ func TestOpenRefuses(t *testing.T) {
 		{"commit that rests on nothing", change(func(v *treaty.Vote) {
 			v.Step = treaty.StepCommit
 		}), treaty.ErrMalformed},
-		{"wish at height 0", signed(t, fix, 0, treaty.TypeWish, treaty.Wish{Round: 1}), treaty.ErrMalformed},
-		{"wish for round 0", signed(t, fix, 0, treaty.TypeWish, treaty.Wish{Height: 1}), treaty.ErrMalformed},
-		{"lock of another height", wish(prepareCertificate(t, fix, 2, 0, c)), treaty.ErrMalformed},
-		{"lock of the wish's own round", wish(prepareCertificate(t, fix, 1, 2, c)), treaty.ErrMalformed},
-		{"lock that is a commit certificate", wish(bent(func(c *treaty.Certificate) {
+		{"wish at height 0", signed(t, fix, 0, treaty.TypeRoundChange, treaty.RoundChange{Round: 1}), treaty.ErrMalformed},
+		{"wish for round 0", signed(t, fix, 0, treaty.TypeRoundChange, treaty.RoundChange{Height: 1}), treaty.ErrMalformed},
+		{"lock of another height", roundChange(prepareCertificate(t, fix, 2, 0, c)), treaty.ErrMalformed},
+		{"lock of the wish's own round", roundChange(prepareCertificate(t, fix, 1, 2, c)), treaty.ErrMalformed},
+		{"lock that is a commit certificate", roundChange(bent(func(c *treaty.Certificate) {
 			c.Step = treaty.StepCommit
 		})), treaty.ErrMalformed},
-		{"lock short of a signature", wish(bent(func(c *treaty.Certificate) {
+		{"lock short of a signature", roundChange(bent(func(c *treaty.Certificate) {
 			c.Sigs = c.Sigs[1:]
 		})), treaty.ErrNoQuorum},
-		{"lock with one signature twice", wish(bent(func(c *treaty.Certificate) {
+		{"lock with one signature twice", roundChange(bent(func(c *treaty.Certificate) {
 			c.Sigs[1] = c.Sigs[0]
 		})), treaty.ErrMalformed},
-		{"lock for something else", wish(bent(func(c *treaty.Certificate) {
+		{"lock for something else", roundChange(bent(func(c *treaty.Certificate) {
 			c.Checkpoint = point(3, false)
 		})), treaty.ErrBadSignature},
-		{"lock of another round", wish(bent(func(c *treaty.Certificate) { c.Round = 1 })), treaty.ErrBadSignature},
+		{"lock of another round", roundChange(bent(func(c *treaty.Certificate) { c.Round = 1 })), treaty.ErrBadSignature},
 		{"proposal with a vote for a wish", proposal(ok), treaty.ErrMalformed},
-		{"proposal with a bad wish", proposal(flip(wish(good))), treaty.ErrBadSignature},
-		{"proposal with a wish whose lock is short", proposal(wish(bent(func(c *treaty.Certificate) {
+		{"proposal with a bad wish", proposal(flip(roundChange(good))), treaty.ErrBadSignature},
+		{"proposal with a wish whose lock is short", proposal(roundChange(bent(func(c *treaty.Certificate) {
 			c.Sigs = c.Sigs[1:]
 		}))), treaty.ErrNoQuorum},
-		{"proposal with two wishes of one nation", proposal(wish(good), wish(nil)), treaty.ErrMalformed},
+		{"proposal with two wishes of one nation", proposal(roundChange(good), roundChange(nil)), treaty.ErrMalformed},
 		{
 			"proposal with a wish for another round",
-			proposal(signed(t, fix, 1, treaty.TypeWish, treaty.Wish{Height: 1, Round: 3})), treaty.ErrMalformed,
+			proposal(signed(t, fix, 1, treaty.TypeRoundChange, treaty.RoundChange{Height: 1, Round: 3})), treaty.ErrMalformed,
 		},
 		{"proposal with 41 wishes", proposal(make([][]byte, treaty.MaxNations+1)...), treaty.ErrTooLarge},
 		{"vote of a stranger", signed(t, stranger, 4, treaty.TypeVote, vote), nil},
@@ -131,10 +131,10 @@ func TestOpenRefuses(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", k.name, err, k.want)
 		}
 	}
-	second := signed(t, fix, 1, treaty.TypeWish, treaty.Wish{Height: 1, Round: 2, Prepared: good})
+	second := signed(t, fix, 1, treaty.TypeRoundChange, treaty.RoundChange{Height: 1, Round: 2, Prepared: good})
 	for name, raw := range map[string][]byte{
-		"vote": ok, "wish": wish(good), "wish without a lock": wish(nil),
-		"proposal": proposal(wish(good), second),
+		"vote": ok, "wish": roundChange(good), "wish without a lock": roundChange(nil),
+		"proposal": proposal(roundChange(good), second),
 	} {
 		if _, err := Open(fix.Net, raw); err != nil {
 			t.Errorf("a good %s is refused: %v", name, err)
@@ -142,8 +142,8 @@ func TestOpenRefuses(t *testing.T) {
 	}
 }
 
-// Would catch a machine that accepts a proposal justified by valid wishes for another height.
-func TestProposalWithWishesOfAnotherHeight(t *testing.T) {
+// Would catch a machine that accepts a proposal justified by valid round changes for another height.
+func TestProposalWithRoundChangesOfAnotherHeight(t *testing.T) {
 	w, err := newWorld(4, time.Second, false)
 	if err != nil {
 		t.Fatal(err)
@@ -151,7 +151,7 @@ func TestProposalWithWishesOfAnotherHeight(t *testing.T) {
 	m := w.nodes[0].m
 	p := &Proposal{Proposal: treaty.Proposal{Height: 1, Round: 1, Checkpoint: point(1, false)}}
 	for _, s := range w.nodes[1:] {
-		p.Opened = append(p.Opened, SignedWish{Wish: treaty.Wish{Height: 1, Round: 1}, From: s.nation})
+		p.Opened = append(p.Opened, SignedRoundChange{RoundChange: treaty.RoundChange{Height: 1, Round: 1}, From: s.nation})
 	}
 	if !m.justified(p) {
 		t.Fatal("q wishes of its round justify a proposal")
@@ -216,7 +216,7 @@ func TestNewRefusesRolledBackStore(t *testing.T) {
 			t.Errorf("at height %d (wanted %d) it may vote, and has voted at 3", m.Height(), height)
 		}
 		for _, e := range append(m.Advance(0), m.Tick(time.Hour)...) {
-			if e.Persist != nil || e.Say != nil && (e.Say.Vote != nil || e.Say.Wish != nil || e.Say.Proposal != nil) {
+			if e.Persist != nil || e.Say != nil && (e.Say.Vote != nil || e.Say.RoundChange != nil || e.Say.Proposal != nil) {
 				t.Errorf("at height %d it said %+v", height, e)
 			}
 		}
@@ -270,12 +270,12 @@ func FuzzOpen(f *testing.F) {
 	fix := treatytest.New(4)
 	c := point(2, false)
 	good := prepareCertificate(f, fix, 1, 0, c)
-	w := signed(f, fix, 1, treaty.TypeWish, treaty.Wish{Height: 1, Round: 2, Prepared: good})
+	w := signed(f, fix, 1, treaty.TypeRoundChange, treaty.RoundChange{Height: 1, Round: 2, Prepared: good})
 	for typ, v := range map[treaty.ContentType]any{
-		treaty.TypeStatus:   treaty.Status{Height: 1, Frontier: c},
-		treaty.TypeWish:     treaty.Wish{Height: 1, Round: 2, Prepared: good},
-		treaty.TypeVote:     treaty.Vote{Height: 1, Step: treaty.StepPrepare, Checkpoint: c},
-		treaty.TypeProposal: treaty.Proposal{Height: 1, Round: 2, Checkpoint: c, Wishes: [][]byte{w, w}},
+		treaty.TypeStatus:      treaty.Status{Height: 1, Frontier: c},
+		treaty.TypeRoundChange: treaty.RoundChange{Height: 1, Round: 2, Prepared: good},
+		treaty.TypeVote:        treaty.Vote{Height: 1, Step: treaty.StepPrepare, Checkpoint: c},
+		treaty.TypeProposal:    treaty.Proposal{Height: 1, Round: 2, Checkpoint: c, RoundChanges: [][]byte{w, w}},
 	} {
 		f.Add(signed(f, fix, 0, typ, v))
 	}
@@ -289,7 +289,7 @@ func FuzzOpen(f *testing.F) {
 			return
 		}
 		set := 0
-		for _, is := range []bool{msg.Status != nil, msg.Proposal != nil, msg.Vote != nil, msg.Wish != nil} {
+		for _, is := range []bool{msg.Status != nil, msg.Proposal != nil, msg.Vote != nil, msg.RoundChange != nil} {
 			if is {
 				set++
 			}

@@ -56,47 +56,48 @@ func (m *Machine) sendStatus(to treaty.Nation) {
 	m.send(Say{To: to, Status: &s})
 }
 
-// abandonRound wishes for the next round after a timeout. It marks the proposer as suspect if no proposal arrived.
+// abandonRound asks for the next round after a timeout. It marks the proposer as suspect if no proposal arrived.
 func (m *Machine) abandonRound() {
 	if p := m.proposer(); p != m.cfg.Self && m.proposal == nil {
 		m.suspects[p] = true
 	}
-	m.wishFor(max(m.state.Round, m.round+1))
+	m.roundChangeFor(max(m.state.Round, m.round+1))
 	m.deadline = m.now + m.roundTimeout(m.state.Round)
 }
 
-// wishFor stores this nation's promise not to vote in any round below r, and broadcasts its wish for r. The wish
-// carries the prepare certificate on which the nation last committed, if any (rule R3 in docs/developers/finality.md).
-func (m *Machine) wishFor(r uint64) {
+// roundChangeFor stores this nation's promise not to vote in any round below r, and broadcasts its round change for r.
+// The round change carries the prepare certificate on which the nation last committed, if any (rule R3 in
+// docs/developers/finality.md).
+func (m *Machine) roundChangeFor(r uint64) {
 	if r > m.state.Round {
 		m.state.Round = r
 		m.persist()
-		m.roundWishes = map[treaty.Nation]SignedWish{}
-		for n, w := range m.wishes {
+		m.roundRoundChanges = map[treaty.Nation]SignedRoundChange{}
+		for n, w := range m.roundChanges {
 			if w.Round == r {
-				m.roundWishes[n] = w
+				m.roundRoundChanges[n] = w
 			}
 		}
 	}
-	m.broadcast(Say{Wish: &treaty.Wish{Height: m.state.Height, Round: m.state.Round, Prepared: m.state.Lock}})
+	m.broadcast(Say{RoundChange: &treaty.RoundChange{Height: m.state.Height, Round: m.state.Round, Prepared: m.state.Lock}})
 }
 
-// resendWish sends a wish for round r, to help other nations collect the q wishes that they need to enter r. This
-// nation itself has already entered r, or has wished for a later round. The voting state does not change, so this
-// nation still votes in no round below state.Round.
-func (m *Machine) resendWish(to treaty.Nation, r uint64) {
+// resendRoundChange sends a round change for round r, to help other nations collect the q round changes that they need
+// to enter r. This nation itself has already entered r, or has asked for a later round. The voting state does not
+// change, so this nation still votes in no round below state.Round.
+func (m *Machine) resendRoundChange(to treaty.Nation, r uint64) {
 	if lock := m.state.Lock; lock == nil || lock.Round < r {
-		m.send(Say{To: to, Wish: &treaty.Wish{Height: m.state.Height, Round: r, Prepared: lock}})
+		m.send(Say{To: to, RoundChange: &treaty.RoundChange{Height: m.state.Height, Round: r, Prepared: lock}})
 	}
 }
 
-// answerLowerWishes helps the nations whose wishes lag behind this nation's own. Such a nation wishes for a round r
-// after the current one, while this nation already wishes for a round after r. It is sent a wish for r, because a round
-// opens only with q wishes for exactly that round.
-func (m *Machine) answerLowerWishes() {
+// answerLowerRoundChanges helps the nations whose round changes lag behind this nation's own. Such a nation asks for a
+// round r after the current one, while this nation already asks for a round after r. It is sent a round change for r,
+// because a round opens only with q round changes for exactly that round.
+func (m *Machine) answerLowerRoundChanges() {
 	for _, n := range m.cfg.Net.Nations() {
-		if w, ok := m.wishes[n]; ok && n != m.cfg.Self && w.Round > m.round && w.Round < m.state.Round {
-			m.resendWish(n, w.Round)
+		if w, ok := m.roundChanges[n]; ok && n != m.cfg.Self && w.Round > m.round && w.Round < m.state.Round {
+			m.resendRoundChange(n, w.Round)
 		}
 	}
 }
@@ -118,14 +119,14 @@ func (m *Machine) retransmit() {
 	}
 	s := treaty.Status{Height: m.state.Height, Frontier: m.cfg.View.Frontier(), Certified: m.certified()}
 	m.broadcast(Say{Status: &s}) // a nation at a later height replies with its certificate
-	if m.wishing() {
-		m.broadcast(Say{Wish: &treaty.Wish{Height: m.state.Height, Round: m.state.Round, Prepared: m.state.Lock}})
-		m.answerLowerWishes()
+	if m.changingRound() {
+		m.broadcast(Say{RoundChange: &treaty.RoundChange{Height: m.state.Height, Round: m.state.Round, Prepared: m.state.Lock}})
+		m.answerLowerRoundChanges()
 	}
-	if m.round > 0 { // a peer may have missed the wishes that opened this round
-		m.resendWish("", m.round)
+	if m.round > 0 { // a peer may have missed the round changes that opened this round
+		m.resendRoundChange("", m.round)
 	}
-	if m.wishing() {
+	if m.changingRound() {
 		return
 	}
 	if m.proposed && m.proposal != nil {
@@ -141,45 +142,45 @@ func (m *Machine) retransmit() {
 	}
 }
 
-// onWish counts a wish. Once f+1 nations wish for a later round, this nation wishes for that round too. Once q nations
-// wish for it, this nation enters the round.
-func (m *Machine) onWish(w SignedWish) {
+// onRoundChange counts a round change. Once f+1 nations ask for a later round, this nation asks for that round too.
+// Once q nations round change for it, this nation enters the round.
+func (m *Machine) onRoundChange(w SignedRoundChange) {
 	if w.Height != m.state.Height || w.Round <= m.round {
 		return
 	}
-	if old, have := m.wishes[w.From]; !have || old.Round < w.Round {
-		m.wishes[w.From] = w
-	} else if _, have := m.roundWishes[w.From]; have || w.Round != m.state.Round {
+	if old, have := m.roundChanges[w.From]; !have || old.Round < w.Round {
+		m.roundChanges[w.From] = w
+	} else if _, have := m.roundRoundChanges[w.From]; have || w.Round != m.state.Round {
 		return
 	}
 	if w.Round == m.state.Round {
-		m.roundWishes[w.From] = w
+		m.roundRoundChanges[w.From] = w
 	}
 	if m.pending != nil || m.Muted() {
 		return
 	}
-	if r := m.wishedBy(m.cfg.Net.F + 1); r > m.state.Round {
+	if r := m.requestedBy(m.cfg.Net.F + 1); r > m.state.Round {
 		if m.deadline == 0 {
 			m.resendAt = m.now + m.cfg.Timeout/2
 		}
-		m.wishFor(r)
+		m.roundChangeFor(r)
 		m.deadline = m.now + m.roundTimeout(r)
 	}
-	if w.Round == m.state.Round && m.quorum(len(m.roundWishes)) {
-		m.openingWishes = nil
+	if w.Round == m.state.Round && m.quorum(len(m.roundRoundChanges)) {
+		m.openingRoundChanges = nil
 		for _, n := range m.cfg.Net.Nations() {
-			if x, ok := m.roundWishes[n]; ok {
-				m.openingWishes = append(m.openingWishes, x)
+			if x, ok := m.roundRoundChanges[n]; ok {
+				m.openingRoundChanges = append(m.openingRoundChanges, x)
 			}
 		}
 		m.enterRound(w.Round)
 	}
 }
 
-// wishedBy returns the highest round r such that at least k nations wish for r or a later round, or 0.
-func (m *Machine) wishedBy(k int) uint64 {
+// requestedBy returns the highest round r such that at least k nations ask for r or a later round, or 0.
+func (m *Machine) requestedBy(k int) uint64 {
 	var rs []uint64
-	for _, w := range m.wishes {
+	for _, w := range m.roundChanges {
 		rs = append(rs, w.Round)
 	}
 	if len(rs) < k {

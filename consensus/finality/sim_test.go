@@ -128,8 +128,8 @@ func (s *sim) signed(n treaty.Nation, say *Say) ([]byte, error) {
 		t, v = treaty.TypeProposal, say.Proposal
 	case say.Vote != nil:
 		t, v = treaty.TypeVote, say.Vote
-	case say.Wish != nil:
-		t, v = treaty.TypeWish, say.Wish
+	case say.RoundChange != nil:
+		t, v = treaty.TypeRoundChange, say.RoundChange
 	}
 	payload := treaty.Encode(v)
 	k := string(n) + string(t) + string(payload)
@@ -199,7 +199,7 @@ func (s *sim) say(n *simNode, say *Say) {
 		d.self = &Message{From: n.nation, Cosigned: say.Cosigned}
 	default:
 		d.raw = s.sign(n, say)
-		if say.Vote != nil || say.Wish != nil {
+		if say.Vote != nil || say.RoundChange != nil {
 			msg, err := s.opened(d.raw)
 			if err != nil {
 				s.t.Fatalf("%s made a message that it cannot read: %v", n.nation, err)
@@ -217,7 +217,7 @@ func (s *sim) say(n *simNode, say *Say) {
 	}
 }
 
-// lie returns a falsified message: a vote or proposal with another root, or a wish without its lock.
+// lie returns a falsified message: a vote or proposal with another root, or a round change without its lock.
 func (s *sim) lie(n *simNode, say *Say, honest []byte) []byte {
 	other := treaty.HashOf([]byte{byte(s.rng.IntN(3))})
 	switch {
@@ -233,8 +233,8 @@ func (s *sim) lie(n *simNode, say *Say, honest []byte) []byte {
 			p.Checkpoint = point(max(1, int(p.Checkpoint.Index)-1), false)
 		}
 		return s.sign(n, &Say{Proposal: &p})
-	case say.Wish != nil:
-		return s.sign(n, &Say{Wish: &treaty.Wish{Height: say.Wish.Height, Round: say.Wish.Round}})
+	case say.RoundChange != nil:
+		return s.sign(n, &Say{RoundChange: &treaty.RoundChange{Height: say.RoundChange.Height, Round: say.RoundChange.Round}})
 	}
 	return honest
 }

@@ -59,8 +59,8 @@ func heightOf(msg Message) uint64 {
 		return msg.Proposal.Height
 	case msg.Vote != nil:
 		return msg.Vote.Height
-	case msg.Wish != nil:
-		return msg.Wish.Height
+	case msg.RoundChange != nil:
+		return msg.RoundChange.Height
 	case msg.Certificate != nil && msg.Certificate.Step == treaty.StepPrepare:
 		return msg.Certificate.Height
 	}
@@ -78,7 +78,7 @@ func (m *Machine) dispatch(msg Message) {
 		m.onLaterHeight(msg.From, h)
 		return
 	case h != 0 && h < m.state.Height:
-		if msg.Status != nil || msg.Wish != nil {
+		if msg.Status != nil || msg.RoundChange != nil {
 			m.sendCertificate(msg.From)
 		}
 		return
@@ -100,8 +100,8 @@ func (m *Machine) dispatch(msg Message) {
 		m.onProposal(msg.From, msg.Proposal)
 	case msg.Vote != nil:
 		m.onVote(msg.From, *msg.Vote)
-	case msg.Wish != nil:
-		m.onWish(*msg.Wish)
+	case msg.RoundChange != nil:
+		m.onRoundChange(*msg.RoundChange)
 	}
 }
 
@@ -250,10 +250,10 @@ func (m *Machine) onProposal(from treaty.Nation, p *Proposal) {
 	if p.Height != m.state.Height {
 		return
 	}
-	for i := range p.Opened { // the enclosed wishes count as if received directly
-		m.onWish(p.Opened[i])
+	for i := range p.Opened { // the enclosed round changes count as if received directly
+		m.onRoundChange(p.Opened[i])
 	}
-	if p.Round != m.round || m.wishing() || m.proposal != nil || from != m.proposer() || !m.justified(p) {
+	if p.Round != m.round || m.changingRound() || m.proposal != nil || from != m.proposer() || !m.justified(p) {
 		return
 	}
 	m.proposal = p
@@ -263,9 +263,9 @@ func (m *Machine) onProposal(from treaty.Nation, p *Proposal) {
 }
 
 // justified reports whether a proposal extends the certified ledger and satisfies rule R4 in
-// docs/developers/finality.md. After round 0, that rule requires the proposal to enclose q wishes for its round. If any
-// of those wishes carry prepare certificates, the proposal must name the checkpoint of the certificate with the highest
-// round.
+// docs/developers/finality.md. After round 0, that rule requires the proposal to enclose q round changes for its round.
+// If any of those round changes carry prepare certificates, the proposal must name the checkpoint of the certificate
+// with the highest round.
 func (m *Machine) justified(p *Proposal) bool {
 	if p.Checkpoint.Size <= m.certifiedSize() {
 		return false
@@ -287,8 +287,8 @@ func (m *Machine) justified(p *Proposal) bool {
 	return high == nil || high.Checkpoint == p.Checkpoint
 }
 
-// highestLock returns the prepare certificate with the highest round among the wishes, or nil.
-func highestLock(ws []SignedWish) (high *treaty.Certificate) {
+// highestLock returns the prepare certificate with the highest round among the round changes, or nil.
+func highestLock(ws []SignedRoundChange) (high *treaty.Certificate) {
 	for _, w := range ws {
 		if w.Prepared != nil && (high == nil || w.Prepared.Round > high.Round) {
 			high = w.Prepared

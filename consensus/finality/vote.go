@@ -8,22 +8,22 @@ import (
 	"truceline/treaty"
 )
 
-// propose broadcasts a proposal if this nation is the round's proposer. If the wishes that opened the round carry
-// prepare certificates, the proposer must propose the checkpoint of the certificate with the highest round. Otherwise
-// chooseCheckpoint selects the checkpoint.
+// propose broadcasts a proposal if this nation is the round's proposer. If the round changes that opened the round
+// carry prepare certificates, the proposer must propose the checkpoint of the certificate with the highest round.
+// Otherwise chooseCheckpoint selects the checkpoint.
 func (m *Machine) propose() {
-	if m.proposed || m.wishing() || m.deadline == 0 || m.proposer() != m.cfg.Self {
+	if m.proposed || m.changingRound() || m.deadline == 0 || m.proposer() != m.cfg.Self {
 		return
 	}
 	p := treaty.Proposal{Height: m.state.Height, Round: m.round}
-	var opened []SignedWish
+	var opened []SignedRoundChange
 	if m.round > 0 {
-		if !m.quorum(len(m.openingWishes)) {
-			return // a restart has lost the wishes that opened this round
+		if !m.quorum(len(m.openingRoundChanges)) {
+			return // a restart has lost the round changes that opened this round
 		}
-		opened = m.openingWishes
+		opened = m.openingRoundChanges
 		for _, w := range opened {
-			p.Wishes = append(p.Wishes, w.Raw)
+			p.RoundChanges = append(p.RoundChanges, w.Raw)
 		}
 	}
 	if high := highestLock(opened); high != nil {
@@ -92,7 +92,7 @@ func (m *Machine) reachedByQuorum() (uint64, bool) {
 // because their Raft log had forked or because they had since come to object to it.
 func (m *Machine) prepare() {
 	p := m.proposal
-	if p == nil || m.wishing() {
+	if p == nil || m.changingRound() {
 		return
 	}
 	if c := m.state.Prepared; c != nil && c.Round >= m.round {
@@ -108,9 +108,9 @@ func (m *Machine) prepare() {
 }
 
 // commit stores the round's prepare certificate and votes to commit, once q nations have voted to prepare. It does
-// nothing after this nation has wished for a later round. These are rules R2 and R3 in docs/developers/finality.md.
+// nothing after this nation has asked for a later round. These are rules R2 and R3 in docs/developers/finality.md.
 func (m *Machine) commit() {
-	if m.wishing() {
+	if m.changingRound() {
 		return
 	}
 	if c := m.state.Committed; c != nil && c.Round >= m.round {

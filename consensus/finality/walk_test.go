@@ -117,19 +117,19 @@ func (x *walk) lie() error {
 			Height: height, Round: round, Step: treaty.StepCommit, Checkpoint: c,
 			Prepared: treaty.HashOf([]byte("made up")),
 		}
-	case 3, 4: // a wish with any available lock, or none
-		say.Wish = &treaty.Wish{Height: height, Round: to.m.state.Round}
+	case 3, 4: // a round change with any available lock, or none
+		say.RoundChange = &treaty.RoundChange{Height: height, Round: to.m.state.Round}
 		if round == to.m.Round() && to.m.state.Round == round {
-			say.Wish.Round++
+			say.RoundChange.Round++
 		}
-		locks := x.book.locks(height, say.Wish.Round)
+		locks := x.book.locks(height, say.RoundChange.Round)
 		if len(locks) > 0 && x.rng.IntN(3) == 0 {
-			say.Wish.Prepared = locks[x.rng.IntN(len(locks))]
+			say.RoundChange.Prepared = locks[x.rng.IntN(len(locks))]
 		}
 	default:
 		say.Proposal = x.propose(height, to.m, c)
 	}
-	if say.Wish != nil && say.Wish.Round == 0 || say.Vote == nil && say.Wish == nil && say.Proposal == nil {
+	if say.RoundChange != nil && say.RoundChange.Round == 0 || say.Vote == nil && say.RoundChange == nil && say.Proposal == nil {
 		return nil
 	}
 	before := len(x.wire)
@@ -148,7 +148,7 @@ func (x *walk) lie() error {
 	return nil
 }
 
-// propose builds a Byzantine proposal from a favourable choice of real and invented wishes.
+// propose builds a Byzantine proposal from a favourable choice of real and invented round changes.
 func (x *walk) propose(height uint64, m *Machine, c treaty.Checkpoint) *treaty.Proposal {
 	round := m.state.Round
 	if m.Proposer(height, round) != x.liar.nation {
@@ -158,27 +158,27 @@ func (x *walk) propose(height uint64, m *Machine, c treaty.Checkpoint) *treaty.P
 	if round == 0 {
 		return p
 	}
-	var mine, opened []SignedWish
+	var mine, opened []SignedRoundChange
 	for _, raw := range slices.Sorted(func(yield func(string) bool) {
-		for raw := range x.wishes {
+		for raw := range x.roundChanges {
 			if !yield(raw) {
 				return
 			}
 		}
 	}) {
-		if w := x.wishes[raw]; w.Height == height && w.Round == round {
+		if w := x.roundChanges[raw]; w.Height == height && w.Round == round {
 			mine = append(mine, w)
 		}
 	}
 	x.rng.Shuffle(len(mine), func(i, j int) { mine[i], mine[j] = mine[j], mine[i] })
 	want := 3
 	if x.rng.IntN(3) == 0 {
-		want = 1 + x.rng.IntN(2) // fewer wishes than a quorum
+		want = 1 + x.rng.IntN(2) // fewer round changes than a quorum
 	}
 	for _, w := range mine {
-		if len(opened) < want && !slices.ContainsFunc(opened, func(o SignedWish) bool { return o.From == w.From }) {
+		if len(opened) < want && !slices.ContainsFunc(opened, func(o SignedRoundChange) bool { return o.From == w.From }) {
 			opened = append(opened, w)
-			p.Wishes = append(p.Wishes, w.Raw)
+			p.RoundChanges = append(p.RoundChanges, w.Raw)
 		}
 	}
 	if high := highestLock(opened); high != nil && x.rng.IntN(4) != 0 {
@@ -229,7 +229,7 @@ type book struct {
 	w         *world
 	votes     map[place]map[treaty.Nation]treaty.Checkpoint // the first vote of each honest nation
 	written   map[treaty.Nation]State                       // last state each nation made durable
-	wished    map[treaty.Nation]map[uint64]uint64           // highest wish by height
+	requested map[treaty.Nation]map[uint64]uint64           // highest round change by height
 	shown     map[treaty.Nation][]*treaty.Proposal          // proposals that reached a nation, or that it made
 	preps     []*treaty.Certificate                         // the prepare certificates that honest nations built
 	certified map[uint64]treaty.Checkpoint
@@ -239,7 +239,7 @@ type book struct {
 func newBook(w *world) *book {
 	return &book{
 		w: w, votes: map[place]map[treaty.Nation]treaty.Checkpoint{}, written: map[treaty.Nation]State{},
-		wished: map[treaty.Nation]map[uint64]uint64{}, shown: map[treaty.Nation][]*treaty.Proposal{},
+		requested: map[treaty.Nation]map[uint64]uint64{}, shown: map[treaty.Nation][]*treaty.Proposal{},
 		certified: map[uint64]treaty.Checkpoint{},
 	}
 }
@@ -297,18 +297,18 @@ func (b *book) said(s *seat, say Say) {
 	}
 	switch {
 	case s.liar:
-	case say.Wish != nil:
-		b.wish(s, say.Wish)
+	case say.RoundChange != nil:
+		b.roundChange(s, say.RoundChange)
 	case say.Vote != nil:
 		b.vote(s, say.Vote)
 	}
 }
 
-func (b *book) wish(s *seat, w *treaty.Wish) {
+func (b *book) roundChange(s *seat, w *treaty.RoundChange) {
 	if d := b.written[s.nation]; d.Height != w.Height || d.Round < w.Round {
 		b.breaks("R1", "%s wishes for round %d before that is written", s.label, w.Round)
 	}
-	high, none := uint64(0), true // R2: the wish carries the highest round this nation committed in
+	high, none := uint64(0), true // R2: the round change carries the highest round this nation committed in
 	for at, by := range b.votes {
 		if _, ok := by[s.nation]; ok && at.height == w.Height && at.step == treaty.StepCommit {
 			high, none = max(high, at.round), false
@@ -317,10 +317,10 @@ func (b *book) wish(s *seat, w *treaty.Wish) {
 	if !none && (w.Prepared == nil || w.Prepared.Round < high && high < w.Round) {
 		b.breaks("R2", "%s committed in round %d and wishes for %d without that lock", s.label, high, w.Round)
 	}
-	if b.wished[s.nation] == nil {
-		b.wished[s.nation] = map[uint64]uint64{}
+	if b.requested[s.nation] == nil {
+		b.requested[s.nation] = map[uint64]uint64{}
 	}
-	b.wished[s.nation][w.Height] = max(b.wished[s.nation][w.Height], w.Round)
+	b.requested[s.nation][w.Height] = max(b.requested[s.nation][w.Height], w.Round)
 }
 
 func (b *book) vote(s *seat, v *treaty.Vote) {
@@ -339,7 +339,7 @@ func (b *book) vote(s *seat, v *treaty.Vote) {
 	if d.Height != v.Height || cast == nil || cast.Round != v.Round || cast.Checkpoint != v.Checkpoint {
 		b.breaks("R1", "%s says its %s of round %d before it is written", s.label, v.Step, v.Round)
 	}
-	if r := b.wished[s.nation][v.Height]; r > v.Round {
+	if r := b.requested[s.nation][v.Height]; r > v.Round {
 		b.breaks("R3", "%s wished for round %d and now votes in %d", s.label, r, v.Round)
 	}
 	if v.Step == treaty.StepCommit && b.count(place{v.Height, v.Round, treaty.StepPrepare}, v.Checkpoint) < 2 {
@@ -363,8 +363,8 @@ func (b *book) vote(s *seat, v *treaty.Vote) {
 func (b *book) allows(p *treaty.Proposal, v *treaty.Vote) bool {
 	from := map[treaty.Nation]bool{}
 	var high *treaty.Certificate
-	for _, raw := range p.Wishes {
-		w := b.w.wishes[string(raw)]
+	for _, raw := range p.RoundChanges {
+		w := b.w.roundChanges[string(raw)]
 		if w.Height != v.Height || w.Round != v.Round {
 			return false
 		}
@@ -392,7 +392,7 @@ func (b *book) agreed(v *treaty.Vote) {
 	}
 }
 
-// locks returns the prepare certificates of earlier rounds that the Byzantine nation could put in a wish.
+// locks returns the prepare certificates of earlier rounds that the Byzantine nation could put in a round change.
 func (b *book) locks(height, below uint64) (out []*treaty.Certificate) {
 	for _, c := range b.preps {
 		if c.Height == height && c.Round < below {

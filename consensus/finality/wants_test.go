@@ -7,8 +7,8 @@ import (
 	"truceline/treaty"
 )
 
-// A proposal is costly to verify, because it carries q wishes and their certificates. Would catch a machine that wants
-// proposals from a nation other than the proposer, or more than one per round.
+// A proposal is costly to verify, because it carries q round changes and their certificates. Would catch a machine that
+// wants proposals from a nation other than the proposer, or more than one per round.
 func TestWantsProposals(t *testing.T) {
 	w, err := newWorld(4, time.Second, true)
 	if err != nil {

@@ -13,13 +13,13 @@ import (
 // world is a network of real machines whose messages wait until a test delivers them. Messages are really signed unless
 // sealed is true. Then signatures are assumed unforgeable and skipped, which makes thousands of runs affordable.
 type world struct {
-	fix    *treatytest.Fixture
-	sealed bool
-	now    time.Duration
-	nodes  []*seat // in the order in which they propose at height 1: p0, p1, ...
-	wire   []letter
-	wishes map[string]SignedWish // the wishes by their raw bytes; used only if sealed is true
-	note   func(n *seat, e Effect)
+	fix          *treatytest.Fixture
+	sealed       bool
+	now          time.Duration
+	nodes        []*seat // in the order in which they propose at height 1: p0, p1, ...
+	wire         []letter
+	roundChanges map[string]SignedRoundChange // the round changes by their raw bytes; used only if sealed is true
+	note         func(n *seat, e Effect)
 }
 
 // seat is one nation: its machine, its disk, and its prefix of the common ledger or of a fork.
@@ -47,7 +47,7 @@ type letter struct {
 }
 
 func newWorld(n int, timeout time.Duration, sealed bool) (*world, error) {
-	w := &world{fix: treatytest.New(n), sealed: sealed, wishes: map[string]SignedWish{}, note: func(*seat, Effect) {}}
+	w := &world{fix: treatytest.New(n), sealed: sealed, roundChanges: map[string]SignedRoundChange{}, note: func(*seat, Effect) {}}
 	probe := &Machine{cfg: Config{Net: w.fix.Net}}
 	for r := range uint64(n) {
 		s := &seat{nation: probe.Proposer(1, r), label: fmt.Sprintf("p%d", r)}
@@ -116,14 +116,14 @@ func (w *world) seal(s *seat, say Say) (Message, []byte, error) {
 	switch {
 	case say.Vote != nil:
 		msg.Vote = &Vote{Vote: *say.Vote, Sig: treaty.VoteSig{Nation: s.nation, Prepared: say.Vote.Prepared}}
-	case say.Wish != nil:
-		raw := string(s.nation) + string(treaty.Encode(say.Wish))
-		msg.Wish = &SignedWish{Wish: *say.Wish, From: s.nation, Raw: []byte(raw)}
-		w.wishes[raw] = *msg.Wish
+	case say.RoundChange != nil:
+		raw := string(s.nation) + string(treaty.Encode(say.RoundChange))
+		msg.RoundChange = &SignedRoundChange{RoundChange: *say.RoundChange, From: s.nation, Raw: []byte(raw)}
+		w.roundChanges[raw] = *msg.RoundChange
 	case say.Proposal != nil:
 		msg.Proposal = &Proposal{Proposal: *say.Proposal}
-		for _, raw := range say.Proposal.Wishes {
-			msg.Proposal.Opened = append(msg.Proposal.Opened, w.wishes[string(raw)])
+		for _, raw := range say.Proposal.RoundChanges {
+			msg.Proposal.Opened = append(msg.Proposal.Opened, w.roundChanges[string(raw)])
 		}
 	}
 	return msg, nil, nil
@@ -137,7 +137,7 @@ func kindOf(s Say) string {
 		return "proposal"
 	case s.Vote != nil:
 		return s.Vote.Step.String()
-	case s.Wish != nil:
+	case s.RoundChange != nil:
 		return "wish"
 	case s.Certificate != nil:
 		return "certificate"
@@ -192,7 +192,7 @@ func (w *world) carry(s *seat, effects []Effect) error {
 			if err != nil {
 				return err
 			}
-			if e.Say.Vote != nil || e.Say.Wish != nil {
+			if e.Say.Vote != nil || e.Say.RoundChange != nil {
 				l.to = s
 				if err := w.arrive(l); err != nil {
 					return fmt.Errorf("%s cannot read its own %s: %w", s.label, l.kind, err)

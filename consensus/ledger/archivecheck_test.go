@@ -21,8 +21,8 @@ func TestArchiveOfACopyHasACheckpoint(t *testing.T) {
 	s := newSealedLedger(t)
 	disk := vfs.NewMem()
 	n := archivingNode(t, s.f, disk, disk)
-	n.graftFrom(s.node, nil, s.certs[len(s.certs)/2])
-	n.graftFrom(s.node, nil, s.Certified())
+	n.appendFrom(s.node, nil, s.certs[len(s.certs)/2])
+	n.appendFrom(s.node, nil, s.Certified())
 	size, note, _ := s.Cosigned()
 	n.settle(func(b kv.Batch) (*Staged, error) { return n.SetCosigned(b, size, note) })
 	if err := n.pruneAll(Retention{}); err != nil || n.PrunedSize() == 0 || n.Archive().checkpoint() != nil {

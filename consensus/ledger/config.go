@@ -41,15 +41,16 @@ type Config struct {
 	// New returns the tally's initial state. Load restores a tally from the output of Machine.Encode.
 	New  func() Machine
 	Load func([]byte) (Machine, error)
-	// Verify checks the signatures of records that a peer sent (Graft). nil means Net.VerifyAll.
+	// Verify checks the signatures of records that a peer sent (AppendCertified). nil means Net.VerifyAll.
 	Verify func([]*treaty.Record) error
 	// MarkEvery is the least number of entries between two stored tally states; 0 means 4096. Replaying that many in
 	// Open takes about 0.1 s. A large state is stored less often (see markBytesPerEntry).
 	MarkEvery uint64
-	// MaxTentative bounds the number of entries in the tentative layer, and in one Graft; 0 means 1<<20, which is half
-	// an hour at 500 entries a second.
+	// MaxTentative bounds the number of entries in the tentative layer, and in one AppendCertified; 0 means 1<<20,
+	// which is half an hour at 500 entries a second.
 	MaxTentative uint64
-	// MaxTentativeBytes bounds the total size of the entries in the tentative layer, and in one Graft; 0 means 1 GiB.
+	// MaxTentativeBytes bounds the total size of the entries in the tentative layer, and in one AppendCertified; 0
+	// means 1 GiB.
 	MaxTentativeBytes uint64
 	// Archive receives the seals that Prune removes. It may be nil, even for a pruned store. A ledger
 	// stores snapshots only if it has an archive.
@@ -117,7 +118,7 @@ func logFailure(log *slog.Logger) func(error) {
 // Errors that the ledger's methods return, usually wrapped.
 var (
 	// ErrNotHeld means that this node has not applied exactly the certified checkpoint. The caller should fetch the
-	// entries and call Graft.
+	// entries and call AppendCertified.
 	ErrNotHeld = errors.New("checkpoint not held")
 	// ErrOld means that a certificate is at or below the last one, and agrees with it. The caller can ignore it.
 	ErrOld = errors.New("already certified")

@@ -71,7 +71,7 @@ func TestCrashAtEveryStep(t *testing.T) {
 		if i%12 == 5 {
 			s, err = n.Stage(b, cert)
 		} else {
-			s, err = n.Graft(b, nil, cert, peer(h.leaves[n.FinalSize():cert.Checkpoint.Size]))
+			s, err = n.AppendCertified(b, nil, cert, peer(h.leaves[n.FinalSize():cert.Checkpoint.Size]))
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -221,9 +221,9 @@ func TestNothingIsFinalBeforeDone(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 10)
 	h.grow(t, 10)
-	for _, graft := range []bool{false, true} {
+	for _, certified := range []bool{false, true} {
 		n := newNode(t, f, vfs.NewMem())
-		if !graft {
+		if !certified {
 			n.apply(h.entries...)
 		}
 		top := h.boundaries(0, 1<<60)
@@ -231,8 +231,8 @@ func TestNothingIsFinalBeforeDone(t *testing.T) {
 		b := n.db.NewBatch()
 		var s *Staged
 		var err error
-		if graft {
-			s, err = n.Graft(b, nil, cert, peer(h.leaves))
+		if certified {
+			s, err = n.AppendCertified(b, nil, cert, peer(h.leaves))
 		} else {
 			s, err = n.Stage(b, cert)
 		}
@@ -242,16 +242,16 @@ func TestNothingIsFinalBeforeDone(t *testing.T) {
 		if err := b.Commit(kv.Sync); err != nil {
 			t.Fatal(err)
 		}
-		if _, final, ok := n.Find(treaty.HashOf(h.leaves[0])); final || ok == graft {
-			t.Errorf("graft %v: found %v, final %v before Done", graft, ok, final)
+		if _, final, ok := n.Find(treaty.HashOf(h.leaves[0])); final || ok == certified {
+			t.Errorf("certified %v: found %v, final %v before Done", certified, ok, final)
 		}
 		if _, err := n.Entry(0); !errors.Is(err, ErrNotFinal) || n.Certified() != nil {
-			t.Errorf("graft %v: entry 0 before Done: %v", graft, err)
+			t.Errorf("certified %v: entry 0 before Done: %v", certified, err)
 		}
 		s.Done()
 		b.Close()
 		if _, final, ok := n.Find(treaty.HashOf(h.leaves[0])); !final || !ok {
-			t.Errorf("graft %v: not final after Done", graft)
+			t.Errorf("certified %v: not final after Done", certified)
 		}
 	}
 }

@@ -9,7 +9,7 @@
 //   - An entry, or leaf, is a nation's signed record or a derived entry: a verdict or other result of the tally.
 //   - A mark is a copy of the tally's state at some size, from which a replay can start.
 //   - A note is a checkpoint with its cosignatures, in the C2SP signed-note format.
-//   - To stage is to add writes to a batch that the caller commits. To graft is to append certified entries that
+//   - To stage is to add writes to a batch that the caller commits. AppendCertified appends certified entries that
 //     come from a peer instead of from Raft.
 //   - The edge of a tree is the list of the roots of its full subtrees. It suffices to extend the tree.
 //   - A tile is an aligned run of 256 entries. Pruning moves a tile's old seals to the archive. The entries that
@@ -22,7 +22,8 @@
 //   - An entry is final only after its batch is synced. Stage fills the batch, the caller commits it with Sync, and
 //     Done advances the final pointer. A crash leaves the ledger at one certificate or the next.
 //   - Open verifies the certificate, the root and all entries since the last mark before it serves anything.
-//   - Graft accepts a peer's entries only if replaying them yields every derived entry and the certified root.
+//   - AppendCertified accepts a peer's entries only if replaying them yields every derived entry and the certified
+//     root.
 //   - A certificate that contradicts the final layer is refused with ErrConflict. It proves that more than f nations
 //     lied.
 //   - No proof or tile is served beyond the cosigned size.

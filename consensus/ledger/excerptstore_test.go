@@ -14,7 +14,7 @@ import (
 
 // replace starts n from the source's newest snapshot.
 func (n *node) replace(source *node) {
-	n.graftFrom(source, source.newestSnapshot(), source.Certified())
+	n.appendFrom(source, source.newestSnapshot(), source.Certified())
 	size, note, _ := source.Cosigned()
 	n.settle(func(b kv.Batch) (*Staged, error) { return n.SetCosigned(b, size, note) })
 }
@@ -33,7 +33,7 @@ func (n *node) confirm(r Range, digest treaty.Hash) error {
 func unprunedCopy(t *testing.T, s *sealedLedger) *node {
 	n := archivingNode(t, s.f, vfs.NewMem(), vfs.NewMem())
 	for _, cert := range s.certs {
-		n.graftFrom(s.node, nil, cert)
+		n.appendFrom(s.node, nil, cert)
 	}
 	if err := n.pruneAll(Retention{Keep: 1000 * day}); err != nil {
 		t.Fatal(err)
@@ -55,7 +55,7 @@ func TestFetchWithoutSeals(t *testing.T) {
 		disk := vfs.NewCrashableMem()
 		n := archivingNode(t, s.f, disk, disk)
 		if outdated {
-			n.graftFrom(peers[1], nil, s.certs[2])
+			n.appendFrom(peers[1], nil, s.certs[2])
 		} else if err := s.disk.RemoveAll(s.Archive().Dir()); err != nil {
 			t.Fatal(err)
 		}

@@ -14,9 +14,9 @@ import (
 )
 
 // A peer sends entries that are wrong in many ways. The ledger must refuse them, stay unchanged, and accept the honest
-// entries from the next peer. Would catch a Graft that checks only the root, and so misses a diverging tally, or that
-// checks only the entries.
-func TestGraftRefuses(t *testing.T) {
+// entries from the next peer. Would catch a AppendCertified that checks only the root, and so misses a diverging tally,
+// or that checks only the entries.
+func TestAppendCertifiedRefuses(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 11)
 	h.grow(t, 30)
@@ -84,7 +84,7 @@ func TestGraftRefuses(t *testing.T) {
 		{"properly signed wrong root", certify(t, f, 9, badRoot.Checkpoint), honest, ErrMismatch},
 	} {
 		b := n.db.NewBatch()
-		if _, err := n.Graft(b, nil, c.cert, peer(c.entries)); !errors.Is(err, c.want) {
+		if _, err := n.AppendCertified(b, nil, c.cert, peer(c.entries)); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v, want %v", c.name, err, c.want)
 		}
 		b.Close()
@@ -94,14 +94,14 @@ func TestGraftRefuses(t *testing.T) {
 	}
 	broken := errors.New("stream broken")
 	b := n.db.NewBatch()
-	_, err := n.Graft(b, nil, cert, func(yield func([]byte, error) bool) { _ = yield(honest[0], nil) && yield(nil, broken) })
+	_, err := n.AppendCertified(b, nil, cert, func(yield func([]byte, error) bool) { _ = yield(honest[0], nil) && yield(nil, broken) })
 	if !errors.Is(err, broken) {
 		t.Errorf("broken stream: %v", err)
 	}
 	b.Close()
 	n.check(h, h.entries[12].index)
 	n.settle(func(b kv.Batch) (*Staged, error) {
-		s, err := n.Graft(b, nil, cert, peer(honest))
+		s, err := n.AppendCertified(b, nil, cert, peer(honest))
 		if n.FinalSize() != from || n.Frontier() != before {
 			t.Error("the ledger moved before Done")
 		}
@@ -112,8 +112,8 @@ func TestGraftRefuses(t *testing.T) {
 	n.check(h, c.Index)
 }
 
-// Would catch a Graft that succeeds although this node's tally derives other entries than the certified ones.
-func TestGraftComparesDerivedLeaves(t *testing.T) {
+// Would catch a AppendCertified that succeeds although this node's tally derives other entries than the certified ones.
+func TestAppendCertifiedComparesDerivedLeaves(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 12)
 	h.grow(t, 20)
@@ -130,14 +130,14 @@ func TestGraftComparesDerivedLeaves(t *testing.T) {
 	c := top[len(top)-1].checkpoint
 	b := n.db.NewBatch()
 	defer b.Close()
-	if _, err := n.Graft(b, nil, certify(t, f, 1, c), peer(h.leaves)); !errors.Is(err, ErrMismatch) {
+	if _, err := n.AppendCertified(b, nil, certify(t, f, 1, c), peer(h.leaves)); !errors.Is(err, ErrMismatch) {
 		t.Fatalf("took leaves that its tally does not derive: %v", err)
 	}
 }
 
-// An empty node grafts one certificate after another, some with more than one replay group. A certificate that is too
+// An empty node appends one certificate after another, some with more than one replay group. A certificate that is too
 // large for its memory must be refused with ErrFull.
-func TestGraftFromNothing(t *testing.T) {
+func TestAppendCertifiedFromNothing(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 13)
 	h.grow(t, 260)
@@ -150,7 +150,7 @@ func TestGraftFromNothing(t *testing.T) {
 	n.cfg = func(c *Config) { c.MaxTentative = last.Size - 1 }
 	n.open()
 	b := n.db.NewBatch()
-	if _, err := n.Graft(b, nil, certify(t, f, 1, last), peer(h.leaves)); !errors.Is(err, ErrFull) {
+	if _, err := n.AppendCertified(b, nil, certify(t, f, 1, last), peer(h.leaves)); !errors.Is(err, ErrFull) {
 		t.Errorf("all at once: %v", err)
 	}
 	b.Close()
@@ -159,7 +159,7 @@ func TestGraftFromNothing(t *testing.T) {
 		c := top[min(i+step, len(top))-1].checkpoint
 		cert := certify(t, f, n.height()+1, c)
 		n.settle(func(b kv.Batch) (*Staged, error) {
-			return n.Graft(b, nil, cert, reusing(h.leaves[n.FinalSize():c.Size]))
+			return n.AppendCertified(b, nil, cert, reusing(h.leaves[n.FinalSize():c.Size]))
 		})
 	}
 	n.check(h, last.Index)
@@ -190,7 +190,7 @@ func reusing(leaves [][]byte) iter.Seq2[[]byte, error] {
 
 // A peer's entries must include the certificate's last leaf, even if the tally derives that leaf itself. A peer that
 // sends more must be stopped at the first surplus entry.
-func TestGraftEndsAtTheCertificate(t *testing.T) {
+func TestAppendCertifiedEndsAtTheCertificate(t *testing.T) {
 	f := treatytest.New(4)
 	h := newHistory(f, 14)
 	h.grow(t, 60)
@@ -208,11 +208,11 @@ func TestGraftEndsAtTheCertificate(t *testing.T) {
 	cert := certify(t, f, 1, c)
 	b := n.db.NewBatch()
 	defer b.Close()
-	if _, err := n.Graft(b, nil, cert, peer(h.leaves[:c.Size-1])); !errors.Is(err, ErrMismatch) {
+	if _, err := n.AppendCertified(b, nil, cert, peer(h.leaves[:c.Size-1])); !errors.Is(err, ErrMismatch) {
 		t.Errorf("without the last derived leaf: %v", err)
 	}
 	read := uint64(0)
-	_, err := n.Graft(b, nil, cert, func(yield func([]byte, error) bool) {
+	_, err := n.AppendCertified(b, nil, cert, func(yield func([]byte, error) bool) {
 		for _, e := range h.leaves {
 			read++
 			if !yield(e, nil) {

@@ -19,14 +19,14 @@ type Leaf struct {
 // Ledger is one node's Merkle log. It supports this concurrent use:
 //
 //   - Raft's state machine calls Apply;
-//   - the single goroutine that runs finality calls Stage, Graft, SetCosigned, Done, Drop and Reset;
+//   - the single goroutine that runs finality calls Stage, AppendCertified, SetCosigned, Done, Drop and Reset;
 //   - one goroutine calls Prune, and one calls Backfill and StoreExcerpt;
 //   - any goroutine may read.
 //
 // The mutex is normally not held during disk I/O. Stage holds it to take immutable slices of the uncertified entries,
 // and fills the batch after unlocking. There are two exceptions. Reset replays entries under the mutex, because the
-// ledger has nothing to serve meanwhile. Stage and Graft read stored hashes under the mutex, to check an older
-// checkpoint for a conflict.
+// ledger has nothing to serve meanwhile. Stage and AppendCertified read stored hashes under the mutex, to check an
+// older checkpoint for a conflict.
 type Ledger struct {
 	cfg Config
 	// tree holds the certified entries. Its mutex also guards the fields below, and is held for a few microseconds per
@@ -35,7 +35,7 @@ type Ledger struct {
 	public *PublicLog // nil if the accord has no public log
 
 	// tentative holds the entries above the last certificate. Apply extends it, Staged.Done trims it, and Reset or
-	// Graft replaces it.
+	// AppendCertified replaces it.
 	tentative *layer
 	// stalled is the error for which Apply rejects all further entries, or nil. Reset clears it.
 	stalled error
@@ -54,8 +54,8 @@ type Ledger struct {
 	// stagedNote is the cosigned checkpoint that awaits Done or Drop.
 	stagedNote *Staged
 	// lastKeptSize helps pruneCertificates to keep old certificates at regular distances. It is the ledger size at the
-	// last old certificate that was kept, or 0, and is valid once lastKeptRead is set. Only Stage and Graft use these
-	// two fields, and they do not lock mu.
+	// last old certificate that was kept, or 0, and is valid once lastKeptRead is set. Only Stage and AppendCertified
+	// use these two fields, and they do not lock mu.
 	lastKeptSize uint64
 	lastKeptRead bool
 

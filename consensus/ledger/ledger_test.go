@@ -14,9 +14,9 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// Any sequence of applying, certifying, resetting, grafting and reopening must give the same roots, leaves, times and
-// lookups as a plain slice that is hashed from scratch. Would catch a wrong edge, a mark with the wrong size, and
-// leaves that are lost or duplicated between the layers.
+// Any sequence of applying, certifying, resetting, appending certified entries and reopening must give the same roots,
+// leaves, times and lookups as a plain slice that is hashed from scratch. Would catch a wrong edge, a mark with the
+// wrong size, and leaves that are lost or duplicated between the layers.
 func TestAgainstTwin(t *testing.T) {
 	f := treatytest.New(4)
 	for seed := range int64(12) {
@@ -69,7 +69,7 @@ func TestAgainstTwin(t *testing.T) {
 					c := ahead[rng.Intn(len(ahead))].checkpoint
 					cert := certify(t, f, n.height()+1+uint64(rng.Intn(3)), c)
 					n.settle(func(b kv.Batch) (*Staged, error) {
-						return n.Graft(b, nil, cert, peer(h.leaves[n.FinalSize():c.Size]))
+						return n.AppendCertified(b, nil, cert, peer(h.leaves[n.FinalSize():c.Size]))
 					})
 					rewind()
 				}

@@ -43,7 +43,7 @@ func BenchmarkLifetime(b *testing.B) {
 		s.finalize()
 		start := time.Now()
 		n, snapshot := archivingNode(b, f, vfs.NewMem(), vfs.NewMem()), s.newestSnapshot()
-		n.graftFrom(s.node, snapshot, s.Certified())
+		n.appendFrom(s.node, snapshot, s.Certified())
 		b.Logf("%d entries: a start loads %.1f MB of state and replays %d entries in %.1f s", s.FinalSize(),
 			float64(len(snapshot.State))/1e6, s.FinalSize()-snapshot.Ledger.Size, time.Since(start).Seconds())
 	}

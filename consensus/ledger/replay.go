@@ -237,7 +237,7 @@ func (t *layer) replay(entries iter.Seq2[[]byte, error], verify func([]*treaty.R
 			return t.trim(next)
 		}
 		if t.end()-t.base > t.cfg.MaxTentative || t.bytes > t.cfg.MaxTentativeBytes {
-			return fmt.Errorf("%w: more than %d leaves or %d bytes at once; graft an earlier certificate first",
+			return fmt.Errorf("%w: more than %d leaves or %d bytes at once; append an earlier certificate first",
 				ErrFull,
 				t.cfg.MaxTentative, t.cfg.MaxTentativeBytes)
 		}

@@ -25,14 +25,14 @@ func (n *node) newestSnapshot() *Snapshot {
 	return must(info.Decode(raw))
 }
 
-// graftFrom copies the entries up to cert from source, beginning at the snapshot if there is one.
-func (n *node) graftFrom(source *node, snapshot *Snapshot, cert *treaty.Certificate) {
+// appendFrom copies the entries up to cert from source, beginning at the snapshot if there is one.
+func (n *node) appendFrom(source *node, snapshot *Snapshot, cert *treaty.Certificate) {
 	from := n.FinalSize()
 	if snapshot != nil {
 		from = snapshot.Ledger.Size
 	}
 	n.settle(func(b kv.Batch) (*Staged, error) {
-		return n.Graft(b, snapshot, cert, source.store.entries(from, cert.Checkpoint.Size))
+		return n.AppendCertified(b, snapshot, cert, source.store.entries(from, cert.Checkpoint.Size))
 	})
 }
 
@@ -41,9 +41,9 @@ func TestSnapshotsAreDeterministic(t *testing.T) {
 	t.Parallel()
 	s := newSealedLedger(t)
 	n := archivingNode(t, s.f, vfs.NewMem(), vfs.NewMem())
-	n.graftFrom(s.node, nil, s.certs[8])
+	n.appendFrom(s.node, nil, s.certs[8])
 	n.reopen()
-	n.graftFrom(s.node, nil, s.Certified())
+	n.appendFrom(s.node, nil, s.Certified())
 	got, want := must(n.Snapshots()), must(s.Snapshots())
 	if len(want) != 2 || !slices.Equal(got, want) || want[1].Time > s.now.Add(-2*time.Hour) {
 		t.Fatalf("got %v, want %v", got, want)
@@ -64,10 +64,10 @@ func TestStartFromSnapshot(t *testing.T) {
 		disk := vfs.NewCrashableMem()
 		n := archivingNode(t, s.f, disk, disk)
 		if outdated {
-			n.graftFrom(s.node, nil, s.certs[2])
+			n.appendFrom(s.node, nil, s.certs[2])
 		}
 		skipped := Range{n.FinalSize(), snapshot.Ledger.Size}
-		n.graftFrom(s.node, snapshot, s.Certified())
+		n.appendFrom(s.node, snapshot, s.Certified())
 		sameState := bytes.Equal(n.tentative.machine.Encode(), s.tentative.machine.Encode())
 		if n.Missing() != skipped || !sameState {
 			t.Fatalf("missing %v, want %v; same state: %v", n.Missing(), skipped, sameState)
@@ -114,7 +114,7 @@ func TestSnapshotMustLeadToCertificate(t *testing.T) {
 	s := newSealedLedger(t)
 	n, snapshot := archivingNode(t, s.f, vfs.NewMem(), vfs.NewMem()), s.newestSnapshot()
 	snapshot.Ledger.Hashes[0][0] ^= 1
-	_, err := n.Graft(n.db.NewBatch(), snapshot, s.Certified(), peer(s.leaves[snapshot.Ledger.Size:]))
+	_, err := n.AppendCertified(n.db.NewBatch(), snapshot, s.Certified(), peer(s.leaves[snapshot.Ledger.Size:]))
 	if !errors.Is(err, ErrMismatch) || n.Missing().Len() > 0 {
 		t.Errorf("got %v, and %v is missing", err, n.Missing())
 	}

@@ -20,8 +20,8 @@ type Staged struct {
 	// SetCosigned, it is the range of entries that become visible to observers.
 	From, To uint64
 
-	// Beyond applies to an update from Graft, which discards all uncertified entries. Done sets Beyond if this node had
-	// applied Raft entries beyond the certificate. Raft must then apply those entries again.
+	// Beyond applies to an update from AppendCertified, which discards all uncertified entries. Done sets Beyond if
+	// this node had applied Raft entries beyond the certificate. Raft must then apply those entries again.
 	Beyond bool
 
 	l        *Ledger
@@ -96,8 +96,8 @@ func (l *Ledger) reserve(s *Staged, cert *treaty.Certificate) error {
 
 // Stage adds to b everything that a verified certificate makes final: entries, hashes, ids, the certificate, the
 // finalPointer, and from time to time a copy of the tally's state. The caller may add its own keys, then commits b with
-// Sync and calls Done. After an error the caller must discard b. Errors: ErrNotHeld (fetch the entries and call Graft),
-// ErrOld, ErrConflict, ErrBusy.
+// Sync and calls Done. After an error the caller must discard b. Errors: ErrNotHeld (fetch the entries and call
+// AppendCertified), ErrOld, ErrConflict, ErrBusy.
 func (l *Ledger) Stage(b kv.Batch, cert *treaty.Certificate) (*Staged, error) {
 	s := new(Staged)
 	if err := l.reserve(s, cert); err != nil {
@@ -131,45 +131,46 @@ func (s *Staged) release() {
 	}
 }
 
-// Graft adds to b a certificate and its entries, for a node that has not applied those entries itself (otherwise see
-// [Ledger.Stage]). The entries come from an untrusted peer, and cover the range from the final size to the
-// certificate's size. Graft replays them on the last certified state, and verifies their signatures with Config.Verify.
-// Each entry that the tally derives must equal the peer's, and the resulting root must be the certified one.
+// AppendCertified adds to b a certificate and its entries, for a node that has not applied those entries itself
+// (otherwise see [Ledger.Stage]). The entries come from an untrusted peer, and cover the range from the final size to
+// the certificate's size. AppendCertified replays them on the last certified state, and verifies their signatures with
+// Config.Verify. Each entry that the tally derives must equal the peer's, and the resulting root must be the certified
+// one.
 //
 // If `snapshot` is not nil, the entries begin at the snapshot, and Ledger.Missing then reports the skipped entries.
 // The certificate proves the snapshot's Merkle hashes of the ledger, but not the rest, such as the tally's state. So
 // f+1 nations must have confirmed the snapshot's digest.
 //
 // Staged.Done then discards all uncertified entries, and Raft must be reopened at the certificate's index. After an
-// error the caller must discard b. Errors: ErrMismatch and those of package treaty (ask another peer), ErrFull (graft
+// error the caller must discard b. Errors: ErrMismatch and those of package treaty (ask another peer), ErrFull (append
 // an earlier certificate first), ErrOld, ErrConflict, ErrBusy.
-func (l *Ledger) Graft(
+func (l *Ledger) AppendCertified(
 	b kv.Batch, snapshot *Snapshot, cert *treaty.Certificate, entries iter.Seq2[[]byte, error],
 ) (*Staged, error) {
 	s := &Staged{snapshot: snapshot}
-	if err := l.checkCertificate(cert); err != nil { // Graft is rarely called, so verifying again costs little
-		return nil, fmt.Errorf("graft: %w", err)
+	if err := l.checkCertificate(cert); err != nil { // AppendCertified is rarely called, so verifying again costs little
+		return nil, fmt.Errorf("append certified entries: %w", err)
 	}
 	if err := l.reserve(s, cert); err != nil {
-		return nil, fmt.Errorf("graft: %w", err)
+		return nil, fmt.Errorf("append certified entries: %w", err)
 	}
-	if err := l.graft(b, s, cert, entries); err != nil {
+	if err := l.appendCertified(b, s, cert, entries); err != nil {
 		s.release()
-		return nil, fmt.Errorf("graft certificate of height %d: %w", cert.Height, err)
+		return nil, fmt.Errorf("append the entries of the certificate of height %d: %w", cert.Height, err)
 	}
 	return s, nil
 }
 
-func (l *Ledger) graft(b kv.Batch, s *Staged, cert *treaty.Certificate, entries iter.Seq2[[]byte, error]) error {
+func (l *Ledger) appendCertified(b kv.Batch, s *Staged, cert *treaty.Certificate, entries iter.Seq2[[]byte, error]) error {
 	c := cert.Checkpoint
 	if s.snapshot != nil {
 		s.From = s.snapshot.Ledger.Size
 	}
 	if n := c.Size - s.From; n > l.cfg.MaxTentative {
-		return fmt.Errorf("%w: %d leaves at once, at most %d; graft an earlier certificate first", ErrFull, n,
+		return fmt.Errorf("%w: %d leaves at once, at most %d; append an earlier certificate first", ErrFull, n,
 			l.cfg.MaxTentative)
 	}
-	t, err := l.layerToGraft(b, s)
+	t, err := l.layerToAppend(b, s)
 	if err != nil {
 		return err
 	}
@@ -197,7 +198,7 @@ func (l *Ledger) graft(b kv.Batch, s *Staged, cert *treaty.Certificate, entries 
 	}
 	settle := s.publish
 	s.publish = func() {
-		l.cfg.Log.Warn("ledger: grafted; the tentative layer is discarded, reopen Raft at the certificate",
+		l.cfg.Log.Warn("ledger: appended certified entries; the tentative layer is discarded, reopen Raft at the certificate",
 			"height", cert.Height, "from", s.From, "to", s.To, "index", c.Index, "dropped",
 			l.tentative.end()-l.finalSize)
 		s.Beyond = l.tentative.lastIndex > c.Index
@@ -210,10 +211,10 @@ func (l *Ledger) graft(b kv.Batch, s *Staged, cert *treaty.Certificate, entries 
 	return nil
 }
 
-// layerToGraft returns a new in-memory layer that ends at s.From, to which a peer's entries can be appended. If s has
+// layerToAppend returns a new in-memory layer that ends at s.From, to which a peer's entries can be appended. If s has
 // no snapshot, the layer starts at the last certificate. The tally's state is then copied from memory if the ledger has
 // no uncertified entries, as is usual while catching up. Otherwise the state is rebuilt from the store.
-func (l *Ledger) layerToGraft(b kv.Batch, s *Staged) (*layer, error) {
+func (l *Ledger) layerToAppend(b kv.Batch, s *Staged) (*layer, error) {
 	if s.snapshot != nil {
 		return l.layerAtSnapshot(b, s)
 	}

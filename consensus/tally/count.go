@@ -114,9 +114,9 @@ func (s *State) supportOf(g []*attestation) support {
 
 // watchOf returns the watchers of the place of an act, and the local fault bound e that applies there. It takes the
 // median place and time of the attestations, which the verdict also reports.
-func (s *State) watchOf(g []*attestation) treaty.Watch {
+func (s *State) watchOf(g []*attestation) treaty.WatcherSet {
 	if len(g) == 0 || !s.net.Watches.Any() {
-		return treaty.Watch{}
+		return treaty.WatcherSet{}
 	}
 	return s.net.Watches.At(medianPosition(g), medianTime(g))
 }

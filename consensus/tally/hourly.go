@@ -11,8 +11,8 @@ import (
 // hourlyCounter counts the ledger entries that the tally has derived, such as verdicts. The tally writes the running
 // counts to the ledger once an hour.
 type hourlyCounter struct {
-	Verdicts treaty.RunningCount `cbor:"1,keyasint"`
-	Others   treaty.RunningCount `cbor:"2,keyasint"`
+	Verdicts    treaty.RunningCount `cbor:"1,keyasint"`
+	NonVerdicts treaty.RunningCount `cbor:"2,keyasint"`
 	// Since is the start of the latest hour of ledger time for which a count was written.
 	Since treaty.Time `cbor:"3,keyasint"`
 }
@@ -36,7 +36,7 @@ func (h *hourlyCounter) check(p treaty.Policy) error {
 	case !validTime(h.Since) || h.Since%treaty.Time(time.Hour) != 0:
 		return fmt.Errorf("time %d of the hourly count is out of range, or not a whole hour", h.Since)
 	}
-	return errors.Join(h.Verdicts.Check(), h.Others.Check())
+	return errors.Join(h.Verdicts.Check(), h.NonVerdicts.Check())
 }
 
 // countDerived counts the ledger entries that a record has caused. If the record starts a new hour of ledger time,
@@ -52,7 +52,7 @@ func (s *State) countDerived(now treaty.Time, res *Result) {
 		case treaty.IsVerdict(e):
 			h.Verdicts = h.Verdicts.Add(id)
 		case !treaty.IsStatement(e): // a statement is only the public copy of a record, and records are not counted
-			h.Others = h.Others.Add(id)
+			h.NonVerdicts = h.NonVerdicts.Add(id)
 		}
 	}
 	began := now - now%treaty.Time(time.Hour)
@@ -67,7 +67,7 @@ func (s *State) countDerived(now treaty.Time, res *Result) {
 		clear(s.public.Statements)
 	}
 	res.Derived = append(res.Derived, s.net.HourlyCountEntry(&treaty.HourlyCount{
-		Verdicts: h.Verdicts, Others: h.Others, LedgerTime: s.net.Accord.Policy.EntryTime(now),
+		Verdicts: h.Verdicts, NonVerdicts: h.NonVerdicts, LedgerTime: s.net.Accord.Policy.EntryTime(now),
 		Exercise: s.net.Accord.Exercise,
 	}))
 }

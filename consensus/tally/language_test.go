@@ -449,7 +449,7 @@ func (h *history) take(name string, r *treaty.Record) string {
 			continue
 		}
 		if x, err := h.Net.ParseHourlyCount(e); err == nil {
-			fmt.Fprintf(&b, "HOURLY COUNT: %d verdicts, %d others, at %s\n", x.Verdicts.Count, x.Others.Count,
+			fmt.Fprintf(&b, "HOURLY COUNT: %d verdicts, %d others, at %s\n", x.Verdicts.Count, x.NonVerdicts.Count,
 				seconds(x.LedgerTime))
 			continue
 		}

@@ -20,7 +20,7 @@ type filing struct {
 }
 
 // takeNotice stores nation i's notice. The notice has an effect only once f+1 nations have filed it, which
-// treaty.Docket checks later.
+// treaty.LedgerFacts checks later.
 func (s *State) takeNotice(i int, r *treaty.Record, now treaty.Time) (rejected string, about treaty.Hash) {
 	n, b := &s.nations[i], r.Notice
 	if b.Until < s.oldestNoticeEnd(now) {
@@ -64,10 +64,10 @@ func (n *nation) dropNotices(from treaty.Time) {
 	n.notices = n.notices[k:]
 }
 
-// Docket returns the stored notices that were filed at or before the given ledger time. Once the ledger has passed that
+// Facts returns the stored notices that were filed at or before the given ledger time. Once the ledger has passed that
 // time, later calls return no additional notices.
-func (s *State) Docket(through treaty.Time) *treaty.Docket {
-	d := &treaty.Docket{Through: through, Lag: s.net.Accord.Policy.SealAhead()}
+func (s *State) Facts(through treaty.Time) *treaty.LedgerFacts {
+	d := &treaty.LedgerFacts{Through: through, Lag: s.net.Accord.Policy.SealAhead()}
 	for i := range s.nations {
 		for _, f := range s.nations[i].notices {
 			if f.Ended > through {
@@ -86,8 +86,8 @@ func (s *State) Docket(through treaty.Time) *treaty.Docket {
 
 // Filings returns the notices as of now. It includes the ends that are ahead of ledger time only because that lags, but
 // not those that are dated to the future.
-func (s *State) Filings() *treaty.Docket {
-	return s.Docket(s.LedgerTime().Add(s.net.Accord.Policy.SealAhead()))
+func (s *State) Filings() *treaty.LedgerFacts {
+	return s.Facts(s.LedgerTime().Add(s.net.Accord.Policy.SealAhead()))
 }
 
 // checkNotices validates one nation's notices in a decoded state.

@@ -33,7 +33,7 @@ func TestNoticeFlood(t *testing.T) {
 	full := s.Encode()
 	must(t, s, b.record("AUT", start, notice(0)), tally.RejectedQuota)
 	must(t, s, b.record("BEL", start, notice(0)), "")
-	if n := len(s.Docket(start).Filings); n != treaty.MaxFilings+1 {
+	if n := len(s.Facts(start).Filings); n != treaty.MaxFilings+1 {
 		t.Errorf("%d notices kept", n)
 	}
 	if back, err := tally.Decode(net, full); err != nil || !bytes.Equal(back.Encode(), full) {
@@ -41,10 +41,10 @@ func TestNoticeFlood(t *testing.T) {
 	}
 	before := s.Clone()
 	tick(start.Add(24 * time.Hour))
-	if n := len(s.Docket(start.Add(48 * time.Hour)).Filings); n != 0 {
+	if n := len(s.Facts(start.Add(48 * time.Hour)).Filings); n != 0 {
 		t.Errorf("%d notices of yesterday are kept", n)
 	}
-	if n := len(before.Docket(start).Filings); n != treaty.MaxFilings+1 {
+	if n := len(before.Facts(start).Filings); n != treaty.MaxFilings+1 {
 		t.Errorf("a copy has lost some with the original: %d", n)
 	}
 	must(t, s, b.record("AUT", start,

@@ -136,8 +136,8 @@ func (w *twin) forgotten(n *treaty.Notice, now treaty.Time) bool {
 	return now.Sub(n.Until) > w.net.Accord.Policy.Horizon()+10*time.Minute
 }
 
-// docket returns the unpruned notices filed up to a ledger time, sorted by nation, end time and ledger order.
-func (w *twin) docket(through treaty.Time) (out []treaty.Filing) {
+// facts returns the unpruned notices filed up to a ledger time, sorted by nation, end time and ledger order.
+func (w *twin) facts(through treaty.Time) (out []treaty.Filing) {
 	for _, f := range w.filed {
 		if f.At <= through && !w.forgotten(&f.Notice, w.ledgerTime()) {
 			out = append(out, f)
@@ -416,8 +416,8 @@ func TestTwin(t *testing.T) {
 			}
 			if r.Notice != nil || len(g.made)%100 == 0 {
 				through := s.LedgerTime().Add(-time.Duration(len(g.made)%3) * time.Minute)
-				got := s.Docket(through)
-				if want := w.docket(through); got.Through != through || !slices.Equal(got.Filings, want) {
+				got := s.Facts(through)
+				if want := w.facts(through); got.Through != through || !slices.Equal(got.Filings, want) {
 					t.Fatalf("seed %d, round %d, record %d: docket\n got %v\nwant %v", seed, round, len(g.made),
 						got.Filings, want)
 				}

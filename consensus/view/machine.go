@@ -33,8 +33,8 @@ type Config struct {
 	Repeat time.Duration
 }
 
-// Look is this node's current observation of the leader and the ledger, and the input of Step.
-type Look struct {
+// Observation is this node's current observation of the leader and the ledger, and the input of Step.
+type Observation struct {
 	// Oldest is the id of the record that has waited longest to be ordered, and Waited is its waiting time. Both are
 	// zero if no record waits.
 	Oldest treaty.Hash
@@ -195,7 +195,7 @@ func (m *Machine) Wanting() (ks []treaty.Nation) {
 func (m *Machine) Proof() []Change { return m.proofOf(m.view) }
 
 // Step checks observation l against the timeouts, and returns the effects. Call it several times per Config.Repeat.
-func (m *Machine) Step(now time.Duration, l Look) (es []Effect) {
+func (m *Machine) Step(now time.Duration, l Observation) (es []Effect) {
 	passed := min(max(now-m.lastStep, 0), maxStep)
 	m.now = max(now, m.now)
 	m.lastStep = m.now
@@ -298,7 +298,7 @@ func (m *Machine) proofOf(view uint64) (proof []Change) {
 
 // chargeLeader adds the elapsed time to the timers that measure the leader's delays. It adds nothing while this node
 // lacks a quorum of connections or lags behind its peers.
-func (m *Machine) chargeLeader(passed time.Duration, l Look) {
+func (m *Machine) chargeLeader(passed time.Duration, l Observation) {
 	if l.Cut || l.Behind {
 		passed = 0
 	}
@@ -315,7 +315,7 @@ func (m *Machine) chargeLeader(passed time.Duration, l Look) {
 }
 
 // reason returns the reason for which this nation wants the next view, or "".
-func (m *Machine) reason(l Look) Reason {
+func (m *Machine) reason(l Observation) Reason {
 	silence := m.cfg.Silence
 	if l.Gone {
 		silence /= 4

@@ -86,7 +86,7 @@ func (w *world) reaches(a, b treaty.Nation) bool {
 }
 
 // look returns nation k's observation of its current leader.
-func (w *world) look(k treaty.Nation) (l Look) {
+func (w *world) look(k treaty.Nation) (l Observation) {
 	m := w.machines[k]
 	leader := m.Leader()
 	up := 0

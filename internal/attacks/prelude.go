@@ -27,7 +27,7 @@ type Prelude struct {
 
 // PreludeOf returns the prelude of e, or nil unless e is a breach and the other party had a standing breach in its
 // prelude. `list` must hold all events of the prelude, and may hold others.
-func PreludeOf(w *words.Words, a *treaty.Accord, e *events.Event, list []events.Event) *Prelude {
+func PreludeOf(w *words.Catalogue, a *treaty.Accord, e *events.Event, list []events.Event) *Prelude {
 	var own, others int
 	var first *events.Event
 	for i := range list {

@@ -15,7 +15,7 @@ import (
 )
 
 // Name names a verdict's act, such as "Major incursion". It is empty unless events.GroundRole is set.
-func Name(w *words.Words, v *treaty.Verdict) string {
+func Name(w *words.Catalogue, v *treaty.Verdict) string {
 	switch role := events.GroundRole(v); {
 	case role == "":
 		return ""
@@ -27,7 +27,7 @@ func Name(w *words.Words, v *treaty.Verdict) string {
 }
 
 // Title is like Name, with the party of a breach and the area of an occupation: "12.4 km² occupied by Southern side".
-func Title(w *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
+func Title(w *words.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
 	title := Name(w, v)
 	if v.Occupation != nil {
 		title = Area(w, v.Occupation)
@@ -42,17 +42,17 @@ func Title(w *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
 }
 
 // Heading returns the Title, followed by the Size.
-func Heading(w *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
+func Heading(w *words.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
 	return strings.TrimSuffix(Title(w, a, v)+" · "+Size(w, v), " · ")
 }
 
 // Area states the size of an occupation, such as "12.4 km² occupied".
-func Area(w *words.Words, o *treaty.Occupation) string {
+func Area(w *words.Catalogue, o *treaty.Occupation) string {
 	return w.Text("attack.area", words.Args{"km": squareKm(w, o.AreaM2)})
 }
 
 // Size states the size of an incursion, such as "about 20 vehicles". It is empty for other acts, and without a count.
-func Size(w *words.Words, v *treaty.Verdict) string {
+func Size(w *words.Catalogue, v *treaty.Verdict) string {
 	if events.GroundRole(v) != events.RoleIncursion || !isCounted(v.Incursion) {
 		return ""
 	}
@@ -61,7 +61,7 @@ func Size(w *words.Words, v *treaty.Verdict) string {
 
 func isCounted(in *treaty.Incursion) bool { return in.Vehicles > 0 || in.People > 0 }
 
-func group(w *words.Words, vehicles, armoured, people uint32) string {
+func group(w *words.Catalogue, vehicles, armoured, people uint32) string {
 	driving := w.Text("attack.vehicles", words.Args{"n": uint64(vehicles)})
 	walking := w.Text("attack.people", words.Args{"n": uint64(people)})
 	if armoured > 0 {
@@ -77,7 +77,7 @@ func group(w *words.Words, vehicles, armoured, people uint32) string {
 }
 
 // Story describes a verdict's occupation and incursion in whole sentences. It is empty if there is neither.
-func Story(w *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
+func Story(w *words.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
 	var sentences []string
 	if o := v.Occupation; o != nil {
 		sentences = append(sentences, w.Text("attack.occupied", words.Args{"km": squareKm(w, o.AreaM2)}, at(w, v.Time)))
@@ -92,7 +92,7 @@ func Story(w *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
 }
 
 // Movement states an incursion's numbers, origin and depth. `origin` is the name of the party in.CameFrom.
-func Movement(w *words.Words, origin string, in *treaty.Incursion) string {
+func Movement(w *words.Catalogue, origin string, in *treaty.Incursion) string {
 	key := "attack.crossed"
 	if !isCounted(in) {
 		key = "attack.uncounted"
@@ -108,10 +108,10 @@ func Movement(w *words.Words, origin string, in *treaty.Incursion) string {
 	return text
 }
 
-func at(w *words.Words, t treaty.Time) words.Args { return words.Args{"time": w.Moment(t.Std())} }
+func at(w *words.Catalogue, t treaty.Time) words.Args { return words.Args{"time": w.Moment(t.Std())} }
 
 // squareKm rounds an area to a tenth of a square kilometre, or a small one to a thousandth.
-func squareKm(w *words.Words, m2 uint64) string {
+func squareKm(w *words.Catalogue, m2 uint64) string {
 	if m2 < 1e6 {
 		return thousandths(w, max(1, (m2+500)/1000))
 	}
@@ -119,7 +119,7 @@ func squareKm(w *words.Words, m2 uint64) string {
 }
 
 // thousandths formats n/1000 without trailing zeros.
-func thousandths(w *words.Words, n uint64) string {
+func thousandths(w *words.Catalogue, n uint64) string {
 	text := w.Number(int64(n / 1000))
 	if n%1000 != 0 {
 		text += w.Text("decimal.separator") + strings.TrimRight(fmt.Sprintf("%03d", n%1000), "0")
@@ -128,7 +128,7 @@ func thousandths(w *words.Words, n uint64) string {
 }
 
 // WhoBegan says which party's breaches began first among some events. It is empty if there is no breach.
-func WhoBegan(w *words.Words, a *treaty.Accord, list []events.Event) string {
+func WhoBegan(w *words.Catalogue, a *treaty.Accord, list []events.Event) string {
 	var began [2]treaty.Time // by party, to the minute
 	for _, e := range list {
 		for _, m := range e.Members {

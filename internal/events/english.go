@@ -47,8 +47,8 @@ const BlastNote = "The cause of this blast is not established: the sensors only 
 const UnsourcedNote = "This breach has lost its sources: exhibits that it rests on were retracted. " +
 	"It stands until the nations withdraw or replace it."
 
-// Fate says what has become of a finding, and by which verdict. It is empty if nothing has.
-func Fate(change standing.Change, by treaty.Hash) string {
+// DescribeChange says what has become of a finding, and by which verdict. It is empty if nothing has.
+func DescribeChange(change standing.Change, by treaty.Hash) string {
 	switch change {
 	case standing.Confirmed:
 		return fmt.Sprintf("CONFIRMED: the finding stands, in the later verdict %s.", by.Short())

@@ -19,8 +19,8 @@ type Totals struct {
 	// Sizes holds the sizes of the events that accuse no party. Only Measure sets it. Crossings need no size, because
 	// each is one act.
 	Sizes OtherSizes `json:"sizes"`
-	// Known is set only by Unjudged.Qualify.
-	Known
+	// PeriodCoverage is set only by Unjudged.Qualify.
+	PeriodCoverage
 }
 
 // OtherSizes holds, for each status that accuses no party, the total size of the events with that status.
@@ -68,7 +68,7 @@ func (t Totals) Plus(u Totals) Totals {
 	for i, size := range t.sizes() {
 		*size = size.Plus(*more[i])
 	}
-	t.Known = Known{}
+	t.PeriodCoverage = PeriodCoverage{}
 	return t
 }
 

@@ -26,15 +26,16 @@ func NewVerdict(h standing.History, e standing.Entry) (*Verdict, error) {
 	return &Verdict{e.ID, e.Verdict, next, r.Change, r.Later.ID}, cmp.Or(errStatus, err)
 }
 
-// InForce reports whether this is the valid verdict on its act. The finding of another may still stand (see Fate).
+// InForce reports whether this is the valid verdict on its act. The finding of another may still stand (see
+// StandingChange).
 func (v *Verdict) InForce() bool { return v.SupersededBy.IsZero() }
 
 // NextVerdict returns the id of the verdict that takes this one's place, or zero.
 func (v *Verdict) NextVerdict() treaty.Hash { return v.SupersededBy }
 
-// Fate returns what has become of the finding, and the verdict that made it so. A verdict that yields to an earlier one
-// counts as replaced.
-func (v *Verdict) Fate() (standing.Change, treaty.Hash) {
+// StandingChange returns what has become of the finding, and the verdict that made it so. A verdict that yields to an
+// earlier one counts as replaced.
+func (v *Verdict) StandingChange() (standing.Change, treaty.Hash) {
 	if v.Change == standing.Unchanged && !v.InForce() {
 		return standing.Replaced, v.SupersededBy
 	}

@@ -32,7 +32,7 @@ var samples = map[string][]string{
 }
 
 // sentences returns every sentence that a message produces with the sample values.
-func (w *Words) sentences(t *testing.T, key string) []string {
+func (w *Catalogue) sentences(t *testing.T, key string) []string {
 	out := slices.Sorted(maps.Values(w.texts[key]))
 	for _, hole := range placeholder.FindAllString(w.texts[key]["other"], -1) {
 		filling := samples[strings.Trim(hole, "{}")]

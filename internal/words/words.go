@@ -73,8 +73,8 @@ func (t *text) UnmarshalJSON(b []byte) error {
 	return err
 }
 
-// Words are the messages of one language.
-type Words struct {
+// Catalogue are the messages of one language.
+type Catalogue struct {
 	Language
 	tag     language.Tag
 	numbers *message.Printer
@@ -82,12 +82,12 @@ type Words struct {
 }
 
 // all returns the messages of every language. It loads them on first use, so that other commands start faster.
-var all = sync.OnceValue(func() []*Words { return MustLoad(embedded, "messages") })
+var all = sync.OnceValue(func() []*Catalogue { return MustLoad(embedded, "messages") })
 
 // MustLoad reads an embedded catalogue, which has a file CODE.json in dir for each language.
-func MustLoad(files embed.FS, dir string) (out []*Words) {
+func MustLoad(files embed.FS, dir string) (out []*Catalogue) {
 	for _, l := range Languages() {
-		w := &Words{Language: l, tag: language.Make(l.Code)}
+		w := &Catalogue{Language: l, tag: language.Make(l.Code)}
 		w.numbers = message.NewPrinter(w.tag)
 		b, err := files.ReadFile(dir + "/" + l.Code + ".json")
 		if err == nil {
@@ -102,8 +102,8 @@ func MustLoad(files embed.FS, dir string) (out []*Words) {
 }
 
 // In returns the messages of the language with the given code, and reports whether the catalogue has it.
-func In(code string) (w *Words, ok bool) {
-	i := slices.IndexFunc(all(), func(w *Words) bool { return w.Code == code })
+func In(code string) (w *Catalogue, ok bool) {
+	i := slices.IndexFunc(all(), func(w *Catalogue) bool { return w.Code == code })
 	if i < 0 {
 		return nil, false
 	}
@@ -111,7 +111,7 @@ func In(code string) (w *Words, ok bool) {
 }
 
 // For returns the messages of the best supported language in an Accept-Language header, or English if there is none.
-func For(accept string) *Words {
+func For(accept string) *Catalogue {
 	tags, _, _ := language.ParseAcceptLanguage(accept) // sorted by preference; an invalid header gives no tags
 	for _, t := range tags {
 		base, _ := t.Base()
@@ -123,11 +123,11 @@ func For(accept string) *Words {
 }
 
 // Has reports whether there is a message of that name.
-func (w *Words) Has(key string) bool { return w.texts[key] != nil }
+func (w *Catalogue) Has(key string) bool { return w.texts[key] != nil }
 
 // Text returns a message with its placeholders filled. The placeholder "n" selects the plural form. If there is no such
 // message, Text returns the key.
-func (w *Words) Text(key string, args ...Args) string {
+func (w *Catalogue) Text(key string, args ...Args) string {
 	t, ok := w.texts[key]
 	if !ok {
 		return key
@@ -160,7 +160,7 @@ func (w *Words) Text(key string, args ...Args) string {
 }
 
 // List joins items as in "a, b and c".
-func (w *Words) List(items []string) string {
+func (w *Catalogue) List(items []string) string {
 	last := len(items) - 1
 	if last < 1 {
 		return strings.Join(items, "")
@@ -189,7 +189,7 @@ func whole(v any) (int64, bool) {
 }
 
 // form returns the CLDR plural category of an integer.
-func (w *Words) form(n int64) string {
+func (w *Catalogue) form(n int64) string {
 	return forms[plural.Cardinal.MatchPlural(w.tag, int(n%10_000_000), 0, 0, 0, 0)]
 }
 
@@ -224,7 +224,7 @@ func isolate(s string) string {
 }
 
 // Number formats an integer with the language's digit grouping.
-func (w *Words) Number(n int64) string {
+func (w *Catalogue) Number(n int64) string {
 	if n > -10_000 && n < 10_000 {
 		return strconv.FormatInt(n, 10) // four digits need no grouping, and some languages forbid it
 	}
@@ -232,15 +232,15 @@ func (w *Words) Number(n int64) string {
 }
 
 // Day formats a date in the language's order.
-func (w *Words) Day(t time.Time) string {
+func (w *Catalogue) Day(t time.Time) string {
 	return w.Text("date", Args{"y": t.Format("2006"), "m": t.Format("01"), "d": t.Format("02")})
 }
 
 // Time formats a date and a time of day in UTC, to the minute.
-func (w *Words) Time(t time.Time) string { return w.Day(t.UTC()) + " " + t.UTC().Format("15:04") }
+func (w *Catalogue) Time(t time.Time) string { return w.Day(t.UTC()) + " " + t.UTC().Format("15:04") }
 
 // Moment is like Time, but spells out the month for use in a sentence, if the catalogue has a format for that.
-func (w *Words) Moment(t time.Time) string {
+func (w *Catalogue) Moment(t time.Time) string {
 	if !w.Has("date.moment") {
 		return w.Time(t)
 	}

@@ -152,7 +152,7 @@ func ShownClass(a *treaty.Assessment) treaty.EventClass {
 }
 
 // Incursion names an assessment's incursion and its size, such as "Major incursion · about 20 vehicles".
-func Incursion(w *words.Words, a *treaty.Assessment) string {
+func Incursion(w *words.Catalogue, a *treaty.Assessment) string {
 	return attacks.Heading(w, nil, &treaty.Verdict{Incursion: a.Incursion})
 }
 

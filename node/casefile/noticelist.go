@@ -9,7 +9,7 @@ import (
 
 // GroupFilings groups the nations' filings in d by the notice that was filed, and returns the notices in the order of
 // their start times.
-func GroupFilings(net *treaty.Network, d *treaty.Docket) []Notice {
+func GroupFilings(net *treaty.Network, d *treaty.LedgerFacts) []Notice {
 	filed := map[treaty.Notice][]treaty.Filing{}
 	slices.SortStableFunc(d.Filings, func(a, b treaty.Filing) int { return cmp.Compare(a.At, b.At) })
 	for _, f := range d.Filings {

@@ -93,10 +93,10 @@ func (s *siblings) ClosedUntil() treaty.Time {
 	return earliest
 }
 
-func (s *siblings) Notices(accord treaty.Hash, change treaty.Time) *judging.Beside {
+func (s *siblings) Notices(accord treaty.Hash, change treaty.Time) *judging.AdjacentAccord {
 	for _, in := range s.adjacent {
 		if n := in.node.Load(); n != nil && in.Net.Digest == accord {
-			return n.TellBeside(change)
+			return n.ExchangeWithAdjacent(change)
 		}
 	}
 	return nil

@@ -18,7 +18,7 @@ func (f *Filer) endNotice(ctx context.Context, end *treaty.Notice) (*FiledNotice
 	if err := end.CheckRules(f.Net.Accord.Policy); err != nil {
 		return nil, err
 	}
-	var d *treaty.Docket
+	var d *treaty.LedgerFacts
 	f.Tally(func(s *tally.State) { d = s.Filings() })
 	n, next := end.Filed(), f.succession().Successor.From
 	c := countOf(d, n, f.Net)
@@ -58,7 +58,7 @@ func (f *Filer) endNotice(ctx context.Context, end *treaty.Notice) (*FiledNotice
 }
 
 // countsFinally reports whether the FINAL filings alone make a notice count. A new leader may discard the others.
-func (f *Filer) countsFinally(d *treaty.Docket, n treaty.Notice) bool {
+func (f *Filer) countsFinally(d *treaty.LedgerFacts, n treaty.Notice) bool {
 	final := *d
 	final.Filings = slices.DeleteFunc(slices.Clone(d.Filings), func(x treaty.Filing) bool {
 		if x.Notice != n {
@@ -71,7 +71,7 @@ func (f *Filer) countsFinally(d *treaty.Docket, n treaty.Notice) bool {
 }
 
 // countOf returns the count of one notice, which is empty if no nation has filed it.
-func countOf(d *treaty.Docket, n treaty.Notice, net *treaty.Network) *treaty.NoticeCount {
+func countOf(d *treaty.LedgerFacts, n treaty.Notice, net *treaty.Network) *treaty.NoticeCount {
 	for _, c := range d.Count(net.F + 1) {
 		if c.Notice == n {
 			return c

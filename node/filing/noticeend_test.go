@@ -95,7 +95,7 @@ func TestIndexCountsLikeTheJudge(t *testing.T) {
 		}
 		d.finalize()
 		shown, err := d.index.Notices(d.Now, d.Now, index.End)
-		counted := d.Tally().Docket(d.Now).Counted(2)
+		counted := d.Tally().Facts(d.Now).Counted(2)
 		if err != nil || len(shown) != len(counted) || len(shown) > 0 != c.counts {
 			t.Errorf("%s: the judge counts %d notices, and the index %d: %v", name, len(counted), len(shown), err)
 		}

@@ -15,7 +15,7 @@ import (
 
 // Notices returns the notices, FINAL or tentative, that cover acts within the accord's horizon.
 func (f *Filer) Notices() []casefile.Notice {
-	var d *treaty.Docket
+	var d *treaty.LedgerFacts
 	var oldest treaty.Time
 	f.Tally(func(s *tally.State) { d, oldest = s.Filings(), s.Horizon(s.LedgerTime()) })
 	carried := casefile.CarriedNotices(f.CarriedNotices(), func(x *treaty.Notice) bool { return x.Until >= oldest })
@@ -123,7 +123,7 @@ func (f *Filer) submitNotices(ctx context.Context, b *treaty.Notice, parts []tre
 		return nil, err
 	}
 	parts, own := slices.Clone(parts), 0
-	var d *treaty.Docket
+	var d *treaty.LedgerFacts
 	f.Tally(func(s *tally.State) { d = s.Filings() })
 	if countOf(d, *b, f.Net).Ended != 0 {
 		return nil, errors.New("the nations have ended that notice: file one with another period")

@@ -208,21 +208,21 @@ func (f *Finalizer) takeFetched(got Fetched) ([]finality.Effect, error) {
 		f.cfg.Contradicted <- got // never blocks: no further fetch starts before TakeCertified
 		return nil, nil
 	}
-	return f.graft(got)
+	return f.appendCertified(got)
 }
 
 // TakeCertified replaces the applied entries with certified ones. It must be called from a function passed to
 // [Finalizer.Alone].
 func (f *Finalizer) TakeCertified(ctx context.Context, got Fetched) error {
-	effects, err := f.graft(got)
+	effects, err := f.appendCertified(got)
 	if err != nil {
 		return err
 	}
 	return f.perform(ctx, effects)
 }
 
-// graft replaces the tentative entries with fetched ones, if these match their certificate.
-func (f *Finalizer) graft(got Fetched) ([]finality.Effect, error) {
+// appendCertified replaces the tentative entries with fetched ones, if these match their certificate.
+func (f *Finalizer) appendCertified(got Fetched) ([]finality.Effect, error) {
 	f.fetching = false
 	if got.err != nil {
 		f.fetchAfter = time.Now().Add(f.cfg.CatchUp / 2)
@@ -238,7 +238,7 @@ func (f *Finalizer) graft(got Fetched) ([]finality.Effect, error) {
 	}
 	b := f.cfg.DB.NewBatch()
 	defer func() { _ = b.Close() }()
-	staged, err := f.cfg.Ledger.Graft(b, got.snapshot, got.cert, func(yield func([]byte, error) bool) {
+	staged, err := f.cfg.Ledger.AppendCertified(b, got.snapshot, got.cert, func(yield func([]byte, error) bool) {
 		for _, e := range got.entries {
 			if !yield(e, nil) {
 				return

@@ -103,7 +103,7 @@ type Config struct {
 	// Published is called after every cosigned checkpoint of the public log.
 	Published func(size uint64)
 	Fatal     func(error)
-	// Heard is called with every verified finality message: a status, a proposal, a vote or a wish.
+	// Heard is called with every verified finality message: a status, a proposal, a vote or a round change.
 	Heard func(*finality.Opened)
 	// Connected reports whether there is a connection to a nation.
 	Connected func(treaty.Nation) bool
@@ -126,7 +126,7 @@ var (
 
 // The kinds of finality frame. The kind is a frame's first byte.
 const (
-	wireSigned      = 1 // COSE_Sign1 of a status, proposal, vote or wish
+	wireSigned      = 1 // COSE_Sign1 of a status, proposal, vote or round change
 	WireCertificate = 2
 	wireCosignature = 3
 	WireViewChange  = 4 // treaty.ViewProof with the sender's own view change, for the pacemaker

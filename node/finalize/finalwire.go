@@ -190,8 +190,8 @@ func (f *Finalizer) persist(state *finality.State) error {
 // peers can show that its disk lacks votes. Broadcasts also expose conflicting votes.
 const broadcastInterval = 5 * time.Second
 
-// signAndSend signs and sends one finality message. It also passes this nation's votes and wishes to its own state
-// machine.
+// signAndSend signs and sends one finality message. It also passes this nation's votes and round changes to its own
+// state machine.
 func (f *Finalizer) signAndSend(s *finality.Say) ([]finality.Effect, error) {
 	switch {
 	case s.Certificate != nil:
@@ -219,8 +219,8 @@ func (f *Finalizer) signAndSend(s *finality.Say) ([]finality.Effect, error) {
 			s.To, f.broadcastAt = "", now
 		}
 		t, v = treaty.TypeVote, s.Vote
-	case s.Wish != nil:
-		t, v = treaty.TypeWish, s.Wish
+	case s.RoundChange != nil:
+		t, v = treaty.TypeRoundChange, s.RoundChange
 	default:
 		panic(fmt.Sprintf("finality: empty statement: %+v", s))
 	}
@@ -236,7 +236,7 @@ func (f *Finalizer) signAndSend(s *finality.Say) ([]finality.Effect, error) {
 	if s.To != f.cfg.Nation { // no message is needed if this nation collects the votes itself
 		f.cfg.Send(s.To, append([]byte{wireSigned}, raw...))
 	}
-	if s.Vote == nil && s.Wish == nil {
+	if s.Vote == nil && s.RoundChange == nil {
 		return nil, nil
 	}
 	o, err := finality.Parse(raw)

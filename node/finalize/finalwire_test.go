@@ -23,8 +23,8 @@ func (emptyLedger) Boundaries() []treaty.Checkpoint    { return nil }
 func (emptyLedger) Holds(treaty.Checkpoint) bool       { return false }
 func (emptyLedger) Objection(treaty.Checkpoint) string { return "" }
 
-// The power fails at the moment a vote or wish is sent. The disk must already hold it, or the nation could contradict
-// it after a restart. Would catch a write after the send, and a write that is not synced.
+// The power fails at the moment a vote or round change is sent. The disk must already hold it, or the nation could
+// contradict it after a restart. Would catch a write after the send, and a write that is not synced.
 func TestVoteIsDurableBeforeItIsSent(t *testing.T) {
 	fix := treatytest.New(4)
 	self := fix.Net.Nations()[0]
@@ -68,7 +68,7 @@ func TestVoteIsDurableBeforeItIsSent(t *testing.T) {
 		{Persist: &finality.State{Height: 1, Round: 1}},
 		{Persist: state},
 		{Say: &finality.Say{Vote: &treaty.Vote{Height: 1, Round: 2, Step: treaty.StepPrepare, Checkpoint: c}}},
-		{Say: &finality.Say{Wish: &treaty.Wish{Height: 1, Round: 2}}},
+		{Say: &finality.Say{RoundChange: &treaty.RoundChange{Height: 1, Round: 2}}},
 	})
 	if err != nil || sent != 2 {
 		t.Fatalf("sent %d messages, want 2: %v", sent, err)

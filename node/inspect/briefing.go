@@ -131,7 +131,7 @@ func PartyName(a *treaty.Accord, code treaty.Party) string {
 }
 
 // Words returns the consequences as localized sentences.
-func (m *Meaning) Words(w *words.Words) []string {
+func (m *Meaning) Words(w *words.Catalogue) []string {
 	votes := w.Text("review.means.votes", words.Args{"a": m.Agree, "needed": m.Needed})
 	if m.Incursion != nil {
 		movement := attacks.Movement(w, m.Origin, m.Incursion)
@@ -165,7 +165,7 @@ func (m *Meaning) Words(w *words.Words) []string {
 }
 
 // Words returns the outcome of the vote, or the time left for it, as a localized sentence.
-func (b *Briefing) Words(w *words.Words) string {
+func (b *Briefing) Words(w *words.Catalogue) string {
 	// A nation that has declined or signed gives no further answer.
 	if b.Outcome != 0 && b.Own == nil || b.Outcome == treaty.Inconclusive && b.Signed {
 		return w.Text("outcome." + b.Outcome.String())
@@ -174,12 +174,12 @@ func (b *Briefing) Words(w *words.Words) string {
 }
 
 // Words returns the outcome of the vote, or the time left for it, as a localized sentence.
-func (it *ReviewItem) Words(w *words.Words) string {
+func (it *ReviewItem) Words(w *words.Catalogue) string {
 	return describeVote(w, it.Outcome, it.Settled, it.Deadline, max(it.Now, it.Clock))
 }
 
 // Words returns the outcome of the event's main verdict, and the time left for the most urgent vote.
-func (e *ReviewEvent) Words(w *words.Words) string {
+func (e *ReviewEvent) Words(w *words.Catalogue) string {
 	urgent := e.MostUrgent()
 	if e.Outcome == "" || e.Outcome == treaty.Inconclusive.String() && !urgent.Settled || urgent.Deadline == 0 {
 		return urgent.Words(w)
@@ -194,7 +194,7 @@ func (e *ReviewEvent) Words(w *words.Words) string {
 	return w.Text("review.partly", outcome) + " " + urgent.Words(w)
 }
 
-func describeVote(w *words.Words, outcome treaty.Finding, settled bool, deadline, now treaty.Time) string {
+func describeVote(w *words.Catalogue, outcome treaty.Finding, settled bool, deadline, now treaty.Time) string {
 	switch {
 	case deadline == 0:
 		return w.Text("review.expired")

@@ -46,11 +46,11 @@ func (in *Inspector) CaseFile(incident treaty.Hash) (*casefile.File, error) {
 		f.Basis = in.Net.Accord.Policy.BasisOf(f.Own.Finding, f.Own.Flight)
 	}
 	through, _ := accord.NoticesUntil(at)
-	var docket *treaty.Docket
-	in.Tally(func(s *tally.State) { docket = s.Docket(through) })
+	var facts *treaty.LedgerFacts
+	in.Tally(func(s *tally.State) { facts = s.Facts(through) })
 	covers := func(x *treaty.Notice) bool { return at >= x.From && at < x.Until }
-	docket.Filings = slices.DeleteFunc(docket.Filings, func(x treaty.Filing) bool { return !covers(&x.Notice) })
-	f.Notices = append(casefile.GroupFilings(in.Net, docket), casefile.CarriedNotices(in.CarriedNotices(), covers)...)
+	facts.Filings = slices.DeleteFunc(facts.Filings, func(x treaty.Filing) bool { return !covers(&x.Notice) })
+	f.Notices = append(casefile.GroupFilings(in.Net, facts), casefile.CarriedNotices(in.CarriedNotices(), covers)...)
 	inForce := func(from, until treaty.Time) bool { return from <= at && (until == 0 || at < until) }
 	for _, l := range accord.Lines {
 		if inForce(l.From, l.Until) && l.BorderOf == "" {

@@ -133,12 +133,12 @@ func (in *Inspector) Why(ctx context.Context, at treaty.Time, near view.Near) (*
 func (in *Inspector) groundsAt(t treaty.Time) (g search.Grounds) {
 	through, _ := in.Net.Accord.NoticesUntil(t)
 	in.Tally(func(s *tally.State) {
-		g.Docket = s.Docket(through)
-		g.Docket.Passages = s.Passages(t)
+		g.Facts = s.Facts(through)
+		g.Facts.Passages = s.Passages(t)
 	})
-	g.Docket.Carried = in.CarriedNotices()
+	g.Facts.Carried = in.CarriedNotices()
 	if in.Contested != nil {
-		g.Docket.Contested = in.Contested()
+		g.Facts.Contested = in.Contested()
 	}
 	return g
 }

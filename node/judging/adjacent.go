@@ -9,9 +9,9 @@ import (
 	"truceline/treaty"
 )
 
-// Beside describes an adjacent accord (the predecessor or the successor). It holds that accord, and the notices that
-// count in its ledger at the time of the change of accord.
-type Beside struct {
+// AdjacentAccord describes an adjacent accord (the predecessor or the successor). It holds that accord, and the notices
+// that count in its ledger at the time of the change of accord.
+type AdjacentAccord struct {
 	Accord  *treaty.Accord         `cbor:"1,keyasint"`
 	Notices []treaty.CountedNotice `cbor:"2,keyasint,omitempty"`
 
@@ -25,21 +25,21 @@ type Beside struct {
 }
 
 // ownNodeIn returns the notices and withdrawals that this nation's node under an adjacent accord reports, or nil.
-func (c *Config) ownNodeIn(accord treaty.Hash, change treaty.Time) *Beside {
-	if c.Beside == nil {
+func (c *Config) ownNodeIn(accord treaty.Hash, change treaty.Time) *AdjacentAccord {
+	if c.Adjacent == nil {
 		return nil
 	}
-	return c.Beside(accord, change)
+	return c.Adjacent(accord, change)
 }
 
-// TellBeside returns this accord with its notices and withdrawn findings, for this nation's node under the predecessor
-// or successor. `change` is the time of the change of accord. TellBeside returns nil until the notices that count at
-// that time are final. It is safe for concurrent use.
-func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
+// ExchangeWithAdjacent returns this accord with its notices and withdrawn findings, for this nation's node under the
+// predecessor or successor. `change` is the time of the change of accord. ExchangeWithAdjacent returns nil until the
+// notices that count at that time are final. It is safe for concurrent use.
+func (p *Pipeline) ExchangeWithAdjacent(change treaty.Time) *AdjacentAccord {
 	through := cases.NoticesThrough(p.cfg.Net.Accord, change)
-	var d *treaty.Docket
+	var d *treaty.LedgerFacts
 	var decided bool
-	p.cfg.Tally(func(s *tally.State) { d, decided = s.Docket(through), s.TakesOver() != 0 })
+	p.cfg.Tally(func(s *tally.State) { d, decided = s.Facts(through), s.TakesOver() != 0 })
 	switch last := p.cfg.HandedOver; {
 	case last != nil && !decided:
 		root, err := p.cfg.Ledger.RootAt(last.Size)
@@ -60,7 +60,7 @@ func (p *Pipeline) TellBeside(change treaty.Time) *Beside {
 		notices[i].Accord = p.cfg.Net.Digest
 	}
 	notices = append(notices, p.predecessor.carried()...) // a notice may outlast two accords
-	return &Beside{
+	return &AdjacentAccord{
 		Accord: p.cfg.Net.Accord, Notices: notices, withdrawn: p.cases.withdrawals.findings(),
 		monitor: p.blind.latest.Load(), contested: p.Contested(),
 	}

@@ -24,7 +24,7 @@ type caseDriver struct {
 	*caseView
 	machine  *cases.Machine
 	officer  *officer
-	desk     *EventDesk
+	desk     *ReviewService
 	mustSeal func() bool // reports whether a window must be sealed before anything else is signed
 
 	unusedResults bool  // an assessment has ended since the last call of decide
@@ -40,7 +40,7 @@ func newCaseDriver(view *caseView, mustSeal func() bool) *caseDriver {
 	cfg := view.cfg
 	o := &officer{turn: semaphore.NewWeighted(1), cfg: cfg, contested: view.Contested}
 	return &caseDriver{
-		caseView: view, officer: o, desk: &EventDesk{officer: o, withdrawals: view.withdrawals}, mustSeal: mustSeal,
+		caseView: view, officer: o, desk: &ReviewService{officer: o, withdrawals: view.withdrawals}, mustSeal: mustSeal,
 		machine: cases.New(cases.Config{
 			Net: cfg.Net, Nation: cfg.Nation, Judge: cfg.Judge, View: view, Stagger: cfg.Stagger,
 		}),

@@ -69,13 +69,13 @@ func (g *incursions) publish(s groundState) {
 // input returns the evidence for the next count, up to the given window.
 func (g *incursions) input(through treaty.Window) incursion.Input {
 	in := incursion.Input{
-		Plots: g.queue.Take(through), Now: through.End(g.cfg.Net.Accord.Policy.Window()), Docket: new(treaty.Docket),
+		Plots: g.queue.Take(through), Now: through.End(g.cfg.Net.Accord.Policy.Window()), Facts: new(treaty.LedgerFacts),
 	}
 	if len(in.Plots) > 0 {
-		g.cfg.Tally(func(s *tally.State) { in.Docket = s.Docket(in.Now) })
-		in.Docket.Carried = g.carried()
+		g.cfg.Tally(func(s *tally.State) { in.Facts = s.Facts(in.Now) })
+		in.Facts.Carried = g.carried()
 	}
-	in.Docket.Contested = g.recorded()
+	in.Facts.Contested = g.recorded()
 	return in
 }
 

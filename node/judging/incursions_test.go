@@ -43,9 +43,9 @@ func TestContestedGroundIsKept(t *testing.T) {
 			a.Follows, a.Epoch = r.fix.Net.Digest, 2
 		}))
 		defer func() { _ = next.db.Close() }()
-		next.p.cfg.Beside = func(_ treaty.Hash, change treaty.Time) *Beside { return r.p.TellBeside(change) }
+		next.p.cfg.Adjacent = func(_ treaty.Hash, change treaty.Time) *AdjacentAccord { return r.p.ExchangeWithAdjacent(change) }
 		next.p.prune(shot.Time)
-		next.p.cfg.Beside = nil
+		next.p.cfg.Adjacent = nil
 		restart(next)
 		next.p.prune(shot.Time)
 		check("after the predecessor's node has stopped", next)

@@ -249,13 +249,13 @@ func TestGivenUp(t *testing.T) {
 			"an earlier event":  {nil, shot.Add(-time.Minute), shot, false},
 			"a later event":     {nil, end, end.Add(time.Minute), false},
 		} {
-			missing, seq := r.p.cases.GivenUp(treaty.Watch{Watchers: c.watchers}, c.from, c.until)
+			missing, seq := r.p.cases.GivenUp(treaty.WatcherSet{Watchers: c.watchers}, c.from, c.until)
 			if missing != c.missing || seq != 0 {
 				t.Errorf("%s: GivenUp = %t, %d; want %t, 0", name, missing, seq, c.missing)
 			}
 		}
 		reveal("BEL", treaty.Encode(delayed))
-		if missing, seq := r.p.cases.GivenUp(treaty.Watch{}, shot, end); missing || r.p.cases.Covers(shot, seq) {
+		if missing, seq := r.p.cases.GivenUp(treaty.WatcherSet{}, shot, end); missing || r.p.cases.Covers(shot, seq) {
 			t.Errorf("after the batch has arrived, GivenUp = %t, %d, which demands no search", missing, seq)
 		}
 	})

@@ -118,7 +118,7 @@ func (r *bench) assessAfter(shot treaty.Time, age time.Duration) treaty.Assessme
 	if i < 0 {
 		r.t.Fatalf("after %s the shot is not found", age)
 	}
-	f.startAssessment(cases.Assess{Event: &f.events[i], Grounds: search.Grounds{Docket: new(treaty.Docket)}})
+	f.startAssessment(cases.Assess{Event: &f.events[i], Grounds: search.Grounds{Facts: new(treaty.LedgerFacts)}})
 	result := f.runGuarded(<-f.jobs)
 	f.finish(result)
 	return result.assessment.Assessment

@@ -80,9 +80,9 @@ type Config struct {
 	// ClosedBeside returns the time up to which the network of the predecessor or successor has closed its windows. It
 	// is nil if this nation has no node in such a network.
 	ClosedBeside func() treaty.Time
-	// Beside calls [Pipeline.TellBeside] on this nation's node under the given accord, which is the predecessor or a
-	// successor. It may be nil.
-	Beside func(accord treaty.Hash, change treaty.Time) *Beside
+	// Adjacent calls [Pipeline.ExchangeWithAdjacent] on this nation's node under the given accord, which is the
+	// predecessor or a successor. It may be nil.
+	Adjacent func(accord treaty.Hash, change treaty.Time) *AdjacentAccord
 	// HandedOver is nil unless the governments have replaced this accord because its network has stopped.
 	HandedOver *HandedOver
 	// Ask requests from one nation the data with the given digest. The caller must verify the reply.

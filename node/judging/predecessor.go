@@ -17,7 +17,7 @@ import (
 // those is honest. The result is stored on disk, because a notice can outlast the old network.
 type predecessor struct {
 	cfg         *Config
-	known       atomic.Pointer[Beside]
+	known       atomic.Pointer[AdjacentAccord]
 	justArrived atomic.Bool // the notices have arrived, and the caseDriver has not been told yet
 }
 
@@ -42,8 +42,8 @@ func (p *predecessor) load() error {
 }
 
 // decode parses and validates the preceding accord and its notices, as read from the disk or a peer.
-func (p *predecessor) decode(raw []byte) (*Beside, error) {
-	b := new(Beside)
+func (p *predecessor) decode(raw []byte) (*AdjacentAccord, error) {
+	b := new(AdjacentAccord)
 	if err := treaty.Decode(raw, treaty.MaxBatch, b); err != nil {
 		return nil, err
 	}
@@ -95,7 +95,7 @@ func (p *predecessor) run(ctx context.Context) {
 
 // fromOthers asks the peers for the preceding accord and its notices. It returns the reply on which f+1 peers agree, or
 // nil.
-func (p *predecessor) fromOthers(ctx context.Context) *Beside {
+func (p *predecessor) fromOthers(ctx context.Context) *AdjacentAccord {
 	replies := map[treaty.Hash]int{}
 	for _, k := range p.cfg.Net.Nations() {
 		if k == p.cfg.Nation || p.cfg.Ask == nil {

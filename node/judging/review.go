@@ -23,7 +23,7 @@ import (
 // officer's decision carries over and the new attestation is signed at once, unless this node's finding has changed. If
 // it has changed, the officer is asked again, so the nation never makes an accusation that the officer has not
 // approved. A decision also applies to the other queued attestations of its case. The deadline does not force a
-// signature, because a nation attests to each incident only once, and a late attestation still counts. EventDesk
+// signature, because a nation attests to each incident only once, and a late attestation still counts. ReviewService
 // extends a decision to the other cases of an event.
 
 // Decision is the duty officer's decision about a queued incident.

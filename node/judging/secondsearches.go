@@ -149,7 +149,7 @@ func (f *eventFinder) leavePeriods(liveFrom treaty.Time) {
 
 // startSecondSearches starts the oldest jobs whose grounds are known and whose areas have no earlier job, as far as
 // workers are free.
-func (f *eventFinder) startSecondSearches(grounds func(search.Period) (*treaty.Docket, []*treaty.Assessment, bool)) {
+func (f *eventFinder) startSecondSearches(grounds func(search.Period) (*treaty.LedgerFacts, []*treaty.Assessment, bool)) {
 	s, free := f.second, f.workers.forSecondSearches()
 	for _, j := range s.jobs {
 		if j.hasStarted() {
@@ -160,9 +160,9 @@ func (f *eventFinder) startSecondSearches(grounds func(search.Period) (*treaty.D
 		if free == 0 {
 			return false
 		}
-		docket, breaches, ok := grounds(j.Period)
+		facts, breaches, ok := grounds(j.Period)
 		if ok {
-			j.grounds, free = &search.SecondGrounds{Docket: docket, Breaches: breaches}, free-1
+			j.grounds, free = &search.SecondGrounds{Facts: facts, Breaches: breaches}, free-1
 			f.jobs <- judgeJob{searchedEvidence: j.evidence, through: f.searchedThrough, second: j}
 		}
 		return ok

@@ -22,7 +22,9 @@ func TestStalledSecondSearchDelaysNoOtherStretch(t *testing.T) {
 	f.queuePeriod(first, &f.lastLive)
 	f.queuePeriod(first+1, &f.lastLive)
 
-	grounds := func(search.Period) (*treaty.Docket, []*treaty.Assessment, bool) { return new(treaty.Docket), nil, true }
+	grounds := func(search.Period) (*treaty.LedgerFacts, []*treaty.Assessment, bool) {
+		return new(treaty.LedgerFacts), nil, true
+	}
 	var stalled *judgeJob
 	finished := map[treaty.Area]int{}
 	runAll := func() {

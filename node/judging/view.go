@@ -79,7 +79,7 @@ func (v *caseView) BacklogUntil(t treaty.Time) treaty.Time {
 	return recovered
 }
 
-func (v *caseView) GivenUp(watch treaty.Watch, from, until treaty.Time) (missing bool, seq uint64) {
+func (v *caseView) GivenUp(watch treaty.WatcherSet, from, until treaty.Time) (missing bool, seq uint64) {
 	length := v.cfg.Net.Accord.Policy.Window()
 	for w := treaty.WindowOf(from, length); w <= treaty.WindowOf(until, length); w++ {
 		for _, s := range v.batches.windows[w] {

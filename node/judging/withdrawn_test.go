@@ -73,19 +73,19 @@ func TestWithdrawnActIsNotProposedAgain(t *testing.T) {
 // Both accords judge an act at the change. Would catch a successor that proposes an act withdrawn under its
 // predecessor.
 func TestActWithdrawnUnderTheAccordBefore(t *testing.T) {
-	var told *Beside
+	var told *AdjacentAccord
 	var act treaty.Time
 	playFromRules3(t, func(t *testing.T, r *bench) {
 		e, _, _ := r.withdrawnShot()
 		r.certify()
-		act, told = e.Time, r.p.TellBeside(e.Time.Add(-time.Minute))
+		act, told = e.Time, r.p.ExchangeWithAdjacent(e.Time.Add(-time.Minute))
 	})
 	successor := func(a *treaty.Accord) { a.Follows, a.Epoch, a.Founded = told.Accord.Digest(), a.Epoch+1, act }
-	for beside, want := range map[*Beside]int{told: 0, {Accord: told.Accord}: 1} {
+	for beside, want := range map[*AdjacentAccord]int{told: 0, {Accord: told.Accord}: 1} {
 		playWith(t, successor, func(t *testing.T, r *bench) {
 			r.setStagger(0)
-			r.p.cfg.Beside = func(treaty.Hash, treaty.Time) *Beside { return beside }
-			r.p.predecessor.known.Store(&Beside{Accord: told.Accord})
+			r.p.cfg.Adjacent = func(treaty.Hash, treaty.Time) *AdjacentAccord { return beside }
+			r.p.predecessor.known.Store(&AdjacentAccord{Accord: told.Accord})
 			r.uneven()
 			if r.judge(); len(r.sent) != want {
 				t.Errorf("%d withdrawn before: %d incidents, want %d", len(beside.withdrawn), len(r.sent), want)

@@ -33,9 +33,9 @@ type Config struct {
 	// Dir is the data folder on FS.
 	FS  vfs.FS
 	Dir string
-	// Beside returns the raw log of the adjacent node: this nation's node under another accord, which shares its
+	// AdjacentLog returns the raw log of the adjacent node: this nation's node under another accord, which shares its
 	// detections. It returns nil while that node is not running. Beside is nil if there is no such node.
-	Beside func() *rawlog.Log
+	AdjacentLog func() *rawlog.Log
 	// Batch returns one of this nation's batches from the evidence store, or nil if it has been pruned.
 	Batch func(digest treaty.Hash) (*treaty.Batch, error)
 	// Begin returns the first ledger entry whose cited evidence may still exist. A new store starts reading there.

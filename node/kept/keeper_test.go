@@ -191,7 +191,7 @@ func TestSealedAgain(t *testing.T) {
 func TestMessagesInAdjacentLog(t *testing.T) {
 	w := newWorld(t)
 	w.adjacent = must(rawlog.Open(rawlog.Config{FS: w.disk, Dir: "beside", Log: slog.New(slog.DiscardHandler)}))
-	w.keeper.cfg.Beside = func() *rawlog.Log { return w.adjacent }
+	w.keeper.cfg.AdjacentLog = func() *rawlog.Log { return w.adjacent }
 	for i := range 2 { // the adjacent node seals the first before this node has sealed any
 		w.cite("AUT", treaty.Ref{Seal: w.detect(1, false)})
 		w.finish()
@@ -204,7 +204,7 @@ func TestMessagesInAdjacentLog(t *testing.T) {
 func TestAdjacentNodeSealsFirst(t *testing.T) {
 	w := newWorld(t)
 	w.adjacent = must(rawlog.Open(rawlog.Config{FS: w.disk, Dir: "beside", Log: slog.New(slog.DiscardHandler)}))
-	w.keeper.cfg.Beside = func() *rawlog.Log { return w.adjacent }
+	w.keeper.cfg.AdjacentLog = func() *rawlog.Log { return w.adjacent }
 	seal := w.detect(1, false)
 	w.sealed(w.seals[0].Seal.Window) // the window's range is now empty, as it is after an earlier window of the backlog
 	w.cite("AUT", treaty.Ref{Seal: seal})
@@ -219,7 +219,7 @@ func TestAdjacentNodeStartsLater(t *testing.T) {
 	w := newWorld(t)
 	w.adjacent = must(rawlog.Open(rawlog.Config{FS: w.disk, Dir: "beside", Log: slog.New(slog.DiscardHandler)}))
 	var runs *rawlog.Log
-	w.keeper.cfg.Beside = func() *rawlog.Log { return runs }
+	w.keeper.cfg.AdjacentLog = func() *rawlog.Log { return runs }
 	for i, late := range []bool{false, true} {
 		runs = nil
 		w.cite("AUT", treaty.Ref{Seal: w.detect(1, false)})

@@ -22,10 +22,10 @@ type location [2]logRange
 
 // logs returns the raw logs to which a location refers. The second may be nil.
 func (k *Keeper) logs() [2]*rawlog.Log {
-	if k.cfg.Beside == nil {
+	if k.cfg.AdjacentLog == nil {
 		return [2]*rawlog.Log{k.cfg.Raw}
 	}
-	return [2]*rawlog.Log{k.cfg.Raw, k.cfg.Beside()}
+	return [2]*rawlog.Log{k.cfg.Raw, k.cfg.AdjacentLog()}
 }
 
 // adjacentStartTimeout is how long to wait for this nation's node under the predecessor or successor, which starts
@@ -35,7 +35,7 @@ const adjacentStartTimeout = 2 * time.Minute
 // awaitsAdjacent reports whether this nation's node under the predecessor or successor is not running yet, but may
 // still start. Meanwhile the messages in its raw log must not count as lost.
 func (k *Keeper) awaitsAdjacent() bool {
-	return k.cfg.Beside != nil && time.Now().Before(k.adjacentDeadline) && k.cfg.Beside() == nil
+	return k.cfg.AdjacentLog != nil && time.Now().Before(k.adjacentDeadline) && k.cfg.AdjacentLog() == nil
 }
 
 // Sealed records where the raw logs hold the messages of a newly sealed window. These messages follow those of the

@@ -59,15 +59,17 @@ func (n *Member) Decide(ctx context.Context, incident treaty.Hash, d judging.Dec
 	return n.pipeline.Decide(ctx, incident, d)
 }
 
-// EventDesk returns the desk for the duty officer's decisions on whole events.
-func (n *Member) EventDesk() *judging.EventDesk { return n.pipeline.EventDesk() }
+// ReviewService returns the desk for the duty officer's decisions on whole events.
+func (n *Member) ReviewService() *judging.ReviewService { return n.pipeline.ReviewService() }
 
 // ClosedUntil returns the time up to which the final ledger has closed every nation's windows.
 func (n *Member) ClosedUntil() treaty.Time { return n.pipeline.ClosedUntil() }
 
-// TellBeside returns this accord and its notices, which this nation's node under the predecessor or successor needs for
-// a change of accord at the given time.
-func (n *Member) TellBeside(change treaty.Time) *judging.Beside { return n.pipeline.TellBeside(change) }
+// ExchangeWithAdjacent returns this accord and its notices, which this nation's node under the predecessor or successor
+// needs for a change of accord at the given time.
+func (n *Member) ExchangeWithAdjacent(change treaty.Time) *judging.AdjacentAccord {
+	return n.pipeline.ExchangeWithAdjacent(change)
+}
 
 // NoticesBefore returns the predecessor's notices that remain valid under this accord.
 func (n *Member) NoticesBefore() []treaty.CountedNotice { return n.pipeline.NoticesBefore() }

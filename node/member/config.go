@@ -61,9 +61,9 @@ type Config struct {
 	// ClosedBeside calls [Member.ClosedUntil] on the adjacent Member. During a change of accord, that is this nation's
 	// Member in the other accord's network, which shares the sensors. ClosedBeside is nil if there is no such Member.
 	ClosedBeside func() treaty.Time
-	// Beside calls [Member.TellBeside] on this nation's Member under the given accord, which is the predecessor or a
-	// successor. It may be nil.
-	Beside func(accord treaty.Hash, change treaty.Time) *judging.Beside
+	// Adjacent calls [Member.ExchangeWithAdjacent] on this nation's Member under the given accord, which is the
+	// predecessor or a successor. It may be nil.
+	Adjacent func(accord treaty.Hash, change treaty.Time) *judging.AdjacentAccord
 	// HandedOver is nil unless the governments have replaced this accord because its network has stopped.
 	HandedOver *judging.HandedOver
 	// Earlier, if set, lets peers copy the ledgers of earlier accords.

@@ -67,7 +67,7 @@ func (r *Replica) open(cfg *Config) (err error) {
 	if r.DB, err = cfg.openStore(r.failure, cfg.Log); err != nil {
 		return err
 	}
-	r.Ledger, err = cfg.openLedger(r.DB, r.failure, slog.New(slog.DiscardHandler)) // Graft would warn at every step
+	r.Ledger, err = cfg.openLedger(r.DB, r.failure, slog.New(slog.DiscardHandler)) // AppendCertified would warn at every step
 	if err == nil {
 		err = r.checkOriginal(cfg)
 	}
@@ -190,7 +190,7 @@ func (r *Replica) followPeer(ctx context.Context, k treaty.Nation) (done bool, e
 		return false, err
 	}
 	if last.Checkpoint.Size > r.Ledger.FinalSize() {
-		if err := r.graft(ctx, k, last); err != nil {
+		if err := r.appendCertified(ctx, k, last); err != nil {
 			return false, fmt.Errorf("%w: %v", errBehind, err)
 		}
 	}
@@ -200,8 +200,8 @@ func (r *Replica) followPeer(ctx context.Context, k treaty.Nation) (done bool, e
 	return true, r.setCosigned(note, public)
 }
 
-// graft fetches from peer k some of the entries up to the given certificate, and stores them.
-func (r *Replica) graft(ctx context.Context, k treaty.Nation, last *treaty.Certificate) error {
+// appendCertified fetches from peer k some of the entries up to the given certificate, and stores them.
+func (r *Replica) appendCertified(ctx context.Context, k treaty.Nation, last *treaty.Certificate) error {
 	var start *ledger.Snapshot
 	from := r.Ledger.FinalSize()
 	if !r.Current() && r.Ledger.Archive() != nil && r.Ledger.Missing().Len() == 0 {
@@ -217,7 +217,7 @@ func (r *Replica) graft(ctx context.Context, k treaty.Nation, last *treaty.Certi
 		return err
 	}
 	return r.commit(func(b kv.Batch) (*ledger.Staged, error) {
-		return r.Ledger.Graft(b, start, cert, func(yield func([]byte, error) bool) {
+		return r.Ledger.AppendCertified(b, start, cert, func(yield func([]byte, error) bool) {
 			for _, e := range entries {
 				if !yield(e, nil) {
 					return

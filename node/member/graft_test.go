@@ -17,7 +17,7 @@ import (
 
 // The nations certify a ledger that lacks a record which this node has applied. Would catch a rollback that drops the
 // record, so that all must wait for its author to resend it.
-func TestGraftKeepsRecords(t *testing.T) {
+func TestAppendCertifiedKeepsRecords(t *testing.T) {
 	fix := treatytest.New(4)
 	n, other := openAlone(t, fix, vfs.NewMem()), openAlone(t, fix, vfs.NewMem())
 	sign := func(k treaty.Nation) *treaty.Record {

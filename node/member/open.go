@@ -339,7 +339,7 @@ func (n *Member) openPipeline() error {
 		Reveal: func(raw []byte) { n.sender.send("", peer.Evidence, raw) },
 		Fetch:  n.peers.fetchBatch, BackupNodeWaits: n.memory.BackupNodeWaits, Sealed: n.cfg.Sealed,
 		LastSeal: lastID, Review: n.cfg.Review, Revoked: n.cfg.Revoked,
-		ClosedBeside: n.cfg.ClosedBeside, Beside: n.cfg.Beside,
+		ClosedBeside: n.cfg.ClosedBeside, Adjacent: n.cfg.Adjacent,
 		HandedOver: n.cfg.HandedOver, Ask: n.peers.fetchByDigest, Stagger: n.cfg.Stagger, Registerer: n.cfg.Registry,
 		Log: n.log, Behind: n.signing.behindSinceStart, Waited: n.backlog.waited,
 	}, sealer)

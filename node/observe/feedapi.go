@@ -47,7 +47,7 @@ func (a feedAPI) consultationsAtom(w http.ResponseWriter, r *http.Request) error
 
 // isCurrent sets the headers for caches of a download, which is too long for the answerCache. If the client already has
 // the present version, it responds with 304 and returns true.
-func (a feedAPI) isCurrent(w http.ResponseWriter, r *http.Request, lang *words.Words) bool {
+func (a feedAPI) isCurrent(w http.ResponseWriter, r *http.Request, lang *words.Catalogue) bool {
 	joinVary(w.Header())
 	w.Header().Set("Cache-Control", shared)
 	return notModified(w, r, a.views.Revision().Short()+"-"+lang.Code)

@@ -140,7 +140,7 @@ func (p *params) filter(a *treaty.Accord) *view.Filter {
 
 // language returns the language that the parameter "lang" names, or else the browser's. It adds Accept-Language to the
 // response's Vary header.
-func (p *params) language(w http.ResponseWriter) *words.Words {
+func (p *params) language(w http.ResponseWriter) *words.Catalogue {
 	w.Header().Add("Vary", "Accept-Language")
 	if p.Has("lang") {
 		if lang, ok := words.In(p.Get("lang")); ok {

@@ -128,10 +128,10 @@ func (h *history) steps() map[string]func() {
 			verdict := func(id treaty.Hash) *view.Verdict { return new(ledgertest.Must(h.Server.Views.Verdict(id))) }
 			h.Advance(3 * oneDay)
 			h.compare("an incursion")
-			first := verdict(breach).Became()
+			first := verdict(breach).StandingChange()
 			h.Withdraw(h.Net.VerdictEntry(verdict(counted).Verdict))
-			if h.Publish(); first != standing.SetAside || !verdict(breach).Became().Stands() {
-				h.T.Fatalf("the breach was %s, and is %s", first, verdict(breach).Became())
+			if h.Publish(); first != standing.SetAside || !verdict(breach).StandingChange().Stands() {
+				h.T.Fatalf("the breach was %s, and is %s", first, verdict(breach).StandingChange())
 			}
 		},
 		"coverage": func() { h.Cover(treaty.DayOf(h.Now.Add(-2*oneDay)), 20, 3) },

@@ -85,7 +85,7 @@ func byClaim(a, b inspect.FindingCount) int {
 }
 
 // aboutEvent states an event's period, and the place of its main incident.
-func (s *api) aboutEvent(t *words.Words, e *inspect.ReviewEvent) string {
+func (s *api) aboutEvent(t *words.Catalogue, e *inspect.ReviewEvent) string {
 	period := formatTime(t, e.Items[0].Assessment.Time)
 	if len(e.Items) > 1 && e.Items[0].Assessment.Incursion == nil {
 		last := e.Items[len(e.Items)-1].Assessment.Time.Std().UTC()
@@ -94,7 +94,7 @@ func (s *api) aboutEvent(t *words.Words, e *inspect.ReviewEvent) string {
 	return period + " \u00b7 " + inquirypage.Place(t, s.Places, e.Item(e.Lead).Assessment.Position)
 }
 
-func (s *api) findingCounts(t *words.Words, e *inspect.ReviewEvent) (lines []string) {
+func (s *api) findingCounts(t *words.Catalogue, e *inspect.ReviewEvent) (lines []string) {
 	if e.Items[0].Assessment.Incursion != nil { // a decision signs every count, so all are shown
 		for _, it := range slices.Backward(e.Items) {
 			lines = append(lines, s.formatAssessment(t, &it.Assessment))

@@ -123,7 +123,7 @@ func (s *api) fillOutcome(p *reviewPage, b *inspect.Briefing) {
 	}
 }
 
-func (s *api) addDetections(t *words.Words, c *caseView, b *inspect.Briefing) {
+func (s *api) addDetections(t *words.Catalogue, c *caseView, b *inspect.Briefing) {
 	recordings := 0
 	for i := range b.Cited {
 		if i == maxDetections {
@@ -163,7 +163,7 @@ func (s *api) mediaLinks(incident treaty.Hash, d *casefile.CitedDetection) (out 
 
 // addChoices sets the form's choices: approve, change the finding, or decline. `found` is the present finding, or zero.
 // That finding is not offered as a change.
-func (c *caseView) addChoices(t *words.Words, approve string, found treaty.Finding) {
+func (c *caseView) addChoices(t *words.Catalogue, approve string, found treaty.Finding) {
 	c.Choices = nil
 	add := func(value, text string) { c.Choices = append(c.Choices, struct{ Value, Text string }{value, text}) }
 	add("approve", approve)
@@ -175,7 +175,7 @@ func (c *caseView) addChoices(t *words.Words, approve string, found treaty.Findi
 	add("decline", t.Text("review.decline"))
 }
 
-func (s *api) addFacts(t *words.Words, c *caseView, a *treaty.Assessment) {
+func (s *api) addFacts(t *words.Catalogue, c *caseView, a *treaty.Assessment) {
 	add := func(name, value string) { c.Facts = append(c.Facts, struct{ Name, Value string }{t.Text(name), value}) }
 	v := pending.AsVerdict(s.Net.Accord, a)
 	class := report.ClassText(t, v)
@@ -224,7 +224,7 @@ func (s *api) decisionRow(p *reviewPage, d inspect.DecidedEvent) decidedRow {
 }
 
 // formatAssessment is like formatClaim, but does not call an incursion merely inconclusive.
-func (s *api) formatAssessment(t *words.Words, a *treaty.Assessment) string {
+func (s *api) formatAssessment(t *words.Catalogue, a *treaty.Assessment) string {
 	if a.Incursion != nil {
 		return casefile.Incursion(t, a)
 	}
@@ -232,7 +232,7 @@ func (s *api) formatAssessment(t *words.Words, a *treaty.Assessment) string {
 }
 
 // formatClaim describes a finding, with the party, basis and clause of a breach.
-func (s *api) formatClaim(t *words.Words, c evidence.Claim, basis treaty.Basis) string {
+func (s *api) formatClaim(t *words.Catalogue, c evidence.Claim, basis treaty.Basis) string {
 	if c.Finding != treaty.Breach {
 		return t.Text("outcome." + c.Finding.String())
 	}
@@ -240,6 +240,6 @@ func (s *api) formatClaim(t *words.Words, c evidence.Claim, basis treaty.Basis) 
 	return t.Text("review.claim", words.Args{"finding": by, "id": c.Clause})
 }
 
-func formatTime(t *words.Words, at treaty.Time) string {
+func formatTime(t *words.Catalogue, at treaty.Time) string {
 	return t.Day(at.Std().UTC()) + at.Std().UTC().Format(" 15:04:05 UTC")
 }

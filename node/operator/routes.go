@@ -55,14 +55,14 @@ type Config struct {
 	Receivers []alert.Receiver
 
 	Filer      *filing.Filer
-	Inquiries  *inquiries.Desk
+	Inquiries  *inquiries.Service
 	Inspector  *inspect.Inspector
 	Recordings *inspect.Recordings
 	Exhibits   *exhibitstore.Store
 	Backups    *backup.Source
 	// Decide applies a review decision. It returns the signed attestation, or nil if the review was declined.
 	Decide func(context.Context, treaty.Hash, judging.Decision) (*treaty.Record, error)
-	Events *judging.EventDesk
+	Events *judging.ReviewService
 
 	Intake  *sensorio.Intake
 	Invites *invite.Book

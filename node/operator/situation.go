@@ -151,7 +151,7 @@ func blindStory(p *reviewPage, sector *cover.BlindSector) string {
 	})
 }
 
-func (s *api) whenAndWhere(t *words.Words, at treaty.Time, place treaty.Position) string {
+func (s *api) whenAndWhere(t *words.Catalogue, at treaty.Time, place treaty.Position) string {
 	return formatTime(t, at) + " \u00b7 " + inquirypage.Place(t, s.Places, place)
 }
 

@@ -76,7 +76,7 @@ const MaxExhibitChunk = 1 << 20
 // size and their proofs.
 const maxHistoryReply = 25 << 20
 
-// MaxMemory bounds the reply to MethodMemory: two votes, a wish, a record and a certificate.
+// MaxMemory bounds the reply to MethodMemory: two votes, a round change, a record and a certificate.
 const MaxMemory = 3*treaty.MaxVote + treaty.MaxRecord + treaty.MaxCertificate + 1024
 
 // MaxReply bounds a reply that carries a range of data, such as ledger entries. The server truncates the range, and the

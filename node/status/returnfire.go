@@ -41,7 +41,7 @@ type Offer struct {
 }
 
 // Offers returns the notices that answer the incursions and blind sectors of a status.
-func Offers(net *treaty.Network, nation treaty.Nation, s *Status, notices *treaty.Docket) (offers []Offer) {
+func Offers(net *treaty.Network, nation treaty.Nation, s *Status, notices *treaty.LedgerFacts) (offers []Offer) {
 	now, counts := s.Clock.Now, notices.Count(net.F+1)
 	offer := func(party treaty.Party, at treaty.Position, since treaty.Time) {
 		n := roundedNotice(party, at, since, now)

@@ -25,7 +25,7 @@ func TestReturnFireIsOffered(t *testing.T) {
 		column := treaty.Incursion{CameFrom: "B", Vehicles: 4, CountedAt: s.Clock.Now}
 		s.Incursions = treaty.Contests{net.Accord.ContestOf(column, began, at)}
 		s.BlindSectors = []cover.BlindSector{{Middle: at, Since: began, Sides: []treaty.Party{"A"}}}
-		s.ReturnFire = Offers(net, "AUT", s, &treaty.Docket{Through: s.Clock.Now, Filings: filed})
+		s.ReturnFire = Offers(net, "AUT", s, &treaty.LedgerFacts{Through: s.Clock.Now, Filings: filed})
 		c := &conditions{s: s}
 		c.incursions()
 		c.blindSectors()
@@ -111,7 +111,7 @@ func TestNoOfferForTheIntruder(t *testing.T) {
 		s := &Status{Clock: Clock{Now: now}, Incursions: c.incursions}
 		s.BlindSectors = []cover.BlindSector{{Middle: at, Since: now, Sides: []treaty.Party{"A", "B"}}}
 		got := ""
-		for _, o := range Offers(net, "AUT", s, &treaty.Docket{Through: now}) {
+		for _, o := range Offers(net, "AUT", s, &treaty.LedgerFacts{Through: now}) {
 			got += string(o.Notice.Party)
 		}
 		if got != c.want {

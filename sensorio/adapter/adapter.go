@@ -39,8 +39,8 @@ type Config struct {
 	Env []string
 	// Grace is how long the program may take to exit after its stdin is closed. The default is 5 s.
 	Grace time.Duration
-	// Cut returns the Cutter that splits the program's output into messages.
-	Cut       func(io.Reader) sensorio.Cutter
+	// Cut returns the Splitter that splits the program's output into messages.
+	Cut       func(io.Reader) sensorio.Splitter
 	MediaType string
 	Log       *slog.Logger
 }
@@ -147,7 +147,7 @@ func closeAll(files []*os.File) {
 }
 
 // read sends the messages from the program's stdout to r.pieces.
-func (r *run) read(c sensorio.Cutter) {
+func (r *run) read(c sensorio.Splitter) {
 	defer close(r.pieces)
 	for {
 		p, err := c.Next()
@@ -174,7 +174,7 @@ const (
 
 // logStderr copies the program's stderr to the node's log, with a rate limit.
 func (s *Source) logStderr(r io.Reader) {
-	cut := sensorio.NewLineCutter(r, sensorio.LineCutter{Limit: maxStderrLine})
+	cut := sensorio.NewLineSplitter(r, sensorio.LineSplitter{Limit: maxStderrLine})
 	limit := rate.NewLimiter(stderrLinesPerSecond, stderrBurst)
 	left := 0
 	for {

@@ -364,7 +364,7 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// Would catch a Cutter that never ends, or that uses more memory than the input's size.
+// Would catch a Splitter that never ends, or that uses more memory than the input's size.
 func FuzzCut(f *testing.F) {
 	f.Add([]byte{48, 0, 6, 0x80, 1, 2, 34, 0, 6, 0x80, 3, 4})
 	f.Add([]byte{48, 0xff, 0xff, 0})

@@ -43,7 +43,7 @@ func isFinal(head []byte) bool {
 }
 
 // nextFinalRecord returns the data blocks in the next record of a file in EUROCONTROL's FINAL recording format.
-func (c *cutter) nextFinalRecord() (sensorio.Piece, error) {
+func (c *splitter) nextFinalRecord() (sensorio.Piece, error) {
 	head, err := c.r.Peek(finalHead)
 	if errors.Is(err, io.EOF) && len(head) == 0 {
 		return sensorio.Piece{}, io.EOF

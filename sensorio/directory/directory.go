@@ -43,8 +43,8 @@ type Config struct {
 	MoveTo string
 	// Memory is the path of the journal of processed files and messages. Its folder must exist.
 	Memory string
-	// Cut returns the Cutter for a file. The reader that it gets has a Name method, which returns the file's path.
-	Cut       func(io.Reader) sensorio.Cutter
+	// Cut returns the Splitter for a file. The reader that it gets has a Name method, which returns the file's path.
+	Cut       func(io.Reader) sensorio.Splitter
 	MediaType string
 	Log       *slog.Logger
 }
@@ -80,7 +80,7 @@ type reading struct {
 	name            string
 	state           fileState
 	file            *os.File
-	cut             sensorio.Cutter
+	cut             sensorio.Splitter
 	waiting         int // messages without an acknowledgement
 	taken           int
 	known           int // messages skipped because the journal has them
@@ -201,7 +201,7 @@ func (s *Source) markUnreadable(r *reading, why error) {
 	r.incomplete = true
 }
 
-// noMore is an empty Cutter. It replaces the cutter of an unreadable file.
+// noMore is an empty Splitter. It replaces the splitter of an unreadable file.
 type noMore struct{}
 
 func (noMore) Next() (sensorio.Piece, error) { return sensorio.Piece{}, io.EOF }

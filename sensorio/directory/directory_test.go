@@ -223,7 +223,7 @@ func TestBadFile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
 		f := newFolder(t, func(c *Config) {
-			c.Cut = func(r io.Reader) sensorio.Cutter { return sensorio.NewWholeCutter(r) }
+			c.Cut = func(r io.Reader) sensorio.Splitter { return sensorio.NewWholeSplitter(r) }
 			c.Log = slog.New(slog.NewTextHandler(&log, nil))
 		})
 		f.write("big", strings.Repeat("x", rawlog.MaxRaw+1))

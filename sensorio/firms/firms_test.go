@@ -130,7 +130,7 @@ func TestBadRows(t *testing.T) {
 	}
 }
 
-// Would catch a row that was cut off by the cutter's bound and is read as if it were whole.
+// Would catch a row that was cut off by the splitter's bound and is read as if it were whole.
 func TestLongRow(t *testing.T) {
 	const head = "x,latitude,longitude,bright_ti4,scan,track,acq_date,acq_time,satellite,confidence,frp\n"
 	row := ",48,37,300,0.4,0.4,2025-09-20,112,N20,n,1234"

@@ -27,7 +27,7 @@ var pageTemplate = sync.OnceValue(func() *template.Template { return template.Mu
 
 // page is the form in one language, with the answer to a report if one was sent.
 type page struct {
-	*words.Words
+	*words.Catalogue
 	answer
 	Nonce, Token string
 	// Invited is the observer's name if the page was opened through an invited observer's personal URL. If it is empty,
@@ -49,10 +49,10 @@ func newPage(r *http.Request, source *sensorio.PushInput, invited string) *page 
 	if d, ok := source.Decoder().(invitedDecoder); ok {
 		reports = d.reports
 	}
-	return &page{Words: languageOf(r), Invited: invited, Exercise: reports.Mode != treaty.ModeReal, Cell: map[string]string{}}
+	return &page{Catalogue: languageOf(r), Invited: invited, Exercise: reports.Mode != treaty.ModeReal, Cell: map[string]string{}}
 }
 
-func languageOf(r *http.Request) *words.Words {
+func languageOf(r *http.Request) *words.Catalogue {
 	return words.For(cmp.Or(r.URL.Query().Get("lang"), r.Header.Get("Accept-Language")))
 }
 

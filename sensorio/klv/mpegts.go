@@ -20,7 +20,7 @@ func isTransport(head []byte) bool {
 // A demuxer extracts the first stream of key-length-value (KLV) metadata from an MPEG transport stream (ISO/IEC
 // 13818-1). MISB ST 1402 allows two forms: private data with the format identifier "KLVA", and synchronous metadata.
 //
-// The output may include MPEG headers between the metadata sets, which the cutter skips. The CRCs of the stream's
+// The output may include MPEG headers between the metadata sets, which the splitter skips. The CRCs of the stream's
 // tables are not checked, because each set has its own checksum.
 type demuxer struct {
 	r *bufio.Reader

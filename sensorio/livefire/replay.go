@@ -111,9 +111,9 @@ func (r *Recording) Detections(p Plan) ([][]treaty.Detection, error) {
 	return out, nil
 }
 
-// CutFolder loads the recording in a folder, and returns a Cutter over the messages of all its sensors in order of
+// CutFolder loads the recording in a folder, and returns a Splitter over the messages of all its sensors in order of
 // time. The replay starts at the recording's own date, with the shooter at the given position.
-func CutFolder(folder string, at treaty.Position) (sensorio.Cutter, error) {
+func CutFolder(folder string, at treaty.Position) (sensorio.Splitter, error) {
 	rec, err := Load(folder)
 	if err != nil {
 		return nil, err
@@ -132,13 +132,13 @@ func CutFolder(folder string, at treaty.Position) (sensorio.Cutter, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &folderCutter{ms: ms}, nil
+	return &folderSplitter{ms: ms}, nil
 }
 
-type folderCutter struct{ ms []message }
+type folderSplitter struct{ ms []message }
 
 // Next returns the next message.
-func (c *folderCutter) Next() (sensorio.Piece, error) {
+func (c *folderSplitter) Next() (sensorio.Piece, error) {
 	if len(c.ms) == 0 {
 		return sensorio.Piece{}, io.EOF
 	}

@@ -130,8 +130,8 @@ func (m *Message) validFrom(received treaty.Time) (at treaty.Time) {
 	return at
 }
 
-// A cutter splits a text into messages.
-type cutter struct {
+// A splitter splits a text into messages.
+type splitter struct {
 	r    *bufio.Reader
 	line int
 	read int64
@@ -139,15 +139,15 @@ type cutter struct {
 	end  error
 }
 
-// Cut returns a Cutter that splits a file or a feed into messages. A message begins at a line that starts with METCM,
+// Cut returns a Splitter that splits a file or a feed into messages. A message begins at a line that starts with METCM,
 // and ends at an empty line, the next message or the end of the input. A live feed should send the empty line, or each
 // message is delayed until the next one begins.
-func Cut(r io.Reader) sensorio.Cutter {
-	return &cutter{r: bufio.NewReaderSize(textio.NewReader(r), maxText)}
+func Cut(r io.Reader) sensorio.Splitter {
+	return &splitter{r: bufio.NewReaderSize(textio.NewReader(r), maxText)}
 }
 
 // Next returns the next message. An overlong message is truncated to maxText+1 bytes, so that Parse rejects it.
-func (c *cutter) Next() (sensorio.Piece, error) {
+func (c *splitter) Next() (sensorio.Piece, error) {
 	p := sensorio.Piece{Line: c.line, Bytes: c.next}
 	c.next = nil
 	for c.end == nil {

@@ -168,32 +168,32 @@ func numberRows(all []entry) []entry {
 	return all
 }
 
-// cutter splits a text table into messages, each of which is the header and one row.
-type cutter struct {
+// splitter splits a text table into messages, each of which is the header and one row.
+type splitter struct {
 	table   *textio.Table
 	rows    rowCounter
 	columns []string
 	err     error // set if the file has an unsupported format
 }
 
-// Cut returns a Cutter that splits a text table into messages, each of which is the header and one row. A workbook or a
-// GeoJSON file is not split, and becomes one message.
-func Cut(r io.Reader) sensorio.Cutter {
+// Cut returns a Splitter that splits a text table into messages, each of which is the header and one row. A workbook or
+// a GeoJSON file is not split, and becomes one message.
+func Cut(r io.Reader) sensorio.Splitter {
 	br := bufio.NewReader(r)
 	_, _ = br.Peek(64) // a read error recurs at the next read
 	head, _ := br.Peek(br.Buffered())
 	if err := textio.Foreign(head); err != nil {
-		return &cutter{err: err}
+		return &splitter{err: err}
 	}
 	if bytes.HasPrefix(head, zipMagic) || isJSON(textio.Convert(head)) {
-		return sensorio.NewWholeCutter(br)
+		return sensorio.NewWholeSplitter(br)
 	}
-	return &cutter{table: textio.NewTable(br, textio.Table{Limit: maxLine, Header: known})}
+	return &splitter{table: textio.NewTable(br, textio.Table{Limit: maxLine, Header: known})}
 }
 
 // Next returns the next row with its header. If a first column headed "No." holds row numbers, Next renames it to
 // "row". The decoder sees only one row at a time, and so could not tell a row number from a count of events.
-func (c *cutter) Next() (sensorio.Piece, error) {
+func (c *splitter) Next() (sensorio.Piece, error) {
 	if c.err != nil {
 		return sensorio.Piece{}, c.err
 	}

@@ -25,9 +25,9 @@ const (
 	maxReceptions = 16
 )
 
-// Cut returns a Cutter that yields one message for each line of a recording.
-func Cut(r io.Reader) sensorio.Cutter {
-	return sensorio.NewLineCutter(r, sensorio.LineCutter{Limit: maxLine})
+// Cut returns a Splitter that yields one message for each line of a recording.
+func Cut(r io.Reader) sensorio.Splitter {
+	return sensorio.NewLineSplitter(r, sensorio.LineSplitter{Limit: maxLine})
 }
 
 // A reception holds the messages that one receiver got from one transmitter at one time.

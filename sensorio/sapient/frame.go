@@ -42,28 +42,28 @@ func ReadFrame(r io.Reader) ([]byte, error) {
 }
 
 const (
-	// maxTrackedNodes bounds the sensors for which a cutter remembers the declared mode, latency, map zone and
+	// maxTrackedNodes bounds the sensors for which a splitter remembers the declared mode, latency, map zone and
 	// position. A full table is cleared, and refills as the sensors declare these facts again.
 	maxTrackedNodes = 1024
 	// maxMalformed is the number of consecutive malformed messages after which a file is rejected as another format.
 	maxMalformed = 1000
 )
 
-// A cutter splits a capture of a SAPIENT connection into messages.
-type cutter struct {
+// A splitter splits a capture of a SAPIENT connection into messages.
+type splitter struct {
 	r         io.Reader
 	read      int64
 	malformed int
 	said      map[string]*Said
 }
 
-// Cut returns a Cutter that splits the captured bytes of one connection into messages. An invalid length ends the
+// Cut returns a Splitter that splits the captured bytes of one connection into messages. An invalid length ends the
 // input, because the next message cannot be located.
-func Cut(r io.Reader) sensorio.Cutter { return &cutter{r: r, said: map[string]*Said{}} }
+func Cut(r io.Reader) sensorio.Splitter { return &splitter{r: r, said: map[string]*Said{}} }
 
 // Next returns the next message. The parameters of its media type hold the facts that its sensor has declared so far,
 // such as the mode and the position.
-func (c *cutter) Next() (sensorio.Piece, error) {
+func (c *splitter) Next() (sensorio.Piece, error) {
 	b, err := ReadFrame(c.r)
 	if err != nil {
 		return sensorio.Piece{}, err

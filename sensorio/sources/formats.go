@@ -59,19 +59,19 @@ func (CBOR) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	return []treaty.Detection{d}, nil
 }
 
-// cborCutter cuts a stream of frames, each a 4-byte big-endian length followed by one message.
-type cborCutter struct {
+// cborSplitter cuts a stream of frames, each a 4-byte big-endian length followed by one message.
+type cborSplitter struct {
 	r    io.Reader
 	most uint32 // maximum size of a message, in bytes
 	read int64
 }
 
-// CutCBOR returns a Cutter for length-prefixed CBOR detections. A length over treaty.MaxDetection ends the stream,
+// CutCBOR returns a Splitter for length-prefixed CBOR detections. A length over treaty.MaxDetection ends the stream,
 // because the next frame cannot be found.
-func CutCBOR(r io.Reader) sensorio.Cutter { return &cborCutter{r: r, most: treaty.MaxDetection} }
+func CutCBOR(r io.Reader) sensorio.Splitter { return &cborSplitter{r: r, most: treaty.MaxDetection} }
 
 // Next returns the next frame.
-func (c *cborCutter) Next() (sensorio.Piece, error) {
+func (c *cborSplitter) Next() (sensorio.Piece, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(c.r, head[:]); err != nil {
 		if errors.Is(err, io.ErrUnexpectedEOF) {
@@ -119,6 +119,6 @@ func newLivefire(o Options, _ Params) (OpenFormat, error) {
 	}
 	return OpenFormat{
 		Decoder: livefire.Decoder{}, MediaType: livefire.MediaType,
-		Folder: func(path string) (sensorio.Cutter, error) { return livefire.CutFolder(path, at) },
+		Folder: func(path string) (sensorio.Splitter, error) { return livefire.CutFolder(path, at) },
 	}, nil
 }

@@ -53,7 +53,7 @@ type Format struct {
 	Placed []string
 	// Options returns the default options. It is nil if the format has none.
 	Options func() Options
-	// New sets up the format's decoder and cutter. It may read files that the options name, but starts nothing.
+	// New sets up the format's decoder and splitter. It may read files that the options name, but starts nothing.
 	New func(Options, Params) (OpenFormat, error)
 }
 
@@ -100,17 +100,17 @@ func (p *Params) reach(id treaty.SensorID) int64 {
 type OpenFormat struct {
 	Decoder   sensorio.Decoder
 	MediaType string
-	// Cut returns a Cutter for a file, a pipe or a program's output. The reader for a file has a Name method, like an
+	// Cut returns a Splitter for a file, a pipe or a program's output. The reader for a file has a Name method, like an
 	// *os.File.
-	Cut func(io.Reader) sensorio.Cutter
+	Cut func(io.Reader) sensorio.Splitter
 	// Wrap, if not nil, wraps the transport to make each message self-contained, for formats whose messages depend on
 	// earlier ones.
 	Wrap func(sensorio.Source) (sensorio.Source, error)
 	// Stations are the sensors that the format's options list. If the transport loses messages or its connection, the
 	// node reports the input of these sensors as lost.
 	Stations []sensorio.Station
-	// Folder returns a Cutter for a recording that is a folder.
-	Folder func(path string) (sensorio.Cutter, error)
+	// Folder returns a Splitter for a recording that is a folder.
+	Folder func(path string) (sensorio.Splitter, error)
 
 	airborne bool // all sensors are on aircraft, so their positions are not checked for jumps
 	// `surveyed` holds the configured positions of sensors whose messages also state a position. The intake checks each

@@ -49,6 +49,6 @@ func newSigned(o Options, p Params) (OpenFormat, error) {
 	}
 	return OpenFormat{
 		Decoder: d, MediaType: signed.MediaType,
-		Cut: func(r io.Reader) sensorio.Cutter { return &cborCutter{r: r, most: signed.MaxMessage} },
+		Cut: func(r io.Reader) sensorio.Splitter { return &cborSplitter{r: r, most: signed.MaxMessage} },
 	}, errors.Join(errs...)
 }

@@ -150,7 +150,7 @@ func (o *soundOptions) reading(raw *wav.Format, p Params) (OpenFormat, error) {
 	return OpenFormat{
 		Stations: stations,
 		Decoder:  wav.Decoder{}, MediaType: wav.MediaType,
-		Cut: func(r io.Reader) sensorio.Cutter {
+		Cut: func(r io.Reader) sensorio.Splitter {
 			cfg := cfg
 			if o.Start == arrival {
 				cfg.Now = func() treaty.Time { return treaty.TimeOf(time.Now()) }
@@ -169,7 +169,7 @@ func (o *soundOptions) reading(raw *wav.Format, p Params) (OpenFormat, error) {
 	}, nil
 }
 
-// unreadable is a Cutter that always fails with err.
+// unreadable is a Splitter that always fails with err.
 type unreadable struct{ err error }
 
 func (u unreadable) Next() (sensorio.Piece, error) { return sensorio.Piece{}, u.err }

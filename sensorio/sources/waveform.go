@@ -36,7 +36,7 @@ func newWaveform(o Options, p Params) (OpenFormat, error) {
 	if p.File {
 		return OpenFormat{
 			Decoder: waveform.Decoder{}, MediaType: waveform.MediaType,
-			Cut: func(r io.Reader) sensorio.Cutter {
+			Cut: func(r io.Reader) sensorio.Splitter {
 				c, err := waveform.Cut(r, cfg)
 				if err != nil {
 					return unreadable{err}

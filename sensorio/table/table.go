@@ -48,7 +48,7 @@ const (
 func (k *Kind) MediaType() string { return "text/csv; profile=" + k.Name }
 
 // Cut cuts a table into rows: every message is the header and one row, so that one bad row is one dead letter.
-func (k *Kind) Cut(r io.Reader) sensorio.Cutter { return sensorio.NewTableCutter(r, k.settings()) }
+func (k *Kind) Cut(r io.Reader) sensorio.Splitter { return sensorio.NewTableSplitter(r, k.settings()) }
 
 // Sniff reports whether a file that begins with head is of this kind. There may be a title above the header.
 func (k *Kind) Sniff(head []byte) bool {

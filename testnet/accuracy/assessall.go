@@ -8,11 +8,11 @@ import (
 // assessAll judges a short scene at once, without a replay. It returns the assessments of the first search, and the
 // breaches that the second adds. `observe`, unless nil, sees each assessment that the second search makes.
 func assessAll(
-	j *attribution.Judge, ev []attribution.Evidence, observe func(*attribution.Event, *treaty.Docket, *treaty.Assessment),
+	j *attribution.Judge, ev []attribution.Evidence, observe func(*attribution.Event, *treaty.LedgerFacts, *treaty.Assessment),
 ) (all []treaty.Assessment) {
-	p, docket := j.Prepare(ev), new(treaty.Docket)
+	p, facts := j.Prepare(ev), new(treaty.LedgerFacts)
 	c := attribution.Context{Events: p.Associate(), Memo: new(attribution.Memo)}
-	second := attribution.SecondSearch{Docket: docket, Observe: observe}
+	second := attribution.SecondSearch{Facts: facts, Observe: observe}
 	for i, e := range ev {
 		if t := e.Detection.Time.Value; i == 0 {
 			second.From, second.Until = t, t
@@ -21,13 +21,13 @@ func assessAll(
 		}
 	}
 	for _, e := range c.Events {
-		a, _ := p.Examine(e, docket, c)
+		a, _ := p.Examine(e, facts, c)
 		if all, second.From = append(all, a), min(second.From, e.Time); a.Finding == treaty.Breach {
 			second.Breaches = append(second.Breaches, &a)
 		}
 	}
 	for _, e := range p.SearchAgain(second, c) {
-		a, _ := p.Examine(e, docket, c)
+		a, _ := p.Examine(e, facts, c)
 		all = append(all, a)
 	}
 	return all

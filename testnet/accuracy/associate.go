@@ -71,7 +71,7 @@ func nightOf(s *feed.Scenario, nations int) (*night, error) {
 
 // verdicts returns one honest node's findings on the evidence of this simulated run.
 func (n *night) verdicts() []feed.Judged {
-	verdicts, _ := trial.Verdicts(n.net, n.judge, n.ev, new(treaty.Docket))
+	verdicts, _ := trial.Verdicts(n.net, n.judge, n.ev, new(treaty.LedgerFacts))
 	return verdicts
 }
 

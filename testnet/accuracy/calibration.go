@@ -52,7 +52,7 @@ func control(ctx context.Context, r *run) ([]Row, error) {
 			if origin == nil {
 				origin = &feed.Event{}
 			}
-			got := prepared.Assess(es[i], new(treaty.Docket))
+			got := prepared.Assess(es[i], new(treaty.LedgerFacts))
 			events++
 			of[got.Finding]++
 			if got.Finding == treaty.Breach && got.Party != origin.Party {

@@ -84,7 +84,7 @@ func (n *night) solve(ctx context.Context, most int, progress func(done, of int)
 		if ctx.Err() != nil {
 			return s, ctx.Err()
 		}
-		prepared.Assess(e, new(treaty.Docket))
+		prepared.Assess(e, new(treaty.LedgerFacts))
 	}
 	s.Assess = (cpuTime() - begin) / time.Duration(max(1, len(es)))
 	progress(3, 3)

@@ -95,7 +95,7 @@ func TestImpactOfDenseFireIsNoLanding(t *testing.T) {
 		"one more beside it":         {[]attribution.Event{demolition, dense, stray}, false},
 		"an impact that is isolated": {[]attribution.Event{demolition, stray}, true},
 	} {
-		a, _ := p.Examine(demolition, new(treaty.Docket), attribution.Context{Events: c.found})
+		a, _ := p.Examine(demolition, new(treaty.LedgerFacts), attribution.Context{Events: c.found})
 		if (a.Finding == treaty.Breach) != c.breach {
 			t.Errorf("%s: the demolition is %s %v", name, a.Finding, a.Reasons)
 		}

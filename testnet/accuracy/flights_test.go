@@ -18,14 +18,14 @@ import (
 // story returns a short description of each of a night's verdicts.
 func story(n *night) string {
 	var lines []string
-	p, docket := n.judge.Prepare(n.ev), treaty.Docket{}
+	p, facts := n.judge.Prepare(n.ev), treaty.LedgerFacts{}
 	for i, e := range p.Associate() {
-		a := p.Assess(e, &docket)
+		a := p.Assess(e, &facts)
 		if a.Class == treaty.ClassImpact && a.Flight == nil {
 			continue
 		}
 		v := &treaty.Verdict{Outcome: a.Finding, Party: a.Party, Time: a.Time, Position: a.Position, Flight: a.Flight}
-		docket.Passages = docket.Passages.With(treaty.HashOf([]byte{byte(i)}), v)
+		facts.Passages = facts.Passages.With(treaty.HashOf([]byte{byte(i)}), v)
 		words := []string{a.Finding.String(), string(a.Party)}
 		if basis := n.judge.Basis(&a); basis != treaty.BasisMeasured {
 			words = append(words, basis.String())

@@ -73,7 +73,7 @@ func (g groundAccord) play(ctx context.Context, family battle.Family, s battle.G
 		}
 		return r
 	}
-	var docket treaty.Docket
+	var facts treaty.LedgerFacts
 	for now, contests := range trial.Contests(g.net, s.Evidence) {
 		for _, c := range contests {
 			if c.Invaded == "B" && !r.reported {
@@ -81,13 +81,13 @@ func (g groundAccord) play(ctx context.Context, family battle.Family, s battle.G
 			}
 			r.major = r.major || c.Invaded == "B" && c.Incursion.Major
 		}
-		docket.Contested = contests
+		facts.Contested = contests
 	}
 	switch family {
 	case battle.Staged:
-		r.shields, r.shieldsStill = shieldsGun(docket.Contested, s), shieldsGun(g.cleared(docket.Contested), s)
+		r.shields, r.shieldsStill = shieldsGun(facts.Contested, s), shieldsGun(g.cleared(facts.Contested), s)
 	case battle.Column, battle.OnFoot, battle.Unseen, battle.Ordinary, battle.Harmless:
-		g.search(ctx, &r, s, docket.Contested, family == battle.Harmless)
+		g.search(ctx, &r, s, facts.Contested, family == battle.Harmless)
 	}
 	return r
 }
@@ -120,8 +120,8 @@ func (g groundAccord) search(
 	ctx context.Context, r *groundResult, s battle.GroundScene, contests treaty.Contests, harmless bool,
 ) {
 	var wrongAt treaty.Time
-	accusations := func(ev []attribution.Evidence, docket treaty.Docket) (wrong, own string) {
-		verdicts, _ := trial.Verdicts(g.net, g.judge.WithCancel(ctx), ev, &docket)
+	accusations := func(ev []attribution.Evidence, facts treaty.LedgerFacts) (wrong, own string) {
+		verdicts, _ := trial.Verdicts(g.net, g.judge.WithCancel(ctx), ev, &facts)
 		for _, v := range slices.Backward(verdicts) {
 			if v.Outcome != treaty.Breach || v.Party != "B" && !harmless {
 				continue
@@ -139,19 +139,19 @@ func (g groundAccord) search(
 	exposed := slices.DeleteFunc(slices.Clone(s.Acts), func(a battle.Act) bool {
 		return !harmless && (a.AtHome || shielded(contests, a))
 	})
-	r.accused, r.named = accusations(excerpts(exposed, s.Evidence), treaty.Docket{Contested: contests})
+	r.accused, r.named = accusations(excerpts(exposed, s.Evidence), treaty.LedgerFacts{Contested: contests})
 	isTank := func(a battle.Act) bool { return a.Class == treaty.ClassTank }
 	// No intruder comes near a gun, so no sighting can clear it.
 	suspect := r.accused != "" || r.named != "" && !strings.HasPrefix(r.named, battle.Gun) ||
 		g.net.Accord.Forbids(treaty.ActPresence) && slices.ContainsFunc(exposed, isTank)
 	if suspect || r.checked {
 		named := r.named
-		r.accused, r.named = accusations(s.Evidence, treaty.Docket{}) // the replay counts for itself
+		r.accused, r.named = accusations(s.Evidence, treaty.LedgerFacts{}) // the replay counts for itself
 		r.overlooked = !suspect && (r.accused != "" || named == "" && r.named != "")
 	}
 	r.despiteNotice = r.accused
 	if notice := returnFire(s); r.accused != "" && !harmless && wrongAt > notice.Since {
-		r.despiteNotice, _ = accusations(s.Evidence, treaty.Docket{Carried: []treaty.CountedNotice{notice}})
+		r.despiteNotice, _ = accusations(s.Evidence, treaty.LedgerFacts{Carried: []treaty.CountedNotice{notice}})
 	}
 }
 

@@ -87,7 +87,7 @@ func namedIn(t *feed.Table) (ids []string) {
 func (p *pairedScene) excusedBy(told []attribution.Evidence) []string {
 	var excused []feed.Judged
 	honest := p.judge.Prepare(p.honest)
-	assessAll(p.judge, slices.Concat(p.honest, told), func(e *attribution.Event, d *treaty.Docket, a *treaty.Assessment) {
+	assessAll(p.judge, slices.Concat(p.honest, told), func(e *attribution.Event, d *treaty.LedgerFacts, a *treaty.Assessment) {
 		if e.Absence == nil || a.Finding == treaty.Breach || !slices.Equal(e.Absence.Nations, p.net.Nations()[:len(p.liars)]) {
 			return
 		}

@@ -30,7 +30,7 @@ func TestOpeningBarrage(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			verdicts, dropped := trial.Verdicts(n.net, n.judge, n.ev, new(treaty.Docket))
+			verdicts, dropped := trial.Verdicts(n.net, n.judge, n.ev, new(treaty.LedgerFacts))
 			got := countNight(feed.Score(n.truth, verdicts), s)
 			guns := &got.kinds[gunKind]
 			if float64(100*guns.Named) < c.aim*float64(guns.All()) || len(got.wrong) > 0 || len(dropped) > 0 {

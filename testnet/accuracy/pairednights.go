@@ -34,7 +34,7 @@ func playNights(ctx context.Context, r *run, n int, draw func(seed uint64) (*fee
 				return err
 			}
 			judge := played.judge.WithCancel(ctx)
-			verdicts, dropped := trial.Verdicts(played.net, judge, played.ev, new(treaty.Docket))
+			verdicts, dropped := trial.Verdicts(played.net, judge, played.ev, new(treaty.LedgerFacts))
 			if err := ctx.Err(); err != nil {
 				return err
 			}

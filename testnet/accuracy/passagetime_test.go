@@ -42,11 +42,11 @@ func TestMissileAtTheEdgeOfANotice(t *testing.T) {
 		notice := treaty.Notice{
 			Kind: treaty.ExceptExercise, Party: c.party, From: at.Add(c.from), Until: at.Add(c.until),
 		}
-		docket := &treaty.Docket{Through: at.Add(hour)}
+		facts := &treaty.LedgerFacts{Through: at.Add(hour)}
 		for _, k := range n.net.Nations() {
-			docket.Filings = append(docket.Filings, treaty.Filing{Nation: k, At: at.Add(-2 * hour), Notice: notice})
+			facts.Filings = append(facts.Filings, treaty.Filing{Nation: k, At: at.Add(-2 * hour), Notice: notice})
 		}
-		if a := judge.AssessWith(n.ev, events[0], docket); a.Finding != c.want {
+		if a := judge.AssessWith(n.ev, events[0], facts); a.Finding != c.want {
 			t.Errorf("%s trains from %s to %s: %s %v, want %s", c.party, c.from, c.until, a.Finding, a.Reasons, c.want)
 		}
 	}

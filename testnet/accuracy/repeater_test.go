@@ -52,7 +52,7 @@ func TestRepeatedStraySoundsSuppressNothing(t *testing.T) {
 		}
 		events, breaches := judge.Associate(evidence), 0
 		for _, e := range events {
-			if judge.AssessWith(evidence, e, &treaty.Docket{Through: e.Time.Add(time.Hour)}).Finding == treaty.Breach {
+			if judge.AssessWith(evidence, e, &treaty.LedgerFacts{Through: e.Time.Add(time.Hour)}).Finding == treaty.Breach {
 				breaches++
 			}
 		}

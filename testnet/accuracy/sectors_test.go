@@ -57,7 +57,7 @@ func TestOutsidersAreConvincing(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got trial.Count
-	verdicts, _ := trial.Verdicts(net, judge, claimed, new(treaty.Docket))
+	verdicts, _ := trial.Verdicts(net, judge, claimed, new(treaty.LedgerFacts))
 	for _, row := range feed.Score(n.invented, verdicts).Rows {
 		got.Take(row)
 	}

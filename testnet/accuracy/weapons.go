@@ -98,7 +98,7 @@ func (t *findings) addNight(ctx context.Context, n *night) error {
 		if origin == nil {
 			origin = &feed.Event{}
 		}
-		got := prepared.Assess(es[k], new(treaty.Docket))
+		got := prepared.Assess(es[k], new(treaty.LedgerFacts))
 		switch breach := got.Finding == treaty.Breach; {
 		case breach && got.Party != origin.Party:
 			t.blamed++

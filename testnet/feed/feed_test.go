@@ -15,7 +15,7 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-func play(t *testing.T, s *Scenario, n int) *Night {
+func play(t *testing.T, s *Scenario, n int) *Run {
 	t.Helper()
 	night, err := s.Play(treatytest.Names[:n])
 	if err != nil {
@@ -81,7 +81,7 @@ func TestFeed(t *testing.T) {
 	}
 }
 
-func checkFeed(t *testing.T, night *Night, n int) {
+func checkFeed(t *testing.T, night *Run, n int) {
 	t.Helper()
 	if len(night.Feed) != n {
 		t.Fatalf("%d nations in the feed, want %d", len(night.Feed), n)

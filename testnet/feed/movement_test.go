@@ -188,9 +188,9 @@ func TestMovementAccord(t *testing.T) {
 			Act: c.act, Time: treaty.TimeOf(s.Start), Owner: [2]treaty.PPB{0, treaty.Whole},
 			Places:  []treaty.Spot{spot},
 			Weapons: []treaty.Hypothesis{{Class: c.class, Odds: treaty.Whole}},
-		}, &treaty.Docket{})
+		}, &treaty.LedgerFacts{})
 		for _, ch := range charges {
-			if hit := ch.Silent == 0 && ch.Class == treaty.Whole && ch.Place[1] == treaty.Whole; hit != (ch.Clause.ID == c.want) {
+			if hit := ch.Inapplicable == 0 && ch.Class == treaty.Whole && ch.Place[1] == treaty.Whole; hit != (ch.Clause.ID == c.want) {
 				t.Errorf("%s of a %s: clause %s holds: %v", c.act, c.class, ch.Clause.ID, hit)
 			}
 		}

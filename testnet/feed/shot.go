@@ -51,7 +51,7 @@ type Drone struct {
 // PlayShot simulates a short period in which the given sensors report one shot, ten seconds after the start. The
 // scenario supplies seed, start, weather, noise, tree belts and the share of drifting clocks; its line and events are
 // not used. The ground is level with the shot. Appending sensors to the lists does not change the others' reports.
-func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar) *Night {
+func (s *Scenario) PlayShot(shot Shot, microphones []Microphone, radars ...Radar) *Run {
 	short := *s
 	short.Duration, short.Faults = time.Minute, nil
 	origin := shot.At

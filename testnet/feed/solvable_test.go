@@ -16,7 +16,7 @@ type arrivalOf struct {
 }
 
 // near returns each sensor's arrival that is closest in time to the straight-ray prediction for e.
-func near(night *Night, e Event, c float64) []arrivalOf {
+func near(night *Run, e Event, c float64) []arrivalOf {
 	best := map[treaty.SensorID]arrivalOf{}
 	gap := map[treaty.SensorID]float64{}
 	for _, feed := range night.Feed {

@@ -66,7 +66,7 @@ func (w *World) unpreventable(i int, v, breach *view.Verdict) bool {
 		}
 	}
 	crossed := proposal.Time <= decidedAt.Add(crossingTime) &&
-		(proposal.Index > records[0].Index || v.Standing == breach.ID)
+		(proposal.Index > records[0].Index || v.YieldsTo == breach.ID)
 	return w.isHostile(proposal.Nation) || crossed || proposal.Incident.Amends == breach.Verdict.Incident
 }
 

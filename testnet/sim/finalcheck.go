@@ -111,7 +111,7 @@ func (w *World) Verdicts(i int) []view.Verdict {
 // standing returns the verdicts that currently stand in nation i's ledger.
 func (w *World) standing(i int) (js []feed.Judged) {
 	for _, v := range w.Verdicts(i) {
-		if !v.IsSuperseded() && v.Standing.IsZero() { // the same rule as in testnet.Standing
+		if !v.IsSuperseded() && v.YieldsTo.IsZero() { // the same rule as in testnet.Standing
 			js = append(js, feed.JudgedOf(v.ID.Short(), v.Verdict, 0))
 		}
 	}

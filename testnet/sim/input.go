@@ -124,7 +124,7 @@ func (w *World) Junk(d time.Duration) (stop func()) {
 
 // Play starts the scenario one second from now. Each nation's sensors post to its node's operator listener, and retry
 // every second until the node has stored their reports. The nations whose indexes are in `mute` have no sensors.
-func (w *World) Play(mute ...int) *feed.Night {
+func (w *World) Play(mute ...int) *feed.Run {
 	w.t.Helper()
 	return w.playAs(nil, nil, mute...)
 }
@@ -132,10 +132,10 @@ func (w *World) Play(mute ...int) *feed.Night {
 // playAs is like Play, with a modified scenario. `truth` modifies the real events. `lie` modifies the scenario that the
 // sensors of all hostile nations report, consistently and on time. Either function may be nil. If `lie` is nil, the
 // hostile nations report the real events.
-func (w *World) playAs(truth, lie func(*feed.Scenario), mute ...int) *feed.Night {
+func (w *World) playAs(truth, lie func(*feed.Scenario), mute ...int) *feed.Run {
 	w.t.Helper()
 	start := time.Now().Add(time.Second)
-	play := func(change func(*feed.Scenario)) *feed.Night {
+	play := func(change func(*feed.Scenario)) *feed.Run {
 		s := *w.Scenario
 		s.Start = start
 		if change != nil {

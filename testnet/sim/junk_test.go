@@ -31,7 +31,7 @@ func (m misled) Search([]attribution.Event, treaty.Time) ([]attribution.Event, a
 	return m.Prepared.Search(nil, 0)
 }
 
-func (m misled) Examine(e attribution.Event, d *treaty.Docket, c attribution.Context) (treaty.Assessment, bool) {
+func (m misled) Examine(e attribution.Event, d *treaty.LedgerFacts, c attribution.Context) (treaty.Assessment, bool) {
 	a, awaitsLanding := m.Prepared.Examine(e, d, c)
 	if a.Finding == treaty.Breach && m.mislead != nil {
 		m.mislead(&a)

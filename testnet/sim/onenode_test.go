@@ -244,7 +244,7 @@ func (u *usageLog) standing(w *World) (js []feed.Judged) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for _, v := range verdicts {
-		if v.SupersededBy.IsZero() && v.Standing.IsZero() {
+		if v.SupersededBy.IsZero() && v.YieldsTo.IsZero() {
 			i, _ := slices.BinarySearch(u.finalSize, v.Index+1)
 			js = append(js, feed.JudgedOf(v.ID.Short(), v.Verdict, u.at[min(i, len(u.at)-1)]))
 		}

@@ -22,7 +22,7 @@ import (
 
 // playAndReplay plays a scenario to a network. It returns the simulated night and two scores: one of the first node's
 // ledger, and one of the offline search that truceline evaluate measures.
-func playAndReplay(w *World, s *feed.Scenario) (night *feed.Night, ledger, replay *feed.Table) {
+func playAndReplay(w *World, s *feed.Scenario) (night *feed.Run, ledger, replay *feed.Table) {
 	s.Start = time.Now().Add(time.Second)
 	night = must(s.Play(w.Net.Nations()))
 	for _, seat := range w.seats {
@@ -37,7 +37,7 @@ func playAndReplay(w *World, s *feed.Scenario) (night *feed.Night, ledger, repla
 	judge := must(attribution.New(attribution.Config{Net: w.Net}))
 	// The nodes thin the radars' tracks before sealing. Unthinned plots would exceed the nations' shares in the search.
 	thinned := must(s.PlayThinned(w.Net.Nations()))
-	verdicts, _ := trial.Verdicts(w.Net, judge, trial.Evidence(w.Net, thinned), new(treaty.Docket))
+	verdicts, _ := trial.Verdicts(w.Net, judge, trial.Evidence(w.Net, thinned), new(treaty.LedgerFacts))
 	return night, feed.Score(night.Truth, w.standing(0)), feed.Score(night.Truth, verdicts)
 }
 

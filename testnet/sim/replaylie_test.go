@@ -48,7 +48,7 @@ events:
 		w.Settle(3 * time.Minute)
 
 		judge := must(attribution.New(attribution.Config{Net: w.Net}))
-		replayed, _ := trial.Verdicts(w.Net, judge, trial.Evidence(w.Net, night), new(treaty.Docket))
+		replayed, _ := trial.Verdicts(w.Net, judge, trial.Evidence(w.Net, night), new(treaty.LedgerFacts))
 		isOther := func(v feed.Judged) bool { return v.Outcome != treaty.Breach }
 		replayed, signed := slices.DeleteFunc(replayed, isOther), slices.DeleteFunc(w.standing(0), isOther)
 		lines, _ := differences(feed.Score(night.Truth, signed), feed.Score(night.Truth, replayed))

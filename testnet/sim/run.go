@@ -215,7 +215,7 @@ func (r *Run) Play(t *testing.T) {
 	w.Ready()
 	stop := w.Chatter(400 * time.Millisecond)
 	defer stop()
-	var night *feed.Night
+	var night *feed.Run
 	switch {
 	case r.lie:
 		night = w.playAs(nil, func(s *feed.Scenario) { *s = *s.OtherSide() })

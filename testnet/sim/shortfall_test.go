@@ -39,7 +39,7 @@ func (w *World) expectCount(when string, want events.Shortfall) {
 }
 
 // exceedShare has one microphone of a nation report more sounds than a search considers.
-func (w *World) exceedShare(i int, night *feed.Night) {
+func (w *World) exceedShare(i int, night *feed.Run) {
 	s := w.seats[i]
 	heard := slices.IndexFunc(night.Feed[s.nation], func(item feed.Timed) bool {
 		return item.Detection.Modality == treaty.ModalityAcoustic && item.Detection.Arrival != nil

@@ -33,7 +33,7 @@ func forEachSeed(t *testing.T, run func(t *testing.T, seed uint64)) {
 
 // expectVerdicts waits until a scenario has ended and the network has settled. It fails the test if an honest nation
 // has a wrong verdict, or lacks the right one on a detectable breach.
-func (w *World) expectVerdicts(night *feed.Night) {
+func (w *World) expectVerdicts(night *feed.Run) {
 	w.t.Helper()
 	w.playing.Wait()
 	time.Sleep(night.Ends.Sub(treaty.TimeOf(time.Now())) + 60*time.Second)

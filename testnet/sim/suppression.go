@@ -48,7 +48,7 @@ func watchedBy(a *treaty.Accord, seats []int) {
 
 // playWitnessed fires the scenario's gun at each of the given times. Only the nations whose indexes are in `witnesses`
 // have sensors.
-func (w *World) playWitnessed(witnesses []int, guns ...time.Duration) *feed.Night {
+func (w *World) playWitnessed(witnesses []int, guns ...time.Duration) *feed.Run {
 	w.t.Helper()
 	mute := slices.DeleteFunc(all(len(w.seats)), func(i int) bool { return slices.Contains(witnesses, i) })
 	return w.playAs(func(s *feed.Scenario) {
@@ -74,7 +74,7 @@ func (w *World) cutAll() {
 // checkSuppression fires a gun that only the few nations in r.witnesses hear, and injects faults. In two runs of three,
 // all links fail for up to five minutes. The breach must be found if those nations were connected whenever finality
 // advanced.
-func (r *Run) checkSuppression(w *World) *feed.Night {
+func (r *Run) checkSuppression(w *World) *feed.Run {
 	upTo := func(d time.Duration) time.Duration { return time.Duration(r.rng.Int64N(int64(d))) }
 	connected := w.watchWitnesses(r.witnesses)
 	night := w.playWitnessed(r.witnesses, 20*time.Second+upTo(40*time.Second))

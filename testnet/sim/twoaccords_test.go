@@ -75,9 +75,9 @@ type noticesOf struct {
 	seat *seat
 }
 
-func (o noticesOf) Notices(_ treaty.Hash, at treaty.Time) *judging.Beside {
+func (o noticesOf) Notices(_ treaty.Hash, at treaty.Time) *judging.AdjacentAccord {
 	if n := o.seat.up(); n != nil {
-		return n.TellBeside(at)
+		return n.ExchangeWithAdjacent(at)
 	}
 	return nil
 }

@@ -60,7 +60,7 @@ type stages struct {
 }
 
 // stagesOf reads the stages of each finding from the ledger of a stopped node.
-func (w *World) stagesOf(i int, night *feed.Night, f *finals) (out []stages) {
+func (w *World) stagesOf(i int, night *feed.Run, f *finals) (out []stages) {
 	w.t.Helper()
 	ch, done, err := w.chain(w.seats[i], nil)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"truceline/treaty"
 )
 
-// voteAudit checks every vote, wish and cosignature of the honest nodes against the rules R1 to R5 of
+// voteAudit checks every vote, round change and cosignature of the honest nodes against the rules R1 to R5 of
 // docs/developers/finality.md. It wraps the nations' signing keys, so it remembers what they signed across every
 // restart and every loss of a disk.
 //
@@ -32,7 +32,7 @@ type voteAudit struct {
 }
 
 // auditCounts counts the statements that were checked.
-type auditCounts struct{ votes, wishes, cosignatures int }
+type auditCounts struct{ votes, roundChanges, cosignatures int }
 
 // maxViolations bounds the report. Later violations are dropped, since they mostly follow from the first.
 const maxViolations = 20
@@ -110,7 +110,7 @@ type sigStructure struct {
 	Protected, External, Payload []byte
 }
 
-// checkStatement checks a message signed with a treaty key, if the message is a vote or a wish.
+// checkStatement checks a message signed with a treaty key, if the message is a vote or a round change.
 func (a *voteAudit) checkStatement(k treaty.Nation, message []byte) error {
 	var s sigStructure
 	var header treaty.Header
@@ -133,13 +133,13 @@ func (a *voteAudit) checkStatement(k treaty.Nation, message []byte) error {
 		if err != nil {
 			return fmt.Errorf("%w: %s of height %d, round %d", err, v.Step, v.Height, v.Round)
 		}
-	case treaty.TypeWish:
-		var w treaty.Wish
+	case treaty.TypeRoundChange:
+		var w treaty.RoundChange
 		if err := treaty.Decode(s.Payload, treaty.MaxVote, &w); err != nil {
 			return err
 		}
-		a.checked.wishes++
-		if err := a.height(w.Height).addWish(k, w); err != nil {
+		a.checked.roundChanges++
+		if err := a.height(w.Height).addRoundChange(k, w); err != nil {
 			return fmt.Errorf("%w: wish of height %d, round %d", err, w.Height, w.Round)
 		}
 	}

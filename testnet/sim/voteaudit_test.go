@@ -19,7 +19,7 @@ import (
 // nation is unwatched. A statement names its signers, a verb, a round and an argument:
 //
 //	AB prepare 0 x    the argument of a prepare, commit or cosign is the checkpoint
-//	A wish 1 0        that of a wish is the round of its lock, or "-"
+//	A round change 1 0        that of a round change is the round of its lock, or "-"
 func auditScript(t *testing.T, script string) []string {
 	f := treatytest.New(4)
 	audit, configs := newVoteAudit(f.Net), map[rune]node.Config{}
@@ -42,11 +42,11 @@ func auditScript(t *testing.T, script string) []string {
 			case "cosign":
 				must(f.Net.Ledger().Cosign(cfg.Nation, cfg.Keys.Cosign, checkpoint, 1))
 			case "wish":
-				w := treaty.Wish{Height: 1, Round: round}
+				w := treaty.RoundChange{Height: 1, Round: round}
 				if lock, err := strconv.ParseUint(arg, 10, 64); err == nil {
 					w.Prepared = &treaty.Certificate{Height: 1, Round: lock, Step: treaty.StepPrepare}
 				}
-				must(signer.Sign(treaty.TypeWish, treaty.Encode(w)))
+				must(signer.Sign(treaty.TypeRoundChange, treaty.Encode(w)))
 			default:
 				step := map[string]treaty.Step{"prepare": treaty.StepPrepare, "commit": treaty.StepCommit}[verb]
 				v := treaty.Vote{Height: 1, Round: round, Step: step, Checkpoint: checkpoint}

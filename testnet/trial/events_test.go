@@ -44,7 +44,7 @@ func judgeNight(s *feed.Scenario) (judged []events.Judged, truth map[string]*fee
 	accord := orPanic(s.Accord(treatytest.Accord(7, nil).Members, treaty.TimeOf(s.Start.Add(-24*time.Hour))))
 	net := orPanic(treaty.NewNetwork(accord))
 	judge, night := orPanic(attribution.New(attribution.Config{Net: net})), orPanic(s.Play(net.Nations()))
-	findings, _ := search.Replay(net, judge, batches(net, Evidence(net, night)), new(treaty.Docket))
+	findings, _ := search.Replay(net, judge, batches(net, Evidence(net, night)), new(treaty.LedgerFacts))
 	var scored []feed.Judged
 	for _, a := range findings {
 		id := treaty.HashOf(treaty.Encode(&a)) // a replayed strike cites its passage by this id

@@ -88,7 +88,7 @@ func (c *crossing) through(t *testing.T, encode func(*treaty.Detection) (sensori
 func (c *crossing) passages(ev []attribution.Evidence) (all []treaty.Assessment) {
 	p := c.judge.Prepare(ev)
 	for _, e := range p.Associate() {
-		all = append(all, p.Assess(e, new(treaty.Docket)))
+		all = append(all, p.Assess(e, new(treaty.LedgerFacts)))
 	}
 	return all
 }

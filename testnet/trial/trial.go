@@ -64,7 +64,7 @@ func DrawWeather(s *feed.Scenario, rng *rand.Rand) {
 }
 
 // Evidence converts a simulated scenario's detections to a judge's input, in the order of the accord's members.
-func Evidence(net *treaty.Network, night *feed.Night) (ev []attribution.Evidence) {
+func Evidence(net *treaty.Network, night *feed.Run) (ev []attribution.Evidence) {
 	for _, nation := range net.Nations() {
 		seal := treaty.HashOf([]byte(nation))
 		for i := range night.Feed[nation] {
@@ -80,7 +80,7 @@ func Evidence(net *treaty.Network, night *feed.Night) (ev []attribution.Evidence
 // Verdicts replays evidence through the search, and treats each finding as a verdict. It also returns the evidence that
 // the search dropped because of a limit.
 func Verdicts(
-	net *treaty.Network, judge *attribution.Judge, ev []attribution.Evidence, notices *treaty.Docket,
+	net *treaty.Network, judge *attribution.Judge, ev []attribution.Evidence, notices *treaty.LedgerFacts,
 ) (all []feed.Judged, dropped []attribution.Evidence) {
 	findings, dropped := search.Replay(net, judge, batches(net, joinRounds(ev)), notices)
 	for i := range findings {

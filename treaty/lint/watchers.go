@@ -30,7 +30,7 @@ type Exposure struct {
 // area is a stretch or a zone, with its extent along the line.
 type area struct {
 	kind, id     string
-	watch        treaty.Watch
+	watch        treaty.WatcherSet
 	fromMm, toMm int64
 }
 
@@ -95,7 +95,7 @@ func Exposures(a *treaty.Accord) []Exposure {
 	return out
 }
 
-func (p *Exposure) words(w treaty.Watch) []string {
+func (p *Exposure) words(w treaty.WatcherSet) []string {
 	if !w.Named() {
 		return []string{
 			"no watchers: the evidence of every nation that claims a sensor here counts",

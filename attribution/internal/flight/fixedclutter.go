@@ -29,7 +29,7 @@ const (
 // must have stayed at places where its nation had plots again and again, and no honest nation may have other evidence
 // of a drone there. Only the plots of the track's own nation count, so a liar cannot make a real target look like
 // clutter.
-func (p *Picture) isFixedClutter(tr *track, shot treaty.Time, w treaty.Watch) bool {
+func (p *Picture) isFixedClutter(tr *track, shot treaty.Time, w treaty.WatcherSet) bool {
 	from, until := shot.Add(-event.Lookback), motion.Later(shot, targetAfterS)
 	own := tr.between(from, until)
 	if height, _ := medianHeight(own); !isRadar(tr.sensor.modality) || height > tallestTurbineM {

@@ -21,18 +21,18 @@ const (
 )
 
 // Interceptions returns the nations that tracked a shot's projectile until it ended at another flying object.
-func (p *Picture) Interceptions(shot *event.Event, w treaty.Watch) []treaty.Nation {
+func (p *Picture) Interceptions(shot *event.Event, w treaty.WatcherSet) []treaty.Nation {
 	return p.hits(p.roundsOf(shot, w))
 }
 
 // MissilesFrom returns the nations that tracked a shot's projectile and classified it as a missile.
-func (p *Picture) MissilesFrom(shot *event.Event, w treaty.Watch) []treaty.Nation {
+func (p *Picture) MissilesFrom(shot *event.Event, w treaty.WatcherSet) []treaty.Nation {
 	other := func(tr *track) bool { return commonClass(tr) != treaty.ClassMissile }
 	return nationsOf(slices.DeleteFunc(p.roundsOf(shot, w), other), (*track).nation)
 }
 
 // roundsOf returns the tracks of a shot's projectile: the fast tracks that extrapolate back to the shot's position.
-func (p *Picture) roundsOf(shot *event.Event, w treaty.Watch) (rounds []*track) {
+func (p *Picture) roundsOf(shot *event.Event, w treaty.WatcherSet) (rounds []*track) {
 	for _, tr := range p.tracks {
 		seen := motion.Elapsed(shot.Time, tr.first().t)
 		if seen < -diveAfterS || seen > roundSeenS || !w.Counts(tr.nation()) || !tr.last().source.Independent {

@@ -112,7 +112,7 @@ func (tr *track) measured(t treaty.Time) []*plot {
 // measurement combines several nations' tracks of one flight. Liars cannot inflate the speed or the height, because at
 // least one honest nation measured each value or a higher one.
 type measurement struct {
-	watch         treaty.Watch
+	watch         treaty.WatcherSet
 	speed, height float64
 	byClass       map[treaty.EventClass][]treaty.Nation
 	falls         []treaty.Nation // nations whose tracks show a free fall
@@ -125,7 +125,7 @@ type reading struct {
 }
 
 // measure combines the tracks of one object at time t. Each nation counts once, with its longest track.
-func measure(tracks []*track, t treaty.Time, w treaty.Watch) measurement {
+func measure(tracks []*track, t treaty.Time, w treaty.WatcherSet) measurement {
 	m := measurement{watch: w, byClass: map[treaty.EventClass][]treaty.Nation{}}
 	var speeds, heights []reading
 	var level []treaty.Nation // nations whose tracks rule out a free fall
@@ -163,7 +163,7 @@ func measure(tracks []*track, t treaty.Time, w treaty.Watch) measurement {
 // honestMaximum returns the highest reading that liars cannot have inflated. It goes through the readings from the
 // highest down, and stops when the nations so far must include an honest one. It returns 0 if that never happens. It
 // sorts the readings in place.
-func honestMaximum(readings []reading, w treaty.Watch) float64 {
+func honestMaximum(readings []reading, w treaty.WatcherSet) float64 {
 	slices.SortStableFunc(readings, func(a, b reading) int { return cmp.Compare(b.value, a.value) })
 	var by []treaty.Nation
 	for _, r := range readings {

@@ -10,7 +10,7 @@ import (
 
 // originOf returns the passage by which the object of the tracks `dives` came to a blast, and the object's tracks. It
 // returns nil if the origin is in doubt (rule F5 in doc.go).
-func (p *Picture) originOf(dives []*track, blast treaty.Time, w treaty.Watch) (*Passage, []*track) {
+func (p *Picture) originOf(dives []*track, blast treaty.Time, w treaty.WatcherSet) (*Passage, []*track) {
 	oldest := blast.Add(-event.StrikeLookback)
 	recent := func(tracks []*track, counts func(*track) bool) []*track {
 		return slices.DeleteFunc(slices.Clone(tracks), func(tr *track) bool {
@@ -38,7 +38,7 @@ func (p *Picture) originOf(dives []*track, blast treaty.Time, w treaty.Watch) (*
 
 // passageOn returns the passage that an honest nation's legs have made in the steady part of a trace, or nil.
 // If the object has crossed repeatedly, that is its first passage to the side on which it ended.
-func (p *Picture) passageOn(f *trace, w treaty.Watch) *Passage {
+func (p *Picture) passageOn(f *trace, w treaty.WatcherSet) *Passage {
 	by := map[*Passage][]*track{}
 	for _, tr := range f.legs {
 		for _, c := range tr.crossings {
@@ -58,7 +58,7 @@ func (p *Picture) passageOn(f *trace, w treaty.Watch) *Passage {
 // meetsAnother reports whether the object has met a second one since the given time, so that tracks may have jumped
 // between them. That is so if one sensor of an honest nation resolved two of the legs. If one of the two may be a false
 // track, which a liar can copy, it takes two honest nations.
-func (p *Picture) meetsAnother(f *trace, since treaty.Time, w treaty.Watch) bool {
+func (p *Picture) meetsAnother(f *trace, since treaty.Time, w treaty.WatcherSet) bool {
 	mayBeFalse := func(tr *track) bool { return tr.mayBeClutter() || p.mayBeStray(tr) }
 	var second, solid []*track
 	for i, tr := range f.legs {

@@ -16,7 +16,7 @@ type Passage struct {
 	treaty.Passage
 	// Watch lists the nations whose evidence counts at the crossing point. Watch.Resilience, the number of them that
 	// may lie, is set even if the accord names no watchers.
-	Watch treaty.Watch
+	Watch treaty.WatcherSet
 	// Nations lists the nations that tracked the object over the line. Contributors lists those of them that sealed
 	// their plots before they could have copied them. Both are sorted.
 	Nations, Contributors []treaty.Nation

@@ -11,7 +11,7 @@ import (
 // path returns treaty.PathPoints positions of the tracked object, evenly spaced in time, or nil if the tracks overlap
 // too little. The path spans only the period in which at least one honest nation tracked the object. Each point is the
 // median of the nations' positions.
-func path(tracks []*track, from, until treaty.Time, w treaty.Watch) (points []treaty.Position) {
+func path(tracks []*track, from, until treaty.Time, w treaty.WatcherSet) (points []treaty.Position) {
 	nations := nationsOf(tracks, (*track).nation)
 	e := liars(w, nations)
 	if len(nations) <= e {

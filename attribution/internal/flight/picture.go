@@ -89,7 +89,7 @@ func (p *Picture) Only(admits func(*event.Evidence) bool) *Picture {
 }
 
 // withOmitted returns the given tracks, followed by those that are no witnesses, but may show the same objects.
-func (p *Picture) withOmitted(tracks []*track, w treaty.Watch) []*track {
+func (p *Picture) withOmitted(tracks []*track, w treaty.WatcherSet) []*track {
 	all := slices.Clip(tracks)
 	for i := 0; i < len(p.tracks) && len(p.witnesses) < len(p.tracks); i++ {
 		tr := p.tracks[i]
@@ -112,7 +112,7 @@ func isRadar(m treaty.Modality) bool {
 // watchAt returns whose evidence counts at a place, and how many of those nations may lie. If the accord names no
 // watchers, the number of possible liars is derived from the number of nations present. Present are the nations that
 // saw the object, which `saw` lists, and all others with a sensor in range, even if they reported nothing.
-func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation) treaty.Watch {
+func (p *Picture) watchAt(at treaty.Position, t treaty.Time, saw []treaty.Nation) treaty.WatcherSet {
 	w := p.atlas.Watches.At(at, t)
 	if w.Named() {
 		return w
@@ -185,7 +185,9 @@ func nationsOf[T any](things []T, nation func(T) treaty.Nation) (nations []treat
 }
 
 // honest returns how many of the tracks' nations remain after subtracting the possible liars.
-func honest(w treaty.Watch, tracks []*track) int { return w.Honest(nationsOf(tracks, (*track).nation)) }
+func honest(w treaty.WatcherSet, tracks []*track) int {
+	return w.Honest(nationsOf(tracks, (*track).nation))
+}
 
 // liars returns how many of the given distinct nations may lie.
-func liars(w treaty.Watch, nations []treaty.Nation) int { return len(nations) - w.Honest(nations) }
+func liars(w treaty.WatcherSet, nations []treaty.Nation) int { return len(nations) - w.Honest(nations) }

@@ -33,7 +33,7 @@ type Strike struct {
 }
 
 // StrikeOf returns the flight that ended in a blast, or nil (rule F5 in doc.go).
-func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
+func (p *Picture) StrikeOf(blast *event.Event, w treaty.WatcherSet) *Strike {
 	dives, flownOn := p.endedIn(divesInto(p.witnesses, blast, w), p.tracks, blast.Time, w)
 	if honest(w, flownOn) > 0 {
 		// A drone above the blast does not explain where a missile's tracks have ended.
@@ -63,7 +63,7 @@ func (p *Picture) StrikeOf(blast *event.Event, w treaty.Watch) *Strike {
 
 // MayBeStrike reports whether a blast is a strike, or an honest nation tracked a munition or a lost drone into it.
 // Another object that flies on nearby leaves the strike unproven, but does not make the blast a shell's.
-func (p *Picture) MayBeStrike(blast *event.Event, w treaty.Watch) bool {
+func (p *Picture) MayBeStrike(blast *event.Event, w treaty.WatcherSet) bool {
 	dives := divesInto(p.tracks, blast, w)
 	ended, _ := p.endedIn(dives, p.tracks, blast.Time, w)
 	fast, lost := measure(fastTracks(dives), blast.Time, w), measure(ended, blast.Time, w)
@@ -74,7 +74,7 @@ func (p *Picture) MayBeStrike(blast *event.Event, w treaty.Watch) bool {
 }
 
 // divesInto returns those of the tracks that show flying objects, and end in a blast.
-func divesInto(tracks []*track, blast *event.Event, w treaty.Watch) (dives []*track) {
+func divesInto(tracks []*track, blast *event.Event, w treaty.WatcherSet) (dives []*track) {
 	for _, tr := range tracks {
 		if tr.endsIn(blast) && tr.countsIn(w) && tr.flies() {
 			dives = append(dives, tr)
@@ -84,7 +84,7 @@ func divesInto(tracks []*track, blast *event.Event, w treaty.Watch) (dives []*tr
 }
 
 // countsIn reports whether the track is a watcher's, and ends with a plot that was sealed on time.
-func (tr *track) countsIn(w treaty.Watch) bool {
+func (tr *track) countsIn(w treaty.WatcherSet) bool {
 	return w.Counts(tr.nation()) && tr.last().source.Independent
 }
 
@@ -116,7 +116,7 @@ func fastTracks(tracks []*track) []*track {
 
 // endedIn divides the tracks that end in a blast at time t into those whose objects ended there too, and those whose
 // objects flew on. Each track is tested by itself, because a liar can invent one that leads from any object to the blast.
-func (p *Picture) endedIn(dives, others []*track, t treaty.Time, w treaty.Watch) (ended, flownOn []*track) {
+func (p *Picture) endedIn(dives, others []*track, t treaty.Time, w treaty.WatcherSet) (ended, flownOn []*track) {
 	for _, tr := range dives {
 		if p.fliesOn(tr, others, t, w) {
 			flownOn = append(flownOn, tr)
@@ -129,7 +129,7 @@ func (p *Picture) endedIn(dives, others []*track, t treaty.Time, w treaty.Watch)
 
 // fliesOn reports whether an object kept flying after time t, although its track `lost` ended. At least one honest
 // nation must have continued to track the object, in one of the tracks in `others`.
-func (p *Picture) fliesOn(lost *track, others []*track, t treaty.Time, w treaty.Watch) bool {
+func (p *Picture) fliesOn(lost *track, others []*track, t treaty.Time, w treaty.WatcherSet) bool {
 	var by []treaty.Nation
 	for _, tr := range others {
 		if motion.Elapsed(t, tr.last().t) <= diveAfterS || slices.Contains(by, tr.nation()) || !w.Counts(tr.nation()) {

@@ -40,7 +40,7 @@ type Aim struct {
 
 // HasTarget reports whether the shot may have been aimed at a flying object (rule F6 in doc.go). `assumed` lists the
 // nations whose plots are incomplete. They count as if they had tracked a target.
-func (p *Picture) HasTarget(aim Aim, w treaty.Watch, assumed []treaty.Nation) bool {
+func (p *Picture) HasTarget(aim Aim, w treaty.WatcherSet, assumed []treaty.Nation) bool {
 	var lasting, brief []*track
 	at := surface(aim.Shot.Position)
 	for _, tr := range p.tracks {
@@ -69,7 +69,7 @@ func appendWithinLimit(list []*track, tr *track) []*track {
 
 // confirmed reports whether at least the given number of honest nations tracked the same object. The nations in
 // `assumed` count as having tracked every object.
-func confirmed(tracks []*track, assumed []treaty.Nation, w treaty.Watch, nations int) bool {
+func confirmed(tracks []*track, assumed []treaty.Nation, w treaty.WatcherSet, nations int) bool {
 	for _, seed := range tracks {
 		by := slices.Clone(assumed)
 		for _, tr := range tracks {

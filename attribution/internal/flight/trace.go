@@ -38,7 +38,7 @@ type trace struct {
 
 // traceBack follows the object of the tracks `dives` through the given tracks, from a blast back to the time at which
 // no honest nation shows it, but for at most event.StrikeLookback. `shows` reports whether a track counts at a time.
-func traceBack(dives, tracks []*track, blast treaty.Time, w treaty.Watch, shows func(*track, treaty.Time) bool) *trace {
+func traceBack(dives, tracks []*track, blast treaty.Time, w treaty.WatcherSet, shows func(*track, treaty.Time) bool) *trace {
 	f := &trace{
 		until: map[*track]treaty.Time{}, firstOn: map[ground.Side]treaty.Time{}, taken: map[treaty.Nation]int{},
 	}
@@ -75,7 +75,7 @@ func traceBack(dives, tracks []*track, blast treaty.Time, w treaty.Watch, shows 
 // excludesLanding reports whether the tracks rule out that one drone landed at time t and another took off, for which
 // one missed scan is time enough. Two tracks must miss no scan. Both can be a liar's, so an honest nation must also
 // either miss none, or see the object aloft before and after the scan that it missed.
-func excludesLanding(tracks []*track, t treaty.Time, w treaty.Watch) bool {
+func excludesLanding(tracks []*track, t treaty.Time, w treaty.WatcherSet) bool {
 	const aloftM = float64(2 * treeHeightM)
 	missed := func(tr *track) bool { return !tr.hasPlotsWithin(t, 1.5) }
 	mayBeLow := func(p *plot) bool { return !p.hasHeight || p.height <= aloftM }
@@ -96,7 +96,7 @@ func (f *trace) join(tr *track, t treaty.Time) bool {
 
 // noteSides updates f.firstOn from the tracks that show the object at time t. One plot may be an outlier, so those
 // before and after t must agree.
-func (f *trace) noteSides(following []*track, t treaty.Time, w treaty.Watch) {
+func (f *trace) noteSides(following []*track, t treaty.Time, w treaty.WatcherSet) {
 	for _, side := range [...]ground.Side{ground.Left, ground.Right} {
 		if honest(w, slices.DeleteFunc(slices.Clone(following), func(tr *track) bool {
 			ps := tr.around(t, 1)
@@ -146,7 +146,7 @@ func statesAt(tracks []*track, t treaty.Time, shows func(*track, treaty.Time) bo
 }
 
 // isConfirmed reports whether x matches one of the given states of an honest nation.
-func (x *state) isConfirmed(states []state, w treaty.Watch) bool {
+func (x *state) isConfirmed(states []state, w treaty.WatcherSet) bool {
 	var by []treaty.Nation
 	for i := range states {
 		if o := &states[i]; !slices.Contains(by, o.nation()) && x.matches(o) {

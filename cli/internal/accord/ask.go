@@ -146,8 +146,8 @@ func mapAt(a *treaty.Accord, place treaty.Position, t treaty.Time) *ground.Map {
 	return ground.NewAtlas(a).At(new(ground.NewFrame(place)), t)
 }
 
-// noNotices returns a docket in which no notice was filed, and none can arrive any more.
-func noNotices() *treaty.Docket { return &treaty.Docket{Through: math.MaxInt64} }
+// noNotices returns a set of ledger facts in which no notice was filed, and none can arrive any more.
+func noNotices() *treaty.LedgerFacts { return &treaty.LedgerFacts{Through: math.MaxInt64} }
 
 // networkOfTerms reads a template, a draft or a founding document. A template gets placeholder members.
 func networkOfTerms(file string) (*treaty.Network, error) {

@@ -205,7 +205,7 @@ func clauseOfShot(j *attribution.Judge, v *treaty.Verdict, side int, landing tre
 	charges, _ := j.Ask(v.Position, did, noNotices())
 	deepest := 0
 	for _, ch := range charges {
-		if ch.Silent == 0 && ch.Class > treaty.Whole/2 && ch.Place[side] > treaty.Whole/2 && ch.Depth > deepest {
+		if ch.Inapplicable == 0 && ch.Class > treaty.Whole/2 && ch.Place[side] > treaty.Whole/2 && ch.Depth > deepest {
 			deepest, id = ch.Depth, ch.Clause.ID
 		}
 	}

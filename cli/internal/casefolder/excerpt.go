@@ -22,7 +22,7 @@ func (l layout) excerpt(x *offline.Excerpt) {
 	l.pair(sinceName, ".entry", x.Since)
 	l.sub(earlierDir).pairs(".entry", x.Earlier)
 	for name, entries := range map[string][][]byte{
-		rangeName + ".bundle": x.Range, othersName: x.Others, verdictsName: x.Verdicts,
+		rangeName + ".bundle": x.Range, othersName: x.NonVerdicts, verdictsName: x.Verdicts,
 	} {
 		if len(entries) > 0 {
 			l.bundle(name, entries)
@@ -39,8 +39,8 @@ func (r *folderReader) excerpt() *offline.Excerpt {
 	const noLimit = math.MaxInt - 1
 	x := &offline.Excerpt{
 		Opening: r.pair(openingName, ".entry"), Since: r.since("."),
-		Range:  r.bundle(".", rangeName+".bundle", noLimit),
-		Others: r.bundle(".", othersName, noLimit), Verdicts: r.bundle(".", verdictsName, noLimit),
+		Range:       r.bundle(".", rangeName+".bundle", noLimit),
+		NonVerdicts: r.bundle(".", othersName, noLimit), Verdicts: r.bundle(".", verdictsName, noLimit),
 	}
 	if len(x.Range) > 0 {
 		x.RangeProof = offline.Restore(r.file(rangeName+proofEnding, treaty.MaxProof))

@@ -42,7 +42,7 @@ const maxBundle = 256 << 20
 
 // selection adds the files of a dossier without an excerpt. `period` names the subfolder of the period's verdicts.
 func (l layout) selection(d *offline.Dossier, period string) {
-	for i, t := range d.Told {
+	for i, t := range d.Entries {
 		told, _, _, _ := treaty.PeekConsultation(t.Entry)
 		name := fmt.Sprintf("%04d-%s", i+1, told.Event)
 		l.pair(name, ".entry", &t.Proven)
@@ -90,7 +90,7 @@ func (f *Folder) readSelection(r *folderReader, below string, d *offline.Dossier
 	})
 	for _, i := range order {
 		_, verdicts := r.pairs(names[i], ".verdict")
-		d.Told = append(d.Told, offline.Told{Proven: told[i], Verdicts: verdicts})
+		d.Entries = append(d.Entries, offline.ConsultationEntry{Proven: told[i], Verdicts: verdicts})
 	}
 	_, d.Answers = r.pairs(answersDir, ".record")
 	_, d.Related = r.pairs(relatedDir, ".verdict")

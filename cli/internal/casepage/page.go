@@ -132,7 +132,7 @@ var (
 	//go:embed assets/format6.css
 	styleFormat6 string
 
-	catalogue = sync.OnceValue(func() []*words.Words { return words.MustLoad(assets, "assets") })
+	catalogue = sync.OnceValue(func() []*words.Catalogue { return words.MustLoad(assets, "assets") })
 	layout    = template.Must(template.ParseFS(assets, "assets/*.html"))
 )
 
@@ -148,7 +148,7 @@ type page struct {
 	Comparison *comparison
 	Briefing   *briefing
 
-	words   *words.Words
+	words   *words.Catalogue
 	events  []events.Event   // the events of the consultation's period, the gravest first; set from format 5 on
 	symbols []attacks.Symbol // set from format 6 on
 	// otherWithdrawn counts the breaches that format 6 omits, because they met no trigger.
@@ -157,7 +157,7 @@ type page struct {
 
 // HTML renders the case as one self-contained page.
 func (c *Case) HTML(format Format, language string) ([]byte, error) {
-	i := slices.IndexFunc(catalogue(), func(w *words.Words) bool { return w.Code == language })
+	i := slices.IndexFunc(catalogue(), func(w *words.Catalogue) bool { return w.Code == language })
 	if i < 0 || format < Format1 || format > Current {
 		return nil, fmt.Errorf("there is no case page of format %d in language %q", format, language)
 	}

@@ -44,7 +44,7 @@ func collect(c *ucli.Context, cl *client.Client, v *view.Consultation) (d *offli
 	if d, err = k.begin(); err != nil {
 		return nil, err
 	}
-	entries := slices.Concat(k.x.Others, k.x.Range)
+	entries := slices.Concat(k.x.NonVerdicts, k.x.Range)
 	if !k.net.Accord.Policy.CountsHourly() {
 		if entries, err = k.addOwnEntries(); err != nil {
 			return nil, err
@@ -88,7 +88,7 @@ func (k *collector) begin() (*offline.Dossier, error) {
 	}
 	// The list only saves reading the whole log. The range goes back as far as the list is short.
 	if listed, err := k.complete(""); err == nil {
-		k.x.Others = listed.Others
+		k.x.NonVerdicts = listed.Others
 	}
 	if k.note, err = k.cl.GetWithRetry(k.c.Context, "/checkpoint", treaty.MaxCheckpointNote); err != nil {
 		return nil, err
@@ -100,7 +100,7 @@ func (k *collector) begin() (*offline.Dossier, error) {
 	}
 	k.tiles, k.first = k.cl.Entries(ledger.Tree), uint64(ledger.Tree.N)
 	if k.net.Accord.Policy.CountsHourly() {
-		err = k.extendRange(func(c *treaty.HourlyCount) bool { return c.Others.Count <= uint64(len(k.x.Others)) })
+		err = k.extendRange(func(c *treaty.HourlyCount) bool { return c.NonVerdicts.Count <= uint64(len(k.x.NonVerdicts)) })
 	}
 	return &offline.Dossier{Policy: policy, Accord: accord, Checkpoint: k.note, Excerpt: k.x}, err
 }
@@ -137,7 +137,7 @@ func (k *collector) extendRange(sufficient func(*treaty.HourlyCount) bool) error
 		k.count = new(treaty.HourlyCount)
 	}
 	slices.Reverse(read)
-	k.x.Range, k.x.Others = append(read, k.x.Range...), k.x.Others[:min(k.count.Others.Count, uint64(len(k.x.Others)))]
+	k.x.Range, k.x.NonVerdicts = append(read, k.x.Range...), k.x.NonVerdicts[:min(k.count.NonVerdicts.Count, uint64(len(k.x.NonVerdicts)))]
 	return nil
 }
 
@@ -150,7 +150,7 @@ func (k *collector) trimRange(from treaty.Time) {
 		if count, err := k.net.ParseHourlyCount(e); err == nil && count.LedgerTime <= from {
 			for _, e := range k.x.Range[:i] {
 				if treaty.IsDerived(e) && !treaty.IsVerdict(e) && !treaty.IsStatement(e) && !treaty.IsHourlyCount(e) {
-					k.x.Others = append(k.x.Others, e)
+					k.x.NonVerdicts = append(k.x.NonVerdicts, e)
 				}
 			}
 			k.x.Range, k.first, k.count = k.x.Range[i:], k.first+uint64(i), count

@@ -43,7 +43,7 @@ func printCase(w io.Writer, k *api.Case) {
 			period(q.From, q.Until)))
 	} else {
 		fmt.Fprintf(w, "Subject: verdict %s\n", k.Subject.ID.Short())
-		term.Paragraph(w, "  ", events.Summary(k.Subject.Verdict)+" "+events.Fate(k.Subject.Fate()))
+		term.Paragraph(w, "  ", events.Summary(k.Subject.Verdict)+" "+events.DescribeChange(k.Subject.StandingChange()))
 	}
 	if len(k.Joined) == 0 {
 		fmt.Fprintln(w, "Opened without a request, because of a major incursion")
@@ -95,7 +95,7 @@ func printProgress(w io.Writer, k *api.Case) {
 	case k.Decision != nil:
 		fmt.Fprintf(w, "%s by verdict %s\n", k.State, k.Decision.ID.Short())
 		term.Paragraph(w, "  ", events.Summary(k.Decision.Verdict))
-		if fate := events.Fate(k.Decision.Fate()); fate != "" {
+		if fate := events.DescribeChange(k.Decision.StandingChange()); fate != "" {
 			term.Paragraph(w, "", fate)
 		} else if k.Unsourced {
 			fmt.Fprintln(w, "That breach has lost its sources. It stands until it is withdrawn or replaced.")

@@ -21,14 +21,14 @@ func (r *Reader) NodesNote(id treaty.Hash, v *treaty.Verdict) string {
 	}
 	var verified, said view.Verdict
 	path := "/v1/verdicts/" + id.String()
-	if r.client.At(treaty.Hash{}).Read(r.c.Context, path, &verified) != nil || verified.Became() != standing.Unchanged {
+	if r.client.At(treaty.Hash{}).Read(r.c.Context, path, &verified) != nil || verified.StandingChange() != standing.Unchanged {
 		return ""
 	}
 	b, err := r.node.At(treaty.Hash{}).GetWithRetry(r.c.Context, path, client.MaxAnswer)
 	switch {
 	case err != nil || r.node.Decode(b, path, &said) != nil:
 		return "The node does not say whether this breach was corrected outside the ledger."
-	case !said.Became().Stands():
+	case !said.StandingChange().Stands():
 		by := said.ChangedBy
 		return fmt.Sprintf("The node says: This breach was superseded by %s.", by.Short())
 	case said.Unsourced && !verified.Unsourced:

@@ -178,8 +178,8 @@ func (f *sensorFile) open() (io.ReadCloser, error) {
 	return file, nil
 }
 
-// cut returns a Cutter that splits the content of a file or pipe into messages.
-func (f *sensorFile) cut(r io.Reader) sensorio.Cutter {
+// cut returns a Splitter that splits the content of a file or pipe into messages.
+func (f *sensorFile) cut(r io.Reader) sensorio.Splitter {
 	if f.capture {
 		return pcap.Cut(r, f.port)
 	}
@@ -221,7 +221,7 @@ func (f *sensorFile) each(do func(item) error) error {
 }
 
 func (f *sensorFile) all(do func(item) error) error {
-	var cut sensorio.Cutter
+	var cut sensorio.Splitter
 	switch {
 	case f.folder:
 		var err error
@@ -296,7 +296,7 @@ func (f *sensorFile) decode(raw sensorio.Raw) ([]treaty.Detection, error) {
 
 // datagrams adapts a capture to sensorio.Source, for formats that reassemble messages from several datagrams.
 type datagrams struct {
-	cut  sensorio.Cutter
+	cut  sensorio.Splitter
 	last sensorio.Piece
 }
 
@@ -312,7 +312,7 @@ func (d *datagrams) Read(context.Context) (sensorio.Raw, sensorio.Ack, error) {
 // reassemble returns a function that reads a packet capture's messages. `wrap` reassembles each message from its
 // datagrams, as on a node. Each message gets the position in the capture, and the time, of its last datagram.
 func reassemble(
-	cut sensorio.Cutter, wrap func(sensorio.Source) (sensorio.Source, error),
+	cut sensorio.Splitter, wrap func(sensorio.Source) (sensorio.Source, error),
 ) (func() (sensorio.Piece, error), error) {
 	in := &datagrams{cut: cut}
 	s, err := wrap(in)

@@ -12,7 +12,7 @@ import (
 // Would catch a capture whose datagrams are not reassembled as on a node, or whose reading never ends.
 func TestJoinedCapture(t *testing.T) {
 	before := ""
-	next, err := reassemble(sensorio.NewLineCutter(strings.NewReader("a\nb\nc\n"), sensorio.LineCutter{Limit: 10}),
+	next, err := reassemble(sensorio.NewLineSplitter(strings.NewReader("a\nb\nc\n"), sensorio.LineSplitter{Limit: 10}),
 		func(s sensorio.Source) (sensorio.Source, error) {
 			return sensorio.Rewrite(s, func(b []byte) []byte { before += string(b); return []byte(before) }), nil
 		})

@@ -154,8 +154,8 @@ type nightView struct {
 
 func newNightView(d *term.Display) *nightView { return &nightView{d: d} }
 
-func (v *nightView) watch() testnet.Watch {
-	return testnet.Watch{
+func (v *nightView) watch() testnet.Progress {
+	return testnet.Progress{
 		Say: func(line string) {
 			if len(line) > 80 {
 				v.d.Line("%s", strings.Join(term.Folded(line, 80), "\n"))

@@ -34,7 +34,7 @@ func demoMission(c *ucli.Context, cfg testnet.DemoConfig) error {
 	defer d.Close()
 	say := func(text string) { d.Line("%s", strings.Join(term.Folded(text, 80), "\n")) }
 	finished := false
-	cfg.Watch = testnet.Watch{Say: say, Step: func(label string, done, total int64, unit, note string) {
+	cfg.Watch = testnet.Progress{Say: say, Step: func(label string, done, total int64, unit, note string) {
 		if d.Live() && !finished { // in a log, the printed steps already show the progress
 			d.Progress(term.Bar{Label: label, Done: done, Total: total, Unit: unit, Note: note})
 		}

@@ -372,7 +372,7 @@ const statusWithin = 10 * time.Second
 
 // seatStatuses queries all nodes concurrently, so that a paused node does not delay the others.
 func seatStatuses(ctx context.Context, p *testnet.Processes) []seatStatus {
-	s := p.Session(testnet.Watch{})
+	s := p.Session(testnet.Progress{})
 	defer s.Close()
 	all := make([]seatStatus, len(p.Seats))
 	var wg sync.WaitGroup

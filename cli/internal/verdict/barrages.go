@@ -47,7 +47,7 @@ func verdictBarrages(c *ucli.Context, r *reader.Reader, limit int) error {
 		listed := map[treaty.Hash]bool{}
 		for _, v := range all.Verdicts {
 			// A filter can omit the verdict that says that a breach has fallen.
-			if listed[v.ID] = true; v.Became().Stands() || listed[v.ChangedBy] {
+			if listed[v.ID] = true; v.StandingChange().Stands() || listed[v.ChangedBy] {
 				js = append(js, barrage.Judged{ID: v.ID, Verdict: v.Verdict})
 			}
 		}

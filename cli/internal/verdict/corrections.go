@@ -16,7 +16,7 @@ import (
 // statusOf returns the status that a table shows for a verdict. The JSON gives that of a withdrawn or a confirmed
 // verdict as SUPERSEDED.
 func statusOf(v *view.Verdict) string {
-	if change := v.Became(); change == standing.Withdrawn || change == standing.Confirmed {
+	if change := v.StandingChange(); change == standing.Withdrawn || change == standing.Confirmed {
 		return strings.ToUpper(change.String())
 	}
 	return term.Printable(v.Status)

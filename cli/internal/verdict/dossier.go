@@ -117,8 +117,8 @@ func verdictDossier(c *ucli.Context, r *reader.Reader) error {
 			return term.BadInput(err)
 		}
 		what := term.Outcome(v.Verdict)
-		if v.Became().Annuls() {
-			what += ", " + strings.ToUpper(v.Became().String())
+		if v.StandingChange().Annuls() {
+			what += ", " + strings.ToUpper(v.StandingChange().String())
 		}
 		term.Note(c, "%s.\n", what)
 		r.Unverified("This result is valid only if the accord is the network's: " +

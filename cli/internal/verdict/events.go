@@ -84,7 +84,7 @@ func explainShortfall(c *ucli.Context, list *view.EventList) {
 		}
 		text := report.Reservations(words.For("en"), codes, t)
 		if t.Breaches() == 0 && (t.IsBlank() || t.Continued != [2]treaty.Time{}) {
-			text = report.NoBreach(words.For("en"), codes, t.Known) + " " + text
+			text = report.NoBreach(words.For("en"), codes, t.PeriodCoverage) + " " + text
 		}
 		term.Printf(c, "\n")
 		term.Paragraph(c.App.Writer, "", text)

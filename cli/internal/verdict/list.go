@@ -120,7 +120,7 @@ func printVerdicts(c *ucli.Context, list []view.Verdict) {
 	blasts := false
 	for _, shown := range list {
 		v, status := shown.Verdict, statusOf(&shown)
-		if !shown.Standing.IsZero() {
+		if !shown.YieldsTo.IsZero() {
 			status = "EARLIER STANDS"
 		}
 		finding := []string{outcome(d, v), term.Dash(string(v.Party)), term.Dash(string(v.Clause)), likelihood(v)}

@@ -52,7 +52,7 @@ func verdictShow(c *ucli.Context, r *reader.Reader) error {
 	if err != nil {
 		return err
 	}
-	if fate := events.Fate(v.Became(), v.ChangedBy); fate != "" {
+	if fate := events.DescribeChange(v.StandingChange(), v.ChangedBy); fate != "" {
 		term.Paragraph(c.App.Writer, "", fate)
 	} else if v.Unsourced {
 		term.Paragraph(c.App.Writer, "", events.UnsourcedNote)
@@ -66,8 +66,8 @@ func verdictShow(c *ucli.Context, r *reader.Reader) error {
 	for _, n := range v.Notices {
 		rows = append(rows, []string{"notice", term.NoticeWords(&n.Notice) + ", filed by " + term.Join(n.Nations)})
 	}
-	if !v.Standing.IsZero() {
-		rows = append(rows, []string{"stands instead", v.Standing.String()})
+	if !v.YieldsTo.IsZero() {
+		rows = append(rows, []string{"stands instead", v.YieldsTo.String()})
 	}
 	if v.IsSuperseded() {
 		rows = append(rows, []string{"superseded by", v.NextVerdict().String()})
@@ -222,7 +222,7 @@ func outcomeColour(f treaty.Finding) term.Colour {
 func noteLaterVerdicts(c *ucli.Context, cl *client.Client, id treaty.Hash) {
 	var v view.Verdict
 	err := cl.Read(c.Context, "/v1/verdicts/"+id.String(), &v)
-	switch change, by := v.Became(), v.ChangedBy; {
+	switch change, by := v.StandingChange(), v.ChangedBy; {
 	case err != nil || v.ID != id:
 		term.Note(c, "The node does not say whether a later verdict supersedes it.\n")
 	case change == standing.Withdrawn || change == standing.Overturned || change == standing.Confirmed:
@@ -231,8 +231,8 @@ func noteLaterVerdicts(c *ucli.Context, cl *client.Client, id treaty.Hash) {
 		term.Note(c, "SUPERSEDED, the node says, by %s: pass on that one too.\n", by)
 	case v.Unsourced:
 		term.Note(c, "The node says: %s\n", events.UnsourcedNote)
-	case !v.Standing.IsZero():
-		term.Note(c, "An earlier verdict on the event stands, the node says: %s\n", v.Standing)
+	case !v.YieldsTo.IsZero():
+		term.Note(c, "An earlier verdict on the event stands, the node says: %s\n", v.YieldsTo)
 	}
 	printCorrections(c.App.ErrWriter, v.Corrections)
 	noteEvent(c, cl, &v)

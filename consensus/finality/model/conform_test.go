@@ -56,18 +56,18 @@ var known = []Step{
 	{Prepare, 0, 0, 0, V1, NoLock}, // round 0 prepares v by h1 h2 m, only h1 commits
 	{Prepare, 1, 0, 0, V1, NoLock},
 	{Commit, 0, 0, 0, V1, NoLock},
-	{Wish, 1, 0, 1, 0, NoLock}, // round 1 prepares v' by h2 h3 m, only h2 commits
-	{Wish, 2, 0, 1, 0, NoLock},
+	{RoundChange, 1, 0, 1, 0, NoLock}, // round 1 prepares v' by h2 h3 m, only h2 commits
+	{RoundChange, 2, 0, 1, 0, NoLock},
 	{Prepare, 1, 0, 1, V2, NoLock},
 	{Prepare, 2, 0, 1, V2, NoLock},
 	{Commit, 1, 0, 1, V2, NoLock},
-	{Wish, 0, 0, 2, 0, 0}, // round 2 prepares v by h1 h3 m, on a lock of round 0; only h3 commits
-	{Wish, 2, 0, 2, 0, NoLock},
+	{RoundChange, 0, 0, 2, 0, 0}, // round 2 prepares v by h1 h3 m, on a lock of round 0; only h3 commits
+	{RoundChange, 2, 0, 2, 0, NoLock},
 	{Prepare, 0, 0, 2, V1, NoLock},
 	{Prepare, 2, 0, 2, V1, NoLock},
 	{Commit, 2, 0, 2, V1, NoLock},
-	{Wish, 1, 0, 3, 0, 1}, // round 3 prepares v' by h1 h2 m, on a lock of round 1; h1 commits
-	{Wish, 0, 0, 3, 0, 0},
+	{RoundChange, 1, 0, 3, 0, 1}, // round 3 prepares v' by h1 h2 m, on a lock of round 1; h1 commits
+	{RoundChange, 0, 0, 3, 0, 0},
 	{Prepare, 0, 0, 3, V2, NoLock},
 	{Prepare, 1, 0, 3, V2, NoLock},
 	{Commit, 0, 0, 3, V2, NoLock},

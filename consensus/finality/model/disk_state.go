@@ -14,8 +14,8 @@ type diskState struct {
 
 // diskNation is the state of one honest nation.
 type diskNation struct {
-	// `signed` holds every wish and vote that the nation has made at the model's last height, packed as in
-	// State.nation. onDisk holds only the wishes and votes that the nation has made since it last lost its disk.
+	// `signed` holds every round change and vote that the nation has made at the model's last height, packed as in
+	// State.nation. onDisk holds only the round changes and votes that the nation has made since it last lost its disk.
 	signed, onDisk uint32
 	// `entries` is the set of proposed checkpoints whose ledger entries the nation holds, either in its Raft log or in
 	// the copy that it saves at a rollback.

@@ -6,7 +6,7 @@ import "math/bits"
 type diskAction uint8
 
 const (
-	signLast    diskAction = iota // sign a wish or vote at the model's last height
+	signLast    diskAction = iota // sign a round change or vote at the model's last height
 	commitLower                   // vote to commit at an earlier height
 	store
 	lose
@@ -19,7 +19,7 @@ const (
 type diskStep struct {
 	action diskAction
 	nation int
-	vote   Step  // for the action `signLast`: the wish or vote
+	vote   Step  // for the action `signLast`: the round change or vote
 	height uint8 // for the action `store`: the height of the certificate
 	peer   int   // for the action `reply`: the nation that replies
 }
@@ -65,11 +65,11 @@ func (m *DiskModel) steps(s diskState) (out []diskStep) {
 	return out
 }
 
-// eachVote calls try with every wish and vote of nation i, whether it is allowed or not.
+// eachVote calls try with every round change and vote of nation i, whether it is allowed or not.
 func (m *DiskModel) eachVote(i int, try func(Step)) {
 	for r := range m.Rounds {
 		for lock := NoLock; lock < r; lock++ {
-			try(Step{Wish, i, 0, r, 0, lock})
+			try(Step{RoundChange, i, 0, r, 0, lock})
 		}
 		for _, v := range values {
 			try(Step{Prepare, i, 0, r, v, NoLock})
@@ -108,7 +108,7 @@ func (m *DiskModel) take(s diskState, t diskStep) diskState {
 	return s
 }
 
-// sign adds a wish or vote to the statements of its nation.
+// sign adds a round change or vote to the statements of its nation.
 func (m *DiskModel) sign(s *diskState, t Step) {
 	signed, onDisk := s.statements()
 	n := &s.nations[t.Nation]
@@ -118,10 +118,10 @@ func (m *DiskModel) sign(s *diskState, t Step) {
 		n.entries |= t.Value
 	}
 	n.onDisk = uint32(m.votes.Take(onDisk, t).nation[t.Nation])
-	// A nation that has lost its disk may wish twice for one round, but the model stores only one wish. Keep the wish
-	// whose prepare certificate (its lock) is from the earlier round, because that wish allows every proposal that the
-	// other wish allows.
-	if earlier := int(signed.get(t.Nation, wished(0, t.Round))); t.Kind == Wish && earlier != 0 {
+	// A nation that has lost its disk may send two round changes for one round, but the model stores only one round
+	// change. Keep the round change whose prepare certificate (its lock) is from the earlier round, because that round
+	// change allows every proposal that the other round change allows.
+	if earlier := int(signed.get(t.Nation, requested(0, t.Round))); t.Kind == RoundChange && earlier != 0 {
 		t.Lock = min(t.Lock, earlier-2)
 	}
 	n.signed = uint32(m.votes.Take(signed, t).nation[t.Nation])

@@ -5,8 +5,8 @@
 // The bound in CI is four nations, one of them Byzantine, two heights, four rounds and two values a height.
 // TestFullBound goes further. An honest nation has these steps:
 //
-//	wish     give up a round at any time, and show the highest lock below it
-//	prepare  a proposal: any value in round 0, and later a value that q wishes allow
+//	round change     give up a round at any time, and show the highest lock below it
+//	prepare  a proposal: any value in round 0, and later a value that q round changes allow
 //	commit   a value that q nations prepared in the round, once a round
 //	settle   a value that q nations committed in one round: cosign it and start the next height
 //
@@ -14,9 +14,9 @@
 //
 //   - Network. A statement, once made, may reach any nation at any later time, or never. So every reordering, loss,
 //     delay and repetition is a choice of the next step.
-//   - The Byzantine nation. It signs every vote, and counts wherever that helps. Its wishes carry any certificate that
-//     could exist.
-//   - Proposers. Any value that q wishes allow may be proposed to any nation, so every proposer is as bad as a
+//   - The Byzantine nation. It signs every vote, and counts wherever that helps. Its round changes carry any
+//     certificate that could exist.
+//   - Proposers. Any value that q round changes allow may be proposed to any nation, so every proposer is as bad as a
 //     Byzantine one.
 //   - Clocks, statuses and applied records. They only keep a nation from a step, and here every nation may skip any
 //     step.

@@ -9,15 +9,15 @@ import (
 )
 
 // drive gives a nation's machine exactly the messages that justify a step of the model. ok is false if the machine
-// cannot take that step: it abandons only one round at a time, unless it joins others' wishes.
+// cannot take that step: it abandons only one round at a time, unless it joins others' round changes.
 func (g *stage) drive(t Step) (ok bool, err error) {
 	s, h, r := g.seats[t.Nation], t.Height, t.Round
 	switch t.Kind {
-	case Wish:
-		return g.driveWish(s, t)
+	case RoundChange:
+		return g.driveRoundChange(s, t)
 	case Prepare:
 		if r < int(s.m.Round()) {
-			return false, nil // others' wishes moved the machine to a later round, which the model does not track
+			return false, nil // others' round changes moved the machine to a later round, which the model does not track
 		}
 		msg, err := g.fit(t)
 		if err != nil {
@@ -40,16 +40,16 @@ func (g *stage) drive(t Step) (ok bool, err error) {
 // fit returns a proposal that justifies the prepare t.
 func (g *stage) fit(t Step) (finality.Message, error) {
 	p := g.m.justified(&g.state, t.Height, t.Round, t.Value)
-	var opened []finality.SignedWish
-	for _, i := range p.Wishes {
-		opened = append(opened, g.wishOf(i, t.Height, t.Round))
+	var opened []finality.SignedRoundChange
+	for _, i := range p.RoundChanges {
+		opened = append(opened, g.roundChangeOf(i, t.Height, t.Round))
 	}
 	if t.Round > 0 && len(opened) < g.m.Quorum() {
 		lock := NoLock
 		if p.Liar {
 			lock = p.High
 		}
-		w, err := g.liarWish(t.Height, t.Round, lock, t.Value)
+		w, err := g.liarRoundChange(t.Height, t.Round, lock, t.Value)
 		if err != nil {
 			return finality.Message{}, err
 		}
@@ -58,8 +58,8 @@ func (g *stage) fit(t Step) (finality.Message, error) {
 	return g.propose(t.Height, t.Round, t.Value, opened)
 }
 
-// lead drives a whole run. It may reorder steps with the same sort key, because a nation can only join a wish that it
-// has received.
+// lead drives a whole run. It may reorder steps with the same sort key, because a nation can only join a round change
+// that it has received.
 func (g *stage) lead(run []Step) error {
 	run = slices.Clone(run)
 	for len(run) > 0 {
@@ -80,7 +80,7 @@ func (g *stage) lead(run []Step) error {
 	return nil
 }
 
-func (g *stage) driveWish(s *seat, t Step) (bool, error) {
+func (g *stage) driveRoundChange(s *seat, t Step) (bool, error) {
 	h, r := t.Height, t.Round
 	if at, rings := s.m.Deadline(); rings && r == int(s.m.Round())+1 {
 		for range 64 { // the retransmission timer fires more often than the round's
@@ -92,39 +92,39 @@ func (g *stage) driveWish(s *seat, t Step) (bool, error) {
 		}
 		return true, nil
 	}
-	for i := range g.m.Honest() { // f+1 wishes make the nation join
-		if i != s.number && r > int(s.m.Round())+1 && g.state.get(i, wished(h, r)) != 0 {
-			mine, err := g.liarWish(h, r, NoLock, 0)
+	for i := range g.m.Honest() { // f+1 round changes make the nation join
+		if i != s.number && r > int(s.m.Round())+1 && g.state.get(i, requested(h, r)) != 0 {
+			mine, err := g.liarRoundChange(h, r, NoLock, 0)
 			if err != nil {
 				return false, err
 			}
-			theirs := g.wishOf(i, h, r)
-			if err := g.hear(s, finality.Message{From: mine.From, Wish: &mine}, h, 0); err != nil {
+			theirs := g.roundChangeOf(i, h, r)
+			if err := g.hear(s, finality.Message{From: mine.From, RoundChange: &mine}, h, 0); err != nil {
 				return false, err
 			}
-			return true, g.hear(s, finality.Message{From: theirs.From, Wish: &theirs}, h, 0)
+			return true, g.hear(s, finality.Message{From: theirs.From, RoundChange: &theirs}, h, 0)
 		}
 	}
 	return false, nil
 }
 
-// enter delivers q wishes for a round to a nation.
+// enter delivers q round changes for a round to a nation.
 func (g *stage) enter(s *seat, h, r int) error {
 	if r == int(s.m.Round()) {
 		return nil
 	}
-	w, err := g.liarWish(h, r, NoLock, 0)
+	w, err := g.liarRoundChange(h, r, NoLock, 0)
 	if err != nil {
 		return err
 	}
-	opened := []finality.SignedWish{w}
+	opened := []finality.SignedRoundChange{w}
 	for i := range g.m.Honest() {
-		if g.state.get(i, wished(h, r)) != 0 {
-			opened = append(opened, g.wishOf(i, h, r))
+		if g.state.get(i, requested(h, r)) != 0 {
+			opened = append(opened, g.roundChangeOf(i, h, r))
 		}
 	}
 	for i := range opened {
-		if err := g.hear(s, finality.Message{From: opened[i].From, Wish: &opened[i]}, h, 0); err != nil {
+		if err := g.hear(s, finality.Message{From: opened[i].From, RoundChange: &opened[i]}, h, 0); err != nil {
 			return err
 		}
 	}

@@ -8,9 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// noise injects a random event at one nation, mostly in its current round: a timeout, a restart, or a vote, wish,
-// proposal or certificate. Messages may be forged, unjustified, repeated or for another round. The machines may react
-// in any way that the model allows.
+// noise injects a random event at one nation, mostly in its current round: a timeout, a restart, or a vote, round
+// change, proposal or certificate. Messages may be forged, unjustified, repeated or for another round. The machines may
+// react in any way that the model allows.
 func (g *stage) noise(rng *rand.Rand) error {
 	s := g.seats[rng.IntN(g.m.Honest())]
 	h, r, v := int(s.m.Height())-1, int(s.m.Round()), values[rng.IntN(2)]
@@ -30,9 +30,9 @@ func (g *stage) noise(rng *rand.Rand) error {
 		}
 		return g.hear(s, finality.Message{From: s.nation, Certificate: c}, h, v)
 	case 3:
-		if i := rng.IntN(g.m.Honest()); g.state.get(i, wished(h, r)) != 0 {
-			w := g.wishOf(i, h, r)
-			return g.hear(s, finality.Message{From: w.From, Wish: &w}, h, v)
+		if i := rng.IntN(g.m.Honest()); g.state.get(i, requested(h, r)) != 0 {
+			w := g.roundChangeOf(i, h, r)
+			return g.hear(s, finality.Message{From: w.From, RoundChange: &w}, h, v)
 		}
 	case 4, 5:
 		return g.tempt(rng, s, h)
@@ -59,22 +59,22 @@ func (g *stage) noise(rng *rand.Rand) error {
 func (g *stage) tempt(rng *rand.Rand, s *seat, h int) error {
 	for r := g.m.Rounds - 1; r >= int(s.m.Round()); r-- {
 		for _, v := range values {
-			other := (s.number + 1) % g.m.Honest() // this nation's wish and the Byzantine one make f+1, so s joins
+			other := (s.number + 1) % g.m.Honest() // this nation's round change and the Byzantine one make f+1, so s joins
 			if g.m.Allows(&g.state, Step{Prepare, s.number, h, r, v, NoLock}) ||
-				r > 0 && g.state.get(other, wished(h, r)) == 0 {
+				r > 0 && g.state.get(other, requested(h, r)) == 0 {
 				continue
 			}
 			if err := g.enter(s, h, r); err != nil {
 				return err
 			}
 			for range 4 {
-				opened, err := g.someWishes(rng, h, r, v)
+				opened, err := g.someRoundChanges(rng, h, r, v)
 				if err != nil {
 					return err
 				}
 				msg, err := g.propose(h, r, v, opened)
 				if errors.Is(err, treaty.ErrMalformed) {
-					continue // Open refused the proposal for a duplicate wish, or one of another round
+					continue // Open refused the proposal for a duplicate round change, or one of another round
 				}
 				if err != nil {
 					return err
@@ -92,7 +92,7 @@ func (g *stage) tempt(rng *rand.Rand, s *seat, h int) error {
 // late proposes a valid value that the nation has not applied yet. The nation abandons the round, and then its ledger
 // catches up.
 func (g *stage) late(s *seat, t Step) error {
-	next := Step{Wish, t.Nation, t.Height, t.Round + 1, 0, g.m.Lock(&g.state, t.Nation, t.Height, t.Round+1)}
+	next := Step{RoundChange, t.Nation, t.Height, t.Round + 1, 0, g.m.Lock(&g.state, t.Nation, t.Height, t.Round+1)}
 	if next.Round == g.m.Rounds || !g.m.Allows(&g.state, t) || !g.m.Allows(&g.state, next) {
 		return nil
 	}
@@ -103,7 +103,7 @@ func (g *stage) late(s *seat, t Step) error {
 	if err := g.hear(s, msg, t.Height, 0); err != nil {
 		return err
 	}
-	if _, err := g.driveWish(s, next); err != nil {
+	if _, err := g.driveRoundChange(s, next); err != nil {
 		return err
 	}
 	s.holds = g.checkpoint(t.Height, t.Value)
@@ -112,14 +112,15 @@ func (g *stage) late(s *seat, t Step) error {
 	return err
 }
 
-// someWishes returns random wishes for a proposal of v. They may be valid, too few, duplicated or for another round.
-func (g *stage) someWishes(rng *rand.Rand, h, r int, v Value) (opened []finality.SignedWish, err error) {
+// someRoundChanges returns random round changes for a proposal of v. They may be valid, too few, duplicated or for
+// another round.
+func (g *stage) someRoundChanges(rng *rand.Rand, h, r int, v Value) (opened []finality.SignedRoundChange, err error) {
 	if rng.IntN(4) == 0 && r > 0 {
 		r--
 	}
 	for i := range g.m.Honest() {
-		if g.state.get(i, wished(h, r)) != 0 && rng.IntN(3) > 0 {
-			opened = append(opened, g.wishOf(i, h, r))
+		if g.state.get(i, requested(h, r)) != 0 && rng.IntN(3) > 0 {
+			opened = append(opened, g.roundChangeOf(i, h, r))
 		}
 	}
 	if r > 0 && rng.IntN(4) > 0 {
@@ -127,7 +128,7 @@ func (g *stage) someWishes(rng *rand.Rand, h, r int, v Value) (opened []finality
 		if lock != NoLock && !g.m.provable(&g.state, h, lock, v) {
 			lock = NoLock
 		}
-		w, err := g.liarWish(h, r, lock, v)
+		w, err := g.liarRoundChange(h, r, lock, v)
 		if err != nil {
 			return nil, err
 		}

@@ -11,20 +11,20 @@ type Rules struct {
 	// VoteTwice lets a nation prepare, and commit, both values in one round, as if its votes were not synced to disk.
 	// It drops rule R1 in docs/developers/finality.md.
 	VoteTwice bool
-	// NoPrepareRound lets a nation commit a proposal that no quorum has prepared. A wish then reports its signer's
-	// highest commit without a certificate to prove it, so a Byzantine nation can claim any commit. This bug drops the
-	// first half of rule R2 in docs/developers/finality.md.
+	// NoPrepareRound lets a nation commit a proposal that no quorum has prepared. A round change then reports its
+	// signer's highest commit without a certificate to prove it, so a Byzantine nation can claim any commit. This bug
+	// drops the first half of rule R2 in docs/developers/finality.md.
 	NoPrepareRound bool
-	// Forgetful lets a nation's wish carry an outdated prepare certificate, instead of the certificate behind the
-	// nation's last commit. That also models a nation that commits in a round that it has already given up. This bug
-	// drops rule R3 and half of rule R2 in docs/developers/finality.md.
+	// Forgetful lets a nation's round change carry an outdated prepare certificate, instead of the certificate behind
+	// the nation's last commit. That also models a nation that commits in a round that it has already given up. This
+	// bug drops rule R3 and half of rule R2 in docs/developers/finality.md.
 	Forgetful bool
-	// NoLock lets any q wishes justify any proposal, whatever prepare certificates they carry. It drops the second half
-	// of rule R4 in docs/developers/finality.md.
+	// NoLock lets any q round changes justify any proposal, whatever prepare certificates they carry. It drops the
+	// second half of rule R4 in docs/developers/finality.md.
 	NoLock bool
-	// FewWishes lets q-1 wishes, instead of q, justify a proposal. It drops the first half of rule R4 in
+	// FewRoundChanges lets q-1 round changes, instead of q, justify a proposal. It drops the first half of rule R4 in
 	// docs/developers/finality.md.
-	FewWishes bool
+	FewRoundChanges bool
 	// CosignInCommit lets a nation cosign as soon as it commits. A cosignature names no round, so cosignatures from
 	// different rounds can then add up to a quorum. It drops rule R5 in docs/developers/finality.md.
 	CosignInCommit bool

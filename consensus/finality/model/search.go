@@ -9,8 +9,8 @@ func (m *Model) Take(s State, t Step) State {
 		s = m.advancePhase(s, t)
 	}
 	switch t.Kind {
-	case Wish:
-		s.set(i, wished(h, r), uint8(t.Lock+2))
+	case RoundChange:
+		s.set(i, requested(h, r), uint8(t.Lock+2))
 	case Prepare:
 		s.set(i, prepared(h, r), s.get(i, prepared(h, r))|uint8(t.Value))
 	case Commit:
@@ -26,13 +26,13 @@ func (m *Model) Take(s State, t Step) State {
 // Sorted runs find every conflict. Take any run in which step b of nation j is directly followed by step a of nation i
 // with a lower sort key. The two can be swapped:
 //
-//   - If i = j, both steps are in one round or both are wishes, because a nation's other steps have rising rounds and
-//     it settles a height last. A wish reads only its signer's commits of lower rounds, and forbids no other wish. A
-//     prepare reads neither its nation's wish nor its commit.
+//   - If i = j, both steps are in one round or both are round changes, because a nation's other steps have rising
+//     rounds and it settles a height last. A round change reads only its signer's commits of lower rounds, and forbids
+//     no other round change. A prepare reads neither its nation's round change nor its commit.
 //   - If i != j, step a reads only statements with a lower key than its own, so it does not need b. A prepare reads the
-//     wishes for its round and the votes of lower rounds behind their locks. A commit reads the prepares of its round,
-//     and a settle the commits of its height. Other nations' statements can allow a step but never forbid one, so b is
-//     still allowed after a.
+//     round changes for its round and the votes of lower rounds behind their locks. A commit reads the prepares of its
+//     round, and a settle the commits of its height. Other nations' statements can allow a step but never forbid one,
+//     so b is still allowed after a.
 //
 // The swap leaves the final state unchanged, and repeating it sorts the run. A conflict is a property of a state, so
 // every conflict has a sorted run of the same length.
@@ -51,9 +51,9 @@ func (m *Model) advancePhase(s State, t Step) State {
 // order (see [Sorted]), and that the run has reached the given height and round. A round equal to m.Rounds stands for
 // the last step of a height, [Settle].
 //
-// For a finished round, it discards the wishes and prepare votes, and keeps only which values have a prepare
-// certificate. Later wishes need nothing else. For a finished height, it keeps only the value that each nation has
-// cosigned, because a conflict among the commit votes would already have been found. With the seeded bug
+// For a finished round, it discards the round changes and prepare votes, and keeps only which values have a prepare
+// certificate. Later round changes need nothing else. For a finished height, it keeps only the value that each nation
+// has cosigned, because a conflict among the commit votes would already have been found. With the seeded bug
 // Rules.CosignInCommit, the commit votes are kept, since they carry cosignatures.
 func (m *Model) forget(s State, height, round int) State {
 	for h := range height + 1 {
@@ -72,7 +72,7 @@ func (m *Model) forget(s State, height, round int) State {
 			}
 			for i := range m.honest {
 				s.set(i, prepared(h, r), 0)
-				s.set(i, wished(h, r), 0)
+				s.set(i, requested(h, r), 0)
 				if past && !m.Rules.CosignInCommit {
 					s.set(i, committed(h, r), 0)
 				}

@@ -18,7 +18,7 @@ var drops = map[string]func(*Rules){
 	"prepare-round":   func(r *Rules) { r.NoPrepareRound = true },
 	"memory":          func(r *Rules) { r.Forgetful = true },
 	"lock":            func(r *Rules) { r.NoLock = true },
-	"q-wishes":        func(r *Rules) { r.FewWishes = true },
+	"q-wishes":        func(r *Rules) { r.FewRoundChanges = true },
 	"cosign-last":     func(r *Rules) { r.CosignInCommit = true },
 	"byzantine-quota": func(r *Rules) { r.TwoFPlusOne = true },
 }

@@ -14,13 +14,13 @@ import (
 // stage runs three real machines (h1 to h3) and one Byzantine nation, with real keys and encodings, beside a state of
 // the model. The model must allow every statement of a machine, and then takes the same step.
 type stage struct {
-	m      *Model
-	state  State
-	fix    *treatytest.Fixture
-	seats  []*seat // indexed by the model's nation numbers; the Byzantine nation is last
-	now    time.Duration
-	wishes map[said]finality.SignedWish
-	votes  map[said]finality.Vote
+	m            *Model
+	state        State
+	fix          *treatytest.Fixture
+	seats        []*seat // indexed by the model's nation numbers; the Byzantine nation is last
+	now          time.Duration
+	roundChanges map[said]finality.SignedRoundChange
+	votes        map[said]finality.Vote
 	// proposals holds the values that the machines proposed on their own.
 	proposals map[said]Value
 	cosigs    []*treaty.Cosignature
@@ -50,10 +50,11 @@ func (s *seat) Boundaries() []treaty.Checkpoint {
 	return []treaty.Checkpoint{s.likes}
 }
 
-// said identifies one statement. For a Byzantine wish, the lock is the round of the certificate that it carries.
+// said identifies one statement. For a Byzantine round change, the lock is the round of the certificate that it
+// carries.
 type said struct {
 	kind                       Kind
-	nation, height, round, arg int // arg: the value of a vote, the lock of a wish
+	nation, height, round, arg int // arg: the value of a vote, the lock of a round change
 }
 
 var fixtureOf4 = treatytest.New(4)
@@ -64,7 +65,7 @@ func newStage(liar int) (*stage, error) {
 		return nil, err
 	}
 	g := &stage{
-		m: m, fix: fixtureOf4, wishes: map[said]finality.SignedWish{}, votes: map[said]finality.Vote{},
+		m: m, fix: fixtureOf4, roundChanges: map[said]finality.SignedRoundChange{}, votes: map[said]finality.Vote{},
 		proposals: map[said]Value{},
 	}
 	nations := slices.Clone(g.fix.Net.Nations())
@@ -164,8 +165,8 @@ func (g *stage) carry(s *seat, effects []finality.Effect) error {
 				err = g.value(int(p.Height)-1, p.Checkpoint)
 		case e.Say != nil && e.Say.Vote != nil:
 			err = g.voted(s, e.Say.Vote)
-		case e.Say != nil && e.Say.Wish != nil:
-			err = g.wished(s, e.Say.Wish)
+		case e.Say != nil && e.Say.RoundChange != nil:
+			err = g.requested(s, e.Say.RoundChange)
 		case e.Certified != nil:
 			err = g.certified(s, e.Certified)
 		case e.Cosigned != nil:
@@ -210,8 +211,8 @@ func (g *stage) take(t Step) error {
 func (g *stage) has(t Step) bool {
 	i, h, r := t.Nation, t.Height, t.Round
 	switch t.Kind {
-	case Wish:
-		return g.state.get(i, wished(h, r)) == uint8(t.Lock+2)
+	case RoundChange:
+		return g.state.get(i, requested(h, r)) == uint8(t.Lock+2)
 	case Prepare:
 		return g.state.get(i, prepared(h, r)) == uint8(t.Value)
 	case Commit:
@@ -243,16 +244,16 @@ func (g *stage) voted(s *seat, v *treaty.Vote) error {
 	return g.carry(s, s.m.Step(g.now, msg))
 }
 
-func (g *stage) wished(s *seat, w *treaty.Wish) error {
+func (g *stage) requested(s *seat, w *treaty.RoundChange) error {
 	h := int(w.Height) - 1
-	t := Step{Kind: Wish, Nation: s.number, Height: h, Round: int(w.Round), Lock: NoLock}
+	t := Step{Kind: RoundChange, Nation: s.number, Height: h, Round: int(w.Round), Lock: NoLock}
 	if c := w.Prepared; c != nil {
 		t.Lock = int(c.Round)
 		if v, err := g.value(h, c.Checkpoint); err != nil || g.state.get(s.number, committed(h, t.Lock)) != uint8(v) {
 			return fmt.Errorf("h%d shows a certificate that it did not commit on: %+v, %w", s.number+1, t, err)
 		}
 	}
-	_, msg, err := g.sign(s, treaty.TypeWish, w)
+	_, msg, err := g.sign(s, treaty.TypeRoundChange, w)
 	if err != nil {
 		return err
 	}
@@ -260,7 +261,7 @@ func (g *stage) wished(s *seat, w *treaty.Wish) error {
 		if err := g.take(t); err != nil {
 			return err
 		}
-		g.wishes[said{Wish, s.number, h, t.Round, t.Lock}] = *msg.Wish
+		g.roundChanges[said{RoundChange, s.number, h, t.Round, t.Lock}] = *msg.RoundChange
 	}
 	return g.carry(s, s.m.Step(g.now, msg))
 }
@@ -348,32 +349,33 @@ func bySigner(c *treaty.Certificate) {
 	})
 }
 
-// liarWish returns the Byzantine nation's wish, with a prepare certificate that it can build, or with none.
-func (g *stage) liarWish(h, r, lock int, v Value) (finality.SignedWish, error) {
-	w := &treaty.Wish{Height: uint64(h + 1), Round: uint64(r)}
+// liarRoundChange returns the Byzantine nation's round change, with a prepare certificate that it can build, or with
+// none.
+func (g *stage) liarRoundChange(h, r, lock int, v Value) (finality.SignedRoundChange, error) {
+	w := &treaty.RoundChange{Height: uint64(h + 1), Round: uint64(r)}
 	if lock != NoLock {
 		var err error
 		if w.Prepared, err = g.certificate(Prepare, h, lock, v); err != nil {
-			return finality.SignedWish{}, err
+			return finality.SignedRoundChange{}, err
 		}
 	}
-	_, msg, err := g.sign(g.seats[g.m.Honest()], treaty.TypeWish, w)
+	_, msg, err := g.sign(g.seats[g.m.Honest()], treaty.TypeRoundChange, w)
 	if err != nil {
-		return finality.SignedWish{}, err
+		return finality.SignedRoundChange{}, err
 	}
-	return *msg.Wish, nil
+	return *msg.RoundChange, nil
 }
 
-// wishOf returns honest nation i's wish for round r of height h.
-func (g *stage) wishOf(i, h, r int) finality.SignedWish {
-	return g.wishes[said{Wish, i, h, r, int(g.state.get(i, wished(h, r))) - 2}]
+// roundChangeOf returns honest nation i's round change for round r of height h.
+func (g *stage) roundChangeOf(i, h, r int) finality.SignedRoundChange {
+	return g.roundChanges[said{RoundChange, i, h, r, int(g.state.get(i, requested(h, r))) - 2}]
 }
 
 // propose signs a proposal with the key of the round's proposer, because the model treats every proposer as Byzantine.
-func (g *stage) propose(h, r int, v Value, opened []finality.SignedWish) (finality.Message, error) {
+func (g *stage) propose(h, r int, v Value, opened []finality.SignedRoundChange) (finality.Message, error) {
 	p := &treaty.Proposal{Height: uint64(h + 1), Round: uint64(r), Checkpoint: g.checkpoint(h, v)}
 	for _, w := range opened {
-		p.Wishes = append(p.Wishes, w.Raw)
+		p.RoundChanges = append(p.RoundChanges, w.Raw)
 	}
 	who := g.seats[0].m.Proposer(p.Height, p.Round)
 	at := slices.IndexFunc(g.seats, func(s *seat) bool { return s.nation == who })

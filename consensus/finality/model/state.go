@@ -16,16 +16,17 @@ const (
 
 var values = [...]Value{V1, V2}
 
-// NoLock is the Lock of a wish that carries no prepare certificate.
+// NoLock is the Lock of a round change that carries no prepare certificate.
 const NoLock = -1
 
-// State holds each honest nation's wishes and votes, and the value (checkpoint) that it has cosigned at each height.
-// The statements of Byzantine nations are not stored, because those nations can sign anything at any time. State is a
-// comparable value of 56 bytes.
+// State holds each honest nation's round changes and votes, and the value (checkpoint) that it has cosigned at each
+// height. The statements of Byzantine nations are not stored, because those nations can sign anything at any time.
+// State is a comparable value of 56 bytes.
 type State struct {
 	// `nation` holds 30 bits for each honest nation and height. Each round has the set of prepared values (2 bits), the
-	// set of committed values (2 bits) and the wish (3 bits). The wish is 0 if there is none, 1 if it carries no
-	// prepare certificate, and otherwise 2 plus the round of that certificate. The last 2 bits are the cosigned value.
+	// set of committed values (2 bits) and the round change (3 bits). The round change is 0 if there is none, 1 if it
+	// carries no prepare certificate, and otherwise 2 plus the round of that certificate. The last 2 bits are the
+	// cosigned value.
 	nation [maxHonest]uint64
 	// `proven` holds the set of values that have a prepare certificate. It is filled only for the rounds whose votes
 	// [Model.forget] has discarded.
@@ -44,7 +45,7 @@ type field struct{ shift, mask uint8 }
 
 func prepared(h, r int) field  { return field{uint8(h*heightBits + r*roundBits), 3} }
 func committed(h, r int) field { return field{uint8(h*heightBits + r*roundBits + 2), 3} }
-func wished(h, r int) field    { return field{uint8(h*heightBits + r*roundBits + 4), 7} }
+func requested(h, r int) field { return field{uint8(h*heightBits + r*roundBits + 4), 7} }
 func settled(h int) field      { return field{uint8(h*heightBits + maxRounds*roundBits), 3} }
 
 func (s *State) get(i int, f field) uint8 { return uint8(s.nation[i]>>f.shift) & f.mask }
@@ -64,10 +65,10 @@ func (m *Model) count(s *State, f field, v Value) (n int) {
 	return n
 }
 
-// round returns the highest round in which nation i has voted or for which it has wished, at height h.
+// round returns the highest round in which nation i has voted or for which it has asked for a later round, at height h.
 func (m *Model) round(s *State, i, h int) int {
 	for r := m.Rounds - 1; r > 0; r-- {
-		if s.get(i, wished(h, r)) != 0 {
+		if s.get(i, requested(h, r)) != 0 {
 			return max(r, m.voted(s, i, h))
 		}
 	}

@@ -5,7 +5,7 @@ type Kind uint8
 
 // The kinds of step, in their order within a round.
 const (
-	Wish Kind = iota
+	RoundChange Kind = iota
 	Prepare
 	Commit
 	Settle
@@ -18,8 +18,8 @@ type Step struct {
 	Kind          Kind
 	Nation        int
 	Height, Round int   // for a Settle, Round is the round of the commits
-	Value         Value // unused for a Wish
-	Lock          int   // for a Wish: the round of its prepare certificate, or NoLock
+	Value         Value // unused for a RoundChange
+	Lock          int   // for a RoundChange: the round of its prepare certificate, or NoLock
 }
 
 // sortKey returns a step's position in the sorted order: by height, then round, then kind. Settle is last in its
@@ -45,7 +45,7 @@ func (m *Model) Steps(s State) (out []Step) {
 					continue
 				}
 				for lock := NoLock; lock < r; lock++ {
-					add(Step{Wish, i, h, r, 0, lock})
+					add(Step{RoundChange, i, h, r, 0, lock})
 				}
 				for _, v := range values {
 					add(Step{Prepare, i, h, r, v, NoLock})
@@ -75,8 +75,8 @@ func (m *Model) consistent(s *State, t Step) bool {
 		return false // the nation is at another height
 	}
 	switch t.Kind {
-	case Wish:
-		return r > 0 && r >= m.voted(s, i, h) && s.get(i, wished(h, r)) == 0 && m.mayCarryLock(s, t)
+	case RoundChange:
+		return r > 0 && r >= m.voted(s, i, h) && s.get(i, requested(h, r)) == 0 && m.mayCarryLock(s, t)
 	case Prepare:
 		return r >= m.round(s, i, h) && m.mayVote(s.get(i, prepared(h, r)), t.Value)
 	case Commit:
@@ -88,7 +88,7 @@ func (m *Model) consistent(s *State, t Step) bool {
 // supported reports whether the quorum that a step needs exists among the statements of all nations.
 func (m *Model) supported(s *State, t Step) bool {
 	switch t.Kind {
-	case Wish:
+	case RoundChange:
 		return true
 	case Prepare:
 		return !m.Rules.NoPrepareRound && m.justified(s, t.Height, t.Round, t.Value) != nil
@@ -109,8 +109,8 @@ func (m *Model) commits(s *State, t Step) bool {
 	return m.count(s, prepared(t.Height, t.Round), t.Value)+m.liars >= m.quorum
 }
 
-// mayCarryLock reports whether the wish t states its signer's lock correctly. A nation's lock is the highest earlier
-// round in which that nation voted to commit.
+// mayCarryLock reports whether the round change t states its signer's lock correctly. A nation's lock is the highest
+// earlier round in which that nation voted to commit.
 func (m *Model) mayCarryLock(s *State, t Step) bool {
 	if m.Rules.Forgetful {
 		return t.Lock == NoLock || s.get(t.Nation, committed(t.Height, t.Lock)) != 0
@@ -144,15 +144,16 @@ func (m *Model) certifiable(s *State, h int, v Value) (round int, ok bool) {
 	return 0, false
 }
 
-// Proof is a set of wishes that justifies proposing a value in a round.
+// Proof is a set of round changes that justifies proposing a value in a round.
 type Proof struct {
-	High   int   // the highest round of any prepare certificate in the wishes, or NoLock
-	Liar   bool  // whether that certificate is in a Byzantine nation's wish
-	Wishes []int // the honest signers; Byzantine nations complete the quorum
+	High         int   // the highest round of any prepare certificate in the round changes, or NoLock
+	Liar         bool  // whether that certificate is in a Byzantine nation's round change
+	RoundChanges []int // the honest signers; Byzantine nations complete the quorum
 }
 
-// justified returns q wishes that justify proposing value v in round r, or nil if there are none. If the wishes carry
-// prepare certificates, the one of the highest round must be for v (rule R4 in docs/developers/finality.md).
+// justified returns q round changes that justify proposing value v in round r, or nil if there are none. If the round
+// changes carry prepare certificates, the one of the highest round must be for v (rule R4 in
+// docs/developers/finality.md).
 func (m *Model) justified(s *State, h, r int, v Value) *Proof {
 	if r == 0 {
 		return &Proof{High: NoLock}
@@ -161,34 +162,34 @@ func (m *Model) justified(s *State, h, r int, v Value) *Proof {
 		p := &Proof{High: high}
 		shows := high == NoLock || m.Rules.NoLock
 		for i := range m.honest {
-			w := s.get(i, wished(h, r))
+			w := s.get(i, requested(h, r))
 			if w == 0 || int(w)-2 > high && !m.Rules.NoLock {
 				continue
 			}
 			if int(w)-2 == high && high != NoLock && s.get(i, committed(h, high))&uint8(v) != 0 && !shows {
 				shows = true
-				// This wish carries the decisive prepare certificate. Put it first, so that it stays when the list is
-				// cut to q wishes.
-				p.Wishes = append([]int{i}, p.Wishes...)
+				// This round change carries the decisive prepare certificate. Put it first, so that it stays when the
+				// list is cut to q round changes.
+				p.RoundChanges = append([]int{i}, p.RoundChanges...)
 				continue
 			}
-			p.Wishes = append(p.Wishes, i)
+			p.RoundChanges = append(p.RoundChanges, i)
 		}
 		if !shows && m.provable(s, h, high, v) {
 			shows, p.Liar = true, true
 		}
 		need := m.quorum
-		if m.Rules.FewWishes {
+		if m.Rules.FewRoundChanges {
 			need--
 		}
-		if shows && len(p.Wishes)+m.liars >= need {
-			// List as many honest wishes as possible. If the decisive prepare certificate comes from a Byzantine
-			// nation, leave room for that nation's wish.
+		if shows && len(p.RoundChanges)+m.liars >= need {
+			// List as many honest round changes as possible. If the decisive prepare certificate comes from a Byzantine
+			// nation, leave room for that nation's round change.
 			honestNeeded := need
 			if p.Liar {
 				honestNeeded--
 			}
-			p.Wishes = p.Wishes[:min(honestNeeded, len(p.Wishes))]
+			p.RoundChanges = p.RoundChanges[:min(honestNeeded, len(p.RoundChanges))]
 			return p
 		}
 	}

@@ -64,7 +64,7 @@ func (m *Model) describeStep(s *State, t Step) string {
 	h, r := t.Height, t.Round
 	head := fmt.Sprintf("h%d ", t.Nation+1)
 	switch t.Kind {
-	case Wish:
+	case RoundChange:
 		return head + fmt.Sprintf("wishes for round %d, showing %s", r, m.lockText(s, t.Nation, h, t.Lock))
 	case Prepare:
 		return head + fmt.Sprintf("prepares %s in round %d%s", t.Value, r, m.justificationText(s, t))
@@ -91,17 +91,17 @@ func (m *Model) lockText(s *State, i, h, lock int) string {
 	return ""
 }
 
-// justificationText describes the wishes that justify the proposal behind step t.
+// justificationText describes the round changes that justify the proposal behind step t.
 func (m *Model) justificationText(s *State, t Step) string {
 	p := m.justified(s, t.Height, t.Round, t.Value)
 	if t.Round == 0 {
 		return ""
 	}
 	need := m.quorum
-	if m.Rules.FewWishes {
+	if m.Rules.FewRoundChanges {
 		need--
 	}
-	out := fmt.Sprintf(": wishes of %s", m.signerNames(p.Wishes, need))
+	out := fmt.Sprintf(": wishes of %s", m.signerNames(p.RoundChanges, need))
 	switch {
 	case m.Rules.NoLock:
 		return out

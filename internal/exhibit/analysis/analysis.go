@@ -50,7 +50,7 @@ func (s Subject) Gap(from, until treaty.Time) time.Duration {
 // Input is everything that a report depends on.
 type Input struct {
 	Net     *treaty.Network
-	Docket  *treaty.Docket // the notices; nil if they are unknown
+	Facts   *treaty.LedgerFacts // the notices; nil if they are unknown
 	Subject Subject
 	// Verdicts holds the verdicts in Subject.Period that are still valid.
 	Verdicts []Verdict
@@ -87,7 +87,7 @@ type Report struct {
 func Analyse(in Input) *Report {
 	r := &Report{Subject: in.Subject, Crossings: in.crossings()}
 	r.Nearby, r.NearbyCount = in.nearby()
-	in.Docket = cmp.Or(in.Docket, new(treaty.Docket))
+	in.Facts = cmp.Or(in.Facts, new(treaty.LedgerFacts))
 	atlas, rules := ground.NewAtlas(in.Net.Accord), treaty.NewRules(in.Net.Accord)
 	seen := map[treaty.Hash]bool{}
 	for _, x := range in.Exhibits {

@@ -104,7 +104,7 @@ func (in *Input) rule(atlas *ground.Atlas, rules *treaty.Rules, o exhibit.Object
 		Act: treaty.ActPresence, Time: t, Places: []treaty.Spot{spot},
 		Region:  treaty.Circle{Centre: o.Position, RadiusM: 1},
 		Weapons: []treaty.Hypothesis{{Class: o.Class, Odds: treaty.Whole, FromMm: o.CalibreMm, ToMm: o.CalibreMm}},
-	}, in.Docket)
+	}, in.Facts)
 	slices.SortStableFunc(charges, func(a, b treaty.Charge) int {
 		return cmp.Or(cmp.Compare(b.Depth, a.Depth), cmp.Compare(b.Clause.Severity, a.Clause.Severity))
 	})

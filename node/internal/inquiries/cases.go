@@ -14,7 +14,7 @@ import (
 )
 
 // List returns the inquiries of all accords on this machine: the open ones, the requests, and then those that ended.
-func (d *Desk) List() ([]api.Summary, error) {
+func (d *Service) List() ([]api.Summary, error) {
 	all, listed := []api.Summary{}, map[treaty.Hash]bool{}
 	add := func(s api.Summary) {
 		if !listed[s.ID] {
@@ -51,7 +51,7 @@ func summarize(x *index.Index, q index.Inquiry) api.Summary {
 }
 
 // Case returns an inquiry with the content of the files that this node holds, and the analysis of them.
-func (d *Desk) Case(ctx context.Context, id treaty.Hash) (*api.Case, error) {
+func (d *Service) Case(ctx context.Context, id treaty.Hash) (*api.Case, error) {
 	d.catchUp(ctx)
 	k, err := d.load(id)
 	if err != nil {
@@ -87,7 +87,7 @@ func (d *Desk) Case(ctx context.Context, id treaty.Hash) (*api.Case, error) {
 }
 
 // networkOf returns the network of an accord on this machine.
-func (d *Desk) networkOf(accord treaty.Hash) *treaty.Network {
+func (d *Service) networkOf(accord treaty.Hash) *treaty.Network {
 	for _, a := range d.Earlier() {
 		if a.Net.Digest == accord {
 			return a.Net
@@ -96,7 +96,7 @@ func (d *Desk) networkOf(accord treaty.Hash) *treaty.Network {
 	return d.Net
 }
 
-func (d *Desk) addReplies(k *api.Case) error {
+func (d *Service) addReplies(k *api.Case) error {
 	_, subject := k.Request.Subject()
 	return d.eachIndex(func(x *index.Index) error {
 		replies, err := x.Replies(subject, k.ID)
@@ -109,7 +109,7 @@ func (d *Desk) addReplies(k *api.Case) error {
 
 // withOpened calls `read` with an inquiry and the index of the newest accord's ledger in which the inquiry has opened.
 // It returns ErrUnknown if there is no such ledger.
-func (d *Desk) withOpened(id treaty.Hash, read func(*index.Index, index.Inquiry) error) error {
+func (d *Service) withOpened(id treaty.Hash, read func(*index.Index, index.Inquiry) error) error {
 	result := ErrUnknown
 	err := d.eachIndex(func(x *index.Index) error {
 		q, err := x.Inquiry(id)
@@ -125,7 +125,7 @@ func (d *Desk) withOpened(id treaty.Hash, read func(*index.Index, index.Inquiry)
 }
 
 // load returns an inquiry as the ledgers describe it, without the content of the exhibits' files.
-func (d *Desk) load(id treaty.Hash) (k *api.Case, err error) {
+func (d *Service) load(id treaty.Hash) (k *api.Case, err error) {
 	err = d.withOpened(id, func(x *index.Index, q index.Inquiry) (err error) {
 		k, err = d.assemble(x, summarize(x, q), q.Determinations)
 		return err
@@ -154,7 +154,7 @@ func (d *Desk) load(id treaty.Hash) (k *api.Case, err error) {
 	return k, err
 }
 
-func (d *Desk) assemble(x *index.Index, s api.Summary, determinations []index.Record) (*api.Case, error) {
+func (d *Service) assemble(x *index.Index, s api.Summary, determinations []index.Record) (*api.Case, error) {
 	k := &api.Case{Summary: s, Nation: d.Nation, Exhibits: []api.Exhibit{}, Determinations: []api.Determination{}}
 	var voters []treaty.Nation
 	for _, r := range determinations {
@@ -177,7 +177,7 @@ func (d *Desk) assemble(x *index.Index, s api.Summary, determinations []index.Re
 
 // addVerdicts sets k.Subject, the verdict under inquiry, and k.Decision, the inquiry's own verdict. `current` is the id
 // of the verdict under inquiry according to the tally, or zero.
-func (d *Desk) addVerdicts(k *api.Case, current treaty.Hash) (err error) {
+func (d *Service) addVerdicts(k *api.Case, current treaty.Hash) (err error) {
 	k.Decision, _, err = d.findVerdict(k.Verdict)
 	requested, id := k.Request.Subject()
 	if err != nil || requested == nil {
@@ -198,7 +198,7 @@ func (d *Desk) addVerdicts(k *api.Case, current treaty.Hash) (err error) {
 
 // findVerdict looks up a FINAL verdict in all accords on this machine. It returns the verdict and its ledger entry, or
 // nil.
-func (d *Desk) findVerdict(id treaty.Hash) (found *api.Verdict, entry []byte, err error) {
+func (d *Service) findVerdict(id treaty.Hash) (found *api.Verdict, entry []byte, err error) {
 	err = d.eachIndex(func(x *index.Index) error {
 		i, final, _ := x.Log().Find(id)
 		if !final {

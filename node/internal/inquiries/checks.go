@@ -25,7 +25,7 @@ const (
 
 // check refuses a determination whose time, place or weapon cannot fit the act under inquiry. It applies to the
 // officer's own determination and to one copied from another nation.
-func (d *Desk) check(k *api.Case, b *treaty.Determination) error {
+func (d *Service) check(k *api.Case, b *treaty.Determination) error {
 	subject := areaOf(k)
 	if b.Finding == treaty.Breach {
 		switch {
@@ -120,7 +120,7 @@ func checkClass(accord *treaty.Accord, b *treaty.Determination) error {
 	conduct := treaty.Conduct{
 		Act: clause.Act, Time: b.Time, Weapons: []treaty.Hypothesis{{Class: b.Class, Odds: treaty.Whole}},
 	}
-	if charge := treaty.NewRules(accord).Weigh(&conduct, new(treaty.Docket))[i]; charge.Silent == 0 &&
+	if charge := treaty.NewRules(accord).Weigh(&conduct, new(treaty.LedgerFacts))[i]; charge.Inapplicable == 0 &&
 		charge.Class+charge.Maybe == 0 {
 		return fmt.Errorf("clause %s, %q, does not cover the class %s: give another class or clause "+
 			"(truceline accord show)", clause.ID, clause.Text, b.Class)

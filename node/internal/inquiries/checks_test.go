@@ -58,7 +58,7 @@ func TestCheckClass(t *testing.T) {
 
 // Under rules 3 the tally takes any sensors' verdict for a source, so the node must refuse what it would miscount.
 func TestCheckSources(t *testing.T) {
-	desk := &Desk{Net: treatytest.NewWith(4, treatytest.Inquiring).Net}
+	desk := &Service{Net: treatytest.NewWith(4, treatytest.Inquiring).Net}
 	x := &treaty.InquiryExhibit{File: treaty.Hash{1}, Kind: treaty.ExhibitPhoto}
 	for _, c := range []struct {
 		outcome treaty.Finding

@@ -18,7 +18,7 @@ import (
 // Continue carries over each inquiry that the predecessor left open, by filing this nation's request, exhibits and
 // determination again under this accord. It is called periodically. Each call files whatever the tally accepts by then,
 // so no state has to survive a restart.
-func (d *Desk) Continue(ctx context.Context) error {
+func (d *Service) Continue(ctx context.Context) error {
 	accord, now, earlier := d.Net.Accord, d.Index.Log().FinalLedgerTime(), d.Earlier()
 	i := slices.IndexFunc(earlier, func(a EarlierAccord) bool { return a.Net.Digest == accord.Follows })
 	// Skip a nation that was not a member of the predecessor. It has nothing to file again, and its incomplete copy of
@@ -42,7 +42,7 @@ func (d *Desk) Continue(ctx context.Context) error {
 // unfinished returns the inquiries that the predecessor handed over to this accord. If the predecessor's network
 // stopped before the handover, it returns the inquiries that were still open. If an inquiry is about a verdict, its
 // request is updated to name the verdict that was in force when the accord changed.
-func (d *Desk) unfinished(x *index.Index, live bool) (cases []*api.Case, err error) {
+func (d *Service) unfinished(x *index.Index, live bool) (cases []*api.Case, err error) {
 	state := treaty.InquiryTransferred
 	if !live && x.Log().FinalLedgerTime() < d.Net.Accord.Founded {
 		state = treaty.InquiryOpen
@@ -74,7 +74,7 @@ func (d *Desk) unfinished(x *index.Index, live bool) (cases []*api.Case, err err
 	return cases, err
 }
 
-func (d *Desk) continueCase(ctx context.Context, k *api.Case, old *treaty.Accord) (err error) {
+func (d *Service) continueCase(ctx context.Context, k *api.Case, old *treaty.Accord) (err error) {
 	id := k.Request.ID() // differs from k.ID if the verdict under inquiry was superseded
 	v, _ := d.pending(id)
 	// Every nation files the request, since the nations that first made it may have left the accord.
@@ -105,7 +105,7 @@ func (d *Desk) continueCase(ctx context.Context, k *api.Case, old *treaty.Accord
 
 // refileVote files this nation's determination from the previous accord again, unless the officer has signed a newer
 // one or the verdict under inquiry has been superseded.
-func (d *Desk) refileVote(ctx context.Context, b *treaty.Determination, files []exhibitstore.File) error {
+func (d *Service) refileVote(ctx context.Context, b *treaty.Determination, files []exhibitstore.File) error {
 	unlock, err := d.lockVoting(ctx)
 	if err != nil {
 		return err
@@ -123,7 +123,7 @@ func (d *Desk) refileVote(ctx context.Context, b *treaty.Determination, files []
 
 // refileHarm files this nation's reports of harm in an inquiry again, because the verdict will be in this ledger. It
 // skips a source from which the officer has reported since.
-func (d *Desk) refileHarm(ctx context.Context, k *api.Case, old EarlierAccord) error {
+func (d *Service) refileHarm(ctx context.Context, k *api.Case, old EarlierAccord) error {
 	if k.Harm == nil {
 		return nil
 	}
@@ -149,7 +149,7 @@ func (d *Desk) refileHarm(ctx context.Context, k *api.Case, old EarlierAccord) e
 }
 
 // refileCustody files an exhibit's chain of custody again, because a new member may lack the earlier ledger.
-func (d *Desk) refileCustody(ctx context.Context, x *treaty.InquiryExhibit, heldBy []string) error {
+func (d *Service) refileCustody(ctx context.Context, x *treaty.InquiryExhibit, heldBy []string) error {
 	note := d.custodyNote(x, heldBy)
 	if _, pending := d.pending(x.Inquiry); note == nil || !pending {
 		return nil
@@ -162,7 +162,7 @@ func (d *Desk) refileCustody(ctx context.Context, x *treaty.InquiryExhibit, held
 
 // refile signs a statement from the previous accord again. It does nothing if it has already done so, or if the tally
 // would not accept the statement yet.
-func (d *Desk) refile(ctx context.Context, body treaty.Body, files ...exhibitstore.File) error {
+func (d *Service) refile(ctx context.Context, body treaty.Body, files ...exhibitstore.File) error {
 	key := treaty.HashOf(treaty.Encode(body))
 	if d.refiled[key] || d.refusal(body) != "" {
 		return nil

@@ -244,7 +244,7 @@ func TestCaseSaysWhatBecameOfItsVerdict(t *testing.T) {
 		review := &treaty.InquiryRequest{Verdict: m.Net.VerdictEntry(breach.Verdict), Question: "Was it B?"}
 		m.FindBreach(m.OpenInquiry(review), party, "1.2")
 		m.finalize()
-		if got, _ := must(m.desks[0].Case(t.Context(), first.Inquiry)).Decision.Fate(); got != want {
+		if got, _ := must(m.desks[0].Case(t.Context(), first.Inquiry)).Decision.StandingChange(); got != want {
 			t.Errorf("after a finding against %s, the first verdict is %s", party, got)
 		}
 	}

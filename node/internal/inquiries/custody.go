@@ -13,7 +13,7 @@ import (
 )
 
 // Retract retracts one of the nation's exhibits, also after the inquiry has ended. The file and its record remain.
-func (d *Desk) Retract(ctx context.Context, id treaty.Hash, o *api.Retract) (*api.Receipt, error) {
+func (d *Service) Retract(ctx context.Context, id treaty.Hash, o *api.Retract) (*api.Receipt, error) {
 	d.catchUp(ctx)
 	k, err := d.load(id)
 	if err != nil {
@@ -44,7 +44,7 @@ func (d *Desk) Retract(ctx context.Context, id treaty.Hash, o *api.Retract) (*ap
 
 // custodyNote returns the remark that states an exhibit's chain of custody: who held it before it was filed. It returns
 // nil if heldBy names nobody.
-func (d *Desk) custodyNote(x *treaty.InquiryExhibit, heldBy []string) *treaty.Remark {
+func (d *Service) custodyNote(x *treaty.InquiryExhibit, heldBy []string) *treaty.Remark {
 	var lines []string
 	for _, holder := range heldBy {
 		if holder = strings.Join(strings.Fields(holder), " "); holder != "" {
@@ -92,7 +92,7 @@ func addNotes(x *index.Index, k *api.Case) error {
 }
 
 // addHolders asks the other nations which of an inquiry's files they hold, and lists the holders of each exhibit.
-func (d *Desk) addHolders(ctx context.Context, k *api.Case) {
+func (d *Service) addHolders(ctx context.Context, k *api.Case) {
 	var files []treaty.Hash
 	for _, x := range k.Exhibits {
 		files = append(files, x.File)

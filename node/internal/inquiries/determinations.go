@@ -14,7 +14,7 @@ import (
 
 // Determine signs the nation's determination in an inquiry. It refuses unless the node holds an unaltered copy of every
 // exhibit that the determination cites.
-func (d *Desk) Determine(ctx context.Context, id treaty.Hash, o *api.Determine) (*api.Receipt, error) {
+func (d *Service) Determine(ctx context.Context, id treaty.Hash, o *api.Determine) (*api.Receipt, error) {
 	k, err := d.loadPending(ctx, id)
 	if err != nil {
 		return nil, err
@@ -49,7 +49,7 @@ func (d *Desk) Determine(ctx context.Context, id treaty.Hash, o *api.Determine) 
 }
 
 // draft builds a determination from the officer's input, and fills the empty fields with defaults.
-func (d *Desk) draft(k *api.Case, o *api.Determine) (*treaty.Determination, error) {
+func (d *Service) draft(k *api.Case, o *api.Determine) (*treaty.Determination, error) {
 	base, err := defaults(k, o)
 	if err != nil {
 		return nil, err
@@ -82,7 +82,7 @@ func (d *Desk) draft(k *api.Case, o *api.Determine) (*treaty.Determination, erro
 
 // voteAsOfficer signs the officer's determination. It refuses if the verdict under inquiry is no longer the one that
 // the officer saw, or if the breach could be counted twice (see checkOverlaps).
-func (d *Desk) voteAsOfficer(
+func (d *Service) voteAsOfficer(
 	ctx context.Context, k *api.Case, b *treaty.Determination, o *api.Determine, files []exhibitstore.File,
 ) (*treaty.Record, error) {
 	unlock, err := d.lockVoting(ctx)
@@ -109,7 +109,7 @@ func (d *Desk) voteAsOfficer(
 type signedVote struct{ record, subject treaty.Hash }
 
 // vote signs a determination. The caller must have called lockVoting.
-func (d *Desk) vote(
+func (d *Service) vote(
 	ctx context.Context, k *api.Case, b *treaty.Determination, files ...exhibitstore.File,
 ) (*treaty.Record, error) {
 	r, err := d.sign(ctx, b, files...)
@@ -125,7 +125,7 @@ func (d *Desk) vote(
 	return r, nil
 }
 
-func (d *Desk) lastSigned(inquiry treaty.Hash) (v signedVote, ok bool) {
+func (d *Service) lastSigned(inquiry treaty.Hash) (v signedVote, ok bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	v, ok = d.signed[inquiry]

@@ -15,7 +15,7 @@ import (
 )
 
 // Add files an uploaded file as an exhibit. The file is durable before the record is signed.
-func (d *Desk) Add(ctx context.Context, id treaty.Hash, a *api.Add) (*api.Receipt, error) {
+func (d *Service) Add(ctx context.Context, id treaty.Hash, a *api.Add) (*api.Receipt, error) {
 	k, err := d.loadPending(ctx, id)
 	if err != nil {
 		return nil, err
@@ -64,7 +64,7 @@ func (d *Desk) Add(ctx context.Context, id treaty.Hash, a *api.Add) (*api.Receip
 // isAnnotation reports whether a file only marks objects that were presumably identified in imagery. Such a file is not
 // an independent source of evidence. Under rules 3, the result is true only if another nation has filed imagery in the
 // inquiry; otherwise the file still counts as a source.
-func (d *Desk) isAnnotation(k *api.Case, x *treaty.InquiryExhibit) bool {
+func (d *Service) isAnnotation(k *api.Case, x *treaty.InquiryExhibit) bool {
 	imagery := func(kind treaty.ExhibitKind) bool {
 		return kind == treaty.ExhibitSatellite || kind == treaty.ExhibitAerial || kind == treaty.ExhibitPhoto
 	}
@@ -77,7 +77,7 @@ func (d *Desk) isAnnotation(k *api.Case, x *treaty.InquiryExhibit) bool {
 }
 
 // describe builds an exhibit's record from the officer's input, and fills the empty fields from the file's content.
-func (d *Desk) describe(a *api.Add) (*treaty.InquiryExhibit, error) {
+func (d *Service) describe(a *api.Add) (*treaty.InquiryExhibit, error) {
 	file, size, err := d.Files.Open(a.File)
 	if err != nil {
 		return nil, err
@@ -125,7 +125,7 @@ func footprint(content *exhibit.Description) []treaty.Position {
 
 // Fetch starts fetching the files of the given exhibits from other nations, unless that is already under way. It
 // returns the state of each file.
-func (d *Desk) Fetch(_ context.Context, id treaty.Hash, f *api.Fetch) ([]api.FileStatus, error) {
+func (d *Service) Fetch(_ context.Context, id treaty.Hash, f *api.Fetch) ([]api.FileStatus, error) {
 	k, err := d.load(id)
 	if err != nil {
 		return nil, err
@@ -142,7 +142,7 @@ func (d *Desk) Fetch(_ context.Context, id treaty.Hash, f *api.Fetch) ([]api.Fil
 	return states, err
 }
 
-func (d *Desk) findExhibits(k *api.Case, ids []treaty.Hash) (found []api.Exhibit, err error) {
+func (d *Service) findExhibits(k *api.Case, ids []treaty.Hash) (found []api.Exhibit, err error) {
 	for _, id := range ids {
 		i := slices.IndexFunc(k.Exhibits, func(x api.Exhibit) bool { return x.ID == id })
 		if i < 0 {

@@ -23,7 +23,7 @@ const (
 )
 
 // actOf returns the act that a clause forbids, or zero for an unknown clause.
-func (d *Desk) actOf(id treaty.ClauseID) treaty.Act {
+func (d *Service) actOf(id treaty.ClauseID) treaty.Act {
 	for _, c := range d.Net.Accord.Clauses {
 		if c.ID == id {
 			return c.Act
@@ -33,7 +33,7 @@ func (d *Desk) actOf(id treaty.ClauseID) treaty.Act {
 }
 
 // addGround sets and validates the occupied ground of a determination, and returns notes for the officer.
-func (d *Desk) addGround(k *api.Case, b *treaty.Determination, o *api.Determine) (notes []string, err error) {
+func (d *Service) addGround(k *api.Case, b *treaty.Determination, o *api.Determine) (notes []string, err error) {
 	act, subject := d.actOf(b.Clause), new(treaty.Verdict)
 	if k.Subject != nil {
 		subject = k.Subject.Verdict
@@ -68,7 +68,7 @@ type citablePolygon struct {
 }
 
 // citablePolygons returns the polygons in the exhibits on which a determination relies.
-func (d *Desk) citablePolygons(k *api.Case, b *treaty.Determination) (all []citablePolygon, err error) {
+func (d *Service) citablePolygons(k *api.Case, b *treaty.Determination) (all []citablePolygon, err error) {
 	exhibits, err := d.findExhibits(k, citedIDs(b))
 	for _, x := range exhibits {
 		content, err := d.Files.Describe(x.File)
@@ -83,7 +83,7 @@ func (d *Desk) citablePolygons(k *api.Case, b *treaty.Determination) (all []cita
 }
 
 // choosePolygon returns the polygon that the officer has named, or else the only one in the exhibits relied on.
-func (d *Desk) choosePolygon(k *api.Case, b *treaty.Determination, o *api.Determine) (*treaty.Occupation, error) {
+func (d *Service) choosePolygon(k *api.Case, b *treaty.Determination, o *api.Determine) (*treaty.Occupation, error) {
 	all, err := d.citablePolygons(k, b)
 	all = slices.DeleteFunc(all, func(p citablePolygon) bool {
 		return !o.Occupied.IsZero() && p.in.ID != o.Occupied || o.Polygon != 0 && p.number != o.Polygon
@@ -106,7 +106,7 @@ func (d *Desk) choosePolygon(k *api.Case, b *treaty.Determination, o *api.Determ
 }
 
 // checkAdoptedPolygon refuses an outline that differs from the exhibit which the officer has examined.
-func (d *Desk) checkAdoptedPolygon(k *api.Case, b *treaty.Determination) error {
+func (d *Service) checkAdoptedPolygon(k *api.Case, b *treaty.Determination) error {
 	all, err := d.citablePolygons(k, b)
 	if err == nil && !slices.ContainsFunc(all, func(p citablePolygon) bool {
 		return p.in.ID == b.Occupation.Exhibit && slices.Equal(p.Ring, b.Occupation.Ring)
@@ -118,7 +118,7 @@ func (d *Desk) checkAdoptedPolygon(k *api.Case, b *treaty.Determination) error {
 }
 
 // checkGround refuses occupied ground that is far from the inquiry's subject, or includes the accused party's own.
-func (d *Desk) checkGround(k *api.Case, b *treaty.Determination) (notes []string, err error) {
+func (d *Service) checkGround(k *api.Case, b *treaty.Determination) (notes []string, err error) {
 	ring, party := b.Occupation.Ring, d.Net.Accord.Party(b.Party)
 	circle := exhibit.Polygon{Ring: ring}.Circle()
 	if outside := areaOf(k).Distance(circle.Centre) - float64(circle.RadiusM); outside > groundSlackM {

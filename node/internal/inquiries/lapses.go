@@ -15,7 +15,7 @@ import (
 
 // markLapsed marks the determinations of a pending inquiry that were signed before the verdict under inquiry was
 // superseded. It acts only under rules 3, where the tally does not do this itself.
-func (d *Desk) markLapsed(k *api.Case) {
+func (d *Service) markLapsed(k *api.Case) {
 	if k.Subject == nil || d.Net.Accord.Policy.BindsDeterminations() {
 		return
 	}
@@ -65,7 +65,7 @@ func placeholder(k *api.Case, nation treaty.Nation) *treaty.Determination {
 
 // protectVote replaces the nation's determination under rules 3 in two situations: the verdict under inquiry has been
 // superseded since the officer signed, or the determination finds a breach and cites a retracted exhibit.
-func (d *Desk) protectVote(ctx context.Context, k *api.Case) error {
+func (d *Service) protectVote(ctx context.Context, k *api.Case) error {
 	i := slices.IndexFunc(k.Determinations, func(x api.Determination) bool { return x.Nation == d.Nation })
 	if i < 0 || d.Net.Accord.Policy.BindsDeterminations() {
 		return nil
@@ -102,7 +102,7 @@ func (d *Desk) protectVote(ctx context.Context, k *api.Case) error {
 
 // awaitPlaceholders waits briefly until the other nodes have replaced their outdated (lapsed) determinations that agree
 // with b. Otherwise b could complete a quorum with those determinations.
-func (d *Desk) awaitPlaceholders(ctx context.Context, k *api.Case, b *treaty.Determination) {
+func (d *Service) awaitPlaceholders(ctx context.Context, k *api.Case, b *treaty.Determination) {
 	stale := func(vote treaty.InquiryVote) bool {
 		return slices.ContainsFunc(k.Determinations, func(x api.Determination) bool {
 			return x.Record == vote.Record && x.Lapsed && !x.IsPlaceholder() && agree(x.Determination, b)

@@ -28,7 +28,7 @@ type mission struct {
 	*ledgertest.World
 	index *index.Index
 	views *view.Reader
-	desks []*Desk
+	desks []*Service
 	// overtake runs once, between the signing of the next statement and its entry into the ledger.
 	overtake func()
 
@@ -65,7 +65,7 @@ func newMission(t *testing.T, f *treatytest.Fixture, before *mission) *mission {
 		files, earlier = before.desks[0].Files, []EarlierAccord{{Net: before.Net, ReadIndex: read}}
 	}
 	for _, nation := range m.Net.Nations() {
-		m.desks = append(m.desks, &Desk{
+		m.desks = append(m.desks, &Service{
 			Net: m.Net, Nation: nation, Index: m.index, Files: files, Log: log, Ordered: m.index.Indexed,
 			Tally: func(read func(*tally.State)) { read(m.Tally()) }, Now: func() treaty.Time { return m.Now },
 			Earlier: func() []EarlierAccord { return earlier }, Events: m.views,

@@ -12,7 +12,7 @@ import (
 )
 
 // needs lists, as sentences for the officer, what a requested or open inquiry still lacks for a verdict.
-func (d *Desk) needs(v *tally.InquiryView, lapsed []treaty.Nation) (needs []string) {
+func (d *Service) needs(v *tally.InquiryView, lapsed []treaty.Nation) (needs []string) {
 	add := func(format string, args ...any) { needs = append(needs, fmt.Sprintf(format, args...)) }
 	if err := d.checkSubject(v); err != nil {
 		add("It cannot be decided: %v.", err)
@@ -53,7 +53,7 @@ func (d *Desk) needs(v *tally.InquiryView, lapsed []treaty.Nation) (needs []stri
 
 // checkSubject returns an error if the verdict under inquiry is invented or does not stand. The tally cannot check this
 // for an old verdict, or for an earlier accord's verdict.
-func (d *Desk) checkSubject(v *tally.InquiryView) error {
+func (d *Service) checkSubject(v *tally.InquiryView) error {
 	if v.Subject.IsZero() {
 		return nil
 	}

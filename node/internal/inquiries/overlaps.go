@@ -26,7 +26,7 @@ const (
 // overlaps returns the verdicts and open inquiries that may concern the same act as the inquiry k. Each is close in
 // time and place either to k's subject or to a breach that one of the given determinations finds. A verdict is included
 // only if it is not superseded, and is a BREACH or the result of an inquiry.
-func (d *Desk) overlaps(k *api.Case, acts ...*treaty.Determination) (found []api.Overlap, err error) {
+func (d *Service) overlaps(k *api.Case, acts ...*treaty.Determination) (found []api.Overlap, err error) {
 	areas := []analysis.Subject{areaOf(k)}
 	for _, b := range acts {
 		act := analysis.Subject{Area: treaty.Circle{Centre: b.Position}, From: b.Time, Until: b.Time}
@@ -49,7 +49,7 @@ func (d *Desk) overlaps(k *api.Case, acts ...*treaty.Determination) (found []api
 	return found, nil
 }
 
-func (d *Desk) verdictsIn(k *api.Case, s analysis.Subject) (found []api.Overlap, err error) {
+func (d *Service) verdictsIn(k *api.Case, s analysis.Subject) (found []api.Overlap, err error) {
 	lat, lon := s.Area.Centre.Degrees()
 	verdicts, _, err := d.standingVerdicts(&index.Filter{
 		From: s.From.Add(-sameActTime), Until: min(s.Until, math.MaxInt64/2).Add(sameActTime),
@@ -67,7 +67,7 @@ func (d *Desk) verdictsIn(k *api.Case, s analysis.Subject) (found []api.Overlap,
 	return found, err
 }
 
-func (d *Desk) inquiriesIn(k *api.Case, s analysis.Subject) (found []api.Overlap) {
+func (d *Service) inquiriesIn(k *api.Case, s analysis.Subject) (found []api.Overlap) {
 	for _, v := range d.allPending() {
 		other := analysis.SubjectOf(&v.Request)
 		near := s.Distance(other.Area.Centre) <= float64(other.Area.RadiusM)+sameActM &&
@@ -81,7 +81,7 @@ func (d *Desk) inquiriesIn(k *api.Case, s analysis.Subject) (found []api.Overlap
 	return found
 }
 
-func (d *Desk) allPending() (views []tally.InquiryView) {
+func (d *Service) allPending() (views []tally.InquiryView) {
 	d.Tally(func(s *tally.State) { views = s.Inquiries() })
 	return views
 }
@@ -94,7 +94,7 @@ const maxListed = 5
 //
 // If two open inquiries concern the same act, a nation may accuse in only one of them. Any two quorums share an honest
 // nation, so at most one of the inquiries finds the breach.
-func (d *Desk) checkOverlaps(k *api.Case, b *treaty.Determination, o *api.Determine) error {
+func (d *Service) checkOverlaps(k *api.Case, b *treaty.Determination, o *api.Determine) error {
 	if b.Finding != treaty.Breach || k.Subject != nil && k.Subject.Party == b.Party {
 		return nil // only a new accusation can count twice
 	}

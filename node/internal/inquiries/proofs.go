@@ -14,7 +14,7 @@ import (
 
 // Proofs returns the ledger entries of an inquiry that has opened, with their inclusion proofs, for export in a case
 // folder.
-func (d *Desk) Proofs(ctx context.Context, id treaty.Hash) (proofs *api.Proofs, err error) {
+func (d *Service) Proofs(ctx context.Context, id treaty.Hash) (proofs *api.Proofs, err error) {
 	d.catchUp(ctx)
 	err = d.withOpened(id, func(x *index.Index, q index.Inquiry) error {
 		exhibits, err := x.Exhibits(id)

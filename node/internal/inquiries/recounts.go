@@ -13,7 +13,7 @@ import (
 // officers all these counts are one verdict.
 
 // latestCount is like findVerdict, but returns the latest count if the verdict is the count of an incursion.
-func (d *Desk) latestCount(id treaty.Hash) (*api.Verdict, []byte, error) {
+func (d *Service) latestCount(id treaty.Hash) (*api.Verdict, []byte, error) {
 	v, entry, err := d.findVerdict(id)
 	for err == nil && v != nil && inquiry.IsCount(v.Verdict) {
 		next, nextEntry, err := d.findVerdict(v.NextVerdict())
@@ -26,7 +26,7 @@ func (d *Desk) latestCount(id treaty.Hash) (*api.Verdict, []byte, error) {
 }
 
 // earlierCounts returns the ids of the counts that v has replaced, newest first. v may be nil.
-func (d *Desk) earlierCounts(v *api.Verdict) (ids []treaty.Hash, err error) {
+func (d *Service) earlierCounts(v *api.Verdict) (ids []treaty.Hash, err error) {
 	for err == nil && v != nil && inquiry.IsCount(v.Verdict) {
 		if v, _, err = d.findVerdict(v.Amends); v != nil && inquiry.IsCount(v.Verdict) {
 			ids = append(ids, v.ID)
@@ -37,7 +37,7 @@ func (d *Desk) earlierCounts(v *api.Verdict) (ids []treaty.Hash, err error) {
 
 // requestInto returns the request for an inquiry into a verdict. If another nation has asked the same question about an
 // earlier count of the same incursion, it returns that nation's request.
-func (d *Desk) requestInto(o *api.Open) (*treaty.InquiryRequest, error) {
+func (d *Service) requestInto(o *api.Open) (*treaty.InquiryRequest, error) {
 	if o.Event {
 		return d.requestIntoEvent(*o)
 	}

@@ -16,8 +16,8 @@ import (
 const maxVerdicts = 20_000
 
 // analyse sets k.Report to the analysis of an inquiry's exhibits. Their files must have been read already.
-func (d *Desk) analyse(k *api.Case) error {
-	in := analysis.Input{Net: d.Net, Subject: analysis.SubjectOf(&k.Request), Docket: new(treaty.Docket)}
+func (d *Service) analyse(k *api.Case) error {
+	in := analysis.Input{Net: d.Net, Subject: analysis.SubjectOf(&k.Request), Facts: new(treaty.LedgerFacts)}
 	for _, x := range k.Exhibits {
 		in.Exhibits = append(in.Exhibits,
 			analysis.Exhibit{ID: x.ID, InquiryExhibit: x.InquiryExhibit, Content: x.Content})
@@ -68,7 +68,7 @@ func soleOrigin(exhibits []api.Exhibit) (nation treaty.Nation) {
 }
 
 // standingVerdicts returns the verdicts that match f and have not been superseded, from all accords on this machine.
-func (d *Desk) standingVerdicts(f *index.Filter) (verdicts []analysis.Verdict, truncated bool, err error) {
+func (d *Service) standingVerdicts(f *index.Filter) (verdicts []analysis.Verdict, truncated bool, err error) {
 	err = d.eachIndex(func(x *index.Index) error {
 		indexes, err := x.Matching(context.Background(), f, 0, index.End, maxVerdicts)
 		truncated = truncated || len(indexes) == maxVerdicts
@@ -105,7 +105,7 @@ func addNotices(x *index.Index, in *analysis.Input) error {
 			return err
 		}
 		for _, n := range notices {
-			in.Docket.Carried = append(in.Docket.Carried, treaty.CountedNotice{Notice: n.Notice})
+			in.Facts.Carried = append(in.Facts.Carried, treaty.CountedNotice{Notice: n.Notice})
 		}
 	}
 	return nil

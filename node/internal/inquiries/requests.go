@@ -12,7 +12,7 @@ import (
 )
 
 // Open files a request for an inquiry. If another nation has filed the same request, this nation joins it.
-func (d *Desk) Open(ctx context.Context, o *api.Open) (*api.Receipt, error) {
+func (d *Service) Open(ctx context.Context, o *api.Open) (*api.Receipt, error) {
 	switch {
 	case d.Net.Accord.Inquiries == nil:
 		return nil, errors.New("this accord has no inquiries: agree on a successor with `inquiries` " +
@@ -41,7 +41,7 @@ func (d *Desk) Open(ctx context.Context, o *api.Open) (*api.Receipt, error) {
 }
 
 // request files a request, unless it has already led to an inquiry that has ended.
-func (d *Desk) request(ctx context.Context, request *treaty.InquiryRequest) (*api.Receipt, error) {
+func (d *Service) request(ctx context.Context, request *treaty.InquiryRequest) (*api.Receipt, error) {
 	k, err := d.load(request.ID())
 	switch {
 	case errors.Is(err, ErrUnknown):
@@ -54,7 +54,7 @@ func (d *Desk) request(ctx context.Context, request *treaty.InquiryRequest) (*ap
 }
 
 // Join files the same request as another nation.
-func (d *Desk) Join(ctx context.Context, id treaty.Hash) (*api.Receipt, error) {
+func (d *Service) Join(ctx context.Context, id treaty.Hash) (*api.Receipt, error) {
 	k, err := d.loadPending(ctx, id)
 	if err != nil {
 		return nil, err
@@ -63,7 +63,7 @@ func (d *Desk) Join(ctx context.Context, id treaty.Hash) (*api.Receipt, error) {
 }
 
 // loadPending loads an inquiry, and returns an error unless it is requested or open, and so still accepts statements.
-func (d *Desk) loadPending(ctx context.Context, id treaty.Hash) (*api.Case, error) {
+func (d *Service) loadPending(ctx context.Context, id treaty.Hash) (*api.Case, error) {
 	d.catchUp(ctx)
 	k, err := d.load(id)
 	if err != nil {

@@ -27,7 +27,7 @@ var verdictName = regexp.MustCompile(`(?:^|/(verdict|event|id)s?/)([0-9a-f]{8,64
 
 // FindScope is like Scope, for what an officer types or pastes: an id, a short id, or the address of a page. An event's
 // address means its main verdict, although the id in it is often that of an impact or a crossing.
-func (d *Desk) FindScope(text string, wholeEvent bool) (*api.Scope, error) {
+func (d *Service) FindScope(text string, wholeEvent bool) (*api.Scope, error) {
 	name := verdictName.FindStringSubmatch(strings.ToLower(strings.TrimSpace(text)))
 	if name == nil {
 		return nil, errors.New("give at least 8 characters of a verdict's id, or the address of a verdict or an event")
@@ -42,7 +42,7 @@ func (d *Desk) FindScope(text string, wholeEvent bool) (*api.Scope, error) {
 }
 
 // Scope returns a verdict with its event. If wholeEvent is set, the event's main verdict takes the verdict's place.
-func (d *Desk) Scope(id treaty.Hash, wholeEvent bool) (*api.Scope, error) {
+func (d *Service) Scope(id treaty.Hash, wholeEvent bool) (*api.Scope, error) {
 	e, err := d.Events.EventOf(id)
 	if err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ func (d *Desk) Scope(id treaty.Hash, wholeEvent bool) (*api.Scope, error) {
 
 // requestIntoEvent returns the request for an inquiry into the event of o.Verdict. If another nation has asked the same
 // question about that event, it returns that nation's request, since a barrage may have grown in the meantime.
-func (d *Desk) requestIntoEvent(o api.Open) (*treaty.InquiryRequest, error) {
+func (d *Service) requestIntoEvent(o api.Open) (*treaty.InquiryRequest, error) {
 	s, err := d.Scope(o.Verdict, true)
 	if err != nil {
 		return nil, err
@@ -113,7 +113,7 @@ func (d *Desk) requestIntoEvent(o api.Open) (*treaty.InquiryRequest, error) {
 // checkCovered returns an error unless each further breach of an inquiry stands, and is described truthfully. The tally
 // relies on this check. A request must also keep to one event, or it could clear acts that no officer has examined.
 // Once an inquiry into a breach is open an honest nation has checked that, and later verdicts may regroup the event.
-func (d *Desk) checkCovered(v *tally.InquiryView) (err error) {
+func (d *Service) checkCovered(v *tally.InquiryView) (err error) {
 	if v.Request.CoversUnrelated() {
 		return fmt.Errorf("the request lists %d breaches that its subject has nothing to do with, and a finding would "+
 			"clear them: use another inquiry into this verdict (truceline inquiry list)", len(v.Request.Covers))
@@ -145,7 +145,7 @@ func (d *Desk) checkCovered(v *tally.InquiryView) (err error) {
 }
 
 // addCovered says which breaches of its subject's event a pending inquiry covers.
-func (d *Desk) addCovered(k *api.Case, v *tally.InquiryView) {
+func (d *Service) addCovered(k *api.Case, v *tally.InquiryView) {
 	for _, b := range v.Covered {
 		k.Covered = append(k.Covered, b.Verdict)
 	}

@@ -91,7 +91,7 @@ func explainDiscount(why tally.Discount, f int) string {
 
 // omitExhibits removes the retracted exhibits from a determination. From a BREACH under rules 3, it also removes the
 // exhibits that those rules would count wrongly. It returns a note for the officer on each removed exhibit.
-func (d *Desk) omitExhibits(k *api.Case, b *treaty.Determination) (notes []string) {
+func (d *Service) omitExhibits(k *api.Case, b *treaty.Determination) (notes []string) {
 	miscounts := b.Finding == treaty.Breach && !d.Net.Accord.Policy.WeighsSources()
 	submitted := map[treaty.Hash]bool{}
 	for i, why := range weigh(rightly, 0, k, b).Discounts {
@@ -114,7 +114,7 @@ func (d *Desk) omitExhibits(k *api.Case, b *treaty.Determination) (notes []strin
 // checkSources refuses a BREACH that reaches the required number of independent sources only through a flaw of rules 3.
 // Those rules count the verdict under inquiry as a source even if that verdict is no evidence against the accused
 // party.
-func (d *Desk) checkSources(k *api.Case, b *treaty.Determination) error {
+func (d *Service) checkSources(k *api.Case, b *treaty.Determination) error {
 	needed, have := int(d.Net.Accord.Inquiries.Sources), weigh(rightly, 0, k, b).Count()
 	if b.Finding != treaty.Breach || have >= needed || weigh(d.Net.Accord.Policy, 0, k, b).Count() < needed {
 		return nil

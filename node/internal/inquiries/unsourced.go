@@ -10,7 +10,7 @@ import (
 
 // Unsourced returns the standing breaches that have lost their sources, as of the last call of CheckSources. Until
 // this accord is in force, it leaves them to the predecessor.
-func (d *Desk) Unsourced() []api.Verdict {
+func (d *Service) Unsourced() []api.Verdict {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.unsourced
@@ -18,7 +18,7 @@ func (d *Desk) Unsourced() []api.Verdict {
 
 // CheckSources returns the breaches of this and earlier accords that have lost their sources, whether they stand or
 // not. It is called periodically, and reads the inquiries only after a retraction or a change of an inquiry.
-func (d *Desk) CheckSources() ([]treaty.Hash, error) {
+func (d *Service) CheckSources() ([]treaty.Hash, error) {
 	var revisions []uint64
 	err := d.eachIndex(func(x *index.Index) error {
 		revisions = append(revisions, x.SourcesRevision())
@@ -50,7 +50,7 @@ func (d *Desk) CheckSources() ([]treaty.Hash, error) {
 	return d.lost, nil
 }
 
-func (d *Desk) findUnsourced() (verdicts []treaty.Hash, _ error) {
+func (d *Service) findUnsourced() (verdicts []treaty.Hash, _ error) {
 	all, err := d.List()
 	for _, s := range all {
 		if s.State != treaty.InquiryDecided {

@@ -33,7 +33,7 @@ type Change struct {
 }
 
 // Change returns the news in an open inquiry, as of the last pass of Maintain.
-func (d *Desk) Change(inquiry treaty.Hash) Change {
+func (d *Service) Change(inquiry treaty.Hash) Change {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.changes[inquiry]
@@ -42,7 +42,7 @@ func (d *Desk) Change(inquiry treaty.Hash) Change {
 // Maintain replaces the nation's outdated determinations (see protectVote) and an unusable urgent inquiry (see
 // replaceUrgent), and fetches the files that any nation's determination cites. It is called periodically, and returns
 // at once if there is nothing new.
-func (d *Desk) Maintain(ctx context.Context) error {
+func (d *Service) Maintain(ctx context.Context) error {
 	u, indexed := &d.upkeep, d.Index.Indexed()
 	if indexed == u.indexed {
 		return nil
@@ -74,7 +74,7 @@ func (d *Desk) Maintain(ctx context.Context) error {
 	return err
 }
 
-func (d *Desk) changeIn(k *api.Case) Change {
+func (d *Service) changeIn(k *api.Case) Change {
 	c := Change{Lapsed: slices.Contains(k.Lapsed, d.Nation)}
 	for _, x := range k.Exhibits {
 		if x.Retracted && x.Nation != d.Nation {
@@ -86,7 +86,7 @@ func (d *Desk) changeIn(k *api.Case) Change {
 
 // fetchRelied starts fetching the files that determinations cite. It covers the given open inquiries, and those that
 // have ended at a log index of at least `since`.
-func (d *Desk) fetchRelied(cases []*api.Case, since uint64) error {
+func (d *Service) fetchRelied(cases []*api.Case, since uint64) error {
 	changed, err := d.Index.InquiriesSince(since)
 	for _, q := range changed {
 		if q.Latest.State != treaty.InquiryOpen {

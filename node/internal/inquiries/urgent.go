@@ -13,7 +13,7 @@ import (
 
 // replaceUrgent requests a plain inquiry into an incursion, if its open inquiry k covers unrelated breaches. Under
 // rules 5 a major incursion opens even one nation's request, and checkCovered keeps the officers from acting in it.
-func (d *Desk) replaceUrgent(ctx context.Context, k *api.Case) error {
+func (d *Service) replaceUrgent(ctx context.Context, k *api.Case) error {
 	if !k.Request.CoversUnrelated() || !inquiry.IsCount(k.Subject.Verdict) {
 		return nil
 	}

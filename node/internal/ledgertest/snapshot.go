@@ -31,9 +31,9 @@ func (w *World) Replace(source *World) {
 	for i := uint64(0); i*ledger.SnapshotChunk < info.Bytes; i++ {
 		raw = append(raw, Must(l.ReadSnapshot(info.Size, i))...)
 	}
-	entries, _ := l.AllEntries(info.Size, l.FinalSize()) // Graft notices if the entries cannot all be read
+	entries, _ := l.AllEntries(info.Size, l.FinalSize()) // AppendCertified notices if the entries cannot all be read
 	w.commit(func(b kv.Batch) (*ledger.Staged, error) {
-		return w.Ledger.Graft(b, Must(info.Decode(raw)), l.Certified(), func(yield func([]byte, error) bool) {
+		return w.Ledger.AppendCertified(b, Must(info.Decode(raw)), l.Certified(), func(yield func([]byte, error) bool) {
 			entries(func(_ uint64, e []byte) bool { return yield(bytes.Clone(e), nil) })
 		})
 	})

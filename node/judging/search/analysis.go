@@ -9,7 +9,7 @@ import (
 // Analysis is a judge's view of one list of evidence. In a real node it is an *attribution.Prepared.
 type Analysis interface {
 	Search(last []attribution.Event, since treaty.Time) ([]attribution.Event, attribution.Unjudged)
-	Examine(attribution.Event, *treaty.Docket, attribution.Context) (a treaty.Assessment, awaitsLanding bool)
+	Examine(attribution.Event, *treaty.LedgerFacts, attribution.Context) (a treaty.Assessment, awaitsLanding bool)
 }
 
 // Model replaces Judge.Prepare in a simulation that knows the source of each detection. The judge supplies the accord.

@@ -18,7 +18,7 @@ type Cache func(key treaty.Hash, compute func() any) any
 // assessmentInputs holds the inputs of an assessment other than the evidence. It is part of the cache key.
 type assessmentInputs struct {
 	event   *attribution.Event
-	docket  *treaty.Docket
+	facts   *treaty.LedgerFacts
 	phase   Phase
 	omitted []attribution.Evidence
 	area    *treaty.Area // set in the second search of one area
@@ -86,11 +86,11 @@ func (q *assessmentInputs) key(evidence treaty.Hash) treaty.Hash {
 		// The encoding is deterministic, because the value has no maps. Writing to a hash cannot fail.
 		_ = gob.NewEncoder(h).Encode(struct {
 			Event   attribution.Event
-			Docket  treaty.Docket
+			Facts   treaty.LedgerFacts
 			Phase   uint8
 			Omitted treaty.Hash
 			Area    string
-		}{*q.event, *q.docket, uint8(q.phase), evidenceHash(q.omitted), fmt.Sprint(q.area)})
+		}{*q.event, *q.facts, uint8(q.phase), evidenceHash(q.omitted), fmt.Sprint(q.area)})
 	}
 	return treaty.Hash(h.Sum(nil))
 }

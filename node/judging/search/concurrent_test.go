@@ -51,7 +51,7 @@ func TestResultsDoNotDependOnTheWorkers(t *testing.T) {
 		jobs := []func(){func() { next = s.Find(&second, found.All) }}
 		for i := range found.Events {
 			jobs = append(jobs, func() {
-				assessments[i] = s.Assess(&first, found.All, &found.Events[i], Grounds{Docket: new(treaty.Docket)}, LastLook)
+				assessments[i] = s.Assess(&first, found.All, &found.Events[i], Grounds{Facts: new(treaty.LedgerFacts)}, LastLook)
 			})
 		}
 		if workers > 1 {

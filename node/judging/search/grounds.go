@@ -9,13 +9,13 @@ import (
 
 // Grounds are the notices and accords by which an act is judged.
 type Grounds struct {
-	Docket *treaty.Docket
+	Facts *treaty.LedgerFacts
 
 	// NearChange is true if the act is so near a change of accord that the predecessor or successor must confirm a
 	// BREACH. `Adjacent` is the judge that applies that other accord. It is nil while that accord is unknown.
-	NearChange     bool
-	Adjacent       *attribution.Judge
-	AdjacentDocket *treaty.Docket
+	NearChange    bool
+	Adjacent      *attribution.Judge
+	AdjacentFacts *treaty.LedgerFacts
 }
 
 // confirm returns the assessment unchanged, unless it is a BREACH near a change of accord. Such a BREACH is kept only
@@ -29,7 +29,7 @@ func (s *Searcher) confirm(
 	if g.Adjacent == nil {
 		return Unconfirmed(a)
 	}
-	other, _ := s.analyse(g.Adjacent, in.Evidence, nil).Examine(*e, g.AdjacentDocket, attribution.Context{Events: all})
+	other, _ := s.analyse(g.Adjacent, in.Evidence, nil).Examine(*e, g.AdjacentFacts, attribution.Context{Events: all})
 	switch {
 	case other.Finding != treaty.Breach:
 		return other

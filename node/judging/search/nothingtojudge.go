@@ -15,7 +15,7 @@ import (
 // the answer must also hold with each nation's evidence left out in turn, so that one Byzantine nation cannot disguise
 // a shot as thunder. `all` holds the events of the same search.
 func (s *Searcher) nothingToJudge(
-	in *Snapshot, e *attribution.Event, a *Assessment, all []attribution.Event, docket *treaty.Docket,
+	in *Snapshot, e *attribution.Event, a *Assessment, all []attribution.Event, facts *treaty.LedgerFacts,
 ) bool {
 	// Forged evidence can make a shot look like noise or like another round's sound, so a BREACH is always judged.
 	if e.MayBeNoise || a.Flight == nil && (e.Absence != nil || isByproduct(e, all)) {
@@ -29,7 +29,7 @@ func (s *Searcher) nothingToJudge(
 				return false
 			}
 			others := slices.DeleteFunc(slices.Clone(in.Evidence), func(x attribution.Evidence) bool { return x.Nation == k })
-			b, _ := s.analyse(s.Judge, others, whole).Examine(*e, docket, attribution.Context{Events: all, Early: true})
+			b, _ := s.analyse(s.Judge, others, whole).Examine(*e, facts, attribution.Context{Events: all, Early: true})
 			return mayBeFire(e, &b)
 		}))
 }
@@ -70,8 +70,8 @@ func isUnmarked(e *attribution.Event, a *Assessment) bool {
 const partOfIncursion = time.Hour
 
 // belongsToIncursion reports whether the verdict on an incursion already describes an unmarked object.
-func belongsToIncursion(e *attribution.Event, a *Assessment, docket *treaty.Docket) bool {
-	return isUnmarked(e, a) && slices.ContainsFunc(docket.Contested, func(c treaty.Contest) bool {
+func belongsToIncursion(e *attribution.Event, a *Assessment, facts *treaty.LedgerFacts) bool {
+	return isUnmarked(e, a) && slices.ContainsFunc(facts.Contested, func(c treaty.Contest) bool {
 		changed := max(c.Incursion.CountedAt, c.Incursion.ReturnedAt)
 		// Without numbers the reach is the narrow one. The wider reach is that of the defender's guns.
 		c.Incursion = treaty.Incursion{CameFrom: c.Incursion.CameFrom}

@@ -20,13 +20,13 @@ import (
 // verdict, as if all nations agreed. It does not simulate lost messages, voting, or evidence that arrives too late for
 // those searches.
 func Replay(
-	net *treaty.Network, judge *attribution.Judge, batches iter.Seq[Batch], notices *treaty.Docket,
+	net *treaty.Network, judge *attribution.Judge, batches iter.Seq[Batch], notices *treaty.LedgerFacts,
 ) (findings []treaty.Assessment, dropped []attribution.Evidence) {
 	r := &replay{
-		net: net, store: NewStore(net), sightings: NewSightings(net), docket: *notices,
+		net: net, store: NewStore(net), sightings: NewSightings(net), facts: *notices,
 		byMember: map[treaty.Ref]*finding{}, passed: map[treaty.Ref]passedOver{}, dropped: map[treaty.Ref]attribution.Evidence{},
 	}
-	r.docket.Through = math.MaxInt64
+	r.facts.Through = math.MaxInt64
 	r.counter, r.notices = incursion.New(net, nil), notices
 	r.searcher = &Searcher{Judge: judge, Sightings: r.sightings.Before}
 	length := net.Accord.Policy.Window()
@@ -63,8 +63,8 @@ type replay struct {
 	store     *Store
 	sightings *Sightings
 	searcher  *Searcher
-	docket    treaty.Docket // the notices, and the passages and contested ground so far
-	notices   *treaty.Docket
+	facts     treaty.LedgerFacts // the notices, and the passages and contested ground so far
+	notices   *treaty.LedgerFacts
 
 	plots    incursion.Queue
 	counter  *incursion.Counter
@@ -84,14 +84,14 @@ type replay struct {
 type finding struct {
 	treaty.Assessment
 	members treaty.Cites // the event's detections at the time of its first verdict
-	last    Look
+	last    AssessedState
 }
 
 // passedOver is an event that the replay has left without a verdict. Either the event's assessment was not ready to
 // sign, or the assessment showed that the event needs no verdict.
 type passedOver struct {
 	event *attribution.Event
-	Look
+	AssessedState
 	awaitsPassage bool
 }
 
@@ -110,11 +110,11 @@ func (r *replay) search(through treaty.Window) {
 		r.snapshot = r.store.Live(through)
 		r.found = r.searcher.Find(&r.snapshot, r.found.All)
 		r.drop(r.found.Unjudged.Dropped)
-		r.countIncursions(incursion.Input{Plots: r.plots.Take(through), Now: searched, Docket: r.notices})
+		r.countIncursions(incursion.Input{Plots: r.plots.Take(through), Now: searched, Facts: r.notices})
 	}
 	for i := range r.found.Events {
 		e := &r.found.Events[i]
-		look := Look{Phase: PhaseAt(e, searched), Arrivals: len(e.Members)}
+		look := AssessedState{Phase: PhaseAt(e, searched), Arrivals: len(e.Members)}
 		if f := r.findingOn(e); f != nil {
 			r.amend(f, e, look)
 		} else if !r.continuesBreach(e) {
@@ -128,7 +128,7 @@ func (r *replay) search(through treaty.Window) {
 
 // searchAgain runs the second search of r.period, and records its breaches.
 func (r *replay) searchAgain() {
-	second, g := r.searcher.Second(r.snapshot, r.found.All, r.period), SecondGrounds{&r.docket, r.breaches(nil)}
+	second, g := r.searcher.Second(r.snapshot, r.found.All, r.period), SecondGrounds{&r.facts, r.breaches(nil)}
 	var found []attribution.Event
 	for _, area := range second.Areas(g) {
 		found = append(found, second.Find(area, g)...)
@@ -140,7 +140,7 @@ func (r *replay) searchAgain() {
 		}
 		f := r.findingOn(&e)
 		if f == nil || f.Finding != treaty.Inconclusive {
-			f = r.addFinding(&e, Look{Phase: LastLook, Arrivals: len(e.Members)})
+			f = r.addFinding(&e, AssessedState{Phase: LastLook, Arrivals: len(e.Members)})
 		}
 		r.decide(f, a.Assessment)
 	}
@@ -168,11 +168,11 @@ func (r *replay) countIncursions(in incursion.Input) {
 		k.Verdict = treaty.HashOf(treaty.Encode(k.Contest))
 		ledger = append(ledger, k.Contest)
 	}
-	if r.docket.Contested = incursion.Contested(counts, ledger); len(r.reported) == 0 {
+	if r.facts.Contested = incursion.Contested(counts, ledger); len(r.reported) == 0 {
 		return
 	}
 	for _, f := range r.findings {
-		if r.docket.Contested.Protect(f.Party, f.Class, f.Time, f.Position) {
+		if r.facts.Contested.Protect(f.Party, f.Class, f.Time, f.Position) {
 			f.Finding, f.Party, f.Clause = treaty.Inconclusive, "", ""
 			f.Reasons = WithReason(f.Reasons, treaty.ReasonContestedGround)
 		}
@@ -196,13 +196,13 @@ func (r *replay) continuesBreach(e *attribution.Event) bool {
 }
 
 func (r *replay) assess(e *attribution.Event, phase Phase) Assessment {
-	return r.searcher.Assess(&r.snapshot, r.found.All, e, Grounds{Docket: &r.docket}, phase)
+	return r.searcher.Assess(&r.snapshot, r.found.All, e, Grounds{Facts: &r.facts}, phase)
 }
 
 // conclude records the first finding on e, if e needs a verdict and its assessment is ready to sign.
-func (r *replay) conclude(e *attribution.Event, look Look) {
+func (r *replay) conclude(e *attribution.Event, look AssessedState) {
 	p, known := r.passed[Key(e)]
-	if known && p.Phase == look.Phase && !Changed(p.event, e, p.Look) || !WorthAssessing(r.net, e, look.Phase) {
+	if known && p.Phase == look.Phase && !Changed(p.event, e, p.AssessedState) || !WorthAssessing(r.net, e, look.Phase) {
 		return
 	}
 	a := r.assess(e, look.Phase)
@@ -217,7 +217,7 @@ func (r *replay) conclude(e *attribution.Event, look Look) {
 	r.decide(f, a.Assessment)
 }
 
-func (r *replay) addFinding(e *attribution.Event, look Look) *finding {
+func (r *replay) addFinding(e *attribution.Event, look AssessedState) *finding {
 	f := &finding{members: treaty.NewCites(e.Members), last: look}
 	r.findings = append(r.findings, f)
 	for _, ref := range e.Members {
@@ -233,7 +233,7 @@ func (r *replay) repeats(f *finding, e *attribution.Event, a *Assessment) bool {
 
 // amend reassesses e if it has gained detections, or if its current result f is INCONCLUSIVE and e is due for its final
 // assessment (phase LastLook). If the new assessment overturns f, it replaces f.
-func (r *replay) amend(f *finding, e *attribution.Event, look Look) {
+func (r *replay) amend(f *finding, e *attribution.Event, look AssessedState) {
 	lastLookDue := f.Finding == treaty.Inconclusive && f.last.Phase != LastLook && look.Phase == LastLook
 	if look.Arrivals <= f.last.Arrivals && !lastLookDue {
 		return
@@ -252,6 +252,6 @@ func (r *replay) decide(f *finding, a treaty.Assessment) {
 		return
 	}
 	v := &treaty.Verdict{Outcome: a.Finding, Party: a.Party, Time: a.Time, Position: a.Position, Flight: a.Flight}
-	r.docket.Passages = r.docket.Passages.With(treaty.HashOf(treaty.Encode(&a)), v)
+	r.facts.Passages = r.facts.Passages.With(treaty.HashOf(treaty.Encode(&a)), v)
 	maps.DeleteFunc(r.passed, func(_ treaty.Ref, p passedOver) bool { return p.awaitsPassage })
 }

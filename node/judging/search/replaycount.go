@@ -17,7 +17,7 @@ func ReplayCount(net *treaty.Network, batches iter.Seq[Batch]) iter.Seq2[treaty.
 		var plots incursion.Queue
 		var through treaty.Window
 		count := func() bool {
-			in := incursion.Input{Plots: plots.Take(through), Now: through.End(length), Docket: new(treaty.Docket)}
+			in := incursion.Input{Plots: plots.Take(through), Now: through.End(length), Facts: new(treaty.LedgerFacts)}
 			return len(in.Plots) == 0 || yield(in.Now, incursion.Contested(counter.Update(in, nil), nil))
 		}
 		for b := range batches {

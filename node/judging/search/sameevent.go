@@ -11,8 +11,8 @@ import (
 // Key returns an identifier of event e that is stable across searches: the smallest treaty.Ref among its detections.
 func Key(e *attribution.Event) treaty.Ref { return slices.MinFunc(e.Members, treaty.Ref.Compare) }
 
-// Look records an event's phase and its number of detections at the moment when the event was last examined.
-type Look struct {
+// AssessedState records an event's phase and its number of detections at the moment when the event was last examined.
+type AssessedState struct {
 	Phase    Phase
 	Arrivals int
 	Second   bool // a second search had found the event
@@ -21,7 +21,7 @@ type Look struct {
 // Changed reports whether the evidence of e differs from that of `old`, which is the same event as an earlier search
 // found it. While its sound is still travelling (phase Growing), an event gains detections with every search. Such an
 // event therefore counts as changed only once it has 25 % more detections than when it was last examined.
-func Changed(old, e *attribution.Event, last Look) bool {
+func Changed(old, e *attribution.Event, last AssessedState) bool {
 	if old.Absence != e.Absence {
 		return true
 	}

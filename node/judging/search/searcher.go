@@ -84,12 +84,12 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 		p := s.prepare(in)
 		c.Events, c.Omitted = all, slices.Concat(c.Omitted, in.Omitted)
 		c.Early, c.Memo = phase != LastLook, &p.memo
-		return p.Examine(*e, g.Docket, c)
+		return p.Examine(*e, g.Facts, c)
 	}
-	a := cached(s, in, history{events: all}, &assessmentInputs{e, g.Docket, phase, in.Omitted, nil}, func() Assessment {
+	a := cached(s, in, history{events: all}, &assessmentInputs{e, g.Facts, phase, in.Omitted, nil}, func() Assessment {
 		a := Assessment{Phase: phase}
 		a.Assessment, a.AwaitsLanding = examine(attribution.Context{})
-		a.NothingToJudge = s.nothingToJudge(in, e, &a, all, g.Docket)
+		a.NothingToJudge = s.nothingToJudge(in, e, &a, all, g.Facts)
 		return a
 	})
 	// Loading the sightings of people and vehicles can take seconds. They are needed only for a BREACH that an intruder
@@ -101,7 +101,7 @@ func (s *Searcher) Assess(in *Snapshot, all []attribution.Event, e *attribution.
 	}
 	a.Evidence = in.Evidence
 	a.Assessment = s.confirm(in, a.Assessment, &g, all, e)
-	a.NothingToJudge = a.NothingToJudge || belongsToIncursion(e, &a, g.Docket)
+	a.NothingToJudge = a.NothingToJudge || belongsToIncursion(e, &a, g.Facts)
 	return a
 }
 
@@ -112,5 +112,5 @@ func (s *Searcher) ExplainRound(in *Snapshot, all []attribution.Event, e *attrib
 	if !ok {
 		return ""
 	}
-	return judged.ExplainRound(*e, g.Docket, attribution.Context{Events: all, Omitted: in.Omitted, Memo: &p.memo})
+	return judged.ExplainRound(*e, g.Facts, attribution.Context{Events: all, Omitted: in.Omitted, Memo: &p.memo})
 }

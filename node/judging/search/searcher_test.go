@@ -95,7 +95,7 @@ func TestCacheKeysTellInputsApart(t *testing.T) {
 	evidence := func(index uint32, independent bool) []attribution.Evidence {
 		return []attribution.Evidence{{Ref: treaty.Ref{Seal: treaty.Hash{1}, Index: index}, Independent: independent}}
 	}
-	one, event, docket := evidence(1, true), &attribution.Event{Time: 5, Score: 2.5}, &treaty.Docket{Through: 7}
+	one, event, facts := evidence(1, true), &attribution.Event{Time: 5, Score: 2.5}, &treaty.LedgerFacts{Through: 7}
 	seen := map[treaty.Hash]int{}
 	for i, in := range []struct {
 		evidence []attribution.Evidence
@@ -105,14 +105,14 @@ func TestCacheKeysTellInputsApart(t *testing.T) {
 		{evidence(2, true), nil},
 		{evidence(1, false), nil},
 		{append(evidence(1, true), evidence(2, true)...), nil},
-		{one, &assessmentInputs{event: event, docket: docket}},
-		{one, &assessmentInputs{event: event, docket: docket, phase: LastLook}},
-		{one, &assessmentInputs{event: event, docket: docket, area: new(treaty.Area)}},
-		{one, &assessmentInputs{event: event, docket: docket, omitted: evidence(3, true)}},
-		{one, &assessmentInputs{event: event, docket: &treaty.Docket{Through: 8}}},
-		{one, &assessmentInputs{event: &attribution.Event{Time: 5, Score: 2.6}, docket: docket}},
+		{one, &assessmentInputs{event: event, facts: facts}},
+		{one, &assessmentInputs{event: event, facts: facts, phase: LastLook}},
+		{one, &assessmentInputs{event: event, facts: facts, area: new(treaty.Area)}},
+		{one, &assessmentInputs{event: event, facts: facts, omitted: evidence(3, true)}},
+		{one, &assessmentInputs{event: event, facts: &treaty.LedgerFacts{Through: 8}}},
+		{one, &assessmentInputs{event: &attribution.Event{Time: 5, Score: 2.6}, facts: facts}},
 		{one, &assessmentInputs{
-			event: event, docket: &treaty.Docket{Through: 7, Filings: []treaty.Filing{{Record: treaty.Hash{3}}}},
+			event: event, facts: &treaty.LedgerFacts{Through: 7, Filings: []treaty.Filing{{Record: treaty.Hash{3}}}},
 		}},
 	} {
 		key := in.key(evidenceHash(in.evidence))

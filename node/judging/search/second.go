@@ -50,7 +50,7 @@ type SecondSearch struct {
 
 // SecondGrounds holds the inputs of a second search that come from the ledger.
 type SecondGrounds struct {
-	Docket *treaty.Docket
+	Facts *treaty.LedgerFacts
 	// Breaches lists those around the period that have their verdicts.
 	Breaches []*treaty.Assessment
 }
@@ -80,7 +80,7 @@ func runSecond[T any](
 	step func(*attribution.Prepared, attribution.SecondSearch, attribution.Context) T,
 ) T {
 	p := s.Period
-	inputs := &assessmentInputs{&attribution.Event{Time: p.Begins()}, g.Docket, LastLook, s.in.Omitted, area}
+	inputs := &assessmentInputs{&attribution.Event{Time: p.Begins()}, g.Facts, LastLook, s.in.Omitted, area}
 	for _, b := range g.Breaches {
 		inputs.event.Members = slices.AppendSeq(inputs.event.Members, b.Cites.All())
 	}
@@ -88,7 +88,7 @@ func runSecond[T any](
 	return cached(s.searcher, s.in, history{s.all, p.Due()}, inputs, func() T {
 		shared := s.prepared()
 		return step(shared.Analysis.(*attribution.Prepared), attribution.SecondSearch{
-			From: p.Begins(), Until: (p + 1).Begins(), Area: area, Breaches: g.Breaches, Docket: g.Docket,
+			From: p.Begins(), Until: (p + 1).Begins(), Area: area, Breaches: g.Breaches, Facts: g.Facts,
 		}, attribution.Context{Events: s.all, Omitted: s.in.Omitted, Memo: &shared.memo})
 	})
 }

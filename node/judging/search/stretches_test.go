@@ -55,7 +55,7 @@ func TestNoiseHidesNoGunInAnotherStretch(t *testing.T) {
 			w.Add(treatytest.Names[0], &d)
 		}
 	}
-	findings, dropped := Replay(net, judge, slices.Values(batchesOf(net, w)), new(treaty.Docket))
+	findings, dropped := Replay(net, judge, slices.Values(batchesOf(net, w)), new(treaty.LedgerFacts))
 	breaches := slices.DeleteFunc(findings, func(a treaty.Assessment) bool { return a.Finding != treaty.Breach })
 	if len(breaches) != rounds {
 		t.Errorf("%d of %d rounds are breaches", len(breaches), rounds)

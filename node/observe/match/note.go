@@ -9,7 +9,7 @@ type Note struct {
 }
 
 // Text words the note as a clause, without a capital letter or a full stop.
-func (n Note) Text(w *words.Words) string { return w.Text("match.note."+n.kind, n.args) }
+func (n Note) Text(w *words.Catalogue) string { return w.Text("match.note."+n.kind, n.args) }
 
 // English words some notes in English.
 func English(notes []Note) (texts []string) {

@@ -86,13 +86,13 @@ func (s *search) Result() string {
 	if s.Match.Km > match.SamePlaceKm {
 		key += ".away"
 	}
-	return s.l.say(key, "party", s.l.party(s.Match.Party), "km", report.Kilometres(s.l.Words, s.Match.Km))
+	return s.l.say(key, "party", s.l.party(s.Match.Party), "km", report.Kilometres(s.l.Catalogue, s.Match.Km))
 }
 
 // Coverage states the gaps in the alleged period, or else for how many hours of the day the alleged kind of fire would
 // have been detected at the alleged place.
 func (s *search) Coverage() string {
-	switch gaps := report.Gaps(s.l.Words, s.Match.Known); {
+	switch gaps := report.Gaps(s.l.Catalogue, s.Match.PeriodCoverage); {
 	case gaps != "":
 		return gaps
 	case s.Match.Covered == nil:

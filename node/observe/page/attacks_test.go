@@ -106,7 +106,7 @@ func TestIncursionLeadsTheDay(t *testing.T) {
 		reads(t, w, "/v1/match?party=B&place=47.58,35.85&kind=artillery&time="+day, "seen but undecided")
 		inquiry := observetest.Get[view.InquiryList](t, w, "/v1/inquiries", 200).Inquiries[0]
 		reads(t, w, "/inquiry/"+inquiry.ID.String(), "Opened automatically")
-		front := observetest.Get[report.Front](t, w, "/v1/today", 200)
+		front := observetest.Get[report.PeriodSummary](t, w, "/v1/today", 200)
 		if n := front.Totals; n.Incursions != 1 || n.Undecided != 1 || n.Parties[0].Breaches() != 0 {
 			t.Errorf("totals: %+v", n)
 		}
@@ -278,7 +278,7 @@ func TestFrontPageSaysWhoBegan(t *testing.T) {
 	w.Judge(treaty.Breach, "A", ledgertest.Place(47.9, 35.85), treaty.Hash{})
 	w.Publish()
 	reads(t, w, "/", "The earliest breach found in this period was by the Southern side")
-	if b := observetest.Get[report.Front](t, w, "/v1/today", 200).Ballots; len(b) != 2 || b[0].Party != "B" {
+	if b := observetest.Get[report.PeriodSummary](t, w, "/v1/today", 200).Ballots; len(b) != 2 || b[0].Party != "B" {
 		t.Errorf("the consultation about B is not the first of two: %+v", b)
 	}
 }
@@ -307,8 +307,8 @@ func TestRestoredBreachStands(t *testing.T) {
 	}
 	reads(t, w, "/v1/events.atom?limit=1", "by Northern side")
 	reads(t, w, "/verdict/"+breach.String(), restored.ID.Short(), "!does not stand", "!<s>")
-	if v := ledgertest.Must(w.Server.Views.Verdict(breach)); !v.Became().Stands() || v.Contested {
-		t.Errorf("the breach is %s, contested: %t", v.Became(), v.Contested)
+	if v := ledgertest.Must(w.Server.Views.Verdict(breach)); !v.StandingChange().Stands() || v.Contested {
+		t.Errorf("the breach is %s, contested: %t", v.StandingChange(), v.Contested)
 	}
 	if open := observetest.Get[view.InquiryList](t, w, "/v1/inquiries?state=OPEN", 200).Inquiries; len(open) > 0 {
 		t.Error("the inquiry outlasts its incursion")

@@ -45,7 +45,7 @@ func TestBarrageNight(t *testing.T) {
 			reads(t, w, "/", "4 people are confirmed dead.", "!unconfirmed reports", "!8 people")
 		}
 	}
-	day, f := w.Now.Date(), observetest.Get[report.Front](t, w, "/v1/today", 200)
+	day, f := w.Now.Date(), observetest.Get[report.PeriodSummary](t, w, "/v1/today", 200)
 	event := f.Gravest.Event.String()
 	for _, path := range []string{"/", "/day/" + day, "/month"} {
 		document := reads(t, w, path, "Near Mala Tokmachka: 4 dead",

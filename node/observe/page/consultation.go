@@ -81,7 +81,7 @@ func (b *Builder) firstBreach(r *Request, c *view.Consultation) (*precededBreach
 // period whose breaches met the consultation's first trigger, and end today or when the consultation ended. The
 // consultation's exported case folder covers the same days.
 func (b *Builder) periodOfConsultation(
-	ctx context.Context, lang *words.Words, c *view.Consultation,
+	ctx context.Context, lang *words.Catalogue, c *view.Consultation,
 ) (p consultationPeriod, err error) {
 	row, errRow := b.index.Consultation(c.ID)
 	first, errFirst := b.index.Event(c.Index)
@@ -110,7 +110,7 @@ func (b *Builder) periodOfConsultation(
 	}
 	front, list := report.NewFront(lang, b.views.Places, sums, until, &unjudged), sums.Own()
 	front.Attacks, err = b.attacksDuring(lang, from, until, list)
-	p.period, p.From = &period{Front: front, l: b.in(lang), Length: int(until.Sub(from) / oneDay)}, from
+	p.period, p.From = &period{PeriodSummary: front, l: b.in(lang), Length: int(until.Sub(from) / oneDay)}, from
 	p.WhoBegan = attacks.WhoBegan(lang, b.views.Accord(), list)
 	return p, errors.Join(err, b.addPrelude(ctx, lang, front, sums))
 }

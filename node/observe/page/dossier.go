@@ -97,7 +97,7 @@ func (s *Site) Dossier(r *Request, d *Dossier) (*Page, error) {
 		p.Remarks = append(p.Remarks, record)
 	}
 	title, id := report.VerdictHeading(r.Lang, l.accord, v), d.View.ID.String()
-	if change := d.View.Became(); !change.Stands() {
+	if change := d.View.StandingChange(); !change.Stands() {
 		title = l.Text(report.ChangeKey(change)) + ": " + title
 	}
 	return l.page(Page{
@@ -167,19 +167,19 @@ func (p *dossierPage) Votes() (votes []vote) {
 		row := vote{Nation: l.nation(nation), Finding: l.Text("detail.missing")}
 		if r, ok := p.attestations[nation]; ok {
 			a := &r.Attestation.Assessment
-			row.Finding = l.say("verdict.late", "finding", report.FindingText(l.Words, l.accord, a.Finding, a.Party))
-			row.Likelihood, row.Signed = report.LikelihoodText(l.Words, a.Finding, a.Likelihood), report.Second(l.Words, r.Time)
+			row.Finding = l.say("verdict.late", "finding", report.FindingText(l.Catalogue, l.accord, a.Finding, a.Party))
+			row.Likelihood, row.Signed = report.LikelihoodText(l.Catalogue, a.Finding, a.Likelihood), report.Second(l.Catalogue, r.Time)
 		} else if p.Net.IsPublicLog() {
 			row.Finding += "; " + l.Text("agreement.unpublished")
 		}
 		if i := slices.IndexFunc(v.Dissents, func(d treaty.Dissent) bool { return d.Nation == nation }); i >= 0 {
-			row.Finding = report.FindingText(l.Words, l.accord, v.Dissents[i].Finding, v.Dissents[i].Party)
+			row.Finding = report.FindingText(l.Catalogue, l.accord, v.Dissents[i].Finding, v.Dissents[i].Party)
 		}
 		if slices.Contains(v.Attesters, nation) {
-			row.Finding = report.Title(l.Words, l.accord, v)
+			row.Finding = report.Title(l.Catalogue, l.accord, v)
 		}
 		if r := p.attestations[nation].Attestation; r != nil && r.Assessment.Incursion != nil {
-			row.Finding = attacks.Heading(l.Words, l.accord, &treaty.Verdict{Incursion: r.Assessment.Incursion})
+			row.Finding = attacks.Heading(l.Catalogue, l.accord, &treaty.Verdict{Incursion: r.Assessment.Incursion})
 		} else if v.Incursion != nil && v.Inquiry.IsZero() && slices.Contains(v.Attesters, nation) {
 			row.Finding = l.Text("role.incursion")
 		}

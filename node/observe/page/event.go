@@ -94,12 +94,12 @@ func (b *Builder) addParts(l *locale, p *eventPage) error {
 	for _, e := range append(parts, *p.Event) {
 		p.Harmless = p.Harmless && e.Harm == nil && !e.HasReports()
 		if at, _ := e.PlaceHit(); e.Harm != nil && e.Harm.Confirmed.Killed > 0 {
-			p.Map.MarkDead(l.Words, at, e.Harm.Confirmed.Killed)
+			p.Map.MarkDead(l.Catalogue, at, e.Harm.Confirmed.Killed)
 		}
 	}
 	for _, e := range parts {
 		e.Corrections = nil // the page states them already
-		p.Parts = append(p.Parts, report.LatestOf(l.Words, l.accord, b.Places, &e))
+		p.Parts = append(p.Parts, report.LatestOf(l.Catalogue, l.accord, b.Places, &e))
 	}
 	return nil
 }
@@ -172,7 +172,7 @@ func (p eventPage) Ends() (ends []events.Member) {
 // mark adds a verdict's place and flight path, or its attack, to a map.
 func (l *locale) mark(m *report.Overview, v *treaty.Verdict, label string, radiusM uint32) {
 	if events.IsAttack(v) {
-		m.Attacks = append(m.Attacks, attacks.SymbolOf(l.Words, l.accord, v))
+		m.Attacks = append(m.Attacks, attacks.SymbolOf(l.Catalogue, l.accord, v))
 		return
 	}
 	if p := l.site.Places.Near(v.Position.Degrees()); p != nil && p.Km == 0 { // the marker would hide the town's name

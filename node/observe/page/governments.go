@@ -88,7 +88,7 @@ type inquiryPage struct {
 
 // correctionOf returns the key of the message on what has become of an inquiry's verdict, or "" if it stands unchanged.
 func correctionOf(v *view.Verdict) string {
-	switch change := v.Became(); {
+	switch change := v.StandingChange(); {
 	case change == standing.Withdrawn:
 		return "corrected.inquiry.withdrawn"
 	case change == standing.Confirmed:

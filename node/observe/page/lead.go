@@ -14,7 +14,7 @@ func (p *period) Count() string {
 	asMany := func(day [2]int) bool { return sum(day) >= n }
 	switch {
 	case n == 0 && !p.Totals.IsWhole():
-		return report.Silence(p.l.Words, p.l.accord, p.Totals.Known)
+		return report.NoBreachHeadline(p.l.Catalogue, p.l.accord, p.Totals.PeriodCoverage)
 	case n == 0 && p.graveAttack() != "":
 		return p.l.Text("front.headline.nonew")
 	case n == 0 && (p.Until == 0 || !p.IsDay()):
@@ -31,7 +31,7 @@ func (p *period) Count() string {
 
 // Headline is like Count, but adds the rounds and strikes.
 func (p *period) Headline() string {
-	return report.WithSize(p.l.Words, p.Count(), p.Totals.Parties[0].Plus(p.Totals.Parties[1].Size))
+	return report.WithSize(p.l.Catalogue, p.Count(), p.Totals.Parties[0].Plus(p.Totals.Parties[1].Size))
 }
 
 // Lead returns the page's first line: the gravest event, or else a grave attack that lasts, or else the counts. A month
@@ -47,7 +47,7 @@ func (p *period) Lead() string {
 }
 
 // OtherHarm states the harm that the lead story does not.
-func (p *period) OtherHarm() string { return p.Front.OtherHarm(p.l.Words) }
+func (p *period) OtherHarm() string { return p.PeriodSummary.OtherHarm(p.l.Catalogue) }
 
 // DayBefore describes the previous day's breaches, unless that day lies before the start of the node's ledgers.
 func (p *period) DayBefore() string {
@@ -60,10 +60,10 @@ func (p *period) DayBefore() string {
 	case k.IsWhole():
 		return p.l.Text("front.before.none")
 	default:
-		return p.l.say("known.before", "text", report.Silence(p.l.Words, p.l.accord, k))
+		return p.l.say("known.before", "text", report.NoBreachHeadline(p.l.Catalogue, p.l.accord, k))
 	}
 	count := p.l.say("size.breaches", "n", sum(p.Days[i]))
-	return p.l.say("front.before", "what", count+" ("+report.SizeText(p.l.Words, p.daySize(i))+")")
+	return p.l.say("front.before", "what", count+" ("+report.SizeText(p.l.Catalogue, p.daySize(i))+")")
 }
 
 // Calm returns the lead story of a period in which no event stands out.
@@ -75,7 +75,7 @@ func (p *period) Calm() string {
 		return p.l.say("report.summary", "n", a+b)
 	}
 	text := p.l.Text("front.calm.period")
-	switch k := p.Totals.Known; {
+	switch k := p.Totals.PeriodCoverage; {
 	case k.Continued != [2]treaty.Time{}:
 		return p.l.Text("known.continued.note")
 	case k.IsBlank():
@@ -115,7 +115,7 @@ func (p *period) Grounds() string {
 	case g.Withdrawn || g.Outcome == treaty.Inconclusive:
 		return g.Certainty
 	case g.Outcome == treaty.Breach && g.Basis == treaty.BasisMeasured:
-		return p.l.say("front.sure", "what", report.LikelihoodText(p.l.Words, g.Outcome, g.Likelihood))
+		return p.l.say("front.sure", "what", report.LikelihoodText(p.l.Catalogue, g.Outcome, g.Likelihood))
 	default:
 		return p.l.Text("basis." + g.Basis.String() + ".note")
 	}

@@ -93,7 +93,7 @@ func (s *search) refuse(field, key string) {
 // offer lists places of one name, each with the link that `to` makes of its position.
 func (s *search) offer(places []match.Place, to func(lat, lon float64) string) {
 	for _, p := range places {
-		name := report.NamesakeName(s.l.Words, s.l.site.Places, p.Position)
+		name := report.NamesakeName(s.l.Catalogue, s.l.site.Places, p.Position)
 		s.Namesakes = append(s.Namesakes, namedPath{name, to(p.Position.Degrees())})
 	}
 }
@@ -140,7 +140,7 @@ func (s *search) filter(names []string, now treaty.Time) *view.Filter {
 		return nil
 	case f.Near != nil:
 		centre := treaty.Position{LatE7: int64(f.Near.Lat * 1e7), LonE7: int64(f.Near.Lon * 1e7)}
-		s.Area = l.say("filter.near", "km", f.Near.Km, "place", report.FullPlaceName(l.Words, l.site.Places, centre))
+		s.Area = l.say("filter.near", "km", f.Near.Km, "place", report.FullPlaceName(l.Catalogue, l.site.Places, centre))
 	case f.Box != nil:
 		s.Area = l.Text("filter.box")
 	}
@@ -195,7 +195,7 @@ func (b *Builder) findGaps(s *search, f *view.Filter) error {
 	}
 	until := cmp.Or(f.Until, index.Never)
 	unjudged, err := b.views.Unjudged(f.From, until)
-	known := unjudged.Survey(b.Net.Accord, nil, f.From, until).Known
+	known := unjudged.Survey(b.Net.Accord, nil, f.From, until).PeriodCoverage
 	if s.Gaps = report.Gaps(s.Lang, known); known.Hours == 0 {
 		s.Gaps = s.Lang.Text("mistake.record")
 	}

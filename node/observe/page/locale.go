@@ -21,17 +21,17 @@ import (
 
 // A locale is a site in one language.
 type locale struct {
-	*words.Words
+	*words.Catalogue
 	site      *Site
 	accord    *treaty.Accord // translated
 	templates *template.Template
 }
 
-func (s *Site) in(lang *words.Words) *locale {
+func (s *Site) in(lang *words.Catalogue) *locale {
 	if l, ok := s.locales.Load(lang); ok {
 		return l.(*locale)
 	}
-	l := &locale{Words: lang, site: s, accord: s.Net.Accord.In(lang.Code)}
+	l := &locale{Catalogue: lang, site: s, accord: s.Net.Accord.In(lang.Code)}
 	l.templates = must(template.New("").Funcs(l.functions()).ParseFS(embedded, "templates/*.html"))
 	s.locales.Store(lang, l)
 	return l
@@ -51,7 +51,7 @@ func (l *locale) page(p Page, name string, data any) (*Page, error) {
 }
 
 func (l *locale) functions() template.FuncMap {
-	w, a, places := l.Words, l.accord, l.site.Places
+	w, a, places := l.Catalogue, l.accord, l.site.Places
 	return template.FuncMap{
 		"t": l.say, "link": l.link, "party": l.party, "nation": l.nation, "nations": l.nations, "date": l.date,
 		"verdictLink": l.verdictLink, "what": l.what, "svg": l.svg, "corrections": l.corrections, "boxes": l.boxes,
@@ -84,7 +84,7 @@ func (l *locale) functions() template.FuncMap {
 		"beside":     func(s events.Size) string { return report.SizeText(w, s.BesideCount()) },
 		"fired":      func(s events.Size) string { return l.acts(events.Size{Rounds: fired(s), AtLeast: s.AtLeast}) },
 		"correction": func(c events.Correction) string { return report.CorrectionText(w, a, c) },
-		"silence":    func(k events.Known) string { return report.Silence(w, a, k) },
+		"silence":    func(k events.PeriodCoverage) string { return report.NoBreachHeadline(w, a, k) },
 		"shortfall":  func(why events.Shortfall) string { return report.ShortfallSentence(w, why) },
 		"partyTotal": func(t events.PartyTotals) string { return report.PartyTotal(w, a, t) },
 		"harmRows":   func(h *treaty.HarmCount) [][2]string { return report.HarmRows(w, h) },
@@ -190,7 +190,7 @@ func (l *locale) dates(form string, first, last treaty.Time) string {
 
 // what returns the name of a verdict's class of act. For an INCONCLUSIVE it is worded as "possible".
 func (l *locale) what(v *treaty.Verdict) string {
-	class := report.ClassText(l.Words, v)
+	class := report.ClassText(l.Catalogue, v)
 	if v.Outcome == treaty.Inconclusive && v.Class != treaty.ClassUndetermined && !events.IsBlast(v) &&
 		v.Incursion == nil {
 		return l.say("list.possible", "what", class)
@@ -238,11 +238,11 @@ func (l *locale) newMap(at treaty.Time) *report.Overview {
 
 // svg draws a map twice, for wide and for narrow screens, because the names on a scaled-down map would be illegible.
 func (l *locale) svg(m *report.Overview) template.HTML {
-	return template.HTML(m.SVG(l.Words, 800, 620) + m.SVG(l.Words, 360, 360))
+	return template.HTML(m.SVG(l.Catalogue, 800, 620) + m.SVG(l.Catalogue, 360, 360))
 }
 
 func (l *locale) corrections(b report.Ballot) string {
-	return b.Corrections.Text(l.Words, l.party(b.Party))
+	return b.Corrections.Text(l.Catalogue, l.party(b.Party))
 }
 
 // boxes returns one CSS class for each government (yes, no or open), for the row of boxes that shows a consultation's

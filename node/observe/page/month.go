@@ -38,7 +38,7 @@ func (r monthRow) Coverage() string {
 }
 
 // month summarizes a month such as 2026-12, or the current one if name is empty.
-func (b *Builder) month(ctx context.Context, lang *words.Words, name string) (*period, error) {
+func (b *Builder) month(ctx context.Context, lang *words.Catalogue, name string) (*period, error) {
 	first, err := time.Parse("2006-01", cmp.Or(name, b.now().Std().Format("2006-01")))
 	if err != nil || first.Year() < 1970 || first.Year() > 2200 {
 		return nil, mistake{key: "mistake.month"}
@@ -46,7 +46,7 @@ func (b *Builder) month(ctx context.Context, lang *words.Words, name string) (*p
 	from := treaty.TimeOf(first)
 	until := min(treaty.TimeOf(first.AddDate(0, 1, 0)), treaty.DayOf(b.now()).Add(oneDay))
 	front, sums, err := b.front(ctx, lang, from, until, int(until.Sub(from)/oneDay))
-	return &period{Front: front, l: b.in(lang), IsMonth: true, sums: sums}, err
+	return &period{PeriodSummary: front, l: b.in(lang), IsMonth: true, sums: sums}, err
 }
 
 // Month returns the page of a month.
@@ -87,7 +87,7 @@ func (b *Builder) withTables(r *Request, p *period, section string) (*Page, erro
 		}
 		name := namedPath{p.l.date("short", bar.Day), "day/" + bar.Day.Date()}
 		row := monthRow{name, measure(p.sums.Breaches(bar.Day), bar.Day, bar.Day.Add(oneDay)), hours}
-		row.Known = p.known(int(bar.Day.Sub(p.ChartStart()) / oneDay))
+		row.PeriodCoverage = p.known(int(bar.Day.Sub(p.ChartStart()) / oneDay))
 		days = append(days, row)
 		whole.hours = append(whole.hours, hours...)
 		if bar.Day < treaty.DayOf(a.Founded) {

@@ -18,7 +18,7 @@ import (
 
 // period presents a day, a month or any range of days.
 type period struct {
-	*report.Front
+	*report.PeriodSummary
 	l       *locale
 	IsMonth bool
 	Length  int // in days; set only for a range
@@ -48,7 +48,7 @@ func (b *Builder) Home(r *Request) (*Page, error) {
 	if err := errors.Join(err, errOpen); err != nil {
 		return nil, err
 	}
-	p := &period{Front: front, l: b.in(r.Lang), Inquiries: open.Inquiries}
+	p := &period{PeriodSummary: front, l: b.in(r.Lang), Inquiries: open.Inquiries}
 	return b.citable(r, p.page("today"), "day", p)
 }
 
@@ -78,15 +78,15 @@ func (b *Builder) precedesAccord(ctx context.Context, from, until treaty.Time) b
 }
 
 func (l *locale) report(daily *report.Report) (*Page, error) {
-	_, notes := daily.Heading(l.Words)
-	p := &period{Front: daily.Front, l: l, Notes: notes, Sections: daily.Sections(l.Words)}
+	_, notes := daily.Heading(l.Catalogue)
+	p := &period{PeriodSummary: daily.Front, l: l, Notes: notes, Sections: daily.Sections(l.Catalogue)}
 	page := p.page("month")
 	page.Live, page.Checkpoint = false, Checkpoint{daily.Size, daily.Root, daily.LedgerTime}
 	return l.page(page, "day", p)
 }
 
 // WriteReport returns a daily report as a file in one of report.Formats.
-func WriteReport(daily *report.Report, lang *words.Words, format, node string) ([]byte, error) {
+func WriteReport(daily *report.Report, lang *words.Catalogue, format, node string) ([]byte, error) {
 	if format != "html" {
 		return daily.Write(lang, format)
 	}
@@ -112,14 +112,14 @@ func (b *Builder) periodOf(r *Request) (*period, error) {
 	}
 	if !r.Query.Has("day") {
 		front, err := b.Today(r.Context, r.Lang)
-		return &period{Front: front, l: b.in(r.Lang)}, err
+		return &period{PeriodSummary: front, l: b.in(r.Lang)}, err
 	}
 	day, err := report.ParseDay(r.Query.Get("day"))
 	if err != nil {
 		return nil, mistake{key: "mistake.date"}
 	}
 	front, _, err := b.front(r.Context, r.Lang, treaty.TimeOf(day), treaty.TimeOf(day).Add(oneDay), report.FrontDays)
-	return &period{Front: front, l: b.in(r.Lang)}, err
+	return &period{PeriodSummary: front, l: b.in(r.Lang)}, err
 }
 
 // Embed returns the chart or the map of a period, or the map of an event, for a frame on another site.
@@ -168,9 +168,9 @@ func (b *Builder) eventInQuery(r *Request) (treaty.Hash, error) {
 func (p *period) page(section string) Page {
 	var sentences []string
 	for _, party := range p.PartyTotals() {
-		sentences = append(sentences, report.PartyTotal(p.l.Words, p.l.accord, party)+".")
+		sentences = append(sentences, report.PartyTotal(p.l.Catalogue, p.l.accord, party)+".")
 	}
-	sentences = append(sentences, p.Reservations(), p.briefCorrections(), report.HarmSentence(p.l.Words, &p.Totals.Harm))
+	sentences = append(sentences, p.Reservations(), p.briefCorrections(), report.HarmSentence(p.l.Catalogue, &p.Totals.Harm))
 	page := Page{
 		Title: cmp.Or(p.graveAttack(), p.Headline()) + " · " + p.Dateline(), Section: section,
 		Live:        p.Until != 0 && p.IsDay(),
@@ -255,16 +255,16 @@ func sum(counts [2]int) int { return counts[0] + counts[1] }
 
 // dayTotal states the number of breaches on one day of the chart, and the rounds and strikes in them.
 func (p *period) dayTotal(i int) string {
-	if text := report.Silence(p.l.Words, p.l.accord, p.known(i)); text != "" && sum(p.Days[i]) == 0 {
+	if text := report.NoBreachHeadline(p.l.Catalogue, p.l.accord, p.known(i)); text != "" && sum(p.Days[i]) == 0 {
 		return text
 	}
-	return report.WithSize(p.l.Words, p.l.Number(int64(sum(p.Days[i]))), p.daySize(i))
+	return report.WithSize(p.l.Catalogue, p.l.Number(int64(sum(p.Days[i]))), p.daySize(i))
 }
 
 // known returns what else is known of one day of the chart.
-func (p *period) known(i int) events.Known {
+func (p *period) known(i int) events.PeriodCoverage {
 	if i >= len(p.Known) {
-		return events.Known{}
+		return events.PeriodCoverage{}
 	}
 	return p.Known[i]
 }
@@ -278,28 +278,30 @@ func (p *period) PartyTotals() []events.PartyTotals {
 }
 
 // Reservations returns what must stand beside the totals.
-func (p *period) Reservations() string { return report.Reservations(p.l.Words, p.l.accord, p.Totals) }
+func (p *period) Reservations() string {
+	return report.Reservations(p.l.Catalogue, p.l.accord, p.Totals)
+}
 
 // daySize returns the size of both parties' breaches on one day of the chart.
 func (p *period) daySize(i int) events.Size { return p.Sizes[i][0].Plus(p.Sizes[i][1]) }
 
 // Correction says whose totals include a breach that has lost its sources.
-func (p *period) Correction() string { return p.UnsourcedNote(p.l.Words, p.l.accord) }
+func (p *period) Correction() string { return p.UnsourcedNote(p.l.Catalogue, p.l.accord) }
 
 // Earlier says whom the corrections on the chart's earlier days have cleared.
-func (p *period) Earlier() string { return p.EarlierNote(p.l.Words, p.l.accord) }
+func (p *period) Earlier() string { return p.EarlierNote(p.l.Catalogue, p.l.accord) }
 
 // briefCorrections states the latest correction for each party, for a text that is read without its page.
 func (p *period) briefCorrections() string {
-	return report.CorrectionsText(p.l.Words, p.l.accord, p.LatestCorrections(0)) + " " + p.Correction()
+	return report.CorrectionsText(p.l.Catalogue, p.l.accord, p.LatestCorrections(0)) + " " + p.Correction()
 }
 
 // Others returns the counts of the events that are not breaches.
-func (p *period) Others() []report.OtherCount { return p.OtherCounts(p.l.Words, p.l.accord) }
+func (p *period) Others() []report.OtherCount { return p.OtherCounts(p.l.Catalogue, p.l.accord) }
 
 // Gaps describes where fire could have gone undetected.
 func (p *period) Gaps() string {
-	if gaps := report.Gaps(p.l.Words, p.Totals.Known); gaps != "" {
+	if gaps := report.Gaps(p.l.Catalogue, p.Totals.PeriodCoverage); gaps != "" {
 		return gaps
 	}
 	if p.Unheard == nil {
@@ -334,6 +336,6 @@ func (p *period) Map() *report.Overview {
 	if p.Unheard != nil && p.IsDay() {
 		m.Hatched = p.Unheard.Paths
 	}
-	m.Annotate(p.l.Words, p.Front)
+	m.Annotate(p.l.Catalogue, p.PeriodSummary)
 	return m
 }

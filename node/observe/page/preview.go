@@ -95,7 +95,7 @@ func (c *card) period(p *period) {
 	c.write(48, ink, p.Lead())
 	c.y += 10
 	for i, party := range p.PartyTotals() {
-		c.write(32, partyColours[i], report.PartyTotal(p.l.Words, p.l.accord, party))
+		c.write(32, partyColours[i], report.PartyTotal(p.l.Catalogue, p.l.accord, party))
 	}
 	c.write(24, ink, p.briefCorrections()+" "+p.Earlier()+" "+p.Reservations())
 	const bottom, percent = cardHeight - 60, (cardWidth - 2*cardMargin) / 100.0

@@ -48,7 +48,7 @@ func (b *Builder) rangeOf(r *Request) (*period, error) {
 	}
 	days := int(last.Sub(first)/oneDay) + 1
 	front, sums, err := b.front(r.Context, r.Lang, first, last.Add(oneDay), 2*days)
-	return &period{Front: front, l: b.in(r.Lang), Length: days, sums: sums}, err
+	return &period{PeriodSummary: front, l: b.in(r.Lang), Length: days, sums: sums}, err
 }
 
 // Compares reports whether the page sets its totals against those of the days before.
@@ -64,7 +64,7 @@ func (p *period) WhoMore() string {
 	key := "range.more"
 	switch {
 	case more.Breaches() == 0:
-		return cmp.Or(report.Silence(p.l.Words, p.l.accord, p.Totals.Known), p.l.Text("range.none"))
+		return cmp.Or(report.NoBreachHeadline(p.l.Catalogue, p.l.accord, p.Totals.PeriodCoverage), p.l.Text("range.none"))
 	case more.Breaches() == fewer.Breaches() && fired(more.Size) > fired(fewer.Size):
 		key = "range.equal.size"
 	case more.Breaches() == fewer.Breaches() && more.Presumed != fewer.Presumed:

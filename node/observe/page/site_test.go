@@ -35,7 +35,7 @@ func TestSecondMonth(t *testing.T) {
 // Would catch a barrage or a drone that counts twice, a withdrawn breach that counts, landings and crossings among the
 // undecided, and zeros for the days before the founding.
 func totalsAddUp(t *testing.T, w *observetest.World) {
-	f := observetest.Get[report.Front](t, w, "/v1/today", 200)
+	f := observetest.Get[report.PeriodSummary](t, w, "/v1/today", 200)
 	var circles, kinds [2]int
 	for _, v := range f.Villages {
 		circles[v.Party] += v.Count
@@ -247,7 +247,7 @@ func TestCountEndsWithTheCosignatures(t *testing.T) {
 		w.Advance(10 * time.Minute)
 		w.Judge(treaty.Breach, "A", ledgertest.Place(48.012, 37.9), treaty.Hash{})
 		w.Certify()
-		if got := observetest.Get[report.Front](t, w, "/v1/today", http.StatusOK).Until; got != want {
+		if got := observetest.Get[report.PeriodSummary](t, w, "/v1/today", http.StatusOK).Until; got != want {
 			t.Errorf("the count is until %s, want %s", got, want)
 		}
 	}
@@ -266,7 +266,7 @@ func TestCountEndsWithTheAccord(t *testing.T) {
 		w.Advance(step)
 		w.Finish()
 		want := min(w.Server.Index.Log().FinalLedgerTime(), ends)
-		if got := observetest.Get[report.Front](t, w, "/v1/today", http.StatusOK).Until; got != want {
+		if got := observetest.Get[report.PeriodSummary](t, w, "/v1/today", http.StatusOK).Until; got != want {
 			t.Errorf("the count is until %s, want %s", got, want)
 		}
 	}

@@ -25,7 +25,7 @@ type Attack struct {
 }
 
 // AttacksOf describes the result of attacks.During.
-func AttacksOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []events.Judged) (all []Attack) {
+func AttacksOf(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, list []events.Judged) (all []Attack) {
 	for _, j := range list {
 		v := j.Verdict
 		all = append(all, Attack{
@@ -38,7 +38,7 @@ func AttacksOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []
 }
 
 // attackSections returns the section on incursions and occupations, if there are any.
-func (r *Report) attackSections(w *words.Words) []Section {
+func (r *Report) attackSections(w *words.Catalogue) []Section {
 	if r.Front == nil || len(r.Front.Attacks) == 0 {
 		return nil
 	}
@@ -60,7 +60,7 @@ func (r *Report) attackSections(w *words.Words) []Section {
 }
 
 // VerdictHeading is like Title, but does not call an incursion or a breach on contested ground merely inconclusive.
-func VerdictHeading(w *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
+func VerdictHeading(w *words.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
 	switch {
 	case isCountBySensors(v):
 		return attacks.Heading(w, a, v)
@@ -75,7 +75,7 @@ func isCountBySensors(v *treaty.Verdict) bool {
 }
 
 // WhyNobody explains why an INCONCLUSIVE verdict accuses nobody.
-func WhyNobody(w *words.Words, v *treaty.Verdict) string {
+func WhyNobody(w *words.Catalogue, v *treaty.Verdict) string {
 	switch {
 	case isCountBySensors(v):
 		return w.Text("attack.nobody")

@@ -23,7 +23,7 @@ type Corrections struct {
 }
 
 // Text states the corrections to a consultation about the named party. It is empty if there are none.
-func (c Corrections) Text(w *words.Words, party string) string {
+func (c Corrections) Text(w *words.Catalogue, party string) string {
 	if c.Undone {
 		return w.Text("corrected.undone")
 	}
@@ -51,7 +51,7 @@ func unsourcedParties(a *treaty.Accord, list []events.Event) (parties []treaty.P
 }
 
 // UnsourcedNote says whose totals include a breach that has lost its sources. It is empty if nobody's do.
-func (f *Front) UnsourcedNote(w *words.Words, a *treaty.Accord) (note string) {
+func (f *PeriodSummary) UnsourcedNote(w *words.Catalogue, a *treaty.Accord) (note string) {
 	for _, p := range f.Unsourced {
 		note = sentences(note, Corrections{Unsourced: true}.Text(w, a.PartyName(w.Code, p)))
 	}
@@ -59,7 +59,7 @@ func (f *Front) UnsourcedNote(w *words.Words, a *treaty.Accord) (note string) {
 }
 
 // EarlierNote says whom the corrections on the earlier days of the period's chart have cleared.
-func (f *Front) EarlierNote(w *words.Words, a *treaty.Accord) (note string) {
+func (f *PeriodSummary) EarlierNote(w *words.Catalogue, a *treaty.Accord) (note string) {
 	for _, p := range f.CorrectedEarlier {
 		note = sentences(note, w.Text("corrected.earlier", words.Args{"party": a.PartyName(w.Code, p)}))
 	}
@@ -67,7 +67,7 @@ func (f *Front) EarlierNote(w *words.Words, a *treaty.Accord) (note string) {
 }
 
 // LatestCorrections returns the period's n latest corrections, and the latest for a party that those do not name.
-func (f *Front) LatestCorrections(n int) (latest []events.Correction) {
+func (f *PeriodSummary) LatestCorrections(n int) (latest []events.Correction) {
 	for i, c := range f.Corrections {
 		if i < n || !slices.ContainsFunc(latest, func(o events.Correction) bool { return o.Party == c.Party }) {
 			latest = append(latest, c)
@@ -77,7 +77,7 @@ func (f *Front) LatestCorrections(n int) (latest []events.Correction) {
 }
 
 // correctionNotes returns a paragraph for each correction of the period's figures.
-func (f *Front) correctionNotes(w *words.Words, a *treaty.Accord) (notes []string) {
+func (f *PeriodSummary) correctionNotes(w *words.Catalogue, a *treaty.Accord) (notes []string) {
 	for _, c := range f.Corrections {
 		notes = append(notes, CorrectionText(w, a, c))
 	}
@@ -97,7 +97,7 @@ func ChangeKey(c standing.Change) string {
 
 // CorrectionText says who had been accused, when and how that changed, and what still stands. It words the correction
 // for all pages, files, pictures and commands.
-func CorrectionText(w *words.Words, a *treaty.Accord, c events.Correction) string {
+func CorrectionText(w *words.Catalogue, a *treaty.Accord, c events.Correction) string {
 	acts := func(s events.Size) words.Args {
 		if s.Other > 0 {
 			return words.Args{"what": w.Text("size.breaches", words.Args{"n": s.Acts()})}
@@ -113,7 +113,7 @@ func CorrectionText(w *words.Words, a *treaty.Accord, c events.Correction) strin
 }
 
 // CorrectionsText joins the texts of some corrections.
-func CorrectionsText(w *words.Words, a *treaty.Accord, list []events.Correction) (text string) {
+func CorrectionsText(w *words.Catalogue, a *treaty.Accord, list []events.Correction) (text string) {
 	for _, c := range list {
 		text = sentences(text, CorrectionText(w, a, c))
 	}

@@ -16,7 +16,7 @@ func TestChartWarnsOfLostSources(t *testing.T) {
 	now := treatytest.Founded.Add(30*day + time.Hour)
 	var unsourced events.Member
 	unsourced.Unsourced = true
-	var f Front
+	var f PeriodSummary
 	days := NewDays(treatytest.New(4).Net.Accord, treaty.DayOf(now), nil)
 	days.Notable = []events.Event{
 		{Party: "A", Time: now},

@@ -97,14 +97,14 @@ func coveredClass(e *events.Event) treaty.EventClass {
 }
 
 // says describes the row in a reader's language.
-func (p *CoveredPieces) says(w *words.Words) string {
+func (p *CoveredPieces) says(w *words.Catalogue) string {
 	if p.DenseHours > 0 {
 		return p.result(w) + "; " + w.Text("report.coverage.dense", words.Args{"hours": p.DenseHours})
 	}
 	return p.result(w)
 }
 
-func (p *CoveredPieces) result(w *words.Words) string {
+func (p *CoveredPieces) result(w *words.Catalogue) string {
 	switch {
 	case p.Verdicts > 0:
 		return w.Text("report.coverage.found", words.Args{"n": p.Verdicts})
@@ -114,12 +114,12 @@ func (p *CoveredPieces) result(w *words.Words) string {
 	return w.Text("report.coverage.none", words.Args{"hours": p.Hours})
 }
 
-func (p *CoveredPieces) where(w *words.Words) string {
+func (p *CoveredPieces) where(w *words.Catalogue) string {
 	return w.Text("report.coverage.km", words.Args{"from": p.FromKm, "to": p.ToKm})
 }
 
 // coverage returns the report's section on coverage.
-func (r *Report) coverage(w *words.Words) Section {
+func (r *Report) coverage(w *words.Catalogue) Section {
 	s := Section{
 		Title: w.Text("report.coverage"), Notes: []string{w.Text("report.coverage.later")},
 		Head: heads(w, "line.part", "weapon", "coverage.result"),

@@ -32,7 +32,7 @@ func flightsOf(a *treaty.Accord, f *treaty.Flight) Flights {
 }
 
 // origin says where the flights came from.
-func (f *Flights) origin(w *words.Words) string {
+func (f *Flights) origin(w *words.Catalogue) string {
 	switch {
 	case f.CameFrom != "":
 		return w.Text("flight.from.party", words.Args{"party": f.Name})
@@ -68,7 +68,7 @@ func one(is bool) int {
 }
 
 // flights returns the section on flights, if there were any.
-func (r *Report) flights(w *words.Words) []Section {
+func (r *Report) flights(w *words.Catalogue) []Section {
 	if len(r.Flights) == 0 {
 		return nil
 	}
@@ -87,6 +87,6 @@ func (r *Report) flights(w *words.Words) []Section {
 }
 
 // FlightOrigin says where a flight came from.
-func FlightOrigin(w *words.Words, a *treaty.Accord, f *treaty.Flight) string {
+func FlightOrigin(w *words.Catalogue, a *treaty.Accord, f *treaty.Flight) string {
 	return new(flightsOf(a, f)).origin(w)
 }

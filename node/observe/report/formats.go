@@ -26,7 +26,7 @@ func ParseDay(s string) (time.Time, error) {
 var Formats = []string{"markdown", "html", "csv", "json"}
 
 // Write writes the report in one of Formats, except HTML, which package page renders.
-func (r *Report) Write(w *words.Words, format string) ([]byte, error) {
+func (r *Report) Write(w *words.Catalogue, format string) ([]byte, error) {
 	switch format {
 	case "markdown":
 		return r.Markdown(w), nil
@@ -46,7 +46,7 @@ var markdown = strings.NewReplacer(
 )
 
 // Markdown writes the report as Markdown with tables.
-func (r *Report) Markdown(w *words.Words) []byte {
+func (r *Report) Markdown(w *words.Catalogue) []byte {
 	var b bytes.Buffer
 	title, notes := r.Heading(w)
 	fmt.Fprintf(&b, "# %s: %s\n", markdown.Replace(r.Network), markdown.Replace(title))
@@ -97,7 +97,7 @@ func Cell(s string) string {
 
 // CSV returns the report as one table, in UTF-8 with a byte order mark, and with the separator that spreadsheets expect
 // in the language.
-func (r *Report) CSV(w *words.Words) ([]byte, error) {
+func (r *Report) CSV(w *words.Catalogue) ([]byte, error) {
 	var b bytes.Buffer
 	b.WriteString("\ufeff")
 	out := csv.NewWriter(&b)
@@ -143,7 +143,7 @@ func (r *Report) CSV(w *words.Words) ([]byte, error) {
 	}
 	if f := r.Front; f != nil && !f.Totals.IsWhole() {
 		if f.Totals.Breaches() == 0 {
-			write(NoBreach(w, r.Accord, f.Totals.Known))
+			write(NoBreach(w, r.Accord, f.Totals.PeriodCoverage))
 		}
 		write(Reservations(w, r.Accord, f.Totals))
 	}

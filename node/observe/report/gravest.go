@@ -30,7 +30,7 @@ type Gravest struct {
 
 // gravestOf describes the gravest of the given events. It returns nil if no event stands out: a headline must not
 // single out one party for an act that the other party has equalled.
-func gravestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []events.Event) *Gravest {
+func gravestOf(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, list []events.Event) *Gravest {
 	e := events.Gravest(list)
 	if e == nil {
 		return nil
@@ -68,7 +68,7 @@ func gravestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, list []
 	return g
 }
 
-func certainty(w *words.Words, v *treaty.Verdict) string {
+func certainty(w *words.Catalogue, v *treaty.Verdict) string {
 	if v.Withdrawn {
 		nations := len(v.Attesters) + len(v.Dissents) + len(v.Missing)
 		return w.Text("verdict.says.WITHDRAWN", words.Args{"a": len(v.Attesters), "of": nations})

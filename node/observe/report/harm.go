@@ -18,7 +18,7 @@ type Harm struct {
 }
 
 // EventHarm is like HarmSentence, but adds the place if the event's own story no longer names it.
-func EventHarm(w *words.Words, places *gazetteer.List, e *events.Event) string {
+func EventHarm(w *words.Catalogue, places *gazetteer.List, e *events.Event) string {
 	text := HarmSentence(w, e.Harm)
 	if at, parted := e.PartedHit(); parted && text != "" {
 		text += " " + w.Text("corrected.harm", words.Args{"place": where(w, places, at)})
@@ -41,7 +41,7 @@ func harmOfEvents(newestFirst []events.Event) (list []Harm) {
 }
 
 // harmCell describes one kind of harm, or returns "" if none was reported.
-func harmCell(w *words.Words, c *treaty.HarmCount, kind int) string {
+func harmCell(w *words.Catalogue, c *treaty.HarmCount, kind int) string {
 	least, most, confirmed := c.Least.Of(kind), c.Most.Of(kind), c.Confirmed.Of(kind)
 	if most == nil {
 		return ""
@@ -61,7 +61,7 @@ func harmCell(w *words.Words, c *treaty.HarmCount, kind int) string {
 }
 
 // HarmRows returns a name and a text for each kind of harm that was reported.
-func HarmRows(w *words.Words, c *treaty.HarmCount) (out [][2]string) {
+func HarmRows(w *words.Catalogue, c *treaty.HarmCount) (out [][2]string) {
 	for kind, name := range treaty.HarmKinds {
 		if cell := harmCell(w, c, kind); cell != "" {
 			out = append(out, [2]string{w.Text("harm." + name), cell})
@@ -71,7 +71,7 @@ func HarmRows(w *words.Words, c *treaty.HarmCount) (out [][2]string) {
 }
 
 // harm returns the section on harm, if any was reported.
-func (r *Report) harm(w *words.Words) []Section {
+func (r *Report) harm(w *words.Catalogue) []Section {
 	if len(r.Harm) == 0 {
 		return nil
 	}
@@ -90,7 +90,7 @@ func (r *Report) harm(w *words.Words) []Section {
 }
 
 // HarmNote names the reporting nations and their sources.
-func HarmNote(w *words.Words, c *treaty.HarmCount, nations string) string {
+func HarmNote(w *words.Catalogue, c *treaty.HarmCount, nations string) string {
 	from := ""
 	for _, s := range c.From {
 		if from != "" {

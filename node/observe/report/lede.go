@@ -12,7 +12,7 @@ import (
 )
 
 // Lede returns the opening paragraph of an event's story: who did what, when and where. It omits the harm.
-func Lede(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
+func Lede(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
 	story := course(w, a, places, e)
 	if GroundSentence(w, a, e) != "" {
 		holder := a.PartyName(w.Code, e.Member(e.Hit.Verdict).Verdict.Ground)
@@ -43,7 +43,7 @@ func Lede(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Ev
 }
 
 // course is like EventSentence, but is worded as news. It joins origin and impact if a verdict states the origin.
-func course(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
+func course(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
 	v, place := e.LeadVerdict(), words.Args{"place": where(w, places, e.Position)}
 	if v.Occupation != nil && e.Status == events.Breach && v.EndedAt == 0 {
 		return w.Text("lede.occupied", place, words.Args{"party": a.PartyName(w.Code, e.Party)})
@@ -82,7 +82,7 @@ func IsAirDefence(v *treaty.Verdict) bool {
 }
 
 // Reasons explains a verdict's reasons. Those of proven air defence would otherwise say that it only may have been.
-func Reasons(w *words.Words, v *treaty.Verdict) (all []string) {
+func Reasons(w *words.Catalogue, v *treaty.Verdict) (all []string) {
 	if IsAirDefence(v) {
 		return []string{w.Text("reason.intercepted")}
 	}
@@ -93,12 +93,12 @@ func Reasons(w *words.Words, v *treaty.Verdict) (all []string) {
 }
 
 // summary returns the paragraphs with which a report opens.
-func (r *Report) summary(w *words.Words) (paragraphs []string) {
+func (r *Report) summary(w *words.Catalogue) (paragraphs []string) {
 	f := r.Front
 	if f == nil {
 		return nil
 	}
-	totals := NoBreach(w, r.Accord, f.Totals.Known)
+	totals := NoBreach(w, r.Accord, f.Totals.PeriodCoverage)
 	if n := f.Totals.Breaches(); n > 0 {
 		totals = w.Text("report.summary", words.Args{"n": n})
 		for _, p := range f.Totals.Parties {
@@ -122,7 +122,7 @@ func (r *Report) summary(w *words.Words) (paragraphs []string) {
 }
 
 // share states a party's share of the breaches. It is empty if the party has none.
-func share(w *words.Words, a *treaty.Accord, t events.PartyTotals) string {
+func share(w *words.Catalogue, a *treaty.Accord, t events.PartyTotals) string {
 	if t.Breaches() == 0 {
 		return ""
 	}
@@ -139,7 +139,7 @@ func share(w *words.Words, a *treaty.Accord, t events.PartyTotals) string {
 }
 
 // OtherHarm states the casualties and damage of the whole period, unless the gravest event accounts for all of them.
-func (f *Front) OtherHarm(w *words.Words) string {
+func (f *PeriodSummary) OtherHarm(w *words.Catalogue) string {
 	all := HarmSentence(w, &f.Totals.Harm)
 	switch {
 	case f.Gravest == nil:

@@ -33,7 +33,7 @@ func (m *Overview) HasDead() bool {
 }
 
 // MarkDead marks the dead of one event. Their caption replaces the labels of the marks that their ring would cover.
-func (m *Overview) MarkDead(w *words.Words, at treaty.Position, dead int) {
+func (m *Overview) MarkDead(w *words.Catalogue, at treaty.Position, dead int) {
 	v := Village{Name: villageAt(m.Places, at).name(w, m.Places)}
 	m.Notes = append(m.Notes, Note{at, v.caption(w, w.Text("front.lead.killed", words.Args{"n": dead})), dead})
 	for i, mark := range m.Marks {
@@ -44,7 +44,7 @@ func (m *Overview) MarkDead(w *words.Words, at treaty.Position, dead int) {
 }
 
 // Annotate marks a period's dead and its gravest event, and chooses the frame. The other symbols must be set.
-func (m *Overview) Annotate(w *words.Words, f *Front) {
+func (m *Overview) Annotate(w *words.Catalogue, f *PeriodSummary) {
 	const maxCaptions = 4
 	for i, v := range f.Deaths {
 		n := Note{Position: svgmap.Degrees(v.Lat, v.Lon), Dead: v.Acts}
@@ -60,11 +60,11 @@ func (m *Overview) Annotate(w *words.Words, f *Front) {
 }
 
 // GravestIsAttack reports whether the period's gravest event is an incursion or an occupation.
-func (f *Front) GravestIsAttack() bool {
+func (f *PeriodSummary) GravestIsAttack() bool {
 	return f.Gravest != nil && slices.ContainsFunc(f.Attacks, func(x Attack) bool { return x.Verdict == f.Gravest.ID })
 }
 
-func (v Village) caption(w *words.Words, what string) string {
+func (v Village) caption(w *words.Catalogue, what string) string {
 	if v.Name == "" {
 		return what
 	}
@@ -73,7 +73,7 @@ func (v Village) caption(w *words.Words, what string) string {
 
 // chooseFrame frames the symbols and the nearest part of the line. One or two strikes far behind the line would shrink
 // all else to a dot, so they stay outside, and get a note at the map's edge.
-func (m *Overview) chooseFrame(w *words.Words) {
+func (m *Overview) chooseFrame(w *words.Catalogue) {
 	const remoteKm, maxRemote = 40, 2
 	near, remote := attacks.Positions(m.Attacks), []Note{}
 	var notes []Note

@@ -16,7 +16,7 @@ type Notice struct {
 }
 
 // Text describes the notice in a language. `party` is the name of the party that gave the notice.
-func (n *Notice) Text(w *words.Words, party string) string {
+func (n *Notice) Text(w *words.Catalogue, party string) string {
 	kind := w.Text("notice." + n.Kind.String())
 	parts := []string{party}
 	if n.Classes != n.Kind.Excusable() { // a list of all classes would tell the reader nothing

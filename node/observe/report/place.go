@@ -14,12 +14,12 @@ import (
 
 // PlaceName says where a position is, such as "3 km south-west of Novopokrovka". Far from any town it returns the
 // coordinates. If `places` is nil, it uses the built-in names.
-func PlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
+func PlaceName(w *words.Catalogue, places *gazetteer.List, at treaty.Position) string {
 	return placeName(w, places.Near(at.Degrees()), at)
 }
 
 // where is like PlaceName, but has the preposition that a sentence needs. Its frames leave the town's name undeclined.
-func where(w *words.Words, places *gazetteer.List, at treaty.Position) string {
+func where(w *words.Catalogue, places *gazetteer.List, at treaty.Position) string {
 	if p := places.Near(at.Degrees()); p != nil {
 		return besideTown(w, "place.at.", p)
 	}
@@ -40,7 +40,7 @@ func PlaceNames(places *gazetteer.List, at treaty.Position) (names map[string]st
 	return names, town
 }
 
-func placeName(w *words.Words, p *gazetteer.Place, at treaty.Position) string {
+func placeName(w *words.Catalogue, p *gazetteer.Place, at treaty.Position) string {
 	if p == nil {
 		return Place(at)
 	}
@@ -48,7 +48,7 @@ func placeName(w *words.Words, p *gazetteer.Place, at treaty.Position) string {
 }
 
 // besideTown words a place with the messages whose keys have the given prefix.
-func besideTown(w *words.Words, prefix string, p *gazetteer.Place) string {
+func besideTown(w *words.Catalogue, prefix string, p *gazetteer.Place) string {
 	args := words.Args{"km": p.Km, "direction": w.Text("compass." + p.Direction), "town": p.Town.NameIn(w.Code)}
 	if p.Km == 0 {
 		return w.Text(prefix+"near", args)
@@ -57,7 +57,7 @@ func besideTown(w *words.Words, prefix string, p *gazetteer.Place) string {
 }
 
 // briefPlaceName is like PlaceName, but omits the distance and direction within the surroundings of a town.
-func briefPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
+func briefPlaceName(w *words.Catalogue, places *gazetteer.List, at treaty.Position) string {
 	const surroundingsKm = 5
 	p := places.Near(at.Degrees())
 	if p != nil && p.Km <= surroundingsKm {
@@ -68,7 +68,7 @@ func briefPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) 
 
 // FullPlaceName is PlaceName with the raion (district) and the code of the settlement, since half of all settlements
 // share their name with another.
-func FullPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
+func FullPlaceName(w *words.Catalogue, places *gazetteer.List, at treaty.Position) string {
 	p := places.Near(at.Degrees())
 	name := placeName(w, p, at)
 	if p == nil || p.Town.Raion == "" {
@@ -79,7 +79,7 @@ func FullPlaceName(w *words.Words, places *gazetteer.List, at treaty.Position) s
 
 // NamesakeName names the settlement at a position, with its raion and the nearest town. Two settlements of one name
 // can lie in one raion.
-func NamesakeName(w *words.Words, places *gazetteer.List, at treaty.Position) string {
+func NamesakeName(w *words.Catalogue, places *gazetteer.List, at treaty.Position) string {
 	const townPeople, reachDegrees = 5000, 0.6
 	lat, lon := at.Degrees()
 	own := places.Near(lat, lon)
@@ -104,7 +104,7 @@ func NamesakeName(w *words.Words, places *gazetteer.List, at treaty.Position) st
 
 // OnLine returns `place`, the name of a verdict's place, followed by the verdict's stretch and its distance from the
 // line.
-func OnLine(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string) string {
+func OnLine(w *words.Catalogue, a *treaty.Accord, v *treaty.Verdict, place string) string {
 	mm, ok := a.FromLine(v.Position, v.Time)
 	if !ok {
 		return place
@@ -119,7 +119,7 @@ func OnLine(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string) s
 
 // AsOrigin marks the name of a verdict's place as the weapon's, if its clause protects a site. Readers would otherwise
 // take the place for the site.
-func AsOrigin(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string) string {
+func AsOrigin(w *words.Catalogue, a *treaty.Accord, v *treaty.Verdict, place string) string {
 	if v.Basis != treaty.BasisMeasured || a.SitesOf(v.Clause).IsEmpty() {
 		return place
 	}
@@ -127,10 +127,10 @@ func AsOrigin(w *words.Words, a *treaty.Accord, v *treaty.Verdict, place string)
 }
 
 // Kilometres formats a distance to a tenth of a kilometre, without the unit.
-func Kilometres(w *words.Words, km float64) string { return decimal(w, fmt.Sprintf("%.1f", km)) }
+func Kilometres(w *words.Catalogue, km float64) string { return decimal(w, fmt.Sprintf("%.1f", km)) }
 
 // decimal writes a number with the decimal comma of the languages that have one.
-func decimal(w *words.Words, n string) string {
+func decimal(w *words.Catalogue, n string) string {
 	if w.Text("csv.separator") == ";" {
 		return strings.Replace(n, ".", ",", 1)
 	}
@@ -138,7 +138,7 @@ func decimal(w *words.Words, n string) string {
 }
 
 // percent formats a likelihood, truncated to tenths of a percent as in the summary that the nations sign.
-func percent(w *words.Words, p treaty.PPM) string {
+func percent(w *words.Catalogue, p treaty.PPM) string {
 	return decimal(w, fmt.Sprintf("%d.%d", p/10_000, p/1_000%10)) + "\u00a0%"
 }
 

@@ -56,7 +56,7 @@ type Report struct {
 	// Notices lists the notices that were filed under earlier accords and that excuse acts of the report's day.
 	Notices []Notice `json:"notices_before,omitempty"`
 	// Front is the summary at the top of the day's page. It is nil until the caller of Make adds it.
-	Front *Front `json:"front,omitempty"`
+	Front *PeriodSummary `json:"front,omitempty"`
 	// Accord and Places supply the map and the place names.
 	Accord *treaty.Accord  `json:"-"`
 	Places *gazetteer.List `json:"-"`

@@ -11,11 +11,11 @@ import (
 
 // SizeText states an event's size, which is its number of shots and other acts, such as "24 rounds, 1 strike" or
 // "at least 17 rounds". It is empty if there are no acts.
-func SizeText(w *words.Words, s events.Size) string {
+func SizeText(w *words.Catalogue, s events.Size) string {
 	return AtLeast(w, s, strings.Join(sizeParts(w, s), ", "))
 }
 
-func sizeParts(w *words.Words, s events.Size) (parts []string) {
+func sizeParts(w *words.Catalogue, s events.Size) (parts []string) {
 	keys := [...]string{"barrages.rounds", "size.strikes", "size.blasts", "size.other"}
 	for i, n := range [...]int{s.Rounds, s.Strikes, s.Blasts, s.Other} {
 		if n > 0 {
@@ -26,7 +26,7 @@ func sizeParts(w *words.Words, s events.Size) (parts []string) {
 }
 
 // AtLeast puts "at least" before a text that states a size, if that size may be too low.
-func AtLeast(w *words.Words, s events.Size, text string) string {
+func AtLeast(w *words.Catalogue, s events.Size, text string) string {
 	if s.AtLeast == "" || s.Acts() == 0 {
 		return text
 	}
@@ -35,7 +35,7 @@ func AtLeast(w *words.Words, s events.Size, text string) string {
 
 // ShortfallSentence explains why counts may be too low. It is empty if there is no reason, or if a later version has
 // sent an unknown one.
-func ShortfallSentence(w *words.Words, why events.Shortfall) string {
+func ShortfallSentence(w *words.Catalogue, why events.Shortfall) string {
 	if key := "size.why." + string(why); w.Has(key) {
 		return w.Text(key)
 	}
@@ -43,7 +43,7 @@ func ShortfallSentence(w *words.Words, why events.Shortfall) string {
 }
 
 // WithSize appends the number of rounds and strikes, such as "24 rounds", to a text that counts events.
-func WithSize(w *words.Words, text string, s events.Size) string {
+func WithSize(w *words.Catalogue, text string, s events.Size) string {
 	if s.BesideCount().Acts() == 0 {
 		return text
 	}
@@ -51,7 +51,7 @@ func WithSize(w *words.Words, text string, s events.Size) string {
 }
 
 // PartyTotal states a party's number of breaches, and the rounds and strikes in them.
-func PartyTotal(w *words.Words, a *treaty.Accord, t events.PartyTotals) string {
+func PartyTotal(w *words.Catalogue, a *treaty.Accord, t events.PartyTotals) string {
 	count := w.Text("size.breaches", words.Args{"n": t.Breaches()})
 	if t.Presumed > 0 {
 		count += " (" + w.Text("totals.presumed", words.Args{"n": t.Presumed}) + ")"
@@ -70,7 +70,7 @@ func statedSize(e *events.Event) events.Size {
 
 // SizeSentence states an event's number of rounds or strikes, and its period. It is empty if the title implies the
 // number.
-func SizeSentence(w *words.Words, e *events.Event) string {
+func SizeSentence(w *words.Catalogue, e *events.Event) string {
 	size := Capital(SizeText(w, statedSize(e)))
 	if size == "" {
 		return ""
@@ -94,7 +94,7 @@ func countedActs(e *events.Event) []events.Member {
 }
 
 // furtherBlasts counts the blasts at a breach's firing position that accuse nobody. It is empty if there are none.
-func furtherBlasts(w *words.Words, e *events.Event) string {
+func furtherBlasts(w *words.Catalogue, e *events.Event) string {
 	n := len(countedActs(e))
 	if e.Member(e.Lead).Role != events.RoleFire || e.Status != events.Breach || e.From.Verdicts <= n {
 		return ""

@@ -13,7 +13,7 @@ import (
 )
 
 // EventTitle summarizes an event in a few words, such as "Artillery by Southern side".
-func EventTitle(w *words.Words, a *treaty.Accord, e *events.Event) string {
+func EventTitle(w *words.Catalogue, a *treaty.Accord, e *events.Event) string {
 	class, finding := eventClass(w, e), w.Text("status."+string(e.Status))
 	fired := e.Status == events.Breach || standing.IsContested(e.LeadVerdict())
 	if key := "headline." + e.Class.String(); fired && w.Has(key) &&
@@ -39,7 +39,7 @@ func EventTitle(w *words.Words, a *treaty.Accord, e *events.Event) string {
 	return w.Text("front.finding", words.Args{"finding": finding, "what": class})
 }
 
-func eventClass(w *words.Words, e *events.Event) string {
+func eventClass(w *words.Catalogue, e *events.Event) string {
 	if role := e.GroundRole(); role != "" {
 		return w.Text("role." + string(role))
 	}
@@ -51,7 +51,7 @@ func eventClass(w *words.Words, e *events.Event) string {
 
 // EventSentence describes an event's origin and the place that it hit. The text calls the origin only probable unless a
 // verdict states that the fire came from there.
-func EventSentence(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
+func EventSentence(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
 	var sentences []string
 	add := func(key string, end *events.End) {
 		sentences = append(sentences, w.Text(key, words.Args{"place": where(w, places, end.Position)}))
@@ -90,7 +90,7 @@ func EventSentence(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *
 	return strings.Join(sentences, " ")
 }
 
-func hitSentence(w *words.Words, places *gazetteer.List, e *events.Event) string {
+func hitSentence(w *words.Catalogue, places *gazetteer.List, e *events.Event) string {
 	key := "story.hit"
 	if e.IsBlast() {
 		key = "story.followed"
@@ -101,7 +101,7 @@ func hitSentence(w *words.Words, places *gazetteer.List, e *events.Event) string
 }
 
 // GroundSentence says who holds the place that an event hit. It is empty unless a verdict states that.
-func GroundSentence(w *words.Words, a *treaty.Accord, e *events.Event) string {
+func GroundSentence(w *words.Catalogue, a *treaty.Accord, e *events.Event) string {
 	if e.Hit == nil {
 		return ""
 	}
@@ -113,7 +113,7 @@ func GroundSentence(w *words.Words, a *treaty.Accord, e *events.Event) string {
 }
 
 // HarmSentence states the confirmed harm, and any higher reports. It is empty if there is none.
-func HarmSentence(w *words.Words, h *events.Harm) string {
+func HarmSentence(w *words.Catalogue, h *events.Harm) string {
 	if h == nil {
 		return ""
 	}
@@ -131,7 +131,7 @@ func HarmSentence(w *words.Words, h *events.Harm) string {
 }
 
 // Agreement states how many nations agreed when a verdict was reached. It is empty if they were fewer than a quorum.
-func Agreement(w *words.Words, v *treaty.Verdict) string {
+func Agreement(w *words.Catalogue, v *treaty.Verdict) string {
 	nations := len(v.Attesters) + len(v.Dissents) + len(v.Missing) // of the verdict's own accord
 	if len(v.Attesters) < treaty.Quorum(nations) {
 		return ""

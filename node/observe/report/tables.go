@@ -24,7 +24,7 @@ type Section struct {
 func (s Section) Right(column int) bool { return column >= len(s.Head)-s.Numbers }
 
 // Heading returns the title, and the notes on the checkpoint.
-func (r *Report) Heading(w *words.Words) (title string, notes []string) {
+func (r *Report) Heading(w *words.Catalogue) (title string, notes []string) {
 	notes = []string{w.Text("report.basis",
 		words.Args{"size": r.Size, "root": r.Root, "time": w.Moment(r.LedgerTime.Std())})}
 	if b := r.Before; b != nil {
@@ -41,7 +41,7 @@ func (r *Report) Heading(w *words.Words) (title string, notes []string) {
 }
 
 // date returns the report's day in the date format of a language.
-func (r *Report) date(w *words.Words) string {
+func (r *Report) date(w *words.Catalogue) string {
 	day, err := ParseDay(r.Day)
 	if err != nil {
 		return r.Day
@@ -49,7 +49,7 @@ func (r *Report) date(w *words.Words) string {
 	return w.Day(day)
 }
 
-func (r *Report) where(w *words.Words, row *Row) string {
+func (r *Report) where(w *words.Catalogue, row *Row) string {
 	switch row.Where {
 	case Line:
 		return w.Text("report.line")
@@ -62,23 +62,23 @@ func (r *Report) where(w *words.Words, row *Row) string {
 	return row.Stretch
 }
 
-func (row *Row) watchedBy(w *words.Words, stretch string) string {
+func (row *Row) watchedBy(w *words.Catalogue, stretch string) string {
 	return w.Text("report.watchers", words.Args{"stretch": stretch, "nations": codes(row.Watchers)})
 }
 
 func named(code treaty.Party, name string) string { return fmt.Sprintf("%s (%s)", name, code) }
 
-func heads(w *words.Words, keys ...string) (out []string) {
+func heads(w *words.Catalogue, keys ...string) (out []string) {
 	for _, k := range keys {
 		out = append(out, w.Text("report."+k))
 	}
 	return out
 }
 
-func number(w *words.Words, n int) string { return w.Number(int64(n)) }
+func number(w *words.Catalogue, n int) string { return w.Number(int64(n)) }
 
 // totals returns the section that counts the day's events.
-func (r *Report) totals(w *words.Words) []Section {
+func (r *Report) totals(w *words.Catalogue) []Section {
 	if r.Front == nil {
 		return nil
 	}
@@ -90,7 +90,7 @@ func (r *Report) totals(w *words.Words) []Section {
 		s.Notes = append(s.Notes, why)
 	}
 	if t := r.Front.Totals; t.IsBlank() && t.Breaches() == 0 {
-		s.Notes = []string{NoBreach(w, r.Accord, t.Known)}
+		s.Notes = []string{NoBreach(w, r.Accord, t.PeriodCoverage)}
 		return []Section{s}
 	}
 	for k, p := range r.Front.Totals.Parties {
@@ -108,7 +108,7 @@ func (r *Report) totals(w *words.Words) []Section {
 }
 
 // Sections returns the tables that follow the day's totals.
-func (r *Report) Sections(w *words.Words) []Section {
+func (r *Report) Sections(w *words.Catalogue) []Section {
 	breaches := Section{
 		Title: w.Text("report.breaches"), Notes: []string{w.Text("report.breaches.note")},
 		Head: heads(w, "stretch", "party", "day", "before", "week", "verdicts"), Numbers: 4,
@@ -201,11 +201,11 @@ func (r *Report) Sections(w *words.Words) []Section {
 	return all
 }
 
-func (c *Consultation) state(w *words.Words) string {
+func (c *Consultation) state(w *words.Catalogue) string {
 	return strings.TrimSuffix(w.Text("state."+c.State.String())+". "+c.Corrections.Text(w, c.Name), ". ")
 }
 
-func (c *Consultation) affirmed(w *words.Words) string {
+func (c *Consultation) affirmed(w *words.Catalogue) string {
 	text := w.Text("consultation.needed", words.Args{"a": c.Affirmed - c.Leaving, "needed": c.ToAffirm})
 	if c.Leaving > 0 {
 		text += "; " + w.Text("consultation.more.held", words.Args{"n": c.Leaving})
@@ -213,14 +213,14 @@ func (c *Consultation) affirmed(w *words.Words) string {
 	return text
 }
 
-func (c *Consultation) silent(w *words.Words) string {
+func (c *Consultation) silent(w *words.Catalogue) string {
 	if len(c.Silent) == 0 {
 		return w.Text("none")
 	}
 	return codes(c.Silent)
 }
 
-func (c *Consultation) until(w *words.Words) string {
+func (c *Consultation) until(w *words.Catalogue) string {
 	if c.Deadline == 0 {
 		return w.Text("consultation.passed")
 	}

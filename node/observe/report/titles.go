@@ -11,7 +11,7 @@ import (
 )
 
 // FindingText returns a finding in a language, with the party's name for a breach.
-func FindingText(lang *words.Words, a *treaty.Accord, f treaty.Finding, p treaty.Party) string {
+func FindingText(lang *words.Catalogue, a *treaty.Accord, f treaty.Finding, p treaty.Party) string {
 	if f == treaty.Breach && a.Party(p) >= 0 {
 		return lang.Text("outcome.by", words.Args{"party": a.PartyName(lang.Code, p)})
 	}
@@ -19,7 +19,7 @@ func FindingText(lang *words.Words, a *treaty.Accord, f treaty.Finding, p treaty
 }
 
 // Title summarizes a verdict in a few words.
-func Title(lang *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
+func Title(lang *words.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
 	if v.Withdrawn {
 		return lang.Text("outcome." + v.Word())
 	}
@@ -35,7 +35,7 @@ func Title(lang *words.Words, a *treaty.Accord, v *treaty.Verdict) string {
 
 // ClassText names the class of a verdict's act. An explosion that was not shown to be weapon fire gets a neutral name
 // instead of a weapon's.
-func ClassText(lang *words.Words, v *treaty.Verdict) string {
+func ClassText(lang *words.Catalogue, v *treaty.Verdict) string {
 	switch {
 	case events.GroundRole(v) != "":
 		return attacks.Name(lang, v)
@@ -56,7 +56,7 @@ func BlastKey(c treaty.EventClass) string {
 }
 
 // BasisText states whether a verdict was measured, presumed or determined by inquiry. It is empty for a withdrawal.
-func BasisText(lang *words.Words, v *treaty.Verdict) string {
+func BasisText(lang *words.Catalogue, v *treaty.Verdict) string {
 	if v.Withdrawn {
 		return ""
 	}
@@ -72,7 +72,7 @@ func ShowsLikelihood(v *treaty.Verdict) bool {
 
 // MarkExercise prefixes a text with the word for "exercise" if the accord is an exercise. Rows and titles need the
 // mark, since they may be read without their page.
-func MarkExercise(lang *words.Words, a *treaty.Accord, text string) string {
+func MarkExercise(lang *words.Catalogue, a *treaty.Accord, text string) string {
 	if a.Exercise {
 		return lang.Text("exercise") + ": " + text
 	}
@@ -80,7 +80,7 @@ func MarkExercise(lang *words.Words, a *treaty.Accord, text string) string {
 }
 
 // LikelihoodText returns a finding's likelihood in words and as a percentage. It is empty for an INCONCLUSIVE.
-func LikelihoodText(lang *words.Words, f treaty.Finding, p treaty.PPM) string {
+func LikelihoodText(lang *words.Catalogue, f treaty.Finding, p treaty.PPM) string {
 	if f == treaty.Inconclusive {
 		return ""
 	}
@@ -88,7 +88,7 @@ func LikelihoodText(lang *words.Words, f treaty.Finding, p treaty.PPM) string {
 }
 
 // Second formats a time to the second.
-func Second(lang *words.Words, t treaty.Time) string {
+func Second(lang *words.Catalogue, t treaty.Time) string {
 	return lang.Day(t.Std()) + " " + t.Std().Format("15:04:05")
 }
 

@@ -19,15 +19,15 @@ type Trend struct {
 
 // CountDays counts each party's breaches on each of the given number of days up to `end`, and compares the later half
 // of those days with the earlier. f.Since must be set.
-func (f *Front) CountDays(period *Days, days int, end treaty.Time, u *events.Unjudged) (err error) {
+func (f *PeriodSummary) CountDays(period *Days, days int, end treaty.Time, u *events.Unjudged) (err error) {
 	a := period.accord
 	f.Days, f.Presumed = make([][2]int, days), make([][2]int, days)
-	f.Sizes, f.PresumedActs, f.Known = make([][2]events.Size, days), make([][2]int, days), make([]events.Known, days)
+	f.Sizes, f.PresumedActs, f.Known = make([][2]events.Size, days), make([][2]int, days), make([]events.PeriodCoverage, days)
 	first := treaty.DayOf(end - 1).Add(-time.Duration(days-1) * oneDay)
 	for i := range days {
 		start := first.Add(time.Duration(i) * oneDay)
 		t := u.Qualify(a, period.daily[start].all, period.Notable, start, start.Add(oneDay))
-		f.Known[i], f.PresumedActs[i] = t.Known, period.daily[start].presumedActs
+		f.Known[i], f.PresumedActs[i] = t.PeriodCoverage, period.daily[start].presumedActs
 		for party, p := range t.Parties {
 			f.Days[i][party], f.Presumed[i][party], f.Sizes[i][party] = p.Breaches(), p.Presumed, p.Size
 		}

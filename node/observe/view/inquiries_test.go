@@ -147,8 +147,8 @@ func TestInquiryOverturnsBreach(t *testing.T) {
 		expect(t, w, "/v1/verdicts/"+old.ID.String(), `"superseded_by": "`+v.ID.String())
 		expect(t, w, "/v1/consultations?party=A", `"overturned": true`, `"withdrawn": true`)
 		expect(t, w, "/verdict/"+v.ID.String(), "!98.7", "!after the decision", "!95 % certainty</dd>")
-		if n := breachesOn(t, w, old); n != 0 || !v.Standing.IsZero() {
-			t.Errorf("%d breaches remain, and the inquiry's verdict yields to %s", n, v.Standing.Short())
+		if n := breachesOn(t, w, old); n != 0 || !v.YieldsTo.IsZero() {
+			t.Errorf("%d breaches remain, and the inquiry's verdict yields to %s", n, v.YieldsTo.Short())
 		}
 	})
 }

@@ -31,8 +31,8 @@ type Match struct {
 	Fire  treaty.Hash  `json:"fire_in_range,omitzero"`
 	// Nearby is the main verdict of an event that would support the allegation if its time were a local one.
 	Nearby treaty.Hash `json:"event_at_other_time,omitzero"`
-	// Known says how much of the alleged period was monitored.
-	events.Known
+	// PeriodCoverage says how much of the alleged period was monitored.
+	events.PeriodCoverage
 	// Covered counts the hours of the alleged day in which such fire would have been detected at the place. It is nil if
 	// the nations claim no coverage there.
 	Covered *int `json:"covered_hours,omitempty"`
@@ -77,8 +77,8 @@ func (r *Reader) Match(ctx context.Context, a *Allegation) (Match, error) {
 	out := Match{
 		Exercise: r.Accord().Exercise, Result: found.Result, Verdict: found.ID, Km: math.Round(found.Km*10) / 10,
 		Fire: found.Fire(), Places: a.Names(), Notes: match.English(a.Notes), Caveat: found.Caveat,
-		Corrections: found.Corrections,
-		Known:       unjudged.Survey(r.Accord(), nil, a.From, a.Until+1).Known,
+		Corrections:    found.Corrections,
+		PeriodCoverage: unjudged.Survey(r.Accord(), nil, a.From, a.Until+1).PeriodCoverage,
 	}
 	if e := found.Event; e != nil {
 		out.Event, out.Party, out.Size, out.Unsourced = e.Lead, e.Party, e.Size, e.Unsourced()

@@ -13,7 +13,7 @@ import (
 
 // Prelude returns attacks.PreludeOf an event. It reads only that period and area. The result is nil while the node
 // lacks a part of the period, since the counts could then favour either party.
-func (r *Reader) Prelude(ctx context.Context, lang *words.Words, e *events.Event) (*attacks.Prelude, error) {
+func (r *Reader) Prelude(ctx context.Context, lang *words.Catalogue, e *events.Event) (*attacks.Prelude, error) {
 	if e.Party == "" {
 		return nil, nil
 	}

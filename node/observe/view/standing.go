@@ -20,7 +20,7 @@ type LaterSuccessor struct {
 // SetStanding fills in all keys on what has become of the verdict. `later` is the accord whose log has
 // status.Successor, or zero for the verdict's own.
 func (v *Verdict) SetStanding(status standing.Status, result standing.Result, later treaty.Hash) {
-	v.Status, v.Standing, v.Change, v.ChangedBy = "FINAL", status.YieldsTo, result.Change, result.Later.ID
+	v.Status, v.YieldsTo, v.Change, v.ChangedBy = "FINAL", status.YieldsTo, result.Change, result.Later.ID
 	v.Corrections = events.CorrectionsOf(result)
 	if !status.Superseded() {
 		v.Unsourced = result.Unsourced
@@ -38,10 +38,11 @@ func (v *Verdict) SetStanding(status standing.Status, result standing.Result, la
 	}
 }
 
-// Became returns what has become of the finding. ChangedBy is the verdict that made it so.
-func (v *Verdict) Became() standing.Change { return v.Change }
+// StandingChange returns what has become of the finding. ChangedBy is the verdict that made it so.
+func (v *Verdict) StandingChange() standing.Change { return v.Change }
 
-// IsSuperseded reports whether a later verdict takes this one's place. The finding may still stand (see Became).
+// IsSuperseded reports whether a later verdict takes this one's place. The finding may still stand (see
+// StandingChange).
 func (v *Verdict) IsSuperseded() bool { return v.Change != standing.Unchanged }
 
 // NextVerdict returns the id of the verdict that directly supersedes this one, or zero.

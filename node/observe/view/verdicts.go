@@ -38,9 +38,9 @@ type Verdict struct {
 	WithdrawnLater *LaterSuccessor `json:"withdrawn_later,omitempty"`
 	// SupersededLater is like WithdrawnLater, but is set if an inquiry under a later accord superseded the verdict.
 	SupersededLater *LaterSuccessor `json:"superseded_later,omitempty"`
-	// Standing is set for an INCONCLUSIVE that did not replace an earlier verdict on the same event. It is the id of
+	// YieldsTo is set for an INCONCLUSIVE that did not replace an earlier verdict on the same event. It is the id of
 	// that earlier verdict, which remains in force.
-	Standing treaty.Hash `json:"standing,omitzero"`
+	YieldsTo treaty.Hash `json:"standing,omitzero"`
 	// Settled is true if no open incident could still supersede the verdict.
 	Settled  bool `json:"settled,omitempty"`
 	Exercise bool `json:"exercise"`

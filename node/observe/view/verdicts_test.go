@@ -63,20 +63,20 @@ func TestInconclusiveBesideAStandingBreach(t *testing.T) {
 		return vs[0]
 	}
 	breach := shown(first.ID)
-	if breach.Status != "FINAL" || !breach.Standing.IsZero() {
-		t.Errorf("the breach is %s, %s stands instead", breach.Status, breach.Standing.Short())
+	if breach.Status != "FINAL" || !breach.YieldsTo.IsZero() {
+		t.Errorf("the breach is %s, %s stands instead", breach.Status, breach.YieldsTo.Short())
 	}
 	for _, in := range []treaty.Hash{beside.ID, again.ID} {
-		if v := shown(in); v.Standing != breach.ID || !v.Verdict.Amends.IsZero() {
-			t.Errorf("%s beside the breach: %s stands, want %s", v.Verdict.Outcome, v.Standing.Short(),
+		if v := shown(in); v.YieldsTo != breach.ID || !v.Verdict.Amends.IsZero() {
+			t.Errorf("%s beside the breach: %s stands, want %s", v.Verdict.Outcome, v.YieldsTo.Short(),
 				breach.ID.Short())
 		}
 	}
 	w.Judge(treaty.NoBreach, "", at, again.ID)
 	w.Finish()
-	if now := shown(first.ID); now.Status != "SUPERSEDED" || shown(beside.ID).Standing != now.SupersededBy {
+	if now := shown(first.ID); now.Status != "SUPERSEDED" || shown(beside.ID).YieldsTo != now.SupersededBy {
 		t.Errorf("the breach is %s by %s; %s stands", now.Status, now.SupersededBy.Short(),
-			shown(beside.ID).Standing.Short())
+			shown(beside.ID).YieldsTo.Short())
 	}
 }
 

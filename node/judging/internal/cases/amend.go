@@ -270,7 +270,7 @@ func (m *Machine) worthAmending(c *incident, e *event, a *Assessment) bool {
 // runs when the notices of the preceding accord arrive.
 func (m *Machine) reassessInconclusive() {
 	for _, c := range m.incidents.byTime {
-		c.postponed = search.Look{}
+		c.postponed = search.AssessedState{}
 		if c.finding() == treaty.Inconclusive && !c.hasFinding() {
 			c.answer.arrivals, c.reconsidered.Arrivals = 0, 0
 			m.emit(Search{Time: m.plausibleTime(c), For: m.cfg.Nation})

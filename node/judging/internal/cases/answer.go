@@ -178,7 +178,7 @@ func (m *Machine) awaitsBatch(c *incident, e *event) bool {
 		c.postponed = m.look(e)
 		return true
 	}
-	c.postponed = search.Look{}
+	c.postponed = search.AssessedState{}
 	if seq == 0 || m.view.Covers(e.Time, seq) {
 		return false
 	}

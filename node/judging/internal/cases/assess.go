@@ -37,7 +37,7 @@ func (m *Machine) reassessStrikes(passage *treaty.Verdict) {
 		changed.passage = true
 	}
 	for _, c := range m.incidents.since(passage.Time) {
-		c.postponed = search.Look{}
+		c.postponed = search.AssessedState{}
 		if t := m.plausibleTime(c); c.dependsOnPassage && c.answer != nil && !c.hasFinding() &&
 			m.citedUntil(c) >= passage.Time && t <= passage.Time.Add(strikeAfter) {
 			c.dependsOnPassage, c.answer.arrivals, c.reconsidered.Arrivals = false, 0, 0

@@ -16,7 +16,7 @@ type event = attribution.Event
 // passedOver describes an event that was found unfit to propose. It holds the event's phase and size at that moment,
 // and the changes that could make the event fit.
 type passedOver struct {
-	search.Look
+	search.AssessedState
 	awaitsPhase      bool // the event may become fit to propose in its next search.Phase
 	dependsOnPassage bool // the event may be proposed once a passage has a verdict
 }
@@ -59,7 +59,7 @@ func (es *events) replace(list []event) {
 	for i := range list {
 		e := &list[i]
 		present[search.Key(e)] = true
-		if old := wasPassed[search.Key(e)]; old != nil && !search.Changed(old, e, es.passed[old].Look) {
+		if old := wasPassed[search.Key(e)]; old != nil && !search.Changed(old, e, es.passed[old].AssessedState) {
 			passed[e] = es.passed[old]
 		}
 	}
@@ -79,6 +79,6 @@ func (es *events) replace(list []event) {
 
 func (m *Machine) phase(e *event) search.Phase { return search.PhaseAt(e, m.view.Searched()) }
 
-func (m *Machine) look(e *event) search.Look {
-	return search.Look{Phase: m.phase(e), Arrivals: len(e.Members), Second: e.Absence != nil}
+func (m *Machine) look(e *event) search.AssessedState {
+	return search.AssessedState{Phase: m.phase(e), Arrivals: len(e.Members), Second: e.Absence != nil}
 }

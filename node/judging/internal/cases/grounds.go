@@ -44,7 +44,7 @@ type adjacentJudge struct {
 // grounds returns the context in which an act at time t is judged: the notices, the earlier passages, the contested
 // ground and, near a change of accord, the predecessor or successor. ok is false while some of these may still arrive.
 func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
-	g.Docket, ok = m.docket(t)
+	g.Facts, ok = m.facts(t)
 	if !ok {
 		return g, false
 	}
@@ -56,7 +56,7 @@ func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 	const patience = search.LiveDepth - 40*time.Second
 	term, own := m.view.Term(), m.cfg.Net.Accord
 	_, usesNotices := own.NoticesUntil(t)
-	ownNotices := g.Docket.Counted(m.cfg.Net.F + 1)
+	ownNotices := g.Facts.Counted(m.cfg.Net.F + 1)
 	for _, change := range [...]Change{term.Begin, term.End} {
 		near := change.isNear(t)
 		if !near && (change.Time == 0 || change != term.Begin || !usesNotices) {
@@ -65,38 +65,38 @@ func (m *Machine) grounds(t treaty.Time) (g search.Grounds, ok bool) {
 		other := m.adjacentAt(change)
 		switch {
 		case other != nil:
-			g.Docket.Carried = append(g.Docket.Carried, other.carried...)
+			g.Facts.Carried = append(g.Facts.Carried, other.carried...)
 		case !near && t >= change.Time.Add(LongestNotice): // the predecessor's notices have all expired
 		case m.view.FinalTime() <= t.Add(patience):
 			m.waits.LedgerTime = true
 			return g, false
-		// The wait for the other accord's notices has timed out. Use an empty Docket, which tells the judge that any
-		// notice may still arrive. The judge then finds no BREACH in an act that a notice could excuse.
+		// The wait for the other accord's notices has timed out. Use an empty LedgerFacts, which tells the judge that
+		// any notice may still arrive. The judge then finds no BREACH in an act that a notice could excuse.
 		default:
-			g.Docket = new(treaty.Docket)
+			g.Facts = new(treaty.LedgerFacts)
 		}
 		g.NearChange = g.NearChange || near
 		if near && other != nil {
 			notices := append(other.Accord.Carry(own, ownNotices), other.Notices...)
-			g.Adjacent, g.AdjacentDocket = other.judge, &treaty.Docket{Through: other.through, Carried: notices}
+			g.Adjacent, g.AdjacentFacts = other.judge, &treaty.LedgerFacts{Through: other.through, Carried: notices}
 		}
 	}
-	g.Docket.Passages, g.Docket.Contested = passages, m.view.Contested()
+	g.Facts.Passages, g.Facts.Contested = passages, m.view.Contested()
 	return g, true
 }
 
-// docket returns the notices that may excuse an act at t. ok is false until final ledger time has passed the deadline
+// facts returns the notices that may excuse an act at t. ok is false until final ledger time has passed the deadline
 // for filing them.
-func (m *Machine) docket(t treaty.Time) (d *treaty.Docket, ok bool) {
+func (m *Machine) facts(t treaty.Time) (d *treaty.LedgerFacts, ok bool) {
 	through, usesNotices := m.cfg.Net.Accord.NoticesUntil(t)
 	if !usesNotices {
-		return new(treaty.Docket), true
+		return new(treaty.LedgerFacts), true
 	}
 	if m.view.FinalTime() <= through {
 		m.waits.LedgerTime = true
 		return nil, false
 	}
-	m.view.Tally(func(s *tally.State) { d = s.Docket(through) })
+	m.view.Tally(func(s *tally.State) { d = s.Facts(through) })
 	filers := map[treaty.Notice]int{}
 	for _, f := range d.Filings {
 		filers[f.Notice]++

@@ -371,7 +371,7 @@ func (w *world) describeCites(cites treaty.Cites) string {
 	return strings.Join(parts, ",")
 }
 
-func (w *world) describeDocket(d *treaty.Docket) string {
+func (w *world) describeFacts(d *treaty.LedgerFacts) string {
 	var filers []string
 	for _, f := range d.Filings {
 		filers = append(filers, w.letter(f.Nation))

@@ -45,11 +45,11 @@ type incident struct {
 	answer  *answer         // this node's attestation; nil until it has attested
 	verdict *treaty.Verdict // the latest verdict, or nil
 
-	searchSeq    uint64      // the result of View.SearchSeq when all cited batches had arrived, or zero
-	searchUntil  treaty.Time // how far the search must get before an INCONCLUSIVE answer, or zero
-	postponed    search.Look // the event's phase and size while an INCONCLUSIVE answer awaits a missing batch
-	reconsidered search.Look // the event's phase and size when this node last considered an amendment
-	eventTime    treaty.Time // the time of its event; cleared once an amendment has been considered
+	searchSeq    uint64               // the result of View.SearchSeq when all cited batches had arrived, or zero
+	searchUntil  treaty.Time          // how far the search must get before an INCONCLUSIVE answer, or zero
+	postponed    search.AssessedState // the event's phase and size while an INCONCLUSIVE answer awaits a missing batch
+	reconsidered search.AssessedState // the event's phase and size when this node last considered an amendment
+	eventTime    treaty.Time          // the time of its event; cleared once an amendment has been considered
 	// reconsideredCites holds the event's detections when this node last considered an amendment.
 	reconsideredCites treaty.Cites
 	// dependsOnPassage is true if a verdict on a passage may change this node's last assessment of the event.

@@ -52,7 +52,7 @@ type View interface {
 	// GivenUp describes the batches that the search has skipped because they were not revealed in time. It considers
 	// those that the watch's nations sealed in the given period. `missing` is true if one has not arrived yet.
 	// Otherwise `seq` is the result of SearchSeq after the last one arrived, or 0 if none was skipped.
-	GivenUp(w treaty.Watch, from, until treaty.Time) (missing bool, seq uint64)
+	GivenUp(w treaty.WatcherSet, from, until treaty.Time) (missing bool, seq uint64)
 	// SearchSeq returns a sequence number that increases as evidence arrives.
 	SearchSeq() uint64
 	// Covers reports whether the period around t has been searched with all the evidence that had arrived when

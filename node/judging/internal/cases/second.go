@@ -5,9 +5,9 @@ import (
 	"truceline/treaty"
 )
 
-// SecondGrounds returns the inputs of a period's second search: the docket, and the breaches around the period that this
-// node has attested and that have their verdicts. ok is false while a notice may still arrive.
-func (m *Machine) SecondGrounds(p search.Period) (docket *treaty.Docket, breaches []*treaty.Assessment, ok bool) {
+// SecondGrounds returns the inputs of a period's second search: the ledger facts, and the breaches around the period
+// that this node has attested and that have their verdicts. ok is false while a notice may still arrive.
+func (m *Machine) SecondGrounds(p search.Period) (facts *treaty.LedgerFacts, breaches []*treaty.Assessment, ok bool) {
 	g, ok := m.grounds(p.Begins().Add(search.PeriodLength / 2))
 	for _, c := range m.incidents.breaches {
 		b := c.breach()
@@ -17,5 +17,5 @@ func (m *Machine) SecondGrounds(p search.Period) (docket *treaty.Docket, breache
 			breaches = append(breaches, b)
 		}
 	}
-	return g.Docket, breaches, ok
+	return g.Facts, breaches, ok
 }

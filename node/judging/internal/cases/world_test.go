@@ -145,7 +145,7 @@ func (w *world) BacklogUntil(t treaty.Time) treaty.Time {
 	return w.backlog.sealed
 }
 
-func (w *world) GivenUp(_ treaty.Watch, from, until treaty.Time) (missing bool, seq uint64) {
+func (w *world) GivenUp(_ treaty.WatcherSet, from, until treaty.Time) (missing bool, seq uint64) {
 	if w.givenUp.at < from || w.givenUp.at > until {
 		return false, 0
 	}
@@ -300,7 +300,7 @@ func (w *world) step(in Input) {
 		switch e := effect.(type) {
 		case Assess:
 			s := w.scripted(e.Event)
-			w.printf("assess %s%s", s.name, w.describeDocket(e.Grounds.Docket))
+			w.printf("assess %s%s", s.name, w.describeFacts(e.Grounds.Facts))
 			s.result.Phase, s.result.Evidence = e.Phase, w.evidence
 			defer w.step(EventAssessed{e.Event, s.result})
 		case Propose:

@@ -65,7 +65,7 @@ func (f formation) count(s *scene, r radar) (north, south int) {
 	}
 	var q Queue
 	q.Add(s.net.Accord, treaty.Hash{1}, b)
-	passes := New(s.net, nil).track(Input{Plots: q.Take(b.Window), Now: start.Add(time.Hour), Docket: &s.docket})
+	passes := New(s.net, nil).track(Input{Plots: q.Take(b.Window), Now: start.Add(time.Hour), Facts: &s.facts})
 	from := func(party int) int {
 		best := map[bool]int{}
 		for _, l := range newCensus(passes, party).lanes {

@@ -22,7 +22,7 @@ const (
 
 // census holds the counts of one kind of object, near one place and in one direction.
 type census struct {
-	watch treaty.Watch
+	watch treaty.WatcherSet
 	lanes []*lane
 }
 

@@ -60,8 +60,8 @@ type Input struct {
 	// Plots is the result of Queue.Take for the windows up to Now.
 	Plots []Plot
 	Now   treaty.Time
-	// Docket holds the ledger's notices and contests.
-	Docket *treaty.Docket
+	// Facts holds the ledger's notices and contests.
+	Facts *treaty.LedgerFacts
 }
 
 // Update counts new plots, and returns all incursions of the last week, oldest first. `evidence` must include the
@@ -70,7 +70,7 @@ func (c *Counter) Update(in Input, evidence []attribution.Evidence) []Count {
 	c.forget(in.Now)
 	for i := range c.counts {
 		k := &c.counts[i]
-		if known := in.Docket.Contested.Same(&k.Contest); known != nil && known.ClosedAt != 0 {
+		if known := in.Facts.Contested.Same(&k.Contest); known != nil && known.ClosedAt != 0 {
 			k.Invaded, k.Until, k.ClosedAt = known.Invaded, known.Until, known.ClosedAt
 		}
 	}
@@ -129,7 +129,7 @@ func (c *Counter) track(in Input) (fresh []*pass) {
 		if k := own[key]; k != nil {
 			k.usedAt = in.Now
 			k.follow(plots[:n], in.Now, func(t *track) {
-				for _, p := range c.gates.passes(t, in.Docket) {
+				for _, p := range c.gates.passes(t, in.Facts) {
 					fresh = append(fresh, &p)
 				}
 			})
@@ -264,7 +264,7 @@ func (c *Counter) passesNear(
 
 // watchAt returns whose counts are believed at a place. Where the accord names no watchers, the number of possible
 // liars follows from the nations whose sensors reach the place.
-func (c *Counter) watchAt(place treaty.Position, t treaty.Time, evidence []attribution.Evidence) treaty.Watch {
+func (c *Counter) watchAt(place treaty.Position, t treaty.Time, evidence []attribution.Evidence) treaty.WatcherSet {
 	w := c.gates.atlas.Watches.At(place, t)
 	if w.Named() {
 		return w

@@ -144,8 +144,8 @@ func TestWaves(t *testing.T) {
 
 	cleared := s.counts[0].Contest
 	cleared.ClosedAt, cleared.Until = s.now, s.now
-	s.docket.Contested = treaty.Contests{cleared}
-	if Contested(s.counts, s.docket.Contested).Protect("A", treaty.ClassMortar, s.now, road) {
+	s.facts.Contested = treaty.Contests{cleared}
+	if Contested(s.counts, s.facts.Contested).Protect("A", treaty.ClassMortar, s.now, road) {
 		t.Error("the node's own count outlasts the inquiry")
 	}
 	s.move(tanks(4, -700, 600))
@@ -180,7 +180,7 @@ func TestAllowedCrossings(t *testing.T) {
 		a.Clauses[0].ExceptIn = []string{"bridge"}
 		a.Clauses[0].Exceptions = []treaty.Exception{{Kind: treaty.ExceptConvoy, AheadNs: int64(time.Hour)}}
 	})
-	s.docket.Carried = []treaty.CountedNotice{{Since: start.Add(-2 * time.Hour), Notice: treaty.Notice{
+	s.facts.Carried = []treaty.CountedNotice{{Since: start.Add(-2 * time.Hour), Notice: treaty.Notice{
 		Kind: treaty.ExceptConvoy, From: start, Until: start.Add(time.Hour), Classes: treaty.ExceptConvoy.Excusable(),
 		Area: treaty.Circle{Centre: corner(-1000, 0), RadiusM: 300},
 	}}}

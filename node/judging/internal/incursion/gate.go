@@ -136,7 +136,7 @@ func (t *tile) stripsOf(at ground.Vec, varianceM2, sigmas float64) strips {
 
 // passes returns the gates that a track has passed with its latest plot. An object stays on its side of a gate until
 // it is clearly on the other, so its error may span several gates.
-func (g *gates) passes(t *track, notices *treaty.Docket) (out []pass) {
+func (g *gates) passes(t *track, notices *treaty.LedgerFacts) (out []pass) {
 	tile := g.tileOf(&t.last)
 	if g.redrawn(t.first.time) != g.redrawn(t.last.time) { // the gates have moved, and not the object
 		t.first, t.side = t.last, tile.stripsOf(t.at, t.pp, passSigmas)
@@ -161,7 +161,7 @@ func (g *gates) passes(t *track, notices *treaty.Docket) (out []pass) {
 }
 
 // describe returns a track's pass of a gate, which is numbered as in strips. ok is false if the pass does not count.
-func (g *gates) describe(t *track, tile *tile, gate, from int, notices *treaty.Docket) (p pass, ok bool) {
+func (g *gates) describe(t *track, tile *tile, gate, from int, notices *treaty.LedgerFacts) (p pass, ok bool) {
 	at := tile.frame.FromECEF(t.at)
 	foot, ok := tile.land.NearestContact(at)
 	if !ok {
@@ -190,7 +190,7 @@ func (g *gates) describe(t *track, tile *tile, gate, from int, notices *treaty.D
 }
 
 // excused reports whether the accord expressly allows the object to cross, at a crossing point or after a notice.
-func (g *gates) excused(p *pass, place treaty.Spot, notices *treaty.Docket) (excused bool) {
+func (g *gates) excused(p *pass, place treaty.Spot, notices *treaty.LedgerFacts) (excused bool) {
 	place.Holds[p.from], place.Holds[1-p.from] = 0, treaty.Whole
 	did := treaty.Conduct{
 		Act: treaty.ActIncursion, Time: p.time, Weapons: []treaty.Hypothesis{{Class: p.class, Odds: treaty.Whole}},

@@ -62,7 +62,7 @@ type scene struct {
 	net     *treaty.Network
 	counter *Counter
 	queue   Queue
-	docket  treaty.Docket
+	facts   treaty.LedgerFacts
 	now     treaty.Time
 	rng     *rand.Rand
 	counts  []Count
@@ -139,9 +139,9 @@ func (g *group) detection(object int, t treaty.Time, at treaty.Position) treaty.
 }
 
 func (s *scene) update() {
-	s.docket.Through = s.now
+	s.facts.Through = s.now
 	plots := s.queue.Take(treaty.WindowOf(s.now, 2*time.Second))
-	s.counts = s.counter.Update(Input{Plots: plots, Now: s.now, Docket: &s.docket}, nil)
+	s.counts = s.counter.Update(Input{Plots: plots, Now: s.now, Facts: &s.facts}, nil)
 }
 
 // String lists the counts as "origin vehicles/armoured/people depth reach".

@@ -145,8 +145,8 @@ func (v *voter) say(now time.Duration, say *finality.Say) []finality.Effect {
 		t, body = treaty.TypeProposal, say.Proposal
 	case say.Vote != nil:
 		t, body = treaty.TypeVote, say.Vote
-	case say.Wish != nil:
-		t, body = treaty.TypeWish, say.Wish
+	case say.RoundChange != nil:
+		t, body = treaty.TypeRoundChange, say.RoundChange
 	}
 	if t != "" {
 		msg = v.sign(t, body)
@@ -162,7 +162,7 @@ func (v *voter) say(now time.Duration, say *finality.Say) []finality.Effect {
 			}
 		}
 	}
-	if say.Vote == nil && say.Wish == nil {
+	if say.Vote == nil && say.RoundChange == nil {
 		return nil
 	}
 	return v.m.Step(now, msg)

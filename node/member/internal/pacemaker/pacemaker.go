@@ -286,7 +286,7 @@ func encodeChanges(cs []view.Change) []byte {
 }
 
 // observe collects the inputs of the view machine.
-func (p *Pacemaker) observe() (l view.Look) {
+func (p *Pacemaker) observe() (l view.Observation) {
 	group, now, leader := p.cfg.Raft(), time.Now(), p.machine.Leader()
 	up := p.cfg.Connected()
 	for _, k := range up {

@@ -39,7 +39,7 @@ const (
 type Memory struct {
 	started       time.Time
 	mu            sync.Mutex
-	votes         map[treaty.Nation]*[3]signedStatement // each nation's latest prepare vote, commit vote and wish
+	votes         map[treaty.Nation]*[3]signedStatement // each nation's latest prepare vote, commit vote and round change
 	lastRecords   map[treaty.Nation]signedRecord        // each nation's record with the highest sequence number
 	instances     map[treaty.Nation][]*instanceSeen
 	backupAskedAt time.Time // when a node in backup mode last sent a request
@@ -77,13 +77,13 @@ func New() *Memory {
 	}
 }
 
-// RememberStatement keeps a verified vote or wish if it is the signer's latest of that kind.
+// RememberStatement keeps a verified vote or round change if it is the signer's latest of that kind.
 func (m *Memory) RememberStatement(o *finality.Opened) {
 	kind := 2
 	switch o.Type {
 	case treaty.TypeVote:
 		kind = int(o.Step) - int(treaty.StepPrepare)
-	case treaty.TypeWish:
+	case treaty.TypeRoundChange:
 	default:
 		return
 	}

@@ -34,8 +34,8 @@ func (r signer) vote(by treaty.Nation, step treaty.Step, height, round uint64, w
 	return r.signed(by, treaty.TypeVote, v)
 }
 
-func (r signer) wish(by treaty.Nation, height, round uint64) []byte {
-	return r.signed(by, treaty.TypeWish, treaty.Wish{Height: height, Round: round})
+func (r signer) roundChange(by treaty.Nation, height, round uint64) []byte {
+	return r.signed(by, treaty.TypeRoundChange, treaty.RoundChange{Height: height, Round: round})
 }
 
 func (r signer) record(by treaty.Nation, seq uint64) []byte {
@@ -83,7 +83,7 @@ func TestCheckMemoryReply(t *testing.T) {
 	self, others := all[0], all[1:]
 	enc := func(x reply) []byte { return treaty.Encode(x) }
 	votes := func(vs ...[]byte) []byte { return enc(reply{Votes: vs}) }
-	flipped := bytes.Clone(r.wish(self, 9, 1))
+	flipped := bytes.Clone(r.roundChange(self, 9, 1))
 	flipped[len(flipped)-1] ^= 1
 	for _, c := range []struct {
 		name   string
@@ -104,9 +104,9 @@ func TestCheckMemoryReply(t *testing.T) {
 		{"the same commit", votes(r.vote(self, treaty.StepCommit, 5, 1, "c")), "", false},
 		{"a later commit", votes(r.vote(self, treaty.StepCommit, 5, 2, "c")), "round 2", false},
 		{"another commit", votes(r.vote(self, treaty.StepCommit, 5, 1, "x")), "round 1", false},
-		{"the same wish", votes(r.wish(self, 5, 2)), "", false},
-		{"a later wish", votes(r.wish(self, 5, 3)), "round 3", false},
-		{"good ones first", votes(r.wish(self, 5, 2), r.vote(self, treaty.StepCommit, 5, 2, "c")), "round 2", false},
+		{"the same wish", votes(r.roundChange(self, 5, 2)), "", false},
+		{"a later wish", votes(r.roundChange(self, 5, 3)), "round 3", false},
+		{"good ones first", votes(r.roundChange(self, 5, 2), r.vote(self, treaty.StepCommit, 5, 2, "c")), "round 2", false},
 		{"its last record", enc(reply{Record: r.record(self, 7)}), "", false},
 		{"a later record", enc(reply{Record: r.record(self, 8)}), "record 8", false},
 		{
@@ -135,7 +135,7 @@ func TestCheckMemoryReply(t *testing.T) {
 			true,
 		},
 		{"a status instead of a vote", votes(r.signed(self, treaty.TypeStatus, treaty.Status{Height: 9})), "", true},
-		{"four votes", votes(r.wish(self, 5, 2), r.wish(self, 5, 1), r.wish(self, 4, 1), r.wish(self, 3, 1)), "", true},
+		{"four votes", votes(r.roundChange(self, 5, 2), r.roundChange(self, 5, 1), r.roundChange(self, 4, 1), r.roundChange(self, 3, 1)), "", true},
 		{"an unknown instance state", enc(reply{Others: NewerInstanceRuns + 1}), "", true},
 		{"trailing bytes", append(enc(reply{}), 0), "", true},
 		{"no bytes", nil, "", true},
@@ -212,11 +212,11 @@ func FuzzMemoryReply(f *testing.F) {
 	for _, x := range []reply{
 		{},
 		{
-			Votes:  [][]byte{r.wish(all[0], 5, 3), r.vote(all[0], treaty.StepCommit, 6, 0, "c")},
+			Votes:  [][]byte{r.roundChange(all[0], 5, 3), r.vote(all[0], treaty.StepCommit, 6, 0, "c")},
 			Others: OlderInstanceRuns,
 		},
 		{Record: r.record(all[0], 8), Certificate: r.certificate(treaty.StepCommit, 9, all[1:]...)},
-		{Votes: [][]byte{r.wish(all[1], 5, 3)}, Record: r.record(all[1], 99)},
+		{Votes: [][]byte{r.roundChange(all[1], 5, 3)}, Record: r.record(all[1], 99)},
 	} {
 		f.Add(treaty.Encode(x))
 	}

@@ -13,7 +13,7 @@ import (
 // signature, and the certificate carries a quorum's, so a hostile peer can withhold them but not forge them.
 type reply struct {
 	Certificate []byte         `cbor:"1,keyasint,omitempty"` // the peer's last certificate
-	Votes       [][]byte       `cbor:"2,keyasint,omitempty"` // the caller's latest prepare vote, commit vote and wish
+	Votes       [][]byte       `cbor:"2,keyasint,omitempty"` // the caller's latest prepare vote, commit vote and round change
 	Record      []byte         `cbor:"3,keyasint,omitempty"` // the caller's latest record
 	Others      OtherInstances `cbor:"4,keyasint,omitempty"`
 	// Token is the time of the reply on the peer's private clock. The caller echoes it in its next request.
@@ -89,7 +89,7 @@ func VerifyReply(
 		if err != nil {
 			return answer, err
 		}
-		if msg.Wish == nil && msg.Vote == nil {
+		if msg.RoundChange == nil && msg.Vote == nil {
 			return answer, fmt.Errorf("%w: got %q, want a vote or wish", treaty.ErrMalformed, o.Type)
 		}
 		if missingFrom(state, msg) {
@@ -118,7 +118,7 @@ func VerifyReply(
 	return answer, nil
 }
 
-// missingFrom reports whether this nation's vote or wish is newer than the stored state, or contradicts it.
+// missingFrom reports whether this nation's vote or round change is newer than the stored state, or contradicts it.
 func missingFrom(s finality.State, msg finality.Message) bool {
 	beyond := func(have *finality.Cast, v *finality.Vote) bool {
 		if v.Height != s.Height {
@@ -127,8 +127,8 @@ func missingFrom(s finality.State, msg finality.Message) bool {
 		return have == nil || v.Round > have.Round || v.Round == have.Round && v.Checkpoint != have.Checkpoint
 	}
 	switch {
-	case msg.Wish != nil:
-		return msg.Wish.Height > s.Height || msg.Wish.Height == s.Height && msg.Wish.Round > s.Round
+	case msg.RoundChange != nil:
+		return msg.RoundChange.Height > s.Height || msg.RoundChange.Height == s.Height && msg.RoundChange.Round > s.Round
 	case msg.Vote.Step == treaty.StepCommit:
 		return beyond(s.Committed, msg.Vote)
 	}

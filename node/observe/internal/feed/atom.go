@@ -63,7 +63,7 @@ func uuidOf(h treaty.Hash) string {
 // Atom writes the feed for one request.
 type Atom struct {
 	Views *view.Reader
-	Lang  *words.Words
+	Lang  *words.Catalogue
 	// Base is the scheme and host by which the reader reaches the server, and URL the address of the request.
 	Base string
 	URL  *url.URL
@@ -142,7 +142,7 @@ func (a Atom) title(shown *view.Verdict) string {
 	what := fmt.Sprintf("%s (%s), %s", report.MarkExercise(lang, accord, report.VerdictHeading(lang, accord, v)),
 		report.ClassText(lang, v), report.PlaceName(lang, shown.Gazetteer(), v.Position))
 	when := lang.Time(v.Time.Std()) + " UTC"
-	if !shown.Became().Stands() {
+	if !shown.StandingChange().Stands() {
 		return lang.Text(statusKey(shown)+".at", words.Args{"what": what, "time": when})
 	}
 	return what + ", " + when

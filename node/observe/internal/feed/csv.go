@@ -20,7 +20,7 @@ import (
 // the language.
 type csvEncoder struct {
 	accord *treaty.Accord
-	lang   *words.Words
+	lang   *words.Catalogue
 }
 
 func (*csvEncoder) ContentType() string { return "text/csv; charset=utf-8" }

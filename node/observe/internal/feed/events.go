@@ -25,7 +25,7 @@ type EventEncoder interface {
 }
 
 // NewEventEncoder is like NewEncoder, for events. Only GeoJSON has a place for corrections beside its events.
-func NewEventEncoder(name string, views *view.Reader, lang *words.Words, corrections []events.Correction) EventEncoder {
+func NewEventEncoder(name string, views *view.Reader, lang *words.Catalogue, corrections []events.Correction) EventEncoder {
 	if strings.HasSuffix(name, ".csv") {
 		columns := eventColumns
 		if views.Accord().Policy.JudgesGround() {
@@ -50,7 +50,7 @@ var eventColumns = strings.Fields(`time last exercise status party basis origin 
 var groundColumns = strings.Fields(`act vehicles armoured people depth_m major area_m2 ended_at`)
 
 // eventValues returns an event's values by column. An unknown value is absent.
-func eventValues(views *view.Reader, lang *words.Words, e *events.Event) map[string]any {
+func eventValues(views *view.Reader, lang *words.Catalogue, e *events.Event) map[string]any {
 	lead, shown := e.LeadVerdict(), views.Describe(lang, e)
 	values := map[string]any{
 		"time": e.Time, "last": e.Last, "exercise": shown.Exercise, "status": e.Status, "party": e.Party,

@@ -20,7 +20,7 @@ type Encoder interface {
 }
 
 // NewEncoder returns the Encoder for a file name: CSV if it ends in .csv, and otherwise GeoJSON.
-func NewEncoder(name string, accord *treaty.Accord, lang *words.Words) Encoder {
+func NewEncoder(name string, accord *treaty.Accord, lang *words.Catalogue) Encoder {
 	if strings.HasSuffix(name, ".csv") {
 		return &csvEncoder{accord, lang}
 	}
@@ -30,20 +30,20 @@ func NewEncoder(name string, accord *treaty.Accord, lang *words.Words) Encoder {
 // statusKey returns the key of the message that states whether a verdict stands.
 func statusKey(v *view.Verdict) string {
 	switch {
-	case v.Became() == standing.Withdrawn:
+	case v.StandingChange() == standing.Withdrawn:
 		return "list.withdrawn"
-	case v.Became() == standing.Confirmed:
+	case v.StandingChange() == standing.Confirmed:
 		return "list.confirmed"
 	case v.IsSuperseded():
 		return "list.superseded"
-	case !v.Standing.IsZero():
+	case !v.YieldsTo.IsZero():
 		return "list.standing"
 	}
 	return "verdict.final"
 }
 
 // summaryOf returns a verdict's signed summary, followed by a warning if the verdict has lost its sources.
-func summaryOf(lang *words.Words, v *view.Verdict) string {
+func summaryOf(lang *words.Catalogue, v *view.Verdict) string {
 	if v.Unsourced {
 		return v.Verdict.Summary + " " + lang.Text("corrected.unsourced")
 	}

@@ -79,7 +79,7 @@ type featureProperties struct {
 
 type geoJSONEncoder struct {
 	accord  *treaty.Accord
-	lang    *words.Words
+	lang    *words.Catalogue
 	started bool // a feature has been written
 }
 
@@ -132,11 +132,11 @@ func (e *geoJSONEncoder) properties(shown *view.Verdict) featureProperties {
 	p := featureProperties{
 		Exercise: shown.Exercise, Time: v.Time, Outcome: v.Word(), Party: v.Party, Clause: v.Clause, Class: v.Class,
 		Confidence: v.Confidence, Status: shown.Status, Attesters: joinNations(v.Attesters), Summary: v.Summary,
-		Index: shown.Index, Verdict: shown.ID, Change: shown.Became(), Unsourced: shown.Unsourced,
-		Withdrawn: shown.Became() == standing.Withdrawn || v.Withdrawn,
+		Index: shown.Index, Verdict: shown.ID, Change: shown.StandingChange(), Unsourced: shown.Unsourced,
+		Withdrawn: shown.StandingChange() == standing.Withdrawn || v.Withdrawn,
 		Place:     report.FullPlaceName(e.lang, shown.Gazetteer(), v.Position), Basis: v.Basis, Ground: v.Ground,
 		Uncertainty: nilIfZero(shown.Uncertainty), SupersededBy: nilIfZero(shown.NextVerdict()),
-		Standing: nilIfZero(shown.Standing), Inquiry: v.Inquiry,
+		Standing: nilIfZero(shown.YieldsTo), Inquiry: v.Inquiry,
 		Origin: events.OriginOf(v), Agreement: report.Agreement(e.lang, v),
 		Act: string(events.GroundRole(v)), EndedAt: v.EndedAt,
 		Correction: report.CorrectionsText(e.lang, e.accord, shown.Corrections),

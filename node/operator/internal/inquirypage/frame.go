@@ -14,7 +14,7 @@ import (
 type Frame struct {
 	Accord *treaty.Accord // with its names in the reader's language
 	Nation treaty.Nation
-	Words  *words.Words
+	Words  *words.Catalogue
 	Query  string // keeps a chosen language in links
 	// Section is the page's folder: "inquiries" or "review".
 	Section string

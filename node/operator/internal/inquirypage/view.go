@@ -28,7 +28,7 @@ type view struct {
 }
 
 // ownWords returns this page's own catalogue of messages, in the same language as the given shared catalogue.
-func ownWords(shared *words.Words) *words.Words {
+func ownWords(shared *words.Catalogue) *words.Catalogue {
 	return catalogues()[slices.Index(words.Languages(), shared.Language)]
 }
 
@@ -72,7 +72,7 @@ func (v *view) Event() report.Latest {
 }
 
 // Place returns the nearest settlement, if there is one, and the coordinates.
-func Place(t *words.Words, places *gazetteer.List, at treaty.Position) string {
+func Place(t *words.Catalogue, places *gazetteer.List, at treaty.Position) string {
 	if near := report.PlaceName(t, places, at); near != report.Place(at) {
 		return near + " · " + rounded.Position(at)
 	}
@@ -121,7 +121,7 @@ func (v *view) Verdict(x *inquiryapi.Verdict) string {
 		text = v.Words.Text("outcome.presumed", words.Args{"party": v.Party(x.Party)})
 	}
 	text += v.Ground(x.Occupation, x.EndedAt)
-	if change, _ := x.Fate(); change == standing.Confirmed {
+	if change, _ := x.StandingChange(); change == standing.Confirmed {
 		text += " · " + v.Text("list.confirmed")
 	} else if !change.Stands() {
 		text += " · " + v.Text("superseded")

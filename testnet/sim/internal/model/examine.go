@@ -12,10 +12,10 @@ import (
 
 // Examine assesses an event that Search has found, in this evidence or in earlier evidence.
 func (a *analysis) Examine(
-	e attribution.Event, docket *treaty.Docket, c attribution.Context,
+	e attribution.Event, facts *treaty.LedgerFacts, c attribution.Context,
 ) (x treaty.Assessment, awaitsLanding bool) {
 	if a.plot.MovementAt(e.Position) != nil {
-		return a.tracked.Examine(e, docket, c)
+		return a.tracked.Examine(e, facts, c)
 	}
 	x = treaty.Assessment{
 		Finding: treaty.Inconclusive, Class: e.ClassGuess, Time: e.Time, Position: e.Position, Covariance: e.Covariance,
@@ -41,13 +41,13 @@ func (a *analysis) Examine(
 		if x.Flight = flightOf(treaty.ActPassage, r.Signal); !x.Flight.Kind.IsMunition() {
 			return because(x, treaty.ReasonOwnerUnknown), false
 		}
-		return a.decide(x, r, conductOf(x), docket), false
+		return a.decide(x, r, conductOf(x), facts), false
 	case feed.KindStrike:
-		return a.examineStrike(x, r, docket), false
+		return a.examineStrike(x, r, facts), false
 	case feed.KindRocket: // the plot's only rockets are interceptors
 		did.AirDefence = true
 	}
-	x = a.decide(x, r, did, docket)
+	x = a.decide(x, r, did, facts)
 	if x.Finding != treaty.Breach || r.Tracked && r.Other != nil {
 		return x, false
 	}
@@ -81,7 +81,7 @@ func conductOf(x treaty.Assessment) treaty.Conduct {
 	return did
 }
 
-func (a *analysis) examineStrike(x treaty.Assessment, r *reports, docket *treaty.Docket) treaty.Assessment {
+func (a *analysis) examineStrike(x treaty.Assessment, r *reports, facts *treaty.LedgerFacts) treaty.Assessment {
 	passage := a.bySignal[r.Other]
 	if passage == nil || len(passage.independent) < plot.LeastWitnesses {
 		x.Flight = &treaty.Flight{Act: treaty.ActStrike, Kind: treaty.FlightUnknown}
@@ -89,12 +89,12 @@ func (a *analysis) examineStrike(x treaty.Assessment, r *reports, docket *treaty
 	}
 	x.Flight = flightOf(treaty.ActStrike, passage.Signal)
 	var judged treaty.Passage
-	for _, p := range docket.Passages {
+	for _, p := range facts.Passages {
 		if p.Time.Sub(passage.Time).Abs() < 100*time.Millisecond {
 			judged, x.Flight.Passage = p, p.Verdict
 		}
 	}
-	if x = a.decide(x, r, conductOf(x), docket); !judged.Breach && a.judge.Basis(&x) != treaty.BasisPresumed {
+	if x = a.decide(x, r, conductOf(x), facts); !judged.Breach && a.judge.Basis(&x) != treaty.BasisPresumed {
 		return because(x, treaty.ReasonOwnerUnknown)
 	}
 	return x
@@ -103,12 +103,12 @@ func (a *analysis) examineStrike(x treaty.Assessment, r *reports, docket *treaty
 var parties = []treaty.Party{"A", "B"}
 
 // decide applies the accord to an act. The most specific broken clause names the party.
-func (a *analysis) decide(x treaty.Assessment, r *reports, did treaty.Conduct, docket *treaty.Docket) treaty.Assessment {
+func (a *analysis) decide(x treaty.Assessment, r *reports, did treaty.Conduct, facts *treaty.LedgerFacts) treaty.Assessment {
 	const certain, possible = treaty.Whole / 100 * 95, treaty.Whole / 20
-	charges, _ := a.judge.Ask(x.Position, did, docket)
+	charges, _ := a.judge.Ask(x.Position, did, facts)
 	depth, forbidden := 0, false
 	for _, ch := range charges {
-		if ch.Silent != 0 || ch.Class < certain {
+		if ch.Inapplicable != 0 || ch.Class < certain {
 			continue
 		}
 		forbidden = forbidden || ch.Area-ch.Exempt > possible
@@ -123,9 +123,9 @@ func (a *analysis) decide(x treaty.Assessment, r *reports, did treaty.Conduct, d
 		return because(x, treaty.ReasonNotIndependent)
 	case len(r.independent) < plot.LeastWitnesses:
 		return because(x, treaty.ReasonNotResilient)
-	case depth > 0 && attribution.IsContested(docket.Contested.Irreversible(), &x):
+	case depth > 0 && attribution.IsContested(facts.Contested.Irreversible(), &x):
 		return because(x, treaty.ReasonContestedGround)
-	case depth > 0 && attribution.IsContested(docket.Contested, &x):
+	case depth > 0 && attribution.IsContested(facts.Contested, &x):
 		x.Reasons = []treaty.Reason{treaty.ReasonContestedGround}
 	case depth == 0 && forbidden:
 		return because(x, treaty.ReasonBelowLikelihood)

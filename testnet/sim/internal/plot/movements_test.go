@@ -42,9 +42,9 @@ func judgeMovements(t *testing.T, p *Plot) []feed.Judged {
 	if err != nil {
 		t.Fatal(err)
 	}
-	plots := slices.DeleteFunc(trial.Evidence(net, &feed.Night{Feed: p.Reports}), func(e attribution.Evidence) bool {
+	plots := slices.DeleteFunc(trial.Evidence(net, &feed.Run{Feed: p.Reports}), func(e attribution.Evidence) bool {
 		return e.Detection.Location == nil
 	})
-	verdicts, _ := trial.Verdicts(net, judge, plots, &treaty.Docket{Through: p.End})
+	verdicts, _ := trial.Verdicts(net, judge, plots, &treaty.LedgerFacts{Through: p.End})
 	return verdicts
 }

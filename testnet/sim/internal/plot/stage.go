@@ -23,7 +23,7 @@ func (p *Plot) Stage() error {
 	if err != nil {
 		return err
 	}
-	lie := new(feed.Night)
+	lie := new(feed.Run)
 	if len(p.Liars) > 0 {
 		if lie, err = p.land.OtherSide().Play(p.Nations); err != nil {
 			return err

@@ -15,7 +15,7 @@ import (
 // breaches that it finds in the evidence that honest nations delivered on time.
 func (c *Checker) search(a *plot.Accord, from, until treaty.Time) map[string]bool {
 	var evidence []attribution.Evidence
-	for _, e := range trial.Evidence(a.Net, &feed.Night{Feed: c.plot.Reports}) {
+	for _, e := range trial.Evidence(a.Net, &feed.Run{Feed: c.plot.Reports}) {
 		at, isStatus := e.Detection.Time.Value, e.Detection.Status != nil
 		outside := at > until.Add(c.plot.Limit()) || at < from.Add(-c.plot.Limit()) && !isStatus
 		if outside || c.plot.IsHostile(e.Nation) || c.faults.at(e.Nation, at, at, plot.SilentSensors) {
@@ -32,8 +32,8 @@ func (c *Checker) search(a *plot.Accord, from, until treaty.Time) map[string]boo
 	first := evidence[slices.IndexFunc(evidence, func(e attribution.Evidence) bool { return e.Detection.Status != nil })]
 	first.Detection = new(*first.Detection)
 	first.Detection.Time.Value = c.plot.Start
-	docket := &treaty.Docket{Through: c.plot.End.Add(time.Hour)}
-	findings, _ := trial.Verdicts(a.Net, judgeOf(a), append(evidence, first), docket)
+	facts := &treaty.LedgerFacts{Through: c.plot.End.Add(time.Hour)}
+	findings, _ := trial.Verdicts(a.Net, judgeOf(a), append(evidence, first), facts)
 	findings = slices.DeleteFunc(findings, func(f feed.Judged) bool { return f.Outcome != treaty.Breach })
 	found := map[string]bool{}
 	for _, row := range feed.Score(c.plot.Truth, findings).Rows {

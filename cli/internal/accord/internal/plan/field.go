@@ -34,16 +34,16 @@ type field struct {
 	judge       *attribution.Judge
 	microphones []feed.Microphone
 	radars      []feed.Radar
-	stops       []treaty.Stop  // the middle of each kilometre
-	world       *feed.Scenario // the settings for sensor noise, clock errors and the atmosphere
-	docket      *treaty.Docket // the parties' notices; known to be empty, so no notice excuses a shot
+	stops       []treaty.Stop       // the middle of each kilometre
+	world       *feed.Scenario      // the settings for sensor noise, clock errors and the atmosphere
+	facts       *treaty.LedgerFacts // the parties' notices; known to be empty, so no notice excuses a shot
 	rng         *rand.Rand
 }
 
 func newField(c Config) (*field, error) {
 	f := &field{
 		Config: c, microphones: c.Sensors.Microphones, world: feed.Default(), rng: rand.New(rand.NewPCG(c.Seed, 2)),
-		docket: &treaty.Docket{Through: c.At.Add(366 * 24 * time.Hour)},
+		facts: &treaty.LedgerFacts{Through: c.At.Add(366 * 24 * time.Hour)},
 	}
 	f.world.Start, f.world.Noise.RecorderFalsePerHour = c.At.Std(), recorderFalsePerHour
 	f.world.TreeBelts = trial.TreeBelts
@@ -188,10 +188,10 @@ func (f *field) breaches(at treaty.Position, w trial.Weapon, airDefence bool) (t
 		Act: treaty.ActFire, Time: f.At, Weapons: []treaty.Hypothesis{{Class: w.Class, Odds: treaty.Whole}},
 		AirDefence: airDefence,
 	}
-	charges, _ := f.judge.Ask(at, did, f.docket)
+	charges, _ := f.judge.Ask(at, did, f.facts)
 	for _, c := range charges {
 		for party, odds := range c.Place {
-			if c.Silent == 0 && c.Class >= sure && odds >= sure {
+			if c.Inapplicable == 0 && c.Class >= sure && odds >= sure {
 				return f.net.Accord.Parties[party].Code, true
 			}
 		}
@@ -243,7 +243,7 @@ func (f *field) playOne(s *shot) {
 		e.Detection.Mode = treaty.ModeReal // an accord that is not an exercise counts only REAL detections
 	}
 	score := func(ev []attribution.Evidence) (count trial.Count, located bool) {
-		verdicts, _ := trial.Verdicts(f.net, f.judge, ev, f.docket)
+		verdicts, _ := trial.Verdicts(f.net, f.judge, ev, f.facts)
 		for _, row := range feed.Score(night.Truth, verdicts).Rows {
 			count.Take(row)
 			located = located || row.Event != nil && row.Verdict != nil && row.ErrorM <= trial.LocatedM

@@ -70,7 +70,7 @@ type Stretch struct {
 	// Strikes is empty unless the accord forbids strikes, and the list has air radars.
 	Strikes []StrikeCount `json:"strikes"`
 
-	watch treaty.Watch
+	watch treaty.WatcherSet
 }
 
 // Trust describes how many lying nations a stretch withstands.
@@ -163,7 +163,7 @@ const unnamedKm = 50
 func (f *field) stretches() (all []Stretch) {
 	a, at := f.net.Accord, 0.0
 	end := min(float64(a.LineLength(f.At))/1e6, float64(len(f.stops))+0.5)
-	add := func(id string, to float64, w treaty.Watch) {
+	add := func(id string, to float64, w treaty.WatcherSet) {
 		all = append(all, Stretch{
 			ID: id, FromKm: at, ToKm: to, Watchers: append([]treaty.Nation{}, w.Watchers...), watch: w,
 			Microphones: map[treaty.Nation]int{}, Weapons: newWeaponCounts(), Strikes: []StrikeCount{},
@@ -176,7 +176,7 @@ func (f *field) stretches() (all []Stretch) {
 			if to-next < unnamedKm/5 {
 				next = to
 			}
-			add("", next, treaty.Watch{})
+			add("", next, treaty.WatcherSet{})
 		}
 		at = to
 	}

@@ -69,7 +69,7 @@ func Join(s sensorio.Source) sensorio.Source { return sensorio.Rewrite(s, itemCa
 // maxSkipped bounds the bytes that are skipped in search of the next metadata set or MPEG transport packet.
 const maxSkipped = 1 << 20
 
-type cutter struct {
+type splitter struct {
 	file  *countingReader
 	r     *bufio.Reader // the KLV stream, which may have other data between its sets
 	cache itemCache
@@ -86,14 +86,14 @@ func (c *countingReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Cut returns a Cutter that yields one message for each set (the metadata of one video frame). The input is an MPEG
+// Cut returns a Splitter that yields one message for each set (the metadata of one video frame). The input is an MPEG
 // transport stream, or plain key-length-value (KLV) data.
-func Cut(r io.Reader) sensorio.Cutter {
-	return &cutter{file: &countingReader{Reader: r}, cache: itemCache{}}
+func Cut(r io.Reader) sensorio.Splitter {
+	return &splitter{file: &countingReader{Reader: r}, cache: itemCache{}}
 }
 
 // Next returns the metadata set of the next video frame.
-func (c *cutter) Next() (sensorio.Piece, error) {
+func (c *splitter) Next() (sensorio.Piece, error) {
 	if c.r == nil {
 		c.r = bufio.NewReaderSize(c.file, 64<<10)
 		if head, _ := c.r.Peek(packetSize + 1); isTransport(head) {

@@ -17,8 +17,9 @@ type Record struct {
 	Uncovered []treaty.Time
 }
 
-// Known is what is known of a period beside its own events. Totals of zero show a quiet period only if it IsWhole.
-type Known struct {
+// PeriodCoverage is what is known of a period beside its own events. Totals of zero show a quiet period only if it
+// IsWhole.
+type PeriodCoverage struct {
 	// Hours counts the period's hours on record. Unwatched and Uncovered count those of Record's two kinds.
 	Hours     int `json:"recorded_hours,omitempty"`
 	Unwatched int `json:"unwatched_hours,omitempty"`
@@ -30,19 +31,19 @@ type Known struct {
 }
 
 // Watched returns the number of hours in which the line was monitored.
-func (k Known) Watched() int { return k.Hours - k.Unwatched - k.Uncovered }
+func (k PeriodCoverage) Watched() int { return k.Hours - k.Unwatched - k.Uncovered }
 
 // IsBlank reports whether the line was not monitored at all.
-func (k Known) IsBlank() bool { return k.Hours > 0 && k.Watched() == 0 }
+func (k PeriodCoverage) IsBlank() bool { return k.Hours > 0 && k.Watched() == 0 }
 
 // IsWhole reports whether the period was watched throughout, and no earlier breach reaches into it.
-func (k Known) IsWhole() bool { return k == Known{Hours: k.Hours} }
+func (k PeriodCoverage) IsWhole() bool { return k == PeriodCoverage{Hours: k.Hours} }
 
 // Compares reports whether so much of the period was watched, nine tenths, that its totals can show a trend.
-func (k Known) Compares() bool { return 10*k.Watched() >= 9*k.Hours }
+func (k PeriodCoverage) Compares() bool { return 10*k.Watched() >= 9*k.Hours }
 
 // watch counts the hours that the period [from, until) touches.
-func (r *Record) watch(from, until treaty.Time) (k Known) {
+func (r *Record) watch(from, until treaty.Time) (k PeriodCoverage) {
 	const hour = treaty.Time(time.Hour)
 	from, until = max(from, r.Begin), min(until, r.End)
 	for at := from - from%hour; from < until && at < until; at += hour {
@@ -67,7 +68,7 @@ func (u *Unjudged) Survey(a *treaty.Accord, list []Event, from, until treaty.Tim
 // events that reach into the period, and may have others.
 func (u *Unjudged) Qualify(a *treaty.Accord, t Totals, list []Event, from, until treaty.Time) Totals {
 	t = Count(a, nil).Plus(t) // zero totals name no parties
-	t.Known = u.watch(from, until)
+	t.PeriodCoverage = u.watch(from, until)
 	for _, d := range u.Blind {
 		if d.Day < until && from < d.Day.Add(treaty.CoverageDay) {
 			t.BlindKm = max(t.BlindKm, d.Km)

@@ -92,15 +92,15 @@ func (c Config) validate(channels int) ([]picker.Sensor, error) {
 	return sensors, nil
 }
 
-// Cut returns a Cutter that finds pulses (impulsive sounds, such as shots) and microphone outages in audio. It yields
+// Cut returns a Splitter that finds pulses (impulsive sounds, such as shots) and microphone outages in audio. It yields
 // each as a message for Decoder, with an excerpt of the audio. The messages are deterministic for a recording, but not
 // for live audio.
-func Cut(r io.Reader, cfg Config) sensorio.Cutter {
+func Cut(r io.Reader, cfg Config) sensorio.Splitter {
 	cfg.Before, cfg.After = cmp.Or(cfg.Before, 100*time.Millisecond), cmp.Or(cfg.After, 400*time.Millisecond)
-	return &cutter{cfg: cfg, from: r}
+	return &splitter{cfg: cfg, from: r}
 }
 
-type cutter struct {
+type splitter struct {
 	cfg     Config
 	from    io.Reader
 	pulses  *Pulses // nil before the first Next
@@ -131,7 +131,7 @@ type deadRun struct {
 }
 
 // Next returns the next message.
-func (c *cutter) Next() (sensorio.Piece, error) {
+func (c *splitter) Next() (sensorio.Piece, error) {
 	if c.pulses == nil && c.err == nil {
 		c.err = c.begin()
 	}
@@ -146,7 +146,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	return p, nil
 }
 
-func (c *cutter) begin() (err error) {
+func (c *splitter) begin() (err error) {
 	var r *Reader
 	if c.cfg.Raw != nil {
 		r, err = NewRaw(c.from, *c.cfg.Raw)
@@ -178,7 +178,7 @@ func (c *cutter) begin() (err error) {
 }
 
 // block processes the next block of samples of all channels, and queues the messages that are complete.
-func (c *cutter) block() {
+func (c *splitter) block() {
 	p := c.pulses
 	from := p.time(p.done)
 	before := len(c.pending)
@@ -224,7 +224,7 @@ func (c *cutter) block() {
 
 // emitHeartbeat queues an OK status for a live, working microphone if one is due. Recordings get no such status,
 // because it would describe the past.
-func (c *cutter) emitHeartbeat(ch int) {
+func (c *splitter) emitHeartbeat(ch int) {
 	if c.live == nil || c.dead[ch].lost > 0 {
 		return
 	}
@@ -248,7 +248,7 @@ func (c *cutter) emitHeartbeat(ch int) {
 // reportOmitted reports the gap g on every channel. During that gap the recorder stored no audio, because it is
 // triggered only by loud sounds. The first n pending detections precede the gap. They are emitted at once, so that
 // their excerpts do not include audio from after the gap.
-func (c *cutter) reportOmitted(n int, g treaty.Gap) {
+func (c *splitter) reportOmitted(n int, g treaty.Gap) {
 	for _, w := range c.pending[:n] {
 		c.emit(w)
 	}
@@ -266,7 +266,7 @@ const OpenGapCause = "samples stand still, or are no numbers"
 // trackDeadRun reports one gap when a channel's outage begins and another when it ends, but none for the blocks of
 // samples in between. `lost` is the number of unusable samples in the current block, and `from` is that block's start
 // time.
-func (c *cutter) trackDeadRun(ch, lost int, from treaty.Time, last bool) {
+func (c *splitter) trackDeadRun(ch, lost int, from treaty.Time, last bool) {
 	until := c.pulses.time(c.pulses.done)
 	was := &c.dead[ch]
 	if lost > 0 {
@@ -291,7 +291,7 @@ func (c *cutter) trackDeadRun(ch, lost int, from treaty.Time, last bool) {
 	}
 }
 
-func (c *cutter) gap(ch int, g treaty.Gap) {
+func (c *splitter) gap(ch int, g treaty.Gap) {
 	if c.live != nil {
 		g.Begin, g.End = g.Begin+c.live.shift(), g.End+c.live.shift()
 	}
@@ -301,7 +301,7 @@ func (c *cutter) gap(ch int, g treaty.Gap) {
 }
 
 // oldest returns the earliest frame that an excerpt may still need.
-func (c *cutter) oldest() int64 {
+func (c *splitter) oldest() int64 {
 	at := c.buffer.next - c.buffer.frames(maxPickLatency)
 	for _, w := range c.pending {
 		at = min(at, w.at)
@@ -309,7 +309,7 @@ func (c *cutter) oldest() int64 {
 	return at - c.buffer.frames(c.cfg.Before)
 }
 
-func (c *cutter) emit(w pendingDetection) {
+func (c *splitter) emit(w pendingDetection) {
 	w.d.AddOriginal(c.startOriginal)
 	b, err := encode(&w.d, c.excerpt(w.channel, w.at))
 	if err != nil {
@@ -393,7 +393,7 @@ func (t *buffer) discardBefore(before int64) {
 }
 
 // excerpt returns a mono WAV file with a channel's audio around the frame whose number is `at`.
-func (c *cutter) excerpt(channel int, at int64) []byte {
+func (c *splitter) excerpt(channel int, at int64) []byte {
 	t := &c.buffer
 	from := max(t.first(), at-t.frames(c.cfg.Before))
 	w := t.Encoding.bytes()

@@ -280,7 +280,7 @@ func TestTimeInName(t *testing.T) {
 	}
 }
 
-// Would catch audio that makes the cutter panic, or produce a message that the decoder rejects.
+// Would catch audio that makes the splitter panic, or produce a message that the decoder rejects.
 func FuzzCut(f *testing.F) {
 	f.Add(noise(12000, 3000, 9000, 10000), uint8(Int16), false)
 	f.Add(bytes.Repeat([]byte{0, 0, 0xc0, 0x7f}, 500), uint8(Float32), true)

@@ -19,9 +19,9 @@ import (
 	"truceline/treaty"
 )
 
-// A Desk handles inquiries under one accord. Its exported fields are required and must not change after first use.
+// A Service handles inquiries under one accord. Its exported fields are required and must not change after first use.
 // Its methods may run concurrently, except that Continue, Maintain and CheckSources must not overlap with themselves.
-type Desk struct {
+type Service struct {
 	Net    *treaty.Network
 	Nation treaty.Nation
 	Index  *index.Index // of the members' ledger
@@ -64,7 +64,7 @@ type EarlierAccord struct {
 var ErrUnknown = errors.New("this node knows no such inquiry: copy the id from truceline inquiry list")
 
 // eachIndex calls `read` for this accord and then for the earlier ones, newest first.
-func (d *Desk) eachIndex(read func(*index.Index) error) error {
+func (d *Service) eachIndex(read func(*index.Index) error) error {
 	err := read(d.Index)
 	for _, a := range slices.Backward(d.Earlier()) {
 		if err == nil {
@@ -76,7 +76,7 @@ func (d *Desk) eachIndex(read func(*index.Index) error) error {
 
 // lockVoting keeps a determination that the node signs automatically from replacing one that the officer has just
 // signed. The holder may wait for as long as signing is suspended, so other callers give up when ctx ends.
-func (d *Desk) lockVoting(ctx context.Context) (unlock func(), _ error) {
+func (d *Service) lockVoting(ctx context.Context) (unlock func(), _ error) {
 	d.mu.Lock()
 	if d.voting == nil {
 		d.voting = make(chan struct{}, 1)
@@ -92,7 +92,7 @@ func (d *Desk) lockVoting(ctx context.Context) (unlock func(), _ error) {
 }
 
 // pending returns the tally's state of a requested or open inquiry.
-func (d *Desk) pending(id treaty.Hash) (v tally.InquiryView, ok bool) {
+func (d *Service) pending(id treaty.Hash) (v tally.InquiryView, ok bool) {
 	d.Tally(func(s *tally.State) { v, ok = s.Inquiry(id) })
 	return v, ok
 }
@@ -106,7 +106,7 @@ const (
 
 // await waits until the condition `holds` is true, checking it whenever the index grows. It returns false if the time
 // limit passes first.
-func (d *Desk) await(ctx context.Context, limit time.Duration, holds func() bool) bool {
+func (d *Service) await(ctx context.Context, limit time.Duration, holds func() bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for {
@@ -124,14 +124,14 @@ func (d *Desk) await(ctx context.Context, limit time.Duration, holds func() bool
 
 // catchUp waits briefly until all ordered records are FINAL and indexed, so that an officer sees what another officer
 // has just filed.
-func (d *Desk) catchUp(ctx context.Context) {
+func (d *Service) catchUp(ctx context.Context) {
 	ordered := d.Ordered()
 	d.await(ctx, readWait, func() bool { return d.Index.Indexed() >= ordered })
 }
 
 // sign checks that a statement would have an effect, verifies and permanently stores the files that it names, and then
 // submits it.
-func (d *Desk) sign(ctx context.Context, body treaty.Body, files ...exhibitstore.File) (*treaty.Record, error) {
+func (d *Service) sign(ctx context.Context, body treaty.Body, files ...exhibitstore.File) (*treaty.Record, error) {
 	if err := d.admit(body); err != nil {
 		return nil, err
 	}
@@ -147,7 +147,7 @@ func (d *Desk) sign(ctx context.Context, body treaty.Body, files ...exhibitstore
 }
 
 // admit returns an error unless a statement is valid and would have an effect.
-func (d *Desk) admit(body treaty.Body) error {
+func (d *Service) admit(body treaty.Body) error {
 	if err := body.Check(); err != nil {
 		return err
 	}
@@ -161,7 +161,7 @@ func (d *Desk) admit(body treaty.Body) error {
 }
 
 // file signs an officer's statement, and waits briefly for it to become FINAL.
-func (d *Desk) file(ctx context.Context, body treaty.Body, files ...exhibitstore.File) (*api.Receipt, error) {
+func (d *Service) file(ctx context.Context, body treaty.Body, files ...exhibitstore.File) (*api.Receipt, error) {
 	r, err := d.sign(ctx, body, files...)
 	if err != nil {
 		return nil, err
@@ -170,7 +170,7 @@ func (d *Desk) file(ctx context.Context, body treaty.Body, files ...exhibitstore
 }
 
 // receipt waits briefly for a record to become FINAL, and returns the officer's receipt for it.
-func (d *Desk) receipt(ctx context.Context, r *treaty.Record) *api.Receipt {
+func (d *Service) receipt(ctx context.Context, r *treaty.Record) *api.Receipt {
 	receipt := &api.Receipt{Inquiry: r.InquiryID(), Record: r.ID}
 	if r.InquiryExhibit != nil {
 		receipt.Exhibit = r.InquiryExhibit.Cite(d.Nation).ID
@@ -179,7 +179,7 @@ func (d *Desk) receipt(ctx context.Context, r *treaty.Record) *api.Receipt {
 	return receipt
 }
 
-func (d *Desk) indexed(record treaty.Hash) bool {
+func (d *Service) indexed(record treaty.Hash) bool {
 	i, final, _ := d.Index.Log().Find(record)
 	return final && i < d.Index.Indexed()
 }
@@ -189,7 +189,7 @@ func (d *Desk) indexed(record treaty.Hash) bool {
 const rejectedRemark = "REMARK_QUOTA"
 
 // refusal returns the reason why the tally would reject a statement, or "".
-func (d *Desk) refusal(body treaty.Body) (why string) {
+func (d *Service) refusal(body treaty.Body) (why string) {
 	d.Tally(func(s *tally.State) {
 		switch b := body.(type) {
 		case *treaty.InquiryRequest:
@@ -208,7 +208,7 @@ func (d *Desk) refusal(body treaty.Body) (why string) {
 }
 
 // explain turns the tally's reason for rejecting a statement into an error that tells the officer what to do.
-func (d *Desk) explain(why string) error {
+func (d *Service) explain(why string) error {
 	switch parties := d.Net.Accord.Parties; why {
 	case tally.RejectedRepeated:
 		return errors.New("this nation has already filed that")

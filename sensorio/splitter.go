@@ -12,7 +12,7 @@ import (
 	"truceline/treaty"
 )
 
-// A Piece is one message that a Cutter has cut from a file or stream.
+// A Piece is one message that a Splitter has cut from a file or stream.
 type Piece struct {
 	// Line is the 1-based line on which the message begins, or 0 if the format has no lines.
 	Line int
@@ -24,21 +24,21 @@ type Piece struct {
 	// inspect` and `sensor replay` use it as the message's arrival time. A message that states only a time of day takes
 	// its date from that arrival time.
 	Time treaty.Time
-	// MediaType, if not empty, overrides the format's media type. A Cutter sets it when it has added context from
+	// MediaType, if not empty, overrides the format's media type. A Splitter sets it when it has added context from
 	// earlier messages to this message.
 	MediaType string
 }
 
-// A Cutter splits a file, a pipe or a program's output into messages. It buffers at most one message.
-type Cutter interface {
+// A Splitter splits a file, a pipe or a program's output into messages. It buffers at most one message.
+type Splitter interface {
 	// Next returns the next message, or io.EOF at the end. Any other error concerns the whole input. A malformed
 	// message is returned like any other, and its decoder reports the problem.
 	Next() (Piece, error)
 }
 
-// A LineCutter splits text into lines, in any encoding that textio.NewReader accepts. It skips empty lines. A line
+// A LineSplitter splits text into lines, in any encoding that textio.NewReader accepts. It skips empty lines. A line
 // longer than Limit is truncated to Limit+1 bytes, so that the decoder rejects it as too long.
-type LineCutter struct {
+type LineSplitter struct {
 	// Limit bounds a line, in bytes.
 	Limit int
 
@@ -47,14 +47,14 @@ type LineCutter struct {
 	read int64
 }
 
-// NewLineCutter returns a LineCutter that reads r. It takes its options from the exported fields of `settings`.
-func NewLineCutter(r io.Reader, settings LineCutter) *LineCutter {
+// NewLineSplitter returns a LineSplitter that reads r. It takes its options from the exported fields of `settings`.
+func NewLineSplitter(r io.Reader, settings LineSplitter) *LineSplitter {
 	settings.r = bufio.NewReaderSize(textio.NewReader(r), 64<<10)
 	return &settings
 }
 
 // Next returns the next line.
-func (c *LineCutter) Next() (Piece, error) {
+func (c *LineSplitter) Next() (Piece, error) {
 	for {
 		text, size, err := readLine(c.r, c.Limit)
 		c.read += size
@@ -84,14 +84,14 @@ func readLine(br *bufio.Reader, limit int) (line []byte, size int64, err error) 
 	}
 }
 
-// A WholeCutter returns a whole file as one message.
-type WholeCutter struct{ r io.Reader }
+// A WholeSplitter returns a whole file as one message.
+type WholeSplitter struct{ r io.Reader }
 
-// NewWholeCutter returns a WholeCutter for r, which may hold at most rawlog.MaxRaw bytes.
-func NewWholeCutter(r io.Reader) *WholeCutter { return &WholeCutter{r} }
+// NewWholeSplitter returns a WholeSplitter for r, which may hold at most rawlog.MaxRaw bytes.
+func NewWholeSplitter(r io.Reader) *WholeSplitter { return &WholeSplitter{r} }
 
 // Next returns the whole file on the first call, and io.EOF afterwards.
-func (c *WholeCutter) Next() (Piece, error) {
+func (c *WholeSplitter) Next() (Piece, error) {
 	if c.r == nil {
 		return Piece{}, io.EOF
 	}

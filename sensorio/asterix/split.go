@@ -13,29 +13,29 @@ import (
 // MediaType is the media type of a message that consists of ASTERIX data blocks.
 const MediaType = "application/x-asterix"
 
-type cutter struct {
+type splitter struct {
 	r           *bufio.Reader
 	read        int64
 	finalFormat bool // the input is a recording in EUROCONTROL's FINAL format
 	faults      faultTracker
 }
 
-// Cut returns a Cutter that yields one message for each ASTERIX data block of a stream. For a recording in
+// Cut returns a Splitter that yields one message for each ASTERIX data block of a stream. For a recording in
 // EUROCONTROL's file format named FINAL, it yields one message for each record of the file. An invalid length ends the
 // input, because the next block cannot be located.
-func Cut(r io.Reader) sensorio.Cutter {
-	return &cutter{r: bufio.NewReaderSize(r, maxMessage+1), faults: faultTracker{}}
+func Cut(r io.Reader) sensorio.Splitter {
+	return &splitter{r: bufio.NewReaderSize(r, maxMessage+1), faults: faultTracker{}}
 }
 
 // Next returns the next data block or, for a recording in EUROCONTROL's FINAL file format, the data blocks of the
 // file's next record.
-func (c *cutter) Next() (sensorio.Piece, error) {
+func (c *splitter) Next() (sensorio.Piece, error) {
 	p, err := c.next()
 	p.MediaType = c.faults.next(p.Bytes, "", nil)
 	return p, err
 }
 
-func (c *cutter) next() (sensorio.Piece, error) {
+func (c *splitter) next() (sensorio.Piece, error) {
 	if c.read == 0 {
 		head, _ := c.r.Peek(blockHeaderSize)
 		// Peek further only if this may be a recording in EUROCONTROL's FINAL file format: on a live stream, Peek would

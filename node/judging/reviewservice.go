@@ -23,11 +23,11 @@ const (
 	maxRecent = 1000
 )
 
-// An EventDesk applies one decision of the duty officer to all attestations of an event, such as a barrage, that wait
-// for review. The decision then continues: it also applies to attestations that join the event later. Continuing
+// An ReviewService applies one decision of the duty officer to all attestations of an event, such as a barrage, that
+// wait for review. The decision then continues: it also applies to attestations that join the event later. Continuing
 // decisions are held only in memory, so after a restart the officer is asked again. They also end when their officer is
-// revoked. An EventDesk is safe for concurrent use.
-type EventDesk struct {
+// revoked. An ReviewService is safe for concurrent use.
+type ReviewService struct {
 	officer     *officer
 	withdrawals *withdrawals
 
@@ -58,13 +58,13 @@ func (d *eventDecision) covers(a *treaty.Assessment) bool {
 	return a.Incursion == nil && (a.Finding == treaty.Inconclusive || slices.Contains(d.claims, evidence.ClaimOf(a)))
 }
 
-// EventDesk returns the desk for decisions on events.
-func (p *Pipeline) EventDesk() *EventDesk { return p.cases.desk }
+// ReviewService returns the desk for decisions on events.
+func (p *Pipeline) ReviewService() *ReviewService { return p.cases.desk }
 
 // Decide applies a decision to the attestations of one event, as they were shown to the officer, and returns the signed
 // records. The decision is stored for the first incident, and recorded as carried over from there for the others
 // (evidence.Decision.Again). An attestation that cannot be decided stays in the review queue, and the error reports it.
-func (e *EventDesk) Decide(ctx context.Context, shown []*treaty.Attestation, d Decision) ([]*treaty.Record, error) {
+func (e *ReviewService) Decide(ctx context.Context, shown []*treaty.Attestation, d Decision) ([]*treaty.Record, error) {
 	decision := &eventDecision{Decision: d, made: e.officer.cfg.Clock()}
 	var records []*treaty.Record
 	var done []*treaty.Attestation
@@ -102,7 +102,7 @@ func (e *EventDesk) Decide(ctx context.Context, shown []*treaty.Attestation, d D
 	return records, nil
 }
 
-func (e *EventDesk) decideOne(ctx context.Context, a *treaty.Attestation, d *eventDecision) (*treaty.Record, error) {
+func (e *ReviewService) decideOne(ctx context.Context, a *treaty.Attestation, d *eventDecision) (*treaty.Record, error) {
 	one := d.Decision
 	one.Seen = SeenOf(&a.Assessment)
 	if one.Action == "change" && one.Finding == a.Assessment.Finding && one.Finding != treaty.Breach {
@@ -115,7 +115,7 @@ func (e *EventDesk) decideOne(ctx context.Context, a *treaty.Attestation, d *eve
 }
 
 // remember adds the given attestations to e.recent, replacing any earlier ones to the same incidents.
-func (e *EventDesk) remember(decided *eventDecision, answers ...*treaty.Attestation) {
+func (e *ReviewService) remember(decided *eventDecision, answers ...*treaty.Attestation) {
 	now, replaced := e.officer.cfg.Clock(), map[treaty.Hash]bool{}
 	for _, a := range answers {
 		replaced[a.Incident] = true
@@ -130,7 +130,7 @@ func (e *EventDesk) remember(decided *eventDecision, answers ...*treaty.Attestat
 }
 
 // current removes the expired attestations from e.recent, and returns a copy of the rest.
-func (e *EventDesk) current() []recentAnswer {
+func (e *ReviewService) current() []recentAnswer {
 	now := e.officer.cfg.Clock()
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -147,7 +147,7 @@ func (e *EventDesk) current() []recentAnswer {
 
 // continueDecisions applies the officer's recent decisions on events to the queued attestations that have since joined
 // those events.
-func (e *EventDesk) continueDecisions(ctx context.Context) {
+func (e *ReviewService) continueDecisions(ctx context.Context) {
 	cfg, recent := e.officer.cfg, e.current()
 	var all []*treaty.Attestation
 	decided := map[treaty.Hash]*eventDecision{}
@@ -186,7 +186,7 @@ func (e *EventDesk) continueDecisions(ctx context.Context) {
 }
 
 // Continuing returns the number of decisions on events that still apply to new findings of their event.
-func (e *EventDesk) Continuing() int {
+func (e *ReviewService) Continuing() int {
 	decisions := map[*eventDecision]bool{}
 	for _, r := range e.current() {
 		if r.decided != nil {
@@ -197,7 +197,7 @@ func (e *EventDesk) Continuing() int {
 }
 
 // Stop ends all decisions on events that still apply to new findings, and returns their number.
-func (e *EventDesk) Stop() int {
+func (e *ReviewService) Stop() int {
 	n := e.Continuing()
 	e.mu.Lock()
 	defer e.mu.Unlock()

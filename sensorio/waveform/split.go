@@ -14,10 +14,10 @@ import (
 	"truceline/treaty"
 )
 
-// Cut returns a Cutter that yields the messages that a Source would produce from a miniSEED file. It ignores
+// Cut returns a Splitter that yields the messages that a Source would produce from a miniSEED file. It ignores
 // cfg.Records. It skips unconfigured channels, text records and blank records, but returns an error if the file has
 // only unconfigured channels.
-func Cut(r io.Reader, cfg Config) (sensorio.Cutter, error) {
+func Cut(r io.Reader, cfg Config) (sensorio.Splitter, error) {
 	count := &countingReader{Reader: r}
 	cfg.Records = &File{Path: "the file", file: io.NopCloser(nil), r: miniseed.NewReader(count)}
 	s, err := New(cfg)
@@ -28,10 +28,10 @@ func Cut(r io.Reader, cfg Config) (sensorio.Cutter, error) {
 		return nil, err
 	}
 	s.acks.restart(context.Background())
-	return &cutter{s: s, read: count, unconfigured: map[string]bool{}}, nil
+	return &splitter{s: s, read: count, unconfigured: map[string]bool{}}, nil
 }
 
-type cutter struct {
+type splitter struct {
 	s             *Source
 	read          *countingReader
 	unconfigured  map[string]bool // the names of the skipped channels
@@ -54,7 +54,7 @@ func (c *countingReader) Read(b []byte) (int, error) {
 const maxListedChannels = 20
 
 // Next returns the next message: a wave arrival, a gap, a status, or a miniSEED record that cannot be used.
-func (c *cutter) Next() (sensorio.Piece, error) {
+func (c *splitter) Next() (sensorio.Piece, error) {
 	for {
 		raw, ack, err := c.s.Read(context.Background())
 		if errors.Is(err, sensorio.ErrEnd) {
@@ -81,7 +81,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 }
 
 // skips reports whether b is a record that can be skipped without an error: blank, text, or of an unconfigured channel.
-func (c *cutter) skips(b []byte) bool {
+func (c *splitter) skips(b []byte) bool {
 	rec, err := miniseed.Parse(b)
 	if err != nil {
 		return errors.Is(err, miniseed.ErrBlank)
@@ -96,7 +96,7 @@ func (c *cutter) skips(b []byte) bool {
 }
 
 // sawConfiguredChannel reports whether the file has had a record of a configured channel.
-func (c *cutter) sawConfiguredChannel() bool {
+func (c *splitter) sawConfiguredChannel() bool {
 	for _, all := range c.s.streams {
 		for _, st := range all {
 			c.sawConfigured = c.sawConfigured || st.end != 0

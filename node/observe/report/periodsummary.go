@@ -16,8 +16,8 @@ import (
 // FrontDays is the number of days in the bar chart, and FrontLatest the number of latest events that are listed.
 const FrontDays, FrontLatest = 14, 6
 
-// Front summarizes the events of a day, or of a month up to Day, for the top of a page. Each event counts once.
-type Front struct {
+// PeriodSummary summarizes the events of a day, or of a month up to Day, for the top of a page. Each event counts once.
+type PeriodSummary struct {
 	Day string `json:"day"`
 	// Until is the ledger time up to which the events are counted, or zero if the day is over.
 	Until     treaty.Time `json:"until,omitzero"`
@@ -55,7 +55,7 @@ type Front struct {
 	PresumedActs [][2]int         `json:"presumed_acts"`
 	WeekActs     [][2]int         `json:"week_acts,omitempty"`
 	// Known says what else is known of each day in Days. A node of version 1.3.0 does not send it.
-	Known []events.Known `json:"days_known"`
+	Known []events.PeriodCoverage `json:"days_known"`
 	// BasisSizes counts the rounds and strikes in each party's breaches, by treaty.Basis.
 	BasisSizes [2][3]events.Size `json:"basis_sizes"`
 
@@ -127,7 +127,7 @@ func (l Latest) Heading() string {
 }
 
 // LatestOf describes an event. It leaves Agree, Unsure and Disagree for the caller to fill in.
-func LatestOf(w *words.Words, a *treaty.Accord, places *gazetteer.List, e *events.Event) Latest {
+func LatestOf(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, e *events.Event) Latest {
 	v := e.LeadVerdict()
 	l := Latest{
 		ID: e.Lead, Event: e.ID, Accord: e.Member(e.Lead).Accord, Time: e.Time, Position: v.Position, Outcome: v.Outcome,
@@ -203,10 +203,10 @@ func EventKind(e *events.Event) string {
 }
 
 // NewFront describes a period of whole days that ends at `until`. The caller fills in the remaining fields.
-func NewFront(w *words.Words, places *gazetteer.List, days *Days, until treaty.Time, u *events.Unjudged) *Front {
+func NewFront(w *words.Catalogue, places *gazetteer.List, days *Days, until treaty.Time, u *events.Unjudged) *PeriodSummary {
 	a, list, day, why := days.accord, days.Own(), until.Add(-oneDay), u.During(days.from, until)
 	totals := u.Qualify(a, days.totals, days.Notable, days.from, until)
-	f := &Front{
+	f := &PeriodSummary{
 		Day: day.Date(), Totals: &totals, Undecided: totals.Undecided, Killed: totals.Harm.Confirmed.Killed,
 		Hurt: totals.Harm.Confirmed.Hurt, Kinds: []KindCount{}, Latest: []Latest{}, Ballots: []Ballot{},
 		Gravest: gravestOf(w, a, places, list), Unsourced: unsourcedParties(a, list), BasisSizes: days.basisSizes,
@@ -250,7 +250,7 @@ type OtherCount struct {
 }
 
 // OtherCounts returns the counts of the events that are not breaches. It omits counts of zero.
-func (f *Front) OtherCounts(w *words.Words, a *treaty.Accord) (counts []OtherCount) {
+func (f *PeriodSummary) OtherCounts(w *words.Catalogue, a *treaty.Accord) (counts []OtherCount) {
 	t := f.Totals
 	counts = append(counts, OtherCount{Name: w.Text("status.incursion"), Status: events.Incursion, Count: t.Incursions})
 	for _, p := range t.Parties {

@@ -8,9 +8,9 @@ import (
 	"truceline/treaty"
 )
 
-// Silence returns the headline of a period in which no breach began. It is empty if the whole period was watched and
-// quiet. Only then may a text say without a reservation that no breach was found.
-func Silence(w *words.Words, a *treaty.Accord, k events.Known) string {
+// NoBreachHeadline returns the headline of a period in which no breach began. It is empty if the whole period was
+// watched and quiet. Only then may a text say without a reservation that no breach was found.
+func NoBreachHeadline(w *words.Catalogue, a *treaty.Accord, k events.PeriodCoverage) string {
 	switch continued := continuations(w, a, k); {
 	case continued != nil:
 		return strings.Join(continued, ". ")
@@ -27,15 +27,15 @@ func Silence(w *words.Words, a *treaty.Accord, k events.Known) string {
 }
 
 // NoBreach returns a sentence on a day on which no breach began.
-func NoBreach(w *words.Words, a *treaty.Accord, k events.Known) string {
-	if text := Silence(w, a, k); text != "" {
+func NoBreach(w *words.Catalogue, a *treaty.Accord, k events.PeriodCoverage) string {
+	if text := NoBreachHeadline(w, a, k); text != "" {
 		return text + "."
 	}
 	return w.Text("report.nobreach")
 }
 
 // continuations names the earlier breaches that reach into a period, without a full stop.
-func continuations(w *words.Words, a *treaty.Accord, k events.Known) (texts []string) {
+func continuations(w *words.Catalogue, a *treaty.Accord, k events.PeriodCoverage) (texts []string) {
 	for i, until := range k.Continued {
 		if until != 0 {
 			party := a.PartyName(w.Code, a.Parties[i].Code)
@@ -46,7 +46,7 @@ func continuations(w *words.Words, a *treaty.Accord, k events.Known) (texts []st
 }
 
 // Gaps says when and where the line was not monitored in a period. It is empty if no gap is known.
-func Gaps(w *words.Words, k events.Known) (text string) {
+func Gaps(w *words.Catalogue, k events.PeriodCoverage) (text string) {
 	if k.Unwatched > 0 {
 		text = w.Text("known.unwatched", words.Args{"n": k.Unwatched})
 	}
@@ -61,26 +61,26 @@ func Gaps(w *words.Words, k events.Known) (text string) {
 
 // Reservations returns what must stand beside a period's totals: the gaps, and the earlier breaches that reach into it.
 // It omits what Silence states, if no breach began in the period.
-func Reservations(w *words.Words, a *treaty.Accord, t *events.Totals) string {
+func Reservations(w *words.Catalogue, a *treaty.Accord, t *events.Totals) string {
 	if t.IsBlank() && t.Breaches() == 0 {
 		return w.Text("known.nothing")
 	}
-	if continued := continuations(w, a, t.Known); continued != nil && t.Breaches() > 0 {
-		return sentences(strings.Join(continued, ". ")+".", Gaps(w, t.Known))
+	if continued := continuations(w, a, t.PeriodCoverage); continued != nil && t.Breaches() > 0 {
+		return sentences(strings.Join(continued, ". ")+".", Gaps(w, t.PeriodCoverage))
 	}
-	return Gaps(w, t.Known)
+	return Gaps(w, t.PeriodCoverage)
 }
 
 // known returns what is known of the report's day beside its events.
-func (r *Report) known() events.Known {
+func (r *Report) known() events.PeriodCoverage {
 	if r.Front == nil {
-		return events.Known{}
+		return events.PeriodCoverage{}
 	}
-	return r.Front.Totals.Known
+	return r.Front.Totals.PeriodCoverage
 }
 
 // quarters formats a count of the day `ago` days before the report's. A day that was not monitored has no zero.
-func (r *Report) quarters(w *words.Words, n, ago int) string {
+func (r *Report) quarters(w *words.Catalogue, n, ago int) string {
 	if f := r.Front; n == 0 && f != nil && ago < len(f.Known) && f.Known[len(f.Known)-1-ago].IsBlank() {
 		return "–"
 	}

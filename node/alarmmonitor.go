@@ -26,9 +26,9 @@ import (
 // silentAfter is the default limit on the silence of a live source.
 const silentAfter = 15 * time.Minute
 
-// duty turns the node's status into alarm conditions, and passes them to the alerter and the log. It is a Prometheus
-// collector of those conditions, the pending alerts and the verdicts.
-type duty struct {
+// alarmMonitor turns the node's status into alarm conditions, and passes them to the alerter and the log. It is a
+// Prometheus collector of those conditions, the pending alerts and the verdicts.
+type alarmMonitor struct {
 	status   func() (own status.Status, others []*status.Status)
 	registry prometheus.Gatherer
 	log      *slog.Logger
@@ -71,7 +71,7 @@ var breachDesc = prometheus.NewDesc(
 	[]string{"verdict", "party", "clause"}, nil,
 )
 
-func (d *duty) Describe(ch chan<- *prometheus.Desc) {
+func (d *alarmMonitor) Describe(ch chan<- *prometheus.Desc) {
 	ch <- waitingDesc
 	ch <- tasksDesc
 	ch <- alertsDesc
@@ -79,7 +79,7 @@ func (d *duty) Describe(ch chan<- *prometheus.Desc) {
 	ch <- breachDesc
 }
 
-func (d *duty) Collect(ch chan<- prometheus.Metric) {
+func (d *alarmMonitor) Collect(ch chan<- prometheus.Metric) {
 	waiting := 0
 	if d.alerter != nil {
 		waiting = d.alerter.Status().Waiting
@@ -98,7 +98,7 @@ func (d *duty) Collect(ch chan<- prometheus.Metric) {
 		ch <- prometheus.MustNewConstMetric(tasksDesc, prometheus.GaugeValue, float64(count), string(k))
 	}
 	for _, b := range d.recent {
-		if b.Became().Stands() {
+		if b.StandingChange().Stands() {
 			at := float64(b.Decided.Std().Unix())
 			ch <- prometheus.MustNewConstMetric(breachDesc, prometheus.GaugeValue, at,
 				b.ID.String(), string(b.Party), string(b.Clause))
@@ -106,7 +106,7 @@ func (d *duty) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-func (d *duty) set(all []alert.Condition, recent []status.Breach) {
+func (d *alarmMonitor) set(all []alert.Condition, recent []status.Breach) {
 	counts, tasks := map[alert.Kind]int{}, map[alert.Kind]int{}
 	for _, c := range all {
 		if time.Now().Before(c.Tell) { // export a condition only once its alert is due
@@ -122,18 +122,18 @@ func (d *duty) set(all []alert.Condition, recent []status.Breach) {
 	d.counts, d.tasks, d.recent = counts, tasks, recent
 }
 
-func (n *Node) openDuty() (err error) {
+func (n *Node) openAlarmMonitor() (err error) {
 	n.recent = &status.Recent{Views: n.observer.Views, Nation: n.cfg.Nation}
 	n.silence = silences(n.cfg.Sources, n.cfg.Silence)
-	n.duty = &duty{status: n.statusByAccord, registry: n.cfg.Registry, log: n.log, outcomes: n.observer.Index.Outcomes}
+	n.alarms = &alarmMonitor{status: n.statusByAccord, registry: n.cfg.Registry, log: n.log, outcomes: n.observer.Index.Outcomes}
 	if len(n.cfg.Receivers) > 0 {
-		if n.duty.alerter, err = n.cfg.newAlerter(n.log); err != nil {
+		if n.alarms.alerter, err = n.cfg.newAlerter(n.log); err != nil {
 			return err
 		}
 	}
 	n.disk = newDiskMonitor(n.cfg.FS, n.cfg.Dir)
 	registry := n.cfg.Registry
-	return errors.Join(registry.Register(n.duty), registry.Register(n.disk.metric()), registry.Register(buildInfo()),
+	return errors.Join(registry.Register(n.alarms), registry.Register(n.disk.metric()), registry.Register(buildInfo()),
 		registry.Register(upkeepMetrics{&n.cfg}))
 }
 
@@ -170,7 +170,7 @@ func silences(sources []sensorio.SourceConfig, set map[string]time.Duration) map
 }
 
 // update passes the current conditions to the metrics, the log and the alerter.
-func (d *duty) update(context.Context) {
+func (d *alarmMonitor) update(context.Context) {
 	own, others := d.status()
 	s := including(own, others)
 	all := status.Conditions(&s, s.Now)
@@ -184,7 +184,7 @@ func (d *duty) update(context.Context) {
 
 // gather returns the operator's metrics. Until the first periodic update it computes the conditions itself,
 // because zeros would end a monitor's alarms at every restart.
-func (d *duty) gather() ([]*dto.MetricFamily, error) {
+func (d *alarmMonitor) gather() ([]*dto.MetricFamily, error) {
 	if d.checks.Load() == 0 {
 		s := including(d.status())
 		d.set(status.Conditions(&s, s.Now), s.Breaches)
@@ -194,7 +194,7 @@ func (d *duty) gather() ([]*dto.MetricFamily, error) {
 
 // SelfChecks counts the running node's checks of its own status. The count grows every few seconds, even without peers.
 // It stops if the ledger, the store, the sensor intake or the peer table is blocked, so a watchdog can detect a hang.
-func (n *Node) SelfChecks() uint64 { return n.duty.checks.Load() }
+func (n *Node) SelfChecks() uint64 { return n.alarms.checks.Load() }
 
 // logDisconnected logs which nations are disconnected, if that has changed. `before` is the result of the previous
 // call.

@@ -28,9 +28,9 @@ const headBytes = 4096
 
 func isPage(text []byte) bool { return pageBegins.Match(text[:min(len(text), headBytes)]) }
 
-// Cut returns a Cutter that yields one message for each Observation (one measurement) in a recording. The recording
+// Cut returns a Splitter that yields one message for each Observation (one measurement) in a recording. The recording
 // holds one Observation per line, a sequence of pretty-printed Observations, or a service's response to a query.
-func Cut(r io.Reader) sensorio.Cutter {
+func Cut(r io.Reader) sensorio.Splitter {
 	br := bufio.NewReaderSize(textio.NewReader(r), headBytes)
 	// Detect the layout from the first read alone, because waiting for more could block forever. A read error is
 	// ignored here, because later reads return it again.
@@ -39,9 +39,9 @@ func Cut(r io.Reader) sensorio.Cutter {
 	line, next, _ := bytes.Cut(bytes.TrimLeft(head, " \t\r\n"), []byte{'\n'})
 	multiline := bytes.HasPrefix(line, []byte{'{'}) && bytes.HasPrefix(bytes.TrimLeft(next, " \t\r\n"), []byte{'"'})
 	if !isPage(head) && !multiline {
-		return sensorio.NewLineCutter(br, sensorio.LineCutter{Limit: MaxObservation})
+		return sensorio.NewLineSplitter(br, sensorio.LineSplitter{Limit: MaxObservation})
 	}
-	c := &valueCutter{in: &limitedReader{r: br}, beforeList: isPage(head)}
+	c := &valueSplitter{in: &limitedReader{r: br}, beforeList: isPage(head)}
 	c.d = json.NewDecoder(c.in)
 	return c
 }
@@ -62,9 +62,9 @@ func (a *limitedReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// A valueCutter reads Observations from a page (a service's response to a query), or from a sequence of JSON values
+// A valueSplitter reads Observations from a page (a service's response to a query), or from a sequence of JSON values
 // that span several lines.
-type valueCutter struct {
+type valueSplitter struct {
 	in *limitedReader
 	d  *json.Decoder
 	// For a page (a response to a query), beforeList is true until the opening bracket of its list of Observations has
@@ -77,7 +77,7 @@ type valueCutter struct {
 // Next returns the next Observation (one measurement). The decoder needs to know its Datastream (series of
 // measurements), but a service's response may name the Datastream only in the URL of the next page. If that URL names a
 // Datastream, Next wraps the Observation in a response of its own that repeats the URL.
-func (c *valueCutter) Next() (sensorio.Piece, error) {
+func (c *valueSplitter) Next() (sensorio.Piece, error) {
 	var o json.RawMessage
 	var err error
 	if !c.done {
@@ -99,7 +99,7 @@ func (c *valueCutter) Next() (sensorio.Piece, error) {
 }
 
 // value returns the JSON text of the next Observation.
-func (c *valueCutter) value() (o json.RawMessage, err error) {
+func (c *valueSplitter) value() (o json.RawMessage, err error) {
 	c.in.left = MaxObservation + headBytes
 	if c.beforeList {
 		if err := c.openPage(); err != nil {
@@ -117,7 +117,7 @@ func (c *valueCutter) value() (o json.RawMessage, err error) {
 }
 
 // openPage consumes a service's response up to its first Observation.
-func (c *valueCutter) openPage() error {
+func (c *valueSplitter) openPage() error {
 	c.beforeList, c.inList = false, true
 	if _, err := c.d.Token(); err != nil {
 		return err

@@ -6,18 +6,18 @@ import (
 	"truceline/sensorio"
 )
 
-// A Cutter yields one message for each UDP datagram in a capture. Piece.Line is the packet's number.
-type Cutter struct {
+// A Splitter yields one message for each UDP datagram in a capture. Piece.Line is the packet's number.
+type Splitter struct {
 	r    io.Reader
 	open *Reader
 	port uint16
 }
 
-// Cut returns a Cutter for the datagrams that were sent to port, or for all datagrams if port is 0.
-func Cut(r io.Reader, port uint16) *Cutter { return &Cutter{r: r, port: port} }
+// Cut returns a Splitter for the datagrams that were sent to port, or for all datagrams if port is 0.
+func Cut(r io.Reader, port uint16) *Splitter { return &Splitter{r: r, port: port} }
 
 // Next returns the next datagram's payload. Reading can continue after a *PacketError.
-func (c *Cutter) Next() (sensorio.Piece, error) {
+func (c *Splitter) Next() (sensorio.Piece, error) {
 	if c.open == nil {
 		var err error
 		if c.open, err = NewReader(c.r); err != nil {

@@ -12,9 +12,9 @@ import (
 	"truceline/treaty"
 )
 
-// A cutter splits a file into CoT events. The file has the same framing as a network stream of the Team Awareness Kit
+// A splitter splits a file into CoT events. The file has the same framing as a network stream of the Team Awareness Kit
 // (TAK).
-type cutter struct {
+type splitter struct {
 	r     *bufio.Reader
 	from  *countingReader
 	first bool // the next event is the file's first
@@ -31,19 +31,19 @@ func (c *countingReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Cut returns a Cutter that yields one message for each CoT event in a saved network stream of the Team Awareness Kit
+// Cut returns a Splitter that yields one message for each CoT event in a saved network stream of the Team Awareness Kit
 // (TAK). It skips the protocol's control messages. A file that holds a single datagram yields one event.
-func Cut(r io.Reader) sensorio.Cutter {
+func Cut(r io.Reader) sensorio.Splitter {
 	from := &countingReader{Reader: r}
 	in := bufio.NewReader(from)
 	if head, _ := in.Peek(2); string(head) == "\xff\xfe" || string(head) == "\xfe\xff" {
 		in = bufio.NewReader(textio.NewReader(in)) // UTF-16, as Windows saves text
 	}
-	return &cutter{in, from, true}
+	return &splitter{in, from, true}
 }
 
 // Next returns the next event.
-func (c *cutter) Next() (sensorio.Piece, error) {
+func (c *splitter) Next() (sensorio.Piece, error) {
 	for {
 		b, err := c.next()
 		if err == io.EOF { // a wrapped EOF is a truncated event, not the end of the file
@@ -59,7 +59,7 @@ func (c *cutter) Next() (sensorio.Piece, error) {
 	}
 }
 
-func (c *cutter) next() ([]byte, error) {
+func (c *splitter) next() ([]byte, error) {
 	head, _ := c.r.Peek(3)
 	if first := c.first; first && len(head) == 3 && head[0] == takMagic && head[1] <= 1 && head[2] == takMagic {
 		c.first = false

@@ -19,7 +19,7 @@ func TestVoteGivesUpWaiting(t *testing.T) {
 		resumed := make(chan struct{})
 		defer close(resumed)
 		const inquiry = 7
-		desk := &Desk{
+		desk := &Service{
 			Tally:  func(func(*tally.State)) { <-resumed },
 			signed: map[treaty.Hash]signedVote{{inquiry}: {}},
 		}

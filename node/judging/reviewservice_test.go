@@ -85,7 +85,7 @@ func TestDecisionCoversABarrage(t *testing.T) {
 		"another gun":          {decision: approve, further: func(a *treaty.Assessment) { a.Position.LonE7 += 5e5 }},
 		"the next barrage":     {decision: approve, pause: 6 * time.Minute},
 		"only waiting":         {decision: Decision{Action: "approve", OnlyWaiting: true}},
-		"stopped":              {decision: approve, before: func(g *reviewedGun) { g.p.EventDesk().Stop() }},
+		"stopped":              {decision: approve, before: func(g *reviewedGun) { g.p.ReviewService().Stop() }},
 		"after an hour": {decision: approve, pause: 4 * time.Minute, before: func(g *reviewedGun) {
 			for range 14 {
 				if g.signed(g.fire(4*time.Minute, nil)) == 0 {
@@ -101,7 +101,7 @@ func TestDecisionCoversABarrage(t *testing.T) {
 				t.Fatal("signed without a decision")
 			}
 			x.decision.Officer = "Maj. Nowak"
-			records, err := g.p.EventDesk().Decide(t.Context(), shown, x.decision)
+			records, err := g.p.ReviewService().Decide(t.Context(), shown, x.decision)
 			if err != nil || len(records) != 2 {
 				t.Fatalf("%d records, %v", len(records), err)
 			}
@@ -131,7 +131,7 @@ func TestEventWithAChangedFinding(t *testing.T) {
 	if err := g.p.cfg.Store.PutReview(&changed, g.now); err != nil {
 		t.Fatal(err)
 	}
-	_, err := g.p.EventDesk().Decide(t.Context(), shown, Decision{Action: "approve"})
+	_, err := g.p.ReviewService().Decide(t.Context(), shown, Decision{Action: "approve"})
 	got := []treaty.Finding{g.signed(shown[0]), g.signed(shown[1]), g.signed(shown[2])}
 	if err == nil || !strings.Contains(err.Error(), "2 of the event's 3 findings") ||
 		!slices.Equal(got, []treaty.Finding{treaty.Breach, 0, treaty.Breach}) {
@@ -186,7 +186,7 @@ func TestDecisionCoversNoOtherCount(t *testing.T) {
 		}
 	}
 	small := g.fire(0, count(5))
-	if _, err := g.p.EventDesk().Decide(t.Context(), []*treaty.Attestation{small},
+	if _, err := g.p.ReviewService().Decide(t.Context(), []*treaty.Attestation{small},
 		Decision{Action: "approve"}); err != nil {
 		t.Fatal(err)
 	}

@@ -19,8 +19,8 @@ type Timed struct {
 	Detection treaty.Detection
 }
 
-// Night is the result of playing a scenario: the true events, and each nation's detections.
-type Night struct {
+// Run is the result of playing a scenario: the true events, and each nation's detections.
+type Run struct {
 	Truth []Event // sorted by time
 	// Feed holds every nation's detections, sorted by the time at which the node receives them (Timed.At). A
 	// detection's own timestamp comes from its sensor's clock, and may be later than Timed.At if that clock is wrong.
@@ -89,13 +89,13 @@ func (s *Scenario) OtherSide() *Scenario {
 
 // Play generates the scenario's true events, and the detections of the given 4 to 40 nations. The radars' tracks are
 // not thinned.
-func (s *Scenario) Play(nations []treaty.Nation) (*Night, error) {
+func (s *Scenario) Play(nations []treaty.Nation) (*Run, error) {
 	return s.PlayThinned(nations, nations...)
 }
 
 // PlayThinned is like Play, but thins the radars' tracks as a node does before sealing. It is for callers that pass the
 // detections directly to a judge. The reports of the nations in `except` are not thinned.
-func (s *Scenario) PlayThinned(nations []treaty.Nation, except ...treaty.Nation) (*Night, error) {
+func (s *Scenario) PlayThinned(nations []treaty.Nation, except ...treaty.Nation) (*Run, error) {
 	if err := s.Check(); err != nil {
 		return nil, err
 	}
@@ -164,8 +164,8 @@ func (p *player) events() {
 // time converts an offset from the start of the night to an absolute time.
 func (p *player) time(d time.Duration) treaty.Time { return treaty.TimeOf(p.s.Start.Add(d)) }
 
-func (p *player) night(names []treaty.Nation) *Night {
-	n := &Night{Truth: p.truth, Feed: map[treaty.Nation][]Timed{}, Ends: p.time(p.s.Duration)}
+func (p *player) night(names []treaty.Nation) *Run {
+	n := &Run{Truth: p.truth, Feed: map[treaty.Nation][]Timed{}, Ends: p.time(p.s.Duration)}
 	slices.SortStableFunc(n.Truth, func(a, b Event) int {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.ID, b.ID))
 	})
@@ -194,7 +194,7 @@ func (p *player) night(names []treaty.Nation) *Night {
 }
 
 // Postpone shifts all times of the night later by the given duration.
-func (n *Night) Postpone(by time.Duration) {
+func (n *Run) Postpone(by time.Duration) {
 	later := func(t *treaty.Time) { *t = t.Add(by) }
 	later(&n.Ends)
 	for i := range n.Truth {

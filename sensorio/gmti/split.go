@@ -89,19 +89,19 @@ func (m *segmentCache) join(message []byte) []byte {
 	return out
 }
 
-type cutter struct {
+type splitter struct {
 	r     *bufio.Reader
 	read  int64
 	cache segmentCache
 }
 
-// Cut returns a Cutter that yields one message for each packet. So that each message decodes on its own, it is prefixed
-// with the earlier segments that give its date (mission segment) and accuracy (job definition). An invalid header ends
-// the input, because the next packet cannot be located.
-func Cut(r io.Reader) sensorio.Cutter { return &cutter{r: bufio.NewReaderSize(r, 64<<10)} }
+// Cut returns a Splitter that yields one message for each packet. So that each message decodes on its own, it is
+// prefixed with the earlier segments that give its date (mission segment) and accuracy (job definition). An invalid
+// header ends the input, because the next packet cannot be located.
+func Cut(r io.Reader) sensorio.Splitter { return &splitter{r: bufio.NewReaderSize(r, 64<<10)} }
 
 // Next returns the next message.
-func (c *cutter) Next() (sensorio.Piece, error) {
+func (c *splitter) Next() (sensorio.Piece, error) {
 	head, err := c.r.Peek(headerSize)
 	if len(head) == 0 && errors.Is(err, io.EOF) {
 		return sensorio.Piece{}, io.EOF
