@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 )
 
 // Would catch a benchmark that starts despite invalid flags, or reports only the first of them.
@@ -15,8 +15,8 @@ func TestBenchRefuses(t *testing.T) {
 	code := Run(context.Background(),
 		[]string{"bench", "--nations", "3,x", "--in-flight", "0", "--duration", "1ns", "--bytes", "10"},
 		strings.NewReader(""), &out, &errs)
-	if code != term.ExitUsage {
-		t.Errorf("exit code %d, want %d", code, term.ExitUsage)
+	if code != exit.Usage {
+		t.Errorf("exit code %d, want %d", code, exit.Usage)
 	}
 	for _, want := range []string{"--nations", "--in-flight", "--duration", "--bytes"} {
 		if !strings.Contains(errs.String(), want) {

@@ -9,6 +9,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 )
 
 //go:embed completion
@@ -24,7 +25,7 @@ func completionCommand() *ucli.Command {
 		Action: func(c *ucli.Context) error {
 			shell := c.Args().First()
 			if c.NArg() != 1 || !slices.Contains(shells, shell) {
-				return term.Usagef("%s: name your shell, one of %s", term.Path(c), strings.Join(shells, ", "))
+				return exit.Usagef("%s: name your shell, one of %s", term.Path(c), strings.Join(shells, ", "))
 			}
 			script, err := completions.ReadFile("completion/" + shell)
 			if err != nil {

@@ -22,6 +22,7 @@ import (
 	"truceline/cli/internal/examples"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 )
 
 // treatment is how TestManual checks a command line.
@@ -154,7 +155,7 @@ func (r *reader) follow(c printed, how treatment) error {
 	}
 	want := 0
 	if how == needsNode {
-		want = term.ExitUnreachable
+		want = exit.NoAnswer
 	}
 	var out bytes.Buffer
 	got := term.Run(r.Context(), programOf(c.program), args, strings.NewReader(detection), &out, &out)

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -42,7 +42,7 @@ func TestInterrupted(t *testing.T) {
 	} {
 		for _, first := range []string{"", heard} {
 			ctx, cancel := context.WithCancel(t.Context())
-			if got := Run(ctx, args, quiet{strings.NewReader(first), cancel}, io.Discard, io.Discard); got != term.ExitInterrupted {
+			if got := Run(ctx, args, quiet{strings.NewReader(first), cancel}, io.Discard, io.Discard); got != exit.Interrupted {
 				t.Errorf("%q after %d bytes: exit code %d", args, len(first), got)
 			}
 		}
@@ -84,7 +84,7 @@ func TestNothingReadable(t *testing.T) {
 		var out, errs bytes.Buffer
 		code := Run(t.Context(), []string{"sensor", "lint", "-", "--format", "ndjson"}, strings.NewReader(text), &out,
 			&errs)
-		if code != term.ExitNo || !strings.Contains(out.String(), want) || strings.Contains(out.String(),
+		if code != exit.No || !strings.Contains(out.String(), want) || strings.Contains(out.String(),
 			"the rest was skipped") != (text != good+bad) {
 			t.Errorf("exit code %d: %s%s", code, &errs, out.Bytes()[max(0, out.Len()-300):])
 		}

@@ -10,6 +10,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 	"truceline/internal/fullset"
 )
 
@@ -42,7 +43,7 @@ func TestVerifierAgreesWithTruceline(t *testing.T) {
 					out, errs, fullCode, fullOut, fullErrs)
 			}
 			text = out + errs
-			if args[0] == "verify" || args[0] == "prove-fork" || code == term.ExitUsage {
+			if args[0] == "verify" || args[0] == "prove-fork" || code == exit.Usage {
 				continue
 			}
 			anyCode, anyOut, anyErrs := run(t, append([]string{"verify"}, args[2:]...)...)
@@ -70,19 +71,19 @@ func TestVerifierAgreesWithTruceline(t *testing.T) {
 	} {
 		contains(t, agree(t, c.command, 0), c.want)
 		edit(t, c.damaged, flip)
-		agree(t, c.command, term.ExitNo)
+		agree(t, c.command, exit.No)
 		edit(t, c.damaged, flip)
 	}
-	contains(t, agree(t, "prove-fork checkpoint checkpoint --accord founding.cbor", term.ExitNo), "NO FORK")
-	contains(t, agree(t, "coverage verify day.coverage", term.ExitUsage), "name the accord")
-	contains(t, agree(t, "consultation verify ledger --policy founding.cbor", term.ExitUsage), "not a complete exported consultation")
+	contains(t, agree(t, "prove-fork checkpoint checkpoint --accord founding.cbor", exit.No), "NO FORK")
+	contains(t, agree(t, "coverage verify day.coverage", exit.Usage), "name the accord")
+	contains(t, agree(t, "consultation verify ledger --policy founding.cbor", exit.Usage), "not a complete exported consultation")
 
 	// The one command must not drop anything that says whom the reader trusts.
 	for _, args := range []string{
 		"case equivocation.cbor", "case --fingerprint abcd", "case predecessor.cbor --post-quantum",
 		"breach.verdict founding.cbor --fingerprint abcd", ". founding.cbor",
 	} {
-		contains(t, agree(t, "verify "+args, term.ExitNo), "NOT VERIFIED")
+		contains(t, agree(t, "verify "+args, exit.No), "NOT VERIFIED")
 	}
 	for args, want := range map[string]string{
 		"breach.verdict founding.cbor --lang de": "--lang does not apply",
@@ -95,7 +96,7 @@ func TestVerifierAgreesWithTruceline(t *testing.T) {
 		"checkpoint":                             "not recognized",
 		"ledger/v1":                              "not an export",
 	} {
-		contains(t, agree(t, "verify "+args, term.ExitUsage), want)
+		contains(t, agree(t, "verify "+args, exit.Usage), want)
 	}
 	contains(t, exits(t, 0, "verify", "successor.link", "predecessor.cbor"), "confirmed")
 }
@@ -107,7 +108,7 @@ func TestVerifierUsesNoNetwork(t *testing.T) {
 	}))
 	defer node.Close()
 	code, _, errs := runVerifier(t, "ledger", "check", node.URL, "--fingerprint", "0")
-	if code != term.ExitUsage {
+	if code != exit.Usage {
 		t.Errorf("exit code %d", code)
 	}
 	contains(t, errs, "uses no network", "truceline ledger save")

@@ -14,6 +14,7 @@ import (
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/version"
+	"truceline/internal/exit"
 	"truceline/internal/licences"
 	"truceline/node"
 	"truceline/treaty"
@@ -27,7 +28,7 @@ func main() {
 	if program := os.Getenv(delegateVariable); program != "" && !isNodeCommand(os.Args[1:]) {
 		err := syscall.Exec(program, append([]string{program}, os.Args[1:]...), os.Environ())
 		fmt.Fprintf(os.Stderr, "truceline-node: start %s, which %s names: %v\n", program, delegateVariable, err)
-		os.Exit(term.ExitUsage)
+		os.Exit(exit.Usage)
 	}
 	os.Exit(term.Main(app()))
 }

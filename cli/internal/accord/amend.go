@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 	"truceline/treaty/lint"
 )
@@ -61,7 +62,7 @@ func accordAmend(c *ucli.Context) error {
 	}
 	a, prints := d.Accord, d.prints
 	if err := a.CheckFollows(before); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if err := d.write(c, before); err != nil {
 		return err
@@ -102,7 +103,7 @@ func draftSuccessor(c *ucli.Context, before *treaty.Accord) (*drafted, error) {
 	if d.Accord.Founded, err = takeoverTime(c, before); err != nil {
 		return nil, err
 	}
-	return d, term.BadInput(d.Accord.Check())
+	return d, exit.BadInput(d.Accord.Check())
 }
 
 // unchangedTerms returns the template of a successor that keeps the terms in force. The template has at least version 2
@@ -127,7 +128,7 @@ func stayingMembers(c *ucli.Context, before *treaty.Accord) ([]treaty.Member, er
 	for _, code := range strings.FieldsFunc(c.String("without"), func(r rune) bool { return r == ',' || r == ' ' }) {
 		i := slices.IndexFunc(staying, func(m treaty.Member) bool { return string(m.Nation) == code })
 		if i < 0 {
-			return nil, term.Usagef("--without: %q is not a member of the accord in force", code)
+			return nil, exit.Usagef("--without: %q is not a member of the accord in force", code)
 		}
 		staying = slices.Delete(staying, i, i+1)
 	}
@@ -140,7 +141,7 @@ func takeoverTime(c *ucli.Context, before *treaty.Accord) (treaty.Time, error) {
 	at := treaty.TimeOf(now.Truncate(24 * time.Hour).Add(14 * 24 * time.Hour))
 	if s := c.String("from-time"); s != "" {
 		if err := at.UnmarshalText([]byte(s)); err != nil {
-			return 0, term.Usagef("--from-time: %w", err)
+			return 0, exit.Usagef("--from-time: %w", err)
 		}
 	}
 	soonest := treaty.TimeOf(now)
@@ -148,7 +149,7 @@ func takeoverTime(c *ucli.Context, before *treaty.Accord) (treaty.Time, error) {
 		soonest = before.Founded
 	}
 	if at < soonest.Add(before.SuccessorLead()) {
-		return 0, term.Usagef("--from-time %s is too soon: the members must have decided %s before", at,
+		return 0, exit.Usagef("--from-time %s is too soon: the members must have decided %s before", at,
 			treaty.SpanWords(before.SuccessorLead()))
 	}
 	return at, nil
@@ -218,7 +219,7 @@ func accordInForce(c *ucli.Context, at string) (*treaty.Accord, error) {
 	}
 	net, err := treaty.VerifyFounding(b)
 	if err != nil {
-		return nil, term.Unreachable(fmt.Errorf("%s: %w", at, err))
+		return nil, exit.Unreachable(fmt.Errorf("%s: %w", at, err))
 	}
 	term.Note(c, "The node says that accord %s is in force: compare its fingerprint with your own founding document.\n",
 		net.Digest.Short())

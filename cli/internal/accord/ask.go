@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/accord/internal/plan"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 	"truceline/treaty/lint"
 )
@@ -45,11 +46,11 @@ func askFlags() []ucli.Flag {
 // serves drafters of rules, and duty officers who want to understand a verdict.
 func accordAsk(c *ucli.Context, r *reader.Reader) error {
 	if r.Verifies() && (!c.Bool("triggers") || c.String("scenario") != "" || c.NArg() > 1) {
-		return term.Usagef("--policy and --fingerprint check a ledger: use them with --triggers and --from")
+		return exit.Usagef("--policy and --fingerprint check a ledger: use them with --triggers and --from")
 	}
 	lands, err := parsePlace(c.String("lands"))
 	if err != nil {
-		return term.Usagef("--lands: %w", err)
+		return exit.Usagef("--lands: %w", err)
 	}
 	if c.Bool("triggers") {
 		return accordTriggers(c, r, lands)
@@ -58,7 +59,7 @@ func accordAsk(c *ucli.Context, r *reader.Reader) error {
 		return err
 	}
 	if !c.IsSet("lat") || !c.IsSet("lon") {
-		return term.Usagef("%s: give --lat and --lon (try: %s --help)", term.Path(c), term.Path(c))
+		return exit.Usagef("%s: give --lat and --lon (try: %s --help)", term.Path(c), term.Path(c))
 	}
 	net, err := networkOfTerms(c.Args().First())
 	if err != nil {
@@ -78,16 +79,16 @@ func accordAsk(c *ucli.Context, r *reader.Reader) error {
 		LonE7: int64(math.Round(c.Float64("lon") * 1e7)),
 	}
 	if err = errors.Join(err, place.Check()); err != nil {
-		return term.Usagef("%w", err)
+		return exit.Usagef("%w", err)
 	}
 	switch possible := lint.ClassesFor(did.Act); {
 	case lands != nil && did.Act != treaty.ActFire:
-		return term.Usagef("--lands is for fire: --lat and --lon give the place of the act %s", did.Act)
+		return exit.Usagef("--lands is for fire: --lat and --lon give the place of the act %s", did.Act)
 	case slices.ContainsFunc(possible, class.Covers):
 	case !c.IsSet("class"):
 		class = possible[0]
 	case !did.Act.NeedsInquiry():
-		return term.Usagef("sensors never give the class %s for the act %s, only %v; for a shell, use --act fire "+
+		return exit.Usagef("sensors never give the class %s for the act %s, only %v; for a shell, use --act fire "+
 			"with --lands", class, did.Act, possible)
 	}
 	did.Weapons = weaponsOf(did.Act, class, uint32(c.Uint("calibre")))
@@ -98,12 +99,12 @@ func accordAsk(c *ucli.Context, r *reader.Reader) error {
 		}
 	}
 	if !known {
-		return term.Usagef("party %q is not one of the accord's: %s, %s", c.String("owner"), a.Parties[0].Code,
+		return exit.Usagef("party %q is not one of the accord's: %s, %s", c.String("owner"), a.Parties[0].Code,
 			a.Parties[1].Code)
 	}
 	j, err := attribution.New(attribution.Config{Net: net})
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if lands != nil {
 		side := 0
@@ -164,7 +165,7 @@ func networkOfTerms(file string) (*treaty.Network, error) {
 	}
 	net, err := treaty.NewNetwork(a)
 	if err := errors.Join(a.CheckRules(), err); err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s: %w", file, err))
+		return nil, exit.BadInput(fmt.Errorf("%s: %w", file, err))
 	}
 	return net, nil
 }

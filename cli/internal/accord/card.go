@@ -9,6 +9,7 @@ import (
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/postquantum"
 	"truceline/node"
 	"truceline/treaty"
@@ -16,7 +17,7 @@ import (
 
 func accordCard(c *ucli.Context) error {
 	if err := term.RequireFlags(c, "nation", "name", "keys"); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	nation, err := term.Nation(c)
 	if err != nil {
@@ -28,7 +29,7 @@ func accordCard(c *ucli.Context) error {
 	}
 	switch wanted := c.Bool("post-quantum"); {
 	case wanted && keys.PostQuantum == nil:
-		return term.Usagef("%s has no ML-DSA-44 key: run truceline keys post-quantum, and for an agent keys load",
+		return exit.Usagef("%s has no ML-DSA-44 key: run truceline keys post-quantum, and for an agent keys load",
 			c.String("keys"))
 	case !wanted && strings.HasPrefix(c.String("keys"), keyagent.Prefix):
 		// Unlike the Ed25519 keys, the ML-DSA-44 key can be copied by anybody who can use the key agent (ssh-agent). So
@@ -54,10 +55,10 @@ func GovernmentKeys(c *ucli.Context, nation treaty.Nation) ([]treaty.Key, error)
 	}
 	whose, keys, err := treaty.ParseGovernmentKeys(b)
 	if err != nil {
-		return nil, term.BadInput(document.Explain(err, name, b, document.Government))
+		return nil, exit.BadInput(document.Explain(err, name, b, document.Government))
 	}
 	if whose != nation {
-		return nil, term.Usagef("%s has the keys of the government of %s, and this is the card of %s", name, whose, nation)
+		return nil, exit.Usagef("%s has the keys of the government of %s, and this is the card of %s", name, whose, nation)
 	}
 	return keys, nil
 }
@@ -67,14 +68,14 @@ func WriteCard(c *ucli.Context, nation treaty.Nation, name string, keys node.Key
 	card, err := treaty.MakeGovernmentCard(nation, name, keys.Treaty, keys.Cosign, keys.Identity(),
 		government)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if keys.PostQuantum != nil {
 		card.Member.Keys = postquantum.WithKey(card.Member.Keys, keys.PostQuantum)
 	}
 	if address := c.String("address"); address != "" || keys.PostQuantum != nil {
 		if err := card.Locate(address, keys.Treaty); err != nil { // Locate also signs the card again
-			return term.Usagef("--address: %v", err)
+			return exit.Usagef("--address: %v", err)
 		}
 	}
 	file := c.String("out")

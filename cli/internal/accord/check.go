@@ -8,6 +8,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 	"truceline/treaty/lint"
 )
@@ -81,7 +82,7 @@ func refuseErrors(c *ucli.Context, t treaty.Template, before *treaty.Accord) err
 	if len(open) == 0 {
 		return nil
 	}
-	return term.Usagef("nothing is written, because the accord has errors: have them corrected. If the governments "+
+	return exit.Usagef("nothing is written, because the accord has errors: have them corrected. If the governments "+
 		"mean these terms, the drafter and each signer add --accept %s", strings.Join(open, ","))
 }
 

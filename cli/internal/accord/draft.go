@@ -11,6 +11,7 @@ import (
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -68,10 +69,10 @@ func draft(c *ucli.Context, b []byte, cards []string, staying []treaty.Member) (
 		})
 	}
 	if len(errs) > 0 {
-		return nil, term.BadInput(errors.Join(errs...))
+		return nil, exit.BadInput(errors.Join(errs...))
 	}
 	if d.Template, err = treaty.ParseTemplate(b, document.Includes(file), append(members, staying...)); err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s with %d cards: %w", file, len(cards), err))
+		return nil, exit.BadInput(fmt.Errorf("%s with %d cards: %w", file, len(cards), err))
 	}
 	if d.LostConsultations && d.Exercise {
 		term.Note(c, "No card has a government's keys, so nobody could answer: this accord has no consultations. To have them, let every\n"+

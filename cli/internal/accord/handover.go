@@ -10,6 +10,7 @@ import (
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -28,7 +29,7 @@ func handoverCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 
 func accordHandover(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "before", "checkpoint", "keys"), term.ArgCount(c, 1, 1, "the successor's founding document")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	before, err := document.ReadNetwork(c.String("before"))
 	if err != nil {
@@ -39,7 +40,7 @@ func accordHandover(c *ucli.Context) error {
 		return err
 	}
 	if err := errors.Join(next.Accord.CheckRules(), next.Accord.CheckFollows(before.Accord)); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	note, err := term.ReadFile(c.String("checkpoint"), treaty.MaxCheckpointNote)
 	if err != nil {
@@ -47,16 +48,16 @@ func accordHandover(c *ucli.Context) error {
 	}
 	last, err := offline.OpenLedger(note, before.Policy())
 	if err != nil {
-		return term.BadInput(fmt.Errorf("%s: %w", c.String("checkpoint"), err))
+		return exit.BadInput(fmt.Errorf("%s: %w", c.String("checkpoint"), err))
 	}
 	key, err := keys.Government(c.String("keys"), before)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	h := &treaty.Handover{Accord: next.Digest, Size: uint64(last.Tree.N), Root: treaty.Hash(last.Tree.Hash)}
 	raw, err := treaty.SignHandover(before, key.Nation, key.Private, h)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	file := c.String("out")
 	if file == "" {

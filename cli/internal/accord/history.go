@@ -16,6 +16,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -51,7 +52,7 @@ func accordHistory(c *ucli.Context) error {
 		return err
 	}
 	if len(names) != 1 {
-		return term.Usagef("%s: want one founding document, the one that you trust, and links; not %s", term.Path(c),
+		return exit.Usagef("%s: want one founding document, the one that you trust, and links; not %s", term.Path(c),
 			strings.Join(names, " and "))
 	}
 	trusted, err := document.ReadNetwork(names[0])
@@ -147,7 +148,7 @@ func writeLink(c *ucli.Context, file string, before *treaty.Network, l *treaty.L
 	if proof == nil {
 		return nil
 	}
-	return term.BadInput(outfile.Write(c.Context, file+offline.PostQuantumSuffix, proof, 0o644))
+	return exit.BadInput(outfile.Write(c.Context, file+offline.PostQuantumSuffix, proof, 0o644))
 }
 
 // newLink builds the link from the accord `before` to its successor. The link's evidence comes from a node, or from
@@ -166,13 +167,13 @@ func newLink(c *ucli.Context, before *treaty.Network) (l *treaty.Link, err error
 	}
 	if len(l.Handovers) > 0 {
 		if c.String("checkpoint") == "" {
-			return nil, term.Usagef("--handover needs --checkpoint: the checkpoint that the governments name")
+			return nil, exit.Usagef("--handover needs --checkpoint: the checkpoint that the governments name")
 		}
 		l.Checkpoint, err = term.ReadFile(c.String("checkpoint"), treaty.MaxCheckpointNote)
 		return l, err
 	}
 	if c.String("from") == "" {
-		return nil, term.Usagef("--next needs --from, a node of accord %s, whose ledger names the successor; "+
+		return nil, exit.Usagef("--next needs --from, a node of accord %s, whose ledger names the successor; "+
 			"or the --handover of its governments", before.Digest.Short())
 	}
 	cl, err := client.New(c.String("from"))

@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/packs"
 	"truceline/treaty"
 )
@@ -35,7 +36,7 @@ func template(pack, name, origin string, exercise bool, watchers []string, now t
 	day := now.UTC().Format(time.DateOnly)
 	terms, err := packs.Text(pack, treaty.DefaultRules, day)
 	if err != nil {
-		return nil, term.Usagef("%v", err)
+		return nil, exit.Usagef("%v", err)
 	}
 	out := fmt.Appendf(nil, `# An accord, to be edited. Members are not here: truceline accord draft takes them from the nations' cards.
 # Dates are UTC, or written in full: 2026-11-23T08:00:00Z.
@@ -79,7 +80,7 @@ func watchersFlag(c *ucli.Context) ([]string, error) {
 	codes := strings.Fields(strings.ToUpper(strings.ReplaceAll(c.String("watchers"), ",", " ")))
 	for _, k := range codes {
 		if !treaty.Nation(k).Valid() {
-			return nil, term.Usagef("--watchers: %q is not a nation's code: write them as POL,NOR,TUR,CAN", k)
+			return nil, exit.Usagef("--watchers: %q is not a nation's code: write them as POL,NOR,TUR,CAN", k)
 		}
 	}
 	return codes, nil
@@ -125,7 +126,7 @@ func accordInit(c *ucli.Context) error {
 	}
 	var doc yaml.Node
 	if err := yaml.Unmarshal(b, &doc); err != nil {
-		return term.Usagef("the name or origin cannot be encoded: %w", err)
+		return exit.Usagef("the name or origin cannot be encoded: %w", err)
 	}
 	if err := term.MakeDir(dir, 0o755); err != nil {
 		return err

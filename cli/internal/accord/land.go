@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/internal/basemap"
+	"truceline/internal/exit"
 	"truceline/node/casefile"
 	"truceline/treaty"
 	"truceline/treaty/lint"
@@ -58,7 +59,7 @@ func openLand(c *ucli.Context, a *treaty.Accord) (*land, error) {
 	at := max(a.Founded, treaty.TimeOf(time.Now().Truncate(time.Minute)))
 	if s := c.String("at"); s != "" {
 		if err := at.UnmarshalText([]byte(s)); err != nil {
-			return nil, term.Usagef("--at: %w; write it in full: 2026-11-23T08:00:00Z", err)
+			return nil, exit.Usagef("--at: %w; write it in full: 2026-11-23T08:00:00Z", err)
 		}
 	}
 	l := landAt(a, at)
@@ -179,7 +180,7 @@ func reportLand(c *ucli.Context, a *treaty.Accord) (*landReport, error) {
 	}
 	point, err := parsePlace(c.String("point"))
 	if err != nil {
-		return nil, term.Usagef("--point: %w", err)
+		return nil, exit.Usagef("--point: %w", err)
 	}
 	out := &landReport{At: l.at, Lines: []int{}, Towns: []landmark{}}
 	for _, i := range l.lines {
@@ -187,7 +188,7 @@ func reportLand(c *ucli.Context, a *treaty.Accord) (*landReport, error) {
 	}
 	if len(l.lines) == 0 {
 		if point != nil || c.String("svg") != "" {
-			return nil, term.Usagef("no line is in force at %s: choose another time with --at", l.at)
+			return nil, exit.Usagef("no line is in force at %s: choose another time with --at", l.at)
 		}
 		return out, nil
 	}
@@ -198,7 +199,7 @@ func reportLand(c *ucli.Context, a *treaty.Accord) (*landReport, error) {
 	}
 	if name := c.String("svg"); name != "" {
 		if err := outfile.Write(c.Context, name, l.draw(out.Point), 0o644); err != nil {
-			return nil, term.BadInput(fmt.Errorf("write the map: %w", err))
+			return nil, exit.BadInput(fmt.Errorf("write the map: %w", err))
 		}
 		term.Note(c, "the map is in %s\n", term.Printable(name))
 	}

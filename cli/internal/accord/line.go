@@ -13,6 +13,7 @@ import (
 	"truceline/cli/internal/accord/internal/edge"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/gazetteer"
 	"truceline/treaty"
 )
@@ -38,13 +39,13 @@ func lineCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 
 func accordLine(c *ucli.Context) error {
 	if err := errors.Join(term.ArgCount(c, 1, 1, "one map"), term.RequireFlags(c, "from", "to")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	points := map[string]*edge.Point{}
 	for _, flag := range []string{"from", "to", "via"} {
 		p, err := parsePlace(c.String(flag))
 		if err != nil {
-			return term.Usagef("--%s: %w", flag, err)
+			return exit.Usagef("--%s: %w", flag, err)
 		}
 		if p != nil {
 			lat, lon := p.Degrees()
@@ -57,26 +58,26 @@ func accordLine(c *ucli.Context) error {
 	}
 	m, err := edge.Read(b)
 	if err != nil {
-		return term.Usagef("%s: %w", c.Args().First(), err)
+		return exit.Usagef("%s: %w", c.Args().First(), err)
 	}
 	held, kinds, err := m.Select(c.StringSlice("held"))
 	if err != nil {
 		term.Note(c, "The map has:\n%s%s", listKinds(kinds, true), listKinds(kinds, false))
-		return term.Usagef("%s: %w", c.Args().First(), err)
+		return exit.Usagef("%s: %w", c.Args().First(), err)
 	}
 	rings, err := edge.Merge(held)
 	if err != nil {
-		return term.Usagef("%s: %w", c.Args().First(), err)
+		return exit.Usagef("%s: %w", c.Args().First(), err)
 	}
 	line, err := edge.Between(rings, *points["from"], *points["to"], points["via"])
 	if err != nil {
-		return term.Usagef("%s: %w", c.Args().First(), err)
+		return exit.Usagef("%s: %w", c.Args().First(), err)
 	}
 	if b, err = json.Marshal(treaty.Geometry{Type: "LineString", Coordinates: line.Points}); err != nil {
 		return err
 	}
 	if err := outfile.Write(c.Context, c.String("out"), append(b, '\n'), 0o644); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	for i, flag := range []string{"from", "to"} {
 		if line.OffKm[i] > edge.NearKm {

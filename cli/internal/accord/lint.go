@@ -7,6 +7,7 @@ import (
 
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 	"truceline/treaty/lint"
 )
@@ -108,7 +109,7 @@ func accordLint(c *ucli.Context) error {
 		printLint(c, file, rules, triggers, found, errs)
 	}
 	if errs > 0 {
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -22,19 +23,19 @@ func accordMerge(c *ucli.Context) error {
 	}
 	f, err := treaty.NewFounding(a)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	file := c.String("out")
 	old, err := outfile.Read(file, treaty.MaxFounding)
 	switch {
 	case err != nil:
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	case len(old) > 0:
 		if f, err = treaty.DecodeFounding(old); err != nil {
-			return term.BadInput(fmt.Errorf("%s: %w", file, err))
+			return exit.BadInput(fmt.Errorf("%s: %w", file, err))
 		}
 		if got := treaty.HashOf(f.Accord); got != a.Digest() {
-			return term.Usagef("%s founds another accord, %s; this is %s: choose another --out", file, got.Short(),
+			return exit.Usagef("%s founds another accord, %s; this is %s: choose another --out", file, got.Short(),
 				a.Digest().Short())
 		}
 	}
@@ -44,15 +45,15 @@ func accordMerge(c *ucli.Context) error {
 			return err
 		}
 		if err := f.Merge(sig); err != nil {
-			return term.BadInput(document.Explain(err, name, sig, document.Signature))
+			return exit.BadInput(document.Explain(err, name, sig, document.Signature))
 		}
 	}
 	net, missing, err := f.Open()
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if err := outfile.Write(c.Context, file, f.Encode(), 0o644); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, verify.SignersOf(net, missing))

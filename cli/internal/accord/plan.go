@@ -13,6 +13,7 @@ import (
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -53,7 +54,7 @@ func accordPlan(c *ucli.Context) error {
 	d.Show(func(int) []string { return nil })
 	d.Close()
 	if errors.Is(err, plan.ErrLayout) {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if err != nil {
 		return err
@@ -65,7 +66,7 @@ func accordPlan(c *ucli.Context) error {
 	}
 	if file := c.String("svg"); file != "" && err == nil {
 		if err := outfile.Write(c.Context, file, r.SVG(), 0o600); err != nil {
-			return term.BadInput(fmt.Errorf("write the map: %w", err))
+			return exit.BadInput(fmt.Errorf("write the map: %w", err))
 		}
 	}
 	return err
@@ -77,10 +78,10 @@ func planConfig(c *ucli.Context) (cfg plan.Config, err error) {
 	}
 	cfg = plan.Config{Shots: c.Int("shots"), Add: c.Int("add"), Seed: c.Uint64("seed")}
 	if c.IsSet("shots") && (cfg.Shots < 1 || cfg.Shots > 10_000) {
-		return cfg, term.Usagef("--shots %d: use 1 to 10000", cfg.Shots)
+		return cfg, exit.Usagef("--shots %d: use 1 to 10000", cfg.Shots)
 	}
 	if cfg.Add < 0 || cfg.Add > 200 {
-		return cfg, term.Usagef("--add %d: use 0 to 200", cfg.Add)
+		return cfg, exit.Usagef("--add %d: use 0 to 200", cfg.Add)
 	}
 	if cfg.Accord, err = readTerms(c.Args().Get(0)); err != nil {
 		return cfg, err
@@ -88,7 +89,7 @@ func planConfig(c *ucli.Context) (cfg plan.Config, err error) {
 	cfg.At = cfg.Accord.Founded
 	if s := c.String("at"); s != "" {
 		if err := cfg.At.UnmarshalText([]byte(s)); err != nil {
-			return cfg, term.Usagef("--at: %w; write it in full: 2026-11-23T08:00:00Z", err)
+			return cfg, exit.Usagef("--at: %w; write it in full: 2026-11-23T08:00:00Z", err)
 		}
 	}
 	file := c.Args().Get(1)
@@ -97,7 +98,7 @@ func planConfig(c *ucli.Context) (cfg plan.Config, err error) {
 		return cfg, err
 	}
 	if cfg.Sensors, err = plan.ReadSensors(b, cfg.Accord.Members); err != nil {
-		return cfg, term.BadInput(fmt.Errorf("%s: %w", file, err))
+		return cfg, exit.BadInput(fmt.Errorf("%s: %w", file, err))
 	}
 	term.NoteIgnored(c, file, cfg.Sensors.Ignored)
 	return cfg, nil
@@ -115,7 +116,7 @@ func readTerms(file string) (*treaty.Accord, error) {
 	}
 	t, err := treaty.ParseTemplate(b, document.Includes(file), nil)
 	if err != nil {
-		return nil, term.BadInput(document.Explain(err, file, b, document.Draft, document.Template, document.Founding))
+		return nil, exit.BadInput(document.Explain(err, file, b, document.Draft, document.Template, document.Founding))
 	}
 	return t.Accord, nil
 }

@@ -18,7 +18,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/accord/internal/plan"
-	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/fullset"
 )
 
@@ -168,8 +168,8 @@ func TestPlanRefuses(t *testing.T) {
 		"use 1 to":          {"--shots", "0", exampleAccord, exampleSensors},
 	} {
 		_, err := runPlan(t, args...)
-		var exit *term.ExitError
-		if !errors.As(err, &exit) || exit.Code != term.ExitUsage || !strings.Contains(err.Error(), want) {
+		var failure *exit.Error
+		if !errors.As(err, &failure) || failure.Code != exit.Usage || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"truceline/cli/internal/qrlink"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -19,7 +20,7 @@ func pageLink(addresses []string, accord treaty.Hash) (string, error) {
 	for i, a := range addresses {
 		u, err := url.Parse(a)
 		if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" || u.Fragment != "" {
-			return "", term.Usagef("--page %s: want the address of an observers' page, such as https://example.org/", a)
+			return "", exit.Usagef("--page %s: want the address of an observers' page, such as https://example.org/", a)
 		}
 		if i == 0 {
 			link = u.String() + "#fingerprint=" + accord.String()

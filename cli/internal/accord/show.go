@@ -8,6 +8,7 @@ import (
 
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/plain"
 	"truceline/treaty"
 	"truceline/treaty/lint"
@@ -25,7 +26,7 @@ func accordShow(c *ucli.Context) error {
 	var missing []treaty.Nation
 	if f != nil {
 		if _, missing, err = f.Open(); err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 	}
 	where, err := reportLand(c, a)
@@ -42,7 +43,7 @@ func accordShow(c *ucli.Context) error {
 			return err
 		}
 	} else if c.String("qr") != "" {
-		return term.Usagef("--qr needs --page: the observers' page that the code opens")
+		return exit.Usagef("--qr needs --page: the observers' page that the code opens")
 	}
 	if c.Bool("json") {
 		if link != "" {

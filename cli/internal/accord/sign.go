@@ -17,12 +17,13 @@ import (
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
 func accordSign(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "nation", "keys"), term.ArgCount(c, 1, 1, "one accord file")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	nation, err := term.Nation(c)
 	if err != nil {
@@ -37,7 +38,7 @@ func accordSign(c *ucli.Context) error {
 		return err
 	}
 	if before != nil && before.Problem != "" {
-		return term.Usagef("--before: %s", before.Problem)
+		return exit.Usagef("--before: %s", before.Problem)
 	}
 	return Sign(c, a, before.accord(), nation, c.String("keys"))
 }
@@ -47,7 +48,7 @@ func accordSign(c *ucli.Context) error {
 func Sign(c *ucli.Context, a, before *treaty.Accord, nation treaty.Nation, keyPlace string) error {
 	key, err := keys.Signer(keyPlace, nation, treaty.RoleTreaty, keys.Listed(a, nation), keyagent.ForPerson)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if err := refuseErrors(c, asDrafted(a), before); err != nil {
 		return err
@@ -58,7 +59,7 @@ func Sign(c *ucli.Context, a, before *treaty.Accord, nation treaty.Nation, keyPl
 	}
 	sig, err := treaty.SignAccord(a, nation, key)
 	if err != nil {
-		return term.BadInput(fmt.Errorf("%w: is %s in this accord, with these keys? (truceline accord show)", err,
+		return exit.BadInput(fmt.Errorf("%w: is %s in this accord, with these keys? (truceline accord show)", err,
 			nation))
 	}
 	file := c.String("out")
@@ -100,17 +101,17 @@ func confirmFingerprint(c *ucli.Context, a *treaty.Accord) error {
 	case slices.Contains(whole, given):
 		return nil
 	case given != "" && (strings.HasPrefix(whole[0], given) || strings.HasPrefix(whole[1], given)):
-		return term.Usagef("that is only the beginning of the fingerprint: do not sign before all 16 groups or words are compared")
+		return exit.Usagef("that is only the beginning of the fingerprint: do not sign before all 16 groups or words are compared")
 	case given != "":
-		return term.Usagef("the fingerprint given is not this accord's: do not sign; this one is\n%s\nthe same as words\n%s", d.Fingerprint(), d.Spoken())
+		return exit.Usagef("the fingerprint given is not this accord's: do not sign; this one is\n%s\nthe same as words\n%s", d.Fingerprint(), d.Spoken())
 	case !isFile || !xterm.IsTerminal(int(in.Fd())):
-		return term.Usagef("compare the fingerprint with the other nations by voice (truceline accord show), then give it: --fingerprint \"all 16 groups or words\"")
+		return exit.Usagef("compare the fingerprint with the other nations by voice (truceline accord show), then give it: --fingerprint \"all 16 groups or words\"")
 	}
 	term.Note(c, "%s\n\n%s\n\n%s\n\nHave you compared all of it with the other nations, by voice? Type yes: ",
 		term.Printable(a.Name), term.Indent("  ", d.Fingerprint()), term.Indent("  ", d.Spoken()))
 	line, err := bufio.NewReader(io.LimitReader(in, 64)).ReadString('\n')
 	if err != nil || strings.TrimSpace(line) != "yes" {
-		return term.Usagef("not signed")
+		return exit.Usagef("not signed")
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/filing"
 	"truceline/node/status"
 	"truceline/treaty"
@@ -40,7 +41,7 @@ func accordSupport(c *ucli.Context) error {
 			return err
 		}
 		if _, err := treaty.VerifyFounding(founding); err != nil {
-			return term.BadInput(document.Explain(err, c.Args().First(), founding, document.Founding))
+			return exit.BadInput(document.Explain(err, c.Args().First(), founding, document.Founding))
 		}
 	}
 	cl, err := client.Operator(c)

@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/scenario"
 	"truceline/cli/internal/term"
 	"truceline/consensus/tally/consult"
+	"truceline/internal/exit"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )
@@ -88,7 +89,7 @@ func accordTriggers(c *ucli.Context, r *reader.Reader, lands *treaty.Position) e
 func triggersOf(file string) (*treaty.Network, error) {
 	net, err := networkOfTerms(file)
 	if err == nil && net.Accord.Answers == nil {
-		return nil, term.Usagef("%s has no triggers: add answers, triggers and quiet (truceline accord init shows how)",
+		return nil, exit.Usagef("%s has no triggers: add answers, triggers and quiet (truceline accord init shows how)",
 			file)
 	}
 	return net, err
@@ -129,25 +130,25 @@ func scenarioVerdicts(
 	}
 	s, err := feed.Parse(b)
 	if err != nil {
-		return nil, nil, term.BadInput(fmt.Errorf("%s: %w", name, err))
+		return nil, nil, exit.BadInput(fmt.Errorf("%s: %w", name, err))
 	}
 	land, err := s.Accord(net.Accord.Members, treaty.TimeOf(s.Start)-1)
 	if err != nil {
-		return nil, nil, term.BadInput(err)
+		return nil, nil, exit.BadInput(err)
 	}
 	night, err := s.Play(net.Nations())
 	if err != nil {
-		return nil, nil, term.BadInput(err)
+		return nil, nil, exit.BadInput(err)
 	}
 	drafted, a := net.Accord, *net.Accord
 	a.Lines = land.Lines
 	a.Lines[0].From, a.Lines[0].Until = a.Founded, 0
 	if net, err = treaty.NewNetwork(&a); err != nil {
-		return nil, nil, term.BadInput(err)
+		return nil, nil, exit.BadInput(err)
 	}
 	j, err := attribution.New(attribution.Config{Net: net})
 	if err != nil {
-		return nil, nil, term.BadInput(err)
+		return nil, nil, exit.BadInput(err)
 	}
 	later := a.Founded.Add(24 * time.Hour).Sub(treaty.TimeOf(s.Start))
 	for _, e := range night.Truth {
@@ -183,11 +184,11 @@ func VerdictsIn(files []string) (js []barrage.Judged, err error) {
 		}
 		v, accord, _, err := treaty.PeekVerdict(b)
 		if err != nil {
-			return nil, term.BadInput(fmt.Errorf("%s: %w; want .verdict files as truceline verdict export writes them",
+			return nil, exit.BadInput(fmt.Errorf("%s: %w; want .verdict files as truceline verdict export writes them",
 				name, err))
 		}
 		if i > 0 && accord != of {
-			return nil, term.Usagef("%s is under another accord than %s: group the verdicts of one network", name,
+			return nil, exit.Usagef("%s is under another accord than %s: group the verdicts of one network", name,
 				files[0])
 		}
 		of = accord
@@ -216,7 +217,7 @@ func clauseOfShot(j *attribution.Judge, v *treaty.Verdict, side int, landing tre
 func supposeLanding(net *treaty.Network, vs []judged, lands *treaty.Position) error {
 	j, err := attribution.New(attribution.Config{Net: net})
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	for _, v := range vs {
 		side := net.Accord.Party(v.Party)

@@ -27,8 +27,8 @@ import (
 
 	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/outfile"
-	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -120,7 +120,7 @@ func Write(ctx context.Context, dir string, d *offline.Dossier, lineage []byte) 
 func WritePostQuantum(ctx context.Context, dir string, d *offline.Dossier) error {
 	for ; d != nil && d.PostQuantum != nil; d, dir = d.Before, filepath.Join(dir, beforeDir) {
 		if err := outfile.Write(ctx, filepath.Join(dir, offline.PostQuantumFile), d.PostQuantum, 0o644); err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 	}
 	return nil

@@ -16,6 +16,7 @@ import (
 	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -69,7 +70,7 @@ func (r *folderReader) pairs(dir, ending string) (names []string, out []offline.
 		return nil, nil
 	}
 	files, err := os.ReadDir(filepath.Join(r.dir, dir))
-	r.err = term.BadInput(err)
+	r.err = exit.BadInput(err)
 	for _, f := range files {
 		name, is := strings.CutSuffix(f.Name(), ending)
 		if is && !exportdir.IsSystemFile(f.Name()) {
@@ -114,7 +115,7 @@ func (r *folderReader) ids(name string) (ids []treaty.Hash) {
 	for word := range strings.FieldsSeq(string(offline.Restore(r.file(name, 1<<20)))) {
 		id, err := treaty.ParseHash(word)
 		if err != nil {
-			r.err = term.BadInput(fmt.Errorf("%s is not a list of ids: export the consultation again", name))
+			r.err = exit.BadInput(fmt.Errorf("%s is not a list of ids: export the consultation again", name))
 		}
 		ids = append(ids, id)
 	}
@@ -164,7 +165,7 @@ func (f *Folder) read(below string) (*offline.Dossier, error) {
 	r, d := &folderReader{dir: dir}, new(offline.Dossier)
 	d.Policy = offline.Restore(r.file(policyName, treaty.MaxPolicy))
 	if r.err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s is not a complete exported consultation: %w", dir, r.err))
+		return nil, exit.BadInput(fmt.Errorf("%s is not a complete exported consultation: %w", dir, r.err))
 	}
 	d.Checkpoint = offline.Restore(r.file(checkpointName, treaty.MaxCheckpointNote))
 	d.Accord = r.file(accordName, treaty.MaxAccordFile)

@@ -24,6 +24,7 @@ import (
 	"truceline/cli/internal/mirror"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/sleep"
 	"truceline/node/operator"
 	"truceline/treaty"
@@ -98,7 +99,7 @@ func atAddress(at string) (*Client, error) {
 	}
 	u, err := url.Parse(strings.TrimRight(at, "/"))
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, term.Usagef("%q is not an address of a node: want HOST:PORT or http(s)://HOST:PORT", at)
+		return nil, exit.Usagef("%q is not an address of a node: want HOST:PORT or http(s)://HOST:PORT", at)
 	}
 	return &Client{Base: u, HTTP: &http.Client{
 		Timeout: 30 * time.Second,
@@ -156,7 +157,7 @@ func (c *Client) send(via *http.Client, req *http.Request) (*http.Response, erro
 		if errors.Is(err, mirror.ErrCorrupt) {
 			return nil, errors.Unwrap(err) // without the node's address, since the node is not at fault
 		}
-		return nil, term.Unreachable(fmt.Errorf("%w: %s", err, c.connectionAdvice(err)))
+		return nil, exit.Unreachable(fmt.Errorf("%w: %s", err, c.connectionAdvice(err)))
 	}
 	return resp, nil
 }
@@ -165,10 +166,10 @@ func (c *Client) send(via *http.Client, req *http.Request) (*http.Response, erro
 func (c *Client) Answer(resp *http.Response, path string, limit int) ([]byte, error) {
 	b, err := io.ReadAll(io.LimitReader(resp.Body, int64(limit)+1))
 	if err != nil {
-		return nil, term.Unreachable(fmt.Errorf("read the answer of %s: %w", c.Base.Host, err))
+		return nil, exit.Unreachable(fmt.Errorf("read the answer of %s: %w", c.Base.Host, err))
 	}
 	if len(b) > limit {
-		return nil, term.Unreachable(fmt.Errorf("the answer of %s to %s is over %d bytes: "+
+		return nil, exit.Unreachable(fmt.Errorf("the answer of %s to %s is over %d bytes: "+
 			"it is not a Truceline node, or it is faulty", c.Base.Host, path, limit))
 	}
 	if resp.StatusCode == http.StatusOK {
@@ -185,7 +186,7 @@ func (c *Client) Answer(resp *http.Response, path string, limit int) ([]byte, er
 	if ours && status.isClientError() {
 		return b, status // the node itself refused the request, so do not report it as unreachable
 	}
-	return b, term.Unreachable(status)
+	return b, exit.Unreachable(status)
 }
 
 // Get fetches path and returns a response body of at most limit bytes.
@@ -251,7 +252,7 @@ func (c *Client) Authenticate() error {
 		if err == nil {
 			c.authHeader.Set("Authorization", "Bearer "+token)
 		}
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if c.dir != "" {
 		token, err := operator.ReadToken(nodedir.Machine(c.dir))
@@ -259,7 +260,7 @@ func (c *Client) Authenticate() error {
 		case err == nil:
 			c.authHeader.Set("Authorization", "Bearer "+token)
 		case !errors.Is(err, fs.ErrNotExist): // the file is absent before the node's first start
-			return term.BadInput(fmt.Errorf("the operator's token: %w", err))
+			return exit.BadInput(fmt.Errorf("the operator's token: %w", err))
 		}
 	}
 	return nil
@@ -278,7 +279,7 @@ func account() string {
 // Decode decodes the JSON response b into v. path is used only in the error message.
 func (c *Client) Decode(b []byte, path string, v any) error {
 	if err := json.Unmarshal(b, v); err != nil {
-		return term.Unreachable(fmt.Errorf("%s%s sent a response that this version of Truceline cannot read: %w",
+		return exit.Unreachable(fmt.Errorf("%s%s sent a response that this version of Truceline cannot read: %w",
 			c.Base.Host, path, err))
 	}
 	return nil
@@ -289,7 +290,7 @@ func (c *Client) Decode(b []byte, path string, v any) error {
 func Operator(c *ucli.Context) (*Client, error) {
 	at, dir := c.String("operator"), c.String("dir")
 	if at == "" && dir == "" {
-		return nil, term.Usagef("%s: give --operator ADDRESS, or --dir FOLDER of a node on this machine", term.Path(c))
+		return nil, exit.Usagef("%s: give --operator ADDRESS, or --dir FOLDER of a node on this machine", term.Path(c))
 	}
 	if at == "" {
 		return Local(dir)
@@ -333,9 +334,9 @@ func operatorAt(at, dir string) (*Client, error) {
 func operatorAddress(dir string) (string, error) {
 	switch r := nodedir.RunningIn(dir); {
 	case r == nil:
-		return "", term.Unreachable(fmt.Errorf("no node runs in %s: start it with truceline node run --dir %s", dir, dir))
+		return "", exit.Unreachable(fmt.Errorf("no node runs in %s: start it with truceline node run --dir %s", dir, dir))
 	case r.Operator == "":
-		return "", term.Unreachable(fmt.Errorf("the node in %s has no operator listener: set operator in node.yaml", dir))
+		return "", exit.Unreachable(fmt.Errorf("the node in %s has no operator listener: set operator in node.yaml", dir))
 	default:
 		return r.Operator, nil
 	}

@@ -11,6 +11,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
+	"truceline/internal/exit"
 	"truceline/node/inspect"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -33,7 +34,7 @@ func ParseID(given, thing, where string, list func() ([]treaty.Hash, error)) (tr
 		return id, nil
 	}
 	if !idPrefix.MatchString(given) {
-		return id, term.Usagef("%q is not a valid %s's id: copy it from %s, all 64 characters or at least the first 8", given,
+		return id, exit.Usagef("%q is not a valid %s's id: copy it from %s, all 64 characters or at least the first 8", given,
 			thing, where)
 	}
 	all, err := list()
@@ -50,12 +51,12 @@ func ParseID(given, thing, where string, list func() ([]treaty.Hash, error)) (tr
 	}
 	switch len(fit) {
 	case 0:
-		return id, term.Usagef("no %s that %s shows begins with %s: give all 64 characters of an older one", thing,
+		return id, exit.Usagef("no %s that %s shows begins with %s: give all 64 characters of an older one", thing,
 			where, given)
 	case 1:
 		return id, nil
 	}
-	return id, term.Usagef("the prefix %s matches %d ids: give more characters\n%s", given, len(fit),
+	return id, exit.Usagef("the prefix %s matches %d ids: give more characters\n%s", given, len(fit),
 		strings.Join(words, "\n"))
 }
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"truceline/cli/archive"
-	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -21,7 +21,7 @@ func (c *Client) Accord(ctx context.Context) (net *treaty.Network, founding []by
 		return nil, nil, err
 	}
 	if net, err = treaty.VerifyFounding(founding); err != nil {
-		return nil, nil, term.Unreachable(fmt.Errorf("the node's founding document is invalid: ask another node: %w", err))
+		return nil, nil, exit.Unreachable(fmt.Errorf("the node's founding document is invalid: ask another node: %w", err))
 	}
 	return net, founding, nil
 }

@@ -13,8 +13,8 @@ import (
 
 	"truceline/cli/archive"
 	"truceline/cli/internal/mirror"
-	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -36,7 +36,7 @@ func Source(at string) (*Client, mirror.Config, error) {
 		cfg := mirror.Config{Node: root.File, Address: root.Base.String(), Members: cl.Ledger}
 		if _, accord, pinned := strings.Cut(cl.Base.Path, "/accords/"); pinned {
 			if cfg.Pinned, err = treaty.ParseHash(accord); err != nil {
-				return nil, cfg, term.Usagef("%s: only an accord's 64 characters may follow /accords/", at)
+				return nil, cfg, exit.Usagef("%s: only an accord's 64 characters may follow /accords/", at)
 			}
 		}
 		return cl, cfg, nil
@@ -44,7 +44,7 @@ func Source(at string) (*Client, mirror.Config, error) {
 	cfg := mirror.Config{Node: archive.Folder(at), Address: at, Folder: true}
 	checkpoint, err := cfg.Node(context.Background(), archive.CheckpointPath, treaty.MaxProof)
 	if err != nil {
-		return nil, cfg, term.BadInput(fmt.Errorf("%w: run truceline ledger save again to complete the folder", err))
+		return nil, cfg, exit.BadInput(fmt.Errorf("%w: run truceline ledger save again to complete the folder", err))
 	}
 	if cfg.Named, err = mirror.Fetch(context.Background(), cfg.Node); err != nil {
 		return nil, cfg, fmt.Errorf("the saved ledger in %s: %w", at, err)

@@ -6,6 +6,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -19,7 +20,7 @@ func TextFlags() []ucli.Flag {
 func GivenText(c *ucli.Context) (string, error) {
 	said, file := c.String("text"), c.String("text-file")
 	if (said == "") == (file == "") {
-		return "", term.Usagef("%s: give the text, with either --text or --text-file", term.Path(c))
+		return "", exit.Usagef("%s: give the text, with either --text or --text-file", term.Path(c))
 	}
 	if file != "" {
 		b, err := term.ReadText(file, 4*treaty.MaxText)
@@ -29,7 +30,7 @@ func GivenText(c *ucli.Context) (string, error) {
 		said = string(b)
 	}
 	if said = OneText(said); said == "" {
-		return "", term.Usagef("%s: the text is empty", term.Path(c))
+		return "", exit.Usagef("%s: the text is empty", term.Path(c))
 	}
 	return said, nil
 }
@@ -45,7 +46,7 @@ func OneText(s string) string {
 // prints the message `done` and the record's id.
 func SpeakWords(c *ucli.Context, path string, body treaty.Body, done string) error {
 	if err := body.Check(); err != nil {
-		return term.Usagef("%v", err)
+		return exit.Usagef("%v", err)
 	}
 	cl, err := Operator(c)
 	if err != nil {

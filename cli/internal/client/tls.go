@@ -9,7 +9,7 @@ import (
 	"os"
 
 	"truceline/cli/internal/nodedir"
-	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/sensorio/tlsfiles"
 )
 
@@ -26,13 +26,13 @@ func (c *Client) useLocal(dir string) error {
 		return err
 	}
 	if f.OperatorTLS == nil {
-		return term.Usagef("the node in %s uses TLS, but node.yaml no longer has operator_tls: restart the node", dir)
+		return exit.Usagef("the node in %s uses TLS, but node.yaml no longer has operator_tls: restart the node", dir)
 	}
 	files := nodedir.TLSFiles(dir, f.OperatorTLS)
 	files.InUse = nodedir.TLSInUse(dir, "operator_tls")
 	cfg, err := tlsfiles.Local(files)
 	if err != nil {
-		return term.BadInput(fmt.Errorf("operator_tls: %w", err))
+		return exit.BadInput(fmt.Errorf("operator_tls: %w", err))
 	}
 	direct.TLSClientConfig = cfg
 	return nil
@@ -48,7 +48,7 @@ func (c *Client) useRemoteTLS() error {
 	}
 	cfg, err := tlsfiles.Client(files)
 	if err != nil {
-		return term.BadInput(fmt.Errorf("TRUCELINE_TLS_CA, TRUCELINE_TLS_CERT or TRUCELINE_TLS_KEY: %w", err))
+		return exit.BadInput(fmt.Errorf("TRUCELINE_TLS_CA, TRUCELINE_TLS_CERT or TRUCELINE_TLS_KEY: %w", err))
 	}
 	c.Base.Scheme = "https" // a forgotten https:// must not send the token in clear
 	c.HTTP.Transport = &http.Transport{TLSClientConfig: cfg, Proxy: http.ProxyFromEnvironment}

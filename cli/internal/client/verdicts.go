@@ -9,6 +9,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/observe/view"
 )
 
@@ -47,11 +48,11 @@ func FilterIn(c *ucli.Context) (f Filter, err error) {
 		}
 		f.Query.Set(name, c.String(flag))
 		if _, err := view.ParseFilter(url.Values{name: f.Query[name]}); err != nil {
-			return f, term.Usagef("--%s %s", flag, strings.TrimPrefix(err.Error(), name+" is "))
+			return f, exit.Usagef("--%s %s", flag, strings.TrimPrefix(err.Error(), name+" is "))
 		}
 	}
 	if f.Filter, err = view.ParseFilter(f.Query); err != nil {
-		return f, term.Usagef("%w", err)
+		return f, exit.Usagef("%w", err)
 	}
 	return f, nil
 }
@@ -78,7 +79,7 @@ func NewestVerdicts(c *ucli.Context, cl *Client, chosen Filter, limit int) (*vie
 		}
 		// Each page must be older than the one before, or a lying node could make this loop endless.
 		if read > 0 && len(got.Verdicts) > 0 && got.Verdicts[0].Index >= oldest {
-			return nil, term.Unreachable(fmt.Errorf("the node's pages are not in descending time order: " +
+			return nil, exit.Unreachable(fmt.Errorf("the node's pages are not in descending time order: " +
 				"ask another node"))
 		}
 		if read == 0 {
@@ -86,10 +87,10 @@ func NewestVerdicts(c *ucli.Context, cl *Client, chosen Filter, limit int) (*vie
 		}
 		for _, v := range got.Verdicts {
 			if v.Verdict == nil {
-				return nil, term.Unreachable(fmt.Errorf("the node lists a verdict without its content: ask another node"))
+				return nil, exit.Unreachable(fmt.Errorf("the node lists a verdict without its content: ask another node"))
 			}
 			if v.Verdict.Exercise != all.Exercise {
-				return nil, term.Unreachable(fmt.Errorf("the node lists verdicts of an exercise as real, or real ones as an exercise: ask another node"))
+				return nil, exit.Unreachable(fmt.Errorf("the node lists verdicts of an exercise as real, or real ones as an exercise: ask another node"))
 			}
 			if oldest = v.Index; chosen.Matches(v.Verdict) {
 				all.Verdicts = append(all.Verdicts, v)

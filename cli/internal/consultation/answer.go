@@ -19,6 +19,7 @@ import (
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/node/filing"
 	"truceline/treaty"
 )
@@ -35,7 +36,7 @@ const (
 func consultationAnswer(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "stance", "mandate", "keys", "out"),
 		term.ArgCount(c, 1, -1, "the folder of an exported consultation")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	now := time.Now()
 	a := &treaty.Answer{
@@ -44,17 +45,17 @@ func consultationAnswer(c *ucli.Context) error {
 	}
 	var err error
 	if err := a.Stance.UnmarshalText([]byte(c.String("stance"))); err != nil {
-		return term.Usagef("--stance: %v", err)
+		return exit.Usagef("--stance: %v", err)
 	}
 	if err := a.Mandate.UnmarshalText([]byte(c.String("mandate"))); err != nil {
-		return term.Usagef("--mandate: %v", err)
+		return exit.Usagef("--mandate: %v", err)
 	}
 	if c.String("until") != "" {
 		if a.Until, err = parseUntil(c.String("until")); err != nil {
 			return err
 		}
 		if a.Until <= a.Time {
-			return term.Usagef("--until %s is in the past: the clock of this machine says %s", a.Until, a.Time)
+			return exit.Usagef("--until %s is in the past: the clock of this machine says %s", a.Until, a.Time)
 		}
 	}
 	if c.String("act") != "" {
@@ -79,12 +80,12 @@ func consultationAnswer(c *ucli.Context) error {
 	secret := out + ".age"
 	for _, file := range []string{out, secret} {
 		if _, err := os.Lstat(file); !errors.Is(err, fs.ErrNotExist) {
-			return term.Usagef("%s exists: choose another name", file)
+			return exit.Usagef("%s exists: choose another name", file)
 		}
 	}
 	nation, raw, err := signAnswer(net, c.String("keys"), c.String("agent"), c.Uint64("after"), a)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	answered := map[string]any{"file": out, "nation": nation, "answer": a}
 	// Write the confidential measures before the public answer, because the answer contains their digest.
@@ -95,7 +96,7 @@ func consultationAnswer(c *ucli.Context) error {
 			err = term.WriteNew(c, secret, encrypted, 0o644)
 		}
 		if err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 		answered["confidential"] = secret
 	}
@@ -122,7 +123,7 @@ func parseUntil(s string) (treaty.Time, error) {
 	}
 	t, err := time.Parse(time.RFC3339, s)
 	if err != nil {
-		return 0, term.Usagef("--until %q: want a day, as 2027-01-31, or a time, as 2027-01-31T12:00:00Z", s)
+		return 0, exit.Usagef("--until %q: want a day, as 2027-01-31, or a time, as 2027-01-31T12:00:00Z", s)
 	}
 	return treaty.TimeOf(t), nil
 }
@@ -131,7 +132,7 @@ func parseUntil(s string) (treaty.Time, error) {
 func fileHash(path string) (treaty.Hash, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return treaty.Hash{}, term.BadInput(err)
+		return treaty.Hash{}, exit.BadInput(err)
 	}
 	defer f.Close()
 	h := sha256.New()
@@ -139,7 +140,7 @@ func fileHash(path string) (treaty.Hash, error) {
 	if err == nil && n == 0 {
 		err = fmt.Errorf("%s is empty: name the file with parliament's act", path)
 	}
-	return treaty.Hash(h.Sum(nil)), term.BadInput(err)
+	return treaty.Hash(h.Sum(nil)), exit.BadInput(err)
 }
 
 // signAnswer gives a government's answer a sequence number, and signs it. The number exceeds both `after` and the last

@@ -13,6 +13,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -52,7 +53,7 @@ func collect(c *ucli.Context, cl *client.Client, v *view.Consultation) (d *offli
 	}
 	told, _ := offline.EntriesOf(k.net, v.ID, entries)
 	if len(told) == 0 {
-		return nil, term.Unreachable(errors.New("the signed ledger lacks that consultation: ask another node"))
+		return nil, exit.Unreachable(errors.New("the signed ledger lacks that consultation: ask another node"))
 	}
 	from := offline.NeededFrom(k.net.Accord, told)
 	if v.Continues != "" && offline.MayContinue(k.net, told, entries) {
@@ -84,7 +85,7 @@ func (k *collector) begin() (*offline.Dossier, error) {
 		return nil, err
 	}
 	if k.net, err = offline.ParseAccord(accord); err != nil {
-		return nil, term.Unreachable(fmt.Errorf("the node's accord cannot be read: ask another node: %w", err))
+		return nil, exit.Unreachable(fmt.Errorf("the node's accord cannot be read: ask another node: %w", err))
 	}
 	// The list only saves reading the whole log. The range goes back as far as the list is short.
 	if listed, err := k.complete(""); err == nil {
@@ -207,7 +208,7 @@ func (k *collector) addNamed(
 		}
 		index, err := offline.IndexOf(proof)
 		if err != nil {
-			return nil, term.Unreachable(err)
+			return nil, exit.Unreachable(err)
 		}
 		k.singles[index] = true
 	}
@@ -286,7 +287,7 @@ func withheld(index uint64, err error) error {
 	if err == nil {
 		return nil
 	}
-	return term.Unreachable(fmt.Errorf("the node does not show entry %d of the ledger that the nations signed: "+
+	return exit.Unreachable(fmt.Errorf("the node does not show entry %d of the ledger that the nations signed: "+
 		"ask another node: %w", index, err))
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -91,7 +92,7 @@ func (k *collector) verdictsBefore(before uint64) iter.Seq2[view.Verdict, error]
 }
 
 // errOrder ends a list that a lying node could make endless.
-var errOrder = term.Unreachable(errors.New("the node's list is not in descending time order: ask another node"))
+var errOrder = exit.Unreachable(errors.New("the node's list is not in descending time order: ask another node"))
 
 // addVerdict adds a listed verdict unless the range has it. To save a request it re-encodes the verdict, and fetches
 // the entry only if the result does not hash to the verdict's id.

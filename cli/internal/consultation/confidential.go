@@ -16,6 +16,7 @@ import (
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -31,10 +32,10 @@ func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential,
 		return r == ',' || r == ' '
 	})
 	if (file == "") != (len(to) == 0) {
-		return nil, nil, term.Usagef("%s: --confidential names the file with the measures, and --to the governments that may read it: give both", term.Path(c))
+		return nil, nil, exit.Usagef("%s: --confidential names the file with the measures, and --to the governments that may read it: give both", term.Path(c))
 	}
 	if file == "" && c.IsSet("recipients") {
-		return nil, nil, term.Usagef("--recipients needs --confidential and --to")
+		return nil, nil, exit.Usagef("--recipients needs --confidential and --to")
 	}
 	if file == "" {
 		return nil, nil, nil
@@ -45,11 +46,11 @@ func confidentialOf(c *ucli.Context, net *treaty.Network) (*treaty.Confidential,
 	}
 	out := &treaty.Confidential{Text: client.OneText(string(text))}
 	if out.Text == "" {
-		return nil, nil, term.Usagef("%s: the text is empty", file)
+		return nil, nil, exit.Usagef("%s: the text is empty", file)
 	}
 	_, _ = rand.Read(out.Salt[:]) // crypto/rand never fails
 	told, err := hybridRecipients(cmp.Or(c.String("recipients"), c.String("keys")), net, to)
-	return out, told, term.BadInput(err)
+	return out, told, exit.BadInput(err)
 }
 
 func memberOf(net *treaty.Network, nation treaty.Nation) (treaty.Member, error) {
@@ -77,7 +78,7 @@ func encrypt(told *treaty.Confidential, to []age.Recipient) ([]byte, error) {
 // consultation.
 func consultationRead(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "keys", "founding"), term.ArgCount(c, 1, 1, "the file with another government's confidential measures")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	net, err := document.ReadNetwork(c.String("founding"))
 	if err != nil {
@@ -90,26 +91,26 @@ func consultationRead(c *ucli.Context) error {
 	}
 	own, err := keys.Government(c.String("keys"), net)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	identity, err := identityFor(raw, c.String("keys"), own)
 	if err != nil {
-		return term.BadInput(fmt.Errorf("%s: %w", file, err))
+		return exit.BadInput(fmt.Errorf("%s: %w", file, err))
 	}
 	r, err := age.Decrypt(bytes.NewReader(raw), identity)
 	if none := (*age.NoIdentityMatchError)(nil); errors.As(err, &none) {
-		return term.BadInput(fmt.Errorf("%s was not written for %s, or for another of its keys: ask its government for a file that you can open", file, own.Nation))
+		return exit.BadInput(fmt.Errorf("%s was not written for %s, or for another of its keys: ask its government for a file that you can open", file, own.Nation))
 	}
 	if err != nil {
-		return term.BadInput(fmt.Errorf("%s holds no confidential measures, or is damaged: %w", file, err))
+		return exit.BadInput(fmt.Errorf("%s holds no confidential measures, or is damaged: %w", file, err))
 	}
 	plain, err := io.ReadAll(io.LimitReader(r, treaty.MaxConfidential+1))
 	if err != nil {
-		return term.BadInput(fmt.Errorf("%s is damaged: copy it again: %w", file, err))
+		return exit.BadInput(fmt.Errorf("%s is damaged: copy it again: %w", file, err))
 	}
 	told, a, who, err := net.OpenConfidential(plain)
 	if err != nil {
-		return term.BadInput(fmt.Errorf("%s: %w", file, err))
+		return exit.BadInput(fmt.Errorf("%s: %w", file, err))
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, map[string]any{"nation": who, "answer": a, "measures": told.Text})

@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/node/observe/view"
@@ -196,7 +197,7 @@ func readConsultation(c *ucli.Context, cl *client.Client) (v view.Consultation, 
 		return v, err
 	}
 	if v.ID != id || len(v.Events) == 0 {
-		return v, term.Unreachable(errors.New("the node's response is not a consultation: ask another node"))
+		return v, exit.Unreachable(errors.New("the node's response is not a consultation: ask another node"))
 	}
 	return v, nil
 }
@@ -330,7 +331,7 @@ func breachStatus(r standing.Result) string {
 
 func consultationAsk(c *ucli.Context) error {
 	if err := term.RequireFlags(c, "party"); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	said, err := client.GivenText(c)
 	if err != nil {
@@ -342,11 +343,11 @@ func consultationAsk(c *ucli.Context) error {
 
 func consultationReply(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "party"), term.ArgCount(c, 1, 1, "the id of a verdict or consultation")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	about, err := treaty.ParseHash(c.Args().First())
 	if err != nil {
-		return term.Usagef("%q is not an id: copy all 64 characters from truceline verdict list --wide "+
+		return exit.Usagef("%q is not an id: copy all 64 characters from truceline verdict list --wide "+
 			"or truceline consultation list", c.Args().First())
 	}
 	said, err := client.GivenText(c)

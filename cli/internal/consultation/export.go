@@ -12,6 +12,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -21,7 +22,7 @@ func consultationExport(c *ucli.Context) error {
 		return err
 	}
 	if there, err := os.ReadDir(dir); err == nil && len(there) > 0 {
-		return term.Usagef("%s holds files already: name a new folder", dir)
+		return exit.Usagef("%s holds files already: name a new folder", dir)
 	}
 	cl, err := client.New(c.String("from"))
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 )
 
 // readQuestion verifies the exported consultation that the command's argument names, and prints its question to the
@@ -17,26 +18,26 @@ import (
 func readQuestion(c *ucli.Context) (*casefolder.Result, error) {
 	dir := c.Args().First()
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		return nil, term.Usagef("%q is not a folder, so nothing was signed: an answer needs the verified case. "+
+		return nil, exit.Usagef("%q is not a folder, so nothing was signed: an answer needs the verified case. "+
 			"Ask for the folder of truceline consultation export", dir)
 	}
 	if c.String("founding")+c.String("fingerprint") == "" {
-		return nil, term.Usagef("%s: give --founding, or the accord's --fingerprint", term.Path(c))
+		return nil, exit.Usagef("%s: give --founding, or the accord's --fingerprint", term.Path(c))
 	}
 	trust, err := verify.RequireTrust(c, c.String("founding"), c.Args().Tail()...)
 	if err != nil {
-		return nil, term.BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	done, err := verify.CaseFolder(trust, dir)
 	if err == nil {
 		err = done.CheckBriefing(dir)
 	}
 	if err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s: NOT VERIFIED, so nothing was signed: %w", dir, err))
+		return nil, exit.BadInput(fmt.Errorf("%s: NOT VERIFIED, so nothing was signed: %w", dir, err))
 	}
 	now := time.Now()
 	if err := done.CheckAnswerable(now); err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s: nothing was signed: %w", dir, err))
+		return nil, exit.BadInput(fmt.Errorf("%s: nothing was signed: %w", dir, err))
 	}
 	tell := term.Printf
 	if c.Bool("json") {

@@ -18,6 +18,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -49,7 +50,7 @@ func export(c *ucli.Context) error {
 	day := c.Args().First()
 	date, err := time.Parse(time.DateOnly, day)
 	if err != nil {
-		return term.Usagef("%s is not a date: write it as 2026-12-20", term.Printable(day))
+		return exit.Usagef("%s is not a date: write it as 2026-12-20", term.Printable(day))
 	}
 	trust, err := verify.ReadTrust(c, c.String("policy"))
 	if err != nil {
@@ -65,7 +66,7 @@ func export(c *ucli.Context) error {
 		epoch := net.Accord.Epoch
 		cl = cl.At(net.Accord.Follows)
 		if net, accords, err = cl.Lineage(c.Context, offline.MaxCoverage/4); err == nil && net.Accord.Epoch >= epoch {
-			err = term.Unreachable(errors.New("the node does not show the previous accord: ask another node"))
+			err = exit.Unreachable(errors.New("the node does not show the previous accord: ask another node"))
 		}
 	}
 	if err != nil {
@@ -93,7 +94,7 @@ func export(c *ucli.Context) error {
 	}
 	if proof != nil {
 		if err := outfile.Write(c.Context, name+offline.PostQuantumSuffix, proof, 0o644); err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 	}
 	if c.Bool("json") {

@@ -10,6 +10,7 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 	"truceline/node/status"
 	"truceline/treaty"
 )
@@ -31,7 +32,7 @@ func planCommand() *ucli.Command {
 func plan(c *ucli.Context) error {
 	mm, err := treaty.ParseLength(c.String("hears"))
 	if err != nil {
-		return term.Usagef("--hears: %v", err)
+		return exit.Usagef("--hears: %v", err)
 	}
 	cl, err := client.Operator(c)
 	if err == nil {
@@ -51,7 +52,7 @@ func plan(c *ucli.Context) error {
 			return err
 		}
 		if err := outfile.Write(c.Context, name, b, 0o600); err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 	}
 	if c.Bool("json") {

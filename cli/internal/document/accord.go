@@ -9,6 +9,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/sensorio/textio"
 	"truceline/treaty"
 )
@@ -22,17 +23,17 @@ func ReadAccord(file string) (*treaty.Accord, *treaty.Founding, error) {
 	if isFounding(b) {
 		f, err := treaty.DecodeFounding(b)
 		if err != nil {
-			return nil, nil, term.BadInput(Explain(err, file, b, Founding))
+			return nil, nil, exit.BadInput(Explain(err, file, b, Founding))
 		}
 		a, err := treaty.DecodeAccord(f.Accord)
 		if err != nil {
-			return nil, nil, term.BadInput(fmt.Errorf("%s: %w", file, err))
+			return nil, nil, exit.BadInput(fmt.Errorf("%s: %w", file, err))
 		}
 		return a, f, nil
 	}
 	a, err := treaty.ParseAccordYAML(b, Includes(file))
 	if err != nil {
-		return nil, nil, term.BadInput(Explain(err, file, b, Draft, Founding))
+		return nil, nil, exit.BadInput(Explain(err, file, b, Draft, Founding))
 	}
 	return a, nil, nil
 }
@@ -51,7 +52,7 @@ func ReadNetwork(file string) (*treaty.Network, error) {
 		net, err = treaty.NewNetwork(a)
 	}
 	if err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s: %w", file, err))
+		return nil, exit.BadInput(fmt.Errorf("%s: %w", file, err))
 	}
 	return net, nil
 }
@@ -81,7 +82,7 @@ func FoundingIn(file string, b []byte) (*treaty.Network, error) {
 	}
 	net, err := treaty.VerifyFounding(b)
 	if err != nil {
-		return nil, term.BadInput(Explain(err, file, b, Founding))
+		return nil, exit.BadInput(Explain(err, file, b, Founding))
 	}
 	return net, nil
 }

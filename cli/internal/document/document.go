@@ -10,7 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -144,7 +144,7 @@ func Wrong(name string, b []byte, want ...Kind) error {
 	if howToObtain[want[0]] != "" {
 		how = ": " + howToObtain[want[0]]
 	}
-	return term.Usagef("%s: this is %s, not %s%s", name, is, strings.Join(kinds, " or "), how)
+	return exit.Usagef("%s: this is %s, not %s%s", name, is, strings.Join(kinds, " or "), how)
 }
 
 // Explain improves err, the error from parsing a file. If the file is not of a wanted kind, Explain returns the error

@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 	"truceline/node/casefile"
 	"truceline/sensorio/ndjson"
 	"truceline/treaty"
@@ -83,7 +84,7 @@ func open(c *ucli.Context) error {
 	}
 	var x treaty.Exhibit
 	if err := treaty.Decode(b, treaty.MaxExhibit, &x); err != nil {
-		return term.Unreachable(err)
+		return exit.Unreachable(err)
 	}
 	var lost error
 	if x.Message == nil && c.Bool("with-position") {
@@ -105,7 +106,7 @@ func open(c *ucli.Context) error {
 
 func verifyRecording(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "founding"), term.ArgCount(c, 1, 1, "the file that a nation has opened")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	net, err := document.ReadNetwork(c.String("founding"))
 	if err != nil {
@@ -122,7 +123,7 @@ func verifyRecording(c *ucli.Context) error {
 	}
 	if out := c.String("recording"); out != "" {
 		if x.Message == nil {
-			return term.BadInput(fmt.Errorf("%s contains no recording: ask for a file that was made with --with-position", file))
+			return exit.BadInput(fmt.Errorf("%s contains no recording: ask for a file that was made with --with-position", file))
 		}
 		if err := term.WriteNew(c, out, x.Message, 0o600); err != nil {
 			return err

@@ -21,6 +21,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 )
 
 // SumsName is the list of a folder's files, in the format of sha256sum. Nobody signs it, and it adds nothing to a
@@ -71,7 +72,7 @@ func List(dir string) (names []string, err error) {
 		case err != nil && name != "." && isSystemPath(dir, name): // only the system may read some of its folders
 			return fs.SkipDir
 		case err != nil:
-			return term.BadInput(fmt.Errorf("read the folder %s: %w", dir, err))
+			return exit.BadInput(fmt.Errorf("read the folder %s: %w", dir, err))
 		case e.IsDir() || isSystemPath(dir, name):
 		case !e.Type().IsRegular():
 			return fmt.Errorf("%s is not a plain file: copy the folder with the files themselves", name)
@@ -106,7 +107,7 @@ func ReadSums(dir string) ([]byte, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-	return append(PlainText(b), '\n'), term.BadInput(err)
+	return append(PlainText(b), '\n'), exit.BadInput(err)
 }
 
 // CheckSums returns an error unless f holds exactly the files that `sums` lists.
@@ -148,7 +149,7 @@ func (f Files) Write(ctx context.Context, dir string, perm fs.FileMode) error {
 				return err
 			}
 		}
-		if err := cmp.Or(ctx.Err(), term.BadInput(os.WriteFile(path, b, perm))); err != nil {
+		if err := cmp.Or(ctx.Err(), exit.BadInput(os.WriteFile(path, b, perm))); err != nil {
 			return err
 		}
 		for ; name != "."; name = filepath.Dir(name) {
@@ -162,9 +163,9 @@ func (f Files) Write(ctx context.Context, dir string, perm fs.FileMode) error {
 		group.Go(func() error { return durable.SyncDir(path) }) // it syncs any open file
 	}
 	if err := group.Wait(); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
-	return term.BadInput(durable.CreateNew(filepath.Join(dir, SumsName), f.Sums(), perm))
+	return exit.BadInput(durable.CreateNew(filepath.Join(dir, SumsName), f.Sums(), perm))
 }
 
 // Beside returns the path of the file that stands beside the folder dir, and has its name and the given suffix.
@@ -190,7 +191,7 @@ func WriteBeside(dir, suffix string, b []byte, perm fs.FileMode) (path string, e
 		err = durable.WriteFile(path, b, perm)
 	}
 	if err != nil {
-		return "", term.BadInput(fmt.Errorf("cannot write %s: copy the folder to a writable disk: %w", path, err))
+		return "", exit.BadInput(fmt.Errorf("cannot write %s: copy the folder to a writable disk: %w", path, err))
 	}
 	return path, nil
 }

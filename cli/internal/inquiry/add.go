@@ -13,6 +13,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/exhibit"
 	"truceline/internal/exhibit/confined"
+	"truceline/internal/exit"
 	api "truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
@@ -58,13 +59,13 @@ func add(c *ucli.Context) error {
 	}
 	file, info, err := openExhibit(c.Args().Get(1))
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	defer file.Close()
 	a.Name = info.Name()
 	reading, err := confined.Read(file, info.Size())
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	content := reading.Description
 	content.Missing = a.Lacks(content)
@@ -113,10 +114,10 @@ func review(c *ucli.Context, a *api.Add, content *exhibit.Description) error {
 		}
 	}
 	if len(required) > 0 {
-		return term.Usagef("nothing was filed: give %s, which cannot be read from %s", term.Join(required), a.Name)
+		return exit.Usagef("nothing was filed: give %s, which cannot be read from %s", term.Join(required), a.Name)
 	}
 	if len(content.Discloses) > 0 && !term.Interactive(c) && !c.Bool("yes") {
-		return term.Usagef("nothing was filed: every member would learn the metadata above; add --yes to accept that")
+		return exit.Usagef("nothing was filed: every member would learn the metadata above; add --yes to accept that")
 	}
 	return term.Confirm(c, "File it? Every member can then keep a copy.")
 }

@@ -11,6 +11,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
+	"truceline/internal/exit"
 	api "truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
@@ -73,7 +74,7 @@ func determine(c *ucli.Context) error {
 	if name := c.String("occupied"); name != "" {
 		found, err := s.exhibits([]string{name})
 		if err != nil || len(found) != 1 {
-			return cmp.Or(err, term.Usagef("--occupied: name one exhibit"))
+			return cmp.Or(err, exit.Usagef("--occupied: name one exhibit"))
 		}
 		d.Occupied, names = found[0].ID, append(names, name)
 	}
@@ -92,7 +93,7 @@ func determine(c *ucli.Context) error {
 
 func readDetermination(c *ucli.Context) (d api.Determine, err error) {
 	if c.IsSet("adopt") == c.IsSet("finding") {
-		return d, term.Usagef("%s: give either --finding or --adopt", term.Path(c))
+		return d, exit.Usagef("%s: give either --finding or --adopt", term.Path(c))
 	}
 	if c.IsSet("finding") || c.IsSet("text") || c.IsSet("text-file") {
 		d.Reasons, err = client.GivenText(c)
@@ -134,7 +135,7 @@ func (s *session) adopt(name string) (api.Determination, error) {
 		return strings.EqualFold(name, string(d.Nation)) || hasPrefix(d.Record, name)
 	})
 	if i < 0 {
-		return api.Determination{}, term.Usagef("--adopt: %q names no current determination: "+
+		return api.Determination{}, exit.Usagef("--adopt: %q names no current determination: "+
 			"see truceline inquiry show %s", name, s.ID.Short())
 	}
 	printDetermination(s.c.App.ErrWriter, s.Determinations[i])

@@ -14,6 +14,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	api "truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
@@ -36,7 +37,7 @@ func export(c *ucli.Context) error {
 	}
 	dir := filepath.Clean(cmp.Or(c.String("out"), "inquiry-"+s.ID.Short()))
 	if _, err := os.Lstat(dir); err == nil {
-		return term.Usagef("%s exists: give a new folder with --out", dir)
+		return exit.Usagef("%s exists: give a new folder with --out", dir)
 	}
 	if err := term.MakeDir(filepath.Dir(dir), 0o755); err != nil {
 		return err
@@ -44,7 +45,7 @@ func export(c *ucli.Context) error {
 	// Write to a temporary folder, and rename it only after it verifies.
 	partial, err := os.MkdirTemp(filepath.Dir(dir), ".partial-")
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	defer os.RemoveAll(partial)
 	result, err := s.writeFolder(partial)

@@ -9,6 +9,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/internal/decimal"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -40,7 +41,7 @@ func wordFlag(c *ucli.Context, name string, into encoding.TextUnmarshaler) error
 		return nil
 	}
 	if err := into.UnmarshalText([]byte(strings.ToLower(word))); err != nil {
-		return term.Usagef("--%s: %v", name, err)
+		return exit.Usagef("--%s: %v", name, err)
 	}
 	return nil
 }
@@ -57,7 +58,7 @@ func timeFlag(c *ucli.Context, name string, into *treaty.Time) error {
 			return nil
 		}
 	}
-	return term.Usagef("--%s: %q is not a time: write 2031-03-14T21:00Z, 2031-03-14T23:00+02:00 or 2031-03-14",
+	return exit.Usagef("--%s: %q is not a time: write 2031-03-14T21:00Z, 2031-03-14T23:00+02:00 or 2031-03-14",
 		name, c.String(name))
 }
 
@@ -71,7 +72,7 @@ func placeFlag(c *ucli.Context, into **treaty.Position) error {
 	lonE7, lonErr := decimal.ParsePlain(strings.TrimSpace(lon), 7)
 	place := treaty.Position{LatE7: latE7, LonE7: lonE7}
 	if latErr != nil || lonErr != nil || place.Check() != nil {
-		return term.Usagef("--place: %q is not a latitude and a longitude: write 48.51,37.72", c.String("place"))
+		return exit.Usagef("--place: %q is not a latitude and a longitude: write 48.51,37.72", c.String("place"))
 	}
 	*into = &place
 	return nil

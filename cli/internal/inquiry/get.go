@@ -18,6 +18,7 @@ import (
 
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	api "truceline/internal/inquiryapi"
 	"truceline/internal/sleep"
 	"truceline/treaty"
@@ -128,7 +129,7 @@ func (s *session) save(x api.Exhibit, dir string) (path string, err error) {
 	case hash == x.File:
 		return path, nil
 	case !errors.Is(err, fs.ErrNotExist):
-		return path, term.Usagef("%s exists and is not the exhibit: move it away", path)
+		return path, exit.Usagef("%s exists and is not the exhibit: move it away", path)
 	}
 	if err := term.MakeDir(dir, 0o700); err != nil {
 		return path, err

@@ -12,6 +12,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 	api "truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
@@ -133,7 +134,7 @@ func (s *session) exhibits(names []string) (found []api.Exhibit, err error) {
 			matches = s.selectExhibits(func(x api.Exhibit) bool { return x.Name == name })
 		}
 		if len(matches) != 1 {
-			return nil, term.Usagef("%q names %s: copy an id from truceline inquiry show %s", name,
+			return nil, exit.Usagef("%q names %s: copy an id from truceline inquiry show %s", name,
 				term.Count(len(matches), "exhibit"), s.ID.Short())
 		}
 		found = append(found, matches[0])

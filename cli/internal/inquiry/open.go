@@ -8,6 +8,7 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	api "truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
@@ -47,7 +48,7 @@ func open(c *ucli.Context) error {
 
 func readSubject(c *ucli.Context, request *api.Open) (err error) {
 	if c.Args().Present() == (c.IsSet("place") || c.IsSet("since") || c.IsSet("until")) {
-		return term.Usagef("%s: give either a verdict's id, or --place, --since and --until", term.Path(c))
+		return exit.Usagef("%s: give either a verdict's id, or --place, --since and --until", term.Path(c))
 	}
 	if c.Args().Present() || request.Event {
 		request.Verdict, err = client.ToCorrect(c)
@@ -61,7 +62,7 @@ func readSubject(c *ucli.Context, request *api.Open) (err error) {
 	}
 	radiusMm, err := treaty.ParseLength(c.String("radius"))
 	if err != nil {
-		return term.Usagef("--radius: %v", err)
+		return exit.Usagef("--radius: %v", err)
 	}
 	request.Area = treaty.Circle{Centre: *centre, RadiusM: uint32(min(max(radiusMm/1000, 0), math.MaxUint32))}
 	return nil

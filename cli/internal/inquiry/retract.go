@@ -5,6 +5,7 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	api "truceline/internal/inquiryapi"
 )
 
@@ -36,7 +37,7 @@ func retract(c *ucli.Context) error {
 		}
 	}
 	if len(found) != 1 {
-		return term.Usagef("name one exhibit: copy its id from truceline inquiry show %s", s.ID.Short())
+		return exit.Usagef("name one exhibit: copy its id from truceline inquiry show %s", s.ID.Short())
 	}
 	name = term.Printable(found[0].Name)
 	if err := term.Confirm(c, "Retract "+name+"? That cannot be undone."); err != nil {

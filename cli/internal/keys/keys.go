@@ -17,6 +17,7 @@ import (
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/internal/postquantum"
 	"truceline/node"
 	"truceline/treaty"
@@ -93,7 +94,7 @@ func keysNew(c *ucli.Context) error {
 	}
 	cosign, err := ensureCosignKey(dir, nation)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if err := showKeys(c, nation, dir, roles, public, postQuantumKeys{cosign: cosign}); err != nil || c.Bool("json") {
 		return err
@@ -125,7 +126,7 @@ func keysGovernment(c *ucli.Context) error {
 		added.confidential, err = ensureConfidentialKey(dir, &treaty.KeyFile{Nation: nation, Private: private})
 	}
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if err := showKeys(c, nation, dir, governmentRoles, public, added); err != nil || c.Bool("json") {
 		return err
@@ -142,7 +143,7 @@ func makeKeys(
 	c *ucli.Context, roles []treaty.KeyRole,
 ) (nation treaty.Nation, dir string, public map[treaty.KeyRole]ed25519.PublicKey, err error) {
 	if err := term.RequireFlags(c, "nation", "dir"); err != nil {
-		return "", "", nil, term.BadInput(err)
+		return "", "", nil, exit.BadInput(err)
 	}
 	if nation, err = term.Nation(c); err != nil {
 		return "", "", nil, err
@@ -168,7 +169,7 @@ func generate(dir string, nation treaty.Nation, roles []treaty.KeyRole) (public 
 			if err == nil {
 				err = durable.ErrExists
 			}
-			return nil, term.Usagef("%s: %w, and may be in use; give another --dir. For a change of accord, use truceline node change",
+			return nil, exit.Usagef("%s: %w, and may be in use; give another --dir. For a change of accord, use truceline node change",
 				keyPath(dir, r), err)
 		}
 	}
@@ -183,7 +184,7 @@ func generate(dir string, nation treaty.Nation, roles []treaty.KeyRole) (public 
 		}
 		f := treaty.KeyFile{Nation: nation, Role: r, Private: private}
 		if err := durable.CreateNew(keyPath(dir, r), f.Encode(), 0o600); err != nil {
-			return nil, term.BadInput(err)
+			return nil, exit.BadInput(err)
 		}
 		public[r] = pub
 	}
@@ -192,7 +193,7 @@ func generate(dir string, nation treaty.Nation, roles []treaty.KeyRole) (public 
 
 func keysShow(c *ucli.Context) error {
 	if err := term.RequireFlags(c, "nation", "dir"); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	nation, err := term.Nation(c)
 	if err != nil {

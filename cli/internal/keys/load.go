@@ -12,6 +12,7 @@ import (
 
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node"
 	"truceline/treaty"
 )
@@ -75,12 +76,12 @@ func calledKeys(c *ucli.Context, place string) (listed []treaty.Key, err error) 
 		var r treaty.KeyRole
 		socket, ok := strings.CutPrefix(place, keyagent.Prefix)
 		if err := r.UnmarshalText([]byte(name)); err != nil || !slices.Contains(roles, r) || comment == "" || !ok {
-			return nil, term.Usagef("--called %q: want treaty, cosign or node, = and the comment of a key in an agent "+
+			return nil, exit.Usagef("--called %q: want treaty, cosign or node, = and the comment of a key in an agent "+
 				"(agent:SOCKET)", f)
 		}
 		key, err := keyagent.New(socket, keyagent.ForPerson).Find(nil, comment)
 		if err != nil {
-			return nil, term.BadInput(err)
+			return nil, exit.BadInput(err)
 		}
 		listed = append(listed, treaty.Key{Role: r, Kind: treaty.KindEd25519, Public: key.Public().(ed25519.PublicKey)})
 	}
@@ -97,7 +98,7 @@ func LoadCalled(c *ucli.Context, place string, nation treaty.Nation) (node.Keys,
 	if err == nil {
 		ks.PostQuantum, err = PostQuantum(place, nation, nil, keyagent.ForPerson)
 	}
-	return ks, term.BadInput(err)
+	return ks, exit.BadInput(err)
 }
 
 func keysLoad(c *ucli.Context) error {
@@ -110,7 +111,7 @@ func keysLoad(c *ucli.Context) error {
 	var roles []treaty.KeyRole
 	for _, k := range keys {
 		if err := agent.Add(k.Private, agentComment(nation, k.Role)); err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 		public[k.Role] = k.Private.Public().(ed25519.PublicKey)
 		roles = append(roles, k.Role)
@@ -118,7 +119,7 @@ func keysLoad(c *ucli.Context) error {
 	// Do not load the government's decryption key into the ssh-agent, because that key is only ever read from its file.
 	if more.confidential = nil; more.cosign != nil {
 		if err := agent.AddSecret(keyagent.Secret(more.cosign.Bytes()), agentSecretName(nation)); err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 	}
 	if err := showKeys(c, nation, c.String("dir"), roles, public, more); err != nil || c.Bool("json") {

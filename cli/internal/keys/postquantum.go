@@ -21,6 +21,7 @@ import (
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/internal/postquantum"
 	"truceline/treaty"
 )
@@ -46,7 +47,7 @@ type postQuantumKeys struct {
 
 func keysPostQuantum(c *ucli.Context) error {
 	if err := term.RequireFlags(c, "nation", "dir"); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	nation, err := term.Nation(c)
 	if err != nil {
@@ -54,15 +55,15 @@ func keysPostQuantum(c *ucli.Context) error {
 	}
 	dir := c.String("dir")
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		return term.Usagef("%s is not a folder: name the key folder. For keys in an agent, name the folder of their "+
+		return exit.Usagef("%s is not a folder: name the key folder. For keys in an agent, name the folder of their "+
 			"offline copy or an empty one, and then run truceline keys load", dir)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "node.yaml")); err == nil {
-		return term.Usagef("%s is a node's folder: name the folder that `keys` in its node.yaml names", dir)
+		return exit.Usagef("%s is a node's folder: name the folder that `keys` in its node.yaml names", dir)
 	}
 	present, err := keyFiles(dir, nation)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	government := slices.IndexFunc(present, func(k treaty.KeyFile) bool {
 		return slices.Contains(governmentRoles, k.Role)
@@ -77,7 +78,7 @@ func keysPostQuantum(c *ucli.Context) error {
 		made.confidential, err = ensureConfidentialKey(dir, &present[government])
 	}
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if err := showKeys(c, nation, dir, nil, nil, made); err != nil || c.Bool("json") {
 		return err

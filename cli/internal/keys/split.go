@@ -13,6 +13,7 @@ import (
 	"truceline/cli/internal/custody"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -37,7 +38,7 @@ func flagKeys(
 	c *ucli.Context, also string,
 ) (nation treaty.Nation, keys []treaty.KeyFile, more postQuantumKeys, err error) {
 	if err := term.RequireFlags(c, "nation", "dir", also); err != nil {
-		return "", nil, more, term.BadInput(err)
+		return "", nil, more, exit.BadInput(err)
 	}
 	if nation, err = term.Nation(c); err != nil {
 		return "", nil, more, err
@@ -52,7 +53,7 @@ func flagKeys(
 	if err == nil && len(keys) == 0 && more.cosign == nil {
 		err = fmt.Errorf("there are no keys in %s: name the folder that truceline keys new has made", dir)
 	}
-	return nation, keys, more, term.BadInput(err)
+	return nation, keys, more, exit.BadInput(err)
 }
 
 func keysSplit(c *ucli.Context) error {
@@ -62,7 +63,7 @@ func keysSplit(c *ucli.Context) error {
 	}
 	shares, err := custody.Split(keys, c.Int("need"), c.Int("custodians"), more.secrets()...)
 	if err != nil {
-		return term.Usagef("%v", err)
+		return exit.Usagef("%v", err)
 	}
 	out := c.String("out")
 	if err := term.MakeDir(out, 0o700); err != nil {
@@ -72,7 +73,7 @@ func keysSplit(c *ucli.Context) error {
 	for i := range shares {
 		file := filepath.Join(out, fmt.Sprintf("%s.share-%d-of-%d", nation, i+1, len(shares)))
 		if err := durable.CreateNew(file, shares[i].Encode(), 0o600); err != nil {
-			return term.BadInput(fmt.Errorf("%w: give another --out; shares of two sets do not fit together", err))
+			return exit.BadInput(fmt.Errorf("%w: give another --out; shares of two sets do not fit together", err))
 		}
 		files = append(files, file)
 	}
@@ -89,7 +90,7 @@ func keysSplit(c *ucli.Context) error {
 
 func keysJoin(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 2, custody.MaxCustodians, "the custodians' shares")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	var shares []*custody.Share
 	for _, name := range c.Args().Slice() {
@@ -99,17 +100,17 @@ func keysJoin(c *ucli.Context) error {
 		}
 		s, err := custody.Parse(b)
 		if err != nil {
-			return term.BadInput(fmt.Errorf("%s: %w", name, err))
+			return exit.BadInput(fmt.Errorf("%s: %w", name, err))
 		}
 		shares = append(shares, s)
 	}
 	keys, err := custody.Join(shares)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	secrets, err := custody.JoinSecrets(shares)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	dir := c.String("dir")
 	if err := term.MakeDir(dir, 0o700); err != nil {
@@ -119,14 +120,14 @@ func keysJoin(c *ucli.Context) error {
 	var joined []treaty.KeyRole
 	for _, k := range keys {
 		if err := durable.CreateNew(keyPath(dir, k.Role), k.Encode(), 0o600); err != nil {
-			return term.BadInput(fmt.Errorf("%w: give a new folder with --dir", err))
+			return exit.BadInput(fmt.Errorf("%w: give a new folder with --dir", err))
 		}
 		public[k.Role] = k.Private.Public().(ed25519.PublicKey)
 		joined = append(joined, k.Role)
 	}
 	more, err := restoreSecrets(dir, shares[0].Nation, secrets)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	return showKeys(c, shares[0].Nation, dir, joined, public, more)
 }

@@ -9,6 +9,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 )
 
 // Command returns the command `truceline ledger`.
@@ -54,7 +55,7 @@ func connect(address string) (archive.Source, error) {
 func ledgerSave(c *ucli.Context) error {
 	out := c.String("out")
 	if out == "" {
-		return term.Usagef("give --out FOLDER")
+		return exit.Usagef("give --out FOLDER")
 	}
 	if err := verify.ReadLedger(c, connect, out); err != nil || c.Bool("json") {
 		return err

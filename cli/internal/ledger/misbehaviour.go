@@ -11,6 +11,7 @@ import (
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -96,7 +97,7 @@ func misbehaviourShow(c *ucli.Context, source *reader.Reader) error {
 		return err
 	}
 	if v.ID != id {
-		return term.Unreachable(errors.New("the node answers with another record: ask another node"))
+		return exit.Unreachable(errors.New("the node answers with another record: ask another node"))
 	}
 	entry, err := cl.Get(c.Context, "/v1/misbehaviour/"+id.String()+"/entry", treaty.MaxRecord)
 	if err != nil {
@@ -108,7 +109,7 @@ func misbehaviourShow(c *ucli.Context, source *reader.Reader) error {
 	if err != nil || r.ID != id || r.Misbehaviour == nil || r.Misbehaviour.Accused != v.Accused ||
 		r.Misbehaviour.Kind != v.Kind ||
 		!strings.HasPrefix(v.Text, string(v.Accused)+" ") {
-		return term.Unreachable(errors.New("the node's answer differs from the record with this id: ask another node"))
+		return exit.Unreachable(errors.New("the node's answer differs from the record with this id: ask another node"))
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, v)

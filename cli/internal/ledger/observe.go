@@ -14,6 +14,7 @@ import (
 	"truceline/cli/internal/mirror"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/observe/page"
 )
 
@@ -54,11 +55,11 @@ func observeHere(c *ucli.Context, r *reader.Reader) error {
 		return err
 	}
 	if cfg.Members {
-		return term.Usagef("--from %s: give the address of a node's public API, not a node's folder", c.String("from"))
+		return exit.Usagef("--from %s: give the address of a node's public API, not a node's folder", c.String("from"))
 	}
 	l, err := net.Listen("tcp", c.String("listen"))
 	if err != nil {
-		return term.BadInput(fmt.Errorf("%w: choose another address with --listen", err))
+		return exit.BadInput(fmt.Errorf("%w: choose another address with --listen", err))
 	}
 	defer l.Close()
 	m, err := mirror.Open(cfg)

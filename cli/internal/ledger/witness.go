@@ -19,6 +19,7 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -28,11 +29,11 @@ const maxWitnessResponse = 16 << 10
 // ledgerWitness has an external witness cosign a node's checkpoint, using the c2sp.org/tlog-witness protocol.
 func ledgerWitness(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "witness", "key", "out"), term.ArgCount(c, 1, 1, "a node's URL")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	key, err := torchwood.NewCosignatureVerifier(c.String("key"))
 	if err != nil {
-		return term.Usagef("--key: want the witness's key as it publishes it, such as witness.example/w1+a1b2c3d4+BASE64: %v", err)
+		return exit.Usagef("--key: want the witness's key as it publishes it, such as witness.example/w1+a1b2c3d4+BASE64: %v", err)
 	}
 	cl, err := client.New(c.Args().First())
 	if err != nil {
@@ -45,7 +46,7 @@ func ledgerWitness(c *ucli.Context) error {
 		return cl.Get(c.Context, "/"+archive.FoundingPath, treaty.MaxFounding)
 	})
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	checkpoint, err := cl.Get(c.Context, "/"+archive.CheckpointPath, treaty.MaxProof)
 	if err != nil {
@@ -69,7 +70,7 @@ func ledgerWitness(c *ucli.Context) error {
 	}
 	file := c.String("out")
 	if err := outfile.Write(c.Context, file, whole, 0o644); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, map[string]any{"size": signed, "witness": key.Name(), "file": file})
@@ -96,7 +97,7 @@ func askWitness(ctx context.Context, cl, outside *client.Client, checkpoint []by
 		b, err := io.ReadAll(io.LimitReader(resp.Body, maxWitnessResponse))
 		_ = resp.Body.Close()
 		if err != nil {
-			return nil, term.Unreachable(err)
+			return nil, exit.Unreachable(err)
 		}
 		said := strings.TrimSpace(string(b))
 		switch {
@@ -104,7 +105,7 @@ func askWitness(ctx context.Context, cl, outside *client.Client, checkpoint []by
 			return b, nil
 		case resp.StatusCode == http.StatusConflict:
 			if seen, err = strconv.ParseInt(said, 10, 64); err != nil || seen < 0 {
-				return nil, term.Unreachable(fmt.Errorf("the witness did not report its ledger size: %q",
+				return nil, exit.Unreachable(fmt.Errorf("the witness did not report its ledger size: %q",
 					term.Printable(said)))
 			}
 			if seen > size {
@@ -116,11 +117,11 @@ func askWitness(ctx context.Context, cl, outside *client.Client, checkpoint []by
 		case resp.StatusCode == http.StatusUnprocessableEntity:
 			return nil, errors.New("NOT VERIFIED: the witness has seen another ledger of this name: keep this checkpoint, and compare with other nodes (truceline prove-fork)")
 		default:
-			return nil, term.Unreachable(fmt.Errorf("the witness answers %d: %s", resp.StatusCode,
+			return nil, exit.Unreachable(fmt.Errorf("the witness answers %d: %s", resp.StatusCode,
 				term.Printable(said)))
 		}
 	}
-	return nil, term.Unreachable(errors.New("the witness reports a different size each time: try again later"))
+	return nil, exit.Unreachable(errors.New("the witness reports a different size each time: try again later"))
 }
 
 // consistencyProof fetches the proof that the ledger of size `newer` extends the ledger of size `older`, as lines of

@@ -8,6 +8,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/internal/basemap"
+	"truceline/internal/exit"
 	"truceline/internal/gazetteer"
 )
 
@@ -22,7 +23,7 @@ func ReadBasemap(name string) (*basemap.Map, error) {
 	n, _ := io.ReadFull(f, head) // a shorter file is not PMTiles
 	switch tiles, err := basemap.IsTiles(head[:n]); {
 	case err != nil:
-		return nil, term.BadInput(fmt.Errorf("%s: %w", name, err))
+		return nil, exit.BadInput(fmt.Errorf("%s: %w", name, err))
 	case tiles:
 		return &basemap.Map{Tiles: name}, nil
 	}
@@ -40,7 +41,7 @@ func ReadGeoJSON(name string) (*basemap.Map, error) {
 	}
 	m, err := basemap.Read(b)
 	if err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s: %w", name, err))
+		return nil, exit.BadInput(fmt.Errorf("%s: %w", name, err))
 	}
 	return m, nil
 }
@@ -56,7 +57,7 @@ func ReadPlaces(name string) (*gazetteer.List, error) {
 	}
 	list, err := gazetteer.Read(b)
 	if err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s: %w", name, err))
+		return nil, exit.BadInput(fmt.Errorf("%s: %w", name, err))
 	}
 	return list, nil
 }

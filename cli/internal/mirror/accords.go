@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"truceline/cli/archive"
-	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -101,11 +101,11 @@ func get(ctx context.Context, from archive.Source, path string, limit int) ([]by
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case asking.Err() != nil:
-		return nil, term.Unreachable(fmt.Errorf("the node does not deliver /%s within a minute", path))
+		return nil, exit.Unreachable(fmt.Errorf("the node does not deliver /%s within a minute", path))
 	case refused:
-		return nil, term.Unreachable(refusal{path, said.Code()})
+		return nil, exit.Unreachable(refusal{path, said.Code()})
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, term.BadInput(refusal{path, http.StatusNotFound})
+		return nil, exit.BadInput(refusal{path, http.StatusNotFound})
 	}
 	return nil, err
 }
@@ -126,7 +126,7 @@ func statusOf(err error) int {
 	return r.status
 }
 
-var errWebPage = term.Unreachable(errors.New("a web page answers in place of the node: " +
+var errWebPage = exit.Unreachable(errors.New("a web page answers in place of the node: " +
 	"check the address, and whether your network asks you to sign in"))
 
 // getText is like get, for a file that cannot begin with "<".

@@ -16,9 +16,9 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/cli/archive"
-	"truceline/cli/internal/term"
 	"truceline/cli/offline"
 	"truceline/consensus/ledger"
+	"truceline/internal/exit"
 	"truceline/internal/postquantum"
 	"truceline/node/observe"
 	"truceline/node/observe/view"
@@ -57,7 +57,7 @@ func (m *Mirror) openLog(a Accord) (l *log, err error) {
 		return nil, err
 	}
 	if _, err := offline.OpenLedger(l.memory.seen, l.net.Policy()); l.memory.seen != nil && err != nil {
-		return nil, term.Usagef("%s is not a checkpoint of this ledger: %w", l.memory.file, err)
+		return nil, exit.Usagef("%s is not a checkpoint of this ledger: %w", l.memory.file, err)
 	}
 	if l.store, err = openStore(&m.cfg, name); err != nil {
 		return nil, err

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"io/fs"
 
-	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -32,7 +32,7 @@ func openMemory(cfg *Config, name treaty.Hash) (m memory, err error) {
 	if m.seen, err = durable.ReadFile(m.file, treaty.MaxCheckpointNote); errors.Is(err, fs.ErrNotExist) {
 		err = nil
 	}
-	return m, term.BadInput(err)
+	return m, exit.BadInput(err)
 }
 
 // remember stores a checkpoint. A failure is only noted, unless the user has asked for the file.
@@ -42,7 +42,7 @@ func (m *memory) remember(checkpoint []byte) error {
 	}
 	err := durable.WriteFile(m.file, checkpoint, 0o644)
 	if err == nil || m.cfg.CheckpointFile != "" {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	m.file = ""
 	fmt.Fprintf(m.cfg.Notes, "The checkpoint is not saved (%v): use --checkpoint FILE.\n", err)

@@ -18,6 +18,7 @@ import (
 
 	"truceline/cli/archive"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/sleep"
 	"truceline/node/observe"
 	"truceline/treaty"
@@ -143,7 +144,7 @@ const syncInterval, replacedInterval = time.Second, 15 * time.Second
 // Run calls Sync until ctx ends. The pages show the node's faults, so only a fault of this computer ends it early.
 func (m *Mirror) Run(ctx context.Context) error {
 	for {
-		if err := m.sync(ctx, replacedInterval); ctx.Err() == nil && term.ExitCode(err) == term.ExitUsage {
+		if err := m.sync(ctx, replacedInterval); ctx.Err() == nil && exit.Code(err) == exit.Usage {
 			return err
 		}
 		if !sleep.For(ctx, syncInterval) {

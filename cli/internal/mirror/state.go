@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -92,7 +92,7 @@ func (s state) missingLater() error {
 	newest := s.list[len(s.list)-1]
 	switch pinned := s.cfg.Pinned; {
 	case errors.Is(s.errLater, ErrNotServed):
-		return term.Unreachable(fmt.Errorf("accord %s has taken over, and this node does not have its ledger: "+
+		return exit.Unreachable(fmt.Errorf("accord %s has taken over, and this node does not have its ledger: "+
 			"ask another node", newest.successor.Accord.Short()))
 	case s.errLater != nil:
 		return about(newest.successor.Accord, s.errLater)
@@ -128,7 +128,7 @@ func (s state) faults() (faults []error) {
 
 // isFatal reports whether an error is a forgery, or a fault of this computer.
 func isFatal(err error) bool {
-	return errors.Is(err, errFalse) || term.ExitCode(err) == term.ExitUsage
+	return errors.Is(err, errFalse) || exit.Code(err) == exit.Usage
 }
 
 // failure returns the result of Sync.

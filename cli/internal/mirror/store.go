@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/internal/kv"
 	"truceline/treaty"
 )
@@ -64,7 +64,7 @@ func openStore(cfg *Config, name treaty.Hash) (s *store, err error) {
 	}
 	if err != nil {
 		_ = s.lock.Unlock()
-		return nil, term.Usagef("the copy of the ledger in %s: %w: delete that folder, or set %s to another",
+		return nil, exit.Usagef("the copy of the ledger in %s: %w: delete that folder, or set %s to another",
 			s.dir, err, cacheVariable)
 	}
 	return s, nil
@@ -110,7 +110,7 @@ func (s *store) lockFolder(cfg *Config, name treaty.Hash) (err error) {
 
 // fail marks the copy as corrupt. Any goroutine may call it.
 func (s *store) fail(cause error) {
-	err := term.Usagef("%w (%s: %.200v): repeat the command, which then makes a new one", ErrCorrupt, s.dir, cause)
+	err := exit.Usagef("%w (%s: %.200v): repeat the command, which then makes a new one", ErrCorrupt, s.dir, cause)
 	if s.failure.CompareAndSwap(nil, &err) && s.dir != "" {
 		_ = os.WriteFile(filepath.Join(s.dir, corruptName), nil, 0o600) // otherwise the next run finds the fault again
 	}
@@ -130,7 +130,7 @@ func (s *store) checkSpace() error {
 	if s.dir == "" || syscall.Statfs(s.dir, &disk) != nil || disk.Bavail*uint64(disk.Bsize) >= minFreeBytes {
 		return nil
 	}
-	return term.Usagef("the disk of %s is nearly full: free some space, or set %s to a folder on another disk",
+	return exit.Usagef("the disk of %s is nearly full: free some space, or set %s to a folder on another disk",
 		s.dir, cacheVariable)
 }
 

@@ -13,6 +13,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/node/access"
 )
 
@@ -35,7 +36,7 @@ func readAccess[T any](c *ucli.Context, path string, read func(*access.Store) (T
 		}
 		a, err := access.Open(dir)
 		if err != nil {
-			return result, term.BadInput(err)
+			return result, exit.BadInput(err)
 		}
 		return read(a)
 	}
@@ -59,10 +60,10 @@ func actOnStopped(c *ucli.Context, act func(*access.Store) (details map[string]s
 	}
 	lock, err := durable.LockDir(dir)
 	if errors.Is(err, durable.ErrLocked) {
-		return term.Unreachable(fmt.Errorf("the node in %s is starting or stopping: try again", dir))
+		return exit.Unreachable(fmt.Errorf("the node in %s is starting or stopping: try again", dir))
 	}
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	defer func() { _ = lock.Unlock() }()
 	return errors.Join(auditCommandOn(c, dir, act), giveTo(dir, filepath.Join(dir, durable.LockName)))
@@ -72,7 +73,7 @@ func actOnStopped(c *ucli.Context, act func(*access.Store) (details map[string]s
 func auditCommandOn(c *ucli.Context, dir string, act func(*access.Store) (map[string]string, error)) error {
 	a, err := access.Open(dir)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	id, err := a.Audit.Begin(access.Entry{
 		Time: time.Now(), Officer: access.Operator, Credential: "folder", Request: term.Path(c),

@@ -11,6 +11,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/status"
 	"truceline/treaty"
 )
@@ -110,7 +111,7 @@ func printStatusWithoutNode(c *ucli.Context) (bool, error) {
 		}
 	}
 	if err == nil && a.Why != "" {
-		err = term.ErrAnswerIsNo
+		err = exit.ErrAnswerIsNo
 	}
 	return true, err
 }

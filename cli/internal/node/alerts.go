@@ -11,6 +11,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/alert"
 	"truceline/node/operator"
 )
@@ -18,7 +19,7 @@ import (
 // nodeAlert sends a test alert to each receiver, and prints the results.
 func nodeAlert(c *ucli.Context) error {
 	if err := term.RequireFlags(c, "dir"); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	tried, err := tryAlerts(c)
 	if err != nil {
@@ -26,7 +27,7 @@ func nodeAlert(c *ucli.Context) error {
 	}
 	for _, t := range tried {
 		if t.Error != "" {
-			err = term.ErrAnswerIsNo
+			err = exit.ErrAnswerIsNo
 			term.Printf(c, "%s: not taken: %s\n", t.Receiver, term.Printable(t.Error))
 			continue
 		}
@@ -60,7 +61,7 @@ func tryAlerts(c *ucli.Context) (tried []operator.TriedAlert, err error) {
 			filepath.Join(dir, nodedir.NodeFile))
 	}
 	if err != nil {
-		return nil, term.BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	return operator.TryAlerts(c.Context, to, f.Nation), nil
 }

@@ -12,6 +12,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/archiver"
 )
 
@@ -28,7 +29,7 @@ func archiveCommand() *ucli.Command {
 
 func archiveInit(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 0, 0, "no arguments")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	dir := c.String("dir")
 	f, err := nodedir.Read(dir)
@@ -37,10 +38,10 @@ func archiveInit(c *ucli.Context) error {
 	}
 	root := run.ArchiveRoot(dir, f)
 	if root == "" {
-		return term.Usagef("this node has no archive: set archive in node.yaml first")
+		return exit.Usagef("this node has no archive: set archive in node.yaml first")
 	}
 	if info, err := os.Stat(root); err != nil || !info.IsDir() {
-		return term.Usagef("there is no folder %s: create it, or mount its disk", root)
+		return exit.Usagef("there is no folder %s: create it, or mount its disk", root)
 	}
 	if err := startArchive(dir, root); err != nil {
 		return err

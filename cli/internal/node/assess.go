@@ -9,6 +9,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/words"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
@@ -53,7 +54,7 @@ func assessShow(c *ucli.Context) error {
 	}
 	if name := c.String("svg"); name != "" {
 		if err := outfile.Write(c.Context, name, casefile.Draw(&f.CaseFile), 0o600); err != nil {
-			return term.BadInput(fmt.Errorf("write the picture: %w", err))
+			return exit.BadInput(fmt.Errorf("write the picture: %w", err))
 		}
 		term.Note(c, "the picture is in %s\n", term.Printable(name))
 	}

@@ -13,6 +13,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/access"
 )
 
@@ -35,7 +36,7 @@ func nodeAudit(c *ucli.Context) error {
 	since, errSince := auditTime(c, "since")
 	until, errUntil := auditTime(c, "until")
 	if err := errors.Join(errSince, errUntil); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	q := access.Query{
 		Since: since, Until: until, Officer: c.String("officer"), OnlyRefusals: c.Bool("refused"),

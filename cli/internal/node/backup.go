@@ -18,6 +18,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/node/access"
 	"truceline/node/backup"
 	"truceline/treaty"
@@ -50,7 +51,7 @@ func backupCommand() *ucli.Command {
 
 func nodeBackup(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 1, 1, "one file or folder")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	dir := c.String("dir")
 	f, err := nodedir.Read(dir)
@@ -58,24 +59,24 @@ func nodeBackup(c *ucli.Context) error {
 		return err
 	}
 	if c.Uint("keep") > 0 && nodedir.Machine(dir) != dir {
-		return term.Usagef("--keep would replace complete backups by one accord's: give --dir %s", nodedir.Machine(dir))
+		return exit.Usagef("--keep would replace complete backups by one accord's: give --dir %s", nodedir.Machine(dir))
 	}
 	recipients, named, err := backupRecipients(c, dir, f)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	file := c.Args().First()
 	if info, err := os.Stat(file); err == nil && info.IsDir() {
 		now := time.Now().UTC().Format(backupTimeLayout)
 		file = filepath.Join(file, fmt.Sprintf("%s-%s.tar%s", f.Nation, now, encryptedSuffix))
 	} else if c.Uint("keep") > 0 {
-		return term.Usagef("--keep needs an existing folder, and %s is not one", file)
+		return exit.Usagef("--keep needs an existing folder, and %s is not one", file)
 	}
 	if _, err := os.Stat(file); err != nil && looksLikeFolder(file) {
-		return term.Usagef("there is no folder %s: create it, or give a file name that ends in .tar", file)
+		return exit.Usagef("there is no folder %s: create it, or give a file name that ends in .tar", file)
 	}
 	if _, err := os.Lstat(file); err == nil {
-		return term.Usagef("%s exists, and a backup never overwrites a file: choose another name", file)
+		return exit.Usagef("%s exists, and a backup never overwrites a file: choose another name", file)
 	}
 	var about backup.Info
 	var size backup.Size

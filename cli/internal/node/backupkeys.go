@@ -16,6 +16,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/backup"
 	"truceline/sensorio/textio"
 )
@@ -88,7 +89,7 @@ func decryptBackup(c *ucli.Context, file string, r io.Reader) (io.Reader, error)
 		}
 		key, err := backupKeyIn(place, f.Nation, nil)
 		if err != nil {
-			return nil, term.BadInput(err)
+			return nil, exit.BadInput(err)
 		}
 		identities = append(identities, key)
 	}
@@ -96,24 +97,24 @@ func decryptBackup(c *ucli.Context, file string, r io.Reader) (io.Reader, error)
 	for _, name := range c.StringSlice("identity") {
 		text, err := readKeyFile(name)
 		if err != nil {
-			return nil, term.BadInput(err)
+			return nil, exit.BadInput(err)
 		}
 		more, err := agefile.ParseIdentities(text, func() (secret []byte, err error) {
 			secret, errPassphrase = askPassphrase(c, name)
 			return secret, errPassphrase
 		})
 		if err != nil {
-			return nil, term.Usagef("--identity %s: %v", name, err)
+			return nil, exit.Usagef("--identity %s: %v", name, err)
 		}
 		identities = append(identities, more...)
 	}
 	plaintext, encrypted, err := agefile.Open(r, identities)
 	switch {
 	case errors.Is(err, agefile.ErrNoIdentity), errors.Is(err, agefile.ErrWrongIdentity):
-		return nil, term.Usagef("%s is encrypted, and its keys are missing: give --dir with the settings and keys that "+
+		return nil, exit.Usagef("%s is encrypted, and its keys are missing: give --dir with the settings and keys that "+
 			"the node had at the backup, --keys if they are elsewhere, or --identity FILE, the secret key of one of its recipients", file)
 	case errPassphrase != nil:
-		return nil, term.BadInput(errPassphrase)
+		return nil, exit.BadInput(errPassphrase)
 	case err != nil:
 		return nil, fmt.Errorf("%s cannot be decrypted: %w", file, err)
 	case encrypted:

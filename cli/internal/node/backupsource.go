@@ -18,6 +18,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/node/backup"
 	"truceline/treaty"
 )
@@ -29,7 +30,7 @@ func openAll(c *ucli.Context, dir string, f *nodefile.File) (io.ReadCloser, erro
 	if nodedir.Machine(dir) != dir {
 		digest, err := treaty.ParseHash(f.Accord)
 		if err != nil {
-			return nil, term.BadInput(err)
+			return nil, exit.BadInput(err)
 		}
 		return openBackup(c, dir, f, digest, backup.BackupFolder{})
 	}
@@ -135,10 +136,10 @@ func openBackup(
 		}
 		return resp.Body, nil
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, term.BadInput(fmt.Errorf("%s does not exist: this node has never run, "+
+		return nil, exit.BadInput(fmt.Errorf("%s does not exist: this node has never run, "+
 			"so there is nothing to back up", data))
 	case err != nil:
-		return nil, term.BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	r, w := io.Pipe()
 	stop := context.AfterFunc(c.Context, func() { r.CloseWithError(c.Context.Err()) })

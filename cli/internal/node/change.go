@@ -21,6 +21,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/filing"
 	"truceline/node/status"
 	"truceline/treaty"
@@ -63,7 +64,7 @@ type change struct {
 
 func nodeChange(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 0, 1, "a draft or a founding document")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	accords, active, _, err := nodedir.Accords(c.String("dir"))
 	if err != nil {
@@ -167,7 +168,7 @@ func (ch *change) writeCard() error {
 		k.PostQuantum, err = keys.PostQuantum(place, ch.nation, listed, keyagent.ForPerson)
 	}
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	member, _ := ch.active.Net.Member(ch.nation)
 	return accord.WriteCard(c, ch.nation, member.Name, k, government)
@@ -179,21 +180,21 @@ func (ch *change) sign(draft *treaty.Accord) error {
 	c := ch.c
 	net, err := treaty.NewNetwork(draft)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	before, err := (&founding{Network: net}).predecessor(ch.dir, ch.accords)
 	if err != nil {
 		return err
 	}
 	if _, member := net.Member(ch.nation); !member {
-		return term.Usagef("%s is not a member of this draft and does not sign it: wait for its founding document", ch.nation)
+		return exit.Usagef("%s is not a member of this draft and does not sign it: wait for its founding document", ch.nation)
 	}
 	_, s, err := ch.status()
 	if err != nil {
 		return err
 	}
 	if lead := before.Net.Accord.SuccessorLead(); draft.Founded < s.Clock.Now.Add(lead) {
-		return term.Usagef("the draft takes over at %s, and must be decided %s before: ask for one with a later time",
+		return exit.Usagef("the draft takes over at %s, and must be decided %s before: ask for one with a later time",
 			draft.Founded, treaty.SpanWords(lead))
 	}
 	part, err := newPart(c, net, before)
@@ -225,7 +226,7 @@ func portsFree(listen []string) error {
 			l, err = manet.Listen(a)
 		}
 		if err != nil {
-			return term.Usagef("the successor's node could not listen on %s: %v. Free the port, or give --listen here "+
+			return exit.Usagef("the successor's node could not listen on %s: %v. Free the port, or give --listen here "+
 				"and in the last step", address, err)
 		}
 		_ = l.Close()

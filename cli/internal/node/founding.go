@@ -8,6 +8,7 @@ import (
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -33,7 +34,7 @@ func readFounding(file string) (f founding, err error) {
 		}
 	}
 	f.Network, err = treaty.VerifyFounding(f.document)
-	return f, term.BadInput(document.Explain(err, file, b, document.Founding))
+	return f, exit.BadInput(document.Explain(err, file, b, document.Founding))
 }
 
 // predecessor returns the accord in the node's folder that f succeeds. If f came with a link that the governments
@@ -41,12 +42,12 @@ func readFounding(file string) (f founding, err error) {
 func (f *founding) predecessor(dir string, accords []nodedir.Accord) (*nodedir.Accord, error) {
 	i := slices.IndexFunc(accords, func(a nodedir.Accord) bool { return a.Net.Digest == f.Accord.Follows })
 	if i < 0 {
-		return nil, term.BadInput(fmt.Errorf("accord %s follows none of the accords in %s: is it the right document?",
+		return nil, exit.BadInput(fmt.Errorf("accord %s follows none of the accords in %s: is it the right document?",
 			f.Digest.Short(), dir))
 	}
 	err := errors.Join(f.Accord.CheckRules(), f.Accord.CheckFollows(accords[i].Net.Accord))
 	if err == nil && f.link != nil {
 		_, err = accords[i].Net.HandedOver(f.linked)
 	}
-	return &accords[i], term.BadInput(err)
+	return &accords[i], exit.BadInput(err)
 }

@@ -12,6 +12,7 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/backup"
 	"truceline/node/member"
 	"truceline/treaty"
@@ -33,7 +34,7 @@ func fsckCommand() *ucli.Command {
 
 func nodeFsck(c *ucli.Context) error {
 	if err := term.RequireFlags(c, "dir"); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	dir := c.String("dir")
 	others, err := inactiveParts(dir)
@@ -60,7 +61,7 @@ func nodeFsck(c *ucli.Context) error {
 		err = term.PrintJSON(c, answer)
 	}
 	if err == nil && !whole {
-		err = term.ErrAnswerIsNo
+		err = exit.ErrAnswerIsNo
 	}
 	return err
 }
@@ -88,7 +89,7 @@ func fsckPart(c *ucli.Context, dir string) (*member.FsckReport, error) {
 	}
 	data, keys := term.Beside(dir, f.Data), nodedir.KeyPlace(dir, f.Keys)
 	if _, err := os.Stat(data); errors.Is(err, fs.ErrNotExist) {
-		return nil, term.BadInput(fmt.Errorf("%s does not exist: this node has never run, "+
+		return nil, exit.BadInput(fmt.Errorf("%s does not exist: this node has never run, "+
 			"so there is nothing to check", data))
 	}
 	if _, err := os.Stat(keys); errors.Is(err, fs.ErrNotExist) { // keys are destroyed after their accord ends
@@ -101,12 +102,12 @@ func fsckPart(c *ucli.Context, dir string) (*member.FsckReport, error) {
 	}
 	unlock, err := lock(log, dir, keys, data)
 	if err != nil {
-		return nil, term.BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	defer unlock()
 	net, _, err := nodedir.Founding(dir, f)
 	if err != nil {
-		return nil, term.BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	d := term.NewDisplay(c.App.ErrWriter)
 	r, err := backup.Fsck(backup.FsckConfig{

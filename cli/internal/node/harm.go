@@ -7,6 +7,7 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -71,7 +72,7 @@ func nodeHarm(c *ucli.Context) error {
 		}
 	}
 	if err := h.Check(); err != nil {
-		return term.Usagef("%v", err)
+		return exit.Usagef("%v", err)
 	}
 	return client.SpeakWords(c, "/v1/remarks", h.Remark(id), "said of the harm: "+h.Remark(id).Text)
 }

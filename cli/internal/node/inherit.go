@@ -7,6 +7,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 )
 
 // inheritSettings copies the settings of the predecessor's folder into a new node.yaml, except for those that f has
@@ -25,20 +26,20 @@ func inheritSettings(f *nodefile.File, dir, before string, next *founding) error
 		return err
 	}
 	if f.Before, err = nodedir.Relative(dir, before); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	for what, addresses := range map[string][2]string{
 		"observe":  {f.Observe, old.Observe},
 		"operator": {f.Operator, old.Operator},
 	} {
 		if addresses[0] != "" && addresses[0] == addresses[1] && !strings.HasSuffix(addresses[0], ":0") {
-			return term.Usagef("--%s: both nodes run together for a while, and the old node uses %s: "+
+			return exit.Usagef("--%s: both nodes run together for a while, and the old node uses %s: "+
 				"give another address", what,
 				addresses[0])
 		}
 	}
 	if slices.ContainsFunc(f.Listen, func(l string) bool { return slices.Contains(old.Listen, l) }) {
-		return term.Usagef("--listen: both nodes run together for a while, " +
+		return exit.Usagef("--listen: both nodes run together for a while, " +
 			"and the old node uses these addresses: give others")
 	}
 	own := *f
@@ -55,7 +56,7 @@ func inheritSettings(f *nodefile.File, dir, before string, next *founding) error
 			continue
 		}
 		if *path, err = nodedir.Relative(dir, term.Beside(before, *path)); err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 	}
 	return nil

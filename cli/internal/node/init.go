@@ -15,13 +15,14 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/operator"
 	"truceline/treaty"
 )
 
 func nodeInit(c *ucli.Context) error {
 	if err := term.RequireFlags(c, "dir", "nation", "founding", "keys"); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	nation, err := term.Nation(c)
 	if err != nil {
@@ -37,7 +38,7 @@ func nodeInit(c *ucli.Context) error {
 		err = errors.Join(net.Accord.CheckRules(), run.CheckKeys(net, nation, keys))
 	}
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	peers, own, err := peersOf(c, net, nation)
 	if err != nil {
@@ -57,7 +58,7 @@ func nodeInit(c *ucli.Context) error {
 		f.Listen = []string{"/ip4/0.0.0.0/tcp/4701", "/ip4/0.0.0.0/udp/4701/quic-v1"}
 	}
 	if f.Keys, err = nodedir.RelativeKeys(dir, c.String("keys")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if before := c.String("before"); before != "" {
 		if err := inheritSettings(f, dir, before, &founding); err != nil {
@@ -65,7 +66,7 @@ func nodeInit(c *ucli.Context) error {
 		}
 	}
 	if err := f.Validate(); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if err := errors.Join(giveKeys(dir, c.String("keys")), term.MakeDir(dir, 0o700)); err != nil {
 		return err
@@ -124,7 +125,7 @@ func peersOf(
 	}
 	all, err := nodefile.ParsePeers(b)
 	if err != nil {
-		return nil, nil, term.BadInput(fmt.Errorf("%s: %w", c.String("peers"), err))
+		return nil, nil, exit.BadInput(fmt.Errorf("%s: %w", c.String("peers"), err))
 	}
 	for _, k := range net.Missing([]treaty.Nation{self}) {
 		if len(peers[k]) == 0 && len(all[k]) > 0 {
@@ -139,7 +140,7 @@ func peerFlags(flags []string, net *treaty.Network, self treaty.Nation) (map[tre
 	for _, p := range flags {
 		k, addr, ok := strings.Cut(p, "=")
 		if _, member := net.Member(treaty.Nation(k)); !ok || !member || treaty.Nation(k) == self || addr == "" {
-			return nil, term.Usagef("--peer %q: want CODE=MULTIADDRESS of another member of the accord: %s", p,
+			return nil, exit.Usagef("--peer %q: want CODE=MULTIADDRESS of another member of the accord: %s", p,
 				term.Join(net.Missing([]treaty.Nation{self})))
 		}
 		out[treaty.Nation(k)] = append(out[treaty.Nation(k)], addr)

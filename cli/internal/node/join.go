@@ -17,6 +17,7 @@ import (
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/internal/postquantum"
 	"truceline/treaty"
 )
@@ -41,7 +42,7 @@ func joinCommand() *ucli.Command {
 
 func nodeJoin(c *ucli.Context) error {
 	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 1, 1, "one founding document, or a link to it")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	founding, err := readFounding(c.Args().First())
 	if err != nil {
@@ -130,12 +131,12 @@ func writeFiles(c *ucli.Context, dir, at string, files ...partFile) error {
 // folder can then be moved, and destroying one accord's keys does not affect another accord.
 func placeKeys(c *ucli.Context, dir, at, place string, before *nodedir.Accord) (string, error) {
 	if err := giveKeys(dir, place); err != nil {
-		return "", term.BadInput(err)
+		return "", exit.BadInput(err)
 	}
 	if strings.HasPrefix(place, keyagent.Prefix) ||
 		!within(dir, place) && place != nodedir.KeyPlace(dir, before.File.Keys) {
 		keys, err := nodedir.RelativeKeys(at, place)
-		return keys, term.BadInput(err)
+		return keys, exit.BadInput(err)
 	}
 	var files []partFile
 	for _, name := range append(slices.Clone(run.KeyFiles), postquantum.KeyFileName) {
@@ -144,7 +145,7 @@ func placeKeys(c *ucli.Context, dir, at, place string, before *nodedir.Accord) (
 			continue
 		}
 		if err != nil {
-			return "", term.BadInput(err)
+			return "", exit.BadInput(err)
 		}
 		files = append(files, partFile{name, key, 0o600})
 	}
@@ -168,7 +169,7 @@ func newPart(c *ucli.Context, net *treaty.Network, before *nodedir.Accord) (p no
 	place := c.String("keys")
 	if place == "" {
 		if place = findKeys(dir, net, before); place == "" {
-			return p, term.Usagef("no folder in %s has the keys that this accord lists for %s: name it with --keys",
+			return p, exit.Usagef("no folder in %s has the keys that this accord lists for %s: name it with --keys",
 				dir, f.Nation)
 		}
 	}
@@ -177,7 +178,7 @@ func newPart(c *ucli.Context, net *treaty.Network, before *nodedir.Accord) (p no
 		err = run.CheckKeys(net, f.Nation, k)
 	}
 	if p.Keys = place; err != nil {
-		return p, term.BadInput(err)
+		return p, exit.BadInput(err)
 	}
 	var own []string
 	if p.Peers, own, err = peersOf(c, net, f.Nation); err != nil {
@@ -188,13 +189,13 @@ func newPart(c *ucli.Context, net *treaty.Network, before *nodedir.Accord) (p no
 	case own == nil:
 		p.Listen = nodefile.NextPorts(f.Listen)
 	case slices.ContainsFunc(own, func(l string) bool { return slices.Contains(f.Listen, l) }):
-		return p, term.Usagef("your card names a port that the predecessor accord uses until it ends: "+
+		return p, exit.Usagef("your card names a port that the predecessor accord uses until it ends: "+
 			"choose another with --listen, and forward %s to it in your firewall", term.Join(own))
 	default:
 		p.Listen = own
 	}
 	if setting := f.Taken(p.Listen); setting != "" {
-		return p, term.Usagef("the port for the other nations, %s, is used by %s in node.yaml: "+
+		return p, exit.Usagef("the port for the other nations, %s, is used by %s in node.yaml: "+
 			"change that setting and restart the node, or choose another with --listen and tell the others",
 			term.Join(p.Listen), setting)
 	}
@@ -203,7 +204,7 @@ func newPart(c *ucli.Context, net *treaty.Network, before *nodedir.Accord) (p no
 			p.Peers[nation] = nodefile.NextPorts(addresses)
 		}
 	}
-	return p, term.BadInput(f.Under(p).Validate())
+	return p, exit.BadInput(f.Under(p).Validate())
 }
 
 func within(dir, path string) bool {

@@ -11,6 +11,7 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/casefile"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -120,7 +121,7 @@ func noticeFile(c *ucli.Context) error {
 		return noticeEnd(c)
 	}
 	if err := term.RequireFlags(c, "kind", "from", "until"); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	n := treaty.Notice{Party: treaty.Party(c.String("party")), Zone: c.String("zone")}
 	for _, f := range []struct {
@@ -128,20 +129,20 @@ func noticeFile(c *ucli.Context) error {
 		read func([]byte) error
 	}{{"kind", n.Kind.UnmarshalText}, {"from", n.From.UnmarshalText}, {"until", n.Until.UnmarshalText}} {
 		if err := f.read([]byte(c.String(f.name))); err != nil {
-			return term.Usagef("--%s: %v", f.name, err)
+			return exit.Usagef("--%s: %v", f.name, err)
 		}
 	}
 	if err := readScope(c, &n); err != nil {
 		return err
 	}
 	if c.Bool("whole-line") && (n.Zone != "" || n.Area != treaty.Circle{}) {
-		return term.Usagef("--whole-line contradicts --zone and --near: give only one")
+		return exit.Usagef("--whole-line contradicts --zone and --near: give only one")
 	}
 	if n.Until <= n.From {
-		return term.Usagef("--until %s is not after --from %s", n.Until, n.From)
+		return exit.Usagef("--until %s is not after --from %s", n.Until, n.From)
 	}
 	if err := n.Check(); err != nil {
-		return term.Usagef("%v", err)
+		return exit.Usagef("%v", err)
 	}
 	cl, err := client.Operator(c)
 	if err != nil {
@@ -155,7 +156,7 @@ func readScope(c *ucli.Context, n *treaty.Notice) error {
 	for name := range strings.FieldsSeq(strings.ToUpper(strings.ReplaceAll(c.String("classes"), ",", " "))) {
 		var class treaty.EventClass
 		if err := class.UnmarshalText([]byte(name)); err != nil {
-			return term.Usagef("--classes: %v", err)
+			return exit.Usagef("--classes: %v", err)
 		}
 		n.Classes |= treaty.ClassesOf(class)
 	}
@@ -164,7 +165,7 @@ func readScope(c *ucli.Context, n *treaty.Notice) error {
 	}
 	f, err := view.ParseFilter(url.Values{"near": {c.String("near")}})
 	if err != nil {
-		return term.Usagef("--%v", err)
+		return exit.Usagef("--%v", err)
 	}
 	n.Area = treaty.Circle{
 		Centre:  treaty.Position{LatE7: int64(math.Round(f.Near.Lat * 1e7)), LonE7: int64(math.Round(f.Near.Lon * 1e7))},
@@ -189,7 +190,7 @@ func noticeJoin(c *ucli.Context) error {
 func noticeEnd(c *ucli.Context) error {
 	for _, name := range []string{"kind", "party", "zone", "whole-line", "near", "classes", "from", "until"} {
 		if c.IsSet(name) {
-			return term.Usagef("--end names the notice by its id: leave out --%s", name)
+			return exit.Usagef("--end names the notice by its id: leave out --%s", name)
 		}
 	}
 	cl, n, err := findNotice(c, c.String("end"))
@@ -221,7 +222,7 @@ func findNotice(c *ucli.Context, text string) (*client.Client, *treaty.Notice, e
 	}
 	i := slices.IndexFunc(items, func(it casefile.Notice) bool { return it.ID == id })
 	if i < 0 {
-		return nil, nil, term.BadInput(fmt.Errorf("no notice %s is filed, or it is over: truceline node notice list",
+		return nil, nil, exit.BadInput(fmt.Errorf("no notice %s is filed, or it is over: truceline node notice list",
 			id.Short()))
 	}
 	return cl, &items[i].Notice, nil

@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/access"
 	"truceline/node/operator"
 	"truceline/sensorio/textio"
@@ -47,12 +48,12 @@ func officerCommand(operator []ucli.Flag) *ucli.Command {
 
 func officerAdd(c *ucli.Context) (err error) {
 	if err := errors.Join(term.ArgCount(c, 1, 1, "the officer's name"), term.RequireFlags(c, "role")); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	request, out := operator.NewOfficer{Name: c.Args().First(), Role: c.String("role")}, c.String("out")
 	if file := c.String("certificate"); file != "" {
 		if out != "" {
-			return term.Usagef("an officer with --certificate gets no token: omit --out")
+			return exit.Usagef("an officer with --certificate gets no token: omit --out")
 		}
 		if request.Certificate, err = readCertificate(file); err != nil {
 			return err
@@ -61,7 +62,7 @@ func officerAdd(c *ucli.Context) (err error) {
 	var tokenFile *os.File
 	if out != "" { // create the file first, because the node returns the token only once
 		if tokenFile, err = os.OpenFile(out, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err != nil {
-			return term.BadInput(fmt.Errorf("--out: %w", err))
+			return exit.BadInput(fmt.Errorf("--out: %w", err))
 		}
 		defer tokenFile.Close()
 	}
@@ -128,7 +129,7 @@ func printAdded(c *ucli.Context, added operator.OfficerAdded, tokenFile string) 
 func readCertificate(file string) (string, error) {
 	der, err := term.ReadFile(file, 1<<20)
 	if err != nil {
-		return "", term.BadInput(err)
+		return "", exit.BadInput(err)
 	}
 	block, rest := pem.Decode(textio.Convert(der))
 	for block != nil && block.Type != "CERTIFICATE" {
@@ -138,7 +139,7 @@ func readCertificate(file string) (string, error) {
 		der = block.Bytes
 	}
 	if _, err := x509.ParseCertificate(der); err != nil {
-		return "", term.Usagef("%s contains no certificate in PEM or DER: give the officer's .crt file", file)
+		return "", exit.Usagef("%s contains no certificate in PEM or DER: give the officer's .crt file", file)
 	}
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})), nil
 }

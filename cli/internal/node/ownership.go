@@ -9,7 +9,7 @@ import (
 	"syscall"
 
 	"truceline/cli/internal/keyagent"
-	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 )
 
 // giveTo, when run as root, changes the owner of the written files and folders to the owner of the node's folder dir.
@@ -54,7 +54,7 @@ func giveKeys(dir, place string) error {
 	}
 	owner, err2 := ownerOf(place)
 	if err = errors.Join(err, err2); err == nil && owner.Uid != account.Uid {
-		return term.Usagef("the node's account cannot read the keys in %s: move the folder into %s, and name it there",
+		return exit.Usagef("the node's account cannot read the keys in %s: move the folder into %s, and name it there",
 			place, dir)
 	}
 	return err

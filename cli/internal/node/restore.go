@@ -19,6 +19,7 @@ import (
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/node/access"
 	"truceline/node/backup"
 )
@@ -49,7 +50,7 @@ func nodeRestore(c *ucli.Context) error {
 	file := c.Args().First()
 	stored, err := os.Open(file)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	defer stored.Close()
 	r, err := decryptBackup(c, file, stored)
@@ -99,11 +100,11 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 	}
 	lock, err := durable.LockDir(dir)
 	if err != nil {
-		return term.BadInput(fmt.Errorf("%w: stop the node first", err))
+		return exit.BadInput(fmt.Errorf("%w: stop the node first", err))
 	}
 	defer func() { _ = lock.Unlock() }()
 	if _, err := access.Open(dir); err != nil { // fail now, because restoring the data cannot be repeated
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	staging, err := os.MkdirTemp(dir, ".access.tmp-*")
 	if err != nil {
@@ -137,7 +138,7 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 		for _, name := range slices.Backward(made) {
 			_ = os.Remove(name) // best effort: the next attempt skips existing files
 		}
-		return term.BadInput(fmt.Errorf("%s was not restored: %w", file, err))
+		return exit.BadInput(fmt.Errorf("%s was not restored: %w", file, err))
 	}
 	if err := errors.Join(renewOperatorToken(c, dir), retireCredentials(c, dir, f, accessCopy),
 		restoreAccess(c, dir, accessCopy, about), endReplacedLinks(dir, restored, about.Taken),

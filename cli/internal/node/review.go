@@ -9,6 +9,7 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/words"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
@@ -182,7 +183,7 @@ func reviewDecide(action string) ucli.ActionFunc {
 		}
 		if action == "change" {
 			if err := d.Finding.UnmarshalText([]byte(c.String("finding"))); err != nil || d.Finding == treaty.Breach {
-				return term.Usagef("--finding %q: want INCONCLUSIVE or NO_BREACH; "+
+				return exit.Usagef("--finding %q: want INCONCLUSIVE or NO_BREACH; "+
 					"an officer may weaken the computed finding, but may not add an accusation", c.String("finding"))
 			}
 		}

@@ -7,6 +7,7 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/alert"
 	"truceline/node/status"
 )
@@ -37,7 +38,7 @@ func nodeStatus(c *ucli.Context) error {
 		}
 	}
 	if len(troubles) > 0 {
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -83,7 +84,7 @@ func Accords(dir string) (all []Accord, current int, broken map[string]error, er
 		case err == nil:
 			all = append(all, a)
 		case at == dir && now == machine.Accord || filepath.Base(at) == now:
-			return nil, 0, nil, term.BadInput(err)
+			return nil, 0, nil, exit.BadInput(err)
 		default:
 			accord := machine.Accord
 			if at != dir {
@@ -95,7 +96,7 @@ func Accords(dir string) (all []Accord, current int, broken map[string]error, er
 	slices.SortStableFunc(all, func(a, b Accord) int { return cmp.Compare(a.Net.Accord.Founded, b.Net.Accord.Founded) })
 	current = slices.IndexFunc(all, func(a Accord) bool { return a.File.Accord == now })
 	if current < 0 {
-		return nil, 0, nil, term.BadInput(fmt.Errorf("%s names accord %.12s, which is missing: restore its subfolder",
+		return nil, 0, nil, exit.BadInput(fmt.Errorf("%s names accord %.12s, which is missing: restore its subfolder",
 			filepath.Join(dir, accordsDir, currentFile), now))
 	}
 	return all, current, broken, nil

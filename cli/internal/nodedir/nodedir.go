@@ -23,6 +23,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/sensorio/tlsfiles"
 	"truceline/treaty"
 )
@@ -54,21 +55,21 @@ func Read(dir string) (*nodefile.File, error) {
 		return f, err
 	}
 	f, err = readPart(filepath.Join(dir, accordsDir, now), f)
-	return f, term.BadInput(err)
+	return f, exit.BadInput(err)
 }
 
 func readFile(dir string) (*nodefile.File, error) {
 	file := filepath.Join(dir, NodeFile)
 	b, err := term.ReadFile(file, nodefile.MaxSize)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, term.BadInput(fmt.Errorf("%w: make the node's folder with truceline node init", err))
+		return nil, exit.BadInput(fmt.Errorf("%w: make the node's folder with truceline node init", err))
 	}
 	if err != nil {
 		return nil, err
 	}
 	f, err := nodefile.Parse(b)
 	if err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s:\n%w", file, err))
+		return nil, exit.BadInput(fmt.Errorf("%s:\n%w", file, err))
 	}
 	return f, nil
 }

@@ -9,6 +9,7 @@ import (
 	"rsc.io/qr"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 )
 
 // codeBorder is the width of the white border (quiet zone) that a QR scanner needs, in modules.
@@ -54,7 +55,7 @@ func codeSVG(c *qr.Code) []byte {
 func Show(c *ucli.Context, link string) error {
 	code, err := qr.Encode(link, qr.L)
 	if err != nil {
-		return term.Usagef("the link is too long for a QR code")
+		return exit.Usagef("the link is too long for a QR code")
 	}
 	if file := c.String("qr"); file != "" {
 		if err := term.WriteNew(c, file, codeSVG(code), 0o644); err != nil {

@@ -7,8 +7,8 @@ import (
 	"truceline/cli/archive"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/mirror"
-	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 	"truceline/internal/postquantum"
 	"truceline/treaty"
 )
@@ -82,6 +82,6 @@ func (r *Reader) search(node archive.Source, trust *verify.Trust) (mirror.Accord
 }
 
 func (r *Reader) noNode() error {
-	return term.Unreachable(fmt.Errorf("no node answers at %s: give a node's address without a page such as /verify, "+
+	return exit.Unreachable(fmt.Errorf("no node answers at %s: give a node's address without a page such as /verify, "+
 		"and check whether your network asks you to sign in", r.c.String("from")))
 }

@@ -10,6 +10,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/node"
 	"truceline/node/access"
 	"truceline/node/changeover"
@@ -47,7 +48,7 @@ func (f *folder) Load() (*changeover.Contents, error) {
 	}
 	c.Release, err = nodedir.Lock(f.log, f.dir, nodedir.KeyPlace(f.dir, file.Keys), term.Beside(f.dir, file.Data))
 	if err != nil {
-		return nil, term.BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	if err = f.openAccess(file.Before); err == nil && f.restored {
 		f.log.Info("the folder is restored, so its operator's token is replaced")
@@ -57,7 +58,7 @@ func (f *folder) Load() (*changeover.Contents, error) {
 		c.ActiveConfig, err = f.activeConfig(&accords[active])
 	}
 	if err == nil {
-		err = term.BadInput(f.addEarlier(c, accords))
+		err = exit.BadInput(f.addEarlier(c, accords))
 	}
 	if err != nil {
 		c.Release()
@@ -80,7 +81,7 @@ func (f *folder) openAccess(before string) (err error) {
 	if err == nil && before != "" {
 		err = f.access.Merge(term.Beside(f.dir, before))
 	}
-	return term.BadInput(err)
+	return exit.BadInput(err)
 }
 
 func (f *folder) Changed() bool { return nodedir.Joined(f.dir) != f.joined }
@@ -109,17 +110,17 @@ func (f *folder) withoutNode(broken map[string]error, nation treaty.Nation) (all
 // activeConfig returns the configuration of the active node, and logs warnings about risky settings.
 func (f *folder) activeConfig(a *nodedir.Accord) (node.Config, error) {
 	if setting := a.File.Taken(a.File.Listen); setting != "" {
-		return node.Config{}, term.Usagef("listen uses the same port as %s: change one of them", setting)
+		return node.Config{}, exit.Usagef("listen uses the same port as %s: change one of them", setting)
 	}
 	if err := a.File.CheckEncrypted(); err != nil {
-		return node.Config{}, term.BadInput(err)
+		return node.Config{}, exit.BadInput(err)
 	}
 	cfg, err := nodeConfig(f.dir, a.File, f.adversary, f.log)
 	if err == nil {
 		err = checkOpenFiles(&cfg)
 	}
 	if err != nil {
-		return cfg, term.BadInput(err)
+		return cfg, exit.BadInput(err)
 	}
 	cfg.Log, cfg.Access = f.log, f.access
 	warnRisky(f.log, a.File, cfg.Net)

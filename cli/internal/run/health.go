@@ -14,6 +14,7 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/sleep"
 )
 
@@ -33,7 +34,7 @@ func HealthCommand() *ucli.Command {
 
 func nodeHealth(c *ucli.Context) error {
 	if err := term.RequireFlags(c, "dir"); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	dir, mayAbort := nodedir.Machine(c.String("dir")), c.Bool("abort")
 	running := nodedir.RunningIn(dir)

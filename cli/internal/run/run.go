@@ -19,6 +19,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/internal/heapgoal"
 	"truceline/node"
 	"truceline/node/changeover"
@@ -56,11 +57,11 @@ func Command(adversary Adversary) *ucli.Command {
 // runNode runs all accords of a node's folder until the command is interrupted.
 func runNode(c *ucli.Context, adversary Adversary) error {
 	if err := term.RequireFlags(c, "dir"); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	dir := c.String("dir")
 	if machine := nodedir.Machine(dir); machine != dir {
-		return term.Usagef("a node runs for all accords of its folder: give --dir %s", machine)
+		return exit.Usagef("a node runs for all accords of its folder: give --dir %s", machine)
 	}
 	f, err := nodedir.Read(dir)
 	if err != nil {
@@ -76,7 +77,7 @@ func runNode(c *ucli.Context, adversary Adversary) error {
 
 	fromBackup, voteAnyway := c.Bool("from-backup"), c.Bool("vote-anyway")
 	if fromBackup && voteAnyway {
-		return term.Usagef("--from-backup and --vote-anyway contradict each other: give only one")
+		return exit.Usagef("--from-backup and --vote-anyway contradict each other: give only one")
 	}
 	ctx, cancel := whileNeeded(c.Context, dir, c.Int("until-exit"), log)
 	defer cancel()

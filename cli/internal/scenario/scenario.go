@@ -5,6 +5,7 @@ import (
 	"os"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/testnet/scenarios"
 )
 
@@ -18,7 +19,7 @@ func Read(name string) ([]byte, error) {
 		return b, nil
 	}
 	if _, missing := os.Stat(name); missing != nil {
-		return nil, term.BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	return term.ReadText(name, maxScenario)
 }

@@ -15,6 +15,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/sensorio/pcap"
 	"truceline/sensorio/sources"
 	"truceline/treaty"
@@ -51,7 +52,7 @@ const maxFlows = 10_000
 func surveyCapture(file string, in io.Reader, port uint16, progress func(read int64)) (*captureView, error) {
 	r, err := pcap.NewReader(in)
 	if err != nil {
-		return nil, term.BadInput(fmt.Errorf("read %s: %w", file, err))
+		return nil, exit.BadInput(fmt.Errorf("read %s: %w", file, err))
 	}
 	type ends struct {
 		from netip.Addr
@@ -74,7 +75,7 @@ func surveyCapture(file string, in io.Reader, port uint16, progress func(read in
 			continue
 		}
 		if err != nil {
-			return nil, term.BadInput(fmt.Errorf("read %s: %w", file, err))
+			return nil, exit.BadInput(fmt.Errorf("read %s: %w", file, err))
 		}
 		if port != 0 && port != d.To.Port() {
 			v.Others++
@@ -84,7 +85,7 @@ func surveyCapture(file string, in io.Reader, port uint16, progress func(read in
 		f := flows[key]
 		if f == nil {
 			if len(flows) == maxFlows {
-				return nil, term.BadInput(fmt.Errorf("%s has more than %d flows: give --port", file, maxFlows))
+				return nil, exit.BadInput(fmt.Errorf("%s has more than %d flows: give --port", file, maxFlows))
 			}
 			f = &flowView{
 				From: key.from.String(), To: key.to.String(), Smallest: math.MaxInt, First: d.Time,
@@ -126,7 +127,7 @@ func (f *sensorFile) survey(c *ucli.Context) (*captureView, error) {
 // formatOfCapture detects the format of a capture's datagrams. It fails unless all have the same format.
 func (f *sensorFile) formatOfCapture(c *ucli.Context) (string, error) {
 	if f.stdin != nil {
-		return "", term.Usagef("a capture from standard input: give --format")
+		return "", exit.Usagef("a capture from standard input: give --format")
 	}
 	v, err := f.survey(c)
 	if err != nil {
@@ -140,14 +141,14 @@ func (f *sensorFile) formatOfCapture(c *ucli.Context) (string, error) {
 		}
 	}
 	if all == 0 {
-		return "", term.Usagef("%s: the capture has no datagrams, or none for --port", f.path)
+		return "", exit.Usagef("%s: the capture has no datagrams, or none for --port", f.path)
 	}
 	for name, n := range known {
 		if n == all {
 			return name, nil
 		}
 	}
-	return "", term.Usagef("%s: its %d datagrams are not all known to be of one format%s: see truceline sensor inspect, and give --format, --port or both",
+	return "", exit.Usagef("%s: its %d datagrams are not all known to be of one format%s: see truceline sensor inspect, and give --format, --port or both",
 		f.path, all, counts(known))
 }
 
@@ -179,7 +180,7 @@ func inspectCapture(c *ucli.Context, f *sensorFile) error {
 			"with --port N for one flow\n", len(v.Flows), v.Others, v.Refused)
 	}
 	if err == nil && v.Refused > 0 {
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return err
 }

@@ -14,6 +14,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node"
 	"truceline/sensorio"
 )
@@ -84,10 +85,10 @@ func stopped(c *ucli.Context, dir string) bool {
 func lockStoppedNode(dir string, f *nodefile.File, log *slog.Logger) (data string, unlock func(), err error) {
 	data = term.Beside(dir, f.Data)
 	if _, err := os.Stat(filepath.Join(data, "raw")); err != nil {
-		return "", nil, term.BadInput(fmt.Errorf("%w: this node has received no messages yet", err))
+		return "", nil, exit.BadInput(fmt.Errorf("%w: this node has received no messages yet", err))
 	}
 	unlock, err = nodedir.Lock(log, dir, nodedir.KeyPlace(dir, f.Keys), data)
-	return data, unlock, term.BadInput(err)
+	return data, unlock, exit.BadInput(err)
 }
 
 // letterWidth is the width at which dead letters are printed. It does not depend on the terminal, because users forward

@@ -16,6 +16,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/sensorio/blast"
 	"truceline/sensorio/miniseed"
 	"truceline/sensorio/sources"
@@ -96,15 +97,15 @@ func sensorDelay(c *ucli.Context) error {
 	}
 	blasts := *c.Generic("blast").(*knownBlasts)
 	if len(blasts) == 0 {
-		return term.Usagef("%s: give the blast's time and place with --blast", term.Path(c))
+		return exit.Usagef("%s: give the blast's time and place with --blast", term.Path(c))
 	}
 	file, is := configuration(c.Args().First())
 	if !is {
-		return term.Usagef("%s is not a node's folder: there is no %s in it", c.Args().First(), nodedir.NodeFile)
+		return exit.Usagef("%s is not a node's folder: there is no %s in it", c.Args().First(), nodedir.NodeFile)
 	}
 	rock, stations, err := pickOnsets(c, file, c.Args().Tail())
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	var views []*delayView
 	for _, s := range stations {

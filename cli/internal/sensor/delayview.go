@@ -9,6 +9,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/sensorio/blast"
 	"truceline/sensorio/waveform"
 	"truceline/treaty"
@@ -98,7 +99,7 @@ func showDelays(c *ucli.Context, views []*delayView) error {
 		printDelays(c, views)
 	}
 	if missing {
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/sensorio"
 	"truceline/sensorio/pcap"
 	"truceline/sensorio/sources"
@@ -62,20 +63,20 @@ func probeFile(c *ucli.Context, name string) (f *sensorFile, head []byte, err er
 	} else {
 		info, err := os.Stat(name)
 		if err != nil {
-			return nil, nil, term.BadInput(err)
+			return nil, nil, exit.BadInput(err)
 		}
 		f.at = treaty.TimeOf(info.ModTime())
 		f.folder = info.IsDir()
 		if !f.folder && !info.Mode().IsRegular() { // a pipe, which can be read only once
 			in, err := os.Open(name)
 			if err != nil {
-				return nil, nil, term.BadInput(err)
+				return nil, nil, exit.BadInput(err)
 			}
 			head = f.readAhead(in)
 		} else if !f.folder {
 			f.total = info.Size()
 			if head, err = fileHead(name); err != nil {
-				return nil, nil, term.BadInput(err)
+				return nil, nil, exit.BadInput(err)
 			}
 		}
 	}
@@ -83,9 +84,9 @@ func probeFile(c *ucli.Context, name string) (f *sensorFile, head []byte, err er
 	port := c.Uint("port")
 	switch f.port = uint16(port); {
 	case port > math.MaxUint16:
-		return nil, nil, term.Usagef("--port %d: want 1 to %d", port, math.MaxUint16)
+		return nil, nil, exit.Usagef("--port %d: want 1 to %d", port, math.MaxUint16)
 	case port != 0 && !f.capture:
-		return nil, nil, term.Usagef("--port is for network captures, and %s is not one", name)
+		return nil, nil, exit.Usagef("--port is for network captures, and %s is not one", name)
 	}
 	return f, head, nil
 }
@@ -113,14 +114,14 @@ func (f *sensorFile) chooseFormat(c *ucli.Context, head []byte) (err error) {
 	case f.format == "auto":
 		format, err := list.Detect(f.path, head, f.folder)
 		if err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 		f.format = format.Name
 	}
 	options := c.String("options")
 	if at := c.String("at"); at != "" {
 		if f.format != "livefire" || options != "" {
-			return term.Usagef("--at is for live-fire recordings, and without --options")
+			return exit.Usagef("--at is for live-fire recordings, and without --options")
 		}
 		options = fmt.Sprintf("{at: %q}", at)
 	}
@@ -137,16 +138,16 @@ func (f *sensorFile) chooseFormat(c *ucli.Context, head []byte) (err error) {
 	f.reading, err = list.Open(f.format, options, params)
 	switch {
 	case err != nil:
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	case f.folder && f.reading.Folder == nil:
-		return term.Usagef("%s is a folder: %s wants a file", f.path, f.format)
+		return exit.Usagef("%s is a folder: %s wants a file", f.path, f.format)
 	case f.capture && f.reading.Folder != nil:
-		return term.Usagef("%s is a network capture: %s is not read from one", f.path, f.format)
+		return exit.Usagef("%s is a network capture: %s is not read from one", f.path, f.format)
 	case !f.folder && !f.capture && f.reading.Cut == nil && f.reading.Folder == nil:
-		return term.Usagef("%s is a file: %s comes over a network: record it with tcpdump, and give the capture",
+		return exit.Usagef("%s is a file: %s comes over a network: record it with tcpdump, and give the capture",
 			f.path, f.format)
 	case !f.folder && !f.capture && f.reading.Cut == nil:
-		return term.Usagef("%s is a file: %s wants a folder", f.path, f.format)
+		return exit.Usagef("%s is a file: %s wants a folder", f.path, f.format)
 	}
 	return nil
 }
@@ -173,7 +174,7 @@ func (f *sensorFile) open() (io.ReadCloser, error) {
 	}
 	file, err := os.Open(f.path)
 	if err != nil {
-		return nil, term.BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	return file, nil
 }
@@ -226,7 +227,7 @@ func (f *sensorFile) all(do func(item) error) error {
 	case f.folder:
 		var err error
 		if cut, err = f.reading.Folder(f.path); err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 	default:
 		in, err := f.open()
@@ -240,7 +241,7 @@ func (f *sensorFile) all(do func(item) error) error {
 	if f.capture && f.reading.Wrap != nil {
 		var err error
 		if next, err = reassemble(cut, f.reading.Wrap); err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 	}
 	for {
@@ -255,7 +256,7 @@ func (f *sensorFile) all(do func(item) error) error {
 			continue
 		}
 		if err != nil {
-			return term.BadInput(fmt.Errorf("read %s: %w", f.path, err))
+			return exit.BadInput(fmt.Errorf("read %s: %w", f.path, err))
 		}
 		raw := sensorio.Raw{
 			SourceID: "file", Peer: f.path, Recv: f.at,

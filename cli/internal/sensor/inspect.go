@@ -10,6 +10,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/casefile"
 )
 
@@ -80,7 +81,7 @@ func sensorInspect(c *ucli.Context) error {
 	}
 	term.Note(c, "%s", f.passed.partsNote(f.path))
 	if bad > 0 {
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/yamltext"
 	"truceline/node/casefile"
 	"truceline/sensorio/inventory"
@@ -89,13 +90,13 @@ func sensorInventory(c *ucli.Context) error {
 	if s := c.String("at"); s != "" {
 		t, err := time.Parse(time.RFC3339, s)
 		if err != nil {
-			return term.Usagef("--at %s: write it as 2026-11-22T22:10:00Z", s)
+			return exit.Usagef("--at %s: write it as 2026-11-22T22:10:00Z", s)
 		}
 		at = treaty.TimeOf(t)
 	}
 	inv, net, err := openInventory(c.Args().First())
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	list := inv.Sensors
 	if !c.Bool("all") {
@@ -103,7 +104,7 @@ func sensorInventory(c *ucli.Context) error {
 	}
 	if name := c.String("svg"); name != "" {
 		if err := outfile.Write(c.Context, name, casefile.DrawSensors(list, net, at), 0o600); err != nil {
-			return term.BadInput(fmt.Errorf("write the map: %w", err))
+			return exit.BadInput(fmt.Errorf("write the map: %w", err))
 		}
 		term.Note(c, "the map is in %s\n", term.Printable(name))
 	}

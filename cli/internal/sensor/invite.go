@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/qrlink"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node/invite"
 	"truceline/node/operator"
 )
@@ -147,7 +148,7 @@ func sensorUninvite(c *ucli.Context) error {
 	}
 	var ended operator.InviteEnded
 	if err := json.Unmarshal(b, &ended); err != nil {
-		return term.Unreachable(fmt.Errorf("the answer to %s cannot be read: %w", path, err))
+		return exit.Unreachable(fmt.Errorf("the answer to %s cannot be read: %w", path, err))
 	}
 	if c.Bool("json") {
 		return term.PrintJSON(c, ended)

@@ -17,6 +17,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/groundradar"
 	"truceline/sensorio/inventory"
 	"truceline/sensorio/sources"
@@ -121,7 +122,7 @@ func sensorLint(c *ucli.Context) error {
 			counts(v.Kinds), max(v.Bad, len(v.Problems)))
 	}
 	if len(v.Problems) > 0 {
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return nil
 }
@@ -159,7 +160,7 @@ func lintConfiguration(c *ucli.Context, file string) error {
 	}{File: file, Format: "configuration", Problems: []lintProblem{}}
 	b, err := term.ReadText(file, inventory.MaxFile)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	total, what := 0, "sources"
 	log := slog.New(slog.NewTextHandler(c.App.ErrWriter, &slog.HandlerOptions{Level: slog.LevelWarn}))
@@ -194,7 +195,7 @@ func lintConfiguration(c *ucli.Context, file string) error {
 		term.Printf(c, "%s (%s): %d %s, %d problems\n", term.Printable(file), v.Format, total, what, len(v.Problems))
 	}
 	if len(v.Problems) > 0 {
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return nil
 }

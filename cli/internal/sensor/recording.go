@@ -13,6 +13,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/sensorio/miniseed"
 	"truceline/treaty"
 )
@@ -80,7 +81,7 @@ func surveyRecording(file string, in io.Reader) (out []*channelView, over record
 		v := channels[id]
 		if v == nil {
 			if len(channels) == maxFlows {
-				return nil, over, term.BadInput(fmt.Errorf("%s has more than %d channels", file, maxFlows))
+				return nil, over, exit.BadInput(fmt.Errorf("%s has more than %d channels", file, maxFlows))
 			}
 			v = &channelView{
 				Channel: id, Version: rec.Version, Encoding: rec.Encoding.String(), Rate: rec.Rate,
@@ -146,7 +147,7 @@ func inspectRecording(c *ucli.Context, f *sensorFile) error {
 	if over.bad > 0 {
 		term.Note(c, "%s: records that cannot be read: %d, the first: %s\n", term.Printable(f.path), over.bad,
 			term.Printable(plainReason(over.err)))
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/node"
 	"truceline/sensorio"
 )
@@ -63,11 +64,11 @@ func redriveStopped(c *ucli.Context, dir string) (done sensorio.Redriven, err er
 	defer unlock()
 	list, inv, err := nodedir.Sources(dir, f, log)
 	if err != nil {
-		return done, term.BadInput(err)
+		return done, exit.BadInput(err)
 	}
 	net, _, err := nodedir.Founding(dir, f)
 	if err != nil {
-		return done, term.BadInput(err)
+		return done, exit.BadInput(err)
 	}
 	for i := range list {
 		list[i].Line = sensorio.LineOf(net.Accord)

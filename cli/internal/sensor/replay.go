@@ -14,6 +14,7 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/sleep"
 	"truceline/sensorio"
 	"truceline/sensorio/pcap"
@@ -40,12 +41,12 @@ func sensorReplay(c *ucli.Context) error {
 	}
 	speed := c.Float64("speed")
 	if !(speed >= 0 && speed <= sensorio.MaxSpeed) {
-		return term.Usagef("--speed %v: want 0 to %d", speed, sensorio.MaxSpeed)
+		return exit.Usagef("--speed %v: want 0 to %d", speed, sensorio.MaxSpeed)
 	}
 	var mode treaty.Mode
 	if m := c.String("mode"); m != "" {
 		if err := mode.UnmarshalText([]byte(m)); err != nil || mode == treaty.ModeReal {
-			return term.Usagef("--mode %q: want REPLAY, SIMULATED, TEST or EXERCISE", m)
+			return exit.Usagef("--mode %q: want REPLAY, SIMULATED, TEST or EXERCISE", m)
 		}
 	}
 	start, err := timeFlag(c, "start")
@@ -57,7 +58,7 @@ func sensorReplay(c *ucli.Context) error {
 		return err
 	}
 	if from != 0 && start == 0 {
-		return term.Usagef("--from requires --start: it is the file's time that becomes --start")
+		return exit.Usagef("--from requires --start: it is the file's time that becomes --start")
 	}
 	cl, err := client.Operator(c)
 	if err != nil {
@@ -65,7 +66,7 @@ func sensorReplay(c *ucli.Context) error {
 	}
 	lines, err := newTape()
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	defer lines.file.Close()
 	err = untilCancelled(c.Context, func() error {
@@ -102,7 +103,7 @@ func sensorReplay(c *ucli.Context) error {
 		term.Printf(c, "%d detections sent: %d accepted, %d dead letters\n", len(r.tape.all), r.accepted, r.refused)
 	}
 	if r.refused > 0 {
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return nil
 }
@@ -117,7 +118,7 @@ func timeFlag(c *ucli.Context, name string) (t treaty.Time, err error) {
 		return treaty.TimeOf(time.Now()), nil
 	}
 	if err := t.UnmarshalText([]byte(s)); err != nil {
-		return 0, term.Usagef("--%s %q: want now, or a time such as 2026-11-23T08:00:00Z", name, s)
+		return 0, exit.Usagef("--%s %q: want now, or a time such as 2026-11-23T08:00:00Z", name, s)
 	}
 	return t, nil
 }
@@ -132,20 +133,20 @@ func (f *sensorFile) load(to *tape, mode treaty.Mode, torn func(item)) error {
 			torn(it)
 			return nil
 		case it.err != nil:
-			return term.Usagef("%s:%d: %s (all problems: truceline sensor lint)", f.path, it.line, plainReason(it.err))
+			return exit.Usagef("%s:%d: %s (all problems: truceline sensor lint)", f.path, it.line, plainReason(it.err))
 		case len(to.all) == maxReplay:
-			return term.Usagef("%s has more than %d detections: split it", f.path, maxReplay)
+			return exit.Usagef("%s has more than %d detections: split it", f.path, maxReplay)
 		}
 		if mode != 0 {
 			it.d.Mode = mode
 		}
 		if it.d.Mode == treaty.ModeReal {
-			return term.Usagef("%s:%d: a replay must not deliver REAL detections: give --mode REPLAY", f.path, it.line)
+			return exit.Usagef("%s:%d: a replay must not deliver REAL detections: give --mode REPLAY", f.path, it.line)
 		}
 		return to.add(it)
 	})
 	if err == nil && len(to.all) == 0 {
-		err = term.Usagef("%s holds no detections", f.path)
+		err = exit.Usagef("%s holds no detections", f.path)
 	}
 	if err != nil {
 		return err
@@ -218,7 +219,7 @@ const maxBusy = 2 * time.Minute
 func (r *replay) post(ctx context.Context, lines []tapeLine) error {
 	body, err := r.tape.read(lines)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	for giveUp := time.Now().Add(maxBusy); ; {
 		b, err := r.client.Do(ctx, http.MethodPost, "/v1/detections", sensorio.MediaNDJSON, body, client.MaxAnswer)
@@ -234,7 +235,7 @@ func (r *replay) post(ctx context.Context, lines []tapeLine) error {
 		}
 		var a sensorio.Answer
 		if err := json.Unmarshal(b, &a); err != nil {
-			return term.Unreachable(fmt.Errorf("the node sent a response that this version of "+
+			return exit.Unreachable(fmt.Errorf("the node sent a response that this version of "+
 				"Truceline cannot read: %w", err))
 		}
 		r.accepted, r.refused = r.accepted+a.Accepted, r.refused+a.DeadLetters

@@ -9,6 +9,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/testnet/bench"
 )
 
@@ -39,7 +40,7 @@ func runSoak(c *ucli.Context) error {
 		Log: slog.New(slog.NewTextHandler(c.App.ErrWriter, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
 	if err := cfg.Validate(); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	begin := time.Now()
 	cfg.Progress = func(sealed int64) {
@@ -75,7 +76,7 @@ func runSoak(c *ucli.Context) error {
 			flat)
 	}
 	if !got.Good() {
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return nil
 }

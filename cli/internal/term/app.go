@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"truceline/internal/exit"
 	"truceline/internal/release"
 
 	ucli "github.com/urfave/cli/v2"
@@ -48,7 +49,7 @@ func setDefaults(cs []*ucli.Command) {
 
 func onUsageError(c *ucli.Context, err error, _ bool) error {
 	text := strings.Replace(err.Error(), "flag provided but not defined: -", "there is no flag --", 1)
-	return Usagef("%s (try: %s --help)", strings.Replace(text, "----", "--", 1), Path(c))
+	return exit.Usagef("%s (try: %s --help)", strings.Replace(text, "----", "--", 1), Path(c))
 }
 
 // unknownOrHelp is the action of a command that only groups subcommands.
@@ -58,7 +59,7 @@ func unknownOrHelp(c *ucli.Context) error {
 		for _, s := range c.Command.Subcommands {
 			names = append(names, s.Name)
 		}
-		return Usagef("%q is not a command of %s: use one of %s", c.Args().First(), Path(c),
+		return exit.Usagef("%q is not a command of %s: use one of %s", c.Args().First(), Path(c),
 			strings.Join(names, ", "))
 	}
 	show := ucli.ShowAppHelp
@@ -68,7 +69,7 @@ func unknownOrHelp(c *ucli.Context) error {
 	if err := show(c); err != nil {
 		return err
 	}
-	return Usagef("say which command of %s", Path(c))
+	return exit.Usagef("say which command of %s", Path(c))
 }
 
 // Main runs a program with the process's arguments and streams. The first SIGINT or SIGTERM cancels the command, the
@@ -88,7 +89,7 @@ func Main(app *ucli.App) int {
 			<-signals
 		}
 		<-signals
-		os.Exit(ExitInterrupted)
+		os.Exit(exit.Interrupted)
 	}()
 	return Run(ctx, app, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 }
@@ -104,7 +105,7 @@ func Run(ctx context.Context, app *ucli.App, args []string, in io.Reader, out, e
 	if names := unused(); err == nil && len(names) > 0 {
 		fmt.Fprintf(errs, "%s: warning: %s had no effect with these arguments\n", app.Name, strings.Join(names, ", "))
 	}
-	return ExitCode(err)
+	return exit.Code(err)
 }
 
 // FlagsFirst moves a command's flags before its other arguments, because the library stops looking for flags at the

@@ -5,6 +5,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -35,7 +36,7 @@ func RequireFlags(c *ucli.Context, names ...string) error {
 		}
 	}
 	if len(missing) > 0 {
-		return Usagef("%s: give %s (try: %s --help)", Path(c), strings.Join(missing, " and "), Path(c))
+		return exit.Usagef("%s: give %s (try: %s --help)", Path(c), strings.Join(missing, " and "), Path(c))
 	}
 	return nil
 }
@@ -45,7 +46,7 @@ func RequireFlags(c *ucli.Context, names ...string) error {
 func ArgCount(c *ucli.Context, least, most int, what string) error {
 	n := c.Args().Len()
 	if n < least || most >= 0 && n > most {
-		return Usagef("%s: want %s, got %d arguments (try: %s --help)", Path(c), what, n, Path(c))
+		return exit.Usagef("%s: want %s, got %d arguments (try: %s --help)", Path(c), what, n, Path(c))
 	}
 	return nil
 }
@@ -54,7 +55,7 @@ func ArgCount(c *ucli.Context, least, most int, what string) error {
 func Nation(c *ucli.Context) (treaty.Nation, error) {
 	k := treaty.Nation(c.String("nation"))
 	if !k.Valid() {
-		return "", Usagef("--nation %q: want three capital letters (ISO 3166-1 alpha-3), such as POL",
+		return "", exit.Usagef("--nation %q: want three capital letters (ISO 3166-1 alpha-3), such as POL",
 			c.String("nation"))
 	}
 	return k, nil

@@ -19,6 +19,7 @@ import (
 
 	"truceline/cli/internal/outfile"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/internal/plain"
 	"truceline/sensorio/textio"
 )
@@ -82,7 +83,7 @@ func Indent(by, block string) string { return by + strings.ReplaceAll(block, "\n
 func ReadFile(path string, limit int) ([]byte, error) {
 	b, err := durable.ReadFile(path, limit)
 	if err != nil {
-		return nil, BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	return b, nil
 }
@@ -94,13 +95,13 @@ func ReadText(path string, limit int) ([]byte, error) {
 		return nil, err
 	}
 	if bytes.HasPrefix(b, []byte("PK\x03\x04")) {
-		return nil, BadInput(fmt.Errorf("%s is an archive, such as KMZ or a workbook: unpack it, or save it as text", path))
+		return nil, exit.BadInput(fmt.Errorf("%s is an archive, such as KMZ or a workbook: unpack it, or save it as text", path))
 	}
 	if b, err = textio.FromDeclared(b); err == nil {
 		b, err = textio.Decode(b, "")
 	}
 	if err != nil {
-		return nil, BadInput(fmt.Errorf("%s: %w", path, err))
+		return nil, exit.BadInput(fmt.Errorf("%s: %w", path, err))
 	}
 	return b, nil
 }
@@ -109,18 +110,18 @@ func ReadText(path string, limit int) ([]byte, error) {
 func WriteNew(c *ucli.Context, path string, b []byte, perm fs.FileMode) error {
 	err := outfile.Create(c.Context, path, b, perm)
 	if !errors.Is(err, durable.ErrExists) {
-		return BadInput(err)
+		return exit.BadInput(err)
 	}
 	if old, err := outfile.Read(path, len(b)); err == nil && string(old) == string(b) {
 		return nil
 	}
-	return Usagef("%s exists with different content: move it away, or choose another name", path)
+	return exit.Usagef("%s exists with different content: move it away, or choose another name", path)
 }
 
 // MakeDir creates a folder and its parents. Its errors have exit code 2.
 func MakeDir(dir string, perm fs.FileMode) error {
 	if err := os.MkdirAll(dir, perm); err != nil {
-		return BadInput(fmt.Errorf("make the folder %s: %w", dir, err))
+		return exit.BadInput(fmt.Errorf("make the folder %s: %w", dir, err))
 	}
 	return nil
 }

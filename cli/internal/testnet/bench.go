@@ -21,6 +21,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/consensus/raftnet"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/testnet"
 	"truceline/testnet/accuracy"
 	"truceline/testnet/bench"
@@ -76,7 +77,7 @@ func runBench(c *ucli.Context) error {
 	defer d.Close()
 	machine, err := bench.Probe(cfg.Dir)
 	if err != nil {
-		return term.BadInput(fmt.Errorf("measure the disk: %w (choose another folder with --dir)", err))
+		return exit.BadInput(fmt.Errorf("measure the disk: %w (choose another folder with --dir)", err))
 	}
 	answer := benchAnswer{Machine: machine}
 	if !c.Bool("json") {
@@ -144,7 +145,7 @@ func benchConfig(c *ucli.Context) (cfg bench.Config, err error) {
 	}
 	// Discard the log: Raft's messages about peers starting and stopping would clutter the results.
 	cfg.Dir, cfg.Log = c.String("dir"), slog.New(slog.DiscardHandler)
-	return cfg, term.BadInput(errors.Join(err1, err2, err3, err4))
+	return cfg, exit.BadInput(errors.Join(err1, err2, err3, err4))
 }
 
 // numberList parses a flag's comma-separated list of numbers, such as 4,7,16, and drops duplicates.
@@ -221,7 +222,7 @@ const (
 func benchIdle(c *ucli.Context, d *term.Display, under string) (_ *bench.Idle, err error) {
 	dir, err := os.MkdirTemp(under, "bench-idle-")
 	if err != nil {
-		return nil, term.BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	land, err := scenario.Read(scenarios.Default)

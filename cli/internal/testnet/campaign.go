@@ -15,6 +15,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/internal/exit"
 	"truceline/testnet/sim"
 )
 
@@ -78,7 +79,7 @@ func runCampaign(c *ucli.Context, newApp func() *ucli.App) error {
 	rehearsal := sim.Rehearsal{Protocol: tier == "protocol", Decade: c.Bool("decade")}
 	switch {
 	case tier != "full" && tier != "protocol":
-		return term.BadInput(fmt.Errorf("--tier %q: use full or protocol", tier))
+		return exit.BadInput(fmt.Errorf("--tier %q: use full or protocol", tier))
 	case rehearsal.Decade:
 		draw, kind = rehearsal.Draw, []string{"--decade", "--tier", tier}
 	case c.Bool("rehearsal"):
@@ -87,11 +88,11 @@ func runCampaign(c *ucli.Context, newApp func() *ucli.App) error {
 			n = rehearsalSizes
 		}
 	case c.IsSet("tier"):
-		return term.BadInput(errors.New("--tier applies only to a rehearsal: add --rehearsal"))
+		return exit.BadInput(errors.New("--tier applies only to a rehearsal: add --rehearsal"))
 	}
 	sizes, err := numberList("n", n, 4, sim.MostNations)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if c.Bool("alone") {
 		r := draw(c.Uint64("seed"), sizes)
@@ -111,7 +112,7 @@ func runCampaign(c *ucli.Context, newApp func() *ucli.App) error {
 		},
 	}
 	if err := cp.Validate(); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	d := term.NewDisplay(c.App.ErrWriter)
 	defer d.Close()
@@ -171,7 +172,7 @@ func runCampaign(c *ucli.Context, newApp func() *ucli.App) error {
 	case c.Context.Err() != nil:
 		return c.Context.Err()
 	case len(sum.Failed) > 0 || promises.FallsShort():
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return nil
 }

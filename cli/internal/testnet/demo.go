@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/exit"
 	"truceline/internal/words"
 	"truceline/node/observe/report"
 
@@ -74,7 +75,7 @@ func runDemo(c *ucli.Context) error {
 	}
 	cfg := testnet.DemoConfig{Nations: c.Int("nations"), Scenario: s, Speed: c.Float64("speed"), Dir: c.String("dir")}
 	if err := cfg.Validate(); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if mission || c.String("scenario") == testnet.InvasionScenario {
 		return demoMission(c, cfg)
@@ -97,7 +98,7 @@ func scenarioOf(c *ucli.Context) (*feed.Scenario, error) {
 	}
 	s, err := feed.Parse(b)
 	if err != nil {
-		return nil, term.BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	if c.IsSet("seed") {
 		s.Seed = c.Uint64("seed")
@@ -123,11 +124,11 @@ func showReport(c *ucli.Context, d *term.Display, r *testnet.Report) error {
 // reportError returns the error with which a demo or run exits, or nil.
 func reportError(c *ucli.Context, r *testnet.Report) error {
 	if r.TooSlow() && r.Table.OK() {
-		return &term.ExitError{Code: term.ExitNo, Err: errTooSlow}
+		return &exit.Error{Code: exit.No, Err: errTooSlow}
 	}
 	if !r.OK() {
-		return &term.ExitError{
-			Code: term.ExitNo,
+		return &exit.Error{
+			Code: exit.No,
 			Err:  fmt.Errorf("the network was wrong: see WRONG, TWICE and unverified above"),
 		}
 	}
@@ -137,8 +138,8 @@ func reportError(c *ucli.Context, r *testnet.Report) error {
 			why = fmt.Sprintf("the speed was too high for this computer, whose nodes were %s behind their sensors: found a testnet with a lower --speed",
 				r.Behind.Round(time.Second))
 		}
-		return &term.ExitError{
-			Code: term.ExitNo,
+		return &exit.Error{
+			Code: exit.No,
 			Err: fmt.Errorf("%d of %d events and verdicts are not as they should be: %s", len(r.Table.Rows)-n,
 				len(r.Table.Rows), why),
 		}

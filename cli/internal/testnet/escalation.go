@@ -13,6 +13,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/words"
 	"truceline/node/observe/view"
 	"truceline/testnet/sim"
@@ -28,7 +29,7 @@ func demoEscalation(c *ucli.Context) error {
 	}
 	for _, f := range []string{"nations", "seed", "speed", "dir"} {
 		if c.IsSet(f) {
-			return term.Usagef("--%s cannot be used with scenario %s, which is a fixed script for 7 nations", f,
+			return exit.Usagef("--%s cannot be used with scenario %s, which is a fixed script for 7 nations", f,
 				escalation)
 		}
 	}
@@ -52,7 +53,7 @@ func demoEscalation(c *ucli.Context) error {
 		showEscalation(c, list, lines)
 	}
 	if !ok {
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return nil
 }

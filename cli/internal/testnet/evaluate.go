@@ -10,6 +10,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/testnet/accuracy"
 )
 
@@ -98,7 +99,7 @@ func evaluateConfig(c *ucli.Context) (accuracy.Config, error) {
 func runEvaluate(c *ucli.Context) error {
 	cfg, err := evaluateConfig(c)
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	if r := cfg.Record; r != nil && !c.Bool("json") {
 		term.Printf(c, "Method %s, seed %d. Saved so far: %s.\n\n", r.Method, r.Seed, term.Count(len(r.Groups), "group"))
@@ -130,7 +131,7 @@ func runEvaluate(c *ucli.Context) error {
 		}
 	}
 	if !ok {
-		return &term.ExitError{Code: term.ExitNo, Err: errors.New("a requirement is missed: see the table")}
+		return &exit.Error{Code: exit.No, Err: errors.New("a requirement is missed: see the table")}
 	}
 	return nil
 }

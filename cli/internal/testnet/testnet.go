@@ -17,6 +17,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/scenario"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/testnet"
 	"truceline/testnet/scenarios"
 	"truceline/treaty"
@@ -162,12 +163,12 @@ func testnetUp(c *ucli.Context) error {
 		return err
 	}
 	if _, err := testnet.Open(c.String("dir")); err == nil {
-		return term.Usagef("there is a testnet in %s already: truceline testnet restart --dir %s starts its nodes again; for a new one choose another --dir",
+		return exit.Usagef("there is a testnet in %s already: truceline testnet restart --dir %s starts its nodes again; for a new one choose another --dir",
 			c.String("dir"), c.String("dir"))
 	}
 	var publish treaty.Publish
 	if publish.UnmarshalText([]byte(c.String("publish"))) != nil {
-		return term.Usagef("--publish %q: use findings or everything", c.String("publish"))
+		return exit.Usagef("--publish %q: use findings or everything", c.String("publish"))
 	}
 	p, err := testnet.Up(testnet.UpConfig{
 		Publish: publish,
@@ -175,7 +176,7 @@ func testnetUp(c *ucli.Context) error {
 		Adversaries: c.StringSlice("adversary"), MoreThanF: c.Bool("more-than-f"), UntilExit: c.Int("until-exit"),
 	})
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	d := term.NewDisplay(c.App.ErrWriter)
 	s := p.Session(newNightView(d).watch())
@@ -243,7 +244,7 @@ func testnetScenario(c *ucli.Context) error {
 	}
 	text, err := scenarios.Get(c.Args().First())
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	term.Printf(c, "%s", text)
 	return nil
@@ -251,19 +252,19 @@ func testnetScenario(c *ucli.Context) error {
 
 func openTestnet(c *ucli.Context) (*testnet.Processes, error) {
 	p, err := testnet.Open(c.String("dir"))
-	return p, term.BadInput(err)
+	return p, exit.BadInput(err)
 }
 
 func testnetRun(c *ucli.Context) error {
 	if (c.String("scenario") == "") == (c.String("recording") == "") {
-		return term.Usagef("give --scenario or --recording")
+		return exit.Usagef("give --scenario or --recording")
 	}
 	p, err := openTestnet(c)
 	if err != nil {
 		return err
 	}
 	if !slices.ContainsFunc(p.Seats, p.Running) {
-		return term.Unreachable(fmt.Errorf("no node of this testnet runs: start them with truceline testnet restart --dir %s", p.Dir))
+		return exit.Unreachable(fmt.Errorf("no node of this testnet runs: start them with truceline testnet restart --dir %s", p.Dir))
 	}
 	if err := p.UseAccordInForce(c.Context); err != nil {
 		return err
@@ -325,17 +326,17 @@ func showFire(c *ucli.Context, d *term.Display, rs []*testnet.FireReport, shots 
 		}
 	}
 	if !ok {
-		return &term.ExitError{Code: term.ExitNo, Err: errors.New("the network was wrong: see the table")}
+		return &exit.Error{Code: exit.No, Err: errors.New("the network was wrong: see the table")}
 	}
 	if slow {
-		return &term.ExitError{Code: term.ExitNo, Err: errTooSlow}
+		return &exit.Error{Code: exit.No, Err: errTooSlow}
 	}
 	return nil
 }
 
 func testnetEvaluate(c *ucli.Context) error {
 	if err := term.RequireFlags(c, "data"); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	d := term.NewDisplay(c.App.ErrWriter)
 	rs, err := testnet.Evaluate(c.Context, testnet.EvaluateConfig{
@@ -431,7 +432,7 @@ func testnetStatus(c *ucli.Context) error {
 		term.Columns(c.App.Writer, rows)
 	}
 	if err == nil && troubled {
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return err
 }
@@ -448,7 +449,7 @@ func eachSeat(c *ucli.Context, do func(context.Context, *testnet.Processes, test
 	for _, name := range c.Args().Slice() {
 		s, err := p.Seat(name)
 		if err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 		seats = append(seats, s)
 	}

@@ -10,6 +10,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -32,7 +33,7 @@ func anchorOf(
 	}
 	p, err := proveAnchored(c, cl, &view, v.Index, entry)
 	if err != nil {
-		return nil, nil, term.Unreachable(
+		return nil, nil, exit.Unreachable(
 			fmt.Errorf("the node's anchor does not prove the verdict; ask another node: %w", err))
 	}
 	_, by, _, _ := treaty.PeekAnchored(p.Entry) // proveAnchored has parsed it already

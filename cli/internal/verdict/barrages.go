@@ -13,6 +13,7 @@ import (
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
+	"truceline/internal/exit"
 	"truceline/node/observe/view"
 	"truceline/treaty"
 )
@@ -28,16 +29,16 @@ func verdictBarrages(c *ucli.Context, r *reader.Reader, limit int) error {
 	if err != nil {
 		return err
 	}
-	bad := term.Unreachable
+	bad := exit.Unreachable
 	if files := c.Args().Slice(); len(files) > 0 {
 		if r.Verifies() {
-			return term.Usagef("--policy and --fingerprint check a ledger, not files: use truceline verdict verify")
+			return exit.Usagef("--policy and --fingerprint check a ledger, not files: use truceline verdict verify")
 		}
 		if js, err = accord.VerdictsIn(files); err != nil {
 			return err
 		}
 		term.Note(c, "The files were not checked here: truceline verdict verify does that.\n")
-		bad, out.Exercise = term.BadInput, js[0].Verdict.Exercise // VerdictsIn has checked that all share one accord
+		bad, out.Exercise = exit.BadInput, js[0].Verdict.Exercise // VerdictsIn has checked that all share one accord
 		js = slices.DeleteFunc(js, func(j barrage.Judged) bool { return !chosen.Matches(j.Verdict) })
 	} else {
 		all, err := newestVerdicts(c, r, chosen, limit)

@@ -12,6 +12,7 @@ import (
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/internal/postquantum"
 	catalogue "truceline/internal/words"
 	"truceline/node/observe/page"
@@ -41,7 +42,7 @@ func languageCodes() string {
 func verdictDossier(c *ucli.Context, r *reader.Reader) error {
 	in, ok := catalogue.In(c.String("lang"))
 	if !ok {
-		return term.Usagef("--lang %q: use one of %s", c.String("lang"), languageCodes())
+		return exit.Usagef("--lang %q: use one of %s", c.String("lang"), languageCodes())
 	}
 	id, err := client.VerdictIDAt(c, r.Client)
 	if err != nil {
@@ -105,7 +106,7 @@ func verdictDossier(c *ucli.Context, r *reader.Reader) error {
 	}
 	d.Size, d.Root = uint64(l.Tree.N), treaty.Hash(l.Tree.Hash)
 	if err := d.Time.UnmarshalText([]byte(l.Signed)); err != nil {
-		return term.Unreachable(err)
+		return exit.Unreachable(err)
 	}
 	b, err := d.HTML(page.FileRequest(in, cl.Base.String(), "verdict/"+id.String()))
 	if err != nil {
@@ -114,7 +115,7 @@ func verdictDossier(c *ucli.Context, r *reader.Reader) error {
 	b = []byte(strings.Map(replaceControl, string(b)))
 	if at := c.String("out"); at != "" {
 		if err := outfile.Write(c.Context, at, b, 0o644); err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 		what := term.Outcome(v.Verdict)
 		if v.StandingChange().Annuls() {
@@ -153,11 +154,11 @@ func networkOf(c *ucli.Context, cl *client.Client) (*treaty.Network, error) {
 	}
 	a, err := treaty.ParseAccordYAML(b, nil)
 	if err != nil {
-		return nil, term.Unreachable(fmt.Errorf("the node's accord cannot be read: %w", err))
+		return nil, exit.Unreachable(fmt.Errorf("the node's accord cannot be read: %w", err))
 	}
 	net, err := treaty.NewNetwork(a)
 	if err != nil {
-		return nil, term.Unreachable(fmt.Errorf("the node's accord is invalid: %w", err))
+		return nil, exit.Unreachable(fmt.Errorf("the node's accord is invalid: %w", err))
 	}
 	return cl.Log(net), nil
 }

@@ -18,6 +18,7 @@ import (
 	"truceline/cli/internal/verify"
 	"truceline/cli/offline"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -25,7 +26,7 @@ import (
 // file.
 func verdictExport(c *ucli.Context, r *reader.Reader) error {
 	if c.IsSet("out") && c.IsSet("dir") {
-		return term.Usagef("give --out for one file or --dir for three, not both")
+		return exit.Usagef("give --out for one file or --dir for three, not both")
 	}
 	id, err := client.VerdictIDAt(c, r.Client)
 	if err != nil {
@@ -94,18 +95,18 @@ func verdictExport(c *ucli.Context, r *reader.Reader) error {
 	}
 	lineage := filepath.Join(dir, offline.LineageFile)
 	if err := outfile.Write(c.Context, lineage, accords, 0o644); err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	written := map[string]any{"entry": files[0], "proof": files[1], "policy": files[2], "accords": lineage, "verified": v}
 	if file := filepath.Join(dir, id.String()+".anchor"); anchor != nil {
 		// Overwrite an existing anchor proof, which an older accord may have signed.
 		if err := outfile.Write(c.Context, file, anchor, 0o644); err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 		files, written["anchor"] = append(files, file), file
 		if anchorProof == nil { // remove the post-quantum proof of the overwritten anchor
 			if err := os.Remove(file + offline.PostQuantumSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
-				return term.BadInput(err)
+				return exit.BadInput(err)
 			}
 		}
 	}
@@ -117,7 +118,7 @@ func verdictExport(c *ucli.Context, r *reader.Reader) error {
 		}
 		file := written[key].(string) + offline.PostQuantumSuffix
 		if err := outfile.Write(c.Context, file, proof, 0o644); err != nil {
-			return term.BadInput(err)
+			return exit.BadInput(err)
 		}
 		written[key+"_post_quantum"] = file
 	}
@@ -176,14 +177,14 @@ func entryOf(c *ucli.Context, cl *client.Client, id treaty.Hash) ([]byte, error)
 func writeProof(c *ucli.Context, file string, proof, entry, policy []byte) error {
 	err := outfile.Create(c.Context, file, proof, 0o644)
 	if !errors.Is(err, durable.ErrExists) {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	old, err := outfile.Read(file, treaty.MaxProof)
 	if err == nil {
 		_, err = offline.Verify(entry, old, policy, false)
 	}
 	if err != nil {
-		return term.Usagef("%s exists and does not prove this verdict: move it away (%w)", file, err)
+		return exit.Usagef("%s exists and does not prove this verdict: move it away (%w)", file, err)
 	}
 	return nil
 }

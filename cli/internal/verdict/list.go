@@ -13,6 +13,7 @@ import (
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
+	"truceline/internal/exit"
 	"truceline/node/observe/report"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -24,10 +25,10 @@ const maxList = 100_000
 func verdictList(c *ucli.Context, r *reader.Reader) error {
 	limit := c.Int("limit")
 	if limit < 1 || limit > maxList {
-		return term.Usagef("--limit %d: want 1 to %d", limit, maxList)
+		return exit.Usagef("--limit %d: want 1 to %d", limit, maxList)
 	}
 	if c.Bool("events") && c.Bool("barrages") {
-		return term.Usagef("--events cannot be combined with --barrages: use one of them")
+		return exit.Usagef("--events cannot be combined with --barrages: use one of them")
 	}
 	if c.Bool("barrages") {
 		if !c.IsSet("limit") {

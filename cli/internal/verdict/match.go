@@ -19,6 +19,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verdict/internal/allegation"
 	"truceline/internal/events"
+	"truceline/internal/exit"
 	"truceline/internal/gazetteer"
 	catalogue "truceline/internal/words"
 	"truceline/node/observe/match"
@@ -76,7 +77,7 @@ func verdictMatch(c *ucli.Context, r *reader.Reader) error {
 	}
 	mm, err := treaty.ParseLength(c.String("within"))
 	if err != nil {
-		return term.Usagef("--within: %v", err)
+		return exit.Usagef("--within: %v", err)
 	}
 	cfg, err := r.Config()
 	if err != nil {
@@ -139,7 +140,7 @@ func (m *matcher) answerAll(list *allegation.Reader) error {
 	}
 	out.Flush()
 	if name := m.c.String("out"); name != "" {
-		err = term.BadInput(outfile.Write(m.c.Context, name, b.Bytes(), 0o644))
+		err = exit.BadInput(outfile.Write(m.c.Context, name, b.Bytes(), 0o644))
 	} else {
 		_, err = b.WriteTo(m.c.App.Writer)
 	}
@@ -151,7 +152,7 @@ func (m *matcher) answerAll(list *allegation.Reader) error {
 			m.end.Std().Format(time.DateTime), m.tooRecent)
 	}
 	if err == nil && counts[unreadable] > 0 {
-		err = term.BadInput(fmt.Errorf("%d of %d rows cannot be read: the column note says why",
+		err = exit.BadInput(fmt.Errorf("%d of %d rows cannot be read: the column note says why",
 			counts[unreadable], len(list.Rows)))
 	}
 	return err
@@ -174,7 +175,7 @@ func (m *matcher) answerRows(list *allegation.Reader) ([][]string, error) {
 	for i, row := range list.Rows {
 		switch a, notes, err := list.Allegation(row); {
 		case errors.Is(err, allegation.ErrNoZone):
-			return nil, term.Usagef("%w: use --zone, such as --zone Europe/Kyiv or --zone UTC", err)
+			return nil, exit.Usagef("%w: use --zone, such as --zone Europe/Kyiv or --zone UTC", err)
 		case errors.Is(err, allegation.ErrRegionOnly):
 			unanswered(i, string(match.Ambiguous), err)
 		case errors.Is(err, allegation.ErrOutOfScope):

@@ -11,6 +11,7 @@ import (
 	"truceline/cli/internal/mapfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verdict/internal/allegation"
+	"truceline/internal/exit"
 	"truceline/internal/gazetteer"
 	"truceline/internal/localtime"
 	"truceline/sensorio/textio"
@@ -26,7 +27,7 @@ func readAllegations(c *ucli.Context, a *treaty.Accord) (*allegation.Reader, err
 	order, errOrder := datesFlag(c)
 	err := errors.Join(errZone, errColumns, errAliases, errPlaces, errOrder, textio.CheckCodePage(c.String("encoding")))
 	if err != nil {
-		return nil, term.Usagef("%w", err)
+		return nil, exit.Usagef("%w", err)
 	}
 	name := c.Args().First()
 	b, err := term.ReadFile(name, allegation.MaxFile)
@@ -38,7 +39,7 @@ func readAllegations(c *ucli.Context, a *treaty.Accord) (*allegation.Reader, err
 		err = fmt.Errorf(`%w: save it as "CSV UTF-8", or use --encoding`, err)
 	}
 	if err != nil {
-		return nil, term.BadInput(fmt.Errorf("%s: %w", name, err))
+		return nil, exit.BadInput(fmt.Errorf("%s: %w", name, err))
 	}
 	return &allegation.Reader{Table: table, Accord: a, Zone: zone, Aliases: aliases, Places: places, Order: order}, nil
 }

@@ -11,6 +11,7 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	catalogue "truceline/internal/words"
 	"truceline/node/observe/page"
 	"truceline/node/observe/report"
@@ -40,15 +41,15 @@ func reportDay(c *ucli.Context, source *reader.Reader) error {
 	}
 	day, err := report.ParseDay(c.String("day"))
 	if err != nil {
-		return term.Usagef("--day: %w", err)
+		return exit.Usagef("--day: %w", err)
 	}
 	in, ok := catalogue.In(c.String("lang"))
 	if !ok {
-		return term.Usagef("--lang %q: unknown language (try: truceline report --help)", c.String("lang"))
+		return exit.Usagef("--lang %q: unknown language (try: truceline report --help)", c.String("lang"))
 	}
 	format := c.String("format")
 	if !slices.Contains(report.Formats, format) {
-		return term.Usagef("--format %q: use one of %s", format, strings.Join(report.Formats, ", "))
+		return exit.Usagef("--format %q: use one of %s", format, strings.Join(report.Formats, ", "))
 	}
 	source.Require(treaty.TimeOf(day), treaty.TimeOf(day.AddDate(0, 0, 1)))
 	cl, err := source.Client()
@@ -60,10 +61,10 @@ func reportDay(c *ucli.Context, source *reader.Reader) error {
 		return err
 	}
 	if r.Day != day.Format("2006-01-02") {
-		return term.Unreachable(errors.New("the node answers with another day: ask another node"))
+		return exit.Unreachable(errors.New("the node answers with another day: ask another node"))
 	}
 	if !r.IsComplete() {
-		return term.Unreachable(errors.New("the node's report is incomplete: ask another node, of version 1.3 or later"))
+		return exit.Unreachable(errors.New("the node's report is incomplete: ask another node, of version 1.3 or later"))
 	}
 	if format != "json" {
 		net, err := networkOf(c, cl)
@@ -78,7 +79,7 @@ func reportDay(c *ucli.Context, source *reader.Reader) error {
 	}
 	b = []byte(strings.Map(replaceControl, string(b)))
 	if at := c.String("out"); at != "" {
-		return term.BadInput(outfile.Write(c.Context, at, b, 0o644))
+		return exit.BadInput(outfile.Write(c.Context, at, b, 0o644))
 	}
 	_, err = c.App.Writer.Write(b)
 	return err

@@ -12,6 +12,7 @@ import (
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/events"
+	"truceline/internal/exit"
 	"truceline/internal/standing"
 	"truceline/node/casefile"
 	"truceline/node/observe/report"
@@ -33,7 +34,7 @@ func verdictShow(c *ucli.Context, r *reader.Reader) error {
 		return err
 	}
 	if v.Verdict == nil || v.ID != id {
-		return term.Unreachable(fmt.Errorf("the node answers with another verdict: ask another node"))
+		return exit.Unreachable(fmt.Errorf("the node answers with another verdict: ask another node"))
 	}
 	// Show the entry that hashes to the id, not the node's description, which could be of another verdict.
 	entry, err := entryOf(c, cl, id)
@@ -41,7 +42,7 @@ func verdictShow(c *ucli.Context, r *reader.Reader) error {
 		return err
 	}
 	if v.Verdict, _, _, err = treaty.PeekVerdict(entry); err != nil {
-		return term.Unreachable(fmt.Errorf("the entry with this id is not a verdict: %w", err))
+		return exit.Unreachable(fmt.Errorf("the entry with this id is not a verdict: %w", err))
 	}
 	v.Exercise, v.Likelihood = v.Verdict.Exercise, view.LikelihoodOf(v.Verdict)
 	r.PrintNodesNote(id, v.Verdict)

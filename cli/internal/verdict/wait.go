@@ -10,6 +10,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/sleep"
 	"truceline/node/observe/view"
 	"truceline/treaty"
@@ -36,10 +37,10 @@ const pollInterval = 200 * time.Millisecond
 
 func verdictWait(c *ucli.Context, r *reader.Reader) error {
 	if c.Duration("timeout") <= 0 {
-		return term.Usagef("--timeout %s: must be more than 0, such as 60s", c.Duration("timeout"))
+		return exit.Usagef("--timeout %s: must be more than 0, such as 60s", c.Duration("timeout"))
 	}
 	if c.Bool("settled") && r.Verifies() {
-		return term.Usagef("only a node knows what is settled: use --settled without --policy or --fingerprint")
+		return exit.Usagef("only a node knows what is settled: use --settled without --policy or --fingerprint")
 	}
 	chosen, err := client.FilterIn(c)
 	if err != nil {
@@ -77,7 +78,7 @@ func verdictWait(c *ucli.Context, r *reader.Reader) error {
 			client.NoteEarlier(c, all.EarlierAccord)
 			err := fmt.Errorf("no matching verdict within %s%s: truceline verdict list --from %s lists all verdicts",
 				c.Duration("timeout"), unsettled(open), c.String("from"))
-			return &term.ExitError{Code: term.ExitNo, Err: err}
+			return &exit.Error{Code: exit.No, Err: err}
 		}
 		if !sleep.For(c.Context, pollInterval) {
 			return c.Context.Err()
@@ -101,14 +102,14 @@ func checkParty(c *ucli.Context, cl *client.Client) error {
 	}
 	net, err := treaty.VerifyFounding(founding)
 	if err != nil {
-		return term.Unreachable(err)
+		return exit.Unreachable(err)
 	}
 	var codes []treaty.Party
 	for _, p := range net.Accord.Parties {
 		codes = append(codes, p.Code)
 	}
 	if !slices.Contains(codes, treaty.Party(c.String("party"))) {
-		return term.Usagef("--party %q: the accord's parties have the codes %s", c.String("party"), term.Join(codes))
+		return exit.Usagef("--party %q: the accord's parties have the codes %s", c.String("party"), term.Join(codes))
 	}
 	return nil
 }

@@ -7,13 +7,14 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/inquiryapi"
 	"truceline/treaty"
 )
 
 func verdictWithdraw(c *ucli.Context) error {
 	if c.Bool("event") && c.IsSet("verdict") {
-		return term.Usagef("--event needs the event's ledger on this node: give either --event or --verdict")
+		return exit.Usagef("--event needs the event's ledger on this node: give either --event or --verdict")
 	}
 	if c.Bool("event") {
 		return withdrawEvent(c)
@@ -79,7 +80,7 @@ func addVerdict(remark *treaty.Remark, file string) error {
 	}
 	v, accord, epoch, err := treaty.PeekVerdict(entry)
 	if err != nil || treaty.HashOf(entry) != remark.About {
-		return term.Usagef("%s is not verdict %s: give the file ID.verdict of truceline verdict export", file,
+		return exit.Usagef("%s is not verdict %s: give the file ID.verdict of truceline verdict export", file,
 			remark.About.Short())
 	}
 	remark.Withdraws, remark.Earlier = v, &treaty.EarlierAccord{Digest: accord, Epoch: epoch}

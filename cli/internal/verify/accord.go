@@ -5,6 +5,7 @@ import (
 
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -26,7 +27,7 @@ func verifyAccord(c *ucli.Context) error {
 		return err
 	}
 	if document.Of(b) == document.Draft {
-		return term.Usagef("%s is the accord's text, which nobody has signed: the signatures are in the founding document (founding.cbor, or "+
+		return exit.Usagef("%s is the accord's text, which nobody has signed: the signatures are in the founding document (founding.cbor, or "+
 			"/v1/founding of any nation's node). truceline accord show %s has its fingerprint", file, file)
 	}
 	f, err := treaty.DecodeFounding(b)
@@ -43,7 +44,7 @@ func verifyAccord(c *ucli.Context) error {
 		if e := term.PrintJSON(c, map[string]any{"complete": false, "problem": err.Error()}); e != nil {
 			return e
 		}
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	case err != nil:
 		return document.Explain(err, file, b, document.Founding)
 	case c.Bool("json"):
@@ -60,7 +61,7 @@ func verifyAccord(c *ucli.Context) error {
 		term.Note(c, "Ask those for their signature files, then: truceline accord merge --out %s FILE...\n", file)
 	}
 	if len(missing) > 0 {
-		return term.ErrAnswerIsNo
+		return exit.ErrAnswerIsNo
 	}
 	return nil
 }

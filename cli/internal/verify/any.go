@@ -10,6 +10,7 @@ import (
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/examples"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 )
 
 // Any returns the command "verify". It checks nothing itself: it runs the program's command for the kind of export.
@@ -84,11 +85,11 @@ func (r *request) add(in input) error {
 	isTrust := in.kind == document.Founding || in.kind == document.Policy
 	switch {
 	case isSubject && r.subject.path != "":
-		return term.Usagef("%s and %s are two exports: verify one at a time", r.subject.path, in.path)
+		return exit.Usagef("%s and %s are two exports: verify one at a time", r.subject.path, in.path)
 	case isSubject:
 		r.subject = in
 	case isTrust && r.trust.path != "":
-		return term.Usagef("%s and %s both say whose keys count: give only the one that you trust",
+		return exit.Usagef("%s and %s both say whose keys count: give only the one that you trust",
 			r.trust.path, in.path)
 	case isTrust:
 		r.trust = in
@@ -112,7 +113,7 @@ func (r *request) choose() (check, error) {
 	case r.subject.path != "":
 		return checks[r.subject.kind], nil
 	case r.has(document.Link) && r.trust.path == "":
-		return check{}, term.Usagef("links start from an accord: add the founding document that you trust")
+		return check{}, exit.Usagef("links start from an accord: add the founding document that you trust")
 	case r.has(document.Link):
 		r.subject, r.trust = input{r.trust.path, document.Link}, input{}
 		return check{command: "accord history"}, nil
@@ -134,7 +135,7 @@ func (r *request) completeVerdict() error {
 		}
 	}
 	if !r.has(document.Proof) && !r.has(anchorFile) {
-		return term.Usagef("%s is a verdict without its proof: add the file that ends in .tlog-proof", r.subject.path)
+		return exit.Usagef("%s is a verdict without its proof: add the file that ends in .tlog-proof", r.subject.path)
 	}
 	return nil
 }
@@ -145,14 +146,14 @@ func (r *request) commandLine(c *ucli.Context, k check) ([]string, error) {
 	args := strings.Fields(k.command)
 	command, rest := examples.Find(c.App.Commands, args)
 	if len(rest) > 0 {
-		return nil, term.Usagef("%s cannot check %s: use truceline verify", c.App.Name, r.subject.kind)
+		return nil, exit.Usagef("%s cannot check %s: use truceline verify", c.App.Name, r.subject.kind)
 	}
 	for _, name := range []string{"fingerprint", "lang", postQuantum, "json"} {
 		if !c.IsSet(name) {
 			continue
 		}
 		if !slices.ContainsFunc(command.Flags, func(f ucli.Flag) bool { return slices.Contains(f.Names(), name) }) {
-			return nil, term.Usagef("--%s does not apply to %s (try: %s %s --help)",
+			return nil, exit.Usagef("--%s does not apply to %s (try: %s %s --help)",
 				name, r.subject.kind, c.App.Name, k.command)
 		}
 		args = append(args, "--"+name+"="+c.String(name))
@@ -161,7 +162,7 @@ func (r *request) commandLine(c *ucli.Context, k check) ([]string, error) {
 	_, isExport := checks[r.subject.kind]
 	switch {
 	case r.trust.path == "" && isExport && !c.IsSet("fingerprint"):
-		return nil, term.Usagef("NOT VERIFIED: %s is %s: add the founding document that you trust, or its "+
+		return nil, exit.Usagef("NOT VERIFIED: %s is %s: add the founding document that you trust, or its "+
 			"--fingerprint, as in: %s %[1]s founding.cbor", r.subject.path, r.subject.kind, term.Path(c))
 	case r.trust.path == "":
 	case k.trustFlag != "":

@@ -11,6 +11,7 @@ import (
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/internal/words"
 	"truceline/treaty"
 )
@@ -36,7 +37,7 @@ func languageFlag() ucli.Flag {
 // CheckLanguage returns an error if --lang names an unknown language.
 func CheckLanguage(c *ucli.Context) error {
 	if _, ok := words.In(cmp.Or(c.String("lang"), "en")); !ok {
-		return term.Usagef("--lang %q: unknown language: use en, uk, ru, fr, de or pl", c.String("lang"))
+		return exit.Usagef("--lang %q: unknown language: use en, uk, ru, fr, de or pl", c.String("lang"))
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"truceline/attribution/cover"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -47,7 +48,7 @@ func checkCoverage(c *ucli.Context, file string) (*offline.Covered, error) {
 	}
 	proof, err := offline.ReadPostQuantum(file + offline.PostQuantumSuffix)
 	if err != nil {
-		return nil, term.BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	v, err := Covered(t, b, proof)
 	if err != nil {

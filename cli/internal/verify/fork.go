@@ -9,6 +9,7 @@ import (
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -39,10 +40,10 @@ func proveFork(c *ucli.Context, connect Connect) error {
 		return err
 	}
 	if (c.String("accord") == "") == (c.String("policy") == "") {
-		return term.Usagef("give either --accord or --policy, to say whose signatures count")
+		return exit.Usagef("give either --accord or --policy, to say whose signatures count")
 	}
 	if c.String("consistency") != "" && c.String("from") != "" {
-		return term.Usagef("give --consistency or --from, not both")
+		return exit.Usagef("give --consistency or --from, not both")
 	}
 	var notes [2][]byte
 	for i := range notes {
@@ -86,14 +87,14 @@ func proveFork(c *ucli.Context, connect Connect) error {
 			if e := term.PrintJSON(c, map[string]any{"proven": false, "reason": err.Error()}); e != nil {
 				return e
 			}
-			return term.ErrAnswerIsNo
+			return exit.ErrAnswerIsNo
 		}
 		return fmt.Errorf("NOT PROVEN: %w", err)
 	}
 	if err := showFork(c, f); err != nil || f.Conflict {
 		return err
 	}
-	return term.ErrAnswerIsNo
+	return exit.ErrAnswerIsNo
 }
 
 // fetchConsistency asks the node of --from for the consistency proof between two tree sizes.

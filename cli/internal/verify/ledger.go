@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -51,7 +52,7 @@ func openLedger(c *ucli.Context, connect Connect) (l archive.Config, t *Trust, h
 		l.From = archive.Folder(at)
 		l.Files, err = exportdir.List(at)
 	case connect == nil:
-		err = term.Usagef("%s is not a folder, and this program uses no network: "+
+		err = exit.Usagef("%s is not a folder, and this program uses no network: "+
 			"save the ledger first, with truceline ledger save", at)
 	default:
 		if l.From, err = connect(at); err == nil && c.NArg() == 1 {
@@ -67,7 +68,7 @@ func openLedger(c *ucli.Context, connect Connect) (l archive.Config, t *Trust, h
 	// A node's archive has no founding document.
 	if l.Founding, err = l.From(c.Context, archive.FoundingPath, treaty.MaxFounding); err != nil {
 		if t.Founding == nil {
-			return l, nil, nil, term.BadInput(fmt.Errorf("give the founding document with --policy: %w", err))
+			return l, nil, nil, exit.BadInput(fmt.Errorf("give the founding document with --policy: %w", err))
 		}
 		l.Founding = t.Founding
 	}
@@ -102,7 +103,7 @@ func ReadLedger(c *ucli.Context, connect Connect, out string) error {
 		return fmt.Errorf("NOT VERIFIED: %w", err)
 	}
 	if err != nil {
-		return term.BadInput(err)
+		return exit.BadInput(err)
 	}
 	d.Close()
 	if s.PostQuantum, err = trust.Protect(history, s.PostQuantum); err == nil {

@@ -9,6 +9,7 @@ import (
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -34,7 +35,7 @@ func verifyMisbehaviour(c *ucli.Context) error {
 		return err
 	}
 	if len(names) < 2 || len(names) > 3 {
-		return term.Usagef("%s: want the entry, the accord, and perhaps the proof", term.Path(c))
+		return exit.Usagef("%s: want the entry, the accord, and perhaps the proof", term.Path(c))
 	}
 	names = append(names, "")
 	entry, err := term.ReadFile(names[0], treaty.MaxRecord)

@@ -11,6 +11,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/internal/postquantum"
 	"truceline/treaty"
 )
@@ -73,7 +74,7 @@ func SplitProofs(paths []string) (rest []string, proofs *Proofs, err error) {
 		}
 		beside, err := offline.ReadPostQuantum(path + offline.PostQuantumSuffix)
 		if err != nil {
-			return nil, nil, term.BadInput(err)
+			return nil, nil, exit.BadInput(err)
 		}
 		proofs.Add(path+offline.PostQuantumSuffix, beside)
 	}

@@ -14,6 +14,7 @@ import (
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -55,7 +56,7 @@ func exists(path ...string) bool {
 func recognize(path string) (input, error) {
 	switch info, err := os.Stat(path); {
 	case err != nil && strings.Contains(path, "://"):
-		return input{}, term.Usagef("%s is an address, and this command uses no network: "+
+		return input{}, exit.Usagef("%s is an address, and this command uses no network: "+
 			"save the verdict with truceline verdict export, or use truceline ledger check", path)
 	case err == nil && info.IsDir():
 		return recognizeFolder(path)
@@ -97,7 +98,7 @@ func kindOf(b []byte) document.Kind {
 func recognizeFolder(dir string) (input, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return input{}, term.BadInput(err)
+		return input{}, exit.BadInput(err)
 	}
 	ending := func(suffix string) []os.DirEntry {
 		return slices.DeleteFunc(slices.Clone(entries), func(e os.DirEntry) bool {
@@ -106,7 +107,7 @@ func recognizeFolder(dir string) (input, error) {
 	}
 	switch verdicts := ending(".verdict"); {
 	case isNodeFolder(dir):
-		return input{}, term.Usagef("%s is a node's folder, not an export: use truceline ledger check", dir)
+		return input{}, exit.Usagef("%s is a node's folder, not an export: use truceline ledger check", dir)
 	// A folder with a minister's page must get the check of that page, whatever else has been put into it.
 	case exists(dir, casefolder.StoredBriefing) || exists(dir, casefolder.StoredPage) || len(ending(".entry")) > 0:
 		return input{dir, consultationFolder}, nil
@@ -117,10 +118,10 @@ func recognizeFolder(dir string) (input, error) {
 	case len(verdicts) == 1:
 		return input{dir, verdictFolder}, nil
 	case len(verdicts) > 1:
-		return input{}, term.Usagef("%s holds %d verdicts: name one, such as %s", dir, len(verdicts),
+		return input{}, exit.Usagef("%s holds %d verdicts: name one, such as %s", dir, len(verdicts),
 			filepath.Join(dir, verdicts[0].Name()))
 	}
-	return input{}, term.Usagef("%s: this folder is not an export of Truceline: %s", dir, verifiable)
+	return input{}, exit.Usagef("%s: this folder is not an export of Truceline: %s", dir, verifiable)
 }
 
 // errUnverifiable returns the error for a file that no check takes on its own.
@@ -128,11 +129,11 @@ func (in input) errUnverifiable() error {
 	folder, _ := recognizeFolder(filepath.Dir(in.path))
 	switch {
 	case folder.kind != "" && folder.kind != verdictFolder:
-		return term.Usagef("%s is in %s, which is verified as a whole: give %s", in.path, folder.kind, folder.path)
+		return exit.Usagef("%s is in %s, which is verified as a whole: give %s", in.path, folder.kind, folder.path)
 	case in.kind == "":
-		return term.Usagef("%s was not recognized: %s", in.path, verifiable)
+		return exit.Usagef("%s was not recognized: %s", in.path, verifiable)
 	case in.kind == document.ZIP:
-		return term.Usagef("%s is %s: if it holds an export, unpack it and give the folder", in.path, in.kind)
+		return exit.Usagef("%s is %s: if it holds an export, unpack it and give the folder", in.path, in.kind)
 	}
-	return term.Usagef("%s is %s, which cannot be verified on its own: %s", in.path, in.kind, verifiable)
+	return exit.Usagef("%s is %s, which cannot be verified on its own: %s", in.path, in.kind, verifiable)
 }

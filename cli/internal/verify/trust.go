@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -89,12 +90,12 @@ func RequireTrust(c *ucli.Context, file string, files ...string) (*Trust, error)
 		return nil, err
 	}
 	if len(others) > 0 {
-		return nil, term.Usagef("%s is not %s (try: %s --help)", others[0], document.Link, term.Path(c))
+		return nil, exit.Usagef("%s is not %s (try: %s --help)", others[0], document.Link, term.Path(c))
 	}
 	return t, t.addLinks(links, proofs)
 }
 
-var errNoTrust = term.Usagef("NOT VERIFIED: anybody can found a network, so name the accord that you trust: " +
+var errNoTrust = exit.Usagef("NOT VERIFIED: anybody can found a network, so name the accord that you trust: " +
 	"add the founding document, or give --fingerprint")
 
 // Given reports whether the user has named an accord.
@@ -152,7 +153,7 @@ func (t *Trust) Named() (*treaty.Network, error) {
 		return nil, fmt.Errorf("the founding document that you gave has another fingerprint:\n%s",
 			t.Net.Digest.Fingerprint())
 	case len(t.Accords) == 0:
-		return nil, term.Usagef("the export does not contain its accord: give the founding document too. " +
+		return nil, exit.Usagef("the export does not contain its accord: give the founding document too. " +
 			"With --fingerprint it may come from anybody, such as /v1/founding of a node")
 	}
 	return nil, fmt.Errorf("%w: this belongs to another accord than the one that you trust. If one follows the "+
@@ -204,11 +205,11 @@ func (t *Trust) Protect(h *offline.History, own *offline.Protection, entries ...
 func OneTrust(c *ucli.Context) (*Trust, error) {
 	file := c.String("policy")
 	if (file == "") == (c.String("fingerprint") == "") {
-		return nil, term.Usagef("give either --policy FILE or --fingerprint GROUPS, to identify the accord")
+		return nil, exit.Usagef("give either --policy FILE or --fingerprint GROUPS, to identify the accord")
 	}
 	t, err := RequireTrust(c, file)
 	if err == nil && file == "" && !fingerprintForm.MatchString(t.fingerprint) {
-		return nil, term.Usagef("--fingerprint: want 16 groups of 4 characters (0-9, a-f), or 16 words of 5 letters")
+		return nil, exit.Usagef("--fingerprint: want 16 groups of 4 characters (0-9, a-f), or 16 words of 5 letters")
 	}
 	return t, err
 }
@@ -230,7 +231,7 @@ func (t *Trust) Mismatch(accords ...*treaty.Network) error {
 				}
 			}
 			if len(differing) > 0 && len(differing) <= maxMistyped {
-				return term.Usagef("--fingerprint seems mistyped: compare group %d with your source", differing[0])
+				return exit.Usagef("--fingerprint seems mistyped: compare group %d with your source", differing[0])
 			}
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
 	"truceline/internal/events"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -51,7 +52,7 @@ func checkVerdict(c *ucli.Context) (*offline.Verified, error) {
 		return nil, err
 	}
 	if f.entry.path == "" || f.proof.path == "" && f.anchor == nil {
-		return nil, term.Usagef("%s: want three files: the entry, its proof and the founding document; "+
+		return nil, exit.Usagef("%s: want three files: the entry, its proof and the founding document; "+
 			"or the one file of truceline verdict export --out, and the founding document", term.Path(c))
 	}
 	if f.trust.path != "" && document.Of(f.trust.content) != document.Founding && c.String("fingerprint") == "" {
@@ -89,9 +90,9 @@ func (f *verdictFiles) ownPolicy(t *Trust, named *treaty.Network) []byte {
 func (f *verdictFiles) checkByPolicy(c *ucli.Context) (*offline.Verified, error) {
 	switch {
 	case len(f.links) > 0:
-		return nil, term.Usagef("links start from an accord: give its founding document instead of the policy")
+		return nil, exit.Usagef("links start from an accord: give its founding document instead of the policy")
 	case c.Bool(postQuantum):
-		return nil, term.Usagef("--post-quantum needs the founding document: a policy has no ML-DSA-44 keys")
+		return nil, exit.Usagef("--post-quantum needs the founding document: a policy has no ML-DSA-44 keys")
 	}
 	v, err := offline.Verify(f.entry.content, f.proof.content, f.trust.content, c.Bool("own-policy"))
 	if err != nil {

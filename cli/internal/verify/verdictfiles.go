@@ -12,6 +12,7 @@ import (
 	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/term"
 	"truceline/cli/offline"
+	"truceline/internal/exit"
 	"truceline/treaty"
 )
 
@@ -71,7 +72,7 @@ func readVerdictFiles(paths []string) (f *verdictFiles, err error) {
 		}
 	}
 	if len(damaged) > 0 {
-		return nil, term.Usagef("%s is not a file of this verdict", damaged[0].path)
+		return nil, exit.Usagef("%s is not a file of this verdict", damaged[0].path)
 	}
 	return f, nil
 }
@@ -84,7 +85,7 @@ func (f *verdictFiles) add(path string, b []byte) (known bool, err error) {
 	}
 	switch parts, err := offline.Unpack(b); {
 	case err != nil:
-		return false, term.BadInput(fmt.Errorf("%s: %w", path, err))
+		return false, exit.BadInput(fmt.Errorf("%s: %w", path, err))
 	case parts != nil:
 		f.packed, f.claimed = b, namedFile{path, parts[2]}
 		return true, errors.Join(f.entry.set(path, parts[0], "verdicts"), f.proof.set(path, parts[1], "proofs"))
@@ -108,7 +109,7 @@ func (f *verdictFiles) add(path string, b []byte) (known bool, err error) {
 
 func (n *namedFile) set(path string, content []byte, plural string) error {
 	if n.path != "" {
-		return term.BadInput(fmt.Errorf("%w: two of them are %s; want an entry, its proof and the policy",
+		return exit.BadInput(fmt.Errorf("%w: two of them are %s; want an entry, its proof and the policy",
 			offline.ErrFiles, plural))
 	}
 	*n = namedFile{path, content}
@@ -132,7 +133,7 @@ func (f *verdictFiles) expandFolders(paths []string) ([]string, error) {
 	}
 	k := slices.IndexFunc(names, func(name string) bool { return filepath.Ext(name) == ".verdict" })
 	if k < 0 {
-		return nil, term.Usagef("%s is a folder without a verdict", dir)
+		return nil, exit.Usagef("%s is a folder without a verdict", dir)
 	}
 	stem := strings.TrimSuffix(names[k], ".verdict")
 	own := []string{stem + ".verdict", stem + ".tlog-proof", stem + ".anchor"}
@@ -149,7 +150,7 @@ func (f *verdictFiles) expandFolders(paths []string) ([]string, error) {
 		case slices.Contains(own, strings.TrimSuffix(name, offline.PostQuantumSuffix)):
 			paths = append(paths, path)
 		case filepath.Ext(name) == ".verdict":
-			return nil, term.Usagef("%s has several verdicts: name the file of one, such as %s", dir,
+			return nil, exit.Usagef("%s has several verdicts: name the file of one, such as %s", dir,
 				filepath.Join(dir, names[k]))
 		case name != offline.LineageFile:
 			return nil, fmt.Errorf("%w; or name the verdict's own file, %s", exportdir.Unknown(name),
@@ -178,7 +179,7 @@ func (f *verdictFiles) addAccords(l *offline.Lineage) (err error) {
 // explain adds the likely cause to the error of a failed check under `policy`.
 func (f *verdictFiles) explain(failed error, policy []byte, advice string) error {
 	if mismatch := offline.OtherNetwork(f.entry.content, f.proof.content, policy); mismatch != nil {
-		return term.BadInput(fmt.Errorf("%w%s", mismatch, advice))
+		return exit.BadInput(fmt.Errorf("%w%s", mismatch, advice))
 	}
 	for _, file := range []namedFile{f.entry, f.proof, f.trust} {
 		failed = offline.Rewritten(failed, file.path, file.content)

@@ -13,6 +13,7 @@ import (
 	"truceline/cli/archive"
 	"truceline/cli/internal/examples"
 	"truceline/cli/internal/term"
+	"truceline/internal/exit"
 	"truceline/internal/licences"
 )
 
@@ -49,7 +50,7 @@ func App() *ucli.App {
 // Wrong usage and unreadable files are not results, and keep their own exit code.
 func conclude(c *ucli.Context, result any, failure error, show func()) error {
 	switch {
-	case failure != nil && term.ExitCode(failure) != term.ExitNo:
+	case failure != nil && exit.Code(failure) != exit.No:
 		return failure
 	case c.Bool("json"):
 		return printResult(c, result, failure)
@@ -61,7 +62,7 @@ func conclude(c *ucli.Context, result any, failure error, show func()) error {
 }
 
 // printResult prints the result of a check as JSON. If the check failed, it prints the reason as JSON instead, and
-// returns term.ErrAnswerIsNo.
+// returns exit.ErrAnswerIsNo.
 func printResult(c *ucli.Context, result any, failure error) error {
 	if failure == nil {
 		return term.PrintJSON(c, result)
@@ -69,5 +70,5 @@ func printResult(c *ucli.Context, result any, failure error) error {
 	if err := term.PrintJSON(c, map[string]any{"valid": false, "reason": failure.Error()}); err != nil {
 		return err
 	}
-	return term.ErrAnswerIsNo
+	return exit.ErrAnswerIsNo
 }

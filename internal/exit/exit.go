@@ -1,4 +1,5 @@
-package term
+// Package exit classifies errors by the exit code with which they end a command.
+package exit
 
 import (
 	"context"
@@ -8,24 +9,24 @@ import (
 
 // Exit codes. The documentation of package cli defines their meaning.
 const (
-	ExitNo          = 1
-	ExitUsage       = 2
-	ExitUnreachable = 3
-	ExitInterrupted = 130
+	No          = 1
+	Usage       = 2
+	NoAnswer    = 3
+	Interrupted = 130
 )
 
-// ExitError is an error with an exit code.
-type ExitError struct {
+// Error is an error with an exit code.
+type Error struct {
 	Code int
 	Err  error
 }
 
-func (e *ExitError) Error() string { return e.Err.Error() }
-func (e *ExitError) Unwrap() error { return e.Err }
+func (e *Error) Error() string { return e.Err.Error() }
+func (e *Error) Unwrap() error { return e.Err }
 
 // Usagef returns a formatted error with exit code 2, for a wrong command line.
 func Usagef(format string, args ...any) error {
-	return &ExitError{ExitUsage, fmt.Errorf(format, args...)}
+	return &Error{Usage, fmt.Errorf(format, args...)}
 }
 
 // BadInput wraps err with exit code 2, for an unusable file or folder. It returns nil if err is nil.
@@ -33,25 +34,25 @@ func BadInput(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &ExitError{ExitUsage, err}
+	return &Error{Usage, err}
 }
 
 // Unreachable wraps err with exit code 3, for a node that gives no usable response.
-func Unreachable(err error) error { return &ExitError{ExitUnreachable, err} }
+func Unreachable(err error) error { return &Error{NoAnswer, err} }
 
 // ErrAnswerIsNo ends a command with exit code 1 and no further message, after it has printed a negative result.
-var ErrAnswerIsNo = &ExitError{ExitNo, errors.New("")}
+var ErrAnswerIsNo = &Error{No, errors.New("")}
 
-// ExitCode returns the exit code for a command that ends with err.
-func ExitCode(err error) int {
+// Code returns the exit code for a command that ends with err.
+func Code(err error) int {
 	if err == nil {
 		return 0
 	}
-	if e, ok := errors.AsType[*ExitError](err); ok {
+	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Code
 	}
 	if errors.Is(err, context.Canceled) {
-		return ExitInterrupted
+		return Interrupted
 	}
-	return ExitNo
+	return No
 }
