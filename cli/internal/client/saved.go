@@ -13,6 +13,7 @@ import (
 
 	"truceline/cli/archive"
 	"truceline/cli/internal/mirror"
+	"truceline/cli/internal/term"
 	"truceline/cli/offline"
 	"truceline/internal/exit"
 	"truceline/treaty"
@@ -67,7 +68,7 @@ func savedLedger(dir string) (*Client, error) {
 	checkpoint, _ := cfg.Node(context.Background(), archive.CheckpointPath, treaty.MaxProof) // Source has read it
 	m, ok := loaded.Load(string(checkpoint))
 	if !ok {
-		cfg.Forgetful, cfg.Notes = true, os.Stderr
+		cfg.Forgetful, cfg.Notes, cfg.Progress = true, os.Stderr, term.EntryProgress(os.Stderr)
 		if m, err = mirror.Copy(context.Background(), cfg); err != nil {
 			return nil, fmt.Errorf("the saved ledger in %s: %w", dir, err)
 		}

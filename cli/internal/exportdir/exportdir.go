@@ -19,7 +19,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"truceline/cli/internal/term"
 	"truceline/internal/durable"
 	"truceline/internal/exit"
 )
@@ -145,8 +144,8 @@ func (f Files) Write(ctx context.Context, dir string, perm fs.FileMode) error {
 	for name, b := range f {
 		path := filepath.Join(dir, name)
 		if folder := filepath.Dir(path); !written[folder] {
-			if err := term.MakeDir(folder, perm|perm&0o444>>2); err != nil {
-				return err
+			if err := os.MkdirAll(folder, perm|perm&0o444>>2); err != nil {
+				return exit.BadInput(fmt.Errorf("make the folder %s: %w", folder, err))
 			}
 		}
 		if err := cmp.Or(ctx.Err(), exit.BadInput(os.WriteFile(path, b, perm))); err != nil {

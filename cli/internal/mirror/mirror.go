@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"truceline/cli/archive"
-	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/internal/sleep"
 	"truceline/node/observe"
@@ -41,8 +40,10 @@ type Config struct {
 	// folder, with the copy in the user's cache. Forgetful means that there is no such file.
 	CheckpointFile string
 	Forgetful      bool
-	// Notes receives progress and advice.
+	// Notes receives advice.
 	Notes io.Writer
+	// Progress begins to show the progress of long work on `total` entries. It may be nil.
+	Progress func(label string, total int64) (report func(done int64), end func())
 }
 
 func (c *Config) logOf(net *treaty.Network) *treaty.Network {
@@ -242,12 +243,14 @@ func (m *Mirror) checkAnchors(l *log, later []*log) {
 // nothing.
 func (m *Mirror) progress(label string, done, total int64) (report func(done int64), end func()) {
 	const fewEntries = 10_000
-	display, isLong := term.NewDisplay(m.cfg.Notes), total-done > fewEntries
+	show, end := func(int64) {}, func() {}
+	if m.cfg.Progress != nil && total-done > fewEntries {
+		show, end = m.cfg.Progress(label, total)
+	}
 	return func(done int64) {
-		if m.locked(func() { m.read, m.total = done, total }); isLong {
-			display.Progress(term.Bar{Label: label, Done: done, Total: total, Unit: "entries"})
-		}
-	}, display.Close
+		m.locked(func() { m.read, m.total = done, total })
+		show(done)
+	}, end
 }
 
 // about says which accord an error concerns.

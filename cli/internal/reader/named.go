@@ -7,6 +7,7 @@ import (
 	"truceline/cli/archive"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/mirror"
+	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
 	"truceline/internal/postquantum"
@@ -28,6 +29,7 @@ func (r *Reader) Config() (mirror.Config, error) {
 		return cfg, err
 	}
 	cfg.CheckpointFile, cfg.Notes = r.c.String("checkpoint"), r.c.App.ErrWriter
+	cfg.Progress = term.EntryProgress(cfg.Notes)
 	if trust.Net != nil {
 		cfg.Named, err = r.locate(cfg.Node, trust)
 	} else {

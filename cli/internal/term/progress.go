@@ -248,3 +248,11 @@ func visible(s string) int {
 	}
 	return n
 }
+
+// EntryProgress returns a function that opens a progress bar on w, for work on a number of ledger entries.
+func EntryProgress(w io.Writer) func(label string, total int64) (report func(done int64), end func()) {
+	return func(label string, total int64) (func(int64), func()) {
+		d := NewDisplay(w)
+		return func(done int64) { d.Progress(Bar{Label: label, Done: done, Total: total, Unit: "entries"}) }, d.Close
+	}
+}

@@ -1,4 +1,4 @@
-package mirror_test
+package reader_test
 
 import (
 	"fmt"
