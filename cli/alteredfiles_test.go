@@ -16,9 +16,9 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/cli/internal/exportdir"
-	"truceline/cli/offline"
 	"truceline/internal/fullset"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"truceline/cli/internal/casefolder"
-	"truceline/cli/internal/casepage"
-	"truceline/cli/offline"
+	"truceline/publish/briefing"
+	"truceline/publish/offline"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -176,7 +176,7 @@ func TestBriefingCountsTheDeadOnce(t *testing.T) {
 	c.later(time.Minute)
 	folder = c.forgeSelection(c.open(), folder, func([]byte) bool { return true })
 	proven := must(must(casefolder.Read(folder, new(offline.Lineage))).Verify())
-	put(t, folder+"/briefing.html", must(casefolder.Page(proven.Consulted).HTML(casepage.Format6, "en")))
+	put(t, folder+"/briefing.html", must(casefolder.Page(proven.Consulted).HTML(briefing.Format6, "en")))
 	remove(t, folder, "SHA256SUMS")
 	said := strings.Join(strings.Fields(c.verifyCase(t, 0, folder)), " ")
 	contains(t, said, "counts victims twice", "12 confirmed dead, and there are 6")

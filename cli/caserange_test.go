@@ -19,12 +19,12 @@ import (
 
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/client"
-	"truceline/cli/internal/exportdir"
-	"truceline/cli/offline"
 	"truceline/internal/kv"
 	"truceline/internal/postquantum"
-	"truceline/node/observe"
-	"truceline/node/observe/view"
+	"truceline/publish/api"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -275,7 +275,7 @@ func TestCaseFolderHoldsTheLatestRound(t *testing.T) {
 func (c *court) openLedger() (url string) {
 	db := must(kv.Open(vfs.NewMem(), "index"))
 	c.Cleanup(func() { db.Close() })
-	srv := must(observe.New(observe.Config{
+	srv := must(api.New(api.Config{
 		Net: c.Net.Ledger(), Ledger: c.ledger, Founding: c.Founding(), DB: db, Gatherer: prometheus.NewRegistry(),
 		Network: func() view.Network { return view.Network{} }, Log: slog.New(slog.DiscardHandler), PerSecond: 1 << 20,
 	}))

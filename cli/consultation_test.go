@@ -22,8 +22,8 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
 	"truceline/internal/kv"
-	"truceline/node/observe"
-	"truceline/node/observe/view"
+	"truceline/publish/api"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -50,8 +50,8 @@ type court struct {
 	height uint64
 	signed treaty.Time // the time of the cosignatures, if it matters
 
-	config observe.Config  // open uses only its field Later
-	server *observe.Server // the server from the last call of open
+	config api.Config  // open uses only its field Later
+	server *api.Server // the server from the last call of open
 }
 
 func newCourt(t *testing.T, f *treatytest.Fixture) *court {
@@ -188,7 +188,7 @@ func (c *court) open() (url string) {
 		}
 		staged.Done()
 	}
-	var shown observe.Log = c.ledger
+	var shown api.Log = c.ledger
 	if p := c.ledger.Public(); p != nil {
 		due, err := p.Due()
 		if err == nil {
@@ -198,7 +198,7 @@ func (c *court) open() (url string) {
 			c.Fatal(err)
 		}
 	}
-	srv, err := observe.New(observe.Config{
+	srv, err := api.New(api.Config{
 		Net: c.Net, Ledger: shown, Founding: c.Founding(), DB: c.db, Network: func() view.Network {
 			return view.Network{}
 		}, Gatherer: prometheus.NewRegistry(),

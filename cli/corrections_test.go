@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"truceline/internal/events"
-	"truceline/internal/standing"
+	"truceline/publish/events"
+	"truceline/publish/standing"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

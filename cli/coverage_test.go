@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

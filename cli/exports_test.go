@@ -14,12 +14,12 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/cli/internal/client"
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/inquiryfolder"
-	"truceline/cli/offline"
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
-	"truceline/node/observe/view"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

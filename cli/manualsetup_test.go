@@ -18,9 +18,9 @@ import (
 	"testing"
 	"time"
 
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/internal/postquantum/pqtest"
+	"truceline/publish/exportdir"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/cli"
-	"truceline/cli/offline"
-	"truceline/node/observe/view"
+	"truceline/publish/offline"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

@@ -16,7 +16,7 @@ import (
 	"rsc.io/qr"
 
 	"truceline/cli"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

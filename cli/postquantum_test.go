@@ -19,13 +19,13 @@ import (
 
 	"filippo.io/torchwood"
 
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/inquiryfolder"
-	"truceline/cli/offline"
 	"truceline/internal/fullset"
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
-	"truceline/node/observe/view"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

@@ -47,7 +47,7 @@ func offeredNames(t *testing.T, root string) map[string]bool {
 			}
 		}
 	}
-	for _, file := range []string{"node/observe/openapi.yaml", "node/operator/operator.yaml"} {
+	for _, file := range []string{"publish/api/openapi.yaml", "node/operator/operator.yaml"} {
 		var api struct {
 			Paths      map[string]any
 			Components struct {

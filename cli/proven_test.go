@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -60,7 +60,7 @@ func battery(p *treatytest.Proven) (out []*treaty.Verdict) {
 }
 
 // observerOf returns a fake public API with the real views and proofs of one verdict. Under other path prefixes it acts
-// as lying nodes. The real API is tested in node/observe, and with this program in the network script.
+// as lying nodes. The real API is tested in publish/api, and with this program in the network script.
 func observerOf(p *treatytest.Proven) http.Handler {
 	id := p.ID.String()
 	shown := view.Verdict{

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/internal/events"
-	"truceline/node/observe/report"
+	"truceline/publish/events"
+	"truceline/publish/report"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

@@ -17,8 +17,8 @@ import (
 	"truceline/node/internal/cosigner"
 	"truceline/node/kept"
 	"truceline/node/member"
-	"truceline/node/observe"
-	"truceline/node/observe/view"
+	"truceline/publish/api"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 
@@ -68,7 +68,7 @@ func (a *Archive) openParts() (err error) {
 		}
 		return v
 	}
-	a.observers, err = openObservers(cfg, ledger, observe.Config{
+	a.observers, err = openObservers(cfg, ledger, api.Config{
 		DB: db, Network: view, Gatherer: prometheus.NewRegistry(),
 		Log: cfg.Log.With(slog.String("nation", string(cfg.Nation))),
 	})

@@ -61,9 +61,9 @@
 //	v/    votes, lock, cosignature, backup mode         node/finalize        backup mode
 //	s/    records that were rolled back, until their    node/member
 //	      height is certified
-//	n     each log's last post-quantum note of a day    node/internal/notes  the latest is fetched from peers
-//	o, q  indexes of the ledger and the public log      node/internal/index  derived again
-//	O-R   partial indexes, while history is missing     node/internal/index  derived again
+//	n     each log's last post-quantum note of a day    publish/pqcheckpoint  the latest is fetched from peers
+//	o, q  indexes of the ledger and the public log      publish/index  derived again
+//	O-R   partial indexes, while history is missing     publish/index  derived again
 //
 // # The parser of exhibits
 //

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/node/internal/index"
 	"truceline/node/member"
-	"truceline/node/observe"
-	"truceline/node/observe/view"
 	"truceline/node/status"
+	"truceline/publish/api"
+	"truceline/publish/index"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 
@@ -96,7 +96,7 @@ func (c *Config) predecessorIsDown() bool {
 	for _, a := range c.siblings().Accords() {
 		if a.Accord == c.Net.Accord.Follows && (a.Net == nil || a.Net.Index(c.Nation) >= 0 || a.Archive != nil) {
 			expected = true
-			_ = a.withObserver(forPublic, func(*observe.Server) error { open = true; return nil }) // `open` tells
+			_ = a.withObserver(forPublic, func(*api.Server) error { open = true; return nil }) // `open` tells
 		}
 	}
 	return expected && !open

@@ -9,9 +9,9 @@ import (
 	"net/http"
 	"time"
 
-	"truceline/node/internal/accordmux"
-	"truceline/node/internal/httplimit"
+	"truceline/internal/httplimit"
 	"truceline/node/operator"
+	"truceline/publish/accordmux"
 )
 
 // listeners holds the node's HTTP servers, and their addresses. An address is "" if the node has no such listener.

@@ -7,9 +7,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"truceline/consensus/ledger"
-	"truceline/node/internal/index"
-	"truceline/node/observe"
-	"truceline/node/observe/view"
+	"truceline/publish/api"
+	"truceline/publish/index"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 
@@ -17,9 +17,9 @@ import (
 // point to the same server.
 type observers struct {
 	// observer serves the members' full ledger, to the node itself and on the operator's listener.
-	observer *observe.Server
+	observer *api.Server
 	// public serves the accord's public log, on the public listener.
-	public *observe.Server
+	public *api.Server
 }
 
 // queries lets the node's parts query a log through its index and its view.Reader, without access to its HTTP server.
@@ -31,27 +31,27 @@ type queries struct {
 // Inquiry resolves a name that both embedded types have.
 func (q queries) Inquiry(id treaty.Hash) (index.Inquiry, error) { return q.Index.Inquiry(id) }
 
-func queriesOf(s *observe.Server) queries { return queries{s.Index, s.Views} }
+func queriesOf(s *api.Server) queries { return queries{s.Index, s.Views} }
 
 // audience selects one of an accord's two servers: the one for the members, or the public one. A server consults only
 // those servers of other accords that have the same audience. Otherwise the public could see that a later accord has
 // withdrawn a verdict before the withdrawal is published.
-type audience func(*observers) *observe.Server
+type audience func(*observers) *api.Server
 
-func forMembers(o *observers) *observe.Server { return o.observer }
-func forPublic(o *observers) *observe.Server  { return o.public }
+func forMembers(o *observers) *api.Server { return o.observer }
+func forPublic(o *observers) *api.Server  { return o.public }
 
 // openObservers opens an accord's two servers: one for the members and one for the public. `shared` holds the settings
 // that are the same for both.
-func openObservers(c *Config, l *ledger.Ledger, shared observe.Config) (o observers, err error) {
+func openObservers(c *Config, l *ledger.Ledger, shared api.Config) (o observers, err error) {
 	shared.Places, shared.Licence = c.Places, c.DataLicence
 	shared.Founding, shared.Basemap = c.Founding, c.Basemap
 	shared.TrustedProxies, shared.PerSecond = c.TrustedProxies, c.ObserversPerSecond
 	shared.Uncopied = c.uncopied
-	open := func(cfg observe.Config, who audience) (*observe.Server, error) {
+	open := func(cfg api.Config, who audience) (*api.Server, error) {
 		cfg.Later = func() []*index.Index { return c.laterIndexes(who) }
 		cfg.Before = func(read func(*view.Reader) error) error { return c.previousViews(who, read) }
-		return observe.New(cfg)
+		return api.New(cfg)
 	}
 	members, public := shared, shared
 	members.Net, members.Ledger = c.Net.Ledger(), l
@@ -98,7 +98,7 @@ func (n *Node) LedgerObserver() http.Handler { return n.observer.Handler() }
 func (c *Config) previousViews(who audience, read func(*view.Reader) error) (err error) {
 	for _, a := range c.siblings().Accords() {
 		if a.Accord == c.Net.Accord.Follows {
-			err = a.withObserver(who, func(s *observe.Server) error { return read(s.Views) })
+			err = a.withObserver(who, func(s *api.Server) error { return read(s.Views) })
 		}
 	}
 	return err
@@ -106,7 +106,7 @@ func (c *Config) previousViews(who audience, read func(*view.Reader) error) (err
 
 // withObserver calls `read` with the accord's server for the given audience (the members or the public). It does
 // nothing if the accord's ledger is not open.
-func (a *AccordNode) withObserver(who audience, read func(*observe.Server) error) (err error) {
+func (a *AccordNode) withObserver(who audience, read func(*api.Server) error) (err error) {
 	switch {
 	case a.Node != nil:
 		err = a.Node.proxiedRequests.use(func() error { return read(who(&a.Node.observers)) })

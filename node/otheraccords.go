@@ -6,10 +6,10 @@ import (
 	"truceline/consensus/tally"
 	"truceline/consensus/tally/succession"
 	"truceline/node/filing"
-	"truceline/node/internal/index"
 	"truceline/node/internal/inquiries"
-	"truceline/node/observe"
 	"truceline/node/operator"
+	"truceline/publish/api"
+	"truceline/publish/index"
 	"truceline/treaty"
 )
 
@@ -88,10 +88,10 @@ func (o *otherAccords) earlierAccords() (earlier []filing.EarlierAccord) {
 		earlier = append(earlier, filing.EarlierAccord{
 			Net: a.Net, Live: a.Node != nil && !a.Node.others.lagsBehind(o), Complete: a.ended(),
 			ReadIndex: func(read func(filing.Index) error) error {
-				return a.withObserver(forMembers, func(s *observe.Server) error { return read(queriesOf(s)) })
+				return a.withObserver(forMembers, func(s *api.Server) error { return read(queriesOf(s)) })
 			},
 			Anchor: func() (anchor treaty.Anchor, ok bool, err error) {
-				err = a.withObserver(forPublic, func(s *observe.Server) (err error) {
+				err = a.withObserver(forPublic, func(s *api.Server) (err error) {
 					anchor, ok, err = s.Index.Anchor()
 					return err
 				})
@@ -108,7 +108,7 @@ func (o *otherAccords) earlierIndexes() (earlier []inquiries.EarlierAccord) {
 		earlier = append(earlier, inquiries.EarlierAccord{
 			Net: a.Net, Live: a.Node != nil && !a.Node.others.lagsBehind(o),
 			ReadIndex: func(read func(*index.Index) error) error {
-				return a.withObserver(forMembers, func(s *observe.Server) error { return read(s.Index) })
+				return a.withObserver(forMembers, func(s *api.Server) error { return read(s.Index) })
 			},
 		})
 	}

@@ -7,15 +7,15 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"truceline/internal/events"
 	"truceline/internal/kv"
 	"truceline/node/backup"
 	"truceline/node/filing"
 	"truceline/node/inspect"
-	"truceline/node/observe"
-	"truceline/node/observe/view"
 	"truceline/node/operator"
 	"truceline/node/peer"
+	"truceline/publish/api"
+	"truceline/publish/events"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 
@@ -39,7 +39,7 @@ func (c *Config) backupSource(db kv.DB) *backup.Source {
 }
 
 func (n *Node) openObservers() (err error) {
-	n.observers, err = openObservers(&n.cfg, n.member.Ledger(), observe.Config{
+	n.observers, err = openObservers(&n.cfg, n.member.Ledger(), api.Config{
 		DB: n.member.DB(), Network: n.Network, Gatherer: n.cfg.Registry, Registerer: n.cfg.Registry, Log: n.log,
 		NoticesBefore: n.member.NoticesBefore, Settled: n.settled, Judging: n.member.Gaps().Unjudged,
 	})

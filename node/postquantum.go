@@ -9,15 +9,15 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/node/internal/cosigner"
-	"truceline/node/internal/notes"
 	"truceline/node/peer"
+	"truceline/publish/pqcheckpoint"
 	"truceline/treaty"
 )
 
 // noteStores returns the stores of post-quantum notes (checkpoints with ML-DSA-44 cosignatures): one for the ledger,
 // and one for the public log if there is one.
-func (o *observers) noteStores() []*notes.Store {
-	return slices.Compact([]*notes.Store{o.observer.Views.Notes, o.public.Views.Notes})
+func (o *observers) noteStores() []*pqcheckpoint.Store {
+	return slices.Compact([]*pqcheckpoint.Store{o.observer.Views.Notes, o.public.Views.Notes})
 }
 
 // postQuantumNotes collects and serves the notes of this accord, and fetches and serves those of earlier ones.

@@ -7,9 +7,9 @@ import (
 	"truceline/consensus/tally"
 	"truceline/node/alert"
 	"truceline/node/member"
-	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/node/status"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -21,9 +21,9 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/node/observe"
-	"truceline/node/observe/view"
 	"truceline/node/operator"
 	"truceline/node/status"
+	"truceline/publish/view"
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
 	"truceline/treaty"

@@ -10,8 +10,8 @@ import (
 	"filippo.io/torchwood"
 
 	"truceline/consensus/tally"
-	"truceline/internal/standing"
 	"truceline/node/observe"
+	"truceline/publish/standing"
 	"truceline/treaty"
 )
 

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"truceline/internal/durable"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	joined "truceline/internal/events"
 	language "truceline/internal/words"
-	"truceline/node/observe/report"
+	joined "truceline/publish/events"
+	"truceline/publish/report"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )

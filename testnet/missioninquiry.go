@@ -12,7 +12,7 @@ import (
 	api "truceline/internal/inquiryapi"
 	"truceline/internal/wgs84"
 	"truceline/node/observe"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )

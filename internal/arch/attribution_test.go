@@ -21,7 +21,7 @@ var attributionLayers = [][]string{
 
 // besideAttribution lists the packages that no layer may import: barrage groups verdicts for readers, cover computes
 // where fire would be detected, and worldtest serves tests.
-var besideAttribution = []string{"attribution/barrage", "attribution/cover", "attribution/worldtest"}
+var besideAttribution = []string{"publish/barrage", "attribution/cover", "attribution/worldtest"}
 
 // attributionError returns the reason why an import within attribution violates its layers, or "" if it is allowed.
 func attributionError(pkg, target string) string {

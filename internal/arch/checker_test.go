@@ -18,7 +18,7 @@ func TestRehearsalIsIndependent(t *testing.T) {
 		pkg, ours := strings.CutPrefix(path, module+"/")
 		// The promise "no suppression" is defined by the results of the search alone, so its packages are allowed.
 		searches := pkg == "node/judging/search" || pkg == "node/judging/internal/incursion"
-		if ours && !searches && in(pkg, "consensus", "node", "cli", "internal/events", "internal/standing") {
+		if ours && !searches && in(pkg, "consensus", "node", "cli", "publish/events", "publish/standing") {
 			t.Errorf("the checker or the people import %s: "+
 				"they must use only commands and HTTP, and count independently", pkg)
 		}

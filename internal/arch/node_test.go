@@ -49,15 +49,15 @@ var nodeParts = map[string]string{
 
 // wholes maps each type that connects many components to the packages that may refer to it.
 var wholes = map[string][]string{
-	"node.Node":           {"node/changeover", "cli", "testnet"},
-	"node/member.Member":  {"=node", "testnet"},
-	"node/observe.Server": {"=node", "node/observe/internal/observetest", "cli", "testnet"},
+	"node.Node":          {"node/changeover", "cli", "testnet"},
+	"node/member.Member": {"=node", "testnet"},
+	"publish/api.Server": {"=node", "publish/internal/apitest", "cli", "testnet"},
 }
 
 // nodeViolations returns a file's violations of nodeParts and wholes.
 func nodeViolations(s source) (found []string) {
 	allowed, isPart := nodeParts[strings.TrimPrefix(s.pkg, "node/")]
-	servesHTTP := in(s.pkg, "node/operator", "node/internal/accordmux")
+	servesHTTP := in(s.pkg, "node/operator", "publish/accordmux")
 	packages := map[string]string{} // by their names in the file
 	for _, spec := range s.ast.Imports {
 		target := strings.TrimPrefix(strings.Trim(spec.Path.Value, `"`), module+"/")
@@ -164,9 +164,9 @@ func TestNodePartsRule(t *testing.T) {
 		{"node/status", `import m "truceline/node/member"; var _ *m.Member`, 1},
 		{"node/filing", `import "net/http"`, 1},
 		{"node/inspect", `import "truceline/node/filing"`, 1},
-		{"node/observe/page", `import "truceline/node/observe"; func f(*observe.Server)`, 2},
-		{"node/observe/view", `import "net/http"`, 1},
-		{"node/internal/index", `import "truceline/node/observe/view"`, 1},
+		{"publish/site", `import "truceline/publish/api"; func f(*observe.Server)`, 2},
+		{"publish/view", `import "net/http"`, 1},
+		{"publish/index", `import "truceline/publish/view"`, 1},
 		{"node/operator", `import "truceline/node"; func f(*node.Node)`, 1},
 		{"node/member/internal/fsck", `import "truceline/node/member"`, 1},
 		{"node/member", `type proposer struct{ n *Member }; func compact(*Member)`, 2},

@@ -13,7 +13,7 @@ import (
 // depends only on their state and input.
 var pure = append([]string{
 	"sensorio/seal", "sensorio/sapient/session", "internal/exhibit/analysis", "internal/exhibit/crater",
-	"internal/events",
+	"publish/events",
 }, corePackages...)
 
 const whyPure = "every nation must compute the same result: pass time, randomness and I/O in as arguments"

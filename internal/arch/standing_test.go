@@ -15,17 +15,17 @@ import (
 // standingFlags lists, by package and type, the JSON keys on what has become of a verdict. The first of the files that
 // may use each converts it to and from a standing.Change. The others only print or fetch the next verdict's id.
 var standingFlags = []struct{ pkg, typ, fields, files string }{
-	{"internal/standing", "Keys", "SupersededBy Latest Withdrawn Overturned", "internal/standing/keys.go"},
+	{"publish/standing", "Keys", "SupersededBy Latest Withdrawn Overturned", "publish/standing/keys.go"},
 	{"internal/inquiryapi", "Verdict", "SupersededBy Change", "internal/inquiryapi/verdict.go"},
-	{"node/observe/view", "Verdict", "SupersededBy Withdrawn Contested Change", "node/observe/view/standing.go"},
+	{"publish/view", "Verdict", "SupersededBy Withdrawn Contested Change", "publish/view/standing.go"},
 	{"node/status", "Breach", "Withdrawn Contested", "node/status/recent.go"},
 	{
 		"internal/inquiryapi", "Verdict", "NextVerdict",
 		"internal/inquiryapi/verdict.go node/internal/inquiries/recounts.go node/internal/inquiries/requests.go",
 	},
 	{
-		"node/observe/view", "Verdict", "NextVerdict", "node/observe/view/standing.go node/observe/view/feeds.go " +
-			"node/observe/internal/feed/csv.go node/observe/internal/feed/geojson.go cli/internal/verdict/show.go",
+		"publish/view", "Verdict", "NextVerdict", "publish/view/standing.go publish/view/feeds.go " +
+			"publish/api/internal/feed/csv.go publish/api/internal/feed/geojson.go cli/internal/verdict/show.go",
 	},
 }
 
@@ -101,7 +101,7 @@ func TestReadersSwitchOnChange(t *testing.T) {
 
 // The compiler does not see templates. Would catch one that takes a verdict with a successor for a fallen one.
 func TestTemplatesSwitchOnChange(t *testing.T) {
-	folders := []string{"node/observe/page/templates", "node/operator/review", "node/operator/internal/*/assets"}
+	folders := []string{"publish/site/templates", "node/operator/review", "node/operator/internal/*/assets"}
 	for _, pattern := range folders {
 		files, _ := filepath.Glob(filepath.Join(root(t), pattern, "*.html"))
 		if len(files) == 0 {

@@ -19,13 +19,13 @@ var verifierModules = []string{
 
 // verifierPackages are the folders of this module that truceline-verify may contain.
 var verifierPackages = []string{
-	"cli/truceline-verify", "cli/internal/verify", "cli/internal/casefolder", "cli/offline", "cli/archive",
+	"cli/truceline-verify", "cli/internal/verify", "cli/internal/casefolder", "publish/offline", "publish/archive",
 	"cli/internal/document", "cli/internal/inquiryfolder", "cli/internal/examples", "cli/internal/term",
-	"cli/internal/outfile", "cli/internal/exportdir", "=treaty", "treaty/internal/sigcache", "internal",
-	"consensus/tally",       // recounts a saved ledger
-	"cli/internal/casepage", // renders a case folder's page again, for comparison
-	"sensorio/textio",       // decodes files that an editor has saved
-	"attribution/barrage",   // joins the verdicts of that page into events
+	"cli/internal/outfile", "publish/exportdir", "=treaty", "treaty/internal/sigcache", "internal",
+	"consensus/tally",  // recounts a saved ledger
+	"publish/briefing", // renders a case folder's page again, for comparison
+	"sensorio/textio",  // decodes files that an editor has saved
+	"publish/barrage",  // joins the verdicts of that page into events
 	// names the classes of fire and their strips
 	"attribution/cover", "attribution/event", "attribution/num",
 }

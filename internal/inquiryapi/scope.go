@@ -3,7 +3,7 @@ package inquiryapi
 import (
 	"fmt"
 
-	"truceline/internal/events"
+	"truceline/publish/events"
 	"truceline/treaty"
 )
 

@@ -3,7 +3,7 @@ package inquiryapi
 import (
 	"cmp"
 
-	"truceline/internal/standing"
+	"truceline/publish/standing"
 	"truceline/treaty"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"truceline/consensus/ledger"
 	"truceline/internal/vfsfile"
-	"truceline/node/internal/ledgertest"
+	"truceline/publish/ledgertest"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

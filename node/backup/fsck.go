@@ -9,9 +9,9 @@ import (
 	"truceline/internal/fsck"
 	"truceline/internal/kv"
 	"truceline/node/internal/exhibitstore"
-	"truceline/node/internal/index"
 	"truceline/node/kept"
 	"truceline/node/member"
+	"truceline/publish/index"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/attacks"
-	"truceline/internal/events"
 	"truceline/internal/plain"
 	"truceline/internal/words"
 	"truceline/node/internal/rounded"
+	"truceline/publish/events"
+	"truceline/publish/incursiontext"
 	"truceline/treaty"
 )
 
@@ -153,7 +153,7 @@ func ShownClass(a *treaty.Assessment) treaty.EventClass {
 
 // Incursion names an assessment's incursion and its size, such as "Major incursion · about 20 vehicles".
 func Incursion(w *words.Catalogue, a *treaty.Assessment) string {
-	return attacks.Heading(w, nil, &treaty.Verdict{Incursion: a.Incursion})
+	return incursiontext.Heading(w, nil, &treaty.Verdict{Incursion: a.Incursion})
 }
 
 // Reasons returns the codes of a finding's reasons.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"truceline/attribution/ground"
-	"truceline/internal/basemap"
-	"truceline/internal/svgmap"
+	"truceline/publish/maps/basemap"
+	"truceline/publish/maps/svgmap"
 	"truceline/treaty"
 )
 

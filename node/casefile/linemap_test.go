@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/internal/basemap"
+	"truceline/publish/maps/basemap"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

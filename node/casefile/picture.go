@@ -5,11 +5,11 @@ import (
 	"math"
 	"slices"
 
-	"truceline/internal/basemap"
-	"truceline/internal/events"
-	"truceline/internal/gazetteer"
 	"truceline/internal/plain"
-	"truceline/internal/svgmap"
+	"truceline/publish/events"
+	"truceline/publish/gazetteer"
+	"truceline/publish/maps/basemap"
+	"truceline/publish/maps/svgmap"
 	"truceline/treaty"
 )
 

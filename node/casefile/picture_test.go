@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/internal/basemap"
+	"truceline/publish/maps/basemap"
 	"truceline/treaty"
 )
 

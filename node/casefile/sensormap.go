@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"truceline/internal/basemap"
-	"truceline/internal/svgmap"
+	"truceline/publish/maps/basemap"
+	"truceline/publish/maps/svgmap"
 	"truceline/sensorio/inventory"
 	"truceline/treaty"
 )

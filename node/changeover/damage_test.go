@@ -24,8 +24,8 @@ import (
 	"truceline/node/alert"
 	"truceline/node/evidence"
 	"truceline/node/finalize"
-	"truceline/node/internal/ledgertest"
 	"truceline/node/status"
+	"truceline/publish/ledgertest"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

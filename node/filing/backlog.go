@@ -8,8 +8,8 @@ import (
 
 	"truceline/consensus/tally/consult"
 	"truceline/internal/sleep"
-	"truceline/internal/standing"
-	"truceline/node/internal/index"
+	"truceline/publish/index"
+	"truceline/publish/standing"
 	"truceline/treaty"
 )
 

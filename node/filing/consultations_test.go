@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"truceline/node/internal/ledgertest"
+	"truceline/publish/ledgertest"
 	"truceline/treaty"
 )
 

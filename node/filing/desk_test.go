@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
-	"truceline/node/internal/index"
-	"truceline/node/internal/ledgertest"
-	"truceline/node/observe/view"
+	"truceline/publish/index"
+	"truceline/publish/ledgertest"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

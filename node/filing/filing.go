@@ -9,10 +9,10 @@ import (
 
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
-	"truceline/internal/standing"
-	"truceline/node/internal/index"
-	"truceline/node/observe/view"
 	"truceline/node/peer"
+	"truceline/publish/index"
+	"truceline/publish/standing"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

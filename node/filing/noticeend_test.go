@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/node/internal/index"
+	"truceline/publish/index"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

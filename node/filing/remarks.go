@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"truceline/consensus/tally"
-	"truceline/node/internal/index"
+	"truceline/publish/index"
 	"truceline/treaty"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"truceline/consensus/tally/consult"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

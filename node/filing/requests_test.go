@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/node/internal/ledgertest"
+	"truceline/publish/ledgertest"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

@@ -6,7 +6,7 @@ import (
 	"log/slog"
 
 	"truceline/consensus/tally"
-	"truceline/internal/standing"
+	"truceline/publish/standing"
 	"truceline/treaty"
 )
 

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
-	"truceline/internal/attacks"
 	"truceline/internal/words"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
+	"truceline/publish/incursiontext"
 	"truceline/treaty"
 )
 
@@ -134,7 +134,7 @@ func PartyName(a *treaty.Accord, code treaty.Party) string {
 func (m *Meaning) Words(w *words.Catalogue) []string {
 	votes := w.Text("review.means.votes", words.Args{"a": m.Agree, "needed": m.Needed})
 	if m.Incursion != nil {
-		movement := attacks.Movement(w, m.Origin, m.Incursion)
+		movement := incursiontext.Movement(w, m.Origin, m.Incursion)
 		return []string{movement, w.Text("attack.nobody"), w.Text("review.means.incursion")}
 	}
 	if m.Claim.Finding != treaty.Breach {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -6,10 +6,10 @@ import (
 	"truceline/attribution"
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
-	"truceline/internal/events"
 	"truceline/node/evidence"
 	"truceline/node/internal/pseudonym"
-	"truceline/node/observe/view"
+	"truceline/publish/events"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

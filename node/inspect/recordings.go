@@ -8,9 +8,9 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
 	"truceline/internal/plain"
-	"truceline/node/internal/index"
 	"truceline/node/internal/pseudonym"
 	"truceline/node/kept"
+	"truceline/publish/index"
 	"truceline/sensorio/recording"
 	"truceline/treaty"
 )

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"truceline/consensus/tally"
-	"truceline/internal/events"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
 	"truceline/node/internal/pending"
+	"truceline/publish/events"
 	"truceline/treaty"
 )
 

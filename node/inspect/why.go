@@ -12,7 +12,7 @@ import (
 	"truceline/consensus/tally"
 	"truceline/node/evidence"
 	"truceline/node/judging/search"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"truceline/attribution/cover"
 	"truceline/consensus/tally"
-	"truceline/internal/events"
+	"truceline/publish/events"
 	"truceline/treaty"
 )
 

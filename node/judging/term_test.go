@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
-	"truceline/node/internal/ledgertest"
 	"truceline/node/judging/internal/cases"
+	"truceline/publish/ledgertest"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

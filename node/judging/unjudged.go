@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/attribution/cover"
-	"truceline/internal/events"
+	"truceline/publish/events"
 	"truceline/treaty"
 )
 

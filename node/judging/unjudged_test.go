@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"truceline/attribution/worldtest"
-	"truceline/internal/events"
+	"truceline/publish/events"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

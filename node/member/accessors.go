@@ -7,12 +7,12 @@ import (
 	"truceline/attribution/cover"
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
-	"truceline/internal/events"
 	"truceline/internal/kv"
 	"truceline/node/evidence"
 	"truceline/node/judging"
 	"truceline/node/member/internal/tallyledger"
 	"truceline/node/peer"
+	"truceline/publish/events"
 	"truceline/treaty"
 )
 

@@ -9,8 +9,8 @@ import (
 	"truceline/internal/words"
 	"truceline/node/evidence"
 	"truceline/node/inspect"
-	"truceline/node/observe/report"
 	"truceline/node/operator/internal/inquirypage"
+	"truceline/publish/report"
 	"truceline/treaty"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/httplimit"
 	"truceline/node/access"
-	"truceline/node/internal/httplimit"
 	"truceline/sensorio"
 	"truceline/sensorio/form"
 )

@@ -12,7 +12,7 @@ import (
 	"truceline/node/evidence"
 	"truceline/node/inspect"
 	"truceline/node/judging"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

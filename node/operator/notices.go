@@ -5,13 +5,13 @@ import (
 	"net/http"
 	"slices"
 
-	"truceline/internal/attacks"
 	"truceline/internal/plain"
 	"truceline/internal/words"
 	"truceline/node/casefile"
-	"truceline/node/observe/report"
 	"truceline/node/operator/internal/inquirypage"
 	"truceline/node/status"
+	"truceline/publish/incursiontext"
+	"truceline/publish/report"
 	"truceline/treaty"
 )
 
@@ -181,7 +181,7 @@ func (n *currentNotice) stateKey(nation treaty.Nation) string {
 func (s *api) reasons(p *reviewPage, st *status.Status, n *currentNotice) (lines []string) {
 	for _, k := range st.IncursionsIn(&n.Notice.Notice) {
 		if v := s.verdictOf(&k); v != nil {
-			lines = append(lines, attacks.Title(p.Words, p.Accord, v)+". "+attacks.Story(p.Words, p.Accord, v))
+			lines = append(lines, incursiontext.Title(p.Words, p.Accord, v)+". "+incursiontext.Story(p.Words, p.Accord, v))
 		}
 	}
 	if lines == nil {

@@ -8,7 +8,7 @@ import (
 	"truceline/internal/words"
 	"truceline/node/inspect"
 	"truceline/node/judging"
-	"truceline/node/observe/report"
+	"truceline/publish/report"
 	"truceline/treaty"
 )
 

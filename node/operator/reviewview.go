@@ -11,8 +11,8 @@ import (
 	"truceline/node/inspect"
 	"truceline/node/internal/pending"
 	"truceline/node/judging"
-	"truceline/node/observe/report"
 	"truceline/node/operator/internal/inquirypage"
+	"truceline/publish/report"
 	"truceline/sensorio/recording"
 	"truceline/treaty"
 )

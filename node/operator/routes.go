@@ -16,7 +16,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"truceline/internal/gazetteer"
 	"truceline/node/access"
 	"truceline/node/alert"
 	"truceline/node/backup"
@@ -28,6 +27,7 @@ import (
 	"truceline/node/judging"
 	"truceline/node/operator/internal/inquirypage"
 	"truceline/node/status"
+	"truceline/publish/gazetteer"
 	"truceline/sensorio"
 	"truceline/sensorio/form"
 	"truceline/sensorio/sensorthings"

@@ -9,14 +9,14 @@ import (
 
 	"truceline/attribution/cover"
 	"truceline/consensus/tally"
-	"truceline/internal/attacks"
-	"truceline/internal/events"
 	"truceline/internal/plain"
 	"truceline/internal/words"
 	"truceline/node/alert"
-	"truceline/node/observe/report"
 	"truceline/node/operator/internal/inquirypage"
 	"truceline/node/status"
+	"truceline/publish/events"
+	"truceline/publish/incursiontext"
+	"truceline/publish/report"
 	"truceline/treaty"
 )
 
@@ -100,8 +100,8 @@ func (s *api) addGround(p *reviewPage, st *status.Status, m *report.Overview) {
 			continue
 		}
 		r := row{
-			Head: attacks.Heading(t, p.Accord, v), About: s.whenAndWhere(t, k.Time, k.Position),
-			Lines: []string{attacks.Story(t, p.Accord, v)}, Do: p.Text("do.incursion"), gravity: smallIncursion,
+			Head: incursiontext.Heading(t, p.Accord, v), About: s.whenAndWhere(t, k.Time, k.Position),
+			Lines: []string{incursiontext.Story(t, p.Accord, v)}, Do: p.Text("do.incursion"), gravity: smallIncursion,
 			attack: v,
 		}
 		if events.IsGraveAttack(v) {
@@ -113,7 +113,7 @@ func (s *api) addGround(p *reviewPage, st *status.Status, m *report.Overview) {
 		if st.Clock.Now.Sub(max(k.Incursion.CountedAt, k.ClosedAt)) > attackLeadsFor {
 			r.Do, r.gravity = "", oldAttack
 		}
-		rows, m.Attacks = append(rows, r), append(m.Attacks, attacks.SymbolOf(t, p.Accord, v))
+		rows, m.Attacks = append(rows, r), append(m.Attacks, incursiontext.SymbolOf(t, p.Accord, v))
 	}
 	slices.SortStableFunc(rows, func(a, b row) int { return events.ByAttack(a.attack, b.attack) })
 	for _, sector := range st.BlindSectors {

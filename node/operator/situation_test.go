@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
-	"truceline/internal/events"
 	"truceline/node/inspect"
-	"truceline/node/observe/report"
 	"truceline/node/status"
+	"truceline/publish/events"
+	"truceline/publish/report"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

@@ -8,8 +8,8 @@ import (
 	"truceline/internal/inquiryapi"
 	"truceline/internal/words"
 	"truceline/node/inspect"
-	"truceline/node/observe/report"
 	"truceline/node/status"
+	"truceline/publish/report"
 	"truceline/treaty"
 )
 

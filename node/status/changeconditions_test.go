@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/node/alert"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

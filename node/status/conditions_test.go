@@ -9,11 +9,11 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/alert"
-	"truceline/node/internal/index"
 	"truceline/node/judging"
 	"truceline/node/member"
-	"truceline/node/observe/view"
 	"truceline/node/peer"
+	"truceline/publish/index"
+	"truceline/publish/view"
 	"truceline/sensorio"
 	"truceline/treaty"
 )

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"truceline/attribution/cover"
-	"truceline/internal/gazetteer"
 	"truceline/internal/words"
 	"truceline/node/judging"
-	"truceline/node/observe/report"
+	"truceline/publish/gazetteer"
+	"truceline/publish/report"
 	"truceline/treaty"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/member"
-	"truceline/node/observe/view"
 	"truceline/node/peer"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"truceline/node/alert"
-	"truceline/node/internal/index"
 	"truceline/node/member"
 	"truceline/node/peer"
+	"truceline/publish/index"
 	"truceline/treaty"
 )
 

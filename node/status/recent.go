@@ -5,10 +5,10 @@ import (
 	"sync"
 	"time"
 
-	"truceline/internal/events"
-	"truceline/internal/standing"
-	"truceline/node/internal/index"
-	"truceline/node/observe/view"
+	"truceline/publish/events"
+	"truceline/publish/index"
+	"truceline/publish/standing"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"truceline/node/alert"
-	"truceline/node/internal/index"
+	"truceline/publish/index"
 	"truceline/treaty"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"truceline/internal/events"
 	"truceline/internal/plain"
 	"truceline/internal/wgs84"
+	"truceline/publish/events"
 	"truceline/treaty"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"truceline/internal/standing"
 	"truceline/node/alert"
+	"truceline/publish/standing"
 	"truceline/treaty"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"truceline/node"
-	"truceline/node/observe/view"
 	"truceline/node/peer"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

@@ -12,11 +12,11 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"truceline/cli/archive"
-	"truceline/cli/offline"
 	"truceline/internal/fullset"
 	"truceline/node"
-	"truceline/node/observe/view"
+	"truceline/publish/archive"
+	"truceline/publish/offline"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

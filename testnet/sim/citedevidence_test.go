@@ -14,7 +14,7 @@ import (
 	"truceline/node"
 	"truceline/node/inspect"
 	citedevidence "truceline/node/kept"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/sensorio/ndjson"
 	"truceline/testnet/feed"
 	"truceline/treaty"

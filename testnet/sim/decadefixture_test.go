@@ -9,8 +9,8 @@ import (
 
 	"truceline/node"
 	"truceline/node/alert"
-	"truceline/node/observe/view"
 	"truceline/node/status"
+	"truceline/publish/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"

@@ -13,8 +13,8 @@ import (
 	"truceline/internal/fullset"
 	api "truceline/internal/inquiryapi"
 	"truceline/node/alert"
-	"truceline/node/observe/view"
 	"truceline/node/status"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"truceline/internal/wgs84"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )

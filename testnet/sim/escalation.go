@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/sensorio"
 	"truceline/testnet/feed"
 	"truceline/treaty"

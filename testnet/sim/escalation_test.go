@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 
 	"truceline/internal/fullset"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 )
 
 // The escalation, which truceline demo --scenario escalation shows, must produce the expected events.

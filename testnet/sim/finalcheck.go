@@ -15,7 +15,7 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/consensus/tally"
 	"truceline/internal/kv"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/testnet"
 	"truceline/testnet/feed"
 	"truceline/treaty"

@@ -9,8 +9,8 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node"
-	"truceline/node/observe/view"
 	"truceline/node/peer"
+	"truceline/publish/view"
 	"truceline/testnet/adversary"
 	"truceline/testnet/feed"
 	"truceline/treaty"

@@ -7,7 +7,7 @@ import (
 
 	"truceline/internal/kv"
 	"truceline/node"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/testnet/adversary"
 	"truceline/treaty"
 )

@@ -14,7 +14,7 @@ import (
 	api "truceline/internal/inquiryapi"
 	"truceline/node"
 	"truceline/node/alert"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/testnet/adversary"
 	"truceline/testnet/feed"
 	"truceline/treaty"

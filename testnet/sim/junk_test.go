@@ -12,7 +12,7 @@ import (
 	"truceline/consensus/tally"
 	"truceline/internal/fullset"
 	"truceline/node/judging/search"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )

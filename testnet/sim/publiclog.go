@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/consensus/ledger"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/testnet"
 	"truceline/treaty"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/internal/fullset"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 )
 
 // Would catch a replaced node whose public site lists no verdict while it still lacks the public log's cosignatures,

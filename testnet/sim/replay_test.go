@@ -12,7 +12,7 @@ import (
 	"truceline/attribution"
 	"truceline/internal/fullset"
 	"truceline/node/judging/search"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/testnet/accuracy"
 	"truceline/testnet/feed"
 	"truceline/testnet/trial"

@@ -14,10 +14,10 @@ import (
 
 	"truceline/node/casefile"
 	"truceline/node/inspect"
-	"truceline/node/observe/report"
-	"truceline/node/observe/view"
 	"truceline/node/operator"
 	"truceline/node/status"
+	"truceline/publish/report"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"truceline/internal/events"
 	"truceline/internal/fullset"
-	"truceline/node/observe/view"
+	"truceline/publish/events"
+	"truceline/publish/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )

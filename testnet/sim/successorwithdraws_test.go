@@ -13,7 +13,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

@@ -9,7 +9,7 @@ import (
 	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/node/judging"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

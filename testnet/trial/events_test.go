@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/internal/events"
 	"truceline/internal/fullset"
 	"truceline/node/judging/search"
+	"truceline/publish/events"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"

@@ -48,7 +48,7 @@ const (
 	shortestSpanS = 10
 )
 
-// Flights. The bounds admit every flight in the range tables of the package attribution/barrage.
+// Flights. The bounds admit every flight in the range tables of the package publish/barrage.
 const (
 	mortarRangeM, mortarSpeedMps, mortarFlightS = 9000, 300, 60
 	shellRangeM                                 = 25_000

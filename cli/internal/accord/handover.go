@@ -9,8 +9,8 @@ import (
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

@@ -15,8 +15,8 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

@@ -14,9 +14,9 @@ import (
 	"truceline/cli/internal/mapfile"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
-	"truceline/internal/basemap"
 	"truceline/internal/exit"
 	"truceline/node/casefile"
+	"truceline/publish/maps/basemap"
 	"truceline/treaty"
 	"truceline/treaty/lint"
 )

@@ -14,7 +14,7 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	"truceline/internal/gazetteer"
+	"truceline/publish/gazetteer"
 	"truceline/treaty"
 )
 

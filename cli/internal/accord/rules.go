@@ -10,7 +10,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

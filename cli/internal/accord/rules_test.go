@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

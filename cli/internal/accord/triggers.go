@@ -9,13 +9,13 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/attribution"
-	"truceline/attribution/barrage"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/scenario"
 	"truceline/cli/internal/term"
 	"truceline/consensus/tally/consult"
 	"truceline/internal/exit"
+	"truceline/publish/barrage"
 	"truceline/testnet/feed"
 	"truceline/treaty"
 )

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"time"
 
-	"truceline/cli/internal/casepage"
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/words"
+	"truceline/publish/briefing"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 
@@ -21,24 +21,24 @@ import (
 const maxPage = 64 << 20
 
 // Page returns the content of the HTML page for a verified consultation.
-func Page(done *offline.Consulted) *casepage.Case { return pageOf(done, false) }
+func Page(done *offline.Consulted) *briefing.Case { return pageOf(done, false) }
 
 // pageOf is like Page. If byID is true, it sorts each trigger's breaches by id, as program versions up to 1.1.0 do when
 // they verify a page.
-func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
-	page := &casepage.Case{
+func pageOf(done *offline.Consulted, byID bool) *briefing.Case {
+	page := &briefing.Case{
 		ID: done.ID, Net: done.Net, Last: done.Last, Size: done.Checkpoint, Signed: done.Signed,
 		Complete: done.Complete, Period: periodOf(done), Grounds: done.Grounds, Unsourced: done.Unsourced,
-		HarmProven: isHarmProven(done), Earlier: casepage.EarlierRounds(done.Earlier), Idle: done.Idle,
+		HarmProven: isHarmProven(done), Earlier: briefing.EarlierRounds(done.Earlier), Idle: done.Idle,
 		LacksPredecessor: done.MayContinue && done.Before == nil,
 	}
 	if o := done.Other; o != nil {
-		page.Other = new(casepage.OtherConsultation(*o))
+		page.Other = new(briefing.OtherConsultation(*o))
 	}
 	if done.Before != nil {
 		before := pageOf(done.Before, byID)
 		page.Continues, page.Breaches, page.Decided = done.Before.ID, before.Breaches, before.Decided
-		page.Predecessor = &casepage.Predecessor{
+		page.Predecessor = &briefing.Predecessor{
 			State: done.Before.State, Signed: signedAt(done.Before), Outdated: isBeforeOutdated(done),
 		}
 		page.Idle += before.Idle
@@ -53,16 +53,16 @@ func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
 		})
 	}
 	for _, b := range breaches {
-		page.Breaches = append(page.Breaches, casepage.Breach{Result: b.Result(), Harm: b.Harm, NoTrigger: b.NoTrigger})
+		page.Breaches = append(page.Breaches, briefing.Breach{Result: b.Result(), Harm: b.Harm, NoTrigger: b.NoTrigger})
 	}
 	for _, a := range done.Said {
 		page.Answers = append(page.Answers,
-			casepage.Answer{Nation: a.Nation, Answer: a.Answer, Received: a.Received, Late: a.Late, Current: a.Current})
+			briefing.Answer{Nation: a.Nation, Answer: a.Answer, Received: a.Received, Late: a.Late, Current: a.Current})
 	}
 	for _, q := range done.Inquiries {
-		decided := casepage.Decided{ID: q.ID, Question: q.Question, Verdict: q.Verdict}
+		decided := briefing.Decided{ID: q.ID, Question: q.Question, Verdict: q.Verdict}
 		for _, d := range q.Determinations {
-			decided.Determinations = append(decided.Determinations, casepage.Determination(d))
+			decided.Determinations = append(decided.Determinations, briefing.Determination(d))
 		}
 		page.Decided = append(page.Decided, decided)
 	}
@@ -72,11 +72,11 @@ func pageOf(done *offline.Consulted, byID bool) *casepage.Case {
 // periodOf returns the verdicts of a consultation's period. If the consultation continues one from the previous accord,
 // the two periods are joined. If there is a gap between them, an excerpt's briefing says so. The result is then nil for
 // other folders, whose pages cannot.
-func periodOf(done *offline.Consulted) *casepage.Period {
+func periodOf(done *offline.Consulted) *briefing.Period {
 	if done.Period == nil {
 		return nil
 	}
-	p := casepage.Period(*done.Period)
+	p := briefing.Period(*done.Period)
 	if done.Before != nil {
 		earlier := periodOf(done.Before)
 		if earlier == nil || !done.IsExcerpt() && signedAt(done.Before) < done.Net.Accord.Founded {
@@ -112,11 +112,11 @@ func isHarmProven(done *offline.Consulted) bool {
 }
 
 // briefingAt returns the content of the briefing that is written at the given time.
-func briefingAt(done *offline.Consulted, now treaty.Time) *casepage.Case {
+func briefingAt(done *offline.Consulted, now treaty.Time) *briefing.Case {
 	page := Page(done)
 	page.Written = now
 	if next := done.Successor; next != nil {
-		page.Successor = &casepage.Successor{Accord: next.Accord, From: next.From, InForce: done.Replaced(now)}
+		page.Successor = &briefing.Successor{Accord: next.Accord, From: next.From, InForce: done.Replaced(now)}
 	}
 	return page
 }
@@ -150,7 +150,7 @@ func readBriefing(dir string) []byte {
 // language of the briefing that it replaces, or takes that of a stored page.
 func (v *Result) WriteBriefing(dir, language string) error {
 	language = cmp.Or(language, languageOf(readBriefing(dir)), v.storedLanguage, "en")
-	page, err := briefingAt(v.Consulted, treaty.TimeOf(time.Now())).HTML(casepage.Current, language)
+	page, err := briefingAt(v.Consulted, treaty.TimeOf(time.Now())).HTML(briefing.Current, language)
 	if err == nil {
 		v.Page, err = exportdir.WriteBeside(dir, briefingSuffix, page, 0o644)
 	}
@@ -161,14 +161,14 @@ func (v *Result) WriteBriefing(dir, language string) error {
 // have decided on that page.
 func (v *Result) CheckBriefing(dir string) error {
 	page := readBriefing(dir)
-	written := casepage.WrittenAt(page)
-	if page == nil || isRendering(page, briefingAt(v.Consulted, written), casepage.Current) {
+	written := briefing.WrittenAt(page)
+	if page == nil || isRendering(page, briefingAt(v.Consulted, written), briefing.Current) {
 		return nil
 	}
 	if v.PostQuantum.Protected { // the page may be that of verify --post-quantum
 		protected := *v.Consulted
 		protected.RestOnPostQuantum()
-		if isRendering(page, briefingAt(&protected, written), casepage.Current) {
+		if isRendering(page, briefingAt(&protected, written), briefing.Current) {
 			return nil
 		}
 	}
@@ -178,7 +178,7 @@ func (v *Result) CheckBriefing(dir string) error {
 
 // isRendering reports whether `page` equals c rendered in the page's language, ignoring line endings and a byte-order
 // mark.
-func isRendering(page []byte, c *casepage.Case, format casepage.Format) bool {
+func isRendering(page []byte, c *briefing.Case, format briefing.Format) bool {
 	made, err := c.HTML(format, languageOf(page))
 	return err == nil && bytes.Equal(exportdir.PlainText(made), exportdir.PlainText(page))
 }

@@ -3,7 +3,7 @@ package casefolder
 import (
 	"math"
 
-	"truceline/cli/offline"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

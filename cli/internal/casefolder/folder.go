@@ -25,10 +25,10 @@ import (
 	"path"
 	"path/filepath"
 
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/outfile"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

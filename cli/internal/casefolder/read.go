@@ -13,10 +13,10 @@ import (
 
 	"filippo.io/torchwood"
 
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

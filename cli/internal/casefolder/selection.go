@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/cli/offline"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

@@ -6,11 +6,11 @@ import (
 	"path/filepath"
 	"slices"
 
-	"truceline/cli/internal/casepage"
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
-	"truceline/internal/events"
+	"truceline/publish/briefing"
+	"truceline/publish/events"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
 )
 
 // The pages that releases up to 1.3.0 wrote into the folder.
@@ -65,19 +65,19 @@ func (f *Folder) checkStored(v *Result) (checked []string, err error) {
 
 // checkPage compares a stored page with the page that `exported` yields. It adds the page's known faults to v.
 func (f *Folder) checkPage(v *Result, exported *offline.Consulted, name string, page []byte) error {
-	format, stated := casepage.StatedFormat(page)
+	format, stated := briefing.StatedFormat(page)
 	if !stated {
-		format = casepage.Format2
+		format = briefing.Format2
 	}
-	mayHaveFormat := format <= casepage.Format6 && (name == StoredPage || format >= casepage.Format5)
+	mayHaveFormat := format <= briefing.Format6 && (name == StoredPage || format >= briefing.Format5)
 	switch {
 	case mayHaveFormat && f.yields(exported, page, format):
-		if stored, now := harmOf(exported, format), harmOf(v.Consulted, casepage.Current); stored != now {
+		if stored, now := harmOf(exported, format), harmOf(v.Consulted, briefing.Current); stored != now {
 			v.NotChecked = append(v.NotChecked, fmt.Sprintf("the victims on %s in the folder. That page is unaltered, "+
 				"but counts victims twice or omits some: it has %d confirmed dead, and there are %d. Read the new briefing.",
 				name, stored.Confirmed.Killed, now.Confirmed.Killed))
 		}
-	case name == StoredPage && !v.Complete && f.yields(exported, page, casepage.Format1):
+	case name == StoredPage && !v.Complete && f.yields(exported, page, briefing.Format1):
 		v.NotChecked = append(v.NotChecked, "the present status of the breaches on "+name+
 			". The page is unaltered, but an earlier version wrote it: it shows neither withdrawals nor harm.")
 	default:
@@ -92,23 +92,23 @@ func (f *Folder) checkPage(v *Result, exported *offline.Consulted, name string, 
 
 // harmOf returns the harm of the whole period, as a page of the given format counts it. Formats before 4 have no such
 // total, and get the current one.
-func harmOf(done *offline.Consulted, format casepage.Format) events.Harm {
+func harmOf(done *offline.Consulted, format briefing.Format) events.Harm {
 	page := Page(done)
 	if page.Period == nil {
 		return events.Harm{}
 	}
-	if format < casepage.Format4 {
-		format = casepage.Current
+	if format < briefing.Format4 {
+		format = briefing.Current
 	}
 	return events.Measure(done.Net.Accord, page.Events(format)).Harm
 }
 
 // yields reports whether a release rendered `page` from the verified consultation in the given format.
-func (f *Folder) yields(done *offline.Consulted, page []byte, format casepage.Format) bool {
-	if format >= casepage.Format5 {
+func (f *Folder) yields(done *offline.Consulted, page []byte, format briefing.Format) bool {
+	if format >= briefing.Format5 {
 		return isRendering(page, Page(done), format)
 	}
-	if format < casepage.Format3 && done.Net.Accord.Policy.Rules > 2 {
+	if format < briefing.Format3 && done.Net.Accord.Policy.Rules > 2 {
 		// No release wrote so old a format under these rules, and format 1 would hide the basis of a breach.
 		return false
 	}
@@ -117,7 +117,7 @@ func (f *Folder) yields(done *offline.Consulted, page []byte, format casepage.Fo
 		if f.periodDir("") == eventsDir {
 			c.Period = nil
 		}
-		hidesOtherParty := format < casepage.Format4 && c.Period != nil
+		hidesOtherParty := format < briefing.Format4 && c.Period != nil
 		return !hidesOtherParty && isRendering(page, c, format)
 	})
 }

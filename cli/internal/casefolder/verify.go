@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"truceline/cli/internal/casepage"
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
-	"truceline/internal/events"
-	"truceline/internal/standing"
+	"truceline/publish/briefing"
+	"truceline/publish/events"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
+	"truceline/publish/standing"
 	"truceline/treaty"
 )
 
@@ -40,7 +40,7 @@ type Result struct {
 func NewResult(done *offline.Consulted) *Result {
 	v := &Result{Consulted: done, HarmProven: isHarmProven(done)}
 	if page := Page(done); page.Period != nil {
-		v.Totals = new(events.Measure(done.Net.Accord, page.Events(casepage.Current)))
+		v.Totals = new(events.Measure(done.Net.Accord, page.Events(briefing.Current)))
 		v.Totals.Mark(events.ShortUnproven)
 		v.PeriodFrom = page.Period.From
 	}
@@ -160,7 +160,7 @@ func successorWarning(v *offline.Consulted, now time.Time) string {
 
 // Age returns the time since the nations signed the folder's checkpoint, in words.
 func (v *Result) Age(now time.Time) string {
-	n, unit := casepage.Age(signedAt(v.Consulted), treaty.TimeOf(now))
+	n, unit := briefing.Age(signedAt(v.Consulted), treaty.TimeOf(now))
 	if n == 1 {
 		unit = strings.TrimSuffix(unit, "s")
 	}

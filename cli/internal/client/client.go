@@ -21,12 +21,12 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/mirror"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/internal/sleep"
 	"truceline/node/operator"
+	"truceline/publish/mirror"
 	"truceline/treaty"
 )
 

@@ -10,10 +10,10 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
-	"truceline/internal/events"
 	"truceline/internal/exit"
 	"truceline/node/inspect"
-	"truceline/node/observe/view"
+	"truceline/publish/events"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/cli/archive"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/archive"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

@@ -9,9 +9,9 @@ import (
 	"filippo.io/torchwood"
 	"golang.org/x/mod/sumdb/tlog"
 
-	"truceline/cli/archive"
-	"truceline/cli/offline"
 	"truceline/internal/postquantum"
+	"truceline/publish/archive"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

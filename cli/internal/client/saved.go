@@ -11,11 +11,11 @@ import (
 	"strings"
 	"sync"
 
-	"truceline/cli/archive"
-	"truceline/cli/internal/mirror"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/archive"
+	"truceline/publish/mirror"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

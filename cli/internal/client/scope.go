@@ -8,8 +8,8 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
-	"truceline/internal/events"
 	"truceline/internal/inquiryapi"
+	"truceline/publish/events"
 	"truceline/treaty"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 )
 
 // FilterFlags returns flags that mirror the query parameters of /v1/verdicts. The parameter "from" becomes --since,

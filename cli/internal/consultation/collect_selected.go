@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
-	"truceline/node/observe/view"
+	"truceline/publish/offline"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

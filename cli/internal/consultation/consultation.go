@@ -16,9 +16,9 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
-	"truceline/internal/standing"
 	"truceline/internal/words"
-	"truceline/node/observe/view"
+	"truceline/publish/standing"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -11,8 +11,8 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

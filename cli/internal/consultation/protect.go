@@ -9,7 +9,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/cli/offline"
+	"truceline/publish/offline"
 )
 
 func protectCommand(from ucli.Flag) *ucli.Command {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"truceline/cli/internal/casefolder"
-	"truceline/cli/offline"
+	"truceline/publish/offline"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

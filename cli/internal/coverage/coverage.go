@@ -17,8 +17,8 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

@@ -6,7 +6,7 @@ import (
 	"html/template"
 	"strings"
 
-	"truceline/internal/style"
+	"truceline/publish/style"
 	"truceline/sensorio/recording"
 	"truceline/treaty"
 )

@@ -10,9 +10,9 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
-	"truceline/internal/events"
 	"truceline/internal/exit"
 	api "truceline/internal/inquiryapi"
+	"truceline/publish/events"
 	"truceline/treaty"
 )
 

@@ -9,13 +9,13 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/cli/internal/client"
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
 	api "truceline/internal/inquiryapi"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

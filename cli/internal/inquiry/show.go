@@ -8,11 +8,11 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
-	"truceline/internal/events"
 	"truceline/internal/exhibit"
 	api "truceline/internal/inquiryapi"
 	"truceline/internal/words"
-	"truceline/node/observe/report"
+	"truceline/publish/events"
+	"truceline/publish/report"
 	"truceline/treaty"
 )
 

@@ -20,7 +20,7 @@ import (
 	"strings"
 	"unicode"
 
-	"truceline/cli/internal/exportdir"
+	"truceline/publish/exportdir"
 	"truceline/treaty"
 )
 

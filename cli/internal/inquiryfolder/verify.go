@@ -11,10 +11,10 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/durable"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

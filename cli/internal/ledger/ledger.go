@@ -5,11 +5,11 @@ package ledger
 import (
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/archive"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
+	"truceline/publish/archive"
 )
 
 // Command returns the command `truceline ledger`.

@@ -11,11 +11,11 @@ import (
 	ucli "github.com/urfave/cli/v2"
 	"golang.org/x/sync/errgroup"
 
-	"truceline/cli/internal/mirror"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	"truceline/node/observe/page"
+	"truceline/publish/mirror"
+	"truceline/publish/site"
 )
 
 // ObserveCommand returns the command `truceline observe`.
@@ -40,11 +40,11 @@ func ObserveCommand() *ucli.Command {
 }
 
 func observePage(c *ucli.Context) error {
-	if err := term.WriteNew(c, c.String("out"), page.Standalone(), 0o644); err != nil {
+	if err := term.WriteNew(c, c.String("out"), site.Standalone(), 0o644); err != nil {
 		return err
 	}
 	term.Printf(c, "%s\n", c.String("out"))
-	term.Note(c, "SHA-256 %s\n", page.Digest())
+	term.Note(c, "SHA-256 %s\n", site.Digest())
 	return nil
 }
 

@@ -14,12 +14,12 @@ import (
 	ucli "github.com/urfave/cli/v2"
 	"golang.org/x/mod/sumdb/note"
 
-	"truceline/cli/archive"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
+	"truceline/publish/archive"
 	"truceline/treaty"
 )
 

@@ -7,9 +7,9 @@ import (
 	"os"
 
 	"truceline/cli/internal/term"
-	"truceline/internal/basemap"
 	"truceline/internal/exit"
-	"truceline/internal/gazetteer"
+	"truceline/publish/gazetteer"
+	"truceline/publish/maps/basemap"
 )
 
 // ReadBasemap reads the operator's GeoJSON map, or checks the header of their PMTiles file. It returns nil for "".

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"truceline/cli/internal/term"
-	"truceline/node/observe/view"
 	"truceline/node/status"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -13,7 +13,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/node/casefile"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/node/alert"
-	"truceline/node/observe/view"
 	"truceline/node/peer"
 	"truceline/node/status"
+	"truceline/publish/view"
 	"truceline/sensorio"
 	"truceline/treaty"
 )

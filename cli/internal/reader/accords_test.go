@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"truceline/cli/internal/client"
-	"truceline/cli/internal/mirror"
+	"truceline/publish/mirror"
 	"truceline/treaty/treatytest"
 )
 

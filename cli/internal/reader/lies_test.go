@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"truceline/cli/internal/mirror"
 	"truceline/internal/fullset"
 	"truceline/internal/liar"
+	"truceline/publish/mirror"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

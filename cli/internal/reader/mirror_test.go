@@ -10,11 +10,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"truceline/cli/internal/mirror"
 	"truceline/internal/liar"
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
-	"truceline/node/observe/view"
+	"truceline/publish/mirror"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

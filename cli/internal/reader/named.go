@@ -4,13 +4,13 @@ import (
 	"errors"
 	"fmt"
 
-	"truceline/cli/archive"
 	"truceline/cli/internal/client"
-	"truceline/cli/internal/mirror"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
 	"truceline/internal/postquantum"
+	"truceline/publish/archive"
+	"truceline/publish/mirror"
 	"truceline/treaty"
 )
 

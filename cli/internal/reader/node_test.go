@@ -18,14 +18,14 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
-	"truceline/cli/internal/mirror"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verdict"
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
 	"truceline/internal/postquantum"
-	"truceline/node/observe"
-	"truceline/node/observe/view"
+	"truceline/publish/api"
+	"truceline/publish/mirror"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -103,14 +103,14 @@ func (l *log) checkpoint() []byte {
 }
 
 // serve returns a node's public API over the entries so far.
-func (l *log) serve(t *testing.T, chain *observe.Chain) *observe.Server {
+func (l *log) serve(t *testing.T, chain *api.Chain) *api.Server {
 	fail := func(err error) { t.Error(err) }
 	db, checkpoint := must(kv.OpenCache("", fail)), l.checkpoint()
 	t.Cleanup(func() { db.Close() })
 	saved := must(ledger.OpenSaved(db, l.Net, fail))
 	must(0, saved.Append(l.entries, must(postquantum.PeekTree(checkpoint)).Hash, checkpoint))
 	must(0, saved.Seal(checkpoint))
-	server := must(chain.New(observe.Config{
+	server := must(chain.New(api.Config{
 		Net: l.Net, Ledger: saved, DB: db, Founding: l.Founding(), Log: slog.New(slog.DiscardHandler),
 		Gatherer: prometheus.NewRegistry(), PerSecond: 1 << 20,
 		Network: func() view.Network { return view.DescribeLog(l.Net, saved) },
@@ -136,7 +136,7 @@ func newMachine(t *testing.T, logs ...*log) *machine {
 
 // run replaces the machine's logs.
 func (m *machine) run(t *testing.T, logs ...*log) {
-	chain, mux := new(observe.Chain), http.Handler(nil)
+	chain, mux := new(api.Chain), http.Handler(nil)
 	for _, l := range logs {
 		mux = chain.Handler(l.serve(t, chain))
 	}

@@ -5,9 +5,9 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
-	"truceline/internal/events"
-	"truceline/internal/standing"
-	"truceline/node/observe/view"
+	"truceline/publish/events"
+	"truceline/publish/standing"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -11,8 +11,8 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
-	"truceline/cli/internal/mirror"
 	"truceline/cli/internal/term"
+	"truceline/publish/mirror"
 	"truceline/treaty"
 )
 

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/cli/internal/mirror"
 	"truceline/internal/liar"
-	"truceline/node/observe/view"
+	"truceline/publish/mirror"
+	"truceline/publish/view"
 	"truceline/treaty/treatytest"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"truceline/internal/events"
 	"truceline/internal/plain"
+	"truceline/publish/events"
 	"truceline/treaty"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"truceline/internal/exit"
 	"truceline/internal/words"
-	"truceline/node/observe/report"
+	"truceline/publish/report"
 
 	ucli "github.com/urfave/cli/v2"
 

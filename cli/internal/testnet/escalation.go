@@ -15,7 +15,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/internal/words"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/testnet/sim"
 	"truceline/treaty"
 )

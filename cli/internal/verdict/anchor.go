@@ -9,9 +9,9 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
-	"truceline/node/observe/view"
+	"truceline/publish/offline"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -7,14 +7,14 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/attribution/barrage"
 	"truceline/cli/internal/accord"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
-	"truceline/internal/events"
 	"truceline/internal/exit"
-	"truceline/node/observe/view"
+	"truceline/publish/barrage"
+	"truceline/publish/events"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

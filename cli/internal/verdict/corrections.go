@@ -5,11 +5,11 @@ import (
 	"strings"
 
 	"truceline/cli/internal/term"
-	"truceline/internal/events"
-	"truceline/internal/standing"
 	"truceline/internal/words"
-	"truceline/node/observe/report"
-	"truceline/node/observe/view"
+	"truceline/publish/events"
+	"truceline/publish/report"
+	"truceline/publish/standing"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -11,12 +11,12 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
 	"truceline/internal/postquantum"
 	catalogue "truceline/internal/words"
-	"truceline/node/observe/page"
-	"truceline/node/observe/view"
+	"truceline/publish/offline"
+	"truceline/publish/site"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 
@@ -88,7 +88,7 @@ func verdictDossier(c *ucli.Context, r *reader.Reader) error {
 		}
 		said, replies = append(said, page.Records...), page.Replies
 	}
-	d := &page.Dossier{Net: net, View: v, Records: said, Replies: replies}
+	d := &site.Dossier{Net: net, View: v, Records: said, Replies: replies}
 	if v.Verdict.Basis == treaty.BasisInquiry {
 		var q view.Inquiry
 		if err := cl.Read(c.Context, "/v1/inquiries/"+v.Verdict.Inquiry.String(), &q); err != nil {
@@ -108,7 +108,7 @@ func verdictDossier(c *ucli.Context, r *reader.Reader) error {
 	if err := d.Time.UnmarshalText([]byte(l.Signed)); err != nil {
 		return exit.Unreachable(err)
 	}
-	b, err := d.HTML(page.FileRequest(in, cl.Base.String(), "verdict/"+id.String()))
+	b, err := d.HTML(site.FileRequest(in, cl.Base.String(), "verdict/"+id.String()))
 	if err != nil {
 		return err
 	}

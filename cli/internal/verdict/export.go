@@ -16,9 +16,9 @@ import (
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
-	"truceline/cli/offline"
 	"truceline/internal/durable"
 	"truceline/internal/exit"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

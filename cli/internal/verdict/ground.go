@@ -4,10 +4,10 @@ import (
 	"strings"
 
 	"truceline/cli/internal/term"
-	"truceline/internal/attacks"
-	"truceline/internal/events"
-	"truceline/internal/standing"
 	"truceline/internal/words"
+	"truceline/publish/events"
+	"truceline/publish/incursiontext"
+	"truceline/publish/standing"
 	"truceline/treaty"
 )
 
@@ -25,6 +25,6 @@ func groundText(v *treaty.Verdict) string {
 		return ""
 	}
 	// Without the accord, a party's name is its code.
-	story := attacks.Story(english, new(treaty.Accord), v)
-	return term.Printable(strings.TrimSpace(attacks.Name(english, v) + ". " + story))
+	story := incursiontext.Story(english, new(treaty.Accord), v)
+	return term.Printable(strings.TrimSpace(incursiontext.Name(english, v) + ". " + story))
 }

@@ -12,10 +12,10 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
-	"truceline/internal/events"
 	"truceline/internal/exit"
-	"truceline/node/observe/report"
-	"truceline/node/observe/view"
+	"truceline/publish/events"
+	"truceline/publish/report"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

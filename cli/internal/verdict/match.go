@@ -18,13 +18,13 @@ import (
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verdict/internal/allegation"
-	"truceline/internal/events"
 	"truceline/internal/exit"
-	"truceline/internal/gazetteer"
 	catalogue "truceline/internal/words"
-	"truceline/node/observe/match"
-	"truceline/node/observe/report"
-	"truceline/node/observe/view"
+	"truceline/publish/events"
+	"truceline/publish/gazetteer"
+	"truceline/publish/match"
+	"truceline/publish/report"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"time"
 
-	"truceline/internal/events"
-	"truceline/node/observe/view"
+	"truceline/publish/events"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

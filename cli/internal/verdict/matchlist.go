@@ -12,8 +12,8 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verdict/internal/allegation"
 	"truceline/internal/exit"
-	"truceline/internal/gazetteer"
 	"truceline/internal/localtime"
+	"truceline/publish/gazetteer"
 	"truceline/sensorio/textio"
 	"truceline/treaty"
 )

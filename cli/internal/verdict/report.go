@@ -13,8 +13,8 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	catalogue "truceline/internal/words"
-	"truceline/node/observe/page"
-	"truceline/node/observe/report"
+	"truceline/publish/report"
+	"truceline/publish/site"
 	"truceline/treaty"
 )
 
@@ -73,7 +73,7 @@ func reportDay(c *ucli.Context, source *reader.Reader) error {
 		}
 		r.Accord = net.Accord
 	}
-	b, err := page.WriteReport(&r, in, format, cl.Base.String())
+	b, err := site.WriteReport(&r, in, format, cl.Base.String())
 	if err != nil {
 		return err
 	}

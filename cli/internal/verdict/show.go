@@ -11,12 +11,12 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
-	"truceline/internal/events"
 	"truceline/internal/exit"
-	"truceline/internal/standing"
 	"truceline/node/casefile"
-	"truceline/node/observe/report"
-	"truceline/node/observe/view"
+	"truceline/publish/events"
+	"truceline/publish/report"
+	"truceline/publish/standing"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

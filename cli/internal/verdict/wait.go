@@ -12,7 +12,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/internal/sleep"
-	"truceline/node/observe/view"
+	"truceline/publish/view"
 	"truceline/treaty"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
 	"truceline/internal/words"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

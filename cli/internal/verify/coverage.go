@@ -10,8 +10,8 @@ import (
 
 	"truceline/attribution/cover"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

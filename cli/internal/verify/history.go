@@ -3,7 +3,7 @@ package verify
 import (
 	"strings"
 
-	"truceline/cli/offline"
+	"truceline/publish/offline"
 )
 
 // StepStatus describes how the accord at index i of a history is proven.

@@ -8,10 +8,10 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
-	"truceline/internal/events"
+	"truceline/publish/events"
+	"truceline/publish/exportdir"
 )
 
 // Inquiry returns the command "inquiry verify".

@@ -11,11 +11,11 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/archive"
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/archive"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

@@ -10,9 +10,9 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
 	"truceline/internal/postquantum"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

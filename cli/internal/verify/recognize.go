@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/cli/archive"
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/archive"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

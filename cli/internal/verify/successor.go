@@ -6,9 +6,9 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/archive"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
+	"truceline/publish/archive"
 	"truceline/treaty"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
-	"truceline/internal/events"
 	"truceline/internal/exit"
+	"truceline/publish/events"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

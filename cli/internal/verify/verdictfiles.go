@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"truceline/cli/internal/document"
-	"truceline/cli/internal/exportdir"
 	"truceline/cli/internal/term"
-	"truceline/cli/offline"
 	"truceline/internal/exit"
+	"truceline/publish/exportdir"
+	"truceline/publish/offline"
 	"truceline/treaty"
 )
 

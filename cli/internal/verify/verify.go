@@ -10,11 +10,11 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/archive"
 	"truceline/cli/internal/examples"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/internal/licences"
+	"truceline/publish/archive"
 )
 
 // A Connect returns a source of the files that the node or web server at address serves.

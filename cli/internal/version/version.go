@@ -8,7 +8,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/internal/release"
-	"truceline/node/observe/page"
+	"truceline/publish/site"
 	"truceline/treaty"
 )
 
@@ -39,7 +39,7 @@ type build struct {
 }
 
 func buildInfo() build {
-	v := build{Version: release.Version, Revision: "unknown", Page: page.Digest()}
+	v := build{Version: release.Version, Revision: "unknown", Page: site.Digest()}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return v

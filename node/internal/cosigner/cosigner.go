@@ -18,8 +18,8 @@ import (
 	"sync"
 	"time"
 
-	"truceline/node/internal/notes"
 	"truceline/node/peer"
+	"truceline/publish/pqcheckpoint"
 	"truceline/treaty"
 )
 
@@ -33,7 +33,7 @@ type Peers interface {
 // Config configures a Cosigner.
 type Config struct {
 	// Logs holds the stores of post-quantum notes: one for the ledger, and one for the public log if there is one.
-	Logs   []*notes.Store
+	Logs   []*pqcheckpoint.Store
 	Nation treaty.Nation
 	// Key is the nation's ML-DSA-44 key. Without a key, the Cosigner only collects other nations' cosignatures.
 	Key crypto.Signer
@@ -55,7 +55,7 @@ type Cosigner struct {
 
 // logState tracks the progress towards a post-quantum note for one log. The target is the log size that needs a note.
 type logState struct {
-	*notes.Store
+	*pqcheckpoint.Store
 	// These are guarded by Cosigner.stepping.
 	collected map[treaty.Nation]*treaty.Cosignature // the verified cosignatures of the target size
 	targetAt  time.Time                             // when the target last changed

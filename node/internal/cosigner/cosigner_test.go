@@ -15,10 +15,10 @@ import (
 	"truceline/internal/kv"
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
-	"truceline/node/internal/index"
-	"truceline/node/internal/ledgertest"
-	"truceline/node/internal/notes"
 	"truceline/node/peer"
+	"truceline/publish/index"
+	"truceline/publish/ledgertest"
+	"truceline/publish/pqcheckpoint"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -29,7 +29,7 @@ var discard = slog.New(slog.DiscardHandler)
 type nation struct {
 	*ledgertest.World
 	*Cosigner
-	store *notes.Store
+	store *pqcheckpoint.Store
 	name  treaty.Nation
 	all   []*nation
 
@@ -54,9 +54,9 @@ func newNations(t *testing.T) []*nation {
 
 func (n *nation) open(key crypto.Signer) {
 	x := ledgertest.Must(index.Open(index.Config{Net: n.Net, Log: n.Ledger, DB: n.DB, Logger: discard}))
-	n.store = ledgertest.Must(notes.Open(n.DB, x, discard))
+	n.store = ledgertest.Must(pqcheckpoint.Open(n.DB, x, discard))
 	n.Cosigner = New(Config{
-		Logs: []*notes.Store{n.store}, Nation: n.name, Key: key, Log: discard,
+		Logs: []*pqcheckpoint.Store{n.store}, Nation: n.name, Key: key, Log: discard,
 		TermEnded: func() bool { return n.termEnded },
 	})
 }
@@ -206,7 +206,7 @@ func TestOneNoteADaySurvivesAPowerCut(t *testing.T) {
 			}
 		}
 		stored := 0
-		n.must(kv.Each(n.DB, []byte{notes.Prefix}, []byte{notes.Prefix + 1}, func(_, _ []byte) error {
+		n.must(kv.Each(n.DB, []byte{pqcheckpoint.Prefix}, []byte{pqcheckpoint.Prefix + 1}, func(_, _ []byte) error {
 			stored++
 			return nil
 		}))

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"truceline/internal/postquantum"
-	"truceline/node/internal/notes"
 	"truceline/node/peer"
+	"truceline/publish/pqcheckpoint"
 	"truceline/treaty"
 )
 
@@ -104,7 +104,7 @@ func (c *Cosigner) fetchNote(ctx context.Context, peers Peers, l *logState, targ
 		if err != nil {
 			continue
 		}
-		if err := l.Add(note); errors.Is(err, notes.ErrRefused) {
+		if err := l.Add(note); errors.Is(err, pqcheckpoint.ErrRefused) {
 			c.cfg.Log.Debug("a peer's note is refused", slog.String("from", string(nations[i])), slog.Any("error", err))
 		} else if err != nil {
 			return err

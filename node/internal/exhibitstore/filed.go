@@ -2,7 +2,7 @@ package exhibitstore
 
 import (
 	"truceline/internal/kv"
-	"truceline/node/internal/index"
+	"truceline/publish/index"
 	"truceline/treaty"
 )
 

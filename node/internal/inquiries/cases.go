@@ -9,7 +9,7 @@ import (
 
 	"truceline/consensus/tally"
 	api "truceline/internal/inquiryapi"
-	"truceline/node/internal/index"
+	"truceline/publish/index"
 	"truceline/treaty"
 )
 

@@ -11,7 +11,7 @@ import (
 	"truceline/consensus/tally/inquiry"
 	api "truceline/internal/inquiryapi"
 	"truceline/node/internal/exhibitstore"
-	"truceline/node/internal/index"
+	"truceline/publish/index"
 	"truceline/treaty"
 )
 

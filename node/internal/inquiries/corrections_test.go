@@ -8,11 +8,11 @@ import (
 
 	"truceline/consensus/tally"
 	api "truceline/internal/inquiryapi"
-	"truceline/internal/standing"
 	"truceline/node/filing"
-	"truceline/node/internal/index"
-	"truceline/node/internal/ledgertest"
-	"truceline/node/observe/view"
+	"truceline/publish/index"
+	"truceline/publish/ledgertest"
+	"truceline/publish/standing"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

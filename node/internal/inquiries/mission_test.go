@@ -14,9 +14,9 @@ import (
 	"truceline/consensus/tally"
 	api "truceline/internal/inquiryapi"
 	"truceline/node/internal/exhibitstore"
-	"truceline/node/internal/index"
-	"truceline/node/internal/ledgertest"
-	"truceline/node/observe/view"
+	"truceline/publish/index"
+	"truceline/publish/ledgertest"
+	"truceline/publish/view"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

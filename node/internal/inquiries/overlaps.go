@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
-	"truceline/internal/events"
 	"truceline/internal/exhibit/analysis"
 	api "truceline/internal/inquiryapi"
-	"truceline/node/internal/index"
+	"truceline/publish/events"
+	"truceline/publish/index"
 	"truceline/treaty"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	api "truceline/internal/inquiryapi"
-	"truceline/internal/standing"
-	"truceline/node/internal/index"
+	"truceline/publish/index"
+	"truceline/publish/standing"
 	"truceline/treaty"
 )
 

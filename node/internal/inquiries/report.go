@@ -8,7 +8,7 @@ import (
 
 	"truceline/internal/exhibit/analysis"
 	api "truceline/internal/inquiryapi"
-	"truceline/node/internal/index"
+	"truceline/publish/index"
 	"truceline/treaty"
 )
 

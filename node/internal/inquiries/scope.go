@@ -10,9 +10,9 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/consensus/tally/inquiry"
-	"truceline/internal/events"
 	api "truceline/internal/inquiryapi"
-	"truceline/node/internal/index"
+	"truceline/publish/events"
+	"truceline/publish/index"
 	"truceline/treaty"
 )
 

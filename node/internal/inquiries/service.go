@@ -15,7 +15,7 @@ import (
 	"truceline/consensus/tally"
 	api "truceline/internal/inquiryapi"
 	"truceline/node/internal/exhibitstore"
-	"truceline/node/internal/index"
+	"truceline/publish/index"
 	"truceline/treaty"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	api "truceline/internal/inquiryapi"
-	"truceline/node/internal/index"
+	"truceline/publish/index"
 	"truceline/treaty"
 )
 

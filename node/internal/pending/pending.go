@@ -6,7 +6,7 @@ import (
 	"cmp"
 	"slices"
 
-	"truceline/internal/events"
+	"truceline/publish/events"
 	"truceline/treaty"
 )
 

@@ -15,9 +15,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/consensus/ledger"
-	"truceline/node/internal/index"
-	"truceline/node/internal/ledgertest"
 	"truceline/node/member/internal/database"
+	"truceline/publish/index"
+	"truceline/publish/ledgertest"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

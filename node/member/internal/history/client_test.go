@@ -11,7 +11,7 @@ import (
 
 	"truceline/consensus/ledger"
 	"truceline/internal/sleep"
-	"truceline/node/internal/ledgertest"
+	"truceline/publish/ledgertest"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"truceline/attribution/ground"
-	"truceline/internal/basemap"
-	"truceline/internal/events"
 	"truceline/internal/exhibit"
-	"truceline/internal/svgmap"
+	"truceline/publish/events"
+	"truceline/publish/maps/basemap"
+	"truceline/publish/maps/svgmap"
 	"truceline/treaty"
 )
 

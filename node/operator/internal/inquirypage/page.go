@@ -12,10 +12,10 @@ import (
 	"net/http"
 	"sync"
 
-	"truceline/internal/gazetteer"
 	"truceline/internal/inquiryapi"
-	"truceline/internal/style"
 	"truceline/internal/words"
+	"truceline/publish/gazetteer"
+	"truceline/publish/style"
 	"truceline/treaty"
 )
 

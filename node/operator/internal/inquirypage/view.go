@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/gazetteer"
 	"truceline/internal/inquiryapi"
-	"truceline/internal/standing"
 	"truceline/internal/words"
 	"truceline/node/internal/rounded"
-	"truceline/node/observe/report"
+	"truceline/publish/gazetteer"
+	"truceline/publish/report"
+	"truceline/publish/standing"
 	"truceline/treaty"
 )
 

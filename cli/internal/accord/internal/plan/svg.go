@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"truceline/internal/svgmap"
+	"truceline/publish/maps/svgmap"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )

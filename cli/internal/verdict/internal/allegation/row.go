@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/gazetteer"
 	"truceline/internal/localtime"
 	"truceline/internal/words"
-	"truceline/node/observe/match"
+	"truceline/publish/gazetteer"
+	"truceline/publish/match"
 	"truceline/sensorio/observer"
 	"truceline/treaty"
 )

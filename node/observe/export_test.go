@@ -1,9 +1,0 @@
-package observe
-
-const (
-	ChunkSize    = chunkSize
-	DefaultBurst = burstSeconds * defaultPerSecond
-	MaxURL       = maxURL
-)
-
-type Problem = problem

@@ -1,0 +1,9 @@
+package api
+
+const (
+	ChunkSize    = chunkSize
+	DefaultBurst = burstSeconds * defaultPerSecond
+	MaxURL       = maxURL
+)
+
+type Problem = problem
