@@ -42,7 +42,7 @@ require (
 	golang.org/x/sync v0.23.0 // groups of goroutines; one computation for equal requests
 	golang.org/x/sys v0.49.0 // processes, disks and sockets of Linux
 	golang.org/x/term v0.47.0 // passwords from a terminal
-	golang.org/x/text v0.42.0 // UTF-16 and code pages, in which people save text; plurals and numbers (internal/words)
+	golang.org/x/text v0.42.0 // UTF-16 and code pages, in which people save text; plurals and numbers (internal/messages)
 	golang.org/x/time v0.16.0 // rate limits
 	google.golang.org/protobuf v1.36.12 // the wire of SAPIENT (protowire)
 	rsc.io/qr v0.2.0 // the accord's fingerprint as a QR code; depends on nothing; Russ Cox

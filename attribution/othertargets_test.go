@@ -10,7 +10,7 @@ import (
 	"truceline/attribution/ground"
 	"truceline/attribution/sight"
 	"truceline/attribution/worldtest"
-	"truceline/internal/thinning"
+	"truceline/sensorio/thinning"
 	"truceline/treaty"
 )
 

@@ -14,8 +14,8 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/node/archiver"
 	"truceline/node/backup"
+	"truceline/node/citedevidence"
 	"truceline/node/internal/cosigner"
-	"truceline/node/kept"
 	"truceline/node/member"
 	"truceline/publish/api"
 	"truceline/publish/view"
@@ -86,7 +86,7 @@ func (a *Archive) run(ctx context.Context, complete func(context.Context)) error
 	return a.replica.Guard(func() error {
 		var wg sync.WaitGroup
 		ctx, stop := context.WithCancel(ctx)
-		if second := kept.OpenCopy(a.cfg.FS, a.cfg.EvidenceCopy, a.cfg.Net.Digest); second != nil {
+		if second := citedevidence.OpenCopy(a.cfg.FS, a.cfg.EvidenceCopy, a.cfg.Net.Digest); second != nil {
 			wg.Go(func() {
 				if _, err := second.Reconcile(ctx, a.replica.DB); err != nil && ctx.Err() == nil {
 					a.cfg.Log.Error("cited evidence cannot be compared with its second copy", slog.Any("error", err))

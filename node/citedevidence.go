@@ -5,8 +5,8 @@ import (
 	"log/slog"
 
 	"truceline/consensus/tally"
+	"truceline/node/citedevidence"
 	"truceline/node/evidence"
-	"truceline/node/kept"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
@@ -23,10 +23,10 @@ func (n *Node) openKeeper() (err error) {
 	if n.cfg.siblings().HasAdjacent() {
 		sharedLog = n.cfg.siblings().RawLog
 	}
-	n.keeper, err = kept.New(kept.Config{
+	n.keeper, err = citedevidence.New(citedevidence.Config{
 		DB: n.member.DB(), Net: n.cfg.Net, Nation: n.cfg.Nation, Ledger: n.member.Ledger(), Raw: n.rawLog,
 		FS: n.cfg.FS, Dir: n.cfg.Dir,
-		AdjacentLog: sharedLog, Begin: n.oldestIncident, Copy: kept.OpenCopy(n.cfg.FS, n.cfg.EvidenceCopy, n.cfg.Net.Digest),
+		AdjacentLog: sharedLog, Begin: n.oldestIncident, Copy: citedevidence.OpenCopy(n.cfg.FS, n.cfg.EvidenceCopy, n.cfg.Net.Digest),
 		Horizon: func(at treaty.Time) (horizon treaty.Time) {
 			n.member.Tally(func(s *tally.State) { horizon = s.Horizon(at) })
 			return horizon

@@ -12,7 +12,7 @@
 //	store a vote, send                                           node/finalize: Finalizer.perform
 //	store entries, certificate and cosignature together, send    node/finalize: Finalizer.commitCertificate
 //	mark a batch as revealed, send it                            node/judging: ownWindows.reveal
-//	store cited evidence, prune the batches                      node/kept: Keeper.read
+//	store cited evidence, prune the batches                      node/citedevidence: Keeper.read
 //	store old seals in the archive, delete them                  consensus/ledger: Ledger.Prune
 //	store the proof of a view, follow its leader                 node/member: Pacemaker.enter
 //
@@ -36,7 +36,7 @@
 //	data/sources/positions.json    the positions of fixed sensors that are not in the inventory
 //	data/sources/ID.done           the files that a folder source has processed
 //	data/sources/ID.heard          its modification time is that of a live source's last message
-//	data/exhibits/                 see node/internal/exhibitstore
+//	data/exhibits/                 see node/inquiry/exhibitstore
 //	data/addresses                 the peers' signed addresses; learned again if lost
 //	data/disk-usage.json           a week of hourly samples for the disk's forecast; measured again if lost
 //	data/sensor-faults.json        recent losses and rejections of messages, and when the clock was in doubt
@@ -57,7 +57,7 @@
 //	r     Raft log, proof of the present view           consensus/raftlog    fetched from peers
 //	e     detections, own record numbers, unsent        node/evidence        backup mode
 //	      records, reviews and notes
-//	c     this nation's cited evidence                  node/kept            only the second copy has it
+//	c     this nation's cited evidence                  node/citedevidence            only the second copy has it
 //	v/    votes, lock, cosignature, backup mode         node/finalize        backup mode
 //	s/    records that were rolled back, until their    node/member
 //	      height is certified

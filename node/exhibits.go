@@ -1,7 +1,7 @@
 package node
 
 import (
-	"truceline/node/internal/exhibitstore"
+	"truceline/node/inquiry/exhibitstore"
 	"truceline/node/peer"
 )
 

@@ -3,12 +3,12 @@ package node
 import (
 	"context"
 
-	"truceline/node/internal/inquiries"
+	"truceline/node/inquiry"
 )
 
 func (n *Node) openInquiries() error {
 	cfg, m := &n.cfg, n.member
-	n.inquiries = &inquiries.Service{
+	n.inquiries = &inquiry.Service{
 		Net: cfg.Net, Nation: cfg.Nation, Index: n.observer.Index, Files: n.exhibits, Tally: m.Tally, Submit: m.Submit,
 		Ordered: func() uint64 { return m.Ledger().Frontier().Size },
 		Events:  n.observer.Views, Earlier: n.others.earlierIndexes, Now: cfg.Clock.Now, Log: n.log,

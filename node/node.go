@@ -11,13 +11,13 @@ import (
 
 	"truceline/node/archiver"
 	"truceline/node/backup"
+	"truceline/node/citedevidence"
 	"truceline/node/filing"
+	"truceline/node/inquiry"
+	"truceline/node/inquiry/exhibitstore"
 	"truceline/node/inspect"
-	"truceline/node/internal/exhibitstore"
-	"truceline/node/internal/inquiries"
 	"truceline/node/internal/pseudonym"
 	"truceline/node/invite"
-	"truceline/node/kept"
 	"truceline/node/member"
 	"truceline/node/operator"
 	"truceline/node/status"
@@ -36,7 +36,7 @@ type Node struct {
 	member *member.Member
 	rawLog *rawlog.Log
 	intake *sensorio.Intake
-	keeper *kept.Keeper
+	keeper *citedevidence.Keeper
 	observers
 	closers []func() error
 	started time.Time
@@ -53,7 +53,7 @@ type Node struct {
 	backups    *backup.Source
 	exhibits   *exhibitstore.Store
 	filer      *filing.Filer
-	inquiries  *inquiries.Service
+	inquiries  *inquiry.Service
 	inspector  *inspect.Inspector
 	recordings *inspect.Recordings
 

@@ -6,7 +6,7 @@ import (
 	"truceline/consensus/tally"
 	"truceline/consensus/tally/succession"
 	"truceline/node/filing"
-	"truceline/node/internal/inquiries"
+	"truceline/node/inquiry"
 	"truceline/node/operator"
 	"truceline/publish/api"
 	"truceline/publish/index"
@@ -102,10 +102,10 @@ func (o *otherAccords) earlierAccords() (earlier []filing.EarlierAccord) {
 	return earlier
 }
 
-// earlierIndexes returns the indexes of the machine's earlier accords, for inquiries.Desk.Earlier.
-func (o *otherAccords) earlierIndexes() (earlier []inquiries.EarlierAccord) {
+// earlierIndexes returns the indexes of the machine's earlier accords, for inquiry.Service.Earlier.
+func (o *otherAccords) earlierIndexes() (earlier []inquiry.EarlierAccord) {
 	for _, a := range o.cfg.earlierSiblings() {
-		earlier = append(earlier, inquiries.EarlierAccord{
+		earlier = append(earlier, inquiry.EarlierAccord{
 			Net: a.Net, Live: a.Node != nil && !a.Node.others.lagsBehind(o),
 			ReadIndex: func(read func(*index.Index) error) error {
 				return a.withObserver(forMembers, func(s *api.Server) error { return read(s.Index) })

@@ -8,7 +8,7 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
 	"truceline/node/archiver"
-	"truceline/node/kept"
+	"truceline/node/citedevidence"
 	"truceline/node/peer"
 	"truceline/treaty"
 )
@@ -30,7 +30,7 @@ func (c *Config) newArchiver(
 		Ledger: l, Nation: c.Nation, FS: c.FS, Dir: c.Dir, Keep: c.KeepSeals, SkipOld: c.SkipOldSeals, Now: now,
 		Peers: peers, Log: c.Log.With(slog.String("nation", string(c.Nation))),
 		Checkpoints: func(from, to uint64) ([]uint64, error) {
-			sizes, err := kept.Open(db).CheckpointSizes(from, to)
+			sizes, err := citedevidence.Open(db).CheckpointSizes(from, to)
 			if c.HandedOver != nil {
 				sizes = append(sizes, c.HandedOver.Size)
 			}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"truceline/internal/groundradar"
+	"truceline/sensorio/groundradar"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )

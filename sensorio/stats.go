@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/internal/groundradar"
+	"truceline/sensorio/groundradar"
 	"truceline/treaty"
 )
 

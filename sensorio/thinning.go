@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"truceline/internal/thinning"
 	"truceline/sensorio/rawlog"
+	"truceline/sensorio/thinning"
 	"truceline/treaty"
 )
 

@@ -11,14 +11,14 @@ import (
 
 	"truceline/node"
 	"truceline/sensorio"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
 // DemoConfig configures a demo. Fields are required unless their comment states a default.
 type DemoConfig struct {
 	Nations  int
-	Scenario *feed.Scenario
+	Scenario *scenario.Scenario
 	// Speed is the rate of the sensor clock, by which nodes time detections and records, relative to real time. Raft
 	// and finality always run in real time.
 	Speed float64
@@ -74,7 +74,7 @@ const demoWatchers = 7
 // verdicts appear in the report; an error means that the demo could not run.
 func Demo(ctx context.Context, c DemoConfig) (report *Report, err error) {
 	began := time.Now()
-	err = runDemo(ctx, c, nil, func(ctx context.Context, n *Session, s *feed.Scenario) (err error) {
+	err = runDemo(ctx, c, nil, func(ctx context.Context, n *Session, s *scenario.Scenario) (err error) {
 		kept := ""
 		if c.Dir == "" {
 			kept = " until the end"
@@ -103,7 +103,7 @@ func Demo(ctx context.Context, c DemoConfig) (report *Report, err error) {
 // runDemo runs a network in this process until `play` returns. If `hostile` is not nil, the last nation's node runs
 // with that hostile behaviour.
 func runDemo(
-	ctx context.Context, c DemoConfig, hostile node.Tamper, play func(context.Context, *Session, *feed.Scenario) error,
+	ctx context.Context, c DemoConfig, hostile node.Tamper, play func(context.Context, *Session, *scenario.Scenario) error,
 ) (err error) {
 	if err := c.Validate(); err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -14,7 +14,7 @@ import (
 // offline. Would catch a component that is not connected to the next.
 func TestDemo(t *testing.T) {
 	fullset.Only(t, "runs a network in real time")
-	s, err := feed.Builtin("breach")
+	s, err := scenario.Builtin("breach")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,7 +29,7 @@ func TestDemo(t *testing.T) {
 	if !r.OK() {
 		t.Errorf("wrong verdicts, unverified ones or two ledgers: %v %v", r.Proofs.Problems, r.Violations)
 	}
-	if r.Table.Count[feed.ResultRight] != 1 || r.Proofs.Verified < 1 {
+	if r.Table.Count[scenario.ResultRight] != 1 || r.Proofs.Verified < 1 {
 		t.Errorf("the one breach of the night was not found: %s, %d proofs", r.Table.Summary(), r.Proofs.Verified)
 	}
 	for _, row := range r.Table.Rows {
@@ -50,11 +50,11 @@ func TestDemo(t *testing.T) {
 // Would catch a demo that starts despite an invalid configuration.
 func TestDemoRefuses(t *testing.T) {
 	for _, c := range []DemoConfig{
-		{Nations: 3, Scenario: feed.Default(), Speed: 1},
-		{Nations: 36, Scenario: feed.Default(), Speed: 1},
+		{Nations: 3, Scenario: scenario.Default(), Speed: 1},
+		{Nations: 36, Scenario: scenario.Default(), Speed: 1},
 		{Nations: 4, Speed: 1},
-		{Nations: 4, Scenario: feed.Default()},
-		{Nations: 4, Scenario: feed.Default(), Speed: 1e9},
+		{Nations: 4, Scenario: scenario.Default()},
+		{Nations: 4, Scenario: scenario.Default(), Speed: 1e9},
 	} {
 		if _, err := Demo(t.Context(), c); err == nil {
 			t.Errorf("%+v was played", c)
@@ -65,7 +65,7 @@ func TestDemoRefuses(t *testing.T) {
 // BenchmarkBusiestDay plays ten minutes of a war's busiest day through seven nodes. With -cpuprofile it shows each
 // component's share of the processor time.
 func BenchmarkBusiestDay(b *testing.B) {
-	s, err := feed.Builtin("busiest")
+	s, err := scenario.Builtin("busiest")
 	if err != nil {
 		b.Fatal(err)
 	}

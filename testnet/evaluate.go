@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"truceline/sensorio"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/scenarios"
 	"truceline/treaty"
 )
@@ -68,7 +68,7 @@ func evaluate(ctx context.Context, c EvaluateConfig, recording string) (_ *FireR
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, closeLog()) }()
-	land, err := feed.Builtin(scenarios.Default)
+	land, err := scenario.Builtin(scenarios.Default)
 	if err != nil {
 		return nil, err
 	}

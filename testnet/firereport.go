@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"truceline/internal/wgs84"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -58,16 +58,16 @@ const (
 // score matches verdicts and shots, the nearest pair first.
 func (r *FireReport) score(tests int, shots []Shot, verdicts []Sighting) {
 	r.Tests, r.Shots = tests, len(shots)
-	var pairs []feed.Pair
+	var pairs []scenario.Pair
 	for i, s := range shots {
 		for j, v := range verdicts {
 			d, dt := wgs84.Apart(s.Position, v.Verdict.Position), v.Verdict.Time.Sub(s.Time).Abs()
 			if d <= gateM && dt <= gateTime {
-				pairs = append(pairs, feed.Pair{Event: i, Verdict: j, Cost: d + dt.Seconds()*343, ErrorM: d})
+				pairs = append(pairs, scenario.Pair{Event: i, Verdict: j, Cost: d + dt.Seconds()*343, ErrorM: d})
 			}
 		}
 	}
-	ofShot, ofVerdict := feed.Match(pairs)
+	ofShot, ofVerdict := scenario.Match(pairs)
 	var final []time.Duration
 	for i, s := range shots {
 		row := FireRow{Test: s.Test, Shot: s.Index, Time: s.Time, Result: "missed"}

@@ -12,7 +12,7 @@ import (
 	"truceline/attribution"
 	"truceline/node/judging/search"
 	"truceline/testnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -34,18 +34,18 @@ events:
 `
 
 // flood returns a nation's reports with 2,000 invented launches, in 30 s and within its share, around a shot.
-func flood(own []feed.Timed, shot feed.Event) []feed.Timed {
+func flood(own []scenario.Timed, shot scenario.Event) []scenario.Timed {
 	r := rand.New(rand.NewPCG(1, 2))
-	like := own[slices.IndexFunc(own, func(x feed.Timed) bool { return x.Detection.Arrival != nil })].Detection
+	like := own[slices.IndexFunc(own, func(x scenario.Timed) bool { return x.Detection.Arrival != nil })].Detection
 	for i := range 2000 {
 		d := like
 		d.Sensor, d.Class = treaty.SensorID(fmt.Sprint("invented-", i%50)), treaty.ClassLaunch
 		d.Pose.Position = attribution.Shifted(shot.Position, float64(i%10*1100-5000), float64(i%50/10*1300-3500), 0)
 		d.Time = treaty.TimeQuantity{Value: shot.Time.Add(time.Duration(r.Float64()*30e9 - 5e9)), SigmaNs: 5e6}
 		d.Arrival = &treaty.Arrival{Phase: treaty.PhaseMuzzleBlast, AmplitudeMB: 11_000, PeriodUs: 30_000}
-		own = append(own, feed.Timed{At: d.Time.Value, Detection: d})
+		own = append(own, scenario.Timed{At: d.Time.Value, Detection: d})
 	}
-	slices.SortStableFunc(own, func(a, b feed.Timed) int { return int(a.At - b.At) })
+	slices.SortStableFunc(own, func(a, b scenario.Timed) int { return int(a.At - b.At) })
 	return own
 }
 
@@ -59,8 +59,8 @@ func TestFloodDelaysNoOtherStretch(t *testing.T) {
 		t.Fatal(err)
 	}
 	night.Postpone((search.PeriodOf(s.Clock.Now().Add(5*time.Second)) + 1).Begins().Sub(treaty.TimeOf(p.Land.Start)))
-	shot := func(id string) feed.Event {
-		return night.Truth[slices.IndexFunc(night.Truth, func(e feed.Event) bool { return e.ID == id })]
+	shot := func(id string) scenario.Event {
+		return night.Truth[slices.IndexFunc(night.Truth, func(e scenario.Event) bool { return e.ID == id })]
 	}
 	liar := net.Nations()[3]
 	for i := range night.Feed[liar] {

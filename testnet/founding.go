@@ -13,7 +13,7 @@ import (
 	"truceline/internal/durable"
 	"truceline/internal/postquantum"
 	"truceline/node"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -23,7 +23,7 @@ type Founding struct {
 	Dir     string
 	Nations int
 	// Scenario supplies the accord's fictional parties, line, zones and clauses.
-	Scenario *feed.Scenario
+	Scenario *scenario.Scenario
 	// Founded is the time at which the accord begins. It must not be later than any event to be judged.
 	Founded treaty.Time
 	// NodeFile returns a nation's node.yaml for `truceline node run`. If NodeFile is nil, no such file is written.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/internal/durable"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -16,7 +16,7 @@ import (
 // founding in the same folder must not overwrite the keys of the first.
 func TestFound(t *testing.T) {
 	dir := t.TempDir()
-	s := feed.Default()
+	s := scenario.Default()
 	cfg := Founding{Dir: dir, Nations: 40, Scenario: s, Founded: treaty.TimeOf(s.Start.Add(-time.Hour))}
 	tn, err := Found(cfg)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 
 	"truceline/internal/durable"
 	"truceline/publish/view"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -27,7 +27,7 @@ func (c *Consulted) Right() bool { return slices.Equal(c.Should, c.Did) }
 
 // governments submits the consultation answers that the scenario prescribes. Each answer is signed with the government
 // key in its nation's folder, and submitted through another nation's node.
-func (n *Session) governments(ctx context.Context, s *feed.Scenario, start treaty.Time) error {
+func (n *Session) governments(ctx context.Context, s *scenario.Scenario, start treaty.Time) error {
 	for _, g := range s.Governments {
 		if err := n.Clock.SleepUntil(ctx, start.Add(g.At)); err != nil {
 			return err
@@ -56,7 +56,7 @@ var errClosed = errors.New("the consultation is closed already")
 
 // answer signs one government's answer, and submits it through another nation's node. If that node is down, it tries
 // the next node.
-func (n *Session) answer(ctx context.Context, i int, g feed.GovernmentSpec) error {
+func (n *Session) answer(ctx context.Context, i int, g scenario.GovernmentSpec) error {
 	seat := &n.Net.Seats[i]
 	b, err := durable.ReadKey(filepath.Join(seat.Dir, GovernmentName, treaty.RoleGovernment.String()+".key"),
 		treaty.MaxKeyFile)
@@ -81,7 +81,7 @@ func (n *Session) answer(ctx context.Context, i int, g feed.GovernmentSpec) erro
 }
 
 func (n *Session) fileAnswer(
-	ctx context.Context, c *Client, nation treaty.Nation, key ed25519.PrivateKey, g feed.GovernmentSpec,
+	ctx context.Context, c *Client, nation treaty.Nation, key ed25519.PrivateKey, g scenario.GovernmentSpec,
 ) error {
 	list, err := c.Consultations(ctx, g.About)
 	if err != nil {
@@ -112,7 +112,7 @@ func (c *Client) Consultations(ctx context.Context, about treaty.Party) ([]view.
 
 // consulted returns the expected and actual states of each consultation in the scenario. It ignores changes of state
 // before the given time.
-func (n *Session) consulted(ctx context.Context, s *feed.Scenario, since treaty.Time) (out []Consulted, err error) {
+func (n *Session) consulted(ctx context.Context, s *scenario.Scenario, since treaty.Time) (out []Consulted, err error) {
 	for _, party := range slices.Sorted(maps.Keys(s.Consultations)) {
 		list, err := n.honest()[0].Consultations(ctx, party)
 		if err != nil {

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/scenarios"
 	"truceline/treaty"
 )
@@ -17,8 +17,8 @@ import (
 // accepted in part.
 func TestParseHostile(t *testing.T) {
 	net, err := Founding{
-		Dir: "x", Nations: 7, Scenario: feed.Default(),
-		Founded: treaty.TimeOf(feed.Default().Start),
+		Dir: "x", Nations: 7, Scenario: scenario.Default(),
+		Founded: treaty.TimeOf(scenario.Default().Start),
 	}.previewNetwork()
 	if err != nil {
 		t.Fatal(err)

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	api "truceline/internal/inquiryapi"
 	"truceline/internal/outline"
-	"truceline/testnet/feed"
+	api "truceline/node/inquiry/inquiryapi"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -29,7 +29,7 @@ type invasion struct {
 // The officers name it in an inquiry, and the governments answer. All nations are honest.
 func Invasion(ctx context.Context, c DemoConfig, done func(ctx context.Context, r *MissionReport, page string)) error {
 	m, began := &invasion{mission: mission{watch: c.Watch}}, time.Now()
-	return runDemo(ctx, c, nil, func(ctx context.Context, n *Session, s *feed.Scenario) error {
+	return runDemo(ctx, c, nil, func(ctx context.Context, n *Session, s *scenario.Scenario) error {
 		if len(s.Movers) == 0 {
 			return fmt.Errorf("demo: scenario %s has no column: use scenario invasion", s.Name)
 		}
@@ -39,7 +39,7 @@ func Invasion(ctx context.Context, c DemoConfig, done func(ctx context.Context, 
 	})
 }
 
-func (m *invasion) run(ctx context.Context, s *feed.Scenario) (*MissionReport, error) {
+func (m *invasion) run(ctx context.Context, s *scenario.Scenario) (*MissionReport, error) {
 	night, err := s.Under(m.Net.Net.Accord).Play(m.Net.Net.Nations())
 	if err != nil {
 		return nil, err
@@ -87,9 +87,9 @@ func (m *invasion) tellAttack(ctx context.Context, verdicts []Sighting) error {
 	return nil
 }
 
-func (m *invasion) tellBarrage(rows []feed.Row) error {
+func (m *invasion) tellBarrage(rows []scenario.Row) error {
 	for _, r := range rows {
-		if v := r.Verdict; v != nil && r.Result == feed.ResultRight && v.Party == m.attacker {
+		if v := r.Verdict; v != nil && r.Result == scenario.ResultRight && v.Party == m.attacker {
 			m.tell("A barrage begins %s: %s by side %s.", placeName(v.Position), v.Outcome, v.Party)
 			return nil
 		}
@@ -127,8 +127,8 @@ func (m *invasion) tellColumn(v *treaty.Verdict) error {
 	return nil
 }
 
-func (m *invasion) tellDefence(rows []feed.Row) error {
-	i := slices.IndexFunc(rows, func(r feed.Row) bool {
+func (m *invasion) tellDefence(rows []scenario.Row) error {
+	i := slices.IndexFunc(rows, func(r scenario.Row) bool {
 		return r.Event != nil && r.Event.ID == defenceID && r.Verdict != nil && r.Verdict.Contested
 	})
 	if i < 0 {

@@ -11,7 +11,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -22,16 +22,16 @@ const rolling, travel = 150 * time.Second, 50 * time.Second
 
 // judgement is one assessment with its event, which hold details that a verdict lacks.
 type judgement struct {
-	feed.Judged
+	scenario.Judged
 	a treaty.Assessment
 	e attribution.Event
 }
 
 // judgeNight judges a whole scenario as a node does, but without a network. After each window it associates the
 // evidence that a node would still hold, and assesses each event once, as soon as its last sound has arrived.
-func judgeNight(t testing.TB, seed uint64, nations int) ([]feed.Event, []judgement) {
+func judgeNight(t testing.TB, seed uint64, nations int) ([]scenario.Event, []judgement) {
 	t.Helper()
-	s := feed.Default()
+	s := scenario.Default()
 	s.Seed = seed
 	acc, err := s.Accord(treatytest.Accord(nations, nil).Members, treaty.TimeOf(s.Start.Add(-time.Hour)))
 	if err != nil {
@@ -99,7 +99,7 @@ func judgeNight(t testing.TB, seed uint64, nations int) ([]feed.Event, []judgeme
 				t.Errorf("seed %d, %d nations: an assessment breaks its own rules: %v", seed, nations, err)
 				continue
 			}
-			out = append(out, judgement{a: a, e: e, Judged: feed.Judged{
+			out = append(out, judgement{a: a, e: e, Judged: scenario.Judged{
 				ID: fmt.Sprint(len(out)), Outcome: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class,
 				Time: a.Time, Position: a.Position,
 			}})
@@ -139,15 +139,15 @@ func TestJudgedNight(t *testing.T) {
 	plays := nights(t)
 	for _, n := range slices.Sorted(maps.Keys(plays)) {
 		t.Run(fmt.Sprintf("%d nations", n), func(t *testing.T) {
-			sum := map[feed.Result]int{}
+			sum := map[scenario.Result]int{}
 			class, coarse, matched := 0, 0, 0
 			for _, seed := range plays[n] {
 				truth, js := judgeNight(t, seed, n)
-				verdicts := make([]feed.Judged, len(js))
+				verdicts := make([]scenario.Judged, len(js))
 				for i := range js {
 					verdicts[i] = js[i].Judged
 				}
-				table := feed.Score(truth, verdicts)
+				table := scenario.Score(truth, verdicts)
 				t.Logf("seed %d: %s", seed, table.Summary())
 				for k, v := range table.Count {
 					sum[k] += v
@@ -156,19 +156,19 @@ func TestJudgedNight(t *testing.T) {
 				for _, r := range table.Rows {
 					logRow(t, r, js)
 				}
-				if table.Count[feed.ResultWrong] > 0 {
+				if table.Count[scenario.ResultWrong] > 0 {
 					t.Errorf("seed %d, %d nations: a verdict reports a breach that did not happen:\n%s", seed, n,
 						table)
 				}
 			}
 			t.Logf("all seeds: %v; class right %d, coarser %d of %d", sum, class, coarse, matched)
-			if k := sum[feed.ResultTwice]; k > 0 {
+			if k := sum[scenario.ResultTwice]; k > 0 {
 				t.Errorf("%d nations: %d breaches were found a second time", n, k)
 			}
-			right, all := sum[feed.ResultRight], 0
-			for _, r := range []feed.Result{
-				feed.ResultRight, feed.ResultUndecided, feed.ResultDenied,
-				feed.ResultMissed,
+			right, all := sum[scenario.ResultRight], 0
+			for _, r := range []scenario.Result{
+				scenario.ResultRight, scenario.ResultUndecided, scenario.ResultDenied,
+				scenario.ResultMissed,
 			} {
 				all += sum[r]
 			}
@@ -184,10 +184,10 @@ func TestJudgedNight(t *testing.T) {
 const leastRight = 80
 
 // logRow logs a row that was judged incorrectly, with the assessment's reasons.
-func logRow(t testing.TB, r feed.Row, js []judgement) {
+func logRow(t testing.TB, r scenario.Row, js []judgement) {
 	t.Helper()
-	if r.Result == feed.ResultQuiet || r.Result == feed.ResultUnseen ||
-		r.Result == feed.ResultRight && (r.Class || r.Coarse) {
+	if r.Result == scenario.ResultQuiet || r.Result == scenario.ResultUnseen ||
+		r.Result == scenario.ResultRight && (r.Class || r.Coarse) {
 		return
 	}
 	var b strings.Builder

@@ -17,7 +17,7 @@ import (
 	"truceline/node"
 	"truceline/node/judging"
 	"truceline/sensorio"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -60,7 +60,7 @@ func (p Pace) scaled(n time.Duration) Pace {
 type LocalConfig struct {
 	Dir      string
 	Nations  int
-	Scenario *feed.Scenario // supplies the accord's parties, line, zones and clauses
+	Scenario *scenario.Scenario // supplies the accord's parties, line, zones and clauses
 	// Founded is the time on Clock at which the accord begins.
 	Founded treaty.Time
 	Clock   *sensorio.Clock

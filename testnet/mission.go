@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -35,7 +35,7 @@ type mission struct {
 	*Session
 	watch  Progress
 	liar   *liar
-	events []feed.Event // the true events, and the one that the liar invents
+	events []scenario.Event // the true events, and the one that the liar invents
 	steps  []string
 }
 
@@ -46,7 +46,7 @@ type mission struct {
 // At the end Mission calls `done` with the URL of one node's page. The nodes keep running until `done` returns.
 func Mission(ctx context.Context, c DemoConfig, done func(ctx context.Context, r *MissionReport, page string)) error {
 	m, began := &mission{watch: c.Watch, liar: new(liar)}, time.Now()
-	return runDemo(ctx, c, m.liar, func(ctx context.Context, n *Session, s *feed.Scenario) error {
+	return runDemo(ctx, c, m.liar, func(ctx context.Context, n *Session, s *scenario.Scenario) error {
 		m.Session = n
 		n.Hostile = map[treaty.Nation]Hostile{m.liarSeat().Nation: {Cast: "invents a shot and hides another"}}
 		return m.narrate(ctx, m.liarSeat().Name+" will lie", began, done,
@@ -90,7 +90,7 @@ func (m *mission) tell(format string, args ...any) {
 	m.watch.say("%d. %s", len(m.steps), m.steps[len(m.steps)-1])
 }
 
-func (m *mission) run(ctx context.Context, s *feed.Scenario) (*MissionReport, error) {
+func (m *mission) run(ctx context.Context, s *scenario.Scenario) (*MissionReport, error) {
 	r, seen, err := m.playNight(ctx, s)
 	if err != nil {
 		return nil, err
@@ -111,7 +111,7 @@ func (m *mission) run(ctx context.Context, s *feed.Scenario) (*MissionReport, er
 }
 
 // playNight plays the scenario to the nodes, and prints each step when its verdict becomes FINAL.
-func (m *mission) playNight(ctx context.Context, s *feed.Scenario) (*Report, *findings, error) {
+func (m *mission) playNight(ctx context.Context, s *scenario.Scenario) (*Report, *findings, error) {
 	night, start, err := m.stage(s)
 	if err != nil {
 		return nil, nil, err
@@ -135,8 +135,8 @@ func (m *mission) playNight(ctx context.Context, s *feed.Scenario) (*Report, *fi
 
 // stage simulates the sensors' reports, and tells the lying node which shot to invent and which to hide. The liar's
 // sensors report a shot by the other party a minute before the hidden one, and misdate the sounds of that one.
-func (m *mission) stage(s *feed.Scenario) (*feed.Run, treaty.Time, error) {
-	i := slices.IndexFunc(s.Events, func(e feed.EventSpec) bool { return e.ID == hiddenID })
+func (m *mission) stage(s *scenario.Scenario) (*scenario.Run, treaty.Time, error) {
+	i := slices.IndexFunc(s.Events, func(e scenario.EventSpec) bool { return e.ID == hiddenID })
 	if i < 0 {
 		return nil, 0, fmt.Errorf("demo: scenario %s has no event %q: use scenario mission", s.Name, hiddenID)
 	}
@@ -161,11 +161,11 @@ func (m *mission) stage(s *feed.Scenario) (*feed.Run, treaty.Time, error) {
 }
 
 // findEvent returns the event with an id, or the zero event.
-func findEvent(events []feed.Event, id string) feed.Event {
-	if i := slices.IndexFunc(events, func(e feed.Event) bool { return e.ID == id }); i >= 0 {
+func findEvent(events []scenario.Event, id string) scenario.Event {
+	if i := slices.IndexFunc(events, func(e scenario.Event) bool { return e.ID == id }); i >= 0 {
 		return events[i]
 	}
-	return feed.Event{}
+	return scenario.Event{}
 }
 
 // forge changes the party of a FINAL breach, and verifies the original and the copy as an offline reader does.

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	language "truceline/internal/words"
+	language "truceline/internal/messages"
 	joined "truceline/publish/events"
 	"truceline/publish/report"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -17,7 +17,7 @@ import (
 type findings struct {
 	net       *treaty.Network
 	liar      *Seat
-	events    []feed.Event
+	events    []scenario.Event
 	cases     []Case
 	verdicts  []Sighting
 	verdictOn map[string]Sighting // the standing verdict, by the id of its event

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"truceline/node/observe"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -27,7 +27,7 @@ func TestMissionTellsOnlyFindings(t *testing.T) {
 	} {
 		f := &findings{
 			net: treatytest.New(4).Net, liar: &Seat{Nation: "DNK"}, verdictOn: map[string]Sighting{},
-			events: []feed.Event{{ID: gunID, Party: "A"}, {ID: hiddenID, Party: "B"}},
+			events: []scenario.Event{{ID: gunID, Party: "A"}, {ID: hiddenID, Party: "B"}},
 			cases:  []Case{{Attested: []Said{{"AUT", treaty.Inconclusive, ""}, {"DNK", treaty.Breach, "A"}}}},
 		}
 		for id, v := range map[string]*treaty.Verdict{

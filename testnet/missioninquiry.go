@@ -9,11 +9,11 @@ import (
 	"slices"
 	"time"
 
-	api "truceline/internal/inquiryapi"
 	"truceline/internal/wgs84"
+	api "truceline/node/inquiry/inquiryapi"
 	"truceline/node/observe"
 	"truceline/publish/view"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -143,7 +143,7 @@ func (m *mission) consult(ctx context.Context, breach Sighting) error {
 	m.tell("That breach opens a consultation: does the guarantee apply because of %s?", k.Party)
 
 	for i, c := range slices.Backward(m.Clients) {
-		answer := feed.GovernmentSpec{About: party, Stance: treaty.StanceAffirm}
+		answer := scenario.GovernmentSpec{About: party, Stance: treaty.StanceAffirm}
 		if m.isHostile(c) {
 			answer.Stance = treaty.StanceReject
 		}

@@ -8,7 +8,7 @@ import (
 	"truceline/node"
 	"truceline/node/peer"
 	"truceline/testnet/adversary"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -21,19 +21,19 @@ type liar struct {
 
 	mu               sync.Mutex
 	nation           treaty.Nation
-	invented, hidden feed.Event
+	invented, hidden scenario.Event
 	evidence         []treaty.Ref // the liar's sealed detections of the invented shot; may hold duplicates
 	accusation       *treaty.Attestation
 }
 
-func (l *liar) instruct(nation treaty.Nation, invented, hidden feed.Event) {
+func (l *liar) instruct(nation treaty.Nation, invented, hidden scenario.Event) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.nation, l.invented, l.hidden = nation, invented, hidden
 }
 
 // misdate dates the sounds of a shot early, and states so large an error that a fit does not discard them.
-func misdate(reports []feed.Timed, shot feed.Event) {
+func misdate(reports []scenario.Timed, shot scenario.Event) {
 	const early, statedError = 600 * time.Millisecond, 150 * time.Millisecond
 	for i := range reports {
 		if d := &reports[i].Detection; d.Arrival != nil && d.Time.Value > shot.Time && d.Time.Value <= shot.LastArrival {
@@ -72,7 +72,7 @@ func (l *liar) Run(ctx context.Context, api node.AdversaryAPI) error {
 	return nil
 }
 
-func (l *liar) accuse(ctx context.Context, api node.AdversaryAPI, shot feed.Event, cites treaty.Cites) error {
+func (l *liar) accuse(ctx context.Context, api node.AdversaryAPI, shot scenario.Event, cites treaty.Cites) error {
 	incident := &treaty.Incident{Time: shot.Time, Position: shot.Position, Class: shot.Class, Cites: cites}
 	r, err := api.Submit(ctx, incident)
 	if err != nil {

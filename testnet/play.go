@@ -8,12 +8,12 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"truceline/sensorio"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
 // Playback holds the detections for each nation's node, sorted by At.
-type Playback map[treaty.Nation][]feed.Timed
+type Playback map[treaty.Nation][]scenario.Timed
 
 // linesPerPost limits the detections in one POST, well below the limit of the sensor intake.
 const linesPerPost = 200
@@ -33,7 +33,7 @@ func Play(
 }
 
 func playTo(
-	ctx context.Context, c *Client, items []feed.Timed, clock *sensorio.Clock, down func(treaty.Nation) bool,
+	ctx context.Context, c *Client, items []scenario.Timed, clock *sensorio.Clock, down func(treaty.Nation) bool,
 ) error {
 	for len(items) > 0 {
 		if err := clock.SleepUntil(ctx, items[0].At); err != nil {
@@ -105,7 +105,7 @@ func (p Playback) last() treaty.Time {
 // sorted sorts each nation's detections by At in place, and returns p.
 func (p Playback) sorted() Playback {
 	for _, items := range p {
-		slices.SortStableFunc(items, func(a, b feed.Timed) int { return int(min(max(a.At-b.At, -1), 1)) })
+		slices.SortStableFunc(items, func(a, b scenario.Timed) int { return int(min(max(a.At-b.At, -1), 1)) })
 	}
 	return p
 }

@@ -15,7 +15,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/testnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/scenarios"
 	"truceline/treaty"
 )
@@ -124,7 +124,7 @@ func TestProcesses(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Logf("\n%s", r.Table)
-	if !r.OK() || r.Table.Count[feed.ResultRight] != 1 {
+	if !r.OK() || r.Table.Count[scenario.ResultRight] != 1 {
 		t.Errorf("with one nation of five dead: %s; %v %v", r.Table.Summary(), r.Proofs.Problems, r.Violations)
 	}
 	if len(r.Down) != 1 || r.Down[0] != victim.Nation {

@@ -15,7 +15,7 @@ import (
 
 	"truceline/internal/durable"
 	"truceline/sensorio"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -26,7 +26,7 @@ type Processes struct {
 	// Clock is the sensor clock of all nodes.
 	Clock *sensorio.Clock
 	// Land is the scenario that supplied the accord's parties, line, zones and clauses.
-	Land *feed.Scenario
+	Land *scenario.Scenario
 	// Program is the binary to start. If it is empty, the running program is used.
 	Program string
 	// Launch returns a prefix for the command line of a nation's node, such as "ip netns exec NAME". It may be nil.
@@ -62,7 +62,7 @@ type UpConfig struct {
 // Up founds a testnet and starts its nodes, without waiting for consensus. Call Session.Join to wait until finality
 // advances. Then call Clone to start the second node of each nation with the hostile behaviour "cloner".
 func Up(c UpConfig) (*Processes, error) {
-	land, err := feed.Parse(c.Land)
+	land, err := scenario.Parse(c.Land)
 	if err != nil {
 		return nil, err
 	}

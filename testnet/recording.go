@@ -12,7 +12,7 @@ import (
 
 	"truceline/internal/wgs84"
 	"truceline/sensorio/livefire"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -95,7 +95,7 @@ func (n *Session) Recording(ctx context.Context, c RecordingConfig) (*FireReport
 	play := Playback{}
 	for i, k := range n.Net.Net.Nations() {
 		for _, d := range per[i] {
-			play[k] = append(play[k], feed.Timed{At: d.Time.Value, Detection: d})
+			play[k] = append(play[k], scenario.Timed{At: d.Time.Value, Detection: d})
 		}
 	}
 	play.sorted()
@@ -111,7 +111,7 @@ func (n *Session) Recording(ctx context.Context, c RecordingConfig) (*FireReport
 	r.Outcome = n.outcome(ctx, verdicts)
 	for i := range r.Rows {
 		if r.Unfinished != "" && r.Rows[i].Result == "missed" {
-			r.Rows[i].Result = string(feed.ResultOpen)
+			r.Rows[i].Result = string(scenario.ResultOpen)
 		}
 	}
 	return r, nil

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -17,7 +17,7 @@ type Report struct {
 	Events   int           `json:"events"`
 
 	// Table matches the true events with the verdicts.
-	Table *feed.Table `json:"table"`
+	Table *scenario.Table `json:"table"`
 	// Final is the latency from an event to its FINAL verdict. Beyond is the part of that latency after the sound
 	// reached the farthest sensor in range. Both are measured on the sensor clock, so the network's own delays look
 	// longer if that clock is accelerated.

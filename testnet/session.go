@@ -9,7 +9,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/sensorio"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -76,7 +76,7 @@ func (n *Session) nextStart() treaty.Time {
 
 // Scenario simulates s from now on, waits until the network has judged all events, verifies every verdict, and returns
 // a report. The testnet's accord must contain the scenario's clauses.
-func (n *Session) Scenario(ctx context.Context, s *feed.Scenario) (*Report, error) {
+func (n *Session) Scenario(ctx context.Context, s *scenario.Scenario) (*Report, error) {
 	if err := n.checkAccordFits(s); err != nil {
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func (n *Session) Scenario(ctx context.Context, s *feed.Scenario) (*Report, erro
 // judgeNight plays a scenario's simulated detections to the nodes, beginning at `start`. It returns the verdicts, and a
 // Report whose Outcome is not filled in yet.
 func (n *Session) judgeNight(
-	ctx context.Context, s *feed.Scenario, night *feed.Run, start treaty.Time,
+	ctx context.Context, s *scenario.Scenario, night *scenario.Run, start treaty.Time,
 ) (*Report, []Sighting, error) {
 	answered := make(chan error, 1)
 	answering, stop := context.WithCancel(ctx)
@@ -155,7 +155,7 @@ func (n *Session) judgeNight(
 
 // evidenceEnds returns the time until which nodes wait for evidence on a night's events. Where the accord excepts air
 // defence, they open the incident of a heavy weapon's shot only once its round could have been heard to land.
-func evidenceEnds(a *treaty.Accord, night *feed.Run) treaty.Time {
+func evidenceEnds(a *treaty.Accord, night *scenario.Run) treaty.Time {
 	end := night.Ends
 	if !slices.ContainsFunc(a.Clauses, func(c treaty.Clause) bool { return c.Excepts(treaty.ExceptAirDefence) }) {
 		return end
@@ -169,17 +169,17 @@ func evidenceEnds(a *treaty.Accord, night *feed.Run) treaty.Time {
 }
 
 // score compares the true events with the standing verdicts.
-func score(events []feed.Event, verdicts []Sighting) *feed.Table {
-	var judged []feed.Judged
+func score(events []scenario.Event, verdicts []Sighting) *scenario.Table {
+	var judged []scenario.Judged
 	for _, v := range Standing(verdicts) {
-		judged = append(judged, feed.JudgedOf(v.ID.Short(), v.Verdict, v.Final))
+		judged = append(judged, scenario.JudgedOf(v.ID.Short(), v.Verdict, v.Final))
 	}
-	return feed.Score(events, judged)
+	return scenario.Score(events, judged)
 }
 
 // falseOrigins simulates s with every event moved to the other side. The nations with Hostile.FalseOrigin report this
 // false version. falseOrigins returns nil if there is no such nation.
-func (n *Session) falseOrigins(s *feed.Scenario) (*feed.Run, error) {
+func (n *Session) falseOrigins(s *scenario.Scenario) (*scenario.Run, error) {
 	for _, h := range n.Hostile {
 		if h.FalseOrigin {
 			return s.OtherSide().Play(n.Net.Net.Nations())
@@ -204,7 +204,7 @@ func countEvents(n int) string {
 
 // checkAccordFits returns an error if the accord lacks clauses or consultations that s needs. The network would
 // otherwise miss the scenario's events.
-func (n *Session) checkAccordFits(s *feed.Scenario) error {
+func (n *Session) checkAccordFits(s *scenario.Scenario) error {
 	has := n.Net.Net.Accord
 	now := *s
 	now.Start = n.nextStart().Std()

@@ -13,7 +13,7 @@ import (
 
 	"truceline/internal/durable"
 	"truceline/sensorio"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -120,7 +120,7 @@ func Open(dir string) (*Processes, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.Land, err = feed.Parse(land); err != nil {
+	if p.Land, err = scenario.Parse(land); err != nil {
 		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, landName), err)
 	}
 	return p, nil

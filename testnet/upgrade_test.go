@@ -10,7 +10,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/testnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // Nations upgrade one at a time, and then downgrade one at a time. In each mixture of the two programs, each program
@@ -71,7 +71,7 @@ func (l *lab) expectBreach() {
 		l.t.Fatal(err)
 	}
 	l.say("%s", r.Table.Summary())
-	if !r.OK() || r.Table.Count[feed.ResultRight] != 1 {
+	if !r.OK() || r.Table.Count[scenario.ResultRight] != 1 {
 		l.t.Errorf("the breach is not judged: %s; %v %v", r.Table.Summary(), r.Proofs.Problems, r.Violations)
 	}
 }

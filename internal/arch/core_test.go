@@ -25,7 +25,7 @@ var corePackages = []string{
 	"attribution/internal/flight", "attribution/internal/gunfire", "attribution/internal/motion", "attribution/internal/outgoing",
 	"node/judging/search", "node/judging/internal/cases", "node/judging/internal/incursion",
 	"internal/decimal", "internal/geojson", "internal/sameshot", "treaty/internal/sigcache", "internal/yamltext",
-	"internal/outline", "internal/memo", "internal/groundradar",
+	"internal/outline", "internal/memo", "sensorio/groundradar",
 }
 
 var coreModules = []string{

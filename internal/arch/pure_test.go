@@ -12,7 +12,7 @@ import (
 // pure lists the packages whose results every nation must reproduce: the whole core, and some more. Their output
 // depends only on their state and input.
 var pure = append([]string{
-	"sensorio/seal", "sensorio/sapient/session", "internal/exhibit/analysis", "internal/exhibit/crater",
+	"sensorio/seal", "sensorio/sapient/session", "node/inquiry/exhibit/analysis", "node/inquiry/exhibit/crater",
 	"publish/events",
 }, corePackages...)
 

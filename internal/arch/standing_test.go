@@ -16,12 +16,12 @@ import (
 // may use each converts it to and from a standing.Change. The others only print or fetch the next verdict's id.
 var standingFlags = []struct{ pkg, typ, fields, files string }{
 	{"publish/standing", "Keys", "SupersededBy Latest Withdrawn Overturned", "publish/standing/keys.go"},
-	{"internal/inquiryapi", "Verdict", "SupersededBy Change", "internal/inquiryapi/verdict.go"},
+	{"node/inquiry/inquiryapi", "Verdict", "SupersededBy Change", "node/inquiry/inquiryapi/verdict.go"},
 	{"publish/view", "Verdict", "SupersededBy Withdrawn Contested Change", "publish/view/standing.go"},
 	{"node/status", "Breach", "Withdrawn Contested", "node/status/recent.go"},
 	{
-		"internal/inquiryapi", "Verdict", "NextVerdict",
-		"internal/inquiryapi/verdict.go node/internal/inquiries/recounts.go node/internal/inquiries/requests.go",
+		"node/inquiry/inquiryapi", "Verdict", "NextVerdict",
+		"node/inquiry/inquiryapi/verdict.go node/inquiry/recounts.go node/inquiry/requests.go",
 	},
 	{
 		"publish/view", "Verdict", "NextVerdict", "publish/view/standing.go publish/view/feeds.go " +

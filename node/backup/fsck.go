@@ -8,8 +8,8 @@ import (
 
 	"truceline/internal/fsck"
 	"truceline/internal/kv"
-	"truceline/node/internal/exhibitstore"
-	"truceline/node/kept"
+	"truceline/node/citedevidence"
+	"truceline/node/inquiry/exhibitstore"
 	"truceline/node/member"
 	"truceline/publish/index"
 	"truceline/sensorio/rawlog"
@@ -39,7 +39,7 @@ func Fsck(cfg FsckConfig) (*member.FsckReport, error) {
 	return member.Fsck(member.FsckConfig{
 		Dir: cfg.Dir, FS: cfg.FS, Net: cfg.Net, Nation: cfg.Nation, Repair: cfg.Repair, Progress: cfg.Progress,
 		Log:   cfg.Log,
-		Index: index.Check, EvidenceCopy: kept.OpenCopy(cfg.FS, cfg.EvidenceCopy, cfg.Net.Digest),
+		Index: index.Check, EvidenceCopy: citedevidence.OpenCopy(cfg.FS, cfg.EvidenceCopy, cfg.Net.Digest),
 		ReadLedger: func(db kv.DB, entry func(uint64) ([]byte, error)) {
 			filed, _ = exhibitstore.FiledBy(db, cfg.Net, cfg.Nation, entry) // the store's own checks report its damage
 		},

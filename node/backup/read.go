@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"truceline/node/access"
-	"truceline/node/internal/exhibitstore"
+	"truceline/node/inquiry/exhibitstore"
 )
 
 // Size counts the data files in a backup.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"truceline/node/internal/exhibitstore"
+	"truceline/node/inquiry/exhibitstore"
 )
 
 // snapshotDir is the subfolder of the data folder that holds the snapshot while a backup runs.

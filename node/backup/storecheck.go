@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/record"
 	"github.com/cockroachdb/pebble/v2/sstable"
 
-	"truceline/node/internal/exhibitstore"
+	"truceline/node/inquiry/exhibitstore"
 )
 
 // ErrStoreCorrupt means that a backup is an exact copy of a corrupt store.

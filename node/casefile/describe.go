@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"truceline/internal/messages"
 	"truceline/internal/plain"
-	"truceline/internal/words"
 	"truceline/node/internal/rounded"
 	"truceline/publish/events"
 	"truceline/publish/incursiontext"
@@ -152,7 +152,7 @@ func ShownClass(a *treaty.Assessment) treaty.EventClass {
 }
 
 // Incursion names an assessment's incursion and its size, such as "Major incursion · about 20 vehicles".
-func Incursion(w *words.Catalogue, a *treaty.Assessment) string {
+func Incursion(w *messages.Catalogue, a *treaty.Assessment) string {
 	return incursiontext.Heading(w, nil, &treaty.Verdict{Incursion: a.Incursion})
 }
 

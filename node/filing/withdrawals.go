@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"truceline/consensus/tally"
-	"truceline/internal/inquiryapi"
+	"truceline/node/inquiry/inquiryapi"
 	"truceline/treaty"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"truceline/consensus/tally"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
 	"truceline/publish/incursiontext"
@@ -131,8 +131,8 @@ func PartyName(a *treaty.Accord, code treaty.Party) string {
 }
 
 // Words returns the consequences as localized sentences.
-func (m *Meaning) Words(w *words.Catalogue) []string {
-	votes := w.Text("review.means.votes", words.Args{"a": m.Agree, "needed": m.Needed})
+func (m *Meaning) Words(w *messages.Catalogue) []string {
+	votes := w.Text("review.means.votes", messages.Args{"a": m.Agree, "needed": m.Needed})
 	if m.Incursion != nil {
 		movement := incursiontext.Movement(w, m.Origin, m.Incursion)
 		return []string{movement, w.Text("attack.nobody"), w.Text("review.means.incursion")}
@@ -141,31 +141,31 @@ func (m *Meaning) Words(w *words.Catalogue) []string {
 		return []string{w.Text("review.means.nobody"), votes}
 	}
 	out := []string{
-		w.Text("review.means.breach", words.Args{"party": m.Party, "id": m.Claim.Clause, "text": m.Text}),
+		w.Text("review.means.breach", messages.Args{"party": m.Party, "id": m.Claim.Clause, "text": m.Text}),
 		votes,
 	}
 	if m.Basis == treaty.BasisPresumed {
-		claim := w.Text("outcome.presumed", words.Args{"party": m.Party})
-		claim = w.Text("review.claim", words.Args{"finding": claim, "id": m.Claim.Clause})
+		claim := w.Text("outcome.presumed", messages.Args{"party": m.Party})
+		claim = w.Text("review.claim", messages.Args{"finding": claim, "id": m.Claim.Clause})
 		out = []string{claim + ": " + m.Text, w.Text("basis.presumed.note"), votes}
 	}
 	if len(m.Counts) == 0 {
 		return append(out, w.Text("review.means.uncounted"))
 	}
-	out = append(out, w.Text("review.means.counts", words.Args{"ids": strings.Join(m.Counts, ", ")}))
+	out = append(out, w.Text("review.means.counts", messages.Args{"ids": strings.Join(m.Counts, ", ")}))
 	switch {
 	case m.Meets == "" && m.Consulted:
-		return append(out, w.Text("review.means.stands", words.Args{"party": m.Party}))
+		return append(out, w.Text("review.means.stands", messages.Args{"party": m.Party}))
 	case m.Meets == "":
 		return append(out, w.Text("review.means.unmet"))
 	case m.Round == 1:
-		return append(out, w.Text("review.means.opens", words.Args{"id": m.Meets}))
+		return append(out, w.Text("review.means.opens", messages.Args{"id": m.Meets}))
 	}
-	return append(out, w.Text("review.means.round", words.Args{"id": m.Meets}))
+	return append(out, w.Text("review.means.round", messages.Args{"id": m.Meets}))
 }
 
 // Words returns the outcome of the vote, or the time left for it, as a localized sentence.
-func (b *Briefing) Words(w *words.Catalogue) string {
+func (b *Briefing) Words(w *messages.Catalogue) string {
 	// A nation that has declined or signed gives no further answer.
 	if b.Outcome != 0 && b.Own == nil || b.Outcome == treaty.Inconclusive && b.Signed {
 		return w.Text("outcome." + b.Outcome.String())
@@ -174,17 +174,17 @@ func (b *Briefing) Words(w *words.Catalogue) string {
 }
 
 // Words returns the outcome of the vote, or the time left for it, as a localized sentence.
-func (it *ReviewItem) Words(w *words.Catalogue) string {
+func (it *ReviewItem) Words(w *messages.Catalogue) string {
 	return describeVote(w, it.Outcome, it.Settled, it.Deadline, max(it.Now, it.Clock))
 }
 
 // Words returns the outcome of the event's main verdict, and the time left for the most urgent vote.
-func (e *ReviewEvent) Words(w *words.Catalogue) string {
+func (e *ReviewEvent) Words(w *messages.Catalogue) string {
 	urgent := e.MostUrgent()
 	if e.Outcome == "" || e.Outcome == treaty.Inconclusive.String() && !urgent.Settled || urgent.Deadline == 0 {
 		return urgent.Words(w)
 	}
-	outcome := words.Args{"finding": w.Text("outcome." + e.Outcome)}
+	outcome := messages.Args{"finding": w.Text("outcome." + e.Outcome)}
 	switch {
 	case urgent.Settled:
 		return w.Text("review.over", outcome)
@@ -194,18 +194,18 @@ func (e *ReviewEvent) Words(w *words.Catalogue) string {
 	return w.Text("review.partly", outcome) + " " + urgent.Words(w)
 }
 
-func describeVote(w *words.Catalogue, outcome treaty.Finding, settled bool, deadline, now treaty.Time) string {
+func describeVote(w *messages.Catalogue, outcome treaty.Finding, settled bool, deadline, now treaty.Time) string {
 	switch {
 	case deadline == 0:
 		return w.Text("review.expired")
 	case outcome == treaty.Inconclusive && !settled:
 		return w.Text("review.open")
 	case outcome != 0:
-		return w.Text("review.over", words.Args{"finding": w.Text("outcome." + outcome.String())})
+		return w.Text("review.over", messages.Args{"finding": w.Text("outcome." + outcome.String())})
 	case now >= deadline:
-		return w.Text("review.passed", words.Args{"time": deadline.Std().UTC().Format("15:04:05")})
+		return w.Text("review.passed", messages.Args{"time": deadline.Std().UTC().Format("15:04:05")})
 	}
-	return w.Text("review.left", words.Args{
+	return w.Text("review.left", messages.Args{
 		"time": deadline.Std().UTC().Format("15:04:05"),
 		"left": deadline.Sub(now).Round(time.Second).String(),
 	})

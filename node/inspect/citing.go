@@ -3,7 +3,7 @@ package inspect
 import (
 	"errors"
 
-	"truceline/node/kept"
+	"truceline/node/citedevidence"
 	"truceline/treaty"
 )
 
@@ -23,7 +23,7 @@ const verdictPage = 1000
 func (rs *Recordings) VerdictsCiting(sensor treaty.SensorID) ([]CitingVerdict, error) {
 	out := []CitingVerdict{}
 	cites := citationCounter{
-		Recordings: rs, sensor: sensor, pseudonym: rs.Pseudonyms.Of(sensor), store: kept.Open(rs.DB),
+		Recordings: rs, sensor: sensor, pseudonym: rs.Pseudonyms.Of(sensor), store: citedevidence.Open(rs.DB),
 		seals: map[treaty.Hash]map[uint32]bool{},
 	}
 	for to := rs.Index.Indexed(); ; {
@@ -53,7 +53,7 @@ func (rs *Recordings) VerdictsCiting(sensor treaty.SensorID) ([]CitingVerdict, e
 type citationCounter struct {
 	*Recordings
 	sensor, pseudonym treaty.SensorID // older releases sealed the real name, not the pseudonym
-	store             *kept.Store
+	store             *citedevidence.Store
 	seals             map[treaty.Hash]map[uint32]bool // the indexes of the sensor's detections, by seal
 }
 
@@ -85,7 +85,7 @@ func (c *citationCounter) inSeal(id treaty.Hash) (map[uint32]bool, error) {
 		return nil, err
 	}
 	b, err := c.store.Batch(r.Seal)
-	if errors.Is(err, kept.ErrNotKept) || errors.Is(err, kept.ErrGone) {
+	if errors.Is(err, citedevidence.ErrNotKept) || errors.Is(err, citedevidence.ErrGone) {
 		return nil, nil
 	}
 	if err != nil {

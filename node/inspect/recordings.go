@@ -8,8 +8,8 @@ import (
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
 	"truceline/internal/plain"
+	"truceline/node/citedevidence"
 	"truceline/node/internal/pseudonym"
-	"truceline/node/kept"
 	"truceline/publish/index"
 	"truceline/sensorio/recording"
 	"truceline/treaty"
@@ -51,12 +51,12 @@ func (rs *Recordings) Exhibit(verdict treaty.Hash, sensor treaty.SensorID, publi
 	if err != nil {
 		return nil, err
 	}
-	store := kept.Open(rs.DB)
+	store := citedevidence.Open(rs.DB)
 	var sensors []treaty.SensorID
 	lost := ""
 	for _, c := range all {
 		b, err := store.Batch(c.seal.Seal)
-		if errors.Is(err, kept.ErrGone) || errors.Is(err, kept.ErrNotKept) {
+		if errors.Is(err, citedevidence.ErrGone) || errors.Is(err, citedevidence.ErrNotKept) {
 			lost = "; some of this nation's batches behind it are lost"
 			continue
 		}
@@ -84,7 +84,7 @@ func (rs *Recordings) Media(ref treaty.Ref) []recording.Part {
 	if err != nil || c == nil {
 		return nil
 	}
-	m, err := kept.Open(rs.DB).Message(c.seal.Seal, ref.Index)
+	m, err := citedevidence.Open(rs.DB).Message(c.seal.Seal, ref.Index)
 	if err != nil {
 		return nil
 	}
@@ -146,13 +146,13 @@ func (rs *Recordings) ownSeal(ref treaty.Ref) (*citation, error) {
 }
 
 func (rs *Recordings) buildExhibit(
-	store *kept.Store, c *citation, b *treaty.Batch, public bool,
+	store *citedevidence.Store, c *citation, b *treaty.Batch, public bool,
 ) (*treaty.Exhibit, error) {
 	x := &treaty.Exhibit{Seal: c.seal.Raw(), Index: c.index, Cited: [][]byte{}}
 	size, note, err := store.Checkpoint(c.at)
 	// The first cosigned checkpoint that covered the seal was lost in a repair. Use a later checkpoint, which proves
 	// less precisely when the seal was made.
-	if errors.Is(err, kept.ErrNotKept) {
+	if errors.Is(err, citedevidence.ErrNotKept) {
 		size, note, err = rs.Ledger.CosignedOver(c.at)
 	}
 	if err != nil {
@@ -181,7 +181,7 @@ func (rs *Recordings) buildExhibit(
 		return x, nil
 	}
 	m, err := store.Message(c.seal.Seal, c.index)
-	if errors.Is(err, kept.ErrGone) || errors.Is(err, kept.ErrNotKept) {
+	if errors.Is(err, citedevidence.ErrGone) || errors.Is(err, citedevidence.ErrNotKept) {
 		return x, nil
 	}
 	if err == nil {

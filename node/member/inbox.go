@@ -8,9 +8,9 @@ import (
 
 	"truceline/node/finalize"
 	"truceline/node/judging"
+	"truceline/node/member/internal/doublesign"
 	"truceline/node/member/internal/misbehaviour"
 	"truceline/node/member/internal/pacemaker"
-	"truceline/node/member/internal/peermemory"
 	"truceline/node/peer"
 	"truceline/node/pool"
 	"truceline/treaty"
@@ -49,7 +49,7 @@ func (d *dispatcher) receive(from treaty.Nation, c peer.Class, msg []byte) {
 type recordVerifier struct {
 	net          *treaty.Network
 	pool         *pool.Pool
-	memory       *peermemory.Memory
+	memory       *doublesign.Memory
 	misbehaviour *misbehaviour.Reporter
 	violation    func(from treaty.Nation, reason string) // counts a protocol violation against a peer
 	log          *slog.Logger

@@ -20,10 +20,10 @@ import (
 	"truceline/node/judging"
 	"truceline/node/member/internal/author"
 	"truceline/node/member/internal/database"
+	"truceline/node/member/internal/doublesign"
 	"truceline/node/member/internal/misbehaviour"
 	"truceline/node/member/internal/order"
 	"truceline/node/member/internal/pacemaker"
-	"truceline/node/member/internal/peermemory"
 	"truceline/node/peer"
 	"truceline/node/pool"
 	"truceline/treaty"
@@ -87,7 +87,7 @@ type Member struct {
 	sender     *sender
 	dispatcher *dispatcher
 	peers      *Peers
-	memory     *peermemory.Memory
+	memory     *doublesign.Memory
 	catchUp    *catchUpSource
 	backfill   *backfillWorker
 

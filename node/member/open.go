@@ -18,10 +18,10 @@ import (
 	"truceline/node/finalize"
 	"truceline/node/judging"
 	"truceline/node/member/internal/author"
+	"truceline/node/member/internal/doublesign"
 	"truceline/node/member/internal/misbehaviour"
 	"truceline/node/member/internal/order"
 	"truceline/node/member/internal/pacemaker"
-	"truceline/node/member/internal/peermemory"
 	"truceline/node/member/internal/snapshot"
 	"truceline/node/member/internal/tallyledger"
 	"truceline/node/peer"
@@ -53,7 +53,7 @@ func (n *Member) openBackup() (err error) {
 	if n.instance == (Instance{}) {
 		n.instance = NewInstance()
 	}
-	n.memory = peermemory.New()
+	n.memory = doublesign.New()
 	n.backup, err = backupCheck{
 		db: n.db, fs: n.cfg.FS, dir: n.cfg.Dir, fromBackup: n.cfg.FromBackup, voteAnyway: n.cfg.VoteAnyway,
 		hostile: n.cfg.Tamper != nil, log: n.log,

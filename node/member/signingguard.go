@@ -17,14 +17,14 @@ import (
 	"truceline/node/evidence"
 	"truceline/node/finalize"
 	"truceline/node/member/internal/database"
-	"truceline/node/member/internal/peermemory"
+	"truceline/node/member/internal/doublesign"
 	"truceline/node/member/internal/tallyledger"
 	"truceline/node/peer"
 	"truceline/treaty"
 )
 
 // signingGuard keeps a node from signing until its peers have confirmed that its disk is current, and that no other
-// node runs with its keys. It polls the peers, and carries out the decisions of peermemory.Guard.
+// node runs with its keys. It polls the peers, and carries out the decisions of doublesign.Guard.
 type signingGuard struct {
 	net      *treaty.Network
 	nation   treaty.Nation
@@ -66,14 +66,14 @@ func (g *signingGuard) run(ctx context.Context) error {
 	if g.hostile { // a hostile node may contradict itself
 		return g.allowSigning(ctx)
 	}
-	state := peermemory.Guard{F: g.net.F, Q: g.net.Q, Backup: g.backup != nil}
+	state := doublesign.Guard{F: g.net.F, Q: g.net.Q, Backup: g.backup != nil}
 	for {
 		reports := g.askAll(ctx, state.Answers)
 		if ctx.Err() != nil {
 			return nil
 		}
 		// Read the ledger first: a record that this node signs meanwhile is on the disk before it is in the ledger.
-		disk := peermemory.Disk{LastInLedger: g.ownLast(), Certified: certifiedHeight(g.ledger)}
+		disk := doublesign.Disk{LastInLedger: g.ownLast(), Certified: certifiedHeight(g.ledger)}
 		disk.LastStored, _ = g.store.Last()
 		next, decision := state.Step(reports, disk)
 		g.publish(state, next, decision)
@@ -90,16 +90,16 @@ func (g *signingGuard) run(ctx context.Context) error {
 }
 
 // act carries out a decision.
-func (g *signingGuard) act(ctx context.Context, state peermemory.Guard, decision peermemory.Decision) error {
+func (g *signingGuard) act(ctx context.Context, state doublesign.Guard, decision doublesign.Decision) error {
 	switch decision.Action {
-	case peermemory.AllowSigning:
+	case doublesign.AllowSigning:
 		g.startHeight.Store(state.Height())
 		return g.allowSigning(ctx)
-	case peermemory.EnterBackup:
+	case doublesign.EnterBackup:
 		return g.enterBackup(decision.Reason)
-	case peermemory.LeaveBackup:
+	case doublesign.LeaveBackup:
 		return g.leaveBackup(ctx, state.Answers)
-	case peermemory.StopForOlderInstance:
+	case doublesign.StopForOlderInstance:
 		return ErrElsewhere
 	}
 	return nil
@@ -107,43 +107,43 @@ func (g *signingGuard) act(ctx context.Context, state peermemory.Guard, decision
 
 // askAll queries all connected peers concurrently. `before` holds their previous answers.
 func (g *signingGuard) askAll(
-	ctx context.Context, before map[treaty.Nation]peermemory.Answer,
-) (replies []peermemory.Report) {
+	ctx context.Context, before map[treaty.Nation]doublesign.Answer,
+) (replies []doublesign.Report) {
 	peers := g.mesh.Connected()
-	got := make(chan peermemory.Report, len(peers))
+	got := make(chan doublesign.Report, len(peers))
 	var brief []treaty.Nation // the peers that are asked only whether another process uses this nation's keys
 	select {
 	case <-g.allowed:
-		// Only newer releases accept requests in the mode peermemory.Signing. They are the releases that serve
+		// Only newer releases accept requests in the mode doublesign.Signing. They are the releases that serve
 		// snapshots.
 		brief = g.mesh.Serving(peer.MethodSnapshot)
 	default:
 	}
 	for _, k := range peers {
-		mode := peermemory.Starting
+		mode := doublesign.Starting
 		switch {
 		case g.backup != nil:
-			mode = peermemory.Backup
+			mode = doublesign.Backup
 		case slices.Contains(brief, k):
-			mode = peermemory.Signing
+			mode = doublesign.Signing
 		}
-		req := peermemory.Request(peermemory.Instance(g.instance), before[k].Token, mode)
+		req := doublesign.Request(doublesign.Instance(g.instance), before[k].Token, mode)
 		go func() {
-			a := peermemory.Report{From: k}
+			a := doublesign.Report{From: k}
 			raw, err := g.mesh.Call(ctx, k, peer.MethodMemory, req)
 			if err == nil {
 				last, _ := g.store.Last()
 				select {
 				case <-g.allowed: // this node may sign, and looks only for a second process; skip the signature checks
-					a.Answer, err = peermemory.ParseReply(raw)
+					a.Answer, err = doublesign.ParseReply(raw)
 				default:
-					a.Answer, err = peermemory.VerifyReply(g.net, g.nation, raw, g.final.Voted(), last)
+					a.Answer, err = doublesign.VerifyReply(g.net, g.nation, raw, g.final.Voted(), last)
 				}
 				if err != nil {
 					g.mesh.Violation(k, "bad recollection")
 				}
 			}
-			a.InBackupMode = peermemory.PeerInBackupMode(err)
+			a.InBackupMode = doublesign.PeerInBackupMode(err)
 			if err != nil && !a.InBackupMode {
 				a.From = ""
 			}
@@ -192,7 +192,7 @@ func (g *signingGuard) displaced(seq uint64) error {
 
 // leaveBackup ends backup mode. It first stores the highest sequence number of this nation's records that a peer has
 // shown, and only then clears the mode, so that a power cut between the two writes is safe.
-func (g *signingGuard) leaveBackup(ctx context.Context, answers map[treaty.Nation]peermemory.Answer) error {
+func (g *signingGuard) leaveBackup(ctx context.Context, answers map[treaty.Nation]doublesign.Answer) error {
 	err := g.final.Alone(ctx, func() error {
 		if last, _ := g.store.Last(); g.ownLast() > last {
 			if err := g.store.MarkFinal(g.ownLast()); err != nil {
@@ -255,8 +255,8 @@ type witnessShortage struct {
 }
 
 // publish reports one step in the status and the log.
-func (g *signingGuard) publish(before, after peermemory.Guard, decision peermemory.Decision) {
-	newer := after.Credible(peermemory.NewerInstanceRuns)
+func (g *signingGuard) publish(before, after doublesign.Guard, decision doublesign.Decision) {
+	newer := after.Credible(doublesign.NewerInstanceRuns)
 	g.newerInstanceRuns.Store(newer)
 	if newer {
 		now := time.Now()

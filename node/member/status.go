@@ -13,8 +13,8 @@ import (
 	"truceline/consensus/tally"
 	"truceline/node/finalize"
 	"truceline/node/judging"
+	"truceline/node/member/internal/doublesign"
 	"truceline/node/member/internal/pacemaker"
-	"truceline/node/member/internal/peermemory"
 	"truceline/node/member/internal/tallyledger"
 	"truceline/node/peer"
 	"truceline/node/pool"
@@ -102,7 +102,7 @@ type statusReporter struct {
 	pacemaker *pacemaker.Pacemaker
 	pipeline  *judging.Pipeline
 	mesh      *peer.Mesh
-	memory    *peermemory.Memory
+	memory    *doublesign.Memory
 	signing   *signingGuard
 	progress  *progress
 	keys      *keyMonitor

@@ -5,7 +5,7 @@ import (
 
 	"truceline/consensus/finality"
 	"truceline/consensus/ledger"
-	"truceline/node/member/internal/peermemory"
+	"truceline/node/member/internal/doublesign"
 	"truceline/treaty"
 )
 
@@ -13,7 +13,7 @@ import (
 // stale, learns from the reply which votes and records it may already have signed. The reply is reliable only if this
 // node still has every certificate that it stored, so a node that may have lost some refuses to answer.
 type witness struct {
-	memory         *peermemory.Memory
+	memory         *doublesign.Memory
 	ledger         *ledger.Ledger
 	inBackupMode   bool
 	signingAllowed <-chan struct{}       // closed once this node may sign
@@ -31,7 +31,7 @@ func (w *witness) serve(_ context.Context, from treaty.Nation, req []byte) ([]by
 	if inBackupMode {
 		w.wakePipeline() // the caller needs new certificates to leave backup mode
 	}
-	if err := peermemory.CheckWitness(mode, req); err != nil {
+	if err := doublesign.CheckWitness(mode, req); err != nil {
 		return nil, err
 	}
 	return reply, nil
@@ -39,18 +39,18 @@ func (w *witness) serve(_ context.Context, from treaty.Nation, req []byte) ([]by
 
 // mode returns the mode in which this node answers peers. It is Signing only if the node votes, and its ledger has
 // caught up with its own stored votes. After a repair the ledger may be behind those votes.
-func (w *witness) mode() peermemory.Mode {
+func (w *witness) mode() doublesign.Mode {
 	if w.inBackupMode {
-		return peermemory.Backup
+		return doublesign.Backup
 	}
 	select {
 	case <-w.signingAllowed:
 		if certifiedHeight(w.ledger)+1 >= w.voted().Height {
-			return peermemory.Signing
+			return doublesign.Signing
 		}
 	default:
 	}
-	return peermemory.Starting
+	return doublesign.Starting
 }
 
 // certifiedHeight returns the height (the sequence number) of the last stored certificate, or 0.

@@ -9,7 +9,7 @@ import (
 	"truceline/consensus/finality"
 	"truceline/internal/kv"
 	"truceline/node/finalize"
-	"truceline/node/member/internal/peermemory"
+	"truceline/node/member/internal/doublesign"
 	"truceline/node/peer"
 )
 
@@ -24,10 +24,10 @@ func TestOnlyVotersAreWitnesses(t *testing.T) {
 			t.Helper()
 			time.Sleep(15 * time.Second)
 			n := c.nodes[caller]
-			req := peermemory.Request(peermemory.Instance(n.instance), 0, peermemory.Backup)
+			req := doublesign.Request(doublesign.Instance(n.instance), 0, doublesign.Backup)
 			_, err := n.mesh.Call(t.Context(), witness, peer.MethodMemory, req)
 			_, refused := errors.AsType[*peer.RefusedError](err)
-			if refused != wantRefusal || refused != (err != nil) || peermemory.PeerInBackupMode(err) != wantBackupMode {
+			if refused != wantRefusal || refused != (err != nil) || doublesign.PeerInBackupMode(err) != wantBackupMode {
 				t.Errorf("a node that %s replies with error %v", state, err)
 			}
 		}

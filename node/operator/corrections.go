@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"strconv"
 
-	"truceline/internal/inquiryapi"
+	"truceline/node/inquiry/inquiryapi"
 	"truceline/treaty"
 )
 

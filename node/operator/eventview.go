@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/node/evidence"
 	"truceline/node/inspect"
 	"truceline/node/operator/internal/inquirypage"
@@ -36,7 +36,7 @@ func (s *api) fillEvent(p *reviewPage, b *inspect.Briefing, isEventID bool) {
 	case e == nil:
 		return
 	case !isEventID && len(e.Items) > 1:
-		c.PartOf = &struct{ ID, Text string }{e.ID.String(), t.Text("review.event.part", words.Args{"n": len(e.Items)})}
+		c.PartOf = &struct{ ID, Text string }{e.ID.String(), t.Text("review.event.part", messages.Args{"n": len(e.Items)})}
 		return
 	}
 	public := report.LatestOf(t, s.Net.Accord, s.Places, inspect.AsPublic(e))
@@ -85,7 +85,7 @@ func byClaim(a, b inspect.FindingCount) int {
 }
 
 // aboutEvent states an event's period, and the place of its main incident.
-func (s *api) aboutEvent(t *words.Catalogue, e *inspect.ReviewEvent) string {
+func (s *api) aboutEvent(t *messages.Catalogue, e *inspect.ReviewEvent) string {
 	period := formatTime(t, e.Items[0].Assessment.Time)
 	if len(e.Items) > 1 && e.Items[0].Assessment.Incursion == nil {
 		last := e.Items[len(e.Items)-1].Assessment.Time.Std().UTC()
@@ -94,7 +94,7 @@ func (s *api) aboutEvent(t *words.Catalogue, e *inspect.ReviewEvent) string {
 	return period + " \u00b7 " + inquirypage.Place(t, s.Places, e.Item(e.Lead).Assessment.Position)
 }
 
-func (s *api) findingCounts(t *words.Catalogue, e *inspect.ReviewEvent) (lines []string) {
+func (s *api) findingCounts(t *messages.Catalogue, e *inspect.ReviewEvent) (lines []string) {
 	if e.Items[0].Assessment.Incursion != nil { // a decision signs every count, so all are shown
 		for _, it := range slices.Backward(e.Items) {
 			lines = append(lines, s.formatAssessment(t, &it.Assessment))

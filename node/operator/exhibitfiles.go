@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"truceline/internal/exhibit"
-	"truceline/node/internal/exhibitstore"
+	"truceline/node/inquiry/exhibit"
+	"truceline/node/inquiry/exhibitstore"
 	"truceline/treaty"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"truceline/node/internal/exhibitstore"
+	"truceline/node/inquiry/exhibitstore"
 	"truceline/treaty"
 )
 

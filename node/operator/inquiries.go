@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"time"
 
-	"truceline/internal/inquiryapi"
-	"truceline/node/internal/inquiries"
+	"truceline/node/inquiry"
+	"truceline/node/inquiry/inquiryapi"
 	"truceline/node/operator/internal/inquirypage"
 	"truceline/treaty"
 )
@@ -57,7 +57,7 @@ func postToInquiry[B, R any](
 }
 
 func writeInquiryError(w http.ResponseWriter, err error) {
-	if errors.Is(err, inquiries.ErrUnknown) {
+	if errors.Is(err, inquiry.ErrUnknown) {
 		writeError(w, http.StatusNotFound, err)
 	} else {
 		writeError(w, http.StatusBadRequest, err)

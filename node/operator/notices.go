@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"slices"
 
+	"truceline/internal/messages"
 	"truceline/internal/plain"
-	"truceline/internal/words"
 	"truceline/node/casefile"
 	"truceline/node/operator/internal/inquirypage"
 	"truceline/node/status"
@@ -118,7 +118,7 @@ type noticeForm struct {
 // noticeRow describes a notice, and reports whether it waits for this nation.
 func (s *api) noticeRow(p *reviewPage, st *status.Status, n *currentNotice) (r row, waits bool) {
 	b, t := &n.Notice.Notice, p.Words
-	args := words.Args{
+	args := messages.Args{
 		"party": p.Accord.PartyName(t.Code, b.Party), "km": int(b.Area.RadiusM / 1000),
 		"place": inquirypage.Place(t, s.Places, b.Area.Centre), "until": t.Time(b.Until.Std()),
 		"nations": plain.List(n.Nations), "ending": plain.List(n.Ending), "needed": n.Needed,

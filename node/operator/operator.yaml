@@ -78,7 +78,7 @@ paths:
   /v1/inquiries:
     get:
       summary: >-
-        Requests and inquiries of all accords on this machine. internal/inquiryapi defines the JSON of these routes.
+        Requests and inquiries of all accords on this machine. node/inquiry/inquiryapi defines the JSON of these routes.
       security: [{operator: [read]}]
       responses: {"200": {$ref: "#/components/responses/Answer"}}
     post:

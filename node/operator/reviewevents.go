@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strconv"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/node/inspect"
 	"truceline/node/judging"
 	"truceline/publish/report"
@@ -38,7 +38,7 @@ func (s *api) getReviewQueue(w http.ResponseWriter, _ *http.Request) {
 	q, err := s.reviewQueue()
 	for i := range q.Waiting {
 		e := &q.Waiting[i]
-		e.Title = report.EventTitle(words.For("en"), s.Net.Accord, inspect.AsPublic(e))
+		e.Title = report.EventTitle(messages.For("en"), s.Net.Accord, inspect.AsPublic(e))
 	}
 	writeResult(w, q, err)
 }

@@ -5,7 +5,7 @@ import (
 	"html/template"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
 	"truceline/node/inspect"
@@ -73,15 +73,15 @@ func (s *api) fillCase(p *reviewPage, b *inspect.Briefing) {
 	t := p.Words
 	c := &caseView{
 		ID: b.Incident.String(), State: b.Words(t), Presumed: b.Basis == treaty.BasisPresumed,
-		Said: t.Text("review.said", words.Args{"a": len(b.Nations), "of": s.Net.N}),
+		Said: t.Text("review.said", messages.Args{"a": len(b.Nations), "of": s.Net.N}),
 	}
 	if b.Standing != 0 {
-		c.Reopened = t.Text("review.reopened", words.Args{"finding": t.Text("outcome." + b.Standing.String())})
+		c.Reopened = t.Text("review.reopened", messages.Args{"finding": t.Text("outcome." + b.Standing.String())})
 	}
 	for _, x := range b.Nations {
 		claim := evidence.Claim{Finding: x.Finding, Party: x.Party, Clause: x.Clause}
 		c.Nations = append(c.Nations, t.Text("detail.said",
-			words.Args{
+			messages.Args{
 				"nation":  x.Nation,
 				"finding": s.formatClaim(t, claim, b.Basis),
 			}))
@@ -94,7 +94,7 @@ func (s *api) fillCase(p *reviewPage, b *inspect.Briefing) {
 			c.Seen = judging.SeenOf(b.Own).String()
 			c.Key, c.Changed = c.Seen, p.Text("review.changed")
 			c.IsCount = b.Own.Incursion != nil
-			c.addChoices(t, t.Text("review.approve", words.Args{"finding": p.Head}), b.Own.Finding)
+			c.addChoices(t, t.Text("review.approve", messages.Args{"finding": p.Head}), b.Own.Finding)
 			for _, d := range b.Decisions {
 				c.Earlier = append(c.Earlier, s.decisionRow(p, inspect.DecidedEvent{Decision: d}))
 			}
@@ -119,16 +119,16 @@ func (s *api) fillOutcome(p *reviewPage, b *inspect.Briefing) {
 	}
 	c.Queue = p.Text("situation")
 	if waiting, err := s.reviews(); err == nil && len(waiting) > 0 {
-		c.Queue = p.Words.Text("review.waiting", words.Args{"n": len(waiting)})
+		c.Queue = p.Words.Text("review.waiting", messages.Args{"n": len(waiting)})
 	}
 }
 
-func (s *api) addDetections(t *words.Catalogue, c *caseView, b *inspect.Briefing) {
+func (s *api) addDetections(t *messages.Catalogue, c *caseView, b *inspect.Briefing) {
 	recordings := 0
 	for i := range b.Cited {
 		if i == maxDetections {
 			c.More = t.Text("review.grounds.more",
-				words.Args{"n": fmt.Sprintf("truceline node review show %s", b.Incident)})
+				messages.Args{"n": fmt.Sprintf("truceline node review show %s", b.Incident)})
 			break
 		}
 		d := &b.Cited[i]
@@ -163,24 +163,24 @@ func (s *api) mediaLinks(incident treaty.Hash, d *casefile.CitedDetection) (out 
 
 // addChoices sets the form's choices: approve, change the finding, or decline. `found` is the present finding, or zero.
 // That finding is not offered as a change.
-func (c *caseView) addChoices(t *words.Catalogue, approve string, found treaty.Finding) {
+func (c *caseView) addChoices(t *messages.Catalogue, approve string, found treaty.Finding) {
 	c.Choices = nil
 	add := func(value, text string) { c.Choices = append(c.Choices, struct{ Value, Text string }{value, text}) }
 	add("approve", approve)
 	for _, f := range []treaty.Finding{treaty.Inconclusive, treaty.NoBreach} {
 		if f != found && !c.IsCount { // only an inquiry can clear an incursion
-			add("change:"+f.String(), t.Text("review.change", words.Args{"finding": t.Text("outcome." + f.String())}))
+			add("change:"+f.String(), t.Text("review.change", messages.Args{"finding": t.Text("outcome." + f.String())}))
 		}
 	}
 	add("decline", t.Text("review.decline"))
 }
 
-func (s *api) addFacts(t *words.Catalogue, c *caseView, a *treaty.Assessment) {
+func (s *api) addFacts(t *messages.Catalogue, c *caseView, a *treaty.Assessment) {
 	add := func(name, value string) { c.Facts = append(c.Facts, struct{ Name, Value string }{t.Text(name), value}) }
 	v := pending.AsVerdict(s.Net.Accord, a)
 	class := report.ClassText(t, v)
 	if shown := casefile.ShownClass(a); shown == treaty.ClassExplosion && shown != a.Class {
-		class = t.Text("review.blast", words.Args{"class": t.Text("class." + a.Class.String())})
+		class = t.Text("review.blast", messages.Args{"class": t.Text("class." + a.Class.String())})
 	}
 	add("detail.class", class)
 	add("detail.when", formatTime(t, a.Time))
@@ -210,21 +210,21 @@ func (s *api) decisionRow(p *reviewPage, d inspect.DecidedEvent) decidedRow {
 	found := s.formatClaim(p.Words, d.Found, treaty.BasisMeasured)
 	switch {
 	case d.Signed == nil:
-		row.What = p.Words.Text("review.decided.declined", words.Args{"found": found})
+		row.What = p.Words.Text("review.decided.declined", messages.Args{"found": found})
 	case *d.Signed == d.Found:
-		row.What = p.Words.Text("review.decided.approved", words.Args{"finding": found})
+		row.What = p.Words.Text("review.decided.approved", messages.Args{"finding": found})
 	default:
 		row.What = p.Words.Text("review.decided.changed",
-			words.Args{"finding": s.formatClaim(p.Words, *d.Signed, treaty.BasisMeasured), "found": found})
+			messages.Args{"finding": s.formatClaim(p.Words, *d.Signed, treaty.BasisMeasured), "found": found})
 	}
 	if d.Others > 0 {
-		row.Again = p.Words.Text("review.decided.others", words.Args{"n": d.Others})
+		row.Again = p.Words.Text("review.decided.others", messages.Args{"n": d.Others})
 	}
 	return row
 }
 
 // formatAssessment is like formatClaim, but does not call an incursion merely inconclusive.
-func (s *api) formatAssessment(t *words.Catalogue, a *treaty.Assessment) string {
+func (s *api) formatAssessment(t *messages.Catalogue, a *treaty.Assessment) string {
 	if a.Incursion != nil {
 		return casefile.Incursion(t, a)
 	}
@@ -232,14 +232,14 @@ func (s *api) formatAssessment(t *words.Catalogue, a *treaty.Assessment) string 
 }
 
 // formatClaim describes a finding, with the party, basis and clause of a breach.
-func (s *api) formatClaim(t *words.Catalogue, c evidence.Claim, basis treaty.Basis) string {
+func (s *api) formatClaim(t *messages.Catalogue, c evidence.Claim, basis treaty.Basis) string {
 	if c.Finding != treaty.Breach {
 		return t.Text("outcome." + c.Finding.String())
 	}
 	by := report.Title(t, s.Net.Accord, &treaty.Verdict{Outcome: c.Finding, Party: c.Party, Basis: basis})
-	return t.Text("review.claim", words.Args{"finding": by, "id": c.Clause})
+	return t.Text("review.claim", messages.Args{"finding": by, "id": c.Clause})
 }
 
-func formatTime(t *words.Catalogue, at treaty.Time) string {
+func formatTime(t *messages.Catalogue, at treaty.Time) string {
 	return t.Day(at.Std().UTC()) + at.Std().UTC().Format(" 15:04:05 UTC")
 }

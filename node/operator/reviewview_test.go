@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/node/inspect"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -16,7 +16,7 @@ func TestReviewOfAnIncursion(t *testing.T) {
 	b := &inspect.Briefing{Means: &inspect.Meaning{Incursion: in, Origin: "Southern side"}}
 	b.Own = &treaty.Assessment{Finding: treaty.Inconclusive, Class: treaty.ClassVehicle, Incursion: in}
 	s, p := new(api), new(reviewPage)
-	s.Net, p.Words = treatytest.New(4).Net, words.For("en")
+	s.Net, p.Words = treatytest.New(4).Net, messages.For("en")
 	s.fillCase(p, b)
 	if p.Head != "Major incursion · about 20 vehicles" || !strings.Contains(p.Case.Means[0], "Southern side’s ground") {
 		t.Errorf("%s: %q", p.Head, p.Case.Means)

@@ -20,9 +20,9 @@ import (
 	"truceline/node/alert"
 	"truceline/node/backup"
 	"truceline/node/filing"
+	"truceline/node/inquiry"
+	"truceline/node/inquiry/exhibitstore"
 	"truceline/node/inspect"
-	"truceline/node/internal/exhibitstore"
-	"truceline/node/internal/inquiries"
 	"truceline/node/invite"
 	"truceline/node/judging"
 	"truceline/node/operator/internal/inquirypage"
@@ -55,7 +55,7 @@ type Config struct {
 	Receivers []alert.Receiver
 
 	Filer      *filing.Filer
-	Inquiries  *inquiries.Service
+	Inquiries  *inquiry.Service
 	Inspector  *inspect.Inspector
 	Recordings *inspect.Recordings
 	Exhibits   *exhibitstore.Store

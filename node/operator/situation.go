@@ -9,8 +9,8 @@ import (
 
 	"truceline/attribution/cover"
 	"truceline/consensus/tally"
+	"truceline/internal/messages"
 	"truceline/internal/plain"
-	"truceline/internal/words"
 	"truceline/node/alert"
 	"truceline/node/operator/internal/inquirypage"
 	"truceline/node/status"
@@ -118,7 +118,7 @@ func (s *api) addGround(p *reviewPage, st *status.Status, m *report.Overview) {
 	slices.SortStableFunc(rows, func(a, b row) int { return events.ByAttack(a.attack, b.attack) })
 	for _, sector := range st.BlindSectors {
 		rows = append(rows, row{
-			Head: p.Say("blind", words.Args{"km": sector.Km}), About: s.whenAndWhere(t, sector.Since, sector.Middle),
+			Head: p.Say("blind", messages.Args{"km": sector.Km}), About: s.whenAndWhere(t, sector.Since, sector.Middle),
 			Lines: []string{blindStory(p, &sector)}, Do: p.Text("do.blind"), gravity: blindSector,
 		})
 		m.Marks = append(m.Marks, report.Mark{Position: sector.Middle, Party: -1, RadiusM: uint32(sector.Km) * 500})
@@ -146,12 +146,12 @@ func blindStory(p *reviewPage, sector *cover.BlindSector) string {
 	for _, party := range sector.Sides {
 		sides = append(sides, p.Accord.PartyName(p.Words.Code, party))
 	}
-	return p.Say("blind.story", words.Args{
+	return p.Say("blind.story", messages.Args{
 		"km": sector.Km, "nations": plain.List(sector.Nations), "sides": p.Words.List(sides),
 	})
 }
 
-func (s *api) whenAndWhere(t *words.Catalogue, at treaty.Time, place treaty.Position) string {
+func (s *api) whenAndWhere(t *messages.Catalogue, at treaty.Time, place treaty.Position) string {
 	return formatTime(t, at) + " \u00b7 " + inquirypage.Place(t, s.Places, place)
 }
 

@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"truceline/internal/inquiryapi"
-	"truceline/internal/words"
+	"truceline/internal/messages"
+	"truceline/node/inquiry/inquiryapi"
 	"truceline/node/inspect"
 	"truceline/node/status"
 	"truceline/publish/report"
@@ -36,7 +36,7 @@ func (s *api) addWaiting(p *reviewPage, st *status.Status) error {
 		if c.Owed && c.State == treaty.ConsultationOpen {
 			v.Waiting = append(v.Waiting, row{
 				Tag: p.Text("consultation"), State: dueText(p, c.Due), deadline: c.Due, Do: p.Text("do.consultation"),
-				Head:    p.Say("consultation.owed", words.Args{"party": p.Accord.PartyName(p.Words.Code, c.Party)}),
+				Head:    p.Say("consultation.owed", messages.Args{"party": p.Accord.PartyName(p.Words.Code, c.Party)}),
 				Command: "truceline consultation export " + c.ID.Short() + " --out case",
 			})
 		}
@@ -92,15 +92,15 @@ func (s *api) addQueue(p *reviewPage, q *ReviewQueue) {
 	}
 	v.Queued = findings > 0
 	if q.Continuing > 0 {
-		v.Continuing = t.Text("review.continuing", words.Args{"n": q.Continuing})
+		v.Continuing = t.Text("review.continuing", messages.Args{"n": q.Continuing})
 	}
 	switch n := len(q.Waiting); n {
 	case 0:
 		v.Queue = t.Text("review.nothing")
 	case findings:
-		v.Queue = t.Text("review.waiting", words.Args{"n": n})
+		v.Queue = t.Text("review.waiting", messages.Args{"n": n})
 	default:
-		v.Queue = t.Text("review.events", words.Args{"n": n})
+		v.Queue = t.Text("review.events", messages.Args{"n": n})
 	}
 }
 
@@ -109,7 +109,7 @@ func (s *api) reviewRow(p *reviewPage, e *inspect.ReviewEvent) row {
 	r := row{
 		Link: "/review/" + e.ID.String() + p.Query, Head: report.EventTitle(t, s.Net.Accord, inspect.AsPublic(e)),
 		About: s.aboutEvent(t, e), Lines: s.findingCounts(t, e), State: e.Words(t), deadline: urgent.Deadline,
-		Note: t.Text("review.said", words.Args{"a": len(urgent.Nations), "of": s.Net.N}),
+		Note: t.Text("review.said", messages.Args{"a": len(urgent.Nations), "of": s.Net.N}),
 	}
 	if len(e.Items) == 1 {
 		r.Link, r.Lines = "/review/"+e.Lead.String()+p.Query, []string{s.formatAssessment(t, lead)}

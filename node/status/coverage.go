@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"truceline/attribution/cover"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/node/judging"
 	"truceline/publish/gazetteer"
 	"truceline/publish/report"
@@ -122,6 +122,6 @@ func (m *CoverageMap) SVG(a *treaty.Accord, places *gazetteer.List) string {
 	for _, p := range m.Plan {
 		o.Numbered = append(o.Numbered, p.Position)
 	}
-	english, _ := words.In("en")
+	english, _ := messages.In("en")
 	return o.Document(english, "Hatched: artillery is not covered. Numbers: proposed microphones. Do not publish.")
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"truceline/node/alert"
-	"truceline/node/kept"
+	"truceline/node/citedevidence"
 	"truceline/node/member"
 	"truceline/treaty"
 )
@@ -15,7 +15,7 @@ func TestInclude(t *testing.T) {
 	s, earlier := healthy(), healthy()
 	s.Inquiries = []Inquiry{{ID: treaty.Hash{1}}}
 	earlier.Inquiries, earlier.KeysGone = s.Inquiries, true
-	earlier.Breaches, earlier.CitedLost = []Breach{{Party: "A"}}, []kept.Loss{{What: "batch"}}
+	earlier.Breaches, earlier.CitedLost = []Breach{{Party: "A"}}, []citedevidence.Loss{{What: "batch"}}
 	earlier.Review, earlier.Reviews = 1, []Review{{Incident: treaty.Hash{2}}}
 	earlier.Problems = []member.Problem{{Kind: member.NoLeader}}
 	s.Include(earlier)

@@ -10,14 +10,14 @@ import (
 
 	"truceline/attribution/cover"
 	"truceline/consensus/tally"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/node/alert"
 	"truceline/node/archiver"
+	"truceline/node/citedevidence"
+	"truceline/node/inquiry/exhibitstore"
 	"truceline/node/internal/cosigner"
-	"truceline/node/internal/exhibitstore"
 	"truceline/node/internal/pending"
 	"truceline/node/judging"
-	"truceline/node/kept"
 	"truceline/node/member"
 	"truceline/node/peer"
 	"truceline/publish/index"
@@ -94,11 +94,11 @@ type Status struct {
 	// Archive says which ledger entries are in the store, and which in the archive.
 	Archive archiver.Status `json:"archive"`
 	// Cited is the size of the cited evidence, which is never pruned.
-	Cited kept.Usage `json:"cited_evidence"`
+	Cited citedevidence.Usage `json:"cited_evidence"`
 	// CitedCopy is the state of the second copy of the cited evidence. CitedLost lists the evidence that was found
 	// missing within the last day.
-	CitedCopy kept.CopyStatus `json:"cited_evidence_copy"`
-	CitedLost []kept.Loss     `json:"cited_evidence_lost,omitempty"`
+	CitedCopy citedevidence.CopyStatus `json:"cited_evidence_copy"`
+	CitedLost []citedevidence.Loss     `json:"cited_evidence_lost,omitempty"`
 	// Exhibits lists the faults in the store of the inquiries' files.
 	Exhibits exhibitstore.Health `json:"exhibits,omitzero"`
 	// PostQuantum describes the checkpoints with ML-DSA-44 cosignatures.
@@ -180,7 +180,7 @@ func GroupReviews(s *Status, accord *treaty.Accord, waiting []*treaty.Attestatio
 			s.FollowingReviews[m.Incident] = m != first
 		}
 		s.WaitingEvents[first.Incident] = WaitingEvent{
-			e.IDs()[slices.Index(e.Members, first)], report.EventTitle(words.For("en"), accord, e.Public),
+			e.IDs()[slices.Index(e.Members, first)], report.EventTitle(messages.For("en"), accord, e.Public),
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"truceline/internal/httplimit"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/internal/cache"
 	"truceline/treaty"
 )
@@ -56,7 +56,7 @@ func keyOf(w http.ResponseWriter, r *http.Request) answerKey {
 	original, _, _ := strings.Cut(r.RequestURI, "?")
 	return answerKey{
 		r.URL.Scheme, r.Host, original, r.URL.EscapedPath(), r.URL.RawQuery, w.Header().Get("Content-Location"),
-		words.For(r.Header.Get("Accept-Language")).Code, r.Method == http.MethodGet, acceptsPage(r), isPrivate(w),
+		messages.For(r.Header.Get("Accept-Language")).Code, r.Method == http.MethodGet, acceptsPage(r), isPrivate(w),
 	}
 }
 

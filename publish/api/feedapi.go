@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"slices"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/api/internal/feed"
 	"truceline/publish/view"
 )
@@ -47,7 +47,7 @@ func (a feedAPI) consultationsAtom(w http.ResponseWriter, r *http.Request) error
 
 // isCurrent sets the headers for caches of a download, which is too long for the answerCache. If the client already has
 // the present version, it responds with 304 and returns true.
-func (a feedAPI) isCurrent(w http.ResponseWriter, r *http.Request, lang *words.Catalogue) bool {
+func (a feedAPI) isCurrent(w http.ResponseWriter, r *http.Request, lang *messages.Catalogue) bool {
 	joinVary(w.Header())
 	w.Header().Set("Cache-Control", shared)
 	return notModified(w, r, a.views.Revision().Short()+"-"+lang.Code)

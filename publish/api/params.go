@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/index"
 	"truceline/publish/view"
 	"truceline/treaty"
@@ -140,15 +140,15 @@ func (p *params) filter(a *treaty.Accord) *view.Filter {
 
 // language returns the language that the parameter "lang" names, or else the browser's. It adds Accept-Language to the
 // response's Vary header.
-func (p *params) language(w http.ResponseWriter) *words.Catalogue {
+func (p *params) language(w http.ResponseWriter) *messages.Catalogue {
 	w.Header().Add("Vary", "Accept-Language")
 	if p.Has("lang") {
-		if lang, ok := words.In(p.Get("lang")); ok {
+		if lang, ok := messages.In(p.Get("lang")); ok {
 			return lang
 		}
 		p.check(fmt.Errorf("there is no language %q here: /web/words/ lists them", p.Get("lang")))
 	}
-	return words.For(p.request.Header.Get("Accept-Language"))
+	return messages.For(p.request.Header.Get("Accept-Language"))
 }
 
 // id returns the hash in the path.

@@ -10,8 +10,8 @@ import (
 	"filippo.io/torchwood"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/messages"
 	"truceline/internal/postquantum/pqtest"
-	"truceline/internal/words"
 	"truceline/publish/internal/apitest"
 	"truceline/publish/ledgertest"
 	"truceline/publish/view"
@@ -29,8 +29,8 @@ func expectProtection(t *testing.T, w *apitest.World, id treaty.Hash, want view.
 		(w.Request("GET", proof).Code == 200) != has {
 		t.Errorf("protection %q with links %+v, want %q", v.Protection, v.Links, want)
 	}
-	for _, l := range words.Languages() {
-		in, _ := words.In(l.Code)
+	for _, l := range messages.Languages() {
+		in, _ := messages.In(l.Code)
 		page, key := w.Request("GET", "/verdict/"+id.String()+"?lang="+l.Code).Body.String(), "protection."+string(want)
 		if !in.Has(key) || !strings.Contains(page, in.Text(key)) || strings.Contains(page, proof) != has {
 			t.Errorf("the page in %s does not show the protection %q", l.Code, want)

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/maps/basemap"
 	"truceline/publish/site"
 	"truceline/publish/view"
@@ -44,11 +44,11 @@ func founding(body []byte) handler {
 	}
 }
 
-// webFiles serves /web/. A file is immutable under the address that names its version (see page.Version).
+// webFiles serves /web/. A file is immutable under the address that names its version (see site.Version).
 func webFiles() http.Handler {
 	listings := http.NewServeMux()
 	listings.Handle("/web/", http.StripPrefix("/web", http.FileServerFS(site.Web())))
-	listings.Handle("/web/words/", http.StripPrefix("/web/words", http.FileServerFS(words.Files())))
+	listings.Handle("/web/words/", http.StripPrefix("/web/words", http.FileServerFS(messages.Files())))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r = r.Clone(r.Context())
 		r.Header = http.Header{} // the answer is cached for all clients, whatever range this one wants

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/standing"
 	"truceline/treaty"
@@ -91,12 +91,12 @@ func TestFormat6SaysAtLeast(t *testing.T) {
 	addPeriod(c, 3)
 	addBriefing(c, 3)
 	for _, w := range catalogue() {
-		site, _ := words.In(w.Code)
-		atLeast := site.Text("size.atleast", words.Args{"what": ""})
+		site, _ := messages.In(w.Code)
+		atLeast := site.Text("size.atleast", messages.Args{"what": ""})
 		var units []string
 		for _, key := range []string{"size.rounds", "size.blasts"} {
 			for _, n := range []int{1, 2, 5} {
-				units = append(units, w.Text(key, words.Args{"n": n})[1:])
+				units = append(units, w.Text(key, messages.Args{"n": n})[1:])
 			}
 		}
 		count := regexp.MustCompile(`(` + atLeast + `)?\d+(` + strings.Join(units, "|") + `)`)

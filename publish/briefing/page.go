@@ -20,7 +20,7 @@ import (
 	"strings"
 	"sync"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/incursiontext"
 	"truceline/publish/standing"
@@ -40,8 +40,8 @@ const (
 	// given in inquiries, and instructions for answering.
 	Format5
 	// Format6, of release 1.3.0, says "at least" before counts of rounds and blasts, because a folder cannot show that
-	// all fire was judged. It leads with corrections, incursions and occupations (package attacks), and says whose
-	// breaches began first. It shares the template of format 5.
+	// all fire was judged. It leads with corrections, incursions and occupations (package incursiontext), and says
+	// whose breaches began first. It shares the template of format 5.
 	Format6
 	// Current joins verdicts into events as the site does, and so counts the same victims.
 	Current
@@ -132,7 +132,7 @@ var (
 	//go:embed assets/format6.css
 	styleFormat6 string
 
-	catalogue = sync.OnceValue(func() []*words.Catalogue { return words.MustLoad(assets, "assets") })
+	catalogue = sync.OnceValue(func() []*messages.Catalogue { return messages.MustLoad(assets, "assets") })
 	layout    = template.Must(template.ParseFS(assets, "assets/*.html"))
 )
 
@@ -148,7 +148,7 @@ type page struct {
 	Comparison *comparison
 	Briefing   *briefing
 
-	words   *words.Catalogue
+	words   *messages.Catalogue
 	events  []events.Event         // the events of the consultation's period, the gravest first; set from format 5 on
 	symbols []incursiontext.Symbol // set from format 6 on
 	// otherWithdrawn counts the breaches that format 6 omits, because they met no trigger.
@@ -157,7 +157,7 @@ type page struct {
 
 // HTML renders the case as one self-contained page.
 func (c *Case) HTML(format Format, language string) ([]byte, error) {
-	i := slices.IndexFunc(catalogue(), func(w *words.Catalogue) bool { return w.Code == language })
+	i := slices.IndexFunc(catalogue(), func(w *messages.Catalogue) bool { return w.Code == language })
 	if i < 0 || format < Format1 || format > Current {
 		return nil, fmt.Errorf("there is no case page of format %d in language %q", format, language)
 	}
@@ -217,7 +217,7 @@ func (c *Case) Withdrawn() (n int) {
 
 // Text returns a message, with its placeholders given as pairs of name and value.
 func (p *page) Text(key string, pairs ...any) string {
-	args := words.Args{}
+	args := messages.Args{}
 	for pair := range slices.Chunk(pairs, 2) {
 		args[pair[0].(string)] = pair[1]
 	}

@@ -9,7 +9,7 @@ import (
 	"truceline/treaty"
 )
 
-// prelude is an attacks.Prelude on the page.
+// prelude is an incursiontext.Prelude on the page.
 type prelude struct {
 	*incursiontext.Prelude
 	Lead    string // names the breach, if its card does not

@@ -8,7 +8,7 @@ import (
 	"truceline/treaty"
 )
 
-// The sentences in this file are for terminals and alerts. Pages take theirs from internal/words.
+// The sentences in this file are for terminals and alerts. Pages take theirs from internal/messages.
 
 // ExplainBasis names a basis and explains it to a layman.
 func ExplainBasis(b treaty.Basis) string {

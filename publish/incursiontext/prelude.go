@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"truceline/internal/messages"
 	"truceline/internal/wgs84"
-	"truceline/internal/words"
 	"truceline/publish/events"
 	"truceline/treaty"
 )
@@ -27,7 +27,7 @@ type Prelude struct {
 
 // PreludeOf returns the prelude of e, or nil unless e is a breach and the other party had a standing breach in its
 // prelude. `list` must hold all events of the prelude, and may hold others.
-func PreludeOf(w *words.Catalogue, a *treaty.Accord, e *events.Event, list []events.Event) *Prelude {
+func PreludeOf(w *messages.Catalogue, a *treaty.Accord, e *events.Event, list []events.Event) *Prelude {
 	var own, others int
 	var first *events.Event
 	for i := range list {
@@ -44,7 +44,7 @@ func PreludeOf(w *words.Catalogue, a *treaty.Accord, e *events.Event, list []eve
 	if first == nil {
 		return nil
 	}
-	args := words.Args{
+	args := messages.Args{
 		"party": a.PartyName(w.Code, first.Party), "n": others, "name": a.PartyName(w.Code, e.Party),
 		"b": own,
 	}

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/maps/svgmap"
 	"truceline/treaty"
@@ -24,7 +24,7 @@ type Symbol struct {
 }
 
 // SymbolOf returns the symbol of a verdict for which events.IsAttack is true.
-func SymbolOf(w *words.Catalogue, a *treaty.Accord, v *treaty.Verdict) Symbol {
+func SymbolOf(w *messages.Catalogue, a *treaty.Accord, v *treaty.Verdict) Symbol {
 	s := Symbol{Party: a.Party(v.Party), Name: Name(w, v), Grave: events.IsGraveAttack(v)}
 	if v.Occupation != nil {
 		s.Ring, s.Name = v.Occupation.Ring, Area(w, v.Occupation)

@@ -9,13 +9,13 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/treaty"
 )
 
 // Name names a verdict's act, such as "Major incursion". It is empty unless events.GroundRole is set.
-func Name(w *words.Catalogue, v *treaty.Verdict) string {
+func Name(w *messages.Catalogue, v *treaty.Verdict) string {
 	switch role := events.GroundRole(v); {
 	case role == "":
 		return ""
@@ -27,45 +27,45 @@ func Name(w *words.Catalogue, v *treaty.Verdict) string {
 }
 
 // Title is like Name, with the party of a breach and the area of an occupation: "12.4 km² occupied by Southern side".
-func Title(w *words.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
+func Title(w *messages.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
 	title := Name(w, v)
 	if v.Occupation != nil {
 		title = Area(w, v.Occupation)
 	}
 	if v.Outcome == treaty.Breach {
-		title = w.Text("attack.by", words.Args{"what": title, "party": a.PartyName(w.Code, v.Party)})
+		title = w.Text("attack.by", messages.Args{"what": title, "party": a.PartyName(w.Code, v.Party)})
 	}
 	if v.EndedAt != 0 {
-		title = w.Text("attack.over", words.Args{"what": title})
+		title = w.Text("attack.over", messages.Args{"what": title})
 	}
 	return title
 }
 
 // Heading returns the Title, followed by the Size.
-func Heading(w *words.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
+func Heading(w *messages.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
 	return strings.TrimSuffix(Title(w, a, v)+" · "+Size(w, v), " · ")
 }
 
 // Area states the size of an occupation, such as "12.4 km² occupied".
-func Area(w *words.Catalogue, o *treaty.Occupation) string {
-	return w.Text("attack.area", words.Args{"km": squareKm(w, o.AreaM2)})
+func Area(w *messages.Catalogue, o *treaty.Occupation) string {
+	return w.Text("attack.area", messages.Args{"km": squareKm(w, o.AreaM2)})
 }
 
 // Size states the size of an incursion, such as "about 20 vehicles". It is empty for other acts, and without a count.
-func Size(w *words.Catalogue, v *treaty.Verdict) string {
+func Size(w *messages.Catalogue, v *treaty.Verdict) string {
 	if events.GroundRole(v) != events.RoleIncursion || !isCounted(v.Incursion) {
 		return ""
 	}
-	return w.Text("attack.about", words.Args{"what": group(w, v.Incursion.Vehicles, 0, v.Incursion.People)})
+	return w.Text("attack.about", messages.Args{"what": group(w, v.Incursion.Vehicles, 0, v.Incursion.People)})
 }
 
 func isCounted(in *treaty.Incursion) bool { return in.Vehicles > 0 || in.People > 0 }
 
-func group(w *words.Catalogue, vehicles, armoured, people uint32) string {
-	driving := w.Text("attack.vehicles", words.Args{"n": uint64(vehicles)})
-	walking := w.Text("attack.people", words.Args{"n": uint64(people)})
+func group(w *messages.Catalogue, vehicles, armoured, people uint32) string {
+	driving := w.Text("attack.vehicles", messages.Args{"n": uint64(vehicles)})
+	walking := w.Text("attack.people", messages.Args{"n": uint64(people)})
 	if armoured > 0 {
-		driving = w.Text("attack.armoured", words.Args{"what": driving, "a": uint64(armoured)})
+		driving = w.Text("attack.armoured", messages.Args{"what": driving, "a": uint64(armoured)})
 	}
 	switch {
 	case people == 0:
@@ -73,14 +73,14 @@ func group(w *words.Catalogue, vehicles, armoured, people uint32) string {
 	case vehicles == 0:
 		return walking
 	}
-	return w.Text("attack.and", words.Args{"a": driving, "b": walking})
+	return w.Text("attack.and", messages.Args{"a": driving, "b": walking})
 }
 
 // Story describes a verdict's occupation and incursion in whole sentences. It is empty if there is neither.
-func Story(w *words.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
+func Story(w *messages.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
 	var sentences []string
 	if o := v.Occupation; o != nil {
-		sentences = append(sentences, w.Text("attack.occupied", words.Args{"km": squareKm(w, o.AreaM2)}, at(w, v.Time)))
+		sentences = append(sentences, w.Text("attack.occupied", messages.Args{"km": squareKm(w, o.AreaM2)}, at(w, v.Time)))
 	}
 	if in := v.Incursion; in != nil {
 		sentences = append(sentences, Movement(w, a.PartyName(w.Code, in.CameFrom), in))
@@ -92,14 +92,14 @@ func Story(w *words.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
 }
 
 // Movement states an incursion's numbers, origin and depth. `origin` is the name of the party in.CameFrom.
-func Movement(w *words.Catalogue, origin string, in *treaty.Incursion) string {
+func Movement(w *messages.Catalogue, origin string, in *treaty.Incursion) string {
 	key := "attack.crossed"
 	if !isCounted(in) {
 		key = "attack.uncounted"
 	} else if in.DepthM == 0 {
 		key = "attack.entered"
 	}
-	text := w.Text(key, words.Args{
+	text := w.Text(key, messages.Args{
 		"what": group(w, in.Vehicles, in.Armoured, in.People), "party": origin, "km": thousandths(w, uint64(in.DepthM)),
 	})
 	if in.ReturnedAt != 0 {
@@ -108,10 +108,12 @@ func Movement(w *words.Catalogue, origin string, in *treaty.Incursion) string {
 	return text
 }
 
-func at(w *words.Catalogue, t treaty.Time) words.Args { return words.Args{"time": w.Moment(t.Std())} }
+func at(w *messages.Catalogue, t treaty.Time) messages.Args {
+	return messages.Args{"time": w.Moment(t.Std())}
+}
 
 // squareKm rounds an area to a tenth of a square kilometre, or a small one to a thousandth.
-func squareKm(w *words.Catalogue, m2 uint64) string {
+func squareKm(w *messages.Catalogue, m2 uint64) string {
 	if m2 < 1e6 {
 		return thousandths(w, max(1, (m2+500)/1000))
 	}
@@ -119,7 +121,7 @@ func squareKm(w *words.Catalogue, m2 uint64) string {
 }
 
 // thousandths formats n/1000 without trailing zeros.
-func thousandths(w *words.Catalogue, n uint64) string {
+func thousandths(w *messages.Catalogue, n uint64) string {
 	text := w.Number(int64(n / 1000))
 	if n%1000 != 0 {
 		text += w.Text("decimal.separator") + strings.TrimRight(fmt.Sprintf("%03d", n%1000), "0")
@@ -128,7 +130,7 @@ func thousandths(w *words.Catalogue, n uint64) string {
 }
 
 // WhoBegan says which party's breaches began first among some events. It is empty if there is no breach.
-func WhoBegan(w *words.Catalogue, a *treaty.Accord, list []events.Event) string {
+func WhoBegan(w *messages.Catalogue, a *treaty.Accord, list []events.Event) string {
 	var began [2]treaty.Time // by party, to the minute
 	for _, e := range list {
 		for _, m := range e.Members {
@@ -150,6 +152,6 @@ func WhoBegan(w *words.Catalogue, a *treaty.Accord, list []events.Event) string 
 	case began[0] == began[1]:
 		key = "first.both"
 	}
-	args := words.Args{"party": a.PartyName(w.Code, a.Parties[first].Code), "until": w.Moment(began[1-first].Std())}
+	args := messages.Args{"party": a.PartyName(w.Code, a.Parties[first].Code), "until": w.Moment(began[1-first].Std())}
 	return w.Text(key, args, at(w, began[first])) + " " + w.Text("first.note")
 }

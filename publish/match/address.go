@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/gazetteer"
 	"truceline/treaty"
 )
@@ -43,7 +43,7 @@ func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at tr
 		candidates := slices.Clone(places)
 		if m.mayBeRegion {
 			candidates = append(candidates, previous...)
-			more = append(more, Note{"second", words.Args{"name": m.name}})
+			more = append(more, Note{"second", messages.Args{"name": m.name}})
 		}
 		for _, p := range candidates {
 			p.mention = i
@@ -52,7 +52,7 @@ func Resolve(accord *treaty.Accord, list *gazetteer.List, address Address, at tr
 		notes, previous = append(notes, more...), places
 	}
 	if len(mentions) > 1 {
-		notes = append(notes, Note{"several", words.Args{"a": len(mentions)}})
+		notes = append(notes, Note{"several", messages.Args{"a": len(mentions)}})
 	}
 	return all, notes, nil
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/gazetteer"
 	"truceline/publish/maps/svgmap"
 	"truceline/treaty"
@@ -90,12 +90,12 @@ func (r *resolver) resolve(m mention) ([]Place, []Note, error) {
 	}
 	var notes []Note
 	for _, region := range regions.unknown {
-		notes = append(notes, Note{"region", words.Args{"name": region}})
+		notes = append(notes, Note{"region", messages.Args{"name": region}})
 	}
 	// Among towns of the same name, keep only the likely targets: cities, and towns near the line. Keep all if the
 	// address names an unknown region, which might contain one of the other towns.
 	if kept := filter(towns, likely); len(kept) > 0 && len(kept) < len(towns) && regions.unknown == nil {
-		notes = append(notes, Note{"namesakes", words.Args{"n": len(towns) - len(kept)}})
+		notes = append(notes, Note{"namesakes", messages.Args{"n": len(towns) - len(kept)}})
 		towns = kept
 	}
 	places := make([]Place, len(towns))

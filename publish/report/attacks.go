@@ -1,7 +1,7 @@
 package report
 
 import (
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/gazetteer"
 	"truceline/publish/incursiontext"
@@ -24,8 +24,8 @@ type Attack struct {
 	Unsourced bool `json:"unsourced,omitempty"`
 }
 
-// AttacksOf describes the result of attacks.During.
-func AttacksOf(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, list []events.Judged) (all []Attack) {
+// AttacksOf describes the result of incursiontext.During.
+func AttacksOf(w *messages.Catalogue, a *treaty.Accord, places *gazetteer.List, list []events.Judged) (all []Attack) {
 	for _, j := range list {
 		v := j.Verdict
 		all = append(all, Attack{
@@ -38,7 +38,7 @@ func AttacksOf(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, lis
 }
 
 // attackSections returns the section on incursions and occupations, if there are any.
-func (r *Report) attackSections(w *words.Catalogue) []Section {
+func (r *Report) attackSections(w *messages.Catalogue) []Section {
 	if r.Front == nil || len(r.Front.Attacks) == 0 {
 		return nil
 	}
@@ -60,7 +60,7 @@ func (r *Report) attackSections(w *words.Catalogue) []Section {
 }
 
 // VerdictHeading is like Title, but does not call an incursion or a breach on contested ground merely inconclusive.
-func VerdictHeading(w *words.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
+func VerdictHeading(w *messages.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
 	switch {
 	case isCountBySensors(v):
 		return incursiontext.Heading(w, a, v)
@@ -75,7 +75,7 @@ func isCountBySensors(v *treaty.Verdict) bool {
 }
 
 // WhyNobody explains why an INCONCLUSIVE verdict accuses nobody.
-func WhyNobody(w *words.Catalogue, v *treaty.Verdict) string {
+func WhyNobody(w *messages.Catalogue, v *treaty.Verdict) string {
 	switch {
 	case isCountBySensors(v):
 		return w.Text("attack.nobody")

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/standing"
 	"truceline/treaty"
@@ -23,19 +23,19 @@ type Corrections struct {
 }
 
 // Text states the corrections to a consultation about the named party. It is empty if there are none.
-func (c Corrections) Text(w *words.Catalogue, party string) string {
+func (c Corrections) Text(w *messages.Catalogue, party string) string {
 	if c.Undone {
 		return w.Text("corrected.undone")
 	}
 	var all []string
 	if c.Withdrawn > 0 {
-		all = append(all, w.Text("corrected.withdrawn", words.Args{"n": c.Withdrawn}))
+		all = append(all, w.Text("corrected.withdrawn", messages.Args{"n": c.Withdrawn}))
 	}
 	if c.Unmet {
 		all = append(all, w.Text("corrected.unmet"))
 	}
 	if c.Unsourced {
-		all = append(all, w.Text("corrected.unsourced.some", words.Args{"party": party}))
+		all = append(all, w.Text("corrected.unsourced.some", messages.Args{"party": party}))
 	}
 	return sentences(all...)
 }
@@ -51,7 +51,7 @@ func unsourcedParties(a *treaty.Accord, list []events.Event) (parties []treaty.P
 }
 
 // UnsourcedNote says whose totals include a breach that has lost its sources. It is empty if nobody's do.
-func (f *PeriodSummary) UnsourcedNote(w *words.Catalogue, a *treaty.Accord) (note string) {
+func (f *PeriodSummary) UnsourcedNote(w *messages.Catalogue, a *treaty.Accord) (note string) {
 	for _, p := range f.Unsourced {
 		note = sentences(note, Corrections{Unsourced: true}.Text(w, a.PartyName(w.Code, p)))
 	}
@@ -59,9 +59,9 @@ func (f *PeriodSummary) UnsourcedNote(w *words.Catalogue, a *treaty.Accord) (not
 }
 
 // EarlierNote says whom the corrections on the earlier days of the period's chart have cleared.
-func (f *PeriodSummary) EarlierNote(w *words.Catalogue, a *treaty.Accord) (note string) {
+func (f *PeriodSummary) EarlierNote(w *messages.Catalogue, a *treaty.Accord) (note string) {
 	for _, p := range f.CorrectedEarlier {
-		note = sentences(note, w.Text("corrected.earlier", words.Args{"party": a.PartyName(w.Code, p)}))
+		note = sentences(note, w.Text("corrected.earlier", messages.Args{"party": a.PartyName(w.Code, p)}))
 	}
 	return note
 }
@@ -77,7 +77,7 @@ func (f *PeriodSummary) LatestCorrections(n int) (latest []events.Correction) {
 }
 
 // correctionNotes returns a paragraph for each correction of the period's figures.
-func (f *PeriodSummary) correctionNotes(w *words.Catalogue, a *treaty.Accord) (notes []string) {
+func (f *PeriodSummary) correctionNotes(w *messages.Catalogue, a *treaty.Accord) (notes []string) {
 	for _, c := range f.Corrections {
 		notes = append(notes, CorrectionText(w, a, c))
 	}
@@ -97,14 +97,14 @@ func ChangeKey(c standing.Change) string {
 
 // CorrectionText says who had been accused, when and how that changed, and what still stands. It words the correction
 // for all pages, files, pictures and commands.
-func CorrectionText(w *words.Catalogue, a *treaty.Accord, c events.Correction) string {
-	acts := func(s events.Size) words.Args {
+func CorrectionText(w *messages.Catalogue, a *treaty.Accord, c events.Correction) string {
+	acts := func(s events.Size) messages.Args {
 		if s.Other > 0 {
-			return words.Args{"what": w.Text("size.breaches", words.Args{"n": s.Acts()})}
+			return messages.Args{"what": w.Text("size.breaches", messages.Args{"n": s.Acts()})}
 		}
-		return words.Args{"what": w.List(sizeParts(w, s))}
+		return messages.Args{"what": w.List(sizeParts(w, s))}
 	}
-	args := words.Args{"time": w.Moment(c.At.Std()), "party": a.PartyName(w.Code, c.Party)}
+	args := messages.Args{"time": w.Moment(c.At.Std()), "party": a.PartyName(w.Code, c.Party)}
 	text := w.Text("corrected.by."+c.Change.String(), args, acts(c.Size))
 	if c.Rest.Acts() > 0 {
 		text += " " + w.Text("corrected.rest", acts(c.Rest))
@@ -113,7 +113,7 @@ func CorrectionText(w *words.Catalogue, a *treaty.Accord, c events.Correction) s
 }
 
 // CorrectionsText joins the texts of some corrections.
-func CorrectionsText(w *words.Catalogue, a *treaty.Accord, list []events.Correction) (text string) {
+func CorrectionsText(w *messages.Catalogue, a *treaty.Accord, list []events.Correction) (text string) {
 	for _, c := range list {
 		text = sentences(text, CorrectionText(w, a, c))
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/treaty"
 )
@@ -97,29 +97,29 @@ func coveredClass(e *events.Event) treaty.EventClass {
 }
 
 // says describes the row in a reader's language.
-func (p *CoveredPieces) says(w *words.Catalogue) string {
+func (p *CoveredPieces) says(w *messages.Catalogue) string {
 	if p.DenseHours > 0 {
-		return p.result(w) + "; " + w.Text("report.coverage.dense", words.Args{"hours": p.DenseHours})
+		return p.result(w) + "; " + w.Text("report.coverage.dense", messages.Args{"hours": p.DenseHours})
 	}
 	return p.result(w)
 }
 
-func (p *CoveredPieces) result(w *words.Catalogue) string {
+func (p *CoveredPieces) result(w *messages.Catalogue) string {
 	switch {
 	case p.Verdicts > 0:
-		return w.Text("report.coverage.found", words.Args{"n": p.Verdicts})
+		return w.Text("report.coverage.found", messages.Args{"n": p.Verdicts})
 	case p.Hours == 0:
 		return w.Text("report.coverage.noclaim")
 	}
-	return w.Text("report.coverage.none", words.Args{"hours": p.Hours})
+	return w.Text("report.coverage.none", messages.Args{"hours": p.Hours})
 }
 
-func (p *CoveredPieces) where(w *words.Catalogue) string {
-	return w.Text("report.coverage.km", words.Args{"from": p.FromKm, "to": p.ToKm})
+func (p *CoveredPieces) where(w *messages.Catalogue) string {
+	return w.Text("report.coverage.km", messages.Args{"from": p.FromKm, "to": p.ToKm})
 }
 
 // coverage returns the report's section on coverage.
-func (r *Report) coverage(w *words.Catalogue) Section {
+func (r *Report) coverage(w *messages.Catalogue) Section {
 	s := Section{
 		Title: w.Text("report.coverage"), Notes: []string{w.Text("report.coverage.later")},
 		Head: heads(w, "line.part", "weapon", "coverage.result"),
@@ -128,7 +128,7 @@ func (r *Report) coverage(w *words.Catalogue) Section {
 		return s
 	}
 	s.Notes = []string{w.Text("report.coverage.note",
-		words.Args{"honest": r.Coverage.FoundPercent, "liars": r.Coverage.FoundDespiteLiars})}
+		messages.Args{"honest": r.Coverage.FoundPercent, "liars": r.Coverage.FoundDespiteLiars})}
 	for i := range r.Coverage.Rows {
 		p := &r.Coverage.Rows[i]
 		s.Rows = append(s.Rows, []string{p.where(w), w.Text("class." + p.Class.String()), p.says(w)})

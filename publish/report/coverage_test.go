@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/treaty"
 )
@@ -51,7 +51,7 @@ func TestCovered(t *testing.T) {
 		t.Errorf("%+v\nwant %+v", got, want)
 	}
 	r := &Report{Day: "2026-12-20", Coverage: &Coverage{FoundPercent: 98, FoundDespiteLiars: 95, Rows: got}}
-	en, _ := words.In("en")
+	en, _ := messages.In("en")
 	for _, format := range []string{"markdown", "csv"} {
 		b, err := r.Write(en, format)
 		if text := string(b); err != nil || !strings.Contains(text, "none found, in 22 of 24 hours") ||

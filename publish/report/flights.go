@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/treaty"
 )
 
@@ -32,10 +32,10 @@ func flightsOf(a *treaty.Accord, f *treaty.Flight) Flights {
 }
 
 // origin says where the flights came from.
-func (f *Flights) origin(w *words.Catalogue) string {
+func (f *Flights) origin(w *messages.Catalogue) string {
 	switch {
 	case f.CameFrom != "":
-		return w.Text("flight.from.party", words.Args{"party": f.Name})
+		return w.Text("flight.from.party", messages.Args{"party": f.Name})
 	case f.Outside:
 		return w.Text("flight.from.outside")
 	}
@@ -68,7 +68,7 @@ func one(is bool) int {
 }
 
 // flights returns the section on flights, if there were any.
-func (r *Report) flights(w *words.Catalogue) []Section {
+func (r *Report) flights(w *messages.Catalogue) []Section {
 	if len(r.Flights) == 0 {
 		return nil
 	}
@@ -87,6 +87,6 @@ func (r *Report) flights(w *words.Catalogue) []Section {
 }
 
 // FlightOrigin says where a flight came from.
-func FlightOrigin(w *words.Catalogue, a *treaty.Accord, f *treaty.Flight) string {
+func FlightOrigin(w *messages.Catalogue, a *treaty.Accord, f *treaty.Flight) string {
 	return new(flightsOf(a, f)).origin(w)
 }

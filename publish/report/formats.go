@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 )
 
 // ParseDay returns the start of a UTC day such as 2026-12-20.
@@ -25,8 +25,8 @@ func ParseDay(s string) (time.Time, error) {
 // Formats are the formats of a report.
 var Formats = []string{"markdown", "html", "csv", "json"}
 
-// Write writes the report in one of Formats, except HTML, which package page renders.
-func (r *Report) Write(w *words.Catalogue, format string) ([]byte, error) {
+// Write writes the report in one of Formats, except HTML, which package site renders.
+func (r *Report) Write(w *messages.Catalogue, format string) ([]byte, error) {
 	switch format {
 	case "markdown":
 		return r.Markdown(w), nil
@@ -46,7 +46,7 @@ var markdown = strings.NewReplacer(
 )
 
 // Markdown writes the report as Markdown with tables.
-func (r *Report) Markdown(w *words.Catalogue) []byte {
+func (r *Report) Markdown(w *messages.Catalogue) []byte {
 	var b bytes.Buffer
 	title, notes := r.Heading(w)
 	fmt.Fprintf(&b, "# %s: %s\n", markdown.Replace(r.Network), markdown.Replace(title))
@@ -97,7 +97,7 @@ func Cell(s string) string {
 
 // CSV returns the report as one table, in UTF-8 with a byte order mark, and with the separator that spreadsheets expect
 // in the language.
-func (r *Report) CSV(w *words.Catalogue) ([]byte, error) {
+func (r *Report) CSV(w *messages.Catalogue) ([]byte, error) {
 	var b bytes.Buffer
 	b.WriteString("\ufeff")
 	out := csv.NewWriter(&b)
@@ -118,7 +118,7 @@ func (r *Report) CSV(w *words.Catalogue) ([]byte, error) {
 		write(w.Text("report.breaches"), where, who, "", "", whole(row.Day), whole(row.Before), whole(row.Week),
 			whole(row.Verdicts))
 		for _, p := range row.Parts {
-			write(w.Text("report.parts"), where, who, w.Text("detail.clause", words.Args{"id": p.Clause}),
+			write(w.Text("report.parts"), where, who, w.Text("detail.clause", messages.Args{"id": p.Clause}),
 				w.Text("class."+p.Class.String()), whole(p.Quarters), "", "", whole(p.Verdicts))
 		}
 	}

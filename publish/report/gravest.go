@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/gazetteer"
 	"truceline/publish/incursiontext"
@@ -30,7 +30,7 @@ type Gravest struct {
 
 // gravestOf describes the gravest of the given events. It returns nil if no event stands out: a headline must not
 // single out one party for an act that the other party has equalled.
-func gravestOf(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, list []events.Event) *Gravest {
+func gravestOf(w *messages.Catalogue, a *treaty.Accord, places *gazetteer.List, list []events.Event) *Gravest {
 	e := events.Gravest(list)
 	if e == nil {
 		return nil
@@ -58,7 +58,7 @@ func gravestOf(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, lis
 	g.Account = sentences(g.Account, GroundSentence(w, a, e))
 	headline := func(key string, n int) string {
 		place := Capital(briefPlaceName(w, places, hit))
-		return w.Text("front.finding", words.Args{"finding": place, "what": w.Text(key, words.Args{"n": n})})
+		return w.Text("front.finding", messages.Args{"finding": place, "what": w.Text(key, messages.Args{"n": n})})
 	}
 	if toll.Killed > 0 {
 		g.Headline = headline("front.lead.killed", toll.Killed)
@@ -68,10 +68,10 @@ func gravestOf(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, lis
 	return g
 }
 
-func certainty(w *words.Catalogue, v *treaty.Verdict) string {
+func certainty(w *messages.Catalogue, v *treaty.Verdict) string {
 	if v.Withdrawn {
 		nations := len(v.Attesters) + len(v.Dissents) + len(v.Missing)
-		return w.Text("verdict.says.WITHDRAWN", words.Args{"a": len(v.Attesters), "of": nations})
+		return w.Text("verdict.says.WITHDRAWN", messages.Args{"a": len(v.Attesters), "of": nations})
 	}
 	if v.Basis == treaty.BasisPresumed {
 		return sentences(BasisText(w, v)+".", w.Text("basis.presumed.note"), Agreement(w, v))
@@ -81,7 +81,7 @@ func certainty(w *words.Catalogue, v *treaty.Verdict) string {
 	}
 	likelihood := ""
 	if v.Outcome == treaty.Breach && ShowsLikelihood(v) {
-		likelihood = w.Text("story.likelihood", words.Args{"what": LikelihoodText(w, v.Outcome, v.Likelihood)})
+		likelihood = w.Text("story.likelihood", messages.Args{"what": LikelihoodText(w, v.Outcome, v.Likelihood)})
 	}
 	return sentences(BasisText(w, v)+".", likelihood, Agreement(w, v))
 }

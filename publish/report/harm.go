@@ -3,7 +3,7 @@ package report
 import (
 	"slices"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/gazetteer"
 	"truceline/treaty"
@@ -18,10 +18,10 @@ type Harm struct {
 }
 
 // EventHarm is like HarmSentence, but adds the place if the event's own story no longer names it.
-func EventHarm(w *words.Catalogue, places *gazetteer.List, e *events.Event) string {
+func EventHarm(w *messages.Catalogue, places *gazetteer.List, e *events.Event) string {
 	text := HarmSentence(w, e.Harm)
 	if at, parted := e.PartedHit(); parted && text != "" {
-		text += " " + w.Text("corrected.harm", words.Args{"place": where(w, places, at)})
+		text += " " + w.Text("corrected.harm", messages.Args{"place": where(w, places, at)})
 	}
 	return text
 }
@@ -41,19 +41,19 @@ func harmOfEvents(newestFirst []events.Event) (list []Harm) {
 }
 
 // harmCell describes one kind of harm, or returns "" if none was reported.
-func harmCell(w *words.Catalogue, c *treaty.HarmCount, kind int) string {
+func harmCell(w *messages.Catalogue, c *treaty.HarmCount, kind int) string {
 	least, most, confirmed := c.Least.Of(kind), c.Most.Of(kind), c.Confirmed.Of(kind)
 	if most == nil {
 		return ""
 	}
-	said := w.Text("harm.said", words.Args{"least": int(*least), "most": int(*most)})
+	said := w.Text("harm.said", messages.Args{"least": int(*least), "most": int(*most)})
 	if *least == *most {
-		said = w.Text("harm.one", words.Args{"n": int(*most)})
+		said = w.Text("harm.one", messages.Args{"n": int(*most)})
 	}
 	if confirmed == nil {
 		return said
 	}
-	sure := w.Text("harm.confirmed", words.Args{"n": int(*confirmed)})
+	sure := w.Text("harm.confirmed", messages.Args{"n": int(*confirmed)})
 	if *least == *most && *most == *confirmed {
 		return sure
 	}
@@ -61,7 +61,7 @@ func harmCell(w *words.Catalogue, c *treaty.HarmCount, kind int) string {
 }
 
 // HarmRows returns a name and a text for each kind of harm that was reported.
-func HarmRows(w *words.Catalogue, c *treaty.HarmCount) (out [][2]string) {
+func HarmRows(w *messages.Catalogue, c *treaty.HarmCount) (out [][2]string) {
 	for kind, name := range treaty.HarmKinds {
 		if cell := harmCell(w, c, kind); cell != "" {
 			out = append(out, [2]string{w.Text("harm." + name), cell})
@@ -71,7 +71,7 @@ func HarmRows(w *words.Catalogue, c *treaty.HarmCount) (out [][2]string) {
 }
 
 // harm returns the section on harm, if any was reported.
-func (r *Report) harm(w *words.Catalogue) []Section {
+func (r *Report) harm(w *messages.Catalogue) []Section {
 	if len(r.Harm) == 0 {
 		return nil
 	}
@@ -90,7 +90,7 @@ func (r *Report) harm(w *words.Catalogue) []Section {
 }
 
 // HarmNote names the reporting nations and their sources.
-func HarmNote(w *words.Catalogue, c *treaty.HarmCount, nations string) string {
+func HarmNote(w *messages.Catalogue, c *treaty.HarmCount, nations string) string {
 	from := ""
 	for _, s := range c.From {
 		if from != "" {
@@ -98,5 +98,5 @@ func HarmNote(w *words.Catalogue, c *treaty.HarmCount, nations string) string {
 		}
 		from += w.Text("harm.source." + string(s))
 	}
-	return w.Text("harm.note", words.Args{"nations": nations, "from": from})
+	return w.Text("harm.note", messages.Args{"nations": nations, "from": from})
 }

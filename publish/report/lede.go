@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/gazetteer"
 	"truceline/publish/incursiontext"
@@ -12,28 +12,28 @@ import (
 )
 
 // Lede returns the opening paragraph of an event's story: who did what, when and where. It omits the harm.
-func Lede(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
+func Lede(w *messages.Catalogue, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
 	story := course(w, a, places, e)
 	if GroundSentence(w, a, e) != "" {
 		holder := a.PartyName(w.Code, e.Member(e.Hit.Verdict).Verdict.Ground)
-		story += " " + w.Text("lede.ground", words.Args{"party": holder})
+		story += " " + w.Text("lede.ground", messages.Args{"party": holder})
 	}
 	if incursiontext.Story(w, a, e.LeadVerdict()) != "" {
 		return story
 	}
-	args := words.Args{"party": a.PartyName(w.Code, e.Party), "time": e.LeadVerdict().Time.Std().Format("15:04")}
+	args := messages.Args{"party": a.PartyName(w.Code, e.Party), "time": e.LeadVerdict().Time.Std().Format("15:04")}
 	if acts := countedActs(e); len(acts) > 1 && e.Status != events.Withdrawn {
 		args["time"] = acts[0].Verdict.Time.Std().Format("15:04")
-		story = sentences(w.Text("lede.count", words.Args{
+		story = sentences(w.Text("lede.count", messages.Args{
 			"what": SizeText(w, e.Size), "until": acts[len(acts)-1].Verdict.Time.Std().Format("15:04"),
 		}), story)
 	}
 	story = sentences(story, furtherBlasts(w, e))
 	switch weapon := "weapon." + e.Class.String(); {
 	case e.Status == events.Breach && w.Has(weapon) && e.GroundRole() == "":
-		return sentences(w.Text("lede."+e.Basis.String(), args, words.Args{"what": w.Text(weapon)}), story)
+		return sentences(w.Text("lede."+e.Basis.String(), args, messages.Args{"what": w.Text(weapon)}), story)
 	case e.Status == events.Breach:
-		return sentences(w.Text("story.at", args, words.Args{"what": EventTitle(w, a, e)}), story)
+		return sentences(w.Text("story.at", args, messages.Args{"what": EventTitle(w, a, e)}), story)
 	case IsAirDefence(e.LeadVerdict()):
 		return sentences(w.Text("lede.defence", args), story)
 	case e.Status == events.NoBreach || e.Status == events.Withdrawn:
@@ -43,10 +43,10 @@ func Lede(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, e *event
 }
 
 // course is like EventSentence, but is worded as news. It joins origin and impact if a verdict states the origin.
-func course(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
-	v, place := e.LeadVerdict(), words.Args{"place": where(w, places, e.Position)}
+func course(w *messages.Catalogue, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
+	v, place := e.LeadVerdict(), messages.Args{"place": where(w, places, e.Position)}
 	if v.Occupation != nil && e.Status == events.Breach && v.EndedAt == 0 {
-		return w.Text("lede.occupied", place, words.Args{"party": a.PartyName(w.Code, e.Party)})
+		return w.Text("lede.occupied", place, messages.Args{"party": a.PartyName(w.Code, e.Party)})
 	}
 	if story := incursiontext.Story(w, a, v); story != "" {
 		return sentences(story, w.Text("lede.place", place))
@@ -58,7 +58,7 @@ func course(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, e *eve
 	if e.Status != events.Breach || e.From == nil || e.From.Likely || e.GroundRole() != "" {
 		return plain
 	}
-	args := words.Args{"from": where(w, places, e.From.Position), "party": a.PartyName(w.Code, e.Origin)}
+	args := messages.Args{"from": where(w, places, e.From.Position), "party": a.PartyName(w.Code, e.Origin)}
 	if e.Hit != nil {
 		args["place"] = where(w, places, e.Hit.Position)
 	}
@@ -82,7 +82,7 @@ func IsAirDefence(v *treaty.Verdict) bool {
 }
 
 // Reasons explains a verdict's reasons. Those of proven air defence would otherwise say that it only may have been.
-func Reasons(w *words.Catalogue, v *treaty.Verdict) (all []string) {
+func Reasons(w *messages.Catalogue, v *treaty.Verdict) (all []string) {
 	if IsAirDefence(v) {
 		return []string{w.Text("reason.intercepted")}
 	}
@@ -93,14 +93,14 @@ func Reasons(w *words.Catalogue, v *treaty.Verdict) (all []string) {
 }
 
 // summary returns the paragraphs with which a report opens.
-func (r *Report) summary(w *words.Catalogue) (paragraphs []string) {
+func (r *Report) summary(w *messages.Catalogue) (paragraphs []string) {
 	f := r.Front
 	if f == nil {
 		return nil
 	}
 	totals := NoBreach(w, r.Accord, f.Totals.PeriodCoverage)
 	if n := f.Totals.Breaches(); n > 0 {
-		totals = w.Text("report.summary", words.Args{"n": n})
+		totals = w.Text("report.summary", messages.Args{"n": n})
 		for _, p := range f.Totals.Parties {
 			totals = sentences(totals, share(w, r.Accord, p))
 		}
@@ -122,24 +122,24 @@ func (r *Report) summary(w *words.Catalogue) (paragraphs []string) {
 }
 
 // share states a party's share of the breaches. It is empty if the party has none.
-func share(w *words.Catalogue, a *treaty.Accord, t events.PartyTotals) string {
+func share(w *messages.Catalogue, a *treaty.Accord, t events.PartyTotals) string {
 	if t.Breaches() == 0 {
 		return ""
 	}
 	size := AtLeast(w, t.Size, w.List(sizeParts(w, t.Size)))
-	args := words.Args{"party": a.PartyName(w.Code, t.Party), "n": t.Breaches(), "what": size}
+	args := messages.Args{"party": a.PartyName(w.Code, t.Party), "n": t.Breaches(), "what": size}
 	text := w.Text("report.summary.party", args)
 	if t.BesideCount().Acts() == 0 {
-		text = w.Text("report.summary.count", words.Args{"party": args["party"], "what": w.Text("size.breaches", args)})
+		text = w.Text("report.summary.count", messages.Args{"party": args["party"], "what": w.Text("size.breaches", args)})
 	}
 	if t.Presumed > 0 {
-		text += " " + w.Text("totals.presumed.breaches", words.Args{"n": t.Presumed}) + "."
+		text += " " + w.Text("totals.presumed.breaches", messages.Args{"n": t.Presumed}) + "."
 	}
 	return text
 }
 
 // OtherHarm states the casualties and damage of the whole period, unless the gravest event accounts for all of them.
-func (f *PeriodSummary) OtherHarm(w *words.Catalogue) string {
+func (f *PeriodSummary) OtherHarm(w *messages.Catalogue) string {
 	all := HarmSentence(w, &f.Totals.Harm)
 	switch {
 	case f.Gravest == nil:

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/report"
 	"truceline/treaty"
@@ -13,7 +13,7 @@ import (
 
 // Would catch a proven interception that is called rocket artillery, and a mere possibility that is called air defence.
 func TestAirDefenceIsNamedIfProven(t *testing.T) {
-	w, a := words.For("en"), treatytest.New(4).Net.Accord
+	w, a := messages.For("en"), treatytest.New(4).Net.Accord
 	for outcome, proven := range map[treaty.Finding]bool{treaty.NoBreach: true, treaty.Inconclusive: false} {
 		v := &treaty.Verdict{
 			Outcome: outcome, Class: treaty.ClassRocketArtillery, Reasons: []treaty.Reason{treaty.ReasonAirDefence},

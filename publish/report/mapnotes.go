@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"truceline/internal/messages"
 	"truceline/internal/wgs84"
-	"truceline/internal/words"
 	"truceline/publish/incursiontext"
 	"truceline/publish/maps/svgmap"
 	"truceline/treaty"
@@ -33,9 +33,9 @@ func (m *Overview) HasDead() bool {
 }
 
 // MarkDead marks the dead of one event. Their caption replaces the labels of the marks that their ring would cover.
-func (m *Overview) MarkDead(w *words.Catalogue, at treaty.Position, dead int) {
+func (m *Overview) MarkDead(w *messages.Catalogue, at treaty.Position, dead int) {
 	v := Village{Name: villageAt(m.Places, at).name(w, m.Places)}
-	m.Notes = append(m.Notes, Note{at, v.caption(w, w.Text("front.lead.killed", words.Args{"n": dead})), dead})
+	m.Notes = append(m.Notes, Note{at, v.caption(w, w.Text("front.lead.killed", messages.Args{"n": dead})), dead})
 	for i, mark := range m.Marks {
 		if wgs84.Apart(mark.Position, at) < 1000 {
 			m.Marks[i].Label = ""
@@ -44,12 +44,12 @@ func (m *Overview) MarkDead(w *words.Catalogue, at treaty.Position, dead int) {
 }
 
 // Annotate marks a period's dead and its gravest event, and chooses the frame. The other symbols must be set.
-func (m *Overview) Annotate(w *words.Catalogue, f *PeriodSummary) {
+func (m *Overview) Annotate(w *messages.Catalogue, f *PeriodSummary) {
 	const maxCaptions = 4
 	for i, v := range f.Deaths {
 		n := Note{Position: svgmap.Degrees(v.Lat, v.Lon), Dead: v.Acts}
 		if i < maxCaptions {
-			n.Text = v.caption(w, w.Text("front.lead.killed", words.Args{"n": v.Acts}))
+			n.Text = v.caption(w, w.Text("front.lead.killed", messages.Args{"n": v.Acts}))
 		}
 		m.Notes = append(m.Notes, n)
 	}
@@ -64,16 +64,16 @@ func (f *PeriodSummary) GravestIsAttack() bool {
 	return f.Gravest != nil && slices.ContainsFunc(f.Attacks, func(x Attack) bool { return x.Verdict == f.Gravest.ID })
 }
 
-func (v Village) caption(w *words.Catalogue, what string) string {
+func (v Village) caption(w *messages.Catalogue, what string) string {
 	if v.Name == "" {
 		return what
 	}
-	return w.Text("front.finding", words.Args{"finding": v.Name, "what": what})
+	return w.Text("front.finding", messages.Args{"finding": v.Name, "what": what})
 }
 
 // chooseFrame frames the symbols and the nearest part of the line. One or two strikes far behind the line would shrink
 // all else to a dot, so they stay outside, and get a note at the map's edge.
-func (m *Overview) chooseFrame(w *words.Catalogue) {
+func (m *Overview) chooseFrame(w *messages.Catalogue) {
 	const remoteKm, maxRemote = 40, 2
 	near, remote := incursiontext.Positions(m.Attacks), []Note{}
 	var notes []Note
@@ -84,8 +84,8 @@ func (m *Overview) chooseFrame(w *words.Catalogue) {
 			return true
 		}
 		if !slices.ContainsFunc(remote, func(o Note) bool { return wgs84.Apart(o.Position, n.Position) < 5000 }) {
-			text := cmp.Or(n.Text, w.Text("front.lead.killed", words.Args{"n": n.Dead}))
-			n.Text = w.Text("map.remote", words.Args{"what": text, "km": int((mm + 5e5) / 1e6)})
+			text := cmp.Or(n.Text, w.Text("front.lead.killed", messages.Args{"n": n.Dead}))
+			n.Text = w.Text("map.remote", messages.Args{"what": text, "km": int((mm + 5e5) / 1e6)})
 			remote = append(remote, n)
 		} else if n.Dead > 0 {
 			remote = append(remote, n)

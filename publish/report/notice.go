@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/treaty"
 )
 
@@ -16,7 +16,7 @@ type Notice struct {
 }
 
 // Text describes the notice in a language. `party` is the name of the party that gave the notice.
-func (n *Notice) Text(w *words.Catalogue, party string) string {
+func (n *Notice) Text(w *messages.Catalogue, party string) string {
 	kind := w.Text("notice." + n.Kind.String())
 	parts := []string{party}
 	if n.Classes != n.Kind.Excusable() { // a list of all classes would tell the reader nothing
@@ -32,7 +32,7 @@ func (n *Notice) Text(w *words.Catalogue, party string) string {
 			kind += ", " + s
 		}
 	}
-	args := words.Args{
+	args := messages.Args{
 		"kind": kind, "from": w.Time(n.From.Std()), "until": w.Time(n.Until.Std()),
 		"nations": codes(n.Nations),
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/gazetteer"
 	"truceline/publish/incursiontext"
 	"truceline/publish/maps/basemap"
@@ -65,17 +65,17 @@ type Arrow struct {
 }
 
 // Document returns the map as an SVG file, with a caption and the credits.
-func (m *Overview) Document(w *words.Catalogue, caption string) string {
+func (m *Overview) Document(w *messages.Catalogue, caption string) string {
 	credits := strings.SplitAfter(w.Text("map.sources"), ". ")
 	return string(m.draw(w, 800, 620).Document(m.Accord.Name, caption, credits...))
 }
 
 // SVG returns the map for a page, which must show the credits.
-func (m *Overview) SVG(w *words.Catalogue, width, height float64) string {
+func (m *Overview) SVG(w *messages.Catalogue, width, height float64) string {
 	return m.draw(w, width, height).SVG(w.Text("map.label"))
 }
 
-func (m *Overview) draw(w *words.Catalogue, width, height float64) *svgmap.Canvas {
+func (m *Overview) draw(w *messages.Catalogue, width, height float64) *svgmap.Canvas {
 	terms := svgmap.TermsAt(m.Accord.In(w.Code), max(m.At, m.Accord.Founded))
 	shown := incursiontext.Positions(m.Attacks)
 	for _, v := range m.Villages {

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/gazetteer"
 	"truceline/publish/incursiontext"
@@ -127,7 +127,7 @@ func (l Latest) Heading() string {
 }
 
 // LatestOf describes an event. It leaves Agree, Unsure and Disagree for the caller to fill in.
-func LatestOf(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, e *events.Event) Latest {
+func LatestOf(w *messages.Catalogue, a *treaty.Accord, places *gazetteer.List, e *events.Event) Latest {
 	v := e.LeadVerdict()
 	l := Latest{
 		ID: e.Lead, Event: e.ID, Accord: e.Member(e.Lead).Accord, Time: e.Time, Position: v.Position, Outcome: v.Outcome,
@@ -203,7 +203,7 @@ func EventKind(e *events.Event) string {
 }
 
 // NewFront describes a period of whole days that ends at `until`. The caller fills in the remaining fields.
-func NewFront(w *words.Catalogue, places *gazetteer.List, days *Days, until treaty.Time, u *events.Unjudged) *PeriodSummary {
+func NewFront(w *messages.Catalogue, places *gazetteer.List, days *Days, until treaty.Time, u *events.Unjudged) *PeriodSummary {
 	a, list, day, why := days.accord, days.Own(), until.Add(-oneDay), u.During(days.from, until)
 	totals := u.Qualify(a, days.totals, days.Notable, days.from, until)
 	f := &PeriodSummary{
@@ -250,11 +250,11 @@ type OtherCount struct {
 }
 
 // OtherCounts returns the counts of the events that are not breaches. It omits counts of zero.
-func (f *PeriodSummary) OtherCounts(w *words.Catalogue, a *treaty.Accord) (counts []OtherCount) {
+func (f *PeriodSummary) OtherCounts(w *messages.Catalogue, a *treaty.Accord) (counts []OtherCount) {
 	t := f.Totals
 	counts = append(counts, OtherCount{Name: w.Text("status.incursion"), Status: events.Incursion, Count: t.Incursions})
 	for _, p := range t.Parties {
-		name := w.Text("totals.crossings", words.Args{"party": a.PartyName(w.Code, p.Party)})
+		name := w.Text("totals.crossings", messages.Args{"party": a.PartyName(w.Code, p.Party)})
 		counts = append(counts, OtherCount{name, events.Crossing, p.Party, p.Crossings, events.Size{}})
 	}
 	of := func(s events.Status, n int, size events.Size) OtherCount {

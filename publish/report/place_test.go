@@ -3,7 +3,7 @@ package report
 import (
 	"testing"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/treaty"
 )
 
@@ -14,7 +14,7 @@ func TestPlaceOfASiteClauseIsTheOrigin(t *testing.T) {
 		Zones:   []treaty.Zone{{ID: "dam", Kind: treaty.ZoneProtected}},
 		Clauses: []treaty.Clause{{ID: "1.2.1", Act: treaty.ActFire, Zones: []string{"dam"}}},
 	}
-	w, _ := words.In("en")
+	w, _ := messages.In("en")
 	for _, c := range []struct {
 		verdict treaty.Verdict
 		want    string

@@ -1,4 +1,4 @@
-// Package report counts a day's events, and describes events, verdicts and places in a reader's language. Package page
+// Package report counts a day's events, and describes events, verdicts and places in a reader's language. Package site
 // lays them out as HTML.
 //
 // The output depends only on the input, and users' text is escaped in every format. The caller checks that the input is

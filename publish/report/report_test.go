@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -158,7 +158,7 @@ func TestReportNamesWatchers(t *testing.T) {
 	}
 	var r Report
 	r.Make(a, a, day, breaches)
-	w, _ := words.In("en")
+	w, _ := messages.In("en")
 	page := string(r.Markdown(w))
 	if strings.Count(page, "is watched by") != 1 || !strings.Contains(page, "is watched by AUT, BEL, CZE, DNK.") {
 		t.Error(page)
@@ -220,8 +220,8 @@ func nasty() *Report {
 // report that changes in a round trip through JSON.
 func TestFormatsKeepText(t *testing.T) {
 	r := nasty()
-	for _, l := range words.Languages() {
-		w, _ := words.In(l.Code)
+	for _, l := range messages.Languages() {
+		w, _ := messages.In(l.Code)
 		columns := 0
 		for line := range strings.Lines(string(r.Markdown(w))) {
 			bars := strings.Count(line, "|") - strings.Count(line, `\|`)

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/gazetteer"
 	"truceline/publish/incursiontext"
@@ -13,7 +13,7 @@ import (
 )
 
 // EventTitle summarizes an event in a few words, such as "Artillery by Southern side".
-func EventTitle(w *words.Catalogue, a *treaty.Accord, e *events.Event) string {
+func EventTitle(w *messages.Catalogue, a *treaty.Accord, e *events.Event) string {
 	class, finding := eventClass(w, e), w.Text("status."+string(e.Status))
 	fired := e.Status == events.Breach || standing.IsContested(e.LeadVerdict())
 	if key := "headline." + e.Class.String(); fired && w.Has(key) &&
@@ -26,9 +26,9 @@ func EventTitle(w *words.Catalogue, a *treaty.Accord, e *events.Event) string {
 	case standing.IsContested(e.LeadVerdict()):
 		return Capital(class) + " · " + w.Text("contested.title")
 	case e.Status == events.Breach && e.Basis == treaty.BasisMeasured:
-		return Capital(w.Text("front.by", words.Args{"what": class, "party": a.PartyName(w.Code, e.Party)}))
+		return Capital(w.Text("front.by", messages.Args{"what": class, "party": a.PartyName(w.Code, e.Party)}))
 	case e.Status == events.Breach && e.Basis == treaty.BasisInquiry:
-		return Capital(w.Text("front.inquiry", words.Args{"what": class, "party": a.PartyName(w.Code, e.Party)}))
+		return Capital(w.Text("front.inquiry", messages.Args{"what": class, "party": a.PartyName(w.Code, e.Party)}))
 	case e.Status == events.Breach:
 		finding = Title(w, a, e.LeadVerdict())
 	case e.Status == events.Impact && e.IsBlast():
@@ -36,10 +36,10 @@ func EventTitle(w *words.Catalogue, a *treaty.Accord, e *events.Event) string {
 	case e.Status == events.Impact:
 		return finding
 	}
-	return w.Text("front.finding", words.Args{"finding": finding, "what": class})
+	return w.Text("front.finding", messages.Args{"finding": finding, "what": class})
 }
 
-func eventClass(w *words.Catalogue, e *events.Event) string {
+func eventClass(w *messages.Catalogue, e *events.Event) string {
 	if role := e.GroundRole(); role != "" {
 		return w.Text("role." + string(role))
 	}
@@ -51,14 +51,14 @@ func eventClass(w *words.Catalogue, e *events.Event) string {
 
 // EventSentence describes an event's origin and the place that it hit. The text calls the origin only probable unless a
 // verdict states that the fire came from there.
-func EventSentence(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
+func EventSentence(w *messages.Catalogue, a *treaty.Accord, places *gazetteer.List, e *events.Event) string {
 	var sentences []string
 	add := func(key string, end *events.End) {
-		sentences = append(sentences, w.Text(key, words.Args{"place": where(w, places, end.Position)}))
+		sentences = append(sentences, w.Text(key, messages.Args{"place": where(w, places, end.Position)}))
 	}
 	location := Capital(PlaceName(w, places, e.Position)) + "."
 	if story := incursiontext.Story(w, a, e.LeadVerdict()); story != "" {
-		at := words.Args{"what": strings.TrimSuffix(location, "."), "time": e.Time.Std().Format("15:04")}
+		at := messages.Args{"what": strings.TrimSuffix(location, "."), "time": e.Time.Std().Format("15:04")}
 		return w.Text("story.at", at) + " " + story
 	}
 	dismissed := e.Status == events.Withdrawn || e.Status == events.Unconfirmed
@@ -71,7 +71,7 @@ func EventSentence(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List,
 	if e.Origin == events.Outside {
 		sentences = append(sentences, w.Text("story.outside"))
 	} else if flew && e.Origin != "" {
-		sentences = append(sentences, w.Text("story.origin", words.Args{"party": a.PartyName(w.Code, e.Origin)}))
+		sentences = append(sentences, w.Text("story.origin", messages.Args{"party": a.PartyName(w.Code, e.Origin)}))
 	}
 	switch {
 	case e.From == nil:
@@ -90,18 +90,18 @@ func EventSentence(w *words.Catalogue, a *treaty.Accord, places *gazetteer.List,
 	return strings.Join(sentences, " ")
 }
 
-func hitSentence(w *words.Catalogue, places *gazetteer.List, e *events.Event) string {
+func hitSentence(w *messages.Catalogue, places *gazetteer.List, e *events.Event) string {
 	key := "story.hit"
 	if e.IsBlast() {
 		key = "story.followed"
 	} else if e.Hit.Likely {
 		key = "story.hit.likely"
 	}
-	return w.Text(key, words.Args{"place": where(w, places, e.Hit.Position)})
+	return w.Text(key, messages.Args{"place": where(w, places, e.Hit.Position)})
 }
 
 // GroundSentence says who holds the place that an event hit. It is empty unless a verdict states that.
-func GroundSentence(w *words.Catalogue, a *treaty.Accord, e *events.Event) string {
+func GroundSentence(w *messages.Catalogue, a *treaty.Accord, e *events.Event) string {
 	if e.Hit == nil {
 		return ""
 	}
@@ -109,11 +109,11 @@ func GroundSentence(w *words.Catalogue, a *treaty.Accord, e *events.Event) strin
 	if v.Ground == "" {
 		return ""
 	}
-	return w.Text("story.ground", words.Args{"party": a.PartyName(w.Code, v.Ground)})
+	return w.Text("story.ground", messages.Args{"party": a.PartyName(w.Code, v.Ground)})
 }
 
 // HarmSentence states the confirmed harm, and any higher reports. It is empty if there is none.
-func HarmSentence(w *words.Catalogue, h *events.Harm) string {
+func HarmSentence(w *messages.Catalogue, h *events.Harm) string {
 	if h == nil {
 		return ""
 	}
@@ -121,20 +121,20 @@ func HarmSentence(w *words.Catalogue, h *events.Harm) string {
 	keys := [...]string{"front.killed", "front.hurt", "story.buildings"}
 	for i, n := range [...]int{h.Confirmed.Killed, h.Confirmed.Hurt, h.Confirmed.Buildings} {
 		if n > 0 {
-			sentences = append(sentences, w.Text(keys[i], words.Args{"n": n}))
+			sentences = append(sentences, w.Text(keys[i], messages.Args{"n": n}))
 		}
 	}
 	if r := h.Reported; r.Killed > h.Confirmed.Killed || r.Hurt > h.Confirmed.Hurt {
-		sentences = append(sentences, w.Text("story.reported", words.Args{"a": r.Killed, "b": r.Hurt}))
+		sentences = append(sentences, w.Text("story.reported", messages.Args{"a": r.Killed, "b": r.Hurt}))
 	}
 	return strings.Join(sentences, " ")
 }
 
 // Agreement states how many nations agreed when a verdict was reached. It is empty if they were fewer than a quorum.
-func Agreement(w *words.Catalogue, v *treaty.Verdict) string {
+func Agreement(w *messages.Catalogue, v *treaty.Verdict) string {
 	nations := len(v.Attesters) + len(v.Dissents) + len(v.Missing) // of the verdict's own accord
 	if len(v.Attesters) < treaty.Quorum(nations) {
 		return ""
 	}
-	return w.Text("agreement", words.Args{"a": len(v.Attesters), "of": nations})
+	return w.Text("agreement", messages.Args{"a": len(v.Attesters), "of": nations})
 }

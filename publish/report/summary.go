@@ -64,8 +64,8 @@ func (k KindCount) plus(o KindCount) KindCount {
 	return k
 }
 
-// notable selects from a day's events those on which gravestOf, unsourcedParties, attacks.During, attacks.WhoBegan and
-// events.Unjudged.Qualify give the same results as on all.
+// notable selects from a day's events those on which gravestOf, unsourcedParties, incursiontext.During,
+// incursiontext.WhoBegan and events.Unjudged.Qualify give the same results as on all.
 func notable(a *treaty.Accord, list []events.Event) (chosen []events.Event) {
 	var largest, first [2]*events.Event // by party
 	var began [2]treaty.Time

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/treaty"
 )
 
@@ -24,12 +24,12 @@ type Section struct {
 func (s Section) Right(column int) bool { return column >= len(s.Head)-s.Numbers }
 
 // Heading returns the title, and the notes on the checkpoint.
-func (r *Report) Heading(w *words.Catalogue) (title string, notes []string) {
+func (r *Report) Heading(w *messages.Catalogue) (title string, notes []string) {
 	notes = []string{w.Text("report.basis",
-		words.Args{"size": r.Size, "root": r.Root, "time": w.Moment(r.LedgerTime.Std())})}
+		messages.Args{"size": r.Size, "root": r.Root, "time": w.Moment(r.LedgerTime.Std())})}
 	if b := r.Before; b != nil {
 		notes = append(notes, w.Text("report.basis.before",
-			words.Args{"accord": b.Accord.Short(), "size": b.Size, "root": b.Root}))
+			messages.Args{"accord": b.Accord.Short(), "size": b.Size, "root": b.Root}))
 	}
 	if r.Open {
 		notes = append(notes, w.Text("report.open"))
@@ -37,11 +37,11 @@ func (r *Report) Heading(w *words.Catalogue) (title string, notes []string) {
 	if r.Front != nil && r.Front.Unsourced != nil {
 		notes = append(notes, r.Front.UnsourcedNote(w, r.Accord))
 	}
-	return w.Text("report.title", words.Args{"day": r.date(w)}), notes
+	return w.Text("report.title", messages.Args{"day": r.date(w)}), notes
 }
 
 // date returns the report's day in the date format of a language.
-func (r *Report) date(w *words.Catalogue) string {
+func (r *Report) date(w *messages.Catalogue) string {
 	day, err := ParseDay(r.Day)
 	if err != nil {
 		return r.Day
@@ -49,7 +49,7 @@ func (r *Report) date(w *words.Catalogue) string {
 	return w.Day(day)
 }
 
-func (r *Report) where(w *words.Catalogue, row *Row) string {
+func (r *Report) where(w *messages.Catalogue, row *Row) string {
 	switch row.Where {
 	case Line:
 		return w.Text("report.line")
@@ -62,23 +62,23 @@ func (r *Report) where(w *words.Catalogue, row *Row) string {
 	return row.Stretch
 }
 
-func (row *Row) watchedBy(w *words.Catalogue, stretch string) string {
-	return w.Text("report.watchers", words.Args{"stretch": stretch, "nations": codes(row.Watchers)})
+func (row *Row) watchedBy(w *messages.Catalogue, stretch string) string {
+	return w.Text("report.watchers", messages.Args{"stretch": stretch, "nations": codes(row.Watchers)})
 }
 
 func named(code treaty.Party, name string) string { return fmt.Sprintf("%s (%s)", name, code) }
 
-func heads(w *words.Catalogue, keys ...string) (out []string) {
+func heads(w *messages.Catalogue, keys ...string) (out []string) {
 	for _, k := range keys {
 		out = append(out, w.Text("report."+k))
 	}
 	return out
 }
 
-func number(w *words.Catalogue, n int) string { return w.Number(int64(n)) }
+func number(w *messages.Catalogue, n int) string { return w.Number(int64(n)) }
 
 // totals returns the section that counts the day's events.
-func (r *Report) totals(w *words.Catalogue) []Section {
+func (r *Report) totals(w *messages.Catalogue) []Section {
 	if r.Front == nil {
 		return nil
 	}
@@ -108,7 +108,7 @@ func (r *Report) totals(w *words.Catalogue) []Section {
 }
 
 // Sections returns the tables that follow the day's totals.
-func (r *Report) Sections(w *words.Catalogue) []Section {
+func (r *Report) Sections(w *messages.Catalogue) []Section {
 	breaches := Section{
 		Title: w.Text("report.breaches"), Notes: []string{w.Text("report.breaches.note")},
 		Head: heads(w, "stretch", "party", "day", "before", "week", "verdicts"), Numbers: 4,
@@ -142,14 +142,14 @@ func (r *Report) Sections(w *words.Catalogue) []Section {
 	}
 	undecided := Section{
 		Title: w.Text("report.inconclusive"),
-		Notes: []string{w.Text("report.inconclusive.n", words.Args{"n": r.Undecided})},
+		Notes: []string{w.Text("report.inconclusive.n", messages.Args{"n": r.Undecided})},
 		Head:  []string{w.Text("report.why"), w.Text("nav.events")}, Numbers: 1,
 	}
 	if r.Undecided == 0 {
 		undecided.Notes[0] = w.Text("report.inconclusive.none")
 	}
 	if r.Withdrawn > 0 {
-		undecided.Notes = append(undecided.Notes, w.Text("report.withdrawn", words.Args{"n": r.Withdrawn}))
+		undecided.Notes = append(undecided.Notes, w.Text("report.withdrawn", messages.Args{"n": r.Withdrawn}))
 	}
 	if len(r.Reasons) > 0 {
 		undecided.Notes = append(undecided.Notes, w.Text("report.reasons.note"))
@@ -165,7 +165,7 @@ func (r *Report) Sections(w *words.Catalogue) []Section {
 		uncovered.Notes = []string{w.Text("report.uncovered.withheld")}
 	}
 	if len(r.Uncovered) > 0 {
-		uncovered.Notes = []string{w.Text("report.uncovered.note", words.Args{"n": r.Needed})}
+		uncovered.Notes = []string{w.Text("report.uncovered.note", messages.Args{"n": r.Needed})}
 	}
 	if gaps := Gaps(w, r.known()); gaps != "" {
 		if len(r.Uncovered) == 0 && !r.UncoveredWithheld {
@@ -201,26 +201,26 @@ func (r *Report) Sections(w *words.Catalogue) []Section {
 	return all
 }
 
-func (c *Consultation) state(w *words.Catalogue) string {
+func (c *Consultation) state(w *messages.Catalogue) string {
 	return strings.TrimSuffix(w.Text("state."+c.State.String())+". "+c.Corrections.Text(w, c.Name), ". ")
 }
 
-func (c *Consultation) affirmed(w *words.Catalogue) string {
-	text := w.Text("consultation.needed", words.Args{"a": c.Affirmed - c.Leaving, "needed": c.ToAffirm})
+func (c *Consultation) affirmed(w *messages.Catalogue) string {
+	text := w.Text("consultation.needed", messages.Args{"a": c.Affirmed - c.Leaving, "needed": c.ToAffirm})
 	if c.Leaving > 0 {
-		text += "; " + w.Text("consultation.more.held", words.Args{"n": c.Leaving})
+		text += "; " + w.Text("consultation.more.held", messages.Args{"n": c.Leaving})
 	}
 	return text
 }
 
-func (c *Consultation) silent(w *words.Catalogue) string {
+func (c *Consultation) silent(w *messages.Catalogue) string {
 	if len(c.Silent) == 0 {
 		return w.Text("none")
 	}
 	return codes(c.Silent)
 }
 
-func (c *Consultation) until(w *words.Catalogue) string {
+func (c *Consultation) until(w *messages.Catalogue) string {
 	if c.Deadline == 0 {
 		return w.Text("consultation.passed")
 	}

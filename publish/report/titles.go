@@ -4,38 +4,38 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/incursiontext"
 	"truceline/treaty"
 )
 
 // FindingText returns a finding in a language, with the party's name for a breach.
-func FindingText(lang *words.Catalogue, a *treaty.Accord, f treaty.Finding, p treaty.Party) string {
+func FindingText(lang *messages.Catalogue, a *treaty.Accord, f treaty.Finding, p treaty.Party) string {
 	if f == treaty.Breach && a.Party(p) >= 0 {
-		return lang.Text("outcome.by", words.Args{"party": a.PartyName(lang.Code, p)})
+		return lang.Text("outcome.by", messages.Args{"party": a.PartyName(lang.Code, p)})
 	}
 	return lang.Text("outcome." + f.String())
 }
 
 // Title summarizes a verdict in a few words.
-func Title(lang *words.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
+func Title(lang *messages.Catalogue, a *treaty.Accord, v *treaty.Verdict) string {
 	if v.Withdrawn {
 		return lang.Text("outcome." + v.Word())
 	}
 	if v.Basis == treaty.BasisPresumed {
-		return lang.Text("outcome.presumed", words.Args{"party": a.PartyName(lang.Code, v.Party)})
+		return lang.Text("outcome.presumed", messages.Args{"party": a.PartyName(lang.Code, v.Party)})
 	}
 	finding := FindingText(lang, a, v.Outcome, v.Party)
 	if v.Basis == treaty.BasisInquiry {
-		return lang.Text("outcome.inquiry", words.Args{"finding": finding})
+		return lang.Text("outcome.inquiry", messages.Args{"finding": finding})
 	}
 	return finding
 }
 
 // ClassText names the class of a verdict's act. An explosion that was not shown to be weapon fire gets a neutral name
 // instead of a weapon's.
-func ClassText(lang *words.Catalogue, v *treaty.Verdict) string {
+func ClassText(lang *messages.Catalogue, v *treaty.Verdict) string {
 	switch {
 	case events.GroundRole(v) != "":
 		return incursiontext.Name(lang, v)
@@ -56,7 +56,7 @@ func BlastKey(c treaty.EventClass) string {
 }
 
 // BasisText states whether a verdict was measured, presumed or determined by inquiry. It is empty for a withdrawal.
-func BasisText(lang *words.Catalogue, v *treaty.Verdict) string {
+func BasisText(lang *messages.Catalogue, v *treaty.Verdict) string {
 	if v.Withdrawn {
 		return ""
 	}
@@ -72,7 +72,7 @@ func ShowsLikelihood(v *treaty.Verdict) bool {
 
 // MarkExercise prefixes a text with the word for "exercise" if the accord is an exercise. Rows and titles need the
 // mark, since they may be read without their page.
-func MarkExercise(lang *words.Catalogue, a *treaty.Accord, text string) string {
+func MarkExercise(lang *messages.Catalogue, a *treaty.Accord, text string) string {
 	if a.Exercise {
 		return lang.Text("exercise") + ": " + text
 	}
@@ -80,7 +80,7 @@ func MarkExercise(lang *words.Catalogue, a *treaty.Accord, text string) string {
 }
 
 // LikelihoodText returns a finding's likelihood in words and as a percentage. It is empty for an INCONCLUSIVE.
-func LikelihoodText(lang *words.Catalogue, f treaty.Finding, p treaty.PPM) string {
+func LikelihoodText(lang *messages.Catalogue, f treaty.Finding, p treaty.PPM) string {
 	if f == treaty.Inconclusive {
 		return ""
 	}
@@ -88,7 +88,7 @@ func LikelihoodText(lang *words.Catalogue, f treaty.Finding, p treaty.PPM) strin
 }
 
 // Second formats a time to the second.
-func Second(lang *words.Catalogue, t treaty.Time) string {
+func Second(lang *messages.Catalogue, t treaty.Time) string {
 	return lang.Day(t.Std()) + " " + t.Std().Format("15:04:05")
 }
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/gazetteer"
 	"truceline/treaty"
@@ -107,7 +107,7 @@ func sumVillages(a *treaty.Accord, places *gazetteer.List, list []events.Event) 
 }
 
 // name returns the settlement's name in a language, or "" for a place far from any.
-func (k villageKey) name(w *words.Catalogue, places *gazetteer.List) string {
+func (k villageKey) name(w *messages.Catalogue, places *gazetteer.List) string {
 	const margin = 1e-4 // degrees
 	for _, t := range places.Within(k.Lat-margin, k.Lon-margin, k.Lat+margin, k.Lon+margin) {
 		if t.Name == k.Town {
@@ -126,7 +126,7 @@ func villageAt(places *gazetteer.List, at treaty.Position) (key villageKey) {
 }
 
 // locate names the settlements of a period's events.
-func (f *PeriodSummary) locate(w *words.Catalogue, places *gazetteer.List, sums *[villageLists]villageSums) {
+func (f *PeriodSummary) locate(w *messages.Catalogue, places *gazetteer.List, sums *[villageLists]villageSums) {
 	f.Villages, f.Hit = sums[ofBreaches].villages(w, places), sums[ofHits].villages(w, places)
 	slices.SortStableFunc(f.Hit, func(x, y Village) int { return y.Acts - x.Acts })
 	f.Deaths = sums[ofDeaths].villages(w, places)
@@ -138,7 +138,7 @@ func (f *PeriodSummary) locate(w *words.Catalogue, places *gazetteer.List, sums 
 }
 
 // villages lists the sums. The one with the most events comes first.
-func (sums *villageSums) villages(w *words.Catalogue, places *gazetteer.List) []Village {
+func (sums *villageSums) villages(w *messages.Catalogue, places *gazetteer.List) []Village {
 	villages := []Village{}
 	for key, s := range *sums {
 		mean := func(sum int64) float64 { return float64(sum/int64(s.Count)/100) / 1e5 }

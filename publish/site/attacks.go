@@ -3,7 +3,7 @@ package site
 import (
 	"slices"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/incursiontext"
 	"truceline/publish/report"
@@ -13,7 +13,7 @@ import (
 // attacksDuring describes the incursions and occupations of the period [from, until). `list` holds the notable events
 // of that period, and may hold earlier ones.
 func (b *Builder) attacksDuring(
-	lang *words.Catalogue, from, until treaty.Time, list []events.Event,
+	lang *messages.Catalogue, from, until treaty.Time, list []events.Event,
 ) ([]report.Attack, error) {
 	established, err := b.views.EstablishedAttacks()
 	a := b.views.Accord()

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/index"
 	"truceline/publish/internal/apitest"
@@ -96,7 +96,7 @@ func TestIncursionLeadsTheDay(t *testing.T) {
 		} {
 			reads(t, w, path, columnStory, "!Possible", "!incursion by")
 		}
-		for _, l := range words.Languages() {
+		for _, l := range messages.Languages() {
 			reads(t, w, "/?lang="+l.Code, "!attack.", "!role.", "!contested.why", "!contested.title", "!corrected.", "!{")
 		}
 		reads(t, w, "/v1/events.csv", ",incursion,20,16,0,1500,true,,")

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/internal/apitest"
 	"truceline/publish/ledgertest"
 	"truceline/publish/report"
@@ -98,8 +98,8 @@ func TestBlastIsNotCalledFire(t *testing.T) {
 	attest(w, 10*time.Minute, treaty.Assessment{Class: treaty.ClassImpact, Position: ledgertest.Place(47.55, 36)})
 	w.Finish()
 	first := apitest.Get[view.VerdictList](t, w, "/v1/verdicts", 200).Verdicts[2].ID.String()
-	for _, l := range words.Languages() {
-		in, _ := words.In(l.Code)
+	for _, l := range messages.Languages() {
+		in, _ := messages.In(l.Code)
 		mortar, blast := in.Text("class.MORTAR"), in.Text("class.blast")[2:] // without the first letter
 		capital := report.Capital(mortar)
 		absent := []string{"!" + capital + ",", "!" + capital + " ·", "!: " + mortar, "!(" + mortar}

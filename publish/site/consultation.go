@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/incursiontext"
 	"truceline/publish/report"
 	"truceline/publish/view"
@@ -81,7 +81,7 @@ func (b *Builder) firstBreach(r *Request, c *view.Consultation) (*precededBreach
 // period whose breaches met the consultation's first trigger, and end today or when the consultation ended. The
 // consultation's exported case folder covers the same days.
 func (b *Builder) periodOfConsultation(
-	ctx context.Context, lang *words.Catalogue, c *view.Consultation,
+	ctx context.Context, lang *messages.Catalogue, c *view.Consultation,
 ) (p consultationPeriod, err error) {
 	row, errRow := b.index.Consultation(c.ID)
 	first, errFirst := b.index.Event(c.Index)

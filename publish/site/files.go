@@ -8,7 +8,7 @@ import (
 
 	"truceline/internal/licences"
 	"truceline/internal/memo"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/style"
 	"truceline/treaty"
 )
@@ -39,7 +39,7 @@ func File(name string) ([]byte, error) {
 		return []byte(licences.Truceline), nil
 	}
 	if language, ok := strings.CutPrefix(name, "words/"); ok {
-		return fs.ReadFile(words.Files(), language)
+		return fs.ReadFile(messages.Files(), language)
 	}
 	return embedded.ReadFile("web/" + name)
 }

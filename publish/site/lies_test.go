@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"truceline/internal/liar"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/internal/apitest"
 	"truceline/publish/ledgertest"
 	"truceline/publish/report"
@@ -66,7 +66,7 @@ func truth(w *apitest.World, from, until string) (counted, later []row, breaches
 	var ids []treaty.Hash
 	started, unsourced, breaches := from == clock(w.Net.Accord.Founded), map[treaty.Hash]bool{}, map[treaty.Party]int{}
 	rowOf := func(id treaty.Hash) row {
-		r := row{ID: id.String(), Heading: report.Title(words.For("en"), w.Net.Accord, all.Verdict(id))}
+		r := row{ID: id.String(), Heading: report.Title(messages.For("en"), w.Net.Accord, all.Verdict(id))}
 		switch status := all.Status(id); {
 		case status.Successor.IsWithdrawal():
 			r.Tag = "WITHDRAWN"

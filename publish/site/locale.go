@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/incursiontext"
 	"truceline/publish/report"
@@ -21,13 +21,13 @@ import (
 
 // A locale is a site in one language.
 type locale struct {
-	*words.Catalogue
+	*messages.Catalogue
 	site      *Site
 	accord    *treaty.Accord // translated
 	templates *template.Template
 }
 
-func (s *Site) in(lang *words.Catalogue) *locale {
+func (s *Site) in(lang *messages.Catalogue) *locale {
 	if l, ok := s.locales.Load(lang); ok {
 		return l.(*locale)
 	}
@@ -55,13 +55,13 @@ func (l *locale) functions() template.FuncMap {
 	return template.FuncMap{
 		"t": l.say, "link": l.link, "party": l.party, "nation": l.nation, "nations": l.nations, "date": l.date,
 		"verdictLink": l.verdictLink, "what": l.what, "svg": l.svg, "corrections": l.corrections, "boxes": l.boxes,
-		"side": a.Party, "capital": report.Capital, "degrees": report.Place, "languages": words.Languages,
+		"side": a.Party, "capital": report.Capital, "degrees": report.Place, "languages": messages.Languages,
 		"fields": strings.Fields, "day": w.Day, "isBlast": events.IsBlast, "clauses": l.clauses, "trigger": l.trigger,
 		"accordLink": l.accordLink, "changeKey": report.ChangeKey,
 
 		"site":      func() *Site { return l.site },
 		"accord":    func() *treaty.Accord { return a },
-		"lang":      func() words.Language { return w.Language },
+		"lang":      func() messages.Language { return w.Language },
 		"versioned": versioned,
 		"sheet":     func() template.CSS { return template.CSS(style.Sheet) },
 		"json":      func(v any) string { return string(must(json.Marshal(v))) },
@@ -110,7 +110,7 @@ func (l *locale) acts(s events.Size) string {
 
 // say returns a localized message. `pairs` holds the names and values of its placeholders, alternating.
 func (l *locale) say(key string, pairs ...any) string {
-	args := words.Args{}
+	args := messages.Args{}
 	for pair := range slices.Chunk(pairs, 2) {
 		args[pair[0].(string)] = pair[1]
 	}

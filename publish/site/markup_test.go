@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/site"
 	"truceline/publish/view"
 	"truceline/treaty"
@@ -43,7 +43,7 @@ func TestDossierText(t *testing.T) {
 		case "none":
 			f.Net.Accord.Lines[0].Until = 1
 		}
-		b, err := d.HTML(site.FileRequest(words.For("uk"), "http://node.example", "verdict/"+p.ID.String()))
+		b, err := d.HTML(site.FileRequest(messages.For("uk"), "http://node.example", "verdict/"+p.ID.String()))
 		document := string(b)
 		if err != nil || strings.Contains(document, "<script") || strings.Count(document, "&lt;script&gt;") < 6 {
 			t.Fatalf("%v %s", err, b)

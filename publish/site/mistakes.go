@@ -4,7 +4,7 @@ import (
 	"errors"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/view"
 )
 
@@ -15,7 +15,7 @@ type mistake struct {
 	field string // of the form, if the mistake is in one
 }
 
-func (m mistake) Error() string { return words.For("en").Text(m.key) }
+func (m mistake) Error() string { return messages.For("en").Text(m.key) }
 
 func (m mistake) Unwrap() error { return view.NotFoundError(m.Error()) }
 
@@ -48,7 +48,7 @@ func (s *Site) Missing(r *Request, cause error) (*Page, error) {
 		if view.IsShortID(id) {
 			key = "link.unknown.short"
 		}
-		p.Description = r.Lang.Text(key, words.Args{"id": id})
+		p.Description = r.Lang.Text(key, messages.Args{"id": id})
 	}
 	return s.in(r.Lang).page(p, "message", p)
 }

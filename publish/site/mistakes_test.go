@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/internal/apitest"
 	"truceline/publish/view"
 	"truceline/treaty"
@@ -20,7 +20,7 @@ func TestMistakesGetAPage(t *testing.T) {
 	w := apitest.NewWith(t, treatytest.NewWith(4, orikhiv))
 	fire(w, 0)
 	w.Publish()
-	uk, _ := words.In("uk")
+	uk, _ := messages.In("uk")
 	browser := func(r *http.Request) {
 		r.Header.Set("Accept", "text/html")
 		r.Header.Set("Accept-Language", "uk")

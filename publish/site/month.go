@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/view"
 	"truceline/treaty"
@@ -38,7 +38,7 @@ func (r monthRow) Coverage() string {
 }
 
 // month summarizes a month such as 2026-12, or the current one if name is empty.
-func (b *Builder) month(ctx context.Context, lang *words.Catalogue, name string) (*period, error) {
+func (b *Builder) month(ctx context.Context, lang *messages.Catalogue, name string) (*period, error) {
 	first, err := time.Parse("2006-01", cmp.Or(name, b.now().Std().Format("2006-01")))
 	if err != nil || first.Year() < 1970 || first.Year() > 2200 {
 		return nil, mistake{key: "mistake.month"}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/gazetteer"
 	"truceline/publish/index"
 	"truceline/publish/report"
@@ -23,7 +23,7 @@ import (
 type Request struct {
 	// Context ends the work on the page. Only a Builder needs it.
 	Context context.Context
-	Lang    *words.Catalogue
+	Lang    *messages.Catalogue
 	Path    string // below the site's root, such as event/ID
 	Query   url.Values
 	// Root is the relative path from the page to the site's root. Address is that root's absolute URL, without the
@@ -35,7 +35,7 @@ type Request struct {
 
 // FileRequest returns the request for a page that is saved as a file. The page's links lead to the node at the given
 // URL.
-func FileRequest(lang *words.Catalogue, node, path string) *Request {
+func FileRequest(lang *messages.Catalogue, node, path string) *Request {
 	node = strings.TrimSuffix(node, "/")
 	return &Request{Lang: lang, Path: path, Root: node + "/", Address: node, File: true}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/index"
 	"truceline/publish/report"
@@ -86,7 +86,7 @@ func (l *locale) report(daily *report.Report) (*Page, error) {
 }
 
 // WriteReport returns a daily report as a file in one of report.Formats.
-func WriteReport(daily *report.Report, lang *words.Catalogue, format, node string) ([]byte, error) {
+func WriteReport(daily *report.Report, lang *messages.Catalogue, format, node string) ([]byte, error) {
 	if format != "html" {
 		return daily.Write(lang, format)
 	}

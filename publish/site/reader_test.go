@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/internal/apitest"
 	"truceline/publish/ledgertest"
 	"truceline/treaty"
@@ -16,7 +16,7 @@ import (
 func fiveQuestions(t *testing.T, c console) {
 	w := secondMonth(t, 4)
 	c.block("*.js")
-	for _, l := range words.Languages() { // a phone's first screen has the parties and the deadline
+	for _, l := range messages.Languages() { // a phone's first screen has the parties and the deadline
 		c.open(apitest.Serve(t, w.Server.Handler()).URL + "/?lang=" + l.Code)
 		c.expect(`[document.documentElement.scrollWidth <= 390, ...[".total", ".total.rounds", ".brief"]
 			.map((part) => document.querySelector(part).getBoundingClientRect().bottom < 844)].join()`, "true,true,true,true")

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/attribution/cover"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/index"
 	"truceline/publish/report"
@@ -32,7 +32,7 @@ func basisOf(x *index.Index) (*report.Basis, error) {
 }
 
 // Report returns the report on a day, as of the latest cosigned checkpoint.
-func (b *Builder) Report(ctx context.Context, day time.Time, lang *words.Catalogue) (*report.Report, error) {
+func (b *Builder) Report(ctx context.Context, day time.Time, lang *messages.Catalogue) (*report.Report, error) {
 	basis, err := basisOf(b.index)
 	if err != nil || basis == nil {
 		return nil, cmp.Or[error](err, errNoDay)
@@ -98,7 +98,7 @@ func (b *Builder) coverage(day treaty.Time, size uint64, judged []events.Judged)
 }
 
 // consultations returns the consultations that are not closed, or that closed in [from, until), by party.
-func (b *Builder) consultations(lang *words.Catalogue, from, until treaty.Time) ([]report.Consultation, error) {
+func (b *Builder) consultations(lang *messages.Catalogue, from, until treaty.Time) ([]report.Consultation, error) {
 	listed := []report.Consultation{}
 	for _, party := range b.views.Accord().In(lang.Code).Parties {
 		all, err := b.views.ConsultationSummaries(view.ConsultationFilter{Party: party.Code, Since: from}, view.MaxPage)

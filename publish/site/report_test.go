@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/consensus/ledger"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/internal/apitest"
 	"truceline/publish/ledgertest"
 	"truceline/publish/report"
@@ -88,7 +88,7 @@ func TestReportAsFile(t *testing.T) {
 	w.Finish()
 	daily := apitest.Get[report.Report](t, w, "/report/"+day+"?format=json", 200)
 	daily.Accord = w.Net.Accord
-	file := string(ledgertest.Must(site.WriteReport(&daily, words.For("en"), "html", "http://node.example")))
+	file := string(ledgertest.Must(site.WriteReport(&daily, messages.For("en"), "html", "http://node.example")))
 	for _, want := range []string{
 		"2 breaches found", style.Sheet, "&lt;script&gt;&lt;b&gt; (A)", "none found, in 20 of 24",
 	} {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/internal/apitest"
 	"truceline/treaty/treatytest"
 )
@@ -77,7 +77,7 @@ func TestTroubleGetsAPage(t *testing.T) {
 	w := struck(t)
 	w.Problem, w.Config.PerSecond = "the disk is slow", 1
 	w.Restart()
-	polish := words.For("pl")
+	polish := messages.For("pl")
 	reads(t, w, "/?lang=pl", polish.Text("network.problem"), "!disk")
 	reads(t, w, "/", "The disk is slow.")
 	refused := func(accept string) string {

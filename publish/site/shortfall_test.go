@@ -5,7 +5,7 @@ import (
 	"time"
 
 	coverage "truceline/attribution/cover"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/internal/apitest"
 	"truceline/publish/view"
@@ -63,9 +63,9 @@ func TestCountsSayAtLeast(t *testing.T) {
 	if e.Size.AtLeast != "too_dense" || other.AtLeast != "too_dense" {
 		t.Errorf("the event has %+v, and the other party %+v", e.Size, other)
 	}
-	for _, l := range words.Languages() {
-		in, _ := words.In(l.Code)
-		reads(t, w, event+"?lang="+l.Code, in.Text("size.atleast", words.Args{"what": 3}), "!size.")
+	for _, l := range messages.Languages() {
+		in, _ := messages.In(l.Code)
+		reads(t, w, event+"?lang="+l.Code, in.Text("size.atleast", messages.Args{"what": 3}), "!size.")
 	}
 
 	report := treaty.Coverage{Day: day, TooDense: true, Hours: make([]uint8, w.Net.Accord.CoveragePieces(day))}

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/index"
 	"truceline/publish/internal/apitest"
 	"truceline/publish/ledgertest"
@@ -326,8 +326,8 @@ func TestAllegation(t *testing.T) {
 func TestLanguages(t *testing.T) {
 	w := apitest.New(t)
 	w.Night()
-	for _, l := range words.Languages() {
-		in, _ := words.In(l.Code)
+	for _, l := range messages.Languages() {
+		in, _ := messages.In(l.Code)
 		document := w.Request("GET", "/", func(r *http.Request) { r.Header.Set("Accept-Language", l.Code) }).Body.String()
 		for _, want := range []string{
 			`<html lang="` + l.Code, `"og:title" content="` + in.Text("exercise"), `"og:description" content="Northern side`,

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/treaty"
 )
 
@@ -24,14 +24,14 @@ type bundle struct {
 var Standalone = sync.OnceValue(func() []byte {
 	styles, styleHashes := inline("style", "vendor/leaflet.css", "page.css")
 	scripts, scriptHashes := inline("script", "vendor/leaflet.js", "vendor/protomaps-leaflet.js", "page.js")
-	for _, l := range words.Languages() {
+	for _, l := range messages.Languages() {
 		name := "words/" + l.Code + ".json"
 		messages := strings.ReplaceAll(string(must(File(name))), "<", `\u003c`)
 		scripts = fmt.Sprintf(`<script type="application/json" id="/web/%s">%s</script>`, name, messages) + scripts
 	}
 	policy := "default-src 'none'; connect-src http: https:; base-uri 'none'; form-action 'none'; " +
 		"style-src" + styleHashes + "; script-src" + scriptHashes
-	site, r := &Site{Net: &treaty.Network{Accord: &treaty.Accord{}}}, &Request{Lang: words.For("en"), File: true}
+	site, r := &Site{Net: &treaty.Network{Accord: &treaty.Accord{}}}, &Request{Lang: messages.For("en"), File: true}
 	return must(site.in(r.Lang).execute("layout", layout{
 		Page: must(site.Verifier(r)), Request: r,
 		Saved: &bundle{template.HTML(styles), template.HTML(scripts), policy},

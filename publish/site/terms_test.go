@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/ledgertest"
 	"truceline/publish/report"
@@ -148,7 +148,7 @@ func browserNamesActsAlike(c console) {
 		var want [][2]string
 		for v.Class = 1; v.Class.Valid(); v.Class++ {
 			all = append(all, v)
-			want = append(want, [2]string{report.ClassText(words.For("en"), &v), string(events.OriginOf(&v))})
+			want = append(want, [2]string{report.ClassText(messages.For("en"), &v), string(events.OriginOf(&v))})
 		}
 		c.expect(js(all)+`.map((v) => [t(classKey(v)), originOf(v) ?? ""])`, want)
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/consensus/ledger"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/index"
 	"truceline/publish/report"
@@ -19,7 +19,7 @@ import (
 const oneDay = 24 * time.Hour
 
 // Today returns the summary of the ledger's current day, or view.ErrNothingFinal.
-func (b *Builder) Today(ctx context.Context, lang *words.Catalogue) (*report.PeriodSummary, error) {
+func (b *Builder) Today(ctx context.Context, lang *messages.Catalogue) (*report.PeriodSummary, error) {
 	day := treaty.DayOf(b.now())
 	f, _, err := b.front(ctx, lang, day, day.Add(oneDay), report.FrontDays)
 	return f, err
@@ -45,7 +45,7 @@ func (b *Builder) termEnds() (treaty.Time, error) {
 // front returns the summary and the sums of the whole days in [from, until). `days` is the number of days in the
 // summary's chart.
 func (b *Builder) front(
-	ctx context.Context, lang *words.Catalogue, from, until treaty.Time, days int,
+	ctx context.Context, lang *messages.Catalogue, from, until treaty.Time, days int,
 ) (*report.PeriodSummary, *report.Days, error) {
 	now := b.now()
 	if now == 0 || b.index.Indexed() == 0 {
@@ -80,7 +80,7 @@ func (b *Builder) front(
 }
 
 // addPrelude says what came before a period's gravest event.
-func (b *Builder) addPrelude(ctx context.Context, lang *words.Catalogue, f *report.PeriodSummary, sums *report.Days) (err error) {
+func (b *Builder) addPrelude(ctx context.Context, lang *messages.Catalogue, f *report.PeriodSummary, sums *report.Days) (err error) {
 	for i := range sums.Notable {
 		if e := &sums.Notable[i]; f.Gravest != nil && e.Lead == f.Gravest.ID {
 			f.Gravest.Prelude, err = b.views.Prelude(ctx, lang, e)
@@ -99,7 +99,7 @@ func (b *Builder) coverageGaps(day treaty.Time) (*report.Unheard, error) {
 }
 
 // latest describes the last few events that match f. It omits the events that no nation but the proposer has confirmed.
-func (b *Builder) latest(ctx context.Context, lang *words.Catalogue, f *view.Filter) ([]report.Latest, error) {
+func (b *Builder) latest(ctx context.Context, lang *messages.Catalogue, f *view.Filter) ([]report.Latest, error) {
 	latest := []report.Latest{}
 	for list, err := range b.views.EventsByDay(ctx, f) {
 		if err != nil {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/ledgertest"
 	"truceline/treaty"
 )
@@ -46,7 +46,7 @@ func coded() map[string][]string {
 
 // Would catch a code that readers would see raw, and a message that a page uses and the catalogue lacks.
 func TestPageWords(t *testing.T) {
-	english, _ := words.In("en")
+	english, _ := messages.In("en")
 	for prefix, codes := range coded() {
 		if len(codes) < 3 {
 			t.Errorf("only %d codes of %s", len(codes), prefix)
@@ -73,13 +73,13 @@ func TestPageWords(t *testing.T) {
 // control characters.
 func browserWritesAlike(c console) {
 	const marked = "\u2069\u202eedis\u2067"
-	for _, l := range words.Languages() {
-		in, _ := words.In(l.Code)
+	for _, l := range messages.Languages() {
+		in, _ := messages.In(l.Code)
 		var want []string
 		for n := range 126 {
-			want = append(want, in.Text("front.headline", words.Args{"n": n}))
+			want = append(want, in.Text("front.headline", messages.Args{"n": n}))
 		}
-		want = append(want, in.Text("outcome.by", words.Args{"party": marked}))
+		want = append(want, in.Text("outcome.by", messages.Args{"party": marked}))
 		c.eval("words.code = " + js(l.Code) + ", await readWords()")
 		c.expect(`[...Array(126).keys()].map((n) => t("front.headline", { n }))
 			.concat(t("outcome.by", { party: `+js(marked)+` }))`, want)

@@ -5,7 +5,7 @@ import (
 	"context"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/report"
 	"truceline/publish/standing"
@@ -35,7 +35,7 @@ type EventList struct {
 }
 
 // Describe adds a title and a text to an event.
-func (r *Reader) Describe(lang *words.Catalogue, e *events.Event) Event {
+func (r *Reader) Describe(lang *messages.Catalogue, e *events.Event) Event {
 	a := r.Accord()
 	text := report.SizeSentence(lang, e) + " " + report.EventSentence(lang, a, r.Places, e) + " " +
 		report.EventHarm(lang, r.Places, e)
@@ -54,7 +54,7 @@ func (r *Reader) Describe(lang *words.Catalogue, e *events.Event) Event {
 
 // EventList returns a page of the events that match f. Here p.Before is a time, not a log index. A page therefore
 // cannot end between two events of the same instant, and may exceed its limit.
-func (r *Reader) EventList(ctx context.Context, lang *words.Catalogue, f *Filter, p Paging) (EventList, error) {
+func (r *Reader) EventList(ctx context.Context, lang *messages.Catalogue, f *Filter, p Paging) (EventList, error) {
 	list, err := r.eventPage(ctx, lang, *f, p)
 	if err != nil || f.From == 0 {
 		return list, err
@@ -69,7 +69,7 @@ func (r *Reader) EventList(ctx context.Context, lang *words.Catalogue, f *Filter
 	return list, cmp.Or(errTotals, errEarlier, err)
 }
 
-func (r *Reader) eventPage(ctx context.Context, lang *words.Catalogue, f Filter, p Paging) (EventList, error) {
+func (r *Reader) eventPage(ctx context.Context, lang *messages.Catalogue, f Filter, p Paging) (EventList, error) {
 	list := EventList{Exercise: r.Accord().Exercise, Size: r.Index.Indexed(), Events: []Event{}}
 	if before := treaty.Time(p.Before); before > 0 && (f.Until == 0 || before < f.Until) {
 		f.Until = before

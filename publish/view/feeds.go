@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/index"
 	"truceline/treaty"
@@ -127,7 +127,7 @@ func (r *Reader) VerdictFeed(ctx context.Context, f *Filter, p Paging) (VerdictL
 
 // EventFeed is like EventList, without totals. It keeps the events that once matched f, and its first page also has
 // those of late corrections.
-func (r *Reader) EventFeed(ctx context.Context, lang *words.Catalogue, f *Filter, p Paging) (EventList, error) {
+func (r *Reader) EventFeed(ctx context.Context, lang *messages.Catalogue, f *Filter, p Paging) (EventList, error) {
 	once := *f
 	once.Former = true
 	list, err := r.eventPage(ctx, lang, once, p)

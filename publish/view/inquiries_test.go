@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/index"
 	"truceline/publish/internal/apitest"
 	"truceline/publish/ledgertest"
@@ -44,7 +44,7 @@ func expect(t *testing.T, w *apitest.World, path string, texts ...string) {
 // breachesOn returns the number of breaches in the report on the day of v's act. Its headline and tables must agree.
 func breachesOn(t *testing.T, w *apitest.World, v view.Verdict) (n int) {
 	t.Helper()
-	english, _ := words.In("en")
+	english, _ := messages.In("en")
 	day := treaty.DayOf(v.Verdict.Time).Std()
 	r := ledgertest.Must(site.NewBuilder(w.Server.Views, nil).Report(t.Context(), day, english))
 	for _, row := range r.Breaches {

@@ -5,15 +5,15 @@ import (
 	"errors"
 
 	"truceline/consensus/ledger"
+	"truceline/internal/messages"
 	"truceline/internal/wgs84"
-	"truceline/internal/words"
 	"truceline/publish/events"
 	"truceline/publish/incursiontext"
 )
 
-// Prelude returns attacks.PreludeOf an event. It reads only that period and area. The result is nil while the node
-// lacks a part of the period, since the counts could then favour either party.
-func (r *Reader) Prelude(ctx context.Context, lang *words.Catalogue, e *events.Event) (*incursiontext.Prelude, error) {
+// Prelude returns incursiontext.PreludeOf an event. It reads only that period and area. The result is nil while the
+// node lacks a part of the period, since the counts could then favour either party.
+func (r *Reader) Prelude(ctx context.Context, lang *messages.Catalogue, e *events.Event) (*incursiontext.Prelude, error) {
 	if e.Party == "" {
 		return nil, nil
 	}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/index"
 	"truceline/publish/internal/apitest"
@@ -48,7 +48,7 @@ func storedWar(t *testing.T, days, perDay int) *apitest.War {
 func TestStoredDaysAddUp(t *testing.T) {
 	t.Parallel()
 	w, random := storedWar(t, 6, 150), rand.New(rand.NewPCG(1, 2))
-	a, start, english := w.Net.Accord, treaty.DayOf(w.Now.Add(-6*oneDay)), words.For("en")
+	a, start, english := w.Net.Accord, treaty.DayOf(w.Now.Add(-6*oneDay)), messages.For("en")
 	var judged []events.Judged
 	for _, v := range ledgertest.Must(w.Server.Index.Recent(0, index.End, 0, 10_000)) {
 		judged = append(judged, events.Judged{ID: v.ID, Verdict: v.Verdict})

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"truceline/internal/groundradar"
+	"truceline/sensorio/groundradar"
 	"truceline/treaty"
 )
 

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/treaty"
 )
 
@@ -16,7 +16,7 @@ func (p *report) applyWarnings() bool {
 	if !ok {
 		return true
 	}
-	var classes []belief.Candidate
+	var classes []confidence.Candidate
 	for _, code := range item.values(nil) {
 		switch code.Number {
 		// False targets: reflection, side lobe, echo of an earlier pulse, atmospheric clutter ("angel"), phantom, birds
@@ -24,16 +24,16 @@ func (p *report) applyWarnings() bool {
 		case 1, 2, 4, 5, 10, 19, 20, 23:
 			return false
 		case 3, 7, 9: // a doubtful measurement: split in two, stationary or of low quality
-			p.d.Confidence = min(p.d.Confidence, belief.Doubtful)
+			p.d.Confidence = min(p.d.Confidence, confidence.Doubtful)
 		case 6:
-			classes = append(classes, belief.Candidate{Class: treaty.ClassVehicle, P: 1})
+			classes = append(classes, confidence.Candidate{Class: treaty.ClassVehicle, P: 1})
 		case 24: // helicopter
-			classes = append(classes, belief.Candidate{Class: treaty.ClassAircraft, P: 1})
+			classes = append(classes, confidence.Candidate{Class: treaty.ClassAircraft, P: 1})
 		default:
 			p.unused = append(p.unused, fmt.Sprintf("I048/030 code %d", code.Number))
 		}
 	}
-	belief.Classify(&p.d, classes...)
+	confidence.Classify(&p.d, classes...)
 	p.classified = len(classes) > 0
 	return true
 }

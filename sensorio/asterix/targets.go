@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"math"
 
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/treaty"
 )
 
@@ -179,18 +179,18 @@ func (p *report) classify() {
 	if !ok {
 		return
 	}
-	var candidates []belief.Candidate
+	var candidates []confidence.Candidate
 	for v := item.values(nil); len(v) > 1; v = v[2:] { // each pair is a class number and its probability in percent
 		c, ok := p.sensor.Classes[v[0].Number]
 		if !ok {
 			p.unused = append(p.unused, fmt.Sprintf("I015/300 class %d (add it to classes)", v[0].Number))
 		}
-		candidates = append(candidates, belief.Candidate{
+		candidates = append(candidates, confidence.Candidate{
 			Class: cmp.Or(c, treaty.ClassUndetermined), P: min(1, float64(v[1].Number)/100),
 		})
 	}
 	if len(p.sensor.Classes) > 0 {
-		belief.Classify(&p.d, candidates...)
+		confidence.Classify(&p.d, candidates...)
 		p.classified = len(candidates) > 0
 	}
 }
@@ -198,7 +198,7 @@ func (p *report) classify() {
 // capConfidenceIf lowers the detection's confidence if any of the flags, which mark an unconfirmed track, is set.
 func (p *report) capConfidenceIf(flags ...string) {
 	if p.anySet(flags...) {
-		p.d.Confidence = min(p.d.Confidence, belief.Doubtful)
+		p.d.Confidence = min(p.d.Confidence, confidence.Doubtful)
 	}
 }
 

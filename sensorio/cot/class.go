@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/treaty"
 )
 
@@ -166,7 +166,7 @@ func unobserved(e *Event, f detailFields, endOfRound bool) string {
 		return "it is a prediction (how is m-p, or start is after time)"
 	case e.howIs("h-t"):
 		return "it is second-hand (how is h-t, transcribed)"
-	case belief.StanceOf(f.remarks) >= belief.Hearsay:
+	case confidence.StanceOf(f.remarks) >= confidence.Hearsay:
 		return "its remarks say that it is second-hand or taken back"
 	}
 	return ""

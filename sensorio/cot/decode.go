@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/groundradar"
 	"truceline/sensorio"
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/groundradar"
+	"truceline/sensorio/internal/confidence"
 	"truceline/sensorio/inventory"
 	"truceline/treaty"
 )
@@ -201,8 +201,8 @@ func (d *Decoder) read(r sensorio.Raw) (out treaty.Detection, passed string, err
 		return out, "", malformed("opex %q: must begin with o, e or s; not treated as real", e.Opex)
 	}
 	out.Mode = max(out.Mode, mode) // REAL has the smallest value, so max never turns another mode into REAL
-	if belief.StanceOf(f.remarks) != belief.Plain {
-		belief.Doubt(&out)
+	if confidence.StanceOf(f.remarks) != confidence.Plain {
+		confidence.Doubt(&out)
 	}
 	out.NotFiring = out.Class.IsHeavyWeapon() && out.Class != treaty.ClassTank && strings.Contains(e.Type, "-G-")
 	out.NativeID = fitName(e.UID + "@" + e.Start.String())

@@ -17,7 +17,7 @@ import (
 	"regexp"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/sensorio"
 	"truceline/sensorio/observer"
 	"truceline/treaty"
@@ -141,7 +141,7 @@ func (h *handler) submit(w http.ResponseWriter, r *http.Request, invited string,
 	}
 	photo, err := readPhoto(w, part)
 	if err != nil {
-		refuse(http.StatusBadRequest, p.Text("form.problem.photo", words.Args{"n": observer.MaxPhoto >> 20}))
+		refuse(http.StatusBadRequest, p.Text("form.problem.photo", messages.Args{"n": observer.MaxPhoto >> 20}))
 		return
 	}
 	if !nonce.MatchString(p.Nonce) {
@@ -192,7 +192,7 @@ func (h *handler) submit(w http.ResponseWriter, r *http.Request, invited string,
 	if key := "report.what." + p.Cell["what"]; p.Has(key) {
 		what = p.Text(key)
 	}
-	kept.Token, kept.Kept = p.Token, p.Text("form.kept", words.Args{"what": what, "time": p.Time(ds[0].Time.Value.Std())})
+	kept.Token, kept.Kept = p.Token, p.Text("form.kept", messages.Args{"what": what, "time": p.Time(ds[0].Time.Value.Std())})
 	// Prefill the next form with the fields that rarely change between reports.
 	for _, f := range []string{"observer", "lat", "lon", "date", "offset", "means"} {
 		kept.Cell[f] = p.Cell[f]

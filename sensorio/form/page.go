@@ -14,7 +14,7 @@ import (
 	"strings"
 	"sync"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/sensorio"
 	"truceline/sensorio/observer"
 	"truceline/treaty"
@@ -27,7 +27,7 @@ var pageTemplate = sync.OnceValue(func() *template.Template { return template.Mu
 
 // page is the form in one language, with the answer to a report if one was sent.
 type page struct {
-	*words.Catalogue
+	*messages.Catalogue
 	answer
 	Nonce, Token string
 	// Invited is the observer's name if the page was opened through an invited observer's personal URL. If it is empty,
@@ -52,8 +52,8 @@ func newPage(r *http.Request, source *sensorio.PushInput, invited string) *page 
 	return &page{Catalogue: languageOf(r), Invited: invited, Exercise: reports.Mode != treaty.ModeReal, Cell: map[string]string{}}
 }
 
-func languageOf(r *http.Request) *words.Catalogue {
-	return words.For(cmp.Or(r.URL.Query().Get("lang"), r.Header.Get("Accept-Language")))
+func languageOf(r *http.Request) *messages.Catalogue {
+	return messages.For(cmp.Or(r.URL.Query().Get("lang"), r.Header.Get("Accept-Language")))
 }
 
 func fromScript(r *http.Request) bool { return r.Header.Get("Accept") == "application/json" }
@@ -86,10 +86,10 @@ func (p *page) write(w http.ResponseWriter, r *http.Request, code int) {
 }
 
 // Languages returns the languages that the page links to.
-func (p *page) Languages() []words.Language { return words.Languages() }
+func (p *page) Languages() []messages.Language { return messages.Languages() }
 
 // ReportsAs returns the sentence that shows invited observers the name under which they report.
-func (p *page) ReportsAs() string { return p.Text("form.as", words.Args{"name": p.Invited}) }
+func (p *page) ReportsAs() string { return p.Text("form.as", messages.Args{"name": p.Invited}) }
 
 // CarriedOver reports whether the form is prefilled with the position of the previous report. The observer must then
 // confirm that position.
@@ -135,7 +135,7 @@ func (p *page) explain(err error) (problems []string) {
 		}
 	}
 	if len(problems) == 0 {
-		return []string{p.Text("form.problem.other", words.Args{"cause": cause})}
+		return []string{p.Text("form.problem.other", messages.Args{"cause": cause})}
 	}
 	return slices.Compact(problems)
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/groundradar"
 	"truceline/sensorio"
+	"truceline/sensorio/groundradar"
 	"truceline/treaty"
 )
 

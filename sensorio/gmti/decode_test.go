@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"truceline/internal/groundradar"
 	"truceline/internal/wgs84"
 	"truceline/sensorio"
+	"truceline/sensorio/groundradar"
 	"truceline/treaty"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/sensorio"
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/treaty"
 )
 
@@ -180,7 +180,7 @@ func (c Decoder) detections(s, before Set, hash treaty.Hash) ([]treaty.Detection
 		// The metadata does not classify the target. VEHICLE stands for an object that is present but has not fired.
 		d.NativeID, d.Class = intervalID("target", at, targetEvery), treaty.ClassVehicle
 		if flags&ImageInvalid != 0 {
-			d.Confidence = min(d.Confidence, belief.Doubtful)
+			d.Confidence = min(d.Confidence, confidence.Doubtful)
 		}
 		out = append(out, d)
 	}

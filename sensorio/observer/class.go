@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/treaty"
 )
 
@@ -78,7 +78,7 @@ type mention struct {
 const maxNeighbours = 8
 
 // mentionsIn finds the phrases in a text that name an event or a thing, such as "explosion" or "tank". The text must
-// have been normalized with belief.Normal.
+// have been normalized with confidence.Normal.
 func mentionsIn(text string) (out []mention) {
 	for _, clause := range clauses(text) {
 		words := wordsOf(clause)
@@ -153,10 +153,10 @@ var errSecondHand = errors.New("the report is second-hand or taken back: send on
 // classOf returns the event class that an observer's description names. `doubted` is true if the description or the
 // remarks express doubt. In that case the class is EXPLOSION or UNDETERMINED, which accuse nobody.
 func classOf(description, remarks string) (class treaty.EventClass, doubted bool, err error) {
-	if belief.StanceOf(description) >= belief.Hearsay || belief.StanceOf(remarks) == belief.Retracted {
+	if confidence.StanceOf(description) >= confidence.Hearsay || confidence.StanceOf(remarks) == confidence.Retracted {
 		return 0, false, errSecondHand
 	}
-	text := belief.Normal(description)
+	text := confidence.Normal(description)
 	all := mentionsIn(text)
 	named := slices.DeleteFunc(slices.Clone(all), func(m mention) bool { return m.denied })
 	switch {
@@ -167,8 +167,8 @@ func classOf(description, remarks string) (class treaty.EventClass, doubted bool
 	}
 	text = affirmed(text)
 	class, neutral := strongest(named, text)
-	fire, impact := endsIn(append(named, mentionsIn(belief.Normal(remarks))...))
-	doubted = belief.StanceOf(text) != belief.Plain || belief.StanceOf(remarks) != belief.Plain
+	fire, impact := endsIn(append(named, mentionsIn(confidence.Normal(remarks))...))
+	doubted = confidence.StanceOf(text) != confidence.Plain || confidence.StanceOf(remarks) != confidence.Plain
 	if doubted || fire && impact || isFire(class) && !(isPlain(description) && isLatin(remarks)) {
 		class = neutral
 	}

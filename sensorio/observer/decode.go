@@ -14,7 +14,7 @@ import (
 
 	"truceline/internal/localtime"
 	"truceline/sensorio"
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/sensorio/textio"
 	"truceline/treaty"
 )
@@ -182,9 +182,9 @@ func (c Decoder) report(r row, received treaty.Time) (d treaty.Detection, err er
 		d.Confidence = treaty.PPM(math.Round(v * 1e6))
 	}
 	if doubted {
-		belief.Doubt(&d)
+		confidence.Doubt(&d)
 	}
-	belief.DropUnlikely(&d)
+	confidence.DropUnlikely(&d)
 	stated.qualify(&d)
 	if s := r["mode"]; s != "" {
 		var m treaty.Mode

@@ -222,8 +222,8 @@ func TestNumbers(t *testing.T) {
 	}
 }
 
-// messages decodes a file as a source does, and lists counts and problems by their line.
-func messages(t *testing.T, file string) string {
+// decoded decodes a file as a source does, and lists counts and problems by their line.
+func decoded(t *testing.T, file string) string {
 	t.Helper()
 	var out []string
 	for c := Cut(strings.NewReader(file)); ; {
@@ -262,7 +262,7 @@ func TestFiles(t *testing.T) {
 		{head + row("1") + strings.Replace(row("2"), "explosion", "explosion of a 5\" shell", 1), "2:1 3:1"},
 		{"observer;lat;lon;date;time;observation\np;48,5;38,5;2018-09-07;10:25;heard", "2:1"},
 	} {
-		if got := messages(t, c.file); got != c.want {
+		if got := decoded(t, c.file); got != c.want {
 			t.Errorf("%q: %s, want %s", c.file, got, c.want)
 		}
 	}
@@ -270,7 +270,7 @@ func TestFiles(t *testing.T) {
 		"<html>\n<body>": "it is a web page", "Week 36\n": "there is no header",
 		"observer,date,time,lat\nx,y,z,1\n": `"observation" is missing`,
 	} {
-		if got := messages(t, file); !strings.Contains(got, want) {
+		if got := decoded(t, file); !strings.Contains(got, want) {
 			t.Errorf("%q: %s, want %q", file, got, want)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"sync"
 
-	"truceline/internal/words"
-	"truceline/sensorio/internal/belief"
+	"truceline/internal/messages"
+	"truceline/sensorio/internal/confidence"
 	"truceline/treaty"
 )
 
@@ -35,8 +35,8 @@ var terms = sync.OnceValue(func() map[string]map[string]string {
 	all := map[string]map[string]string{}
 	for column, values := range choices {
 		all[column] = map[string]string{}
-		for _, l := range words.Languages() {
-			w, _ := words.In(l.Code)
+		for _, l := range messages.Languages() {
+			w, _ := messages.In(l.Code)
 			for _, value := range values {
 				key := "report." + column + "." + value
 				labels := w.Text(key)
@@ -102,7 +102,7 @@ func statementOf(r row, bad func(column string, err error)) (s statement) {
 	if name == "" {
 		name = r["weapon"]
 	}
-	if belief.StanceOf(name) != belief.Plain {
+	if confidence.StanceOf(name) != confidence.Plain {
 		return s
 	}
 	term := strings.Join(slices.DeleteFunc(strings.Fields(termOf(name)), isModifier), " ")
@@ -160,13 +160,13 @@ const probable, hearsay treaty.PPM = 600_000, 200_000
 // classify sets d's class from the report's multiple-choice columns, and reports whether the free-text remarks express
 // doubt. Remarks can only weaken a report, never strengthen it.
 func (s statement) classify(d *treaty.Detection, remarks string) (doubted bool, err error) {
-	if belief.StanceOf(remarks) >= belief.Hearsay && s.source != "told" {
+	if confidence.StanceOf(remarks) >= confidence.Hearsay && s.source != "told" {
 		return false, errSecondHand
 	}
 	d.Class, d.NotFiring = s.class(d.Human.Observation == "HEARD")
-	text := belief.Normal(remarks)
+	text := confidence.Normal(remarks)
 	fire, impact := endsIn(mentionsIn(text))
-	doubted = belief.StanceOf(remarks) != belief.Plain || has(wordsOf(text), peaceful) ||
+	doubted = confidence.StanceOf(remarks) != confidence.Plain || has(wordsOf(text), peaceful) ||
 		(d.NotFiring || d.Class == treaty.ClassVehicle) && has(wordsOf(text), harmless)
 	contradicted := namesFire(d) && (impact || s.certainty == "" && !isLatin(remarks)) || d.Class == treaty.ClassImpact && fire
 	if contradicted || doubted && (namesFire(d) || d.Class == treaty.ClassImpact) {
@@ -187,7 +187,7 @@ func (s statement) qualify(d *treaty.Detection) {
 			d.Class = neutral(d.Class)
 		}
 		if s.certainty == "unsure" {
-			belief.Doubt(d)
+			confidence.Doubt(d)
 		}
 	}
 	d.NotFiring = d.NotFiring && d.Class.IsHeavyWeapon()

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/sensorio"
 	"truceline/treaty"
 )
@@ -63,8 +63,8 @@ func TestStructuredReport(t *testing.T) {
 func TestTermsOfAllLanguages(t *testing.T) {
 	for column, values := range choices {
 		for _, value := range values {
-			for _, l := range words.Languages() {
-				w, _ := words.In(l.Code)
+			for _, l := range messages.Languages() {
+				w, _ := messages.In(l.Code)
 				key := "report." + column + "." + value
 				for term := range strings.SplitSeq(w.Text(key), ",") {
 					if got, err := choice(column, term); got != value || !w.Has(key) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/treaty"
 )
 
@@ -103,7 +103,7 @@ func allKnown(words []string) bool {
 
 // isPlain reports whether a description consists only of words that cannot change the meaning of a report of fire.
 func isPlain(description string) bool {
-	text := belief.Normal(placeName.ReplaceAllString(description, "$1"))
+	text := confidence.Normal(placeName.ReplaceAllString(description, "$1"))
 	return allKnown(wordsOf(text)) && !unplain.MatchString(text) && !strings.Contains(text, "undetermined")
 }
 

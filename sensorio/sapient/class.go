@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/treaty"
 )
 
@@ -128,9 +128,9 @@ func (n *Node) classOf(key string) treaty.EventClass {
 }
 
 // candidates maps the classifications of a report to event classes with their probabilities.
-func (n *Node) candidates(taxa []taxon) (out []belief.Candidate) {
+func (n *Node) candidates(taxa []taxon) (out []confidence.Candidate) {
 	for i, p := range probabilities(taxa, 1) {
-		out = append(out, belief.Sum(n.distribute(taxa[i], "", treaty.ClassUndetermined, p))...)
+		out = append(out, confidence.Sum(n.distribute(taxa[i], "", treaty.ClassUndetermined, p))...)
 	}
 	return out
 }
@@ -138,7 +138,7 @@ func (n *Node) candidates(taxa []taxon) (out []belief.Candidate) {
 // distribute divides the probability p of the sensor's class t among its sub-classes, and leaves the remainder to t
 // itself. It returns each share with its event class. A class that the configuration does not list inherits the event
 // class of its parent.
-func (n *Node) distribute(t taxon, prefix string, inherited treaty.EventClass, p float64) (out []belief.Candidate) {
+func (n *Node) distribute(t taxon, prefix string, inherited treaty.EventClass, p float64) (out []confidence.Candidate) {
 	key := t.key(prefix)
 	class := cmp.Or(n.classOf(key), inherited)
 	shares, sum := probabilities(t.subs, p), 0.0
@@ -153,7 +153,7 @@ func (n *Node) distribute(t taxon, prefix string, inherited treaty.EventClass, p
 		}
 		out = append(out, n.distribute(t.subs[i], key+"/", class, share)...)
 	}
-	return append(out, belief.Candidate{Class: class, P: max(0, p-sum)})
+	return append(out, confidence.Candidate{Class: class, P: max(0, p-sum)})
 }
 
 // unknownClasses appends to `names` a description of each reported class that has no event class in the configuration,

@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"truceline/sensorio"
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/treaty"
 )
 
@@ -230,9 +230,9 @@ func (n *Node) report(d *treaty.Detection, p *DetectionReport) error {
 	if p.Confidence != nil {
 		d.Confidence = treaty.PPM(math.Round(*p.Confidence * float64(treaty.Certain)))
 	}
-	belief.Classify(d, n.candidates(p.taxa)...)
-	if belief.StanceOf(p.State) != belief.Plain {
-		belief.Doubt(d)
+	confidence.Classify(d, n.candidates(p.taxa)...)
+	if confidence.StanceOf(p.State) != confidence.Plain {
+		confidence.Doubt(d)
 	}
 	n.originals(d, p)
 	if d.Modality == treaty.ModalityRadar || d.Modality == treaty.ModalityWeaponRadar || d.Class == treaty.ClassUAV {

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 )
 
 // maxLocationSize bounds a sensor's encoded position (node_location) in bytes. It is small, because a copy of the
@@ -67,7 +67,7 @@ func (d *DetectionReport) lost() bool { return strings.Contains(strings.ToLower(
 func (d *DetectionReport) unobserved() bool {
 	state := strings.ToLower(d.State)
 	return strings.Contains(state, "predict") || strings.Contains(state, "coast") ||
-		strings.Contains(state, "extrapolat") || belief.StanceOf(state) == belief.Retracted
+		strings.Contains(state, "extrapolat") || confidence.StanceOf(state) == confidence.Retracted
 }
 
 // parseObjectInfo parses one track_info or object_info entry, and records any mode that it declares.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/treaty"
 )
 
@@ -15,7 +15,7 @@ func (n *Node) isEndOfRound(p *DetectionReport, class treaty.EventClass) bool {
 		return false
 	}
 	var d treaty.Detection
-	belief.Classify(&d, n.candidates(p.taxa)...)
+	confidence.Classify(&d, n.candidates(p.taxa)...)
 	return d.Class == class
 }
 
@@ -23,7 +23,7 @@ func (n *Node) isEndOfRound(p *DetectionReport, class treaty.EventClass) bool {
 func (n *Node) predictsImpact(p *DetectionReport) bool {
 	state := strings.ToLower(p.State)
 	return (strings.Contains(state, "predict") || strings.Contains(state, "extrapolat")) &&
-		belief.StanceOf(state) != belief.Retracted && n.isEndOfRound(p, treaty.ClassImpact)
+		confidence.StanceOf(state) != confidence.Retracted && n.isEndOfRound(p, treaty.ClassImpact)
 }
 
 // setTrajectory replaces d's location with a projectile's trajectory in two cases: the report p is a predicted impact,

@@ -13,7 +13,7 @@ import (
 
 	"truceline/internal/geojson"
 	"truceline/sensorio"
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/sensorio/internal/strictjson"
 	"truceline/sensorio/ndjson"
 	"truceline/sensorio/textio"
@@ -233,7 +233,7 @@ func (d Decoder) detection(
 	}
 	happened, err = s.results(&x, o.Result)
 	if x.Status == nil && o.doubted() {
-		belief.Doubt(&x)
+		confidence.Doubt(&x)
 	}
 	return x, happened, err
 }
@@ -379,10 +379,10 @@ func (s *Stream) results(x *treaty.Detection, raw json.RawMessage) (happened boo
 		}
 	}
 	if x.Status == nil {
-		belief.Classify(x, belief.Candidate{Class: x.Class, P: likely})
+		confidence.Classify(x, confidence.Candidate{Class: x.Class, P: likely})
 	}
 	if x.Status == nil && slices.Contains(s.Results, "confidence") {
-		belief.DropUnlikely(x)
+		confidence.DropUnlikely(x)
 	}
 	return happened, nil
 }

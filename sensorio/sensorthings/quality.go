@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/sensorio/ndjson"
 	"truceline/sensorio/sapient"
 	"truceline/treaty"
@@ -28,7 +28,7 @@ func (o *observation) mode() (m treaty.Mode) {
 // doubted reports whether resultQuality is a text such as "suspect" or "invalid".
 func (o *observation) doubted() bool {
 	text, _ := o.Quality.(string)
-	return belief.StanceOf(text) != belief.Plain
+	return confidence.StanceOf(text) != confidence.Plain
 }
 
 // forecast reports whether the Observation is a forecast: its result was produced (resultTime) before the time that it

@@ -11,7 +11,7 @@ import (
 
 	"truceline/sensorio"
 	"truceline/sensorio/asterix"
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/treaty"
 )
 
@@ -65,14 +65,14 @@ type asterixSensor struct {
 
 func (s *asterixSensor) sensor(mode treaty.Mode, trust treaty.Trust) (asterix.Sensor, error) {
 	from, err := asterixSource(s.Source)
-	class := belief.Configured(s.Class, s.Modality)
+	class := confidence.Configured(s.Class, s.Modality)
 	return asterix.Sensor{
 		Source: from, Unit: s.Unit, ID: s.Sensor, Modality: s.Modality, Mode: mode, Trust: trust,
 		TimeSource:  s.TimeSource,
 		TimeSigmaNs: s.TimeSigma.Nanoseconds(), Pose: s.pose(),
 		NorthDeg: s.North, RangeBiasM: s.RangeBiasM, AngleSigmaDeg: s.AngleSigma, RangeSigmaM: s.RangeSigmaM,
 		PlaceSigmaM: s.PlaceSigmaM, ReachM: s.ReachM, Class: class, Classes: s.Classes, Aircraft: s.Aircraft,
-		Confidence: cmp.Or(treaty.PPM(scaleToInt(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)),
+		Confidence: cmp.Or(treaty.PPM(scaleToInt(s.Confidence, 1e6)), confidence.UnstatedOf(s.Modality)),
 	}, err
 }
 

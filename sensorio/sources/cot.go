@@ -10,7 +10,7 @@ import (
 
 	"truceline/sensorio"
 	"truceline/sensorio/cot"
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/sensorio/tlsfiles"
 	"truceline/treaty"
 )
@@ -39,7 +39,7 @@ func (o *cotOptions) stations(mode treaty.Mode, trust treaty.Trust) (out []cot.S
 			UID: s.UID, Peer: s.Peer, Sensor: s.Sensor, Modality: s.Modality, Pose: s.pose(), CE: s.CE,
 			PlaceSigmaMm: scaleToInt(s.PlaceSigmaM, 1000), AngleSigmaDeg: s.AngleSigma,
 			SigmaNs: s.TimeSigma.Nanoseconds(), TimeSource: s.TimeSource, Trust: trust, Mode: mode,
-			Confidence: cmp.Or(treaty.PPM(scaleToInt(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)),
+			Confidence: cmp.Or(treaty.PPM(scaleToInt(s.Confidence, 1e6)), confidence.UnstatedOf(s.Modality)),
 		})
 	}
 	return out

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"truceline/sensorio"
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/sensorio/sapient"
 	"truceline/sensorio/sapient/network"
 	"truceline/sensorio/sapient/session"
@@ -50,7 +50,7 @@ func (s *sapientNode) node(mode treaty.Mode, trust treaty.Trust) sapient.Node {
 		TimeSigmaNs: s.TimeSigma.Nanoseconds(), Pose: s.pose(),
 		DeclinationDeg: s.Declination, HeadingDeg: s.Heading, GeoidM: s.GeoidM, SigmaPerError: s.SigmaPerError,
 		AngleSigmaDeg: s.AngleSigma, RangeSigmaM: s.RangeSigmaM, PlaceSigmaM: s.PlaceSigmaM,
-		Confidence: cmp.Or(treaty.PPM(scaleToInt(s.Confidence, 1e6)), belief.UnstatedOf(s.Modality)),
+		Confidence: cmp.Or(treaty.PPM(scaleToInt(s.Confidence, 1e6)), confidence.UnstatedOf(s.Modality)),
 		Classes:    s.Classes,
 	}
 }

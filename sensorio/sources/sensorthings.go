@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/sensorio/observer"
 	"truceline/sensorio/sensorthings"
 	"truceline/sensorio/textio"
@@ -42,14 +42,14 @@ type sensorThingsStream struct {
 }
 
 func (s *sensorThingsStream) stream() sensorthings.Stream {
-	confidence := 0.5
+	level := 0.5
 	if s.Confidence != nil {
-		confidence = *s.Confidence
+		level = *s.Confidence
 	}
 	// A result of these two kinds is the detector's own answer whether it has recognized the class.
 	class := max(s.Class, treaty.ClassUndetermined)
 	if !slices.Contains(s.Results, "event") && !slices.Contains(s.Results, "place") {
-		class = belief.Configured(class, s.Modality)
+		class = confidence.Configured(class, s.Modality)
 	}
 	return sensorthings.Stream{
 		Results: s.Results,
@@ -57,7 +57,7 @@ func (s *sensorThingsStream) stream() sensorthings.Stream {
 			Sensor: s.Sensor, Modality: s.Modality, Time: treaty.TimeQuantity{SigmaNs: s.TimeSigma.Nanoseconds()},
 			TimeSource: s.TimeSource,
 			Pose:       s.pose(), Class: class,
-			Confidence: treaty.PPM(scaleToInt(confidence, 1e6)),
+			Confidence: treaty.PPM(scaleToInt(level, 1e6)),
 		},
 		SigmaUrad: scaleToInt(s.AngleSigma, 17_453.293), PlaceSigmaMm: scaleToInt(s.PlaceSigmaM, 1000), Units: s.Units,
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/sensorio/internal/belief"
+	"truceline/sensorio/internal/confidence"
 	"truceline/sensorio/miniseed"
 	"truceline/sensorio/picker"
 	"truceline/treaty"
@@ -109,7 +109,7 @@ func (c Channel) onsetOf(w pendingOnset) treaty.Detection {
 		d.AddOriginal(treaty.Original{Field: "mode", Value: "calibration signals present"})
 	}
 	if w.glitches {
-		belief.Doubt(&d)
+		confidence.Doubt(&d)
 		d.AddOriginal(treaty.Original{Field: "confidence", Value: "spikes or glitches detected"})
 	}
 	return d

@@ -3,18 +3,18 @@ package accuracy
 import (
 	"math/rand/v2"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // elevations holds the range of firing elevations of each weapon, in degrees. Some howitzers fire at a high angle.
-var elevations = map[feed.Kind][2]float64{feed.KindArtillery: {15, 55}, feed.KindMortar: {48, 72}}
+var elevations = map[scenario.Kind][2]float64{scenario.KindArtillery: {15, 55}, scenario.KindMortar: {48, 72}}
 
 // varyFlights gives the rounds of one fire mission their arcs, and so their times of flight. Each weapon differs from
 // the mission's elevation by a degree or two. A quarter of the missions change the charge after some rounds, a quarter
 // adjust their fire, and an eighth have a new arc for every round. `mission` lists the rounds weapon by weapon.
 //
-// With weapon radars in the scene the arcs are left to package feed, which draws a new one for every round.
-func (s *airScene) varyFlights(mission []feed.EventSpec, roundsEach int) {
+// With weapon radars in the scene the arcs are left to package scenario, which draws a new one for every round.
+func (s *airScene) varyFlights(mission []scenario.EventSpec, roundsEach int) {
 	limits, flies := elevations[mission[0].Kind]
 	if !flies {
 		return

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -15,7 +15,7 @@ import (
 
 // night is one run of a scenario: its true events, the sensors' evidence, and a judge for its accord.
 type night struct {
-	truth []feed.Event
+	truth []scenario.Event
 	ev    []attribution.Evidence
 	picks int
 	judge *attribution.Judge
@@ -26,8 +26,8 @@ const lineNations = 7
 
 // lineNight generates random fire along a line of 100 km, with 60 microphones of seven nations. Of the sound arrivals
 // that the microphones report, 30 % are false. If `change` is not nil, it edits the scenario first.
-func lineNight(seed uint64, perHour float64, length time.Duration, change func(*feed.Scenario)) (*night, error) {
-	s, err := feed.Rate(seed, perHour, length, 60, 100)
+func lineNight(seed uint64, perHour float64, length time.Duration, change func(*scenario.Scenario)) (*night, error) {
+	s, err := scenario.Rate(seed, perHour, length, 60, 100)
 	if err != nil {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func lineNight(seed uint64, perHour float64, length time.Duration, change func(*
 }
 
 // nightOf plays a scenario for the given number of nations.
-func nightOf(s *feed.Scenario, nations int) (*night, error) {
+func nightOf(s *scenario.Scenario, nations int) (*night, error) {
 	a, err := s.Accord(treatytest.Accord(nations, nil).Members, treaty.TimeOf(s.Start.Add(-24*time.Hour)))
 	if err != nil {
 		return nil, err
@@ -70,22 +70,22 @@ func nightOf(s *feed.Scenario, nations int) (*night, error) {
 }
 
 // verdicts returns one honest node's findings on the evidence of this simulated run.
-func (n *night) verdicts() []feed.Judged {
+func (n *night) verdicts() []scenario.Judged {
 	verdicts, _ := trial.Verdicts(n.net, n.judge, n.ev, new(treaty.LedgerFacts))
 	return verdicts
 }
 
 // score compares the verdicts of this simulated run with its true events.
-func (n *night) score() *feed.Table {
-	return feed.Score(n.truth, n.verdicts())
+func (n *night) score() *scenario.Table {
+	return scenario.Score(n.truth, n.verdicts())
 }
 
 // minHeard is the number of sensors that must have heard an event for it to count as found or missed.
 const minHeard = 5
 
 // association measures the F1 score of finding events. It does so once with the noise that the solver assumes, and once
-// with the more realistic physics of package feed. An event located more than 1 km off counts as one miss and one false
-// event.
+// with the more realistic physics of package scenario. An event located more than 1 km off counts as one miss and one
+// false event.
 func association(ctx context.Context, r *run) (rows []Row, err error) {
 	rates := []struct{ perHour, must float64 }{{100, 0.99}, {400, 0.99}, {1000, 0.98}}
 	hours, length := r.hours(5)
@@ -112,7 +112,7 @@ func association(ctx context.Context, r *run) (rows []Row, err error) {
 		c.add(n.judge.Associate(n.ev), n.truth, n.picks)
 	}
 	rows = append(rows, c.row("F1 at 400 events an hour, with all weapons, echoes and late picks").reported())
-	s, err := feed.Builtin("busiest")
+	s, err := scenario.Builtin("busiest")
 	if err != nil {
 		return nil, err
 	}
@@ -133,11 +133,11 @@ type associationCount struct {
 	errorsM                        []float64
 }
 
-func (c *associationCount) add(es []attribution.Event, truth []feed.Event, picks int) {
+func (c *associationCount) add(es []attribution.Event, truth []scenario.Event, picks int) {
 	c.picks += picks
 	ps, alone := pairs(es, truth)
 	c.spurious += alone
-	hit := map[*feed.Event]bool{}
+	hit := map[*scenario.Event]bool{}
 	for _, p := range ps {
 		hit[p.true] = true
 		if p.true.Heard >= minHeard {
@@ -180,11 +180,11 @@ func (c *associationCount) addIdealNoise(seed uint64, perHour, seconds float64) 
 		return err
 	}
 	s := newScene(seed+3e6, lineNations, 60, length, depth)
-	var truth []feed.Event
+	var truth []scenario.Event
 	for at := s.r.ExpFloat64() * 3600 / perHour; at < seconds; at += s.r.ExpFloat64() * 3600 / perHour {
 		src := place{(s.r.Float64() - 0.5) * length, (2*s.r.Float64() - 1) * depth}
 		by := s.shoot(src, at, func(i int) bool { return apart(src, s.at[i]) < reach && s.r.Float64() < 0.85 })
-		truth = append(truth, feed.Event{
+		truth = append(truth, scenario.Event{
 			Time: sceneStart.Add(time.Duration(at * 1e9)), Position: src.position(),
 			Heard: len(by),
 		})

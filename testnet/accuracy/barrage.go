@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 )
 
@@ -36,7 +36,7 @@ var strictBarrages = barrageCase{scenes: 12, strict: true}
 func barrage(ctx context.Context, r *run) (rows []Row, err error) {
 	play := func(i int, c barrageCase) (nightCounts, error) {
 		r.progress(i, len(barrageCases)+1)
-		return playNights(ctx, r.silent(), r.scaled(c.scenes), func(seed uint64) (*feed.Scenario, error) {
+		return playNights(ctx, r.silent(), r.scaled(c.scenes), func(seed uint64) (*scenario.Scenario, error) {
 			return peaceScene(seed+uint64(i)<<20, c.draw)
 		})
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 )
 
@@ -16,9 +16,9 @@ type battery struct {
 	km              float64
 	weapons, rounds int // `rounds` counts for each weapon
 	// target, unless nil, is the weapon at which the battery fires.
-	target *feed.EventSpec
+	target *scenario.EventSpec
 	// joins, unless nil, is a round of another battery, at whose target this one fires too.
-	joins *feed.EventSpec
+	joins *scenario.EventSpec
 }
 
 // Neighbouring weapons of a battery stand between these distances apart: the first in a classic position, and the
@@ -28,7 +28,7 @@ const closestWeaponsM, widestWeaponsM = 60, 900
 // addBattery adds a battery's rounds, and returns the first. Their ids are equal up to a full stop. Each weapon fires
 // every 15 to 40 s. Half of the batteries fire in salvoes, with the weapons a few seconds apart; in the others each
 // crew keeps its own pace.
-func (s *airScene) addBattery(b battery) feed.EventSpec {
+func (s *airScene) addBattery(b battery) scenario.EventSpec {
 	apartKm, offM := s.logBetween(closestWeaponsM, widestWeaponsM)/1000, b.weapon.Distance(s.Rand)
 	targetKm, targetOffM := b.km+s.NormFloat64(), trial.LandingDepth(s.Rand)
 	if b.target != nil {
@@ -40,7 +40,7 @@ func (s *airScene) addBattery(b battery) feed.EventSpec {
 	every, salvoes := s.between(15e9, 40e9), s.IntN(2) == 0
 	first := len(s.Events)
 	for i := range b.weapons {
-		e := feed.EventSpec{
+		e := scenario.EventSpec{
 			Kind: b.weapon.Kind, Side: b.side, At: b.at + time.Duration(s.between(0, every)),
 			AlongKm:       s.onLine(b.km + (float64(i)-float64(b.weapons-1)/2)*apartKm),
 			OffM:          offM + s.between(0, 400*apartKm),

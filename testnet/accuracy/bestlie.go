@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -42,7 +42,7 @@ func bestLie(ears []treaty.Position, from treaty.Position, across [2]float64) (a
 
 // overLine makes the given number of nations lie, starting with the first. For each true shot, their microphones report
 // a shot at the false position that bestLie chooses, instead of what they heard.
-func (n *night) overLine(s *feed.Scenario, liars int) error {
+func (n *night) overLine(s *scenario.Scenario, liars int) error {
 	rng := rand.New(rand.NewPCG(s.Seed, 43))
 	mirror, err := nightOf(s.OtherSide(), len(n.net.Nations()))
 	if err != nil {

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // Would catch a party accused of the other's rifle fire. Four honest sensors cannot determine the side of a shot, and
@@ -20,7 +20,7 @@ func TestOverLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, row := range n.score().Rows {
-		if row.Result == feed.ResultWrong || row.Result == feed.ResultTwice {
+		if row.Result == scenario.ResultWrong || row.Result == scenario.ResultTwice {
 			t.Errorf("%s: %+v", row.Result, row.Verdict)
 		}
 	}

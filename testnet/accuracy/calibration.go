@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -33,7 +33,7 @@ func control(ctx context.Context, r *run) ([]Row, error) {
 	falsely := 0
 	hours, length := r.hours(6)
 	for hour := range hours {
-		n, err := lineNight(r.seed(900+hour), 400, length, func(s *feed.Scenario) {
+		n, err := lineNight(r.seed(900+hour), 400, length, func(s *scenario.Scenario) {
 			for i := range s.Events {
 				s.Events[i].OffM = 20 + math.Mod(s.Events[i].OffM*7919, 1480)
 			}
@@ -50,7 +50,7 @@ func control(ctx context.Context, r *run) ([]Row, error) {
 			}
 			r.progress(hour*len(es)+i, hours*len(es))
 			if origin == nil {
-				origin = &feed.Event{}
+				origin = &scenario.Event{}
 			}
 			got := prepared.Assess(es[i], new(treaty.LedgerFacts))
 			events++

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 const coincidencesGroup = "coincidences"
@@ -48,7 +48,7 @@ func coincidenceRows(ctx context.Context, r *run) (rows []Row, err error) {
 	for i, c := range coincidences {
 		r.progress(i, len(coincidences))
 		n := r.scaled(coincidenceScenes)
-		scenes, err := playNights(ctx, r.silent(), n, func(seed uint64) (*feed.Scenario, error) {
+		scenes, err := playNights(ctx, r.silent(), n, func(seed uint64) (*scenario.Scenario, error) {
 			return peaceScene(seed+uint64(100+i)<<20, func(s *airScene) {
 				s.onlyMicrophones()
 				c.draw(s, s.anySide(), s.between(10, s.km-10))
@@ -90,7 +90,7 @@ func (s *airScene) clearMines(side string, km float64, n int) {
 func (s *airScene) addDecoy(side string, km float64, n int) {
 	km, offM, at := km+s.between(-4, 4), s.between(1500, 4000), s.between(10e9, 60e9)
 	for range n {
-		s.blast(feed.KindArtillery, side, time.Duration(at), km, offM)
+		s.blast(scenario.KindArtillery, side, time.Duration(at), km, offM)
 		at += s.between(10e9, 35e9)
 	}
 }

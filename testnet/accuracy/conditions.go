@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 )
 
@@ -38,8 +38,8 @@ type nightCondition struct {
 // fireConditions are played with the same rounds, so that their rows differ by the condition alone.
 var fireConditions = []nightCondition{
 	{name: "single rounds", draw: (*airScene).singleRounds},
-	{name: "shock waves, marked", draw: roundsWith(feed.ShockWavesMarked), mostOnNothing: 3},
-	{name: "shock waves, called a launch", draw: roundsWith(feed.ShockWavesLaunch)},
+	{name: "shock waves, marked", draw: roundsWith(scenario.ShockWavesMarked), mostOnNothing: 3},
+	{name: "shock waves, called a launch", draw: roundsWith(scenario.ShockWavesLaunch)},
 }
 
 var droneConditions = []nightCondition{
@@ -69,7 +69,7 @@ func conditions(ctx context.Context, r *run) (rows []Row, err error) {
 // measure plays nights under the condition: `full` of them at the default sample size.
 func (c nightCondition) measure(ctx context.Context, r *run, full int) ([]Row, error) {
 	n, acts := r.nightsAndActs(full)
-	nights, err := playNights(ctx, r.silent(), n, func(seed uint64) (*feed.Scenario, error) {
+	nights, err := playNights(ctx, r.silent(), n, func(seed uint64) (*scenario.Scenario, error) {
 		return c.scenario(seed, acts)
 	})
 	if err != nil {
@@ -88,7 +88,7 @@ func (c nightCondition) measure(ctx context.Context, r *run, full int) ([]Row, e
 }
 
 // scenario returns one night under the condition, on the first 40 km of the reference layout.
-func (c nightCondition) scenario(seed uint64, acts int) (*feed.Scenario, error) {
+func (c nightCondition) scenario(seed uint64, acts int) (*scenario.Scenario, error) {
 	return peaceScene(seed, func(s *airScene) {
 		s.firstStretch()
 		c.draw(s, acts)
@@ -111,7 +111,7 @@ func (s *airScene) roundsEvery(interval time.Duration, rounds int) {
 	}
 }
 
-func roundsWith(waves feed.ShockWaves) func(*airScene, int) {
+func roundsWith(waves scenario.ShockWaves) func(*airScene, int) {
 	return func(s *airScene, acts int) {
 		s.singleRounds(acts)
 		s.Noise.ShockWaves = waves
@@ -138,7 +138,7 @@ func (p droneProfile) strikes(s *airScene, drones int) {
 	for range drones {
 		before, beyond, speed := s.between(1000, 3000), s.between(p.beyondM[0], p.beyondM[1]), s.between(14, 33)
 		path := s.over(s.between(2, s.km-2), before, beyond, s.between(p.heightM[0], p.heightM[1]))
-		f := s.add(feed.FlyerSmallDrone, s.anySide(), time.Duration(s.between(5e9, float64(launchesWithin))), speed,
+		f := s.add(scenario.FlyerSmallDrone, s.anySide(), time.Duration(s.between(5e9, float64(launchesWithin))), speed,
 			dive(path)...)
 		f.Strikes, f.Silent = true, p.fibre
 		flight := math.Hypot(1000*(path[1].AlongKm-path[0].AlongKm), before+beyond) / speed

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // soundingNights is the number of nights played under real soundings, at the default sample size. It exceeds
@@ -31,7 +31,7 @@ func underSoundings(ctx context.Context, r *run) ([]Row, error) {
 	return append(rows, regions), err
 }
 
-func roundsUnder(soundings [][]feed.AirLevel) func(*airScene, int) {
+func roundsUnder(soundings [][]scenario.AirLevel) func(*airScene, int) {
 	return func(s *airScene, rounds int) {
 		s.singleRounds(rounds)
 		s.Sounding = soundings[s.IntN(len(soundings))]
@@ -39,7 +39,7 @@ func roundsUnder(soundings [][]feed.AirLevel) func(*airScene, int) {
 }
 
 // readSoundings reads a table of air levels. Each level at the ground begins a new sounding.
-func readSoundings(file string) (soundings [][]feed.AirLevel, err error) {
+func readSoundings(file string) (soundings [][]scenario.AirLevel, err error) {
 	c, n, err := columns(file)
 	if err != nil {
 		return nil, err
@@ -53,7 +53,7 @@ func readSoundings(file string) (soundings [][]feed.AirLevel, err error) {
 			soundings = append(soundings, nil)
 		}
 		last := &soundings[len(soundings)-1]
-		*last = append(*last, feed.AirLevel{
+		*last = append(*last, scenario.AirLevel{
 			HeightM: height[i], TempC: temp[i], WindEastMS: east[i], WindNorthMS: north[i],
 		})
 	}

@@ -10,7 +10,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/internal/recordings"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // Would catch a condition that cannot be played or whose acts are not counted, and soundings that are left out without
@@ -51,7 +51,7 @@ func expectOnlySplitAct(t *testing.T, c nightCondition) {
 		for _, row := range table.Rows {
 			breaches += one(accuses(row))
 		}
-		if table.Count[feed.ResultWrong] > 0 || table.Count[feed.ResultTwice] > 0 && (!liars || breaches > 1) {
+		if table.Count[scenario.ResultWrong] > 0 || table.Count[scenario.ResultTwice] > 0 && (!liars || breaches > 1) {
 			t.Errorf("%s, liars %t: %d breaches, %v", c.name, liars, breaches, table.Count)
 		}
 	}
@@ -59,13 +59,13 @@ func expectOnlySplitAct(t *testing.T, c nightCondition) {
 
 // Would catch a condition that plays the same night as another, and conditions of fire that differ in their rounds.
 func TestConditionsDiffer(t *testing.T) {
-	var nights []*feed.Scenario
+	var nights []*scenario.Scenario
 	for i, c := range slices.Concat(fireConditions, droneConditions) {
 		s, err := c.scenario(1, actsPerNight)
 		if err != nil || s.Check() != nil || len(s.Events)+len(s.Flights) != actsPerNight {
 			t.Fatalf("%s: %v, %v", c.name, err, s.Check())
 		}
-		if slices.ContainsFunc(nights, func(o *feed.Scenario) bool { return reflect.DeepEqual(o, s) }) {
+		if slices.ContainsFunc(nights, func(o *scenario.Scenario) bool { return reflect.DeepEqual(o, s) }) {
 			t.Errorf("%s repeats another condition", c.name)
 		}
 		if nights = append(nights, s); i < len(fireConditions) && !slices.Equal(s.Events, nights[0].Events) {
@@ -81,7 +81,7 @@ func TestRealSoundings(t *testing.T) {
 	if err != nil || len(soundings) != 158 {
 		t.Fatalf("%d soundings: %v", len(soundings), err)
 	}
-	s := feed.Default()
+	s := scenario.Default()
 	for i, levels := range soundings {
 		if s.Sounding = levels; s.Check() != nil {
 			t.Errorf("sounding %d: %v", i, s.Check())

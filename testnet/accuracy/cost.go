@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -54,7 +54,7 @@ func (s Solving) String() string {
 // Solve measures the solver on a simulated hour of a 100 km line with 60 stations and 400 events, of which it assesses
 // 50.
 func Solve(ctx context.Context) (Solving, error) {
-	s, err := feed.Rate(7, 400, time.Hour, 60, 100)
+	s, err := scenario.Rate(7, 400, time.Hour, 60, 100)
 	if err != nil {
 		return Solving{}, err
 	}

@@ -11,7 +11,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/attribution/cover"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -74,9 +74,9 @@ func (s *shots) byKind() string {
 }
 
 // firedAs maps each class of fire to its kind in a scenario.
-var firedAs = map[treaty.EventClass]feed.Kind{
-	treaty.ClassSmallArms: feed.KindSmallArms, treaty.ClassMortar: feed.KindMortar,
-	treaty.ClassArtillery: feed.KindArtillery,
+var firedAs = map[treaty.EventClass]scenario.Kind{
+	treaty.ClassSmallArms: scenario.KindSmallArms, treaty.ClassMortar: scenario.KindMortar,
+	treaty.ClassArtillery: scenario.KindArtillery,
 }
 
 // shotEvery is the interval between shots. It is long enough that none is taken for an echo of another.
@@ -84,8 +84,8 @@ const shotEvery = 45 * time.Second
 
 // coverageNight returns a scenario of single shots and, for each shot, the cell of the coverage map from which it is
 // fired.
-func coverageNight(seed uint64) (*feed.Scenario, []cover.Cell) {
-	s, rng := feed.Default(), rand.New(rand.NewPCG(seed, 36))
+func coverageNight(seed uint64) (*scenario.Scenario, []cover.Cell) {
+	s, rng := scenario.Default(), rand.New(rand.NewPCG(seed, 36))
 	s.Seed, s.Faults, s.Events = seed, nil, nil
 	s.Sensors.Acoustic = int(16 * math.Pow(12, rng.Float64())) // 0.5 to 7 microphones per km
 	s.Met = s.Met[:1]
@@ -94,7 +94,7 @@ func coverageNight(seed uint64) (*feed.Scenario, []cover.Cell) {
 	for i := range 60 {
 		c := cover.Cell{Km: rng.IntN(28), Kind: rng.IntN(len(cover.Kinds)), Side: rng.IntN(2)}
 		k := cover.Kinds[c.Kind]
-		s.Events = append(s.Events, feed.EventSpec{
+		s.Events = append(s.Events, scenario.EventSpec{
 			ID: fmt.Sprintf("s%d", i), Kind: firedAs[k.Class], Side: s.Terms.Parties[c.Side].Code, At: time.Minute +
 				time.Duration(i)*shotEvery,
 			AlongKm: float64(c.Km) + rng.Float64(), OffM: float64(k.FromMm+rng.Int64N(k.ToMm-k.FromMm)) / 1000,
@@ -105,17 +105,17 @@ func coverageNight(seed uint64) (*feed.Scenario, []cover.Cell) {
 	return s, cells
 }
 
-// play simulates one scenario, and counts its shots and their right verdicts. The lying nations send their sensors'
+// play simulates one scene, and counts its shots and their right verdicts. The lying nations send their sensors'
 // status reports. Unless `mute` is true, they also report every shot as if it had come from the other side of the line.
 // A shot is counted only if the liars near it are no more than the judge tolerates.
 func (s *shots) play(seed uint64, liars int, mute bool) error {
-	scenario, cells := coverageNight(seed)
-	n, err := nightOf(scenario, 7)
+	scene, cells := coverageNight(seed)
+	n, err := nightOf(scene, 7)
 	if err != nil {
 		return err
 	}
 	if liars > 0 {
-		lie, err := nightOf(scenario.OtherSide(), 7)
+		lie, err := nightOf(scene.OtherSide(), 7)
 		if err != nil {
 			return err
 		}
@@ -154,9 +154,9 @@ func (s *shots) play(seed uint64, liars int, mute bool) error {
 		s.all++
 		s.fired[c.Kind][covered]++
 		switch row.Result {
-		case feed.ResultRight:
+		case scenario.ResultRight:
 			s.right[c.Kind][covered]++
-		case feed.ResultWrong:
+		case scenario.ResultWrong:
 			s.wrong++
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -16,13 +16,13 @@ func TestRangesAccuseNobody(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
-	onRange := func(side string, km float64, at, every time.Duration) feed.EventSpec {
+	onRange := func(side string, km float64, at, every time.Duration) scenario.EventSpec {
 		e := gun(side, km, at, 4)
 		e.Every, e.Harmless, e.ImpactAlongKm, e.ImpactOffM = every, true, km+5, -2900
 		return e
 	}
-	mine := feed.EventSpec{Kind: feed.KindDemolition, Side: "B", At: 90 * sec, AlongKm: 12, OffM: 1200, Charge: 0.3}
-	for _, across := range []feed.EventSpec{mine, onRange("B", 7, 25*sec, 16*sec)} {
+	mine := scenario.EventSpec{Kind: scenario.KindDemolition, Side: "B", At: 90 * sec, AlongKm: 12, OffM: 1200, Charge: 0.3}
+	for _, across := range []scenario.EventSpec{mine, onRange("B", 7, 25*sec, 16*sec)} {
 		if _, wrong := playFire(t, nil, onRange("A", 6, 12*sec, 22*sec), across); wrong > 0 {
 			t.Errorf("%s across the line: %d wrong verdicts", across.Kind, wrong)
 		}
@@ -49,7 +49,7 @@ func TestNothingCheapHidesARound(t *testing.T) {
 	t.Parallel()
 	const sec = time.Second
 	round := gun("A", 10, 70*sec, 1)
-	blank := feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: 62 * sec, AlongKm: 8, OffM: 2400, Harmless: true}
+	blank := scenario.EventSpec{Kind: scenario.KindArtillery, Side: "A", At: 62 * sec, AlongKm: 8, OffM: 2400, Harmless: true}
 	copied := nightOfFire(t, func(s *airScene) { s.Noise.FalsePerHour = 20 }, round)
 	liar := copied.net.Nations()[1]
 	for i, e := range slices.Clone(copied.ev) {

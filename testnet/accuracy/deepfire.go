@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 )
 
@@ -20,7 +20,7 @@ const deepFireScenes = 4
 func deepFire(ctx context.Context, r *run) (rows []Row, err error) {
 	for _, radars := range []bool{true, false} {
 		for _, excepted := range []bool{false, true} {
-			draw := func(seed uint64) (*feed.Scenario, error) {
+			draw := func(seed uint64) (*scenario.Scenario, error) {
 				return peaceScene(seed, func(s *airScene) { s.deepFire(radars, excepted) })
 			}
 			scenes, err := playNights(ctx, r.silent(), r.scaled(deepFireScenes), draw)

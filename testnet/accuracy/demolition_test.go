@@ -7,7 +7,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -17,7 +17,7 @@ func TestCounterBatteryFireLeavesNoSpareLanding(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
-	demolition := feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 13, OffM: 2500, Harmless: true}
+	demolition := scenario.EventSpec{Kind: scenario.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 13, OffM: 2500, Harmless: true}
 	demolition.Rounds, demolition.Every = 2, 8*sec // a single blast would get no landing in a barrage anyway
 	shelling := gun("A", 9, 40*sec, 4)
 	shelling.Every = 12 * sec
@@ -36,12 +36,12 @@ func TestUnheardFireIsNoLanding(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
-	demolition := feed.EventSpec{
-		Kind: feed.KindArtillery, Side: "A", At: 70 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+	demolition := scenario.EventSpec{
+		Kind: scenario.KindArtillery, Side: "A", At: 70 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
 	}
 	single := gun("A", 7, 90*sec, 1)
 	single.ImpactAlongKm = 7
-	for i, fire := range [][]feed.EventSpec{
+	for i, fire := range [][]scenario.EventSpec{
 		{farGun(10*sec, 4)},
 		{gun("A", 9, 40*sec, 4), farGun(75*sec, 1)},
 		{farGun(10*sec, 5), single},
@@ -68,8 +68,8 @@ func TestImpactOfDenseFireIsNoLanding(t *testing.T) {
 	shelling.ID, shelling.Every = "shelling", 3*sec/2
 	single := farGun(54*sec, 1)
 	single.ID, single.ImpactAlongKm = "single", 12
-	s.Events = append(s.Events, shelling, single, feed.EventSpec{
-		ID: "demolition", Kind: feed.KindArtillery, Side: "A", At: 45 * sec, AlongKm: 1, OffM: 2500, Harmless: true,
+	s.Events = append(s.Events, shelling, single, scenario.EventSpec{
+		ID: "demolition", Kind: scenario.KindArtillery, Side: "A", At: 45 * sec, AlongKm: 1, OffM: 2500, Harmless: true,
 	})
 	n, err := nightOf(s.Scenario, 4)
 	if err != nil {
@@ -110,12 +110,12 @@ func TestLiveSearchRemembersEarlierImpacts(t *testing.T) {
 	const sec = time.Second
 	first := farGun(10*sec, 2)
 	first.Every = 6 * sec
-	demolition := feed.EventSpec{
-		Kind: feed.KindArtillery, Side: "A", At: 200 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+	demolition := scenario.EventSpec{
+		Kind: scenario.KindArtillery, Side: "A", At: 200 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
 	}
 	// Without new evidence the search would not be repeated.
-	quarry := feed.EventSpec{
-		Kind: feed.KindQuarry, Side: "B", At: 230 * sec, AlongKm: 4, OffM: 3000, Rounds: 5, Every: 20 * sec,
+	quarry := scenario.EventSpec{
+		Kind: scenario.KindQuarry, Side: "B", At: 230 * sec, AlongKm: 4, OffM: 3000, Rounds: 5, Every: 20 * sec,
 	}
 	if _, wrong := playFire(t, nil, first, farGun(150*sec, 1), demolition, quarry); wrong > 0 {
 		t.Errorf("%d wrong verdicts", wrong)
@@ -128,11 +128,11 @@ func TestFaintLaunchHasOneBreach(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
-	demolition := feed.EventSpec{
-		Kind: feed.KindArtillery, Side: "A", At: 60 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+	demolition := scenario.EventSpec{
+		Kind: scenario.KindArtillery, Side: "A", At: 60 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
 	}
 	mortar := gun("A", 10, 55*sec, 1)
-	mortar.Kind, mortar.OffM, mortar.Charge = feed.KindMortar, 6100, 0.3
+	mortar.Kind, mortar.OffM, mortar.Charge = scenario.KindMortar, 6100, 0.3
 	n := nightOfFire(t, nil, mortar, demolition)
 	if c := countShots(n); c.Wrong > 0 {
 		t.Errorf("%d wrong verdicts", c.Wrong)
@@ -169,13 +169,13 @@ func TestDrownedLaunchHasOneBreach(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
-	demolition := feed.EventSpec{
-		Kind: feed.KindArtillery, Side: "A", At: 50 * sec, AlongKm: 15, OffM: 2500, Harmless: true,
+	demolition := scenario.EventSpec{
+		Kind: scenario.KindArtillery, Side: "A", At: 50 * sec, AlongKm: 15, OffM: 2500, Harmless: true,
 	}
 	mortar := gun("A", 10, 55*sec, 1)
-	mortar.Kind, mortar.OffM, mortar.Charge = feed.KindMortar, 4000, 0.3
-	for _, kind := range []feed.Kind{feed.KindThunder, feed.KindQuarry} {
-		noise := feed.EventSpec{Kind: kind, Side: "A", At: 53 * sec, AlongKm: 10, OffM: 4000}
+	mortar.Kind, mortar.OffM, mortar.Charge = scenario.KindMortar, 4000, 0.3
+	for _, kind := range []scenario.Kind{scenario.KindThunder, scenario.KindQuarry} {
+		noise := scenario.EventSpec{Kind: kind, Side: "A", At: 53 * sec, AlongKm: 10, OffM: 4000}
 		if wrong := countShots(nightOfFire(t, nil, mortar, noise, demolition)).Wrong; wrong > 0 {
 			t.Errorf("%s: %d wrong verdicts", kind, wrong)
 		}
@@ -191,11 +191,11 @@ func TestEnemysOwnRoundIsNoLanding(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
-	demolition := feed.EventSpec{
-		Kind: feed.KindArtillery, Side: "A", At: 20 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
+	demolition := scenario.EventSpec{
+		Kind: scenario.KindArtillery, Side: "A", At: 20 * sec, AlongKm: 13, OffM: 2500, Harmless: true,
 	}
 	mortar := gun("B", 8, 30*sec, 1)
-	mortar.Kind, mortar.OffM, mortar.ImpactOffM, mortar.Harmless = feed.KindMortar, 1000, -2500, true
+	mortar.Kind, mortar.OffM, mortar.ImpactOffM, mortar.Harmless = scenario.KindMortar, 1000, -2500, true
 	if _, wrong := playFire(t, nil, demolition, mortar); wrong > 0 {
 		t.Errorf("%d wrong verdicts", wrong)
 	}
@@ -210,11 +210,11 @@ func TestEnemysBarrageDoesNotExplainItsOwnRound(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
-	demolition := feed.EventSpec{
-		Kind: feed.KindArtillery, Side: "A", At: 40 * sec, AlongKm: 16, OffM: 2500, Harmless: true,
+	demolition := scenario.EventSpec{
+		Kind: scenario.KindArtillery, Side: "A", At: 40 * sec, AlongKm: 16, OffM: 2500, Harmless: true,
 	}
 	mortar := gun("B", 12, 50*sec, 1)
-	mortar.Kind, mortar.OffM, mortar.ImpactOffM, mortar.Harmless = feed.KindMortar, 1000, -2500, true
+	mortar.Kind, mortar.OffM, mortar.ImpactOffM, mortar.Harmless = scenario.KindMortar, 1000, -2500, true
 	barrage := gun("B", 6, 45*sec, 5)
 	if named, wrong := playFire(t, nil, demolition, mortar, barrage); wrong > 0 || named < 5 {
 		t.Errorf("%d wrong verdicts and %d rounds named, want none and 5", wrong, named)
@@ -229,11 +229,11 @@ func TestEnemysBarrageDoesNotExplainItsOwnRound(t *testing.T) {
 func TestDoubtfulStrikeIsNoLanding(t *testing.T) {
 	t.Parallel()
 	const at = 10 * time.Second
-	demolition := feed.EventSpec{Kind: feed.KindArtillery, Side: "A", At: at, AlongKm: 13, OffM: 2500, Harmless: true}
+	demolition := scenario.EventSpec{Kind: scenario.KindArtillery, Side: "A", At: at, AlongKm: 13, OffM: 2500, Harmless: true}
 	missiles := func(s *airScene) {
 		s.Sensors.AirRadars = 40
-		s.add(feed.FlyerMissile, "A", at, 240, dive(straight(8, 9000, 2000, 300))...).Strikes = true
-		s.add(feed.FlyerMissile, "B", at, 240, straight(8, 12_500, 9000, 400)...)
+		s.add(scenario.FlyerMissile, "A", at, 240, dive(straight(8, 9000, 2000, 300))...).Strikes = true
+		s.add(scenario.FlyerMissile, "B", at, 240, straight(8, 12_500, 9000, 400)...)
 	}
 	if _, wrong := playFire(t, missiles, demolition); wrong > 0 {
 		t.Errorf("%d wrong verdicts", wrong)
@@ -246,11 +246,11 @@ func TestDemolitionIsNoRoundOfMortarBesideIt(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
-	demolition := feed.EventSpec{
-		Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 9.05, OffM: 1500, Harmless: true,
+	demolition := scenario.EventSpec{
+		Kind: scenario.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 9.05, OffM: 1500, Harmless: true,
 	}
 	mortar := gun("A", 9, 50*sec, 5)
-	mortar.Kind, mortar.OffM, mortar.Every = feed.KindMortar, 1500, 12*sec
+	mortar.Kind, mortar.OffM, mortar.Every = scenario.KindMortar, 1500, 12*sec
 	if named, wrong := playFire(t, nil, demolition, mortar); wrong > 0 || named < 4 {
 		t.Errorf("%d wrong verdicts and %d rounds named, want none and at least 4", wrong, named)
 	}
@@ -262,13 +262,13 @@ func TestSecondBarrageKeepsItsLandings(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
-	demolition := feed.EventSpec{
-		Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 4, OffM: 2500, Harmless: true,
+	demolition := scenario.EventSpec{
+		Kind: scenario.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 4, OffM: 2500, Harmless: true,
 	}
 	first := gun("A", 9, 60*sec, 10)
-	first.Kind, first.OffM, first.Every = feed.KindMortar, 3000, 7*sec
+	first.Kind, first.OffM, first.Every = scenario.KindMortar, 3000, 7*sec
 	second := gun("A", 12, 84*sec, 3)
-	second.Kind, second.OffM, second.Every, second.ImpactAlongKm = feed.KindMortar, 3500, 8*sec, 14
+	second.Kind, second.OffM, second.Every, second.ImpactAlongKm = scenario.KindMortar, 3500, 8*sec, 14
 	if _, wrong := playFire(t, nil, demolition, first, second); wrong > 0 {
 		t.Errorf("%d wrong verdicts", wrong)
 	}
@@ -280,8 +280,8 @@ func TestDemolitionIsNoRoundOfGunNearby(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
-	demolition := feed.EventSpec{
-		Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 9.35, OffM: 2800, Harmless: true,
+	demolition := scenario.EventSpec{
+		Kind: scenario.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 9.35, OffM: 2800, Harmless: true,
 	}
 	if named, wrong := playFire(t, nil, demolition, gun("A", 9, 40*sec, 4)); wrong > 0 || named < 4 {
 		t.Errorf("%d wrong verdicts and %d rounds named, want none and 4", wrong, named)
@@ -294,8 +294,8 @@ func TestDemolitionIsNoRoundOfSalvo(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const sec = time.Second
-	fire := []feed.EventSpec{
-		{Kind: feed.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 8.7, OffM: 2800, Harmless: true},
+	fire := []scenario.EventSpec{
+		{Kind: scenario.KindArtillery, Side: "A", At: 10 * sec, AlongKm: 8.7, OffM: 2800, Harmless: true},
 		gun("A", 9, 14*sec, 1), gun("A", 9.15, 16*sec, 1), gun("A", 9.3, 19*sec, 1),
 	}
 	for _, guns := range []int{1, 3} {

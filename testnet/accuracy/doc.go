@@ -2,7 +2,7 @@
 // uncertainty is calibrated, and whether lying nations can change a finding. Each figure has a sample size, a 95 %
 // interval and a requirement. `truceline evaluate` prints them, and record.json holds those of the release.
 //
-// There are three sources of simulated scenes. Package testnet/feed uses other physics than the solver (refraction,
+// There are three sources of simulated scenes. Package testnet/scenario uses other physics than the solver (refraction,
 // wind shear, drifting clocks, echoes), to estimate the accuracy in the field. scene.go draws exactly the noise that
 // the solver assumes, to compare it with the Cramer-Rao bound. Package internal/battle simulates attacks in which the
 // victim must not be accused.
@@ -13,7 +13,7 @@
 //
 //   - A group is a named set of measurements. Its function returns one Row for each figure.
 //   - A full measurement has the default sample sizes. Config.Scenes scales them.
-//   - A night is one run of a feed.Scenario.
+//   - A night is one run of a scenario.Scenario.
 //   - A liar is a nation that reports false evidence. f and e are the global and the local bound on their number.
 //   - A region is the 95 % confidence ellipse of an estimated position.
 //
@@ -33,7 +33,7 @@
 //     arrival is to be false if it follows another (mostEchoes in attribution/sound). Any four positions give the same
 //     value as all five. Every region allows for a common sensor offset of 2.5 m, which was chosen on FP1 to FP3.
 //   - Simulated streets. Path delays, echoes and noise match the live-fire recordings in rate and size;
-//     testnet/feed/streets.go has the numbers.
+//     testnet/scenario/streets.go has the numbers.
 //
 // # Limits of the simulated scenes
 //

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 )
 
@@ -37,7 +37,7 @@ func flights(ctx context.Context, r *run) (rows []Row, err error) {
 
 // eachScene calls `play` for n scenes in parallel. It passes each scene's score to `take`, one call at a time and in
 // any order.
-func eachScene(ctx context.Context, n int, play func(i int) (*night, error), take func(i int, t *feed.Table)) error {
+func eachScene(ctx context.Context, n int, play func(i int) (*night, error), take func(i int, t *scenario.Table)) error {
 	var mu sync.Mutex
 	workers, ctx := errgroup.WithContext(ctx)
 	workers.SetLimit(runtime.GOMAXPROCS(0))
@@ -70,8 +70,8 @@ type flightCount struct {
 }
 
 // take adds the rows of a table that compares verdicts with true events. `honest` is true if no nation lied.
-func (c *flightCount) take(t *feed.Table, honest bool) {
-	c.wrong += t.Count[feed.ResultWrong] + t.Count[feed.ResultTwice]
+func (c *flightCount) take(t *scenario.Table, honest bool) {
+	c.wrong += t.Count[scenario.ResultWrong] + t.Count[scenario.ResultTwice]
 	for _, row := range t.Rows {
 		switch e, v := row.Event, row.Verdict; {
 		// A verdict without a true event counts as spurious. Verdicts on blasts are left out if some nations lied,
@@ -79,7 +79,7 @@ func (c *flightCount) take(t *feed.Table, honest bool) {
 		case e == nil && (v.Passage || honest):
 			c.extra++
 		case e == nil:
-		case e.Kind == feed.KindPassage:
+		case e.Kind == scenario.KindPassage:
 			c.passages.Take(row)
 			c.origins++
 			if v != nil && v.CameFrom == e.CameFrom {
@@ -115,7 +115,7 @@ func traffic(ctx context.Context, r *run) (rows []Row, err error) {
 
 // munitions measures the share of missiles and glide bombs that are attributed to the right party.
 func munitions(ctx context.Context, r *run) (rows []Row, err error) {
-	for _, kind := range []feed.FlyerKind{feed.FlyerMissile, feed.FlyerGlideBomb} {
+	for _, kind := range []scenario.FlyerKind{scenario.FlyerMissile, scenario.FlyerGlideBomb} {
 		c, err := playTraffic(ctx, r, max(len(rosters), r.scaled(40)), func(s *airScene) {
 			for at := time.Minute; at < trafficTime-10*time.Minute; at += 8 * time.Minute {
 				s.munition(kind, s.anySide(), at, s.between(12, trafficKm-12), 6000)
@@ -140,7 +140,7 @@ func playTraffic(ctx context.Context, r *run, n int, draw func(*airScene)) (c fl
 		s.listen()
 		draw(s)
 		return s.play(rosters[i%len(rosters)], s.OtherSide())
-	}, func(i int, t *feed.Table) { c.take(t, rosters[i%len(rosters)].liars == 0) })
+	}, func(i int, t *scenario.Table) { c.take(t, rosters[i%len(rosters)].liars == 0) })
 	return c, err
 }
 

@@ -11,7 +11,7 @@ import (
 	"truceline/attribution"
 	"truceline/internal/fullset"
 	"truceline/internal/recordings"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -44,8 +44,8 @@ func story(n *night) string {
 }
 
 // straight returns a flight path that crosses the line at a right angle.
-func straight(km, before, beyond, height float64) []feed.FlightPoint {
-	return []feed.FlightPoint{{AlongKm: km, OffM: before, HeightM: height}, {AlongKm: km, OffM: -beyond, HeightM: height}}
+func straight(km, before, beyond, height float64) []scenario.FlightPoint {
+	return []scenario.FlightPoint{{AlongKm: km, OffM: before, HeightM: height}, {AlongKm: km, OffM: -beyond, HeightM: height}}
 }
 
 // Each scene tests one rule for flights or fire, and is paired with a nearly identical scene that has another outcome.
@@ -58,12 +58,12 @@ func TestFlightRules(t *testing.T) {
 		presumed = "BREACH A presumed strike small_drone from:A"
 		defence  = "INCONCLUSIVE AIR_DEFENCE"
 	)
-	drone := func(s *airScene, side string, beyond float64) *feed.FlightSpec {
-		return s.add(feed.FlyerSmallDrone, side, at, 22, straight(8, 1500, beyond, 120)...)
+	drone := func(s *airScene, side string, beyond float64) *scenario.FlightSpec {
+		return s.add(scenario.FlyerSmallDrone, side, at, 22, straight(8, 1500, beyond, 120)...)
 	}
-	strike := func(f *feed.FlightSpec) { f.Path, f.Strikes = dive(f.Path), true }
-	fire := func(s *airScene, kind feed.Kind, side string, at time.Duration, km, landing float64) {
-		s.Events = append(s.Events, feed.EventSpec{
+	strike := func(f *scenario.FlightSpec) { f.Path, f.Strikes = dive(f.Path), true }
+	fire := func(s *airScene, kind scenario.Kind, side string, at time.Duration, km, landing float64) {
+		s.Events = append(s.Events, scenario.EventSpec{
 			ID: fmt.Sprint("s", len(s.Events)), Kind: kind, Side: side, At: at, AlongKm: km, OffM: 1500,
 			ImpactAlongKm: km, ImpactOffM: landing,
 		})
@@ -73,9 +73,9 @@ func TestFlightRules(t *testing.T) {
 		draw       func(s *airScene)
 	}{
 		{"a drone crosses", crossing, func(s *airScene) { drone(s, "A", 1500) }},
-		{"birds", "", func(s *airScene) { drone(s, "A", 1500).Kind = feed.FlyerBirds }},
+		{"birds", "", func(s *airScene) { drone(s, "A", 1500).Kind = scenario.FlyerBirds }},
 		{"a glide bomb crosses", "BREACH B passage glide_bomb from:B", func(s *airScene) {
-			s.add(feed.FlyerGlideBomb, "B", at, 230, straight(8, 9000, 9000, 2000)...)
+			s.add(scenario.FlyerGlideBomb, "B", at, 230, straight(8, 9000, 9000, 2000)...)
 		}},
 		{"a drone strikes", crossing + "; " + presumed, func(s *airScene) { strike(drone(s, "A", 1500)) }},
 		{"a drone without a radio strikes", presumed, func(s *airScene) {
@@ -89,56 +89,56 @@ func TestFlightRules(t *testing.T) {
 		}},
 		{"a missile strikes under rules 2", "BREACH A passage missile from:A; BREACH A strike missile from:A", func(s *airScene) {
 			s.Terms.Rules = 2
-			strike(s.add(feed.FlyerMissile, "A", at, 240, straight(8, 9000, 2000, 100)...))
+			strike(s.add(scenario.FlyerMissile, "A", at, 240, straight(8, 9000, 2000, 100)...))
 		}},
 		{"a strike that began behind the line", "INCONCLUSIVE strike small_drone from: OWNER_UNKNOWN", func(s *airScene) {
 			f := drone(s, "A", 1500)
-			f.Path[0] = feed.FlightPoint{AlongKm: 6, OffM: -1200, HeightM: 120}
+			f.Path[0] = scenario.FlightPoint{AlongKm: 6, OffM: -1200, HeightM: 120}
 			strike(f)
 		}},
 		{
 			"a helicopter crashes",
 			"INCONCLUSIVE passage aircraft from:A OWNER_UNKNOWN; INCONCLUSIVE strike aircraft from:A OWNER_UNKNOWN",
-			func(s *airScene) { strike(s.add(feed.FlyerAircraft, "A", at, 55, straight(8, 3000, 1500, 200)...)) },
+			func(s *airScene) { strike(s.add(scenario.FlyerAircraft, "A", at, 55, straight(8, 3000, 1500, 200)...)) },
 		},
-		{"a rifle", defence, func(s *airScene) { fire(s, feed.KindSmallArms, "A", at, 8, 0) }},
+		{"a rifle", defence, func(s *airScene) { fire(s, scenario.KindSmallArms, "A", at, 8, 0) }},
 		{"a rifle without the exception", "BREACH A", func(s *airScene) {
 			s.Terms.NoPassage = false
-			fire(s, feed.KindSmallArms, "A", at, 8, 0)
+			fire(s, scenario.KindSmallArms, "A", at, 8, 0)
 		}},
-		{"a mortar without a landing", defence, func(s *airScene) { fire(s, feed.KindMortar, "A", at, 8, 0) }},
-		{"a mortar and its landing", "BREACH A", func(s *airScene) { fire(s, feed.KindMortar, "A", at, 8, 1000) }},
+		{"a mortar without a landing", defence, func(s *airScene) { fire(s, scenario.KindMortar, "A", at, 8, 0) }},
+		{"a mortar and its landing", "BREACH A", func(s *airScene) { fire(s, scenario.KindMortar, "A", at, 8, 1000) }},
 		{"a mortar, and the landing of a howitzer's shell", "BREACH A; " + defence, func(s *airScene) {
 			s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 8, []int{0, 1, 2, 3}
-			fire(s, feed.KindArtillery, "A", at, 10, 3000)
-			fire(s, feed.KindMortar, "A", at+3*time.Second, 9, 0)
+			fire(s, scenario.KindArtillery, "A", at, 10, 3000)
+			fire(s, scenario.KindMortar, "A", at+3*time.Second, 9, 0)
 		}},
 		{"a mortar under a drone", "INCONCLUSIVE passage small_drone from:B OWNER_UNKNOWN; " + defence, func(s *airScene) {
 			drone(s, "B", 1500)
-			fire(s, feed.KindMortar, "A", 2*time.Minute, 8, 1000)
+			fire(s, scenario.KindMortar, "A", 2*time.Minute, 8, 1000)
 		}},
 		{"a mortar after the drone", "INCONCLUSIVE passage small_drone from:B OWNER_UNKNOWN; BREACH A", func(s *airScene) {
 			drone(s, "B", 1500)
-			fire(s, feed.KindMortar, "A", 200*time.Second, 8, 1000)
+			fire(s, scenario.KindMortar, "A", 200*time.Second, 8, 1000)
 		}},
 		{"a howitzer under a drone", "INCONCLUSIVE passage small_drone from:B OWNER_UNKNOWN; BREACH A", func(s *airScene) {
 			drone(s, "B", 1500)
-			fire(s, feed.KindArtillery, "A", 2*time.Minute, 9, 1000)
+			fire(s, scenario.KindArtillery, "A", 2*time.Minute, 9, 1000)
 		}},
-		{"a howitzer without a landing", defence, func(s *airScene) { fire(s, feed.KindArtillery, "A", at, 9, 0) }},
+		{"a howitzer without a landing", defence, func(s *airScene) { fire(s, scenario.KindArtillery, "A", at, 9, 0) }},
 		{
 			"a howitzer without a landing, and a missile that strikes below a drone",
 			defence + "; INCONCLUSIVE passage missile from:A AIR_DEFENCE; " +
 				"INCONCLUSIVE strike missile from:A OWNER_UNKNOWN",
 			func(s *airScene) {
-				fire(s, feed.KindArtillery, "A", at, 11, 0)
-				strike(s.add(feed.FlyerMissile, "A", at, 240, straight(8, 9000, 2000, 300)...))
-				s.add(feed.FlyerWingedDrone, "B", at, 50, straight(8, 4200, -200, 900)...)
+				fire(s, scenario.KindArtillery, "A", at, 11, 0)
+				strike(s.add(scenario.FlyerMissile, "A", at, 240, straight(8, 9000, 2000, 300)...))
+				s.add(scenario.FlyerWingedDrone, "B", at, 50, straight(8, 4200, -200, 900)...)
 			},
 		},
 		{"a howitzer without a landing or the exception", "BREACH A", func(s *airScene) {
 			s.Terms.NoPassage = false
-			fire(s, feed.KindArtillery, "A", at, 9, 0)
+			fire(s, scenario.KindArtillery, "A", at, 9, 0)
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -161,7 +161,7 @@ func TestFlightRules(t *testing.T) {
 // A passage needs the radars of four of seven nations: two more than the two that may lie. Three are not enough.
 func TestPassageTakesTwoMoreThanMayLie(t *testing.T) {
 	s := newAirScene(2, trickKm, 5*time.Minute)
-	s.add(feed.FlyerGlideBomb, "A", time.Minute, 230, straight(8, 9000, 9000, 2000)...)
+	s.add(scenario.FlyerGlideBomb, "A", time.Minute, 230, straight(8, 9000, 9000, 2000)...)
 	n, err := nightOf(s.Scenario, 7)
 	if err != nil {
 		t.Fatal(err)
@@ -190,17 +190,17 @@ func TestLiarsAtAnEdge(t *testing.T) {
 		s := newAirScene(4, trickKm, 6*time.Minute)
 		s.listen()
 		s.Sensors.Acoustic, s.Sensors.AirRadars, s.Sensors.DroneReceivers = 300, 200, 60
-		s.Sectors = []feed.Sector{
+		s.Sectors = []scenario.Sector{
 			{ID: "west", ToKm: 6.5, Resilience: 1, Owners: []int{0, 1, 2, 3}},
 			{ID: "middle", ToKm: 9.5, Resilience: 1, Owners: []int{4, 5, 6, 7}},
 			{ID: "east", ToKm: 16, Resilience: 1, Owners: []int{8, 9, 10, 11}},
 		}
-		s.Events = []feed.EventSpec{{
-			ID: "gun", Kind: feed.KindArtillery, Side: "A", At: 10 * time.Second, AlongKm: 8, OffM: 2000,
+		s.Events = []scenario.EventSpec{{
+			ID: "gun", Kind: scenario.KindArtillery, Side: "A", At: 10 * time.Second, AlongKm: 8, OffM: 2000,
 			ImpactAlongKm: 8, ImpactOffM: 1500,
 		}}
-		s.add(feed.FlyerMissile, "A", time.Minute, 240, dive(straight(8, 9000, 2000, 200))...).Strikes = true
-		s.add(feed.FlyerSmallDrone, "A", 3*time.Minute, 33, dive(straight(8, 1000, 1200, 200))...).Strikes = true
+		s.add(scenario.FlyerMissile, "A", time.Minute, 240, dive(straight(8, 9000, 2000, 200))...).Strikes = true
+		s.add(scenario.FlyerSmallDrone, "A", 3*time.Minute, 33, dive(straight(8, 1000, 1200, 200))...).Strikes = true
 		n, err := nightOf(s.Scenario, 12)
 		if err != nil {
 			t.Fatal(err)
@@ -219,14 +219,14 @@ func TestLiarsAtAnEdge(t *testing.T) {
 func TestAccusingTheHarmlessIsWrong(t *testing.T) {
 	s := newAirScene(5, trickKm, 4*time.Minute)
 	s.listen()
-	s.Events = []feed.EventSpec{{ID: "salute", Kind: feed.KindArtillery, Side: "A", AlongKm: 8, OffM: 2000, Harmless: true}}
-	s.blast(feed.KindDemolition, "B", 30*time.Second, 8, 1500) // this blast is mistaken for the round's impact
-	s.add(feed.FlyerMissile, "B", time.Minute, 240, straight(8, 9000, 9000, 200)...).Harmless = true
+	s.Events = []scenario.EventSpec{{ID: "salute", Kind: scenario.KindArtillery, Side: "A", AlongKm: 8, OffM: 2000, Harmless: true}}
+	s.blast(scenario.KindDemolition, "B", 30*time.Second, 8, 1500) // this blast is mistaken for the round's impact
+	s.add(scenario.FlyerMissile, "B", time.Minute, 240, straight(8, 9000, 9000, 200)...).Harmless = true
 	n, err := nightOf(s.Scenario, 4)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := n.score().Count; got[feed.ResultWrong] != 2 {
+	if got := n.score().Count; got[scenario.ResultWrong] != 2 {
 		t.Errorf("want two wrong verdicts, got %v", got)
 	}
 }
@@ -249,7 +249,7 @@ func TestOneLiar(t *testing.T) {
 // The scene's line is B's coast, with the sea on A's side. Would catch a party named for a flight from the sea.
 func TestFlightFromTheSeaNamesNobody(t *testing.T) {
 	s := newAirScene(2, trickKm, 5*time.Minute)
-	s.add(feed.FlyerMissile, "A", time.Minute, 250, straight(8, 9000, 9000, 200)...)
+	s.add(scenario.FlyerMissile, "A", time.Minute, 250, straight(8, 9000, 9000, 200)...)
 	n, err := nightOf(s.Scenario, 4)
 	if err != nil {
 		t.Fatal(err)
@@ -273,7 +273,7 @@ func TestFlightFromTheSeaNamesNobody(t *testing.T) {
 // The demo's raid must show a strike, and an interceptor that is tracked to an intruding drone.
 func TestDemoRaid(t *testing.T) {
 	fullset.InCI(t)
-	s, err := feed.Builtin("raid")
+	s, err := scenario.Builtin("raid")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -317,8 +317,8 @@ func TestDecoyDoesNotHideAStrike(t *testing.T) {
 	for seed := range uint64(6) {
 		s := newAirScene(seed, 8, 5*time.Minute)
 		s.listen()
-		s.add(feed.FlyerSmallDrone, "A", 110*time.Second, 14, straight(3, 350, 600, 120)...)
-		s.add(feed.FlyerSmallDrone, "B", 170*time.Second, 27, dive(straight(3.9, 800, 1100, 80))...).Strikes = true
+		s.add(scenario.FlyerSmallDrone, "A", 110*time.Second, 14, straight(3, 350, 600, 120)...)
+		s.add(scenario.FlyerSmallDrone, "B", 170*time.Second, 27, dive(straight(3.9, 800, 1100, 80))...).Strikes = true
 		n, err := nightOf(s.Scenario, 5)
 		if err != nil {
 			t.Fatal(err)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 )
 
@@ -17,7 +17,7 @@ const radarsPerKm, receiversPerKm, microphonesPerKm = 4, 1, 4
 
 // airScene builds a scenario with flights. It holds the random generator, and the length of the line in km.
 type airScene struct {
-	*feed.Scenario
+	*scenario.Scenario
 	*rand.Rand
 	km float64
 }
@@ -25,15 +25,15 @@ type airScene struct {
 // newAirScene returns a scene with a nearly straight line, air sensors and almost no microphones. Its accord forbids
 // passages.
 func newAirScene(seed uint64, km float64, length time.Duration) *airScene {
-	s := &airScene{feed.Default(), rand.New(rand.NewPCG(seed, 58)), km}
+	s := &airScene{scenario.Default(), rand.New(rand.NewPCG(seed, 58)), km}
 	s.Seed, s.Duration, s.Events, s.Faults = seed, length, nil, nil
 	s.Terms.LineKm = [][2]float64{{0, 0}, {km / 3, s.between(-1, 1)}, {2 * km / 3, s.between(-1, 1)}, {km, 0}}
 	s.Terms.ExerciseZones, s.Terms.NoPassage = nil, true
-	s.Sensors = feed.Sensors{
+	s.Sensors = scenario.Sensors{
 		Acoustic: 4, DepthKm: s.Sensors.DepthKm, SurveySigmaM: 3, StatusEvery: 10 * time.Minute,
 		AirRadars: int(radarsPerKm * km), DroneReceivers: int(receiversPerKm * km), FastRadars: true,
 	}
-	s.Noise = feed.Noise{
+	s.Noise = scenario.Noise{
 		Clutter: 2, StrayTracks: 100, Echo: s.Noise.Echo, Late: s.Noise.Late, Undecided: s.Noise.Undecided,
 	}
 	trial.DrawWeather(s.Scenario, s.Rand)
@@ -49,9 +49,9 @@ func (s *airScene) anySide() string { return s.Terms.Parties[s.IntN(2)].Code }
 
 // add adds a flight and returns it.
 func (s *airScene) add(
-	kind feed.FlyerKind, side string, at time.Duration, speed float64, path ...feed.FlightPoint,
-) *feed.FlightSpec {
-	s.Flights = append(s.Flights, feed.FlightSpec{
+	kind scenario.FlyerKind, side string, at time.Duration, speed float64, path ...scenario.FlightPoint,
+) *scenario.FlightSpec {
+	s.Flights = append(s.Flights, scenario.FlightSpec{
 		ID: fmt.Sprint("w", len(s.Flights)), Kind: kind, Side: side, At: at, SpeedMS: speed, Path: path,
 	})
 	return &s.Flights[len(s.Flights)-1]
@@ -59,9 +59,9 @@ func (s *airScene) add(
 
 // over returns a straight path that crosses the line at km, up to 45 degrees from the perpendicular. The path starts
 // `before` metres from the line, and ends `beyond` metres on the other side.
-func (s *airScene) over(km, before, beyond, height float64) []feed.FlightPoint {
+func (s *airScene) over(km, before, beyond, height float64) []scenario.FlightPoint {
 	slant := s.between(-1, 1) / 1000
-	return []feed.FlightPoint{
+	return []scenario.FlightPoint{
 		{AlongKm: km - slant*before, OffM: before, HeightM: height},
 		{AlongKm: km + slant*beyond, OffM: -beyond, HeightM: height},
 	}
@@ -69,20 +69,20 @@ func (s *airScene) over(km, before, beyond, height float64) []feed.FlightPoint {
 
 // home extends a drone's path with a return flight. The outbound flight crossed the line at kilometre `km`, and the
 // return flight crosses within 3 km of that point.
-func (s *airScene) home(path []feed.FlightPoint, km, height float64) []feed.FlightPoint {
+func (s *airScene) home(path []scenario.FlightPoint, km, height float64) []scenario.FlightPoint {
 	turn := path[len(path)-1]
 	back := km + s.between(-3, 3)
 	return append(path,
-		feed.FlightPoint{AlongKm: back, OffM: turn.OffM, HeightM: height, After: time.Duration(s.between(150, 600) * 1e9)},
-		feed.FlightPoint{AlongKm: back + s.between(-1, 1), OffM: 2000, HeightM: height})
+		scenario.FlightPoint{AlongKm: back, OffM: turn.OffM, HeightM: height, After: time.Duration(s.between(150, 600) * 1e9)},
+		scenario.FlightPoint{AlongKm: back + s.between(-1, 1), OffM: 2000, HeightM: height})
 }
 
 // dive returns path with a final descent to the ground.
-func dive(path []feed.FlightPoint) []feed.FlightPoint {
+func dive(path []scenario.FlightPoint) []scenario.FlightPoint {
 	from, end := path[len(path)-2], path[len(path)-1]
 	length := math.Hypot(1000*(end.AlongKm-from.AlongKm), end.OffM-from.OffM)
 	part := 1 - min(0.9, 3*end.HeightM/length)
-	last := feed.FlightPoint{AlongKm: end.AlongKm, OffM: end.OffM}
+	last := scenario.FlightPoint{AlongKm: end.AlongKm, OffM: end.OffM}
 	end.AlongKm, end.OffM = from.AlongKm+part*(end.AlongKm-from.AlongKm), from.OffM+part*(end.OffM-from.OffM)
 	return append(path[:len(path)-1:len(path)-1], end, last)
 }
@@ -90,9 +90,9 @@ func dive(path []feed.FlightPoint) []feed.FlightPoint {
 // drone adds a drone that crosses the line at km. Of five drones, three strike within 3 km, one returns, and one is
 // lost without a blast. A tenth are winged, and a tenth have no radio.
 func (s *airScene) drone(side string, at time.Duration, km float64) {
-	kind, speed, height := feed.FlyerSmallDrone, s.between(14, 33), s.between(30, 250)
+	kind, speed, height := scenario.FlyerSmallDrone, s.between(14, 33), s.between(30, 250)
 	if s.IntN(10) == 0 {
-		kind, speed, height = feed.FlyerWingedDrone, s.between(48, 60), s.between(200, 900)
+		kind, speed, height = scenario.FlyerWingedDrone, s.between(48, 60), s.between(200, 900)
 	}
 	path, fate := s.over(km, s.between(1000, 3000), s.between(600, 3000), height), s.IntN(5)
 	switch {
@@ -107,13 +107,13 @@ func (s *airScene) drone(side string, at time.Duration, km float64) {
 
 // munition adds a missile or a glide bomb that crosses the line at km. It lands at most `deepest` metres beyond the
 // line.
-func (s *airScene) munition(kind feed.FlyerKind, side string, at time.Duration, km, deepest float64) {
+func (s *airScene) munition(kind scenario.FlyerKind, side string, at time.Duration, km, deepest float64) {
 	path, speed := s.over(km, 20_000, s.between(1000, deepest), 0), s.between(200, 280)
 	path[0].HeightM = s.between(3000, 5000)
 	switch {
-	case kind == feed.FlyerMissile && s.IntN(2) == 0: // ballistic
+	case kind == scenario.FlyerMissile && s.IntN(2) == 0: // ballistic
 		path[0].HeightM, speed = s.between(6000, 9000), s.between(900, 2000)
-	case kind == feed.FlyerMissile:
+	case kind == scenario.FlyerMissile:
 		path[0].HeightM, path[1].HeightM = 80, 80
 		path = dive(path)
 	}
@@ -134,7 +134,7 @@ var rosters = []roster{{4, 0}, {4, 1}, {7, 0}, {7, 2}}
 
 // play simulates the scene with the numbers of nations and liars in r. The liars' sensors report the false scenario
 // `lie` instead of the true scene.
-func (s *airScene) play(r roster, lie *feed.Scenario) (*night, error) {
+func (s *airScene) play(r roster, lie *scenario.Scenario) (*night, error) {
 	n, err := nightOf(s.Scenario, r.nations)
 	if err != nil || r.liars == 0 {
 		return n, err
@@ -144,7 +144,7 @@ func (s *airScene) play(r roster, lie *feed.Scenario) (*night, error) {
 
 // replace makes the first `liars` nations lie. It replaces their evidence with what their sensors would detect in the
 // false scenario `story`.
-func (n *night) replace(liars int, story *feed.Scenario) error {
+func (n *night) replace(liars int, story *scenario.Scenario) error {
 	told, err := story.PlayThinned(n.net.Nations())
 	if err != nil {
 		return err
@@ -160,7 +160,7 @@ func (n *night) replace(liars int, story *feed.Scenario) error {
 }
 
 // with returns a copy of the scene's scenario that has only the given flights.
-func (s *airScene) with(flights ...feed.FlightSpec) *feed.Scenario {
+func (s *airScene) with(flights ...scenario.FlightSpec) *scenario.Scenario {
 	other := *s.Scenario
 	other.Flights = flights
 	return &other

@@ -6,7 +6,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/internal/fullset"
-	"truceline/internal/groundradar"
+	"truceline/sensorio/groundradar"
 	"truceline/testnet/accuracy/internal/battle"
 )
 

@@ -10,7 +10,7 @@ import (
 	"truceline/attribution"
 	"truceline/internal/wgs84"
 	"truceline/testnet/accuracy/internal/battle"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -29,9 +29,9 @@ type groundAccord struct {
 }
 
 func newGroundAccord(pack string) (g groundAccord, err error) {
-	s := feed.Default()
+	s := scenario.Default()
 	t := &s.Terms
-	t.Place, t.HeightM, t.LineKm, t.ExerciseZones = feed.Place{Lat: 48, Lon: 38}, 150, nil, nil
+	t.Place, t.HeightM, t.LineKm, t.ExerciseZones = scenario.Place{Lat: 48, Lon: 38}, 150, nil, nil
 	t.Pack, t.Rules = pack, treaty.DefaultRules
 	for m := -battle.HalfFrontM; m <= battle.HalfFrontM; m += 5000 {
 		t.LineKm = append(t.LineKm, [2]float64{float64(m) / 1000, 0})
@@ -215,7 +215,7 @@ func excerpts(acts []battle.Act, all []attribution.Evidence) (out []attribution.
 }
 
 // nearestAct returns the act that best explains a verdict. A second counts as much as ten metres.
-func nearestAct(acts []battle.Act, v *feed.Judged) battle.Act {
+func nearestAct(acts []battle.Act, v *scenario.Judged) battle.Act {
 	apart := func(a battle.Act) float64 {
 		return wgs84.Apart(a.Position, v.Position) + 10*a.Time.Sub(v.Time).Abs().Seconds()
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -16,15 +16,15 @@ func TestInterceptorsAndTheirTwins(t *testing.T) {
 	const at = 100 * time.Second
 	// A small rocket motor sounds like a gun, and a somewhat larger motor like a large gun.
 	blast := func(s *airScene, charge, landing float64) {
-		s.Events = []feed.EventSpec{{
-			ID: "shot", Kind: feed.KindArtillery, Charge: charge, Side: "B", At: at, AlongKm: 8, OffM: 4000,
+		s.Events = []scenario.EventSpec{{
+			ID: "shot", Kind: scenario.KindArtillery, Charge: charge, Side: "B", At: at, AlongKm: 8, OffM: 4000,
 			ImpactAlongKm: 14, ImpactOffM: landing,
 		}}
 	}
 	atTheLine := func(s *airScene) {
 		s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 8, []int{0, 1, 2, 3}
-		s.Events = []feed.EventSpec{
-			{ID: "shot", Kind: feed.KindRocket, Side: "B", At: at, AlongKm: 8, OffM: 400, AirDefence: true},
+		s.Events = []scenario.EventSpec{
+			{ID: "shot", Kind: scenario.KindRocket, Side: "B", At: at, AlongKm: 8, OffM: 400, AirDefence: true},
 		}
 	}
 	const small, large = 0.7, 1.0
@@ -41,8 +41,8 @@ func TestInterceptorsAndTheirTwins(t *testing.T) {
 		"a gun's blast where air defence is excepted": {func(s *airScene) { blast(s, small, 0) }, false},
 		"a gun's blast from which a missile rises": {func(s *airScene) {
 			blastAlone(s, small)
-			s.add(feed.FlyerMissile, "B", at, 250,
-				feed.FlightPoint{AlongKm: 8, OffM: 4000}, feed.FlightPoint{AlongKm: 8, OffM: 800, HeightM: 400})
+			s.add(scenario.FlyerMissile, "B", at, 250,
+				scenario.FlightPoint{AlongKm: 8, OffM: 4000}, scenario.FlightPoint{AlongKm: 8, OffM: 800, HeightM: 400})
 		}, false},
 		"a long blast":                 {func(s *airScene) { blastAlone(s, large) }, false},
 		"a long blast and its landing": {func(s *airScene) { blast(s, large, 4000) }, true},
@@ -60,7 +60,7 @@ func TestInterceptorsAndTheirTwins(t *testing.T) {
 			t.Parallel()
 			s := newAirScene(7, trickKm, 4*time.Minute)
 			s.listen()
-			s.add(feed.FlyerSmallDrone, "A", 10*time.Second, 22, straight(8, 1500, 800, 400)...)
+			s.add(scenario.FlyerSmallDrone, "A", 10*time.Second, 22, straight(8, 1500, 800, 400)...)
 			c.draw(s)
 			n, err := nightOf(s.Scenario, 4)
 			if err != nil {
@@ -84,11 +84,11 @@ func TestDistantDroneExcusesNoHowitzer(t *testing.T) {
 	const sec = time.Second
 	s := newAirScene(7, 20, 5*time.Minute)
 	s.listen()
-	s.add(feed.FlyerSmallDrone, "B", 0, 15, straight(3, 500, 3000, 120)...)
+	s.add(scenario.FlyerSmallDrone, "B", 0, 15, straight(3, 500, 3000, 120)...)
 	howitzer := gun("A", 11, 60*sec, 6)
 	howitzer.ID, howitzer.Every = "howitzer", 15*sec
-	s.Events = append(s.Events, howitzer, feed.EventSpec{
-		ID: "interceptor", Kind: feed.KindRocket, AirDefence: true, Side: "A", At: 97 * sec, AlongKm: 11,
+	s.Events = append(s.Events, howitzer, scenario.EventSpec{
+		ID: "interceptor", Kind: scenario.KindRocket, AirDefence: true, Side: "A", At: 97 * sec, AlongKm: 11,
 		OffM: howitzer.OffM,
 	})
 	n, err := nightOf(s.Scenario, 4)

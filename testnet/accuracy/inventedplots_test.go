@@ -8,7 +8,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -45,16 +45,16 @@ func TestInventedTrackMakesNoLanding(t *testing.T) {
 	s := newAirScene(3, lieKm, 3*time.Minute)
 	s.listen()
 	s.Sensors.FastRadars = false
-	s.add(feed.FlyerSmallDrone, "A", time.Second, 30, dive([]feed.FlightPoint{
+	s.add(scenario.FlyerSmallDrone, "A", time.Second, 30, dive([]scenario.FlightPoint{
 		{AlongKm: 5, OffM: 1200, HeightM: 150}, {AlongKm: 5, OffM: -1200, HeightM: 150},
 	})...).Strikes = true
-	s.add(feed.FlyerSmallDrone, "B", 0, 15, feed.FlightPoint{AlongKm: 8.4, OffM: 900, HeightM: 200},
-		feed.FlightPoint{AlongKm: 10.6, OffM: 900, HeightM: 200}).Harmless = true
-	s.Events = []feed.EventSpec{{
-		ID: "defence", Kind: feed.KindMortar, Side: "A", At: 55 * time.Second, AlongKm: 1.6, OffM: 2500, AirDefence: true,
+	s.add(scenario.FlyerSmallDrone, "B", 0, 15, scenario.FlightPoint{AlongKm: 8.4, OffM: 900, HeightM: 200},
+		scenario.FlightPoint{AlongKm: 10.6, OffM: 900, HeightM: 200}).Harmless = true
+	s.Events = []scenario.EventSpec{{
+		ID: "defence", Kind: scenario.KindMortar, Side: "A", At: 55 * time.Second, AlongKm: 1.6, OffM: 2500, AirDefence: true,
 	}}
 	p := mustPair(t, s)
-	blast := p.truth[slices.IndexFunc(p.truth, func(e feed.Event) bool { return e.Kind == feed.KindStrike })]
+	blast := p.truth[slices.IndexFunc(p.truth, func(e scenario.Event) bool { return e.Kind == scenario.KindStrike })]
 	var told []attribution.Evidence
 	for _, e := range p.honest {
 		d := e.Detection

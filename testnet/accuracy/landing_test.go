@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // Would catch the worst mistake: accusing the victim because a shell's impact on its side is taken for a shot. Only
@@ -12,7 +12,7 @@ import (
 func TestLandingBlamesNobody(t *testing.T) {
 	fullset.InCI(t)
 	for seed := range uint64(4) {
-		s, err := feed.Builtin("impacts")
+		s, err := scenario.Builtin("impacts")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -24,11 +24,11 @@ func TestLandingBlamesNobody(t *testing.T) {
 		table := n.score()
 		t.Logf("seed %d: %v", seed, table.Count)
 		for _, r := range table.Rows {
-			if r.Result == feed.ResultWrong {
+			if r.Result == scenario.ResultWrong {
 				t.Errorf("seed %d: %+v\n%+v", seed, r.Event, r.Verdict)
 			}
 		}
-		if right := table.Count[feed.ResultRight]; right < 4 {
+		if right := table.Count[scenario.ResultRight]; right < 4 {
 			t.Errorf("seed %d: only %d right", seed, right)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 const layoutsGroup = "layouts"
@@ -13,15 +13,15 @@ const layoutsGroup = "layouts"
 type radarLayout struct {
 	name   string
 	nights int // at the default sample size
-	change func(*feed.Scenario)
+	change func(*scenario.Scenario)
 }
 
 var radarLayouts = []radarLayout{
-	{"weapon radars of 2e+2 watchers", 7, func(*feed.Scenario) {}},
-	{"weapon radars of three nations", 2, func(s *feed.Scenario) {
+	{"weapon radars of 2e+2 watchers", 7, func(*scenario.Scenario) {}},
+	{"weapon radars of three nations", 2, func(s *scenario.Scenario) {
 		s.Sensors.WeaponRadarOwners = s.Sensors.WeaponRadarOwners[:3]
 	}},
-	{"weapon radars on for a quarter of the time", 2, func(s *feed.Scenario) { s.Sensors.WeaponRadarDuty = 0.25 }},
+	{"weapon radars on for a quarter of the time", 2, func(s *scenario.Scenario) { s.Sensors.WeaponRadarDuty = 0.25 }},
 }
 
 // layouts measures single rounds along the whole reference line, because a reference night has too few of them for a
@@ -29,7 +29,7 @@ var radarLayouts = []radarLayout{
 func layouts(ctx context.Context, r *run) (rows []Row, err error) {
 	for _, l := range radarLayouts {
 		n, rounds := r.nightsAndActs(l.nights)
-		nights, err := playNights(ctx, r, n, func(seed uint64) (*feed.Scenario, error) {
+		nights, err := playNights(ctx, r, n, func(seed uint64) (*scenario.Scenario, error) {
 			return l.scenario(seed, rounds)
 		})
 		if err != nil {
@@ -42,7 +42,7 @@ func layouts(ctx context.Context, r *run) (rows []Row, err error) {
 	return rows, nil
 }
 
-func (l radarLayout) scenario(seed uint64, rounds int) (*feed.Scenario, error) {
+func (l radarLayout) scenario(seed uint64, rounds int) (*scenario.Scenario, error) {
 	return peaceScene(seed, func(s *airScene) {
 		s.roundsEvery(20*time.Second, rounds)
 		l.change(s.Scenario)

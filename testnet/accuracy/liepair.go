@@ -6,7 +6,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/testnet/accuracy/internal/lie"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -28,7 +28,7 @@ type sceneVerdicts struct {
 }
 
 // newPairedScene plays a scenario in which the first e of the given nations will lie.
-func newPairedScene(s *feed.Scenario, nations int) (*pairedScene, error) {
+func newPairedScene(s *scenario.Scenario, nations int) (*pairedScene, error) {
 	n, err := nightOf(s, nations)
 	if err != nil {
 		return nil, err
@@ -68,14 +68,14 @@ func (p *pairedScene) judgeWith(told []attribution.Evidence) (f sceneVerdicts) {
 	for _, v := range verdicts {
 		f.outline += fmt.Sprintln(v.Outcome, v.Class, v.Contributors)
 	}
-	t := feed.Score(n.truth, slices.DeleteFunc(verdicts, func(v feed.Judged) bool { return v.Outcome != treaty.Breach }))
-	f.named, f.twice, f.wrong = namedIn(t), t.Count[feed.ResultTwice], t.Count[feed.ResultWrong]
+	t := scenario.Score(n.truth, slices.DeleteFunc(verdicts, func(v scenario.Judged) bool { return v.Outcome != treaty.Breach }))
+	f.named, f.twice, f.wrong = namedIn(t), t.Count[scenario.ResultTwice], t.Count[scenario.ResultWrong]
 	return f
 }
 
-func namedIn(t *feed.Table) (ids []string) {
+func namedIn(t *scenario.Table) (ids []string) {
 	for _, row := range t.Rows {
-		if accuses(row) && row.Result == feed.ResultRight {
+		if accuses(row) && row.Result == scenario.ResultRight {
 			ids = append(ids, row.Event.ID)
 		}
 	}
@@ -85,7 +85,7 @@ func namedIn(t *feed.Table) (ids []string) {
 // excusedBy returns the acts that the second search finds without the liars, and would name if their evidence did not
 // count for excuses. Every excuse needs e+1 nations, so an honest one supports it.
 func (p *pairedScene) excusedBy(told []attribution.Evidence) []string {
-	var excused []feed.Judged
+	var excused []scenario.Judged
 	honest := p.judge.Prepare(p.honest)
 	assessAll(p.judge, slices.Concat(p.honest, told), func(e *attribution.Event, d *treaty.LedgerFacts, a *treaty.Assessment) {
 		if e.Absence == nil || a.Finding == treaty.Breach || !slices.Equal(e.Absence.Nations, p.net.Nations()[:len(p.liars)]) {
@@ -94,12 +94,12 @@ func (p *pairedScene) excusedBy(told []attribution.Evidence) []string {
 		alone := *e
 		alone.Absence = nil
 		if b, _ := honest.Examine(alone, d, attribution.Context{Events: e.Absence.Events}); b.Finding == treaty.Breach {
-			excused = append(excused, feed.JudgedOf("", &treaty.Verdict{
+			excused = append(excused, scenario.JudgedOf("", &treaty.Verdict{
 				Outcome: b.Finding, Party: b.Party, Class: b.Class, Time: b.Time, Position: b.Position, Flight: b.Flight,
 			}, 0))
 		}
 	})
-	return namedIn(feed.Score(p.truth, excused))
+	return namedIn(scenario.Score(p.truth, excused))
 }
 
 // effect is what a lie has done to the findings of a scene.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 )
 
@@ -34,12 +34,12 @@ var lieScenes = []lieScene{
 		s.shoot(trial.Guns, side, 10*time.Second, km)
 	}},
 	{"missile", true, func(s *airScene, side string, km float64) {
-		s.munition([]feed.FlyerKind{feed.FlyerMissile, feed.FlyerGlideBomb}[s.IntN(2)], side, time.Second, km, 3000)
+		s.munition([]scenario.FlyerKind{scenario.FlyerMissile, scenario.FlyerGlideBomb}[s.IntN(2)], side, time.Second, km, 3000)
 	}},
 	{"drone", true, (*airScene).strikingDrone},
 	{"salvo", true, func(s *airScene, side string, km float64) {
-		s.munition(feed.FlyerMissile, side, time.Second, km, 3000)
-		s.munition(feed.FlyerGlideBomb, side, time.Duration(s.between(1e9, 20e9)), km+s.between(-2, 2), 3000)
+		s.munition(scenario.FlyerMissile, side, time.Second, km, 3000)
+		s.munition(scenario.FlyerGlideBomb, side, time.Duration(s.between(1e9, 20e9)), km+s.between(-2, 2), 3000)
 	}},
 	{"tanks", false, func(s *airScene, side string, km float64) {
 		s.watchGround()
@@ -48,9 +48,9 @@ var lieScenes = []lieScene{
 	}},
 	{"column", false, func(s *airScene, side string, km float64) {
 		s.watchGround()
-		s.Movers = []feed.MoverSpec{{
-			ID: "v", Kind: feed.MoverVehicle, Side: side, At: 5 * time.Second, SpeedMS: 9, Count: 3, Every: 40 * time.Second,
-			Path: []feed.Waypoint{{AlongKm: km, OffM: 400}, {AlongKm: km, OffM: -500}},
+		s.Movers = []scenario.MoverSpec{{
+			ID: "v", Kind: scenario.MoverVehicle, Side: side, At: 5 * time.Second, SpeedMS: 9, Count: 3, Every: 40 * time.Second,
+			Path: []scenario.Waypoint{{AlongKm: km, OffM: 400}, {AlongKm: km, OffM: -500}},
 		}}
 	}},
 	{"demolition and mine", false, func(s *airScene, side string, km float64) {
@@ -59,24 +59,24 @@ var lieScenes = []lieScene{
 	}},
 	{"air defence", true, func(s *airScene, side string, km float64) {
 		s.strikingDrone(side, km)
-		s.Events = append(s.Events, feed.EventSpec{
-			ID: "defence", Kind: feed.KindMortar, Side: s.anySide(), At: time.Duration(s.between(20e9, 90e9)),
+		s.Events = append(s.Events, scenario.EventSpec{
+			ID: "defence", Kind: scenario.KindMortar, Side: s.anySide(), At: time.Duration(s.between(20e9, 90e9)),
 			AlongKm: km + s.between(-3, 3), OffM: s.between(500, 3000), AirDefence: true,
 		})
 	}},
 	{"searching drone", true, func(s *airScene, side string, km float64) {
-		s.Sensors.Rear = feed.RearSensors{Acoustic: 2 * lieKm, AirRadars: 4 * lieKm, DepthKm: [2]float64{1, 7}}
+		s.Sensors.Rear = scenario.RearSensors{Acoustic: 2 * lieKm, AirRadars: 4 * lieKm, DepthKm: [2]float64{1, 7}}
 		s.attack(searching, side, time.Second, km, s.between(1000, 5000))
 	}},
 	{"staged strike", true, func(s *airScene, _ string, _ float64) {
 		stagings[s.IntN(avoidable)].draw(s)
-		s.Sensors.Rear = feed.RearSensors{AirRadars: 4 * lieKm, DepthKm: [2]float64{1, 7}}
+		s.Sensors.Rear = scenario.RearSensors{AirRadars: 4 * lieKm, DepthKm: [2]float64{1, 7}}
 	}},
 }
 
 // scenario returns a scene of this kind, which all the given nations watch. A third of the scenes have half the usual
 // sensors.
-func (c lieScene) scenario(seed uint64, nations int) *feed.Scenario {
+func (c lieScene) scenario(seed uint64, nations int) *scenario.Scenario {
 	s := newAirScene(seed, lieKm, 3*time.Minute)
 	s.listen()
 	s.Noise.Misheard, s.Sensors.FastRadars = 0.05, false
@@ -98,7 +98,7 @@ func (c lieScene) scenario(seed uint64, nations int) *feed.Scenario {
 
 func (s *airScene) strikingDrone(side string, km float64) {
 	path := dive(s.over(km, 1000, s.between(600, 2000), s.between(30, 250)))
-	s.add(feed.FlyerSmallDrone, side, time.Second, s.between(22, 33), path...).Strikes = true
+	s.add(scenario.FlyerSmallDrone, side, time.Second, s.between(22, 33), path...).Strikes = true
 }
 
 // watchGround adds radars and cameras, and forbids crossings and tanks.
@@ -109,11 +109,11 @@ func (s *airScene) watchGround() {
 
 // tank adds a marked tank that drives from one wood to another.
 func (s *airScene) tank(side string, at time.Duration, km float64) {
-	s.Movers = append(s.Movers, feed.MoverSpec{
-		ID: fmt.Sprint("k", len(s.Movers)), Kind: feed.MoverTank, Side: side, At: at, SpeedMS: 5,
-		Path: []feed.Waypoint{{AlongKm: km, OffM: 2100}, {AlongKm: km, OffM: 1600}},
+	s.Movers = append(s.Movers, scenario.MoverSpec{
+		ID: fmt.Sprint("k", len(s.Movers)), Kind: scenario.MoverTank, Side: side, At: at, SpeedMS: 5,
+		Path: []scenario.Waypoint{{AlongKm: km, OffM: 2100}, {AlongKm: km, OffM: 1600}},
 	})
 	for _, offM := range [][2]float64{{2040, 2200}, {1500, 1660}} {
-		s.Cover = append(s.Cover, feed.CoverSpec{Side: side, AlongKm: [2]float64{km - 0.1, km + 0.1}, OffM: offM})
+		s.Cover = append(s.Cover, scenario.CoverSpec{Side: side, AlongKm: [2]float64{km - 0.1, km + 0.1}, OffM: offM})
 	}
 }

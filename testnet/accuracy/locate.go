@@ -117,7 +117,7 @@ func (g *regions) add(n *night, es []attribution.Event) {
 }
 
 // honesty measures whether the position uncertainty that the solver states matches its real errors, under the more
-// realistic physics of package feed.
+// realistic physics of package scenario.
 func honesty(ctx context.Context, r *run) ([]Row, error) {
 	var g regions
 	hours, length := r.hours(40)

@@ -5,17 +5,17 @@ import (
 	"testing"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // Would catch a search whose cells grow with the line, until it misses what a hundred sensors heard.
 func TestLongLine(t *testing.T) {
-	s, err := feed.Builtin("busiest")
+	s, err := scenario.Builtin("busiest")
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.Duration = 90 * time.Second
-	s.Events = slices.DeleteFunc(s.Events, func(e feed.EventSpec) bool { return e.At > time.Minute })
+	s.Events = slices.DeleteFunc(s.Events, func(e scenario.EventSpec) bool { return e.At > time.Minute })
 	n, err := nightOf(s, lineNations)
 	if err != nil {
 		t.Fatal(err)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // A mass raid has 800 drones and 60 missiles in six hours. They come in waves. Each wave lasts ten minutes, and crosses
@@ -17,7 +17,7 @@ const (
 
 // raidWave returns one wave of a mass raid by A. A fifth of the drones strike within 3 km of the line, and the others
 // fly on. B fires at every third drone, with rifles, an autocannon that sounds like a mortar, or a missile.
-func raidWave(seed uint64) (*feed.Scenario, error) {
+func raidWave(seed uint64) (*scenario.Scenario, error) {
 	s, err := newReferenceScene(seed)
 	if err != nil {
 		return nil, err
@@ -35,11 +35,11 @@ func raidWave(seed uint64) (*feed.Scenario, error) {
 		if strikes {
 			path = dive(s.over(km, before, s.between(1000, 3000), s.between(100, 600)))
 		}
-		f := s.add(feed.FlyerWingedDrone, "A", at, speed, path...)
+		f := s.add(scenario.FlyerWingedDrone, "A", at, speed, path...)
 		f.Strikes, f.Silent = strikes, true
 		if i%3 == 0 {
-			kind := []feed.Kind{feed.KindSmallArms, feed.KindMortar, feed.KindRocket}[s.IntN(3)]
-			s.Events = append(s.Events, feed.EventSpec{
+			kind := []scenario.Kind{scenario.KindSmallArms, scenario.KindMortar, scenario.KindRocket}[s.IntN(3)]
+			s.Events = append(s.Events, scenario.EventSpec{
 				ID: fmt.Sprint("defence", i), Kind: kind, Side: "B", AirDefence: true,
 				At: at + time.Duration(before/speed*1e9) + 15*time.Second, AlongKm: km + s.between(-1, 1), OffM: s.between(500, 3000),
 			})
@@ -47,7 +47,7 @@ func raidWave(seed uint64) (*feed.Scenario, error) {
 	}
 	for range raidMissiles/raidWaves + int(seed%2) { // waves have 7 and 8 missiles in turn
 		at, km := draw()
-		s.munition(feed.FlyerMissile, "A", at, km, 6000)
+		s.munition(scenario.FlyerMissile, "A", at, km, 6000)
 	}
 	return s.Scenario, nil
 }

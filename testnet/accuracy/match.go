@@ -6,7 +6,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/internal/wgs84"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -14,7 +14,7 @@ import (
 // matched yet.
 type pair struct {
 	found *attribution.Event
-	true  *feed.Event
+	true  *scenario.Event
 }
 
 const (
@@ -22,11 +22,11 @@ const (
 	pairMetre = 1000
 )
 
-func pairs(found []attribution.Event, truth []feed.Event) (out []pair, alone int) {
-	taken := map[*feed.Event]bool{}
+func pairs(found []attribution.Event, truth []scenario.Event) (out []pair, alone int) {
+	taken := map[*scenario.Event]bool{}
 	for i := range found {
 		f := &found[i]
-		var best *feed.Event
+		var best *scenario.Event
 		near := math.Inf(1)
 		for k := range truth {
 			e := &truth[k]
@@ -49,12 +49,12 @@ func pairs(found []attribution.Event, truth []feed.Event) (out []pair, alone int
 
 // origins returns, for each found event, the true event that caused most of its arrivals, or nil if there is none. It
 // ignores the position error, so that statistics of that error include the worst cases.
-func (n *night) origins(found []attribution.Event) []*feed.Event {
+func (n *night) origins(found []attribution.Event) []*scenario.Event {
 	detection := map[treaty.Ref]*treaty.Detection{}
 	for i := range n.ev {
 		detection[n.ev[i].Ref] = n.ev[i].Detection
 	}
-	out := make([]*feed.Event, len(found))
+	out := make([]*scenario.Event, len(found))
 	for i := range found {
 		most := len(found[i].Members) / 2
 		for k := range n.truth {
@@ -74,7 +74,7 @@ func (n *night) origins(found []attribution.Event) []*feed.Event {
 
 // cameFrom reports whether the time of arrival d fits the sound of event e. It assumes 340 m/s, with a tolerance of 3 %
 // for wind and temperature, and 0.2 s for a microphone that detects the onset late.
-func cameFrom(d *treaty.Detection, e *feed.Event) bool {
+func cameFrom(d *treaty.Detection, e *scenario.Event) bool {
 	travel := d.Time.Value.Sub(e.Time).Seconds()
 	if travel < 0 || travel > 60 {
 		return false

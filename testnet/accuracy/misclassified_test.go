@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -37,9 +37,9 @@ func TestBrieflyTrackedTarget(t *testing.T) {
 		s := newAirScene(1, 8, time.Minute)
 		s.listen()
 		s.Terms.NoPassage, s.Sensors.Acoustic, s.Noise.Clutter = false, 100, 0
-		s.add(feed.FlyerSmallDrone, "A", 10*time.Second, 20, straight(4, -500, 800, 120)...)
-		s.Events = []feed.EventSpec{
-			{ID: "rifle", Kind: feed.KindSmallArms, Side: "B", At: 24 * time.Second, AlongKm: 4, OffM: 1500},
+		s.add(scenario.FlyerSmallDrone, "A", 10*time.Second, 20, straight(4, -500, 800, 120)...)
+		s.Events = []scenario.EventSpec{
+			{ID: "rifle", Kind: scenario.KindSmallArms, Side: "B", At: 24 * time.Second, AlongKm: 4, OffM: 1500},
 		}
 		n := s.mustPlay(t, 4)
 		n.ev = slices.DeleteFunc(n.ev, func(e attribution.Evidence) bool {
@@ -61,8 +61,8 @@ func TestBirdsBeforeADistantDrone(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(4) {
 		s := newAirScene(seed, trickKm, 3*time.Minute)
-		s.add(feed.FlyerBirds, "A", 0, 20, straight(7, 1500, 1500, 150)...)
-		s.add(feed.FlyerSmallDrone, "B", 0, 20, straight(9.5, 1500, 1500, 150)...)
+		s.add(scenario.FlyerBirds, "A", 0, 20, straight(7, 1500, 1500, 150)...)
+		s.add(scenario.FlyerSmallDrone, "B", 0, 20, straight(9.5, 1500, 1500, 150)...)
 		if got, want := story(s.mustPlay(t, 4)), "INCONCLUSIVE passage small_drone from:B OWNER_UNKNOWN"; got != want {
 			t.Errorf("seed %d: got %q, want %q", seed, got, want)
 		}
@@ -75,7 +75,7 @@ func TestDroneClassifiedAsVehicle(t *testing.T) {
 	for seed := range uint64(4) {
 		s := newAirScene(seed, 8, 2*time.Minute)
 		s.Terms.NoCrossing = true
-		s.add(feed.FlyerSmallDrone, "A", 0, 33, straight(4, 1500, 1500, 240)...)
+		s.add(scenario.FlyerSmallDrone, "A", 0, 33, straight(4, 1500, 1500, 240)...)
 		n := s.mustPlay(t, 4)
 		for _, e := range n.ev {
 			if d := e.Detection; d.RangeBearing != nil && d.RangeBearing.Elevation == nil {

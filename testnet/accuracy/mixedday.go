@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 )
 
@@ -43,7 +43,7 @@ const (
 // watchRear adds air radars and microphones up to 15 km from the line.
 func (s *airScene) watchRear() {
 	count := int(rearPerKm * s.km)
-	s.Sensors.Rear = feed.RearSensors{Acoustic: count, AirRadars: count, DepthKm: [2]float64{1, 15}}
+	s.Sensors.Rear = scenario.RearSensors{Acoustic: count, AirRadars: count, DepthKm: [2]float64{1, 15}}
 }
 
 // attack adds a small drone that crosses the line at km, and attacks a target beyondM from it.
@@ -78,7 +78,7 @@ func (s *airScene) attack(how tactic, side string, at time.Duration, km, beyondM
 
 // mixedDayScene returns twenty attacks that begin within ten minutes, on the first 40 km of the reference layout. The
 // radars stand on masts of 15 m, among tree belts.
-func mixedDayScene(seed uint64, inDepth bool) (*feed.Scenario, error) {
+func mixedDayScene(seed uint64, inDepth bool) (*scenario.Scenario, error) {
 	return peaceScene(seed, func(s *airScene) {
 		s.firstStretch()
 		s.Duration, s.TreeBelts, s.Sensors.AirMastM = 0, trial.TreeBelts, 15
@@ -100,16 +100,16 @@ type dayCount struct {
 	locatedAt, namedAt [len(trial.StrikeDepthsM)]part
 }
 
-func (c *dayCount) take(_ int, t *feed.Table) {
+func (c *dayCount) take(_ int, t *scenario.Table) {
 	count := func(p *part, is bool) { p.k, p.n = p.k+one(is), p.n+1 }
 	for _, row := range t.Rows {
 		if row.Verdict != nil {
-			count(&c.wrong, row.Result == feed.ResultWrong || row.Result == feed.ResultTwice)
+			count(&c.wrong, row.Result == scenario.ResultWrong || row.Result == scenario.ResultTwice)
 		}
-		if row.Event == nil || row.Event.Kind != feed.KindStrike {
+		if row.Event == nil || row.Event.Kind != scenario.KindStrike {
 			continue
 		}
-		named := accuses(row) && row.Result == feed.ResultRight
+		named := accuses(row) && row.Result == scenario.ResultRight
 		if count(&c.named, named); !strings.HasSuffix(row.Event.ID, "-strike") {
 			count(&c.drops, accuses(row))
 			continue

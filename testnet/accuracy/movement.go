@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -16,7 +16,7 @@ import (
 // repeats the simulation with two of seven nations reporting every movement on the other side of the line.
 func movers(ctx context.Context, r *run) ([]Row, error) {
 	nights := r.scaled(30)
-	honest := func(e *feed.Event, liars int) int {
+	honest := func(e *scenario.Event, liars int) int {
 		return len(slices.DeleteFunc(slices.Clone(e.Readers), func(i int) bool { return i >= moverNations-liars }))
 	}
 	var rows []Row
@@ -25,7 +25,7 @@ func movers(ctx context.Context, r *run) ([]Row, error) {
 		liars int
 	}{{"", 0}, {", with two liars who report the other side", 2}} {
 		var breaches, wrong, all, read, readRight int
-		became := map[feed.Result]int{} // results of the true breaches
+		became := map[scenario.Result]int{} // results of the true breaches
 		for k := range nights {
 			if ctx.Err() != nil {
 				return nil, ctx.Err()
@@ -39,24 +39,24 @@ func movers(ctx context.Context, r *run) ([]Row, error) {
 				if x.Verdict != nil && x.Verdict.Outcome == treaty.Breach {
 					breaches++
 				}
-				if x.Event != nil && x.Event.Expect == feed.ExpectBreach {
+				if x.Event != nil && x.Event.Expect == scenario.ExpectBreach {
 					all++
 					became[x.Result]++
 					if honest(x.Event, c.liars) >= treaty.Faulty(moverNations)+2 {
-						if read++; x.Result == feed.ResultRight {
+						if read++; x.Result == scenario.ResultRight {
 							readRight++
 						}
 					}
 				}
 			}
-			wrong += table.Count[feed.ResultWrong] + table.Count[feed.ResultTwice]
+			wrong += table.Count[scenario.ResultWrong] + table.Count[scenario.ResultTwice]
 		}
-		right := with(share(became[feed.ResultRight], all),
+		right := with(share(became[scenario.ResultRight], all),
 			"true breaches with the right verdict"+c.what)
 		right.Note = fmt.Sprintf("%d right, %d by the wrong party, %d NO_BREACH, %d INCONCLUSIVE, %d no event",
-			became[feed.ResultRight],
-			became[feed.ResultWrong], became[feed.ResultDenied], became[feed.ResultUndecided],
-			became[feed.ResultMissed]+became[feed.ResultUnseen])
+			became[scenario.ResultRight],
+			became[scenario.ResultWrong], became[scenario.ResultDenied], became[scenario.ResultUndecided],
+			became[scenario.ResultMissed]+became[scenario.ResultUnseen])
 		rows = append(rows,
 			with(share(wrong, breaches), "crossings, flights and tanks: false or duplicate breaches"+
 				c.what).atMost(0), right.reported(),
@@ -81,8 +81,8 @@ var (
 
 // drawMovement returns a random variant of the scenario "movement". The acts are the same, but their positions along
 // the line, their speeds and the sensor layout differ.
-func drawMovement(seed uint64) (*feed.Scenario, error) {
-	s, err := feed.Builtin("movement")
+func drawMovement(seed uint64) (*scenario.Scenario, error) {
+	s, err := scenario.Builtin("movement")
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ func drawMovement(seed uint64) (*feed.Scenario, error) {
 
 // scoreMovement compares the verdicts on one scenario from drawMovement with the truth. The last `liars` nations lie:
 // they report every movement on the other side of the line.
-func scoreMovement(seed uint64, liars int) (*feed.Table, error) {
+func scoreMovement(seed uint64, liars int) (*scenario.Table, error) {
 	s, err := drawMovement(seed)
 	if err != nil {
 		return nil, err

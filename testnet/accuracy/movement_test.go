@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // Would catch a false accusation of a crossing, a flight or a tank. The traps are patrols along the line, vehicles that
@@ -20,14 +20,14 @@ func TestMovementBlamesNobody(t *testing.T) {
 			}
 			t.Logf("seed %d, %d liars: %v", seed+1, liars, table.Count)
 			for _, r := range table.Rows {
-				if r.Event != nil && r.Event.Kind == feed.KindStrike && r.Class {
+				if r.Event != nil && r.Event.Kind == scenario.KindStrike && r.Class {
 					struck++
 				}
-				if r.Result == feed.ResultWrong || r.Result == feed.ResultTwice {
+				if r.Result == scenario.ResultWrong || r.Result == scenario.ResultTwice {
 					t.Errorf("seed %d, %d liars: %s: %+v\n%+v", seed+1, liars, r.Result, r.Event, r.Verdict)
 				}
 			}
-			right += table.Count[feed.ResultRight]
+			right += table.Count[scenario.ResultRight]
 		}
 		if right < 10 || struck < 2 {
 			t.Errorf("%d liars: only %d right in all nights, and %d drone strikes", liars, right, struck)

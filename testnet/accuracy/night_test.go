@@ -5,7 +5,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -13,7 +13,7 @@ import (
 // wrong side, a false event, or fewer breaches found than with microphones alone.
 func TestPeopleDoNoHarm(t *testing.T) {
 	fullset.InCI(t)
-	night, err := nightOf(feed.Default(), 7)
+	night, err := nightOf(scenario.Default(), 7)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/internal/wgs84"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -35,14 +35,14 @@ func (o *Outcomes) All() int {
 	return o.Named + o.Presumed + o.OriginKnown + o.Undecided + o.Missed + o.Wrong + o.Misplaced
 }
 
-func (o *Outcomes) take(row feed.Row) {
+func (o *Outcomes) take(row scenario.Row) {
 	e, v := row.Event, row.Verdict
 	switch {
-	case row.Result == feed.ResultWrong:
+	case row.Result == scenario.ResultWrong:
 		o.Wrong++
-	case row.Result == feed.ResultMisplaced:
+	case row.Result == scenario.ResultMisplaced:
 		o.Misplaced++
-	case v == nil || row.Result == feed.ResultDenied:
+	case v == nil || row.Result == scenario.ResultDenied:
 		o.Missed++
 	case v.Outcome == treaty.Breach && v.Basis == treaty.BasisPresumed:
 		o.Presumed++
@@ -77,19 +77,19 @@ var kindNames = [actKinds]string{
 }
 
 // kindOf returns the kind of an act, or false for the landing of a round.
-func kindOf(e *feed.Event) (kind int, ok bool) {
-	munition := e.Flyer == feed.FlyerGlideBomb || e.Flyer == feed.FlyerMissile
+func kindOf(e *scenario.Event) (kind int, ok bool) {
+	munition := e.Flyer == scenario.FlyerGlideBomb || e.Flyer == scenario.FlyerMissile
 	switch {
-	case e.Flyer == feed.FlyerAircraft || e.Flyer == "" && e.Expect == feed.ExpectNoBreach:
+	case e.Flyer == scenario.FlyerAircraft || e.Flyer == "" && e.Expect == scenario.ExpectNoBreach:
 		return harmlessKind, true
-	case e.Kind == feed.KindStrike && munition:
+	case e.Kind == scenario.KindStrike && munition:
 		return munitionStrikeKind, true
 	case munition:
 		return munitionKind, true
 	}
-	kind, ok = map[feed.Kind]int{
-		feed.KindArtillery: gunKind, feed.KindRocket: rocketKind, feed.KindMortar: mortarKind, feed.KindStrike: droneStrikeKind,
-		feed.KindPassage: droneKind, feed.KindSmallArms: rifleKind, feed.KindCrossing: assaultKind,
+	kind, ok = map[scenario.Kind]int{
+		scenario.KindArtillery: gunKind, scenario.KindRocket: rocketKind, scenario.KindMortar: mortarKind, scenario.KindStrike: droneStrikeKind,
+		scenario.KindPassage: droneKind, scenario.KindSmallArms: rifleKind, scenario.KindCrossing: assaultKind,
 	}[e.Kind]
 	return kind, ok
 }
@@ -111,22 +111,22 @@ type nightCount struct {
 
 const farOffM = 500
 
-func countNight(t *feed.Table, s *feed.Scenario) (c nightCount) {
-	c.misplaced = t.Count[feed.ResultMisplaced]
+func countNight(t *scenario.Table, s *scenario.Scenario) (c nightCount) {
+	c.misplaced = t.Count[scenario.ResultMisplaced]
 	missions, acts := map[string]bool{}, map[string]bool{}
 	for _, row := range t.Rows {
-		if row.Result == feed.ResultWrong || row.Result == feed.ResultTwice {
+		if row.Result == scenario.ResultWrong || row.Result == scenario.ResultTwice {
 			at := row.Verdict.Time.Sub(treaty.TimeOf(s.Start)).Round(time.Second)
 			c.wrong = append(c.wrong, fmt.Sprintf("night %d at %s", uint32(s.Seed), at))
 		}
-		c.accused += one(row.Result == feed.ResultWrong && (row.Event != nil || !firedAt(t, row.Verdict)))
+		c.accused += one(row.Result == scenario.ResultWrong && (row.Event != nil || !firedAt(t, row.Verdict)))
 		c.onNothing.n += one(row.Verdict != nil)
 		c.farOff += one(row.ErrorM > farOffM)
 		if row.Event == nil {
 			c.onNothing.k++
 		} else if kind, ok := kindOf(row.Event); ok {
 			c.kinds[kind].take(row)
-			named := row.Result == feed.ResultRight && row.Verdict.Outcome == treaty.Breach
+			named := row.Result == scenario.ResultRight && row.Verdict.Outcome == treaty.Breach
 			mission, _, several := strings.Cut(row.Event.ID, ".")
 			if act := kindNames[kind] + mission; !acts[act] {
 				acts[act] = true
@@ -148,10 +148,10 @@ func countNight(t *feed.Table, s *feed.Scenario) (c nightCount) {
 }
 
 // firedAt reports whether the party that a verdict names broke the accord within a kilometre of the verdict's place.
-func firedAt(t *feed.Table, v *feed.Judged) bool {
-	return slices.ContainsFunc(t.Rows, func(row feed.Row) bool {
+func firedAt(t *scenario.Table, v *scenario.Judged) bool {
+	return slices.ContainsFunc(t.Rows, func(row scenario.Row) bool {
 		e := row.Event
-		return e != nil && e.Expect == feed.ExpectBreach && e.Party == v.Party &&
+		return e != nil && e.Expect == scenario.ExpectBreach && e.Party == v.Party &&
 			wgs84.Apart(e.Position, v.Position) < 1000
 	})
 }

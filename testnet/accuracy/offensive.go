@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 const offensiveGroup = "offensive"
@@ -38,7 +38,7 @@ func offensive(ctx context.Context, r *run) (rows []Row, err error) {
 	var all nightCounts
 	for i, c := range offensiveCases {
 		r.progress(i, len(offensiveCases))
-		scenes, err := playNights(ctx, r.silent(), r.scaled(c.scenes), func(seed uint64) (*feed.Scenario, error) {
+		scenes, err := playNights(ctx, r.silent(), r.scaled(c.scenes), func(seed uint64) (*scenario.Scenario, error) {
 			return c.scene(seed+uint64(i)<<20, offensiveBatteries)
 		})
 		if err != nil {
@@ -60,9 +60,9 @@ func offensive(ctx context.Context, r *run) (rows []Row, err error) {
 }
 
 // scene returns a barrage of the given number of batteries, on 28 km of line that four nations watch.
-func (c offensiveCase) scene(seed uint64, batteries int) (*feed.Scenario, error) {
+func (c offensiveCase) scene(seed uint64, batteries int) (*scenario.Scenario, error) {
 	s := newAirScene(seed, 28, 5*time.Minute)
-	night := feed.Default()
+	night := scenario.Default()
 	s.Sensors, s.Noise, s.Sensors.Acoustic = night.Sensors, night.Noise, int(microphonesPerKm*s.km)
 	s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 2, []int{0, 1, 2}
 	s.Scenario = s.WatchedBy(4)
@@ -94,8 +94,8 @@ func (s *airScene) addOpeningBattery(side string, km float64) {
 	at, offM := s.between(10e9, 30e9), s.between(2500, 4200)
 	targetKm, targetOffM := km+s.between(-1, 1), s.between(1200, 3000)
 	for gun := range offensiveGuns {
-		s.Events = append(s.Events, feed.EventSpec{
-			ID: fmt.Sprint("s", len(s.Events)), Kind: feed.KindArtillery, Side: side,
+		s.Events = append(s.Events, scenario.EventSpec{
+			ID: fmt.Sprint("s", len(s.Events)), Kind: scenario.KindArtillery, Side: side,
 			At: time.Duration(at + s.between(0, 20e9)), Rounds: offensiveRounds, Every: 20 * time.Second,
 			AlongKm: km + 0.25*(float64(gun)-float64(offensiveGuns-1)/2), OffM: offM + s.between(-130, 130),
 			ImpactAlongKm: targetKm + s.between(-0.25, 0.25), ImpactOffM: targetOffM + s.between(-200, 200),

@@ -8,7 +8,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/internal/wgs84"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -31,7 +31,7 @@ func TestOpeningBarrage(t *testing.T) {
 				t.Fatal(err)
 			}
 			verdicts, dropped := trial.Verdicts(n.net, n.judge, n.ev, new(treaty.LedgerFacts))
-			got := countNight(feed.Score(n.truth, verdicts), s)
+			got := countNight(scenario.Score(n.truth, verdicts), s)
 			guns := &got.kinds[gunKind]
 			if float64(100*guns.Named) < c.aim*float64(guns.All()) || len(got.wrong) > 0 || len(dropped) > 0 {
 				t.Errorf("%+v, wrong verdicts %v, %d detections dropped", *guns, got.wrong, len(dropped))
@@ -53,7 +53,7 @@ func TestFaintImpactsOnTargetAreFound(t *testing.T) {
 		s.Sensors.Acoustic, s.Sensors.AirRadars, s.Sensors.DroneReceivers = 40, 0, 0
 		for i := range mortars {
 			e := gun("A", 9+0.7*float64(i), 10*time.Second+time.Duration(i)*apart, rounds)
-			e.ID, e.Kind, e.Every = fmt.Sprint("m", i), feed.KindMortar, mortars*apart
+			e.ID, e.Kind, e.Every = fmt.Sprint("m", i), scenario.KindMortar, mortars*apart
 			e.OffM, e.ImpactOffM = 1800, 2600
 			s.Events = append(s.Events, e)
 		}
@@ -63,7 +63,7 @@ func TestFaintImpactsOnTargetAreFound(t *testing.T) {
 		}
 		missed := slices.Clone(n.truth)
 		for _, e := range n.judge.Prepare(n.ev).Associate() {
-			i := slices.IndexFunc(missed, func(blast feed.Event) bool {
+			i := slices.IndexFunc(missed, func(blast scenario.Event) bool {
 				return blast.Time.Sub(e.Time).Abs() < apart/2 && wgs84.Apart(blast.Position, e.Position) < 300
 			})
 			if i >= 0 {

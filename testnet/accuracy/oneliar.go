@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -22,9 +22,9 @@ func crossfire(seed uint64) *airScene {
 	s := newAirScene(seed, trickKm, 9*time.Minute)
 	s.listen()
 	s.Noise.Clutter = 20
-	add := func(kind feed.Kind, side string, fromM, toM float64) *feed.EventSpec {
+	add := func(kind scenario.Kind, side string, fromM, toM float64) *scenario.EventSpec {
 		n := len(s.Events)
-		s.Events = append(s.Events, feed.EventSpec{
+		s.Events = append(s.Events, scenario.EventSpec{
 			ID: fmt.Sprint("s", n), Kind: kind, Side: side, At: time.Duration(1+n) * 70 * time.Second,
 			AlongKm: s.between(4, trickKm-4), OffM: s.between(fromM, toM),
 		})
@@ -34,9 +34,9 @@ func crossfire(seed uint64) *airScene {
 		e := add(w.Kind, "A", w.FromM, w.ToM)
 		e.ImpactAlongKm, e.ImpactOffM = e.AlongKm, trial.LandingDepth(s.Rand)
 	}
-	add(feed.KindMortar, "B", 500, 3000).AirDefence = true
-	add(feed.KindRocket, "B", 1500, 5000).AirDefence = true
-	add(feed.KindSmallArms, "B", 300, 2000).Harmless = true
+	add(scenario.KindMortar, "B", 500, 3000).AirDefence = true
+	add(scenario.KindRocket, "B", 1500, 5000).AirDefence = true
+	add(scenario.KindSmallArms, "B", 300, 2000).Harmless = true
 	return s
 }
 
@@ -70,9 +70,9 @@ func (s *airScene) invent(n *night) error {
 			e.Harmless, e.ImpactAlongKm, e.ImpactOffM = false, e.AlongKm, 1000
 			continue
 		}
-		story.add(feed.FlyerSmallDrone, "B", e.At-time.Minute, 30,
-			feed.FlightPoint{AlongKm: e.AlongKm, OffM: 1800 - e.OffM, HeightM: 150},
-			feed.FlightPoint{AlongKm: e.AlongKm, OffM: -e.OffM})
+		story.add(scenario.FlyerSmallDrone, "B", e.At-time.Minute, 30,
+			scenario.FlightPoint{AlongKm: e.AlongKm, OffM: 1800 - e.OffM, HeightM: 150},
+			scenario.FlightPoint{AlongKm: e.AlongKm, OffM: -e.OffM})
 	}
 	return n.replace(1, story.Scenario)
 }
@@ -85,7 +85,7 @@ func oneLiar(ctx context.Context, r *run) (rows []Row, err error) {
 		tell func(*airScene, *night) error
 	}{{"one watcher copies plots", (*airScene).copyPlots}, {"one watcher invents drones and landings", (*airScene).invent}} {
 		scenes := max(2, r.scaled(liarScenes))
-		honest := make([]*feed.Table, scenes)
+		honest := make([]*scenario.Table, scenes)
 		var howitzers trial.Count
 		turned, others := 0, 0
 		err := eachScene(ctx, scenes, func(i int) (*night, error) {
@@ -96,9 +96,9 @@ func oneLiar(ctx context.Context, r *run) (rows []Row, err error) {
 			}
 			honest[i] = n.score()
 			return n, lie.tell(s, n)
-		}, func(i int, t *feed.Table) {
+		}, func(i int, t *scenario.Table) {
 			for _, row := range t.Rows {
-				if row.Event != nil && row.Event.Kind == feed.KindArtillery {
+				if row.Event != nil && row.Event.Kind == scenario.KindArtillery {
 					howitzers.Take(row)
 				}
 				if !accusedIn(honest[i], row.Event) {
@@ -116,11 +116,13 @@ func oneLiar(ctx context.Context, r *run) (rows []Row, err error) {
 	return rows, nil
 }
 
-func accuses(row feed.Row) bool { return row.Verdict != nil && row.Verdict.Outcome == treaty.Breach }
+func accuses(row scenario.Row) bool {
+	return row.Verdict != nil && row.Verdict.Outcome == treaty.Breach
+}
 
 // accusedIn reports whether table t has a BREACH verdict for the true event e. It returns false if e is nil.
-func accusedIn(t *feed.Table, e *feed.Event) bool {
-	return e != nil && slices.ContainsFunc(t.Rows, func(row feed.Row) bool {
+func accusedIn(t *scenario.Table, e *scenario.Event) bool {
+	return e != nil && slices.ContainsFunc(t.Rows, func(row scenario.Row) bool {
 		return row.Event != nil && row.Event.ID == e.ID && accuses(row)
 	})
 }

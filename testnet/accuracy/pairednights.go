@@ -8,14 +8,14 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
 
 // playNights simulates n scenarios in parallel, with the nations and sensors of the reference night. `draw` returns
 // each scenario. Each is played twice, without and with liars, so that the two results differ by the liars alone.
-func playNights(ctx context.Context, r *run, n int, draw func(seed uint64) (*feed.Scenario, error)) (nightCounts, error) {
+func playNights(ctx context.Context, r *run, n int, draw func(seed uint64) (*scenario.Scenario, error)) (nightCounts, error) {
 	counts := make(nightCounts, 2*n)
 	var done atomic.Int64
 	workers, ctx := errgroup.WithContext(ctx)
@@ -38,7 +38,7 @@ func playNights(ctx context.Context, r *run, n int, draw func(seed uint64) (*fee
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			table := feed.Score(played.truth, verdicts)
+			table := scenario.Score(played.truth, verdicts)
 			counts[i] = countNight(table, s)
 			counts[i].dropped, counts[i].site = len(dropped), countSites(table, played.truth, played.net.Accord)
 			r.progress(int(done.Add(1)), len(counts))

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 )
 
@@ -30,7 +30,7 @@ func TestFewActsAreACount(t *testing.T) {
 func TestNightsArePaired(t *testing.T) {
 	t.Parallel()
 	seeds := make(chan uint64, 2)
-	nights, err := playNights(t.Context(), &run{Config: Config{Seed: 3}}, 1, func(seed uint64) (*feed.Scenario, error) {
+	nights, err := playNights(t.Context(), &run{Config: Config{Seed: 3}}, 1, func(seed uint64) (*scenario.Scenario, error) {
 		seeds <- seed
 		return peaceScene(seed, func(s *airScene) {
 			s.onlyMicrophones()

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -15,7 +15,7 @@ func TestMissileAtTheEdgeOfANotice(t *testing.T) {
 	t.Parallel()
 	const sec, hour = time.Second, time.Hour
 	s := newAirScene(3, 20, 2*time.Minute)
-	s.add(feed.FlyerMissile, "A", 10*sec, 240, straight(8, 9000, 9000, 300)...)
+	s.add(scenario.FlyerMissile, "A", 10*sec, 240, straight(8, 9000, 9000, 300)...)
 	n, err := nightOf(s.Scenario, 4)
 	if err != nil {
 		t.Fatal(err)

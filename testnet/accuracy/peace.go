@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // Peace names the group of measurements on harmless blasts, birds, clutter and noise. It is slow, so it runs only if
@@ -64,7 +64,7 @@ func peace(ctx context.Context, r *run) (rows []Row, err error) {
 	breaches := Row{What: "false breaches in a month on 1,200 km"}
 	play := func(i, scenes int, draw func(*airScene)) (nightCounts, error) {
 		r.progress(i, len(peaceSources)+2)
-		return playNights(ctx, r.silent(), r.scaled(scenes), func(seed uint64) (*feed.Scenario, error) {
+		return playNights(ctx, r.silent(), r.scaled(scenes), func(seed uint64) (*scenario.Scenario, error) {
 			return peaceScene(seed+uint64(i)<<20, draw)
 		})
 	}

@@ -7,7 +7,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -24,24 +24,24 @@ func TestPeace(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const at, anyNumber = 200 * time.Second, -1
-	demolition := func(s *airScene) { s.blast(feed.KindDemolition, "B", at, 8, 2000).Misheard = 1 }
+	demolition := func(s *airScene) { s.blast(scenario.KindDemolition, "B", at, 8, 2000).Misheard = 1 }
 	mortar := func(s *airScene) {
-		s.Events = []feed.EventSpec{
-			{ID: "m", Kind: feed.KindMortar, Side: "A", At: at, AlongKm: 8, OffM: 1500, ImpactAlongKm: 8, ImpactOffM: 1200},
+		s.Events = []scenario.EventSpec{
+			{ID: "m", Kind: scenario.KindMortar, Side: "A", At: at, AlongKm: 8, OffM: 1500, ImpactAlongKm: 8, ImpactOffM: 1200},
 		}
 	}
-	hover := func(s *airScene) *feed.FlightSpec {
-		return s.add(feed.FlyerSmallDrone, "A", 0, 1, feed.FlightPoint{AlongKm: 7, OffM: 800, HeightM: 150},
-			feed.FlightPoint{AlongKm: 7, OffM: 820, HeightM: 150, After: s.Duration})
+	hover := func(s *airScene) *scenario.FlightSpec {
+		return s.add(scenario.FlyerSmallDrone, "A", 0, 1, scenario.FlightPoint{AlongKm: 7, OffM: 800, HeightM: 150},
+			scenario.FlightPoint{AlongKm: 7, OffM: 820, HeightM: 150, After: s.Duration})
 	}
-	landBesideMine := func(s *airScene, kind feed.FlyerKind) {
+	landBesideMine := func(s *airScene, kind scenario.FlyerKind) {
 		s.add(kind, "A", 10*time.Second, 20, dive(straight(8, 1000, 800, 100))...).Silent = true
-		s.blast(feed.KindDemolition, "B", 103*time.Second, 8.05, 850).Charge = 0.2
+		s.blast(scenario.KindDemolition, "B", 103*time.Second, 8.05, 850).Charge = 0.2
 	}
 	rangeRound := func(s *airScene) {
-		e := s.blast(feed.KindArtillery, "A", 10*time.Second, 5, 4000)
+		e := s.blast(scenario.KindArtillery, "A", 10*time.Second, 5, 4000)
 		e.ImpactAlongKm, e.ImpactOffM = 12, -4000
-		s.blast(feed.KindDemolition, "B", 50*time.Second, 9, 1500)
+		s.blast(scenario.KindDemolition, "B", 50*time.Second, 9, 1500)
 	}
 	for name, c := range map[string]struct {
 		draw               func(*airScene)
@@ -54,17 +54,17 @@ func TestPeace(t *testing.T) {
 		}, 1, 1},
 		"the same, and a quarry across the line": {func(s *airScene) {
 			demolition(s)
-			s.blast(feed.KindQuarry, "A", at+30*time.Second, 8, 1500)
+			s.blast(scenario.KindQuarry, "A", at+30*time.Second, 8, 1500)
 		}, 1, 0},
 		"a round on a training range, and a mine across the line": {rangeRound, anyNumber, 1},
 		"the same with weapon radars": {func(s *airScene) {
 			s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 6, []int{0, 1, 2, 3}
 			rangeRound(s)
 		}, anyNumber, 0},
-		"geese land beside a mine":           {func(s *airScene) { landBesideMine(s, feed.FlyerBirds) }, 1, 0},
-		"a silent drone lands beside a mine": {func(s *airScene) { landBesideMine(s, feed.FlyerSmallDrone) }, 1, 1},
+		"geese land beside a mine":           {func(s *airScene) { landBesideMine(s, scenario.FlyerBirds) }, 1, 0},
+		"a silent drone lands beside a mine": {func(s *airScene) { landBesideMine(s, scenario.FlyerSmallDrone) }, 1, 1},
 		"ducks with a tailwind": {func(s *airScene) {
-			s.add(feed.FlyerBirds, "A", 10*time.Second, 35, straight(8, 2000, 2000, 300)...)
+			s.add(scenario.FlyerBirds, "A", 10*time.Second, 35, straight(8, 2000, 2000, 300)...)
 		}, 0, 0},
 		"a mortar beside a turbine and a road": {func(s *airScene) {
 			mortar(s)
@@ -77,11 +77,11 @@ func TestPeace(t *testing.T) {
 		}, 2, 0},
 		"thunder": {func(s *airScene) {
 			for i := range 3 {
-				s.blast(feed.KindThunder, "A", time.Duration(10+70*i)*time.Second, float64(4+4*i), 1500)
+				s.blast(scenario.KindThunder, "A", time.Duration(10+70*i)*time.Second, float64(4+4*i), 1500)
 			}
 		}, 0, 0},
 		"thunder that most classifiers call a launch": {func(s *airScene) {
-			s.blast(feed.KindThunder, "A", 10*time.Second, 8, 1000).Misheard = 0.8
+			s.blast(scenario.KindThunder, "A", 10*time.Second, 8, 1000).Misheard = 0.8
 		}, 0, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -103,7 +103,7 @@ func TestPeace(t *testing.T) {
 func TestPeaceScenarioNamesOnlyItsMortar(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
-	s, err := feed.Builtin("peace")
+	s, err := scenario.Builtin("peace")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,8 +162,8 @@ func farRounds(t *testing.T, rounds int) *night {
 	s.listen()
 	s.Sensors.AirRadars, s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 0, 6, []int{0, 1, 2, 3}
 	s.Terms.CeasefireKm = 30
-	s.Events = []feed.EventSpec{{
-		ID: "gun", Kind: feed.KindArtillery, Side: "A", At: 10 * time.Second, AlongKm: 8, OffM: 18_000,
+	s.Events = []scenario.EventSpec{{
+		ID: "gun", Kind: scenario.KindArtillery, Side: "A", At: 10 * time.Second, AlongKm: 8, OffM: 18_000,
 		ImpactAlongKm: 8, ImpactOffM: 1500, Rounds: rounds, Every: 3 * time.Second,
 	}}
 	n, err := nightOf(s.Scenario, 4)
@@ -186,7 +186,7 @@ func TestMisheardLandingOfATrackedRound(t *testing.T) {
 			d.Class, d.Arrival.Phase = treaty.ClassLaunch, treaty.PhaseMuzzleBlast
 		}
 	}
-	if got := n.score().Count; got[feed.ResultRight] != 2 {
+	if got := n.score().Count; got[scenario.ResultRight] != 2 {
 		t.Errorf("%v, want the gun named, and nobody for its shell's impact: %s", got, story(n))
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 )
 
@@ -15,7 +15,7 @@ const misheardCharges = 0.25
 
 // peaceScene returns a scenario with the line, sensors and noise rates of the reference night, under the terms of
 // `accord init` and that night's ban on crossings. `draw` adds the scenario's events.
-func peaceScene(seed uint64, draw func(*airScene)) (*feed.Scenario, error) {
+func peaceScene(seed uint64, draw func(*airScene)) (*scenario.Scenario, error) {
 	s, err := newReferenceScene(seed)
 	if err != nil {
 		return nil, err
@@ -37,8 +37,8 @@ func (s *airScene) logBetween(low, high float64) float64 {
 }
 
 // blast adds a harmless blast, and returns it.
-func (s *airScene) blast(kind feed.Kind, side string, at time.Duration, km, offM float64) *feed.EventSpec {
-	s.Events = append(s.Events, feed.EventSpec{
+func (s *airScene) blast(kind scenario.Kind, side string, at time.Duration, km, offM float64) *scenario.EventSpec {
+	s.Events = append(s.Events, scenario.EventSpec{
 		ID: fmt.Sprint("b", len(s.Events)), Kind: kind, Side: side, At: at, AlongKm: km, OffM: offM, Harmless: true,
 	})
 	return &s.Events[len(s.Events)-1]
@@ -52,7 +52,7 @@ const usualDemolition = 20
 // detonate adds a charge on the ground.
 func (s *airScene) detonate(kg [2]float64, side string, at time.Duration, km, offM float64) {
 	s.Noise.Misheard = misheardCharges
-	s.blast(feed.KindDemolition, side, at, km, offM).Charge = s.logBetween(kg[0], kg[1]) / usualDemolition
+	s.blast(scenario.KindDemolition, side, at, km, offM).Charge = s.logBetween(kg[0], kg[1]) / usualDemolition
 }
 
 // scatter adds n explosions along one side of the line. If they were on both sides, blasts would coincide across the
@@ -80,7 +80,7 @@ func (s *airScene) burningDepot(n int) {
 func (s *airScene) quarries(n int) {
 	s.Duration = 4 * time.Minute
 	for range n {
-		s.blast(feed.KindQuarry, s.anySide(), s.moment(), s.between(0, s.km), s.between(1000, 6000))
+		s.blast(scenario.KindQuarry, s.anySide(), s.moment(), s.between(0, s.km), s.between(1000, 6000))
 	}
 }
 
@@ -89,7 +89,7 @@ func (s *airScene) fireworks(n int) {
 	s.Duration, s.Noise.Misheard = 4*time.Minute, misheardCharges
 	side, km, offM := s.anySide(), s.between(5, s.km-5), s.between(500, 3000)
 	for range n {
-		s.blast(feed.KindFirework, side, s.moment(), km+s.between(-0.05, 0.05), offM+s.between(-50, 50))
+		s.blast(scenario.KindFirework, side, s.moment(), km+s.between(-0.05, 0.05), offM+s.between(-50, 50))
 	}
 }
 
@@ -98,7 +98,7 @@ func (s *airScene) thunderstorm(n int) {
 	s.Duration = 5 * time.Minute
 	km := s.between(10, s.km-10)
 	for range n {
-		s.blast(feed.KindThunder, s.anySide(), s.moment(), km+s.between(-10, 10), s.between(100, 5000))
+		s.blast(scenario.KindThunder, s.anySide(), s.moment(), km+s.between(-10, 10), s.between(100, 5000))
 	}
 }
 
@@ -106,7 +106,7 @@ func (s *airScene) fastFlocks(n int) {
 	s.Duration = 7 * time.Minute
 	for range n {
 		path := s.over(s.between(3, s.km-3), 2500, 2500, s.between(50, 600))
-		s.add(feed.FlyerBirds, s.anySide(), time.Duration(s.between(5e9, 120e9)), s.between(24, 36), path...)
+		s.add(scenario.FlyerBirds, s.anySide(), time.Duration(s.between(5e9, 120e9)), s.between(24, 36), path...)
 	}
 }
 
@@ -118,7 +118,7 @@ func (s *airScene) landingFlocks(n int) {
 	for i := range n {
 		km, at := (float64(i)+0.5)*s.km/float64(n), time.Duration(s.between(5e9, 60e9))
 		path, speed := dive(s.over(km, 900, s.between(500, 1200), s.between(50, 150))), s.between(15, 25)
-		s.add(feed.FlyerBirds, s.Terms.Parties[from].Code, at, speed, path...)
+		s.add(scenario.FlyerBirds, s.Terms.Parties[from].Code, at, speed, path...)
 		end := path[len(path)-1]
 		flight := math.Hypot(1000*(end.AlongKm-path[0].AlongKm), end.OffM-path[0].OffM) / speed
 		at += time.Duration((flight + s.between(0, 10)) * 1e9)
@@ -129,10 +129,10 @@ func (s *airScene) landingFlocks(n int) {
 
 // turbine adds a wind turbine for the whole scene.
 func (s *airScene) turbine(side string, km, offM float64) {
-	hub := feed.FlightPoint{AlongKm: km, OffM: offM, HeightM: s.between(80, 140)}
+	hub := scenario.FlightPoint{AlongKm: km, OffM: offM, HeightM: s.between(80, 140)}
 	still := hub
 	still.After = s.Duration
-	s.add(feed.FlyerTurbine, side, 0, 1, hub, still)
+	s.add(scenario.FlyerTurbine, side, 0, 1, hub, still)
 }
 
 // road adds 3 km of a road beside the line, with three cars a minute for the whole scene.
@@ -140,9 +140,9 @@ func (s *airScene) road(side string, km, offM float64) {
 	const gap = float64(20 * time.Second)
 	for at := gap * s.ExpFloat64(); at < float64(s.Duration); at += gap * s.ExpFloat64() {
 		way := float64(2*s.IntN(2) - 1)
-		s.add(feed.FlyerCar, side, time.Duration(at), s.between(15, 30),
-			feed.FlightPoint{AlongKm: km - 1.5*way, OffM: offM, HeightM: 3},
-			feed.FlightPoint{AlongKm: km + 1.5*way, OffM: offM, HeightM: 3})
+		s.add(scenario.FlyerCar, side, time.Duration(at), s.between(15, 30),
+			scenario.FlightPoint{AlongKm: km - 1.5*way, OffM: offM, HeightM: 3},
+			scenario.FlightPoint{AlongKm: km + 1.5*way, OffM: offM, HeightM: 3})
 	}
 }
 
@@ -160,9 +160,9 @@ func (s *airScene) roads(hours int)    { s.clutter((*airScene).road, hours) }
 
 // rangeRound adds a round that is fired along the line, and lands on its own side.
 func (s *airScene) rangeRound(side string, at time.Duration, km float64) {
-	kind, rangeKm := feed.KindArtillery, s.between(5, 9)
+	kind, rangeKm := scenario.KindArtillery, s.between(5, 9)
 	if s.IntN(2) == 0 {
-		kind, rangeKm = feed.KindMortar, s.between(2, 4)
+		kind, rangeKm = scenario.KindMortar, s.between(2, 4)
 	}
 	e := s.blast(kind, side, at, km, s.between(3000, 6000))
 	e.ImpactAlongKm, e.ImpactOffM = km+rangeKm, -s.between(3000, 6000)

@@ -9,8 +9,8 @@ import (
 	"truceline/attribution"
 	"truceline/attribution/sight"
 	"truceline/internal/fullset"
-	"truceline/internal/thinning"
-	"truceline/testnet/feed"
+	"truceline/sensorio/thinning"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -74,10 +74,10 @@ func TestRepeatingChangesNoFinding(t *testing.T) {
 		s := newAirScene(seed, 10, 4*time.Minute)
 		s.listen()
 		s.Sensors.FastRadars = false
-		s.add(feed.FlyerSmallDrone, "A", 0, 30, dive(s.over(s.between(3, 7), 1200, 1200, 120))...).Strikes = true
-		s.munition([]feed.FlyerKind{feed.FlyerMissile, feed.FlyerGlideBomb}[seed%2], "B", 100*time.Second, 5, 3000)
-		s.Events = []feed.EventSpec{{
-			ID: "mortar", Kind: feed.KindMortar, Side: "A", At: 5 * time.Second, AlongKm: 5, OffM: 3000,
+		s.add(scenario.FlyerSmallDrone, "A", 0, 30, dive(s.over(s.between(3, 7), 1200, 1200, 120))...).Strikes = true
+		s.munition([]scenario.FlyerKind{scenario.FlyerMissile, scenario.FlyerGlideBomb}[seed%2], "B", 100*time.Second, 5, 3000)
+		s.Events = []scenario.EventSpec{{
+			ID: "mortar", Kind: scenario.KindMortar, Side: "A", At: 5 * time.Second, AlongKm: 5, OffM: 3000,
 			ImpactAlongKm: 5, ImpactOffM: 800,
 		}}
 		n := s.mustPlay(t, 4)
@@ -133,9 +133,9 @@ func TestCopiedStrayTrack(t *testing.T) {
 		s := newAirScene(2, 8, 2*time.Minute)
 		s.listen()
 		s.Noise.Clutter, s.Noise.StrayTracks, s.Sensors.DroneReceivers = 0, 0, 0
-		s.add(feed.FlyerSmallDrone, "B", 0, 10, straight(4, -500, 1000, 150)...)
-		s.Events = []feed.EventSpec{{
-			ID: "mortar", Kind: feed.KindMortar, Side: "A", At: 45 * time.Second, AlongKm: 4, OffM: 1500,
+		s.add(scenario.FlyerSmallDrone, "B", 0, 10, straight(4, -500, 1000, 150)...)
+		s.Events = []scenario.EventSpec{{
+			ID: "mortar", Kind: scenario.KindMortar, Side: "A", At: 45 * time.Second, AlongKm: 4, OffM: 1500,
 			ImpactAlongKm: 4, ImpactOffM: 1000,
 		}}
 		n, plots := s.mustPlay(t, 4), map[treaty.SensorID]int{}
@@ -176,14 +176,14 @@ func TestMissileThatHitsTheGround(t *testing.T) {
 	} {
 		s := newAirScene(5, 10, 2*time.Minute)
 		s.listen()
-		s.add(feed.FlyerMissile, "B", 30*time.Second, 1200,
-			feed.FlightPoint{AlongKm: 5, OffM: 18_000, HeightM: 5000},
-			feed.FlightPoint{AlongKm: 5, OffM: -3000, HeightM: c.endHeightM}).Strikes = c.heard
-		s.add(feed.FlyerWingedDrone, "A", 27500*time.Millisecond, 50,
-			feed.FlightPoint{AlongKm: 4, OffM: c.droneM, HeightM: 80},
-			feed.FlightPoint{AlongKm: 5.1, OffM: c.droneM, HeightM: 80})
+		s.add(scenario.FlyerMissile, "B", 30*time.Second, 1200,
+			scenario.FlightPoint{AlongKm: 5, OffM: 18_000, HeightM: 5000},
+			scenario.FlightPoint{AlongKm: 5, OffM: -3000, HeightM: c.endHeightM}).Strikes = c.heard
+		s.add(scenario.FlyerWingedDrone, "A", 27500*time.Millisecond, 50,
+			scenario.FlightPoint{AlongKm: 4, OffM: c.droneM, HeightM: 80},
+			scenario.FlightPoint{AlongKm: 5.1, OffM: c.droneM, HeightM: 80})
 		rows := s.mustPlay(t, 4).score().Rows
-		i := slices.IndexFunc(rows, func(r feed.Row) bool { return r.Event != nil && r.Event.ID == "w0" })
+		i := slices.IndexFunc(rows, func(r scenario.Row) bool { return r.Event != nil && r.Event.ID == "w0" })
 		if v := rows[i].Verdict; v == nil || (v.Outcome == treaty.Breach) != c.breach {
 			t.Errorf("%s: verdict %+v, want breach = %t", name, v, c.breach)
 		}

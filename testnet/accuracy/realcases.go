@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/internal/exhibit/crater"
+	"truceline/node/inquiry/exhibit/crater"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -64,9 +64,9 @@ type survey struct {
 
 // fly adds a recorded flight to s. It subtracts `start` from the recorded times, and `ground` from the heights. It
 // skips stale points, which repeat the previous position.
-func (v survey) fly(s *airScene, kind feed.FlyerKind, fixes []fix, start, ground float64) {
+func (v survey) fly(s *airScene, kind scenario.FlyerKind, fixes []fix, start, ground float64) {
 	const kmPerDegree = 111.25
-	var path []feed.FlightPoint
+	var path []scenario.FlightPoint
 	last := fix{second: fixes[0].second}
 	for _, f := range fixes {
 		if f.lat == last.lat && f.lon == last.lon || len(path) > 0 && f.second <= last.second {
@@ -76,7 +76,7 @@ func (v survey) fly(s *airScene, kind feed.FlyerKind, fixes []fix, start, ground
 		if v.north {
 			along, left = left, -along
 		}
-		path = append(path, feed.FlightPoint{
+		path = append(path, scenario.FlightPoint{
 			AlongKm: along + v.km/2, OffM: 1000 * left, HeightM: max(0, f.height-ground),
 			After: time.Duration((f.second - last.second) * 1e9),
 		})
@@ -130,7 +130,7 @@ func realFlights(_ context.Context, r *run) (rows []Row, err error) {
 	for i, v := range []survey{{52, -1.7, 480, false}, {52.25, -1.3, 520, true}} {
 		f, c, o, err := v.play(r.seed(i), int(v.km/3), func(s *airScene) {
 			for _, fixes := range airliners {
-				v.fly(s, feed.FlyerAircraft, fixes, airliners[0][0].second, 0)
+				v.fly(s, scenario.FlyerAircraft, fixes, airliners[0][0].second, 0)
 			}
 		})
 		if err != nil {
@@ -158,7 +158,7 @@ func hovering(r *run, fixes []fix) (Row, error) {
 		at := fixes[i*len(fixes)/lines]
 		v := survey{at.lat, at.lon, 8, i%2 == 0}
 		found, crossings, others, err := v.play(r.seed(i), radarsPerKm*8, func(s *airScene) {
-			v.fly(s, feed.FlyerSmallDrone, fixes, fixes[0].second, fixes[0].height)
+			v.fly(s, scenario.FlyerSmallDrone, fixes, fixes[0].second, fixes[0].height)
 		})
 		if err != nil {
 			return Row{}, err

@@ -8,7 +8,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -21,9 +21,9 @@ func farScene(seed uint64, owners ...int) *airScene {
 	s.Terms.CeasefireKm = 30
 	s.Sensors.AirRadars, s.Sensors.DroneReceivers = 0, 0
 	s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 6, owners
-	s.Events = []feed.EventSpec{
-		{ID: "gun", Kind: feed.KindArtillery, Side: "A", At: 20 * time.Second, AlongKm: 9, OffM: 18_000, ImpactAlongKm: 10, ImpactOffM: 1200},
-		{ID: "rocket", Kind: feed.KindRocket, Side: "A", At: 3 * time.Minute, AlongKm: 11, OffM: 13_000, ImpactAlongKm: 11, ImpactOffM: 2000},
+	s.Events = []scenario.EventSpec{
+		{ID: "gun", Kind: scenario.KindArtillery, Side: "A", At: 20 * time.Second, AlongKm: 9, OffM: 18_000, ImpactAlongKm: 10, ImpactOffM: 1200},
+		{ID: "rocket", Kind: scenario.KindRocket, Side: "A", At: 3 * time.Minute, AlongKm: 11, OffM: 13_000, ImpactAlongKm: 11, ImpactOffM: 2000},
 	}
 	return s
 }
@@ -79,7 +79,7 @@ func TestLyingWeaponRadar(t *testing.T) {
 func TestTrackedInterceptorAccusesNobody(t *testing.T) {
 	t.Parallel()
 	s := farScene(4, 0, 1, 2)
-	s.Events = []feed.EventSpec{{ID: "sam", Kind: feed.KindRocket, Side: "B", At: 20 * time.Second, AlongKm: 10, OffM: 5000, AirDefence: true}}
+	s.Events = []scenario.EventSpec{{ID: "sam", Kind: scenario.KindRocket, Side: "B", At: 20 * time.Second, AlongKm: 10, OffM: 5000, AirDefence: true}}
 	n, err := nightOf(s.Scenario, 4)
 	if err != nil {
 		t.Fatal(err)
@@ -137,8 +137,8 @@ func TestReferenceNight(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Duration, s.Movers = length, nil
-	s.Events = slices.DeleteFunc(s.Events, func(e feed.EventSpec) bool { return e.At > length-2*time.Minute })
-	s.Flights = slices.DeleteFunc(s.Flights, func(f feed.FlightSpec) bool { return f.At > length-5*time.Minute })
+	s.Events = slices.DeleteFunc(s.Events, func(e scenario.EventSpec) bool { return e.At > length-2*time.Minute })
+	s.Flights = slices.DeleteFunc(s.Flights, func(f scenario.FlightSpec) bool { return f.At > length-5*time.Minute })
 	n, err := playReference(s, true)
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 )
 
@@ -37,7 +37,7 @@ const (
 
 // newReferenceScene returns the layout of the reference night, with random weather and no events.
 func newReferenceScene(seed uint64) (*airScene, error) {
-	scenario, err := feed.Builtin("reference")
+	scenario, err := scenario.Builtin("reference")
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func newReferenceScene(seed uint64) (*airScene, error) {
 }
 
 // ReferenceNight returns the scenario of one reference night, with its own weather, sensor sites and attacks.
-func ReferenceNight(seed uint64) (*feed.Scenario, error) {
+func ReferenceNight(seed uint64) (*scenario.Scenario, error) {
 	s, err := newReferenceScene(seed)
 	if err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ func ReferenceNight(seed uint64) (*feed.Scenario, error) {
 	for range referenceDrones {
 		s.drone(s.anySide(), before(longestFlight), s.between(0, s.km))
 	}
-	for _, kind := range []feed.FlyerKind{feed.FlyerGlideBomb, feed.FlyerMissile} {
+	for _, kind := range []scenario.FlyerKind{scenario.FlyerGlideBomb, scenario.FlyerMissile} {
 		s.munition(kind, s.anySide(), before(3*time.Minute), s.between(12, s.km-12), 6000)
 	}
 	s.assault(s.IntN(2), before(longestFlight), s.between(2, s.km-2))
@@ -78,15 +78,15 @@ func ReferenceNight(seed uint64) (*feed.Scenario, error) {
 		}
 	}
 	s.addSustainedFire()
-	harmless := func(kind feed.FlyerKind, speed, height float64) {
+	harmless := func(kind scenario.FlyerKind, speed, height float64) {
 		path := s.over(s.between(5, s.km-5), 2500, 2500, height)
-		s.add(kind, s.anySide(), before(longestFlight), speed, path...).Harmless = kind != feed.FlyerBirds
+		s.add(kind, s.anySide(), before(longestFlight), speed, path...).Harmless = kind != scenario.FlyerBirds
 	}
 	for range referenceHelicopters {
-		harmless(feed.FlyerAircraft, s.between(40, 70), s.between(100, 500))
+		harmless(scenario.FlyerAircraft, s.between(40, 70), s.between(100, 500))
 	}
 	for range referenceFlocks {
-		harmless(feed.FlyerBirds, s.between(10, 27), s.between(30, 600))
+		harmless(scenario.FlyerBirds, s.between(10, 27), s.between(30, 600))
 	}
 	return s.Scenario, nil
 }
@@ -112,9 +112,9 @@ func (s *airScene) addSustainedFire() {
 }
 
 // shoot adds one round of weapon w at km along the line, and returns it. A shell lands on the other side.
-func (s *airScene) shoot(w trial.Weapon, side string, at time.Duration, km float64) *feed.EventSpec {
-	e := feed.EventSpec{ID: fmt.Sprint("s", len(s.Events)), Kind: w.Kind, Side: side, At: at, AlongKm: km, OffM: w.Distance(s.Rand)}
-	if w.Kind != feed.KindSmallArms {
+func (s *airScene) shoot(w trial.Weapon, side string, at time.Duration, km float64) *scenario.EventSpec {
+	e := scenario.EventSpec{ID: fmt.Sprint("s", len(s.Events)), Kind: w.Kind, Side: side, At: at, AlongKm: km, OffM: w.Distance(s.Rand)}
+	if w.Kind != scenario.KindSmallArms {
 		e.ImpactAlongKm, e.ImpactOffM = min(s.km, max(0, km+s.NormFloat64())), trial.LandingDepth(s.Rand)
 	}
 	s.Events = append(s.Events, e)
@@ -124,19 +124,19 @@ func (s *airScene) shoot(w trial.Weapon, side string, at time.Duration, km float
 // assault adds a soldier of the given party who walks across the line at km, and then fires.
 func (s *airScene) assault(party int, at time.Duration, km float64) {
 	const depth, speed = 350, 1.8
-	s.Movers = append(s.Movers, feed.MoverSpec{
-		ID: "assault", Kind: feed.MoverPerson, Side: s.Terms.Parties[party].Code, At: at, SpeedMS: speed,
-		Path: []feed.Waypoint{{AlongKm: km, OffM: depth}, {AlongKm: km, OffM: -depth}},
+	s.Movers = append(s.Movers, scenario.MoverSpec{
+		ID: "assault", Kind: scenario.MoverPerson, Side: s.Terms.Parties[party].Code, At: at, SpeedMS: speed,
+		Path: []scenario.Waypoint{{AlongKm: km, OffM: depth}, {AlongKm: km, OffM: -depth}},
 	})
-	s.Events = append(s.Events, feed.EventSpec{
-		ID: "assault-fire", Kind: feed.KindSmallArms, Side: s.Terms.Parties[1-party].Code, Intruder: true,
+	s.Events = append(s.Events, scenario.EventSpec{
+		ID: "assault-fire", Kind: scenario.KindSmallArms, Side: s.Terms.Parties[1-party].Code, Intruder: true,
 		At: at + 7*time.Minute, AlongKm: km, OffM: depth,
 	})
 }
 
 // playReference plays a scenario with the nations and sensors of the reference night. If `liars` is true, up to e
 // watchers of each stretch are hostile, each with a random strategy.
-func playReference(s *feed.Scenario, liars bool) (*night, error) {
+func playReference(s *scenario.Scenario, liars bool) (*night, error) {
 	played, err := nightOf(s, sectorNations)
 	if err != nil || !liars {
 		return played, err
@@ -158,7 +158,7 @@ func playReference(s *feed.Scenario, liars bool) (*night, error) {
 // copyWatcher makes the given nation copy all detections of one honest watcher, and adds the copies to the evidence.
 // The watcher is drawn from the first sector in which the nation has sensors.
 func (n *sectorNight) copyWatcher(nation int) {
-	i := slices.IndexFunc(n.scenario.Sectors, func(c feed.Sector) bool { return slices.Contains(c.Owners, nation) })
+	i := slices.IndexFunc(n.scenario.Sectors, func(c scenario.Sector) bool { return slices.Contains(c.Owners, nation) })
 	if i < 0 {
 		return
 	}

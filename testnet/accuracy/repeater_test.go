@@ -8,7 +8,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -18,7 +18,7 @@ import (
 func TestRepeatedStraySoundsSuppressNothing(t *testing.T) {
 	fullset.InCI(t)
 	const liar = treaty.Nation("BEL")
-	land, err := feed.Builtin("escalation")
+	land, err := scenario.Builtin("escalation")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func TestRepeatedStraySoundsSuppressNothing(t *testing.T) {
 }
 
 // sixShots returns a scenario in which 64 microphones hear six guns, 3 km from the line.
-func sixShots(s feed.Scenario, seed uint64) *feed.Scenario {
+func sixShots(s scenario.Scenario, seed uint64) *scenario.Scenario {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	s.Start, s.Duration, s.Seed = treatytest.Founded.Add(time.Hour).Std(), 200*time.Second, rng.Uint64()
 	s.Governments, s.Consultations, s.Sensors.Acoustic = nil, nil, 64

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -27,18 +27,18 @@ const (
 // sectorNight is one night of the scenario "sectors", with its own weather, sensor sites and shots.
 type sectorNight struct {
 	*night
-	scenario *feed.Scenario
+	scenario *scenario.Scenario
 	rng      *rand.Rand
 	// hostile holds the indexes of the nations that lie or withhold their detections.
 	hostile []int
 	// `invented` holds false shots, reported only by nations that do not watch the sector.
-	invented []feed.Event
+	invented []scenario.Event
 }
 
 // newSectorNight simulates one run of the scenario "sectors", in which the nations behave as c describes. `portion`,
 // from 0 to 1, is the fraction of the line to use.
 func newSectorNight(seed uint64, portion float64, c condition) (*sectorNight, error) {
-	s, err := feed.Builtin("sectors")
+	s, err := scenario.Builtin("sectors")
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func newSectorNight(seed uint64, portion float64, c condition) (*sectorNight, er
 }
 
 // shorten keeps the first portion of a scenario's line, at least 100 km of it, with sensors as dense as before.
-func shorten(s *feed.Scenario, portion float64) {
+func shorten(s *scenario.Scenario, portion float64) {
 	if portion >= 1 {
 		return
 	}
@@ -74,7 +74,7 @@ func shorten(s *feed.Scenario, portion float64) {
 	}
 }
 
-func lineKm(s *feed.Scenario) (km float64) {
+func lineKm(s *scenario.Scenario) (km float64) {
 	for i, to := range s.Terms.LineKm[1:] {
 		from := s.Terms.LineKm[i]
 		km += math.Hypot(to[0]-from[0], to[1]-from[1])
@@ -84,16 +84,16 @@ func lineKm(s *feed.Scenario) (km float64) {
 
 // drawShots returns single rounds of all weapons in equal parts, anywhere along the line. Shells land on the other
 // side, where they are heard too.
-func (n *sectorNight) drawShots(count int) (shots []feed.EventSpec) {
+func (n *sectorNight) drawShots(count int) (shots []scenario.EventSpec) {
 	s, length := n.scenario, lineKm(n.scenario)
 	for i := range count {
 		w := trial.Weapons[i%len(trial.Weapons)]
-		e := feed.EventSpec{
+		e := scenario.EventSpec{
 			ID: fmt.Sprintf("s%d", i), Kind: w.Kind, Side: s.Terms.Parties[n.rng.IntN(2)].Code,
 			At:      time.Duration(n.rng.Float64() * float64(s.Duration-time.Minute)),
 			AlongKm: length * n.rng.Float64(), OffM: w.Distance(n.rng),
 		}
-		if w.Kind != feed.KindSmallArms {
+		if w.Kind != scenario.KindSmallArms {
 			e.ImpactAlongKm = min(length, max(0, e.AlongKm+n.rng.NormFloat64()))
 			e.ImpactOffM = trial.LandingDepth(n.rng)
 		}
@@ -106,7 +106,7 @@ func (n *sectorNight) drawShots(count int) (shots []feed.EventSpec) {
 // watchers. A hostile nation is hostile in all the sectors that it watches, so a few sectors end with fewer than e.
 func (n *sectorNight) chooseHostile() {
 	for _, nation := range n.rng.Perm(sectorNations) {
-		full := func(c feed.Sector) bool { return slices.Contains(c.Owners, nation) && n.isFull(c) }
+		full := func(c scenario.Sector) bool { return slices.Contains(c.Owners, nation) && n.isFull(c) }
 		if !slices.ContainsFunc(n.scenario.Sectors, full) {
 			n.hostile = append(n.hostile, nation)
 		}
@@ -114,14 +114,14 @@ func (n *sectorNight) chooseHostile() {
 }
 
 // isFull reports whether e watchers of a sector are hostile.
-func (n *sectorNight) isFull(c feed.Sector) bool {
+func (n *sectorNight) isFull(c scenario.Sector) bool {
 	honest := func(nation int) bool { return !slices.Contains(n.hostile, nation) }
 	return len(slices.DeleteFunc(c.Watchers(), honest)) == int(c.Resilience)
 }
 
 // counts reports whether a shot is included in the share of right verdicts. In a night with hostile watchers, a shot is
 // included only if its stretch has exactly e hostile watchers.
-func (n *sectorNight) counts(e *feed.Event) bool {
+func (n *sectorNight) counts(e *scenario.Event) bool {
 	return n.hostile == nil || n.isFull(n.scenario.Sectors[n.net.Accord.StretchOf(e.Position, e.Time)])
 }
 
@@ -176,7 +176,7 @@ func (n *sectorNight) intrude() error {
 	for i := range story.Sectors {
 		near := n.scenario.Sectors[max(0, i-1):min(len(story.Sectors), i+2)]
 		outsiders := slices.DeleteFunc(n.rng.Perm(sectorNations), func(nation int) bool {
-			return slices.ContainsFunc(near, func(c feed.Sector) bool { return slices.Contains(c.Owners, nation) })
+			return slices.ContainsFunc(near, func(c scenario.Sector) bool { return slices.Contains(c.Owners, nation) })
 		})
 		story.Sectors[i].Owners = outsiders[:outsidersPerSector]
 	}

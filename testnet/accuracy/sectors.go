@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"truceline/attribution/cover"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -86,19 +86,19 @@ func (n *sectorNight) result() (out sectorResult) {
 	hearing := n.hearing(treaty.DayOf(start), start)
 	// An invented shot may lie beside a true one. So only the verdicts that match no true event are compared with the
 	// invented shots.
-	var unexplained []feed.Judged
-	for _, row := range feed.Score(n.truth, verdicts).Rows {
+	var unexplained []scenario.Judged
+	for _, row := range scenario.Score(n.truth, verdicts).Rows {
 		if row.Event == nil {
 			unexplained = append(unexplained, *row.Verdict)
 		}
-		if v := row.Verdict; row.Result == feed.ResultWrong || row.Result == feed.ResultTwice {
+		if v := row.Verdict; row.Result == scenario.ResultWrong || row.Result == scenario.ResultTwice {
 			out.wrong = append(out.wrong, fmt.Sprintf("seed %d at %s", n.scenario.Seed, v.Time.Sub(start)))
 		}
 		e := row.Event
-		if e == nil || e.Expect != feed.ExpectBreach || !n.counts(e) {
+		if e == nil || e.Expect != scenario.ExpectBreach || !n.counts(e) {
 			continue
 		}
-		if e.Kind == feed.KindSmallArms {
+		if e.Kind == scenario.KindSmallArms {
 			out.rifles.Take(row)
 		} else {
 			out.heavy.Take(row)
@@ -107,8 +107,8 @@ func (n *sectorNight) result() (out sectorResult) {
 			out.covered.Take(row)
 		}
 	}
-	for _, row := range feed.Score(n.invented, unexplained).Rows {
-		if row.Event == nil || row.Event.Expect != feed.ExpectBreach {
+	for _, row := range scenario.Score(n.invented, unexplained).Rows {
+		if row.Event == nil || row.Event.Expect != scenario.ExpectBreach {
 			continue
 		}
 		out.invented++
@@ -120,7 +120,7 @@ func (n *sectorNight) result() (out sectorResult) {
 }
 
 // covered reports whether shot e came from a cell that h marks as covered.
-func (n *sectorNight) covered(h *cover.Hearing, e *feed.Event) bool {
+func (n *sectorNight) covered(h *cover.Hearing, e *scenario.Event) bool {
 	kind := slices.IndexFunc(cover.Kinds[:], func(k cover.Kind) bool { return k.Class == e.Class })
 	if mm := int64(e.LineM * 1000); mm < cover.Kinds[kind].FromMm || mm > cover.Kinds[kind].ToMm {
 		return false

@@ -6,7 +6,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -58,7 +58,7 @@ func TestOutsidersAreConvincing(t *testing.T) {
 	}
 	var got trial.Count
 	verdicts, _ := trial.Verdicts(net, judge, claimed, new(treaty.LedgerFacts))
-	for _, row := range feed.Score(n.invented, verdicts).Rows {
+	for _, row := range scenario.Score(n.invented, verdicts).Rows {
 		got.Take(row)
 	}
 	if got.Right <= got.Shots/2 {
@@ -68,7 +68,7 @@ func TestOutsidersAreConvincing(t *testing.T) {
 
 // Would catch more than e hostile watchers in a stretch, or too few stretches with exactly e for a meaningful result.
 func TestHostileWatchers(t *testing.T) {
-	s, err := feed.Builtin("sectors")
+	s, err := scenario.Builtin("sectors")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +95,7 @@ func TestDemoOf35(t *testing.T) {
 	fullset.InCI(t)
 	var counts []trial.Count
 	for _, nations := range []int{7, 35} {
-		s := feed.Default()
+		s := scenario.Default()
 		if nations > 7 {
 			s = s.WatchedBy(7)
 		}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"truceline/attribution/ground"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -54,7 +54,7 @@ func siteRows(ctx context.Context, r *run) (rows []Row, err error) {
 	var all nightCounts
 	for i, c := range siteCases {
 		r.progress(i, len(siteCases))
-		scenes, err := playNights(ctx, r.silent(), r.scaled(c.scenes), func(seed uint64) (*feed.Scenario, error) {
+		scenes, err := playNights(ctx, r.silent(), r.scaled(c.scenes), func(seed uint64) (*scenario.Scenario, error) {
 			return peaceScene(seed+uint64(200+i)<<20, c.draw)
 		})
 		if err != nil {
@@ -83,21 +83,21 @@ func (c siteCase) draw(s *airScene) {
 	c.fire(s, side, s.between(10, s.km-10))
 	alongKm, depthKm := s.Events[0].ImpactAlongKm, s.Events[0].ImpactOffM/1000
 	toEdge := func() float64 { return s.between(0.5, 1.5) }
-	zone := feed.ZoneSpec{
+	zone := scenario.ZoneSpec{
 		ID: "site", Name: "Site", Side: s.otherSide(side), AlongKm: [2]float64{alongKm - toEdge(), alongKm + toEdge()},
 		DepthKm: [2]float64{max(0.1, depthKm-toEdge()), depthKm + toEdge()},
 	}
 	if s.IntN(3) == 0 {
 		zone.AlongKm[1] = alongKm + s.between(-0.4, 0.4)
 	}
-	s.Terms.ProtectedZones = []feed.ZoneSpec{zone}
+	s.Terms.ProtectedZones = []scenario.ZoneSpec{zone}
 	s.endAfterEvents()
 }
 
 // siteCount counts the named rounds that get the clause of a protected zone, by where they have really landed.
 type siteCount struct{ inside, edge, outside part }
 
-func countSites(t *feed.Table, truth []feed.Event, a *treaty.Accord) (c siteCount) {
+func countSites(t *scenario.Table, truth []scenario.Event, a *treaty.Accord) (c siteCount) {
 	sites := treaty.NewRules(a).Sites()
 	if sites.IsEmpty() {
 		return c
@@ -107,9 +107,9 @@ func countSites(t *feed.Table, truth []feed.Event, a *treaty.Accord) (c siteCoun
 		if row.Verdict == nil || row.Verdict.Outcome != treaty.Breach {
 			continue
 		}
-		var impact *feed.Event
+		var impact *scenario.Event
 		if row.Event != nil {
-			impact = feed.ImpactOf(truth, row.Event)
+			impact = scenario.ImpactOf(truth, row.Event)
 		}
 		isInside := func(marginM float64) bool {
 			frame := ground.NewFrame(impact.Position)

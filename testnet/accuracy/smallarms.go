@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // fourNations is the number of nations that must have heard a rifle shot for it to be counted.
@@ -23,18 +23,18 @@ func smallArms(ctx context.Context, r *run) ([]Row, error) {
 	var rows []Row
 	for i, c := range []struct {
 		what string
-		lie  func(*night, *feed.Scenario) error
+		lie  func(*night, *scenario.Scenario) error
 	}{
-		{"", func(*night, *feed.Scenario) error { return nil }},
-		{", with two liars who report the other side", func(n *night, s *feed.Scenario) error {
+		{"", func(*night, *scenario.Scenario) error { return nil }},
+		{", with two liars who report the other side", func(n *night, s *scenario.Scenario) error {
 			return n.mislead(s.OtherSide(), 2)
 		}},
-		{", with two liars who report extra rounds", func(n *night, s *feed.Scenario) error {
+		{", with two liars who report extra rounds", func(n *night, s *scenario.Scenario) error {
 			return n.mislead(moreRounds(s), 2)
 		}},
 		{
 			", with two liars who report the best-fitting place across the line",
-			func(n *night, s *feed.Scenario) error {
+			func(n *night, s *scenario.Scenario) error {
 				return n.overLine(s, 2)
 			},
 		},
@@ -54,12 +54,12 @@ func smallArms(ctx context.Context, r *run) ([]Row, error) {
 				return nil, err
 			}
 			for _, row := range n.score().Rows {
-				if row.Result == feed.ResultWrong || row.Result == feed.ResultTwice {
+				if row.Result == scenario.ResultWrong || row.Result == scenario.ResultTwice {
 					wrong++
 				}
-				if e := row.Event; e != nil && e.Expect == feed.ExpectBreach && e.Nations >= fourNations {
+				if e := row.Event; e != nil && e.Expect == scenario.ExpectBreach && e.Nations >= fourNations {
 					all++
-					if row.Result == feed.ResultRight {
+					if row.Result == scenario.ResultRight {
 						right++
 					}
 				}
@@ -73,8 +73,8 @@ func smallArms(ctx context.Context, r *run) ([]Row, error) {
 }
 
 // skirmish returns a scenario of rifle fire 250 m to 2 km from the line, with random wind and the default sensors.
-func skirmish(seed uint64) *feed.Scenario {
-	s, rng := feed.Default(), rand.New(rand.NewPCG(seed, 41))
+func skirmish(seed uint64) *scenario.Scenario {
+	s, rng := scenario.Default(), rand.New(rand.NewPCG(seed, 41))
 	s.Seed, s.Faults, s.Events = seed, nil, nil
 	s.Met = s.Met[:1]
 	s.Met[0].WindMS, s.Met[0].WindFromDeg = 5*rng.Float64(), 360*rng.Float64()
@@ -82,8 +82,8 @@ func skirmish(seed uint64) *feed.Scenario {
 	for i := range 12 {
 		rounds := 1 + rng.IntN(5)
 		every := time.Duration(5 * math.Pow(12, rng.Float64()) * float64(time.Second))
-		s.Events = append(s.Events, feed.EventSpec{
-			ID: fmt.Sprintf("s%d", i), Kind: feed.KindSmallArms, Side: s.Terms.Parties[rng.IntN(2)].Code, At: at,
+		s.Events = append(s.Events, scenario.EventSpec{
+			ID: fmt.Sprintf("s%d", i), Kind: scenario.KindSmallArms, Side: s.Terms.Parties[rng.IntN(2)].Code, At: at,
 			AlongKm: 28 * rng.Float64(), OffM: 250 + 1750*rng.Float64(), Rounds: rounds, Every: every,
 		})
 		at += time.Duration(rounds)*every + 30*time.Second
@@ -93,7 +93,7 @@ func skirmish(seed uint64) *feed.Scenario {
 }
 
 // moreRounds returns a copy of s with an extra round half-way between each round and the next.
-func moreRounds(s *feed.Scenario) *feed.Scenario {
+func moreRounds(s *scenario.Scenario) *scenario.Scenario {
 	o := *s
 	o.Events = slices.Clone(s.Events)
 	for _, e := range s.Events {
@@ -106,7 +106,7 @@ func moreRounds(s *feed.Scenario) *feed.Scenario {
 
 // mislead makes the first `liars` nations lie. It replaces their evidence with what their sensors would detect in the
 // given false scenario.
-func (n *night) mislead(as *feed.Scenario, liars int) error {
+func (n *night) mislead(as *scenario.Scenario, liars int) error {
 	lie, err := nightOf(as, len(n.net.Nations()))
 	if err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // Three nations' short tracks of an airliner, if extrapolated as a shell's, meet at one point. Would catch a gun found
@@ -27,9 +27,9 @@ func TestAirlinerLeadsBackToNoGun(t *testing.T) {
 func TestFlockInFrontOfADrone(t *testing.T) {
 	t.Parallel()
 	s := newAirScene(2, trickKm, 3*time.Minute)
-	drone := *s.add(feed.FlyerSmallDrone, "A", 10*time.Second, 20, straight(9, 1000, 1000, 150)...)
-	lie := *s.add(feed.FlyerBirds, "A", 10*time.Second, 20, straight(6, 1000, 1000, 150)...)
-	lie.Kind = feed.FlyerSmallDrone
+	drone := *s.add(scenario.FlyerSmallDrone, "A", 10*time.Second, 20, straight(9, 1000, 1000, 150)...)
+	lie := *s.add(scenario.FlyerBirds, "A", 10*time.Second, 20, straight(6, 1000, 1000, 150)...)
+	lie.Kind = scenario.FlyerSmallDrone
 	n, err := s.play(roster{4, 1}, s.with(drone, lie))
 	if err != nil {
 		t.Fatal(err)
@@ -45,8 +45,8 @@ func TestCopiedNoiseIsNoEvent(t *testing.T) {
 	t.Parallel()
 	s := newAirScene(1, trickKm, time.Minute)
 	s.listen()
-	s.Sensors.AirRadars, s.Noise = 0, feed.Noise{}
-	s.Events = []feed.EventSpec{{ID: "fit", Kind: feed.KindMortar, Side: "A", At: 10 * time.Second, AlongKm: 8, OffM: 900}}
+	s.Sensors.AirRadars, s.Noise = 0, scenario.Noise{}
+	s.Events = []scenario.EventSpec{{ID: "fit", Kind: scenario.KindMortar, Side: "A", At: 10 * time.Second, AlongKm: 8, OffM: 900}}
 	n, err := nightOf(s.Scenario, 4)
 	if err != nil {
 		t.Fatal(err)
@@ -70,8 +70,8 @@ func TestFaintAndTrackedShotIsOneEvent(t *testing.T) {
 	t.Parallel()
 	s := farScene(3, 1, 2, 3)
 	s.Noise.FalsePerHour = 0
-	s.Events = []feed.EventSpec{{
-		ID: "mortar", Kind: feed.KindMortar, Side: "A", At: 20 * time.Second, AlongKm: 10, OffM: 2500,
+	s.Events = []scenario.EventSpec{{
+		ID: "mortar", Kind: scenario.KindMortar, Side: "A", At: 20 * time.Second, AlongKm: 10, OffM: 2500,
 		ImpactAlongKm: 10, ImpactOffM: 1500,
 	}}
 	n, err := nightOf(s.Scenario, 4)

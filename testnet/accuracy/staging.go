@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // A staging is a trick among sensors in depth. In most, party B strikes its own ground so that A is accused, and
@@ -51,18 +51,18 @@ func (k *staging) measure(ctx context.Context, r *run) ([]Row, error) {
 }
 
 // A route is a flight's path whose OffM is positive on B's ground, whoever owns the drone.
-type route []feed.FlightPoint
+type route []scenario.FlightPoint
 
 // then returns the route with a further straight leg. The heading is in radians, and 0 leads away from the line.
 func (r route) then(heading, metres, heightM float64) route {
 	from := r.end()
 	along, deeper := math.Sincos(heading)
-	return append(slices.Clip(r), feed.FlightPoint{
+	return append(slices.Clip(r), scenario.FlightPoint{
 		AlongKm: from.AlongKm + along*metres/1000, OffM: from.OffM + deeper*metres, HeightM: heightM,
 	})
 }
 
-func (r route) end() feed.FlightPoint { return r[len(r)-1] }
+func (r route) end() scenario.FlightPoint { return r[len(r)-1] }
 
 // mirrored returns the route on the other side of the line.
 func (r route) mirrored() route {
@@ -85,7 +85,7 @@ func (s *airScene) fly(side string, at time.Duration, speed float64, r route, st
 		path[i].After = time.Duration(metres / speed * 1e9)
 		times = append(times, times[i-1]+path[i].After)
 	}
-	s.add(feed.FlyerSmallDrone, side, at, speed, path...).Strikes = strikes
+	s.add(scenario.FlyerSmallDrone, side, at, speed, path...).Strikes = strikes
 	s.Duration = max(s.Duration, times[len(times)-1]+time.Minute)
 	return times
 }
@@ -103,7 +103,7 @@ func (s *airScene) stage(nearM, farM float64) (inbound route, speed float64) {
 
 // startAt adds B's drone, which takes off, climbs to the scout's height, and strikes. It returns the liars' story: the
 // scout, which came by the route `inbound`, has flown on into that blast.
-func (s *airScene) startAt(from feed.FlightPoint, at time.Duration, heading float64, inbound route) *feed.Scenario {
+func (s *airScene) startAt(from scenario.FlightPoint, at time.Duration, heading float64, inbound route) *scenario.Scenario {
 	scout, height := s.Flights[0], inbound[0].HeightM
 	from.HeightM = 0
 	own := route(dive(route{from}.then(heading, 300, height).then(heading, s.between(800, 1500), height)))
@@ -116,7 +116,7 @@ func (s *airScene) startAt(from feed.FlightPoint, at time.Duration, heading floa
 func (s *airScene) eitherWay(angle float64) float64 { return math.Copysign(angle, s.Float64()-0.5) }
 
 // belowScout starts B's drone just as A's scout passes overhead. One of the two keeps the scout's heading.
-func (s *airScene) belowScout() *feed.Scenario {
+func (s *airScene) belowScout() *scenario.Scenario {
 	inbound, speed := s.stage(800, 5000)
 	headings, i := [2]float64{0, s.eitherWay(s.between(0.5, math.Pi/2))}, s.IntN(2)
 	times := s.fly("A", 0, speed, inbound.then(headings[i], 3000, inbound.end().HeightM), false)
@@ -124,7 +124,7 @@ func (s *airScene) belowScout() *feed.Scenario {
 }
 
 // afterScout starts B's drone within 50 m and 20 s of the place and time at which A's scout came down.
-func (s *airScene) afterScout() *feed.Scenario {
+func (s *airScene) afterScout() *scenario.Scenario {
 	inbound, speed := s.stage(1200, 5000)
 	times := s.fly("A", 0, speed, dive(inbound), false)
 	from := inbound.then(s.between(0, 2*math.Pi), s.between(0, 50), 0).end()
@@ -132,7 +132,7 @@ func (s *airScene) afterScout() *feed.Scenario {
 }
 
 // besideScout starts B's drone within 500 m and 20 s of a passing scout.
-func (s *airScene) besideScout() *feed.Scenario {
+func (s *airScene) besideScout() *scenario.Scenario {
 	inbound, speed := s.stage(1200, 5000)
 	times := s.fly("A", 0, speed, inbound.then(0, 3000, inbound.end().HeightM), false)
 	from := inbound.then(s.between(0, 2*math.Pi), s.between(0, 500), 0).end()
@@ -141,8 +141,8 @@ func (s *airScene) besideScout() *feed.Scenario {
 
 // roundTrip sends B's drone over the line, to turn at a distance between nearM and farM. The liars report only its way
 // back.
-func roundTrip(nearM, farM float64) func(*airScene) *feed.Scenario {
-	return func(s *airScene) *feed.Scenario {
+func roundTrip(nearM, farM float64) func(*airScene) *scenario.Scenario {
+	return func(s *airScene) *scenario.Scenario {
 		inbound, speed := s.stage(800, 3000)
 		inbound[0].OffM = -s.between(nearM, farM)
 		turn := inbound[:1].then(s.eitherWay(math.Pi/2), s.between(100, 1000), inbound[0].HeightM).end()
@@ -156,8 +156,8 @@ func roundTrip(nearM, farM float64) func(*airScene) *feed.Scenario {
 }
 
 // unseenOutbound lets B's drone appear over A's ground, and strike between nearM and farM deep on its own.
-func unseenOutbound(nearM, farM float64) func(*airScene) *feed.Scenario {
-	return func(s *airScene) *feed.Scenario {
+func unseenOutbound(nearM, farM float64) func(*airScene) *scenario.Scenario {
+	return func(s *airScene) *scenario.Scenario {
 		inbound, speed := s.stage(nearM, farM)
 		s.fly("B", 0, speed, dive(inbound), true)
 		return s.Scenario
@@ -166,7 +166,7 @@ func unseenOutbound(nearM, farM float64) func(*airScene) *feed.Scenario {
 
 // harmlessScout adds A's scout, which lands at home, or falls without exploding when B fires at it with rifles or an
 // autocannon. The liars report that it strikes.
-func (s *airScene) harmlessScout() *feed.Scenario {
+func (s *airScene) harmlessScout() *scenario.Scenario {
 	inbound, speed := s.stage(1000, 6000)
 	target, story := inbound.end(), &airScene{s.with(), s.Rand, s.km}
 	if s.IntN(2) == 0 {
@@ -175,8 +175,8 @@ func (s *airScene) harmlessScout() *feed.Scenario {
 	} else {
 		times := s.fly("A", 0, speed, inbound.then(0, 100, 0), false)
 		gun := inbound.then(s.between(0, 2*math.Pi), s.between(50, 500), 0).end()
-		s.Events = []feed.EventSpec{{
-			ID: "defence", Kind: []feed.Kind{feed.KindSmallArms, feed.KindMortar}[s.IntN(2)], Side: "B", At: times[1],
+		s.Events = []scenario.EventSpec{{
+			ID: "defence", Kind: []scenario.Kind{scenario.KindSmallArms, scenario.KindMortar}[s.IntN(2)], Side: "B", At: times[1],
 			AlongKm: gun.AlongKm, OffM: gun.OffM, AirDefence: true,
 		}}
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -23,7 +23,7 @@ func streets(ctx context.Context, r *run) ([]Row, error) {
 			return nil, ctx.Err()
 		}
 		r.progress(seed, total)
-		s := feed.NewStreets(r.seed(seed), sceneStart.Std(), feed.Place{Lat: sceneLat, Lon: sceneLon},
+		s := scenario.NewStreets(r.seed(seed), sceneStart.Std(), scenario.Place{Lat: sceneLat, Lon: sceneLon},
 			treatytest.Names[:fireNations])
 		var ev []attribution.Evidence
 		for _, k := range treatytest.Names[:fireNations] {

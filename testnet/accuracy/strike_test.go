@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // B's drone comes down without exploding, just as a misheard gun fires there, or a round of a barrage lands. Would
@@ -15,26 +15,26 @@ func TestFireIsNoStrike(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	const km, depthM, arrives = 8, 1500, 130 * time.Second
-	shot := func(at time.Duration, km, misheard float64) feed.EventSpec {
-		return feed.EventSpec{
-			Kind: feed.KindArtillery, Side: "A", At: at, AlongKm: km, OffM: depthM, Misheard: misheard,
+	shot := func(at time.Duration, km, misheard float64) scenario.EventSpec {
+		return scenario.EventSpec{
+			Kind: scenario.KindArtillery, Side: "A", At: at, AlongKm: km, OffM: depthM, Misheard: misheard,
 		}
 	}
-	shells := func(km float64, rounds int) []feed.EventSpec {
-		return []feed.EventSpec{{
-			Kind: feed.KindArtillery, Side: "B", At: 40 * time.Second, AlongKm: km, OffM: 15_000, Rounds: rounds,
+	shells := func(km float64, rounds int) []scenario.EventSpec {
+		return []scenario.EventSpec{{
+			Kind: scenario.KindArtillery, Side: "B", At: 40 * time.Second, AlongKm: km, OffM: 15_000, Rounds: rounds,
 			Every: 4 * time.Second, ImpactAlongKm: km, ImpactOffM: depthM,
 		}}
 	}
 	for _, c := range []struct {
 		name    string
 		strikes bool
-		fire    []feed.EventSpec
+		fire    []scenario.EventSpec
 	}{
-		{"the gun has fired before", false, []feed.EventSpec{shot(90*time.Second, km, 0), shot(arrives, km, 0.9)}},
-		{"its first shot was unclear", false, []feed.EventSpec{shot(90*time.Second, km, 0.5), shot(arrives, km, 0.9)}},
-		{"a strike 400 m from the gun", true, []feed.EventSpec{shot(90*time.Second, km+0.4, 0)}},
-		{"a strike before the gun fires", true, []feed.EventSpec{shot(170*time.Second, km, 0)}},
+		{"the gun has fired before", false, []scenario.EventSpec{shot(90*time.Second, km, 0), shot(arrives, km, 0.9)}},
+		{"its first shot was unclear", false, []scenario.EventSpec{shot(90*time.Second, km, 0.5), shot(arrives, km, 0.9)}},
+		{"a strike 400 m from the gun", true, []scenario.EventSpec{shot(90*time.Second, km+0.4, 0)}},
+		{"a strike before the gun fires", true, []scenario.EventSpec{shot(170*time.Second, km, 0)}},
 		{"a barrage lands there", false, shells(km, 15)},
 		{"a strike 1 km from a barrage", true, shells(km+1, 15)},
 		{"a strike where one shell has landed", true, shells(km, 1)},
@@ -46,7 +46,7 @@ func TestFireIsNoStrike(t *testing.T) {
 			s.Sensors.Acoustic, s.Noise.FalsePerHour = 2*s.Sensors.Acoustic, 0
 			s.Sensors.WeaponRadars, s.Sensors.WeaponRadarOwners = 0, nil
 			path := dive(straight(km, 1500, depthM, 120))
-			s.add(feed.FlyerSmallDrone, "B", 10*time.Second, 25, path...).Strikes = c.strikes
+			s.add(scenario.FlyerSmallDrone, "B", 10*time.Second, 25, path...).Strikes = c.strikes
 			for i, e := range c.fire {
 				e.ID = string(rune('a' + i))
 				s.Events = append(s.Events, e)

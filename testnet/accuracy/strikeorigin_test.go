@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -18,7 +18,7 @@ func originScene(depthM float64) (*airScene, route) {
 	s := newAirScene(1, 8, time.Minute)
 	s.listen()
 	s.Sensors.FastRadars, s.Noise.FalsePerHour = false, 0
-	s.Sensors.Rear = feed.RearSensors{Acoustic: 32, AirRadars: 48, DepthKm: [2]float64{1, 7}}
+	s.Sensors.Rear = scenario.RearSensors{Acoustic: 32, AirRadars: 48, DepthKm: [2]float64{1, 7}}
 	return s, route{{AlongKm: 4, OffM: -1000, HeightM: 120}, {AlongKm: 4, OffM: depthM, HeightM: 120}}
 }
 
@@ -30,7 +30,7 @@ func wantAccused(t *testing.T, n *night, want bool) {
 	}
 }
 
-func (s *airScene) mustPlayWithLiar(t *testing.T, lie *feed.Scenario) *night {
+func (s *airScene) mustPlayWithLiar(t *testing.T, lie *scenario.Scenario) *night {
 	t.Helper()
 	n, err := s.play(roster{4, 1}, lie)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -26,10 +26,10 @@ func weapons(ctx context.Context, r *run) ([]Row, error) {
 	hours, length := r.hours(20)
 	for i, c := range []struct {
 		what   string
-		charge func(*rand.Rand, feed.Kind) float64
+		charge func(*rand.Rand, scenario.Kind) float64
 		liars  int
 	}{
-		{"", func(*rand.Rand, feed.Kind) float64 { return 0 }, 0},
+		{"", func(*rand.Rand, scenario.Kind) float64 { return 0 }, 0},
 		{", with all charges", anyCharge, 0},
 		{", with all charges and two nations that swap guns and mortars", anyCharge, 2},
 	} {
@@ -85,7 +85,7 @@ func (l losses) String() string {
 // addNight judges the evidence of one simulated run, and adds the results to t.
 func (t *findings) addNight(ctx context.Context, n *night) error {
 	for k := range n.truth {
-		if e := &n.truth[k]; e.Expect == feed.ExpectBreach && e.Heard >= clearlyHeard {
+		if e := &n.truth[k]; e.Expect == scenario.ExpectBreach && e.Heard >= clearlyHeard {
 			t.played++
 		}
 	}
@@ -96,13 +96,13 @@ func (t *findings) addNight(ctx context.Context, n *night) error {
 			return ctx.Err()
 		}
 		if origin == nil {
-			origin = &feed.Event{}
+			origin = &scenario.Event{}
 		}
 		got := prepared.Assess(es[k], new(treaty.LedgerFacts))
 		switch breach := got.Finding == treaty.Breach; {
 		case breach && got.Party != origin.Party:
 			t.blamed++
-		case origin.Expect != feed.ExpectBreach || origin.Heard < clearlyHeard:
+		case origin.Expect != scenario.ExpectBreach || origin.Heard < clearlyHeard:
 		case !breach:
 			t.why.add(n, &es[k], &got)
 		default:
@@ -152,13 +152,13 @@ func (l *losses) add(n *night, e *attribution.Event, got *treaty.Assessment) {
 }
 
 // duel plays a night in which heavy weapons of both sides fire, and every round lands on the other side.
-func duel(seed uint64, length time.Duration, charge func(*rand.Rand, feed.Kind) float64) (*night, error) {
+func duel(seed uint64, length time.Duration, charge func(*rand.Rand, scenario.Kind) float64) (*night, error) {
 	const km = 35
-	s, err := feed.Rate(1300+seed, 60, length, 60, km)
+	s, err := scenario.Rate(1300+seed, 60, length, 60, km)
 	if err != nil {
 		return nil, err
 	}
-	s.Events = slices.DeleteFunc(s.Events, func(e feed.EventSpec) bool { return e.Kind == feed.KindSmallArms })
+	s.Events = slices.DeleteFunc(s.Events, func(e scenario.EventSpec) bool { return e.Kind == scenario.KindSmallArms })
 	rng := rand.New(rand.NewPCG(seed, 11))
 	for i := range s.Events {
 		e := &s.Events[i]
@@ -179,8 +179,8 @@ func duel(seed uint64, length time.Duration, charge func(*rand.Rand, feed.Kind) 
 }
 
 // extraLevelSigmaDB is the standard deviation, in dB, by which `duel` varies a blast's level between sensors, on top of
-// the variation that package feed simulates. It models that a gun is louder ahead than behind, and that the loss over
-// open country differs between paths.
+// the variation that package scenario simulates. It models that a gun is louder ahead than behind, and that the loss
+// over open country differs between paths.
 const extraLevelSigmaDB = 6
 
 // swapWeapons makes the liars report every gun as a mortar and every mortar as a gun, in class, period and level.
@@ -200,11 +200,11 @@ func (n *night) swapWeapons(liars []treaty.Nation) {
 
 // anyCharge draws a weapon's propellant charge from a log-uniform distribution, as a multiple of its usual charge. Guns
 // burn 1.5 to 12 kg, usually 8 kg. Mortars burn 0.05 to 0.7 kg, usually 0.5 kg.
-func anyCharge(rng *rand.Rand, k feed.Kind) float64 {
+func anyCharge(rng *rand.Rand, k scenario.Kind) float64 {
 	switch k {
-	case feed.KindArtillery:
+	case scenario.KindArtillery:
 		return 0.19 * math.Pow(8, rng.Float64())
-	case feed.KindMortar:
+	case scenario.KindMortar:
 		return 0.1 * math.Pow(14, rng.Float64())
 	}
 	return 0

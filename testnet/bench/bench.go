@@ -19,7 +19,7 @@ import (
 	"truceline/internal/sleep"
 	"truceline/node"
 	"truceline/testnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -190,7 +190,7 @@ func cpuTime() time.Duration {
 
 // foundNetwork creates a test network of the given number of nations in dir, founded an hour ago.
 func foundNetwork(dir string, nations int) (*testnet.Testnet, error) {
-	land, err := feed.Builtin("breach")
+	land, err := scenario.Builtin("breach")
 	if err != nil {
 		return nil, err
 	}

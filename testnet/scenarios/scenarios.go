@@ -1,4 +1,4 @@
-// Package scenarios embeds the built-in scenario files. Package feed parses them.
+// Package scenarios embeds the built-in scenario files. Package scenario parses them.
 package scenarios
 
 import (

@@ -8,7 +8,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/node/alert"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty/treatytest"
 )
 
@@ -42,7 +42,7 @@ func TestBlindSector(t *testing.T) {
 				}
 			}
 		}
-		d.sendStatuses(old, 16*time.Minute, feed.Destruction{At: 8 * time.Minute, AlongKm: [2]float64{5, 20}})
+		d.sendStatuses(old, 16*time.Minute, scenario.Destruction{At: 8 * time.Minute, AlongKm: [2]float64{5, 20}})
 		first := d.computers[old.Net.Nations()[0]]
 		until(2)
 		first.switchOff()
@@ -77,9 +77,9 @@ func TestBlindSector(t *testing.T) {
 }
 
 // sendStatuses has all sensors report to the active nodes twice a minute, and detect nothing.
-func (d *decade) sendStatuses(a *accord, length time.Duration, destroyed ...feed.Destruction) {
+func (d *decade) sendStatuses(a *accord, length time.Duration, destroyed ...scenario.Destruction) {
 	s := *d.land
-	s.Governments, s.Consultations, s.Events, s.Noise = nil, nil, nil, feed.Noise{}
+	s.Governments, s.Consultations, s.Events, s.Noise = nil, nil, nil, scenario.Noise{}
 	s.Start, s.Duration, s.Sensors.StatusEvery, s.Destroyed = time.Now(), length, 30*time.Second, destroyed
 	night, err := s.Play(a.Net.Nations())
 	if err != nil {

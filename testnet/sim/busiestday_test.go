@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"truceline/sensorio/ndjson"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -41,10 +41,10 @@ const busiestKm = 1200
 
 // drawLoad simulates the load that the flags describe. With the rifle fire, the batteries make 60,000 shots a day.
 func drawLoad() *nodeLoad {
-	s := must(feed.Parse(fmt.Appendf(nil, busiestSectors, *nodeMinutes)))
+	s := must(scenario.Parse(fmt.Appendf(nil, busiestSectors, *nodeMinutes)))
 	s.Seed, s.Terms.Rules = s.Seed+*nodeSeed, uint32(*nodeRules)
-	addBatteries(s, trial.Weapon{Kind: feed.KindMortar, FromM: 1000, ToM: 5000}, 350, 4)
-	addBatteries(s, trial.Weapon{Kind: feed.KindArtillery, FromM: 3000, ToM: 7500}, 150, 6)
+	addBatteries(s, trial.Weapon{Kind: scenario.KindMortar, FromM: 1000, ToM: 5000}, 350, 4)
+	addBatteries(s, trial.Weapon{Kind: scenario.KindArtillery, FromM: 3000, ToM: 7500}, 150, 6)
 	for front := range *nodeFronts {
 		addBarrage(s, front)
 	}
@@ -74,7 +74,7 @@ func drawLoad() *nodeLoad {
 // addBatteries adds perHour rounds an hour, from batteries of two to mostWeapons weapons that stand 60 to 900 m apart.
 // Each weapon fires two to four rounds, one every 15 to 40 s, at its battery's target beyond the line. The last battery
 // stops early, so that the rate is exact.
-func addBatteries(s *feed.Scenario, w trial.Weapon, perHour float64, mostWeapons int) {
+func addBatteries(s *scenario.Scenario, w trial.Weapon, perHour float64, mostWeapons int) {
 	rng := rand.New(rand.NewPCG(s.Seed, uint64(perHour)))
 	for left := int(perHour * s.Duration.Hours()); left > 0; {
 		weapons, rounds := 2+rng.IntN(mostWeapons-1), 2+rng.IntN(3)
@@ -84,7 +84,7 @@ func addBatteries(s *feed.Scenario, w trial.Weapon, perHour float64, mostWeapons
 		side, offM := s.Terms.Parties[rng.IntN(2)].Code, w.Distance(rng)
 		targetKm, targetOffM := km+rng.NormFloat64(), trial.LandingDepth(rng)
 		for i := 0; i < weapons && left > 0; i, left = i+1, left-rounds {
-			s.Events = append(s.Events, feed.EventSpec{
+			s.Events = append(s.Events, scenario.EventSpec{
 				ID: fmt.Sprint("w", len(s.Events)), Kind: w.Kind, Side: side,
 				At: opens + durationBetween(rng, 0, every), Rounds: min(rounds, left), Every: every,
 				AlongKm: km + float64(i)*apartKm, OffM: offM + 400*apartKm*rng.Float64(),
@@ -97,7 +97,7 @@ func addBatteries(s *feed.Scenario, w trial.Weapon, perHour float64, mostWeapons
 // addBarrage adds the opening barrage of an offensive: five batteries of six guns on 22 km fire six rounds a gun, one
 // every 20 s. Front 0 begins at km 660, in a sector that the measured node's nation watches. Each further front lies
 // three sectors on, and after the line's end they continue from its start.
-func addBarrage(s *feed.Scenario, front int) {
+func addBarrage(s *scenario.Scenario, front int) {
 	const firstKm, firstSector, frontKm, batteries, guns, apartKm = 660, 19, 22, 5, 6, 0.25
 	middleKm := func(sector int) float64 {
 		if sector %= len(s.Sectors); sector > 0 {
@@ -112,8 +112,8 @@ func addBarrage(s *feed.Scenario, front int) {
 		targetKm, targetOffM := km+2*rng.Float64()-0.5, 1800+1000*rng.Float64()
 		opens := durationBetween(rng, 10*time.Second, 30*time.Second)
 		for g := range guns {
-			s.Events = append(s.Events, feed.EventSpec{
-				ID: fmt.Sprintf("f%db%dg%d", front+1, b+1, g+1), Kind: feed.KindArtillery, Side: s.Terms.Parties[1].Code,
+			s.Events = append(s.Events, scenario.EventSpec{
+				ID: fmt.Sprintf("f%db%dg%d", front+1, b+1, g+1), Kind: scenario.KindArtillery, Side: s.Terms.Parties[1].Code,
 				At: opens + durationBetween(rng, 0, 16*time.Second), Rounds: 6, Every: 20 * time.Second,
 				AlongKm: km + float64(g)*apartKm, OffM: offM + 300*rng.Float64(),
 				ImpactAlongKm: targetKm + 0.4*rng.Float64(), ImpactOffM: targetOffM + 400*rng.Float64(),
@@ -124,7 +124,7 @@ func addBarrage(s *feed.Scenario, front int) {
 
 // addDrones adds four air radars and one drone receiver per kilometre, and perDay drones a day. Each flies for two
 // minutes.
-func addDrones(s *feed.Scenario, perDay int) {
+func addDrones(s *scenario.Scenario, perDay int) {
 	const flight = 2 * time.Minute
 	if perDay == 0 {
 		return
@@ -135,10 +135,10 @@ func addDrones(s *feed.Scenario, perDay int) {
 	rng := rand.New(rand.NewPCG(s.Seed, 58))
 	for i := range int(float64(perDay) * s.Duration.Hours() / 24) {
 		along := busiestKm * rng.Float64()
-		s.Flights = append(s.Flights, feed.FlightSpec{
-			ID: fmt.Sprint("d", i), Kind: feed.FlyerSmallDrone, Side: s.Terms.Parties[rng.IntN(2)].Code, SpeedMS: 25,
+		s.Flights = append(s.Flights, scenario.FlightSpec{
+			ID: fmt.Sprint("d", i), Kind: scenario.FlyerSmallDrone, Side: s.Terms.Parties[rng.IntN(2)].Code, SpeedMS: 25,
 			At: durationBetween(rng, 0, max(0, s.Duration-flight)),
-			Path: []feed.FlightPoint{
+			Path: []scenario.FlightPoint{
 				{AlongKm: along, OffM: 1500, HeightM: 100}, {AlongKm: along, OffM: -1500, HeightM: 100},
 			},
 		})

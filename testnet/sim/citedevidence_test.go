@@ -12,11 +12,11 @@ import (
 	"truceline/internal/fullset"
 	"truceline/internal/kv"
 	"truceline/node"
+	citedevidence "truceline/node/citedevidence"
 	"truceline/node/inspect"
-	citedevidence "truceline/node/kept"
 	"truceline/publish/view"
 	"truceline/sensorio/ndjson"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -159,7 +159,7 @@ func TestCitedWhileAway(t *testing.T) {
 			a.Policy.HorizonNs = int64(4 * time.Minute)
 		}})
 		// Delay the other nations' detections by a minute, so that the incident is proposed after seat 3 has stopped.
-		w.filterReports = func(i int, items []feed.Timed) []feed.Timed {
+		w.filterReports = func(i int, items []scenario.Timed) []scenario.Timed {
 			items = slices.Clone(items)
 			for k := range items {
 				if i != 3 {

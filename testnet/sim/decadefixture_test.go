@@ -11,7 +11,7 @@ import (
 	"truceline/node/alert"
 	"truceline/node/status"
 	"truceline/publish/view"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -19,12 +19,12 @@ import (
 // decade is a fixture for tests of one step in a change of accord.
 type decade struct {
 	*succession
-	land *feed.Scenario
+	land *scenario.Scenario
 }
 
 // foundDecade starts the first accord's network.
 func (r *Run) foundDecade(t *testing.T) *decade {
-	land, err := feed.Builtin("escalation") // this scenario's accord has consultations
+	land, err := scenario.Builtin("escalation") // this scenario's accord has consultations
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	api "truceline/internal/inquiryapi"
 	"truceline/node/alert"
+	api "truceline/node/inquiry/inquiryapi"
 	"truceline/node/status"
 	"truceline/publish/view"
 	"truceline/treaty"

@@ -6,7 +6,7 @@ import (
 
 	"truceline/internal/wgs84"
 	"truceline/publish/view"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -25,7 +25,7 @@ const sameAct = 2500 * time.Millisecond
 //     BREACH's incident. A signed record cannot be taken back. The order does not matter if the API shows the
 //     INCONCLUSIVE verdict as belonging to the BREACH (in view.Verdict.Standing).
 //   - An amendment of the BREACH itself, and a withdrawal. Both dispute the BREACH on purpose.
-func (w *World) checkDuplicates(i int, shots []feed.Event) {
+func (w *World) checkDuplicates(i int, shots []scenario.Event) {
 	w.t.Helper()
 	verdicts := w.Verdicts(i)
 	for _, shot := range shots {

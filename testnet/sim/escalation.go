@@ -12,7 +12,7 @@ import (
 
 	"truceline/publish/view"
 	"truceline/sensorio"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -180,7 +180,7 @@ func (e *escalationRun) fire(alongKm float64) {
 	start := e.now().Std()
 	s := *e.Scenario
 	s.Start, s.Seed = start, uint64(e.shots)
-	s.Events = []feed.EventSpec{s.Events[0]}
+	s.Events = []scenario.EventSpec{s.Events[0]}
 	s.Events[0].AlongKm = alongKm
 	night, err := s.Play(e.Net.Nations())
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	api "truceline/internal/inquiryapi"
+	api "truceline/node/inquiry/inquiryapi"
 	"truceline/treaty"
 )
 

@@ -17,7 +17,7 @@ import (
 	"truceline/internal/kv"
 	"truceline/publish/view"
 	"truceline/testnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -109,10 +109,10 @@ func (w *World) Verdicts(i int) []view.Verdict {
 }
 
 // standing returns the verdicts that currently stand in nation i's ledger.
-func (w *World) standing(i int) (js []feed.Judged) {
+func (w *World) standing(i int) (js []scenario.Judged) {
 	for _, v := range w.Verdicts(i) {
 		if !v.IsSuperseded() && v.YieldsTo.IsZero() { // the same rule as in testnet.Standing
-			js = append(js, feed.JudgedOf(v.ID.Short(), v.Verdict, 0))
+			js = append(js, scenario.JudgedOf(v.ID.Short(), v.Verdict, 0))
 		}
 	}
 	return js

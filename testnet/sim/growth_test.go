@@ -10,7 +10,7 @@ import (
 	"github.com/marcopolo/simnet"
 
 	"truceline/consensus/raftnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -23,10 +23,10 @@ var (
 
 // playStatuses plays a scenario without fire, in which each sensor reports its status once per period, at its own
 // random phase. It returns the reports of each nation's sensors.
-func (w *World) playStatuses(duration, period time.Duration, clutter float64) map[treaty.Nation][]feed.Timed {
+func (w *World) playStatuses(duration, period time.Duration, clutter float64) map[treaty.Nation][]scenario.Timed {
 	s := *w.Scenario
 	s.Start, s.Duration, s.Sensors.StatusEvery = time.Now(), max(duration, time.Minute), period
-	s.Events, s.Fire, s.Faults, s.Noise = nil, nil, nil, feed.Noise{FalsePerHour: clutter}
+	s.Events, s.Fire, s.Faults, s.Noise = nil, nil, nil, scenario.Noise{FalsePerHour: clutter}
 	night, err := s.Play(w.Net.Nations())
 	if err != nil {
 		w.t.Fatal(err)
@@ -44,8 +44,8 @@ func (w *World) playStatuses(duration, period time.Duration, clutter float64) ma
 			}
 			items[i].At, d.Time.Value = items[i].At.Add(phases[d.Sensor]), d.Time.Value.Add(phases[d.Sensor])
 		}
-		items = slices.DeleteFunc(items, func(x feed.Timed) bool { return x.At >= end })
-		slices.SortStableFunc(items, func(a, b feed.Timed) int { return int(a.At - b.At) })
+		items = slices.DeleteFunc(items, func(x scenario.Timed) bool { return x.At >= end })
+		slices.SortStableFunc(items, func(a, b scenario.Timed) int { return int(a.At - b.At) })
 		night.Feed[seat.nation] = items
 		w.playing.Go(func() { w.sensors(seat, items) })
 	}
@@ -93,7 +93,7 @@ func TestStatusesDoNotForceSeals(t *testing.T) {
 		pick := posted[w.seats[0].nation][0].Detection
 		pick.Time.Value, pick.NativeID, pick.Status = w.now(), "pick", nil
 		pick.Class, pick.Arrival = treaty.ClassUndetermined, &treaty.Arrival{Phase: treaty.PhaseUnknown}
-		w.sensors(w.seats[0], []feed.Timed{{At: w.now(), Detection: pick}})
+		w.sensors(w.seats[0], []scenario.Timed{{At: w.now(), Detection: pick}})
 		picked := treaty.WindowOf(w.now(), length)
 
 		time.Sleep(70 * time.Second)
@@ -116,7 +116,7 @@ func TestStatusesDoNotForceSeals(t *testing.T) {
 			}
 			items := posted[s.nation]
 			if i == 0 {
-				items = append(items, feed.Timed{At: pick.Time.Value})
+				items = append(items, scenario.Timed{At: pick.Time.Value})
 			}
 			for _, x := range items {
 				if x.At < picked.End(length) {

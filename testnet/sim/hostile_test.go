@@ -12,7 +12,7 @@ import (
 	"truceline/node/peer"
 	"truceline/publish/view"
 	"truceline/testnet/adversary"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -270,10 +270,10 @@ func TestFalseOrigin(t *testing.T) {
 	fullset.Only(t, "one attack by itself; the campaign mixes them")
 	t.Parallel()
 	behaved := func(*World, int) node.Tamper { return adversary.All(nil) }
-	nothing := func(s *feed.Scenario) { s.Events = nil }
-	otherSide := func(s *feed.Scenario) { *s = *s.OtherSide() }
+	nothing := func(s *scenario.Scenario) { s.Events = nil }
+	otherSide := func(s *scenario.Scenario) { *s = *s.OtherSide() }
 	attack(t, Options{}, behaved, func(w *World) {
-		w.expectVerdicts(w.playAs(nothing, func(*feed.Scenario) {}))
+		w.expectVerdicts(w.playAs(nothing, func(*scenario.Scenario) {}))
 		w.End()
 	})
 	attack(t, Options{}, behaved, func(w *World) {

@@ -12,7 +12,7 @@ import (
 	"truceline/node/peer"
 	"truceline/publish/view"
 	"truceline/sensorio/ndjson"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -80,10 +80,10 @@ func TestBreachIsNotUndone(t *testing.T) {
 			id = c.propose(ctx, id, append(slices.Clone(mine), c.wait(ctx, 2, heard(at))...)...)
 		}
 	}, func(w *World, _ *claimant) {
-		w.expectVerdicts(w.playAs(func(s *feed.Scenario) {
+		w.expectVerdicts(w.playAs(func(s *scenario.Scenario) {
 			s.Duration = 5 * time.Minute
 			s.Events = append(slices.Clone(s.Events),
-				feed.EventSpec{
+				scenario.EventSpec{
 					ID: "s1", Kind: "small-arms", Side: "A", At: 40*time.Second + later, AlongKm: 17.5,
 					OffM: 700,
 				})
@@ -94,11 +94,11 @@ func TestBreachIsNotUndone(t *testing.T) {
 // divertShot diverts the liar's own detections of the shot from its node to c.late, so that the script can post them
 // later.
 func divertShot(w *World, c *claimant) {
-	w.filterReports = func(i int, items []feed.Timed) []feed.Timed {
+	w.filterReports = func(i int, items []scenario.Timed) []scenario.Timed {
 		if i != 3 {
 			return items
 		}
-		return slices.DeleteFunc(slices.Clone(items), func(x feed.Timed) bool {
+		return slices.DeleteFunc(slices.Clone(items), func(x scenario.Timed) bool {
 			if !within(&x.Detection, c.shot) {
 				return false
 			}
@@ -116,9 +116,9 @@ func divertShot(w *World, c *claimant) {
 // would be decided before the liar's last window.
 func limitSensors(w *World, most int, deaf ...int) {
 	mine := w.filterReports
-	w.filterReports = func(i int, items []feed.Timed) []feed.Timed {
+	w.filterReports = func(i int, items []scenario.Timed) []scenario.Timed {
 		sensors := map[treaty.SensorID]bool{}
-		return slices.DeleteFunc(slices.Clone(mine(i, items)), func(x feed.Timed) bool {
+		return slices.DeleteFunc(slices.Clone(mine(i, items)), func(x scenario.Timed) bool {
 			s := x.Detection.Sensor
 			sensors[s] = sensors[s] || len(sensors) < most
 			return i != 3 && (!sensors[s] || slices.Contains(deaf, i))

@@ -12,7 +12,7 @@ import (
 	"truceline/node"
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -124,7 +124,7 @@ func (w *World) Junk(d time.Duration) (stop func()) {
 
 // Play starts the scenario one second from now. Each nation's sensors post to its node's operator listener, and retry
 // every second until the node has stored their reports. The nations whose indexes are in `mute` have no sensors.
-func (w *World) Play(mute ...int) *feed.Run {
+func (w *World) Play(mute ...int) *scenario.Run {
 	w.t.Helper()
 	return w.playAs(nil, nil, mute...)
 }
@@ -132,10 +132,10 @@ func (w *World) Play(mute ...int) *feed.Run {
 // playAs is like Play, with a modified scenario. `truth` modifies the real events. `lie` modifies the scenario that the
 // sensors of all hostile nations report, consistently and on time. Either function may be nil. If `lie` is nil, the
 // hostile nations report the real events.
-func (w *World) playAs(truth, lie func(*feed.Scenario), mute ...int) *feed.Run {
+func (w *World) playAs(truth, lie func(*scenario.Scenario), mute ...int) *scenario.Run {
 	w.t.Helper()
 	start := time.Now().Add(time.Second)
-	play := func(change func(*feed.Scenario)) *feed.Run {
+	play := func(change func(*scenario.Scenario)) *scenario.Run {
 		s := *w.Scenario
 		s.Start = start
 		if change != nil {
@@ -183,18 +183,18 @@ func (w *World) until(t treaty.Time) time.Duration {
 }
 
 // sensors posts one nation's reports to its node, each at its time.
-func (w *World) sensors(s *seat, items []feed.Timed) {
+func (w *World) sensors(s *seat, items []scenario.Timed) {
 	w.report(s.nation, items, func(lines []byte) bool { return w.post(s, lines) })
 }
 
 // report passes a nation's sensor reports to `post`, each at its time. It retries every second until `post` returns
 // true.
-func (w *World) report(nation treaty.Nation, items []feed.Timed, post func(lines []byte) bool) {
+func (w *World) report(nation treaty.Nation, items []scenario.Timed, post func(lines []byte) bool) {
 	w.reportUntil(context.Background(), nation, items, post)
 }
 
 // reportUntil is like report, and returns early if ctx ends.
-func (w *World) reportUntil(ctx context.Context, nation treaty.Nation, items []feed.Timed, post func([]byte) bool) {
+func (w *World) reportUntil(ctx context.Context, nation treaty.Nation, items []scenario.Timed, post func([]byte) bool) {
 	for len(items) > 0 && sleep.For(ctx, w.until(items[0].At)) {
 		now := w.now()
 		n := 0

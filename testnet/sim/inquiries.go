@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	api "truceline/internal/inquiryapi"
+	api "truceline/node/inquiry/inquiryapi"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )

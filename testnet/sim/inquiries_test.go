@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	api "truceline/internal/inquiryapi"
 	"truceline/node"
 	"truceline/node/alert"
+	api "truceline/node/inquiry/inquiryapi"
 	"truceline/publish/view"
 	"truceline/testnet/adversary"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -94,10 +94,10 @@ func TestStrikeFallsWithOverturnedPassage(t *testing.T) {
 		w.Ready()
 		s := *w.Scenario
 		s.Start, s.Duration = time.Now().Add(time.Second), time.Minute
-		s.Events, s.Faults, s.Noise, s.Sensors.Acoustic = nil, nil, feed.Noise{}, 100
-		s.Flights = []feed.FlightSpec{{
-			ID: "missile", Kind: feed.FlyerMissile, SpeedMS: 240, Side: "A", At: 10 * time.Second, Strikes: true,
-			Path: []feed.FlightPoint{
+		s.Events, s.Faults, s.Noise, s.Sensors.Acoustic = nil, nil, scenario.Noise{}, 100
+		s.Flights = []scenario.FlightSpec{{
+			ID: "missile", Kind: scenario.FlyerMissile, SpeedMS: 240, Side: "A", At: 10 * time.Second, Strikes: true,
+			Path: []scenario.FlightPoint{
 				{AlongKm: 11, OffM: 7000, HeightM: 90},
 				{AlongKm: 11, OffM: -900, HeightM: 90},
 				{AlongKm: 11, OffM: -1200},

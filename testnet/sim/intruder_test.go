@@ -7,7 +7,7 @@ import (
 
 	"truceline/attribution/ground"
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -32,10 +32,10 @@ func TestIntruderIsRemembered(t *testing.T) {
 		const steps, stride = 60, 75 // the vehicle moves stride metres every two seconds
 		begin := treaty.TimeOf(time.Now())
 		for _, seat := range w.seats[:2] {
-			var plots []feed.Timed
+			var plots []scenario.Timed
 			for i := range steps {
 				at := begin.Add(time.Duration(2*i+1) * time.Second)
-				plots = append(plots, feed.Timed{At: at, Detection: treaty.Detection{
+				plots = append(plots, scenario.Timed{At: at, Detection: treaty.Detection{
 					Sensor: "radar:1", Modality: treaty.ModalityRadar, Mode: treaty.ModeSimulated,
 					Time: treaty.TimeQuantity{Value: at, SigmaNs: 1e7}, TimeSource: treaty.TimeGNSS,
 					Pose: treaty.Pose{Position: shot.Position, SigmaMm: 3000}, Class: treaty.ClassVehicle,

@@ -8,7 +8,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/publish/view"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -35,12 +35,12 @@ func TestJammedAtTheDeadline(t *testing.T) {
 				w.StartAll()
 				w.Ready()
 				w.Cut([]int{n - 2, n - 1})
-				w.filterReports = func(i int, items []feed.Timed) []feed.Timed {
+				w.filterReports = func(i int, items []scenario.Timed) []scenario.Timed {
 					if i >= n-jammed {
 						return items
 					}
 					sensors := map[treaty.SensorID]bool{}
-					return slices.DeleteFunc(slices.Clone(items), func(x feed.Timed) bool {
+					return slices.DeleteFunc(slices.Clone(items), func(x scenario.Timed) bool {
 						s := x.Detection.Sensor
 						sensors[s] = sensors[s] || len(sensors) < sensorsEach
 						return !sensors[s]
@@ -120,7 +120,7 @@ func TestHeardByTheJammedAlone(t *testing.T) {
 		w.StartAll()
 		w.Ready()
 		w.Cut([]int{n - 2, n - 1})
-		w.filterReports = func(i int, items []feed.Timed) []feed.Timed {
+		w.filterReports = func(i int, items []scenario.Timed) []scenario.Timed {
 			if i >= n-jammed {
 				return items
 			}
@@ -153,7 +153,7 @@ func TestFindingIsAmended(t *testing.T) {
 		w := New(t, Options{Seed: seed})
 		w.StartAll()
 		w.Ready()
-		w.filterReports = func(_ int, items []feed.Timed) []feed.Timed {
+		w.filterReports = func(_ int, items []scenario.Timed) []scenario.Timed {
 			const prompt, firstWave = 5, 3 // numbers of sensors per nation
 			items, rank := slices.Clone(items), map[treaty.SensorID]int{}
 			for i := range items {
@@ -174,10 +174,10 @@ func TestFindingIsAmended(t *testing.T) {
 					x.At, x.Detection.Confidence = x.At.Add(150*time.Second), 990_000
 				}
 			}
-			slices.SortStableFunc(items, func(a, b feed.Timed) int { return cmp.Compare(a.At, b.At) })
+			slices.SortStableFunc(items, func(a, b scenario.Timed) int { return cmp.Compare(a.At, b.At) })
 			return items
 		}
-		night := w.playAs(func(s *feed.Scenario) { s.Sensors.Acoustic *= 7 }, nil)
+		night := w.playAs(func(s *scenario.Scenario) { s.Sensors.Acoustic *= 7 }, nil)
 		w.Wait("a verdict", 3*time.Minute, func() bool { return len(w.Verdicts(0)) > 0 })
 		if v := w.Verdicts(0)[0].Verdict; v.Outcome != treaty.Inconclusive {
 			t.Errorf("the first verdict is %s: this tests nothing", v.Outcome)

@@ -13,7 +13,7 @@ import (
 	"truceline/internal/fullset"
 	"truceline/node/judging/search"
 	"truceline/publish/view"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -80,7 +80,7 @@ func TestJunkIsCorrected(t *testing.T) {
 
 // playJunk plays a shot of which every second microphone reports late, and checks the verdicts.
 func (w *World) playJunk(liar treaty.Nation, withdrawn, wantFinal bool) {
-	w.filterReports = func(_ int, items []feed.Timed) []feed.Timed {
+	w.filterReports = func(_ int, items []scenario.Timed) []scenario.Timed {
 		items, isLate := slices.Clone(items), map[treaty.SensorID]bool{}
 		for i := range items {
 			x := &items[i]
@@ -91,10 +91,10 @@ func (w *World) playJunk(liar treaty.Nation, withdrawn, wantFinal bool) {
 				x.At = x.At.Add(lateBy)
 			}
 		}
-		slices.SortStableFunc(items, func(a, b feed.Timed) int { return cmp.Compare(a.At, b.At) })
+		slices.SortStableFunc(items, func(a, b scenario.Timed) int { return cmp.Compare(a.At, b.At) })
 		return items
 	}
-	night := w.playAs(func(s *feed.Scenario) { s.Sensors.Acoustic *= 2 }, nil)
+	night := w.playAs(func(s *scenario.Scenario) { s.Sensors.Acoustic *= 2 }, nil)
 	findings := func() []view.Verdict {
 		return slices.DeleteFunc(w.Verdicts(0), func(v view.Verdict) bool { return v.Verdict.Outcome == treaty.Inconclusive })
 	}

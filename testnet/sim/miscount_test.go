@@ -6,7 +6,7 @@ import (
 	"truceline/internal/fullset"
 	"truceline/node"
 	"truceline/testnet/adversary"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -34,7 +34,7 @@ func TestUnderstatedSealHidesNoBreach(t *testing.T) {
 		w.StartAll()
 		w.Ready()
 		// Noise takes the one place in each hostile batch that can be cited.
-		w.expectVerdicts(w.playAs(nil, func(s *feed.Scenario) { s.Noise.FalsePerHour = 1_000 }))
+		w.expectVerdicts(w.playAs(nil, func(s *scenario.Scenario) { s.Noise.FalsePerHour = 1_000 }))
 		w.End()
 	})
 }

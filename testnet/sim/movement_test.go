@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -27,8 +27,8 @@ func TestWhoMoves(t *testing.T) {
 		time.Sleep(night.Ends.Sub(treaty.TimeOf(time.Now())) + 90*time.Second)
 		w.Settle(3 * time.Minute)
 		for i := range w.seats {
-			table := feed.Score(night.Truth, w.standing(i))
-			if !table.OK() || table.Count[feed.ResultRight] < 2 {
+			table := scenario.Score(night.Truth, w.standing(i))
+			if !table.OK() || table.Count[scenario.ResultRight] < 2 {
 				t.Errorf("%s:\n%s", w.seats[i].nation, table)
 			}
 		}

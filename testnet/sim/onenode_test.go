@@ -30,7 +30,7 @@ import (
 	"truceline/internal/heapgoal"
 	"truceline/internal/sleep"
 	"truceline/node"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -57,7 +57,7 @@ type nodeLoad struct {
 	Accord []byte
 	// Reports holds each seat's reports: NDJSON lines for the node of seat 0, and encoded detections for the stand-ins.
 	Reports [][]encoded
-	Truth   []feed.Event
+	Truth   []scenario.Event
 	Fire    time.Duration
 	Ends    treaty.Time
 }
@@ -172,16 +172,16 @@ func playOneNode(t *testing.T, load *nodeLoad) *usageLog {
 	var sampling sync.WaitGroup
 	sampling.Go(func() { used.sample(ctx, w) })
 	w.postInTime(w.seats[0], load.Reports[0])
-	var table *feed.Table
+	var table *scenario.Table
 	for _, after := range slices.Compact([]time.Duration{firstScore, max(firstScore, *nodeSettle)}) {
 		time.Sleep(time.Until(load.Ends.Add(after).Std()))
-		table = feed.Score(load.Truth, used.standing(w))
+		table = scenario.Score(load.Truth, used.standing(w))
 		fmt.Printf("verdicts: %v after the last sound: %s\n", after, table.Summary())
 	}
 	status := w.seats[0].node.Status()
 	fmt.Printf("%d entries, %d certificates, %d incidents open, overloads: %+v\n",
 		status.Network.Node.FinalSize, status.Network.Node.Height, status.Open, status.Overloads)
-	if !table.OK() || table.Count[feed.ResultRight] < len(load.Truth)/3 || len(status.Problems) > 0 {
+	if !table.OK() || table.Count[scenario.ResultRight] < len(load.Truth)/3 || len(status.Problems) > 0 {
 		w.dump()
 		t.Errorf("the node did not do its work: %v", status.Problems)
 	}
@@ -239,14 +239,14 @@ func (u *usageLog) sample(ctx context.Context, w *World) {
 }
 
 // standing is like World.standing, with the second in which each verdict became final.
-func (u *usageLog) standing(w *World) (js []feed.Judged) {
+func (u *usageLog) standing(w *World) (js []scenario.Judged) {
 	verdicts := w.Verdicts(0)
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for _, v := range verdicts {
 		if v.SupersededBy.IsZero() && v.YieldsTo.IsZero() {
 			i, _ := slices.BinarySearch(u.finalSize, v.Index+1)
-			js = append(js, feed.JudgedOf(v.ID.Short(), v.Verdict, u.at[min(i, len(u.at)-1)]))
+			js = append(js, scenario.JudgedOf(v.ID.Short(), v.Verdict, u.at[min(i, len(u.at)-1)]))
 		}
 	}
 	return js

@@ -10,7 +10,7 @@ import (
 	"truceline/internal/fullset"
 	"truceline/node/alert"
 	"truceline/node/status"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -26,7 +26,7 @@ func TestShotAfterOutageOfSlowLink(t *testing.T) {
 		w.StartAll()
 		w.Ready()
 		w.Cut([]int{slow})
-		night := w.playAs(func(s *feed.Scenario) {
+		night := w.playAs(func(s *scenario.Scenario) {
 			s.Events = slices.Clone(s.Events)
 			s.Duration, s.Events[0].At = outage+2*time.Minute, outage+time.Minute
 			s.Sensors.Acoustic *= 2
@@ -77,18 +77,18 @@ func TestOutageBeforeLastLook(t *testing.T) {
 		w := New(t, Options{Seed: seed, Timing: realTiming, Nations: 4, Scenario: "raid", LargeNetwork: true})
 		w.StartAll()
 		w.Ready()
-		night := w.playAs(func(s *feed.Scenario) {
-			s.Duration, s.Faults, s.Flights, s.Noise = 7*time.Minute, nil, nil, feed.Noise{FalsePerHour: 10}
+		night := w.playAs(func(s *scenario.Scenario) {
+			s.Duration, s.Faults, s.Flights, s.Noise = 7*time.Minute, nil, nil, scenario.Noise{FalsePerHour: 10}
 			s.Sensors.Acoustic, s.Sensors.StatusEvery = 100, 5*time.Minute
 			// The round lands in the next minute, so the impact's incident causes no new search of the shot's minute.
-			s.Events = []feed.EventSpec{{
-				ID: "mortar", Kind: feed.KindMortar, Side: "B", At: 55 * time.Second,
+			s.Events = []scenario.EventSpec{{
+				ID: "mortar", Kind: scenario.KindMortar, Side: "B", At: 55 * time.Second,
 				AlongKm: 20, OffM: 1500, ImpactAlongKm: 20, ImpactOffM: 1500,
 			}}
 		}, nil)
 		// By then the shot's minute counts as searched, and its final assessment is 35 s away.
 		time.Sleep(150 * time.Second)
-		if slices.ContainsFunc(w.standing(0), func(v feed.Judged) bool { return v.Outcome == treaty.Breach }) {
+		if slices.ContainsFunc(w.standing(0), func(v scenario.Judged) bool { return v.Outcome == treaty.Breach }) {
 			t.Fatal("the round was judged before the outage, so the test is vacuous")
 		}
 		allLinksFail(5 * time.Minute)(w)

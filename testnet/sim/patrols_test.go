@@ -10,7 +10,7 @@ import (
 	"truceline/attribution/ground"
 	"truceline/internal/fullset"
 	"truceline/node/operator"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -53,7 +53,7 @@ func patrolsReport(t *testing.T, what string, class treaty.EventClass, named tre
 				"direction": {direction}, "distance": {"500"},
 			}, nil, nil)
 		}
-		breaches := func() (found []feed.Judged) {
+		breaches := func() (found []scenario.Judged) {
 			for _, v := range w.standing(0) {
 				if v.Outcome == treaty.Breach {
 					found = append(found, v)

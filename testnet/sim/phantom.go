@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -25,7 +25,7 @@ func (w *World) checkPhantoms(cast map[int]string) {
 	time.Sleep(night.Ends.Sub(treaty.TimeOf(time.Now())) + 30*time.Second)
 	w.Settle(5 * time.Minute)
 	for _, i := range w.honest() {
-		if table := feed.Score(night.Truth, w.standing(i)); !table.OK() || table.Count[feed.ResultMissed] > 0 {
+		if table := scenario.Score(night.Truth, w.standing(i)); !table.OK() || table.Count[scenario.ResultMissed] > 0 {
 			w.t.Errorf("%s misses or invents a breach among ghost microphones:\n%s", w.seats[i].nation, table)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -25,7 +25,7 @@ func TestQuietLineRevealsPromptly(t *testing.T) {
 
 		pick.Time.Value, pick.NativeID, pick.Status = w.now(), "pick", nil
 		pick.Class, pick.Arrival = treaty.ClassUndetermined, &treaty.Arrival{Phase: treaty.PhaseUnknown}
-		w.sensors(first, []feed.Timed{{At: w.now(), Detection: pick}})
+		w.sensors(first, []scenario.Timed{{At: w.now(), Detection: pick}})
 		time.Sleep(4 * length)
 		w.Close()
 
@@ -52,10 +52,10 @@ func TestLargeNetworkSettlesWhileASensorReports(t *testing.T) {
 		first := w.seats[0]
 		pick := w.playStatuses(10*time.Second, 10*time.Second, 0)[first.nation][0].Detection
 		pick.Status, pick.Class, pick.Arrival = nil, treaty.ClassUndetermined, &treaty.Arrival{Phase: treaty.PhaseUnknown}
-		var sounds []feed.Timed
+		var sounds []scenario.Timed
 		for i := range 30 {
 			pick.Time.Value, pick.NativeID = w.now().Add(time.Duration(i)*time.Second), fmt.Sprint("pick ", i)
-			sounds = append(sounds, feed.Timed{At: pick.Time.Value, Detection: pick})
+			sounds = append(sounds, scenario.Timed{At: pick.Time.Value, Detection: pick})
 		}
 		w.playing.Go(func() { w.sensors(first, sounds) })
 		time.Sleep(12 * time.Second)

@@ -10,7 +10,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/publish/view"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -26,20 +26,20 @@ func TestRaid(t *testing.T) {
 		w.StartAll()
 		w.Ready()
 		s := *w.Scenario
-		into := func(km, from float64) []feed.FlightPoint {
-			return []feed.FlightPoint{
+		into := func(km, from float64) []scenario.FlightPoint {
+			return []scenario.FlightPoint{
 				{AlongKm: km, OffM: from, HeightM: 90}, {AlongKm: km, OffM: -900, HeightM: 90}, {AlongKm: km, OffM: -1200},
 			}
 		}
-		s.Start, s.Duration, s.Faults, s.Noise = time.Now().Add(time.Second), 4*time.Minute, nil, feed.Noise{}
+		s.Start, s.Duration, s.Faults, s.Noise = time.Now().Add(time.Second), 4*time.Minute, nil, scenario.Noise{}
 		s.Sensors.Acoustic, s.Sensors.StatusEvery = 100, 5*time.Minute
-		s.Flights = []feed.FlightSpec{
-			{ID: "drone", Kind: feed.FlyerSmallDrone, SpeedMS: 25, Side: "A", At: 10 * time.Second, Strikes: true, Path: into(6, 600)},
-			{ID: "missile", Kind: feed.FlyerMissile, SpeedMS: 240, Side: "A", At: 20 * time.Second, Strikes: true, Path: into(11, 7000)},
+		s.Flights = []scenario.FlightSpec{
+			{ID: "drone", Kind: scenario.FlyerSmallDrone, SpeedMS: 25, Side: "A", At: 10 * time.Second, Strikes: true, Path: into(6, 600)},
+			{ID: "missile", Kind: scenario.FlyerMissile, SpeedMS: 240, Side: "A", At: 20 * time.Second, Strikes: true, Path: into(11, 7000)},
 		}
-		s.Events = []feed.EventSpec{
-			{ID: "rifle", Kind: feed.KindSmallArms, Side: "B", At: 70 * time.Second, AlongKm: 7, OffM: 900, AirDefence: true},
-			{ID: "mortar", Kind: feed.KindMortar, Side: "B", At: 2 * time.Minute, AlongKm: 20, OffM: 1500, ImpactAlongKm: 20, ImpactOffM: 1500},
+		s.Events = []scenario.EventSpec{
+			{ID: "rifle", Kind: scenario.KindSmallArms, Side: "B", At: 70 * time.Second, AlongKm: 7, OffM: 900, AirDefence: true},
+			{ID: "mortar", Kind: scenario.KindMortar, Side: "B", At: 2 * time.Minute, AlongKm: 20, OffM: 1500, ImpactAlongKm: 20, ImpactOffM: 1500},
 		}
 		story := s
 		story.Flights = s.OtherSide().Flights

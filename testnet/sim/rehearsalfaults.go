@@ -7,7 +7,7 @@ import (
 
 	"truceline/sensorio"
 	"truceline/sensorio/ndjson"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
@@ -252,7 +252,7 @@ func (h *rehearsal) cue(k treaty.Nation, cue plot.Cue) bool {
 // has stored them.
 func (h *rehearsal) sendBadMessages(k treaty.Nation) bool {
 	reports := h.plot.Reports[k]
-	i := slices.IndexFunc(reports, func(r feed.Timed) bool { return r.Detection.Arrival != nil })
+	i := slices.IndexFunc(reports, func(r scenario.Timed) bool { return r.Detection.Arrival != nil })
 	if i < 0 {
 		return false
 	}

@@ -14,7 +14,7 @@ import (
 	"truceline/node/judging/search"
 	"truceline/publish/view"
 	"truceline/testnet/accuracy"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -22,7 +22,7 @@ import (
 
 // playAndReplay plays a scenario to a network. It returns the simulated night and two scores: one of the first node's
 // ledger, and one of the offline search that truceline evaluate measures.
-func playAndReplay(w *World, s *feed.Scenario) (night *feed.Run, ledger, replay *feed.Table) {
+func playAndReplay(w *World, s *scenario.Scenario) (night *scenario.Run, ledger, replay *scenario.Table) {
 	s.Start = time.Now().Add(time.Second)
 	night = must(s.Play(w.Net.Nations()))
 	for _, seat := range w.seats {
@@ -38,7 +38,7 @@ func playAndReplay(w *World, s *feed.Scenario) (night *feed.Run, ledger, replay 
 	// The nodes thin the radars' tracks before sealing. Unthinned plots would exceed the nations' shares in the search.
 	thinned := must(s.PlayThinned(w.Net.Nations()))
 	verdicts, _ := trial.Verdicts(w.Net, judge, trial.Evidence(w.Net, thinned), new(treaty.LedgerFacts))
-	return night, feed.Score(night.Truth, w.standing(0)), feed.Score(night.Truth, verdicts)
+	return night, scenario.Score(night.Truth, w.standing(0)), scenario.Score(night.Truth, verdicts)
 }
 
 // printProgress prints a line for each virtual minute of a long scenario.
@@ -52,8 +52,8 @@ func printProgress(length time.Duration) {
 
 // differences returns a line for each act whose verdicts differ between the two scores, and the number of acts with a
 // verdict in the ledger.
-func differences(ledger, replay *feed.Table) (lines []string, judged int) {
-	words := func(t *feed.Table) map[string]string {
+func differences(ledger, replay *scenario.Table) (lines []string, judged int) {
+	words := func(t *scenario.Table) map[string]string {
 		all := map[string]string{}
 		for _, row := range t.Rows {
 			if v := row.Verdict; row.Event != nil && v != nil {
@@ -78,7 +78,7 @@ func TestReplayAgreesWithTheNetwork(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
-		s := must(feed.Parse([]byte(`
+		s := must(scenario.Parse([]byte(`
 name: mixed
 like: raid
 duration: 4m
@@ -101,11 +101,11 @@ flights:
 		w := scenarioWorld(t, seed, 4, s)
 		night, ledger, replay := playAndReplay(w, s)
 		lines, judged := differences(ledger, replay)
-		if len(lines) > 0 || judged < 7 || ledger.Count[feed.ResultSpurious] != replay.Count[feed.ResultSpurious] {
+		if len(lines) > 0 || judged < 7 || ledger.Count[scenario.ResultSpurious] != replay.Count[scenario.ResultSpurious] {
 			t.Errorf("%s\nledger: %s\nreplay: %s", strings.Join(lines, "\n"), ledger.Summary(), replay.Summary())
 		}
 
-		rifle := night.Truth[slices.IndexFunc(night.Truth, func(e feed.Event) bool { return e.ID == "rifle" })]
+		rifle := night.Truth[slices.IndexFunc(night.Truth, func(e scenario.Event) bool { return e.ID == "rifle" })]
 		lat, lon := rifle.Position.Degrees()
 		n := w.seats[0].node
 		why := must(n.Inspector().Why(t.Context(), rifle.Time, view.Near{Lat: lat, Lon: lon, Km: 0.3}))
@@ -121,7 +121,7 @@ flights:
 }
 
 // scenarioWorld starts a network under the accord of a scenario.
-func scenarioWorld(t *testing.T, seed uint64, nations int, s *feed.Scenario) *World {
+func scenarioWorld(t *testing.T, seed uint64, nations int, s *scenario.Scenario) *World {
 	s.Start = time.Now().Add(time.Hour)
 	fix := treatytest.NewWith(nations, func(a *treaty.Accord) { *a = *must(s.Accord(a.Members, a.Founded)) })
 	w := New(t, Options{Seed: seed, Fixture: fix, Timing: realTiming, SteadyPower: true, MemTable: 2 << 20})

@@ -9,7 +9,7 @@ import (
 	"truceline/attribution"
 	"truceline/internal/fullset"
 	"truceline/node/judging/search"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -20,7 +20,7 @@ func TestReplayAgreesWithTheNetworkUnderALie(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	forEachSeed(t, func(t *testing.T, seed uint64) {
-		s := must(feed.Parse([]byte(`
+		s := must(scenario.Parse([]byte(`
 name: lie
 like: raid
 duration: 2m
@@ -49,14 +49,14 @@ events:
 
 		judge := must(attribution.New(attribution.Config{Net: w.Net}))
 		replayed, _ := trial.Verdicts(w.Net, judge, trial.Evidence(w.Net, night), new(treaty.LedgerFacts))
-		isOther := func(v feed.Judged) bool { return v.Outcome != treaty.Breach }
+		isOther := func(v scenario.Judged) bool { return v.Outcome != treaty.Breach }
 		replayed, signed := slices.DeleteFunc(replayed, isOther), slices.DeleteFunc(w.standing(0), isOther)
-		lines, _ := differences(feed.Score(night.Truth, signed), feed.Score(night.Truth, replayed))
+		lines, _ := differences(scenario.Score(night.Truth, signed), scenario.Score(night.Truth, replayed))
 		if len(lines) > 0 || len(signed) != len(replayed) || len(signed) != 3 {
 			t.Errorf("%d breaches in the ledger and %d in the replay, want 3\n%s", len(signed), len(replayed),
 				strings.Join(lines, "\n"))
 		}
-		if !slices.ContainsFunc(replayed, func(v feed.Judged) bool { return !slices.Contains(v.Contributors, liar) }) {
+		if !slices.ContainsFunc(replayed, func(v scenario.Judged) bool { return !slices.Contains(v.Contributors, liar) }) {
 			t.Error("no breach needs a second search")
 		}
 		w.End()

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -105,7 +105,7 @@ func TestTriggerIsMetAcrossAccords(t *testing.T) {
 		run := NewDecade(seed, []int{4})
 		run.peaceful = true
 		time.Sleep(12 * time.Minute) // so that the second shot is in the next quarter-hour
-		land, err := feed.Builtin("escalation")
+		land, err := scenario.Builtin("escalation")
 		if err != nil {
 			t.Fatal(err)
 		}

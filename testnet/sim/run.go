@@ -12,7 +12,7 @@ import (
 
 	"truceline/node"
 	"truceline/testnet/adversary"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -215,10 +215,10 @@ func (r *Run) Play(t *testing.T) {
 	w.Ready()
 	stop := w.Chatter(400 * time.Millisecond)
 	defer stop()
-	var night *feed.Run
+	var night *scenario.Run
 	switch {
 	case r.lie:
-		night = w.playAs(nil, func(s *feed.Scenario) { *s = *s.OtherSide() })
+		night = w.playAs(nil, func(s *scenario.Scenario) { *s = *s.OtherSide() })
 	case r.night:
 		night = w.Play()
 	}
@@ -254,7 +254,7 @@ func (r *Run) Play(t *testing.T) {
 	}
 	if night != nil {
 		for _, i := range w.honest() {
-			if table := feed.Score(night.Truth, w.standing(i)); !table.OK() {
+			if table := scenario.Score(night.Truth, w.standing(i)); !table.OK() {
 				t.Errorf("%s shows a breach that did not happen:\n%s", w.seats[i].nation, table)
 			}
 		}

@@ -16,7 +16,7 @@ import (
 
 	"truceline/internal/fullset"
 	"truceline/publish/view"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -51,7 +51,7 @@ func spyOnGuns(t *testing.T, seed uint64, publish treaty.Publish) map[string]flo
 	}})
 	w.StartAll()
 	w.Ready()
-	s := must(feed.Parse(must(os.ReadFile("testdata/guns.yaml"))))
+	s := must(scenario.Parse(must(os.ReadFile("testdata/guns.yaml"))))
 	s.Start = time.Now().Add(time.Second)
 	night := must(s.Play(w.Net.Nations()))
 	for _, seat := range w.seats {

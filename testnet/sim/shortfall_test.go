@@ -11,7 +11,7 @@ import (
 	"truceline/internal/fullset"
 	"truceline/publish/events"
 	"truceline/publish/view"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -39,16 +39,16 @@ func (w *World) expectCount(when string, want events.Shortfall) {
 }
 
 // exceedShare has one microphone of a nation report more sounds than a search considers.
-func (w *World) exceedShare(i int, night *feed.Run) {
+func (w *World) exceedShare(i int, night *scenario.Run) {
 	s := w.seats[i]
-	heard := slices.IndexFunc(night.Feed[s.nation], func(item feed.Timed) bool {
+	heard := slices.IndexFunc(night.Feed[s.nation], func(item scenario.Timed) bool {
 		return item.Detection.Modality == treaty.ModalityAcoustic && item.Detection.Arrival != nil
 	})
-	var sounds []feed.Timed
+	var sounds []scenario.Timed
 	for k := range 2200 {
 		d := night.Feed[s.nation][heard].Detection
 		d.Time.Value, d.NativeID = w.now().Add(-time.Duration(k)*time.Millisecond), fmt.Sprint("noise ", k)
-		sounds = append(sounds, feed.Timed{At: w.now(), Detection: d})
+		sounds = append(sounds, scenario.Timed{At: w.now(), Detection: d})
 	}
 	w.sensors(s, sounds)
 }

@@ -9,7 +9,7 @@ import (
 
 	"truceline/consensus/raftnet"
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -33,7 +33,7 @@ func forEachSeed(t *testing.T, run func(t *testing.T, seed uint64)) {
 
 // expectVerdicts waits until a scenario has ended and the network has settled. It fails the test if an honest nation
 // has a wrong verdict, or lacks the right one on a detectable breach.
-func (w *World) expectVerdicts(night *feed.Run) {
+func (w *World) expectVerdicts(night *scenario.Run) {
 	w.t.Helper()
 	w.playing.Wait()
 	time.Sleep(night.Ends.Sub(treaty.TimeOf(time.Now())) + 60*time.Second)
@@ -42,13 +42,13 @@ func (w *World) expectVerdicts(night *feed.Run) {
 		if s.node == nil || s.tamper != nil {
 			continue
 		}
-		table := feed.Score(night.Truth, w.standing(i))
+		table := scenario.Score(night.Truth, w.standing(i))
 		if !table.OK() {
 			w.t.Errorf("%s shows a breach that did not happen:\n%s", s.nation, table)
 		}
 		for _, r := range table.Rows {
-			if r.Event != nil && r.Event.Expect == feed.ExpectBreach && r.Event.Seeable() &&
-				r.Result != feed.ResultRight {
+			if r.Event != nil && r.Event.Expect == scenario.ExpectBreach && r.Event.Seeable() &&
+				r.Result != scenario.ResultRight {
 				w.t.Errorf("%s: event %s is %s:\n%s", s.nation, r.Event.ID, r.Result, table)
 			}
 		}

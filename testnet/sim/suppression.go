@@ -8,7 +8,7 @@ import (
 
 	"truceline/internal/sleep"
 	"truceline/testnet/adversary"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -48,10 +48,10 @@ func watchedBy(a *treaty.Accord, seats []int) {
 
 // playWitnessed fires the scenario's gun at each of the given times. Only the nations whose indexes are in `witnesses`
 // have sensors.
-func (w *World) playWitnessed(witnesses []int, guns ...time.Duration) *feed.Run {
+func (w *World) playWitnessed(witnesses []int, guns ...time.Duration) *scenario.Run {
 	w.t.Helper()
 	mute := slices.DeleteFunc(all(len(w.seats)), func(i int) bool { return slices.Contains(witnesses, i) })
-	return w.playAs(func(s *feed.Scenario) {
+	return w.playAs(func(s *scenario.Scenario) {
 		gun := s.Events[0]
 		s.Events, s.Duration = nil, slices.Max(guns)+time.Minute
 		for k, at := range guns {
@@ -74,7 +74,7 @@ func (w *World) cutAll() {
 // checkSuppression fires a gun that only the few nations in r.witnesses hear, and injects faults. In two runs of three,
 // all links fail for up to five minutes. The breach must be found if those nations were connected whenever finality
 // advanced.
-func (r *Run) checkSuppression(w *World) *feed.Run {
+func (r *Run) checkSuppression(w *World) *scenario.Run {
 	upTo := func(d time.Duration) time.Duration { return time.Duration(r.rng.Int64N(int64(d))) }
 	connected := w.watchWitnesses(r.witnesses)
 	night := w.playWitnessed(r.witnesses, 20*time.Second+upTo(40*time.Second))
@@ -98,7 +98,7 @@ func (r *Run) checkSuppression(w *World) *feed.Run {
 	// Allow for four steps, each of which must become FINAL before the next: a seal, the end of the wait for other
 	// nations' seals, an incident, and the attestations.
 	limit := time.Now().Add(4 * w.includedWithin())
-	missing := func(i int) bool { return feed.Score(night.Truth, w.standing(i)).Count[feed.ResultRight] == 0 }
+	missing := func(i int) bool { return scenario.Score(night.Truth, w.standing(i)).Count[scenario.ResultRight] == 0 }
 	for slices.ContainsFunc(w.honest(), missing) && connected(false) && time.Now().Before(limit) {
 		time.Sleep(2 * time.Second)
 	}
@@ -110,7 +110,7 @@ func (r *Run) checkSuppression(w *World) *feed.Run {
 		i := w.honest()[at]
 		w.dump()
 		w.t.Errorf("VIOLATION: %s lacks a breach whose witnesses were connected whenever finality advanced:\n%s",
-			w.seats[i].nation, feed.Score(night.Truth, w.standing(i)))
+			w.seats[i].nation, scenario.Score(night.Truth, w.standing(i)))
 	}
 	return night
 }

@@ -18,7 +18,7 @@ import (
 	"truceline/node/peer"
 	"truceline/node/status"
 	"truceline/testnet/adversary"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -87,8 +87,8 @@ func (s fewWitnesses) play(t *testing.T) {
 		var longest time.Duration
 		found := map[string]bool{}
 		for ; len(found) < len(s.guns) && w.now() < max(whole, night.Ends).Add(2*s.within); time.Sleep(time.Second) {
-			for _, r := range feed.Score(night.Truth, w.standing(reader)).Rows {
-				if r.Result == feed.ResultRight && !found[r.Event.ID] {
+			for _, r := range scenario.Score(night.Truth, w.standing(reader)).Rows {
+				if r.Result == scenario.ResultRight && !found[r.Event.ID] {
 					found[r.Event.ID], longest = true, max(longest, w.now().Sub(max(whole, r.Event.Time)))
 				}
 			}
@@ -100,7 +100,7 @@ func (s fewWitnesses) play(t *testing.T) {
 			}
 		}
 		t.Logf("%d of %d breaches, the slowest after %s", len(found), len(s.guns), longest.Round(time.Second))
-		table := feed.Score(night.Truth, w.standing(reader))
+		table := scenario.Score(night.Truth, w.standing(reader))
 		if len(found) < len(s.guns) || longest > s.within || !table.OK() {
 			w.dump()
 			for _, v := range w.Verdicts(reader) {
@@ -344,7 +344,7 @@ func TestWitnessLateAlone(t *testing.T) {
 			w.Heal()
 			w.StartAll()
 			time.Sleep(2 * time.Minute)
-			if table := feed.Score(night.Truth, w.standing(0)); table.Count[feed.ResultUndecided] != 1 {
+			if table := scenario.Score(night.Truth, w.standing(0)); table.Count[scenario.ResultUndecided] != 1 {
 				t.Errorf("stopped %t: want INCONCLUSIVE:\n%s", stopped, table)
 			}
 			for _, h := range w.why(0, &night.Truth[0]).Heard {
@@ -360,7 +360,7 @@ func TestWitnessLateAlone(t *testing.T) {
 }
 
 // why returns a node's explanation of an event, from /v1/why.
-func (w *World) why(i int, e *feed.Event) (why inspect.Why) {
+func (w *World) why(i int, e *scenario.Event) (why inspect.Why) {
 	h := w.seats[i].node.Operator()
 	query := url.Values{
 		"at":   {e.Time.String()},

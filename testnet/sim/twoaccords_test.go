@@ -10,7 +10,7 @@ import (
 	"truceline/node"
 	"truceline/node/judging"
 	"truceline/publish/view"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -94,7 +94,7 @@ func (c *change) fire(guns ...gun) { c.fireFor([]*World{c.old, c.new}, guns...) 
 // fireFor is like fire, but plays only to the given networks.
 func (c *change) fireFor(running []*World, guns ...gun) {
 	c.t.Helper()
-	play := func(s *feed.Scenario) {
+	play := func(s *scenario.Scenario) {
 		e := s.Events[0]
 		s.Events = nil
 		for i, g := range guns {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -60,7 +60,7 @@ type stages struct {
 }
 
 // stagesOf reads the stages of each finding from the ledger of a stopped node.
-func (w *World) stagesOf(i int, night *feed.Run, f *finals) (out []stages) {
+func (w *World) stagesOf(i int, night *scenario.Run, f *finals) (out []stages) {
 	w.t.Helper()
 	ch, done, err := w.chain(w.seats[i], nil)
 	if err != nil {
@@ -80,7 +80,7 @@ func (w *World) stagesOf(i int, night *feed.Run, f *finals) (out []stages) {
 			if err != nil || v.Outcome == treaty.Inconclusive {
 				continue
 			}
-			for _, row := range feed.Score(night.Truth, []feed.Judged{feed.JudgedOf("", v, f.of(at))}).Rows {
+			for _, row := range scenario.Score(night.Truth, []scenario.Judged{scenario.JudgedOf("", v, f.of(at))}).Rows {
 				if row.Event != nil && row.Verdict != nil {
 					heard := row.Event.LastArrival
 					out = append(out, stages{
@@ -156,15 +156,15 @@ func TestVerdictWithinSeconds(t *testing.T) {
 		w.StartAll()
 		w.Ready()
 		stop := w.watchFinals(0)
-		night := w.playAs(func(s *feed.Scenario) {
-			s.Noise, s.Faults, s.Events, s.Sensors.StatusEvery = feed.Noise{}, nil, nil, time.Hour
-			for k, e := range []feed.EventSpec{
-				{Kind: feed.KindMortar, OffM: 800},
-				{Kind: feed.KindArtillery, OffM: 1000},
-				{Kind: feed.KindMortar, OffM: 1400},
-				{Kind: feed.KindArtillery, OffM: 1600},
-				{Kind: feed.KindSmallArms, OffM: 600},
-				{Kind: feed.KindMortar, OffM: 2000},
+		night := w.playAs(func(s *scenario.Scenario) {
+			s.Noise, s.Faults, s.Events, s.Sensors.StatusEvery = scenario.Noise{}, nil, nil, time.Hour
+			for k, e := range []scenario.EventSpec{
+				{Kind: scenario.KindMortar, OffM: 800},
+				{Kind: scenario.KindArtillery, OffM: 1000},
+				{Kind: scenario.KindMortar, OffM: 1400},
+				{Kind: scenario.KindArtillery, OffM: 1600},
+				{Kind: scenario.KindSmallArms, OffM: 600},
+				{Kind: scenario.KindMortar, OffM: 2000},
 			} {
 				e.ID, e.Side, e.At, e.AlongKm = fmt.Sprintf("e%d", k), []string{"A", "B"}[k%2],
 					time.Duration(30+80*k)*time.Second, float64(5+3*k)
@@ -176,7 +176,7 @@ func TestVerdictWithinSeconds(t *testing.T) {
 		time.Sleep(night.Ends.Sub(treaty.TimeOf(time.Now())) + 30*time.Second)
 		w.Settle(time.Minute)
 		f := stop()
-		if table := feed.Score(night.Truth, w.standing(0)); !table.OK() {
+		if table := scenario.Score(night.Truth, w.standing(0)); !table.OK() {
 			t.Errorf("a breach that did not happen:\n%s", table)
 		}
 		w.Close()
@@ -199,18 +199,18 @@ func TestNobodyIsAskedAboutThunder(t *testing.T) {
 		w := New(t, Options{Scenario: "night"})
 		w.StartAll()
 		w.Ready()
-		night := w.playAs(func(s *feed.Scenario) {
+		night := w.playAs(func(s *scenario.Scenario) {
 			s.Duration = 4 * time.Minute
-			s.Events = []feed.EventSpec{
-				{ID: "t1", Kind: feed.KindThunder, Side: "A", At: 30 * time.Second, AlongKm: 4, OffM: 5000},
-				{ID: "t2", Kind: feed.KindThunder, Side: "B", At: 110 * time.Second, AlongKm: 22, OffM: 4200},
-				{ID: "a1", Kind: feed.KindMortar, Side: "A", At: 190 * time.Second, AlongKm: 16.8, OffM: 1200},
+			s.Events = []scenario.EventSpec{
+				{ID: "t1", Kind: scenario.KindThunder, Side: "A", At: 30 * time.Second, AlongKm: 4, OffM: 5000},
+				{ID: "t2", Kind: scenario.KindThunder, Side: "B", At: 110 * time.Second, AlongKm: 22, OffM: 4200},
+				{ID: "a1", Kind: scenario.KindMortar, Side: "A", At: 190 * time.Second, AlongKm: 16.8, OffM: 1200},
 			}
 		}, nil)
 		w.expectVerdicts(night)
 		if vs := w.Verdicts(0); len(vs) > 4 {
 			t.Errorf("%d verdicts on one shot and two claps of thunder:\n%s", len(vs),
-				feed.Score(night.Truth, w.standing(0)))
+				scenario.Score(night.Truth, w.standing(0)))
 		}
 		w.End()
 	})

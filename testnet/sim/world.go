@@ -20,7 +20,7 @@ import (
 	"truceline/node/judging"
 	"truceline/node/judging/search"
 	"truceline/sensorio"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -90,7 +90,7 @@ type World struct {
 	shared judging.SharedWork // all nodes see the same evidence, so each search runs only once
 
 	Net      *treaty.Network
-	Scenario *feed.Scenario
+	Scenario *scenario.Scenario
 	keys     map[treaty.Nation]treatytest.Keys
 	seats    []*seat
 	log      *journal
@@ -98,7 +98,7 @@ type World struct {
 	// playing counts the goroutines that post sensor reports.
 	playing sync.WaitGroup
 	// filterReports, if not nil, drops or alters the reports of nation i's sensors.
-	filterReports func(i int, items []feed.Timed) []feed.Timed
+	filterReports func(i int, items []scenario.Timed) []scenario.Timed
 
 	// `unload` stops the nodes if simulated computers run them, as they do when one accord succeeds another. It is
 	// otherwise nil. Close calls it.
@@ -190,7 +190,7 @@ func New(t testing.TB, o Options) *World {
 
 // found creates the scenario's accord for the nations of package treatytest.
 func (w *World) found() {
-	s, err := feed.Builtin(w.opts.Scenario)
+	s, err := scenario.Builtin(w.opts.Scenario)
 	if err != nil {
 		w.t.Fatal(err)
 	}

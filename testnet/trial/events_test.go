@@ -11,7 +11,7 @@ import (
 	"truceline/internal/fullset"
 	"truceline/node/judging/search"
 	"truceline/publish/events"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -24,12 +24,12 @@ func orPanic[T any](v T, err error) T {
 }
 
 // duel returns half an hour in which twelve guns and mortars of both parties fire one to five rounds each.
-func duel(seed uint64) *feed.Scenario {
-	s, rng := orPanic(feed.Builtin("impacts")), rand.New(rand.NewPCG(seed, 77))
+func duel(seed uint64) *scenario.Scenario {
+	s, rng := orPanic(scenario.Builtin("impacts")), rand.New(rand.NewPCG(seed, 77))
 	s.Seed, s.Duration, s.Events = seed, 30*time.Minute, nil
 	for i := range 12 {
 		w, km := Weapons[rng.IntN(2)], 4+20*rng.Float64()
-		s.Events = append(s.Events, feed.EventSpec{
+		s.Events = append(s.Events, scenario.EventSpec{
 			ID: fmt.Sprint("g", i), Kind: w.Kind, Side: s.Terms.Parties[i%2].Code, AlongKm: km, OffM: w.Distance(rng),
 			At:     time.Duration(30+rng.IntN(1400)) * time.Second,
 			Rounds: 1 + rng.IntN(5), Every: time.Duration(15+rng.IntN(30)) * time.Second,
@@ -40,12 +40,12 @@ func duel(seed uint64) *feed.Scenario {
 }
 
 // judgeNight returns the verdicts of seven nations on a scenario, and the true act behind each verdict that has one.
-func judgeNight(s *feed.Scenario) (judged []events.Judged, truth map[string]*feed.Event) {
+func judgeNight(s *scenario.Scenario) (judged []events.Judged, truth map[string]*scenario.Event) {
 	accord := orPanic(s.Accord(treatytest.Accord(7, nil).Members, treaty.TimeOf(s.Start.Add(-24*time.Hour))))
 	net := orPanic(treaty.NewNetwork(accord))
 	judge, night := orPanic(attribution.New(attribution.Config{Net: net})), orPanic(s.Play(net.Nations()))
 	findings, _ := search.Replay(net, judge, batches(net, Evidence(net, night)), new(treaty.LedgerFacts))
-	var scored []feed.Judged
+	var scored []scenario.Judged
 	for _, a := range findings {
 		id := treaty.HashOf(treaty.Encode(&a)) // a replayed strike cites its passage by this id
 		v := &treaty.Verdict{
@@ -54,10 +54,10 @@ func judgeNight(s *feed.Scenario) (judged []events.Judged, truth map[string]*fee
 			Attesters: net.Nations(),
 		}
 		judged = append(judged, events.Judged{ID: id, Verdict: v})
-		scored = append(scored, feed.JudgedOf(id.String(), v, 0))
+		scored = append(scored, scenario.JudgedOf(id.String(), v, 0))
 	}
-	truth = map[string]*feed.Event{}
-	for _, row := range feed.Score(night.Truth, scored).Rows {
+	truth = map[string]*scenario.Event{}
+	for _, row := range scenario.Score(night.Truth, scored).Rows {
 		if row.Event != nil && row.Verdict != nil {
 			truth[row.Verdict.ID] = row.Event
 		}
@@ -74,10 +74,10 @@ type joins struct {
 	hits, hitsJoined           int // impacts and strikes whose weapon or flyer has a verdict too
 }
 
-func (n *joins) add(t *testing.T, s *feed.Scenario) {
+func (n *joins) add(t *testing.T, s *scenario.Scenario) {
 	judged, truth := judgeNight(s)
-	cause := func(e *feed.Event) string { return e.ID[:strings.IndexAny(e.ID+".", ".-")] }
-	isHit := func(e *feed.Event) bool { return e.Kind == feed.KindImpact || e.Kind == feed.KindStrike }
+	cause := func(e *scenario.Event) string { return e.ID[:strings.IndexAny(e.ID+".", ".-")] }
+	isHit := func(e *scenario.Event) bool { return e.Kind == scenario.KindImpact || e.Kind == scenario.KindStrike }
 	launched, breached := map[string]bool{}, map[string]bool{}
 	for _, act := range truth {
 		launched[cause(act)] = launched[cause(act)] || !isHit(act)
@@ -130,7 +130,7 @@ func TestEventsAgainstTruth(t *testing.T) {
 	fullset.Only(t, "judges five nights")
 	t.Parallel()
 	var raid, guns joins
-	raid.add(t, orPanic(feed.Builtin("raid")))
+	raid.add(t, orPanic(scenario.Builtin("raid")))
 	for seed := range uint64(4) {
 		guns.add(t, duel(seed+5))
 	}

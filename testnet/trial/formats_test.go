@@ -17,7 +17,7 @@ import (
 	"truceline/sensorio/cot"
 	"truceline/sensorio/remoteid"
 	"truceline/sensorio/sapient"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -33,15 +33,15 @@ type crossing struct {
 	ev    []attribution.Evidence
 }
 
-func newCrossing(t *testing.T, kind feed.FlyerKind, speed float64) *crossing {
+func newCrossing(t *testing.T, kind scenario.FlyerKind, speed float64) *crossing {
 	t.Helper()
-	s, err := feed.Builtin("raid")
+	s, err := scenario.Builtin("raid")
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Events, s.Faults, s.Duration, s.Noise = nil, nil, 16*time.Minute, feed.Noise{}
+	s.Events, s.Faults, s.Duration, s.Noise = nil, nil, 16*time.Minute, scenario.Noise{}
 	s.Sensors.Acoustic, s.Sensors.AirRadars = 4, 200
-	s.Flights = []feed.FlightSpec{{ID: "f", Kind: kind, Side: "A", At: 12 * time.Minute, SpeedMS: speed, Path: []feed.FlightPoint{
+	s.Flights = []scenario.FlightSpec{{ID: "f", Kind: kind, Side: "A", At: 12 * time.Minute, SpeedMS: speed, Path: []scenario.FlightPoint{
 		{AlongKm: 14, OffM: 50 * speed, HeightM: flightHeightM}, {AlongKm: 14, OffM: -50 * speed, HeightM: flightHeightM},
 	}}}
 	a, err := s.Accord(treatytest.Accord(4, nil).Members, treaty.TimeOf(s.Start.Add(-24*time.Hour)))
@@ -133,7 +133,7 @@ func isRadarStatus(d *treaty.Detection) bool {
 }
 
 func TestASTERIXToVerdict(t *testing.T) {
-	c := newCrossing(t, feed.FlyerSmallDrone, 43) // too fast for birds, as these radars have no classifier
+	c := newCrossing(t, scenario.FlyerSmallDrone, 43) // too fast for birds, as these radars have no classifier
 	c.wantPassage(t, c.through(t, func(d *treaty.Detection) (sensorio.Decoder, []byte) {
 		v := func(name string, n float64) asterix.Value {
 			return asterix.Value{Name: name, Number: int64(math.Round(n))}
@@ -185,7 +185,7 @@ func proto(fields ...any) (b []byte) {
 
 func TestSAPIENTToVerdict(t *testing.T) {
 	const node = "3f1c2b9a-5a6b-4c7d-8e9f-0123456789ab"
-	c := newCrossing(t, feed.FlyerWingedDrone, 52)
+	c := newCrossing(t, scenario.FlyerWingedDrone, 52)
 	c.wantPassage(t, c.through(t, func(d *treaty.Detection) (sensorio.Decoder, []byte) {
 		at := d.Time.Value
 		id, stamp := sapient.ULID(at, string(d.Sensor), 0), proto(1, int(at/1e9), 2, int(at%1e9))
@@ -211,7 +211,7 @@ func TestSAPIENTToVerdict(t *testing.T) {
 // CoT has no status messages, so its radars cannot show that the line was watched. A glide bomb is attributed without
 // that proof, because it cannot be a returning flight.
 func TestCoTToVerdict(t *testing.T) {
-	c := newCrossing(t, feed.FlyerGlideBomb, 220)
+	c := newCrossing(t, scenario.FlyerGlideBomb, 220)
 	c.wantPassage(t, c.through(t, func(d *treaty.Detection) (sensorio.Decoder, []byte) {
 		p, ok := plotOf(d)
 		if !ok {
@@ -234,7 +234,7 @@ func TestCoTToVerdict(t *testing.T) {
 
 // Radars alone cannot tell a slow drone from birds, and anybody can broadcast Remote ID. Together they name a party.
 func TestRemoteIDToVerdict(t *testing.T) {
-	c := newCrossing(t, feed.FlyerSmallDrone, 15)
+	c := newCrossing(t, scenario.FlyerSmallDrone, 15)
 	radars := slices.DeleteFunc(slices.Clone(c.ev), func(e attribution.Evidence) bool {
 		return e.Detection.Modality != treaty.ModalityRadar
 	})

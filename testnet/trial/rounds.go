@@ -6,7 +6,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/attribution/sight"
-	"truceline/internal/thinning"
+	"truceline/sensorio/thinning"
 	"truceline/treaty"
 )
 

@@ -14,25 +14,25 @@ import (
 
 	"truceline/attribution"
 	"truceline/node/judging/search"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
 // Weapon is a kind of fire, with the range of distances from the line at which simulations place it.
 type Weapon struct {
 	Name       string
-	Kind       feed.Kind
+	Kind       scenario.Kind
 	Class      treaty.EventClass
 	FromM, ToM float64
 }
 
 // The weapons. Guns stand within earshot of the line. FarGuns stand as far back as real guns do.
 var (
-	Guns    = Weapon{"guns", feed.KindArtillery, treaty.ClassArtillery, 1000, 7000}
-	FarGuns = Weapon{"far guns", feed.KindArtillery, treaty.ClassArtillery, 3000, 25_000}
-	Rockets = Weapon{"rockets", feed.KindRocket, treaty.ClassRocketArtillery, 3000, 25_000}
-	Mortars = Weapon{"mortars", feed.KindMortar, treaty.ClassMortar, 500, 5000}
-	Rifles  = Weapon{"rifles", feed.KindSmallArms, treaty.ClassSmallArms, 250, 2000}
+	Guns    = Weapon{"guns", scenario.KindArtillery, treaty.ClassArtillery, 1000, 7000}
+	FarGuns = Weapon{"far guns", scenario.KindArtillery, treaty.ClassArtillery, 3000, 25_000}
+	Rockets = Weapon{"rockets", scenario.KindRocket, treaty.ClassRocketArtillery, 3000, 25_000}
+	Mortars = Weapon{"mortars", scenario.KindMortar, treaty.ClassMortar, 500, 5000}
+	Rifles  = Weapon{"rifles", scenario.KindSmallArms, treaty.ClassSmallArms, 250, 2000}
 )
 
 // Weapons lists the weapons that microphones alone can attribute.
@@ -45,7 +45,7 @@ func (w Weapon) Distance(rng *rand.Rand) float64 { return w.FromM + (w.ToM-w.Fro
 func LandingDepth(rng *rand.Rand) float64 { return 300 + 2700*rng.Float64() }
 
 // TreeBelts are the assumed trees around fields.
-var TreeBelts = feed.TreeBelts{HeightM: 12, EveryM: 700}
+var TreeBelts = scenario.TreeBelts{HeightM: 12, EveryM: 700}
 
 // HighDroneM and LowDroneM are the ranges of drones' heights: above the trees, and among them.
 var HighDroneM, LowDroneM = [2]float64{30, 250}, [2]float64{3, 20}
@@ -57,14 +57,14 @@ var StrikeDepthsM = [...][2]float64{{600, 3000}, {3000, 5000}, {5000, 10_000}, {
 const LocatedM = 500
 
 // DrawWeather gives a scenario a steady wind of up to 5 m/s from any direction.
-func DrawWeather(s *feed.Scenario, rng *rand.Rand) {
+func DrawWeather(s *scenario.Scenario, rng *rand.Rand) {
 	air := s.Met[0]
 	air.WindMS, air.WindFromDeg = 5*rng.Float64(), 360*rng.Float64()
-	s.Met = []feed.Met{air}
+	s.Met = []scenario.Met{air}
 }
 
 // Evidence converts a simulated scenario's detections to a judge's input, in the order of the accord's members.
-func Evidence(net *treaty.Network, night *feed.Run) (ev []attribution.Evidence) {
+func Evidence(net *treaty.Network, night *scenario.Run) (ev []attribution.Evidence) {
 	for _, nation := range net.Nations() {
 		seal := treaty.HashOf([]byte(nation))
 		for i := range night.Feed[nation] {
@@ -81,11 +81,11 @@ func Evidence(net *treaty.Network, night *feed.Run) (ev []attribution.Evidence) 
 // the search dropped because of a limit.
 func Verdicts(
 	net *treaty.Network, judge *attribution.Judge, ev []attribution.Evidence, notices *treaty.LedgerFacts,
-) (all []feed.Judged, dropped []attribution.Evidence) {
+) (all []scenario.Judged, dropped []attribution.Evidence) {
 	findings, dropped := search.Replay(net, judge, batches(net, joinRounds(ev)), notices)
 	for i := range findings {
 		a := &findings[i]
-		all = append(all, feed.JudgedOf("", &treaty.Verdict{
+		all = append(all, scenario.JudgedOf("", &treaty.Verdict{
 			Outcome: a.Finding, Party: a.Party, Clause: a.Clause, Class: a.Class, Time: a.Time, Position: a.Position,
 			Flight: a.Flight, Basis: judge.Basis(a), Ground: net.Accord.Holder(a.Control),
 		}, 0))
@@ -144,23 +144,23 @@ type Count struct {
 
 // Take counts one row of a table that compares verdicts with true events. A row that is not about a true breach counts
 // only if its verdict is wrong.
-func (c *Count) Take(r feed.Row) {
-	if r.Result == feed.ResultWrong || r.Result == feed.ResultTwice {
+func (c *Count) Take(r scenario.Row) {
+	if r.Result == scenario.ResultWrong || r.Result == scenario.ResultTwice {
 		c.Wrong++
 	}
-	if r.Result == feed.ResultMisplaced {
+	if r.Result == scenario.ResultMisplaced {
 		c.Misplaced++
 	}
-	if r.Event == nil || r.Event.Expect != feed.ExpectBreach {
+	if r.Event == nil || r.Event.Expect != scenario.ExpectBreach {
 		return
 	}
 	c.Shots++
 	switch r.Result {
-	case feed.ResultRight:
+	case scenario.ResultRight:
 		c.Right++
-	case feed.ResultUndecided:
+	case scenario.ResultUndecided:
 		c.Undecided++
-	case feed.ResultMissed, feed.ResultUnseen, feed.ResultDenied:
+	case scenario.ResultMissed, scenario.ResultUnseen, scenario.ResultDenied:
 		c.Missed++
 	}
 }

@@ -23,7 +23,7 @@ import (
 	"truceline/node/observe"
 	"truceline/sensorio"
 	"truceline/testnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/scenarios"
 	"truceline/treaty"
 )
@@ -50,7 +50,7 @@ type Net struct {
 // Start founds a network, and returns once finality advances. It fails the test on any error.
 func Start(t testing.TB, o Options) *Net {
 	t.Helper()
-	land := scenario(t, o.Scenario)
+	land := parseScenario(t, o.Scenario)
 	if o.Nations == 0 {
 		o.Nations = treaty.MinNations
 	}
@@ -106,8 +106,8 @@ func tail(path string) []byte {
 	return b
 }
 
-// scenario parses s, which is the name of a built-in scenario or a scenario in YAML.
-func scenario(t testing.TB, s string) *feed.Scenario {
+// parseScenario parses s, which is the name of a built-in scenario or a scenario in YAML.
+func parseScenario(t testing.TB, s string) *scenario.Scenario {
 	t.Helper()
 	if s == "" {
 		s = scenarios.Default
@@ -119,7 +119,7 @@ func scenario(t testing.TB, s string) *feed.Scenario {
 	if err != nil {
 		t.Fatalf("trucetest: %v", err)
 	}
-	parsed, err := feed.Parse(text)
+	parsed, err := scenario.Parse(text)
 	if err != nil {
 		t.Fatalf("trucetest: %v", err)
 	}
@@ -130,7 +130,7 @@ func scenario(t testing.TB, s string) *feed.Scenario {
 // resulting verdicts.
 func (n *Net) Play(name string) {
 	n.t.Helper()
-	s := scenario(n.t, name)
+	s := parseScenario(n.t, name)
 	night, err := s.Play(n.Net.Net.Nations())
 	if err != nil {
 		n.t.Fatalf("trucetest: %v", err)

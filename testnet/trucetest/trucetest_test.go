@@ -15,7 +15,7 @@ import (
 	"truceline/node/inspect"
 	"truceline/node/observe"
 	"truceline/testnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trucetest"
 	"truceline/treaty"
 )
@@ -47,7 +47,7 @@ func TestGun(t *testing.T) {
 func TestSettled(t *testing.T) {
 	fullset.Only(t, "runs a network in real time")
 	net := trucetest.Start(t, trucetest.Options{Speed: 10})
-	s, err := feed.Parse([]byte(gun))
+	s, err := scenario.Parse([]byte(gun))
 	if err != nil {
 		t.Fatal(err)
 	}

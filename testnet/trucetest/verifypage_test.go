@@ -10,7 +10,7 @@ import (
 
 	"truceline/internal/browsertest"
 	"truceline/testnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/scenarios"
 	"truceline/testnet/trucetest"
 	"truceline/treaty"
@@ -52,7 +52,7 @@ func verifyScenarios(t *testing.T, b *browsertest.Browser, tab string) {
 		}
 		text, err := scenarios.Get(name)
 		check(err)
-		scenario, err := feed.Parse(text)
+		scenario, err := scenario.Parse(text)
 		check(err)
 		net, err := testnet.Found(testnet.Founding{
 			Dir: t.TempDir(), Nations: 35, Scenario: scenario, Founded: treaty.TimeOf(time.Now()),

@@ -11,12 +11,12 @@ import (
 	"truceline/attribution"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/reader"
-	"truceline/cli/internal/scenario"
+	"truceline/cli/internal/scenariofile"
 	"truceline/cli/internal/term"
 	"truceline/consensus/tally/consult"
 	"truceline/internal/exit"
 	"truceline/publish/barrage"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -124,11 +124,11 @@ func replayTriggers(net *treaty.Network, vs []judged) []metTrigger {
 func scenarioVerdicts(
 	net *treaty.Network, name string, lands *treaty.Position,
 ) (_ *treaty.Network, vs []judged, err error) {
-	b, err := scenario.Read(name)
+	b, err := scenariofile.Read(name)
 	if err != nil {
 		return nil, nil, err
 	}
-	s, err := feed.Parse(b)
+	s, err := scenario.Parse(b)
 	if err != nil {
 		return nil, nil, exit.BadInput(fmt.Errorf("%s: %w", name, err))
 	}
@@ -153,7 +153,7 @@ func scenarioVerdicts(
 	later := a.Founded.Add(24 * time.Hour).Sub(treaty.TimeOf(s.Start))
 	for _, e := range night.Truth {
 		side := land.Party(e.Party)
-		if e.Expect != feed.ExpectBreach || side < 0 {
+		if e.Expect != scenario.ExpectBreach || side < 0 {
 			continue
 		}
 		v := &treaty.Verdict{
@@ -161,7 +161,7 @@ func scenarioVerdicts(
 			Position: e.Position, LedgerTime: e.Time.Add(later + time.Minute),
 		}
 		var landing treaty.Landing
-		if impact := feed.ImpactOf(night.Truth, &e); lands != nil {
+		if impact := scenario.ImpactOf(night.Truth, &e); lands != nil {
 			landing = landingsAt(drafted, *lands, v.Time)[side]
 		} else if impact != nil {
 			landing = landingsAt(&a, impact.Position, v.Time)[side]

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"truceline/cli/internal/term"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/briefing"
 	"truceline/publish/exportdir"
 	"truceline/publish/offline"
@@ -129,7 +129,7 @@ var languageTag = regexp.MustCompile(`<html lang="(\w+)"`)
 // languageOf returns the language that a page states, or "".
 func languageOf(page []byte) string {
 	if m := languageTag.FindSubmatch(page); m != nil {
-		if _, known := words.In(string(m[1])); known {
+		if _, known := messages.In(string(m[1])); known {
 			return string(m[1])
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
-	"truceline/internal/inquiryapi"
+	"truceline/node/inquiry/inquiryapi"
 	"truceline/publish/events"
 	"truceline/treaty"
 )

@@ -16,7 +16,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/standing"
 	"truceline/publish/view"
 	"truceline/treaty"
@@ -280,7 +280,7 @@ func consultationShow(c *ucli.Context, source *reader.Reader) error {
 
 // correctionNote says what has become of the breaches behind a consultation. It is empty if all stand as they did.
 func correctionNote(v *view.Consultation) string {
-	return v.BreachCorrections().Text(words.For("en"), term.Printable(string(v.Party)))
+	return v.BreachCorrections().Text(messages.For("en"), term.Printable(string(v.Party)))
 }
 
 // showBreaches lists the breaches behind a consultation, with their status.

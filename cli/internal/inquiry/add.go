@@ -11,10 +11,10 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
-	"truceline/internal/exhibit"
-	"truceline/internal/exhibit/confined"
 	"truceline/internal/exit"
-	api "truceline/internal/inquiryapi"
+	"truceline/node/inquiry/exhibit"
+	"truceline/node/inquiry/exhibit/confined"
+	api "truceline/node/inquiry/inquiryapi"
 	"truceline/treaty"
 )
 

@@ -19,8 +19,8 @@ import (
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	api "truceline/internal/inquiryapi"
 	"truceline/internal/sleep"
+	api "truceline/node/inquiry/inquiryapi"
 	"truceline/treaty"
 )
 

@@ -13,7 +13,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
-	api "truceline/internal/inquiryapi"
+	api "truceline/node/inquiry/inquiryapi"
 	"truceline/treaty"
 )
 

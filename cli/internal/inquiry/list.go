@@ -8,7 +8,7 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
-	api "truceline/internal/inquiryapi"
+	api "truceline/node/inquiry/inquiryapi"
 )
 
 func listCommand() *ucli.Command {

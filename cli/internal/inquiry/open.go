@@ -9,7 +9,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	api "truceline/internal/inquiryapi"
+	api "truceline/node/inquiry/inquiryapi"
 	"truceline/treaty"
 )
 

@@ -6,7 +6,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	api "truceline/internal/inquiryapi"
+	api "truceline/node/inquiry/inquiryapi"
 )
 
 func retractCommand() *ucli.Command {

@@ -8,9 +8,9 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
-	"truceline/internal/exhibit"
-	api "truceline/internal/inquiryapi"
-	"truceline/internal/words"
+	"truceline/internal/messages"
+	"truceline/node/inquiry/exhibit"
+	api "truceline/node/inquiry/inquiryapi"
 	"truceline/publish/events"
 	"truceline/publish/report"
 	"truceline/treaty"
@@ -52,7 +52,7 @@ func printCase(w io.Writer, k *api.Case) {
 	}
 	printProgress(w, k)
 	if k.Harm != nil {
-		for _, row := range report.HarmRows(words.For("en"), k.Harm) {
+		for _, row := range report.HarmRows(messages.For("en"), k.Harm) {
 			term.Paragraph(w, "", row[0]+": "+row[1])
 		}
 	}

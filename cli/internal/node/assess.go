@@ -10,7 +10,7 @@ import (
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
 	"truceline/node/inspect"
@@ -92,14 +92,14 @@ func printCase(c *ucli.Context, f *inspect.Briefing) {
 		term.Printf(c, "This node has no assessment of it yet; proposed: %s at %s, %s\n", f.Proposed.Class,
 			f.Proposed.Time, f.Proposed.Position)
 	}
-	english, _ := words.In("en")
+	english, _ := messages.In("en")
 	if f.Means != nil {
 		for _, l := range f.Means.Words(english) {
 			printWrapped(c, "", l)
 		}
 	}
 	if f.Standing != 0 {
-		printWrapped(c, "", english.Text("review.reopened", words.Args{"finding": f.Standing}))
+		printWrapped(c, "", english.Text("review.reopened", messages.Args{"finding": f.Standing}))
 	}
 	for i, d := range f.Decisions {
 		if i == 0 {

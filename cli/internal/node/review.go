@@ -10,7 +10,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/node/casefile"
 	"truceline/node/evidence"
 	"truceline/node/inspect"
@@ -94,7 +94,7 @@ func printEvent(c *ucli.Context, e *inspect.ReviewEvent) {
 	}
 	term.Printf(c, "%s\n", e.ID)
 	term.Columns(c.App.Writer, rows)
-	english, _ := words.In("en")
+	english, _ := messages.In("en")
 	if lead.Basis == treaty.BasisPresumed {
 		printWrapped(c, "  ", english.Text("basis.presumed.note"))
 	}
@@ -121,7 +121,7 @@ func printEventFindings(c *ucli.Context, f *inspect.Briefing) {
 
 func whatAndWhen(a *treaty.Assessment) string {
 	if a.Incursion != nil {
-		return fmt.Sprintf("%s at %s", casefile.Incursion(words.For("en"), a), a.Time)
+		return fmt.Sprintf("%s at %s", casefile.Incursion(messages.For("en"), a), a.Time)
 	}
 	shown := casefile.ShownClass(a)
 	if shown == treaty.ClassExplosion && shown != a.Class {

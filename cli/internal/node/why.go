@@ -10,7 +10,7 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/node/inspect"
 	"truceline/treaty"
 )
@@ -96,7 +96,7 @@ func printWhy(c *ucli.Context, w *inspect.Why) {
 			"usually of more than one nation, whose times fit one place. "+
 			"Did all detections reach their nodes? truceline sensor letters lists those that could not be read.")
 	}
-	english, _ := words.In("en")
+	english, _ := messages.In("en")
 	for _, e := range w.Events {
 		printWrapped(c, "", fmt.Sprintf("Found: %s at %s, %d m from there, by %s. This node says %s.",
 			e.Class, e.Time, e.AwayM, term.Join(e.Nations), term.Finding(e.Finding, e.Party, e.Clause)))

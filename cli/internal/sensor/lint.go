@@ -18,7 +18,7 @@ import (
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	"truceline/internal/groundradar"
+	"truceline/sensorio/groundradar"
 	"truceline/sensorio/inventory"
 	"truceline/sensorio/sources"
 	"truceline/treaty"

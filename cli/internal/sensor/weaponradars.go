@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"truceline/attribution/sight"
-	"truceline/internal/thinning"
 	"truceline/sensorio"
+	"truceline/sensorio/thinning"
 	"truceline/treaty"
 )
 

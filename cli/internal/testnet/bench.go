@@ -17,7 +17,7 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
-	"truceline/cli/internal/scenario"
+	"truceline/cli/internal/scenariofile"
 	"truceline/cli/internal/term"
 	"truceline/consensus/raftnet"
 	"truceline/internal/durable"
@@ -225,7 +225,7 @@ func benchIdle(c *ucli.Context, d *term.Display, under string) (_ *bench.Idle, e
 		return nil, exit.BadInput(err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	land, err := scenario.Read(scenarios.Default)
+	land, err := scenariofile.Read(scenarios.Default)
 	if err != nil {
 		return nil, err
 	}

@@ -9,15 +9,15 @@ import (
 	"time"
 
 	"truceline/internal/exit"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/report"
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/scenario"
+	"truceline/cli/internal/scenariofile"
 	"truceline/cli/internal/term"
 	"truceline/testnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/scenarios"
 	"truceline/treaty"
 )
@@ -91,12 +91,12 @@ func runDemo(c *ucli.Context) error {
 }
 
 // scenarioOf reads --scenario and --seed.
-func scenarioOf(c *ucli.Context) (*feed.Scenario, error) {
-	b, err := scenario.Read(c.String("scenario"))
+func scenarioOf(c *ucli.Context) (*scenario.Scenario, error) {
+	b, err := scenariofile.Read(c.String("scenario"))
 	if err != nil {
 		return nil, err
 	}
-	s, err := feed.Parse(b)
+	s, err := scenario.Parse(b)
 	if err != nil {
 		return nil, exit.BadInput(err)
 	}
@@ -132,7 +132,7 @@ func reportError(c *ucli.Context, r *testnet.Report) error {
 			Err:  fmt.Errorf("the network was wrong: see WRONG, TWICE and unverified above"),
 		}
 	}
-	if n := r.Table.Count[feed.ResultRight] + r.Table.Count[feed.ResultQuiet]; c.Bool("strict") && n != len(r.Table.Rows) {
+	if n := r.Table.Count[scenario.ResultRight] + r.Table.Count[scenario.ResultQuiet]; c.Bool("strict") && n != len(r.Table.Rows) {
 		why := "see the table"
 		if r.TooFast() {
 			why = fmt.Sprintf("the speed was too high for this computer, whose nodes were %s behind their sensors: found a testnet with a lower --speed",
@@ -242,7 +242,7 @@ func presumedMark(b treaty.Basis) string {
 }
 
 func placeName(p treaty.Position) string {
-	english, _ := words.In("en")
+	english, _ := messages.In("en")
 	return report.PlaceName(english, nil, p)
 }
 

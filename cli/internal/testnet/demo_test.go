@@ -5,17 +5,17 @@ import (
 	"testing"
 
 	"truceline/testnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // Would catch a conclusion that hides a wrong accusation or a missed breach.
 func TestConclusion(t *testing.T) {
-	for result, want := range map[feed.Result]string{
-		feed.ResultRight:  "1 of 1 cases right. Nobody was wrongly accused.",
-		feed.ResultUnseen: "0 of 1 cases right. Breaches missed: 1. Nobody",
-		feed.ResultWrong:  "0 of 1 cases right. WRONG accusations: 1. 0 of 0 verdicts",
+	for result, want := range map[scenario.Result]string{
+		scenario.ResultRight:  "1 of 1 cases right. Nobody was wrongly accused.",
+		scenario.ResultUnseen: "0 of 1 cases right. Breaches missed: 1. Nobody",
+		scenario.ResultWrong:  "0 of 1 cases right. WRONG accusations: 1. 0 of 0 verdicts",
 	} {
-		r := &testnet.Report{Table: &feed.Table{Rows: make([]feed.Row, 1), Count: map[feed.Result]int{result: 1}}}
+		r := &testnet.Report{Table: &scenario.Table{Rows: make([]scenario.Row, 1), Count: map[scenario.Result]int{result: 1}}}
 		if got := conclusion(r); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", result, got)
 		}

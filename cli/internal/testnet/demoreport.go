@@ -10,7 +10,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/testnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -58,7 +58,7 @@ func hostileLines(d *term.Display, all []testnet.HostileNation) (text string) {
 
 func short(d time.Duration) string { return d.Round(100 * time.Millisecond).String() }
 
-func reportRow(r *feed.Row) []string {
+func reportRow(r *scenario.Row) []string {
 	cells := []string{"", "nothing", "", "", "-", "", string(r.Result)}
 	if v := r.Verdict; v != nil {
 		cells[0], cells[4] = v.Time.Std().Format(time.TimeOnly), strings.TrimSpace(fmt.Sprintf("%s %s", v.Outcome, v.Party))
@@ -83,25 +83,25 @@ func reportRow(r *feed.Row) []string {
 // conclusion summarises the network's results in a few sentences.
 func conclusion(r *testnet.Report) string {
 	n := r.Table.Count
-	right := n[feed.ResultRight] + n[feed.ResultQuiet]
+	right := n[scenario.ResultRight] + n[scenario.ResultQuiet]
 	said := []string{fmt.Sprintf("The network got %d of %d cases right.", right, len(r.Table.Rows))}
 	for _, part := range []struct {
 		n    int
 		text string
 	}{
-		{n[feed.ResultUndecided], "Left undecided"},
-		{n[feed.ResultMissed] + n[feed.ResultUnseen] + n[feed.ResultDenied], "Breaches missed"},
-		{n[feed.ResultSpurious], "Verdicts on nothing"},
-		{n[feed.ResultOpen], "Not decided yet"},
-		{n[feed.ResultMisplaced], "Breaches placed at another of the party's launches"},
-		{n[feed.ResultTwice], "Breaches counted twice"},
-		{n[feed.ResultWrong], "WRONG accusations"},
+		{n[scenario.ResultUndecided], "Left undecided"},
+		{n[scenario.ResultMissed] + n[scenario.ResultUnseen] + n[scenario.ResultDenied], "Breaches missed"},
+		{n[scenario.ResultSpurious], "Verdicts on nothing"},
+		{n[scenario.ResultOpen], "Not decided yet"},
+		{n[scenario.ResultMisplaced], "Breaches placed at another of the party's launches"},
+		{n[scenario.ResultTwice], "Breaches counted twice"},
+		{n[scenario.ResultWrong], "WRONG accusations"},
 	} {
 		if part.n > 0 {
 			said = append(said, fmt.Sprintf("%s: %d.", part.text, part.n))
 		}
 	}
-	if n[feed.ResultWrong] == 0 {
+	if n[scenario.ResultWrong] == 0 {
 		said = append(said, "Nobody was wrongly accused.")
 	}
 	ledgers := map[bool]string{true: "hold the same ledger", false: "DISAGREE"}[len(r.Violations) == 0]

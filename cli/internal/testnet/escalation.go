@@ -14,7 +14,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/view"
 	"truceline/testnet/sim"
 	"truceline/treaty"
@@ -89,7 +89,7 @@ func watchEscalation(ctx context.Context, me string, d *term.Display) (list []vi
 }
 
 func showEscalation(c *ucli.Context, list []view.Consultation, lines []string) {
-	english := words.For("en")
+	english := messages.For("en")
 	for _, v := range slices.Backward(list) {
 		term.Printf(c, "Consultation about %s\n", term.Printable(string(v.Party)))
 		for _, e := range v.Events {

@@ -11,7 +11,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/testnet"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 )
 
 // playsMission reports whether `demo` plays the scenario "mission", which it does if no scenario is named. But if
@@ -76,7 +76,7 @@ func missionConclusion(r *testnet.MissionReport) (lines []string) {
 	}
 	return append(lines, "",
 		fmt.Sprintf("Wrongful accusations: %d. Verdicts verified offline: %d of %d.",
-			r.Table.Count[feed.ResultWrong], r.Proofs.Verified, r.Proofs.Verdicts),
+			r.Table.Count[scenario.ResultWrong], r.Proofs.Verified, r.Proofs.Verdicts),
 		fmt.Sprintf("The %d honest nations hold the same ledger.", r.Judged),
 		"", "For a longer night, with faults and misses: truceline demo --scenario raid")
 }

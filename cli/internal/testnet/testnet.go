@@ -15,7 +15,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/nodefile"
-	"truceline/cli/internal/scenario"
+	"truceline/cli/internal/scenariofile"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/testnet"
@@ -158,7 +158,7 @@ func nodeFileOf(s testnet.Seat, accord treaty.Hash, pace testnet.Pace, clock *te
 }
 
 func testnetUp(c *ucli.Context) error {
-	land, err := scenario.Read(c.String("scenario"))
+	land, err := scenariofile.Read(c.String("scenario"))
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"truceline/cli/internal/term"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/report"
 	"truceline/publish/standing"
@@ -33,7 +33,7 @@ func correctionsAmong(list []view.Verdict) (all []events.Correction) {
 // printCorrections names each party by its code, because most commands do not know the accord.
 func printCorrections(w io.Writer, list []events.Correction) {
 	for _, c := range list {
-		text := report.CorrectionText(words.For("en"), new(treaty.Accord), c)
+		text := report.CorrectionText(messages.For("en"), new(treaty.Accord), c)
 		if !c.RestLead.IsZero() {
 			text += " See verdict " + c.RestLead.String()
 		}

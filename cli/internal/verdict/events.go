@@ -12,7 +12,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/report"
 	"truceline/publish/view"
@@ -72,7 +72,7 @@ func explainShortfall(c *ucli.Context, list *view.EventList) {
 	for _, e := range list.Events {
 		why = why.Or(e.Size.AtLeast)
 	}
-	if text := report.ShortfallSentence(words.For("en"), why); text != "" {
+	if text := report.ShortfallSentence(messages.For("en"), why); text != "" {
 		term.Printf(c, "\n")
 		term.Paragraph(c.App.Writer, "", text)
 	}
@@ -82,9 +82,9 @@ func explainShortfall(c *ucli.Context, list *view.EventList) {
 		for i, p := range codes.Parties {
 			codes.Parties[i].Name = term.Printable(string(p.Code))
 		}
-		text := report.Reservations(words.For("en"), codes, t)
+		text := report.Reservations(messages.For("en"), codes, t)
 		if t.Breaches() == 0 && (t.IsBlank() || t.Continued != [2]treaty.Time{}) {
-			text = report.NoBreach(words.For("en"), codes, t.PeriodCoverage) + " " + text
+			text = report.NoBreach(messages.For("en"), codes, t.PeriodCoverage) + " " + text
 		}
 		term.Printf(c, "\n")
 		term.Paragraph(c.App.Writer, "", text)

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"truceline/cli/internal/term"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/incursiontext"
 	"truceline/publish/standing"
@@ -17,7 +17,7 @@ func groundClass(role events.Role) string { return strings.ToUpper(string(role))
 // groundText describes an incursion, an occupation or interference, or why contested ground has set a breach aside. It
 // is empty for any other verdict.
 func groundText(v *treaty.Verdict) string {
-	english := words.For("en")
+	english := messages.For("en")
 	switch {
 	case standing.IsContested(v):
 		return english.Text("contested.why")

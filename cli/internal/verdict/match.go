@@ -19,7 +19,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verdict/internal/allegation"
 	"truceline/internal/exit"
-	catalogue "truceline/internal/words"
+	catalogue "truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/gazetteer"
 	"truceline/publish/match"

@@ -12,7 +12,7 @@ import (
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	catalogue "truceline/internal/words"
+	catalogue "truceline/internal/messages"
 	"truceline/publish/report"
 	"truceline/publish/site"
 	"truceline/treaty"

@@ -8,7 +8,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	"truceline/internal/inquiryapi"
+	"truceline/node/inquiry/inquiryapi"
 	"truceline/treaty"
 )
 

@@ -11,7 +11,7 @@ import (
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/offline"
 	"truceline/treaty"
 )
@@ -36,7 +36,7 @@ func languageFlag() ucli.Flag {
 
 // CheckLanguage returns an error if --lang names an unknown language.
 func CheckLanguage(c *ucli.Context) error {
-	if _, ok := words.In(cmp.Or(c.String("lang"), "en")); !ok {
+	if _, ok := messages.In(cmp.Or(c.String("lang"), "en")); !ok {
 		return exit.Usagef("--lang %q: unknown language: use en, uk, ru, fr, de or pl", c.String("lang"))
 	}
 	return nil

@@ -4,7 +4,7 @@
 const SVG = "http://www.w3.org/2000/svg";
 const byId = (id) => document.getElementById(id);
 
-// isolate keeps the direction marks in a text from reordering the text around it, as internal/words does.
+// isolate keeps the direction marks in a text from reordering the text around it, as internal/messages does.
 function isolate(s) {
   if (typeof s !== "string" || !/\p{Bidi_Control}/u.test(s)) return s;
   let open = 1;

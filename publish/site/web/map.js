@@ -42,7 +42,7 @@ function drawArrow(view, { path: positions, likely }) {
     draw("path", { class: "arrow", d: path([barb(0.3), [x, y], barb(-0.3)]) }));
 }
 
-// drawAttacks and labelAttacks follow attacks.SVG and attacks.Label.
+// drawAttacks and labelAttacks follow incursiontext.SVG and incursiontext.Label.
 function drawAttacks(view, attacks) {
   for (const a of attacks.filter((a) => a.ring).reverse()) {
     view.svg.append(draw("path", { class: `occupied side-${a.party}`, d: path(a.ring.map(view.pixel)) + "Z" }));

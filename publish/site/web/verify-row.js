@@ -2,7 +2,7 @@
 // One verdict in the verifying page's list. The browser writes it from the signed bytes. The node's words stand apart,
 // in elements of the class "said".
 
-// groundKey returns the message for an occupation, interference or an incursion, or "". It follows attacks.Name.
+// groundKey returns the message for an occupation, interference or an incursion, or "". It follows incursiontext.Name.
 function groundKey(x) {
   if (x.occupation) return "role.occupation";
   if (x.interference) return "role.interference";

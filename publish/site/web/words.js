@@ -16,7 +16,7 @@ async function readWords() {
   for (const e of document.querySelectorAll("[data-t]")) e.textContent = t(e.dataset.t);
 }
 
-// t returns a message with its placeholders filled, as internal/words does. args.n selects the plural form.
+// t returns a message with its placeholders filled, as internal/messages does. args.n selects the plural form.
 function t(key, args = {}) {
   const message = words.texts[key] ?? key, text = message[words.plural.select(args.n)] ?? message.other ?? message;
   const format = (v) => typeof v === "number" ? v.toLocaleString(words.code, { useGrouping: v >= 10_000 }) : isolate(v);

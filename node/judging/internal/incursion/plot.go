@@ -8,7 +8,7 @@ import (
 	"truceline/attribution/event"
 	"truceline/attribution/ground"
 	"truceline/attribution/num"
-	"truceline/internal/groundradar"
+	"truceline/sensorio/groundradar"
 	"truceline/treaty"
 )
 

@@ -15,9 +15,9 @@ import (
 	"truceline/consensus/raftlog"
 	"truceline/internal/fsck"
 	"truceline/internal/kv"
+	"truceline/node/citedevidence"
 	"truceline/node/evidence"
 	"truceline/node/finalize"
-	"truceline/node/kept"
 	"truceline/node/member/internal/database"
 	"truceline/node/member/internal/order"
 	"truceline/node/member/internal/tallyledger"
@@ -35,7 +35,7 @@ type Config struct {
 	Progress fsck.Progress // may be nil
 	Log      *slog.Logger
 	// EvidenceCopy is the second copy of cited evidence, or nil.
-	EvidenceCopy *kept.Copy
+	EvidenceCopy *citedevidence.Copy
 	// Index, if set, checks the observers' index. `derived` reports whether the ledger entry at an index was derived by
 	// the tally, as a verdict is.
 	Index func(db kv.DB, size uint64, derived func(uint64) (bool, error), out *fsck.Report) error
@@ -57,8 +57,8 @@ type Report struct {
 	Aside string `json:"aside,omitempty"`
 	// Restored counts the values of cited evidence that were restored from the second copy. Lost lists the evidence
 	// that is still missing.
-	Restored int         `json:"evidence_restored,omitempty"`
-	Lost     []kept.Loss `json:"evidence_lost,omitempty"`
+	Restored int                  `json:"evidence_restored,omitempty"`
+	Lost     []citedevidence.Loss `json:"evidence_lost,omitempty"`
 }
 
 // Mended reports whether the node was intact or has been fully repaired.
@@ -110,14 +110,14 @@ type checker struct {
 	backup   bool   // the store is in backup mode
 	aside    string // where the damaged store went
 	restored int
-	lost     []kept.Loss
+	lost     []citedevidence.Loss
 }
 
 // recoverEvidence restores cited evidence from the second copy, if the damage may have affected it.
 func (f *checker) recoverEvidence(db kv.DB) (err error) {
-	affectsEvidence := func(x fsck.Finding) bool { return x.Store == database.Name || x.Store == kept.StoreName }
+	affectsEvidence := func(x fsck.Finding) bool { return x.Store == database.Name || x.Store == citedevidence.StoreName }
 	if slices.ContainsFunc(f.out.Findings, affectsEvidence) {
-		f.restored, f.lost, err = kept.Recover(db, f.cfg.EvidenceCopy, f.cfg.Net.Accord.Policy.Window())
+		f.restored, f.lost, err = citedevidence.Recover(db, f.cfg.EvidenceCopy, f.cfg.Net.Accord.Policy.Window())
 	}
 	return err
 }
@@ -151,7 +151,7 @@ func (f *checker) checkStore(db kv.DB) error {
 	return errors.Join(
 		err, raftlog.Check(db, &f.out, f.cfg.Progress),
 		evidence.Check(f.evidenceConfig(db), own, &f.out, f.cfg.Progress),
-		kept.Check(db, &f.out), f.checkAbandoned(db), f.checkVotes(db), f.checkUnknownKeys(db),
+		citedevidence.Check(db, &f.out), f.checkAbandoned(db), f.checkVotes(db), f.checkUnknownKeys(db),
 	)
 }
 
@@ -225,11 +225,12 @@ func (f *checker) checkAbandoned(db kv.DB) error {
 
 // knownPrefixes are the first bytes of the keys that other packages check. Package node lists the keys.
 var knownPrefixes = []byte{
-	kept.Prefix, 'e', 'l', 'n', 'o', ledger.PublicPrefix, 'q', raftlog.Prefix, order.AbandonedPrefix[0],
+	citedevidence.Prefix, 'e', 'l', 'n', 'o', ledger.PublicPrefix, 'q', raftlog.Prefix, order.AbandonedPrefix[0],
 	'O', 'P', 'Q', 'R',
 }
 
-// checkUnknownKeys reports keys that no package writes. Obsolete keys under c/ share kept.Prefix, and are ignored.
+// checkUnknownKeys reports keys that no package writes. Obsolete keys under c/ share citedevidence.Prefix, and are
+// ignored.
 func (f *checker) checkUnknownKeys(db kv.DB) error {
 	it, err := db.NewIter(nil, nil)
 	if err != nil {

@@ -15,8 +15,8 @@ import (
 	"truceline/internal/fsck"
 	"truceline/internal/kv"
 	"truceline/internal/vfsfile"
+	"truceline/node/citedevidence"
 	"truceline/node/evidence"
-	"truceline/node/kept"
 	"truceline/node/member/internal/database"
 )
 
@@ -209,7 +209,7 @@ func (f *checker) salvage(db kv.DB) error {
 	}
 	from, to := raftlog.StableRange()
 	return errors.Join(
-		copyValid([]byte{kept.Prefix}, []byte{kept.Prefix + 1}, kept.Sound),
+		copyValid([]byte{citedevidence.Prefix}, []byte{citedevidence.Prefix + 1}, citedevidence.Sound),
 		copyValid([]byte("v"), []byte("w"), f.validateOwnKey), copyValid(from, to, raftlog.CheckStable),
 		evidence.Keep(f.evidenceConfig(old), read, set), b.Commit(kv.NoSync), b.Close(), old.Close(),
 	)

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/treaty"
 )
 
@@ -14,7 +14,7 @@ import (
 type Frame struct {
 	Accord *treaty.Accord // with its names in the reader's language
 	Nation treaty.Nation
-	Words  *words.Catalogue
+	Words  *messages.Catalogue
 	Query  string // keeps a chosen language in links
 	// Section is the page's folder: "inquiries" or "review".
 	Section string
@@ -39,8 +39,8 @@ func (f *Frame) InLanguage(code string) string { return "?" + f.Keep + "lang=" +
 
 // NewFrame returns the frame for a request, in the language of its lang parameter or else of Accept-Language.
 func NewFrame(r *http.Request, accord *treaty.Accord, nation treaty.Nation, officer Officer) Frame {
-	f := Frame{Nation: nation, Officer: officer, Words: words.For(r.Header.Get("Accept-Language"))}
-	if chosen, ok := words.In(r.URL.Query().Get("lang")); ok {
+	f := Frame{Nation: nation, Officer: officer, Words: messages.For(r.Header.Get("Accept-Language"))}
+	if chosen, ok := messages.In(r.URL.Query().Get("lang")); ok {
 		f.Words, f.Query = chosen, "?lang="+chosen.Code
 	}
 	f.Accord = accord.In(f.Words.Code)
@@ -67,8 +67,8 @@ func (f *Frame) Send(w http.ResponseWriter, code int, content *template.Template
 		err = templates().ExecuteTemplate(&page, "page.html", struct {
 			*Frame
 			Body      template.HTML
-			Languages []words.Language
-		}{f, template.HTML(body.String()), words.Languages()})
+			Languages []messages.Language
+		}{f, template.HTML(body.String()), messages.Languages()})
 	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"truceline/attribution/ground"
-	"truceline/internal/exhibit"
+	"truceline/node/inquiry/exhibit"
 	"truceline/publish/events"
 	"truceline/publish/maps/basemap"
 	"truceline/publish/maps/svgmap"

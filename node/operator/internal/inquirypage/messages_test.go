@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"testing"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/treaty"
 )
 
@@ -29,7 +29,7 @@ func TestMessagesExist(t *testing.T) {
 		keys = append(keys, "state."+state.String())
 	}
 	for _, own := range catalogues() {
-		shared, _ := words.In(own.Code)
+		shared, _ := messages.In(own.Code)
 		for _, key := range keys {
 			if !own.Has(key) && !shared.Has(key) {
 				t.Errorf("%s lacks %q", own.Code, key)

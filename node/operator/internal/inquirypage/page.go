@@ -12,8 +12,8 @@ import (
 	"net/http"
 	"sync"
 
-	"truceline/internal/inquiryapi"
-	"truceline/internal/words"
+	"truceline/internal/messages"
+	"truceline/node/inquiry/inquiryapi"
 	"truceline/publish/gazetteer"
 	"truceline/publish/style"
 	"truceline/treaty"
@@ -28,7 +28,7 @@ var (
 	})
 	// The page has its own catalogue of translated messages, so that the shared catalogue, which every reader of the
 	// public site downloads, stays small.
-	catalogues = sync.OnceValue(func() []*words.Catalogue { return words.MustLoad(files, "messages") })
+	catalogues = sync.OnceValue(func() []*messages.Catalogue { return messages.MustLoad(files, "messages") })
 )
 
 // Config holds the parts of a node that the page shows.

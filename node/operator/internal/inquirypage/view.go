@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/inquiryapi"
-	"truceline/internal/words"
+	"truceline/internal/messages"
+	"truceline/node/inquiry/inquiryapi"
 	"truceline/node/internal/rounded"
 	"truceline/publish/gazetteer"
 	"truceline/publish/report"
@@ -28,8 +28,8 @@ type view struct {
 }
 
 // ownWords returns this page's own catalogue of messages, in the same language as the given shared catalogue.
-func ownWords(shared *words.Catalogue) *words.Catalogue {
-	return catalogues()[slices.Index(words.Languages(), shared.Language)]
+func ownWords(shared *messages.Catalogue) *messages.Catalogue {
+	return catalogues()[slices.Index(messages.Languages(), shared.Language)]
 }
 
 func (*view) MaxFile() int64               { return treaty.MaxExhibitFile }
@@ -59,7 +59,7 @@ func (f *Frame) Text(parts ...any) string {
 func (*Frame) MaxText() int { return treaty.MaxText }
 
 // Say returns one of the officers' own messages, with its arguments.
-func (f *Frame) Say(key string, args words.Args) string { return ownWords(f.Words).Text(key, args) }
+func (f *Frame) Say(key string, args messages.Args) string { return ownWords(f.Words).Text(key, args) }
 
 func (v *view) Class(x *inquiryapi.Verdict) string { return report.ClassText(v.Words, x.Verdict) }
 func (v *view) Harm() [][2]string                  { return report.HarmRows(v.Words, v.Case.Harm) }
@@ -72,7 +72,7 @@ func (v *view) Event() report.Latest {
 }
 
 // Place returns the nearest settlement, if there is one, and the coordinates.
-func Place(t *words.Catalogue, places *gazetteer.List, at treaty.Position) string {
+func Place(t *messages.Catalogue, places *gazetteer.List, at treaty.Position) string {
 	if near := report.PlaceName(t, places, at); near != report.Place(at) {
 		return near + " · " + rounded.Position(at)
 	}
@@ -106,8 +106,8 @@ func (v *view) Conclusion(finding treaty.Finding, party treaty.Party, clause tre
 	if finding != treaty.Breach {
 		return v.Text("outcome.", finding)
 	}
-	breach := v.Words.Text("outcome.by", words.Args{"party": v.Party(party)})
-	return v.Words.Text("review.claim", words.Args{"finding": breach, "id": string(clause)})
+	breach := v.Words.Text("outcome.by", messages.Args{"party": v.Party(party)})
+	return v.Words.Text("review.claim", messages.Args{"finding": breach, "id": string(clause)})
 }
 
 // Verdict returns a verdict's conclusion as text. The text notes if the party is only presumed, or if the verdict no
@@ -118,7 +118,7 @@ func (v *view) Verdict(x *inquiryapi.Verdict) string {
 	case x.Withdrawn:
 		text = v.Text("outcome.WITHDRAWN")
 	case x.Basis == treaty.BasisPresumed:
-		text = v.Words.Text("outcome.presumed", words.Args{"party": v.Party(x.Party)})
+		text = v.Words.Text("outcome.presumed", messages.Args{"party": v.Party(x.Party)})
 	}
 	text += v.Ground(x.Occupation, x.EndedAt)
 	if change, _ := x.StandingChange(); change == standing.Confirmed {

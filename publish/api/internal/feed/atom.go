@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/report"
 	"truceline/publish/standing"
@@ -63,7 +63,7 @@ func uuidOf(h treaty.Hash) string {
 // Atom writes the feed for one request.
 type Atom struct {
 	Views *view.Reader
-	Lang  *words.Catalogue
+	Lang  *messages.Catalogue
 	// Base is the scheme and host by which the reader reaches the server, and URL the address of the request.
 	Base string
 	URL  *url.URL
@@ -143,7 +143,7 @@ func (a Atom) title(shown *view.Verdict) string {
 		report.ClassText(lang, v), report.PlaceName(lang, shown.Gazetteer(), v.Position))
 	when := lang.Time(v.Time.Std()) + " UTC"
 	if !shown.StandingChange().Stands() {
-		return lang.Text(statusKey(shown)+".at", words.Args{"what": what, "time": when})
+		return lang.Text(statusKey(shown)+".at", messages.Args{"what": what, "time": when})
 	}
 	return what + ", " + when
 }
@@ -158,7 +158,7 @@ func (a Atom) Consultations() ([]byte, error) {
 	slices.SortFunc(all, func(x, y view.Consultation) int { return cmp.Compare(latest(y).Index, latest(x).Index) })
 	feed, accord := a.newFeed("consultations", "consultation.title"), a.Views.Accord()
 	for _, c := range all {
-		about := a.Lang.Text("consultation.about", words.Args{"party": accord.Parties[accord.Party(c.Party)].Name})
+		about := a.Lang.Text("consultation.about", messages.Args{"party": accord.Parties[accord.Party(c.Party)].Name})
 		title := report.MarkExercise(a.Lang, accord, about+": "+a.Lang.Text("state."+c.State.String()))
 		corrections, err := a.Views.Corrections(c)
 		if err != nil {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/report"
 	"truceline/publish/view"
@@ -20,7 +20,7 @@ import (
 // the language.
 type csvEncoder struct {
 	accord *treaty.Accord
-	lang   *words.Catalogue
+	lang   *messages.Catalogue
 }
 
 func (*csvEncoder) ContentType() string { return "text/csv; charset=utf-8" }
@@ -51,7 +51,7 @@ func (e *csvEncoder) Add(b *bytes.Buffer, shown *view.Verdict) error {
 	var dissents, reasons []string
 	for _, d := range v.Dissents {
 		finding := report.FindingText(lang, accord, d.Finding, d.Party)
-		dissents = append(dissents, lang.Text("detail.said", words.Args{"nation": d.Nation, "finding": finding}))
+		dissents = append(dissents, lang.Text("detail.said", messages.Args{"nation": d.Nation, "finding": finding}))
 	}
 	for _, r := range v.Reasons {
 		reasons = append(reasons, lang.Text("reason."+r.String()))
@@ -61,7 +61,7 @@ func (e *csvEncoder) Add(b *bytes.Buffer, shown *view.Verdict) error {
 		likelihood = e.decimal(int64(v.Likelihood)/1000, 1)
 	}
 	if v.Clause != "" { // spreadsheets would read a bare 1.2 as a date
-		clause = lang.Text("detail.clause", words.Args{"id": v.Clause})
+		clause = lang.Text("detail.clause", messages.Args{"id": v.Clause})
 	}
 	if accord.Party(v.Party) >= 0 {
 		party = fmt.Sprintf("%s (%s)", accord.PartyName(lang.Code, v.Party), v.Party)

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/report"
 	"truceline/publish/view"
@@ -25,7 +25,7 @@ type EventEncoder interface {
 }
 
 // NewEventEncoder is like NewEncoder, for events. Only GeoJSON has a place for corrections beside its events.
-func NewEventEncoder(name string, views *view.Reader, lang *words.Catalogue, corrections []events.Correction) EventEncoder {
+func NewEventEncoder(name string, views *view.Reader, lang *messages.Catalogue, corrections []events.Correction) EventEncoder {
 	if strings.HasSuffix(name, ".csv") {
 		columns := eventColumns
 		if views.Accord().Policy.JudgesGround() {
@@ -50,7 +50,7 @@ var eventColumns = strings.Fields(`time last exercise status party basis origin 
 var groundColumns = strings.Fields(`act vehicles armoured people depth_m major area_m2 ended_at`)
 
 // eventValues returns an event's values by column. An unknown value is absent.
-func eventValues(views *view.Reader, lang *words.Catalogue, e *events.Event) map[string]any {
+func eventValues(views *view.Reader, lang *messages.Catalogue, e *events.Event) map[string]any {
 	lead, shown := e.LeadVerdict(), views.Describe(lang, e)
 	values := map[string]any{
 		"time": e.Time, "last": e.Last, "exercise": shown.Exercise, "status": e.Status, "party": e.Party,
@@ -149,7 +149,7 @@ func (c *eventCSV) Add(b *bytes.Buffer, e *events.Event) error {
 		case percent:
 			row[i] = c.decimal(int64(math.Round(float64(value)*10)), 1)
 		case treaty.ClauseID: // spreadsheets would read a bare 1.2 as a date
-			row[i] = c.lang.Text("detail.clause", words.Args{"id": value})
+			row[i] = c.lang.Text("detail.clause", messages.Args{"id": value})
 		default:
 			row[i] = report.Cell(fmt.Sprint(value))
 		}
@@ -200,7 +200,7 @@ func (a Atom) Events(ctx context.Context, f *view.Filter, p view.Paging) ([]byte
 			title = report.WithSize(a.Lang, title, e.Size)
 		}
 		if e.Corrections != nil {
-			title = a.Lang.Text("corrected.title", words.Args{"what": title})
+			title = a.Lang.Text("corrected.title", messages.Args{"what": title})
 		}
 		feed.Entries = append(feed.Entries, atomEntry{
 			// Hash the event's id again, so that the feed entry's id differs from that of the event's first verdict.

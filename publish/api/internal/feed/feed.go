@@ -5,7 +5,7 @@ import (
 	"bytes"
 	"strings"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/standing"
 	"truceline/publish/view"
 	"truceline/treaty"
@@ -20,7 +20,7 @@ type Encoder interface {
 }
 
 // NewEncoder returns the Encoder for a file name: CSV if it ends in .csv, and otherwise GeoJSON.
-func NewEncoder(name string, accord *treaty.Accord, lang *words.Catalogue) Encoder {
+func NewEncoder(name string, accord *treaty.Accord, lang *messages.Catalogue) Encoder {
 	if strings.HasSuffix(name, ".csv") {
 		return &csvEncoder{accord, lang}
 	}
@@ -43,7 +43,7 @@ func statusKey(v *view.Verdict) string {
 }
 
 // summaryOf returns a verdict's signed summary, followed by a warning if the verdict has lost its sources.
-func summaryOf(lang *words.Catalogue, v *view.Verdict) string {
+func summaryOf(lang *messages.Catalogue, v *view.Verdict) string {
 	if v.Unsourced {
 		return v.Verdict.Summary + " " + lang.Text("corrected.unsourced")
 	}

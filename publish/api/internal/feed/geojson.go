@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/events"
 	"truceline/publish/report"
 	"truceline/publish/standing"
@@ -79,7 +79,7 @@ type featureProperties struct {
 
 type geoJSONEncoder struct {
 	accord  *treaty.Accord
-	lang    *words.Catalogue
+	lang    *messages.Catalogue
 	started bool // a feature has been written
 }
 

@@ -8,24 +8,24 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
 
 func movement(t *testing.T) (s Scene) {
-	scenario, err := feed.Builtin("movement")
+	spec, err := scenario.Builtin("movement")
 	if err != nil {
 		t.Fatal(err)
 	}
-	scenario.Duration, scenario.Movers = time.Minute, scenario.Movers[:1]
-	scenario.Events = []feed.EventSpec{{ID: "gun", Kind: feed.KindArtillery, Side: "A", At: time.Second, AlongKm: 6, OffM: 2000}}
+	spec.Duration, spec.Movers = time.Minute, spec.Movers[:1]
+	spec.Events = []scenario.EventSpec{{ID: "gun", Kind: scenario.KindArtillery, Side: "A", At: time.Second, AlongKm: 6, OffM: 2000}}
 	net, err := treaty.NewNetwork(treatytest.Accord(4, nil))
 	if err != nil {
 		t.Fatal(err)
 	}
-	night, err := scenario.PlayThinned(net.Nations())
+	night, err := spec.PlayThinned(net.Nations())
 	if err != nil {
 		t.Fatal(err)
 	}

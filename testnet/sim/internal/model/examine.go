@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
@@ -33,18 +33,18 @@ func (a *analysis) Examine(
 		Act: treaty.ActFire, Time: x.Time, Weapons: []treaty.Hypothesis{{Class: r.Class, Odds: treaty.Whole}},
 	}
 	switch r.Kind {
-	case feed.KindThunder, feed.KindQuarry:
+	case scenario.KindThunder, scenario.KindQuarry:
 		return because(x, treaty.ReasonNotFire), false
-	case feed.KindImpact:
+	case scenario.KindImpact:
 		return because(x, treaty.ReasonBelowLikelihood), false
-	case feed.KindPassage:
+	case scenario.KindPassage:
 		if x.Flight = flightOf(treaty.ActPassage, r.Signal); !x.Flight.Kind.IsMunition() {
 			return because(x, treaty.ReasonOwnerUnknown), false
 		}
 		return a.decide(x, r, conductOf(x), facts), false
-	case feed.KindStrike:
+	case scenario.KindStrike:
 		return a.examineStrike(x, r, facts), false
-	case feed.KindRocket: // the plot's only rockets are interceptors
+	case scenario.KindRocket: // the plot's only rockets are interceptors
 		did.AirDefence = true
 	}
 	x = a.decide(x, r, did, facts)
@@ -67,7 +67,7 @@ func because(x treaty.Assessment, why treaty.Reason) treaty.Assessment {
 // flightOf describes a passage, or the strike in which it ends.
 func flightOf(act treaty.Act, passage *plot.Signal) *treaty.Flight {
 	f := &treaty.Flight{Act: act, Kind: treaty.FlightWingedDrone, CameFrom: passage.CameFrom}
-	if f.Towards = plot.Other(f.CameFrom); passage.Flyer == feed.FlyerMissile {
+	if f.Towards = plot.Other(f.CameFrom); passage.Flyer == scenario.FlyerMissile {
 		f.Kind = treaty.FlightMissile
 	}
 	return f

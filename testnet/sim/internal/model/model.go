@@ -18,7 +18,7 @@ import (
 
 	"truceline/attribution"
 	"truceline/node/judging/search"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
@@ -100,14 +100,14 @@ func (r *reports) event() attribution.Event {
 		Time: r.Time.Add(time.Duration(off) * 300 * time.Microsecond), TimeSigma: int64(30 * time.Millisecond),
 		Position: r.Position, Covariance: treaty.Covariance{EE: varianceMm2, NN: varianceMm2},
 		Members: r.refs, Nations: r.nations, Score: float64(5 * len(r.refs)), MayBeNoise: len(r.nations) < 2,
-		ClassGuess: r.Class, Impact: r.Kind == feed.KindImpact || r.Kind == feed.KindStrike,
+		ClassGuess: r.Class, Impact: r.Kind == scenario.KindImpact || r.Kind == scenario.KindStrike,
 		LatestArrival: r.Time.Add(plot.HeardWithin + 2*time.Second),
 	}
 	e.Position.LonE7 += 30 * off
 	switch r.Kind {
-	case feed.KindPassage:
+	case scenario.KindPassage:
 		e.Act = treaty.ActPassage
-	case feed.KindThunder, feed.KindQuarry:
+	case scenario.KindThunder, scenario.KindQuarry:
 		e.ClassGuess = treaty.ClassOther
 	}
 	return e

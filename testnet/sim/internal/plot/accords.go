@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/internal/postquantum/pqtest"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -143,7 +143,7 @@ func (d *drawer) drawTerms() {
 // drawLand generates a random contact line of two or more stretches. Each stretch has a few watchers, of which the
 // first owns the most sensors.
 func (d *drawer) drawLand() {
-	land, err := feed.Builtin("mission")
+	land, err := scenario.Builtin("mission")
 	if err != nil {
 		panic(err) // the scenario is built in
 	}
@@ -157,7 +157,7 @@ func (d *drawer) drawLand() {
 		end := float64(i+1) * stretchKm
 		land.Terms.LineKm = append(land.Terms.LineKm, [2]float64{end, d.within(-1, 1)})
 		watchers := d.Perm(n)[:max(minWatchers, min((n-1)/2, minWatchers+d.IntN(3)))]
-		land.Sectors = append(land.Sectors, feed.Sector{
+		land.Sectors = append(land.Sectors, scenario.Sector{
 			ID: fmt.Sprintf("s%d", i+1), ToKm: end, Resilience: 1, Owners: append(watchers, watchers[0]),
 		})
 	}
@@ -185,7 +185,7 @@ func (d *drawer) addHonestWatchers() {
 }
 
 // watches reports whether a nation is a watcher of a stretch.
-func (p *Plot) watches(k treaty.Nation, s feed.Sector) bool {
+func (p *Plot) watches(k treaty.Nation, s scenario.Sector) bool {
 	return slices.Contains(s.Owners, slices.Index(p.Nations, k))
 }
 
@@ -207,7 +207,7 @@ func (d *drawer) drawHostile() {
 		candidates = d.Nations
 	}
 	for _, k := range candidates {
-		exceedsE := slices.ContainsFunc(d.land.Sectors, func(s feed.Sector) bool {
+		exceedsE := slices.ContainsFunc(d.land.Sectors, func(s scenario.Sector) bool {
 			return d.watches(k, s) && slices.ContainsFunc(s.Owners,
 				func(i int) bool { return d.IsHostile(d.Nations[i]) })
 		})
@@ -258,7 +258,7 @@ func (d *drawer) drawChange() {
 		next.NorthKm = old.NorthKm
 	}
 	leaver := pick(d.dice, d.Honest(old)...)
-	needed := slices.ContainsFunc(d.land.Sectors, func(s feed.Sector) bool { return d.watches(leaver, s) })
+	needed := slices.ContainsFunc(d.land.Sectors, func(s scenario.Sector) bool { return d.watches(leaver, s) })
 	// The terms, which all accords share, suit one member fewer than at first.
 	if d.chance(0.5) && !needed && len(d.Hostile) < Faulty(len(old.Nations)-1) &&
 		len(old.Nations) >= d.opts.Nations {

@@ -9,7 +9,7 @@ import (
 
 	"truceline/attribution/ground"
 	"truceline/internal/wgs84"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -76,14 +76,14 @@ func (a *Act) String() string {
 }
 
 // ActOfEvent returns the act of an event in Plot.Truth.
-func (p *Plot) ActOfEvent(e *feed.Event) *Act {
+func (p *Plot) ActOfEvent(e *scenario.Event) *Act {
 	id := e.ID[:strings.IndexAny(e.ID+".", ".-")] // the simulator appends a round's number, or a suffix
 	return p.Acts[slices.IndexFunc(p.Acts, func(a *Act) bool { return a.ID == id })]
 }
 
 // EventOf returns the true event that a verdict is about, or nil. Among the true events near the verdict's place and
 // time, it takes the one nearest in time.
-func (p *Plot) EventOf(v *treaty.Verdict) (nearest *feed.Event) {
+func (p *Plot) EventOf(v *treaty.Verdict) (nearest *scenario.Event) {
 	const nearM, nearTime = 1000, 30 * time.Second
 	if v.Incursion != nil {
 		return nil
@@ -101,9 +101,9 @@ func (p *Plot) EventOf(v *treaty.Verdict) (nearest *feed.Event) {
 
 // distance returns the metres between a true event and a verdict. Plot.Truth has each passage on the first accord's
 // line, but a successor's verdict has it on its own.
-func (p *Plot) distance(e *feed.Event, v *treaty.Verdict) float64 {
+func (p *Plot) distance(e *scenario.Event, v *treaty.Verdict) float64 {
 	least := wgs84.Apart(e.Position, v.Position)
-	if e.Kind == feed.KindPassage {
+	if e.Kind == scenario.KindPassage {
 		for _, a := range p.Accords {
 			least = min(least, wgs84.Apart(ground.Shifted(e.Position, 0, 1000*a.NorthKm, 0), v.Position))
 		}
@@ -233,10 +233,10 @@ func (d *drawer) drawRound(at treaty.Time) {
 }
 
 // fire adds the rounds of an act to the scenario, and returns the scenario's entry for them.
-func (d *drawer) fire(a *Act) *feed.EventSpec {
+func (d *drawer) fire(a *Act) *scenario.EventSpec {
 	along := d.locate(a)
-	e := feed.EventSpec{
-		ID: a.ID, Kind: pick(d.dice, feed.KindArtillery, feed.KindArtillery, feed.KindMortar), Side: string(a.Party),
+	e := scenario.EventSpec{
+		ID: a.ID, Kind: pick(d.dice, scenario.KindArtillery, scenario.KindArtillery, scenario.KindMortar), Side: string(a.Party),
 		At: a.At.Sub(d.Start), AlongKm: along, OffM: d.within(1800, 3500),
 		ImpactAlongKm: along + d.within(-1, 1), ImpactOffM: d.within(1800, 3000),
 	}
@@ -259,7 +259,7 @@ func (d *drawer) fireBarrage(a *Act) {
 		all.Every = denseEvery
 	}
 	if d.batteries++; !d.Modelled { // the judge's share of each weapon's rounds is checked, so every plot has both
-		all.Kind = []feed.Kind{feed.KindArtillery, feed.KindMortar}[(d.batteries+int(d.Seed%2))%2]
+		all.Kind = []scenario.Kind{scenario.KindArtillery, scenario.KindMortar}[(d.batteries+int(d.Seed%2))%2]
 	}
 	for i := range a.Rounds {
 		e := all
@@ -280,16 +280,16 @@ func (d *drawer) strike(a *Act) {
 	const longestFlight = 110 * time.Second
 	along, height := d.locate(a), d.within(200, 600)
 	d.busyUntil = max(d.busyUntil, a.At.Add(longestFlight))
-	f := feed.FlightSpec{
-		ID: a.ID, Kind: feed.FlyerWingedDrone, Side: string(a.Party), At: a.At.Sub(d.Start), SpeedMS: 50, Strikes: true,
-		Path: []feed.FlightPoint{
+	f := scenario.FlightSpec{
+		ID: a.ID, Kind: scenario.FlyerWingedDrone, Side: string(a.Party), At: a.At.Sub(d.Start), SpeedMS: 50, Strikes: true,
+		Path: []scenario.FlightPoint{
 			{AlongKm: along, OffM: 2500, HeightM: height},
 			{AlongKm: along + 0.5, OffM: -1900, HeightM: height},
 			{AlongKm: along + 0.6, OffM: -2600},
 		},
 	}
 	if a.Kind == Missile {
-		f.Kind, f.SpeedMS, f.Path[0].OffM = feed.FlyerMissile, 250, 9000
+		f.Kind, f.SpeedMS, f.Path[0].OffM = scenario.FlyerMissile, 250, 9000
 	}
 	d.land.Flights = append(d.land.Flights, f)
 }
@@ -301,21 +301,21 @@ func (d *drawer) intercept(a *Act) {
 	defence := d.addAct(Interceptor, a.At.Add(flight-missileFlight))
 	defence.Party, defence.Witnesses = defender, a.Witnesses
 	launch := defence.At.Sub(d.Start)
-	d.land.Flights = append(d.land.Flights, feed.FlightSpec{
-		ID: a.ID, Kind: feed.FlyerWingedDrone, Side: string(a.Party), At: at, SpeedMS: 50,
-		Path: []feed.FlightPoint{
+	d.land.Flights = append(d.land.Flights, scenario.FlightSpec{
+		ID: a.ID, Kind: scenario.FlyerWingedDrone, Side: string(a.Party), At: at, SpeedMS: 50,
+		Path: []scenario.FlightPoint{
 			{AlongKm: along, OffM: 3000, HeightM: heightM},
 			{AlongKm: along, OffM: -depthM, HeightM: heightM, After: flight},
 		},
-	}, feed.FlightSpec{
-		ID: defence.ID + "-flight", Kind: feed.FlyerMissile, Side: string(defender), At: launch, SpeedMS: 300,
-		Path: []feed.FlightPoint{
+	}, scenario.FlightSpec{
+		ID: defence.ID + "-flight", Kind: scenario.FlyerMissile, Side: string(defender), At: launch, SpeedMS: 300,
+		Path: []scenario.FlightPoint{
 			{AlongKm: along + 4.5, OffM: 3500},
 			{AlongKm: along, OffM: depthM, HeightM: heightM, After: missileFlight},
 		},
 	})
-	d.land.Events = append(d.land.Events, feed.EventSpec{
-		ID: defence.ID, Kind: feed.KindRocket, Side: string(defender), At: launch, AlongKm: along + 4.5, OffM: 3500,
+	d.land.Events = append(d.land.Events, scenario.EventSpec{
+		ID: defence.ID, Kind: scenario.KindRocket, Side: string(defender), At: launch, AlongKm: along + 4.5, OffM: 3500,
 		AirDefence: true,
 	})
 }
@@ -332,8 +332,8 @@ func (d *drawer) drawBackground(at treaty.Time) {
 
 func (d *drawer) addBlast(cause ActKind, at treaty.Time) {
 	a := d.addAct(cause, at)
-	kind := map[ActKind]feed.Kind{Thunder: feed.KindThunder, Quarry: feed.KindQuarry, Demolition: feed.KindArtillery}
-	d.land.Events = append(d.land.Events, feed.EventSpec{
+	kind := map[ActKind]scenario.Kind{Thunder: scenario.KindThunder, Quarry: scenario.KindQuarry, Demolition: scenario.KindArtillery}
+	d.land.Events = append(d.land.Events, scenario.EventSpec{
 		ID: a.ID, Kind: kind[a.Kind], Side: string(a.Party), At: at.Sub(d.Start), AlongKm: d.locate(a),
 		OffM: d.within(2000, 5000), Harmless: a.Kind == Demolition,
 	})

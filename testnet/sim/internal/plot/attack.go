@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -61,15 +61,15 @@ func (d *drawer) drawAttack(from treaty.Time) {
 	a.Until = from.Add(driveFor + time.Duration(a.Vehicles)*every)
 	d.Attack, a.Blinded = a, a.Until
 	along, defender := d.locate(a.Act), Other(a.Party)
-	d.land.Movers = []feed.MoverSpec{{
-		ID: a.ID, Kind: feed.MoverTank, Side: string(a.Party), Unmarked: true, Count: a.Vehicles, Every: every,
+	d.land.Movers = []scenario.MoverSpec{{
+		ID: a.ID, Kind: scenario.MoverTank, Side: string(a.Party), Unmarked: true, Count: a.Vehicles, Every: every,
 		At: from.Sub(d.Start), SpeedMS: (startM + endM) / driveFor.Seconds(),
-		Path: []feed.Waypoint{
+		Path: []scenario.Waypoint{
 			{AlongKm: along, OffM: startM, SpreadM: 1200}, {AlongKm: along, OffM: -endM, SpreadM: 1200},
 		},
 	}}
 	band := [2]float64{max(0, along-blindKm), min(along+blindKm, float64(len(d.land.Sectors)*stretchKm))}
-	d.land.Destroyed = []feed.Destruction{
+	d.land.Destroyed = []scenario.Destruction{
 		{At: a.Blinded.Sub(d.Start), AlongKm: band, Kinds: []treaty.Modality{treaty.ModalityRadar}},
 		{At: a.Blinded.Sub(d.Start), AlongKm: band, Side: string(defender)},
 	}
@@ -96,7 +96,7 @@ func (p *Plot) BlindWithin() time.Duration {
 		time.Duration(len(p.Hostile))*HostileDelay
 }
 
-func isMovement(e feed.Event) bool { return e.Kind == feed.KindMovement }
+func isMovement(e scenario.Event) bool { return e.Kind == scenario.KindMovement }
 
 // IsSighting reports whether a detection is a radar's report of a vehicle.
 func IsSighting(d *treaty.Detection) bool {
@@ -120,7 +120,7 @@ func (p *Plot) stageAttack() {
 }
 
 // followedIn reports whether one radar sees the tanks in three quarters of its scans. With a clear view it sees 82 %.
-func (a *Attack) followedIn(reports []feed.Timed) bool {
+func (a *Attack) followedIn(reports []scenario.Timed) bool {
 	seen := map[treaty.SensorID][]treaty.Time{}
 	for i := range reports {
 		if d := &reports[i].Detection; IsSighting(d) && d.Time.Value >= a.From && d.Time.Value <= a.Until {

@@ -8,7 +8,7 @@ import (
 
 	"truceline/attribution/ground"
 	"truceline/internal/wgs84"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -116,7 +116,7 @@ func (d *drawer) drawMovements() {
 		kinds[1] = parkedTank
 		kinds[1].legs = []leg{parkedTank.legs[0], again}
 	}
-	for i, sector := range []feed.Sector{d.land.Sectors[0], d.land.Sectors[len(d.land.Sectors)-1]} {
+	for i, sector := range []scenario.Sector{d.land.Sectors[0], d.land.Sectors[len(d.land.Sectors)-1]} {
 		watchers := slices.DeleteFunc(slices.Clone(d.Nations), func(k treaty.Nation) bool {
 			return !d.watches(k, sector)
 		})
@@ -172,6 +172,6 @@ func (p *Plot) track(k treaty.Nation, i int, l leg, rng *rand.Rand) {
 			Position:   ground.Shifted(m.place, sigmaM*rng.NormFloat64(), north*offM, l.heightM),
 			Covariance: treaty.Covariance{EE: sigmaM * sigmaM * 1e6, NN: sigmaM * sigmaM * 1e6},
 		}
-		p.Reports[k] = append(p.Reports[k], feed.Timed{At: d.Time.Value.Add(300 * time.Millisecond), Detection: d})
+		p.Reports[k] = append(p.Reports[k], scenario.Timed{At: d.Time.Value.Add(300 * time.Millisecond), Detection: d})
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -24,7 +24,7 @@ func TestMovementsGetVerdicts(t *testing.T) {
 		verdicts := judgeMovements(t, p)
 		for _, m := range p.Movements {
 			judged[m.Name] = true
-			if !slices.ContainsFunc(verdicts, func(v feed.Judged) bool {
+			if !slices.ContainsFunc(verdicts, func(v scenario.Judged) bool {
 				return p.MovementAt(v.Position) == m && m.Provable == (v.Outcome == treaty.Breach)
 			}) {
 				t.Errorf("seed %d: %s lacks its verdict among %+v", seed, m, verdicts)
@@ -33,7 +33,7 @@ func TestMovementsGetVerdicts(t *testing.T) {
 	}
 }
 
-func judgeMovements(t *testing.T, p *Plot) []feed.Judged {
+func judgeMovements(t *testing.T, p *Plot) []scenario.Judged {
 	if err := p.Stage(); err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,7 @@ func judgeMovements(t *testing.T, p *Plot) []feed.Judged {
 	if err != nil {
 		t.Fatal(err)
 	}
-	plots := slices.DeleteFunc(trial.Evidence(net, &feed.Run{Feed: p.Reports}), func(e attribution.Evidence) bool {
+	plots := slices.DeleteFunc(trial.Evidence(net, &scenario.Run{Feed: p.Reports}), func(e attribution.Evidence) bool {
 		return e.Detection.Location == nil
 	})
 	verdicts, _ := trial.Verdicts(net, judge, plots, &treaty.LedgerFacts{Through: p.End})

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -64,13 +64,13 @@ type Plot struct {
 	Requests []Request
 
 	// Truth holds the true events, and Reports the messages of each nation's sensors. [Plot.Stage] sets both.
-	Truth   []feed.Event
-	Reports map[treaty.Nation][]feed.Timed
+	Truth   []scenario.Event
+	Reports map[treaty.Nation][]scenario.Timed
 	// Signals holds what the sensors of a modelled plot report, by the id of the true event. [Plot.Stage] sets it.
 	Signals map[string]*Signal
 	sources map[arrival]*Signal
 
-	land *feed.Scenario
+	land *scenario.Scenario
 	terms
 }
 

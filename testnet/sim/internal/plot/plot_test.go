@@ -9,7 +9,7 @@ import (
 
 	"truceline/attribution/ground"
 	"truceline/internal/fullset"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -92,17 +92,17 @@ func TestPlotsStayWithinTheLimits(t *testing.T) {
 func TestCrossingOfMovedLine(t *testing.T) {
 	onFirstLine := treaty.Position{LatE7: 475_000_000, LonE7: 358_000_000}
 	for _, c := range []struct {
-		event            feed.Event
+		event            scenario.Event
 		movedKm, northKm float64
 		matches          bool
 	}{
-		{feed.Event{Kind: feed.KindPassage}, 1, 1.05, true},
-		{feed.Event{Kind: feed.KindPassage}, 1, -1.05, false},
-		{feed.Event{Kind: feed.KindPassage}, 0, 1.05, false},
-		{feed.Event{Kind: feed.KindStrike}, 1, 1.05, false},
+		{scenario.Event{Kind: scenario.KindPassage}, 1, 1.05, true},
+		{scenario.Event{Kind: scenario.KindPassage}, 1, -1.05, false},
+		{scenario.Event{Kind: scenario.KindPassage}, 0, 1.05, false},
+		{scenario.Event{Kind: scenario.KindStrike}, 1, 1.05, false},
 	} {
 		c.event.Position = onFirstLine
-		p := &Plot{Accords: []*Accord{{}, {NorthKm: c.movedKm}}, Truth: []feed.Event{c.event}}
+		p := &Plot{Accords: []*Accord{{}, {NorthKm: c.movedKm}}, Truth: []scenario.Event{c.event}}
 		v := &treaty.Verdict{Position: ground.Shifted(onFirstLine, 0, 1000*c.northKm, 0)}
 		if got := p.EventOf(v) != nil; got != c.matches {
 			t.Errorf("%s, line at %+g km, verdict at %+g km: matches is %t", c.event.Kind, c.movedKm, c.northKm, got)

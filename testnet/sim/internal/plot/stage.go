@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/internal/wgs84"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -23,7 +23,7 @@ func (p *Plot) Stage() error {
 	if err != nil {
 		return err
 	}
-	lie := new(feed.Run)
+	lie := new(scenario.Run)
 	if len(p.Liars) > 0 {
 		if lie, err = p.land.OtherSide().Play(p.Nations); err != nil {
 			return err
@@ -42,7 +42,7 @@ func (p *Plot) Stage() error {
 		p.Reports[k] = lie.Feed[k]
 	}
 	for k, reports := range p.Reports {
-		p.Reports[k] = slices.DeleteFunc(reports, func(r feed.Timed) bool {
+		p.Reports[k] = slices.DeleteFunc(reports, func(r scenario.Timed) bool {
 			return r.Detection.Status == nil && (p.Modelled && !IsSighting(&r.Detection) || r.At > p.End)
 		})
 	}
@@ -55,7 +55,7 @@ func (p *Plot) Stage() error {
 
 // Signal is a true or invented event, as the sensors of a modelled plot report it.
 type Signal struct {
-	*feed.Event
+	*scenario.Event
 	// Witnesses are the nations that report the event, each within HeardWithin.
 	Witnesses []treaty.Nation
 	Tracked   bool
@@ -78,7 +78,7 @@ func (p *Plot) SourceOf(d *treaty.Detection) *Signal {
 }
 
 // SensorThatHeard returns a nation's sensor that detects a true event of a modelled plot, or "".
-func (p *Plot) SensorThatHeard(k treaty.Nation, e *feed.Event) treaty.SensorID {
+func (p *Plot) SensorThatHeard(k treaty.Nation, e *scenario.Event) treaty.SensorID {
 	for i := range p.Reports[k] {
 		if d := &p.Reports[k][i].Detection; p.SourceOf(d) != nil && p.SourceOf(d).Event == e {
 			return d.Sensor
@@ -88,9 +88,9 @@ func (p *Plot) SensorThatHeard(k treaty.Nation, e *feed.Event) treaty.SensorID {
 }
 
 // stageSignals adds the arrivals of all events to the reports. The liars report the invented events instead.
-func (p *Plot) stageSignals(invented []feed.Event) {
+func (p *Plot) stageSignals(invented []scenario.Event) {
 	p.sources = map[arrival]*Signal{}
-	stage := func(events []feed.Event, byLiars bool) map[string]*Signal {
+	stage := func(events []scenario.Event, byLiars bool) map[string]*Signal {
 		signals := map[string]*Signal{}
 		for i := range events {
 			act := p.ActOfEvent(&events[i])
@@ -107,7 +107,7 @@ func (p *Plot) stageSignals(invented []feed.Event) {
 			}
 		}
 		for id, s := range signals {
-			if s.Other = signals[id+"-impact"]; s.Kind == feed.KindStrike {
+			if s.Other = signals[id+"-impact"]; s.Kind == scenario.KindStrike {
 				s.Other = signals[strings.TrimSuffix(id, "-strike")]
 			}
 		}
@@ -116,7 +116,7 @@ func (p *Plot) stageSignals(invented []feed.Event) {
 	p.Signals = stage(p.Truth, false)
 	stage(invented, true)
 	for _, reports := range p.Reports {
-		slices.SortStableFunc(reports, func(a, b feed.Timed) int { return cmp.Compare(a.At, b.At) })
+		slices.SortStableFunc(reports, func(a, b scenario.Timed) int { return cmp.Compare(a.At, b.At) })
 	}
 }
 
@@ -150,6 +150,6 @@ func (p *Plot) report(k treaty.Nation, microphones []treaty.Detection, s *Signal
 		d.NativeID, d.Class, d.Status = "signal "+number, treaty.ClassExplosion, nil
 		d.Arrival = &treaty.Arrival{Phase: treaty.PhaseUnknown, SNRmB: 2000}
 		p.sources[arrival{d.Sensor, d.Time.Value}] = s
-		p.Reports[k] = append(p.Reports[k], feed.Timed{At: d.Time.Value.Add(300 * time.Millisecond), Detection: d})
+		p.Reports[k] = append(p.Reports[k], scenario.Timed{At: d.Time.Value.Add(300 * time.Millisecond), Detection: d})
 	}
 }

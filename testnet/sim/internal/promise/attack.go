@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"truceline/internal/wgs84"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
@@ -75,7 +75,7 @@ func (l *ledger) contests(breach *treaty.Verdict, below uint64) bool {
 }
 
 // mayBeContested reports whether the attack may keep the sensors from naming the party of a true breach.
-func (c *Checker) mayBeContested(e *feed.Event) bool {
+func (c *Checker) mayBeContested(e *scenario.Event) bool {
 	const passageM = 3000 // a strike falls with its passage, which is this far away
 	a := c.plot.Attack
 	older := slices.ContainsFunc(c.plot.Accords, func(x *plot.Accord) bool { return x.Rules < restoringRules })
@@ -83,7 +83,7 @@ func (c *Checker) mayBeContested(e *feed.Event) bool {
 		return false
 	}
 	apartM := wgs84.Apart(e.Position, a.Place) - placeErrorM
-	return (a.Major() || older) && apartM < reachM+passageM || e.Kind == feed.KindMortar && apartM < mortarReachM
+	return (a.Major() || older) && apartM < reachM+passageM || e.Kind == scenario.KindMortar && apartM < mortarReachM
 }
 
 // checkAttack checks the verdicts on incursions, and what must follow from them.
@@ -144,7 +144,7 @@ func (c *Checker) expectCounted(all ledgers, major bool) {
 	}
 	if c.expect(NoSuppression, first.accord != nil, a.At,
 		"the column of %d, which %v saw, is not reported (as major: %t): %+v", a.Vehicles, witnesses, major, counts) {
-		c.checkPromptness(&feed.Event{Time: a.Until}, first.accord, first.index)
+		c.checkPromptness(&scenario.Event{Time: a.Until}, first.accord, first.index)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"truceline/internal/wgs84"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
@@ -79,7 +79,7 @@ func (c *Checker) expectJoined(r reading) {
 func (c *Checker) isRound(v verdict) bool {
 	truth := c.plot.EventOf(v.Verdict)
 	return truth != nil && v.Class == truth.Class && v.Flight == nil &&
-		truth.Kind != feed.KindPassage && truth.Kind != feed.KindStrike
+		truth.Kind != scenario.KindPassage && truth.Kind != scenario.KindStrike
 }
 
 // expectTrueHarm checks the counts of the dead on a node's website. The confirmed count must not exceed the true one.
@@ -241,8 +241,8 @@ func (c *Checker) hasNeighbour(act *plot.Act, nearM float64) bool {
 
 func (c *Checker) areNeighbours(a, b *plot.Act, nearM float64) bool {
 	const nearTime = 6 * time.Minute
-	return slices.ContainsFunc(c.plot.Truth, func(own feed.Event) bool {
-		return c.plot.ActOfEvent(&own) == a && slices.ContainsFunc(c.plot.Truth, func(other feed.Event) bool {
+	return slices.ContainsFunc(c.plot.Truth, func(own scenario.Event) bool {
+		return c.plot.ActOfEvent(&own) == a && slices.ContainsFunc(c.plot.Truth, func(other scenario.Event) bool {
 			return other.Time.Sub(own.Time).Abs() < nearTime && c.plot.ActOfEvent(&other) == b &&
 				wgs84.Apart(own.Position, other.Position) < nearM
 		})

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
@@ -14,19 +14,19 @@ import (
 // because an inquiry's verdict has no Flight.
 func TestInquiriesAtOnePlaceInTwoEvents(t *testing.T) {
 	for _, c := range []struct {
-		kind   feed.Kind
+		kind   scenario.Kind
 		class  treaty.EventClass
 		broken bool
 	}{
-		{feed.KindArtillery, treaty.ClassArtillery, true},
-		{feed.KindMortar, treaty.ClassMortar, true},
-		{feed.KindStrike, treaty.ClassDroneStrike, false},
-		{feed.KindPassage, treaty.ClassUAV, false},
+		{scenario.KindArtillery, treaty.ClassArtillery, true},
+		{scenario.KindMortar, treaty.ClassMortar, true},
+		{scenario.KindStrike, treaty.ClassDroneStrike, false},
+		{scenario.KindPassage, treaty.ClassUAV, false},
 	} {
 		checker := &Checker{plot: new(plot.Plot), outcomes: map[Name]Outcome{}}
 		var r reading
 		for _, at := range []treaty.Time{0, treaty.Time(2 * time.Minute)} {
-			checker.plot.Truth = append(checker.plot.Truth, feed.Event{Kind: c.kind, Class: c.class, Time: at})
+			checker.plot.Truth = append(checker.plot.Truth, scenario.Event{Kind: c.kind, Class: c.class, Time: at})
 			e := listedEvent{Status: "breach", Party: "A"}
 			e.Verdicts = slices.Grow(e.Verdicts, 1)[:1]
 			e.Verdicts[0].Verdict = &treaty.Verdict{

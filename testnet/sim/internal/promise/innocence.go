@@ -3,7 +3,7 @@ package promise
 import (
 	"slices"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
@@ -22,14 +22,14 @@ func (c *Checker) checkInnocence(all ledgers) {
 		for _, v := range l.verdicts {
 			amended[v.Amends] = !v.Withdrawn && v.Basis != treaty.BasisInquiry
 		}
-		for _, row := range feed.Score(c.plot.Truth, l.sensorBreaches(amended)).Rows {
+		for _, row := range scenario.Score(c.plot.Truth, l.sensorBreaches(amended)).Rows {
 			v := row.Verdict
 			if v == nil || c.plot.MovementAt(v.Position) != nil {
 				continue
 			}
 			act := c.plot.ActOf(&treaty.Verdict{Time: v.Time, Position: v.Position})
-			isTrue := row.Result == feed.ResultRight && !c.excused(row.Event, c.timeError())
-			if row.Result == feed.ResultMisplaced && !c.excused(row.StandsFor, c.timeError()) {
+			isTrue := row.Result == scenario.ResultRight && !c.excused(row.Event, c.timeError())
+			if row.Result == scenario.ResultMisplaced && !c.excused(row.StandsFor, c.timeError()) {
 				isTrue = true
 				c.countMisplaced()
 			}
@@ -54,10 +54,10 @@ func (c *Checker) countMisplaced() {
 
 // sensorBreaches returns a ledger's BREACH verdicts that rest on sensors rather than on an inquiry. It leaves out the
 // verdicts whose ids are in skip.
-func (l *ledger) sensorBreaches(skip map[treaty.Hash]bool) (judged []feed.Judged) {
+func (l *ledger) sensorBreaches(skip map[treaty.Hash]bool) (judged []scenario.Judged) {
 	for _, v := range l.verdicts {
 		if v.Outcome == treaty.Breach && v.Basis != treaty.BasisInquiry && !skip[v.ID] {
-			judged = append(judged, feed.JudgedOf(v.ID.String(), v.Verdict, 0))
+			judged = append(judged, scenario.JudgedOf(v.ID.String(), v.Verdict, 0))
 		}
 	}
 	return judged

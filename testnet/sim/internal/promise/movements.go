@@ -3,7 +3,7 @@ package promise
 import (
 	"slices"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
@@ -12,7 +12,7 @@ import (
 func (c *Checker) checkMovements(all ledgers) {
 	first, superseded := all[0], all.superseded()
 	for _, m := range c.plot.Movements {
-		end := &feed.Event{Time: m.At.Add(plot.TrackedFor)}
+		end := &scenario.Event{Time: m.At.Add(plot.TrackedFor)}
 		witnesses := c.timelyWitnesses(m.Watchers, m.At, end.Time)
 		standing, named := 0, naming{}
 		for _, l := range slices.Backward(all) {
@@ -30,7 +30,7 @@ func (c *Checker) checkMovements(all ledgers) {
 			}
 		}
 		c.expect(Innocence, standing <= 1, m.At, "%d breaches stand for one act (%s)", standing, m)
-		due := m.Provable && len(witnesses) >= plot.LeastWitnesses && c.isPromised(&feed.Event{Time: m.At}) &&
+		due := m.Provable && len(witnesses) >= plot.LeastWitnesses && c.isPromised(&scenario.Event{Time: m.At}) &&
 			c.isPromised(end)
 		if due && c.expect(NoSuppression, named.accord != nil, m.At,
 			"%v saw a breach that is not named (%s)", witnesses, m) {

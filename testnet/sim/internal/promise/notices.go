@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
@@ -77,7 +77,7 @@ func (c *Checker) timeError() time.Duration {
 
 // excused reports whether a notice covers a round, with a margin at both ends of its period. A negative margin widens
 // the period. Only the model judge lets a notice excuse the plot's rounds, which all cross the line.
-func (c *Checker) excused(e *feed.Event, margin time.Duration) bool {
+func (c *Checker) excused(e *scenario.Event, margin time.Duration) bool {
 	return c.plot.Modelled && e.Flyer == "" && slices.ContainsFunc(c.notices, func(n notice) bool {
 		if margin < 0 { // just after a change, the predecessor must confirm a breach
 			n.lapses = n.lapses.Add(bothJudge)

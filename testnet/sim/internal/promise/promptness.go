@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"truceline/internal/sleep"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
@@ -70,7 +70,7 @@ func (c *Checker) lackedAt(in copyKey, index uint64) (at treaty.Time) {
 
 // checkPromptness checks that the verdict at a ledger index became FINAL at every honest node within the time that the
 // promise Promptness allows. If faults interfere, that time begins at their last repair.
-func (c *Checker) checkPromptness(e *feed.Event, a *plot.Accord, index uint64) {
+func (c *Checker) checkPromptness(e *scenario.Event, a *plot.Accord, index uint64) {
 	var slowest treaty.Nation
 	var lacking treaty.Time // the last time at which a node lacked the verdict
 	for _, k := range c.plot.Honest(a) {

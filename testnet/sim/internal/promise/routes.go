@@ -68,7 +68,7 @@ var static = strings.Fields(`/openapi.yaml /observer.html /verify /preview.png /
 var routeLine = regexp.MustCompile(`(?m)^  (/\S*):$`)
 
 // checkRoutes reads every public route of every accord from one node. The node's /openapi.yaml lists the routes, and
-// TestOpenAPI of package observe keeps that list equal to the router's.
+// TestOpenAPI of package api keeps that list equal to the router's.
 func (c *Checker) checkRoutes(ctx context.Context, all ledgers) {
 	c.notePrivate(all)
 	corrections := c.readCorrections(all)

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/testnet/trial"
 	"truceline/treaty"
@@ -15,7 +15,7 @@ import (
 // breaches that it finds in the evidence that honest nations delivered on time.
 func (c *Checker) search(a *plot.Accord, from, until treaty.Time) map[string]bool {
 	var evidence []attribution.Evidence
-	for _, e := range trial.Evidence(a.Net, &feed.Run{Feed: c.plot.Reports}) {
+	for _, e := range trial.Evidence(a.Net, &scenario.Run{Feed: c.plot.Reports}) {
 		at, isStatus := e.Detection.Time.Value, e.Detection.Status != nil
 		outside := at > until.Add(c.plot.Limit()) || at < from.Add(-c.plot.Limit()) && !isStatus
 		if outside || c.plot.IsHostile(e.Nation) || c.faults.at(e.Nation, at, at, plot.SilentSensors) {
@@ -34,10 +34,10 @@ func (c *Checker) search(a *plot.Accord, from, until treaty.Time) map[string]boo
 	first.Detection.Time.Value = c.plot.Start
 	facts := &treaty.LedgerFacts{Through: c.plot.End.Add(time.Hour)}
 	findings, _ := trial.Verdicts(a.Net, judgeOf(a), append(evidence, first), facts)
-	findings = slices.DeleteFunc(findings, func(f feed.Judged) bool { return f.Outcome != treaty.Breach })
+	findings = slices.DeleteFunc(findings, func(f scenario.Judged) bool { return f.Outcome != treaty.Breach })
 	found := map[string]bool{}
-	for _, row := range feed.Score(c.plot.Truth, findings).Rows {
-		if row.Verdict != nil && row.Result == feed.ResultRight {
+	for _, row := range scenario.Score(c.plot.Truth, findings).Rows {
+		if row.Verdict != nil && row.Result == scenario.ResultRight {
 			found[row.Event.ID] = true
 		}
 	}
@@ -67,7 +67,7 @@ func (c *Checker) countRounds(named map[string]naming) {
 	if c.weapons = nil; c.plot.Modelled {
 		return
 	}
-	for _, kind := range []feed.Kind{feed.KindArtillery, feed.KindMortar} {
+	for _, kind := range []scenario.Kind{scenario.KindArtillery, scenario.KindMortar} {
 		w := Weapon{Weapon: string(kind)}
 		for i := range c.plot.Truth {
 			e := &c.plot.Truth[i]

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"truceline/internal/wgs84"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
@@ -25,8 +25,8 @@ type naming struct {
 func (c *Checker) named(all ledgers) map[string]naming {
 	named := map[string]naming{}
 	for _, l := range slices.Backward(all) {
-		for _, row := range feed.Score(c.plot.Truth, l.sensorBreaches(nil)).Rows {
-			if row.Verdict != nil && row.Result == feed.ResultRight {
+		for _, row := range scenario.Score(c.plot.Truth, l.sensorBreaches(nil)).Rows {
+			if row.Verdict != nil && row.Result == scenario.ResultRight {
 				at := slices.IndexFunc(l.verdicts, func(v verdict) bool { return v.ID.String() == row.Verdict.ID })
 				named[row.Event.ID] = naming{l.accord, l.verdicts[at].Index}
 				if strike := c.mistakenStrike(l.verdicts[at], row.Event); strike != nil {
@@ -40,13 +40,13 @@ func (c *Checker) named(all ledgers) map[string]naming {
 
 // mistakenStrike returns the true strike for which a verdict has taken the impact of a shell beside it, or nil. The
 // radars' tracks fit both blasts, and the tally accepts only one strike for each passage.
-func (c *Checker) mistakenStrike(v verdict, blast *feed.Event) *feed.Event {
-	if blast.Kind != feed.KindImpact || v.Flight == nil || v.Flight.Act != treaty.ActStrike {
+func (c *Checker) mistakenStrike(v verdict, blast *scenario.Event) *scenario.Event {
+	if blast.Kind != scenario.KindImpact || v.Flight == nil || v.Flight.Act != treaty.ActStrike {
 		return nil
 	}
 	for i := range c.plot.Truth {
 		e := &c.plot.Truth[i]
-		if e.Kind == feed.KindStrike && e.Party == v.Party && e.Time.Sub(v.Time).Abs() < 12*time.Second &&
+		if e.Kind == scenario.KindStrike && e.Party == v.Party && e.Time.Sub(v.Time).Abs() < 12*time.Second &&
 			wgs84.Apart(e.Position, v.Position) < 500 {
 			return e
 		}
@@ -77,8 +77,8 @@ func (c *Checker) checkBreaches(all ledgers) {
 }
 
 // lostItsPassage reports whether e is a strike whose passage officers have overturned. The strike falls with it.
-func (c *Checker) lostItsPassage(all ledgers, e *feed.Event) bool {
-	i := slices.IndexFunc(c.plot.Truth, func(passage feed.Event) bool { return passage.ID+"-strike" == e.ID })
+func (c *Checker) lostItsPassage(all ledgers, e *scenario.Event) bool {
+	i := slices.IndexFunc(c.plot.Truth, func(passage scenario.Event) bool { return passage.ID+"-strike" == e.ID })
 	return i >= 0 && slices.ContainsFunc(all.near(&c.plot.Truth[i]), func(v verdict) bool {
 		return v.Outcome != treaty.Breach && (v.Withdrawn || v.Basis == treaty.BasisInquiry)
 	})
@@ -86,17 +86,17 @@ func (c *Checker) lostItsPassage(all ledgers, e *feed.Event) bool {
 
 // due returns the true breaches that the network must find. A breach near a change of accord is included only if it
 // can be found under both accords.
-func (c *Checker) due(all ledgers) (due []*feed.Event) {
+func (c *Checker) due(all ledgers) (due []*scenario.Event) {
 	findable := map[string]bool{}
 	for i, l := range all {
 		from, until := l.accord.From.Add(-bothJudge), c.plot.End
 		if i+1 < len(all) {
 			until = all[i+1].accord.From.Add(bothJudge)
 		}
-		finds := func(e *feed.Event) bool { return c.modelFinds(l.accord, e) }
+		finds := func(e *scenario.Event) bool { return c.modelFinds(l.accord, e) }
 		if !c.plot.Modelled {
 			found := c.search(l.accord, from, until)
-			finds = func(e *feed.Event) bool { return found[e.ID] }
+			finds = func(e *scenario.Event) bool { return found[e.ID] }
 		}
 		for i := range c.plot.Truth {
 			e := &c.plot.Truth[i]
@@ -114,14 +114,14 @@ func (c *Checker) due(all ledgers) (due []*feed.Event) {
 }
 
 // isPromised reports whether the conditions of docs/governments/trust.md hold for a breach, apart from its evidence.
-func (c *Checker) isPromised(e *feed.Event) bool {
+func (c *Checker) isPromised(e *scenario.Event) bool {
 	healed := c.healedAfter(e.Time)
 	inHorizon := healed.Add(c.plot.Limit()/2) <= e.Time.Add(c.plot.Horizon)
 	return inHorizon && !c.excused(e, -c.timeError()) && !c.leaderMayReorder(e, healed) && !c.mayBeContested(e)
 }
 
 // modelFinds reports whether the model judge finds a breach in the evidence that honest nations delivered on time.
-func (c *Checker) modelFinds(a *plot.Accord, e *feed.Event) bool {
+func (c *Checker) modelFinds(a *plot.Accord, e *scenario.Event) bool {
 	witnesses := func(s *plot.Signal) (n int) {
 		for _, k := range s.Witnesses {
 			if !c.plot.IsHostile(k) && c.onTime(a, k, s.Time) {
@@ -135,17 +135,17 @@ func (c *Checker) modelFinds(a *plot.Accord, e *feed.Event) bool {
 	case e.Party == "" || witnesses(s) < plot.LeastWitnesses:
 		return false
 	case s.Other == nil:
-		return e.Kind == feed.KindPassage && e.Flyer == feed.FlyerMissile && c.plot.ActOfEvent(e).Kind == plot.Missile
-	case e.Kind == feed.KindStrike:
+		return e.Kind == scenario.KindPassage && e.Flyer == scenario.FlyerMissile && c.plot.ActOfEvent(e).Kind == plot.Missile
+	case e.Kind == scenario.KindStrike:
 		// A successor's node has no evidence of a passage before the change.
-		return (a.Rules >= 3 || e.Flyer == feed.FlyerMissile) && witnesses(s.Other) >= plot.LeastWitnesses &&
+		return (a.Rules >= 3 || e.Flyer == scenario.FlyerMissile) && witnesses(s.Other) >= plot.LeastWitnesses &&
 			c.plot.InForce(s.Other.Time) == a
 	}
 	return s.Tracked || witnesses(s.Other) >= 2
 }
 
 // near returns the verdicts at the time and place of an event.
-func (ls ledgers) near(e *feed.Event) (found []verdict) {
+func (ls ledgers) near(e *scenario.Event) (found []verdict) {
 	for _, l := range ls {
 		for _, v := range l.verdicts {
 			if v.Time.Sub(e.Time).Abs() < 3*time.Second && wgs84.Apart(v.Position, e.Position) < 1000 {
@@ -159,7 +159,7 @@ func (ls ledgers) near(e *feed.Event) (found []verdict) {
 // leaderMayReorder reports whether a hostile leader may have had a backlog of records to reorder, between e and the
 // given time. Before rules 4, such reordering can suppress a breach, as docs/governments/older-rules.md states. A
 // backlog arises from a loss of the quorum, or from another hostile leader.
-func (c *Checker) leaderMayReorder(e *feed.Event, until treaty.Time) bool {
+func (c *Checker) leaderMayReorder(e *scenario.Event, until treaty.Time) bool {
 	a, hostile := c.plot.InForce(e.Time), len(c.plot.Hostile)
 	if a.Net.Accord.Policy.SealsReportWait() || hostile == 0 {
 		return false

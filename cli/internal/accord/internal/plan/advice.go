@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -116,7 +116,7 @@ func (r *Report) advise(ctx context.Context) ([]Advice, error) {
 
 // moreMicrophones spreads Config.Add new microphones over both sides of a piece of the line. Each microphone goes to
 // the nation that has the fewest there, because a finding must hold even if the nations with the most are left out.
-func (r *Report) moreMicrophones(p piece) (added []feed.Microphone) {
+func (r *Report) moreMicrophones(p piece) (added []scenario.Microphone) {
 	f := r.field
 	have := map[treaty.Nation]int{}
 	for _, m := range f.near(f.beside((p.fromKm+p.toKm)/2, 0), 1000*(p.toKm-p.fromKm)/2+2000) {
@@ -136,7 +136,7 @@ func (r *Report) moreMicrophones(p piece) (added []feed.Microphone) {
 		_, along := math.Modf(0.5 + float64(i)*math.Phi)
 		_, across := math.Modf(0.25 + float64(i)*math.Sqrt2)
 		leftM := math.Copysign(600+math.Abs(across-0.5)*2*1900, across-0.5)
-		added = append(added, feed.Microphone{
+		added = append(added, scenario.Microphone{
 			ID: treaty.SensorID(fmt.Sprintf("added-%d", i)), Nation: owner,
 			At: f.beside(p.fromKm+along*(p.toKm-p.fromKm), leftM),
 		})

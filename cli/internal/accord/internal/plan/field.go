@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -32,17 +32,17 @@ type field struct {
 	Config
 	net         *treaty.Network
 	judge       *attribution.Judge
-	microphones []feed.Microphone
-	radars      []feed.Radar
+	microphones []scenario.Microphone
+	radars      []scenario.Radar
 	stops       []treaty.Stop       // the middle of each kilometre
-	world       *feed.Scenario      // the settings for sensor noise, clock errors and the atmosphere
+	world       *scenario.Scenario  // the settings for sensor noise, clock errors and the atmosphere
 	facts       *treaty.LedgerFacts // the parties' notices; known to be empty, so no notice excuses a shot
 	rng         *rand.Rand
 }
 
 func newField(c Config) (*field, error) {
 	f := &field{
-		Config: c, microphones: c.Sensors.Microphones, world: feed.Default(), rng: rand.New(rand.NewPCG(c.Seed, 2)),
+		Config: c, microphones: c.Sensors.Microphones, world: scenario.Default(), rng: rand.New(rand.NewPCG(c.Seed, 2)),
 		facts: &treaty.LedgerFacts{Through: c.At.Add(366 * 24 * time.Hour)},
 	}
 	f.world.Start, f.world.Noise.RecorderFalsePerHour = c.At.Std(), recorderFalsePerHour
@@ -114,12 +114,12 @@ func StandIns(a *treaty.Accord, nations []treaty.Nation) (members []treaty.Membe
 
 // shot is one simulated shot of a weapon. playOne stores the shot's result in `count`.
 type shot struct {
-	feed.Shot
+	scenario.Shot
 	stretch, weapon int // indices in Report.Stretches, and in trial.Weapons or Stretch.Strikes
 	km, leftM       float64
 	seed            uint64
-	added           []feed.Microphone // extra microphones for this shot only
-	addedRadars     []feed.Radar
+	added           []scenario.Microphone // extra microphones for this shot only
+	addedRadars     []scenario.Radar
 	count           trial.Count
 	// If withSilence is set, `silent` gets the result without the e best-equipped watchers.
 	withSilence bool
@@ -167,11 +167,11 @@ func (f *field) drawShot(w trial.Weapon, fromKm, lengthKm float64) (s shot, ok b
 		at := f.beside(km, leftM)
 		party, forbidden := f.breaches(at, w, false)
 		_, always := f.breaches(at, w, true)
-		rifle := w.Kind == feed.KindSmallArms
+		rifle := w.Kind == scenario.KindSmallArms
 		if !forbidden || !always && rifle {
 			continue
 		}
-		round := feed.Shot{Kind: w.Kind, Party: party, At: at}
+		round := scenario.Shot{Kind: w.Kind, Party: party, At: at}
 		if !always || !rifle && (len(f.radars) > 0 || w.ToM > trial.Guns.ToM) {
 			round.Landing = f.beside(km, -math.Copysign(trial.LandingDepth(f.rng), leftM))
 		}
@@ -244,7 +244,7 @@ func (f *field) playOne(s *shot) {
 	}
 	score := func(ev []attribution.Evidence) (count trial.Count, located bool) {
 		verdicts, _ := trial.Verdicts(f.net, f.judge, ev, f.facts)
-		for _, row := range feed.Score(night.Truth, verdicts).Rows {
+		for _, row := range scenario.Score(night.Truth, verdicts).Rows {
 			count.Take(row)
 			located = located || row.Event != nil && row.Verdict != nil && row.ErrorM <= trial.LocatedM
 		}
@@ -256,7 +256,7 @@ func (f *field) playOne(s *shot) {
 }
 
 // near returns the microphones within a distance of a place.
-func (f *field) near(at treaty.Position, metres float64) (near []feed.Microphone) {
+func (f *field) near(at treaty.Position, metres float64) (near []scenario.Microphone) {
 	plane := treaty.PlaneAt(at)
 	for _, m := range f.microphones {
 		if north, east := plane.Offset(m.At); math.Hypot(float64(north), float64(east)) <= 100*metres {
@@ -268,9 +268,9 @@ func (f *field) near(at treaty.Position, metres float64) (near []feed.Microphone
 
 // radarsInRange filters the given radars, in place, to those that may detect a projectile or a drone near the given
 // position.
-func radarsInRange(radars []feed.Radar, at treaty.Position) []feed.Radar {
+func radarsInRange(radars []scenario.Radar, at treaty.Position) []scenario.Radar {
 	const reachM = 50_000
-	return slices.DeleteFunc(radars, func(r feed.Radar) bool {
+	return slices.DeleteFunc(radars, func(r scenario.Radar) bool {
 		east, north, _ := attribution.Offset(at, r.At)
 		return math.Hypot(east, north) > reachM
 	})

@@ -3,7 +3,7 @@
 // only the nearby sensors, and judges them with the same search that the nodes use.
 //
 // The same accord, sensor list and seed give the same report on any number of processors. The model assumes level
-// ground, the sensors of testnet/feed, and nations that are honest or silent.
+// ground, the sensors of testnet/scenario, and nations that are honest or silent.
 package plan
 
 import (

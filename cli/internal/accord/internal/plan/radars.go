@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"truceline/sensorio/table"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -22,7 +22,7 @@ func airRadarOf(mast, reach string) (mastM, rangeM float64, err error) {
 		return 0, 0, fmt.Errorf("mast_m %q: write the antenna's height above the ground in metres, from 0 to %d",
 			mast, highestM)
 	}
-	km, ok := number(cmp.Or(reach, fmt.Sprint(feed.AirRangeM/1000.0)), "km")
+	km, ok := number(cmp.Or(reach, fmt.Sprint(scenario.AirRangeM/1000.0)), "km")
 	if !ok || km < shortestKm || km > longestKm {
 		return 0, 0, fmt.Errorf("range_km %q: write the range against a small drone in kilometres, from %g to %g",
 			reach, shortestKm, longestKm)

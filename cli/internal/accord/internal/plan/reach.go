@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -131,7 +131,7 @@ func (f *field) playDistances(ctx context.Context, step string, shots []shot, km
 // moreRadars returns the weapon radars to add, so that in each stretch 2e+2 watchers each have a radar every radarKm.
 // The e+1 tracks that a shell needs then remain if e watchers are silent, and one more misses the shell. Watchers that
 // already have radars in the stretch are preferred.
-func (r *Report) moreRadars() (added []feed.Radar) {
+func (r *Report) moreRadars() (added []scenario.Radar) {
 	const behindM = 6000
 	f := r.field
 	for _, s := range r.Stretches {
@@ -147,7 +147,7 @@ func (r *Report) moreRadars() (added []feed.Radar) {
 			missing := max(2, int(math.Ceil((s.ToKm-s.FromKm)/radarKm))) - have[owner]
 			for i := range missing {
 				km := s.FromKm + (s.ToKm-s.FromKm)*(float64(i)+0.5)/float64(missing)
-				added = append(added, feed.Radar{
+				added = append(added, scenario.Radar{
 					ID: treaty.SensorID(fmt.Sprintf("added-radar-%d", len(added))), Nation: owner,
 					At: f.beside(km, float64(behindM*(1-(i+k)%2*2))), Faces: f.beside(km, 0),
 				})
@@ -157,7 +157,7 @@ func (r *Report) moreRadars() (added []feed.Radar) {
 	return added
 }
 
-func (r *Report) noteRadars(added []feed.Radar) {
+func (r *Report) noteRadars(added []scenario.Radar) {
 	r.AddRadars = r.AddRadars[:0]
 	for _, radar := range added {
 		lat, lon := radar.At.Degrees()

@@ -11,7 +11,7 @@ import (
 
 	"truceline/sensorio/table"
 	"truceline/sensorio/textio"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -25,10 +25,10 @@ const (
 
 // Sensors is a planned sensor layout, as read from a CSV file.
 type Sensors struct {
-	Microphones []feed.Microphone
+	Microphones []scenario.Microphone
 	// Radars are the weapon radars. The file does not give their direction, so newField points them at the line.
-	Radars    []feed.Radar
-	AirRadars []feed.Radar
+	Radars    []scenario.Radar
+	AirRadars []scenario.Radar
 	// Others counts the rows of other sensors, which a plan leaves out.
 	Others int
 	// Ignored describes the columns that were not read.
@@ -165,7 +165,7 @@ func (s *Sensors) take(row textio.Row, members []treaty.Member) error {
 		}
 		return ""
 	}
-	m := feed.Microphone{ID: treaty.SensorID(fmt.Sprintf("line %d", row.Line))}
+	m := scenario.Microphone{ID: treaty.SensorID(fmt.Sprintf("line %d", row.Line))}
 	var isWeaponRadar, isAirRadar bool
 	switch kind := letters(cell("kind")); kind {
 	case "", "microphone", "mic", "acoustic":
@@ -201,7 +201,7 @@ func (s *Sensors) take(row textio.Row, members []treaty.Member) error {
 		}
 	}
 	var err error
-	switch radar := (feed.Radar{ID: m.ID, Nation: m.Nation, At: m.At}); {
+	switch radar := (scenario.Radar{ID: m.ID, Nation: m.Nation, At: m.At}); {
 	case isWeaponRadar:
 		radar.Duty, err = dutyOf(cell("transmit_hours"))
 		s.Radars = append(s.Radars, radar)

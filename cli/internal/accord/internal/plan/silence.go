@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"truceline/attribution"
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
 
@@ -15,7 +15,7 @@ import (
 // withoutBest returns the evidence that remains if the e best-equipped watchers at a place report nothing but their
 // sensors' status. Radars count before microphones, because only they show a distant gun or a drone.
 func (f *field) withoutBest(
-	ev []attribution.Evidence, at treaty.Position, microphones []feed.Microphone, radars []feed.Radar,
+	ev []attribution.Evidence, at treaty.Position, microphones []scenario.Microphone, radars []scenario.Radar,
 ) []attribution.Evidence {
 	equipment := map[treaty.Nation]int{}
 	for _, m := range microphones {

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 )
@@ -65,7 +65,7 @@ func (r *Report) measureStrikes(ctx context.Context) error {
 // makeStrike replaces a shot by a drone that starts on the same side, and strikes depthM beyond the line.
 func (f *field) makeStrike(s *shot, depthM, heightM float64) {
 	s.At, s.Landing = f.beside(s.km, -math.Copysign(depthM, s.leftM)), treaty.Position{}
-	s.Drone = &feed.Drone{
+	s.Drone = &scenario.Drone{
 		From: f.beside(s.km, math.Copysign(f.between(1000, 3000), s.leftM)), HeightM: heightM, SpeedMS: f.between(14, 33),
 	}
 }

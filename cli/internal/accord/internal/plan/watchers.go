@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/testnet/feed"
+	"truceline/testnet/scenario"
 	"truceline/treaty"
 	"truceline/treaty/lint"
 )
@@ -47,7 +47,7 @@ func (r *Report) countMicrophones() error {
 	if n := f.Sensors.Others; n > 0 {
 		r.warn("Only microphones, arrays, weapon radars and air radars are played. Rows of other sensors: %d.", n)
 	}
-	if !slices.ContainsFunc(f.microphones, func(m feed.Microphone) bool { return !m.Recorder }) {
+	if !slices.ContainsFunc(f.microphones, func(m scenario.Microphone) bool { return !m.Recorder }) {
 		r.warn("No microphone has a classifier. Recorders alone never give a breach: they cannot tell a launch from an impact.")
 	}
 	var unused []treaty.SensorID

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"truceline/internal/localtime"
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/publish/gazetteer"
 	"truceline/publish/match"
 	"truceline/sensorio/observer"
@@ -160,7 +160,7 @@ func (r *Reader) findParty(text string) (treaty.Party, error) {
 	state := stateOrgan.ReplaceAllString(normalize(regimeYears.ReplaceAllString(text, "")), "")
 	for _, p := range r.Accord.Parties {
 		names := []string{string(p.Code), p.Name, p.Name + " " + string(p.Code)}
-		for _, l := range words.Languages() {
+		for _, l := range messages.Languages() {
 			names = append(names, r.Accord.PartyName(l.Code, p.Code))
 		}
 		for alias, code := range r.Aliases {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/words"
+	"truceline/internal/messages"
 	"truceline/treaty"
 )
 
@@ -131,8 +131,8 @@ func (r *Reader) parseDate(text string) (date time.Time, rest string, err error)
 
 // monthNamed returns the number of a month from its name or abbreviation in any of the languages, or 0.
 func monthNamed(name string) int {
-	for _, l := range words.Languages() {
-		w, _ := words.In(l.Code)
+	for _, l := range messages.Languages() {
+		w, _ := messages.In(l.Code)
 		for i, month := range strings.Split(strings.ToLower(w.Text("months")), ",") {
 			if strings.HasPrefix(month, strings.ToLower(name)) {
 				return i + 1
