@@ -18,6 +18,7 @@ import (
 	"truceline/internal/fullset"
 	"truceline/publish/view"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -121,7 +122,7 @@ func caseFolderShowsThePresentState(t *testing.T, terms func(*treaty.Accord)) {
 
 	key := treaty.KeyFile{Nation: "DNK", Role: treaty.RoleGovernment, Private: c.Keys["DNK"].Government}
 	for name, b := range map[string][]byte{
-		"government.key": key.Encode(), "accord.yaml": treaty.FormatAccordYAML(c.Net.Accord),
+		"government.key": key.Encode(), "accord.yaml": accordfile.Format(c.Net.Accord),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), b, 0o600); err != nil {
 			t.Fatal(err)

@@ -25,6 +25,7 @@ import (
 	"truceline/publish/api"
 	"truceline/publish/view"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -263,7 +264,7 @@ func TestConsultation(t *testing.T) {
 	}
 	id := page.Consultations[0].ID.String()
 
-	accord := write("accord.yaml", treaty.FormatAccordYAML(c.Net.Accord))
+	accord := write("accord.yaml", accordfile.Format(c.Net.Accord))
 	act := write("act.pdf", []byte("The parliament agrees."))
 	exits(t, 0, "consultation", "export", id, "--out", in("question"), "--from", url)
 	answer := func(k treaty.Nation, want int, out string, more ...string) string {

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -78,7 +79,7 @@ func TestProveForkOfTwoSizes(t *testing.T) {
 		_, _ = w.Write(lie(treaty.FormatConsistency(root(side, small), p)))
 	}))
 	defer node.Close()
-	accord := save(t, "accord.yaml", treaty.FormatAccordYAML(f.Net.Accord))
+	accord := save(t, "accord.yaml", accordfile.Format(f.Net.Accord))
 	last := note(1, 9, ns[1:])
 	ask := func(name string, small string, code int, want string) {
 		t.Helper()

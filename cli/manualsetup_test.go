@@ -22,6 +22,7 @@ import (
 	"truceline/internal/postquantum/pqtest"
 	"truceline/publish/exportdir"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -65,7 +66,7 @@ var preparations = []struct {
 	{`^accord merge SIG`, func(r *reader) {
 		r.others(`accord sign accord.yaml --nation XXX --keys XXX --fingerprint "16 WORDS"`)
 	}},
-	{`^accord ask accord.yaml`, func(r *reader) { r.write("accord.yaml", treaty.FormatAccordYAML(r.Net.Accord)) }},
+	{`^accord ask accord.yaml`, func(r *reader) { r.write("accord.yaml", accordfile.Format(r.Net.Accord)) }},
 	{`^accord line `, func(r *reader) { r.write("MAP.geojson", []byte(heldLand)) }},
 
 	// Changing it.

@@ -17,6 +17,7 @@ import (
 	"truceline/publish/offline"
 	"truceline/publish/view"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -66,7 +67,7 @@ func twoHeads(t *testing.T, f *treatytest.Fixture, accused, signer treaty.Nation
 func TestMisbehaviourVerify(t *testing.T) {
 	f := treatytest.New(4)
 	r := twoHeads(t, f, "BEL", "BEL")
-	accord := save(t, "accord.yaml", treaty.FormatAccordYAML(f.Net.Accord))
+	accord := save(t, "accord.yaml", accordfile.Format(f.Net.Accord))
 	entry := save(t, "entry", r.Raw())
 	const text = "BEL is recorded as having signed two different orders as leader of term 7"
 	if code, out, errs := run(t, "misbehaviour", "verify", entry, accord); code != 0 || !strings.Contains(out, "PROVEN: "+text) {
@@ -111,7 +112,7 @@ func TestMisbehaviourVerify(t *testing.T) {
 	other := treatytest.NewWith(4, func(a *treaty.Accord) { a.Name = "Another line" })
 	for name, args := range map[string][]string{
 		"signed by another": {save(t, "entry", twoHeads(t, f, "CZE", "BEL").Raw()), accord},
-		"another accord":    {entry, save(t, "accord.yaml", treaty.FormatAccordYAML(other.Net.Accord))},
+		"another accord":    {entry, save(t, "accord.yaml", accordfile.Format(other.Net.Accord))},
 		"proof of another":  {save(t, "entry", twoHeads(t, f, "CZE", "CZE").Raw()), accord, save(t, "proof", good)},
 		"no record":         {accord, accord},
 	} {
@@ -197,7 +198,7 @@ func TestProveFork(t *testing.T) {
 		return save(t, "checkpoint", b)
 	}
 	a, b := note(9, "one", ns[:4]), note(9, "two", ns[1:])
-	accord := save(t, "accord.yaml", treaty.FormatAccordYAML(f.Net.Accord))
+	accord := save(t, "accord.yaml", accordfile.Format(f.Net.Accord))
 	policy := save(t, "policy", f.Net.Policy())
 	for _, from := range [][]string{{"--accord", accord}, {"--policy", policy}} {
 		code, out, errs := run(t, append([]string{"prove-fork", a, b}, from...)...)
@@ -232,7 +233,7 @@ func TestProveFork(t *testing.T) {
 		},
 		{"another accord", []string{
 			a, b, "--accord",
-			save(t, "accord.yaml", treaty.FormatAccordYAML(treatytest.New(6).Net.Accord)),
+			save(t, "accord.yaml", accordfile.Format(treatytest.New(6).Net.Accord)),
 		}, 1, "NOT PROVEN"},
 		{"nobody's word", []string{a, b}, 2, "--accord or --policy"},
 		{"one file", []string{a, "--accord", accord}, 2, "two cosigned"},

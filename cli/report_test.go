@@ -8,7 +8,7 @@ import (
 
 	"truceline/publish/events"
 	"truceline/publish/report"
-	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -18,7 +18,7 @@ func TestReport(t *testing.T) {
 	p := treatytest.NewProven(4)
 	days := make([][2]int, report.FrontDays)
 	at := liar(t, p, map[string]any{
-		"/v1/accord": treaty.FormatAccordYAML(p.Net.Accord),
+		"/v1/accord": accordfile.Format(p.Net.Accord),
 		"/report/2026-12-20": report.Report{
 			Day: "2026-12-20", LedgerTime: treatytest.Founded, Network: "rude\x1b[2J",
 			Breaches: []report.Row{{Where: report.Line, Party: "A", Name: "=North", Day: 3}},

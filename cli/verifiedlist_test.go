@@ -11,6 +11,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -55,7 +56,7 @@ func ledgerOf(t *testing.T, f *treatytest.Fixture, entries [][]byte, show func(i
 			return
 		}
 		if r.URL.Path == "/v1/accord" {
-			_, _ = w.Write(treaty.FormatAccordYAML(f.Net.Accord))
+			_, _ = w.Write(accordfile.Format(f.Net.Accord))
 			return
 		}
 		tile, err := torchwood.ParseTilePath(strings.TrimPrefix(r.URL.Path, "/"))

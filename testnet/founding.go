@@ -15,6 +15,7 @@ import (
 	"truceline/node"
 	"truceline/testnet/scenario"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // Founding holds the parameters of a new testnet.
@@ -144,7 +145,7 @@ func Found(c Founding) (*Testnet, error) {
 		name string
 		data []byte
 	}{
-		{AccordName, treaty.FormatAccordYAML(accord)}, {FoundingName, founding}, {PolicyName, t.Policy},
+		{AccordName, accordfile.Format(accord)}, {FoundingName, founding}, {PolicyName, t.Policy},
 	} {
 		if err := create(filepath.Join(c.Dir, f.name), f.data, 0o644); err != nil {
 			return nil, err

@@ -267,7 +267,7 @@ func (a *Accord) Digest() Hash { return HashOf(Encode(a)) }
 func DecodeAccord(b []byte) (*Accord, error) {
 	a := new(Accord)
 	if err := Decode(b, MaxAccord, a); err != nil {
-		return nil, fmt.Errorf("accord: %w", withUnknownRules(rulesIn(b), err))
+		return nil, fmt.Errorf("accord: %w", WithUnknownRules(rulesIn(b), err))
 	}
 	return a, a.Check()
 }
@@ -280,7 +280,17 @@ func (a *Accord) Check() error {
 	var p problems
 	a.checkMembers(&p)
 	a.checkTerms(&p)
-	return withUnknownRules(a.Policy.Rules, p.err("accord"))
+	return WithUnknownRules(a.Policy.Rules, p.err("accord"))
+}
+
+// CheckTemplate is Check for an accord that may have no members yet. Its error also lists the problems in `found`.
+func (a *Accord) CheckTemplate(found []string) error {
+	p := problems(found)
+	if len(a.Members) > 0 {
+		a.checkMembers(&p)
+	}
+	a.checkTerms(&p)
+	return WithUnknownRules(a.Policy.Rules, p.err("accord"))
 }
 
 func (a *Accord) checkMembers(p *problems) {

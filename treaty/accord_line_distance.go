@@ -1,6 +1,7 @@
 package treaty
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
 )
@@ -171,6 +172,35 @@ func (a *Accord) LineLength(t Time) (mm int64) {
 			_, _, lengthCm := l.project(l.Vertices[0])
 			mm += lengthCm * 10
 		}
+	}
+	return mm
+}
+
+// Side returns 1 if p lies to the left of the line's nearest point, -1 if to the right, and 0 if on the line.
+func (l *Line) Side(p Position) int {
+	nearest, offset := int64(-1), int64(0)
+	for i := 1; i < len(l.Vertices); i++ {
+		s := newSegment(l.Vertices[i-1], l.Vertices[i], 0)
+		if s.length == 0 {
+			continue
+		}
+		_, distSq := s.nearer(p, 0, -1)
+		north, east := s.plane.Offset(p)
+		dist, off := squareRoot(distSq), (s.east*north-s.north*east)/s.length
+		// Two segments are equally near if their vertex is the nearest point, though each measures on its own plane.
+		// The one that p lies further beside gives the right side.
+		tied := nearest >= 0 && max(dist-nearest, nearest-dist) <= nearest/200
+		if tied && max(off, -off) > max(offset, -offset) || !tied && (nearest < 0 || dist < nearest) {
+			nearest, offset = dist, off
+		}
+	}
+	return cmp.Compare(offset, 0)
+}
+
+// LongestLine returns the greatest length in millimetres that the line has at any time.
+func (a *Accord) LongestLine() (mm int64) {
+	for i := range a.Lines {
+		mm = max(mm, a.LineLength(max(a.Lines[i].From, a.Founded)))
 	}
 	return mm
 }

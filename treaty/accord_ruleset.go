@@ -280,9 +280,9 @@ func checkRules(set uint32) error {
 		ErrUnknownRules, set, NewestRules, set)
 }
 
-// withUnknownRules prefixes a non-nil validation error with ErrUnknownRules if the rules version is newer than this
+// WithUnknownRules prefixes a non-nil validation error with ErrUnknownRules if the rules version is newer than this
 // program supports. The accord may be valid under those newer rules.
-func withUnknownRules(set uint32, err error) error {
+func WithUnknownRules(set uint32, err error) error {
 	if newer := checkRules(set); err != nil && newer != nil {
 		return fmt.Errorf("%w (%w)", newer, err)
 	}

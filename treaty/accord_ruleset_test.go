@@ -9,6 +9,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -98,10 +99,10 @@ func TestUnknownRulesComeFirst(t *testing.T) {
 	a.Zones = []treaty.Zone{{ID: "z", Name: "z", Kind: 99, From: at}}
 	refusedAsLater(t, "an accord with another kind of zone", a.Check())
 
-	text := string(treaty.FormatAccordYAML(treatytest.Accord(4, later)))
-	_, err = treaty.ParseAccordYAML([]byte(text+"novelty: 1\n"), nil)
+	text := string(accordfile.Format(treatytest.Accord(4, later)))
+	_, err = accordfile.Parse([]byte(text+"novelty: 1\n"), nil)
 	refusedAsLater(t, "a file with another field", err)
-	_, err = treaty.ParseAccordYAML([]byte(strings.Replace(text, fmt.Sprint("rules: ", treaty.NewestRules+1),
+	_, err = accordfile.Parse([]byte(strings.Replace(text, fmt.Sprint("rules: ", treaty.NewestRules+1),
 		"rules: 1", 1)+"novelty: 1\n"), nil)
 	if err == nil || errors.Is(err, treaty.ErrUnknownRules) {
 		t.Errorf("a field that is misspelt, under known rules: %v", err)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -55,8 +56,8 @@ func TestCheckFollows(t *testing.T) {
 func TestSuccessorFile(t *testing.T) {
 	before := treatytest.Accord(4, treatytest.Consulting)
 	draft := before.Successor(before.Founded + 1)
-	line := must(json.Marshal(draft.Lines[0].LineFeature()))
-	terms, err := treaty.ParseTemplate(treaty.FormatAccordTerms(draft, []string{"line.geojson"}), func(string) ([]byte, error) {
+	line := must(json.Marshal(accordfile.LineFeature(&draft.Lines[0])))
+	terms, err := accordfile.ParseTemplate(accordfile.FormatTerms(draft, []string{"line.geojson"}), func(string) ([]byte, error) {
 		return line, nil
 	}, nil)
 	if err != nil {
@@ -67,7 +68,7 @@ func TestSuccessorFile(t *testing.T) {
 		t.Errorf("the draft is %+v", terms)
 	}
 	a := treatytest.Next(treatytest.New(4), 5, nil).Net.Accord
-	back, err := treaty.ParseAccordYAML(treaty.FormatAccordYAML(a), nil)
+	back, err := accordfile.Parse(accordfile.Format(a), nil)
 	if err != nil || !reflect.DeepEqual(a, back) {
 		t.Errorf("came back different (%v): %+v", err, back)
 	}

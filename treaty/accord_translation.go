@@ -2,7 +2,6 @@ package treaty
 
 import (
 	"cmp"
-	"maps"
 	"regexp"
 	"slices"
 )
@@ -88,33 +87,4 @@ func (a *Accord) checkTranslations(p *problems) {
 		p.checkText("translation of "+t.ID, t.Text, 1, limit)
 		p.addIf(i > 0 && compareTranslations(a.Translations[i-1], t) >= 0, "translations are not in ascending order")
 	}
-}
-
-// docTranslations is the YAML form of the translations. Its three levels of keys are the language, the kind of item
-// (such as "clauses", see Translation.Of) and the item's id. The value is the translated text.
-type docTranslations map[string]map[string]map[string]string
-
-func (d docTranslations) list() (out []Translation) {
-	for _, language := range slices.Sorted(maps.Keys(d)) {
-		for _, of := range slices.Sorted(maps.Keys(d[language])) {
-			for _, id := range slices.Sorted(maps.Keys(d[language][of])) {
-				out = append(out, Translation{language, of, id, d[language][of][id]})
-			}
-		}
-	}
-	return out
-}
-
-func docTranslationsOf(list []Translation) docTranslations {
-	d := docTranslations{}
-	for _, t := range list {
-		if d[t.Language] == nil {
-			d[t.Language] = map[string]map[string]string{}
-		}
-		if d[t.Language][t.Of] == nil {
-			d[t.Language][t.Of] = map[string]string{}
-		}
-		d[t.Language][t.Of][t.ID] = t.Text
-	}
-	return d
 }

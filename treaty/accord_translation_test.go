@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/lint"
 	"truceline/treaty/treatytest"
 )
@@ -12,11 +13,11 @@ import (
 // Would catch translations that are lost between the file and the signed accord, that change the accord's own text, or
 // that older rules accept.
 func TestTranslations(t *testing.T) {
-	plain := string(treaty.FormatAccordYAML(treatytest.Accord(4, func(a *treaty.Accord) { a.Policy.Rules = 2 })))
+	plain := string(accordfile.Format(treatytest.Accord(4, func(a *treaty.Accord) { a.Policy.Rules = 2 })))
 	file := plain + "translations:\n  uk:\n    parties: {A: Північ}\n    clauses: {\"1\": Вогонь заборонено.}\n"
-	a, err := treaty.ParseAccordYAML([]byte(file), nil)
+	a, err := accordfile.Parse([]byte(file), nil)
 	if err == nil {
-		a, err = treaty.ParseAccordYAML(treaty.FormatAccordYAML(a), nil)
+		a, err = accordfile.Parse(accordfile.Format(a), nil)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -31,7 +32,7 @@ func TestTranslations(t *testing.T) {
 	for wrong, want := range map[string]string{
 		strings.Replace(file, "rules: 2", "rules: 1", 1): "need `rules: 2`", strings.Replace(file, "{A:", "{C:", 1): `has no "C"`,
 	} {
-		if _, err := treaty.ParseAccordYAML([]byte(wrong), nil); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := accordfile.Parse([]byte(wrong), nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with %q, got %v", want, err)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -84,7 +85,7 @@ func TestWatchAt(t *testing.T) {
 // Would catch watchers that are lost between the file and the signed bytes, or accepted where they mean nothing.
 func TestWatchersInAccord(t *testing.T) {
 	a := treatytest.Accord(7, watched)
-	read, err := treaty.ParseAccordYAML(treaty.FormatAccordYAML(a), nil)
+	read, err := accordfile.Parse(accordfile.Format(a), nil)
 	if err != nil || read.Digest() != a.Digest() {
 		t.Fatalf("written and read: %v", err)
 	}

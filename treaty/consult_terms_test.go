@@ -11,6 +11,7 @@ import (
 
 	"truceline/internal/wgs84"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/lint"
 	"truceline/treaty/treatytest"
 )
@@ -145,10 +146,10 @@ func BenchmarkStretchOf(b *testing.B) {
 // signers of a successor are not shown.
 func TestGuaranteeWording(t *testing.T) {
 	before := treatytest.Accord(4, func(a *treaty.Accord) { treatytest.Consulting(a); a.Policy.Rules = 4 })
-	file := string(treaty.FormatAccordYAML(before)) + "guarantee: |\n  1. Sanctions return.\n\n  2. Ships: \"ten\".\n" +
+	file := string(accordfile.Format(before)) + "guarantee: |\n  1. Sanctions return.\n\n  2. Ships: \"ten\".\n" +
 		"translations: {uk: {guarantee: {text: Санкції.}}}\n"
-	a := must(treaty.ParseAccordYAML([]byte(strings.ReplaceAll(file, "\n", "\r\n")), nil))
-	if again := must(treaty.ParseAccordYAML(treaty.FormatAccordYAML(a), nil)); again.Digest() != a.Digest() {
+	a := must(accordfile.Parse([]byte(strings.ReplaceAll(file, "\n", "\r\n")), nil))
+	if again := must(accordfile.Parse(accordfile.Format(a), nil)); again.Digest() != a.Digest() {
 		t.Errorf("%q became %q", a.Guarantee, again.Guarantee)
 	}
 	want := []string{"1. Sanctions return.", `2. Ships: "ten".`}
@@ -166,7 +167,7 @@ func TestGuaranteeWording(t *testing.T) {
 		strings.Replace(file, "{text:", "{words:", 1):                               "guarantee with the id text",
 		strings.Replace(file, "Ships", strings.Repeat("x", treaty.MaxGuarantee), 1): "must be 0 to 4096",
 	} {
-		if _, err := treaty.ParseAccordYAML([]byte(wrong), nil); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := accordfile.Parse([]byte(wrong), nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with %q, got %v", want, err)
 		}
 	}

@@ -25,7 +25,7 @@
 //	ledger_    records and their admission, derived entries, votes, C2SP formats, and proofs of misbehaviour
 //	consult_   triggers, the governments' answers, and the entries of a consultation
 //	inquiry_   exhibits and determinations
-//	file_      formats for people: YAML, GeoJSON, KML and key files
+//	key_       files of private keys, and cards of public ones
 //
 // The other files serve all subjects: cbor.go and cose.go encode and sign, network.go and signatures.go verify,
 // quorum.go defines f, q and e, and limits.go bounds every size. ids.go, position.go, enums.go, errors.go and

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -109,8 +110,8 @@ func TestAccordYAMLRoundTrip(t *testing.T) {
 		treatytest.Accord(4, nil), richAccord(7), ruledAccord(5),
 		treatytest.Accord(40, nil), treatytest.Accord(4, treatytest.Consulting),
 	} {
-		text := treaty.FormatAccordYAML(a)
-		back, err := treaty.ParseAccordYAML(text, nil)
+		text := accordfile.Format(a)
+		back, err := accordfile.Parse(text, nil)
 		if err != nil {
 			t.Fatalf("%v\n%s", err, text)
 		}
@@ -118,7 +119,7 @@ func TestAccordYAMLRoundTrip(t *testing.T) {
 			t.Errorf("a person is to read this\n%s", text)
 		}
 		if !reflect.DeepEqual(a, back) || back.Digest() != a.Digest() {
-			t.Errorf("came back different\n%s\nagain\n%s", text, treaty.FormatAccordYAML(back))
+			t.Errorf("came back different\n%s\nagain\n%s", text, accordfile.Format(back))
 		}
 	}
 }
@@ -136,7 +137,7 @@ func exampleFile(name string) ([]byte, error) { return os.ReadFile("testdata/" +
 
 // Would catch wrong values parsed from a hand-written file, with unsorted lists, units and separate GeoJSON files.
 func TestAccordYAMLByHand(t *testing.T) {
-	a, err := treaty.ParseAccordYAML([]byte(readExample(t)), exampleFile)
+	a, err := accordfile.Parse([]byte(readExample(t)), exampleFile)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -207,7 +208,7 @@ func TestAccordYAMLRefusals(t *testing.T) {
 		if text == good {
 			t.Fatalf("%s: the example no longer has %q", c.name, c.old)
 		}
-		_, err := treaty.ParseAccordYAML([]byte(text), exampleFile)
+		_, err := accordfile.Parse([]byte(text), exampleFile)
 		if err == nil {
 			t.Errorf("%s: accepted", c.name)
 			continue
@@ -218,10 +219,10 @@ func TestAccordYAMLRefusals(t *testing.T) {
 			}
 		}
 	}
-	if _, err := treaty.ParseAccordYAML(make([]byte, treaty.MaxAccordFile+1), nil); !errors.Is(err, treaty.ErrTooLarge) {
+	if _, err := accordfile.Parse(make([]byte, treaty.MaxAccordFile+1), nil); !errors.Is(err, treaty.ErrTooLarge) {
 		t.Errorf("too large: %v", err)
 	}
-	if _, err := treaty.ParseAccordYAML([]byte(good), nil); err == nil || !strings.Contains(err.Error(), "inline") {
+	if _, err := accordfile.Parse([]byte(good), nil); err == nil || !strings.Contains(err.Error(), "inline") {
 		t.Errorf("no way to read files: %v", err)
 	}
 }
@@ -230,7 +231,7 @@ func TestAccordYAMLRefusals(t *testing.T) {
 func TestLineFeature(t *testing.T) {
 	const want = `{"type":"Feature","properties":{"from":"2000-01-11T13:46:40.123456789Z","sigma_mm":1},` +
 		`"geometry":{"type":"LineString","coordinates":[[-179.9999999,-0.0000001],[0.000001,0.0000007],[0,89.9999999]]}}`
-	if got, err := json.Marshal(richAccord(4).Lines[1].LineFeature()); err != nil || string(got) != want {
+	if got, err := json.Marshal(accordfile.LineFeature(&richAccord(4).Lines[1])); err != nil || string(got) != want {
 		t.Errorf("%v\n got %s\nwant %s", err, got, want)
 	}
 }
@@ -238,16 +239,16 @@ func TestLineFeature(t *testing.T) {
 // Would catch a parser that crashes, or accepts a file whose accord does not survive being written again.
 func FuzzParseAccordYAML(f *testing.F) {
 	f.Add([]byte(readExample(f)))
-	f.Add(treaty.FormatAccordYAML(richAccord(4)))
+	f.Add(accordfile.Format(richAccord(4)))
 	f.Add([]byte("lines: [{geometry: {type: Feature, geometry: {type: Feature}}}]"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		a, err := treaty.ParseAccordYAML(b, func(string) ([]byte, error) {
+		a, err := accordfile.Parse(b, func(string) ([]byte, error) {
 			return []byte(`{"type":"LineString","coordinates":[[1,2],[3,4]]}`), nil
 		})
 		if err != nil {
 			return
 		}
-		back, err := treaty.ParseAccordYAML(treaty.FormatAccordYAML(a), nil)
+		back, err := accordfile.Parse(accordfile.Format(a), nil)
 		if err != nil || back.Digest() != a.Digest() {
 			t.Fatalf("written again: %v", err)
 		}

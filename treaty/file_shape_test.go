@@ -7,11 +7,12 @@ import (
 	"testing"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // lineFrom parses an accord whose line is in a file with the given text, and returns the line's vertices.
 func lineFrom(t testing.TB, text string) ([]treaty.Position, error) {
-	a, err := treaty.ParseAccordYAML([]byte(readExample(t)), func(string) ([]byte, error) { return []byte(text), nil })
+	a, err := accordfile.Parse([]byte(readExample(t)), func(string) ([]byte, error) { return []byte(text), nil })
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +76,7 @@ func TestLineInPieces(t *testing.T) {
 // Would catch a zone of 2,500 m that is read as 2.5 m.
 func TestLengthWithThousands(t *testing.T) {
 	for text, want := range map[string]int64{"2.500m": 0, "40.000 m": 0, "2.5m": 2500, "0.250m": 250, "2.500km": 2_500_000} {
-		if got, err := treaty.ParseLength(text); got != want || (err == nil) != (want != 0) {
+		if got, err := accordfile.ParseLength(text); got != want || (err == nil) != (want != 0) {
 			t.Errorf("%s: %d mm, %v", text, got, err)
 		}
 	}
@@ -110,7 +111,7 @@ func TestZoneFromKML(t *testing.T) {
 	const ring = "geometry: {type: Polygon, coordinates: [[[37.2, 48.5], [37.3, 48.5], [37.3, 48.6], [37.2, 48.5]]]}"
 	text := strings.Replace(readExample(t), ring, "file: zone.kml", 1)
 	read := func(shape string) (*treaty.Accord, error) {
-		return treaty.ParseAccordYAML([]byte(text), func(name string) ([]byte, error) {
+		return accordfile.Parse([]byte(text), func(name string) ([]byte, error) {
 			if name != "zone.kml" {
 				return exampleFile(name)
 			}
@@ -118,7 +119,7 @@ func TestZoneFromKML(t *testing.T) {
 				"<Polygon><outerBoundaryIs><LinearRing><coordinates>37.2,48.5 37.3,48.5 37.3,48.6 37.2,48.5</coordinates></LinearRing></outerBoundaryIs>"+shape+"</Polygon>")), nil
 		})
 	}
-	want, err := treaty.ParseAccordYAML([]byte(readExample(t)), exampleFile)
+	want, err := accordfile.Parse([]byte(readExample(t)), exampleFile)
 	if err != nil {
 		t.Fatal(err)
 	}

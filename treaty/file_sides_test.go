@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // Would catch a line that gives a party the other's land, however the lines are drawn, and a border that is turned on
@@ -33,7 +33,7 @@ policy: {window: 2s, grace: 2s, heartbeat: 1m, deadline: 2m, horizon: 2h, min_li
 	}
 	for k := range 8 {
 		text := fmt.Sprintf(template, "holds: {B: [46.1, 38]},", coast[k&1], front[k>>1&1], front[k>>2])
-		a, err := treaty.ParseTemplate([]byte(text), nil, nil)
+		a, err := accordfile.ParseTemplate([]byte(text), nil, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -44,7 +44,7 @@ policy: {window: 2s, grace: 2s, heartbeat: 1m, deadline: 2m, horizon: 2h, min_li
 			t.Errorf("drawing %03b: parties %v, lines %v", k, a.Parties, a.Lines)
 		}
 	}
-	_, err := treaty.ParseTemplate(fmt.Appendf(nil, template, "", coast[1], front[0], front[0]), nil, nil)
+	_, err := accordfile.ParseTemplate(fmt.Appendf(nil, template, "", coast[1], front[0], front[0]), nil, nil)
 	if err == nil || !strings.Contains(err.Error(), "outside this border") {
 		t.Errorf("a border that does not fit its party's place: %v", err)
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -63,7 +64,7 @@ func FuzzDecodeAccord(f *testing.F) {
 		if !bytes.Equal(treaty.Encode(a), b) {
 			t.Fatal("a second encoding was accepted")
 		}
-		back, err := treaty.ParseAccordYAML(treaty.FormatAccordYAML(a), nil)
+		back, err := accordfile.Parse(accordfile.Format(a), nil)
 		if err != nil || back.Digest() != a.Digest() {
 			t.Fatalf("through its file: %v", err)
 		}

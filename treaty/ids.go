@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"truceline/internal/yamltext"
+	"truceline/internal/rfc3339"
 )
 
 // Hash is a SHA-256 digest. Its zero value means "none".
@@ -88,7 +88,7 @@ func (t Time) MarshalText() ([]byte, error) { return []byte(t.String()), nil }
 
 // UnmarshalText reads RFC 3339, also with a space between date and time.
 func (t *Time) UnmarshalText(b []byte) error {
-	s, err := time.Parse(time.RFC3339Nano, yamltext.Time(string(b)))
+	s, err := time.Parse(time.RFC3339Nano, rfc3339.Normalize(string(b)))
 	if err != nil {
 		return fmt.Errorf("%w: %.40q is not a time such as 2026-03-01T12:00:00Z: date, time, then Z for UTC or an offset such as +02:00", ErrMalformed, b)
 	}

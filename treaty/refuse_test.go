@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -149,7 +150,7 @@ func TestRefusalsTooLarge(t *testing.T) {
 		"verdict":     second(f.Net.ParseVerdict(make([]byte, treaty.MaxRecord+1))),
 		"certificate": second(treaty.DecodeCertificate(make([]byte, treaty.MaxCertificate+1))),
 		"founding":    second(treaty.DecodeFounding(make([]byte, treaty.MaxFounding+1))),
-		"card":        second(treaty.ParseCard(make([]byte, treaty.MaxCard+1))),
+		"card":        second(accordfile.ParseCard(make([]byte, treaty.MaxCard+1))),
 		"long remark": second(f.Signers["BEL"].SignRecord(1, 1,
 			&treaty.Remark{Text: strings.Repeat("a", treaty.MaxText+1)})),
 	} {

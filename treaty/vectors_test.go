@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 
 	"golang.org/x/mod/sumdb/tlog"
@@ -332,9 +333,9 @@ func vectors(t testing.TB) []vector {
 		{"policy.text", "", f.Net.Policy()},
 		{"checkpoint.text", "", note},
 		{"proof.text", "", treaty.FormatProof(0, nil, note)},
-		{"card.text", "", must(treaty.MakeCard("BEL", "Belgium", f.Keys["BEL"].Treaty, f.Keys["BEL"].Cosign, f.Keys["BEL"].Node)).Encode()},
+		{"card.text", "", accordfile.FormatCard(must(treaty.MakeCard("BEL", "Belgium", f.Keys["BEL"].Treaty, f.Keys["BEL"].Cosign, f.Keys["BEL"].Node)))},
 		{"keyfile.text", "", (&treaty.KeyFile{Nation: "BEL", Role: treaty.RoleTreaty, Private: f.Keys["BEL"].Treaty}).Encode()},
-		{"accordfile.text", "", treaty.FormatAccordYAML(richAccord(4))},
+		{"accordfile.text", "", accordfile.Format(richAccord(4))},
 	}...)
 }
 
@@ -623,13 +624,13 @@ func TestVectorsStayReadable(t *testing.T) {
 	if _, _, err := treaty.VerifyEntry(entry, text("proof"), text("policy")); err != nil {
 		t.Errorf("the kept verdict no longer verifies: %v", err)
 	}
-	if _, err := treaty.ParseCard(text("card")); err != nil {
+	if _, err := accordfile.ParseCard(text("card")); err != nil {
 		t.Errorf("the kept card: %v", err)
 	}
 	if _, err := treaty.ParseKeyFile(text("keyfile"), "BEL", treaty.RoleTreaty); err != nil {
 		t.Errorf("the kept key file: %v", err)
 	}
-	a, err := treaty.ParseAccordYAML(text("accordfile"), nil)
+	a, err := accordfile.Parse(text("accordfile"), nil)
 	if want := readVector(t, "testdata/vectors/accord.txt").data; err != nil || !bytes.Equal(treaty.Encode(a), want) {
 		t.Errorf("the kept accord file: %v", err)
 	}

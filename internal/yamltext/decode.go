@@ -15,6 +15,8 @@ import (
 	"go.yaml.in/yaml/v3"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"truceline/internal/rfc3339"
 )
 
 // ErrSeveral means that a file has more than one YAML document.
@@ -74,26 +76,7 @@ var (
 	notFound     = regexp.MustCompile(`not found in type \S+`)
 	leadingZeros = regexp.MustCompile(`^([-+]?)0+(\d+)$`)
 	fraction     = regexp.MustCompile(`^[-+]?\d+\.(?:\d{3}|\d*[1-9]\d*)$`)
-	timestamp    = regexp.MustCompile(
-		`^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)? ?(?:([Zz]|UTC)|([-+]\d\d)(?::?(\d\d))?)$`)
 )
-
-// Time normalizes a timestamp to RFC 3339. The input may have a space instead of T, no seconds, and an offset such as
-// +0200, +02 or UTC. Any other text is returned unchanged.
-func Time(s string) string {
-	m := timestamp.FindStringSubmatch(s)
-	if m == nil {
-		return s
-	}
-	offset := "Z"
-	if m[4] == "" {
-		offset = m[5] + ":" + (m[6] + "00")[:2]
-	}
-	if m[3] == "" {
-		m[3] = ":00"
-	}
-	return m[1] + "T" + m[2] + m[3] + offset
-}
 
 // review collects a document's problems, and the scalars to rewrite before the YAML library decodes them.
 type review struct {
@@ -134,7 +117,7 @@ func (r *review) checkValues(n *yaml.Node, t reflect.Type) {
 	case n.Kind == yaml.DocumentNode:
 		r.checkValues(n.Content[0], t)
 	case t == reflect.TypeFor[time.Time]():
-		r.respell(n, Time(n.Value))
+		r.respell(n, rfc3339.Normalize(n.Value))
 	case hasUnmarshaler(t):
 	case n.Kind == yaml.SequenceNode && (t.Kind() == reflect.Slice || t.Kind() == reflect.Array):
 		for _, item := range n.Content {

@@ -9,6 +9,7 @@ import (
 	"truceline/publish/site"
 	"truceline/publish/view"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // routes returns the handler of every path. TestOpenAPI compares this list with openapi.yaml.
@@ -130,7 +131,7 @@ func routes(cfg *Config, views *view.Reader, streams *streamLimit, cache *answer
 	}
 
 	proof("GET /v1/policy", document(textType, cfg.Net.Policy()))
-	proof("GET /v1/accord", document(yamlType, treaty.FormatAccordYAML(cfg.Net.Accord)))
+	proof("GET /v1/accord", document(yamlType, accordfile.Format(cfg.Net.Accord)))
 	proof("GET /v1/founding", founding(cfg.Founding))
 	file("GET /openapi.yaml", http.HandlerFunc(serveOpenAPI))
 	file("GET /observer.html", http.HandlerFunc(serveStandalone))

@@ -8,12 +8,13 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // ParseAccord returns the network of an exported accord file. Nobody signs that file: the digest of its terms identifies
 // it. The digest does not cover comments, so the file must have none.
 func ParseAccord(file []byte) (*treaty.Network, error) {
-	terms, err := treaty.ParseAccordYAML(file, nil)
+	terms, err := accordfile.Parse(file, nil)
 	if err != nil {
 		return nil, err
 	}

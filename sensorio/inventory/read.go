@@ -14,6 +14,7 @@ import (
 	"truceline/sensorio/miniseed"
 	"truceline/sensorio/stationxml"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // MaxFile bounds the inventory file at 20,000 entries of 200 bytes. maxStationXML bounds the StationXML document, which
@@ -142,7 +143,7 @@ func (e *entry) sensors(from *document, xml *stationxml.Inventory) ([]Sensor, er
 		Channel: e.Channel,
 	}
 	if e.Hears != "" {
-		mm, err := treaty.ParseLength(e.Hears)
+		mm, err := accordfile.ParseLength(e.Hears)
 		if err != nil {
 			return nil, fmt.Errorf("sensor %q: hears: %w", e.Sensor, err)
 		}

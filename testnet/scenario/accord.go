@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // Accord returns the scenario's exercise accord for the given members. The accord has the invented line, a withdrawal
@@ -73,7 +74,7 @@ func (s *Scenario) Accord(members []treaty.Member, founded treaty.Time) (*treaty
 	}
 	a.Clauses = append(a.Clauses, t.movementClauses(withdrawal, founded)...)
 	if t.Inquiries != nil {
-		(&treaty.GuaranteeTerms{Inquiries: t.Inquiries}).Fill(a) // inquiries need no government keys
+		(&accordfile.GuaranteeTerms{Inquiries: t.Inquiries}).Fill(a) // inquiries need no government keys
 	}
 	a.Policy.Rules = cmp.Or(t.Rules, treaty.NewestRules)
 	if t.NoPassage {

@@ -8,6 +8,7 @@ import (
 
 	"truceline/internal/packs"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // usePack replaces an accord's zones, weapons and clauses with those of a rule pack: a built-in template for an accord.
@@ -18,7 +19,7 @@ func usePack(a *treaty.Accord, name string) error {
 	}
 	// A pack is only a part of an accord file, so it is parsed together with the other parts.
 	var file, pack map[string]yaml.Node
-	if err := cmp.Or(yaml.Unmarshal(treaty.FormatAccordYAML(a), &file), yaml.Unmarshal(text, &pack)); err != nil {
+	if err := cmp.Or(yaml.Unmarshal(accordfile.Format(a), &file), yaml.Unmarshal(text, &pack)); err != nil {
 		return err
 	}
 	maps.Copy(file, pack)
@@ -28,7 +29,7 @@ func usePack(a *treaty.Accord, name string) error {
 	if err != nil {
 		return err
 	}
-	terms, err := treaty.ParseTemplate(text, nil, nil)
+	terms, err := accordfile.ParseTemplate(text, nil, nil)
 	if err != nil {
 		return err
 	}

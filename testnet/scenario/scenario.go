@@ -13,6 +13,7 @@ import (
 	"truceline/internal/yamltext"
 	"truceline/testnet/scenarios"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // Scenario is the content of a scenario file. The files in testnet/scenarios document its fields. See night.yaml for
@@ -119,7 +120,7 @@ type Terms struct {
 	// clauses replace the scenario's, but NoCrossing and ProtectedZones still hold.
 	Pack string `yaml:"pack"`
 	// GuaranteeTerms defines the triggers, consultations and inquiries, in the syntax of an accord file.
-	treaty.GuaranteeTerms `yaml:",inline"`
+	accordfile.GuaranteeTerms `yaml:",inline"`
 
 	inForce *treaty.Accord // set by Scenario.Under
 }

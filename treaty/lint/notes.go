@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // Note is a weakness of an accord that is not a mistake, and so is not a Problem.
@@ -34,7 +35,7 @@ func Notes(a *treaty.Accord) []Note {
 	}
 	if len(a.Members) == 0 && a.Follows.IsZero() && a.Policy.NamesWatchers() && !a.HasWatchers() {
 		notes = append(notes, Note{"watchers-unnamed", fmt.Sprintf("with at most %d members, the draft makes all of "+
-			"them watchers; with more, name the `watchers`", treaty.AllWatchUpTo)})
+			"them watchers; with more, name the `watchers`", accordfile.AllWatchUpTo)})
 	}
 	return notes
 }

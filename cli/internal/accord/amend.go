@@ -17,6 +17,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/lint"
 )
 
@@ -116,7 +117,7 @@ func unchangedTerms(c *ucli.Context, before *treaty.Accord) ([]byte, error) {
 	next, oldest := before.Successor(at), *before
 	oldest.Policy.Rules = max(before.Policy.Rules, 2)
 	_, err = rulesForAll(c, next, &oldest, c.Args().First())
-	return treaty.FormatAccordTerms(next, nil), err
+	return accordfile.FormatTerms(next, nil), err
 }
 
 // stayingMembers returns the members that --keep-members carries over to the successor with their current keys.
@@ -170,7 +171,7 @@ func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
 	}
 	var lines, paths []string
 	for i := range next.Lines {
-		b, err := json.MarshalIndent(next.Lines[i].LineFeature(), "", " ")
+		b, err := json.MarshalIndent(accordfile.LineFeature(&next.Lines[i]), "", " ")
 		if err != nil {
 			return err
 		}
@@ -180,7 +181,7 @@ func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
 			return err
 		}
 	}
-	if err := term.WriteNew(c, file, append([]byte(head), treaty.FormatAccordTerms(next, lines)...), 0o644); err != nil {
+	if err := term.WriteNew(c, file, append([]byte(head), accordfile.FormatTerms(next, lines)...), 0o644); err != nil {
 		return err
 	}
 	if c.Bool("json") {

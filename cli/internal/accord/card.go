@@ -13,6 +13,7 @@ import (
 	"truceline/internal/postquantum"
 	"truceline/node"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 func accordCard(c *ucli.Context) error {
@@ -53,7 +54,7 @@ func GovernmentKeys(c *ucli.Context, nation treaty.Nation) ([]treaty.Key, error)
 	if err != nil {
 		return nil, err
 	}
-	whose, keys, err := treaty.ParseGovernmentKeys(b)
+	whose, keys, err := accordfile.ParseGovernmentKeys(b)
 	if err != nil {
 		return nil, exit.BadInput(document.Explain(err, name, b, document.Government))
 	}
@@ -82,7 +83,7 @@ func WriteCard(c *ucli.Context, nation treaty.Nation, name string, keys node.Key
 	if file == "" {
 		file = string(nation) + ".card.yaml"
 	}
-	if err := term.WriteNew(c, file, card.Encode(), 0o644); err != nil {
+	if err := term.WriteNew(c, file, accordfile.FormatCard(card), 0o644); err != nil {
 		return err
 	}
 	if c.Bool("json") {

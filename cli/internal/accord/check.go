@@ -10,12 +10,13 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/lint"
 )
 
 // problemsOf is the check that lint, draft, amend, sign and node change share. It lists the errors last. `before` is
 // the accord's predecessor, or nil if that is not at hand.
-func problemsOf(t treaty.Template, before *treaty.Accord) []lint.Problem {
+func problemsOf(t accordfile.Template, before *treaty.Accord) []lint.Problem {
 	found := slices.Concat(problemsOfTerms(t.Accord), unstatedSides(t))
 	if before != nil {
 		// An error that the members already live with must not delay a successor, such as one for a stolen key.
@@ -40,7 +41,7 @@ func problemsOfTerms(a *treaty.Accord) []lint.Problem {
 }
 
 // unstatedSides reports the template of a first, real accord in which only the line's direction says who holds what.
-func unstatedSides(t treaty.Template) []lint.Problem {
+func unstatedSides(t accordfile.Template) []lint.Problem {
 	if t.StatesSides || t.Exercise || !t.Follows.IsZero() {
 		return nil
 	}
@@ -53,8 +54,8 @@ func unstatedSides(t treaty.Template) []lint.Problem {
 
 // asDrafted returns an accord that has been drafted for problemsOf. Its drafter has settled the sides of a first
 // accord.
-func asDrafted(a *treaty.Accord) treaty.Template {
-	return treaty.Template{Accord: a, StatesSides: a.Follows.IsZero()}
+func asDrafted(a *treaty.Accord) accordfile.Template {
+	return accordfile.Template{Accord: a, StatesSides: a.Follows.IsZero()}
 }
 
 // AcceptFlag returns the flag by which the drafter and each signer accept an error of the check.
@@ -63,7 +64,7 @@ func AcceptFlag() ucli.Flag {
 }
 
 // refuseErrors prints the problems of an accord, and returns an error unless --accept names all its errors.
-func refuseErrors(c *ucli.Context, t treaty.Template, before *treaty.Accord) error {
+func refuseErrors(c *ucli.Context, t accordfile.Template, before *treaty.Accord) error {
 	var open []string
 	for _, p := range problemsOf(t, before) {
 		switch {

@@ -13,6 +13,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // accordDraft drafts an accord from the template and the nations' cards, which hold their public keys.
@@ -40,7 +41,7 @@ func accordDraft(c *ucli.Context) error {
 
 // drafted is a drafted accord, with the fingerprints and node addresses from its members' cards (files of public keys).
 type drafted struct {
-	treaty.Template
+	accordfile.Template
 	prints    [][]string // the cards' fingerprints
 	addresses map[treaty.Nation]string
 }
@@ -71,7 +72,7 @@ func draft(c *ucli.Context, b []byte, cards []string, staying []treaty.Member) (
 	if len(errs) > 0 {
 		return nil, exit.BadInput(errors.Join(errs...))
 	}
-	if d.Template, err = treaty.ParseTemplate(b, document.Includes(file), append(members, staying...)); err != nil {
+	if d.Template, err = accordfile.ParseTemplate(b, document.Includes(file), append(members, staying...)); err != nil {
 		return nil, exit.BadInput(fmt.Errorf("%s with %d cards: %w", file, len(cards), err))
 	}
 	if d.LostConsultations && d.Exercise {
@@ -106,7 +107,7 @@ func (d *drafted) write(c *ucli.Context, before *treaty.Accord) error {
 	}
 	a := d.Accord
 	head := fmt.Sprintf("# Accord %s. Drafted by truceline; what is signed is its canonical form, not this text.\n# Compare: truceline accord show.\n", a.Digest())
-	return term.WriteNew(c, c.String("out"), append([]byte(head), treaty.FormatAccordYAML(a)...), 0o644)
+	return term.WriteNew(c, c.String("out"), append([]byte(head), accordfile.Format(a)...), 0o644)
 }
 
 func draftView(c *ucli.Context, a *treaty.Accord) map[string]any {
@@ -131,7 +132,7 @@ func readCard(name string) (*treaty.Card, error) {
 	if err != nil {
 		return nil, err
 	}
-	card, err := treaty.ParseCard(b)
+	card, err := accordfile.ParseCard(b)
 	if err != nil {
 		return nil, document.Explain(err, name, b, document.Card)
 	}

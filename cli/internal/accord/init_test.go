@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"truceline/internal/packs"
-	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -23,7 +23,7 @@ func TestTemplatesAreSound(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				terms, err := treaty.ParseTemplate(b, line, nil)
+				terms, err := accordfile.ParseTemplate(b, line, nil)
 				if err != nil {
 					t.Fatalf("%s: %v", pack, err)
 				}
@@ -48,7 +48,7 @@ func TestTemplatesUnderRules5(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		terms, err := treaty.ParseTemplate([]byte(strings.Replace(string(b), "rules: 6", "rules: 5", 1)), line, members)
+		terms, err := accordfile.ParseTemplate([]byte(strings.Replace(string(b), "rules: 6", "rules: 5", 1)), line, members)
 		if err != nil {
 			t.Errorf("%s: %v", pack, err)
 		} else if terms.Policy.Rules != 5 || len(terms.Stretches) < 3 {

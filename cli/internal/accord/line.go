@@ -16,6 +16,7 @@ import (
 	"truceline/internal/exit"
 	"truceline/publish/gazetteer"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 func lineCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
@@ -73,7 +74,7 @@ func accordLine(c *ucli.Context) error {
 	if err != nil {
 		return exit.Usagef("%s: %w", c.Args().First(), err)
 	}
-	if b, err = json.Marshal(treaty.Geometry{Type: "LineString", Coordinates: line.Points}); err != nil {
+	if b, err = json.Marshal(accordfile.Geometry{Type: "LineString", Coordinates: line.Points}); err != nil {
 		return err
 	}
 	if err := outfile.Write(c.Context, c.String("out"), append(b, '\n'), 0o644); err != nil {

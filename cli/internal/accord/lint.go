@@ -9,6 +9,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/lint"
 )
 
@@ -39,7 +40,7 @@ func accordLint(c *ucli.Context) error {
 	exposures, notes := []lint.Exposure{}, []lint.Note{}
 	var where *landReport // nil if the file cannot be parsed
 	var before *predecessorDiff
-	t, err := treaty.ParseTemplate(b, document.Includes(file), nil)
+	t, err := accordfile.ParseTemplate(b, document.Includes(file), nil)
 	a := t.Accord
 	if wrong := document.Wrong(file, b, document.Draft, document.Template); err != nil && wrong != nil {
 		return wrong

@@ -16,6 +16,7 @@ import (
 	"truceline/internal/exit"
 	"truceline/testnet/trial"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 func planCommand() *ucli.Command {
@@ -114,7 +115,7 @@ func readTerms(file string) (*treaty.Accord, error) {
 		a, _, err := document.ReadAccord(file)
 		return a, err
 	}
-	t, err := treaty.ParseTemplate(b, document.Includes(file), nil)
+	t, err := accordfile.ParseTemplate(b, document.Includes(file), nil)
 	if err != nil {
 		return nil, exit.BadInput(document.Explain(err, file, b, document.Draft, document.Template, document.Founding))
 	}

@@ -13,6 +13,7 @@ import (
 	"truceline/publish/archive"
 	"truceline/publish/offline"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // Exported files are valid without a post-quantum proof, so the methods below return no error. If a method returns no
@@ -44,7 +45,7 @@ func (c *Client) network(ctx context.Context) (*treaty.Network, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, err := treaty.ParseAccordYAML(b, nil)
+	a, err := accordfile.Parse(b, nil)
 	if err != nil {
 		return nil, err
 	}

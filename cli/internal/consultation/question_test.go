@@ -8,6 +8,7 @@ import (
 	"truceline/cli/internal/casefolder"
 	"truceline/publish/offline"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -25,7 +26,7 @@ func askedCase(t *testing.T, f *treatytest.Fixture) string {
 	proof := func(i int) []byte { return treaty.FormatProof(uint64(i), paths[i], checkpoint) }
 	dir := filepath.Join(t.TempDir(), "case")
 	if err := casefolder.Write(t.Context(), dir, &offline.Dossier{
-		Policy: f.Net.Policy(), Accord: treaty.FormatAccordYAML(f.Net.Accord), Checkpoint: checkpoint,
+		Policy: f.Net.Policy(), Accord: accordfile.Format(f.Net.Accord), Checkpoint: checkpoint,
 		Excerpt: &offline.Excerpt{
 			Opening: offline.Proven{Entry: entries[1], Proof: proof(1)}, Range: entries, RangeProof: proof(0),
 		},

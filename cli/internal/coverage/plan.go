@@ -12,7 +12,7 @@ import (
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
 	"truceline/node/status"
-	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 func planCommand() *ucli.Command {
@@ -30,7 +30,7 @@ func planCommand() *ucli.Command {
 }
 
 func plan(c *ucli.Context) error {
-	mm, err := treaty.ParseLength(c.String("hears"))
+	mm, err := accordfile.ParseLength(c.String("hears"))
 	if err != nil {
 		return exit.Usagef("--hears: %v", err)
 	}

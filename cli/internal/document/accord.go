@@ -12,6 +12,7 @@ import (
 	"truceline/internal/exit"
 	"truceline/sensorio/textio"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // ReadAccord reads an accord from its YAML or from a founding document. The returned founding document is nil for YAML.
@@ -31,7 +32,7 @@ func ReadAccord(file string) (*treaty.Accord, *treaty.Founding, error) {
 		}
 		return a, f, nil
 	}
-	a, err := treaty.ParseAccordYAML(b, Includes(file))
+	a, err := accordfile.Parse(b, Includes(file))
 	if err != nil {
 		return nil, nil, exit.BadInput(Explain(err, file, b, Draft, Founding))
 	}

@@ -11,6 +11,7 @@ import (
 	"truceline/internal/exit"
 	api "truceline/node/inquiry/inquiryapi"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 func openCommand() *ucli.Command {
@@ -60,7 +61,7 @@ func readSubject(c *ucli.Context, request *api.Open) (err error) {
 	if err != nil {
 		return err
 	}
-	radiusMm, err := treaty.ParseLength(c.String("radius"))
+	radiusMm, err := accordfile.ParseLength(c.String("radius"))
 	if err != nil {
 		return exit.Usagef("--radius: %v", err)
 	}

@@ -21,6 +21,7 @@ import (
 	"truceline/internal/postquantum"
 	"truceline/node"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 // roles are the roles of a node's three Ed25519 keys. Each key has its own file.
@@ -117,7 +118,7 @@ func keysGovernment(c *ucli.Context) error {
 		keys = append(keys, treaty.Key{Role: r, Kind: treaty.KindEd25519, Public: public[r]})
 	}
 	file := filepath.Join(dir, "public.yaml")
-	if err := term.WriteNew(c, file, treaty.FormatGovernmentKeys(nation, keys), 0o644); err != nil {
+	if err := term.WriteNew(c, file, accordfile.FormatGovernmentKeys(nation, keys), 0o644); err != nil {
 		return err
 	}
 	var added postQuantumKeys

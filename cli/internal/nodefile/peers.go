@@ -47,7 +47,7 @@ func ParsePeers(b []byte) (map[treaty.Nation][]string, error) {
 func multiaddresses(address string) []string {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
-		return nil // unreachable: treaty.ParseCard has validated the address
+		return nil // unreachable: accordfile.ParseCard has validated the address
 	}
 	kind := "dns"
 	if ip, err := netip.ParseAddr(host); err == nil {

@@ -26,7 +26,7 @@ func Pages(root string) (map[string]string, error) {
 	accord, accordErr := keyTables(root, "accordDoc", "treaty")
 	return map[string]string{
 		"node-yaml.md": page("cli/internal/nodefile/nodefile.go", nodeIntro+node),
-		"accord.md":    page("treaty/file_fields.go", accordIntro+accord),
+		"accord.md":    page("treaty/accordfile/fields.go", accordIntro+accord),
 	}, errors.Join(nodeErr, accordErr)
 }
 

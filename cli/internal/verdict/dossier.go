@@ -18,6 +18,7 @@ import (
 	"truceline/publish/site"
 	"truceline/publish/view"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 func dossierCommand() *ucli.Command {
@@ -152,7 +153,7 @@ func networkOf(c *ucli.Context, cl *client.Client) (*treaty.Network, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, err := treaty.ParseAccordYAML(b, nil)
+	a, err := accordfile.Parse(b, nil)
 	if err != nil {
 		return nil, exit.Unreachable(fmt.Errorf("the node's accord cannot be read: %w", err))
 	}

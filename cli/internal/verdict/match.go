@@ -26,6 +26,7 @@ import (
 	"truceline/publish/report"
 	"truceline/publish/view"
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 )
 
 func matchCommand() *ucli.Command {
@@ -75,7 +76,7 @@ func verdictMatch(c *ucli.Context, r *reader.Reader) error {
 	if err := term.ArgCount(c, 1, 1, "the list of allegations"); err != nil {
 		return err
 	}
-	mm, err := treaty.ParseLength(c.String("within"))
+	mm, err := accordfile.ParseLength(c.String("within"))
 	if err != nil {
 		return exit.Usagef("--within: %v", err)
 	}

@@ -1,4 +1,4 @@
-package treaty
+package accordfile
 
 import (
 	"cmp"
@@ -8,13 +8,14 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"truceline/internal/decimal"
+	"truceline/treaty"
 )
 
 // The first party holds the left of every line, so a line that is drawn from its other end would give each party the
 // other's land. A file can therefore name a place that each party holds. The places are not part of the accord.
 
 // docPlace is written as [LATITUDE, LONGITUDE]. It has one position, or none if it is written as [].
-type docPlace []Position
+type docPlace []treaty.Position
 
 func (d *docPlace) UnmarshalYAML(n *yaml.Node) error {
 	if n.Kind == yaml.SequenceNode && len(n.Content) == 0 {
@@ -23,7 +24,7 @@ func (d *docPlace) UnmarshalYAML(n *yaml.Node) error {
 	if n.Kind == yaml.SequenceNode && len(n.Content) == 2 {
 		lat, errLat := decimal.ParsePlain(n.Content[0].Value, 7)
 		lon, errLon := decimal.ParsePlain(n.Content[1].Value, 7)
-		if p := (Position{LatE7: lat, LonE7: lon}); cmp.Or(errLat, errLon, p.Check()) == nil {
+		if p := (treaty.Position{LatE7: lat, LonE7: lon}); cmp.Or(errLat, errLon, p.Check()) == nil {
 			*d = docPlace{p}
 			return nil
 		}
@@ -32,7 +33,7 @@ func (d *docPlace) UnmarshalYAML(n *yaml.Node) error {
 }
 
 // orient makes the first party hold the left of each line, by the places in the file. It returns the problems.
-func (a *Accord) orient(doc *accordDoc) (found []string) {
+func orient(a *treaty.Accord, doc *accordDoc) (found []string) {
 	if len(a.Parties) != 2 {
 		return nil // the check of the terms reports it
 	}
@@ -41,7 +42,7 @@ func (a *Accord) orient(doc *accordDoc) (found []string) {
 	for i := range a.Lines {
 		l, own := &a.Lines[i], doc.Lines[i].Holds
 		for k := range own {
-			if !a.hasParty(k) {
+			if a.Party(k) < 0 {
 				return append(found, fmt.Sprintf("line %d of lines: `holds` names a party other than %s and %s", i+1,
 					a.Parties[0].Code, a.Parties[1].Code))
 			}
@@ -60,7 +61,7 @@ func (a *Accord) orient(doc *accordDoc) (found []string) {
 			found = append(found, fmt.Sprintf("line %d of lines: it does not separate the places under `holds`: "+
 				"check that they have the latitude first, and the line the longitude", i+1))
 		case fits[0] > 0:
-		// A far place can lie on either side of a short piece of coast.
+		// A party's place may be far from this border, and a short border does not tell on which side a far place lies.
 		case l.BorderOf != "" && len(own[l.BorderOf]) == 0:
 			found = append(found, fmt.Sprintf("line %d of lines: the place of %s is outside this border: give the line "+
 				"a place just inside it, as `holds: {%[2]s: [LATITUDE, LONGITUDE]}`", i+1, l.BorderOf))
@@ -75,25 +76,4 @@ func (a *Accord) orient(doc *accordDoc) (found []string) {
 		mayExchange = mayExchange && l.BorderOf != ""
 	}
 	return found
-}
-
-// Side returns 1 if p lies to the left of the line's nearest point, -1 if to the right, and 0 if on the line.
-func (l *Line) Side(p Position) int {
-	nearest, offset := int64(-1), int64(0)
-	for i := 1; i < len(l.Vertices); i++ {
-		s := newSegment(l.Vertices[i-1], l.Vertices[i], 0)
-		if s.length == 0 {
-			continue
-		}
-		_, distSq := s.nearer(p, 0, -1)
-		north, east := s.plane.Offset(p)
-		dist, off := squareRoot(distSq), (s.east*north-s.north*east)/s.length
-		// Two segments are equally near if their vertex is the nearest point, though each measures on its own plane. The
-		// one that p lies further beside gives the right side.
-		tied := nearest >= 0 && max(dist-nearest, nearest-dist) <= nearest/200
-		if tied && max(off, -off) > max(offset, -offset) || !tied && (nearest < 0 || dist < nearest) {
-			nearest, offset = dist, off
-		}
-	}
-	return cmp.Compare(offset, 0)
 }

@@ -1,15 +1,17 @@
-package treaty
+package accordfile
 
 import (
 	"fmt"
 	"slices"
 
 	"go.yaml.in/yaml/v3"
+
+	"truceline/treaty"
 )
 
 // A Template is an accord file without members, as its drafter writes it.
 type Template struct {
-	*Accord
+	*treaty.Accord
 	// StatesSides means that each party has a place, by which the lines were oriented.
 	StatesSides bool
 	// LostConsultations means that the file's consultations were left out, because no member has a government's keys.
@@ -18,20 +20,22 @@ type Template struct {
 
 // ParseTemplate parses a template for the given members. Without members the result is only a set of terms. The
 // template of a first accord gets safe values for what it omits. It also accepts a file that lists its members.
-func ParseTemplate(b []byte, file func(string) ([]byte, error), members []Member) (t Template, err error) {
-	t.Accord, err = parseAccord(b, file, func(a *Accord, doc *accordDoc) error {
-		var p problems
+func ParseTemplate(b []byte, file func(string) ([]byte, error), members []treaty.Member) (t Template, err error) {
+	t.Accord, err = parseAccord(b, file, func(a *treaty.Accord, doc *accordDoc) error {
+		var found []string
 		t.StatesSides = !slices.ContainsFunc(doc.Parties, func(q docParty) bool { return len(q.Holds) == 0 })
 		isTemplate := len(a.Members) == 0
-		p.addIf(!isTemplate && members != nil, "it has members: remove them, because they are taken from the cards")
+		if !isTemplate && members != nil {
+			found = append(found, "it has members: remove them, because they are taken from the cards")
+		}
 		a.Members = append(a.Members, members...)
-		a.sort()
+		a.Sort()
 		if isTemplate && a.Follows.IsZero() {
 			// An exercise under earlier rules accuses nobody, so its template drafts the same accord as ever. A template
 			// with the key `watchers`, even an empty one, was written to be completed.
 			if !a.Exercise || a.Policy.Rules >= 6 || doc.LineWatchers != nil {
-				a.completePolicy(b)
-				a.completeStretches(doc.LineWatchers)
+				completePolicy(a, b)
+				completeStretches(a, doc.LineWatchers)
 			}
 			if t.LostConsultations = a.Answers != nil && len(members) > 0 && !hasGovernment(members); t.LostConsultations {
 				a.Answers, a.Triggers, a.QuietNs = nil, nil, 0
@@ -39,38 +43,34 @@ func ParseTemplate(b []byte, file func(string) ([]byte, error), members []Member
 					a.Stretches = nil
 				}
 			}
-		} else {
-			p.addIf(len(doc.LineWatchers) > 0, "%s", watchersInStretches)
+		} else if len(doc.LineWatchers) > 0 {
+			found = append(found, watchersInStretches)
 		}
-		if len(a.Members) > 0 {
-			a.checkMembers(&p)
-		}
-		a.checkTerms(&p)
-		return withUnknownRules(a.Policy.Rules, p.err("accord"))
+		return a.CheckTemplate(found)
 	})
 	return t, err
 }
 
 const watchersInStretches = "only the template of a first accord has `watchers` at the top: name them in `stretches`"
 
-func hasGovernment(members []Member) bool {
-	return slices.ContainsFunc(members, func(m Member) bool {
-		return slices.ContainsFunc(m.Keys, func(k Key) bool { return k.Role == RoleGovernment })
+func hasGovernment(members []treaty.Member) bool {
+	return slices.ContainsFunc(members, func(m treaty.Member) bool {
+		return slices.ContainsFunc(m.Keys, func(k treaty.Key) bool { return k.Role == treaty.RoleGovernment })
 	})
 }
 
 // completePolicy sets the newest rules and a public log, unless the file says otherwise. In an accord that has been
 // drafted, the absence of these keys means the oldest rules and a public ledger.
-func (a *Accord) completePolicy(file []byte) {
+func completePolicy(a *treaty.Accord, file []byte) {
 	var stated struct {
 		Policy struct{ Rules, Publish *string }
 	}
 	_ = yaml.Unmarshal(file, &stated) // the file has been decoded before
 	if stated.Policy.Rules == nil {
-		a.Policy.Rules = DefaultRules
+		a.Policy.Rules = treaty.DefaultRules
 	}
 	if stated.Policy.Publish == nil && a.Policy.NamesWatchers() {
-		a.Policy.Publish = PublishFindings
+		a.Policy.Publish = treaty.PublishFindings
 	}
 }
 
@@ -79,13 +79,13 @@ func (a *Accord) completePolicy(file []byte) {
 const AllWatchUpTo = 6
 
 // completeStretches divides a line without stretches, and gives watchers to the stretches that lack them.
-func (a *Accord) completeStretches(watchers []Nation) {
+func completeStretches(a *treaty.Accord, watchers []treaty.Nation) {
 	const microphonesPerKm = 6
 	if !a.Policy.NamesWatchers() {
 		return
 	}
 	if len(a.Stretches) == 0 {
-		a.divideLine()
+		divideLine(a)
 	}
 	if len(watchers) == 0 && len(a.Members) <= AllWatchUpTo {
 		for _, m := range a.Members {
@@ -94,9 +94,9 @@ func (a *Accord) completeStretches(watchers []Nation) {
 	}
 	for i := range a.Stretches {
 		if s := &a.Stretches[i]; s.Watchers == nil && len(watchers) > 0 {
-			s.Watchers = ListOf(slices.Sorted(slices.Values(watchers))...)
+			s.Watchers = treaty.ListOf(slices.Sorted(slices.Values(watchers))...)
 			if s.Microphones == 0 {
-				s.Microphones = uint32(min(max(0, s.ToMm-s.FromMm)/1e6*microphonesPerKm, MaxMicrophones))
+				s.Microphones = uint32(min(max(0, s.ToMm-s.FromMm)/1e6*microphonesPerKm, treaty.MaxMicrophones))
 			}
 		}
 	}
@@ -104,22 +104,14 @@ func (a *Accord) completeStretches(watchers []Nation) {
 
 // divideLine makes equal stretches of at most 50 km. There are at least three, which the trigger for an offensive
 // needs. The last ends beyond the line, where the places past the line's end are counted.
-func (a *Accord) divideLine() {
-	if slices.ContainsFunc(a.Lines, func(l Line) bool { return len(l.Vertices) < 2 }) {
+func divideLine(a *treaty.Accord) {
+	if slices.ContainsFunc(a.Lines, func(l treaty.Line) bool { return len(l.Vertices) < 2 }) {
 		return // the check of the terms reports it
 	}
 	km := a.LongestLine()/1e6 + 1
-	n := min(max(3, (km+49)/50), km, MaxStretches)
+	n := min(max(3, (km+49)/50), km, treaty.MaxStretches)
 	for i := range n {
 		from, to := km*i/n, km*(i+1)/n
-		a.Stretches = append(a.Stretches, Stretch{ID: fmt.Sprintf("km-%d-%d", from, to), FromMm: from * 1e6, ToMm: to * 1e6})
+		a.Stretches = append(a.Stretches, treaty.Stretch{ID: fmt.Sprintf("km-%d-%d", from, to), FromMm: from * 1e6, ToMm: to * 1e6})
 	}
-}
-
-// LongestLine returns the greatest length in millimetres that the line has at any time.
-func (a *Accord) LongestLine() (mm int64) {
-	for i := range a.Lines {
-		mm = max(mm, a.LineLength(max(a.Lines[i].From, a.Founded)))
-	}
-	return mm
 }

@@ -1,4 +1,4 @@
-package treaty
+package accordfile
 
 import (
 	"bytes"
@@ -15,7 +15,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"truceline/internal/decimal"
-	"truceline/internal/yamltext"
+	"truceline/internal/rfc3339"
+	"truceline/treaty"
 )
 
 // This file defines the scalar types of the accord file. Each is parsed exactly, and its errors name the line.
@@ -32,7 +33,9 @@ func scalar(n *yaml.Node, parse func(s string) error) error {
 }
 
 // bareMessage returns an error's text without the prefix of ErrMalformed.
-func bareMessage(err error) string { return strings.TrimPrefix(err.Error(), ErrMalformed.Error()+": ") }
+func bareMessage(err error) string {
+	return strings.TrimPrefix(err.Error(), treaty.ErrMalformed.Error()+": ")
+}
 
 // docEnum adapts an enumeration to YAML, where it is written by name.
 type docEnum[T any, P interface {
@@ -46,11 +49,11 @@ func (d *docEnum[T, P]) UnmarshalYAML(n *yaml.Node) error {
 func (d docEnum[T, P]) MarshalYAML() (any, error) { return d.V, nil }
 
 // docTime is a date, or a date and time with offset (RFC 3339).
-type docTime Time
+type docTime treaty.Time
 
 func (t *docTime) UnmarshalYAML(n *yaml.Node) error {
 	return scalar(n, func(s string) error {
-		at, err := time.Parse(time.RFC3339Nano, yamltext.Time(s))
+		at, err := time.Parse(time.RFC3339Nano, rfc3339.Normalize(s))
 		if err != nil {
 			if at, err = time.Parse(time.DateOnly, s); err != nil {
 				return fmt.Errorf("%q is not a time: write 2026-11-23 or 2026-11-23T08:00:00Z", s)
@@ -59,25 +62,25 @@ func (t *docTime) UnmarshalYAML(n *yaml.Node) error {
 		if y := at.UTC().Year(); y < 1970 || y > 2261 {
 			return fmt.Errorf("time %q is outside the years 1970 to 2261", s)
 		}
-		*t = docTime(TimeOf(at))
+		*t = docTime(treaty.TimeOf(at))
 		return nil
 	})
 }
 
 func (t docTime) MarshalYAML() (any, error) {
-	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!timestamp", Value: Time(t).String()}, nil
+	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!timestamp", Value: treaty.Time(t).String()}, nil
 }
 
 // docHash is a digest in hexadecimal.
-type docHash Hash
+type docHash treaty.Hash
 
 func (h *docHash) UnmarshalYAML(n *yaml.Node) error {
-	return scalar(n, func(s string) error { return (*Hash)(h).UnmarshalText([]byte(s)) })
+	return scalar(n, func(s string) error { return (*treaty.Hash)(h).UnmarshalText([]byte(s)) })
 }
-func (h docHash) MarshalYAML() (any, error) { return Hash(h).String(), nil }
+func (h docHash) MarshalYAML() (any, error) { return treaty.Hash(h).String(), nil }
 
 // IsZero reports whether the digest is zero, so that omitempty leaves it out.
-func (h docHash) IsZero() bool { return Hash(h).IsZero() }
+func (h docHash) IsZero() bool { return treaty.Hash(h).IsZero() }
 
 // docDuration is a duration with units, such as "2s" or "1m30s".
 type docDuration time.Duration
@@ -162,7 +165,7 @@ func (c *docCalibre) UnmarshalYAML(n *yaml.Node) error {
 func (c docCalibre) MarshalYAML() (any, error) { return fmt.Sprintf("%dmm", uint32(c)), nil }
 
 // docPPM is a probability in percent, such as "95%", exact to a millionth.
-type docPPM PPM
+type docPPM treaty.PPM
 
 func (p *docPPM) UnmarshalYAML(n *yaml.Node) error {
 	return scalar(n, func(s string) error {
@@ -174,7 +177,7 @@ func (p *docPPM) UnmarshalYAML(n *yaml.Node) error {
 		if err != nil {
 			return fmt.Errorf("percentage: %w", err)
 		}
-		if v < 0 || v > int64(Certain) {
+		if v < 0 || v > int64(treaty.Certain) {
 			return fmt.Errorf("percentage %q is outside 0%% to 100%%", s)
 		}
 		*p = docPPM(v)
@@ -243,11 +246,11 @@ func fillValue(to, from reflect.Value) {
 }
 
 // shapeOf returns positions as an inline GeoJSON geometry, with one position per line.
-func shapeOf(kind string, ps []Position) docShape {
+func shapeOf(kind string, ps []treaty.Position) docShape {
 	list := &yaml.Node{Kind: yaml.SequenceNode}
 	for _, p := range ps {
 		pos := &yaml.Node{Kind: yaml.SequenceNode, Style: yaml.FlowStyle}
-		for _, c := range p.coordinates() {
+		for _, c := range coordinates(p) {
 			pos.Content = append(pos.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: c})
 		}
 		list.Content = append(list.Content, pos)
@@ -261,18 +264,18 @@ func shapeOf(kind string, ps []Position) docShape {
 	}}
 }
 
-// FormatAccordYAML returns an accord as YAML, from which ParseAccordYAML recovers the same digest. It panics if the
+// Format returns an accord as YAML, from which Parse recovers the same digest. It panics if the
 // accord does not pass Check.
-func FormatAccordYAML(a *Accord) []byte {
+func Format(a *treaty.Accord) []byte {
 	if err := a.Check(); err != nil {
 		panic(fmt.Sprintf("treaty: format accord: %v", err))
 	}
 	return marshalYAML(docOf(a))
 }
 
-// FormatAccordTerms returns an accord without its members as YAML, for ParseTemplate. The argument `lines` holds the
+// FormatTerms returns an accord without its members as YAML, for ParseTemplate. The argument `lines` holds the
 // name of each contact line's GeoJSON file.
-func FormatAccordTerms(a *Accord, lines []string) []byte {
+func FormatTerms(a *treaty.Accord, lines []string) []byte {
 	doc := docOf(a)
 	doc.Members = nil
 	for i, name := range lines {
@@ -281,7 +284,7 @@ func FormatAccordTerms(a *Accord, lines []string) []byte {
 	return marshalYAML(doc)
 }
 
-func docOf(a *Accord) (doc accordDoc) {
+func docOf(a *treaty.Accord) (doc accordDoc) {
 	fill(&doc, a)
 	doc.Quiet, doc.Languages = docDuration(a.QuietNs), docTranslationsOf(a.Translations)
 	for i, l := range a.Lines {

@@ -1,42 +1,37 @@
-package treaty
+package accordfile
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
 	"truceline/internal/yamltext"
+	"truceline/treaty"
 )
 
-// People write an accord as YAML, with times in RFC 3339, durations as "2s", lengths as "20km" and probabilities as
-// "95%". The line and zones are GeoJSON, inline or in separate files. Lists may be in any order, and the parser sorts
-// them. Nations sign the canonical CBOR of the result, never the YAML.
-
-// ParseAccordYAML parses an accord file. A line or zone can name another file that holds its shape, and the callback
+// Parse parses an accord file. A line or zone can name another file that holds its shape, and the callback
 // `file` reads such a file. The callback may be nil if the accord names no files. The error lists every problem found,
 // with its line number if known.
-func ParseAccordYAML(b []byte, file func(string) ([]byte, error)) (*Accord, error) {
-	return parseAccord(b, file, func(a *Accord, doc *accordDoc) error {
+func Parse(b []byte, file func(string) ([]byte, error)) (*treaty.Accord, error) {
+	return parseAccord(b, file, func(a *treaty.Accord, doc *accordDoc) error {
 		if len(doc.LineWatchers) > 0 {
-			return fmt.Errorf("%w: %s", ErrMalformed, watchersInStretches)
+			return fmt.Errorf("%w: %s", treaty.ErrMalformed, watchersInStretches)
 		}
 		return a.Check()
 	})
 }
 
 func parseAccord(
-	b []byte, file func(string) ([]byte, error), check func(*Accord, *accordDoc) error,
-) (*Accord, error) {
+	b []byte, file func(string) ([]byte, error), check func(*treaty.Accord, *accordDoc) error,
+) (*treaty.Accord, error) {
 	var doc accordDoc
-	found, err := decodeYAML(b, MaxAccordFile, &doc)
+	found, err := decodeYAML(b, treaty.MaxAccordFile, &doc)
 	if err != nil {
 		return nil, fmt.Errorf("accord file: %w", err)
 	}
-	a := new(Accord)
+	a := new(treaty.Accord)
 	fill(a, &doc)
 	a.QuietNs, a.Translations = int64(doc.Quiet), doc.Languages.list()
 	for i := range doc.Lines {
@@ -50,45 +45,45 @@ func parseAccord(
 		a.Zones[i].Ring = ring
 	}
 	if len(found) == 0 {
-		found = a.orient(&doc)
+		found = orient(a, &doc)
 	}
-	a.sort()
+	a.Sort()
 	if len(found) == 0 {
 		// Validate only if everything parsed. Otherwise the validation would report the unparsed parts as missing.
 		if err := check(a, &doc); err != nil {
 			return nil, fmt.Errorf("accord file: %w", err)
 		}
-		if n := len(Encode(a)); n > MaxAccord {
+		if n := len(treaty.Encode(a)); n > treaty.MaxAccord {
 			return nil, fmt.Errorf("accord file: %w: its canonical form has %d bytes, at most %d: thin out the line",
-				ErrTooLarge, n, MaxAccord)
+				treaty.ErrTooLarge, n, treaty.MaxAccord)
 		}
 		return a, nil
 	}
-	err = fmt.Errorf("%w: accord file has %d problems:\n  %s", ErrMalformed, len(found), strings.Join(found, "\n  "))
-	return nil, withUnknownRules(doc.Policy.Rules, err)
+	err = fmt.Errorf("%w: accord file has %d problems:\n  %s", treaty.ErrMalformed, len(found), strings.Join(found, "\n  "))
+	return nil, treaty.WithUnknownRules(doc.Policy.Rules, err)
 }
 
 // decodeYAML decodes exactly one YAML document into v, and refuses unknown fields. It returns a list of the problems
 // with single values. The error is set only if the whole document is unreadable.
 func decodeYAML(b []byte, limit int, v any) (found []string, err error) {
 	if len(b) > limit {
-		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrTooLarge, len(b), limit)
+		return nil, fmt.Errorf("%w: %d bytes, at most %d", treaty.ErrTooLarge, len(b), limit)
 	}
 	if err := yamltext.Check(b); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
+		return nil, fmt.Errorf("%w: %w", treaty.ErrMalformed, err)
 	}
 	// Refuse aliases, with which a short file can expand to a huge document.
 	var whole yaml.Node
 	if err := yaml.Unmarshal(b, &whole); err != nil {
-		return nil, fmt.Errorf("%w: %s", ErrMalformed, strings.TrimPrefix(err.Error(), "yaml: "))
+		return nil, fmt.Errorf("%w: %s", treaty.ErrMalformed, strings.TrimPrefix(err.Error(), "yaml: "))
 	}
 	if n := aliasIn(&whole); n != nil {
 		return nil, fmt.Errorf("%w: line %d: YAML anchors and aliases are not allowed; write the value out",
-			ErrMalformed, n.Line)
+			treaty.ErrMalformed, n.Line)
 	}
 	err = yamltext.Decode(b, v)
 	if _, ok := errors.AsType[*yaml.TypeError](err); err != nil && !ok {
-		return nil, fmt.Errorf("%w: %s", ErrMalformed, yamltext.Message(err))
+		return nil, fmt.Errorf("%w: %s", treaty.ErrMalformed, yamltext.Message(err))
 	}
 	return problemsOf("", err), nil
 }
@@ -122,7 +117,7 @@ func problemsOf(prefix string, err error) []string {
 }
 
 // resolve returns the shape's vertices, from its inline geometry or from the file that it names.
-func (s *docShape) resolve(want string, file func(string) ([]byte, error)) ([]Position, error) {
+func (s *docShape) resolve(want string, file func(string) ([]byte, error)) ([]treaty.Position, error) {
 	inline := !s.Geometry.IsZero()
 	switch {
 	case inline == (s.File != ""):
@@ -146,7 +141,7 @@ func (s *docShape) resolve(want string, file func(string) ([]byte, error)) ([]Po
 }
 
 // ring returns the vertices of the zone's polygon, or nil if the zone is a band along the line.
-func (z *docZone) ring(file func(string) ([]byte, error)) ([]Position, error) {
+func (z *docZone) ring(file func(string) ([]byte, error)) ([]treaty.Position, error) {
 	if z.Band == nil {
 		return z.resolve("Polygon", file)
 	}
@@ -154,48 +149,4 @@ func (z *docZone) ring(file func(string) ([]byte, error)) ([]Position, error) {
 		return nil, errors.New("give a band along the line, or a shape (geometry or file), not both")
 	}
 	return nil, nil
-}
-
-// sort puts every list of the accord into its canonical order.
-func (a *Accord) sort() {
-	slices.SortStableFunc(a.Members, func(x, y Member) int {
-		return strings.Compare(string(x.Nation), string(y.Nation))
-	})
-	for _, m := range a.Members {
-		slices.SortStableFunc(m.Keys, func(x, y Key) int {
-			return (int(x.Role)-int(y.Role))<<8 + int(x.Kind) - int(y.Kind)
-		})
-	}
-	slices.SortStableFunc(a.Zones, func(x, y Zone) int { return strings.Compare(x.ID, y.ID) })
-	slices.SortStableFunc(a.Clauses, func(x, y Clause) int { return strings.Compare(string(x.ID), string(y.ID)) })
-	for _, c := range a.Clauses {
-		slices.Sort(c.Classes)
-		slices.Sort(c.Zones)
-		slices.Sort(c.ExceptIn)
-		slices.Sort(c.Weapons)
-		slices.SortStableFunc(c.Exceptions, func(x, y Exception) int { return int(x.Kind) - int(y.Kind) })
-		for _, e := range c.Exceptions {
-			slices.Sort(e.Zones)
-		}
-	}
-	slices.SortStableFunc(a.Stretches, func(x, y Stretch) int { return cmp.Compare(x.FromMm, y.FromMm) })
-	a.sortWatchers()
-	slices.SortStableFunc(a.Flights, func(x, y FlightLimit) int { return cmp.Compare(x.Kind, y.Kind) })
-	slices.SortStableFunc(a.Triggers, func(x, y Trigger) int { return strings.Compare(x.ID, y.ID) })
-	for _, t := range a.Triggers {
-		slices.Sort(t.Clauses)
-	}
-	slices.SortStableFunc(a.Weapons, func(x, y Weapon) int { return strings.Compare(x.ID, y.ID) })
-	for _, w := range a.Weapons {
-		slices.Sort(w.Classes)
-	}
-}
-
-func (a *Accord) sortWatchers() {
-	for _, s := range a.Stretches {
-		slices.Sort(s.Watchers.All())
-	}
-	for _, z := range a.Zones {
-		slices.Sort(z.Watchers)
-	}
 }

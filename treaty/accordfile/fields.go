@@ -1,6 +1,10 @@
-package treaty
+package accordfile
 
-import "go.yaml.in/yaml/v3"
+import (
+	"go.yaml.in/yaml/v3"
+
+	"truceline/treaty"
+)
 
 // accordDoc is the YAML form of an accord. Its fields have the same names as the fields of Accord, so that the function
 // `fill` can copy between the two by name. docs/reference/accord.md is generated from the comments on the fields.
@@ -25,7 +29,7 @@ type accordDoc struct {
 	Lines []docLine `yaml:"lines"`
 	// In the template of a first accord: the watchers of all stretches that name none. Default: all members, if there
 	// are at most six.
-	LineWatchers []Nation `yaml:"watchers,omitempty"`
+	LineWatchers []treaty.Nation `yaml:"watchers,omitempty"`
 	// Areas that clauses and notices can name.
 	Zones []docZone `yaml:"zones,omitempty"`
 	// The kinds of weapon that clauses can name, each defined by classes and a range of calibres.
@@ -46,7 +50,7 @@ type accordDoc struct {
 
 type docMember struct {
 	// The ISO 3166-1 alpha-3 code.
-	Nation Nation `yaml:"nation"`
+	Nation treaty.Nation `yaml:"nation"`
 	// The nation's name.
 	Name string `yaml:"name"`
 	// The nation's public keys.
@@ -55,16 +59,16 @@ type docMember struct {
 
 type docKey struct {
 	// What the key signs.
-	Role docEnum[KeyRole, *KeyRole] `yaml:"role"`
+	Role docEnum[treaty.KeyRole, *treaty.KeyRole] `yaml:"role"`
 	// The signature algorithm.
-	Kind docEnum[KeyKind, *KeyKind] `yaml:"kind"`
+	Kind docEnum[treaty.KeyKind, *treaty.KeyKind] `yaml:"kind"`
 	// The key in hexadecimal or base64.
 	Public docBytes `yaml:"public"`
 }
 
 type docParty struct {
 	// The party's short code in verdicts and filters, up to 8 bytes.
-	Code Party `yaml:"code"`
+	Code treaty.Party `yaml:"code"`
 	// The party's name.
 	Name string `yaml:"name"`
 	// A place that the party holds, well behind the line. It decides which side is whose, and is not signed.
@@ -79,9 +83,9 @@ type docLine struct {
 	// The uncertainty of the drawn line, as one standard deviation.
 	SigmaMm docLength `yaml:"sigma"`
 	// Makes the line this party's border or coast. From rules 2.
-	BorderOf Party `yaml:"border_of,omitempty"`
+	BorderOf treaty.Party `yaml:"border_of,omitempty"`
 	// For each party's code, a place that replaces the party's `holds` for this line.
-	Holds    map[Party]docPlace `yaml:"holds,omitempty"`
+	Holds    map[treaty.Party]docPlace `yaml:"holds,omitempty"`
 	docShape `yaml:",inline"`
 }
 
@@ -91,9 +95,9 @@ type docZone struct {
 	// The name that pages show.
 	Name string `yaml:"name"`
 	// The zone's purpose. Neither party holds a `buffer`.
-	Kind docEnum[ZoneKind, *ZoneKind] `yaml:"kind"`
+	Kind docEnum[treaty.ZoneKind, *treaty.ZoneKind] `yaml:"kind"`
 	// The party to which the zone applies. Default: both.
-	Party Party `yaml:"party,omitempty"`
+	Party treaty.Party `yaml:"party,omitempty"`
 	// When the zone comes into force.
 	From docTime `yaml:"from"`
 	// When the zone ceases to be in force. Default: never.
@@ -123,17 +127,17 @@ type docShape struct {
 
 type docClause struct {
 	// The clause's number. `"2.1"` is a subclause of `"2"`.
-	ID ClauseID `yaml:"id"`
+	ID treaty.ClauseID `yaml:"id"`
 	// The wording that verdicts quote.
 	Text string `yaml:"text"`
 	// The forbidden act. Firing also counts as presence, and a crossing as movement. Passages and strikes need rules 2.
-	Act docEnum[Act, *Act] `yaml:"act"`
+	Act docEnum[treaty.Act, *treaty.Act] `yaml:"act"`
 	// Makes a party responsible for strikes that come from its ground. Such verdicts have `basis: presumed`. From rules
 	// 3.
-	By docEnum[Blame, *Blame] `yaml:"by,omitempty"`
+	By docEnum[treaty.Blame, *treaty.Blame] `yaml:"by,omitempty"`
 	// The forbidden classes. A clause on passages or strikes that lists no classes or weapons covers everything that
 	// flies.
-	Classes []docEnum[EventClass, *EventClass] `yaml:"classes,flow,omitempty"`
+	Classes []docEnum[treaty.EventClass, *treaty.EventClass] `yaml:"classes,flow,omitempty"`
 	// The ids of forbidden `weapons`, in addition to the classes.
 	Weapons []string `yaml:"weapons,flow,omitempty"`
 	// The ids of the zones in which the clause applies. For fire and a `protected` zone, the landing decides.
@@ -159,7 +163,7 @@ type docWeapon struct {
 	// The weapon's name.
 	Name string `yaml:"name"`
 	// The classes that count as this weapon.
-	Classes []docEnum[EventClass, *EventClass] `yaml:"classes,flow"`
+	Classes []docEnum[treaty.EventClass, *treaty.EventClass] `yaml:"classes,flow"`
 	// The smallest calibre included: `100mm` means 100 mm and more.
 	FromMm docCalibre `yaml:"calibre_from,omitempty"`
 	// The smallest calibre that is too large: `121mm` means up to 120 mm.
@@ -167,14 +171,14 @@ type docWeapon struct {
 }
 
 type docFlight struct {
-	Kind         docEnum[FlightKind, *FlightKind] `yaml:"kind"`
-	OpenForNs    docDuration                      `yaml:"open_for"`
-	OpenWithinMm docLength                        `yaml:"open_within,omitempty"`
+	Kind         docEnum[treaty.FlightKind, *treaty.FlightKind] `yaml:"kind"`
+	OpenForNs    docDuration                                    `yaml:"open_for"`
+	OpenWithinMm docLength                                      `yaml:"open_within,omitempty"`
 }
 
 type docException struct {
 	// The kind of exception. All but `air_defence` need either `notice_ahead` or `notice_after`.
-	Kind docEnum[ExceptionKind, *ExceptionKind] `yaml:"kind"`
+	Kind docEnum[treaty.ExceptionKind, *treaty.ExceptionKind] `yaml:"kind"`
 	// The ids of the zones in which the exception applies. Default: wherever the clause does.
 	Zones []string `yaml:"zones,flow,omitempty"`
 	// The notice must precede the act by this long, at most 30d.
@@ -213,5 +217,5 @@ type docPolicy struct {
 	Rules uint32 `yaml:"rules,omitempty"`
 	// What the public can read. `findings` hides the sensors from the public, and needs rules 2. Default: `findings` in
 	// the template of a first accord, and otherwise `everything`.
-	Publish docEnum[Publish, *Publish] `yaml:"publish,omitempty"`
+	Publish docEnum[treaty.Publish, *treaty.Publish] `yaml:"publish,omitempty"`
 }

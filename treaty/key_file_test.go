@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"truceline/treaty"
+	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"
 )
 
@@ -66,8 +67,8 @@ func card(t testing.TB, k treaty.Nation) *treaty.Card {
 // Would catch a card whose keys can be exchanged on its way to the drafter.
 func TestCard(t *testing.T) {
 	c := card(t, "CZE")
-	text := c.Encode()
-	back, err := treaty.ParseCard(text)
+	text := accordfile.FormatCard(c)
+	back, err := accordfile.ParseCard(text)
 	if err != nil || !reflect.DeepEqual(c, back) {
 		t.Fatalf("%v\n%s", err, text)
 	}
@@ -94,7 +95,7 @@ func TestCard(t *testing.T) {
 			if err := c.Locate("node.example:4701", treatytest.New(7).Keys["CZE"].Treaty); err != nil {
 				t.Fatal(err)
 			}
-			if back, err := treaty.ParseCard(c.Encode()); err != nil || !reflect.DeepEqual(c, back) {
+			if back, err := accordfile.ParseCard(accordfile.FormatCard(c)); err != nil || !reflect.DeepEqual(c, back) {
 				t.Errorf("with an address: %v", err)
 			}
 			c.Address = ""
@@ -103,11 +104,11 @@ func TestCard(t *testing.T) {
 	} {
 		bad := card(t, "CZE")
 		x.change(bad)
-		if _, err := treaty.ParseCard(bad.Encode()); !errors.Is(err, x.want) {
+		if _, err := accordfile.ParseCard(accordfile.FormatCard(bad)); !errors.Is(err, x.want) {
 			t.Errorf("%s: %v, want %v", x.name, err, x.want)
 		}
 	}
-	if _, err := treaty.ParseCard(append(text, "extra: 1\n"...)); err == nil || !strings.Contains(err.Error(), "extra") {
+	if _, err := accordfile.ParseCard(append(text, "extra: 1\n"...)); err == nil || !strings.Contains(err.Error(), "extra") {
 		t.Errorf("unknown field: %v", err)
 	}
 	keys := treatytest.New(4).Keys["AUT"]
@@ -118,11 +119,11 @@ func TestCard(t *testing.T) {
 
 // Would catch a panic on a key file or a card, and a card that can be read in two ways.
 func FuzzKeyFiles(f *testing.F) {
-	f.Add(card(f, "AUT").Encode())
+	f.Add(accordfile.FormatCard(card(f, "AUT")))
 	f.Add((&treaty.KeyFile{Nation: "BEL", Role: treaty.RoleNode, Private: treatytest.New(4).Keys["BEL"].Node}).Encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if c, err := treaty.ParseCard(b); err == nil {
-			if again, err := treaty.ParseCard(c.Encode()); err != nil || !reflect.DeepEqual(c, again) {
+		if c, err := accordfile.ParseCard(b); err == nil {
+			if again, err := accordfile.ParseCard(accordfile.FormatCard(c)); err != nil || !reflect.DeepEqual(c, again) {
 				t.Fatalf("card written again: %v", err)
 			}
 		}

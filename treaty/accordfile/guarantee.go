@@ -1,4 +1,4 @@
-package treaty
+package accordfile
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"truceline/internal/decimal"
+	"truceline/treaty"
 )
 
 // GuaranteeTerms is the part of an accord file about consultations and inquiries. Scenario files embed it too.
@@ -39,7 +40,7 @@ type docStretch struct {
 // docWatch holds the YAML keys that name the watchers of a stretch or a zone.
 type docWatch struct {
 	// The members whose detections and weather reports count here. All members still judge and vote. From rules 2.
-	Watchers []Nation `yaml:"watchers,flow,omitempty"`
+	Watchers []treaty.Nation `yaml:"watchers,flow,omitempty"`
 	// The number e of watchers that may lie. Default for w watchers: max(1, ⌊(w-1)/3⌋). It is never less than
 	// `resilience` in `policy`.
 	Resilience uint32 `yaml:"resilience,omitempty"`
@@ -52,7 +53,7 @@ type docTrigger struct {
 	// The trigger's name.
 	ID string `yaml:"id"`
 	// The ids of the clauses whose breaches count.
-	Clauses []ClauseID `yaml:"clauses,flow"`
+	Clauses []treaty.ClauseID `yaml:"clauses,flow"`
 	// The number of different quarter-hours in which one party must have breached the trigger's clauses.
 	Quarters uint32 `yaml:"quarters"`
 	// The period in which the breaches must lie: whole quarter-hours, up to 31d.
@@ -103,8 +104,8 @@ func (k docKm) MarshalYAML() (any, error) {
 }
 
 // Fill copies the terms into an accord.
-func (d *GuaranteeTerms) Fill(a *Accord) {
+func (d *GuaranteeTerms) Fill(a *treaty.Accord) {
 	fill(a, d)
 	a.QuietNs = int64(d.Quiet)
-	a.sortWatchers()
+	a.SortWatchers()
 }

@@ -1,4 +1,4 @@
-package treaty
+package accordfile
 
 import (
 	"encoding/json"
@@ -10,6 +10,7 @@ import (
 
 	"truceline/internal/decimal"
 	"truceline/internal/geojson"
+	"truceline/treaty"
 )
 
 // This file reads and writes GeoJSON (RFC 7946) without a library. The usual one, github.com/paulmach/orb, depends on a
@@ -19,7 +20,7 @@ import (
 // geometryOf returns the vertices of the LineString, or of the Polygon's only ring, in n. The node n is a GeoJSON
 // geometry, Feature or FeatureCollection. A line that comes in several pieces is joined. Everything else in the file
 // (properties, bbox) is ignored.
-func geometryOf(n *yaml.Node, want string) ([]Position, error) {
+func geometryOf(n *yaml.Node, want string) ([]treaty.Position, error) {
 	pieces, err := piecesOf(n, want)
 	if err != nil {
 		return nil, err
@@ -27,7 +28,7 @@ func geometryOf(n *yaml.Node, want string) ([]Position, error) {
 	return joinPieces(pieces)
 }
 
-func piecesOf(n *yaml.Node, want string) (pieces [][]Position, err error) {
+func piecesOf(n *yaml.Node, want string) (pieces [][]treaty.Position, err error) {
 	if n.Kind == yaml.DocumentNode && len(n.Content) == 1 {
 		n = n.Content[0]
 	}
@@ -88,7 +89,7 @@ func piecesOf(n *yaml.Node, want string) (pieces [][]Position, err error) {
 }
 
 // partsOf reads the coordinates of some LineStrings or Polygons.
-func partsOf(parts []*yaml.Node, want string) (pieces [][]Position, err error) {
+func partsOf(parts []*yaml.Node, want string) (pieces [][]treaty.Position, err error) {
 	for _, c := range parts {
 		if want == "Polygon" {
 			if len(c.Content) != 1 {
@@ -109,16 +110,16 @@ func partsOf(parts []*yaml.Node, want string) (pieces [][]Position, err error) {
 }
 
 // positions reads [[longitude, latitude, height in metres], ...]; the height may be left out and is then 0.
-func positions(list *yaml.Node) ([]Position, error) {
-	if len(list.Content) > MaxVertices {
-		return nil, lineError(list, "%d positions, at most %d", len(list.Content), MaxVertices)
+func positions(list *yaml.Node) ([]treaty.Position, error) {
+	if len(list.Content) > treaty.MaxVertices {
+		return nil, lineError(list, "%d positions, at most %d", len(list.Content), treaty.MaxVertices)
 	}
-	ps := make([]Position, 0, len(list.Content))
+	ps := make([]treaty.Position, 0, len(list.Content))
 	for _, n := range list.Content {
 		if n.Kind != yaml.SequenceNode || len(n.Content) < 2 || len(n.Content) > 3 {
 			return nil, lineError(n, "a position is [longitude, latitude] or [longitude, latitude, metres], with decimal points: [37.8, 48.02]")
 		}
-		var p Position
+		var p treaty.Position
 		for i, target := range []*int64{&p.LonE7, &p.LatE7, &p.HAEmm}[:len(n.Content)] {
 			c := n.Content[i]
 			places := 7
@@ -178,8 +179,8 @@ func checkCRS(n *yaml.Node) error {
 	return nil
 }
 
-// coordinates returns the position's GeoJSON numbers as text.
-func (p Position) coordinates() []string {
+// coordinates returns a position's GeoJSON numbers as text.
+func coordinates(p treaty.Position) []string {
 	c := []string{decimal.Format(p.LonE7, 7), decimal.Format(p.LatE7, 7)}
 	if p.HAEmm != 0 {
 		c = append(c, decimal.Format(p.HAEmm, 3))
@@ -200,11 +201,11 @@ type Geometry struct {
 	Coordinates any    `json:"coordinates"`
 }
 
-func geoNumbers(ps []Position) [][]json.Number {
+func geoNumbers(ps []treaty.Position) [][]json.Number {
 	out := make([][]json.Number, 0, len(ps))
 	for _, p := range ps {
 		var c []json.Number
-		for _, s := range p.coordinates() {
+		for _, s := range coordinates(p) {
 			c = append(c, json.Number(s))
 		}
 		out = append(out, c)
@@ -212,7 +213,7 @@ func geoNumbers(ps []Position) [][]json.Number {
 	return out
 }
 
-func spanProperties(from, until Time) map[string]any {
+func spanProperties(from, until treaty.Time) map[string]any {
 	m := map[string]any{"from": from}
 	if until != 0 {
 		m["until"] = until
@@ -221,7 +222,7 @@ func spanProperties(from, until Time) map[string]any {
 }
 
 // LineFeature returns a contact line as GeoJSON, with its period and uncertainty as properties.
-func (l *Line) LineFeature() Feature {
+func LineFeature(l *treaty.Line) Feature {
 	m := spanProperties(l.From, l.Until)
 	m["sigma_mm"] = l.SigmaMm
 	return Feature{

@@ -1,4 +1,4 @@
-package treaty
+package accordfile
 
 import (
 	"bytes"
@@ -12,14 +12,16 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"truceline/treaty"
 )
 
 // This file reads the shape of a line or zone from GeoJSON, from GeoJSON written as YAML, or from KML.
 
 // shapeIn returns the vertices of the only LineString or Polygon in a file. It detects the format from the content.
-func shapeIn(b []byte, want string) ([]Position, error) {
-	if len(b) > MaxAccordFile {
-		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrTooLarge, len(b), MaxAccordFile)
+func shapeIn(b []byte, want string) ([]treaty.Position, error) {
+	if len(b) > treaty.MaxAccordFile {
+		return nil, fmt.Errorf("%w: %d bytes, at most %d", treaty.ErrTooLarge, len(b), treaty.MaxAccordFile)
 	}
 	b = bytes.TrimPrefix(b, []byte("\xef\xbb\xbf"))
 	switch text := bytes.TrimSpace(b); {
@@ -35,7 +37,7 @@ func shapeIn(b []byte, want string) ([]Position, error) {
 		return geometryOf(n, want)
 	}
 	var n yaml.Node
-	if _, err := decodeYAML(b, MaxAccordFile, &n); err != nil {
+	if _, err := decodeYAML(b, treaty.MaxAccordFile, &n); err != nil {
 		return nil, err
 	}
 	return geometryOf(&n, want)
@@ -93,12 +95,12 @@ func jsonNode(b []byte) (*yaml.Node, error) {
 
 // kmlShape returns the vertices of the only LineString or Polygon of a KML file (OGC 12-007). It drops heights, which
 // KML measures from the ground or sea level, never from the ellipsoid.
-func kmlShape(b []byte, want string) ([]Position, error) {
+func kmlShape(b []byte, want string) ([]treaty.Position, error) {
 	d := xml.NewDecoder(bytes.NewReader(b))
 	// Accept any declared charset, because coordinates are ASCII in all of them.
 	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return asciiOnly{r}, nil }
 	var open []string
-	var found [][]Position
+	var found [][]treaty.Position
 	others := map[string]bool{}
 	count := 0
 	for {
@@ -163,7 +165,7 @@ func kmlShape(b []byte, want string) ([]Position, error) {
 var spacedComma = regexp.MustCompile(`\s*,\s*`)
 
 // kmlPositions reads "longitude,latitude,height longitude,latitude,height ...".
-func kmlPositions(text string, at *yaml.Node) ([]Position, error) {
+func kmlPositions(text string, at *yaml.Node) ([]treaty.Position, error) {
 	list := &yaml.Node{Kind: yaml.SequenceNode, Line: at.Line}
 	for _, tuple := range strings.Fields(spacedComma.ReplaceAllString(text, ",")) {
 		parts := strings.Split(tuple, ",")

@@ -1,4 +1,4 @@
-package treaty
+package accordfile
 
 import (
 	"errors"
@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"truceline/internal/decimal"
+	"truceline/treaty"
 )
 
 // joinToleranceE7 is the largest gap between two pieces of a line that are joined: about a metre.
@@ -15,8 +16,8 @@ const joinToleranceE7 = 100
 const maxLinePieces = 2000
 
 // joinPieces joins pieces, given in any order, end to end into one line. The line has the direction of the first piece.
-func joinPieces(pieces [][]Position) ([]Position, error) {
-	pieces = slices.DeleteFunc(pieces, func(p []Position) bool { return len(p) == 0 })
+func joinPieces(pieces [][]treaty.Position) ([]treaty.Position, error) {
+	pieces = slices.DeleteFunc(pieces, func(p []treaty.Position) bool { return len(p) == 0 })
 	if len(pieces) == 0 {
 		return nil, nil
 	}
@@ -47,13 +48,13 @@ func joinPieces(pieces [][]Position) ([]Position, error) {
 	return line, nil
 }
 
-func meet(a, b Position) bool {
+func meet(a, b treaty.Position) bool {
 	return max(a.LatE7-b.LatE7, b.LatE7-a.LatE7, a.LonE7-b.LonE7, b.LonE7-a.LonE7) <= joinToleranceE7
 }
 
 // withoutRepeats drops each vertex that has the same latitude and longitude as the previous one.
-func withoutRepeats(ps []Position) []Position {
-	return slices.CompactFunc(ps, func(a, b Position) bool { return a.LatE7 == b.LatE7 && a.LonE7 == b.LonE7 })
+func withoutRepeats(ps []treaty.Position) []treaty.Position {
+	return slices.CompactFunc(ps, func(a, b treaty.Position) bool { return a.LatE7 == b.LatE7 && a.LonE7 == b.LonE7 })
 }
 
 // polygonAdvice is the remedy for a file that has a polygon instead of a line.
