@@ -67,7 +67,7 @@
 //
 // # The parser of exhibits
 //
-// A program that embeds a node is itself started as the parser's child process (internal/sandbox). Its main function
-// does not run there, but the init functions of unrelated packages may. With cgo the child needs the system call
-// seccomp(2). A node that is loaded as a shared library parses without a child process, and without limits.
+// A program that embeds a node is itself started as the parser's child process (node/inquiry/exhibit/sandbox). Its main
+// function does not run there, but the init functions of unrelated packages may. With cgo the child needs the system
+// call seccomp(2). A node that is loaded as a shared library parses without a child process, and without limits.
 package node

@@ -24,14 +24,14 @@ var corePackages = []string{
 	"attribution/num", "attribution/sight", "attribution/sound", "attribution/weapon",
 	"attribution/internal/flight", "attribution/internal/gunfire", "attribution/internal/motion", "attribution/internal/outgoing",
 	"node/judging/search", "node/judging/internal/cases", "node/judging/internal/incursion",
-	"internal/decimal", "internal/geojson", "internal/sameshot", "treaty/internal/sigcache", "internal/yamltext",
+	"internal/decimal", "internal/sameshot", "treaty/internal/sigcache", "internal/rfc3339",
 	"internal/outline", "internal/memo", "sensorio/groundradar",
 }
 
 var coreModules = []string{
 	"filippo.io/mldsa", "filippo.io/torchwood", "github.com/fxamacker/cbor/v2",
 	"github.com/oasisprotocol/curve25519-voi", "github.com/x448/float16", "golang.org/x/crypto",
-	"golang.org/x/mod", "golang.org/x/sync", "golang.org/x/sys", "golang.org/x/text", "go.yaml.in/yaml/v3",
+	"golang.org/x/mod", "golang.org/x/sync", "golang.org/x/sys",
 }
 
 // A linkedPackage is a package outside the standard library. Paths of this module are relative to its root.

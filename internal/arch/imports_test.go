@@ -11,26 +11,18 @@ import (
 var layers = [][]string{
 	{"internal"},
 	{"treaty"},
-	{
-		"publish/standing", "internal/packs", "sensorio/thinning", "sensorio/groundradar", "internal/postquantum",
-		"internal/outline",
-	},
+	{"internal/packs", "internal/postquantum", "internal/outline"}, // the utilities that use treaty's types
 	{"sensorio", "attribution", "consensus"},
-	{"publish/gazetteer"},
-	{"publish/maps/svgmap"},
-	{"node/inquiry/exhibit", "publish/events"},
-	{"publish/incursiontext"},
+	{"publish"},
+	{"node/internal/pending", "node/internal/rounded", "node/inquiry/exhibit"},
 	{"node/inquiry/inquiryapi"},
-	{
-		"publish/index", "publish/pqcheckpoint", "publish/ledgertest", "internal/httplimit",
-		"node/internal/pending", "node/internal/rounded", "publish/accordmux", "publish/internal/cache",
-	},
-	{"node/peer", "node/pool", "node/evidence", "publish/api", "node/casefile", "node/alert", "node/citedevidence", "node/invite"},
+	{"node/peer", "node/pool", "node/evidence", "node/observe", "node/casefile", "node/alert", "node/citedevidence", "node/invite"},
 	{"node/judging", "node/finalize"},
 	{"node/member"},
 	{"node"},
 	{"node/changeover"},
-	{"cli", "testnet"},
+	{"testnet"},
+	{"cli"},
 }
 
 // parents lists the packages that connect their subpackages. A parent imports its subpackages, and they must not import
@@ -54,14 +46,14 @@ func layerOf(pkg string) int {
 // interfaces instead. sensorio and attribution are one unit each, as is each subpackage of consensus and node. unitOf
 // returns "" for a package without this restriction.
 func unitOf(pkg string) string {
-	parts := strings.SplitN(pkg, "/", 3)
+	elements := strings.SplitN(pkg, "/", 3)
 	switch {
-	case parts[0] == "sensorio" || parts[0] == "attribution":
-		return parts[0]
+	case elements[0] == "sensorio" || elements[0] == "attribution":
+		return elements[0]
 	case layerOf(pkg) == layerOf("node"):
-		return "" // nodeParts restricts these
-	case slices.Contains(parents, parts[0]) && len(parts) > 1:
-		return parts[0] + "/" + parts[1]
+		return "" // TestNodeParts restricts these
+	case slices.Contains(parents, elements[0]) && len(elements) > 1:
+		return elements[0] + "/" + elements[1]
 	}
 	return ""
 }
@@ -112,11 +104,11 @@ func TestPrivatePackagesAreInternal(t *testing.T) {
 	users := map[string]map[string]bool{} // by the first two elements of an imported path
 	for _, s := range sources(t) {
 		for _, i := range s.imports {
-			parts := strings.Split(i.path, "/")
-			if !i.ours || len(parts) < 2 || parts[1] == "internal" || in(i.path, "sensorio", "attribution") {
+			elements := strings.Split(i.path, "/")
+			if !i.ours || len(elements) < 2 || elements[1] == "internal" || in(i.path, "sensorio", "attribution") {
 				continue
 			}
-			folder := parts[0] + "/" + parts[1]
+			folder := elements[0] + "/" + elements[1]
 			if users[folder] == nil {
 				users[folder] = map[string]bool{}
 			}
@@ -153,7 +145,7 @@ var libraryRules = []struct {
 	{
 		"github.com/cockroachdb/pebble",
 		[]string{
-			"consensus/raftlog", "consensus/ledger", "node", "sensorio/rawlog", "internal/vfsfile", "internal/kv",
+			"consensus/raftlog", "consensus/ledger", "publish/ledgertest", "node", "sensorio/rawlog", "internal/vfsfile", "internal/kv",
 			"testnet/sim", "testnet/bench",
 		},
 		"only the owner of a store decides when its data is durable",
@@ -188,7 +180,7 @@ var libraryRules = []struct {
 	{"truceline/internal/fullset", []string{"internal/browsertest"}, "it only selects tests"},
 	// The sandbox passes its own filter to the kernel, before it reads any input. The simulator measures the memory of
 	// its own nodes.
-	{"unsafe", []string{"internal/sandbox", "testnet/sim"}, "it must never handle untrusted input"},
+	{"unsafe", []string{"node/inquiry/exhibit/sandbox", "testnet/sim"}, "it must never handle untrusted input"},
 	{"math/rand", nil, "use math/rand/v2 with a seed from Config, or crypto/rand"},
 }
 
@@ -203,7 +195,7 @@ var forbiddenImports = []struct {
 		"sensor input belongs to the machine, which may be a member of two networks at once",
 	},
 	{
-		"node/judging", "truceline/sensorio", "truceline/sensorio/seal",
+		"node/judging", "truceline/sensorio", "truceline/sensorio/seal truceline/sensorio/groundradar",
 		"sensor input belongs to the machine: judging treats the detections of all nations alike",
 	},
 	{
@@ -311,6 +303,10 @@ func TestLayerRules(t *testing.T) {
 		{"node", "node/changeover", false, false},
 		{"cli/truceline", "cli", false, true},
 		{"cli", "testnet", false, true},
+		{"testnet", "cli/internal/client", false, false},
+		{"publish/site", "node/status", true, false},
+		{"attribution", "publish/standing", false, false},
+		{"internal/outline", "sensorio/textio", false, false},
 		{"node", "testnet", false, false},
 		{"node", "utils", false, false},
 	} {

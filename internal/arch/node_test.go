@@ -9,54 +9,59 @@ import (
 	"testing"
 )
 
-// nodeParts lists, for each part of a node, the packages below node/ that it may import.
-var nodeParts = map[string]string{
-	"access":   "",
-	"archiver": "",
-	"backup":   "access internal/exhibitstore member kept internal/index",
-	"filing":   "casefile peer observe/view internal/index",
-	"inspect":  "casefile evidence kept judging/search observe/view internal/index internal/pending internal/pseudonym",
-	"status": "alert archiver judging kept member peer observe/view observe/report internal/cosigner " +
-		"internal/exhibitstore internal/index internal/pending",
-	"operator": "access alert backup casefile evidence filing inspect invite judging observe/view observe/report " +
-		"operator/internal status internal/exhibitstore internal/httplimit internal/inquiries internal/pending",
+// parts lists, for each part of a node and of the public site, the packages of its top-level folder that it may import.
+var parts = map[string]string{
+	"node/access":   "",
+	"node/archiver": "",
+	"node/backup":   "access inquiry/exhibitstore member citedevidence",
+	"node/filing":   "casefile peer inquiry/inquiryapi",
+	"node/inspect":  "casefile evidence citedevidence judging/search internal/pending internal/pseudonym",
+	"node/status":   "alert archiver judging citedevidence member peer internal/cosigner inquiry/exhibitstore internal/pending",
+	"node/operator": "access alert backup casefile evidence filing inspect invite judging operator/internal status " +
+		"inquiry internal/pending",
 
-	"internal/accordmux":    "",
-	"internal/exhibitstore": "peer internal/index",
-	"internal/cosigner":     "peer internal/notes",
-	"internal/inquiries":    "internal/exhibitstore internal/index",
+	"node/inquiry":              "inquiry",
+	"node/inquiry/exhibitstore": "peer inquiry/exhibit",
+	"node/internal/cosigner":    "peer",
 
-	"member/internal/author":       "evidence peer pool",
-	"member/internal/database":     "",
-	"member/internal/fsck":         "evidence finalize kept member/internal",
-	"member/internal/misbehaviour": "pool member/internal/tallyledger",
-	"member/internal/order":        "finalize pool member/internal/tallyledger",
-	"member/internal/pacemaker":    "finalize pool",
-	"member/internal/peermemory":   "peer",
-	"member/internal/history":      "member/internal/snapshot peer",
-	"member/internal/snapshot":     "",
-	"member/internal/tallyledger":  "",
+	"node/member/internal/author":       "evidence peer pool",
+	"node/member/internal/database":     "",
+	"node/member/internal/doublesign":   "peer",
+	"node/member/internal/fsck":         "evidence finalize citedevidence member/internal",
+	"node/member/internal/misbehaviour": "pool member/internal/tallyledger",
+	"node/member/internal/order":        "finalize pool member/internal/tallyledger",
+	"node/member/internal/pacemaker":    "finalize pool",
+	"node/member/internal/history":      "member/internal/snapshot peer",
+	"node/member/internal/snapshot":     "",
+	"node/member/internal/tallyledger":  "",
 
-	"internal/cache":        "",
-	"internal/index":        "",
-	"internal/notes":        "internal/index",
-	"observe/report":        "",
-	"observe/match":         "observe/report",
-	"observe/view":          "internal/cache internal/index internal/notes observe/match observe/report",
-	"observe/page":          "internal/index observe/match observe/report observe/view",
-	"observe/internal/feed": "observe/report observe/view",
+	"publish/accordmux":         "",
+	"publish/internal/cache":    "",
+	"publish/standing":          "",
+	"publish/events":            "barrage standing",
+	"publish/index":             "events standing",
+	"publish/pqcheckpoint":      "index",
+	"publish/report":            eventText,
+	"publish/match":             eventText + "report",
+	"publish/view":              eventText + "barrage internal/cache index pqcheckpoint match report",
+	"publish/site":              eventText + "index match report style view",
+	"publish/api/internal/feed": eventText + "report view",
 }
+
+// eventText lists the packages with which a part of the public site counts and describes events.
+const eventText = "events standing gazetteer maps incursiontext "
 
 // wholes maps each type that connects many components to the packages that may refer to it.
 var wholes = map[string][]string{
 	"node.Node":          {"node/changeover", "cli", "testnet"},
 	"node/member.Member": {"=node", "testnet"},
-	"publish/api.Server": {"=node", "publish/internal/apitest", "cli", "testnet"},
+	"publish/api.Server": {"=node", "publish/mirror", "publish/internal/apitest", "cli", "testnet"},
 }
 
-// nodeViolations returns a file's violations of nodeParts and wholes.
+// nodeViolations returns a file's violations of `parts` and wholes.
 func nodeViolations(s source) (found []string) {
-	allowed, isPart := nodeParts[strings.TrimPrefix(s.pkg, "node/")]
+	allowed, isPart := parts[s.pkg]
+	top, _, _ := strings.Cut(s.pkg, "/")
 	servesHTTP := in(s.pkg, "node/operator", "publish/accordmux")
 	packages := map[string]string{} // by their names in the file
 	for _, spec := range s.ast.Imports {
@@ -66,8 +71,8 @@ func nodeViolations(s source) (found []string) {
 			name = spec.Name.Name
 		}
 		packages[name] = target
-		below, inNode := strings.CutPrefix(target, "node/")
-		if isPart && (inNode && !in(below, strings.Fields(allowed)...) || target == "net/http" && !servesHTTP) {
+		below, isSibling := strings.CutPrefix(target, top+"/")
+		if isPart && (isSibling && !in(below, strings.Fields(allowed)...) || target == "net/http" && !servesHTTP) {
 			found = append(found, fmt.Sprintf("%s imports %s, which is outside its job", s.path, target))
 		}
 	}
@@ -164,7 +169,7 @@ func TestNodePartsRule(t *testing.T) {
 		{"node/status", `import m "truceline/node/member"; var _ *m.Member`, 1},
 		{"node/filing", `import "net/http"`, 1},
 		{"node/inspect", `import "truceline/node/filing"`, 1},
-		{"publish/site", `import "truceline/publish/api"; func f(*observe.Server)`, 2},
+		{"publish/site", `import "truceline/publish/api"; func f(*api.Server)`, 2},
 		{"publish/view", `import "net/http"`, 1},
 		{"publish/index", `import "truceline/publish/view"`, 1},
 		{"node/operator", `import "truceline/node"; func f(*node.Node)`, 1},

@@ -21,11 +21,12 @@ var verifierModules = []string{
 var verifierPackages = []string{
 	"cli/truceline-verify", "cli/internal/verify", "cli/internal/casefolder", "publish/offline", "publish/archive",
 	"cli/internal/document", "cli/internal/inquiryfolder", "cli/internal/examples", "cli/internal/term",
-	"cli/internal/outfile", "publish/exportdir", "=treaty", "treaty/internal/sigcache", "internal",
+	"cli/internal/outfile", "publish/exportdir", "=treaty", "treaty/accordfile", "treaty/internal/sigcache", "internal",
 	"consensus/tally",  // recounts a saved ledger
 	"publish/briefing", // renders a case folder's page again, for comparison
 	"sensorio/textio",  // decodes files that an editor has saved
-	"publish/barrage",  // joins the verdicts of that page into events
+	// join the verdicts of that page into events, describe them, and draw their map
+	"publish/barrage", "publish/events", "publish/standing", "publish/incursiontext", "publish/gazetteer", "publish/maps",
 	// names the classes of fire and their strips
 	"attribution/cover", "attribution/event", "attribution/num",
 }

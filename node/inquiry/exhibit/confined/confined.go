@@ -10,8 +10,8 @@ import (
 	"io"
 	"time"
 
-	"truceline/internal/sandbox"
 	"truceline/node/inquiry/exhibit"
+	"truceline/node/inquiry/exhibit/sandbox"
 )
 
 var parser = sandbox.Register("exhibit",

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"truceline/internal/sandbox"
 	"truceline/node/inquiry/exhibit"
+	"truceline/node/inquiry/exhibit/sandbox"
 )
 
 // Would catch a field that is lost or rounded between the processes.
