@@ -23,7 +23,7 @@ var docPath = regexp.MustCompile(`docs/([\w/-]+\.md(?:#[\w-]+)?)`)
 // Pages returns the text of each page by its file name. root is the module's folder.
 func Pages(root string) (map[string]string, error) {
 	node, nodeErr := keyTables(root, "File", "cli/internal/nodefile", "sensorio/sources")
-	accord, accordErr := keyTables(root, "accordDoc", "treaty")
+	accord, accordErr := keyTables(root, "accordDoc", "treaty/accordfile")
 	return map[string]string{
 		"node-yaml.md": page("cli/internal/nodefile/nodefile.go", nodeIntro+node),
 		"accord.md":    page("treaty/accordfile/fields.go", accordIntro+accord),
