@@ -3,6 +3,7 @@ package raftnet_test
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+	"github.com/klauspost/compress/zstd"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/protocol"
 
@@ -19,11 +21,37 @@ import (
 // These tests play a Byzantine member that writes Raft frames directly, both as a follower and as the leader.
 
 func (c *cluster) protocol(class string) protocol.ID {
-	return protocol.ID(fmt.Sprintf("/truceline/%x/raft/%s/3", c.fix.Net.Digest[:8], class))
+	id := protocol.ID(fmt.Sprintf("/truceline/%x/raft/%s/3", c.fix.Net.Digest[:8], class))
+	if class == "append" {
+		id += "/zstd"
+	}
+	return id
 }
 
-// stream opens a stream of the given class from n's host to another node.
+// stream opens a stream of the given class from n's host to another node, and compresses as that class requires.
 func (n *node) stream(to *node, class string) network.Stream {
+	n.c.t.Helper()
+	s := n.rawStream(to, class)
+	if class != "append" {
+		return s
+	}
+	e, err := zstd.NewWriter(s, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20),
+		zstd.WithEncoderLevel(zstd.SpeedFastest))
+	must(n.c.t, err)
+	return compressing{s, e}
+}
+
+type compressing struct {
+	network.Stream
+	e *zstd.Encoder
+}
+
+func (c compressing) Write(b []byte) (int, error) {
+	n, err := c.e.Write(b)
+	return n, errors.Join(err, c.e.Flush())
+}
+
+func (n *node) rawStream(to *node, class string) network.Stream {
 	n.c.t.Helper()
 	s, err := n.host.NewStream(context.Background(), to.host.ID(), n.c.protocol(class))
 	must(n.c.t, err)
@@ -53,13 +81,17 @@ func ask(t *testing.T, s network.Stream, frames ...[]byte) []byte {
 func (n *node) answers(class string, answer func(asked []byte) []byte) {
 	n.host.SetStreamHandler(n.c.protocol(class), func(s network.Stream) {
 		defer func() { _ = s.Reset() }()
+		in := io.Reader(s)
+		if class == "append" {
+			in, _ = zstd.NewReader(s, zstd.WithDecoderConcurrency(1)) // the option is valid
+		}
 		for {
 			head := make([]byte, 5)
-			if _, err := io.ReadFull(s, head); err != nil {
+			if _, err := io.ReadFull(in, head); err != nil {
 				return
 			}
 			body := make([]byte, binary.BigEndian.Uint32(head)-1)
-			if _, err := io.ReadFull(s, body); err != nil {
+			if _, err := io.ReadFull(in, body); err != nil {
 				return
 			}
 			if _, err := s.Write(answer(append(head, body...))); err != nil { // a nil answer sends nothing

@@ -2,10 +2,8 @@ package raftnet
 
 import (
 	"io"
-	"strings"
 
 	"github.com/klauspost/compress/zstd"
-	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/protocol"
 )
 
@@ -22,23 +20,19 @@ const (
 	compressionWindow = 1 << 20
 )
 
-// protocols returns the protocol IDs for a class of stream, the preferred one first. They include the accord's digest
-// and the version of the wire format. The plain append stream serves members of release 1.3.0 during an upgrade.
-func (t *Transport) protocols(c class) []protocol.ID {
-	plain := protocol.ID(t.prefix + c.String() + "/3")
+// protocol returns the protocol ID for a class of stream. It includes the accord's digest and the version of the wire
+// format.
+func (t *Transport) protocol(c class) protocol.ID {
+	id := protocol.ID(t.prefix + c.String() + "/3")
 	if c == classAppend {
-		return []protocol.ID{plain + compressedSuffix, plain}
+		id += compressedSuffix
 	}
-	return []protocol.ID{plain}
-}
-
-func isCompressed(s network.Stream) bool {
-	return strings.HasSuffix(string(s.Protocol()), compressedSuffix)
+	return id
 }
 
 // requestWriter returns the writer for the requests of an outgoing stream.
-func requestWriter(s network.Stream) (io.Writer, error) {
-	if !isCompressed(s) {
+func requestWriter(s io.Writer, c class) (io.Writer, error) {
+	if c != classAppend {
 		return s, nil
 	}
 	// What does not repeat is mostly hashes and signatures, so entropy coding would cost time and gain nothing.
@@ -61,8 +55,8 @@ func (w flushWriter) Write(b []byte) (int, error) {
 
 // requestReader returns the reader for the requests of an incoming stream. With a concurrency of 1 the decoder starts
 // no goroutine, and needs no closing.
-func requestReader(s network.Stream) (io.Reader, error) {
-	if !isCompressed(s) {
+func requestReader(s io.Reader, c class) (io.Reader, error) {
+	if c != classAppend {
 		return s, nil
 	}
 	return zstd.NewReader(s, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(compressionWindow))

@@ -10,18 +10,16 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/zstd"
-	"github.com/libp2p/go-libp2p/core/network"
 
 	"truceline/consensus/raftnet"
 )
 
-// Would catch a leader that compresses each entry alone or not at all, and one that cannot lead a member of 1.3.0.
-func TestAppendStreamIsCompressedForThoseWhoReadIt(t *testing.T) {
+// Would catch a leader that compresses each entry alone or not at all.
+func TestAppendStreamIsCompressed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 4)
 		defer c.close()
-		l, old, current := c.nodes[1], c.nodes[2], c.nodes[3]
-		old.host.RemoveStreamHandler(c.protocol("append") + "/zstd")
+		l, follower := c.nodes[1], c.nodes[2]
 		c.leader()
 		c.lead(l)
 		c.propose(c.leader(), 0, 1)
@@ -37,20 +35,11 @@ func TestAppendStreamIsCompressedForThoseWhoReadIt(t *testing.T) {
 			must(t, p.Wait(context.Background()))
 		}
 		c.agree(1+entries, c.nodes...)
-		plain, compressed := old.received.Load(), current.received.Load()
-		if compressed > plain/3 {
-			t.Errorf("received %d packets with a plain stream, and %d with a compressed one", plain, compressed)
+		const packetBytes = 1500
+		if got, plain := int(follower.received.Load()), entries*len(cited)/packetBytes; got > plain/3 {
+			t.Errorf("received %d packets, and an uncompressed stream takes at least %d", got, plain)
 		}
 	})
-}
-
-// compressedStream opens a compressed append stream from n's host to another node.
-func (n *node) compressedStream(to *node) network.Stream {
-	n.c.t.Helper()
-	s, err := n.host.NewStream(context.Background(), to.host.ID(), n.c.protocol("append")+"/zstd")
-	must(n.c.t, err)
-	_ = s.SetReadDeadline(time.Now().Add(30 * time.Second))
-	return s
 }
 
 // Would catch a member that makes another spend memory or time without limit, for a few bytes of its own.
@@ -75,11 +64,11 @@ func TestCompressionBombs(t *testing.T) {
 			"an uncompressed frame":    liar.say(raftnet.Message{Kind: raftnet.Append, Term: 1}),
 		} {
 			start := time.Now()
-			if ask(t, liar.compressedStream(victim), b) != nil || time.Since(start) > time.Second {
+			if ask(t, liar.rawStream(victim, "append"), b) != nil || time.Since(start) > time.Second {
 				t.Errorf("%s does not end the stream at once", name)
 			}
 		}
-		s, start := liar.compressedStream(victim), time.Now() // virtual time, under synctest
+		s, start := liar.rawStream(victim, "append"), time.Now() // virtual time, under synctest
 		_, err := s.Write(bytes.Repeat(compress(large, allowed), 8))
 		must(t, err)
 		for range 8 {

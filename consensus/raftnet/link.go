@@ -124,7 +124,7 @@ func (l *link) open(ctx context.Context) error {
 	if n, ok := l.t.host.Network().(interface{ Backoff() *swarm.DialBackoff }); ok {
 		n.Backoff().Clear(l.to.Peer)
 	}
-	s, err := l.t.host.NewStream(ctx, l.to.Peer, l.t.protocols(l.class)...)
+	s, err := l.t.host.NewStream(ctx, l.to.Peer, l.t.protocol(l.class))
 	if err != nil {
 		l.redialAt = time.Now().Add(l.t.redialDelay)
 		return fmt.Errorf("open %s stream to %s: %w", l.class, l.to.ID, err)
@@ -133,7 +133,7 @@ func (l *link) open(ctx context.Context) error {
 		_ = s.Reset()
 		return fmt.Errorf("open %s stream to %s: a different peer answered", l.class, l.to.ID)
 	}
-	w, err := requestWriter(s)
+	w, err := requestWriter(s, l.class)
 	if err != nil {
 		_ = s.Reset()
 		return fmt.Errorf("open %s stream to %s: %w", l.class, l.to.ID, err)

@@ -84,7 +84,7 @@ func (t *Transport) refuse(from string, c class, why refusal) error {
 
 // serve answers a stream's requests one at a time, in order.
 func (t *Transport) serve(s network.Stream, from string, c class) error {
-	in, err := requestReader(s)
+	in, err := requestReader(s, c)
 	if err != nil {
 		return err
 	}

@@ -76,9 +76,7 @@ func newTransport(c *Config) *Transport {
 		t.spawn(f.run)
 	}
 	for k := class(0); k < classes; k++ {
-		for _, id := range t.protocols(k) {
-			t.host.SetStreamHandler(id, t.accept(k))
-		}
+		t.host.SetStreamHandler(t.protocol(k), t.accept(k))
 	}
 	return t
 }
@@ -116,9 +114,7 @@ func (t *Transport) close() {
 	t.incoming = map[inboundKey]network.Stream{}
 	t.mu.Unlock()
 	for k := class(0); k < classes; k++ {
-		for _, id := range t.protocols(k) {
-			t.host.RemoveStreamHandler(id)
-		}
+		t.host.RemoveStreamHandler(t.protocol(k))
 	}
 	for _, s := range streams {
 		_ = s.Reset()
