@@ -2,14 +2,10 @@ package remoteid
 
 import (
 	"encoding/binary"
-	"errors"
-	"fmt"
 )
 
 func le16(b []byte) int32          { return int32(binary.LittleEndian.Uint16(b)) }
 func le32(b []byte) uint32         { return binary.LittleEndian.Uint32(b) }
-func putLE32(b []byte, v uint32)   { binary.LittleEndian.PutUint32(b, v) }
-func putLE16(b []byte, v int32)    { binary.LittleEndian.PutUint16(b, uint16(v)) }
 func within(v, low, hi int32) bool { return v >= low && v <= hi }
 
 // Status is an aircraft's operational status.
@@ -88,62 +84,6 @@ func parseLocation(b *[Size]byte) Message {
 	return m
 }
 
-func (m Location) put(b *[Size]byte) (byte, error) {
-	b[1] = byte(m.Status) << 4
-	if m.AboveGround {
-		b[1] |= 4
-	}
-	switch {
-	case m.TrackDeg == Unknown:
-		b[2] = noTrack
-		b[1] |= 2
-	case !within(m.TrackDeg, 0, 359):
-		return 0, fmt.Errorf("track of %d degrees is out of range", m.TrackDeg)
-	default:
-		b[2] = byte(m.TrackDeg % 180)
-		b[1] |= byte(m.TrackDeg/180) << 1
-	}
-	switch {
-	case m.SpeedCmS == Unknown:
-		b[3] = noSpeed
-		b[1] |= 1
-	case !within(m.SpeedCmS, 0, maxSpeed):
-		return 0, fmt.Errorf("speed of %d cm/s is out of range", m.SpeedCmS)
-	case m.SpeedCmS <= maxFineSpeed:
-		b[3] = byte(m.SpeedCmS / 25)
-	default:
-		b[3] = byte((m.SpeedCmS - maxFineSpeed) / 75)
-		b[1] |= 1
-	}
-	switch {
-	case m.ClimbCmS == Unknown:
-		b[4] = noClimb
-	case !within(m.ClimbCmS, -maxClimb*50, maxClimb*50):
-		return 0, fmt.Errorf("climb of %d cm/s is out of range", m.ClimbCmS)
-	default:
-		b[4] = byte(int8(m.ClimbCmS / 50))
-	}
-	if m.Status > StatusFailure || m.Horizontal > lastHorizontal || max(m.Vertical, m.Pressure) > lastVertical ||
-		m.Speed > lastSpeed {
-		return 0, fmt.Errorf("status %d or an accuracy is reserved", m.Status)
-	}
-	b[19], b[20] = m.Vertical<<4|m.Horizontal, m.Pressure<<4|m.Speed
-	switch {
-	case m.Tenths == Unknown:
-		putLE16(b[21:], noTenths)
-	case !within(m.Tenths, 0, maxTenths) || !within(m.TenthsAccuracy, 0, 0xF):
-		return 0, fmt.Errorf("time of %d tenths after the hour, or its accuracy of %d, is out of range",
-			m.Tenths, m.TenthsAccuracy)
-	default:
-		putLE16(b[21:], m.Tenths)
-	}
-	b[23] = byte(m.TenthsAccuracy)
-	return typeLocation, errors.Join(
-		putLatLon(b[5:], m.LatE7, m.LonE7), putAltitude(b[13:], m.PressureDm), putAltitude(b[15:], m.GeodeticDm),
-		putAltitude(b[17:], m.HeightDm),
-	)
-}
-
 // parseLatLon parses a latitude and a longitude in 1e-7 degree. It returns Unknown for 0/0 and for values out of range.
 func parseLatLon(b []byte) (lat, lon int32) {
 	lat, lon = int32(le32(b)), int32(le32(b[4:]))
@@ -153,34 +93,11 @@ func parseLatLon(b []byte) (lat, lon int32) {
 	return lat, lon
 }
 
-func putLatLon(b []byte, lat, lon int32) error {
-	switch {
-	case lat == Unknown && lon == Unknown:
-		return nil
-	case !within(lat, -90e7, 90e7) || !within(lon, -180e7, 180e7) || lat == 0 && lon == 0:
-		return fmt.Errorf("place %d, %d e-7 degree is out of range", lat, lon)
-	}
-	putLE32(b, uint32(lat))
-	putLE32(b[4:], uint32(lon))
-	return nil
-}
-
 func altitude(b []byte) int32 {
 	if v := le16(b); v != 0 {
 		return v*5 - altitudeOffsetDm
 	}
 	return Unknown
-}
-
-func putAltitude(b []byte, dm int32) error {
-	switch {
-	case dm == Unknown:
-		return nil
-	case !within(dm, 5-altitudeOffsetDm, 0xFFFF*5-altitudeOffsetDm):
-		return fmt.Errorf("altitude of %d dm is out of range", dm)
-	}
-	putLE16(b, (dm+altitudeOffsetDm)/5)
-	return nil
 }
 
 // System is the System message: the operator's position and the category of the flight. Any number may be Unknown.
@@ -207,19 +124,4 @@ func parseSystem(b *[Size]byte) Message {
 	}
 	m.LatE7, m.LonE7 = parseLatLon(b[2:])
 	return m
-}
-
-func (m System) put(b *[Size]byte) (byte, error) {
-	if m.From > 3 || m.Region > 1 || m.Category > 3 || m.Class > 7 || !within(m.Count, 0, 0xFFFF) ||
-		!within(m.RadiusM, 0, 2550) {
-		return 0, fmt.Errorf("System: a class is reserved, or %d aircraft within %d m are too many or too far", m.Count,
-			m.RadiusM)
-	}
-	b[1], b[12], b[17] = m.Region<<2|m.From, byte(m.RadiusM/10), m.Category<<4|m.Class
-	putLE16(b[10:], m.Count)
-	putLE32(b[20:], m.Seconds)
-	return typeSystem, errors.Join(
-		putLatLon(b[2:], m.LatE7, m.LonE7), putAltitude(b[13:], m.CeilingDm), putAltitude(b[15:], m.FloorDm),
-		putAltitude(b[18:], m.GeodeticDm),
-	)
 }

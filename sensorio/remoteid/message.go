@@ -14,7 +14,7 @@ const (
 	Size = 25
 	// MaxPack bounds the number of messages in a pack, which sends several messages in one broadcast.
 	MaxPack = 9
-	// version is the protocol version that Append writes, which is that of the standard ASTM F3411-22a. Drafts used 0,
+	// version is the protocol version of the standard ASTM F3411-22a. Drafts used 0,
 	// and the edition F3411-19 used 1.
 	version = 2
 	// appCode is the first byte of a Bluetooth or Wi-Fi payload. A message counter follows it.
@@ -30,37 +30,7 @@ const (
 )
 
 // Message is a BasicID, Location, AuthPage, SelfID, System or OperatorID.
-type Message interface {
-	// put encodes the message into b[1:], which must be zero, and returns the message type for the first byte.
-	put(b *[Size]byte) (typ byte, err error)
-}
-
-// Append appends the encoding of m to `to`. It returns an error if a value does not fit the format.
-func Append(to []byte, m Message) ([]byte, error) {
-	var b [Size]byte
-	typ, err := m.put(&b)
-	if err != nil {
-		return to, fmt.Errorf("%w: Remote ID: %w", treaty.ErrMalformed, err)
-	}
-	b[0] = typ<<4 | version
-	return append(to, b[:]...), nil
-}
-
-// AppendPack appends the messages ms to `to` as a pack: several messages in one broadcast.
-func AppendPack(to []byte, ms []Message) ([]byte, error) {
-	if len(ms) < 1 || len(ms) > MaxPack {
-		return to, fmt.Errorf("%w: a Remote ID pack of %d messages, must be 1 to %d", treaty.ErrMalformed, len(ms),
-			MaxPack)
-	}
-	out := append(to, typePack<<4|version, Size, byte(len(ms)))
-	for _, m := range ms {
-		var err error
-		if out, err = Append(out, m); err != nil {
-			return to, err
-		}
-	}
-	return out, nil
-}
+type Message any
 
 // maxMessages bounds the number of messages that one transmitter may send at a time. It allows for one message of each
 // type, a second Basic ID message, and 16 pages of authentication data.
@@ -133,14 +103,6 @@ func definedOrZero(v, last byte) byte {
 // text returns b as a string without its trailing zero bytes.
 func text(b []byte) string { return strings.TrimRight(string(b), "\x00") }
 
-func putText(to []byte, what, s string) error {
-	if len(s) > len(to) || strings.HasSuffix(s, "\x00") {
-		return fmt.Errorf("%s %q: at most %d bytes, and no zeros at the end", what, s, len(to))
-	}
-	copy(to, s)
-	return nil
-}
-
 // IDType is the kind of identifier in a BasicID.
 type IDType byte
 
@@ -162,14 +124,6 @@ type BasicID struct {
 
 func parseBasicID(b *[Size]byte) Message {
 	return BasicID{Type: IDType(definedOrZero(b[1]>>4, byte(IDSession))), Aircraft: b[1] & 0xF, ID: text(b[2:22])}
-}
-
-func (m BasicID) put(b *[Size]byte) (byte, error) {
-	if m.Type > IDSession || m.Aircraft > 0xF {
-		return 0, fmt.Errorf("type %d of a Basic ID, or aircraft %d, is reserved", m.Type, m.Aircraft)
-	}
-	b[1] = byte(m.Type)<<4 | m.Aircraft
-	return typeBasicID, putText(b[2:22], "UAS ID", m.ID)
 }
 
 // AuthPage is one page of authentication data.
@@ -205,41 +159,14 @@ func (m AuthPage) check() error {
 	return nil
 }
 
-func (m AuthPage) put(b *[Size]byte) (byte, error) {
-	data := b[2:]
-	if m.Page == 0 {
-		data = b[8:]
-		b[2], b[3] = m.Last, m.Length
-		putLE32(b[4:], m.Seconds)
-	}
-	if m.Type > 0xF || m.Page > 0xF || len(m.Data) != len(data) ||
-		m.Page > 0 && (m.Last != 0 || m.Length != 0 || m.Seconds != 0) {
-		return 0, fmt.Errorf("authentication page %d: %d bytes of data, must be %d; length and time are page 0's",
-			m.Page, len(m.Data), len(data))
-	}
-	b[1] = m.Type<<4 | m.Page
-	copy(data, m.Data)
-	return typeAuth, m.check()
-}
-
 // SelfID is the Self ID message: the operator's free-text description of the flight.
 type SelfID struct {
 	Type byte   // 0 text, 1 emergency, 2 extended status; 201 and up private
 	Text string // at most 23 bytes
 }
 
-func (m SelfID) put(b *[Size]byte) (byte, error) {
-	b[1] = m.Type
-	return typeSelfID, putText(b[2:], "description", m.Text)
-}
-
 // OperatorID is the operator's registration.
 type OperatorID struct {
 	Type byte   // 0 if issued by a civil aviation authority; values from 201 are private
 	ID   string // at most 20 bytes
-}
-
-func (m OperatorID) put(b *[Size]byte) (byte, error) {
-	b[1] = m.Type
-	return typeOperatorID, putText(b[2:22], "operator ID", m.ID)
 }

@@ -2,6 +2,7 @@ package trial_test
 
 import (
 	"cmp"
+	"encoding/binary"
 	"fmt"
 	"math"
 	"slices"
@@ -243,17 +244,15 @@ func TestRemoteIDToVerdict(t *testing.T) {
 			return nil, nil
 		}
 		at := placeAt(radars, d.Time.Value)
-		pack, err := remoteid.AppendPack(nil, []remoteid.Message{
-			remoteid.BasicID{Type: remoteid.IDSerial, ID: "1ABCD2345EF678XYZ"},
-			remoteid.Location{
-				Status: remoteid.StatusAirborne, LatE7: int32(at.LatE7), LonE7: int32(at.LonE7), Horizontal: 9,
-				GeodeticDm: int32(at.HAEmm / 500 * 5), PressureDm: remoteid.Unknown, HeightDm: remoteid.Unknown,
-				Tenths: remoteid.Unknown,
-			},
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		// A Basic ID and a Location message of ASTM F3411-22a.
+		var id, location [remoteid.Size]byte
+		copy(id[:], "\x02\x101ABCD2345EF678XYZ")
+		copy(location[:], "\x12\x20") // airborne
+		binary.LittleEndian.PutUint32(location[5:], uint32(at.LatE7))
+		binary.LittleEndian.PutUint32(location[9:], uint32(at.LonE7))
+		binary.LittleEndian.PutUint16(location[15:], uint16(at.HAEmm/500+2000))
+		copy(location[19:], "\x09\x00\xff\xff") // within 30 m, and without a time
+		pack := slices.Concat([]byte{0xF2, remoteid.Size, 2}, id[:], location[:])
 		decoder := remoteid.Decoder{
 			Receivers: map[string]remoteid.Receiver{"rid": {Sensor: d.Sensor, Pose: d.Pose}}, PlaceSigmaMm: 100_000,
 			Mode: d.Mode, Trust: d.Trust,
