@@ -6,7 +6,7 @@
 // A statement that binds the nation is on disk before it is sent. Each line below gives a sequence of steps, and the
 // one function that performs them in that order. Tests cut the power at every write:
 //
-//	store a sensor's message, acknowledge it                     sensorio: Intake.keep
+//	store a sensor's message, acknowledge it                     sensorio: Intake.store
 //	store detections and seal, send, advance the raw log         node/judging: ownWindows.seal
 //	store an own record and its number, send                     node/member: Author.publish
 //	store a vote, send                                           node/finalize: Finalizer.perform

@@ -8,10 +8,11 @@ import (
 	"truceline/treaty"
 )
 
-// After an outage, ledger time races through the backlog, and a horizon that followed it would drop the seals before
-// any node has judged them. The nations' reports of how long they have waited advance only while records become FINAL,
-// so their distance from ledger time reveals an outage. Under rules 6 the horizon then stands still, until one horizon
-// after the outage's end.
+// The horizon is the ledger time before which the tally forgets seals. It normally trails ledger time by a fixed span.
+// After an outage of the network, ledger time advances quickly through the backlog, so the tally would forget the
+// backlog's seals before any node has judged them. The tally detects an outage from the nations' reports of how long
+// they have waited: these advance only while records become FINAL, and so fall behind ledger time. Under rules 6 the
+// horizon then stays where it is, until that fixed span has passed since the outage's end.
 
 // longestHold bounds how far the horizon falls behind its usual place, and so the seals that the tally stores.
 const longestHold = 7 * 24 * time.Hour

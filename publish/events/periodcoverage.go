@@ -39,7 +39,8 @@ func (k PeriodCoverage) IsBlank() bool { return k.Hours > 0 && k.Watched() == 0 
 // IsWhole reports whether the period was watched throughout, and no earlier breach reaches into it.
 func (k PeriodCoverage) IsWhole() bool { return k == PeriodCoverage{Hours: k.Hours} }
 
-// Compares reports whether so much of the period was watched, nine tenths, that its totals can show a trend.
+// Compares reports whether the period's totals may be compared with another period's. That needs nine tenths of its
+// hours to be monitored, because a gap would look like a fall in fire.
 func (k PeriodCoverage) Compares() bool { return 10*k.Watched() >= 9*k.Hours }
 
 // watch counts the hours that the period [from, until) touches.

@@ -16,7 +16,7 @@ type Corrections struct {
 	// Undone is true if no breach that counts for a trigger stands, and Unmet if too few do.
 	Undone bool `json:"undone,omitempty"`
 	Unmet  bool `json:"unmet,omitempty"`
-	// Withdrawn counts the breaches that were withdrawn or overturned.
+	// Withdrawn counts the breaches that no longer stand: withdrawn, overturned, replaced or set aside.
 	Withdrawn int `json:"withdrawn,omitempty"`
 	// Unsourced is true if a breach stands, but has lost its sources.
 	Unsourced bool `json:"unsourced,omitempty"`

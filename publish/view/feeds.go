@@ -33,9 +33,9 @@ func (r *Reader) Matched(f *Filter, v *treaty.Verdict) (bool, error) {
 // repeatedFor is how long a feed's first page shows a correction, however old the corrected act is.
 const repeatedFor = 7 * 24 * time.Hour
 
-// lateCorrections returns the recent withdrawals and verdicts of inquiries that supersede a verdict, and the breaches
-// that they have set aside or restored, newest first. Otherwise the sensors supersede a verdict within minutes, so a
-// feed's first page has those changes anyway.
+// lateCorrections returns the corrections of the last repeatedFor that can come long after their act, newest first:
+// withdrawals, verdicts of inquiries, and the breaches that these set aside or restore. A feed repeats them on its
+// first page, which the corrected verdict has left. The sensors correct within minutes, so theirs need no repeating.
 func (r *Reader) lateCorrections(ctx context.Context) (list []index.FinalVerdict, _ error) {
 	x := r.Index
 	first, err := x.FirstDecidedAt(x.Log().FinalLedgerTime().Add(-repeatedFor))
