@@ -31,12 +31,8 @@ func ParseTemplate(b []byte, file func(string) ([]byte, error), members []treaty
 		a.Members = append(a.Members, members...)
 		a.Sort()
 		if isTemplate && a.Follows.IsZero() {
-			// An exercise under earlier rules accuses nobody, so its template drafts the same accord as ever. A template
-			// with the key `watchers`, even an empty one, was written to be completed.
-			if !a.Exercise || a.Policy.Rules >= 6 || doc.LineWatchers != nil {
-				completePolicy(a, b)
-				completeStretches(a, doc.LineWatchers)
-			}
+			completePolicy(a, b)
+			completeStretches(a, doc.LineWatchers)
 			if t.LostConsultations = a.Answers != nil && len(members) > 0 && !hasGovernment(members); t.LostConsultations {
 				a.Answers, a.Triggers, a.QuietNs = nil, nil, 0
 				if !a.Policy.NamesWatchers() {
