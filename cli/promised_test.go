@@ -16,19 +16,20 @@ import (
 )
 
 // Would catch a command, flag, setting, route or key of output that a release's manual shows, and that has gone
-// without a line in the upgrade guide. Other tests compare the reference files with the program.
+// without a line in the changelog. Other tests compare the reference files with the program.
 func TestPromised(t *testing.T) {
 	t.Parallel()
 	offered := offeredNames(t, "..")
 	_, breaks, _ := strings.Cut(readText(t, "../docs/operators/upgrade.md"), "## Changes since 1.3.0")
 	breaks, _, _ = strings.Cut(breaks, "\n## ")
+	breaks += readText(t, "../CHANGELOG.md")
 	for line := range strings.Lines(readText(t, "testdata/promised.txt")) {
 		line = strings.TrimSpace(line)
 		_, name, _ := strings.Cut(line, ": ")
 		// A flag stands apart from its command, because TestManual runs every command line in the manual.
 		name = strings.Replace(name, " --", "` with `--", 1)
 		if !offered[line] && !strings.HasPrefix(line, "#") && !strings.Contains(breaks, "`"+name+"`") {
-			t.Errorf("%s has gone: restore it, or give `%s` a line in docs/operators/upgrade.md", line, name)
+			t.Errorf("%s has gone: restore it, or give `%s` a line in CHANGELOG.md", line, name)
 		}
 	}
 }

@@ -149,7 +149,7 @@ func TestEveryReaderKnowsWhatBecameOfABreach(t *testing.T) {
 			contains(t, c.signAnswer(0, folder), row.counts)
 			recent, _, err := (&status.Recent{Views: c.server.Views}).Read(c.at)
 			i := slices.IndexFunc(recent, func(b status.Breach) bool { return b.ID == breach })
-			if err != nil || i < 0 || recent[i].StandingChange().String() != row.change || recent[i].Withdrawn == standing {
+			if err != nil || i < 0 || recent[i].Change.String() != row.change || recent[i].Withdrawn == standing {
 				t.Errorf("node status lists %+v (%v)", recent, err)
 			}
 		})

@@ -98,7 +98,7 @@ func (d *alarmMonitor) Collect(ch chan<- prometheus.Metric) {
 		ch <- prometheus.MustNewConstMetric(tasksDesc, prometheus.GaugeValue, float64(count), string(k))
 	}
 	for _, b := range d.recent {
-		if b.StandingChange().Stands() {
+		if b.Change.Stands() {
 			at := float64(b.Decided.Std().Unix())
 			ch <- prometheus.MustNewConstMetric(breachDesc, prometheus.GaugeValue, at,
 				b.ID.String(), string(b.Party), string(b.Clause))

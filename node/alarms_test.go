@@ -17,6 +17,7 @@ import (
 
 	"truceline/node/alert"
 	"truceline/node/status"
+	"truceline/publish/standing"
 	"truceline/treaty"
 )
 
@@ -102,7 +103,7 @@ func TestBreachMetric(t *testing.T) {
 	cfg := isolatedConfig(t, vfs.NewMem())
 	cfg.Registry = prometheus.NewRegistry()
 	n := openNode(t, cfg)
-	withdrawn := status.Breach{ID: treaty.HashOf([]byte("2")), Party: "B", Clause: "1", Decided: 1, Withdrawn: true}
+	withdrawn := status.Breach{ID: treaty.HashOf([]byte("2")), Party: "B", Clause: "1", Decided: 1, Change: standing.Replaced}
 	final := treaty.TimeOf(time.Unix(1234, 0))
 	stands := status.Breach{ID: treaty.HashOf([]byte("1")), Party: "A", Clause: "2.1", Decided: final}
 	n.alarms.set(nil, []status.Breach{stands, withdrawn})

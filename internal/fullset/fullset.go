@@ -35,7 +35,7 @@ func InCI(t testing.TB) {
 
 // OldestBeside is the commit of the oldest release whose nodes can share a network with this version. Before changing
 // it to a later commit, instruct operators to upgrade to an intermediate release first.
-const OldestBeside = "8cb2ca33"
+const OldestBeside = "b237410b"
 
 // HasCommit reports whether the git repository contains a commit. A source tree without history cannot build older
 // releases.

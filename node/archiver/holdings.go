@@ -17,7 +17,7 @@ import (
 type Holdings struct {
 	// Nations lists the nations that have answered, including this one, in the accord's order.
 	Nations []Holder `json:"nations"`
-	// Unknown lists the nations that have not answered: they are not connected, or run release 1.1.0 or older.
+	// Unknown lists the nations that have not answered, such as those that are not connected.
 	Unknown []treaty.Nation `json:"unknown,omitempty"`
 	// Needed is f+1. Scarce lists the entries that fewer than Needed nations hold, even if every nation in Unknown is
 	// counted as a holder.

@@ -22,7 +22,7 @@ type backfiller struct {
 	// `retained` fetches all entries except the seals that may be pruned, newest first. Other peers must confirm each
 	// download.
 	retained history.Client
-	// `all` fetches every entry, oldest first. It needs no confirmation, and peers of version 1.1.0 can serve it.
+	// `all` fetches every entry, oldest first. It needs no confirmation.
 	all fetcher
 	// After a failure, the other way of fetching is tried first for a while. retainedAfter is the end of that period
 	// for `retained`, and allAfter for `all`.

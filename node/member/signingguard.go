@@ -111,22 +111,16 @@ func (g *signingGuard) askAll(
 ) (replies []doublesign.Report) {
 	peers := g.mesh.Connected()
 	got := make(chan doublesign.Report, len(peers))
-	var brief []treaty.Nation // the peers that are asked only whether another process uses this nation's keys
+	mode := doublesign.Starting
 	select {
 	case <-g.allowed:
-		// Only newer releases accept requests in the mode doublesign.Signing. They are the releases that serve
-		// snapshots.
-		brief = g.mesh.Serving(peer.MethodSnapshot)
+		mode = doublesign.Signing
 	default:
 	}
+	if g.backup != nil {
+		mode = doublesign.Backup
+	}
 	for _, k := range peers {
-		mode := doublesign.Starting
-		switch {
-		case g.backup != nil:
-			mode = doublesign.Backup
-		case slices.Contains(brief, k):
-			mode = doublesign.Signing
-		}
 		req := doublesign.Request(doublesign.Instance(g.instance), before[k].Token, mode)
 		go func() {
 			a := doublesign.Report{From: k}

@@ -126,11 +126,10 @@ func claimedName(r *http.Request) string {
 }
 
 // deciderName returns the officer's name to store with a review decision. If the caller has a personal credential, it
-// is the name registered for that credential. The operator's token is shared, so its holder may state any name. Older
-// clients send that name in the From header.
+// is the name registered for that credential. The operator's token is shared, so its holder may state any name.
 func deciderName(r *http.Request, stated string) string {
 	if c := trailOf(r).caller; c.named() {
 		return c.Name
 	}
-	return cmp.Or(stated, claimedName(r))
+	return stated
 }

@@ -13,6 +13,7 @@ import (
 	"truceline/node/member"
 	"truceline/node/peer"
 	"truceline/publish/index"
+	"truceline/publish/standing"
 	"truceline/publish/view"
 	"truceline/sensorio"
 	"truceline/treaty"
@@ -97,7 +98,7 @@ func TestConditions(t *testing.T) {
 			s.ElsewhereAt = noon
 			s.advance(3600)
 		}, "sensors-silent array since 0"},
-		{"a node of an older version has a problem", func(s *Status) {
+		{"a problem without a kind", func(s *Status) {
 			s.Network.Node.Problem = "Raft has no leader"
 		}, "problem"},
 		{"one nation's clock is off", func(s *Status) { *s.Peers[0].ClockAhead = time.Hour }, ""},
@@ -187,13 +188,13 @@ func TestConditions(t *testing.T) {
 		{"a breach, which is withdrawn", func(s *Status) {
 			s.Breaches = []Breach{{
 				ID: incident, Verdict: incident, Party: "B", Decided: treaty.TimeOf(at(-9)),
-				Withdrawn: true,
+				Change: standing.Replaced,
 			}}
 		}, "breach " + incident.String() + " since -9, breach-withdrawn " + incident.String() + " since -9"},
 		{"an old breach is withdrawn", func(s *Status) {
 			s.Breaches = []Breach{{
 				ID: incident, Verdict: incident, Decided: treaty.TimeOf(at(-9)),
-				Withdrawn: true,
+				Change: standing.Replaced,
 			}}
 		}, "breach-withdrawn " + incident.String() + " since -9"},
 		{"some nations no longer stand by a finding", func(s *Status) {

@@ -6,6 +6,7 @@ import (
 
 	"truceline/consensus/tally"
 	"truceline/node/alert"
+	"truceline/publish/standing"
 	"truceline/treaty"
 )
 
@@ -42,7 +43,7 @@ func TestAlertsOnCorrections(t *testing.T) {
 	for i := range byte(30) {
 		s.Withdrawing = append(s.Withdrawing, tally.Withdrawal{Verdict: treaty.Hash{2, i}})
 		s.Breaches = append(s.Breaches,
-			Breach{ID: treaty.Hash{3, i}, Party: "B", Decided: s.Clock.Now, Withdrawn: true})
+			Breach{ID: treaty.Hash{3, i}, Party: "B", Decided: s.Clock.Now, Change: standing.Replaced})
 	}
 	alerts := map[alert.Kind]int{}
 	for _, c := range Conditions(s, s.Clock.Now.Std()) {

@@ -22,7 +22,7 @@ type Breach struct {
 	Time    treaty.Time     `json:"time"`    // of the act
 	Decided treaty.Time     `json:"decided"` // ledger time
 	Summary string          `json:"summary"`
-	// Change is what has become of the finding. Go code reads the next two fields through Breach.StandingChange.
+	// Change is what has become of the finding. The next two fields repeat it for scripts.
 	Change standing.Change `json:"change,omitzero"`
 	// Withdrawn is true if a later verdict has reversed the finding. Party is then empty if the reversed breach is over
 	// a day old, because that breach is no longer cached.
@@ -36,14 +36,6 @@ type Breach struct {
 // supersede records what a later verdict has made of the breach.
 func (b *Breach) supersede(by treaty.Hash, change standing.Change) {
 	b.Verdict, b.Change, b.Withdrawn, b.Contested = by, change, !change.Stands(), change == standing.SetAside
-}
-
-// StandingChange returns what has become of the breach. A node of version 1.3.0 states no Change.
-func (b Breach) StandingChange() standing.Change {
-	if b.Change == standing.Unchanged && b.Withdrawn {
-		return standing.Replaced
-	}
-	return b.Change
 }
 
 // Consultation is a consultation that is open, or in which the governments have affirmed the guarantee.

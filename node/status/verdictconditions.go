@@ -120,11 +120,11 @@ func (c *conditions) breaches() {
 			c.add(k)
 		}
 		// A barrage that sent one alert is also withdrawn with one.
-		k.Silent, lastWithdrawn[b.Party] = k.Silent && lastWithdrawn[b.Party], !b.StandingChange().Stands()
-		if !b.StandingChange().Stands() {
+		k.Silent, lastWithdrawn[b.Party] = k.Silent && lastWithdrawn[b.Party], !b.Change.Stands()
+		if !b.Change.Stands() {
 			k.Kind, k.What = alert.BreachUndone,
 				fmt.Sprintf("verdict %s is superseded by a later one", b.ID.Short())
-			if b.StandingChange() == standing.SetAside { // one incursion can reverse a whole series
+			if b.Change == standing.SetAside { // one incursion can reverse a whole series
 				k.What = fmt.Sprintf("verdict %s no longer accuses party %s: its ground is contested, "+
 					"so either the intruders or those resisting them may have been responsible", b.ID.Short(), b.Party)
 				k.Silent, lastContested[b.Party] = b.Decided < lastContested[b.Party].Add(barragePause), b.Decided

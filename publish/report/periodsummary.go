@@ -39,7 +39,7 @@ type PeriodSummary struct {
 	// Since is when the node's ledgers begin. Earlier days have no counts, although Days has zeros for them.
 	Since treaty.Time `json:"since"`
 	// Weeks has each party's breaches in the last seven days and in the seven before. It is nil unless the
-	// line was monitored in both weeks (see events.Known.Compares).
+	// line was monitored in both weeks (see events.PeriodCoverage.Compares).
 	Weeks [][2]int `json:"weeks,omitempty"`
 	// Hit counts impacts and strikes by settlement, whoever caused them. The Party of each element is -1.
 	Hit []Village `json:"hit"`
@@ -54,7 +54,7 @@ type PeriodSummary struct {
 	Sizes        [][2]events.Size `json:"day_sizes"`
 	PresumedActs [][2]int         `json:"presumed_acts"`
 	WeekActs     [][2]int         `json:"week_acts,omitempty"`
-	// Known says what else is known of each day in Days. A node of version 1.3.0 does not send it.
+	// Known says what else is known of each day in Days.
 	Known []events.PeriodCoverage `json:"days_known"`
 	// BasisSizes counts the rounds and strikes in each party's breaches, by treaty.Basis.
 	BasisSizes [2][3]events.Size `json:"basis_sizes"`

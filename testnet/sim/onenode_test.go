@@ -35,9 +35,6 @@ import (
 	"truceline/treaty/treatytest"
 )
 
-// .ci/compare-node compiles this file, standin_test.go and busiestday_test.go with an earlier release too, so they may
-// use only what that release has.
-
 var (
 	nodeSave    = flag.String("saveload", "", "file to which BenchmarkOneNode writes its load, instead of playing it")
 	nodeReplay  = flag.String("load", "", "file from -saveload, which BenchmarkOneNode plays instead of a new load")

@@ -37,8 +37,6 @@ func Command() *ucli.Command {
 					term.Text("origin", exampleOrigin, "the ledger's `NAME` without the prefix EXERCISE"),
 					term.Text("pack", defaultPack, "the `PACK` of zones to add: "+strings.Join(packs.Names(), ", ")),
 					term.Text("watchers", "", "the `NATIONS` whose evidence counts, such as POL,NOR,TUR,CAN"),
-					&ucli.BoolFlag{Name: "flights", Usage: "no effect: every template has clauses on flights"},
-					&ucli.BoolFlag{Name: "inquiries", Usage: "no effect: every template has inquiries"},
 					&ucli.BoolFlag{Name: "real", Usage: "not an exercise: only REAL detections count"}, term.JSONFlag(),
 				},
 			},

@@ -2,7 +2,6 @@ package accord
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"truceline/treaty"
@@ -38,18 +37,7 @@ func exampleValues(a *treaty.Accord) (found []lint.Problem) {
 		reportIf(degrees(l.Vertices) == "37,48 37.8,48.02 39,48", fmt.Sprintf("line %d", i+1), "its course",
 			"put the agreed line into line.geojson")
 	}
-	for _, z := range a.Zones {
-		reportIf(slices.Contains(exampleZones, degrees(z.Ring)), "zone "+z.ID, "its outline",
-			"draw the agreed zone, or remove it")
-	}
 	return found
-}
-
-// exampleZones are the outlines of the zones in the templates of earlier versions.
-var exampleZones = []string{
-	"37.2,48.1 37.3,48.1 37.3,48.15 37.2,48.15 37.2,48.1",
-	"37.2,48.05 37.3,48.05 37.3,48.08 37.2,48.08 37.2,48.05",
-	"37.5,47.97 37.52,47.97 37.52,47.98 37.5,47.98 37.5,47.97",
 }
 
 // degrees writes positions as pairs of longitude and latitude.

@@ -246,7 +246,7 @@ func (c *Client) PostBytes(ctx context.Context, path, kind string, raw []byte, v
 // Authenticate adds a token to all later requests: the officer's own if TRUCELINE_TOKEN_FILE is set, or else the
 // operator's.
 func (c *Client) Authenticate() error {
-	c.authHeader = http.Header{"From": {account()}}
+	c.authHeader = http.Header{"From": {Account()}}
 	if file := os.Getenv(tokenVariable); file != "" {
 		token, err := readToken(file)
 		if err == nil {
@@ -266,8 +266,8 @@ func (c *Client) Authenticate() error {
 	return nil
 }
 
-// account returns the user@host that runs this command, for the node's log.
-func account() string {
+// Account returns the user@host that runs this command, for the node's log.
+func Account() string {
 	host, _ := os.Hostname()
 	name := os.Getenv("SUDO_USER")
 	if u, err := user.Current(); name == "" && err == nil {

@@ -72,8 +72,6 @@ func open(c *ucli.Context) error {
 	q := url.Values{"sensor": {c.String("sensor")}}
 	if c.Bool("with-position") {
 		q.Set("with_position", "true")
-	} else {
-		q.Set("public", "true") // a node that still runs 1.3.0 would otherwise disclose everything
 	}
 	b, err := cl.Get(c.Context, "/v1/evidence/"+id.String()+"?"+q.Encode(), treaty.MaxExhibit)
 	if err != nil {

@@ -179,7 +179,8 @@ func reviewDecide(action string) ucli.ActionFunc {
 			return err
 		}
 		d := judging.Decision{
-			Action: action, Why: c.String("why"), Officer: c.String("officer"), OnlyWaiting: c.Bool("only-waiting"),
+			Action: action, Why: c.String("why"), Officer: cmp.Or(c.String("officer"), client.Account()),
+			OnlyWaiting: c.Bool("only-waiting"),
 		}
 		if action == "change" {
 			if err := d.Finding.UnmarshalText([]byte(c.String("finding"))); err != nil || d.Finding == treaty.Breach {

@@ -161,7 +161,7 @@ func reviewWords(s *status.Status, now time.Time) string {
 func breachWords(s *status.Status, now time.Time) string {
 	today, count, last := sensorNow(s, now).UTC().Truncate(24*time.Hour), 0, treaty.Time(0)
 	for _, b := range s.Breaches {
-		if b.StandingChange().Stands() && !b.Time.Std().Before(today) {
+		if b.Change.Stands() && !b.Time.Std().Before(today) {
 			count, last = count+1, max(last, b.Time)
 		}
 	}

@@ -121,10 +121,6 @@ func (f *File) Encode() []byte {
 	put("The operator's own listener: status, review, sensors' input. "+
 		"Beyond loopback it needs TLS; empty: none.", one("operator", f.Operator))
 	put(f.OperatorTLS.encoded("operator"))
-	if f.OperatorToken || f.HideSensors {
-		put("Only for going back to version 1.3.0 or earlier.",
-			map[string]bool{"operator_token": f.OperatorToken, "hide_sensors": f.HideSensors})
-	}
 	if f.Sensors != "" {
 		put("A listener for sensors and observers' phones alone; the operator's takes their input too.",
 			one("sensors", f.Sensors))

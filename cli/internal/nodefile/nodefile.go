@@ -46,10 +46,6 @@ type File struct {
 	SensorsTLS *TLS `yaml:"sensors_tls,omitempty"`
 	// Lets the operator's and the sensors' listeners serve other machines without TLS. Only for a VPN.
 	Plaintext bool `yaml:"plaintext,omitempty"`
-	// Obsolete: a credential is always needed. Versions up to 1.3.0 need it set.
-	OperatorToken bool `yaml:"operator_token,omitempty"`
-	// Obsolete: sensors are always hidden. Versions up to 1.3.0 need it set.
-	HideSensors bool `yaml:"hide_sensors,omitempty"`
 	// The node attests nothing until the duty officer decides (docs/governments/duty-officer.md#reviews).
 	Review bool `yaml:"review,omitempty"`
 	// An existing folder on another disk, for a second copy of cited evidence and exhibits.
@@ -89,6 +85,11 @@ type File struct {
 	Adversary string `yaml:"adversary,omitempty"`
 	// The lowest level that is logged. Default: `INFO`.
 	LogLevel slog.Level `yaml:"log_level,omitempty"`
+
+	// Deprecated: ignored, and read only because stored settings have it.
+	OperatorToken bool `yaml:"operator_token,omitempty"`
+	// Deprecated: ignored, and read only because stored settings have it.
+	HideSensors bool `yaml:"hide_sensors,omitempty"`
 }
 
 // Alerts are the receivers of alerts.

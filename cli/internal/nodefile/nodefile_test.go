@@ -31,7 +31,7 @@ func full() *nodefile.File {
 			"FRA": {"/ip4/192.0.2.1/tcp/1", "/ip4/192.0.2.1/udp/1/quic-v1"},
 		},
 		Observe: ":8701", Observers: map[treaty.Nation]string{"DEU": "https://deu.example/line"},
-		Operator: "[::1]:8702", TrustedProxies: []string{"127.0.0.1", "fd00::/8"}, OperatorToken: true,
+		Operator: "[::1]:8702", TrustedProxies: []string{"127.0.0.1", "fd00::/8"},
 		Sensors: "192.0.2.1:8703", Review: true, Basemap: "land.geojson", Places: "places.csv",
 		Sources: []sources.Spec{
 			{

@@ -107,6 +107,7 @@ func (w *keyWriter) writeKeys(typeName string) {
 		switch {
 		case options == "inline":
 			w.writeKeys(fmt.Sprint(field.Type))
+		case strings.HasPrefix(field.Doc.Text(), "Deprecated:"):
 		case field.Doc == nil:
 			w.errs = append(w.errs, fmt.Errorf("key %s of %s needs a comment above it", key, typeName))
 		default:

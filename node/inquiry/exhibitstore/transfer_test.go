@@ -29,8 +29,8 @@ type nation struct {
 	served atomic.Int64
 }
 
-// connect returns four nations. The first has a link of the given capacity. The last serves no exhibits, like version
-// 1.0.0, which counts such a call as a violation.
+// connect returns four nations. The first has a link of the given capacity. The last serves no exhibits, and
+// counts such a call as a violation.
 func connect(t *testing.T, bitsPerSecond int, oneWay time.Duration) (nations []*nation) {
 	fixture, log := treatytest.New(4), slog.New(slog.DiscardHandler)
 	wire := &simnet.Simnet{Logger: log, LatencyFunc: simnet.StaticLatency(oneWay)}

@@ -119,7 +119,7 @@ const (
 	Starting Mode = iota
 	Backup
 	// Signing is the mode of a node that votes. Such a node asks only whether other instances use its keys, so the
-	// replies need not carry a certificate. Nodes of version 1.0.0 refuse requests in this mode.
+	// replies need not carry a certificate.
 	Signing
 )
 
