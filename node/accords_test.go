@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/node/judging"
+	"truceline/node/member"
 	"truceline/node/status"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -190,7 +191,7 @@ func TestSiteWaitsForPreviousAccordsNode(t *testing.T) {
 		for i := range c.previous {
 			c.previous[i].Accord = first.Net.Digest
 		}
-		cfg := Config{Net: treatytest.Next(first, 5, nil).Net, Nation: c.nation}
+		cfg := Config{Settings: member.Settings{Net: treatytest.Next(first, 5, nil).Net, Nation: c.nation}}
 		cfg.Siblings = siblingList{nodes: c.previous}
 		if got := cfg.uncopied(); got.Previous != c.waits {
 			t.Errorf("%s: %+v", name, got)

@@ -1,23 +1,14 @@
 package node
 
 import (
-	"crypto"
-	"crypto/ed25519"
 	"crypto/tls"
-	"log/slog"
 	"net"
 	"net/netip"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-	"github.com/libp2p/go-libp2p"
-	"github.com/prometheus/client_golang/prometheus"
-
 	"truceline/consensus/ledger"
-	"truceline/consensus/raftnet"
 	"truceline/node/access"
 	"truceline/node/alert"
-	"truceline/node/judging"
 	"truceline/node/member"
 	"truceline/node/status"
 	"truceline/publish/gazetteer"
@@ -27,31 +18,13 @@ import (
 	"truceline/treaty"
 )
 
-// Keys holds one nation's private keys. Each key has a single role.
-type Keys struct {
-	// Treaty signs records and finality votes. Cosign signs checkpoints. Both may be hardware keys.
-	Treaty, Cosign crypto.Signer
-	// Node is the libp2p identity.
-	Node ed25519.PrivateKey
-	// NodeSigner replaces Node if that key is held outside this process.
-	NodeSigner crypto.Signer
-	// PostQuantum is the ML-DSA-44 cosign key (filippo.io/mldsa). It is optional.
-	PostQuantum crypto.Signer
-}
-
-// Identity returns the signer of the libp2p identity.
-func (k Keys) Identity() crypto.Signer {
-	if k.NodeSigner != nil {
-		return k.NodeSigner
-	}
-	return k.Node
-}
+// Keys holds one nation's private keys.
+type Keys = member.Keys
 
 // Config configures a node's listeners, its sensors and its member of the network.
 type Config struct {
-	// Dir is the node's data folder, with store/ (Pebble) and raw/ (the sensors' messages). Only one process may use it
-	// at a time.
-	Dir string
+	member.Settings
+
 	// Founding is the founding document from which Net was loaded. It is served to observers. If Founding is nil,
 	// observers get only the accord.
 	Founding []byte
@@ -106,8 +79,6 @@ type Config struct {
 	Receivers []alert.Receiver
 	// Siblings are this nation's nodes under other accords in this process. It is nil if there are none.
 	Siblings Siblings
-	// HandedOver is nil unless the governments have replaced this accord because its network has stopped.
-	HandedOver *judging.HandedOver
 	// KeysAt is the location of the keys, for the reminder to destroy them when the accord has ended.
 	KeysAt string
 	// KeysPresent reports whether the keys are still at KeysAt. It may be nil.
@@ -123,47 +94,13 @@ type Config struct {
 	SkipOldSeals bool
 	// Tamper, if set, makes the node hostile. Only an exercise accord allows it.
 	Tamper Tamper
-
-	// The following fields are documented at member.Config.
-
-	FS                        vfs.FS
-	Net                       *treaty.Network
-	Nation                    treaty.Nation
-	Keys                      Keys
-	Listen                    []string
-	Peers                     map[treaty.Nation][]string
-	HostOptions               []libp2p.Option
-	Timing                    raftnet.Timing
-	RoundTimeout, Inclusion   time.Duration
-	Complain, Progress        time.Duration
-	Tenure                    time.Duration
-	TenureEntries             uint64
-	MaxTentative              uint64
-	CatchUp, Stagger          time.Duration
-	KeepEntries               uint64
-	Review                    bool
-	Shared                    *judging.SharedWork
-	CacheBytes, MemTableBytes int64
-	FromBackup, VoteAnyway    bool
-	Instance                  member.Instance
-	Registry                  *prometheus.Registry
-	Log                       *slog.Logger
 }
 
 // member returns the configuration of the node's member.Member, with defaults filled in.
 func (c *Config) member() member.Config {
 	m := member.Config{
-		Dir: c.Dir, FS: c.FS, Net: c.Net, Nation: c.Nation, Keys: member.Keys(c.Keys), Listen: c.Listen, Peers: c.Peers,
-		HostOptions: c.HostOptions,
-		Timing:      c.Timing, RoundTimeout: c.RoundTimeout, Inclusion: c.Inclusion, Complain: c.Complain,
-		Progress: c.Progress, Tenure: c.Tenure,
-		TenureEntries: c.TenureEntries, MaxTentative: c.MaxTentative, CatchUp: c.CatchUp, Stagger: c.Stagger,
-		KeepEntries: c.KeepEntries,
-		Review:      c.Review, Revoked: c.revokedSince, Shared: c.Shared, HandedOver: c.HandedOver,
-		ClosedBeside: c.siblings().ClosedUntil, Adjacent: c.siblings().Notices, Earlier: c.earlierLedger,
-		Instance: c.Instance, CacheBytes: c.CacheBytes, MemTableBytes: c.MemTableBytes, FromBackup: c.FromBackup,
-		VoteAnyway: c.VoteAnyway,
-		Registry:   c.Registry, Log: c.Log,
+		Settings: c.Settings, Revoked: c.revokedSince, Earlier: c.earlierLedger,
+		ClosedBeside: c.siblings().ClosedUntil, Adjacent: c.siblings().Notices,
 	}
 	if c.Clock != nil {
 		m.Clock = c.Clock

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/node/member"
 	"truceline/treaty/treatytest"
 )
 
@@ -12,7 +13,9 @@ import (
 // meanwhile.
 func TestReplicaFolderSurvivesPowerCut(t *testing.T) {
 	f, disk := treatytest.New(4), vfs.NewCrashableMem()
-	offline := func(fs vfs.FS) *History { return NewHistory("/earlier", Config{FS: fs}, func() *Node { return nil }) }
+	offline := func(fs vfs.FS) *History {
+		return NewHistory("/earlier", Config{Settings: member.Settings{FS: fs}}, func() *Node { return nil })
+	}
 	if err := offline(disk).createFolder("/earlier/"+f.Net.Digest.String(), f.Founding()); err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"truceline/node/member"
 	"truceline/node/status"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -26,9 +27,12 @@ func isolatedConfig(t *testing.T, disk vfs.FS) Config {
 	k := fix.Net.Nations()[0]
 	ks := fix.Keys[k]
 	return Config{
-		Dir: "/data", FS: disk, Net: fix.Net, Nation: k,
-		Keys:   Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
-		Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Observe: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
+		Settings: member.Settings{
+			Dir: "/data", FS: disk, Net: fix.Net, Nation: k,
+			Keys:   Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
+			Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Log: slog.New(slog.DiscardHandler),
+		},
+		Observe: "127.0.0.1:0",
 	}
 }
 

@@ -21,10 +21,12 @@ func TestSuperviseReopens(t *testing.T) {
 	f := treatytest.New(4)
 	ks := f.Keys["AUT"]
 	cfg := Config{
-		Dir: "/data", FS: vfs.NewMem(), Net: f.Net, Nation: "AUT",
-		Keys:   Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
-		Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Peers: map[treaty.Nation][]string{}, FromBackup: true,
-		Log: slog.New(slog.DiscardHandler),
+		Settings: member.Settings{
+			Dir: "/data", FS: vfs.NewMem(), Net: f.Net, Nation: "AUT",
+			Keys:   Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
+			Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Peers: map[treaty.Nation][]string{}, FromBackup: true,
+			Log: slog.New(slog.DiscardHandler),
+		},
 	}
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"truceline/node/member"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -19,8 +20,10 @@ func TestUnknownRulesDoNotRun(t *testing.T) {
 	f := treatytest.NewWith(4, func(a *treaty.Accord) { a.Policy.Rules = treaty.NewestRules + 1 })
 	ks := f.Keys["AUT"]
 	err := Config{
-		Dir: t.TempDir(), Net: f.Net, Nation: "AUT", Keys: Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
-		Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Log: slog.New(slog.DiscardHandler),
+		Settings: member.Settings{
+			Dir: t.TempDir(), Net: f.Net, Nation: "AUT", Keys: Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
+			Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Log: slog.New(slog.DiscardHandler),
+		},
 	}.Validate()
 	if !errors.Is(err, treaty.ErrUnknownRules) {
 		t.Errorf("a node under later rules: %v", err)
@@ -39,8 +42,10 @@ func TestTamperInExercisesOnly(t *testing.T) {
 		k := f.Net.Nations()[0]
 		ks := f.Keys[k]
 		cfg := Config{
-			Dir: t.TempDir(), Net: f.Net, Nation: k, Keys: Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
-			Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+			Settings: member.Settings{
+				Dir: t.TempDir(), Net: f.Net, Nation: k, Keys: Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
+				Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+			},
 		}
 		if err := cfg.Validate(); err != nil {
 			t.Fatalf("exercise %t: without Tamper: %v", exercise, err)

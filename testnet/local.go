@@ -16,6 +16,7 @@ import (
 	"truceline/internal/durable"
 	"truceline/node"
 	"truceline/node/judging"
+	"truceline/node/member"
 	"truceline/sensorio"
 	"truceline/testnet/scenario"
 	"truceline/treaty"
@@ -119,12 +120,16 @@ func startLocal(
 	shared := new(judging.SharedWork)
 	for i, s := range t.Seats {
 		cfg := node.Config{
-			Shared: shared, Founding: founding,
-			Dir: filepath.Join(s.Dir, DataName), Net: t.Net, Nation: s.Nation, Keys: s.Keys,
-			Listen: s.Peers[s.Nation], Peers: s.Peers, Observe: s.Ports.ObserveAddr(), Operator: s.Ports.OperatorAddr(),
-			Clock: clock, Timing: pace.Timing, RoundTimeout: pace.RoundTimeout, CacheBytes: localCache / int64(t.Net.N),
-			MemTableBytes: localCache / int64(t.Net.N),
-			Registry:      prometheus.NewRegistry(), Log: log,
+			Settings: member.Settings{
+				Shared: shared,
+				Dir:    filepath.Join(s.Dir, DataName), Net: t.Net, Nation: s.Nation, Keys: s.Keys,
+				Listen: s.Peers[s.Nation], Peers: s.Peers, Timing: pace.Timing, RoundTimeout: pace.RoundTimeout,
+				CacheBytes:    localCache / int64(t.Net.N),
+				MemTableBytes: localCache / int64(t.Net.N),
+				Registry:      prometheus.NewRegistry(), Log: log,
+			},
+			Founding: founding, Observe: s.Ports.ObserveAddr(), Operator: s.Ports.OperatorAddr(),
+			Clock:              clock,
 			ObserversPerSecond: 2000, // the final check requests every proof from every node
 		}
 		if i == len(t.Seats)-1 {

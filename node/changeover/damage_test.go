@@ -24,6 +24,7 @@ import (
 	"truceline/node/alert"
 	"truceline/node/evidence"
 	"truceline/node/finalize"
+	"truceline/node/member"
 	"truceline/node/status"
 	"truceline/publish/ledgertest"
 	"truceline/treaty"
@@ -125,9 +126,12 @@ func (s store) config(disk vfs.FS, dir string) node.Config {
 	k := s.Net.Nations()[0]
 	keys := s.Fixture.Keys[k]
 	return node.Config{
-		Dir: dir, FS: disk, Net: s.Net, Founding: s.Fixture.Founding(), Nation: k, Log: slog.New(slog.DiscardHandler),
-		Keys:   node.Keys{Treaty: keys.Treaty, Cosign: keys.Cosign, Node: keys.Node},
-		Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Observe: "127.0.0.1:0",
+		Settings: member.Settings{
+			Dir: dir, FS: disk, Net: s.Net, Nation: k, Log: slog.New(slog.DiscardHandler),
+			Keys:   node.Keys{Treaty: keys.Treaty, Cosign: keys.Cosign, Node: keys.Node},
+			Listen: []string{"/ip4/127.0.0.1/tcp/0"},
+		},
+		Founding: s.Fixture.Founding(), Observe: "127.0.0.1:0",
 	}
 }
 

@@ -31,6 +31,14 @@ type Keys struct {
 	PostQuantum crypto.Signer
 }
 
+// Identity returns the signer of the libp2p identity.
+func (k Keys) Identity() crypto.Signer {
+	if k.NodeSigner != nil {
+		return k.NodeSigner
+	}
+	return k.Node
+}
+
 // Clock is the clock of the sensors' timestamps. A demo or a simulation may run it faster than real time.
 type Clock interface {
 	Now() treaty.Time
@@ -44,9 +52,11 @@ type systemClock struct{}
 func (systemClock) Now() treaty.Time                    { return treaty.TimeOf(time.Now()) }
 func (r systemClock) Until(t treaty.Time) time.Duration { return max(0, t.Sub(r.Now())) }
 
-// Config configures a Member. A field is required unless its comment gives a default or makes it optional.
-type Config struct {
-	// Dir is the data folder. The member keeps its Pebble database in store/. Only one process may use it at a time.
+// Settings are the part of a Config that the node passes on from its own caller. A field is required unless its comment
+// gives a default or makes it optional.
+type Settings struct {
+	// Dir is the data folder, with store/ (Pebble) and the node's raw/ (the sensors' messages). Only one process may
+	// use it at a time.
 	Dir string
 	// FS defaults to the real file system. Tests pass one that simulates power cuts.
 	FS     vfs.FS
@@ -58,18 +68,8 @@ type Config struct {
 	Peers  map[treaty.Nation][]string
 	// HostOptions are optional settings of the libp2p host. Tests use them to simulate the network.
 	HostOptions []libp2p.Option
-	// ClosedBeside calls [Member.ClosedUntil] on the adjacent Member. During a change of accord, that is this nation's
-	// Member in the other accord's network, which shares the sensors. ClosedBeside is nil if there is no such Member.
-	ClosedBeside func() treaty.Time
-	// Adjacent calls [Member.ExchangeWithAdjacent] on this nation's Member under the given accord, which is the
-	// predecessor or a successor. It may be nil.
-	Adjacent func(accord treaty.Hash, change treaty.Time) *judging.AdjacentAccord
 	// HandedOver is nil unless the governments have replaced this accord because its network has stopped.
 	HandedOver *judging.HandedOver
-	// Earlier, if set, lets peers copy the ledgers of earlier accords.
-	Earlier EarlierFunc
-	// Clock is the sensor clock. It defaults to the system clock; a demo passes a faster one.
-	Clock Clock
 	// Timing holds Raft's timeouts. It defaults to raftnet.DefaultTiming.
 	Timing raftnet.Timing
 	// RoundTimeout is the timeout of the first round of voting on each checkpoint. The default is 2 s.
@@ -97,27 +97,12 @@ type Config struct {
 	// that is further behind receives the certificate as a snapshot, and fetches the ledger from any peer. The default
 	// is 10,000.
 	KeepEntries uint64
-	// Archive holds the ledger's old seals. It may be nil.
-	Archive *ledger.Archive
 	// Review queues assessments for the duty officer instead of attesting automatically.
 	Review bool
-	// Signed, unless nil, receives each record that Submit or the judging has signed, with the submitter's context.
-	Signed func(context.Context, *treaty.Record)
-	// Revoked reports whether the officer who decided at the given time has been revoked since. It may be nil.
-	Revoked func(officer string, decided treaty.Time) bool
 	// Shared, if set, lets the members in one process share the results of their computations.
 	Shared *judging.SharedWork
-	// Sealed is called with the detections passed to [Member.Take] once they are sealed, after which they need no
-	// replay after a crash. Cosigned is called for each cosigned checkpoint. Both may be nil.
-	Sealed   func([]treaty.Detection) error
-	Cosigned func(size uint64)
-	// Published is called for each cosigned checkpoint of the public log, and must not block. It may be nil.
-	Published func(size uint64)
 	// CacheBytes and MemTableBytes size Pebble's block cache and memtable. The defaults are 8 MiB and 4 MiB.
 	CacheBytes, MemTableBytes int64
-	// FlushPatience is how long memtable flushes may keep failing before the node stops. The default is 10 s. Pebble
-	// itself retries for ever, and silently blocks all writes once its memtables are full.
-	FlushPatience time.Duration
 	// FromBackup declares that Dir was restored from a backup in a way that the node cannot detect. VoteAnyway ends
 	// backup mode at once: the operator vouches that the disk holds everything that the nation has signed. Both apply
 	// to one start.
@@ -126,11 +111,42 @@ type Config struct {
 	// reopens a Member passes the same value again. Otherwise it could not sign until the peers consider the previous
 	// instance stopped.
 	Instance Instance
-	// Tamper, if set, makes the node hostile. Only an exercise accord allows it.
-	Tamper Tamper
 	// Registry receives the node's metrics. It defaults to a new registry.
 	Registry *prometheus.Registry
 	Log      *slog.Logger
+}
+
+// Config configures a Member: its settings, and its connections to the rest of the node.
+type Config struct {
+	Settings
+
+	// ClosedBeside calls [Member.ClosedUntil] on the adjacent Member. During a change of accord, that is this nation's
+	// Member in the other accord's network, which shares the sensors. ClosedBeside is nil if there is no such Member.
+	ClosedBeside func() treaty.Time
+	// Adjacent calls [Member.ExchangeWithAdjacent] on this nation's Member under the given accord, which is the
+	// predecessor or a successor. It may be nil.
+	Adjacent func(accord treaty.Hash, change treaty.Time) *judging.AdjacentAccord
+	// Earlier, if set, lets peers copy the ledgers of earlier accords.
+	Earlier EarlierFunc
+	// Clock is the sensor clock. It defaults to the system clock; a demo passes a faster one.
+	Clock Clock
+	// Archive holds the ledger's old seals. It may be nil.
+	Archive *ledger.Archive
+	// Signed, unless nil, receives each record that Submit or the judging has signed, with the submitter's context.
+	Signed func(context.Context, *treaty.Record)
+	// Revoked reports whether the officer who decided at the given time has been revoked since. It may be nil.
+	Revoked func(officer string, decided treaty.Time) bool
+	// Sealed is called with the detections passed to [Member.Take] once they are sealed, after which they need no
+	// replay after a crash. Cosigned is called for each cosigned checkpoint. Both may be nil.
+	Sealed   func([]treaty.Detection) error
+	Cosigned func(size uint64)
+	// Published is called for each cosigned checkpoint of the public log, and must not block. It may be nil.
+	Published func(size uint64)
+	// FlushPatience is how long memtable flushes may keep failing before the node stops. The default is 10 s. Pebble
+	// itself retries for ever, and silently blocks all writes once its memtables are full.
+	FlushPatience time.Duration
+	// Tamper, if set, makes the node hostile. Only an exercise accord allows it.
+	Tamper Tamper
 }
 
 // WithDefaults returns c with the defaults of its unset fields.

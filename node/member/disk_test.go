@@ -28,9 +28,11 @@ func isolatedConfig(t *testing.T, disk vfs.FS) Config {
 	k := fix.Net.Nations()[0]
 	ks := fix.Keys[k]
 	return Config{
-		Dir: "/data", FS: disk, Net: fix.Net, Nation: k,
-		Keys:   Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
-		Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Log: slog.New(slog.DiscardHandler),
+		Settings: Settings{
+			Dir: "/data", FS: disk, Net: fix.Net, Nation: k,
+			Keys:   Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
+			Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Log: slog.New(slog.DiscardHandler),
+		},
 	}
 }
 

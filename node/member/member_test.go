@@ -53,17 +53,19 @@ func newCluster(t testing.TB, n int) *cluster {
 	for _, k := range c.fix.Net.Nations() {
 		ks := c.fix.Keys[k]
 		c.cfg[k] = Config{
-			Dir: "/data", FS: vfs.NewMem(), Net: c.fix.Net, Nation: k,
-			Keys:   Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
-			Listen: peers[k], Peers: peers,
-			HostOptions: []libp2p.Option{simlibp2p.QUICSimnet(wire,
-				simnet.NodeBiDiLinkSettings{Downlink: link, Uplink: link})},
-			Timing: raftnet.Timing{
-				Heartbeat: 500 * time.Millisecond, Election: 500 * time.Millisecond,
-				Lease: 250 * time.Millisecond, Commit: 50 * time.Millisecond,
+			Settings: Settings{
+				Dir: "/data", FS: vfs.NewMem(), Net: c.fix.Net, Nation: k,
+				Keys:   Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
+				Listen: peers[k], Peers: peers,
+				HostOptions: []libp2p.Option{simlibp2p.QUICSimnet(wire,
+					simnet.NodeBiDiLinkSettings{Downlink: link, Uplink: link})},
+				Timing: raftnet.Timing{
+					Heartbeat: 500 * time.Millisecond, Election: 500 * time.Millisecond,
+					Lease: 250 * time.Millisecond, Commit: 50 * time.Millisecond,
+				},
+				RoundTimeout: time.Second,
+				Log:          slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: level})),
 			},
-			RoundTimeout: time.Second,
-			Log:          slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: level})),
 		}
 		c.start(k)
 	}

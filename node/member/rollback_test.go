@@ -23,10 +23,12 @@ func openAlone(t *testing.T, fix *treatytest.Fixture, fs vfs.FS) *Member {
 	t.Helper()
 	ks := fix.Keys["AUT"]
 	n, err := New(Config{
-		Dir: "/data", FS: fs, Net: fix.Net, Nation: "AUT",
-		Keys:   Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
-		Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Peers: map[treaty.Nation][]string{},
-		Log: slog.New(slog.DiscardHandler),
+		Settings: Settings{
+			Dir: "/data", FS: fs, Net: fix.Net, Nation: "AUT",
+			Keys:   Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
+			Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Peers: map[treaty.Nation][]string{},
+			Log: slog.New(slog.DiscardHandler),
+		},
 	})
 	if err != nil {
 		t.Fatal(err)

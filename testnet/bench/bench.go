@@ -18,6 +18,7 @@ import (
 
 	"truceline/internal/sleep"
 	"truceline/node"
+	"truceline/node/member"
 	"truceline/testnet"
 	"truceline/testnet/scenario"
 	"truceline/treaty"
@@ -221,9 +222,11 @@ func start(
 			return nodes, wait, err
 		}
 		x, err := node.New(node.Config{
-			Dir: filepath.Join(s.Dir, testnet.DataName), Net: net, Nation: s.Nation, Keys: s.Keys,
-			Listen: peers[s.Nation], Peers: peers,
-			Log: cfg.Log, Timing: pace.Timing, RoundTimeout: pace.RoundTimeout,
+			Settings: member.Settings{
+				Dir: filepath.Join(s.Dir, testnet.DataName), Net: net, Nation: s.Nation, Keys: s.Keys,
+				Listen: peers[s.Nation], Peers: peers,
+				Log: cfg.Log, Timing: pace.Timing, RoundTimeout: pace.RoundTimeout,
+			},
 		})
 		if err != nil {
 			return nodes, wait, err

@@ -200,11 +200,14 @@ func (w *World) twin(i int, disk *vfs.MemFS, tamper node.Tamper) (n *node.Node, 
 		w.t.Fatal(err)
 	}
 	n, err = node.New(node.Config{
-		Dir: "/data", FS: disk, Net: w.Net, Nation: s.nation,
-		Keys:   node.Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
-		Listen: []string{address(len(w.seats))}, Peers: peers, HostOptions: w.wire.plug(), Clock: clock, Timing: timing,
-		Tamper:     tamper,
-		CacheBytes: 1 << 20, MemTableBytes: 64 << 10, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+		Settings: member.Settings{
+			Dir: "/data", FS: disk, Net: w.Net, Nation: s.nation,
+			Keys:   node.Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
+			Listen: []string{address(len(w.seats))}, Peers: peers, HostOptions: w.wire.plug(), Timing: timing,
+			CacheBytes: 1 << 20, MemTableBytes: 64 << 10, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+		},
+		Clock:  clock,
+		Tamper: tamper,
 	})
 	if err != nil {
 		w.t.Fatal(err)

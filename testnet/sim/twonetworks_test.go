@@ -35,10 +35,12 @@ func TestTwoNetworks(t *testing.T) {
 			for _, nation := range fix.Net.Nations() {
 				keys := fix.Keys[nation]
 				m, err := member.New(member.Config{
-					Dir: "/data", FS: vfs.NewCrashableMem(), Net: fix.Net, Nation: nation,
-					Keys:   member.Keys{Treaty: keys.Treaty, Cosign: keys.Cosign, Node: keys.Node},
-					Listen: peers[nation], Peers: peers, HostOptions: wire.plug(), Timing: timing,
-					CacheBytes: 1 << 20, MemTableBytes: 64 << 10, Log: slog.New(slog.NewTextHandler(journal, nil)),
+					Settings: member.Settings{
+						Dir: "/data", FS: vfs.NewCrashableMem(), Net: fix.Net, Nation: nation,
+						Keys:   member.Keys{Treaty: keys.Treaty, Cosign: keys.Cosign, Node: keys.Node},
+						Listen: peers[nation], Peers: peers, HostOptions: wire.plug(), Timing: timing,
+						CacheBytes: 1 << 20, MemTableBytes: 64 << 10, Log: slog.New(slog.NewTextHandler(journal, nil)),
+					},
 				})
 				if err != nil {
 					t.Fatal(err)

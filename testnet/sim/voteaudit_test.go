@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"truceline/node"
+	"truceline/node/member"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
@@ -24,7 +25,7 @@ func auditScript(t *testing.T, script string) []string {
 	f := treatytest.New(4)
 	audit, configs := newVoteAudit(f.Net), map[rune]node.Config{}
 	for i, k := range f.Net.Nations()[:3] {
-		cfg := node.Config{Nation: k, Keys: node.Keys{Treaty: f.Keys[k].Treaty, Cosign: f.Keys[k].Cosign}}
+		cfg := node.Config{Settings: member.Settings{Nation: k, Keys: node.Keys{Treaty: f.Keys[k].Treaty, Cosign: f.Keys[k].Cosign}}}
 		audit.watch(&cfg, func() bool { return false })
 		configs['A'+rune(i)] = cfg
 	}

@@ -19,6 +19,7 @@ import (
 	"truceline/node"
 	"truceline/node/judging"
 	"truceline/node/judging/search"
+	"truceline/node/member"
 	"truceline/sensorio"
 	"truceline/testnet/scenario"
 	"truceline/treaty"
@@ -247,13 +248,15 @@ func (w *World) config(s *seat) (node.Config, error) {
 	}
 	ks := w.keys[s.nation]
 	cfg := node.Config{
-		Dir: "/data", FS: s.disk.fs(), Net: w.Net, Nation: s.nation,
-		Keys:   node.Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
-		Listen: peers[s.nation], Peers: peers, HostOptions: plug,
-		Clock: cmp.Or(w.opts.Clock, clock), Timing: cmp.Or(w.opts.Timing, timing),
-		KeepEntries: w.opts.KeepEntries, Tamper: s.tamper, Shared: &w.shared, CacheBytes: 1 << 20,
-		MemTableBytes: w.opts.MemTable,
-		Log:           slog.New(slog.NewTextHandler(w.log, &slog.HandlerOptions{Level: slog.LevelInfo})),
+		Settings: member.Settings{
+			Dir: "/data", FS: s.disk.fs(), Net: w.Net, Nation: s.nation,
+			Keys:   node.Keys{Treaty: ks.Treaty, Cosign: ks.Cosign, Node: ks.Node},
+			Listen: peers[s.nation], Peers: peers, HostOptions: plug, Timing: cmp.Or(w.opts.Timing, timing),
+			KeepEntries: w.opts.KeepEntries, Shared: &w.shared, CacheBytes: 1 << 20,
+			MemTableBytes: w.opts.MemTable,
+			Log:           slog.New(slog.NewTextHandler(w.log, &slog.HandlerOptions{Level: slog.LevelInfo})),
+		},
+		Clock: cmp.Or(w.opts.Clock, clock), Tamper: s.tamper,
 	}
 	if !slices.Contains(postquantum.Lacking(w.Net.Accord), s.nation) {
 		cfg.Keys.PostQuantum = pqtest.Key(w.Net, s.nation)

@@ -16,6 +16,7 @@ import (
 	"truceline/internal/durable"
 	"truceline/node"
 	"truceline/node/alert"
+	"truceline/node/member"
 	"truceline/node/status"
 	"truceline/sensorio"
 	"truceline/treaty"
@@ -37,13 +38,16 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 		return cfg, err
 	}
 	cfg = node.Config{
-		Dir: term.Beside(dir, f.Data), Net: network, Founding: founding, Nation: f.Nation, Keys: keys,
-		KeysAt: nodedir.KeyPlace(dir, f.Keys),
-		Listen: f.Listen, Peers: f.Peers,
-		Observe: f.Observe, Observers: public.Observers, TrustedProxies: public.TrustedProxies, Basemap: public.Basemap,
-		Operator: f.Operator, Sensors: f.Sensors, Review: f.Review, Timing: raftTiming(f.Timing),
-		RoundTimeout: f.Timing.Round, Inclusion: f.Timing.Inclusion, CatchUp: f.Timing.CatchUp,
-		Stagger: f.Timing.Stagger,
+		Settings: member.Settings{
+			Dir: term.Beside(dir, f.Data), Net: network, Nation: f.Nation, Keys: keys,
+			Listen: f.Listen, Peers: f.Peers, Review: f.Review, Timing: raftTiming(f.Timing),
+			RoundTimeout: f.Timing.Round, Inclusion: f.Timing.Inclusion, CatchUp: f.Timing.CatchUp,
+			Stagger: f.Timing.Stagger,
+		},
+		Founding: founding,
+		KeysAt:   nodedir.KeyPlace(dir, f.Keys),
+		Observe:  f.Observe, Observers: public.Observers, TrustedProxies: public.TrustedProxies, Basemap: public.Basemap,
+		Operator: f.Operator, Sensors: f.Sensors,
 	}
 	if cfg.Sources, cfg.Inventory, err = nodedir.RunningSources(dir, f, log); err != nil {
 		return cfg, err
