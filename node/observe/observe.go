@@ -1,4 +1,5 @@
-// Package observe is a node's listener for observers. Package publish/api answers their requests.
+// Package observe names what a node's listener for observers returns, for tests that use package trucetest. Package
+// publish/api serves that listener.
 package observe
 
 import "truceline/publish/view"
