@@ -24,7 +24,7 @@ type Config struct {
 	Source, Nation string
 	// Exercise labels all alerts as part of an exercise.
 	Exercise bool
-	// FromBackup means that File may be outdated. Each fault in it is then sent again if it is present.
+	// FromBackup means that File may be outdated. Each fault and task in it is then sent again if it is present.
 	FromBackup bool
 	// Receivers get every alert. Their names must be distinct.
 	Receivers []Receiver
@@ -93,7 +93,7 @@ func New(cfg Config) (*Alerter, error) {
 	b.dropDelivered()
 	if cfg.FromBackup && len(b.Sent) > 0 {
 		for i := range b.Sent {
-			b.Sent[i].Restored = b.Sent[i].Condition.Class == Fault
+			b.Sent[i].Restored = b.Sent[i].Condition.Class != News
 		}
 		a.save()
 	}
@@ -106,7 +106,7 @@ func (b *journal) dropDelivered() {
 }
 
 // Take compares the node's current conditions with the alerts that were already sent. For each new condition and each
-// fault that has ended, it stores an event, which Run then delivers.
+// fault or task that has ended, it stores an event, which Run then delivers.
 func (a *Alerter) Take(now time.Time, conditions []Condition) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

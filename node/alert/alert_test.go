@@ -18,6 +18,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // recorder is a receiver that records each event as "TYPE ABOUT". It refuses events while down is set.
@@ -55,6 +57,7 @@ func TestEachAlertIsSentOnce(t *testing.T) {
 	finality := Condition{Kind: Finality, Class: Fault, After: 15 * time.Second}
 	breach := func(id string) Condition { return Condition{Kind: Breach, Class: News, About: id} }
 	silent := Condition{Kind: SensorsSilent, Class: Fault, About: "array", After: time.Hour}
+	rejected := Condition{Kind: DeadLetters, Class: Task}
 	type step struct {
 		wait    time.Duration
 		now     []Condition
@@ -74,6 +77,14 @@ func TestEachAlertIsSentOnce(t *testing.T) {
 			{wait: time.Second, want: "finality.over"},
 			{wait: time.Second, now: []Condition{finality}},
 			{wait: 15 * time.Second, now: []Condition{finality}, want: "finality"},
+		},
+		"a task ends and comes again, but news does not": {
+			{now: []Condition{rejected, breach("1")}, want: "breach 1, dead-letters"},
+			{wait: time.Minute},
+			{wait: time.Minute, want: "dead-letters.over"},
+			{now: []Condition{rejected, breach("1")}, want: "dead-letters"},
+			{restart: true, now: []Condition{rejected}},
+			{restart: true, backup: true, now: []Condition{rejected}, want: "dead-letters"},
 		},
 		"a failed copy": {
 			{now: []Condition{finality, {Kind: EvidenceCopy, Class: Fault}}, want: "evidence-copy"},
@@ -169,6 +180,31 @@ func TestEachAlertIsSentOnce(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// Would catch a journal of 1.4.0 that is refused, or whose task is never sent again, and news that crowds out a task.
+func TestStoredJournal(t *testing.T) {
+	b, err := openJournal(vfs.Default, "testdata/alerts-1.4.0.json")
+	if err != nil || len(b.Out) != 2 {
+		t.Fatalf("%+v, %v", b, err)
+	}
+	started, presences := b.Sent[0].At, map[conditionKey]presence{}
+	task := Condition{Kind: KeyElsewhere, Class: Task}
+	var flood []Condition
+	for i := range maxNews {
+		flood = append(flood, Condition{Kind: Withdrawing, Class: News, About: strconv.Itoa(i)})
+	}
+	var got []string
+	for minute, present := range [][]Condition{flood, nil, {task}} {
+		for _, c := range b.compare(started.Add(time.Duration(minute)*time.Minute), started, present, presences) {
+			if c.Kind != Withdrawing {
+				got = append(got, typeOf(c.Kind, c.over))
+			}
+		}
+	}
+	if want := []string{"truceline.key-elsewhere.over", "truceline.key-elsewhere"}; !slices.Equal(got, want) {
+		t.Errorf("sent %q, want %q", got, want)
 	}
 }
 

@@ -56,7 +56,11 @@ func (c *Config) event(k Condition, over bool, now time.Time) (id string, raw js
 	id = hex.EncodeToString(b[:])
 	k.What = strings.ToValidUTF8(k.What[:min(len(k.What), maxWhat)], "\uFFFD")
 	if over {
-		k.What, k.Do, k.Until = "over: "+k.What, "", time.Time{}
+		prefix := "over: "
+		if k.Class == Task { // its cause, such as an incursion, can outlast the alarm
+			prefix = "no longer listed: "
+		}
+		k.What, k.Do, k.Until = prefix+k.What, "", time.Time{}
 	}
 	raw, err := json.Marshal(event{
 		SpecVersion: "1.0", ID: id, Source: c.Source, Type: typeOf(k.Kind, over), Subject: k.About, Time: now.UTC(),

@@ -17,7 +17,7 @@ import (
 type sentAlert struct {
 	Condition Condition `json:"condition"`
 	At        time.Time `json:"at"`
-	// Restored marks a fault that was read from a backup. The lost machine may since have reported that it was over.
+	// Restored marks a fault or task that was read from a backup. The lost machine may since have reported that it was over.
 	Restored bool `json:"restored,omitempty"`
 }
 
@@ -39,9 +39,9 @@ type journal struct {
 
 const (
 	journalVersion = 1
-	// maxSent bounds the number of sent tasks and news items that are remembered. Beyond it, new ones are sent only
-	// when older ones have expired. Faults need no limit, because there are few of them.
-	maxSent = 2000
+	// maxNews bounds the sent news items that are remembered. Beyond it, new ones are sent only when older ones have
+	// expired. Faults and tasks need no limit, because they are forgotten when they end.
+	maxNews = 2000
 )
 
 func openJournal(disk vfs.FS, file string) (*journal, error) {
@@ -90,10 +90,10 @@ func (c *Condition) key() conditionKey { return conditionKey{c.Kind, c.About} }
 const (
 	// raiseAfter is how long a fault must last before it is sent, because connections often drop briefly.
 	raiseAfter = 15 * time.Second
-	// clearAfter is how long a fault must be absent before it counts as over.
+	// clearAfter is how long a fault or task must be absent before it counts as over.
 	clearAfter = time.Minute
-	// suppressFor is how long a sent task or news item is remembered, so that it is not sent again. It exceeds the time
-	// for which the node lists such a condition.
+	// suppressFor is how long a sent news item is remembered, so that it is not sent again. It exceeds the time for
+	// which the node lists news.
 	suppressFor = 25 * time.Hour
 )
 
@@ -117,12 +117,12 @@ type presence struct{ seen, missed time.Time }
 func (b *journal) compare(
 	now, started time.Time, conditions []Condition, presences map[conditionKey]presence,
 ) (changes []change) {
-	present, known, others := map[conditionKey]bool{}, map[conditionKey]bool{}, 0
+	present, known, news := map[conditionKey]bool{}, map[conditionKey]bool{}, 0
 	restored := map[conditionKey]bool{}
 	for _, t := range b.Sent {
 		known[t.Condition.key()], restored[t.Condition.key()] = true, t.Restored
-		if t.Condition.Class != Fault {
-			others++
+		if t.Condition.Class == News {
+			news++
 		}
 	}
 	for _, c := range conditions {
@@ -140,11 +140,11 @@ func (b *journal) compare(
 			c.Since = s.seen
 		}
 		sent := known[c.key()] && !restored[c.key()]
-		if sent || c.Silent || now.Before(c.Tell) || c.mayBeBrief(now) || c.Class != Fault && others >= maxSent {
+		if sent || c.Silent || now.Before(c.Tell) || c.mayBeBrief(now) || c.Class == News && news >= maxNews {
 			continue
 		}
-		if c.Class != Fault {
-			others++
+		if c.Class == News {
+			news++
 		}
 		if restored[c.key()] {
 			b.Sent = slices.DeleteFunc(b.Sent, func(t sentAlert) bool { return t.Condition.key() == c.key() })
@@ -157,7 +157,7 @@ func (b *journal) compare(
 		if present[c.key()] {
 			return false
 		}
-		if c.Class != Fault {
+		if c.Class == News {
 			return now.Sub(t.At) > suppressFor
 		}
 		s := presences[c.key()]
