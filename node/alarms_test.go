@@ -83,8 +83,11 @@ func TestHealth(t *testing.T) {
 		!strings.Contains(body, `{kind="review"} 0`) {
 		t.Errorf("the metrics lack the conditions: %s", body)
 	}
-	if _, body := get(n.Observer(), "/metrics"); strings.Contains(body, "truceline_duty") {
-		t.Error("the public metrics reveal the officer's tasks")
+	_, public := get(n.Observer(), "/metrics")
+	for _, name := range []string{"truceline_duty", "go_memstats_heap_inuse_bytes", "go_goroutines", "process_open_fds"} {
+		if !strings.Contains(body, name) || strings.Contains(public, name) {
+			t.Errorf("%s must be in the operator's metrics, and only there", name)
+		}
 	}
 	if code, body := get(n.Observer(), "/healthz"); code != 503 || !strings.Contains(body, "too few nations") {
 		t.Errorf("observers: %d %s", code, body)

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"truceline/internal/kv"
 	"truceline/node/backup"
@@ -75,7 +76,7 @@ func (n *Node) openOperator() error {
 		Net: cfg.Net, Nation: cfg.Nation, Places: cfg.Places, Log: n.log,
 		Token: cfg.OperatorToken, SensorToken: cfg.SensorToken, MonitorToken: cfg.MonitorToken, Access: cfg.Access,
 		Status: n.Status, Listening: m.Gaps().Listening, Receivers: cfg.Receivers,
-		Metrics: prometheus.GathererFunc(n.alarms.gather),
+		Metrics: prometheus.Gatherers{prometheus.GathererFunc(n.alarms.gather), processMetrics()},
 		Filer:   n.filer, Inspector: n.inspector, Recordings: n.recordings, Backups: n.backups, Decide: m.Decide,
 		Events: m.ReviewService(), Exhibits: n.exhibits, Intake: n.intake, Invites: n.invites, InvitesDisabled: n.invitesDisabled,
 		ReportListener: func() (address string, usesTLS bool) {
@@ -90,6 +91,14 @@ func (n *Node) openOperator() error {
 	n.operatorParts = &api
 	n.operator, n.sensors = operator.Handler(api), operator.SensorHandler(api)
 	return nil
+}
+
+// processMetrics describes the process's memory, goroutines and open files. They have a registry of their own, so that
+// a public request for the node's metrics does not collect them.
+func processMetrics() prometheus.Gatherer {
+	r := prometheus.NewRegistry()
+	r.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	return r
 }
 
 // auditSignature implements member.Config.Signed.
