@@ -5,8 +5,10 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,8 +23,8 @@ import (
 	"truceline/publish/ledgertest"
 )
 
-// behindNginx starts nginx with the lines of the operators' manual before a node, and returns a client of it.
-func behindNginx(t *testing.T, node string) *http.Client {
+// behindNginx starts nginx with the lines of the operators' manual before a node, and returns a function that asks it.
+func behindNginx(t *testing.T, node string) func(path string, header http.Header) *http.Response {
 	program, err := exec.LookPath("nginx")
 	if err != nil {
 		if program, err = exec.LookPath("/usr/sbin/nginx"); err != nil {
@@ -34,7 +36,8 @@ func behindNginx(t *testing.T, node string) *http.Client {
 	dir := ledgertest.Must(os.MkdirTemp("", "nginx")) // t.TempDir is too long for a socket's path
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	socket := filepath.Join(dir, "socket")
-	config := "daemon off; master_process off; pid pid; events {} http { access_log off;\n"
+	config := "daemon off; master_process off; pid pid; events {} http { access_log off;\n" +
+		"add_header X-Cache $upstream_cache_status;\n"
 	for kind := range strings.FieldsSeq("client_body proxy fastcgi uwsgi scgi") {
 		config += kind + "_temp_path tmp;\n"
 	}
@@ -61,7 +64,14 @@ func behindNginx(t *testing.T, node string) *http.Client {
 		}
 		return conn, err
 	}
-	return &http.Client{Transport: &http.Transport{DialContext: dial}}
+	client := &http.Client{Transport: &http.Transport{DialContext: dial}}
+	return func(path string, header http.Header) *http.Response {
+		request := ledgertest.Must(http.NewRequestWithContext(t.Context(), "GET", "http://observe.example.org"+path, nil))
+		request.Header = header
+		response := ledgertest.Must(client.Do(request))
+		t.Cleanup(func() { response.Body.Close() })
+		return response
+	}
 }
 
 // Would catch views that all reach the node, a page in another reader's language, a stale checkpoint, a stored answer
@@ -71,17 +81,11 @@ func TestBehindNginx(t *testing.T) {
 	w := apitest.New(t)
 	w.Night()
 	var reached atomic.Int32
-	client := behindNginx(t, apitest.Serve(t, http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+	node := apitest.Serve(t, http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		reached.Add(1)
 		w.Server.Handler().ServeHTTP(rw, r)
-	})).URL)
-	open := func(path string, header http.Header) *http.Response {
-		request := ledgertest.Must(http.NewRequestWithContext(t.Context(), "GET", "http://observe.example.org"+path, nil))
-		request.Header = header
-		response := ledgertest.Must(client.Do(request))
-		t.Cleanup(func() { response.Body.Close() })
-		return response
-	}
+	}))
+	open := behindNginx(t, node.URL)
 	// view asks three times, and checks how many of those requests reach the node.
 	view := func(path string, header http.Header, want int32) (body string) {
 		before := reached.Load()
@@ -114,4 +118,61 @@ func TestBehindNginx(t *testing.T) {
 			t.Fatal("the stream has no verdict")
 		}
 	}
+}
+
+// Would catch a proxy that fetches the whole map for a part of it, and one that passes on a forged address as the last.
+func TestMapBehindNginx(t *testing.T) {
+	t.Parallel()
+	w := apitest.New(t)
+	open := behindNginx(t, apitest.Serve(t, http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		if h := r.Header; h.Get("Range") != "bytes=100-199" || !strings.HasPrefix(h.Get("X-Forwarded-For"), "192.0.2.9, ") {
+			t.Errorf("the node gets the headers %v", h)
+		}
+		w.Server.Handler().ServeHTTP(rw, r)
+	})).URL)
+	part := open("/web/basemap.pmtiles", http.Header{"Range": {"bytes=100-199"}, "X-Forwarded-For": {"192.0.2.9"}})
+	if part.StatusCode != http.StatusPartialContent || part.ContentLength != 100 {
+		t.Errorf("%s, %d bytes", part.Status, part.ContentLength)
+	}
+}
+
+// Would catch a page that is lost while the node restarts, a stale checkpoint, and a page that is served for as long as
+// the node is down, and so hides a correction.
+func TestNodeDownBehindNginx(t *testing.T) {
+	t.Parallel()
+	w := apitest.New(t)
+	w.Night()
+	sooner := strings.NewReplacer("s-maxage=10", "s-maxage=1", "stale-if-error=60", "stale-if-error=3")
+	node := apitest.Serve(t, http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		answer := httptest.NewRecorder()
+		w.Server.Handler().ServeHTTP(answer, r)
+		maps.Copy(rw.Header(), answer.Header())
+		rw.Header().Set("Cache-Control", sooner.Replace(answer.Header().Get("Cache-Control")))
+		rw.WriteHeader(answer.Code)
+		_, _ = answer.Body.WriteTo(rw)
+	}))
+	open := behindNginx(t, node.URL)
+	for _, path := range []string{"/checkpoint", "/"} {
+		response := open(path, http.Header{})
+		if _, err := io.Copy(io.Discard, response.Body); err != nil || response.StatusCode != http.StatusOK {
+			t.Fatalf("%s: %s, %v", path, response.Status, err)
+		}
+	}
+	node.Close()
+	if code := open("/checkpoint", http.Header{}).StatusCode; code != http.StatusBadGateway {
+		t.Errorf("the checkpoint of a node that is down has the status %d", code)
+	}
+	stale := false
+	for range 100 { // nginx has its own clock
+		response := open("/", http.Header{})
+		if response.StatusCode != http.StatusOK {
+			if !stale {
+				t.Error("the page is lost as soon as it expires")
+			}
+			return
+		}
+		stale = stale || response.Header.Get("X-Cache") == "STALE"
+		time.Sleep(200 * time.Millisecond)
+	}
+	t.Error("the stale page is served without end")
 }
