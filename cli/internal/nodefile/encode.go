@@ -93,8 +93,8 @@ func (f *File) Encode() []byte {
 		put("Addresses or networks of reverse proxies whose X-Forwarded-For header is trusted.",
 			one("trusted_proxies", f.TrustedProxies))
 	} else {
-		put("Addresses or networks of reverse proxies whose X-Forwarded-For header is trusted. Without this, "+
-			"all their readers share one rate limit.\ntrusted_proxies: [127.0.0.1]", nil)
+		put("Addresses or networks of reverse proxies whose X-Forwarded-For header is trusted. Default: loopback, "+
+			"if observe listens there.\ntrusted_proxies: [10.1.0.0/16]", nil)
 	}
 	if len(f.Observers) > 0 {
 		put("Where readers find other nations' nodes, to compare them with this one.", one("observers", f.Observers))

@@ -32,7 +32,7 @@ type File struct {
 	// HOST:PORT of the public, read-only listener. Default: none.
 	Observe string `yaml:"observe,omitempty"`
 	// The addresses or networks of reverse proxies whose X-Forwarded-For is trusted. The readers behind any other proxy
-	// share one rate limit.
+	// share one rate limit. Default: loopback, if `observe` listens there.
 	TrustedProxies []string `yaml:"trusted_proxies,omitempty"`
 	// The URLs of other nations' public sites, by nation. Readers can compare this node with them.
 	Observers map[treaty.Nation]string `yaml:"observers,omitempty"`

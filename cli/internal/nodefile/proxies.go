@@ -3,12 +3,18 @@ package nodefile
 import (
 	"errors"
 	"fmt"
+	"net"
 	"net/netip"
 	"strings"
 )
 
-// Proxies reads the addresses and networks of trusted proxies.
-func Proxies(list []string) (out []netip.Prefix, err error) {
+// Proxies returns the networks of the trusted proxies. By default a public listener on loopback trusts loopback, because
+// other machines can reach it only through a local proxy.
+func (f *File) Proxies() (out []netip.Prefix, err error) {
+	list := f.TrustedProxies
+	if host, _, _ := net.SplitHostPort(f.Observe); len(list) == 0 && isLoopback(host) {
+		list = []string{"127.0.0.0/8", "::1"}
+	}
 	for _, s := range list {
 		p, bad := netip.ParsePrefix(s)
 		if !strings.Contains(s, "/") {
@@ -30,3 +36,5 @@ func Proxies(list []string) (out []netip.Prefix, err error) {
 	}
 	return out, err
 }
+
+func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }

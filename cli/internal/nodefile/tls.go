@@ -33,7 +33,7 @@ func (t *TLS) validate(listener, address string) error {
 func (f *File) CheckEncrypted() error {
 	check := func(listener, address string, t *TLS) error {
 		host, _, err := net.SplitHostPort(address)
-		if err != nil || t != nil || f.Plaintext || host == "localhost" || net.ParseIP(host).IsLoopback() {
+		if err != nil || t != nil || f.Plaintext || isLoopback(host) {
 			return nil
 		}
 		return fmt.Errorf("%s: other machines can reach %s, and tokens and sensors' positions would travel in clear "+

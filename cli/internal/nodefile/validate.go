@@ -33,7 +33,7 @@ func (f *File) Validate() error {
 		bad(!k.Valid(), "peers: %q is not three capital letters", k)
 		bad(len(f.Peers[k]) == 0, "peers: %s has no address", k)
 	}
-	if _, err := Proxies(f.TrustedProxies); err != nil {
+	if _, err := f.Proxies(); err != nil {
 		errs = append(errs, err)
 	}
 	for _, k := range slices.Sorted(maps.Keys(f.Observers)) {

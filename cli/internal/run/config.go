@@ -101,7 +101,7 @@ func ObserversConfig(dir string, f *nodefile.File) (cfg node.Config, err error) 
 	if cfg.KeepSeals, err = f.KeepSeals(); err != nil {
 		return cfg, err
 	}
-	if cfg.TrustedProxies, err = nodefile.Proxies(f.TrustedProxies); err != nil {
+	if cfg.TrustedProxies, err = f.Proxies(); err != nil {
 		return cfg, err
 	}
 	if cfg.Places, err = mapfile.ReadPlaces(term.Beside(dir, f.Places)); err != nil {
