@@ -52,7 +52,7 @@ func nodeInit(c *ucli.Context) error {
 		Review: c.Bool("review"), LogLevel: slog.LevelInfo, Archive: "archive", Keep: "90d",
 	}
 	if len(f.Listen) == 0 {
-		f.Listen = own
+		f.Listen = nodefile.OnPortsOf(own, nil)
 	}
 	if len(f.Listen) == 0 {
 		f.Listen = []string{"/ip4/0.0.0.0/tcp/4701", "/ip4/0.0.0.0/udp/4701/quic-v1"}
@@ -111,8 +111,7 @@ func peersFlag() ucli.Flag {
 }
 
 // peersOf returns the other nations' addresses from the file --peers, overridden by any --peer flags. `own` lists the
-// addresses on which this node must listen, so that the other nodes can reach this node at the address that the file
-// publishes.
+// addresses that the file publishes for this node.
 func peersOf(
 	c *ucli.Context, net *treaty.Network, self treaty.Nation,
 ) (peers map[treaty.Nation][]string, own []string, err error) {
@@ -132,7 +131,7 @@ func peersOf(
 			peers[k] = all[k]
 		}
 	}
-	return peers, nodefile.OnPortsOf(all[self]), nil
+	return peers, all[self], nil
 }
 
 func peerFlags(flags []string, net *treaty.Network, self treaty.Nation) (map[treaty.Nation][]string, error) {

@@ -184,7 +184,7 @@ func newPart(c *ucli.Context, net *treaty.Network, before *nodedir.Accord) (p no
 	if p.Peers, own, err = peersOf(c, net, f.Nation); err != nil {
 		return p, err
 	}
-	switch {
+	switch own = nodefile.OnPortsOf(own, f.Listen); {
 	case len(p.Listen) > 0:
 	case own == nil:
 		p.Listen = nodefile.NextPorts(f.Listen)

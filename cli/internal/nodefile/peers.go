@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"path"
 	"slices"
 
 	"go.yaml.in/yaml/v3"
@@ -61,13 +62,40 @@ func multiaddresses(address string) []string {
 	}
 }
 
-// OnPortsOf returns listen addresses for all IPv4 interfaces, with the same protocols and ports as the given public
-// addresses.
-func OnPortsOf(addresses []string) (listen []string) {
-	for _, a := range addresses {
-		for _, m := range port.FindAllStringSubmatchIndex(a, 1) {
-			listen = append(listen, "/ip4/0.0.0.0"+a[m[0]:])
+// OnPortsOf returns listen addresses with the protocols and ports of the public addresses, and the hosts of the current
+// listen addresses, so that a new port exposes no further interface. Without current ones it uses all IPv4 interfaces.
+func OnPortsOf(public, current []string) (listen []string) {
+	if len(current) == 0 {
+		current = []string{"/ip4/0.0.0.0"}
+	}
+	for _, c := range current {
+		for _, p := range public {
+			host, _ := cutPort(c)
+			publicHost, rest := cutPort(p)
+			if !isWildcard(path.Base(host)) && isOwnAddress(path.Base(publicHost)) {
+				host = publicHost // the card may name another interface
+			}
+			if rest != "" && !slices.Contains(listen, host+rest) {
+				listen = append(listen, host+rest)
+			}
 		}
 	}
-	return slices.Compact(listen)
+	return listen
+}
+
+// cutPort splits a multiaddress before its protocol and port.
+func cutPort(address string) (host, rest string) {
+	if at := port.FindStringIndex(address); at != nil {
+		return address[:at[0]], address[at[0]:]
+	}
+	return address, ""
+}
+
+// isOwnAddress reports whether host is the IP address of one of this machine's interfaces.
+func isOwnAddress(host string) bool {
+	own, _ := net.InterfaceAddrs() // on error the list is empty
+	return slices.ContainsFunc(own, func(a net.Addr) bool {
+		network, ok := a.(*net.IPNet)
+		return ok && network.IP.Equal(net.ParseIP(host))
+	})
 }
