@@ -11,7 +11,7 @@ import (
 type accordDoc struct {
 	// The name that pages and reports show.
 	Name string `yaml:"name"`
-	// The ledger's unique name, such as `line.example/1`. Only an exercise's origin begins with `EXERCISE`.
+	// With the digest, it names the ledger. `truceline/1` suffices. Only an exercise's origin begins with `EXERCISE`.
 	Origin string `yaml:"origin"`
 	// The accord's number in its succession, from 1.
 	Epoch uint32 `yaml:"epoch"`

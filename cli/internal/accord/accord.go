@@ -34,7 +34,7 @@ func Command() *ucli.Command {
 				Flags: []ucli.Flag{
 					term.Text("dir", ".", "`FOLDER` to write to"),
 					term.Text("name", exampleName, "the accord's `NAME`"),
-					term.Text("origin", exampleOrigin, "the ledger's `NAME` without the prefix EXERCISE"),
+					term.Text("origin", defaultOrigin, "the `NAME` before the digest in the ledger's checkpoints"),
 					term.Text("pack", defaultPack, "the `PACK` of zones to add: "+strings.Join(packs.Names(), ", ")),
 					term.Text("watchers", "", "the `NATIONS` whose evidence counts, such as POL,NOR,TUR,CAN"),
 					&ucli.BoolFlag{Name: "real", Usage: "not an exercise: only REAL detections count"}, term.JSONFlag(),

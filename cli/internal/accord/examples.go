@@ -11,7 +11,7 @@ import (
 // The defaults of `accord init`.
 const (
 	exampleName   = "A made-up line"
-	exampleOrigin = "line.example/1"
+	defaultOrigin = "truceline/1"
 )
 
 // exampleValues reports each fictitious value of `accord init` that a real accord still has.
@@ -28,7 +28,8 @@ func exampleValues(a *treaty.Accord) (found []lint.Problem) {
 		}
 	}
 	reportIf(a.Name == exampleName, "name", fmt.Sprintf("%q", a.Name), "write the accord's own name")
-	reportIf(a.Origin == exampleOrigin, "origin", a.Origin, "write a name under a domain that a guarantor controls")
+	// Under later rules the ledger's name ends with the accord's digest, so accords may share an origin.
+	reportIf(a.Origin == defaultOrigin && !a.Policy.KeepsKeys(), "origin", a.Origin, "write a name that no other accord has")
 	for _, p := range a.Parties {
 		reportIf(p.Name == "Northern side" || p.Name == "Southern side", "party "+string(p.Code),
 			fmt.Sprintf("%q", p.Name), "write the party's own name")

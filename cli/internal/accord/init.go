@@ -42,7 +42,7 @@ func template(pack, name, origin string, exercise bool, watchers []string, now t
 # Dates are UTC, or written in full: 2026-11-23T08:00:00Z.
 
 name: %q
-# The ledger's name for observers; never use it for another network. It begins with EXERCISE exactly when exercise is true.
+# With the accord's digest, this names the ledger. It begins with EXERCISE exactly when exercise is true.
 origin: %q
 epoch: 1 # of the roster; one more in every accord that changes it
 exercise: %t # true: simulated and replayed detections count too, and everything says EXERCISE

@@ -16,8 +16,8 @@ func TestTemplatesAreSound(t *testing.T) {
 	for _, pack := range packs.Names() {
 		for _, watchers := range [][]string{nil, {"POL", "CAN", "NOR", "TUR"}} {
 			for origin, want := range map[string]string{
-				"EXERCISE." + exampleOrigin: "",
-				exampleOrigin:               strings.Repeat("example-value ", 4) + "sides-unstated ", // origin, parties, line
+				"EXERCISE." + defaultOrigin: "",
+				defaultOrigin:               strings.Repeat("example-value ", 3) + "sides-unstated ", // parties, line
 			} {
 				b, err := template(pack, "A line", origin, want == "", watchers, time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC))
 				if err != nil {
