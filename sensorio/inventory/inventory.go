@@ -75,6 +75,22 @@ const (
 // ErrPlace means that a sensor's reported position does not match the inventory.
 var ErrPlace = errors.New("place: it is not where the inventory has the sensor")
 
+// New checks the entries, and returns their inventory. The error lists every problem.
+func New(sensors []Sensor) (*Inventory, error) {
+	if len(sensors) > maxSensors {
+		return nil, fmt.Errorf("%w: %d sensors, at most %d", treaty.ErrTooLarge, len(sensors), maxSensors)
+	}
+	inv := &Inventory{Sensors: sensors}
+	errs := []error{inv.order()}
+	for i := range sensors {
+		errs = append(errs, sensors[i].check())
+	}
+	if err := errors.Join(errs...); err != nil {
+		return nil, err
+	}
+	return inv, nil
+}
+
 // Of returns all entries of a sensor, sorted by time.
 func (inv *Inventory) Of(id treaty.SensorID) []Sensor {
 	if inv == nil {

@@ -12,6 +12,7 @@ import (
 	"truceline/cli/internal/accord/internal/plan"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/outfile"
+	"truceline/cli/internal/sensortable"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/testnet/trial"
@@ -94,7 +95,7 @@ func planConfig(c *ucli.Context) (cfg plan.Config, err error) {
 		}
 	}
 	file := c.Args().Get(1)
-	b, err := term.ReadFile(file, plan.MaxFile)
+	b, err := term.ReadFile(file, sensortable.MaxFile)
 	if err != nil {
 		return cfg, err
 	}

@@ -1,13 +1,18 @@
 package nodedir
 
 import (
+	"fmt"
 	"log/slog"
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"truceline/cli/internal/nodefile"
+	"truceline/cli/internal/sensortable"
 	"truceline/cli/internal/term"
+	"truceline/internal/durable"
 	"truceline/sensorio"
 	"truceline/sensorio/inventory"
 	"truceline/sensorio/sources"
@@ -29,7 +34,7 @@ func RunningSources(
 func buildSources(
 	dir string, f *nodefile.File, log *slog.Logger, tlsInUse func(id string) string,
 ) (list []sensorio.SourceConfig, inv *inventory.Inventory, err error) {
-	if inv, err = Inventory(dir, f.Inventory); err != nil {
+	if inv, err = Inventory(dir, f.Inventory, f); err != nil {
 		return nil, nil, err
 	}
 	LeftOut(log, inv)
@@ -54,11 +59,38 @@ func LeftOut(log *slog.Logger, inv *inventory.Inventory) {
 }
 
 // Inventory loads the sensor inventory from the file `name`, relative to dir. It returns nil if `name` is empty.
-func Inventory(dir, name string) (*inventory.Inventory, error) {
+// Of a table it takes the rows of f's nation, or all rows if f is nil.
+func Inventory(dir, name string, f *nodefile.File) (*inventory.Inventory, error) {
 	if name == "" {
 		return nil, nil
 	}
-	return inventory.Load(term.Beside(dir, name))
+	path := term.Beside(dir, name)
+	if !IsTable(name) {
+		return inventory.Load(path)
+	}
+	var owner treaty.Member
+	if f != nil {
+		owner.Nation = f.Nation
+		if net, _, err := Founding(dir, f); err == nil { // a node.yaml may be checked without its founding document
+			if m, ok := net.Member(f.Nation); ok {
+				owner.Name = m.Name
+			}
+		}
+	}
+	b, err := durable.ReadFile(path, sensortable.MaxFile)
+	if err != nil {
+		return nil, fmt.Errorf("inventory: %w", err)
+	}
+	inv, err := sensortable.Inventory(b, owner)
+	if err != nil {
+		return nil, fmt.Errorf("inventory %s: %w", path, err)
+	}
+	return inv, nil
+}
+
+// IsTable reports whether an inventory's name is that of a table. A workbook counts, so that its error says how to save it.
+func IsTable(name string) bool {
+	return slices.Contains([]string{".csv", ".tsv", ".xlsx", ".xls", ".ods"}, strings.ToLower(filepath.Ext(name)))
 }
 
 // sensorTime returns the current time on the node's sensor clock.

@@ -51,6 +51,10 @@ func isInventory(b []byte) bool {
 // openInventory reads an inventory file, or the inventory that a node.yaml names. net is nil if no founding document is
 // available.
 func openInventory(name string) (inv *inventory.Inventory, net *treaty.Network, err error) {
+	if nodedir.IsTable(name) {
+		inv, err = nodedir.Inventory(".", name, nil)
+		return inv, nil, err
+	}
 	file, is := configuration(name)
 	if !is {
 		file = name
@@ -70,7 +74,7 @@ func openInventory(name string) (inv *inventory.Inventory, net *treaty.Network, 
 	if list.Inventory == "" {
 		return nil, nil, fmt.Errorf("%s names no inventory: write one, and inventory: %s here", file, inventoryFileName)
 	}
-	if inv, err = inventory.Load(term.Beside(filepath.Dir(file), list.Inventory)); err != nil {
+	if inv, err = nodedir.Inventory(filepath.Dir(file), list.Inventory, list.Node); err != nil {
 		return nil, nil, err
 	}
 	if list.Node != nil {

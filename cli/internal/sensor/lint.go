@@ -207,7 +207,7 @@ func buildOnly(b []byte, dir string, log *slog.Logger) (n int, warnings []string
 	if err != nil {
 		return n, nil, err
 	}
-	inv, err := nodedir.Inventory(dir, list.Inventory)
+	inv, err := nodedir.Inventory(dir, list.Inventory, list.Node)
 	if err != nil {
 		return n, nil, err
 	}

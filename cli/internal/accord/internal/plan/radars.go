@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/sensorio/table"
+	"truceline/cli/internal/sensortable"
 	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
@@ -53,7 +53,7 @@ func dutyOf(cell string) (float64, error) {
 
 // number reads a decimal number, which its unit may follow.
 func number(cell, unit string) (float64, bool) {
-	thousandths, err := table.Decimal(strings.TrimSpace(strings.TrimSuffix(strings.ToLower(cell), unit)), 3)
+	thousandths, err := sensortable.Thousandths(cell, unit)
 	return float64(thousandths) / 1000, err == nil
 }
 
