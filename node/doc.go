@@ -33,7 +33,7 @@
 //	data/raw/checkpoint            the position up to which messages are sealed
 //	data/sources/invited.json      the observers who have a link
 //	data/sources/pseudonyms.key    the secret behind the observers' pseudonyms
-//	data/sources/positions.json    the positions of fixed sensors that are not in the inventory
+//	data/sources/positions.json    the positions and sources of the fixed sensors that have reported
 //	data/sources/ID.done           the files that a folder source has processed
 //	data/sources/ID.heard          its modification time is that of a live source's last message
 //	data/exhibits/                 see node/inquiry/exhibitstore

@@ -49,7 +49,7 @@ func (n *Node) openIntake() error {
 	faults := status.OpenFaultLog(n.cfg.FS, n.cfg.Dir)
 	n.intake, err = sensorio.NewIntake(sensorio.IntakeConfig{
 		RawLog: raw, Clock: n.cfg.Clock, Sources: sources, Hand: n.shared.fromIntake, Registerer: n.cfg.Registry, Log: n.log,
-		Positions: positionFile{n.cfg.FS, n.cfg.Dir}, Conceal: n.pseudonyms.Conceal,
+		Positions: positionFile{n.cfg.FS, n.cfg.Dir}, Conceal: n.pseudonyms.Conceal, Inventory: n.cfg.Inventory,
 		Accord: n.cfg.Net.Accord, Extrapolate: sight.Extrapolate, ClockInDoubt: faults.ClockInDoubt,
 	})
 	if err != nil {
@@ -126,7 +126,7 @@ func Redrive(
 	faults := status.OpenFaultLog(vfs.Default, dir)
 	in, err := sensorio.NewIntake(sensorio.IntakeConfig{
 		RawLog: raw, Clock: sensorio.RealClock(), Sources: sources, Registerer: prometheus.NewRegistry(), Log: log,
-		Positions: positionFile{vfs.Default, dir}, ClockInDoubt: faults.ClockInDoubt,
+		Positions: positionFile{vfs.Default, dir}, ClockInDoubt: faults.ClockInDoubt, Inventory: inv,
 		Hand: func(context.Context, []treaty.Detection) error { return errors.New("this intake does not run") },
 	})
 	if err != nil {

@@ -58,7 +58,13 @@ type anchor struct {
 	Heard treaty.Time `json:"heard"`
 	Fixed bool        `json:"fixed,omitempty"`
 	Moves int         `json:"moves,omitempty"`
+	// Source and Modality are set once the sensor has reported through a source with LearnsStations.
+	Source   string          `json:"source,omitempty"`
+	Modality treaty.Modality `json:"modality,omitempty"`
 }
+
+// anchorName returns the key of the anchor of d's sensor.
+func anchorName(d *treaty.Detection) string { return d.Mode.String() + " " + string(d.Sensor) }
 
 // anchors holds the reference positions of a node's sensors. mu guards all fields.
 type anchors struct {
@@ -70,8 +76,13 @@ type anchors struct {
 
 // admit is like decodeAndCheck, but also drops a detection if its sensor has jumped away from its reference position
 // (anchor). It updates the anchors only if `learn` is true. Only the goroutine that decodes the raw log passes true, so
-// that the anchors depend only on the order of the stored messages.
+// that the anchors depend only on the order of the stored messages. It also completes microphones' statuses.
 func (in *Intake) admit(c *SourceConfig, r Raw, learn bool) ([]treaty.Detection, error) {
+	if r.MediaType == MediaLoss {
+		learned := *c
+		learned.Stations = in.stations(c)
+		c = &learned
+	}
 	ds, err := decodeAndCheck(c, in.cfg.MaxClockError, r)
 	errs := []error{err}
 	a := &in.anchors
@@ -84,6 +95,10 @@ func (in *Intake) admit(c *SourceConfig, r Raw, learn bool) ([]treaty.Detection,
 		}
 		return err != nil
 	})
+	for i := range ds {
+		addRange(&ds[i], in.cfg.Inventory)
+		in.unlisted.note(&ds[i], r.Recv, in.cfg.Inventory, a.isUnsurveyed(c, &ds[i]))
+	}
 	for _, err := range errs {
 		var p placeError
 		if learn && errors.As(err, &p) && len(a.refused) < maxAnchors {
@@ -98,10 +113,15 @@ func (a *anchors) check(c *SourceConfig, d *treaty.Detection, recv treaty.Time, 
 	if !c.needsAnchor(d) {
 		return nil
 	}
-	name := d.Mode.String() + " " + string(d.Sensor)
+	name := anchorName(d)
 	old, known := a.byName[name]
-	if len(c.Inventory.Of(d.Sensor)) > 0 { // the inventory gives this sensor's position, so it needs no anchor
-		if learn && known {
+	// The inventory gives a listed sensor's position, so an anchor serves only to remember the sensor as a station.
+	if entry, listed := c.Inventory.At(d.Sensor, d.Time.Value); listed || len(c.Inventory.Of(d.Sensor)) > 0 {
+		switch {
+		case !learn:
+		case listed && !entry.Mobile && (c.LearnsStations || old.Source != ""):
+			a.store(c, d, anchor{Pose: entry.Pose, Fixed: true}, recv)
+		case known:
 			delete(a.byName, name)
 			a.unsaved = true
 		}
@@ -126,12 +146,29 @@ func (a *anchors) check(c *SourceConfig, d *treaty.Detection, recv treaty.Time, 
 			d.Pose.Position, inventory.Apart(next.Pose.Position, d.Pose.Position), next.Pose.Position)}
 	}
 	if learn {
-		a.unsaved = a.unsaved || next != old
-		next.Heard = recv
-		a.byName[name] = next
-		a.forgetSilent()
+		a.store(c, d, next, recv)
 	}
 	return nil
+}
+
+// store replaces the anchor of d's sensor.
+func (a *anchors) store(c *SourceConfig, d *treaty.Detection, next anchor, recv treaty.Time) {
+	name := anchorName(d)
+	old := a.byName[name]
+	next.Source, next.Modality, next.Heard = old.Source, old.Modality, old.Heard
+	if c.LearnsStations {
+		next.Source, next.Modality = c.ID, d.Modality
+	}
+	a.unsaved = a.unsaved || next != old
+	next.Heard = recv
+	a.byName[name] = next
+	a.forgetSilent()
+}
+
+// isUnsurveyed reports whether d's sensor is fixed, and its source's configuration does not give its position.
+func (a *anchors) isUnsurveyed(c *SourceConfig, d *treaty.Detection) bool {
+	_, surveyed := c.Surveyed[d.Sensor]
+	return c.needsAnchor(d) && !surveyed && (!canBeMobile(d.Modality) || a.byName[anchorName(d)].Fixed)
 }
 
 // follow updates the sensor's reference position with the position that d reports, and reports whether d's position is
@@ -183,12 +220,15 @@ func (a *anchors) forgetSilent() {
 	if len(a.byName) <= maxAnchors {
 		return
 	}
-	names := slices.SortedFunc(maps.Keys(a.byName), func(x, y string) int {
-		return cmp.Or(cmp.Compare(a.byName[x].Heard, a.byName[y].Heard), cmp.Compare(x, y))
-	})
+	names := slices.SortedFunc(maps.Keys(a.byName), a.compareHeard)
 	for _, name := range names[:maxAnchors/10] {
 		delete(a.byName, name)
 	}
+}
+
+// compareHeard orders anchors' names by their sensors' latest messages.
+func (a *anchors) compareHeard(x, y string) int {
+	return cmp.Or(cmp.Compare(a.byName[x].Heard, a.byName[y].Heard), cmp.Compare(x, y))
 }
 
 // moved returns, in sorted order, the sensors that have recently (within reportMovedFor) reported a position that was

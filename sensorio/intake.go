@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"truceline/sensorio/groundradar"
+	"truceline/sensorio/inventory"
 	"truceline/sensorio/rawlog"
 	"truceline/treaty"
 )
@@ -49,6 +50,8 @@ type IntakeConfig struct {
 	// Extrapolate, if not nil, adds the missing launch and impact points to a trajectory that was built from a weapon
 	// radar's measurements. It must be deterministic.
 	Extrapolate func(*treaty.Detection)
+	// Inventory gives the ranges of microphones. Stats lists the fixed sensors that it lacks. It may be nil.
+	Inventory *inventory.Inventory
 	// Positions, if not nil, stores the positions of fixed sensors across restarts.
 	Positions  PositionStore
 	Registerer prometheus.Registerer
@@ -109,10 +112,11 @@ func (c IntakeConfig) Validate() error {
 
 // An Intake runs the sources, stores their messages, and hands the decoded detections to the sealer.
 type Intake struct {
-	cfg     IntakeConfig
-	metrics *metrics
-	inputs  []*input
-	anchors anchors
+	cfg      IntakeConfig
+	metrics  *metrics
+	inputs   []*input
+	anchors  anchors
+	unlisted unlistedSensors
 
 	mu       sync.Mutex // guards the fields below
 	track    *tracker

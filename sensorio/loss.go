@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
+	"strings"
 	"time"
 
 	"truceline/treaty"
@@ -85,6 +87,36 @@ func (s Station) Validate() error {
 		return fmt.Errorf("station %q: %w", s.Sensor, err)
 	}
 	return nil
+}
+
+// stations returns the sensors that get a gap when the source loses messages. Of those that it has learned, the most
+// recently heard ones come first.
+func (in *Intake) stations(c *SourceConfig) []Station {
+	if !c.LearnsStations {
+		return c.Stations
+	}
+	a := &in.anchors
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	var names []string
+	for name, k := range a.byName {
+		if k.Source == c.ID && k.Fixed {
+			names = append(names, name)
+		}
+	}
+	slices.SortFunc(names, func(x, y string) int { return a.compareHeard(y, x) })
+	all := slices.Clone(c.Stations)
+	for _, name := range names {
+		mode, sensor, _ := strings.Cut(name, " ")
+		s := Station{Sensor: treaty.SensorID(sensor), Modality: a.byName[name].Modality, Pose: a.byName[name].Pose}
+		isSame := func(o Station) bool { return o.Sensor == s.Sensor && o.Mode == s.Mode }
+		// The sensor may have been given to another source since it was heard.
+		if len(all) < MaxStations && s.Mode.UnmarshalText([]byte(mode)) == nil && !slices.ContainsFunc(all, isSame) &&
+			c.speaksFor(c.peerFor(s.Sensor), s.Sensor) == nil {
+			all = append(all, s)
+		}
+	}
+	return all
 }
 
 // gaps decodes a Loss into detections that report lost input (gaps). Every sensor in c.Stations gets one, because it is

@@ -3,7 +3,6 @@ package sensorio
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"os"
 	"time"
 
@@ -136,8 +135,8 @@ func (in *Intake) reportOutages(ctx context.Context, p *input) error {
 			p.cfg.Live.storeWatermark(min(safe.Add(-outageTick), cmp.Or(unreported, now)))
 		}
 		for _, r := range raws {
-			if in.recordLoss(p, &r); len(p.cfg.Stations) == 0 {
-				continue // the source lists no sensors to report the loss for, so a Loss would become a dead letter
+			if in.recordLoss(p, &r); len(in.stations(&p.cfg)) == 0 {
+				continue // the source has no sensors to report the loss for, so a Loss would become a dead letter
 			}
 			if err := p.queue.put(ctx, queued{in.stamp(p, r), nil}); err != nil {
 				return err
@@ -171,10 +170,6 @@ func (in *Intake) initOutage(p *input) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.outage.begin(in.cfg.Clock.Now(), v.loadWatermark(), v.Resumed != nil)
-	if len(p.cfg.Stations) == 0 {
-		in.cfg.Log.Warn("this source lists no sensors, so no gap is sealed while it is disconnected, "+
-			"and an outage looks like quiet", slog.String("source", p.cfg.ID))
-	}
 }
 
 // loadWatermark returns the time up to which the previous run either stored all messages or reported them as lost. It

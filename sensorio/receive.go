@@ -227,7 +227,7 @@ func (in *Intake) refuse(ctx context.Context, p *input, items []queued, size int
 // reportDiskOutage stores the Loss messages that are due while the disk is too full to accept a source's messages.
 // Without them, the silence of the source's sensors could be mistaken for an absence of fire.
 func (in *Intake) reportDiskOutage(p *input, diskOutage *outage, now treaty.Time) error {
-	if len(p.cfg.Stations) == 0 || !in.cfg.RawLog.Spare() {
+	if len(in.stations(&p.cfg)) == 0 || !in.cfg.RawLog.Spare() {
 		return nil
 	}
 	for _, r := range diskOutage.due(now) {

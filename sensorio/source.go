@@ -92,6 +92,8 @@ type SourceConfig struct {
 	QueueBytes    int
 	// Stations are the sensors whose input the node reports as lost when the source returns a Loss or is disconnected.
 	Stations []Station
+	// LearnsStations adds the fixed sensors that have reported through this source to Stations, also after a restart.
+	LearnsStations bool
 	// Inventory is the nation's list of sensors, against which their reported positions are checked.
 	Inventory *inventory.Inventory
 	// Surveyed holds sensor positions from the source's own configuration. A fixed sensor that is not in the inventory

@@ -26,6 +26,8 @@ type Stats struct {
 	RawLost int64 `json:"raw_lost_bytes,omitempty"`
 	// Moved are the fixed sensors whose stated position was refused in the last ten minutes.
 	Moved []treaty.SensorID `json:"moved,omitempty"`
+	// Unlisted are the fixed sensors that have sent REAL detections in the last day, but lack an entry or a range.
+	Unlisted []Unlisted `json:"unlisted,omitempty"`
 	// UnfitRadars are the radars that are too slow or too coarse to count a column of vehicles.
 	UnfitRadars []groundradar.Unfit `json:"unfit_radars,omitempty"`
 	// Thinned counts the radar measurements that were accepted but not sealed, because they added nothing to their
@@ -63,7 +65,8 @@ type SourceStats struct {
 
 // Stats returns a snapshot of the intake's state.
 func (in *Intake) Stats() Stats {
-	s := Stats{Moved: in.anchors.moved(in.cfg.Clock.Now())}
+	now := in.cfg.Clock.Now()
+	s := Stats{Moved: in.anchors.moved(now), Unlisted: in.unlisted.list(now)}
 	for _, p := range in.inputs {
 		p.mu.Lock()
 		s.Sources = append(s.Sources, SourceStats{

@@ -25,9 +25,9 @@ type Condition struct {
 // Class groups conditions by the response that they need.
 type Class string
 
-// The classes.
+// The classes. The end of a fault or task is also reported.
 const (
-	Fault Class = "fault" // a malfunction, whose end is also reported
+	Fault Class = "fault" // a malfunction
 	Task  Class = "task"  // a person must act
 	News  Class = "news"  // information only: the node is healthy
 )
@@ -66,6 +66,7 @@ const (
 	MessagesLost  Kind = "messages-lost"
 	SensorsLate   Kind = "sensors-late"
 	SensorsMoved  Kind = "sensors-moved"
+	Unlisted      Kind = "sensors-unlisted"
 	DeadLetters   Kind = "dead-letters"
 	AlertsFail    Kind = "alerts-fail"
 	Review        Kind = "review"
@@ -120,7 +121,7 @@ func Kinds() []Kind {
 	return []Kind{
 		BackupStale, CertificateExpiring, CertificateExpired, CertificateUnusable, Incursion,
 		Finality, NoMargin, Away, Dropped, Twice, Flood, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,
-		SensorsSilent, SensorsMoved, SourceDown, PostQuantum, SectorBlind, Unjudged,
+		SensorsSilent, SensorsMoved, Unlisted, SourceDown, PostQuantum, SectorBlind, Unjudged,
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,
 		Takeover, Leaving, AccordEnded, Consultation, Breach, BreachUndone, Withdrawing, Unsourced, OtherProblem,
 		LedgerStalled, BackupMode, KeyElsewhere, KeysAway, KeysSlow, DiskSlow, SearchSlow, NoticesAway, NoQuorum,

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,8 +15,17 @@ import (
 	"truceline/treaty"
 )
 
-func (s *api) getStatus(w http.ResponseWriter, _ *http.Request) {
-	writeJSON(w, http.StatusOK, s.Status())
+func (s *api) getStatus(w http.ResponseWriter, r *http.Request) {
+	current := s.Status()
+	if s.identify(r, bearerToken(r)).isProgram() { // a monitor must not learn the sensors' positions
+		current.Sensors.Unlisted = slices.Clone(current.Sensors.Unlisted)
+		for i := range current.Sensors.Unlisted {
+			if u := &current.Sensors.Unlisted[i]; u.Entry != "" {
+				u.Entry = "# only an officer sees this line"
+			}
+		}
+	}
+	writeJSON(w, http.StatusOK, current)
 }
 
 // getHealth responds with 200 if no condition needs action, and otherwise with 503. The conditions can

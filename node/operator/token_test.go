@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"truceline/internal/durable"
+	"truceline/node/status"
+	"truceline/sensorio"
 	"truceline/treaty/treatytest"
 )
 
@@ -29,6 +31,24 @@ func TestLogNamesWhoDecided(t *testing.T) {
 		!strings.Contains(line, "claims_to_be=officer@post") || !strings.Contains(line, "address="+r.RemoteAddr) ||
 		len(line) > 400 {
 		t.Error(line)
+	}
+}
+
+// Would catch a monitor that learns a sensor's position from the status.
+func TestMonitorGetsNoPositions(t *testing.T) {
+	t.Parallel()
+	current := status.Status{Sensors: sensorio.Stats{Unlisted: []sensorio.Unlisted{{Sensor: "m1", Entry: "lat: 48.25"}}}}
+	s := &api{Config: Config{
+		Net: treatytest.New(4).Net, Token: "operator", MonitorToken: "monitor",
+		Status: func() status.Status { return current },
+	}}
+	for _, token := range []string{"monitor", "operator"} {
+		r, w := httptest.NewRequest(http.MethodGet, "/v1/status", http.NoBody), httptest.NewRecorder()
+		r.Header.Set("Authorization", "Bearer "+token)
+		s.getStatus(w, r)
+		if body := w.Body.String(); !strings.Contains(body, "m1") || strings.Contains(body, "48.25") != (token == "operator") {
+			t.Errorf("the %s gets %s", token, body)
+		}
 	}
 }
 

@@ -29,6 +29,7 @@ func Conditions(s *Status, now time.Time) []alert.Condition {
 	c.backups()
 	c.sensors()
 	c.movedSensors()
+	c.unlistedSensors()
 	c.overloads()
 	c.lapse()
 	c.tasks()

@@ -143,6 +143,12 @@ func TestConditions(t *testing.T) {
 			s.Sensors.Sources[0].LateAt, s.Sensors.Sources[0].LateBy = treaty.TimeOf(noon), time.Hour
 			s.advance(600)
 		}, ""},
+		{"a sensor is unlisted", func(s *Status) {
+			s.Sensors.Unlisted = []sensorio.Unlisted{{Sensor: "a", Entry: "- {}"}, {Sensor: "b"}}
+		}, "sensors-unlisted inventory, sensors-unlisted statuses"},
+		{"a sensor is unlisted in an exercise", func(s *Status) {
+			s.Network.Exercise, s.Sensors.Unlisted = true, []sensorio.Unlisted{{Sensor: "a", Entry: "- {}"}}
+		}, ""},
 		{"two sensors have jumped", func(s *Status) { s.Sensors.Moved = []treaty.SensorID{"a", "b"} }, "sensors-moved"},
 		{"a nation floods the ledger", func(s *Status) {
 			s.Floods = []index.Flood{{Nation: "BEL"}}

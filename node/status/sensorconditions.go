@@ -7,6 +7,7 @@ import (
 	"truceline/internal/plain"
 	"truceline/node/alert"
 	"truceline/sensorio"
+	"truceline/treaty"
 )
 
 const (
@@ -90,17 +91,53 @@ func (c *conditions) sensorFaults() {
 
 // movedSensors reports all displaced sensors in one condition, because GNSS spoofing moves them together.
 func (c *conditions) movedSensors() {
-	const maxNamed = 10
 	moved := c.s.Sensors.Moved
 	if len(moved) == 0 {
 		return
 	}
-	names := list(moved)
-	if len(moved) > maxNamed {
-		names = fmt.Sprintf("%s and %d more", plain.List(moved[:maxNamed]), len(moved)-maxNamed)
-	}
 	c.fault(alert.SensorsMoved, time.Time{},
 		"warn the other nations that GPS signals may have been spoofed; if a sensor really has moved, "+
 			"or is mobile, update the inventory (docs/integrators/README.md)",
-		"fixed sensors (%s) have reported a sudden change of position, so their detections are being rejected", names)
+		"fixed sensors (%s) have reported a sudden change of position, so their detections are being rejected",
+		someSensors(moved))
+}
+
+// unlistedSensors reports the sensors that a real accord cannot rely on. It omits their entries, because an alert may
+// pass through other people's services, and positions are secret.
+func (c *conditions) unlistedSensors() {
+	if c.s.Network.Exercise {
+		return
+	}
+	var unlisted, clockOnly []treaty.SensorID
+	for _, u := range c.s.Sensors.Unlisted {
+		if u.Entry == "" {
+			clockOnly = append(clockOnly, u.Sensor)
+		} else {
+			unlisted = append(unlisted, u.Sensor)
+		}
+	}
+	add := func(about string, sensors []treaty.SensorID, what, do string) {
+		if len(sensors) > 0 {
+			c.add(alert.Condition{
+				Kind: alert.Unlisted, Class: alert.Fault, About: about, After: time.Minute,
+				What: fmt.Sprintf(what, someSensors(sensors)), Do: do,
+			})
+		}
+	}
+	add("inventory", unlisted,
+		"the inventory lacks the position or range of fixed sensors (%s), so their loss or spoofing may go unnoticed",
+		"add or complete the lines that truceline node status prints, with surveyed positions, and restart the node; "+
+			"RANGE is how far a microphone hears a howitzer, such as 9km")
+	add("statuses", clockOnly,
+		"the statuses of microphones (%s) describe only their clocks, so they give no coverage",
+		"let them send range_m with clock")
+}
+
+// someSensors names the first few sensors, and counts the others.
+func someSensors(all []treaty.SensorID) string {
+	const maxNamed = 10
+	if len(all) > maxNamed {
+		return fmt.Sprintf("%s and %d more", plain.List(all[:maxNamed]), len(all)-maxNamed)
+	}
+	return list(all)
 }

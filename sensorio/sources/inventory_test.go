@@ -69,6 +69,9 @@ sensors:
 		if !reflect.DeepEqual(got[0].Stations, want) {
 			t.Errorf("%s: %+v, want %+v", text, got[0].Stations, want)
 		}
+		if learns := strings.Contains(text, "identity:") || strings.Contains(text, "topics:"); got[0].LearnsStations != learns {
+			t.Errorf("%s: it learns its stations: %v", text, !learns)
+		}
 		states := strings.Contains(text, "format: ndjson") || strings.Contains(text, "format: {type: sapient")
 		if (got[0].Inventory != nil) != states {
 			t.Errorf("%s: its detections are held against the inventory: %v", text, !states)

@@ -286,6 +286,7 @@ func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err 
 				names = append(names, b.Sensors...)
 			}
 			c.Stations = listedStations(names, env.Inventory, env.At, cmp.Or(p.Mode, treaty.ModeReal))
+			c.LearnsStations = true
 		}
 		if len(c.Stations) == 0 && in.Lossy {
 			return c, fmt.Errorf("transport %s: stations: datagrams can be lost: name the sensors that report here, "+

@@ -377,10 +377,27 @@ func conditionLines(s *status.Status, d *term.Display, now time.Time) (out []str
 		for _, l := range term.Folded(c.Do, statusWidth-4) {
 			out = append(out, "    "+l)
 		}
+		if c.Kind == alert.Unlisted && c.About == "inventory" {
+			out = append(out, entryLines(s.Sensors.Unlisted)...)
+		}
 	}
 	for _, k := range slices.Sorted(maps.Keys(shown)) {
 		if more := shown[k] - maxOfKind; more > 0 {
 			out = append(out, fmt.Sprintf("! and %d more: %s", more, k))
+		}
+	}
+	return out
+}
+
+// entryLines returns the first lines that the inventory lacks. They are not folded, so that they can be pasted.
+func entryLines(all []sensorio.Unlisted) (out []string) {
+	for _, u := range all {
+		switch {
+		case u.Entry == "":
+		case len(out) == maxOfKind:
+			return append(out, "    For all: truceline node status --json | jq -r '.status.sensors.unlisted[].entry // empty'")
+		default:
+			out = append(out, "      "+term.Printable(u.Entry))
 		}
 	}
 	return out
