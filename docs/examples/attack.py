@@ -2,6 +2,7 @@
 """Posts invented REAL detections of two attacks to the practice nodes of docs/operators/first-accord.md.
 
 usage: attack.py NODE_FOLDER...
+       attack.py --sensors NATION...    prints the table of the nations' sensors instead
 
 The line runs along 47.5 N. The northern party fires a howitzer from 25 km behind it, and the southern one a missile.
 Each nation tracks both with a radar, and hears both blasts with three microphones.
@@ -56,6 +57,15 @@ def missile(nation, lon=36.2, target=3_000, speed=250):
     yield detection("radar:1", at(lon, 700 * nation - 1000, 900), -25, "MISSILE", trajectory={"points": points})
     yield from blast(nation, lon, target)
 
+
+if sys.argv[1:2] == ["--sensors"]:
+    print("sensor,nation,kind,lat,lon,height_m,hears_km")
+    for nation, code in enumerate(sys.argv[2:]):
+        print(f"acoustic:1,{code},acoustic,47.49,{35.1 + nation / 100:.2f},{GROUND_M},6")
+        for d in [*howitzer(nation), *missile(nation)]:
+            hears = 6 if d["modality"] == "acoustic" else ""
+            print(f"{d['sensor']},{code},{d['modality']},{d['lat']:.6f},{d['lon']:.6f},{d['hae_m']},{hears}")
+    sys.exit()
 
 for nation, folder in enumerate(map(pathlib.Path, sys.argv[1:])):
     lines = "".join(json.dumps(d) + "\n" for d in [*howitzer(nation), *missile(nation)])
