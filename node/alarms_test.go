@@ -84,7 +84,7 @@ func TestHealth(t *testing.T) {
 		t.Errorf("the metrics lack the conditions: %s", body)
 	}
 	_, public := get(n.Observer(), "/metrics")
-	for _, name := range []string{"truceline_duty", "go_memstats_heap_inuse_bytes", "go_goroutines", "process_open_fds"} {
+	for _, name := range []string{"truceline_duty", "go_memstats_sys_bytes", "go_goroutines", "process_open_fds"} {
 		if !strings.Contains(body, name) || strings.Contains(public, name) {
 			t.Errorf("%s must be in the operator's metrics, and only there", name)
 		}

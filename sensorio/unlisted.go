@@ -14,8 +14,8 @@ import (
 	"truceline/treaty"
 )
 
-// A fixed sensor without a surveyed position can be spoofed from its first message on. A microphone without a range gives
-// no coverage, so its destruction raises no alarm. Neither causes an error, so the intake lists such sensors.
+// A fixed sensor without a surveyed position can be spoofed from its first message on. A microphone without a range
+// gives no coverage, so its destruction raises no alarm. Neither causes an error, so the intake lists such sensors.
 
 const (
 	// unlistedFor is how long such a sensor stays on the list after its last message.
@@ -27,8 +27,8 @@ const (
 // Unlisted is a fixed sensor that lacks a surveyed position, or a microphone that lacks a range.
 type Unlisted struct {
 	Sensor treaty.SensorID `json:"sensor"`
-	// Entry is the sensor's line for the inventory, with the position that it has reported. It is empty if the inventory
-	// is complete, but the microphone's statuses describe only its clock.
+	// Entry is the sensor's line for the inventory, with the position that it has reported. It is empty if the
+	// inventory is complete, but the microphone's statuses describe only its clock.
 	Entry string `json:"entry,omitempty"`
 }
 
@@ -50,8 +50,8 @@ type unlistedSensors struct {
 	reports map[treaty.SensorID]report
 }
 
-// addRange puts the inventory's range into a microphone's status that has none. It leaves a status about the clock alone,
-// which does not show that the microphone hears anything.
+// addRange puts the inventory's range into a microphone's status that has none. It leaves a status about the clock
+// alone, which does not show that the microphone hears anything.
 func addRange(d *treaty.Detection, inv *inventory.Inventory) {
 	s := d.Status
 	if s != nil && d.Modality == treaty.ModalityAcoustic && s.RangeM == 0 && len(s.Sectors) == 0 && s.Clock == "" {
@@ -61,7 +61,8 @@ func addRange(d *treaty.Detection, inv *inventory.Inventory) {
 	}
 }
 
-// note takes an accepted detection. `unsurveyed` means that its sensor is fixed, and needs the inventory for its position.
+// note takes an accepted detection. `unsurveyed` means that its sensor is fixed, and needs the inventory for its
+// position.
 func (u *unlistedSensors) note(d *treaty.Detection, recv treaty.Time, inv *inventory.Inventory, unsurveyed bool) {
 	entry, listed := inv.At(d.Sensor, d.Time.Value)
 	microphone, needsPlace := d.Modality == treaty.ModalityAcoustic, unsurveyed && !listed
@@ -118,6 +119,7 @@ func (r report) entry(id treaty.SensorID) string {
 	if r.lacksRange() {
 		hears = ", hears: RANGE"
 	}
-	return fmt.Sprintf("- {sensor: %s, modality: %s, lat: %s, lon: %s, height_m: %s, pose_sigma_m: %s%s}", name, r.modality,
-		number(p.LatE7, 1e7), number(p.LonE7, 1e7), number(p.HAEmm, 1000), number(r.pose.SigmaMm, 1000), hears)
+	return fmt.Sprintf("- {sensor: %s, modality: %s, lat: %s, lon: %s, height_m: %s, pose_sigma_m: %s%s}",
+		name, r.modality, number(p.LatE7, 1e7), number(p.LonE7, 1e7), number(p.HAEmm, 1000),
+		number(r.pose.SigmaMm, 1000), hears)
 }

@@ -36,7 +36,8 @@ func inventoryOf(t *testing.T, entries ...string) *inventory.Inventory {
 }
 
 func microphone(name, more string) string {
-	return fmt.Sprintf(`- {sensor: "acoustic:%s", modality: acoustic, lat: 48, lon: 37, pose_sigma_m: 1, %s}`, name, more)
+	return fmt.Sprintf(`- {sensor: "acoustic:%s", modality: acoustic, lat: 48, lon: 37, pose_sigma_m: 1, %s}`,
+		name, more)
 }
 
 // Would catch a sensor that gives no coverage or is believed anywhere without an alarm, an alarm about a sensor that
@@ -79,7 +80,8 @@ func TestUnlisted(t *testing.T) {
 		in, _ := take(append(entries, microphone("placed", "")))
 		var names []string
 		for _, u := range in.Stats().Unlisted {
-			names, entries = append(names, string(u.Sensor)), append(entries, strings.Replace(u.Entry, "RANGE", "7km", 1))
+			names = append(names, string(u.Sensor))
+			entries = append(entries, strings.Replace(u.Entry, "RANGE", "7km", 1))
 		}
 		want := []string{"acoustic:clock", "acoustic:new", "acoustic:new, ranged", "acoustic:placed", "seismic:new"}
 		if !slices.Equal(names, want) {
@@ -140,8 +142,11 @@ func TestLearnedStations(t *testing.T) {
 			return slices.Compact(slices.Sorted(slices.Values(of)))
 		}
 		both := []treaty.SensorID{"acoustic:listed", "acoustic:new"}
-		gaps(both, statusOf(t, "acoustic:listed", treaty.SensorStatus{}), statusOf(t, "acoustic:new", treaty.SensorStatus{}))
-		for _, c := range []struct{ identity, want []treaty.SensorID }{{both, both}, {nil, both}, {both[1:], both[1:]}} {
+		gaps(both, statusOf(t, "acoustic:listed", treaty.SensorStatus{}),
+			statusOf(t, "acoustic:new", treaty.SensorStatus{}))
+		for _, c := range []struct{ identity, want []treaty.SensorID }{
+			{both, both}, {nil, both}, {both[1:], both[1:]},
+		} {
 			if got := gaps(c.identity); !slices.Equal(got, c.want) {
 				t.Errorf("identity %v: gaps of %v, want %v", c.identity, got, c.want)
 			}

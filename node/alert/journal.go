@@ -17,7 +17,7 @@ import (
 type sentAlert struct {
 	Condition Condition `json:"condition"`
 	At        time.Time `json:"at"`
-	// Restored marks a fault or task that was read from a backup. The lost machine may since have reported that it was over.
+	// Restored marks a fault or task that was read from a backup. The lost machine may since have reported its end.
 	Restored bool `json:"restored,omitempty"`
 }
 

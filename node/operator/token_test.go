@@ -37,7 +37,8 @@ func TestLogNamesWhoDecided(t *testing.T) {
 // Would catch a monitor that learns a sensor's position from the status.
 func TestMonitorGetsNoPositions(t *testing.T) {
 	t.Parallel()
-	current := status.Status{Sensors: sensorio.Stats{Unlisted: []sensorio.Unlisted{{Sensor: "m1", Entry: "lat: 48.25"}}}}
+	var current status.Status
+	current.Sensors.Unlisted = []sensorio.Unlisted{{Sensor: "m1", Entry: "lat: 48.25"}}
 	s := &api{Config: Config{
 		Net: treatytest.New(4).Net, Token: "operator", MonitorToken: "monitor",
 		Status: func() status.Status { return current },
@@ -46,7 +47,8 @@ func TestMonitorGetsNoPositions(t *testing.T) {
 		r, w := httptest.NewRequest(http.MethodGet, "/v1/status", http.NoBody), httptest.NewRecorder()
 		r.Header.Set("Authorization", "Bearer "+token)
 		s.getStatus(w, r)
-		if body := w.Body.String(); !strings.Contains(body, "m1") || strings.Contains(body, "48.25") != (token == "operator") {
+		body := w.Body.String()
+		if !strings.Contains(body, "m1") || strings.Contains(body, "48.25") != (token == "operator") {
 			t.Errorf("the %s gets %s", token, body)
 		}
 	}

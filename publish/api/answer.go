@@ -17,8 +17,8 @@ import (
 
 // The values of Cache-Control. An answer whose handler sets none gets `shared`.
 const (
-	// shared lets a CDN keep an answer for ten seconds. A browser must revalidate it. While the node is down, the CDN may
-	// serve it for another minute: long enough for a restart, but not to hide a correction.
+	// shared lets a CDN keep an answer for ten seconds. A browser must revalidate it. While the node is down, the
+	// CDN may serve it for another minute: long enough for a restart, but not to hide a correction.
 	shared = "public, max-age=0, s-maxage=10, stale-if-error=60"
 	// revalidated is for errors, and for what clients verify. They compare checkpoints, and would take a stale one for
 	// a node that hides entries.

@@ -66,7 +66,8 @@ func behindNginx(t *testing.T, node string) func(path string, header http.Header
 	}
 	client := &http.Client{Transport: &http.Transport{DialContext: dial}}
 	return func(path string, header http.Header) *http.Response {
-		request := ledgertest.Must(http.NewRequestWithContext(t.Context(), "GET", "http://observe.example.org"+path, nil))
+		address := "http://observe.example.org" + path
+		request := ledgertest.Must(http.NewRequestWithContext(t.Context(), "GET", address, nil))
 		request.Header = header
 		response := ledgertest.Must(client.Do(request))
 		t.Cleanup(func() { response.Body.Close() })
@@ -125,7 +126,8 @@ func TestMapBehindNginx(t *testing.T) {
 	t.Parallel()
 	w := apitest.New(t)
 	open := behindNginx(t, apitest.Serve(t, http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
-		if h := r.Header; h.Get("Range") != "bytes=100-199" || !strings.HasPrefix(h.Get("X-Forwarded-For"), "192.0.2.9, ") {
+		h := r.Header
+		if h.Get("Range") != "bytes=100-199" || !strings.HasPrefix(h.Get("X-Forwarded-For"), "192.0.2.9, ") {
 			t.Errorf("the node gets the headers %v", h)
 		}
 		w.Server.Handler().ServeHTTP(rw, r)

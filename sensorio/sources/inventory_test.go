@@ -69,7 +69,8 @@ sensors:
 		if !reflect.DeepEqual(got[0].Stations, want) {
 			t.Errorf("%s: %+v, want %+v", text, got[0].Stations, want)
 		}
-		if learns := strings.Contains(text, "identity:") || strings.Contains(text, "topics:"); got[0].LearnsStations != learns {
+		learns := strings.Contains(text, "identity:") || strings.Contains(text, "topics:")
+		if got[0].LearnsStations != learns {
 			t.Errorf("%s: it learns its stations: %v", text, !learns)
 		}
 		states := strings.Contains(text, "format: ndjson") || strings.Contains(text, "format: {type: sapient")

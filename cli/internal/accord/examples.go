@@ -29,7 +29,8 @@ func exampleValues(a *treaty.Accord) (found []lint.Problem) {
 	}
 	reportIf(a.Name == exampleName, "name", fmt.Sprintf("%q", a.Name), "write the accord's own name")
 	// Under later rules the ledger's name ends with the accord's digest, so accords may share an origin.
-	reportIf(a.Origin == defaultOrigin && !a.Policy.KeepsKeys(), "origin", a.Origin, "write a name that no other accord has")
+	reportIf(a.Origin == defaultOrigin && !a.Policy.KeepsKeys(), "origin", a.Origin,
+		"write a name that no other accord has")
 	for _, p := range a.Parties {
 		reportIf(p.Name == "Northern side" || p.Name == "Southern side", "party "+string(p.Code),
 			fmt.Sprintf("%q", p.Name), "write the party's own name")

@@ -395,7 +395,8 @@ func entryLines(all []sensorio.Unlisted) (out []string) {
 		switch {
 		case u.Entry == "":
 		case len(out) == maxOfKind:
-			return append(out, "    For all: truceline node status --json | jq -r '.status.sensors.unlisted[].entry // empty'")
+			return append(out,
+				"    For all: truceline node status --json | jq -r '.status.sensors.unlisted[].entry // empty'")
 		default:
 			out = append(out, "      "+term.Printable(u.Entry))
 		}

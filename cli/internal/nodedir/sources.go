@@ -88,7 +88,8 @@ func Inventory(dir, name string, f *nodefile.File) (*inventory.Inventory, error)
 	return inv, nil
 }
 
-// IsTable reports whether an inventory's name is that of a table. A workbook counts, so that its error says how to save it.
+// IsTable reports whether an inventory's name is that of a table. A workbook counts, so that its error says how
+// to save it.
 func IsTable(name string) bool {
 	return slices.Contains([]string{".csv", ".tsv", ".xlsx", ".xls", ".ods"}, strings.ToLower(filepath.Ext(name)))
 }

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// Proxies returns the networks of the trusted proxies. By default a public listener on loopback trusts loopback, because
-// other machines can reach it only through a local proxy.
+// Proxies returns the networks of the trusted proxies. By default a public listener on loopback trusts loopback,
+// because other machines can reach it only through a local proxy.
 func (f *File) Proxies() (out []netip.Prefix, err error) {
 	list := f.TrustedProxies
 	if host, _, _ := net.SplitHostPort(f.Observe); len(list) == 0 && isLoopback(host) {

@@ -20,9 +20,10 @@ func TestInventory(t *testing.T) {
 		"plain": "sensor,nation,lat,lon,hears_km\nm1,NOR,48.25,37.5,8.5\n",
 		"German Excel": "\ufeffsep=;\r\nSensor;Country;Latitude (°N);Longitude;Hears (km);Mobile;\r\n" +
 			"m1;Norway;48,25;37,5;8,5;no;\r\n;;;;;;\r\n",
-		"code page, and a note of two lines": "site;sensor;nation;lat;lon;hears\r\n\"H\xf6he\nOst\";m1;nor;48,25\xb0;37,5;8,5 km\r\n",
-		"a plan of all nations": "sensor,nation,kind,lat,lon,range_km,mast_m\nm1,SWE,mike,x,1\nm1,NOR,array,48.25,37.5,8.5,\n" +
-			",NOR,observer,,\n",
+		"code page, and a note of two lines": "site;sensor;nation;lat;lon;hears\r\n" +
+			"\"H\xf6he\nOst\";m1;nor;48,25\xb0;37,5;8,5 km\r\n",
+		"a plan of all nations": "sensor,nation,kind,lat,lon,range_km,mast_m\nm1,SWE,mike,x,1\n" +
+			"m1,NOR,array,48.25,37.5,8.5,\n,NOR,observer,,\n",
 	} {
 		inv, err := Inventory([]byte(file), norway)
 		if err != nil {
