@@ -260,6 +260,10 @@ func TestFiles(t *testing.T) {
 		{strings.ReplaceAll(head+row("1")+row("2"), "\n", "\r"), "2:1 3:1"},
 		{head + row("\"1") + row("2") + row("3"), "2:bad 3:1 4:1"},
 		{head + row("1") + strings.Replace(row("2"), "explosion", "explosion of a 5\" shell", 1), "2:1 3:1"},
+		{
+			"observer,text,lat,lon,date,time,observation\np 2,\"Far.\nFrom hill 9, west\",48,38,2018-09-07,10:25,heard",
+			"2:1",
+		},
 		{"observer;lat;lon;date;time;observation\np;48,5;38,5;2018-09-07;10:25;heard", "2:1"},
 	} {
 		if got := decoded(t, c.file); got != c.want {

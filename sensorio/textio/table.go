@@ -78,7 +78,7 @@ type line struct {
 // because in a file full of stray quotation marks it is read once for each row above it.
 type continuation struct {
 	comma byte
-	own   []string // the cells if the line is a row of its own
+	width int      // the number of cells if the line is a row of its own
 	rest  []string // the cells if the line continues the quoted cell
 	ok    bool     // `rest` is well formed
 }
@@ -195,9 +195,9 @@ func (t *Table) findHeader() error {
 
 // record parses the row that begins with the given line, and reads more lines while a quoted cell continues.
 //
-// The cell's opening quotation mark counts as a typing error if the cell never ends, or if it runs into a line that
-// looks like a row of its own. In that case only the first line is reported as malformed, and the other lines are put
-// back to be read again. The cells are then those of the first line.
+// A record of RFC 4180 with the header's width is one row, whatever its cells hold. The opening quotation mark counts as
+// a typing error if the cell never ends, or if it takes in a line as wide as a row and the record gets another width.
+// Then only the first line is malformed, its cells are returned, and the other lines are put back to be read again.
 func (t *Table) record(first line) (text []byte, cells []string, more []line, err error) {
 	if len(bytes.TrimRight(first.text, "\r\n")) > t.Limit {
 		return first.text, nil, nil, fmt.Errorf("%w: a row has at most %d bytes", treaty.ErrTooLarge, t.Limit)
@@ -215,16 +215,11 @@ func (t *Table) record(first line) (text []byte, cells []string, more []line, er
 		if l.below == nil || l.below.comma != t.comma {
 			own, _ := t.cells.split(l.content(), t.comma)
 			rest, ok := t.cells.split(`"`+l.content(), t.comma)
-			l.below = &continuation{t.comma, trimmed(own), rest, ok}
+			l.below = &continuation{t.comma, len(own), rest, ok}
 		}
 		more = append(more, l)
 		last := len(cells) - 1
-		if len(t.columns) >= minKnownColumns && len(l.below.own) >= len(t.columns) {
-			if beginsLike(l.below.own, cells[:last]) {
-				break
-			}
-			wide = true
-		}
+		wide = wide || len(t.columns) >= minKnownColumns && l.below.width >= len(t.columns)
 		text = append(text, l.text...)
 		above = append(above, cells[last])
 		cells = append(cells[:last], l.below.rest...)
@@ -232,8 +227,10 @@ func (t *Table) record(first line) (text []byte, cells []string, more []line, er
 			cells[last], above = strings.Join(append(above, cells[last]), ""), above[:0]
 		}
 	}
-	if ok && !open && len(text) <= t.Limit && (!wide || len(cells) == len(t.columns)) {
-		return text, trimmed(cells), more, nil
+	cells = trimmed(cells)
+	fits := len(cells) >= len(t.columns) && strings.Join(cells[len(t.columns):], "") == ""
+	if ok && !open && len(text) <= t.Limit && (fits || !wide) {
+		return text, cells, more, nil
 	}
 	t.ahead = slices.Insert(t.ahead, 0, more...)
 	cells, _ = t.cells.read(first.content(), t.comma)
@@ -247,23 +244,6 @@ func trimmed(cells []string) []string {
 		cells[i] = strings.TrimSpace(cell)
 	}
 	return cells
-}
-
-// beginsLike reports whether the cells of a line look like a new row rather than the continuation of a quoted text.
-// `start` holds the first cells of the current row. A new row has digits in the same columns as the current row, such
-// as those for the date and position. Prose with many commas does not.
-func beginsLike(cells, start []string) (like bool) {
-	const digits = "0123456789"
-	for i, cell := range cells[:min(len(cells), len(start))] {
-		if cell == "" || !strings.ContainsAny(start[i], digits) {
-			continue
-		}
-		if !strings.ContainsAny(cell, digits) {
-			return false
-		}
-		like = true
-	}
-	return like
 }
 
 // decode converts the cells of a row from the code page, unless the row is valid UTF-8.
