@@ -26,7 +26,8 @@ var errZeroBytes = fmt.Errorf("%w: the text has zero bytes: save it as UTF-8", t
 // page, such as windows-1251, and refused if codePage is empty. Decode does not modify b, but may return it.
 func Decode(b []byte, codePage string) ([]byte, error) {
 	text := Convert(b)
-	if bytes.IndexByte(text, 0) >= 0 {
+	// Wide text has several zero bytes at its start, in any script: its spaces and separators have them.
+	if bytes.Count(text[:min(len(text), 32)], []byte{0}) > 1 {
 		return nil, errZeroBytes
 	}
 	return toUTF8(text, codePage)
