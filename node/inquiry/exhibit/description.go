@@ -5,8 +5,9 @@
 // file's bytes alone, and no URL in a file is followed.
 //
 // Besides the reservations of doubt.go, an object is doubtful if its note had to be cut (at 32,767 characters, or at
-// 300 after 2 MB of notes), if its date is not understood, or if its workbook has comments on cells. A date such as
-// 4/5/2026 counts as both April and May. A table in a description, as ArcGIS writes it, is read like columns.
+// 300 after 2 MB of notes), if its date is not understood, if its workbook has comments on cells, or if its texts
+// depend on a guessed code page. A date such as 4/5/2026 counts as both April and May. A table in a description, as
+// ArcGIS writes it, is read like columns.
 package exhibit
 
 import (
@@ -60,6 +61,7 @@ type Description struct {
 	ParserFailure string `json:"parser_failure,omitempty"`
 
 	moreProblems, moreMetadata, vertices, features, overlays, noteBytes int
+	guessedCodePage                                                     bool // of the layer that is being read
 }
 
 // Metadata is a named value in a file.

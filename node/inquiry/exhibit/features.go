@@ -84,8 +84,13 @@ func (d *Description) readFeatures(features []feature) error {
 	}
 	d.reportColumns(columns, craters)
 	scale := scaleOf(features)
+	// A garbled name may be that of the confidence, which leaves even an object without that attribute in doubt.
+	garbledColumn := slices.ContainsFunc(slices.Collect(maps.Keys(columns)), d.mayBeGarbled)
 	for i := range features {
 		f := &features[i]
+		if garbledColumn || d.guessedCodePage && d.mayBeGarbled(fmt.Sprint(f.attributes, f.asides, f.groups, f.popup)) {
+			f.doubts = append(slices.Clip(f.doubts), garbledDoubt)
+		}
 		object, err := d.readObject(f)
 		d.readPolygon(f, object.Name)
 		switch {

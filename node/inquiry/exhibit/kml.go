@@ -188,6 +188,8 @@ func (r *kmlReader) element(start *xml.StartElement) (err error) {
 		err = r.DecodeElement(&e, start)
 		if text := printableUpTo(parsePopup(e.Text).String(), maxNote); asideDoubts(Metadata{Value: text}) {
 			parent.doubt = "in a folder described as: " + text
+		} else if r.d.mayBeGarbled(text) {
+			parent.doubt = garbledDoubt
 		}
 	case kind == "name" && inFolder:
 		err = r.DecodeElement(&e, start)

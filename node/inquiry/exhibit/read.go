@@ -57,7 +57,8 @@ func (d *Description) reportUnread(cause error) {
 
 func (d *Description) read(r *io.SectionReader) error {
 	head, err := io.ReadAll(io.NewSectionReader(r, 0, 512))
-	d.MediaType, _, _ = strings.Cut(http.DetectContentType(textio.Convert(textio.Stored(head))), ";")
+	text := bytes.Replace(textio.Convert(textio.Stored(head)), []byte{0}, nil, 1) // one zero byte may be a stray
+	d.MediaType, _, _ = strings.Cut(http.DetectContentType(text), ";")
 	if err != nil {
 		return err
 	}
@@ -114,12 +115,15 @@ func (d *Description) readText(content []byte) error {
 // script has no such runs of accented letters.
 var cyrillicWord = regexp.MustCompile(`[À-ÿ]{4}`)
 
-// decodeText converts a text to UTF-8. An exhibit cannot name its code page, and filed exhibits must stay readable, so
-// decodeText chooses between two code pages, and reports the choice as a problem.
+// decodeText converts a text to UTF-8. Only XML can declare its code page, and filed exhibits must stay readable, so
+// decodeText otherwise chooses between two code pages, and reports the choice as a problem.
 func (d *Description) decodeText(content []byte) ([]byte, error) {
 	raw := textio.Convert(textio.Stored(content))
-	if utf8.Valid(raw) {
-		return raw, nil
+	declared, err := textio.FromDeclared(raw)
+	// A decoder writes U+FFFD for a byte that refutes the declaration.
+	d.guessedCodePage = !utf8.Valid(raw) && (err != nil || bytes.ContainsRune(declared, utf8.RuneError))
+	if !d.guessedCodePage {
+		return declared, nil
 	}
 	codePage := "Windows-1252"
 	text, err := textio.DecodeMessage(raw, codePage)
@@ -127,8 +131,17 @@ func (d *Description) decodeText(content []byte) ([]byte, error) {
 		codePage = "Windows-1251"
 		text, err = textio.DecodeMessage(raw, codePage)
 	}
-	d.problemf("the text is not Unicode and was read as %s: if names look wrong, save it as UTF-8", codePage)
+	d.problemf("the text is not Unicode and was read as %s, so objects with letters beyond ASCII are doubtful: "+
+		"save it as UTF-8", codePage)
 	return text, err
+}
+
+// garbledDoubt is the reason for doubt about an object whose texts may hide a reservation.
+const garbledDoubt = "its text may be garbled: save the file as UTF-8"
+
+// mayBeGarbled reports whether the reading of a text depends on a guessed code page.
+func (d *Description) mayBeGarbled(text string) bool {
+	return d.guessedCodePage && strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf })
 }
 
 // xmlDecoder reads a text that is already UTF-8, whatever it declares.
