@@ -89,7 +89,7 @@ func TestNodeProgramStaysSmall(t *testing.T) {
 	commandPackages := []string{
 		"cli/truceline-node", "cli/internal/run", "cli/internal/version", "cli/internal/term",
 		"cli/internal/nodedir", "cli/internal/nodefile", "cli/internal/document", "cli/internal/mapfile",
-		"cli/internal/keys", "cli/internal/custody", "cli/internal/agefile",
+		"cli/internal/keys", "cli/internal/custody", "cli/internal/agefile", "cli/internal/command",
 		"cli/internal/hybrid", "cli/internal/keyagent", "cli/internal/outfile", "cli/internal/sensortable",
 	}
 	for _, p := range linked(t, "./cli/truceline-node") {

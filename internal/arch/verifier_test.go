@@ -21,7 +21,7 @@ var verifierModules = []string{
 var verifierPackages = []string{
 	"cli/truceline-verify", "cli/internal/verify", "cli/internal/casefolder", "publish/offline", "publish/archive",
 	"cli/internal/document", "cli/internal/inquiryfolder", "cli/internal/examples", "cli/internal/term",
-	"cli/internal/outfile", "publish/exportdir", "=treaty", "treaty/accordfile", "treaty/internal/sigcache", "internal",
+	"cli/internal/command", "cli/internal/outfile", "publish/exportdir", "=treaty", "treaty/accordfile", "treaty/internal/sigcache", "internal",
 	"consensus/tally",  // recounts a saved ledger
 	"publish/briefing", // renders a case folder's page again, for comparison
 	"sensorio/textio",  // decodes files that an editor has saved

@@ -5,6 +5,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/treaty"
@@ -48,17 +49,11 @@ func SpeakWords(c *ucli.Context, path string, body treaty.Body, done string) err
 	if err := body.Check(); err != nil {
 		return exit.Usagef("%v", err)
 	}
-	cl, err := Operator(c)
+	answer, err := Post[map[string]string](c, path, body)
 	if err != nil {
 		return err
 	}
-	var answer map[string]string
-	if err := cl.Post(c.Context, path, body, &answer); err != nil {
-		return err
-	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, answer)
-	}
-	term.Printf(c, "%s\nrecord %s\n", term.Printable(done), term.Printable(answer["record"]))
-	return nil
+	return command.Print(c, answer, func() {
+		term.Printf(c, "%s\nrecord %s\n", term.Printable(done), term.Printable(answer["record"]))
+	})
 }

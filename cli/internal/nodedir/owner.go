@@ -24,6 +24,9 @@ func serviceAccount(dir string) *syscall.Stat_t {
 	return info.Sys().(*syscall.Stat_t)
 }
 
+// Flag returns the flag --dir, which names a node's folder.
+func Flag() ucli.Flag { return term.Text("dir", "", "the node's `FOLDER`") }
+
 // ForOwner wraps a command that writes to the node's folder --dir. If root runs it, the folder's owner afterwards gets
 // the files that it has written, which the service could not open otherwise.
 func ForOwner(action ucli.ActionFunc) ucli.ActionFunc {

@@ -30,13 +30,8 @@ func NewApp(app *ucli.App) *ucli.App {
 func setDefaults(cs []*ucli.Command) {
 	for _, c := range cs {
 		c.OnUsageError, c.HideHelpCommand = onUsageError, true
-		if do := c.Action; do != nil && c.ArgsUsage == "" {
-			c.Action = func(c *ucli.Context) error {
-				if err := ArgCount(c, 0, 0, "no arguments"); err != nil {
-					return err
-				}
-				return do(c)
-			}
+		if c.ArgsUsage == "" {
+			c.Before, c.Action = withoutArgs(c.Before), withoutArgs(c.Action)
 		}
 		if len(c.Subcommands) > 0 {
 			if c.Action == nil {
@@ -44,6 +39,19 @@ func setDefaults(cs []*ucli.Command) {
 			}
 			setDefaults(c.Subcommands)
 		}
+	}
+}
+
+// withoutArgs makes a step of a command reject arguments. The step may be nil.
+func withoutArgs(step func(*ucli.Context) error) func(*ucli.Context) error {
+	if step == nil {
+		return nil
+	}
+	return func(c *ucli.Context) error {
+		if err := ArgCount(c, 0, 0, "no arguments"); err != nil {
+			return err
+		}
+		return step(c)
 	}
 }
 

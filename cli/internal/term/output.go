@@ -135,8 +135,11 @@ func Beside(dir, name string) string {
 }
 
 // Columns writes rows as aligned columns, two spaces apart.
-func Columns(w io.Writer, rows [][]string) {
-	for _, l := range (Table{Rows: rows}).Lines(0) {
+func Columns(w io.Writer, rows [][]string) { Table{Rows: rows}.Print(w) }
+
+// Print writes the table, and clips no line.
+func (t Table) Print(w io.Writer) {
+	for _, l := range t.Lines(0) {
 		fmt.Fprintln(w, l)
 	}
 }
