@@ -14,6 +14,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
@@ -29,10 +30,11 @@ func Command() *ucli.Command {
 		Subcommands: []*ucli.Command{
 			{
 				Name: "export", Usage: "save a day's coverage with its proof", ArgsUsage: "DAY",
+				Before:      command.Args(1, 1, "a day, such as 2026-12-20"),
 				Action:      export,
 				Description: "A day's coverage is available one day after that day ends.",
 				Flags: []ucli.Flag{
-					term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"),
+					client.FromFlag(),
 					verify.PolicyFlag(), verify.FingerprintFlag(),
 					term.Text("out", "", "`FILE` to write (default DAY.coverage)"), term.JSONFlag(),
 				},
@@ -44,9 +46,6 @@ func Command() *ucli.Command {
 }
 
 func export(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "a day, such as 2026-12-20"); err != nil {
-		return err
-	}
 	day := c.Args().First()
 	date, err := time.Parse(time.DateOnly, day)
 	if err != nil {
@@ -97,15 +96,13 @@ func export(c *ucli.Context) error {
 			return exit.BadInput(err)
 		}
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"file": name, "verified": done})
-	}
-	term.Printf(c, "%s\n", term.Printable(name))
-	verify.ShowCoverage(c, done)
-	if trustsNode {
-		term.Note(c, "This result is valid only if the node named the true accord. To check it offline:\n"+
-			"truceline coverage verify %s --policy founding.cbor, with a founding document that you trust\n",
-			term.Printable(name))
-	}
-	return nil
+	return command.Print(c, map[string]any{"file": name, "verified": done}, func() {
+		term.Printf(c, "%s\n", term.Printable(name))
+		verify.ShowCoverage(c, done)
+		if trustsNode {
+			term.Note(c, "This result is valid only if the node named the true accord. To check it offline:\n"+
+				"truceline coverage verify %s --policy founding.cbor, with a founding document that you trust\n",
+				term.Printable(name))
+		}
+	})
 }

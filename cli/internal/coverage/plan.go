@@ -7,6 +7,8 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
+	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
@@ -18,46 +20,46 @@ import (
 func planCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "plan", Usage: "show present coverage, and where new sensors help most",
-		Action:      plan,
+		Action:      command.Action(plan, printPlan),
 		Description: "The output lists the gaps by kilometre. Keep it secret: it shows where fire goes unheard.",
 		Flags: []ucli.Flag{
 			&ucli.IntFlag{Name: "sensors", Value: 3, Usage: "the number of microphones to place, 1 to 20"},
 			term.Text("hears", "9km", "the range at which a microphone hears a howitzer (`LENGTH`)"),
-			term.Text("dir", "", "the node's `FOLDER`"), term.Text("operator", "", "the node's operator `ADDRESS`"),
+			nodedir.Flag(), client.AddressFlag(),
 			term.Text("svg", "", "also draw the gaps and the proposed places on a map in `FILE`"), term.JSONFlag(),
 		},
 	}
 }
 
-func plan(c *ucli.Context) error {
+func plan(c *ucli.Context) (m status.CoverageMap, err error) {
 	mm, err := accordfile.ParseLength(c.String("hears"))
 	if err != nil {
-		return exit.Usagef("--hears: %v", err)
+		return m, exit.Usagef("--hears: %v", err)
 	}
 	cl, err := client.Operator(c)
 	if err == nil {
 		err = cl.Authenticate()
 	}
 	if err != nil {
-		return err
+		return m, err
 	}
-	var m status.CoverageMap
 	path := fmt.Sprintf("/v1/coverage?sensors=%d&hears_m=%d", c.Int("sensors"), mm/1000)
 	if err := cl.Read(c.Context, path, &m); err != nil {
-		return err
+		return m, err
 	}
 	if name := c.String("svg"); name != "" {
 		b, err := cl.Get(c.Context, path+"&format=svg", 8<<20)
 		if err != nil {
-			return err
+			return m, err
 		}
 		if err := outfile.Write(c.Context, name, b, 0o600); err != nil {
-			return exit.BadInput(err)
+			return m, exit.BadInput(err)
 		}
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, m)
-	}
+	return m, nil
+}
+
+func printPlan(c *ucli.Context, m status.CoverageMap) {
 	term.Printf(c, "covered in the quarter-hour from %s\n\n", m.Quarter)
 	var rows [][]string
 	for _, s := range m.Sides {
@@ -84,7 +86,6 @@ func plan(c *ucli.Context) error {
 			"other nations must add sensors.\n")
 	}
 	term.Columns(c.App.Writer, rows)
-	return nil
 }
 
 // coveredKm formats the ranges of the line that are covered. Kilometre i is covered if lacking[i] is 0.

@@ -12,6 +12,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
@@ -31,16 +32,17 @@ func Command() *ucli.Command {
 				Description: "The file holds the detection's class and time. With --with-position it also holds the recording, the " +
 					"measurement and the sensor's position, and is then meant for one government. It proves that the " +
 					"detection was sealed at that time, not that the sensor was right.",
-				Flags: []ucli.Flag{
+				Flags: client.OperatorFlags(
 					term.Text("sensor", "", "the sensor's `ID`; without it the command lists the sensors behind the verdict"),
 					&ucli.BoolFlag{Name: "with-position", Usage: "also disclose the sensor's position and the recording"},
 					term.Text("out", "", "`FILE` to write"),
-					term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API, which completes a short id"),
-					term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
-				},
+					client.ShortIDFlag(),
+				),
 			},
 			{
 				Name: "verify", Usage: "verify a disclosed recording, offline", ArgsUsage: "FILE",
+				Before: command.Both(command.Require("founding"),
+					command.Args(1, 1, "the file that a nation has opened")),
 				Action: verifyRecording,
 				Flags: []ucli.Flag{
 					term.Text("founding", "", "the founding document `FILE`"), verify.FingerprintFlag(),
@@ -88,24 +90,20 @@ func open(c *ucli.Context) error {
 	if x.Message == nil && c.Bool("with-position") {
 		lost = fmt.Errorf("the recording itself is lost: %s has only the detection derived from it", c.String("out"))
 	}
-	if c.Bool("json") {
-		return errors.Join(term.PrintJSON(c, map[string]any{"file": c.String("out"), "bytes": len(b)}), lost)
-	}
-	if term.Printf(c, "%s\n", c.String("out")); lost != nil {
-		return lost
-	}
-	if c.Bool("with-position") {
-		term.Note(c, "It shows where the sensor stands: give it only to a government that may know.\n")
-	}
-	term.Note(c, "Whoever gets it checks it offline: truceline evidence verify %s --founding founding.cbor\n",
-		c.String("out"))
-	return nil
+	err = command.Print(c, map[string]any{"file": c.String("out"), "bytes": len(b)}, func() {
+		if term.Printf(c, "%s\n", c.String("out")); lost != nil {
+			return
+		}
+		if c.Bool("with-position") {
+			term.Note(c, "It shows where the sensor stands: give it only to a government that may know.\n")
+		}
+		term.Note(c, "Whoever gets it checks it offline: truceline evidence verify %s --founding founding.cbor\n",
+			c.String("out"))
+	})
+	return errors.Join(err, lost)
 }
 
 func verifyRecording(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "founding"), term.ArgCount(c, 1, 1, "the file that a nation has opened")); err != nil {
-		return exit.BadInput(err)
-	}
 	net, err := document.ReadNetwork(c.String("founding"))
 	if err != nil {
 		return err
@@ -136,11 +134,7 @@ func verifyRecording(c *ucli.Context) error {
 			return err
 		}
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, x)
-	}
-	show(c, x, net)
-	return nil
+	return command.Print(c, x, func() { show(c, x, net) })
 }
 
 func show(c *ucli.Context, x *treaty.Exhibited, net *treaty.Network) {

@@ -6,6 +6,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/release"
 	"truceline/publish/site"
@@ -16,16 +17,13 @@ import (
 func Command() *ucli.Command {
 	return &ucli.Command{
 		Name: "version", Usage: "print the program's version", Flags: []ucli.Flag{term.JSONFlag()},
-		Action: func(c *ucli.Context) error {
-			v := buildInfo()
-			if c.Bool("json") {
-				return term.PrintJSON(c, v)
-			}
-			term.Printf(c, "truceline %s, revision %s, %s\nobservers' page (truceline observe page) SHA-256 %s\n",
-				v.Version, v.Revision, v.Go, v.Page)
-			return nil
-		},
+		Action: command.Action(buildInfo, printBuild),
 	}
+}
+
+func printBuild(c *ucli.Context, v build) {
+	term.Printf(c, "truceline %s, revision %s, %s\nobservers' page (truceline observe page) SHA-256 %s\n",
+		v.Version, v.Revision, v.Go, v.Page)
 }
 
 // build describes how the program was built.
@@ -38,11 +36,11 @@ type build struct {
 	Page treaty.Hash `json:"observer_page"`
 }
 
-func buildInfo() build {
+func buildInfo(*ucli.Context) (build, error) {
 	v := build{Version: release.Version, Revision: "unknown", Page: site.Digest()}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
-		return v
+		return v, nil
 	}
 	v.Go = info.GoVersion
 	for _, s := range info.Settings {
@@ -53,5 +51,5 @@ func buildInfo() build {
 			v.Modified = s.Value == "true"
 		}
 	}
-	return v
+	return v, nil
 }
