@@ -15,6 +15,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/term"
@@ -34,10 +35,6 @@ const (
 )
 
 func consultationAnswer(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "stance", "mandate", "keys", "out"),
-		term.ArgCount(c, 1, -1, "the folder of an exported consultation")); err != nil {
-		return exit.BadInput(err)
-	}
 	now := time.Now()
 	a := &treaty.Answer{
 		Measures: strings.TrimSpace(c.String("measures")), Time: treaty.TimeOf(now),
@@ -103,17 +100,15 @@ func consultationAnswer(c *ucli.Context) error {
 	if err := term.WriteNew(c, out, raw, 0o644); err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, answered)
-	}
-	term.Printf(c, "%s: %s, mandate %s, number %d, about consultation %s\n%s\n", nation, a.Stance, a.Mandate, a.Number,
-		a.Consultation, out)
-	if confidential != nil {
-		term.Printf(c, "%s: the confidential measures, for %s\n", secret, c.String("to"))
-	}
-	term.Note(c, "Carry the file to the machine of any nation's node: truceline consultation file %s --dir NODE\n",
-		filepath.Base(out))
-	return nil
+	return command.Print(c, answered, func() {
+		term.Printf(c, "%s: %s, mandate %s, number %d, about consultation %s\n%s\n", nation, a.Stance, a.Mandate, a.Number,
+			a.Consultation, out)
+		if confidential != nil {
+			term.Printf(c, "%s: the confidential measures, for %s\n", secret, c.String("to"))
+		}
+		term.Note(c, "Carry the file to the machine of any nation's node: truceline consultation file %s --dir NODE\n",
+			filepath.Base(out))
+	})
 }
 
 // parseUntil parses --until as an RFC 3339 time, or as a date, which stands for the last second of that day.
@@ -186,28 +181,22 @@ func signAnswer(net *treaty.Network, dir, agent string, after uint64, a *treaty.
 	return nation, raw, nil
 }
 
-func consultationFile(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "the file of a government's answer"); err != nil {
-		return err
-	}
+func consultationFile(c *ucli.Context) (done filing.Delivered, err error) {
 	raw, err := readAnswer(c.Args().First())
 	if err != nil {
-		return err
+		return done, err
 	}
 	cl, err := client.Operator(c)
 	if err != nil {
-		return err
+		return done, err
 	}
-	var done filing.Delivered
-	if err := cl.PostBytes(c.Context, "/v1/answers", "application/octet-stream", raw, &done); err != nil {
-		return err
-	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, done)
-	}
+	err = cl.PostBytes(c.Context, "/v1/answers", "application/octet-stream", raw, &done)
+	return done, err
+}
+
+func printDelivered(c *ucli.Context, done filing.Delivered) {
 	term.Printf(c, "filed: %s answers %s\nrecord %s\n", term.Printable(string(done.Nation)), done.Stance, done.Record)
 	term.Note(c, "It counts once it is FINAL, in seconds: truceline consultation show %s\n", done.Consultation)
-	return nil
 }
 
 // readAnswer reads the file of a government's answer. A file that is too large gives exit code 2, and any other wrong

@@ -13,6 +13,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/term"
@@ -77,9 +78,6 @@ func encrypt(told *treaty.Confidential, to []age.Recipient) ([]byte, error) {
 // consultationRead shows the measures that another government has disclosed in confidence with its answer to a
 // consultation.
 func consultationRead(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "keys", "founding"), term.ArgCount(c, 1, 1, "the file with another government's confidential measures")); err != nil {
-		return exit.BadInput(err)
-	}
 	net, err := document.ReadNetwork(c.String("founding"))
 	if err != nil {
 		return err
@@ -112,10 +110,8 @@ func consultationRead(c *ucli.Context) error {
 	if err != nil {
 		return exit.BadInput(fmt.Errorf("%s: %w", file, err))
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"nation": who, "answer": a, "measures": told.Text})
-	}
-	term.Printf(c, "%s, in answer %d to consultation %s, signed and unchanged:\n\n%s\n", who, a.Number, a.Consultation,
-		term.PrintableLines(told.Text))
-	return nil
+	return command.Print(c, map[string]any{"nation": who, "answer": a, "measures": told.Text}, func() {
+		term.Printf(c, "%s, in answer %d to consultation %s, signed and unchanged:\n\n%s\n", who, a.Number, a.Consultation,
+			term.PrintableLines(told.Text))
+	})
 }

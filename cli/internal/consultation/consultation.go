@@ -12,6 +12,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
@@ -24,12 +25,9 @@ import (
 
 // Command returns the command `truceline consultation`.
 func Command() *ucli.Command {
-	from := term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API")
-	operator := []ucli.Flag{
-		term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
-	}
 	party := term.Text("party", "", "the party concerned (`CODE`)")
-	words := client.TextFlags()
+	oneID := command.Args(1, 1, "one consultation's id")
+	statement := client.OperatorFlags(append([]ucli.Flag{party}, client.TextFlags()...)...)
 	return &ucli.Command{
 		Name: "consultation", Usage: "read and answer the governments' consultations",
 		Subcommands: []*ucli.Command{
@@ -41,22 +39,27 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "show", Usage: "show each government's answer", ArgsUsage: "ID",
+				Before: oneID,
 				Action: reader.Action(consultationShow), Flags: reader.Flags(term.JSONFlag()),
 			},
 			{
 				Name: "export", Usage: "save a consultation with its breaches and all proofs",
 				ArgsUsage: "ID", Action: consultationExport,
+				Before:      oneID,
 				Description: "The folder holds the signed entries. The briefing is written beside it, as FOLDER.briefing.html.",
 				Flags: []ucli.Flag{
-					from, term.Text("out", "", "the new `FOLDER`"), term.Text("lang", "en", "`LANGUAGE` of the briefing"),
+					client.FromFlag(), term.Text("out", "", "the new `FOLDER`"),
+					term.Text("lang", "en", "`LANGUAGE` of the briefing"),
 					verify.PolicyFlag(), verify.FingerprintFlag(), term.JSONFlag(),
 				},
 			},
-			protectCommand(from),
+			protectCommand(),
 			verify.Consultation(),
 			{
 				Name: "answer", Usage: "sign a government's answer, offline",
 				ArgsUsage: "FOLDER [LINK...]", Action: consultationAnswer,
+				Before: command.Both(command.Require("stance", "mandate", "keys", "out"),
+					command.Args(1, -1, "the folder of an exported consultation")),
 				Description: "FOLDER is an exported consultation. The command verifies it, shows the party and the " +
 					"question, and writes the signed answer. Any nation's node can file the answer with " +
 					"truceline consultation file. A later answer replaces an earlier one, and all stay in the " +
@@ -85,25 +88,31 @@ func Command() *ucli.Command {
 			{
 				Name: "read", Usage: "decrypt another government's confidential measures",
 				ArgsUsage: "FILE", Action: consultationRead,
+				Before: command.Both(command.Require("keys", "founding"),
+					command.Args(1, 1, "the file with another government's confidential measures")),
 				Flags: []ucli.Flag{term.Text("keys", "", "`FOLDER` with government.key or government-spare.key"), term.Text("founding", "", "the founding document `FILE`"), term.JSONFlag()},
 			},
 			{
 				Name: "file", Usage: "put a government's signed answer into the ledger", ArgsUsage: "FILE",
-				Action: consultationFile, Flags: operator,
+				Before: command.Args(1, 1, "the file of a government's answer"),
+				Action: command.Action(consultationFile, printDelivered), Flags: client.OperatorFlags(),
 			},
 			{
 				Name: "ask", Usage: "request a consultation in this nation's name",
+				Before: command.Require("party"),
 				Action: consultationAsk,
 				Description: "The consultation opens when f+1 nations have requested it within the accord's first " +
 					"deadline.",
-				Flags: append(append([]ucli.Flag{party}, words...), operator...),
+				Flags: statement,
 			},
 			{
 				Name: "reply", Usage: "file a party's reply to a verdict, consultation or inquiry", ArgsUsage: "ID",
+				Before: command.Both(command.Require("party"),
+					command.Args(1, 1, "the id of a verdict or consultation")),
 				Action: consultationReply,
 				Description: "The reply counts once f+1 nations have filed the same text. Therefore file the party's " +
 					"letter unchanged, from a file.",
-				Flags: append(append([]ucli.Flag{party}, words...), operator...),
+				Flags: statement,
 			},
 		},
 	}
@@ -130,16 +139,17 @@ func consultationList(c *ucli.Context, source *reader.Reader) error {
 	if err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, page)
-	}
+	return command.Print(c, page, func() { printConsultations(c, page) })
+}
+
+func printConsultations(c *ucli.Context, page view.ConsultationList) {
 	defer client.NoteEarlier(c, page.EarlierAccord)
 	if page.Exercise {
 		term.Printf(c, "EXERCISE: none of this is real.\n")
 	}
 	if len(page.Consultations) == 0 {
 		term.Printf(c, "There is no such consultation (ledger of %d entries).\n", page.Size)
-		return nil
+		return
 	}
 	t := term.Table{Head: []string{"opened", "party", "state", "affirmed", "silent", "answers until", "id"}}
 	for _, v := range page.Consultations {
@@ -153,9 +163,7 @@ func consultationList(c *ucli.Context, source *reader.Reader) error {
 			v.ID.String(),
 		})
 	}
-	for _, l := range t.Lines(0) {
-		term.Printf(c, "%s\n", l)
-	}
+	t.Print(c.App.Writer)
 	for _, v := range page.Consultations {
 		if note := correctionNote(&v); note != "" {
 			term.Paragraph(c.App.ErrWriter, "", v.ID.Short()+": "+note)
@@ -164,15 +172,11 @@ func consultationList(c *ucli.Context, source *reader.Reader) error {
 	if page.Next != "" {
 		term.Note(c, "Older ones: %s%s\n", c.String("from"), term.Printable(page.Next))
 	}
-	return nil
 }
 
 // readConsultation fetches the consultation whose id, or id prefix, is the command's only argument. If it belongs to an
 // earlier accord, cl then reads that accord's log.
 func readConsultation(c *ucli.Context, cl *client.Client) (v view.Consultation, err error) {
-	if err := term.ArgCount(c, 1, 1, "one consultation's id"); err != nil {
-		return v, err
-	}
 	id, err := client.ID(c, "consultation", "truceline consultation list", func() (ids []treaty.Hash, _ error) {
 		page, err := listConsultations(c, cl, nil)
 		for n := 0; ; n++ {
@@ -211,15 +215,16 @@ func consultationShow(c *ucli.Context, source *reader.Reader) error {
 	if err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, v)
-	}
+	return command.Print(c, v, func() { printConsultation(c, source, &v) })
+}
+
+func printConsultation(c *ucli.Context, source *reader.Reader, v *view.Consultation) {
 	if v.Exercise {
 		term.Printf(c, "EXERCISE: not real\n")
 	}
 	term.Printf(c, "%s: consultation about %s, round %d\n%s\n\n", v.State, term.Printable(string(v.Party)), v.Round,
 		term.Printable(v.Events[len(v.Events)-1].Summary))
-	if note := correctionNote(&v); note != "" {
+	if note := correctionNote(v); note != "" {
 		term.Paragraph(c.App.Writer, "", note)
 		term.Printf(c, "\n")
 	}
@@ -236,7 +241,7 @@ func consultationShow(c *ucli.Context, source *reader.Reader) error {
 		rows = append(rows, []string{"full deadline", v.FullDeadline.String()})
 	}
 	term.Columns(c.App.Writer, append(rows, []string{"id", v.ID.String()}))
-	showBreaches(c, &v)
+	showBreaches(c, v)
 	for _, a := range v.Said {
 		mandate := "mandate " + a.Mandate.String()
 		if a.Until != 0 {
@@ -275,7 +280,6 @@ func consultationShow(c *ucli.Context, source *reader.Reader) error {
 	}
 	source.Unverified("This is what the node says. To check it: truceline consultation export %s --out FOLDER --from %s\n",
 		v.ID, c.String("from"))
-	return nil
 }
 
 // correctionNote says what has become of the breaches behind a consultation. It is empty if all stand as they did.
@@ -330,9 +334,6 @@ func breachStatus(r standing.Result) string {
 }
 
 func consultationAsk(c *ucli.Context) error {
-	if err := term.RequireFlags(c, "party"); err != nil {
-		return exit.BadInput(err)
-	}
 	said, err := client.GivenText(c)
 	if err != nil {
 		return err
@@ -342,9 +343,6 @@ func consultationAsk(c *ucli.Context) error {
 }
 
 func consultationReply(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "party"), term.ArgCount(c, 1, 1, "the id of a verdict or consultation")); err != nil {
-		return exit.BadInput(err)
-	}
 	about, err := treaty.ParseHash(c.Args().First())
 	if err != nil {
 		return exit.Usagef("%q is not an id: copy all 64 characters from truceline verdict list --wide "+

@@ -9,6 +9,7 @@ import (
 
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
@@ -65,19 +66,17 @@ func consultationExport(c *ucli.Context) error {
 	if err := done.WriteBriefing(dir, c.String("lang")); err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"folder": dir, "page": done.Page, "verified": done})
-	}
-	term.Printf(c, "%s\n", dir)
-	verify.ShowConsultation(c, done)
-	if d.PostQuantum != nil && !done.PostQuantum.Protected {
-		term.Note(c, "To add the post-quantum proof later: truceline consultation protect %s\n", dir)
-	}
-	if trustsNode {
-		term.Note(c, "This result is valid only if the node named the true accord.\n")
-	}
-	term.Note(c, "To check it, anywhere: truceline verify %s founding.cbor\n", dir)
-	return nil
+	return command.Print(c, map[string]any{"folder": dir, "page": done.Page, "verified": done}, func() {
+		term.Printf(c, "%s\n", dir)
+		verify.ShowConsultation(c, done)
+		if d.PostQuantum != nil && !done.PostQuantum.Protected {
+			term.Note(c, "To add the post-quantum proof later: truceline consultation protect %s\n", dir)
+		}
+		if trustsNode {
+			term.Note(c, "This result is valid only if the node named the true accord.\n")
+		}
+		term.Note(c, "To check it, anywhere: truceline verify %s founding.cbor\n", dir)
+	})
 }
 
 // verifyExport verifies the dossier of the consultation with the given id, and adds its post-quantum proofs.

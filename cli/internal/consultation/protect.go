@@ -7,25 +7,24 @@ import (
 
 	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/publish/offline"
 )
 
-func protectCommand(from ucli.Flag) *ucli.Command {
+func protectCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "protect", Usage: "add the post-quantum proof to an exported consultation", ArgsUsage: "FOLDER",
+		Before: command.Args(1, 1, "the folder of an exported consultation"),
 		Action: consultationProtect,
 		Description: "An export has the latest entries, which the nations cosign with ML-DSA-44 only at the next " +
 			"hourly count. Run this command after that count. It fails while the proof does not exist.",
-		Flags: []ucli.Flag{from, term.JSONFlag()},
+		Flags: []ucli.Flag{client.FromFlag(), term.JSONFlag()},
 	}
 }
 
 func consultationProtect(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "the folder of an exported consultation"); err != nil {
-		return err
-	}
 	dir := c.Args().First()
 	folder, err := casefolder.Read(dir, new(offline.Lineage))
 	if err != nil {
@@ -52,11 +51,9 @@ func consultationProtect(c *ucli.Context) error {
 	if err := casefolder.WritePostQuantum(c.Context, dir, d); err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"folder": dir, "post_quantum": proven.PostQuantum})
-	}
-	term.Columns(c.App.Writer, [][]string{verify.ProtectionRow(proven.PostQuantum)})
-	return nil
+	return command.Print(c, map[string]any{"folder": dir, "post_quantum": proven.PostQuantum}, func() {
+		term.Columns(c.App.Writer, [][]string{verify.ProtectionRow(proven.PostQuantum)})
+	})
 }
 
 // protect adds post-quantum proofs to d, an exported consultation that is already verified. It returns the result of
