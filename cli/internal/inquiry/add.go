@@ -10,6 +10,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/node/inquiry/exhibit"
@@ -21,10 +22,11 @@ import (
 func addCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "add", Usage: "file an exhibit", ArgsUsage: "INQUIRY FILE", Action: add,
+		Before: command.Args(2, 2, "an inquiry's id and one file"),
 		Description: "The file is stored unchanged, and every member can fetch it. The command first shows what " +
 			"it reads in the file, and which metadata the members will learn. Flags replace what it reads. " +
 			"The limit is 512 MB: file a larger scene as its STAC Item.",
-		Flags: nodeFlags(
+		Flags: client.OperatorFlags(
 			term.Text("kind", "",
 				"satellite, aerial, photo, wreckage, crater, recording, document or submission (`KIND`)"),
 			term.Text("producer", "", "the organisation or unit that produced the file (`NAME`)"),
@@ -45,7 +47,7 @@ func addCommand() *ucli.Command {
 }
 
 func add(c *ucli.Context) error {
-	s, err := connect(c, 2, 2, "an inquiry's id and one file")
+	s, err := connect(c)
 	if err != nil {
 		return err
 	}
@@ -69,13 +71,10 @@ func add(c *ucli.Context) error {
 	}
 	content := reading.Description
 	content.Missing = a.Lacks(content)
-	switch {
-	case c.Bool("dry-run") && c.Bool("json"):
-		return term.PrintJSON(c, content)
-	case c.Bool("dry-run"):
-		printLines(c.App.Writer, content.Lines())
-		return nil
-	case !s.Pending():
+	if c.Bool("dry-run") {
+		return command.Print(c, content, func() { printLines(c.App.Writer, content.Lines()) })
+	}
+	if !s.Pending() {
 		return fmt.Errorf("inquiry %s is %s, and takes no more exhibits", s.ID.Short(), s.State)
 	}
 	if err := review(c, &a, content); err != nil {

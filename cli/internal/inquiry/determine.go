@@ -39,10 +39,11 @@ func determineCommand() *ucli.Command {
 	}
 	return &ucli.Command{
 		Name: "determine", Usage: "sign this nation's conclusion", ArgsUsage: "INQUIRY", Action: determine,
+		Before: oneInquiry,
 		Description: "The nation's latest determination counts. Class, time and place default to the subject's; " +
 			"a breach in an area needs --class and --time. The node first fetches every file relied on. " +
 			"If the party is already accused near that place and time, say whether it is the same act.",
-		Flags: nodeFlags(flags...),
+		Flags: client.OperatorFlags(flags...),
 	}
 }
 
@@ -51,7 +52,7 @@ func determine(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	s, err := connect(c, 1, 1, "one inquiry's id")
+	s, err := connect(c)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
@@ -22,16 +23,17 @@ import (
 func exportCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "export", Usage: "write an inquiry's case folder", ArgsUsage: "INQUIRY", Action: export,
+		Before: oneInquiry,
 		Description: "The folder has the signed entries with their proofs, and the files that this node holds. A summary " +
 			"is written beside it. It describes the exhibits, so it is confidential even without the files. " +
 			"For the public, use truceline verdict export.",
-		Flags: nodeFlags(term.Text("out", "", "the new `FOLDER` (default inquiry-ID)"),
+		Flags: client.OperatorFlags(term.Text("out", "", "the new `FOLDER` (default inquiry-ID)"),
 			&ucli.BoolFlag{Name: "no-files", Usage: "leave out the exhibits' files"}),
 	}
 }
 
 func export(c *ucli.Context) error {
-	s, err := connect(c, 1, 1, "one inquiry's id")
+	s, err := connect(c)
 	if err != nil {
 		return err
 	}
@@ -58,21 +60,20 @@ func export(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{
-			"folder": dir, "page": result.Page, "missing_files": result.MissingFiles, "post_quantum": result.PostQuantum,
-		})
+	written := map[string]any{
+		"folder": dir, "page": result.Page, "missing_files": result.MissingFiles, "post_quantum": result.PostQuantum,
 	}
-	term.Printf(c, "wrote %s: %s, %s, %d of %s\n", dir, result.State,
-		term.Count(len(result.Determinations), "determination"), len(result.Exhibits)-len(result.MissingFiles),
-		term.Count(len(result.Exhibits), "file"))
-	term.Printf(c, "Read the summary: %s\n", result.Page)
-	verify.NoteProtection(c, result.PostQuantum)
-	if len(result.MissingFiles) > 0 && !c.Bool("no-files") {
-		term.Note(c, "To add the other files: truceline inquiry get %s --out %s\n", s.ID.Short(),
-			filepath.Join(dir, inquiryfolder.Files))
-	}
-	return nil
+	return command.Print(c, written, func() {
+		term.Printf(c, "wrote %s: %s, %s, %d of %s\n", dir, result.State,
+			term.Count(len(result.Determinations), "determination"), len(result.Exhibits)-len(result.MissingFiles),
+			term.Count(len(result.Exhibits), "file"))
+		term.Printf(c, "Read the summary: %s\n", result.Page)
+		verify.NoteProtection(c, result.PostQuantum)
+		if len(result.MissingFiles) > 0 && !c.Bool("no-files") {
+			term.Note(c, "To add the other files: truceline inquiry get %s --out %s\n", s.ID.Short(),
+				filepath.Join(dir, inquiryfolder.Files))
+		}
+	})
 }
 
 func (s *session) writeFolder(dir string) (*inquiryfolder.Result, error) {

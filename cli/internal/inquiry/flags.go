@@ -7,17 +7,10 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/term"
 	"truceline/internal/decimal"
 	"truceline/internal/exit"
 	"truceline/treaty"
 )
-
-// nodeFlags returns a command's own flags, followed by those that find the node.
-func nodeFlags(own ...ucli.Flag) []ucli.Flag {
-	return append(own, term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"),
-		term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag())
-}
 
 func yesFlag() ucli.Flag { return &ucli.BoolFlag{Name: "yes", Usage: "file without asking"} }
 

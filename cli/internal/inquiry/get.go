@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"math"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -16,6 +15,8 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -27,10 +28,11 @@ import (
 func getCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "get", Usage: "fetch exhibits' files from the other members", ArgsUsage: "INQUIRY [EXHIBIT...]",
+		Before: command.Args(1, -1, "an inquiry's id, and optionally exhibits"),
 		Action: get,
 		Description: "An EXHIBIT is an id or a file name; the default is all. The node checks each file's hash and " +
 			"keeps it. Its transfers continue if this command ends.",
-		Flags: nodeFlags(term.Text("out", "", "also save copies in this `FOLDER`"), waitFlag()),
+		Flags: client.OperatorFlags(term.Text("out", "", "also save copies in this `FOLDER`"), waitFlag()),
 	}
 }
 
@@ -41,7 +43,7 @@ func waitFlag() ucli.Flag {
 }
 
 func get(c *ucli.Context) error {
-	s, err := connect(c, 1, math.MaxInt, "an inquiry's id, and optionally exhibits")
+	s, err := connect(c)
 	if err != nil {
 		return err
 	}
@@ -63,14 +65,13 @@ func get(c *ucli.Context) error {
 		}
 		rows = append(rows, []string{x.ID.Short(), x.Status.State, term.Printable(name)})
 	}
-	switch {
-	case c.Bool("json"):
-		return cmp.Or(term.PrintJSON(c, exhibits), failure)
-	case len(rows) == 0:
-		term.Printf(c, "The inquiry has no exhibits.\n")
-	}
-	term.Columns(c.App.Writer, rows)
-	return failure
+	err = command.Print(c, exhibits, func() {
+		if len(rows) == 0 {
+			term.Printf(c, "The inquiry has no exhibits.\n")
+		}
+		term.Columns(c.App.Writer, rows)
+	})
+	return cmp.Or(err, failure)
 }
 
 const fetchPoll = 250 * time.Millisecond

@@ -10,6 +10,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
@@ -47,12 +48,11 @@ type session struct {
 	api.Case
 }
 
-// connect checks that the command has between `least` and `most` arguments. It then fetches the inquiry that the first
-// argument names.
-func connect(c *ucli.Context, least, most int, arguments string) (*session, error) {
-	if err := term.ArgCount(c, least, most, arguments); err != nil {
-		return nil, err
-	}
+// oneInquiry declares the only argument of most commands.
+var oneInquiry = command.Args(1, 1, "one inquiry's id")
+
+// connect fetches the inquiry that the command's first argument names.
+func connect(c *ucli.Context) (*session, error) {
 	node, err := client.Operator(c)
 	if err != nil {
 		return nil, err
@@ -95,23 +95,23 @@ func (s *session) file(path string, statement any, done string) error {
 	for _, note := range receipt.Notes {
 		term.Paragraph(s.c.App.ErrWriter, "", note)
 	}
-	if s.c.Bool("json") {
-		return term.PrintJSON(s.c, receipt)
-	}
+	return command.Print(s.c, receipt, func() { s.printReceipt(receipt, done) })
+}
+
+func (s *session) printReceipt(receipt api.Receipt, done string) {
 	term.Printf(s.c, "%s\ninquiry %s\n", done, receipt.Inquiry)
 	if !receipt.Exhibit.IsZero() {
 		term.Printf(s.c, "exhibit %s\n", receipt.Exhibit)
 	}
 	if !receipt.Final {
 		term.Note(s.c, "The record is stored, but not FINAL yet. The node keeps sending it.\n")
-		return nil
+		return
 	}
 	s.ID = receipt.Inquiry
 	var after api.Case
 	if receipt.Exhibit.IsZero() && s.read("", &after) == nil { // ignore a read error: the statement is filed
 		printProgress(s.c.App.Writer, &after)
 	}
-	return nil
 }
 
 // minPrefix is the length of the shortest accepted id prefix.

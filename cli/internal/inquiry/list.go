@@ -7,12 +7,16 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	api "truceline/node/inquiry/inquiryapi"
 )
 
 func listCommand() *ucli.Command {
-	return &ucli.Command{Name: "list", Usage: "list requests and inquiries", Action: list, Flags: nodeFlags()}
+	return &ucli.Command{
+		Name: "list", Usage: "list requests and inquiries", Action: command.Action(list, printList),
+		Flags: client.OperatorFlags(),
+	}
 }
 
 func readList(c *ucli.Context, node *client.Client) (all []api.Summary, err error) {
@@ -23,23 +27,18 @@ func readList(c *ucli.Context, node *client.Client) (all []api.Summary, err erro
 // questionWidth is the width of the question column that makes the table 80 characters wide.
 const questionWidth = 27
 
-func list(c *ucli.Context) error {
-	if err := term.ArgCount(c, 0, 0, "no arguments"); err != nil {
-		return err
-	}
+func list(c *ucli.Context) ([]api.Summary, error) {
 	node, err := client.Operator(c)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	all, err := readList(c, node)
-	switch {
-	case err != nil:
-		return err
-	case c.Bool("json"):
-		return term.PrintJSON(c, all)
-	case len(all) == 0:
+	return readList(c, node)
+}
+
+func printList(c *ucli.Context, all []api.Summary) {
+	if len(all) == 0 {
 		term.Printf(c, "No inquiry has been requested.\n")
-		return nil
+		return
 	}
 	rows := [][]string{{"INQUIRY", "STATE", "DEADLINE (UTC)", "VOTES", "QUESTION"}}
 	for _, q := range all {
@@ -54,5 +53,4 @@ func list(c *ucli.Context) error {
 			[]string{q.ID.Short(), q.State.String(), deadline, fmt.Sprint(len(q.Votes)), string(question)})
 	}
 	term.Columns(c.App.Writer, rows)
-	return nil
 }

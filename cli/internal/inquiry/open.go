@@ -7,6 +7,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	api "truceline/node/inquiry/inquiryapi"
@@ -17,26 +18,24 @@ import (
 func openCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "open", Usage: "request an inquiry into a verdict or a place", ArgsUsage: "[VERDICT]", Action: open,
+		Before: command.Require("question"),
 		Description: "Give a verdict's id, or --place, --since and --until. The address of an event's page means " +
 			"its main verdict. The inquiry opens when f other nations " +
 			"have joined. Its question is then public. Exhibits can be filed at once. With --event, give any " +
 			"verdict of the event, or the address of its page. An event with several breaches needs rules 5.",
-		Flags: append(nodeFlags(
+		Flags: append(client.OperatorFlags(
 			term.Text("question", "", "the question, in a sentence (`TEXT`)"),
 			term.Text("place", "", "the centre of the area, as `LAT,LON`"),
 			term.Text("radius", "2km", "the radius of the area, at most 50km (`LENGTH`)"),
 			term.Text("since", "", "the beginning of the period (`TIME`)"),
 			term.Text("until", "", "the end of the period (`TIME`)"),
-			term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API, which completes a short id"),
+			client.ShortIDFlag(),
 		), client.EventFlags()...),
 	}
 }
 
 func open(c *ucli.Context) error {
 	request := api.Open{Question: client.OneText(c.String("question")), Event: c.Bool("event")}
-	if err := term.RequireFlags(c, "question"); err != nil {
-		return err
-	}
 	if err := readSubject(c, &request); err != nil {
 		return err
 	}
@@ -71,10 +70,11 @@ func readSubject(c *ucli.Context, request *api.Open) (err error) {
 
 func joinCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "join", Usage: "join another nation's request", ArgsUsage: "INQUIRY", Flags: nodeFlags(),
+		Name: "join", Usage: "join another nation's request", ArgsUsage: "INQUIRY", Flags: client.OperatorFlags(),
 		Description: "Joining accuses nobody. A nation need not join in order to add exhibits or to determine.",
+		Before:      oneInquiry,
 		Action: func(c *ucli.Context) error {
-			s, err := connect(c, 1, 1, "one inquiry's id")
+			s, err := connect(c)
 			if err != nil {
 				return err
 			}

@@ -4,6 +4,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	api "truceline/node/inquiry/inquiryapi"
@@ -12,15 +13,16 @@ import (
 func retractCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "retract", Usage: "retract one of this nation's exhibits", ArgsUsage: "INQUIRY EXHIBIT", Action: retract,
+		Before: command.Args(2, 2, "an inquiry's id and one exhibit's id or file name"),
 		Description: "The exhibit stops being a source, and the other officers are told. Its record and the copies " +
 			"of its file remain. A verdict that relied on it stands until a quorum withdraws it.",
-		Flags: nodeFlags(term.Text("text", "", "the reason (`TEXT`)"),
+		Flags: client.OperatorFlags(term.Text("text", "", "the reason (`TEXT`)"),
 			term.Text("text-file", "", "a `FILE` with the reason"), yesFlag()),
 	}
 }
 
 func retract(c *ucli.Context) error {
-	s, err := connect(c, 2, 2, "an inquiry's id and one exhibit's id or file name")
+	s, err := connect(c)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,8 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/messages"
 	"truceline/node/inquiry/exhibit"
@@ -20,17 +22,14 @@ func showCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "show", Usage: "show an inquiry's exhibits, calculations and votes", ArgsUsage: "INQUIRY",
 		Description: "The calculations cover the files that this node holds: run truceline inquiry get first.",
-		Flags:       nodeFlags(),
+		Flags:       client.OperatorFlags(),
+		Before:      oneInquiry,
 		Action: func(c *ucli.Context) error {
-			s, err := connect(c, 1, 1, "one inquiry's id")
+			s, err := connect(c)
 			if err != nil {
 				return err
 			}
-			if c.Bool("json") {
-				return term.PrintJSON(c, s.Case)
-			}
-			printCase(c.App.Writer, &s.Case)
-			return nil
+			return command.Print(c, s.Case, func() { printCase(c.App.Writer, &s.Case) })
 		},
 	}
 }
