@@ -6,6 +6,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
@@ -29,6 +30,7 @@ func Command() *ucli.Command {
 			{
 				Name: "witness", Usage: "have an outside witness cosign a ledger's checkpoint",
 				ArgsUsage: "URL", Action: ledgerWitness,
+				Before: command.Both(command.Require("witness", "key", "out"), command.Args(1, 1, "a node's URL")),
 				Description: "A witness (c2sp.org/tlog-witness) signs only checkpoints that extend all those it has seen. " +
 					"Keys that are stolen years later therefore cannot get a forged ledger signed. The argument " +
 					"is a node.",
@@ -57,9 +59,9 @@ func ledgerSave(c *ucli.Context) error {
 	if out == "" {
 		return exit.Usagef("give --out FOLDER")
 	}
-	if err := verify.ReadLedger(c, connect, out); err != nil || c.Bool("json") {
+	if err := verify.ReadLedger(c, connect, out); err != nil {
 		return err
 	}
-	term.Note(c, "%s can be served as it is; truceline ledger check reads it there too.\n", out)
+	command.Advise(c, "%s can be served as it is; truceline ledger check reads it there too.\n", out)
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
@@ -27,6 +28,7 @@ func MisbehaviourCommand() *ucli.Command {
 			},
 			{
 				Name: "show", Usage: "show one proof of misbehaviour", ArgsUsage: "ID",
+				Before: command.Args(1, 1, "one record's id"),
 				Action: reader.Action(misbehaviourShow),
 				Flags:  reader.Flags(term.JSONFlag()),
 			},
@@ -44,16 +46,17 @@ func misbehaviourList(c *ucli.Context, source *reader.Reader) error {
 	if err := cl.Read(c.Context, "/v1/misbehaviour?limit=20", &page); err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, page)
-	}
+	return command.Print(c, page, func() { printMisbehaviourList(c, source, page) })
+}
+
+func printMisbehaviourList(c *ucli.Context, source *reader.Reader, page view.MisbehaviourList) {
 	defer client.NoteEarlier(c, page.EarlierAccord)
 	if page.Exercise {
 		term.Printf(c, "EXERCISE: none of this is real.\n")
 	}
 	if len(page.Misbehaviour) == 0 {
 		term.Printf(c, "No nation is recorded for misbehaviour (ledger of %d entries).\n", page.Size)
-		return nil
+		return
 	}
 	t := term.Table{Head: []string{"nation", "kind", "what", "id"}}
 	for _, m := range page.Misbehaviour {
@@ -62,21 +65,15 @@ func misbehaviourList(c *ucli.Context, source *reader.Reader) error {
 			m.ID.String(),
 		})
 	}
-	for _, l := range t.Lines(0) {
-		term.Printf(c, "%s\n", l)
-	}
+	t.Print(c.App.Writer)
 	source.Unverified("This is what one node says: before you name anybody, " +
 		"truceline misbehaviour show ID says how to check it.\n")
 	if page.Next != "" {
 		term.Note(c, "Older ones: %s%s\n", c.String("from"), term.Printable(page.Next))
 	}
-	return nil
 }
 
 func misbehaviourShow(c *ucli.Context, source *reader.Reader) error {
-	if err := term.ArgCount(c, 1, 1, "one record's id"); err != nil {
-		return err
-	}
 	cl, err := source.Client()
 	if err != nil {
 		return err
@@ -111,9 +108,10 @@ func misbehaviourShow(c *ucli.Context, source *reader.Reader) error {
 		!strings.HasPrefix(v.Text, string(v.Accused)+" ") {
 		return exit.Unreachable(errors.New("the node's answer differs from the record with this id: ask another node"))
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, v)
-	}
+	return command.Print(c, v, func() { printMisbehaviour(c, source, v) })
+}
+
+func printMisbehaviour(c *ucli.Context, source *reader.Reader, v view.Misbehaviour) {
 	if v.Exercise {
 		term.Printf(c, "EXERCISE: not real\n")
 	}
@@ -124,14 +122,13 @@ func misbehaviourShow(c *ucli.Context, source *reader.Reader) error {
 		{"reported by", term.Printable(string(v.Reporter))},
 		{"when", v.Time.String()},
 		{"ledger index", fmt.Sprint(v.Index)},
-		{"id", id.String()},
+		{"id", v.ID.String()},
 	}
 	for _, s := range v.Statements {
 		rows = append(rows, []string{"statement", fmt.Sprintf("%x", s)})
 	}
 	term.Columns(c.App.Writer, rows)
-	at := c.String("from") + "/v1/misbehaviour/" + id.String()
+	at := c.String("from") + "/v1/misbehaviour/" + v.ID.String()
 	source.Unverified("This is what the node says. To check it, save %s/entry and %s/proof, then:\n"+
 		"truceline misbehaviour verify ENTRY ACCORD PROOF\n", at, at)
-	return nil
 }

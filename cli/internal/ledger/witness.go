@@ -15,6 +15,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
@@ -28,9 +29,6 @@ const maxWitnessResponse = 16 << 10
 
 // ledgerWitness has an external witness cosign a node's checkpoint, using the c2sp.org/tlog-witness protocol.
 func ledgerWitness(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "witness", "key", "out"), term.ArgCount(c, 1, 1, "a node's URL")); err != nil {
-		return exit.BadInput(err)
-	}
 	key, err := torchwood.NewCosignatureVerifier(c.String("key"))
 	if err != nil {
 		return exit.Usagef("--key: want the witness's key as it publishes it, such as witness.example/w1+a1b2c3d4+BASE64: %v", err)
@@ -72,11 +70,9 @@ func ledgerWitness(c *ucli.Context) error {
 	if err := outfile.Write(c.Context, file, whole, 0o644); err != nil {
 		return exit.BadInput(err)
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"size": signed, "witness": key.Name(), "file": file})
-	}
-	term.Printf(c, "%s: %d entries, cosigned by %s too\n", file, signed, key.Name())
-	return nil
+	return command.Print(c, map[string]any{"size": signed, "witness": key.Name(), "file": file}, func() {
+		term.Printf(c, "%s: %d entries, cosigned by %s too\n", file, signed, key.Name())
+	})
 }
 
 // askWitness sends a checkpoint to an external C2SP witness, and returns the witness's signature lines. The request

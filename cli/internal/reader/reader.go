@@ -19,7 +19,7 @@ import (
 // Flags returns the flags that a Reader needs, followed by `more`.
 func Flags(more ...ucli.Flag) []ucli.Flag {
 	return append([]ucli.Flag{
-		term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"),
+		client.FromFlag(),
 		term.Text("policy", "", "verify the whole ledger against this founding document or policy (`FILE`)"),
 		term.Text("fingerprint", "", "like --policy, but with the accord's fingerprint (`GROUPS`)"),
 		term.Text("checkpoint", "",
