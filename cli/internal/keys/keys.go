@@ -14,6 +14,8 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
+	"truceline/cli/internal/custody"
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
@@ -35,6 +37,7 @@ func Command() *ucli.Command {
 		Name: "keys", Usage: "create, store and back up a nation's private keys", Subcommands: []*ucli.Command{
 			{
 				Name: "new", Usage: "create a nation's keys; never overwrites", Action: keysNew,
+				Before: command.Require("nation", "dir"),
 				Description: "Writes treaty.key, cosign.key, node.key and the post-quantum " + postquantum.KeyFileName +
 					", readable by you alone, and prints the fingerprints of the public keys. The private keys " +
 					"never leave this machine. Next: truceline accord card.",
@@ -42,6 +45,7 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "government", Usage: "create a government's keys for consultations",
+				Before: command.Require("nation", "dir"),
 				Action: keysGovernment,
 				Description: "Run this on a government machine without a network. It writes government.key, " +
 					"government-spare.key and public.yaml. Keep the spare key in another place. Give public.yaml " +
@@ -52,6 +56,7 @@ func Command() *ucli.Command {
 			postQuantumCommand(),
 			{
 				Name: "show", Usage: "show the fingerprints of a nation's public keys", Action: keysShow,
+				Before: command.Require("nation", "dir"),
 				Flags: []ucli.Flag{
 					term.Text("nation", "", "the nation (`CODE`)"), term.Text("dir", "", "the keys' `FOLDER`, or agent:SOCKET"),
 					CalledFlag(), term.JSONFlag(),
@@ -59,6 +64,7 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "load", Usage: "put a folder's keys into a key agent (ssh-agent)", Action: keysLoad,
+				Before: command.Require("nation", "dir", "agent"),
 				Description: "The agent may run on another machine, or hold the keys in hardware; accord card --called " +
 					"then assigns the keys to their roles. Write agent:SOCKET wherever a command or node.yaml " +
 					"expects the key folder. The keys must be plain Ed25519. An agent cannot sign with the ML-DSA-44 " +
@@ -71,6 +77,7 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "split", Usage: "split the keys into shares for several custodians",
+				Before: command.Require("nation", "dir", "out"),
 				Action: keysSplit,
 				Description: "Writes one file for each custodian. Any --need of the files restore the keys; fewer reveal " +
 					"nothing (Shamir's secret sharing).",
@@ -82,6 +89,8 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "join", Usage: "restore keys from custodians' shares", ArgsUsage: "SHARE...", Action: keysJoin,
+				Before: command.Both(command.Require("dir"),
+					command.Args(2, custody.MaxCustodians, "the custodians' shares")),
 				Flags: []ucli.Flag{term.Text("dir", "", "the new keys' `FOLDER`, made if missing"), term.JSONFlag()},
 			},
 		},
@@ -97,7 +106,7 @@ func keysNew(c *ucli.Context) error {
 	if err != nil {
 		return exit.BadInput(err)
 	}
-	if err := showKeys(c, nation, dir, roles, public, postQuantumKeys{cosign: cosign}); err != nil || c.Bool("json") {
+	if err := showKeys(c, nation, dir, roles, public, postQuantumKeys{cosign: cosign}); err != nil {
 		return err
 	}
 	term.Note(c, "Keep an offline copy in a safe, and never start a second node with it.\n"+
@@ -129,7 +138,7 @@ func keysGovernment(c *ucli.Context) error {
 	if err != nil {
 		return exit.BadInput(err)
 	}
-	if err := showKeys(c, nation, dir, governmentRoles, public, added); err != nil || c.Bool("json") {
+	if err := showKeys(c, nation, dir, governmentRoles, public, added); err != nil {
 		return err
 	}
 	noteRecipient(c, dir, nation)
@@ -143,9 +152,6 @@ func keysGovernment(c *ucli.Context) error {
 func makeKeys(
 	c *ucli.Context, roles []treaty.KeyRole,
 ) (nation treaty.Nation, dir string, public map[treaty.KeyRole]ed25519.PublicKey, err error) {
-	if err := term.RequireFlags(c, "nation", "dir"); err != nil {
-		return "", "", nil, exit.BadInput(err)
-	}
 	if nation, err = term.Nation(c); err != nil {
 		return "", "", nil, err
 	}
@@ -193,9 +199,6 @@ func generate(dir string, nation treaty.Nation, roles []treaty.KeyRole) (public 
 }
 
 func keysShow(c *ucli.Context) error {
-	if err := term.RequireFlags(c, "nation", "dir"); err != nil {
-		return exit.BadInput(err)
-	}
 	nation, err := term.Nation(c)
 	if err != nil {
 		return err
@@ -243,16 +246,14 @@ func showKeys(
 	}
 	// The post-quantum keys get a separate list, because scripts assume that each role occurs once in "keys".
 	others := append([]postQuantumView{}, more.views(dir)...)
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"nation": nation, "keys": keys, "post_quantum": others})
-	}
-	for _, k := range keys {
-		term.Printf(c, "%s %-6s  %s\n%12s%s\n", nation, k.Role, k.File, "", k.Fingerprint)
-	}
-	for _, k := range others {
-		term.Printf(c, "%s %s  %s\n%12s%s\n", nation, k.Kind, k.File, "", k.Fingerprint)
-	}
-	return nil
+	return command.Print(c, map[string]any{"nation": nation, "keys": keys, "post_quantum": others}, func() {
+		for _, k := range keys {
+			term.Printf(c, "%s %-6s  %s\n%12s%s\n", nation, k.Role, k.File, "", k.Fingerprint)
+		}
+		for _, k := range others {
+			term.Printf(c, "%s %s  %s\n%12s%s\n", nation, k.Kind, k.File, "", k.Fingerprint)
+		}
+	})
 }
 
 // Load is like LoadListed, but for an interactive command that has no accord from which to take the public keys.

@@ -102,7 +102,7 @@ func LoadCalled(c *ucli.Context, place string, nation treaty.Nation) (node.Keys,
 }
 
 func keysLoad(c *ucli.Context) error {
-	nation, keys, more, err := flagKeys(c, "agent")
+	nation, keys, more, err := flagKeys(c)
 	if err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func keysLoad(c *ucli.Context) error {
 			return exit.BadInput(err)
 		}
 	}
-	if err := showKeys(c, nation, c.String("dir"), roles, public, more); err != nil || c.Bool("json") {
+	if err := showKeys(c, nation, c.String("dir"), roles, public, more); err != nil {
 		return err
 	}
 	term.Note(c, "The agent has them. In node.yaml: keys: %s%s\n", keyagent.Prefix,

@@ -16,6 +16,7 @@ import (
 	"filippo.io/age"
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/custody"
 	"truceline/cli/internal/hybrid"
 	"truceline/cli/internal/keyagent"
@@ -29,6 +30,7 @@ import (
 func postQuantumCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "post-quantum", Usage: "add a post-quantum key to a key folder", Action: keysPostQuantum,
+		Before: command.Require("nation", "dir"),
 		Description: "A node's folder gets " + postquantum.KeyFileName + ". The key takes effect once an accord " +
 			"lists it: make a new card, from which truceline accord amend drafts the successor.\n\n" +
 			"A government's folder gets " + hybrid.KeyFileName + ", and NATION.recipient for the other " +
@@ -46,9 +48,6 @@ type postQuantumKeys struct {
 }
 
 func keysPostQuantum(c *ucli.Context) error {
-	if err := term.RequireFlags(c, "nation", "dir"); err != nil {
-		return exit.BadInput(err)
-	}
 	nation, err := term.Nation(c)
 	if err != nil {
 		return err
@@ -80,7 +79,7 @@ func keysPostQuantum(c *ucli.Context) error {
 	if err != nil {
 		return exit.BadInput(err)
 	}
-	if err := showKeys(c, nation, dir, nil, nil, made); err != nil || c.Bool("json") {
+	if err := showKeys(c, nation, dir, nil, nil, made); err != nil {
 		return err
 	}
 	term.Note(c, "Renew the offline copy and the custodians' shares.\n")
@@ -95,7 +94,7 @@ func keysPostQuantum(c *ucli.Context) error {
 }
 
 func noteRecipient(c *ucli.Context, dir string, nation treaty.Nation) {
-	term.Note(c, "Send %s to the other governments, for confidential measures.\n",
+	command.Advise(c, "Send %s to the other governments, for confidential measures.\n",
 		filepath.Join(dir, hybrid.RecipientFileName(nation)))
 }
 

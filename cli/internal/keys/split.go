@@ -10,6 +10,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/custody"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
@@ -32,14 +33,8 @@ func keyFiles(dir string, nation treaty.Nation) (keys []treaty.KeyFile, err erro
 	return keys, nil
 }
 
-// flagKeys reads all keys of the nation --nation from the folder --dir. `also` names a third flag that the command
-// requires.
-func flagKeys(
-	c *ucli.Context, also string,
-) (nation treaty.Nation, keys []treaty.KeyFile, more postQuantumKeys, err error) {
-	if err := term.RequireFlags(c, "nation", "dir", also); err != nil {
-		return "", nil, more, exit.BadInput(err)
-	}
+// flagKeys reads all keys of the nation --nation from the folder --dir.
+func flagKeys(c *ucli.Context) (nation treaty.Nation, keys []treaty.KeyFile, more postQuantumKeys, err error) {
 	if nation, err = term.Nation(c); err != nil {
 		return "", nil, more, err
 	}
@@ -57,7 +52,7 @@ func flagKeys(
 }
 
 func keysSplit(c *ucli.Context) error {
-	nation, keys, more, err := flagKeys(c, "out")
+	nation, keys, more, err := flagKeys(c)
 	if err != nil {
 		return err
 	}
@@ -77,21 +72,17 @@ func keysSplit(c *ucli.Context) error {
 		}
 		files = append(files, file)
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"nation": nation, "need": c.Int("need"), "files": files})
-	}
-	for _, f := range files {
-		term.Printf(c, "%s\n", f)
-	}
-	term.Note(c, "Give each custodian one file, on paper or a separate medium, and delete them here. Any %d restore the keys:\n"+
-		"truceline keys join --dir NEW SHARE...\n", c.Int("need"))
-	return nil
+	return command.Print(c, map[string]any{"nation": nation, "need": c.Int("need"), "files": files}, func() {
+		for _, f := range files {
+			term.Printf(c, "%s\n", f)
+		}
+		term.Note(c, "Give each custodian one file, on paper or a separate medium, and delete them here. "+
+			"Any %d restore the keys:\n"+
+			"truceline keys join --dir NEW SHARE...\n", c.Int("need"))
+	})
 }
 
 func keysJoin(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 2, custody.MaxCustodians, "the custodians' shares")); err != nil {
-		return exit.BadInput(err)
-	}
 	var shares []*custody.Share
 	for _, name := range c.Args().Slice() {
 		b, err := term.ReadText(name, custody.MaxShare)
