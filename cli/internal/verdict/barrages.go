@@ -9,6 +9,7 @@ import (
 
 	"truceline/cli/internal/accord"
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -63,15 +64,11 @@ func verdictBarrages(c *ucli.Context, r *reader.Reader, limit int) error {
 		return bad(fmt.Errorf("the input is not a list of verdicts: %w", err))
 	}
 	out.Verdicts, out.Reading = len(js), *read
-	if c.Bool("json") {
-		return term.PrintJSON(c, out)
-	}
 	blasts := map[treaty.Hash]bool{}
 	for _, j := range js {
 		blasts[j.ID] = events.IsBlast(j.Verdict)
 	}
-	showBarrages(c, &out, blasts)
-	return nil
+	return command.Print(c, out, func() { showBarrages(c, &out, blasts) })
 }
 
 func showBarrages(c *ucli.Context, l *view.BarrageList, blasts map[treaty.Hash]bool) {
@@ -110,9 +107,7 @@ func showBarrages(c *ucli.Context, l *view.BarrageList, blasts map[treaty.Hash]b
 			in[id] = b.Number
 		}
 	}
-	for _, line := range t.Lines(0) {
-		term.Printf(c, "%s\n", line)
-	}
+	t.Print(c.App.Writer)
 	for _, s := range l.Shots {
 		term.Printf(c, "One shot of %d can have landed in %d: %.1f s over %.1f km (%s, %s)\n", in[s.Launch],
 			in[s.Impact],

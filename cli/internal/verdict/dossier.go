@@ -45,11 +45,7 @@ func verdictDossier(c *ucli.Context, r *reader.Reader) error {
 	if !ok {
 		return exit.Usagef("--lang %q: use one of %s", c.String("lang"), languageCodes())
 	}
-	id, err := client.VerdictIDAt(c, r.Client)
-	if err != nil {
-		return err
-	}
-	cl, err := r.Client()
+	cl, id, err := namedVerdict(c, r)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/messages"
@@ -37,9 +38,10 @@ func listEvents(c *ucli.Context, r *reader.Reader, chosen client.Filter, limit i
 			r.PrintNodesNote(e.Lead, lead.Verdict)
 		}
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, list)
-	}
+	return command.Print(c, list, func() { printEventList(c, r, list) })
+}
+
+func printEventList(c *ucli.Context, r *reader.Reader, list *view.EventList) {
 	if list.Exercise {
 		term.Printf(c, "EXERCISE: none of these is a real event.\n")
 	}
@@ -49,7 +51,7 @@ func listEvents(c *ucli.Context, r *reader.Reader, chosen client.Filter, limit i
 	if len(list.Events) == 0 {
 		term.Printf(c, "No event matches (ledger of %d entries).\n", list.Size)
 		explainShortfall(c, list)
-		return nil
+		return
 	}
 	showEvents(c, list.Events)
 	if list.Totals != nil {
@@ -60,7 +62,6 @@ func listEvents(c *ucli.Context, r *reader.Reader, chosen client.Filter, limit i
 		term.Note(c, "There are older events: see --limit.\n")
 	}
 	r.Unverified("This is what one node says: --policy FILE checks the whole ledger.\n")
-	return nil
 }
 
 // explainShortfall prints the weightiest reason why the listed counts may be too low, if there is one.

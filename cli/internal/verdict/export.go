@@ -12,6 +12,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
@@ -28,11 +29,7 @@ func verdictExport(c *ucli.Context, r *reader.Reader) error {
 	if c.IsSet("out") && c.IsSet("dir") {
 		return exit.Usagef("give --out for one file or --dir for three, not both")
 	}
-	id, err := client.VerdictIDAt(c, r.Client)
-	if err != nil {
-		return err
-	}
-	cl, err := r.Client()
+	cl, id, err := namedVerdict(c, r)
 	if err != nil {
 		return err
 	}
@@ -123,19 +120,17 @@ func verdictExport(c *ucli.Context, r *reader.Reader) error {
 		written[key+"_post_quantum"] = file
 	}
 	noteLaterVerdicts(c, cl, id)
-	if c.Bool("json") {
-		return term.PrintJSON(c, written)
-	}
-	for _, f := range files {
-		term.Printf(c, "%s\n", f)
-	}
-	term.Note(c, "%s%s\n", term.Outcome(v.Verdict), term.ExerciseMark(v.Exercise))
-	verify.NoteProtection(c, v.PostQuantum)
-	if ownProof != nil {
-		term.Note(c, "Keep it with the other files: %s\n", files[0]+offline.PostQuantumSuffix)
-	}
-	noteHowToVerify(r, files[0])
-	return nil
+	return command.Print(c, written, func() {
+		for _, f := range files {
+			term.Printf(c, "%s\n", f)
+		}
+		term.Note(c, "%s%s\n", term.Outcome(v.Verdict), term.ExerciseMark(v.Exercise))
+		verify.NoteProtection(c, v.PostQuantum)
+		if ownProof != nil {
+			term.Note(c, "Keep it with the other files: %s\n", files[0]+offline.PostQuantumSuffix)
+		}
+		noteHowToVerify(r, files[0])
+	})
 }
 
 // exportPacked writes a verified verdict as one file.
@@ -145,14 +140,12 @@ func exportPacked(c *ucli.Context, r *reader.Reader, cl *client.Client, v *offli
 		return err
 	}
 	noteLaterVerdicts(c, cl, v.ID)
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"file": file, "verified": v})
-	}
-	term.Printf(c, "%s\n", file)
-	term.Note(c, "%s%s\n", term.Outcome(v.Verdict), term.ExerciseMark(v.Exercise))
-	verify.NoteProtection(c, v.PostQuantum)
-	noteHowToVerify(r, file)
-	return nil
+	return command.Print(c, map[string]any{"file": file, "verified": v}, func() {
+		term.Printf(c, "%s\n", file)
+		term.Note(c, "%s%s\n", term.Outcome(v.Verdict), term.ExerciseMark(v.Exercise))
+		verify.NoteProtection(c, v.PostQuantum)
+		noteHowToVerify(r, file)
+	})
 }
 
 func noteHowToVerify(r *reader.Reader, file string) {

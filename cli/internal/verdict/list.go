@@ -10,6 +10,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -51,11 +52,12 @@ func verdictList(c *ucli.Context, r *reader.Reader) error {
 		return err
 	}
 	defer client.NoteEarlier(c, all.EarlierAccord)
-	if !c.Bool("json") && len(all.Verdicts) > 0 {
-		defer r.Unverified("This is what one node says, and it may leave verdicts out: " +
-			"--policy FILE checks the whole ledger.\n")
-	}
-	return showVerdicts(c, all)
+	return command.Print(c, all, func() {
+		if showVerdicts(c, all); len(all.Verdicts) > 0 {
+			r.Unverified("This is what one node says, and it may leave verdicts out: " +
+				"--policy FILE checks the whole ledger.\n")
+		}
+	})
 }
 
 func newestVerdicts(c *ucli.Context, r *reader.Reader, chosen client.Filter, limit int) (*view.VerdictList, error) {
@@ -73,10 +75,7 @@ func newestVerdicts(c *ucli.Context, r *reader.Reader, chosen client.Filter, lim
 	return all, nil
 }
 
-func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
-	if c.Bool("json") {
-		return term.PrintJSON(c, all)
-	}
+func showVerdicts(c *ucli.Context, all *view.VerdictList) {
 	if all.Exercise {
 		term.Printf(c, "EXERCISE: none of these is a real event.\n")
 	}
@@ -86,13 +85,12 @@ func showVerdicts(c *ucli.Context, all *view.VerdictList) error {
 		} else {
 			term.Printf(c, "No verdict is FINAL yet (ledger of %d entries).\n", all.Size)
 		}
-		return nil
+		return
 	}
 	printVerdicts(c, all.Verdicts)
 	if all.Next != "" {
 		term.Note(c, "There are older verdicts: see --limit.\n")
 	}
-	return nil
 }
 
 // isWide reports whether to print the wide table, with whole ids. That is the default if the output is not a terminal,
@@ -146,9 +144,7 @@ func printVerdicts(c *ucli.Context, list []view.Verdict) {
 		}
 		t.Rows = append(t.Rows, append(row, term.Basis(v), class, status, listedID(c, shown.ID)))
 	}
-	for _, line := range t.Lines(0) {
-		term.Printf(c, "%s\n", line)
-	}
+	t.Print(c.App.Writer)
 	printCorrections(c.App.ErrWriter, correctionsAmong(list))
 	for _, shown := range list {
 		if shown.Unsourced {

@@ -14,6 +14,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
@@ -32,6 +33,7 @@ import (
 func matchCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "match", Usage: "answer a list of alleged violations", ArgsUsage: "ALLEGATIONS.csv",
+		Before: command.Args(1, 1, "the list of allegations"),
 		Action: reader.Action(verdictMatch),
 		Description: "The list is CSV or XLSX with the columns time, place (or lat and lon), kind and accused, or an " +
 			"export of ACLED, UCDP or VIINA. The command first says how it understands the columns. " +
@@ -73,9 +75,6 @@ type matcher struct {
 }
 
 func verdictMatch(c *ucli.Context, r *reader.Reader) error {
-	if err := term.ArgCount(c, 1, 1, "the list of allegations"); err != nil {
-		return err
-	}
 	mm, err := accordfile.ParseLength(c.String("within"))
 	if err != nil {
 		return exit.Usagef("--within: %v", err)

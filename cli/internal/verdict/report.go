@@ -8,6 +8,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
@@ -22,6 +23,7 @@ import (
 func ReportCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "report", Usage: "print a day's report",
+		Before: command.Require("day"),
 		Action: reader.Action(reportDay),
 		Description: "The report counts quarter-hours with breaches by stretch and party, and compares them with " +
 			"the previous day and the week. It uses FINAL entries only, and names its checkpoint. Days " +
@@ -36,9 +38,6 @@ func ReportCommand() *ucli.Command {
 }
 
 func reportDay(c *ucli.Context, source *reader.Reader) error {
-	if err := term.RequireFlags(c, "day"); err != nil {
-		return err
-	}
 	day, err := report.ParseDay(c.String("day"))
 	if err != nil {
 		return exit.Usagef("--day: %w", err)

@@ -21,11 +21,7 @@ import (
 )
 
 func verdictShow(c *ucli.Context, r *reader.Reader) error {
-	id, err := client.VerdictIDAt(c, r.Client)
-	if err != nil {
-		return err
-	}
-	cl, err := r.Client()
+	cl, id, err := namedVerdict(c, r)
 	if err != nil {
 		return err
 	}

@@ -3,12 +3,15 @@
 package verdict
 
 import (
+	"slices"
+
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/treaty"
 )
 
 // Command returns the command `truceline verdict`.
@@ -59,12 +62,22 @@ func Command() *ucli.Command {
 					"\nAn accord can withdraw its verdicts until 31 days after its successor takes over. After " +
 					"that, a later accord with rules 2 can. An act within 10 seconds of a change of accord has a " +
 					"verdict under each accord: withdraw both.",
-				Flags: append(append(client.TextFlags(), client.EventFlags()...),
-					term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API"),
+				Flags: slices.Concat(client.TextFlags(), client.EventFlags(), client.OperatorFlags(
+					client.FromFlag(),
 					term.Text("verdict", "", "an earlier accord's verdict as a `FILE`, if this node lacks that ledger"),
-					term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag()),
+				)),
 			},
 			verify.Verdict(),
 		},
 	}
+}
+
+// namedVerdict returns the id of the verdict that the command's argument names, and the client that answers about it.
+func namedVerdict(c *ucli.Context, r *reader.Reader) (*client.Client, treaty.Hash, error) {
+	id, err := client.VerdictIDAt(c, r.Client)
+	if err != nil {
+		return nil, id, err
+	}
+	cl, err := r.Client()
+	return cl, id, err
 }

@@ -8,6 +8,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -65,13 +66,9 @@ func verdictWait(c *ucli.Context, r *reader.Reader) error {
 			case v.IsSuperseded():
 			case c.Bool("settled") && !v.Settled:
 				open++
-			case c.Bool("json"):
-				return term.PrintJSON(c, v)
 			default:
-				return showVerdicts(c, &view.VerdictList{
-					Exercise: all.Exercise, Size: all.Size,
-					Verdicts: all.Verdicts[i : i+1],
-				})
+				one := &view.VerdictList{Exercise: all.Exercise, Size: all.Size, Verdicts: all.Verdicts[i : i+1]}
+				return command.Print(c, v, func() { showVerdicts(c, one) })
 			}
 		}
 		if time.Now().After(until) {

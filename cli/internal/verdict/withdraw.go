@@ -6,6 +6,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/node/inquiry/inquiryapi"
@@ -46,21 +47,15 @@ func withdrawEvent(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	node, err := client.Operator(c)
+	path := fmt.Sprint("/v1/withdrawals/event?before=", shown.Before)
+	done, err := client.Post[inquiryapi.Withdrawals](c, path, &treaty.Remark{About: shown.Verdict.ID, Text: why})
 	if err != nil {
 		return err
 	}
-	var done inquiryapi.Withdrawals
-	path := fmt.Sprint("/v1/withdrawals/event?before=", shown.Before)
-	if err := node.Post(c.Context, path, &treaty.Remark{About: shown.Verdict.ID, Text: why}, &done); err != nil {
-		return err
-	}
-	if c.Bool("json") {
-		err = term.PrintJSON(c, done)
-	} else {
+	err = command.Print(c, done, func() {
 		term.Paragraph(c.App.Writer, "", fmt.Sprintf("this nation no longer stands by %s of the event: "+
 			"each is withdrawn once enough nations have said so", term.Count(len(done.Verdicts), "verdict")))
-	}
+	})
 	if done.Later > 0 {
 		term.Paragraph(c.App.ErrWriter, "", fmt.Sprintf("The event has meanwhile gained %s, which this does not cover. "+
 			"Repeat the command to withdraw the rest.", term.Count(done.Later, "finding")))
