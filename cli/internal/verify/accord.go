@@ -3,6 +3,7 @@ package verify
 import (
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -13,14 +14,12 @@ import (
 func Accord() *ucli.Command {
 	return &ucli.Command{
 		Name: "verify", Usage: "verify a founding document, and list missing signatures", ArgsUsage: "FOUNDING",
+		Before: command.Args(1, 1, "one founding document"),
 		Action: verifyAccord, Flags: []ucli.Flag{FingerprintFlag(), term.JSONFlag()},
 	}
 }
 
 func verifyAccord(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one founding document"); err != nil {
-		return err
-	}
 	file := c.Args().First()
 	b, err := term.ReadFile(file, max(treaty.MaxAccordFile, treaty.MaxFounding))
 	if err != nil {
@@ -39,31 +38,21 @@ func verifyAccord(c *ucli.Context) error {
 	if err == nil {
 		err = CheckFingerprint(c, net)
 	}
-	switch {
-	case err != nil && c.Bool("json"):
-		if e := term.PrintJSON(c, map[string]any{"complete": false, "problem": err.Error()}); e != nil {
-			return e
-		}
-		return exit.ErrAnswerIsNo
-	case err != nil:
-		return document.Explain(err, file, b, document.Founding)
-	case c.Bool("json"):
-		if err := term.PrintJSON(c, SignersOf(net, missing)); err != nil {
-			return err
-		}
-	case len(missing) == 0:
-		term.Printf(c, "%s: accord %s, signed by all %d nations; quorum %d, %d may lie%s\n%s\n", file,
-			term.Printable(net.Accord.Name), net.N, net.Q, net.F,
-			term.ExerciseMark(net.Accord.Exercise), term.Indent("  ", net.Digest.Fingerprint()))
-	default:
-		term.Printf(c, "%s: accord %s, signed by %d of %d nations; missing: %s\n", file,
-			term.Printable(net.Accord.Name), net.N-len(missing), net.N, term.Join(missing))
-		term.Note(c, "Ask those for their signature files, then: truceline accord merge --out %s FILE...\n", file)
+	if err != nil {
+		return command.Fail(c, map[string]any{"complete": false, "problem": err.Error()},
+			document.Explain(err, file, b, document.Founding))
 	}
-	if len(missing) > 0 {
-		return exit.ErrAnswerIsNo
-	}
-	return nil
+	return command.PrintCheck(c, SignersOf(net, missing), len(missing) == 0, func() {
+		if len(missing) == 0 {
+			term.Printf(c, "%s: accord %s, signed by all %d nations; quorum %d, %d may lie%s\n%s\n", file,
+				term.Printable(net.Accord.Name), net.N, net.Q, net.F,
+				term.ExerciseMark(net.Accord.Exercise), term.Indent("  ", net.Digest.Fingerprint()))
+		} else {
+			term.Printf(c, "%s: accord %s, signed by %d of %d nations; missing: %s\n", file,
+				term.Printable(net.Accord.Name), net.N-len(missing), net.N, term.Join(missing))
+			term.Note(c, "Ask those for their signature files, then: truceline accord merge --out %s FILE...\n", file)
+		}
+	})
 }
 
 // Signers lists the nations that have signed an accord.

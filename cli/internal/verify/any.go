@@ -7,6 +7,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/examples"
 	"truceline/cli/internal/term"
@@ -17,6 +18,7 @@ import (
 func Any() *ucli.Command {
 	return &ucli.Command{
 		Name: "verify", Usage: "verify any exported file or folder, offline", ArgsUsage: "PATH [FOUNDING] [FILE...]",
+		Before: command.Args(1, -1, "an exported file or folder, and the founding document"),
 		Action: verifyAny,
 		Description: "PATH is a verdict, the case folder of a consultation or an inquiry, a saved ledger, a day's " +
 			"coverage, a disclosed recording, a proof of misbehaviour, a link between accords or a founding " +
@@ -56,9 +58,6 @@ type request struct {
 }
 
 func verifyAny(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, -1, "an exported file or folder, and the founding document"); err != nil {
-		return err
-	}
 	r := request{trust: input{path: c.String("policy")}}
 	for _, path := range c.Args().Slice() {
 		in, err := recognize(path)
@@ -144,7 +143,7 @@ func (r *request) completeVerdict() error {
 // otherwise rely on a test that was never made.
 func (r *request) commandLine(c *ucli.Context, k check) ([]string, error) {
 	args := strings.Fields(k.command)
-	command, rest := examples.Find(c.App.Commands, args)
+	target, rest := examples.Find(c.App.Commands, args)
 	if len(rest) > 0 {
 		return nil, exit.Usagef("%s cannot check %s: use truceline verify", c.App.Name, r.subject.kind)
 	}
@@ -152,7 +151,7 @@ func (r *request) commandLine(c *ucli.Context, k check) ([]string, error) {
 		if !c.IsSet(name) {
 			continue
 		}
-		if !slices.ContainsFunc(command.Flags, func(f ucli.Flag) bool { return slices.Contains(f.Names(), name) }) {
+		if !slices.ContainsFunc(target.Flags, func(f ucli.Flag) bool { return slices.Contains(f.Names(), name) }) {
 			return nil, exit.Usagef("--%s does not apply to %s (try: %s %s --help)",
 				name, r.subject.kind, c.App.Name, k.command)
 		}

@@ -9,6 +9,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/casefolder"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/internal/messages"
@@ -20,6 +21,7 @@ import (
 func Consultation() *ucli.Command {
 	return &ucli.Command{
 		Name: "verify", Usage: "check an exported consultation, offline", ArgsUsage: "FOLDER [LINK...]",
+		Before: command.Args(1, -1, "the folder of an exported consultation"),
 		Action: verifyConsultation,
 		Description: "It shows that a quorum signed all of it, and that exactly these breaches began the round:\n" +
 			"none was left out or put in. It then writes the briefing beside the folder.\n" +
@@ -43,7 +45,7 @@ func CheckLanguage(c *ucli.Context) error {
 }
 
 func verifyConsultation(c *ucli.Context) error {
-	if err := cmp.Or(term.ArgCount(c, 1, -1, "the folder of an exported consultation"), CheckLanguage(c)); err != nil {
+	if err := CheckLanguage(c); err != nil {
 		return err
 	}
 	dir := c.Args().First()

@@ -9,6 +9,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/attribution/cover"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/publish/offline"
@@ -19,6 +20,7 @@ import (
 func Coverage() *ucli.Command {
 	return &ucli.Command{
 		Name: "verify", Usage: "verify and recount a day's coverage, offline", ArgsUsage: "FILE [LINK...]",
+		Before: command.Args(1, -1, "the file of a day's coverage"),
 		Action: verifyCoverage,
 		Description: "It checks that every record is in a ledger that a quorum signed, and counts the covered hours.\n" +
 			"Leaving out records can only reduce the coverage.",
@@ -27,9 +29,6 @@ func Coverage() *ucli.Command {
 }
 
 func verifyCoverage(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, -1, "the file of a day's coverage"); err != nil {
-		return err
-	}
 	v, err := checkCoverage(c, c.Args().First())
 	return conclude(c, v, err, func() {
 		term.Printf(c, "%s: ", term.NewDisplay(c.App.Writer).Paint(term.Good, "VERIFIED"))

@@ -6,6 +6,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -17,6 +18,7 @@ import (
 func Fork(connect Connect) *ucli.Command {
 	c := &ucli.Command{
 		Name: "prove-fork", Usage: "name the nations that signed two conflicting checkpoints", ArgsUsage: "A B",
+		Before: command.Args(2, 2, "two cosigned checkpoints"),
 		Action: func(c *ucli.Context) error { return proveFork(c, connect) },
 		Description: "A and B are cosigned checkpoints, as GET /checkpoint returns them. If they conflict, more\n" +
 			"nations broke the rules than the network withstands, and at least f+1 that signed both are named:\n" +
@@ -36,9 +38,6 @@ func Fork(connect Connect) *ucli.Command {
 }
 
 func proveFork(c *ucli.Context, connect Connect) error {
-	if err := term.ArgCount(c, 2, 2, "two cosigned checkpoints"); err != nil {
-		return err
-	}
 	if (c.String("accord") == "") == (c.String("policy") == "") {
 		return exit.Usagef("give either --accord or --policy, to say whose signatures count")
 	}
@@ -83,18 +82,9 @@ func proveFork(c *ucli.Context, connect Connect) error {
 			err = offline.Rewritten(err, c.Args().Get(i), b)
 		}
 		err = offline.Rewritten(offline.Rewritten(err, c.String("policy"), policy), c.String("consistency"), proof)
-		if c.Bool("json") {
-			if e := term.PrintJSON(c, map[string]any{"proven": false, "reason": err.Error()}); e != nil {
-				return e
-			}
-			return exit.ErrAnswerIsNo
-		}
-		return fmt.Errorf("NOT PROVEN: %w", err)
+		return command.Fail(c, map[string]any{"proven": false, "reason": err.Error()}, fmt.Errorf("NOT PROVEN: %w", err))
 	}
-	if err := showFork(c, f); err != nil || f.Conflict {
-		return err
-	}
-	return exit.ErrAnswerIsNo
+	return showFork(c, f)
 }
 
 // fetchConsistency asks the node of --from for the consistency proof between two tree sizes.
@@ -122,13 +112,15 @@ func showFork(c *ucli.Context, f *treaty.Fork) error {
 			both = append(both, strings.ToUpper(k))
 		}
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{
-			"proven": f.Conflict, "consistent": f.Consistent, "reason": reason, "origin": f.Origin, "sizes": f.Sizes,
-			"roots": f.Roots, "signed_both": both, "at_least": f.Least,
-			"founded": c.String("accord") != "", // true if the keys come from the accord, not from a policy
-		})
+	result := map[string]any{
+		"proven": f.Conflict, "consistent": f.Consistent, "reason": reason, "origin": f.Origin, "sizes": f.Sizes,
+		"roots": f.Roots, "signed_both": both, "at_least": f.Least,
+		"founded": c.String("accord") != "", // true if the keys come from the accord, not from a policy
 	}
+	return command.PrintCheck(c, result, f.Conflict, func() { printFork(c, f, answer, reason, both) })
+}
+
+func printFork(c *ucli.Context, f *treaty.Fork, answer, reason string, both []string) {
 	colour := term.Good
 	if f.Conflict {
 		colour = term.Bad
@@ -148,5 +140,4 @@ func showFork(c *ucli.Context, f *treaty.Fork) error {
 		term.Note(c, "Only the policy says whose keys these are, and anybody can write a policy. "+
 			"Before you accuse a nation, confirm the result with --accord and the founding document.\n")
 	}
-	return nil
 }

@@ -8,6 +8,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
 	"truceline/publish/events"
@@ -18,6 +19,7 @@ import (
 func Inquiry() *ucli.Command {
 	return &ucli.Command{
 		Name: "verify", Usage: "check an inquiry's case folder, offline", ArgsUsage: "FOLDER [LINK...]",
+		Before: command.Args(1, -1, "the folder of an exported inquiry"),
 		Action: verifyInquiry,
 		Description: "The command checks that every entry is FINAL, that no determination of an ended inquiry " +
 			"is missing, and that each file is the one that was filed. It lists the exhibits that the folder lacks, " +
@@ -28,9 +30,6 @@ func Inquiry() *ucli.Command {
 }
 
 func verifyInquiry(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, -1, "the folder of an exported inquiry"); err != nil {
-		return err
-	}
 	r, err := checkInquiry(c, c.Args().First())
 	return conclude(c, r, err, func() {
 		term.Printf(c, "%s: ", term.NewDisplay(c.App.Writer).Paint(term.Good, "VERIFIED"))

@@ -11,6 +11,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/publish/archive"
@@ -116,9 +117,12 @@ func ReadLedger(c *ucli.Context, connect Connect, out string) error {
 	if c.Bool(postQuantum) {
 		s = s.Protected
 	}
-	if s.History = history.List(); c.Bool("json") {
-		return term.PrintJSON(c, s)
-	}
+	s.History = history.List()
+	return command.Print(c, s, func() { printLedger(c, config.Net, s, later) })
+}
+
+// printLedger prints the summary of a verified ledger. `later` counts the entries after its post-quantum checkpoint.
+func printLedger(c *ucli.Context, net *treaty.Network, s *archive.Summary, later int64) {
 	var verdicts []string
 	for _, outcome := range slices.Sorted(maps.Keys(s.Verdicts)) {
 		if n := s.Verdicts[outcome]; n > 0 {
@@ -126,7 +130,7 @@ func ReadLedger(c *ucli.Context, connect Connect, out string) error {
 		}
 	}
 	rows := [][]string{
-		{"ledger", s.Origin + term.ExerciseMark(config.Net.Accord.Exercise)},
+		{"ledger", s.Origin + term.ExerciseMark(net.Accord.Exercise)},
 		{"entries", fmt.Sprintf("%d, %d bytes", s.Entries, s.Bytes)},
 		{"signed", s.Signed},
 		{"verdicts", term.Dash(strings.Join(verdicts, ", "))},
@@ -151,5 +155,4 @@ func ReadLedger(c *ucli.Context, connect Connect, out string) error {
 	} else {
 		term.Printf(c, "VERIFIED: every signature. Not recounted: %s\n", s.NotRecounted)
 	}
-	return nil
 }

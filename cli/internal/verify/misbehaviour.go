@@ -6,6 +6,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -18,6 +19,7 @@ func Misbehaviour() *ucli.Command {
 	return &ucli.Command{
 		Name: "verify", Usage: "verify a proof of misbehaviour, offline",
 		ArgsUsage: "ENTRY ACCORD [PROOF]",
+		Before:    command.Args(2, 4, "the entry, the founding document, and perhaps the proof"),
 		Action:    verifyMisbehaviour,
 		Description: "ACCORD is the founding document or the accord file: the nations' keys in it are all\n" +
 			"that the proof needs. With PROOF the command also checks that the entry is FINAL in the ledger.\n" +
@@ -27,9 +29,6 @@ func Misbehaviour() *ucli.Command {
 }
 
 func verifyMisbehaviour(c *ucli.Context) error {
-	if err := term.ArgCount(c, 2, 4, "the entry, the founding document, and perhaps the proof"); err != nil {
-		return err
-	}
 	names, proofs, err := SplitProofs(c.Args().Slice())
 	if err != nil {
 		return err
@@ -61,12 +60,13 @@ func verifyMisbehaviour(c *ucli.Context) error {
 	if err == nil {
 		err = cmp.Or(proofs.checkAbout(nil, entry), Demand(c, v.PostQuantum))
 	}
-	if c.Bool("json") {
-		return printResult(c, v, err)
-	}
 	if err != nil {
-		return fmt.Errorf("NOT PROVEN: %w", err)
+		return fail(c, "NOT PROVEN", err)
 	}
+	return command.Print(c, v, func() { printMisbehaviour(c, net, v) })
+}
+
+func printMisbehaviour(c *ucli.Context, net *treaty.Network, v *offline.Convicted) {
 	term.Printf(c, "%s: %s%s\n\n", term.NewDisplay(c.App.Writer).Paint(term.Bad, "PROVEN"), term.Printable(v.Text),
 		term.ExerciseMark(v.Exercise))
 	rows := [][]string{{"id", v.ID.String()}, {"reported by", string(v.Reporter)}, {"accord", v.Accord.String()}}
@@ -75,5 +75,4 @@ func verifyMisbehaviour(c *ucli.Context) error {
 			[]string{"signers", fmt.Sprintf("%d of %d nations, quorum %d", v.Signers, net.N, net.Q)})
 	}
 	term.Columns(c.App.Writer, append(rows, ProtectionRow(v.PostQuantum)))
-	return nil
 }

@@ -8,6 +8,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -21,6 +22,7 @@ func Verdict() *ucli.Command {
 	return &ucli.Command{
 		Name: "verify", Usage: "verify a verdict from its files, offline",
 		ArgsUsage: "ENTRY PROOF POLICY|FOUNDING [LINK...]", Action: verifyVerdict,
+		Before: command.Args(1, -1, "a verdict's one file or three files, and any links"),
 		Description: "The one file of verdict export --out, or a folder with one verdict, replaces ENTRY and PROOF.\n" +
 			"Harmless changes by mail programs and editors, such as line ends, are undone first.\n" +
 			"The files may come in any order. No network and no node is needed.\n" +
@@ -39,9 +41,6 @@ func Verdict() *ucli.Command {
 }
 
 func verifyVerdict(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, -1, "a verdict's one file or three files, and any links"); err != nil {
-		return err
-	}
 	v, err := checkVerdict(c)
 	return conclude(c, v, err, func() { showVerdict(c, v) })
 }

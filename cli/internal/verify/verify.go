@@ -10,6 +10,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/examples"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -52,23 +53,14 @@ func conclude(c *ucli.Context, result any, failure error, show func()) error {
 	switch {
 	case failure != nil && exit.Code(failure) != exit.No:
 		return failure
-	case c.Bool("json"):
-		return printResult(c, result, failure)
 	case failure != nil:
-		return fmt.Errorf("NOT VERIFIED: %w", failure)
+		return fail(c, "NOT VERIFIED", failure)
 	}
-	show()
-	return nil
+	return command.Print(c, result, show)
 }
 
-// printResult prints the result of a check as JSON. If the check failed, it prints the reason as JSON instead, and
-// returns exit.ErrAnswerIsNo.
-func printResult(c *ucli.Context, result any, failure error) error {
-	if failure == nil {
-		return term.PrintJSON(c, result)
-	}
-	if err := term.PrintJSON(c, map[string]any{"valid": false, "reason": failure.Error()}); err != nil {
-		return err
-	}
-	return exit.ErrAnswerIsNo
+// fail reports the reason why a check has failed. `headline` precedes it in the text.
+func fail(c *ucli.Context, headline string, reason error) error {
+	result := map[string]any{"valid": false, "reason": reason.Error()}
+	return command.Fail(c, result, fmt.Errorf("%s: %w", headline, reason))
 }
