@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"truceline/cli/internal/term"
 	"truceline/internal/messages"
 	"truceline/publish/briefing"
 	"truceline/publish/exportdir"
@@ -142,7 +141,7 @@ func readBriefing(dir string) []byte {
 	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
-	page, _ := term.ReadFile(file, maxPage)
+	page, _ := readFile(file, maxPage)
 	return append([]byte{}, page...)
 }
 

@@ -25,7 +25,7 @@ import (
 	"path"
 	"path/filepath"
 
-	"truceline/cli/internal/outfile"
+	"truceline/internal/durable"
 	"truceline/internal/exit"
 	"truceline/publish/exportdir"
 	"truceline/publish/offline"
@@ -113,13 +113,13 @@ func Write(ctx context.Context, dir string, d *offline.Dossier, lineage []byte) 
 	if err := filesOf(d, lineage, func(string) string { return periodDir }).Write(ctx, dir, 0o644); err != nil {
 		return err
 	}
-	return WritePostQuantum(ctx, dir, d)
+	return WritePostQuantum(dir, d)
 }
 
 // WritePostQuantum replaces the post-quantum proofs in the folder of a dossier.
-func WritePostQuantum(ctx context.Context, dir string, d *offline.Dossier) error {
+func WritePostQuantum(dir string, d *offline.Dossier) error {
 	for ; d != nil && d.PostQuantum != nil; d, dir = d.Before, filepath.Join(dir, beforeDir) {
-		if err := outfile.Write(ctx, filepath.Join(dir, offline.PostQuantumFile), d.PostQuantum, 0o644); err != nil {
+		if err := durable.WriteFile(filepath.Join(dir, offline.PostQuantumFile), d.PostQuantum, 0o644); err != nil {
 			return exit.BadInput(err)
 		}
 	}

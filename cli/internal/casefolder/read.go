@@ -13,7 +13,7 @@ import (
 
 	"filippo.io/torchwood"
 
-	"truceline/cli/internal/term"
+	"truceline/internal/durable"
 	"truceline/internal/exit"
 	"truceline/publish/exportdir"
 	"truceline/publish/offline"
@@ -33,9 +33,18 @@ func (r *folderReader) has(name string) bool {
 
 func (r *folderReader) file(name string, limit int) (b []byte) {
 	if r.err == nil {
-		b, r.err = term.ReadFile(filepath.Join(r.dir, name), limit)
+		b, r.err = readFile(filepath.Join(r.dir, name), limit)
 	}
 	return b
+}
+
+// readFile reads at most `limit` bytes. An unreadable file is bad input, not a failed verification.
+func readFile(path string, limit int) ([]byte, error) {
+	b, err := durable.ReadFile(path, limit)
+	if err != nil {
+		return nil, exit.BadInput(err)
+	}
+	return b, nil
 }
 
 func (r *folderReader) pair(name, ending string) offline.Proven {
@@ -53,7 +62,7 @@ func withDamage(failed error, dir string) error {
 		if !slices.ContainsFunc(checked, func(ending string) bool { return strings.HasSuffix(path, ending) }) {
 			return nil
 		}
-		b, _ := term.ReadFile(path, treaty.MaxRecord)
+		b, _ := readFile(path, treaty.MaxRecord)
 		if err := offline.Rewritten(failed, path, offline.Restore(b)); err != failed {
 			named = err
 			return fs.SkipAll

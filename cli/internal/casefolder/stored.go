@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"truceline/cli/internal/term"
 	"truceline/publish/briefing"
 	"truceline/publish/events"
 	"truceline/publish/exportdir"
@@ -43,7 +42,7 @@ func (f *Folder) checkStored(v *Result) (checked []string, err error) {
 		if !isPage && path.Base(name) != noteName {
 			continue
 		}
-		b, err := term.ReadFile(filepath.Join(f.dir, name), maxPage)
+		b, err := readFile(filepath.Join(f.dir, name), maxPage)
 		switch {
 		case err != nil:
 		case isPage:

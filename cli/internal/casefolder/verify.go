@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/cli/internal/term"
+	"truceline/internal/plain"
 	"truceline/publish/briefing"
 	"truceline/publish/events"
 	"truceline/publish/exportdir"
@@ -83,7 +83,7 @@ func (f *Folder) Verify() (*Result, error) {
 	v := NewResult(done)
 	if err := f.checkFiles(v); err != nil {
 		return nil, fmt.Errorf("%w.\nIts signed entries are about %s, and the last says %s", err,
-			term.Printable(PartyName(done)), done.State)
+			plain.Text(PartyName(done)), done.State)
 	}
 	return v, nil
 }
@@ -145,17 +145,18 @@ func (v *Result) CheckAnswerable(now time.Time) error {
 
 // successorWarning says that another accord replaces the consultation's, or returns "".
 func successorWarning(v *offline.Consulted, now time.Time) string {
-	switch next := v.Successor; {
-	case next == nil:
+	next := v.Successor
+	if next == nil {
 		return ""
-	case v.Replaced(treaty.TimeOf(now)):
+	}
+	from := next.From.Std().Format("2006-01-02 15:04")
+	if v.Replaced(treaty.TimeOf(now)) {
 		return fmt.Sprintf("accord %s replaced this consultation's accord on %s UTC, so an answer to it has no effect. "+
 			"An open or affirmed consultation continues there under a new id: "+
-			"find it with truceline consultation list, and export that", next.Accord.Short(), term.Minute(next.From))
-	default:
-		return fmt.Sprintf("accord %s replaces this consultation's accord on %s UTC. An answer counts only until then, "+
-			"and the governments then answer again", next.Accord.Short(), term.Minute(next.From))
+			"find it with truceline consultation list, and export that", next.Accord.Short(), from)
 	}
+	return fmt.Sprintf("accord %s replaces this consultation's accord on %s UTC. An answer counts only until then, "+
+		"and the governments then answer again", next.Accord.Short(), from)
 }
 
 // Age returns the time since the nations signed the folder's checkpoint, in words.

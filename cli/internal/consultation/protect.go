@@ -48,7 +48,7 @@ func consultationProtect(c *ucli.Context) error {
 	if err := proven.PostQuantum.Err(); err != nil {
 		return err
 	}
-	if err := casefolder.WritePostQuantum(c.Context, dir, d); err != nil {
+	if err := casefolder.WritePostQuantum(dir, d); err != nil {
 		return err
 	}
 	return command.Print(c, map[string]any{"folder": dir, "post_quantum": proven.PostQuantum}, func() {

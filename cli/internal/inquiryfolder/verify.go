@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/cli/internal/term"
 	"truceline/internal/durable"
+	"truceline/internal/exit"
 	"truceline/publish/exportdir"
 	"truceline/publish/offline"
 	"truceline/treaty"
@@ -78,8 +78,8 @@ func Read(dir string, accords *offline.Lineage) (f *Folder, err error) {
 	if f.sums, err = exportdir.ReadSums(dir); err != nil {
 		return nil, err
 	}
-	if f.checked[Founding], err = term.ReadFile(filepath.Join(dir, Founding), treaty.MaxFounding); err != nil {
-		return nil, err
+	if f.checked[Founding], err = durable.ReadFile(filepath.Join(dir, Founding), treaty.MaxFounding); err != nil {
+		return nil, exit.BadInput(err)
 	}
 	if f.Net, err = treaty.VerifyFounding(f.checked[Founding]); err != nil || f.sums == nil {
 		return f, err
