@@ -10,12 +10,11 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/attribution"
-	"truceline/attribution/ground"
 	"truceline/cli/internal/accord/internal/plan"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
+	"truceline/testnet/whatif"
 	"truceline/treaty"
 	"truceline/treaty/lint"
 )
@@ -91,7 +90,7 @@ func accordAsk(c *ucli.Context, r *reader.Reader) error {
 		return exit.Usagef("sensors never give the class %s for the act %s, only %v; for a shell, use --act fire "+
 			"with --lands", class, did.Act, possible)
 	}
-	did.Weapons = weaponsOf(did.Act, class, uint32(c.Uint("calibre")))
+	did.Weapons = whatif.WeaponsOf(did.Act, class, uint32(c.Uint("calibre")))
 	known := c.String("owner") == ""
 	for x, p := range a.Parties {
 		if string(p.Code) == c.String("owner") {
@@ -102,18 +101,10 @@ func accordAsk(c *ucli.Context, r *reader.Reader) error {
 		return exit.Usagef("party %q is not one of the accord's: %s, %s", c.String("owner"), a.Parties[0].Code,
 			a.Parties[1].Code)
 	}
-	j, err := attribution.New(attribution.Config{Net: net})
+	charges, steps, err := whatif.Ask(net, place, did, lands)
 	if err != nil {
 		return exit.BadInput(err)
 	}
-	if lands != nil {
-		side := 0
-		if mapAt(a, place, did.Time).Depth(ground.Vec{}, side) < 0 {
-			side = 1
-		}
-		did.Landing = landingsAt(a, *lands, did.Time)[side]
-	}
-	charges, steps := j.Ask(place, did, noNotices())
 	if lands == nil && slices.ContainsFunc(charges, func(ch treaty.Charge) bool { return ch.Unproven > 0 }) {
 		steps = append(steps, "Add --lands LAT,LON to say where the round lands.")
 	}
@@ -128,27 +119,6 @@ func accordAsk(c *ucli.Context, r *reader.Reader) error {
 	}
 	return nil
 }
-
-// landingsAt returns, for each party, the landing of a round that radars track from its ground to a place.
-func landingsAt(a *treaty.Accord, place treaty.Position, t treaty.Time) (landings [2]treaty.Landing) {
-	m, sites := mapAt(a, place, t), treaty.NewRules(a).Sites()
-	hit, _ := m.Zones(ground.Vec{}, 0)
-	for side := range landings {
-		landings[side].Missed = sites
-		if m.Depth(ground.Vec{}, side) < 0 {
-			landings[side] = treaty.Landing{Crossed: treaty.CrossingTracked, Hit: hit, Missed: sites.Without(hit)}
-		}
-	}
-	return landings
-}
-
-// mapAt returns the accord's map whose origin is a place.
-func mapAt(a *treaty.Accord, place treaty.Position, t treaty.Time) *ground.Map {
-	return ground.NewAtlas(a).At(new(ground.NewFrame(place)), t)
-}
-
-// noNotices returns a set of ledger facts in which no notice was filed, and none can arrive any more.
-func noNotices() *treaty.LedgerFacts { return &treaty.LedgerFacts{Through: math.MaxInt64} }
 
 // networkOfTerms reads a template, a draft or a founding document. A template gets placeholder members.
 func networkOfTerms(file string) (*treaty.Network, error) {
@@ -168,20 +138,4 @@ func networkOfTerms(file string) (*treaty.Network, error) {
 		return nil, exit.BadInput(fmt.Errorf("%s: %w", file, err))
 	}
 	return net, nil
-}
-
-// weaponsOf returns the weapons that a verdict's class may stand for. A verdict on fire has the class LAUNCH if
-// the evidence did not identify the kind of heavy weapon (attribution/weapon/classes.go). A node then tests the clauses
-// against each kind of heavy weapon, so `accord ask` must do the same.
-func weaponsOf(act treaty.Act, class treaty.EventClass, calibreMm uint32) (weapons []treaty.Hypothesis) {
-	classes := []treaty.EventClass{class}
-	if act == treaty.ActFire && class == treaty.ClassLaunch {
-		classes = []treaty.EventClass{treaty.ClassArtillery, treaty.ClassMortar, treaty.ClassRocketArtillery}
-	}
-	n := treaty.PPB(len(classes))
-	for _, k := range classes {
-		weapons = append(weapons, treaty.Hypothesis{Class: k, Odds: treaty.Whole / n, FromMm: calibreMm, ToMm: calibreMm})
-	}
-	weapons[0].Odds += treaty.Whole % n
-	return weapons
 }
