@@ -30,12 +30,14 @@ var (
 	toolCall = regexp.MustCompile(`^(?:(?:tar|mkdir|printf|openssl|\(umask|\$[a-z]+) |[a-z]+=['"])`)
 )
 
+// tutorials are the pages that .ci/tutorial runs in a real shell.
+var tutorials = []string{"docs/operators/first-accord.md", "docs/operators/pilot.md"}
+
 // manualPages returns the paths of the manual's pages in the repository.
 func manualPages(t *testing.T) []string {
 	pages := []string{"README.md", "CONTRIBUTING.md", "SECURITY.md"}
 	if err := fs.WalkDir(os.DirFS(".."), "docs", func(path string, _ fs.DirEntry, err error) error {
-		// .ci/operate runs the first accord in a real shell.
-		if strings.HasSuffix(path, ".md") && path != "docs/operators/first-accord.md" {
+		if strings.HasSuffix(path, ".md") && !slices.Contains(tutorials, path) {
 			pages = append(pages, path)
 		}
 		return err
