@@ -141,11 +141,11 @@ func printLine(c *ucli.Context, l *edge.Line, towns sideTowns) {
 	place := func(p edge.Point) string {
 		return cardinal(treaty.Position{LatE7: int64(math.Round(p[1] * 1e7)), LonE7: int64(math.Round(p[0] * 1e7))})
 	}
-	side := "right: list its holder second"
+	side := "right"
 	if l.HeldLeft {
-		side = "left: list its holder first"
+		side = "left"
 	}
-	term.Printf(c, "%s: %.0f km, %d vertices\nIt runs from %s to %s.\nThe held land is on its %s under parties.\n",
+	term.Printf(c, "%s: %.0f km, %d vertices\nIt runs from %s to %s.\nThe held land is on its %s.\n",
 		term.Printable(c.String("out")), l.Km, len(l.Points), place(l.Points[0]), place(l.Points[len(l.Points)-1]), side)
 	term.Printf(c, "In the held land: %s. Outside it: %s.\n", cmp.Or(towns.Held, "no town nearby"),
 		cmp.Or(towns.Other, "no town nearby"))
