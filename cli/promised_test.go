@@ -20,9 +20,7 @@ import (
 func TestPromised(t *testing.T) {
 	t.Parallel()
 	offered := offeredNames(t, "..")
-	_, breaks, _ := strings.Cut(readText(t, "../docs/operators/upgrade.md"), "## Changes since 1.3.0")
-	breaks, _, _ = strings.Cut(breaks, "\n## ")
-	breaks += readText(t, "../CHANGELOG.md")
+	breaks := readText(t, "../CHANGELOG.md")
 	for line := range strings.Lines(readText(t, "testdata/promised.txt")) {
 		line = strings.TrimSpace(line)
 		_, name, _ := strings.Cut(line, ": ")

@@ -34,7 +34,7 @@ type accordDoc struct {
 	Zones []docZone `yaml:"zones,omitempty"`
 	// The kinds of weapon that clauses can name, each defined by classes and a range of calibres.
 	Weapons []docWeapon `yaml:"weapons,omitempty"`
-	// Obsolete. It affects no finding.
+	// Deprecated: Stored accords have this key, but it affects no finding.
 	Flights []docFlight `yaml:"flights,omitempty"`
 	// The forbidden acts.
 	Clauses []docClause `yaml:"clauses"`
@@ -43,8 +43,8 @@ type accordDoc struct {
 
 	GuaranteeTerms `yaml:",inline"`
 
-	// For each language, the texts of `parties`, `stretches`, `zones` and `clauses` by id. From rules 2.
-	// From rules 4, `guarantee` can be translated too, under the id `text`.
+	// For each language, the texts of `parties`, `stretches`, `zones` and `clauses` by id. The `guarantee` has the id
+	// `text`.
 	Languages docTranslations `yaml:"translations,omitempty"`
 }
 
@@ -82,7 +82,7 @@ type docLine struct {
 	Until docTime `yaml:"until,omitempty"`
 	// The uncertainty of the drawn line, as one standard deviation.
 	SigmaMm docLength `yaml:"sigma"`
-	// Makes the line this party's border or coast. From rules 2.
+	// Makes the line this party's border or coast.
 	BorderOf treaty.Party `yaml:"border_of,omitempty"`
 	// For each party's code, a place that replaces the party's `holds` for this line.
 	Holds    map[treaty.Party]docPlace `yaml:"holds,omitempty"`
@@ -130,10 +130,9 @@ type docClause struct {
 	ID treaty.ClauseID `yaml:"id"`
 	// The wording that verdicts quote.
 	Text string `yaml:"text"`
-	// The forbidden act. Firing also counts as presence, and a crossing as movement. Passages and strikes need rules 2.
+	// The forbidden act. Firing also counts as presence, and a crossing as movement.
 	Act docEnum[treaty.Act, *treaty.Act] `yaml:"act"`
-	// Makes a party responsible for strikes that come from its ground. Such verdicts have `basis: presumed`. From rules
-	// 3.
+	// Makes a party responsible for strikes that come from its ground. Such verdicts have `basis: presumed`.
 	By docEnum[treaty.Blame, *treaty.Blame] `yaml:"by,omitempty"`
 	// The forbidden classes. A clause on passages or strikes that lists no classes or weapons covers everything that
 	// flies.
@@ -215,7 +214,7 @@ type docPolicy struct {
 	SWaveMm docLength `yaml:"s_wave,omitempty"`
 	// The protocol version (docs/DATA.md#rules). Default: the newest in the template of a first accord, and otherwise 0.
 	Rules uint32 `yaml:"rules,omitempty"`
-	// What the public can read. `findings` hides the sensors from the public, and needs rules 2. Default: `findings` in
-	// the template of a first accord, and otherwise `everything`.
+	// What the public can read. `findings` hides the sensors from the public. Default: `findings` in the template of a
+	// first accord, and otherwise `everything`.
 	Publish docEnum[treaty.Publish, *treaty.Publish] `yaml:"publish,omitempty"`
 }

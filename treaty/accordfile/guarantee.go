@@ -12,7 +12,6 @@ import (
 // GuaranteeTerms is the part of an accord file about consultations and inquiries. Scenario files embed it too.
 type GuaranteeTerms struct {
 	// What the governments commit to, in the treaty's words: up to 4,096 bytes. A consultation's pages quote it.
-	// From rules 4.
 	Guarantee string `yaml:"guarantee,omitempty"`
 	// Named parts of the contact line. They must not overlap.
 	Stretches []docStretch `yaml:"stretches,omitempty"`
@@ -23,7 +22,7 @@ type GuaranteeTerms struct {
 	// An affirmed consultation stands down (state STANDING_DOWN) after this long without a breach of a trigger's
 	// clauses. Only the governments can close a consultation. Required with `answers`.
 	Quiet docDuration `yaml:"quiet,omitempty"`
-	// Enables inquiries. From rules 3.
+	// Enables inquiries.
 	Inquiries *docInquiries `yaml:"inquiries,flow,omitempty"`
 }
 
@@ -39,7 +38,7 @@ type docStretch struct {
 
 // docWatch holds the YAML keys that name the watchers of a stretch or a zone.
 type docWatch struct {
-	// The members whose detections and weather reports count here. All members still judge and vote. From rules 2.
+	// The members whose detections and weather reports count here. All members still judge and vote.
 	Watchers []treaty.Nation `yaml:"watchers,flow,omitempty"`
 	// The number e of watchers that may lie. Default for w watchers: max(1, ⌊(w-1)/3⌋). It is never less than
 	// `resilience` in `policy`.
@@ -74,14 +73,13 @@ type docAnswers struct {
 }
 
 type docInquiries struct {
-	// The time in which the accused party can reply. It starts when the inquiry opens or, under rules 4, when f+1
-	// nations have accused that party.
+	// The time in which the accused party can reply. It starts when f+1 nations have accused that party.
 	HearingNs docDuration `yaml:"hearing"`
 	// The time after which an inquiry lapses, at most 30d.
 	WithinNs docDuration `yaml:"within"`
 	// The number of sources (nations whose evidence is relied on) that a breach needs, at least 2.
 	Sources uint32 `yaml:"sources"`
-	// The hearing in an inquiry into a major incursion: 1h by default, and never longer than hearing. From rules 5.
+	// The hearing in an inquiry into a major incursion: 1h by default, and never longer than `hearing`.
 	UrgentHearingNs docDuration `yaml:"urgent_hearing,omitempty"`
 }
 

@@ -33,7 +33,7 @@ func amendCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 		Flags: []ucli.Flag{
 			term.Text("template", "successor-template.yaml", "the template `FILE`"), out("successor.yaml", "the draft (`FILE`)"),
 			term.Text("from-time", "", "when it takes over, as 2027-03-01T00:00:00Z (`TIME`; default: in two weeks)"),
-			&ucli.BoolFlag{Name: "keep-members", Usage: "members without a card stay, with their keys (rules 2)"},
+			&ucli.BoolFlag{Name: "keep-members", Usage: "members without a card stay, with their keys"},
 			term.Text("without", "", "with --keep-members: the `NATIONS` that leave, as POL,NOR"), AcceptFlag(),
 			term.JSONFlag(),
 		},

@@ -42,7 +42,7 @@ func changeCommand() *ucli.Command {
 		Flags: []ucli.Flag{
 			term.Text("dir", "", "the node's `FOLDER`"),
 			&ucli.BoolFlag{Name: "new-keys", Usage: "make new keys, and a card with them"},
-			&ucli.BoolFlag{Name: "card", Usage: "write a card with the present keys (rules 2)"},
+			&ucli.BoolFlag{Name: "card", Usage: "write a card with the present keys"},
 			term.Text("address", "", "for the card: this node's address (`HOST:PORT`)"),
 			term.Text("government", "", "for the card: new government keys (`FILE` of keys government)"),
 			term.Text("fingerprint", "", "for signing: all 16 `GROUPS`, as the others read them to you"),

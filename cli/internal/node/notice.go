@@ -25,21 +25,21 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 			{
 				Name: "file", Usage: "file a notice in this nation's name", Action: noticeFile,
 				Description: "A notice counts once f+1 nations have filed it. The other nations confirm it with truceline " +
-					"node notice join.\n\nFrom rules 3 on a notice excuses only its --classes, " +
+					"node notice join.\n\nA notice excuses only its --classes, " +
 					"and only in its --zone or --near a place. " +
 					"Covering the whole line takes --whole-line, which a convoy's notice cannot have.\n\n" +
-					"From rules 6 on, --end signs the end of a notice that counts, even if this nation has not " +
+					"With --end this nation signs the end of a notice that counts, even if it has not " +
 					"filed it. The notice ends shortly after f+1 nations have done so, and earlier acts stay " +
 					"excused. If the notice does not count yet, --end retracts this nation's filing.",
 				Flags: append([]ucli.Flag{
 					term.Text("kind", "", "exercise, return_fire, observer_flight or convoy (`KIND`)"),
 					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight or a convoy"),
 					term.Text("zone", "", "only in this `ZONE` of the accord"), wholeLineFlag(),
-					term.Text("near", "", "from rules 3: only in this circle, `LAT,LON,KM`"),
-					term.Text("classes", "",
-						"from rules 3: only these `CLASSES`, such as MORTAR,SMALL_ARMS (default: all)"),
-					term.Text("from", "", "the start `TIME`, such as 2026-05-01T06:00:00Z"), term.Text("until", "", "the end `TIME`, at most 30 days later"),
-					term.Text("end", "", "from rules 6: sign the end of this `NOTICE`"),
+					term.Text("near", "", "only in this circle, `LAT,LON,KM`"),
+					term.Text("classes", "", "only these `CLASSES`, such as MORTAR,SMALL_ARMS (default: all)"),
+					term.Text("from", "", "the start `TIME`, such as 2026-05-01T06:00:00Z"),
+					term.Text("until", "", "the end `TIME`, at most 30 days later"),
+					term.Text("end", "", "sign the end of this `NOTICE`"),
 				}, operator...),
 			},
 			{

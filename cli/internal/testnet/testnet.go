@@ -47,7 +47,7 @@ func Command(newApp func() *ucli.App) *ucli.Command {
 						Usage: "speed factor of all nodes' sensor clock",
 					},
 					term.Text("publish", "everything",
-						"`WHAT` the public listeners show: everything, or findings, which hides the sensors (rules 2)"),
+						"`WHAT` the public listeners show: everything, or findings, which hides the sensors"),
 					&ucli.StringSliceFlag{
 						Name: "adversary", Usage: "a hostile nation and what it does, as `NATION=BEHAVIOURS`, joined by + (see truceline testnet adversaries); may be repeated",
 					},
