@@ -237,3 +237,20 @@ func BenchmarkDecode(b *testing.B) {
 		}
 	}
 }
+
+// Would catch a prefix in `topics` that refuses every sensor, or admits another prefix.
+func TestTopicBindsAPrefix(t *testing.T) {
+	peer := Origin{Topic: topic}.String()
+	for listed, want := range map[treaty.SensorID]bool{"acoustic:*": true, "acoustic:2*": false, "acoustic:": false} {
+		d, err := NewDecoder(DecoderConfig{
+			Payload: sensorio.NDJSON{}, Bindings: []Binding{{topic, []treaty.SensorID{listed}}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		ds, err := d.Decode(sensorio.Raw{Peer: peer, MediaType: sensorio.MediaNDJSON, Bytes: line(t, 1)})
+		if (len(ds) == 1) != want || d.SpeaksFor(peer, "acoustic:1") != want {
+			t.Errorf("%s: %d detections, %v", listed, len(ds), err)
+		}
+	}
+}

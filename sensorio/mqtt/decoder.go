@@ -15,7 +15,7 @@ var ErrRetained = errors.New("retained: the broker stored this message, and its 
 	"publish detections without retain")
 
 // A Binding lists the sensors that may report on the topics that match Filter. If the broker's access list gives each
-// user separate topics, only one user can then report for these sensors.
+// user separate topics, only one user can then report for these sensors. A name that ends in "*" matches by prefix.
 type Binding struct {
 	Filter  string
 	Sensors []treaty.SensorID
@@ -135,7 +135,7 @@ func (d *Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 	errs := []error{err}
 	ok := ds[:0]
 	for _, x := range ds {
-		if !slices.Contains(may, x.Sensor) {
+		if !covers(may, x.Sensor) {
 			errs = append(errs, fmt.Errorf("%w: topic %q does not speak for sensor %q", sensorio.ErrIdentity, o.Topic,
 				x.Sensor))
 			continue
@@ -150,8 +150,12 @@ func (d *Decoder) Decode(r sensorio.Raw) ([]treaty.Detection, error) {
 func (d *Decoder) SpeaksFor(peer string, sensor treaty.SensorID) bool {
 	o, err := ParseOrigin(peer)
 	return err == nil && !o.TopicCut && !o.Retained && slices.ContainsFunc(d.cfg.Bindings, func(b Binding) bool {
-		return matches(b.Filter, o.Topic) && slices.Contains(b.Sensors, sensor)
+		return matches(b.Filter, o.Topic) && covers(b.Sensors, sensor)
 	})
+}
+
+func covers(listed []treaty.SensorID, sensor treaty.SensorID) bool {
+	return slices.ContainsFunc(listed, func(name treaty.SensorID) bool { return sensorio.Covers(name, sensor) })
 }
 
 // PassedOver returns the payload decoder's reason for skipping a message.
