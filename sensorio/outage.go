@@ -49,6 +49,7 @@ type outage struct {
 	next        treaty.Time // earliest time of the next report
 	held        treaty.Time // until this time no report is made, because the source may resume
 	wait        time.Duration
+	lost        bool // a connection since `from` did not resume, so a later one that does cannot cancel the report
 }
 
 // begin resets l at startup. `known` is the time up to which the previous run either stored all messages or reported
@@ -66,7 +67,7 @@ func (l *outage) begin(now, known treaty.Time, resumes bool) {
 // down records that the source is disconnected.
 func (l *outage) down(now treaty.Time, resumes bool) {
 	if l.from == 0 {
-		l.from = min(now, max(l.lastMessage, now.Add(-maxUndetectedOutage)))
+		l.from, l.lost = min(now, max(l.lastMessage, now.Add(-maxUndetectedOutage))), false
 		if resumes {
 			l.held = now.Add(maxOutageInterval)
 		}
@@ -77,7 +78,8 @@ func (l *outage) down(now treaty.Time, resumes bool) {
 // up records that the source is connected again. A short outage is not reported if `resumed` is true, which means that
 // the messages sent meanwhile will still be delivered.
 func (l *outage) up(now treaty.Time, resumed bool) {
-	if l.until, l.held = now, 0; resumed && now.Sub(l.from) <= maxOutageInterval {
+	l.until, l.held, l.lost = now, 0, l.lost || !resumed
+	if !l.lost && now.Sub(l.from) <= maxOutageInterval {
 		l.from = 0
 	}
 }

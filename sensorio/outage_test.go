@@ -250,3 +250,21 @@ func TestOutageWithoutResumption(t *testing.T) {
 		t.Errorf("reports: %v", got)
 	}
 }
+
+// Would catch a loss that is forgotten because the connection flaps once more, and resumes, before the next report.
+func TestLossSurvivesAResumedConnection(t *testing.T) {
+	var l outage
+	now := treaty.Time(1e18)
+	l.begin(now, 0, true)
+	for i, resumed := range [][]bool{{false, true}, {true, true}} {
+		for _, r := range resumed {
+			l.down(now, true)
+			now = now.Add(time.Second)
+			l.up(now, r)
+		}
+		if now = now.Add(time.Minute); (len(l.due(now)) > 0) != (i == 0) {
+			t.Errorf("connections that resumed %v are reported wrongly", resumed)
+		}
+		l.lastMessage = now
+	}
+}

@@ -16,6 +16,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -30,8 +31,19 @@ type broker struct {
 	bin       string
 }
 
-// startBroker starts mosquitto with settings that avoid loss, plus the configuration lines in extra.
+// startBroker starts mosquitto with the manual's settings, plus the configuration lines in extra.
 func startBroker(t *testing.T, extra string) *broker {
+	t.Helper()
+	manual, err := os.ReadFile("../../docs/integrators/README.md")
+	settings := regexp.MustCompile(`(?m)^ +# mosquitto.conf\n( +\S.*\n)+`).Find(manual)
+	if settings == nil {
+		t.Fatalf("the manual has no mosquitto.conf: %v", err)
+	}
+	return startBrokerWith(t, regexp.MustCompile(`(?m)^ +`).ReplaceAllString(string(settings), "")+extra)
+}
+
+// startBrokerWith starts mosquitto with its defaults and the given configuration lines.
+func startBrokerWith(t *testing.T, settings string) *broker {
 	t.Helper()
 	bin, err := exec.LookPath("mosquitto")
 	if err != nil {
@@ -48,17 +60,12 @@ func startBroker(t *testing.T, extra string) *broker {
 	_, port, _ := net.SplitHostPort(b.addr)
 	_ = l.Close()
 	conf := fmt.Sprintf(`listener %s 127.0.0.1
-persistence true
 persistence_location %s/
-autosave_on_changes true
-autosave_interval 1
-max_queued_messages 0
-max_inflight_messages 0
 log_dest stderr
 log_type all
 %s
-`, port, b.dir, extra)
-	if !strings.Contains(extra, "cafile") {
+`, port, b.dir, settings)
+	if !strings.Contains(settings, "cafile") {
 		conf += "allow_anonymous true\n"
 	}
 	if os.Geteuid() == 0 {

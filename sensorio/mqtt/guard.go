@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 
 	"truceline/treaty"
 )
@@ -63,8 +64,9 @@ type framing struct {
 	in       *bufio.Reader
 	limit    int
 	sawFirst bool
-	head     []byte // what remains of the current packet's fixed header, or of a stand-in
-	body     int    // the bytes of the current packet that remain in `in`
+	messages atomic.Int64 // the PUBLISH packets so far
+	head     []byte       // what remains of the current packet's fixed header, or of a stand-in
+	body     int          // the bytes of the current packet that remain in `in`
 }
 
 func (f *framing) between() bool { return len(f.head) == 0 && f.body == 0 }
@@ -94,6 +96,9 @@ func (f *framing) next() error {
 	}
 	size, err := binary.ReadUvarint(f.in)
 	f.sawFirst = true
+	if first>>4 == publish {
+		f.messages.Add(1)
+	}
 	switch {
 	case err != nil:
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -29,6 +30,11 @@ type inbox struct {
 	bytes   atomic.Int64  // of the waiting messages
 	dropped atomic.Uint64 // since lastCheck
 
+	mu            sync.Mutex // guards the next three fields
+	backlog       *backlog
+	brokerDropped int // since lastCheck
+	brokerSince   time.Time
+
 	// Only Read uses the remaining fields.
 	long      uint64         // the messages that were too long, since lastCheck
 	longAcks  []sensorio.Ack // their acknowledgements, which wait until the loss is durable
@@ -36,7 +42,8 @@ type inbox struct {
 }
 
 func newInbox(maxInflight int) *inbox {
-	return &inbox{waiting: make(chan *paho.Publish, maxWaiting+maxInflight), lastCheck: time.Now()}
+	now := time.Now()
+	return &inbox{waiting: make(chan *paho.Publish, maxWaiting+maxInflight), backlog: newBacklog(now), lastCheck: now}
 }
 
 // put runs on paho's goroutine. It blocks, until `closed`, only if the broker exceeds Config.MaxInflight.
@@ -50,6 +57,13 @@ func (b *inbox) put(p *paho.Publish, closed <-chan struct{}) {
 		b.waiting <- p // there is room
 		return
 	}
+	b.mu.Lock()
+	dropped, since := b.backlog.note(p.PacketID, time.Now())
+	if b.brokerDropped == 0 {
+		b.brokerSince = since
+	}
+	b.brokerDropped += dropped
+	b.mu.Unlock()
 	select {
 	case b.waiting <- p:
 	case <-closed: // the broker will redeliver the message
@@ -75,8 +89,17 @@ func (b *inbox) takeLoss() (sensorio.Loss, sensorio.Ack) {
 	if b.long > 0 {
 		causes = append(causes, "too long")
 	}
+	since := b.lastCheck
+	b.mu.Lock()
+	if b.brokerDropped > 0 {
+		causes, dropped = append(causes, "broker's queue full"), dropped+uint64(b.brokerDropped)
+		if b.brokerDropped = 0; b.brokerSince.Before(since) {
+			since = b.brokerSince
+		}
+	}
+	b.mu.Unlock()
 	l := sensorio.Loss{
-		Count: dropped + b.long, Within: now.Sub(b.lastCheck) + lossMargin, Cause: "dropped: " + strings.Join(causes, ", "),
+		Count: dropped + b.long, Within: now.Sub(since) + lossMargin, Cause: "dropped: " + strings.Join(causes, ", "),
 	}
 	b.long, b.longAcks, b.lastCheck = 0, nil, now
 	return l, func(ctx context.Context, stored error) (err error) {

@@ -27,7 +27,7 @@ type Source struct {
 	cfg        Config
 	conn       *conn // nil before the first Connect
 	hadSession bool  // an earlier Connect has created a session at the broker
-	resumed    bool  // the last Connect resumed an existing session
+	resumed    bool  // the last Connect resumed an existing session, whose queue was not full
 	unqueued   unqueued
 }
 
@@ -86,11 +86,19 @@ func (s *Source) Connect(ctx context.Context) error {
 			"disconnected may be lost")
 	}
 	s.hadSession, s.resumed = true, ack.SessionPresent
-	return s.subscribe(ctx, c)
+	err = s.subscribe(ctx, c)
+	// The broker sends its backlog before it confirms the subscription.
+	if s.resumed && c.guard.frames.messages.Load() >= brokerQueue {
+		s.resumed = false
+		s.cfg.Log.Warn("the broker's backlog reached Mosquitto's default limit, so it may have dropped messages: " +
+			"see docs/integrators/README.md#transports")
+	}
+	return err
 }
 
 // Resumed reports whether the broker delivers the messages that were published before the last Connect: the session was
-// resumed, and no sender is known to use QoS 0. Only the goroutine that calls Connect may call it.
+// resumed, its queue was not full, and no sender is known to use QoS 0. Only the goroutine that calls Connect may call
+// it.
 func (s *Source) Resumed() bool { return s.resumed && !s.unqueued.expected() }
 
 func (s *Source) connectPacket() *paho.Connect {
