@@ -2,10 +2,7 @@ package sources
 
 import (
 	"cmp"
-	"crypto/tls"
 	"errors"
-	"fmt"
-	"log/slog"
 	"math"
 
 	"truceline/sensorio"
@@ -73,9 +70,8 @@ func newCoT(o Options, p Params) (OpenFormat, error) {
 
 // cotServerOptions configure a listener for TAK clients.
 type cotServerOptions struct {
-	Listen string `yaml:"listen"`
-	// CA, Cert and Key are PEM files: the clients' CA, and the node's certificate and key. Without them, any client may
-	// send.
+	listener `yaml:",inline"`
+	// CA, Cert and Key are PEM files: the clients' CA, and the node's certificate and key.
 	CA         string `yaml:"ca"`
 	Cert       string `yaml:"cert"`
 	Key        string `yaml:"key"`
@@ -88,11 +84,14 @@ func (o *cotServerOptions) config() cot.ServerConfig {
 
 // Validate reports all problems.
 func (o *cotServerOptions) Validate() error {
-	return errors.Join(o.config().Validate(), checkPEMFiles(o.CA, o.Cert, o.Key, true))
+	return errors.Join(o.config().Validate(), checkPEMFiles(o.CA, o.Cert, o.Key, !o.Plaintext))
 }
 
 func newCoTServer(o Options, _ OpenFormat, env Env) (Input, error) {
 	so := o.(*cotServerOptions)
+	if err := so.checkExposure(so.CA != "", "give ca, cert and key"); err != nil {
+		return Input{}, err
+	}
 	cfg := so.config()
 	files, err := loadTLS(env, tlsfiles.SourceServer, so.CA, so.Cert, so.Key)
 	if err != nil {
@@ -138,40 +137,6 @@ func newCoTClient(o Options, _ OpenFormat, env Env) (Input, error) {
 	}
 	s, err := cot.NewClient(cfg)
 	return Input{Source: s, Live: new(sensorio.Live), TLS: files}, err
-}
-
-// noTLS stands in for the real TLS configuration while options are validated, because validation must not read the PEM
-// files. The files are loaded when the source is built.
-func noTLS() *tls.Config { return new(tls.Config) }
-
-// checkPEMFiles returns an error unless the paths ca, cert and key are all empty, or are all set while `allowed`
-// permits TLS.
-func checkPEMFiles(ca, cert, key string, allowed bool) error {
-	if ca == "" && cert == "" && key == "" {
-		return nil
-	}
-	if ca == "" || cert == "" || key == "" || !allowed {
-		return errors.New("ca, cert and key belong together, and to TLS over tcp")
-	}
-	return nil
-}
-
-// loadTLS loads the PEM files of the trusted CA, and of the node's certificate and key. It returns nil without a CA.
-func loadTLS(env Env, role tlsfiles.Role, ca, cert, key string) (*tlsfiles.Set, error) {
-	if ca == "" {
-		return nil, nil
-	}
-	f := tlsfiles.Files{
-		Role: role, CA: resolvePath(env.Dir, ca), Cert: resolvePath(env.Dir, cert), Key: resolvePath(env.Dir, key),
-	}
-	if env.TLSInUse != nil {
-		f.InUse = env.TLSInUse(env.ID)
-	}
-	files, err := tlsfiles.Load(f, cmp.Or(env.Log, slog.New(slog.DiscardHandler)))
-	if err != nil {
-		return nil, fmt.Errorf("ca, cert and key: %w", err)
-	}
-	return files, nil
 }
 
 // noDecoder is a placeholder for validating options before the real decoder is built.

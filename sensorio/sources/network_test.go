@@ -120,7 +120,6 @@ func TestSapientOptions(t *testing.T) {
 		{good, server("plaintext: true"), ""},
 		{good, server("plaintext: true, peers: {" + id + ": 'tcp:10.0.0.7'}"), ""},
 		{good, server(tls + ", peers: {" + id + ": '" + hash + "'}"), ""},
-		{good, server("max_clients: 3"), "no TLS settings"},
 		{good, server("plaintext: true, " + tls), "belong together"},
 		{good, server(tls + ", peers: {" + id + ": 'tcp:10.0.0.7'}"), "name a certificate"},
 		{good, server(tls + ", peers: {" + id + ": 'tls:12'}"), "64 hexadecimal digits"},
@@ -175,11 +174,11 @@ func TestUDPOptions(t *testing.T) {
 		cot     = `{type: cot, stations: [{uid: a, sensor: s, modality: acoustic, lat: 48, lon: 38, pose_sigma_m: 5, ce: ce90, time_sigma: 50ms, time_source: GNSS, confidence: 0.7}]}`
 	)
 	for _, c := range []struct{ format, options, want string }{
-		{"ndjson", `listen: "0.0.0.0:8600", ` + station, ""},
+		{"ndjson", `listen: "0.0.0.0:8600", plaintext: true, ` + station, ""},
 		{"cbor", `listen: "[ff05::7]:8600", interface: lo, peers: [192.0.2.1, "2001:db8::/32"], max_size: 1400, ` + station, ""},
-		{"firms, mode: REAL", `listen: "[::]:8600", ` + station, ""},
-		{cot + ", mode: REAL", `listen: "239.2.3.1:6969"`, ""},
-		{"ndjson", `listen: "0.0.0.0:8600"`, "name the sensors that report here"},
+		{"firms, mode: REAL", `listen: "[::1]:8600", ` + station, ""},
+		{cot + ", mode: REAL", `listen: "239.2.3.1:6969", plaintext: true`, ""},
+		{"ndjson", `listen: "127.0.0.1:8600"`, "name the sensors that report here"},
 		{"ndjson, identity: {trust: channel}", `listen: "0.0.0.0:8600", ` + station, "udp gives no more than network"},
 		{"livefire", `listen: "0.0.0.0:8600", ` + station, "does not carry"},
 		{"ndjson", `listen: ":8600", ` + station, "listen: name an address"},

@@ -161,11 +161,8 @@ func (o *sapientLink) nodes(r OpenFormat, all bool) (map[string]string, error) {
 // sapientServerOptions configure a listener for SAPIENT edge nodes.
 type sapientServerOptions struct {
 	sapientLink `yaml:",inline"`
-	Listen      string `yaml:"listen"`
-	// Plaintext allows SAPIENT sensors to connect without TLS, because the SAPIENT standard does not include TLS.
-	// Anyone on the network can then forge detections.
-	Plaintext  bool `yaml:"plaintext"`
-	MaxClients int  `yaml:"max_clients"`
+	listener    `yaml:",inline"`
+	MaxClients  int `yaml:"max_clients"`
 }
 
 func (o *sapientServerOptions) config() network.ServerConfig {
@@ -177,15 +174,15 @@ func (o *sapientServerOptions) config() network.ServerConfig {
 
 // Validate reports all problems.
 func (o *sapientServerOptions) Validate() error {
-	errs := append(o.validate(), o.config().Validate(), checkPEMFiles(o.CA, o.Cert, o.Key, !o.Plaintext))
-	if o.CA == "" && !o.Plaintext {
-		errs = append(errs, errors.New("no TLS settings: give ca, cert and key, or set plaintext for nodes on a wire of their own"))
-	}
-	return errors.Join(errs...)
+	return errors.Join(append(o.validate(), o.config().Validate(),
+		checkPEMFiles(o.CA, o.Cert, o.Key, !o.Plaintext))...)
 }
 
 func newSapientServer(o Options, r OpenFormat, env Env) (Input, error) {
 	so := o.(*sapientServerOptions)
+	if err := so.checkExposure(so.CA != "", "give ca, cert and key"); err != nil {
+		return Input{}, err
+	}
 	cfg := so.config()
 	cfg.Log = env.Log
 	var err error

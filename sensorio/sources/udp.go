@@ -14,9 +14,7 @@ import (
 
 // udpOptions configure a port or multicast group to which sensors send datagrams.
 type udpOptions struct {
-	// Listen is the address and port to listen on, such as 0.0.0.0:8600, or [::]:8600 for both IPv4 and IPv6. The
-	// address may also be that of a multicast group.
-	Listen string `yaml:"listen"`
+	listener `yaml:",inline"`
 	// Interface restricts reception to one network interface.
 	Interface string `yaml:"interface"`
 	// Peers are the addresses or networks that may send. If the list is empty, all senders are accepted.
@@ -65,6 +63,10 @@ func newUDP(o Options, r OpenFormat, env Env) (Input, error) {
 	uo := o.(*udpOptions)
 	c, err := uo.config()
 	if err != nil {
+		return Input{}, err
+	}
+	// UDP has no TLS, so a list of senders is its only protection.
+	if err := uo.checkExposure(len(c.Peers) > 0, "list the senders under peers"); err != nil {
 		return Input{}, err
 	}
 	c.MediaType, c.Log = r.MediaType, env.Log

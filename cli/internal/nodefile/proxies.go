@@ -3,16 +3,17 @@ package nodefile
 import (
 	"errors"
 	"fmt"
-	"net"
 	"net/netip"
 	"strings"
+
+	"truceline/sensorio/sources"
 )
 
 // Proxies returns the networks of the trusted proxies. By default a public listener on loopback trusts loopback,
 // because other machines can reach it only through a local proxy.
 func (f *File) Proxies() (out []netip.Prefix, err error) {
 	list := f.TrustedProxies
-	if host, _, _ := net.SplitHostPort(f.Observe); len(list) == 0 && isLoopback(host) {
+	if len(list) == 0 && sources.IsLoopback(f.Observe) {
 		list = []string{"127.0.0.0/8", "::1"}
 	}
 	for _, s := range list {
@@ -36,5 +37,3 @@ func (f *File) Proxies() (out []netip.Prefix, err error) {
 	}
 	return out, err
 }
-
-func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+
+	"truceline/sensorio/sources"
 )
 
 // TLS names the PEM files of a listener.
@@ -32,8 +34,8 @@ func (t *TLS) validate(listener, address string) error {
 // unless Plaintext allows that. Validate does not call it, so that such a folder can still be read and backed up.
 func (f *File) CheckEncrypted() error {
 	check := func(listener, address string, t *TLS) error {
-		host, _, err := net.SplitHostPort(address)
-		if err != nil || t != nil || f.Plaintext || isLoopback(host) {
+		_, _, err := net.SplitHostPort(address)
+		if err != nil || t != nil || f.Plaintext || sources.IsLoopback(address) {
 			return nil
 		}
 		return fmt.Errorf("%s: other machines can reach %s, and tokens and sensors' positions would travel in clear "+
