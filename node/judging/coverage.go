@@ -250,7 +250,7 @@ func (c *coverage) decide(r *cover.Roll) error {
 	for _, m := range c.reliableMicrophones(r) {
 		if len(marks) > 0 {
 			km, near := c.overloads.line(day).nearest(m.At)
-			if near && marks[markKey{m.Nation, km}].microphones {
+			if near && marks[markKey{nation: m.Nation, km: km}].microphones {
 				continue
 			}
 		}

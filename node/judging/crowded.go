@@ -84,7 +84,7 @@ func (f *eventFinder) noteUnjudged(r *judgeResult) {
 			return e.Detection.Time.Value < r.From
 		})
 	}
-	dropped := f.incursions.uncounted(r.Unjudged.Dropped)
+	dropped := slices.Clone(r.Unjudged.Dropped)
 	f.overloads.note(SearchLimit, slices.DeleteFunc(dropped, func(e attribution.Evidence) bool {
 		return e.Detection.Time.Value < r.From || e.Detection.Time.Value >= until
 	}))

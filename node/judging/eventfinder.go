@@ -85,7 +85,7 @@ const latestTime = treaty.Time(math.MaxInt64)
 func (f *eventFinder) add(s *orderedSeal, b *treaty.Batch) {
 	batch := search.Batch{Batch: b, Seal: s.id, Independent: !s.late}
 	intake := f.store.Add(batch)
-	f.overloads.note(OverShare, f.incursions.uncounted(intake.OverShare))
+	f.overloads.note(OverShare, intake.OverShare)
 	f.incursions.queue.Add(f.cfg.Net.Accord, s.id, b)
 	f.sightings.add(batch)
 	f.sightings.retain(s.digest, b)

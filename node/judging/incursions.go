@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"truceline/attribution"
 	"truceline/consensus/tally"
 	"truceline/node/judging/internal/incursion"
 	"truceline/treaty"
@@ -134,15 +133,9 @@ func (g *incursions) markReversible(contests treaty.Contests) {
 	}
 }
 
-// uncounted returns the unjudged evidence without the sightings at an incursion, which its count covers.
-func (g *incursions) uncounted(unjudged []attribution.Evidence) []attribution.Evidence {
-	counts := g.state.Load().Counts
-	return slices.DeleteFunc(slices.Clone(unjudged), func(e attribution.Evidence) bool {
-		d := e.Detection
-		return attribution.OnGround(d) && slices.ContainsFunc(counts, func(k incursion.Count) bool {
-			return k.Contains(d.Time.Value, d.Pose.Position)
-		})
-	})
+// covers reports whether an incursion's count includes the people and vehicles at a time and place.
+func (g *incursions) covers(t treaty.Time, p treaty.Position) bool {
+	return slices.ContainsFunc(g.state.Load().Counts, func(k incursion.Count) bool { return k.Contains(t, p) })
 }
 
 // Contested returns the ground on which this node does not accuse an invaded party, including contests that have ended

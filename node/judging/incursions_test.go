@@ -2,10 +2,12 @@ package judging
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
 	"truceline/attribution/ground"
+	"truceline/attribution/worldtest"
 	"truceline/node/judging/internal/incursion"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
@@ -103,4 +105,41 @@ func TestMuchContestedGroundIsKept(t *testing.T) {
 			t.Errorf("%d contests: %v", len(g.state.Load().Inherited), err)
 		}
 	})
+}
+
+// A column's sightings exceed two honest nations' shares, and the search lags behind. Would catch a status that names
+// those nations although the count covers their sightings, before or after the count, and one that overlooks a flood
+// of sightings elsewhere.
+func TestColumnIsLaidToNoNation(t *testing.T) {
+	t.Parallel()
+	w := worldtest.New(5, 4, 24, 6000, 3000)
+	for i := range 80 {
+		x := float64(1000 + 25*i)
+		plot(w, treaty.ClassVehicle, ground.Vec{x, 700}, ground.Vec{x, -500}, 1000, 1120)
+	}
+	r := hearWorld(t, treatytest.New(4), w)
+	named := func() (nations []treaty.Nation) {
+		for _, o := range r.p.listOverloads(w.Start.Add(time.Hour)) {
+			nations = append(nations, o.Nations...)
+		}
+		return slices.Compact(nations)
+	}
+	if got := named(); len(got) > 0 {
+		t.Errorf("before the count, the status names %v", got)
+	}
+	r.searchThrough(w.Start.Add(30 * time.Minute))
+	if got := named(); len(got) > 0 || len(r.p.Contested()) == 0 {
+		t.Errorf("after the count of %+v, the status names %v", r.p.Contested(), got)
+	}
+
+	flood := make([]treaty.Detection, 701)
+	for i := range flood {
+		flood[i] = *w.Evidence[len(w.Evidence)-1].Detection
+		flood[i].Location = w.Location(ground.Vec{-50_000, 700}, 4)
+		flood[i].Pose.Position = flood[i].Location.Position
+	}
+	r.reveal(w.Nation(3), treaty.WindowOf(flood[0].Time.Value, 2*time.Second), flood)
+	if got := named(); !slices.Equal(got, []treaty.Nation{w.Nation(3)}) {
+		t.Errorf("after a flood 50 km away, the status names %v", got)
+	}
 }

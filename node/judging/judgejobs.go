@@ -131,7 +131,7 @@ func (f *eventFinder) loadBatches(job judgeJob) judgeJob {
 	}
 	var over []attribution.Evidence
 	job.Snapshot, over = u.Load(f.stored(u.batches, u.unseen), f.stored(u.late, nil))
-	f.overloads.note(OverShare, f.incursions.uncounted(over))
+	f.overloads.note(OverShare, over)
 	job.unloaded = nil
 	return job
 }

@@ -3,6 +3,7 @@ package judging
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"truceline/attribution/cover"
 	"truceline/treaty"
@@ -35,13 +36,22 @@ func (v *Overload) add(nation treaty.Nation, m mark) {
 	v.Nations, v.Causes = slices.Compact(v.Nations), slices.Compact(v.Causes)
 }
 
-// list returns the overloads of the quarter-hours that ended within overloadShownFor, the oldest first.
-func (o *overloads) list(now treaty.Time) (out []Overload) {
+// countWithin is how long a column may be in sight before it has crossed the line, and is counted.
+const countWithin = 5 * time.Minute
+
+// listOverloads returns the overloads of the quarter-hours that ended within overloadShownFor, the oldest first.
+func (p *Pipeline) listOverloads(now treaty.Time) (out []Overload) {
+	o, searched := p.finder.overloads, p.Progress().Searched
 	for q := quarterOf(max(0, now.Add(-overloadShownFor))); q <= now; q = q.Add(cover.Quarter) {
 		marks := o.of(q)
 		// Drop the marks (summaries of unjudged detections) whose detections all lie in the next quarter-hour. They are
 		// listed under that quarter-hour.
 		maps.DeleteFunc(marks, func(_ markKey, m mark) bool { return m.from >= q.Add(cover.Quarter) })
+		// A column's sightings exceed the shares of honest nations, but its count uses all of them. The count can come
+		// long after the marks, so they are tested only here.
+		maps.DeleteFunc(marks, func(k markKey, m mark) bool {
+			return k.sightings && (searched < m.from.Add(countWithin) || p.finder.incursions.covers(m.until, m.first))
+		})
 		out = append(out, marks.list(o.net, q)...)
 	}
 	return out
@@ -91,5 +101,5 @@ func (q quarterMarks) list(net *treaty.Network, quarter treaty.Time) (out []Over
 
 // Overloads returns where and when evidence was not judged within the last hour.
 func (p *Pipeline) Overloads() []Overload {
-	return p.finder.overloads.list(p.cfg.Ledger.FinalLedgerTime())
+	return p.listOverloads(p.cfg.Ledger.FinalLedgerTime())
 }

@@ -44,13 +44,17 @@ const (
 )
 
 // markKey is a nation, by its index in the roster, and a kilometre of the line.
-type markKey struct{ nation, km int }
+type markKey struct {
+	nation, km int
+	sightings  bool // sightings of people and vehicles have marks of their own, which a count may cover
+}
 
 // mark summarizes one nation's unjudged detections at one kilometre of the line, in one quarter-hour.
 type mark struct {
 	from, until treaty.Time // zero in a mark that was read from the disk
 	causes      []OverloadCause
-	microphones bool // a microphone made one of the detections
+	first       treaty.Position // where the first recorded detection was
+	microphones bool            // a microphone made one of the detections
 }
 
 // quarterMarks holds the unjudged detections of one quarter-hour, summarized by nation and kilometre.
@@ -120,14 +124,14 @@ func (o *overloads) note(cause OverloadCause, evidence []attribution.Evidence) {
 			at = d.Location.Position
 		}
 		if km, ok := o.line(d.Time.Value).nearest(at); ok {
-			o.mark(markKey{nation, km}, cause, d)
+			o.mark(markKey{nation, km, attribution.OnGround(d)}, cause, d, at)
 		}
 	}
 }
 
 // mark records an unjudged detection under the quarter-hour of the detection's time. Sound travels slowly, so the shot
 // may have been fired in the previous quarter-hour. If so, the detection is recorded there too.
-func (o *overloads) mark(k markKey, cause OverloadCause, d *treaty.Detection) {
+func (o *overloads) mark(k markKey, cause OverloadCause, d *treaty.Detection, at treaty.Position) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	t := d.Time.Value
@@ -140,7 +144,7 @@ func (o *overloads) mark(k markKey, cause OverloadCause, d *treaty.Detection) {
 		}
 		m, ok := o.quarters[q][k]
 		if !ok {
-			m.from, m.until = t, t
+			m.from, m.until, m.first = t, t, at
 		}
 		m.from, m.until = min(m.from, t), max(m.until, t)
 		if !slices.Contains(m.causes, cause) {
@@ -202,7 +206,7 @@ func (q quarterMarks) encode() (b []byte) {
 // merge adds to q the marks that quarterMarks.encode has serialized in b.
 func (q quarterMarks) merge(b []byte) {
 	for ; len(b) >= markSize; b = b[markSize:] {
-		k := markKey{int(b[0]), int(binary.BigEndian.Uint32(b[1:]))}
+		k := markKey{nation: int(b[0]), km: int(binary.BigEndian.Uint32(b[1:]))}
 		m := q[k]
 		m.microphones = true
 		q[k] = m

@@ -75,7 +75,7 @@ var mortar = worldtest.Source{Class: treaty.ClassMortar, Level: 170, Period: 0.0
 // report of another time or place.
 func TestFireBeyondTheSharesIsReported(t *testing.T) {
 	r, start := hear(t, fire(worldtest.Howitzer, 580, 40))
-	got := r.p.finder.overloads.list(start.Add(2 * time.Minute))
+	got := r.p.listOverloads(start.Add(2 * time.Minute))
 	if len(got) != 1 {
 		t.Fatalf("got %+v, want one overload", got)
 	}
@@ -85,7 +85,7 @@ func TestFireBeyondTheSharesIsReported(t *testing.T) {
 		o.Until < start.Add(38*time.Second) || o.Until > start.Add(85*time.Second) {
 		t.Errorf("fire at km 67 to 83 from %s is reported as %+v", start, o)
 	}
-	if later := r.p.finder.overloads.list(start.Add(80 * time.Minute)); len(later) > 0 {
+	if later := r.p.listOverloads(start.Add(80 * time.Minute)); len(later) > 0 {
 		t.Errorf("more than an hour later the status still has %+v", later)
 	}
 }
@@ -98,7 +98,7 @@ func TestFireBeyondTheSearchIsReported(t *testing.T) {
 		r, start := hear(t, fire(mortar, shots, 25))
 		r.searchThrough(start.Add(2 * time.Minute))
 		var got []OverloadCause
-		for _, o := range r.p.finder.overloads.list(start.Add(2 * time.Minute)) {
+		for _, o := range r.p.listOverloads(start.Add(2 * time.Minute)) {
 			got = append(got, o.Causes...)
 			if !o.TooDense {
 				t.Errorf("%d shots are laid to one nation: %+v", shots, o)
@@ -129,7 +129,7 @@ func TestFloodIsLaidToItsAuthor(t *testing.T) {
 		noise(func(i int) treaty.Position { return stops[70+i/2].Beside(int64(i%2*2-1) * 1_500_000) },
 			treaty.WindowOf(start.Add(8*time.Second), 2*time.Second)))
 	r.searchThrough(start.Add(2 * time.Minute))
-	got := r.p.finder.overloads.list(start.Add(2 * time.Minute))
+	got := r.p.listOverloads(start.Add(2 * time.Minute))
 	if len(got) != 1 || got[0].TooDense || !slices.Equal(got[0].Nations, []treaty.Nation{"BEL"}) {
 		t.Errorf("got %+v, want BEL alone", got)
 	}
