@@ -69,8 +69,14 @@ func (h *secondSearcher) isInArea(l event.Lead) bool { return h.Area == nil || h
 func (h *secondSearcher) watchAt(l event.Lead) treaty.WatcherSet {
 	w := h.judge.atlas.Watches.At(l.At, l.Time)
 	if !w.Named() {
-		near := h.scene.evidenceWithin(treaty.Circle{Centre: l.At, RadiusM: earshotM})
-		w.Resilience = event.Resilience(h.judge.accord, len(nationsOf(near, w)))
+		var near []treaty.Nation
+		inside := Within(treaty.Circle{Centre: l.At, RadiusM: earshotM})
+		for _, x := range h.scene.Sounds.Evidence() {
+			if !slices.Contains(near, x.Nation) && inside(x) && w.Counts(x.Nation) {
+				near = append(near, x.Nation)
+			}
+		}
+		w.Resilience = event.Resilience(h.judge.accord, len(near))
 	}
 	return w
 }

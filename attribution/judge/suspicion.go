@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"sort"
@@ -231,7 +232,14 @@ func strikeSuspicions(
 		if len(passage.leads) < passage.nations {
 			continue
 		}
-		near := around(dive[0], sounds, func(_ event.Lead, metres, _ float64) bool { return metres <= earshotM })[1:]
+		// Each plot of the dive is compared with the sounds, so omit at once those that are too early or late for all.
+		byTime := func(a, b event.Lead) int { return cmp.Compare(a.Time, b.Time) }
+		first := slices.MinFunc(dive, byTime).Time.Sub(dive[0].Time).Seconds()
+		last := slices.MaxFunc(dive, byTime).Time.Sub(dive[0].Time).Seconds()
+		near := around(dive[0], sounds, func(_ event.Lead, metres, later float64) bool {
+			return metres <= earshotM &&
+				later >= first-2*slackS && later <= last+float64(heardM)/slowestSoundMps+2*slackS
+		})[1:]
 		var best []event.Lead
 		for _, end := range dive {
 			if heard := around(end, near, func(l event.Lead, metres, later float64) bool {

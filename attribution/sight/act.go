@@ -219,16 +219,16 @@ func (a *Act) cite(ps []plot) {
 // started. If a clause then applies, the act becomes an event, but accuses no party. A parked weapon counts against the
 // holder of the ground, unless it came from the other side.
 func (j *Finder) matchClause(a *Act, spots []ground.Spot, ks []treaty.Hypothesis, home int, moved bool) (odds float64) {
-	a.Conduct = treaty.Conduct{Time: a.t, Weapons: ks}
-	for i := range spots {
-		a.Conduct.Places = append(a.Conduct.Places, spots[i].Treaty())
-	}
 	suspect := a.owner
 	if suspect < 0 {
 		suspect = home
 	}
 	if suspect < 0 {
 		return 0
+	}
+	a.Conduct = treaty.Conduct{Time: a.t, Weapons: ks, Places: make([]treaty.Spot, len(spots))}
+	for i := range spots {
+		a.Conduct.Places[i] = spots[i].Treaty()
 	}
 	deeds := []treaty.Act{treaty.ActCrossing}
 	switch {
