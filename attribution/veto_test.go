@@ -50,11 +50,12 @@ func TestLiarsHaveNoVeto(t *testing.T) {
 	}
 	for _, c := range []struct{ nations, liars int }{{4, 1}, {7, 2}} {
 		j, needed := newJudge(t, c.nations, nil), 0
+		calm := newHostileScene(101, c.nations, c.liars)
+		absent, _ := allBreaches(j, slices.DeleteFunc(of(calm.Evidence), func(e Evidence) bool {
+			return e.Nation == calm.Nation(0) || e.Nation == calm.Nation(c.liars-1)
+		}))
 		for _, name := range slices.Sorted(maps.Keys(attacks)) {
 			s := newHostileScene(101, c.nations, c.liars)
-			absent, _ := allBreaches(j, slices.DeleteFunc(of(s.Evidence), func(e Evidence) bool {
-				return e.Nation == s.Nation(0) || e.Nation == s.Nation(c.liars-1)
-			}))
 			for liar := range c.liars {
 				attacks[name](s, liar)
 			}
@@ -119,5 +120,32 @@ func TestFloodHidesNoSourceOfAnEcho(t *testing.T) {
 		if a.Finding != treaty.Inconclusive || !slices.Equal(a.Reasons, []treaty.Reason{treaty.ReasonMirrorSolution}) {
 			t.Errorf("%+v: the echo gives %s %s %v", c, a.Finding, a.Party, a.Reasons)
 		}
+	}
+}
+
+// A liar earns most of the citations in a barrage's first rounds, and then spoils the fits of the others. Would catch a
+// second search that omits only the watcher who has contributed least.
+func TestHelpfulLiarHidesNoBarrage(t *testing.T) {
+	fullset.Only(t, "it searches a barrage many times")
+	t.Parallel()
+	b := newBarrage(1, 4, 1, nil)
+	b.At, b.Evidence = b.At[:48], b.Evidence[:48]
+	b.fire(2_500, 3_500)
+	j := b.judge(t)
+	absent, _ := allBreaches(j, b.evidence())
+	s := &hostileScene{World: b.World, liars: 1}
+	for range 28 {
+		i := s.ghost(0, ground.Vec{0, 2_500}, 500, 4_000)
+		for _, r := range b.fired {
+			delay, early := travel(ground.Vec{r.x, r.y}, b.At[i]), 0.0
+			if b.Sigma = 0.03; r.t > 16 {
+				b.Sigma, early = 0.1, 0.3
+			}
+			level := fieldGun.Level - 20*math.Log10(338.5*delay)
+			b.Arrival(i, r.t+delay-early, treaty.ClassUndetermined, level, fieldGun.Period)
+		}
+	}
+	if got, _ := allBreaches(j, b.evidence()); len(got) < len(absent) || len(got) > len(b.fired) {
+		t.Errorf("%d of %d rounds are named, and %d in the liar's absence", len(got), len(b.fired), len(absent))
 	}
 }
