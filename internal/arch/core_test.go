@@ -90,7 +90,7 @@ func TestNodeProgramStaysSmall(t *testing.T) {
 		"cli/truceline-node", "cli/internal/run", "cli/internal/version", "cli/internal/term",
 		"cli/internal/nodedir", "cli/internal/nodefile", "cli/internal/document", "cli/internal/mapfile",
 		"cli/internal/keys", "cli/internal/custody", "cli/internal/agefile", "cli/internal/command",
-		"cli/internal/hybrid", "cli/internal/keyagent", "cli/internal/outfile", "cli/internal/sensortable",
+		"cli/internal/hybrid", "cli/internal/keyagent", "cli/internal/outfile",
 	}
 	for _, p := range linked(t, "./cli/truceline-node") {
 		forTests := in(p.path, "testnet") || strings.HasSuffix(p.path, "test")

@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"truceline/cli/internal/nodefile"
-	"truceline/cli/internal/sensortable"
 	"truceline/cli/internal/term"
 	"truceline/internal/durable"
 	"truceline/sensorio"
 	"truceline/sensorio/inventory"
+	"truceline/sensorio/sensortable"
 	"truceline/sensorio/sources"
 	"truceline/treaty"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"truceline/cli/internal/sensortable"
+	"truceline/sensorio/sensortable"
 	"truceline/testnet/scenario"
 	"truceline/treaty"
 )

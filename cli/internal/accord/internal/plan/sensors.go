@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"truceline/cli/internal/sensortable"
+	"truceline/sensorio/sensortable"
 	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
