@@ -10,10 +10,10 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/accord/internal/plan"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
+	"truceline/testnet/plan"
 	"truceline/testnet/whatif"
 	"truceline/treaty"
 	"truceline/treaty/lint"

@@ -9,12 +9,12 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/accord/internal/plan"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/sensorio/sensortable"
+	"truceline/testnet/plan"
 	"truceline/testnet/trial"
 	"truceline/treaty"
 	"truceline/treaty/accordfile"

@@ -17,9 +17,9 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/accord/internal/plan"
 	"truceline/internal/exit"
 	"truceline/internal/fullset"
+	"truceline/testnet/plan"
 )
 
 const (
