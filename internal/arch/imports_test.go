@@ -152,7 +152,7 @@ var libraryRules = []struct {
 	},
 	{
 		"github.com/xuri/excelize",
-		[]string{"internal/workbook", "sensorio/observer", "cli/internal/verdict/internal/allegation"},
+		[]string{"internal/workbook", "sensorio/observer", "publish/allegation"},
 		"a small workbook can exhaust the memory unless workbook.Read opens it",
 	},
 	{"github.com/urfave/cli", []string{"cli"}, "flags are parsed at the top; below, settings are Config structs"},

@@ -10,9 +10,9 @@ import (
 
 	"truceline/cli/internal/mapfile"
 	"truceline/cli/internal/term"
-	"truceline/cli/internal/verdict/internal/allegation"
 	"truceline/internal/exit"
 	"truceline/internal/localtime"
+	"truceline/publish/allegation"
 	"truceline/publish/gazetteer"
 	"truceline/sensorio/textio"
 	"truceline/treaty"
