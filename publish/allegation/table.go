@@ -1,5 +1,6 @@
-// Package allegation reads lists of alleged violations, as CSV or XLSX. Headings and weapons may be in any of the six
-// languages. Every column is used or reported as ignored, and a bad row does not affect the others.
+// Package allegation reads lists of alleged violations, as CSV or XLSX, and answers them from a verified ledger.
+// Headings and weapons may be in any of the six languages. Every column is used or reported as ignored, and a bad row
+// does not affect the others.
 package allegation
 
 import (
