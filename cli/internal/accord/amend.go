@@ -16,6 +16,7 @@ import (
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
+	"truceline/publish/maps/sides"
 	"truceline/treaty"
 	"truceline/treaty/accordfile"
 	"truceline/treaty/lint"
@@ -255,40 +256,9 @@ func changesOf(before, a *treaty.Accord) *predecessorDiff {
 		Takeover: takeoverOf(before, a), terms: before,
 	}
 	out.Changes = append(out.Changes, postQuantumChanges(before, a)...)
-	out.Changes = append(out.Changes, townsThatChange(before, a)...)
+	out.Changes = append(out.Changes, sides.TownsThatChange(before, a)...)
 	if err := a.CheckFollows(before); err != nil {
 		out.Problem = err.Error()
-	}
-	return out
-}
-
-// maxTowns is the maximum number of towns listed as changing sides. The largest are listed first.
-const maxTowns = 20
-
-// townsThatChange returns the towns near the contact line that lie on a different side of it under the successor `a`.
-func townsThatChange(before, a *treaty.Accord) (out []lint.Change) {
-	old, now := landAt(before, a.Founded), landAt(a, a.Founded)
-	if len(old.lines) == 0 || len(now.lines) == 0 ||
-		len(old.lines) == len(now.lines) &&
-			slices.Equal(before.Lines[old.lines[0]].Vertices, a.Lines[now.lines[0]].Vertices) {
-		return nil
-	}
-	side := func(m landmark) []string {
-		if m.Side == "" {
-			return []string{"on no party's side for sure"}
-		}
-		return []string{"on " + string(m.Side) + "'s side"}
-	}
-	low, high := old.box(5e6)
-	lowNow, highNow := now.box(5e6)
-	low.LatE7, low.LonE7 = min(low.LatE7, lowNow.LatE7), min(low.LonE7, lowNow.LonE7)
-	high.LatE7, high.LonE7 = max(high.LatE7, highNow.LatE7), max(high.LonE7, highNow.LonE7)
-	for _, t := range now.base.Within(low, high).Towns {
-		p := treaty.Position{LatE7: t.LatE7, LonE7: t.LonE7}
-		was, is := old.locate(t.Name, p), now.locate(t.Name, p)
-		if was.Side != is.Side && len(out) < maxTowns {
-			out = append(out, lint.Change{About: t.Name, Was: side(was), Now: side(is)})
-		}
 	}
 	return out
 }

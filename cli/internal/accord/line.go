@@ -15,6 +15,7 @@ import (
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/publish/gazetteer"
+	"truceline/publish/maps/sides"
 	"truceline/treaty"
 	"truceline/treaty/accordfile"
 )
@@ -139,7 +140,7 @@ func townsBeside(l *edge.Line, held []edge.Polygon) (names sideTowns) {
 
 func printLine(c *ucli.Context, l *edge.Line, towns sideTowns) {
 	place := func(p edge.Point) string {
-		return cardinal(treaty.Position{LatE7: int64(math.Round(p[1] * 1e7)), LonE7: int64(math.Round(p[0] * 1e7))})
+		return sides.Cardinal(treaty.Position{LatE7: int64(math.Round(p[1] * 1e7)), LonE7: int64(math.Round(p[0] * 1e7))})
 	}
 	side := "right"
 	if l.HeldLeft {

@@ -18,6 +18,7 @@ import (
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
+	"truceline/publish/maps/sides"
 	"truceline/treaty"
 )
 
@@ -78,14 +79,14 @@ func Sign(c *ucli.Context, a, before *treaty.Accord, nation treaty.Nation, keyPl
 
 // noteSides shows the signer the nearest large town on each side of the line.
 func noteSides(c *ucli.Context, a *treaty.Accord) {
-	l := landAt(a, a.Founded)
-	if len(l.lines) == 0 {
+	l := sides.At(a, a.Founded)
+	if len(l.Lines) == 0 {
 		return
 	}
-	towns := l.towns()
-	slices.SortStableFunc(towns, func(x, y landmark) int { return cmp.Compare(x.Km, y.Km) })
+	towns := l.Towns()
+	slices.SortStableFunc(towns, func(x, y sides.Landmark) int { return cmp.Compare(x.Km, y.Km) })
 	for _, p := range a.Parties {
-		if i := slices.IndexFunc(towns, func(t landmark) bool { return t.Side == p.Code }); i >= 0 {
+		if i := slices.IndexFunc(towns, func(t sides.Landmark) bool { return t.Side == p.Code }); i >= 0 {
 			term.Note(c, "%s.\n", term.Printable(towns[i].Words))
 		}
 	}
