@@ -7,6 +7,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
@@ -42,6 +43,7 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "card", Usage: "write your nation's signed public card", Action: accordCard,
+				Before: command.Require("nation", "name", "keys"),
 				Flags: append([]ucli.Flag{
 					term.Text("name", "", "the nation's `NAME`"), out("", "`FILE` (default CODE.card.yaml)"),
 					term.Text("address", "", "the address of this nation's node under the accord (`HOST:PORT`)"),
@@ -56,7 +58,8 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "draft", Usage: "make an accord from a template and the nations' cards", ArgsUsage: "CARD...", Action: accordDraft,
-				Flags: []ucli.Flag{term.Text("template", "accord-template.yaml", "the edited template `FILE`"), out("accord.yaml", "`FILE` to write"), AcceptFlag(), term.JSONFlag()},
+				Before: command.Args(1, -1, "the nations' cards"),
+				Flags:  []ucli.Flag{term.Text("template", "accord-template.yaml", "the edited template `FILE`"), out("accord.yaml", "`FILE` to write"), AcceptFlag(), term.JSONFlag()},
 			},
 			amendCommand(out),
 			supportCommand(),
@@ -64,6 +67,7 @@ func Command() *ucli.Command {
 			handoverCommand(out),
 			{
 				Name: "lint", Usage: "explain an accord's rules, and check them for mistakes", ArgsUsage: "ACCORD|TEMPLATE",
+				Before: command.Args(1, 1, "one accord file"),
 				Action: accordLint, Flags: append(landFlags(), beforeFlag()),
 			},
 			lineCommand(out),
@@ -74,6 +78,7 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "show", Usage: "show an accord's terms and its fingerprint", ArgsUsage: "ACCORD|FOUNDING",
+				Before: command.Args(1, 1, "one accord file or founding document"),
 				Action: accordShow, Flags: append([]ucli.Flag{
 					&ucli.StringSliceFlag{Name: "page", Usage: "show a link and a QR code with the fingerprint, for the observers' page at `URL`; further " +
 						"URLs are nodes to compare with"},
@@ -83,6 +88,7 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "sign", Usage: "sign an accord after comparing its fingerprint by voice", ArgsUsage: "ACCORD",
+				Before: command.Both(command.Require("nation", "keys"), command.Args(1, 1, "one accord file")),
 				Action: accordSign,
 				Flags: append([]ucli.Flag{
 					term.Text("fingerprint", "", "all 16 groups or words, as the others read them to you (`GROUPS`)"), out("", "`FILE` (default CODE.accord-sig)"),
@@ -91,6 +97,7 @@ func Command() *ucli.Command {
 			},
 			{
 				Name: "merge", Usage: "gather signatures into the founding document", ArgsUsage: "SIGNATURE...",
+				Before: command.Args(1, -1, "signature files"),
 				Action: accordMerge,
 				Flags: []ucli.Flag{
 					term.Text("accord", "accord.yaml", "the accord `FILE`"),
@@ -101,6 +108,7 @@ func Command() *ucli.Command {
 			{
 				Name: "policy", Usage: "print the policy file, with which observers verify verdicts",
 				ArgsUsage: "ACCORD|FOUNDING", Action: accordPolicy,
+				Before: command.Args(1, 1, "one founding document"),
 			},
 		},
 	}

@@ -13,6 +13,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -25,6 +26,7 @@ import (
 func amendCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 	return &ucli.Command{
 		Name: "amend", Usage: "draft the successor of an accord", ArgsUsage: "FOUNDING|URL [CARD...]",
+		Before: command.Args(1, -1, "the accord in force, then the cards of its successor's members"),
 		Action: accordAmend,
 		Description: "Without cards it writes the terms in force into the template, to be edited.\n" +
 			"With cards or --keep-members it drafts the successor from the template, or\n" +
@@ -48,9 +50,6 @@ func beforeFlag() ucli.Flag {
 // accordAmend drafts a successor accord in two steps. Without cards (the nations' files of public keys), it writes a
 // template, as `accord init` does. With cards or --keep-members, it drafts the accord, as `accord draft` does.
 func accordAmend(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, -1, "the accord in force, then the cards of its successor's members"); err != nil {
-		return err
-	}
 	before, err := accordInForce(c, c.Args().First())
 	if err != nil {
 		return err
@@ -70,14 +69,12 @@ func accordAmend(c *ucli.Context) error {
 		return err
 	}
 	changes := changesOf(before, a)
-	if c.Bool("json") {
-		v := draftView(c, a)
-		v["before"] = changes
-		return term.PrintJSON(c, v)
-	}
-	printDiff(c, changes)
-	printDraft(c, a, prints)
-	return nil
+	result := draftView(c, a)
+	result["before"] = changes
+	return command.Print(c, result, func() {
+		printDiff(c, changes)
+		printDraft(c, a, prints)
+	})
 }
 
 // draftSuccessor drafts the successor from the template, the cards and the members that stay. If there is no template,
@@ -185,20 +182,19 @@ func amendTemplate(c *ucli.Context, before *treaty.Accord) error {
 	if err := term.WriteNew(c, file, append([]byte(head), accordfile.FormatTerms(next, lines)...), 0o644); err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{
-			"template": file, "lines": paths, "follows": before.Digest(), "founded": at,
-			"rules": next.Policy.Rules, "older": older,
-		})
+	result := map[string]any{
+		"template": file, "lines": paths, "follows": before.Digest(), "founded": at,
+		"rules": next.Policy.Rules, "older": older,
 	}
-	term.Printf(c, "%s\n", strings.Join(append([]string{file}, paths...), "\n"))
-	who, keep := "Every member makes new keys and a card", ""
-	if next.Policy.KeepsKeys() {
-		who, keep = "Only new members, and those that change keys, make a card", " --keep-members"
-	}
-	term.Note(c, "Edit them. %s. Then:\n  truceline accord amend %s --template %s%s CARD...\n", who,
-		term.Printable(c.Args().First()), filepath.ToSlash(file), keep)
-	return nil
+	return command.Print(c, result, func() {
+		term.Printf(c, "%s\n", strings.Join(append([]string{file}, paths...), "\n"))
+		who, keep := "Every member makes new keys and a card", ""
+		if next.Policy.KeepsKeys() {
+			who, keep = "Only new members, and those that change keys, make a card", " --keep-members"
+		}
+		term.Note(c, "Edit them. %s. Then:\n  truceline accord amend %s --template %s%s CARD...\n", who,
+			term.Printable(c.Args().First()), filepath.ToSlash(file), keep)
+	})
 }
 
 // accordInForce reads an accord from a file, or fetches it from a node. `at` is the file's path, or the node's URL or

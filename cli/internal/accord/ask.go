@@ -10,6 +10,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -111,13 +112,11 @@ func accordAsk(c *ucli.Context, r *reader.Reader) error {
 	if did.Act.NeedsInquiry() {
 		steps = append(steps, "Sensors name no party for this act. Only an inquiry can, and --owner assumes its result.")
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"charges": charges, "steps": steps})
-	}
-	for _, s := range steps {
-		term.Printf(c, "%s\n", term.Printable(s))
-	}
-	return nil
+	return command.Print(c, map[string]any{"charges": charges, "steps": steps}, func() {
+		for _, s := range steps {
+			term.Printf(c, "%s\n", term.Printable(s))
+		}
+	})
 }
 
 // networkOfTerms reads a template, a draft or a founding document. A template gets placeholder members.

@@ -1,10 +1,12 @@
 package accord
 
 import (
+	"cmp"
 	"strings"
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/keys"
@@ -17,9 +19,6 @@ import (
 )
 
 func accordCard(c *ucli.Context) error {
-	if err := term.RequireFlags(c, "nation", "name", "keys"); err != nil {
-		return exit.BadInput(err)
-	}
 	nation, err := term.Nation(c)
 	if err != nil {
 		return err
@@ -79,26 +78,22 @@ func WriteCard(c *ucli.Context, nation treaty.Nation, name string, keys node.Key
 			return exit.Usagef("--address: %v", err)
 		}
 	}
-	file := c.String("out")
-	if file == "" {
-		file = string(nation) + ".card.yaml"
-	}
+	file := cmp.Or(c.String("out"), string(nation)+".card.yaml")
 	if err := term.WriteNew(c, file, accordfile.FormatCard(card), 0o644); err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{
-			"nation": nation, "file": file,
-			"fingerprint": oneLine(card.Fingerprint()),
-		})
+	result := map[string]any{
+		"nation": nation, "file": file,
+		"fingerprint": oneLine(card.Fingerprint()),
 	}
-	term.Printf(c, "%s\n%s\n", file, term.Indent("  ", card.Fingerprint()))
-	term.Note(c, "Send the card to the drafter and read these groups to each other.\n")
-	if keys.PostQuantum == nil {
-		term.Note(c, "The card has no ML-DSA-44 key. To add one, run truceline keys post-quantum,\n"+
-			"and make the card again; from an agent, with accord card --post-quantum.\n")
-	}
-	return nil
+	return command.Print(c, result, func() {
+		term.Printf(c, "%s\n%s\n", file, term.Indent("  ", card.Fingerprint()))
+		term.Note(c, "Send the card to the drafter and read these groups to each other.\n")
+		if keys.PostQuantum == nil {
+			term.Note(c, "The card has no ML-DSA-44 key. To add one, run truceline keys post-quantum,\n"+
+				"and make the card again; from an agent, with accord card --post-quantum.\n")
+		}
+	})
 }
 
 func oneLine(groups string) string { return strings.ReplaceAll(groups, "\n", " ") }

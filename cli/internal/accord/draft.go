@@ -8,6 +8,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
@@ -18,9 +19,6 @@ import (
 
 // accordDraft drafts an accord from the template and the nations' cards, which hold their public keys.
 func accordDraft(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, -1, "the nations' cards"); err != nil {
-		return err
-	}
 	template, err := term.ReadText(c.String("template"), treaty.MaxAccordFile)
 	if err != nil {
 		return err
@@ -32,11 +30,7 @@ func accordDraft(c *ucli.Context) error {
 	if err := d.write(c, nil); err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, draftView(c, d.Accord))
-	}
-	printDraft(c, d.Accord, d.prints)
-	return nil
+	return command.Print(c, draftView(c, d.Accord), func() { printDraft(c, d.Accord, d.prints) })
 }
 
 // drafted is a drafted accord, with the fingerprints and node addresses from its members' cards (files of public keys).

@@ -1,11 +1,13 @@
 package accord
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/term"
@@ -17,6 +19,8 @@ import (
 func handoverCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 	return &ucli.Command{
 		Name: "handover", Usage: "as a government, name the successor of a lost network", ArgsUsage: "FOUNDING", Action: accordHandover,
+		Before: command.Both(command.Require("before", "checkpoint", "keys"),
+			command.Args(1, 1, "the successor's founding document")),
 		Description: "FOUNDING is the successor's founding document. A quorum of governments must name the same " +
 			"successor and the same checkpoint: the last one that any node, mirror or observer has (GET " +
 			"/checkpoint). Observers see that the ledger does not confirm this successor.",
@@ -28,9 +32,6 @@ func handoverCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 }
 
 func accordHandover(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "before", "checkpoint", "keys"), term.ArgCount(c, 1, 1, "the successor's founding document")); err != nil {
-		return exit.BadInput(err)
-	}
 	before, err := document.ReadNetwork(c.String("before"))
 	if err != nil {
 		return err
@@ -59,17 +60,12 @@ func accordHandover(c *ucli.Context) error {
 	if err != nil {
 		return exit.BadInput(err)
 	}
-	file := c.String("out")
-	if file == "" {
-		file = string(key.Nation) + ".handover"
-	}
+	file := cmp.Or(c.String("out"), string(key.Nation)+".handover")
 	if err := term.WriteNew(c, file, raw, 0o644); err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"file": file, "nation": key.Nation, "handover": h})
-	}
-	term.Printf(c, "%s: the government of %s names accord %s, after a ledger of %d entries signed %s\n", file,
-		key.Nation, next.Digest.Short(), h.Size, last.Signed)
-	return nil
+	return command.Print(c, map[string]any{"file": file, "nation": key.Nation, "handover": h}, func() {
+		term.Printf(c, "%s: the government of %s names accord %s, after a ledger of %d entries signed %s\n", file,
+			key.Nation, next.Digest.Short(), h.Size, last.Signed)
+	})
 }

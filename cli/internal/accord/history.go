@@ -11,6 +11,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
@@ -24,6 +25,7 @@ func historyCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 	return &ucli.Command{
 		Name: "history", Usage: "show the successors of a trusted accord, verified offline",
 		ArgsUsage: "FOUNDING [LINK...]", Action: accordHistory,
+		Before: command.Args(1, -1, "the founding document that you trust, then links"),
 		Description: "A link is a file that proves which accord follows another. --next makes a link from the " +
 			"ledger of the last accord (--from). If that network is lost, it makes the link from the " +
 			"governments' statements (--handover, --checkpoint). The post-quantum proof of a link is the file " +
@@ -40,9 +42,6 @@ func historyCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 }
 
 func accordHistory(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, -1, "the founding document that you trust, then links"); err != nil {
-		return err
-	}
 	names, proofs, err := verify.SplitProofs(c.Args().Slice())
 	if err != nil {
 		return err
@@ -92,12 +91,15 @@ func accordHistory(c *ucli.Context) error {
 			return err
 		}
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, struct {
-			*offline.History
-			Link string `json:"link,omitempty"`
-		}{h, file})
-	}
+	result := struct {
+		*offline.History
+		Link string `json:"link,omitempty"`
+	}{h, file}
+	return command.Print(c, result, func() { printHistory(c, h, file, fetched) })
+}
+
+// printHistory prints a chain of accords. `file` and `fetched` describe the new link, if one was made.
+func printHistory(c *ucli.Context, h *offline.History, file string, fetched *offline.Protection) {
 	rows := [][]string{}
 	for i, s := range h.Steps {
 		rows = append(rows, []string{
@@ -114,7 +116,6 @@ func accordHistory(c *ucli.Context) error {
 		verify.NoteProtection(c, fetched)
 	}
 	term.Note(c, "Compare the first accord's fingerprint with somebody you trust: anybody can found a network.\n")
-	return nil
 }
 
 // maxSignature bounds a file with a government's signature.

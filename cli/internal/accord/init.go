@@ -10,6 +10,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 	"go.yaml.in/yaml/v3"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/internal/packs"
@@ -136,17 +137,16 @@ func accordInit(c *ucli.Context) error {
 			return err
 		}
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]string{
-			"template": filepath.Join(dir, "accord-template.yaml"),
-			"line":     filepath.Join(dir, "line.geojson"),
-		})
+	result := map[string]string{
+		"template": filepath.Join(dir, "accord-template.yaml"),
+		"line":     filepath.Join(dir, "line.geojson"),
 	}
-	term.Printf(c, "%s\n%s\n", filepath.Join(dir, "accord-template.yaml"), filepath.Join(dir, "line.geojson"))
-	if c.Bool("real") {
-		term.Note(c, "Replace the example values and fill in `holds`; truceline accord lint lists them.\n")
-	}
-	term.Note(c, "Edit both, gather the nations' cards, then: truceline accord draft --template %s CARD...\n",
-		filepath.Join(dir, "accord-template.yaml"))
-	return nil
+	return command.Print(c, result, func() {
+		term.Printf(c, "%s\n%s\n", filepath.Join(dir, "accord-template.yaml"), filepath.Join(dir, "line.geojson"))
+		if c.Bool("real") {
+			term.Note(c, "Replace the example values and fill in `holds`; truceline accord lint lists them.\n")
+		}
+		term.Note(c, "Edit both, gather the nations' cards, then: truceline accord draft --template %s CARD...\n",
+			filepath.Join(dir, "accord-template.yaml"))
+	})
 }

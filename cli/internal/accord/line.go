@@ -3,7 +3,6 @@ package accord
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/accord/internal/edge"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -23,6 +23,7 @@ import (
 func lineCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 	return &ucli.Command{
 		Name: "line", Usage: "make a contact line from a map of held land", ArgsUsage: "MAP", Action: accordLine,
+		Before: command.Both(command.Args(1, 1, "one map"), command.Require("from", "to")),
 		Description: "MAP is GeoJSON or KML with the polygons that one party holds. The line is\n" +
 			"their edge between two points. The command lists the areas that it left out.\n" +
 			"If the map also shows other land, --held selects the polygons. On DeepState's\n" +
@@ -40,9 +41,6 @@ func lineCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
 }
 
 func accordLine(c *ucli.Context) error {
-	if err := errors.Join(term.ArgCount(c, 1, 1, "one map"), term.RequireFlags(c, "from", "to")); err != nil {
-		return exit.BadInput(err)
-	}
 	points := map[string]*edge.Point{}
 	for _, flag := range []string{"from", "to", "via"} {
 		p, err := parsePlace(c.String(flag))
@@ -87,22 +85,21 @@ func accordLine(c *ucli.Context) error {
 		}
 	}
 	towns := townsBeside(line, held)
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{
-			"file": c.String("out"), "vertices": len(line.Points), "line": line, "kinds": kinds, "towns": towns,
-			"other_features": m.Others,
-		})
+	result := map[string]any{
+		"file": c.String("out"), "vertices": len(line.Points), "line": line, "kinds": kinds, "towns": towns,
+		"other_features": m.Others,
 	}
-	printLine(c, line, towns)
-	term.Printf(c, "Taken as held land:\n%s", listKinds(kinds, true))
-	unused := listKinds(kinds, false)
-	if m.Others > 0 {
-		unused += fmt.Sprintf("  features that are no polygons: %d\n", m.Others)
-	}
-	if unused != "" {
-		term.Printf(c, "Not taken (--held chooses):\n%s", unused)
-	}
-	return nil
+	return command.Print(c, result, func() {
+		printLine(c, line, towns)
+		term.Printf(c, "Taken as held land:\n%s", listKinds(kinds, true))
+		unused := listKinds(kinds, false)
+		if m.Others > 0 {
+			unused += fmt.Sprintf("  features that are no polygons: %d\n", m.Others)
+		}
+		if unused != "" {
+			term.Printf(c, "Not taken (--held chooses):\n%s", unused)
+		}
+	})
 }
 
 // listKinds returns one line of text for each kind of polygon in a map. It lists the kinds that were selected as a

@@ -5,9 +5,9 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/term"
-	"truceline/internal/exit"
 	"truceline/treaty"
 	"truceline/treaty/accordfile"
 	"truceline/treaty/lint"
@@ -28,9 +28,6 @@ type triggerWords struct {
 
 // accordLint explains the rules of an accord and lists its problems. It also accepts a template without members.
 func accordLint(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one accord file"); err != nil {
-		return err
-	}
 	file := c.Args().First()
 	b, err := term.ReadFile(file, treaty.MaxAccordFile)
 	if err != nil {
@@ -81,21 +78,17 @@ func accordLint(c *ucli.Context) error {
 			errs++
 		}
 	}
-	if c.Bool("json") {
-		v := map[string]any{
-			"file": file, "ok": errs == 0, "problems": found, "rules": rules, "lines": courses,
-			"triggers": triggers, "land": where, "watchers": exposures, "notes": notes,
-		}
-		if before != nil {
-			v["before"] = before
-		}
-		if a != nil && len(a.Members) > 0 {
-			v["accord"] = a.Digest()
-		}
-		if err := term.PrintJSON(c, v); err != nil {
-			return err
-		}
-	} else {
+	v := map[string]any{
+		"file": file, "ok": errs == 0, "problems": found, "rules": rules, "lines": courses,
+		"triggers": triggers, "land": where, "watchers": exposures, "notes": notes,
+	}
+	if before != nil {
+		v["before"] = before
+	}
+	if a != nil && len(a.Members) > 0 {
+		v["accord"] = a.Digest()
+	}
+	return command.PrintCheck(c, v, errs == 0, func() {
 		for i, l := range courses {
 			term.Printf(c, "Line %d %s\n", i+1, term.Printable(l.Words))
 		}
@@ -108,11 +101,7 @@ func accordLint(c *ucli.Context) error {
 			term.Printf(c, "Note: %s.\n", n.Text)
 		}
 		printLint(c, file, rules, triggers, found, errs)
-	}
-	if errs > 0 {
-		return exit.ErrAnswerIsNo
-	}
-	return nil
+	})
 }
 
 // printExposures prints the watchers of each area, and how many nations must lie together to falsify a finding in that

@@ -5,6 +5,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
@@ -14,9 +15,6 @@ import (
 )
 
 func accordMerge(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, -1, "signature files"); err != nil {
-		return err
-	}
 	a, _, err := document.ReadAccord(c.String("accord"))
 	if err != nil {
 		return err
@@ -55,12 +53,10 @@ func accordMerge(c *ucli.Context) error {
 	if err := outfile.Write(c.Context, file, f.Encode(), 0o644); err != nil {
 		return exit.BadInput(err)
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, verify.SignersOf(net, missing))
-	}
-	term.Printf(c, "%s: %d of %d have signed\n", file, net.N-len(missing), net.N)
-	if len(missing) > 0 {
-		term.Printf(c, "missing: %s\n", term.Join(missing))
-	}
-	return nil
+	return command.Print(c, verify.SignersOf(net, missing), func() {
+		term.Printf(c, "%s: %d of %d have signed\n", file, net.N-len(missing), net.N)
+		if len(missing) > 0 {
+			term.Printf(c, "missing: %s\n", term.Join(missing))
+		}
+	})
 }

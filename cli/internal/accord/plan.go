@@ -9,6 +9,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
@@ -39,6 +40,7 @@ func planCommand() *ucli.Command {
 			&ucli.Uint64Flag{Name: "seed", Usage: "random seed for the shots"},
 			term.JSONFlag(),
 		},
+		Before: command.Args(2, 2, "an accord and a table of sensors"),
 		Action: accordPlan,
 	}
 }
@@ -61,11 +63,7 @@ func accordPlan(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		err = term.PrintJSON(c, r)
-	} else {
-		printPlan(c, r)
-	}
+	err = command.Print(c, r, func() { printPlan(c, r) })
 	if file := c.String("svg"); file != "" && err == nil {
 		if err := outfile.Write(c.Context, file, r.SVG(), 0o600); err != nil {
 			return exit.BadInput(fmt.Errorf("write the map: %w", err))
@@ -75,9 +73,6 @@ func accordPlan(c *ucli.Context) error {
 }
 
 func planConfig(c *ucli.Context) (cfg plan.Config, err error) {
-	if err := term.ArgCount(c, 2, 2, "an accord and a table of sensors"); err != nil {
-		return cfg, err
-	}
 	cfg = plan.Config{Shots: c.Int("shots"), Add: c.Int("add"), Seed: c.Uint64("seed")}
 	if c.IsSet("shots") && (cfg.Shots < 1 || cfg.Shots > 10_000) {
 		return cfg, exit.Usagef("--shots %d: use 1 to 10000", cfg.Shots)

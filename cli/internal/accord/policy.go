@@ -9,9 +9,6 @@ import (
 )
 
 func accordPolicy(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one founding document"); err != nil {
-		return err
-	}
 	b, err := term.ReadFile(c.Args().First(), max(treaty.MaxAccordFile, treaty.MaxFounding))
 	if err != nil {
 		return err

@@ -15,9 +15,6 @@ import (
 )
 
 func accordShow(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one accord file or founding document"); err != nil {
-		return err
-	}
 	a, f, err := document.ReadAccord(c.Args().First())
 	if err != nil {
 		return err

@@ -3,7 +3,6 @@ package accord
 import (
 	"bufio"
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -13,6 +12,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 	xterm "golang.org/x/term"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/keys"
@@ -23,9 +23,6 @@ import (
 )
 
 func accordSign(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "nation", "keys"), term.ArgCount(c, 1, 1, "one accord file")); err != nil {
-		return exit.BadInput(err)
-	}
 	nation, err := term.Nation(c)
 	if err != nil {
 		return err
@@ -63,18 +60,13 @@ func Sign(c *ucli.Context, a, before *treaty.Accord, nation treaty.Nation, keyPl
 		return exit.BadInput(fmt.Errorf("%w: is %s in this accord, with these keys? (truceline accord show)", err,
 			nation))
 	}
-	file := c.String("out")
-	if file == "" {
-		file = string(nation) + ".accord-sig"
-	}
+	file := cmp.Or(c.String("out"), string(nation)+".accord-sig")
 	if err := term.WriteNew(c, file, sig, 0o644); err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"nation": nation, "accord": a.Digest(), "file": file})
-	}
-	term.Printf(c, "%s\n", file)
-	return nil
+	return command.Print(c, map[string]any{"nation": nation, "accord": a.Digest(), "file": file}, func() {
+		term.Printf(c, "%s\n", file)
+	})
 }
 
 // noteSides shows the signer the nearest large town on each side of the line.

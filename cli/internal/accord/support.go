@@ -20,9 +20,7 @@ func supportCommand() *ucli.Command {
 			"successor that a quorum supports at the same time is decided, at the latest a day before it " +
 			"takes over. Only a nation's latest support counts. truceline node status shows each " +
 			"nation's support.",
-		Flags: append([]ucli.Flag{
-			term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
-		}, &ucli.BoolFlag{Name: "withdraw", Usage: "withdraw this nation's support"}),
+		Flags: append(client.OperatorFlags(), &ucli.BoolFlag{Name: "withdraw", Usage: "withdraw this nation's support"}),
 	}
 }
 

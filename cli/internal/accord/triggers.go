@@ -7,6 +7,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/reader"
 	"truceline/cli/internal/scenariofile"
 	"truceline/cli/internal/term"
@@ -52,15 +53,13 @@ func accordTriggers(c *ucli.Context, r *reader.Reader, lands *treaty.Position) e
 		return err
 	}
 	met := whatif.ReplayTriggers(net, vs)
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"verdicts": len(vs), "met": met})
-	}
-	for _, m := range met {
-		term.Printf(c, "%s  %s\n", m.Time.Std().Format("2006-01-02 15:04"), term.Printable(m.Summary))
-	}
-	term.Printf(c, "%s; met a trigger: %s. A trigger that is met again before its first deadline opens no "+
-		"new consultation.\n", term.Count(len(vs), "verdict"), term.Count(len(met), "time"))
-	return nil
+	return command.Print(c, map[string]any{"verdicts": len(vs), "met": met}, func() {
+		for _, m := range met {
+			term.Printf(c, "%s  %s\n", m.Time.Std().Format("2006-01-02 15:04"), term.Printable(m.Summary))
+		}
+		term.Printf(c, "%s; met a trigger: %s. A trigger that is met again before its first deadline opens no "+
+			"new consultation.\n", term.Count(len(vs), "verdict"), term.Count(len(met), "time"))
+	})
 }
 
 // triggersOf is like networkOfTerms, but requires that the accord has triggers.
