@@ -9,7 +9,6 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/accord/internal/edge"
 	"truceline/cli/internal/command"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
@@ -18,6 +17,7 @@ import (
 	"truceline/publish/maps/sides"
 	"truceline/treaty"
 	"truceline/treaty/accordfile"
+	"truceline/treaty/accordfile/edge"
 )
 
 func lineCommand(out func(value, usage string) ucli.Flag) *ucli.Command {
