@@ -22,7 +22,7 @@ func openCommand() *ucli.Command {
 		Description: "Give a verdict's id, or --place, --since and --until. The address of an event's page means " +
 			"its main verdict. The inquiry opens when f other nations " +
 			"have joined. Its question is then public. Exhibits can be filed at once. With --event, give any " +
-			"verdict of the event, or the address of its page. An event with several breaches needs rules 5.",
+			"verdict of the event, or the address of its page.",
 		Flags: append(client.OperatorFlags(
 			term.Text("question", "", "the question, in a sentence (`TEXT`)"),
 			term.Text("place", "", "the centre of the area, as `LAT,LON`"),

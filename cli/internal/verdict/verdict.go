@@ -60,7 +60,7 @@ func Command() *ucli.Command {
 					"consultation then shows that. A withdrawal is final: no node judges the act again. " +
 					"When the passage of a missile is withdrawn, the nodes withdraw its strike too.\n" +
 					"\nAn accord can withdraw its verdicts until 31 days after its successor takes over. After " +
-					"that, a later accord with rules 2 can. An act within 10 seconds of a change of accord has a " +
+					"that, a later accord can. An act within 10 seconds of a change of accord has a " +
 					"verdict under each accord: withdraw both.",
 				Flags: slices.Concat(client.TextFlags(), client.EventFlags(), client.OperatorFlags(
 					client.FromFlag(),
