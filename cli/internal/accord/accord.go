@@ -59,7 +59,10 @@ func Command() *ucli.Command {
 			{
 				Name: "draft", Usage: "make an accord from a template and the nations' cards", ArgsUsage: "CARD...", Action: accordDraft,
 				Before: command.Args(1, -1, "the nations' cards"),
-				Flags:  []ucli.Flag{term.Text("template", "accord-template.yaml", "the edited template `FILE`"), out("accord.yaml", "`FILE` to write"), AcceptFlag(), term.JSONFlag()},
+				Flags: []ucli.Flag{
+					term.Text("template", "accord-template.yaml", "the edited template `FILE`"),
+					out("accord.yaml", "`FILE` to write"), AcceptFlag(), term.JSONFlag(),
+				},
 			},
 			amendCommand(out),
 			supportCommand(),

@@ -137,7 +137,8 @@ func townsBeside(l *edge.Line, held []edge.Polygon) (names sideTowns) {
 
 func printLine(c *ucli.Context, l *edge.Line, towns sideTowns) {
 	place := func(p edge.Point) string {
-		return sides.Cardinal(treaty.Position{LatE7: int64(math.Round(p[1] * 1e7)), LonE7: int64(math.Round(p[0] * 1e7))})
+		at := treaty.Position{LatE7: int64(math.Round(p[1] * 1e7)), LonE7: int64(math.Round(p[0] * 1e7))}
+		return sides.Cardinal(at)
 	}
 	side := "right"
 	if l.HeldLeft {
