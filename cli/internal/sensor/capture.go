@@ -14,6 +14,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/sensorio/pcap"
@@ -158,29 +159,23 @@ func inspectCapture(c *ucli.Context, f *sensorFile) error {
 	if err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		err = term.PrintJSON(c, v)
-	} else {
-		t := term.Table{Head: []string{"FROM", "TO", "DATAGRAMS", "BYTES", "SIZES", "FIRST", "FOR", "LOOKS LIKE"}}
-		for _, w := range v.Flows {
-			looks := strings.Trim(counts(w.Formats), " ()")
-			t.Rows = append(t.Rows, []string{
-				w.From, w.To, fmt.Sprint(w.Datagrams), fmt.Sprint(w.Bytes), fmt.Sprintf("%d-%d", w.Smallest, w.Largest),
-				w.First.Std().Format(time.DateTime), w.Last.Sub(w.First).Round(time.Millisecond).String(),
-				cmp.Or(looks, "?"),
-			})
-		}
-		for _, l := range t.Lines(0) {
-			term.Printf(c, "%s\n", l)
-		}
-		for _, p := range v.Problems {
-			term.Note(c, "%s:%d: %s\n", term.Printable(f.path), p.Line, term.Printable(p.Reason))
-		}
-		term.Printf(c, "%d flows of datagrams, %d other packets, %d refused. To decode them, use --format NAME, "+
-			"with --port N for one flow\n", len(v.Flows), v.Others, v.Refused)
+	return command.PrintCheck(c, v, v.Refused == 0, func() { printCapture(c, v) })
+}
+
+func printCapture(c *ucli.Context, v *captureView) {
+	t := term.Table{Head: []string{"FROM", "TO", "DATAGRAMS", "BYTES", "SIZES", "FIRST", "FOR", "LOOKS LIKE"}}
+	for _, w := range v.Flows {
+		looks := strings.Trim(counts(w.Formats), " ()")
+		t.Rows = append(t.Rows, []string{
+			w.From, w.To, fmt.Sprint(w.Datagrams), fmt.Sprint(w.Bytes), fmt.Sprintf("%d-%d", w.Smallest, w.Largest),
+			w.First.Std().Format(time.DateTime), w.Last.Sub(w.First).Round(time.Millisecond).String(),
+			cmp.Or(looks, "?"),
+		})
 	}
-	if err == nil && v.Refused > 0 {
-		return exit.ErrAnswerIsNo
+	t.Print(c.App.Writer)
+	for _, p := range v.Problems {
+		term.Note(c, "%s:%d: %s\n", term.Printable(v.File), p.Line, term.Printable(p.Reason))
 	}
-	return err
+	term.Printf(c, "%d flows of datagrams, %d other packets, %d refused. To decode them, use --format NAME, "+
+		"with --port N for one flow\n", len(v.Flows), v.Others, v.Refused)
 }

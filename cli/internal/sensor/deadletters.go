@@ -21,17 +21,10 @@ import (
 
 // nodeFlags returns the flags that identify a node, running or stopped.
 func nodeFlags() []ucli.Flag {
-	return []ucli.Flag{term.Text("dir", "", "the node's `FOLDER`"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag()}
+	return []ucli.Flag{nodedir.Flag(), client.AddressFlag(), term.JSONFlag()}
 }
 
-func sensorLetters(c *ucli.Context) error {
-	list, err := letters(c)
-	if err != nil {
-		return err
-	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, list)
-	}
+func printLetters(c *ucli.Context, list sensorio.DeadLetters) {
 	for i := range list.Letters {
 		printLetter(c, &list.Letters[i], "")
 	}
@@ -48,19 +41,13 @@ func sensorLetters(c *ucli.Context) error {
 			term.Printf(c, "%s\n", term.Printable(strings.TrimRight(l, "\n")))
 		}
 	}
-	return nil
 }
 
 // letters fetches the dead letters from the running node, or reads them from the folder of a stopped one.
 func letters(c *ucli.Context) (list sensorio.DeadLetters, err error) {
 	dir := c.String("dir")
 	if !stopped(c, dir) {
-		cl, err := client.Operator(c)
-		if err != nil {
-			return list, err
-		}
-		err = cl.Read(c.Context, "/v1/letters", &list)
-		return list, err
+		return client.Get[sensorio.DeadLetters](c, "/v1/letters")
 	}
 	f, err := nodedir.Read(dir)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/attribution"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
@@ -28,6 +29,7 @@ func delayCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "delay", Usage: "measure seismic stations' delays from known blasts",
 		ArgsUsage: "FOLDER RECORDING...", Action: interruptible(sensorDelay),
+		Before: command.Args(2, -1, "the node's folder, and recordings of its stations"),
 		Description: "FOLDER is the node's folder. The command takes the stations from its node.yaml and the wave " +
 			"speeds from its accord. The recordings are miniSEED or SAC, from 30 s before the blast to " +
 			"two minutes after it. The command prints each station's entry for node.yaml. Use blasts " +
@@ -92,9 +94,6 @@ type configuredStation struct {
 }
 
 func sensorDelay(c *ucli.Context) error {
-	if err := term.ArgCount(c, 2, math.MaxInt, "the node's folder, and recordings of its stations"); err != nil {
-		return err
-	}
 	blasts := *c.Generic("blast").(*knownBlasts)
 	if len(blasts) == 0 {
 		return exit.Usagef("%s: give the blast's time and place with --blast", term.Path(c))
@@ -113,7 +112,8 @@ func sensorDelay(c *ucli.Context) error {
 			views = append(views, s.delays(rock, blasts))
 		}
 	}
-	return showDelays(c, views)
+	missing := slices.ContainsFunc(views, func(v *delayView) bool { return v.P == nil })
+	return command.PrintCheck(c, views, !missing, func() { printDelays(c, views) })
 }
 
 // pickOnsets finds the onsets (arrival times) of waves at a node's seismic stations in recordings, in the same way as

@@ -9,7 +9,6 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/term"
-	"truceline/internal/exit"
 	"truceline/sensorio/blast"
 	"truceline/sensorio/waveform"
 	"truceline/treaty"
@@ -86,24 +85,6 @@ func entryOf(l waveform.Listen, v *delayView) string {
 	return fmt.Sprintf("{%s, sensor: %q, as: %s, delays: {%s}}", channel, l.Sensor, l.As, delays)
 }
 
-func showDelays(c *ucli.Context, views []*delayView) error {
-	missing := false
-	for _, v := range views {
-		missing = missing || v.P == nil
-	}
-	if c.Bool("json") {
-		if err := term.PrintJSON(c, views); err != nil {
-			return err
-		}
-	} else {
-		printDelays(c, views)
-	}
-	if missing {
-		return exit.ErrAnswerIsNo
-	}
-	return nil
-}
-
 func printDelays(c *ucli.Context, views []*delayView) {
 	t := term.Table{Head: []string{"STATION", "BLAST", "AWAY", "P LATE", "S LATE"}}
 	entries, problems := "", ""
@@ -125,9 +106,7 @@ func printDelays(c *ucli.Context, views []*delayView) {
 			entries += "  - " + term.Printable(v.Entry) + "\n"
 		}
 	}
-	for _, l := range t.Lines(0) {
-		term.Printf(c, "%s\n", l)
-	}
+	t.Print(c.App.Writer)
 	term.Printf(c, "%s", problems)
 	if entries != "" {
 		term.Printf(c, "\nIn node.yaml, under sources, format, these entries replace the stations' entries. "+

@@ -15,9 +15,6 @@ import (
 )
 
 func sensorInspect(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one file, folder or -"); err != nil {
-		return err
-	}
 	f, head, err := probeFile(c, c.Args().First())
 	if err != nil {
 		return err

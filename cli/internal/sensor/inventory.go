@@ -13,6 +13,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 	"go.yaml.in/yaml/v3"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/outfile"
@@ -30,7 +31,8 @@ const inventoryFileName = "sensors.yaml"
 func inventoryCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "inventory", Usage: "list a nation's sensors with their positions and clocks",
-		ArgsUsage: "FILE|FOLDER", Action: sensorInventory,
+		ArgsUsage: "FILE|FOLDER", Action: command.Action(sensorInventory, printInventory),
+		Before: command.Args(1, 1, "one inventory, node.yaml or node's folder"),
 		Description: "FILE is an inventory (" + inventoryFileName +
 			"), or a node.yaml or the folder of a node that names one.\n" +
 			"truceline sensor lint says what is wrong with it.",
@@ -86,21 +88,18 @@ func openInventory(name string) (inv *inventory.Inventory, net *treaty.Network, 
 	return inv, net, err
 }
 
-func sensorInventory(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one inventory, node.yaml or node's folder"); err != nil {
-		return err
-	}
+func sensorInventory(c *ucli.Context) ([]inventory.Sensor, error) {
 	at := treaty.TimeOf(time.Now())
 	if s := c.String("at"); s != "" {
 		t, err := time.Parse(time.RFC3339, s)
 		if err != nil {
-			return exit.Usagef("--at %s: write it as 2026-11-22T22:10:00Z", s)
+			return nil, exit.Usagef("--at %s: write it as 2026-11-22T22:10:00Z", s)
 		}
 		at = treaty.TimeOf(t)
 	}
 	inv, net, err := openInventory(c.Args().First())
 	if err != nil {
-		return exit.BadInput(err)
+		return nil, exit.BadInput(err)
 	}
 	list := inv.Sensors
 	if !c.Bool("all") {
@@ -108,13 +107,14 @@ func sensorInventory(c *ucli.Context) error {
 	}
 	if name := c.String("svg"); name != "" {
 		if err := outfile.Write(c.Context, name, casefile.DrawSensors(list, net, at), 0o600); err != nil {
-			return exit.BadInput(fmt.Errorf("write the map: %w", err))
+			return nil, exit.BadInput(fmt.Errorf("write the map: %w", err))
 		}
 		term.Note(c, "the map is in %s\n", term.Printable(name))
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, append([]inventory.Sensor{}, list...))
-	}
+	return append([]inventory.Sensor{}, list...), nil
+}
+
+func printInventory(c *ucli.Context, list []inventory.Sensor) {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "SENSOR\tMODALITY\tPLACE\tSIGMA\tSINCE\tUNTIL\tCLOCK\tCALIBRATED\t")
@@ -137,13 +137,10 @@ func sensorInventory(c *ucli.Context) error {
 			float64(s.Pose.SigmaMm)/1000, dayOf(s.From), dayOf(s.Until),
 			clock, calibrated, more)
 	}
-	if err := w.Flush(); err != nil {
-		return err
-	}
+	_ = w.Flush() // writing to a buffer cannot fail
 	for l := range strings.Lines(b.String()) {
 		term.Printf(c, "%s\n", strings.TrimRight(term.Printable(strings.TrimSuffix(l, "\n")), " "))
 	}
-	return nil
 }
 
 func dayOf(t treaty.Time) string {

@@ -1,8 +1,7 @@
 package sensor
 
 import (
-	"encoding/json"
-	"fmt"
+	"cmp"
 	"net"
 	"net/http"
 	"net/netip"
@@ -13,9 +12,9 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/qrlink"
 	"truceline/cli/internal/term"
-	"truceline/internal/exit"
 	"truceline/node/invite"
 	"truceline/node/operator"
 )
@@ -24,6 +23,7 @@ func inviteCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "invite", Usage: "give an observer a personal link for reports by phone",
 		ArgsUsage: "[NAME]", Action: sensorInvite,
+		Before: command.Args(0, 1, "one name, or none"),
 		Description: "The link and its QR code work at once. A second invitation for the same name replaces the " +
 			"first link. Without a name the command lists the invited observers. Their reports come from " +
 			"the sensor invited:NAME.",
@@ -38,14 +38,12 @@ func uninviteCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "uninvite", Usage: "revoke an observer's link, and list the verdicts that rest on their reports",
 		ArgsUsage: "NAME",
-		Action:    sensorUninvite, Flags: nodeFlags(),
+		Before:    command.Args(1, 1, "one name"),
+		Action:    command.Action(sensorUninvite, printUninvited), Flags: nodeFlags(),
 	}
 }
 
 func sensorInvite(c *ucli.Context) error {
-	if err := term.ArgCount(c, 0, 1, "one name, or none"); err != nil {
-		return err
-	}
 	cl, err := client.Operator(c)
 	if err != nil {
 		return err
@@ -68,14 +66,10 @@ func sensorInvite(c *ucli.Context) error {
 	if strings.HasPrefix(at, "https://") {
 		link = strings.TrimSuffix(at, "/") + made.Path
 	}
-	if c.Bool("json") {
-		if err := term.PrintJSON(c, map[string]string{"name": made.Name, "link": link}); err != nil {
-			return err
-		}
-	} else {
+	err = command.Print(c, map[string]string{"name": made.Name, "link": link}, func() {
 		term.Printf(c, "%s reports with this link. Give it to nobody else.\n", made.Name)
-	}
-	if err := qrlink.Show(c, link); err != nil {
+	})
+	if err := cmp.Or(err, qrlink.Show(c, link)); err != nil {
 		return err
 	}
 	if u, err := url.Parse(link); err == nil {
@@ -114,53 +108,45 @@ func listInvited(c *ucli.Context, cl *client.Client) error {
 	if err := cl.Read(c.Context, "/v1/invites", &list); err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, list)
-	}
-	if len(list) == 0 {
-		term.Printf(c, "Nobody is invited.\n")
-	}
-	for _, i := range list {
-		until := ""
-		if !i.Until.IsZero() {
-			until = ", ended " + i.Until.Format(time.RFC3339)
+	return command.Print(c, list, func() {
+		if len(list) == 0 {
+			term.Printf(c, "Nobody is invited.\n")
 		}
-		term.Printf(c, "%s: since %s%s\n", term.Printable(i.Name), i.Since.Format(time.RFC3339), until)
-	}
-	return nil
+		for _, i := range list {
+			until := ""
+			if !i.Until.IsZero() {
+				until = ", ended " + i.Until.Format(time.RFC3339)
+			}
+			term.Printf(c, "%s: since %s%s\n", term.Printable(i.Name), i.Since.Format(time.RFC3339), until)
+		}
+	})
 }
 
-func sensorUninvite(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one name"); err != nil {
-		return err
-	}
+func sensorUninvite(c *ucli.Context) (ended operator.InviteEnded, err error) {
 	cl, err := client.Operator(c)
 	if err != nil {
-		return err
+		return ended, err
 	}
 	if err := cl.Authenticate(); err != nil {
-		return err
+		return ended, err
 	}
 	path := "/v1/invites/" + url.PathEscape(c.Args().First())
 	b, err := cl.Do(c.Context, http.MethodDelete, path, "", nil, client.MaxAnswer)
 	if err != nil {
-		return err
+		return ended, err
 	}
-	var ended operator.InviteEnded
-	if err := json.Unmarshal(b, &ended); err != nil {
-		return exit.Unreachable(fmt.Errorf("the answer to %s cannot be read: %w", path, err))
-	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, ended)
-	}
+	err = cl.Decode(b, path, &ended)
+	return ended, err
+}
+
+func printUninvited(c *ucli.Context, ended operator.InviteEnded) {
 	term.Printf(c, "The link of %s has ended.\n", term.Printable(ended.Name))
 	if len(ended.Verdicts) == 0 {
 		term.Printf(c, "No verdict rests on its detections.\n")
-		return nil
+		return
 	}
 	term.Printf(c, "%d verdicts rest on its detections, among other evidence:\n", len(ended.Verdicts))
 	for _, v := range ended.Verdicts {
 		term.Printf(c, "%s %s\n  %s\n", v.ID, v.Outcome, term.Printable(v.Summary))
 	}
-	return nil
 }

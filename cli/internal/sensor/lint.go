@@ -14,6 +14,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
@@ -50,9 +51,6 @@ type lintProblem struct {
 const maxProblems = 1000
 
 func sensorLint(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one file, folder or -"); err != nil {
-		return err
-	}
 	if file, is := configuration(c.Args().First()); is && c.String("format") == "auto" {
 		return lintConfiguration(c, file)
 	}
@@ -104,27 +102,21 @@ func sensorLint(c *ucli.Context) error {
 	} else if v.Good+v.Bad == 0 {
 		v.Problems = append(v.Problems, lintProblem{Reason: "none of its messages gives a detection"})
 	}
-	if c.Bool("json") {
-		if err := term.PrintJSON(c, v); err != nil {
-			return err
-		}
-	} else {
-		for _, p := range v.Problems {
-			term.Printf(c, "%s:%d: %s\n", term.Printable(v.File), p.Line, term.Printable(p.Reason))
-		}
-		if v.Bad > len(v.Problems) {
-			term.Printf(c, "... and %d more\n", v.Bad-len(v.Problems))
-		}
-		printWarnings(c, v.File, v.Warnings)
-		term.Printf(c, "%s", f.passed.lines(v.File))
-		term.Note(c, "%s", f.passed.partsNote(v.File))
-		term.Printf(c, "%s (%s): %d detections%s, %d problems\n", term.Printable(v.File), v.Format, v.Good,
-			counts(v.Kinds), max(v.Bad, len(v.Problems)))
+	return command.PrintCheck(c, v, len(v.Problems) == 0, func() { printLint(c, f, &v) })
+}
+
+func printLint(c *ucli.Context, f *sensorFile, v *lintView) {
+	for _, p := range v.Problems {
+		term.Printf(c, "%s:%d: %s\n", term.Printable(v.File), p.Line, term.Printable(p.Reason))
 	}
-	if len(v.Problems) > 0 {
-		return exit.ErrAnswerIsNo
+	if v.Bad > len(v.Problems) {
+		term.Printf(c, "... and %d more\n", v.Bad-len(v.Problems))
 	}
-	return nil
+	printWarnings(c, v.File, v.Warnings)
+	term.Printf(c, "%s", f.passed.lines(v.File))
+	term.Note(c, "%s", f.passed.partsNote(v.File))
+	term.Printf(c, "%s (%s): %d detections%s, %d problems\n", term.Printable(v.File), v.Format, v.Good,
+		counts(v.Kinds), max(v.Bad, len(v.Problems)))
 }
 
 func printWarnings(c *ucli.Context, file string, warnings []string) {
@@ -183,21 +175,13 @@ func lintConfiguration(c *ucli.Context, file string) error {
 	} else {
 		v.Good = total
 	}
-	if c.Bool("json") {
-		if err := term.PrintJSON(c, v); err != nil {
-			return err
-		}
-	} else {
+	return command.PrintCheck(c, v, len(v.Problems) == 0, func() {
 		for _, p := range v.Problems {
 			term.Printf(c, "%s: %s\n", term.Printable(file), term.Printable(p.Reason))
 		}
 		printWarnings(c, file, v.Warnings)
 		term.Printf(c, "%s (%s): %d %s, %d problems\n", term.Printable(file), v.Format, total, what, len(v.Problems))
-	}
-	if len(v.Problems) > 0 {
-		return exit.ErrAnswerIsNo
-	}
-	return nil
+	})
 }
 
 // buildOnly constructs the sources of a configuration to check them, without starting any. It returns their number.

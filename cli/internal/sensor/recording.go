@@ -12,6 +12,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/sensorio/miniseed"
@@ -118,9 +119,7 @@ func inspectRecording(c *ucli.Context, f *sensorFile) error {
 	if err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		err = term.PrintJSON(c, list)
-	} else {
+	err = command.Print(c, list, func() {
 		t := term.Table{Head: []string{"CHANNEL", "RATE", "ENCODING", "RECORDS", "SAMPLES", "FIRST", "FOR", "GAPS"}}
 		for _, v := range list {
 			t.Rows = append(t.Rows, []string{
@@ -130,12 +129,10 @@ func inspectRecording(c *ucli.Context, f *sensorFile) error {
 				fmt.Sprint(v.Gaps),
 			})
 		}
-		for _, l := range t.Lines(0) {
-			term.Printf(c, "%s\n", l)
-		}
+		t.Print(c.App.Writer)
 		term.Printf(c, "%d channels of miniSEED. To detect events in them, use --format waveform, "+
 			"with --options that name its StationXML\n", len(list))
-	}
+	})
 	if over.text+over.blank > 0 {
 		term.Note(c, "%s: skipped: text records: %d, blank records: %d\n",
 			term.Printable(f.path), over.text, over.blank)

@@ -14,14 +14,7 @@ import (
 	"truceline/sensorio"
 )
 
-func sensorRedrive(c *ucli.Context) error {
-	done, err := redrive(c)
-	if err != nil {
-		return err
-	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, done)
-	}
+func printRedriven(c *ucli.Context, done sensorio.Redriven) {
 	for _, e := range done.Each {
 		became := "still cannot be decoded"
 		if e.Again {
@@ -31,24 +24,14 @@ func sensorRedrive(c *ucli.Context) error {
 	}
 	term.Printf(c, "%d dead letters: %d are decoded again, %d still cannot be\n", done.Letters, done.Again,
 		done.Letters-done.Again)
-	return nil
 }
 
 // redrive has the running node decode its dead letters again. If the node is stopped, it decodes them in this process.
-func redrive(c *ucli.Context) (done sensorio.Redriven, err error) {
+func redrive(c *ucli.Context) (sensorio.Redriven, error) {
 	if dir := c.String("dir"); stopped(c, dir) {
 		return redriveStopped(c, dir)
 	}
-	cl, err := client.Operator(c)
-	if err != nil {
-		return done, err
-	}
-	b, err := cl.Do(c.Context, http.MethodPost, "/v1/redrive", "", nil, client.MaxAnswer)
-	if err != nil {
-		return done, err
-	}
-	err = cl.Decode(b, "/v1/redrive", &done)
-	return done, err
+	return client.Call[sensorio.Redriven](c, http.MethodPost, "/v1/redrive")
 }
 
 func redriveStopped(c *ucli.Context, dir string) (done sensorio.Redriven, err error) {

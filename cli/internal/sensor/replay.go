@@ -13,6 +13,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/internal/sleep"
@@ -36,9 +37,6 @@ type replay struct {
 }
 
 func sensorReplay(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one file, folder or -"); err != nil {
-		return err
-	}
 	speed := c.Float64("speed")
 	if !(speed >= 0 && speed <= sensorio.MaxSpeed) {
 		return exit.Usagef("--speed %v: want 0 to %d", speed, sensorio.MaxSpeed)
@@ -94,18 +92,10 @@ func sensorReplay(c *ucli.Context) error {
 		return fmt.Errorf("after %d of %d detections (repeat the replay with the same --start; "+
 			"stored detections are not duplicated): %w", r.accepted+r.refused, len(r.tape.all), err)
 	}
-	if c.Bool("json") {
-		sum := map[string]int{"sent": len(r.tape.all), "accepted": r.accepted, "dead_letters": r.refused}
-		if err := term.PrintJSON(c, sum); err != nil {
-			return err
-		}
-	} else {
+	sum := map[string]int{"sent": len(r.tape.all), "accepted": r.accepted, "dead_letters": r.refused}
+	return command.PrintCheck(c, sum, r.refused == 0, func() {
 		term.Printf(c, "%d detections sent: %d accepted, %d dead letters\n", len(r.tape.all), r.accepted, r.refused)
-	}
-	if r.refused > 0 {
-		return exit.ErrAnswerIsNo
-	}
-	return nil
+	})
 }
 
 // timeFlag parses a flag as a time, or as "now". It returns 0 if the flag is not set.

@@ -24,7 +24,7 @@ type sourceView struct {
 	Files      bool     `json:"files"`
 }
 
-func sensorSources(c *ucli.Context) error {
+func sensorSources(*ucli.Context) ([]sourceView, error) {
 	var views []sourceView
 	list := sources.Builtin()
 	for i := range list.Formats {
@@ -38,9 +38,10 @@ func sensorSources(c *ucli.Context) error {
 		t := &list.Transports[i]
 		views = append(views, sourceView{"transport", t.Name, t.About, list.SampleOfTransport(t), nil, false})
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, views)
-	}
+	return views, nil
+}
+
+func printSources(c *ucli.Context, views []sourceView) {
 	kind := ""
 	for _, v := range views {
 		if v.Kind != kind {
@@ -50,7 +51,6 @@ func sensorSources(c *ucli.Context) error {
 		term.Printf(c, "%s: %s\n%s\n\n", v.Name, v.About, term.Indent("    ", v.Sample))
 	}
 	term.Printf(c, "Check a configuration before the node starts: truceline sensor lint node.yaml\n")
-	return nil
 }
 
 // configuration reports whether name is a configuration, that is, a YAML file or a node's folder, and returns the YAML
