@@ -30,7 +30,6 @@ import (
 // listed, such as D or FILE, serves as the name of a file.
 var placeholders = map[string]string{
 	"/var/lib/truceline": "service",
-	"/backups":           "backups",
 	"$$":                 "1",
 	"2026-12-20":         treatytest.CoverageDay.Date(),
 	"CARD":               "*.card.yaml",
@@ -96,15 +95,13 @@ var preparations = []struct {
 		r.writeKeys("service/keys", "POL")
 		r.write("accord.peers.yaml", []byte("peers: {AUT: [/dns/node.example/tcp/4701]}\n"))
 	}},
-	{`^node (backup|fsck) `, func(r *reader) { r.runNodeOnce(); must(0, os.MkdirAll("backups", 0o700)) }},
-	{`^node restore --check `, func(r *reader) {
-		r.do("node backup --dir D backup.tar")
-		must(0, r.shell("mv backup.tar FILE; mkdir COPY; tar -C COPY -xf settings.tar"))
+	{`^node (backup|fsck) `, (*reader).runNodeOnce},
+	{`^node backup --dir D --keep`, func(r *reader) {
+		must(0, os.Mkdir("disk", 0o700))
+		r.configure("second_disk: ../disk")
 	}},
-	{`^node restore --dir D`, func(*reader) { must(0, os.RemoveAll("D/data")) }},
-	{`^mkdir D/archive`, func(r *reader) { // a folder of version 1.0.0
-		must(0, r.shell("rm -rf D/archive; sed -i '/^archive:/d; /^keep:/d' D/node.yaml"))
-	}},
+	{`^node restore --check `, func(r *reader) { must(0, r.shell("mv disk/*.age FILE; cp -a D/keys COPY")) }},
+	{`^node restore --dir D`, func(*reader) { must(0, os.RemoveAll("D")) }},
 	{`^ledger check .*COPY/DIGEST`, func(r *reader) {
 		r.do("ledger save URL --policy founding.cbor --out COPY/DIGEST")
 	}},

@@ -22,6 +22,7 @@
 // # The other files
 //
 //	last-backup                    the time of the last complete backup
+//	uncopied-keys                  the accord whose new keys have no offline copy; deleting it ends the alarm
 //	running.json                   the addresses of the running node; its modification time is the heartbeat
 //	LOCK                           keeps a second process out; also in keys/ and data/
 //	keys/*.key                     PKCS#8, mode 0600, never overwritten

@@ -111,6 +111,8 @@ const (
 // The kinds of condition about the machine's upkeep.
 const (
 	BackupStale         Kind = "backup-stale"
+	SecondDisk          Kind = "second-disk"
+	KeysUncopied        Kind = "keys-uncopied" // new keys have no offline copy
 	CertificateExpiring Kind = "certificate-expiring"
 	CertificateExpired  Kind = "certificate-expired"  // clients cannot connect
 	CertificateUnusable Kind = "certificate-unusable" // a listener keeps its previous files
@@ -119,7 +121,7 @@ const (
 // Kinds returns all kinds, so that their metrics can be exported before any condition occurs.
 func Kinds() []Kind {
 	return []Kind{
-		BackupStale, CertificateExpiring, CertificateExpired, CertificateUnusable, Incursion,
+		BackupStale, SecondDisk, KeysUncopied, CertificateExpiring, CertificateExpired, CertificateUnusable, Incursion,
 		Finality, NoMargin, Away, Dropped, Twice, Flood, VotedTwice, Contradiction, Behind, Clock, DiskFull, DiskLow,
 		SensorsSilent, SensorsMoved, Unlisted, SourceDown, PostQuantum, SectorBlind, Unjudged,
 		MessagesLost, SensorsLate, DeadLetters, AlertsFail, Review, AnswerDue, Successor, SupportMissing, ChangeFailed,

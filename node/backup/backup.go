@@ -7,9 +7,10 @@
 //	exhibits/                complete exhibits with their metadata
 //	SHA256SUMS               checksums of all preceding files, in the format of sha256sum
 //
-// A backup contains no keys. It also omits the file "place", whose absence makes a restored node start in backup mode.
+// A backup contains no signing keys. It also omits the file "place", whose absence makes a restored node start in backup mode.
 // The backup of a machine with several accords is a concatenation of such archives, the active accord first; tar -i
-// reads them all. A last archive may hold access/, the machine's officers and audit log.
+// reads them all. A last archive may hold access/, the machine's officers and audit log. Its backup.json has the
+// machine's settings.
 package backup
 
 import (
@@ -36,6 +37,19 @@ type Info struct {
 	Accord  treaty.Hash   `json:"accord"`
 	Taken   time.Time     `json:"taken"`
 	BackupFolder
+	// Settings are the machine's settings, keyed by their paths in the node's folder. They include secrets. They are
+	// stored in the last archive, and Check and Restore return them with the first archive's Info.
+	Settings map[string]Setting `json:"settings,omitempty"`
+}
+
+// MaxSettings bounds the total size of Info.Settings, so that backup.json stays within maxText.
+const MaxSettings = maxText / 2
+
+// A Setting is node.yaml, or a file or folder that the settings name. A folder's content is not included.
+type Setting struct {
+	Content    []byte `json:"content,omitempty"`
+	Executable bool   `json:"executable,omitempty"`
+	Folder     bool   `json:"folder,omitempty"`
 }
 
 // BackupFolder describes the parts of a node's folder that lie outside the data folder.

@@ -83,6 +83,7 @@ func eachBackup(
 			if !b.Accord.IsZero() || b.Nation != first.Nation {
 				return incomplete("the officers and the audit log are missing")
 			}
+			first.Settings = b.Settings
 			return nil
 		}); err != nil {
 			return first, all, err

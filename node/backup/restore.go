@@ -81,6 +81,7 @@ func restoreNext(
 			return info, size, err
 		}
 	}
+	_ = os.Remove(*data) // os.Rename refuses even an empty folder, and reports one that remains
 	if err := os.Rename(staging, *data); err != nil {
 		return info, size, err
 	}

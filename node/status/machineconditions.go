@@ -41,7 +41,7 @@ func (c *conditions) keysAndEvidence() {
 			"this node's keys are no longer in %s, so it cannot start again", c.s.KeysAt)
 	}
 	if why := cmp.Or(c.s.CitedCopy.Problem, c.s.Exhibits.CopyProblem); why != "" {
-		c.fault(alert.EvidenceCopy, time.Time{}, "check the evidence_copy folder set in node.yaml, and its disk",
+		c.fault(alert.EvidenceCopy, time.Time{}, "check the folder that second_disk or evidence_copy names, and its disk",
 			"cited evidence is not being copied: %s", why)
 	}
 	for _, file := range c.s.Exhibits.Damaged[:min(len(c.s.Exhibits.Damaged), 5)] {
@@ -60,7 +60,7 @@ func (c *conditions) keysAndEvidence() {
 			Kind: alert.EvidenceLost, Class: alert.Task, About: names[0],
 			What: fmt.Sprintf("cited evidence is lost: %s (%s in all)", strings.Join(names, "; "),
 				count(len(lost), "item")),
-			Do: "if a second copy exists, set evidence_copy in node.yaml to its folder and restart the node",
+			Do: "if a second copy exists, name it as second_disk or evidence_copy in node.yaml, and restart the node",
 		})
 	}
 }

@@ -65,6 +65,10 @@ type Backup struct {
 	// Last is the time of the last complete backup, or zero. Interval is 0 if the operator has set none.
 	Last     time.Time     `json:"last,omitzero"`
 	Interval time.Duration `json:"interval_ns,omitempty"`
+	// OnOneDisk says why cited evidence or the archive would be lost with the data's disk.
+	OnOneDisk string `json:"on_one_disk,omitempty"`
+	// UncopiedKeys is the digest of an accord whose new keys have no offline copy.
+	UncopiedKeys string `json:"uncopied_keys,omitempty"`
 }
 
 // certificates warns 30 days, 7 days and one day before an expiry. A certificate that is still valid is no fault.
@@ -110,11 +114,21 @@ func (c *conditions) certificates() {
 	}
 }
 
-// backups reports an overdue backup. It allows 10 % more than the interval, because timers vary and a backup takes
-// time.
+// backups reports what the loss of the machine's disk would destroy. A backup may be 10 % older than the interval,
+// because timers vary and a backup takes time.
 func (c *conditions) backups() {
 	const remedy = "run truceline node backup, and check the backup timer with systemctl status truceline-backup"
 	b := c.s.Backup
+	if b.OnOneDisk != "" {
+		c.fault(alert.SecondDisk, time.Time{},
+			"mount another disk, name it as second_disk in node.yaml, and restart (docs/operators/recovery.md#back-up)",
+			"a failed disk would destroy this nation's recordings: %s", b.OnOneDisk)
+	}
+	if b.UncopiedKeys != "" {
+		c.fault(alert.KeysUncopied, time.Time{},
+			"copy the new keys, take a backup, and run truceline node restore --check FILE --dir D --keys COPY",
+			"the keys for accord %.12s are new, and their offline copy is not renewed", b.UncopiedKeys)
+	}
 	switch due := b.Last.Add(b.Interval + b.Interval/10); {
 	case b.Interval == 0:
 	case b.Last.IsZero():

@@ -26,8 +26,10 @@ func TestUpkeep(t *testing.T) {
 		"a replaced authority": {expiring(-day, false), alert.CertificateExpiring, true},
 		"no interval":          {Status{Backup: Backup{Last: now.Add(-900 * day)}}, "", true},
 		"no backup":            {Status{Backup: Backup{Interval: 7 * day}}, alert.BackupStale, false},
-		"a delayed timer":      {Status{Backup: Backup{now.Add(-7*day - 13*time.Hour), 7 * day}}, "", true},
-		"a missed backup":      {Status{Backup: Backup{now.Add(-8 * day), 7 * day}}, alert.BackupStale, false},
+		"a delayed timer":      {Status{Backup: Backup{Last: now.Add(-181 * time.Hour), Interval: 7 * day}}, "", true},
+		"a missed backup":      {Status{Backup: Backup{Last: now.Add(-8 * day), Interval: 7 * day}}, alert.BackupStale, false},
+		"one disk":             {Status{Backup: Backup{OnOneDisk: "no second disk is set"}}, alert.SecondDisk, false},
+		"new keys":             {Status{Backup: Backup{UncopiedKeys: "ab12"}}, alert.KeysUncopied, false},
 	} {
 		found := &conditions{s: &c.status, now: now}
 		found.certificates()

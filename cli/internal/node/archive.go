@@ -10,7 +10,6 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
-	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/node/archiver"
@@ -19,7 +18,7 @@ import (
 func archiveCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "archive", Usage: "maintain the archive of old seals", Subcommands: []*ucli.Command{{
-			Name: "init", Usage: "accept a new disk as the archive", Action: archiveInit,
+			Name: "init", Usage: "accept a new disk as the archive", Action: nodedir.ForOwner(archiveInit),
 			Description: "Writes a marker into the folder that archive in node.yaml names. Mount the disk first. " +
 				"The node keeps the files that are there, and fetches the others from its peers. It may be running.",
 			Flags: []ucli.Flag{term.Text("dir", "", "the node's `FOLDER`"), term.JSONFlag()},
@@ -36,9 +35,10 @@ func archiveInit(c *ucli.Context) error {
 	if err != nil {
 		return err
 	}
-	root := run.ArchiveRoot(dir, f)
+	nodedir.PrepareSecondDisk(dir, f)
+	root := nodedir.ArchiveRoot(dir, f)
 	if root == "" {
-		return exit.Usagef("this node has no archive: set archive in node.yaml first")
+		return exit.Usagef("this node has no archive: set second_disk in node.yaml first")
 	}
 	if info, err := os.Stat(root); err != nil || !info.IsDir() {
 		return exit.Usagef("there is no folder %s: create it, or mount its disk", root)
@@ -66,7 +66,7 @@ func startArchive(dir, root string) error {
 // noteArchiveLeftOut warns that a backup omits the archive. It is silent if node.yaml is known to configure no archive.
 func noteArchiveLeftOut(c *ucli.Context) {
 	if dir := c.String("dir"); dir != "" {
-		if f, err := nodedir.Read(dir); err == nil && f.Archive == "" {
+		if f, err := nodedir.Read(dir); err == nil && nodedir.ArchiveRoot(dir, f) == "" {
 			return
 		}
 	}
@@ -78,7 +78,7 @@ func noteArchiveLeftOut(c *ucli.Context) {
 // folder, and was lost together with that folder. In other cases it only advises the operator, because an empty archive
 // folder may just be an unmounted disk.
 func prepareRestoredArchive(c *ucli.Context, dir string, f *nodefile.File, allDataWasLost bool) {
-	root := run.ArchiveRoot(dir, f)
+	root := nodedir.ArchiveRoot(dir, f)
 	if root == "" || archiver.Exists(root) {
 		return
 	}

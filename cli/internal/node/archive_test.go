@@ -9,8 +9,8 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
-	"truceline/cli/internal/run"
 	"truceline/node/archiver"
 )
 
@@ -28,7 +28,7 @@ func TestRestoreStartsOnlyALostArchive(t *testing.T) {
 	}{{mount, true, false}, {"link", true, false}, {"inside", false, false}, {"inside", true, true}} {
 		f := &nodefile.File{Archive: x.archive}
 		prepareRestoredArchive(c, dir, f, x.allLost)
-		if got := archiver.Exists(run.ArchiveRoot(dir, f)); got != x.want {
+		if got := archiver.Exists(nodedir.ArchiveRoot(dir, f)); got != x.want {
 			t.Errorf("%+v: marked: %v", x, got)
 		}
 	}

@@ -26,13 +26,13 @@ import (
 
 func backupCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "backup", Usage: "copy the data folder while the node runs", ArgsUsage: "FILE|FOLDER",
+		Name: "backup", Usage: "save the data and the settings while the node runs", ArgsUsage: "[FILE|FOLDER]",
 		Action: nodedir.ForOwner(nodeBackup),
-		Description: "Writes the data of all accords, the officers and the audit log into one file. The file gets " +
-			"its name only after it has been checked. It is encrypted with age before it reaches the disk. " +
-			"The node key opens it, and so does any recipient that is named here or under backup in node.yaml. " +
-			"If the argument is a folder, the file is named after the nation and the time. " +
-			"The backup does not contain keys, node.yaml, or files that node.yaml names.",
+		Description: "Writes the data of all accords, the settings, the officers and the audit log into one file, " +
+			"without the signing keys. The file gets its name only after it has been checked. It is encrypted with " +
+			"age before it reaches the disk. The node key and the government's keys open it, and so does any " +
+			"recipient that is named here or under backup in node.yaml. " +
+			"In a folder, by default second_disk, the file is named after the nation and the time.",
 		Flags: []ucli.Flag{
 			term.Text("dir", "", "the node's `FOLDER`"),
 			&ucli.UintFlag{
@@ -50,7 +50,7 @@ func backupCommand() *ucli.Command {
 }
 
 func nodeBackup(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 1, 1, "one file or folder")); err != nil {
+	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 0, 1, "one file or folder")); err != nil {
 		return exit.BadInput(err)
 	}
 	dir := c.String("dir")
@@ -66,6 +66,12 @@ func nodeBackup(c *ucli.Context) error {
 		return exit.BadInput(err)
 	}
 	file := c.Args().First()
+	if file == "" {
+		if f.SecondDisk == "" {
+			return exit.Usagef("give one file or folder, or set second_disk in node.yaml")
+		}
+		file = nodedir.SecondDisk(dir, f) + "/"
+	}
 	if info, err := os.Stat(file); err == nil && info.IsDir() {
 		now := time.Now().UTC().Format(backupTimeLayout)
 		file = filepath.Join(file, fmt.Sprintf("%s-%s.tar%s", f.Nation, now, encryptedSuffix))
@@ -106,8 +112,8 @@ func nodeBackup(c *ucli.Context) error {
 	if named > 0 {
 		term.Note(c, "It is also encrypted to %s.\n", term.Count(named, "recipient"))
 	}
-	term.Note(c, "The keys, node.yaml and the files that it names are not in it. Test your copy of them,\n"+
-		"whose node key decrypts it: truceline node restore --check %s --dir COPY\n", file)
+	term.Note(c, "The signing keys are not in it. Test it with their offline copy:\n"+
+		"truceline node restore --check %s --keys COPY\n", file)
 	return nil
 }
 
@@ -181,7 +187,7 @@ func (s *syncingWriter) Write(b []byte) (int, error) {
 
 func printBackup(c *ucli.Context, file string, about backup.Info, size backup.Size) error {
 	if c.Bool("json") {
-		about.Files = nil
+		about.Files, about.Settings = nil, nil
 		return term.PrintJSON(c, struct {
 			File string `json:"file"`
 			backup.Info

@@ -76,51 +76,59 @@ func readKeyFile(name string) ([]byte, error) {
 	return b, err
 }
 
-// decryptBackup returns the plaintext of a backup, with the keys in --dir and those of --identity.
-func decryptBackup(c *ucli.Context, file string, r io.Reader) (io.Reader, error) {
-	var identities []age.Identity
-	if dir := c.String("dir"); dir != "" {
-		identities = ownIdentities(nodedir.Machine(dir))
+// backupOpener reads a backup's file with the keys that a command names.
+type backupOpener struct {
+	file          *os.File
+	identities    []age.Identity
+	errPassphrase error
+	encrypted     bool // set by plaintext
+}
+
+// addIdentities loads the keys of --keys and --identity, and those in --dir. A check of --keys ignores the latter,
+// because it is to show that the copy suffices.
+func (o *backupOpener) addIdentities(c *ucli.Context) error {
+	if dir := c.String("dir"); dir != "" && !(c.Bool("check") && c.IsSet("keys")) {
+		o.identities = ownIdentities(nodedir.Machine(dir))
 	}
-	if place := c.String("keys"); place != "" { // for settings that are older than the backup
-		f, err := nodedir.Read(c.String("dir"))
+	for _, place := range c.StringSlice("keys") {
+		more, err := identitiesIn(place)
 		if err != nil {
-			return nil, err
+			return exit.BadInput(err)
 		}
-		key, err := backupKeyIn(place, f.Nation, nil)
-		if err != nil {
-			return nil, exit.BadInput(err)
-		}
-		identities = append(identities, key)
+		o.identities = append(o.identities, more...)
 	}
-	var errPassphrase error
 	for _, name := range c.StringSlice("identity") {
 		text, err := readKeyFile(name)
 		if err != nil {
-			return nil, exit.BadInput(err)
+			return exit.BadInput(err)
 		}
 		more, err := agefile.ParseIdentities(text, func() (secret []byte, err error) {
-			secret, errPassphrase = askPassphrase(c, name)
-			return secret, errPassphrase
+			secret, o.errPassphrase = askPassphrase(c, name)
+			return secret, o.errPassphrase
 		})
 		if err != nil {
-			return nil, exit.Usagef("--identity %s: %v", name, err)
+			return exit.Usagef("--identity %s: %v", name, err)
 		}
-		identities = append(identities, more...)
+		o.identities = append(o.identities, more...)
 	}
-	plaintext, encrypted, err := agefile.Open(r, identities)
+	return nil
+}
+
+// plaintext decrypts the file from its present offset.
+func (o *backupOpener) plaintext() (r io.Reader, err error) {
+	r, o.encrypted, err = agefile.Open(o.file, o.identities)
 	switch {
 	case errors.Is(err, agefile.ErrNoIdentity), errors.Is(err, agefile.ErrWrongIdentity):
-		return nil, exit.Usagef("%s is encrypted, and its keys are missing: give --dir with the settings and keys that "+
-			"the node had at the backup, --keys if they are elsewhere, or --identity FILE, the secret key of one of its recipients", file)
-	case errPassphrase != nil:
-		return nil, exit.BadInput(errPassphrase)
+		return nil, exit.Usagef("%s is encrypted, and its keys are missing: give --keys with the node's or the "+
+			"government's keys of that time, or --identity FILE, the secret key of one of its recipients", o.file.Name())
+	case o.errPassphrase != nil:
+		return nil, exit.BadInput(o.errPassphrase)
 	case err != nil:
-		return nil, fmt.Errorf("%s cannot be decrypted: %w", file, err)
-	case encrypted:
-		return authenticated{plaintext}, nil
+		return nil, fmt.Errorf("%s cannot be decrypted: %w", o.file.Name(), err)
+	case o.encrypted:
+		return authenticated{r}, nil
 	}
-	return plaintext, nil
+	return r, nil
 }
 
 // authenticated wraps a decrypting reader, and reports an authentication failure as backup.ErrIncomplete.

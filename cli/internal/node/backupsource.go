@@ -23,9 +23,9 @@ import (
 	"truceline/treaty"
 )
 
-// openAll returns a stream with the backups of all accords in a node's folder, the active accord first. The list of
-// officers and the audit log follow at the end. If dir is an accord's subfolder, the stream has only that accord's
-// backup.
+// openAll returns a stream with the backups of all accords in a node's folder, the active accord first. The
+// settings, the officers and the audit log follow at the end. If dir is an accord's subfolder, the stream has only that
+// accord's backup.
 func openAll(c *ucli.Context, dir string, f *nodefile.File) (io.ReadCloser, error) {
 	if nodedir.Machine(dir) != dir {
 		digest, err := treaty.ParseHash(f.Accord)
@@ -67,8 +67,15 @@ func openAll(c *ucli.Context, dir string, f *nodefile.File) (io.ReadCloser, erro
 		if err := recordCredentials(dir, f); err != nil {
 			return nil, err
 		}
+		settings, leftOut, err := readSettings(dir)
+		if err != nil {
+			return nil, err
+		}
+		for _, file := range leftOut {
+			term.Note(c, "%s is not in it: keep a copy yourself.\n", term.Printable(file))
+		}
 		r, w := io.Pipe()
-		about := backup.Info{Nation: f.Nation, Taken: time.Now().UTC().Truncate(time.Second)}
+		about := backup.Info{Nation: f.Nation, Taken: time.Now().UTC().Truncate(time.Second), Settings: settings}
 		go func() { w.CloseWithError(backup.WriteAccess(w, dir, about)) }()
 		return r, nil
 	})

@@ -266,7 +266,9 @@ func (ch *change) supportAndJoin(f founding) error {
 	if err := ch.removeNextKeys(f.Network); err != nil || c.Bool("json") {
 		return err
 	}
-	term.Note(c, "Now renew the offline copy of keys and settings (docs/operators/recovery.md#back-up).\n")
+	if nodedir.UncopiedKeys(ch.dir) != "" {
+		term.Note(c, "Now renew the offline copy of the keys, and test it (docs/operators/recovery.md#back-up).\n")
+	}
 	return nil
 }
 

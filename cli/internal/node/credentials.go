@@ -29,7 +29,7 @@ import (
 	"truceline/treaty"
 )
 
-// The offline copy of a node's settings is usually older than its backup. So a backup records which credentials were in
+// The settings in the folder of a restore may be older than the backup. So a backup records which credentials were in
 // force, and a restore puts the others out of use.
 
 const (

@@ -64,7 +64,7 @@ func inheritSettings(f *nodefile.File, dir, before string, next *founding) error
 
 // pathsOf returns the inherited settings that name a file or a folder.
 func pathsOf(f *nodefile.File) []*string {
-	paths := []*string{&f.Basemap, &f.Places, &f.EvidenceCopy}
+	paths := []*string{&f.Basemap, &f.Places, &f.SecondDisk, &f.EvidenceCopy}
 	for _, t := range []*nodefile.TLS{f.OperatorTLS, f.SensorsTLS} {
 		if t != nil {
 			paths = append(paths, &t.Cert, &t.Key, &t.ClientCA)

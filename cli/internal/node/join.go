@@ -79,6 +79,12 @@ func join(c *ucli.Context, founding founding) error {
 	if part.Keys, err = placeKeys(c, dir, at, part.Keys, before); err != nil {
 		return err
 	}
+	// Keys in an agent were loaded from elsewhere, or cannot be copied.
+	if hasNewKeys(net, before.Net, part.Nation) && !strings.HasPrefix(part.Keys, keyagent.Prefix) {
+		if err := nodedir.SetUncopiedKeys(dir, net.Digest); err != nil {
+			return err
+		}
+	}
 	if err := writePart(
 		c, dir, at, partFile{nodedir.HandoverFile, founding.link, 0o644},
 		partFile{nodedir.FoundingFile, founding.document, 0o644}, partFile{nodedir.NodeFile, part.Encode(), 0o600},
@@ -138,21 +144,26 @@ func placeKeys(c *ucli.Context, dir, at, place string, before *nodedir.Accord) (
 		keys, err := nodedir.RelativeKeys(at, place)
 		return keys, exit.BadInput(err)
 	}
+	return nodedir.KeysDir, copyKeys(c, dir, place, filepath.Join(at, nodedir.KeysDir))
+}
+
+// copyKeys copies a node's keys into the folder `to`, which lies in the node's folder dir.
+func copyKeys(c *ucli.Context, dir, from, to string) error {
 	var files []partFile
 	for _, name := range append(slices.Clone(run.KeyFiles), postquantum.KeyFileName) {
-		key, err := durable.ReadKey(filepath.Join(place, name), treaty.MaxKeyFile)
+		key, err := durable.ReadKey(filepath.Join(from, name), treaty.MaxKeyFile)
 		if name == postquantum.KeyFileName && errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
 		if err != nil {
-			return "", exit.BadInput(err)
+			return exit.BadInput(err)
 		}
 		files = append(files, partFile{name, key, 0o600})
 	}
-	if err := writePart(c, dir, at); err != nil {
-		return "", err
+	if err := writePart(c, dir, filepath.Dir(to)); err != nil {
+		return err
 	}
-	return nodedir.KeysDir, writePart(c, dir, filepath.Join(at, nodedir.KeysDir), files...)
+	return writePart(c, dir, to, files...)
 }
 
 // newPart returns the node's settings for a successor accord, without writing anything. The result's `Keys` field says

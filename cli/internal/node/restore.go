@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -12,8 +13,6 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/keyagent"
-	"truceline/cli/internal/keys"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/run"
@@ -28,13 +27,18 @@ func restoreCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "restore", Usage: "restore a backup into a node's folder", ArgsUsage: "FILE",
 		Action: nodedir.ForOwner(nodeRestore),
-		Description: "The folder must have node.yaml and the keys. Each accord whose data is missing\n" +
+		Description: "A folder without node.yaml gets the backup's settings. Each accord whose data is missing\n" +
 			"is restored; the others stay as they are. The node then starts in backup mode\n" +
 			"and signs nothing until that is safe (docs/operators/recovery.md).",
 		Flags: []ucli.Flag{
 			term.Text("dir", "", "the node's `FOLDER`"),
-			&ucli.BoolFlag{Name: "check", Usage: "write nothing: check the backup and, with --dir, that the node would start"},
-			term.Text("keys", "", "with --dir: decrypt with the node key in this `FOLDER`, if the settings do not name it"),
+			&ucli.BoolFlag{
+				Name: "check", Usage: "only check the backup and, with --dir or --keys, that the node would start",
+			},
+			&ucli.StringSliceFlag{
+				Name: "keys", Usage: "the `FOLDER` with the node's or the government's keys, or agent:SOCKET; " +
+					"the node's keys are copied if they are missing; may be repeated",
+			},
 			&ucli.StringSliceFlag{
 				Name: "identity", Usage: "without the node key, decrypt with the age or SSH secret key in `FILE`; may be repeated",
 			},
@@ -53,37 +57,80 @@ func nodeRestore(c *ucli.Context) error {
 		return exit.BadInput(err)
 	}
 	defer stored.Close()
-	r, err := decryptBackup(c, file, stored)
+	o := &backupOpener{file: stored}
+	if err := o.addIdentities(c); err != nil {
+		return err
+	}
+	r, err := o.plaintext()
 	if err != nil {
 		return err
 	}
 	if c.Bool("check") {
-		return checkRestore(c, file, r)
+		return checkRestore(c, o, r)
 	}
 	if err := term.RequireFlags(c, "dir"); err != nil {
 		return err
 	}
+	if dir := c.String("dir"); lacksSettings(dir) { // the settings come last, and say where the data belongs
+		about, _, err := backup.Check(r, nil)
+		if err == nil {
+			_, err = stored.Seek(0, io.SeekStart)
+		}
+		if err == nil {
+			err = o.restoreSettings(dir, about)
+		}
+		if err != nil {
+			return exit.BadInput(fmt.Errorf("%s was not restored: %w", file, err))
+		}
+		if r, err = o.plaintext(); err != nil {
+			return err
+		}
+	}
 	return restore(c, file, r)
 }
 
-func checkRestore(c *ucli.Context, file string, r io.Reader) error {
+// restoreSettings refuses the settings of an unencrypted backup. They name programs that the node runs, so whoever can
+// replace a backup's file must not be able to choose them.
+func (o *backupOpener) restoreSettings(dir string, about backup.Info) error {
+	if !o.encrypted && about.Settings != nil {
+		return errors.New("settings are taken only from an encrypted backup: give the file as node backup wrote it")
+	}
+	return writeSettings(dir, about.Settings)
+}
+
+func checkRestore(c *ucli.Context, o *backupOpener, r io.Reader) error {
 	var accords []backup.Info
 	about, size, err := backup.Check(r, func(b backup.Info) error {
 		accords = append(accords, b)
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("%s: %w", file, err)
+		return fmt.Errorf("%s: %w", o.file.Name(), err)
 	}
-	if err := printBackup(c, file, about, size); err != nil {
+	if err := printBackup(c, o.file.Name(), about, size); err != nil {
 		return err
 	}
-	result := "Keys and settings were not checked. Give --dir with a copy of the node's folder.\n"
-	if dir := c.String("dir"); dir != "" {
-		if err := wouldStart(dir, accords); err != nil {
-			return fmt.Errorf("the node would NOT start from %s:\n%w", dir, err)
+	dir, offline := c.String("dir"), c.StringSlice("keys")
+	settings := "the settings in " + dir
+	if dir == "" && about.Settings != nil && len(keyFolders(offline)) > 0 || dir != "" && lacksSettings(dir) {
+		if dir, err = os.MkdirTemp("", "truceline-check-"); err != nil {
+			return err
 		}
-		result = fmt.Sprintf("With the keys and settings in %s the node would start.\n", dir)
+		defer os.RemoveAll(dir)
+		if err := o.restoreSettings(dir, about); err != nil {
+			return exit.BadInput(err)
+		}
+		settings = "the backup's settings"
+	}
+	result := "Keys and settings were not checked. Give --keys with the node's keys, or --dir with its folder.\n"
+	if dir != "" {
+		if err := wouldStart(dir, accords, offline); err != nil {
+			return fmt.Errorf("the node would NOT start with %s:\n%w", settings, err)
+		}
+		if err := confirmOfflineCopy(c, dir); err != nil {
+			return err
+		}
+		result = fmt.Sprintf("With these keys and %s the node would start.\n", settings)
 	}
 	if !c.Bool("json") {
 		term.Note(c, "%s", result)
@@ -140,7 +187,7 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 		}
 		return exit.BadInput(fmt.Errorf("%s was not restored: %w", file, err))
 	}
-	if err := errors.Join(renewOperatorToken(c, dir), retireCredentials(c, dir, f, accessCopy),
+	if err := errors.Join(restoreKeys(c, dir), renewOperatorToken(c, dir), retireCredentials(c, dir, f, accessCopy),
 		restoreAccess(c, dir, accessCopy, about), endReplacedLinks(dir, restored, about.Taken),
 		giveTo(dir, append(made, restored...)...), printBackup(c, file, about, size)); err != nil {
 		return err
@@ -149,7 +196,7 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 		term.Note(c, "%s has data, and was left as it is.\n", data)
 	}
 	prepareRestoredArchive(c, dir, f, len(skipped) == 0)
-	if err := wouldStart(dir, accords); err != nil {
+	if err := wouldStart(dir, accords, nil); err != nil {
 		return fmt.Errorf("the data is in %s now, but the node will NOT start:\n%w", dir, err)
 	}
 	if !c.Bool("json") {
@@ -176,8 +223,8 @@ func restoreAccess(c *ucli.Context, dir, from string, about backup.Info) error {
 }
 
 // wouldStart returns an error that lists everything that dir lacks to run the accords of a backup. accords[0] is the
-// active one.
-func wouldStart(dir string, accords []backup.Info) error {
+// active one. `offline` are the places from which a restore would copy missing keys.
+func wouldStart(dir string, accords []backup.Info, offline []string) error {
 	var errs []error
 	ended := nodedir.EndedIn(accords[0].Files)
 	for i, b := range accords {
@@ -188,9 +235,9 @@ func wouldStart(dir string, accords []backup.Info) error {
 			err = fmt.Errorf("the backup belongs to %s, but the folder belongs to %s",
 				term.Printable(string(b.Nation)), a.File.Nation)
 		case i == 0:
-			err = errors.Join(checkListedKeys(dir, a), checkSettings(dir, *a.File))
+			err = errors.Join(checkListedKeys(dir, a, offline), checkSettings(dir, *a.File))
 		case !slices.Contains(ended, b.Accord.String()):
-			err = checkListedKeys(dir, a)
+			err = checkListedKeys(dir, a, offline)
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("accord %s: %w", b.Accord.Short(), err))
@@ -199,16 +246,12 @@ func wouldStart(dir string, accords []backup.Info) error {
 	return errors.Join(errs...)
 }
 
-func checkListedKeys(dir string, a *nodedir.Accord) error {
-	nation, place := a.File.Nation, nodedir.KeyPlace(dir, a.File.Keys)
+func checkListedKeys(dir string, a *nodedir.Accord, offline []string) error {
+	place := cmp.Or(keysToRestore(dir, a, offline), nodedir.KeyPlace(dir, a.File.Keys))
 	if !run.KeysPresent(place)() {
 		return fmt.Errorf("its keys are missing from %s: put them there from your offline copy", place)
 	}
-	k, err := keys.LoadListed(place, nation, keys.Listed(a.Net.Accord, nation), keyagent.ForPerson)
-	if err != nil {
-		return err
-	}
-	return run.CheckKeys(a.Net, nation, k)
+	return checkKeysIn(place, a)
 }
 
 // checkSettings returns an error unless all files that node.yaml names can be loaded.

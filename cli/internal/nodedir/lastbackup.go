@@ -1,11 +1,13 @@
 package nodedir
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
 
 	"truceline/internal/durable"
+	"truceline/treaty"
 )
 
 // lastBackupFile holds the time of the last complete backup, in RFC 3339.
@@ -22,3 +24,20 @@ func LastBackup(dir string) time.Time {
 func SetLastBackup(dir string, taken time.Time) error {
 	return durable.WriteFile(filepath.Join(dir, lastBackupFile), []byte(taken.UTC().Format(time.RFC3339)+"\n"), 0o644)
 }
+
+// uncopiedKeysFile holds the digest of an accord with new keys, until their offline copy has been tested.
+const uncopiedKeysFile = "uncopied-keys"
+
+// UncopiedKeys returns the digest of the accord whose new keys have no offline copy yet, or "".
+func UncopiedKeys(dir string) string {
+	b, _ := durable.ReadFile(filepath.Join(dir, uncopiedKeysFile), 100)
+	return strings.TrimSpace(string(b))
+}
+
+// SetUncopiedKeys records that an accord has new keys. The file is readable by all, because root may join the accord.
+func SetUncopiedKeys(dir string, accord treaty.Hash) error {
+	return durable.WriteFile(filepath.Join(dir, uncopiedKeysFile), []byte(accord.String()+"\n"), 0o644)
+}
+
+// ClearUncopiedKeys records that the new keys have an offline copy.
+func ClearUncopiedKeys(dir string) error { return os.Remove(filepath.Join(dir, uncopiedKeysFile)) }

@@ -139,11 +139,6 @@ func KeyPlace(dir, keys string) string {
 	return term.Beside(dir, keys)
 }
 
-// EvidenceCopy returns the folder for the second copy of cited evidence, or "". dir may be an accord's subfolder.
-func EvidenceCopy(dir string, f *nodefile.File) string {
-	return term.Beside(Machine(dir), f.EvidenceCopy)
-}
-
 // TLSFiles resolves the paths of a listener's TLS files. dir may be an accord's subfolder.
 func TLSFiles(dir string, t *nodefile.TLS) tlsfiles.Files {
 	resolve := func(name string) string { return term.Beside(Machine(dir), name) }

@@ -55,7 +55,8 @@ func writtenTrees(dir string) []string {
 	}
 	trees := []string{dir}
 	for _, a := range accords {
-		for _, name := range []string{a.File.Data, a.File.Archive, a.File.EvidenceCopy, a.File.Keys, a.File.Before} {
+		f := a.File
+		for _, name := range []string{f.Data, f.SecondDisk, f.Archive, f.EvidenceCopy, f.Keys, f.Before} {
 			tree, err := Relative(dir, term.Beside(dir, name))
 			if name != "" && err == nil && filepath.IsAbs(tree) && !slices.Contains(trees, tree) {
 				trees = append(trees, tree)

@@ -23,7 +23,7 @@ func (f *File) KeepSeals() (time.Duration, error) {
 		return 0, fmt.Errorf("keep: %q is not a number of days: write it like 90d", f.Keep)
 	case days < minKeepDays || days > maxKeepDays:
 		return 0, fmt.Errorf("keep: %s is out of range: use %dd to %dd", f.Keep, minKeepDays, maxKeepDays)
-	case f.Archive == "":
+	case f.Archive == "" && f.SecondDisk == "":
 		return 0, errors.New("keep has no effect without archive: name a folder for old seals, or remove keep")
 	}
 	return time.Duration(days) * 24 * time.Hour, nil
@@ -32,13 +32,13 @@ func (f *File) KeepSeals() (time.Duration, error) {
 // archiveSettings returns the settings "archive" and "keep", and the comment that Encode writes above them in
 // node.yaml.
 func (f *File) archiveSettings() (comment string, values any) {
-	comment = "An existing folder, best on another disk. Seals that nothing cites move there when they are older\n" +
-		"than keep (at least 32d). Without it the store keeps every seal. See docs/operators/storage.md."
-	if f.Archive == "" {
+	comment = "Seals that nothing cites move to this folder when they are older than keep (at least 32d).\n" +
+		"With second_disk, \"archive\" is the folder of that name there. See docs/operators/storage.md."
+	if f.Archive == "" && f.Keep == "" {
 		return comment + "\narchive: /mnt/archive/truceline\nkeep: 90d", nil
 	}
 	return comment, struct {
-		Archive string `yaml:"archive"`
+		Archive string `yaml:"archive,omitempty"`
 		Keep    string `yaml:"keep,omitempty"`
 	}{f.Archive, f.Keep}
 }

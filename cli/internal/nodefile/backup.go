@@ -12,9 +12,9 @@ import (
 // Backup holds the settings for backups of the data.
 type Backup struct {
 	// The time between two backups, such as `7d` or `12h`. The alarm `backup-stale` comes when the last backup is 10 %
-	// older than this. Default: `7d`, and no alarm in an exercise.
+	// older than this. Default: `1d` with a second disk, else `7d`, and no alarm in an exercise.
 	Interval string `yaml:"interval,omitempty"`
-	// The age or SSH public keys that open a backup, besides the node key.
+	// The age or SSH public keys that open a backup, besides the node's and the government's keys.
 	Recipients []string `yaml:"recipients,omitempty"`
 	// A file with more public keys to encrypt to, one in each line.
 	RecipientsFile string `yaml:"recipients_file,omitempty"`
@@ -54,9 +54,9 @@ func (f *File) checkBackup() error {
 
 // encoded returns the comment and the value of the setting. An unset one appears as an example in the comment.
 func (b *Backup) encoded() (comment string, value any) {
-	comment = "An alarm comes if backups stop. Besides the node key, the age or SSH public keys in the file open a backup."
+	comment = "An alarm comes if backups stop. The age or SSH public keys in the file open a backup too."
 	if b == nil {
-		return comment + "\nbackup: {interval: 7d, recipients_file: backup-recipients.txt}", nil
+		return comment + "\nbackup: {interval: 1d, recipients_file: backup-recipients.txt}", nil
 	}
 	return comment, map[string]*Backup{"backup": b}
 }

@@ -54,12 +54,14 @@ func (f *File) Encode() []byte {
 		"or agent:SOCKET, an ssh-agent that has them.", one("keys", f.Keys))
 	put("The node's stored data. Never start a node from an old copy while a newer one exists.",
 		one("data", f.Data))
-	const copyComment = "An existing folder on another disk. " +
-		"The node keeps a second copy of cited evidence there, which no other nation has."
-	if f.EvidenceCopy != "" {
-		put(copyComment, one("evidence_copy", f.EvidenceCopy))
+	const diskComment = "An existing folder on another disk, for backups, the archive and a second copy of cited evidence."
+	if f.SecondDisk != "" {
+		put(diskComment, one("second_disk", f.SecondDisk))
 	} else {
-		put(copyComment+"\nevidence_copy: /mnt/second/truceline", nil)
+		put(diskComment+"\nsecond_disk: /var/backups/truceline", nil)
+	}
+	if f.EvidenceCopy != "" {
+		put("The folder for the second copy of cited evidence.", one("evidence_copy", f.EvidenceCopy))
 	}
 	put(f.archiveSettings())
 	const coldComment = "true: do not fetch files that are older than the oldest in the archive, as with cold storage."

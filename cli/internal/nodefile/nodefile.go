@@ -48,10 +48,13 @@ type File struct {
 	Plaintext bool `yaml:"plaintext,omitempty"`
 	// The node attests nothing until the duty officer decides (docs/governments/duty-officer.md#reviews).
 	Review bool `yaml:"review,omitempty"`
-	// An existing folder on another disk, for a second copy of cited evidence and exhibits.
+	// An existing folder on another disk, for the backups, the archive and a second copy of cited evidence
+	// (docs/operators/recovery.md#back-up).
+	SecondDisk string `yaml:"second_disk,omitempty"`
+	// An existing folder for the second copy of cited evidence and exhibits. Default: `evidence` on the second disk.
 	EvidenceCopy string `yaml:"evidence_copy,omitempty"`
-	// An existing folder for old seals, best on another disk. Without it the store keeps every seal
-	// (docs/operators/storage.md#the-archive).
+	// An existing folder for old seals (docs/operators/storage.md#the-archive). With a second disk, `archive` is the
+	// default, and means the folder of that name there. Without either setting the store keeps every seal.
 	Archive string `yaml:"archive,omitempty"`
 	// The age at which seals move to the archive, in days: at least `32d`. Default: `90d`.
 	Keep string `yaml:"keep,omitempty"`

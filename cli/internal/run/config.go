@@ -52,6 +52,7 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 	if cfg.Sources, cfg.Inventory, err = nodedir.RunningSources(dir, f, log); err != nil {
 		return cfg, err
 	}
+	nodedir.PrepareSecondDisk(dir, f)
 	cfg.Silence, cfg.EvidenceCopy = f.Silence, public.EvidenceCopy
 	cfg.ArchiveDir, cfg.KeepSeals, cfg.SkipOldSeals = public.ArchiveDir, public.KeepSeals, public.SkipOldSeals
 	cfg.KeysPresent, cfg.Places, cfg.DataLicence = KeysPresent(cfg.KeysAt), public.Places, public.DataLicence
@@ -68,12 +69,7 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 		return append(status.CertificatesOf("operator_tls", "client_ca", operatorTLS),
 			status.CertificatesOf("sensors_tls", "client_ca", sensorsTLS)...)
 	}
-	if interval == 0 && !network.Accord.Exercise {
-		interval = 7 * 24 * time.Hour
-	}
-	cfg.Backups = func() status.Backup {
-		return status.Backup{Last: nodedir.LastBackup(dir), Interval: interval}
-	}
+	cfg.Backups = backupStatus(dir, f, interval, network.Accord.Exercise)
 	if f.Adversary != "" {
 		if cfg.Tamper, err = adversary(f, dir, network, keys); err != nil {
 			return cfg, err
@@ -93,11 +89,31 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 	return cfg, err
 }
 
+// backupStatus returns the function that reports the state of a folder's backups. `interval` is that of node.yaml. In
+// an exercise nothing is expected unless the operator has set one.
+func backupStatus(dir string, f *nodefile.File, interval time.Duration, exercise bool) func() status.Backup {
+	const day = 24 * time.Hour
+	switch {
+	case interval > 0 || exercise:
+	case f.SecondDisk != "":
+		interval = day
+	default:
+		interval = 7 * day
+	}
+	return func() status.Backup {
+		b := status.Backup{Last: nodedir.LastBackup(dir), Interval: interval}
+		if !exercise {
+			b.OnOneDisk, b.UncopiedKeys = nodedir.OnOneDisk(dir, f), nodedir.UncopiedKeys(dir)
+		}
+		return b
+	}
+}
+
 // ObserversConfig returns the settings for serving a ledger to observers. They apply both to a running node, and to the
 // read-only server of an accord that has ended.
 func ObserversConfig(dir string, f *nodefile.File) (cfg node.Config, err error) {
 	cfg.Observers, cfg.EvidenceCopy = f.Observers, nodedir.EvidenceCopy(dir, f)
-	cfg.ArchiveDir, cfg.SkipOldSeals = ArchiveRoot(dir, f), f.SkipOldSeals
+	cfg.ArchiveDir, cfg.SkipOldSeals = nodedir.ArchiveRoot(dir, f), f.SkipOldSeals
 	if cfg.KeepSeals, err = f.KeepSeals(); err != nil {
 		return cfg, err
 	}
@@ -138,11 +154,6 @@ func warnRisky(log *slog.Logger, f *nodefile.File, network *treaty.Network) {
 			log.Warn("node.yaml names a peer that is not in the accord; it is ignored", slog.String("peer", string(k)))
 		}
 	}
-}
-
-// ArchiveRoot returns the archive's folder, or "" if node.yaml names none.
-func ArchiveRoot(dir string, f *nodefile.File) string {
-	return term.Beside(nodedir.Machine(dir), f.Archive)
 }
 
 // maxHeader is the size limit of a webhook's header line.
