@@ -83,6 +83,8 @@ type Config struct {
 	KeysAt string
 	// KeysPresent reports whether the keys are still at KeysAt. It may be nil.
 	KeysPresent func() bool
+	// ReserveBytes is the disk space that the node holds back, in case another program fills the disk.
+	ReserveBytes int
 	// EvidenceCopy is an optional folder, on another disk, for a second copy of cited evidence.
 	EvidenceCopy string
 	// ArchiveDir is an existing folder to which uncited seals move once they are older than KeepSeals (0: 90 days).

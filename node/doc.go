@@ -44,6 +44,7 @@
 //	data/evidence-lost.json        when cited evidence was found missing; its alarm ends early if the file is lost
 //	data/archive.json              the archive's last marker and the progress of its check, which restarts if lost
 //	data/place                     an empty file whose inode reveals that the folder was copied or restored
+//	data/reserve/                  space for a full disk, see node/diskreserve
 //	data/backup                    exists while a backup is being taken
 //
 // The disk's forecast uses the mean or the median daily growth of that week, whichever is larger.

@@ -12,6 +12,7 @@ import (
 	"truceline/node/archiver"
 	"truceline/node/backup"
 	"truceline/node/citedevidence"
+	"truceline/node/diskreserve"
 	"truceline/node/filing"
 	"truceline/node/inquiry"
 	"truceline/node/inquiry/exhibitstore"
@@ -44,6 +45,7 @@ type Node struct {
 	silence map[string]time.Duration // each source's longest permitted silence
 	alarms  *alarmMonitor
 	disk    *diskMonitor
+	reserve *diskreserve.Reserve // nil if the node holds none
 	faults  sensorFaults
 	others  otherAccords
 	shared  sharedDetections
@@ -74,8 +76,13 @@ func New(cfg Config) (_ *Node, err error) {
 		cfg.Clock = sensorio.RealClock()
 	}
 	m := cfg.member()
+	var reserve *diskreserve.Reserve
+	if cfg.ReserveBytes > 0 {
+		reserve = diskreserve.New(m.FS, m.Dir, cfg.ReserveBytes)
+		m.FS = reserve
+	}
 	cfg.FS, cfg.Registry = m.FS, m.Registry
-	n := &Node{cfg: cfg, started: time.Now()}
+	n := &Node{cfg: cfg, started: time.Now(), reserve: reserve}
 	m.Sealed, m.Signed = n.sealed, n.auditSignature
 	m.Cosigned = func(uint64) { n.observer.Index.Wake(); n.keeper.Wake() }
 	m.Published = func(uint64) { n.public.Index.Wake() }

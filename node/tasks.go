@@ -37,6 +37,9 @@ func (n *Node) tasks() []task {
 		{"collect post-quantum cosignatures", pollInterval, n.notes.collect},
 		{"record a flood of refusals", pollInterval, func(context.Context) error { return n.cfg.flushAudit(false) }},
 	}
+	if n.reserve != nil {
+		tasks = append(tasks, task{"refill the disk's reserve", pollInterval, n.reserve.Refill})
+	}
 	if accord.Answers != nil || siblings.HasAdjacent() {
 		tasks = append(tasks, task{"request consultations", pollInterval, func(ctx context.Context) error {
 			left, err := n.filer.RequestConsultations(ctx, siblings.Unfinished())

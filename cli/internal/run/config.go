@@ -52,6 +52,9 @@ func nodeConfig(dir string, f *nodefile.File, adversary Adversary, log *slog.Log
 	if cfg.Sources, cfg.Inventory, err = nodedir.RunningSources(dir, f, log); err != nil {
 		return cfg, err
 	}
+	if cfg.ReserveBytes = 256 << 20; network.Accord.Exercise {
+		cfg.ReserveBytes = 8 << 20 // dozens of nodes may share one machine
+	}
 	nodedir.PrepareSecondDisk(dir, f)
 	cfg.Silence, cfg.EvidenceCopy = f.Silence, public.EvidenceCopy
 	cfg.ArchiveDir, cfg.KeepSeals, cfg.SkipOldSeals = public.ArchiveDir, public.KeepSeals, public.SkipOldSeals

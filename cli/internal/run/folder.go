@@ -14,6 +14,7 @@ import (
 	"truceline/node"
 	"truceline/node/access"
 	"truceline/node/changeover"
+	"truceline/node/diskreserve"
 	"truceline/treaty"
 )
 
@@ -169,6 +170,8 @@ func (p *accordPart) describe() changeover.Accord {
 
 func (p *accordPart) dataDir() string { return term.Beside(p.folder, p.File.Data) }
 
+func (p *accordPart) reserve() *diskreserve.Reserve { return diskreserve.In(p.dataDir()) }
+
 func (p *accordPart) NodeConfig() (cfg node.Config, release func(), err error) {
 	// A folder's first accord starts without a subfolder. It needs one only when another accord becomes the active one,
 	// so create the subfolder here.
@@ -200,15 +203,18 @@ func (p *accordPart) ArchiveConfig() (cfg node.Config, release func(), err error
 	cfg.Dir, cfg.Net, cfg.Founding, cfg.Nation, cfg.Log = p.dataDir(), p.Net, founding, p.File.Nation, p.log
 	// lock only the data: the keys may have been destroyed
 	release, err = nodedir.LockBeside(p.log, p.folder, cfg.Dir, cfg.Dir)
+	if err == nil {
+		_ = p.reserve().Discard() // a failure only wastes space
+	}
 	return cfg, release, err
 }
 
 func (p *accordPart) Serve(ctx context.Context, n, active *node.Node) error {
 	if active == nil {
 		defer p.watchdog.watch(n.SelfChecks)()
-		return serve(ctx, n, p.running(n, nil), p.folder, p.processLog)
+		return p.serve(ctx, n, p.running(n, nil), p.folder, p.processLog)
 	}
-	return serve(ctx, n, p.running(n, active), p.standbyDir, p.log)
+	return p.serve(ctx, n, p.running(n, active), p.standbyDir, p.log)
 }
 
 // running returns the contents of running.json for node n. If n belongs to an accord that is not the active one and has

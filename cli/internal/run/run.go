@@ -92,11 +92,11 @@ func runNode(c *ucli.Context, adversary Adversary) error {
 }
 
 // serve runs an opened node. While the node runs, running.json in dir tells other commands how to reach it.
-func serve(ctx context.Context, n *node.Node, at nodedir.Running, dir string, log *slog.Logger) error {
+func (p *accordPart) serve(ctx context.Context, n *node.Node, at nodedir.Running, dir string, log *slog.Logger) error {
 	b, err := json.MarshalIndent(at, "", "  ")
 	file := filepath.Join(dir, nodedir.RunningFile)
 	if err == nil {
-		err = durable.WriteFile(file, append(b, '\n'), 0o644)
+		err = p.reserve().Retry(func() error { return durable.WriteFile(file, append(b, '\n'), 0o644) })
 	}
 	if err != nil {
 		// With a cancelled context, Run only closes the node.
