@@ -179,6 +179,7 @@ func TestPruneSurvivesPowerCuts(t *testing.T) {
 	}
 	for i, after := range cuts {
 		n := archivingNode(t, s.f, after, after)
+		n.wantAll(s.leaves)
 		if err := n.pruneAll(oneTile); err != nil || n.PrunedSize() != tileWidth {
 			t.Fatalf("cut %d: pruned %d entries: %v", i, n.PrunedSize(), err)
 		}
