@@ -91,17 +91,17 @@ func runNations(ctx context.Context, cfg Config, n int, each func(Point)) (err e
 		return err
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
-	nodes, wait, err := start(ctx, cfg, made, cancel)
+	defer cancel(nil)
+	nodes, stop, err := start(ctx, made, cancel, func(c *node.Config) { c.Log = cfg.Log })
+	if err != nil {
+		return err
+	}
 	defer func() {
 		if why := context.Cause(ctx); err != nil && why != nil {
 			err = why // report why a node stopped, not the resulting cancellation
 		}
-		cancel(nil)
-		wait()
+		stop()
 	}()
-	if err != nil {
-		return err
-	}
 	for _, k := range nodes { // wait until every node can get a record finalized
 		if _, err := k.Member().SubmitFinal(ctx, remark(cfg.RecordBytes, 0)); err != nil {
 			return err
@@ -202,41 +202,41 @@ func foundNetwork(dir string, nations int) (*testnet.Testnet, error) {
 	})
 }
 
-// start starts all nodes, and returns a function that waits for them to end. If a node fails, or merely asks to be
-// reopened (member.ErrAgain), `stop` is called, because figures from a network with a missing signer would be invalid.
+// start starts all nodes, and returns a function that stops them. If a node fails, or merely asks to be reopened
+// (member.ErrAgain), `fail` is called, because figures from a network with a missing signer would be invalid.
 func start(
-	ctx context.Context, cfg Config, made *testnet.Testnet, stop context.CancelCauseFunc,
-) (nodes []*node.Node, wait func(), err error) {
+	ctx context.Context, made *testnet.Testnet, fail context.CancelCauseFunc, configure func(*node.Config),
+) (nodes []*node.Node, stop func(), err error) {
 	var wg sync.WaitGroup
-	wait = wg.Wait
+	ctx, cancel := context.WithCancel(ctx)
+	stop = func() { cancel(); wg.Wait() }
 	peers := map[treaty.Nation][]string{}
 	for _, s := range made.Seats {
 		peers[s.Nation] = s.Ports.Multiaddrs()[:1] // TCP
 	}
 	pace := testnet.PaceFor(len(made.Seats))
 	for _, s := range made.Seats {
+		cfg := node.Config{Settings: member.Settings{
+			Dir: filepath.Join(s.Dir, testnet.DataName), Nation: s.Nation, Keys: s.Keys,
+			Listen: peers[s.Nation], Peers: peers, Timing: pace.Timing, RoundTimeout: pace.RoundTimeout,
+		}}
+		configure(&cfg)
+		var x *node.Node
 		// Give each node its own treaty.Network. Nodes that share one would verify each signature only once between
 		// them, which would flatter the figures.
-		net, err := treaty.NewNetwork(made.Net.Accord)
-		if err != nil {
-			return nodes, wait, err
+		if cfg.Net, err = treaty.NewNetwork(made.Net.Accord); err == nil {
+			x, err = node.New(cfg)
 		}
-		x, err := node.New(node.Config{
-			Settings: member.Settings{
-				Dir: filepath.Join(s.Dir, testnet.DataName), Net: net, Nation: s.Nation, Keys: s.Keys,
-				Listen: peers[s.Nation], Peers: peers,
-				Log: cfg.Log, Timing: pace.Timing, RoundTimeout: pace.RoundTimeout,
-			},
-		})
 		if err != nil {
-			return nodes, wait, err
+			stop()
+			return nil, nil, err
 		}
 		nodes = append(nodes, x)
 		wg.Go(func() {
-			if err := x.Run(ctx); err != nil {
-				stop(fmt.Errorf("the node of %s stopped: %w", s.Nation, err))
+			if err := x.Run(ctx); err != nil && ctx.Err() == nil {
+				fail(fmt.Errorf("the node of %s stopped: %w", s.Nation, err))
 			}
 		})
 	}
-	return nodes, wait, nil
+	return nodes, stop, nil
 }

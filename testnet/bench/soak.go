@@ -1,19 +1,16 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
-	"path/filepath"
 	"runtime/metrics"
-	"slices"
-	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
+	"truceline/sensorio"
 	"truceline/treaty"
 )
 
@@ -25,9 +22,8 @@ type SoakConfig struct {
 	Sensors    int // total for all nations
 	Detections int // total for all nations and hours
 	Dir        string
-	// Progress, if not nil, is called periodically with the number of detections sealed so far.
-	Progress func(sealed int64)
-	Log      *slog.Logger
+	// Progress, if not nil, is called with the number of detections that the nodes have acknowledged.
+	Progress func(done int64)
 }
 
 // The limits of a soak test: one week, with four times the sensors and detections of the design load.
@@ -60,7 +56,7 @@ func (c SoakConfig) Validate() error {
 // SoakHour holds the totals of all nations for one virtual hour.
 type SoakHour struct {
 	Hour       int `json:"hour"`
-	Detections int `json:"detections"` // sealed, written to disk and read back
+	Detections int `json:"detections"` // sealed, revealed, and read back from disk
 	Seals      int `json:"seals"`
 	// Live is the peak live heap, and Resident the peak resident memory of the process.
 	Live     uint64 `json:"live_bytes"`
@@ -84,12 +80,12 @@ type Soak struct {
 // Good reports whether no detection was lost or duplicated, and memory use stayed flat.
 func (s *Soak) Good() bool { return s.Lost == 0 && s.Twice == 0 && !s.Grows }
 
-// RunSoak passes a busy line's detections through every nation's raw log, intake and sealer, with real disk syncs. It
-// reads the sealed batches back and accounts for every detection. It passes the totals of every virtual hour to the
-// callback.
+// RunSoak posts a busy line's detections to a network of real nodes, with real disk syncs. It reads the revealed
+// batches back from disk, and accounts for every detection. It passes the totals of every virtual hour to
+// the callback. The nodes judge nothing, because the detections belong to no event.
 //
-// Every nation restarts once, at a moment when it has detections that are acknowledged but not sealed. The restart is
-// in the first third of the run, so that the memory it needs does not count as growth.
+// All nodes restart once, at a moment when they have detections that are acknowledged but not sealed. The restart is in
+// the first third of the run, so that the memory it needs does not count as growth.
 func RunSoak(ctx context.Context, cfg SoakConfig, each func(SoakHour)) (out Soak, err error) {
 	if err := cfg.Validate(); err != nil {
 		return out, err
@@ -99,59 +95,36 @@ func RunSoak(ctx context.Context, cfg SoakConfig, each func(SoakHour)) (out Soak
 		return out, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	made, err := foundNetwork(dir, cfg.Nations)
-	if err != nil {
+	r := &soakRun{SoakConfig: cfg, soakSensors: soakSensors{sensors: cfg.Sensors}}
+	if r.net, err = foundNetwork(dir, cfg.Nations); err != nil {
 		return out, err
 	}
-	net := made.Net
-	var sealed atomic.Int64
-	var lines []*soakNode
-	defer func() {
-		for _, l := range lines {
-			err = errors.Join(err, l.close())
-		}
-	}()
-	for i := range net.Accord.Members {
-		l, err := newSoakNode(cfg, net, i, filepath.Join(dir, string(net.Accord.Members[i].Nation)))
-		if err != nil {
-			return out, err
-		}
-		l.sealed = &sealed
-		lines = append(lines, l)
+	if r.clock, err = sensorio.NewClock(time.Now(), soakBegin, leastSpeed); err != nil {
+		return out, err
 	}
+	ctx, r.fail = context.WithCancelCause(ctx)
+	defer r.fail(nil)
+	if err := r.start(ctx); err != nil {
+		return out, err
+	}
+	defer func() { r.stop() }()
 	for h := range cfg.Hours {
-		hour := SoakHour{Hour: h + 1}
-		begin := time.Now()
-		stop := hour.watch(func() {
-			if cfg.Progress != nil {
-				cfg.Progress(sealed.Load())
-			}
-		})
-		errs := make([]error, len(lines))
-		var wg sync.WaitGroup
-		for i, l := range lines {
-			wg.Go(func() { errs[i] = l.hour(ctx, h, h == max(0, cfg.Hours/3-1)) })
-		}
-		wg.Wait()
+		hour, begin := SoakHour{Hour: h + 1}, time.Now()
+		stop := hour.watch()
+		err := r.hour(ctx, &hour)
 		stop()
-		hour.Took = time.Since(begin)
-		if err := errors.Join(errs...); err != nil {
-			return out, fmt.Errorf("virtual hour %d: %w", h+1, err)
-		}
-		for _, l := range lines {
-			hour.Detections, hour.Seals = hour.Detections+l.kept, hour.Seals+l.seals
-			hour.Disk, hour.Batches = hour.Disk+l.raw.Usage().RawBytes, hour.Batches+l.bytes
+		if hour.Took = time.Since(begin); err != nil {
+			return out, fmt.Errorf("virtual hour %d: %w", h+1, cmp.Or(context.Cause(ctx), err))
 		}
 		out.Hours = append(out.Hours, hour)
 		each(hour)
 	}
-	for _, l := range lines {
-		out.Sent, out.Again, out.Twice = out.Sent+l.sent, out.Again+l.again, out.Twice+l.twice
-		out.Lost += l.sent - l.seen.count()
-	}
-	out.Grows = grows(out.Hours)
+	out.Sent, out.Again, out.Twice, out.Lost, out.Grows = r.sent, r.again, r.twice, r.sent-r.distinct, grows(out.Hours)
 	return out, nil
 }
+
+// soakBegin is the start of virtual time. It is far from the real time, so that any use of the real clock shows.
+var soakBegin = treaty.TimeOf(time.Date(2031, 3, 1, 0, 0, 0, 0, time.UTC))
 
 // grows reports whether the peak live heap in the last third of the hours exceeds that in the middle third by more than
 // a sixth, plus 16 MiB for garbage collector noise. The first third is ignored, because it fills the caches.
@@ -163,16 +136,15 @@ func grows(hours []SoakHour) bool {
 		return n
 	}
 	third := len(hours) / 3
-	if third == 0 {
+	if third < 2 { // the nodes hold two hours of evidence
 		return false
 	}
 	before, last := most(hours[len(hours)-2*third:len(hours)-third]), most(hours[len(hours)-third:])
 	return last > before+before/6+16<<20
 }
 
-// watch records the peak memory use in h, and calls `tick`. It does both every 50 ms, until the returned function is
-// called.
-func (h *SoakHour) watch(tick func()) (stop func()) {
+// watch records the peak memory use in h every 50 ms, until the returned function is called.
+func (h *SoakHour) watch() (stop func()) {
 	done := make(chan struct{})
 	var wg sync.WaitGroup
 	wg.Go(func() {
@@ -181,8 +153,8 @@ func (h *SoakHour) watch(tick func()) (stop func()) {
 		for {
 			s := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 			metrics.Read(s)
-			h.Live, h.Resident = max(h.Live, s[0].Value.Uint64()), max(h.Resident, resident())
-			tick()
+			resident, _, _ := memoryOf(os.Getpid()) // 0 without /proc
+			h.Live, h.Resident = max(h.Live, s[0].Value.Uint64()), max(h.Resident, resident)
 			select {
 			case <-t.C:
 			case <-done:
@@ -191,41 +163,4 @@ func (h *SoakHour) watch(tick func()) (stop func()) {
 		}
 	})
 	return func() { close(done); wg.Wait() }
-}
-
-// resident returns this process's resident memory in bytes, or 0 if /proc does not provide it.
-func resident() uint64 {
-	b, err := os.ReadFile("/proc/self/status")
-	if err != nil {
-		return 0
-	}
-	for l := range strings.Lines(string(b)) {
-		var kb uint64
-		if n, _ := fmt.Sscanf(l, "VmRSS: %d kB", &kb); n == 1 {
-			return kb << 10
-		}
-	}
-	return 0
-}
-
-// bitSet is a set of small non-negative integers.
-type bitSet []uint64
-
-// add inserts n, and reports whether it was absent before.
-func (b *bitSet) add(n int) bool {
-	if need := n/64 + 1; need > len(*b) {
-		*b = slices.Grow(*b, need-len(*b))[:need]
-	}
-	was := (*b)[n/64]>>(n%64)&1 == 1
-	(*b)[n/64] |= 1 << (n % 64)
-	return !was
-}
-
-func (b bitSet) count() (n int) {
-	for _, w := range b {
-		for ; w != 0; w &= w - 1 {
-			n++
-		}
-	}
-	return n
 }

@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"log/slog"
 	"strings"
 	"testing"
 
@@ -13,38 +12,37 @@ import (
 // restart, and a soak test whose counts differ from the number sent.
 func TestSoak(t *testing.T) {
 	cfg := SoakConfig{
-		Hours: 3, Nations: 4, Sensors: 12, Detections: 300, Dir: t.TempDir(),
-		Log: slog.New(slog.DiscardHandler),
+		Hours: 2, Nations: 4, Sensors: 16, Detections: 80, Dir: t.TempDir(),
 	}
 	hours, told := 0, int64(0)
 	cfg.Progress = func(n int64) { told = max(told, n) }
 	got, err := RunSoak(t.Context(), cfg, func(h SoakHour) {
-		if hours++; h.Hour != hours || h.Detections != 100 || h.Seals < 100/4 || h.Live == 0 || h.Disk == 0 || h.Batches == 0 {
+		if hours++; h.Hour != hours || h.Detections != 40 || h.Seals < 4*60 || h.Live == 0 || h.Disk == 0 || h.Batches == 0 {
 			t.Errorf("%+v", h)
 		}
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got.Sent != 300 || got.Lost != 0 || got.Twice != 0 || got.Again != 4 || hours != 3 || told == 0 || !got.Good() {
+	if got.Sent != 80 || got.Lost != 0 || got.Twice != 0 || got.Again != 1 || hours != 2 || told == 0 || !got.Good() {
 		t.Errorf("%+v, %d hours, told %d", got, hours, told)
 	}
 }
 
 // Would catch accounting that overlooks lost, duplicate or invented detections, or memory growth.
 func TestSoakCounts(t *testing.T) {
-	l := soakNode{sensors: 2, sent: 4}
-	note := func(sensor treaty.SensorID, id string) { l.note(&treaty.Detection{Sensor: sensor, NativeID: id}) }
+	l := soakSensors{sensors: 2, sent: 4}
+	note := func(sensor treaty.SensorID, id string) { l.count(&treaty.Detection{Sensor: sensor, NativeID: id}) }
 	note("acoustic:0", "0")
 	note("acoustic:1", "3")
-	if l.twice != 0 || l.seen.count() != 2 {
-		t.Errorf("%d twice, %d seen", l.twice, l.seen.count())
+	if l.twice != 0 || l.distinct != 2 {
+		t.Errorf("%d twice, %d seen", l.twice, l.distinct)
 	}
 	note("acoustic:0", "0")
 	note("acoustic:0", "1") // this ID belongs to another sensor
 	note("acoustic:0", "4") // this ID was never sent
-	if l.twice != 3 || l.seen.count() != 2 {
-		t.Errorf("%d twice, %d seen", l.twice, l.seen.count())
+	if l.twice != 3 || l.distinct != 2 {
+		t.Errorf("%d twice, %d seen", l.twice, l.distinct)
 	}
 	for _, c := range []struct {
 		live  string // live heap in MB for each hour

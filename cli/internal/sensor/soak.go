@@ -2,7 +2,6 @@ package sensor
 
 import (
 	"fmt"
-	"log/slog"
 	"strconv"
 	"time"
 
@@ -16,8 +15,8 @@ import (
 func soakCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "soak", Usage: "measure sensor intake with one busy day on this disk",
-		Description: "Every detection is logged, decoded, sealed and read back from disk. The run includes a stop " +
-			"with unsealed detections. Exit code 1 means that a detection was lost or duplicated, or " +
+		Description: "Real nodes log, decode, seal and reveal every detection, but judge none. The run includes a " +
+			"restart with unsealed detections. Exit code 1 means that a detection was lost or duplicated, or " +
 			"that memory keeps growing.",
 		Flags: []ucli.Flag{
 			&ucli.IntFlag{Name: "hours", Value: 24, Usage: "virtual hours"},
@@ -37,16 +36,15 @@ func runSoak(c *ucli.Context) error {
 	cfg := bench.SoakConfig{
 		Hours: c.Int("hours"), Nations: c.Int("nations"), Sensors: c.Int("sensors"), Detections: c.Int("detections"),
 		Dir: c.String("dir"),
-		Log: slog.New(slog.NewTextHandler(c.App.ErrWriter, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
 	if err := cfg.Validate(); err != nil {
 		return exit.BadInput(err)
 	}
 	begin := time.Now()
-	cfg.Progress = func(sealed int64) {
-		b := term.Bar{Label: "soak", Done: sealed, Total: int64(cfg.Detections), Unit: "detections"}
-		if took := time.Since(begin); sealed > 0 && took > time.Second {
-			left := time.Duration(float64(took) * float64(b.Total-sealed) / float64(sealed))
+	cfg.Progress = func(done int64) {
+		b := term.Bar{Label: "soak", Done: done, Total: int64(cfg.Detections), Unit: "detections"}
+		if took := time.Since(begin); done > 0 && took > time.Second {
+			left := time.Duration(float64(took) * float64(b.Total-done) / float64(done))
 			b.Note = left.Round(time.Second).String() + " left"
 		}
 		d.Progress(b)
