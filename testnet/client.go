@@ -4,22 +4,20 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"filippo.io/torchwood"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/nodehttp"
 	"truceline/node/observe"
 	"truceline/node/operator"
 	"truceline/node/status"
@@ -37,27 +35,23 @@ type Client struct {
 	// Dir is the node's folder, which holds the operator's token. If Dir is empty, no token is sent.
 	Dir string
 	// Ledger makes the client read the members' ledger on the operator's listener, instead of the public listener.
-	Ledger bool
-	http   *http.Client
+	Ledger    bool
+	transport *http.Transport
 }
 
 // NewClient returns a client that keeps a few idle connections open.
 func NewClient(k treaty.Nation, observeAddr, operatorAddr string) *Client {
 	t := &http.Transport{MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second}
-	return &Client{Nation: k, Observe: observeAddr, Operator: operatorAddr, http: &http.Client{Transport: t}}
+	return &Client{Nation: k, Observe: observeAddr, Operator: operatorAddr, transport: t}
 }
 
 // Close closes the client's idle connections.
-func (c *Client) Close() { c.http.CloseIdleConnections() }
+func (c *Client) Close() { c.transport.CloseIdleConnections() }
 
 const (
 	maxResponseBytes = 32 << 20
-	requestTimeout   = 20 * time.Second
 	maxRetries       = 60
 )
-
-// errNotFound reports HTTP 404: the node does not have the resource, or not yet.
-var errNotFound = errors.New("not there")
 
 // Public returns a client of the same node that reads its public listener.
 func (c *Client) Public() *Client {
@@ -66,92 +60,38 @@ func (c *Client) Public() *Client {
 	return &public
 }
 
-// observers returns where the client reads the observers' API, and the header to send there.
-func (c *Client) observers() (addr string, header http.Header, err error) {
-	if !c.Ledger {
-		return c.Observe, nil, nil
-	}
-	header, err = c.token()
-	return c.Operator + "/ledger", header, err
+// at returns a client of the listener at an address, without a token.
+func (c *Client) at(address string) *nodehttp.Client {
+	listener := nodehttp.New(&url.URL{Scheme: "http", Host: address}, c.transport)
+	listener.Retries, listener.Header = maxRetries, http.Header{}
+	listener.Explain = func(err error) error { return fmt.Errorf("%s: %w", c.Nation, err) }
+	return &listener
 }
 
-// token returns a header with the operator's token, or an empty header if the node has no token.
-func (c *Client) token() (http.Header, error) {
-	header := http.Header{}
-	if c.Dir == "" {
-		return header, nil
+// operator returns a client of the operator's listener, with the operator's token if that can be read. Otherwise the
+// node's refusal says that a token is needed.
+func (c *Client) operator() *nodehttp.Client {
+	listener := c.at(c.Operator)
+	if token, err := operator.ReadToken(c.Dir); c.Dir != "" && err == nil {
+		listener.Header.Set("Authorization", "Bearer "+token)
 	}
-	switch token, err := operator.ReadToken(c.Dir); {
-	case err == nil:
-		header.Set("Authorization", "Bearer "+token)
-	case !errors.Is(err, fs.ErrNotExist): // a node that requires no token has no token file
-		return nil, fmt.Errorf("%s: %w", c.Nation, err)
+	return listener
+}
+
+// observers returns a client of the observers' API.
+func (c *Client) observers() *nodehttp.Client {
+	if !c.Ledger {
+		return c.at(c.Observe)
 	}
-	return header, nil
+	listener := c.operator()
+	listener.Base.Path = "/ledger"
+	return listener
 }
 
 // read sends a GET request to the observers' API, and returns the response body.
 func (c *Client) read(ctx context.Context, path string) ([]byte, error) {
-	addr, header, err := c.observers()
-	if err != nil {
-		return nil, err
-	}
-	return c.do(ctx, http.MethodGet, addr, path, header, nil)
+	return c.observers().Get(ctx, path, maxResponseBytes)
 }
-
-// do sends a request. If the node asks for a later attempt, do retries up to maxRetries times.
-func (c *Client) do(ctx context.Context, method, addr, path string, header http.Header, body []byte) ([]byte, error) {
-	var last error
-	for range maxRetries {
-		b, wait, err := c.doOnce(ctx, method, addr, path, header, body)
-		if wait == 0 {
-			return b, err
-		}
-		last = err
-		if err := pause(ctx, wait); err != nil {
-			return nil, err
-		}
-	}
-	return nil, last
-}
-
-// doOnce sends a request once. If `wait` is not zero, the request may be retried after that delay.
-func (c *Client) doOnce(
-	ctx context.Context, method, addr, path string, header http.Header, body []byte,
-) (_ []byte, wait time.Duration, _ error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, method, "http://"+addr+path, bytes.NewReader(body))
-	if err != nil {
-		return nil, 0, err
-	}
-	maps.Copy(req.Header, header)
-	res, err := c.http.Do(req)
-	if err != nil {
-		return nil, 0, fmt.Errorf("%s: %w", c.Nation, err)
-	}
-	defer func() { _ = res.Body.Close() }()
-	b, err := io.ReadAll(io.LimitReader(res.Body, maxResponseBytes))
-	switch {
-	case err != nil:
-		return nil, 0, fmt.Errorf("%s: %s: %w", c.Nation, path, err)
-	case res.StatusCode == http.StatusOK:
-		return b, 0, nil
-	case res.StatusCode == http.StatusNotFound:
-		return nil, 0, fmt.Errorf("%s: %s: %w: %s", c.Nation, path, errNotFound, oneLine(b))
-	case res.StatusCode == http.StatusTooManyRequests,
-		res.StatusCode == http.StatusServiceUnavailable && res.Header.Get("Retry-After") != "":
-		seconds, err := strconv.Atoi(res.Header.Get("Retry-After"))
-		if err != nil || seconds < 1 || seconds > 30 {
-			seconds = 1
-		}
-		return nil, time.Duration(seconds) * time.Second / 2,
-			fmt.Errorf("%s: %s: %s: %s", c.Nation, path, res.Status, oneLine(b))
-	}
-	return nil, 0, fmt.Errorf("%s: %s: %s: %s", c.Nation, path, res.Status, oneLine(b))
-}
-
-func oneLine(b []byte) string { return strings.Join(strings.Fields(string(b[:min(len(b), 300)])), " ") }
 
 // pause sleeps for d. It returns the context's error if ctx ends first.
 func pause(ctx context.Context, d time.Duration) error {
@@ -166,28 +106,8 @@ func pause(ctx context.Context, d time.Duration) error {
 }
 
 func getJSON[T any](ctx context.Context, c *Client, path string) (v T, err error) {
-	b, err := c.read(ctx, path)
-	if err != nil {
-		return v, err
-	}
-	return decode[T](c, path, b)
-}
-
-func decode[T any](c *Client, path string, b []byte) (v T, err error) {
-	if err := json.Unmarshal(b, &v); err != nil {
-		return v, fmt.Errorf("%s: %s: %w", c.Nation, path, err)
-	}
-	return v, nil
-}
-
-// postAsOperator posts to the operator's listener, with the operator's token.
-func (c *Client) postAsOperator(ctx context.Context, path, mediaType string, body []byte) ([]byte, error) {
-	header, err := c.token()
-	if err != nil {
-		return nil, err
-	}
-	header.Set("Content-Type", mediaType)
-	return c.do(ctx, http.MethodPost, c.Operator, path, header, body)
+	err = c.observers().Read(ctx, path, &v)
+	return v, err
 }
 
 // Network returns the node's report on the network and on itself.
@@ -196,16 +116,9 @@ func (c *Client) Network(ctx context.Context) (view.Network, error) {
 }
 
 // Status returns the status that the node shows its operator.
-func (c *Client) Status(ctx context.Context) (status.Status, error) {
-	header, err := c.token()
-	if err != nil {
-		return status.Status{}, err
-	}
-	b, err := c.do(ctx, http.MethodGet, c.Operator, "/v1/status", header, nil)
-	if err != nil {
-		return status.Status{}, err
-	}
-	return decode[status.Status](c, "/v1/status", b)
+func (c *Client) Status(ctx context.Context) (s status.Status, err error) {
+	err = c.operator().Read(ctx, "/v1/status", &s)
+	return s, err
 }
 
 // Verdicts returns all FINAL verdicts, oldest first.
@@ -234,7 +147,7 @@ func (c *Client) Evidence(ctx context.Context, id treaty.Hash) (entry, proof []b
 	return entry, proof, err
 }
 
-// Checkpoint returns the latest cosigned checkpoint, unverified. It fails with errNotFound until an entry is FINAL.
+// Checkpoint returns the latest cosigned checkpoint, unverified. It fails with status 404 until an entry is FINAL.
 func (c *Client) Checkpoint(ctx context.Context) ([]byte, error) {
 	return c.read(ctx, "/checkpoint")
 }
@@ -254,79 +167,53 @@ func (c *Client) Entries(ctx context.Context, from, to, size uint64) ([][]byte, 
 			return nil, err
 		}
 		for i := k * bundleSize; i < k*bundleSize+width; i++ {
-			if len(b) < 2 || len(b)-2 < int(binary.BigEndian.Uint16(b)) {
-				return nil, fmt.Errorf("%s: the entry bundle %d ends early", c.Nation, k)
+			var entry []byte
+			if entry, b, err = torchwood.ReadTileEntry(b); err != nil {
+				return nil, fmt.Errorf("%s: the entry bundle %d: %w", c.Nation, k, err)
 			}
-			n := int(binary.BigEndian.Uint16(b))
 			if i >= from && i < to {
-				out = append(out, b[2:2+n])
+				out = append(out, entry)
 			}
-			b = b[2+n:]
 		}
 	}
 	return out, nil
 }
 
 // Post sends detections to the node's sensor intake, and returns once the node has stored them durably.
-func (c *Client) Post(ctx context.Context, ds []treaty.Detection) (sensorio.Answer, error) {
+func (c *Client) Post(ctx context.Context, ds []treaty.Detection) (a sensorio.Answer, err error) {
 	var body bytes.Buffer
 	for i := range ds {
 		line, err := ndjson.Encode(&ds[i])
 		if err != nil {
-			return sensorio.Answer{}, err
+			return a, err
 		}
 		body.Write(line)
 		body.WriteByte('\n')
 	}
-	b, err := c.do(ctx, http.MethodPost, c.Operator, "/v1/detections",
-		http.Header{"Content-Type": {sensorio.MediaNDJSON}}, body.Bytes())
-	if err != nil {
-		return sensorio.Answer{}, err
-	}
-	return decode[sensorio.Answer](c, "/v1/detections", b)
+	err = c.at(c.Operator).PostBytes(ctx, "/v1/detections", sensorio.MediaNDJSON, body.Bytes(), &a)
+	return a, err
 }
 
 // Remark submits a remark (a free-text record) in the nation's name, and returns its id once the node has stored it
 // durably.
 func (c *Client) Remark(ctx context.Context, text string) (treaty.Hash, error) {
-	body, err := json.Marshal(treaty.Remark{Text: text})
-	if err != nil {
-		return treaty.Hash{}, err
-	}
-	b, err := c.postAsOperator(ctx, "/v1/remarks", "application/json", body)
-	if err != nil {
-		return treaty.Hash{}, err
-	}
-	a, err := decode[struct{ Record string }](c, "/v1/remarks", b)
-	if err != nil {
-		return treaty.Hash{}, err
-	}
-	return treaty.ParseHash(a.Record)
+	var receipt struct{ Record treaty.Hash }
+	err := c.operator().Post(ctx, "/v1/remarks", treaty.Remark{Text: text}, &receipt)
+	return receipt.Record, err
 }
 
 // Stream calls `each` for every verdict that becomes FINAL, until ctx ends or the stream breaks. It starts after the
 // ledger index `last`. If that index is negative, it delivers only new verdicts.
 func (c *Client) Stream(ctx context.Context, last int64, each func(observe.VerdictView)) error {
-	addr, header, err := c.observers()
-	if err != nil {
-		return err
-	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+"/v1/stream", nil)
-	if err != nil {
-		return err
-	}
-	maps.Copy(req.Header, header)
+	listener := c.observers()
 	if last >= 0 {
-		req.Header.Set("Last-Event-ID", strconv.FormatInt(last, 10))
+		listener.Header.Set("Last-Event-ID", strconv.FormatInt(last, 10))
 	}
-	res, err := c.http.Do(req)
+	res, err := listener.Stream(ctx, http.MethodGet, "/v1/stream", nil, 0)
 	if err != nil {
-		return fmt.Errorf("%s: %w", c.Nation, err)
+		return err
 	}
 	defer func() { _ = res.Body.Close() }()
-	if res.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s: stream of verdicts: %s", c.Nation, res.Status)
-	}
 	lines := bufio.NewScanner(res.Body)
 	lines.Buffer(nil, 1<<20)
 	for lines.Scan() {

@@ -10,6 +10,7 @@ import (
 	"filippo.io/torchwood"
 
 	"truceline/consensus/tally"
+	"truceline/internal/nodehttp"
 	"truceline/node/observe"
 	"truceline/publish/standing"
 	"truceline/treaty"
@@ -120,7 +121,7 @@ func (f *Follower) tail(ctx context.Context) {
 	for ctx.Err() == nil {
 		c := f.clients[at%len(f.clients)]
 		fresh, err := f.readNewEntries(ctx, c)
-		if err != nil && !errors.Is(err, errNotFound) {
+		if err != nil && !nodehttp.IsNotFound(err) {
 			at++
 		}
 		if fresh {

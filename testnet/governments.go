@@ -100,8 +100,7 @@ func (n *Session) fileAnswer(
 	if err != nil {
 		return err
 	}
-	_, err = c.postAsOperator(ctx, "/v1/answers", "application/cose", raw)
-	return err
+	return c.operator().PostBytes(ctx, "/v1/answers", "application/cose", raw, new(struct{}))
 }
 
 // Consultations returns the consultations about a party, newest first.

@@ -2,10 +2,8 @@ package testnet
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
 
@@ -39,7 +37,7 @@ func (m *mission) inquire(ctx context.Context, attacker treaty.Party) (Sighting,
 		Area: treaty.Circle{Centre: place, RadiusM: 2000}, From: now, Until: now, Question: "Who struck the depot?",
 	}
 	for _, c := range officers[:net.F+1] {
-		if err := c.postJSON(ctx, "/v1/inquiries", request, &receipt); err != nil {
+		if err := c.operator().Post(ctx, "/v1/inquiries", request, &receipt); err != nil {
 			return Sighting{}, err
 		}
 	}
@@ -72,7 +70,7 @@ func (m *mission) reportHarm(ctx context.Context, strike Sighting) error {
 	for _, c := range m.honest()[:m.Net.Net.F+1] {
 		// This node may lag behind the one that has shown the verdict.
 		err := await(ctx, "a report of harm", func() (bool, error) {
-			return true, c.postJSON(ctx, "/v1/remarks", remark, new(struct{}))
+			return true, c.operator().Post(ctx, "/v1/remarks", remark, new(struct{}))
 		})
 		if err != nil {
 			return err
@@ -174,26 +172,11 @@ func await(ctx context.Context, what string, holds func() (bool, error)) error {
 	}
 }
 
-// postJSON sends a value to the operator's listener, and decodes the response.
-func (c *Client) postJSON(ctx context.Context, path string, body, into any) error {
-	b, err := json.Marshal(body)
-	if err == nil {
-		b, err = c.postAsOperator(ctx, path, "application/json", b)
-	}
-	if err != nil {
-		return err
-	}
-	return json.Unmarshal(b, into)
-}
-
 // awaitInquiry waits until the node shows the inquiry as open, with at least the given number of exhibits.
 func (c *Client) awaitInquiry(ctx context.Context, path string, exhibits int) error {
 	return await(ctx, "the inquiry and its exhibits", func() (bool, error) {
-		b, err := c.do(ctx, http.MethodGet, c.Operator, path, nil, nil)
-		if err != nil {
-			return false, err
-		}
-		k, err := decode[api.Case](c, path, b)
+		var k api.Case
+		err := c.operator().Read(ctx, path, &k)
 		return err == nil && k.State == treaty.InquiryOpen && len(k.Exhibits) >= exhibits, err
 	})
 }
@@ -202,12 +185,12 @@ func (c *Client) addExhibit(ctx context.Context, path string, x exhibitFile) (id
 	if err := c.awaitInquiry(ctx, path, 0); err != nil {
 		return id, err
 	}
-	if _, err := c.postAsOperator(ctx, "/v1/exhibit-files", "application/octet-stream", []byte(x.content)); err != nil {
+	err = c.operator().PostBytes(ctx, "/v1/exhibit-files", "application/octet-stream", []byte(x.content), &x.Add)
+	if err != nil {
 		return id, err
 	}
-	x.File = treaty.HashOf([]byte(x.content))
 	var receipt api.Receipt
-	err = c.postJSON(ctx, path+"/exhibits", x.Add, &receipt)
+	err = c.operator().Post(ctx, path+"/exhibits", x.Add, &receipt)
 	return receipt.Exhibit, err
 }
 
@@ -218,13 +201,13 @@ func (c *Client) determine(ctx context.Context, path string, d api.Determine) er
 	}
 	err := await(ctx, "the exhibits' files", func() (bool, error) {
 		var files []api.FileStatus
-		err := c.postJSON(ctx, path+"/fetch", api.Fetch{Exhibits: d.Exhibits}, &files)
+		err := c.operator().Post(ctx, path+"/fetch", api.Fetch{Exhibits: d.Exhibits}, &files)
 		return !slices.ContainsFunc(files, func(s api.FileStatus) bool { return !s.Held() }), err
 	})
 	if err != nil {
 		return err
 	}
-	return c.postJSON(ctx, path+"/determinations", d, new(api.Receipt))
+	return c.operator().Post(ctx, path+"/determinations", d, new(api.Receipt))
 }
 
 // awaitDecision returns an inquiry's verdict once the node's public listener shows it.

@@ -2,12 +2,12 @@ package testnet
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"truceline/attribution"
+	"truceline/internal/nodehttp"
 	"truceline/sensorio"
 	"truceline/testnet/scenario"
 	"truceline/treaty"
@@ -394,7 +394,7 @@ func Inspect(ctx context.Context, t *Testnet, clients []*Client) []string {
 			}
 		}
 		ch, err := HTTPChain(ctx, c)
-		if errors.Is(err, errNotFound) {
+		if nodehttp.IsNotFound(err) {
 			ch, err = Chain{Nation: c.Nation, Entries: noBytes, Notes: noBytes}, nil
 		}
 		if err != nil {
@@ -402,7 +402,7 @@ func Inspect(ctx context.Context, t *Testnet, clients []*Client) []string {
 		}
 		if c.Ledger {
 			public, err := HTTPChain(ctx, c.Public())
-			if err != nil && !errors.Is(err, errNotFound) {
+			if err != nil && !nodehttp.IsNotFound(err) {
 				return []string{fmt.Sprintf("the public log of %s cannot be inspected: %v", c.Nation, err)}
 			} else if err == nil {
 				ch.Public = &public

@@ -3,10 +3,10 @@ package testnet
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
+	"truceline/internal/nodehttp"
 	"truceline/treaty"
 )
 
@@ -46,7 +46,7 @@ const publishedWithin = treaty.PublishEvery + catchUpWithin
 
 func proveOne(ctx context.Context, t *Testnet, c *Client, v Sighting) error {
 	entry, proof, err := c.Evidence(ctx, v.ID)
-	for until := time.Now().Add(publishedWithin); t.Net.IsPublicLog() && errors.Is(err, errNotFound) &&
+	for until := time.Now().Add(publishedWithin); t.Net.IsPublicLog() && nodehttp.IsNotFound(err) &&
 		time.Now().Before(until); {
 		if err = pause(ctx, retryEvery); err == nil {
 			entry, proof, err = c.Evidence(ctx, v.ID)

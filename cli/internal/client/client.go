@@ -3,48 +3,40 @@
 package client
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
-	"maps"
 	"net/http"
 	"net/url"
 	"os"
 	"os/user"
 	"path/filepath"
 	"strings"
-	"time"
 
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
-	"truceline/internal/sleep"
+	"truceline/internal/nodehttp"
 	"truceline/node/operator"
-	"truceline/publish/mirror"
 	"truceline/treaty"
 )
 
-// Client is an HTTP client of one node. The node is not trusted, so every response is bounded in size and time.
+// Client is a client of the node, folder or saved ledger that a user has named.
 type Client struct {
-	Base *url.URL
-	HTTP *http.Client
+	nodehttp.Client
 	// Ledger reports whether Base serves the members' ledger, as opposed to the log that the accord publishes.
 	Ledger bool
 	dir    string // the node's folder, which holds the operator's token; "" if unknown
-	// authHeader identifies the caller to the operator's listener. Authenticate sets it.
-	authHeader http.Header
-	remote     bool // Base is an operator's listener that the user named
 }
 
-// MaxAnswer is the maximum size of a JSON response. It fits a page of 500 verdicts of about 2 KiB, or a network with a
-// 3,000-vertex line.
-const MaxAnswer = 8 << 20
+// Status is the error for an HTTP response whose status is not 200.
+type Status = nodehttp.Status
+
+// MaxAnswer is the maximum size of a JSON response.
+const MaxAnswer = nodehttp.MaxAnswer
 
 // New returns a client for `at`, which is an address such as "127.0.0.1:8701", a URL, or a folder. For the folder of a
 // running node, the client reads the members' ledger from that node's operator listener. For a folder written by
@@ -101,97 +93,7 @@ func atAddress(at string) (*Client, error) {
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		return nil, exit.Usagef("%q is not an address of a node: want HOST:PORT or http(s)://HOST:PORT", at)
 	}
-	return &Client{Base: u, HTTP: &http.Client{
-		Timeout: 30 * time.Second,
-		// A node never redirects, so a redirect is an attempt to send the client to another server.
-		CheckRedirect: func(*http.Request, []*http.Request) error { return errors.New("the node redirects elsewhere") },
-	}}, nil
-}
-
-// Status is the error for an HTTP response whose status is not 200.
-type Status struct {
-	StatusCode int
-	Text       string
-	RetryAfter string // the Retry-After header
-}
-
-// isClientError reports whether the request was at fault, so that retrying or asking another node is pointless.
-func (s *Status) isClientError() bool {
-	return s.StatusCode >= 400 && s.StatusCode < 500 && s.StatusCode != http.StatusRequestTimeout &&
-		s.StatusCode != http.StatusTooManyRequests
-}
-
-func (s *Status) Error() string { return fmt.Sprintf("the node answers %d: %s", s.StatusCode, s.Text) }
-
-// Do sends one request, and returns at most `limit` bytes of the response. `kind` is the content type of the request's
-// body.
-func (c *Client) Do(ctx context.Context, method, path, kind string, body []byte, limit int) ([]byte, error) {
-	resp, err := c.Send(ctx, method, path, kind, body)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	return c.Answer(resp, path, limit)
-}
-
-// Send sends one request. The caller must read and close the response body.
-func (c *Client) Send(ctx context.Context, method, path, kind string, body []byte) (*http.Response, error) {
-	req, err := http.NewRequestWithContext(ctx, method, c.Base.String()+path, bytes.NewReader(body))
-	if err != nil {
-		return nil, err
-	}
-	if body != nil {
-		req.Header.Set("Content-Type", kind)
-	}
-	return c.send(c.HTTP, req)
-}
-
-func (c *Client) send(via *http.Client, req *http.Request) (*http.Response, error) {
-	ctx := req.Context()
-	maps.Copy(req.Header, c.authHeader)
-	resp, err := via.Do(req)
-	if err != nil {
-		if ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
-		if errors.Is(err, mirror.ErrCorrupt) {
-			return nil, errors.Unwrap(err) // without the node's address, since the node is not at fault
-		}
-		return nil, exit.Unreachable(fmt.Errorf("%w: %s", err, c.connectionAdvice(err)))
-	}
-	return resp, nil
-}
-
-// Answer reads a response body of at most limit bytes. A status other than 200 gives an error that wraps *Status.
-func (c *Client) Answer(resp *http.Response, path string, limit int) ([]byte, error) {
-	b, err := io.ReadAll(io.LimitReader(resp.Body, int64(limit)+1))
-	if err != nil {
-		return nil, exit.Unreachable(fmt.Errorf("read the answer of %s: %w", c.Base.Host, err))
-	}
-	if len(b) > limit {
-		return nil, exit.Unreachable(fmt.Errorf("the answer of %s to %s is over %d bytes: "+
-			"it is not a Truceline node, or it is faulty", c.Base.Host, path, limit))
-	}
-	if resp.StatusCode == http.StatusOK {
-		return b, nil
-	}
-	var e struct {
-		Error string `json:"error"`
-	}
-	status := &Status{resp.StatusCode, "", resp.Header.Get("Retry-After")}
-	ours := json.Unmarshal(b, &e) == nil && e.Error != ""
-	if status.Text = e.Error; !ours {
-		status.Text = strings.TrimSpace(string(b[:min(len(b), 200)]))
-	}
-	if ours && status.isClientError() {
-		return b, status // the node itself refused the request, so do not report it as unreachable
-	}
-	return b, exit.Unreachable(status)
-}
-
-// Get fetches path and returns a response body of at most limit bytes.
-func (c *Client) Get(ctx context.Context, path string, limit int) ([]byte, error) {
-	return c.Do(ctx, http.MethodGet, path, "", nil, limit)
+	return &Client{Client: nodehttp.New(u, nil)}, nil
 }
 
 // Locate is like Get for a resource that may belong to an earlier accord than the one in force. If the resource does,
@@ -212,23 +114,13 @@ func (c *Client) Locate(ctx context.Context, path string, limit int) ([]byte, er
 	return b, err
 }
 
-// Read fetches path and decodes the JSON response into v.
-func (c *Client) Read(ctx context.Context, path string, v any) error {
-	b, err := c.Get(ctx, path, MaxAnswer)
-	if err != nil {
-		return err
-	}
-	return c.Decode(b, path, v)
-}
-
 // Post sends body as JSON, authenticated with the operator's token if the node has one, and decodes the response into
 // v.
 func (c *Client) Post(ctx context.Context, path string, body, v any) error {
-	raw, err := json.Marshal(body)
-	if err != nil {
+	if err := c.Authenticate(); err != nil {
 		return err
 	}
-	return c.PostBytes(ctx, path, "application/json", raw, v)
+	return c.Client.Post(ctx, path, body, v)
 }
 
 // PostBytes is like Post for a body that is already encoded.
@@ -236,21 +128,17 @@ func (c *Client) PostBytes(ctx context.Context, path, kind string, raw []byte, v
 	if err := c.Authenticate(); err != nil {
 		return err
 	}
-	b, err := c.Do(ctx, http.MethodPost, path, kind, raw, MaxAnswer)
-	if err != nil {
-		return err
-	}
-	return c.Decode(b, path, v)
+	return c.Client.PostBytes(ctx, path, kind, raw, v)
 }
 
 // Authenticate adds a token to all later requests: the officer's own if TRUCELINE_TOKEN_FILE is set, or else the
 // operator's.
 func (c *Client) Authenticate() error {
-	c.authHeader = http.Header{"From": {Account()}}
+	c.Header = http.Header{"From": {Account()}}
 	if file := os.Getenv(tokenVariable); file != "" {
 		token, err := readToken(file)
 		if err == nil {
-			c.authHeader.Set("Authorization", "Bearer "+token)
+			c.Header.Set("Authorization", "Bearer "+token)
 		}
 		return exit.BadInput(err)
 	}
@@ -258,7 +146,7 @@ func (c *Client) Authenticate() error {
 		token, err := operator.ReadToken(nodedir.Machine(c.dir))
 		switch {
 		case err == nil:
-			c.authHeader.Set("Authorization", "Bearer "+token)
+			c.Header.Set("Authorization", "Bearer "+token)
 		case !errors.Is(err, fs.ErrNotExist): // the file is absent before the node's first start
 			return exit.BadInput(fmt.Errorf("the operator's token: %w", err))
 		}
@@ -276,15 +164,6 @@ func Account() string {
 	return term.Printable(name + "@" + host)
 }
 
-// Decode decodes the JSON response b into v. path is used only in the error message.
-func (c *Client) Decode(b []byte, path string, v any) error {
-	if err := json.Unmarshal(b, v); err != nil {
-		return exit.Unreachable(fmt.Errorf("%s%s sent a response that this version of Truceline cannot read: %w",
-			c.Base.Host, path, err))
-	}
-	return nil
-}
-
 // Operator returns a client of a node's operator listener. The address comes from --operator, or from running.json in
 // --dir. The operator's token is read from --dir.
 func Operator(c *ucli.Context) (*Client, error) {
@@ -299,7 +178,7 @@ func Operator(c *ucli.Context) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	cl.remote = true
+	cl.Explain = explainTLS
 	return cl, cl.useRemoteTLS()
 }
 
@@ -341,24 +220,3 @@ func operatorAddress(dir string) (string, error) {
 		return r.Operator, nil
 	}
 }
-
-// GetWithRetry is like Get, but retries after HTTP 429.
-func (c *Client) GetWithRetry(ctx context.Context, path string, limit int) ([]byte, error) {
-	for {
-		b, err := c.Get(ctx, path, limit)
-		if s, ok := errors.AsType[*Status](err); !ok || s.StatusCode != http.StatusTooManyRequests {
-			return b, err
-		}
-		if !sleep.For(ctx, 2*time.Second) {
-			return nil, ctx.Err()
-		}
-	}
-}
-
-// File implements archive.Source.
-func (c *Client) File(ctx context.Context, path string, limit int) ([]byte, error) {
-	return c.GetWithRetry(ctx, "/"+path, limit)
-}
-
-// Code returns the response's HTTP status code.
-func (s *Status) Code() int { return s.StatusCode }

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 
 	"filippo.io/torchwood"
 	"golang.org/x/mod/sumdb/tlog"
 
+	"truceline/internal/nodehttp"
 	"truceline/internal/postquantum"
 	"truceline/publish/archive"
 	"truceline/publish/offline"
@@ -99,17 +99,11 @@ func (c *Client) Under(ctx context.Context, accord treaty.Hash) *Client {
 
 // unprotected explains why a node gave no post-quantum proof.
 func (c *Client) unprotected(ctx context.Context, err error) *offline.Protection {
-	if !IsNotFound(err) {
+	if !nodehttp.IsNotFound(err) {
 		return offline.Unprotected("the node's proof is unusable; ask another node: %v", err)
 	}
-	if _, err := c.File(ctx, archive.PostQuantumPolicyPath, postquantum.MaxPolicy); IsNotFound(err) {
+	if _, err := c.File(ctx, archive.PostQuantumPolicyPath, postquantum.MaxPolicy); nodehttp.IsNotFound(err) {
 		return offline.Unprotected("the accord has too few ML-DSA-44 keys")
 	}
 	return offline.Unprotected("it does not exist yet; export again after the next hourly count")
-}
-
-// IsNotFound reports whether a node has answered with status 404.
-func IsNotFound(err error) bool {
-	s, ok := errors.AsType[*Status](err)
-	return ok && s.StatusCode == http.StatusNotFound
 }

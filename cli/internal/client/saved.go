@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -13,6 +14,7 @@ import (
 
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
+	"truceline/internal/nodehttp"
 	"truceline/publish/archive"
 	"truceline/publish/mirror"
 	"truceline/publish/offline"
@@ -52,7 +54,8 @@ func Source(at string) (*Client, mirror.Config, error) {
 	}
 	net := cfg.Named.Net
 	cfg.Pinned, cfg.Members = net.Digest, net.LogOf(offline.Restore(checkpoint)) != net
-	return &Client{Base: &url.URL{Scheme: "http", Host: "saved-ledger.invalid"}, Ledger: cfg.Members}, cfg, nil
+	nowhere := &url.URL{Scheme: "http", Host: "saved-ledger.invalid"}
+	return &Client{Client: nodehttp.Client{Base: nowhere}, Ledger: cfg.Members}, cfg, nil
 }
 
 // loaded holds the mirrors of the saved ledgers that this process has read, by their checkpoints, because one command
@@ -81,7 +84,13 @@ func savedLedger(dir string) (*Client, error) {
 // the links of saved pages lead.
 func (c *Client) Through(m *mirror.Mirror) *Client {
 	transport := mirrored{m, c.At(treaty.Hash{}).Base.Path}
-	return &Client{Base: c.Base, HTTP: &http.Client{Transport: transport}, Ledger: c.Ledger}
+	through := nodehttp.Client{Base: c.Base, HTTP: &http.Client{Transport: transport}, Explain: func(err error) error {
+		if errors.Is(err, mirror.ErrCorrupt) {
+			return errors.Unwrap(err) // without the node's address, since the node is not at fault
+		}
+		return nil
+	}}
+	return &Client{Client: through, Ledger: c.Ledger}
 }
 
 // mirrored is an http.RoundTripper that passes the requests below a path to a mirror.

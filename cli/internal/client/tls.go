@@ -55,15 +55,14 @@ func (c *Client) useRemoteTLS() error {
 	return nil
 }
 
-// connectionAdvice returns the remedy for a request that got no response.
-func (c *Client) connectionAdvice(err error) string {
-	_, untrusted := errors.AsType[x509.UnknownAuthorityError](err)
-	op, _ := errors.AsType[*net.OpError](err)
-	switch {
-	case c.remote && untrusted:
-		return "set TRUCELINE_TLS_CA to the certificate of the node's authority"
-	case c.remote && op != nil && op.Op == "remote error": // a TLS alert
-		return "set TRUCELINE_TLS_CERT and TRUCELINE_TLS_KEY to a valid client certificate and its key"
+// explainTLS adds the remedy to an error of the TLS handshake. It returns nil for any other error.
+func explainTLS(err error) error {
+	if _, untrusted := errors.AsType[x509.UnknownAuthorityError](err); untrusted {
+		return exit.Unreachable(fmt.Errorf("%w: set TRUCELINE_TLS_CA to the certificate of the node's authority", err))
 	}
-	return "is the node running, and is this its address?"
+	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "remote error" { // a TLS alert
+		return exit.Unreachable(fmt.Errorf(
+			"%w: set TRUCELINE_TLS_CERT and TRUCELINE_TLS_KEY to a valid client certificate and its key", err))
+	}
+	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"testing"
 
-	"truceline/cli/internal/client"
+	"truceline/internal/nodehttp"
 	"truceline/publish/mirror"
 	"truceline/treaty/treatytest"
 )
@@ -15,7 +15,7 @@ import (
 func TestOpensOnlyTheNamedAccord(t *testing.T) {
 	own, trusted := treatytest.New(4), treatytest.New(5)
 	node := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(own.Founding()) })
-	cl := &client.Client{
+	cl := &nodehttp.Client{
 		Base: &url.URL{Scheme: "http", Host: "node.example"}, HTTP: &http.Client{Transport: direct{node}},
 	}
 	if _, err := mirror.Locate(t.Context(), cl.File, own.Net.Digest); err != nil {

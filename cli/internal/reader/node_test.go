@@ -17,11 +17,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verdict"
 	"truceline/consensus/ledger"
 	"truceline/internal/kv"
+	"truceline/internal/nodehttp"
 	"truceline/internal/postquantum"
 	"truceline/publish/api"
 	"truceline/publish/mirror"
@@ -164,7 +164,7 @@ func (d direct) RoundTrip(r *http.Request) (*http.Response, error) {
 // configOf returns the arguments for a mirror of a node that trusts the given log's accord. The copy is in memory, as
 // that of a members' ledger is.
 func configOf(node http.Handler, trusted *log) (cfg mirror.Config, err error) {
-	cl := &client.Client{
+	cl := &nodehttp.Client{
 		Base: &url.URL{Scheme: "http", Host: "node.example"},
 		HTTP: &http.Client{Transport: direct{node}},
 	}

@@ -10,6 +10,7 @@ import (
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
+	"truceline/internal/nodehttp"
 	"truceline/publish/offline"
 	"truceline/publish/view"
 	"truceline/treaty"
@@ -26,7 +27,7 @@ func anchorOf(
 	}
 	newest := cl.At(treaty.Hash{})
 	var view view.Anchor
-	if err = newest.Read(c.Context, "/v1/anchors/"+v.Accord.String(), &view); client.IsNotFound(err) {
+	if err = newest.Read(c.Context, "/v1/anchors/"+v.Accord.String(), &view); nodehttp.IsNotFound(err) {
 		return nil, nil, nil
 	} else if err != nil {
 		return nil, nil, err
