@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"path/filepath"
 	"slices"
 	"time"
@@ -130,9 +129,7 @@ func (n *Session) placement(c RecordingConfig, shooter livefire.Point) livefire.
 	return livefire.Placement{Anchor: anchor, Origin: shooter}
 }
 
-// trueShots returns the time and position of each shot. The position is the surveyed one. The data set labels the
-// pulses that belong to each shot. Each such pulse gives an estimate of the firing time, and the shot's time is their
-// median.
+// trueShots returns the time and the surveyed position of each shot.
 func trueShots(rec *livefire.Recording, plan livefire.Plan) []Shot {
 	var out []Shot
 	for i, t := range rec.Tests {
@@ -140,26 +137,13 @@ func trueShots(rec *livefire.Recording, plan livefire.Plan) []Shot {
 			continue
 		}
 		shift := plan.Start.Add(time.Duration(i)*plan.Spacing + time.Second).Sub(treaty.TimeOf(t.Pulses[0].Time))
-		speed := 331.3 * math.Sqrt(1+t.Weather.TempC/273.15)
 		for _, s := range t.Shots {
-			var at []treaty.Time
-			for _, p := range t.Pulses {
-				if !slices.Contains(s.Pulses, p.UUID) {
-					continue
-				}
-				q := t.Survey.Shooter
-				r := math.Sqrt((p.Location.X-q.X)*(p.Location.X-q.X) + (p.Location.Y-q.Y)*(p.Location.Y-q.Y) +
-					(p.Location.Z-q.Z)*(p.Location.Z-q.Z))
-				at = append(at, treaty.TimeOf(p.Time).Add(shift-time.Duration(r/speed*1e9)))
+			if at, ok := t.FiredAt(s); ok {
+				out = append(out, Shot{
+					Test: t.Name, Index: s.Index, Time: treaty.TimeOf(at).Add(shift),
+					Position: plan.Placement.Position(t.Survey.Shooter),
+				})
 			}
-			if len(at) == 0 {
-				continue
-			}
-			slices.Sort(at)
-			out = append(out, Shot{
-				Test: t.Name, Index: s.Index, Time: at[len(at)/2],
-				Position: plan.Placement.Position(t.Survey.Shooter),
-			})
 		}
 	}
 	return out

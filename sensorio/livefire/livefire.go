@@ -22,6 +22,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -84,6 +85,24 @@ type Test struct {
 	Weather Weather
 	Shots   []Shot
 	Pulses  []Pulse // by time, then serial number and id
+}
+
+// FiredAt estimates when a shot was fired: it is the median of what its labelled pulses imply for the surveyed
+// position. It reports false if the test has none of these pulses.
+func (t *Test) FiredAt(s Shot) (time.Time, bool) {
+	speed, shooter := 331.3*math.Sqrt(1+t.Weather.TempC/273.15), t.Survey.Shooter
+	var times []time.Time
+	for _, p := range t.Pulses {
+		if slices.Contains(s.Pulses, p.UUID) {
+			x, y, z := p.Location.X-shooter.X, p.Location.Y-shooter.Y, p.Location.Z-shooter.Z
+			times = append(times, p.Time.Add(-time.Duration(math.Sqrt(x*x+y*y+z*z)/speed*1e9)))
+		}
+	}
+	if len(times) == 0 {
+		return time.Time{}, false
+	}
+	slices.SortFunc(times, time.Time.Compare)
+	return times[len(times)/2], true
 }
 
 // A Recording is one or more tests, sorted by name.

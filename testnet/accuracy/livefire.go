@@ -108,7 +108,12 @@ func liveFire(ctx context.Context, r *run) ([]Row, error) {
 
 // add judges one recorded test, first with all sensors and then with random subsets of six sensors.
 func (f *positionResult) add(j *attribution.Judge, t *livefire.Test, seed uint64, draws int) error {
-	truth := emissions(t)
+	var truth []time.Time
+	for _, s := range t.Shots {
+		if at, ok := t.FiredAt(s); ok {
+			truth = append(truth, at)
+		}
+	}
 	f.shots += len(truth)
 	ev, to, err := fireEvidence(*t, nil)
 	if err != nil {
@@ -215,31 +220,6 @@ func fireEvidence(t livefire.Test, keep map[string]bool) ([]attribution.Evidence
 		}
 	}
 	return ev, to, nil
-}
-
-// emissions returns the time at which each shot was fired. Each pulse that is labelled with the shot gives an estimate,
-// and the result is their median.
-func emissions(t *livefire.Test) (out []time.Time) {
-	c := 331.3 * math.Sqrt(1+t.Weather.TempC/273.15)
-	by := map[string]*livefire.Pulse{}
-	for i := range t.Pulses {
-		by[t.Pulses[i].UUID] = &t.Pulses[i]
-	}
-	for _, s := range t.Shots {
-		var ts []time.Time
-		for _, id := range s.Pulses {
-			if p := by[id]; p != nil {
-				q, o := p.Location, t.Survey.Shooter
-				d := math.Sqrt((q.X-o.X)*(q.X-o.X) + (q.Y-o.Y)*(q.Y-o.Y) + (q.Z-o.Z)*(q.Z-o.Z))
-				ts = append(ts, p.Time.Add(-time.Duration(d/c*1e9)))
-			}
-		}
-		slices.SortFunc(ts, time.Time.Compare)
-		if len(ts) > 0 {
-			out = append(out, ts[len(ts)/2])
-		}
-	}
-	return out
 }
 
 // matchShots returns the best-scored event for each shot, and the number of remaining events.
