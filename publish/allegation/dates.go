@@ -3,6 +3,11 @@ package allegation
 import (
 	"errors"
 	"regexp"
+	"strings"
+	"time"
+
+	"truceline/internal/datetext"
+	"truceline/internal/messages"
 )
 
 // DateOrder is the order of day and month in a date such as 05/12/2026.
@@ -21,7 +26,7 @@ type dateConventions struct {
 	// orders maps each date separator to the order of day and month that the list's unambiguous dates show. The order
 	// may differ between separators, because a spreadsheet program rewrites only the dates that it understands, and
 	// gives them its own separator.
-	orders map[string]DateOrder
+	orders map[byte]DateOrder
 	// dayOnly marks the time columns in which every row has midnight, and which therefore give only a day.
 	dayOnly map[string]bool
 }
@@ -40,7 +45,7 @@ func (r *Reader) conventions() *dateConventions {
 	if r.dates != nil {
 		return r.dates
 	}
-	r.dates = &dateConventions{orders: map[string]DateOrder{}, dayOnly: map[string]bool{}}
+	r.dates = &dateConventions{orders: map[byte]DateOrder{}, dayOnly: map[string]bool{}}
 	for _, role := range timeRoles {
 		midnights, others := 0, 0
 		for _, row := range r.Rows {
@@ -53,8 +58,8 @@ func (r *Reader) conventions() *dateConventions {
 			} else {
 				others++
 			}
-			if m := numericDate.FindStringSubmatch(text); m != nil && len(m[1]) <= 2 {
-				r.dates.orders[m[2]] |= orderOf(number(m[1]), number(m[3]))
+			if readings := yearLast.Read(text, monthNamed); len(readings) == 1 {
+				r.dates.orders[separatorOf(text)] |= dateOrders[readings[0].Order]
 			}
 		}
 		r.dates.dayOnly[role] = midnights > 1 && others == 0
@@ -62,31 +67,54 @@ func (r *Reader) conventions() *dateConventions {
 	return r.dates
 }
 
-// orderOf returns the order of day and month that a date's first two numbers prove, or 0 if they prove neither order.
-func orderOf(first, second int) DateOrder {
-	switch {
-	case first > 12 && first <= 31 && second <= 12:
-		return DayFirst
-	case second > 12 && second <= 31 && first <= 12:
-		return MonthFirst
-	}
-	return 0
+// dateForms are the ways to write the date at the start of a cell. A cell has at most one of them.
+var dateForms = []datetext.Form{
+	datetext.NewForm(`^(\d{4})[-./](\d\d?)[-./](\d{1,4})([T, ].*)?$`, "ymd"),
+	datetext.NewForm(`^((?:19|20)\d\d)(\d\d)(\d\d)([T, ].*)?$`, "ymd"),
+	datetext.NewForm(`^(\d\d?)\.?[ -](\pL{3,})\.?[ -](\d{4}|\d\d)(?: [рг]\.)?([, ].*)?$`, "dmy"),
+	datetext.NewForm(`^(\pL{3,})\.? (\d\d?),? (\d{4})(?: [рг]\.)?([, ].*)?$`, "mdy"),
 }
 
-// dayAndMonth interprets the first two numbers of a date whose year is last.
-func (r *Reader) dayAndMonth(first, second int, separator string) (day, month int, err error) {
-	order := r.Order
-	if order == 0 {
-		order = orderOf(first, second)
+// yearLast is the form whose day and month may be in either order.
+var yearLast = datetext.NewForm(`^(\d\d?)[-./](\d\d?)[-./](\d{1,4})([T, ].*)?$`, "dmy mdy")
+
+var dateOrders = map[string]DateOrder{"dmy": DayFirst, "mdy": MonthFirst}
+
+// separatorOf returns the first separator of a date that has the form yearLast.
+func separatorOf(date string) byte { return date[strings.IndexAny(date, "-./")] }
+
+// parseDate reads the date at the start of a text.
+func (r *Reader) parseDate(text string) (date time.Time, rest string, err error) {
+	for _, form := range dateForms {
+		if readings := form.Read(text, monthNamed); readings != nil {
+			return readings[0].From, readings[0].Rest, nil
+		}
 	}
-	if order == 0 {
+	readings, order := yearLast.Read(text, monthNamed), r.Order
+	if order == 0 && len(readings) == 2 && !readings[0].From.Equal(readings[1].From) {
+		separator := separatorOf(text)
 		order = r.conventions().orders[separator]
+		if order == DayFirst|MonthFirst || order == 0 && separator == '/' {
+			return date, "", errDateOrder
+		}
 	}
-	switch {
-	case order == MonthFirst:
-		return second, first, nil
-	case order == DayFirst, first == second, order == 0 && separator != "/":
-		return first, second, nil
+	for _, reading := range readings {
+		if order == 0 || order == dateOrders[reading.Order] {
+			return reading.From, reading.Rest, nil
+		}
 	}
-	return 0, 0, errDateOrder
+	return date, "", errNoTime
+}
+
+// monthNamed returns the number of a month from its name or abbreviation in any of the languages, or 0.
+func monthNamed(name string) int {
+	for _, l := range messages.Languages() {
+		w, _ := messages.In(l.Code)
+		for i, month := range strings.Split(strings.ToLower(w.Text("months")), ",") {
+			if strings.HasPrefix(month, strings.ToLower(name)) {
+				return i + 1
+			}
+		}
+	}
+	return 0
 }

@@ -9,17 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"truceline/internal/messages"
 	"truceline/treaty"
 )
 
 var (
-	numericDate = regexp.MustCompile(`^(\d{1,4})([-./])(\d{1,2})[-./](\d{1,4})([T, ].*)?$`)
-	compactDate = regexp.MustCompile(`^((?:19|20)\d\d)(\d\d)(\d\d)([T, ].*)?$`)
-	dayFirst    = regexp.MustCompile(`^(\d{1,2})\.?[ -](\pL{3,})\.?[ -](\d{4}|\d\d)(?: [рг]\.)?([, ].*)?$`)
-	monthFirst  = regexp.MustCompile(`^(\pL{3,})\.? (\d{1,2}),? (\d{4})`)
-	clock       = regexp.MustCompile(`^(?i)(\d{1,2})[:.h](\d\d)(?::(\d\d)(?:\.\d+)?)? ?([AP]M)?`)
-	rangeDash   = regexp.MustCompile(`^ ?[-–—] ?`)
+	clock     = regexp.MustCompile(`^(?i)(\d{1,2})[:.h](\d\d)(?::(\d\d)(?:\.\d+)?)? ?([AP]M)?`)
+	rangeDash = regexp.MustCompile(`^ ?[-–—] ?`)
 	// isoOffset matches a time with a negative offset, which would otherwise read as a range.
 	isoOffset = regexp.MustCompile(`(?:\dT\d\d:\d\d|:\d\d:\d\d(?:\.\d+)?) ?-\d\d:\d\d$`)
 )
@@ -103,43 +98,6 @@ func (r *Reader) parsePeriod(text string, f *fields) (from, until treaty.Time, e
 	lastOffset, errLast := zone.Offset(day.Add(last))
 	return treaty.TimeOf(day.Add(first - firstOffset)), treaty.TimeOf(day.Add(last - lastOffset)),
 		cmp.Or(errFirst, errLast)
-}
-
-// parseDate reads the date at the start of a text.
-func (r *Reader) parseDate(text string) (date time.Time, rest string, err error) {
-	var year, month, day int
-	text = monthFirst.ReplaceAllString(compactDate.ReplaceAllString(text, "$1-$2-$3$4"), "$2 $1 $3")
-	if m := dayFirst.FindStringSubmatch(text); m != nil {
-		year, month, day, rest = number(m[3]), monthNamed(m[2]), number(m[1]), m[4]
-	} else if m := numericDate.FindStringSubmatch(text); m != nil {
-		year, month, day, rest = number(m[4]), number(m[3]), number(m[1]), m[5]
-		if len(m[1]) == 4 {
-			year, day = day, year
-		} else if day, month, err = r.dayAndMonth(day, month, m[2]); err != nil {
-			return date, "", err
-		}
-	}
-	if year < 100 {
-		year += 2000
-	}
-	date = time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
-	if date.Day() != day || int(date.Month()) != month || year < 1971 || year > 2200 {
-		return date, "", errNoTime
-	}
-	return date, rest, nil
-}
-
-// monthNamed returns the number of a month from its name or abbreviation in any of the languages, or 0.
-func monthNamed(name string) int {
-	for _, l := range messages.Languages() {
-		w, _ := messages.In(l.Code)
-		for i, month := range strings.Split(strings.ToLower(w.Text("months")), ",") {
-			if strings.HasPrefix(month, strings.ToLower(name)) {
-				return i + 1
-			}
-		}
-	}
-	return 0
 }
 
 // parseClock reads the time of day at the start of a text.

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
+	"truceline/internal/datetext"
 	"truceline/treaty"
 )
 
@@ -27,28 +27,26 @@ const (
 	shortYear    = `((?:19|20)?\d\d)`
 )
 
-// dateForms lists the ways to write a date, the most precise first. Each reading gives the order of year, month and day
-// in the capture groups. An ambiguous form has two readings, and both count.
-var dateForms = []struct {
-	pattern  *regexp.Regexp
-	readings string
-}{
-	{dateForm(yearPattern + `[-/.:_](\d\d?)[-/.:_](\d\d?)`), "ymd"},
-	{dateForm(`(20\d\d)([01]\d)([0-3]\d)`), "ymd"},
-	{dateForm(`(\d\d?)\. ?(\d\d?)\. ?` + shortYear), "dmy"},
-	{dateForm(`(\d\d?)[-/](\d\d?)[-/]` + shortYear), "dmy mdy"},
-	{dateForm(monthPattern + ` (\d\d?)(?:st|nd|rd|th)?,? ` + yearPattern), "mdy"},
-	{dateForm(`(\d\d?)(?:st|nd|rd|th|\.|\d{4}z)?[- ]?` + monthPattern + `[-, ]*` + shortYear), "dmy"},
-	{dateForm(monthPattern + `[-, ]+` + yearPattern), "my"},
+// dateForms lists the ways to write a date, the most precise first. Both readings of an ambiguous form count.
+var dateForms = []datetext.Form{
+	dateForm(yearPattern+`[-/.:_](\d\d?)[-/.:_](\d\d?)`, "ymd"),
+	dateForm(`(20\d\d)([01]\d)([0-3]\d)`, "ymd"),
+	dateForm(`(\d\d?)\. ?(\d\d?)\. ?`+shortYear, "dmy"),
+	dateForm(`(\d\d?)[-/](\d\d?)[-/]`+shortYear, "dmy mdy"),
+	dateForm(monthPattern+` (\d\d?)(?:st|nd|rd|th)?,? `+yearPattern, "mdy"),
+	dateForm(`(\d\d?)(?:st|nd|rd|th|\.|\d{4}z)?[- ]?`+monthPattern+`[-, ]*`+shortYear, "dmy"),
+	dateForm(monthPattern+`[-, ]+`+yearPattern, "my"),
 }
 
-func dateForm(pattern string) *regexp.Regexp {
-	return regexp.MustCompile(`(?:^|[^\d.])` + pattern + `(?:$|[^\d:]|:\D)`)
+func monthNamed(name string) int { return 1 + slices.Index(strings.Split(monthNames, "|"), name) }
+
+func dateForm(pattern, orders string) datetext.Form {
+	return datetext.NewForm(`(?:^|[^\d.])`+pattern+`(?:$|[^\d:]|:\D)`, orders)
 }
 
 var (
 	// bareYear begins at 2001, because earlier numbers are mostly designations, as in "PzH 2000".
-	bareYear = regexp.MustCompile(`(?:^|\D)(200[1-9]|20[1-9]\d)(?:$|\D)`)
+	bareYear = datetext.NewForm(`(?:^|\D)(200[1-9]|20[1-9]\d)(?:$|\D)`, "y")
 	// measure matches the numbers that only look like a year: distances, angles, times of day and coordinates.
 	measure = regexp.MustCompile(`\d{4} ?(?:m|м|met(?:re|er)s|ft|mils?|h|hrs|hours|z|utc)(?:$|\PL)|` +
 		`(?:[2-9]\d|1[3-9])[.,]\d{4}`)
@@ -66,14 +64,13 @@ func datesIn(text string, years bool) (p period) {
 	if text = dateCandidates(strings.ToLower(text)); text == "" {
 		return p
 	}
-	take := func(pattern *regexp.Regexp, readings string) {
+	take := func(form datetext.Form) {
 		for before := ""; before != text; { // a match consumes the separator that the next date needs
 			before = text
-			text = pattern.ReplaceAllStringFunc(text, func(match string) string {
-				parts := pattern.FindStringSubmatch(match)[1:]
-				for order := range strings.FieldsSeq(readings) {
-					if date := dateOf(parts, order); date.from != 0 {
-						p.add(date)
+			text = form.Pattern.ReplaceAllStringFunc(text, func(match string) string {
+				for _, date := range form.Read(match, monthNamed) {
+					if date.From.Year() > 1971 { // as in parseTimestamp
+						p.add(period{treaty.TimeOf(date.From), treaty.TimeOf(date.Until)})
 						match = " "
 					}
 				}
@@ -82,11 +79,11 @@ func datesIn(text string, years bool) (p period) {
 		}
 	}
 	for _, form := range dateForms {
-		take(form.pattern, form.readings)
+		take(form)
 	}
 	if years {
 		text = measure.ReplaceAllString(text, " ")
-		take(bareYear, "y")
+		take(bareYear)
 	}
 	return p
 }
@@ -118,27 +115,6 @@ func dropDigit(r rune) rune {
 		return -1
 	}
 	return r
-}
-
-// dateOf returns the day, month or year that the parts of a date give, or zero if the calendar has no such date.
-func dateOf(parts []string, order string) period {
-	value := map[rune]int{'m': 1, 'd': 1}
-	for i, unit := range order {
-		n, err := strconv.Atoi(parts[i])
-		if err != nil {
-			n = 1 + slices.Index(strings.Split(monthNames, "|"), parts[i])
-		}
-		value[unit] = n
-	}
-	if value['y'] < 100 {
-		value['y'] += 2000
-	}
-	from := time.Date(value['y'], time.Month(value['m']), value['d'], 0, 0, 0, 0, time.UTC)
-	if int(from.Month()) != value['m'] || from.Year() <= 1971 {
-		return period{}
-	}
-	ends := []time.Time{from.AddDate(1, 0, 0), from.AddDate(0, 1, 0), from.AddDate(0, 0, 1)}
-	return period{treaty.TimeOf(from), treaty.TimeOf(ends[len(order)-1])}
 }
 
 // inUTC widens a period that may be either in UTC or in the civil time of a place.
