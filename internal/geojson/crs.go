@@ -1,4 +1,3 @@
-// Package geojson holds the checks that all readers of GeoJSON share.
 package geojson
 
 import (

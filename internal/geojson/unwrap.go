@@ -10,9 +10,6 @@ import (
 	"strings"
 )
 
-var objectTypes = strings.Fields("FeatureCollection Feature GeometryCollection Point MultiPoint LineString " +
-	"MultiLineString Polygon MultiPolygon")
-
 // maxWrappers bounds the levels of other JSON around a GeoJSON object.
 const maxWrappers = 3
 
@@ -44,7 +41,7 @@ func collect(b []byte, path []string, found map[string][]byte) {
 		Type     string
 		Features []struct{} // some collections omit their type
 	}
-	if json.Unmarshal(b, &head) == nil && (slices.Contains(objectTypes, head.Type) || head.Features != nil) {
+	if json.Unmarshal(b, &head) == nil && (isType(head.Type) || head.Features != nil) {
 		found[strings.Join(path, ".")] = b
 		return
 	}

@@ -18,25 +18,15 @@ import (
 	"truceline/treaty"
 )
 
-// geometry is a GeoJSON geometry that gives an observer's position.
-type geometry struct {
-	Type        string
-	CRS         *geojson.CRS
-	Coordinates []yaml.Node
-}
-
-// point returns the coordinates of a Point, or of a MultiPoint with one point, as some GIS programs write it. It
-// returns nil for other geometries.
-func (g *geometry) point() []yaml.Node {
-	if g.Type != "MultiPoint" || len(g.Coordinates) != 1 {
-		if g.Type != "Point" {
-			return nil
+// pointOf returns the position of a Point, or of a MultiPoint with one point, as some GIS programs write it. It returns
+// the zero value for other geometries.
+func pointOf(s geojson.Shape) (p geojson.Position) {
+	if s.Type == "Point" || s.Type == "MultiPoint" {
+		if parts, _ := s.Parts(); len(parts) == 1 {
+			return parts[0][0][0]
 		}
-		return g.Coordinates
 	}
-	var at []yaml.Node
-	_ = g.Coordinates[0].Decode(&at) // at stays nil if the node is not a list
-	return at
+	return p
 }
 
 // surrogatePair matches a JSON escape of a UTF-16 surrogate pair, which the YAML parser rejects. It also matches an
@@ -55,16 +45,7 @@ func joinSurrogates(escaped []byte) []byte {
 // features decodes GeoJSON (RFC 7946) in which each Point is an observer's position, with the columns as properties. It
 // uses the YAML parser, which accepts JSON, preserves digits and rejects duplicate names.
 func features(b []byte) (out []entry, err error) {
-	var doc struct {
-		Type     string
-		CRS      *geojson.CRS
-		Features []struct {
-			Type       string
-			CRS        *geojson.CRS
-			Geometry   *geometry
-			Properties map[string]yaml.Node
-		}
-	}
+	var doc geojson.Object[map[string]yaml.Node]
 	if err := yamltext.Keys(b); err != nil {
 		return nil, fmt.Errorf("GeoJSON: %w", err)
 	}
@@ -90,12 +71,12 @@ func features(b []byte) (out []entry, err error) {
 		e.err = errors.Join(e.err, f.CRS.Check())
 		if g := f.Geometry; g != nil {
 			e.err = errors.Join(e.err, g.CRS.Check())
-			if at := g.point(); len(at) < 2 || len(at) > 3 {
+			if at := pointOf(g.Shape); len(at.Numbers) < 2 || len(at.Numbers) > 3 {
 				bad("want a Point: longitude and latitude of where the observer stood")
-			} else if at[0].Tag == "!!null" || at[1].Tag == "!!null" {
+			} else if at.IsNull() {
 				bad("%w", geojson.ErrNull)
 			} else {
-				e.row["lon"], e.row["lat"] = at[0].Value, at[1].Value
+				e.row["lon"], e.row["lat"] = at.Numbers[0], at.Numbers[1]
 			}
 		}
 		for _, name := range slices.Sorted(maps.Keys(f.Properties)) {

@@ -2,6 +2,7 @@ package accordfile
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -13,131 +14,83 @@ import (
 	"truceline/treaty"
 )
 
-// This file reads and writes GeoJSON (RFC 7946) without a library. The usual one, github.com/paulmach/orb, depends on a
-// MongoDB driver. It also parses coordinates as floats, whereas positions that will be signed must be converted exactly
-// from their decimal digits.
-
 // geometryOf returns the vertices of the LineString, or of the Polygon's only ring, in n. The node n is a GeoJSON
 // geometry, Feature or FeatureCollection. A line that comes in several pieces is joined. Everything else in the file
 // (properties, bbox) is ignored.
 func geometryOf(n *yaml.Node, want string) ([]treaty.Position, error) {
-	pieces, err := piecesOf(n, want)
+	var root geojson.Object[yaml.Node]
+	if err := n.Decode(&root); err != nil {
+		return nil, fmt.Errorf("want a GeoJSON %s: %s", want, problemsOf("", err)[0])
+	}
+	var lines [][]geojson.Position
+	err := root.Walk(func(o, _ *geojson.Object[yaml.Node]) error {
+		switch o.Type {
+		case "FeatureCollection":
+			if len(o.Features) == 0 || want == "Polygon" && len(o.Features) > 1 {
+				return fmt.Errorf("want a FeatureCollection of exactly one %s", want)
+			}
+			return nil
+		case "Feature":
+			if o.Geometry != nil {
+				return nil
+			}
+		case want, "Multi" + want:
+			parts, err := o.Parts()
+			if err == nil && want == "Polygon" && len(parts) != 1 {
+				return fmt.Errorf("this %s has %d parts: join them to one %s", o.Type, len(parts), want)
+			}
+			for _, rings := range parts {
+				if lines = append(lines, rings...); len(rings) != 1 {
+					return errHoles
+				}
+			}
+			return err
+		case "Polygon", "MultiPolygon":
+			return fmt.Errorf("GeoJSON %q, want %s: %s", o.Type, want, polygonAdvice)
+		}
+		return fmt.Errorf("GeoJSON %q, want %s", o.Type, want)
+	})
 	if err != nil {
-		return nil, err
+		return nil, lineError(n, "%s", err)
+	}
+	return verticesOf(lines)
+}
+
+var errHoles = errors.New("a zone is a Polygon of one ring, without holes")
+
+// verticesOf converts the pieces of a line, or a ring, and joins them.
+func verticesOf(lines [][]geojson.Position) ([]treaty.Position, error) {
+	pieces := make([][]treaty.Position, len(lines))
+	for i, line := range lines {
+		for _, p := range line {
+			vertex, err := vertexOf(p)
+			if len(line) > treaty.MaxVertices {
+				err = fmt.Errorf("%d positions, at most %d", len(line), treaty.MaxVertices)
+			}
+			if err != nil {
+				return nil, lineError(&yaml.Node{Line: p.Line}, "%s", err)
+			}
+			pieces[i] = append(pieces[i], vertex)
+		}
 	}
 	return joinPieces(pieces)
 }
 
-func piecesOf(n *yaml.Node, want string) (pieces [][]treaty.Position, err error) {
-	if n.Kind == yaml.DocumentNode && len(n.Content) == 1 {
-		n = n.Content[0]
+// vertexOf converts a position digit by digit. Its height is in metres, and 0 if it is left out.
+func vertexOf(p geojson.Position) (v treaty.Position, err error) {
+	if len(p.Numbers) < 2 || len(p.Numbers) > 3 {
+		return v, errors.New("a position is longitude, latitude and optionally metres, with decimal points: " +
+			"[37.8, 48.02], or 37.8,48.02 in KML")
 	}
-	if n.Kind != yaml.MappingNode {
-		return nil, lineError(n, "want a GeoJSON %s here", want)
-	}
-	fields := map[string]*yaml.Node{}
-	for i := 0; i+1 < len(n.Content); i += 2 {
-		k := n.Content[i]
-		if fields[k.Value] != nil {
-			return nil, lineError(k, "GeoJSON member %q is there twice", k.Value)
-		}
-		fields[k.Value] = n.Content[i+1]
-	}
-	if crs := fields["crs"]; crs != nil {
-		if err := checkCRS(crs); err != nil {
-			return nil, err
+	for i, target := range []*int64{&v.LonE7, &v.LatE7, &v.HAEmm}[:len(p.Numbers)] {
+		if *target, err = decimal.ParsePlain(p.Numbers[i], []int{7, 7, 3}[i]); err != nil {
+			return v, fmt.Errorf("coordinate %w", err)
 		}
 	}
-	kind := fields["type"]
-	if kind == nil {
-		return nil, lineError(n, "this GeoJSON has no type; want %s", want)
+	if err := v.Check(); err != nil {
+		return v, fmt.Errorf("%s (write the longitude first)", bareMessage(err))
 	}
-	switch kind.Value {
-	case "Feature":
-		if g := fields["geometry"]; g != nil {
-			return piecesOf(g, want)
-		}
-	case "FeatureCollection":
-		fs := fields["features"]
-		if fs == nil || fs.Kind != yaml.SequenceNode || len(fs.Content) == 0 || want == "Polygon" && len(fs.Content) > 1 {
-			return nil, lineError(n, "want a FeatureCollection of exactly one %s", want)
-		}
-		for _, feature := range fs.Content {
-			more, err := piecesOf(feature, want)
-			if err != nil {
-				return nil, err
-			}
-			pieces = append(pieces, more...)
-		}
-		return pieces, nil
-	case want, "Multi" + want:
-		c := fields["coordinates"]
-		if c == nil || c.Kind != yaml.SequenceNode {
-			return nil, lineError(n, "%s without coordinates", kind.Value)
-		}
-		if kind.Value == want {
-			return partsOf([]*yaml.Node{c}, want)
-		}
-		if want == "Polygon" && len(c.Content) != 1 {
-			return nil, lineError(c, "this %s has %d parts: join them to one %s", kind.Value, len(c.Content), want)
-		}
-		return partsOf(c.Content, want)
-	case "Polygon", "MultiPolygon":
-		return nil, lineError(kind, "GeoJSON %q, want %s: %s", kind.Value, want, polygonAdvice)
-	}
-	return nil, lineError(kind, "GeoJSON %q, want %s", kind.Value, want)
-}
-
-// partsOf reads the coordinates of some LineStrings or Polygons.
-func partsOf(parts []*yaml.Node, want string) (pieces [][]treaty.Position, err error) {
-	for _, c := range parts {
-		if want == "Polygon" {
-			if len(c.Content) != 1 {
-				return nil, lineError(c, "a zone is a Polygon of one ring, without holes")
-			}
-			c = c.Content[0]
-		}
-		if c.Kind != yaml.SequenceNode {
-			return nil, lineError(c, "want a list of positions here")
-		}
-		ps, err := positions(c)
-		if err != nil {
-			return nil, err
-		}
-		pieces = append(pieces, ps)
-	}
-	return pieces, nil
-}
-
-// positions reads [[longitude, latitude, height in metres], ...]; the height may be left out and is then 0.
-func positions(list *yaml.Node) ([]treaty.Position, error) {
-	if len(list.Content) > treaty.MaxVertices {
-		return nil, lineError(list, "%d positions, at most %d", len(list.Content), treaty.MaxVertices)
-	}
-	ps := make([]treaty.Position, 0, len(list.Content))
-	for _, n := range list.Content {
-		if n.Kind != yaml.SequenceNode || len(n.Content) < 2 || len(n.Content) > 3 {
-			return nil, lineError(n, "a position is [longitude, latitude] or [longitude, latitude, metres], with decimal points: [37.8, 48.02]")
-		}
-		var p treaty.Position
-		for i, target := range []*int64{&p.LonE7, &p.LatE7, &p.HAEmm}[:len(n.Content)] {
-			c := n.Content[i]
-			places := 7
-			if i == 2 {
-				places = 3
-			}
-			v, err := decimal.ParsePlain(c.Value, places)
-			if c.Kind != yaml.ScalarNode || err != nil {
-				return nil, lineError(c, "coordinate %q is not a plain decimal number such as 48.0123", c.Value)
-			}
-			*target = v
-		}
-		if err := p.Check(); err != nil {
-			return nil, lineError(n, "%s (GeoJSON has longitude first)", bareMessage(err))
-		}
-		ps = append(ps, p)
-	}
-	return ps, nil
+	return v, nil
 }
 
 // withoutExponent rewrites a number such as 1.2e-05 in plain digits. GIS programs write such coordinates near the
@@ -165,18 +118,6 @@ func withoutExponent(s string) string {
 		digits = "-" + digits
 	}
 	return strings.TrimSuffix(digits, ".")
-}
-
-// checkCRS returns an error unless the GeoJSON field "crs" (coordinate reference system) names WGS 84.
-func checkCRS(n *yaml.Node) error {
-	var crs geojson.CRS
-	if err := n.Decode(&crs); err != nil {
-		return lineError(n, "this crs member is not that of GeoJSON: export the file in WGS 84 (EPSG:4326)")
-	}
-	if err := crs.Check(); err != nil {
-		return lineError(n, "%s", err)
-	}
-	return nil
 }
 
 // coordinates returns a position's GeoJSON numbers as text.

@@ -3,16 +3,13 @@ package accordfile
 import (
 	"bytes"
 	"encoding/json"
-	"encoding/xml"
 	"errors"
 	"fmt"
-	"io"
-	"regexp"
-	"slices"
-	"strings"
 
 	"go.yaml.in/yaml/v3"
 
+	"truceline/internal/geojson"
+	"truceline/internal/kml"
 	"truceline/treaty"
 )
 
@@ -43,8 +40,9 @@ func shapeIn(b []byte, want string) ([]treaty.Position, error) {
 	return geometryOf(&n, want)
 }
 
-// maxDepth bounds the nesting of JSON and KML. A FeatureCollection with properties needs much less.
-const maxDepth = 64
+// maxDepth bounds the nesting of JSON, and maxMembers the size of an object, whose names the YAML library compares
+// pairwise. A FeatureCollection with properties needs much less.
+const maxDepth, maxMembers = 64, 1000
 
 // jsonNode parses JSON into YAML nodes, and keeps the original digits and line numbers. The YAML parser cannot be used,
 // because it rejects some valid JSON, such as "\/" and surrogate pairs of \u escapes.
@@ -75,7 +73,13 @@ func jsonNode(b []byte) (*yaml.Node, error) {
 				if err != nil {
 					return nil, err
 				}
-				n.Content = append(n.Content, v)
+				// A null crs says that the system is unknown, but the YAML library would take it for a missing one.
+				if k := len(n.Content); t == '{' && k%2 == 1 && n.Content[k-1].Value == "crs" && v.Tag == "!!null" {
+					v = &yaml.Node{Kind: yaml.MappingNode}
+				}
+				if n.Content = append(n.Content, v); t == '{' && len(n.Content) > 2*maxMembers {
+					return nil, lineError(n, "this JSON object has more than %d members", maxMembers)
+				}
 			}
 			_, err = d.Token() // the closing bracket
 			return n, err
@@ -93,103 +97,46 @@ func jsonNode(b []byte) (*yaml.Node, error) {
 	return value(0)
 }
 
-// kmlShape returns the vertices of the only LineString or Polygon of a KML file (OGC 12-007). It drops heights, which
-// KML measures from the ground or sea level, never from the ellipsoid.
+// kmlShape returns the vertices of the LineStrings, or of the only Polygon, of a KML file.
 func kmlShape(b []byte, want string) ([]treaty.Position, error) {
-	d := xml.NewDecoder(bytes.NewReader(b))
-	// Accept any declared charset, because coordinates are ASCII in all of them.
-	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return asciiOnly{r}, nil }
-	var open []string
-	var found [][]treaty.Position
-	others := map[string]bool{}
-	count := 0
-	for {
-		t, err := d.Token()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return nil, fmt.Errorf("it is not KML that can be read: %w", err)
-		}
-		switch t := t.(type) {
-		case xml.StartElement:
-			if len(open) == maxDepth {
-				return nil, fmt.Errorf("this KML is nested more than %d deep", maxDepth)
+	b = bytes.ToValidUTF8(b, []byte("?")) // coordinates are ASCII in every code page
+	if root := kml.Root(b).Local; root != "kml" && root != "" {
+		return nil, fmt.Errorf("it is a file of %q: save it as GeoJSON or KML", root)
+	}
+	var lines [][]geojson.Position
+	count := map[string]int{}
+	err := kml.Read(b, func(f *kml.Feature) error {
+		at := &yaml.Node{Line: f.Line}
+		for _, g := range kml.Shapes(f.Geometries) {
+			switch count[g.XMLName.Local]++; {
+			case g.XMLName.Local != want:
+				continue
+			case want == "Polygon" && count[want] > 1:
+				return lineError(at, "this KML has more than one Polygon: leave only the one that is meant")
+			case len(g.Inner) > 0:
+				return lineError(at, "%s", errHoles)
 			}
-			name := t.Name.Local
-			if len(open) == 0 && name != "kml" {
-				return nil, fmt.Errorf("it is a file of %q: save it as GeoJSON or KML", name)
-			}
-			line, _ := d.InputPos()
-			at := &yaml.Node{Line: line}
-			switch {
-			case name == want:
-				if count++; count > 1 && want == "Polygon" {
-					return nil, lineError(at, "this KML has more than one %s: leave only the one that is meant", want)
+			for _, line := range kml.Rings(append(g.Coordinates, g.Outer...)...) {
+				for i := range line {
+					line[i].Line = f.Line
 				}
-			case name == "innerBoundaryIs" && want == "Polygon":
-				return nil, lineError(at, "a zone is a Polygon of one ring, without holes")
-			case name == "LineString" || name == "Polygon" || name == "Point":
-				others[name] = true
-			case name == "coordinates" && slices.Contains(open, want):
-				var text string
-				if err := d.DecodeElement(&text, &t); err != nil {
-					return nil, fmt.Errorf("it is not KML that can be read: %w", err)
-				}
-				piece, err := kmlPositions(text, at)
-				if err != nil {
-					return nil, err
-				}
-				found = append(found, piece)
-				continue // DecodeElement has consumed the end tag
-			}
-			open = append(open, name)
-		case xml.EndElement:
-			open = open[:len(open)-1]
-		}
-	}
-	if found == nil {
-		if others["Polygon"] {
-			return nil, fmt.Errorf("this KML has a Polygon, want a %s with coordinates: %s", want, polygonAdvice)
-		}
-		for _, o := range []string{"LineString", "Point"} {
-			if others[o] {
-				return nil, fmt.Errorf("this KML has a %s, want a %s with coordinates", o, want)
+				lines = append(lines, line)
 			}
 		}
-		return nil, fmt.Errorf("this KML has no %s with coordinates", want)
+		return nil
+	})
+	switch {
+	case err != nil:
+		return nil, err
+	case lines != nil:
+		return verticesOf(lines)
+	case want != "Polygon" && count["Polygon"] > 0:
+		return nil, fmt.Errorf("this KML has a Polygon, want a %s with coordinates: %s", want, polygonAdvice)
 	}
-	return joinPieces(found)
-}
-
-var spacedComma = regexp.MustCompile(`\s*,\s*`)
-
-// kmlPositions reads "longitude,latitude,height longitude,latitude,height ...".
-func kmlPositions(text string, at *yaml.Node) ([]treaty.Position, error) {
-	list := &yaml.Node{Kind: yaml.SequenceNode, Line: at.Line}
-	for _, tuple := range strings.Fields(spacedComma.ReplaceAllString(text, ",")) {
-		parts := strings.Split(tuple, ",")
-		if len(parts) < 2 || len(parts) > 3 {
-			return nil, lineError(at, "%q is not a place: KML has longitude,latitude,height with decimal points, and spaces between places", tuple)
-		}
-		p := &yaml.Node{Kind: yaml.SequenceNode, Line: at.Line}
-		for _, s := range parts[:2] {
-			p.Content = append(p.Content, &yaml.Node{Kind: yaml.ScalarNode, Line: at.Line, Value: s})
-		}
-		list.Content = append(list.Content, p)
-	}
-	return positions(list)
-}
-
-// asciiOnly is a reader that replaces every non-ASCII byte with "?".
-type asciiOnly struct{ io.Reader }
-
-func (r asciiOnly) Read(p []byte) (int, error) {
-	n, err := r.Reader.Read(p)
-	for i, c := range p[:n] {
-		if c >= 0x80 {
-			p[i] = '?'
+	for _, other := range []string{"LineString", "Point"} {
+		if other != want && count[other] > 0 {
+			return nil, fmt.Errorf("this KML has a %s, want a %s with coordinates", other, want)
 		}
 	}
-	return n, err
+	return nil, fmt.Errorf("this KML has no %s with coordinates", want)
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/internal/geojson"
 	"truceline/sensorio/observer"
 	"truceline/treaty"
 )
@@ -226,6 +227,16 @@ func (d *Description) checkAngleUnit(features []feature) {
 
 var wktShape = regexp.MustCompile(`(?i)^(?:MULTI)?(?:POINT|POLYGON) ?Z?M? ?\(+([^()]*)\)+$`)
 
+// parseWKT reads the list of points within the parentheses of WKT.
+func parseWKT(points string) ([]treaty.Position, error) {
+	var ring []geojson.Position
+	for point := range strings.FieldsFuncSeq(points, func(r rune) bool { return r == ',' }) {
+		numbers := strings.Fields(point)
+		ring = append(ring, geojson.Position{Numbers: numbers[:min(len(numbers), 2)]})
+	}
+	return shapeOf(ring)
+}
+
 // position returns the feature's centre. If an attribute gives the shape as WKT, it also sets f.shape.
 func (f *feature) position() (p treaty.Position, err error) {
 	place := f.values[fieldPlace]
@@ -240,7 +251,7 @@ func (f *feature) position() (p treaty.Position, err error) {
 		}
 		return p, err
 	case wktShape.MatchString(place):
-		f.shape, err = parseShape(wktShape.FindStringSubmatch(place)[1], ",", " ")
+		f.shape, err = parseWKT(wktShape.FindStringSubmatch(place)[1])
 	case place != "":
 		return observer.ParsePlace(printable(place))
 	default:

@@ -29,9 +29,8 @@ type geoObject struct {
 type link struct{ Rel, Href string }
 
 type geometry struct {
-	Type        string
-	Coordinates json.RawMessage
-	Geometries  []geometry
+	geojson.Shape
+	Geometries []geometry
 }
 
 func (d *Description) readGeoJSON(text []byte) error {
@@ -126,35 +125,20 @@ func (o *geoObject) features(where string) []feature {
 
 // shapes returns the points of a geometry, or the outlines of its polygons.
 func (g *geometry) shapes() (shapes [][]treaty.Position, err error) {
-	if g == nil {
+	switch {
+	case g == nil:
 		return nil, nil
-	}
-	var polygons [][][]geojson.Position
-	switch g.Type {
-	case "Point":
-		polygons = [][][]geojson.Position{{{nil}}}
-		err = json.Unmarshal(g.Coordinates, &polygons[0][0][0])
-	case "MultiPoint":
-		var points []geojson.Position
-		err = json.Unmarshal(g.Coordinates, &points)
-		for _, p := range points {
-			polygons = append(polygons, [][]geojson.Position{{p}})
-		}
-	case "Polygon":
-		polygons = [][][]geojson.Position{nil}
-		err = json.Unmarshal(g.Coordinates, &polygons[0])
-	case "MultiPolygon":
-		err = json.Unmarshal(g.Coordinates, &polygons)
-	case "GeometryCollection":
+	case g.Type == "GeometryCollection":
 		return shapesOfCollection(g.Geometries)
-	default:
-		err = fmt.Errorf("its geometry %.40q is neither a point nor a polygon", g.Type)
+	case !strings.HasSuffix(g.Type, "Point") && !strings.HasSuffix(g.Type, "Polygon"):
+		return nil, fmt.Errorf("its geometry %.40q is neither a point nor a polygon", g.Type)
 	}
+	polygons, err := g.Parts()
 	if err != nil {
 		return nil, err
 	}
 	for _, rings := range polygons {
-		shape, err := polygonOf(rings, shapeOf[geojson.Position])
+		shape, err := polygonOf(rings)
 		if err != nil {
 			return nil, err
 		}
@@ -182,19 +166,17 @@ func shapesOfCollection(members []geometry) (shapes [][]treaty.Position, err err
 // maxRingVertices bounds the vertices of one ring, and maxVertices those of all image outlines in a file together.
 const maxRingVertices, maxVertices = 100_000, 10_000
 
-// shapeOf converts coordinates that have the longitude first.
-func shapeOf[P ~[]float64](coordinates []P) (shape []treaty.Position, err error) {
-	if len(coordinates) == 0 || len(coordinates) > maxRingVertices {
+// shapeOf converts the positions of a point or a ring.
+func shapeOf(ring []geojson.Position) (shape []treaty.Position, err error) {
+	if len(ring) == 0 || len(ring) > maxRingVertices {
 		return nil, fmt.Errorf("a shape needs 1 to %d points", maxRingVertices)
 	}
-	for _, c := range coordinates {
-		if len(c) < 2 {
-			return nil, errNoPosition
-		}
-		p, err := positionOf(c[1], c[0])
+	for _, c := range ring {
+		lon, lat, err := c.Degrees()
 		if err != nil {
 			return nil, err
 		}
+		p, _ := positionOf(lat, lon) // Degrees has checked the range
 		shape = append(shape, p)
 	}
 	return shape, nil

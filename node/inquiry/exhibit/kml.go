@@ -2,55 +2,28 @@ package exhibit
 
 import (
 	"cmp"
-	"encoding/xml"
-	"errors"
 	"fmt"
 	"html"
-	"io"
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
+	"truceline/internal/kml"
 	"truceline/treaty"
 )
 
-type placemark struct {
-	Name        string     `xml:"name"`
-	Description kmlHTML    `xml:"description"`
-	Snippet     string     `xml:"Snippet"`
-	Data        []kmlField `xml:"ExtendedData>Data"`
-	SchemaData  []kmlField `xml:"ExtendedData>SchemaData>SimpleData"`
-	kmlTime
-	kmlGeometry
-}
-
-// kmlHTML is a description. Its HTML may be escaped, or stand in the KML as elements.
-type kmlHTML struct {
-	Text     string     `xml:",chardata"`
-	Source   string     `xml:",innerxml"`
-	Elements []struct{} `xml:",any"`
-}
-
-func (h kmlHTML) String() string {
+func descriptionText(m kml.Markup) string {
 	switch {
-	case len(h.Elements) > 0:
-		return strings.NewReplacer("<![CDATA[", "", "]]>", "").Replace(h.Source)
-	case isHTML(h.Text):
-		return h.Text
+	case len(m.Elements) > 0:
+		return strings.NewReplacer("<![CDATA[", "", "]]>", "").Replace(m.Source)
+	case isHTML(m.Text):
+		return m.Text
 	}
-	return html.UnescapeString(h.Text)
+	return html.UnescapeString(m.Text)
 }
 
-// A kmlTime is an instant or a period.
-type kmlTime struct {
-	When  string `xml:"TimeStamp>when"`
-	Begin string `xml:"TimeSpan>begin"`
-	End   string `xml:"TimeSpan>end"`
-}
-
-func (t kmlTime) String() string {
+func timeText(t kml.Time) string {
 	text := t.When
 	if t.Begin != "" {
 		text += " from " + t.Begin
@@ -61,39 +34,29 @@ func (t kmlTime) String() string {
 	return strings.TrimSpace(text)
 }
 
-type kmlField struct {
-	Name  string `xml:"name,attr"`
-	Label string `xml:"displayName"`
-	Value string `xml:"value"`
-	Text  string `xml:",chardata"`
-}
-
-type kmlGeometry struct {
-	Points   []string      `xml:"Point>coordinates"`
-	Polygons []kmlPolygon  `xml:"Polygon"`
-	Parts    []kmlGeometry `xml:"MultiGeometry"`
-}
-
-type kmlPolygon struct {
-	Boundary string   `xml:"outerBoundaryIs>LinearRing>coordinates"`
-	Holes    []string `xml:"innerBoundaryIs>LinearRing>coordinates"`
-}
-
-// shapes returns a geometry's points and the outlines of its polygons. If it has both, the small polygons only outline
-// the same objects and are ignored.
-func (g *kmlGeometry) shapes() (shapes [][]treaty.Position, failed error) {
-	for _, text := range g.Points {
-		shape, err := parseKMLShape(text)
-		shapes, failed = append(shapes, shape), cmp.Or(failed, err)
+// kmlShapes returns the points among some geometries, then the outlines of their polygons, and then the shapes of their
+// parts. Beside a point, the small polygons only outline the same objects and are ignored.
+func kmlShapes(geometries []kml.Geometry) (shapes [][]treaty.Position, failed error) {
+	byKind := map[string][]*kml.Geometry{}
+	for i, g := range geometries {
+		byKind[g.XMLName.Local] = append(byKind[g.XMLName.Local], &geometries[i])
 	}
-	for _, p := range g.Polygons {
-		shape, err := polygonOf(append([]string{p.Boundary}, p.Holes...), parseKMLShape)
-		if len(g.Points) == 0 || isArea(shape) {
+	for _, g := range byKind["Point"] {
+		for _, ring := range kml.Rings(g.Coordinates...) {
+			shape, err := shapeOf(ring)
 			shapes, failed = append(shapes, shape), cmp.Or(failed, err)
 		}
 	}
-	for i := range g.Parts {
-		more, err := g.Parts[i].shapes()
+	points := len(shapes)
+	for _, g := range byKind["Polygon"] {
+		boundary := append([]string{""}, g.Outer...)[len(g.Outer):] // the last, if there are several
+		shape, err := polygonOf(kml.Rings(append(boundary, g.Holes()...)...))
+		if points == 0 || isArea(shape) {
+			shapes, failed = append(shapes, shape), cmp.Or(failed, err)
+		}
+	}
+	for _, g := range byKind["MultiGeometry"] {
+		more, err := kmlShapes(g.Parts)
 		shapes, failed = append(shapes, more...), cmp.Or(failed, err)
 	}
 	return shapes, failed
@@ -116,42 +79,29 @@ func (s kmlSource) holds(href string) bool {
 
 // A kmlReader collects the placemarks of one KML file.
 type kmlReader struct {
-	*xml.Decoder
 	d        *Description
 	source   kmlSource
-	open     []kmlElement // the enclosing elements
-	count    int          // the number of placemarks so far
+	count    int // the number of placemarks so far
 	features []feature
+	folders  map[*kml.Folder]folderDoubt
 	// imageTime is the time of the first overlay that has one.
 	imageTime string
 }
 
-// A kmlElement is an element that has not ended. Placemarks inherit the name, doubt and time of a folder.
-type kmlElement struct {
-	kind, name, doubt string
-	time              kmlTime
+// A folderDoubt is the reason for doubt in the first `read` descriptions of a folder, which its placemarks inherit.
+type folderDoubt struct {
+	read   int
+	reason string
 }
 
 func (d *Description) readKML(text []byte, source kmlSource) error {
-	if xmlRoot(text).Local != "kml" {
+	if kml.Root(text).Local != "kml" {
 		return errUnknownFormat
 	}
 	d.Format, d.MediaType = "KML", "application/vnd.google-earth.kml+xml"
-	r := &kmlReader{Decoder: xmlDecoder(text), d: d, source: source, open: []kmlElement{{}}}
-	for len(r.features) <= maxFeatures {
-		token, err := r.Token()
-		switch token := token.(type) {
-		case xml.StartElement:
-			err = r.element(&token)
-		case xml.EndElement:
-			r.open = r.open[:len(r.open)-1]
-		}
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return err
-		}
+	r := &kmlReader{d: d, source: source, folders: map[*kml.Folder]folderDoubt{}}
+	if err := kml.Read(text, r.feature); err != nil {
+		return err
 	}
 	if len(r.features) == 0 && d.overlays > 0 {
 		return nil
@@ -164,92 +114,42 @@ func (d *Description) readKML(text []byte, source kmlSource) error {
 	return d.readFeatures(r.features)
 }
 
-// element handles a start tag. If the kind of element is known, it decodes the whole element. It pushes any other
-// element onto r.open, so that the element's children are read next.
-func (r *kmlReader) element(start *xml.StartElement) (err error) {
-	var e struct {
-		Text  string `xml:",chardata"`
-		Name  string `xml:"name"`
-		When  string `xml:"when"`
-		Begin string `xml:"begin"`
-		End   string `xml:"end"`
-		Link  string `xml:"Link>href"`
-		URL   string `xml:"Url>href"`
-		Icon  string `xml:"Icon>href"`
-	}
-	parent, kind := &r.open[len(r.open)-1], start.Name.Local
-	inFolder := parent.kind == "Folder" || parent.kind == "Document"
+func (r *kmlReader) feature(f *kml.Feature) error {
 	switch {
-	case kind == "Placemark":
-		return r.placemark(start)
-	case kind == "GroundOverlay":
-		return r.groundOverlay(start)
-	case kind == "description" && inFolder:
-		err = r.DecodeElement(&e, start)
-		if text := printableUpTo(parsePopup(e.Text).String(), maxNote); asideDoubts(Metadata{Value: text}) {
-			parent.doubt = "in a folder described as: " + text
-		} else if r.d.mayBeGarbled(text) {
-			parent.doubt = garbledDoubt
+	case f.Kind == "Placemark":
+		if r.features = append(r.features, r.placemark(f)...); len(r.features) > maxFeatures {
+			return errTooManyFeatures
 		}
-	case kind == "name" && inFolder:
-		err = r.DecodeElement(&e, start)
-		parent.name = printable(e.Text)
-	case (kind == "TimeStamp" || kind == "TimeSpan") && inFolder:
-		err = r.DecodeElement(&e, start)
-		parent.time = kmlTime{e.When, e.Begin, e.End}
-	case kind == "author":
-		err = r.DecodeElement(&e, start)
-		r.d.disclose("author", e.Name)
-	case kind == "NetworkLink", strings.HasSuffix(kind, "Overlay"):
-		err = r.DecodeElement(&e, start)
-		if !r.source.holds(cmp.Or(e.Link, e.URL)) {
-			r.d.problemf("a %s outside a placemark was not read", kind)
-			r.d.discloseAddress(strings.TrimSpace(cmp.Or(e.Link, e.URL, e.Icon)))
-		}
-	case len(r.open) > maxKMLDepth:
-		return fmt.Errorf("its elements are nested more than %d deep", maxKMLDepth)
-	default:
-		r.open = append(r.open, kmlElement{kind: kind})
+	case f.Kind == "GroundOverlay":
+		r.groundOverlay(f)
+	case f.Kind == "author":
+		r.d.disclose("author", f.Name)
+	case f.Kind != "NetworkLink" && !strings.HasSuffix(f.Kind, "Overlay"):
+	case !r.source.holds(cmp.Or(f.Link, f.URL)):
+		r.d.problemf("a %s outside a placemark was not read", f.Kind)
+		r.d.discloseAddress(strings.TrimSpace(cmp.Or(f.Link, f.URL, f.Icon)))
 	}
-	return err
+	return nil
 }
 
-const maxKMLDepth = 100
-
-func (r *kmlReader) placemark(start *xml.StartElement) error {
-	var p placemark
-	if err := r.DecodeElement(&p, start); err != nil {
-		return err
-	}
+// placemark returns a feature for each of a placemark's shapes.
+func (r *kmlReader) placemark(p *kml.Feature) []feature {
 	r.count++
 	f := feature{where: fmt.Sprintf("placemark %d", r.count)}
 	if len(r.source.layers) > 1 {
 		f.where += " of " + r.source.name
 	}
-	for _, folder := range slices.Backward(r.open) {
-		if folder.name != "" {
-			f.groups = append(f.groups, folder.name)
+	for _, folder := range p.Folders {
+		if name := printable(folder.Name); name != "" {
+			f.groups = append(f.groups, name)
 		}
-		if folder.doubt != "" {
-			f.doubts = slices.Clip(append(f.doubts, folder.doubt))
+		if reason := r.doubtOf(folder); reason != "" {
+			f.doubts = slices.Clip(append(f.doubts, reason))
 		}
 	}
-	p.kmlTime = r.inherit(p.kmlTime)
-	r.features = append(r.features, p.features(f)...)
-	return nil
-}
-
-// inherit returns t, or else the time of the nearest enclosing folder that has one.
-func (r *kmlReader) inherit(t kmlTime) kmlTime {
-	for _, folder := range slices.Backward(r.open) {
-		t = cmp.Or(t, folder.time)
+	f.attributes = []Metadata{
+		{"name", p.Name}, {"description", descriptionText(p.Description)}, {"time", timeText(p.Time)},
 	}
-	return t
-}
-
-// features adds the placemark's attributes to f, and returns a copy of f for each of the placemark's shapes.
-func (p *placemark) features(f feature) []feature {
-	f.attributes = []Metadata{{"name", p.Name}, {"description", p.Description.String()}, {"time", p.kmlTime.String()}}
 	if p.Snippet != "" {
 		f.asides = []Metadata{{"snippet", p.Snippet}}
 	}
@@ -259,25 +159,19 @@ func (p *placemark) features(f feature) []feature {
 		}
 		f.attributes = append(f.attributes, Metadata{field.Name, cmp.Or(field.Value, field.Text)})
 	}
-	return f.at(p.shapes())
+	return f.at(kmlShapes(p.Geometries))
 }
 
-var spacedComma = regexp.MustCompile(`\s*,\s*`)
-
-func parseKMLShape(text string) ([]treaty.Position, error) {
-	return parseShape(spacedComma.ReplaceAllString(text, ","), " \t\r\n", ",")
-}
-
-// parseShape reads the coordinates of KML or WKT, given the characters that separate points and their numbers.
-func parseShape(text, betweenPoints, betweenNumbers string) ([]treaty.Position, error) {
-	anyOf := func(set string) func(rune) bool { return func(r rune) bool { return strings.ContainsRune(set, r) } }
-	var coordinates [][]float64
-	for point := range strings.FieldsFuncSeq(text, anyOf(betweenPoints)) {
-		var numbers []float64
-		for number := range strings.FieldsFuncSeq(point, anyOf(betweenNumbers)) {
-			numbers = append(numbers, parseNumber(number))
+// doubtOf returns the reason for doubt in a folder's descriptions, or "". It searches each description only once.
+func (r *kmlReader) doubtOf(folder *kml.Folder) string {
+	doubt := r.folders[folder]
+	for _, description := range folder.Descriptions[doubt.read:] {
+		if text := printableUpTo(parsePopup(description).String(), maxNote); asideDoubts(Metadata{Value: text}) {
+			doubt.reason = "in a folder described as: " + text
+		} else if r.d.mayBeGarbled(text) {
+			doubt.reason = garbledDoubt
 		}
-		coordinates = append(coordinates, numbers)
 	}
-	return shapeOf(coordinates)
+	r.folders[folder] = folderDoubt{len(folder.Descriptions), doubt.reason}
+	return doubt.reason
 }

@@ -2,72 +2,51 @@ package exhibit
 
 import (
 	"cmp"
-	"encoding/xml"
 	"errors"
 	"math"
 	"strings"
 
+	"truceline/internal/kml"
 	"truceline/treaty"
 )
 
-// A groundOverlay is an image that a KML file lays on the ground.
-type groundOverlay struct {
-	kmlTime
-	Image string     `xml:"Icon>href"`
-	Box   *latLonBox `xml:"LatLonBox"`
-	Quad  string     `xml:"LatLonQuad>coordinates"`
-}
-
-type latLonBox struct {
-	North    string `xml:"north"`
-	South    string `xml:"south"`
-	East     string `xml:"east"`
-	West     string `xml:"west"`
-	Rotation string `xml:"rotation"` // in degrees, anticlockwise about the centre
-}
-
-func (r *kmlReader) groundOverlay(start *xml.StartElement) error {
-	var o groundOverlay
-	if err := r.DecodeElement(&o, start); err != nil {
-		return err
-	}
+// groundOverlay reads an image that a KML file lays on the ground.
+func (r *kmlReader) groundOverlay(o *kml.Feature) {
 	r.d.overlays++
-	r.d.discloseAddress(strings.TrimSpace(o.Image))
-	if r.source.layers == nil || strings.Contains(o.Image, "://") {
+	r.d.discloseAddress(strings.TrimSpace(o.Icon))
+	if r.source.layers == nil || strings.Contains(o.Icon, "://") {
 		r.d.problemf("an overlay only links to its image, so it binds no pixels: file the image too")
 	}
-	when := r.inherit(o.kmlTime)
-	for _, text := range []string{when.When, when.Begin, when.End} {
+	for _, text := range []string{o.When, o.Begin, o.End} {
 		if t, err := parseTimestamp(text); err == nil {
 			r.d.addTime(t)
 		} else if text != "" {
 			r.d.problemf("an overlay: %v", err)
 		}
 	}
-	r.imageTime = cmp.Or(r.imageTime, when.String())
-	if corners, err := o.corners(); err != nil {
+	r.imageTime = cmp.Or(r.imageTime, timeText(o.Time))
+	if corners, err := cornersOf(o); err != nil {
 		r.d.addFootprint("an overlay", nil, err)
 	} else {
 		r.d.addFootprint("an overlay", [][]treaty.Position{append(corners, corners[0])}, nil)
 	}
-	return nil
 }
 
-func (o *groundOverlay) corners() ([]treaty.Position, error) {
+func cornersOf(o *kml.Feature) ([]treaty.Position, error) {
 	switch {
 	case o.Quad != "":
-		corners, err := parseKMLShape(o.Quad)
+		corners, err := shapeOf(kml.Rings(o.Quad)[0])
 		if err == nil && len(corners) < 4 {
 			err = errors.New("its LatLonQuad needs four corners")
 		}
 		return corners, err
 	case o.Box != nil:
-		return o.Box.corners()
+		return cornersOfBox(o.Box)
 	}
 	return nil, errors.New("it has neither a LatLonBox nor a LatLonQuad")
 }
 
-func (b *latLonBox) corners() ([]treaty.Position, error) {
+func cornersOfBox(b *kml.Box) (corners []treaty.Position, err error) {
 	north, south, east, west := parseNumber(b.North), parseNumber(b.South), parseNumber(b.East), parseNumber(b.West)
 	rotation := parseNumber(cmp.Or(b.Rotation, "0"))
 	if math.IsNaN(north+south+east+west+rotation) || max(math.Abs(east), math.Abs(west)) > 360 {
@@ -79,10 +58,13 @@ func (b *latLonBox) corners() ([]treaty.Position, error) {
 	lat, lon := (north+south)/2, (east+west)/2
 	sin, cos := math.Sincos(rotation * math.Pi / 180)
 	parallel := math.Cos(lat * math.Pi / 180)
-	var corners [][]float64
 	for _, c := range [][2]float64{{west, north}, {east, north}, {east, south}, {west, south}} {
 		x, y := (c[0]-lon)*parallel, c[1]-lat
-		corners = append(corners, []float64{math.Remainder(lon+(x*cos-y*sin)/parallel, 360), lat + x*sin + y*cos})
+		p, err := positionOf(lat+x*sin+y*cos, math.Remainder(lon+(x*cos-y*sin)/parallel, 360))
+		if err != nil {
+			return nil, err
+		}
+		corners = append(corners, p)
 	}
-	return shapeOf(corners)
+	return corners, nil
 }

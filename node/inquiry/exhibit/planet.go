@@ -6,6 +6,7 @@ import (
 	"encoding/xml"
 	"strings"
 
+	"truceline/internal/kml"
 	"truceline/treaty"
 )
 
@@ -58,7 +59,7 @@ func isPlanetXML(root xml.Name) bool {
 
 func (d *Description) readPlanetXML(text []byte) error {
 	var p planetXML
-	if err := xmlDecoder(text).Decode(&p); err != nil {
+	if err := kml.NewDecoder(text).Decode(&p); err != nil {
 		return err
 	}
 	e := p.Equipment
@@ -69,7 +70,7 @@ func (d *Description) readPlanetXML(text []byte) error {
 	}
 	for _, polygon := range p.Polygons {
 		var ring []treaty.Position
-		if ring, s.errRings = parseShape(polygon.Ring, " \t\r\n", ","); s.errRings != nil {
+		if ring, s.errRings = shapeOf(kml.Rings(polygon.Ring)[0]); s.errRings != nil {
 			s.rings = nil
 			break
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"truceline/internal/geojson"
 	"truceline/internal/outline"
 	"truceline/treaty"
 )
@@ -49,14 +50,14 @@ const (
 func isArea(shape []treaty.Position) bool { return enclose(shape).RadiusM > maxOutlineM }
 
 // polygonOf converts a polygon's rings, of which the first is its boundary and the others are holes.
-func polygonOf[R any](rings []R, convert func(R) ([]treaty.Position, error)) ([]treaty.Position, error) {
+func polygonOf(rings [][]geojson.Position) ([]treaty.Position, error) {
 	if len(rings) == 0 {
 		return nil, errNoPosition
 	}
 	shapes := make([][]treaty.Position, len(rings))
 	for i, ring := range rings {
 		var err error
-		if shapes[i], err = convert(ring); err != nil {
+		if shapes[i], err = shapeOf(ring); err != nil {
 			return nil, err
 		}
 	}

@@ -2,7 +2,6 @@ package exhibit
 
 import (
 	"bytes"
-	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"truceline/internal/kml"
 	"truceline/sensorio/textio"
 )
 
@@ -103,7 +103,7 @@ func (d *Description) readText(content []byte) error {
 		return err
 	case bytes.HasPrefix(start, []byte("{")):
 		return d.readGeoJSON(text)
-	case bytes.HasPrefix(start, []byte("<")) && isPlanetXML(xmlRoot(text)):
+	case bytes.HasPrefix(start, []byte("<")) && isPlanetXML(kml.Root(text)):
 		return d.readPlanetXML(text)
 	case bytes.HasPrefix(start, []byte("<")):
 		return d.readKML(text, kmlSource{})
@@ -142,22 +142,4 @@ const garbledDoubt = "its text may be garbled: save the file as UTF-8"
 // mayBeGarbled reports whether the reading of a text depends on a guessed code page.
 func (d *Description) mayBeGarbled(text string) bool {
 	return d.guessedCodePage && strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf })
-}
-
-// xmlDecoder reads a text that is already UTF-8, whatever it declares.
-func xmlDecoder(text []byte) *xml.Decoder {
-	decoder := xml.NewDecoder(bytes.NewReader(text))
-	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
-	decoder.Entity = xml.HTMLEntity
-	return decoder
-}
-
-// xmlRoot returns the name of the first element.
-func xmlRoot(text []byte) xml.Name {
-	for decoder := xmlDecoder(text); ; {
-		token, err := decoder.Token()
-		if start, ok := token.(xml.StartElement); ok || err != nil {
-			return start.Name
-		}
-	}
 }

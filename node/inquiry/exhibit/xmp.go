@@ -11,6 +11,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"truceline/internal/kml"
 )
 
 const maxXMPDepth, maxXMPValues = 40, 20_000
@@ -29,7 +31,7 @@ func parseXMP(packet []byte) (values []Metadata, err error) {
 			values = append(values, Metadata{strings.Join(path, "/"), value})
 		}
 	}
-	decoder := xmlDecoder(bytes.TrimRight(packet, "\x00"))
+	decoder := kml.NewDecoder(bytes.TrimRight(packet, "\x00"))
 	for len(open) <= maxXMPDepth && len(values) <= maxXMPValues {
 		token, err := decoder.Token()
 		if errors.Is(err, io.EOF) {

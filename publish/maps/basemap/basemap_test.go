@@ -80,7 +80,7 @@ func TestReadRefuses(t *testing.T) {
 		"no names":        {collection(one(`"id":7`, "Point", `[37,48]`)), "points with a name"},
 		"another JSON":    {[]byte(`{"type":"Topology","objects":{}}`), `its type is "Topology"`},
 		"text in numbers": {collection(one(`"name":"Mill"`, "Point", `["37","48"]`)), "feature 1: its coordinates are not numbers"},
-		"no coordinates":  {[]byte(`{"type":"Feature","properties":{"name":"Mill"},"geometry":{"type":"Point"}}`), "its coordinates are not numbers"},
+		"no coordinates":  {[]byte(`{"type":"Feature","properties":{"name":"Mill"},"geometry":{"type":"Point"}}`), "not a list of places"},
 		"null in a point": {collection(one(`"name":"Mill"`, "Point", `[37,null]`)), "feature 1: a coordinate is null"},
 		"null in a line":  {collection(one(``, "LineString", `[[37,48],[null,48]]`)), "a coordinate is null"},
 		"half a place":    {collection(one(``, "LineString", `[[37,48],[38]]`)), "feature 1: [38] is not a place"},

@@ -2,7 +2,6 @@ package basemap
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -26,16 +25,12 @@ func Read(b []byte) (*Map, error) {
 	if len(b) > MaxFile {
 		return nil, fmt.Errorf("the map has %d MB, at most %d: cut it to the land around the line, or simplify its shapes", len(b)>>20, MaxFile>>20)
 	}
-	b, err := geojson.Unwrap(b)
+	root, err := geojson.Read[map[string]any](b)
 	if err != nil {
 		return nil, err
 	}
-	var f feature
-	if err := json.Unmarshal(b, &f); err != nil {
-		return nil, fmt.Errorf("this is not GeoJSON: %w; save the map as GeoJSON", err)
-	}
 	r := reader{m: new(Map)}
-	if err := r.feature(&f); err != nil {
+	if err := root.Walk(r.object); err != nil {
 		return nil, err
 	}
 	if r.places == 0 {
@@ -53,17 +48,6 @@ func (m *Map) sort() {
 	slices.SortStableFunc(m.Towns, func(a, b Town) int { return cmp.Compare(b.People, a.People) })
 }
 
-// feature is any GeoJSON object: a collection, a feature or a geometry.
-type feature struct {
-	Type        string
-	Features    []feature
-	Geometry    *feature
-	Geometries  []feature
-	Properties  map[string]any
-	Coordinates json.RawMessage
-	CRS         *geojson.CRS
-}
-
 type reader struct {
 	m       *Map
 	places  int
@@ -73,46 +57,35 @@ type reader struct {
 	kind    Kind
 }
 
-func (r *reader) feature(f *feature) error {
-	if err := f.CRS.Check(); err != nil {
+// object adds the towns, lines or rings of a geometry, or notes the properties of a feature.
+func (r *reader) object(o, _ *geojson.Object[map[string]any]) error {
+	isPoint := o.Type == "Point" || o.Type == "MultiPoint"
+	switch {
+	case o.Type == "FeatureCollection", o.Type == "GeometryCollection":
+		return nil
+	case o.Type == "Feature" && o.Geometry == nil, isPoint && r.name == "":
+		r.skipped++
+		return nil
+	case o.Type == "Feature":
+		r.describe(o.Properties)
+		return nil
+	}
+	parts, err := o.Parts()
+	if err != nil {
 		return err
 	}
-	switch f.Type {
-	case "FeatureCollection":
-		for i := range f.Features {
-			if err := r.feature(&f.Features[i]); err != nil {
-				return fmt.Errorf("feature %d: %w", i+1, err)
-			}
+	for _, line := range slices.Concat(parts...) {
+		switch ps, err := r.read(line); {
+		case err != nil:
+			return err
+		case isPoint:
+			r.m.Towns = append(r.m.Towns, Town{Place: ps[0], Name: r.name, People: r.people})
+		case len(ps) > 1:
+			area := strings.HasSuffix(o.Type, "Polygon")
+			r.m.Shapes = append(r.m.Shapes, Shape{Kind: r.kind, Area: area, Name: r.name, Places: ps})
 		}
-		return nil
-	case "Feature":
-		if f.Geometry == nil {
-			r.skipped++
-			return nil
-		}
-		r.describe(f.Properties)
-		return r.feature(f.Geometry)
-	case "GeometryCollection":
-		for i := range f.Geometries {
-			if err := r.feature(&f.Geometries[i]); err != nil {
-				return err
-			}
-		}
-		return nil
-	case "Point":
-		return r.points(f, 0)
-	case "MultiPoint":
-		return r.points(f, 1)
-	case "LineString":
-		return r.shapes(f, 0, false)
-	case "MultiLineString":
-		return r.shapes(f, 1, false)
-	case "Polygon":
-		return r.shapes(f, 1, true)
-	case "MultiPolygon":
-		return r.shapes(f, 2, true)
 	}
-	return fmt.Errorf("its type is %q: want a FeatureCollection of points, lines and polygons", f.Type)
+	return nil
 }
 
 // words lists the property values that identify each kind of shape in Natural Earth, OpenStreetMap and plain tables.
@@ -171,65 +144,6 @@ func number(v any) int64 {
 	return int64(f)
 }
 
-// points adds a town for a Point (depth 0), or for each point of a MultiPoint (depth 1).
-func (r *reader) points(f *feature, depth int) error {
-	if r.name == "" {
-		r.skipped++
-		return nil
-	}
-	return r.each(f.Coordinates, depth, func(raw json.RawMessage) error {
-		var at geojson.Position
-		if err := json.Unmarshal(raw, &at); err != nil {
-			return unlessNull(err, errors.New("its coordinates are not numbers"))
-		}
-		ps, err := r.read([]geojson.Position{at})
-		if err == nil {
-			r.m.Towns = append(r.m.Towns, Town{Place: ps[0], Name: r.name, People: r.people})
-		}
-		return err
-	})
-}
-
-// shapes adds the lines or rings in f's coordinates. depth is the number of JSON arrays that enclose each line or ring.
-func (r *reader) shapes(f *feature, depth int, area bool) error {
-	return r.each(f.Coordinates, depth, func(raw json.RawMessage) error {
-		var line []geojson.Position
-		if err := json.Unmarshal(raw, &line); err != nil {
-			return unlessNull(err, fmt.Errorf("the coordinates of its %s are not a list of places", f.Type))
-		}
-		ps, err := r.read(line)
-		if err == nil && len(ps) > 1 {
-			r.m.Shapes = append(r.m.Shapes, Shape{Kind: r.kind, Area: area, Name: r.name, Places: ps})
-		}
-		return err
-	})
-}
-
-// unlessNull returns err if it is geojson.ErrNull. It replaces any other JSON error by the given plain error.
-func unlessNull(err, plain error) error {
-	if errors.Is(err, geojson.ErrNull) {
-		return err
-	}
-	return plain
-}
-
-// each calls f for every element of raw at the given depth of nested arrays.
-func (r *reader) each(raw json.RawMessage, depth int, f func(json.RawMessage) error) error {
-	if depth == 0 {
-		return f(raw)
-	}
-	var parts []json.RawMessage
-	if err := json.Unmarshal(raw, &parts); err != nil {
-		return errors.New("its coordinates are not a list")
-	}
-	for _, p := range parts {
-		if err := r.each(p, depth-1, f); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // read validates coordinates and converts them to places. It ignores any values after longitude and latitude.
 func (r *reader) read(coordinates []geojson.Position) ([]Place, error) {
 	if r.places += len(coordinates); r.places > MaxPlaces {
@@ -237,14 +151,11 @@ func (r *reader) read(coordinates []geojson.Position) ([]Place, error) {
 	}
 	out := make([]Place, 0, len(coordinates))
 	for _, c := range coordinates {
-		if len(c) < 2 {
-			return nil, fmt.Errorf("%v is not a place: want longitude and latitude", c)
+		lon, lat, err := c.Degrees()
+		if err != nil {
+			return nil, err
 		}
-		if math.Abs(c[0]) > 180 || math.Abs(c[1]) > 90 {
-			return nil, fmt.Errorf("%v is not longitude and latitude in degrees: save the map in WGS 84 (EPSG:4326)",
-				c[:2])
-		}
-		out = append(out, Place{LatE7: int64(math.Round(c[1] * 1e7)), LonE7: int64(math.Round(c[0] * 1e7))})
+		out = append(out, Place{LatE7: int64(math.Round(lat * 1e7)), LonE7: int64(math.Round(lon * 1e7))})
 	}
 	return out, nil
 }

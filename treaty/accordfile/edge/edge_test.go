@@ -159,7 +159,7 @@ func TestReadGeoJSON(t *testing.T) {
 	}
 	good := polygon("[11,50]")
 	for text, want := range map[string]string{
-		polygon("[11,null]"): "is null", polygon("null"): "is null", polygon("[11]"): "not a longitude",
+		polygon("[11,null]"): "is null", polygon("null"): "is null", polygon("[11]"): "not a place",
 		polygon("[11,50,null]"): "", `{"value":` + good + `}`: "", `{"ok":1,"data":[{"map":` + good + `}]}`: "",
 		`{"old":` + good + `,"new":` + good + `}`: `"new" and "old"`, `{"rings":[]}`: "not GeoJSON",
 	} {

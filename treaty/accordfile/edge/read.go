@@ -3,18 +3,13 @@ package edge
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
-	"encoding/xml"
 	"errors"
 	"fmt"
-	"io"
-	"maps"
-	"math"
-	"regexp"
 	"slices"
 	"strings"
 
 	"truceline/internal/geojson"
+	"truceline/internal/kml"
 )
 
 // MaxFile is the maximum size of a map in bytes. maxPoints limits its points, because they are compared pairwise.
@@ -67,9 +62,6 @@ func (m *Map) add(rings [][]Point, props properties) error {
 			return fmt.Errorf("it has over %d points: simplify it, or cut it to the front", maxPoints)
 		}
 		for i, p := range ring {
-			if !(math.Abs(p[0]) <= 180 && math.Abs(p[1]) <= 90) {
-				return fmt.Errorf("%v is not a longitude and a latitude: export the map in WGS 84 (EPSG:4326)", p)
-			}
 			ring[i] = snap(p)
 		}
 		ring = slices.Compact(ring)
@@ -89,138 +81,79 @@ func (m *Map) add(rings [][]Point, props properties) error {
 }
 
 func (m *Map) readGeoJSON(b []byte) error {
-	b, err := geojson.Unwrap(b)
+	root, err := geojson.Read[any](b)
 	if err != nil {
 		return err
-	}
-	var root object
-	if err := json.Unmarshal(b, &root); err != nil {
-		return fmt.Errorf("it is neither GeoJSON nor KML: %w", err)
 	}
 	if root.Type == "Topology" || root.Type == "" && root.Features == nil && root.Geometry == nil {
 		return errors.New("it is JSON, but not GeoJSON: convert it, as with ogr2ogr map.geojson FILE")
 	}
-	return m.addObject(&root, nil)
-}
-
-// object is any GeoJSON object.
-type object struct {
-	Type                 string
-	CRS                  *geojson.CRS
-	Features, Geometries []*object
-	Geometry             *object
-	Properties           any
-	Coordinates          json.RawMessage
-}
-
-func (m *Map) addObject(o *object, props properties) error {
-	if o == nil {
-		return nil
-	}
-	if own, ok := o.Properties.(map[string]any); ok {
-		props = properties{}
-		for key, value := range own {
-			props.set(key, fmt.Sprint(cmp.Or(value, "")))
+	props := map[*geojson.Object[any]]properties{}
+	return root.Walk(func(o, parent *geojson.Object[any]) error {
+		props[o] = props[parent]
+		if own, ok := o.Properties.(map[string]any); ok {
+			props[o] = properties{}
+			for key, value := range own {
+				props[o].set(key, fmt.Sprint(cmp.Or(value, "")))
+			}
 		}
-	}
-	polygons, err := make([][][]geojson.Position, 1), o.CRS.Check()
-	switch {
-	case o.Type == "Polygon":
-		err = cmp.Or(err, json.Unmarshal(o.Coordinates, &polygons[0]))
-	case o.Type == "MultiPolygon":
-		err = cmp.Or(err, json.Unmarshal(o.Coordinates, &polygons))
-	case o.Coordinates != nil:
-		m.Others++
-	}
-	for _, rings := range polygons {
-		err = cmp.Or(err, m.addPositions(rings, props))
-	}
-	for _, child := range slices.Concat(o.Features, o.Geometries, []*object{o.Geometry}) {
-		err = cmp.Or(err, m.addObject(child, props))
-	}
-	return err
+		if o.Type != "Polygon" && o.Type != "MultiPolygon" {
+			if o.HasCoordinates() {
+				m.Others++
+			}
+			return nil
+		}
+		polygons, err := o.Parts()
+		for _, rings := range polygons {
+			if slices.ContainsFunc(rings, func(ring []geojson.Position) bool { return ring == nil }) {
+				return geojson.ErrNull
+			}
+			err = cmp.Or(err, m.addPositions(rings, props[o]))
+		}
+		return err
+	})
 }
 
 func (m *Map) addPositions(positions [][]geojson.Position, props properties) error {
 	rings := make([][]Point, len(positions))
 	for i, ring := range positions {
-		if ring == nil {
-			return geojson.ErrNull
-		}
 		for _, p := range ring {
-			if len(p) < 2 {
-				return fmt.Errorf("%v is not a longitude and a latitude", p)
+			lon, lat, err := p.Degrees()
+			if err != nil {
+				return err
 			}
-			rings[i] = append(rings[i], Point(p))
+			rings[i] = append(rings[i], Point{lon, lat})
 		}
 	}
 	return m.add(rings, props)
 }
 
-// element is any KML element.
-type element struct {
-	XMLName  xml.Name
-	Name     string    `xml:"name"`
-	StyleURL string    `xml:"styleUrl"`
-	Colour   string    `xml:"Style>PolyStyle>color"`
-	Data     []datum   `xml:"ExtendedData>Data"`
-	Typed    []datum   `xml:"ExtendedData>SchemaData>SimpleData"`
-	Outer    []string  `xml:"outerBoundaryIs>LinearRing>coordinates"`
-	Inner    []string  `xml:"innerBoundaryIs>LinearRing>coordinates"`
-	Children []element `xml:",any"`
-}
-
-type datum struct {
-	Name  string `xml:"name,attr"`
-	Value string `xml:"value"`
-	Text  string `xml:",chardata"`
-}
-
 func (m *Map) readKML(b []byte) error {
-	d := xml.NewDecoder(bytes.NewReader(b))
-	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // b is already UTF-8
-	var root element
-	if err := d.Decode(&root); err != nil {
-		return err
-	}
-	return m.addElement(&root, properties{})
-}
-
-func (m *Map) addElement(e *element, props properties) (err error) {
-	props = maps.Clone(props)
-	switch e.XMLName.Local {
-	case "Document", "Folder":
-		props.set("folder", e.Name)
-	case "Placemark":
-		for _, d := range slices.Concat(e.Data, e.Typed) {
+	var features []*kml.Feature // used only at the end, because a folder's name may follow its placemarks
+	err := kml.Read(b, func(f *kml.Feature) error {
+		features = append(features, f)
+		return nil
+	})
+	for _, f := range features {
+		props := properties{}
+		for _, folder := range slices.Backward(f.Folders) {
+			props.set("folder", folder.Name)
+		}
+		for _, d := range slices.Concat(f.Data, f.SchemaData) {
 			props.set(d.Name, d.Value+d.Text)
 		}
-		props.set("name", e.Name)
-		props.set("style", cmp.Or(e.Colour, e.StyleURL))
-	case "Point", "LineString", "LinearRing", "NetworkLink", "GroundOverlay":
-		m.Others++
-	case "Polygon":
-		rings, err := parseRings(slices.Concat(e.Outer, e.Inner))
-		return cmp.Or(err, m.add(rings, props))
-	}
-	for i := range e.Children {
-		err = cmp.Or(err, m.addElement(&e.Children[i], props))
-	}
-	return err
-}
-
-var spacedComma = regexp.MustCompile(`\s*,\s*`)
-
-func parseRings(coordinates []string) ([][]Point, error) {
-	rings := make([][]Point, len(coordinates))
-	for i, text := range coordinates {
-		for tuple := range strings.FieldsSeq(spacedComma.ReplaceAllString(text, ",")) {
-			var p Point
-			if _, err := fmt.Sscanf(tuple, "%g,%g", &p[0], &p[1]); err != nil {
-				return nil, fmt.Errorf("%.40q is not longitude,latitude", tuple)
+		props.set("name", f.Name)
+		props.set("style", cmp.Or(f.Colour, f.StyleURL))
+		if f.Kind == "NetworkLink" || f.Kind == "GroundOverlay" {
+			m.Others++
+		}
+		for _, g := range kml.Shapes(f.Geometries) {
+			if g.XMLName.Local == "Polygon" {
+				err = cmp.Or(err, m.addPositions(kml.Rings(append(g.Outer, g.Holes()...)...), props))
+			} else {
+				m.Others++
 			}
-			rings[i] = append(rings[i], p)
 		}
 	}
-	return rings, nil
+	return err
 }
