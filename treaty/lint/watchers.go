@@ -103,6 +103,9 @@ func (p *Exposure) words(w treaty.WatcherSet) []string {
 		}
 	}
 	out := w.Describe()
+	if w.Microphones > 0 {
+		out = append(out, "the number of microphones only sets the watchers' quotas: none need be deployed")
+	}
 	if len(p.Neighbours) > 0 {
 		out = append(out, fmt.Sprintf("within %s of their own areas also by %s", plain.Metres(treaty.NeighbourReachMm),
 			plain.List(p.Neighbours)))
