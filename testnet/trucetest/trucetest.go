@@ -4,8 +4,8 @@
 //	net.Play("breach")
 //	v := net.Wait("a breach by B", time.Minute, func(v *observe.VerdictView) bool { return v.Verdict.Party == "B" })
 //
-// The nodes run in the test's process, with their own disks and ports, and stop with the test. Their log is printed if
-// the test fails.
+// Package observe is truceline/node/observe. The nodes run in the test's process, with their own disks and ports, and
+// stop with the test. Their log is printed if the test fails.
 package trucetest
 
 import (
