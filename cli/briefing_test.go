@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"truceline/cli/internal/casefolder"
 	"truceline/publish/briefing"
+	"truceline/publish/casefolder"
 	"truceline/publish/offline"
 	"truceline/treaty"
 	"truceline/treaty/treatytest"

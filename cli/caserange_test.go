@@ -17,11 +17,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/mod/sumdb/tlog"
 
-	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/client"
 	"truceline/internal/kv"
 	"truceline/internal/postquantum"
 	"truceline/publish/api"
+	"truceline/publish/casefolder"
 	"truceline/publish/exportdir"
 	"truceline/publish/offline"
 	"truceline/publish/view"

@@ -14,10 +14,10 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"truceline/cli/internal/client"
-	"truceline/cli/internal/inquiryfolder"
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
 	"truceline/publish/exportdir"
+	"truceline/publish/inquiryfolder"
 	"truceline/publish/offline"
 	"truceline/publish/view"
 	"truceline/treaty"

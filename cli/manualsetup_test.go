@@ -18,9 +18,9 @@ import (
 	"testing"
 	"time"
 
-	"truceline/cli/internal/inquiryfolder"
 	"truceline/internal/postquantum/pqtest"
 	"truceline/publish/exportdir"
+	"truceline/publish/inquiryfolder"
 	"truceline/treaty"
 	"truceline/treaty/accordfile"
 	"truceline/treaty/treatytest"

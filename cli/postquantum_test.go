@@ -19,11 +19,11 @@ import (
 
 	"filippo.io/torchwood"
 
-	"truceline/cli/internal/inquiryfolder"
 	"truceline/internal/fullset"
 	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
 	"truceline/publish/exportdir"
+	"truceline/publish/inquiryfolder"
 	"truceline/publish/offline"
 	"truceline/publish/view"
 	"truceline/treaty"

@@ -19,8 +19,8 @@ var verifierModules = []string{
 
 // verifierPackages are the folders of this module that truceline-verify may contain.
 var verifierPackages = []string{
-	"cli/truceline-verify", "cli/internal/verify", "cli/internal/casefolder", "publish/offline", "publish/archive",
-	"cli/internal/document", "cli/internal/inquiryfolder", "cli/internal/examples", "cli/internal/term",
+	"cli/truceline-verify", "cli/internal/verify", "publish/casefolder", "publish/offline", "publish/archive",
+	"cli/internal/document", "publish/inquiryfolder", "cli/internal/examples", "cli/internal/term",
 	"cli/internal/command", "cli/internal/outfile", "publish/exportdir", "=treaty", "treaty/accordfile", "treaty/internal/sigcache", "internal",
 	"consensus/tally",  // recounts a saved ledger
 	"publish/briefing", // renders a case folder's page again, for comparison

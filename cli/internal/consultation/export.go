@@ -7,12 +7,12 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
+	"truceline/publish/casefolder"
 	"truceline/publish/offline"
 	"truceline/treaty"
 )

@@ -5,11 +5,11 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
+	"truceline/publish/casefolder"
 	"truceline/publish/offline"
 )
 

@@ -7,10 +7,10 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
+	"truceline/publish/casefolder"
 )
 
 // readQuestion verifies the exported consultation that the command's argument names, and prints its question to the

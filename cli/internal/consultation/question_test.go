@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"truceline/cli/internal/casefolder"
+	"truceline/publish/casefolder"
 	"truceline/publish/offline"
 	"truceline/treaty"
 	"truceline/treaty/accordfile"

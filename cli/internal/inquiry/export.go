@@ -10,12 +10,12 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/command"
-	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
 	"truceline/cli/internal/verify"
 	"truceline/internal/exit"
 	api "truceline/node/inquiry/inquiryapi"
 	"truceline/publish/exportdir"
+	"truceline/publish/inquiryfolder"
 	"truceline/publish/offline"
 	"truceline/treaty"
 )

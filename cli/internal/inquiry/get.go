@@ -17,11 +17,11 @@ import (
 
 	"truceline/cli/internal/client"
 	"truceline/cli/internal/command"
-	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/internal/sleep"
 	api "truceline/node/inquiry/inquiryapi"
+	"truceline/publish/inquiryfolder"
 	"truceline/treaty"
 )
 

@@ -8,11 +8,11 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
-	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/internal/messages"
+	"truceline/publish/casefolder"
 	"truceline/publish/offline"
 	"truceline/treaty"
 )

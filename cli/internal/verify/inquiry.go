@@ -9,10 +9,10 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/command"
-	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
 	"truceline/publish/events"
 	"truceline/publish/exportdir"
+	"truceline/publish/inquiryfolder"
 )
 
 // Inquiry returns the command "inquiry verify".

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"truceline/cli/internal/casefolder"
 	"truceline/cli/internal/document"
-	"truceline/cli/internal/inquiryfolder"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/publish/archive"
+	"truceline/publish/casefolder"
+	"truceline/publish/inquiryfolder"
 	"truceline/publish/offline"
 	"truceline/treaty"
 )
