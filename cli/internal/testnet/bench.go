@@ -15,6 +15,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/scenariofile"
@@ -103,22 +104,19 @@ func runBench(c *ucli.Context) error {
 		}
 	}
 	d.Close()
-	if c.Bool("json") {
-		return term.PrintJSON(c, answer)
-	}
-	if answer.Attribution != nil {
-		term.Printf(c, "%s\n", answer.Attribution)
-	}
-	if answer.Idle != nil {
-		term.Printf(c, "%s\n", answer.Idle)
-	}
-	if !special {
-		term.Printf(c, "%d-byte records, fsync on, all nodes of a network on this machine; latency from submission to FINAL\n\n", cfg.RecordBytes)
-		for _, l := range benchTable(answer.Points).Lines(0) {
-			term.Printf(c, "%s\n", l)
+	return command.Print(c, answer, func() {
+		if answer.Attribution != nil {
+			term.Printf(c, "%s\n", answer.Attribution)
 		}
-	}
-	return nil
+		if answer.Idle != nil {
+			term.Printf(c, "%s\n", answer.Idle)
+		}
+		if !special {
+			term.Printf(c, "%d-byte records, fsync on, all nodes of a network on this machine; "+
+				"latency from submission to FINAL\n\n", cfg.RecordBytes)
+			benchTable(answer.Points).Print(c.App.Writer)
+		}
+	})
 }
 
 func benchConfig(c *ucli.Context) (cfg bench.Config, err error) {

@@ -1,6 +1,7 @@
 package testnet
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"truceline/cli/internal/command"
 	"truceline/internal/exit"
 	"truceline/internal/messages"
 	"truceline/publish/report"
@@ -111,14 +113,7 @@ var errTooSlow = errors.New("not everything is decided yet: this computer was to
 
 // showReport prints the final report of a demo or testnet run, and returns the command's error.
 func showReport(c *ucli.Context, d *term.Display, r *testnet.Report) error {
-	if c.Bool("json") {
-		if err := term.PrintJSON(c, r); err != nil {
-			return err
-		}
-	} else {
-		printReport(c, d, r)
-	}
-	return reportError(c, r)
+	return cmp.Or(command.Print(c, r, func() { printReport(c, d, r) }), reportError(c, r))
 }
 
 // reportError returns the error with which a demo or run exits, or nil.

@@ -12,6 +12,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/internal/messages"
@@ -45,17 +46,9 @@ func demoEscalation(c *ucli.Context) error {
 		return err
 	}
 	lines, ok := sim.Compared(list)
-	if c.Bool("json") {
-		if err := term.PrintJSON(c, map[string]any{"ok": ok, "compared": lines, "consultations": list}); err != nil {
-			return err
-		}
-	} else {
+	return command.PrintCheck(c, map[string]any{"ok": ok, "compared": lines, "consultations": list}, ok, func() {
 		showEscalation(c, list, lines)
-	}
-	if !ok {
-		return exit.ErrAnswerIsNo
-	}
-	return nil
+	})
 }
 
 func watchEscalation(ctx context.Context, me string, d *term.Display) (list []view.Consultation, err error) {

@@ -177,7 +177,5 @@ func printRows(c *ucli.Context, d *term.Display, rows []accuracy.Row) {
 			t.Rows = append(t.Rows, []string{"", "  " + r.Note, "", "", "", ""})
 		}
 	}
-	for _, l := range t.Lines(0) {
-		term.Printf(c, "%s\n", l)
-	}
+	t.Print(c.App.Writer)
 }

@@ -11,6 +11,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/testnet"
@@ -78,29 +79,25 @@ func testnetStatus(c *ucli.Context) error {
 	all := seatStatuses(c.Context, p)
 	// Problems of hostile nations do not affect the exit code.
 	troubled := slices.ContainsFunc(all, func(st seatStatus) bool { return st.Problem != "" && st.Hostile == "" })
-	if c.Bool("json") {
-		err = term.PrintJSON(c, all)
-	} else {
-		rows := [][]string{{"", "NATION", "NAME", "FINAL", "ORDER LED BY", "MAY STILL FAIL", "OBSERVERS", "PROBLEM"}}
-		for _, st := range all {
-			problem := term.Printable(st.Problem)
-			if st.Hostile != "" {
-				problem = strings.TrimSuffix("HOSTILE: "+st.Hostile+"; "+problem, "; ")
-			}
-			if st.Nodes > 1 {
-				problem += fmt.Sprintf("; %d nodes of it run", st.Nodes)
-			}
-			rows = append(rows, []string{
-				fmt.Sprint(st.Number), string(st.Nation), st.Name, fmt.Sprint(st.Final), term.Printable(st.Leader),
-				fmt.Sprint(st.Margin), st.Observe, problem,
-			})
+	return command.PrintCheck(c, all, !troubled, func() { printSeats(c, all) })
+}
+
+func printSeats(c *ucli.Context, all []seatStatus) {
+	rows := [][]string{{"", "NATION", "NAME", "FINAL", "ORDER LED BY", "MAY STILL FAIL", "OBSERVERS", "PROBLEM"}}
+	for _, st := range all {
+		problem := term.Printable(st.Problem)
+		if st.Hostile != "" {
+			problem = strings.TrimSuffix("HOSTILE: "+st.Hostile+"; "+problem, "; ")
 		}
-		term.Columns(c.App.Writer, rows)
+		if st.Nodes > 1 {
+			problem += fmt.Sprintf("; %d nodes of it run", st.Nodes)
+		}
+		rows = append(rows, []string{
+			fmt.Sprint(st.Number), string(st.Nation), st.Name, fmt.Sprint(st.Final), term.Printable(st.Leader),
+			fmt.Sprint(st.Margin), st.Observe, problem,
+		})
 	}
-	if err == nil && troubled {
-		return exit.ErrAnswerIsNo
-	}
-	return err
+	term.Columns(c.App.Writer, rows)
 }
 
 func eachSeat(c *ucli.Context, do func(context.Context, *testnet.Processes, testnet.Seat) error) error {

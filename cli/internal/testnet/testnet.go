@@ -12,6 +12,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/scenariofile"
 	"truceline/cli/internal/term"
@@ -80,6 +81,7 @@ func Command(newApp func() *ucli.App) *ucli.Command {
 			{
 				Name: "scenario", Usage: "print a built-in scenario, to copy and change",
 				ArgsUsage: scenarioUsage(), Action: testnetScenario,
+				Before:      command.Args(1, 1, "one scenario: "+strings.Join(scenarios.Names(), ", ")),
 				Description: "A scenario that says \"like: breach\" takes its land, weather and sensors from that, and needs only a name and events.",
 			},
 			{
@@ -110,6 +112,7 @@ func Command(newApp func() *ucli.App) *ucli.Command {
 			campaignCommand(newApp),
 			{
 				Name: "evaluate", Usage: "play a recorded live-fire test, and compare with the survey", Action: testnetEvaluate,
+				Before: command.Require("data"),
 				Flags: []ucli.Flag{
 					term.Text("data", "", "folder of firing positions FP*, or one of them"),
 					&ucli.IntFlag{Name: "nations", Value: 5, Usage: "the number of nations, 4 to 35"},
@@ -185,9 +188,10 @@ func testnetUp(c *ucli.Context) error {
 	if err != nil {
 		return errors.Join(err, p.Down(context.WithoutCancel(c.Context)))
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, runningOf(p))
-	}
+	return command.Print(c, runningOf(p), func() { printRunning(c, d, p) })
+}
+
+func printRunning(c *ucli.Context, d *term.Display, p *testnet.Processes) {
 	term.Printf(c, "%d nations run under accord %s in %s; the network decides.\n\n", p.Net.N, p.Net.Digest.Short(),
 		p.Dir)
 	rows := [][]string{}
@@ -201,7 +205,6 @@ func testnetUp(c *ucli.Context) error {
 	term.Columns(c.App.Writer, rows)
 	term.Printf(c, "\nNext: truceline testnet run --dir %s --scenario %s\nEnd:  truceline testnet down --dir %s\n",
 		p.Dir, c.String("scenario"), p.Dir)
-	return nil
 }
 
 // runningOf returns the --json output of testnet up: each node's addresses, and its folder with the operator's token.
@@ -218,27 +221,24 @@ func runningOf(p *testnet.Processes) map[string]any {
 
 func testnetAdversaries(c *ucli.Context) error {
 	all := testnet.Behaviours()
-	if c.Bool("json") {
-		return term.PrintJSON(c, all)
-	}
-	rows := [][]string{{"BEHAVIOUR", "A NATION THAT"}}
-	for _, b := range all {
-		name := b.Name
-		if b.Takes != "" {
-			name += strings.Replace(":"+b.Takes, ":[", "[:", 1)
+	return command.Print(c, all, func() {
+		rows := [][]string{{"BEHAVIOUR", "A NATION THAT"}}
+		for _, b := range all {
+			name := b.Name
+			if b.Takes != "" {
+				name += strings.Replace(":"+b.Takes, ":[", "[:", 1)
+			}
+			rows = append(rows, []string{name, b.Does})
 		}
-		rows = append(rows, []string{name, b.Does})
-	}
-	term.Columns(c.App.Writer, rows)
-	term.Note(c, "\nSeveral are joined with +: truceline testnet up --nations 7 --adversary XAL=censor:XBO --adversary XCA=flooder+clock:+5h\n"+
-		"At most f of the nations may be hostile (1 of 4 to 6, 2 of 7). Exercises only: a real accord's node refuses.\n")
-	return nil
+		term.Columns(c.App.Writer, rows)
+		term.Note(c, "\nSeveral are joined with +: "+
+			"truceline testnet up --nations 7 --adversary XAL=censor:XBO --adversary XCA=flooder+clock:+5h\n"+
+			"At most f of the nations may be hostile (1 of 4 to 6, 2 of 7). "+
+			"Exercises only: a real accord's node refuses.\n")
+	})
 }
 
 func testnetScenario(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one scenario: "+strings.Join(scenarios.Names(), ", ")); err != nil {
-		return err
-	}
 	text, err := scenarios.Get(c.Args().First())
 	if err != nil {
 		return exit.BadInput(err)
@@ -300,27 +300,8 @@ func showFire(c *ucli.Context, d *term.Display, rs []*testnet.FireReport, shots 
 	for _, r := range rs {
 		ok, slow = ok && (r.OK() || r.Wrong == 0 && r.TooSlow()), slow || r.TooSlow()
 	}
-	if c.Bool("json") {
-		if err := term.PrintJSON(c, rs); err != nil {
-			return err
-		}
-	} else {
-		for _, r := range rs {
-			if shots && len(r.Rows) > 0 {
-				term.Printf(c, "\n%s\n%s", r.Name, r)
-			}
-		}
-		term.Printf(c, "\nShooters %g m from the line, on the side of %s:\n\n%s", rs[0].LineM, rs[0].Party,
-			testnet.FireTable(rs))
-		term.Printf(c, "%s", hostileLines(d, rs[0].Hostile))
-		for _, r := range rs {
-			for _, x := range append(r.Proofs.Problems, r.Violations...) {
-				term.Printf(c, "  %s\n", d.Paint(term.Bad, term.Printable(r.Name+": "+x)))
-			}
-			if r.Unfinished != "" {
-				term.Printf(c, "  %s\n", d.Paint(term.Warn, r.Name+": "+r.Unfinished))
-			}
-		}
+	if err := command.Print(c, rs, func() { printFire(c, d, rs, shots) }); err != nil {
+		return err
 	}
 	if !ok {
 		return &exit.Error{Code: exit.No, Err: errors.New("the network was wrong: see the table")}
@@ -331,10 +312,26 @@ func showFire(c *ucli.Context, d *term.Display, rs []*testnet.FireReport, shots 
 	return nil
 }
 
-func testnetEvaluate(c *ucli.Context) error {
-	if err := term.RequireFlags(c, "data"); err != nil {
-		return exit.BadInput(err)
+func printFire(c *ucli.Context, d *term.Display, rs []*testnet.FireReport, shots bool) {
+	for _, r := range rs {
+		if shots && len(r.Rows) > 0 {
+			term.Printf(c, "\n%s\n%s", r.Name, r)
+		}
 	}
+	term.Printf(c, "\nShooters %g m from the line, on the side of %s:\n\n%s", rs[0].LineM, rs[0].Party,
+		testnet.FireTable(rs))
+	term.Printf(c, "%s", hostileLines(d, rs[0].Hostile))
+	for _, r := range rs {
+		for _, x := range append(r.Proofs.Problems, r.Violations...) {
+			term.Printf(c, "  %s\n", d.Paint(term.Bad, term.Printable(r.Name+": "+x)))
+		}
+		if r.Unfinished != "" {
+			term.Printf(c, "  %s\n", d.Paint(term.Warn, r.Name+": "+r.Unfinished))
+		}
+	}
+}
+
+func testnetEvaluate(c *ucli.Context) error {
 	d := term.NewDisplay(c.App.ErrWriter)
 	rs, err := testnet.Evaluate(c.Context, testnet.EvaluateConfig{
 		Data: c.String("data"), Nations: c.Int("nations"), Speed: c.Float64("speed"), LineM: c.Float64("line-distance"),
