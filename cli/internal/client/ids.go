@@ -141,21 +141,18 @@ func verdictsBeginning(c *ucli.Context, cl *Client) (ids []treaty.Hash, earlier 
 }
 
 // WaitingFor returns the ids of the incidents and events that await the duty officer's review.
-func WaitingFor(c *ucli.Context, cl *Client) (ids []treaty.Hash, err error) {
-	var items []inspect.ReviewItem
-	if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
-		return nil, err
-	}
+func WaitingFor(c *ucli.Context) (ids []treaty.Hash, err error) {
+	items, err := Get[[]inspect.ReviewItem](c, "/v1/review")
 	for _, it := range items {
 		ids = append(ids, it.Incident, it.Event)
 	}
-	return ids, nil
+	return ids, err
 }
 
 // IncidentsOf returns the ids of the incidents that await review and, for a node on this machine, those of its newest
 // verdicts.
-func IncidentsOf(c *ucli.Context, cl *Client) ([]treaty.Hash, error) {
-	ids, err := WaitingFor(c, cl)
+func IncidentsOf(c *ucli.Context) ([]treaty.Hash, error) {
+	ids, err := WaitingFor(c)
 	at := nodedir.RunningIn(c.String("dir"))
 	if err != nil || at == nil || at.Observe == "" {
 		return ids, err

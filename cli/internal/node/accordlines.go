@@ -9,9 +9,9 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
-	"truceline/internal/exit"
 	"truceline/node/status"
 	"truceline/treaty"
 )
@@ -102,16 +102,10 @@ func printStatusWithoutNode(c *ucli.Context) (bool, error) {
 		return false, nil
 	}
 	a := &s.Accords[i]
-	if c.Bool("json") {
-		err = term.PrintJSON(c, a)
-	} else {
+	return true, command.PrintCheck(c, a, a.Why == "", func() {
 		term.Printf(c, "accord %s %s\n", a.Accord.Short(), accordState(&s, a))
 		if a.Why != "" {
 			term.Printf(c, "%s\n", term.Printable(a.Why))
 		}
-	}
-	if err == nil && a.Why != "" {
-		err = exit.ErrAnswerIsNo
-	}
-	return true, err
+	})
 }

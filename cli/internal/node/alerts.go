@@ -8,6 +8,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
@@ -18,9 +19,6 @@ import (
 
 // nodeAlert sends a test alert to each receiver, and prints the results.
 func nodeAlert(c *ucli.Context) error {
-	if err := term.RequireFlags(c, "dir"); err != nil {
-		return exit.BadInput(err)
-	}
 	tried, err := tryAlerts(c)
 	if err != nil {
 		return err
@@ -80,12 +78,11 @@ func nodeAlarms(c *ucli.Context) error {
 		}
 		files = append(files, name)
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{"files": files})
-	}
-	for _, name := range files {
-		term.Printf(c, "%s\n", name)
-	}
-	term.Note(c, "Name the first under rule_files of Prometheus, which is to read /metrics of the operator's listener; import the second in Grafana.\n")
-	return nil
+	return command.Print(c, map[string]any{"files": files}, func() {
+		for _, name := range files {
+			term.Printf(c, "%s\n", name)
+		}
+		term.Note(c, "Name the first under rule_files of Prometheus, which is to read /metrics of the "+
+			"operator's listener; import the second in Grafana.\n")
+	})
 }

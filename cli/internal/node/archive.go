@@ -8,6 +8,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
@@ -19,17 +20,15 @@ func archiveCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "archive", Usage: "maintain the archive of old seals", Subcommands: []*ucli.Command{{
 			Name: "init", Usage: "accept a new disk as the archive", Action: nodedir.ForOwner(archiveInit),
+			Before: command.Require("dir"),
 			Description: "Writes a marker into the folder that archive in node.yaml names. Mount the disk first. " +
 				"The node keeps the files that are there, and fetches the others from its peers. It may be running.",
-			Flags: []ucli.Flag{term.Text("dir", "", "the node's `FOLDER`"), term.JSONFlag()},
+			Flags: []ucli.Flag{nodedir.Flag(), term.JSONFlag()},
 		}},
 	}
 }
 
 func archiveInit(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 0, 0, "no arguments")); err != nil {
-		return exit.BadInput(err)
-	}
 	dir := c.String("dir")
 	f, err := nodedir.Read(dir)
 	if err != nil {
@@ -46,13 +45,11 @@ func archiveInit(c *ucli.Context) error {
 	if err := startArchive(dir, root); err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]string{"archive": root})
-	}
-	term.Printf(c, "%s\n", root)
-	term.Note(c, "This folder is now the archive. The node fetches the missing files; truceline node status shows "+
-		"its progress.\n")
-	return nil
+	return command.Print(c, map[string]string{"archive": root}, func() {
+		term.Printf(c, "%s\n", root)
+		term.Note(c, "This folder is now the archive. The node fetches the missing files; truceline node status shows "+
+			"its progress.\n")
+	})
 }
 
 func startArchive(dir, root string) error {

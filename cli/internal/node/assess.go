@@ -7,6 +7,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/outfile"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -23,33 +24,32 @@ func AssessCommand() *ucli.Command {
 		Name: "assess", Usage: "show this node's assessment of an incident", Subcommands: []*ucli.Command{{
 			Name: "show", Usage: "show an incident's finding, evidence and attestations",
 			ArgsUsage: "INCIDENT",
+			Before:    command.Args(1, 1, "one incident's id"),
 			Action:    assessShow,
 			Description: "Asks the operator's listener, because detections are not public. truceline node review list " +
 				"and truceline verdict list --json show the ids of incidents.",
 			Flags: []ucli.Flag{
-				term.Text("operator", "", "the operator's listener (`ADDRESS`)"), term.Text("dir", "", "the `FOLDER` of a node on this machine"),
-				term.Text("svg", "", "draw sensors, bearings, the 95 % ellipse, line and zones into `FILE`"), term.JSONFlag(),
+				term.Text("operator", "", "the operator's listener (`ADDRESS`)"),
+				term.Text("dir", "", "the `FOLDER` of a node on this machine"),
+				svgFlag(), term.JSONFlag(),
 			},
 		}},
 	}
 }
 
+func svgFlag() ucli.Flag {
+	return term.Text("svg", "", "draw sensors, bearings, the 95 % ellipse, line and zones into `FILE`")
+}
+
 func assessShow(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one incident's id"); err != nil {
-		return err
-	}
-	cl, err := client.Operator(c)
-	if err != nil {
-		return err
-	}
 	incident, err := client.ID(c, "incident", "truceline node review list or verdict show", func() ([]treaty.Hash, error) {
-		return client.IncidentsOf(c, cl)
+		return client.IncidentsOf(c)
 	})
 	if err != nil {
 		return err
 	}
-	var f inspect.Briefing
-	if err := cl.Read(c.Context, "/v1/incidents/"+incident.String(), &f); err != nil {
+	f, err := client.Get[inspect.Briefing](c, "/v1/incidents/"+incident.String())
+	if err != nil {
 		return err
 	}
 	if name := c.String("svg"); name != "" {
@@ -58,11 +58,7 @@ func assessShow(c *ucli.Context) error {
 		}
 		term.Note(c, "the picture is in %s\n", term.Printable(name))
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, f)
-	}
-	printCase(c, &f)
-	return nil
+	return command.Print(c, f, func() { printCase(c, &f) })
 }
 
 // printCase prints the duty officer's briefing on an incident: this node's assessment, the verdict, and the evidence.

@@ -12,31 +12,34 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/node/access"
 )
 
-func auditCommand(operator []ucli.Flag) *ucli.Command {
+func auditCommand() *ucli.Command {
 	return &ucli.Command{
-		Name: "audit", Usage: "show who acted for the nation, and who was refused", Action: nodeAudit,
+		Name: "audit", Usage: "show who acted for the nation, and who was refused",
+		Action: command.Action(nodeAudit, printAudit),
 		Description: "Shows the audit log, oldest first, with times in UTC. It needs the role administrator. " +
 			"With --dir it also works while the node is stopped.",
-		Flags: append([]ucli.Flag{
+		Flags: client.OperatorFlags(
 			term.Text("since", "", "only from this `TIME` on: a date, a moment in RFC 3339, or an age such as 24h"),
 			term.Text("until", "", "only before this `TIME`"),
 			term.Text("officer", "", "only the entries with this `NAME`"),
 			&ucli.BoolFlag{Name: "refused", Usage: "only refusals"},
 			&ucli.UintFlag{Name: "limit", Usage: "only the newest `N` entries", DefaultText: "all"},
-		}, operator...),
+		),
 	}
 }
 
-func nodeAudit(c *ucli.Context) error {
+func nodeAudit(c *ucli.Context) (extract access.Extract, err error) {
 	since, errSince := auditTime(c, "since")
 	until, errUntil := auditTime(c, "until")
 	if err := errors.Join(errSince, errUntil); err != nil {
-		return exit.BadInput(err)
+		return extract, exit.BadInput(err)
 	}
 	q := access.Query{
 		Since: since, Until: until, Officer: c.String("officer"), OnlyRefusals: c.Bool("refused"),
@@ -46,15 +49,12 @@ func nodeAudit(c *ucli.Context) error {
 		"since": {since.Format(time.RFC3339Nano)}, "until": {until.Format(time.RFC3339Nano)}, "officer": {q.Officer},
 		"refused": {strconv.FormatBool(q.OnlyRefusals)}, "limit": {strconv.Itoa(q.Limit)},
 	}
-	extract, err := readAccess(c, "/v1/audit?"+query.Encode(), func(a *access.Store) (access.Extract, error) {
+	return readAccess(c, "/v1/audit?"+query.Encode(), func(a *access.Store) (access.Extract, error) {
 		return a.Audit.Read(q)
 	})
-	if err != nil {
-		return err
-	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, extract)
-	}
+}
+
+func printAudit(c *ucli.Context, extract access.Extract) {
 	for i := range extract.Entries {
 		printAuditEntry(c, &extract.Entries[i])
 	}
@@ -67,7 +67,6 @@ func nodeAudit(c *ucli.Context) error {
 	if extract.Unreadable > 0 {
 		term.Note(c, "Unreadable, as after a power cut: %s.\n", term.Count(extract.Unreadable, "line"))
 	}
-	return nil
 }
 
 func auditTime(c *ucli.Context, flag string) (time.Time, error) {

@@ -14,6 +14,7 @@ import (
 	"filippo.io/age"
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/term"
@@ -27,6 +28,7 @@ import (
 func backupCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "backup", Usage: "save the data and the settings while the node runs", ArgsUsage: "[FILE|FOLDER]",
+		Before: command.Both(command.Require("dir"), command.Args(0, 1, "one file or folder")),
 		Action: nodedir.ForOwner(nodeBackup),
 		Description: "Writes the data of all accords, the settings, the officers and the audit log into one file, " +
 			"without the signing keys. The file gets its name only after it has been checked. It is encrypted with " +
@@ -34,7 +36,7 @@ func backupCommand() *ucli.Command {
 			"recipient that is named here or under backup in node.yaml. " +
 			"In a folder, by default second_disk, the file is named after the nation and the time.",
 		Flags: []ucli.Flag{
-			term.Text("dir", "", "the node's `FOLDER`"),
+			nodedir.Flag(),
 			&ucli.UintFlag{
 				Name: "keep", DefaultText: "all",
 				Usage: "after a successful backup into a folder, delete all but this nation's newest `N` there",
@@ -50,9 +52,6 @@ func backupCommand() *ucli.Command {
 }
 
 func nodeBackup(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 0, 1, "one file or folder")); err != nil {
-		return exit.BadInput(err)
-	}
 	dir := c.String("dir")
 	f, err := nodedir.Read(dir)
 	if err != nil {
@@ -106,13 +105,13 @@ func nodeBackup(c *ucli.Context) error {
 	if err := pruneBackups(file, f.Nation, c.Uint("keep")); err != nil {
 		return fmt.Errorf("%s is complete, but older backups were not deleted: %w", file, err)
 	}
-	if err := printBackup(c, file, about, size); err != nil || c.Bool("json") {
+	if err := printBackup(c, file, about, size); err != nil {
 		return err
 	}
 	if named > 0 {
-		term.Note(c, "It is also encrypted to %s.\n", term.Count(named, "recipient"))
+		command.Advise(c, "It is also encrypted to %s.\n", term.Count(named, "recipient"))
 	}
-	term.Note(c, "The signing keys are not in it. Test it with their offline copy:\n"+
+	command.Advise(c, "The signing keys are not in it. Test it with their offline copy:\n"+
 		"truceline node restore --check %s --keys COPY\n", file)
 	return nil
 }
@@ -186,18 +185,17 @@ func (s *syncingWriter) Write(b []byte) (int, error) {
 }
 
 func printBackup(c *ucli.Context, file string, about backup.Info, size backup.Size) error {
-	if c.Bool("json") {
-		about.Files, about.Settings = nil, nil
-		return term.PrintJSON(c, struct {
-			File string `json:"file"`
-			backup.Info
-			backup.Size
-		}{file, about, size})
-	}
-	term.Printf(c, "%s: whole; %s, accord %s, as of %s, %.1f MB in %s\n", file, term.Printable(string(about.Nation)),
-		about.Accord.Short(),
-		about.Taken.UTC().Format(time.RFC3339), float64(size.Bytes)/1e6, term.Count(size.Files, "file"))
-	return nil
+	about.Files, about.Settings = nil, nil
+	result := struct {
+		File string `json:"file"`
+		backup.Info
+		backup.Size
+	}{file, about, size}
+	return command.Print(c, result, func() {
+		term.Printf(c, "%s: whole; %s, accord %s, as of %s, %.1f MB in %s\n", file, term.Printable(string(about.Nation)),
+			about.Accord.Short(),
+			about.Taken.UTC().Format(time.RFC3339), float64(size.Bytes)/1e6, term.Count(size.Files, "file"))
+	})
 }
 
 // backupTimeLayout formats the time in a backup's name, so that names sort by age.

@@ -15,6 +15,7 @@ import (
 
 	"truceline/cli/internal/accord"
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/document"
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/keys"
@@ -34,13 +35,14 @@ const nextKeysDir = "next-keys"
 func changeCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "change", Usage: "take this nation's next step in a change of accord", ArgsUsage: "[DRAFT|FOUNDING]",
+		Before: command.Both(command.Require("dir"), command.Args(0, 1, "a draft or a founding document")),
 		Action: nodeChange,
 		Description: "Without an argument it shows where the nation stands. The steps are:\n" +
 			"  1. --new-keys or --card   write a card, if keys or address change\n" +
 			"  2. successor.yaml         show the changes, check this machine, sign\n" +
 			"  3. successor.cbor         support the successor and join it",
 		Flags: []ucli.Flag{
-			term.Text("dir", "", "the node's `FOLDER`"),
+			nodedir.Flag(),
 			&ucli.BoolFlag{Name: "new-keys", Usage: "make new keys, and a card with them"},
 			&ucli.BoolFlag{Name: "card", Usage: "write a card with the present keys"},
 			term.Text("address", "", "for the card: this node's address (`HOST:PORT`)"),
@@ -63,9 +65,6 @@ type change struct {
 }
 
 func nodeChange(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 0, 1, "a draft or a founding document")); err != nil {
-		return exit.BadInput(err)
-	}
 	accords, active, _, err := nodedir.Accords(c.String("dir"))
 	if err != nil {
 		return err
@@ -115,31 +114,31 @@ func (ch *change) showStanding() error {
 	if err != nil {
 		return err
 	}
-	command := "truceline node change --dir " + ch.dir
-	next := "For new keys: " + command + " --new-keys\nWhen you get a draft: " + command + " successor.yaml"
+	commandLine := "truceline node change --dir " + ch.dir
+	next := "For new keys: " + commandLine + " --new-keys\nWhen you get a draft: " + commandLine + " successor.yaml"
 	if run.KeysPresent(filepath.Join(ch.dir, nextKeysDir))() {
-		next = "The card is made. When you get the draft: " + command + " successor.yaml"
+		next = "The card is made. When you get the draft: " + commandLine + " successor.yaml"
 	}
 	for _, x := range s.Successors {
 		switch {
 		case ch.joined(x.Accord):
 			next = "Nothing: the node changes over by itself."
 		case x.Decided || s.Clock.Now < x.DecideBy:
-			next = fmt.Sprintf("Get the founding document of accord %s, then: %s successor.cbor", x.Accord.Short(), command)
+			next = fmt.Sprintf("Get the founding document of accord %s, then: %s successor.cbor", x.Accord.Short(),
+				commandLine)
 		}
 	}
-	if ch.c.Bool("json") {
-		return term.PrintJSON(ch.c, map[string]any{"accord": s.Network.Accord, "successors": s.Successors, "next": next})
-	}
-	all := accordsOf(s)
-	if all == nil {
-		term.Printf(ch.c, "accord %s is in force, and no successor is supported\n", s.Network.Accord.Short())
-	}
-	for _, a := range all {
-		term.Printf(ch.c, "accord %s %s\n", a.Accord.Short(), accordState(s, &a))
-	}
-	term.Printf(ch.c, "\nNext step of %s:\n%s\n", ch.nation, term.Indent("  ", next))
-	return nil
+	result := map[string]any{"accord": s.Network.Accord, "successors": s.Successors, "next": next}
+	return command.Print(ch.c, result, func() {
+		all := accordsOf(s)
+		if all == nil {
+			term.Printf(ch.c, "accord %s is in force, and no successor is supported\n", s.Network.Accord.Short())
+		}
+		for _, a := range all {
+			term.Printf(ch.c, "accord %s %s\n", a.Accord.Short(), accordState(s, &a))
+		}
+		term.Printf(ch.c, "\nNext step of %s:\n%s\n", ch.nation, term.Indent("  ", next))
+	})
 }
 
 // writeCard writes the nation's card, the file with its public keys for the successor accord. This is step 1 of `node
@@ -207,10 +206,10 @@ func (ch *change) sign(draft *treaty.Accord) error {
 	if !c.Bool("json") {
 		accord.ShowChanges(c, before.Net.Accord, draft)
 	}
-	if err := accord.Sign(c, draft, before.Net.Accord, ch.nation, part.Keys); err != nil || c.Bool("json") {
+	if err := accord.Sign(c, draft, before.Net.Accord, ch.nation, part.Keys); err != nil {
 		return err
 	}
-	term.Note(c, "Send it to the drafter, and open %s in the firewall.\n"+
+	command.Advise(c, "Send it to the drafter, and open %s in the firewall.\n"+
 		"When you get the founding document: truceline node change --dir %s successor.cbor\n",
 		term.Join(part.Listen), ch.dir)
 	return nil
@@ -263,11 +262,11 @@ func (ch *change) supportAndJoin(f founding) error {
 	if err := join(c, f); err != nil || !member {
 		return err
 	}
-	if err := ch.removeNextKeys(f.Network); err != nil || c.Bool("json") {
+	if err := ch.removeNextKeys(f.Network); err != nil {
 		return err
 	}
 	if nodedir.UncopiedKeys(ch.dir) != "" {
-		term.Note(c, "Now renew the offline copy of the keys, and test it (docs/operators/recovery.md#back-up).\n")
+		command.Advise(c, "Now renew the offline copy of the keys, and test it (docs/operators/recovery.md#back-up).\n")
 	}
 	return nil
 }
@@ -288,8 +287,8 @@ func (ch *change) support(f founding) error {
 		slices.ContainsFunc(s.Successors, func(x status.Successor) bool { return x.Accord == f.Digest && x.Decided }) {
 		return nil // a quorum decided the successor in the meantime
 	}
-	if err == nil && !ch.c.Bool("json") {
-		term.Note(ch.c, "%s supports accord %s.\n", ch.nation, f.Digest.Short())
+	if err == nil {
+		command.Advise(ch.c, "%s supports accord %s.\n", ch.nation, f.Digest.Short())
 	}
 	return err
 }

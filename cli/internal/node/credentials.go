@@ -19,6 +19,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 	"go.yaml.in/yaml/v3"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
@@ -105,9 +106,7 @@ func renewOperatorToken(c *ucli.Context, dir string) error {
 	if err := run.DropSecrets(dir); err != nil {
 		return err
 	}
-	if !c.Bool("json") {
-		term.Note(c, "%s is new. Copies of earlier ones are refused.\n", operator.TokenFile)
-	}
+	command.Advise(c, "%s is new. Copies of earlier ones are refused.\n", operator.TokenFile)
 	_, err := operator.EnsureToken(dir, operator.TokenFile)
 	return err
 }

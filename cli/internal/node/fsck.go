@@ -10,6 +10,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -21,21 +22,19 @@ import (
 func fsckCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "fsck", Usage: "check a stopped node's data, and repair it",
+		Before: command.Require("dir"),
 		Action: nodedir.ForOwner(nodeFsck),
 		Description: "Lists the faults, and the repair for each. Without --repair it changes nothing. The exit " +
 			"code is 0 if there is no fault or all are repaired, and 1 otherwise. If the node needs a " +
 			"new store, the repair keeps the data that only this nation has. The node fetches the rest " +
 			"from its peers in backup mode (docs/operators/recovery.md).",
 		Flags: []ucli.Flag{
-			term.Text("dir", "", "the node's `FOLDER`"), &ucli.BoolFlag{Name: "repair", Usage: "repair the faults"}, term.JSONFlag(),
+			nodedir.Flag(), &ucli.BoolFlag{Name: "repair", Usage: "repair the faults"}, term.JSONFlag(),
 		},
 	}
 }
 
 func nodeFsck(c *ucli.Context) error {
-	if err := term.RequireFlags(c, "dir"); err != nil {
-		return exit.BadInput(err)
-	}
 	dir := c.String("dir")
 	others, err := inactiveParts(dir)
 	if err != nil {
@@ -57,13 +56,7 @@ func nodeFsck(c *ucli.Context) error {
 			answer.Accords[filepath.Base(part)] = r
 		}
 	}
-	if c.Bool("json") {
-		err = term.PrintJSON(c, answer)
-	}
-	if err == nil && !whole {
-		err = exit.ErrAnswerIsNo
-	}
-	return err
+	return command.PrintCheck(c, answer, whole, func() {}) // fsckPart has printed the text
 }
 
 // inactiveParts returns the subfolders of the accords in a node's folder that have data but are not the active one.

@@ -16,11 +16,10 @@ func harmCommand() *ucli.Command {
 	for i, s := range treaty.HarmSources {
 		sources[i] = string(s)
 	}
-	flags := []ucli.Flag{
+	flags := client.OperatorFlags(
 		term.Text("source", "", "the source of the numbers: "+strings.Join(sources, ", ")+" (`SOURCE`)"),
-		term.Text("from", "http://127.0.0.1:8701", "`URL` of any node's public API, which completes a short id"),
-		term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
-	}
+		client.ShortIDFlag(),
+	)
 	for i, usage := range []string{"people killed", "people injured", "buildings destroyed"} {
 		flags = append(flags, &ucli.UintFlag{Name: treaty.HarmKinds[i], Usage: usage + " (`N`)"})
 	}
@@ -41,11 +40,7 @@ func harmSubject(c *ucli.Context) (treaty.Hash, error) {
 		return id, verdictErr
 	}
 	id, err := client.ID(c, "inquiry", "truceline inquiry list", func() (ids []treaty.Hash, err error) {
-		var all []struct{ ID treaty.Hash }
-		node, err := client.Operator(c)
-		if err == nil {
-			err = node.Read(c.Context, "/v1/inquiries", &all)
-		}
+		all, err := client.Get[[]struct{ ID treaty.Hash }](c, "/v1/inquiries")
 		for _, q := range all {
 			ids = append(ids, q.ID)
 		}

@@ -9,6 +9,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/nodedir"
@@ -21,9 +22,6 @@ import (
 )
 
 func nodeInit(c *ucli.Context) error {
-	if err := term.RequireFlags(c, "dir", "nation", "founding", "keys"); err != nil {
-		return exit.BadInput(err)
-	}
 	nation, err := term.Nation(c)
 	if err != nil {
 		return err
@@ -93,16 +91,15 @@ func nodeInit(c *ucli.Context) error {
 			return err
 		}
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{
-			"file": filepath.Join(dir, nodedir.NodeFile), "nation": nation,
-			"accord": net.Digest,
-		})
+	result := map[string]any{
+		"file": filepath.Join(dir, nodedir.NodeFile), "nation": nation,
+		"accord": net.Digest,
 	}
-	term.Printf(c, "%s\n", filepath.Join(dir, nodedir.NodeFile))
-	term.Note(c, "Node of %s under accord %s%s. Read the file through, then: truceline node run --dir %s\n", nation,
-		net.Digest.Short(), term.ExerciseMark(net.Accord.Exercise), dir)
-	return nil
+	return command.Print(c, result, func() {
+		term.Printf(c, "%s\n", filepath.Join(dir, nodedir.NodeFile))
+		term.Note(c, "Node of %s under accord %s%s. Read the file through, then: truceline node run --dir %s\n", nation,
+			net.Digest.Short(), term.ExerciseMark(net.Accord.Exercise), dir)
+	})
 }
 
 // peersFlag returns the flag --peers, which names a file with the nodes' addresses.

@@ -10,6 +10,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/nodedir"
@@ -25,13 +26,14 @@ import (
 func joinCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "join", Usage: "add a successor accord to the node's folder", ArgsUsage: "FOUNDING",
+		Before: command.Both(command.Require("dir"), command.Args(1, 1, "one founding document, or a link to it")),
 		Action: nodeJoin,
 		Description: "The node keeps running, and serves both accords around the change. Its service and the " +
 			"addresses for sensors and observers stay the same. Each accord has its own ports for peers, " +
 			"by default one higher than its predecessor's. After a handover, give the link instead of " +
 			"the founding document.",
 		Flags: []ucli.Flag{
-			term.Text("dir", "", "the node's `FOLDER`"),
+			nodedir.Flag(),
 			term.Text("keys", "", "the new keys' `FOLDER`, or agent:SOCKET; default: that in the node's folder"),
 			&ucli.StringSliceFlag{Name: "listen", Usage: "libp2p multi`ADDRESS` for this accord; may be repeated"},
 			&ucli.StringSliceFlag{Name: "peer", Usage: "another nation's address, as `CODE=MULTIADDRESS`; may be repeated"},
@@ -41,9 +43,6 @@ func joinCommand() *ucli.Command {
 }
 
 func nodeJoin(c *ucli.Context) error {
-	if err := errors.Join(term.RequireFlags(c, "dir"), term.ArgCount(c, 1, 1, "one founding document, or a link to it")); err != nil {
-		return exit.BadInput(err)
-	}
 	founding, err := readFounding(c.Args().First())
 	if err != nil {
 		return err
@@ -241,25 +240,24 @@ func findKeys(dir string, net *treaty.Network, before *nodedir.Accord) string {
 }
 
 func printJoined(c *ucli.Context, net *treaty.Network, p nodefile.Part, file string) error {
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{
-			"file": file, "nation": p.Nation, "accord": net.Digest, "from": net.Accord.Founded,
-			"listen": p.Listen, "peers": p.Peers,
-		})
+	result := map[string]any{
+		"file": file, "nation": p.Nation, "accord": net.Digest, "from": net.Accord.Founded,
+		"listen": p.Listen, "peers": p.Peers,
 	}
-	term.Printf(c, "%s\n", file)
-	term.Note(c, "%s joins accord %s%s, which begins at %s. A running node loads it automatically.\n"+
-		"The others reach it at %s: open these ports.\n",
-		p.Nation, net.Digest.Short(), term.ExerciseMark(net.Accord.Exercise), net.Accord.Founded, term.Join(p.Listen))
-	var unknown []treaty.Nation
-	for _, k := range net.Missing([]treaty.Nation{p.Nation}) {
-		if len(p.Peers[k]) == 0 {
-			unknown = append(unknown, k)
+	return command.Print(c, result, func() {
+		term.Printf(c, "%s\n", file)
+		term.Note(c, "%s joins accord %s%s, which begins at %s. A running node loads it automatically.\n"+
+			"The others reach it at %s: open these ports.\n",
+			p.Nation, net.Digest.Short(), term.ExerciseMark(net.Accord.Exercise), net.Accord.Founded, term.Join(p.Listen))
+		var unknown []treaty.Nation
+		for _, k := range net.Missing([]treaty.Nation{p.Nation}) {
+			if len(p.Peers[k]) == 0 {
+				unknown = append(unknown, k)
+			}
 		}
-	}
-	if len(unknown) > 0 {
-		term.Note(c, "No address of %s is known. The node learns it from the other nations.\n",
-			term.Join(unknown))
-	}
-	return nil
+		if len(unknown) > 0 {
+			term.Note(c, "No address of %s is known. The node learns it from the other nations.\n",
+				term.Join(unknown))
+		}
+	})
 }

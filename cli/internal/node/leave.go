@@ -5,6 +5,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
 	"truceline/node/status"
@@ -20,15 +21,15 @@ func leave(c *ucli.Context, dir string, next *founding, before *nodedir.Accord) 
 		return err
 	}
 	file, from := filepath.Join(at, nodedir.FoundingFile), next.Accord.Founded
-	if c.Bool("json") {
-		return term.PrintJSON(c, map[string]any{
-			"file": file, "nation": before.File.Nation, "accord": next.Digest, "from": from, "leaves": true,
-			"until": status.LateEvidenceDeadline(from),
-		})
+	result := map[string]any{
+		"file": file, "nation": before.File.Nation, "accord": next.Digest, "from": from, "leaves": true,
+		"until": status.LateEvidenceDeadline(from),
 	}
-	term.Printf(c, "%s\n", file)
-	term.Note(c, "%s is not a member of accord %s, which is to take over at %s.\n"+
-		"Keep this node running until %s: it takes late evidence. Then truceline node status says which keys to destroy.\n",
-		before.File.Nation, next.Digest.Short(), from, status.LateEvidenceDeadline(from))
-	return nil
+	return command.Print(c, result, func() {
+		term.Printf(c, "%s\n", file)
+		term.Note(c, "%s is not a member of accord %s, which is to take over at %s.\n"+
+			"Keep this node running until %s: it takes late evidence. "+
+			"Then truceline node status says which keys to destroy.\n",
+			before.File.Nation, next.Digest.Short(), from, status.LateEvidenceDeadline(from))
+	})
 }

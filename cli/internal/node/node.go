@@ -5,25 +5,20 @@ package node
 import (
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
+	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/run"
 	"truceline/cli/internal/term"
 )
 
 // Command returns the command `truceline node`.
 func Command() *ucli.Command {
-	operator := []ucli.Flag{
-		term.Text("dir", "", "the node's `FOLDER`, to find its operator address and token"), term.Text("operator", "", "the node's operator `ADDRESS`"), term.JSONFlag(),
-	}
-	decide := append([]ucli.Flag{
-		term.Text("officer", "", "the officer's `NAME`, stored with the decision (default: this account); "+
-			"an officer's own credential overrides it"),
-		term.Text("why", "", "the reason, kept with the decision (`TEXT`)"),
-		&ucli.BoolFlag{Name: "only-waiting", Usage: "for an event: do not cover its further rounds"},
-	}, operator...)
 	return &ucli.Command{
 		Name: "node", Usage: "run and maintain a nation's node", Subcommands: []*ucli.Command{
 			{
 				Name: "init", Usage: "make a node's folder with a documented node.yaml", Action: nodeInit,
+				Before: command.Require("dir", "nation", "founding", "keys"),
 				Flags: []ucli.Flag{
 					term.Text("dir", "", "the node's `FOLDER`, made if missing"), term.Text("nation", "", "the nation (`CODE`)"),
 					term.Text("founding", "", "the founding document `FILE`; a copy goes into the folder"), term.Text("keys", "", "the keys' `FOLDER`, or agent:SOCKET"),
@@ -45,18 +40,19 @@ func Command() *ucli.Command {
 			backupCommand(),
 			restoreCommand(),
 			archiveCommand(),
-			noticeCommand(operator),
+			noticeCommand(),
 			{
 				Name: "status", Usage: "show the node's state, its faults and their remedies", Action: nodeStatus,
-				Flags: operator,
+				Flags: client.OperatorFlags(),
 			},
 			{
 				Name: "alert", Usage: "send a test alert to the receivers in node.yaml", Action: nodeAlert,
-				Flags: []ucli.Flag{term.Text("dir", "", "the node's `FOLDER`")},
+				Before: command.Require("dir"),
+				Flags:  []ucli.Flag{nodedir.Flag()},
 			},
 			harmCommand(),
-			officerCommand(operator),
-			auditCommand(operator),
+			officerCommand(),
+			auditCommand(),
 			{
 				Name: "alarms", Usage: "write rules for Prometheus and a dashboard for Grafana", Action: nodeAlarms,
 				Flags: []ucli.Flag{term.Text("out", "alarms", "the `FOLDER` for the two files, made if missing"), term.JSONFlag()},
@@ -68,28 +64,21 @@ func Command() *ucli.Command {
 				Subcommands: []*ucli.Command{
 					{
 						Name: "list", Usage: "list the waiting events, the most urgent first", Action: reviewList,
-						Flags: operator,
+						Flags: client.OperatorFlags(),
 					},
 					{
 						Name: "show", Usage: "show a case with its finding, evidence and deadline", ArgsUsage: "EVENT|INCIDENT",
-						Action: assessShow, Flags: append([]ucli.Flag{term.Text("svg", "", "draw sensors, bearings, the 95 % ellipse, line and zones into `FILE`")}, operator...),
+						Before: command.Args(1, 1, "one incident's id"),
+						Action: assessShow,
+						Flags:  client.OperatorFlags(svgFlag()),
 					},
+					decideCommand("approve", "attest as computed"),
+					decideCommand("change", "attest INCONCLUSIVE or NO_BREACH instead",
+						term.Text("finding", "", "INCONCLUSIVE or NO_BREACH (`FINDING`)")),
+					decideCommand("decline", "attest nothing"),
 					{
-						Name: "approve", Usage: "attest as computed", ArgsUsage: "EVENT|INCIDENT",
-						Action: reviewDecide("approve"), Flags: decide,
-					},
-					{
-						Name: "change", Usage: "attest INCONCLUSIVE or NO_BREACH instead", ArgsUsage: "EVENT|INCIDENT",
-						Action: reviewDecide("change"),
-						Flags:  append([]ucli.Flag{term.Text("finding", "", "INCONCLUSIVE or NO_BREACH (`FINDING`)")}, decide...),
-					},
-					{
-						Name: "decline", Usage: "attest nothing", ArgsUsage: "EVENT|INCIDENT", Action: reviewDecide("decline"),
-						Flags: decide,
-					},
-					{
-						Name: "stop", Usage: "stop applying earlier decisions to further rounds", Action: reviewStop,
-						Flags: operator,
+						Name: "stop", Usage: "stop applying earlier decisions to further rounds", Action: command.Action(reviewStop, printStopped),
+						Flags: client.OperatorFlags(),
 					},
 				},
 			},

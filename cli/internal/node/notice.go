@@ -10,6 +10,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/node/casefile"
@@ -17,11 +18,14 @@ import (
 	"truceline/treaty"
 )
 
-func noticeCommand(operator []ucli.Flag) *ucli.Command {
+func noticeCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "notice", Usage: "file notices of exercises, return fire, flights and convoys",
 		Subcommands: []*ucli.Command{
-			{Name: "list", Usage: "list the notices, and whether each counts", Action: noticeList, Flags: operator},
+			{
+				Name: "list", Usage: "list the notices, and whether each counts", Flags: client.OperatorFlags(),
+				Action: command.Action(client.Query[[]casefile.Notice]("/v1/notices"), printNotices),
+			},
 			{
 				Name: "file", Usage: "file a notice in this nation's name", Action: noticeFile,
 				Description: "A notice counts once f+1 nations have filed it. The other nations confirm it with truceline " +
@@ -31,7 +35,7 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 					"With --end this nation signs the end of a notice that counts, even if it has not " +
 					"filed it. The notice ends shortly after f+1 nations have done so, and earlier acts stay " +
 					"excused. If the notice does not count yet, --end retracts this nation's filing.",
-				Flags: append([]ucli.Flag{
+				Flags: client.OperatorFlags(
 					term.Text("kind", "", "exercise, return_fire, observer_flight or convoy (`KIND`)"),
 					term.Text("party", "", "the acting party (`CODE`); optional for an observers' flight or a convoy"),
 					term.Text("zone", "", "only in this `ZONE` of the accord"), wholeLineFlag(),
@@ -40,11 +44,12 @@ func noticeCommand(operator []ucli.Flag) *ucli.Command {
 					term.Text("from", "", "the start `TIME`, such as 2026-05-01T06:00:00Z"),
 					term.Text("until", "", "the end `TIME`, at most 30 days later"),
 					term.Text("end", "", "sign the end of this `NOTICE`"),
-				}, operator...),
+				),
 			},
 			{
 				Name: "join", Usage: "confirm a notice that another nation has filed", ArgsUsage: "NOTICE",
-				Action: noticeJoin, Flags: append([]ucli.Flag{wholeLineFlag()}, operator...),
+				Before: command.Args(1, 1, "one notice's id"),
+				Action: noticeJoin, Flags: client.OperatorFlags(wholeLineFlag()),
 			},
 		},
 	}
@@ -93,27 +98,15 @@ func noticeState(it *casefile.Notice) string {
 	return s
 }
 
-func noticeList(c *ucli.Context) error {
-	cl, err := client.Operator(c)
-	if err != nil {
-		return err
-	}
-	items := []casefile.Notice{}
-	if err := cl.Read(c.Context, "/v1/notices", &items); err != nil {
-		return err
-	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, items)
-	}
+func printNotices(c *ucli.Context, items []casefile.Notice) {
 	if len(items) == 0 {
 		term.Printf(c, "No notices are filed.\n")
-		return nil
+		return
 	}
 	for _, it := range items {
 		term.Printf(c, "%s\n  %s\n  %s\n", it.ID, term.NoticeWords(&it.Notice), noticeState(&it))
 	}
 	term.Note(c, "truceline node notice join NOTICE files one of them in this nation's name\n")
-	return nil
 }
 
 func noticeFile(c *ucli.Context) error {
@@ -144,11 +137,7 @@ func noticeFile(c *ucli.Context) error {
 	if err := n.Check(); err != nil {
 		return exit.Usagef("%v", err)
 	}
-	cl, err := client.Operator(c)
-	if err != nil {
-		return err
-	}
-	return fileNotice(c, cl, &n)
+	return fileNotice(c, &n)
 }
 
 // readScope reads --classes and --near into a notice.
@@ -177,14 +166,11 @@ func readScope(c *ucli.Context, n *treaty.Notice) error {
 // noticeJoin files an exact copy of another nation's notice. Any difference, even of one second, would make it a
 // separate notice.
 func noticeJoin(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one notice's id"); err != nil {
-		return err
-	}
-	cl, n, err := findNotice(c, c.Args().First())
+	n, err := findNotice(c, c.Args().First())
 	if err != nil {
 		return err
 	}
-	return fileNotice(c, cl, n)
+	return fileNotice(c, n)
 }
 
 func noticeEnd(c *ucli.Context) error {
@@ -193,23 +179,19 @@ func noticeEnd(c *ucli.Context) error {
 			return exit.Usagef("--end names the notice by its id: leave out --%s", name)
 		}
 	}
-	cl, n, err := findNotice(c, c.String("end"))
+	n, err := findNotice(c, c.String("end"))
 	if err != nil {
 		return err
 	}
 	n.End = true
-	return fileNotice(c, cl, n)
+	return fileNotice(c, n)
 }
 
 // findNotice returns the filed notice whose id begins with the given text.
-func findNotice(c *ucli.Context, text string) (*client.Client, *treaty.Notice, error) {
-	cl, err := client.Operator(c)
+func findNotice(c *ucli.Context, text string) (*treaty.Notice, error) {
+	items, err := client.Get[[]casefile.Notice](c, "/v1/notices")
 	if err != nil {
-		return nil, nil, err
-	}
-	var items []casefile.Notice
-	if err := cl.Read(c.Context, "/v1/notices", &items); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	id, err := client.ParseID(text, "notice", "truceline node notice list", func() (ids []treaty.Hash, _ error) {
 		for _, it := range items {
@@ -218,32 +200,30 @@ func findNotice(c *ucli.Context, text string) (*client.Client, *treaty.Notice, e
 		return ids, nil
 	})
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	i := slices.IndexFunc(items, func(it casefile.Notice) bool { return it.ID == id })
 	if i < 0 {
-		return nil, nil, exit.BadInput(fmt.Errorf("no notice %s is filed, or it is over: truceline node notice list",
+		return nil, exit.BadInput(fmt.Errorf("no notice %s is filed, or it is over: truceline node notice list",
 			id.Short()))
 	}
-	return cl, &items[i].Notice, nil
+	return &items[i].Notice, nil
 }
 
-func fileNotice(c *ucli.Context, cl *client.Client, n *treaty.Notice) error {
-	var done map[string]string
-	if err := cl.Post(c.Context, fmt.Sprint("/v1/notices?whole_line=", c.Bool("whole-line")), n, &done); err != nil {
+func fileNotice(c *ucli.Context, n *treaty.Notice) error {
+	done, err := client.Post[map[string]string](c, fmt.Sprint("/v1/notices?whole_line=", c.Bool("whole-line")), n)
+	if err != nil {
 		return err
 	}
 	if w := done["warning"]; w != "" {
 		term.Note(c, "%s\n", strings.Join(term.Folded("Warning: "+w+".", 78), "\n"))
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, done)
-	}
-	act := "filed"
-	if n.End {
-		act = "signed the end of"
-	}
-	term.Printf(c, "%s: %s\nnotice %s, record %s\n", act, term.NoticeWords(n), term.Printable(done["notice"]),
-		term.Printable(done["record"]))
-	return nil
+	return command.Print(c, done, func() {
+		act := "filed"
+		if n.End {
+			act = "signed the end of"
+		}
+		term.Printf(c, "%s: %s\nnotice %s, record %s\n", act, term.NoticeWords(n), term.Printable(done["notice"]),
+			term.Printable(done["record"]))
+	})
 }

@@ -13,6 +13,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
@@ -21,7 +22,7 @@ import (
 	"truceline/sensorio/textio"
 )
 
-func officerCommand(operator []ucli.Flag) *ucli.Command {
+func officerCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "officer", Usage: "give each officer a credential and a role",
 		Description: "These commands need the role administrator, which operator.token has. With --dir they also " +
@@ -30,26 +31,29 @@ func officerCommand(operator []ucli.Flag) *ucli.Command {
 		Subcommands: []*ucli.Command{
 			{
 				Name: "add", Usage: "add an officer with a new token, or with a client certificate", ArgsUsage: "NAME",
+				Before: command.Both(command.Args(1, 1, "the officer's name"), command.Require("role")),
 				Action: officerAdd,
-				Flags: append([]ucli.Flag{
+				Flags: client.OperatorFlags(
 					term.Text("role", "", "the `ROLE`: read, duty-officer or administrator"),
 					term.Text("certificate", "", "the `FILE` of the officer's client certificate, instead of a token"),
 					term.Text("out", "", "write the token to a new `FILE` instead of showing it"),
-				}, operator...),
+				),
 			},
-			{Name: "list", Usage: "list the officers, including revoked ones", Action: officerList, Flags: operator},
 			{
-				Name: "revoke", Usage: "end an officer's access at once", ArgsUsage: "NAME", Action: officerRevoke,
-				Flags: operator,
+				Name: "list", Usage: "list the officers, including revoked ones", Flags: client.OperatorFlags(),
+				Action: command.Action(officerList, printOfficers),
+			},
+			{
+				Name: "revoke", Usage: "end an officer's access at once", ArgsUsage: "NAME",
+				Action: command.Action(revokeOfficer, printRevoked),
+				Before: command.Args(1, 1, "the officer's name"),
+				Flags:  client.OperatorFlags(),
 			},
 		},
 	}
 }
 
 func officerAdd(c *ucli.Context) (err error) {
-	if err := errors.Join(term.ArgCount(c, 1, 1, "the officer's name"), term.RequireFlags(c, "role")); err != nil {
-		return exit.BadInput(err)
-	}
 	request, out := operator.NewOfficer{Name: c.Args().First(), Role: c.String("role")}, c.String("out")
 	if file := c.String("certificate"); file != "" {
 		if out != "" {
@@ -85,12 +89,7 @@ func officerAdd(c *ucli.Context) (err error) {
 
 func addOfficer(c *ucli.Context, request operator.NewOfficer) (added operator.OfficerAdded, err error) {
 	if !isStopped(c) {
-		cl, err := client.Operator(c)
-		if err != nil {
-			return added, err
-		}
-		err = cl.Post(c.Context, "/v1/officers", request, &added)
-		return added, err
+		return client.Post[operator.OfficerAdded](c, "/v1/officers", request)
 	}
 	if _, err := nodedir.Read(c.String("dir")); err != nil {
 		return added, err
@@ -106,22 +105,20 @@ func addOfficer(c *ucli.Context, request operator.NewOfficer) (added operator.Of
 }
 
 func printAdded(c *ucli.Context, added operator.OfficerAdded, tokenFile string) error {
-	if c.Bool("json") {
-		return term.PrintJSON(c, added)
-	}
-	term.Note(c, "%s has the role %s.\n", term.Printable(added.Name), term.Printable(string(added.Role)))
-	switch {
-	case tokenFile != "":
-		term.Note(c, "Hand over %s. The officer sets TRUCELINE_TOKEN_FILE to its path.\n", tokenFile)
-	case added.Token != "":
-		term.Note(c, "The token is shown only now. The officer saves it in a private file, and sets\n"+
-			"TRUCELINE_TOKEN_FILE to its path.\n")
-		term.Printf(c, "%s\n", term.Printable(added.Token))
-	default:
-		term.Note(c, "The certificate expires on %s. It works only if it was issued by\n"+
-			"client_ca of operator_tls in node.yaml.\n", added.Expires.Format(time.DateOnly))
-	}
-	return nil
+	return command.Print(c, added, func() {
+		term.Note(c, "%s has the role %s.\n", term.Printable(added.Name), term.Printable(string(added.Role)))
+		switch {
+		case tokenFile != "":
+			term.Note(c, "Hand over %s. The officer sets TRUCELINE_TOKEN_FILE to its path.\n", tokenFile)
+		case added.Token != "":
+			term.Note(c, "The token is shown only now. The officer saves it in a private file, and sets\n"+
+				"TRUCELINE_TOKEN_FILE to its path.\n")
+			term.Printf(c, "%s\n", term.Printable(added.Token))
+		default:
+			term.Note(c, "The certificate expires on %s. It works only if it was issued by\n"+
+				"client_ca of operator_tls in node.yaml.\n", added.Expires.Format(time.DateOnly))
+		}
+	})
 }
 
 // readCertificate returns the first certificate of a PEM or DER file, as PEM. It drops any private key in the file, so
@@ -144,18 +141,16 @@ func readCertificate(file string) (string, error) {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})), nil
 }
 
-func officerList(c *ucli.Context) error {
-	officers, err := readAccess(c, "/v1/officers", func(a *access.Store) ([]access.Officer, error) {
+func officerList(c *ucli.Context) ([]access.Officer, error) {
+	return readAccess(c, "/v1/officers", func(a *access.Store) ([]access.Officer, error) {
 		return a.Officers.List(), nil
 	})
-	switch {
-	case err != nil:
-		return err
-	case c.Bool("json"):
-		return term.PrintJSON(c, officers)
-	case len(officers) == 0:
+}
+
+func printOfficers(c *ucli.Context, officers []access.Officer) {
+	if len(officers) == 0 {
 		term.Note(c, "There are no officers yet: truceline node officer add NAME --role ROLE\n")
-		return nil
+		return
 	}
 	rows := [][]string{{"NAME", "ROLE", "CREDENTIAL", "ADDED", "STATE"}}
 	for _, o := range officers {
@@ -171,25 +166,14 @@ func officerList(c *ucli.Context) error {
 		})
 	}
 	term.Columns(c.App.Writer, rows)
-	return nil
 }
 
-func officerRevoke(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "the officer's name"); err != nil {
-		return err
-	}
-	revoked, err := revokeOfficer(c, c.Args().First())
-	if err != nil {
-		return err
-	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, revoked)
-	}
+func printRevoked(c *ucli.Context, revoked access.Officer) {
 	term.Printf(c, "%s is revoked.\n", term.Printable(revoked.Name))
-	return nil
 }
 
-func revokeOfficer(c *ucli.Context, name string) (revoked access.Officer, err error) {
+func revokeOfficer(c *ucli.Context) (revoked access.Officer, err error) {
+	name := c.Args().First()
 	if isStopped(c) {
 		err = actOnStopped(c, func(a *access.Store) (details map[string]string, err error) {
 			revoked, err = a.Officers.Revoke(name, time.Now())
@@ -197,14 +181,5 @@ func revokeOfficer(c *ucli.Context, name string) (revoked access.Officer, err er
 		})
 		return revoked, err
 	}
-	cl, err := client.Operator(c)
-	if err != nil {
-		return revoked, err
-	}
-	path := "/v1/officers/" + url.PathEscape(name)
-	b, err := cl.Do(c.Context, http.MethodDelete, path, "", nil, client.MaxAnswer)
-	if err == nil {
-		err = cl.Decode(b, path, &revoked)
-	}
-	return revoked, err
+	return client.Call[access.Officer](c, http.MethodDelete, "/v1/officers/"+url.PathEscape(name))
 }

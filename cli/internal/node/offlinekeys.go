@@ -12,11 +12,11 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/keyagent"
 	"truceline/cli/internal/keys"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/run"
-	"truceline/cli/internal/term"
 	"truceline/internal/postquantum"
 	"truceline/treaty"
 )
@@ -93,9 +93,7 @@ func confirmOfflineCopy(c *ucli.Context, dir string) error {
 		return fmt.Errorf("--keys names no copy of the new keys: copy all files of %s to a place outside %s",
 			nodedir.KeyPlace(dir, accords[i].File.Keys), dir)
 	}
-	if !c.Bool("json") {
-		term.Note(c, "The copy has the new keys. Take it offline.\n")
-	}
+	command.Advise(c, "The copy has the new keys. Take it offline.\n")
 	return nodedir.ClearUncopiedKeys(dir)
 }
 

@@ -13,6 +13,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
 	"truceline/cli/internal/run"
@@ -26,12 +27,13 @@ import (
 func restoreCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "restore", Usage: "restore a backup into a node's folder", ArgsUsage: "FILE",
+		Before: command.Args(1, 1, "one backup"),
 		Action: nodedir.ForOwner(nodeRestore),
 		Description: "A folder without node.yaml gets the backup's settings. Each accord whose data is missing\n" +
 			"is restored; the others stay as they are. The node then starts in backup mode\n" +
 			"and signs nothing until that is safe (docs/operators/recovery.md).",
 		Flags: []ucli.Flag{
-			term.Text("dir", "", "the node's `FOLDER`"),
+			nodedir.Flag(),
 			&ucli.BoolFlag{
 				Name: "check", Usage: "only check the backup and, with --dir or --keys, that the node would start",
 			},
@@ -48,9 +50,6 @@ func restoreCommand() *ucli.Command {
 }
 
 func nodeRestore(c *ucli.Context) error {
-	if err := term.ArgCount(c, 1, 1, "one backup"); err != nil {
-		return err
-	}
 	file := c.Args().First()
 	stored, err := os.Open(file)
 	if err != nil {
@@ -132,9 +131,7 @@ func checkRestore(c *ucli.Context, o *backupOpener, r io.Reader) error {
 		}
 		result = fmt.Sprintf("With these keys and %s the node would start.\n", settings)
 	}
-	if !c.Bool("json") {
-		term.Note(c, "%s", result)
-	}
+	command.Advise(c, "%s", result)
 	noteArchiveLeftOut(c)
 	return nil
 }
@@ -199,10 +196,8 @@ func restore(c *ucli.Context, file string, r io.Reader) error {
 	if err := wouldStart(dir, accords, nil); err != nil {
 		return fmt.Errorf("the data is in %s now, but the node will NOT start:\n%w", dir, err)
 	}
-	if !c.Bool("json") {
-		term.Note(c, "It is in %s now. The node will start in backup mode, "+
-			"and sign nothing until the network has passed everything that it may have signed before.\n", dir)
-	}
+	command.Advise(c, "It is in %s now. The node will start in backup mode, "+
+		"and sign nothing until the network has passed everything that it may have signed before.\n", dir)
 	return nil
 }
 
@@ -215,8 +210,8 @@ func restoreAccess(c *ucli.Context, dir, from string, about backup.Info) error {
 	}
 	return auditCommandOn(c, dir, func(a *access.Store) (map[string]string, error) {
 		err := a.Merge(from)
-		if len(a.Officers.List()) > 0 && !c.Bool("json") {
-			term.Note(c, "The backup lacks revocations after it was taken. Check truceline node officer list.\n")
+		if len(a.Officers.List()) > 0 {
+			command.Advise(c, "The backup lacks revocations after it was taken. Check truceline node officer list.\n")
 		}
 		return map[string]string{"what": "a backup is restored", "taken": about.Taken.Format(time.RFC3339)}, err
 	})

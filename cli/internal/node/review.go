@@ -8,6 +8,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/internal/messages"
@@ -20,19 +21,15 @@ import (
 )
 
 func reviewList(c *ucli.Context) error {
-	cl, err := client.Operator(c)
-	if err != nil {
-		return err
-	}
-	if c.Bool("json") {
-		items := []inspect.ReviewItem{}
-		if err := cl.Read(c.Context, "/v1/review", &items); err != nil {
+	if c.Bool("json") { // scripts get the single incidents, and people the events
+		items, err := client.Get[[]inspect.ReviewItem](c, "/v1/review")
+		if err != nil {
 			return err
 		}
 		return term.PrintJSON(c, items)
 	}
-	var q operator.ReviewQueue
-	if err := cl.Read(c.Context, "/v1/review/events", &q); err != nil {
+	q, err := client.Get[operator.ReviewQueue](c, "/v1/review/events")
+	if err != nil {
 		return err
 	}
 	for i, e := range q.Waiting {
@@ -173,67 +170,61 @@ func printDecision(c *ucli.Context, d *evidence.Decision) {
 	}
 }
 
-func reviewDecide(action string) ucli.ActionFunc {
-	return func(c *ucli.Context) error {
-		if err := term.ArgCount(c, 1, 1, "the id of one event or incident"); err != nil {
-			return err
-		}
-		d := judging.Decision{
-			Action: action, Why: c.String("why"), Officer: cmp.Or(c.String("officer"), client.Account()),
-			OnlyWaiting: c.Bool("only-waiting"),
-		}
-		if action == "change" {
-			if err := d.Finding.UnmarshalText([]byte(c.String("finding"))); err != nil || d.Finding == treaty.Breach {
-				return exit.Usagef("--finding %q: want INCONCLUSIVE or NO_BREACH; "+
-					"an officer may weaken the computed finding, but may not add an accusation", c.String("finding"))
-			}
-		}
-		cl, err := client.Operator(c)
-		if err != nil {
-			return err
-		}
-		incident, err := client.ID(c, "incident", "truceline node review list", func() ([]treaty.Hash, error) {
-			return client.WaitingFor(c, cl)
-		})
-		if err != nil {
-			return err
-		}
-		var done map[string]string
-		if err := cl.Post(c.Context, "/v1/review/"+incident.String(), d, &done); err != nil {
-			return err
-		}
-		if c.Bool("json") {
-			return term.PrintJSON(c, done)
-		}
-		if id := done["record"]; id != "" {
-			term.Printf(c, "attested: record %s\n", term.Printable(id))
-		} else {
-			term.Printf(c, "declined: this nation attests nothing about incident %.12s\n",
-				term.Printable(done["declined"]))
-		}
-		if n := done["findings"]; n != "" {
-			term.Printf(c, "findings of the event that this decides: %s\n", term.Printable(n))
-			if !d.OnlyWaiting {
-				term.Note(c, "It also covers further rounds with the same finding, for up to an hour.\n"+
-					"To be asked again: truceline node review stop\n")
-			}
-		}
-		return nil
+func decideCommand(action, usage string, own ...ucli.Flag) *ucli.Command {
+	return &ucli.Command{
+		Name: action, Usage: usage, ArgsUsage: "EVENT|INCIDENT",
+		Before: command.Args(1, 1, "the id of one event or incident"),
+		Action: command.Action(decide, printDecided),
+		Flags: append(own, client.OperatorFlags(
+			term.Text("officer", "", "the officer's `NAME`, stored with the decision (default: this account); "+
+				"an officer's own credential overrides it"),
+			term.Text("why", "", "the reason, kept with the decision (`TEXT`)"),
+			&ucli.BoolFlag{Name: "only-waiting", Usage: "for an event: do not cover its further rounds"},
+		)...),
 	}
 }
 
-func reviewStop(c *ucli.Context) error {
-	cl, err := client.Operator(c)
+// decide sends the duty officer's decision, which is the command's name.
+func decide(c *ucli.Context) (map[string]string, error) {
+	d := judging.Decision{
+		Action: c.Command.Name, Why: c.String("why"), Officer: cmp.Or(c.String("officer"), client.Account()),
+		OnlyWaiting: c.Bool("only-waiting"),
+	}
+	if d.Action == "change" {
+		if err := d.Finding.UnmarshalText([]byte(c.String("finding"))); err != nil || d.Finding == treaty.Breach {
+			return nil, exit.Usagef("--finding %q: want INCONCLUSIVE or NO_BREACH; "+
+				"an officer may weaken the computed finding, but may not add an accusation", c.String("finding"))
+		}
+	}
+	incident, err := client.ID(c, "incident", "truceline node review list", func() ([]treaty.Hash, error) {
+		return client.WaitingFor(c)
+	})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var done map[string]int
-	if err := cl.Post(c.Context, "/v1/review/stop", struct{}{}, &done); err != nil {
-		return err
+	return client.Post[map[string]string](c, "/v1/review/"+incident.String(), d)
+}
+
+func printDecided(c *ucli.Context, done map[string]string) {
+	if id := done["record"]; id != "" {
+		term.Printf(c, "attested: record %s\n", term.Printable(id))
+	} else {
+		term.Printf(c, "declined: this nation attests nothing about incident %.12s\n",
+			term.Printable(done["declined"]))
 	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, done)
+	if n := done["findings"]; n != "" {
+		term.Printf(c, "findings of the event that this decides: %s\n", term.Printable(n))
+		if !c.Bool("only-waiting") {
+			term.Note(c, "It also covers further rounds with the same finding, for up to an hour.\n"+
+				"To be asked again: truceline node review stop\n")
+		}
 	}
+}
+
+func reviewStop(c *ucli.Context) (map[string]int, error) {
+	return client.Post[map[string]int](c, "/v1/review/stop", struct{}{})
+}
+
+func printStopped(c *ucli.Context, done map[string]int) {
 	term.Printf(c, "decisions that no longer cover further rounds: %d\n", done["stopped"])
-	return nil
 }

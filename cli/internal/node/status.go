@@ -6,8 +6,8 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
-	"truceline/internal/exit"
 	"truceline/node/alert"
 	"truceline/node/status"
 )
@@ -16,31 +16,20 @@ func nodeStatus(c *ucli.Context) error {
 	if done, err := printStatusWithoutNode(c); done || err != nil {
 		return err
 	}
-	cl, err := client.Operator(c)
+	s, err := client.Get[status.Status](c, "/v1/status")
 	if err != nil {
 		return err
 	}
-	var s status.Status
-	if err := cl.Read(c.Context, "/v1/status", &s); err != nil {
-		return err
-	}
 	troubles := Troubles(&s)
-	if c.Bool("json") {
-		if err := term.PrintJSON(c, map[string]any{
-			"status": s, "healthy": len(troubles) == 0, "troubles": troubles,
-			"conditions": status.Conditions(&s, time.Now()),
-		}); err != nil {
-			return err
-		}
-	} else {
+	result := map[string]any{
+		"status": s, "healthy": len(troubles) == 0, "troubles": troubles,
+		"conditions": status.Conditions(&s, time.Now()),
+	}
+	return command.PrintCheck(c, result, len(troubles) == 0, func() {
 		for _, l := range StatusLines(&s, term.NewDisplay(c.App.Writer), time.Now()) {
 			term.Printf(c, "%s\n", l)
 		}
-	}
-	if len(troubles) > 0 {
-		return exit.ErrAnswerIsNo
-	}
-	return nil
+	})
 }
 
 // Trouble is a problem in a node's status, with its remedy.

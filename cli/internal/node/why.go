@@ -9,6 +9,7 @@ import (
 	ucli "github.com/urfave/cli/v2"
 
 	"truceline/cli/internal/client"
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/messages"
 	"truceline/node/inspect"
@@ -19,7 +20,8 @@ import (
 func WhyCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "why", Usage: "explain why an event has a verdict, or has none",
-		Action: why,
+		Before: command.Require("at", "near"),
+		Action: command.Action(why, printWhy),
 		Description: "Asks the operator's listener of a node. The node has all nations' detections a few seconds " +
 			"after the event, and holds them for the accord's horizon. For an earlier time it names the verdicts.",
 		Flags: []ucli.Flag{
@@ -31,24 +33,9 @@ func WhyCommand() *ucli.Command {
 	}
 }
 
-func why(c *ucli.Context) error {
-	if err := term.RequireFlags(c, "at", "near"); err != nil {
-		return err
-	}
-	cl, err := client.Operator(c)
-	if err != nil {
-		return err
-	}
-	var w inspect.Why
+func why(c *ucli.Context) (inspect.Why, error) {
 	asked := url.Values{"at": {c.String("at")}, "near": {c.String("near")}}
-	if err := cl.Read(c.Context, "/v1/why?"+asked.Encode(), &w); err != nil {
-		return err
-	}
-	if c.Bool("json") {
-		return term.PrintJSON(c, w)
-	}
-	printWhy(c, &w)
-	return nil
+	return client.Get[inspect.Why](c, "/v1/why?"+asked.Encode())
 }
 
 // printExpired lists the verdicts that match a time for which the node no longer holds detections.
@@ -69,9 +56,9 @@ func printExpired(c *ucli.Context, w *inspect.Why) {
 	printWrapped(c, "", "truceline verdict show ID gives a verdict's reasons.")
 }
 
-func printWhy(c *ucli.Context, w *inspect.Why) {
+func printWhy(c *ucli.Context, w inspect.Why) {
 	if w.Expired {
-		printExpired(c, w)
+		printExpired(c, &w)
 		return
 	}
 	if len(w.Heard) == 0 {
@@ -86,7 +73,7 @@ func printWhy(c *ucli.Context, w *inspect.Why) {
 		}
 		term.Columns(c.App.Writer, rows)
 	}
-	printLateWitnesses(c, w)
+	printLateWitnesses(c, &w)
 	judged := slices.ContainsFunc(w.Events, func(e inspect.WhyEvent) bool { return !e.Verdict.IsZero() })
 	if !judged && w.Now < w.At.Add(time.Minute) {
 		printWrapped(c, "", "That was less than a minute ago: more may come. Ask again.")

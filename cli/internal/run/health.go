@@ -12,9 +12,9 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
-	"truceline/internal/exit"
 	"truceline/internal/sleep"
 )
 
@@ -22,10 +22,11 @@ import (
 func HealthCommand() *ucli.Command {
 	return &ucli.Command{
 		Name: "health", Usage: "check that the node is not hung", Action: nodeHealth,
+		Before: command.Require("dir"),
 		Description: "Exits with 1 if the node is not running, or has sent no heartbeat for two minutes. Faults that " +
 			"a restart cannot cure, such as a lost quorum, do not count: truceline node status shows those.",
 		Flags: []ucli.Flag{
-			term.Text("dir", "", "the node's `FOLDER`"),
+			nodedir.Flag(),
 			&ucli.BoolFlag{Name: "abort", Usage: "end a hung node with a stack dump, for its supervisor to restart"},
 			term.JSONFlag(),
 		},
@@ -33,9 +34,6 @@ func HealthCommand() *ucli.Command {
 }
 
 func nodeHealth(c *ucli.Context) error {
-	if err := term.RequireFlags(c, "dir"); err != nil {
-		return exit.BadInput(err)
-	}
 	dir, mayAbort := nodedir.Machine(c.String("dir")), c.Bool("abort")
 	running := nodedir.RunningIn(dir)
 	if running == nil {
@@ -47,11 +45,10 @@ func nodeHealth(c *ucli.Context) error {
 		return errors.Join(err, abort(running.PID))
 	case err != nil:
 		return err
-	case c.Bool("json"):
-		return term.PrintJSON(c, map[string]any{"pid": running.PID, "heartbeat": heartbeat})
 	}
-	term.Printf(c, "The node is alive; its last heartbeat was at %s.\n", heartbeat.Format(time.RFC3339))
-	return nil
+	return command.Print(c, map[string]any{"pid": running.PID, "heartbeat": heartbeat}, func() {
+		term.Printf(c, "The node is alive; its last heartbeat was at %s.\n", heartbeat.Format(time.RFC3339))
+	})
 }
 
 var errHung = errors.New("the node is hung")

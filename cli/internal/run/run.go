@@ -15,9 +15,9 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/nodefile"
-	"truceline/cli/internal/term"
 	"truceline/internal/durable"
 	"truceline/internal/exit"
 	"truceline/internal/heapgoal"
@@ -34,11 +34,12 @@ type Adversary func(f *nodefile.File, dir string, net *treaty.Network, keys node
 func Command(adversary Adversary) *ucli.Command {
 	return &ucli.Command{
 		Name: "run", Usage: "run the node",
+		Before: command.Require("dir"),
 		Action: nodedir.ForOwner(func(c *ucli.Context) error { return runNode(c, adversary) }),
 		Description: "SIGINT or SIGTERM stops the node cleanly; a second signal stops it at once. While it runs, " +
 			"FOLDER/running.json lists its addresses.",
 		Flags: []ucli.Flag{
-			term.Text("dir", "", "the node's `FOLDER`"), &ucli.BoolFlag{Name: "log-json", Usage: "log in JSON"},
+			nodedir.Flag(), &ucli.BoolFlag{Name: "log-json", Usage: "log in JSON"},
 			&ucli.BoolFlag{
 				Name: "from-backup",
 				Usage: "the folder was restored from a backup: sign nothing until it is safe " +
@@ -56,9 +57,6 @@ func Command(adversary Adversary) *ucli.Command {
 
 // runNode runs all accords of a node's folder until the command is interrupted.
 func runNode(c *ucli.Context, adversary Adversary) error {
-	if err := term.RequireFlags(c, "dir"); err != nil {
-		return exit.BadInput(err)
-	}
 	dir := c.String("dir")
 	if machine := nodedir.Machine(dir); machine != dir {
 		return exit.Usagef("a node runs for all accords of its folder: give --dir %s", machine)
