@@ -7,6 +7,7 @@ import (
 
 	ucli "github.com/urfave/cli/v2"
 
+	"truceline/cli/internal/command"
 	"truceline/cli/internal/term"
 	"truceline/internal/exit"
 	"truceline/testnet/bench"
@@ -57,26 +58,17 @@ func runSoak(c *ucli.Context) error {
 		return err
 	}
 	d.Close()
-	if c.Bool("json") {
-		if err := term.PrintJSON(c, got); err != nil {
-			return err
-		}
-	} else {
-		for _, l := range soakTable(got.Hours).Lines(0) {
-			term.Printf(c, "%s\n", l)
-		}
+	return command.PrintCheck(c, got, got.Good(), func() {
+		soakTable(got.Hours).Print(c.App.Writer)
 		flat := "memory stays flat"
 		if got.Grows {
 			flat = "MEMORY GROWS"
 		}
-		term.Printf(c, "\n%d detections of %d sensors over %d nations in %s: %d lost, %d twice (%d were sent a second time); %s\n",
+		term.Printf(c, "\n%d detections of %d sensors over %d nations in %s: "+
+			"%d lost, %d twice (%d were sent a second time); %s\n",
 			got.Sent, cfg.Sensors, cfg.Nations, time.Since(begin).Round(time.Second), got.Lost, got.Twice, got.Again,
 			flat)
-	}
-	if !got.Good() {
-		return exit.ErrAnswerIsNo
-	}
-	return nil
+	})
 }
 
 func soakTable(hours []bench.SoakHour) term.Table {
