@@ -1,7 +1,9 @@
 package verdict
 
 import (
+	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
@@ -56,6 +58,12 @@ func verdictWait(c *ucli.Context, r *reader.Reader) error {
 	}
 	for until := time.Now().Add(c.Duration("timeout")); ; {
 		all, err := client.NewestVerdicts(c, cl, chosen, someVerdicts)
+		// A new network answers 503 until its first checkpoint, and so does a node that rebuilds its index.
+		s, answered := errors.AsType[*client.Status](err)
+		if answered && s.StatusCode == http.StatusServiceUnavailable && time.Now().Before(until) &&
+			sleep.For(c.Context, pollInterval) {
+			continue
+		}
 		if err != nil {
 			return err
 		}
