@@ -79,11 +79,11 @@ type Spot struct {
 // which party acted (`Unheld`), or the round is not proven to have hit the clause's site (`Unproven`).
 type Charge struct {
 	Clause       *Clause
-	Depth        int // 1 for a top-level clause, 2 for its subclauses, and so on
-	Inapplicable Inapplicability
-	Class        PPB    // probability that the weapon is of a forbidden kind
-	Maybe        PPB    // probability that the weapon may be forbidden, but its calibre or make is unknown
-	Place        [2]PPB // for each party: probability that it acted where the clause applies to it, with no exception
+	Depth        int             // 1 for a top-level clause, 2 for its subclauses, and so on
+	Inapplicable Inapplicability `json:"Silent"`
+	Class        PPB             // probability that the weapon is of a forbidden kind
+	Maybe        PPB             // probability that the weapon may be forbidden, but its calibre or make is unknown
+	Place        [2]PPB          // for each party: probability that it acted where the clause applies to it, with no exception
 	Area         PPB
 	Exempt       PPB // probability that an exception allows the act at its place
 	Claimed      PPB // probability that an exception is claimed but unproven, or that a notice may still arrive

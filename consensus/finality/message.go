@@ -41,7 +41,7 @@ func (msg Message) repeats(o Message) bool {
 // Proposal is a round's proposed checkpoint, together with the parsed form of the round changes that it encloses.
 type Proposal struct {
 	treaty.Proposal
-	Opened []SignedRoundChange // the parsed form of each element of Round changes
+	Opened []SignedRoundChange // the parsed form of each element of RoundChanges
 }
 
 // Vote is a vote together with its signature, in the form that a certificate needs.
