@@ -1,4 +1,4 @@
-package treaty_test
+package accordfile_test
 
 import (
 	"fmt"
