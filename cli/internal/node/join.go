@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -80,7 +81,8 @@ func join(c *ucli.Context, founding founding) error {
 	}
 	// Keys in an agent were loaded from elsewhere, or cannot be copied.
 	if hasNewKeys(net, before.Net, part.Nation) && !strings.HasPrefix(part.Keys, keyagent.Prefix) {
-		if err := nodedir.SetUncopiedKeys(dir, net.Digest); err != nil {
+		if err := cmp.Or(nodedir.SetUncopiedKeys(dir, net.Digest),
+			giveTo(dir, filepath.Join(dir, nodedir.UncopiedKeysFile))); err != nil {
 			return err
 		}
 	}

@@ -25,19 +25,19 @@ func SetLastBackup(dir string, taken time.Time) error {
 	return durable.WriteFile(filepath.Join(dir, lastBackupFile), []byte(taken.UTC().Format(time.RFC3339)+"\n"), 0o644)
 }
 
-// uncopiedKeysFile holds the digest of an accord with new keys, until their offline copy has been tested.
-const uncopiedKeysFile = "uncopied-keys"
+// UncopiedKeysFile holds the digest of an accord with new keys, until their offline copy has been tested.
+const UncopiedKeysFile = "uncopied-keys"
 
 // UncopiedKeys returns the digest of the accord whose new keys have no offline copy yet, or "".
 func UncopiedKeys(dir string) string {
-	b, _ := durable.ReadFile(filepath.Join(dir, uncopiedKeysFile), 100)
+	b, _ := durable.ReadFile(filepath.Join(dir, UncopiedKeysFile), 100)
 	return strings.TrimSpace(string(b))
 }
 
-// SetUncopiedKeys records that an accord has new keys. The file is readable by all, because root may join the accord.
+// SetUncopiedKeys records that an accord has new keys.
 func SetUncopiedKeys(dir string, accord treaty.Hash) error {
-	return durable.WriteFile(filepath.Join(dir, uncopiedKeysFile), []byte(accord.String()+"\n"), 0o644)
+	return durable.WriteFile(filepath.Join(dir, UncopiedKeysFile), []byte(accord.String()+"\n"), 0o600)
 }
 
 // ClearUncopiedKeys records that the new keys have an offline copy.
-func ClearUncopiedKeys(dir string) error { return os.Remove(filepath.Join(dir, uncopiedKeysFile)) }
+func ClearUncopiedKeys(dir string) error { return os.Remove(filepath.Join(dir, UncopiedKeysFile)) }
