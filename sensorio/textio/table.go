@@ -129,9 +129,6 @@ func (t *Table) Next() (Row, error) {
 		if err != nil {
 			return Row{}, err
 		}
-		if len(bytes.Trim(l.text, " \r\n\t\""+string(t.comma))) == 0 {
-			continue
-		}
 		row := Row{Line: l.number, Header: t.columns, Comma: t.comma}
 		text, cells, _, err := t.record(l)
 		if err != nil {
@@ -141,6 +138,10 @@ func (t *Table) Next() (Row, error) {
 				return Row{}, fmt.Errorf("line %d: over %d rows cannot be parsed, and the rest is not read: %w",
 					l.number, most, err)
 			}
+		}
+		// Only the whole record shows whether a row is empty, because a quoted cell may begin with a line break.
+		if len(bytes.Trim(text, " \r\n\t\""+string(t.comma))) == 0 {
+			continue
 		}
 		if err == nil {
 			cells, err = t.decode(text, cells)

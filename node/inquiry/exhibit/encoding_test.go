@@ -67,4 +67,7 @@ func TestCellsOfATable(t *testing.T) {
 	if got := doubts(list); got != "G1? G2" {
 		t.Error(got)
 	}
+	if got := doubts("note,name,lat,lon\r\n\"\nMaybe a mock-up.\nPass 2\",G1,48,37\r\n"); got != "G1?" {
+		t.Errorf("a note that begins with a line break: %s", got)
+	}
 }
