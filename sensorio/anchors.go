@@ -96,7 +96,7 @@ func (in *Intake) admit(c *SourceConfig, r Raw, learn bool) ([]treaty.Detection,
 		return err != nil
 	})
 	for i := range ds {
-		addRange(&ds[i], in.cfg.Inventory)
+		in.unlisted.addRange(&ds[i], in.cfg.Inventory)
 		in.unlisted.note(&ds[i], r.Recv, in.cfg.Inventory, a.isUnsurveyed(c, &ds[i]))
 	}
 	for _, err := range errs {

@@ -37,8 +37,9 @@ type report struct {
 	modality treaty.Modality
 	pose     treaty.Pose
 	heard    treaty.Time
-	// rangeM is the range in the latest status that had one.
+	// rangeM is the range in the latest status that had one, and sectored means that it held only in some directions.
 	rangeM                            int64
+	sectored                          bool
 	needsPlace, needsRange, clockOnly bool
 }
 
@@ -51,12 +52,18 @@ type unlistedSensors struct {
 }
 
 // addRange puts the inventory's range into a microphone's status that has none. It leaves a status about the clock
-// alone, which does not show that the microphone hears anything.
-func addRange(d *treaty.Detection, inv *inventory.Inventory) {
+// alone, which does not show that the microphone hears anything. A sensor need not repeat a limit in every status, so
+// the last range or sectors that it stated still hold.
+func (u *unlistedSensors) addRange(d *treaty.Detection, inv *inventory.Inventory) {
 	s := d.Status
-	if s != nil && d.Modality == treaty.ModalityAcoustic && s.RangeM == 0 && len(s.Sectors) == 0 && s.Clock == "" {
-		ranged := *s
-		ranged.RangeM = inv.Reach(d.Sensor, d.Time.Value)
+	if s == nil || d.Modality != treaty.ModalityAcoustic || s.RangeM > 0 || len(s.Sectors) > 0 || s.Clock != "" {
+		return
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if last := u.reports[d.Sensor]; !last.sectored {
+		ranged, listed := *s, inv.Reach(d.Sensor, d.Time.Value)
+		ranged.RangeM = min(listed, cmp.Or(last.rangeM, listed))
 		d.Status = &ranged
 	}
 }
@@ -82,7 +89,9 @@ func (u *unlistedSensors) note(d *treaty.Detection, recv treaty.Time, inv *inven
 		for _, c := range s.Sectors {
 			stated = max(stated, c.RangeM)
 		}
-		r.rangeM, r.clockOnly = cmp.Or(stated, r.rangeM), s.Clock != ""
+		if r.clockOnly = s.Clock != ""; stated > 0 {
+			r.rangeM, r.sectored = stated, len(s.Sectors) > 0
+		}
 	}
 	if u.reports == nil {
 		u.reports = map[treaty.SensorID]report{}

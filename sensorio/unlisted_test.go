@@ -22,7 +22,7 @@ func statusOf(t *testing.T, sensor string, s treaty.SensorStatus) []byte {
 	if err := d.Modality.UnmarshalText([]byte(modality)); err != nil {
 		t.Fatal(err)
 	}
-	s.System, d.Time.Value = "OK", treaty.TimeOf(time.Now())
+	s.System, d.Time.Value, d.NativeID = "OK", treaty.TimeOf(time.Now()), ""
 	d.Sensor, d.Mode, d.Arrival, d.Status = treaty.SensorID(sensor), treaty.ModeReal, nil, &s
 	return line(t, d)
 }
@@ -99,6 +99,33 @@ func TestUnlisted(t *testing.T) {
 		}
 		if time.Sleep(unlistedFor + time.Second); len(in.Stats().Unlisted) > 0 {
 			t.Error("a removed sensor keeps its alarm")
+		}
+	})
+}
+
+// Would catch a microphone that is credited with the inventory's whole range, in all directions, because it does not
+// repeat in every status that it hears less.
+func TestStatedRangeLimitsTheInventory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		inv := inventoryOf(t, microphone("storm", "hears: 9km"), microphone("wall", "hears: 9km"))
+		east := []treaty.Sector{{BeginUrad: 1_000_000, WidthUrad: 1_000_000, RangeM: 5000}}
+		f := &feed{lines: [][]byte{
+			statusOf(t, "acoustic:storm", treaty.SensorStatus{RangeM: 2000}),
+			statusOf(t, "acoustic:wall", treaty.SensorStatus{Sectors: east}),
+		}}
+		time.Sleep(time.Second)
+		f.lines = append(f.lines,
+			statusOf(t, "acoustic:storm", treaty.SensorStatus{}), statusOf(t, "acoustic:wall", treaty.SensorStatus{}))
+		var s sealing
+		in := intake(t, openLog(t, vfs.NewMem()), s.hand, func(c *IntakeConfig) { c.Inventory = inv },
+			SourceConfig{ID: "a", Source: f, Decoder: NDJSON{}, Inventory: inv})
+		err := run(t, in, func() {})
+		var ranges []int64
+		for _, d := range s.open {
+			ranges = append(ranges, d.Status.RangeM)
+		}
+		if err != nil || !slices.Equal(ranges, []int64{2000, 0, 2000, 0}) {
+			t.Errorf("sealed ranges: %v, %v", ranges, err)
 		}
 	})
 }
