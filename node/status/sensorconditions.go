@@ -83,7 +83,8 @@ func (c *conditions) sensorFaults() {
 		default:
 			k.What = fmt.Sprintf("source %s has lost %s", f.About, count(f.Count, "message"))
 			k.Do = "the node's log has the cause: for UDP increase the receive buffer " +
-				"(set net.core.rmem_max to 8388608); for MQTT publish shorter messages, with QoS 1; or use a faster disk"
+				"(set net.core.rmem_max to 8388608); for MQTT publish shorter messages, with QoS 1, " +
+				"and set Mosquitto's max_queued_messages to 0; or use a faster disk"
 		}
 		c.add(k)
 	}
@@ -126,7 +127,8 @@ func (c *conditions) unlistedSensors() {
 	}
 	add("inventory", unlisted,
 		"the inventory lacks the position or range of fixed sensors (%s), so their loss or spoofing may go unnoticed",
-		"add or complete the lines that truceline node status prints, with surveyed positions, and restart the node; "+
+		"add or complete the lines that truceline node status prints (in a CSV file, as rows), "+
+			"with surveyed positions, and restart the node; "+
 			"RANGE is how far a microphone hears a howitzer, such as 9km")
 	add("statuses", clockOnly,
 		"the statuses of microphones (%s) describe only their clocks, so they give no coverage",
