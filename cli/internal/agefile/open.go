@@ -10,11 +10,8 @@ import (
 	"filippo.io/age/armor"
 )
 
-// Errors of Open.
-var (
-	ErrNoIdentity    = errors.New("the file is encrypted")
-	ErrWrongIdentity = errors.New("the file is not encrypted to this identity")
-)
+// ErrWrongIdentity means that Open was given none of a file's identities.
+var ErrWrongIdentity = errors.New("the file is not encrypted to this identity")
 
 // Magic is the prefix of a binary (not ASCII-armored) age file.
 const Magic = "age-encryption.org/"
@@ -32,8 +29,6 @@ func Open(file io.Reader, identities []age.Identity) (plaintext io.Reader, wasEn
 	switch {
 	case !encrypted(start):
 		return buffered, false, nil
-	case len(identities) == 0:
-		return nil, true, ErrNoIdentity
 	case string(start) == armor.Header:
 		ciphertext = armor.NewReader(buffered)
 	}

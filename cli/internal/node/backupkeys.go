@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"filippo.io/age"
@@ -79,23 +80,24 @@ func readKeyFile(name string) ([]byte, error) {
 // backupOpener reads a backup's file with the keys that a command names.
 type backupOpener struct {
 	file          *os.File
-	identities    []age.Identity
+	own, others   []age.Identity // derived from node keys; the government's and those of --identity
 	errPassphrase error
-	encrypted     bool // set by plaintext
+	// authentic means that a node key has opened the file. Anybody can encrypt to the other keys.
+	authentic bool
 }
 
 // addIdentities loads the keys of --keys and --identity, and those in --dir. A check of --keys ignores the latter,
 // because it is to show that the copy suffices.
 func (o *backupOpener) addIdentities(c *ucli.Context) error {
 	if dir := c.String("dir"); dir != "" && !(c.Bool("check") && c.IsSet("keys")) {
-		o.identities = ownIdentities(nodedir.Machine(dir))
+		o.own = ownIdentities(nodedir.Machine(dir))
 	}
 	for _, place := range c.StringSlice("keys") {
-		more, err := identitiesIn(place)
+		own, others, err := identitiesIn(place)
 		if err != nil {
 			return exit.BadInput(err)
 		}
-		o.identities = append(o.identities, more...)
+		o.own, o.others = append(o.own, own...), append(o.others, others...)
 	}
 	for _, name := range c.StringSlice("identity") {
 		text, err := readKeyFile(name)
@@ -109,23 +111,34 @@ func (o *backupOpener) addIdentities(c *ucli.Context) error {
 		if err != nil {
 			return exit.Usagef("--identity %s: %v", name, err)
 		}
-		o.identities = append(o.identities, more...)
+		o.others = append(o.others, more...)
 	}
 	return nil
 }
 
+// Unwrap implements age.Identity. It tries the node's own keys first, because only they show who wrote the file.
+func (o *backupOpener) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
+	for i, identity := range slices.Concat(o.own, o.others) {
+		if fileKey, err := identity.Unwrap(stanzas); !errors.Is(err, age.ErrIncorrectIdentity) {
+			o.authentic = err == nil && i < len(o.own)
+			return fileKey, err
+		}
+	}
+	return nil, age.ErrIncorrectIdentity
+}
+
 // plaintext decrypts the file from its present offset.
-func (o *backupOpener) plaintext() (r io.Reader, err error) {
-	r, o.encrypted, err = agefile.Open(o.file, o.identities)
+func (o *backupOpener) plaintext() (io.Reader, error) {
+	r, encrypted, err := agefile.Open(o.file, []age.Identity{o})
 	switch {
-	case errors.Is(err, agefile.ErrNoIdentity), errors.Is(err, agefile.ErrWrongIdentity):
+	case errors.Is(err, agefile.ErrWrongIdentity):
 		return nil, exit.Usagef("%s is encrypted, and its keys are missing: give --keys with the node's or the "+
 			"government's keys of that time, or --identity FILE, the secret key of one of its recipients", o.file.Name())
 	case o.errPassphrase != nil:
 		return nil, exit.BadInput(o.errPassphrase)
 	case err != nil:
 		return nil, fmt.Errorf("%s cannot be decrypted: %w", o.file.Name(), err)
-	case o.encrypted:
+	case encrypted:
 		return authenticated{r}, nil
 	}
 	return r, nil

@@ -123,11 +123,12 @@ func ownIdentities(dir string) (all []age.Identity) {
 	return all
 }
 
-// identitiesIn returns the backup keys in a node's or a government's key folder, or in an agent. The nation is not
-// known until the backup is open.
-func identitiesIn(place string) (all []age.Identity, err error) {
+// identitiesIn returns the node's and the government's backup keys in a folder or an agent. The nation is not known
+// until the backup is open.
+func identitiesIn(place string) (own, government []age.Identity, err error) {
 	if socket, ok := strings.CutPrefix(place, keyagent.Prefix); ok {
-		return identitiesInAgent(keyagent.New(socket, keyagent.ForPerson))
+		own, err = identitiesInAgent(keyagent.New(socket, keyagent.ForPerson))
+		return own, nil, err
 	}
 	for _, role := range []treaty.KeyRole{treaty.RoleNode, treaty.RoleGovernment, treaty.RoleSpare} {
 		file := filepath.Join(place, role.String()+".key")
@@ -135,28 +136,29 @@ func identitiesIn(place string) (all []age.Identity, err error) {
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		} else if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		parsed, _ := ssh.ParseRawPrivateKey(b) // the next line reports a failure
 		key, ok := parsed.(ed25519.PrivateKey)
 		if !ok {
-			return nil, fmt.Errorf("%s holds no Ed25519 key: use another copy", file)
+			return nil, nil, fmt.Errorf("%s holds no Ed25519 key: use another copy", file)
 		}
 		var identity *agessh.Ed25519Identity
 		if role == treaty.RoleNode {
 			identity, err = deriveBackupKey(key)
+			own = append(own, identity)
 		} else {
 			identity, err = agessh.NewEd25519Identity(key)
+			government = append(government, identity)
 		}
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		all = append(all, identity)
 	}
-	if len(all) == 0 {
-		return nil, fmt.Errorf("%s has neither node.key nor a government's key: name the keys' folder", place)
+	if len(own)+len(government) == 0 {
+		return nil, nil, fmt.Errorf("%s has neither node.key nor a government's key: name the keys' folder", place)
 	}
-	return all, nil
+	return own, government, nil
 }
 
 // identitiesInAgent uses the keys that `keys load` has named as node keys, or else all, as on a hardware token.

@@ -54,11 +54,11 @@ func TestOfflineCopy(t *testing.T) {
 func TestForgedSettings(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "node")
 	about := backup.Info{Settings: map[string]backup.Setting{nodedir.NodeFile: {}}}
-	if err := new(backupOpener).restoreSettings(dir, about); err == nil {
-		t.Error("an unencrypted backup's settings are restored")
+	if err := new(backupOpener).restoreSettings(dir, about); err == nil || !lacksSettings(dir) {
+		t.Error("the settings of a backup that no node key has opened are in force")
 	}
 	about.Settings["../outside"] = backup.Setting{}
-	if err := (&backupOpener{encrypted: true}).restoreSettings(dir, about); err == nil || !lacksSettings(dir) {
+	if err := (&backupOpener{authentic: true}).restoreSettings(dir, about); err == nil || !lacksSettings(dir) {
 		t.Errorf("a path outside the folder is accepted: %v", err)
 	}
 }

@@ -29,9 +29,9 @@ func restoreCommand() *ucli.Command {
 		Name: "restore", Usage: "restore a backup into a node's folder", ArgsUsage: "FILE",
 		Before: command.Args(1, 1, "one backup"),
 		Action: nodedir.ForOwner(nodeRestore),
-		Description: "A folder without node.yaml gets the backup's settings. Each accord whose data is missing\n" +
-			"is restored; the others stay as they are. The node then starts in backup mode\n" +
-			"and signs nothing until that is safe (docs/operators/recovery.md).",
+		Description: "A folder without node.yaml gets the backup's settings, if a node key opens it.\n" +
+			"Each accord whose data is missing is restored; the others stay as they are.\n" +
+			"The node then starts in backup mode and signs nothing until that is safe (docs/operators/recovery.md).",
 		Flags: []ucli.Flag{
 			nodedir.Flag(),
 			&ucli.BoolFlag{
@@ -88,13 +88,26 @@ func nodeRestore(c *ucli.Context) error {
 	return restore(c, file, r)
 }
 
-// restoreSettings refuses the settings of an unencrypted backup. They name programs that the node runs, so whoever can
-// replace a backup's file must not be able to choose them.
+// unverifiedDir is the subfolder of a node's folder for settings that the operator has yet to read.
+const unverifiedDir = "unverified-settings"
+
+var errUnverified = errors.New("no node key opens the backup, so anybody may have written it")
+
+// restoreSettings puts only an authentic backup's settings in force, and sets others aside. They name programs that the
+// node runs, so whoever can replace a backup's file must not be able to choose them.
 func (o *backupOpener) restoreSettings(dir string, about backup.Info) error {
-	if !o.encrypted && about.Settings != nil {
-		return errors.New("settings are taken only from an encrypted backup: give the file as node backup wrote it")
+	if o.authentic || about.Settings == nil {
+		return writeSettings(dir, about.Settings)
 	}
-	return writeSettings(dir, about.Settings)
+	aside := filepath.Join(dir, unverifiedDir)
+	if err := os.RemoveAll(aside); err != nil { // those of another backup
+		return err
+	}
+	if err := writeSettings(aside, about.Settings); err != nil {
+		return err
+	}
+	return fmt.Errorf("%w. Its settings are in %s: read them and the programs that they name, "+
+		"move them to %s, and repeat this command", errUnverified, aside, dir)
 }
 
 func checkRestore(c *ucli.Context, o *backupOpener, r io.Reader) error {
@@ -112,11 +125,14 @@ func checkRestore(c *ucli.Context, o *backupOpener, r io.Reader) error {
 	dir, offline := c.String("dir"), c.StringSlice("keys")
 	settings := "the settings in " + dir
 	if dir == "" && about.Settings != nil && len(keyFolders(offline)) > 0 || dir != "" && lacksSettings(dir) {
+		if !o.authentic && about.Settings != nil {
+			return exit.Usagef("%v: give --keys with the node's keys of that time", errUnverified)
+		}
 		if dir, err = os.MkdirTemp("", "truceline-check-"); err != nil {
 			return err
 		}
 		defer os.RemoveAll(dir)
-		if err := o.restoreSettings(dir, about); err != nil {
+		if err := writeSettings(dir, about.Settings); err != nil {
 			return exit.BadInput(err)
 		}
 		settings = "the backup's settings"
