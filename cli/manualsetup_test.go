@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"truceline/internal/postquantum"
 	"truceline/internal/postquantum/pqtest"
 	"truceline/publish/exportdir"
 	"truceline/publish/inquiryfolder"
@@ -303,6 +304,7 @@ func (r *reader) writeKeys(dir string, nation treaty.Nation) {
 	} {
 		r.write(dir+"/"+role.String()+".key", (&treaty.KeyFile{Nation: nation, Role: role, Private: private}).Encode())
 	}
+	r.write(dir+"/"+postquantum.KeyFileName, postquantum.EncodeKey(nation, pqtest.Key(r.Net, nation)))
 }
 
 // do runs a command of truceline that must succeed, and returns its output.

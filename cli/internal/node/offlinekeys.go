@@ -18,6 +18,7 @@ import (
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/run"
 	"truceline/internal/postquantum"
+	"truceline/node/backup"
 	"truceline/treaty"
 )
 
@@ -50,6 +51,30 @@ func keyFolders(places []string) []string {
 	return slices.DeleteFunc(slices.Clone(places), func(place string) bool {
 		return strings.HasPrefix(place, keyagent.Prefix) || !run.KeysPresent(place)()
 	})
+}
+
+// hasNodeKey reports whether a place is a folder with a node key, which opens a backup even without the other keys.
+func hasNodeKey(place string) bool {
+	_, err := os.Stat(filepath.Join(place, nodeKeyFile))
+	return err == nil
+}
+
+// checkCopy returns an error unless one of the folders has all keys of a backup's active accord, or of a later one in
+// dir. The keys in dir prove nothing, because they are lost with its disk.
+func checkCopy(dir string, active backup.Info, offline []string) error {
+	first, err := nodedir.InBackup(dir, active.Accord, active.Files)
+	if err != nil || !slices.ContainsFunc(offline, hasNodeKey) {
+		return nil // wouldStart reports the error
+	}
+	joined, _, _, _ := nodedir.Accords(dir) // the backup's accord suffices
+	for _, a := range append(joined, *first) {
+		if a.Net.Accord.Founded >= first.Net.Accord.Founded &&
+			slices.ContainsFunc(offline, func(from string) bool { return hasAllKeys(from, &a) }) {
+			return nil
+		}
+	}
+	return fmt.Errorf("--keys names no complete copy of the keys for accord %s: copy all files of their folder again",
+		active.Accord.Short())
 }
 
 // keysToRestore returns the folder among `offline` from which a restore copies an accord's keys. It returns "" if the
@@ -101,7 +126,12 @@ func confirmOfflineCopy(c *ucli.Context, dir string) error {
 func isOfflineCopy(from, dir string, a *nodedir.Accord) bool {
 	own, _ := os.Stat(filepath.Join(nodedir.KeyPlace(dir, a.File.Keys), nodeKeyFile))
 	copied, _ := os.Stat(filepath.Join(from, nodeKeyFile))
-	if within(dir, from) || os.SameFile(own, copied) || checkKeysIn(from, a) != nil {
+	return !within(dir, from) && !os.SameFile(own, copied) && hasAllKeys(from, a)
+}
+
+// hasAllKeys reports whether a folder has the keys of an accord's node, the post-quantum key included.
+func hasAllKeys(from string, a *nodedir.Accord) bool {
+	if checkKeysIn(from, a) != nil {
 		return false
 	}
 	listed := keys.Listed(a.Net.Accord, a.File.Nation)

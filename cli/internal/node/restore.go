@@ -123,8 +123,8 @@ func checkRestore(c *ucli.Context, o *backupOpener, r io.Reader) error {
 		return err
 	}
 	dir, offline := c.String("dir"), c.StringSlice("keys")
-	settings := "the settings in " + dir
-	if dir == "" && about.Settings != nil && len(keyFolders(offline)) > 0 || dir != "" && lacksSettings(dir) {
+	settings, hasCopy := "the settings in "+dir, slices.ContainsFunc(offline, hasNodeKey)
+	if dir == "" && about.Settings != nil && hasCopy || dir != "" && lacksSettings(dir) {
 		if !o.authentic && about.Settings != nil {
 			return exit.Usagef("%v: give --keys with the node's keys of that time", errUnverified)
 		}
@@ -139,13 +139,19 @@ func checkRestore(c *ucli.Context, o *backupOpener, r io.Reader) error {
 	}
 	result := "Keys and settings were not checked. Give --keys with the node's keys, or --dir with its folder.\n"
 	if dir != "" {
-		if err := wouldStart(dir, accords, offline); err != nil {
-			return fmt.Errorf("the node would NOT start with %s:\n%w", settings, err)
+		if err = wouldStart(dir, accords, offline); err != nil {
+			err = fmt.Errorf("the node would NOT start with %s:\n%w", settings, err)
+		}
+		if err := errors.Join(err, checkCopy(dir, accords[0], offline)); err != nil {
+			return err
 		}
 		if err := confirmOfflineCopy(c, dir); err != nil {
 			return err
 		}
 		result = fmt.Sprintf("With these keys and %s the node would start.\n", settings)
+		if !hasCopy {
+			result = fmt.Sprintf("With %s the node would start. No offline copy of its keys was tested.\n", settings)
+		}
 	}
 	command.Advise(c, "%s", result)
 	noteArchiveLeftOut(c)
