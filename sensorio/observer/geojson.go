@@ -42,14 +42,44 @@ func joinSurrogates(escaped []byte) []byte {
 	return utf8.AppendRune(nil, utf16.DecodeRune(rune(high), rune(low)))
 }
 
-// features decodes GeoJSON (RFC 7946) in which each Point is an observer's position, with the columns as properties. It
-// uses the YAML parser, which accepts JSON, preserves digits and rejects duplicate names.
-func features(b []byte) (out []entry, err error) {
-	var doc geojson.Object[map[string]yaml.Node]
-	if err := yamltext.Keys(b); err != nil {
-		return nil, fmt.Errorf("GeoJSON: %w", err)
+// collection has only the members that reports use. Any other member may have any value (RFC 7946, section 6.1).
+type collection struct {
+	Type     string
+	CRS      *geojson.CRS
+	Features []struct {
+		Type     string
+		CRS      *geojson.CRS
+		Geometry *struct {
+			geojson.Shape `yaml:",inline"`
+			CRS           *geojson.CRS
+		}
+		Properties map[string]yaml.Node
 	}
-	if err := yaml.Unmarshal(surrogatePair.ReplaceAllFunc(b, joinSurrogates), &doc); err != nil {
+}
+
+// decode uses the YAML parser, which accepts JSON, preserves digits and rejects duplicate names.
+func (c *collection) decode(b []byte) error {
+	if err := yamltext.Keys(b); err != nil {
+		return err
+	}
+	var root yaml.Node
+	if err := yaml.Unmarshal(surrogatePair.ReplaceAllFunc(b, joinSurrogates), &root); err != nil {
+		return err
+	}
+	if hasAlias(&root) { // with aliases, a short message can expand to gigabytes of coordinates
+		return errors.New("it has a YAML alias, which is not JSON: write the value out")
+	}
+	return root.Decode(c)
+}
+
+func hasAlias(n *yaml.Node) bool {
+	return n.Kind == yaml.AliasNode || slices.ContainsFunc(n.Content, hasAlias)
+}
+
+// features decodes GeoJSON (RFC 7946) in which each Point is an observer's position, with the columns as properties.
+func features(b []byte) (out []entry, err error) {
+	var doc collection
+	if err := doc.decode(b); err != nil {
 		return nil, fmt.Errorf("GeoJSON: %w", err)
 	}
 	if doc.Type != "FeatureCollection" {
