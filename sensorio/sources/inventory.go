@@ -126,16 +126,17 @@ func valueOf(s *inventory.Sensor, field string) string {
 	return s.Clock.Sigma.String()
 }
 
-// listedStations returns the sensors of the inventory that match one of the given names, up to sensorio.MaxStations.
-func listedStations(
-	names []treaty.SensorID, inv *inventory.Inventory, at treaty.Time, mode treaty.Mode,
-) (out []sensorio.Station) {
+// addListed adds the sensors of the inventory that match one of the given names, up to sensorio.MaxStations in all.
+func addListed(
+	all []sensorio.Station, names []treaty.SensorID, inv *inventory.Inventory, at treaty.Time, mode treaty.Mode,
+) []sensorio.Station {
+	all = slices.Clip(all)
 	for _, s := range inv.Now(at) {
-		if len(out) < sensorio.MaxStations && slices.ContainsFunc(names, func(n treaty.SensorID) bool {
-			return sensorio.Covers(n, s.ID)
-		}) {
-			out = append(out, sensorio.Station{Sensor: s.ID, Modality: s.Modality, Mode: mode, Pose: s.Pose})
+		covers := func(n treaty.SensorID) bool { return sensorio.Covers(n, s.ID) }
+		isSame := func(o sensorio.Station) bool { return o.Sensor == s.ID && o.Mode == mode }
+		if len(all) < sensorio.MaxStations && slices.ContainsFunc(names, covers) && !slices.ContainsFunc(all, isSame) {
+			all = append(all, sensorio.Station{Sensor: s.ID, Modality: s.Modality, Mode: mode, Pose: s.Pose})
 		}
 	}
-	return out
+	return all
 }

@@ -47,6 +47,13 @@ sensors:
 		mqtt + `presence: [{topic: a/b, mode: TEST, sensors: [{sensor: s}]}]}`:                   {{Sensor: "s", Modality: treaty.ModalityRadar, Mode: treaty.ModeTest, Pose: here}},
 		mqtt + `topics: {"a/+": [s]}}`:                                                           {{Sensor: "s", Modality: treaty.ModalityRadar, Mode: treaty.ModeReal, Pose: here}},
 		`format: ndjson, transport: {type: udp, listen: "127.0.0.1:9", stations: [{sensor: s}]}`: {{Sensor: "s", Modality: treaty.ModalityRadar, Mode: treaty.ModeReal, Pose: here}},
+		mqtt + `topics: {"a/+": [s, "east:1"]}, presence: [{topic: b, mode: REAL, sensors: [{sensor: s}]}]}`: {
+			{Sensor: "s", Modality: treaty.ModalityRadar, Mode: treaty.ModeReal, Pose: here},
+			{
+				Sensor: "east:1", Modality: treaty.ModalityAcoustic, Mode: treaty.ModeReal,
+				Pose: treaty.Pose{Position: treaty.Position{LatE7: 48e7, LonE7: 37e7}, SigmaMm: 3000},
+			},
+		},
 		`format: ndjson, transport: {type: program, command: [x]}, identity: {sensors: ["east:*"], peers: {x: [s, stranger]}}`: {
 			{
 				Sensor: "east:1", Modality: treaty.ModalityAcoustic, Mode: treaty.ModeReal,

@@ -280,12 +280,12 @@ func (r *Registry) build(s, given *Spec, env Env) (c sensorio.SourceConfig, err 
 		if len(c.Stations) == 0 {
 			c.Stations = reading.Stations[:min(len(reading.Stations), sensorio.MaxStations)]
 		}
-		if len(c.Stations) == 0 {
+		if len(c.Stations) == 0 || len(in.Sensors) > 0 { // MQTT's `presence` need not name all sensors of its topics
 			names := slices.Concat(c.Sensors, in.Sensors)
 			for _, b := range c.Bindings {
 				names = append(names, b.Sensors...)
 			}
-			c.Stations = listedStations(names, env.Inventory, env.At, cmp.Or(p.Mode, treaty.ModeReal))
+			c.Stations = addListed(c.Stations, names, env.Inventory, env.At, cmp.Or(p.Mode, treaty.ModeReal))
 			c.LearnsStations = true
 		}
 		if len(c.Stations) == 0 && in.Lossy {
