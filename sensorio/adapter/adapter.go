@@ -29,22 +29,6 @@ import (
 	"truceline/sensorio/rawlog"
 )
 
-// Config configures a Source.
-type Config struct {
-	// Command is the program and its arguments.
-	Command []string
-	// Dir is the program's working directory.
-	Dir string
-	// Env holds the program's environment variables as NAME=value, in addition to PATH, LANG and TZ.
-	Env []string
-	// Grace is how long the program may take to exit after its stdin is closed. The default is 5 s.
-	Grace time.Duration
-	// Cut returns the Splitter that splits the program's output into messages.
-	Cut       func(io.Reader) sensorio.Splitter
-	MediaType string
-	Log       *slog.Logger
-}
-
 // A Source supervises one program. Connect starts it, and Read returns its messages until it exits.
 type Source struct {
 	cfg Config
@@ -96,7 +80,10 @@ func (s *Source) Connect(context.Context) error {
 	}
 	cmd := exec.Command(s.cfg.Command[0], s.cfg.Command[1:]...)
 	cmd.Dir = s.cfg.Dir
-	cmd.Env = append([]string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC"}, s.cfg.Env...)
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC"}
+	for name, value := range s.cfg.Env {
+		cmd.Env = append(cmd.Env, name+"="+value)
+	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	r := &run{
 		cmd: cmd, pieces: make(chan sensorio.Piece), quit: make(chan struct{}), exited: make(chan struct{}),

@@ -20,40 +20,39 @@ func (s Source) String() string { return fmt.Sprintf("%d/%d", s.SAC, s.SIC) }
 
 // A Sensor describes a radar, tracker or direction finder. It holds the facts that ASTERIX does not transmit.
 type Sensor struct {
-	Source Source
-	// Unit tells apart several radio direction finders that send under the same Source codes. It is the finder's
-	// number, which its reports carry in item 170 of category 205. If Unit is nil, this Sensor is the default for all
-	// finders of that Source that are not configured separately.
-	Unit *uint8
+	// The number of a direction finder (I205/170) that shares its `source` with others. An entry without it covers all
+	// others.
+	Unit *uint8 `yaml:"unit"`
+	// The direction that the sensor takes for north, in degrees clockwise from true north.
+	NorthDeg float64 `yaml:"north"`
+	// Subtracted from each measured range.
+	RangeBiasM float64 `yaml:"range_bias_m"`
+	// The sigma of angles, in degrees, for reports that state none, as in category 048.
+	AngleSigmaDeg float64 `yaml:"angle_sigma"`
+	// Likewise for ranges.
+	RangeSigmaM float64 `yaml:"range_sigma_m"`
+	// Likewise for positions.
+	PlaceSigmaM float64 `yaml:"place_sigma_m"`
+	// The range at which the sensor detects a small drone. Without it the sensor gives no coverage of flights.
+	ReachM float64 `yaml:"reach_m"`
+	// The class of unclassified targets (docs/integrators/formats.md#configured-classes). Default: `UNDETERMINED`.
+	Class treaty.EventClass `yaml:"class"`
+	// The class for each of the sensor's codes (I015/300).
+	Classes map[int64]treaty.EventClass `yaml:"classes"`
+	// Reports targets that identify themselves by radio, which are mostly civil traffic.
+	Aircraft bool `yaml:"aircraft"`
 
-	ID         treaty.SensorID
-	Modality   treaty.Modality
-	Mode       treaty.Mode // applies unless a report is marked as simulated or as a test
-	Trust      treaty.Trust
-	TimeSource treaty.TimeSource
-	// TimeSigmaNs is the 1-sigma error of the sensor's clock.
-	TimeSigmaNs int64
+	Source   Source          `yaml:"-"`
+	ID       treaty.SensorID `yaml:"-"`
+	Modality treaty.Modality `yaml:"-"`
+	// Mode applies unless a report is marked as simulated or as a test.
+	Mode        treaty.Mode       `yaml:"-"`
+	Trust       treaty.Trust      `yaml:"-"`
+	TimeSource  treaty.TimeSource `yaml:"-"`
+	TimeSigmaNs int64             `yaml:"-"`
 	// Pose is the point that ranges, azimuths and Cartesian positions are measured from.
-	Pose treaty.Pose
-
-	// NorthDeg and RangeBiasM calibrate the site. NorthDeg is the direction that the sensor reports as north, in
-	// degrees clockwise from true north. RangeBiasM is subtracted from each measured range.
-	NorthDeg, RangeBiasM float64
-	// AngleSigmaDeg, RangeSigmaM and PlaceSigmaM are the default standard deviations for reports that state no error,
-	// which includes every report of category 048. A report is rejected if it needs a default that is 0.
-	AngleSigmaDeg, RangeSigmaM, PlaceSigmaM float64
-	// ReachM is the range at which the sensor detects a small drone in any direction. If ReachM is 0, the sensor does
-	// not count towards the coverage of flights across the contact line.
-	ReachM float64
-	// Confidence is the confidence of the sensor's detections. ASTERIX has no field for it.
-	Confidence treaty.PPM
-	// Class is the default class of targets. Classes maps the vendor-specific class numbers, from item 300 of category
-	// 015, to Truceline's event classes.
-	Class   treaty.EventClass
-	Classes map[int64]treaty.EventClass
-	// Aircraft enables detections of targets that identify themselves by radio. They are skipped by default, because
-	// most are civil traffic.
-	Aircraft bool
+	Pose       treaty.Pose `yaml:"-"`
+	Confidence treaty.PPM  `yaml:"-"`
 }
 
 // Config configures a Decoder.

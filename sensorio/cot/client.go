@@ -18,14 +18,15 @@ import (
 
 // ClientConfig configures a Client.
 type ClientConfig struct {
-	// Addr is host:port.
-	Addr string
-	// TLS returns the client certificate and the trusted authorities for the next connection. If it is nil, Plaintext
-	// must be set.
-	TLS       func() *tls.Config
-	Plaintext bool
-	// Name is the callsign that other users of the server see. The default is Truceline.
-	Name string
+	// The server's `host:port`.
+	Addr string `yaml:"address"`
+	// Allows a connection without TLS.
+	Plaintext bool `yaml:"plaintext"`
+	// The callsign that the server's users see. Default: `Truceline`.
+	Name string `yaml:"name"`
+
+	// TLS returns the client certificate and the trusted authorities for the next connection.
+	TLS func() *tls.Config `yaml:"-"`
 }
 
 // Validate returns all errors in the configuration.

@@ -41,31 +41,30 @@ func (s Statistic) divisor() float64 {
 
 // A Station describes a sensor that is allowed to report. It holds the facts that CoT does not transmit.
 type Station struct {
-	// UID identifies the sensor. A CoT event belongs to this station if the event's own uid equals UID, or if the event
-	// names UID as its producer in a parent link (<link relation="p-p">). A * in UID matches any text, for gateways
-	// that give each track its own uid and name no producer.
-	UID string
-	// Peer is the only network peer (Raw.Peer) that may send the station's events. With TLS it is "tls:" and the
-	// SHA-256 of the client's certificate. If Peer is empty, any peer may send them, which is safe only for the
-	// operator's own files and networks.
-	Peer     string
-	Sensor   treaty.SensorID
-	Modality treaty.Modality
-	Pose     treaty.Pose
-	CE       Statistic
-	// PlaceSigmaMm is the default sigma of positions without an error estimate. If PlaceSigmaMm is 0, such positions
-	// are rejected. The exception is a marker that a person placed on a map, which never has an estimate and gets 100 m
-	// instead.
-	PlaceSigmaMm int64
-	SigmaNs      int64 // the 1-sigma error of the station's clock
-	TimeSource   treaty.TimeSource
-	Trust        treaty.Trust
-	// Confidence is the confidence of the station's detections. CoT has no field for it.
-	Confidence treaty.PPM
-	// Mode is the mode, such as REAL or EXERCISE, of CoT events that claim no mode of their own.
-	Mode treaty.Mode
-	// AngleSigmaDeg is the sigma of a bearing that the station draws as a line. If it is 0, lines are skipped.
-	AngleSigmaDeg float64
+	// The `uid` of the station's events or of their parent (docs/integrators/formats.md#cursor-on-target). `*` matches
+	// any text.
+	UID string `yaml:"uid"`
+	// The only sender that may report for it: `tls:` and the SHA-256 of its certificate, or `tcp:` and its address.
+	// Default: any.
+	Peer string `yaml:"peer"`
+	// The meaning of the sender's circular error.
+	CE Statistic `yaml:"ce"`
+	// The sigma, in degrees, of bearings that are drawn as lines. Without it lines are skipped.
+	AngleSigmaDeg float64 `yaml:"angle_sigma"`
+
+	Sensor   treaty.SensorID `yaml:"-"`
+	Modality treaty.Modality `yaml:"-"`
+	Pose     treaty.Pose     `yaml:"-"`
+	// PlaceSigmaMm is the sigma of positions that state no error. If it is 0, they are rejected, except that a person's
+	// marker gets 100 m.
+	PlaceSigmaMm int64 `yaml:"-"`
+	// SigmaNs is the sigma of the station's clock.
+	SigmaNs    int64             `yaml:"-"`
+	TimeSource treaty.TimeSource `yaml:"-"`
+	Confidence treaty.PPM        `yaml:"-"`
+	// Mode applies to events that claim no mode of their own.
+	Mode  treaty.Mode  `yaml:"-"`
+	Trust treaty.Trust `yaml:"-"`
 }
 
 // A Decoder converts Cursor on Target (CoT) events to detections. Its result depends only on the message and the

@@ -15,13 +15,14 @@ import (
 
 // ServerConfig configures a Server.
 type ServerConfig struct {
+	// The limit of simultaneous connections. Default: 64.
+	MaxClients int `yaml:"max_clients"`
+
 	// Addr is host:port.
-	Addr string
+	Addr string `yaml:"-"`
 	// TLS must request client certificates. A peer's name is then "tls:" and the SHA-256 of its certificate. Without
 	// TLS it is "tcp:" and the IP address, which is weak authentication.
-	TLS *tls.Config
-	// MaxClients bounds the number of simultaneous connections. The default is 64.
-	MaxClients int
+	TLS *tls.Config `yaml:"-"`
 }
 
 // Validate returns all errors in the configuration.

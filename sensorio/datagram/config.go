@@ -13,21 +13,19 @@ const MaxSize = 65_507
 
 // Config configures a Source.
 type Config struct {
-	// Listen is the address and port to listen on: a local address, a wildcard (0.0.0.0, or [::] for IPv4 and IPv6), or
-	// a multicast group to join.
-	Listen netip.AddrPort
-	// Interface restricts reception to one network interface. If it is empty, any interface is used for unicast, and
-	// the system chooses one for multicast.
-	Interface string
+	// The only network interface to receive on. Default: any, and the system's choice for multicast.
+	Interface string `yaml:"interface"`
+	// The longest datagram in bytes. A longer one counts as lost. Default: 65507.
+	MaxSize int `yaml:"max_size"`
+
+	// Listen is a local address, a wildcard, or a multicast group to join.
+	Listen netip.AddrPort `yaml:"-"`
 	// Peers are the networks that may send. If the list is empty, all senders are accepted.
-	Peers []netip.Prefix
-	// MaxSize bounds a datagram, in bytes. A longer one counts as lost. The default is the constant MaxSize.
-	MaxSize int
+	Peers []netip.Prefix `yaml:"-"`
 	// Buffer is the size of the kernel's receive buffer in bytes, which net.core.rmem_max caps. The default is 8 MiB.
-	Buffer int
-	// MediaType is the media type given to each message.
-	MediaType string
-	Log       *slog.Logger
+	Buffer    int          `yaml:"-"`
+	MediaType string       `yaml:"-"`
+	Log       *slog.Logger `yaml:"-"`
 }
 
 func (c Config) withDefaults() Config {

@@ -28,27 +28,6 @@ import (
 	"truceline/treaty"
 )
 
-// Config configures a Source.
-type Config struct {
-	// Dir is the folder; it must exist when the source connects.
-	Dir string
-	// Match selects files by name, as in filepath.Match. The default matches all files.
-	Match string
-	// Poll is the interval between listings of the folder. The default is 10 s.
-	Poll time.Duration
-	// Renamed means that files appear atomically by a rename, and can be read at once. Otherwise a file is read only
-	// when it is unchanged between two polls.
-	Renamed bool
-	// MoveTo is a folder on the same disk to which processed files are moved. If it is empty, they stay in Dir.
-	MoveTo string
-	// Memory is the path of the journal of processed files and messages. Its folder must exist.
-	Memory string
-	// Cut returns the Splitter for a file. The reader that it gets has a Name method, which returns the file's path.
-	Cut       func(io.Reader) sensorio.Splitter
-	MediaType string
-	Log       *slog.Logger
-}
-
 // MaxFiles bounds the number of files in the folder. Beyond it, the source fails until files are removed.
 const MaxFiles = 20_000
 

@@ -19,19 +19,21 @@ const MediaType = "application/vnd.nato.stanag-4607"
 // sensor ID is "gmti:" followed by the ID of the platform, the aircraft that carries the radar. The source's policy,
 // not the decoder, decides which peers may use that ID.
 type Decoder struct {
-	// Mode is the mode, such as REAL or EXERCISE, of packets that are marked as real. A packet's own marking can
-	// override it, but never to REAL.
-	Mode  treaty.Mode
-	Trust treaty.Trust
-	// TimeSource and TimeSigma describe the platform's clock.
-	TimeSource treaty.TimeSource
-	TimeSigma  time.Duration
-	// Confidence is the probability that a reported target exists. The standard has no field for it.
-	Confidence treaty.PPM
-	// PoseSigmaM is the default sigma of the aircraft's position. SlantSigmaM and CrossSigmaDeg are the default sigmas
-	// of a target's position along and across the radar's line of sight. Each applies only if the radar's packets state
-	// no such error.
-	PoseSigmaM, SlantSigmaM, CrossSigmaDeg float64
+	// The source of the aircraft's clock.
+	TimeSource treaty.TimeSource `yaml:"time_source"`
+	// The sigma of that clock.
+	TimeSigma time.Duration `yaml:"time_sigma"`
+	// The sigma of the aircraft's position, if the packets state none.
+	PoseSigmaM float64 `yaml:"pose_sigma_m"`
+	// Likewise for a target's range.
+	SlantSigmaM float64 `yaml:"slant_sigma_m"`
+	// Likewise for its direction, in degrees.
+	CrossSigmaDeg float64 `yaml:"cross_sigma"`
+
+	// Mode applies to packets that are marked as real. A packet's own marking can override it, but never to REAL.
+	Mode       treaty.Mode  `yaml:"-"`
+	Trust      treaty.Trust `yaml:"-"`
+	Confidence treaty.PPM   `yaml:"-"`
 }
 
 // Validate returns all errors in the settings.

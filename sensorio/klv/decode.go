@@ -19,21 +19,23 @@ const MediaType = "application/vnd.misb.st0601"
 // A Decoder converts the metadata of one drone camera's video to detections. Its result depends only on the message and
 // these settings.
 type Decoder struct {
-	Sensor treaty.SensorID
-	// Mode is the mode, such as REAL or EXERCISE, of metadata that states no operational mode. The metadata can
-	// override it, but never to REAL.
-	Mode  treaty.Mode
-	Trust treaty.Trust
-	// TimeSource and TimeSigma describe the platform's clock.
-	TimeSource treaty.TimeSource
-	TimeSigma  time.Duration
-	// Confidence is the probability that an object exists at the position that the crew is tracking.
-	Confidence treaty.PPM
-	// PoseSigmaM is the sigma of each coordinate of the camera's position. TargetSigmaM is the default sigma for a
-	// target without a CE90 (90 % circular error).
-	PoseSigmaM, TargetSigmaM float64
-	// GeoidM is the geoid's height above the ellipsoid in the area. It converts the heights that refer to sea level.
-	GeoidM float64
+	// The camera's name.
+	Sensor treaty.SensorID `yaml:"sensor"`
+	// The source of the aircraft's clock.
+	TimeSource treaty.TimeSource `yaml:"time_source"`
+	// The sigma of that clock.
+	TimeSigma time.Duration `yaml:"time_sigma"`
+	// The sigma of the camera's position.
+	PoseSigmaM float64 `yaml:"pose_sigma_m"`
+	// The sigma of a target's position without CE90 (90 % circular error).
+	TargetSigmaM float64 `yaml:"target_sigma_m"`
+	// Sea level above the ellipsoid in the area.
+	GeoidM float64 `yaml:"geoid_m"`
+
+	// Mode applies to metadata that states no operational mode. The metadata can override it, but never to REAL.
+	Mode       treaty.Mode  `yaml:"-"`
+	Trust      treaty.Trust `yaml:"-"`
+	Confidence treaty.PPM   `yaml:"-"`
 }
 
 // Metadata arrives with every video frame, which is far too often to keep it all. The sensor intake drops detections

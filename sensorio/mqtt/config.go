@@ -15,35 +15,36 @@ import (
 
 // Config holds the broker's address, the client's credentials and the subscriptions.
 type Config struct {
-	// URL is mqtts://host:port, or mqtt://host:port with Plaintext.
-	URL string
-	// Plaintext allows mqtt://, over which anyone on the network can read the password and forge detections. Use it
-	// only for a broker on the same machine.
-	Plaintext bool
+	// The broker, as `mqtts://host:port`.
+	URL string `yaml:"url"`
+	// Allows `mqtt://`, over which the network can read the password and forge detections.
+	Plaintext bool `yaml:"plaintext"`
+	// The name of the node's session at the broker. Never change or share it.
+	ClientID string `yaml:"client_id"`
+	// The node's user name at the broker.
+	User string `yaml:"user"`
+	// The group of a shared subscription. The broker gives each message to one client of the group.
+	Share string `yaml:"share"`
+	// How long the broker queues messages for a disconnected node. Default: 24h.
+	SessionExpiry time.Duration `yaml:"session_expiry"`
+	// The idle time after which the node pings the broker. Default: 30s.
+	KeepAlive time.Duration `yaml:"keep_alive"`
+
 	// TLS returns the trusted CA and the client certificate for the next connection. It is required for mqtts://.
-	TLS func() *tls.Config
-	// ClientID names the session at the broker. It must stay the same over restarts, and no two clients may share it.
-	ClientID       string
-	User, Password string
+	TLS      func() *tls.Config `yaml:"-"`
+	Password string             `yaml:"-"`
 	// Filters are the topics to subscribe to.
-	Filters []string
-	// Share, if not empty, is the group of a shared subscription. The broker gives each message to one client of the
-	// group.
-	Share string
+	Filters []string `yaml:"-"`
 	// MaxInflight bounds the unacknowledged messages (MQTT's Receive Maximum). Set it to the size of the source's
 	// queue. The default is 1,000.
-	MaxInflight int
+	MaxInflight int `yaml:"-"`
 	// MaxMessage bounds a message in bytes. A longer one is reported as lost. The default is 256 KiB.
-	MaxMessage int
-	// SessionExpiry is how long the broker queues messages for a disconnected client. The default is 24 hours.
-	SessionExpiry time.Duration
-	// KeepAlive is the idle time after which the client pings the broker. The default is 30 s.
-	KeepAlive time.Duration
+	MaxMessage int `yaml:"-"`
 	// Memory is the path of a file from which a restarted node learns that a sender uses QoS 0. It may be empty.
-	Memory string
+	Memory string `yaml:"-"`
 	// MediaType is used for messages that have no content type.
-	MediaType string
-	Log       *slog.Logger
+	MediaType string       `yaml:"-"`
+	Log       *slog.Logger `yaml:"-"`
 }
 
 const (

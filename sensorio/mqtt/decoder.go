@@ -27,11 +27,17 @@ type Binding struct {
 // MQTT has no timestamp, so the report gets the arrival time, with the uncertainty SigmaNs. SigmaNs must cover 1.5
 // keep-alive periods, because a broker waits that long before it declares a silent client offline.
 type Presence struct {
-	Filter   string
-	Up, Down string
-	Sensors  []Station
-	Mode     treaty.Mode
-	SigmaNs  int64
+	// The topic of one client.
+	Filter string `yaml:"topic"`
+	// The payload that means online. Default: `online`.
+	Up string `yaml:"up"`
+	// The payload that means offline. Default: `offline`.
+	Down string `yaml:"down"`
+	// The mode of the resulting statuses.
+	Mode treaty.Mode `yaml:"mode"`
+
+	Sensors []Station `yaml:"-"`
+	SigmaNs int64     `yaml:"-"`
 }
 
 // A Station is a configured sensor that is reported as online or offline according to the messages on a Presence topic.

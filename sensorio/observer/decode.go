@@ -24,25 +24,24 @@ const MediaType = "application/x-observer-report"
 
 // Decoder decodes observers' reports. Its fields supply the settings that a report does not state.
 type Decoder struct {
-	// Mode is the mode of the detections, such as REAL or EXERCISE. If it is REAL, a row can override it in the column
-	// "mode".
-	Mode  treaty.Mode
-	Trust treaty.Trust
-	// Offset is the UTC offset of times that state none. If Offset and Zone are empty, such times are refused.
-	Offset string
-	// Zone is an alternative to Offset: the name of a time zone, such as Europe/Kyiv.
-	Zone string
-	// `Hidden` and `Struck` select whether a workbook's hidden and struck-out rows are read or skipped. By default such
-	// rows are refused.
-	Hidden, Struck Rows
-	// Watch is the standard deviation of the error of observers' watches.
-	Watch time.Duration
-	// PositionMm is the standard deviation of an observer's position, for rows that state none.
-	PositionMm int64
-	// Places maps each observer's name to a position, for tables without the columns "lat" and "lon".
-	Places map[string]treaty.Position
-	// CodePage is the encoding of text that is not UTF-8, such as windows-1251. If it is empty, such text is refused.
-	CodePage string
+	// The UTC offset of times that state none, such as `Z` or `"+02:00"`.
+	Offset string `yaml:"offset"`
+	// Or their time zone, such as `Europe/Kyiv`.
+	Zone string `yaml:"zone"`
+	// What to do with a workbook's hidden rows, which are refused by default.
+	Hidden Rows `yaml:"hidden"`
+	// Likewise for struck-out rows.
+	Struck Rows `yaml:"struck"`
+	// The sigma of observers' watches.
+	Watch time.Duration `yaml:"watch"`
+	// The code page of text that is not UTF-8, such as `windows-1251`.
+	CodePage string `yaml:"encoding"`
+
+	// Mode is the mode of the detections. If it is REAL, a row can override it in the column "mode".
+	Mode       treaty.Mode                `yaml:"-"`
+	Trust      treaty.Trust               `yaml:"-"`
+	PositionMm int64                      `yaml:"-"`
+	Places     map[string]treaty.Position `yaml:"-"`
 }
 
 // Name returns the decoder's name and version.

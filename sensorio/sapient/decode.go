@@ -16,38 +16,37 @@ const MediaType = "application/x-protobuf; messageType=sapient_msg.bsi_flex_335_
 // A Node describes a sensor, which SAPIENT calls a node. It holds the facts that the sensor's reports lack. The
 // operator takes those facts from the sensor's registration message and from measurements at its site.
 type Node struct {
-	Sensor     treaty.SensorID
-	Modality   treaty.Modality
-	Mode       treaty.Mode // such as REAL or EXERCISE; required, because SAPIENT has no flag for exercises
-	Trust      treaty.Trust
-	TimeSource treaty.TimeSource
-	// TimeSigmaNs is the 1-sigma error of the sensor's clock.
-	TimeSigmaNs int64
-	Pose        treaty.Pose
-	// DeclinationDeg is the magnetic declination at the sensor, positive to the east. If it is nil, azimuths from
-	// magnetic north are rejected.
-	DeclinationDeg *float64
-	// HeadingDeg is the platform's heading from true north. If it is nil, azimuths relative to the platform are
-	// rejected.
-	HeadingDeg *float64
-	// GeoidM is the height of the geoid (mean sea level) above the ellipsoid at the sensor. If it is nil, heights above
-	// the geoid are rejected.
-	GeoidM *float64
-	// SigmaPerError is the factor that converts a reported error to one sigma. It is 1 if the sensor's registration
-	// gives GeometricError.type as "Standard Deviation". The factor is required, because the SAPIENT standard does not
-	// define the statistical meaning of an error.
-	SigmaPerError float64
-	// AngleSigmaDeg, RangeSigmaM and PlaceSigmaM are the default errors for reports that state none. If a needed
-	// default is 0, the report is rejected.
-	AngleSigmaDeg, RangeSigmaM, PlaceSigmaM float64
-	// Confidence is the default for reports without detection_confidence.
-	Confidence treaty.PPM
-	// Classes maps the sensor's class names to event classes. A key is the value of the field classification.type,
-	// optionally followed by sub-classes as in "Air vehicle/UAV fixed wing". Letter case is ignored. Unlisted types
-	// become UNDETERMINED.
-	Classes map[string]treaty.EventClass
+	// Magnetic north, in degrees clockwise from true north. Azimuths from magnetic north need it.
+	DeclinationDeg *float64 `yaml:"declination"`
+	// The platform's heading, likewise. Azimuths relative to the platform need it.
+	HeadingDeg *float64 `yaml:"heading"`
+	// Sea level above the ellipsoid. Heights above the sea need it.
+	GeoidM *float64 `yaml:"geoid_m"`
+	// The factor that converts a stated error to a sigma, because SAPIENT does not define its meaning: 1 for a standard
+	// deviation.
+	SigmaPerError float64 `yaml:"sigma_per_error"`
+	// The sigma of angles, in degrees, for reports that state none. Without it they are refused.
+	AngleSigmaDeg float64 `yaml:"angle_sigma"`
+	// Likewise for ranges.
+	RangeSigmaM float64 `yaml:"range_sigma_m"`
+	// Likewise for positions.
+	PlaceSigmaM float64 `yaml:"place_sigma_m"`
+	// The class for each of the sensor's own, such as `"Air vehicle/UAV fixed wing": UAV`. Letter case is ignored.
+	Classes map[string]treaty.EventClass `yaml:"classes"`
 
-	zone string // the zone of the UTM map grid, from the sensor's registration
+	Sensor   treaty.SensorID `yaml:"-"`
+	Modality treaty.Modality `yaml:"-"`
+	// Mode is required, because SAPIENT has no flag for exercises.
+	Mode        treaty.Mode       `yaml:"-"`
+	Trust       treaty.Trust      `yaml:"-"`
+	TimeSource  treaty.TimeSource `yaml:"-"`
+	TimeSigmaNs int64             `yaml:"-"`
+	Pose        treaty.Pose       `yaml:"-"`
+	// Confidence is the default for reports without detection_confidence.
+	Confidence treaty.PPM `yaml:"-"`
+
+	// zone is that of the UTM map grid, from the sensor's registration.
+	zone string
 }
 
 // Check returns the errors in the sensor's configuration. To check the fields that are copied into every detection, it

@@ -31,25 +31,26 @@ type Selector struct{ Location, Channel string }
 
 // Config configures the connection to one SeedLink server.
 type Config struct {
-	// Address is host:port. The usual port is 18000, or 18500 for TLS.
-	Address string
+	// The server's `host:port`. The usual port is 18000, or 18500 with TLS.
+	Address string `yaml:"address"`
+	// The protocol's version, 3 or 4. Default: 4 if the server supports it.
+	Version int `yaml:"version"`
+	// How long the server may be silent. A keepalive is sent after half of it, and the handshake gets 5s more for each
+	// station. Default: 2m.
+	Timeout time.Duration `yaml:"timeout"`
+
 	// Dial opens the connection, for example through TLS or a proxy. The default is TCP to Address.
-	Dial func(ctx context.Context) (net.Conn, error)
+	Dial func(ctx context.Context) (net.Conn, error) `yaml:"-"`
 	// Stations lists the 1 to 1,000 stations to request.
-	Stations []Station
-	// Version is the protocol version, 3 or 4. If it is 0, version 4 is used if the server supports it.
-	Version int
+	Stations []Station `yaml:"-"`
 	// From is the start time for stations without a saved sequence number. If it is 0, they start with the next new
 	// record. Servers typically hold hours to days of data.
-	From treaty.Time
+	From treaty.Time `yaml:"-"`
 	// Book is the file of sequence numbers from which each station resumes. It is required, and must not be shared with
 	// another server.
-	Book *Book
-	// Timeout is how long the server may be silent; the default is 2 minutes. A keepalive is sent after half of it. The
-	// handshake may take Timeout plus 5 seconds for each station.
-	Timeout time.Duration
+	Book *Book `yaml:"-"`
 	// Log, if not nil, receives a warning for each station that the server refuses.
-	Log *slog.Logger
+	Log *slog.Logger `yaml:"-"`
 }
 
 const (

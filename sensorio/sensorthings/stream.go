@@ -72,16 +72,17 @@ func angle(microDeg, sigmaUrad int64) *treaty.Angle {
 
 // A Stream is the configuration of one Datastream: one sensor's series of measurements.
 type Stream struct {
-	// Results names the quantity that each Observation measures. For a MultiDatastream, whose Observations hold a list
-	// of results, it names the quantity of each element.
-	Results []Quantity
+	// The quantity of each result: `temp_c`, `temp_k`, `wind_m_s`, `wind_km_h`, `wind_kn`, `wind_from_deg`,
+	// `back_azimuth_deg`, `azimuth_deg`, `level_db`, `confidence`, `event`, `place`, or `other` to ignore it.
+	Results []Quantity `yaml:"results"`
+	// The server's own names for their units, if they are not those of UCUM or QUDT.
+	Units []string `yaml:"units"`
+
 	// Detection is the template for the stream's detections. It sets Sensor, Modality (except for weather), TimeSource,
 	// Time.SigmaNs, Pose, Class and Confidence. The decoder fills in the rest.
-	Detection treaty.Detection
+	Detection treaty.Detection `yaml:"-"`
 	// SigmaUrad is the sigma of directions, and PlaceSigmaMm the sigma of positions.
-	SigmaUrad, PlaceSigmaMm int64
-	// Units lists additional spellings that the service uses for the units of Results.
-	Units []string
+	SigmaUrad, PlaceSigmaMm int64 `yaml:"-"`
 }
 
 // address matches the address of a Datastream, such as Datastreams(7), anywhere in a link, topic or path.

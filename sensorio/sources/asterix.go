@@ -1,7 +1,6 @@
 package sources
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -21,59 +20,36 @@ func asterixFormat() Format {
 		Sample: `{type: asterix, silence: 30s, sensors: [{source: 25/201, sensor: "radar:hill-1", modality: radar, lat: 48.01, lon: 37.8, height_m: 210, ` +
 			`pose_sigma_m: 2, time_source: GNSS, time_sigma: 5ms, north: 0.12, angle_sigma: 0.08, range_sigma_m: 40, confidence: 0.8}]}`,
 		Extensions: []string{".ast", ".asterix", ".ff"}, Sniff: asterix.Sniff, Files: true, NeedsMode: true,
-		Placed: placedTimed, Options: func() Options { return new(asterixOptions) }, New: newAsterix,
+		Placed: placedTimed, Options: noDefaults[asterixOptions], New: newAsterix,
 	}
 }
 
 // asterixOptions supply the information that ASTERIX messages omit about their sensors.
 type asterixOptions struct {
+	// The sensors that may report.
 	Sensors []asterixSensor `yaml:"sensors"`
-	// Ignore lists the categories, such as 063, and the senders, such as 25/12, to skip.
+	// The categories, such as `063`, and the senders, such as `25/12`, to skip.
 	Ignore []string `yaml:"ignore"`
-	// Silence is the time without messages after which a sensor counts as down. For a radar, choose a few turns of its
-	// antenna. 0 disables the check, which suits sensors that send only when they detect something.
+	// The time without messages after which a sensor counts as down: a few turns of a radar's antenna. Default: never.
 	Silence time.Duration `yaml:"silence"`
-	// Received is the arrival time to assume for a recording without timestamps, since ASTERIX times have no date. The
-	// default is the current time.
+	// The arrival time of a recording without timestamps, because ASTERIX has no date. Default: now.
 	Received string `yaml:"received"`
 }
 
-// asterixSensor is the YAML form of asterix.Sensor.
 type asterixSensor struct {
-	Source    string `yaml:"source"` // the sensor's ASTERIX address, written SAC/SIC, such as 25/201
-	Unit      *uint8 `yaml:"unit"`   // the direction finder's number in data item I205/170
-	timedSite `yaml:",inline"`
-	// North is the direction that the sensor takes for north, in degrees clockwise from true north.
-	North float64 `yaml:"north"`
-	// RangeBiasM is the amount by which the sensor overstates ranges, in metres.
-	RangeBiasM float64 `yaml:"range_bias_m"`
-	// AngleSigma (degrees), RangeSigmaM and PlaceSigmaM are the standard deviations to assume if a report states none.
-	AngleSigma  float64 `yaml:"angle_sigma"`
-	RangeSigmaM float64 `yaml:"range_sigma_m"`
-	PlaceSigmaM float64 `yaml:"place_sigma_m"`
-	Confidence  float64 `yaml:"confidence"`
-	// ReachM is the range at which the sensor detects a small drone.
-	ReachM float64 `yaml:"reach_m"`
-	// Class is the event class for targets that the sensor does not classify. The default is UNDETERMINED. A class
-	// that could accuse a party, such as MISSILE or TANK, is replaced by a neutral one.
-	Class treaty.EventClass `yaml:"class"`
-	// Classes maps the sensor's classification codes (ASTERIX data item I015/300) to event classes.
-	Classes map[int64]treaty.EventClass `yaml:"classes"`
-	// Aircraft, if set, keeps the targets that identify themselves by transponder. By default they are not reported.
-	Aircraft bool `yaml:"aircraft"`
+	// The sensor's address as SAC/SIC, such as `25/201`.
+	Source    string `yaml:"source"`
+	ratedSite `yaml:",inline"`
+	Config    asterix.Sensor `yaml:",inline"`
 }
 
-func (s *asterixSensor) sensor(mode treaty.Mode, trust treaty.Trust) (asterix.Sensor, error) {
-	from, err := asterixSource(s.Source)
-	class := confidence.Configured(s.Class, s.Modality)
-	return asterix.Sensor{
-		Source: from, Unit: s.Unit, ID: s.Sensor, Modality: s.Modality, Mode: mode, Trust: trust,
-		TimeSource:  s.TimeSource,
-		TimeSigmaNs: s.TimeSigma.Nanoseconds(), Pose: s.pose(),
-		NorthDeg: s.North, RangeBiasM: s.RangeBiasM, AngleSigmaDeg: s.AngleSigma, RangeSigmaM: s.RangeSigmaM,
-		PlaceSigmaM: s.PlaceSigmaM, ReachM: s.ReachM, Class: class, Classes: s.Classes, Aircraft: s.Aircraft,
-		Confidence: cmp.Or(treaty.PPM(scaleToInt(s.Confidence, 1e6)), confidence.UnstatedOf(s.Modality)),
-	}, err
+func (s *asterixSensor) sensor(mode treaty.Mode, trust treaty.Trust) (c asterix.Sensor, err error) {
+	c = s.Config
+	c.ID, c.Modality, c.Pose, c.Mode, c.Trust = s.Sensor, s.Modality, s.pose(), mode, trust
+	c.TimeSource, c.TimeSigmaNs = s.TimeSource, s.TimeSigma.Nanoseconds()
+	c.Class, c.Confidence = confidence.Configured(c.Class, s.Modality), s.confidence()
+	c.Source, err = asterixSource(s.Source)
+	return c, err
 }
 
 // asterixSource parses a sensor's ASTERIX address, written as area code and identification code (SAC/SIC), such as
@@ -135,9 +111,8 @@ func newAsterix(o Options, p Params) (OpenFormat, error) {
 	}
 	d, err := asterix.NewDecoder(cfg)
 	r := OpenFormat{Decoder: d, MediaType: asterix.MediaType, Cut: asterix.Cut}
-	for _, s := range cfg.Sensors {
-		r.Stations = append(r.Stations,
-			sensorio.Station{Sensor: s.ID, Modality: s.Modality, Mode: s.Mode, Pose: s.Pose})
+	for _, s := range ao.Sensors {
+		r.Stations = append(r.Stations, s.station(p.Mode))
 	}
 	r.Wrap = func(s sensorio.Source) (sensorio.Source, error) {
 		speakers := asterixSpeakers(cfg.Sensors, p.speaksFor)

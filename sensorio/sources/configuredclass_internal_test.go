@@ -27,8 +27,8 @@ func TestConfiguredClass(t *testing.T) {
 		{treaty.ModalityCamera, treaty.ClassMuzzleFlash, treaty.ClassUndetermined},
 		{treaty.ModalityPassiveRF, treaty.ClassUAV, treaty.ClassUAV},
 	} {
-		options := asterixSensor{Source: "1/2", Class: c.class}
-		options.Modality = c.modality
+		options := asterixSensor{Source: "1/2"}
+		options.Modality, options.Config.Class = c.modality, c.class
 		if s, err := options.sensor(treaty.ModeTest, treaty.TrustManual); err != nil || s.Class != c.want {
 			t.Errorf("%v configured as %v: got %v, want %v (%v)", c.modality, c.class, s.Class, c.want, err)
 		}
@@ -40,8 +40,8 @@ func TestConfiguredClassOfADatastream(t *testing.T) {
 	for result, want := range map[sensorthings.Quantity]treaty.EventClass{
 		"level_db": treaty.ClassUndetermined, "back_azimuth_deg": treaty.ClassUndetermined, "event": treaty.ClassLaunch,
 	} {
-		options := sensorThingsStream{Results: []sensorthings.Quantity{result}, Class: treaty.ClassLaunch}
-		options.Modality = treaty.ModalityAcoustic
+		options := sensorThingsStream{Class: treaty.ClassLaunch}
+		options.Modality, options.Config.Results = treaty.ModalityAcoustic, []sensorthings.Quantity{result}
 		if got := options.stream().Detection.Class; got != want {
 			t.Errorf("%s: got %v, want %v", result, got, want)
 		}

@@ -5,8 +5,8 @@
 // # Adding a format or a transport
 //
 // Write a sensorio.Decoder or sensorio.Source in its own package. Add an entry to Formats or Transports in builtin.go,
-// with a name, a description, a sample configuration, an options struct with a Validate method, and a function New. The
-// entry is then available in node.yaml and to `truceline sensor`. These fields are optional:
+// with a name, a description, a sample configuration, its [Options], and a function New. `go generate ./cli` documents
+// the options. The entry is then available in node.yaml and to `truceline sensor`. These fields are optional:
 //
 //   - Format.Sniff lets `sensor inspect` recognize the format in datagrams.
 //   - OpenFormat.Stations names the sensors whose input is reported as lost after lost messages or a disconnection.

@@ -94,7 +94,7 @@ func (c *cborSplitter) Next() (sensorio.Piece, error) {
 
 // livefireOptions set the position at which a recording is replayed.
 type livefireOptions struct {
-	// At is the position of the surveyed shooter, as "latitude,longitude" in degrees.
+	// The position of the surveyed shooter, as `"LAT,LON"`.
 	At string `yaml:"at"`
 }
 

@@ -10,32 +10,23 @@ import (
 
 // gmtiOptions supply the information that STANAG 4607 messages omit about the aircraft that carry the radars.
 type gmtiOptions struct {
-	TimeSigma  time.Duration     `yaml:"time_sigma"` // uncertainty of the aircraft's clock
-	TimeSource treaty.TimeSource `yaml:"time_source"`
-	Confidence float64           `yaml:"confidence"` // probability that a reported moving target is real
-	// PoseSigmaM is the standard deviation of the radar's position. It and the next two options apply only if the
-	// STANAG 4607 message states no uncertainty, in either its dwell segment or its job definition segment.
-	PoseSigmaM float64 `yaml:"pose_sigma_m"`
-	// SlantSigmaM is the default standard deviation of a target's range.
-	SlantSigmaM float64 `yaml:"slant_sigma_m"`
-	// CrossSigma is the default standard deviation of a target's direction, in degrees.
-	CrossSigma float64 `yaml:"cross_sigma"`
+	Config gmti.Decoder `yaml:",inline"`
+	// The probability that a reported target exists.
+	Confidence float64 `yaml:"confidence"`
 }
 
 // gmtiDefaults returns the options for an unknown radar, with deliberately large errors.
 func gmtiDefaults() Options {
-	return &gmtiOptions{
-		TimeSigma: 100 * time.Millisecond, TimeSource: treaty.TimeUnknown, Confidence: 0.5, PoseSigmaM: 50,
-		SlantSigmaM: 50, CrossSigma: 0.5,
-	}
+	return &gmtiOptions{Confidence: 0.5, Config: gmti.Decoder{
+		TimeSigma: 100 * time.Millisecond, TimeSource: treaty.TimeUnknown, PoseSigmaM: 50, SlantSigmaM: 50,
+		CrossSigmaDeg: 0.5,
+	}}
 }
 
 func (o *gmtiOptions) decoder(mode treaty.Mode, trust treaty.Trust) gmti.Decoder {
-	return gmti.Decoder{
-		Mode: mode, Trust: trust, TimeSource: o.TimeSource, TimeSigma: o.TimeSigma,
-		Confidence: treaty.PPM(scaleToInt(o.Confidence, 1e6)),
-		PoseSigmaM: o.PoseSigmaM, SlantSigmaM: o.SlantSigmaM, CrossSigmaDeg: o.CrossSigma,
-	}
+	d := o.Config
+	d.Mode, d.Trust, d.Confidence = mode, trust, treaty.PPM(scaleToInt(o.Confidence, 1e6))
+	return d
 }
 
 // Validate reports all problems.

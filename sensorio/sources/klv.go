@@ -10,31 +10,22 @@ import (
 
 // klvOptions supply the information that MISB ST 0601 video metadata omits about its camera.
 type klvOptions struct {
-	Sensor     treaty.SensorID   `yaml:"sensor"`
-	TimeSigma  time.Duration     `yaml:"time_sigma"` // uncertainty of the aircraft's clock
-	TimeSource treaty.TimeSource `yaml:"time_source"`
-	Confidence float64           `yaml:"confidence"` // probability that the crew's tracker or laser is on a real target
-	PoseSigmaM float64           `yaml:"pose_sigma_m"`
-	// TargetSigmaM is the standard deviation to assume for a target's position if the metadata gives no CE90 (90 %
-	// circular error).
-	TargetSigmaM float64 `yaml:"target_sigma_m"`
-	GeoidM       float64 `yaml:"geoid_m"` // height of the geoid above the ellipsoid in the area of flight
+	Config klv.Decoder `yaml:",inline"`
+	// The probability that an object exists where the crew is tracking.
+	Confidence float64 `yaml:"confidence"`
 }
 
 // klvDefaults returns the options for an unknown camera.
 func klvDefaults() Options {
-	return &klvOptions{
-		Sensor: "klv:camera", TimeSigma: time.Second, TimeSource: treaty.TimeUnknown, Confidence: 0.5, PoseSigmaM: 50,
-		TargetSigmaM: 200,
-	}
+	return &klvOptions{Confidence: 0.5, Config: klv.Decoder{
+		Sensor: "klv:camera", TimeSigma: time.Second, TimeSource: treaty.TimeUnknown, PoseSigmaM: 50, TargetSigmaM: 200,
+	}}
 }
 
 func (o *klvOptions) decoder(mode treaty.Mode, trust treaty.Trust) klv.Decoder {
-	return klv.Decoder{
-		Sensor: o.Sensor, Mode: mode, Trust: trust, TimeSource: o.TimeSource, TimeSigma: o.TimeSigma,
-		Confidence: treaty.PPM(scaleToInt(o.Confidence, 1e6)), PoseSigmaM: o.PoseSigmaM, TargetSigmaM: o.TargetSigmaM,
-		GeoidM: o.GeoidM,
-	}
+	d := o.Config
+	d.Mode, d.Trust, d.Confidence = mode, trust, treaty.PPM(scaleToInt(o.Confidence, 1e6))
+	return d
 }
 
 // Validate reports all problems.

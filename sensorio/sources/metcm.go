@@ -11,9 +11,9 @@ import (
 
 // metcmOptions identify the weather station that sends the METCM messages.
 type metcmOptions struct {
-	// Sensor names the weather station. Its latest message supersedes the earlier ones.
+	// The weather station's name.
 	Sensor treaty.SensorID `yaml:"sensor"`
-	// Place is "latitude,longitude", for messages that do not say where the station is.
+	// Its position as `"LAT,LON"`, for messages that give none.
 	Place string `yaml:"place"`
 }
 

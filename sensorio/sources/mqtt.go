@@ -2,6 +2,7 @@ package sources
 
 import (
 	"cmp"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"maps"
@@ -20,52 +21,32 @@ import (
 
 // mqttOptions configure one session with an MQTT broker.
 type mqttOptions struct {
-	URL string `yaml:"url"`
-	// Plaintext allows mqtt://, for a broker on the same machine.
-	Plaintext bool `yaml:"plaintext"`
-	// CA, Cert and Key are PEM files: the broker's CA, and the node's certificate and key.
-	CA   string `yaml:"ca"`
-	Cert string `yaml:"cert"`
-	Key  string `yaml:"key"`
-	// ClientID names the session at the broker.
-	ClientID     string `yaml:"client_id"`
-	User         string `yaml:"user"`
+	Config mqtt.Config `yaml:",inline"`
+	// The file of the user's password.
 	PasswordFile string `yaml:"password_file"`
-	// Topics maps each subscribed topic to the sensors that may report on it.
+	pemFiles     `yaml:",inline"`
+	// The sensors that may report on each topic. `"acoustic:7*"` matches a prefix.
 	Topics map[string][]treaty.SensorID `yaml:"topics"`
-	// Presence lists the topics on which clients are announced as online or offline (MQTT birth and last will).
+	// The topics that announce a client as online or offline (birth and last will).
 	Presence []mqttPresence `yaml:"presence"`
-	// Share is the group name of an MQTT shared subscription, in which the broker gives each message to only one client
-	// of the group.
-	Share         string        `yaml:"share"`
-	SessionExpiry time.Duration `yaml:"session_expiry"`
-	KeepAlive     time.Duration `yaml:"keep_alive"`
 }
 
 // mqttPresence configures a topic that says whether a client is online. The client publishes there when it connects,
 // and the broker publishes the client's last will there when it is gone.
 type mqttPresence struct {
-	Topic string `yaml:"topic"`
-	// Up and Down are the exact payloads that mean online and offline. The defaults are "online" and "offline".
-	Up   string `yaml:"up"`
-	Down string `yaml:"down"`
-	// Sigma is the uncertainty of the time at which the client went online or offline, which is taken to be the
-	// message's arrival time. The default is 90 s, because a broker waits that long for a silent client whose
-	// keep-alive is one minute.
+	Config mqtt.Presence `yaml:",inline"`
+	// The sigma of a status's time. A broker waits 1.5 keep-alive periods for a silent client. Default: 90s.
 	Sigma time.Duration `yaml:"sigma"`
-	// Mode says whether the sensors' online and offline reports are REAL or, for example, part of an EXERCISE. The MQTT
-	// payload is only one word, and cannot state the mode.
-	Mode    treaty.Mode `yaml:"mode"`
-	Sensors []site      `yaml:"sensors"`
+	// The client's sensors.
+	Sensors []site `yaml:"sensors"`
 }
 
 const defaultPresenceSigma = 90 * time.Second
 
 func (p *mqttPresence) presence() mqtt.Presence {
-	out := mqtt.Presence{
-		Filter: p.Topic, Up: cmp.Or(p.Up, "online"), Down: cmp.Or(p.Down, "offline"), Mode: p.Mode,
-		SigmaNs: cmp.Or(p.Sigma, defaultPresenceSigma).Nanoseconds(),
-	}
+	out := p.Config
+	out.Up, out.Down = cmp.Or(out.Up, "online"), cmp.Or(out.Down, "offline")
+	out.SigmaNs = cmp.Or(p.Sigma, defaultPresenceSigma).Nanoseconds()
 	for _, s := range p.Sensors {
 		out.Sensors = append(out.Sensors, mqtt.Station{Sensor: s.Sensor, Modality: s.Modality, Pose: s.pose()})
 	}
@@ -73,14 +54,12 @@ func (p *mqttPresence) presence() mqtt.Presence {
 }
 
 func (o *mqttOptions) config() mqtt.Config {
-	filters := slices.Sorted(maps.Keys(o.Topics))
+	cfg := o.Config
+	cfg.Filters = slices.Sorted(maps.Keys(o.Topics))
 	for _, p := range o.Presence {
-		filters = append(filters, p.Topic)
+		cfg.Filters = append(cfg.Filters, p.Config.Filter)
 	}
-	return mqtt.Config{
-		URL: o.URL, Plaintext: o.Plaintext, ClientID: o.ClientID, User: o.User, Share: o.Share,
-		Filters: filters, SessionExpiry: o.SessionExpiry, KeepAlive: o.KeepAlive,
-	}
+	return cfg
 }
 
 // decoderConfig returns the configuration of an MQTT decoder. That decoder passes each message to the given payload
@@ -100,28 +79,28 @@ func (o *mqttOptions) decoderConfig(payload sensorio.Decoder) mqtt.DecoderConfig
 func (o *mqttOptions) Validate() error {
 	cfg := o.config()
 	var errs []error
-	if strings.HasPrefix(o.URL, "mqtts:") {
+	if strings.HasPrefix(cfg.URL, "mqtts:") {
 		if o.CA == "" {
 			errs = append(errs, errors.New("ca: name the PEM file of the authority that signed the "+
 				"broker's certificate"))
 		}
-		cfg.TLS = noTLS // the PEM files are loaded when the source is built
+		cfg.TLS = func() *tls.Config { return new(tls.Config) } // the files are loaded when the source is built
 	}
 	if (o.Cert == "") != (o.Key == "") {
 		errs = append(errs, errors.New("cert and key belong together"))
 	}
-	if o.User != "" && o.PasswordFile == "" {
+	if cfg.User != "" && o.PasswordFile == "" {
 		errs = append(errs, errors.New("password_file: a user needs one"))
 	}
 	errs = append(errs, cfg.Validate())
 	for _, p := range o.Presence {
 		// With a wildcard, any one client that goes offline would mark all of the listed sensors as offline.
-		if strings.ContainsAny(p.Topic, "+#") {
+		if strings.ContainsAny(p.Config.Filter, "+#") {
 			errs = append(errs, fmt.Errorf("presence: topic %q: name the topic of one client, without + and #",
-				p.Topic))
+				p.Config.Filter))
 		}
 		if p.Sigma < 0 {
-			errs = append(errs, fmt.Errorf("presence: topic %q: a sigma of %s is negative", p.Topic, p.Sigma))
+			errs = append(errs, fmt.Errorf("presence: topic %q: a sigma of %s is negative", p.Config.Filter, p.Sigma))
 		}
 	}
 	if len(o.Topics)+len(o.Presence) > 0 {
@@ -138,9 +117,9 @@ func newMQTT(o Options, r OpenFormat, env Env) (Input, error) {
 		cfg.Memory = filepath.Join(env.State, url.PathEscape(env.ID)+".qos0")
 	}
 	var files *tlsfiles.Set
-	if strings.HasPrefix(mo.URL, "mqtts:") {
+	if strings.HasPrefix(cfg.URL, "mqtts:") {
 		var err error
-		if files, err = loadTLS(env, tlsfiles.SourceClient, mo.CA, mo.Cert, mo.Key); err != nil {
+		if files, err = mo.load(env, tlsfiles.SourceClient); err != nil {
 			return Input{}, err
 		}
 		cfg.TLS = files.Current
@@ -161,13 +140,20 @@ func newMQTT(o Options, r OpenFormat, env Env) (Input, error) {
 	for _, t := range slices.Sorted(maps.Keys(mo.Topics)) {
 		in.Sensors = append(in.Sensors, mo.Topics[t]...)
 	}
-	for i := range mo.Presence {
-		p := mo.Presence[i].presence()
-		for _, x := range p.Sensors {
-			in.Stations = append(in.Stations,
-				sensorio.Station{Sensor: x.Sensor, Modality: x.Modality, Mode: p.Mode, Pose: x.Pose})
+	for _, p := range mo.Presence {
+		for _, s := range p.Sensors {
+			in.Stations = append(in.Stations, s.station(p.Config.Mode))
 		}
 	}
 	in.Stations = in.Stations[:min(len(in.Stations), sensorio.MaxStations)]
 	return in, err
 }
+
+// noDecoder is a placeholder for validating options before the real decoder is built.
+type noDecoder struct{}
+
+// Name returns a placeholder name.
+func (noDecoder) Name() string { return "nothing/0" }
+
+// Decode always fails.
+func (noDecoder) Decode(sensorio.Raw) ([]treaty.Detection, error) { return nil, errors.ErrUnsupported }

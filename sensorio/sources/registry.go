@@ -15,12 +15,6 @@ import (
 	"truceline/treaty"
 )
 
-// Options are the settings of a format or a transport: a pointer to a struct with yaml tags.
-type Options interface {
-	// Validate reports all problems with the settings. It must not access files or the network.
-	Validate() error
-}
-
 // A Format describes one standard for sensors' messages.
 type Format struct {
 	// Name is the format's name in node.yaml.

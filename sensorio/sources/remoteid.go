@@ -10,14 +10,16 @@ import (
 
 // remoteIDOptions supply the information that the messages of drone Remote ID receivers omit about those receivers.
 type remoteIDOptions struct {
+	// The receivers that may report.
 	Receivers []remoteIDReceiver `yaml:"receivers"`
-	// PlaceSigmaM is the standard deviation to assume for a position of unknown accuracy. The accuracy of the drone
-	// operator's position is never known, and that of the drone's position is sometimes missing.
+	// The sigma of positions that state no accuracy, such as that of a drone's operator.
 	PlaceSigmaM float64 `yaml:"place_sigma_m"`
 }
 
 type remoteIDReceiver struct {
-	Receiver string          `yaml:"receiver"` // the name in the receiver's own messages
+	// The name in the receiver's own messages.
+	Receiver string `yaml:"receiver"`
+	// The sensor's name.
 	Sensor   treaty.SensorID `yaml:"sensor"`
 	location `yaml:",inline"`
 }

@@ -10,49 +10,30 @@ import (
 	"time"
 
 	"truceline/sensorio"
-	"truceline/sensorio/internal/confidence"
 	"truceline/sensorio/sapient"
 	"truceline/sensorio/sapient/network"
-	"truceline/sensorio/sapient/session"
 	"truceline/sensorio/tlsfiles"
 	"truceline/treaty"
 )
 
 // sapientOptions supply the information that SAPIENT messages omit about their sensors, which SAPIENT calls edge nodes.
 type sapientOptions struct {
+	// The sensors that may report.
 	Nodes []sapientNode `yaml:"nodes"`
 }
 
-// sapientNode is the YAML form of sapient.Node.
 type sapientNode struct {
+	// The sensor's UUID.
 	NodeID    string `yaml:"node_id"`
-	timedSite `yaml:",inline"`
-	// Declination is the direction of magnetic north, in degrees clockwise from true north. It is nil if unknown.
-	Declination *float64 `yaml:"declination"`
-	// Heading is the direction in which the sensor faces, in degrees clockwise from true north. It is nil if unknown.
-	Heading *float64 `yaml:"heading"`
-	// GeoidM is the geoid's height above the ellipsoid. It is nil if unknown.
-	GeoidM *float64 `yaml:"geoid_m"`
-	// SigmaPerError is the factor that converts the errors in this sensor's reports to standard deviations.
-	SigmaPerError float64 `yaml:"sigma_per_error"`
-	// AngleSigma, RangeSigmaM and PlaceSigmaM are the standard deviations to assume if a report states none.
-	AngleSigma  float64 `yaml:"angle_sigma"` // degrees
-	RangeSigmaM float64 `yaml:"range_sigma_m"`
-	PlaceSigmaM float64 `yaml:"place_sigma_m"`
-	// Confidence is the default for a report that states none.
-	Confidence float64                      `yaml:"confidence"`
-	Classes    map[string]treaty.EventClass `yaml:"classes"`
+	ratedSite `yaml:",inline"`
+	Config    sapient.Node `yaml:",inline"`
 }
 
 func (s *sapientNode) node(mode treaty.Mode, trust treaty.Trust) sapient.Node {
-	return sapient.Node{
-		Sensor: s.Sensor, Modality: s.Modality, Mode: mode, Trust: trust, TimeSource: s.TimeSource,
-		TimeSigmaNs: s.TimeSigma.Nanoseconds(), Pose: s.pose(),
-		DeclinationDeg: s.Declination, HeadingDeg: s.Heading, GeoidM: s.GeoidM, SigmaPerError: s.SigmaPerError,
-		AngleSigmaDeg: s.AngleSigma, RangeSigmaM: s.RangeSigmaM, PlaceSigmaM: s.PlaceSigmaM,
-		Confidence: cmp.Or(treaty.PPM(scaleToInt(s.Confidence, 1e6)), confidence.UnstatedOf(s.Modality)),
-		Classes:    s.Classes,
-	}
+	n := s.Config
+	n.Sensor, n.Modality, n.Pose, n.Mode, n.Trust = s.Sensor, s.Modality, s.pose(), mode, trust
+	n.TimeSource, n.TimeSigmaNs, n.Confidence = s.TimeSource, s.TimeSigma.Nanoseconds(), s.confidence()
+	return n
 }
 
 func (o *sapientOptions) decoder(mode treaty.Mode, trust treaty.Trust) (sapient.Decoder, error) {
@@ -100,17 +81,9 @@ func newSapient(o Options, p Params) (OpenFormat, error) {
 
 // sapientLink holds the options that the SAPIENT server and client share.
 type sapientLink struct {
-	// NodeID is the SAPIENT id under which this Truceline node appears.
-	NodeID string `yaml:"node_id"`
-	// Interval is the expected interval between a SAPIENT sensor's status reports, until the sensor announces its own
-	// interval. As a SAPIENT client, the Truceline node also sends its own status at this interval.
-	Interval time.Duration `yaml:"interval"`
-	// CA, Cert and Key are PEM files: the trusted CA, and this node's certificate and key.
-	CA   string `yaml:"ca"`
-	Cert string `yaml:"cert"`
-	Key  string `yaml:"key"`
-	// Peers maps the SAPIENT node id of a sensor to the only sender that may report for it. A sender is written as
-	// "tls:" and the SHA-256 of its certificate, or as "tcp:" and its IP address.
+	pemFiles `yaml:",inline"`
+	// The only sender for each sensor's `node_id`: `tls:` and the SHA-256 of its certificate, or `tcp:` and its
+	// address.
 	Peers map[string]string `yaml:"peers"`
 }
 
@@ -160,84 +133,76 @@ func (o *sapientLink) nodes(r OpenFormat, all bool) (map[string]string, error) {
 
 // sapientServerOptions configure a listener for SAPIENT edge nodes.
 type sapientServerOptions struct {
-	sapientLink `yaml:",inline"`
 	listener    `yaml:",inline"`
-	MaxClients  int `yaml:"max_clients"`
+	Config      network.ServerConfig `yaml:",inline"`
+	sapientLink `yaml:",inline"`
 }
 
-func (o *sapientServerOptions) config() network.ServerConfig {
-	return network.ServerConfig{
-		Addr: o.Listen, MaxClients: o.MaxClients,
-		Session: session.FusionConfig{Self: strings.ToLower(o.NodeID), Interval: o.Interval},
-	}
+const defaultSapientInterval = 10 * time.Second
+
+func sapientServerDefaults() Options {
+	o := new(sapientServerOptions)
+	o.Config.Session.Interval = defaultSapientInterval
+	return o
+}
+
+func (o *sapientServerOptions) config(files *tlsfiles.Set) network.ServerConfig {
+	cfg := o.Config
+	cfg.Addr, cfg.TLS, cfg.Session.Self = o.Listen, files.Config(), strings.ToLower(cfg.Session.Self)
+	return cfg
 }
 
 // Validate reports all problems.
 func (o *sapientServerOptions) Validate() error {
-	return errors.Join(append(o.validate(), o.config().Validate(),
-		checkPEMFiles(o.CA, o.Cert, o.Key, !o.Plaintext))...)
+	return errors.Join(append(o.validate(), o.config(nil).Validate(), o.check(o.Plaintext))...)
 }
 
-func newSapientServer(o Options, r OpenFormat, env Env) (Input, error) {
-	so := o.(*sapientServerOptions)
-	if err := so.checkExposure(so.CA != "", "give ca, cert and key"); err != nil {
+func newSapientServer(options Options, r OpenFormat, env Env) (Input, error) {
+	o := options.(*sapientServerOptions)
+	nodes, errNodes := o.nodes(r, o.CA != "")
+	files, err := o.load(env, tlsfiles.SourceServer)
+	if err := cmp.Or(o.checkExposure(o.CA != "", "give ca, cert and key"), errNodes, err); err != nil {
 		return Input{}, err
 	}
-	cfg := so.config()
-	cfg.Log = env.Log
-	var err error
-	if cfg.Session.Nodes, err = so.nodes(r, so.CA != ""); err != nil {
-		return Input{}, err
-	}
-	files, err := loadTLS(env, tlsfiles.SourceServer, so.CA, so.Cert, so.Key)
-	if err != nil {
-		return Input{}, err
-	}
-	cfg.TLS = files.Config()
+	cfg := o.config(files)
+	cfg.Session.Nodes, cfg.Log = nodes, env.Log
 	s, err := network.NewServer(cfg)
-	bound := !slices.Contains(slices.Collect(maps.Values(cfg.Session.Nodes)), "")
+	bound := !slices.Contains(slices.Collect(maps.Values(nodes)), "")
 	return Input{Source: s, Live: new(sensorio.Live), TLS: files, Anybody: !bound}, err
 }
 
 // sapientClientOptions configure a connection to a SAPIENT middleware.
 type sapientClientOptions struct {
+	Config      network.ClientConfig `yaml:",inline"`
 	sapientLink `yaml:",inline"`
-	Address     string `yaml:"address"`
-	Plaintext   bool   `yaml:"plaintext"`
-	Name        string `yaml:"name"` // the name that the middleware shows for this client
 }
 
-func (o *sapientClientOptions) config() network.ClientConfig {
-	return network.ClientConfig{
-		Addr: o.Address, Plaintext: o.Plaintext,
-		Session: session.ChildConfig{Self: strings.ToLower(o.NodeID), Name: o.Name, Interval: o.Interval},
-	}
+func sapientClientDefaults() Options {
+	o := new(sapientClientOptions)
+	o.Config.Session.Interval = defaultSapientInterval
+	return o
+}
+
+func (o *sapientClientOptions) config(files *tlsfiles.Set) network.ClientConfig {
+	cfg := o.Config
+	cfg.TLS, cfg.Session.Self = o.client(files), strings.ToLower(cfg.Session.Self)
+	return cfg
 }
 
 // Validate reports all problems.
 func (o *sapientClientOptions) Validate() error {
-	cfg := o.config()
-	if o.CA != "" {
-		cfg.TLS = noTLS
-	}
-	return errors.Join(append(o.validate(), cfg.Validate(), checkPEMFiles(o.CA, o.Cert, o.Key, !o.Plaintext))...)
+	return errors.Join(append(o.validate(), o.config(nil).Validate(), o.check(o.Config.Plaintext))...)
 }
 
-func newSapientClient(o Options, r OpenFormat, env Env) (Input, error) {
-	co := o.(*sapientClientOptions)
-	cfg := co.config()
-	cfg.Log = env.Log
-	var err error
-	if cfg.Session.Nodes, err = co.nodes(r, false); err != nil {
+func newSapientClient(options Options, r OpenFormat, env Env) (Input, error) {
+	o := options.(*sapientClientOptions)
+	nodes, errNodes := o.nodes(r, false)
+	files, err := o.load(env, tlsfiles.SourceClient)
+	if err := cmp.Or(errNodes, err); err != nil {
 		return Input{}, err
 	}
-	files, err := loadTLS(env, tlsfiles.SourceClient, co.CA, co.Cert, co.Key)
-	if err != nil {
-		return Input{}, err
-	}
-	if files != nil {
-		cfg.TLS = files.Current
-	}
+	cfg := o.config(files)
+	cfg.Session.Nodes, cfg.Log = nodes, env.Log
 	s, err := network.NewClient(cfg)
 	return Input{Source: s, Live: new(sensorio.Live), TLS: files}, err
 }

@@ -16,7 +16,7 @@ import (
 
 // signedOptions name the keys of sensors that sign.
 type signedOptions struct {
-	// Keys maps each sensor to the PEM file of its public key.
+	// The PEM file of each sensor's public key.
 	Keys map[treaty.SensorID]string `yaml:"keys"`
 }
 

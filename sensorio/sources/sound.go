@@ -20,42 +20,44 @@ import (
 
 // soundOptions supply the time, clock and microphones of a sound recording or stream.
 type soundOptions struct {
-	// Start is the time of the first sample. A time without fractional seconds counts as known only to the second. For
-	// live sound, the value "arrival" timestamps the samples as they arrive. If Start is empty, the time comes from the
-	// file's name or comments, or else from the field "timestamp" in a .json file of the same name.
+	// The time of the first sample, or `arrival` for live sound. Default: from the file's name or metadata, or
+	// `timestamp` in a `.json` file of the same name.
 	Start string `yaml:"start"`
-	// Offset is the UTC offset, such as Z or "+02:00", for a time in a file name that has no offset of its own.
+	// The UTC offset of times that state none, such as `Z` or `"+02:00"`.
 	Offset string `yaml:"offset"`
-	// Zone is an alternative to Offset: the name of a time zone, such as Europe/Kyiv.
+	// Or their time zone, such as `Europe/Kyiv`.
 	Zone string `yaml:"zone"`
-	// Clock is the recorder's time source and its accuracy.
+	// The recorder's clock.
 	Clock soundClock `yaml:"clock"`
-	// Before is the length of sound before a pulse that is kept as evidence. The default is 0.1 s.
+	// The sound that is kept before a pulse. Default: 100ms.
 	Before time.Duration `yaml:"before"`
-	// After is the length of sound after a pulse that is kept as evidence. The default is 0.4 s. For live sound it is
-	// at most 1 s, because the detection must wait until that sound has arrived.
+	// The sound that is kept after it, which delays a live detection and is then at most 1s. Default: 400ms.
 	After time.Duration `yaml:"after"`
-	// Channels lists the microphones, in the order of the recording's audio channels.
+	// The microphones, in the order of the audio channels. Their modality is `acoustic` by default.
 	Channels []microphone `yaml:"channels"`
 }
 
 type soundClock struct {
+	// The source of its time.
 	Source treaty.TimeSource `yaml:"source"`
-	Sigma  time.Duration     `yaml:"sigma"`
+	// The sigma of its time.
+	Sigma time.Duration `yaml:"sigma"`
 }
 
 // microphone configures one audio channel. Its modality defaults to acoustic.
 type microphone struct {
 	site `yaml:",inline"`
-	// Pascals is the sound pressure at full scale, or 0 if the microphone is not calibrated.
+	// The sound pressure at full scale, if the microphone is calibrated.
 	Pascals float64 `yaml:"pascals"`
 }
 
 // pcmOptions extend soundOptions with the rate and encoding of raw samples.
 type pcmOptions struct {
 	soundOptions `yaml:",inline"`
-	Rate         int    `yaml:"rate"`
-	Encoding     string `yaml:"encoding"`
+	// The samples in a second.
+	Rate int `yaml:"rate"`
+	// `u8`, or `s16`, `s24`, `s32`, `f32` or `f64` followed by `le` or `be`.
+	Encoding string `yaml:"encoding"`
 }
 
 const arrival = "arrival"

@@ -23,9 +23,9 @@ type Spec struct {
 	// The source's name in metrics and logs. Never change it: stored messages are matched to their decoder by this
 	// name.
 	ID string `yaml:"id"`
-	// The format of the messages. `truceline sensor sources` lists the formats and their options.
+	// The format of the messages, with its options (docs/reference/sources.md).
 	Format TypedOptions `yaml:"format"`
-	// How the messages reach the node. `truceline sensor sources` lists the transports and their options.
+	// How the messages reach the node, likewise. `truceline sensor sources` prints samples.
 	Transport TypedOptions `yaml:"transport"`
 	// Who may send for which sensor (docs/integrators/README.md#identity).
 	Identity Identity `yaml:"identity,omitempty"`

@@ -35,36 +35,50 @@ func (l *listener) checkExposure(protected bool, remedy string) error {
 		"sensors can reach it", l.Listen, remedy)
 }
 
-// noTLS stands in for the real TLS configuration while options are validated, because validation must not read the PEM
-// files. The files are loaded when the source is built.
-func noTLS() *tls.Config { return new(tls.Config) }
+// pemFiles holds the options of every transport that has TLS with certificates on both sides.
+type pemFiles struct {
+	// The PEM file of the authority that signs the other side's certificates.
+	CA string `yaml:"ca"`
+	// The PEM file of the node's certificate.
+	Cert string `yaml:"cert"`
+	// The PEM file of its private key.
+	Key string `yaml:"key"`
+}
 
-// checkPEMFiles returns an error unless the paths ca, cert and key are all empty, or are all set while `allowed`
-// permits TLS.
-func checkPEMFiles(ca, cert, key string, allowed bool) error {
-	if ca == "" && cert == "" && key == "" {
-		return nil
-	}
-	if ca == "" || cert == "" || key == "" || !allowed {
+// check returns an error unless the files are all unset, or all set for a transport that is not `plaintext`.
+func (f *pemFiles) check(plaintext bool) error {
+	if *f != (pemFiles{}) && (f.CA == "" || f.Cert == "" || f.Key == "" || plaintext) {
 		return errors.New("ca, cert and key belong together, and to TLS over tcp")
 	}
 	return nil
 }
 
-// loadTLS loads the PEM files of the trusted CA, and of the node's certificate and key. It returns nil without a CA.
-func loadTLS(env Env, role tlsfiles.Role, ca, cert, key string) (*tlsfiles.Set, error) {
-	if ca == "" {
+// load reads the files. It returns nil without a CA.
+func (f *pemFiles) load(env Env, role tlsfiles.Role) (*tlsfiles.Set, error) {
+	if f.CA == "" {
 		return nil, nil
 	}
-	f := tlsfiles.Files{
-		Role: role, CA: resolvePath(env.Dir, ca), Cert: resolvePath(env.Dir, cert), Key: resolvePath(env.Dir, key),
+	paths := tlsfiles.Files{
+		Role: role, CA: resolvePath(env.Dir, f.CA), Cert: resolvePath(env.Dir, f.Cert), Key: resolvePath(env.Dir, f.Key),
 	}
 	if env.TLSInUse != nil {
-		f.InUse = env.TLSInUse(env.ID)
+		paths.InUse = env.TLSInUse(env.ID)
 	}
-	files, err := tlsfiles.Load(f, cmp.Or(env.Log, slog.New(slog.DiscardHandler)))
+	files, err := tlsfiles.Load(paths, cmp.Or(env.Log, slog.New(slog.DiscardHandler)))
 	if err != nil {
 		return nil, fmt.Errorf("ca, cert and key: %w", err)
 	}
 	return files, nil
+}
+
+// client returns a client's TLS settings from the loaded files, or nil without a CA. Validation must not read files, so
+// it passes nil and gets a placeholder.
+func (f *pemFiles) client(loaded *tlsfiles.Set) func() *tls.Config {
+	switch {
+	case f.CA == "":
+		return nil
+	case loaded == nil:
+		return func() *tls.Config { return new(tls.Config) }
+	}
+	return loaded.Current
 }

@@ -1,6 +1,7 @@
 package sources
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/subtle"
@@ -9,6 +10,7 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,6 +18,8 @@ import (
 
 	"truceline/internal/durable"
 	"truceline/sensorio"
+	"truceline/sensorio/adapter"
+	"truceline/sensorio/directory"
 )
 
 // resolvePath resolves a configured path relative to dir. An empty or absolute path is returned unchanged.
@@ -27,6 +31,7 @@ func resolvePath(dir, path string) string {
 }
 
 type fileOptions struct {
+	// The file or named pipe.
 	Path string `yaml:"path"`
 }
 
@@ -74,9 +79,28 @@ func newStdin(_ Options, r OpenFormat, env Env) (Input, error) {
 	})}, nil
 }
 
+func newDirectory(o Options, r OpenFormat, env Env) (Input, error) {
+	cfg := *o.(*directory.Config)
+	cfg.Dir, cfg.MoveTo = resolvePath(env.Dir, cfg.Dir), resolvePath(env.Dir, cfg.MoveTo)
+	cfg.Memory = filepath.Join(env.State, url.PathEscape(env.ID)+".done")
+	cfg.Cut, cfg.MediaType, cfg.Log = r.Cut, r.MediaType, env.Log
+	return Input{Source: directory.New(cfg)}, nil
+}
+
+func newProgram(o Options, r OpenFormat, env Env) (Input, error) {
+	cfg := *o.(*adapter.Config)
+	cfg.Dir = cmp.Or(resolvePath(env.Dir, cfg.Dir), env.Dir)
+	cfg.Cut, cfg.MediaType, cfg.Log = r.Cut, r.MediaType, env.Log
+	live := new(sensorio.Live)
+	if cfg.Spool {
+		live.Resumed = func() bool { return true }
+	}
+	return Input{Source: adapter.New(cfg), Live: live}, nil
+}
+
 // httpOptions list the senders that may post messages to a source over HTTP.
 type httpOptions struct {
-	// Tokens maps each sender's name to the file that holds its secret token. identity.peers uses the same names.
+	// The file of each sender's token. `identity.peers` uses the same names.
 	Tokens map[string]string `yaml:"tokens"`
 }
 

@@ -15,20 +15,15 @@ import (
 // udpOptions configure a port or multicast group to which sensors send datagrams.
 type udpOptions struct {
 	listener `yaml:",inline"`
-	// Interface restricts reception to one network interface.
-	Interface string `yaml:"interface"`
-	// Peers are the addresses or networks that may send. If the list is empty, all senders are accepted.
+	Config   datagram.Config `yaml:",inline"`
+	// The addresses or networks that may send. With them, `plaintext` is not needed.
 	Peers []string `yaml:"peers"`
-	// MaxSize bounds a datagram, in bytes.
-	MaxSize int `yaml:"max_size"`
-	// Stations lists the sensors that send to this port, or one name that stands for all of them. When datagrams are
-	// lost, the node reports lost input for each listed sensor. Stations may be omitted if the format's options list
-	// the sensors.
+	// The sensors that get a gap when datagrams are lost, or one name for all. Default: those of the format.
 	Stations []site `yaml:"stations"`
 }
 
 func (o *udpOptions) config() (c datagram.Config, err error) {
-	c = datagram.Config{Interface: o.Interface, MaxSize: o.MaxSize}
+	c = o.Config
 	c.Listen, _ = netip.ParseAddrPort(o.Listen) // Validate reports an invalid address
 	var errs []error
 	for _, p := range o.Peers {

@@ -92,6 +92,7 @@ func stationsOf(cfg waveform.Config) (out []sensorio.Station) {
 }
 
 type mseedOptions struct {
+	// The file.
 	Path string `yaml:"path"`
 }
 
@@ -109,18 +110,15 @@ func newMSEED(o Options, _ OpenFormat, env Env) (Input, error) {
 
 // seedlinkOptions configure one connection to a SeedLink server.
 type seedlinkOptions struct {
-	// Address is the server's host:port. The usual port is 18000, or 18500 with TLS.
-	Address string `yaml:"address"`
-	TLS     bool   `yaml:"tls"`
-	// Stations lists the seismic stations to request, each written NETWORK_CODE. To request only some channels, add a
-	// colon and a list of LOCATION_CHANNEL patterns, such as "UA_AAA:00_HHZ,_BD?".
-	Stations []string      `yaml:"stations"`
-	Version  int           `yaml:"version"`
-	Timeout  time.Duration `yaml:"timeout"`
+	Config seedlink.Config `yaml:",inline"`
+	// Connects with TLS, and trusts the system's authorities.
+	TLS bool `yaml:"tls"`
+	// The stations to request, as `NETWORK_CODE`, or with some channels as `"UA_AAA:00_HHZ,_BD?"`.
+	Stations []string `yaml:"stations"`
 }
 
 func (o *seedlinkOptions) config() (cfg seedlink.Config, err error) {
-	cfg = seedlink.Config{Address: o.Address, Version: o.Version, Timeout: o.Timeout}
+	cfg = o.Config
 	var errs []error
 	for _, text := range o.Stations {
 		id, channels, narrowed := strings.Cut(text, ":")
@@ -162,7 +160,7 @@ func newSeedLink(o Options, _ OpenFormat, env Env) (Input, error) {
 	}
 	if so.TLS {
 		d := &tls.Dialer{Config: &tls.Config{MinVersion: tls.VersionTLS12}}
-		cfg.Dial = func(ctx context.Context) (net.Conn, error) { return d.DialContext(ctx, "tcp", so.Address) }
+		cfg.Dial = func(ctx context.Context) (net.Conn, error) { return d.DialContext(ctx, "tcp", so.Config.Address) }
 	}
 	s, err := seedlink.New(cfg)
 	// Reconnecting loses nothing, because a SeedLink server buffers its data during an outage. If the server did drop

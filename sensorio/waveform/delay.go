@@ -12,7 +12,9 @@ import (
 // A Delay is a station correction: how much later a wave arrives than the accord's wave speeds predict, with its sigma.
 // A Sigma of 0 means that the delay is unknown.
 type Delay struct {
-	By    time.Duration `yaml:"by"`
+	// How much later the wave arrives than the accord predicts.
+	By time.Duration `yaml:"by"`
+	// The sigma of that delay.
 	Sigma time.Duration `yaml:"sigma"`
 }
 
@@ -20,7 +22,9 @@ type Delay struct {
 // (shear). They account for the ground below the station and along the path from the monitored region. Package blast
 // estimates them.
 type Delays struct {
+	// For the P wave.
 	P Delay `yaml:"p"`
+	// For the S wave.
 	S Delay `yaml:"s"`
 }
 

@@ -21,36 +21,42 @@ import (
 //	channels: [{channel: "FDSN:UA_AAA__H_H_Z", sensor: "seismic:aaa", as: seismic}]
 //	arrays: [{sensor: "infrasound:malyn", as: infrasound, channels: ["FDSN:UA_I1__B_D_F", "FDSN:UA_I2__B_D_F", "FDSN:UA_I3__B_D_F"]}]
 type Options struct {
-	// Inventory is the path of a StationXML file.
+	// The StationXML file of the channels.
 	Inventory string `yaml:"inventory"`
-	// GeoidM is the geoid's height above the ellipsoid in the area. PoseSigmaM is the default sigma of positions for
-	// which the inventory states no error.
-	GeoidM     float64 `yaml:"geoid_m"`
+	// Sea level above the ellipsoid in the area.
+	GeoidM float64 `yaml:"geoid_m"`
+	// The sigma of positions for which that file states none.
 	PoseSigmaM float64 `yaml:"pose_sigma_m"`
-	Clock      Clock   `yaml:"clock"`
-	// Channels lists the single channels to monitor, and Arrays the arrays.
+	// The digitisers' clock.
+	Clock Clock `yaml:"clock"`
+	// The single channels to monitor.
 	Channels []Listen `yaml:"channels"`
-	Arrays   []Listen `yaml:"arrays"`
+	// The arrays, which also give a direction.
+	Arrays []Listen `yaml:"arrays"`
 }
 
 // Clock describes the digitisers' time source and its accuracy.
 type Clock struct {
+	// The source of its time.
 	Source treaty.TimeSource `yaml:"source"`
-	Sigma  time.Duration     `yaml:"sigma"`
-	// Questionable is the sigma of the time for data that the digitiser flags as having a questionable time. The
-	// default is one second.
+	// The sigma of its time.
+	Sigma time.Duration `yaml:"sigma"`
+	// The sigma of times that the digitiser flags as questionable. Default: 1s.
 	Questionable time.Duration `yaml:"questionable"`
 }
 
 // Listen configures one sensor: a single channel, or the channels of an array. In an array, wave arrivals are detected
 // on the first channel.
 type Listen struct {
-	Sensor   treaty.SensorID `yaml:"sensor"`
-	As       string          `yaml:"as"` // seismic, infrasound or acoustic
-	Channel  string          `yaml:"channel"`
-	Channels []string        `yaml:"channels"`
-	// Delays holds a seismic station's corrections to its arrival times, as the command "truceline sensor delay"
-	// estimates them. They apply only at the station's current position.
+	// The sensor's name.
+	Sensor treaty.SensorID `yaml:"sensor"`
+	// `seismic`, `infrasound` or `acoustic`.
+	As string `yaml:"as"`
+	// A single channel, such as `FDSN:UA_AAA__H_H_Z`.
+	Channel string `yaml:"channel"`
+	// An array's channels. Onsets are picked on the first.
+	Channels []string `yaml:"channels"`
+	// A seismic station's corrections at its current position, from `truceline sensor delay`.
 	Delays Delays `yaml:"delays"`
 }
 

@@ -1,11 +1,11 @@
 package reference
 
 import (
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -28,6 +28,10 @@ var scalars = map[string]string{
 	"ExceptionKind": values[treaty.ExceptionKind](),
 	"KeyRole":       values[treaty.KeyRole](), "Mode": values[treaty.Mode](), "Trust": values[treaty.Trust](),
 	"ZoneKind": values[treaty.ZoneKind](),
+
+	"int": "number", "int64": "number", "uint8": "number", "Quantity": "text",
+	"Modality": values[treaty.Modality](), "TimeSource": values[treaty.TimeSource](),
+	"Rows": "`read`, `skip`", "Statistic": "`sigma1`, `ce90`, `ce50`",
 }
 
 // Enum is an enumeration of package treaty.
@@ -49,33 +53,48 @@ func Names[E Enum]() (names []string) {
 
 func values[E Enum]() string { return strings.Join(Names[E](), ", ") }
 
-// A section is the table that documents one struct. Its title is the first YAML key whose value has that struct type.
+// A section is the table that documents one struct, whose name includes its package. Its title ends with the first YAML
+// key whose value has that struct type.
 type section struct{ title, typeName string }
 
+func (s section) anchor() string {
+	return strings.ToLower(strings.NewReplacer(":", "", " ", "-").Replace(s.title))
+}
+
+// A keyWriter writes the tables of YAML keys. It collects an error for each key that has no comment or an unknown type.
 type keyWriter struct {
 	structs  map[string]*ast.StructType
 	sections []section
+	written  int                 // the number of sections that have been begun
+	prefix   string              // of the titles of nested structs
+	keys     []string            // all so far, in backquotes
+	inlined  map[string][]string // for each inline struct, the row that refers to its first use
 	out      strings.Builder
 	errs     []error
 }
 
-// keyTables returns the tables of a struct's YAML keys, and of the structs nested in it. The structs are looked up in
-// the given packages. It fails if a key has no comment or an unknown type.
-func keyTables(root, typeName string, packages ...string) (string, error) {
-	w := keyWriter{structs: map[string]*ast.StructType{}, sections: []section{{"Top level", typeName}}}
-	for _, pkg := range packages {
-		if err := w.parse(filepath.Join(root, pkg)); err != nil {
-			return "", err
-		}
+// newKeyWriter returns a keyWriter for the structs of the packages that match the patterns.
+func newKeyWriter(root string, patterns ...string) *keyWriter {
+	w := &keyWriter{structs: map[string]*ast.StructType{}, inlined: map[string][]string{}}
+	for _, pattern := range patterns {
+		w.errs = append(w.errs, w.parse(filepath.Join(root, pattern)))
 	}
-	for i := 0; i < len(w.sections); i++ { // writeKeys appends sections
-		fmt.Fprintf(&w.out, "\n## %s\n\n| key | value | meaning |\n|---|---|---|\n", w.sections[i].title)
-		w.writeKeys(w.sections[i].typeName)
-	}
-	return w.out.String(), errors.Join(w.errs...)
+	return w
 }
 
-// parse collects the struct types of the package in dir. If two have the same name, it keeps the first.
+// writeTables writes the table of a struct, followed by the text `after`, and then those of the structs nested in it.
+func (w *keyWriter) writeTables(title, typeName, after string) {
+	w.sections = append(w.sections, section{title, typeName})
+	for ; w.written < len(w.sections); after = "" { // writeKeys appends sections
+		s := w.sections[w.written]
+		w.written++
+		fmt.Fprintf(&w.out, "\n## %s\n\n| key | value | meaning |\n|---|---|---|\n", s.title)
+		w.writeKeys(s.typeName)
+		w.out.WriteString(after)
+	}
+}
+
+// parse collects the struct types of the package in dir.
 func (w *keyWriter) parse(dir string) error {
 	paths, err := filepath.Glob(filepath.Join(dir, "*.go"))
 	if err != nil {
@@ -90,8 +109,8 @@ func (w *keyWriter) parse(dir string) error {
 			return err
 		}
 		for node := range ast.Preorder(file) {
-			if spec, ok := node.(*ast.TypeSpec); ok && w.structs[spec.Name.Name] == nil {
-				w.structs[spec.Name.Name], _ = spec.Type.(*ast.StructType)
+			if spec, ok := node.(*ast.TypeSpec); ok {
+				w.structs[file.Name.Name+"."+spec.Name.Name], _ = spec.Type.(*ast.StructType)
 			}
 		}
 	}
@@ -99,53 +118,86 @@ func (w *keyWriter) parse(dir string) error {
 }
 
 func (w *keyWriter) writeKeys(typeName string) {
+	pkg, _, _ := strings.Cut(typeName, ".")
 	for _, field := range w.structs[typeName].Fields.List {
 		if field.Tag == nil {
+			// YAML would accept such a field under its name in lower case.
+			if slices.ContainsFunc(field.Names, (*ast.Ident).IsExported) {
+				w.errs = append(w.errs, fmt.Errorf("field %s of %s needs a yaml tag", field.Names[0], typeName))
+			}
 			continue
 		}
 		key, options, _ := strings.Cut(reflect.StructTag(strings.Trim(field.Tag.Value, "`")).Get("yaml"), ",")
 		switch {
 		case options == "inline":
-			w.writeKeys(fmt.Sprint(field.Type))
-		case strings.HasPrefix(field.Doc.Text(), "Deprecated:"):
+			w.writeInline(qualified(pkg, field.Type))
+		case key == "-", strings.HasPrefix(field.Doc.Text(), "Deprecated:"):
 		case field.Doc == nil:
 			w.errs = append(w.errs, fmt.Errorf("key %s of %s needs a comment above it", key, typeName))
 		default:
 			meaning := strings.Join(strings.Fields(field.Doc.Text()), " ")
-			writeRow(&w.out, "`"+key+"`", w.describe(key, field.Type), meaning)
+			w.keys = append(w.keys, "`"+key+"`")
+			writeRow(&w.out, "`"+key+"`", w.describe(pkg, key, field.Type), meaning)
 		}
 	}
 }
 
+// writeInline writes the keys of an inline struct at its first use. Sources share many such structs, so on their page
+// each later use is one row that refers to the first.
+func (w *keyWriter) writeInline(typeName string) {
+	if row, ok := w.inlined[typeName]; ok && w.prefix != "" {
+		w.keys = append(w.keys, row[0])
+		writeRow(&w.out, row...)
+		return
+	}
+	first, s := len(w.keys), w.sections[w.written-1]
+	w.writeKeys(typeName)
+	w.inlined[typeName] = []string{strings.Join(w.keys[first:], ", "), "", "As [above](#" + s.anchor() + ")."}
+}
+
 // describe returns the description of a YAML key's type. For a struct type, the description is a link to the struct's
 // section.
-func (w *keyWriter) describe(key string, t ast.Expr) string {
+func (w *keyWriter) describe(pkg, key string, t ast.Expr) string {
 	switch t := t.(type) {
 	case *ast.StarExpr:
-		return w.describe(key, t.X)
-	case *ast.SelectorExpr:
-		return w.describe(key, t.Sel)
+		return w.describe(pkg, key, t.X)
 	case *ast.IndexListExpr: // docEnum[E, *E]
-		return w.describe(key, t.Indices[0])
+		return w.describe(pkg, key, t.Indices[0])
 	case *ast.ArrayType:
-		return "list: " + w.describe(key, t.Elt)
+		return "list: " + w.describe(pkg, key, t.Elt)
 	case *ast.MapType:
+		if w.structs[qualified(pkg, t.Value)] != nil {
+			return "map: " + w.describe(pkg, key, t.Value)
+		}
 		return "map"
 	}
-	name := fmt.Sprint(t)
-	if text, ok := scalars[name]; ok {
+	name := qualified(pkg, t)
+	_, short, _ := strings.Cut(name, ".")
+	if text, ok := scalars[short]; ok {
 		return text
 	}
 	if w.structs[name] == nil {
-		w.errs = append(w.errs, fmt.Errorf("key %s: add its type %s to cli/internal/reference/keys.go", key, name))
+		w.errs = append(w.errs, fmt.Errorf("key %s: add its type %s to cli/internal/reference/keys.go", key, short))
 		return ""
 	}
 	i := slices.IndexFunc(w.sections, func(s section) bool { return s.typeName == name })
 	if i < 0 {
 		i = len(w.sections)
-		w.sections = append(w.sections, section{key, name})
+		w.sections = append(w.sections, section{w.prefix + key, name})
 	}
-	return "[see below](#" + w.sections[i].title + ")"
+	anchor := w.sections[i].anchor()
+	if i < w.written {
+		return "[see above](#" + anchor + ")"
+	}
+	return "[see below](#" + anchor + ")"
+}
+
+// qualified returns the name of a type that is used in package pkg, with the type's own package.
+func qualified(pkg string, t ast.Expr) string {
+	if _, ok := t.(*ast.SelectorExpr); ok {
+		return types.ExprString(t)
+	}
+	return pkg + "." + types.ExprString(t)
 }
 
 func writeRow(b *strings.Builder, cells ...string) {

@@ -20,8 +20,9 @@ type sourceView struct {
 	Sample string `json:"sample"` // an entry of sources in node.yaml
 	// Extensions are a format's file extensions. Files reports whether `sensor inspect` and `sensor replay` can read
 	// the format from a file.
-	Extensions []string `json:"extensions,omitempty"`
-	Files      bool     `json:"files"`
+	Extensions []string         `json:"extensions,omitempty"`
+	Files      bool             `json:"files"`
+	Options    []sources.Option `json:"options,omitempty"`
 }
 
 func sensorSources(*ucli.Context) ([]sourceView, error) {
@@ -31,12 +32,14 @@ func sensorSources(*ucli.Context) ([]sourceView, error) {
 		f := &list.Formats[i]
 		views = append(views, sourceView{
 			"format", f.Name, f.About, list.SampleOfFormat(f), f.Extensions,
-			f.Files || f.Folder,
+			f.Files || f.Folder, sources.ListOptions(f.Options),
 		})
 	}
 	for i := range list.Transports {
 		t := &list.Transports[i]
-		views = append(views, sourceView{"transport", t.Name, t.About, list.SampleOfTransport(t), nil, false})
+		views = append(views, sourceView{
+			"transport", t.Name, t.About, list.SampleOfTransport(t), nil, false, sources.ListOptions(t.Options),
+		})
 	}
 	return views, nil
 }
@@ -48,9 +51,27 @@ func printSources(c *ucli.Context, views []sourceView) {
 			kind = v.Kind
 			term.Printf(c, "%sS\n\n", strings.ToUpper(kind))
 		}
-		term.Printf(c, "%s: %s\n%s\n\n", v.Name, v.About, term.Indent("    ", v.Sample))
+		term.Printf(c, "%s: %s\n%s\n%s\n", v.Name, v.About, term.Indent("    ", v.Sample), optionLines(v.Options))
 	}
-	term.Printf(c, "Check a configuration before the node starts: truceline sensor lint node.yaml\n")
+	term.Printf(c, "docs/reference/sources.md explains the options.\n"+
+		"Check a configuration before the node starts: truceline sensor lint node.yaml\n")
+}
+
+// optionLines returns a comment line for each level of the options, so that it can be copied with the sample.
+func optionLines(options []sources.Option) (text string) {
+	var levels []string
+	keys := map[string][]string{}
+	for _, o := range options {
+		level := strings.TrimSuffix("options in "+o.In, " in ")
+		if keys[level] == nil {
+			levels = append(levels, level)
+		}
+		keys[level] = append(keys[level], o.Key)
+	}
+	for _, level := range levels {
+		text += "    # " + level + ": " + strings.Join(keys[level], ", ") + "\n"
+	}
+	return text
 }
 
 // configuration reports whether name is a configuration, that is, a YAML file or a node's folder, and returns the YAML

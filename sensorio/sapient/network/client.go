@@ -19,16 +19,15 @@ import (
 
 // ClientConfig configures a Client.
 type ClientConfig struct {
-	// Addr is host:port.
-	Addr string
-	// TLS returns the client certificate and the trusted authorities for the next connection. If it is nil, Plaintext
-	// must be set.
-	TLS       func() *tls.Config
-	Plaintext bool
-	// Session holds our own SAPIENT node_id, and lists the known sensors whose messages the middleware (the message
-	// broker) forwards.
-	Session session.ChildConfig
-	Log     *slog.Logger
+	// The server's `host:port`.
+	Addr string `yaml:"address"`
+	// Allows a connection without TLS.
+	Plaintext bool                `yaml:"plaintext"`
+	Session   session.ChildConfig `yaml:",inline"`
+
+	// TLS returns the client certificate and the trusted authorities for the next connection.
+	TLS func() *tls.Config `yaml:"-"`
+	Log *slog.Logger       `yaml:"-"`
 }
 
 // Validate returns all errors in the configuration.

@@ -19,16 +19,16 @@ import (
 
 // ServerConfig configures a Server.
 type ServerConfig struct {
+	// The limit of simultaneous connections. Default: 64.
+	MaxClients int                  `yaml:"max_clients"`
+	Session    session.FusionConfig `yaml:",inline"`
+
 	// Addr is host:port.
-	Addr string
+	Addr string `yaml:"-"`
 	// TLS must request client certificates, which identify the peers. Without TLS a peer's name is "tcp:" and its IP
 	// address, which is weak authentication.
-	TLS *tls.Config
-	// MaxClients bounds the number of simultaneous connections. The default is 64.
-	MaxClients int
-	// Session holds our own SAPIENT node_id, and lists the sensors that may register.
-	Session session.FusionConfig
-	Log     *slog.Logger
+	TLS *tls.Config  `yaml:"-"`
+	Log *slog.Logger `yaml:"-"`
 }
 
 // Validate returns all errors in the configuration.

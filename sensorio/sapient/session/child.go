@@ -13,14 +13,16 @@ import (
 
 // ChildConfig configures a Child.
 type ChildConfig struct {
-	// Self is our own SAPIENT node_id. Name is the name under which the middleware (the message broker) displays us.
-	Self, Name string
-	// Interval is the time between our own status reports. A sensor is expected to report at the same interval until
-	// its registration declares another.
-	Interval time.Duration
+	// The UUID under which this node appears.
+	Self string `yaml:"node_id"`
+	// The name that the middleware shows for it.
+	Name string `yaml:"name"`
+	// The time between this node's status reports, and a sensor's until its registration declares another.
+	Interval time.Duration `yaml:"interval"`
+
 	// Nodes lists the known sensors whose messages the middleware forwards. It maps each lower-case node_id to the peer
 	// that is authorized to send for it. "" allows any peer.
-	Nodes map[string]string
+	Nodes map[string]string `yaml:"-"`
 }
 
 // A Child is the state machine of a client that connects to a middleware (a SAPIENT message broker). It registers there

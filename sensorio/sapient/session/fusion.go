@@ -13,14 +13,14 @@ import (
 
 // FusionConfig configures a Fusion.
 type FusionConfig struct {
-	// Self is our own SAPIENT node_id.
-	Self string
+	// The UUID under which this node appears.
+	Self string `yaml:"node_id"`
+	// The time expected between a sensor's status reports, until its registration declares another.
+	Interval time.Duration `yaml:"interval"`
+
 	// Nodes lists the sensors that may register. It maps each lower-case node_id to the peer that is authorized to send
 	// for it. "" allows any peer.
-	Nodes map[string]string
-	// Interval is the time expected between a sensor's status reports, until the sensor's registration declares its own
-	// interval.
-	Interval time.Duration
+	Nodes map[string]string `yaml:"-"`
 }
 
 // A Fusion is the state machine of a server to which SAPIENT sensors connect and report. The standard calls this role a
