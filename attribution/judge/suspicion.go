@@ -238,7 +238,7 @@ func strikeSuspicions(
 		last := slices.MaxFunc(dive, byTime).Time.Sub(dive[0].Time).Seconds()
 		near := around(dive[0], sounds, func(_ event.Lead, metres, later float64) bool {
 			return metres <= earshotM &&
-				later >= first-2*slackS && later <= last+float64(heardM)/slowestSoundMps+2*slackS
+				later >= first-float64(2*slackS) && later <= last+float64(heardM)/slowestSoundMps+float64(2*slackS)
 		})[1:]
 		var best []event.Lead
 		for _, end := range dive {
