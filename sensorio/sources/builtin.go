@@ -182,7 +182,7 @@ func Builtin() *Registry {
 				Name: "udp", About: "datagrams to this machine or a multicast group, one message each; " +
 					"losses are sealed as gaps of the stations; source addresses can be forged, " +
 					"so protect the network and name the peers",
-				Sample: `{type: udp, listen: "239.2.3.1:6969", interface: eth1, peers: [192.0.2.0/24], ` +
+				Sample: `{type: udp, listen: "239.2.3.1:6969", interface: eth1, peers: [192.0.2.0/24], plaintext: true, ` +
 					`stations: [{sensor: "east:net", modality: acoustic, lat: 48.01, lon: 37.8, pose_sigma_m: 5000}]}`,
 				Trust: treaty.TrustNetwork, Placed: placed, Options: noDefaults[udpOptions], New: newUDP,
 			},

@@ -17,7 +17,7 @@ func TestNoListenerIsOpenByDefault(t *testing.T) {
 		"http", "form", "posted", "observations", // use the node's listeners, which nodefile.CheckEncrypted guards
 		"mqtt", "cot-client", "sapient-client", "seedlink", "file", "directory", "program", "mseed", "stdin",
 	}
-	protection := regexp.MustCompile(`, (ca|cert|key|plaintext): [\w.]+|, peers: (\[[^]]*]|\{3f[^}]*})`)
+	protection := regexp.MustCompile(`, (ca|cert|key|plaintext): [\w.]+|, peers: \{3f[^}]*}`)
 	listen := regexp.MustCompile(`listen: "[^"]*"`)
 	r := sources.Builtin()
 	for i := range r.Transports {

@@ -175,7 +175,7 @@ func TestUDPOptions(t *testing.T) {
 	)
 	for _, c := range []struct{ format, options, want string }{
 		{"ndjson", `listen: "0.0.0.0:8600", plaintext: true, ` + station, ""},
-		{"cbor", `listen: "[ff05::7]:8600", interface: lo, peers: [192.0.2.1, "2001:db8::/32"], max_size: 1400, ` + station, ""},
+		{"cbor", `listen: "[ff05::7]:8600", interface: lo, plaintext: true, peers: [192.0.2.1, "2001:db8::/32"], max_size: 1400, ` + station, ""},
 		{"firms, mode: REAL", `listen: "[::1]:8600", ` + station, ""},
 		{cot + ", mode: REAL", `listen: "239.2.3.1:6969", plaintext: true`, ""},
 		{"ndjson", `listen: "127.0.0.1:8600"`, "name the sensors that report here"},

@@ -16,7 +16,7 @@ import (
 type udpOptions struct {
 	listener `yaml:",inline"`
 	Config   datagram.Config `yaml:",inline"`
-	// The addresses or networks that may send. With them, `plaintext` is not needed.
+	// The addresses or networks that may send. A sender can forge its address.
 	Peers []string `yaml:"peers"`
 	// The sensors that get a gap when datagrams are lost, or one name for all. Default: those of the format.
 	Stations []site `yaml:"stations"`
@@ -60,8 +60,8 @@ func newUDP(o Options, r OpenFormat, env Env) (Input, error) {
 	if err != nil {
 		return Input{}, err
 	}
-	// UDP has no TLS, so a list of senders is its only protection.
-	if err := uo.checkExposure(len(c.Peers) > 0, "list the senders under peers"); err != nil {
+	// UDP has no TLS, and `peers` is no substitute, because a sender can forge its address.
+	if err := uo.checkExposure(false, "UDP has no TLS, so listen on loopback"); err != nil {
 		return Input{}, err
 	}
 	c.MediaType, c.Log = r.MediaType, env.Log
