@@ -93,6 +93,9 @@ const (
 	minKnownColumns = 3
 	// maxMalformedRows is the default of Table.MaxMalformed.
 	maxMalformedRows = 1000
+	// maxRefusedRecord is how far a record over Table.Limit is read, so that its last line does not pass for a row. It
+	// covers the largest cell of a spreadsheet.
+	maxRefusedRecord = 256 << 10
 	// separators are the possible cell separators, in the order in which they are tried.
 	separators = ",;\t|"
 	// bufferSize is the size of the read buffer, in bytes.
@@ -166,6 +169,7 @@ func (t *Table) findHeader() error {
 			t.comma = comma
 			text, cells, more, err := t.record(l)
 			if err != nil {
+				t.ahead = slices.Insert(t.ahead, 0, more...)
 				continue
 			}
 			known, err := t.Header(cells)
@@ -201,14 +205,14 @@ func (t *Table) findHeader() error {
 // Then only the first line is malformed, its cells are returned, and the other lines are put back to be read again.
 func (t *Table) record(first line) (text []byte, cells []string, more []line, err error) {
 	if len(bytes.TrimRight(first.text, "\r\n")) > t.Limit {
-		return first.text, nil, nil, fmt.Errorf("%w: a row has at most %d bytes", treaty.ErrTooLarge, t.Limit)
+		return first.text, nil, nil, t.errTooLong()
 	}
 	cells, ok := t.cells.split(first.content(), t.comma)
 	open := continues(cells)
 	var above []string // the earlier lines of the last cell
 	text = first.text
 	wide := false // a continuation line has as many cells as a whole row
-	for ok && open && len(text) <= t.Limit {
+	for ok && open && (len(text) <= t.Limit || !wide && len(text) <= maxRefusedRecord) {
 		l, err := t.next()
 		if err != nil {
 			break // the error recurs at the next read
@@ -230,13 +234,20 @@ func (t *Table) record(first line) (text []byte, cells []string, more []line, er
 	}
 	cells = trimmed(cells)
 	fits := len(cells) >= len(t.columns) && strings.Join(cells[len(t.columns):], "") == ""
-	if ok && !open && len(text) <= t.Limit && (fits || !wide) {
+	if ok && !open && (fits || !wide) {
+		if len(text) > t.Limit {
+			return first.text, nil, more, t.errTooLong()
+		}
 		return text, cells, more, nil
 	}
 	t.ahead = slices.Insert(t.ahead, 0, more...)
 	cells, _ = t.cells.read(first.content(), t.comma)
 	return first.text, trimmed(cells), nil, fmt.Errorf("a quotation mark begins a text that does not end before the "+
 		"next %q: take the mark away, or write it twice within a quoted text", t.comma)
+}
+
+func (t *Table) errTooLong() error {
+	return fmt.Errorf("%w: a row has at most %d bytes", treaty.ErrTooLarge, t.Limit)
 }
 
 // trimmed removes the outer spaces of cells, in place.
