@@ -139,7 +139,7 @@ func (c *conditions) undecided(x *Successor) {
 			x.Accord.Short(), moment(x.From.Std()), len(x.Supporters), n.N, n.Quorum, plain.List(missing))
 		k.Do = "call the nations that have not yet backed the new accord"
 		if !supported {
-			k.Do = "if your government backs the new accord, run truceline accord support and call the other nations"
+			k.Do = "if your government backs the new accord, run truceline node change and call the other nations"
 		}
 		c.add(k)
 		return

@@ -45,7 +45,7 @@ func takeoverOf(before, a *treaty.Accord) *takeover {
 // print prints the conditions of the takeover.
 func (t *takeover) print(c *ucli.Context) {
 	term.Printf(c, "\nHow it takes over\n")
-	lines := []string{fmt.Sprintf("%d of %s must support it until %s (truceline accord support); it takes over at %s.",
+	lines := []string{fmt.Sprintf("%d of %s must support it until %s (truceline node change); it takes over at %s.",
 		t.Quorum, term.Join(t.Members), t.DecideBy, t.From)}
 	if t.TooLate {
 		lines = append(lines, "That deadline has passed. If too few supported it, draft it again with a later time.")
