@@ -41,8 +41,11 @@ func offeredNames(t *testing.T, root string) map[string]bool {
 		for line := range strings.Lines(readText(t, root+"/docs/reference/"+file)) {
 			if title, ok := strings.CutPrefix(line, "## "); ok {
 				section = strings.Trim(title, "`\n")
-			} else if key, ok := strings.CutPrefix(line, "| `"); ok {
-				names[file+", "+section+": "+key[:strings.Index(key, "`")]] = true
+			} else if row, ok := strings.CutPrefix(line, "| `"); ok {
+				keys, _, _ := strings.Cut(row, "` |")
+				for key := range strings.SplitSeq(keys, "`, `") {
+					names[file+", "+section+": "+key] = true
+				}
 			}
 		}
 	}

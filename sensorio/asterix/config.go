@@ -27,7 +27,7 @@ type Sensor struct {
 	NorthDeg float64 `yaml:"north"`
 	// Subtracted from each measured range.
 	RangeBiasM float64 `yaml:"range_bias_m"`
-	// The sigma of angles, in degrees, for reports that state none, as in category 048.
+	// The sigma of angles, in degrees, for reports that state none. Without it they are refused.
 	AngleSigmaDeg float64 `yaml:"angle_sigma"`
 	// Likewise for ranges.
 	RangeSigmaM float64 `yaml:"range_sigma_m"`

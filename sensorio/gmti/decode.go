@@ -19,7 +19,7 @@ const MediaType = "application/vnd.nato.stanag-4607"
 // sensor ID is "gmti:" followed by the ID of the platform, the aircraft that carries the radar. The source's policy,
 // not the decoder, decides which peers may use that ID.
 type Decoder struct {
-	// The source of the aircraft's clock.
+	// The source of the sensor's clock.
 	TimeSource treaty.TimeSource `yaml:"time_source"`
 	// The sigma of that clock.
 	TimeSigma time.Duration `yaml:"time_sigma"`

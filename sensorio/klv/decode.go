@@ -21,7 +21,7 @@ const MediaType = "application/vnd.misb.st0601"
 type Decoder struct {
 	// The camera's name.
 	Sensor treaty.SensorID `yaml:"sensor"`
-	// The source of the aircraft's clock.
+	// The source of the sensor's clock.
 	TimeSource treaty.TimeSource `yaml:"time_source"`
 	// The sigma of that clock.
 	TimeSigma time.Duration `yaml:"time_sigma"`

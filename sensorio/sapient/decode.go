@@ -22,8 +22,7 @@ type Node struct {
 	HeadingDeg *float64 `yaml:"heading"`
 	// Sea level above the ellipsoid. Heights above the sea need it.
 	GeoidM *float64 `yaml:"geoid_m"`
-	// The factor that converts a stated error to a sigma, because SAPIENT does not define its meaning: 1 for a standard
-	// deviation.
+	// The factor from a stated error, which SAPIENT leaves undefined, to a sigma.
 	SigmaPerError float64 `yaml:"sigma_per_error"`
 	// The sigma of angles, in degrees, for reports that state none. Without it they are refused.
 	AngleSigmaDeg float64 `yaml:"angle_sigma"`

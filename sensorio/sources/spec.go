@@ -20,8 +20,7 @@ import (
 
 // Spec is the configuration of one source of sensor messages: one entry of the list "sources" in node.yaml.
 type Spec struct {
-	// The source's name in metrics and logs. Never change it: stored messages are matched to their decoder by this
-	// name.
+	// The source's name. Never change it, because stored messages refer to it.
 	ID string `yaml:"id"`
 	// The format of the messages, with its options (docs/reference/sources.md).
 	Format TypedOptions `yaml:"format"`
@@ -29,7 +28,7 @@ type Spec struct {
 	Transport TypedOptions `yaml:"transport"`
 	// Who may send for which sensor (docs/integrators/README.md#identity).
 	Identity Identity `yaml:"identity,omitempty"`
-	// Whether the detections are REAL or, for example, from an EXERCISE. Set it only if the format does not state this.
+	// Whether the detections are real. Set it only if the format does not state this.
 	Mode treaty.Mode `yaml:"mode,omitempty"`
 	// Marks the source as a recording, so that none of its detections is REAL.
 	Replay bool `yaml:"replay,omitempty"`
@@ -39,11 +38,11 @@ type Spec struct {
 
 // Identity lists the sensors for which a source, and each of its senders, may report.
 type Identity struct {
-	// The highest trust level (how well a sensor is authenticated) that this source's detections can get.
+	// The highest level of authentication that this source's detections can get.
 	Trust treaty.Trust `yaml:"trust,omitempty"`
 	// The sensors for which every sender may report. `"acoustic:7*"` matches a prefix.
 	Sensors []treaty.SensorID `yaml:"sensors,omitempty"`
-	// A file that lists further sensors for which every sender may report, one on each line. `#` starts a comment.
+	// A file with more such sensors, one on each line. `#` starts a comment.
 	SensorsFile string `yaml:"sensors_file,omitempty"`
 	// The sensors for which each sender may report. A sender is identified by its token, certificate, topic or address.
 	Peers map[string][]treaty.SensorID `yaml:"peers,omitempty"`

@@ -21,9 +21,9 @@ type accordDoc struct {
 	Founded docTime `yaml:"founded"`
 	// The predecessor's digest, which `accord amend` writes.
 	Follows docHash `yaml:"follows,omitempty"`
-	// The 4 to 40 nations. `accord draft` takes them from the nations' cards (files of public keys).
+	// The 4 to 40 nations, which `accord draft` takes from their cards.
 	Members []docMember `yaml:"members,omitempty"`
-	// The two parties. Unless they have `holds`, the first holds the ground to the left of each line.
+	// The two parties. Without `holds`, the first is to the left of each line.
 	Parties []docParty `yaml:"parties"`
 	// The contact line in each period, and any borders.
 	Lines []docLine `yaml:"lines"`
@@ -38,7 +38,7 @@ type accordDoc struct {
 	Flights []docFlight `yaml:"flights,omitempty"`
 	// The forbidden acts.
 	Clauses []docClause `yaml:"clauses"`
-	// Deadlines, thresholds and the protocol version. `accord init` writes the usual values.
+	// Deadlines and thresholds. `accord init` writes the usual values.
 	Policy docPolicy `yaml:"policy"`
 
 	GuaranteeTerms `yaml:",inline"`
@@ -102,8 +102,7 @@ type docZone struct {
 	From docTime `yaml:"from"`
 	// When the zone ceases to be in force. Default: never.
 	Until docTime `yaml:"until,omitempty"`
-	// Defines the zone as a strip along the contact line, which moves with the line. Use it instead of `geometry` or
-	// `file`.
+	// A strip that moves with the contact line, instead of `geometry` or `file`.
 	Band     *docBand `yaml:"band,flow,omitempty"`
 	docWatch `yaml:",inline"`
 	docShape `yaml:",inline"`
@@ -139,7 +138,7 @@ type docClause struct {
 	Classes []docEnum[treaty.EventClass, *treaty.EventClass] `yaml:"classes,flow,omitempty"`
 	// The ids of forbidden `weapons`, in addition to the classes.
 	Weapons []string `yaml:"weapons,flow,omitempty"`
-	// The ids of the zones in which the clause applies. For fire and a `protected` zone, the landing decides.
+	// The zones in which the clause applies. For fire and a `protected` zone, the landing decides.
 	Zones []string `yaml:"zones,flow,omitempty"`
 	// The clause applies within this distance of the line. Without this key and `zones`, it applies everywhere.
 	WithinMm docLength `yaml:"within,omitempty"`
@@ -187,34 +186,32 @@ type docException struct {
 }
 
 type docPolicy struct {
-	// The period whose detections a nation seals together: 100ms to 1m, usually 2s.
+	// The period whose detections a nation seals together: 100ms to 1m.
 	WindowNs docDuration `yaml:"window"`
-	// The shortest wait between a window's end and revealing its detections: 100ms to 1m, usually 10s.
+	// The shortest wait between a window's end and revealing its detections: 100ms to 1m.
 	GraceNs docDuration `yaml:"grace"`
-	// How often a nation sends a seal even if it has no detections: up to 1h, usually 1m.
+	// How often a nation seals even without detections: up to 1h.
 	HeartbeatNs docDuration `yaml:"heartbeat"`
-	// An incident without a quorum becomes INCONCLUSIVE after this long: up to 24h, usually 2m.
+	// An incident without a quorum becomes INCONCLUSIVE after this long: up to 24h.
 	DeadlineNs docDuration `yaml:"deadline"`
-	// Late evidence can amend a verdict for this long: up to 30d, usually 2h.
+	// Late evidence can amend a verdict for this long: up to 30d.
 	HorizonNs docDuration `yaml:"horizon"`
-	// The probability that a breach needs: above 50%, usually 95%.
+	// The probability that a breach needs: above 50%.
 	MinLikelihood docPPM `yaml:"min_likelihood"`
-	// The probability that each factor of a breach needs, such as weapon and side: above 50%, usually 90%.
+	// Likewise for each of its factors, such as weapon and side.
 	MinFactor docPPM `yaml:"min_factor"`
-	// The result is INCONCLUSIVE within this margin of `min_likelihood` or `min_factor`: up to 10%, usually 0.5%.
+	// The result is INCONCLUSIVE within this margin of either threshold: up to 10%.
 	Guard docPPM `yaml:"guard"`
 	// The minimum of e, the number of nations that may lie about an event.
 	Resilience uint32 `yaml:"resilience,omitempty"`
-	// The number of nations whose evidence a finding needs if all used the same kind of sensor: 2 or more, usually 3.
+	// The number of nations that a finding needs if all used one kind of sensor: 2 or more.
 	OneModalityNations uint32 `yaml:"one_modality_nations"`
 	// The distance that a seismic P wave travels in a second: 2km to 9km, right to 4 %. Default: 6.5km.
 	PWaveMm docLength `yaml:"p_wave,omitempty"`
-	// The distance that a seismic S wave travels in a second: 0.4 to 0.7 of `p_wave`. Set both keys or neither.
-	// Default: 3.75km.
+	// Likewise for an S wave: 0.4 to 0.7 of `p_wave`. Set both keys or neither. Default: 3.75km.
 	SWaveMm docLength `yaml:"s_wave,omitempty"`
 	// The protocol version (docs/DATA.md#rules). Default: the newest in the template of a first accord, and otherwise 0.
 	Rules uint32 `yaml:"rules,omitempty"`
-	// What the public can read. `findings` hides the sensors from the public. Default: `findings` in the template of a
-	// first accord, and otherwise `everything`.
+	// What the public can read. Default: `findings` in the template of a first accord, and otherwise `everything`.
 	Publish docEnum[treaty.Publish, *treaty.Publish] `yaml:"publish,omitempty"`
 }

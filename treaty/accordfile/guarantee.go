@@ -19,8 +19,8 @@ type GuaranteeTerms struct {
 	Triggers []docTrigger `yaml:"triggers,omitempty"`
 	// Enables consultations. Every nation then needs a government key.
 	Answers *docAnswers `yaml:"answers,omitempty"`
-	// An affirmed consultation stands down (state STANDING_DOWN) after this long without a breach of a trigger's
-	// clauses. Only the governments can close a consultation. Required with `answers`.
+	// An affirmed consultation becomes STANDING_DOWN, but not closed, after this long without a breach of a trigger's
+	// clauses. Required with `answers`.
 	Quiet docDuration `yaml:"quiet,omitempty"`
 	// Enables inquiries.
 	Inquiries *docInquiries `yaml:"inquiries,flow,omitempty"`
@@ -68,16 +68,16 @@ type docAnswers struct {
 	FullNs docDuration `yaml:"full"`
 	// The number of governments needed to affirm that the guarantee applies: more than f. Default: a quorum.
 	Affirm uint32 `yaml:"affirm,omitempty"`
-	// The number of governments needed to close a consultation: more than f. Default: a quorum.
+	// Likewise to close a consultation.
 	Close uint32 `yaml:"close,omitempty"`
 }
 
 type docInquiries struct {
-	// The time in which the accused party can reply. It starts when f+1 nations have accused that party.
+	// The time in which the accused party can reply.
 	HearingNs docDuration `yaml:"hearing"`
 	// The time after which an inquiry lapses, at most 30d.
 	WithinNs docDuration `yaml:"within"`
-	// The number of sources (nations whose evidence is relied on) that a breach needs, at least 2.
+	// The number of nations whose exhibits a breach needs, at least 2.
 	Sources uint32 `yaml:"sources"`
 	// The hearing in an inquiry into a major incursion: 1h by default, and never longer than `hearing`.
 	UrgentHearingNs docDuration `yaml:"urgent_hearing,omitempty"`

@@ -11,8 +11,8 @@ import (
 
 // Backup holds the settings for backups of the data.
 type Backup struct {
-	// The time between two backups, such as `7d` or `12h`. The alarm `backup-stale` comes when the last backup is 10 %
-	// older than this. Default: `1d` with a second disk, else `7d`, and no alarm in an exercise.
+	// The expected time between backups; `backup-stale` comes 10 % later. Default: `1d` with a second disk, else `7d`,
+	// and no alarm in an exercise.
 	Interval string `yaml:"interval,omitempty"`
 	// The age or SSH public keys that open a backup, besides the node's and the government's keys.
 	Recipients []string `yaml:"recipients,omitempty"`

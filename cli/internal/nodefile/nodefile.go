@@ -22,8 +22,7 @@ type File struct {
 	Keys string `yaml:"keys"`
 	// The data folder. Required.
 	Data string `yaml:"data"`
-	// The separate folder of this nation's node under the predecessor accord, if there is one. This process runs that
-	// node too.
+	// A separate folder with this nation's node under the predecessor accord, which this process runs too.
 	Before string `yaml:"before,omitempty"`
 	// The libp2p multiaddresses at which peers reach this node, such as `/ip4/0.0.0.0/tcp/4701`. Required.
 	Listen []string `yaml:"listen"`
@@ -31,8 +30,8 @@ type File struct {
 	Peers map[treaty.Nation][]string `yaml:"peers,omitempty"`
 	// HOST:PORT of the public, read-only listener. Default: none.
 	Observe string `yaml:"observe,omitempty"`
-	// The addresses or networks of reverse proxies whose X-Forwarded-For is trusted. The readers behind any other proxy
-	// share one rate limit. Default: loopback, if `observe` listens there.
+	// The addresses or networks of trusted reverse proxies. Readers behind any other share one rate limit. Default:
+	// loopback, if `observe` listens there.
 	TrustedProxies []string `yaml:"trusted_proxies,omitempty"`
 	// The URLs of other nations' public sites, by nation. Readers can compare this node with them.
 	Observers map[treaty.Nation]string `yaml:"observers,omitempty"`
@@ -48,18 +47,16 @@ type File struct {
 	Plaintext bool `yaml:"plaintext,omitempty"`
 	// The node attests nothing until the duty officer decides (docs/governments/duty-officer.md#reviews).
 	Review bool `yaml:"review,omitempty"`
-	// An existing folder on another disk, for the backups, the archive and a second copy of cited evidence
-	// (docs/operators/recovery.md#back-up).
+	// An existing folder on another disk, for backups and copies (docs/operators/recovery.md#back-up).
 	SecondDisk string `yaml:"second_disk,omitempty"`
 	// An existing folder for the second copy of cited evidence and exhibits. Default: `evidence` on the second disk.
 	EvidenceCopy string `yaml:"evidence_copy,omitempty"`
-	// An existing folder for old seals (docs/operators/storage.md#the-archive). With a second disk, `archive` is the
-	// default, and means the folder of that name there. Without either setting the store keeps every seal.
+	// An existing folder for old seals (docs/operators/storage.md#the-archive). With a second disk, the default
+	// `archive` means that folder there. Without either setting the store keeps every seal.
 	Archive string `yaml:"archive,omitempty"`
 	// The age at which seals move to the archive, in days: at least `32d`. Default: `90d`.
 	Keep string `yaml:"keep,omitempty"`
-	// The node does not fetch archive files from before its archive's oldest file, and does not report them as lost
-	// (docs/operators/storage.md#cold-storage).
+	// Lets you move the oldest archive files away (docs/operators/storage.md#cold-storage).
 	SkipOldSeals bool `yaml:"skip_old_seals,omitempty"`
 	// The interval and the encryption of backups (docs/operators/recovery.md#back-up).
 	Backup *Backup `yaml:"backup,omitempty"`
@@ -69,7 +66,7 @@ type File struct {
 	Basemap string `yaml:"basemap,omitempty"`
 	// A CSV file with further place names.
 	Places string `yaml:"places,omitempty"`
-	// The terms for reusing the data, such as `CC BY 4.0`. The public site states them. Default: none.
+	// The public site's terms of reuse, such as `CC BY 4.0`. Default: none.
 	DataLicence string `yaml:"data_licence,omitempty"`
 	// The file that lists the nation's sensors (docs/integrators/README.md#inventory).
 	Inventory string `yaml:"inventory,omitempty"`
@@ -115,7 +112,7 @@ type Timing struct {
 	Lease time.Duration `yaml:"lease,omitempty"`
 	// An idle leader repeats its commit index this often. Default: 500ms.
 	Commit time.Duration `yaml:"commit,omitempty"`
-	// The length of the first round of a finality vote. Default: 2s.
+	// The length of a finality vote's first round. Raise it if messages often take over 1s. Default: 2s.
 	Round time.Duration `yaml:"round,omitempty"`
 	// How long a record may wait before the node refuses checkpoints that omit it. Default: 20s.
 	Inclusion time.Duration `yaml:"inclusion,omitempty"`

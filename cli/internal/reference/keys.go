@@ -24,7 +24,7 @@ var scalars = map[string]string{
 	"docPlace": "`[LAT, LON]`", "docPPM": "percentage", "docHash": "text", "docBytes": "text", "docTranslations": "map", "docFlight": "map",
 	"Publish": "`findings`, `everything`", "KeyKind": "`ed25519`; `ml-dsa-44` for a second `cosign` key",
 
-	"Act": values[treaty.Act](), "Blame": values[treaty.Blame](), "EventClass": values[treaty.EventClass](),
+	"Act": values[treaty.Act](), "Blame": values[treaty.Blame](), "EventClass": "[class](accord.md#classes)",
 	"ExceptionKind": values[treaty.ExceptionKind](),
 	"KeyRole":       values[treaty.KeyRole](), "Mode": values[treaty.Mode](), "Trust": values[treaty.Trust](),
 	"ZoneKind": values[treaty.ZoneKind](),
@@ -61,21 +61,26 @@ func (s section) anchor() string {
 	return strings.ToLower(strings.NewReplacer(":", "", " ", "-").Replace(s.title))
 }
 
+// A row documents one key.
+type row struct{ key, value, meaning string }
+
+// shortRow is the length up to which a row's text is repeated, because following a link would take longer.
+const shortRow = 60
+
 // A keyWriter writes the tables of YAML keys. It collects an error for each key that has no comment or an unknown type.
 type keyWriter struct {
 	structs  map[string]*ast.StructType
 	sections []section
-	written  int                 // the number of sections that have been begun
-	prefix   string              // of the titles of nested structs
-	keys     []string            // all so far, in backquotes
-	inlined  map[string][]string // for each inline struct, the row that refers to its first use
+	written  int            // the number of sections that have been begun
+	prefix   string         // of the titles of nested structs
+	firstUse map[row]string // the anchor of the first section that has each row
 	out      strings.Builder
 	errs     []error
 }
 
 // newKeyWriter returns a keyWriter for the structs of the packages that match the patterns.
 func newKeyWriter(root string, patterns ...string) *keyWriter {
-	w := &keyWriter{structs: map[string]*ast.StructType{}, inlined: map[string][]string{}}
+	w := &keyWriter{structs: map[string]*ast.StructType{}, firstUse: map[row]string{}}
 	for _, pattern := range patterns {
 		w.errs = append(w.errs, w.parse(filepath.Join(root, pattern)))
 	}
@@ -85,11 +90,11 @@ func newKeyWriter(root string, patterns ...string) *keyWriter {
 // writeTables writes the table of a struct, followed by the text `after`, and then those of the structs nested in it.
 func (w *keyWriter) writeTables(title, typeName, after string) {
 	w.sections = append(w.sections, section{title, typeName})
-	for ; w.written < len(w.sections); after = "" { // writeKeys appends sections
+	for ; w.written < len(w.sections); after = "" { // rowsOf appends sections
 		s := w.sections[w.written]
 		w.written++
 		fmt.Fprintf(&w.out, "\n## %s\n\n| key | value | meaning |\n|---|---|---|\n", s.title)
-		w.writeKeys(s.typeName)
+		w.writeRows(w.rowsOf(s.typeName), s.anchor())
 		w.out.WriteString(after)
 	}
 }
@@ -117,7 +122,7 @@ func (w *keyWriter) parse(dir string) error {
 	return nil
 }
 
-func (w *keyWriter) writeKeys(typeName string) {
+func (w *keyWriter) rowsOf(typeName string) (rows []row) {
 	pkg, _, _ := strings.Cut(typeName, ".")
 	for _, field := range w.structs[typeName].Fields.List {
 		if field.Tag == nil {
@@ -130,29 +135,34 @@ func (w *keyWriter) writeKeys(typeName string) {
 		key, options, _ := strings.Cut(reflect.StructTag(strings.Trim(field.Tag.Value, "`")).Get("yaml"), ",")
 		switch {
 		case options == "inline":
-			w.writeInline(qualified(pkg, field.Type))
+			rows = append(rows, w.rowsOf(qualified(pkg, field.Type))...)
 		case key == "-", strings.HasPrefix(field.Doc.Text(), "Deprecated:"):
 		case field.Doc == nil:
 			w.errs = append(w.errs, fmt.Errorf("key %s of %s needs a comment above it", key, typeName))
 		default:
 			meaning := strings.Join(strings.Fields(field.Doc.Text()), " ")
-			w.keys = append(w.keys, "`"+key+"`")
-			writeRow(&w.out, "`"+key+"`", w.describe(pkg, key, field.Type), meaning)
+			rows = append(rows, row{"`" + key + "`", w.describe(pkg, key, field.Type), meaning})
 		}
 	}
+	return rows
 }
 
-// writeInline writes the keys of an inline struct at its first use. Sources share many such structs, so on their page
-// each later use is one row that refers to the first.
-func (w *keyWriter) writeInline(typeName string) {
-	if row, ok := w.inlined[typeName]; ok && w.prefix != "" {
-		w.keys = append(w.keys, row[0])
-		writeRow(&w.out, row...)
-		return
+// writeRows writes the rows of the current section. Many structs share keys, so rows that an earlier section has
+// become one row that refers to that section, unless that would be no shorter.
+func (w *keyWriter) writeRows(rows []row, anchor string) {
+	for len(rows) > 0 {
+		r, first := rows[0], w.firstUse[rows[0]]
+		keys := []string{r.key}
+		for rows = rows[1:]; first != "" && len(rows) > 0 && w.firstUse[rows[0]] == first; rows = rows[1:] {
+			keys = append(keys, rows[0].key)
+		}
+		if first == "" {
+			w.firstUse[r] = anchor
+		} else if len(keys) > 1 || len(r.value+r.meaning) > shortRow {
+			r = row{strings.Join(keys, ", "), "", "As [above](#" + first + ")."}
+		}
+		fmt.Fprintf(&w.out, "| %s | %s | %s |\n", r.key, r.value, strings.ReplaceAll(r.meaning, "|", `\|`))
 	}
-	first, s := len(w.keys), w.sections[w.written-1]
-	w.writeKeys(typeName)
-	w.inlined[typeName] = []string{strings.Join(w.keys[first:], ", "), "", "As [above](#" + s.anchor() + ")."}
 }
 
 // describe returns the description of a YAML key's type. For a struct type, the description is a link to the struct's
@@ -198,11 +208,4 @@ func qualified(pkg string, t ast.Expr) string {
 		return types.ExprString(t)
 	}
 	return pkg + "." + types.ExprString(t)
-}
-
-func writeRow(b *strings.Builder, cells ...string) {
-	for _, cell := range cells {
-		b.WriteString("| " + strings.ReplaceAll(cell, "|", `\|`) + " ")
-	}
-	b.WriteString("|\n")
 }

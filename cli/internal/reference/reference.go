@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"truceline/sensorio/sources"
+	"truceline/treaty"
 )
 
 const (
@@ -23,7 +24,7 @@ const (
 		"contains ` #`.\n"
 	sourcesIntro = "# Options of sources\n\nThese keys stand beside `type` in a [source](node-yaml.md#sources)'s " +
 		"`format` or `transport`. A sigma is a standard deviation, and keys that end in `_m` are in metres. A " +
-		"sensor's modality, position and clock can come from [the inventory](../integrators/README.md#inventory).\n"
+		"sensor's modality, position and clock default to [the inventory](../integrators/README.md#inventory).\n"
 )
 
 var docPath = regexp.MustCompile(`docs/([\w/-]+\.md(?:#[\w-]+)?)`)
@@ -34,6 +35,7 @@ func Pages(root string) (map[string]string, error) {
 	node.writeTables("Top level", "nodefile.File", "")
 	accord := newKeyWriter(root, "treaty/accordfile")
 	accord.writeTables("Top level", "accordfile.accordDoc", "")
+	accord.out.WriteString("\n## Classes\n\n" + values[treaty.EventClass]() + ".\n")
 	options, all := newKeyWriter(root, "sensorio/*", "sensorio/*/*"), sources.Builtin()
 	for _, f := range all.Formats {
 		options.writeOptions("Format", f.Name, f.Options)
