@@ -37,6 +37,8 @@
 //	data/sources/positions.json    the positions and sources of the fixed sensors that have reported
 //	data/sources/ID.done           the files that a folder source has processed
 //	data/sources/ID.heard          its modification time is that of a live source's last message
+//	data/sources/ID.qos0           empty; its modification time is that of a sender's last use of MQTT's QoS 0
+//	data/store.{new,cut,repaired}  the stages of a running repair
 //	data/exhibits/                 see node/inquiry/exhibitstore
 //	data/addresses                 the peers' signed addresses; learned again if lost
 //	data/disk-usage.json           a week of hourly samples for the disk's forecast; measured again if lost

@@ -43,4 +43,17 @@
 // Each value has one canonical encoding: a decoder encodes the value again and compares. Hashes cover the stored bytes.
 // docs/developers/signatures.md lists the formats and the meaning of each signature, and docs/DATA.md their versions. A
 // released vector in testdata/vectors never changes.
+//
+// # Adding a type of record
+//
+//  1. Define the type and its Check method, and register it in cose.go and ledger_record.go.
+//  2. Describe its bytes in treaty.cddl, and add it to `described` in cddlstruct_test.go.
+//  3. Add an example to `vectors` and `decoders` in vectors_test.go. `go test -run Vectors -rewrite` must only add
+//     files.
+//  4. Make [Record.CheckRules] refuse it under all released rules, because older nodes refuse it. Add it to the fuzzer
+//     in testnet/adversary/oddbodies.go.
+//  5. Apply it in consensus/tally/apply.go.
+//  6. To sign it, add a method to node/filing, a route and a command. To show it, index it in publish/index/writer.go,
+//     and add messages to internal/messages/messages.
+//  7. List it in docs/developers/signatures.md and docs/DATA.md.
 package treaty

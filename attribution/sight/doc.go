@@ -9,6 +9,11 @@
 // [FlightOf] extrapolates a radar's plots to the point of origin and the impact, for a limited number of tracks per
 // nation. [Finder.IntruderWitnesses] tracks people and vehicles that came over the line near a shot.
 //
+// A weapon radar's target is a round only if its plots show a free fall or a climb that exceeds their errors. If the
+// radar states the origin or the impact, the plots need only not contradict it. A climb that is too steep only for a
+// drone names a gun if microphones hear the shot or the landing. A track that rules out a free fall crosses the line as
+// an unknown object.
+//
 // A liar's detections never alter another sensor's track. Package judge decides on responsibility.
 //
 // The code and its comments use these terms:

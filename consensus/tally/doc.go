@@ -70,11 +70,37 @@
 //   - A contrary sensor verdict can count as a source, if the officers rely on different exhibits.
 //   - Marked objects count as an original unless another nation's imagery was filed before them.
 //
+// # Weaknesses of rules 0 to 5
+//
+// docs/governments/older-rules.md lists the main ones, and treaty/accord_ruleset.go what each later rule has changed.
+//
+//   - Before rules 6 a group on foot contests 5 km, for weapons up to a mortar, until it has gone back or for 7 days.
+//     So do vehicles, unless the incursion is major or six are armoured.
+//   - Under rules 5 contested ground sets breaches aside only as far back as the horizon, which a hearing usually
+//     exceeds, and a cleared incursion's inquiry stays open. If a major incursion opens a request that lists breaches,
+//     the nodes ignore that inquiry, and open a plain one beside it.
+//   - Before rules 5 only [MaxWithdrawals] of a nation's withdrawals can await a quorum.
+//   - Under rules 0 to 3 a detection that is sealed over 200 s late can count as independent.
+//   - Under rules 3 a notice for the whole line is signed as several circles, each of which counts towards the nation's
+//     quota. If the clause sets no distance, they cover 20 km on each side.
+//   - Rules 0 and 1 call CONTESTED_GROUND and AIR_DEFENCE by the names OWNER_UNKNOWN and EXCEPTION_CLAIMED.
+//   - Rules 0 and 1 cannot withdraw an earlier accord's verdict, and a quorum needs version 1.0 to withdraw their own.
+//   - Rules 0 have no hourly counts, and therefore no post-quantum proofs and no record of outages.
+//
+// # Changing a rule
+//
+// Add a method of treaty.Policy that switches the rule on under a new number (treaty/accord_ruleset.go), and change
+// count.go. TestHistories prints each verdict that changes, and -rewrite accepts them. testdata/README explains how to
+// write a history.
+//
 // # Limits
 //
 // The caller verifies each record's signature. The tally never sees detections, so the attesting nations must judge
 // whether a cited detection is plausible. In particular the tally cannot recognize a copied detection that was sealed
 // on time in a later window (docs/governments/trust.md#independent-evidence).
+//
+// A retracted filing can still complete a notice that others file within two minutes. If the ledger stalls after an
+// honest nation has signed a notice's end, the last signer can date the end back into that stall.
 //
 // What one nation can add to the state is bounded. With horizon H and window W, it has at most
 // (H + heartbeat + 1 min)/W + 2 seals of about 200 bytes, treaty.MaxFilings notices, and MaxMisbehaviour misbehaviours

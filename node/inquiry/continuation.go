@@ -17,7 +17,8 @@ import (
 
 // Continue carries over each inquiry that the predecessor left open, by filing this nation's request, exhibits and
 // determination again under this accord. It is called periodically. Each call files whatever the tally accepts by then,
-// so no state has to survive a restart.
+// so no state has to survive a restart. The inquiry usually keeps its id, but its hearing starts anew, because the
+// clauses may differ. If the old network is lost, f+1 nations must still have its ledger.
 func (d *Service) Continue(ctx context.Context) error {
 	accord, now, earlier := d.Net.Accord, d.Index.Log().FinalLedgerTime(), d.Earlier()
 	i := slices.IndexFunc(earlier, func(a EarlierAccord) bool { return a.Net.Digest == accord.Follows })

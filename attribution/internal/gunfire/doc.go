@@ -23,5 +23,5 @@
 //     one, or if more than half of its weapon's rounds do. A site without which the blasts are explained as well gets
 //     only the impacts that remain, and needs three.
 //
-// All assumed rates and tolerances are in params.go. docs/developers/judge.md describes the model for its users.
+// All assumed rates and tolerances are in params.go.
 package gunfire

@@ -1,6 +1,6 @@
 // Package model is an exhaustive model of finality. It visits every state within a bound, and looks for two conflicting
 // certificates or cosigned checkpoints. It does not import package finality; tests compare the real machine with it.
-// docs/developers/finality.md has the proof for all sizes.
+// Package finality has the proof for all sizes.
 //
 // The bound in CI is four nations, one of them Byzantine, two heights, four rounds and two values a height.
 // TestFullBound goes further. An honest nation has these steps:

@@ -31,7 +31,7 @@
 //	    0.5 s and it already tolerates the required number of lying nations. A BREACH whose place is uncertain by
 //	    more than 500 m is settled only at the last look, and none is settled early in dense fire.
 //	S3  An accord judges the acts committed while it is in force. Within 10 s of a change of accord, both accords
-//	    must find the BREACH.
+//	    must find the BREACH, so a nation that is leaving never attests it.
 //	S4  A withdrawn finding is final: its act is not proposed, confirmed or amended again. Under rules 6 a BREACH
 //	    by a party that the finding did not accuse is excepted, and amends the withdrawal as in M3.
 //	S5  An assessment that failed leads to no record until the next search.

@@ -10,6 +10,9 @@
 //
 // "An honest nation counted n" means that n remains after the highest counts of the possible liars are discarded.
 //
+// A group is not counted if it has waited within 500 m of the edge for over an hour, or on foot for three days. A
+// restart forgets a group that is not yet an incursion.
+//
 // The package is pure. Its results depend on when evidence arrived, so two nodes can differ slightly. The tally takes
 // the medians.
 package incursion
