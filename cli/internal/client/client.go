@@ -18,6 +18,7 @@ import (
 
 	"truceline/cli/internal/nodedir"
 	"truceline/cli/internal/term"
+	"truceline/internal/durable"
 	"truceline/internal/exit"
 	"truceline/internal/nodehttp"
 	"truceline/node/operator"
@@ -213,6 +214,10 @@ func operatorAt(at, dir string) (*Client, error) {
 func operatorAddress(dir string) (string, error) {
 	switch r := nodedir.RunningIn(dir); {
 	case r == nil:
+		if held, _ := durable.Locked(nodedir.Machine(dir)); held {
+			return "", exit.Unreachable(fmt.Errorf("no node answers in %s: it is starting or reopening, or another "+
+				"command holds the folder; try again shortly", dir))
+		}
 		return "", exit.Unreachable(fmt.Errorf("no node runs in %s: start it with truceline node run --dir %s", dir, dir))
 	case r.Operator == "":
 		return "", exit.Unreachable(fmt.Errorf("the node in %s has no operator listener: set operator in node.yaml", dir))

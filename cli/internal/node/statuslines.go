@@ -92,7 +92,7 @@ func summaryLines(s *status.Status, d *term.Display, now time.Time) (out []strin
 	case s.CitedCopy.Dir != "":
 		row("copy", "cited evidence is copied to %s", s.CitedCopy.Dir)
 	case s.Disk.Total > 0:
-		row("copy", "cited evidence has no second copy: set evidence_copy in node.yaml")
+		row("copy", "cited evidence has no second copy: set second_disk in node.yaml")
 	}
 	if s.Cited.Gone > 0 {
 		row("lost", "%d cited batches or recordings cannot be shown", s.Cited.Gone)
