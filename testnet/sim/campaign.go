@@ -37,7 +37,7 @@ type Campaign struct {
 	// Command returns the process for a run. That process must call Run.Alone.
 	Command func(context.Context, *Run) *exec.Cmd
 	// Limit is the real time after which a run counts as hung and is killed, with every goroutine's stack in its log.
-	// The default is 5 min plus 5 min for every ten nations, and four times that for a rehearsal.
+	// The default is 5 min plus 5 min for every ten nations, and four times that for a whole ceasefire.
 	Limit time.Duration
 }
 
@@ -51,8 +51,8 @@ type Result struct {
 	// Took is the run's real time, and Used its processor time.
 	Took, Used time.Duration
 	Figures    Figures
-	// Story is a readable account of the run: one line for each occurrence, beginning with the time of day. Only a
-	// rehearsal sets Story and Promises, and only its full tier sets Weapons.
+	// Story is a readable account of the run: one line for each occurrence, beginning with the time of day. Only the
+	// full tier of a rehearsal sets Weapons.
 	Story    []string
 	Promises []Promise
 	Weapons  []Weapon
@@ -142,7 +142,7 @@ func (c Campaign) runOne(ctx context.Context, r *Run) (Result, error) {
 	limit := c.Limit
 	if limit == 0 {
 		limit = 5 * time.Minute * time.Duration(1+r.Nations/10)
-		if r.plot != nil { // a rehearsal lasts up to a virtual hour, partly with two networks
+		if r.plot.Brief == nil { // a whole ceasefire lasts up to a virtual hour, partly with two networks
 			limit *= 4
 		}
 	}
@@ -229,7 +229,7 @@ func (r *Run) Alone(stdout io.Writer) {
 		}()
 		synctest.Test(t, func(t *testing.T) {
 			go r.watchdog.tick(t.Context())
-			r.Play(t)
+			r.play(t)
 		})
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"runtime/debug"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -13,70 +12,30 @@ import (
 	"truceline/internal/fullset"
 )
 
-// TestMain lets the test binary act as the process of a campaign's run, if runMark is set in its environment.
+// hangMark, in its environment, makes the test binary act as the process of a run that hangs.
+const hangMark = "TRUCELINE_CAMPAIGN_HANGS"
+
 func TestMain(m *testing.M) {
-	if text := os.Getenv(runMark); text != "" {
-		seed, err := strconv.ParseUint(text, 10, 64)
-		if err != nil {
-			panic(err)
-		}
-		if seed == hangs {
-			time.Sleep(time.Hour)
-		}
-		NewRun(seed, []int{4}).Alone(os.Stdout)
+	if os.Getenv(hangMark) != "" {
+		time.Sleep(time.Hour)
 	}
 	debug.SetGCPercent(400) // as in a campaign: nodes allocate much and retain little
 	os.Exit(m.Run())
 }
 
-const (
-	runMark = "TRUCELINE_CAMPAIGN_RUN"
-	hangs   = 1 << 40
-)
-
-// Executes a few of the runs that `truceline testnet campaign` executes by the thousand. Each must pass, and none may
-// be vacuous.
-func TestCampaign(t *testing.T) {
-	fullset.Only(t, ".ci/run plays the campaign with the program itself")
-	seeds := uint64(4)
-	if testing.Short() {
-		seeds = 2
-	}
-	c := Campaign{First: 1, Seeds: seeds, Sizes: []int{4}, Jobs: 2, Logs: t.TempDir(), Command: rerun(t)}
-	sum, err := c.Do(t.Context(), func(r Result) {
-		t.Logf("%s: %v in %s, %+v", r, r.OK, r.Took, r.Figures)
-		if f := r.Figures; f.Faults == 0 || f.Entries == 0 || f.Acknowledged == 0 || f.Virtual == 0 {
-			t.Errorf("%s has done nothing: %+v", r, f)
-		}
-		if r.Log != "" {
-			b, err := os.ReadFile(r.Log)
-			t.Logf("%s %v", b, err)
-		}
-	})
-	if err != nil || sum.Runs != int(seeds) || len(sum.Failed) != 0 {
-		t.Errorf("%+v, %v", sum, err)
-	}
-}
-
-func rerun(t *testing.T) func(context.Context, *Run) *exec.Cmd {
-	return func(ctx context.Context, r *Run) *exec.Cmd {
-		me, err := os.Executable()
-		if err != nil {
-			t.Fatal(err)
-		}
-		cmd := exec.CommandContext(ctx, me)
-		cmd.Env = append(os.Environ(), runMark+"="+strconv.FormatUint(r.Seed, 10))
-		return cmd
-	}
-}
-
 // A run that hangs must be killed and counted as failed, with the goroutines' stacks in its log.
 func TestCampaignEndsWhatHangs(t *testing.T) {
 	fullset.InCI(t)
-	c := Campaign{
-		First: hangs, Seeds: 1, Sizes: []int{4}, Jobs: 1, Logs: t.TempDir(), Command: rerun(t),
-		Limit: time.Second,
+	me, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
 	}
+	hang := func(ctx context.Context, _ *Run) *exec.Cmd {
+		cmd := exec.CommandContext(ctx, me)
+		cmd.Env = append(os.Environ(), hangMark+"=1")
+		return cmd
+	}
+	c := Campaign{First: 1, Seeds: 1, Sizes: []int{4}, Jobs: 1, Logs: t.TempDir(), Command: hang, Limit: time.Second}
 	sum, err := c.Do(t.Context(), func(r Result) {
 		b, err := os.ReadFile(r.Log)
 		if err != nil || !strings.Contains(string(b), "TestMain") {

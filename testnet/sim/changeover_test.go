@@ -103,6 +103,3 @@ func (w *World) sealedDetections() []uint32 {
 	}
 	return counts
 }
-
-// NewDecade draws a run of the full tier with three changes of accord.
-func NewDecade(seed uint64, sizes []int) *Run { return Rehearsal{Decade: true}.Draw(seed, sizes) }

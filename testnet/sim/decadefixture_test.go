@@ -19,27 +19,43 @@ import (
 // decade is a fixture for tests of one step in a change of accord.
 type decade struct {
 	*succession
+	*decadeOptions
 	land *scenario.Scenario
 }
 
+// decadeOptions holds the choices from which a decade is founded.
+type decadeOptions struct {
+	run        *Run
+	peaceful   bool    // no nation is hostile
+	firstRules *uint32 // the first accord's rules; nil means random
+}
+
+// NewDecade draws the number of nations.
+func NewDecade(seed uint64, sizes []int) *decadeOptions {
+	return &decadeOptions{run: Rehearsal{Decade: true}.Draw(seed, sizes)}
+}
+
+// publishesFindings reports whether the accords may have a public log.
+func (o *decadeOptions) publishesFindings() bool { return o.run.Seed%3 == 1 && o.firstRules == nil }
+
 // foundDecade starts the first accord's network.
-func (r *Run) foundDecade(t *testing.T) *decade {
+func (o *decadeOptions) foundDecade(t *testing.T) *decade {
 	land, err := scenario.Builtin("escalation") // this scenario's accord has consultations
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &decade{r.newSuccession(t), land}
-	first := treatytest.NewWith(r.Nations, func(a *treaty.Accord) {
+	d := &decade{o.run.newSuccession(t), o, land}
+	first := treatytest.NewWith(d.Nations, func(a *treaty.Accord) {
 		treatytest.Consulting(a) // gives the governments keys
 		*a = *d.terms(a.Members)
 		a.Policy.Rules = d.rng.Uint32N(treaty.DefaultRules)
-		if r.firstRules != nil {
-			a.Policy.Rules = *r.firstRules
+		if o.firstRules != nil {
+			a.Policy.Rules = *o.firstRules
 		}
 		if a.Policy.AllowsInquiries() {
 			allowInquiries(a)
 		}
-		if r.publishesFindings() && r.Seed%2 == 0 {
+		if o.publishesFindings() && d.Seed%2 == 0 {
 			publishFindings(a)
 		}
 	})

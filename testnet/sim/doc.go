@@ -1,9 +1,9 @@
 // Package sim runs whole networks in virtual time (testing/synctest): real nodes, Raft and libp2p over a simulated
 // wire, with Pebble on an in-memory disk that can lose power. Nodes connect over TCP unless a test needs QUIC.
 //
-// A World cuts and throttles links, cuts the power during writes, skews clocks and plays scenarios. At the end it heals
-// all faults, stops the nodes, reopens their disks and runs testnet.Check on the stored data. Options.Hostile gives
-// nations a behaviour of testnet/adversary. Identical computations of several nodes are shared (node.SharedWork).
+// A World is the network of one accord. At the end it heals all faults, stops the nodes, reopens their disks and runs
+// testnet.Check on the stored data. Options.Hostile gives nations a behaviour of testnet/adversary. Identical
+// computations of several nodes are shared (node.SharedWork). A test of one mechanism drives a World by hand.
 //
 // A bubble is one synctest run with its own virtual clock. A seat is one nation's disk and node, numbered in roster
 // order. A night is one simulated run of a scenario. A cast is the list of a nation's hostile behaviours.
@@ -11,16 +11,20 @@
 // Raft's timers and QUIC's keys are not seeded, so runs with one seed are similar but not identical. Tests therefore
 // check invariants, and never compare with a recorded run.
 //
-// The campaign draws faults and up to f adversaries for each seed. It starts the test harness inside the program
-// (Run.Alone), because virtual time needs it:
+// A campaign plays one rehearsal for each seed. It starts the test harness inside the program (Run.Alone), because
+// virtual time needs it:
 //
 //	truceline testnet campaign --seeds 1000 --n 4,5,6,7
 //	truceline testnet campaign --rehearsal --tier protocol --seeds 1 --seed 17
 //
-// A rehearsal is a ceasefire (docs/developers/rehearsal.md), and its story is the log of its occurrences. Each nation
+// A rehearsal follows a plot (docs/developers/rehearsal.md), and its story is the log of its occurrences. Each nation
 // runs node/changeover on a computer. Below internal, package plot draws the true events, package people acts through
-// commands, package promise checks the result, and package model is the judge of the protocol tier. A rehearsal's seed
-// draws:
+// commands, package promise checks the result, and package model is the judge of the protocol tier.
+//
+// Without --rehearsal the plots are brief (plot.Brief). They have up to f nations with any behaviours, wrong clocks, a
+// burst of four to eight faults, and one round. Raft's timeouts are short, and a thin link carries QUIC.
+//
+// The plot of a whole ceasefire draws:
 //
 //   - The network: rules 2 to 4 or the newest, either value of `publish`, the trigger, and the terms for answers.
 //     Sometimes a link is thin, or the horizon is so short that nodes prune, or the leader changes every few seconds.
@@ -53,14 +57,24 @@
 //     third get a page of an unknown format.
 //   - Readers, who read pages, downloads and proofs when there is news, and from a node that is starting.
 //
-// Faults overlap, also during a change of accord, and consecutive seeds take the 23 kinds of main fault in turn. A
+// Its faults overlap, also during a change of accord, and consecutive seeds take the 23 kinds of main fault in turn. A
 // paused process exchanges nothing, but its timers go on. One seed in four starts shortly before midnight, and two in
 // seven have an attack on the ground. Every episode of the full tier has an unannounced demolition beside real fire.
 // Every run ends with a power cut of all machines, and a second audit. In odd seeds of the protocol tier with a short
 // horizon no node then runs for a day, which every site must show as not monitored.
 //
-// In a rehearsal a replaced accord ends after a few minutes instead of 31 days, and the nodes search every 20 s, as
+// In such a plot a replaced accord ends after a few minutes instead of 31 days, and the nodes search every 20 s, as
 // those of a large network do. Every accord has ML-DSA-44 keys. The disks are inspected at the end of each accord.
+//
+// To extend a whole ceasefire:
+//
+//   - An act: plot/acts.go draws it, package model judges it in the protocol tier, and promise's modelFinds says when
+//     it is due.
+//   - A fault: plot/faults.go draws it, rehearsalfaults.go causes it, and promise's dueAlarms names its alarm.
+//   - A person's habit goes into package people, and a check into package promise.
+//
+// A new draw changes the plots of all seeds unless it uses drawer.variants, so check the seeds in promise/known.go and
+// .ci/run afterwards.
 //
 // In every run, voteaudit.go checks the honest nations' votes against the rules of finality. It sees a missing sync
 // only if a power cut leads to a conflicting statement.

@@ -37,7 +37,6 @@ func TestRestartedNodeProposesNothingOld(t *testing.T) {
 		if proposals(string(w.seats[late].nation)) > 0 || len(w.Verdicts(late)) != 1 {
 			t.Errorf("%s has proposed the judged shot again, or lacks its verdict", w.seats[late].nation)
 		}
-		w.checkDuplicates(late, night.Truth)
 		w.End()
 	})
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 	"iter"
 	"log/slog"
-	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -17,12 +16,8 @@ import (
 	"truceline/internal/kv"
 	"truceline/publish/view"
 	"truceline/testnet"
-	"truceline/testnet/scenario"
 	"truceline/treaty"
 )
-
-// fork returns a new random generator, seeded from the World's, for use by another goroutine.
-func (w *World) fork() *rand.Rand { return rand.New(rand.NewPCG(w.rng.Uint64(), 3)) }
 
 // unpacedNations is the largest network whose leader orders each seal at once (see nextSealSlot in node/member).
 const unpacedNations = 10
@@ -106,16 +101,6 @@ func (w *World) Verdicts(i int) []view.Verdict {
 	}
 	slices.Reverse(out)
 	return out
-}
-
-// standing returns the verdicts that currently stand in nation i's ledger.
-func (w *World) standing(i int) (js []scenario.Judged) {
-	for _, v := range w.Verdicts(i) {
-		if !v.IsSuperseded() && v.YieldsTo.IsZero() { // the same rule as in testnet.Standing
-			js = append(js, scenario.JudgedOf(v.ID.Short(), v.Verdict, 0))
-		}
-	}
-	return js
 }
 
 // get sends a GET request to the observers' API over nation i's whole ledger. Unless the accord has a public log, this

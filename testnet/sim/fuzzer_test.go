@@ -40,7 +40,7 @@ func TestFuzzer(t *testing.T) {
 					w.Ready()
 					w.expectVerdicts(w.Play())
 					w.expectHonestFinal("after the odd records")
-					w.checkRoutes(w.honest()[0])
+					w.checkRoutes(w.honest()[0], "")
 					w.End()
 				})
 			})

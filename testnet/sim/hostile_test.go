@@ -115,7 +115,9 @@ func TestAmnesiacs(t *testing.T) {
 				if s.tamper != nil {
 					time.Sleep(time.Duration(w.rng.Int64N(int64(2 * time.Second))))
 					w.PowerCut(i)
-					w.eraseVotes(i)
+					if !w.eraseVotes(i) {
+						w.t.Fatal("the votes are no longer stored under the key that eraseVotes knows")
+					}
 					w.Start(i)
 				}
 			}
@@ -315,4 +317,12 @@ func TestComposed(t *testing.T) {
 		w.expectVerdicts(w.Play())
 		w.End()
 	})
+}
+
+// expectHonestFinal submits a remark at each honest nation, and fails the test unless each is FINAL within a minute.
+func (w *World) expectHonestFinal(text string) {
+	w.t.Helper()
+	for _, i := range w.honest() {
+		w.SubmitFinal(i, text, time.Minute)
+	}
 }

@@ -42,7 +42,7 @@ func TestFramers(t *testing.T) {
 		if code != http.StatusBadRequest || !strings.Contains(string(answer), k.Exhibits[i].Name) {
 			t.Errorf("a determination on a file that nobody has: %d %s", code, answer)
 		}
-		w.checkRoutes(0)
+		w.checkRoutes(0, "")
 		w.End()
 		w.fsckAll()
 	})
@@ -77,7 +77,7 @@ func TestInquiryClosesIncident(t *testing.T) {
 				t.Error("the shot was proposed or judged again")
 			}
 		}
-		w.checkRoutes(0)
+		w.checkRoutes(0, "")
 		w.End()
 		w.fsckAll()
 	})
@@ -171,7 +171,7 @@ func TestInquiryOutlastsAccord(t *testing.T) {
 		if v.Amends != withdrawal || v.EarlierAccord != old.Net.Digest || old.Verdicts(0)[1].SupersededBy != v.ID {
 			t.Errorf("the verdict %+v does not supersede %+v", v.Verdict, old.Verdicts(0)[1])
 		}
-		next.checkRoutes(0)
+		next.checkRoutes(0, "")
 		d.end(old)
 		d.end(next)
 	})

@@ -107,48 +107,6 @@ func TestDeadLeaders(t *testing.T) {
 	}
 }
 
-// The campaign's checker must notice a record that is omitted for longer than the bound. The test disables the nodes'
-// own defences, so that the censor stays in office.
-func TestLateRecordsAreNoticed(t *testing.T) {
-	t.Parallel()
-	forEachSeed(t, func(t *testing.T, seed uint64) {
-		var liar *adversary.Censor
-		w := New(t, Options{
-			Seed: seed,
-			Hostile: map[int]func(*World, int) node.Tamper{0: func(w *World, i int) node.Tamper {
-				liar = adversary.NewCensor(w.self(i), w.Net.Nations()[3])
-				return liar
-			}},
-		})
-		for _, s := range w.seats {
-			s.nextConfig = func(c *node.Config) {
-				c.Complain, c.Progress, c.Tenure, c.Inclusion = 24*time.Hour, 24*time.Hour, 24*time.Hour, 24*time.Hour
-			}
-		}
-		liar.Behave(true)
-		w.StartAll()
-		w.Ready()
-		w.forceLeader(0)
-		w.Settle(time.Minute)
-		finish := w.watchInclusion()
-		w.Submit(2, "as usual")
-		time.Sleep(3 * time.Second)
-		if longest, err := finish(); err != nil || longest > 3*time.Second {
-			t.Errorf("under an honest leader: %s, %v", longest, err)
-		}
-		liar.Behave(false)
-		finish = w.watchInclusion()
-		w.Submit(3, "left out")
-		longest, err := finish()
-		if err == nil || longest < w.includedWithin() {
-			t.Errorf("a record is left out for %s and watchInclusion reports no error", longest)
-		}
-		t.Log(err)
-		liar.Behave(true)
-		w.End()
-	})
-}
-
 // An honest leader must lead for its whole tenure, and then be followed by the next nation in the roster. No view may
 // end for another reason.
 func TestTenure(t *testing.T) {

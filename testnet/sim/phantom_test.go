@@ -13,7 +13,7 @@ func TestPhantoms(t *testing.T) {
 	fullset.InCI(t)
 	t.Parallel()
 	attack(t, Options{}, func(w *World, i int) node.Tamper { return w.newTamper(i, "phantom") }, func(w *World) {
-		w.checkPhantoms(map[int]string{0: "phantom"})
+		w.expectVerdicts(w.Play())
 		if vs := w.Verdicts(w.honest()[0]); len(vs) != 1 || vs[0].Verdict.Outcome != treaty.Breach {
 			w.t.Errorf("%d verdicts, want one BREACH", len(vs))
 		}

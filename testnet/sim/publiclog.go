@@ -13,11 +13,6 @@ import (
 	"truceline/treaty"
 )
 
-// publishFindings gives an accord a public log.
-func publishFindings(a *treaty.Accord) {
-	a.Policy.Rules, a.Policy.Publish = max(a.Policy.Rules, 2), treaty.PublishFindings
-}
-
 // publishedWithin is the time that a FINAL entry may take to reach every honest nation's public listener. It allows for
 // the next publication, which comes once a minute, and for cosignatures to be sent again to a node that was down.
 const publishedWithin = 3 * time.Minute

@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -82,8 +83,10 @@ type rehearsal struct {
 	clockSet map[treaty.Nation]time.Duration // the present offset of each nation's clock
 
 	// ctx ends when the simulated officers and readers are to stop.
-	ctx     context.Context
-	working sync.WaitGroup
+	ctx        context.Context
+	working    sync.WaitGroup
+	stopPeople func() // ends ctx, and waits for them
+	peopleDone atomic.Bool
 
 	mu      sync.Mutex
 	active  []*plot.Fault                       // written only by the main goroutine
@@ -91,61 +94,90 @@ type rehearsal struct {
 	clocks  map[treaty.Nation][]*sensorio.Clock // the clocks of each nation's nodes, including stopped ones
 }
 
-func (r *Run) rehearse(t *testing.T) {
+// play executes the run, and must be called inside a synctest bubble.
+func (r *Run) play(t *testing.T) {
 	if r.plot.Glutton != nil {
 		tally.ShrinkLimits()
 	}
 	h := r.newRehearsalFor(t)
 	defer func() { r.promises, r.weapons = h.checker.Outcomes(), h.checker.Weapons() }()
-	runtime.MemProfileRate = heapSampleBytes
-	idle := usage()
 	ctx, stop := context.WithCancel(t.Context())
-	h.ctx = ctx
-	defer h.working.Wait()
-	defer stop()
+	h.ctx, h.stopPeople = ctx, func() { stop(); h.working.Wait() }
+	defer h.stopPeople()
+	if r.plot.Brief != nil {
+		h.playBrief(t.Context())
+	} else {
+		h.playCeasefire(t.Context())
+	}
+	r.figures.Verdicts += len(h.inForce.Verdicts(h.inForce.honest()[0]))
+	h.inForce.unload = h.stopComputers
+	h.inspect(h.inForce)
+	h.checker.ExpectReceived()
+	audited := h.checker.Figures()
+	r.figures.Withdrawn, r.figures.Witnessed, r.figures.Included = audited.Withdrawn, audited.Witnessed, audited.Included
+	r.figures.Virtual, r.figures.Acknowledged = h.now().Sub(r.plot.Start), h.checker.Receipts()
+	for _, p := range h.checker.Outcomes() {
+		if p.Broken() {
+			t.Errorf("VIOLATION: %s: %+v", p.Promise, p.Violations)
+		}
+	}
+}
 
+// playBrief follows a brief plot until nothing more is due, and audits the ledger.
+func (h *rehearsal) playBrief(ctx context.Context) {
 	h.begin()
 	stopSensors := h.startSensors()
 	defer stopSensors()
-	h.sleepUntil(r.plot.QuietUntil)
+	h.startPeople()
+	h.follow()
+	for h.now() < h.plot.End.Add(plot.MostOvertime) &&
+		(!h.peopleDone.Load() || len(h.active) > 0 || h.checker.Awaits(ctx)) {
+		h.agenda.runUntil(h.now().Add(2 * time.Second))
+	}
+	stopSensors()
+	h.inForce.Settle(5 * time.Minute)
+	h.sleepUntil(h.now().Add(2 * time.Second)) // the checker notes when the last records became FINAL
+	h.stopPeople()
+	h.say("the audit begins")
+	h.checker.Audit(ctx)
+	reader := h.inForce.seats[h.inForce.honest()[0]]
+	h.inForce.checkRoutes(reader.i, h.tools.Sites[reader.nation].Token)
+}
+
+// playCeasefire follows the plot of a whole ceasefire, and audits it before and after a power cut.
+func (h *rehearsal) playCeasefire(ctx context.Context) {
+	runtime.MemProfileRate = heapSampleBytes
+	idle := usage()
+	h.begin()
+	stopSensors := h.startSensors()
+	defer stopSensors()
+	h.sleepUntil(h.plot.QuietUntil)
 	h.checker.ExpectCalm(ctx)
 	// Read a site once before measuring memory, because the first request loads maps and templates that stay in memory.
-	h.checker.Read(ctx, r.plot.Honest(r.plot.Accords[0])[0])
+	h.checker.Read(ctx, h.plot.Honest(h.plot.Accords[0])[0])
 	first := h.usageSince(idle)
 	h.startPeople()
-	h.play()
-	stop()
-	h.working.Wait()
+	h.follow()
+	h.stopPeople()
 
 	h.say("the people stop, and the audit begins")
-	h.checker.ExpectCalm(t.Context())
+	h.checker.ExpectCalm(ctx)
 	stopSensors()
-	h.audit(t.Context())
-	if r.plot.Glutton != nil { // for a minute, the sites cache their answers to the audit's hundreds of verdicts
+	h.audit(ctx)
+	if h.plot.Glutton != nil { // for a minute, the sites cache their answers to the audit's hundreds of verdicts
 		h.sleepUntil(h.now().Add(time.Minute))
 	}
 	last := h.usageSince(idle)
 	last.Running = lastingGoroutines() // the first measurement cannot wait, because the plot follows it
 	h.say("a machine holds %s; at first it held %s", last, first)
 	h.checker.ExpectBounded(first, last)
-	h.blackOut(t.Context())
-	site := h.tools.Sites[r.plot.Honest(r.plot.InForce(h.now()))[0]]
-	if err := errors.Join(h.checkOfficers(t.Context(), site), h.checkBackup(t.Context(), site)); err != nil {
-		t.Errorf("VIOLATION: the officers or the backup of %s: %v", site.Nation, err)
+	h.blackOut(ctx)
+	site := h.tools.Sites[h.plot.Honest(h.plot.InForce(h.now()))[0]]
+	if err := errors.Join(h.checkOfficers(ctx, site), h.checkBackup(ctx, site)); err != nil {
+		h.t.Errorf("VIOLATION: the officers or the backup of %s: %v", site.Nation, err)
 	}
-
-	if r.plot.IdleDay {
-		h.idleForADay(t.Context())
-	}
-	r.figures.Verdicts += len(h.inForce.Verdicts(h.inForce.honest()[0]))
-	h.inForce.unload = h.stopComputers
-	h.inspect(h.inForce)
-	h.checker.ExpectReceived()
-	r.figures.Virtual, r.figures.Acknowledged = h.now().Sub(r.plot.Start), h.checker.Receipts()
-	for _, p := range h.checker.Outcomes() {
-		if p.Broken() {
-			t.Errorf("VIOLATION: %s: %+v", p.Promise, p.Violations)
-		}
+	if h.plot.IdleDay {
+		h.idleForADay(ctx)
 	}
 }
 
@@ -219,11 +251,16 @@ func (h *rehearsal) begin() {
 		if bits := p.ThinLinks[k]; bits != 0 {
 			h.say("%s has a link of %d Mbit/s", k, bits/1_000_000)
 		}
+		if offset := p.Clocks[k]; offset != 0 {
+			h.say("the clock of %s is off by %s", k, offset.Round(100*time.Millisecond))
+		}
 		if k == p.Reviewer {
 			h.say("the duty officer of %s reviews every assessment", k)
 		}
 	}
-	h.say("%v keep a second copy, and %v read their sensors from a broker", p.KeepsCopy, p.HasBroker)
+	if len(p.KeepsCopy) > 0 {
+		h.say("%v keep a second copy, and %v read their sensors from a broker", p.KeepsCopy, p.HasBroker)
+	}
 	if p.Tenure != 0 {
 		h.say("the leader changes every %s", p.Tenure)
 	}
@@ -274,7 +311,7 @@ func (h *rehearsal) startSensors() (stop func()) {
 }
 
 func (h *rehearsal) startPeople() {
-	h.working.Go(func() { h.people.Run(h.ctx) })
+	h.working.Go(func() { h.people.Run(h.ctx); h.peopleDone.Store(true) })
 	h.working.Go(func() { h.checker.WatchFinality(h.ctx) })
 	for _, act := range h.plot.Acts {
 		h.working.Go(func() {
@@ -288,9 +325,13 @@ func (h *rehearsal) startPeople() {
 // open starts the network of an accord.
 func (h *rehearsal) open(a *plot.Accord) *accord {
 	o := Options{Fixture: a.Fixture, Hostile: map[int]func(*World, int) node.Tamper{}, Bandwidth: map[int]int{}}
-	// This size makes the simulation fastest. With a smaller memtable, compactions dominate the run time. With a larger
-	// one, the simulated disk's syncs dominate it.
-	o.MemTable = 256 << 10
+	if h.plot.Brief != nil {
+		o.Timing = timing // so that brief faults change the leader
+	} else {
+		// This size makes the simulation fastest. With a smaller memtable, compactions dominate the run time. With a
+		// larger one, the simulated disk's syncs dominate it.
+		o.MemTable, o.LargeNetwork = 256<<10, true
+	}
 	for i, k := range a.Nations {
 		if h.plot.IsHostile(k) {
 			o.Hostile[i] = func(w *World, i int) node.Tamper {
@@ -310,7 +351,9 @@ func (h *rehearsal) open(a *plot.Accord) *accord {
 	}
 	o.addresses = func(i int) []string {
 		switch {
-		case h.plot.Modelled:
+		case h.plot.Brief != nil && len(h.plot.ThinLinks) > 0: // only its links drop packets when their queue is full
+			return onlyQUIC(i)
+		case h.plot.Brief != nil, h.plot.Modelled:
 			return onlyTCP(i)
 		case i%4 == 1: // a firewall blocks TCP
 			return onlyQUIC(i)
@@ -325,7 +368,6 @@ func (h *rehearsal) open(a *plot.Accord) *accord {
 		// log alone.
 		o.KeepEntries = 10
 	}
-	o.LargeNetwork = true
 	o.Config = func(_ int, cfg *node.Config) { h.configure(cfg) }
 	network := h.connect(o)
 	h.networks = append(h.networks, network)
@@ -355,7 +397,7 @@ func (h *rehearsal) configure(cfg *node.Config) {
 	cfg.FS = measuredFS{cfg.FS, func() uint64 { return h.freeSpace(k) }}
 	cfg.Receivers = []alert.Receiver{&promise.Pager{Checker: h.checker, HasPower: disk.hasPower}}
 	var err error
-	if cfg.Clock, err = sensorio.NewClock(time.Now(), h.now().Add(h.clockError(k)), 1); err != nil {
+	if cfg.Clock, err = sensorio.NewClock(time.Now(), h.now().Add(h.plot.Clocks[k]+h.clockError(k)), 1); err != nil {
 		h.t.Error(err)
 	}
 	h.mu.Lock()
@@ -363,8 +405,8 @@ func (h *rehearsal) configure(cfg *node.Config) {
 	h.clocks[k] = append(h.clocks[k], cfg.Clock)
 }
 
-// play causes the faults and performs the changes of accord, until the plot ends.
-func (h *rehearsal) play() {
+// follow causes the faults and performs the changes of accord, until the plot ends.
+func (h *rehearsal) follow() {
 	h.scheduleFaults()
 	for _, a := range h.plot.Accords[1:] {
 		h.agenda.runUntil(a.Drafted)

@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"truceline/sensorio"
@@ -167,6 +168,9 @@ func (h *rehearsal) applyFaults() {
 		switch {
 		case off && !c.off:
 			c.switchOff()
+			if p := c.activePart(); h.plot.Brief != nil && strings.Contains(h.plot.Hostile[k], "amnesiac") {
+				p.world.eraseVotes(p.seat.i)
+			}
 		case !off && c.off:
 			c.switchOn()
 			started = append(started, k)
@@ -207,9 +211,10 @@ func (h *rehearsal) applyToLinks(w *World) {
 	}
 }
 
-// reload has a reader keep reloading the site of a starting node, if its nation is honest.
+// reload has a reader keep reloading the site of a starting node, if its nation is honest. A brief plot has no
+// readers.
 func (h *rehearsal) reload(k treaty.Nation) {
-	if !h.plot.IsHostile(k) {
+	if !h.plot.IsHostile(k) && h.plot.Brief == nil {
 		h.working.Go(func() { h.people.Reload(h.ctx, k) })
 	}
 }

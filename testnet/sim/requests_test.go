@@ -109,7 +109,7 @@ func TestTriggerIsMetAcrossAccords(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		d := &decade{run.newSuccession(t), land}
+		d := &decade{run.run.newSuccession(t), run, land}
 		old := d.open(treatytest.NewWith(4, func(a *treaty.Accord) {
 			treatytest.Consulting(a) // gives the governments keys
 			*a = *d.terms(a.Members)

@@ -44,8 +44,9 @@ func asPage(answer []byte) error {
 func asBytes([]byte) error { return nil }
 
 // checkRoutes requests the public and the operator's routes whose answers depend on records, for every incident,
-// verdict, consultation and misbehaviour in a nation's ledger. Each must answer with decodable output.
-func (w *World) checkRoutes(i int) {
+// verdict, consultation and misbehaviour in a nation's ledger. Each must answer with decodable output. The token is
+// the operator's, or "" if the node has none.
+func (w *World) checkRoutes(i int, token string) {
 	w.t.Helper()
 	today, earlier := w.now().Date(), w.now().Add(-3*treaty.CoverageDay).Date()
 	public := map[string]decoder{
@@ -106,6 +107,9 @@ func (w *World) checkRoutes(i int) {
 	for path, decode := range operator {
 		request, answer := httptest.NewRequest(http.MethodGet, "http://localhost"+path, nil), httptest.NewRecorder()
 		request.RemoteAddr = "127.0.0.1:1"
+		if token != "" {
+			request.Header.Set("Authorization", "Bearer "+token)
+		}
 		handler.ServeHTTP(answer, request)
 		check(path, decode, answer.Code, answer.Body.Bytes())
 	}

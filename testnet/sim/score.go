@@ -43,18 +43,27 @@ var checksPerTenRuns = map[promise.Name]int{
 	promise.Bounds: 10, promise.Correction: 20,
 }
 
+// checksPerTenBriefRuns is the same for brief plots.
+var checksPerTenBriefRuns = map[promise.Name]int{
+	promise.Innocence: 3, promise.NoSuppression: 1, promise.Promptness: 100, promise.Durability: 100,
+}
+
 // leastShare is the share of each weapon's rounds whose party must be named.
 const leastShare = 0.5
 
 // Add adds the result of one run.
 func (t *Score) Add(r Result) {
 	t.runs++
+	least := checksPerTenRuns
+	if r.plot != nil && r.plot.Brief != nil {
+		least = checksPerTenBriefRuns
+	}
 	for i, p := range r.Promises {
 		if i == len(t.Promises) {
 			t.Promises = append(t.Promises, PromiseScore{Promise: string(p.Promise)})
 		}
 		row := &t.Promises[i]
-		row.Checks, row.Needed = row.Checks+p.Checks, t.runs/10*checksPerTenRuns[p.Promise]
+		row.Checks, row.Needed = row.Checks+p.Checks, t.runs/10*least[p.Promise]
 		row.Misplaced += p.Misplaced
 		if p.Broken() {
 			row.Broken = append(row.Broken, r.Seed)

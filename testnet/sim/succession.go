@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"testing"
 	"testing/synctest"
@@ -45,7 +46,7 @@ func (d *succession) now() treaty.Time { return treaty.TimeOf(time.Now()) }
 func (d *succession) connect(o Options) *accord {
 	a, nations, configure := &accord{fix: o.Fixture}, o.Fixture.Net.Nations(), o.Config
 	founding := a.fix.Founding()
-	o.Seed, o.Archive, o.Timing = d.Seed, true, raftnet.DefaultTiming()
+	o.Seed, o.Archive, o.Timing = d.Seed, true, cmp.Or(o.Timing, raftnet.DefaultTiming())
 	o.Config = func(i int, cfg *node.Config) {
 		cfg.Founding = founding
 		if configure != nil {

@@ -95,7 +95,7 @@ func successorWithdraws(t *testing.T, seed uint64, rules uint32) {
 		v.SupersededBy != by[0].ID || by[0].Verdict.EarlierAccord != old.Net.Digest {
 		t.Errorf("the old ledger shows %s, the new one %+v", answer.Body, by)
 	}
-	next.checkRoutes(0)
+	next.checkRoutes(0, "")
 	if rules == 0 {
 		d.end(old)
 	}

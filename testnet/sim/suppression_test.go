@@ -375,3 +375,30 @@ func (w *World) why(i int, e *scenario.Event) (why inspect.Why) {
 	}
 	return why
 }
+
+// watchedBy gives an accord the newest rules, and makes the nations with the given indexes the watchers of its whole
+// line.
+func watchedBy(a *treaty.Accord, seats []int) {
+	var watchers []treaty.Nation
+	for _, i := range seats {
+		watchers = append(watchers, a.Members[i].Nation)
+	}
+	a.Policy.Rules = treaty.NewestRules
+	a.Stretches = []treaty.Stretch{{ID: "all", ToMm: 1e9, Watchers: treaty.ListOf(watchers...), Microphones: 200}}
+}
+
+// playWitnessed fires the scenario's gun at each of the given times. Only the nations whose indexes are in `witnesses`
+// have sensors.
+func (w *World) playWitnessed(witnesses []int, guns ...time.Duration) *scenario.Run {
+	w.t.Helper()
+	mute := slices.DeleteFunc(all(len(w.seats)), func(i int) bool { return slices.Contains(witnesses, i) })
+	return w.playAs(func(s *scenario.Scenario) {
+		gun := s.Events[0]
+		s.Events, s.Duration = nil, slices.Max(guns)+time.Minute
+		for k, at := range guns {
+			gun.ID, gun.At = "gun-"+string(rune('a'+k)), at
+			s.Events = append(s.Events, gun)
+		}
+		s.Sensors.Acoustic = 48 * len(w.seats) / len(witnesses)
+	}, nil, mute...)
+}

@@ -19,7 +19,7 @@ const standstillLimit = 30 * time.Second
 
 // longestStandstill returns the processor time for which a run's virtual time may stand still.
 func (r *Run) longestStandstill() time.Duration {
-	if r.plot != nil && !r.plot.Modelled { // after a restart, all nodes search a battery's fire at the same moment
+	if r.plot.Brief == nil && !r.plot.Modelled { // after a restart, all nodes search a battery's fire at once
 		return standstillLimit * time.Duration(r.Nations) / 2
 	}
 	return standstillLimit * time.Duration(1+r.Nations/11)

@@ -3,7 +3,6 @@ package sim
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"slices"
@@ -25,14 +24,6 @@ import (
 	"truceline/treaty"
 	"truceline/treaty/treatytest"
 )
-
-// all returns the nations' indexes 0 to n-1.
-func all(n int) (is []int) {
-	for i := range n {
-		is = append(is, i)
-	}
-	return is
-}
 
 // Options configures a World. The zero value is four nations, 20 ms apart, under the accord of the scenario "breach".
 type Options struct {
@@ -110,9 +101,8 @@ type World struct {
 	// `convicted` holds the misbehaviour that the ledger proves of each nation. World.End sets it.
 	convicted map[treaty.Nation][]treaty.MisbehaviourKind
 
-	mu      sync.Mutex
-	acked   []treaty.Hash             // records that a node acknowledged while it had power
-	ackedAt map[treaty.Hash]time.Time // the time of each acknowledgement
+	mu    sync.Mutex
+	acked []treaty.Hash // records that a node acknowledged while it had power
 }
 
 // seat holds one nation's disk, and its node while the node runs.
@@ -159,7 +149,7 @@ func New(t testing.TB, o Options) *World {
 	}
 	w := &World{
 		t: t, opts: o, rng: rand.New(rand.NewPCG(o.Seed, 1)), wire: newWire(o.Nations+1, o.OneWay),
-		keys: treatytest.New(o.Nations).Keys, log: &journal{}, ackedAt: map[treaty.Hash]time.Time{},
+		keys: treatytest.New(o.Nations).Keys, log: &journal{},
 	}
 	w.shared.LargeNetwork, w.shared.Model = o.LargeNetwork, o.model
 	t.Logf("seed %d", o.Seed)
@@ -366,15 +356,4 @@ func (w *World) Wait(what string, limit time.Duration, holds func() bool) {
 			w.t.Fatalf("timed out after %s, waiting for: %s", limit, what)
 		}
 	}
-}
-
-// Ready submits a record at every running honest nation, and waits until all of them hold those records as FINAL.
-func (w *World) Ready() {
-	w.t.Helper()
-	for i, s := range w.seats {
-		if s.node != nil && s.tamper == nil {
-			w.Submit(i, fmt.Sprintf("%s takes part", s.nation))
-		}
-	}
-	w.Settle(2 * time.Minute)
 }

@@ -24,14 +24,14 @@ func campaignCommand(newApp func() *ucli.App) *ucli.Command {
 		Name: "campaign", Usage: "test simulated networks with faults and hostile nations",
 		Description: "Each run draws from its seed up to f hostile nations, wrong clocks, broken and slow links, " +
 			"and power cuts. It plays them against real nodes in virtual time, heals the network, and " +
-			"checks every honest nation's disk: one ledger, no acknowledged record lost, no invented " +
-			"breach, no honest nation convicted, and all records FINAL in time. The exit code is 1 if a " +
-			"run fails. Repeat a run with --seeds 1 --seed N and the same --n. Timers are not seeded, so " +
-			"the repetition is similar but not identical.\n" +
-			"\nWith --rehearsal, each run is a ceasefire. Both parties fire, links and machines fail, and the accord " +
-			"changes. Officers, governments and readers use the real commands. A separate checker compares what " +
-			"they can read with the truth, and prints a table of twelve promises. A single run also prints its " +
-			"story. Ten runs or more also fail if they hardly tested a promise.\n" +
+			"checks every honest nation's disk: one ledger, no acknowledged record lost, no breach invented " +
+			"or suppressed, no honest nation convicted, and all records FINAL in time. It prints a table of twelve " +
+			"promises, and a single run also its story. The exit code is 1 if a run fails, or if ten runs or more " +
+			"hardly tested a promise. Repeat a run with --seeds 1 --seed N and the same --n. Timers are not " +
+			"seeded, so the repetition is similar but not identical.\n" +
+			"\nWith --rehearsal, each run is a whole ceasefire. Both parties fire, links and machines fail, and " +
+			"the accord changes. Officers, governments and readers use the real commands. A separate checker " +
+			"compares what they can read with the truth.\n" +
 			"\nThe full tier has the real judge, TCP and QUIC, and 7 to 10 nations unless --n says otherwise. A run " +
 			"takes minutes. The protocol tier has a model of the judge and shorter plots. A run takes seconds.",
 		Flags: []ucli.Flag{
@@ -64,7 +64,7 @@ type campaignLine struct {
 	CPU     float64     `json:"cpu_seconds"`
 	Figures sim.Figures `json:"figures"`
 	Log     string      `json:"log,omitempty"`
-	// Promises and Story are set only in a rehearsal of a whole ceasefire: the promises checked, and the timeline.
+	// Promises holds the result for each promise, and Story the timeline.
 	Promises []sim.Promise `json:"promises,omitempty"`
 	Story    []string      `json:"story,omitempty"`
 	Weapons  []sim.Weapon  `json:"weapons,omitempty"`

@@ -104,6 +104,15 @@ func (p person) inquire(q inquiry, subject ...string) {
 	}
 }
 
+// areaOf returns the flags that request an inquiry into an act that no sensor has reported.
+func areaOf(act *plot.Act) []string {
+	lat, lon := act.Place.Degrees()
+	return []string{
+		"--place", fmt.Sprintf("%.5f,%.5f", lat, lon),
+		"--since", stamp(act.At.Add(-time.Minute)), "--until", stamp(now()),
+	}
+}
+
 // hold requests an inquiry, and has every nation's officer work on it.
 func (p person) hold(q inquiry, request []string) {
 	nations := p.honestNations()
@@ -194,12 +203,7 @@ func (p person) examine(k treaty.Nation, q inquiry) {
 		if p.chance(0.4) && !p.pause(10*time.Second, 90*time.Second) { // the case may change while the officer studies it
 			return
 		}
-		var sources []string
-		for _, x := range f.Exhibits {
-			if !p.Plot.IsHostile(x.Nation) {
-				sources = append(sources, "--exhibit", x.ID.String())
-			}
-		}
+		sources := p.honestSources(f)
 		agreed := slices.IndexFunc(f.Determinations, func(d determination) bool {
 			return d.Party == q.act.Party && !p.Plot.IsHostile(d.Nation) && !d.Lapsed
 		})
@@ -221,6 +225,16 @@ func (p person) examine(k treaty.Nation, q inquiry) {
 			p.tolerate("export of an inquiry", p.proveInquiry(k, q.id))
 		}
 	}
+}
+
+// honestSources returns the flags that cite the honest nations' exhibits: two for each.
+func (p person) honestSources(f caseFile) (flags []string) {
+	for _, x := range f.Exhibits {
+		if !p.Plot.IsHostile(x.Nation) {
+			flags = append(flags, "--exhibit", x.ID.String())
+		}
+	}
+	return flags
 }
 
 // sabotage plays a hostile officer in an inquiry. The officer files a forged exhibit, and accuses the wrong party,

@@ -240,12 +240,13 @@ func (p person) keepLog() {
 	}
 }
 
-// Remark has a nation's duty officer file a remark.
-func (p *People) Remark(ctx context.Context, k treaty.Nation) {
+// Remark has a nation's duty officer file a remark, and reports whether the node has acknowledged it.
+func (p *People) Remark(ctx context.Context, k treaty.Nation) bool {
 	r, err := access.JSON[receipt](p.Tools.Post(ctx, k, "/v1/remarks", `{"text": "`+promise.Confidential+` works."}`))
 	if err == nil {
 		p.acknowledged(k, r.Record, false)
 	}
+	return err == nil
 }
 
 // followActs has officers react to the acts for which sensors name nobody: exercises, columns and deep strikes.
@@ -276,9 +277,7 @@ func (p person) followActs() {
 				}
 			case plot.DeepStrike:
 				if sleep.For(p.ctx, act.At.Sub(now())+10*time.Second) {
-					lat, lon := act.Place.Degrees()
-					p.inquire(inquiry{act: act, clause: "7"}, "--place", fmt.Sprintf("%.5f,%.5f", lat, lon),
-						"--since", stamp(act.At.Add(-time.Minute)), "--until", stamp(now()))
+					p.inquire(inquiry{act: act, clause: "7"}, areaOf(act)...)
 				}
 			}
 		})

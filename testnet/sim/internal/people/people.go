@@ -88,9 +88,13 @@ func (p *People) newPath(name string) string {
 	return filepath.Join(p.Dir, fmt.Sprintf("%d-%s", p.files.Add(1), name))
 }
 
-// Run runs the people until ctx ends, and returns when all have stopped.
+// Run runs the people until ctx ends, and returns when all have stopped. Those of a brief plot stop by themselves.
 func (p *People) Run(ctx context.Context) {
 	first := p.person(ctx, 0)
+	if p.Plot.Brief != nil {
+		first.followBrief()
+		return
+	}
 	first.spawn(person.watchVerdicts)
 	first.spawn(person.watchConsultations)
 	first.spawn(person.browse)
@@ -126,10 +130,12 @@ func (p person) everyNation(task func(person, treaty.Nation)) {
 }
 
 // pause waits for a random time in the given range. It returns false if the rehearsal has stopped its people. In the
-// short plots of the model judge, people work three times as fast.
+// short plots of the model judge, people work three times as fast, and in brief plots twenty times.
 func (p person) pause(least, most time.Duration) bool {
 	if p.Plot.Modelled {
 		least, most = least/3, most/3
+	} else if p.Plot.Brief != nil {
+		least, most = least/20, most/20
 	}
 	return sleep.For(p.ctx, least+time.Duration(p.Int64N(int64(most-least))))
 }
@@ -180,11 +186,12 @@ func (p *People) acknowledged(k treaty.Nation, record treaty.Hash, isExhibit boo
 	p.Cue(k, plot.OnStatement)
 }
 
-// attempts is the maximum number of times that a person runs a failing command.
-const attempts = 6
-
 // insist is like sign, but tries again after a failure. It logs a command that never succeeds.
 func (p person) insist(k treaty.Nation, args ...string) (r receipt, ok bool) {
+	attempts := 6
+	if p.Plot.Brief != nil { // these officers pause less, and must outlast hostile leaders
+		attempts = 300
+	}
 	for attempt := 1; ; attempt++ {
 		r, err := p.sign(k, args...)
 		if err == nil {

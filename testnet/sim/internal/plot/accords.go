@@ -86,11 +86,15 @@ func (d *drawer) drawNetwork() {
 	if k := pick(d.dice, d.Nations...); d.chance(0.6) && (d.IsHostile(k) || d.canLoseOne(d.inForce)) {
 		d.Reviewer = k
 	}
-	// In half of the rehearsals one nation has a slow link. Its capacity grows with the number of nations, as a node's
-	// traffic does.
 	if d.chance(0.5) {
-		d.ThinLinks = map[treaty.Nation]int{pick(d.dice, d.Nations...): (1 + d.IntN(2)) * 1_000_000 * ((n + 6) / 7)}
+		d.drawThinLink()
 	}
+}
+
+// drawThinLink gives one nation a slow link. Its capacity grows with the number of nations, as a node's traffic does.
+func (d *drawer) drawThinLink() {
+	sevens := (len(d.Nations) + 6) / 7
+	d.ThinLinks = map[treaty.Nation]int{pick(d.dice, d.Nations...): (1 + d.IntN(2)) * 1_000_000 * sevens}
 }
 
 // drawTenure lets hostile nations lead again and again, each time for longer than they may delay a record. Before
@@ -143,11 +147,7 @@ func (d *drawer) drawTerms() {
 // drawLand generates a random contact line of two or more stretches. Each stretch has a few watchers, of which the
 // first owns the most sensors.
 func (d *drawer) drawLand() {
-	land, err := scenario.Builtin("mission")
-	if err != nil {
-		panic(err) // the scenario is built in
-	}
-	n := len(d.Nations)
+	land, n := builtin("mission"), len(d.Nations)
 	land.Name, land.Seed, land.Start = "rehearsal", d.Uint64(), d.Start.Std()
 	land.Events, land.Flights, land.Terms.LineKm = nil, nil, [][2]float64{{0, 0}}
 	land.Terms.NoIncursion = true
@@ -342,6 +342,9 @@ func (p *Plot) text(a *Accord, members []treaty.Member, founded treaty.Time) (*t
 	if err != nil {
 		return nil, err
 	}
+	if p.Brief != nil {
+		p.amendBriefly(text)
+	}
 	text.Policy.Publish, text.Policy.HorizonNs = p.Publish, int64(p.Horizon)
 	if text.Policy.QuotesGuarantee() {
 		text.Guarantee = "The guarantors restore their sanctions against the party in breach."
@@ -357,7 +360,7 @@ func (p *Plot) text(a *Accord, members []treaty.Member, founded treaty.Time) (*t
 			c.Exceptions = append([]treaty.Exception{exercise}, c.Exceptions...)
 		}
 	}
-	if a.Rules >= GroundRules {
+	if a.Rules >= GroundRules && land.Terms.NoIncursion {
 		text.Inquiries.UrgentHearingNs = int64(UrgentHearing)
 	}
 	return text, text.Check()

@@ -45,6 +45,7 @@ const (
 	OnStatement  Cue = "after answering an officer"
 	OnExhibit    Cue = "after acknowledging an exhibit"
 	OnHandover   Cue = "during its handover"
+	OnWithdrawal Cue = "after the withdrawal of a breach"
 )
 
 // Fault is one fault, which begins at From and is repaired at Until.

@@ -24,8 +24,10 @@ type Plot struct {
 	Seed uint64
 	// Modelled is true if a model replaces the judge. The sensors then report Signals.
 	Modelled bool
+	// Brief is nil unless the plot is from DrawBrief.
+	Brief *Brief
 	// Start is when the nodes start. The rehearsal begins and ends with a period without acts or faults. QuietUntil is
-	// the end of the first such period, and End the end of the last.
+	// the end of the first such period, and End the end of the last. A brief plot may go on after End.
 	Start, QuietUntil, End treaty.Time
 	// IdleDay is true if no node runs for a whole day after the audit.
 	// Nodes then delete their batches, so only plots that lose them anyway have such a day.
@@ -47,6 +49,8 @@ type Plot struct {
 	Reviewer treaty.Nation
 	// ThinLinks maps a nation to the capacity of its link, in bits a second.
 	ThinLinks map[treaty.Nation]int
+	// Clocks maps a nation to an error that its clock has throughout. It excuses nothing.
+	Clocks map[treaty.Nation]time.Duration
 	// KeepsCopy lists the nations with a second copy of their cited evidence.
 	KeepsCopy []treaty.Nation
 	// HasBroker lists the nations whose nodes read their sensors over a live connection. The other sensors post.
@@ -87,6 +91,8 @@ type Options struct {
 	DrawCast func(*rand.Rand, []treaty.Nation) string
 	// Leaders are the behaviours of hostile leaders, and Witnesses those of nations that keep their evidence back.
 	Leaders, Witnesses []string
+	// Denials is the number of remarks with which a talker denies an act's dead.
+	Denials int
 }
 
 // Request is a demand of some nations to consult about a party.
@@ -328,6 +334,9 @@ func (p *Plot) String() string {
 	}
 	for _, k := range slices.Sorted(maps.Keys(p.Hostile)) {
 		parts = append(parts, fmt.Sprintf("%s:%s", k, p.Hostile[k]))
+	}
+	if p.HasFewWitnesses() {
+		parts = append(parts, "few-witnesses")
 	}
 	if p.Glutton != nil {
 		parts = append(parts, "glutton")

@@ -109,3 +109,38 @@ func TestCrossingOfMovedLine(t *testing.T) {
 		}
 	}
 }
+
+// Would catch a brief plot with more than f hostile nations, a hostile nation among few witnesses, a fault that never
+// ends or that excuses the remarks of the burst, and a kind of fault or of plot that is never drawn.
+func TestBriefPlots(t *testing.T) {
+	o := Options{
+		DrawCast: func(*rand.Rand, []treaty.Nation) string { return "talker" }, Leaders: []string{"reorderer"},
+		Rules: []uint32{treaty.NewestRules},
+	}
+	drawn := map[string]bool{}
+	for seed := range uint64(100) {
+		p := DrawBrief(seed, []int{4, 7, 35}, o)
+		b := p.Brief
+		if len(p.Hostile) > Faulty(len(p.Nations)) ||
+			p.HasFewWitnesses() && slices.ContainsFunc(b.Round.Witnesses, p.IsHostile) {
+			t.Errorf("seed %d: %v are hostile, and %v hear the round", seed, p.Hostile, b.Round.Witnesses)
+		}
+		for _, f := range p.Faults {
+			drawn[string(f.Kind)+string(f.Cue)] = true
+			if f.Until < f.From || f.Until > b.Healed && f.From < b.Healed.Add(BusyFor+IncludedWithin) {
+				t.Errorf("seed %d: the %s lasts from %s to %s; the burst ends at %s", seed, f, f.From, f.Until, b.Healed)
+			}
+		}
+		for name, has := range map[string]bool{
+			"liars": len(p.Liars) > 0, "clocks": len(p.Clocks) > 0, "thin link": len(p.ThinLinks) > 0,
+			"talkers": len(b.Talkers) > 0, "withdrawal": b.Withdrawal != 0, "inquiry": b.Inquired != nil,
+		} {
+			if has {
+				drawn[name] = true
+			}
+		}
+	}
+	if len(drawn) != len(suddenFaults)+2+6 {
+		t.Errorf("the seeds draw only %q", slices.Sorted(maps.Keys(drawn)))
+	}
+}

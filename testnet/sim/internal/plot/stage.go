@@ -42,6 +42,9 @@ func (p *Plot) Stage() error {
 		p.Reports[k] = lie.Feed[k]
 	}
 	for k, reports := range p.Reports {
+		if p.Brief != nil && !slices.Contains(p.Brief.Round.Witnesses, k) {
+			reports = nil
+		}
 		p.Reports[k] = slices.DeleteFunc(reports, func(r scenario.Timed) bool {
 			return r.Detection.Status == nil && (p.Modelled && !IsSighting(&r.Detection) || r.At > p.End)
 		})

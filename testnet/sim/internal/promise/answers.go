@@ -79,10 +79,10 @@ func (b *ballot) apply(e entry, derived []entry) bool {
 		case d.verdict != nil:
 			for _, other := range derived[i+1:] {
 				if d.decidedWith(other) {
-					b.verdicts = append(b.verdicts, verdict{other.id, other.index, other.verdict})
+					b.verdicts = append(b.verdicts, verdict{ID: other.id, Index: other.index, Verdict: other.verdict})
 				}
 			}
-			b.addVerdict(verdict{d.id, d.index, d.verdict})
+			b.addVerdict(verdict{ID: d.id, Index: d.index, Verdict: d.verdict})
 		case k != nil && k.Party == b.party:
 			b.follow(d, r)
 			counted, news = counted || k.Event == treaty.EventAnswer, true

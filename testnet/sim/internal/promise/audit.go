@@ -106,9 +106,13 @@ func (c *Checker) audit(ctx context.Context, all ledgers) {
 	c.checkAttack(all)
 	c.checkMovements(all)
 	c.checkConsent(all)
+	c.checkDurability(ctx, all)
+	if c.plot.Brief != nil {
+		c.auditBrief(ctx, all)
+		return
+	}
 	c.checkGuarantee(ctx, all)
 	c.checkAccounts(ctx, all)
-	c.checkDurability(ctx, all)
 	c.checkRoutes(ctx, all)
 	c.checkPostQuantum(ctx, all)
 }

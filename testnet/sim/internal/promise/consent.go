@@ -3,6 +3,7 @@ package promise
 import (
 	"slices"
 
+	"truceline/testnet/sim/internal/plot"
 	"truceline/treaty"
 )
 
@@ -11,8 +12,10 @@ import (
 // verdict. Only the reversal of a breach on ground that has become contested needs no new statements.
 func (c *Checker) checkConsent(all ledgers) {
 	byID, overturned := map[treaty.Hash]treaty.Verdict{}, map[treaty.Hash]bool{}
+	c.figures.Withdrawn = 0
 	for _, l := range all {
 		c.checkWithdrawals(l)
+		c.expectNotJudgedAgain(l)
 		c.expectDetermined(l)
 		c.checkDeterminations(l, all)
 		for i, v := range l.verdicts {
@@ -181,6 +184,28 @@ func (c *Checker) checkWithdrawals(l *ledger) {
 		honest := slices.DeleteFunc(slices.Clone(signers), c.plot.IsHostile)
 		c.expect(Consent, withdrawn && len(signers) >= l.q || !withdrawn && len(honest) < l.q, e.time,
 			"%v have withdrawn verdict %s, and the quorum is %d, but withdrawn is %t", signers, id.Short(), l.q, withdrawn)
+	}
+}
+
+// expectNotJudgedAgain checks that the sensors' verdict on a single round does not return after its withdrawal. In a
+// barrage, a later verdict at the same time and place may be about the next round. Before rules 3, a withdrawn case can
+// be reopened.
+func (c *Checker) expectNotJudgedAgain(l *ledger) {
+	for i, v := range l.verdicts {
+		if !v.Withdrawn {
+			continue
+		}
+		c.figures.Withdrawn++
+		// A successor also withdraws its predecessor's verdicts, and may judge the same act itself.
+		ownAct := slices.ContainsFunc(l.verdicts[:i], func(old verdict) bool { return old.ID == v.Amends })
+		act := c.plot.ActOf(v.Verdict)
+		if !ownAct || act == nil || act.Kind != plot.Round || !l.accord.Net.Accord.Policy.AllowsInquiries() {
+			continue
+		}
+		again := slices.ContainsFunc(l.verdicts[i+1:], func(later verdict) bool {
+			return later.Outcome != treaty.Inconclusive && later.Basis != treaty.BasisInquiry && later.SameAct(v.Verdict)
+		})
+		c.expect(Consent, !again, v.LedgerTime, "the withdrawn verdict %s is found again", v.Amends.Short())
 	}
 }
 

@@ -78,7 +78,8 @@ func (fs faults) chainAround(f plot.Fault) (from, until treaty.Time) {
 func (c *Checker) hinders(f plot.Fault) bool {
 	isHonest := func(k treaty.Nation) bool { return !c.plot.IsHostile(k) }
 	deserted := slices.Contains(stopping, f.Kind) && !slices.ContainsFunc(f.Nations, isHonest)
-	return !slices.Contains(harmless, f.Kind) && !deserted
+	outlastsLease := f.Kind == plot.SlowLink && c.plot.Brief != nil // a brief plot has short timeouts
+	return outlastsLease || !slices.Contains(harmless, f.Kind) && !deserted
 }
 
 // healedAfter returns the first time from t on after which no fault hinders a verdict for as long as that may take.

@@ -14,6 +14,7 @@ import (
 func (c *Checker) checkInnocence(all ledgers) {
 	for i, l := range all {
 		c.expectAttested(l)
+		c.checkInquiries(l)
 		until := never
 		if i+1 < len(all) {
 			until = all[i+1].accord.From
@@ -84,5 +85,37 @@ func (c *Checker) expectAttested(l *ledger) {
 			c.expect(Innocence, act != nil && act.Party == v.Party, v.LedgerTime,
 				"the inquiry of verdict %s accuses %s; the truth is %v", v, v.Party, act)
 		}
+	}
+}
+
+// checkInquiries checks that hostile nations alone open no inquiry, and supply no source. An inquiry into an area needs
+// the exhibits of two nations for a breach, and honest nations must have relied on both.
+func (c *Checker) checkInquiries(l *ledger) {
+	isHonest := func(k treaty.Nation) bool { return !c.plot.IsHostile(k) }
+	for _, e := range l.entries {
+		q := e.inquiry
+		if q == nil {
+			continue
+		}
+		subject, _ := q.Request.Subject()
+		opensItself := subject != nil && subject.Incursion != nil
+		if !opensItself && len(q.Joined) > 0 && !slices.ContainsFunc(q.Joined, isHonest) {
+			c.expect(Innocence, false, e.time, "the hostile nations %v have opened an inquiry", q.Joined)
+		}
+		i := slices.IndexFunc(l.verdicts, func(v verdict) bool { return v.ID == q.Verdict })
+		if i < 0 || l.verdicts[i].Outcome != treaty.Breach || subject != nil {
+			continue
+		}
+		files := map[treaty.Hash]bool{}
+		for _, earlier := range l.entries[:l.verdicts[i].Index] {
+			if r := earlier.record; r != nil && r.Determination != nil && isHonest(r.Nation) &&
+				r.Determination.Inquiry == q.Request.ID() {
+				for _, x := range r.Determination.Exhibits {
+					files[x.File] = true
+				}
+			}
+		}
+		c.expect(Innocence, len(files) >= 2, e.time, "honest nations have relied on %d exhibits for verdict %s",
+			len(files), l.verdicts[i])
 	}
 }

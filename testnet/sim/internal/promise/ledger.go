@@ -19,6 +19,7 @@ type verdict struct {
 	ID              treaty.Hash
 	Index           uint64
 	*treaty.Verdict `json:"verdict"`
+	YieldsTo        treaty.Hash `json:"standing"` // set only in a node's list
 }
 
 func (v verdict) String() string {
@@ -113,7 +114,7 @@ func (l *ledger) parse(entries [][]byte) (err error) {
 		switch {
 		case treaty.IsVerdict(raw):
 			e.verdict, _, _, err = treaty.PeekVerdict(raw)
-			l.verdicts = append(l.verdicts, verdict{e.id, e.index, e.verdict})
+			l.verdicts = append(l.verdicts, verdict{ID: e.id, Index: e.index, Verdict: e.verdict})
 		case treaty.IsConsultation(raw):
 			e.consultation, _, _, err = treaty.PeekConsultation(raw)
 		case treaty.IsInquiry(raw):

@@ -33,6 +33,13 @@
 //   - Correction. The checker counts a breach's remaining sources from the records. It looks for each correction in
 //     English pages, feeds and streams (also those filtered by party), briefings, commands and every node's status.
 //   - Bounds. bounds.go has the margins for goroutines and heap.
+//
+// # Brief plots
+//
+// A brief plot is not checked for Guarantee, Proof, Secrecy, Bounds or Correction. Of its one round the checker demands
+// more: it is due if its honest witnesses were connected whenever finality advanced, whatever their clocks or an
+// offline search say. Each acknowledged record must be FINAL everywhere a minute after the last repair, unless several
+// hostile leaders may delay it for longer. brief.go has the other demands.
 package promise
 
 import (
@@ -94,6 +101,15 @@ func (o Outcome) Broken() bool {
 	return slices.ContainsFunc(o.Violations, func(v Violation) bool { return v.Known == "" })
 }
 
+// Figures holds the counts of an audit that sim.Figures describes.
+type Figures struct {
+	Withdrawn, Witnessed int
+	Included             time.Duration
+}
+
+// Figures returns the counts of the audit.
+func (c *Checker) Figures() Figures { return c.figures }
+
 // Checker checks one rehearsal. Its methods may be called concurrently.
 type Checker struct {
 	plot    *plot.Plot
@@ -104,6 +120,7 @@ type Checker struct {
 	notices []notice
 	states  map[stateKey]networkState
 	weapons []Weapon
+	figures Figures
 	files   int // numbers the files that commands read and write
 	// private holds the ids of the records that an accord with a public log keeps from the public.
 	private map[string]bool

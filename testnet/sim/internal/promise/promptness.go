@@ -22,11 +22,15 @@ type sizeSample struct {
 	size uint64
 }
 
-const sampleEvery = 10 * time.Second
+const sampleEvery, briefSampleEvery = 10 * time.Second, time.Second
 
 // WatchFinality samples the size of every honest node's ledgers until ctx ends.
 func (c *Checker) WatchFinality(ctx context.Context) {
-	for sleep.For(ctx, sampleEvery) {
+	every := sampleEvery
+	if c.plot.Brief != nil {
+		every = briefSampleEvery
+	}
+	for sleep.For(ctx, every) {
 		for _, a := range slices.Compact([]*plot.Accord{c.plot.InForce(now().Add(-c.plot.Limit())), c.plot.InForce(now())}) {
 			for _, k := range c.plot.Honest(a) {
 				c.sampleSize(ctx, copyKey{k, a})
@@ -95,11 +99,15 @@ func (c *Checker) checkPromptness(e *scenario.Event, a *plot.Accord, index uint6
 		slowest, plot.Clock(e.Time), lacking.Sub(since).Round(time.Second), plot.Clock(since), limit)
 }
 
+// recordLimit returns the time within which an honest nation's record must be FINAL if no fault interferes.
+func (c *Checker) recordLimit() time.Duration {
+	return 10*time.Second + time.Duration(len(c.plot.Hostile))*plot.HostileDelay
+}
+
 // checkRecordDelays checks that no leader keeps an honest nation's record from being FINAL for longer than
 // docs/governments/trust.md allows. Most verdicts are so early that they would hide such a delay.
 func (c *Checker) checkRecordDelays(l *ledger) {
-	const usual = 10 * time.Second
-	limit := usual + time.Duration(len(c.plot.Hostile))*plot.HostileDelay
+	limit := c.recordLimit()
 	for _, e := range l.entries {
 		r := e.record
 		if r == nil || c.plot.IsHostile(r.Nation) ||

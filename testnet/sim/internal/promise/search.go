@@ -64,7 +64,7 @@ type Weapon struct {
 func (c *Checker) Weapons() []Weapon { return c.weapons }
 
 func (c *Checker) countRounds(named map[string]naming) {
-	if c.weapons = nil; c.plot.Modelled {
+	if c.weapons = nil; c.plot.Modelled || c.plot.Brief != nil {
 		return
 	}
 	for _, kind := range []scenario.Kind{scenario.KindArtillery, scenario.KindMortar} {

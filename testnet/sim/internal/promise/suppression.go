@@ -87,6 +87,9 @@ func (c *Checker) lostItsPassage(all ledgers, e *scenario.Event) bool {
 // due returns the true breaches that the network must find. A breach near a change of accord is included only if it
 // can be found under both accords.
 func (c *Checker) due(all ledgers) (due []*scenario.Event) {
+	if c.plot.Brief != nil {
+		return c.dueInBrief()
+	}
 	findable := map[string]bool{}
 	for i, l := range all {
 		from, until := l.accord.From.Add(-bothJudge), c.plot.End
