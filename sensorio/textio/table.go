@@ -236,7 +236,7 @@ func (t *Table) record(first line) (text []byte, cells []string, more []line, er
 	fits := len(cells) >= len(t.columns) && strings.Join(cells[len(t.columns):], "") == ""
 	if ok && !open && (fits || !wide) {
 		if len(text) > t.Limit {
-			return first.text, nil, more, t.errTooLong()
+			return text, nil, more, t.errTooLong()
 		}
 		return text, cells, more, nil
 	}
