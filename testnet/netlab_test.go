@@ -349,7 +349,7 @@ const (
 	labMaxBackoff = 20 * time.Second // node/peer's maximum dial backoff of 15 s, plus jitter
 )
 
-// bound returns the longest time that a record may take to become FINAL. It is D of testnet/sim/inclusion.go, with a
+// bound returns the longest time that a record may take to become FINAL. It is D of testnet/sim/inclusion_test.go, with a
 // finality round at its maximum length and a second for messages, plus the backoff before a cut-off nation is
 // redialled.
 func (l *lab) bound() time.Duration {

@@ -36,7 +36,7 @@ type Session struct {
 }
 
 // joinWithin returns the time that a network may take to reach finality. It allows for n nodes that start on two cores,
-// and for replacing each hostile leader (see testnet/sim/inclusion.go).
+// and for replacing each hostile leader (see testnet/sim/inclusion_test.go).
 func joinWithin(n, hostile int) time.Duration {
 	return 30*time.Second + time.Duration(n)*3*time.Second + time.Duration(hostile)*75*time.Second
 }

@@ -23,5 +23,5 @@
 //
 // A nation repeats its change until it has entered that view, and follows its current leader meanwhile. A nation that
 // is still in an earlier view is sent the proof of the current one. An honest leader resigns at most once in n times
-// Config.Silence. testnet/sim/inclusion.go derives how long a record can be delayed.
+// Config.Silence. testnet/sim/inclusion_test.go derives how long a record can be delayed.
 package view
