@@ -18,6 +18,8 @@ type barrageCase struct {
 	duel, radars, strict bool // `strict` selects an accord that forbids every shot
 	// `shared` has two batteries fire at one target. `decoy` adds blank shots of the firing party.
 	shared, decoy bool
+	// `weapon`, unless nil, replaces the draw of guns or mortars.
+	weapon *trial.Weapon
 }
 
 var barrageCases = []barrageCase{
@@ -79,7 +81,9 @@ func (c barrageCase) draw(s *airScene) {
 		weapon: trial.Guns, side: s.anySide(), at: 10 * time.Second, km: s.between(6, s.km-6),
 		weapons: 2 + s.IntN(5), rounds: 4 + s.IntN(7),
 	}
-	if s.IntN(3) == 0 {
+	if c.weapon != nil {
+		b.weapon = *c.weapon
+	} else if s.IntN(3) == 0 {
 		b.weapon = trial.Mortars
 	}
 	switch {

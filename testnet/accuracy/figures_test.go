@@ -12,8 +12,8 @@ import (
 	"truceline/internal/release"
 )
 
-// Would catch a figure of README or the page on accuracy that is not in the record, a percentage of too few acts, and a
-// release whose judge has not been measured.
+// Would catch a figure of README or the page on accuracy that is not in the record, a percentage or a row of README
+// that has too few acts, and a release whose judge has not been measured.
 func TestPublishedFigures(t *testing.T) {
 	r := new(Record)
 	if err := json.Unmarshal([]byte(readFile(t, "record.json")), r); err != nil {
@@ -37,7 +37,8 @@ func TestPublishedFigures(t *testing.T) {
 		text := strings.Join(strings.Fields(strings.ReplaceAll(readFile(t, "../../"+page), "**", "")), " ")
 		text = regexp.MustCompile(`(\d),(\d{3})`).ReplaceAllString(text, "$1$2")
 		for quote := range strings.SplitSeq(quotes, "\n") {
-			want := placeholder.ReplaceAllStringFunc(quote, func(p string) string { return fill(t, r, p) })
+			headline := page == "README.md" && strings.HasPrefix(quote, "|")
+			want := placeholder.ReplaceAllStringFunc(quote, func(p string) string { return fill(t, r, p, headline) })
 			if !strings.Contains(text, want) {
 				t.Errorf("%s does not say %q", page, want)
 			}
@@ -51,13 +52,10 @@ func TestPublishedFigures(t *testing.T) {
 
 var placeholder = regexp.MustCompile(`\{([^|}]*)\|?([^|}]*)\|?([^}]*)\}`)
 
-// fill returns the figure for a placeholder of testdata/quotes.txt.
-func fill(t *testing.T, r *Record, p string) string {
+// fill returns the figure for a placeholder of testdata/quotes.txt. A headline needs as many acts as a percentage.
+func fill(t *testing.T, r *Record, p string, headline bool) string {
 	m := placeholder.FindStringSubmatch(p)
 	field, groups, what := m[1], m[2], regexp.MustCompile(m[3])
-	if field == "method" {
-		return r.Method[strings.LastIndex(r.Method, "/")+1:]
-	}
 	var rows []Row
 	for group := range strings.SplitSeq(groups, ",") {
 		rows = append(rows, r.rows(group)...)
@@ -75,16 +73,13 @@ func fill(t *testing.T, r *Record, p string) string {
 			c = &Count{K: int(row.Value), N: row.N}
 		}
 		sum = Count{sum.K + c.K, sum.N + c.N, sum.Acts + c.Acts}
-		if field == "first" {
-			break
-		}
 	}
 	percent := strings.HasSuffix(field, "%")
 	switch {
 	case sum.N == 0:
 		t.Errorf("%s: the record has no such row", p)
-	case percent && sum.Acts < actsForPercent:
-		t.Errorf("%s: a percentage of %d independent acts", p, sum.Acts)
+	case (percent || headline) && sum.Acts < actsForPercent:
+		t.Errorf("%s has only %d independent acts", p, sum.Acts)
 	case percent:
 		return fmt.Sprintf("%.0f %%", 100*float64(sum.K)/float64(sum.N))
 	case field == "k":

@@ -23,7 +23,7 @@ func flights(ctx context.Context, r *run) (rows []Row, err error) {
 	for _, k := range stagings {
 		parts = append(parts, k.measure)
 	}
-	parts = append(parts, unsensedAttackers, oneLiar, traffic, mixedDay, munitions, realFlights)
+	parts = append(parts, unsensedAttackers, oneLiar, traffic, munitions, realFlights)
 	for i, part := range parts {
 		r.progress(i, len(parts))
 		more, err := part(ctx, r)

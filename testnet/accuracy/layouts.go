@@ -21,7 +21,7 @@ var radarLayouts = []radarLayout{
 	{"weapon radars of three nations", 2, func(s *scenario.Scenario) {
 		s.Sensors.WeaponRadarOwners = s.Sensors.WeaponRadarOwners[:3]
 	}},
-	{"weapon radars on for a quarter of the time", 2, func(s *scenario.Scenario) { s.Sensors.WeaponRadarDuty = 0.25 }},
+	{"weapon radars on for a quarter of the time", 7, func(s *scenario.Scenario) { s.Sensors.WeaponRadarDuty = 0.25 }},
 }
 
 // layouts measures single rounds along the whole reference line, because a reference night has too few of them for a

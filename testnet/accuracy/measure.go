@@ -47,7 +47,7 @@ const MassRaid, Sectors = "mass-raid", "sectors"
 // long lists the slow groups of measurements, which run only if Config.Only names them.
 var long = []string{
 	Pretenders, Attacks, Flights, MassRaid, Sectors, Peace, deepFireGroup, barrageGroup, offensiveGroup,
-	conditionsGroup, groundGroup, layoutsGroup, coincidencesGroup, sitesGroup,
+	conditionsGroup, groundGroup, layoutsGroup, coincidencesGroup, sitesGroup, batteriesGroup, mixedDayGroup,
 }
 
 // Groups returns the names of all groups of measurements, in the order in which their results are shown.
@@ -70,8 +70,10 @@ type group struct {
 }
 
 var groups = []group{
-	{name: "reference", run: reference, recorded: 3000},
+	{name: "reference", run: reference, recorded: 1000},
 	{name: layoutsGroup, run: layouts, recorded: 10000},
+	{name: batteriesGroup, run: batteries, recorded: 10000},
+	{name: mixedDayGroup, run: mixedDay, recorded: 160},
 	{name: barrageGroup, run: barrage, recorded: 250},
 	{name: offensiveGroup, run: offensive, recorded: 1250},
 	{name: conditionsGroup, run: conditions, recorded: 2500},
@@ -79,7 +81,7 @@ var groups = []group{
 	{name: Sectors, run: sectors},
 	{name: Peace, run: peace},
 	{name: coincidencesGroup, run: coincidenceRows, recorded: 2500},
-	{name: sitesGroup, run: siteRows},
+	{name: sitesGroup, run: siteRows, recorded: 2500},
 	{name: Flights, run: flights, recorded: 250},
 	{name: "association", run: association},
 	{name: "bound", run: efficiency},

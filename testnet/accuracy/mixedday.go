@@ -14,6 +14,8 @@ import (
 
 // The shares of a mixed day are assumptions.
 
+const mixedDayGroup = "mixed-day"
+
 // tactic is the way in which a drone attacks.
 type tactic int
 
@@ -96,11 +98,15 @@ func mixedDayScene(seed uint64, inDepth bool) (*scenario.Scenario, error) {
 // dayCount holds the results of a mixed day.
 type dayCount struct {
 	named, drops, wrong part
+	wrongScenes         []int
 	// These fields omit the dropped grenades.
 	locatedAt, namedAt [len(trial.StrikeDepthsM)]part
 }
 
-func (c *dayCount) take(_ int, t *scenario.Table) {
+func (c *dayCount) take(scene int, t *scenario.Table) {
+	if t.Count[scenario.ResultWrong]+t.Count[scenario.ResultTwice] > 0 {
+		c.wrongScenes = append(c.wrongScenes, scene)
+	}
 	count := func(p *part, is bool) { p.k, p.n = p.k+one(is), p.n+1 }
 	for _, row := range t.Rows {
 		if row.Verdict != nil {
@@ -123,26 +129,39 @@ func (c *dayCount) take(_ int, t *scenario.Table) {
 	}
 }
 
-// mixedDay measures the same attacks with sensors at the line, and with sensors in depth. No nation lies.
+// mixedDay measures the same attacks with sensors at the line and in depth, each without and with liars.
 func mixedDay(ctx context.Context, r *run) (rows []Row, err error) {
-	for _, l := range []struct {
-		name       string
-		inDepth    bool
-		leastNamed float64
-	}{{"sensors at the line", false, 35}, {"sensors to 15 km", true, 55}} {
+	plays := []struct {
+		name           string
+		inDepth, liars bool
+		leastNamed     float64 // in percent; 0 if there is no aim
+	}{
+		{"sensors at the line, no liars", false, false, 35},
+		{"sensors at the line, with liars", false, true, 0},
+		{"sensors to 15 km, no liars", true, false, 55},
+		{"sensors to 15 km, with liars", true, true, 0},
+	}
+	for k, l := range plays {
+		r.progress(k, len(plays))
 		var c dayCount
 		if err := eachScene(ctx, r.scaled(dayScenes), func(i int) (*night, error) {
 			s, err := mixedDayScene(r.seed(i), l.inDepth)
 			if err != nil {
 				return nil, err
 			}
-			return playReference(s, false)
+			return playReference(s, l.liars)
 		}, c.take); err != nil {
 			return nil, err
 		}
-		row := func(p part, what string) Row { return with(share(p.k, p.n), "mixed day, "+l.name+": "+what) }
-		rows = append(rows, row(c.named, "attacks named").atLeast(l.leastNamed),
-			row(c.drops, "dropped grenades that name a party").atMost(0), row(c.wrong, "wrong verdicts").atMost(0))
+		row := func(p part, what string) Row { return with(share(p.k, p.n), l.name+": "+what) }
+		named, wrong := row(c.named, "attacks named").reported(), row(c.wrong, "wrong verdicts").atMost(0)
+		if l.leastNamed > 0 {
+			named = named.atLeast(l.leastNamed)
+		}
+		if slices.Sort(c.wrongScenes); len(c.wrongScenes) > 0 {
+			wrong.Note = fmt.Sprint("scenes ", c.wrongScenes)
+		}
+		rows = append(rows, named, row(c.drops, "dropped grenades that name a party").atMost(0), wrong)
 		for i, depth := range trial.StrikeDepthsM {
 			band := fmt.Sprintf("strikes at %g to %g km", depth[0]/1000, depth[1]/1000)
 			rows = append(rows, row(c.locatedAt[i], band+" located").reported(),

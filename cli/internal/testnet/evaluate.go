@@ -27,6 +27,8 @@ func EvaluateCommand() *ucli.Command {
 			"\nThese groups take long, and are measured only when --only names them:\n" +
 			"  liars       5,000 generated lies, instead of 240\n" +
 			"  layouts     single rounds with more and fewer weapon radars\n" +
+			"  batteries   300 batteries of guns and mortars, with liars\n" +
+			"  mixed-day   6,400 drones that search, fly low or drop grenades\n" +
 			"  barrage     10,000 rounds of batteries and duels\n" +
 			"  ground      5,000 attacks on the ground, civilians, and destroyed sensors\n" +
 			"  offensive   opening barrages of five batteries\n" +
