@@ -171,7 +171,7 @@ func TestSplitVotes(t *testing.T) {
 	})
 }
 
-// A nation reveals its detections of a shot to one nation in time, and to the rest some seconds later, and never
+// A nation reveals its detections of a shot to one nation in time, and to the rest much later, and never
 // attests. One nation attests the breach and two cannot, so the incident stays open until its deadline. Would catch a
 // shot that has left the search's period by then, and is never judged again.
 func TestUndecidedUntilTheDeadline(t *testing.T) {
@@ -182,8 +182,12 @@ func TestUndecidedUntilTheDeadline(t *testing.T) {
 		c.mu.Unlock()
 		c.hold(ctx)
 		sleep.For(ctx, time.Until(c.heldAt.Add(4*time.Second)))
+		// The others would fetch the batch from the nation that has it, until they give up after a minute.
+		c.w.CutOneWay(0, 1)
+		c.w.CutOneWay(0, 2)
 		c.Send(c.w.Net.Nations()[0], peer.Evidence, c.held)
-		sleep.For(ctx, 8*time.Second)
+		sleep.For(ctx, 90*time.Second)
+		c.w.Heal()
 		for _, k := range c.w.Net.Nations()[1:3] {
 			c.Send(k, peer.Evidence, c.held)
 		}
