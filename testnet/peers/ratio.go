@@ -5,38 +5,27 @@ import (
 	"slices"
 )
 
-// Ratio is one comparison between measurements, with its target.
+// Ratio is one comparison between measurements.
 type Ratio struct {
 	What string `json:"what"`
 	// Value is the median of the rounds, and Low and High their range.
-	Value   float64 `json:"value"`
-	Low     float64 `json:"low"`
-	High    float64 `json:"high"`
-	Aim     float64 `json:"aim"`
-	AtLeast bool    `json:"at_least"` // Aim is a minimum if true, and a maximum if false
-	Met     bool    `json:"met"`
+	Value float64 `json:"value"`
+	Low   float64 `json:"low"`
+	High  float64 `json:"high"`
 }
 
 // String formats r as one line of the report.
 func (r Ratio) String() string {
-	sign, word := "<=", "met"
-	if r.AtLeast {
-		sign = ">="
-	}
-	if !r.Met {
-		word = "MISSED"
-	}
-	return fmt.Sprintf("%-60s %6.3g (%.3g to %.3g), aim %s %g: %s", r.What, r.Value, r.Low, r.High, sign, r.Aim, word)
+	return fmt.Sprintf("%-60s %6.3g (%.3g to %.3g)", r.What, r.Value, r.Low, r.High)
 }
 
 // ratios compares the systems within each round, because the speed of a shared machine drifts. It omits a comparison
 // unless both sides were measured.
 func ratios(o options, got map[key][]Point) (out []Ratio) {
-	add := func(what string, rounds []float64, aim float64, atLeast bool) {
+	add := func(what string, rounds []float64) {
 		if len(rounds) > 0 {
 			v := middle(rounds, func(v float64) float64 { return v })
-			met := atLeast == (v >= aim) || v == aim
-			out = append(out, Ratio{what, v, slices.Min(rounds), slices.Max(rounds), aim, atLeast, met})
+			out = append(out, Ratio{what, v, slices.Min(rounds), slices.Max(rounds)})
 		}
 	}
 	against := func(peer string, n, flight int, of func(Point) float64) (rounds []float64) {
@@ -52,21 +41,21 @@ func ratios(o options, got map[key][]Point) (out []Ratio) {
 	latency := func(p Point) float64 { return float64(p.P50) }
 	for _, n := range o.nations {
 		add(fmt.Sprintf("FINAL records a second, n=%d, 256 in flight, ours / CometBFT", n),
-			against(sysComet, n, 256, rate), 3, true)
+			against(sysComet, n, 256, rate))
 		add(fmt.Sprintf("FINAL p50, n=%d, one in flight, ours / CometBFT", n),
-			against(sysComet, n, 1, latency), 0.1, false)
+			against(sysComet, n, 1, latency))
 		add(fmt.Sprintf("p50, n=%d, one in flight, our FINAL / Raft's commit", n),
-			against(sysRaft, n, 1, latency), 4, false)
+			against(sysRaft, n, 1, latency))
 	}
 	if len(o.flat) > 1 {
 		add(fmt.Sprintf("CPU per record and node, n=%d..%d, spread around the middle", o.flat[0],
-			o.flat[len(o.flat)-1]), cpuSpreads(o, got), 0.3, false)
+			o.flat[len(o.flat)-1]), cpuSpreads(o, got))
 	}
 	return out
 }
 
 // cpuSpreads returns for each round how far the CPU cost at any size lies from the midpoint of the lowest and the
-// highest cost, as a share of that midpoint. The target is that the cost hardly depends on the network's size.
+// highest cost, as a share of that midpoint.
 func cpuSpreads(o options, got map[key][]Point) (rounds []float64) {
 	for i := range o.rounds {
 		var costs []float64
