@@ -180,7 +180,7 @@ func playOneNode(t *testing.T, load *nodeLoad) *usageLog {
 		status.Network.Node.FinalSize, status.Network.Node.Height, status.Open, status.Overloads)
 	if !table.OK() || table.Count[scenario.ResultRight] < len(load.Truth)/3 || len(status.Problems) > 0 {
 		w.dump()
-		t.Errorf("the node did not do its work: %v", status.Problems)
+		t.Errorf("the node did not do its work: %v\n%s", status.Problems, table)
 	}
 	if *nodeProfile != "" {
 		var heap bytes.Buffer
