@@ -3,6 +3,7 @@ package adversary
 import (
 	"bytes"
 	"context"
+	"slices"
 	"time"
 
 	"truceline/node"
@@ -49,8 +50,10 @@ func (a *Accuser) Run(ctx context.Context, h node.AdversaryAPI) error {
 			return
 		}
 		own := append([]byte{wireViewChange}, treaty.Encode(&treaty.ViewProof{Changes: [][]byte{raw}})...)
+		// A node reads only the first view change of a burst, so the new one must not always come last.
+		place := a.intN(2)
 		a.mu.Lock()
-		frames := append(a.seen, own)
+		frames := slices.Insert(a.seen, place*len(a.seen), own)
 		a.seen = nil
 		a.mu.Unlock()
 		for _, to := range a.others() {
