@@ -44,6 +44,7 @@ func restoreCommand() *ucli.Command {
 			&ucli.StringSliceFlag{
 				Name: "identity", Usage: "without the node key, decrypt with the age or SSH secret key in `FILE`; may be repeated",
 			},
+			&ucli.BoolFlag{Name: "unverified", Usage: "restore a backup that no node key opens, which anybody can forge"},
 			term.JSONFlag(),
 		},
 	}
@@ -69,6 +70,11 @@ func nodeRestore(c *ucli.Context) error {
 	}
 	if err := term.RequireFlags(c, "dir"); err != nil {
 		return err
+	}
+	// A forger could add an administrator, an observer's link, or detections that the node would seal.
+	if !o.authentic && !c.Bool("unverified") {
+		return exit.Usagef("%s was not restored: %v: give --keys with the node's keys of that time, "+
+			"or --unverified if no stranger could have replaced the file", file, errUnverified)
 	}
 	if dir := c.String("dir"); lacksSettings(dir) { // the settings come last, and say where the data belongs
 		about, _, err := backup.Check(r, nil)
