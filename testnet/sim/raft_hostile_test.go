@@ -24,8 +24,8 @@ type switchable interface {
 }
 
 // attackRaft runs a test with f adversaries among 4 and 7 nations. They are honest until the first of them is Raft
-// leader; then they attack, and run is called. Afterwards each honest nation's record must become FINAL within
-// censorshipBound, a scenario must be judged correctly, and no honest nation may be convicted.
+// leader; then they attack, and run is called. Afterwards each honest nation's record must become FINAL within the
+// bound for that attack, a scenario must be judged correctly, and no honest nation may be convicted.
 func attackRaft(t *testing.T, play func(adversary.Self) (switchable, error), run func(*World)) {
 	for _, n := range []int{4, 7} {
 		if n > 4 && !large() {
@@ -42,13 +42,14 @@ func attackRaft(t *testing.T, play func(adversary.Self) (switchable, error), run
 				if run != nil {
 					run(w)
 				}
-				slowest := time.Duration(0)
-				for _, i := range w.honest() {
-					slowest = max(slowest, w.SubmitFinal(i, "in spite of them",
-						censorshipBound(treaty.Faulty(n), w.opts.OneWay)))
+				slowest, within := time.Duration(0), censorshipBound(treaty.Faulty(n), w.opts.OneWay)
+				if _, withholdsVotes := w.seats[0].tamper.(teasingForker); withholdsVotes {
+					within = starvationBound(treaty.Faulty(n), w.opts.OneWay)
 				}
-				t.Logf("FINAL after at most %s, stated %s; %d leads", slowest,
-					censorshipBound(treaty.Faulty(n), w.opts.OneWay), w.Leader())
+				for _, i := range w.honest() {
+					slowest = max(slowest, w.SubmitFinal(i, "in spite of them", within))
+				}
+				t.Logf("FINAL after at most %s, stated %s; %d leads", slowest, within, w.Leader())
 				w.expectVerdicts(w.Play())
 				w.behave(true)
 				lies := int64(0)
