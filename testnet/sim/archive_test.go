@@ -69,6 +69,7 @@ func TestArchive(t *testing.T) {
 		if err := recount(); err != nil {
 			t.Errorf("recount with the archive: %v", err)
 		}
+		time.Sleep(time.Minute) // until the node's cached answers expire
 		disk, file := w.seats[0].disk.mem, w.seats[0].node.Status().Archive.Dir+"/tile/entries/000.gz"
 		if err := disk.Rename(file, "/cold"); err != nil {
 			t.Fatal(err)
