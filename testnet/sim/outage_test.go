@@ -2,8 +2,8 @@ package sim
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -56,8 +56,16 @@ func TestBacklogCrossesSlowLink(t *testing.T) {
 		w.Ready()
 		w.PowerCut(dead)
 		w.Cut([]int{slow})
+		random := rand.New(rand.NewPCG(seed, 0))
+		noise := func(n int) string { // frames are compressed
+			text := make([]byte, n)
+			for i := range text {
+				text[i] = '!' + byte(random.IntN('~'-'!'))
+			}
+			return string(text)
+		}
 		for i := range 600 {
-			w.Submit(i%2, strings.Repeat("x", 1000))
+			w.Submit(i%2, noise(1000))
 		}
 		w.Heal()
 		w.SubmitFinal(0, "behind the backlog", time.Minute)
