@@ -77,6 +77,7 @@ func awaitClient(ctx context.Context, t *testing.T, s testnet.Seat) *testnet.Cli
 		b, err := os.ReadFile(filepath.Join(s.Dir, "running.json"))
 		if err == nil && json.Unmarshal(b, &at) == nil {
 			c := testnet.NewClient(s.Nation, at.Observe, at.Operator)
+			c.Dir = s.Dir
 			t.Cleanup(c.Close)
 			return c
 		}
