@@ -147,23 +147,25 @@ func (l *lab) wrongClock() {
 	l.expectFinality("a nation whose clock is 7 s ahead", l.honest)
 }
 
-// fullDisk fills one nation's small disk. The node must stop and log the reason. Once there is free space, it must
-// restart with all records that it had acknowledged.
+// fullDisk fills one nation's small disk. The node must go on while its reserve lasts, and then stop and log the reason.
+// Once there is free space, it must restart with all records that it had acknowledged.
 func (l *lab) fullDisk() {
 	t := l.t
 	t.Helper()
 	s, err := l.p.Seat(string(smallDisk))
 	must(t, err)
 	ballast := filepath.Join(s.Dir, testnet.DataName, "ballast")
-	began := time.Now()
 	fill(t, ballast)
+	l.expectFinality("a nation's disk full: it uses its reserve", l.honest)
+	began := time.Now()
 	for i := 0; l.p.Running(s); i++ {
+		fill(t, ballast) // takes the space that the reserve has given up
 		if time.Since(began) > time.Minute {
 			t.Fatalf("%s still runs on a disk that is full for a minute", s.Nation)
 		}
 		_, _ = l.remark(s, fmt.Sprintf("%d %s", i, strings.Repeat("x", 1000)))
 	}
-	l.say("%-60s stopped after %5.1f s", "its disk full", time.Since(began).Seconds())
+	l.say("%-60s stopped after %5.1f s", "its reserve spent", time.Since(began).Seconds())
 	b, err := os.ReadFile(filepath.Join(s.Dir, "node.log"))
 	must(t, err)
 	if lines := strings.Split(strings.TrimSpace(string(b)), "\n"); !strings.Contains(lines[len(lines)-1], "no space left") || !strings.Contains(lines[len(lines)-1], "free space") {
@@ -175,10 +177,10 @@ func (l *lab) fullDisk() {
 	l.expectFinality("room made, it starts again", l.honest)
 }
 
-// fill writes until the disk is full.
+// fill appends to a file until the disk is full.
 func fill(t *testing.T, path string) {
 	t.Helper()
-	f, err := os.Create(path)
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	must(t, err)
 	defer func() { _ = f.Close() }()
 	b := make([]byte, 64<<10)

@@ -40,6 +40,9 @@ func nodeYAML(s testnet.Seat, accord treaty.Hash, pace testnet.Pace, clock *test
 			"round": pace.RoundTimeout.String(),
 		},
 	}
+	if s.Ports.API != "" {
+		doc["plaintext"] = true // a link between network namespaces never leaves the machine
+	}
 	if s.Hostile.Cast != "" {
 		doc["adversary"] = s.Hostile.Cast
 	}

@@ -135,8 +135,7 @@ func nodeFileOf(s testnet.Seat, accord treaty.Hash, pace testnet.Pace, clock *te
 		Nation: s.Nation, Accord: accord.String(), Founding: testnet.FoundingName, Keys: testnet.KeysName,
 		Data:   testnet.DataName,
 		Listen: s.Ports.Multiaddrs(), Peers: map[treaty.Nation][]string{}, Observe: s.Ports.ObserveAddr(),
-		Operator:  s.Ports.OperatorAddr(),
-		Plaintext: s.Ports.API != "", // a link between network namespaces never leaves the machine
+		Operator: s.Ports.OperatorAddr(),
 		Timing: nodefile.Timing{
 			Heartbeat: pace.Timing.Heartbeat, Election: pace.Timing.Election, Lease: pace.Timing.Lease,
 			Commit: pace.Timing.Commit,
