@@ -85,14 +85,14 @@ func TestCoarseRadarCountsColumns(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		formation
-		least int // in every draw
+		least, mean int // the least count in any draw, and on average
 	}{
-		{"open file", formation{spacing: 150, speed: 10}, 17},
-		{"wide echelon", formation{spacing: 36, stagger: 70, speed: 18}, minColumn},
-		{"close echelon", formation{spacing: 36, stagger: 40, speed: 18}, minColumn},
-		{"crawling file", formation{spacing: 40, speed: 3}, minColumn},
-		{"dense file", formation{spacing: 50, speed: 18}, minGroup},
-		{"oblique file", formation{spacing: 50, speed: 8, slant: 1.2}, minGroup},
+		{"open file", formation{spacing: 150, speed: 10}, 17, 17},
+		{"wide echelon", formation{spacing: 36, stagger: 70, speed: 18}, minColumn, 16},
+		{"close echelon", formation{spacing: 36, stagger: 40, speed: 18}, minColumn, 14},
+		{"crawling file", formation{spacing: 40, speed: 3}, minColumn, 16},
+		{"dense file", formation{spacing: 50, speed: 18}, minGroup, 12},
+		{"oblique file", formation{spacing: 50, speed: 8, slant: 1.2}, minGroup, 12},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s, sum := newScene(nil), 0
@@ -105,6 +105,9 @@ func TestCoarseRadarCountsColumns(t *testing.T) {
 				sum += north
 			}
 			t.Logf("mean count: %.1f of %d", float64(sum)/draws, c.n)
+			if sum < c.mean*draws {
+				t.Errorf("want a mean of at least %d", c.mean)
+			}
 		})
 	}
 }

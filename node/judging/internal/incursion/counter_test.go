@@ -214,6 +214,9 @@ func TestReportingRates(t *testing.T) {
 		"rotating radar": func(g *group) {
 			g.spacing, g.stagger, g.sweep, g.sensor = 1, 22, 20*time.Millisecond, treaty.ModalityRadar
 		},
+		"quickly rotating radar": func(g *group) {
+			g.spacing, g.stagger, g.sweep, g.sensor, g.scan = 1, 22, 20*time.Millisecond, treaty.ModalityRadar, 0.5
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newScene(nil)
