@@ -131,7 +131,7 @@ func (p *problems) checkClauses(cs []Clause, zones map[string]ZoneKind, weapons 
 		}
 		for k, e := range c.Exceptions {
 			p.addIf(k > 0 && c.Exceptions[k-1].Kind >= e.Kind,
-				"clause %q: exceptions are not by kind, one of each", c.ID)
+				"clause %q has the exception %s twice or out of order: keep one of each kind", c.ID, e.Kind)
 			p.checkException(c.ID, e, zones)
 		}
 		have[c.ID] = true
