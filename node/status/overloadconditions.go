@@ -87,8 +87,8 @@ func overloadPlaces(all []judging.Overload) string {
 // lapse reports evidence that expired during an outage.
 func (c *conditions) lapse() {
 	if l := c.s.Lapse; l != nil {
-		c.fault(alert.Unjudged, c.wallTime(l.At), "open an inquiry into any attack of that period; a successor under "+
-			"rules 6 keeps the evidence through an outage of up to 7 days",
+		c.fault(alert.Unjudged, c.wallTime(l.At), "open an inquiry into any attack of that period; evidence "+
+			"outlasts an outage of up to 7 days, but only under rules 6",
 			"an outage has outlasted the accord's horizon: acts from %s to %s may have no verdict, and can get none",
 			moment(l.From.Std()), moment(l.Until.Std()))
 	}
