@@ -195,7 +195,13 @@ func TestParkedTankNeedsMarkings(t *testing.T) {
 	t.Parallel()
 	for markings, accused := range map[treaty.Party]treaty.Party{"": "", "A": "A", "B": ""} {
 		j, w := watching(t, 7)
-		w.Sees(all7, treaty.ClassTank, markings, [2]float64{100, 1500}, [2]float64{100, 1500}, 20, 80)
+		// Radars read no markings, so their tracks make an event of any tank.
+		at, before := [2]float64{100, 1500}, len(w.Evidence)
+		w.Sees(all7, treaty.ClassTank, "", at, at, 20, 80)
+		for _, e := range w.Evidence[before:] {
+			e.Detection.Sensor, e.Detection.Modality = "radar", treaty.ModalityRadar
+		}
+		w.Sees(all7, treaty.ClassTank, markings, at, at, 20, 80)
 		ev := of(w.Evidence)
 		var named treaty.Party
 		for _, e := range j.Associate(ev) {
