@@ -53,3 +53,22 @@ func (n *night) deadOfDay() int {
 	}
 	return deadIn(day.Events())
 }
+
+// Would catch victims who count twice because one inquiry's breach is withdrawn and another inquiry finds it again.
+func TestBreachFoundAgainHasOneToll(t *testing.T) {
+	t.Parallel()
+	for second, dead := range map[int]int{59: 6, 60: 6, 61: 6, 7200: 12} {
+		var n night
+		n.add("a", 60, -90, treaty.ClassMissile, "A").Basis = treaty.BasisInquiry
+		n.confirmDead("a", 6)
+		n.correct(true, "a")
+		n.add("b", second, -90, treaty.ClassMissile, "A").Basis = treaty.BasisInquiry
+		n.confirmDead("b", 6)
+		if whole, stepwise := deadIn(Join(n.judged)), n.deadOfDay(); whole != dead || stepwise != dead {
+			t.Errorf("at %d s: %d dead, and %d on the day's page; want %d", second, whole, stepwise, dead)
+		}
+		if gravest := Gravest(Join(n.judged)); gravest.Party != "A" || gravest.Harm == nil {
+			t.Errorf("at %d s: the dead count where nobody is accused", second)
+		}
+	}
+}

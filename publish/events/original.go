@@ -42,7 +42,9 @@ func originalsOf(members []*Member) []*Member {
 	originals := make([]*Member, len(members))
 	for i, m := range members {
 		originals[i] = new(*m)
-		if o, was := originals[i], m.original; was != nil {
+		// A breach that was found again stays corrected, or its victims would count under two breaches.
+		isFoundAgain := func(o *Member) bool { return findsAgain(o, m) }
+		if o, was := originals[i], m.original; was != nil && !(isOnArea(m.first.Verdict) && has(isFoundAgain)) {
 			o.Verdict, o.sensed, o.Role, o.doubtedShot = was.Verdict, was.sensed, was.Role, was.doubtedShot
 		}
 	}
