@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -101,9 +102,9 @@ func TestRoles(t *testing.T) {
 			Security []struct{ Operator []access.Role }
 		}
 	}
-	_, text := get(s.operator, "/openapi.yaml")
-	if err := yaml.Unmarshal([]byte(text), &doc); err != nil {
-		t.Fatal(err)
+	text, err := os.ReadFile("operator/operator.yaml")
+	if err := cmp.Or(err, yaml.Unmarshal(text, &doc)); err != nil || len(doc.Paths) == 0 {
+		t.Fatalf("%d documented routes: %v", len(doc.Paths), err)
 	}
 	for pattern, operations := range doc.Paths {
 		path := regexp.MustCompile(`{\w+}`).ReplaceAllString(pattern, treaty.HashOf(nil).String())
