@@ -397,7 +397,7 @@ func TestRefusesRules(t *testing.T) {
 		"classes must be set":       func(a *treaty.Accord) { a.Weapons[0].Classes = nil },
 		"classes or weapons":        func(a *treaty.Accord) { a.Clauses[3].Weapons = nil },
 		"unknown class":             func(a *treaty.Accord) { a.Weapons[0].Classes[0] = 99 },
-		"by kind, one of each":      func(a *treaty.Accord) { a.Clauses[3].Exceptions[1] = a.Clauses[3].Exceptions[0] },
+		"keep one of each kind":     func(a *treaty.Accord) { a.Clauses[3].Exceptions[1] = a.Clauses[3].Exceptions[0] },
 		"names unknown zone":        func(a *treaty.Accord) { a.Clauses[3].Exceptions[0].Zones[0] = "moon" },
 		"either notice_ahead":       func(a *treaty.Accord) { a.Clauses[3].Exceptions[0].AfterNs = 1 },
 		"give notice_after": func(a *treaty.Accord) {
